@@ -26,11 +26,11 @@ import (
 	"github.com/pando-go/pando/seedjoin/discovery"
 )
 
-// Config describes one node. Name, Listen and Seeds (or FoundAlone) are
-// required; every other zero value is a good default.
+// Config configures a node. Name, Listen and one of Seeds, Discovery or FoundAlone are required.
+// The zero value of every other field selects its default.
 type Config struct {
-	// Name of the cluster: 1 to 64 letters, digits, '-', '_' or '.'. Nodes of
-	// another name are refused.
+	// Name is the name of the cluster: 1 to 64 letters, digits, '-', '_' or '.'. A node with a
+	// different name is refused.
 	Name string
 	// Listen is the host:port that the node binds. Port 0 picks a free one.
 	Listen string
@@ -38,40 +38,43 @@ type Config struct {
 	// address in the cluster. Default: Listen. Required when Listen binds all
 	// interfaces (0.0.0.0, :: or no host).
 	Advertise string
-	// Seeds are the contact points, the same list on every node, the first seed
-	// at its head. This node may be one of them, under any spelling.
+	// Seeds are the addresses that a node contacts to join the cluster. Give every node the same
+	// list in the same order, because the first seed forms the cluster. The list may include this
+	// node, under any of its names.
 	Seeds []string
-	// Symmetric lets any seed form the cluster, so that its start depends on no single node. Among the
-	// seeds that a majority answers, the lowest address forms it. It must be the same on every node.
+	// Symmetric lets any seed form the cluster, so that startup does not depend on the first seed.
+	// Among the seeds that reach a majority, the one with the lowest address forms it. The value
+	// must be the same on every node.
 	Symmetric bool
-	// Discovery finds the seeds in place of Seeds: in a file, in DNS, in
-	// Kubernetes. Every node that it finds is a seed, as with Symmetric, and
-	// Expect is required.
+	// Discovery looks up the seeds in a file, DNS or Kubernetes, instead of Seeds. Any discovered
+	// node may form the cluster, as with Symmetric. Discovery requires Expect.
 	Discovery discovery.Config
-	// Expect is how many contact points a complete list of Discovery has, 1 to 64. No cluster forms
-	// before a majority of them has answered. If it is too low, two groups of nodes could each form a
-	// cluster.
+	// Expect is the number of contact points that Discovery returns when all of them are running,
+	// from 1 to 64. No cluster forms until a majority of that number has replied. If Expect is too
+	// low, two groups of nodes can each form a cluster.
 	Expect int
-	// FoundAlone lets this node form a cluster without asking a majority of
-	// the seeds. It can make a second cluster: an operator's last resort.
+	// FoundAlone lets this node form a cluster without contacting a majority of the seeds. That can
+	// create a second cluster, so use it with Seeds only as a last resort.
 	FoundAlone bool
-	// Roles select which kinds this node hosts. Zone spreads the replicas of durable entities. Version
-	// is the program's version. While hosts differ in it, entities prefer the version of the member
+	// Roles select which kinds this node hosts. Zone names the node's failure domain; the replicas
+	// of durable entities are spread across zones. Version is the application's version. While
+	// hosts run different versions, entities are preferably placed on the version of the member
 	// that joined last.
 	Roles   []string
 	Zone    string
 	Version string
-	// Meta is published to all members and may hold 1 KiB of keys and values in all. If it is
-	// completely full, the node cannot publish its release: see Node.FinalizeUpgrade. Node.Describe
-	// changes it, and the three fields above.
+	// Meta holds key-value pairs that are published to all members, up to 1 KiB in total. If it
+	// uses the entire limit, the node cannot announce its protocol version; see
+	// [Node.FinalizeUpgrade]. [Node.Describe] changes Meta, Roles, Zone and Version at run time.
 	Meta map[string]string
-	// NonVoting keeps this node out of the quorum, so any number of such workers can fail at once. It
-	// hosts entities and is reached like any node, but forms no cluster. It takes effect once all
-	// members know of it, and only while another member votes. Default false.
+	// NonVoting excludes this node from the quorum, so any number of such nodes can fail at the
+	// same time. A non-voting node hosts entities and receives messages like any other, but never
+	// forms a cluster. The setting takes effect once all members know about it, and only while at
+	// least one other member votes.
 	NonVoting bool
-	// TLS encrypts the connections between nodes and proves their addresses;
-	// TLSFiles is the same from files that may be replaced while the node runs.
-	// See the fields of these names in remote.Config, and docs/security.md.
+	// TLS encrypts the connections between nodes and authenticates their addresses with mutual TLS.
+	// TLSFiles does the same with files, which may be replaced while the node runs. See the fields
+	// of the same names in [remote.Config], and docs/security.md.
 	TLS      *tls.Config
 	TLSFiles remote.TLSFiles
 	// JoinSecrets admit only peers that know one of them; this node authenticates with the first.
@@ -81,65 +84,75 @@ type Config struct {
 	JoinSecretFile string
 	// Plaintext must be true to listen beyond loopback without TLS.
 	Plaintext bool
-	// Expose lists the actors that other nodes may reach by name, such as
-	// "billing" or "worker/*". Entities and actors without a chosen name need no
-	// entry. Default none. See remote.Config.Expose and Node.Expose.
+	// Expose lists the actors that other nodes may reach by name, such as "billing" or "worker/*".
+	// Entities and actors with generated names need no entry. By default no named actor is exposed.
+	// See [remote.Config] and [Node.Expose].
 	Expose []string
 	// Transport holds the limits and timeouts of connections. Its fields for security, exposure,
 	// dialling and logging must be zero: the node sets them.
 	Transport remote.Config
-	// Services are installed before the node joins, so no message finds them
-	// missing.
+	// Services extend the node. They are installed before it joins, and therefore before any
+	// message for them can arrive.
 	Services []Service
-	// Gossip is the dissemination strategy. Zero is gossip.ByDelegate, the best under loss and dead
-	// members; clusterd/engine/gossip/protocol.md compares them. It should be the same on all nodes.
+	// Gossip is the strategy for disseminating membership changes, and should be the same on all
+	// nodes. The default, [gossip.ByDelegate], sends the fewest messages in large clusters, but
+	// needs the most rounds there. clusterd/engine/gossip/protocol.md compares the strategies.
 	Gossip gossip.Kind
-	// GossipFanout is how many members a node gossips to in one round. Zero: 2.
+	// GossipFanout is the number of members that a node gossips to per round. The default is 2.
 	GossipFanout int
-	// Settings must be equal on all nodes, key by key. A node that differs is refused with the key and
-	// both values, of at most 4 KiB each. Timing is compared without being listed here.
+	// Settings are application settings that must be equal on all nodes. A node with a different
+	// value is refused, and the error names the key and both values. A value may have up to 4 KiB.
+	// Timing is always compared and need not be listed here.
 	Settings map[string]string
-	// OptionalSettings are keys of Settings that a node may lack, such as keys that a rolling upgrade
-	// adds or removes. A joiner is refused if the member that admits it has another value.
+	// OptionalSettings are keys of Settings that a node may lack, such as keys that a rolling
+	// upgrade adds or removes. A joining node is still refused if the member that admits it has a
+	// different value.
 	OptionalSettings []string
-	// ReportIslands only reports a separate cluster of the same name, by SeparateClusterDetected; an
-	// operator then decides by Node.Yield. By default the younger cluster dissolves once a majority of
-	// it has reached the other. Its nodes join that one and lose what they had in memory. Clusters
-	// that keep different data are always only reported: see ServiceHandle.KeepsData.
+	// ReportIslands disables the automatic merging of separate clusters with the same name. The
+	// node only publishes [SeparateClusterDetected], and an operator resolves the split with
+	// [Node.Yield].
+	//
+	// By default the younger cluster dissolves once a majority of its members has reached the older
+	// one. Its nodes join the older cluster and lose their in-memory state. Clusters that hold
+	// different data sets never merge automatically; see [ServiceHandle.KeepsData].
 	ReportIslands bool
-	// Downing decides which side of a partition survives. Nil is downing.KeepMajority. A node with
-	// another strategy than its cluster is refused. A strategy with a member limit, such as
-	// downing.StaticQuorum, admits no nodes beyond it. For lease-majority see package lease.
+	// Downing is the split-brain strategy, which decides which side of a network partition
+	// survives. The default is [downing.KeepMajority]. A node whose strategy differs from its
+	// cluster's is refused. A strategy with a member limit, such as [downing.StaticQuorum], admits
+	// no nodes beyond that limit. Package lease provides a strategy based on an external lease.
 	Downing downing.Strategy
-	// MinMembers is how many nodes must have joined before joining nodes become Up and entities are
-	// placed. It applies only to the start of a cluster. Zero: 1. The leader's value is used; other
-	// values are logged.
+	// MinMembers is the number of nodes that must have joined before joining nodes become Up and
+	// entities are placed. It applies only when a cluster starts. The default is 1. If nodes
+	// disagree, the leader's value is used and the difference is logged.
 	MinMembers int
-	// MinByRole is the same for nodes that have a role. Default none.
+	// MinByRole is like MinMembers, but sets a minimum for each listed role.
 	MinByRole map[string]int
-	// Timing is a preset of all durations: engine.Fast, Lan or Wan. Zero: Lan.
+	// Timing holds the intervals and timeouts of the membership protocol. Use one of the presets
+	// [engine.Fast], [engine.Lan] (the default) or [engine.Wan].
 	Timing engine.Timing
-	// NextTiming and NextDowning are the values after the next rolling restart. A node that sets them
-	// is compatible with old and new values: see docs/upgrading.md. Zero: no change.
+	// NextTiming and NextDowning are the values that Timing and Downing will have after the next
+	// rolling restart. A node that sets them is compatible with both the old and the new values;
+	// see docs/upgrading.md. Leave them zero if no change is planned.
 	NextTiming  engine.Timing
 	NextDowning downing.Strategy
-	// FinalizeUpgrades finalizes each protocol version as soon as every member speaks it, and starts
-	// a new cluster finalized. Timers and Send of durable entities then work at once, and nodes of the
-	// previous release are refused. By default that waits for Node.FinalizeUpgrade. It should be the
-	// same on all nodes. Stopped nodes are no members: leave it off while you may want to go back.
+	// FinalizeUpgrades finalizes each protocol version as soon as every member supports it, so a
+	// new cluster starts finalized. Timers and Send of durable entities then work immediately, and
+	// nodes of the previous release are refused. By default both wait for [Node.FinalizeUpgrade].
+	//
+	// The value should be the same on all nodes. Stopped nodes are not members and do not delay
+	// finalization, so leave it false for as long as you may want to roll back.
 	FinalizeUpgrades bool
-	// LeaveTimeout bounds Close, and how long running handlers of hosted actors
-	// may take to return after a removal. Zero: 10 s, or thirty heartbeats if that is
-	// longer and within Timing.Leave: 30 s with engine.Wan.
+	// LeaveTimeout limits how long Close takes, and how long the running handlers of hosted actors
+	// may take to return after the node is removed. The default is 10 s, or 30 heartbeat intervals
+	// if that is longer and within Timing.Leave. With [engine.Wan] it is 30 s.
 	LeaveTimeout time.Duration
-	// StopWhenRemoved ends the node with ErrRemoved when the cluster removes it.
-	// By default it stops what it hosts and rejoins in the same process under a
-	// new UID.
+	// StopWhenRemoved stops the node with [ErrRemoved] when the cluster removes it. By default the
+	// node stops its entities and rejoins in the same process under a new UID.
 	StopWhenRemoved bool
-	// Logger receives what an operator should know. Nil: slog.Default.
+	// Logger receives the node's log messages. The default is [slog.Default].
 	Logger *slog.Logger
-	// Tracer of OpenTelemetry gets spans for messages that belong to a trace: asks, tells,
-	// forwarding, handling and durable writes, on every node that has one. Nil: none.
+	// Tracer is an OpenTelemetry tracer. For messages that belong to a trace, it records spans for
+	// the asks, tells, forwarding, handling and durable writes on this node. Nil disables tracing.
 	Tracer trace.Tracer
 
 	// Harness holds the test hooks of package clustertest. Leave it zero.

@@ -23,7 +23,7 @@ type Description struct {
 	Meta    map[string]string
 }
 
-// Description returns a copy of this node's current description. Any goroutine.
+// Description returns a copy of this node's current description.
 func (n *Node) Description() Description {
 	if d := n.description.Load(); d != nil {
 		return d.clone()
@@ -38,10 +38,12 @@ func (d Description) clone() Description {
 	return d
 }
 
-// Describe replaces this node's description until the node ends. The others learn of it by gossip.
-// A new zone or role makes a new view, which placement follows; a new version or weight counts from
-// the next view on. The kinds that this node hosts do not change. Errors: those of [Start] for such
-// a Config, ErrStopped, and ctx's, after which it may still take effect. Any goroutine.
+// Describe replaces this node's description until the node stops. Other members learn of the change
+// by gossip. A new zone or role causes a new view, and with it new placement. A new version or
+// weight applies from the next view on. The kinds that this node hosts do not change.
+//
+// Describe validates d as [Start] validates a Config. It may also return [ErrStopped] or the
+// context's error. After a context error the change may still take effect.
 func (n *Node) Describe(ctx context.Context, d Description) error {
 	d = d.clone()
 	for key := range d.Meta {

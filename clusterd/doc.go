@@ -1,7 +1,6 @@
-// Package clusterd makes a Go process a node of a cluster: one [Node] is an
-// actor system, the transport that connects it to other nodes, and the
-// membership protocol that keeps all of them agreed on who is there. It runs in
-// the user's process; there is no daemon to install and no outside coordinator.
+// Package clusterd turns a Go process into a cluster node. A [Node] combines an actor system, the
+// transport that connects it to other nodes, and the protocol by which all nodes agree on the
+// cluster's membership. It runs inside your program and needs no daemon or external coordinator.
 //
 //	node, err := clusterd.Start(ctx, clusterd.Config{
 //		Name:   "chat",
@@ -19,45 +18,51 @@
 //		fmt.Println(ev)
 //	}
 //
-// # Shape
-//
-// Everything that decides is a pure state machine: clusterd/engine for
-// membership, seedjoin for bootstrap, joined in clusterd/internal/core. This
-// package is the shell around them: one goroutine that waits for a packet, a
-// timer or a command, steps the core, and carries out what the core hands back.
-//
 // # Concurrency
 //
-// All methods of [Node] may be called from any goroutine. A context bounds the
-// call that it is passed to and never what was started; a node lives until
-// [Node.Leave], [Node.Close] or its removal. The methods of an [Attached]
-// service are called on the node's own goroutine, one at a time, and must not
-// block.
+// All methods of [Node] are safe for concurrent use. A context limits only the call that it is
+// passed to. Canceling the context of [Start] does not stop the node; use [Node.Leave] or
+// [Node.Close] for that.
 //
-// # Not promised
+// # Limits
 //
-// Messages between actors are delivered at most once. [Node.View] and
-// [Node.Events] tell what this node knows, which may be behind what others know.
+// Messages between actors are delivered at most once. [Node.View] and [Node.Events] report this
+// node's knowledge of the cluster, which may lag behind that of other nodes.
 //
 // # Removal
 //
-// A node is removed when it was cut off for too long or an operator downed it. It then stops what
-// it hosts and rejoins in the same process under a new UID. [Node.Events] delivers a SelfRemoved
-// and then a new Snapshot; [Node.Ready] waits until the node is Up again. Its actor system and the
-// program's actors keep running. Watches between them and actors of other nodes end with Terminated
-// on both sides. With Config.StopWhenRemoved, or if a hosted actor's handler does not return within
-// Config.LeaveTimeout, the node ends instead, and [Node.Err] is [ErrRemoved].
+// The cluster removes a node that has been unreachable for too long, or that an operator has
+// downed. The node then stops its entities and rejoins in the same process under a new UID.
+// [Node.Events] delivers a [SelfRemoved] followed by a new [Snapshot], and [Node.Ready] blocks
+// until the node is Up again. The actor system and the program's own actors keep running. Watches
+// between those actors and actors on other nodes deliver Terminated on both sides.
+//
+// The node stops instead of rejoining if Config.StopWhenRemoved is set, or if the handler of a
+// hosted actor does not return within Config.LeaveTimeout. [Node.Err] then returns [ErrRemoved].
 //
 // # Fencing
 //
-// What must run once in the cluster runs under a lease that a quorum's heartbeats renew. A node
-// that is cut off or paused loses the lease by its own clock, before the others start what it
-// hosted. [Node.MayAct] reports this, and services are notified by [Attached].Fenced.
+// Entities, and any other work that must run on only one node, run under a lease that is renewed by
+// heartbeats from a quorum. When a node is partitioned or paused, its lease expires on its own
+// clock before other nodes take over its work. [Node.MayAct] reports whether the lease is valid.
 //
 // # Leaving
 //
-// [Node.Run] waits for SIGINT or SIGTERM and then leaves: the program's tasks of
-// [BeforeLeave], hand-off, [HandedOver], removal by the leader, [AfterLeave].
-// [Node.Shutdown] does it on all nodes, without hand-off. clusterd/leaving.md has
-// each step and what bounds it.
+// [Node.Run] waits for SIGINT or SIGTERM and then leaves gracefully. The node runs the
+// [BeforeLeave] hooks, hands off its entities, runs the [HandedOver] hooks, waits for the leader to
+// remove it, and runs the [AfterLeave] hooks. [Node.Shutdown] does the same on all nodes, without
+// the hand-off. clusterd/leaving.md describes each step and its timeout.
+//
+// # Services
+//
+// Sharding, pub/sub and the data stores are services, which a program lists in Config.Services. To
+// write your own, implement [Service] and use the node's [ServiceHandle]. The methods of an
+// [Attached] service are called on the node's goroutine, one at a time, and must not block.
+//
+// # Implementation
+//
+// All protocol decisions are made by pure state machines: clusterd/engine for membership and
+// seedjoin for bootstrap, combined in clusterd/internal/core. This package performs their I/O. One
+// goroutine waits for a packet, timer or command, passes it to the state machines, and acts on
+// their output.
 package clusterd

@@ -8,14 +8,15 @@ import (
 )
 
 var (
-	// ErrRemoved is returned by Err and Ready if this node was removed and does not rejoin. Either
-	// Config.StopWhenRemoved is set, or what it hosts did not stop in time. A node is removed when it
-	// is unreachable for too long, is downed, or most members restart at once. A leaving node that did
-	// not finish its hand-off in time gets this error too.
+	// ErrRemoved is returned by Err and Ready if this node was removed and does not rejoin, either
+	// because Config.StopWhenRemoved is set or because its entities did not stop in time. A node is
+	// removed when it is unreachable for too long, when it is downed, or when most members restart
+	// at the same time. A leaving node that did not finish its hand-off in time also reports
+	// ErrRemoved.
 	ErrRemoved = errors.New("clusterd: this node was removed from the cluster")
-	// ErrStopped is returned by calls that need a running node after it has ended.
+	// ErrStopped is returned by calls that need a running node after the node has stopped.
 	ErrStopped = errors.New("clusterd: this node has stopped")
-	// ErrInterrupted is returned by Run when a second signal cut the leave short.
+	// ErrInterrupted is returned by Run when a second signal interrupts the graceful leave.
 	ErrInterrupted = errors.New("clusterd: stopped at once by a second signal")
 	// ErrNotMember is returned by commands that only a member can carry out.
 	ErrNotMember = errors.New("clusterd: this node is not a member of a cluster")
@@ -38,7 +39,7 @@ var (
 // ends while the node is still refused; the node keeps trying.
 type RefusedError struct {
 	By     string // address of the node that refused
-	Reason string // what was wrong and what would be right
+	Reason string // what is wrong, and the expected value
 }
 
 func (e *RefusedError) Error() string {
@@ -48,7 +49,7 @@ func (e *RefusedError) Error() string {
 // WaitingError reports what a node still waits for. Ready returns it, wrapping the context's error,
 // when the context ends before the node is Up. Healthy returns it without a Cause.
 type WaitingError struct {
-	For   string // for whom and why, "" when nothing is known yet
+	For   string // what the node is waiting for; "" if not known yet
 	Cause error  // the context's error, or nil
 }
 

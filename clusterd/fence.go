@@ -27,10 +27,12 @@ func (f *fence) set(l engine.Lease) {
 	f.until.Store(int64(l.Until.Sub(f.clock.start)))
 }
 
-// MayAct reports whether this node holds the lease to run what must run only once in the cluster. A
-// service calls it right before each hosted message or timer; it costs one clock reading. A running
-// handler cannot be stopped. So its external effects must carry its home's epoch as a fencing
-// token, or be harmless when late. Any goroutine.
+// MayAct reports whether this node holds its lease, and may therefore run work that must be unique
+// in the cluster. A service calls it immediately before it handles each message or timer. The call
+// costs one clock reading.
+//
+// A running handler cannot be stopped when the lease expires. Its external effects must therefore
+// carry a fencing token, or be harmless if they arrive late.
 func (n *Node) MayAct() bool { return n.fence.mayAct() }
 
 // checkFence notifies the services when the lease expires or is regained. Called by the loop.

@@ -12,10 +12,11 @@ var (
 	errFenced        = errors.New("clusterd: this node hears no quorum of the members, so what it hosts pauses: it goes on by itself once they reach each other again")
 )
 
-// Healthy returns nil if this node is Up, is not leaving, may act, and neither it nor a service
-// waits for other nodes. Otherwise the error gives the reason and the remedy, as [Node.Ready] does.
-// It sends nothing and does not block. A load balancer should send no work to an unhealthy node; a
-// restart would not help.
+// Healthy is a readiness probe. It returns nil if this node is Up, is not leaving and holds its
+// lease, and neither the node nor any of its services is waiting for other nodes. Otherwise the
+// error gives the reason and a suggested fix, as [Node.Ready] does. Healthy sends no messages and
+// does not block. A load balancer should not send work to an unhealthy node, but restarting the
+// node does not help.
 func (n *Node) Healthy() error {
 	n.mu.Lock()
 	up := n.up
@@ -70,9 +71,10 @@ func (n *Node) stoppedErr() error {
 // ping is a liveness probe: the loop closes it on receipt.
 type ping chan struct{}
 
-// Alive is a liveness probe of the node's goroutine, and takes microseconds. Its error is ctx's, or
-// why the node has ended; then only a restart of the process helps. It says nothing about the
-// cluster: see [Node.Healthy].
+// Alive is a liveness probe. It checks that the node's goroutine responds, which normally takes
+// microseconds. If it does not, Alive returns the context's error or the reason why the node
+// stopped, and the process should be restarted. Use [Node.Healthy] to check the node's standing in
+// the cluster.
 func (n *Node) Alive(ctx context.Context) error {
 	if n.rejoining.Load() { // each step of that is bounded, and a restart would forget the cluster
 		return nil

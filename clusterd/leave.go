@@ -12,17 +12,18 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// Leave hands off what this node runs, leaves the cluster and stops. It returns nil once everything
-// has ended; Err then reports if the node was removed before its hand-off finished. If ctx ends
-// first, the node stops at once, as in a crash, and Leave returns ctx's error. Calling it again, or
-// after the node has ended, is harmless. A concurrent [Node.Shutdown] ends the hand-off without an
-// error; the cluster then needs this node's stores when it restarts.
+// Leave hands off this node's entities, leaves the cluster and stops the node. It returns nil once
+// everything has stopped; [Node.Err] then reports whether the node was removed before its hand-off
+// finished. If ctx is done first, the node stops immediately, as in a crash, and Leave returns the
+// context's error. It is safe to call Leave more than once, or after the node has stopped. A
+// concurrent [Node.Shutdown] cancels the hand-off without an error; the cluster then needs this
+// node's stores when it restarts.
 //
-// After the hand-off, messages queued for other members get half of what is left of
-// Config.LeaveTimeout to go out.
+// After the hand-off, the node spends up to half of the remaining Config.LeaveTimeout sending the
+// messages that are queued for other members.
 //
-// It waits for the handlers of this node's actors and entities, so they must call it in a new
-// goroutine. Otherwise the entity is not handed off, and the node ends only after a timeout.
+// Leave waits for the handlers of this node's actors and entities, so a handler must call it in a
+// new goroutine. Otherwise the entity is not handed off, and the node stops only after a timeout.
 func (n *Node) Leave(ctx context.Context) error {
 	n.leaveOnce.Do(func() { close(n.leaveCalled) }) // first, so that Healthy fails in every leave phase
 	if deadline, ok := ctx.Deadline(); ok {
@@ -65,7 +66,7 @@ func (n *Node) undrainedSuffix() string {
 	return ", before all was handed over: " + strings.Join(by, ", ")
 }
 
-// Close is Leave within Config.LeaveTimeout, for defer.
+// Close calls [Node.Leave] with a timeout of Config.LeaveTimeout.
 func (n *Node) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), n.cfg.LeaveTimeout)
 	defer cancel()
@@ -81,55 +82,60 @@ func (n *Node) leaveWithin(d time.Duration) {
 	}
 }
 
-// Down asks the cluster to remove the member at address, which an operator knows to be gone or
-// wants gone. It returns once this node has accepted the request; the removal shows in Events. A
-// node that still runs joins again as a new member, unless it has Config.StopWhenRemoved.
+// Down asks the cluster to remove the member at address. It returns once this node has accepted the
+// request, and [Node.Events] reports the removal later. A downed node that is still running rejoins
+// as a new member, unless it sets Config.StopWhenRemoved.
 //
-// The request cannot be taken back. Without a quorum it is kept, and carried out
-// whenever there is one again, even if the member is back by then and ctx has ended.
-// It is lost if the others remove this node meanwhile, as a majority beyond a cut does.
-// [Node.MayAct] tells whether there is a quorum now.
+// The request cannot be canceled. Without a quorum, this node keeps the request and executes it
+// when a quorum returns, even if the member has recovered and ctx is done. The request is lost if
+// this node is itself removed first, as happens on the minority side of a network partition.
+// [Node.MayAct] reports whether there is a quorum now.
 //
-// Errors: ErrNotMember before this node is a member, ErrStopped, one that names an
-// unknown address, and ctx's, after which the request stands all the same.
+// Down returns [ErrNotMember] before this node has joined, [ErrStopped] after it has stopped, and
+// an error if no member has the address. After a context error the request remains in effect.
 func (n *Node) Down(ctx context.Context, address string) error {
 	return n.command(ctx, "down "+address, engine.Down{Address: address})
 }
 
-// Shutdown stops the whole cluster. Once a view says so, no node is admitted and nothing is handed
-// over or taken over. Each node stops what it hosts, runs its phases of leaving and ends. Shutdown
-// returns once this node has accepted the request; Done tells when this node has ended.
+// Shutdown stops the whole cluster. Once the members have agreed to shut down, no node is admitted
+// and no entity is handed off or failed over. Each node stops its entities, runs its leave hooks
+// and stops. Shutdown returns once this node has accepted the request; use [Node.Done] to wait
+// until the node has stopped.
 //
-// The request cannot be taken back. Without a quorum it is kept, and stops the cluster
-// whenever there is one again, also by [Node.Recover], and even if ctx has ended by then.
-// It is lost if the others remove this node meanwhile, as a majority beyond a cut does.
-// [Node.MayAct] tells whether there is a quorum now; [Node.Close] ends this node without one.
+// The request cannot be canceled. Without a quorum, this node keeps the request and stops the
+// cluster when a quorum returns, including through [Node.Recover], even if ctx is done. The request
+// is lost if this node is itself removed first, as happens on the minority side of a network
+// partition. [Node.MayAct] reports whether there is a quorum now, and [Node.Close] stops this node
+// without one.
 //
-// Errors: ErrNotMember, ErrStopped, and ctx's, after which the request stands all the same.
+// Shutdown may return [ErrNotMember], [ErrStopped] or the context's error. After a context error
+// the request remains in effect.
 func (n *Node) Shutdown(ctx context.Context) error {
 	return n.command(ctx, "shutdown", engine.Shutdown{})
 }
 
-// Recover declares the members that this node cannot reach gone for good, when so many are lost
-// that no quorum is left. This node and the voters that it reaches go on without them, under a new
-// branch of the cluster's identity.
+// Recover restores a cluster that has permanently lost its quorum. It declares the members that
+// this node cannot reach dead. This node and the reachable voters continue without them, under a
+// new branch of the cluster's identity.
 //
-// Call it on one node only, once its View shows the lost members as unreachable. A member that is
-// not yet suspected counts as reachable, so a second call there may be needed. If the others are
-// alive after all, both sides find each other: see [SeparateClusterDetected] and
-// Config.ReportIslands.
+// Call it on one node only, after that node's View shows the lost members as unreachable. A member
+// that is not yet suspected counts as reachable, so a second call on the same node may be needed.
+// If the other members are in fact alive, the result is a split brain, which both sides detect when
+// they reconnect; see [SeparateClusterDetected] and Config.ReportIslands.
 //
-// It returns once this node has accepted the request. Errors: one that says so while this node has
-// a quorum, ErrNotMember, ErrStopped, ctx's.
+// Recover returns once this node has accepted the request. It fails if this node has a quorum, and
+// may also return [ErrNotMember], [ErrStopped] or the context's error.
 func (n *Node) Recover(ctx context.Context) error {
 	return n.command(ctx, "recover", engine.Recover{})
 }
 
-// Yield dissolves this node's cluster: all its nodes join the one that [SeparateClusterDetected]
-// reported. What they had in memory is lost, and what services keep on disks is not used there: see
-// DataGivenUp. It returns once this node has accepted the request. Nothing happens if no separate
-// cluster is known, or if it does not answer within Timing.Found that it has a quorum. Errors:
-// ErrStopped, ctx's.
+// Yield dissolves this node's cluster, and all its nodes join the cluster that
+// [SeparateClusterDetected] reported. They lose their in-memory state, and the other cluster does
+// not use the data on their disks; see [ServiceHandle.DataGivenUp].
+//
+// Yield returns once this node has accepted the request. It has no effect if no separate cluster is
+// known, or if that cluster does not confirm within Timing.Found that it has a quorum. It may
+// return [ErrStopped] or the context's error.
 func (n *Node) Yield(ctx context.Context) error {
 	return n.command(ctx, "yield", seedjoin.Dissolve{})
 }

@@ -9,20 +9,20 @@ import (
 	"sync"
 )
 
-// Phase is a step of a graceful leave in which the program can run tasks: see [Node.OnLeave].
+// Phase is a step of a graceful leave in which the program can run hooks; see [Node.OnLeave].
 type Phase int
 
-// The phases, in their order.
+// The phases, in the order in which they run.
 const (
-	// BeforeLeave: the node is still Up and runs what it hosts. Refuse new external work here, and
-	// finish pending work such as HTTP requests.
+	// BeforeLeave runs while the node is still Up and hosts its entities. Use it to stop accepting
+	// external work and to finish pending work such as HTTP requests.
 	BeforeLeave Phase = iota
-	// HandedOver: the hand-off is done. Close what the entities used here. The node is still a member
-	// and reaches all others, unless it was removed earlier or the whole cluster shuts down. A node
-	// that was never a member skips this phase.
+	// HandedOver runs after the hand-off. Use it to close resources that the entities used. The
+	// node is still a member and can reach all others, unless it was removed earlier or the whole
+	// cluster is shutting down. A node that was never a member skips this phase.
 	HandedOver
-	// AfterLeave: the node is no longer a member, because it left or because it was
-	// removed and does not rejoin. Its own actors still run.
+	// AfterLeave runs when the node is no longer a member, because it left or because it was
+	// removed and does not rejoin. Its own actors are still running.
 	AfterLeave
 
 	phaseCount
@@ -47,14 +47,17 @@ type leaveTask struct {
 	run  func(context.Context) error
 }
 
-// OnLeave registers a task for a phase of Leave, Close or a cluster shutdown. AfterLeave also runs
-// after a removal without rejoin. The tasks of a phase run concurrently, and the next phase waits
-// for them until their context ends. That is after half of Config.LeaveTimeout, or when the leave
-// is cut short, which also skips the remaining phases. An error or a panic is only logged, under
-// name. A task must not call Leave or Close, which wait for it.
+// OnLeave registers task as a hook for a phase of Leave, Close or a cluster shutdown. [AfterLeave]
+// hooks also run when the node is removed and does not rejoin.
 //
-// cancel unregisters the task. Adding or cancelling a task has no effect once its phase has begun.
-// Any goroutine.
+// The hooks of a phase run concurrently. The next phase starts when they have returned or their
+// context is done. The context expires after half of Config.LeaveTimeout. It is canceled if the
+// leave is interrupted, which also skips the remaining phases. An error or panic in a hook is
+// logged with name and has no other effect. A hook must not call Leave or Close, because they wait
+// for it.
+//
+// The returned function unregisters the hook. Adding or removing a hook has no effect once its
+// phase has begun.
 func (n *Node) OnLeave(p Phase, name string, task func(ctx context.Context) error) (cancel func()) {
 	t := &leaveTask{name, task}
 	n.phases.mu.Lock()

@@ -7,10 +7,10 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/core"
 )
 
-// Loading reports whether this node has yet to copy the cluster's replicated data and subscriptions,
-// after its start or a removal. Meanwhile it runs no entities. If copying makes no progress for a
-// minute, the node logs an error and stops waiting. Loading is always false on a node without these
-// services, and if n is nil. Any goroutine.
+// Loading reports whether this node is still copying the cluster's replicated data and
+// subscriptions after starting or rejoining. The node runs no entities during that time. If copying
+// makes no progress for a minute, the node logs an error and stops waiting. Loading is always false
+// for a nil node and for a node without these services. It is safe for concurrent use.
 func (h ServiceHandle) Loading() bool { return h.node != nil && h.node.loading.Load() }
 
 // beginLoading makes a new incarnation wait for its services' data.

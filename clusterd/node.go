@@ -30,7 +30,7 @@ import (
 type (
 	// Member is one member of the cluster as this node sees it.
 	Member = engine.Member
-	// Event is one change, or a Snapshot of everything.
+	// Event is a membership change, or a Snapshot of the whole membership.
 	Event = engine.Event
 	// Snapshot is everything this node knows of its cluster at one moment.
 	Snapshot = engine.Snapshot
@@ -38,7 +38,7 @@ type (
 	MemberChanged = engine.MemberChanged
 	// ReachabilityChanged reports that a member became unreachable or reachable.
 	ReachabilityChanged = engine.ReachabilityChanged
-	// LeaderChanged reports the leader that this node derives.
+	// LeaderChanged reports that this node considers a different member the leader.
 	LeaderChanged = engine.LeaderChanged
 	// ViewActive reports that a view is active; placement follows it.
 	ViewActive = engine.ViewActive
@@ -50,11 +50,18 @@ type (
 
 // View is the cluster as one node sees it.
 type View struct {
-	ClusterID string   // lower-case hexadecimal; "" before this node has joined
-	Leader    string   // address; "" while unknown
-	Converged bool     // the newest view known here is active
-	Members   []Member // sorted by address; without removed members
-	Branch    uint64   // grows when the cluster goes on without a quorum, see Node.Recover; 0 before
+	// ClusterID identifies the cluster, in lower-case hexadecimal. It is "" before this node has
+	// joined.
+	ClusterID string
+	// Leader is the leader's address, or "" if it is unknown.
+	Leader string
+	// Converged reports whether the newest view that this node knows is active.
+	Converged bool
+	// Members lists the members by address. Removed members are omitted.
+	Members []Member
+	// Branch starts at 0 and increases whenever the cluster continues without a quorum; see
+	// [Node.Recover].
+	Branch uint64
 }
 
 // Node is one running cluster node. Its methods may be called from any
@@ -157,9 +164,9 @@ type incarnation struct {
 // self is the incarnation that this node is now.
 func (n *Node) self() member.Node { return n.incarnation.Load().self }
 
-// Start binds cfg.Listen, installs the services and begins to join. It returns
-// as soon as the node listens; Ready waits until it is a member. ctx bounds
-// this call only. A faulty cfg is reported whole, every fault at once.
+// Start binds cfg.Listen, installs the services and begins joining the cluster. It returns as soon
+// as the node is listening; use [Node.Ready] to wait until it is a member. ctx applies only to this
+// call. If cfg is invalid, the error lists all of its problems.
 func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
@@ -327,7 +334,7 @@ func (n *Node) registerHandler(r *remote.Remote, service string) {
 	})
 }
 
-// Expose adds to Config.Expose. Any goroutine, also a service during Install.
+// Expose adds names to Config.Expose. A service may also call it during Install.
 func (n *Node) Expose(names ...string) {
 	if !n.started { // during Install
 		n.cfg.Expose = append(n.cfg.Expose, names...)
@@ -343,14 +350,14 @@ func newRand() *rand.Rand {
 	return rand.New(rand.NewPCG(binary.LittleEndian.Uint64(seed[:8]), binary.LittleEndian.Uint64(seed[8:])))
 }
 
-// Ready waits until this node is Up and has the cluster's replicated data and
-// subscriptions (see [ServiceHandle.Loading]); after a removal, until that holds again.
-// A cluster below Config.MinMembers shares no data yet, so there it only waits
-// until the node is Up.
+// Ready blocks until this node is Up and has copied the cluster's replicated data and
+// subscriptions. After a removal, it blocks until both are true again. A cluster with fewer than
+// Config.MinMembers members shares no data yet, so in that case Ready waits only until the node is
+// Up.
 //
-// It returns a *RefusedError when ctx ends while the cluster
-// refuses this node, a *WaitingError when ctx ends before, and Err or
-// ErrStopped when the node has ended.
+// If ctx is done first, Ready returns a [*RefusedError] if the cluster is refusing this node, and a
+// [*WaitingError] otherwise. If the node has stopped, it returns the result of [Node.Err], or
+// [ErrStopped] if that is nil.
 func (n *Node) Ready(ctx context.Context) error {
 	n.mu.Lock()
 	ready := n.ready
@@ -414,14 +421,14 @@ func (n *Node) whyStillJoining() string {
 	return why + "; it becomes Up by a view, which takes a quorum, and the members of each role that MinByRole asks for"
 }
 
-// System is the node's actor system.
+// System returns the node's actor system.
 func (n *Node) System() *actor.System { return n.sys }
 
-// Timing is the node's timing, for services whose own clocks must fit it.
+// Timing returns the node's membership timing, from which services can derive their own timeouts.
 func (n *Node) Timing() engine.Timing { return n.cfg.timing() }
 
-// Self is this node as a member; its Status is 0 before it has joined, and Removed once it knows
-// that it is out. Its UID changes when the node rejoins after a removal.
+// Self returns this node as a member. Its Status is 0 before the node has joined, and Removed once
+// the node has learned of its removal. Its UID changes when the node rejoins.
 func (n *Node) Self() Member {
 	inc := n.incarnation.Load()
 	m := n.member(inc.self)
@@ -442,9 +449,9 @@ func (n *Node) member(self member.Node) Member {
 	return Member{Node: self, Reachable: true, Info: now.info(n.kinds)}
 }
 
-// View is what this node knows of its cluster now. After a removal it is what the node knew last,
-// itself included, until it rejoins; [Node.Self] tells that it is out. The list of members is the
-// caller's; the lists within a member's Info are shared, and must not be changed.
+// View returns this node's current view of the cluster. Between a removal and the rejoin it returns
+// the last known view, which still includes this node; use [Node.Self] to detect the removal. The
+// caller may modify the Members slice, but not the slices within a member's Info, which are shared.
 func (n *Node) View() View {
 	s := n.hub.snapshot()
 	return View{
@@ -456,10 +463,10 @@ func (n *Node) View() View {
 	}
 }
 
-// Events returns a Snapshot, then every change in the order in which it
-// happened here, until ctx ends or the node has ended. A reader that falls far
-// behind gets a new Snapshot in place of what it missed; it never holds up the
-// node. Lists of members are the reader's, as with [Node.View].
+// Events yields a [Snapshot] and then every change in the order in which this node observed it,
+// until ctx is done or the node stops. A slow reader never blocks the node: if it falls far behind,
+// it receives a new Snapshot instead of the missed events. The reader may modify member slices, as
+// described at [Node.View].
 func (n *Node) Events(ctx context.Context) iter.Seq[Event] { return n.hub.events(ctx) }
 
 // clusterSighting is the latest report of another cluster of the same name.
@@ -469,8 +476,7 @@ type clusterSighting struct {
 }
 
 // OtherCluster returns the latest report of a separate cluster, if it is at most a minute old. The
-// report is dropped when this node rejoins, or the member that it names joins this cluster. Any
-// goroutine.
+// report is discarded when this node rejoins, or when the reported member joins this cluster.
 func (n *Node) OtherCluster() (e SeparateClusterDetected, ok bool) {
 	other := n.otherCluster.Load()
 	if other == nil || time.Since(other.at) > reportTTL {
@@ -479,12 +485,12 @@ func (n *Node) OtherCluster() (e SeparateClusterDetected, ok bool) {
 	return other.event, true
 }
 
-// Done is closed when the node has ended: it left, was closed, or was removed
-// and does not rejoin (see Config.StopWhenRemoved).
+// Done returns a channel that is closed when the node has stopped, because it left, was closed, or
+// was removed and does not rejoin (see Config.StopWhenRemoved).
 func (n *Node) Done() <-chan struct{} { return n.done }
 
-// Err tells why the node has ended, once Done is closed: nil when it left or
-// was closed, ErrRemoved when it was removed.
+// Err returns [ErrRemoved] if the node stopped because it was removed. It returns nil if the node
+// left or was closed, or if Done is not yet closed.
 func (n *Node) Err() error {
 	if !isClosed(n.done) {
 		return nil

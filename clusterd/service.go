@@ -21,9 +21,9 @@ type Service interface {
 	Install(n *Node) error
 }
 
-// Attached is the node's side of a service that follows views and talks with
-// its counterparts on other nodes. Its methods are called on the node's
-// goroutine, one at a time, and must not block unless they say so.
+// Attached is implemented by a service that follows membership views and exchanges messages with
+// its counterparts on other nodes; see [ServiceHandle.Attach]. Its methods are called on the node's
+// goroutine, one at a time. Only Removed and Stop may block.
 type Attached interface {
 	// ViewActive delivers each view that becomes active here, in order.
 	ViewActive(v ViewActive)
@@ -32,29 +32,32 @@ type Attached interface {
 	Receive(from member.Node, payload []byte)
 	// SendFailed reports that a posted message probably did not arrive.
 	SendFailed(to member.Node, payload []byte, err error)
-	// Leaving asks the service to hand over what it has. It follows the
-	// ViewActive in which this node is Leaving; ServiceHandle.Drained is the answer.
+	// Leaving asks the service to hand off its work. It is called after the ViewActive in which
+	// this node is Leaving. The service calls [ServiceHandle.Drained] when it has finished.
 	Leaving()
 	// Fenced reports that the node has lost or regained its lease: hosted actors pause or resume. The
 	// call may come late, so the service must still check [Node.MayAct] before each message.
 	Fenced(fenced bool)
-	// Tick is called when the time that it last returned is due, and after ServiceHandle.Poke. Returning zero
-	// schedules no call. It may also be called at other times.
+	// Tick is called at the time that it last returned, and after [ServiceHandle.Poke]. The zero
+	// time schedules no call. Tick may also be called at other times.
 	Tick(now time.Time) (next time.Time)
-	// Removed reports that the cluster has removed this incarnation. The service must stop at once
-	// what may run only once, and forget what it owned: others run that now. Messages for other nodes
-	// may wait for the next view. Removed may block until running handlers return or ctx ends. An
-	// error ends the node, since a running entity must not survive into the next incarnation. After
-	// nil the service serves that incarnation, whose UID is System.UID by the next call.
+	// Removed reports that the cluster has removed this incarnation of the node. Other nodes have
+	// taken over, so the service must immediately stop all work that has to be unique, and drop its
+	// ownership state. It may keep outgoing messages until the next view.
+	//
+	// Removed may block until running handlers return or ctx is done. Returning an error stops the
+	// node, because a running entity must not survive into the next incarnation. After it returns
+	// nil, all further calls belong to the next incarnation, whose UID System.UID returns.
 	Removed(ctx context.Context) error
-	// Stop ends what the service runs; ctx bounds the wait. Like Removed it may
-	// block, and nothing is called after it.
+	// Stop stops the service, and may block until ctx is done. No method is called after it.
 	Stop(ctx context.Context)
 }
 
-// Starting is an [Attached] service that may still wait for other nodes after its own is Up.
+// Starting is implemented by an [Attached] service that may still be waiting for other nodes after
+// its own node is Up.
 type Starting interface {
-	// Waiting returns what the service waits for, and the remedy; "" = it is ready. Any goroutine.
+	// Waiting describes what the service is waiting for and how to fix that, or returns "" if the
+	// service is ready. It must be safe for concurrent use.
 	Waiting() string
 }
 
@@ -84,8 +87,7 @@ const memberService = "member"
 // errStarted is returned by calls that belong into a service's Install.
 var errStarted = errors.New("clusterd: only possible while services are being installed")
 
-// Host publishes in the member record that this node hosts entities of kind.
-// For services, during Install.
+// Host announces to all members that this node hosts entities of kind. Call it during Install.
 func (h ServiceHandle) Host(kind string) error {
 	n := h.node
 	if n.started {
@@ -101,8 +103,8 @@ func (h ServiceHandle) Host(kind string) error {
 	return nil
 }
 
-// PublishMeta adds a pair to what this node shows to all members, as Config.Meta does
-// and within its limit. For services, during Install.
+// PublishMeta adds a key-value pair to Config.Meta, which is published to all members. The pair
+// counts toward the size limit of Meta. Call it during Install.
 func (h ServiceHandle) PublishMeta(key, value string) error {
 	n := h.node
 	if n.started {
@@ -130,10 +132,10 @@ func (n *Node) republish() {
 	}
 }
 
-// Compare makes the cluster refuse a node whose value for key differs; the refusal names both
-// values. A node without the key, which lacks the service or runs an older release, is admitted.
-// Use it for settings on which nodes must agree so as not to lose or duplicate state. For services,
-// during Install; a key is like "durable.shards".
+// Compare makes the cluster refuse a node that has a different value for key, with an error that
+// names both values. A node without the key, because it lacks the service or runs an older release,
+// is admitted. Use it for settings on which nodes must agree to avoid losing or duplicating state.
+// Prefix the key with the service's name, as in "durable.shards". Call it during Install.
 func (h ServiceHandle) Compare(key, value string) error {
 	n := h.node
 	if n.started {
@@ -146,8 +148,7 @@ func (h ServiceHandle) Compare(key, value string) error {
 	return nil
 }
 
-// Attach installs s under a name that its counterparts on other nodes share.
-// For services, during Install.
+// Attach registers s under name, which must be the same on all nodes. Call it during Install.
 func (h ServiceHandle) Attach(name string, s Attached) error {
 	n := h.node
 	if n.started {
@@ -166,8 +167,9 @@ func (h ServiceHandle) Attach(name string, s Attached) error {
 	return nil
 }
 
-// Attachment returns the service attached under name, or nil. n may be nil, since a test may run an
-// actor without a node. Any goroutine after Start; the installing one before.
+// Attachment returns the service that is attached under name. It returns nil if there is none, or
+// if the node is nil. It is safe for concurrent use once [Start] has returned; before that, only
+// the goroutine that calls Install may use it.
 func (h ServiceHandle) Attachment(name string) Attached {
 	if h.node == nil {
 		return nil
@@ -187,21 +189,23 @@ func (n *Node) attachment(name string) *attachment {
 	return nil
 }
 
-// Post sends a control message to the same service on another member. It never
-// blocks; what cannot arrive comes back by SendFailed. Any goroutine, but not during Install.
+// Post sends a control message to the named service on another member. It never blocks, and reports
+// undeliverable messages to [Attached.SendFailed]. It is safe for concurrent use, but must not be
+// called during Install.
 func (h ServiceHandle) Post(to member.Node, service string, payload []byte) {
 	h.node.incarnation.Load().remote.Post(remote.Node(to), service, payload)
 }
 
-// Poke asks for a Tick of the service soon. Any goroutine.
+// Poke schedules a call of the named service's Tick method. It is safe for concurrent use.
 func (h ServiceHandle) Poke(service string) { h.node.inbox.Put(tickRequest{service}, 0) }
 
-// Drained reports that the service has finished its hand-off. Any goroutine, after
-// Attached.Leaving.
+// Drained reports that the named service has finished the hand-off that [Attached.Leaving]
+// requested. It is safe for concurrent use.
 func (h ServiceHandle) Drained(service string) { h.node.inbox.Put(serviceDrained{service}, 0) }
 
-// RequireMessageSize returns an error if Config.Transport limits messages to fewer bytes. Services
-// call it during Install, since they would wait for ever for dropped messages.
+// RequireMessageSize returns an error if Config.Transport limits messages to less than the given
+// size. A service calls it during Install so that it fails early instead of waiting forever for
+// messages that the transport drops.
 func (h ServiceHandle) RequireMessageSize(bytes int) error {
 	if limit := h.node.cfg.Transport.MaxMessage; limit != 0 && limit < bytes {
 		return fmt.Errorf("the transport's MaxMessage is %d, want at least %d", limit, bytes)

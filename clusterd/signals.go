@@ -17,12 +17,13 @@ const signalDebounce = 100 * time.Millisecond
 // brokenPipe is never read. signal.Ignore is not used, since child processes would inherit it.
 var brokenPipe = make(chan os.Signal, 1)
 
-// UntilSignal returns a context that ends with ctx or the first SIGINT or SIGTERM, and a channel
-// that is closed at the second signal. release stops handling them. It is for programs that do more
-// at a signal than [Node.Run].
+// UntilSignal returns a context that is canceled with ctx or by the first SIGINT or SIGTERM, and a
+// channel that is closed by the second signal. Call release to stop handling the signals. Use it in
+// programs that need more control over shutdown than [Node.Run] gives.
 //
-// It also catches SIGPIPE from then on. A write to a broken pipe, such as that of a crashed log
-// collector, returns an error and does not end the program.
+// UntilSignal also catches SIGPIPE for the rest of the process's life. A write to a broken pipe,
+// such as that of a crashed log collector, then returns an error instead of terminating the
+// program.
 func UntilSignal(ctx context.Context) (first context.Context, second <-chan struct{}, release func()) {
 	signal.Notify(brokenPipe, syscall.SIGPIPE)
 	signals := make(chan os.Signal, 2)
@@ -56,14 +57,15 @@ func watchSignals(ctx context.Context, signals <-chan os.Signal) (first context.
 	return first, again, sync.OnceFunc(func() { close(stop); <-done; cancel() })
 }
 
-// Run waits for the end of the node, for the last line of main. SIGINT, SIGTERM
-// or the end of ctx make it leave within Config.LeaveTimeout; a second signal
-// stops it at once. It returns Err, or why the leave was cut short:
-// context.DeadlineExceeded after LeaveTimeout, ErrInterrupted at a second signal.
+// Run blocks until the node stops, and is usually the last call in main. On SIGINT or SIGTERM, or
+// when ctx is done, the node leaves gracefully within Config.LeaveTimeout. A second signal stops it
+// immediately. Run returns [context.DeadlineExceeded] if the leave timed out, [ErrInterrupted]
+// after a second signal, and otherwise the result of [Node.Err].
 //
-// SIGHUP is left to the program, since many reload at it. Unhandled, it ends the process like a
-// crash. To leave when the terminal is closed, pass the context of [signal.NotifyContext] for
-// SIGHUP, unless [signal.Ignored] reports that the program runs under nohup.
+// Run does not handle SIGHUP, which many programs use to reload their configuration. An unhandled
+// SIGHUP terminates the process like a crash. To leave gracefully when the terminal is closed, pass
+// a context from [signal.NotifyContext] for SIGHUP, unless [signal.Ignored] reports that the
+// program runs under nohup.
 func (n *Node) Run(ctx context.Context) error {
 	if n.cfg.Harness.Gate != nil { // package signal crashes in virtual time
 		return n.run(ctx, nil)

@@ -9,15 +9,16 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// KeepsData declares that a service keeps data here, on disk or in memory, that the cluster must
-// not lose. id identifies the whole data set: it is chosen at creation, is equal on all its nodes,
-// and never changes. The node joins no cluster with another id for that service. Two such clusters
-// stay separate, whichever is older: see [SeparateClusterDetected]. Only Node.Yield gives up the
-// data of one.
+// KeepsData declares that a service holds data on this node, on disk or in memory, that the cluster
+// must not lose. id identifies the whole data set: it is chosen when the data is created, is the
+// same on all nodes, and never changes. The node does not join a cluster that has a different id
+// for the service. Two such clusters stay separate, regardless of their age, until [Node.Yield]
+// abandons the data of one; see [SeparateClusterDetected].
 //
-// A service calls it during Install if it finds data, so that the node knows before it joins.
-// Otherwise it calls it from any goroutine once it has data. service and id are 1 to 64 letters,
-// digits, '-', '_' or '.'. Once [ServiceHandle.DataGivenUp] is true it has no effect.
+// A service that finds existing data calls KeepsData during Install, before the node joins.
+// Otherwise it calls KeepsData from any goroutine once it has data. service and id must be 1 to 64
+// letters, digits, '-', '_' or '.'. The call has no effect once [ServiceHandle.DataGivenUp] is
+// true.
 func (h ServiceHandle) KeepsData(service, id string) error { return h.node.keepsData(0, service, id) }
 
 // keepsData is KeepsData for a given value of dataGeneration.
@@ -36,9 +37,9 @@ func (n *Node) keepsData(generation int, service, id string) error {
 	return nil
 }
 
-// ClusterHasData reports whether this node has seen a member declare data of a service with
-// [ServiceHandle.KeepsData]. That stays true after the member is removed, but not once this node restarts or
-// rejoins. Any goroutine.
+// ClusterHasData reports whether this node has seen any member call [ServiceHandle.KeepsData] for
+// the service. The result stays true after that member is removed, until this node restarts or
+// rejoins. It is safe for concurrent use.
 func (h ServiceHandle) ClusterHasData(service string) bool {
 	stores := h.node.clusterData.Load()
 	return stores != nil && stores.Has(service)
@@ -76,10 +77,10 @@ func (n *Node) giveUpData() {
 	}
 }
 
-// DataGivenUp reports whether an operator gave up the data declared by KeepsData, to join this
-// node's current cluster: see Node.Yield. A service then neither uses nor changes that data.
-// Package ring keeps using its data unless a member has another ring. A durable host that had none
-// adopts this cluster's store. Any goroutine.
+// DataGivenUp reports whether an operator used [Node.Yield] to abandon the data declared by
+// KeepsData and join the current cluster. A service must then neither use nor change that data. As
+// exceptions, package ring keeps using its data unless a member has a different ring, and a durable
+// host without data joins the current cluster's store. It is safe for concurrent use.
 func (h ServiceHandle) DataGivenUp() bool { return h.node.dataGivenUp.Load() }
 
 // info returns the member.Info that this node publishes.

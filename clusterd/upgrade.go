@@ -17,20 +17,21 @@ import (
 // kind of stored record, follows ViewActive.Finalized and [Node.Finalized], which an
 // operator raises.
 
-// FinalizeUpgrade finalizes the newest protocol version that all members speak. Once every member
-// runs the new release, that ends the upgrade: nodes store data that the previous release cannot
-// read, and its nodes are refused. Until then any node may roll back. It applies to joining nodes
-// too and, if data is stored, survives a restart of all nodes.
+// FinalizeUpgrade finalizes the newest protocol version that all members support. Once every member
+// runs the new release, this completes the upgrade: nodes begin to store data that the previous
+// release cannot read, and nodes of that release are refused. Until then any node can be rolled
+// back. The finalized version also applies to nodes that join later and, if the cluster stores
+// data, survives a full restart.
 //
-// A program may call it at each start. During a rolling upgrade from version 2 it finalizes only that
-// version, so call it again afterwards; [Node.Finalized] reports the result. Before this node has
-// joined, it returns nil without effect if its stored data has version 2 or later.
+// Call it on any one member. It returns nil once the cluster has agreed. It is idempotent, so a
+// program may call it at every start. During a rolling upgrade from version 2 it finalizes only
+// version 2, so call it again afterwards; [Node.Finalized] reports the result. Before this node has
+// joined, it does nothing and returns nil if the stored data has version 2 or later.
 //
-// Call it on any one member. It returns nil once the cluster has agreed; calling it
-// again does no harm. Errors: one that names the members that speak only version 1,
-// whereupon nothing has changed; ErrNotMember, ErrStopped, ctx's, after which
-// it may still take effect. While this node hears no quorum it waits and requests nothing,
-// so a call that ends before the quorum is back has no effect later.
+// If some members support only version 1, it changes nothing and returns an error that names them.
+// It may also return [ErrNotMember], [ErrStopped] or the context's error. After a context error the
+// request may still take effect. However, FinalizeUpgrade makes no request while this node has no
+// quorum, so a call that gives up before the quorum returns has no later effect.
 func (n *Node) FinalizeUpgrade(ctx context.Context) error {
 	const verb = "finalize upgrade"
 	for range n.Events(ctx) {
@@ -63,14 +64,14 @@ func (n *Node) versionToFinalize() uint32 {
 	return min(version, n.maxProtocol())
 }
 
-// Finalized returns the finalized protocol version as far as this node knows: see
-// [Node.FinalizeUpgrade]. The first release has 1. It never decreases while the node runs. Services
-// must not store formats of a newer version.
+// Finalized returns the finalized protocol version as far as this node knows; see
+// [Node.FinalizeUpgrade]. Versions start at 1, and the result never decreases while the node runs.
+// Services must not store data in the format of a newer version.
 func (n *Node) Finalized() uint32 { return max(1, n.finalized.Load()) }
 
-// RequireProtocol declares that this node's stored data needs a finalized protocol version. The
-// cluster that it joins finalizes that version too. It fails if this release does not speak it. For
-// services, during Install.
+// RequireProtocol declares that this node's stored data requires the given protocol version to be
+// finalized. The cluster that the node joins finalizes that version too. It returns an error if
+// this release does not support the version. Call it during Install.
 func (h ServiceHandle) RequireProtocol(version uint32) error {
 	n := h.node
 	if n.started {

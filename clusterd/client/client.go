@@ -22,8 +22,8 @@ import (
 	"github.com/pando-go/pando/remote"
 )
 
-// ErrNoGateway is returned when no node answers. They are down or unreachable, lack a [Gateway], or
-// have another cluster name, secret or CA. Refusals are logged.
+// ErrNoGateway is returned when no node responds. The nodes may be down or unreachable, lack a
+// [Gateway], or use a different cluster name, secret or CA. Refused connections are logged.
 var ErrNoGateway = errors.New("client: no node answers")
 
 var errClosed = fmt.Errorf("client: closed: %w", actor.ErrStopped)
@@ -35,14 +35,16 @@ type Config struct {
 	// Nodes are the addresses of some members. One running member is enough, since the client learns
 	// the others from it. Required.
 	Nodes []string
-	// ID identifies this client to the members. A client that restarts with the same ID replaces its
-	// predecessor, and messages in transit to that are dropped. Default: a unique ID.
+	// ID identifies this client to the members. A client that restarts with the same ID replaces
+	// its predecessor, and messages in transit to the predecessor are dropped. By default a unique
+	// ID is generated.
 	ID string
-	// Transport has the TLS, Secrets and Codecs of the members, among others.
+	// Transport configures the connection. Its TLS, Secrets and Codecs must be compatible with
+	// those of the members.
 	Transport remote.Config
 }
 
-// Client is a program's access to a cluster.
+// Client is a connection to a cluster from a program that is not a member.
 type Client struct {
 	sys          *actor.System
 	remote       atomic.Pointer[remote.Remote]
@@ -69,8 +71,8 @@ type Client struct {
 	failures        int      // consecutive failovers; logged at each power of two
 }
 
-// Connect returns once a member has answered. ctx bounds this call only; when it ends
-// before, the error is [ErrNoGateway].
+// Connect connects to a cluster and returns once a member has replied. If ctx is done first, the
+// error matches [ErrNoGateway]. ctx applies only to this call.
 func Connect(ctx context.Context, cfg Config) (*Client, error) {
 	if cfg.Name == "" || len(cfg.Nodes) == 0 {
 		return nil, errors.New("client: Name and Nodes are required")
@@ -141,7 +143,7 @@ func start(cfg Config) (*Client, error) {
 	return c, nil
 }
 
-// System returns the client's actor system, which makes entity refs and runs subscribers.
+// System returns the client's actor system. Use it to create entity refs and to spawn subscribers.
 func (c *Client) System() *actor.System { return c.sys }
 
 // closeTimeout is how long Close waits for what is still to be sent.

@@ -1,38 +1,41 @@
-// Package client connects a program to a cluster without making it a member: a web front end, a
-// job, a test.
+// Package client connects a program, such as a web front end, batch job or test, to a cluster
+// without making it a member.
 //
-//	c, err := client.Connect(ctx, client.Config{Name: "hello", Nodes: []string{"10.0.0.1:7001", "10.0.0.2:7001"}})
+//	c, err := client.Connect(ctx, client.Config{Name: "bank", Nodes: []string{"10.0.0.1:7001", "10.0.0.2:7001"}})
 //	…
 //	defer c.Close()
-//	sum, err := actor.Ask[*wrapperspb.Int64Value](ctx, Counter.Ref(c.System(), "visits").With(one))
-//	err = client.Publish(c, News, hello)
+//	balance, err := actor.Ask[*bankpb.Balance](ctx, Account.Ref(c.System(), "ada").With(deposit))
+//	client.Publish(c, Deposits, deposit)
 //
-// Refs of entities, durable ones too, are made with [Client.System] and work as on a node.
-// A client has one connection, which it opens itself: it needs no port that others can dial.
-// It leads to one member, the gateway, which passes on what the client sends, and what others
-// answer. Before the gateway leaves, or when it is silent or reaches no quorum, another member
-// that can be reached takes its place. The members have [Gateway] among their services.
+// Refs to entities, including durable ones, are created with [Client.System] and work as they do on
+// a node. A client opens one outgoing connection and needs no listening port. It connects to one
+// member, its gateway, which relays messages and replies. The client switches to another reachable
+// member when its gateway is about to leave, stops responding or loses its quorum. Members must
+// list [Gateway] among their services.
 //
-// A client has no part in the membership: no heartbeats, no gossip, no view, and nobody
-// waits for it when it goes.
+// A client does not take part in the membership protocol. It sends no heartbeats or gossip and
+// appears in no view, so the cluster does not wait for it when it exits.
 //
 // # Concurrency
 //
-// Everything may be used from any goroutine.
+// All functions and methods are safe for concurrent use.
 //
-// # Not promised
+// # Limits
 //
-// Delivery: a message in transit through a gateway that dies, or to an entity whose node dies, is
-// lost. An ask fails with [actor.ErrNodeRemoved] when the cluster has removed that node, or times
-// out if that notice is lost too. Messages of one client to one entity stay in order as long as the
-// gateway is the same. Any member can reply to a client's actor, and send to it as the sender of a
-// message. The text of its ref works only at the gateway. No member can watch it.
+// A message in transit is lost if the gateway or the entity's node crashes. An ask fails with
+// [actor.ErrNodeRemoved] once the cluster has removed that node, or times out if that notification
+// is lost too. Messages from one client to one entity stay in order as long as the gateway does not
+// change.
 //
-// That a slow client gets all that is published. Its gateway keeps 16 MiB for each subscription, and
-// a send queue for each client. More become dead letters there. Ref.Send waits only for the queue
-// to the gateway. A leaving gateway waits 2 s at most for that queue, and not for messages over
-// 64 KiB: on a slow link the rest become dead letters.
+// Any member can reply to a client's actor, and can send to it through the sender of a message. The
+// text form of the actor's ref works only on the gateway, and members cannot watch the actor.
 //
-// That subscriptions outlast a send queue of more than 5 s. Pings wait in it too, so the
-// gateway ends the subscriptions, and the next ping makes them again.
+// A slow client may miss published messages. The gateway buffers 16 MiB per subscription and has a
+// send queue per client; further messages become dead letters on the gateway. Ref.Send waits only
+// for the queue to the gateway. A leaving gateway waits at most 2 s for that queue to drain, and
+// does not wait for messages over 64 KiB, so on a slow link the remaining messages become dead
+// letters.
+//
+// Keepalive pings share the send queue. If the queue delays them by more than 5 s, the gateway
+// cancels the client's subscriptions, and the next ping restores them.
 package client

@@ -60,7 +60,7 @@ const sessionTimeout = 5 * pingEvery
 // leavePrefix is the id by which a leaving gateway asks its clients to ping it at once.
 const leavePrefix = "$gateway-leaves/"
 
-// Gateway is a service for clusterd.Config.Services that lets clients connect to this node. It
+// Gateway returns a service for clusterd.Config.Services that lets clients connect to the node. It
 // accepts any client that passes the node's certificate and secret checks.
 func Gateway() clusterd.Service { return service{} }
 

@@ -18,9 +18,10 @@ import (
 // Publish is [pubsub.Topic.Publish] for a client.
 func Publish[M any](c *Client, t pubsub.Topic[M], m M) { c.send("publish", t.Name(), m) }
 
-// Subscribe subscribes an actor of the client's system to a topic, until it stops or [Unsubscribe]
-// is called. It returns once a gateway has accepted or refused. If ctx ends first, the subscription
-// remains, and begins with the next gateway.
+// Subscribe subscribes an actor of the client's system to a topic until the actor stops or
+// [Unsubscribe] is called. It returns once a gateway has accepted or refused the subscription. If
+// ctx is done first, the subscription stays registered and takes effect when a gateway becomes
+// available.
 func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who actor.Ref[M], opts ...pubsub.Option) error {
 	s := subscription{Topic: t.Name(), Group: pubsub.GroupOf(opts...), Actor: who.PID().GetId()}
 	if err := topicname.Check(s.Topic, s.Group); err != nil { // a ping may not be able to carry it

@@ -1,5 +1,5 @@
-// Package pubsub is distributed publish-subscribe: a message published on one node reaches the
-// subscribers of its topic on all nodes of the cluster.
+// Package pubsub provides distributed publish-subscribe. A message that is published on one node
+// reaches the subscribers of its topic on all nodes of the cluster.
 //
 //	var Prices = pubsub.NewTopic[*shoppb.Price]("prices")
 //
@@ -10,24 +10,26 @@
 //	err = Prices.Subscribe(node, ref)   // until the actor stops
 //	err = Prices.Publish(node, price)   // on any node
 //
-// Declaring a topic needs no node, and its name may be computed at run time. Each node knows all
-// subscriptions, and sends one message to each node with subscribers, however many it has. A group
-// ([InGroup]) gets each message once. [Topic.Members] lists the subscribers, so a topic is also a
-// registry. A [Router] distributes messages among them.
+// A topic can be declared without a node, and its name may be computed at run time. Every node
+// knows all subscriptions, and sends a single copy of a message to each node that has subscribers.
+// Within a group ([InGroup]), only one subscriber receives each message. [Topic.Members] lists the
+// subscribers, so a topic can also serve as a registry, and a [Router] distributes messages among
+// them.
 //
 // # Concurrency
 //
-// Everything may be used from any goroutine, and nothing blocks: a message is put into
-// the subscriber's mailbox, and a slow subscriber delays nobody. Give it a bounded mailbox
-// if it may fall behind.
+// All functions and methods are safe for concurrent use, and none of them blocks. Messages are
+// queued in each subscriber's mailbox, so a slow subscriber does not delay publishers or other
+// subscribers. Give it a bounded mailbox if it may fall behind.
 //
-// # Promises
+// # Guarantees
 //
-// What one goroutine publishes to a topic arrives in order at each subscriber, at most once.
+// Messages that one goroutine publishes to a topic reach each subscriber in order, at most once.
 //
-// # Not promised
+// # Limits
 //
-// Delivery is not guaranteed. A subscription takes some milliseconds to reach all nodes, and no message
-// crosses a network partition. In a group the order may change while members come and go. An entity
-// that subscribes at each start may, around a move, miss messages or get them twice or out of order.
+// Delivery is not guaranteed. A subscription takes a few milliseconds to reach all nodes, and
+// messages do not cross a network partition. Messages to a group may be reordered while members
+// join or leave. An entity that subscribes at every start may see missing, duplicate or reordered
+// messages when it moves.
 package pubsub

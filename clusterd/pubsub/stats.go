@@ -15,10 +15,10 @@ type Stats struct{ Topics, Subscriptions int }
 type TopicStats struct {
 	Topic       string `json:"topic"`
 	Subscribers int    `json:"subscribers"`
-	Groups      int    `json:"groups"` // see InGroup
+	Groups      int    `json:"groups"` // number of groups; see InGroup
 }
 
-// StatsOf returns a node's counts, or [ErrNotInstalled]. Any goroutine.
+// StatsOf returns the counts that n knows, or [ErrNotInstalled].
 func StatsOf(n *clusterd.Node) (Stats, error) {
 	h, err := mediatorOf(n)
 	if err != nil {
@@ -29,8 +29,8 @@ func StatsOf(n *clusterd.Node) (Stats, error) {
 	return Stats{Topics: len(h.topics), Subscriptions: h.total}, nil
 }
 
-// Largest returns up to most topics, by descending number of subscribers. It visits all topics. Errors:
-// [ErrNotInstalled].
+// Largest returns the topics with the most subscribers in descending order, limited to the given
+// number. It scans all topics. The only possible error is [ErrNotInstalled].
 func Largest(n *clusterd.Node, most int) ([]TopicStats, error) {
 	h, err := mediatorOf(n)
 	if err != nil {

@@ -14,16 +14,17 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/topicname"
 )
 
-// The errors of this package, beside clusterd.ErrStopped.
+// Errors returned by this package, in addition to clusterd.ErrStopped.
 var (
-	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
+	// ErrNotInstalled means that [Host] is missing from clusterd.Config.Services.
 	ErrNotInstalled = errors.New("pubsub: not installed on this node: add pubsub.Host to Services")
-	// ErrBadName: a topic has 1 to 512 bytes of UTF-8, a group up to 128, without zero bytes.
+	// ErrBadName means that a name is invalid. A topic name must be 1 to 512 bytes of UTF-8, and a
+	// group name at most 128 bytes. Neither may contain zero bytes.
 	ErrBadName = topicname.ErrBad
-	// ErrFull: this node's subscriptions and replicated data have reached 1 GiB.
+	// ErrFull means that this node's subscriptions and replicated data have reached 1 GiB.
 	ErrFull = gossipstore.ErrFull
-	// ErrNotLocal: an actor must subscribe on its own node. An entity subscribes with the ref of its
-	// Context, for as long as it runs.
+	// ErrNotLocal means that the subscriber is not an actor of this node. An entity subscribes with
+	// its Context.Self, and the subscription lasts until that instance stops.
 	ErrNotLocal = errors.New("pubsub: the subscriber does not run on this node")
 )
 
@@ -42,11 +43,11 @@ type Option func(*subscription)
 
 type subscription struct{ topic, group, ref string }
 
-// InGroup subscribes as a member of a group, of which only one member gets each message. A name has up
-// to 128 bytes; "" = no group.
+// InGroup subscribes as a member of the named group. Each message is delivered to only one member
+// of a group. The name may have up to 128 bytes, and an empty name means no group.
 func InGroup(name string) Option { return func(s *subscription) { s.group = name } }
 
-// GroupOf returns the group that options name; "" = none.
+// GroupOf returns the group that opts select, or "" if there is none.
 func GroupOf(opts ...Option) string {
 	var s subscription
 	for _, o := range opts {
@@ -105,8 +106,8 @@ func (t Topic[M]) Publish(n *clusterd.Node, m M) error {
 // Member is a subscriber.
 type Member[M any] struct {
 	Ref       actor.Ref[M]
-	Node      string // its address
-	Group     string // "" = none
+	Node      string // address of the subscriber's node
+	Group     string // "" if the subscriber is not in a group
 	Reachable bool
 }
 
@@ -149,7 +150,7 @@ func parseSubscription(e *gossipstore.Entry) (s subscription, ok bool) {
 	return subscription{topic, group, ref}, ok
 }
 
-// Host is a service for clusterd.Config.Services: this node publishes and subscribes.
+// Host returns a service for clusterd.Config.Services that lets the node publish and subscribe.
 func Host() clusterd.Service { return host{} }
 
 type host struct{}

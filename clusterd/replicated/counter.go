@@ -9,10 +9,13 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 )
 
-// Counter is a number to which all nodes can add concurrently. Each run of a node adds to its own part.
-// The oldest node that reads or adds folds in the parts of former runs, which takes it half an hour;
-// until then they accumulate. So a node cut off for over half an hour may lose what it added meanwhile,
-// and logs that. Right after another long partition, 20 minutes suffice.
+// Counter is an integer to which all nodes can add concurrently. Each node process adds to its own
+// partial sum. The oldest node that uses the counter merges the partial sums of former processes
+// after half an hour; until then they accumulate.
+//
+// As a result, a node that is partitioned for more than half an hour may lose the additions it made
+// during that time, and logs the loss. Directly after another long partition, this can happen after
+// 20 minutes.
 type Counter struct{ table string }
 
 // NewCounter returns the counter with the given name.

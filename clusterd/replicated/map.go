@@ -11,8 +11,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 )
 
-// Map is a map that every node has. V is a protobuf message, a string, a []byte, or
-// whatever encoding/json can write and read: of a struct, its exported fields.
+// Map is a map with string keys that is replicated to every node. V may be a protobuf message, a
+// string, a []byte, or any type that encoding/json can encode and decode. Only the exported fields
+// of a struct are replicated.
 type Map[V any] struct {
 	table string
 	merge func(a, b V) V
@@ -74,8 +75,8 @@ type MapAt[V any] struct {
 	err    error
 }
 
-// Set writes a value on this node at once, and replicates it in the background. Errors: [ErrFull],
-// [ErrTooLarge], [ErrNotInstalled], clusterd.ErrStopped, or an encoding error.
+// Set writes a value on this node immediately and replicates it in the background. It may return
+// [ErrFull], [ErrTooLarge], [ErrNotInstalled], clusterd.ErrStopped or an encoding error.
 func (a MapAt[V]) Set(key string, v V) error {
 	text, err := encode(v)
 	if err != nil {
@@ -97,13 +98,14 @@ func (a MapAt[V]) write(w gossipstore.Write) error {
 	return a.tables.Write(w)
 }
 
-// SetAt is [MapAt.Set], but waits until enough members for the level have the value or a newer one, on
-// disk if they use [StoredIn]. If ctx ends first, the write is not undone and still replicates.
+// SetAt is like [MapAt.Set], but waits until as many members as level requires have the value or a
+// newer one. Members that use [StoredIn] must have it on disk. If ctx is done first, the write is
+// not undone and continues to replicate.
 func (a MapAt[V]) SetAt(ctx context.Context, level Level, key string, v V) error {
 	return a.await(ctx, level, key, a.Set(key, v))
 }
 
-// DeleteAt is [MapAt.Delete] with a level, as [MapAt.SetAt].
+// DeleteAt is like [MapAt.Delete], but waits for level as [MapAt.SetAt] does.
 func (a MapAt[V]) DeleteAt(ctx context.Context, level Level, key string) error {
 	return a.await(ctx, level, key, a.Delete(key))
 }
@@ -115,9 +117,9 @@ func (a MapAt[V]) await(ctx context.Context, level Level, key string, err error)
 	return a.tables.AwaitWrite(ctx, a.m.table, key, gossipstore.Level(level))
 }
 
-// Get returns the value that this node has. All readers share it: copy what you change.
-// A value that cannot be decoded as a V is logged, and ok is false. [MapAt.GetAt] with [Local] tells it
-// from a missing key.
+// Get returns this node's value for key. The value is shared with other readers, so copy it before
+// modifying it. If it cannot be decoded as a V, Get logs the error and ok is false. Use
+// [MapAt.GetAt] with [Local] to distinguish that from a missing key.
 func (a MapAt[V]) Get(key string) (v V, ok bool) {
 	v, ok, _ = a.get(key)
 	return v, ok
@@ -147,8 +149,8 @@ func (a MapAt[V]) GetAt(ctx context.Context, level Level, key string) (v V, ok b
 	return a.get(key)
 }
 
-// All returns the keys and values of this moment, in no particular order. It logs and skips values that
-// cannot be decoded.
+// All iterates over a snapshot of the keys and values, in no particular order. It logs and skips
+// values that cannot be decoded.
 func (a MapAt[V]) All() iter.Seq2[string, V] {
 	return func(yield func(string, V) bool) {
 		var all []*gossipstore.Entry
@@ -165,16 +167,17 @@ func (a MapAt[V]) All() iter.Seq2[string, V] {
 type Change[V any] struct {
 	Key     string
 	Value   V    // zero if Deleted
-	Deleted bool // the key is gone
-	// Lost means that Value was written on this node and then discarded. The node was cut off for over
-	// some minutes, so its writes could not be told from entries deleted meanwhile. Write it again if
-	// it still matters. Deletions are discarded without notice: the old value comes back.
+	Deleted bool // the key was deleted
+	// Lost means that Value was written on this node and later discarded. The node was partitioned
+	// for more than a few minutes, so its writes could not be distinguished from entries that
+	// others had deleted. Write the value again if it is still needed. Deletions are discarded
+	// without such a notice, and the old value reappears.
 	Lost bool
 }
 
-// Changes yields the current entries, then each change, until ctx or the node ends. A slow
-// reader gets the newest value of a key and not those before it. Values that cannot be decoded are
-// logged and skipped.
+// Changes yields the current entries and then each change, until ctx is done or the node stops. A
+// slow reader receives only the newest value of each key. Values that cannot be decoded are logged
+// and skipped.
 func (a MapAt[V]) Changes(ctx context.Context) iter.Seq[Change[V]] {
 	return func(yield func(Change[V]) bool) {
 		if a.err != nil {

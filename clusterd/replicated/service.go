@@ -11,24 +11,25 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// The errors of this package. There are also clusterd.ErrStopped, and the context's error.
+// Errors returned by this package, in addition to clusterd.ErrStopped and context errors.
 var (
-	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
+	// ErrNotInstalled means that [Host] is missing from clusterd.Config.Services.
 	ErrNotInstalled = tables.ErrNotInstalled
-	// ErrFull: this node's data has reached 1 GiB. Existing keys can still be deleted.
+	// ErrFull means that this node's data has reached 1 GiB. Existing keys can still be deleted.
 	ErrFull = gossipstore.ErrFull
-	// ErrTooLarge: a key has more than 1 KiB, or a value more than 1 MiB, also once it is merged.
+	// ErrTooLarge means that a key exceeds 1 KiB, or that a value exceeds 1 MiB before or after
+	// merging.
 	ErrTooLarge = gossipstore.ErrTooLarge
-	// ErrDecode: the key has a value that cannot be decoded as the map's type.
+	// ErrDecode means that the key's value cannot be decoded as the map's type.
 	ErrDecode = errors.New("replicated: cannot decode value")
 )
 
-// Option is a [Map] made by [NewMerged], or what [StoredIn] returns.
+// Option is an argument of [Host]: a [Map] created by [NewMerged], or the result of [StoredIn].
 type Option interface{ install(*tables.Tables) error }
 
-// Host is a service for clusterd.Config.Services that gives this node all replicated data. Pass it the
-// maps made by [NewMerged], the same on all nodes. Several parts of a program may each have their own
-// Host.
+// Host returns a service for clusterd.Config.Services that keeps a replica of all replicated data
+// on the node. Pass it every map created by [NewMerged], on all nodes. A node may list more than
+// one Host, for example one per component.
 func Host(opts ...Option) clusterd.Service { return host(opts) }
 
 type host []Option
@@ -69,12 +70,12 @@ func (h host) Install(n *clusterd.Node) error {
 	return nil
 }
 
-// Level says how many members a write has to reach, or a read to ask, before the call
-// returns.
+// Level is a consistency level: the number of members that must acknowledge a write or reply to a
+// read before the call returns.
 type Level int
 
-// The levels. A read at Quorum sees every write that was confirmed at Quorum before, also when
-// members have changed, unless all members that had it are gone.
+// The consistency levels. A read at Quorum sees every earlier write that was acknowledged at
+// Quorum, even after membership changes, unless all members that had the write are gone.
 const (
 	Local  = Level(0)                // this node
 	Quorum = Level(gossipstore.Most) // more than half of the members

@@ -12,7 +12,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 )
 
-// Set is an observed-remove set of strings on every node. An addition beats a concurrent removal.
+// Set is an observed-remove set of strings that is replicated to every node. An addition wins over
+// a concurrent removal.
 type Set struct{ table string }
 
 // NewSet returns the set with the given name.
@@ -67,7 +68,7 @@ func (a SetAt) Len() (n int) {
 	return n
 }
 
-// All returns the elements of this moment, sorted.
+// All iterates over a snapshot of the elements in sorted order.
 func (a SetAt) All() iter.Seq[string] {
 	var all []string
 	a.tables.Read(func(*gossipstore.Machine) { all = slices.Sorted(maps.Keys(a.index.rows[a.table])) })

@@ -13,8 +13,8 @@ import (
 // Stats is the size of a node's data for this package and pubsub, tombstones included.
 type Stats struct {
 	Keys, Bytes int
-	// StoreFault is why the store of [StoredIn] cannot be written, "" if it can. Meanwhile changes are
-	// in memory only.
+	// StoreFault is the error that prevents writes to the store of [StoredIn], or "" if there is
+	// none. While it is set, changes are kept only in memory.
 	StoreFault string
 }
 
@@ -26,7 +26,7 @@ type TableStats struct {
 	Bytes int    `json:"bytes"`
 }
 
-// StatsOf returns a node's counts, or [ErrNotInstalled]. Any goroutine.
+// StatsOf returns the statistics of n, or [ErrNotInstalled].
 func StatsOf(n *clusterd.Node) (Stats, error) {
 	t := tables.Of(n)
 	if t == nil {
@@ -37,7 +37,8 @@ func StatsOf(n *clusterd.Node) (Stats, error) {
 	return Stats{total.Keys, total.Bytes, t.StoreFault()}, nil
 }
 
-// TablesOf lists all tables, the largest first. It visits every key. Errors: [ErrNotInstalled].
+// TablesOf lists all tables, largest first. It scans every key. The only possible error is
+// [ErrNotInstalled].
 func TablesOf(n *clusterd.Node) ([]TableStats, error) {
 	t := tables.Of(n)
 	if t == nil {

@@ -1,6 +1,6 @@
-// Package sharding places actors in the cluster. An entity is an actor named by
-// a kind and an id; it runs on one node, its home, from the first message on,
-// and every node reaches it by the same ref.
+// Package sharding distributes entities, also known as virtual actors, across a cluster. An entity
+// is an actor that is identified by a kind and an id. It starts on one node when it receives its
+// first message, and every node reaches it through the same ref.
 //
 //	var Room = actor.NewKind("room", func(id string) actor.Behavior[*chatpb.Join] { return &room{} })
 //
@@ -8,68 +8,76 @@
 //		…
 //		Services: []clusterd.Service{sharding.Host(Room)},
 //	})
-//	go_ := sharding.Ref(node, Room, "go")
-//	answer, err := actor.Ask[*chatpb.Joined](ctx, go_.With(&chatpb.Join{User: "ada"}))
+//	lobby := sharding.Ref(node, Room, "lobby")
+//	reply, err := actor.Ask[*chatpb.Joined](ctx, lobby.With(&chatpb.Join{User: "ada"}))
 //
-// [Host] makes a node run entities of a kind; [Proxy] is for nodes that run
-// none and still want refs to work. Either must be among the services that
-// clusterd.Start installs: on a node without them a ref's messages are dead
+// [Host] makes a node run the entities of a kind. [Proxy] lets a node send to entities without
+// hosting any. On a node that has neither among its services, messages to entities become dead
 // letters.
 //
-// # Homes
+// # Placement
 //
-// An id has a slot ([slots.Of]). Ids with the same text between braces, {user7}.cart
-// and {user7}.orders, share a slot; they move together.
-// In each view one node plans the slots of the members that are Up and host the kind. It
-// spreads them evenly to within one, by [WeightKey], and moves as few as possible. Kinds with the
-// same hosts share homes, unless they differ in how many [Numbered] entities always run. The right
-// to run a slot is a token, handed from node to node, so that two nodes with different views of the
-// membership never run the same entity; clusterd/sharding/internal/placement/protocol.md has the
-// protocol.
+// Each id hashes to a slot ([slots.Of]). Ids with the same text between braces, such as
+// {user7}.cart and {user7}.orders, share a slot and move together. For each membership view, one
+// node assigns the slots to the members that are Up and host the kind. Each member gets a share
+// proportional to its weight ([WeightKey]), to within one slot, and as few slots as possible move.
+// Kinds with the same hosts are colocated, unless they have different numbers of [Numbered]
+// entities.
 //
-// When a node joins or leaves, or some nodes are much busier than others, slots
-// move, by themselves and a few at a time. An entity finishes the message in
-// hand and stops; if its behavior is a [Mover], its state goes along, else it
-// starts afresh; what waited for it is forwarded in order. When a node is
-// removed without leaving, its entities start afresh elsewhere.
+// Ownership of a slot is a token that is passed from node to node, so two nodes never run the same
+// entity, even if their membership views differ. The protocol is described in
+// clusterd/sharding/internal/placement/protocol.md.
 //
-// An entity that is slow to stop delays the others of its slot by a few seconds. They
-// then continue on the old node until it has stopped, or move ahead of it if the node
-// is leaving. A move also waits up to five seconds for work started with actor.Go.
+// # Rebalancing
 //
-// [Always] and [Singleton] keep entities running without a message; [Term] describes
-// how to fence what they write outside the cluster. [DropExpiredAsks] and [MaxQueue] shed
-// overload. [PassivateAfter] and [AtMost] end entities that
-// nobody uses, [Remember] starts them at a new home unasked, [OnRole] hosts a kind on some nodes only,
-// [Settings] sets the pace of moves. [Preview] says what would move, [Events]
-// what does; [Table], [Locate] and [IDs] where everything is.
+// Slots move automatically, a few at a time, when a node joins or leaves or when some nodes are
+// much busier than others. An entity finishes its current message and stops, and its queued
+// messages are forwarded in order. Its state moves with it if the behavior implements [Mover];
+// otherwise it starts with empty state. When a node is removed without leaving gracefully, its
+// entities start on other nodes with empty state.
 //
-// Inside an entity, Context.Self names only its current actor on this node. Give others [Ref],
-// which follows the entity when it moves.
+// An entity that is slow to stop delays the other entities of its slot by a few seconds. They then
+// continue on the old node until it has stopped, or move ahead of it if the node is leaving. A move
+// also waits up to five seconds for work started with actor.Go.
+//
+// Inside an entity, Context.Self refers only to its current actor on this node. Give other actors a
+// [Ref], which follows the entity when it moves.
+//
+// # Options and queries
+//
+//   - [Always] and [Singleton] keep entities running without messages. [Term] describes how to
+//     fence their external writes.
+//   - [DropExpiredAsks] and [MaxQueue] shed load.
+//   - [PassivateAfter] and [AtMost] stop idle entities.
+//   - [Remember] restarts running entities after a move.
+//   - [OnRole] restricts a kind to some nodes, and [Settings] controls the pace of rebalancing.
+//   - [Preview] predicts moves, and [Events] reports their progress.
+//   - [Table], [Locate] and [IDs] report the current placement.
 //
 // # Concurrency
 //
-// All functions may be called from any goroutine. The methods of a behavior,
-// those of [Mover] among them, run on the entity's own. Tell never blocks: what
-// cannot be delivered now waits, up to 16384 messages in a slot and 262144 on a
-// node, for 10 seconds (3 if no member hosts the kind), and then is a dead
-// letter that says why. Ref.Send waits for room there, and in the queue to the
-// entity's node. Messages that wait for a slow entity to stop do not expire; their
-// limits are 65536 per entity and 262144 per node.
+// All functions are safe for concurrent use. The methods of a behavior, including those of [Mover],
+// run on the entity's goroutine.
 //
-// # Promises
+// Tell never blocks. Messages that cannot be delivered yet are buffered, up to 16384 per slot and
+// 262144 per node. After 10 seconds, or 3 if no member hosts the kind, they become dead letters
+// that give the reason. Ref.Send blocks until there is space in these buffers and in the send queue
+// to the entity's node. Messages that wait for a slow entity to stop do not expire, and are limited
+// to 65536 per entity and 262144 per node.
 //
-// At any time at most one node can begin a message of an entity, also when the
-// network is cut or a process is suspended: without its lease a node sets
-// messages aside, in their order, and ends the contexts of handlers that run.
-// Messages of one sender to one entity arrive in order, also while it moves. A
-// planned move adds no loss and no repetition to the at-most-once of actors.
+// # Guarantees
 //
-// # Not promised
+// At any time, at most one node can start handling a message for a given entity, even during a
+// network partition or a process pause. A node that loses its lease buffers messages in order and
+// cancels the contexts of running handlers. Messages from one sender to one entity arrive in order,
+// even while the entity moves. Delivery is at most once, and a planned move neither loses nor
+// duplicates messages.
 //
-// Memory does not survive a crash. Messages that are stashed, timers, and
-// watches do not move. Where an old home leaves or is cut off while messages are
-// under way through it, or the slot moves again before they have arrived, later ones
-// may overtake them. A handler that began under the lease may end after it. The children
-// of an entity do not pause without the lease: fence their writes too.
+// # Limits
+//
+// In-memory state does not survive a crash. Stashed messages, timers and watches do not move. Later
+// messages may overtake forwarded ones if the forwarding node leaves or is partitioned, or if the
+// slot moves again before they arrive. A handler that started under the lease may finish after the
+// lease has expired. The children of an entity do not pause when the lease expires, so fence their
+// writes too.
 package sharding

@@ -2,33 +2,32 @@ package sharding
 
 import "github.com/pando-go/pando/clusterd/sharding/internal/router"
 
-// Reasons why a message for an entity becomes a dead letter, and its ask fails. Each also
-// matches an error of package actor, and that of package durable with the same reason.
+// These errors explain why a message to an entity became a dead letter or an ask failed. Each also
+// matches an error of package actor, and the corresponding error of package durable.
 var (
-	// ErrBadID: the id is not 1 to 512 bytes of UTF-8, or the kind's name is
-	// not one. Matches actor.ErrNoActor.
+	// ErrBadID means that the id is not 1 to 512 bytes of UTF-8, or that the kind's name is
+	// invalid. It matches actor.ErrNoActor.
 	ErrBadID = router.ErrBadID
 
-	// ErrNobody: no member of the cluster hosts the kind, or this node is not
-	// in a cluster. Matches actor.ErrNoActor.
+	// ErrNobody means that no member hosts the kind, or that this node is not in a cluster. It
+	// matches actor.ErrNoActor.
 	ErrNobody = router.ErrNobody
 
-	// ErrNoHome: the entity's home was not ready in time, since its slot is on
-	// the move or its last holder has not been removed yet. Matches
-	// actor.ErrTimeout.
+	// ErrNoHome means that no node was ready to host the entity in time, because its slot is moving
+	// or its previous owner has not been removed yet. It matches actor.ErrTimeout.
 	ErrNoHome = router.ErrNoHome
 
-	// ErrFull: too many messages wait for homes that are not ready, or for an entity with
-	// [MaxQueue]. The message was not handled and may be sent again. Matches
+	// ErrFull means that too many messages are buffered for unavailable slots, or that the entity's
+	// queue has reached [MaxQueue]. The message was not handled and is safe to retry. It matches
 	// actor.ErrMailboxFull.
 	ErrFull = router.ErrFull
 
-	// ErrStopped: this node hosts nothing any more, or the entity's home was
-	// lost with what waited there. Matches actor.ErrStopped.
+	// ErrStopped means that this node no longer hosts entities, or that the hosting node lost the
+	// slot together with its queued messages. It matches actor.ErrStopped.
 	ErrStopped = router.ErrStopped
 
-	// ErrNotStarted: the entity stops itself whenever it starts, or New or Started
-	// fails each time, which the text then tells. Matches actor.ErrStopped.
+	// ErrNotStarted means that the entity stops itself at every start, or that New or Started keeps
+	// failing. The error text includes that failure. It matches actor.ErrStopped.
 	ErrNotStarted = router.ErrNotStarted
 )
 

@@ -16,18 +16,18 @@ import (
 type Progress struct {
 	Kind  string
 	Plan  uint32        // number of the plan within its view
-	Total int           // slots that come to this node or go from it by the plan, as far as was seen
-	Left  int           // slots of these that have yet to come or to go; 0 = done
-	Bytes uint64        // of state that this node has handed off since Began
-	Began time.Time     // when the first of them was seen
-	Took  time.Duration // since then
-	ETA   time.Duration // until the end, if it goes on as it did; 0 = unknown, or done
+	Total int           // incoming and outgoing slots seen so far under this plan
+	Left  int           // slots that have not moved yet; 0 when done
+	Bytes uint64        // bytes of state that this node has handed off since Began
+	Began time.Time     // when the first move was seen
+	Took  time.Duration // time elapsed since Began
+	ETA   time.Duration // estimated time remaining; 0 if unknown or done
 }
 
-// Events yields the progress of slot moves to and from a node. The loop begins with the latest
-// state of each kind and ends with ctx, or with the node. A slow reader may miss intermediate
-// states, but never the last one. Only kinds that the node hosts are reported. On a node without a
-// service of this package it ends at once.
+// Events yields the progress of slot moves to and from a node, for the kinds that the node hosts.
+// It starts with the latest state of each kind, and continues until ctx is done or the node stops.
+// A slow reader may miss intermediate states, but never the last one. The sequence is empty if
+// sharding is not installed on the node.
 func Events(ctx context.Context, n *clusterd.Node) iter.Seq[Progress] {
 	return eventsOf(ctx, wrapNode(n))
 }

@@ -43,13 +43,12 @@ func wrapNode(n *clusterd.Node) node {
 	}{n, n.ServiceHandle()}
 }
 
-// Host is a service for clusterd.Config.Services: this node runs entities of k.
-// Start fails if the kind is hosted twice, its name is not allowed, or options
-// contradict each other.
+// Host returns a service for clusterd.Config.Services that makes the node run entities of kind k.
+// clusterd.Start fails if the kind is hosted twice, its name is invalid, or the options conflict.
 func Host[M any](k actor.Kind[M], opts ...Option) clusterd.Service { return hostService[M]{k, opts} }
 
-// Proxy is a service for nodes that host nothing: refs of entities work there.
-// Beside [Host] it has no effect.
+// Proxy returns a service that lets a node send messages to entities without hosting any. It has no
+// effect on a node that also uses [Host].
 func Proxy() clusterd.Service { return proxyService{} }
 
 type hostService[M any] struct {
@@ -114,16 +113,15 @@ func serviceOf(n node) (*service, error) {
 	return s, nil
 }
 
-// Ref is k.Ref for the system of a node: it follows the entity of kind k, wherever its
-// home is.
+// Ref returns a ref to the entity of kind k with the given id. The ref stays valid when the entity
+// moves. It is shorthand for k.Ref(n.System(), id).
 func Ref[M any](n *clusterd.Node, k actor.Kind[M], id string) actor.Ref[M] {
 	return k.Ref(n.System(), id)
 }
 
-// Home returns the address of the node that runs the entity, or will run it, as
-// far as this node knows; "" if no member hosts the kind or nothing of this
-// package is installed here. Kinds of package durable have homes too: the primaries of
-// their shards.
-func Home(n *clusterd.Node, kind, id string) string { return home(wrapNode(n), kind, id) }
+// Home returns the address of the node that hosts or would host the entity, as far as n knows. For
+// a durable kind, that is the primary of the entity's shard. It returns "" if no member hosts the
+// kind or sharding is not installed on n.
+func Home(n *clusterd.Node, kind, id string) string { return home(n, kind, id) }
 
-func home(n node, kind, id string) string { return locate(n, kind, slots.Of(id)).Address }
+func home(n nodeState, kind, id string) string { return locate(n, kind, slots.Of(id)).Address }

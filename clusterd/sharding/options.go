@@ -25,27 +25,28 @@ type kindOptions struct {
 	role string
 }
 
-// PassivateAfter stops entities that have had no message for the given time, at least a second. It
-// may be late by a quarter of that time plus four seconds. Their memory ends with them: the next
-// message starts a fresh one. An entity is not idle while it works, with actor.Go and actor.AskThen
-// too, nor, for ten minutes, while it has a message in its stash or owes an answer. The default is
-// never.
+// PassivateAfter stops entities that have been idle for the given duration, which must be at least
+// a second. Passivation may be late by a quarter of that duration plus four seconds. The entity's
+// state is discarded, and its next message starts a new instance.
+//
+// An entity is not idle while a handler, actor.Go or actor.AskThen is in progress. A stashed
+// message or a pending reply keeps it running for up to ten minutes. By default entities are never
+// passivated.
 func PassivateAfter(idle time.Duration) Option {
 	return option(func(h *kindOptions) { h.Idle = idle })
 }
 
-// AtMost bounds the entities of the kind on each node: when there are more, those
-// that have been without messages for longest are stopped as by
-// [PassivateAfter]. Since it looks about once a second, there may be more for a
-// moment. The default is no bound.
+// AtMost limits the number of running entities of the kind per node. Above the limit, the least
+// recently used entities are stopped as by [PassivateAfter]. The limit is checked about once a
+// second, so it may be exceeded briefly. By default there is no limit.
 func AtMost(entities int) Option { return option(func(h *kindOptions) { h.Limit = entities }) }
 
-// Remember starts the entities that run at a slot's old home at its new one as
-// well, without a message. Without it only those with a [Mover]'s state are
-// started, and others on demand. An entity that stops itself is forgotten, and
-// after a crash nothing is remembered: that takes durable entities. One that has run
-// and then fails to start is tried again, with pauses of up to ten seconds. Remember
-// cannot go with passivation.
+// Remember restarts running entities on their new node after a move, without waiting for a message.
+// By default only entities with [Mover] state are restarted, and the others start on demand.
+//
+// An entity that stops itself is forgotten. Nothing is remembered after a crash; use durable
+// entities for that. If an entity has run before and then fails to start, it is retried with a
+// backoff of up to ten seconds. Remember cannot be combined with passivation.
 func Remember() Option { return option(func(h *kindOptions) { h.Remember = true }) }
 
 // DropExpiredAsks makes entities skip asks whose timeout has passed while they waited, so that an
@@ -68,8 +69,8 @@ func DropExpiredAsks() Option { return option(func(h *kindOptions) { h.DropExpir
 // bound. Timers, results of actor.Go and actor.AskThen, and messages to Context.Self do not count.
 func MaxQueue(messages int) Option { return option(func(h *kindOptions) { h.MaxQueue = messages }) }
 
-// OnRole hosts the kind only on nodes with the given role in
-// clusterd.Config.Roles. On others, [Host] with it is the same as [Proxy].
+// OnRole hosts the kind only on nodes that have the given role in clusterd.Config.Roles. On other
+// nodes, [Host] with this option is equivalent to [Proxy].
 func OnRole(role string) Option { return option(func(h *kindOptions) { h.role = role }) }
 
 // errOptions is what Start returns for options that contradict each other.
@@ -98,14 +99,17 @@ func applyOptions(kind string, opts []Option) (kindOptions, error) {
 // Settings is a service for clusterd.Config.Services that changes how this node
 // takes part in moves. The zero value is the default.
 type Settings struct {
-	// Moves is how many slots of one kind this node hands off at a time; where
-	// they are full it is fewer, so that about 512 entities are on their way.
-	// More make a rebalancing shorter and the pause of each longer. 0 = 64,
-	// and up to 16 times as many over round trips of 10 ms or more, or once a leave has lasted 2 s;
-	// slots that wait for a node that has been silent for about 2 s come on top of that.
+	// Moves is the maximum number of slots per kind that this node hands off concurrently. Fewer
+	// move if the slots have many entities, so that about 512 entities are in transit. A higher
+	// value shortens rebalancing but lengthens the pause of each slot.
 	//
-	// With any value, slots that have waited a second for an entity to stop no longer count. With 0,
-	// they also raise the limit of a leaving node, so that it reaches all slots in a few seconds.
+	// The default, 0, starts at 64 and grows up to 16-fold when round trips take 10 ms or more, or
+	// once a leave has lasted 2 s. It does not count slots that are waiting for a node that has
+	// been silent for about 2 s.
+	//
+	// With any value, slots that have waited a second for an entity to stop no longer count. With
+	// the default they also raise the limit of a leaving node, so that it starts handing off all
+	// its slots within a few seconds.
 	Moves int
 
 	// Rebalance is how often this node, as coordinator, compares the load of the nodes. The default

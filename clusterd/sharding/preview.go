@@ -7,15 +7,17 @@ import (
 
 // Change is the change of membership that [Preview] assumes.
 type Change struct {
-	Join  []slots.Member // that host the kind, taken to be of the newest version; Zone is ignored
-	Leave []string       // addresses
+	// Join lists new members, which are assumed to host the kind and run the newest version. Their
+	// Zone is ignored.
+	Join []slots.Member
+	// Leave lists the addresses of the members that leave.
+	Leave []string
 }
 
-// Preview is a dry run: which slots of a kind would move if the members of the
-// cluster changed. Where they go is decided by the same planner that decides
-// when it happens, from where they are now as far as this node knows. A movement
-// whose From is empty is of slots that nobody has. It is empty on a node
-// without a service of this package. Any goroutine.
+// Preview returns the slots of a kind that would move after the membership change c, without moving
+// anything. It runs the real planner on the placement that n currently knows. A movement with an
+// empty From describes slots that have no owner. The result is empty if sharding is not installed
+// on n.
 func Preview(n *clusterd.Node, kind string, c Change) []slots.Movement {
 	return preview(wrapNode(n), kind, c)
 }

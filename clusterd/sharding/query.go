@@ -12,26 +12,25 @@ import (
 // Location is where an entity is, as far as a node knows.
 type Location struct {
 	Slot    uint16
-	Address string // of the node that runs it, or would; "" = nobody knows
-	Epoch   uint64 // under which that one has the slot; a higher one is newer
-	Local   bool   // the slot is on this node, and does not move at the moment
-	Moving  bool   // the slot was here and is on its way to another node
+	Address string // node that hosts or would host the entity; "" if unknown
+	Epoch   uint64 // ownership epoch of the slot; higher is newer
+	Local   bool   // the slot is on this node and is not moving
+	Moving  bool   // the slot is moving from this node to another
 }
 
-// Locate returns where an entity is. It asks nobody: a node may not know yet of a
-// move that has just ended, and messages find their way all the same. For a kind of
-// package durable it tells of the primary of the shard. A node that was removed does not
-// know who has the slots that it had. Any goroutine.
+// Locate returns the location of an entity from n's local routing table. The result may not reflect
+// a recent move, although messages are still routed correctly. For a durable kind it describes the
+// primary of the shard. A removed node does not know the new owners of its former slots.
 func Locate(n *clusterd.Node, kind, id string) Location {
-	return locate(wrapNode(n), kind, slots.Of(id))
+	return locate(n, kind, slots.Of(id))
 }
 
 // LocateSlot is [Locate] for all entities of a kind in a slot.
 func LocateSlot(n *clusterd.Node, kind string, slot uint16) Location {
-	return locate(wrapNode(n), kind, slot)
+	return locate(n, kind, slot)
 }
 
-func locate(n node, kind string, slot uint16) Location {
+func locate(n nodeState, kind string, slot uint16) Location {
 	out := Location{Slot: slot % slots.Count}
 	if r := router.Of(n.System()); r != nil {
 		at, epoch := r.Home(kind, out.Slot)
@@ -48,27 +47,26 @@ func locate(n node, kind string, slot uint16) Location {
 
 // addressIfRemoved returns the address of a node that is out of its cluster, else "". Self looks at all
 // members, so a node that has its lease is not asked.
-func addressIfRemoved(n node) string {
+func addressIfRemoved(n nodeState) string {
 	if n.MayAct() || n.Self().Status != member.Removed {
 		return ""
 	}
 	return n.System().Address()
 }
 
-// Range is a run of slots of a kind that are on the same node.
+// Range is a sequence of consecutive slots of a kind that are on the same node.
 type Range struct {
-	First, Last uint16 // both in it
+	First, Last uint16 // inclusive
 	Address     string
-	UID         uint64 // of the node's incarnation
-	Epoch       uint64 // the highest in the range
+	UID         uint64 // UID of the owning node
+	Epoch       uint64 // highest epoch in the range
 }
 
-// Table returns where the slots of a kind are, as far as this node knows, in
-// rising order. Slots that nobody is known to have are left out. At rest all
-// nodes return the same. Any goroutine.
-func Table(n *clusterd.Node, kind string) []Range { return table(wrapNode(n), kind) }
+// Table returns the placement of a kind's slots in ascending order, as far as n knows. Slots
+// without a known owner are omitted. When no slots are moving, all nodes return the same table.
+func Table(n *clusterd.Node, kind string) []Range { return table(n, kind) }
 
-func table(n node, kind string) []Range {
+func table(n nodeState, kind string) []Range {
 	r := router.Of(n.System())
 	if r == nil {
 		return nil
@@ -95,8 +93,8 @@ func CountInSlot(n *clusterd.Node, kind string, slot uint16) int {
 	return len(idsInSlot(wrapNode(n), kind, slot, -1))
 }
 
-// IDsInSlot returns the ids of entities of a kind that run in a slot on this
-// node, sorted, at most limit of them; a negative limit is none.
+// IDsInSlot returns the sorted ids of up to limit entities of a kind that are running in a slot on
+// this node. A negative limit means no limit.
 func IDsInSlot(n *clusterd.Node, kind string, slot uint16, limit int) []string {
 	return idsInSlot(wrapNode(n), kind, slot, limit)
 }
@@ -114,9 +112,9 @@ func idsInSlot(n node, kind string, slot uint16, limit int) []string {
 	return ids
 }
 
-// IDs calls yield with the id of each entity of a kind that runs on this node,
-// in no particular order, until it returns false. No lock is held meanwhile:
-// entities that start or stop during the call may or may not be among them.
+// IDs returns an iterator over the ids of the entities of a kind that are running on this node, in
+// no particular order. It holds no lock while it yields, so entities that start or stop during the
+// iteration may or may not be included.
 func IDs(n *clusterd.Node, kind string) func(yield func(string) bool) {
 	return idsOf(wrapNode(n), kind)
 }

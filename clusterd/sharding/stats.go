@@ -7,12 +7,12 @@ import (
 
 // Counts holds the gauges and totals of a node's sharding service.
 type Counts struct {
-	Kinds      []KindCounts // that this node hosts, sorted by name
-	Waiting    int          // messages that wait for a home
-	Forwarded  uint64       // messages sent on to another node
+	Kinds      []KindCounts // kinds that this node hosts, sorted by name
+	Waiting    int          // messages buffered for unavailable slots
+	Forwarded  uint64       // messages forwarded to another node
 	Moved      uint64       // slots handed off to other nodes
 	Expired    uint64       // messages that waited too long
-	Passivated uint64       // entities that were stopped since nobody used them
+	Passivated uint64       // idle entities that were stopped
 	Corrected  uint64       // messages whose sender had a stale route to the slot
 
 	DroppedAsks uint64 // asks that were skipped because of [DropExpiredAsks]
@@ -22,16 +22,16 @@ type Counts struct {
 // KindCounts holds the counts of one kind.
 type KindCounts struct {
 	Kind     string
-	Slots    int // that this node holds
-	Entities int // that run here
+	Slots    int // slots that this node owns
+	Entities int // entities running on this node
 }
 
-// Timing is how long the messages for a kind took on a node since it started. It covers one message
-// in 64, and all that were buffered for their entity.
+// Timing holds the message latencies of a kind on a node since the node started. It samples one
+// message in 64, and includes every message that was buffered for its entity.
 type Timing = router.Timing
 
-// Timings returns the timings of the kinds that a node hosts, sorted by name; none if nothing of
-// this package is installed there. Any goroutine.
+// Timings returns the timings of the kinds that n hosts, sorted by name. The result is empty if
+// sharding is not installed on n.
 func Timings(n *clusterd.Node) []Timing {
 	s, ok := n.ServiceHandle().Attachment(serviceName).(*service)
 	if !ok {
@@ -40,8 +40,7 @@ func Timings(n *clusterd.Node) []Timing {
 	return s.tokens.Timings()
 }
 
-// Stats returns the counts of a node; zero if nothing of this package is
-// installed there. Any goroutine.
+// Stats returns the counts of n. The result is zero if sharding is not installed on n.
 func Stats(n *clusterd.Node) Counts { return stats(wrapNode(n)) }
 
 func stats(n node) Counts {
