@@ -80,6 +80,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/sharding/store/storetest", Imports: []string{"clusterd/store"}, Support: true},
 		{Dir: "examples/internal/launcher", Program: true}, // imports none of ours: nested modules use it in tests
 		{Dir: "examples/internal/proctest", Imports: []string{"examples/internal/launcher"}, Support: true},
+		{Dir: "examples/internal/demo/demotest", Imports: []string{"clusterd", "examples/internal/demo"}, Support: true},
 		{Dir: "examples/kv/internal/kvtest", Imports: []string{"examples/kv", "examples/internal/proctest"}, Support: true},
 		{Dir: "clusterd/store/boltstore", Imports: []string{"clusterd/store", "clusterd/wholefile"}},
 		{Dir: "clusterd/sharding/internal/nocopy", Pure: true},

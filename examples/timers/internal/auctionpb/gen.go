@@ -1,0 +1,4 @@
+// Package auctionpb contains the messages of the timers example.
+package auctionpb
+
+//go:generate ../../../../.ci/protoc pando/examples/timers
