@@ -14,7 +14,7 @@ import (
 // every way: those who go on ten seconds later still host what they did.
 func TestSizesTable(t *testing.T) {
 	race.SkipPure(t)
-	rows := readTable(t, "who goes")
+	rows := readTable(t, "stopped nodes")
 	if want := 1 + 3 + 7 + 15 + 31; len(rows) != want {
 		t.Errorf("got %d rows, want every set of one to five nodes: %d", len(rows), want)
 	}
