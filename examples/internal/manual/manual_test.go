@@ -24,6 +24,10 @@ import (
 // root is the folder of the module.
 const root = "../../.."
 
+// exampleMessages is the only internal package that examples may use. It stands for the
+// reader's own generated code.
+const exampleMessages = module + "/examples/internal/manual/shoppb"
+
 // block is a fenced part of a page.
 type block struct {
 	page, lang string
@@ -176,7 +180,7 @@ func newChecker(t *testing.T) *checker {
 			continue
 		}
 		exports[f[0]] = f[2]
-		if !strings.Contains(f[0], "internal/") {
+		if !strings.Contains(f[0], "internal/") || f[0] == exampleMessages {
 			named[f[1]] = append(named[f[1]], f[0])
 		}
 	}

@@ -41,12 +41,13 @@ func TestSystemPageTests(t *testing.T) {
 	}
 }
 
-// runAsTest runs a test file that is not in the tree, as if it stood in docs/.
+// runAsTest runs a test file that is not in the tree, as if it were in examples/internal,
+// where it can import exampleMessages.
 func runAsTest(t *testing.T, source string) {
 	t.Helper()
 	dir := t.TempDir()
 	file, overlay := filepath.Join(dir, "page.go"), filepath.Join(dir, "overlay.json")
-	place, err := filepath.Abs(filepath.Join(root, "docs", "page_test.go"))
+	place, err := filepath.Abs(filepath.Join(root, "examples", "internal", "page_test.go"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +60,7 @@ func runAsTest(t *testing.T, source string) {
 			t.Fatal(err)
 		}
 	}
-	cmd := exec.Command("go", "test", "-vet=off", "-count=1", "-overlay="+overlay, "./docs")
+	cmd := exec.Command("go", "test", "-vet=off", "-count=1", "-overlay="+overlay, "./examples/internal")
 	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
