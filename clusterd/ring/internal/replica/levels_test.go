@@ -28,9 +28,9 @@ func TestPage(t *testing.T) {
 		name string
 		play func(l Level) string
 	}{
-		{"copies that must be reachable", reachable},
-		{"an acknowledged write outlives the sudden loss of", outlives},
-		{"a read sees what was written before at", sees},
+		{"Replicas that must be reachable", reachable},
+		{"Replicas that can be lost without losing an acknowledged write", outlives},
+		{"A read sees all earlier writes made at", sees},
 	} {
 		line := "| " + row.name + " |"
 		for _, l := range levels {
