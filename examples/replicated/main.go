@@ -48,10 +48,10 @@ func shareLimits(ctx context.Context, writer, reader replicated.MapAt[rateLimit]
 	}
 
 	// A quorum read on any node sees an earlier quorum write.
-	if err := writer.SetAt(ctx, replicated.Most, "acme", rateLimit{PerSecond: 50, Burst: 100}); err != nil {
+	if err := writer.SetAt(ctx, replicated.Quorum, "acme", rateLimit{PerSecond: 50, Burst: 100}); err != nil {
 		return err
 	}
-	limit, _, err := reader.GetAt(ctx, replicated.Most, "acme")
+	limit, _, err := reader.GetAt(ctx, replicated.Quorum, "acme")
 	if err != nil {
 		return err
 	}
