@@ -85,9 +85,6 @@ func (c *combiner) gather(b *sharedBatch) {
 	const usual = 8 // commands
 	b.msg.Words, b.msg.Lengths = slices.Grow(b.msg.Words, usual*len(b.msg.Words)), slices.Grow(b.msg.Lengths, usual)
 	c.open = b
-	c.mu.Unlock()
-	awaitNetpoll()
-	c.mu.Lock()
 	for n := 0; n < len(b.msg.Lengths); {
 		n = len(b.msg.Lengths)
 		c.mu.Unlock()

@@ -15,7 +15,7 @@
 // two backends that host the entities. client.go and pipeline.go serve a connection, and combine.go
 // merges the writes of several. command.go and subcommand.go have the commands that are not about
 // one slot; cluster.go and table.go implement CLUSTER. launch.go, node.go, backup.go and restore.go
-// are the four commands above. procs.go fits GOMAXPROCS to the load.
+// are the four commands above.
 package main
 
 import (

@@ -29,7 +29,6 @@ import (
 	"github.com/pando-go/pando/clusterd/wholefile"
 	"github.com/pando-go/pando/examples/internal/adminflag"
 	"github.com/pando-go/pando/examples/internal/cli"
-	"github.com/pando-go/pando/examples/internal/cputime"
 	"github.com/pando-go/pando/examples/internal/endpoint"
 	"github.com/pando-go/pando/examples/internal/launcher"
 	"github.com/pando-go/pando/examples/internal/seedflag"
@@ -50,9 +49,6 @@ Examples, one in each of three terminals:
 
 Ctrl-C or SIGTERM makes it hand over its slots and leave, within a minute; a
 second one ends it at once.
-
-Without -dir it uses one processor while that suffices, and all under more
-load. Set $GOMAXPROCS for a fixed number.
 `
 
 // leaveTimeout is how long a node may take to leave. Other nodes must first copy its data, which is
@@ -312,9 +308,6 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 		}
 	})
 	defer joining.Wait()
-	if cfg.scalesProcs() {
-		go scaleProcs(ctx, cputime.Used, log)
-	}
 
 	select {
 	case <-ctx.Done():
