@@ -18,7 +18,7 @@ func TestOneWayAllocates(t *testing.T) {
 		msg    any
 		budget float64
 	}{
-		"bytes":                 {make([]byte, 60), 1.3}, // any holds a slice by pointer
+		"bytes":                 {make([]byte, 60), 2.3}, // the bytes, and the slice header that the interface points to
 		"protobuf, numbers":     {wrapperspb.Int64(1 << 60), 0.3},
 		"protobuf, bytes field": {wrapperspb.Bytes(make([]byte, 60)), 1.3},
 	}

@@ -8,6 +8,5 @@
 // unknown fields, invalid UTF-8 and truncated input to package proto.
 //
 // Without it, one-way messages of 64 bytes take 1.6 times the processor time, those of 1 KiB 1.4
-// times. Slab allocation contributes a factor of 1.3 for small messages, and string arenas 1.2 for
-// those of 1 KiB.
+// times. Slab allocation contributes a factor of 1.3 for small messages.
 package flat

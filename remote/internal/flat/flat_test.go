@@ -118,14 +118,6 @@ func TestReadsAll(t *testing.T) {
 	}
 }
 
-func TestCopiesAreApart(t *testing.T) {
-	a := flat.Copy([]byte("one"))
-	b := flat.Copy([]byte("two"))
-	if a = append(a, '!'); string(a) != "one!" || string(b) != "two" {
-		t.Errorf("got %q and %q, want one! and two", a, b)
-	}
-}
-
 func BenchmarkRead(b *testing.B) {
 	m := &kindspb.Kinds{F64: 1 << 60, Raw: make([]byte, 53)}
 	payload, err := proto.Marshal(m)

@@ -53,8 +53,7 @@ func (t *Type) Read(payload []byte, m unsafe.Pointer) bool {
 		} else if !utf8.Valid(b[:v]) {
 			return false
 		} else {
-			c := Copy(b[:v])
-			*at[string](m, f.offset) = unsafe.String(unsafe.SliceData(c), len(c))
+			*at[string](m, f.offset) = string(b[:v])
 		}
 		b = b[v:]
 	}
