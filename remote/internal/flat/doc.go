@@ -7,6 +7,7 @@
 // A [Type] knows the offset of each field and writes the same bytes as package proto. It leaves
 // unknown fields, invalid UTF-8 and truncated input to package proto.
 //
-// Without it, one-way messages of 64 bytes take 1.6 times the processor time, those of 1 KiB 1.4
-// times. Slab allocation contributes a factor of 1.3 for small messages.
+// The fast path uses package unsafe. The purego build tag excludes it, so that package proto
+// handles every message. One-way messages of 64 bytes then take about 1.6 times the CPU time, of
+// which a factor of 1.3 comes from allocating messages one at a time.
 package flat

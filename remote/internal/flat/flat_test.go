@@ -1,7 +1,8 @@
+//go:build !purego
+
 package flat_test
 
 import (
-	"math"
 	"reflect"
 	"testing"
 	"unsafe"
@@ -38,26 +39,6 @@ func TestTypeOf(t *testing.T) {
 	}
 }
 
-// messages are such that each field is at its limits in some.
-func messages() []proto.Message {
-	unknown := &kindspb.Hue{Name: "known"}
-	unknown.ProtoReflect().SetUnknown([]byte{0x78, 1})
-	return []proto.Message{
-		&kindspb.Kinds{},
-		&kindspb.Kinds{
-			Yes: true, I32: -1, I64: -1, U32: math.MaxUint32, U64: math.MaxUint64, S32: math.MinInt32, S64: math.MinInt64,
-			F32: math.MaxUint32, F64: math.MaxUint64, Sf32: -1, Sf64: -1, Small: -0.5, Large: math.Inf(-1), Text: "tëxt", Raw: []byte("\xff\x00"),
-		},
-		&kindspb.Kinds{
-			I32: math.MaxInt32, I64: math.MaxInt64, U32: 127, U64: 128, S32: 1, S64: -1,
-			Small: float32(math.Copysign(0, -1)), Large: math.Copysign(0, -1), Text: string(make([]byte, 300)), Raw: make([]byte, 1000),
-		},
-		&kindspb.Hue{Name: "green", Colour: -7},
-		&kindspb.Hue{Name: "\xff"},
-		unknown,
-	}
-}
-
 func TestAppendIsPackageProtos(t *testing.T) {
 	for i, m := range messages() {
 		want, err := proto.MarshalOptions{Deterministic: true}.MarshalAppend([]byte("before"), m)
@@ -73,6 +54,25 @@ func TestAppendIsPackageProtos(t *testing.T) {
 				t.Errorf("%v: got %x of %d, want %x", m, got, size, want)
 			}
 		}
+	}
+}
+
+func TestMatchLastEncodesLikeProto(t *testing.T) {
+	var types flat.Types
+	matched := 0
+	for _, m := range append(messages(), durationpb.New(7), wrapperspb.String("text"), (*wrapperspb.BoolValue)(nil),
+		&kindspb.Nested{Hue: &kindspb.Hue{Name: "red"}}) {
+		want, _ := proto.MarshalOptions{Deterministic: true}.Marshal(m)
+		types.Append(nil, m)
+		if again, ok := types.MatchLast(m); ok {
+			matched++
+			if got := again.Append(nil); string(got) != string(want) || again.Size != len(want) {
+				t.Errorf("%T: got %x of size %d, want %x", m, got, again.Size, want)
+			}
+		}
+	}
+	if matched != 6 {
+		t.Errorf("%d messages matched, want the 6 valid flat ones", matched)
 	}
 }
 

@@ -1,6 +1,7 @@
 package flat_test
 
 import (
+	"math"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
@@ -10,6 +11,26 @@ import (
 	"github.com/pando-go/pando/remote/internal/flat"
 	"github.com/pando-go/pando/remote/internal/flat/internal/kindspb"
 )
+
+// messages returns samples that together cover the extreme values of every field.
+func messages() []proto.Message {
+	unknown := &kindspb.Hue{Name: "known"}
+	unknown.ProtoReflect().SetUnknown([]byte{0x78, 1})
+	return []proto.Message{
+		&kindspb.Kinds{},
+		&kindspb.Kinds{
+			Yes: true, I32: -1, I64: -1, U32: math.MaxUint32, U64: math.MaxUint64, S32: math.MinInt32, S64: math.MinInt64,
+			F32: math.MaxUint32, F64: math.MaxUint64, Sf32: -1, Sf64: -1, Small: -0.5, Large: math.Inf(-1), Text: "tëxt", Raw: []byte("\xff\x00"),
+		},
+		&kindspb.Kinds{
+			I32: math.MaxInt32, I64: math.MaxInt64, U32: 127, U64: 128, S32: 1, S64: -1,
+			Small: float32(math.Copysign(0, -1)), Large: math.Copysign(0, -1), Text: string(make([]byte, 300)), Raw: make([]byte, 1000),
+		},
+		&kindspb.Hue{Name: "green", Colour: -7},
+		&kindspb.Hue{Name: "\xff"},
+		unknown,
+	}
+}
 
 // traced is one Go type that is many types of messages.
 type traced struct{ proto.Message }
@@ -25,11 +46,6 @@ func TestTypesWriteWhatPackageProtoWrites(t *testing.T) {
 			name, got, err := types.Append(nil, msg)
 			if name != string(m.ProtoReflect().Descriptor().FullName()) || (err != nil) != (wantErr != nil) || err == nil && string(got) != string(want) {
 				t.Errorf("%T with %T: got %s %x %v, want %x %v", msg, m, name, got, err, want, wantErr)
-			}
-		}
-		if again, ok := types.MatchLast(m); ok {
-			if got := again.Append(nil); string(got) != string(want) || again.Size != len(want) {
-				t.Errorf("%T again: got %x of %d, want %x", m, got, again.Size, want)
 			}
 		}
 	}
