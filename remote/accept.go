@@ -69,7 +69,10 @@ func (r *Remote) isClosing() bool {
 func (r *Remote) serveConn(plain net.Conn) {
 	defer r.closeConn(plain)
 	plain.SetDeadline(time.Now().Add(r.cfg.HandshakeTimeout))
-	socket := spin.New(rawsocket.New(plain))
+	socket := rawsocket.New(plain)
+	if !r.cfg.DisableBusyPoll {
+		socket = spin.New(socket)
+	}
 	conn, err := r.acceptTLS(socket)
 	if err != nil {
 		r.handshakeDone(plain)

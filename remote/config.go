@@ -73,6 +73,12 @@ type Config struct {
 	// Dump is called with each frame that is written or read, from the goroutine that does it, so
 	// it must be quick. It is for debugging and slows all traffic. nil is off.
 	Dump func(Frame)
+	// DisableBusyPoll turns off busy-polling. Normally, during a rapid exchange of asks and replies,
+	// a connection's reader polls its socket for up to 250 µs before it sleeps. That lowers latency
+	// on links with a round trip below about 100 µs, but occupies up to one CPU per process while
+	// the exchange lasts. Polling happens only on Linux, with GOMAXPROCS above 1. Nodes need not
+	// agree on this setting. Default false.
+	DisableBusyPoll bool
 
 	// MaxMessage is the limit of one encoded message, in bytes. Default 4 MiB.
 	MaxMessage int

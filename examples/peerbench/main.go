@@ -82,7 +82,7 @@ func mainErr(ctx context.Context, args []string, out, errs io.Writer) error {
 func failures(got results) error {
 	n := 0
 	for k, s := range got { // order: a sum
-		if k.peer == ours || k.peer == oursTLS {
+		if k.peer == ours || k.peer == oursTLS || k.peer == oursNoPoll {
 			n += s.failed()
 		}
 	}

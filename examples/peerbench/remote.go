@@ -56,11 +56,15 @@ const bareTCP = "tcp"
 // oursTLS is Pando with TLS on.
 const oursTLS = "pando-tls"
 
+// oursNoPoll is Pando with busy-polling disabled.
+const oursNoPoll = "pando-nopoll"
+
 // remotePeers are the runtimes in the order of the tables; Pando is the first.
 func remotePeers() []remotePeer {
 	list := []remotePeer{
-		{peer{name: ours}, servePando(false), dialPando(false)},
-		{peer{name: oursTLS, title: "Pando, TLS"}, servePando(true), dialPando(true)},
+		{peer{name: ours}, servePando(pandoVariant{}), dialPando(pandoVariant{})},
+		{peer{name: oursTLS, title: "Pando, TLS"}, servePando(pandoVariant{tls: true}), dialPando(pandoVariant{tls: true})},
+		{peer{name: oursNoPoll, title: "Pando, no polling"}, servePando(pandoVariant{noPoll: true}), dialPando(pandoVariant{noPoll: true})},
 		{peer{name: "protoactor"}, serveProtoactor, dialProtoactor},
 		{peer{name: "goakt"}, serveGoakt, dialGoakt},
 		{peer{name: "hollywood"}, serveHollywood, dialHollywood},

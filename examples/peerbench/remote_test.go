@@ -59,7 +59,7 @@ func TestRemoteLossIsAnError(t *testing.T) {
 }
 
 func TestRemoteFlags(t *testing.T) {
-	all := "pando,pando-tls,protoactor,goakt,hollywood,ergo,tcp"
+	all := "pando,pando-tls,pando-nopoll,protoactor,goakt,hollywood,ergo,tcp"
 	for name, tc := range map[string]struct {
 		args string
 		want string

@@ -14,8 +14,11 @@ import (
 // outbound queue is full, as a fast producer must.
 type pandoNear struct{ sink, echo actor.Ref[*benchpb.Load] }
 
+// pandoVariant selects the transport options that differ from the defaults.
+type pandoVariant struct{ tls, noPoll bool }
+
 // startPandoNode starts a node on a free port.
-func startPandoNode(s sideConfig, secure bool) (*actor.System, error) {
+func startPandoNode(s sideConfig, v pandoVariant) (*actor.System, error) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
@@ -25,8 +28,8 @@ func startPandoNode(s sideConfig, secure bool) (*actor.System, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg := remote.Config{Logger: quiet, Expose: []string{"sink", "echo"}}
-	if secure {
+	cfg := remote.Config{Logger: quiet, Expose: []string{"sink", "echo"}, DisableBusyPoll: v.noPoll}
+	if v.tls {
 		if cfg.TLS, err = s.identity.mutual(); err != nil {
 			return nil, err
 		}
@@ -35,9 +38,9 @@ func startPandoNode(s sideConfig, secure bool) (*actor.System, error) {
 	return sys, err
 }
 
-func servePando(secure bool) func(sideConfig) (far, error) {
+func servePando(v pandoVariant) func(sideConfig) (far, error) {
 	return func(s sideConfig) (far, error) {
-		sys, err := startPandoNode(s, secure)
+		sys, err := startPandoNode(s, v)
 		if err != nil {
 			return far{}, err
 		}
@@ -56,9 +59,9 @@ func servePando(secure bool) func(sideConfig) (far, error) {
 	}
 }
 
-func dialPando(secure bool) func(context.Context, sideConfig, string) (near, error) {
+func dialPando(v pandoVariant) func(context.Context, sideConfig, string) (near, error) {
 	return func(_ context.Context, s sideConfig, address string) (near, error) {
-		sys, err := startPandoNode(s, secure)
+		sys, err := startPandoNode(s, v)
 		if err != nil {
 			return nil, err
 		}

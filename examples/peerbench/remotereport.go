@@ -88,7 +88,7 @@ func (r remoteReport) verdict(l remoteLine) string {
 	for _, p := range r.rivals() {
 		ratio := r.against(l, p)
 		switch {
-		case ratio.n == 0:
+		case ratio.n == 0, p.name == oursNoPoll:
 		case p.name == oursTLS:
 			measured("TLS")
 			check(ratio.median <= maxTLSRatio, "TLS", ratio.median)
