@@ -11,13 +11,15 @@ import (
 // ackSuffix ends the id of an asker that wants an acknowledgement.
 const ackSuffix = "!"
 
-// CodeCanceled is the [Failure.Code] of an ask with [Envelope.Ack] whose behavior failed with
-// context.Canceled and chose no code. The work was interrupted, not refused.
+// CodeCanceled is the [Failure.Code] of an ask made with [Envelope.Ack] whose behavior failed with
+// context.Canceled and did not set a code. It means that the work was interrupted rather than
+// rejected.
 const CodeCanceled = "actor.canceled"
 
-// Ack makes the ask also end, with an *emptypb.Empty, when the actor handles the message without
-// answering. A stashed message counts as handled after it is unstashed, and one whose [Replier]
-// was taken when that answers. A node of the first release sends no acknowledgement.
+// Ack requests an acknowledgement: if the actor handles the message without replying, the ask
+// completes with an *emptypb.Empty. A stashed message counts as handled only after it is unstashed.
+// If the actor takes a [Replier], the ask completes when the Replier is used. Nodes running the
+// first release do not send acknowledgements.
 func (e Envelope) Ack() Envelope {
 	e.ack = true
 	return e
@@ -39,8 +41,9 @@ func correlationOf(id string) uint64 {
 	return corr
 }
 
-// Acknowledgement returns the answer for an asker whose message was handled without a reply, and
-// whether the asker wants one. It is for services that handle messages themselves.
+// Acknowledgement returns the reply to send when a message was handled without an explicit reply,
+// and reports whether the caller requested one with [Envelope.Ack]. It is intended for services
+// that handle messages themselves.
 func Acknowledgement(asker *pa.PID) (answer any, wanted bool) {
 	if isAsker(asker) && strings.HasSuffix(asker.Id, ackSuffix) {
 		return &emptypb.Empty{}, true

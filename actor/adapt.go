@@ -10,8 +10,8 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Adapt returns a ref that converts each message with f and forwards it with its asker and headers.
-// An actor uses it to receive other message types:
+// Adapt returns a ref that converts each message with f and forwards it, preserving its reply
+// address and headers. An actor uses it to receive other message types:
 //
 //	prices := actor.Adapt(c.Self(), func(p Price) Command { return priceCame{p} })
 //	shop.Tell(Subscribe{To: prices})
@@ -22,9 +22,10 @@ import (
 //
 // The ref has its own address on this node: it can be watched, sent as text, and parsed on any
 // node. It lives until to stops, or until [Stop] stops just the adapter. An adapter to an entity
-// lives until its system closes. So make one when an actor starts, not for each message. If you
-// make it in Started, which a restart repeats, stop it in Stopped. Later messages to it become dead
-// letters with ErrStopped. Adapt returns the zero Ref if to is zero or the system is closed.
+// lives until its system closes. Create an adapter once, when the actor starts, rather than for
+// each message. Started runs again after a restart, so an adapter created there should be stopped
+// in Stopped. Messages sent to a stopped adapter become dead letters with ErrStopped. Adapt returns
+// the zero Ref if to is zero or the system is closed.
 func Adapt[A, B any](to Ref[B], f func(A) B) Ref[A] {
 	if to.IsZero() || to.sys.closed.Load() {
 		return Ref[A]{}

@@ -12,17 +12,17 @@ import (
 	"github.com/pando-go/pando/actor/internal/actorpb"
 )
 
-// Ask sends the message of e and waits for the answer. It ends with exactly one of
+// Ask sends the message in e and waits for the reply. It returns exactly one of:
 //
-//   - the answer, if it is an R;
-//   - *[AnswerTypeError], if it is something else;
+//   - the reply, if it has type R;
+//   - *[AnswerTypeError], if the reply has another type;
 //   - *[Failure], if the behavior returned an error, panicked or called Fail;
-//   - *[AskError], if there will be no answer: see there for what it matches.
+//   - *[AskError], if no reply will arrive.
 //
-// It waits until ctx ends or the timeout of [Envelope.Within] expires. Without either it may wait
-// forever, since an actor need not answer. Asks that serve a request should use its context. For a
-// timeout per ask, Within is much cheaper than a context. In an actor, use [AskThen], which does
-// not block it.
+// Ask waits until ctx is done or the timeout set by [Envelope.Within] expires. With neither, it may
+// wait forever, because an actor is not required to reply. When serving a request, pass the
+// request's context. To limit a single ask, prefer Within, which is much cheaper than a new
+// context. Inside an actor, use [AskThen], which does not block.
 func Ask[R any](ctx context.Context, e Envelope) (R, error) {
 	s := e.startSpan(ctx)
 	corr, replyCh, err := e.startAsk(ctx, s.header)
@@ -166,11 +166,13 @@ func (s *System) notFoundReason(pid *pa.PID) error {
 // errNoKind is the reason when no service resolves an entity's ref.
 var errNoKind = withText(ErrNoActor, "actor: no such actor: this node does not know its kind: add Host or Proxy of the kind to Services, in a test Kit.Host")
 
-// AskThen asks from inside an actor without blocking it. The callback then gets what Ask would
-// return, and the actor handles its result as a message. The callback runs in the actor, so it may
-// use its state. The ask ends with ErrTimeout after d, or after a shorter [Envelope.Within]. If the
-// actor stops or restarts first, the callback never runs. Return [Context.None] if there is nothing
-// to handle.
+// AskThen sends an ask from inside an actor without blocking the actor. When the ask completes, the
+// function then is called with the values that [Ask] would return, and the actor handles its result
+// as a message. Return [Context.None] if there is nothing to handle.
+//
+// The callback runs in the actor, so it may access the actor's state. It is never called if the
+// actor stops or restarts first. The ask fails with ErrTimeout after d, or earlier if
+// [Envelope.Within] set a shorter timeout.
 func AskThen[R, M any](c *Context[M], e Envelope, d time.Duration, then func(R, error) M) {
 	if x := c.cell.x; x != nil && x.trace != nil {
 		s := e.startSpan(x.trace)

@@ -4,9 +4,9 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Behavior is what an actor does. It handles one message at a time, on one
-// goroutine at a time, so its state needs no lock. An error or a panic goes to the
-// supervisor, and to the asker as *Failure; the message is not tried again.
+// Behavior defines how an actor handles messages. It is never called concurrently, so its state
+// needs no lock. An error or a panic is reported to the supervisor, and to the caller of Ask as a
+// *[Failure]. The message is not retried.
 type Behavior[M any] interface {
 	// Receive handles one message.
 	Receive(c *Context[M], m M) error
@@ -20,30 +20,30 @@ type Starter[M any] interface {
 }
 
 // Stopper is an optional interface of behaviors. Stopped is called after the last message, once the
-// children have stopped. It is also called before a restart, while they still run. cause is the
-// failure, or nil for a requested stop.
+// actor's children have stopped. It is also called before a restart, while the children are still
+// running. cause is the failure, or nil for a requested stop.
 type Stopper[M any] interface {
-	// Stopped may clean up; its panic is logged.
+	// Stopped releases the behavior's resources. A panic in Stopped is recovered and logged.
 	Stopped(c *Context[M], cause error)
 }
 
 // Watcher is an optional interface of behaviors. Terminated is called exactly once for each watched
 // ref, when its actor has stopped or is permanently unreachable.
 type Watcher[M any] interface {
-	// Terminated reports which actor has ended. Its error is a failure of the watcher.
+	// Terminated is called with the actor that terminated. Returning an error fails the watcher.
 	Terminated(c *Context[M], who Gone) error
 }
 
 // Gone identifies a watched actor that has terminated.
 type Gone struct {
-	PID *pa.PID // as it was watched
-	Ref string  // the text of the ref
-	// Why is nil for an actor that stopped, ErrNoActor for one that was not
-	// there, ErrNodeRemoved for one whose node was removed.
+	PID *pa.PID // the PID that was watched
+	Ref string  // the text form of the ref
+	// Why is nil if the actor stopped, ErrNoActor if it did not exist, and ErrNodeRemoved if its
+	// node was removed from the cluster.
 	Why error
 }
 
-// Func makes a stateless behavior from f.
+// Func returns a constructor for a stateless behavior that calls f for each message.
 func Func[M any](f func(*Context[M], M) error) func() Behavior[M] {
 	return func() Behavior[M] { return funcBehavior[M](f) }
 }

@@ -21,23 +21,24 @@ type Config struct {
 	// Address is the host:port at which other nodes reach this system. Empty
 	// means that it serves this process only.
 	Address string
-	// UID is the incarnation of this node; it must grow from one incarnation at an address to the
-	// next. Zero derives it from the clock and random bits.
+	// UID identifies this incarnation of the node. It must be greater than the UID of every earlier
+	// incarnation at the same address. If zero, it is derived from the clock and random bits.
 	UID uint64
 	// Logger receives actor failures, the context logs of protoactor actors, and protoactor's
 	// warnings. Nil means slog.Default().
 	Logger *slog.Logger
-	// Small is for tests and for programs with many systems. The system starts in microseconds and
-	// takes 13 KB; protoactor's takes 9 ms and ten times the memory. Spawning by name uses 32 locks
-	// instead of 1,024. protoactor's own log is dropped, and its Shutdown must not be called. Leave
-	// it false for a node.
+	// Small selects a lightweight system, for tests and for programs that create many systems. A
+	// small system starts in microseconds and uses 13 KB, whereas a standard protoactor system
+	// takes 9 ms and ten times the memory. Its name registry has 32 locks instead of 1,024,
+	// protoactor's own log is discarded, and protoactor's Shutdown must not be called. Leave Small
+	// false for a cluster node.
 	Small bool
-	// Dispatcher runs the actors: a *mailbox.Pool that several systems share, or a
-	// *mailbox.Inline, which makes a system synchronous. It must outlive the
-	// system, which does not close it. Nil means a pool of the system's own.
+	// Dispatcher runs the actors. Use a *mailbox.Pool to share workers between systems, or a
+	// *mailbox.Inline to make the system synchronous. The dispatcher must outlive the system, which
+	// does not close it. If nil, the system creates its own pool.
 	Dispatcher pa.Dispatcher
-	// Tracer records an OpenTelemetry span for each ask, tell and handling that belongs to a trace:
-	// see [Context.Trace]. Nil means that nothing is traced, which costs nothing.
+	// Tracer records an OpenTelemetry span for each ask, tell and handler call that is part of a
+	// trace; see [Context.Trace]. If nil, tracing is disabled and has no overhead.
 	Tracer trace.Tracer
 }
 
@@ -83,6 +84,6 @@ func notAddress(r rune) bool { return r <= ' ' || r == 0x7f || strings.ContainsR
 // itself.
 func quietLogger(l *slog.Logger) *slog.Logger { return slog.New(&warnHandler{l.Handler()}) }
 
-// IsTunnelAddress reports whether an address is that of a system which nobody can dial, such as a
-// cluster's client. See remote.TunnelAddress.
+// IsTunnelAddress reports whether address belongs to a system that cannot be dialed, such as a
+// cluster client. See remote.TunnelAddress.
 func IsTunnelAddress(address string) bool { return strings.Contains(address, "~") }

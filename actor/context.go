@@ -13,15 +13,15 @@ import (
 // on that goroutine. The results of Self, System and Log may be kept.
 type Context[M any] struct{ cell *cell[M] }
 
-// Self is the actor's own ref.
+// Self returns the actor's own ref.
 func (c *Context[M]) Self() Ref[M] {
 	return Ref[M]{sys: c.cell.sys, cell: &c.cell.core}
 }
 
-// System is the system that the actor lives in.
+// System returns the system that the actor belongs to.
 func (c *Context[M]) System() *System { return c.cell.sys }
 
-// Log is the system's logger with the actor's ref as an attribute.
+// Log returns the system's logger with the actor's ref as an attribute.
 func (c *Context[M]) Log() *slog.Logger {
 	x := c.cell.extra()
 	if x.logger == nil {
@@ -30,23 +30,23 @@ func (c *Context[M]) Log() *slog.Logger {
 	return x.logger
 }
 
-// Context is done when the actor stops, and when it restarts. Both happen between two messages, so
-// a handler must not wait for it: use [Go] for long work.
+// Context returns a context that is canceled when the actor stops or restarts. Both happen between
+// messages, so a handler must not wait for the cancellation. Use [Go] for long-running work.
 func (c *Context[M]) Context() context.Context { return c.cell.lifetime() }
 
 // Proto returns the actor's protoactor context, for features without a typed API.
 func (c *Context[M]) Proto() pa.Context { return c.cell.decoratedContext() }
 
-// Reply answers the current message. The first answer wins; another one, or one
-// that nobody asked for, is a dead letter. To reach askers on other nodes an
-// answer must be a proto.Message.
+// Reply replies to the current message. Only the first reply is delivered. A second reply, or a
+// reply to a message that was not an ask, becomes a dead letter. A reply to a caller on another
+// node must be a proto.Message or have a codec.
 func (c *Context[M]) Reply(answer any) { c.cell.replyTo.reply(&c.cell.core, answer) }
 
-// Fail answers with a *Failure made from err, unless the message is already answered. The actor
-// does not fail. If err wraps a *Failure, its Code is kept.
+// Fail replies with a *[Failure] built from err, unless a reply has already been sent. The actor
+// itself does not fail. If err wraps a *Failure, its Code is preserved.
 func (c *Context[M]) Fail(err error) { c.cell.replyTo.fail(&c.cell.core, err) }
 
-// Replier returns a handle that answers the current message later, from any goroutine.
+// Replier returns a handle for replying to the current message later, from any goroutine.
 func (c *Context[M]) Replier() Replier {
 	q := &c.cell.replyTo
 	if q.replier == nil {
@@ -59,8 +59,7 @@ func (c *Context[M]) Replier() Replier {
 	return Replier{q.replier}
 }
 
-// Forward passes the current message on to another actor, which may answer its
-// asker in place of this one.
+// Forward sends the current message to another actor, which can then reply to the original caller.
 func (c *Context[M]) Forward(to Ref[M]) {
 	from := c.cell.replyTo.claim()
 	c.cell.replyTo = replyTarget{}
@@ -72,8 +71,9 @@ func (c *Context[M]) Forward(to Ref[M]) {
 	c.cell.forwardCurrent(to.cell, to.pid, from)
 }
 
-// Watch requests one call of [Watcher.Terminated] when the actor stops or its node is removed. If
-// there is no such actor, the call comes at once. Watch is idempotent. Entities cannot be watched.
+// Watch requests one call of [Watcher.Terminated] when the given actor stops or its node is
+// removed. If there is no such actor, Terminated is called immediately. Watch is idempotent.
+// Entities cannot be watched.
 //
 // A remote watch is bound to one actor. To watch a successor of the same name before Terminated
 // arrives, call Unwatch first. That also applies across incarnations of the node.
@@ -99,16 +99,17 @@ func (c *Context[M]) Unwatch(who Addressable) {
 	}
 }
 
-// Stash keeps the current message, with its asker, until Unstash. It returns ErrStashFull beyond
-// 1000 messages, and another error without a current message, as in Started.
+// Stash sets the current message and its reply address aside until [Context.Unstash] is called. It
+// returns ErrStashFull if 1000 messages are already stashed. It also returns an error if there is
+// no current message, for example in Started.
 func (c *Context[M]) Stash() error { return c.cell.stashCurrent() }
 
-// Unstash redelivers the stashed messages, oldest first, after the current message and before the
-// mailbox. A restart does so too.
+// Unstash redelivers the stashed messages, oldest first, after the current message and before any
+// messages in the mailbox. A restart unstashes them automatically.
 func (c *Context[M]) Unstash() { c.cell.stash.unstash() }
 
-// Become makes b the behavior from the next message on. A restart returns to the
-// one that the actor was spawned with. b's Started is not called.
+// Become replaces the actor's behavior with b, starting with the next message. It does not call b's
+// Started method. A restart reverts to the behavior that the actor was spawned with.
 func (c *Context[M]) Become(b Behavior[M]) {
 	if b == nil {
 		panic("actor: Become(nil)")
@@ -124,8 +125,8 @@ func (c *Context[M]) Become(b Behavior[M]) {
 // After delivers m to the actor after d, without a sender.
 func (c *Context[M]) After(d time.Duration, m M) Timer { return c.cell.schedule(d, 0, m) }
 
-// Every delivers m every d, first after d. It skips a tick while the previous one is queued. d must
-// be positive.
+// Every delivers m to the actor at intervals of d, starting after d. A tick is skipped if the
+// previous one is still queued. Every panics if d is not positive.
 func (c *Context[M]) Every(d time.Duration, m M) Timer {
 	if d <= 0 {
 		panic(fmt.Sprintf("actor: Every(%v): the interval must be positive", d))
@@ -133,15 +134,15 @@ func (c *Context[M]) Every(d time.Duration, m M) Timer {
 	return c.cell.schedule(d, d, m)
 }
 
-// None is what a function given to [Go] or [AskThen] returns when the actor has nothing
-// to handle: return c.None().
+// None lets a callback passed to [Go] or [AskThen] indicate that the actor has no message to
+// handle. Use it as "return c.None()".
 func (c *Context[M]) None() M {
 	c.cell.noResult = true
 	var none M
 	return none
 }
 
-// Stop ends the actor after the current call. Queued messages become dead letters.
+// Stop stops the actor after the current call returns. Queued messages become dead letters.
 func (c *Context[M]) Stop() {
 	c.cell.stopRequested = true
 	c.cell.postSystem(stopMessage)

@@ -16,10 +16,10 @@ import (
 // DeadLetter is published on Proto().EventStream for each message that could not
 // be delivered. Subscribers are called on the sender's goroutine and must not block.
 type DeadLetter struct {
-	To      *pa.PID // the receiver; nil for an answer without an asker
-	From    *pa.PID // the asker, or nil
-	Message any     // without an envelope
-	Reason  error   // matches one of the package's sentinels
+	To      *pa.PID // the receiver; nil for a reply that no caller requested
+	From    *pa.PID // the reply address, or nil
+	Message any     // the message, without its envelope
+	Reason  error   // matches one of this package's sentinel errors
 
 	// MaybeDelivered is set if the message was written to a connection, but the other node never
 	// acknowledged it. It may have been handled, so resending it is safe only if it is idempotent.
@@ -32,8 +32,8 @@ type unacknowledgedError interface {
 	Unwrap() error
 }
 
-// DeadLetterCounts says how many messages were not delivered, by reason, since
-// the system was made.
+// DeadLetterCounts holds the number of undelivered messages since the system was created, by
+// reason.
 type DeadLetterCounts struct {
 	NoActor     uint64 // ErrNoActor
 	Stopped     uint64 // ErrStopped
@@ -41,8 +41,8 @@ type DeadLetterCounts struct {
 	NodeRemoved uint64 // ErrNodeRemoved
 	MessageType uint64 // ErrMessageType
 	NotPortable uint64 // ErrNotPortable
-	NoAsker     uint64 // ErrNoAsker: answers that came late or twice
-	NotExposed  uint64 // ErrNotExposed: from other nodes
+	NoAsker     uint64 // ErrNoAsker: late or duplicate replies
+	NotExposed  uint64 // ErrNotExposed: rejected messages from other nodes
 	Other       uint64 // any other reason
 }
 
@@ -69,10 +69,10 @@ func (s *System) DeadLetters() DeadLetterCounts {
 	return s.deadLetters.counts
 }
 
-// DeadLetter counts and publishes an undeliverable message. If from is an asker, it gets the
-// *AskError that matches reason. So does an asker whose answer cannot be sent. A
-// *pa.DeadLetterEvent is published too. It is for package remote and services; any goroutine may
-// call it.
+// DeadLetter counts an undeliverable message and publishes it, both as a *[DeadLetter] and as a
+// *pa.DeadLetterEvent. If the message is an ask, or a reply that cannot be sent, the ask fails with
+// an *AskError that matches reason. DeadLetter is intended for package remote and for services, and
+// is safe for concurrent use.
 func (s *System) DeadLetter(to, from *pa.PID, msg any, reason error) {
 	if l := s.recordDeadLetter(to, from, msg, reason); l != nil {
 		e := &pa.DeadLetterEvent{PID: l.To, Message: l.Message, Sender: l.From}
@@ -186,8 +186,8 @@ func (l *deadLetterLog) allow(now time.Time) (ok bool, suppressed uint64) {
 }
 
 // Subscribe calls f for each event on Proto().EventStream, such as *[DeadLetter] and *[Fault],
-// until cancel is called. f runs on the publisher's goroutine and must not block. Its panic is
-// logged, and affects neither the publisher nor other subscribers. Handlers subscribed directly to
+// until cancel is called. f runs on the publisher's goroutine and must not block. A panic in f is
+// logged and affects neither the publisher nor other subscribers. Handlers subscribed directly to
 // the EventStream have no such isolation.
 //
 // f may forward events to an actor. If that causes a dead letter, f gets that event too. It does

@@ -22,15 +22,15 @@ func deadlineClock(d time.Duration) uint32 {
 	return uint32((time.Since(deadlineEpoch) + d).Milliseconds())
 }
 
-// TimeLeft returns how much longer an asker waits for its reply: zero or less if the ask has
-// expired. It may overestimate, mainly by the time that the ask spent between nodes, but never
-// underestimates, and it does not depend on the nodes' clocks agreeing.
+// TimeLeft returns how much longer the caller of an ask will wait for its reply. The result is zero
+// or less if the ask has expired. It may overestimate, mainly by the time that the ask spent
+// between nodes, but never underestimates, and it does not depend on the nodes' clocks agreeing.
 //
 // ok is false if no deadline is known, and for a nil asker. An ask has a known deadline if it was
 // addressed to an entity's ref, with a timeout of at most a week and without [Envelope.Ack].
 // Canceling the ask's context does not change it.
 //
-// TimeLeft is for services that queue or handle messages themselves. Any goroutine may call it.
+// TimeLeft is for services that queue or handle messages themselves. It is safe for concurrent use.
 func TimeLeft(asker *pa.PID) (left time.Duration, ok bool) {
 	if asker.GetRequestId() == 0 || !isAsker(asker) {
 		return 0, false
@@ -39,7 +39,8 @@ func TimeLeft(asker *pa.PID) (left time.Duration, ok bool) {
 }
 
 // SetTimeLeft records the deadline that [TimeLeft] reports. It is for transports, which call it on
-// a new PID before any other goroutine can see it. It does nothing if the PID is not an asker's.
+// a new PID before any other goroutine can see it. It does nothing if the PID is not the reply
+// address of an ask.
 func SetTimeLeft(asker *pa.PID, left time.Duration) {
 	if !isAsker(asker) || left > maxTimeLeft {
 		return

@@ -16,19 +16,19 @@ import (
 // This file is for remote and for services such as sharding, not for applications.
 
 // Sender is a process with a bounded queue. Ref.Send calls its SendWait instead of SendUserMessage,
-// and waits for room until ctx ends.
+// and so waits for free capacity until ctx is done.
 type Sender interface {
 	// SendWait returns nil once the message is accepted, or the reason for refusing it.
 	SendWait(ctx context.Context, to *pa.PID, msg any) error
 }
 
-// Awaiter is a process whose answers arrive on a connection that the asker may read itself,
-// instead of being woken by the reader.
+// Awaiter is a process whose replies arrive on a connection that the caller can read directly,
+// instead of waiting for a reader goroutine to wake it.
 //
-// Deprecated: Await is never called. Answers arrive as quickly without it.
+// Deprecated: Await is never called. Replies arrive just as quickly without it.
 type Awaiter interface {
-	// Await returns soon after answer holds something, after a few milliseconds,
-	// or at once.
+	// Await returns shortly after the reply is available, or after a few milliseconds. It may also
+	// return immediately.
 	Await(answer <-chan any)
 }
 
@@ -54,11 +54,13 @@ func (t *prefixTable) find(id string) pa.Process {
 	return nil
 }
 
-// HandlePrefix routes messages for ids that begin with prefix, such as "$entity/", to p. Its
-// SendUserMessage gets a PID with the whole id, and the raw message, or a *pa.MessageEnvelope if
-// somebody waits for an answer. Call it before messages arrive. It applies to [System.Deliver]
-// only: protoactor looks up local PIDs in its registry by itself, so local senders must call
-// Deliver as well.
+// HandlePrefix routes messages for ids that begin with prefix, such as "$entity/", to p. The
+// SendUserMessage method of p receives a PID with the full id, and either the bare message or, if
+// the sender expects a reply, a *pa.MessageEnvelope. Call HandlePrefix before any such message
+// arrives.
+//
+// The routing applies to [System.Deliver] only: protoactor looks up local PIDs in its registry by
+// itself, so local senders must call Deliver as well.
 func (s *System) HandlePrefix(prefix string, p pa.Process) {
 	t := &s.prefixes
 	t.mu.Lock()
@@ -74,23 +76,27 @@ func (s *System) HandlePrefix(prefix string, p pa.Process) {
 // An actor on another node receives a plain []byte; a local one receives the FrozenBytes.
 type FrozenBytes []byte
 
-// ProtocolBytes is a service's own message, such as a ping, that does not compete with actors for room
-// in a send queue. Nor does a [DeadLetterSuppression]. Another node receives a plain []byte.
+// ProtocolBytes is an internal message of a service, such as a ping. Like a
+// [DeadLetterSuppression], it does not compete with actors' messages for space in a send queue. A
+// receiver on another node gets a plain []byte.
 type ProtocolBytes []byte
 
-// DeadLetterSuppression marks a message that nobody misses, and that is therefore never a dead
-// letter: a protocol retransmits it, or it only wakes a service's own actor. On a process behind
-// [System.HandlePrefix] it marks all messages for that process.
+// DeadLetterSuppression marks a message whose loss is harmless, for example because a protocol
+// retransmits it or because it only wakes a service's actor. Such a message never becomes a dead
+// letter. If a process registered with [System.HandlePrefix] implements the interface, it applies
+// to all messages for that process.
 type DeadLetterSuppression interface{ SuppressDeadLetter() }
 
-// WrappedMessage is a service's message to its own actor that carries a user's. If it cannot be
-// delivered, the dead letter is the user's message, with its own receiver and asker.
+// WrappedMessage is an internal message of a service that carries a user's message. If it cannot be
+// delivered, the dead letter reports the user's message, with its original receiver and reply
+// address.
 type WrappedMessage interface {
 	UnwrapMessage() (to, from *pa.PID, msg any)
 }
 
-// Relay marks a process behind [System.HandlePrefix] that passes messages on. Addressee returns
-// the final receiver of a message to id, which a dead letter names; nil if that is the id itself.
+// Relay is implemented by processes registered with [System.HandlePrefix] that forward messages.
+// Addressee returns the final receiver of a message sent to id, for use in dead letters, or nil if
+// id is itself the final receiver.
 type Relay interface{ Addressee(id string) *pa.PID }
 
 // addressee returns the final receiver of a message to a PID: see [Relay].
@@ -101,25 +107,26 @@ func (s *System) addressee(to *pa.PID) *pa.PID {
 	return to
 }
 
-// SuppressesDeadLetter reports whether msg or its receiver is a [DeadLetterSuppression]. Any
-// goroutine may call it.
+// SuppressesDeadLetter reports whether msg or its receiver is a [DeadLetterSuppression]. It is safe
+// for concurrent use.
 func (s *System) SuppressesDeadLetter(to *pa.PID, msg any) bool {
 	_, process := s.prefixes.find(to.GetId()).(DeadLetterSuppression)
 	_, message := msg.(DeadLetterSuppression)
 	return process || message
 }
 
-// Fail answers an asker as [Context.Fail] does, for a service that keeps askers by their PIDs. It
-// does nothing if asker is nil.
+// Fail replies to an ask with a failure, like [Context.Fail]. It is intended for services that
+// store reply addresses as PIDs. It does nothing if asker is nil.
 func (s *System) Fail(asker *pa.PID, err error) {
 	if asker != nil {
 		s.answerFailure(nil, replyTarget{asker: asker}, err)
 	}
 }
 
-// Deliver delivers a user message to a local id; from is the asker, or nil. Ids "$ask/…" are
-// answers. An id that ends in "#" and a UID in hex reaches that incarnation only. An undeliverable
-// message becomes a dead letter with its reason. It does not wait for any actor.
+// Deliver delivers a user message to a local id without waiting for the actor. from is the reply
+// address, or nil. An id of the form "$ask/…" identifies a pending ask. An id that ends in "#" and
+// a hexadecimal UID reaches only that incarnation of the node. An undeliverable message becomes a
+// dead letter.
 func (s *System) Deliver(id string, from *pa.PID, msg any) { s.DeliverWith(id, from, nil, msg) }
 
 // DeliverWith is like Deliver with envelope headers, which may be nil. The receiver owns the map
@@ -144,7 +151,7 @@ func (s *System) DeliverWith(id string, from *pa.PID, header map[string]string, 
 }
 
 // DeliverAnswer is like DeliverWith for an id "$ask/…" without a UID. It does not retain id, and
-// allocates nothing if the asker still waits.
+// does not allocate if the ask is still pending.
 func (s *System) DeliverAnswer(id []byte, from *pa.PID, header map[string]string, msg any) {
 	if n := len(askPrefix); len(id) > n && string(id[:n]) == askPrefix {
 		if corr, err := strconv.ParseUint(string(id[n:]), 36, 64); err == nil && s.asks.complete(corr, msg) {
@@ -194,8 +201,8 @@ func wrapEnvelope(msg any, from *pa.PID, header map[string]string) any {
 	return &pa.MessageEnvelope{Message: msg, Sender: from, Header: header}
 }
 
-// Portable returns the address and the id under which other nodes can answer pid. A local PID gets
-// this node's address, and an asker the id "$ask/…".
+// Portable returns the address and id that other nodes use to reply to pid. A local PID gets this
+// node's address, and a pending ask gets an id of the form "$ask/…".
 func (s *System) Portable(pid *pa.PID) (address, id string) {
 	switch {
 	case pid == nil:
@@ -209,8 +216,8 @@ func (s *System) Portable(pid *pa.PID) (address, id string) {
 }
 
 // SetAskTarget records where an ask was forwarded, so that it fails when that node is removed. For
-// movable actors, to is a [NodePID]: see [System.NodeHandedOff]. For askers of other systems it must
-// be a NodePID, or nil once they are answered.
+// movable actors, to is a [NodePID]: see [System.NodeHandedOff]. For an ask that originated in
+// another system, to must be a NodePID, or nil once the reply has been sent.
 func (s *System) SetAskTarget(asker, to *pa.PID) {
 	switch {
 	case asker == nil:
@@ -221,8 +228,8 @@ func (s *System) SetAskTarget(asker, to *pa.PID) {
 	}
 }
 
-// NodeHandedOff records that a node has handed off its movable actors before its removal. Asks
-// forwarded to it are answered from elsewhere.
+// NodeHandedOff records that a node has handed off its movable actors before its removal. Asks that
+// were forwarded to it stay pending, because the actors reply from their new nodes.
 func (s *System) NodeHandedOff(address string, uid uint64) {
 	node := NodePID(address, uid)
 	s.forwarded.removeNode(address, uid)

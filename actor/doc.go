@@ -1,5 +1,5 @@
-// Package actor provides typed actors on protoactor-go, which is imported as pa here: refs, asks,
-// supervision, timers and dead letters.
+// Package actor provides typed actors, with request-reply messaging, supervision, timers and dead
+// letters. It is built on protoactor-go, whose actor package is called pa in this documentation.
 //
 //	type Hello struct{ Name string }
 //
@@ -25,31 +25,32 @@
 //
 // # Concurrency
 //
-// An actor handles one message at a time. A [Ref], a [System], a [Replier] and a
-// [Timer] may be used from any goroutine; a [Context] only during the call that
-// it was passed to. An actor may block: another goroutine takes its place in the
-// pool. Messages are not copied: the sender must not change one afterwards.
+// An actor handles one message at a time. A [Ref], a [System], a [Replier] and a [Timer] may be
+// used from any goroutine; a [Context] is valid only during the call that it was passed to. An
+// actor may block: another goroutine takes its place in the pool. Messages are not copied: the
+// sender must not modify a message after sending it.
 //
-// # The untyped side
+// # Interoperating with protoactor-go
 //
 // [System.Proto] returns the protoactor system; typed and untyped actors can exchange messages. A
 // Ref has a PID, and [RefOf] makes a Ref from a PID. [Props] makes a typed actor for protoactor's
 // Spawn. [CellProps] runs an untyped actor on this package's runtime instead of protoactor's
-// context. A protoactor actor answers an Ask with Respond. Typed actors accept a raw message, or a
-// *pa.MessageEnvelope for an ask. A message of the wrong type becomes a dead letter.
+// context. A protoactor actor replies to an Ask with Respond. Typed actors accept a raw message, or
+// a *pa.MessageEnvelope for an ask. A message of the wrong type becomes a dead letter.
 //
-// # Not promised
+// # Limitations
 //
-// Ask does not tell whether an unanswered message was handled. A message lost just as the system
-// closes leaves no dead letter. Names are not reserved: a stopped actor's name can be reused.
-// Forward and AskThen get no answer through a ref that belongs to another System.
+// If an ask gets no reply, the caller cannot know whether the message was handled. A message lost
+// just as the system closes leaves no dead letter. Names are not reserved: a stopped actor's name
+// can be reused. Forward and AskThen receive no reply through a ref that belongs to another System.
 //
 // # See also
 //
 // [Pool] and [Group] route messages to many actors behind one ref. [Adapt] converts messages.
 // Package actortest tests actors without sleeping. docs/actors.md is the introduction.
 //
-// # Not yet
+// # Out of scope
 //
-// Persistence, and metrics by kind.
+// This package does not persist state or collect metrics per kind. For persistent actors, see
+// package clusterd/sharding/durable.
 package actor

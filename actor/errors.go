@@ -6,41 +6,43 @@ import (
 	"fmt"
 )
 
-// These errors say why a delivery, an ask or a spawn failed. Use errors.Is on the errors of Ask,
+// These errors report why a delivery, an ask or a spawn failed. Use errors.Is on the errors of Ask,
 // Send and Spawn, and on DeadLetter.Reason.
 var (
-	// ErrNoActor: no actor has this id at this address.
+	// ErrNoActor means that no actor with the given id exists at the address.
 	ErrNoActor = errors.New("actor: no such actor")
-	// ErrStopped: the actor stopped before it took the message, or the system is closed.
+	// ErrStopped means that the actor stopped before it received the message, or that the system is
+	// closed.
 	ErrStopped = errors.New("actor: stopped")
-	// ErrClosed: the system was closed before an ask began, so nothing was sent. Matches ErrStopped.
+	// ErrClosed means that the system was closed before the ask began, so nothing was sent. It
+	// matches ErrStopped.
 	ErrClosed = fmt.Errorf("%w: the system is closed", ErrStopped)
-	// ErrMailboxFull: a bounded mailbox or lane had no room.
+	// ErrMailboxFull means that a bounded mailbox, or the send queue to another node, was full.
 	ErrMailboxFull = errors.New("actor: mailbox full")
-	// ErrNodeRemoved: the node of the actor was removed from the cluster.
+	// ErrNodeRemoved means that the actor's node was removed from the cluster.
 	ErrNodeRemoved = errors.New("actor: node was removed from the cluster")
-	// ErrTimeout: no answer came in time.
+	// ErrTimeout means that no reply arrived before the deadline.
 	ErrTimeout = errors.New("actor: no answer in time")
-	// ErrMessageType: the actor does not accept messages of this type.
+	// ErrMessageType means that the actor does not accept messages of this type.
 	ErrMessageType = errors.New("actor: message of a type that the actor does not accept")
-	// ErrNoAsker: no ask is waiting for this answer.
+	// ErrNoAsker means that no ask is waiting for the reply.
 	ErrNoAsker = errors.New("actor: nobody waits for this answer")
-	// ErrNotPortable: the message cannot be sent to another node.
+	// ErrNotPortable means that the message cannot be sent to another node.
 	ErrNotPortable = errors.New("actor: message cannot be sent to another node")
-	// ErrAnswerLost: the actor handled the message, but its answer cannot be delivered. The error
-	// also matches the reason.
+	// ErrAnswerLost means that the actor handled the message, but its reply could not be delivered.
+	// The returned error also matches the underlying cause.
 	ErrAnswerLost = errors.New("actor: handled, but the answer cannot be delivered")
-	// ErrNameTaken: an actor or a kind of this name exists.
+	// ErrNameTaken means that an actor or kind with this name already exists.
 	ErrNameTaken = errors.New("actor: name is taken")
-	// ErrBadName: the name of an actor or a kind is invalid.
+	// ErrBadName means that the name of an actor or kind is invalid.
 	ErrBadName = errors.New("actor: bad name")
-	// ErrBadRef: the text is not a valid Ref of this cluster.
+	// ErrBadRef means that a string is not a valid ref for this cluster.
 	ErrBadRef = errors.New("actor: bad ref")
-	// ErrUnknownKind: the kind was not registered on the node that should start it.
+	// ErrUnknownKind means that the kind is not registered on the node that should start the actor.
 	ErrUnknownKind = errors.New("actor: kind is not registered")
-	// ErrNotExposed: the actor's node does not expose this name to other nodes.
+	// ErrNotExposed means that the actor's node does not expose its name to other nodes.
 	ErrNotExposed = errors.New("actor: not exposed to other nodes")
-	// ErrStashFull: the actor's stash is at its limit.
+	// ErrStashFull means that the actor's stash has reached its limit.
 	ErrStashFull = errors.New("actor: stash is full")
 )
 
@@ -51,13 +53,13 @@ var (
 	errCancelled  = fmt.Errorf("actor: ask given up: %w", context.Canceled)
 )
 
-// AskError reports why an ask got no answer. It matches exactly one of ErrNoActor, ErrStopped,
+// AskError reports why an ask received no reply. It matches exactly one of ErrNoActor, ErrStopped,
 // ErrMailboxFull, ErrNodeRemoved, ErrTimeout (which also matches context.DeadlineExceeded),
 // context.Canceled, ErrMessageType, ErrNotPortable, ErrUnknownKind and ErrNotExposed. It also
-// matches ErrAnswerLost if only the answer was undeliverable.
+// matches ErrAnswerLost if only the reply was undeliverable.
 type AskError struct {
 	Ref string // the actor that was asked
-	Err error  // why
+	Err error  // the cause
 }
 
 // Error implements error.
@@ -66,10 +68,10 @@ func (e *AskError) Error() string { return fmt.Sprintf("ask %s: %v", e.Ref, e.Er
 // Unwrap returns Err.
 func (e *AskError) Unwrap() error { return e.Err }
 
-// AnswerTypeError reports an answer of an unexpected type.
+// AnswerTypeError reports a reply of an unexpected type.
 type AnswerTypeError struct {
 	Ref  string // the actor that was asked
-	Got  string // the answer's Go type
+	Got  string // the Go type of the reply
 	Want string // the Go type that Ask was called with
 }
 
@@ -78,11 +80,14 @@ func (e *AnswerTypeError) Error() string {
 	return fmt.Sprintf("ask %s: the answer is a %s, want %s", e.Ref, e.Got, e.Want)
 }
 
-// Failure is Ask's error when the behavior returned an error, panicked, or called Context.Fail. It
-// also reaches askers on other nodes.
+// Failure is the error that Ask returns when the behavior returned an error, panicked, or called
+// [Context.Fail]. It is also delivered to callers on other nodes.
 type Failure struct {
-	Code string // for programs; empty unless the behavior chose one, "panic" after a panic
-	Text string // for humans
+	// Code is a machine-readable code. It is "panic" after a panic, and otherwise empty unless the
+	// behavior set one.
+	Code string
+	// Text is a human-readable description.
+	Text string
 }
 
 // Error returns Text.
@@ -90,7 +95,7 @@ func (e *Failure) Error() string { return e.Text }
 
 // SpawnError reports that an actor's constructor failed.
 type SpawnError struct {
-	Name string // of the actor
+	Name string // the actor's name
 	Err  error  // the constructor's failure
 }
 

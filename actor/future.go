@@ -2,8 +2,7 @@ package actor
 
 import "context"
 
-// Future is the answer to an ask that [AskFuture] has sent. One goroutine at a time
-// uses it.
+// Future is the pending result of [AskFuture]. It is not safe for concurrent use.
 type Future[R any] struct {
 	ctx      context.Context
 	envelope Envelope
@@ -14,9 +13,9 @@ type Future[R any] struct {
 	err      error
 }
 
-// AskFuture sends the message of e as [Ask] does and returns at once, so that one goroutine can
-// ask many and then wait for all. A caller that may never call Result should bound the ask with
-// [Envelope.Within]: it takes memory until it ends.
+// AskFuture is like [Ask], but returns immediately, so that one goroutine can send many asks and
+// then collect the replies. An ask holds memory until it completes. If Result might never be
+// called, set a timeout with [Envelope.Within].
 func AskFuture[R any](ctx context.Context, e Envelope) *Future[R] {
 	f := &Future[R]{ctx: ctx, envelope: e, span: e.startSpan(ctx)}
 	f.corr, f.replyCh, f.err = e.startAsk(ctx, f.span.header)
@@ -26,7 +25,7 @@ func AskFuture[R any](ctx context.Context, e Envelope) *Future[R] {
 	return f
 }
 
-// Result waits for what [Ask] would have returned.
+// Result waits for the ask to complete and returns the same values as [Ask].
 func (f *Future[R]) Result() (R, error) {
 	if f.replyCh != nil {
 		f.answer, f.err = await[R](f.ctx, f.envelope, f.corr, f.replyCh)

@@ -21,9 +21,9 @@ func (s *idleTracker) touch(msg any) {
 	}
 }
 
-// Idle delivers m after d without a message, and again after each further d. Handling another
-// sender's message resets the interval. The actor's own timers, answers to AskThen and results of
-// Go do not. d must be positive.
+// Idle delivers m when the actor has received no message for d, and repeats at that interval while
+// the actor stays idle. A message from another sender resets the interval; the actor's own timers
+// and the results of AskThen and Go do not. Idle panics if d is not positive.
 func (c *Context[M]) Idle(d time.Duration, m M) Timer {
 	if d <= 0 {
 		panic(fmt.Sprintf("actor: Idle(%v): the interval must be positive", d))

@@ -105,8 +105,9 @@ func validID(id string) error {
 	return nil
 }
 
-// CutUID splits the UID off an id that addresses one incarnation of its node: "a/b#1f". It is for
-// transports; a Ref shows such an id as [Ref.String] does.
+// CutUID splits an id that is pinned to one incarnation of a node, such as "a/b#1f", into the bare
+// id and the UID. It is intended for transports. [Ref.String] describes how such an id appears in a
+// ref.
 func CutUID(id string) (bare string, uid uint64, pinned bool) {
 	i := strings.LastIndexByte(id, '#')
 	if i < 0 {
@@ -126,8 +127,8 @@ func parseUID(text string) (uint64, bool) {
 	return uid, err == nil && formatUID(uid) == text
 }
 
-// NodePID names a node and none of its actors: "#1f" at its address. It is for services
-// whose actors move, see [System.SetAskTarget].
+// NodePID returns a PID that identifies a node rather than an actor. Its id is only the UID, such
+// as "#1f". It is intended for services whose actors move between nodes; see [System.SetAskTarget].
 func NodePID(address string, uid uint64) *pa.PID {
 	return &pa.PID{Address: address, Id: "#" + formatUID(uid)}
 }

@@ -13,7 +13,8 @@ import (
 
 // IncarnationEnded records that no further message reaches incarnation uid of the node at address.
 // The pending asks to that address that name no incarnation are attributed to it; later ones go to
-// its successor. It is for package remote. Any goroutine may call it, and it runs no user code.
+// its successor. It is intended for package remote, is safe for concurrent use, and runs no user
+// code.
 func (s *System) IncarnationEnded(address string, uid uint64) {
 	suffix := NodePID(address, uid).Id
 	s.asks.completeIf(nil, func(c *pendingAsk) bool {
@@ -22,9 +23,10 @@ func (s *System) IncarnationEnded(address string, uid uint64) {
 	})
 }
 
-// IncarnationRemoved fails the pending asks to incarnation uid of the node at address, and to earlier
-// ones, with ErrNodeRemoved. Asks that name no incarnation fail only if [System.IncarnationEnded] has
-// attributed them to one of these. It is for package remote. Any goroutine may call it.
+// IncarnationRemoved fails the pending asks to incarnation uid of the node at address, and to
+// earlier ones, with ErrNodeRemoved. Asks that name no incarnation fail only if
+// [System.IncarnationEnded] has attributed them to one of these. It is intended for package remote
+// and is safe for concurrent use.
 func (s *System) IncarnationRemoved(address string, uid uint64) {
 	s.failAsks(address, uid, func(of uint64, pinned bool) bool { return pinned && of <= uid })
 }

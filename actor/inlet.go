@@ -7,7 +7,7 @@ import (
 )
 
 // Inlet delivers messages from other nodes to one local id. It caches the registry lookup until the
-// actor stops. An Inlet belongs to one goroutine.
+// actor stops. An Inlet is not safe for concurrent use.
 type Inlet struct {
 	sys      *System
 	id       string
@@ -35,11 +35,11 @@ func (in *Inlet) Deliver(from *pa.PID, header map[string]string, msg any) {
 	}
 }
 
-// DeliverAll delivers several messages of one type at once, without a sender or headers. It does
-// not retain the slice. If it returns false, it has delivered none, and the caller must use
+// DeliverAll delivers several messages of one type in one call, without a sender or headers. It
+// does not retain the slice. If it returns false, it has delivered none, and the caller must use
 // [Inlet.Deliver].
 //
-// Deprecated: use [Inlet.Deliver] for each.
+// Deprecated: Call [Inlet.Deliver] for each message.
 func (in *Inlet) DeliverAll(msgs []any) bool {
 	c := in.core()
 	return c != nil && c.hasDefaultMailbox() && !isSystem(msgs[0]) && !isBatch(msgs[0]) && c.box.PostAll(msgs)
@@ -48,7 +48,7 @@ func (in *Inlet) DeliverAll(msgs []any) bool {
 // Turn is a pending run of an idle actor that got a message: see [Inlet.Lend]. The zero Turn has
 // nothing to run.
 //
-// Deprecated: [Inlet.Deliver] needs none.
+// Deprecated: Use [Inlet.Deliver], which schedules the actor itself.
 type Turn struct{ c *core }
 
 // IsZero reports whether there is nothing to run.
@@ -56,14 +56,14 @@ func (t Turn) IsZero() bool { return t.c == nil }
 
 // Run handles the message and later ones, up to the dispatcher's throughput. The actor may block.
 //
-// Deprecated: [Inlet.Deliver] needs no such call.
+// Deprecated: Use [Inlet.Deliver], which schedules the actor itself.
 func (t Turn) Run() { t.c.box.RunHeld() }
 
 // Lend is like Deliver, but lets the caller run an idle actor, which saves a wake-up. The caller
-// must soon run a non-zero Turn. The Turn is zero if the actor is busy, has a custom mailbox, or is
-// not of this package.
+// must run a non-zero Turn promptly. The Turn is zero if the actor is busy, has a custom mailbox,
+// or was not created by this package.
 //
-// Deprecated: use [Inlet.Deliver].
+// Deprecated: Use [Inlet.Deliver].
 func (in *Inlet) Lend(from *pa.PID, header map[string]string, msg any) Turn {
 	c := in.core()
 	if c == nil || header != nil || !c.hasDefaultMailbox() || isSystem(msg) || isBatch(msg) {

@@ -11,32 +11,33 @@ import (
 // Kind is a named actor type for remote spawn and sharding. M must be a proto.Message, an interface
 // that embeds it, or a type with a codec.
 type Kind[M any] struct {
-	// Name is the same on all nodes: 1 to 128 bytes without '/', '#' and '$'.
+	// Name identifies the kind and must be the same on all nodes. It is 1 to 128 bytes long and
+	// must not contain '/', '#' or '$'.
 	Name string
-	// New makes the behavior of the actor with this id.
+	// New creates the behavior for the actor with the given id.
 	New func(id string) Behavior[M]
 }
 
-// NewKind returns a Kind.
+// NewKind returns a Kind with the given name and constructor.
 func NewKind[M any](name string, new func(id string) Behavior[M]) Kind[M] {
 	return Kind[M]{Name: name, New: new}
 }
 
-// AnyKind is a Kind[M] of any M.
+// AnyKind is implemented by every [Kind], regardless of its message type.
 type AnyKind interface {
-	// KindName is the kind's Name.
+	// KindName returns the kind's name.
 	KindName() string
 	validate() error
 	spawn(s *System, id, name string) (*pa.PID, error)
 }
 
-// KindName is the kind's Name.
+// KindName returns the kind's name.
 func (k Kind[M]) KindName() string { return k.Name }
 
-// Ref returns the ref of this kind's entity with id, wherever it runs. An id has 1 to 512 bytes of
-// UTF-8. s comes from a node or a behavior's context. Ref never fails: messages to an invalid id,
-// or from a node that does not know the kind, become dead letters. The ref is valid on any node of
-// the cluster and never expires.
+// Ref returns the ref of this kind's entity with id, wherever it runs. The id must be 1 to 512
+// bytes of UTF-8. Obtain s from a node or from a behavior's context. Ref never fails: messages to
+// an invalid id, or from a node that does not know the kind, become dead letters. The ref is valid
+// on any node of the cluster and never expires.
 func (k Kind[M]) Ref(s *System, id string) Ref[M] { return EntityRef[M](s, k.Name, id) }
 
 func (k Kind[M]) validate() error {
@@ -54,8 +55,8 @@ func (k Kind[M]) spawn(s *System, id, name string) (*pa.PID, error) {
 	return ref.PID(), err
 }
 
-// Register adds kinds for [System.SpawnKind] to start. It reports all errors at once: ErrNameTaken
-// for a duplicate name, and ErrBadName. Valid kinds are registered regardless.
+// Register adds kinds for [System.SpawnKind] to start. It reports all errors together: ErrNameTaken
+// for a duplicate name, and ErrBadName for an invalid one. Valid kinds are registered regardless.
 func (s *System) Register(kinds ...AnyKind) error {
 	var errs []error
 	for _, k := range kinds {
@@ -75,9 +76,9 @@ func (s *System) addKind(k AnyKind) error {
 }
 
 // SpawnKind starts an actor of a registered kind and passes id to its constructor. name may begin
-// with '$'; "" generates one. It is for package remote and services. Errors: ErrUnknownKind,
-// ErrNameTaken, ErrBadName, ErrStopped when the system is closed, *SpawnError for a constructor
-// that panicked.
+// with '$'; if it is empty, a name is generated. SpawnKind is intended for package remote and for
+// services. It returns ErrUnknownKind, ErrNameTaken, ErrBadName, ErrStopped if the system is
+// closed, or a *SpawnError if the constructor panics.
 func (s *System) SpawnKind(kind, id, name string) (*pa.PID, error) {
 	k, known := s.kinds.Load(kind)
 	if !known {

@@ -2,23 +2,24 @@ package actor
 
 import "strings"
 
-// Reach says under which condition other nodes may address a local id. The transport checks it for
-// each incoming message; see [System.Reach].
+// Reach describes when other nodes may address a local id. The transport checks it for each
+// incoming message; see [System.Reach].
 type Reach uint8
 
 const (
-	// ReachNone: the id is reserved, or belongs to an anonymous actor of another incarnation. Other
-	// nodes cannot reach it.
+	// ReachNone means that the id is reserved, or belongs to an anonymous actor of another
+	// incarnation. Other nodes cannot reach it.
 	ReachNone Reach = iota
-	// ReachNamed: the program chose the name, so it can be guessed. It must be exposed to be
-	// reached.
+	// ReachNamed means that the application chose the name, so it can be guessed. Other nodes can
+	// reach it only if it is exposed.
 	ReachNamed
-	// ReachKnown: knowing the id is enough. This covers askers, anonymous actors (whose ids have
-	// random bits), their descendants, and ids that a service handles ([System.HandlePrefix]).
+	// ReachKnown means that any node that knows the id can reach it. This covers pending asks,
+	// anonymous actors (whose ids have random bits), their descendants, and ids that a service
+	// handles ([System.HandlePrefix]).
 	ReachKnown
 )
 
-// Reach classifies an id that another node names. It does not check that the actor exists.
+// Reach classifies an id received from another node. It does not check that the actor exists.
 func (s *System) Reach(id string) Reach {
 	bare, _, _ := CutUID(id)
 	switch {
@@ -31,7 +32,7 @@ func (s *System) Reach(id string) Reach {
 }
 
 // SetExposed exposes a name to other nodes in addition to the transport's list, or revokes that. It
-// is for services whose actors come and go. Any goroutine may call it.
+// is intended for services that start and stop actors dynamically, and is safe for concurrent use.
 func (s *System) SetExposed(name string, exposed bool) {
 	if exposed {
 		s.exposed.Store(name, nil)
@@ -40,7 +41,7 @@ func (s *System) SetExposed(name string, exposed bool) {
 	}
 }
 
-// Exposed reports what [System.SetExposed] has set for a name.
+// Exposed reports whether name is currently exposed through [System.SetExposed].
 func (s *System) Exposed(name string) bool {
 	_, ok := s.exposed.Load(name)
 	return ok

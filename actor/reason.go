@@ -133,8 +133,8 @@ func withText(err error, text string) error {
 	return &reasonError{text, err}
 }
 
-// IsRefusal reports whether an answer stands for "not delivered" or "failed". Package remote admits
-// such small answers to a full queue, so that the asker stops waiting.
+// IsRefusal reports whether a reply is a notice that the request failed or was not delivered.
+// Package remote admits these small replies even to a full queue, so that the caller stops waiting.
 func IsRefusal(answer any) bool {
 	switch answer.(type) {
 	case *actorpb.Failure, *pa.DeadLetterResponse:

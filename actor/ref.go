@@ -7,13 +7,13 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// EntityAddress is the PID address of entity refs. It stands for no node: such
-// a ref is valid on every node and resolved at each send.
+// EntityAddress is the PID address of entity refs. It does not identify a node: an entity ref is
+// valid on every node and is resolved on each send.
 const EntityAddress = "pando"
 
-// Ref is the address of an actor that accepts messages of type M. It is a small value to be copied
-// freely and used from any goroutine. Messages told to the zero Ref are dropped. Compare refs by
-// their String.
+// Ref is the address of an actor that accepts messages of type M. It is a small value that can be
+// copied freely and used from any goroutine. Messages sent to the zero Ref are dropped. To compare
+// refs, compare the results of [Ref.String].
 type Ref[M any] struct {
 	_   [0]func() // not comparable: two refs to one actor need not be equal
 	pid *pa.PID
@@ -26,9 +26,9 @@ type Ref[M any] struct {
 
 // Addressable is a Ref of any message type.
 type Addressable interface {
-	// PID is the protoactor address, nil for the zero Ref.
+	// PID returns the protoactor address, or nil for the zero Ref.
 	PID() *pa.PID
-	// System returns the ref's system, nil for the zero Ref.
+	// System returns the ref's system, or nil for the zero Ref.
 	System() *System
 }
 
@@ -67,10 +67,13 @@ func (r Ref[M]) Tell(m M) {
 	}
 }
 
-// Send is like Tell, but waits for room in a local actor's bounded mailbox, or in the queue to
-// another node. It returns ErrNoActor, ErrMailboxFull, ErrStopped, ErrNodeRemoved, ErrNotPortable or
-// ctx's error. Nil does not mean that the actor has handled m, and a later queue may still refuse
-// it; use Ask for that. A parent that waits here cannot supervise: see [Stop].
+// Send is like Tell, but waits for space in a local actor's bounded mailbox, or in the queue to
+// another node. It returns ErrNoActor, ErrMailboxFull, ErrStopped, ErrNodeRemoved, ErrNotPortable
+// or ctx's error.
+//
+// A nil error does not mean that the actor has handled m, and a later queue may still reject the
+// message. Use [Ask] if you need confirmation. A parent cannot supervise its children while it is
+// blocked in Send; see [Stop].
 func (r Ref[M]) Send(ctx context.Context, m M) error {
 	pid := r.PID()
 	if pid == nil {
@@ -102,7 +105,7 @@ func (s *System) sendWait(ctx context.Context, pid *pa.PID, msg any) error {
 	return nil
 }
 
-// With addresses m to the actor, for Ask and AskThen.
+// With returns an envelope that addresses m to the actor, for use with [Ask] and [AskThen].
 func (r Ref[M]) With(m M) Envelope { return Envelope{to: r.pid, sys: r.sys, cell: r.cell, msg: m} }
 
 // Envelope pairs a message with a receiver that accepts its type.
@@ -116,9 +119,10 @@ type Envelope struct {
 	ack     bool // see Ack
 }
 
-// Within sets a timeout: after d the ask ends with ErrTimeout, unless its context ends first. It
-// may take a millisecond longer. It is almost free, whereas a context per ask costs more than the
-// ask. A d of zero or less has already expired.
+// Within sets a timeout. The ask fails with ErrTimeout after d, unless its context is done first.
+// The timeout may fire up to a millisecond late. Within has almost no overhead, whereas creating a
+// context costs more than the ask itself. If d is zero or negative, the timeout has already
+// expired.
 func (e Envelope) Within(d time.Duration) Envelope {
 	if e.timeout = d; d <= 0 {
 		e.timeout = -1
@@ -141,7 +145,7 @@ func (r Ref[M]) String() string {
 	return r.sys.format(r.PID())
 }
 
-// PID is the ref's protoactor address, nil for the zero Ref. It must not be changed.
+// PID returns the ref's protoactor address, or nil for the zero Ref. The caller must not modify it.
 func (r Ref[M]) PID() *pa.PID {
 	if r.pid == nil && r.cell != nil {
 		return r.cell.self()
@@ -152,7 +156,7 @@ func (r Ref[M]) PID() *pa.PID {
 // local is the actor's cell, nil if it is not known to have one.
 func (r Ref[M]) local() *core { return r.cell }
 
-// System is the system that the ref was made in, nil for the zero Ref.
+// System returns the system in which the ref was created, or nil for the zero Ref.
 func (r Ref[M]) System() *System { return r.sys }
 
 // IsZero reports whether r is the zero Ref.

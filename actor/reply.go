@@ -123,19 +123,19 @@ func (r *replier) fail(err error) {
 	}
 }
 
-// Replier answers an ask later and from any goroutine. The first answer wins,
-// whether given here or by the behavior; others are dead letters. The zero Replier
-// does nothing.
+// Replier replies to an ask later, from any goroutine. Only the first reply is delivered, whether
+// it comes from the Replier or from the behavior; further replies become dead letters. The zero
+// Replier does nothing.
 type Replier struct{ r *replier }
 
-// Reply answers the ask.
+// Reply sends the reply to the caller.
 func (r Replier) Reply(answer any) {
 	if r.r != nil {
 		r.r.reply(answer)
 	}
 }
 
-// Fail answers with a *Failure, if nobody has answered.
+// Fail replies with a *[Failure], unless a reply has already been sent.
 func (r Replier) Fail(err error) {
 	if r.r != nil {
 		r.r.fail(err)

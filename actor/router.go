@@ -13,14 +13,14 @@ import (
 const maxPool = 1 << 24
 
 // Pool starts a router with size routees as its children. opts apply to the routees. A routee that
-// stops is replaced at once, or with backoff if it stops repeatedly. A routee that fails is left to
-// its supervisor; if that escalates, the whole pool restarts.
+// stops is replaced immediately, or with backoff if it stops repeatedly. A routee that fails is
+// left to its supervisor; if that escalates, the whole pool restarts.
 //
-// Use the ref like a routee's: an ask is forwarded with its asker. Messages from one sender to the
-// same routee keep their order. Stopping the router stops the routees, and their queued messages
-// become dead letters. A router never waits for room, even for [Ref.Send]: a message that a full
-// routee refuses becomes a dead letter. Pool returns Spawn's errors, or an error for an invalid
-// size or r.
+// Use the returned ref as you would a routee's: asks are forwarded, and the routee replies to the
+// caller. Messages from one sender to the same routee keep their order. Stopping the router stops
+// the routees, and their queued messages become dead letters. A router never waits for mailbox
+// space, even for [Ref.Send]: a message that a full routee refuses becomes a dead letter. Pool
+// returns Spawn's errors, or an error for an invalid size or r.
 func Pool[M any](in Spawner, name string, size int, new func() Behavior[M], r Routing[M], opts ...SpawnOption) (Ref[M], error) {
 	var faults []error
 	if size < 1 || size > maxPool {

@@ -9,12 +9,12 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// Routing makes the strategy of one router. RoundRobin, Random, Broadcast and
-// SmallestMailbox are Routings, ConsistentHash and ScatterGather return one. It is
-// a factory, never an instance: two routers share nothing.
+// Routing creates the strategy for a router. [RoundRobin], [Random], [Broadcast] and
+// [SmallestMailbox] are Routing functions; [ConsistentHash] and [ScatterGather] return one. Each
+// router gets its own strategy, so routers never share state.
 type Routing[M any] func() Strategy[M]
 
-// Strategy says which routees get a message. Only this package implements it.
+// Strategy selects the routees that receive a message. Only this package implements it.
 type Strategy[M any] interface {
 	// pick returns an index, or toAll. It is called on the router's goroutine, with
 	// one routee at least.
@@ -51,7 +51,7 @@ type random[M any] struct{ noValidation }
 
 func (random[M]) pick(_ M, among []*routee) int { return rand.IntN(len(among)) }
 
-// Broadcast sends each message to all routees. The first answer reaches the asker and the others
+// Broadcast sends each message to all routees. The first reply reaches the caller and the others
 // become dead letters; use [ScatterGather] for asks.
 func Broadcast[M any]() Strategy[M] { return broadcast[M]{} }
 
@@ -87,7 +87,7 @@ func (s *smallestMailbox[M]) pick(_ M, among []*routee) int {
 
 // ConsistentHash sends messages with equal keys to the same routee. When one of n routees is added
 // or removed, only its 1/n of the keys moves. The choice depends only on the key and the refs, or a
-// pool's size. So it is the same after a restart and on other nodes. key must not be nil or retain
+// pool's size, so it is the same after a restart and on other nodes. key must not be nil or retain
 // m.
 func ConsistentHash[M any](key func(m M) string) Routing[M] {
 	return func() Strategy[M] { return consistentHash[M]{key} }
@@ -115,9 +115,9 @@ func (s consistentHash[M]) pick(m M, among []*routee) int {
 	return best
 }
 
-// ScatterGather sends an ask to all routees and returns the first successful answer. If all fail,
-// the asker gets the first failure. If some fail and the others do not answer within d, it gets
-// ErrTimeout. A message without an asker is broadcast.
+// ScatterGather sends an ask to all routees and returns the first successful reply. If all routees
+// fail, the caller receives the first failure. If some fail and the others do not reply within d,
+// it receives ErrTimeout. A message that is not an ask is broadcast.
 func ScatterGather[M any](d time.Duration) Routing[M] {
 	return func() Strategy[M] { return scatterGather[M]{within: d} }
 }

@@ -21,10 +21,12 @@ type spawnTarget struct {
 	parent *core  // nil for the system
 }
 
-// Spawn starts an actor. The name "" generates a unique id. Names must not begin with '$' nor
-// contain '#'. A child's id is its parent's, "/" and its name; it stops with its parent. Errors:
-// ErrNameTaken, ErrBadName, ErrStopped when the system is closed, *SpawnError when new or an
-// argument of [WithOnInit] or [WithMailbox] panicked.
+// Spawn starts an actor. If name is empty, a unique id is generated. A name must not begin with '$'
+// or contain '#'. The id of a child is its parent's id, followed by "/" and its name. A child stops
+// when its parent stops.
+//
+// Spawn returns ErrNameTaken, ErrBadName, ErrStopped if the system is closed, or a *SpawnError if
+// new or a function passed to [WithOnInit] or [WithMailbox] panics.
 func Spawn[M any](in Spawner, name string, new func() Behavior[M], opts ...SpawnOption) (Ref[M], error) {
 	if err := validName(name); err != nil {
 		return Ref[M]{}, err

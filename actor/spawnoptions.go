@@ -48,8 +48,8 @@ func WithDispatcher(d pa.Dispatcher) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.dispatcher = d })
 }
 
-// WithSupervisor sets the supervisor for this actor's own failures. The default, also for nil, is
-// Backoff{}, which always restarts.
+// WithSupervisor sets the supervisor for this actor's own failures. The default, which a nil s also
+// selects, is Backoff{}, which always restarts.
 func WithSupervisor(s Supervisor) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.supervisor = s })
 }
@@ -89,9 +89,9 @@ func WithOnInit(f ...func(pa.Context)) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.inits = append(o.inits, f...) })
 }
 
-// WithContext derives the behavior's context from the one that parent returns. If that context ends
-// while the behavior lives, the next use derives a new one. parent may be called from any
-// goroutine.
+// WithContext derives the behavior's context from the one that parent returns. If that context is
+// canceled while the behavior is still running, the next use derives a new one. parent may be
+// called from any goroutine.
 func WithContext(parent func() context.Context) SpawnOption {
 	return optionFunc(func(o *spawnConfig) { o.parentContext = parent })
 }

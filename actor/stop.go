@@ -8,21 +8,22 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Stop lets an actor handle its queued messages, then stops it and waits for that. A nonexistent
-// actor counts as stopped. If ctx ends first, Stop returns its error, and the actor still stops. An
-// actor must stop itself with [Context.Stop], since this call would deadlock. An entity cannot be
-// stopped this way.
+// Stop lets an actor handle its queued messages, then stops it and waits until it has stopped. A
+// nonexistent actor counts as stopped. If ctx is done first, Stop returns its error, and the actor
+// still stops. An actor must stop itself with [Context.Stop], since this call would deadlock. An
+// entity cannot be stopped this way.
 //
 // An actor releases its address before its Stopped runs. From then on Stop waits only if given the
 // ref from Spawn. A ref from [RefOf] or [ParseRef] finds no actor.
 //
-// An actor that fails to start is stopped at its next failed start if nothing is queued, or else
-// once ctx has ended. So is one that fails after a restart before it reaches its mailbox. A priority
-// mailbox ranks the stop request, a *pa.PoisonPill, like any message. Messages that it overtakes
-// become dead letters.
+// An actor that fails to start is stopped at its next failed start if nothing is queued, and
+// otherwise once ctx is done. The same applies to an actor that fails after a restart before it
+// reads its mailbox. A priority mailbox ranks the stop request, a *pa.PoisonPill, like any message.
+// Messages that it overtakes become dead letters.
 //
-// A parent that waits here cannot supervise. If its child fails and the decision is the parent's
-// (Escalate, ForAll, [WithStrategy], an untyped parent), Stop waits until ctx ends.
+// A parent cannot supervise its children while it is blocked in Stop. If its child fails and the
+// decision is the parent's (Escalate, ForAll, [WithStrategy], an untyped parent), Stop waits until
+// ctx is done.
 func Stop(ctx context.Context, who Addressable) error {
 	if l, ok := who.(interface{ local() *core }); ok {
 		if c := l.local(); c != nil {

@@ -18,16 +18,16 @@ type SupervisorFunc func(Fault) Decision
 // Decide calls f.
 func (f SupervisorFunc) Decide(fault Fault) Decision { return f(fault) }
 
-// Fault is a failure of an actor. A pointer to it is published on
-// Proto().EventStream for each one.
+// Fault describes a failure of an actor. Each failure is published on Proto().EventStream as a
+// *Fault.
 type Fault struct {
-	Ref     string // the actor
+	Ref     string // the actor that failed
 	Message any    // the message being handled, or nil
 	Err     error  // Receive's error, or one that describes the panic
-	Stack   string // of a panic, else empty
-	// Failures counts this one and those before it, back to the last time the
-	// actor ran for ten seconds without failing. A child that escalates while the actor has
-	// failed already adds nothing.
+	Stack   string // the stack trace of a panic; otherwise empty
+	// Failures is the number of failures, including this one, since the actor last ran for ten
+	// seconds without failing. An escalation from a child is not counted if the actor is already in
+	// a failed state.
 	Failures int
 
 	history []runInterval // the last failures, this one included, oldest first
@@ -37,7 +37,8 @@ type Fault struct {
 // first one has no beginning.
 type runInterval struct{ startedAt, failedAt time.Time }
 
-// Within counts the failures in the last d, this one included; at most 256.
+// Within returns the number of failures in the last d, including this one. The result is capped at
+// 256.
 func (f Fault) Within(d time.Duration) int {
 	n := len(f.history)
 	for i, l := range f.history {
@@ -48,8 +49,8 @@ func (f Fault) Within(d time.Duration) int {
 	return 0
 }
 
-// Streak counts this failure and those before it, back to the last time the actor
-// ran for as long as calm without failing; at most 256.
+// Streak returns the number of failures, including this one, since the actor last ran without
+// failing for the duration calm. The result is capped at 256.
 func (f Fault) Streak(calm time.Duration) (n int) {
 	for i := len(f.history) - 1; i >= 0; i-- {
 		n++
@@ -60,7 +61,7 @@ func (f Fault) Streak(calm time.Duration) (n int) {
 	return n
 }
 
-// Decision is what a Supervisor decides: the result of Restart, Resume, StopIt or
+// Decision is a supervisor's response to a failure. Create one with Restart, Resume, StopIt or
 // Escalate. The zero Decision is Restart(0).
 type Decision struct {
 	action action
@@ -97,24 +98,29 @@ func StopIt() Decision { return Decision{action: actionStop} }
 // Escalate makes the parent fail in turn. Without a parent the actor is stopped.
 func Escalate() Decision { return Decision{action: actionEscalate} }
 
-// Backoff restarts an actor, after a pause that doubles with each failure.
+// Backoff is a [Supervisor] that restarts an actor after a delay that doubles with each failure.
 type Backoff struct {
-	Min    time.Duration // first pause; 0 = 10 ms
-	Max    time.Duration // longest pause; 0 = 10 s, or Min if that is more
-	Jitter float64       // each pause is changed by up to this share of it; 0 = 0.2, negative = none
-	// Reset is how long the actor must run without failing for its failures to be
-	// forgotten; 0 = 10 s.
+	// Min is the first delay. The default is 10 ms.
+	Min time.Duration
+	// Max is the longest delay. The default is the greater of 10 s and Min.
+	Max time.Duration
+	// Jitter is the largest fraction by which each delay is randomly changed. The default is 0.2. A
+	// negative value disables jitter.
+	Jitter float64
+	// Reset is how long the actor must run without failing for its failure count to be reset. The
+	// default is 10 s.
 	Reset time.Duration
-	// Limit is how many failures lead to a restart. One more stops the actor, unless Escalate is
-	// set. 0 = no limit. At most 255 if Within or Reset is set.
+	// Limit is the maximum number of restarts. The next failure stops the actor, unless Escalate is
+	// set. Zero means no limit. If Within or Reset is set, Limit can be at most 255.
 	Limit int
-	// Within is the window in which the Limit holds; 0 = since the last Reset.
+	// Within is the time window to which Limit applies. If zero, Limit applies to all failures
+	// since the last reset.
 	Within time.Duration
-	// Escalate makes the parent fail beyond the limit, in place of a stop.
+	// Escalate fails the parent, instead of stopping the actor, when Limit is exceeded.
 	Escalate bool
 }
 
-// Decide restarts the actor; beyond the limit it stops or escalates.
+// Decide restarts the actor, or stops it or escalates once the limit is exceeded.
 func (b Backoff) Decide(f Fault) Decision {
 	streak := f.Failures
 	if b.Reset > 0 {

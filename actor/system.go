@@ -19,9 +19,8 @@ import (
 // noHost is protoactor's address of a system that other nodes cannot reach.
 const noHost = "nonhost"
 
-// System is a protoactor actor system together with what Pando adds: a
-// dispatcher, refs, asks, supervision and dead letters. A node has one. Its
-// methods may be called from any goroutine.
+// System runs actors. It extends a protoactor actor system with a dispatcher, typed refs, asks,
+// supervision and dead letters. Each node has one System. It is safe for concurrent use.
 type System struct {
 	proto   *pa.ActorSystem
 	owned   bool // made by NewSystem, so Close stops protoactor's own actors too
@@ -136,13 +135,14 @@ func systemOf(ps *pa.ActorSystem) *System {
 // Proto returns the underlying protoactor system.
 func (s *System) Proto() *pa.ActorSystem { return s.proto }
 
-// Name is the cluster's name.
+// Name returns the cluster's name.
 func (s *System) Name() string { return s.name }
 
-// Address is the host:port at which other nodes reach this system, "" if they cannot.
+// Address returns the host:port at which other nodes reach this system, or "" if the system is
+// local to its process.
 func (s *System) Address() string { return s.address }
 
-// UID is this incarnation of the node.
+// UID returns the identifier of the node's current incarnation.
 func (s *System) UID() uint64 { return s.uid.Load() }
 
 // Reincarnate sets a new UID, which must be higher, so that a removed node can rejoin in the same
@@ -151,14 +151,14 @@ func (s *System) UID() uint64 { return s.uid.Load() }
 // connected.
 func (s *System) Reincarnate(uid uint64) { s.uid.Store(uid) }
 
-// Log is the logger that the system was made with.
+// Log returns the system's logger.
 func (s *System) Log() *slog.Logger { return s.log }
 
-// Close stops all actors at once, without handling queued messages, and waits for them and for
-// every goroutine of the system. When ctx ends first, Close returns its error and the shutdown
+// Close stops all actors immediately, without handling queued messages, and waits for them and for
+// every goroutine of the system. If ctx is done first, Close returns its error and the shutdown
 // continues in the background. Close waits for an actor that blocks in Receive, even in an Ask.
-// Asks that still wait when Close returns end with ErrStopped. It may be called more than once, but
-// not from an actor.
+// Asks that are still pending when Close returns fail with ErrStopped. Close may be called more
+// than once, but not from an actor.
 func (s *System) Close(ctx context.Context) error {
 	first := s.closed.CompareAndSwap(false, true)
 	err := s.close(ctx)

@@ -45,8 +45,8 @@ func (s *System) startSpan(ctx context.Context, name string, to *pa.PID, msg any
 
 func isTraced(ctx context.Context) bool { return trace.SpanContextFromContext(ctx).IsValid() }
 
-// Trace starts a span about a message and an actor. It is for services that pass messages
-// on or handle them themselves, and only if [System.TraceOf] has found a trace.
+// Trace starts a span for a message and an actor. It is intended for services that forward or
+// handle messages themselves. Call it only if [System.TraceOf] found a trace.
 func (s *System) Trace(ctx context.Context, name string, kind trace.SpanKind, actor string, msg any) (context.Context, trace.Span) {
 	return s.tracer.Start(ctx, name, trace.WithSpanKind(kind), trace.WithAttributes(
 		attribute.String("pando.actor", actor), attribute.String("pando.node", s.address), attribute.String("pando.message", fmt.Sprintf("%T", msg))))

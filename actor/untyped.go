@@ -15,10 +15,10 @@ type untypedCell struct {
 
 // CellProps makes Props that run an untyped actor on this package's runtime instead of protoactor's
 // context. The actor still sees a pa.Context. Spawn it as usual, in a system from NewSystem or
-// Adopt. Sending and answering then allocate nothing, and messages left at a stop become dead
-// letters. A watching parent gets one Terminated per child. Receive timeouts repeat, and stashed
-// messages return in order with their senders. Continuations queue like messages, restarts back
-// off, and no failure ends the process.
+// Adopt. On this runtime, sending and replying do not allocate, and messages that are still queued
+// when the actor stops become dead letters. A watching parent gets one Terminated per child.
+// Receive timeouts repeat, and stashed messages return in order with their senders. Continuations
+// queue like messages, restarts back off, and no failure crashes the process.
 //
 // Pass middleware, decorators or a mailbox as opts, or apply protoactor's options to the result:
 // Configure(pa.WithReceiverMiddleware(m)).

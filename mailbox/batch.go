@@ -61,7 +61,7 @@ func flatten(to []any, b pa.MessageBatch) []any {
 // Carrier is a message that wraps another, such as a timer's. A priority mailbox ranks it by the
 // wrapped message.
 type Carrier interface {
-	// Carried is the message that the actor will get; nil if it is not known yet.
+	// Carried returns the message that the actor will receive, or nil if it is not known yet.
 	Carried() any
 }
 

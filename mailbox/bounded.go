@@ -6,19 +6,19 @@ import (
 	"sync/atomic"
 )
 
-// Policy says what a full bounded mailbox does with a new message. An undelivered message goes to
-// the [Refuser] with ErrFull, unless its sender gets the error.
+// Policy determines what a full bounded mailbox does with a new message. An undelivered message is
+// passed to the [Refuser] with ErrFull, unless its sender gets the error.
 type Policy uint8
 
 const (
 	// DropNewest refuses the message. PostWait returns nil.
 	DropNewest Policy = iota
-	// DropOldest evicts the oldest message to make room.
+	// DropOldest evicts the oldest message to make space for the new one.
 	DropOldest
 	// Fail refuses the message, and PostWait returns ErrFull.
 	Fail
-	// BackPressure makes PostWait wait for room, first come first served. A non-blocking post is
-	// refused.
+	// BackPressure makes PostWait block until there is space. Senders are admitted in arrival
+	// order. A non-blocking post is refused.
 	BackPressure
 )
 
@@ -40,16 +40,17 @@ func (p Policy) String() string {
 // Waiter is a mailbox whose senders can detect that it is full, and wait. Every mailbox of this
 // package implements it.
 type Waiter interface {
-	// PostWait is like PostUserMessage, but waits for room in a BackPressure mailbox. It returns
+	// PostWait is like PostUserMessage, but waits for space in a BackPressure mailbox. It returns
 	// ErrFull (policy Fail), ErrClosed, ErrSelfSend or ctx's error. The message is then neither
 	// queued nor reported elsewhere. In a batch, the members before the failed one are queued.
 	PostWait(ctx context.Context, msg any) error
 }
 
-// Exempt marks a message, bare or in an envelope, that takes no room and is never evicted.
-// protoactor's PoisonPill is exempt too, so that an actor with a full mailbox can be stopped.
+// Exempt marks a message, bare or in an envelope, that does not count toward the limit and is never
+// evicted. protoactor's PoisonPill is exempt too, so that an actor with a full mailbox can be
+// stopped.
 type Exempt interface {
-	// ExemptFromLimit does nothing but mark the type.
+	// ExemptFromLimit is a marker method.
 	ExemptFromLimit()
 }
 
@@ -122,7 +123,7 @@ func (b *Box) pushAndUnlock(msg any) {
 	b.unlockAndDispatchIf(b.state.is(0, suspended))
 }
 
-// BackPressures reports whether PostWait waits for room in this mailbox.
+// BackPressures reports whether PostWait blocks when this mailbox is full.
 func (b *Box) BackPressures() bool {
 	l := b.wiring.limit
 	return l != nil && l.policy == BackPressure

@@ -68,7 +68,7 @@ func (b *Box) RegisterHandlers(inv pa.MessageInvoker, d pa.Dispatcher) {
 	b.Init(inv, d)
 }
 
-// Start lets the mailbox run. Earlier messages wait until then.
+// Start begins message delivery. Messages posted earlier stay queued until then.
 func (b *Box) Start() {
 	b.mu.Lock()
 	b.state |= started
@@ -98,11 +98,11 @@ func (b *Box) PostUserMessage(msg any) {
 }
 
 // PostHeld is like PostUserMessage, but lets the caller run an idle mailbox in place of the
-// dispatcher. If it returns true, the caller must soon call RunHeld, once. This avoids a goroutine
-// switch, which takes longer than a short turn. Only mailboxes on a [Pool] are held, since another
-// dispatcher is a deliberate choice of where the actor runs.
+// dispatcher. If it returns true, the caller must promptly call RunHeld exactly once. This avoids a
+// goroutine switch, which takes longer than a short turn. Only mailboxes on a [Pool] are held,
+// since another dispatcher is a deliberate choice of where the actor runs.
 //
-// Deprecated: use [Box.PostUserMessage].
+// Deprecated: Use [Box.PostUserMessage].
 func (b *Box) PostHeld(msg any) (held bool) {
 	_, batch := batchOf(msg)
 	if _, ok := b.wiring.scheduler.(*Pool); batch || !ok {
@@ -126,7 +126,7 @@ func (b *Box) PostHeld(msg any) (held bool) {
 // RunHeld runs one turn of a mailbox that PostHeld has held. The dispatcher handles the remaining
 // messages. The actor may block or end the goroutine.
 //
-// Deprecated: [Box.PostUserMessage] needs no such call.
+// Deprecated: Use [Box.PostUserMessage], which schedules the mailbox itself.
 func (b *Box) RunHeld() { b.run(nil) }
 
 // PostSystemMessage queues a message ahead of all user messages. No limit applies, and it is
@@ -167,7 +167,7 @@ func (b *Box) Close(each func(msg any)) {
 }
 
 // Discard silently removes the queued user messages for which void returns true. Waiting senders
-// get the freed room. It skips messages that a priority mailbox has already ranked. Only the actor
+// get the freed space. It skips messages that a priority mailbox has already ranked. Only the actor
 // itself may call it, while it handles a message. void runs under the mailbox's lock and must only
 // inspect the message.
 func (b *Box) Discard(void func(msg any) bool) {
@@ -209,7 +209,8 @@ func (b *Box) Acquire() bool {
 	return true
 }
 
-// Release returns the mailbox to its dispatcher. The goroutine that acquired it calls it.
+// Release returns the mailbox to its dispatcher. It must be called by the goroutine that called
+// [Box.Acquire].
 func (b *Box) Release() {
 	b.mu.Lock()
 	b.state &^= scheduled

@@ -16,14 +16,14 @@
 //	c.Init(c, pool) // the cell is the MessageInvoker; it may be a [Refuser] too
 //	c.Start()
 //
-// The kinds are [Unbounded], [Bounded] with a [Policy], [StablePriority], [StablePriorityFunc] and
-// [ControlAware]. A [Pool] runs mailboxes on a fixed set of workers. An [Inline] runs them
-// synchronously, for tests.
+// The available mailboxes are [Unbounded], [Bounded] with a [Policy], [StablePriority],
+// [StablePriorityFunc] and [ControlAware]. A [Pool] runs mailboxes on a fixed set of workers. An
+// [Inline] runs them synchronously, for tests.
 //
 // # Order
 //
-// Messages from one goroutine are received in the order of posting; in a priority mailbox that
-// holds within a level. System messages overtake user messages. A protoactor MessageBatch is
+// Messages from one goroutine are received in the order of posting; in a priority mailbox this
+// holds within each level. System messages overtake user messages. A protoactor MessageBatch is
 // received as its members, contiguously except in a bounded or priority mailbox. The batch itself
 // follows only if it is an AutoRespond sent by an ask.
 //
@@ -34,7 +34,7 @@
 // runtime.Goexit and passes it to protoactor's supervision. No lock is held while user code runs,
 // except in [Box.Discard].
 //
-// A [Pool] runs at most its number of workers. To prevent starvation, a worker that blocks in an
+// A [Pool] limits the number of running workers. To prevent starvation, a worker that blocks in an
 // actor is replaced after one to two milliseconds. When it returns, the pool has an extra worker
 // until some turn ends. An idle pool has only parked goroutines and no ticker, so it works in a
 // testing/synctest bubble.
@@ -44,10 +44,11 @@
 // An actor that stops calls [Box.Close] and gets the remaining messages. protoactor's own actors do
 // not call it. Their mailbox, unless suspended, passes the remaining messages to the invoker.
 //
-// # Not promised
+// # Limitations
 //
-// An unbounded mailbox grows without limit. Order between different senders is arrival order. An
-// actor in a long computation counts as blocked, but spare workers start slowly while all
-// processors are overloaded. Two actors that wait for room in each other's full mailboxes wait
-// until a context ends. A less function that panics during a dequeue fails the actor repeatedly.
+// An unbounded mailbox grows without limit. Messages from different senders are handled in arrival
+// order. An actor in a long computation counts as blocked, but spare workers start slowly while all
+// processors are overloaded. Two actors that wait for space in each other's full mailboxes are
+// deadlocked until one of their contexts is done. A less function that panics during a dequeue
+// fails the actor repeatedly.
 package mailbox

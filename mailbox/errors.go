@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// These errors say why a mailbox refused a message. Use errors.Is on PostWait's result or on the
+// These errors report why a mailbox refused a message. Use errors.Is on PostWait's result or on the
 // reason that a [Refuser] gets.
 var (
 	// ErrFull means that the mailbox is at its limit.

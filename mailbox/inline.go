@@ -4,7 +4,7 @@ import "sync"
 
 // Inline is a dispatcher without goroutines, for tests. A post to an idle mailbox runs it, and all
 // resulting work, before returning. If the dispatcher is already running, the mailbox is only
-// queued. So the stack does not grow and no actor is re-entered. The zero value is ready for use.
+// queued, so the stack does not grow and no actor is re-entered. The zero value is ready for use.
 type Inline struct {
 	mu      sync.Mutex
 	wiring  *wiring
@@ -48,7 +48,7 @@ func (d *Inline) runUnlocked(r runner) {
 	r.run(nil)
 }
 
-// Throughput is the number of messages a mailbox handles before others get a turn.
+// Throughput returns the number of messages a mailbox handles before others get a turn.
 func (d *Inline) Throughput() int { return defaultThroughput }
 
 func (d *Inline) shared() *wiring {

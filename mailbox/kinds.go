@@ -26,7 +26,7 @@ func newProducer(own func(*wiring)) Producer {
 
 func newPaddedBox(w *wiring) *Box { return &(&paddedBox{Box: Box{wiring: w}}).Box }
 
-// Unbounded makes FIFO mailboxes without a limit. An idle one owns no buffer.
+// Unbounded makes FIFO mailboxes without a limit. An idle mailbox holds no buffer.
 func Unbounded() Producer { return newProducer(nil) }
 
 // Bounded makes FIFO mailboxes that hold at most n messages, not counting the one being handled. An
@@ -39,11 +39,11 @@ func Bounded(n int, p Policy) Producer {
 
 // StablePriority makes mailboxes that deliver the lowest level first, in FIFO order within a level.
 // level maps a message, without its envelope, to a level from 0 (most urgent) to levelCount-1;
-// other results are clamped. It runs on the actor's goroutine, at most once per message, and its
-// panic fails the actor. If it panics on an [Exempt] message, such as a stop request, timer message
-// or answer, that message gets the last level.
+// other results are clamped. It runs on the actor's goroutine, at most once per message, and a
+// panic in it fails the actor. If it panics on an [Exempt] message, such as a stop request, timer
+// message or reply, that message gets the last level.
 //
-// protoactor's PoisonPill, the stop request, overtakes messages of later levels. So level should
+// protoactor's PoisonPill, the stop request, overtakes messages of later levels, so level should
 // give unknown messages the last level. With more than 1024 levels it is called at each comparison,
 // as in [StablePriorityFunc].
 func StablePriority(levelCount int, level func(msg any) int) Producer {
@@ -66,7 +66,7 @@ func StablePriorityFunc(less func(a, b any) bool) Producer {
 
 // Control is a message that overtakes all others in a ControlAware mailbox.
 type Control interface {
-	// ControlMessage does nothing but mark the type.
+	// ControlMessage is a marker method.
 	ControlMessage()
 }
 

@@ -24,9 +24,9 @@ const (
 // queued at the worker that ran it last; a worker whose queue is empty steals from the others.
 // One pool serves a whole system. Its methods may be called from any goroutine.
 //
-// A worker that stays in one turn while others wait counts as blocked; a spare
-// takes its place until it returns. As long as all workers block, the number
-// of spares started doubles at each check, up to 10,000 at a time.
+// A worker that stays in one turn while others wait counts as blocked; a spare worker takes its
+// place until it returns. As long as all workers block, the number of spares started doubles at
+// each check, up to 10,000 at a time.
 type Pool struct {
 	wiring     *wiring // of the plain mailboxes; apart from what is written often
 	throughput int
@@ -73,7 +73,7 @@ func NewPool(workers, throughput int) *Pool {
 	return p
 }
 
-// Throughput is the number of messages a mailbox handles before others get a turn.
+// Throughput returns the number of messages a mailbox handles before others get a turn.
 func (p *Pool) Throughput() int { return p.throughput }
 
 // Schedule queues fn to be run once by a worker. It never blocks. After Close it drops fn, so later
@@ -180,7 +180,7 @@ func (p *Pool) unstartedWorker() *worker {
 // them to exit. It may be called more than once, but not from an actor.
 func (p *Pool) Close() { _ = p.Shutdown(context.Background()) }
 
-// Shutdown is like Close, but drops all queued work and returns ctx's error if ctx ends first.
+// Shutdown is like Close, but drops all queued work and returns ctx's error if ctx is done first.
 // Workers blocked in an actor exit when it returns.
 func (p *Pool) Shutdown(ctx context.Context) error {
 	p.beginClose()

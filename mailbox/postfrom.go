@@ -10,18 +10,19 @@ import (
 //
 // Deprecated: InvokeFrom is never called. All messages arrive through InvokeUserMessage.
 type Answerer interface {
-	// InvokeFrom is InvokeUserMessage of an envelope with msg and from.
+	// InvokeFrom is equivalent to calling InvokeUserMessage with an envelope that holds msg and
+	// from.
 	InvokeFrom(msg any, from *pa.PID)
 }
 
-// PostFrom calls PostUserMessage with an envelope of msg and its asker, from.
+// PostFrom calls PostUserMessage with an envelope that holds msg and the reply address from.
 //
-// Deprecated: post the envelope.
+// Deprecated: Pass an envelope to [Box.PostUserMessage].
 func (b *Box) PostFrom(msg any, from *pa.PID) { b.PostUserMessage(withSender(msg, from)) }
 
 // PostWaitFrom is like PostFrom, but calls PostWait.
 //
-// Deprecated: post the envelope.
+// Deprecated: Pass an envelope to [Box.PostWait].
 func (b *Box) PostWaitFrom(ctx context.Context, msg any, from *pa.PID) error {
 	return b.PostWait(ctx, withSender(msg, from))
 }

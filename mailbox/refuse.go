@@ -2,9 +2,9 @@ package mailbox
 
 import pa "github.com/asynkron/protoactor-go/actor"
 
-// Refuser is a MessageInvoker that is notified of messages that its mailbox refuses. The owner of
-// dead letters implements it. If the invoker is protoactor's own context instead, they become
-// protoactor's dead letters.
+// Refuser is a MessageInvoker that is notified of messages that its mailbox refuses. It is
+// implemented by the component that publishes dead letters. If the invoker is protoactor's own
+// context instead, refused messages become protoactor's dead letters.
 type Refuser interface {
 	// Refuse is called on the sender's goroutine, at any time, without a lock. The
 	// reason matches ErrFull or ErrClosed. It must not block.

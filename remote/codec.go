@@ -19,14 +19,14 @@ import (
 )
 
 // Codec encodes and decodes messages. It must be safe for concurrent use. Codecs for protobuf
-// messages, []byte and string are built in; [JSON] makes another.
+// messages, []byte and string are built in; [JSON] returns a codec for other Go types.
 type Codec interface {
 	// Name identifies the codec on both sides: 1 to 32 bytes of UTF-8 without a colon.
 	Name() string
 	// TypeOf returns the name of msg's type, which the receiver passes to Decode. ok is false if
 	// the codec does not encode msg.
 	TypeOf(msg any) (typ string, ok bool)
-	// Append appends msg, whose type TypeOf has named, to b.
+	// Append appends the encoding of msg to b. typ is the name returned by TypeOf.
 	Append(b []byte, typ string, msg any) ([]byte, error)
 	// Decode reverses Append. It must not retain payload, or panic on any input.
 	Decode(typ string, payload []byte) (any, error)
@@ -46,7 +46,7 @@ type Undecoded struct {
 	Payload []byte // the first 1024 bytes
 }
 
-// WireType is Type, for the log of dead letters.
+// WireType returns u.Type. It is used when the dead letter is logged.
 func (u *Undecoded) WireType() string { return u.Type }
 
 // codecs are those of one Remote.
@@ -201,10 +201,10 @@ func undecoded(typ string, payload []byte) *Undecoded {
 	return &Undecoded{Type: typ, Payload: bytes.Clone(payload[:min(len(payload), 1024)])}
 }
 
-// JSON returns the codec "json" for Go types that both sides know by the same names. The values
-// show the types: Line{} sends and receives a Line, &Line{} a *Line. Only exported struct fields
-// are sent. A type with several names is received under each, and sent under the one that sorts
-// first.
+// JSON returns a codec named "json" for the given Go types, which both nodes must register under
+// the same names. Each map value is a sample of its type: Line{} sends and receives a Line, &Line{}
+// a *Line. Only exported struct fields are sent. A type with several names is received under each,
+// and sent under the one that sorts first.
 func JSON(types map[string]any) Codec {
 	j := jsonCodec{names: map[reflect.Type]string{}, types: map[string]reflect.Type{}}
 	for name, v := range types {

@@ -11,7 +11,7 @@ import (
 // Compression compresses frames of user messages. It must be safe for concurrent use. Package
 // remote/zstd implements it.
 type Compression interface {
-	// Name identifies it on both sides, in 1 to 32 bytes.
+	// Name identifies the algorithm on both nodes. It must be 1 to 32 bytes long.
 	Name() string
 	// Compress appends the compressed form of src to dst.
 	Compress(dst, src []byte) []byte

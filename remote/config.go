@@ -18,30 +18,32 @@ import (
 // Config configures a [Remote]. Zero values select defaults. Name, address and UID come from the
 // system.
 type Config struct {
-	// Dial opens a connection, or gives up when ctx ends; nil is TCP. While it waits it may be
-	// called again for the same address.
+	// Dial opens a connection, and must return when ctx is done. It may be called concurrently for
+	// the same address. If nil, TCP is used.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 	// TLS enables mutual TLS 1.3. Each side needs a certificate whose SANs name the host of its
-	// address, signed by RootCAs or ClientCAs. Each of these defaults to the other. Beyond these,
-	// only Certificates or its callbacks are needed. nil means plain text, unless TLSFiles is set.
+	// address, signed by RootCAs or ClientCAs. If only one of the two pools is set, it is used for
+	// both. The only other required setting is Certificates, or the equivalent callbacks. If TLS is
+	// nil and TLSFiles is not set, connections are unencrypted.
 	TLS *tls.Config
-	// TLSFiles is TLS from files that may be replaced while the node runs. Only
-	// one of the two may be set.
+	// TLSFiles enables mutual TLS with files that can be replaced while the node runs. TLS and
+	// TLSFiles are mutually exclusive.
 	TLSFiles TLSFiles
-	// Secrets are join secrets: both sides must prove one in the handshake. This node proves the
-	// first and accepts any, which allows rotation node by node. Use at most 8, each of at least 16
-	// random bytes. Without TLS they protect the handshake only: see docs/security.md. Default none.
+	// Secrets are the join secrets. Both sides of a connection must prove during the handshake that
+	// they know one. This node uses the first secret for its own proof and accepts any of them, so
+	// secrets can be rotated one node at a time. Use at most 8, each of at least 16 random bytes.
+	// Without TLS they protect the handshake only: see docs/security.md. Default none.
 	Secrets []string
-	// SecretFile holds the Secrets, one per line, and may be replaced while the node runs. Only one
-	// of the two may be set.
+	// SecretFile is the path of a file with one join secret per line. The file can be replaced
+	// while the node runs. Secrets and SecretFile are mutually exclusive.
 	SecretFile string
-	// Plaintext must be true to listen beyond loopback without TLS.
+	// Plaintext must be true to listen on a non-loopback address without TLS.
 	Plaintext bool
 	// Expose lists the actor names that other nodes may tell, ask, watch, stop, and spawn
 	// registered kinds under. An entry that ends in "*" matches a prefix; "*" exposes all. Names
-	// that begin with '$' are never exposed. Entities, askers, and named actors that have sent to
-	// another node need no entry. Anonymous actors are reachable by any holder of their ref.
-	// Default none. See [Remote.Expose].
+	// that begin with '$' are never exposed. Entities, pending asks, and named actors that have
+	// sent a message to another node need no entry. Anonymous actors are reachable by any holder of
+	// their ref. Default none. See [Remote.Expose].
 	Expose []string
 	// Logger receives connection events (Debug) and peers' errors (Warn). nil means slog.Default().
 	Logger *slog.Logger
@@ -50,28 +52,29 @@ type Config struct {
 	// actor determines the lane. Each opens on first use. More lanes let a peer decode in parallel.
 	// Default 2.
 	UserLanes int
-	// IdleTimeout closes a connection that has carried nothing for so long; the
-	// next message opens it again. Default 1 min.
+	// IdleTimeout is how long an unused connection stays open. The next message reopens it. Default
+	// 1 min.
 	IdleTimeout time.Duration
-	// ControlIdleTimeout is the same for control connections. It is shorter, since a node
+	// ControlIdleTimeout is the idle timeout for control connections. It is shorter, since a node
 	// occasionally sends one message to each of many peers. It must exceed the longest heartbeat
 	// interval: 4 s in clusters of thousands. The default is the lesser of 15 s and IdleTimeout.
 	ControlIdleTimeout time.Duration
-	// ForgetAfter is how long an address without connection, message or watch is remembered. To
+	// ForgetAfter is how long an address with no connections, messages or watches is remembered. To
 	// prevent duplicates, sequence numbers are kept longer, for about the last MaxPeers forgotten
 	// addresses. Default 24 h.
 	ForgetAfter time.Duration
 	// Codecs are tried in order, before the built-in ones, to encode and decode messages. Their
 	// names must differ.
 	Codecs []Codec
-	// Compressions are offered to other nodes, best first; a connection uses the
-	// first one that both sides have. Default none.
+	// Compressions lists the algorithms offered to other nodes, in order of preference. A
+	// connection uses the first one that both sides support. Default none.
 	Compressions []Compression
-	// CompressBytes is how long a frame of user messages must be to be
-	// compressed. Default 1024.
+	// CompressBytes is the minimum size, in bytes, at which a frame of user messages is compressed.
+	// Default 1024.
 	CompressBytes int
-	// Dump is called with each frame that is written or read, from the goroutine that does it, so
-	// it must be quick. It is for debugging and slows all traffic. nil is off.
+	// Dump is called for each frame that is written or read. It runs on the connection's goroutine,
+	// so it must return quickly. It is intended for debugging and slows all traffic. The default,
+	// nil, turns it off.
 	Dump func(Frame)
 	// DisableBusyPoll turns off busy-polling. Normally, during a rapid exchange of asks and replies,
 	// a connection's reader polls its socket for up to 250 µs before it sleeps. That lowers latency
@@ -80,33 +83,34 @@ type Config struct {
 	// agree on this setting. Default false.
 	DisableBusyPoll bool
 
-	// MaxMessage is the limit of one encoded message, in bytes. Default 4 MiB.
+	// MaxMessage is the maximum size of an encoded message, in bytes. Default 4 MiB.
 	MaxMessage int
 	// QueueBytes limits the encoded bytes of queued and unacknowledged user messages for one peer.
-	// Failure notices for askers may use an eighth more. The protocols of services have a second
-	// quota of this size. Default 16 MiB.
+	// Failure replies to asks may exceed the limit by one eighth. The internal messages of services
+	// have a separate quota of the same size. Default 16 MiB.
 	QueueBytes int
-	// ControlMessages and ControlBytes are the limits of control messages that
-	// wait for one peer; a single one may be longer. Default 512 and 1 MiB.
+	// ControlMessages and ControlBytes limit the number and total size of the control messages
+	// queued for one peer. A single message may exceed ControlBytes. Default 512 and 1 MiB.
 	ControlMessages int
 	ControlBytes    int
 
-	// DialTimeout bounds the opening of a connection. Default 2 s.
+	// DialTimeout is the time limit for opening a connection. Default 2 s.
 	DialTimeout time.Duration
-	// HandshakeTimeout bounds the handshake of an incoming connection, TLS included. Default 5 s.
+	// HandshakeTimeout is the time limit for the handshake of an inbound connection, including TLS.
+	// Default 5 s.
 	HandshakeTimeout time.Duration
-	// SilenceTimeout ends a connection from another node on which nothing has
-	// arrived for so long. Default 5 min.
+	// SilenceTimeout is how long an inbound connection may receive no data before it is closed.
+	// Default 5 min.
 	SilenceTimeout time.Duration
-	// SpawnTimeout bounds the start of an actor that another node asks for; one
-	// that comes up later is stopped. Default 10 s.
+	// SpawnTimeout is the time limit for starting an actor at another node's request. An actor that
+	// starts too late is stopped. Default 10 s.
 	SpawnTimeout time.Duration
-	// AckTimeout ends a connection whose other side has acknowledged nothing
-	// for so long although something was sent. Default 5 s.
+	// AckTimeout is how long a connection with unacknowledged data waits for any acknowledgement
+	// before it is closed. Default 5 s.
 	AckTimeout time.Duration
-	// BackoffMin and BackoffMax bound the wait between connection attempts. It doubles with each
-	// failure and is shortened at random by up to half; while a control message waits it is at most
-	// 0.1 s. Defaults 50 ms and 2 s.
+	// BackoffMin and BackoffMax bound the delay between connection attempts. The delay doubles with
+	// each failure and is shortened at random by up to half. While a control message is queued, it
+	// is at most 0.1 s. Defaults 50 ms and 2 s.
 	BackoffMin time.Duration
 	BackoffMax time.Duration
 
@@ -116,12 +120,14 @@ type Config struct {
 	MaxConns      int
 	MaxHandshakes int
 	MaxPeers      int
-	// MaxConnsPerHost and MaxHandshakesPerHost are the same for one IP address,
-	// or IPv6 /64, so that no single machine takes all. Defaults 2048 and 64.
+	// MaxConnsPerHost and MaxHandshakesPerHost are the corresponding limits per IP address, or per
+	// IPv6 /64 prefix. They prevent one machine from exhausting the overall limits. Defaults 2048
+	// and 64.
 	MaxConnsPerHost      int
 	MaxHandshakesPerHost int
-	// MaxWatches is the limit of watches that one peer holds on local actors. A further watch gets
-	// Terminated at once, as if there were no such actor. Default 1048576.
+	// MaxWatches is the maximum number of watches that one peer can hold on local actors. A watch
+	// beyond the limit receives Terminated immediately, as if the actor did not exist. Default
+	// 1048576.
 	MaxWatches int
 
 	versions wire.Versions // offered; tests narrow it

@@ -1,7 +1,7 @@
-// Package remote connects actor systems: messages, watches, spawns and control
-// messages between nodes, over one TCP port each.
+// Package remote connects actor systems over the network. It carries messages, watches, spawn
+// requests and control messages between nodes, using one TCP port per node.
 //
-// # Use
+// # Usage
 //
 //	ln, err := net.Listen("tcp", "127.0.0.1:7001") // beyond loopback, set TLS or Plaintext
 //	...
@@ -9,11 +9,10 @@
 //	...
 //	defer r.Close(ctx)
 //
-// From then on each PID whose address reads host:port is reached through r,
-// typed refs and protoactor's own alike. A program that others cannot dial calls
-// [Connect] in place of Listen. Package clusterd does this for a
-// cluster node and tells r, by [Remote.Known] and [Remote.Removed], which
-// incarnations are members.
+// After Listen, r delivers messages to every PID with a host:port address, whether they are sent
+// through typed refs or through protoactor. A program that other nodes cannot dial calls [Connect]
+// instead. Package clusterd sets up the transport for a cluster node, and reports membership
+// changes to it through [Remote.Known] and [Remote.Removed].
 //
 // # Delivery
 //
@@ -24,7 +23,7 @@
 //
 //   - User messages: at most once, in order for each pair of sender and
 //     receiver. They wait, up to Config.QueueBytes, while the peer is unreachable. A broken
-//     connection loses and duplicates nothing while both processes live. An unsendable message
+//     connection loses and duplicates nothing while both processes run. An unsendable message
 //     becomes a dead letter with its reason: the queue is full (actor.ErrMailboxFull), the node
 //     was removed or restarted (actor.ErrNodeRemoved), the message has no codec or is too large
 //     (actor.ErrNotPortable).
@@ -33,7 +32,7 @@
 //   - Terminated: exactly once for each watch, when the actor stopped, when
 //     there is no such actor, or when its node is reported as removed. A broken connection or a
 //     node's restart alone never causes it. A system that uses [Connect] counts as removed after
-//     a minute's absence or a restart. An address that never answered does after a day.
+//     a minute's absence or a restart. So does an address that never responded, after a day.
 //   - Control messages: in order, at most once; failure is reported.
 //
 // User and control messages may overtake each other. So may a restarted node's messages and a
@@ -52,10 +51,17 @@
 // [Service].Receive. Actors run on their dispatchers. Close stops and waits for every goroutine
 // that this package started, except one in the constructor of a remotely spawned actor.
 //
-// # Not promised
+// # Optimizations
+//
+// Two optimizations can be turned off, for example to isolate a problem. Config.DisableBusyPoll
+// stops readers from polling their sockets between rapid asks. The purego build tag replaces a
+// protobuf codec that uses package unsafe with the standard one. Neither changes the wire format.
+// Note that the standard library also honors the purego tag, which makes TLS slower.
+//
+// # Limitations
 //
 // A dead letter may still have arrived, if the connection broke permanently before the
-// acknowledgement. A message may arrive twice if its sender stays cut off while the receiver
+// acknowledgement. A message may arrive twice if its sender stays partitioned while the receiver
 // forgets about Config.MaxPeers other addresses. Without TLS, a peer's claimed address is not
 // verified. docs/security.md has the threat model.
 package remote

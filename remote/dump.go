@@ -11,12 +11,12 @@ import (
 // Frame describes one frame to Config.Dump.
 type Frame struct {
 	Peer    string // address of the other node
-	Written bool   // by this node; else read
+	Written bool   // true if this node wrote the frame, false if it read it
 	Lane    string // "control", or "user" and the lane's index
-	Kind    string // as remote/wire.md names it
-	Bytes   int    // of its body
-	// Text returns the body in protobuf's text format; payloads are cut to 64 bytes. It must be
-	// called before Dump returns.
+	Kind    string // the frame type, as named in remote/wire.md
+	Bytes   int    // size of the body
+	// Text returns the body in protobuf's text format; payloads are truncated to 64 bytes. It must
+	// be called before Dump returns.
 	Text func() string
 }
 

@@ -6,46 +6,47 @@ import (
 )
 
 var (
-	// ErrNobody: nothing listens at the address; the connection was refused.
+	// ErrNobody means that the connection was refused because no process is listening at the
+	// address.
 	ErrNobody = errors.New("remote: nobody listens there")
-	// ErrLost: the connection broke before the peer acknowledged the message. It may have arrived.
+	// ErrLost means that the connection broke before the peer acknowledged the message. The message
+	// may have arrived.
 	ErrLost = errors.New("remote: connection lost")
-	// ErrQueueFull: more control messages wait for the peer than the limits
-	// of Config allow.
+	// ErrQueueFull means that the peer's control queue has reached Config.ControlMessages or
+	// Config.ControlBytes.
 	ErrQueueFull = errors.New("remote: control queue full")
-	// ErrTooLarge: the message has more bytes than Config.MaxMessage, here or
-	// at the other side, or with its headers more than Config.QueueBytes.
+	// ErrTooLarge means that the message exceeds Config.MaxMessage on this node or on the peer, or
+	// that the message and its headers exceed Config.QueueBytes.
 	ErrTooLarge = errors.New("remote: message too large")
-	// ErrUnknownType: this node has no codec for the type of a message that
-	// arrived.
+	// ErrUnknownType means that this node has no codec for the type of an incoming message.
 	ErrUnknownType = errors.New("remote: unknown message type")
-	// ErrClosed: this Remote has been closed.
+	// ErrClosed means that the Remote has been closed.
 	ErrClosed = errors.New("remote: closed")
 )
 
-// The codes of a [RefusedError].
+// These are the values of [RefusedError.Code]. The caller is the node that dialed.
 const (
 	CodeCluster   = "cluster"   // the cluster names differ
 	CodeVersion   = "version"   // no protocol version in common
 	CodeUID       = "uid"       // a newer incarnation is known at the caller's address
-	CodeAddress   = "address"   // the caller claims the address of the node that it called, or of another one that lives
+	CodeAddress   = "address"   // the caller claims the address of the node it dialed, or of another live node
 	CodeRemoved   = "removed"   // the caller was removed from the cluster; control messages still pass
 	CodeBusy      = "busy"      // a limit on connections or peers is reached; try again
-	CodeMalformed = "malformed" // the caller broke a rule of the protocol
+	CodeMalformed = "malformed" // the caller violated the protocol
 	CodeClosing   = "closing"   // the node is stopping
 
-	CodeSecret      = "secret"      // no join secret, or another one
-	CodeTLS         = "tls"         // one side speaks TLS and the other does not
-	CodeCertificate = "certificate" // a certificate is not accepted, or not for the address
+	CodeSecret      = "secret"      // the join secret is missing or different
+	CodeTLS         = "tls"         // only one side uses TLS
+	CodeCertificate = "certificate" // a certificate was rejected or does not match the address
 	CodeProtocol    = "protocol"    // the listener at the address speaks another protocol
 )
 
 // RefusedError reports why a connection was refused, either by the peer or by this node when it
 // checked the peer.
 type RefusedError struct {
-	Code   string // one of the Code constants, or one of a later version
-	Text   string // for an operator: what was wrong and what would be right
-	Exceed uint64 // CodeUID: a node at this address needs a higher UID than this
+	Code   string // one of the Code constants, or a code added by a later release
+	Text   string // describes the problem and its remedy for an operator
+	Exceed uint64 // for CodeUID, the value that the node's UID must exceed
 }
 
 // Error returns the text.
@@ -76,8 +77,8 @@ func denyUID(exceed uint64, format string, args ...any) denial {
 // for.
 type IncarnationError struct {
 	Address string
-	Want    uint64 // UID that was named
-	Got     uint64 // UID that is there
+	Want    uint64 // the UID that the message was addressed to
+	Got     uint64 // the UID of the node now at the address
 }
 
 // Error names the address and both UIDs.

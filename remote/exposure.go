@@ -46,7 +46,7 @@ func checkExpose(names []string) error {
 	return errors.Join(faults...)
 }
 
-// Expose permanently adds names to Config.Expose. Any goroutine may call it.
+// Expose permanently adds names to Config.Expose. It is safe for concurrent use.
 func (r *Remote) Expose(names ...string) {
 	x := r.exposure
 	x.mu.Lock()

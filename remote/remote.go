@@ -24,7 +24,7 @@ import (
 // Node is one incarnation at an address. UID 0 matches any incarnation.
 type Node struct {
 	Address string // host:port
-	UID     uint64 // grows with each start at that address
+	UID     uint64 // increases each time a node starts at the address
 }
 
 // system is what a Remote needs of [actor.System].
@@ -105,9 +105,10 @@ const (
 	maxPeerSpawns = 16
 )
 
-// Listen takes over ln and connects sys to other nodes: it registers the resolver of addresses and
-// accepts connections. Call it before sys has sent anything. It advertises the address and UID of
-// sys; ln may listen elsewhere. Listen reports all errors in cfg at once.
+// Listen connects sys to other nodes. It takes ownership of ln, registers an address resolver and
+// starts accepting connections. Call it before sys sends any message. The address and UID of sys
+// are advertised to peers, even if ln is bound to a different address. The returned error lists
+// every invalid setting in cfg.
 func Listen(sys *actor.System, ln net.Listener, cfg Config) (*Remote, error) {
 	return listen(systemAdapter{sys}, ln, cfg)
 }
@@ -286,8 +287,8 @@ type Service struct {
 	Failed func(to Node, payload []byte, err error)
 }
 
-// Handle installs the service of a name. Messages for a name without a service
-// are counted and dropped, so call it before other nodes can know this one.
+// Handle registers s under the given name. Messages for an unregistered name are counted and
+// dropped, so call Handle before other nodes learn about this one.
 func (r *Remote) Handle(service string, s Service) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -344,8 +345,8 @@ func (r *Remote) Known(n Node) {
 // Removed records that a member was removed permanently. Watchers of its actors get Terminated,
 // pending asks to it fail, and messages queued for it become dead letters. Its watches are dropped
 // and its user messages are refused. Control messages still pass in both directions. All older
-// incarnations at the address count as removed too. Without this call, a peer that has answered once
-// is dialled for as long as something waits for it.
+// incarnations at the address count as removed too. Without this call, a peer that has ever
+// responded is redialed for as long as anything is pending for it.
 func (r *Remote) Removed(n Node) {
 	if n.UID == 0 || n == r.self || !wire.CheckAddress(n.Address) {
 		return
@@ -361,8 +362,9 @@ func (r *Remote) Removed(n Node) {
 }
 
 // Close stops r and waits for its goroutines; a second call waits for the first. It first flushes
-// user and control messages to reachable peers, and returns ctx's error if ctx ends during that.
-// Remaining user messages become dead letters, as do those sent more than a second into the flush.
+// user and control messages to reachable peers, and returns ctx's error if ctx is done before the
+// flush completes. Remaining user messages become dead letters, as do those sent more than a second
+// into the flush.
 func (r *Remote) Close(ctx context.Context) error {
 	r.mu.Lock()
 	if r.closing {

@@ -33,10 +33,10 @@ var spawnErrors = map[string]error{
 
 // These are the codes of the [actor.Failure] for a failed spawn.
 const (
-	FailureBusy    = "busy"    // the node starts too many actors already
+	FailureBusy    = "busy"    // the node is already starting too many actors
 	FailurePanic   = "panic"   // starting the actor panicked
 	FailureSpawn   = "spawn"   // starting the actor failed
-	FailureTimeout = "timeout" // starting the actor took too long; it is stopped should it come up
+	FailureTimeout = "timeout" // starting the actor timed out; it is stopped if it starts later
 )
 
 // Spawn starts an actor of kind k on the node at address, which must have registered the kind. The

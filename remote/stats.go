@@ -16,7 +16,7 @@ import (
 
 // Stats holds counters since Listen, and the gauges Peers, Inbound and Outbound.
 type Stats struct {
-	Peers    int // addresses known
+	Peers    int // known peer addresses
 	Inbound  int // connections that other nodes opened, including those in a handshake or tunnel
 	Outbound int // connections to other nodes
 
@@ -24,20 +24,20 @@ type Stats struct {
 	Dialled   uint64 // connections to other nodes whose handshake succeeded
 	Failed    uint64 // failed connection attempts
 	Refused   uint64 // connections from other nodes that were refused with a code
-	Malformed uint64 // connections closed because the other side broke the protocol
+	Malformed uint64 // connections closed because the peer violated the protocol
 
-	Sent          uint64 // user messages taken for other nodes
-	SentBytes     uint64 // written to connections, all lanes
+	Sent          uint64 // user messages accepted for sending
+	SentBytes     uint64 // bytes written, on all lanes
 	Received      uint64 // user messages that arrived, deliverable or not
-	ReceivedBytes uint64 // frames that arrived, all lanes
+	ReceivedBytes uint64 // bytes of frames received, on all lanes
 	Resent        uint64 // user messages written again on a new connection
 
-	Overflow    uint64 // user messages that found the queue full
-	Undelivered uint64 // user messages that became dead letters here before they left
+	Overflow    uint64 // user messages rejected because the queue was full
+	Undelivered uint64 // outbound user messages that became dead letters on this node
 	Undecodable uint64 // user messages that arrived and could not be decoded
-	Panics      uint64 // panics of code that handled an arrived message
+	Panics      uint64 // panics while handling an incoming message
 
-	NotExposed uint64 // messages of other nodes for actors that they may not reach
+	NotExposed uint64 // incoming messages for actors that are not exposed
 
 	Control         uint64 // control messages that arrived
 	ControlFailed   uint64 // control messages whose failure was reported
@@ -48,9 +48,9 @@ type Stats struct {
 // PeerStats holds the statistics of one peer address.
 type PeerStats struct {
 	Address string
-	UID     uint64 // of the newest incarnation known; 0 = none
-	Removed bool   // that incarnation was removed
-	Queued  int    // bytes of user messages that wait or are not acknowledged
+	UID     uint64 // UID of the newest known incarnation, or 0
+	Removed bool   // whether that incarnation was removed
+	Queued  int    // bytes of queued or unacknowledged user messages
 	Dropped Drops
 	Lanes   []LaneStats // control first, then the user lanes
 }
@@ -71,15 +71,16 @@ type LaneStats struct {
 	Connects uint64 // connections to the peer, reconnects included
 
 	Sent      uint64 // user messages, or control and system messages, that were queued
-	SentBytes uint64 // written to connections
+	SentBytes uint64 // bytes written
 	Received  uint64 // user messages, or control and system messages, that arrived
 	Fragments uint64 // frames written that were parts of a large message
-	// PackedFrom and PackedTo are the bytes of frames that were compressed,
-	// before and after.
+	// PackedFrom and PackedTo are the total sizes of compressed frames before and after
+	// compression, in bytes.
 	PackedFrom uint64
 	PackedTo   uint64
-	// AckLatency is the moving average of the time to an acknowledgement; the newest sample weighs
-	// an eighth. The peer delays an acknowledgement by up to 5 ms, or 40 ms under steady traffic.
+	// AckLatency is the moving average of the time to an acknowledgement; the newest sample has a
+	// weight of 1/8. The peer delays an acknowledgement by up to 5 ms, or 40 ms under steady
+	// traffic.
 	AckLatency time.Duration
 }
 
@@ -150,7 +151,7 @@ func (p *ackProbe) end(ack uint64, stats *laneCounters) {
 	p.seq = 0
 }
 
-// Stats returns the counters. Any goroutine may call it.
+// Stats returns the counters. It is safe for concurrent use.
 func (r *Remote) Stats() Stats {
 	r.mu.Lock()
 	peers, inbound, sent := len(r.peers), len(r.conns), r.sentToForgotten
@@ -183,7 +184,7 @@ func (p *peer) sentCount() (n uint64) {
 }
 
 // PeerStats returns the counters by peer and lane, sorted by address. They reset when a peer is
-// forgotten. Any goroutine may call it.
+// forgotten. It is safe for concurrent use.
 func (r *Remote) PeerStats() []PeerStats {
 	var all []PeerStats
 	for _, p := range r.allPeers() {

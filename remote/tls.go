@@ -21,13 +21,12 @@ import (
 )
 
 // TLSFiles names the PEM files for mutual TLS. They are reloaded when a connection is made, at most
-// once a second. Overwrite them to rotate certificates and authorities without a restart. Unusable
-// files, such as a certificate whose key is still missing, are logged, and the previous ones stay
-// in use.
+// once a second. Overwrite them to rotate certificates and CAs without a restart. Unusable files,
+// such as a certificate whose key is still missing, are logged, and the previous ones stay in use.
 type TLSFiles struct {
 	Cert string // the node's certificate, followed by its intermediates
 	Key  string // its private key
-	CA   string // the authorities that sign the nodes' certificates; several while one replaces another
+	CA   string // the CAs that sign node certificates; list both old and new during a rotation
 }
 
 // tlsPair is what one handshake needs, for either role.

@@ -94,7 +94,8 @@ func (r *Remote) postRemovalToClients(n Node) {
 }
 
 // TunnelAddress returns an address for a system that will call [Connect]. If two systems share a
-// name and their certificates' host, the higher UID wins. The name "" generates a unique one.
+// name and their certificates' host, the higher UID wins. If name is empty, a unique name is
+// generated.
 func TunnelAddress(name string, cfg Config) (string, error) {
 	host, err := cfg.certificateAddress()
 	if err != nil {

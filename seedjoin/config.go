@@ -12,55 +12,92 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
-// MaxSeeds is the longest list of seeds. Every process asks every seed, so a
-// long list costs much and brings nothing: three to five are usual.
+// MaxSeeds is the maximum number of seeds. Every process probes every seed, so a long list adds
+// traffic without benefit. Three to five seeds are typical.
 const MaxSeeds = 64
 
-// Protocol is the newest version of the cluster's protocol that this build speaks.
+// Protocol is the newest version of the cluster's protocol that this build supports.
 const Protocol = member.Protocol
 
 // minProtocol is the oldest version of the protocol that this build speaks.
 const minProtocol = 1
 
-// Config of one machine. [New] copies it.
+// Config configures a [Machine]. [New] makes a copy of it.
 type Config struct {
-	Self       member.Node     // this incarnation, as advertised; required
-	Info       member.Info     // what it publishes about itself when it joins
-	Name       string          // of the cluster; required
-	Seeds      []string        // configured seed addresses, the first seed first; may spell this node in another way
-	Symmetric  bool            // every seed may form a cluster, not the first alone; of those that a majority answers the lowest address does
-	Expect     int             // with Symmetric: how many seeds a complete list has, for lists that [Seeds] brings; the majority is of so many at least
-	Contacts   []string        // further addresses to ask, such as members of a cluster known before; they have no vote
-	Shun       member.Identity // the dissolved cluster that this process has just left, which it ignores for GiveUp; zero = none
-	Former     Former          // the cluster that the incarnation before this one was removed from; zero = none
-	ReportOnly bool            // separate clusters are reported, and merged only on an operator's [Dissolve]
-	Leased     bool            // leases come from an external store, so losing one says nothing about the members
-	Durable    bool            // this process holds durable data: its cluster joins another only on an operator's [Dissolve]
-	FoundAlone bool            // the operator's override of S1: as the first seed form the cluster although a majority is silent; needed with empty Seeds
-	Found      time.Duration   // T_found, for how long a first seed collects answers; 0 = 3 s
-	Retry      time.Duration   // between two tries of a join; 0 = 500 ms
-	GiveUp     time.Duration   // for how long the name of a cluster, once heard, keeps this process from forming one; 0 = 10 × Found
-	Rand       *rand.Rand      // jitter and the ClusterID; required, owned by the machine, seeded from real randomness outside tests
-	Settings   []Setting       // compared key by key with those of each joiner
-	Stores     Stores          // the identity of each store that this process has: it joins no cluster with another; see [SetStores]
-	Versions   Versions        // of the protocol that this node speaks; zero = all that this build speaks
-	Without    rules.Set       // disabled rules, for the simulator only
-	Views      Views           // what the engine knows beside its [Standing]; nil = a quorum has half of the voters at least, and no view is undecided
+	// Self is the advertised address and UID of this incarnation. It is required.
+	Self member.Node
+	// Info is the metadata that this node publishes when it joins.
+	Info member.Info
+	// Name is the cluster's name. It is required.
+	Name string
+	// Seeds lists the configured seed addresses, starting with the first seed. It may refer to this
+	// node by an address other than the advertised one.
+	Seeds []string
+	// Symmetric allows any seed, not only the first, to form a cluster. Among the seeds that reach
+	// a majority, the one with the lowest address forms it.
+	Symmetric bool
+	// Expect is the number of seeds in a complete list, for lists supplied by the [Seeds] input.
+	// Majorities are computed over at least this many seeds. It requires Symmetric.
+	Expect int
+	// Contacts lists additional addresses to probe, such as members of a previously known cluster.
+	// They do not vote.
+	Contacts []string
+	// Shun identifies a dissolved cluster that this process has just left, if any. That cluster is
+	// ignored for the duration GiveUp.
+	Shun member.Identity
+	// Former describes the cluster that removed the previous incarnation, if any.
+	Former Former
+	// ReportOnly disables automatic merging. Separate clusters are reported, and merge only when an
+	// operator requests a [Dissolve].
+	ReportOnly bool
+	// Leased indicates that leases come from an external store, so that losing one implies nothing
+	// about the other members.
+	Leased bool
+	// Durable indicates that this process holds durable data. Its cluster then joins another only
+	// when an operator requests a [Dissolve].
+	Durable bool
+	// FoundAlone lets the first seed form a cluster even if a majority of the seeds does not
+	// respond, overriding rule S1. It is required if Seeds is empty and Expect is zero.
+	FoundAlone bool
+	// Found is how long a first seed collects replies before it forms a cluster (T_found in
+	// protocol.md). The default is 3 s.
+	Found time.Duration
+	// Retry is the interval between join attempts. The default is 500 ms.
+	Retry time.Duration
+	// GiveUp is how long a report of an existing cluster prevents this process from forming a new
+	// one. The default is 10 times Found.
+	GiveUp time.Duration
+	// Rand generates jitter and the ClusterID. It is required, and the machine takes ownership of
+	// it. Outside tests it must be seeded randomly.
+	Rand *rand.Rand
+	// Settings are compared, key by key, with those of each joining node.
+	Settings []Setting
+	// Stores identifies this process's data. The process does not join a cluster with different
+	// data. See [SetStores].
+	Stores Stores
+	// Versions is the range of protocol versions that this node supports. The default is every
+	// version that this build supports.
+	Versions Versions
+	// Without lists disabled protocol rules. Only the simulator sets it.
+	Without rules.Set
+	// Views provides engine state that [Standing] does not include. If nil, a quorum is taken to
+	// need at least half of the voters, and no view is undecided.
+	Views Views
 }
 
 // Views gives access to the newest decided view and a later acknowledged one, which others may know
 // to be decided. The machine calls it from its own methods, while it is a member.
 type Views interface {
-	// Quorum reports whether those for whom have returns true are a quorum of either view.
+	// Quorum reports whether the nodes for which have returns true form a quorum of either view.
 	Quorum(have func(member.Node) bool) bool
 	// Removes reports whether n is in the decided view and not in the acknowledged one.
 	Removes(n member.Node) bool
 }
 
-// Versions is a range of protocol versions, both ends included.
+// Versions is an inclusive range of protocol versions.
 type Versions struct{ Min, Max uint32 }
 
-// Meets reports whether some version lies in both ranges.
+// Meets reports whether the two ranges overlap.
 func (v Versions) Meets(o Versions) bool { return v.Min <= o.Max && o.Min <= v.Max }
 
 // String returns the range as it is shown to an operator.

@@ -7,7 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// MaxContacts is how many [Config.Contacts] there may be.
+// MaxContacts is the maximum length of [Config.Contacts].
 const MaxContacts = maxLearnedContacts
 
 // maxLearnedContacts bounds the contacts that are not configured.

@@ -17,7 +17,8 @@ import (
 // one service never merge automatically: one would serve or overwrite the other's data.
 type Stores string
 
-// SetStores passes the known stores of this process and its cluster. Step it whenever they change.
+// SetStores passes the known stores of this process and its cluster. Pass it to [Machine.Step]
+// whenever they change.
 type SetStores struct{ Stores Stores }
 
 func (SetStores) input() {}
@@ -38,8 +39,8 @@ func (s Stores) With(o Stores) Stores {
 	return Stores(strings.Join(pairs, " "))
 }
 
-// Differ describes the services whose identity differs between s and there; "" = none. A service
-// that only one side has is no difference.
+// Differ describes the services whose identity differs between s and there, or returns "" if there
+// are none. Services that only one side has are ignored.
 func (s Stores) Differ(there Stores) string {
 	if s == there {
 		return ""

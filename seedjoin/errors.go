@@ -2,14 +2,15 @@ package seedjoin
 
 import "errors"
 
-// Errors of [Machine.Step]. The input was refused and nothing changed.
+// These errors are returned by [Machine.Step]. In each case the input is rejected and the machine
+// is unchanged.
 var (
-	// ErrMisaddressed: the message is for another incarnation than this one.
+	// ErrMisaddressed means that the message is addressed to another incarnation.
 	ErrMisaddressed = errors.New("seedjoin: message for another incarnation")
-	// ErrMalformed: the message lacks a sender, an address or a body.
+	// ErrMalformed means that the message lacks a sender, an address or a body.
 	ErrMalformed = errors.New("seedjoin: malformed message")
-	// ErrFixedSeeds: the list of seeds is replaced without Symmetric.
+	// ErrFixedSeeds means that a [Seeds] input was given without Config.Symmetric.
 	ErrFixedSeeds = errors.New("seedjoin: the list of seeds is fixed")
-	// ErrUnknownInput: the input, or a message's body, is of no type of this package.
+	// ErrUnknownInput means that the input or message body has an unknown type.
 	ErrUnknownInput = errors.New("seedjoin: unknown input")
 )

@@ -9,39 +9,47 @@ import (
 // Input is one of *Message, SetStanding, SendFailed, Denied, Seeds, SetStores and Dissolve.
 type Input interface{ input() }
 
-// Standing is what the engine knows, as far as this machine needs it.
+// Standing is the part of the membership engine's state that the machine needs.
 type Standing = member.Standing
 
-// SetStanding passes the engine's current state. Step it whenever that changes.
+// SetStanding passes the engine's current state. Pass it to [Machine.Step] whenever the state
+// changes.
 type SetStanding struct{ Standing }
 
 // SendFailed reports that a message to To certainly or probably did not arrive.
 type SendFailed struct {
-	To      member.Node
-	Nobody  bool   // connection refused: no process listens there. Counts as "no cluster" (rule S1)
-	Refused string // the reason that the other side's handshake gave; "" = another failure, which is silence
-	Exceed  uint64 // with Refused: the number that the UID here must exceed; 0 = that is not the reason
+	To member.Node
+	// Nobody is set if the connection was refused because no process is listening. This counts as a
+	// reply of "no cluster" (rule S1).
+	Nobody bool
+	// Refused is the reason that the peer gave for rejecting the handshake. It is empty for other
+	// failures, which count as no response.
+	Refused string
+	// Exceed is the value that this node's UID must exceed, if the handshake was rejected for a
+	// stale UID. Otherwise it is zero.
+	Exceed uint64
 }
 
 // Denied reports that the engine rejected an [Admit].
 type Denied struct {
 	Node   member.Node
-	Exceed uint64 // the UID known at the address, when that is the reason; 0 = another reason
-	Full   bool   // the cluster may have no more members
-	Text   string // the other reason
+	Exceed uint64 // the UID known at the address if the joiner's is stale; otherwise 0
+	Full   bool   // the cluster has reached its member limit
+	Text   string // describes any other reason
 }
 
-// Seeds replaces the list of seeds with a newly discovered one. It needs Symmetric: a list that
-// changes has no head. Addresses beyond MaxSeeds are ignored. The replies of the seeds that stay
-// are kept. An empty list changes nothing, since it more likely comes from a faulty lookup.
+// Seeds replaces the list of seeds with a newly discovered one. It requires Config.Symmetric,
+// because a changing list has no fixed first seed. Addresses beyond MaxSeeds are ignored. The
+// replies of the seeds that stay are kept. An empty list changes nothing, since it more likely
+// comes from a faulty lookup.
 type Seeds struct {
 	Addresses []string
-	Unsettled bool // the list still changes: its seeds are probed, but no cluster is formed
+	Unsettled bool // the list is still changing: its seeds are probed, but no cluster is formed
 }
 
-// Dissolve is an operator's request to end this node's cluster and join the separate cluster that
-// was last reported. It is ignored if none is known, and lapses unless that one says within T_found
-// that it may act. The data of this side is lost.
+// Dissolve is an operator's request to dissolve this node's cluster and join the separate cluster
+// that was last reported. It is ignored if none is known, and expires unless that cluster confirms
+// within Config.Found that it holds a lease. The data of this side is lost.
 type Dissolve struct{}
 
 func (*Message) input()    {}
@@ -55,12 +63,12 @@ func (Dissolve) input()    {}
 type Ready struct {
 	Messages []*Message
 	Events   []Event   // in order
-	Wake     time.Time // when Tick is due; zero = not before the next Step
+	Wake     time.Time // when to call Tick; zero if no Tick is needed before the next Step
 }
 
-// Event is what the caller must act on: one of Founded, JoinSent, Admit, Replaced, SyncWith, Lost,
-// RecoveryAgreed, Waiting, Refused, DataConflict, SettingsDiffer, SeparateClusterDetected and
-// Dissolved.
+// Event is an output that the caller must act on. It is one of Founded, JoinSent, Admit, Replaced,
+// SyncWith, Lost, RecoveryAgreed, Waiting, Refused, DataConflict, SettingsDiffer,
+// SeparateClusterDetected and Dissolved.
 type Event interface{ event() }
 
 type (
@@ -74,8 +82,8 @@ type (
 		Node member.Node
 		Info member.Info
 	}
-	// Replaced tells the engine to down Old: By runs at its address, and Old does not answer there. It
-	// repeats while By keeps asking.
+	// Replaced tells the engine to mark Old as down, because By now runs at its address and Old
+	// does not respond there. It is repeated while By keeps asking to join.
 	Replaced struct{ Old, By member.Node }
 	// SyncWith tells the engine to exchange state with a member of this cluster that it does not know,
 	// or that has a newer view. It repeats while this process has no lease.
@@ -83,26 +91,28 @@ type (
 	// Lost tells the engine to end this incarnation, since the cluster cannot recover (rule S5). It is
 	// emitted at most once for each loss of the lease.
 	Lost struct{ Why string }
-	// RecoveryAgreed reports that the restarted processes of Standing.Replaced have all voted for this
-	// node. It and the members that it leads may go on without the old incarnations.
+	// RecoveryAgreed reports that the restarted processes of Standing.Replaced have all voted for
+	// this node. This node and the members that it leads may continue without the old incarnations.
 	RecoveryAgreed struct{ Replaced []member.Node }
-	// Waiting reports, for the log, whom this process waits for. It repeats every few seconds.
+	// Waiting reports, for the log, which nodes this process is waiting for. It repeats every few
+	// seconds.
 	Waiting struct {
 		For []string // addresses
 		Why string
 	}
 	// Refused reports why this process is not admitted. It repeats at each refusal.
 	Refused struct {
-		By     string // address
-		Code   Code   // 0 when the transport's handshake refused
+		By     string // the address of the node that refused
+		Code   Code   // 0 if the transport handshake was rejected
 		Text   string
-		Exceed uint64 // with StaleUID
+		Exceed uint64 // for StaleUID, the value that the UID must exceed
 	}
-	// DataConflict reports a contact whose cluster keeps other data. It repeats while that is so.
+	// DataConflict reports a contact whose cluster holds different data. It is repeated while the
+	// conflict lasts.
 	DataConflict struct {
-		By     string // address
-		Why    string // for the operator, with the remedy
-		Barred bool   // this process joins nobody because of it
+		By     string // the contact's address
+		Why    string // describes the conflict and its remedy for an operator
+		Barred bool   // the conflict prevents this process from joining any cluster
 	}
 	// SettingsDiffer reports, for the log, that Node is admitted although its settings differ.
 	SettingsDiffer struct {
@@ -114,9 +124,9 @@ type (
 	SeparateClusterDetected struct {
 		By    member.Node     // a member of the other cluster
 		Other member.Identity // the other cluster
-		Size  int             // how many members the other cluster has
-		Own   int             // how many members this one has
-		Plan  string          // for the operator: what will happen
+		Size  int             // the number of members in the other cluster
+		Own   int             // the number of members in this cluster
+		Plan  string          // describes for an operator what happens next
 		Stays bool            // the clusters stay separate until an operator acts
 	}
 	// Dissolved tells the engine to end this incarnation in order to join another cluster. The next
@@ -124,7 +134,7 @@ type (
 	Dissolved struct {
 		From, To member.Identity
 		By       member.Node // a member of the other cluster, to ask for admission
-		Asked    bool        // an operator requested it: the data here is given up for that of the other
+		Asked    bool        // an operator requested it, so this cluster's data is abandoned
 	}
 )
 

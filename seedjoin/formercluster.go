@@ -6,21 +6,27 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Former is the cluster that removed the previous incarnation of this process. The removal took a
-// quorum, so that cluster is alive. While this process remembers it, it forms none and names it in
-// its answers: a majority of the seeds may be on this side of a cut and know of no cluster (rule
+// Former describes the cluster that removed the previous incarnation of this process. The removal
+// required a quorum, so that cluster is presumed alive. While the process remembers it, the process
+// does not form a cluster and reports the former one in its replies. This prevents a split brain
+// when a majority of the seeds is on this side of a network partition and knows of no cluster (rule
 // S5).
 //
-// The process forgets it when its voters have no majority left: not counting voters that were
-// removed too, half have restarted and remember nothing. Silence is not enough; in that case an
-// operator must restart the process.
+// The process forgets the cluster once its voters can no longer form a majority, that is, once half
+// of the voters that were not removed have restarted and lost their state. Voters that merely do
+// not respond are not counted; if they are gone permanently, an operator must restart the process.
 type Former struct {
-	Identity member.Identity // zero = there was none
-	Voters   []member.Node   // of the last view that was known, sorted by address
-	Stores   Stores          // its data: this process joins no cluster with other data, though it may have none
+	// Identity identifies the cluster. It is zero if there is no former cluster.
+	Identity member.Identity
+	// Voters lists the voters of the last known view, sorted by address.
+	Voters []member.Node
+	// Stores identifies the cluster's data. This process does not join a cluster with different
+	// data, even if it stores none itself.
+	Stores Stores
 
-	// Quorum reports whether those for whom have returns true are a quorum of the last view that
-	// was known. The memory is not void while those who are left are one. nil = they never are.
+	// Quorum reports whether the nodes for which have returns true form a quorum of the last known
+	// view. The cluster is remembered as long as its remaining nodes do. A nil Quorum is treated as
+	// always returning false.
 	Quorum func(have func(member.Node) bool) bool
 }
 

@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
-// Machine is the bootstrap protocol of one process. See the package comment for
-// the contract of its methods.
+// Machine runs the bootstrap protocol for one process. The package documentation describes how to
+// drive it.
 type Machine struct {
 	cfg Config
 
@@ -46,8 +46,8 @@ type Machine struct {
 	out       Ready
 }
 
-// New returns a machine that is idle until its first Tick or Step. The error lists every fault of
-// cfg.
+// New returns a machine that is idle until its first Tick or Step. The error lists every invalid
+// setting in cfg.
 func New(cfg Config) (*Machine, error) {
 	cfg = cfg.withDefaults()
 	if err := cfg.validate(); err != nil {
@@ -70,8 +70,8 @@ func New(cfg Config) (*Machine, error) {
 	return m, nil
 }
 
-// Step takes one input. An error means that it was refused and that nothing
-// changed.
+// Step processes one input. If it returns an error, the input was rejected and the machine is
+// unchanged.
 func (m *Machine) Step(now time.Time, in Input) error {
 	if err := m.checkInput(in); err != nil {
 		return err

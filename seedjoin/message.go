@@ -6,15 +6,15 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Message goes between two machines. From and To are set by the machine.
-// To.UID 0 means "whoever is there".
+// Message is sent from one machine to another. The machine sets From and To. A To.UID of 0
+// addresses any incarnation.
 type Message struct {
 	From, To member.Node
 	Body     Body
 }
 
-// Body is one of Probe, Answer, Join, Refusal, Invite, Look, Reached and Yielding.
-// (The welcome is the engine's: it carries the membership.)
+// Body is one of Probe, Answer, Join, Refusal, Invite, Look, Reached and Yielding. The welcome
+// message is sent by the engine, because it carries the membership.
 type Body interface{ body() }
 
 // Stamp is the time since the probing machine started. The answer echoes it, which shows the
@@ -23,35 +23,58 @@ type Stamp = time.Duration
 
 // Probe asks whether there is a cluster.
 type Probe struct {
-	Asked     string // the address as the asker spells it; echoed, so that it finds out who is behind it
-	Name      string // the cluster that the asker is of
-	Candidate bool   // the asker is a first seed that would form a cluster: a "none" promises it the vote (rule S2)
+	// Asked is the address that the sender dialed. The reply echoes it, so that the sender learns
+	// which node has that address.
+	Asked string
+	// Name is the sender's cluster name.
+	Name string
+	// Candidate is set if the sender is a seed that intends to form a cluster. A reply of [None]
+	// promises it the receiver's vote (rule S2).
+	Candidate bool
 	Stamp     Stamp
 }
 
-// State is what an [Answer] says.
+// State describes what the sender of an [Answer] knows about a cluster.
 type State uint8
 
-// The states.
+// These are the values of [State].
 const (
-	None    State = 1 + iota // I know of no cluster
-	Forming                  // I know of no cluster, and Node is forming one; or, without a Node, I am on my way into one
-	Heard                    // I am not a member, but Node told me that it is
-	Member                   // I am, or have been, a member
+	// None means that the sender knows of no cluster.
+	None State = 1 + iota
+	// Forming means that the sender knows of no cluster, but Answer.Node is forming one. If Node is
+	// zero, the sender is in the process of joining a cluster.
+	Forming
+	// Heard means that the sender is not a member, but Answer.Node has reported being one.
+	Heard
+	// Member means that the sender is or was a member.
+	Member
 )
 
-// Answer tells what the sender knows of a cluster.
+// Answer is the reply to a [Probe] or an [Invite].
 type Answer struct {
-	Asked    string // as in the probe or the invitation
-	Stamp    Stamp  // as in the probe or the invitation
-	State    State
-	Identity member.Identity // with Heard and Member
-	View     uint64          // with Member: the newest that is active there
-	Lease    bool            // with Member: it may act, so a join there has a chance (rule S4)
-	Leaving  bool            // with Member: it is leaving, so a join there has none
-	Size     uint32          // with Member: how many members that cluster has
-	Node     member.Node     // with Forming and Heard; with Member, unless it lets anybody in itself: who may
-	Stores   Stores          // the identity of the data that the sender has, or, with Member, its cluster; "" = none, or not told
+	// Asked is copied from the probe or invitation.
+	Asked string
+	// Stamp is copied from the probe or invitation.
+	Stamp Stamp
+	State State
+	// Identity identifies the cluster, in states Heard and Member.
+	Identity member.Identity
+	// View is the sender's newest active view, in state Member.
+	View uint64
+	// Lease reports, in state Member, whether the sender holds a lease and can therefore admit
+	// nodes (rule S4).
+	Lease bool
+	// Leaving reports, in state Member, whether the sender is leaving and therefore cannot admit
+	// nodes.
+	Leaving bool
+	// Size is the number of members in the cluster, in state Member.
+	Size uint32
+	// Node is the node that states Forming and Heard refer to. In state Member, if the sender
+	// cannot admit nodes, it is a member that may be able to.
+	Node member.Node
+	// Stores identifies the sender's data or, in state Member, its cluster's data. It is empty if
+	// there is none or it was not reported.
+	Stores Stores
 }
 
 // Join asks a member for admission.
@@ -60,58 +83,60 @@ type Join struct {
 	Info     member.Info
 	Versions Versions
 	Settings []Setting // sorted by key
-	Stores   Stores    // the identity of the data that the sender has
+	Stores   Stores    // identifies the sender's data
 }
 
-// Code is the reason of a [Refusal].
+// Code is the reason for a [Refusal].
 type Code uint8
 
-// The codes. Wait and AskAnother are temporary; the others need an operator.
+// These are the values of [Code]. Wait and AskAnother are temporary; the others require operator
+// action.
 const (
-	WrongName     Code = 1 + iota // the cluster has another name
-	WrongVersion                  // no version of the protocol is spoken by both
-	WrongSettings                 // settings differ that must be equal
-	AddressInUse                  // a live member answers at the address
+	WrongName     Code = 1 + iota // the cluster names differ
+	WrongVersion                  // the nodes have no protocol version in common
+	WrongSettings                 // settings that must match differ
+	AddressInUse                  // a live member responds at the address
 	StaleUID                      // a higher UID is known at the address: see Exceed
-	Wait                          // until the old incarnation at the address is removed
+	Wait                          // the previous incarnation at the address must be removed first
 	AskAnother                    // this member is leaving, or cannot act now
-	Full                          // the cluster has as many members as it may have
+	Full                          // the cluster has reached its member limit
 )
 
-// Refusal answers a [Join], or anything that names another cluster.
+// Refusal rejects a [Join], or any message that carries a different cluster name.
 type Refusal struct {
 	Code   Code
-	Text   string // for the operator: what is wrong, and what would be right
-	Exceed uint64 // with StaleUID: the number that the next UID must exceed
+	Text   string // describes the problem and its remedy for an operator
+	Exceed uint64 // for StaleUID, the value that the next UID must exceed
 }
 
-// Invite tells a configured seed that a cluster lives and that the sender would
-// let it in (rule S3), or, without a lease, only that the cluster is there (rule S5).
+// Invite notifies a configured seed that a cluster exists and that the sender would admit it (rule
+// S3). If the sender has no lease, it only announces the cluster (rule S5).
 type Invite struct {
 	Asked    string
 	Name     string
 	Stamp    Stamp
 	Identity member.Identity
 	View     uint64
-	Size     uint32 // how many members the sender's cluster has
-	Paused   bool   // the sender has no lease: it names its cluster and lets nobody in
-	Stores   Stores // the identity of the data that the cluster keeps; "" = none, or not told
+	Size     uint32 // the number of members in the sender's cluster
+	Paused   bool   // the sender has no lease and cannot admit nodes
+	Stores   Stores // identifies the cluster's data; empty if there is none or it was not reported
 }
 
 // Look asks a member of the cluster Own to probe At, a member of a separate cluster. A node that
-// has seeds of both and is in neither also sends it, to introduce them.
+// belongs to neither cluster but has seeds in both also sends it, to introduce the clusters to each
+// other.
 type Look struct {
 	Own, Other member.Identity
 	At         member.Node
 }
 
-// Reached tells a monitor node of the sender's own cluster that the sender was
-// answered by At, a member of a separate cluster that may act.
+// Reached notifies a monitor node in the sender's cluster that the sender received a reply from At,
+// a member of a separate cluster that holds a lease.
 type Reached struct {
 	Own, Other member.Identity
 	At         member.Node
-	Size       uint32 // of the separate cluster
-	Durable    bool   // the sender holds data that outlives it
+	Size       uint32 // the number of members in the separate cluster
+	Durable    bool   // the sender holds durable data
 }
 
 // Yielding tells all members of the sender's cluster to dissolve it and join the cluster of At.

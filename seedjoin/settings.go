@@ -12,22 +12,27 @@ import (
 // joiner sends its rule too, so a key of a newer release is judged as that release intends.
 type Setting struct {
 	Key, Value string
-	Rule       Rule // of two rules for one key the stricter holds
+	Rule       Rule // if the two nodes have different rules for a key, the stricter applies
 }
 
-// Rule tells what a difference in a [Setting] means.
+// Rule determines how a difference in a [Setting] is treated.
 type Rule uint8
 
-// The rules, the strictest first.
+// These are the values of [Rule], from strictest to most lenient.
 const (
-	MustMatch Rule = iota // both must have the key, with equal values; what the protocol's safety rests on
-	MayMiss               // the values must be equal if both have the key; for keys that a new release brings
-	MayDiffer             // a difference is only reported to the operator
+	// MustMatch requires both nodes to have the key, with equal values. It is for settings on which
+	// the protocol's safety depends.
+	MustMatch Rule = iota
+	// MayMiss requires equal values only if both nodes have the key. It is for settings introduced
+	// by a new release.
+	MayMiss
+	// MayDiffer allows different values. A difference is only reported to the operator.
+	MayDiffer
 )
 
 // NextPrefix marks the key of a value that a node will have after the next rolling restart. The
-// node is compatible with those that have the value already. The operator is told, and must ensure
-// that all other nodes are too.
+// node is compatible with nodes that already use that value. The difference is reported to the
+// operator, who must ensure that all other nodes are compatible too.
 const NextPrefix = "next."
 
 // announcesNext tells whether a list has a value for a key as the next one.

@@ -1,5 +1,5 @@
-// Package actortest tests actors without sleeping: in virtual time, in a system
-// of their own, with probes that expect messages.
+// Package actortest provides helpers for testing actors without sleeping. Each test runs in virtual
+// time with its own actor system, and uses probes to check the messages that actors send.
 //
 //	func TestGreeter(t *testing.T) {
 //		actortest.Run(t, func(k *actortest.Kit) {
@@ -12,19 +12,19 @@
 //	}
 //
 // Run starts a testing/synctest bubble. Its virtual clock stands still while any goroutine can run,
-// and jumps when all are blocked. So an hour takes no time, a timeout fires exactly on time, and
-// the machine's speed does not affect timers.
+// and jumps when all are blocked. As a result, an hour passes instantly, a timeout fires exactly on
+// time, and the machine's speed does not affect timers.
 //
 // # Concurrency
 //
 // A Kit and its probes belong to the goroutine of the function passed to Run. The
 // refs may be used anywhere inside the bubble.
 //
-// # Not promised
+// # Limitations
 //
 // Actors run in no fixed order: messages from two senders may arrive in either order. A goroutine
 // that waits for something outside the bubble, such as a socket, a process or a mutex, stops the
 // virtual clock.
 //
-// The package is for tests: it links testing and go-cmp.
+// Import this package only from tests, because it depends on packages testing and go-cmp.
 package actortest

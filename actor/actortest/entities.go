@@ -15,8 +15,8 @@ import (
 )
 
 // Host makes entity refs of these kinds work in the test. As in a cluster, an entity starts with
-// its first message. Actors may run already. A kind of the same name with another behavior may
-// stand in for the real one.
+// its first message. Host may be called after actors have been spawned. A kind of the same name
+// with another behavior may stand in for the real one.
 //
 // Unlike in a cluster, messages queued for an entity that stops itself become dead letters. Call
 // Settle before the next message.

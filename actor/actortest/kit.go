@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/mailbox"
 )
 
-// Patience is the timeout of expectations, in virtual time.
+// Patience is how long expectations such as [Probe.Want] wait, in virtual time.
 const Patience = 3 * time.Second
 
 // expectTimeout is when an expectation fails. It is just after Patience, since of two timers that
@@ -35,9 +35,9 @@ type Kit struct {
 	log      eventLog
 }
 
-// Run calls f in a bubble with a fresh system. When f returns, all actors are
-// stopped; the test fails if one does not stop, or if a goroutine is left. What
-// the system logs is shown when the test fails.
+// Run calls f in a testing/synctest bubble with a fresh system. When f returns, all actors are
+// stopped; the test fails if one does not stop, or if a goroutine leaks. The system's log is
+// printed if the test fails.
 func Run(t *testing.T, f func(k *Kit)) {
 	t.Helper()
 	// A goroutine a turn: unlike a pool, it needs no time to find out that an actor
@@ -94,34 +94,34 @@ func (k *Kit) close() {
 	}
 }
 
-// System is the system under test. It is closed when the test ends.
+// System returns the system under test. It is closed when the test ends.
 func (k *Kit) System() *actor.System { return k.sys }
 
 // Settle waits until the system is idle. Every message is handled, except those for an actor that
 // blocks, and every goroutine waits for a timer or for the test. Time does not pass meanwhile.
 func (k *Kit) Settle() { synctest.Wait() }
 
-// Advance lets d of virtual time pass, and then settles. Timers that are due
-// within d fire, each at its own moment.
+// Advance advances virtual time by d and then calls [Kit.Settle]. Timers that are due within d fire
+// at their scheduled times.
 func (k *Kit) Advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }
 
-// DeadLetters settles and returns the messages that could not be delivered so
-// far, oldest first.
+// DeadLetters calls [Kit.Settle] and returns the messages that could not be delivered so far,
+// oldest first.
 func (k *Kit) DeadLetters() []*actor.DeadLetter {
 	k.Settle()
 	return k.log.deadLetters()
 }
 
-// Faults settles and returns the failures of actors so far, oldest first.
+// Faults calls [Kit.Settle] and returns the failures of actors so far, oldest first.
 func (k *Kit) Faults() []*actor.Fault {
 	k.Settle()
 	return k.log.faults()
 }
 
-// Spawn starts an actor without a name. For a name or a parent use actor.Spawn.
+// Spawn starts an anonymous actor. To choose a name or a parent, use [actor.Spawn].
 func Spawn[M any](k *Kit, new func() actor.Behavior[M], opts ...actor.SpawnOption) actor.Ref[M] {
 	k.Helper()
 	ref, err := actor.Spawn(k.sys, "", new, opts...)
@@ -131,8 +131,8 @@ func Spawn[M any](k *Kit, new func() actor.Behavior[M], opts ...actor.SpawnOptio
 	return ref
 }
 
-// Ask returns the answer to e. The test fails unless an R arrives within Patience. Use actor.Ask to
-// test errors.
+// Ask sends e and returns the reply. The test fails unless an R arrives within Patience. Use
+// actor.Ask to test errors.
 func Ask[R any](k *Kit, e actor.Envelope) R {
 	k.Helper()
 	ctx, cancel := context.WithTimeout(k.Context(), expectTimeout)
@@ -144,8 +144,8 @@ func Ask[R any](k *Kit, e actor.Envelope) R {
 	return r
 }
 
-// Stop lets an actor finish what is queued and waits until it has stopped. The
-// test fails if that takes longer than Patience.
+// Stop lets an actor handle its queued messages and waits until it has stopped. The test fails if
+// that takes longer than Patience.
 func (k *Kit) Stop(who actor.Addressable) {
 	k.Helper()
 	ctx, cancel := context.WithTimeout(k.Context(), expectTimeout)

@@ -11,8 +11,8 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// Probe is an actor that keeps what it receives until the test asks for it. It stands in for a peer
-// of the actor under test.
+// Probe is an actor that records the messages it receives so that the test can inspect them. It
+// stands in for a peer of the actor under test.
 type Probe[M any] struct {
 	k         *Kit
 	ref       actor.Ref[M]
@@ -34,7 +34,7 @@ func NewProbe[M any](k *Kit, opts ...cmp.Option) *Probe[M] {
 	return p
 }
 
-// Ref is the probe's address.
+// Ref returns the probe's ref.
 func (p *Probe[M]) Ref() actor.Ref[M] { return p.ref }
 
 // Want takes the next message and compares it with m. The test fails if it differs or none arrives
@@ -50,8 +50,8 @@ func (p *Probe[M]) Want(m M) {
 	}
 }
 
-// WantAll takes as many messages as are listed and compares them in any order,
-// for messages of different senders.
+// WantAll takes the next len(ms) messages and compares them with ms, ignoring order. Use it for
+// messages from different senders.
 func (p *Probe[M]) WantAll(ms ...M) {
 	p.k.Helper()
 	missing := slices.Clone(ms)
@@ -69,7 +69,7 @@ func (p *Probe[M]) WantAll(ms ...M) {
 	}
 }
 
-// Next takes the next message. The test fails if none comes within Patience.
+// Next takes the next message. The test fails if none arrives within Patience.
 func (p *Probe[M]) Next() M {
 	p.k.Helper()
 	m, ok := p.receive()
@@ -79,8 +79,8 @@ func (p *Probe[M]) Next() M {
 	return m
 }
 
-// WantNone lets d of virtual time pass. The test fails if a message is waiting or
-// comes meanwhile. Zero means settle only.
+// WantNone advances virtual time by d, and fails the test if a message is already queued or arrives
+// during that time. If d is zero, it only waits until the system is idle before checking.
 func (p *Probe[M]) WantNone(d time.Duration) {
 	p.k.Helper()
 	came := func() bool {
@@ -121,10 +121,10 @@ func (p *Probe[M]) WantTerminated(who actor.Addressable) actor.Gone {
 	return gone
 }
 
-// Reply answers the message that was taken last. The first answer wins.
+// Reply replies to the most recently taken message. Only the first reply is delivered.
 func (p *Probe[M]) Reply(answer any) { p.lastAsker.Reply(answer) }
 
-// Fail answers the message that was taken last with a *actor.Failure.
+// Fail replies to the most recently taken message with an *actor.Failure.
 func (p *Probe[M]) Fail(err error) { p.lastAsker.Fail(err) }
 
 // receive waits for a message for up to Patience.

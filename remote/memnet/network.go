@@ -36,7 +36,7 @@ func New() *Network {
 	}
 }
 
-// Listen returns a listener at address, host:port; port 0 takes a free one.
+// Listen returns a listener at address, which has the form host:port. Port 0 selects a free port.
 func (n *Network) Listen(address string) (net.Listener, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -64,8 +64,8 @@ func (n *Network) Dialer(from string) func(ctx context.Context, address string) 
 	return func(ctx context.Context, address string) (net.Conn, error) { return n.Dial(ctx, from, address) }
 }
 
-// Dial connects from to a listener. It hangs until ctx ends while the link is
-// cut in either direction.
+// Dial connects the node at from to the listener at address. While the link is cut in either
+// direction, it blocks until ctx is done.
 func (n *Network) Dial(ctx context.Context, from, address string) (net.Conn, error) {
 	for {
 		l, c, wait, err := n.connect(from, address)
@@ -130,22 +130,22 @@ func (n *Network) link(from, to string) *link {
 	return n.links[p]
 }
 
-// Cut stops all bytes between a and b.
+// Cut blocks all traffic between a and b, in both directions.
 func (n *Network) Cut(a, b string) {
 	n.CutOneWay(a, b)
 	n.CutOneWay(b, a)
 }
 
-// CutOneWay stops all bytes from one node to another.
+// CutOneWay blocks all traffic from one node to another.
 func (n *Network) CutOneWay(from, to string) { n.set(from, to, func(l *link) { l.cut.Store(true) }) }
 
-// Heal lets the bytes between a and b go on, in both directions.
+// Heal resumes traffic between a and b, in both directions.
 func (n *Network) Heal(a, b string) {
 	n.HealOneWay(a, b)
 	n.HealOneWay(b, a)
 }
 
-// HealOneWay lets the bytes from one node to another go on.
+// HealOneWay resumes traffic from one node to another.
 func (n *Network) HealOneWay(from, to string) { n.set(from, to, func(l *link) { l.cut.Store(false) }) }
 
 // Slow delays all bytes from one node to another by d.
@@ -173,8 +173,8 @@ func (n *Network) Reset(a, b string) {
 	n.reset(func(c *conn) bool { return c.from == a && c.to == b || c.from == b && c.to == a })
 }
 
-// Kill closes the listener at address and resets all connections of that node. A peer
-// behind a cut learns of it when the cut heals.
+// Kill closes the listener at address and resets all connections of that node. A peer whose link is
+// cut sees the reset when the link heals.
 func (n *Network) Kill(address string) {
 	n.mu.Lock()
 	l := n.listeners[address]
@@ -195,7 +195,8 @@ func (n *Network) reset(which func(*conn) bool) {
 	}
 }
 
-// Conns returns how many connections are open, each counted at either end.
+// Conns returns the number of open connection endpoints. A connection that is open at both ends
+// counts twice.
 func (n *Network) Conns() int {
 	n.mu.Lock()
 	defer n.mu.Unlock()

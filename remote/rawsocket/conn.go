@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// Conn is a socket. It allows one reader at a time and concurrent writers. Deadlines and Close
-// interrupt both, as with any net.Conn.
+// Conn is a socket that uses raw system calls. It allows one reader at a time and concurrent
+// writers. Deadlines and Close interrupt both, as with any net.Conn.
 type Conn struct {
 	net.Conn
 	raw syscall.RawConn

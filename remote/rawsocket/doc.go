@@ -1,12 +1,13 @@
-// Package rawsocket reads and writes sockets without the Go scheduler knowing of each call.
+// Package rawsocket is support code for Pando's transport; applications do not need it. It reads
+// and writes sockets with raw system calls, which bypass the Go scheduler.
 //
-//	conn = rawsocket.New(conn) // conn itself where there is no such way
+//	conn = rawsocket.New(conn) // returns conn unchanged if unsupported
 //
-// It is for servers with many short messages; connections between nodes use it. The sockets are
-// non-blocking, so raw system calls are safe. An ordinary system call may wake the runtime's sysmon
-// thread, which then polls every 20 µs. On a busy machine that causes a third of all thread
-// switches.
+// It benefits servers that exchange many short messages; connections between nodes use it. The
+// sockets are non-blocking, so raw system calls are safe. An ordinary system call may wake the
+// runtime's sysmon thread, which then polls every 20 µs. On a busy machine that causes a third of
+// all thread switches.
 //
 // Without it a single ask between two nodes takes 1.2 times as long, and a replicated write of
-// examples/kv 1.2 times the processor time.
+// examples/kv takes 1.2 times the CPU time.
 package rawsocket

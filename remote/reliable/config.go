@@ -11,14 +11,14 @@ const maxText = 256
 
 // Config configures a [Producer]. Zero values select defaults.
 type Config struct {
-	// Buffer is how many messages may be unconfirmed. Beyond that, Send waits and TrySend fails.
-	// Default 1000.
+	// Buffer is the maximum number of unconfirmed messages. When it is reached, Send blocks and
+	// TrySend fails. Default 1000.
 	Buffer int
-	// MaxMessage is the limit of one encoded message, in bytes. It must be below the transport's
-	// limit, or a message might never be delivered. Default 1 MiB.
+	// MaxMessage is the maximum size of an encoded message, in bytes. It must be below the
+	// transport's limit, or a message might never be delivered. Default 1 MiB.
 	MaxMessage int
 	// Queue stores unconfirmed messages. If nil, they are lost when the producer stops, and the
-	// next producer numbers from 1 again.
+	// next producer restarts its sequence numbers at 1.
 	Queue Queue
 	// Resend is the time without progress before the oldest unconfirmed message is resent. The
 	// interval doubles up to ResendMax while a known consumer confirms nothing. Defaults 1 s and
@@ -44,10 +44,11 @@ func (c Config) withDefaults() (Config, error) {
 
 // ConsumerConfig configures a [Consumer]. Zero values select defaults.
 type ConsumerConfig struct {
-	// Window limits the received but unconfirmed messages of one producer: the demand. Default 128.
+	// Window is the maximum number of messages per producer that have been received but not
+	// confirmed. It provides flow control. Default 128.
 	Window int
-	// Producers limits the known producers. A further one is ignored until another has been silent
-	// for Forget. Default 1024.
+	// Producers is the maximum number of producers that the consumer tracks. Additional producers
+	// are ignored until a tracked one has been silent for the duration Forget. Default 1024.
 	Producers int
 	// Forget is the minimum time that a silent producer and its last sequence number are
 	// remembered. Default 10 minutes.

@@ -36,8 +36,8 @@ type handlerFunc[M proto.Message] func(*Context, M) error
 // Handle calls the function.
 func (f handlerFunc[M]) Handle(c *Context, m M) error { return f(c, m) }
 
-// Consumer returns the behavior of an actor that receives from producers. While it lives, it
-// handles each message once, in order for each producer:
+// Consumer returns the behavior of an actor that receives from producers. As long as the actor
+// runs, it handles each message once, in order for each producer:
 //
 //	ledger, err := actor.Spawn(sys, "ledger", reliable.Consumer(newLedger, reliable.ConsumerConfig{}))
 //
@@ -55,7 +55,7 @@ func Consumer[M proto.Message](new func() Handler[M], cfg ConsumerConfig) func()
 	}
 }
 
-// Validate reports all faults of the configuration at once.
+// Validate returns an error that lists every invalid setting, or nil.
 func (c ConsumerConfig) Validate() error {
 	_, err := c.withDefaults()
 	return err
@@ -69,27 +69,28 @@ type Context struct {
 	held   *confirmation // nil: the message is confirmed when Handle returns
 }
 
-// Self is the consumer's own ref.
+// Self returns the consumer's own ref.
 func (c *Context) Self() actor.Ref[any] { return c.actor.Self() }
 
-// System is the system that the consumer lives in.
+// System returns the system that the consumer belongs to.
 func (c *Context) System() *actor.System { return c.actor.System() }
 
-// Log is the system's logger with the actor's ref as an attribute.
+// Log returns the system's logger with the actor's ref as an attribute.
 func (c *Context) Log() *slog.Logger { return c.actor.Log() }
 
-// Context is done when the actor stops, and when it restarts.
+// Context returns a context that is canceled when the actor stops or restarts.
 func (c *Context) Context() context.Context { return c.actor.Context() }
 
-// Producer is the id of the message's producer.
+// Producer returns the id of the message's producer.
 func (c *Context) Producer() string { return c.letter.Producer }
 
-// Seq numbers the messages of the producer, from 1. With work-pulling it numbers
-// those that this consumer was given.
+// Seq returns the message's sequence number, which starts at 1 for each producer. In a pool, it
+// counts only the messages given to this worker.
 //
-// Numbers begin at 1 again with each new queue, and so with each producer that has no Config.Queue;
-// in a pool also whenever the worker is added anew. Producer and Seq identify a duplicate only with
-// a [NewProducer] whose queue outlives it. Otherwise put an id into the message.
+// Numbering restarts with each new queue, and therefore with each producer that has no
+// Config.Queue. In a pool, it also restarts whenever the worker is added again. Producer and Seq
+// can be used to detect duplicates only if the producer was created by [NewProducer] with a queue
+// that outlives it. Otherwise, include an id in the message.
 func (c *Context) Seq() uint64 { return c.letter.Seq }
 
 // Hold returns a handle that confirms the message later, from any goroutine. Held messages count
@@ -112,8 +113,8 @@ type confirmation struct {
 	done        atomic.Bool
 }
 
-// Confirm marks the message as processed, so the producer may drop it. Any goroutine may call it;
-// once is enough. After the actor has restarted it does nothing: the message will be delivered
+// Confirm marks the message as processed, so the producer may drop it. It is idempotent and safe
+// for concurrent use. After the actor has restarted it does nothing: the message will be delivered
 // again.
 func (c Confirmation) Confirm() {
 	if c.c != nil && !c.c.done.Swap(true) {

@@ -3,12 +3,12 @@ package reliable
 import "errors"
 
 var (
-	// ErrFull is TrySend's error while Config.Buffer messages are unconfirmed.
+	// ErrFull is returned by TrySend while Config.Buffer messages are unconfirmed.
 	ErrFull = errors.New("reliable: as many messages are unconfirmed as the buffer holds")
-	// ErrClosed is the error of a producer that was closed, or whose system was.
+	// ErrClosed means that the producer or its actor system has been closed.
 	ErrClosed = errors.New("reliable: the producer is closed")
-	// ErrTooLarge is the error of a message beyond Config.MaxMessage.
+	// ErrTooLarge means that a message exceeds Config.MaxMessage.
 	ErrTooLarge = errors.New("reliable: message too large")
-	// ErrNotPool is AddWorker's error for a producer made by NewProducer.
+	// ErrNotPool is returned by AddWorker if the producer was created by NewProducer.
 	ErrNotPool = errors.New("reliable: the producer has one consumer and takes no workers")
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
-// FileQueue is a file-backed [Queue] for one producer. It survives a crash or power cut: each
+// FileQueue is a file-backed [Queue] for one producer. It survives a crash or power failure: each
 // message and confirmation is on disk before the call returns.
 //
 //	payments, err := reliable.NewProducer[*shoppb.Payment](sys, "shop", ledger, reliable.Config{
@@ -26,11 +26,14 @@ import (
 // and one is lost unnoticed if the queue was empty and just one message behind.
 //
 // A producer locks Path + ".lock" until it stops or its process dies; [NewProducer] and [NewPool]
-// fail meanwhile. Nothing is locked without flock (Windows), or if you wrap the queue or call Open
-// yourself. A second Open then makes the first opener's calls fail, and may lose its concurrent
-// writes. An actor that starts a producer must close it in Stopped, or it cannot restart.
+// fail meanwhile. No lock is taken on platforms without flock, such as Windows, or if you wrap the
+// queue or call Open yourself. A second Open then makes the first opener's calls fail, and may lose
+// its concurrent writes. An actor that starts a producer must close it in Stopped, or it cannot
+// restart.
 type FileQueue struct {
-	Path string // the folder must exist; a missing file is an empty queue; nothing else may use it
+	// Path is the name of the queue's file, which must not be used for anything else. Its directory
+	// must exist. A missing file is treated as an empty queue.
+	Path string
 
 	mu           sync.Mutex // two producers may have been given one Config by mistake
 	id           []byte     // stream and epoch, as Open has written them
@@ -75,11 +78,12 @@ func cutRecord(b []byte) (kind byte, number uint64, body []byte, size int) {
 	return b[4], binary.BigEndian.Uint64(b[5:]), b[queueHead:size:size], size
 }
 
-// Open begins an incarnation, and needs space for a copy of the unconfirmed messages. It returns
-// I/O errors, or the offset of damage. Truncating the file there discards the rest.
+// Open starts a new epoch and returns the stored state. It needs enough disk space for a copy of
+// the unconfirmed messages. If the file is corrupt, the error includes the offset of the
+// corruption; truncating the file at that offset discards the remaining records.
 //
-// A last record that is cut short or has a sector of zeros is dropped, as a crash leaves such
-// records. Other damage can look the same: see [State.Dropped].
+// A final record that is incomplete or contains a zeroed sector is dropped, because a crash can
+// leave such a record. Other corruption can look the same; see [State.Dropped].
 func (q *FileQueue) Open() (State, error) {
 	if q.Path == "" {
 		return State{}, errors.New("reliable: FileQueue.Path is empty")
@@ -115,7 +119,7 @@ func (q *FileQueue) Append(seq uint64, message []byte) error {
 	return nil
 }
 
-// Confirm forgets all messages up to seq.
+// Confirm discards all messages up to and including seq.
 func (q *FileQueue) Confirm(seq uint64) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -11,8 +11,8 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// Producer sends messages that are kept and repeated until they are confirmed. All
-// methods may be called from any goroutine.
+// Producer sends messages, and retains and resends them until they are confirmed. It is safe for
+// concurrent use.
 type Producer[M proto.Message] struct {
 	id         string
 	ref        actor.Ref[any]
@@ -33,11 +33,11 @@ func NewProducer[M proto.Message](sys *actor.System, id string, to actor.Address
 }
 
 // NewPool starts a producer that sends each message to one worker, a [Consumer] actor added by
-// AddWorker. Workers pull, so a slow one gets less. When a worker stops or its node is removed, its
-// unconfirmed messages go to another and may be handled twice.
+// AddWorker. Workers pull, so a slow one receives fewer messages. When a worker stops or its node
+// is removed, its unconfirmed messages go to another and may be handled twice.
 //
-// A Config.Queue keeps all messages from the oldest unconfirmed one on. So it grows while one
-// message is stuck at a worker, and after a restart all of them are handled again.
+// A Config.Queue keeps all messages from the oldest unconfirmed one onward. It therefore grows
+// while one message is stuck at a worker, and after a restart all of them are handled again.
 func NewPool[M proto.Message](sys *actor.System, id string, cfg Config) (*Producer[M], error) {
 	return newProducer[M](sys, cfg, &producer{id: id, refs: make(map[string]actor.Ref[any]), isPool: true})
 }
@@ -111,7 +111,8 @@ func (p *Producer[M]) Send(ctx context.Context, m M) error {
 }
 
 // TrySend is like Send, but never waits: it returns ErrFull while Config.Buffer messages are
-// unconfirmed. If the queue later fails to store m, or the producer stops first, m is a dead letter.
+// unconfirmed. If the queue later fails to store m, or the producer stops first, m becomes a dead
+// letter.
 func (p *Producer[M]) TrySend(m M) error {
 	payload, err := p.pack(m)
 	if err != nil {
@@ -124,8 +125,8 @@ func (p *Producer[M]) TrySend(m M) error {
 	return nil
 }
 
-// WhenRoom tells m to an actor, once, as soon as the producer has room for one more
-// message. It is how an actor sends at the pace of the consumer:
+// WhenRoom sends m to an actor once, as soon as the producer has capacity for another message. It
+// lets an actor send at the consumer's pace without blocking:
 //
 //	case next:
 //		for s.more() && s.out.TrySend(s.peek()) == nil {
@@ -133,13 +134,13 @@ func (p *Producer[M]) TrySend(m M) error {
 //		}
 //		return reliable.WhenRoom(s.out, c.Self(), next{})
 //
-// It returns ErrClosed, or ErrFull if Config.Buffer calls already wait.
+// It returns ErrClosed, or ErrFull if Config.Buffer calls are already waiting.
 func WhenRoom[M proto.Message, A any](p *Producer[M], to actor.Ref[A], m A) error {
 	return p.wrapErr("wait for room", p.permits.whenAvailable(func() { to.Tell(m) }))
 }
 
 // Flush waits until all earlier messages are confirmed. It returns ctx's error, ErrClosed, or
-// ErrFull if too many flushes already wait.
+// ErrFull if too many flushes are already waiting.
 func (p *Producer[M]) Flush(ctx context.Context) error {
 	for {
 		if err := p.ask(ctx, flush{ctx.Done()}); err != errRestarts {
@@ -148,7 +149,8 @@ func (p *Producer[M]) Flush(ctx context.Context) error {
 	}
 }
 
-// Unconfirmed is how many messages are sent, or are being sent, and not confirmed.
+// Unconfirmed returns the number of messages that have been sent, or are being sent, and are not
+// yet confirmed.
 func (p *Producer[M]) Unconfirmed() int {
 	p.permits.mu.Lock()
 	defer p.permits.mu.Unlock()
@@ -156,12 +158,13 @@ func (p *Producer[M]) Unconfirmed() int {
 }
 
 // AddWorker adds worker to a pool until RemoveWorker. The worker also leaves when it stops, its
-// node is removed, or the producer's node is removed and rejoins. Then add it again, for instance
-// every second: the call is idempotent. It returns ErrNotPool unless p is a pool, and ErrFull
-// beyond 4096 workers.
+// node is removed, or the producer's node is removed and rejoins. It must then be added again.
+// AddWorker is idempotent, so it can simply be called periodically. It returns ErrNotPool unless p
+// is a pool, and ErrFull beyond 4096 workers.
 //
-// Refs that differ only in the UID of the node are one worker, and the last one counts.
-// Do not add a worker under two spellings of its address: it serves only one of them.
+// Refs that differ only in the UID of the node identify the same worker, and the most recently
+// added ref is used. Do not add a worker under two spellings of its address: it serves only one of
+// them.
 func (p *Producer[M]) AddWorker(ctx context.Context, worker actor.Addressable) error {
 	if worker.PID() == nil {
 		return p.wrapErr("add a worker", actor.ErrNoActor)

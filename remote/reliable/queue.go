@@ -7,19 +7,19 @@ import (
 	"time"
 )
 
-// Queue keeps the unconfirmed messages of one producer, so that the next incarnation
-// of the producer goes on where the last one stopped. Package queuetest tests one.
+// Queue stores the unconfirmed messages of one producer, so that a restarted producer can resume
+// where its predecessor stopped. Package queuetest provides a conformance test for implementations.
 //
-// One producer calls it, one call at a time, and calls may block on I/O. All but the first Open run
-// in its actor. The queue may keep the bytes that are passed in. Neither side changes them, nor
-// those that Open returns: the producer sends them as they are.
+// A queue is used by a single producer and is never called concurrently. Its methods may block on
+// I/O. All calls except the first Open run in the producer's actor. The queue may retain the slices
+// passed to it. Neither the queue nor the producer modifies those slices or the ones that Open
+// returns.
 type Queue interface {
-	// Open begins an incarnation. Each call must return the Stream of the first,
-	// an Epoch higher than the one before, and what was appended and not
-	// confirmed.
+	// Open starts a new epoch. Every call must return the same Stream, a higher Epoch than the
+	// previous call, and the messages that were appended but not confirmed.
 	Open() (State, error)
-	// Append stores a message before it is sent for the first time. Numbers come in order and
-	// without gaps. On an error the message is not sent, and Send fails.
+	// Append stores a message before it is sent for the first time. Sequence numbers are
+	// consecutive. On an error the message is not sent, and Send fails.
 	Append(seq uint64, message []byte) error
 	// Confirm lets the queue drop all messages up to seq. A call with the same or a lower number
 	// changes nothing. After an error the producer tries again with the next confirmation; until
@@ -27,20 +27,21 @@ type Queue interface {
 	Confirm(seq uint64) error
 }
 
-// State is what a [Queue] holds.
+// State is the stored state of a [Queue].
 type State struct {
 	// Stream identifies the sequence of message numbers. It is chosen when the queue is created,
 	// and must exceed that of any earlier queue for the producer's id. See [NewStream], which uses
 	// the time.
 	Stream uint64
-	// Epoch is how often the queue was opened.
+	// Epoch is the number of times the queue has been opened.
 	Epoch uint64
-	// Confirmed is the number up to which all are confirmed.
+	// Confirmed is the sequence number up to which all messages are confirmed.
 	Confirmed uint64
-	// Unconfirmed are the messages after that, in order.
+	// Unconfirmed holds the messages that follow Confirmed, in order.
 	Unconfirmed [][]byte
-	// Dropped is how many unreadable bytes Open has cut off the end; the producer logs it.
-	// After a crash they are a write that never returned. Otherwise messages may be lost.
+	// Dropped is the number of unreadable bytes that Open removed from the end of the queue. The
+	// producer logs it. After a crash, these bytes belong to a write that never completed. In any
+	// other case, messages may have been lost.
 	Dropped int
 }
 
@@ -50,8 +51,8 @@ func (s State) last() uint64 { return s.Confirmed + uint64(len(s.Unconfirmed)) }
 // lastStream is what NewStream has returned last.
 var lastStream atomic.Uint64
 
-// NewStream derives the Stream of a new [Queue], from the clock. Within a process each is higher
-// than the one before, even if the clock is coarse or stands still, as in a test.
+// NewStream returns a Stream value for a new [Queue], derived from the clock. Within a process the
+// values increase strictly, even if the clock is coarse or frozen, as it is in tests.
 func NewStream() uint64 {
 	for {
 		last := lastStream.Load()
@@ -71,7 +72,8 @@ func (noQueue) Open() (State, error)        { return State{Stream: NewStream(), 
 func (noQueue) Append(uint64, []byte) error { return nil }
 func (noQueue) Confirm(uint64) error        { return nil }
 
-// MemoryQueue is a [Queue] in memory. It outlives a producer, not its process.
+// MemoryQueue is an in-memory [Queue]. It survives a restart of the producer, but not of the
+// process.
 type MemoryQueue struct {
 	mu    sync.Mutex
 	state State
@@ -82,7 +84,7 @@ func NewMemoryQueue() *MemoryQueue {
 	return &MemoryQueue{state: State{Stream: NewStream()}}
 }
 
-// Open begins an incarnation.
+// Open starts a new epoch and returns the stored state.
 func (q *MemoryQueue) Open() (State, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

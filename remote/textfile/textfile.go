@@ -1,6 +1,7 @@
-// Package textfile reads the files that people write by hand: lists of seeds, join secrets,
-// certificates. Editors add byte-order marks, save as UTF-16 and use three kinds of line ending.
-// These differences are invisible, so they must not matter.
+// Package textfile is support code for reading Pando's configuration files; applications do not
+// need it. It normalizes hand-edited files such as seed lists, join secrets and certificates.
+// Editors may add a byte-order mark, save as UTF-16, or use any of three line endings. Users cannot
+// see these differences, so they must not affect the result.
 //
 //	text, err := os.ReadFile(path)
 //	…
@@ -19,8 +20,8 @@ var (
 	normalizer = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "") // files that were joined have a mark each
 )
 
-// Decode returns the text of a file in UTF-8, without byte-order marks, and with "\n" as the end of
-// lines. Input that is not Unicode is returned unchanged, since its encoding is unknown.
+// Decode returns the text of a file in UTF-8, without byte-order marks, and with "\n" line endings.
+// Input that is not Unicode is returned unchanged, since its encoding is unknown.
 func Decode(file []byte) string {
 	text := file
 	if order, rest := detectUTF16(file); order != nil {

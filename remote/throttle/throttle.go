@@ -1,4 +1,5 @@
-// Package throttle keeps a log readable while something goes wrong over and over.
+// Package throttle is support code for Pando's own logging; applications do not need it. It
+// rate-limits repeated lines, so that a log stays readable during a persistent failure.
 //
 //	log := throttle.Logger(cfg.Logger)
 //	log.Warn("connection refused", "from", address, "code", code)
@@ -26,9 +27,9 @@ import (
 )
 
 const (
-	// Window is how long a line is not repeated.
+	// Window is the period during which a repeated line is suppressed.
 	Window = time.Minute
-	// Burst is how many different lines of one message pass in each Window.
+	// Burst is the maximum number of distinct lines with the same message per Window.
 	Burst = 16
 
 	maxTopics = 256

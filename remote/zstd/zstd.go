@@ -1,4 +1,4 @@
-// Package zstd compresses what nodes send each other, with Zstandard.
+// Package zstd provides Zstandard compression for traffic between nodes.
 //
 //	remote.Config{Compressions: []remote.Compression{zstd.New()}}
 //
@@ -20,7 +20,7 @@ import (
 // one is never taken, whatever a frame says.
 const maxFrame = 1 << 20
 
-// ErrTooLong: the content has more bytes than the caller allows.
+// ErrTooLong means that the decompressed data exceeds the caller's limit.
 var ErrTooLong = errors.New("zstd: content is longer than it may be")
 
 // Codec is a [remote.Compression].
@@ -51,7 +51,7 @@ func New() *Codec {
 	return &Codec{enc: enc, dec: dec}
 }
 
-// Name is "zstd".
+// Name returns "zstd".
 func (c *Codec) Name() string { return "zstd" }
 
 // Compress appends the compressed form of src to dst.

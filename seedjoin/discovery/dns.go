@@ -15,10 +15,10 @@ import (
 type DNS struct {
 	Name   string // required
 	Port   int    // required
-	Server string // host:port of a DNS server; "" = those of the system
+	Server string // host:port of a DNS server; empty selects the system resolver
 }
 
-// Discover looks the name up.
+// Discover resolves the name and returns its addresses.
 func (d DNS) Discover(ctx context.Context) ([]string, error) {
 	if d.Name == "" || d.Port < 1 || d.Port > 65535 {
 		return nil, fmt.Errorf("%w: DNS needs a Name and a Port", ErrConfig)
@@ -41,15 +41,14 @@ func (d DNS) Discover(ctx context.Context) ([]string, error) {
 	return nil, nil
 }
 
-// SRV is a Source that looks up the SRV records of a name, which have host
-// names and ports. The hosts are not looked up: nodes that advertise their names
-// and nodes that advertise their IP addresses are found alike.
+// SRV is a Source that looks up the SRV records of a name, which have host names and ports. The
+// host names are not resolved. Nodes are found whether they advertise a name or an IP address.
 type SRV struct {
-	Name   string // whole, such as _pando._tcp.pando.default.svc.cluster.local; required
-	Server string // host:port of a DNS server; "" = those of the system
+	Name   string // the full name, such as _pando._tcp.pando.default.svc.cluster.local; required
+	Server string // host:port of a DNS server; empty selects the system resolver
 }
 
-// Discover looks the name up.
+// Discover looks up the SRV records and returns their targets.
 func (s SRV) Discover(ctx context.Context) ([]string, error) {
 	if s.Name == "" {
 		return nil, fmt.Errorf("%w: SRV needs a Name", ErrConfig)

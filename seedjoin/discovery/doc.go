@@ -1,31 +1,28 @@
-// Package discovery finds the contact points of a cluster that are not written
-// down: in a file, in DNS, or from any other [Source]. [Watch] asks a source
-// again and again and hands over the list whenever it changes.
+// Package discovery finds a cluster's contact points at run time, from a file, DNS or any other
+// [Source]. [Watch] polls a source and reports the list whenever it changes.
 //
 //	src := discovery.DNS{Name: "pando.default.svc.cluster.local", Port: 7000}
 //	err := discovery.Watch(ctx, discovery.Config{Source: src}, func(l discovery.List) {
 //		fmt.Println(l.Addresses, l.Stable)
 //	})
 //
-// A node does that by itself when clusterd.Config.Discovery is a Source. The
-// packages discovery/kubernetes and discovery/httpjson have two more; they are
-// apart so that a program which does not use them does not link net/http.
+// A node calls Watch itself when clusterd.Config.Discovery is set. Packages discovery/kubernetes
+// and discovery/httpjson provide two more sources.
 //
-// # What a list is for
+// # How the list is used
 //
-// Every node that is in the list may form a cluster, and every node asks those in the
-// list whether there is a cluster. Two nodes may see different lists at the same
-// moment, so a list alone never proves that there is no cluster: forming takes a
-// majority of clusterd.Config.Expect, which is how many contact points there are
-// in a complete list, and a list that has not changed for the stable margin. See
-// seedjoin/discovery/README.md.
+// Every node probes the listed addresses for an existing cluster, and any listed node may form a
+// new one. Two nodes can see different lists at the same time, so a list alone never proves that no
+// cluster exists. Forming a cluster therefore requires a list that has not changed for
+// [Config.Margin], and a majority of clusterd.Config.Expect, the number of contact points in a
+// complete list. See seedjoin/discovery/README.md.
 //
 // # Concurrency
 //
-// Watch asks its source from one goroutine, the caller's. Sources may be shared.
+// Watch calls its source only from the calling goroutine. Sources may be shared.
 //
-// # Not promised
+// # Limitations
 //
-// A list may name processes that are gone and miss some that are there. An empty
-// answer and an error leave the list as it was.
+// A list may include processes that have exited and omit some that are running. After an error or
+// an empty result, the previous list stays in effect.
 package discovery

@@ -2,11 +2,10 @@ package discovery
 
 import "errors"
 
-// Errors of sources. They are logged by [Watch] and retried.
+// These errors are returned by sources. [Watch] logs them and retries the lookup.
 var (
-	// ErrBadList: the source answered with something that is no list of
-	// addresses, or with more than is taken.
+	// ErrBadList means that the source returned a malformed or oversized address list.
 	ErrBadList = errors.New("discovery: bad list")
-	// ErrConfig: the source, or the Config of Watch, is not usable as it is.
+	// ErrConfig means that the source or the [Config] is invalid.
 	ErrConfig = errors.New("discovery: bad configuration")
 )

@@ -13,9 +13,9 @@ import (
 // maxFile bounds what is read of a file.
 const maxFile = 1 << 20
 
-// File is a Source that reads a file with one host:port a line; empty lines and
-// what follows a '#' do not count. Replace it by a rename: what is half written may be
-// half read.
+// File is a Source that reads a file with one host:port per line. Blank lines and text after a '#'
+// are ignored. Update the file with an atomic rename, so that it is never read while partially
+// written.
 type File struct{ Path string }
 
 // Discover returns the addresses in the file.

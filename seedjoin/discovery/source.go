@@ -13,22 +13,23 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Source knows where contact points are.
+// Source provides the addresses of contact points.
 type Source interface {
-	// Discover returns the host:port of each contact point, in any order. It is
-	// called again and again, one call at a time; ctx bounds it. An error, a panic or an
-	// empty list leaves what was known.
+	// Discover returns the host:port of each contact point, in any order. It is called repeatedly
+	// but never concurrently, and must return when ctx is done. After an error, a panic or an empty
+	// result, the previous list stays in effect.
 	Discover(ctx context.Context) ([]string, error)
 }
 
-// Static is a Source that is a fixed list.
+// Static is a Source that returns a fixed list.
 type Static []string
 
 // Discover returns the list.
 func (s Static) Discover(context.Context) ([]string, error) { return slices.Clone(s), nil }
 
-// OneFamily is for sources that list a process under all its addresses: it drops the IPv6 ones if
-// there are others. Otherwise a process would count as two seeds, and vote twice.
+// OneFamily removes the IPv6 addresses from list, unless there are no others. Sources that list a
+// process under all its addresses use it so that the process does not count as two seeds and vote
+// twice.
 func OneFamily(list []string) []string {
 	isIPv6 := func(address string) bool { return strings.HasPrefix(address, "[") }
 	if rest := slices.DeleteFunc(slices.Clone(list), isIPv6); len(rest) > 0 {
@@ -37,8 +38,8 @@ func OneFamily(list []string) []string {
 	return list
 }
 
-// Limit is the most contact points in a list. The lowest addresses are kept, so that all nodes
-// choose the same.
+// Limit is the maximum number of contact points in a list. The lowest addresses are kept, so that
+// all nodes choose the same ones.
 const Limit = 64
 
 // normalize sorts the list, and drops duplicates and entries beyond the limit. It rejects a list

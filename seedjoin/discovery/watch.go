@@ -14,29 +14,36 @@ import (
 	"github.com/pando-go/pando/remote/throttle"
 )
 
-// Config of [Watch].
+// Config configures [Watch].
 type Config struct {
-	Source  Source        // required
-	Every   time.Duration // between two lookups; 0 = 5 s
-	Margin  time.Duration // for so long a list must have stayed the same to be Stable; 0 = 5 s
-	Timeout time.Duration // of one lookup; 0 = 5 s
-	Backoff time.Duration // after the first failure, doubled with each further one up to 30 s; 0 = 500 ms
-	Logger  *slog.Logger  // nil = slog.Default
-	// Failed is called with the error of a lookup, and with nil once one works again, on the
-	// goroutine of Watch. It may be nil.
+	// Source is the source to poll. It is required.
+	Source Source
+	// Every is the interval between lookups. The default is 5 s.
+	Every time.Duration
+	// Margin is how long a list must stay unchanged to be considered stable. The default is 5 s.
+	Margin time.Duration
+	// Timeout is the time limit for one lookup. The default is 5 s.
+	Timeout time.Duration
+	// Backoff is the delay after a failed lookup. It doubles with each further failure, up to 30 s.
+	// The default is 500 ms.
+	Backoff time.Duration
+	// Logger receives lookup failures and list changes. The default is slog.Default().
+	Logger *slog.Logger
+	// Failed, if not nil, is called with the error of a failed lookup, and with nil when lookups
+	// succeed again. It runs on the goroutine that called Watch.
 	Failed func(error)
 }
 
 // maxBackoff bounds the pause after failures.
 const maxBackoff = 30 * time.Second
 
-// List is what is known of the contact points.
+// List is the current set of contact points.
 type List struct {
 	Addresses []string // sorted, at most Limit; never empty
-	Stable    bool     // it has not changed for the margin
+	Stable    bool     // the list has not changed for Config.Margin
 }
 
-// Validate tells what is wrong with the configuration: an ErrConfig, or nil.
+// Validate returns an error that matches ErrConfig if the configuration is invalid.
 func (c Config) Validate() error {
 	_, err := c.withDefaults()
 	return err
@@ -62,9 +69,10 @@ func (c Config) withDefaults() (Config, error) {
 	return c, nil
 }
 
-// Watch polls the source until ctx ends. It calls changed, on this goroutine, with each new list,
-// and again once that is stable. Contact points appear gradually, so an unstable list is good for
-// joining a cluster but not for forming one. The error is [ErrConfig] or ctx's.
+// Watch polls the source until ctx is done. It calls changed, on the calling goroutine, with each
+// new list, and again once the list is stable. Contact points appear gradually, so an unstable list
+// is suitable for joining a cluster but not for forming one. Watch returns [ErrConfig] or the
+// context's error.
 func Watch(ctx context.Context, cfg Config, changed func(List)) error {
 	cfg, err := cfg.withDefaults()
 	if err != nil {

@@ -7,7 +7,7 @@
 //		})
 //	}
 //
-// The package is for tests: it links testing.
+// Import this package only from tests, because it depends on package testing.
 package queuetest
 
 import (

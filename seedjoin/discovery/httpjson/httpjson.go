@@ -1,12 +1,12 @@
-// Package httpjson finds contact points by a GET request whose answer is JSON:
-// a list of addresses, or an object with one.
+// Package httpjson discovers contact points with an HTTP GET request. The response is a JSON array
+// of addresses, or an object that contains one.
 //
 //	src := httpjson.Source{URL: "https://config.example/pando/contacts"}
 //
-// The answer is ["10.0.0.1:7000", "10.0.0.2:7000"] or {"addresses": […]}.
+// The response body is ["10.0.0.1:7000", "10.0.0.2:7000"] or {"addresses": […]}.
 //
-// A Source may be used from several goroutines. Nothing is cached, and what the
-// addresses are is not checked here: discovery.Watch does that.
+// A Source is safe for concurrent use. It does not cache responses, and leaves validation of the
+// addresses to discovery.Watch.
 package httpjson
 
 import (
@@ -26,16 +26,16 @@ import (
 // maxBody bounds an answer.
 const maxBody = 1 << 20
 
-// Source is a discovery.Source.
+// Source is a [discovery.Source] that fetches addresses from a URL.
 type Source struct {
 	URL    string       // required
-	Header http.Header  // of the request, such as Authorization; nil = none
-	Client *http.Client // nil = http.DefaultClient
+	Header http.Header  // optional request headers, such as Authorization
+	Client *http.Client // if nil, http.DefaultClient is used
 }
 
 var _ discovery.Source = Source{}
 
-// Discover asks the server.
+// Discover fetches the list from the server.
 func (s Source) Discover(ctx context.Context) ([]string, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, s.URL, nil)
 	if bad, ok := errors.AsType[*url.Error](err); ok {

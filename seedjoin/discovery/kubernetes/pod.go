@@ -22,15 +22,18 @@ import (
 // Account is where Kubernetes mounts a pod's service account.
 const Account = "/var/run/secrets/kubernetes.io/serviceaccount"
 
-// Pod is how a program that runs in a pod reaches the API server: by plain HTTPS
-// with its service account. Its methods may be called by any goroutine at any time.
+// Pod gives a program running in a pod access to the API server, over HTTPS with the pod's service
+// account. It is safe for concurrent use.
 type Pod struct {
-	API     string // URL of the API server; "" = from KUBERNETES_SERVICE_HOST and _PORT
-	Account string // folder with token, ca.crt and namespace; "" = the constant Account
+	// API is the URL of the API server. By default it is derived from KUBERNETES_SERVICE_HOST and
+	// KUBERNETES_SERVICE_PORT.
+	API string
+	// Account is the directory that contains token, ca.crt and namespace. The default is the
+	// constant [Account].
+	Account string
 }
 
-// Server is the address of the API server. The error tells what is wrong with the
-// configuration.
+// Server returns the URL of the API server, or an error if the configuration is invalid.
 func (p Pod) Server() (*url.URL, error) {
 	api := p.API
 	if api == "" {
@@ -47,8 +50,8 @@ func (p Pod) Server() (*url.URL, error) {
 	return u, nil
 }
 
-// Secret reads a file of the service account: token, ca.crt or namespace. It is
-// read anew by each call, for Kubernetes replaces the token every hour.
+// Secret reads a file of the service account: token, ca.crt or namespace. The file is read on every
+// call, because Kubernetes rotates the token every hour.
 func (p Pod) Secret(name string) (string, error) {
 	text, err := os.ReadFile(filepath.Join(cmp.Or(p.Account, Account), name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -63,13 +66,13 @@ func (p Pod) Secret(name string) (string, error) {
 // idleTimeout is that of a connection without requests.
 const idleTimeout = 90 * time.Second
 
-// Client returns a client that trusts the authority whose certificates ca holds,
-// in PEM, and nobody else. It does not follow redirects: the token is for this
-// server. The error tells what is wrong with ca.
+// Client returns an HTTP client that trusts only the PEM-encoded CA certificates in ca, or an error
+// if ca is invalid. The client does not follow redirects, so the token is never sent to another
+// server.
 //
-// It speaks HTTP/1.1, which gives up a connection on which a request has timed out.
-// HTTP/2 would go on with it: if the API server behind it has lost its power, every
-// request would time out until the system gives the connection up, many minutes later.
+// The client uses HTTP/1.1, which discards a connection after a request times out. HTTP/2 would
+// keep using it: if the API server lost power, every request would time out until the operating
+// system closed the connection many minutes later.
 func Client(ca string) (*http.Client, error) {
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM([]byte(ca)) {
@@ -84,8 +87,8 @@ func Client(ca string) (*http.Client, error) {
 	}, nil
 }
 
-// Refusal is the error of an answer that is not 2xx, with what the API server says
-// in its body: mostly which right is missing.
+// Refusal returns the error for a non-2xx response. It includes the API server's message from body,
+// which usually names a missing permission.
 func Refusal(status string, body []byte) error {
 	var s struct{ Message string }
 	if json.Unmarshal(body, &s) != nil || s.Message == "" {

@@ -19,14 +19,22 @@ const (
 	maxBody  = 4 << 20 // bytes of one answer
 )
 
-// Source is a discovery.Source: the endpoints of one service.
+// Source is a [discovery.Source] that lists the endpoints of one service.
 type Source struct {
-	Service   string // name of the service; this or Selector is required
-	Selector  string // label selector of the EndpointSlices, in place of Service
-	Port      string // name of the service's port; "" = the only one, or the one without a name
-	Namespace string // "" = the pod's own
-	API       string // URL of the API server; "" = from KUBERNETES_SERVICE_HOST and _PORT
-	Account   string // folder with token, ca.crt and namespace; "" = the constant Account
+	// Service is the name of the service. Either Service or Selector is required.
+	Service string
+	// Selector is a label selector for EndpointSlices, used instead of Service.
+	Selector string
+	// Port is the name of the service port. If empty, the only port or the unnamed port is used.
+	Port string
+	// Namespace is the service's namespace. The default is the pod's own.
+	Namespace string
+	// API is the URL of the API server. By default it is derived from KUBERNETES_SERVICE_HOST and
+	// KUBERNETES_SERVICE_PORT.
+	API string
+	// Account is the directory that contains token, ca.crt and namespace. The default is the
+	// constant [Account].
+	Account string
 }
 
 var _ discovery.Source = (*Source)(nil)
@@ -34,7 +42,8 @@ var _ discovery.Source = (*Source)(nil)
 // errExpired tells that the API server has forgotten the list that is being paged.
 var errExpired = errors.New("kubernetes: the list has expired")
 
-// Discover lists the endpoints. Pods none of which has the port are a discovery.ErrConfig.
+// Discover lists the endpoints. It returns [discovery.ErrConfig] if there are pods but none of them
+// has the configured port.
 func (s *Source) Discover(ctx context.Context) ([]string, error) {
 	base, err := s.listURL()
 	if err != nil {
