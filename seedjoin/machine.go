@@ -11,39 +11,84 @@ import (
 // Machine runs the bootstrap protocol for one process. The package documentation describes how to
 // drive it.
 type Machine struct {
+	// cfg is the validated configuration, with defaults applied.
 	cfg Config
 
-	startedAt time.Time // the first Tick or Step; zero = not yet
-	now       time.Time // of the newest input; never moves back
-	standing  Standing
-	cluster   member.Identity // the cluster this process is, or ever was, a member of
+	// startedAt is the time of the first Tick or Step, and zero before that. Stamps are measured
+	// from it.
+	startedAt time.Time
+	// now is the latest time passed to Tick or Step. It never decreases, so startedAt <= now.
+	now time.Time
+	// standing is the engine's state from the most recent SetStanding. Its Members and Voters are
+	// never nil.
+	standing Standing
+	// cluster identifies the cluster that this process formed or last belonged to. It is zero
+	// while the process is seeking a cluster, and never returns to zero: after a removal, the next
+	// incarnation uses a new Machine.
+	cluster member.Identity
 
-	contacts           []*contact // the seeds in their order, then the other contacts
-	numSeeds           int        // how many of them are seeds
-	unsettled          bool       // the list of seeds still changes: nothing is formed
-	nextProbe          time.Time  // while seeking
-	nextReport         time.Time  // the next Waiting
-	nextConflictReport time.Time  // the earliest time for reportDataConflict
-	stores             Stores     // the identity of the data of this process and its cluster; "" = none is known
+	// contacts holds the addresses to probe and their latest replies. The seeds come first, in
+	// list order, followed by configured and learned contacts. No address appears twice.
+	contacts []*contact
+	// numSeeds is the number of seeds, which are contacts[:numSeeds]. Only they vote.
+	// Invariant: numSeeds <= min(len(contacts), MaxSeeds).
+	numSeeds int
+	// unsettled is true while the discovered seed list is still changing. No cluster is formed
+	// during that time.
+	unsettled bool
+	// nextProbe is when the next round of probes is due. It applies only while seeking.
+	nextProbe time.Time
+	// nextReport is when the next Waiting event is due.
+	nextReport time.Time
+	// nextConflictReport is the earliest time at which reportDataConflict may emit an event.
+	nextConflictReport time.Time
+	// stores identifies the data of this process and its cluster. It is empty if none is known.
+	stores Stores
 
-	candidateSince time.Time     // zero = not a candidate
-	stalled        time.Duration // time lost to stalls during the candidacy or quorum recovery
-	wakeAt         time.Time     // the Wake of the last Ready; zero = none is pending
-	abstainUntil   time.Time     // see maybeAbstain
-	candidateStamp Stamp         // later than every probe sent before candidateSince
-	promise        promise       // the candidate that has this process's vote
+	// candidateSince is when this process became a candidate to form a cluster. It is zero if the
+	// process is not a candidate.
+	candidateSince time.Time
+	// stalled is how long the process has been paused since the current candidacy or quorum
+	// recovery began. It received nothing during that time, so waits are extended by this amount.
+	stalled time.Duration
+	// wakeAt is the Wake time of the last Ready. The next input compares it with now to detect a
+	// stall, and then resets it to zero.
+	wakeAt time.Time
+	// abstainUntil is the earliest time at which this process may be a candidate again after
+	// failing to win a majority. See maybeAbstain.
+	abstainUntil time.Time
+	// candidateStamp is greater than the stamp of every probe sent before the current candidacy.
+	// A reply counts as a vote only if it echoes a greater stamp.
+	candidateStamp Stamp
+	// promise records the candidate that holds this process's vote (rule S2). The process does not
+	// become a candidate while the promise is active.
+	promise promise
 
-	join            joinAttempt
-	waiters         []waiter
-	addressChecks   []addressCheck
-	leaseLoss       leaseLoss
-	hadLease        bool
-	former          formerState
-	recovery        quorumRecovery
+	// join is the pending join request. There is at most one, and it is cleared on joining.
+	join joinAttempt
+	// waiters lists the nodes to invite as soon as they can be admitted, oldest first. It has at
+	// most one entry per address and at most maxWaiters in total.
+	waiters []waiter
+	// addressChecks lists the pending probes of addresses that both a joiner and a member claim,
+	// oldest first. It has at most one entry per address and at most maxAddressChecks in total.
+	addressChecks []addressCheck
+	// leaseLoss holds what this member has learned about its last view since it lost its lease
+	// (rule S5).
+	leaseLoss leaseLoss
+	// hadLease records that this process has held a lease as a member. It is never reset.
+	hadLease bool
+	// former holds what this process has learned about cfg.Former. Its maps are never nil.
+	former formerState
+	// recovery collects the votes of restarted processes while this member recovers a lost quorum.
+	recovery quorumRecovery
+	// separateCluster tracks another running cluster with the same name. It is cleared whenever
+	// standing.Identity changes.
 	separateCluster separateCluster
 
+	// lastStamp is the most recent stamp issued. Stamps increase strictly, even if now does not.
 	lastStamp Stamp
-	out       Ready
+	// out accumulates messages and events until Ready returns and clears them.
+	out Ready
 }
 
 // New returns a machine that is idle until its first Tick or Step. The error lists every invalid
