@@ -31,7 +31,7 @@ func Adapt[A, B any](to Ref[B], f func(A) B) Ref[A] {
 		return Ref[A]{}
 	}
 	if f == nil {
-		panic("actor: Adapt without a function")
+		panic("actor: Adapt called with a nil function")
 	}
 	a := &adapter[A, B]{to: to, f: f}
 	a.self, _ = to.sys.proto.ProcessRegistry.Add(a, to.sys.nextAnonymousID())

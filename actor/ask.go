@@ -164,7 +164,7 @@ func (s *System) notFoundReason(pid *pa.PID) error {
 }
 
 // errNoKind is the reason when no service resolves an entity's ref.
-var errNoKind = withText(ErrNoActor, "actor: no such actor: this node does not know its kind: add Host or Proxy of the kind to Services, in a test Kit.Host")
+var errNoKind = withText(ErrNoActor, "actor: no such actor: this node does not know its kind; add Host or Proxy for the kind to Services, or call Kit.Host in a test")
 
 // AskThen sends an ask from inside an actor without blocking the actor. When the ask completes, the
 // function then is called with the values that [Ask] would return, and the actor handles its result

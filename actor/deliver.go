@@ -138,11 +138,11 @@ func (s *System) DeliverWith(id string, from *pa.PID, header map[string]string, 
 	switch p := s.prefixes.find(bare); {
 	case pinned && uid != s.uid.Load():
 		to.Id = id
-		s.DeadLetter(to, from, msg, withText(ErrNoActor, "actor: that incarnation of the node is gone"))
+		s.DeadLetter(to, from, msg, withText(ErrNoActor, "actor: the addressed incarnation of the node no longer exists"))
 	case strings.HasPrefix(bare, askPrefix):
 		s.asks.handleAnswer(to, bare[len(askPrefix):], wrapEnvelope(msg, from, header))
 	case isSystem(msg):
-		s.DeadLetter(to, from, msg, withText(ErrMessageType, fmt.Sprintf("actor: %T is no user message", msg)))
+		s.DeadLetter(to, from, msg, withText(ErrMessageType, fmt.Sprintf("actor: %T is not a user message", msg)))
 	case p != nil:
 		p.SendUserMessage(to, wrapEnvelope(msg, from, header))
 	default:

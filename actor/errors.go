@@ -77,7 +77,7 @@ type AnswerTypeError struct {
 
 // Error implements error.
 func (e *AnswerTypeError) Error() string {
-	return fmt.Sprintf("ask %s: the answer is a %s, want %s", e.Ref, e.Got, e.Want)
+	return fmt.Sprintf("ask %s: reply has type %s, want %s", e.Ref, e.Got, e.Want)
 }
 
 // Failure is the error that Ask returns when the behavior returned an error, panicked, or called

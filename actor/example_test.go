@@ -79,7 +79,7 @@ func ExampleParseRef() {
 	// Output:
 	// pando://chat@10.0.0.1:7001/greeter
 	// true <nil>
-	// actor: bad ref "pando://shop@10.0.0.1:7001/greeter": is of cluster "shop", this is "chat"
+	// actor: bad ref "pando://shop@10.0.0.1:7001/greeter": belongs to cluster "shop", not "chat"
 	// pando://chat/room/go
 }
 

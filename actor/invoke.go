@@ -170,7 +170,7 @@ func (c *core) InvokeSystemMessage(msg any) {
 }
 
 // errNoReason stands for a failure without a reason.
-var errNoReason = errors.New("actor: failed for no reason")
+var errNoReason = errors.New("actor: failed with a nil reason")
 
 // EscalateFailure is called by the mailbox for what the cell did not catch: a panic
 // of an actor, of middleware, of a continuation, and Goexit. A pa.Supervisor

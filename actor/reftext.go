@@ -84,7 +84,7 @@ func (s *System) parse(text string) (*pa.PID, error) {
 	}
 	name, address, hosted := strings.Cut(authority, "@")
 	if name != s.name {
-		return nil, badRef(text, "is of cluster %q, this is %q", name, s.name)
+		return nil, badRef(text, "belongs to cluster %q, not %q", name, s.name)
 	}
 	if !hosted {
 		return parseEntity(text, path)
@@ -95,14 +95,14 @@ func (s *System) parse(text string) (*pa.PID, error) {
 func parseEntity(text, path string) (*pa.PID, error) {
 	id, err := url.PathUnescape(path)
 	if err != nil {
-		return nil, badRef(text, "has a broken %% escape")
+		return nil, badRef(text, "has an invalid %% escape")
 	}
 	kind, rest, ok := strings.Cut(id, "/")
 	if !ok || kind == "" || rest == "" {
-		return nil, badRef(text, "is no kind/id")
+		return nil, badRef(text, "is not of the form kind/id")
 	}
 	if strings.Contains(path, "#") {
-		return nil, badRef(text, "an entity has no UID")
+		return nil, badRef(text, "is an entity ref and must not have a UID")
 	}
 	return &pa.PID{Address: EntityAddress, Id: id}, nil
 }
@@ -113,13 +113,13 @@ func (s *System) parseHosted(text, address, path string) (*pa.PID, error) {
 	addr, err2 := url.PathUnescape(address)
 	switch {
 	case err != nil || err2 != nil:
-		return nil, badRef(text, "has a broken %% escape")
+		return nil, badRef(text, "has an invalid %% escape")
 	case id == "":
 		return nil, badRef(text, "has no id")
 	case validateAddress(addr) != nil:
 		return nil, badRef(text, "%v", validateAddress(addr))
 	case addr == "" && s.address != "":
-		return nil, badRef(text, "names no node")
+		return nil, badRef(text, "has no node address")
 	}
 	if _, _, hidden := CutUID(id); hidden {
 		return nil, badRef(text, "has an escaped '#' before a UID")
@@ -127,7 +127,7 @@ func (s *System) parseHosted(text, address, path string) (*pa.PID, error) {
 	if pinned {
 		uid, ok := parseUID(tail)
 		if !ok {
-			return nil, badRef(text, "has a bad UID")
+			return nil, badRef(text, "has an invalid UID")
 		}
 		if addr != s.address || uid != s.uid.Load() {
 			id += "#" + tail

@@ -76,7 +76,7 @@ func (s *System) answer(self *core, to replyTarget, answer any) {
 	case to.asker != nil:
 		s.send(to.asker, answer)
 	default:
-		s.DeadLetter(nil, nil, answer, withText(ErrNoAsker, "actor: "+self.String()+" answers, but nobody asked, or has an answer already"))
+		s.DeadLetter(nil, nil, answer, withText(ErrNoAsker, "actor: "+self.String()+" replied to a message that is not an ask or already has a reply"))
 	}
 }
 

@@ -24,7 +24,7 @@ const maxPool = 1 << 24
 func Pool[M any](in Spawner, name string, size int, new func() Behavior[M], r Routing[M], opts ...SpawnOption) (Ref[M], error) {
 	var faults []error
 	if size < 1 || size > maxPool {
-		faults = append(faults, fmt.Errorf("actor: a pool of %d routees, want 1 to %d", size, maxPool))
+		faults = append(faults, fmt.Errorf("actor: invalid pool size %d, want 1 to %d", size, maxPool))
 		size = 0
 	}
 	if new == nil {
@@ -84,7 +84,7 @@ func (*joinGroup) ExemptFromLimit() {}
 // ExemptFromLimit is as for joinGroup.
 func (*leaveGroup) ExemptFromLimit() {}
 
-var errNoRouter = withText(ErrMessageType, "actor: this actor is no router")
+var errNoRouter = withText(ErrMessageType, "actor: this actor is not a router")
 
 // mayBeRouter is false for a cell that is not a router. It keeps a router's control messages from
 // a behavior that accepts any message.

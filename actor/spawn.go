@@ -70,7 +70,7 @@ func spawnIn[M any](in Spawner, name string, new func() Behavior[M], opts []Spaw
 }
 
 // errNoSystem: protoactor's Spawn was called in a system that is not ours.
-var errNoSystem = errors.New("actor: no System was made for this protoactor system: see Adopt")
+var errNoSystem = errors.New("actor: this protoactor system has no System; call Adopt first")
 
 // Props describes a typed actor for protoactor's Spawn, in a system from NewSystem or Adopt. If new
 // panics, so do the spawn methods that return no error, as in protoactor. Protoactor's own options

@@ -75,7 +75,7 @@ func (s *stash) deadLetter(c *core) {
 func (s *stash) hasMessages() bool { return s != nil && len(s.stashed)+len(s.replay) > 0 }
 
 // errNoMessage is returned when there is no current message that Receive could handle later.
-var errNoMessage = errors.New("actor: no message in hand that could be stashed")
+var errNoMessage = errors.New("actor: no current message to stash")
 
 // pushStash stashes the current message, whatever it is.
 func (c *core) pushStash() error {

@@ -43,7 +43,7 @@ func Stop(ctx context.Context, who Addressable) error {
 	case sys == nil || pid == nil:
 		return nil
 	case pid.Address == EntityAddress:
-		return errors.New("actor: an entity is stopped by its home only")
+		return errors.New("actor: an entity can only be stopped by its hosting node")
 	}
 	if c := sys.coreOf(pid); c != nil {
 		return stopError(sys, c.self, c.stopAndWait(ctx))

@@ -218,7 +218,7 @@ func (c *core) handleChildFailure(m *pa.Failure) {
 		if r == mailbox.ErrGoexit {
 			c.extra().ignoreGoexit = true
 		}
-		c.sys.log.Error("actor is stopped: its supervisor panicked", "actor", c.sys.format(m.Who),
+		c.sys.log.Error("actor stopped: its supervisor panicked", "actor", c.sys.format(m.Who),
 			"panic", fmt.Sprint(r), "stack", string(debug.Stack()))
 		c.sys.sendSystem(m.Who, supervisorStopMessage)
 	})

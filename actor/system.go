@@ -85,7 +85,7 @@ func Adopt(ps *pa.ActorSystem, cfg Config) (*System, error) {
 	}
 	err := cfg.validate()
 	if cfg.Address != own {
-		err = errors.Join(err, fmt.Errorf("actor: address %q differs from %q, at which actors run already", cfg.Address, own))
+		err = errors.Join(err, fmt.Errorf("actor: address %q differs from %q, which running actors already use", cfg.Address, own))
 	}
 	if err != nil {
 		return nil, err
@@ -110,7 +110,7 @@ func newSystem(ps *pa.ActorSystem, cfg Config, owned bool) (*System, error) {
 	}
 	s.guardian = &guardian{sys: s, self: ps.NewLocalPID(guardianID)}
 	if _, ok := ps.ProcessRegistry.Add(s.guardian, guardianID); !ok {
-		return nil, errors.New("actor: this protoactor system has been adopted before")
+		return nil, errors.New("actor: this protoactor system has already been adopted")
 	}
 	if s.dispatcher = cfg.Dispatcher; s.dispatcher == nil {
 		s.ownPool = mailbox.NewPool(0, 0)
@@ -251,7 +251,7 @@ func (s *System) send(pid *pa.PID, msg any) {
 	}
 	defer func() {
 		if r := recover(); r != nil { // protoactor calls subscribers of dead letters on this goroutine
-			s.log.Error("sending panicked", "to", s.format(pid), "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
+			s.log.Error("panic while sending a message", "to", s.format(pid), "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
 		}
 	}()
 	s.proto.Root.Send(pid, msg)

@@ -31,7 +31,7 @@ func TestConfigFaults(t *testing.T) {
 			c.TLSFiles = remote.TLSFiles{Cert: "no-cert", Key: "no-key", CA: "no-ca"}
 		}, []string{"TLSFiles: ", "no-cert"}},
 		{"short secret", func(c *Config) { c.JoinSecrets = []string{"hunter2"} }, []string{"join secret 1 has 7 bytes", "openssl"}},
-		{"secret file that is not there", func(c *Config) { c.JoinSecretFile = "no-file" }, []string{"file of join secrets: ", "no-file"}},
+		{"secret file that is not there", func(c *Config) { c.JoinSecretFile = "no-file" }, []string{"join secret file: ", "no-file"}},
 		{"reserved name exposed", func(c *Config) { c.Expose = []string{"$guardian"} }, []string{`Expose: "$guardian"`}},
 		{"security in the transport", func(c *Config) { c.Transport.Secrets = []string{"x"} }, []string{"in Transport, "}},
 		{"transport limit", func(c *Config) { c.Transport.MaxConns = -1 }, []string{"MaxConns is negative"}},

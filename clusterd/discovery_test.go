@@ -230,7 +230,7 @@ func TestSeedThatIsNoNode(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 		defer cancel()
 		var refused *RefusedError
-		if err := c.start(cfg).Ready(ctx); !errors.As(err, &refused) || !strings.Contains(refused.Reason, "what answers at kv:6379 is no node") {
+		if err := c.start(cfg).Ready(ctx); !errors.As(err, &refused) || !strings.Contains(refused.Reason, "the server at kv:6379 is not a Pando node") {
 			t.Errorf("Ready() = %v, want a RefusedError that tells of the address", err)
 		}
 	})
@@ -420,7 +420,7 @@ func TestYieldToAClusterThatIsGone(t *testing.T) {
 				if n.self() != before || n.ServiceHandle().DataGivenUp() {
 					t.Errorf("%v is %v, data given up: %t; want it as it was", before, n.self(), n.ServiceHandle().DataGivenUp())
 				}
-				if want := "and else goes on as it is"; !strings.Contains(log.String(), want) {
+				if want := "otherwise it continues unchanged"; !strings.Contains(log.String(), want) {
 					t.Errorf("the log does not say %q", want)
 				}
 			})

@@ -18,7 +18,7 @@ var (
 )
 
 // errEvicted is the reason for what DropOldest gives up.
-var errEvicted = fmt.Errorf("%w, a newer message took the place", ErrFull)
+var errEvicted = fmt.Errorf("%w, evicted by a newer message", ErrFull)
 
 // ErrGoexit is passed to EscalateFailure when an actor calls runtime.Goexit, as a test's FailNow
 // does. It is not a panic and has no stack.

@@ -35,7 +35,7 @@ func (r *Remote) acceptLoop() {
 				return
 			}
 			wait = min(max(2*wait, 5*time.Millisecond), time.Second)
-			r.log.Warn("connections cannot be accepted", "reason", err)
+			r.log.Warn("cannot accept connections", "reason", err)
 			select {
 			case <-time.After(wait):
 			case <-r.closeStarted:
@@ -103,8 +103,8 @@ func (r *Remote) reportEnd(conn net.Conn, err error) {
 		refuse(conn, refused(CodeMalformed, "%v", err), r.cfg.AckTimeout)
 		return
 	}
-	r.warnRefused(err, "connection refused by the caller", "remote", conn.RemoteAddr())
-	r.log.Debug("connection ended", "remote", conn.RemoteAddr(), "reason", err)
+	r.warnRefused(err, "connection refused by the dialing node", "remote", conn.RemoteAddr())
+	r.log.Debug("connection closed", "remote", conn.RemoteAddr(), "reason", err)
 }
 
 // reportMalformed logs and counts an error if it is the other side's breach of
@@ -115,7 +115,7 @@ func (r *Remote) reportMalformed(conn net.Conn, err error) bool {
 		return false
 	}
 	r.count.malformed.Add(1)
-	r.warn(CodeMalformed, "connection closed: what came is no message", "remote", conn.RemoteAddr(), "reason", malformed.Reason)
+	r.warn(CodeMalformed, "connection closed: malformed frame", "remote", conn.RemoteAddr(), "reason", malformed.Reason)
 	return true
 }
 
@@ -185,7 +185,7 @@ func (r *Remote) attachInbound(c *inbound, address string) (before *inbound, err
 			return nil, deny(CodeBusy, "too many addresses")
 		}
 		if c.p.knownUIDStillAnswers(c.uid) {
-			return nil, deny(CodeAddress, "another node answers at %s; advertise another address, or stop it", address)
+			return nil, deny(CodeAddress, "another node is running at %s; stop it or advertise a different address", address)
 		}
 		before, err = c.p.attach(c)
 	}
@@ -216,10 +216,10 @@ func (r *Remote) authenticate(t *handshake, h *remotepb.Hello) (secret string, e
 			return "", err
 		}
 	case len(h.Nonce) > 0:
-		return "", deny(CodeSecret, "%s has a join secret, and %s has none; give both the same", h.Address, r.self.Address)
+		return "", deny(CodeSecret, "%s has a join secret but %s has none; configure the same secret on both", h.Address, r.self.Address)
 	}
 	if err := verifyPeerAddress(t.Conn, h.Address); err != nil {
-		return "", deny(CodeCertificate, "the caller says it is %s: %v; put the host of its address among the SANs", h.Address, err)
+		return "", deny(CodeCertificate, "the dialing node claims to be %s: %v; add the host of its address to the certificate's SANs", h.Address, err)
 	}
 	return secret, nil
 }
@@ -230,10 +230,10 @@ func (r *Remote) checkHello(h *remotepb.Hello) (version uint32, _ error) {
 	version, ok := theirs.Common(ours)
 	switch {
 	case !ok:
-		return 0, deny(CodeVersion, "%s speaks protocol versions %d to %d, %s speaks %d to %d; run releases that share one",
+		return 0, deny(CodeVersion, "%s supports protocol versions %d to %d, %s supports %d to %d; run releases with a version in common",
 			r.self.Address, ours.Min, ours.Max, h.Address, theirs.Min, theirs.Max)
 	case h.Cluster != r.sys.Name():
-		return 0, deny(CodeCluster, "%s belongs to cluster %q, %s to %q; give both the same name, or give the one an address of its own cluster",
+		return 0, deny(CodeCluster, "%s belongs to cluster %q, %s to %q; use the same cluster name on both, or correct the address being dialed",
 			r.self.Address, r.sys.Name(), h.Address, h.Cluster)
 	case r.isClosing():
 		return 0, deny(CodeClosing, "%s is stopping", r.self.Address)
@@ -245,9 +245,9 @@ func (r *Remote) checkHello(h *remotepb.Hello) (version uint32, _ error) {
 func (r *Remote) checkNotSelf(h *remotepb.Hello) error {
 	switch {
 	case h.Address == r.self.Address && h.Uid < r.self.UID:
-		return denyUID(r.self.UID, "%s is held by UID %d, not %d; a node that follows it needs a higher UID", h.Address, r.self.UID, h.Uid)
+		return denyUID(r.self.UID, "%s is held by UID %d, not %d; a node that replaces it needs a higher UID", h.Address, r.self.UID, h.Uid)
 	case h.Address == r.self.Address && h.Uid > r.self.UID:
-		return deny(CodeAddress, "%s is the address of the node that answers here; advertise another", h.Address)
+		return deny(CodeAddress, "%s is the address of the node being dialed; advertise a different address", h.Address)
 	}
 	return nil
 }

@@ -78,7 +78,7 @@ func (t validity) logExpiry(log *slog.Logger, now time.Time) (next time.Time) {
 	args := []any{"what", t.what, "for", t.subject}
 	switch {
 	case now.Before(t.notBefore):
-		log.Error("certificate is not valid yet: other nodes refuse it; is this machine's clock right?", append(args, "valid_from", t.notBefore)...)
+		log.Error("certificate is not valid yet and other nodes will reject it; check the system clock", append(args, "valid_from", t.notBefore)...)
 		return earlier(t.notBefore, now.Add(remindEvery))
 	case now.Before(warnAt):
 		return warnAt
@@ -86,7 +86,7 @@ func (t validity) logExpiry(log *slog.Logger, now time.Time) (next time.Time) {
 		log.Warn("certificate expires soon: replace it", append(args, "expires", t.notAfter, "left", t.notAfter.Sub(now).Round(time.Minute))...)
 		return earlier(t.notAfter, now.Add(remindEvery))
 	}
-	log.Error("certificate has expired: other nodes refuse it; replace it", append(args, "expired", t.notAfter)...)
+	log.Error("certificate has expired and other nodes will reject it; replace it", append(args, "expired", t.notAfter)...)
 	return now.Add(remindEvery)
 }
 

@@ -106,7 +106,7 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 		}
 		return typeString, append(b, m...), nil
 	}
-	return "", b, fmt.Errorf("%w: %T is neither a proto.Message nor []byte nor string, and no codec takes it", actor.ErrNotPortable, msg)
+	return "", b, fmt.Errorf("%w: %T is not a proto.Message, []byte or string, and no codec supports it", actor.ErrNotPortable, msg)
 }
 
 // callCodec turns a panic into an error. A codec may call methods of the user's messages.

@@ -169,14 +169,14 @@ func (c Config) withDefaults() (Config, error) {
 		faults = append(faults, fmt.Errorf("more than %d compressions", maxCompressions))
 	}
 	if c.UserLanes > wire.MaxLanes {
-		faults = append(faults, fmt.Errorf("UserLanes %d is above %d", c.UserLanes, wire.MaxLanes))
+		faults = append(faults, fmt.Errorf("UserLanes %d exceeds %d", c.UserLanes, wire.MaxLanes))
 	}
 	faults = append(faults, checkNames("codec", ":", c.Codecs), checkNames("compression", "", c.Compressions))
 	if c.MaxMessage > 1<<30 {
-		faults = append(faults, fmt.Errorf("MaxMessage %d is above 1 GiB", c.MaxMessage))
+		faults = append(faults, fmt.Errorf("MaxMessage %d exceeds 1 GiB", c.MaxMessage))
 	}
 	if c.QueueBytes < c.MaxMessage+8*wire.MaxText {
-		faults = append(faults, fmt.Errorf("QueueBytes %d has no room for one message of MaxMessage %d", c.QueueBytes, c.MaxMessage))
+		faults = append(faults, fmt.Errorf("QueueBytes %d is too small for one message of MaxMessage %d", c.QueueBytes, c.MaxMessage))
 	}
 	faults = append(faults, checkExpose(c.Expose))
 	return c, errors.Join(faults...)
@@ -196,7 +196,7 @@ func (c *Config) loadCredentials(self string, ln net.Listener) (credentials, err
 	g.tls, tlsErr = c.tlsSource(self)
 	g.secrets, secretErr = c.secretSource()
 	if c.TLS == nil && !c.TLSFiles.isSet() && !c.Plaintext && beyondLoopback(ln) {
-		plainErr = fmt.Errorf("%v reaches beyond this machine without TLS: set TLS or TLSFiles, or Plaintext if that is meant", ln.Addr())
+		plainErr = fmt.Errorf("%v is not a loopback address and TLS is not configured: set TLS or TLSFiles, or set Plaintext to allow unencrypted traffic", ln.Addr())
 	}
 	return g, errors.Join(tlsErr, secretErr, plainErr)
 }
@@ -226,7 +226,7 @@ func checkNames[T interface{ Name() string }](what, without string, list []T) er
 		}
 		n := x.Name()
 		if n == "" || len(n) > 32 || strings.ContainsAny(n, without) || seen[n] {
-			return fmt.Errorf("%s name %q is empty, too long, has a character that it may not have, or is there twice", what, n)
+			return fmt.Errorf("%s name %q is empty, too long, duplicated or contains an invalid character", what, n)
 		}
 		seen[n] = true
 	}

@@ -203,7 +203,7 @@ func (q *controlQueue) nextFrames(b net.Buffers) net.Buffers {
 			continue
 		}
 		if len(p.frame) > q.maxFrame {
-			q.addFailed(p, fmt.Errorf("%w: %s: %d bytes, %s takes less", ErrTooLarge, p.service, len(p.payload), q.l.p.address))
+			q.addFailed(p, fmt.Errorf("%w: %s: %d bytes exceeds the limit of %s", ErrTooLarge, p.service, len(p.payload), q.l.p.address))
 			continue
 		}
 		if c := q.calls[p.call]; c != nil {

@@ -24,7 +24,7 @@ func (r *Remote) openConn(ctx context.Context, address string, l *lane) (*outbou
 			return nil, fmt.Errorf("%w: %s", ErrNobody, address)
 		}
 		if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
-			r.log.Warn("connections cannot be opened", "reason", err)
+			r.log.Warn("cannot open connections", "reason", err)
 		}
 		return nil, fmt.Errorf("remote: dial %s: %w", address, err)
 	}
@@ -43,9 +43,9 @@ func (r *Remote) openConn(ctx context.Context, address string, l *lane) (*outbou
 		if refusedWith(err, CodeSecret) {
 			l.p.secretRefusals.Add(1)
 		}
-		r.warnRefused(err, "no connection: refused", "to", address)
+		r.warnRefused(err, "outbound connection refused", "to", address)
 		if r.reportMalformed(conn, err) {
-			err = refused(CodeProtocol, "what answers at %s is no node: is this the address for clients?", address)
+			err = refused(CodeProtocol, "the server at %s is not a Pando node; check that this is not a client port", address)
 		}
 		return nil, fmt.Errorf("remote: handshake with %s: %w", address, err)
 	}
@@ -69,7 +69,7 @@ func (r *Remote) handshakeTLS(ctx context.Context, conn net.Conn, address string
 		return nil, err
 	}
 	if err := verifyPeerAddress(conn, c.welcome.Address); err != nil {
-		err := refused(CodeCertificate, "%s says it is %s: %v", address, c.welcome.Address, err)
+		err := refused(CodeCertificate, "%s claims to be %s: %v", address, c.welcome.Address, err)
 		refuse(conn, err, r.cfg.AckTimeout)
 		return nil, err
 	}
@@ -107,7 +107,7 @@ func (r *Remote) clientHandshake(conn net.Conn, address string, l *lane) (*outbo
 	case err != nil:
 		return nil, err
 	case secret != "" && !challenged:
-		return nil, refused(CodeSecret, "%s did not ask for the join secret: it has none", address)
+		return nil, refused(CodeSecret, "%s did not ask for the join secret because it has none", address)
 	case challenged:
 		if err := t.verifyProof(address, secret); err != nil {
 			return nil, err

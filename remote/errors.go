@@ -83,5 +83,5 @@ type IncarnationError struct {
 
 // Error names the address and both UIDs.
 func (e *IncarnationError) Error() string {
-	return fmt.Sprintf("remote: %s is UID %x now, not %x", e.Address, e.Got, e.Want)
+	return fmt.Sprintf("remote: %s now has UID %x, not %x", e.Address, e.Got, e.Want)
 }

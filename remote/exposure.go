@@ -40,7 +40,7 @@ func checkExpose(names []string) error {
 	var faults []error
 	for _, n := range names {
 		if n == "" || strings.HasPrefix(n, "$") || len(n) > wire.MaxText {
-			faults = append(faults, fmt.Errorf("Expose: %.100q is no name of an actor; those that begin with '$' are reserved", n))
+			faults = append(faults, fmt.Errorf("Expose: invalid actor name %.100q; names that begin with '$' are reserved", n))
 		}
 	}
 	return errors.Join(faults...)
@@ -114,7 +114,7 @@ func (r *Remote) checkExposed(id string) error {
 		if r.exposure.has(bare) || r.sys.Exposed(bare) {
 			return nil
 		}
-		return fmt.Errorf("%w: %s does not expose %.100q; list it in Expose there", actor.ErrNotExposed, r.self.Address, bare)
+		return fmt.Errorf("%w: %s does not expose %.100q; add it to Expose on that node", actor.ErrNotExposed, r.self.Address, bare)
 	}
 	if strings.HasPrefix(id, "$") {
 		return actor.ErrNoActor // also the ids of an earlier incarnation: nothing is wrong with naming one

@@ -187,7 +187,7 @@ func TestExposureOfActors(t *testing.T) {
 			_, err = actor.Ask[*wrapperspb.StringValue](ctx, ref.With(wrapperspb.String("x")))
 			return err
 		}
-		if err := ask(named.String()); !errors.Is(err, actor.ErrNotExposed) || !strings.Contains(fmt.Sprint(err), "list it in Expose") {
+		if err := ask(named.String()); !errors.Is(err, actor.ErrNotExposed) || !strings.Contains(fmt.Sprint(err), "add it to Expose") {
 			t.Errorf("asking a named actor: got %v, want not exposed, and how to", err)
 		}
 		if err := ask(strings.Replace(named.String(), "secret", "nobody", 1)); !errors.Is(err, actor.ErrNotExposed) {

@@ -129,7 +129,7 @@ func (t *handshake) challenge(self string, h *remotepb.Hello, secrets []string) 
 	}
 	secret, ok := t.matchSecret(proof.Mac, roleDialled, secrets)
 	if !ok {
-		return "", deny(CodeSecret, "%s has another join secret than %s; give both the same", h.Address, self)
+		return "", deny(CodeSecret, "%s and %s have different join secrets; configure the same secret on both", h.Address, self)
 	}
 	t.hashFrame(k, body)
 	return secret, nil
@@ -142,7 +142,7 @@ func (t *handshake) prove(self, address string, body []byte, k wire.Kind, secret
 		return err
 	}
 	if secret == "" {
-		err := refused(CodeSecret, "%s asks for the join secret, and %s has none; give both the same", address, self)
+		err := refused(CodeSecret, "%s requires a join secret but %s has none; configure the same secret on both", address, self)
 		refuse(t, err, limit)
 		return err
 	}
@@ -159,7 +159,7 @@ func (t *handshake) verifyProof(address, secret string) error {
 	if err != nil || hmac.Equal(proof.Mac, t.mac(roleAnswered, secret)) {
 		return err
 	}
-	return refused(CodeSecret, "%s did not prove the join secret: it is no node of this cluster, or somebody changes what is said", address)
+	return refused(CodeSecret, "%s did not prove the join secret: it is not a node of this cluster, or the handshake was tampered with", address)
 }
 
 // tlsOf returns the TLS connection under conn, nil if there is none.

@@ -69,7 +69,7 @@ func (c *inbound) takeOverStream(before *inbound) error {
 	if c.acquireStream(c.r.cfg.HandshakeTimeout) {
 		return nil
 	}
-	return fmt.Errorf("remote: a former connection of %s does not end", c.p.address)
+	return fmt.Errorf("remote: a previous connection from %s has not closed", c.p.address)
 }
 
 // acquireStream makes c the reader of its stream. It reports false if the stream is not free within
@@ -162,7 +162,7 @@ func (c *inbound) handleUserFrame(kind wire.Kind, body []byte) error {
 // handlePacked handles a frame that was compressed.
 func (c *inbound) handlePacked(body []byte) error {
 	if c.compression == nil {
-		return wire.Malformed("packed frame without a compression agreed on")
+		return wire.Malformed("packed frame, but no compression was negotiated")
 	}
 	p, err := wire.ParsePacked(body, wire.MaxFrame(0))
 	if err != nil {

@@ -155,7 +155,7 @@ func (l *lane) run(ctx context.Context) {
 			continue
 		}
 		l.p.r.count.failed.Add(1)
-		l.p.r.log.Debug("no connection", "to", l.p.address, "lane", l.kind, "reason", err)
+		l.p.r.log.Debug("cannot connect", "to", l.p.address, "lane", l.kind, "reason", err)
 		if failures == 0 {
 			since = time.Now()
 		}
@@ -243,7 +243,7 @@ func (l *lane) serve(ctx context.Context, c *outbound) {
 	stop()
 	l.setConn(nil)
 	l.p.r.count.outbound.Add(-1)
-	l.p.r.log.Debug("connection ended", "to", l.p.address, "lane", l.kind, "index", l.index, "reason", err)
+	l.p.r.log.Debug("connection closed", "to", l.p.address, "lane", l.kind, "index", l.index, "reason", err)
 	l.queue.disconnected(err)
 }
 

@@ -361,7 +361,7 @@ func (p *peer) attach(c *inbound) (before *inbound, err error) {
 		return nil, errForgotten
 	case !ok || c.uid != p.uid:
 		newest = max(newest, p.uid)
-		d := denyUID(newest, "UID %d at %s was followed by UID %d; start the node there with a higher one", c.uid, p.address, newest)
+		d := denyUID(newest, "UID %d at %s was superseded by UID %d; restart that node with a higher UID", c.uid, p.address, newest)
 		d.justReplaced = c.uid == p.previousUID
 		return nil, d
 	case c.uid <= p.removedUID && c.lane == remotepb.Lane_LANE_USER:
@@ -369,7 +369,7 @@ func (p *peer) attach(c *inbound) (before *inbound, err error) {
 	}
 	s := p.stream(c.streamKey)
 	if s == nil {
-		return nil, deny(CodeBusy, "too many lanes, or spellings of this node's address")
+		return nil, deny(CodeBusy, "too many lanes, or too many aliases for this node's address")
 	}
 	before, s.conn, c.stream, c.stats = s.conn, c, s, p.counters(c)
 	for _, l := range p.lanes() {

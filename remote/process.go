@@ -30,7 +30,7 @@ var (
 // errForgotten has the route look for the peer again.
 var errForgotten = errors.New("remote: peer was forgotten")
 
-var errTooManyPeers = fmt.Errorf("%w: too many addresses are known", actor.ErrMailboxFull)
+var errTooManyPeers = fmt.Errorf("%w: too many peer addresses", actor.ErrMailboxFull)
 
 // resolve is the address resolver of the actor system.
 func (r *Remote) resolve(pid *pa.PID) (pa.Process, bool) {

@@ -54,7 +54,7 @@ func (r *reloader[T]) get() T {
 		r.log.Info("files reloaded", "what", r.what)
 	} else if err != nil && r.lastErr != err.Error() {
 		r.lastErr = err.Error()
-		r.log.Error("files cannot be used, the former stay in force", "what", r.what, "reason", err)
+		r.log.Error("cannot reload files; keeping the previous versions", "what", r.what, "reason", err)
 	}
 	return r.value
 }

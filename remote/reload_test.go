@@ -29,7 +29,7 @@ func TestUselessCertificateReplacesNone(t *testing.T) {
 				time.Sleep(time.Second)
 				wantTexts(t, "at a", a.texts("box/1"), "x")
 				wantTexts(t, "at b", b.texts("box/1"), "x")
-				if !log.has("ERROR", "the former stay in force", reason) {
+				if !log.has("ERROR", "keeping the previous versions", reason) {
 					t.Error("the log does not tell why")
 				}
 			})

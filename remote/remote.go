@@ -309,14 +309,14 @@ func (r *Remote) Post(to Node, service string, payload []byte) {
 	m := &post{uid: to.UID, service: service}
 	p := r.ensureValidPeer(to.Address)
 	if p == nil {
-		r.log.Error("control message dropped: address invalid or one too many", "to", to.Address, "service", service)
+		r.log.Error("control message dropped: invalid address or too many peers", "to", to.Address, "service", service)
 		r.count.controlDropped.Add(1)
 		return
 	}
 	if len(service) > wire.MaxText || len(payload) > r.cfg.MaxMessage {
 		m.err = fmt.Errorf("%w: %s: %d bytes, limit %d", ErrTooLarge, service, len(payload), r.cfg.MaxMessage)
 	} else if !utf8.ValidString(service) {
-		m.err = fmt.Errorf("remote: service %q is no UTF-8", service)
+		m.err = fmt.Errorf("remote: service name %q is not UTF-8", service)
 	}
 	if m.err != nil {
 		m.payload = bytes.Clone(payload)

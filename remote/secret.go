@@ -25,7 +25,7 @@ func checkSecrets(secrets []string) error {
 	}
 	for i, s := range secrets {
 		if len(s) < minSecret {
-			faults = append(faults, fmt.Errorf("join secret %d has %d bytes, want at least %d drawn at random (openssl rand -hex 32)", i+1, len(s), minSecret))
+			faults = append(faults, fmt.Errorf("join secret %d has %d bytes, want at least %d random bytes (openssl rand -hex 32)", i+1, len(s), minSecret))
 		}
 	}
 	return errors.Join(faults...)
@@ -52,7 +52,7 @@ func secretsOf(list []string) joinSecrets {
 func parseSecrets(content []byte) (joinSecrets, error) {
 	list := secretLines(textfile.Decode(content))
 	if len(list) == 0 {
-		return joinSecrets{}, errors.New("no join secret in it")
+		return joinSecrets{}, errors.New("contains no join secret")
 	}
 	s := secretsOf(list)
 	if raw := secretLines(string(content)); !slices.Equal(raw, list) && len(raw) > 0 && checkSecrets(raw) == nil {
@@ -80,7 +80,7 @@ func isEncodingMark(r rune) bool { return r == '\ufeff' || r == 0 || r == utf8.R
 func (c *Config) secretSource() (func() joinSecrets, error) {
 	switch {
 	case c.SecretFile != "" && len(c.Secrets) > 0:
-		return nil, errors.New("both Secrets and SecretFile are set: want one")
+		return nil, errors.New("Secrets and SecretFile are mutually exclusive")
 	case c.SecretFile != "":
 		file, err := newReloader("join secrets", []string{c.SecretFile}, c.Logger, func(content [][]byte) (joinSecrets, error) {
 			s, err := parseSecrets(content[0])
@@ -90,7 +90,7 @@ func (c *Config) secretSource() (func() joinSecrets, error) {
 			return s, err
 		})
 		if err != nil {
-			return nil, fmt.Errorf("file of join secrets: %w", err)
+			return nil, fmt.Errorf("join secret file: %w", err)
 		}
 		return file.get, nil
 	}

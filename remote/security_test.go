@@ -85,40 +85,40 @@ func TestStrangersGetInNowhere(t *testing.T) {
 		here, there    string // what the operators of the node and of the stranger read
 	}{
 		{"certificate of another authority", secured(other, "a"), secured(ca, "b"), "test", nil,
-			CodeCertificate, "does not accept this node's certificate", "a certificate that is not accepted here"},
+			CodeCertificate, "rejected this node's certificate", "a certificate that this node rejects"},
 		{"authority that only the stranger trusts", func(c *Config) {
 			c.TLS = other.config("a")
 			c.TLS.RootCAs = both(ca, other)
 			c.TLS.ClientCAs = c.TLS.RootCAs
 		}, secured(ca, "b"), "test", nil,
-			CodeCertificate, "unknown authority", "does not accept this node's certificate"},
+			CodeCertificate, "unknown authority", "rejected this node's certificate"},
 		{"certificate of another node", func(c *Config) { c.TLS = ca.pretend("c") }, secured(ca, "b"), "test", nil,
-			CodeCertificate, "not for a:1 but for c", "not for a:1 but for c"},
+			CodeCertificate, "not valid for a:1; it covers c", "not valid for a:1; it covers c"},
 		{"certificate of a node that is not the one dialled", secured(ca, "a"), func(c *Config) { c.TLS = ca.pretend("c") }, "test", nil,
-			CodeCertificate, "does not accept this node's certificate", "valid for c, not b"},
+			CodeCertificate, "rejected this node's certificate", "valid for c, not b"},
 		{"plain text against TLS", plain, secured(ca, "b"), "test", nil,
-			CodeTLS, "the caller speaks plain text", "requires TLS"},
+			CodeTLS, "the dialing node uses plaintext", "requires TLS"},
 		{"TLS against plain text", secured(ca, "a"), plain, "test", nil,
-			CodeMalformed, "the caller speaks TLS", "does not answer in TLS"},
+			CodeMalformed, "the dialing node uses TLS", "does not use TLS"},
 		{"another secret", secrets(otherSecret), secrets(oneSecret), "test", nil,
-			CodeSecret, "a:1 has another join secret than b:1", "a:1 has another join secret than b:1"},
+			CodeSecret, "a:1 and b:1 have different join secrets", "a:1 and b:1 have different join secrets"},
 		{"no secret", plain, secrets(oneSecret), "test", nil,
-			CodeSecret, "a:1 has none", "b:1 asks for the join secret, and a:1 has none"},
+			CodeSecret, "a:1 has none", "b:1 requires a join secret but a:1 has none"},
 		{"a secret where there is none", secrets(oneSecret), plain, "test", nil,
 			CodeSecret, "b:1 has none", "b:1 has none"},
 		{"a secret that was replaced", secrets(oneSecret), secrets(otherSecret, "a third secret of a test, 32 by."), "test", nil,
-			CodeSecret, "another join secret", "another join secret"},
+			CodeSecret, "different join secrets", "different join secrets"},
 		{"another secret within TLS", func(c *Config) { secured(ca, "a")(c); c.Secrets = []string{otherSecret} },
 			func(c *Config) { secured(ca, "b")(c); c.Secrets = []string{oneSecret} }, "test", nil,
-			CodeSecret, "another join secret", "another join secret"},
+			CodeSecret, "different join secrets", "different join secrets"},
 		{"another cluster", plain, plain, "tset", nil,
 			CodeCluster, `\"tset\"`, `belongs to cluster \"test\"`},
 		{"another version", func(c *Config) { c.versions = wire.Versions{Min: 7, Max: 9} }, plain, "test", nil,
-			CodeVersion, "speaks 7 to 9", "speaks protocol versions 1 to 1"},
+			CodeVersion, "supports 7 to 9", "supports protocol versions 1 to 1"},
 		{"stale UID", plain, plain, "test", func(n *node) { n.r.Known(Node{"a:1", 4}) },
-			CodeUID, "was followed by UID 4", "was followed by UID 4"},
+			CodeUID, "was superseded by UID 4", "was superseded by UID 4"},
 		{"stale UID, with the secret", secrets(oneSecret), secrets(oneSecret), "test", func(n *node) { n.r.Known(Node{"a:1", 4}) },
-			CodeUID, "was followed by UID 4", "was followed by UID 4"},
+			CodeUID, "was superseded by UID 4", "was superseded by UID 4"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			bubble(t, func(c *cluster) {
@@ -166,7 +166,7 @@ func TestWelcomeUnderAnotherName(t *testing.T) {
 		c.Alias("c:1", "b:1")
 		a.tell(&pa.PID{Address: "c:1", Id: "box/1"}, "for c")
 		time.Sleep(time.Second)
-		if got := mallory.r.Stats().Received; got != 0 || !log.has("code="+CodeCertificate, "c:1 says it is b:1") {
+		if got := mallory.r.Stats().Received; got != 0 || !log.has("code="+CodeCertificate, "c:1 claims to be b:1") {
 			t.Errorf("%d messages have arrived, and the log says %s", got, &log)
 		}
 	})
@@ -262,7 +262,7 @@ func TestReplayedHandshakeGetsInNowhere(t *testing.T) {
 		if got := b.r.Stats().Accepted; got != accepted {
 			t.Errorf("got %d connections accepted, want %d", got, accepted)
 		}
-		if !log.has("code=secret", "another join secret") {
+		if !log.has("code=secret", "different join secrets") {
 			t.Errorf("the operator reads %s", &log)
 		}
 	})
@@ -397,14 +397,14 @@ func TestCertificatesAreReplaced(t *testing.T) {
 
 		write(t, files["a"].Key, []byte("not a key"))
 		connects("a broken key is not used")
-		if !log.has("ERROR", "the former stay in force", "key") {
+		if !log.has("ERROR", "keeping the previous versions", "key") {
 			t.Errorf("the operator reads %s", &log)
 		}
 		os.Remove(files["a"].Cert)
 		connects("nor is a missing certificate")
 		next.files(dirs["a"], []*authority{next}, "c")
 		connects("nor one for another host")
-		if !log.has("ERROR", "not for a:1 but for c") {
+		if !log.has("ERROR", "not valid for a:1; it covers c") {
 			t.Errorf("the operator reads %s", &log)
 		}
 		next.files(dirs["a"], []*authority{next}, "a")
@@ -412,7 +412,7 @@ func TestCertificatesAreReplaced(t *testing.T) {
 
 		old.files(dirs["a"], []*authority{next}, "a")
 		connects("nor one of an authority that nobody trusts any more")
-		if !log.has("ERROR", "none of the authorities in") {
+		if !log.has("ERROR", "not signed by any CA in") {
 			t.Errorf("the operator reads %s", &log)
 		}
 
@@ -605,7 +605,7 @@ func TestPlaintextMustBeAskedFor(t *testing.T) {
 	defer ln.Close()
 	sys := newFake("test", "127.0.0.1:7000", 1)
 	defer func() { time.Sleep(10 * time.Millisecond) }()
-	if _, err := listen(sys, ln, Config{}); err == nil || !strings.Contains(err.Error(), "Plaintext if that is meant") {
+	if _, err := listen(sys, ln, Config{}); err == nil || !strings.Contains(err.Error(), "set Plaintext to allow") {
 		t.Errorf("got %v, want it to say how", err)
 	}
 }
@@ -619,7 +619,7 @@ func TestConfigFaultsAreReportedAtOnce(t *testing.T) {
 		Codecs: []Codec{nil}, Compressions: []Compression{nil},
 	}.Check("a:1")
 	for _, want := range []string{
-		"InsecureSkipVerify", "ServerName", "RootCAs", "not for a:1 but for c", "join secret 1", "$guardian", "MaxConns",
+		"InsecureSkipVerify", "ServerName", "RootCAs", "not valid for a:1; it covers c", "join secret 1", "$guardian", "MaxConns",
 		"codec is nil", "compression is nil",
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -630,7 +630,7 @@ func TestConfigFaultsAreReportedAtOnce(t *testing.T) {
 		t.Errorf("the error shows a secret: %v", err)
 	}
 	err = Config{TLSFiles: TLSFiles{Cert: "x"}, SecretFile: "y", Secrets: []string{oneSecret}}.Check("a:1")
-	for _, want := range []string{"want Cert, Key and CA", "both Secrets"} {
+	for _, want := range []string{"Cert, Key and CA are all required", "Secrets and SecretFile"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q in it", err, want)
 		}

@@ -58,7 +58,7 @@ func (r *Remote) spawn(ctx context.Context, address, kind, id, name string) (*pa
 	}
 	p := r.ensureValidPeer(address)
 	if p == nil {
-		return nil, fmt.Errorf("remote: spawn %s: no address: %q", kind, address)
+		return nil, fmt.Errorf("remote: spawn %s: invalid address %q", kind, address)
 	}
 	if max(len(kind), len(id), len(name)) > wire.MaxText {
 		return nil, fmt.Errorf("remote: spawn %s: %w", kind, ErrTooLarge)
@@ -88,7 +88,7 @@ func parseSpawned(a *remotepb.Spawned, address, kind, name string) (*pa.PID, err
 	switch a.Code {
 	case "":
 		if !checkID(a.Actor) {
-			return nil, fmt.Errorf("remote: spawn %s at %s: answer without an id", kind, address)
+			return nil, fmt.Errorf("remote: spawn %s at %s: reply has no id", kind, address)
 		}
 		return &pa.PID{Address: address, Id: a.Actor}, nil
 	case spawnUnknownKind:
@@ -177,7 +177,7 @@ func (c *inbound) runSpawn(m *remotepb.Spawn) {
 		c.sendSpawned(m.Id, a) // if it fails the connection is gone, and the other side knows
 		return
 	case <-time.After(c.r.cfg.SpawnTimeout):
-		c.r.warn(FailureTimeout, "starting an actor takes too long", "from", c.p.address, "kind", m.Kind)
+		c.r.warn(FailureTimeout, "remote spawn timed out", "from", c.p.address, "kind", m.Kind)
 		c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: FailureTimeout, Text: "starting the actor took too long"})
 	case <-c.r.closeStarted: // the connection ends, which tells the other side
 	}

@@ -72,16 +72,16 @@ func checkTLS(c *tls.Config, self string) error {
 	var faults []error
 	fault := func(format string, args ...any) { faults = append(faults, fmt.Errorf("TLS."+format, args...)) }
 	if len(c.Certificates) == 0 && (c.GetCertificate == nil || c.GetClientCertificate == nil) {
-		fault("Certificates is empty: each node shows one, both to callers and when it calls (else GetCertificate and GetClientCertificate)")
+		fault("Certificates is empty: a node needs a certificate for both inbound and outbound connections (or set GetCertificate and GetClientCertificate)")
 	}
 	if c.RootCAs == nil && c.ClientCAs == nil {
-		fault("RootCAs is not set: name the cluster's own authority, or any that this machine trusts could let nodes in")
+		fault("RootCAs is not set: specify the cluster's CA, otherwise any CA that this machine trusts could admit nodes")
 	}
 	if c.InsecureSkipVerify {
-		fault("InsecureSkipVerify: nodes prove their addresses by their certificates")
+		fault("InsecureSkipVerify is not allowed: certificates are needed to verify node addresses")
 	}
 	if c.ServerName != "" {
-		fault("ServerName %q: leave it empty, the address that is called must be in the certificate", c.ServerName)
+		fault("ServerName %q must be empty: certificates are verified against the dialed address", c.ServerName)
 	}
 	if len(c.Certificates) > 0 && len(c.Certificates[0].Certificate) > 0 {
 		if leaf, err := x509.ParseCertificate(c.Certificates[0].Certificate[0]); err != nil {
@@ -110,7 +110,7 @@ func checkCertificateAddress(leaf *x509.Certificate, address string) error {
 	if named && leaf.VerifyHostname(host) == nil {
 		return nil
 	}
-	return fmt.Errorf("the certificate is not for %s but for %s", address, namesOf(leaf))
+	return fmt.Errorf("the certificate is not valid for %s; it covers %s", address, namesOf(leaf))
 }
 
 // namesOf lists whom a certificate is for, cut short.
@@ -123,7 +123,7 @@ func namesOf(leaf *x509.Certificate) string {
 		names = append(names, u.String())
 	}
 	if len(names) == 0 {
-		return fmt.Sprintf("nobody (its SANs are empty, subject %.100q)", leaf.Subject.String())
+		return fmt.Sprintf("no hosts (its SANs are empty, subject %.100q)", leaf.Subject.String())
 	}
 	more := ""
 	if len(names) > 8 {
@@ -147,7 +147,7 @@ func (f TLSFiles) load(self string, content [][]byte) (*tlsPair, error) {
 	}
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(pem[2]) {
-		return nil, fmt.Errorf("authorities %s: no certificate in it", f.CA)
+		return nil, fmt.Errorf("CA file %s contains no certificate", f.CA)
 	}
 	pair := pairOf(&tls.Config{Certificates: []tls.Certificate{cert}, RootCAs: pool})
 	pair.authorities = certificatesOf(pem[2])
@@ -196,7 +196,7 @@ func (f TLSFiles) isSet() bool { return f != TLSFiles{} }
 func (c *Config) tlsSource(self string) (func() *tlsPair, error) {
 	switch {
 	case c.TLS != nil && c.TLSFiles.isSet():
-		return nil, errors.New("both TLS and TLSFiles are set: want one")
+		return nil, errors.New("TLS and TLSFiles are mutually exclusive")
 	case c.TLS != nil:
 		pair := pairOf(c.TLS)
 		return func() *tlsPair { return pair }, checkTLS(c.TLS, self)
@@ -205,7 +205,7 @@ func (c *Config) tlsSource(self string) (func() *tlsPair, error) {
 	}
 	f := c.TLSFiles
 	if f.Cert == "" || f.Key == "" || f.CA == "" {
-		return nil, fmt.Errorf("TLSFiles: want Cert, Key and CA, have %+v", f)
+		return nil, fmt.Errorf("TLSFiles: Cert, Key and CA are all required, got %+v", f)
 	}
 	var former *x509.Certificate
 	var accepted []byte // the authorities that accept the node's own certificate, if they do
@@ -220,7 +220,7 @@ func (c *Config) tlsSource(self string) (func() *tlsPair, error) {
 		case pair.trustsOwnCertificate():
 			accepted = content[2]
 		case bytes.Equal(accepted, content[2]):
-			return nil, fmt.Errorf("certificate %s: none of the authorities in %s has signed it, as they had the former one", f.Cert, f.CA)
+			return nil, fmt.Errorf("certificate %s: not signed by any CA in %s, unlike the previous certificate", f.Cert, f.CA)
 		}
 		former = pair.leaf()
 		return pair, nil
@@ -252,11 +252,11 @@ func tlsError(err error, address string) error {
 	var op *net.OpError
 	switch {
 	case errors.As(err, &verify):
-		return refused(CodeCertificate, "%s shows a certificate that is not accepted here: %v", address, certificateFault(verify.Err))
+		return refused(CodeCertificate, "%s presented a certificate that this node rejects: %v", address, certificateFault(verify.Err))
 	case errors.As(err, &record):
-		return refused(CodeTLS, "%s does not answer in TLS, which this node requires; give both TLS or neither", address)
+		return refused(CodeTLS, "%s does not use TLS, which this node requires; enable TLS on both nodes or on neither", address)
 	case errors.As(err, &op) && op.Op == "remote error":
-		return refused(CodeCertificate, "%s does not accept this node's certificate, its log says why: %v", address, op.Err)
+		return refused(CodeCertificate, "%s rejected this node's certificate (see its log for the reason): %v", address, op.Err)
 	}
 	return err
 }
@@ -265,7 +265,7 @@ func tlsError(err error, address string) error {
 // the time of day, which makes it another line of the log each second.
 func certificateFault(err error) error {
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
-		return fmt.Errorf("x509: certificate has expired or is not yet valid: it is good from %s to %s, which this machine's clock is not in",
+		return fmt.Errorf("x509: certificate has expired or is not yet valid: this machine's clock is outside its validity period, %s to %s",
 			invalid.Cert.NotBefore.Format(time.RFC3339), invalid.Cert.NotAfter.Format(time.RFC3339))
 	}
 	return err
@@ -287,17 +287,17 @@ func (r *Remote) acceptTLS(plain net.Conn) (net.Conn, error) {
 	var op *net.OpError
 	switch {
 	case errors.As(err, &record) && bytes.Equal(record.RecordHeader[:], []byte(wire.Magic[:len(record.RecordHeader)])):
-		reason := refused(CodeTLS, "%s requires TLS and the caller speaks plain text; give both TLS or neither", r.self.Address)
+		reason := refused(CodeTLS, "%s requires TLS but the dialing node uses plaintext; enable TLS on both nodes or on neither", r.self.Address)
 		r.warn(CodeTLS, "connection refused", "remote", plain.RemoteAddr(), "reason", reason.Text)
 		plain.Write([]byte(wire.Magic))
 		refuse(plain, reason, r.cfg.AckTimeout)
 	case errors.As(err, &record):
-		r.warn(CodeTLS, "connection refused", "remote", plain.RemoteAddr(), "reason", "the caller does not speak TLS")
+		r.warn(CodeTLS, "connection refused", "remote", plain.RemoteAddr(), "reason", "the dialing node does not use TLS")
 	case errors.As(err, &op) && op.Op == "remote error":
-		r.warn(CodeCertificate, "connection refused by the caller", "remote", plain.RemoteAddr(),
-			"reason", fmt.Sprintf("it does not accept this node's certificate, its log says why: %v", op.Err))
+		r.warn(CodeCertificate, "connection refused by the dialing node", "remote", plain.RemoteAddr(),
+			"reason", fmt.Sprintf("it rejected this node's certificate (see its log for the reason): %v", op.Err))
 	case errors.As(err, new(net.Error)) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF):
-		r.log.Debug("connection ended in its TLS handshake", "remote", plain.RemoteAddr(), "reason", err)
+		r.log.Debug("connection closed during the TLS handshake", "remote", plain.RemoteAddr(), "reason", err)
 	default:
 		r.warn(CodeCertificate, "connection refused", "remote", plain.RemoteAddr(), "reason", certificateFault(err))
 	}

@@ -33,7 +33,7 @@ import (
 // Config.SilenceTimeout, until that system sends again.
 func Connect(sys *actor.System, cfg Config) (*Remote, error) {
 	if !actor.IsTunnelAddress(sys.Address()) {
-		return nil, fmt.Errorf("remote: %q is not of the form that TunnelAddress returns", sys.Address())
+		return nil, fmt.Errorf("remote: address %q was not created by TunnelAddress", sys.Address())
 	}
 	return Listen(sys, nil, cfg)
 }
@@ -103,7 +103,7 @@ func TunnelAddress(name string, cfg Config) (string, error) {
 	}
 	address := cmp.Or(name, strings.ToLower(rand.Text())) + "~" + host
 	if !wire.CheckAddress(address) || strings.Count(address, "~") != 1 || strings.ContainsAny(name, "/#@") {
-		return "", fmt.Errorf("remote: %q is no name for a client: want a short one, and none of /#@~: in it", name)
+		return "", fmt.Errorf("remote: invalid client name %q: it must be short and must not contain any of /#@~:", name)
 	}
 	return address, nil
 }
@@ -142,7 +142,7 @@ func leafOf(c *tls.Config) (*x509.Certificate, error) {
 		return nil, err
 	}
 	if len(cert.Certificate) == 0 {
-		return nil, errors.New("no certificate to show")
+		return nil, errors.New("no certificate is configured")
 	}
 	return x509.ParseCertificate(cert.Certificate[0])
 }
@@ -151,7 +151,7 @@ func leafOf(c *tls.Config) (*x509.Certificate, error) {
 func (p *peer) isTunnelled() bool { return p.r.ln == nil || actor.IsTunnelAddress(p.address) }
 
 // errDisconnectedTooLong: a tunnel has been broken for a while, or an address has never answered.
-var errDisconnectedTooLong = errors.New("remote: no connection for too long")
+var errDisconnectedTooLong = errors.New("remote: disconnected for too long")
 
 // dial opens a connection for a lane, within a tunnel if there is to be one.
 func (l *lane) dial(ctx context.Context) (net.Conn, error) {
@@ -182,13 +182,13 @@ func (p *peer) dialTunnel(ctx context.Context) (net.Conn, error) {
 	}
 	c, err := p.r.openConn(ctx, p.address, newLane(p, remotepb.Lane_LANE_TUNNEL, 0))
 	if refusedWith(err, CodeMalformed) {
-		return nil, refused(CodeVersion, "%s is of a release that knows no tunnels", p.address)
+		return nil, refused(CodeVersion, "%s runs a release that does not support tunnels", p.address)
 	}
 	if err != nil {
 		return nil, err
 	}
 	t := p.attachTunnel(c.Conn, c.frames, true)
-	if !p.r.startGoroutine(func() { p.r.log.Debug("tunnel ended", "to", p.address, "reason", p.serveTunnel(t)) }) {
+	if !p.r.startGoroutine(func() { p.r.log.Debug("tunnel closed", "to", p.address, "reason", p.serveTunnel(t)) }) {
 		t.Close()
 		return nil, ErrClosed
 	}

@@ -274,7 +274,7 @@ func TestTunnelToTheFirstRelease(t *testing.T) {
 		web, _ := c.connect("web", 3)
 		web.tell(&pa.PID{Address: "old:1", Id: "box/old"}, "hello")
 		time.Sleep(time.Second)
-		if dead := web.deads(); len(dead) != 1 || !strings.Contains(dead[0].Reason.Error(), "old:1 is of a release that knows no tunnels") {
+		if dead := web.deads(); len(dead) != 1 || !strings.Contains(dead[0].Reason.Error(), "old:1 runs a release that does not support tunnels") {
 			t.Errorf("got the dead letters %v", dead)
 		}
 	})

@@ -133,7 +133,7 @@ func checkEnvelope(e *wire.Outgoing) error {
 		return fmt.Errorf("%w: empty id", actor.ErrNoActor)
 	}
 	if len(e.Headers) > 0 && !wire.CheckHeaders(e.Headers) {
-		return fmt.Errorf("%w: %w: more than %d headers, %d bytes of them, or no UTF-8",
+		return fmt.Errorf("%w: %w: headers exceed %d entries or %d bytes, or are not UTF-8",
 			actor.ErrNotPortable, ErrTooLarge, wire.MaxHeaders, wire.MaxHeaderBytes)
 	}
 	return nil

@@ -231,7 +231,7 @@ func (q *userQueue) notifyPending() {
 		q.l.p.pushTerminated(m)
 	}
 	for _, t := range tooBig {
-		q.deadLetter(t.envelope(), fmt.Errorf("%w: %w: %s takes less", actor.ErrNotPortable, ErrTooLarge, q.l.p.address))
+		q.deadLetter(t.envelope(), fmt.Errorf("%w: %w: exceeds the limit of %s", actor.ErrNotPortable, ErrTooLarge, q.l.p.address))
 		for _, m := range t.terminations {
 			if q.orderTerminated(&m) {
 				q.l.p.pushTerminated(m)

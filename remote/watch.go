@@ -31,7 +31,7 @@ func (p *peer) isRemoved() bool { return p.uid != 0 && p.uid <= p.removedUID }
 // watch begins a watch of a local actor on pid. It is idempotent.
 func (p *peer) watch(pid, watcher *pa.PID) error {
 	if address, _ := p.r.sys.Portable(watcher); address != p.r.self.Address || !checkID(watcher.Id) {
-		return fmt.Errorf("%w: the watcher is not of this node, or its id cannot be sent", actor.ErrNotPortable)
+		return fmt.Errorf("%w: the watcher is not on this node, or its id cannot be sent", actor.ErrNotPortable)
 	}
 	if !checkID(pid.Id) { // no actor has such an id
 		p.r.sendLocalSystem(watcher.Id, &pa.Terminated{Who: pid, Why: pa.TerminatedReason_NotFound})

@@ -59,7 +59,7 @@ func (m *Machine) refusalFor(from member.Node, j Join) (Refusal, bool) {
 	}
 	if faults := j.Stores.Differ(m.stores); faults != "" {
 		return Refusal{Code: WrongSettings, Text: fmt.Sprintf(
-			"the store of this node belongs to other data than the cluster's: %s; to join, keep that store, whose data this cluster lacks, and start with a new one", faults)}, true
+			"this node's store holds different data than the cluster: %s; to join, start with a new store, and keep the old one because the cluster does not have its data", faults)}, true
 	}
 	if faults, _ := compareSettings(j.Settings, m.cfg.Settings); faults != "" {
 		text := "settings differ from the cluster's: " + faults
@@ -86,14 +86,14 @@ func versionMismatchText(joiner, cluster Versions) string {
 	if joiner.Max < cluster.Min {
 		return text + "; its upgrade was finalized, so start this node with a newer release"
 	}
-	return text + "; what this node has stored needs that, so upgrade all members first"
+	return text + "; this node's stored data requires the newer version, so upgrade all members first"
 }
 
 func (m *Machine) whyNotAdmitting() string {
 	if !m.joined() {
-		return "this node is in no cluster at the moment"
+		return "this node is not currently in a cluster"
 	}
-	return "this node is leaving, or its cluster cannot decide at the moment"
+	return "this node is leaving, or its cluster cannot currently change its membership"
 }
 
 // memberAt returns the member that is known at an address.
@@ -180,13 +180,13 @@ func (m *Machine) wrongName(name string) Refusal {
 
 func inUse(by member.Node) Refusal {
 	return Refusal{Code: AddressInUse, Text: fmt.Sprintf(
-		"address in use by a live member: %s answers there; advertise another address or stop it", by)}
+		"address in use by a live member: %s is running there; stop it or advertise a different address", by)}
 }
 
 func staleUID(n member.Node, known uint64) Refusal {
 	if known == n.UID {
 		return Refusal{Code: StaleUID, Exceed: known, Text: fmt.Sprintf(
-			"%s was removed: start again, the UID must exceed %x", n, known)}
+			"%s was removed: restart the node; the UID must exceed %x", n, known)}
 	}
 	return Refusal{Code: StaleUID, Exceed: known, Text: fmt.Sprintf(
 		"a later incarnation than %s is known at this address: the UID must exceed %x", n, known)}

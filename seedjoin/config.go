@@ -136,14 +136,14 @@ func (c Config) validate() error {
 	fault(c.Rand == nil, "Rand is missing")
 	fault(len(c.Seeds) == 0 && !c.FoundAlone && c.Expect == 0, "Seeds is empty, and neither FoundAlone nor Expect is set: this node could neither join nor form a cluster")
 	fault(c.Expect < 0 || c.Expect > MaxSeeds, "Expect is %d, want at most %d", c.Expect, MaxSeeds)
-	fault(c.Expect > 0 && !c.Symmetric, "Expect is set without Symmetric: a list that changes has no head")
+	fault(c.Expect > 0 && !c.Symmetric, "Expect is set without Symmetric: a changing list has no first seed")
 	fault(len(c.Contacts) > maxLearnedContacts, "%d Contacts, at most %d are allowed", len(c.Contacts), maxLearnedContacts)
 	fault(len(c.Seeds) > MaxSeeds, "%d seeds, at most %d are allowed", len(c.Seeds), MaxSeeds)
 	fault(slices.Contains(c.Seeds, ""), "Seeds has an empty address")
 	fault(c.Found < 0, "Found is negative: %s", c.Found)
 	fault(c.Retry < 0, "Retry is negative: %s", c.Retry)
 	fault(c.GiveUp < 0, "GiveUp is negative: %s", c.GiveUp)
-	fault(c.Versions.Min > c.Versions.Max, "Versions is upside down: %d to %d", c.Versions.Min, c.Versions.Max)
+	fault(c.Versions.Min > c.Versions.Max, "Versions has Min %d greater than Max %d", c.Versions.Min, c.Versions.Max)
 	for i := 1; i < len(c.Settings); i++ {
 		fault(c.Settings[i].Key == c.Settings[i-1].Key, "Settings has %q twice", c.Settings[i].Key)
 	}

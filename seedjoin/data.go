@@ -66,8 +66,8 @@ func (m *Machine) excludeIfOtherData(c *contact, id member.Identity, stores Stor
 		return false
 	}
 	m.excludeContact(c, id, fmt.Sprintf(
-		"whose data is not that of the store here: %s; this node goes on seeking its own", why),
-		"; or, if this node is to join that cluster, keep its store, whose data that cluster lacks, and start it with a new one")
+		"whose data differs from this node's store: %s; this node keeps looking for its own cluster", why),
+		"; or, to join that cluster, start this node with a new store, and keep the old one because that cluster does not have its data")
 	return true
 }
 
@@ -86,8 +86,8 @@ func (m *Machine) excludeMinorityData() {
 		for _, o := range m.contacts {
 			if why := o.stores.Differ(c.stores); why != "" && m.countSeedsLike(o) > m.countSeedsLike(c) {
 				m.excludeContact(c, c.identity, fmt.Sprintf(
-					"whose data is not what most of this node's seeds have (at %s, %s); this node joins those", o.address, why),
-					"; or, if those are gone for good, start this node again")
+					"whose data differs from that of most of this node's seeds (at %s, %s); this node joins the majority", o.address, why),
+					"; or, if those seeds are permanently gone, restart this node")
 				break
 			}
 		}
@@ -113,12 +113,12 @@ func (c *contact) sameClusterOrData(d *contact) bool {
 // excludeContact marks a contact as part of a foreign cluster and tells the operator.
 func (m *Machine) excludeContact(c *contact, id member.Identity, why, otherwise string) {
 	c.reply, c.foreign, c.foreignAt = replyOtherData, id, m.now
-	remedy := "take it out of this node's seeds"
+	remedy := "remove it from this node's seeds"
 	if !c.seed {
-		remedy = "take this node out of its seeds"
+		remedy = "remove this node from its seeds"
 	}
 	m.emit(DataConflict{By: c.address, Barred: m.onlyForeignContacts(), Why: fmt.Sprintf(
-		"%s is of another cluster of the same name, %s. Correct the list: %s%s", c.address, why, remedy, otherwise)})
+		"%s belongs to another cluster of the same name, %s. Correct the list: %s%s", c.address, why, remedy, otherwise)})
 }
 
 // onlyForeignContacts reports whether this process may form no cluster and all its contacts have
@@ -164,7 +164,7 @@ func (m *Machine) reportDataConflict() {
 	m.nextConflictReport = m.now.Add(reportInterval)
 	why := a.stores.Differ(b.stores)
 	m.emit(DataConflict{By: a.address, Barred: true, Why: fmt.Sprintf(
-		"%s and %s are of two clusters of the same name with different data, and as many seeds of this node are of one as of the other: it joins neither. Give it the seeds of one cluster only (at %s, %s)",
+		"%s and %s belong to two clusters of the same name with different data. This node's seeds are evenly split between them, so it joins neither. Configure the seeds of one cluster only (at %s, %s)",
 		a.address, b.address, a.address, why)})
 	m.send(a.node, Look{Own: a.identity, Other: b.identity, At: b.node})
 	m.send(b.node, Look{Own: b.identity, Other: a.identity, At: a.node})

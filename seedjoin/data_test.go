@@ -51,7 +51,7 @@ func TestClustersWithOtherDataStayApart(t *testing.T) {
 			for _, addr := range side {
 				for _, i := range eventsOf[SeparateClusterDetected](w.procs[addr]) {
 					told = true
-					for _, want := range []string{"the data of kv is ", "127.0.0.1:700", " has seeds of both", "Node.Yield"} {
+					for _, want := range []string{"the data of kv is ", "127.0.0.1:700", " has seeds in both", "Node.Yield"} {
 						if !strings.Contains(i.Plan, want) || !i.Stays {
 							t.Errorf("%s: got %+v, want %q in the plan, and that it stays so", addr, i, want)
 						}
@@ -177,11 +177,11 @@ func TestNewNodeWithSeedsOfTwoClusters(t *testing.T) {
 			for _, side := range [][]string{older, later} {
 				told := slices.ContainsFunc(side, func(addr string) bool {
 					return slices.ContainsFunc(eventsOf[SeparateClusterDetected](w.procs[addr]), func(i SeparateClusterDetected) bool {
-						return i.Stays && strings.Contains(i.Plan, g+" has seeds of both")
+						return i.Stays && strings.Contains(i.Plan, g+" has seeds in both")
 					})
 				})
 				if !told && (tt.into < 0 || side[0] != []string{a, d}[tt.into]) {
-					t.Errorf("nobody of %v told that %s has seeds of both", side, g)
+					t.Errorf("nobody of %v told that %s has seeds in both", side, g)
 				}
 			}
 			if barred := slices.ContainsFunc(eventsOf[DataConflict](p), func(a DataConflict) bool { return a.Barred }); barred != (tt.into < 0) {
@@ -278,7 +278,7 @@ func TestNewNodeIsNotLedAstray(t *testing.T) {
 	if w.of(0) != 1 || other.formed != 1 {
 		t.Fatalf("it has joined the other cluster\n%s", w.state())
 	}
-	if !slices.ContainsFunc(eventsOf[DataConflict](w.procs[g]), func(e DataConflict) bool { return strings.Contains(e.Why, "start this node again") }) {
+	if !slices.ContainsFunc(eventsOf[DataConflict](w.procs[g]), func(e DataConflict) bool { return strings.Contains(e.Why, "restart this node") }) {
 		t.Error("nobody is told what to do if its own cluster never comes back")
 	}
 	w.up(a, []string{a, b, c}, func(cfg *Config) { cfg.Stores = "kv=1" })

@@ -183,7 +183,7 @@ func (m *Machine) reportPaused() {
 			silent = append(silent, v.Address)
 		}
 	}
-	m.emit(Waiting{For: silent, Why: "this node reaches no quorum of its cluster, and decides nothing until it does"})
+	m.emit(Waiting{For: silent, Why: "this node cannot reach a quorum of its cluster and makes no decisions until it can"})
 }
 
 // leaseWaitExpired reports whether a voter is known to have had no lease for T_giveup. That does

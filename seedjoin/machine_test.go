@@ -19,7 +19,7 @@ func TestNewReportsEveryFault(t *testing.T) {
 	if err == nil {
 		t.Fatal("got no error")
 	}
-	for _, want := range []string{"no address", "no UID", "Name", "Rand", "empty address", "Found", "Retry", "GiveUp", "upside down", `"k" twice`} {
+	for _, want := range []string{"no address", "no UID", "Name", "Rand", "empty address", "Found", "Retry", "GiveUp", "greater than Max", `"k" twice`} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("got %q, want it to name %q", err, want)
 		}

@@ -363,7 +363,7 @@ func TestSeparateClusterIsTold(t *testing.T) {
 	if err := m.Step(now, &Message{From: from, To: self, Body: Invite{Asked: a, Name: "test", Identity: other}}); err != nil {
 		t.Fatal(err)
 	}
-	want := SeparateClusterDetected{By: from, Other: other, Own: 1, Plan: "the other side is the later one and is to join this one"}
+	want := SeparateClusterDetected{By: from, Other: other, Own: 1, Plan: "the other side is newer and should join this one"}
 	if rd := m.Ready(); len(rd.Events) != 1 || rd.Events[0] != Event(want) {
 		t.Errorf("got %+v, want %+v", rd.Events, want)
 	}

@@ -165,27 +165,27 @@ func (m *Machine) mergePlan() (text string, stays bool) {
 	case why != "":
 		return m.otherDataText(why), true
 	case m.cfg.ReportOnly:
-		return "it is left to you: have one side join the other by Node.Yield", true
+		return "automatic merging is disabled: call Node.Yield on one side to make it join the other", true
 	case m.dissolvesAlone():
 		return "this side has no quorum and joins the other", false
 	case m.standing.Identity.Cluster == m.separateCluster.other.Cluster:
-		return "both are branches of one cluster: have one join the other by Node.Yield", true
+		return "both are branches of one cluster: call Node.Yield on one side to make it join the other", true
 	case !m.losesMerge():
-		return "the other side is the later one and is to join this one", false
+		return "the other side is newer and should join this one", false
 	case m.cfg.Durable || m.anyDurable():
-		return "this side is the later one, and holds durable data: have one join the other by Node.Yield", true
+		return "this side is newer but holds durable data: call Node.Yield on one side to make it join the other", true
 	}
-	return fmt.Sprintf("this side is the later one, and joins the other when a majority of it has reached that: %d of %d by now",
+	return fmt.Sprintf("this side is newer and will join the other once a majority of its members can reach it: %d of %d so far",
 		len(m.separateCluster.reached), m.standing.Voters.Len()), false
 }
 
 // otherDataText describes a cluster with other data for the operator.
 func (m *Machine) otherDataText(why string) string {
-	by := "a node has seeds of both"
+	by := "a node has seeds in both"
 	if via := m.separateCluster.via; via.UID != 0 {
-		by = via.Address + " has seeds of both"
+		by = via.Address + " has seeds in both"
 	}
-	return fmt.Sprintf("they keep different data (%s), so both go on and neither joins the other: %s. Correct its list of seeds and start it anew; or give one of the clusters its own name; or give up the data of one by Node.Yield on a node of that one", why, by)
+	return fmt.Sprintf("they hold different data (%s), so both keep running and neither joins the other: %s. Correct that node's seed list and restart it, rename one of the clusters, or abandon one cluster's data by calling Node.Yield on one of its nodes", why, by)
 }
 
 // losesMerge reports whether this is the cluster to dissolve. If only one of the two keeps data,
@@ -286,7 +286,7 @@ func (m *Machine) onDissolveRequest() {
 		sc.requestUntil = m.now.Add(m.cfg.Found)
 		m.probe(sc.contact.Address)
 		m.emit(Waiting{For: []string{sc.contact.Address}, Why: fmt.Sprintf(
-			"this cluster yields if the other says within %v that it has a quorum, and else goes on as it is", m.cfg.Found)})
+			"this cluster yields if the other confirms within %v that it has a quorum; otherwise it continues unchanged", m.cfg.Found)})
 	}
 }
 

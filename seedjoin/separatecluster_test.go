@@ -79,7 +79,7 @@ func TestSeparateClusterTellsBothSizes(t *testing.T) {
 			t.Errorf("%s: got %d events in 30 s, want one every few seconds", tt.name, len(es))
 			continue
 		}
-		if es[0].Size != tt.size || es[0].Own != tt.own || !strings.Contains(es[0].Plan, "left to you") {
+		if es[0].Size != tt.size || es[0].Own != tt.own || !strings.Contains(es[0].Plan, "automatic merging is disabled") {
 			t.Errorf("%s: got %+v, want %d beside %d, healing left to the operator", tt.name, es[0], tt.size, tt.own)
 		}
 	}

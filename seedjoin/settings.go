@@ -58,7 +58,7 @@ func compareSettings(joiner, cluster []Setting) (faults, notes string) {
 		default:
 			rule, text = min(here.Rule, there.Rule), fmt.Sprintf("%s is %q here and %q in the cluster", here.Key, here.Value, there.Value)
 			if announcesNext(cluster, here.Key, here.Value) || announcesNext(joiner, here.Key, there.Value) {
-				rule, text = MayDiffer, text+", of which all members must know by now"
+				rule, text = MayDiffer, text+", and all members must already be prepared for this change"
 			}
 		}
 		switch {

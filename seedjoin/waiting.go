@@ -26,31 +26,31 @@ func (m *Machine) waiting() Waiting {
 		return Waiting{Why: "discovery has found no address yet"}
 	}
 	if c := m.joinTarget(); c != nil {
-		return Waiting{For: []string{c.node.Address}, Why: cmp.Or(m.join.waitReason, "asked to join, no answer yet")}
+		return Waiting{For: []string{c.node.Address}, Why: cmp.Or(m.join.waitReason, "join request sent, no reply yet")}
 	}
 	naming := m.contactAddresses(func(c *contact) bool { return c.reply == replyCluster })
 	if a, _ := m.dataConflict(); a != nil {
-		return Waiting{For: naming, Why: "they are of clusters with different data, and as many seeds of this node are of one as of the other"}
+		return Waiting{For: naming, Why: "this node's seeds are evenly split between clusters with different data"}
 	}
 	if len(naming) > 0 {
-		return Waiting{For: naming, Why: "they name a cluster that cannot let anybody in at the moment"}
+		return Waiting{For: naming, Why: "they report a cluster that cannot currently admit nodes"}
 	}
 	if m.remembersFormer() {
-		return Waiting{For: m.remainingFormerVoters(), Why: "this process was removed from their cluster, and forms no other while they may live: should they be gone for good, restart it"}
+		return Waiting{For: m.remainingFormerVoters(), Why: "this process was removed from their cluster and will not form another while they may be running; if they are permanently gone, restart it"}
 	}
 	if m.mayForm() && m.promise.active(m.now) {
-		return Waiting{For: []string{m.promise.to.Address}, Why: "it is a candidate, too, and has the lower address or asked first: it forms the cluster"}
+		return Waiting{For: []string{m.promise.to.Address}, Why: "that seed will form the cluster, because it is also a candidate and has a lower address or asked first"}
 	}
 	if m.mayForm() && m.unsettled {
-		return Waiting{For: m.otherSeeds(), Why: "the list of seeds still changes, and no cluster is formed on such a list: " + m.replySummary()}
+		return Waiting{For: m.otherSeeds(), Why: "the seed list is still changing, and a cluster is formed only once it is stable: " + m.replySummary()}
 	}
 	if m.mayForm() {
 		votes, total := m.countVotes()
 		return Waiting{For: m.seedsWithoutVote(), Why: fmt.Sprintf(
-			"%s forms a cluster when a majority of the seeds is known to be in no cluster: %d of %d by now, %s", m.whoForms(), votes, total, m.replySummary())}
+			"%s forms a cluster when a majority of the seeds is known to be in no cluster: %d of %d so far, %s", m.whoForms(), votes, total, m.replySummary())}
 	}
 	if m.cfg.Info.NonVoting {
-		return Waiting{For: m.otherSeeds(), Why: "no seed is in a cluster yet, and this node forms none, since it is non-voting; " + m.whoForms() + " must be a voting one: " + m.replySummary()}
+		return Waiting{For: m.otherSeeds(), Why: "no seed is in a cluster yet, and this node cannot form one because it is non-voting; " + m.whoForms() + " must be a voting node: " + m.replySummary()}
 	}
 	return Waiting{For: m.otherSeeds(), Why: "no seed is in a cluster yet, and only " + m.whoForms() + " forms one: " + m.replySummary()}
 }
@@ -97,11 +97,11 @@ func (m *Machine) replySummary() string {
 func (s reply) String() string {
 	return [...]string{
 		noReply:           "has not answered",
-		replyNoCluster:    "knows no cluster",
+		replyNoCluster:    "knows of no cluster",
 		replyNotListening: "refuses the connection",
 		replyForming:      "is in no cluster and promised its vote",
-		replyCluster:      "names a cluster",
-		replyRefused:      "refuses this node, or is none",
-		replyOtherData:    "is of a cluster with other data",
+		replyCluster:      "reports a cluster",
+		replyRefused:      "refuses this node or is not a Pando node",
+		replyOtherData:    "belongs to a cluster with different data",
 	}[s]
 }

@@ -65,7 +65,7 @@ func (e *entities) SendUserMessage(ref *pa.PID, msg any) {
 func (e *entities) start(path string) (name string, err error) {
 	kind, id, _ := strings.Cut(path, "/")
 	if id == "" || len(id) > maxID || !utf8.ValidString(id) {
-		return "", fmt.Errorf("%w: the id of an entity is 1 to %d bytes of UTF-8", actor.ErrBadName, maxID)
+		return "", fmt.Errorf("%w: an entity id must be 1 to %d bytes of UTF-8", actor.ErrBadName, maxID)
 	}
 	if name = "$entity/" + url.PathEscape(path); len(name) > maxID {
 		name = fmt.Sprintf("$entity/%x", sha256.Sum256([]byte(path)))

@@ -50,7 +50,7 @@ func TestFailureMessages(t *testing.T) {
 		want []string // fragments
 	}{
 		{"nothing came", func(_ *Kit, p *Probe[point]) { p.Want(point{1, 2}) },
-			[]string{"Want: nothing came within 3s", "want actortest.point {x:1 y:2}"}},
+			[]string{"Want: no message arrived within 3s", "want actortest.point {x:1 y:2}"}},
 		{"another message", func(_ *Kit, p *Probe[point]) {
 			p.Ref().Tell(point{1, 3})
 			p.Ref().Tell(point{4, 4})
@@ -63,7 +63,7 @@ func TestFailureMessages(t *testing.T) {
 		{"the reason is a failure", func(k *Kit, p *Probe[point]) {
 			Spawn(k, broken).Tell("print")
 			p.Next()
-		}, []string{"Next: nothing came within 3s", `failure of pando://test@/$`, `at "print": out of ink`}},
+		}, []string{"Next: no message arrived within 3s", `pando://test@/$`, `failed while handling "print": out of ink`}},
 		{"the reason is a dead letter", func(k *Kit, p *Probe[point]) {
 			gone := Spawn(k, broken)
 			k.Stop(gone)
@@ -77,15 +77,15 @@ func TestFailureMessages(t *testing.T) {
 		{"not all", func(_ *Kit, p *Probe[point]) {
 			p.Ref().Tell(point{1, 1})
 			p.WantAll(point{2, 2}, point{1, 1})
-		}, []string{"WantAll: 1 of 2 came", "want also\n\t1: actortest.point {x:2 y:2}"}},
+		}, []string{"WantAll: received 1 of 2 messages", "missing\n\t1: actortest.point {x:2 y:2}"}},
 		{"another than all", func(_ *Kit, p *Probe[point]) {
 			p.Ref().Tell(point{3, 3})
 			p.WantAll(point{2, 2}, point{1, 1})
 		}, []string{"WantAll: got actortest.point {x:3 y:3}", "want one of\n\t1: actortest.point {x:2 y:2}"}},
 		{"lives on", func(k *Kit, p *Probe[point]) { p.WantTerminated(Spawn(k, broken)) },
-			[]string{"WantTerminated: pando://test@/$", "lives on after 3s"}},
+			[]string{"WantTerminated: pando://test@/$", "is still running after 3s"}},
 		{"nobody to watch", func(_ *Kit, p *Probe[point]) { p.WantTerminated(actor.Ref[int]{}) },
-			[]string{"the zero Ref is nobody"}},
+			[]string{"cannot watch the zero Ref"}},
 		{"an entity to watch", func(k *Kit, p *Probe[point]) { p.Watch(actor.EntityRef[int](k.System(), "room", "go")) },
 			[]string{"pando://test/room/go is an entity"}},
 		{"no answer", func(k *Kit, p *Probe[point]) { Ask[int](k, p.Ref().With(point{})) },
@@ -158,7 +158,7 @@ func TestBlockedActorIsReported(t *testing.T) {
 		k.Settle()
 		got := &reporting{TB: k.TB}
 		(&Kit{TB: got, sys: k.sys}).close()
-		if !strings.Contains(got.text, "an actor blocks for ever") {
+		if !strings.Contains(got.text, "an actor is blocked") {
 			k.Errorf("close reports %q", got.text)
 		}
 		close(free)

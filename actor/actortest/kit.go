@@ -90,7 +90,7 @@ func (k *Kit) close() {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
 	if err := k.sys.Close(ctx); err != nil {
-		k.Errorf("actortest: an actor blocks for ever: its system did not stop within %v: %v", closeTimeout, err)
+		k.Errorf("actortest: an actor is blocked: the system did not stop within %v: %v", closeTimeout, err)
 	}
 }
 

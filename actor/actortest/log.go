@@ -45,7 +45,7 @@ func (l *eventLog) faults() []*actor.Fault {
 func (l *eventLog) hints() string {
 	var b strings.Builder
 	for _, f := range l.faults() {
-		fmt.Fprintf(&b, "\nfailure of %s at %s: %v", f.Ref, formatMessage(f.Message), f.Err)
+		fmt.Fprintf(&b, "\n%s failed while handling %s: %v", f.Ref, formatMessage(f.Message), f.Err)
 	}
 	for _, d := range l.deadLetters() {
 		fmt.Fprintf(&b, "\ndead letter %s: %v", formatMessage(d.Message), d.Reason)

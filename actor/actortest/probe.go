@@ -43,10 +43,10 @@ func (p *Probe[M]) Want(m M) {
 	p.k.Helper()
 	got, ok := p.receive()
 	if !ok {
-		p.k.Fatalf("Want: nothing came within %v\nwant %s%s", Patience, formatMessage(m), p.k.log.hints())
+		p.k.Fatalf("Want: no message arrived within %v\nwant %s%s", Patience, formatMessage(m), p.k.log.hints())
 	}
 	if diff := cmp.Diff(m, got, p.cmp); diff != "" {
-		p.k.Fatalf("Want: got another message (-want +got):\n%s%s", diff, p.formatQueued())
+		p.k.Fatalf("Want: unexpected message (-want +got):\n%s%s", diff, p.formatQueued())
 	}
 }
 
@@ -58,7 +58,7 @@ func (p *Probe[M]) WantAll(ms ...M) {
 	for len(missing) > 0 {
 		got, ok := p.receive()
 		if !ok {
-			p.k.Fatalf("WantAll: %d of %d came, nothing more within %v\nwant also%s%s",
+			p.k.Fatalf("WantAll: received %d of %d messages, then none within %v\nmissing%s%s",
 				len(ms)-len(missing), len(ms), Patience, formatList(missing), p.k.log.hints())
 		}
 		i := slices.IndexFunc(missing, func(want M) bool { return cmp.Equal(want, got, p.cmp) })
@@ -74,7 +74,7 @@ func (p *Probe[M]) Next() M {
 	p.k.Helper()
 	m, ok := p.receive()
 	if !ok {
-		p.k.Fatalf("Next: nothing came within %v%s", Patience, p.k.log.hints())
+		p.k.Fatalf("Next: no message arrived within %v%s", Patience, p.k.log.hints())
 	}
 	return m
 }
@@ -97,9 +97,9 @@ func (p *Probe[M]) Watch(who actor.Addressable) {
 	p.k.Helper()
 	switch pid := who.PID(); {
 	case pid == nil:
-		p.k.Fatalf("Watch: the zero Ref is nobody")
+		p.k.Fatalf("Watch: cannot watch the zero Ref")
 	case pid.Address == actor.EntityAddress:
-		p.k.Fatalf("Watch: %s is an entity, which has no end", refText(who))
+		p.k.Fatalf("Watch: %s is an entity, which cannot be watched", refText(who))
 	}
 	p.in.addWatch(refText(who))
 	actor.RefOf[any](p.k.sys, p.ref.PID()).Tell(watch{who})
@@ -116,7 +116,7 @@ func (p *Probe[M]) WantTerminated(who actor.Addressable) actor.Gone {
 	}
 	var gone actor.Gone
 	if !p.in.await(expectTimeout, func() (ok bool) { gone, ok = p.in.popGone(refText(who)); return ok }) {
-		p.k.Fatalf("WantTerminated: %s lives on after %v%s", refText(who), Patience, p.formatQueued())
+		p.k.Fatalf("WantTerminated: %s is still running after %v%s", refText(who), Patience, p.formatQueued())
 	}
 	return gone
 }

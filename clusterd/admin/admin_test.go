@@ -336,7 +336,7 @@ func TestWhyANodeIsNotIn(t *testing.T) {
 		want []string
 	}{
 		{clusterd.Config{Settings: map[string]string{"color": "blue"}}, []string{"refused by n", `color is "blue" here and "red" in the cluster`}},
-		{clusterd.Config{Name: "other"}, []string{"refused by n", "give both the same name"}},
+		{clusterd.Config{Name: "other"}, []string{"refused by n", "use the same cluster name on both"}},
 		{clusterd.Config{Seeds: []string{"n9:1", "n8:1"}}, []string{"not up yet", "only the first seed forms one"}},
 	}
 	clustertest.Run(t, 2, func(i int) clusterd.Config {

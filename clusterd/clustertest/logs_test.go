@@ -88,7 +88,7 @@ func TestLogs(t *testing.T) {
 		return fmt.Sprintf("WARN member removed without leaving node=n%d:1 member=n%d:1 status=removed cause=unreachable", by, member)
 	}
 	const pauses = "WARN no contact with a quorum: what is hosted here pauses node=n%d:1"
-	const waits = `WARN waiting node=n%d:1 for=n3:1, n4:1, n5:1 why=this node reaches no quorum of its cluster, and decides nothing until it does`
+	const waits = `WARN waiting node=n%d:1 for=n3:1, n4:1, n5:1 why=this node cannot reach a quorum of its cluster and makes no decisions until it can`
 	const back = "WARN removed from the cluster; joining again under a new UID node=n%d:1 cause=unreachable"
 	for _, tt := range []struct {
 		name  string

@@ -28,10 +28,10 @@ func TestWhyANodeDoesNotComeUp(t *testing.T) {
 		remedy string
 	}{
 		{"not the first seed", clusterd.Config{Seeds: []string{"n9:1", "n8:1"}}, "only the first seed forms one", "start the first seed"},
-		{"another name", clusterd.Config{Name: "other"}, `belongs to cluster "test"`, "give both the same name"},
+		{"another name", clusterd.Config{Name: "other"}, `belongs to cluster "test"`, "use the same cluster name on both"},
 		{"other settings", clusterd.Config{Settings: map[string]string{"color": "blue"}}, `color is "blue" here and "red" in the cluster`, "make them equal"},
-		{"an address twice", clusterd.Config{Advertise: "n2:1"}, "another node answers at n2:1", "advertise another address"},
-		{"another secret", clusterd.Config{JoinSecrets: []string{strings.ToUpper(secret)}}, "join secret", "give both the same"},
+		{"an address twice", clusterd.Config{Advertise: "n2:1"}, "another node is running at n2:1", "advertise a different address"},
+		{"another secret", clusterd.Config{JoinSecrets: []string{strings.ToUpper(secret)}}, "join secret", "configure the same secret"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			clustertest.Run(t, 2, func(i int) clusterd.Config {

@@ -69,7 +69,7 @@ func TestYield(t *testing.T) {
 			run(t, 4, config, func(k kit) {
 				k.put(stays, "a", "stays")
 				k.put(goes, "a", "goes")
-				k.Add() // it has seeds of both
+				k.Add() // it has seeds in both
 				time.Sleep(10 * time.Second)
 				if err := k.Node(5).Yield(k.T.Context()); err != nil {
 					k.T.Fatal(err)
@@ -170,7 +170,7 @@ func (k kit) keepApart() {
 
 // yieldToFirst has the cluster of nodes 2 to 4 yield to that of node 1, through a fifth node.
 func (k kit) yieldToFirst() {
-	k.Add() // it has seeds of both
+	k.Add() // it has seeds in both
 	time.Sleep(10 * time.Second)
 	if err := k.Node(5).Yield(k.T.Context()); err != nil {
 		k.T.Fatal(err)
@@ -284,7 +284,7 @@ func TestRejoinAfterYield(t *testing.T) {
 func TestSecondYield(t *testing.T) {
 	withNoHost(t, []int{6}, func(k kit) {
 		k.Add() // a cluster of its own
-		k.Add() // it has seeds of both
+		k.Add() // it has seeds in both
 		time.Sleep(10 * time.Second)
 		if err := k.Node(7).Yield(k.T.Context()); err != nil {
 			k.T.Fatal(err)
@@ -313,7 +313,7 @@ func TestYieldToARingNewerThanItsView(t *testing.T) {
 	run(t, 4, config, func(k kit) {
 		k.put(1, "a", "stays")
 		k.put(3, "a", "goes")
-		k.Add() // it has seeds of both
+		k.Add() // it has seeds in both
 		time.Sleep(10 * time.Second)
 		k.Slow(1, 2, 10*time.Millisecond) // the next view takes a while
 		ctx, cancel := context.WithCancel(k.T.Context())

@@ -43,7 +43,7 @@ func TestSystemClustersStayApart(t *testing.T) {
 			}
 			both.Says(upTime, "level=ERROR", "of the same name") // it joins neither; or one, where a seed of the other answers late
 			for _, g := range sides {                            // order: each is for itself
-				g.nodes[0].Says(upTime, "level=ERROR", "another cluster of the same name", ports[0]+" has seeds of both")
+				g.nodes[0].Says(upTime, "level=ERROR", "another cluster of the same name", ports[0]+" has seeds in both")
 			}
 		})
 	}

@@ -184,7 +184,7 @@ func (b *consumer[M]) Receive(c *actor.Context[any], m any) error {
 		b.flush()
 		return nil
 	default:
-		c.System().DeadLetter(c.Self().PID(), nil, m, fmt.Errorf("%w: a reliable consumer accepts what its producers send, not %T", actor.ErrMessageType, m))
+		c.System().DeadLetter(c.Self().PID(), nil, m, fmt.Errorf("%w: a reliable consumer accepts only messages from producers, not %T", actor.ErrMessageType, m))
 		return nil
 	}
 	b.scheduleAcks(c)
@@ -197,7 +197,7 @@ func (b *consumer[M]) handleLetter(c *actor.Context[any], l *reliablepb.Letter) 
 		replyTo = actor.RefOf[any](c.System(), sender).String()
 	}
 	if len(l.Producer) > maxText || !b.rememberAckTarget(c, l.Producer, replyTo) {
-		b.logRefused(c, l.Producer, errors.New("there is no ref to answer to"))
+		b.logRefused(c, l.Producer, errors.New("message has no reply address"))
 		return nil
 	}
 	if !b.sawStartMarker {
@@ -277,7 +277,7 @@ func (b *consumer[M]) stayActiveWhileHolding(c *actor.Context[any]) {
 // not fill the log.
 func (b *consumer[M]) logRefused(c *actor.Context[any], producer string, reason error) {
 	if b.refused++; b.refused&(b.refused-1) == 0 {
-		c.Log().Warn("letter refused", "producer", clip(producer), "reason", reason, "count", b.refused)
+		c.Log().Warn("reliable consumer rejected a message", "producer", clip(producer), "reason", reason, "count", b.refused)
 	}
 }
 

@@ -135,7 +135,7 @@ func TestQueueBehindItsConsumer(t *testing.T) {
 		k.Advance(time.Minute)
 		must(sys.Close(k.Context()))
 		wantBook(k, b, numbers(1, 6)...)
-		for _, line := range []string{"torn record dropped", "queue behind its consumer"} {
+		for _, line := range []string{"dropped an incomplete record at the end of the queue", "queue is behind its consumer"} {
 			if n := strings.Count(log.String(), line); n != 1 {
 				k.Errorf("got %q %d times, want once", line, n)
 			}

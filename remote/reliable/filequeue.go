@@ -105,7 +105,7 @@ func (q *FileQueue) Append(seq uint64, message []byte) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if seq != q.last+1 {
-		return fmt.Errorf("reliable: %s: message %d appended, next is %d: do two producers share the queue?", q.Path, seq, q.last+1)
+		return fmt.Errorf("reliable: %s: appended message %d, want %d; check that two producers do not share the queue", q.Path, seq, q.last+1)
 	}
 	if q.needsRewrite {
 		if err := q.compact(0); err != nil {
@@ -230,7 +230,7 @@ func (q *FileQueue) load() (*MemoryQueue, error) {
 		case kind == queueConfirmed:
 			err = all.Confirm(number)
 		default:
-			err = fmt.Errorf("a record of sort %d", kind)
+			err = fmt.Errorf("unexpected record type %d", kind)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("reliable: %s is damaged at byte %d: %w", q.Path, at, err)
@@ -238,7 +238,7 @@ func (q *FileQueue) load() (*MemoryQueue, error) {
 		at += size
 	}
 	if all.state.Stream == 0 {
-		return nil, fmt.Errorf("reliable: %s is damaged, or no queue", q.Path)
+		return nil, fmt.Errorf("reliable: %s is damaged or is not a queue file", q.Path)
 	}
 	// A torn write is the last one, and lacks its end or whole sectors. Nobody was told of it.
 	rest := data[at:]

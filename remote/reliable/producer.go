@@ -136,7 +136,7 @@ func (p *Producer[M]) TrySend(m M) error {
 //
 // It returns ErrClosed, or ErrFull if Config.Buffer calls are already waiting.
 func WhenRoom[M proto.Message, A any](p *Producer[M], to actor.Ref[A], m A) error {
-	return p.wrapErr("wait for room", p.permits.whenAvailable(func() { to.Tell(m) }))
+	return p.wrapErr("wait for capacity", p.permits.whenAvailable(func() { to.Tell(m) }))
 }
 
 // Flush waits until all earlier messages are confirmed. It returns ctx's error, ErrClosed, or

@@ -48,7 +48,7 @@ func (o *toldOffer) UnwrapMessage() (to, from *pa.PID, msg any) {
 type outcome struct{ err error }
 
 // errRestarts tells a call of Flush to ask the next incarnation.
-var errRestarts = errors.New("reliable: the producer restarts")
+var errRestarts = errors.New("reliable: the producer is restarting")
 
 // maxFlushes is how many calls of Flush may wait at a time.
 const maxFlushes = 1024
@@ -101,7 +101,7 @@ func (b *producer) Started(c *actor.Context[any]) error {
 		b.state = &s
 	}
 	if b.state.Dropped > 0 {
-		c.Log().Warn("torn record dropped", "producer", b.id, "bytes", b.state.Dropped, "after", b.state.last())
+		c.Log().Warn("dropped an incomplete record at the end of the queue", "producer", b.id, "bytes", b.state.Dropped, "after", b.state.last())
 	}
 	b.self = c.Self().String()
 	b.initCore(c, b.state)
@@ -148,7 +148,7 @@ func (b *producer) Receive(c *actor.Context[any], m any) error {
 	case *reliablepb.Ack:
 		if err := b.core.Ack(time.Now(), m); errors.Is(err, flow.ErrQueueBehind) && !b.loggedBehind {
 			b.loggedBehind = true
-			c.Log().Error("queue behind its consumer", "producer", b.id, "err", err)
+			c.Log().Error("queue is behind its consumer", "producer", b.id, "err", err)
 		} else if err != nil {
 			c.Log().Debug("ack ignored", "reason", err)
 		}
@@ -261,7 +261,7 @@ func (b *producer) remove(text string) (actor.Ref[any], bool) {
 // Terminated takes out a worker that is no more.
 func (b *producer) Terminated(c *actor.Context[any], who actor.Gone) error {
 	if _, ok := b.remove(who.Ref); ok {
-		c.Log().Warn("a worker is gone, its messages go to others", "worker", who.Ref)
+		c.Log().Warn("worker terminated; reassigning its messages", "worker", who.Ref)
 	}
 	b.handleReady(c)
 	return nil

@@ -99,7 +99,7 @@ func (q *MemoryQueue) Append(seq uint64, message []byte) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if want := q.state.last() + 1; seq != want {
-		return fmt.Errorf("reliable: message %d appended, next is %d", seq, want)
+		return fmt.Errorf("reliable: appended message %d, want %d", seq, want)
 	}
 	q.state.Unconfirmed = append(q.state.Unconfirmed, message)
 	return nil
@@ -114,7 +114,7 @@ func (q *MemoryQueue) Confirm(seq uint64) error {
 	}
 	n := seq - q.state.Confirmed
 	if n > uint64(len(q.state.Unconfirmed)) {
-		return fmt.Errorf("reliable: message %d confirmed, which was not appended", seq)
+		return fmt.Errorf("reliable: cannot confirm message %d, which was not appended", seq)
 	}
 	clear(q.state.Unconfirmed[:n])
 	q.state.Unconfirmed, q.state.Confirmed = q.state.Unconfirmed[n:], seq

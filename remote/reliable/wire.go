@@ -29,7 +29,7 @@ func unpack[M proto.Message](b []byte) (none M, _ error) {
 	}
 	m, ok := got.(M)
 	if !ok {
-		return none, fmt.Errorf("reliable: this consumer takes %T, not %s", none, a.MessageName())
+		return none, fmt.Errorf("reliable: this consumer accepts %T, not %s", none, a.MessageName())
 	}
 	return m, nil
 }

@@ -107,7 +107,7 @@ func (w *watcher) poll(ctx context.Context) time.Duration {
 	case err != nil:
 		return w.handleError(err)
 	case w.failures > 0:
-		w.cfg.Logger.Info("discovery works again", "contacts", len(found))
+		w.cfg.Logger.Info("discovery recovered", "contacts", len(found))
 		w.failures, w.lastError, w.since = 0, "", time.Now()
 		w.cfg.Failed(nil)
 	}
@@ -133,7 +133,7 @@ func (w *watcher) discover(ctx context.Context) (_ []string, err error) {
 	}
 	normalized, dropped, err := normalize(list)
 	if dropped > 0 {
-		w.cfg.Logger.Warn("discovery found more contact points than are used", "used", len(normalized), "dropped", dropped)
+		w.cfg.Logger.Warn("discovery found too many contact points; ignoring the excess", "used", len(normalized), "dropped", dropped)
 	}
 	return normalized, err
 }
@@ -161,7 +161,7 @@ var localPort = regexp.MustCompile(`:\d+->`)
 func (w *watcher) handleError(err error) time.Duration {
 	if text := localPort.ReplaceAllString(err.Error(), "->"); text != w.lastError {
 		w.lastError = text
-		w.cfg.Logger.Warn("discovery failed; the last list stays", "error", err, "contacts", len(w.current.Addresses))
+		w.cfg.Logger.Warn("discovery failed; keeping the previous list", "error", err, "contacts", len(w.current.Addresses))
 		w.cfg.Failed(err)
 	}
 	first := min(w.cfg.Backoff, maxBackoff) // or the shift overflows

@@ -99,7 +99,7 @@ func TestMismatchedConfigIsRefused(t *testing.T) {
 }
 
 // TestClustersWithDataStayApart: two clusters of one name that keep data hear of each
-// other through a node that has seeds of both, whichever has the lower addresses.
+// other through a node that has seeds in both, whichever has the lower addresses.
 // Neither gives way, and nodes that start again with seeds of both find their own.
 func TestClustersWithDataStayApart(t *testing.T) {
 	for _, hosts := range [][2]string{{"a", "z"}, {"z", "a"}}[:race.Less(2, 1)] {

@@ -56,7 +56,7 @@ func (c *Conn) handleFrame(k kind, n int, body []byte) error {
 	switch k {
 	case kindData:
 		if c.in.Len()+c.consumed+n > window {
-			return wire.Malformed("tunnel: more was sent than there is room for")
+			return wire.Malformed("tunnel: peer exceeded the flow control window")
 		}
 		c.in.Write(body)
 	case kindRoom:
@@ -64,7 +64,7 @@ func (c *Conn) handleFrame(k kind, n int, body []byte) error {
 	case kindEnd:
 		c.peerClosed = true
 	default:
-		return wire.Malformed("tunnel: frame of kind %d", k)
+		return wire.Malformed("tunnel: unknown frame kind %d", k)
 	}
 	return nil
 }

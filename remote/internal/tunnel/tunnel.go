@@ -165,7 +165,7 @@ func (t *Tunnel) find(id uint32, k kind) (*Conn, error) {
 	case t.accepted <- c:
 		return c, nil
 	default:
-		return nil, wire.Malformed("tunnel: more connections than are accepted")
+		return nil, wire.Malformed("tunnel: accept backlog exceeded")
 	}
 }
 

@@ -43,7 +43,7 @@ func ParseControl(body []byte) (c Control, err error) {
 		body = body[n:]
 	}
 	if !utf8.Valid(c.Service) {
-		return c, Malformed("%v: the service is no UTF-8", KindControl)
+		return c, Malformed("%v: service name is not UTF-8", KindControl)
 	}
 	return c, nil
 }

@@ -19,7 +19,7 @@ func Describe(k Kind, body []byte) string {
 	}
 	m := known.body.ProtoReflect().New().Interface()
 	if err := proto.Unmarshal(body, m); err != nil {
-		return fmt.Sprintf("%d bytes that are no %v", len(body), k)
+		return fmt.Sprintf("%d bytes that are not a valid %v", len(body), k)
 	}
 	shorten(m.ProtoReflect())
 	return prototext.MarshalOptions{}.Format(m)

@@ -401,7 +401,7 @@ func (h *Head) setHeader(b []byte) error {
 		return nil
 	}
 	if len(h.Headers) >= MaxHeaders || h.headerBytes()+len(key)+len(value) > MaxHeaderBytes {
-		return Malformed("more than %d headers or %d bytes of them", MaxHeaders, MaxHeaderBytes)
+		return Malformed("headers exceed %d entries or %d bytes", MaxHeaders, MaxHeaderBytes)
 	}
 	if h.Headers == nil {
 		h.Headers = make(map[string]string)

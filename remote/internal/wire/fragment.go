@@ -102,9 +102,9 @@ func (p *Reassembler) Add(f Fragment, limit, total int) (envelope []byte, err er
 	case t == nil && f.Size > uint64(limit):
 		return nil, Malformed("envelope of %d bytes, limit %d", f.Size, limit)
 	case t == nil && (p.bytes+f.Size > uint64(total) || len(p.transfers) >= MaxTransfers):
-		return nil, Malformed("more than %d envelopes or %d bytes of them have begun", MaxTransfers, total)
+		return nil, Malformed("incomplete envelopes exceed %d entries or %d bytes", MaxTransfers, total)
 	case t != nil && f.Size != t.size:
-		return nil, Malformed("fragment of an envelope of %d bytes, which had %d before", f.Size, t.size)
+		return nil, Malformed("fragment declares an envelope of %d bytes, but earlier fragments declared %d", f.Size, t.size)
 	case t != nil && uint64(len(t.data)+len(f.Data)) > t.size:
 		return nil, Malformed("fragments of more than %d bytes", t.size)
 	case t == nil:

@@ -100,7 +100,7 @@ func TestGoldenFramesAreRead(t *testing.T) {
 		if err != nil || k != g.kind || !bytes.Equal(body, g.frame[wire.HeadLen:]) {
 			t.Errorf("%v: got %v, %x, %v", g.kind, k, body, err)
 		}
-		if s := wire.Describe(k, body); strings.Contains(s, "bytes that are no") || strings.HasPrefix(k.String(), "kind(") {
+		if s := wire.Describe(k, body); strings.Contains(s, "bytes that are not a valid") || strings.HasPrefix(k.String(), "kind(") {
 			t.Errorf("%v: got %q", g.kind, s)
 		}
 	}

@@ -48,7 +48,7 @@ func CheckAddress(address string) bool {
 // expect reads a frame that must be of the kind want.
 func expect[T any, M message[T]](want, kind Kind, body []byte) (M, error) {
 	if kind != want {
-		return nil, Malformed("%v in place of a %v", kind, want)
+		return nil, Malformed("got %v, want %v", kind, want)
 	}
 	return Unmarshal[T, M](kind, body)
 }

@@ -53,7 +53,7 @@ func (r *Reader) Magic() error {
 		return err
 	}
 	if got[0] == 0x16 && got[1] == 3 { // the head of a TLS record
-		return Malformed("the caller speaks TLS and this node plain text; give both TLS or neither")
+		return Malformed("the dialing node uses TLS but this node uses plaintext; enable TLS on both nodes or on neither")
 	}
 	if string(got) != Magic {
 		return Malformed("not a Pando connection: it begins with %q", got)

@@ -39,7 +39,7 @@ func (p Pod) Server() (*url.URL, error) {
 	if api == "" {
 		host, port := os.Getenv("KUBERNETES_SERVICE_HOST"), os.Getenv("KUBERNETES_SERVICE_PORT")
 		if host == "" || port == "" {
-			return nil, errors.New("not in a pod (KUBERNETES_SERVICE_HOST is not set): to ask an API server from elsewhere set API and Account")
+			return nil, errors.New("not in a pod (KUBERNETES_SERVICE_HOST is not set): set API and Account to reach an API server from outside")
 		}
 		api = "https://" + net.JoinHostPort(host, port)
 	}
@@ -55,7 +55,7 @@ func (p Pod) Server() (*url.URL, error) {
 func (p Pod) Secret(name string) (string, error) {
 	text, err := os.ReadFile(filepath.Join(cmp.Or(p.Account, Account), name))
 	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("%w: a pod has it unless automountServiceAccountToken is false", err)
+		err = fmt.Errorf("%w: check that automountServiceAccountToken is not false", err)
 	}
 	if err != nil {
 		return "", fmt.Errorf("service account: %w", err)
@@ -76,7 +76,7 @@ const idleTimeout = 90 * time.Second
 func Client(ca string) (*http.Client, error) {
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM([]byte(ca)) {
-		return nil, errors.New("ca.crt holds no certificate")
+		return nil, errors.New("ca.crt contains no certificate")
 	}
 	return &http.Client{
 		Transport: &http.Transport{
@@ -92,7 +92,7 @@ func Client(ca string) (*http.Client, error) {
 func Refusal(status string, body []byte) error {
 	var s struct{ Message string }
 	if json.Unmarshal(body, &s) != nil || s.Message == "" {
-		return fmt.Errorf("the API server answers %s", status)
+		return fmt.Errorf("the API server returned %s", status)
 	}
-	return fmt.Errorf("the API server answers %s: %.300s", status, s.Message)
+	return fmt.Errorf("the API server returned %s: %.300s", status, s.Message)
 }

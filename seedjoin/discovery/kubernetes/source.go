@@ -69,7 +69,7 @@ func (s *Source) Discover(ctx context.Context) ([]string, error) {
 func (s *Source) listURL() (*url.URL, error) {
 	u, err := s.pod().Server()
 	if err != nil {
-		return nil, fmt.Errorf("%w: kubernetes: %w; without Kubernetes, Seeds takes the place of Discovery", discovery.ErrConfig, err)
+		return nil, fmt.Errorf("%w: kubernetes: %w; outside Kubernetes, use Seeds instead of Discovery", discovery.ErrConfig, err)
 	}
 	namespace := s.Namespace
 	if namespace == "" {

@@ -16,7 +16,7 @@ import (
 var ErrTooManyProducers = errors.New("flow: too many producers")
 
 // ErrStale means that a letter comes from a former incarnation of its producer.
-var ErrStale = errors.New("flow: a former incarnation of the producer")
+var ErrStale = errors.New("flow: message from a previous incarnation of the producer")
 
 // Limits of a consumer.
 type Limits struct {

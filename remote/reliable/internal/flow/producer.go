@@ -10,7 +10,7 @@ import (
 
 // ErrQueueBehind is Ack's error if the consumer has a number that was never sent. The queue has lost its
 // end or is an older copy, so that consumer mistakes new messages for duplicates.
-var ErrQueueBehind = errors.New("flow: the consumer has more than was sent")
+var ErrQueueBehind = errors.New("flow: the consumer acknowledged more than was sent")
 
 // Timing of a producer.
 type Timing struct {
