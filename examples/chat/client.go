@@ -144,9 +144,9 @@ func (c *client) run(ctx context.Context) error {
 		case errors.Is(err, errRefused):
 			return err
 		case connected:
-			c.note(fmt.Sprintf("lost %s (%s); connecting again", address, closeText(err)))
+			c.note(fmt.Sprintf("lost connection to %s (%s); reconnecting", address, closeText(err)))
 		case !down:
-			c.note(fmt.Sprintf("%s does not answer; trying on", address))
+			c.note(fmt.Sprintf("%s is not responding; retrying", address))
 		}
 		c.addresses = append(c.addresses[1:], address) // round robin
 	}

@@ -19,16 +19,16 @@ import (
 	"github.com/pando-go/pando/examples/internal/endpoint"
 )
 
-const joinAbout = `chat join chats in the terminal, through any node of a cluster. When that node
-dies, it goes on through another one.
+const joinAbout = `chat join is a terminal client. It connects to any node of a cluster, and
+reconnects to another node if that one fails.
 
 Examples:
   chat join -http 127.0.0.1:8083 -room go -user ada
   echo "build is green" | chat join -http 127.0.0.1:8081 -room builds -user ci
 
-Through a pipe it says each line that it reads and prints each line of the
-room as "user: text"; at the end of its input it ends, once the room has all
-of it. Exit code 0 means that nothing was lost.
+If standard input is a pipe, it sends each input line and prints the room's
+lines as "user: text". It exits when the room has received all of the input.
+Exit code 0 means that nothing was lost.
 `
 
 // ackTimeout is how long joinPipe waits for acknowledgements after its input ends.
@@ -62,9 +62,9 @@ func joinMain(args []string, errs io.Writer) error {
 func parseJoin(args []string, w io.Writer) (joinConfig, error) {
 	var cfg joinConfig
 	f := cli.Flags("chat join", joinAbout, w)
-	f.StringVar(&cfg.http, "http", "127.0.0.1:8081", "`address` of any node's page")
+	f.StringVar(&cfg.http, "http", "127.0.0.1:8081", "HTTP `address` of any node")
 	f.StringVar(&cfg.room, "room", "grove", "`name` of the room")
-	f.StringVar(&cfg.user, "user", loginName(), "`name` that the others see")
+	f.StringVar(&cfg.user, "user", loginName(), "user `name` shown to others")
 	if err := cli.Parse(f, args); err != nil {
 		return cfg, err
 	}
@@ -161,7 +161,7 @@ func frameText(f frame) (text string, ok bool) {
 	case "gap":
 		return "* some lines are missing here", true
 	case "reset":
-		return "* the room lost some lines with its node, and goes on without them", true
+		return "* the room lost some lines when its node failed", true
 	case "error":
 		return "* " + printable(f.Text), true
 	}

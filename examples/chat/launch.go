@@ -15,16 +15,16 @@ import (
 	"github.com/pando-go/pando/examples/internal/launcher"
 )
 
-const launchAbout = `chat starts a whole cluster of three nodes on this machine: a first seed, a
-seed and an ordinary node, each a process of its own. Ctrl-C stops them.
+const launchAbout = `chat starts a cluster of three nodes on this machine: a first seed, a
+seed and an ordinary node, each in its own process. Ctrl-C stops them.
 
 Examples:
-  chat                                           on the ports 7001-7003 and 8081-8083
+  chat                                           uses ports 7001-7003 and 8081-8083
   chat -listen 127.0.0.1:9001 -http 127.0.0.1:9081
   chat join -http 127.0.0.1:8083 -room go -user ada
   chat node -h                                   runs one node of a cluster
 
-Commands: node, join; none starts the cluster.
+Commands: node, join. Without a command, chat starts the cluster.
 `
 
 // launchConfig holds the launcher's flags. The addresses are those of the first node.
@@ -56,9 +56,9 @@ func launchMain(args []string, out, errs io.Writer) error {
 func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 	var cfg launchConfig
 	f := cli.Flags("chat", launchAbout, w)
-	f.StringVar(&cfg.listen, "listen", "127.0.0.1:7001", "`address` of the first node for the others; the next nodes take the next ports")
-	f.StringVar(&cfg.http, "http", "127.0.0.1:8081", "`address` of the first node's page; the next nodes take the next ports")
-	f.StringVar(&cfg.admin, "admin", "", adminflag.Usage+"; the next nodes take the next ports")
+	f.StringVar(&cfg.listen, "listen", "127.0.0.1:7001", "cluster `address` of the first node; the other nodes use consecutive ports")
+	f.StringVar(&cfg.http, "http", "127.0.0.1:8081", "HTTP `address` of the first node; the other nodes use consecutive ports")
+	f.StringVar(&cfg.admin, "admin", "", adminflag.Usage+"; the other nodes use consecutive ports")
 	f.StringVar(&cfg.name, "name", "chat", "`name` of the cluster")
 	f.BoolVar(&cfg.verbose, "v", false, "show the nodes' own logs")
 	if err := cli.Parse(f, args); err != nil {

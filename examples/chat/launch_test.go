@@ -106,7 +106,7 @@ func TestPortTaken(t *testing.T) {
 		{"for pandoctl", nodeSpec{"seed", "127.0.0.1:0", "127.0.0.1:0", address}, "-admin"},
 	} {
 		err := checkPorts([]nodeSpec{c.p})
-		if err == nil || !strings.Contains(err.Error(), address+" is taken") || !strings.Contains(err.Error(), c.want) {
+		if err == nil || !strings.Contains(err.Error(), address+" is in use") || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want that %s is taken and %s", c.name, err, address, c.want)
 		}
 	}

@@ -1,18 +1,16 @@
-// Chat is the sample of Pando: a chat whose rooms are actors, placed in a
-// cluster of equal nodes. A user connects to any node, and everybody in a room
-// sees the same lines in the same order.
+// Chat is a sample chat server whose rooms are actors distributed over a Pando cluster. Users can
+// connect to any node, and everyone in a room sees the same lines in the same order.
 //
-//	chat         starts a whole cluster of three processes on this machine
+//	chat         starts a cluster of three processes on this machine
 //	chat node    runs one node
 //	chat join    chats in the terminal
 //
-// Each has -h. examples/chat/README.md tells how it is built, what it promises and what
-// it does not.
+// Run any command with -h for its flags. examples/chat/README.md describes the design, guarantees
+// and limits.
 //
-// The parts: room.go is the actor that holds a room, session.go the actor that
-// holds one user's connection; ws.go, events.go and members.go are what a page
-// talks to, static/ is the page; node.go, launch.go and join.go are the three
-// commands.
+// room.go implements the room actor, and session.go the actor for one user's connection. ws.go,
+// events.go and members.go serve the web page in static/. node.go, launch.go and join.go implement
+// the three commands.
 package main
 
 import (
@@ -36,7 +34,7 @@ func run(args []string) int {
 	case "help":
 		err = launchMain([]string{"-h"}, os.Stdout, os.Stderr)
 	default:
-		err = cli.Usagef("there is no command %q: it is node, join or none; try -h", name)
+		err = cli.Usagef("unknown command %q: want node, join or no command; try -h", name)
 	}
 	return cli.Report("chat", err, os.Stderr)
 }

@@ -19,7 +19,7 @@ const (
 func checkName(what, name string) error {
 	switch n := utf8.RuneCountInString(name); {
 	case name == "":
-		return fmt.Errorf("%s is missing: give it a name of 1 to %d characters", what, nameMax)
+		return fmt.Errorf("%s is missing: specify a name of 1 to %d characters", what, nameMax)
 	case !utf8.ValidString(name):
 		return fmt.Errorf("%s is not valid UTF-8", what)
 	case n > nameMax:
@@ -43,7 +43,7 @@ func checkText(text string) error {
 	return nil
 }
 
-var errLineID = errors.New("id must be AUTHOR.NUMBER: 1 to 32 letters, digits, - or _, then a number that grows from line to line")
+var errLineID = errors.New("id must be AUTHOR.NUMBER: 1 to 32 letters, digits, - or _, then a number that increases with each line")
 
 // parseLineID splits the id of a line, "author.number". The author is one
 // client for as long as it lives, over all its connections; its numbers grow.

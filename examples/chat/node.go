@@ -25,17 +25,17 @@ import (
 
 const nodeAbout = `chat node runs one node of the chat cluster.
 
-A list of seeds with the node itself at its head makes it the first seed: the
-only one that may form the cluster. The others join through any seed. All
-nodes are equal once they are in.
+The first address in -seeds is the first seed, the only node that may form a
+new cluster. Other nodes join through any seed. After joining, all nodes are
+equal.
 
 Examples, one in each of three terminals:
   chat node -listen 127.0.0.1:7001 -seeds 127.0.0.1:7001,127.0.0.1:7002 -http 127.0.0.1:8081
   chat node -listen 127.0.0.1:7002 -seeds 127.0.0.1:7001,127.0.0.1:7002 -http 127.0.0.1:8082
   chat node -listen 127.0.0.1:7003 -seeds 127.0.0.1:7001,127.0.0.1:7002 -http 127.0.0.1:8083
 
-Ctrl-C or SIGTERM makes it hand over its rooms and leave, within 10 seconds; a
-second one ends it at once.
+On Ctrl-C or SIGTERM, the node hands off its rooms and leaves the cluster
+within 10 seconds. A second signal stops it immediately.
 `
 
 // leaveTimeout bounds the whole leave, and drainTimeout the last HTTP requests.
@@ -61,9 +61,9 @@ func nodeMain(args []string, w io.Writer) error {
 func parseNode(args []string, w io.Writer) (*nodeConfig, error) {
 	cfg := &nodeConfig{}
 	f := cli.Flags("chat node", nodeAbout, w)
-	cfg.Flags(f, "chat", ", as the members list shows it")
-	f.StringVar(&cfg.http, "http", "", "`address` for the page and the terminal client (required)")
-	roles := f.String("roles", "", "`roles` of the node, with commas, as the members list shows them")
+	cfg.Flags(f, "chat", ", shown in the member list")
+	f.StringVar(&cfg.http, "http", "", "HTTP `address` for the web page and the terminal client (required)")
+	roles := f.String("roles", "", "comma-separated `roles` of the node, shown in the member list")
 	if err := cli.Parse(f, args); err != nil {
 		return cfg, err
 	}
@@ -99,7 +99,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	s.open, s.closeSession = h.open, h.close
 	stop := serve(s, h, listener, cfg.Logger)
 	defer stop()
-	cfg.Logger.Info("page is open", "url", "http://"+listener.Addr().String())
+	cfg.Logger.Info("serving HTTP", "url", "http://"+listener.Addr().String())
 
 	select {
 	case <-ctx.Done():
@@ -120,7 +120,7 @@ func serve(s *server, h *hub, l net.Listener, log *slog.Logger) (stop func()) {
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		if err := web.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-			log.Error("page has closed", "err", err)
+			log.Error("HTTP server stopped", "err", err)
 		}
 	})
 	wg.Go(func() { s.rooms.run(ctx) })

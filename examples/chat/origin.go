@@ -48,7 +48,7 @@ func (s *server) checkOrigin(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Add("Vary", "Origin")
 		if s.foreignOrigin(r) {
-			http.Error(w, "this page belongs to no member of the cluster", http.StatusForbidden)
+			http.Error(w, "the request's origin is not a member of the cluster", http.StatusForbidden)
 			return
 		}
 		if origin := r.Header.Get("Origin"); origin != "" {

@@ -7,7 +7,7 @@ import (
 )
 
 // errSlow closes the connection of a client that reads slower than its room talks.
-var errSlow = errors.New("too slow: more is waiting than this node keeps for one client; connect again")
+var errSlow = errors.New("too slow: this client's send buffer is full; reconnect")
 
 // Limits on the queue of one slow client.
 const (

@@ -81,7 +81,7 @@ func page() http.Handler {
 func (s *server) serveRooms(w http.ResponseWriter, r *http.Request) {
 	list, err := s.rooms.list(r.Context())
 	if err != nil {
-		http.Error(w, "the lobby does not answer: "+err.Error(), http.StatusServiceUnavailable)
+		http.Error(w, "the lobby is not responding: "+err.Error(), http.StatusServiceUnavailable)
 		return
 	}
 	writeJSON(w, list)

@@ -126,7 +126,7 @@ func (s *session) onBeat(c *actor.Context[chatpb.Notice]) {
 	}
 	if !s.quiet && now.Sub(s.heard) > quietAfter {
 		s.quiet = true
-		s.send(errorFrame{Type: "error", Code: "quiet", Text: "the room does not answer; trying on, nothing you said is lost"})
+		s.send(errorFrame{Type: "error", Code: "quiet", Text: "the room is not responding; retrying, and none of your messages are lost"})
 	}
 }
 

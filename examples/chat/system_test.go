@@ -104,7 +104,7 @@ func TestSystemLauncherLosesAChild(t *testing.T) {
 	}
 	g.agree(lossTime, 0, 2)
 	proctest.Eventually(t, upTime, func() error {
-		for _, want := range []string{"the seed (" + g.listen[1] + ") has ended", "the others go on", g.listen[1] + "  unreachable", g.listen[1] + "  removed"} {
+		for _, want := range []string{"the seed (" + g.listen[1] + ") exited", "the other nodes keep running", g.listen[1] + "  unreachable", g.listen[1] + "  removed"} {
 			if !strings.Contains(p.Log.String(), want) {
 				return fmt.Errorf("got output %q, want %q in it", p.Log, want)
 			}
@@ -136,7 +136,7 @@ func TestSystemPortTaken(t *testing.T) {
 			}
 			p := start(t, args...)
 			code, out := p.Ends(upTime), p.Log.String()
-			if code != 2 || !strings.Contains(out, "is taken") || !strings.Contains(out, c.want) {
+			if code != 2 || !strings.Contains(out, "is in use") || !strings.Contains(out, c.want) {
 				t.Errorf("got exit code %d and %q, want 2 and that it is taken, with %s", code, out, c.want)
 			}
 		})

@@ -29,7 +29,7 @@ func joinTerminal(ctx context.Context, c *client, in, out *os.File) error {
 	ui := &terminal{t: t, out: out, prompt: prompt}
 	ui.fit()
 	c.show, c.note = ui.show, func(text string) { ui.print(ui.dim("* " + text)) }
-	ui.print(ui.dim("* room " + printable(c.room) + "; /who lists who is here, Ctrl-D or /quit ends"))
+	ui.print(ui.dim("* room " + printable(c.room) + "; /who lists who is here, Ctrl-D or /quit exits"))
 
 	ctx, cancel := context.WithCancelCause(ctx)
 	ended := make(chan error, 1)

@@ -25,7 +25,7 @@ type access struct {
 // check reads the files, so that a mistake is reported at startup.
 func (a *access) check() error {
 	if (a.cert == "") != (a.key == "") {
-		return cli.Usagef("-client-tls-cert and -client-tls-key belong together")
+		return cli.Usagef("-client-tls-cert and -client-tls-key must be used together")
 	}
 	if a.cert != "" {
 		if _, err := endpoint.LoadPair(a.cert, a.key); err != nil {
@@ -77,7 +77,7 @@ func readUsers(file string) (map[string]string, error) {
 		all[name] = password
 	}
 	if len(all) == 0 {
-		return nil, fmt.Errorf("%s names nobody", file)
+		return nil, fmt.Errorf("%s contains no users", file)
 	}
 	return all, nil
 }
@@ -100,7 +100,7 @@ func (u *users) reload() map[string]string {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if err != nil {
-		u.log.Error("the file of users cannot be used, the former users stay", "reason", err)
+		u.log.Error("cannot reload the users file; keeping the previous users", "reason", err)
 		return u.last
 	}
 	u.last = all

@@ -97,7 +97,7 @@ func (s *server) apply(ctx context.Context, whole *request, changes []*change, w
 	set := mutationSet{index: map[mutationID]int{}}
 	for i, ch := range changes {
 		if legacy && ch.deletesRange() {
-			return native.Invalidf("the deletion of several rows in a batch is not offered by this server until the upgrade is finalized")
+			return native.Invalidf("deleting several rows in a batch is not supported by this server until the upgrade is finalized")
 		}
 		m, err := ch.mutation(with[i], legacy)
 		if err != nil {

@@ -71,7 +71,7 @@ func (c *client) serve(ctx context.Context) {
 	c.events, c.eventTypes = nil, nil
 	c.mu.Unlock()
 	if err != nil && !errors.Is(err, io.EOF) {
-		c.srv.log.Debug("connection of a client has ended", "from", c.conn.RemoteAddr(), "error", err)
+		c.srv.log.Debug("client connection closed", "from", c.conn.RemoteAddr(), "error", err)
 	}
 }
 
@@ -158,7 +158,7 @@ func (c *client) errorResponse(err error) *native.Error {
 	if errors.As(err, &fault) {
 		return fault
 	}
-	c.srv.log.Error("request of a client failed", "from", c.conn.RemoteAddr(), "error", err)
+	c.srv.log.Error("client request failed", "from", c.conn.RemoteAddr(), "error", err)
 	return &native.Error{Code: native.CodeServer, Text: err.Error()}
 }
 
@@ -166,7 +166,7 @@ func (c *client) errorResponse(err error) *native.Error {
 func (c *client) respond(stream int16, r native.Response, warnings ...string) error {
 	b := native.Append(nil, stream, r, warnings...)
 	if !c.srv.memory.Take(len(b)) {
-		b = native.Append(nil, stream, &native.Error{Code: native.CodeOverloaded, Text: "the responses to all clients together are too large for this node"})
+		b = native.Append(nil, stream, &native.Error{Code: native.CodeOverloaded, Text: "pending responses exceed this node's memory limit"})
 	} else {
 		defer c.srv.memory.Give(len(b))
 	}
@@ -185,7 +185,7 @@ func (c *client) handshake(stream int16, request any, err error) error {
 		response = supported
 	case native.Startup:
 		if r["COMPRESSION"] != "" {
-			response = &native.Error{Code: native.CodeProtocol, Text: "compression is not offered by this server"}
+			response = &native.Error{Code: native.CodeProtocol, Text: "compression is not supported by this server"}
 			break
 		}
 		c.started = true
@@ -201,7 +201,7 @@ func (c *client) handshake(stream int16, request any, err error) error {
 			response = native.AuthSuccess{}
 			break
 		}
-		c.srv.log.Warn("client with a wrong name or password", "from", c.conn.RemoteAddr())
+		c.srv.log.Warn("client authentication failed", "from", c.conn.RemoteAddr())
 		time.Sleep(authFailureDelay) // slows down guessing; the connection serves nothing else yet
 		response = &native.Error{Code: native.CodeBadCredentials, Text: "Provided username and/or password are incorrect"}
 	default:
@@ -221,8 +221,8 @@ var supported = native.Supported{"CQL_VERSION": {cqlVersion}, "COMPRESSION": {},
 func (c *client) handle(ctx context.Context, request any) (response native.Response, warnings []string, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			c.srv.log.Error("panic in a request of a client", "panic", p, "stack", string(debug.Stack()))
-			response, err = nil, &native.Error{Code: native.CodeServer, Text: "this request runs into a fault of the server"}
+			c.srv.log.Error("panic while handling a client request", "panic", p, "stack", string(debug.Stack()))
+			response, err = nil, &native.Error{Code: native.CodeServer, Text: "internal server error"}
 		}
 	}()
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
@@ -326,7 +326,7 @@ func (c *client) use(keyspace string) {
 func (c *client) register(types []string) error {
 	for _, t := range types {
 		if !slices.Contains([]string{"TOPOLOGY_CHANGE", "STATUS_CHANGE", "SCHEMA_CHANGE"}, t) {
-			return &native.Error{Code: native.CodeProtocol, Text: "there are no events of this type"}
+			return &native.Error{Code: native.CodeProtocol, Text: "unknown event type"}
 		}
 	}
 	c.mu.Lock()

@@ -79,7 +79,7 @@ func TestLimitsOfClients(t *testing.T) {
 			_, _ = slow.conn.Write([]byte("\x04\x00\x00\x01\x07\x00\x01\x80\x00" + strings.Repeat("x", 98_000)))
 		}()
 		time.Sleep(time.Second)
-		if got := v.cql(strings.Repeat("x", 90_000)); got != "error 1001: the requests of all clients together are too large for this node" {
+		if got := v.cql(strings.Repeat("x", 90_000)); got != "error 1001: pending requests exceed this node's memory limit" {
 			t.Errorf("all together: got %s", got)
 		}
 		if got := v.cql("SELECT * FROM shop.kv WHERE k IN (1" + strings.Repeat(",1", 1000) + ")"); !strings.HasPrefix(got, "error 1001") {

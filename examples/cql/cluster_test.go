@@ -21,7 +21,7 @@ func TestThreeNodes(t *testing.T) {
 		if got := b.ask(native.OpRegister, "\x00\x02\x00\x0dSCHEMA_CHANGE\x00\x0dSTATUS_CHANGE"); got != "ready" {
 			t.Fatalf("register: got %s", got)
 		}
-		expectAnswers(a, keyspace, "warning: replication_factor: 1: the nodes of this cluster keep 3 copies of each row, in all keyspaces\ncreated",
+		expectAnswers(a, keyspace, "warning: replication_factor: 1: the nodes of this cluster keep 3 replicas of each row, in all keyspaces\ncreated",
 			"CREATE TABLE shop.kv (k text PRIMARY KEY, v text)", "created",
 			"INSERT INTO shop.kv (k, v) VALUES ('a', '1')", "void")
 		for _, want := range []string{"CREATED shop", "CREATED shop.kv"} {
@@ -51,7 +51,7 @@ func TestThreeNodes(t *testing.T) {
 			{native.Any, "void", "error 2200: ANY ConsistencyLevel is only supported for writes"},
 			{native.Three, "error 1000: Cannot achieve consistency level THREE", "error 1000: Cannot achieve consistency level THREE"},
 			{native.All, "error 1000: Cannot achieve consistency level ALL", "error 1000: Cannot achieve consistency level ALL"},
-			{native.Serial, "error 2200: SERIAL: conditions, and the level for them, are not offered by this server", "error 2200: SERIAL: conditions, and the level for them, are not offered by this server"},
+			{native.Serial, "error 2200: SERIAL: lightweight transactions and their consistency levels are not supported by this server", "error 2200: SERIAL: lightweight transactions and their consistency levels are not supported by this server"},
 		} {
 			if got := a.query(c.level, insert); got != c.write {
 				t.Errorf("write at %s: got %s, want %s", c.level, got, c.write)

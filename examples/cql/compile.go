@@ -28,7 +28,7 @@ type request struct {
 	reserved    int // bytes that the request takes in memory, the result included
 }
 
-var errNoMemory = &native.Error{Code: native.CodeOverloaded, Text: "what all clients ask together is too large for this node"}
+var errNoMemory = &native.Error{Code: native.CodeOverloaded, Text: "pending requests exceed this node's memory limit"}
 
 // reserve charges n bytes to the memory budget until release.
 func (r *request) reserve(n int) error {
@@ -240,7 +240,7 @@ func (c *compiler) call(t *table, o *operand, term syntax.Term) error {
 		o.tokenArg = &of
 		return err
 	default:
-		return native.Invalidf("the function %.40s for a value of type %s is not offered by this server", term.Text, o.typ)
+		return native.Invalidf("the function %.40s for a value of type %s is not supported by this server", term.Text, o.typ)
 	}
 	return nil
 }
@@ -299,7 +299,7 @@ func bindValues(p *native.Params, places []native.Column) error {
 		for i, place := range places {
 			v, ok := named[place.Name]
 			if !ok {
-				return native.Invalidf("there is no value for %.48s", place.Name)
+				return native.Invalidf("missing value for %.48s", place.Name)
 			}
 			p.Values[i] = v
 		}

@@ -43,7 +43,7 @@ func TestKeysAndValues(t *testing.T) {
 			"SELECT * FROM kv WHERE key = 'a'", "",
 			"SELECT COUNT(*) FROM kv", "0",
 			"INSERT INTO kv (key, value) VALUES ('a', 'new') USING TIMESTAMP 10", "void", // older than the deletion
-			"INSERT INTO kv (key, value) VALUES ('a', 'new') USING TIMESTAMP 9000000000000000000", "error 2200: the timestamp 9000000000000000000 is out of range: it is in microseconds since 1970",
+			"INSERT INTO kv (key, value) VALUES ('a', 'new') USING TIMESTAMP 9000000000000000000", "error 2200: the timestamp 9000000000000000000 is out of range: it must be in microseconds since 1970",
 			"SELECT * FROM kv", "",
 			"INSERT INTO kv (key, value) VALUES ('c', null)", "void",
 			"SELECT * FROM kv", "c null",
@@ -82,7 +82,7 @@ func TestCellsAreMerged(t *testing.T) {
 func TestNothingIsDeleted(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		const noList = "error 2200: IN for the clustering column of a change is not offered by this server"
+		const noList = "error 2200: IN on the clustering column of a write is not supported by this server"
 		expectAnswers(v,
 			keyspace, "created",
 			"CREATE TABLE shop.carts (k text, c int, v text, PRIMARY KEY (k, c))", "created",
@@ -145,7 +145,7 @@ func TestOptionalLifetime(t *testing.T) {
 // TestOnlyACallIsNow: a bind marker or a string named now is not the function now().
 func TestOnlyACallIsNow(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
-		const refused = "error 2200: the function totimestamp for a value of type timestamp is not offered by this server"
+		const refused = "error 2200: the function totimestamp for a value of type timestamp is not supported by this server"
 		expectAnswers(k.connect(1),
 			keyspace, "created",
 			"CREATE TABLE shop.log (k int PRIMARY KEY, at timestamp)", "created",
@@ -368,20 +368,20 @@ func TestRefusals(t *testing.T) {
 			"CREATE KEYSPACE IF NOT EXISTS shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}", "void",
 			"CREATE KEYSPACE x WITH replication = {'class': 'Other'}", "error 2300: Unable to find replication strategy class 'Other'",
 			"CREATE TABLE shop.t (k text PRIMARY KEY)", `error 2400: Cannot add already existing table "t" to keyspace "shop"`,
-			"CREATE TABLE shop.u (a text, b text, c text, PRIMARY KEY ((a, b), c))", "error 2200: a primary key of more than one partition column and one clustering column: not offered by this server",
-			"CREATE TABLE shop.u (a counter PRIMARY KEY)", "error 2200: the type counter is not offered by this server",
+			"CREATE TABLE shop.u (a text, b text, c text, PRIMARY KEY ((a, b), c))", "error 2200: a primary key of more than one partition column and one clustering column: not supported by this server",
+			"CREATE TABLE shop.u (a counter PRIMARY KEY)", "error 2200: the type counter is not supported by this server",
 			"CREATE TABLE none.t (k text PRIMARY KEY)", "error 2200: Keyspace 'none' does not exist",
 			"SELEKT", "error 2000: line 1:0 no viable alternative at input 'selekt'",
 			"SELECT * FROM t", "error 2200: No keyspace has been specified. USE a keyspace, or explicitly specify keyspace.tablename",
-			"SELECT * FROM shop.t WHERE v = 'x' ALLOW FILTERING", "error 2200: Cannot execute this query: a condition on v is not offered by this server, only those on the primary key",
-			"SELECT * FROM shop.t WHERE c = 1", "error 2200: a condition on c needs one on k",
+			"SELECT * FROM shop.t WHERE v = 'x' ALLOW FILTERING", "error 2200: Cannot execute this query: a condition on v is not supported by this server, only those on the primary key",
+			"SELECT * FROM shop.t WHERE c = 1", "error 2200: a condition on c requires a condition on k",
 			"SELECT * FROM shop.t WHERE k > 'a'", "error 2200: Only EQ and IN relation are supported on the partition key (unless you use the token() function)",
 			"SELECT x FROM shop.t", "error 2200: Undefined column name x in table shop.t",
 			"INSERT INTO shop.t (k, v) VALUES ('a', 'b')", "error 2200: Some partition key parts or clustering keys are missing: c",
-			"DELETE FROM shop.t WHERE k IN ('a', 'b')", "error 2200: IN for the partition key of a change is not offered by this server",
+			"DELETE FROM shop.t WHERE k IN ('a', 'b')", "error 2200: IN on the partition key of a write is not supported by this server",
 			"INSERT INTO shop.t (k, c, k) VALUES ('a', 1, 'b')", "error 2200: The column names contains duplicates",
 			"INSERT INTO shop.t (k, c) VALUES ('', 1)", "error 2200: Key may not be empty",
-			"INSERT INTO shop.t (k, c) VALUES ('a', 1) IF NOT EXISTS", "error 2200: a condition (if): not offered by this server",
+			"INSERT INTO shop.t (k, c) VALUES ('a', 1) IF NOT EXISTS", "error 2200: a condition (if): not supported by this server",
 			"INSERT INTO system.local (key) VALUES ('a')", "error 2100: system keyspace is not user-modifiable.",
 			"SELECT * FROM system.peers_v2", "error 2200: unconfigured table peers_v2",
 			"SELECT * FROM shop.t LIMIT 0", "error 2200: LIMIT must be strictly positive",

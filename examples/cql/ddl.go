@@ -57,9 +57,9 @@ func createKeyspace(q *syntax.CreateKeyspace) ddl {
 				continue
 			}
 			if n, err := strconv.Atoi(v); err != nil || n < 1 {
-				return nil, &native.Error{Code: native.CodeConfig, Text: fmt.Sprintf("%.40s: %.40q is no number of copies", key, v)}
+				return nil, &native.Error{Code: native.CodeConfig, Text: fmt.Sprintf("%.40s: %.40q is not a valid replication factor", key, v)}
 			} else if n != s.copies {
-				r.warn("%s: %d: the nodes of this cluster keep %d copies of each row, in all keyspaces", key, n, s.copies)
+				r.warn("%s: %d: the nodes of this cluster keep %d replicas of each row, in all keyspaces", key, n, s.copies)
 			}
 			k.Replication[key] = v
 		}
@@ -138,7 +138,7 @@ func layout(q *syntax.CreateTable) (*cqlpb.Table, error) {
 	case len(q.Partition) > 1 || len(q.Clustering) > 1:
 		return nil, native.Invalidf("a primary key of more than one partition column and one clustering column: %v", syntax.ErrUnsupported)
 	case len(q.Columns) > maxColumns:
-		return nil, native.Invalidf("a table has %d columns at most", maxColumns)
+		return nil, native.Invalidf("a table can have at most %d columns", maxColumns)
 	}
 	m := &cqlpb.Table{Clustered: len(q.Clustering) == 1}
 	rest := slices.Clone(q.Columns)
@@ -193,7 +193,7 @@ func applyOptions(m *cqlpb.Table, q *syntax.CreateTable) error {
 		case "default_time_to_live":
 			n, err := strconv.ParseUint(o.Value.Text, 10, 32)
 			if err != nil || n > maxTTL {
-				return native.Invalidf("default_time_to_live is 0 to %d seconds, not %.20s", maxTTL, o.Value.Text)
+				return native.Invalidf("default_time_to_live must be 0 to %d seconds, not %.20s", maxTTL, o.Value.Text)
 			}
 			m.Ttl = uint32(n)
 		case "additional_write_policy", "bloom_filter_fp_chance", "caching", "cdc", "compaction", "compression", "crc_check_chance",

@@ -40,7 +40,7 @@ func (s *server) nextGeneration(ctx context.Context, t *table, goesOn bool) erro
 // markForPurge marks the rows of a table for removal.
 func (s *server) markForPurge(t *table) {
 	if err := droppedTables.At(s.node).Set(t.id, t.keyspace+"."+t.name); err != nil {
-		s.log.Warn("the rows of a dropped table stay", "table", t.keyspace+"."+t.name, "error", err)
+		s.log.Warn("cannot remove the rows of a dropped table", "table", t.keyspace+"."+t.name, "error", err)
 	}
 }
 

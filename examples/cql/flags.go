@@ -9,13 +9,13 @@ import (
 // clientFlags adds the flags that configure serving clients. The launcher forwards them to its
 // nodes.
 func clientFlags(f *flag.FlagSet, a *access, l *limits) {
-	f.StringVar(&a.users, "users", "", "`file` with a line name:password for each user; without it everybody is let in")
-	f.StringVar(&a.cert, "client-tls-cert", "", "`file` with a certificate; with -client-tls-key clients are talked to in TLS")
-	f.StringVar(&a.key, "client-tls-key", "", "`file` with its private key")
-	f.IntVar(&l.clients, "max-clients", l.clients, "`number` of clients that may be connected")
-	f.Var(&l.frame, "max-frame", "`size` of a request")
-	f.Var(&l.all, "max-memory", "`size` of the requests and responses of all clients together; what is beyond it gets the error Overloaded")
-	f.IntVar(&l.statements, "max-statements", l.statements, "`number` of prepared statements that a node keeps")
+	f.StringVar(&a.users, "users", "", "`file` with one name:password line per user; without it, clients are not authenticated")
+	f.StringVar(&a.cert, "client-tls-cert", "", "certificate `file`; with -client-tls-key, enables TLS for clients")
+	f.StringVar(&a.key, "client-tls-key", "", "private key `file` for -client-tls-cert")
+	f.IntVar(&l.clients, "max-clients", l.clients, "maximum `number` of connected clients")
+	f.Var(&l.frame, "max-frame", "maximum `size` of a request")
+	f.Var(&l.all, "max-memory", "maximum total `size` of all clients' requests and responses; further requests fail with Overloaded")
+	f.IntVar(&l.statements, "max-statements", l.statements, "maximum `number` of prepared statements cached per node")
 }
 
 // forwardedFlags returns the client flags that were set in f.

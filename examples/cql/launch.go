@@ -22,18 +22,18 @@ import (
 	"github.com/pando-go/pando/examples/internal/launcher"
 )
 
-const launchAbout = `cql starts a whole cluster of three nodes on this machine, each a process of its
-own, that Cassandra's clients can use. Ctrl-C stops them.
+const launchAbout = `cql starts a Cassandra-compatible cluster of three nodes on this machine, each
+in its own process. Ctrl-C stops them.
 
 Examples:
   cql                            on 127.0.0.1, 127.0.0.2 and 127.0.0.3, ports 9042 and 7000
-  cql -dir data                  keeps the data
+  cql -dir data                  stores the data on disk
   cql node -h                    runs one node of a cluster
 
 Then, in another terminal:
   cqlsh 127.0.0.1
 
-Commands: node; none starts the cluster.
+Commands: node. Without a command, cql starts the cluster.
 `
 
 // nodesAtStart is how many nodes the launcher starts.
@@ -58,7 +58,7 @@ func launchMain(args []string, out, errs io.Writer) error {
 	listen, clients := nodeAddresses(cfg.listen), nodeAddresses(cfg.clients)
 	if err := errors.Join(endpoint.CheckFree("listen", listen), endpoint.CheckFree("clients", clients), endpoint.CheckFree("admin", nodeAddresses(cfg.admin))); err != nil {
 		if runtime.GOOS == "darwin" {
-			return fmt.Errorf("%w\nmacOS has one loopback address at first: sudo ifconfig lo0 alias 127.0.0.2, and the same for 127.0.0.3", err)
+			return fmt.Errorf("%w\nmacOS has only one loopback address by default; run sudo ifconfig lo0 alias 127.0.0.2, and the same for 127.0.0.3", err)
 		}
 		return err
 	}
@@ -70,12 +70,12 @@ func launchMain(args []string, out, errs io.Writer) error {
 func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 	cfg := launchConfig{limits: defaultLimits()}
 	f := cli.Flags("cql", launchAbout, w)
-	f.StringVar(&cfg.clients, "clients", "127.0.0.1:9042", "`address` of the first node for clients; the next nodes take the next addresses, and the same port")
-	f.StringVar(&cfg.listen, "listen", "127.0.0.1:7000", "`address` of the first node for the others; the next nodes take the next addresses")
-	f.StringVar(&cfg.admin, "admin", "", adminflag.Usage+"; the next nodes take the next addresses")
+	f.StringVar(&cfg.clients, "clients", "127.0.0.1:9042", "client `address` of the first node; the other nodes use consecutive IP addresses and the same port")
+	f.StringVar(&cfg.listen, "listen", "127.0.0.1:7000", "cluster `address` of the first node; the other nodes use consecutive IP addresses")
+	f.StringVar(&cfg.admin, "admin", "", adminflag.Usage+"; the other nodes use consecutive IP addresses")
 	f.StringVar(&cfg.name, "name", "cql", "`name` of the cluster")
-	f.StringVar(&cfg.dir, "dir", "", "`directory` for what survives a restart, with a folder for each node")
-	f.BoolVar(&cfg.fast, "fast", false, "notice a dead node sooner: timings for a quiet local network")
+	f.StringVar(&cfg.dir, "dir", "", "data `directory`, with a subdirectory for each node")
+	f.BoolVar(&cfg.fast, "fast", false, "detect failed nodes sooner, using timings for a reliable local network")
 	clientFlags(f, &cfg.access, &cfg.limits)
 	f.BoolVar(&cfg.verbose, "v", false, "show the nodes' own logs")
 	if err := cli.Parse(f, args); err != nil {
@@ -162,9 +162,9 @@ func unservedWarning(dir string, clients []string) string {
 	there := nodeDirsIn(dir)
 	switch {
 	case dir != "" && isNodeDir(dir):
-		return fmt.Sprintf("%s is the folder of a single node, whose rows are not served: start that one with cql node -dir %[1]s", dir)
+		return fmt.Sprintf("%s is the directory of a single node, whose rows are not served: start that node with cql node -dir %[1]s", dir)
 	case len(there) > 0 && !slices.ContainsFunc(clients, func(a string) bool { return slices.Contains(there, folderOf(a)) }):
-		return fmt.Sprintf("%s has the rows of other nodes, too, which are not served: those in %s. A node's folder is named by its address for clients", dir, strings.Join(there, ", "))
+		return fmt.Sprintf("%s also contains rows of other nodes, which are not served: %s. Each node's directory is named after its client address", dir, strings.Join(there, ", "))
 	}
 	return ""
 }

@@ -1,13 +1,14 @@
-// Cql is a database that Cassandra's clients take for Cassandra: cqlsh and gocql work with
-// it. The rows lie on a ring of equal nodes (clusterd/ring), the schema is data that every
-// node has (clusterd/replicated).
+// Cql is a sample database that is compatible with Cassandra clients such as cqlsh and gocql. Rows
+// are stored in a ring (clusterd/ring), and the schema is replicated to every node
+// (clusterd/replicated).
 //
-//	cql       starts a whole cluster of three processes on this machine
+//	cql       starts a cluster of three processes on this machine
 //	cql node  runs one node
 //
-// Each has -h. examples/cql/README.md says which part of CQL there is.
+// Run either command with -h for its flags. examples/cql/README.md lists the supported subset of
+// CQL.
 //
-// The parts: internal/native is the protocol, internal/syntax the grammar and internal/value the
+// internal/native implements the protocol, internal/syntax the grammar and internal/value the
 // types; internal/row merges writes. server.go and client.go serve connections. compile.go plans
 // statements, which write.go, read.go, ddl.go and describe.go execute. store.go calls the ring.
 package main
@@ -31,7 +32,7 @@ func run(args []string) int {
 	case "help":
 		err = launchMain([]string{"-h"}, os.Stdout, os.Stderr)
 	default:
-		err = cli.Usagef("there is no command %q: it is node or none; try -h", name)
+		err = cli.Usagef("unknown command %q: want node or no command; try -h", name)
 	}
 	return cli.Report("cql", err, os.Stderr)
 }

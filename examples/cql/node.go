@@ -25,21 +25,20 @@ import (
 	"github.com/pando-go/pando/remote/throttle"
 )
 
-const nodeAbout = `cql node runs one node of a database for Cassandra's clients.
+const nodeAbout = `cql node runs one node of a Cassandra-compatible database.
 
-A list of seeds with the node itself at its head makes it the first seed: the
-only one that may form the cluster. The others join through any seed. All
-nodes are equal once they are in. Rows can be written and read as soon as there
-are as many nodes as -replicas says.
+The first address in -seeds is the first seed, the only node that may form a
+new cluster. Other nodes join through any seed. After joining, all nodes are
+equal. Reads and writes succeed once the number of nodes reaches -replicas.
 
 Examples, one in each of three terminals:
   cql node -listen 127.0.0.1:7000 -clients 127.0.0.1:9042 -seeds 127.0.0.1:7000,127.0.0.2:7000
   cql node -listen 127.0.0.2:7000 -clients 127.0.0.2:9042 -seeds 127.0.0.1:7000,127.0.0.2:7000
   cql node -listen 127.0.0.3:7000 -clients 127.0.0.3:9042 -seeds 127.0.0.1:7000,127.0.0.2:7000
 
-Clients know a node by its address alone, so all nodes serve them on the same port.
-Ctrl-C or SIGTERM makes it hand over its rows and leave, within a minute; a
-second one ends it at once.
+Clients identify nodes by IP address, so all nodes must use the same client port.
+On Ctrl-C or SIGTERM, the node hands off its rows and leaves the cluster within
+a minute. A second signal stops it immediately.
 `
 
 // leaveTimeout is how long a node may take to leave: others must have copied what it had in
@@ -67,11 +66,11 @@ func nodeMain(args []string, w io.Writer) error {
 func parseNode(args []string, w io.Writer) (*nodeConfig, error) {
 	cfg := &nodeConfig{limits: defaultLimits()}
 	f := cli.Flags("cql node", nodeAbout, w)
-	cfg.Flags(f, "cql", ": clients take it for the data center")
-	f.StringVar(&cfg.clients, "clients", "", "`address` for clients, at which the other nodes announce this one, too (required)")
-	f.StringVar(&cfg.dir, "dir", "", "`directory` for what survives a restart; without one a restarted node is a new, empty one")
-	f.IntVar(&cfg.replicas, "replicas", 3, "`number` of nodes that keep each row; the same on all nodes")
-	fast := f.Bool("fast", false, "notice a dead node sooner: timings for a quiet local network; the same on all nodes")
+	cfg.Flags(f, "cql", ", reported to clients as the data center")
+	f.StringVar(&cfg.clients, "clients", "", "`address` to listen on for clients, which other nodes also advertise for this node (required)")
+	f.StringVar(&cfg.dir, "dir", "", "data `directory`; without it, a restarted node rejoins as a new, empty node")
+	f.IntVar(&cfg.replicas, "replicas", 3, "`number` of replicas of each row; must be the same on all nodes")
+	fast := f.Bool("fast", false, "detect failed nodes sooner, using timings for a reliable local network; must be the same on all nodes")
 	clientFlags(f, &cfg.access, &cfg.limits)
 	if err := cli.Parse(f, args); err != nil {
 		return cfg, err
@@ -95,7 +94,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	}
 	defer listener.Close()
 	if most, fits := endpoint.MaxClients(cfg.limits.clients); !fits {
-		log.Warn("fewer clients are served than -max-clients says: this process may open too few files; raise that with ulimit -n or LimitNOFILE=", "clients", most)
+		log.Warn("the open file limit is too low for -max-clients; raise it with ulimit -n or LimitNOFILE=", "clients", most)
 		cfg.limits.clients = most
 	}
 	node, err := cfg.start(ctx, listener.Addr())
@@ -122,7 +121,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	}
 	stop := s.serve(cfg.access.listener(listener, log))
 	defer stop()
-	log.Info("clients are served", "address", listener.Addr().String())
+	log.Info("serving clients", "address", listener.Addr().String())
 
 	select {
 	case <-ctx.Done():
@@ -194,11 +193,11 @@ func loadHostID(dir string) (string, error) {
 		return "", cli.Usagef("-dir: %s", err)
 	}
 	if there := nodeDirsIn(dir); len(there) > 0 {
-		return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, filepath.Join(dir, there[0]))
+		return "", cli.Usagef("-dir %s contains the directories of several nodes: choose one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
 	if s, err := boltstore.OpenCopy(dir); err == nil {
 		_ = s.Close() // it was only read
-		return "", cli.Usagef("-dir %s is a store itself: a node has its stores in the folders rows and schema of -dir", dir)
+		return "", cli.Usagef("-dir %s is a store itself: a node keeps its stores in the subdirectories rows and schema of -dir", dir)
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", cli.Usagef("-dir: %s", err)

@@ -57,7 +57,7 @@ func TestDirBesideARestore(t *testing.T) {
 	}
 	for _, wrong := range []string{dir, filepath.Join(own, "rows")} {
 		if _, err := loadHostID(wrong); err == nil {
-			t.Errorf("-dir %s is taken", wrong)
+			t.Errorf("-dir %s is in use", wrong)
 		}
 	}
 	if _, err := loadHostID(own); err != nil {
@@ -67,12 +67,12 @@ func TestDirBesideARestore(t *testing.T) {
 
 func TestSameAddressTwice(t *testing.T) {
 	for _, line := range []string{"-listen 127.0.0.2:9042", "-admin 127.0.0.1:9042", "-admin 127.0.0.3:7000"} {
-		if _, err := parseLaunch(strings.Fields(line), io.Discard); err == nil || !strings.Contains(err.Error(), "is both") {
+		if _, err := parseLaunch(strings.Fields(line), io.Discard); err == nil || !strings.Contains(err.Error(), "is used by both") {
 			t.Errorf("%s: got %v, want the address that two flags have", line, err)
 		}
 	}
 	_, err := parseNode(strings.Fields("-listen 127.0.0.4:7000 -clients 127.0.0.4:7000 -seeds 127.0.0.1:7000"), io.Discard)
-	if err == nil || !strings.Contains(err.Error(), "is both") {
+	if err == nil || !strings.Contains(err.Error(), "is used by both") {
 		t.Errorf("a node: got %v, want the same", err)
 	}
 }

@@ -56,7 +56,7 @@ func (c *compiler) selects(q *syntax.Select) (*selection, error) {
 	for _, col := range q.Columns {
 		if col.Function == "count" {
 			if len(q.Columns) > 1 {
-				return nil, native.Invalidf("count(*) beside other columns is not offered by this server")
+				return nil, native.Invalidf("count(*) together with other columns is not supported by this server")
 			}
 			s.count = true
 		}
@@ -121,7 +121,7 @@ func outputOf(t *table, col syntax.Selector) (out output, err error) {
 		return out.as(col), nil
 	case "token":
 		if at != 0 {
-			return out, native.Invalidf("token() is that of the partition key %s", t.columns[0].name)
+			return out, native.Invalidf("the argument of token() must be the partition key %s", t.columns[0].name)
 		}
 		out.Name, out.Type = "system.token("+out.Name+")", value.Bigint
 		out.of = func(rec *record, _ time.Time) []byte { return value.Encode(ring.TokenOf(string(rec.values[0]))) }
@@ -272,7 +272,7 @@ func (s *selection) add(res *native.Rows, records []record, r *request) error {
 		res.Rows = append(res.Rows, values)
 	}
 	if r.resultBytes > maxUnpagedBytes && r.PageSize == 0 {
-		return native.Invalidf("the result has more than %d bytes: ask for it in pages", maxUnpagedBytes)
+		return native.Invalidf("the result exceeds %d bytes: use paging", maxUnpagedBytes)
 	}
 	return nil
 }

@@ -160,7 +160,7 @@ func (s *server) accept(ctx context.Context, l net.Listener) {
 		case errors.Is(err, net.ErrClosed):
 			return
 		case err != nil:
-			s.log.Warn("cannot accept a connection of a client", "error", err)
+			s.log.Warn("cannot accept a client connection", "error", err)
 			time.Sleep(50 * time.Millisecond) // for example, out of file descriptors
 			continue
 		}
@@ -178,7 +178,7 @@ func (s *server) admit(ctx context.Context, conn net.Conn) bool {
 		return false
 	}
 	if len(s.clients) >= s.limits.clients {
-		s.log.Warn("connection of a client refused: there are as many as -max-clients says", "from", conn.RemoteAddr(), "limit", s.limits.clients)
+		s.log.Warn("client connection refused: -max-clients reached", "from", conn.RemoteAddr(), "limit", s.limits.clients)
 		return false
 	}
 	c := newClient(s, rawsocket.New(conn))

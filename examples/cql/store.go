@@ -103,7 +103,7 @@ var levels = map[native.Level]ring.Level{
 func levelOf(l native.Level, write bool) (ring.Level, error) {
 	level, ok := levels[l]
 	if !ok {
-		return level, native.Invalidf("%s: conditions, and the level for them, are not offered by this server", l)
+		return level, native.Invalidf("%s: lightweight transactions and their consistency levels are not supported by this server", l)
 	}
 	if l == native.Any && !write {
 		return level, native.Invalidf("ANY ConsistencyLevel is only supported for writes")
@@ -205,7 +205,7 @@ func protocolError(err error, l native.Level, late native.Code) error {
 	case short != nil:
 		return &native.Error{Code: late, Text: err.Error(), Level: l, Need: short.Need, Got: short.Have, WriteType: "SIMPLE"}
 	case late == native.CodeWriteTimeout && (ended || errors.Is(err, ring.ErrTooFew)) && !errors.Is(err, ring.ErrUnknownOutcome):
-		return &native.Error{Code: native.CodeOverloaded, Text: "the write was not begun: " + err.Error()}
+		return &native.Error{Code: native.CodeOverloaded, Text: "the write was not started: " + err.Error()}
 	case ended:
 		return &native.Error{Code: late, Text: err.Error(), Level: l, Need: 1, WriteType: "SIMPLE"}
 	}

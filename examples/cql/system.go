@@ -38,7 +38,7 @@ func (c *compiler) filters(t *table, where []syntax.Relation) (all []filter, err
 			return nil, err
 		}
 		if r.Token || r.Operator != "=" && r.Operator != "in" {
-			return nil, native.Invalidf("system tables take conditions with = and IN alone")
+			return nil, native.Invalidf("system tables support only = and IN conditions")
 		}
 		f := filter{column: at}
 		if err := c.restrict(t, at, &f.is, r); err != nil {

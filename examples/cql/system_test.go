@@ -77,7 +77,7 @@ func TestSystemLauncher(t *testing.T) {
 	if err := child.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	p.Says(upTime, "node "+clients[1]+" has ended: signal: killed", "the others go on")
+	p.Says(upTime, "node "+clients[1]+" exited: signal: killed", "the other nodes keep running")
 	proctest.Eventually(t, upTime, func() error {
 		if got := c.cql("SELECT v FROM shop.kv WHERE k = 'a'"); got != "1" {
 			return fmt.Errorf("got %s", got)
@@ -111,15 +111,15 @@ func TestSystemMistakes(t *testing.T) {
 		{[]string{"node"}, "-listen is missing"},
 		{[]string{"node", "-listen", "127.0.0.1:1", "-clients", taken}, "-seeds is missing"},
 		{[]string{"node", "-listen", "127.0.0.1:1", "-clients", "nonsense", "-seeds", "127.0.0.1:1"}, `-clients "nonsense" is not HOST:PORT`},
-		{node, taken + " is taken by another process: choose another address with -clients"},
+		{node, taken + " is in use by another process: choose another address with -clients"},
 		{append(node, "-replicas", "9"), "-replicas 9: want 1 to 7"},
 		{append(node, "-max-frame", "1kb"), "-max-frame 1kb: want 64kb to 256mb"},
 		{append(node, "-users", "/none"), "-users: open /none"},
-		{append(node, "-client-tls-cert", "x"), "-client-tls-cert and -client-tls-key belong together"},
+		{append(node, "-client-tls-cert", "x"), "-client-tls-cert and -client-tls-key must be used together"},
 		{[]string{"-clients", "localhost:9042"}, "-clients localhost:9042: want an IP address"},
-		{[]string{"-clients", taken}, taken + " is taken by another process"},
-		{[]string{"-listen", free[0], "-clients", free[1], "-admin", taken}, taken + " is taken by another process"},
-		{[]string{"nonsense"}, `there is no command "nonsense"`},
+		{[]string{"-clients", taken}, taken + " is in use by another process"},
+		{[]string{"-listen", free[0], "-clients", free[1], "-admin", taken}, taken + " is in use by another process"},
+		{[]string{"nonsense"}, `unknown command "nonsense"`},
 	} {
 		p := proctest.Start(t, asCQL, c.args...)
 		if code := p.Ends(upTime); code != 2 || !strings.Contains(p.Log.String(), c.want) {

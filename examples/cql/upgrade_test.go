@@ -88,10 +88,10 @@ func TestMixedCluster(t *testing.T) {
 		v := k.createTable(oneValue)
 		expectAnswers(v, "BEGIN BATCH UPDATE shop.t SET a = 1 WHERE p = 1 AND c = 1 UPDATE shop.t SET a = 2 WHERE p = 1 AND c = 2 APPLY BATCH", "void",
 			"DELETE FROM shop.t WHERE p = 1 AND c > 1", "void", "BEGIN BATCH DELETE FROM shop.t WHERE p = 1 APPLY BATCH",
-			"error 2200: the deletion of several rows in a batch is not offered by this server until the upgrade is finalized")
+			"error 2200: deleting several rows in a batch is not supported by this server until the upgrade is finalized")
 		const quorumWithUnsetValue = "\x00\x04\x01\x00\x01\xff\xff\xff\xfe"
 		got := v.ask(native.OpQuery, longString("INSERT INTO shop.t (p, c, a) VALUES (1, 1, ?)")+quorumWithUnsetValue)
-		if want := "error 2200: a has no value: in a table with one value column a row is written as a whole; null removes what is there"; got != want {
+		if want := "error 2200: a has no value: in a table with one value column a row is written as a whole; use null to remove the existing value"; got != want {
 			k.T.Errorf("got %s, want %s", got, want)
 		}
 		expectAnswers(k.connect(3), "SELECT c, a FROM shop.t WHERE p = 1 AND c IN (1, 2)", "1 1")

@@ -39,7 +39,7 @@ func (c *compiler) where(t *table, all []syntax.Relation) (w conditions, err err
 		case r.Token && at == 0 && r.Operator != "in":
 			err = c.tokenRange(t, &w, r)
 		case r.Token || at >= t.keyColumns():
-			return w, native.Invalidf("Cannot execute this query: a condition on %.48s is not offered by this server, only those on the primary key", r.Column)
+			return w, native.Invalidf("Cannot execute this query: a condition on %.48s is not supported by this server, only those on the primary key", r.Column)
 		case r.Operator == "=" || r.Operator == "in":
 			err = c.restrict(t, at, [...]*restriction{&w.partitions, &w.keys}[at], r)
 		case at == 0:
@@ -56,9 +56,9 @@ func (c *compiler) where(t *table, all []syntax.Relation) (w conditions, err err
 	case keys && (w.from.value != nil || w.to.value != nil):
 		return w, native.Invalidf("%s cannot be restricted by more than one relation if it includes an Equal", t.columns[1].name)
 	case w.partitions.terms == nil && w.partitions.list == nil && (keys || w.from.value != nil || w.to.value != nil):
-		return w, native.Invalidf("a condition on %s needs one on %s", t.columns[1].name, t.columns[0].name)
+		return w, native.Invalidf("a condition on %s requires a condition on %s", t.columns[1].name, t.columns[0].name)
 	case (w.partitions.terms != nil || w.partitions.list != nil) && (w.after.value != nil || w.upTo.value != nil):
-		return w, native.Invalidf("conditions on %s and on its token do not go together", t.columns[0].name)
+		return w, native.Invalidf("conditions on %s and on its token cannot be combined", t.columns[0].name)
 	}
 	return w, nil
 }

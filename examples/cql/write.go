@@ -163,11 +163,11 @@ func (c *compiler) changeWhere(ch *change, where []syntax.Relation) error {
 	case err != nil:
 		return err
 	case w.partitions.given() && len(w.partitions.terms) != 1:
-		return native.Invalidf("IN for the partition key of a change is not offered by this server")
+		return native.Invalidf("IN on the partition key of a write is not supported by this server")
 	case !w.partitions.given():
 		return native.Invalidf("Some partition key parts are missing: %s", t.columns[0].name)
 	case w.keys.given() && len(w.keys.terms) != 1: // also IN (), which must not delete the partition
-		return native.Invalidf("IN for the clustering column of a change is not offered by this server")
+		return native.Invalidf("IN on the clustering column of a write is not supported by this server")
 	case t.clustered && len(w.keys.terms) == 0 && !ch.deletesRow:
 		return native.Invalidf("Some clustering keys are missing: %s", t.columns[1].name)
 	}
@@ -190,7 +190,7 @@ func (ch *change) writeTime(r *request) (written int64, chosen bool, err error) 
 		written = r.written
 	}
 	if written < minTimestamp || written > maxTimestamp {
-		err = native.Invalidf("the timestamp %d is out of range: it is in microseconds since 1970", written)
+		err = native.Invalidf("the timestamp %d is out of range: it must be in microseconds since 1970", written)
 	}
 	return written, chosen, err
 }
@@ -288,7 +288,7 @@ func (ch *change) row(r *request, written int64, replaces bool) (*wide.Row, erro
 		case err != nil:
 			return nil, err
 		case v.Unset && replaces: // the write would erase the stored value
-			return nil, native.Invalidf("%s has no value: in a table with one value column a row is written as a whole; null removes what is there", ch.table.columns[c.column].name)
+			return nil, native.Invalidf("%s has no value: in a table with one value column a row is written as a whole; use null to remove the existing value", ch.table.columns[c.column].name)
 		case v.Unset:
 		case v.Bytes == nil:
 			to.Deleted = true

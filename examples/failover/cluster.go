@@ -108,7 +108,7 @@ func (c *cluster) close() {
 
 // collect passes lines to done until it returns true.
 func (c *cluster) collect(ctx context.Context, what string, done func(line) bool) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, waitTimeout, fmt.Errorf("not within %v: %s", waitTimeout, what))
+	ctx, cancel := context.WithTimeoutCause(ctx, waitTimeout, fmt.Errorf("timed out after %v waiting until %s", waitTimeout, what))
 	defer cancel()
 	for {
 		select {
@@ -190,7 +190,7 @@ func (c *cluster) round(ctx context.Context, i int, r *report) error {
 	}
 	others := len(c.procs) - 1
 	one := r.begin()
-	return c.collect(ctx, "the others are over the loss of "+victim, func(l line) bool {
+	return c.collect(ctx, "the other nodes have recovered from the loss of "+victim, func(l line) bool {
 		switch after := l.at.Sub(killed); {
 		case l.what == lineAnswers && l.address != victim:
 			one.answers = append(one.answers, after)

@@ -43,10 +43,10 @@ func (s sample) plus(o sample) sample {
 // then of memberlist, and measures what each costs at rest.
 func runCrowd(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("crowd", flag.ContinueOnError)
-	nodes := flags.Int("nodes", 200, "nodes of the cluster, 3 to 1000")
-	processes := flags.Int("processes", 4, "processes that share the nodes")
-	settle := flags.Duration("settle", 15*time.Second, "how long the formed cluster rests before it is measured")
-	length := flags.Duration("for", 30*time.Second, "how long it is measured")
+	nodes := flags.Int("nodes", 200, "number of nodes, 3 to 1000")
+	processes := flags.Int("processes", 4, "number of processes that host the nodes")
+	settle := flags.Duration("settle", 15*time.Second, "time to wait between forming the cluster and measuring it")
+	length := flags.Duration("for", 30*time.Second, "duration of the measurement")
 	timing := flags.String("timing", "lan", "Pando's preset: fast, lan or wan")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -55,7 +55,7 @@ func runCrowd(ctx context.Context, args []string) error {
 		return err
 	}
 	if *nodes < 3 || *nodes > 1000 || *processes < 1 || *processes > *nodes || *length <= 0 || flags.NArg() > 0 {
-		return errors.New("want -nodes from 3 to 1000, -processes from 1 to as many, a positive -for, and nothing else")
+		return errors.New("want -nodes from 3 to 1000, -processes from 1 to -nodes, a positive -for, and no arguments")
 	}
 	var rows []crowdRow
 	defer func() { // also what was measured before a failure
@@ -145,7 +145,7 @@ func (c *crowd) start(ctx context.Context, s crowdSetup, processes int) error {
 func (c *crowd) readSamples() (sum sample, err error) {
 	for _, p := range c.procs {
 		if !p.Lines.Scan() {
-			return sum, errors.New("a process has ended")
+			return sum, errors.New("a process exited")
 		}
 		var one sample
 		if err := json.Unmarshal(p.Lines.Bytes(), &one); err != nil {
@@ -188,11 +188,11 @@ func printCrowd(w io.Writer, rows []crowdRow, nodes, processes int, length time.
 		{"", func(r crowdRow) string { return r.system }},
 		{"formed after, s", func(r crowdRow) string { return number(r.formed.Seconds(), 1) }},
 		{"CPU seconds to form", func(r crowdRow) string { return number(r.form.CPU, 1) }},
-		{"at rest: CPU seconds in a second, all nodes", func(r crowdRow) string { return number(r.rest.CPU/secs, 3) }},
-		{"CPU ms a node and second", func(r crowdRow) string { return number(1000*r.rest.CPU/n/secs, 2) }},
-		{"bytes a node and second", func(r crowdRow) string { return number(float64(r.rest.Bytes)/n/secs, 0) }},
-		{"goroutines a node", func(r crowdRow) string { return number(float64(r.rest.Goroutines)/n, 1) }},
-		{"heap and stacks a node, KiB", func(r crowdRow) string { return number(float64(r.rest.Memory)/n/1024, 0) }},
+		{"idle CPU seconds per second, all nodes", func(r crowdRow) string { return number(r.rest.CPU/secs, 3) }},
+		{"CPU ms per node per second", func(r crowdRow) string { return number(1000*r.rest.CPU/n/secs, 2) }},
+		{"bytes per node per second", func(r crowdRow) string { return number(float64(r.rest.Bytes)/n/secs, 0) }},
+		{"goroutines per node", func(r crowdRow) string { return number(float64(r.rest.Goroutines)/n, 1) }},
+		{"heap and stacks per node, KiB", func(r crowdRow) string { return number(float64(r.rest.Memory)/n/1024, 0) }},
 	} {
 		fmt.Fprintf(t, "%s\t", line.name)
 		for _, r := range rows {

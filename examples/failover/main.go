@@ -52,8 +52,8 @@ func main() {
 
 func runCommand(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("failover", flag.ContinueOnError)
-	kills := flags.Int("n", 50, "how many nodes are killed")
-	nodes := flags.Int("nodes", 5, "nodes of the cluster, 3 to 20")
+	kills := flags.Int("n", 50, "number of kills")
+	nodes := flags.Int("nodes", 5, "number of nodes, 3 to 20")
 	timing := flags.String("timing", "lan", "Pando's preset: fast, lan or wan")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -62,7 +62,7 @@ func runCommand(ctx context.Context, args []string) error {
 		return err
 	}
 	if *kills < 1 || *nodes < 3 || *nodes > 20 || flags.NArg() > 0 {
-		return errors.New("want -n of at least 1, -nodes from 3 to 20, and nothing else")
+		return errors.New("want -n of at least 1, -nodes from 3 to 20, and no arguments")
 	}
 	c, err := newCluster(*nodes, *timing)
 	if err != nil {

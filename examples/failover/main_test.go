@@ -93,7 +93,7 @@ func TestCrowdTable(t *testing.T) {
 	got := strings.Join(strings.Fields(out.String()), " ")
 	for _, want := range []string{
 		"4 nodes in 2 processes, at rest for 10s pando", "CPU seconds to form 3.0", "all nodes 0.500",
-		"CPU ms a node and second 125.00", "bytes a node and second 100", "goroutines a node 5.0", "KiB 10",
+		"CPU ms per node per second 125.00", "bytes per node per second 100", "goroutines per node 5.0", "KiB 10",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("lacks %q:\n%s", want, out.String())

@@ -27,9 +27,9 @@ type access struct {
 func (a *access) resolve() error {
 	switch {
 	case (a.cert == "") != (a.key == ""):
-		return cli.Usagef("-client-tls-cert and -client-tls-key belong together")
+		return cli.Usagef("-client-tls-cert and -client-tls-key must be used together")
 	case a.password != "" && a.passwordFile != "":
-		return cli.Usagef("-requirepass and -requirepass-file: give one of them")
+		return cli.Usagef("-requirepass and -requirepass-file are mutually exclusive")
 	}
 	if a.cert != "" {
 		if _, err := endpoint.LoadPair(a.cert, a.key); err != nil {

@@ -101,7 +101,7 @@ func (c *client) send() {
 
 // overflow closes the connection instead of sending a reply that is too large.
 func (c *client) overflow() {
-	c.srv.log.Warn("connection of a client closed: its replies are larger than -client-output-buffer-limit",
+	c.srv.log.Warn("client connection closed: replies exceed -client-output-buffer-limit",
 		"from", c.from, "limit", c.srv.limits.output.String())
 	c.w.Buf, c.closing = nil, true
 }

@@ -39,7 +39,7 @@ func clusterSubs() []*serverCommand {
 	}
 	for _, s := range unsupportedClusterSubs {
 		list = append(list, &serverCommand{name: s.name, arity: s.arity, run: func(c *client, _ [][]byte) {
-			c.w.Error("ERR CLUSTER " + strings.ToUpper(s.name) + " is not served: " + s.why)
+			c.w.Error("ERR CLUSTER " + strings.ToUpper(s.name) + " is not supported: " + s.why)
 		}})
 	}
 	return subs("cluster", list...)
@@ -48,10 +48,10 @@ func clusterSubs() []*serverCommand {
 // Hints for the subcommands that this cluster does not need, because it manages slots itself.
 // redis-cli --cluster prints them.
 const (
-	hintSlots    = "slots are spread evenly by themselves, to a node that joins and away from one that is stopped"
-	hintReplicas = "replicas are placed by themselves; -replicas says how many"
+	hintSlots    = "slots are rebalanced automatically when nodes join or leave"
+	hintReplicas = "replicas are placed automatically; -replicas sets their number"
 	hintLeave    = "stop the node with SIGTERM: it hands over its slots and leaves"
-	hintEpochs   = "epochs and the table are kept by themselves"
+	hintEpochs   = "epochs and the slot table are managed automatically"
 )
 
 var unsupportedClusterSubs = []struct {
@@ -331,7 +331,7 @@ func (c *client) clusterMeet(args [][]byte) {
 			return
 		}
 	}
-	c.w.Error("ERR nodes join by themselves: start that one with this cluster's -seeds")
+	c.w.Error("ERR nodes join automatically: start the new node with this cluster's -seeds")
 }
 
 // forgetTimeout bounds how long CLUSTER FORGET waits for this node to accept the request.

@@ -47,7 +47,7 @@ func TestSameAddressTwice(t *testing.T) {
 		t.Errorf("got %v, want the address that is in both", err)
 	}
 	_, err = parseNode([]string{"-listen", "127.0.0.1:7104", "-clients", "127.0.0.1:7104"}, &out)
-	if err == nil || !strings.Contains(err.Error(), "is both") {
+	if err == nil || !strings.Contains(err.Error(), "is used by both") {
 		t.Errorf("a node: got %v, want the same", err)
 	}
 }
@@ -87,7 +87,7 @@ func TestSystemLauncherStartsNoPart(t *testing.T) {
 	for want, flags := range map[string][]string{
 		"is both -clients and -admin": {"-admin", both[1][0]},
 		"is both -listen and -admin":  {"-admin", both[0][0]},
-		"it needs -level":             {"-level", "memory", "-dir", t.TempDir()},
+		"requires -level":             {"-level", "memory", "-dir", t.TempDir()},
 	} {
 		p := start(t, append(flags, "-listen", both[0][0], "-clients", both[1][0])...)
 		if code := p.Ends(upTime); code != 2 || !strings.Contains(p.Log.String(), want) {

@@ -123,7 +123,7 @@ func (s *durableSlot) persist(c *durable.Context, m kvpb.Command, change *kvpb.C
 func (s *durableSlot) Apply(event proto.Message) error {
 	change, ok := event.(*kvpb.Change)
 	if !ok {
-		return fmt.Errorf("kv: event of a slot is a %T", event)
+		return fmt.Errorf("kv: unexpected slot event type %T", event)
 	}
 	if change != s.applied {
 		s.replay(change)
@@ -139,7 +139,7 @@ func (s *durableSlot) Snapshot() (proto.Message, error) { return s.store.Snapsho
 func (s *durableSlot) Restore(m proto.Message) error {
 	state, ok := m.(*kvpb.Slot)
 	if !ok {
-		return fmt.Errorf("kv: state of a slot is a %T", m)
+		return fmt.Errorf("kv: unexpected slot state type %T", m)
 	}
 	s.stored = true
 	return s.store.Restore(state)

@@ -22,7 +22,7 @@ func TestSystemFewFiles(t *testing.T) {
 	cmd := exec.Command("sh", append([]string{"-c", `ulimit -n 64 && exec "$@"`, "sh", os.Args[0]}, g.args(0)...)...)
 	cmd.Env = append(os.Environ(), asKV+"=1")
 	first := proctest.StartCommand(t, cmd)
-	first.Says(upTime, "clients are served")
+	first.Says(upTime, "serving clients")
 	served, refused := 0, 0
 	for range 100 {
 		c, err := net.Dial("tcp", g.clients[0])
@@ -49,7 +49,7 @@ func TestSystemFewFiles(t *testing.T) {
 		}
 		return nil
 	})
-	if n := strings.Count(first.Log.String(), "too few files"); n != 1 {
+	if n := strings.Count(first.Log.String(), "open file limit is too low"); n != 1 {
 		t.Errorf("got %d lines on too few files, want 1", n)
 	}
 	if n := strings.Count(first.Log.String(), "cannot accept"); n != 0 {

@@ -9,14 +9,14 @@ import (
 // clientFlags defines the flags for client connections. The launcher accepts them too and forwards
 // them to its nodes.
 func clientFlags(f *flag.FlagSet, a *access, l *limits) {
-	f.StringVar(&a.password, "requirepass", "", "`password` that clients must say; whoever can list this machine's processes reads it here")
-	f.StringVar(&a.passwordFile, "requirepass-file", "", "`file` with that password")
-	f.StringVar(&a.cert, "client-tls-cert", "", "`file` with a certificate; with -client-tls-key clients are talked to in TLS")
-	f.StringVar(&a.key, "client-tls-key", "", "`file` with its private key")
-	f.IntVar(&l.clients, "maxclients", l.clients, "`number` of clients that may be connected")
-	f.Var(&l.output, "client-output-buffer-limit", "`size` of the replies that one client may leave unread, such as 256mb; beyond it the connection is closed, 0 never")
-	f.Var(&l.query, "client-query-buffer-limit", "`size` of a command")
-	f.Var(&l.all, "maxmemory-clients", "`size` of what all clients together may make the node hold; beyond it those are closed that hold most, 0 never")
+	f.StringVar(&a.password, "requirepass", "", "`password` that clients must provide; visible to anyone who can list this machine's processes")
+	f.StringVar(&a.passwordFile, "requirepass-file", "", "`file` that contains the client password")
+	f.StringVar(&a.cert, "client-tls-cert", "", "certificate `file`; with -client-tls-key, enables TLS for clients")
+	f.StringVar(&a.key, "client-tls-key", "", "private key `file` for -client-tls-cert")
+	f.IntVar(&l.clients, "maxclients", l.clients, "maximum `number` of connected clients")
+	f.Var(&l.output, "client-output-buffer-limit", "maximum `size` of a client's unread replies before it is disconnected, such as 256mb; 0 means no limit")
+	f.Var(&l.query, "client-query-buffer-limit", "maximum `size` of a command")
+	f.Var(&l.all, "maxmemory-clients", "maximum total `size` of all client buffers before the largest clients are disconnected; 0 means no limit")
 }
 
 // forwardedFlags returns the client flags that were set in f.

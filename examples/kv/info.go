@@ -81,7 +81,7 @@ func configSubs() []*serverCommand {
 		&serverCommand{name: "get", arity: -3, run: (*client).configGet},
 		&serverCommand{name: "resetstat", arity: 2, run: func(c *client, _ [][]byte) { c.w.OK() }},
 		&serverCommand{name: "set", arity: -4, run: func(c *client, _ [][]byte) {
-			c.w.Error("ERR CONFIG SET is not served: the node's flags are its configuration")
+			c.w.Error("ERR CONFIG SET is not supported: configure the node with flags")
 		}},
 	)
 }

@@ -20,19 +20,19 @@ import (
 	"github.com/pando-go/pando/examples/internal/launcher"
 )
 
-const launchAbout = `kv starts a whole cluster of three nodes on this machine, each a process of its
-own, that Redis clients can use. Ctrl-C stops them.
+const launchAbout = `kv starts a Redis-compatible cluster of three nodes on this machine, each in
+its own process. Ctrl-C stops them.
 
 Examples:
-  kv                                             on the ports 7001-7003 and 7101-7103
+  kv                                             uses ports 7001-7003 and 7101-7103
   kv -clients 127.0.0.1:9001 -listen 127.0.0.1:9101
-  kv -proxy                                      any node answers for any key
+  kv -proxy                                      any node serves any key
   kv node -h                                     runs one node of a cluster
 
 Then, in another terminal:
   redis-cli -c -p 7001
 
-Commands: node, backup, restore; none starts the cluster.
+Commands: node, backup, restore. Without a command, kv starts the cluster.
 `
 
 // nodesAtStart is how many nodes the launcher starts.
@@ -86,13 +86,13 @@ func launchMain(args []string, out, errs io.Writer) error {
 // unservedWarnings describes the data in dir that the launcher's nodes will not serve.
 func unservedWarnings(dir string, clients []string) (lines []string) {
 	if others := otherNodes(dir, clients); len(others) > 0 {
-		lines = append(lines, fmt.Sprintf("%s has the keys of other nodes, too, which are not served: those with the ports %s for clients", dir, strings.Join(others, ", ")))
+		lines = append(lines, fmt.Sprintf("%s also contains keys of other nodes, which are not served: those with client ports %s", dir, strings.Join(others, ", ")))
 	}
 	switch {
 	case isBackup(dir):
-		lines = append(lines, fmt.Sprintf("%s is a backup, whose keys are not served: make a node's folder of it with kv restore -from %[1]s -to NEW-FOLDER", dir))
+		lines = append(lines, fmt.Sprintf("%s is a backup, whose keys are not served: restore it with kv restore -from %[1]s -to NEW-FOLDER", dir))
 	case hasStore(dir):
-		lines = append(lines, fmt.Sprintf("%s is the folder of a single node, whose keys are not served: start that one with kv node -dir %[1]s", dir))
+		lines = append(lines, fmt.Sprintf("%s is the directory of a single node, whose keys are not served: start that node with kv node -dir %[1]s", dir))
 	}
 	return lines
 }
@@ -123,14 +123,14 @@ func nodesIn(dir string) (names []string) {
 func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 	cfg := launchConfig{limits: defaultLimits()}
 	f := cli.Flags("kv", launchAbout, w)
-	f.StringVar(&cfg.clients, "clients", "127.0.0.1:7001", "`address` of the first node for clients; the next nodes take the next ports")
-	f.StringVar(&cfg.listen, "listen", "127.0.0.1:7101", "`address` of the first node for the others; the next nodes take the next ports")
-	f.StringVar(&cfg.admin, "admin", "", adminflag.Usage+"; the next nodes take the next ports")
+	f.StringVar(&cfg.clients, "clients", "127.0.0.1:7001", "client `address` of the first node; the other nodes use consecutive ports")
+	f.StringVar(&cfg.listen, "listen", "127.0.0.1:7101", "cluster `address` of the first node; the other nodes use consecutive ports")
+	f.StringVar(&cfg.admin, "admin", "", adminflag.Usage+"; the other nodes use consecutive ports")
 	f.StringVar(&cfg.name, "name", "kv", "`name` of the cluster")
-	f.StringVar(&cfg.level, "level", "quorum", "`when` a reply leaves: async, quorum or all; memory keeps one copy only")
-	f.StringVar(&cfg.dir, "dir", "", "`directory` for what survives a restart, with a folder for each node")
-	f.BoolVar(&cfg.proxy, "proxy", false, "let any node answer for all keys, in place of sending clients to the node that has them")
-	f.BoolVar(&cfg.fast, "fast", false, "notice a dead node sooner: timings for a quiet local network")
+	f.StringVar(&cfg.level, "level", "quorum", "`when` writes are acknowledged: async, quorum or all; memory disables replication")
+	f.StringVar(&cfg.dir, "dir", "", "data `directory`, with a subdirectory for each node")
+	f.BoolVar(&cfg.proxy, "proxy", false, "serve all keys from any node instead of redirecting clients")
+	f.BoolVar(&cfg.fast, "fast", false, "detect failed nodes sooner, using timings for a reliable local network")
 	clientFlags(f, &cfg.access, &cfg.limits)
 	f.BoolVar(&cfg.verbose, "v", false, "show the nodes' own logs")
 	if err := cli.Parse(f, args); err != nil {
@@ -172,7 +172,7 @@ func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, listen
 	if err := launcher.Watch(ctx, children, tell); err != nil {
 		return err
 	}
-	tell("stopping all; Ctrl-C again kills them")
+	tell("stopping all nodes; press Ctrl-C again to kill them")
 	return nil
 }
 

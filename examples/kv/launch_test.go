@@ -41,7 +41,7 @@ func TestSystemLauncher(t *testing.T) {
 	if err := child.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	p.Says(upTime, "node "+g.clients[1]+" has ended: signal: killed", "the others go on")
+	p.Says(upTime, "node "+g.clients[1]+" exited: signal: killed", "the other nodes keep running")
 	g.checked(lossTime, 0, 2)
 	if out := g.cli(2, "-c", "get", "foo"); out != "bar" {
 		t.Errorf("get foo after a node was killed: got %q", out)

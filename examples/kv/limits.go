@@ -119,7 +119,7 @@ func (s *server) evict() {
 			return
 		}
 		largest.evicted = true
-		s.log.Warn("connection of a client closed: all together hold more than -maxmemory-clients, this one most",
+		s.log.Warn("client connection closed: -maxmemory-clients exceeded, and this client uses the most memory",
 			"from", largest.from, "bytes", largest.sum.Load(), "limit", s.limits.all.String())
 		_ = largest.conn.Close() // its own goroutine sees that and ends
 	}

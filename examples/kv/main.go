@@ -1,17 +1,16 @@
-// Kv is a key-value server made of entities: a cluster of equal nodes that real
-// Redis clients take for Redis Cluster. Each of the 16384 slots is one entity,
-// an actor that holds the keys of its slot and runs the commands on them, one
-// after the other.
+// Kv is a sample key-value server that is compatible with Redis Cluster clients. Each of the
+// 16384 hash slots is an entity: an actor that holds the keys of its slot and executes commands on
+// them one at a time.
 //
-//	kv         starts a whole cluster of three processes on this machine
+//	kv         starts a cluster of three processes on this machine
 //	kv node    runs one node
-//	kv backup  copies the data of a running cluster
-//	kv restore makes a new cluster of such copies
+//	kv backup  backs up a running cluster
+//	kv restore creates a new cluster from a backup
 //
-// Each has -h. examples/kv/README.md has the table of commands, and what a client sees
-// while slots move and nodes fail.
+// Run any command with -h for its flags. examples/kv/README.md lists the supported Redis commands
+// and describes what clients see while slots move and nodes fail.
 //
-// The parts: slot.go is the entity and internal/store its data. memory.go and durable.go are the
+// slot.go implements the entity and internal/store its data. memory.go and durable.go are the
 // two backends that host the entities. client.go and pipeline.go serve a connection, and combine.go
 // merges the writes of several. command.go and subcommand.go have the commands that are not about
 // one slot; cluster.go and table.go implement CLUSTER. launch.go, node.go, backup.go and restore.go
@@ -41,7 +40,7 @@ func run(args []string) int {
 	case "help":
 		err = launchMain([]string{"-h"}, os.Stdout, os.Stderr)
 	default:
-		err = cli.Usagef("there is no command %q: it is node, backup, restore or none; try -h", name)
+		err = cli.Usagef("unknown command %q: want node, backup, restore or no command; try -h", name)
 	}
 	return cli.Report("kv", err, os.Stderr)
 }

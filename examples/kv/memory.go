@@ -131,7 +131,7 @@ func (s *memorySlot) Snapshot() (proto.Message, error) { return s.store.Snapshot
 func (s *memorySlot) Restore(m proto.Message) error {
 	state, ok := m.(*kvpb.Slot)
 	if !ok {
-		return fmt.Errorf("kv: state of a slot is a %T", m)
+		return fmt.Errorf("kv: unexpected slot state type %T", m)
 	}
 	return s.store.Restore(state)
 }

@@ -38,17 +38,17 @@ import (
 
 const nodeAbout = `kv node runs one node of the key-value server.
 
-A list of seeds with the node itself at its head makes it the first seed: the
-only one that may form the cluster. The others join through any seed. All
-nodes are equal once they are in, and slots move to them by themselves.
+The first address in -seeds is the first seed, the only node that may form a
+new cluster. Other nodes join through any seed. After joining, all nodes are
+equal, and slots are rebalanced among them automatically.
 
 Examples, one in each of three terminals:
   kv node -listen 127.0.0.1:7101 -clients 127.0.0.1:7001 -seeds 127.0.0.1:7101,127.0.0.1:7102
   kv node -listen 127.0.0.1:7102 -clients 127.0.0.1:7002 -seeds 127.0.0.1:7101,127.0.0.1:7102
   kv node -listen 127.0.0.1:7103 -clients 127.0.0.1:7003 -seeds 127.0.0.1:7101,127.0.0.1:7102
 
-Ctrl-C or SIGTERM makes it hand over its slots and leave, within a minute; a
-second one ends it at once.
+On Ctrl-C or SIGTERM, the node hands off its slots and leaves the cluster
+within a minute. A second signal stops it immediately.
 `
 
 // leaveTimeout is how long a node may take to leave. Other nodes must first copy its data, which is
@@ -97,28 +97,28 @@ func parseNode(args []string, w io.Writer) (nodeConfig, error) {
 	cfg := nodeConfig{limits: defaultLimits(), level: new(slog.LevelVar)}
 	var verbose, quiet bool
 	f := cli.Flags("kv node", nodeAbout, w)
-	f.StringVar(&cfg.listen, "listen", "", "`address` for the other nodes; also this node's name in the cluster (required)")
-	f.StringVar(&cfg.advertise, "advertise", "", "`address` at which the others reach it, if that is not -listen")
-	f.StringVar(&cfg.clients, "clients", "", "`address` for clients, at which the other nodes announce this one, too (required)")
+	f.StringVar(&cfg.listen, "listen", "", "`address` to listen on for other nodes, which also identifies this node in the cluster (required)")
+	f.StringVar(&cfg.advertise, "advertise", "", "`address` at which other nodes reach this node, if different from -listen")
+	f.StringVar(&cfg.clients, "clients", "", "`address` to listen on for clients, which other nodes also advertise for this node (required)")
 	cfg.seeds.Flags(f)
 	f.StringVar(&cfg.admin, "admin", "", adminflag.Usage)
-	f.StringVar(&cfg.name, "name", "kv", "`name` of the cluster: nodes of another name are refused")
-	f.StringVar(&cfg.zone, "zone", "", "`zone` that the node is in")
-	f.StringVar(&cfg.acks, "level", "quorum", "`when` a reply leaves: async, when the primary has the change; quorum, when most replicas have; all, when all have; memory keeps one copy only. The same on all nodes")
-	f.StringVar(&cfg.dir, "dir", "", "`directory` for what survives a restart; without one a restarted node is a new, empty one")
-	f.IntVar(&cfg.replicas, "replicas", 3, "`number` of nodes that keep each slot; the same on all nodes")
-	f.IntVar(&cfg.shards, "shards", defaultShards, "`number` of Raft groups, a power of two: fewer write faster, more spread over more nodes. The same on all nodes, and for as long as the data lives")
-	f.BoolVar(&cfg.proxy, "proxy", false, "answer for all keys, in place of sending clients to the node that has them")
-	f.BoolVar(&cfg.fast, "fast", false, "notice a dead node sooner: timings for a quiet local network; the same on all nodes")
-	f.StringVar(&cfg.tls.Cert, "tls-cert", "", "`file` with this node's certificate; with -tls-key and -tls-ca the nodes talk in TLS")
-	f.StringVar(&cfg.tls.Key, "tls-key", "", "`file` with its private key")
-	f.StringVar(&cfg.tls.CA, "tls-ca", "", "`file` with the authorities that sign the nodes' certificates")
-	f.StringVar(&cfg.secrets, "secrets", "", "`file` with the join secret that all nodes share, and others that are accepted, one a line")
+	f.StringVar(&cfg.name, "name", "kv", "cluster `name`; nodes with a different name are refused")
+	f.StringVar(&cfg.zone, "zone", "", "availability `zone` of the node")
+	f.StringVar(&cfg.acks, "level", "quorum", "`when` writes are acknowledged: async (by the primary), quorum (by a majority of replicas) or all (by every replica); memory disables replication. Must be the same on all nodes")
+	f.StringVar(&cfg.dir, "dir", "", "data `directory`; without it, a restarted node rejoins as a new, empty node")
+	f.IntVar(&cfg.replicas, "replicas", 3, "`number` of replicas of each slot; must be the same on all nodes")
+	f.IntVar(&cfg.shards, "shards", defaultShards, "`number` of Raft groups, a power of two; fewer groups write faster, more groups scale to more nodes. Must be the same on all nodes, and cannot be changed for existing data")
+	f.BoolVar(&cfg.proxy, "proxy", false, "serve all keys instead of redirecting clients to other nodes")
+	f.BoolVar(&cfg.fast, "fast", false, "detect failed nodes sooner, using timings for a reliable local network; must be the same on all nodes")
+	f.StringVar(&cfg.tls.Cert, "tls-cert", "", "certificate `file` of this node; with -tls-key and -tls-ca, enables mutual TLS between nodes")
+	f.StringVar(&cfg.tls.Key, "tls-key", "", "private key `file` for -tls-cert")
+	f.StringVar(&cfg.tls.CA, "tls-ca", "", "`file` with the CA certificates that sign node certificates")
+	f.StringVar(&cfg.secrets, "secrets", "", "`file` with one join secret per line; the first is used and all are accepted")
 	clientFlags(f, &cfg.access, &cfg.limits)
-	f.BoolVar(&verbose, "v", false, "log what the protocols do, too")
-	f.BoolVar(&quiet, "q", false, "log warnings only")
+	f.BoolVar(&verbose, "v", false, "also log protocol details")
+	f.BoolVar(&quiet, "q", false, "log only warnings and errors")
 	f.BoolVar(&cfg.json, "log-json", false, adminflag.JSONUsage)
-	f.BoolVar(&cfg.stdin, "until-eof", false, "leave at the end of standard input, too: for programs that start nodes")
+	f.BoolVar(&cfg.stdin, "until-eof", false, "leave the cluster when standard input is closed; for programs that launch nodes")
 	if err := cli.Parse(f, args); err != nil {
 		return cfg, err
 	}
@@ -152,7 +152,7 @@ func (cfg nodeConfig) check() error {
 // checkLevel rejects a -level that is unknown or conflicts with -dir.
 func checkLevel(name, dir string) error {
 	if name == levelMemory && dir != "" {
-		return cli.Usagef("-dir keeps what is replicated: it needs -level async, quorum or all")
+		return cli.Usagef("-dir requires -level async, quorum or all")
 	}
 	_, err := parseLevel(name)
 	return err
@@ -171,7 +171,7 @@ func parseLevel(name string) (durable.Level, error) {
 	if name == levelMemory {
 		return 0, nil
 	}
-	return 0, cli.Usagef("-level %q: it is memory, async, quorum or all", name)
+	return 0, cli.Usagef("-level %q: want memory, async, quorum or all", name)
 }
 
 // newBackend returns the backend that the flags select, and this node's ID.
@@ -189,7 +189,7 @@ func newBackend(cfg nodeConfig) (b backend, services []clusterd.Service, id stri
 	}
 	b, services, err = newReplicated(level, cfg.replicas, cfg.shards, cfg.dir)
 	if errors.Is(err, store.ErrLocked) {
-		return nil, nil, "", cli.Usagef("-dir %s: another node uses it: give each one a directory of its own", cfg.dir)
+		return nil, nil, "", cli.Usagef("-dir %s: another node uses it: each node needs its own directory", cfg.dir)
 	}
 	if err != nil {
 		return nil, nil, "", cli.Usagef("-dir %s: %s", cfg.dir, err)
@@ -218,13 +218,13 @@ func idIn(dir string) (string, error) {
 		return "", cli.Usagef("-dir: %s", err)
 	}
 	if there := nodesIn(dir); len(there) > 0 && !hasStore(dir) {
-		return "", cli.Usagef("-dir %s has folders of several nodes: take one of them, such as %s", dir, filepath.Join(dir, there[0]))
+		return "", cli.Usagef("-dir %s contains the directories of several nodes: choose one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
 	if err := boltstore.CheckRestore(dir); err != nil {
 		return "", cli.Usagef("-dir %s: %s", dir, err)
 	}
 	if isBackup(dir) {
-		return "", cli.Usagef("-dir %s is a backup: make a node's folder of it with kv restore -from %s -to NEW-FOLDER", dir, shellQuote(dir))
+		return "", cli.Usagef("-dir %s is a backup: restore it with kv restore -from %s -to NEW-FOLDER", dir, shellQuote(dir))
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", cli.Usagef("-dir: %s", err)
@@ -304,7 +304,7 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 	var joining sync.WaitGroup
 	joining.Go(func() { // ends with ctx or the node
 		if adminflag.Ready(ctx, node, log, sharedFlags) == nil && adminflag.AwaitHealthy(ctx, node) {
-			log.Info("clients are served", "address", listener.Addr().String())
+			log.Info("serving clients", "address", listener.Addr().String())
 		}
 	})
 	defer joining.Wait()
@@ -323,7 +323,7 @@ func fitClients(wanted int, log *slog.Logger) int {
 	if all {
 		return wanted
 	}
-	log.Warn("fewer clients are served than -maxclients says: this process may open too few files; raise that with ulimit -n or LimitNOFILE=",
+	log.Warn("the open file limit is too low for -maxclients; raise it with ulimit -n or LimitNOFILE=",
 		"clients", most)
 	return most
 }
@@ -380,7 +380,7 @@ const (
 // leave hands off the slots while still serving clients, leaves the cluster and lingers. A second
 // signal, on again, cuts it short.
 func leave(again <-chan struct{}, node *clusterd.Node, slots backend, log *slog.Logger) error {
-	log.Info("leaving; a second signal ends this process at once", "within", leaveTimeout)
+	log.Info("leaving; a second signal stops this process immediately", "within", leaveTimeout)
 	ctx, cancel := launcher.LeaveContext(again, leaveTimeout, clusterd.ErrInterrupted)
 	defer cancel()
 	handed := make(chan struct{})

@@ -136,7 +136,7 @@ func (b *batch) wait() {
 	case answers.GetOverflow():
 		b.fault = errOutput
 	case !ok || len(answers.GetEnds()) != len(b.msg.GetLengths()) && !answers.GetAborted():
-		b.fault = "ERR the slot's answer does not fit the question"
+		b.fault = "ERR the slot's reply does not match the request"
 	default:
 		b.answers = answers
 	}
@@ -189,7 +189,7 @@ func (b *batch) next() []byte {
 	to := b.answers.Ends[b.taken]
 	b.taken++
 	if to < from || int(to) > len(b.answers.Replies) {
-		return []byte("-ERR the slot's answer does not fit the question\r\n")
+		return []byte("-ERR the slot's reply does not match the request\r\n")
 	}
 	return b.answers.Replies[from:to]
 }

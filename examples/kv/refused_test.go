@@ -13,11 +13,11 @@ func TestSystemOtherFlags(t *testing.T) {
 	t.Parallel()
 	g := newTestCluster(t, 2, "quorum", "-fast", "-replicas", "1")
 	g.start(0)
-	g.nodes[0].Says(upTime, "clients are served")
+	g.nodes[0].Says(upTime, "serving clients")
 	g.level, g.flags = "async", []string{"-replicas", "2", "-shards", "16"}
 	g.start(1)
 	g.nodes[1].Says(upTime, `flags="-fast -level -replicas -shards"`)
-	if log := g.nodes[1].Log.String(); strings.Contains(log, "clients are served") {
+	if log := g.nodes[1].Log.String(); strings.Contains(log, "serving clients") {
 		t.Errorf("got %s", log)
 	}
 }

@@ -130,7 +130,7 @@ func (s *server) accept(l net.Listener) {
 			return
 		}
 		if err != nil {
-			s.log.Warn("cannot accept a connection of a client", "error", err)
+			s.log.Warn("cannot accept a client connection", "error", err)
 			time.Sleep(50 * time.Millisecond)
 			continue
 		}
@@ -173,7 +173,7 @@ func (s *server) serveConn(conn net.Conn) {
 		c.unsubscribeAll()
 		s.clients.remove(c)
 		if !errors.Is(err, io.EOF) && !errors.Is(err, net.ErrClosed) {
-			s.log.Debug("connection of a client has ended", "from", c.from, "error", err)
+			s.log.Debug("client connection closed", "from", c.from, "error", err)
 		}
 	})
 }

@@ -39,7 +39,7 @@ func (c *client) publish(args [][]byte) {
 func (c *client) subscribe(kind int, args [][]byte) {
 	if c.subscriber == nil {
 		c.subscriber = newSubscriber(c.conn, func() {
-			c.srv.log.Warn("connection of a client closed: it does not read what it has subscribed to", "from", c.from, "bytes", subscriberBufferLimit)
+			c.srv.log.Warn("client connection closed: subscriber is not reading its messages", "from", c.from, "bytes", subscriberBufferLimit)
 		}, func(bytes int) { c.trackMemory(inMessages, bytes) })
 	}
 	c.subscriber.writeMu.Lock() // no message overtakes the reply

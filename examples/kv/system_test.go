@@ -88,7 +88,7 @@ func (g *testCluster) holds(when string, want int, limit time.Duration, nodes ..
 func managed(t *testing.T, g *testCluster, keys int) {
 	t.Helper()
 	ids := []string{g.cli(0, "cluster", "myid"), g.cli(1, "cluster", "myid")}
-	const spread = "CLUSTER SETSLOT is not served: slots are spread evenly by themselves"
+	const spread = "CLUSTER SETSLOT is not supported: slots are rebalanced automatically"
 	for _, c := range []struct {
 		args []string
 		want string
@@ -245,12 +245,12 @@ func TestSystemCalledWrongly(t *testing.T) {
 	}{
 		{[]string{"node"}, "-listen is missing"},
 		{[]string{"node", "-listen", "127.0.0.1:1", "-clients", "nonsense"}, `-clients "nonsense" is not HOST:PORT`},
-		{[]string{"node", "-listen", "127.0.0.1:1", "-clients", taken, "-seeds", "127.0.0.1:1"}, taken + " is taken by another process: choose another address with -clients"},
-		{[]string{"node", "-level", "some", "-listen", "127.0.0.1:1", "-clients", taken, "-seeds", "127.0.0.1:1"}, `-level "some": it is memory, async, quorum or all`},
-		{[]string{"-listen", taken, "-clients", rows(t, 1)[0][0]}, taken + " is taken by another process: choose another address with -listen"},
-		{[]string{"-listen", rows(t, 1)[0][0], "-clients", taken}, taken + " is taken by another process: choose another address with -clients"},
-		{[]string{"-listen", rows(t, 1)[0][0], "-clients", rows(t, 1)[0][0], "-admin", taken}, taken + " is taken by another process: choose another address with -admin"},
-		{[]string{"nonsense"}, `there is no command "nonsense"`},
+		{[]string{"node", "-listen", "127.0.0.1:1", "-clients", taken, "-seeds", "127.0.0.1:1"}, taken + " is in use by another process: choose another address with -clients"},
+		{[]string{"node", "-level", "some", "-listen", "127.0.0.1:1", "-clients", taken, "-seeds", "127.0.0.1:1"}, `-level "some": want memory, async, quorum or all`},
+		{[]string{"-listen", taken, "-clients", rows(t, 1)[0][0]}, taken + " is in use by another process: choose another address with -listen"},
+		{[]string{"-listen", rows(t, 1)[0][0], "-clients", taken}, taken + " is in use by another process: choose another address with -clients"},
+		{[]string{"-listen", rows(t, 1)[0][0], "-clients", rows(t, 1)[0][0], "-admin", taken}, taken + " is in use by another process: choose another address with -admin"},
+		{[]string{"nonsense"}, `unknown command "nonsense"`},
 	} {
 		p := start(t, c.args...)
 		if code := p.Ends(upTime); code != 2 || !strings.Contains(p.Log.String(), c.want) {

@@ -12,9 +12,9 @@ import (
 	"github.com/pando-go/pando/examples/measure/trial"
 )
 
-const daemonsAbout = `daemons runs numbered entities that always run on three nodes. A fourth node joins, then a
-fifth; one leaves, and one is killed. Each time it prints after what time every node runs its
-share. In the end it checks that no daemon ever ran twice at a time.
+const daemonsAbout = `daemons starts a set of always-running entities on three nodes. Two more nodes join, one
+node leaves, and one is killed. After each change it prints how long rebalancing took.
+Finally, it checks that no daemon ever ran on two nodes at the same time.
 
 Examples:
   measure daemons -n 16
@@ -33,14 +33,14 @@ func daemonsMain(ctx context.Context, args []string, out, errs io.Writer) error 
 	var o daemons
 	f := cli.Flags("measure daemons", daemonsAbout, errs)
 	o.Flags(f)
-	f.IntVar(&o.n, "n", 16, "how many daemons there are")
-	f.IntVar(&o.within, "within", 1, "by how many the shares may differ; many durable daemons need more, since they share shards")
-	f.BoolVar(&o.Scribes.Durable, "durable", false, "they are durable entities")
+	f.IntVar(&o.n, "n", 16, "number of daemons")
+	f.IntVar(&o.within, "within", 1, "allowed difference in daemons per node; increase it for many durable daemons, which share shards")
+	f.BoolVar(&o.Scribes.Durable, "durable", false, "use durable entities")
 	if err := o.Parse(f, args, "n", "within"); err != nil {
 		return err
 	}
 	if o.n > maxDaemons {
-		return cli.Usagef("-n %d: at most %d entities of a kind always run", o.n, maxDaemons)
+		return cli.Usagef("-n %d: a kind can have at most %d daemons", o.n, maxDaemons)
 	}
 	return o.run(ctx, out)
 }
@@ -79,7 +79,7 @@ func (o *daemons) run(ctx context.Context, out io.Writer) error {
 				return fmt.Errorf("daemon %s: %w", id, err)
 			}
 		}
-		fmt.Fprintf(out, "%d daemons, preset %s, %s: none ran twice at a time\n", o.n, o.Preset, o.Scribes)
+		fmt.Fprintf(out, "%d daemons, preset %s, %s: none ran on two nodes at the same time\n", o.n, o.Preset, o.Scribes)
 		return nil
 	})
 }

@@ -13,9 +13,8 @@ import (
 	"github.com/pando-go/pando/examples/measure/trial"
 )
 
-const failoverAbout = `failover kills primaries with SIGKILL under load, one after the other, and prints for
-how long no write of theirs was acknowledged. In the end it checks that what clients
-saw is linearizable.
+const failoverAbout = `failover kills primaries with SIGKILL under load, one at a time, and prints how long
+writes were unavailable. Finally, it checks that the clients' history is linearizable.
 
 Examples:
   measure failover -n 20
@@ -36,9 +35,9 @@ func failoverMain(ctx context.Context, args []string, out, errs io.Writer) error
 	f := cli.Flags("measure failover", failoverAbout, errs)
 	o.Flags(f)
 	f.IntVar(&o.n, "n", 20, "how many primaries to kill")
-	f.StringVar(&o.level, "level", "quorum", "acknowledgement: async, quorum or all")
-	f.IntVar(&o.keys, "keys", 16, "how many keys the clients use, four clients each")
-	f.Uint64Var(&o.seed, "seed", 1, "decides whom to kill, and when")
+	f.StringVar(&o.level, "level", "quorum", "acknowledgement level: async, quorum or all")
+	f.IntVar(&o.keys, "keys", 16, "number of keys, with four clients per key")
+	f.Uint64Var(&o.seed, "seed", 1, "random seed that selects which nodes are killed and when")
 	if err := o.Parse(f, args, "n", "keys"); err != nil {
 		return err
 	}
@@ -66,7 +65,7 @@ func (o *failover) killPrimaries(ctx context.Context, c *trial.Cluster, out io.W
 			return fmt.Errorf("kill %d: %w", i+1, err)
 		}
 		sum.add(load, outage)
-		fmt.Fprintf(out, "kill %3d: outage %v, the machine late by up to %v\n", i+1, outage.Round(time.Millisecond), c.MaxStall())
+		fmt.Fprintf(out, "kill %3d: outage %v, longest machine stall %v\n", i+1, outage.Round(time.Millisecond), c.MaxStall())
 	}
 	sum.report(out, *o)
 	if len(sum.bad)+len(sum.changed) > 0 {

@@ -15,8 +15,8 @@ import (
 	"github.com/pando-go/pando/examples/internal/cli"
 )
 
-const gossipTableAbout = `gossiptable prints how many rounds and messages each gossip strategy takes to bring
-one piece of news to everybody, beside the published reference. It fails when (a),
+const gossipTableAbout = `gossiptable prints how many rounds and messages each gossip strategy needs to spread
+one update to all nodes, compared with the published reference. It fails if (a),
 (b) or (c) is not within three standard errors of the reference, delegation without
 faults is not exact, or the default strategy is not ahead of (a) to (c) in messages.
 
@@ -47,19 +47,19 @@ func parseGossipTable(args []string, errs io.Writer) (gossipTable, error) {
 	var o gossipTable
 	var loss, dead, fatal float64
 	flags := cli.Flags("measure gossiptable", gossipTableAbout, errs)
-	nodes := flags.String("nodes", "10,100,1000,10000", "numbers of nodes")
+	nodes := flags.String("nodes", "10,100,1000,10000", "comma-separated cluster sizes")
 	fanout := flags.String("k", "1,2,3", "fan-outs")
-	flags.Float64Var(&o.runs, "runs", 0.1, "part of the reference's number of runs; at least 10")
-	flags.Uint64Var(&o.seed, "seed", 1, "of all runs")
-	flags.Float64Var(&loss, "loss", 0, "part of the messages that vanish")
-	flags.Float64Var(&dead, "dead", 0, "part of the nodes that are dead but listed")
-	flags.Float64Var(&fatal, "fatal", 0, "part of the nodes that crash after their first answers")
+	flags.Float64Var(&o.runs, "runs", 0.1, "fraction of the reference's number of runs; at least 10 runs are made")
+	flags.Uint64Var(&o.seed, "seed", 1, "random seed")
+	flags.Float64Var(&loss, "loss", 0, "fraction of messages that are lost")
+	flags.Float64Var(&dead, "dead", 0, "fraction of nodes that are dead but still listed")
+	flags.Float64Var(&fatal, "fatal", 0, "fraction of nodes that crash after their first replies")
 	if err := cli.Parse(flags, args); err != nil {
 		return o, err
 	}
 	for name, part := range map[string]float64{"loss": loss, "dead": dead, "fatal": fatal} {
 		if !(part >= 0 && part < 1) {
-			return o, cli.Usagef("-%s %g: it is a part, from 0 to below 1", name, part)
+			return o, cli.Usagef("-%s %g: must be at least 0 and less than 1", name, part)
 		}
 	}
 	o.faults = []rounds.Setup{{Loss: loss, Dead: dead, Fatal: fatal}}
@@ -79,7 +79,7 @@ func numbers(list string) ([]int, error) {
 	for field := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(field))
 		if err != nil || n < 1 || n > 1_000_000 {
-			return nil, cli.Usagef("%q is no number of nodes or peers", field)
+			return nil, cli.Usagef("%q is not a valid number of nodes or peers", field)
 		}
 		ns = append(ns, n)
 	}
@@ -92,7 +92,7 @@ var ways = []rounds.Way{
 }
 
 // errTableMismatch ends the command with an error after the table was printed.
-var errTableMismatch = errors.New("the table is not what it should be")
+var errTableMismatch = errors.New("the results differ from the expected values")
 
 // print prints the tables and what is wrong with them.
 func (o gossipTable) print(out io.Writer) error {
@@ -100,7 +100,7 @@ func (o gossipTable) print(out io.Writer) error {
 	var faults []string
 	for _, f := range o.faults {
 		fmt.Fprintf(out, "loss %g, dead %g, crash after the first answers %g\n\n", f.Loss, f.Dead, f.Fatal)
-		fmt.Fprintln(out, "| n | k | way | runs | rounds ± sd / max | messages ± sd | to silence: rounds | messages | left to anti-entropy, a run |")
+		fmt.Fprintln(out, "| n | k | strategy | runs | rounds ± sd / max | messages ± sd | to silence: rounds | messages | left to anti-entropy, per run |")
 		fmt.Fprintln(out, "|---|---|---|---|---|---|---|---|---|")
 		for _, n := range o.nodes {
 			for _, k := range o.fanout {
@@ -182,7 +182,7 @@ func check(sums []rounds.Summary) (faults []string) {
 			ours = s
 		}
 		if s.Short > 0 {
-			faults = append(faults, fmt.Sprintf("%v n=%d k=%d: %d runs did not reach everybody", s.Way, s.Nodes, s.Fanout, s.Short))
+			faults = append(faults, fmt.Sprintf("%v n=%d k=%d: %d runs did not reach every node", s.Way, s.Nodes, s.Fanout, s.Short))
 		}
 		if ref := rounds.Find(s.Setup); ref != nil {
 			if err := ref.Check(s); err != nil {

@@ -32,8 +32,8 @@ func handoffMain(ctx context.Context, args []string, out, errs io.Writer) error 
 	var o handoff
 	f := cli.Flags("measure handover", handoffAbout, errs)
 	o.Flags(f)
-	f.IntVar(&o.n, "n", 100, "how many hand-overs")
-	f.IntVar(&o.keys, "keys", 4, "how many keys the clients use, four clients each")
+	f.IntVar(&o.n, "n", 100, "number of hand-overs")
+	f.IntVar(&o.keys, "keys", 4, "number of keys, with four clients per key")
 	if err := o.Parse(f, args, "n", "keys"); err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (o *handoff) run(ctx context.Context, out io.Writer) error {
 				late++
 			}
 		}
-		fmt.Fprintf(out, "%d hand-overs: gap min %v, median %v, p90 %v, max %v; %d of %v or more; the machine was late by up to %v\n",
+		fmt.Fprintf(out, "%d hand-overs: gap min %v, median %v, p90 %v, max %v; %d of %v or more; longest machine stall %v\n",
 			len(gaps), at(0), at(0.5), at(0.9), at(1), late, maxGap, machine)
 		fmt.Fprintf(out, "%d writes acknowledged, %d reads, %d not done, %d of unknown outcome, %d keys not linearizable\n",
 			load.Acked.Load(), load.Read.Load(), load.NotDone.Load(), load.Unknown.Load(), len(bad))

@@ -24,9 +24,9 @@ import (
 )
 
 const heartbeatsAbout = `heartbeats prints how late control messages arrive between two processes while the
-user lanes between them are saturated and messages of 64 MiB pass.
+user lanes between them are saturated and messages of 64 MiB are in transit.
 
-It starts itself again as the other node. Each phase sends a control message every
+A child process acts as the other node. Each phase sends a control message every
 few milliseconds; its lateness is the time from when it was due to when the other
 process handled it, by the clock that both share. It fails when the 99th percentile
 of a phase is above the budget.
@@ -49,8 +49,8 @@ func heartbeatsMain(ctx context.Context, args []string, out, errs io.Writer) err
 	f := cli.Flags("measure heartbeats", heartbeatsAbout, errs)
 	f.DurationVar(&o.duration, "d", 10*time.Second, "length of each phase")
 	f.DurationVar(&o.every, "every", 5*time.Millisecond, "time between two heartbeats")
-	f.DurationVar(&o.budget, "budget", 50*time.Millisecond, "what the 99th percentile may be")
-	f.IntVar(&o.size, "size", 64<<20, "bytes of a large message")
+	f.DurationVar(&o.budget, "budget", 50*time.Millisecond, "maximum acceptable 99th percentile delay")
+	f.IntVar(&o.size, "size", 64<<20, "size of a large message, in bytes")
 	if err := cli.Parse(f, args, "d", "every", "budget", "size"); err != nil {
 		return err
 	}

@@ -17,8 +17,7 @@ import (
 )
 
 const joinAbout = `join fills three nodes with durable entities, starts a fourth one, and prints how long
-it takes until that has its share, without an operator's word, and until the others
-have it back when that node leaves.
+automatic rebalancing takes, both when that node joins and when it leaves again.
 
 Example:
   measure join -n 56000
@@ -35,8 +34,8 @@ func joinMain(ctx context.Context, args []string, out, errs io.Writer) error {
 	var o join
 	f := cli.Flags("measure join", joinAbout, errs)
 	o.Flags(f)
-	f.IntVar(&o.n, "n", 56000, "how many entities")
-	f.IntVar(&o.size, "size", 100, "bytes of each one's state")
+	f.IntVar(&o.n, "n", 56000, "number of entities")
+	f.IntVar(&o.size, "size", 100, "state size per entity, in bytes")
 	if err := o.Parse(f, args, "n", "size"); err != nil {
 		return err
 	}
@@ -91,7 +90,7 @@ func joinAndLeave(ctx context.Context, c *trial.Cluster, load *trial.Load, befor
 	fmt.Fprintf(out, "the fourth node was up after %v and had its share after %v, %v later\n",
 		up.Round(time.Millisecond), took.Round(time.Millisecond), (took - up).Round(time.Millisecond))
 	printMoves(before, after, out)
-	fmt.Fprintf(out, "meanwhile: longest gap of a key's writes %v, %d not done, %d of unknown outcome; the machine was late by up to %v\n",
+	fmt.Fprintf(out, "meanwhile: longest gap of a key's writes %v, %d not done, %d of unknown outcome; longest machine stall %v\n",
 		gap.Round(time.Millisecond), load.NotDone.Load(), load.Unknown.Load(), c.MaxStall())
 
 	begin = time.Now()
@@ -124,7 +123,7 @@ func printMoves(before, after []durable.Row, out io.Writer) {
 		most = max(most, n)
 	}
 	total := 3 * len(after)
-	fmt.Fprintf(out, "copies moved: %d of %d, the least possible is %d; most on a node: %d, balance %.3f; primaries %v\n",
+	fmt.Fprintf(out, "replicas moved: %d of %d, the least possible is %d; most on a node: %d, balance %.3f; primaries %v\n",
 		moved, total, total/4, most, float64(most)*4/float64(total), leads)
 }
 

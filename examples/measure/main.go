@@ -2,10 +2,10 @@
 // node is declared failed.
 //
 //	go run ./examples/measure              lists the commands, with an example each
-//	go run ./examples/measure failover -h  tells what one of them does, and its flags
+//	go run ./examples/measure failover -h  describes one command and its flags
 //
-// Each command has a file of its own; shards, the largest, is a package. Package trial
-// holds the cluster of processes and the clients that some of them share.
+// Each command has its own file; shards, the largest, is a package. Package trial holds the cluster
+// of processes and the clients that some of them share.
 package main
 
 import (
@@ -34,14 +34,14 @@ func commands() []command {
 	return []command{
 		{"failover", "how long writes stop when the primary of durable entities is killed", "-n 20 -preset fast", failoverMain},
 		{"handover", "how long writes stop when a primary moves as planned", "-n 100", handoffMain},
-		{"singleton", "how soon what always runs does so elsewhere when its host is killed", "-n 10 -preset fast", singletonMain},
-		{"daemons", "how soon numbered entities are spread evenly as nodes come and go", "-n 16", daemonsMain},
+		{"singleton", "how soon a singleton restarts on another node when its host is killed", "-n 10 -preset fast", singletonMain},
+		{"daemons", "how soon daemons are rebalanced as nodes join and leave", "-n 16", daemonsMain},
 		{"join", "how soon a fourth node has its share of durable entities", "-n 56000", joinMain},
 		{"shards", "moves, asks and memory of sharded entities", "-show join -entities 56000", shards.Main},
-		{"spread", "how soon all nodes know of a change and of a subscriber", "-nodes 5 -n 1000", spreadMain},
-		{"heartbeats", "how late control messages are beside a saturated connection", "-d 20s", heartbeatsMain},
-		{"gossiptable", "rounds and messages of each gossip strategy, beside the reference", "-nodes 10,100 -k 2", gossipTableMain},
-		{"simday", "false alarms on an ordinary day of a large cluster, simulated", "-nodes 1000 -length 1h", simdayMain},
+		{"spread", "how soon a replicated change or a subscription reaches all nodes", "-nodes 5 -n 1000", spreadMain},
+		{"heartbeats", "how much control messages are delayed by a saturated connection", "-d 20s", heartbeatsMain},
+		{"gossiptable", "rounds and messages of each gossip strategy, compared with the reference", "-nodes 10,100 -k 2", gossipTableMain},
+		{"simday", "false failure detections during a simulated day of a large cluster", "-nodes 1000 -length 1h", simdayMain},
 	}
 }
 
@@ -68,7 +68,7 @@ func run(ctx context.Context, args []string, out, errs io.Writer) int {
 func dispatch(ctx context.Context, args []string, out, errs io.Writer) error {
 	if len(args) == 0 {
 		fmt.Fprintln(errs, help())
-		return cli.Usagef("which command?")
+		return cli.Usagef("missing command")
 	}
 	for _, c := range commands() {
 		if c.name == args[0] {
@@ -80,17 +80,17 @@ func dispatch(ctx context.Context, args []string, out, errs io.Writer) error {
 		_, err := fmt.Fprintln(out, help())
 		return err
 	}
-	return cli.Usagef("there is no command %q; try -h", args[0])
+	return cli.Usagef("unknown command %q; try -h", args[0])
 }
 
 // help lists the commands.
 func help() string {
 	var b strings.Builder
-	b.WriteString("measure measures Pando on this machine, and fails if what it sees is not right.\nCtrl-C ends it.\n\nCommands, with an example each:\n")
+	b.WriteString("measure benchmarks Pando on this machine, and fails if a correctness check fails.\nCtrl-C stops it.\n\nCommands, with an example each:\n")
 	for _, c := range commands() {
 		fmt.Fprintf(&b, "\n  %-12s %s\n  %-12s go run ./examples/measure %s %s\n", c.name, c.about, "", c.name, c.example)
 	}
-	b.WriteString("\nEach has -h.")
+	b.WriteString("\nRun a command with -h for its flags.")
 	return b.String()
 }
 

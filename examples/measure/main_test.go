@@ -45,7 +45,7 @@ func TestHelp(t *testing.T) {
 
 func TestWrongCalls(t *testing.T) {
 	for line, want := range map[string]string{
-		"":                         "which command?",
+		"":                         "missing command",
 		"failure":                  `no command "failure"`,
 		"failover -n 0":            "-n 0",
 		"failover -preset slow":    `-preset "slow"`,

@@ -12,17 +12,17 @@ import (
 	"github.com/pando-go/pando/examples/internal/cli"
 )
 
-const simdayAbout = `simday lives through an ordinary day of a large cluster on virtual time, and tells how
-often anybody was taken for failed: nobody should be.
+const simdayAbout = `simday simulates an ordinary day of a large cluster in virtual time, and reports how
+often a healthy node was considered failed. The expected count is zero.
 
 Examples:
   measure simday -nodes 1000             24 hours, 1 % loss
-  measure simday -nodes 1000 -loss 0.05  nobody is removed
+  measure simday -nodes 1000 -loss 0.05  no node should be removed
   measure simday -nodes 1000 -length 1h
 `
 
 // errFalseAlarm ends the command with an error after the report was printed.
-var errFalseAlarm = errors.New("a member was removed, or with at most 1 % of loss taken for unreachable")
+var errFalseAlarm = errors.New("a member was removed, or was marked unreachable with at most 1 % packet loss")
 
 // toleratedLoss is the packet loss up to which no member may become unreachable.
 const toleratedLoss = 0.01
@@ -30,19 +30,19 @@ const toleratedLoss = 0.01
 func simdayMain(ctx context.Context, args []string, out, errs io.Writer) error {
 	var d sim.Day
 	f := cli.Flags("measure simday", simdayAbout, errs)
-	f.Uint64Var(&d.Seed, "seed", 1, "everything random is drawn from it")
-	f.IntVar(&d.Nodes, "nodes", 1000, "in the cluster")
-	f.DurationVar(&d.Length, "length", 24*time.Hour, "of the day")
-	f.Float64Var(&d.Loss, "loss", toleratedLoss, "part of the packets that vanish")
-	f.DurationVar(&d.Delay, "delay", 50*time.Millisecond, "the longest of a packet")
-	f.DurationVar(&d.Every, "every", time.Minute, "between two stalls of a node")
-	f.DurationVar(&d.Stall, "stall", 2*time.Second, "how long it stands still")
-	report := f.Duration("report", 10*time.Minute, "how often to tell, in the time of the day")
+	f.Uint64Var(&d.Seed, "seed", 1, "random seed")
+	f.IntVar(&d.Nodes, "nodes", 1000, "number of nodes")
+	f.DurationVar(&d.Length, "length", 24*time.Hour, "simulated duration")
+	f.Float64Var(&d.Loss, "loss", toleratedLoss, "fraction of packets that are lost")
+	f.DurationVar(&d.Delay, "delay", 50*time.Millisecond, "maximum packet delay")
+	f.DurationVar(&d.Every, "every", time.Minute, "interval between node stalls")
+	f.DurationVar(&d.Stall, "stall", 2*time.Second, "duration of each stall")
+	report := f.Duration("report", 10*time.Minute, "interval between progress reports, in simulated time")
 	if err := cli.Parse(f, args, "nodes", "length", "delay", "every", "stall"); err != nil {
 		return err
 	}
 	if !(d.Loss >= 0 && d.Loss < 1) {
-		return cli.Usagef("-loss %g: it is a part, from 0 to below 1", d.Loss)
+		return cli.Usagef("-loss %g: must be at least 0 and less than 1", d.Loss)
 	}
 	debug.SetGCPercent(200)
 	return compute(ctx, func() error { return simulateDay(d, *report, out) })

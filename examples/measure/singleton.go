@@ -12,9 +12,9 @@ import (
 	"github.com/pando-go/pando/examples/measure/trial"
 )
 
-const singletonAbout = `singleton kills the host of an entity of which one always runs, with SIGKILL, one after
-the other, and prints after what time it runs elsewhere. The entity writes to a file every
-10 ms, under its term. In the end the command checks that there were never two.
+const singletonAbout = `singleton repeatedly kills the node that hosts a singleton with SIGKILL, and prints how
+long the singleton takes to restart on another node. The singleton writes its term to a file
+every 10 ms. Finally, the command checks that two instances never ran at the same time.
 
 Examples:
   measure singleton -n 10
@@ -32,7 +32,7 @@ func singletonMain(ctx context.Context, args []string, out, errs io.Writer) erro
 	f := cli.Flags("measure singleton", singletonAbout, errs)
 	o.Flags(f)
 	f.IntVar(&o.n, "n", 10, "how many hosts to kill")
-	f.BoolVar(&o.Scribes.Durable, "durable", false, "the entity is a durable one")
+	f.BoolVar(&o.Scribes.Durable, "durable", false, "use a durable singleton")
 	if err := o.Parse(f, args, "n"); err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func (o *singleton) run(ctx context.Context, out io.Writer) error {
 				return fmt.Errorf("kill %d: %w", i+1, err)
 			}
 			outages = append(outages, outage)
-			fmt.Fprintf(out, "kill %3d: runs elsewhere after %v, the machine late by up to %v\n", i+1, outage.Round(time.Millisecond), c.MaxStall())
+			fmt.Fprintf(out, "kill %3d: runs elsewhere after %v, longest machine stall %v\n", i+1, outage.Round(time.Millisecond), c.MaxStall())
 		}
 		turns, err := c.Records(sharding.SingletonID)
 		if err != nil {
@@ -92,7 +92,7 @@ func checkExclusive(turns []trial.Record) error {
 	for i := range turns[1:] {
 		a, b := turns[i], turns[i+1]
 		if b.Term < a.Term || b.Term == a.Term && b.Address != a.Address {
-			return fmt.Errorf("two ran at once: %v, then %v", a, b)
+			return fmt.Errorf("two instances ran concurrently: %v, then %v", a, b)
 		}
 	}
 	return nil

@@ -22,10 +22,10 @@ import (
 	"github.com/pando-go/pando/examples/measure/quantile"
 )
 
-const spreadAbout = `spread starts a cluster of processes and prints how long it takes until all of them
-know of a change of a replicated map, and of a new subscriber of a topic. With -entries
-also what so many entries cost, how long a fresh node takes to copy them, and how late
-changes are meanwhile.
+const spreadAbout = `spread starts a cluster of processes and prints how long a change to a replicated map,
+or a new topic subscription, takes to reach all of them. With -entries, it also prints the
+memory used per entry, how long a new node takes to copy the entries, and the latency of
+changes during the copy.
 
 Example:
   measure spread -nodes 5 -n 1000
@@ -62,10 +62,10 @@ func spreadTopic(i int) pubsub.Topic[string] {
 func spreadMain(ctx context.Context, args []string, out, errs io.Writer) error {
 	var o spread
 	f := cli.Flags("measure spread", spreadAbout, errs)
-	f.IntVar(&o.nodes, "nodes", 5, "how many nodes, each a process")
-	f.IntVar(&o.n, "n", 1000, "how many changes, and how many subscribers")
-	f.DurationVar(&o.every, "every", 15*time.Millisecond, "how long after one the next follows")
-	f.IntVar(&o.fill, "entries", 0, "how many entries a fresh node copies; 0 = none is started")
+	f.IntVar(&o.nodes, "nodes", 5, "number of nodes, each in its own process")
+	f.IntVar(&o.n, "n", 1000, "number of changes and of subscriptions")
+	f.DurationVar(&o.every, "every", 15*time.Millisecond, "interval between operations")
+	f.IntVar(&o.fill, "entries", 0, "number of entries for a new node to copy; 0 skips this measurement")
 	if err := cli.Parse(f, args); err != nil {
 		return err
 	}
@@ -193,7 +193,7 @@ func (o *spread) measureIdle(ctx context.Context, node *clusterd.Node, out io.Wr
 	if err := pause(ctx, rest); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "at rest a node sends %d bytes a second, and uses %v of CPU\n",
+	fmt.Fprintf(out, "an idle node sends %d bytes per second, and uses %v of CPU\n",
 		(node.TransportStats().SentBytes-sent)/uint64(rest/time.Second), ((cputime.Used() - used) / 10).Round(10*time.Microsecond))
 	return nil
 }

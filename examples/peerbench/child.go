@@ -145,7 +145,7 @@ func outcomeOf(lines *bufio.Scanner) (result, error) {
 	var o outcome
 	switch err := readMarked(lines, &o); {
 	case err == io.EOF:
-		return result{}, errors.New("the child told no result")
+		return result{}, errors.New("the child process reported no result")
 	case err != nil:
 		return result{}, fmt.Errorf("the child's result: %w", err)
 	case o.Error != "":

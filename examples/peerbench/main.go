@@ -105,21 +105,21 @@ func parse(args []string, errs io.Writer) (options, error) {
 	o := options{bench: bench{plan: defaultPlan()}, into: page{begin: pageBegin, end: pageEnd}}
 	fs := flag.NewFlagSet("peerbench", flag.ContinueOnError)
 	fs.SetOutput(errs)
-	fs.IntVar(&o.runs, "runs", 9, "rounds, of which the tables show the median")
-	fs.IntVar(&o.idleRuns, "idleruns", 1, "rounds that measure idle actors too: they take minutes and vary little")
+	fs.IntVar(&o.runs, "runs", 9, "number of rounds; the tables show the median")
+	fs.IntVar(&o.idleRuns, "idleruns", 1, "number of rounds that also measure idle actors, which takes minutes and varies little")
 	fs.DurationVar(&o.plan.For, "d", o.plan.For, "how long each measurement lasts")
-	fs.IntVar(&o.plan.Idle, "n", o.plan.Idle, "idle actors")
-	fs.IntVar(&o.plan.Parked, "parked", 0, "goroutines that wait beside what is measured, as connections of a server do")
-	fs.StringVar(&o.plan.Profile, "profile", "", "put a CPU profile of each process of a remote measurement into this directory")
-	fs.DurationVar(&o.limit, "limit", 20*time.Minute, "how long one measurement may take in all before it has failed")
-	fs.StringVar(&o.into.path, "into", "", "also put the tables into this file, between the marks that it has")
-	only := fs.String("only", names(workloads(), workload.id), "lines to measure; those of remote, or all of them by that word, go by themselves")
-	among := fs.String("peers", names(peers(), peer.id), "runtimes to measure; pando is measured also if it is not named")
+	fs.IntVar(&o.plan.Idle, "n", o.plan.Idle, "number of idle actors")
+	fs.IntVar(&o.plan.Parked, "parked", 0, "number of idle goroutines to keep during measurements, simulating a server's connections")
+	fs.StringVar(&o.plan.Profile, "profile", "", "write a CPU profile of each process of a remote measurement to this directory")
+	fs.DurationVar(&o.limit, "limit", 20*time.Minute, "timeout for one measurement")
+	fs.StringVar(&o.into.path, "into", "", "also write the tables to this file, between its peerbench markers")
+	only := fs.String("only", names(workloads(), workload.id), "workloads to measure; remote selects all remote workloads, which cannot be mixed with local ones")
+	among := fs.String("peers", names(peers(), peer.id), "runtimes to measure; pando is always included")
 	if err := fs.Parse(args); err != nil {
 		return o, err
 	}
 	if fs.NArg() > 0 {
-		return o, fmt.Errorf("%q: there are only flags", fs.Arg(0))
+		return o, fmt.Errorf("unexpected argument %q", fs.Arg(0))
 	}
 	if isRemote(*only) {
 		err := o.parseRemote(*only, *among)
@@ -168,7 +168,7 @@ func find[T any](what, wanted string, list []T, name func(T) string) (none T, _ 
 			return x, nil
 		}
 	}
-	return none, fmt.Errorf("no %s is called %q", what, wanted)
+	return none, fmt.Errorf("unknown %s %q", what, wanted)
 }
 
 // pick returns those of list that text names, in the order of list.
@@ -187,10 +187,10 @@ func pick[T any](flag, text string, list []T, name func(T) string) ([]T, error) 
 		}
 	}
 	for n := range want { // order: any is worth telling
-		return nil, fmt.Errorf("%s: no %q, there are %s", flag, n, names(list, name))
+		return nil, fmt.Errorf("%s: unknown name %q, want one of %s", flag, n, names(list, name))
 	}
 	if len(picked) == 0 {
-		return nil, fmt.Errorf("%s: names nothing", flag)
+		return nil, fmt.Errorf("%s: the list is empty", flag)
 	}
 	return picked, nil
 }

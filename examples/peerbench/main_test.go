@@ -59,7 +59,7 @@ func TestChildProcess(t *testing.T) {
 		t.Errorf("got %v, %v, want a value", r, err)
 	}
 	_, err = measure(t.Context(), job{"pando", "swim", tiny()})
-	if got, want := errText(err), `no workload is called "swim"`; got != want {
+	if got, want := errText(err), `unknown workload "swim"`; got != want {
 		t.Errorf("got error %q, want %q", got, want)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -82,7 +82,7 @@ func TestOutcome(t *testing.T) {
 		"a result":         {"\npeerbench: {\"Result\":{\"Value\":2,\"Allocs\":1}}\n", result{Value: 2, Allocs: 1}, ""},
 		"amid other lines": {"hello\npeerbench: {\"Result\":{\"Value\":2,\"Allocs\":1}}\nbye", result{Value: 2, Allocs: 1}, ""},
 		"an error":         {"peerbench: {\"Error\":\"messages were lost\"}", result{}, "messages were lost"},
-		"nothing":          {"hello", result{}, "the child told no result"},
+		"nothing":          {"hello", result{}, "the child process reported no result"},
 		"half a line":      {"peerbench: {", result{}, "the child's result: unexpected end of JSON input"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -103,11 +103,11 @@ func TestFlags(t *testing.T) {
 		"defaults":       {"", "pando,protoactor,goakt,hollywood,ergo tell1,tell8,pingpong,ask,asklimit,spawn,fanout,idle", ""},
 		"some":           {"-peers ergo,goakt -only ask,tell1", "pando,goakt,ergo tell1,ask", ""},
 		"spaces":         {"-peers=pando -only=ask,,tell1,", "pando tell1,ask", ""},
-		"unknown line":   {"-only swim", "", `-only: no "swim", there are tell1,tell8,pingpong,ask,asklimit,spawn,fanout,idle`},
-		"unknown peer":   {"-peers akka", "", `-peers: no "akka", there are pando,protoactor,goakt,hollywood,ergo`},
+		"unknown line":   {"-only swim", "", `-only: unknown name "swim", want one of tell1,tell8,pingpong,ask,asklimit,spawn,fanout,idle`},
+		"unknown peer":   {"-peers akka", "", `-peers: unknown name "akka", want one of pando,protoactor,goakt,hollywood,ergo`},
 		"no line":        {"-only=,", "", "-only: names nothing"},
 		"bad numbers":    {"-runs 0 -n 0 -d 0s -idleruns -1 -parked -1", "", "-runs must be at least 1\n-idleruns and -parked must not be negative\n-d and -limit must be positive\n-n must be at least 1"},
-		"an argument":    {"tell1", "", `"tell1": there are only flags`},
+		"an argument":    {"tell1", "", `unexpected argument "tell1"`},
 		"not a duration": {"-d fast", "", `invalid value "fast" for flag -d: parse error`},
 		"help":           {"-h", "", flag.ErrHelp.Error()},
 	} {

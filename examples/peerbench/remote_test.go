@@ -35,11 +35,11 @@ func TestRemoteLines(t *testing.T) {
 
 func TestRemoteChildFails(t *testing.T) {
 	_, err := spawnChild(time.Minute)(t.Context(), job{"akka", "remotetell", tiny()})
-	if got, want := errText(err), `no runtime with a network is called "akka"`; got != want {
+	if got, want := errText(err), `unknown runtime with a network "akka"`; got != want {
 		t.Errorf("got error %q, want %q", got, want)
 	}
 	_, err = spawnChild(time.Minute)(t.Context(), job{"tcp", "remoteswim", tiny()})
-	if got, want := errText(err), `no remote line is called "remoteswim"`; got != want {
+	if got, want := errText(err), `unknown remote line "remoteswim"`; got != want {
 		t.Errorf("got error %q, want %q", got, want)
 	}
 }
@@ -67,8 +67,8 @@ func TestRemoteFlags(t *testing.T) {
 	}{
 		"all":          {"-only remote", all + " remotetell,remotetell1k,remoteask,remoteask1k,remoteask64,remoteask641k", ""},
 		"some":         {"-only remoteask,remotetell -peers tcp", "pando,tcp remotetell,remoteask", ""},
-		"mixed":        {"-only remotetell,ask", "", `-only: no "ask", there are remotetell,remotetell1k,remoteask,remoteask1k,remoteask64,remoteask641k`},
-		"unknown peer": {"-only remote -peers akka", "", `-peers: no "akka", there are ` + all},
+		"mixed":        {"-only remotetell,ask", "", `-only: unknown name "ask", want one of remotetell,remotetell1k,remoteask,remoteask1k,remoteask64,remoteask641k`},
+		"unknown peer": {"-only remote -peers akka", "", `-peers: unknown name "akka", want one of ` + all},
 		"bad numbers":  {"-only remote -runs 0", "", "-runs must be at least 1"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -156,7 +156,7 @@ func (e ergoNear) ask(p gen.Process, m *benchpb.Load) (*benchpb.Load, error) {
 	}
 	got, ok := answer.(ergoLoad)
 	if !ok {
-		return nil, fmt.Errorf("the answer is a %T", answer)
+		return nil, fmt.Errorf("unexpected reply type %T", answer)
 	}
 	return &benchpb.Load{Seq: got.Seq, Text: got.Text}, nil
 }

@@ -77,7 +77,7 @@ func (p protoactorNear) asking(_ context.Context, n int, f func(remoteAsk) error
 func loadOf(answer any) (*benchpb.Load, error) {
 	m, ok := answer.(*benchpb.Load)
 	if !ok {
-		return nil, fmt.Errorf("the answer is a %T", answer)
+		return nil, fmt.Errorf("unexpected reply type %T", answer)
 	}
 	return m, nil
 }

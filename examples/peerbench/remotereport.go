@@ -45,7 +45,7 @@ func (r remoteReport) against(l remoteLine, p peer) spread {
 
 // ratios is the table of how Pando compares, and whether that is within budget.
 func (r remoteReport) ratios() string {
-	t := grid("Pando is × as good as", r.lines, r.rivals(), remoteLine.heading, func(l remoteLine, p peer) string {
+	t := grid("Pando's advantage over", r.lines, r.rivals(), remoteLine.heading, func(l remoteLine, p peer) string {
 		return r.against(l, p).text(false)
 	})
 	t.head = append(t.head, "budget", "")
@@ -139,16 +139,16 @@ func (r remoteReport) latencies() string {
 // costs are the tables of allocations and CPU, sender + receiver.
 func (r remoteReport) costs() string {
 	both := func(a, b float64) string { return fmt.Sprintf("%.2f + %.2f", a, b) }
-	return r.pairs("allocations a message, near + far", r.lines,
+	return r.pairs("allocations per message, sender + receiver", r.lines,
 		func(m result) float64 { return m.NearAllocs }, func(m result) float64 { return m.FarAllocs }, both) + "\n" +
-		r.pairs("CPU a message, near + far, µs", r.lines,
+		r.pairs("CPU per message, sender + receiver, µs", r.lines,
 			func(m result) float64 { return m.NearCPU / 1e3 }, func(m result) float64 { return m.FarCPU / 1e3 }, both)
 }
 
 // cpuRatios is the table of each peer's CPU time per message, on both sides, relative to Pando's.
 // Other load disturbs it less than wall time.
 func (r remoteReport) cpuRatios() string {
-	return grid("CPU of a message, × Pando's", r.lines, r.rivals(), remoteLine.heading, func(l remoteLine, p peer) string {
+	return grid("CPU per message, relative to Pando", r.lines, r.rivals(), remoteLine.heading, func(l remoteLine, p peer) string {
 		ratios := byRound(r.series(l, p), r.own(l), func(a, b result) float64 { return (a.NearCPU + a.FarCPU) / (b.NearCPU + b.FarCPU) })
 		return spreadOf(slices.DeleteFunc(ratios, math.IsNaN)).text(false) // where the system tells no CPU time
 	}).String()

@@ -29,12 +29,12 @@ func (r report) setting() string {
 			versions = append(versions, p.title+" "+v)
 		}
 	}
-	s := fmt.Sprintf("%s.\n%d × %v a measurement", r.machine, r.runs, r.plan.For)
+	s := fmt.Sprintf("%s.\n%d × %v per measurement", r.machine, r.runs, r.plan.For)
 	if r.measures("idle") && r.idleRuns < r.runs {
 		s += fmt.Sprintf(", idle actors %d ×", r.idleRuns)
 	}
 	if r.plan.Parked > 0 {
-		s += fmt.Sprintf(", beside %s parked goroutines", thousands(r.plan.Parked))
+		s += fmt.Sprintf(", with %s parked goroutines", thousands(r.plan.Parked))
 	}
 	if len(versions) > 0 {
 		s += ".\n" + strings.Join(versions, ", ")
@@ -103,7 +103,7 @@ func (r report) best(w workload) string {
 // ratios is the table of how many times as good as each peer Pando is. The best
 // peer of a line is bold.
 func (r report) ratios() string {
-	t := table{head: []string{"Pando is × as good as"}}
+	t := table{head: []string{"Pando's advantage over"}}
 	for _, p := range r.rivals() {
 		t.head = append(t.head, p.title)
 	}
@@ -139,7 +139,7 @@ func (r report) rivals() []peer {
 // allocations is the table of allocations an operation, "" if nothing has any.
 func (r report) allocations() string {
 	title := func(w workload) string { return w.title(r.plan) }
-	t := grid("allocations an operation", r.workloads, r.peers, title, func(w workload, p peer) string {
+	t := grid("allocations per operation", r.workloads, r.peers, title, func(w workload, p peer) string {
 		return r.results[pair{w.name, p.name}].allocs().perOp()
 	})
 	t.rows = slices.DeleteFunc(t.rows, func(row []string) bool {

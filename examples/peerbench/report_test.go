@@ -63,7 +63,7 @@ func TestTables(t *testing.T) {
 | ping-pong, round trip, µs ↓ | **1.00** [1.00–1.00] | 6.00 [4.00–8.00], 1 of 3 failed | 3 of 3 failed |
 | idle actor, 1,000,000 of them, bytes ↓ | 390 | 1,234 | **300** |
 
-| Pando is × as good as | goakt | ergo | budget |  |
+| Pando's advantage over | goakt | ergo | budget |  |
 | --- | ---: | ---: | ---: | ---: |
 | tell, 1 producer | **2.00** [1.50–2.00] | 4.00 [3.00–6.00] | ≥ 1.3 × | met |
 | ping-pong, round trip | **6.00** [4.00–8.00] | – | ≥ 2.5 ×, 0 allocations | **not met** |
@@ -87,7 +87,7 @@ func TestTablesWithoutPeers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := `| Pando is × as good as | budget |  |
+	want := `| Pando's advantage over | budget |  |
 | --- | ---: | ---: |
 | tell, 1 producer | ≥ 1.3 × | – |
 `

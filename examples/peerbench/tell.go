@@ -47,7 +47,7 @@ func tell(producers int) func(context.Context, Runtime, plan) (result, error) {
 			return result{}, err
 		}
 		if c.n != c.target {
-			return result{}, fmt.Errorf("%d messages arrived, %d were told", c.n, c.target)
+			return result{}, fmt.Errorf("%d messages arrived, %d were sent", c.n, c.target)
 		}
 		return t.rate(), nil
 	}

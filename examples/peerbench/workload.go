@@ -60,7 +60,7 @@ func workloads() []workload {
 		{"tell8", named("tell, 8 producers"), "M/s", true, tell(8), budget{ratio: 1.3}},
 		{"pingpong", named("ping-pong, round trip"), "µs", false, pingPong, budget{ratio: 2.5, noAllocs: true}},
 		{"ask", named("ask from outside"), "µs", false, askWithin(0), budget{ratio: 1.3}},
-		{"asklimit", named("ask with a time-out of its own"), "µs", false, askWithin(askTimeout), budget{}},
+		{"asklimit", named("ask with a timeout"), "µs", false, askWithin(askTimeout), budget{}},
 		{"spawn", named("spawn + stop"), "µs", false, spawnStop, budget{ratio: 4}},
 		{"fanout", func(p plan) string { return fmt.Sprintf("fan-out to %s actors", thousands(p.Fan)) }, "M/s", true, fanOut, budget{}},
 		{"idle", func(p plan) string { return fmt.Sprintf("idle actor, %s of them", thousands(p.Idle)) }, "bytes", false, idle, budget{most: 400}},

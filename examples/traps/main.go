@@ -35,11 +35,11 @@ func main() {
 }
 
 func runCommand(ctx context.Context, args []string) error {
-	flags := cli.Flags("traps", "traps starts clusters in five wrong ways, and tells how each ends.\n", os.Stderr)
-	repeats := flags.Int("n", 3, "how often each trap is sprung")
-	parallel := flags.Int("parallel", 1, "how many at a time")
-	only := flags.String("only", "", "just the trap of this name")
-	seed := flags.Uint64("seed", 1, "start orders and pauses are drawn from it")
+	flags := cli.Flags("traps", "traps runs five error-prone cluster startup scenarios and reports the outcome of each.\n", os.Stderr)
+	repeats := flags.Int("n", 3, "number of runs per scenario")
+	parallel := flags.Int("parallel", 1, "number of concurrent runs")
+	only := flags.String("only", "", "run only the scenario with this name")
+	seed := flags.Uint64("seed", 1, "random seed for start orders and pauses")
 	if err := cli.Parse(flags, args, "n", "parallel"); err != nil {
 		return err
 	}

@@ -108,7 +108,7 @@ func TestTable(t *testing.T) {
 
 func TestFlags(t *testing.T) {
 	for args, want := range map[string]string{ // order: each is checked by itself
-		"-n 0": "-n 0: it must be above zero", "-parallel 0": "-parallel 0: it must", "-only nothing": `-only "nothing"`, "more": `argument "more"`,
+		"-n 0": "-n 0: must be positive", "-parallel 0": "-parallel 0: must be positive", "-only nothing": `-only "nothing"`, "more": `argument "more"`,
 	} {
 		if err := runCommand(context.Background(), strings.Fields(args)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want an error with %q", args, err, want)

@@ -138,7 +138,7 @@ const waitTimeout = 3 * time.Minute
 
 // waitUntil records updates until ok returns true, and returns the time of the last one.
 func (c *nodeSet) waitUntil(ctx context.Context, what string, ok func() bool) (time.Time, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, waitTimeout, fmt.Errorf("not within %v: %s", waitTimeout, what))
+	ctx, cancel := context.WithTimeoutCause(ctx, waitTimeout, fmt.Errorf("timed out after %v waiting for %s", waitTimeout, what))
 	defer cancel()
 	at := time.Now()
 	for !ok() {
@@ -190,10 +190,10 @@ func (c *nodeSet) describe() string {
 	var b strings.Builder
 	for i, p := range c.procs {
 		if p == nil {
-			fmt.Fprintf(&b, "node %d does not run\n", i)
+			fmt.Fprintf(&b, "node %d is not running\n", i)
 			continue
 		}
-		fmt.Fprintf(&b, "node %d: %+v, told of %+v\n", i, c.last[i], c.detected[i])
+		fmt.Fprintf(&b, "node %d: %+v, detected %+v\n", i, c.last[i], c.detected[i])
 	}
 	return b.String()
 }

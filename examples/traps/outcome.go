@@ -7,7 +7,7 @@ type outcome string
 
 const (
 	oneCluster  outcome = "one cluster"
-	twoReported outcome = "two clusters told"
+	twoReported outcome = "two clusters reported"
 )
 
 // isOneCluster reports whether these nodes have converged on one cluster whose members are exactly

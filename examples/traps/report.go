@@ -50,7 +50,7 @@ func runAll(ctx context.Context, chosen []trap, repeats, parallel int, seed uint
 	close(jobs)
 	workers.Wait()
 	if len(faults) > 0 {
-		return fmt.Errorf("%d of %d tries did not end well", len(faults), repeats*len(chosen))
+		return fmt.Errorf("%d of %d runs failed", len(faults), repeats*len(chosen))
 	}
 	return ctx.Err()
 }
@@ -62,7 +62,7 @@ type table struct{ results []result }
 func (t *table) print(w io.Writer) {
 	tw := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
 	defer tw.Flush()
-	fmt.Fprintln(tw, "\ttries\tone cluster\ttwo told\t>1 formed\tmedian s\tworst s\t")
+	fmt.Fprintln(tw, "\ttries\tone cluster\ttwo reported\t>1 formed\tmedian s\tworst s\t")
 	for k := range traps {
 		row := &traps[k]
 		var took []time.Duration

@@ -20,8 +20,8 @@ type trap struct {
 var traps = []trap{
 	{"last", "the first seed is started last", 5, firstSeedLast},
 	{"restart", "the first seed is killed and started again", 5, firstSeedRestarts},
-	{"heads", "two lists with different heads", 5, twoFirstSeeds},
-	{"seeds", "all seeds are killed and started again, ordinary nodes live", 7, allSeedsRestart},
+	{"heads", "two seed lists with different first seeds", 5, twoFirstSeeds},
+	{"seeds", "all seeds are killed and started again while ordinary nodes keep running", 7, allSeedsRestart},
 	{"crowd", "twenty nodes start at the same moment", 20, atOnce},
 }
 
@@ -73,7 +73,7 @@ func (tr *trap) run(ctx context.Context, rng *rand.Rand, repeat int) (result, er
 		return fault(err)
 	}
 	triggered := time.Now()
-	at, err := c.waitUntil(ctx, "one cluster, or two that are told of", func() bool {
+	at, err := c.waitUntil(ctx, "one cluster, or two that have reported each other", func() bool {
 		r.outcome = c.outcome()
 		return r.outcome != ""
 	})
@@ -108,7 +108,7 @@ func (t *trial) form(nodes ...int) error {
 	if err := t.start(nodes...); err != nil {
 		return err
 	}
-	_, err := t.waitUntil(t.ctx, "a cluster to begin with", func() bool { return t.isOneCluster(nodes...) })
+	_, err := t.waitUntil(t.ctx, "the initial cluster", func() bool { return t.isOneCluster(nodes...) })
 	return err
 }
 

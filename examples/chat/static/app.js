@@ -65,7 +65,7 @@ function enter() {
     room: (frame) => { cluster.follow(connection.page); moved(frame.home); },
     gap: (frame) => talk.gap(frame),
     error: (text) => notice(text, true),
-    quiet: (is) => notice(is ? "The room does not answer right now. What you say is kept and sent when it does." : ""),
+    quiet: (is) => notice(is ? "The room is not responding. Your messages will be sent when it recovers." : ""),
     fatal: (text) => notice(text, true),
   });
   connection.learn(cluster.pages());
@@ -153,7 +153,7 @@ function showHome() {
   p.dataset.home = home;
   const host = cluster.state.members.find((m) => m.address === home);
   p.replaceChildren(...(!home ? ["looking for the node that hosts it"]
-    : host?.reachable === false ? [element("code", {}, home), " does not answer; the room will move"]
+    : host?.reachable === false ? [element("code", {}, home), " is not responding; the room will move"]
       : ["hosted by ", element("code", {}, home)]));
   diagram.draw(cluster.state, room, home);
 }

@@ -66,7 +66,7 @@ export class Talk {
   gap(frame) {
     if (frame.type === "reset") this.forget(frame.seq);
     const text = frame.type === "gap" ? "Some lines are missing here: the room keeps no older ones."
-      : "The room lost its newest lines with its node, and goes on from here.";
+      : "The room lost its newest lines when its node failed.";
     this.insert(element("li", { class: "aside warn" }, text));
     this.newest = null;
   }

@@ -18,10 +18,10 @@ import (
 )
 
 // Usage is the flag's help text.
-const Usage = "`address` for pandoctl, probes and Prometheus; commands need the token that is in $PANDO_TOKEN here, and an address on loopback. Default none"
+const Usage = "`address` for pandoctl, health probes and Prometheus; commands require a loopback address and the token in $PANDO_TOKEN. Disabled by default"
 
 // JSONUsage is the help text of the flag -log-json.
-const JSONUsage = "log a JSON object a line, for programs that collect logs"
+const JSONUsage = "log one JSON object per line"
 
 // Logger writes text or JSON, at a level that [Serve] lets an operator change. A stuck w does not
 // block callers.
@@ -45,7 +45,7 @@ func Serve(ctx context.Context, node *clusterd.Node, address string, cfg admin.C
 	cfg.Token = strings.TrimSpace(os.Getenv("PANDO_TOKEN")) // a token from a file may end in a newline
 	cfg.Ready = func(context.Context) error {
 		if ctx.Err() != nil {
-			return errors.New("this process was told to stop")
+			return errors.New("this process is shutting down")
 		}
 		return nil
 	}

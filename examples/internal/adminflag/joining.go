@@ -30,7 +30,7 @@ func Ready(ctx context.Context, node *clusterd.Node, log *slog.Logger, origins [
 			return err
 		}
 		if flags := differing(err, origins); flags != "" && flags != told {
-			log.Warn("refused: give this node the same flags as the others", "flags", flags)
+			log.Warn("join refused: these flags must match the other nodes", "flags", flags)
 			told = flags
 		}
 	}

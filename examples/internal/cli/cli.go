@@ -77,7 +77,7 @@ func Parse(f *flag.FlagSet, args []string, positive ...string) error {
 	for _, name := range positive {
 		value := f.Lookup(name).Value.String()
 		if value == "0" || value == "0s" || strings.HasPrefix(value, "-") {
-			return Usagef("-%s %s: it must be above zero", name, value)
+			return Usagef("-%s %s: must be positive", name, value)
 		}
 	}
 	return nil

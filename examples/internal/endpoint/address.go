@@ -20,7 +20,7 @@ func CheckAnyPort(flagName, address string) error { return check(flagName, addre
 
 func check(flagName, address string, least uint64) error {
 	if address == "" {
-		return cli.Usagef("-%s is missing: give it an address such as 127.0.0.1:7001", flagName)
+		return cli.Usagef("-%s is missing: specify an address such as 127.0.0.1:7001", flagName)
 	}
 	_, port, err := net.SplitHostPort(address)
 	if err != nil {
@@ -40,7 +40,7 @@ func Next(flagName, address string, n int) (string, error) {
 	}
 	p, err := strconv.Atoi(port)
 	if err != nil || p+n > 65535 {
-		return "", cli.Usagef("-%s %s: ports end at 65535", flagName, address)
+		return "", cli.Usagef("-%s %s: port would exceed 65535", flagName, address)
 	}
 	return net.JoinHostPort(host, strconv.Itoa(p+n)), nil
 }
@@ -54,7 +54,7 @@ func CheckDistinct(clients, listen, admin []string) error {
 	}{{"clients", clients}, {"listen", listen}, {"admin", admin}} {
 		for _, a := range f.addresses {
 			if other, ok := flags[a]; ok && a != "" {
-				return cli.Usagef("%s is both -%s and -%s: choose addresses further apart", a, other, f.name)
+				return cli.Usagef("%s is used by both -%s and -%s: choose addresses further apart", a, other, f.name)
 			}
 			flags[a] = f.name
 		}
@@ -71,11 +71,11 @@ func Split(s string) []string {
 func ListenError(flagName, address string, err error) error {
 	switch {
 	case errors.Is(err, launcher.ErrAddressInUse):
-		return cli.Usagef("%s is taken by another process: choose another address with -%s", address, flagName)
+		return cli.Usagef("%s is in use by another process: choose another address with -%s", address, flagName)
 	case errors.Is(err, launcher.ErrNoSuchAddress):
-		return cli.Usagef("%s is no address of this machine: choose another one with -%s", address, flagName)
+		return cli.Usagef("%s is not an address of this machine: choose another one with -%s", address, flagName)
 	case errors.Is(err, launcher.ErrForbidden):
-		return cli.Usagef("%s may not be used by this user: choose another port with -%s", address, flagName)
+		return cli.Usagef("permission denied for %s: choose another port with -%s", address, flagName)
 	}
 	return cli.Usagef("cannot listen on %s (-%s): %s", address, flagName, err)
 }

@@ -28,7 +28,7 @@ func TLS(l net.Listener, cert, key string, log *slog.Logger) net.Listener {
 			return &pair, nil
 		}
 		if old := last.Load(); old != nil {
-			log.Error("the certificate for clients cannot be used, the former stays in force", "reason", err)
+			log.Error("cannot reload the client-facing certificate; keeping the previous one", "reason", err)
 			return old, nil
 		}
 		return nil, err
@@ -56,7 +56,7 @@ func PinnedClient(conn net.Conn, cert, key string) (net.Conn, error) {
 	}
 	return tls.Client(conn, &tls.Config{InsecureSkipVerify: true, VerifyConnection: func(s tls.ConnectionState) error {
 		if !bytes.Equal(s.PeerCertificates[0].Raw, own.Certificate[0]) {
-			return errors.New("the node has another certificate")
+			return errors.New("the node presented a different certificate")
 		}
 		return nil
 	}}), nil

@@ -22,11 +22,11 @@ func Watch(ctx context.Context, children []*Child, say Say) error {
 			return nil
 		case c := <-ended:
 			c.reported = true
-			say("%s has ended: %s", c.Name, c.exitStatus())
+			say("%s exited: %s", c.Name, c.exitStatus())
 			if left == 0 {
-				return errors.New("all nodes have ended")
+				return errors.New("all nodes have exited")
 			}
-			say("the others go on; to start it again, in another terminal: %s", c.command())
+			say("the other nodes keep running; to restart it, run in another terminal: %s", c.command())
 		}
 	}
 }

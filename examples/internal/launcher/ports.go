@@ -48,7 +48,7 @@ func FreeAddresses(n int) ([]string, error) {
 		_ = l.Close()
 		all = append(all, l.Addr().String())
 	}
-	return nil, fmt.Errorf("found %d free ports from %d on, want %d", len(all), firstPort, n)
+	return nil, fmt.Errorf("found %d free ports starting at %d, want %d", len(all), firstPort, n)
 }
 
 // nextPort returns the next port of those that are held. The caller has the lock.

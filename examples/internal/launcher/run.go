@@ -39,6 +39,6 @@ func Run(ctx context.Context, again <-chan struct{}, nodes []Node, limit time.Du
 	if err := Watch(ctx, children, say); err != nil {
 		return err
 	}
-	say("stopping all; Ctrl-C again kills them")
+	say("stopping all nodes; press Ctrl-C again to kill them")
 	return nil
 }

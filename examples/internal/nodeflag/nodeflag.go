@@ -31,20 +31,20 @@ type Node struct {
 
 // Flags adds the flags to f. zone is appended to the help text of -zone.
 func (n *Node) Flags(f *flag.FlagSet, name, zone string) {
-	f.StringVar(&n.Listen, "listen", "", "`address` for the other nodes; also this node's name in the cluster (required)")
-	f.StringVar(&n.Advertise, "advertise", "", "`address` at which the others reach it, if that is not -listen")
+	f.StringVar(&n.Listen, "listen", "", "`address` to listen on for other nodes, which also identifies this node in the cluster (required)")
+	f.StringVar(&n.Advertise, "advertise", "", "`address` at which other nodes reach this node, if different from -listen")
 	n.seeds.Flags(f)
 	f.StringVar(&n.Admin, "admin", "", adminflag.Usage)
-	f.StringVar(&n.Name, "name", name, "`name` of the cluster: nodes of another name are refused")
-	f.StringVar(&n.Zone, "zone", "", "`zone` that the node is in"+zone)
-	f.StringVar(&n.TLSFiles.Cert, "tls-cert", "", "`file` with this node's certificate; with -tls-key and -tls-ca the nodes talk in TLS")
-	f.StringVar(&n.TLSFiles.Key, "tls-key", "", "`file` with its private key")
-	f.StringVar(&n.TLSFiles.CA, "tls-ca", "", "`file` with the authorities that sign the nodes' certificates")
-	f.StringVar(&n.JoinSecretFile, "secrets", "", "`file` with the join secret that all nodes share, and others that are accepted, one a line")
-	f.BoolVar(&n.verbose, "v", false, "log what the protocols do, too")
-	f.BoolVar(&n.quiet, "q", false, "log warnings only")
+	f.StringVar(&n.Name, "name", name, "cluster `name`; nodes with a different name are refused")
+	f.StringVar(&n.Zone, "zone", "", "availability `zone` of the node"+zone)
+	f.StringVar(&n.TLSFiles.Cert, "tls-cert", "", "certificate `file` of this node; with -tls-key and -tls-ca, enables mutual TLS between nodes")
+	f.StringVar(&n.TLSFiles.Key, "tls-key", "", "private key `file` for -tls-cert")
+	f.StringVar(&n.TLSFiles.CA, "tls-ca", "", "`file` with the CA certificates that sign node certificates")
+	f.StringVar(&n.JoinSecretFile, "secrets", "", "`file` with one join secret per line; the first is used and all are accepted")
+	f.BoolVar(&n.verbose, "v", false, "also log protocol details")
+	f.BoolVar(&n.quiet, "q", false, "log only warnings and errors")
 	f.BoolVar(&n.json, "log-json", false, adminflag.JSONUsage)
-	f.BoolVar(&n.stdin, "until-eof", false, "leave at the end of standard input, too: for programs that start nodes")
+	f.BoolVar(&n.stdin, "until-eof", false, "leave the cluster when standard input is closed; for programs that launch nodes")
 }
 
 // Check validates and applies the parsed flags.
@@ -99,7 +99,7 @@ func (n *Node) Start(ctx context.Context) (*clusterd.Node, error) {
 // Leave calls clients to disconnect them, then leaves the cluster, all within LeaveTimeout. Closing
 // again cancels both.
 func (n *Node) Leave(node *clusterd.Node, again <-chan struct{}, clients func(ctx context.Context)) error {
-	n.Logger.Info("leaving; a second signal ends this process at once", "within", n.LeaveTimeout)
+	n.Logger.Info("leaving; a second signal stops this process immediately", "within", n.LeaveTimeout)
 	ctx, cancel := launcher.LeaveContext(again, n.LeaveTimeout, clusterd.ErrInterrupted)
 	defer cancel()
 	clients(ctx)

@@ -27,16 +27,16 @@ type Seeds struct {
 
 // Flags adds the flags.
 func (s *Seeds) Flags(f *flag.FlagSet) {
-	f.StringVar(&s.seeds, "seeds", "", "`addresses` of the seed nodes, with commas; the first one is the first seed (required, or -discovery)")
-	f.StringVar(&s.source, "discovery", "", "`source` that knows the seed nodes: file:PATH, dns:NAME:PORT, srv:NAME or kubernetes:SERVICE:PORTNAME. Default $PANDO_DISCOVERY")
-	f.IntVar(&s.Expect, "expect", 0, "`number` of seed nodes that -discovery finds when all are there. Default $PANDO_EXPECT")
+	f.StringVar(&s.seeds, "seeds", "", "comma-separated `addresses` of the seed nodes, starting with the first seed (required unless -discovery is set)")
+	f.StringVar(&s.source, "discovery", "", "`source` of seed addresses: file:PATH, dns:NAME:PORT, srv:NAME or kubernetes:SERVICE:PORTNAME. Default $PANDO_DISCOVERY")
+	f.IntVar(&s.Expect, "expect", 0, "`number` of seed nodes that -discovery finds when all are running. Default $PANDO_EXPECT")
 }
 
 // Resolve applies the parsed flags. It falls back on the environment if they name no seeds.
 func (s *Seeds) Resolve() error {
 	if s.Seeds = endpoint.Split(s.seeds); len(s.Seeds) > 0 {
 		if s.source != "" || s.Expect != 0 {
-			return cli.Usagef("-seeds has the addresses already: leave out -discovery and -expect, or -seeds")
+			return cli.Usagef("-seeds cannot be combined with -discovery or -expect")
 		}
 		for _, seed := range s.Seeds {
 			if err := endpoint.Check("seeds", seed); err != nil {
@@ -47,7 +47,7 @@ func (s *Seeds) Resolve() error {
 	}
 	text := cmp.Or(s.source, os.Getenv("PANDO_DISCOVERY"))
 	if text == "" {
-		return cli.Usagef("-seeds is missing: give it the addresses of the seed nodes, such as 10.0.0.1:7001,10.0.0.2:7001, or name with -discovery who knows them")
+		return cli.Usagef("-seeds is missing: specify the addresses of the seed nodes, such as 10.0.0.1:7001,10.0.0.2:7001, or use -discovery")
 	}
 	var err error
 	if s.Discovery.Source, err = sourceOf(text); err != nil {
@@ -66,7 +66,7 @@ func (s *Seeds) expected() error {
 		s.Expect = n
 	}
 	if s.Expect < 1 || s.Expect > discovery.Limit {
-		return cli.Usagef("-expect %d: want how many seed nodes -discovery finds when all are there, 1 to %d", s.Expect, discovery.Limit)
+		return cli.Usagef("-expect %d: want the number of seed nodes that -discovery finds when all are running, 1 to %d", s.Expect, discovery.Limit)
 	}
 	return nil
 }
@@ -89,7 +89,7 @@ func sourceOf(text string) (discovery.Source, error) {
 			return discovery.DNS{Name: host, Port: n}, nil
 		case "kubernetes":
 			if _, err := (kubernetes.Pod{}).Server(); err != nil {
-				return nil, cli.Usagef("-discovery %s: this process is not in a pod (KUBERNETES_SERVICE_HOST is not set): name the seed nodes with -seeds here", text)
+				return nil, cli.Usagef("-discovery %s: this process is not in a pod (KUBERNETES_SERVICE_HOST is not set): use -seeds instead", text)
 			}
 			service, port, _ := strings.Cut(name, ":")
 			return &kubernetes.Source{Service: service, Port: port}, nil

@@ -29,10 +29,10 @@ func TestSeeds(t *testing.T) {
 		{"flags go before the environment", "-discovery srv:y -expect 3", "srv:x", "5", Seeds{Discovery: of(discovery.SRV{Name: "y"}), Expect: 3}, ""},
 
 		{"nothing", "", "", "", Seeds{}, "-seeds is missing"},
-		{"both", "-seeds a:1 -discovery srv:x", "", "", Seeds{}, "leave out -discovery"},
+		{"both", "-seeds a:1 -discovery srv:x", "", "", Seeds{}, "cannot be combined with -discovery"},
 		{"no address", "-seeds a", "", "", Seeds{}, `-seeds "a" is not HOST:PORT`},
-		{"no number", "-discovery srv:x", "", "", Seeds{}, "-expect 0: want how many"},
-		{"too many", "-discovery srv:x -expect 1000", "", "", Seeds{}, "-expect 1000: want how many"},
+		{"no number", "-discovery srv:x", "", "", Seeds{}, "-expect 0: want the number"},
+		{"too many", "-discovery srv:x -expect 1000", "", "", Seeds{}, "-expect 1000: want the number"},
 		{"a number that is none", "", "srv:x", "three", Seeds{}, `$PANDO_EXPECT "three" is not a number`},
 		{"no port", "-discovery dns:pando.test -expect 3", "", "", Seeds{}, "not HOST:PORT"},
 		{"no path", "-discovery file: -expect 3", "", "", Seeds{}, "want file:PATH"},

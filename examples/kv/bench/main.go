@@ -1,6 +1,5 @@
-// Bench runs redis-benchmark --cluster against Redis Cluster and against the
-// sample key-value server, one after the other on this machine, and prints both
-// as a table with ratios.
+// Bench runs redis-benchmark --cluster against Redis Cluster and against the sample key-value
+// server, one after the other on this machine, and prints the results as a table with ratios.
 //
 //	go run ./examples/kv/bench
 //	go run ./examples/kv/bench -spread
@@ -37,13 +36,13 @@ type config struct {
 
 func main() {
 	var cfg config
-	flag.IntVar(&cfg.requests, "n", 50_000, "`requests` of a run at a pipeline of 1; 4 times as many at 16")
+	flag.IntVar(&cfg.requests, "n", 50_000, "`requests` per run without pipelining; runs with a pipeline of 16 send 4 times as many")
 	flag.IntVar(&cfg.keys, "keys", 100_000, "`number` of different keys")
 	flag.IntVar(&cfg.clients, "c", 50, "`connections`")
-	flag.IntVar(&cfg.size, "d", 100, "`bytes` of a value")
-	flag.StringVar(&cfg.levels, "levels", "memory,async,quorum", "`levels` of the key-value server, with commas")
-	flag.IntVar(&cfg.rounds, "rounds", 1, "`rounds`; the best of each is printed")
-	flag.BoolVar(&cfg.spread, "spread", false, "spread the keys over all slots, with a client of its own; redis-benchmark uses one slot a node")
+	flag.IntVar(&cfg.size, "d", 100, "value size in `bytes`")
+	flag.StringVar(&cfg.levels, "levels", "memory,async,quorum", "comma-separated acknowledgement `levels` to measure")
+	flag.IntVar(&cfg.rounds, "rounds", 1, "number of `rounds`; the best result is printed")
+	flag.BoolVar(&cfg.spread, "spread", false, "spread keys over all slots, using a built-in client; redis-benchmark uses one slot per node")
 	flag.IntVar(&cfg.shards, "shards", 256, "`number` of shards of the key-value server")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
@@ -170,7 +169,7 @@ func redisBenchmark(ctx context.Context, cfg config, address string, r row, n in
 	}
 	x := parse(string(text))[r.command]
 	if x.rate == 0 {
-		return result{}, fmt.Errorf("redis-benchmark told nothing of %s", r.command)
+		return result{}, fmt.Errorf("redis-benchmark reported no result for %s", r.command)
 	}
 	return x, nil
 }
@@ -198,7 +197,7 @@ func parse(text string) map[string]result {
 }
 
 func report(w io.Writer, all []target, results map[string]map[row]result) {
-	fmt.Fprintln(w, "| | command | pipeline | requests/s | p50 ms | p99 ms | of Redis | servers' CPU µs a request | of Redis |")
+	fmt.Fprintln(w, "| | command | pipeline | requests/s | p50 ms | p99 ms | of Redis | server CPU µs per request | of Redis |")
 	fmt.Fprintln(w, "|---|---|---|---|---|---|---|---|---|")
 	base := results[all[0].name]
 	for _, c := range all {

@@ -148,7 +148,7 @@ func skipReply(in *bufio.Reader) error {
 	}
 	size, err := strconv.Atoi(strings.TrimSpace(string(line[1:])))
 	if err != nil || line[0] != '$' {
-		return fmt.Errorf("the reply is %q", line)
+		return fmt.Errorf("unexpected reply %q", line)
 	}
 	if size >= 0 {
 		_, err = in.Discard(size + len("\r\n"))

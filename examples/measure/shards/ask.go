@@ -37,7 +37,7 @@ func showAsk(ctx context.Context, cfg config, out io.Writer) error {
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(out, "%s, %d at a time: %.0f asks/s, %v each by the clock, %v of CPU\n",
+			fmt.Fprintf(out, "%s, %d at a time: %.0f asks/s, %v elapsed per ask, %v of CPU\n",
 				name, askers, float64(n)/wall.Seconds(), (wall * time.Duration(askers) / time.Duration(n)).Round(10*time.Nanosecond), (cpu / time.Duration(n)).Round(10*time.Nanosecond))
 		}
 	}

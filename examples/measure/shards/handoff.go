@@ -60,12 +60,12 @@ func showHandoff(ctx context.Context, cfg config, out io.Writer) error {
 	for _, o := range list {
 		lost += o.faults()
 	}
-	fmt.Fprintf(out, "%d planned hand-overs: an asker's longest gap %s; %d of 50 ms or more\n", len(gaps), formatQuantiles(gaps), countLongGaps(gaps))
-	fmt.Fprintf(out, "entities that stayed, in the same times: %s\n", formatQuantiles(stayed))
-	fmt.Fprintf(out, "from the last message at the old home to the first at the new one: %s\n", formatQuantiles(p.take()))
-	fmt.Fprintf(out, "asks that failed, or whose sum was not the next: %d\n", lost)
+	fmt.Fprintf(out, "%d planned hand-overs: a caller's longest gap %s; %d of 50 ms or more\n", len(gaps), formatQuantiles(gaps), countLongGaps(gaps))
+	fmt.Fprintf(out, "entities that did not move, during the same periods: %s\n", formatQuantiles(stayed))
+	fmt.Fprintf(out, "from the last message on the old node to the first on the new one: %s\n", formatQuantiles(p.take()))
+	fmt.Fprintf(out, "asks that failed or returned an unexpected sum: %d\n", lost)
 	if lost > 0 {
-		return fmt.Errorf("%d asks went wrong", lost)
+		return fmt.Errorf("%d asks failed or returned a wrong result", lost)
 	}
 	return nil
 }

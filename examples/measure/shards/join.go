@@ -67,12 +67,12 @@ func showJoin(ctx context.Context, cfg config, out io.Writer) error {
 	state := sharding.Stats(c.nodes[0])
 	fmt.Fprintf(out, "a fourth node: up after %v, everything moved and known everywhere %v after its start; %v of CPU\n",
 		up.Round(time.Millisecond), all.Round(time.Millisecond), used.Round(time.Millisecond))
-	fmt.Fprintf(out, "slots %v, entities %v: most by mean %.4f and %.4f\n", c.shares(), c.entities(), balance(c.shares()), balance(c.entities()))
+	fmt.Fprintf(out, "slots %v, entities %v: max/mean %.4f and %.4f\n", c.shares(), c.entities(), balance(c.shares()), balance(c.entities()))
 	fmt.Fprintf(out, "moved %d slots, the least possible is %d: %.4f\n", moved, slots.Count/4, float64(moved)/float64(slots.Count/4))
 	fmt.Fprintf(out, "pause of an entity: %s; memory in use at most %d MB\n", formatQuantiles(p.take()), most>>20)
 	fmt.Fprintf(out, "asks meanwhile: %d, failed %d, out of order or lost %d; waiting now %d\n", asks, failed, wrong, state.Waiting)
 	if failed+wrong > 0 {
-		return fmt.Errorf("%d asks went wrong", failed+wrong)
+		return fmt.Errorf("%d asks failed or returned a wrong result", failed+wrong)
 	}
 	return nil
 }

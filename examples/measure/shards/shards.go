@@ -24,8 +24,8 @@ type config struct {
 	timing   engine.Timing // zero = Fast
 }
 
-const about = `shards measures sharded entities: some nodes in one process, over loopback sockets.
-It fails if an ask fails, or its sum is not the next one.
+const about = `shards measures sharded entities on several nodes in one process, over loopback sockets.
+It fails if an ask fails or returns an unexpected sum.
 
 Examples:
   measure shards -show handover -n 100
@@ -39,13 +39,13 @@ Examples:
 func Main(ctx context.Context, args []string, out, errs io.Writer) error {
 	var cfg config
 	f := cli.Flags("measure shards", about, errs)
-	f.StringVar(&cfg.show, "show", "handover", "handover, join, ask or idle")
-	f.IntVar(&cfg.n, "n", 100, "handover: how many to see at least")
+	f.StringVar(&cfg.show, "show", "handover", "scenario: handover, join, ask or idle")
+	f.IntVar(&cfg.n, "n", 100, "handover: minimum number of hand-overs to observe")
 	f.IntVar(&cfg.entities, "entities", 56000, "join, idle: how many entities run")
-	f.IntVar(&cfg.state, "state", 100, "join: bytes of state of each")
-	f.IntVar(&cfg.moves, "moves", 0, "slots that a node hands over at a time; 0 = the default")
-	f.StringVar(&cfg.profile, "cpuprofile", "", "join: write a profile of the CPU here, from the start of the fourth node on")
-	f.StringVar(&cfg.heap, "memprofile", "", "idle: write a profile of the memory here")
+	f.IntVar(&cfg.state, "state", 100, "join: state size per entity, in bytes")
+	f.IntVar(&cfg.moves, "moves", 0, "number of slots that a node hands over concurrently; 0 selects the default")
+	f.StringVar(&cfg.profile, "cpuprofile", "", "join: write a CPU profile to this file, starting when the fourth node starts")
+	f.StringVar(&cfg.heap, "memprofile", "", "idle: write a memory profile to this file")
 	if err := cli.Parse(f, args, "n", "entities"); err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func run(ctx context.Context, cfg config, out io.Writer) error {
 	}
 	show, ok := shows[cfg.show]
 	if !ok {
-		return cli.Usagef("-show %q: it is handover, join, ask or idle", cfg.show)
+		return cli.Usagef("-show %q: want handover, join, ask or idle", cfg.show)
 	}
 	return show(ctx, cfg, out)
 }

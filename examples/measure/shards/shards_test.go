@@ -21,7 +21,7 @@ func TestShows(t *testing.T) {
 		cfg  config
 		want string
 	}{
-		{"handover", config{show: "handover", n: 2, timing: patient}, "asks that failed, or whose sum was not the next: 0"},
+		{"handover", config{show: "handover", n: 2, timing: patient}, "asks that failed or returned an unexpected sum: 0"},
 		{"join", config{show: "join", entities: 500, state: 16, timing: patient}, "moved 4096 slots, the least possible is 4096: 1.0000"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -157,7 +157,7 @@ func (l *Load) WaitAll(ctx context.Context, since time.Time) error {
 		}
 		spent, last = spent+min(time.Since(last), 2*time.Millisecond), time.Now()
 		if spent > time.Minute {
-			return fmt.Errorf("no writes for a minute, the machine was late by up to %v: %v", l.c.MaxStall(), l.stuckShards(since))
+			return fmt.Errorf("no writes for a minute, longest machine stall %v: %v", l.c.MaxStall(), l.stuckShards(since))
 		}
 	}
 	return nil

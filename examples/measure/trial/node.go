@@ -68,7 +68,7 @@ func ParseLevel(name string) (durable.Level, error) {
 			return l, nil
 		}
 	}
-	return 0, cli.Usagef("level %q: it is async, quorum or all", name)
+	return 0, cli.Usagef("level %q: want async, quorum or all", name)
 }
 
 func (p Plan) timing() engine.Timing {

@@ -135,7 +135,7 @@ func (c *Cluster) NextRecord(ctx context.Context, id string, after time.Time, no
 		select {
 		case <-time.After(settlePoll):
 		case <-ctx.Done():
-			return Record{}, fmt.Errorf("%s does not run: %w", id, ctx.Err())
+			return Record{}, fmt.Errorf("%s is not running: %w", id, ctx.Err())
 		}
 	}
 }

@@ -19,7 +19,7 @@ type Setup struct {
 // Flags adds the common flags to f.
 func (s *Setup) Flags(f *flag.FlagSet) {
 	f.StringVar(&s.Preset, "preset", "fast", "timing: fast or lan")
-	f.DurationVar(&s.Pause, "pause", 2*time.Millisecond, "of a client between two operations")
+	f.DurationVar(&s.Pause, "pause", 2*time.Millisecond, "pause between a client's operations")
 	f.BoolVar(&s.Log, "log", false, "print the nodes' warnings")
 }
 
@@ -29,7 +29,7 @@ func (s *Setup) Parse(f *flag.FlagSet, args []string, positive ...string) error 
 		return err
 	}
 	if s.Preset != "fast" && s.Preset != "lan" {
-		return cli.Usagef("-preset %q: it is fast or lan", s.Preset)
+		return cli.Usagef("-preset %q: want fast or lan", s.Preset)
 	}
 	return nil
 }

@@ -1,11 +1,11 @@
-// Bench writes and reads rows of 100 bytes through a cluster for Cassandra's clients, at
-// each level, with one client and with 32, and prints a table. With -beside it takes turns
-// with a second cluster, such as Cassandra's own, and prints ratios to that.
+// Bench measures reads and writes of 100-byte rows against a Cassandra-compatible cluster, at each
+// consistency level, with 1 and 32 clients. With -beside, it alternates with a second cluster, such
+// as Cassandra itself, and prints the ratios.
 //
 //	go run ./bench -hosts 127.0.0.1,127.0.0.2,127.0.0.3
 //	go run ./bench -hosts 127.0.0.1,127.0.0.2,127.0.0.3 -beside 127.0.1.1,127.0.1.2,127.0.1.3
 //
-// It makes the keyspace bench with three copies, and overwrites its table.
+// It creates the keyspace bench with replication factor 3, and overwrites its table.
 package main
 
 import (
@@ -23,7 +23,7 @@ import (
 )
 
 var (
-	hosts  = flag.String("hosts", "127.0.0.1", "`addresses` of the cluster's nodes, with commas")
+	hosts  = flag.String("hosts", "127.0.0.1", "comma-separated `addresses` of the cluster's nodes")
 	beside = flag.String("beside", "", "`addresses` of the cluster to compare with")
 	rounds = flag.Int("rounds", 5, "`number` of rounds; medians are printed")
 	length = flag.Duration("d", 2*time.Second, "`duration` of each measurement")

@@ -97,7 +97,7 @@ func (r *Reader) body(length int) ([]byte, error) {
 		n := min(left, chunk)
 		if r.Budget != nil && !r.Budget.Take(n) {
 			r.Budget.Give(length - left)
-			return nil, r.skip(left, &Error{Code: CodeOverloaded, Text: "the requests of all clients together are too large for this node"})
+			return nil, r.skip(left, &Error{Code: CodeOverloaded, Text: "pending requests exceed this node's memory limit"})
 		}
 		b.Grow(n)
 		if _, err := io.CopyN(&b, r.In, int64(n)); err != nil {

@@ -68,7 +68,7 @@ type Params struct {
 func Parse(f Frame, reserve func(bytes int) error) (any, error) {
 	b := &body{rest: f.Body, reserve: reserve}
 	if f.Flags&flagCompressed != 0 {
-		return nil, &Error{Code: CodeProtocol, Text: "the frame is compressed, and no compression was agreed on"}
+		return nil, &Error{Code: CodeProtocol, Text: "the frame is compressed, but no compression was negotiated"}
 	}
 	if f.Flags&flagPayload != 0 { // a custom payload is ignored
 		for n := b.short(); n > 0 && !b.bad; n-- {
@@ -101,7 +101,7 @@ func Parse(f Frame, reserve func(bytes int) error) (any, error) {
 		return nil, b.refused
 	}
 	if b.bad {
-		return nil, &Error{Code: CodeProtocol, Text: fmt.Sprintf("The message of opcode %d ends too early", f.Op)}
+		return nil, &Error{Code: CodeProtocol, Text: fmt.Sprintf("The message with opcode %d is truncated", f.Op)}
 	}
 	return request, nil
 }

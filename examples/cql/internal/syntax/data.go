@@ -139,7 +139,7 @@ func (p *parser) where() (all []Relation) {
 
 func (p *parser) relation() (r Relation) {
 	if p.is("(") {
-		p.unsupported("a condition about several columns at once")
+		p.unsupported("a multi-column condition")
 	}
 	if r.Column = p.name("a column's name"); r.Column == "token" && p.accept("(") {
 		r.Token, r.Column = true, p.name("a column's name")

@@ -79,7 +79,7 @@ func (l *lexer) next() (token, error) {
 	case strings.HasPrefix(rest, "$$"):
 		n := strings.Index(rest[2:], "$$")
 		if n < 0 {
-			return token{}, l.errorf(from, "the text after $$ has no end")
+			return token{}, l.errorf(from, "unterminated text after $$")
 		}
 		l.at += n + 4
 		return token{literal, rest[2 : 2+n], String, from}, nil
@@ -117,7 +117,7 @@ func (l *lexer) space() error {
 		case strings.HasPrefix(rest, "/*"):
 			n := strings.Index(rest[2:], "*/")
 			if n < 0 {
-				return l.errorf(l.at, "the comment has no end")
+				return l.errorf(l.at, "unterminated comment")
 			}
 			l.at += n + 4
 		default:
@@ -132,7 +132,7 @@ func (l *lexer) quote(mark byte, kind tokenKind) (token, error) {
 	for l.at++; ; {
 		n := strings.IndexByte(l.text[l.at:], mark)
 		if n < 0 {
-			return token{}, l.errorf(from, "the text after %c has no end", mark)
+			return token{}, l.errorf(from, "unterminated text after %c", mark)
 		}
 		text.WriteString(l.text[l.at : l.at+n])
 		l.at += n + 1

@@ -6,7 +6,7 @@ import (
 )
 
 // ErrUnsupported is wrapped by errors about CQL features that this server lacks.
-var ErrUnsupported = errors.New("not offered by this server")
+var ErrUnsupported = errors.New("not supported by this server")
 
 // The limits of a statement.
 const (

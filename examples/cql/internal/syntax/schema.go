@@ -42,7 +42,7 @@ func (p *parser) createKeyspace() Statement {
 			p.expect("=")
 			s.Volatile = strings.EqualFold(p.term().Text, "false")
 		default:
-			p.stop(p.lexer.errorf(at.at, "unknown option %v of a keyspace", at))
+			p.stop(p.lexer.errorf(at.at, "unknown keyspace option %v", at))
 		}
 		if !p.accept("and") {
 			return s

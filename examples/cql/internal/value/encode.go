@@ -14,13 +14,13 @@ func (t Type) Check(b []byte) error {
 	case n > 0 && len(b) != n:
 		return fmt.Errorf("want %d bytes, not %d", n, len(b))
 	case t.Kind == Text.Kind && !utf8.Valid(b):
-		return errors.New("this is no UTF-8")
+		return errors.New("invalid UTF-8")
 	case t.Kind == Inet.Kind && len(b) != 4 && len(b) != 16:
 		return fmt.Errorf("an address has 4 or 16 bytes, not %d", len(b))
 	case t.Kind == TimeUUID.Kind && b[6]>>4 != 1:
 		return errors.New("want a uuid of version 1")
 	case t.Kind == Time.Kind && binary.BigEndian.Uint64(b) >= nanosPerDay:
-		return errors.New("a time of day is less than 24 hours")
+		return errors.New("a time of day must be less than 24 hours")
 	case t.Kind == ASCII.Kind:
 		for _, c := range b {
 			if c >= utf8.RuneSelf {
@@ -82,13 +82,13 @@ const maxElements = 1<<16 - 1
 
 // Elements splits an encoded list of this type, and checks each value.
 func (t Type) Elements(b []byte) (all [][]byte, err error) {
-	short := errors.New("the list ends too early")
+	short := errors.New("the list is truncated")
 	if len(b) < 4 {
 		return nil, short
 	}
 	n := int32(binary.BigEndian.Uint32(b))
 	if n > maxElements {
-		return nil, fmt.Errorf("a list has %d values at most, not %d", maxElements, n)
+		return nil, fmt.Errorf("a list can have at most %d values, not %d", maxElements, n)
 	}
 	for b = b[4:]; n > 0; n-- {
 		if len(b) < 4 {
@@ -96,7 +96,7 @@ func (t Type) Elements(b []byte) (all [][]byte, err error) {
 		}
 		size := int(int32(binary.BigEndian.Uint32(b)))
 		if b = b[4:]; size < 0 || size > len(b) {
-			return nil, errors.New("a value in the list has a wrong size")
+			return nil, errors.New("a value in the list has the wrong size")
 		}
 		if err := t.Of[0].Check(b[:size]); err != nil {
 			return nil, err

@@ -17,14 +17,14 @@ import (
 // Parse encodes a literal: any term except BindMarker, Call and Null.
 func (t Type) Parse(term syntax.Term) ([]byte, error) {
 	if !t.takes(term.Kind) {
-		return nil, fmt.Errorf("%.40q is no value of type %s", term.Text, t)
+		return nil, fmt.Errorf("%.40q is not a valid value of type %s", term.Text, t)
 	}
 	b, err := t.parse(term)
 	if err == nil {
 		err = t.Check(b)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%.40q is no value of type %s: %w", term.Text, t, err)
+		return nil, fmt.Errorf("%.40q is not a valid value of type %s: %w", term.Text, t, err)
 	}
 	return b, nil
 }

@@ -7,7 +7,7 @@ import (
 
 // This file converts values to and from byte-comparable keys, which sort as their values do.
 
-var errKey = errors.New("value: this is no key of the type")
+var errKey = errors.New("value: invalid key for this type")
 
 // AppendKey appends the key of an encoded value.
 func (t Type) AppendKey(to, b []byte) []byte {

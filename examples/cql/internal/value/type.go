@@ -85,7 +85,7 @@ func Named(name string) (Type, error) {
 			return Type{Kind: kind}, nil
 		}
 	}
-	return Type{}, fmt.Errorf("the type %.40s is not offered by this server", name)
+	return Type{}, fmt.Errorf("the type %.40s is not supported by this server", name)
 }
 
 // lengths has the types whose values all have the same length.
