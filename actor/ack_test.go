@@ -10,9 +10,9 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// TestAck: who asks for an acknowledgement hears when the message was handled, from this
+// TestAckCompletesAskOnceHandled: who asks for an acknowledgement hears when the message was handled, from this
 // node and from another one, also if it was stashed or passed on; an answer comes first.
-func TestAck(t *testing.T) {
+func TestAckCompletesAskOnceHandled(t *testing.T) {
 	onNodes(t, func(t *testing.T, here, there *actor.System) {
 		stashing := true
 		var sink actor.Ref[*word]
@@ -81,7 +81,7 @@ func TestAckOfTheMessageThatUnstashes(t *testing.T) {
 }
 
 // Whoever passes a message on does not acknowledge it: that is for the actor that handles it.
-func TestAckOfWhatIsPassedOn(t *testing.T) {
+func TestForwardingActorDoesNotAck(t *testing.T) {
 	group := func(r actor.Routing[any]) func(*testing.T, actor.Ref[any]) actor.Ref[any] {
 		return func(t *testing.T, to actor.Ref[any]) actor.Ref[any] {
 			ref, err := actor.Group(to.System(), "", []actor.Ref[any]{to}, r)

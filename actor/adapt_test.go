@@ -17,7 +17,7 @@ func atoi(s string) int {
 	return n
 }
 
-func TestAdaptMapsAndPassesOn(t *testing.T) {
+func TestAdaptConvertsAndForwards(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		p := actortest.NewProbe[int](k)
 		ref := actor.Adapt(p.Ref(), atoi)
@@ -38,7 +38,7 @@ func TestAdaptMapsAndPassesOn(t *testing.T) {
 }
 
 // An adapter has a text like any other ref.
-func TestAdaptSurvivesItsText(t *testing.T) {
+func TestAdapterRefRoundTripsAsText(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		p := actortest.NewProbe[int](k)
 		ref := actor.Adapt(p.Ref(), atoi)
@@ -53,7 +53,7 @@ func TestAdaptSurvivesItsText(t *testing.T) {
 	})
 }
 
-func TestAdaptRefuses(t *testing.T) {
+func TestAdaptRejectsUnconvertibleMessages(t *testing.T) {
 	tests := []struct {
 		name string
 		send func(k *actortest.Kit, ref actor.Ref[string]) error
@@ -124,7 +124,7 @@ func TestAdaptEndsWithItsActor(t *testing.T) {
 }
 
 // Stopping an adapter does not stop the actor behind it.
-func TestAdaptStopsAlone(t *testing.T) {
+func TestStoppingAdapterLeavesTargetRunning(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		p, watcher := actortest.NewProbe[int](k), actortest.NewProbe[int](k)
 		ref := actor.Adapt(p.Ref(), atoi)
@@ -136,7 +136,7 @@ func TestAdaptStopsAlone(t *testing.T) {
 	})
 }
 
-func TestAdaptToNobody(t *testing.T) {
+func TestAdaptWithMissingTarget(t *testing.T) {
 	if ref := actor.Adapt(actor.Ref[int]{}, atoi); !ref.IsZero() {
 		t.Errorf("Adapt to the zero Ref = %v, want the zero Ref", ref)
 	}

@@ -36,9 +36,9 @@ func TestAnonymousActorIsFoundOnceItsPIDIsKnown(t *testing.T) {
 	})
 }
 
-// TestPIDOfAnActorThatEnds: its first PID is asked for while it stops, and nothing
+// TestPIDOfStoppingActorIsNotLeftRegistered: its first PID is asked for while it stops, and nothing
 // of it stays in the registry.
-func TestPIDOfAnActorThatEnds(t *testing.T) {
+func TestPIDOfStoppingActorIsNotLeftRegistered(t *testing.T) {
 	sys := newSystem(t, actor.Config{Small: true})
 	for range 2000 {
 		ref := spawn(t, sys, "", func(*actor.Context[int], int) error { return nil })
@@ -96,9 +96,9 @@ func TestStopOfAnIdleActorLosesNothing(t *testing.T) {
 	}
 }
 
-// TestStopRunsUserCodeElsewhere: what an actor does at its end may take its time,
+// TestStopHonorsContextDuringSlowStopHook: what an actor does at its end may take its time,
 // and Stop returns when its context does.
-func TestStopRunsUserCodeElsewhere(t *testing.T) {
+func TestStopHonorsContextDuringSlowStopHook(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, release := newSystem(t, actor.Config{}), make(chan struct{})
 		ref := spawnB(t, sys, "", func() actor.Behavior[int] { return &lingerer{release: release} })
@@ -118,9 +118,9 @@ type lingerer struct{ release chan struct{} }
 func (*lingerer) Receive(*actor.Context[int], int) error { return nil }
 func (l *lingerer) Stopped(*actor.Context[int], error)   { <-l.release }
 
-// TestFaultOfAnAskedMessage: the envelope in which an ask travels is used
+// TestFaultReportsMessageDespiteEnvelopeReuse: the envelope in which an ask travels is used
 // again at once, and a panic must not be blamed on what is in it then.
-func TestFaultOfAnAskedMessage(t *testing.T) {
+func TestFaultReportsMessageDespiteEnvelopeReuse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		var faults []any

@@ -33,7 +33,7 @@ func doer(c *actor.Context[any], m any) error {
 	return nil
 }
 
-func TestAskEndings(t *testing.T) {
+func TestAskOutcomes(t *testing.T) {
 	boom := errors.New("boom")
 	coded := &actor.Failure{Code: "full", Text: "room is full"}
 	never := func(*actor.Context[any]) {}
@@ -97,7 +97,7 @@ func TestAskCancelled(t *testing.T) {
 	})
 }
 
-func TestAskNobody(t *testing.T) {
+func TestAskToMissingActorFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		ref := spawn(t, sys, "named", doer)
@@ -131,7 +131,7 @@ func TestAnswerTypeError(t *testing.T) {
 	}
 }
 
-func TestNilAnswer(t *testing.T) {
+func TestAskWithNilReply(t *testing.T) {
 	sys := newSystem(t, actor.Config{})
 	ref := spawn(t, sys, "", func(c *actor.Context[string], _ string) error {
 		c.Reply(nil)
@@ -146,9 +146,9 @@ func TestNilAnswer(t *testing.T) {
 	}
 }
 
-// TestLateAnswerReachesNobodyElse: an answer after the asker gave up is a dead
+// TestLateReplyDoesNotReachLaterAsk: an answer after the asker gave up is a dead
 // letter, and never the answer to a later ask.
-func TestLateAnswerReachesNobodyElse(t *testing.T) {
+func TestLateReplyDoesNotReachLaterAsk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		dead := collect(sys)
@@ -253,7 +253,7 @@ func TestForwardKeepsTheAsker(t *testing.T) {
 	}
 }
 
-func TestForwardToNobody(t *testing.T) {
+func TestForwardToMissingActor(t *testing.T) {
 	sys := newSystem(t, actor.Config{})
 	first := spawn(t, sys, "", func(c *actor.Context[any], _ any) error {
 		c.Forward(actor.Ref[any]{})
@@ -378,8 +378,8 @@ func TestGo(t *testing.T) {
 	})
 }
 
-// TestWithin: the limit and the context both end an ask, whichever is first.
-func TestWithin(t *testing.T) {
+// TestWithinOrContextEndsAskFirst: the limit and the context both end an ask, whichever is first.
+func TestWithinOrContextEndsAskFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		mute := spawn(t, sys, "", func(c *actor.Context[string], _ string) error { c.Replier(); return nil })
@@ -410,8 +410,7 @@ func TestWithin(t *testing.T) {
 	})
 }
 
-// TestWithinOfAskThen is the shorter of two times.
-func TestWithinOfAskThen(t *testing.T) {
+func TestAskThenUsesShorterTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		mute := spawn(t, sys, "", func(c *actor.Context[string], _ string) error { c.Replier(); return nil })
@@ -437,8 +436,8 @@ type pointerError struct{ text string }
 
 func (e *pointerError) Error() string { return e.text }
 
-// TestNilPointerAsError: its Error panics, which must not cost the asker the answer.
-func TestNilPointerAsError(t *testing.T) {
+// TestAskFailsWhenErrorMethodPanics: its Error panics, which must not cost the asker the answer.
+func TestAskFailsWhenErrorMethodPanics(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		ref := spawn(t, sys, "", func(*actor.Context[int], int) error {
@@ -470,7 +469,7 @@ func TestGoexitInWork(t *testing.T) {
 	})
 }
 
-func TestNone(t *testing.T) {
+func TestCallbackReturningNoneDeliversNoMessage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		echo := spawn(t, sys, "", func(c *actor.Context[string], m string) error { c.Reply(m); return nil })
@@ -501,7 +500,7 @@ func TestNone(t *testing.T) {
 }
 
 // Whoever works for an asker can watch it: it ends with its ask.
-func TestWatchAsker(t *testing.T) {
+func TestAskerPIDTerminatesWithItsAsk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}
 		ref := spawnChronicler(t, sys, d)
@@ -522,7 +521,7 @@ func TestWatchAsker(t *testing.T) {
 }
 
 // The asker is told also of an error that panics when it is unwrapped.
-func TestNilPointerThatUnwraps(t *testing.T) {
+func TestAskFailsWhenUnwrapPanics(t *testing.T) {
 	for name, err := range map[string]error{"Failure": (*actor.Failure)(nil), "PathError": (*fs.PathError)(nil)} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -535,7 +534,7 @@ func TestNilPointerThatUnwraps(t *testing.T) {
 	}
 }
 
-func TestAskerHearsOfAPanicWhileRanking(t *testing.T) {
+func TestAskFailsWhenPriorityFunctionPanics(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		box := mailbox.StablePriority(2, func(m any) int { return m.(int) })
 		ref := spawn(t, newSystem(t, actor.Config{}), "", doer, actor.WithMailbox(box))

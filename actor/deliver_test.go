@@ -180,8 +180,8 @@ func TestDeliverToInternals(t *testing.T) {
 	}
 }
 
-// TestAnswersThatNobodyWaitsFor are dead letters, but for refusals.
-func TestAnswersThatNobodyWaitsFor(t *testing.T) {
+// Refusals are the exception: they do not become dead letters.
+func TestUnawaitedRepliesAreDeadLetters(t *testing.T) {
 	for name, c := range map[string]struct {
 		id   string
 		msg  any

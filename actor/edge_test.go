@@ -18,8 +18,8 @@ import (
 
 func ignore[M any](*actor.Context[M], M) error { return nil }
 
-// TestShortTimeoutsDoNotPutOffTheClock: each ask is due before the clock may ring.
-func TestShortTimeoutsDoNotPutOffTheClock(t *testing.T) {
+// TestShortAskTimeoutsDoNotPostponeTimer: each ask is due before the clock may ring.
+func TestShortAskTimeoutsDoNotPostponeTimer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{Small: true})
 		mute := spawn(t, sys, "", ignore[int])
@@ -49,8 +49,8 @@ func (b *slowBox) PostSystemMessage(msg any) {
 	b.Box.PostSystemMessage(msg)
 }
 
-// TestOvertakenByClose has Close end the actor and the pool just before another's order comes.
-func TestOvertakenByClose(t *testing.T) {
+// TestRequestRacingWithSystemClose has Close end the actor and the pool just before another's order comes.
+func TestRequestRacingWithSystemClose(t *testing.T) {
 	for name, end := range map[string]func(context.Context, actor.Ref[int]) error{
 		"Stop":  func(ctx context.Context, r actor.Ref[int]) error { return actor.Stop(ctx, r) },
 		"Close": func(ctx context.Context, r actor.Ref[int]) error { return r.System().Close(ctx) },
@@ -254,8 +254,8 @@ func TestProtoactorChildOfTheSameName(t *testing.T) {
 	})
 }
 
-// TestRestartIsNotForSuccessor replaces an actor in the instant in which its pause ends.
-func TestRestartIsNotForSuccessor(t *testing.T) {
+// TestPendingRestartIgnoresSuccessor replaces an actor in the instant in which its pause ends.
+func TestPendingRestartIgnoresSuccessor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{Small: true, Dispatcher: new(mailbox.Inline)})
 		pause := actor.WithSupervisor(actor.Backoff{Min: time.Second, Jitter: -1})

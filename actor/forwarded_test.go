@@ -9,9 +9,9 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// TestForwardedAsks: of asks that were passed on for others, those are known that a node has
+// TestForwardedAskTableIsBounded: of asks that were passed on for others, those are known that a node has
 // not answered, and never more than there is room for.
-func TestForwardedAsks(t *testing.T) {
+func TestForwardedAskTableIsBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := forwardedAsks{capacity: 100}
 		asker := func(i int) *pa.PID { return &pa.PID{Address: "web~client:1", Id: fmt.Sprint(askPrefix, i)} }

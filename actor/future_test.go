@@ -10,9 +10,9 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// TestFutures: one goroutine asks a hundred actors that take a second each, which takes a
+// TestFuturesRunConcurrently: one goroutine asks a hundred actors that take a second each, which takes a
 // second.
-func TestFutures(t *testing.T) {
+func TestFuturesRunConcurrently(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		slow := func(c *actor.Context[int], n int) error {
@@ -38,8 +38,8 @@ func TestFutures(t *testing.T) {
 	})
 }
 
-// TestFutureEndings: a future ends as Ask does.
-func TestFutureEndings(t *testing.T) {
+// TestFutureOutcomesMatchAsk: a future ends as Ask does.
+func TestFutureOutcomesMatchAsk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		ref := spawn(t, sys, "", doer)

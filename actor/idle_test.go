@@ -85,7 +85,7 @@ func TestIdle(t *testing.T) {
 	}
 }
 
-func TestIdleNeedsATime(t *testing.T) {
+func TestIdleRequiresPositiveInterval(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		actortest.Spawn(k, actor.Func(func(c *actor.Context[string], m string) error {
 			c.Idle(0, m)

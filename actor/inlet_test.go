@@ -9,9 +9,9 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// TestInlet: an inlet reaches whoever has the id now, and what Deliver knows of
+// TestInletReachesCurrentOwnerOfID: an inlet reaches whoever has the id now, and what Deliver knows of
 // other ids holds for it too.
-func TestInlet(t *testing.T) {
+func TestInletReachesCurrentOwnerOfID(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{Address: "a:1", UID: 0xa})
 		var got []string
@@ -73,8 +73,8 @@ func BenchmarkInlet(b *testing.B) {
 	}
 }
 
-// TestLend: an idle actor waits for the caller to run its turn, which takes what has come since too.
-func TestLend(t *testing.T) {
+// TestInletLendDefersTurnToCaller: an idle actor waits for the caller to run its turn, which takes what has come since too.
+func TestInletLendDefersTurnToCaller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, got := newSystem(t, actor.Config{}), ""
 		spawn(t, sys, "x", func(_ *actor.Context[string], m string) error { got += m; return nil })

@@ -7,8 +7,8 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// Any name will do, also where an int has 32 bits: GOARCH=386 go test -run TestAnyName.
-func TestAnyName(t *testing.T) {
+// Any name will do, also where an int has 32 bits: GOARCH=386 go test -run TestActorNamesWorkWith32BitInt.
+func TestActorNamesWorkWith32BitInt(t *testing.T) {
 	for _, small := range []bool{false, true} {
 		sys := newSystem(t, actor.Config{Small: small})
 		for i := range 50 {

@@ -31,7 +31,7 @@ var equivalents = map[string]string{
 	"TestActorCanCreateChildren":                            "case children",
 	"TestActorCanStopChildren":                              "case children first",
 	"TestActorReceivesTerminatedFromWatched":                "case watch",
-	"TestFutureDoesTimeout":                                 "test TestAskEndings",
+	"TestFutureDoesTimeout":                                 "test TestAskOutcomes",
 	"TestFutureDoesNotTimeout":                              "case answer",
 	"TestDeadLetterAfterStop":                               "case after the end, dead letters",
 	"TestDeadLetterWatchRespondsWithTerminate":              "case watch",
@@ -40,7 +40,7 @@ var equivalents = map[string]string{
 	"TestFuture_PipeTo_TimeoutSendsError":                   "case a future is piped to the actor",
 	"TestNewFuture_TimeoutNoRace":                           "test TestNoAnswerReachesAnotherAsk",
 	"TestFuture_Result_DeadLetterResponse":                  "case after the end, dead letters",
-	"TestFuture_Result_Timeout":                             "test TestWithin",
+	"TestFuture_Result_Timeout":                             "test TestWithinOrContextEndsAskFirst",
 	"TestFuture_Result_Success":                             "test TestPlainActorAnswers",
 	"TestSpawnProducesProcess":                              "case started, stopping, stopped",
 	"TestActorCanReplyToMessage":                            "case answer",
@@ -49,11 +49,11 @@ var equivalents = map[string]string{
 	"TestActorReceivesStartedMessage":                       "case started, stopping, stopped",
 	"TestActorReceivesRestartingMessage":                    "case restart",
 	"TestActorReceivesStoppingMessage":                      "case started, stopping, stopped",
-	"TestUnboundedLockfreeMailboxUsermessageConsistency":    "test mailbox.TestSchedules",
-	"TestUnboundedLockfreeMailboxSysMessageConsistency":     "test mailbox.TestSchedules",
-	"TestBoundedMailbox":                                    "test mailbox.TestModel",
-	"TestBoundedDroppingMailbox":                            "test mailbox.TestModel",
-	"TestMailboxUserMessageCount":                           "test mailbox.TestModel",
+	"TestUnboundedLockfreeMailboxUsermessageConsistency":    "test mailbox.TestPoolDeliversInOrderUnderRandomSchedules",
+	"TestUnboundedLockfreeMailboxSysMessageConsistency":     "test mailbox.TestPoolDeliversInOrderUnderRandomSchedules",
+	"TestBoundedMailbox":                                    "test mailbox.TestMailboxMatchesModel",
+	"TestBoundedDroppingMailbox":                            "test mailbox.TestMailboxMatchesModel",
+	"TestMailboxUserMessageCount":                           "test mailbox.TestMailboxMatchesModel",
 	"TestActorReceivesEachMessageInAMessageBatch":           "case members of a batch, once",
 	"TestNormalMessageGivesEmptyMessageHeaders":             "case an empty header",
 	"TestMakeReceiverMiddleware_CallsInCorrectOrder":        "case receiver middleware",
@@ -65,10 +65,10 @@ var equivalents = map[string]string{
 	"TestPIDSet_AddSmall":                                   "- pa.PIDSet is used as it is",
 	"TestPIDSet_Values":                                     "- pa.PIDSet is used as it is",
 	"TestPIDSet_AddMap":                                     "- pa.PIDSet is used as it is",
-	"TestPushPopGoring":                                     "test mailbox.TestModel",
-	"TestPushPopGoringPriority":                             "test mailbox.TestModel",
-	"TestPushPopMpsc":                                       "test mailbox.TestModel",
-	"TestPushPopMpscPriority":                               "test mailbox.TestModel",
+	"TestPushPopGoring":                                     "test mailbox.TestMailboxMatchesModel",
+	"TestPushPopGoringPriority":                             "test mailbox.TestMailboxMatchesModel",
+	"TestPushPopMpsc":                                       "test mailbox.TestMailboxMatchesModel",
+	"TestPushPopMpscPriority":                               "test mailbox.TestMailboxMatchesModel",
 	"TestUint64ToId":                                        "test TestAnonymousIDsAreOfOneIncarnation",
 	"TestProps_Clone":                                       "case cloned props",
 	"TestLookupById":                                        "case found by its name",
@@ -82,8 +82,8 @@ var equivalents = map[string]string{
 	"TestThrottler":                                         "test TestDeadLetterLogIsLimited",
 }
 
-// TestEquivalents: what equivalents names is there, and it leaves nothing out.
-func TestEquivalents(t *testing.T) {
+// TestEveryProtoactorTestHasAnEquivalent: what equivalents names is there, and it leaves nothing out.
+func TestEveryProtoactorTestHasAnEquivalent(t *testing.T) {
 	known := map[string]bool{}
 	for _, c := range conformanceCases() {
 		known["case "+c.name] = true

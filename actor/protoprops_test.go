@@ -22,7 +22,7 @@ func (ackBatch) GetMessages() []any { return []any{1, 2} }
 func (ackBatch) GetAutoResponse(pa.Context) any { return "ack" }
 
 // A batch that answers by itself, as protoactor's publish and subscribe sends.
-func TestBatchAnswers(t *testing.T) {
+func TestAutoRespondBatchReplies(t *testing.T) {
 	sys, idle := newSystem(t, actor.Config{}), func(pa.Context) {}
 	root := sys.Proto().Root
 	typed := spawn(t, sys, "", func(*actor.Context[int], int) error { return nil })

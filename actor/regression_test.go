@@ -53,8 +53,8 @@ func TestNoAnswerReachesAnotherAsk(t *testing.T) {
 	t.Logf("%d answered, %d gave up", answered.Load(), given.Load())
 }
 
-// TestPanicsKillNobodyElse: a process once died of one actor's fourth panic.
-func TestPanicsKillNobodyElse(t *testing.T) {
+// TestRepeatedPanicsDoNotCrashProcess: a process once died of one actor's fourth panic.
+func TestRepeatedPanicsDoNotCrashProcess(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		panics := func(*actor.Context[int], int) error { panic("again") }
@@ -78,9 +78,9 @@ func TestPanicsKillNobodyElse(t *testing.T) {
 	})
 }
 
-// TestNoForeignSender: an index that meant both "nobody" and "the first sender"
+// TestAnonymousMessageHasNoSender: an index that meant both "nobody" and "the first sender"
 // once gave anonymous messages somebody else's sender.
-func TestNoForeignSender(t *testing.T) {
+func TestAnonymousMessageHasNoSender(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		var got []string
@@ -187,8 +187,8 @@ func TestStopWaitsForStoppedBehindSpawnMiddleware(t *testing.T) {
 	})
 }
 
-// TestThousandsStopOne: each who comes to wait once looked at all who waited already.
-func TestThousandsStopOne(t *testing.T) {
+// TestStopScalesToThousandsOfCallers: each who comes to wait once looked at all who waited already.
+func TestStopScalesToThousandsOfCallers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const many = 1000
 		sys, release := newSystem(t, actor.Config{}), make(chan struct{})
@@ -222,9 +222,9 @@ func (c countedContext) Err() error {
 	return c.Context.Err()
 }
 
-// TestStopOfOneThatIsOver: nobody runs the mailbox of an actor that has stopped, once
+// TestStopOfStoppedActorAfterClose: nobody runs the mailbox of an actor that has stopped, once
 // its system is closed.
-func TestStopOfOneThatIsOver(t *testing.T) {
+func TestStopOfStoppedActorAfterClose(t *testing.T) {
 	sys := newSystem(t, actor.Config{})
 	ref := spawn(t, sys, "x", doer)
 	if err := sys.Close(t.Context()); err != nil {
@@ -286,9 +286,9 @@ func TestBoundedMailbox(t *testing.T) {
 	})
 }
 
-// TestDeadLetterWaitsForNoStuckLog: any goroutine may lose a message, also the one that sends a
+// TestDeadLetterDoesNotWaitForBlockedLog: any goroutine may lose a message, also the one that sends a
 // node's heartbeats. The line comes once the log is read.
-func TestDeadLetterWaitsForNoStuckLog(t *testing.T) {
+func TestDeadLetterDoesNotWaitForBlockedLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		reader, writer := io.Pipe()
 		defer reader.Close()
@@ -388,8 +388,8 @@ func TestPlainPanicIsOneLineAndOneEvent(t *testing.T) {
 	})
 }
 
-// TestNoAllocations: what is sent all the time costs no memory.
-func TestNoAllocations(t *testing.T) {
+// TestMessageHotPathsDoNotAllocate: what is sent all the time costs no memory.
+func TestMessageHotPathsDoNotAllocate(t *testing.T) {
 	if raceDetector {
 		t.Skip("the race detector drops what is pooled")
 	}
@@ -468,8 +468,8 @@ func TestTypedActorsTakeMiddleware(t *testing.T) {
 	})
 }
 
-// TestLimitWithinAWindow: a limit counts what happened recent, and may escalate.
-func TestLimitWithinAWindow(t *testing.T) {
+// TestBackoffLimitAppliesWithinWindow: a limit counts what happened recent, and may escalate.
+func TestBackoffLimitAppliesWithinWindow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}
 		sup := actor.Backoff{Min: 1, Max: 1, Limit: 2, Within: time.Minute}
@@ -528,9 +528,9 @@ func TestCloseFindsCellsUnderForeignGuardians(t *testing.T) {
 	})
 }
 
-// TestOrderThatKnowsItsMessagesOnly: a mailbox also ranks what the actor's users never
+// TestPriorityPanicDoesNotLoseTimerOrStop: a mailbox also ranks what the actor's users never
 // sent, and neither a timer nor the order to stop is lost at a type assertion.
-func TestOrderThatKnowsItsMessagesOnly(t *testing.T) {
+func TestPriorityPanicDoesNotLoseTimerOrStop(t *testing.T) {
 	for name, p := range map[string]mailbox.Producer{
 		"levels": mailbox.StablePriority(4, func(m any) int { return m.(int) }),
 		"func":   mailbox.StablePriorityFunc(func(a, b any) bool { return a.(int) < b.(int) }),

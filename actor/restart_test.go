@@ -92,9 +92,9 @@ func TestProducerThatKeepsFailing(t *testing.T) {
 	})
 }
 
-// TestRestartBehindFilter: middleware that passes on the actor's own messages only does not
+// TestRestartWorksWithFilteringMiddleware: middleware that passes on the actor's own messages only does not
 // keep a behavior that has failed, nor its timers.
-func TestRestartBehindFilter(t *testing.T) {
+func TestRestartWorksWithFilteringMiddleware(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		filter := actor.WithReceiverMiddleware(func(next pa.ReceiverFunc) pa.ReceiverFunc {
 			return func(c pa.ReceiverContext, env *pa.MessageEnvelope) {
@@ -128,8 +128,8 @@ func TestResumeOfParentThatHasNotBegun(t *testing.T) {
 	})
 }
 
-// TestFailureOfChildThatItsParentFeeds: the parent waits for room, and cannot decide.
-func TestFailureOfChildThatItsParentFeeds(t *testing.T) {
+// TestChildFailsWhileParentBlocksInSend: the parent waits for room, and cannot decide.
+func TestChildFailsWhileParentBlocksInSend(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		parent := spawn(t, newSystem(t, actor.Config{Small: true}), "", func(c *actor.Context[[]any], all []any) error {
 			child := spawn(t, c, "", doer, actor.WithMailbox(mailbox.Bounded(1, mailbox.BackPressure)))
@@ -173,8 +173,8 @@ func (d dependent) Started(c *actor.Context[any]) error            { c.Watch(d.n
 func (dependent) Receive(*actor.Context[any], any) error           { return nil }
 func (dependent) Terminated(*actor.Context[any], actor.Gone) error { return errBoom }
 
-// TestStopOfOneThatFailsAfterEachStart: Terminated overtakes the stop request every time.
-func TestStopOfOneThatFailsAfterEachStart(t *testing.T) {
+// TestStopOfActorThatFailsAfterEachStart: Terminated overtakes the stop request every time.
+func TestStopOfActorThatFailsAfterEachStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{Small: true})
 		nobody := actor.RefOf[any](sys, sys.Proto().NewLocalPID("nobody"))
@@ -183,8 +183,8 @@ func TestStopOfOneThatFailsAfterEachStart(t *testing.T) {
 	})
 }
 
-// TestQuietTimeWhileUnstashing: an actor that works through its stash after a restart has started.
-func TestQuietTimeWhileUnstashing(t *testing.T) {
+// TestUnstashingCountsTowardBackoffReset: an actor that works through its stash after a restart has started.
+func TestUnstashingCountsTowardBackoffReset(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, open := newSystem(t, actor.Config{Small: true}), false
 		ref := spawn(t, sys, "", func(c *actor.Context[any], m any) error {

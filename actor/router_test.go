@@ -331,7 +331,7 @@ func TestAsksKeepTheirAsker(t *testing.T) {
 	}
 }
 
-func TestPoolReplacesWhoStops(t *testing.T) {
+func TestPoolReplacesStoppedRoutee(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		p := actortest.NewProbe[done](k)
 		pool := newPool(k, 2, p, actor.RoundRobin)
@@ -345,7 +345,7 @@ func TestPoolReplacesWhoStops(t *testing.T) {
 }
 
 // A routee that ends as soon as it begins is not replaced in a hot loop.
-func TestPoolReplacesWithPauses(t *testing.T) {
+func TestPoolReplacesRouteeWithBackoff(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		starts := 0
 		_, err := actor.Pool(k.System(), "pool", 1, func() actor.Behavior[job] { starts++; return stillborn{} }, actor.RoundRobin)
@@ -439,7 +439,7 @@ func TestKeyFunctionPanics(t *testing.T) {
 	})
 }
 
-func TestGroupLosesWhoStops(t *testing.T) {
+func TestGroupRemovesStoppedRoutee(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		p := actortest.NewProbe[done](k)
 		a, b := actortest.Spawn(k, workers(p)), actortest.Spawn(k, workers(p))
@@ -591,8 +591,8 @@ func BenchmarkRouter(b *testing.B) {
 	<-finished
 }
 
-// TestNoRouter: an actor that takes any message is given none of a router's.
-func TestNoRouter(t *testing.T) {
+// TestRouterCommandsDoNotReachOrdinaryActor: an actor that takes any message is given none of a router's.
+func TestRouterCommandsDoNotReachOrdinaryActor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		ref := spawn(t, sys, "", func(_ *actor.Context[any], m any) error {
@@ -674,7 +674,7 @@ func TestGroupKeepsItsRoutees(t *testing.T) {
 	}
 }
 
-func TestPoolThatNoMachineHolds(t *testing.T) {
+func TestPoolRejectsExcessiveSize(t *testing.T) {
 	if _, err := actor.Pool(newSystem(t, actor.Config{}), "", math.MaxInt, actor.Func(doer), actor.RoundRobin); err == nil {
 		t.Error("no error")
 	}

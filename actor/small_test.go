@@ -37,7 +37,7 @@ func TestSmallSystem(t *testing.T) {
 }
 
 // Small systems share a template, and nothing that changes.
-func TestSmallSystemsAreApart(t *testing.T) {
+func TestSmallSystemsAreIsolated(t *testing.T) {
 	a, b := newSystem(t, actor.Config{Small: true}), newSystem(t, actor.Config{Small: true})
 	first := spawn(t, a, "same", func(c *actor.Context[int], _ int) error { c.Reply("a"); return nil })
 	second := spawn(t, b, "same", func(c *actor.Context[int], _ int) error { c.Reply("b"); return nil })

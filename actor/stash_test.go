@@ -159,9 +159,9 @@ func TestBecome(t *testing.T) {
 	})
 }
 
-// TestStashedAgain: a message that is stashed again keeps its place before those
+// TestRestashedMessageKeepsItsPosition: a message that is stashed again keeps its place before those
 // that came after it, also in a restart.
-func TestStashedAgain(t *testing.T) {
+func TestRestashedMessageKeepsItsPosition(t *testing.T) {
 	tests := map[string]struct {
 		last func(c *actor.Context[any]) error
 		want string
@@ -278,7 +278,7 @@ func TestStashedMessageIsAnsweredByItself(t *testing.T) {
 	})
 }
 
-func TestUnstashAtTheEndOfNobody(t *testing.T) {
+func TestUnstashOnTerminatedOfMissingActor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d, stashed := &diary{}, false
 		ref := spawnB(t, newSystem(t, actor.Config{}), "", func() actor.Behavior[any] {

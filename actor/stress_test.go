@@ -9,9 +9,9 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// TestStress spawns, watches, asks, fails and stops from many goroutines at once.
+// TestActorsUnderConcurrentStress spawns, watches, asks, fails and stops from many goroutines at once.
 // Every ask ends in a way that Ask promises, and Close leaves nothing behind.
-func TestStress(t *testing.T) {
+func TestActorsUnderConcurrentStress(t *testing.T) {
 	sys := newSystem(t, actor.Config{})
 	parent := spawn(t, sys, "parent", doer, actor.WithSupervisor(actor.Backoff{Min: 1, Max: 1}))
 	var wg sync.WaitGroup

@@ -116,9 +116,9 @@ func TestRestartAfterBackoff(t *testing.T) {
 	})
 }
 
-// TestRestartForEver: a hundred failures in a row, each a restart, ten seconds
+// TestDefaultSupervisorRestartsIndefinitely: a hundred failures in a row, each a restart, ten seconds
 // apart in the end.
-func TestRestartForEver(t *testing.T) {
+func TestDefaultSupervisorRestartsIndefinitely(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}
 		ref := spawnChronicler(t, sys, d)
@@ -259,9 +259,9 @@ func TestStopWhileWaitingForRestart(t *testing.T) {
 	})
 }
 
-// TestNoResurrection: a restart that comes after the stop must not bring the actor
+// TestRestartAfterStopIsIgnored: a restart that comes after the stop must not bring the actor
 // back, as it does under protoactor's own mailbox.
-func TestNoResurrection(t *testing.T) {
+func TestRestartAfterStopIsIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}
 		now := actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Restart(0) })
@@ -339,9 +339,9 @@ func TestPropsUnderProtoactor(t *testing.T) {
 	})
 }
 
-// TestFailureOfOneThatIsGone: its parent hears of the failure when the child has
+// TestFailureOfStoppedChildSparesSuccessor: its parent hears of the failure when the child has
 // stopped, and another may have its name. That one has nothing to do with it.
-func TestFailureOfOneThatIsGone(t *testing.T) {
+func TestFailureOfStoppedChildSparesSuccessor(t *testing.T) {
 	for _, at := range []string{"at once", "when told"} {
 		t.Run(at, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -407,9 +407,9 @@ func TestMailWaitsForSiblingsRestart(t *testing.T) {
 	})
 }
 
-// TestOneRestartIsEnough: an actor that waits for its restart and is restarted with
+// TestSiblingRestartCancelsPendingRestart: an actor that waits for its restart and is restarted with
 // its siblings before that is not restarted again later.
-func TestOneRestartIsEnough(t *testing.T) {
+func TestSiblingRestartCancelsPendingRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}
 		refs := make(chan actor.Ref[any], 2)
@@ -556,9 +556,8 @@ func TestFaultOfContinuation(t *testing.T) {
 	})
 }
 
-// TestFailuresOfOneThatIsResumed are counted back to the last quiet time, as those of
-// one that is restarted.
-func TestFailuresOfOneThatIsResumed(t *testing.T) {
+// As for a restarted actor, the count covers the time since the last failure-free period.
+func TestResumedActorFailuresAreCounted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})
 		var got []int
@@ -623,7 +622,7 @@ func TestGoexitOfSupervisor(t *testing.T) {
 }
 
 // Time in which the actor never ran is no quiet time.
-func TestLimitOfSlowStarts(t *testing.T) {
+func TestSlowStartDoesNotResetBackoff(t *testing.T) {
 	for name, b := range map[string]actor.Backoff{
 		"by default": {Limit: 5}, "with Reset": {Limit: 5, Reset: 5 * time.Second},
 	} {
@@ -662,7 +661,7 @@ func (b slowResume) PostSystemMessage(msg any) {
 
 // A resumed child takes no mail before it knows that its failure is over: the next failure
 // would get no decision, and mail would overtake what was unstashed.
-func TestResumeComesBeforeMail(t *testing.T) {
+func TestResumePrecedesQueuedMessages(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}
 		once := actor.SupervisorFunc(func(f actor.Fault) actor.Decision {
@@ -699,7 +698,7 @@ func TestResumedParentResumesWhatItsStrategyEscalated(t *testing.T) {
 }
 
 // Stopped is told the failure that ends the behavior, whoever decided so, and no earlier one.
-func TestCauseOfAnEnd(t *testing.T) {
+func TestStoppedReceivesTheCausingFailure(t *testing.T) {
 	decides := func(d actor.Decision) actor.SpawnOption {
 		return actor.WithSupervisor(actor.SupervisorFunc(func(actor.Fault) actor.Decision { return d }))
 	}
@@ -738,7 +737,7 @@ func TestCauseOfAnEnd(t *testing.T) {
 }
 
 // An actor that cannot start never comes to its mail, nor to the order to stop behind it.
-func TestStopOfOneThatCannotStart(t *testing.T) {
+func TestStopOfActorThatCannotStart(t *testing.T) {
 	for name, tt := range map[string]struct {
 		mail     bool
 		failures int

@@ -17,7 +17,7 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-func TestConfigFaults(t *testing.T) {
+func TestNewSystemRejectsInvalidConfig(t *testing.T) {
 	_, err := actor.NewSystem(actor.Config{Name: "a b", Address: "x/y"})
 	if err == nil || !strings.Contains(err.Error(), `"a b"`) || !strings.Contains(err.Error(), `"x/y"`) {
 		t.Errorf("NewSystem = %v, want both faults", err)
@@ -134,7 +134,7 @@ func TestStopTakesQueuedMessagesFirst(t *testing.T) {
 	})
 }
 
-func TestNames(t *testing.T) {
+func TestSpawnValidatesNames(t *testing.T) {
 	sys := newSystem(t, actor.Config{})
 	spawn(t, sys, "x", doer)
 	tests := map[string]struct {
@@ -209,7 +209,7 @@ func TestAdopt(t *testing.T) {
 	}
 }
 
-func TestPanickingSubscriberHarmsNobody(t *testing.T) {
+func TestSubscriberPanicIsIsolated(t *testing.T) {
 	sys := newSystem(t, actor.Config{})
 	sys.Proto().EventStream.Subscribe(func(e any) {
 		if _, ok := e.(*actor.DeadLetter); ok {
@@ -302,9 +302,8 @@ func TestOnInitPanics(t *testing.T) {
 	})
 }
 
-// TestCloseAgain after a context that ended too early: the actors have been told to
-// stop all the same, and the second Close waits for them.
-func TestCloseAgain(t *testing.T) {
+// The first Close still tells the actors to stop, and the second waits for them.
+func TestSecondCloseWaitsAfterFirstTimedOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, d := newSystem(t, actor.Config{}), &diary{}
 		// An idle actor may stop before Close looks at its context, and Close then succeeds.
@@ -323,7 +322,7 @@ func TestCloseAgain(t *testing.T) {
 
 // A subscriber passes events on to an actor that has stopped. Each such message is a dead
 // letter, and so another event: that must come to an end.
-func TestSubscriberThatMakesDeadLetters(t *testing.T) {
+func TestDeadLetterSubscriberDoesNotRecurse(t *testing.T) {
 	for _, way := range []string{"ref", "pid"} {
 		t.Run(way, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -355,7 +354,7 @@ func TestSubscriberThatMakesDeadLetters(t *testing.T) {
 	}
 }
 
-func TestSubscriberHearsManyPublishersAtOnce(t *testing.T) {
+func TestSubscriberReceivesFromConcurrentPublishers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, release := newSystem(t, actor.Config{}), make(chan struct{})
 		heard := make(chan any, 10)
@@ -371,7 +370,7 @@ func TestSubscriberHearsManyPublishersAtOnce(t *testing.T) {
 }
 
 // What Close has begun goes on after its context has ended, as one has that a signal cancels.
-func TestCloseGoesOnAfterItsContext(t *testing.T) {
+func TestCloseContinuesAfterContextIsDone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys, parent, plain := newSystem(t, actor.Config{}), &diary{}, &diary{}
 		slow := pa.PropsFromFunc(func(c pa.Context) {
@@ -395,7 +394,7 @@ func TestCloseGoesOnAfterItsContext(t *testing.T) {
 	})
 }
 
-func TestMailboxThatCannotBeMade(t *testing.T) {
+func TestSpawnFailsWhenMailboxProducerFails(t *testing.T) {
 	for name, p := range map[string]pa.MailboxProducer{
 		"panic": func() pa.Mailbox { panic("ouch") },
 		"nil":   func() pa.Mailbox { return nil },

@@ -98,7 +98,7 @@ func TestStoppedTimersAreForgotten(t *testing.T) {
 }
 
 // A timer's message has its own rank in a mailbox with an order.
-func TestTimerRank(t *testing.T) {
+func TestPriorityMailboxRanksTimerMessage(t *testing.T) {
 	rank := func(m any) int {
 		if m == "urgent" {
 			return 0

@@ -48,7 +48,7 @@ func TestNoTracerCostsNothing(t *testing.T) {
 }
 
 // A trace goes on over asks, tells, forwards and answers, and tells of failures.
-func TestTrace(t *testing.T) {
+func TestTracePropagatesThroughAsksTellsAndForwards(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		spans := tracetest.NewInMemoryExporter()
 		tracer := sdk.NewTracerProvider(sdk.WithSyncer(spans)).Tracer("test")

@@ -230,9 +230,9 @@ func (tr *tree) compare() {
 	}
 }
 
-// TestChurn spawns, watches, asks, crashes and stops at random from many
+// TestActorChurnLeaksNothing spawns, watches, asks, crashes and stops at random from many
 // goroutines; then nothing is left in the registry, no ask and no timer.
-func TestChurn(t *testing.T) {
+func TestActorChurnLeaksNothing(t *testing.T) {
 	sys := newSystem(t, actor.Config{})
 	soonDone := soon(t)
 	done := make(chan struct{})

@@ -171,7 +171,7 @@ func TestPoolOfPolls(t *testing.T) {
 
 // Every block of Go in the tutorial stands in this file, so what it says compiles
 // and runs. Indentation does not count.
-func TestTutorialIsThisCode(t *testing.T) {
+func TestTutorialMatchesTestedCode(t *testing.T) {
 	doc, err := os.ReadFile("../docs/actors.md")
 	if err != nil {
 		t.Fatal(err)

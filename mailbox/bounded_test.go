@@ -54,7 +54,7 @@ func TestReasonsMatchErrFull(t *testing.T) {
 	}
 }
 
-func TestLimitOfLessThanOne(t *testing.T) {
+func TestBoundedLimitBelowOne(t *testing.T) {
 	b, s, d := start(t, Bounded(-1, DropNewest))
 	b.PostUserMessage(1)
 	b.PostUserMessage(2)
@@ -62,8 +62,8 @@ func TestLimitOfLessThanOne(t *testing.T) {
 	wantGot(t, s, "1")
 }
 
-// TestExemptMessagesTakeNoRoom: else an actor's own timers could keep all senders out.
-func TestExemptMessagesTakeNoRoom(t *testing.T) {
+// TestExemptMessagesDoNotCountTowardLimit: else an actor's own timers could keep all senders out.
+func TestExemptMessagesDoNotCountTowardLimit(t *testing.T) {
 	for _, policy := range []Policy{DropNewest, DropOldest, Fail, BackPressure} {
 		t.Run(policy.String(), func(t *testing.T) {
 			b, s, d := start(t, Bounded(1, policy))
@@ -82,9 +82,9 @@ func TestExemptMessagesTakeNoRoom(t *testing.T) {
 	}
 }
 
-// TestDropOldestBehindWhatIsExempt: a timer's message that waits in front does not
+// TestDropOldestSkipsExemptMessages: a timer's message that waits in front does not
 // have the newest of the others refused in place of their oldest.
-func TestDropOldestBehindWhatIsExempt(t *testing.T) {
+func TestDropOldestSkipsExemptMessages(t *testing.T) {
 	b, s, d := start(t, Bounded(2, DropOldest))
 	pill := &pa.PoisonPill{}
 	for _, msg := range []any{pill, pill, 1, 2, 3, pill, 4} {
@@ -192,9 +192,9 @@ func TestWaitersLearnThatTheMailboxIsClosed(t *testing.T) {
 	})
 }
 
-// TestSelfSend has an actor wait for room in its own mailbox, on each dispatcher,
+// TestPostWaitDetectsSelfSend has an actor wait for room in its own mailbox, on each dispatcher,
 // with a context that never ends.
-func TestSelfSend(t *testing.T) {
+func TestPostWaitDetectsSelfSend(t *testing.T) {
 	dispatchers := map[string]func(t *testing.T) pa.Dispatcher{
 		"pool": func(t *testing.T) pa.Dispatcher {
 			p := NewPool(1, 0)

@@ -304,7 +304,7 @@ func (f *fragile) EscalateFailure(reason, m any) {
 	panic("supervision")
 }
 
-func TestPanicOfTheSupervisionStaysInside(t *testing.T) {
+func TestSupervisionPanicIsContained(t *testing.T) {
 	f, d := &fragile{}, &manual{throughput: 10}
 	f.onUser = func(msg any) {
 		if msg == 1 {
@@ -395,8 +395,8 @@ func TestInlineSurvivesGoexit(t *testing.T) {
 	wantGot(t, s, "1", "failed 1: "+ErrGoexit.Error(), "2")
 }
 
-// TestEmbedded has a mailbox inside an actor's own struct.
-func TestEmbedded(t *testing.T) {
+// TestBoxEmbeddedInActor has a mailbox inside an actor's own struct.
+func TestBoxEmbeddedInActor(t *testing.T) {
 	type cell struct {
 		sink
 		Box
@@ -413,9 +413,9 @@ func TestEmbedded(t *testing.T) {
 	wantGot(t, &c.sink, "1")
 }
 
-// TestAcquire: who acquires an idle mailbox has it alone, and what comes meanwhile
+// TestAcquireGivesExclusiveAccess: who acquires an idle mailbox has it alone, and what comes meanwhile
 // is handled afterwards.
-func TestAcquire(t *testing.T) {
+func TestAcquireGivesExclusiveAccess(t *testing.T) {
 	d, s := &manual{throughput: 10}, &sink{}
 	b := newBox(Unbounded(), s, d)
 	if !b.Acquire() {

@@ -14,10 +14,10 @@ import (
 
 // CI runs a share; the whole volume is
 //
-//	go test -race -run 'TestModel|TestSchedules' ./mailbox -schedules 100000
+//	go test -race -run 'TestMailboxMatchesModel|TestPoolDeliversInOrderUnderRandomSchedules' ./mailbox -schedules 100000
 var schedules = flag.Int("schedules", 400, "random schedules per test, divided among the kinds of mailbox")
 
-// firstSeed repeats a failure: -run TestModel/KIND -seed N -schedules 1.
+// firstSeed repeats a failure: -run TestMailboxMatchesModel/KIND -seed N -schedules 1.
 var firstSeed = flag.Uint64("seed", 0, "seed of the first random schedule")
 
 // entry is a message of the model test.
@@ -171,8 +171,8 @@ var modelled = map[string]struct {
 
 func rankOf(msg any) int { return entryOf(msg).rank }
 
-// TestModel compares random histories, step by step, with the model.
-func TestModel(t *testing.T) {
+// TestMailboxMatchesModel compares random histories, step by step, with the model.
+func TestMailboxMatchesModel(t *testing.T) {
 	for name, kind := range modelled {
 		t.Run(name, func(t *testing.T) {
 			for i := range max(1, *schedules/len(modelled)) {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func TestOverload(t *testing.T) {
+func TestPoolOverloadDetection(t *testing.T) {
 	var o overload
 	begun := time.Now()
 	for _, step := range []struct {
@@ -31,8 +31,8 @@ func TestOverload(t *testing.T) {
 	}
 }
 
-// TestNoSpareForEachThatComputes needs the real clock: virtual time stands still while anything runs.
-func TestNoSpareForEachThatComputes(t *testing.T) {
+// TestPoolLimitsSparesForCPUBoundActors needs the real clock: virtual time stands still while anything runs.
+func TestPoolLimitsSparesForCPUBoundActors(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
 	const n = 1000
 	p := NewPool(2, 0)

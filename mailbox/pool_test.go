@@ -235,7 +235,7 @@ func TestCloseRunsWhatWasScheduled(t *testing.T) {
 	p.Close()
 }
 
-func TestCloseWaitsForWhatIsStillToCome(t *testing.T) {
+func TestPoolCloseWaitsForNewlyScheduledWork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := NewPool(4, 0)
 		left := 50

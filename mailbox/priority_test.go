@@ -31,7 +31,7 @@ func TestPriorityIsStable(t *testing.T) {
 	}
 }
 
-func TestUrgentMessageOvertakesWhatWasTakenAlready(t *testing.T) {
+func TestUrgentMessageOvertakesDequeuedBatch(t *testing.T) {
 	b, s, d := start(t, StablePriority(4, tens))
 	s.onUser = func(msg any) {
 		if msg == 11 {
@@ -44,7 +44,7 @@ func TestUrgentMessageOvertakesWhatWasTakenAlready(t *testing.T) {
 	wantGot(t, s, "11", "1", "12")
 }
 
-func TestLevelsBeyondTheLast(t *testing.T) {
+func TestPriorityLevelsAreClamped(t *testing.T) {
 	b, s, d := start(t, StablePriority(2, func(msg any) int { return msg.(int) }))
 	for _, m := range []int{7, 1, -3, 0} {
 		b.PostUserMessage(m)
@@ -97,7 +97,7 @@ func TestPanicWhileRanking(t *testing.T) {
 	}
 }
 
-func TestCloseWithWhatCannotBeRanked(t *testing.T) {
+func TestCloseWithUnrankableMessage(t *testing.T) {
 	b, s, d := start(t, StablePriority(4, tens))
 	var left []string
 	s.onSystem = func(any) { b.Close(func(m any) { left = append(left, fmt.Sprint(m)) }) }
@@ -194,7 +194,7 @@ func TestCloseWithALessThatPanics(t *testing.T) {
 	}
 }
 
-func TestMoreLevelsThanMemory(t *testing.T) {
+func TestStablePriorityWithHugeLevelCount(t *testing.T) {
 	b, s, d := start(t, StablePriority(math.MaxInt, tens))
 	for _, m := range []int{math.MaxInt32, 12, 0, 11, -30} {
 		b.PostUserMessage(m)
@@ -203,8 +203,8 @@ func TestMoreLevelsThanMemory(t *testing.T) {
 	wantGot(t, s, "0", "-30", "12", "11", "2147483647")
 }
 
-// TestFirstCannotBeRanked: less would panic at it with each of the others, which are not to blame.
-func TestFirstCannotBeRanked(t *testing.T) {
+// TestUnrankableFirstMessageSparesOthers: less would panic at it with each of the others, which are not to blame.
+func TestUnrankableFirstMessageSparesOthers(t *testing.T) {
 	b, s, d := start(t, StablePriorityFunc(func(a, b any) bool { return tens(a) < tens(b) }))
 	for _, m := range []any{"no number", 31, 11, 1} {
 		b.PostUserMessage(m)
@@ -215,8 +215,8 @@ func TestFirstCannotBeRanked(t *testing.T) {
 	}
 }
 
-// TestCannotBeRankedBehindExempt: the panic is not put down to a timer's message or a stop request.
-func TestCannotBeRankedBehindExempt(t *testing.T) {
+// TestRankingPanicSparesExemptMessage: the panic is not put down to a timer's message or a stop request.
+func TestRankingPanicSparesExemptMessage(t *testing.T) {
 	b, s, d := start(t, StablePriorityFunc(func(a, b any) bool { return tens(a) < tens(b) }))
 	tick := exemptEntry{&entry{name: "tick"}}
 	for _, m := range []any{tick, "no number", 31, 11} {

@@ -12,10 +12,10 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// TestSchedules runs random groups of senders and receivers on a real pool: every
+// TestPoolDeliversInOrderUnderRandomSchedules runs random groups of senders and receivers on a real pool: every
 // message must be received, each sender's in order, with nobody running twice at a
 // time. It is where a lost wake-up shows, as a test that hangs.
-func TestSchedules(t *testing.T) {
+func TestPoolDeliversInOrderUnderRandomSchedules(t *testing.T) {
 	names := slices.Sorted(func(yield func(string) bool) {
 		for name := range kinds { // order: sorted
 			if !yield(name) {

@@ -5,8 +5,8 @@ import (
 	"unsafe"
 )
 
-// TestSize holds what mailbox/design.md promises of a million idle actors.
-func TestSize(t *testing.T) {
+// TestBoxSizeStaysWithinBudget holds what mailbox/design.md promises of a million idle actors.
+func TestBoxSizeStaysWithinBudget(t *testing.T) {
 	if got, want := unsafe.Sizeof(Box{}), uintptr(104); got > want {
 		t.Errorf("a Box is %d bytes, want at most %d", got, want)
 	}

@@ -193,9 +193,9 @@ func (d *brittle) Schedule(f func()) {
 }
 func (*brittle) Throughput() int { return 10 }
 
-// TestPanicOfADispatcherCostsNoNode: messages that came in a row are handed in together,
+// TestDispatcherPanicDoesNotCrashNode: messages that came in a row are handed in together,
 // and what goes wrong then is no more than before.
-func TestPanicOfADispatcherCostsNoNode(t *testing.T) {
+func TestDispatcherPanicDoesNotCrashNode(t *testing.T) {
 	d := &brittle{}
 	members(t, func(t *testing.T, _ *memnet.Network, a, b member) {
 		there, err := actor.Spawn(b.System, "x", actor.Func(func(*actor.Context[any], any) error { return nil }))
@@ -243,9 +243,9 @@ func (anyCodec) Decode(_ string, b []byte) (any, error) {
 	return m.UnmarshalNew()
 }
 
-// TestNoSystemMessageInARow: behind messages of the same name on the wire, another node
+// TestBatchCannotSmuggleSystemMessage: behind messages of the same name on the wire, another node
 // could hand an actor the end of one that it watches.
-func TestNoSystemMessageInARow(t *testing.T) {
+func TestBatchCannotSmuggleSystemMessage(t *testing.T) {
 	members(t, func(t *testing.T, _ *memnet.Network, a, b member) {
 		got := 0
 		there, err := actor.Spawn(b.System, "x", actor.Func(func(_ *actor.Context[any], m any) error {

@@ -15,7 +15,7 @@ import (
 // What a node is called and where it listens are two things: it may sit behind a
 // port that is forwarded, on IPv6, on a unix socket, or on a port that the system
 // picked.
-func TestAddresses(t *testing.T) {
+func TestAdvertisedAddressMayDifferFromListener(t *testing.T) {
 	dir := t.TempDir()
 	unix := func(_ context.Context, address string) (net.Conn, error) {
 		return net.Dial("unix", filepath.Join(dir, address))
@@ -87,7 +87,7 @@ func listenAt(sys *fakeSystem, ln net.Listener, dial func(context.Context, strin
 }
 
 // An address that nobody can dial is refused at the start.
-func TestAddressesThatNobodyReaches(t *testing.T) {
+func TestListenRejectsUndialableAddress(t *testing.T) {
 	for _, address := range []string{"", "here", "here:0", "here:x", "here:70000", ":7000", "::1:7000"} {
 		ln, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {

@@ -10,10 +10,10 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
-// TestOneWayAllocates holds both ends of a connection to less than a third of an
+// TestOneWayAllocationBudget holds both ends of a connection to less than a third of an
 // allocation a message, beside what is in a message: a protobuf message is
 // allocated with seven others, and its bytes field by itself.
-func TestOneWayAllocates(t *testing.T) {
+func TestOneWayAllocationBudget(t *testing.T) {
 	tests := map[string]struct {
 		msg    any
 		budget float64

@@ -51,7 +51,7 @@ func (s stage) fillQueue() {
 
 // Whoever asks is told why no answer comes, at once, however the asker waits for it and the
 // behavior gives it. A program can tell that from a question that was not delivered.
-func TestAnswerThatCannotTravel(t *testing.T) {
+func TestUnsendableReplyFailsAsk(t *testing.T) {
 	answers := map[string]struct {
 		give func(stage, replier)
 		want func(error) bool

@@ -68,9 +68,9 @@ func mustAnswer(t *testing.T, echo actor.Ref[string], text string) {
 	}
 }
 
-// TestAsksBesideMessages: asks of several goroutines are answered while messages of
+// TestAsksCompleteAmongOtherTraffic: asks of several goroutines are answered while messages of
 // all sizes come by the same connection.
-func TestAsksBesideMessages(t *testing.T) {
+func TestAsksCompleteAmongOtherTraffic(t *testing.T) {
 	for name, change := range map[string][]func(*Config){
 		"plain": nil,
 		"TLS":   {selfSigned(t)},
@@ -112,8 +112,8 @@ func TestAsksBesideMessages(t *testing.T) {
 	}
 }
 
-// TestAskerGivesUp: after its time-out or the end of its context others are answered.
-func TestAskerGivesUp(t *testing.T) {
+// TestAbandonedAskDoesNotBlockOthers: after its time-out or the end of its context others are answered.
+func TestAbandonedAskDoesNotBlockOthers(t *testing.T) {
 	_, _, echo := asked(t)
 	for range 5 {
 		if _, err := actor.Ask[string](t.Context(), echo.With("never").Within(time.Millisecond)); !errors.Is(err, actor.ErrTimeout) {
@@ -129,9 +129,9 @@ func TestAskerGivesUp(t *testing.T) {
 	}
 }
 
-// TestAsksAcrossEndsOfConnections: whichever side's connection has ended, the next ask is
+// TestAsksSucceedAfterReconnect: whichever side's connection has ended, the next ask is
 // answered by another.
-func TestAsksAcrossEndsOfConnections(t *testing.T) {
+func TestAsksSucceedAfterReconnect(t *testing.T) {
 	a, b, echo := asked(t)
 	for range 3 {
 		for _, p := range []*peer{a.r.ensurePeer(b.Address()), b.r.ensurePeer(a.Address())} {

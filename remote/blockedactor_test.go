@@ -155,8 +155,8 @@ func TestActorThatEndsItsGoroutine(t *testing.T) {
 	})
 }
 
-// TestAskBackInATurn: the answer comes by the connection that has brought the message in hand.
-func TestAskBackInATurn(t *testing.T) {
+// TestHandlerCanAskSendingNode: the answer comes by the connection that has brought the message in hand.
+func TestHandlerCanAskSendingNode(t *testing.T) {
 	var ask func() (string, error)
 	answers := make(chan string, 1)
 	besideAnEcho(t, func(m string) {

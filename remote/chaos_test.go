@@ -23,24 +23,24 @@ import (
 )
 
 var (
-	seed   = flag.Uint64("seed", 0, "run TestChaos and TestLinks with this seed only")
-	rounds = flag.Int("rounds", 12, "how many seeds TestChaos runs")
+	seed   = flag.Uint64("seed", 0, "run TestDeliveryThroughFaultyProxies and TestDeliveryOrderUnderRandomLinkFaults with this seed only")
+	rounds = flag.Int("rounds", 12, "how many seeds TestDeliveryThroughFaultyProxies runs")
 )
 
-// TestChaos has three nodes talk, watch and stop each other's actors through
+// TestDeliveryThroughFaultyProxies has three nodes talk, watch and stop each other's actors through
 // proxies that delay, reorder, cut, stall and half-close their connections, and one
 // of them die and come back, all from a seed:
 //
 // Of each four seeds one is plain, one compresses, one has TLS and one both; every
 // other one runs actors on a pool.
 //
-//	go test -race ./remote -run TestChaos -rounds 2000
-//	go test ./remote -run TestChaos -seed 17 -count 20
+//	go test -race ./remote -run TestDeliveryThroughFaultyProxies -rounds 2000
+//	go test ./remote -run TestDeliveryThroughFaultyProxies -seed 17 -count 20
 //
 // A seed repeats what is drawn, not which goroutine goes first: so some counts.
 // However that goes: messages of a pair arrive in order and once; each is delivered
 // or a dead letter, and both only if a node died; each watch ends in one Terminated.
-func TestChaos(t *testing.T) {
+func TestDeliveryThroughFaultyProxies(t *testing.T) {
 	if *seed != 0 {
 		chaosRound(t, *seed)
 		return

@@ -7,9 +7,9 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// TestJSONOfASignal: a message that is sent for its type alone may have fields that JSON does
+// TestJSONEncodesTypeWithoutExportedFields: a message that is sent for its type alone may have fields that JSON does
 // not show.
-func TestJSONOfASignal(t *testing.T) {
+func TestJSONEncodesTypeWithoutExportedFields(t *testing.T) {
 	type tick struct{ at int }
 	codec := JSON(map[string]any{"tick": tick{}})
 	b, err := codec.Append(nil, "tick", tick{1})

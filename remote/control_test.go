@@ -147,9 +147,9 @@ func TestPostMayDialAgainSoon(t *testing.T) {
 	})
 }
 
-// TestPostsInARowDialAgainSoon: posts that come faster than tries to connect fail,
+// TestConsecutivePostsBypassLongBackoff: posts that come faster than tries to connect fail,
 // so that one always waits. The backoff grows, but none of them waits for it.
-func TestPostsInARowDialAgainSoon(t *testing.T) {
+func TestConsecutivePostsBypassLongBackoff(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1)
 		log := a.handle("svc")
@@ -282,8 +282,8 @@ func TestAckTimeoutsDiffer(t *testing.T) {
 	}
 }
 
-// TestLongestDurations: the longest Duration is a usual way to say never.
-func TestLongestDurations(t *testing.T) {
+// TestConfigAcceptsMaximumDurations: the longest Duration is a usual way to say never.
+func TestConfigAcceptsMaximumDurations(t *testing.T) {
 	for name, change := range map[string]func(*Config){
 		"AckTimeout": func(c *Config) { c.AckTimeout = math.MaxInt64 },
 		"BackoffMin": func(c *Config) { c.BackoffMin = math.MaxInt64 },
@@ -324,7 +324,7 @@ func TestHalfOpenConnectionIsNoticed(t *testing.T) {
 	})
 }
 
-func TestBothDialAtOnce(t *testing.T) {
+func TestSimultaneousDials(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		c.Slow("a:1", "b:1", time.Millisecond)
@@ -374,7 +374,7 @@ func TestStaleUIDIsRefusedAndNewerEndsTheOld(t *testing.T) {
 
 // A node is started with the address of another one that lives: it is refused, and
 // nothing changes for the other.
-func TestAddressOfALiveNode(t *testing.T) {
+func TestClaimingLiveNodeAddressIsRefused(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 20)
 		atA, atB := a.handle("svc"), b.handle("svc")
@@ -409,7 +409,7 @@ func TestAddressOfALiveNode(t *testing.T) {
 
 // Close waits for what is not acknowledged, but not for what was lost with its
 // connection.
-func TestCloseDoesNotWaitForWhatIsLost(t *testing.T) {
+func TestCloseDoesNotWaitForLostMessages(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		hold := make(chan struct{})
@@ -431,8 +431,8 @@ func TestCloseDoesNotWaitForWhatIsLost(t *testing.T) {
 	})
 }
 
-// TestAckBeforeTheSilenceEnds: a connection is not closed for silence while its acknowledgement waits.
-func TestAckBeforeTheSilenceEnds(t *testing.T) {
+// TestPendingAckPrecedesSilenceTimeout: a connection is not closed for silence while its acknowledgement waits.
+func TestPendingAckPrecedesSilenceTimeout(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1, func(c *Config) { c.AckTimeout = time.Minute })
 		b := c.start("b:1", 2, func(c *Config) { c.SilenceTimeout = 10 * time.Second })

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 )
 
-// TestNobodyAtAll: one address that is refused does not speak for another that is silent.
-func TestNobodyAtAll(t *testing.T) {
+// TestDialIsRefusedOnlyIfAllAddressesRefuse: one address that is refused does not speak for another that is silent.
+func TestDialIsRefusedOnlyIfAllAddressesRefuse(t *testing.T) {
 	refused := &net.OpError{Op: "dial", Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
 	unreachable := &net.OpError{Op: "dial", Err: os.NewSyscallError("connect", syscall.ENETUNREACH)}
 	answers := map[string]error{

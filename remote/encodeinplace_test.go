@@ -9,9 +9,9 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
-// TestDirectSendTakesBackWhatChanged: a message that another goroutine changes while it is
+// TestSendInPlaceRollsBackMutatedMessage: a message that another goroutine changes while it is
 // sent has not the length that it was measured with. Nothing of it may stay.
-func TestDirectSendTakesBackWhatChanged(t *testing.T) {
+func TestSendInPlaceRollsBackMutatedMessage(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		m := wrapperspb.String("text")

@@ -65,7 +65,7 @@ func TestOnlyWhatIsExposedIsReached(t *testing.T) {
 	}
 }
 
-func TestExposedLater(t *testing.T) {
+func TestExposeAfterListen(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2, expose())
 		a.tell(b.pid("box/1"), "early")
@@ -81,7 +81,7 @@ func TestExposedLater(t *testing.T) {
 }
 
 // A named actor that asks somewhere is answered, also through a third node.
-func TestWhoAsksIsReached(t *testing.T) {
+func TestUnexposedAskerReceivesReply(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b, d := c.start("a:1", 1, expose()), c.start("b:1", 2), c.start("d:1", 3)
 		b.onMail = func(m mail) { // passes the question on

@@ -56,8 +56,8 @@ func TestTypeOfPanics(t *testing.T) {
 	})
 }
 
-// TestAppendReturnsTheMessage: later messages are not encoded into the user's memory.
-func TestAppendReturnsTheMessage(t *testing.T) {
+// TestCodecOutputIsNotReusedAsBuffer: later messages are not encoded into the user's memory.
+func TestCodecOutputIsNotReusedAsBuffer(t *testing.T) {
 	withCarelessCodec(t, func(t *testing.T, echo actor.Ref[any]) {
 		mine := raw("mine")
 		for range 20 { // a pool of buffers may drop one

@@ -101,9 +101,9 @@ func TestOrderAcrossSizes(t *testing.T) {
 	}
 }
 
-// TestSmallOvertakesLarge: a large message delays what goes to its own receiver
+// TestSmallMessageOvertakesLargeToOtherActor: a large message delays what goes to its own receiver
 // and, by a window at most, what goes to others in its lane.
-func TestSmallOvertakesLarge(t *testing.T) {
+func TestSmallMessageOvertakesLargeToOtherActor(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		one := func(c *Config) { c.UserLanes, c.MaxMessage, c.QueueBytes = 1, 16<<20, 64<<20 }
 		a, b := c.start("a:1", 1, one), c.start("b:1", 2, one)
@@ -345,9 +345,9 @@ func TestCompression(t *testing.T) {
 	})
 }
 
-// TestPackedBombs: a compressed frame that is longer than it may be, or says
+// TestDecompressionBombClosesConnection: a compressed frame that is longer than it may be, or says
 // so, closes its connection.
-func TestPackedBombs(t *testing.T) {
+func TestDecompressionBombClosesConnection(t *testing.T) {
 	packed := func(size int, data []byte) []byte {
 		return frame(t, wire.KindPacked, &remotepb.Packed{Kind: uint32(wire.KindBatch), Size: uint32(size), Data: data})
 	}

@@ -11,10 +11,10 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// TestLinks breaks, cuts, slows and heals links at random while three nodes
+// TestDeliveryOrderUnderRandomLinkFaults breaks, cuts, slows and heals links at random while three nodes
 // talk: what each receiver gets is in order, and delivered and dead letters
 // together are what was sent.
-func TestLinks(t *testing.T) {
+func TestDeliveryOrderUnderRandomLinkFaults(t *testing.T) {
 	seeds := []uint64{1, 2, 3, 4, 5, 6}
 	if *seed != 0 {
 		seeds = []uint64{*seed}

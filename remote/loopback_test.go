@@ -80,7 +80,7 @@ func TestLoopback(t *testing.T) {
 	}
 }
 
-func TestLoopbackNobodyAndSelf(t *testing.T) {
+func TestLoopbackPostToClosedPortAndSelf(t *testing.T) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -137,7 +137,7 @@ func TestHandshakeTakesTooLong(t *testing.T) {
 	})
 }
 
-func TestDialledSomethingElse(t *testing.T) {
+func TestDialToNonPandoServer(t *testing.T) {
 	answers := map[string][]byte{
 		"a web server": []byte("HTTP/1.1 400 Bad Request\r\n\r\n"),
 		"silence":      nil,

@@ -47,9 +47,9 @@ func (l *deafening) deafen(t *testing.T) {
 	}
 }
 
-// TestLostPackets: connections whose packets are lost are replaced without waiting for TCP or
+// TestPacketLossReplacesConnection: connections whose packets are lost are replaced without waiting for TCP or
 // for AckTimeout, and what user lanes had under way arrives once, in order.
-func TestLostPackets(t *testing.T) {
+func TestPacketLossReplacesConnection(t *testing.T) {
 	start := func(uid uint64) (*node, *deafening) {
 		plain, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {

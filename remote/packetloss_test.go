@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// TestMachineComesBack: a control message arrives soon after a machine that was off is on again,
+// TestControlMessageArrivesSoonAfterPeerReboots: a control message arrives soon after a machine that was off is on again,
 // whenever that is, although a dial that began before hears nothing of it.
-func TestMachineComesBack(t *testing.T) {
+func TestControlMessageArrivesSoonAfterPeerReboots(t *testing.T) {
 	for off := time.Duration(0); off < 5*time.Second; off += 70 * time.Millisecond {
 		bubble(t, func(c *cluster) {
 			on := time.Now().Add(off)

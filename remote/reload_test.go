@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func TestUselessCertificateReplacesNone(t *testing.T) {
+func TestReloadIgnoresUnusableCertificate(t *testing.T) {
 	for reason, spoil := range map[string]func(*authority){
 		"expired":    func(a *authority) { a.to = time.Now().Add(-time.Hour) },
 		"clientAuth": func(a *authority) { a.usages = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth} },

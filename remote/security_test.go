@@ -68,8 +68,8 @@ func (l *logged) String() string {
 // log makes a node log into l, from Info on.
 func (l *logged) config(c *Config) { c.Logger = slog.New(slog.NewTextHandler(l, nil)) }
 
-// TestStrangersGetInNowhere: docs/security.md has this table for operators.
-func TestStrangersGetInNowhere(t *testing.T) {
+// TestUnauthorizedPeersAreRefused: docs/security.md has this table for operators.
+func TestUnauthorizedPeersAreRefused(t *testing.T) {
 	ca, other := newAuthority(t), newAuthority(t)
 	secured := func(a *authority, hosts ...string) func(*Config) {
 		return func(c *Config) { c.TLS = a.config(hosts...) }
@@ -157,7 +157,7 @@ func TestStrangersGetInNowhere(t *testing.T) {
 }
 
 // A node that was dialled cannot speak for an address that its certificate is not for.
-func TestWelcomeUnderAnotherName(t *testing.T) {
+func TestWelcomeAddressMustMatchCertificate(t *testing.T) {
 	ca := newAuthority(t)
 	bubble(t, func(c *cluster) {
 		var log logged
@@ -180,8 +180,8 @@ func both(as ...*authority) *x509.CertPool {
 	return pool
 }
 
-// TestMembersGetIn is the other half: what is well configured connects.
-func TestMembersGetIn(t *testing.T) {
+// TestAuthorizedPeersConnect is the other half: what is well configured connects.
+func TestAuthorizedPeersConnect(t *testing.T) {
 	ca := newAuthority(t)
 	secure := func(host string) func(*Config) { return func(c *Config) { c.TLS = ca.config(host) } }
 	secrets := func(s ...string) func(*Config) { return func(c *Config) { c.Secrets = s } }
@@ -236,7 +236,7 @@ func (t *tap) bytes() []byte {
 	return bytes.Clone(t.written)
 }
 
-func TestReplayedHandshakeGetsInNowhere(t *testing.T) {
+func TestReplayedHandshakeIsRefused(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		var log logged
 		b := c.start("b:1", 2, log.config, func(c *Config) { c.Secrets = []string{oneSecret} })
@@ -268,9 +268,9 @@ func TestReplayedHandshakeGetsInNowhere(t *testing.T) {
 	})
 }
 
-// TestReflectedProofGetsInNowhere: who does not know the secret cannot let the
+// TestReflectedProofIsRefused: who does not know the secret cannot let the
 // node that asks for it make the proof itself.
-func TestReflectedProofGetsInNowhere(t *testing.T) {
+func TestReflectedProofIsRefused(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		b := c.start("b:1", 2, func(c *Config) { c.Secrets = []string{oneSecret} })
 		ln, err := c.Listen("m:1")
@@ -319,9 +319,9 @@ func TestReflectedProofGetsInNowhere(t *testing.T) {
 	})
 }
 
-// TestAnswerWithoutProofIsNotBelieved: who took over an address does not get the
+// TestWelcomeWithoutProofIsRefused: who took over an address does not get the
 // messages for the node that had it.
-func TestAnswerWithoutProofIsNotBelieved(t *testing.T) {
+func TestWelcomeWithoutProofIsRefused(t *testing.T) {
 	welcome := &remotepb.Welcome{Version: 1, Cluster: "test", Address: "b:1", Uid: 99, MaxMessage: 1 << 20}
 	for name, answers := range map[string][]byte{
 		"no challenge": frame(t, wire.KindWelcome, welcome),
@@ -501,7 +501,7 @@ func TestSecretsOfWindowsEditors(t *testing.T) {
 	})
 }
 
-func TestCommentsAreNoSecrets(t *testing.T) {
+func TestSecretFileIgnoresComments(t *testing.T) {
 	for _, comment := range []string{"# the secrets of all nodes\r\n", "\ufeff# the secrets of all nodes\r\n"} {
 		got, err := parseSecrets([]byte(comment + oneSecret))
 		if err != nil || !slices.Equal(got.accepted, []string{oneSecret}) {
@@ -563,9 +563,9 @@ func TestEndlessFileIsRefused(t *testing.T) {
 	}
 }
 
-// TestCertificatesThatEnd: an operator hears of it each day from 30 days before, and
+// TestCertificateExpiryIsLogged: an operator hears of it each day from 30 days before, and
 // what is wrong once it has happened.
-func TestCertificatesThatEnd(t *testing.T) {
+func TestCertificateExpiryIsLogged(t *testing.T) {
 	dir := t.TempDir()
 	bubble(t, func(c *cluster) {
 		const day = 24 * time.Hour
@@ -610,7 +610,7 @@ func TestPlaintextMustBeAskedFor(t *testing.T) {
 	}
 }
 
-func TestConfigFaultsAreReportedAtOnce(t *testing.T) {
+func TestConfigErrorsAreReportedTogether(t *testing.T) {
 	ca := newAuthority(t)
 	conf := ca.config("c")
 	conf.InsecureSkipVerify, conf.ServerName, conf.RootCAs = true, "x", nil
@@ -688,7 +688,7 @@ func TestRefusalsAreLoggedAtABoundedRate(t *testing.T) {
 
 // A caller whose peer is forgotten just then, or that comes while the node stops, has
 // broken no limit: no operator needs to hear of it.
-func TestNoWarningForCallersAtABadMoment(t *testing.T) {
+func TestTransientRefusalLogsNoWarning(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		var log logged
 		b := c.start("b:1", 2, log.config)

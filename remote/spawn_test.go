@@ -113,9 +113,9 @@ func TestSpawnsOfOnePeerAreLimited(t *testing.T) {
 	})
 }
 
-// TestRemoteSpawnHarmsNothing is about real actors: kinds with arguments, and every
+// TestFailedRemoteSpawnSparesOtherActors is about real actors: kinds with arguments, and every
 // way to fail, beside one that lives through it all.
-func TestRemoteSpawnHarmsNothing(t *testing.T) {
+func TestFailedRemoteSpawnSparesOtherActors(t *testing.T) {
 	type word = string
 	kind := func(name string, f func(id string) actor.Behavior[word]) actor.Kind[word] {
 		return actor.NewKind(name, f)

@@ -16,9 +16,9 @@ func (c slowConn) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-// TestTellBesideSend: a goroutine that sends as fast as it may, and waits, leaves room for
+// TestSendLeavesQueueSpaceForTell: a goroutine that sends as fast as it may, and waits, leaves room for
 // those who cannot wait.
-func TestTellBesideSend(t *testing.T) {
+func TestSendLeavesQueueSpaceForTell(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		dial := c.Dialer("a:1")
 		a := c.start("a:1", 1, func(cfg *Config) {

@@ -191,9 +191,9 @@ func TestSweepWhileAWatchedActorStops(t *testing.T) {
 	})
 }
 
-// TestWatchByAForgottenSpelling ends as one on an address that has never answered: the
-// removal does not name that spelling.
-func TestWatchByAForgottenSpelling(t *testing.T) {
+// The removal does not name the alias, so the watch ends like one on an address that never
+// responded.
+func TestWatchThroughForgottenAddressAlias(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		c.Alias("bee:1", "b:1")
 		a, b := c.start("a:1", 1, forgetful, func(c *Config) { c.BackoffMax = time.Hour }), c.start("b:1", 2)

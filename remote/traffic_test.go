@@ -28,7 +28,7 @@ import (
 
 var (
 	inputs = flag.Int("inputs", 2000, "how many mutated sessions TestMutatedTraffic feeds to a node")
-	first  = flag.Uint64("first", 1, "the first seed of TestMutatedTraffic, TestChaos and TestRandomizedScenarios")
+	first  = flag.Uint64("first", 1, "the first seed of TestMutatedTraffic, TestDeliveryThroughFaultyProxies and TestRandomizedScenarios")
 	update = flag.Bool("update", false, "record the sessions of testdata anew")
 )
 

@@ -47,9 +47,9 @@ func (n *node) tellFrom(from *pa.PID, to *pa.PID, m any) {
 	n.proto.Root.Send(to, &pa.MessageEnvelope{Message: m, Sender: from})
 }
 
-// TestTunnel: a system that nobody can dial, and a node, reach each other through the one
+// TestTunnelCarriesMessagesBothWays: a system that nobody can dial, and a node, reach each other through the one
 // connection that the system opens; other nodes reach it through that node.
-func TestTunnel(t *testing.T) {
+func TestTunnelCarriesMessagesBothWays(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		web, dials := c.connect("web", 3)
@@ -73,8 +73,8 @@ func TestTunnel(t *testing.T) {
 	})
 }
 
-// TestTunnelCountsAsOne: for the limits a client is one connection, whatever is in it.
-func TestTunnelCountsAsOne(t *testing.T) {
+// TestTunnelCountsAsOneConnection: for the limits a client is one connection, whatever is in it.
+func TestTunnelCountsAsOneConnection(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1, func(cfg *Config) { cfg.MaxConns, cfg.MaxConnsPerHost = 2, 1 })
 		for i, name := range []string{"first", "second", "third"} {
@@ -101,9 +101,9 @@ func TestTunnelCountsAsOne(t *testing.T) {
 	})
 }
 
-// TestTunnelEndsAndComesBack: what is under way while the connection is broken for a moment
+// TestTunnelReconnectsWithoutDuplicates: what is under way while the connection is broken for a moment
 // arrives once; what waits longer is dropped and counted.
-func TestTunnelEndsAndComesBack(t *testing.T) {
+func TestTunnelReconnectsWithoutDuplicates(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1)
 		web, _ := c.connect("web", 3)
@@ -197,8 +197,8 @@ func TestTunnelDeliversTerminated(t *testing.T) {
 	}
 }
 
-// TestTunnelTellsOfRemovals: a client hears from one node that another was removed.
-func TestTunnelTellsOfRemovals(t *testing.T) {
+// TestTunnelReportsRemovals: a client hears from one node that another was removed.
+func TestTunnelReportsRemovals(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		web, _ := c.connect("web", 3)
@@ -217,8 +217,8 @@ func TestTunnelTellsOfRemovals(t *testing.T) {
 	})
 }
 
-// TestTunnelIsGuarded: certificates and join secrets count within a tunnel as without one.
-func TestTunnelIsGuarded(t *testing.T) {
+// TestTunnelEnforcesTLSAndSecrets: certificates and join secrets count within a tunnel as without one.
+func TestTunnelEnforcesTLSAndSecrets(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		ours, theirs := newAuthority(t), newAuthority(t)
 		secret := func(s string) func(*Config) { return func(c *Config) { c.Secrets = []string{strings.Repeat(s, 16)} } }
@@ -280,9 +280,9 @@ func TestTunnelToTheFirstRelease(t *testing.T) {
 	})
 }
 
-// TestTunnelThatNobodyHearsOf: a NAT may forget a connection without a word to either side.
+// TestSilentlyDroppedTunnelIsReopened: a NAT may forget a connection without a word to either side.
 // Then the client opens another.
-func TestTunnelThatNobodyHearsOf(t *testing.T) {
+func TestSilentlyDroppedTunnelIsReopened(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1)
 		var from atomic.Value
@@ -305,8 +305,8 @@ func TestTunnelThatNobodyHearsOf(t *testing.T) {
 	})
 }
 
-// TestTunnelToNobody: all lanes wait for one tunnel, and no longer than it may take.
-func TestTunnelToNobody(t *testing.T) {
+// TestTunnelToUnreachableNodeTimesOut: all lanes wait for one tunnel, and no longer than it may take.
+func TestTunnelToUnreachableNodeTimesOut(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1)
 		a.idler("watched")
@@ -350,8 +350,8 @@ func (greedy) TypeOf(any) (string, bool)                        { return "text",
 func (greedy) Append(b []byte, _ string, m any) ([]byte, error) { return fmt.Append(b, m), nil }
 func (greedy) Decode(_ string, b []byte) (any, error)           { return string(b), nil }
 
-// TestTunnelPassesOnAsItIs: what a node passes on to a client is encoded already.
-func TestTunnelPassesOnAsItIs(t *testing.T) {
+// TestTunnelRelaysWithoutReencoding: what a node passes on to a client is encoded already.
+func TestTunnelRelaysWithoutReencoding(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		codec := func(cfg *Config) { cfg.Codecs = []Codec{greedy{}} }
 		a, b := c.start("a:1", 1, codec), c.start("b:1", 2, codec)
@@ -482,8 +482,8 @@ func breakOffLarge(c *cluster, from, to *node, text string, away time.Duration) 
 	c.Heal("web", "a:1")
 }
 
-// TestLargeMessagesThatWereGivenUp: their parts do not take the room of later ones.
-func TestLargeMessagesThatWereGivenUp(t *testing.T) {
+// TestAbandonedTransfersReleaseCapacity: their parts do not take the room of later ones.
+func TestAbandonedTransfersReleaseCapacity(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1)
 		web, _ := c.connect("web", 3)
@@ -627,9 +627,9 @@ func TestWatchesOfAClientThatIsGone(t *testing.T) {
 	}
 }
 
-// TestRemovalInATunnelThatLasts: a client asks only when it opens a tunnel, so within one
+// TestOpenTunnelDoesNotLoseRemoval: a client asks only when it opens a tunnel, so within one
 // the news must not be lost.
-func TestRemovalInATunnelThatLasts(t *testing.T) {
+func TestOpenTunnelDoesNotLoseRemoval(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		web, _ := c.connect("web", 3)

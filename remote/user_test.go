@@ -56,7 +56,7 @@ func TestSenderIsKeptPerConnection(t *testing.T) {
 	})
 }
 
-func TestWhatCannotLeaveIsADeadLetter(t *testing.T) {
+func TestUnsendableMessageIsADeadLetter(t *testing.T) {
 	type local struct{ X int }
 	long := string(make([]byte, 2000))
 	tests := []struct {
@@ -210,7 +210,7 @@ func TestMessagesWaitForAPeerThatStartsLate(t *testing.T) {
 	})
 }
 
-func TestShortCutLosesNothing(t *testing.T) {
+func TestBriefPartitionLosesNothing(t *testing.T) {
 	for _, d := range []time.Duration{time.Second, 20 * time.Second} {
 		t.Run(d.String(), func(t *testing.T) {
 			bubble(t, func(c *cluster) {
@@ -402,7 +402,7 @@ func TestSlowReaderCostsBoundedMemory(t *testing.T) {
 	})
 }
 
-func TestNamesBeyondTheTable(t *testing.T) {
+func TestDeliveryWithFullNameTable(t *testing.T) {
 	const n = 30_000
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1, func(c *Config) { c.UserLanes = 1 }), c.start("b:1", 2)
@@ -449,7 +449,7 @@ func TestCloseFlushes(t *testing.T) {
 	})
 }
 
-func TestCloseDoesNotWaitForWhoCannotBeReached(t *testing.T) {
+func TestCloseDoesNotWaitForUnreachablePeer(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1)
 		a.tell(&pa.PID{Address: "b:1", Id: "box/1"}, durationpb.New(time.Second))
@@ -464,7 +464,7 @@ func TestCloseDoesNotWaitForWhoCannotBeReached(t *testing.T) {
 	})
 }
 
-func TestSelfUnderAnotherName(t *testing.T) {
+func TestSendToSelfThroughAddressAlias(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("127.0.0.1:1", 1)
 		c.Alias("localhost:1", "127.0.0.1:1")
@@ -504,7 +504,7 @@ func TestTwoSpellingsOfAPeerDoNotDisturbEachOther(t *testing.T) {
 	})
 }
 
-func TestAPeerThatShowsItselfIsDialledAtOnce(t *testing.T) {
+func TestInboundConnectionTriggersImmediateDial(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1)
 		a.tell(&pa.PID{Address: "b:1", Id: "box/1"}, "m")
@@ -516,9 +516,9 @@ func TestAPeerThatShowsItselfIsDialledAtOnce(t *testing.T) {
 	})
 }
 
-// TestRefusalLasts: a queue that makes dead letters of all it is given goes on to do so,
+// TestRefusingQueueKeepsRefusingAfterDrain: a queue that makes dead letters of all it is given goes on to do so,
 // whatever empties it later.
-func TestRefusalLasts(t *testing.T) {
+func TestRefusingQueueKeepsRefusingAfterDrain(t *testing.T) {
 	for name, event := range map[string]func(c *cluster, a, b *node){
 		"both have removed the other": func(c *cluster, a, b *node) {
 			c.Cut("a:1", "b:1")

@@ -124,8 +124,8 @@ func TestTerminatedWhenStopped(t *testing.T) {
 	}
 }
 
-// TestLaterSystemMessage: an operation that a later version may have is passed over.
-func TestLaterSystemMessage(t *testing.T) {
+// TestUnknownSystemMessageIsSkipped: an operation that a later version may have is passed over.
+func TestUnknownSystemMessageIsSkipped(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		there := b.idler("there")
@@ -163,7 +163,7 @@ func TestUnwatch(t *testing.T) {
 	})
 }
 
-func TestALostConnectionTerminatesNobody(t *testing.T) {
+func TestLostConnectionDoesNotTriggerTerminated(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		there := b.idler("there")
@@ -298,7 +298,7 @@ func TestRemovedBeforeAnyContact(t *testing.T) {
 	})
 }
 
-func TestWatchUnderAnotherSpelling(t *testing.T) {
+func TestWatchThroughAddressAlias(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		c.Alias("bee:1", "b:1")
@@ -541,9 +541,9 @@ func TestWatchWhileARestartIsNoticed(t *testing.T) {
 	})
 }
 
-// TestRemovedAndForgotten: what is sent to a removed node long after its peer was
+// TestMessageToForgottenRemovedNodeIsADeadLetter: what is sent to a removed node long after its peer was
 // forgotten is a dead letter too, and nobody dials it.
-func TestRemovedAndForgotten(t *testing.T) {
+func TestMessageToForgottenRemovedNodeIsADeadLetter(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		a.tell(b.pid("box/1"), "hi")
@@ -692,9 +692,9 @@ func TestUnwatchOfAHeldTerminated(t *testing.T) {
 	})
 }
 
-// TestOtherSpellingAfterARemoval: it reaches the next incarnation, of which only the address
+// TestAddressAliasReachesSuccessorAfterRemoval: it reaches the next incarnation, of which only the address
 // that the node advertises is told.
-func TestOtherSpellingAfterARemoval(t *testing.T) {
+func TestAddressAliasReachesSuccessorAfterRemoval(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		c.Alias("bee:1", "b:1")

@@ -265,7 +265,7 @@ func TestNewNodeWaitsForItsCluster(t *testing.T) {
 
 // The seeds of a new node keep data whose cluster is not formed yet, since its first seed is
 // away. Another cluster has one of them in its list: the new node waits for its own.
-func TestNewNodeIsNotLedAstray(t *testing.T) {
+func TestNewNodeIgnoresClusterWithOtherData(t *testing.T) {
 	w := newWorld(t, 1)
 	w.separateClusters = true
 	other := w.up(d, []string{d, b}, func(cfg *Config) { cfg.Stores = "kv=2" })
@@ -308,7 +308,7 @@ func TestNewNodeFollowsSeedsThatLostTheirData(t *testing.T) {
 
 // The disk of the first seed was replaced while its cluster was down, and another one calls
 // it: it forms its own anew, for which the others wait.
-func TestEmptyFirstSeedFormsItsOwn(t *testing.T) {
+func TestFirstSeedWithEmptyDiskReformsItsCluster(t *testing.T) {
 	w := newWorld(t, 1)
 	w.separateClusters = true
 	w.up(d, []string{d, a}, func(cfg *Config) { cfg.Stores = "kv=2" })

@@ -42,9 +42,9 @@ func TestRemovedSeedsFormNothing(t *testing.T) {
 	}
 }
 
-// TestFormerIsVoidWhenItsVotersForgot: the cluster that removed this process
+// TestFormerClusterIsForgottenWhenVotersRestart: the cluster that removed this process
 // exists no more, for its voters have started anew.
-func TestFormerIsVoidWhenItsVotersForgot(t *testing.T) {
+func TestFormerClusterIsForgottenWhenVotersRestart(t *testing.T) {
 	tests := []struct {
 		name    string
 		voters  []string
@@ -74,10 +74,10 @@ func TestFormerIsVoidWhenItsVotersForgot(t *testing.T) {
 	}
 }
 
-// TestFormerIsVoidWhenItsRestForgot: two of six were removed, and of the other four two
+// TestFormerClusterIsForgottenWhenRemainingVotersRestart: two of six were removed, and of the other four two
 // have started anew and two are gone for good. Those who were removed do not wait for each
 // other.
-func TestFormerIsVoidWhenItsRestForgot(t *testing.T) {
+func TestFormerClusterIsForgottenWhenRemainingVotersRestart(t *testing.T) {
 	w := newWorld(t, 1)
 	removed := removedFrom(member.Identity{Cluster: member.ClusterID{1}}, a, b, c, d, "e:1", "f:1")
 	w.up(a, []string{a, b, c}, removed)

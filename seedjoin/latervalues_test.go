@@ -9,9 +9,9 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// TestLaterValues: a state that a later version may have counts as no answer, and a reason
+// TestMachineToleratesUnknownStatesAndCodes: a state that a later version may have counts as no answer, and a reason
 // to refuse is told to the operator, as others are, while the joiner goes on asking.
-func TestLaterValues(t *testing.T) {
+func TestMachineToleratesUnknownStatesAndCodes(t *testing.T) {
 	self, from := member.Node{Address: a, UID: 5}, member.Node{Address: b, UID: 6}
 	m, err := New(Config{Self: self, Name: "test", Seeds: abc, Rand: rand.New(rand.NewPCG(1, 1))})
 	if err != nil {

@@ -95,7 +95,7 @@ func (c *cutOff) lost() bool {
 	return slices.ContainsFunc(c.events, func(e Event) bool { _, ok := e.(Lost); return ok })
 }
 
-func TestWhenAClusterIsLost(t *testing.T) {
+func TestConditionsForLostCluster(t *testing.T) {
 	restarted := Answer{State: None}
 	heard := Answer{State: Heard, Identity: cluster, Node: five[0]}
 	elsewhere := Answer{State: Member, Identity: foreign, View: 3, Lease: true}
@@ -147,7 +147,7 @@ func TestWhenAClusterIsLost(t *testing.T) {
 }
 
 // Each time that somebody acts, T_giveup begins anew.
-func TestALeaseInBetween(t *testing.T) {
+func TestRegainedLeaseResetsGiveUp(t *testing.T) {
 	c := newCutOff(t, five...)
 	paused, leased := Answer{State: Member, Identity: cluster, View: 7}, Answer{State: Member, Identity: cluster, View: 7, Lease: true}
 	c.answers(5, b, paused)
@@ -214,7 +214,7 @@ func TestInvitationStartsASync(t *testing.T) {
 
 // An answer to what was asked before the lease was lost says nothing of now, and
 // one to a question that was never put says nothing at all.
-func TestAnswersThatAreNotAsked(t *testing.T) {
+func TestStaleAndUnsolicitedAnswersAreIgnored(t *testing.T) {
 	c := newCutOff(t, five...)
 	for _, stamp := range []Stamp{c.m.leaseLoss.stamp, time.Hour} {
 		for _, v := range five[1:] {
@@ -265,7 +265,7 @@ func TestALostClusterIsFollowedByAnother(t *testing.T) {
 	w.until(40*time.Second, "another", func() bool { return len(w.clusters) == 2 && w.joined() })
 }
 
-func TestAPausedVoterSaysForWhomItWaits(t *testing.T) {
+func TestPausedVoterReportsMissingMembers(t *testing.T) {
 	c := newCutOff(t, five...)
 	c.answers(6, b, Answer{State: None})
 	c.run(17 * time.Second)

@@ -73,7 +73,7 @@ func TestClusterIDsAreOrderedByTime(t *testing.T) {
 }
 
 // Everything kept for others is bounded.
-func TestBounds(t *testing.T) {
+func TestMachineStateIsBounded(t *testing.T) {
 	self := member.Node{Address: a, UID: 5}
 	many := make([]member.Node, 2000)
 	for i := range many {

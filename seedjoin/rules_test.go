@@ -58,7 +58,7 @@ func TestHalfIsNoMajority(t *testing.T) {
 	}
 }
 
-func TestTwoSpellingsAreOneSeed(t *testing.T) {
+func TestSeedAliasesCountAsOneVote(t *testing.T) {
 	w := newWorld(t, 1)
 	w.alias["localhost:7001"] = a
 	w.silent[b] = true
@@ -69,7 +69,7 @@ func TestTwoSpellingsAreOneSeed(t *testing.T) {
 	}
 }
 
-func TestANamedClusterBinds(t *testing.T) {
+func TestReportedClusterPreventsForming(t *testing.T) {
 	w := newWorld(t, 1)
 	w.up(a, []string{a})
 	w.run(time.Second)
@@ -126,7 +126,7 @@ func TestAnAnswerFromTheFutureDoesNotCount(t *testing.T) {
 }
 
 // S2 runs out, but who heard of the cluster meanwhile names it.
-func TestWhoHeardOfAClusterNamesIt(t *testing.T) {
+func TestSeedReportsClusterItHeardOf(t *testing.T) {
 	s := newSolo(t, b, a, b, c)
 	id := member.Identity{Cluster: member.ClusterID{1}}
 	s.from(a, Answer{Asked: a, Stamp: s.elapsed(), State: Member, Identity: id})
@@ -237,7 +237,7 @@ func TestPromises(t *testing.T) {
 
 // Who steps back says so at once: the seeds that promised it their votes need
 // not wait until that runs out.
-func TestWhoStepsBackAsksOnAtOnce(t *testing.T) {
+func TestWithdrawingCandidateReleasesVotesImmediately(t *testing.T) {
 	s := newSolo(t, b, b, a, c)
 	s.Ready()
 	rd := s.from(a, Probe{Asked: b, Name: "test", Candidate: true, Stamp: 1})
@@ -249,7 +249,7 @@ func TestWhoStepsBackAsksOnAtOnce(t *testing.T) {
 	}
 }
 
-func TestFormingWakesThoseWhoAsked(t *testing.T) {
+func TestFormingNotifiesWaitingNodes(t *testing.T) {
 	slow := func(c *Config) { c.Retry = 10 * time.Second; c.Found = 20 * time.Second }
 	w := newWorld(t, 1)
 	w.up(a, abc, slow)
@@ -278,7 +278,7 @@ func TestASilentTargetIsGivenUpOn(t *testing.T) {
 
 // A seed that is Joining for long, while the minimum is not met, lets nobody in.
 // Who knows no other member must hear of one from it, or the minimum is never met.
-func TestWhoMayNotAdmitSendsToAMonitor(t *testing.T) {
+func TestNonAdmittingSeedRedirectsToMonitor(t *testing.T) {
 	self, monitor := member.Node{Address: a, UID: 6}, member.Node{Address: b, UID: 4}
 	id := member.Identity{Cluster: member.ClusterID{1}}
 	standing := Standing{Identity: id, View: 3, OtherSteward: monitor, Members: member.Nodes{self, monitor}}

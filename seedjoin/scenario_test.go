@@ -51,7 +51,7 @@ func TestLoneFirstSeedFormsSoon(t *testing.T) {
 	}
 }
 
-func TestSilenceIsNoAnswer(t *testing.T) {
+func TestSilentSeedDoesNotCountAsVote(t *testing.T) {
 	w := newWorld(t, 1)
 	w.silent[b], w.silent[c] = true, true
 	p := w.up(a, abc)
@@ -106,7 +106,7 @@ func TestFoundAlone(t *testing.T) {
 	})
 }
 
-func TestOthersNeverForm(t *testing.T) {
+func TestOnlyFirstSeedFormsCluster(t *testing.T) {
 	for name, addrs := range map[string][]string{"a seed": {b}, "an ordinary node": {d}, "all but the first seed": {b, c, d}} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, 1)
@@ -124,7 +124,7 @@ func TestOthersNeverForm(t *testing.T) {
 	}
 }
 
-func TestFirstSeedSpeltOtherwise(t *testing.T) {
+func TestFirstSeedRecognizesItsAlias(t *testing.T) {
 	w := newWorld(t, 1)
 	w.alias["localhost:7001"], w.alias["localhost:7002"] = a, b
 	seeds := []string{"localhost:7001", a, b, "localhost:7002"}
@@ -174,7 +174,7 @@ func TestAllSeedsRestartBesideALivingCluster(t *testing.T) {
 	}
 }
 
-func TestTwoHeads(t *testing.T) {
+func TestSeedListsWithDifferentFirstSeeds(t *testing.T) {
 	for _, gap := range []time.Duration{0, 100 * time.Millisecond, 5 * time.Second} {
 		for _, first := range []string{a, b} {
 			t.Run(fmt.Sprint(first, gap), func(t *testing.T) {
@@ -198,7 +198,7 @@ func TestTwoHeads(t *testing.T) {
 }
 
 // Two heads that do not name each other meet through the third seed.
-func TestTwoHeadsMeetThroughAThird(t *testing.T) {
+func TestTwoFirstSeedsMeetThroughThirdSeed(t *testing.T) {
 	w := newWorld(t, 1)
 	w.up(c, abc)
 	w.up(b, []string{b, c})
@@ -355,7 +355,7 @@ func TestWithoutLeaseNobodyJoinsOrForms(t *testing.T) {
 	w.until(2*time.Second, "joined", w.joined)
 }
 
-func TestSeparateClusterIsTold(t *testing.T) {
+func TestSeparateClusterIsReported(t *testing.T) {
 	self := member.Node{Address: a, UID: 5}
 	m, now := machineOf(t, self, self)
 	from := member.Node{Address: d, UID: 9}

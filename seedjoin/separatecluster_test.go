@@ -62,7 +62,7 @@ func TestSeparateClusterHeals(t *testing.T) {
 }
 
 // Both sides are told of, with their sizes.
-func TestSeparateClusterTellsBothSizes(t *testing.T) {
+func TestSeparateClusterReportHasBothSizes(t *testing.T) {
 	w, older, later := separateClustersWorld(t, func(c *Config) { c.ReportOnly = true })
 	w.remove(w.clusters[1], w.procs[later[2]].self)
 	w.kill(later[2])
@@ -190,7 +190,7 @@ func TestBranchesWaitForTheOperator(t *testing.T) {
 
 // A member without a lease hears of two clusters: one keeps other data, is older and speaks
 // first. It joins the other one, which has the same data.
-func TestClusterWithOtherDataHidesNone(t *testing.T) {
+func TestClusterWithOtherDataDoesNotPreventMerge(t *testing.T) {
 	s := newSolo(t, a, a, b, c)
 	s.stores = "kv=1"
 	own, foreign := member.Identity{Cluster: member.ClusterID{9}}, member.Identity{Cluster: member.ClusterID{1}}
@@ -265,7 +265,7 @@ func TestDissolveRequestExpires(t *testing.T) {
 }
 
 // Who has told its members to join a cluster follows them, though it meets a third one.
-func TestDissolveGoesOnBesideAThirdCluster(t *testing.T) {
+func TestDissolveContinuesDespiteThirdCluster(t *testing.T) {
 	s, sign := toldToDissolve(t)
 	s.from(b, sign)
 	s.from(c, Answer{Asked: c, State: Member, Identity: member.Identity{Cluster: member.ClusterID{1}}, Lease: true})

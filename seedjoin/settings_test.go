@@ -2,7 +2,7 @@ package seedjoin
 
 import "testing"
 
-func TestCompare(t *testing.T) {
+func TestCompareSettings(t *testing.T) {
 	one := func(key, value string, r Rule) []Setting { return []Setting{{key, value, r}} }
 	pairs := func(kv ...string) (ps []Setting) {
 		for i := 0; i < len(kv); i += 2 {

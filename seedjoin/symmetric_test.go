@@ -89,7 +89,7 @@ func expect(n int) func(*Config) { return func(c *Config) { c.Symmetric, c.Expec
 
 // A list that is looked up: nobody forms before a majority of the complete list
 // has answered, however short the list is by now.
-func TestExpect(t *testing.T) {
+func TestFormingRequiresMajorityOfExpect(t *testing.T) {
 	w := newWorld(t, 1)
 	p := w.up(a, nil, expect(3))
 	w.run(30 * time.Second)

@@ -112,7 +112,7 @@ func TestFailureMessages(t *testing.T) {
 // squeeze makes one blank of any number.
 func squeeze(s string) string { return strings.Join(strings.Fields(s), " ") }
 
-func TestWhatIsEqual(t *testing.T) {
+func TestProbeEqualityRules(t *testing.T) {
 	Run(t, func(k *Kit) {
 		type letter struct {
 			to   actor.Ref[point]
@@ -191,7 +191,7 @@ func TestMessageThatEmbedsARef(t *testing.T) {
 }
 
 // What comes at the last moment of Patience is in time, whichever timer fires first.
-func TestAtTheEndOfPatience(t *testing.T) {
+func TestProbeAcceptsMessageAtDeadline(t *testing.T) {
 	Run(t, func(k *Kit) {
 		p := NewProbe[string](k)
 		slow := Spawn(k, actor.Func(func(c *actor.Context[string], m string) error {

@@ -40,7 +40,7 @@ func (slowGreeter) Receive(c *actor.Context[greet], m greet) error {
 }
 
 // A test of an actor in ten lines and without a sleep.
-func TestTenLines(t *testing.T) {
+func TestKitRunsMinimalActorTest(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		greeter := actortest.Spawn(k, newGreeter)
 		guest := actortest.NewProbe[string](k)
@@ -87,7 +87,7 @@ func TestSettleHandlesEverything(t *testing.T) {
 }
 
 // An actor that blocks does not keep Settle from handling what others get.
-func TestSettleBesideABlockedActor(t *testing.T) {
+func TestSettleWithBlockedActor(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		for range 10 {
 			actortest.Spawn(k, actor.Func(func(*actor.Context[int], int) error { time.Sleep(time.Second); return nil })).Tell(1)
@@ -334,7 +334,7 @@ func TestHost(t *testing.T) {
 }
 
 // What waits for an entity that stops itself is a dead letter, and who asked is told.
-func TestHostTellsWhatWaitsBehindAStop(t *testing.T) {
+func TestHostDeadLettersMessagesQueuedAtStop(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		quitter := actor.NewKind("quitter", func(string) actor.Behavior[int] {
 			return actor.Func(func(c *actor.Context[int], _ int) error { time.Sleep(time.Second); c.Stop(); return nil })()
@@ -353,7 +353,7 @@ func TestHostTellsWhatWaitsBehindAStop(t *testing.T) {
 }
 
 // Host does not race with actors that run already. The race detector tells.
-func TestHostBesideRunningActors(t *testing.T) {
+func TestHostDoesNotRaceWithRunningActors(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		actortest.Spawn(k, actor.Func(func(c *actor.Context[int], n int) error {
 			_ = actor.EntityRef[int](c.System(), "nobody", "a").Send(c.Context(), n) // ErrNoActor
@@ -367,7 +367,7 @@ var echoKind = actor.NewKind("echo", func(string) actor.Behavior[int] {
 	return actor.Func(func(c *actor.Context[int], n int) error { c.Reply(n); return nil })()
 })
 
-func TestHostTakesTheIDsThatAClusterTakes(t *testing.T) {
+func TestHostValidatesIDsLikeCluster(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		k.Host(echoKind)
 		for id, valid := range map[string]bool{

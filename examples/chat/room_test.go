@@ -82,7 +82,7 @@ func same(t *testing.T, what string, got, want any) {
 	}
 }
 
-func TestRoomTellsEverybodyTheSameLinesInOrder(t *testing.T) {
+func TestRoomBroadcastsLinesInOrder(t *testing.T) {
 	r := openRoom()
 	ada, bob := joinAs(r, "ada"), joinAs(r, "bob")
 	r.say(sayAs("ada", 1, "hello"), noon)
@@ -195,7 +195,7 @@ func TestRoomRefusesAForeignSnapshot(t *testing.T) {
 	}
 }
 
-func TestFreshRoomWaitsForItsPast(t *testing.T) {
+func TestFreshRoomWaitsForHistory(t *testing.T) {
 	r := startRoom(noon)
 	same(t, "at once", r.say(sayAs("ada", 1, "x"), noon), &chatpb.Said{Again: true})
 	same(t, "later", r.say(sayAs("ada", 1, "x"), noon.Add(recoveryWindow)), &chatpb.Said{Seq: 1})
@@ -288,7 +288,7 @@ func TestRoomRecovers(t *testing.T) {
 	})
 }
 
-func TestRoomTellsWhereItStandsWhenItOpens(t *testing.T) {
+func TestRoomAnnouncesPositionOnOpen(t *testing.T) {
 	r := startRoom(noon)
 	ada := joinAs(r, "ada")
 	offerHistory(r, 7, 1, 50, noon)

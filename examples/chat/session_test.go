@@ -164,7 +164,7 @@ func last[F any](s *screen) (f F) {
 	return f
 }
 
-func TestSessionsHearTheSame(t *testing.T) {
+func TestSessionsReceiveTheSameLines(t *testing.T) {
 	withFixture(t, func(b *fixture) {
 		ada, bob := b.connect("ada", resume{}), b.connect("bob", resume{})
 		ada.say("hello")
@@ -271,7 +271,7 @@ func TestSessionsBringARoomBack(t *testing.T) {
 	})
 }
 
-func TestSessionGoesOnWhereItsClientWas(t *testing.T) {
+func TestSessionResumesAtClientPosition(t *testing.T) {
 	withFixture(t, func(b *fixture) {
 		ada := b.connect("ada", resume{})
 		for i := range 150 {
@@ -320,7 +320,7 @@ func TestSessionAsksAgainAfterALateAnswer(t *testing.T) {
 	})
 }
 
-func TestSessionTellsOfALineThatNobodyKeeps(t *testing.T) {
+func TestSessionReportsUnrecoverableLine(t *testing.T) {
 	withFixture(t, func(b *fixture) {
 		ada := b.connect("ada", resume{})
 		for range historyLines + 50 {
@@ -357,7 +357,7 @@ func TestNewcomerMissesNothing(t *testing.T) {
 	})
 }
 
-func TestSessionTellsOfASilentRoom(t *testing.T) {
+func TestSessionReportsUnresponsiveRoom(t *testing.T) {
 	withFixture(t, func(b *fixture) {
 		ada := b.connect("ada", resume{})
 		before := last[roomFrame](ada)

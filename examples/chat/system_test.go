@@ -143,8 +143,8 @@ func TestSystemPortTaken(t *testing.T) {
 	}
 }
 
-// TestSystemClientGoesOn: the terminal client's node dies while it talks.
-func TestSystemClientGoesOn(t *testing.T) {
+// TestSystemClientReconnectsAfterNodeCrash: the terminal client's node dies while it talks.
+func TestSystemClientReconnectsAfterNodeCrash(t *testing.T) {
 	proctest.Skip(t)
 	t.Parallel()
 	g := newTestCluster(t, 3)

@@ -10,9 +10,9 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/native"
 )
 
-// TestUsers: nobody is served who has not said a name and its password; the file may change
+// TestClientsMustAuthenticate: nobody is served who has not said a name and its password; the file may change
 // while the node runs.
-func TestUsers(t *testing.T) {
+func TestClientsMustAuthenticate(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "users")
 	write := func(text string) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
@@ -102,8 +102,8 @@ func TestLimitsOfClients(t *testing.T) {
 	})
 }
 
-// TestOtherVersions: a client that begins with version 5 learns of version 4, on stream 0.
-func TestOtherVersions(t *testing.T) {
+// TestUnsupportedProtocolVersionIsReported: a client that begins with version 5 learns of version 4, on stream 0.
+func TestUnsupportedProtocolVersionIsReported(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		v := k.dial(1)
 		if _, err := v.conn.Write([]byte("\x05\x00\x00\x07\x05\x00\x00\x00\x00")); err != nil {
@@ -122,8 +122,8 @@ func TestOtherVersions(t *testing.T) {
 	})
 }
 
-// TestStopAnswersWhatWasAsked: clients whose node ends have their last answer.
-func TestStopAnswersWhatWasAsked(t *testing.T) {
+// TestStopCompletesPendingRequests: clients whose node ends have their last answer.
+func TestStopCompletesPendingRequests(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		stop := k.serve(1, func(*server) {})
 		v := k.connect(1)
@@ -156,9 +156,9 @@ func TestStopWithSlowClients(t *testing.T) {
 	})
 }
 
-// TestSecondSignal: a node that has to end at once does not wait for requests that other nodes do
+// TestSecondSignalAbandonsPendingRequests: a node that has to end at once does not wait for requests that other nodes do
 // not answer.
-func TestSecondSignal(t *testing.T) {
+func TestSecondSignalAbandonsPendingRequests(t *testing.T) {
 	runScenario(t, 3, func(k *kit) {
 		stop := k.serve(1, func(*server) {})
 		v := k.connect(1)

@@ -13,9 +13,9 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/native"
 )
 
-// TestThreeNodes: what one node is told, all know; each level needs its copies, and errors say
+// TestConsistencyLevelsOnThreeNodes: what one node is told, all know; each level needs its copies, and errors say
 // how many there are.
-func TestThreeNodes(t *testing.T) {
+func TestConsistencyLevelsOnThreeNodes(t *testing.T) {
 	runScenario(t, 3, func(k *kit) {
 		a, b := k.connect(1), k.connect(2)
 		if got := b.ask(native.OpRegister, "\x00\x02\x00\x0dSCHEMA_CHANGE\x00\x0dSTATUS_CHANGE"); got != "ready" {
@@ -66,8 +66,8 @@ func TestThreeNodes(t *testing.T) {
 	})
 }
 
-// TestKeyspacesAreToldFirst: a client hears of a table while it knows the table's keyspace.
-func TestKeyspacesAreToldFirst(t *testing.T) {
+// TestKeyspaceEventPrecedesTableEvent: a client hears of a table while it knows the table's keyspace.
+func TestKeyspaceEventPrecedesTableEvent(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		v.ask(native.OpRegister, "\x00\x01\x00\x0dSCHEMA_CHANGE")
@@ -93,9 +93,9 @@ func TestKeyspacesAreToldFirst(t *testing.T) {
 	})
 }
 
-// TestTablesMadeAtOnce: programs that start together each make the table that they need, at
+// TestConcurrentCreateTableLosesNoWrites: programs that start together each make the table that they need, at
 // different nodes; nothing that is written afterwards is lost.
-func TestTablesMadeAtOnce(t *testing.T) {
+func TestConcurrentCreateTableLosesNoWrites(t *testing.T) {
 	runScenario(t, 3, func(k *kit) {
 		a := k.connect(1)
 		a.cql(keyspace)

@@ -78,8 +78,8 @@ func TestCellsAreMerged(t *testing.T) {
 	})
 }
 
-// TestNothingIsDeleted: neither an empty list nor values that are not set take rows away.
-func TestNothingIsDeleted(t *testing.T) {
+// TestEmptyListAndUnsetValuesDeleteNothing: neither an empty list nor values that are not set take rows away.
+func TestEmptyListAndUnsetValuesDeleteNothing(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		const noList = "error 2200: IN on the clustering column of a write is not supported by this server"
@@ -125,9 +125,9 @@ func TestTimeToLive(t *testing.T) {
 	})
 }
 
-// TestOptionalLifetime: a null TTL means no expiry, and an unset value counts as omitted, as in
+// TestNullAndUnsetTTL: a null TTL means no expiry, and an unset value counts as omitted, as in
 // Cassandra.
-func TestOptionalLifetime(t *testing.T) {
+func TestNullAndUnsetTTL(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k text PRIMARY KEY, v int) WITH default_time_to_live = 100", "created")
@@ -142,8 +142,8 @@ func TestOptionalLifetime(t *testing.T) {
 	})
 }
 
-// TestOnlyACallIsNow: a bind marker or a string named now is not the function now().
-func TestOnlyACallIsNow(t *testing.T) {
+// TestNameNowIsNotTheNowFunction: a bind marker or a string named now is not the function now().
+func TestNameNowIsNotTheNowFunction(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		const refused = "error 2200: the function totimestamp for a value of type timestamp is not supported by this server"
 		expectAnswers(k.connect(1),
@@ -360,7 +360,7 @@ func TestPreparedAfterTruncate(t *testing.T) {
 	})
 }
 
-func TestRefusals(t *testing.T) {
+func TestInvalidStatementsAreRejected(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (k text, c int, v text, PRIMARY KEY (k, c))", "created",
@@ -395,8 +395,8 @@ func TestRefusals(t *testing.T) {
 	})
 }
 
-// TestManyRows: the whole table comes in pages, each row once, whatever their sizes.
-func TestManyRows(t *testing.T) {
+// TestPagingReturnsEachRowOnce: the whole table comes in pages, each row once, whatever their sizes.
+func TestPagingReturnsEachRowOnce(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")

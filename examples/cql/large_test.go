@@ -40,8 +40,8 @@ func (s slowStore) rows(ctx context.Context, t *table, in rowRange, limit int, l
 	return s.store.rows(ctx, t, in, limit, l)
 }
 
-// TestLongLists: a query for more partitions than can be read in time returns several pages.
-func TestLongLists(t *testing.T) {
+// TestLongINListIsPaged: a query for more partitions than can be read in time returns several pages.
+func TestLongINListIsPaged(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (p int, k int, v text, PRIMARY KEY (p, k))", "created",
@@ -64,9 +64,9 @@ func TestLongLists(t *testing.T) {
 	})
 }
 
-// TestStatementsThatMultiply: neither a wide table that a batch names often nor a column that is
+// TestExpandingStatementsRespectMemoryLimit: neither a wide table that a batch names often nor a column that is
 // selected often makes the node take much more than the limit of what clients may make it hold.
-func TestStatementsThatMultiply(t *testing.T) {
+func TestExpandingStatementsRespectMemoryLimit(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		var columns, rows strings.Builder
@@ -104,9 +104,9 @@ func (s busyStore) write(ctx context.Context, m mutation, l native.Level) error 
 	return s.store.write(ctx, m, l)
 }
 
-// TestWriteThatNeverBegins: clients take WriteTimeout for a write that may hold, so one that no copy was
+// TestUnstartedWriteReturnsOverloaded: clients take WriteTimeout for a write that may hold, so one that no copy was
 // asked for is Overloaded. A batch is that only if it is true of all its rows.
-func TestWriteThatNeverBegins(t *testing.T) {
+func TestUnstartedWriteReturnsOverloaded(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k text PRIMARY KEY, v text)", "created")
@@ -134,9 +134,9 @@ func TestWriteThatNeverBegins(t *testing.T) {
 	}
 }
 
-// TestRangeThatIsHalfDeleted: a deletion that has removed some rows ends with WriteTimeout, whatever
+// TestPartialRangeDeleteReturnsWriteTimeout: a deletion that has removed some rows ends with WriteTimeout, whatever
 // keeps it from the others. Clients take the other errors to mean that nothing was written.
-func TestRangeThatIsHalfDeleted(t *testing.T) {
+func TestPartialRangeDeleteReturnsWriteTimeout(t *testing.T) {
 	runLegacy(t, 1, func(k *kit) {
 		v, sound := k.connect(1), k.servers[1].store
 		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (p int, k text, PRIMARY KEY (p, k))", "created")

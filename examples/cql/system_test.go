@@ -94,8 +94,8 @@ func TestSystemLauncher(t *testing.T) {
 	p.Says(upTime, "node "+clients[2]+" has stopped\n", "node "+clients[0]+" has stopped\n")
 }
 
-// TestSystemMistakes: usage errors say how to call the command.
-func TestSystemMistakes(t *testing.T) {
+// TestSystemUsageErrors: usage errors say how to call the command.
+func TestSystemUsageErrors(t *testing.T) {
 	proctest.Skip(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -83,7 +83,7 @@ func read(t *testing.T) manifest {
 }
 
 // What names something else finds it.
-func TestPartsFitTogether(t *testing.T) {
+func TestManifestReferencesResolve(t *testing.T) {
 	m := read(t)
 	pod := m.set.Spec.Template
 	labels := pod.Labels

@@ -22,7 +22,7 @@ import (
 )
 
 // The pods have the rights that discovery and the lease use, and no others.
-func TestRightsAreLeast(t *testing.T) {
+func TestRBACGrantsLeastPrivilege(t *testing.T) {
 	var role rbac.Role
 	var binding rbac.RoleBinding
 	accounts := map[string]bool{}

@@ -49,9 +49,9 @@ func TestSystemClustersStayApart(t *testing.T) {
 	}
 }
 
-// TestSystemWhoDiffersIsRefused: a node with another -level or -replicas would serve
+// TestSystemNodeWithDifferentFlagsIsRefused: a node with another -level or -replicas would serve
 // an empty copy of all keys, or keep fewer copies than the others count on.
-func TestSystemWhoDiffersIsRefused(t *testing.T) {
+func TestSystemNodeWithDifferentFlagsIsRefused(t *testing.T) {
 	proctest.Skip(t)
 	g := newTestCluster(t, 2, "quorum", "-fast", "-replicas", "1") // of which one is started
 	g.start(0)

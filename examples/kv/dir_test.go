@@ -43,7 +43,7 @@ func TestDirOfOthers(t *testing.T) {
 func TestSameAddressTwice(t *testing.T) {
 	var out strings.Builder
 	err := launchMain([]string{"-clients", "127.0.0.1:7020", "-listen", "127.0.0.1:7021"}, &out, &out)
-	if err == nil || !strings.Contains(err.Error(), "127.0.0.1:7021 is both -clients and -listen") {
+	if err == nil || !strings.Contains(err.Error(), "127.0.0.1:7021 is used by both -clients and -listen") {
 		t.Errorf("got %v, want the address that is in both", err)
 	}
 	_, err = parseNode([]string{"-listen", "127.0.0.1:7104", "-clients", "127.0.0.1:7104"}, &out)

@@ -121,8 +121,8 @@ func withDiskSizes(t *testing.T, n int, level string, proxy bool, room func(i in
 
 func (x *testNode) ask(commands ...string) string { return x.say(x.client, commands...) }
 
-// TestConversation holds what one connection sees, reply by reply.
-func TestConversation(t *testing.T) {
+// TestRepliesOnOneConnection holds what one connection sees, reply by reply.
+func TestRepliesOnOneConnection(t *testing.T) {
 	for _, level := range []string{levelMemory, "quorum"} {
 		t.Run(level, func(t *testing.T) {
 			withNodes(t, 1, level, false, func(_ *clustertest.Kit, nodes []*testNode) { conversation(t, nodes[0]) })
@@ -244,8 +244,8 @@ func conversation(t *testing.T, x *testNode) {
 	}
 }
 
-// TestBrowser: what a web page sends is not carried out.
-func TestBrowser(t *testing.T) {
+// TestHTTPRequestIsNotExecuted: what a web page sends is not carried out.
+func TestHTTPRequestIsNotExecuted(t *testing.T) {
 	for _, line := range []string{"POST / HTTP/1.1", "Host: localhost"} {
 		w := &wire{}
 		c := &client{srv: newServer(nil, slog.New(slog.DiscardHandler)), conn: w}
@@ -255,9 +255,9 @@ func TestBrowser(t *testing.T) {
 	}
 }
 
-// TestExpiredKeysLeave sees that keys whose time has come leave the memory, and
+// TestExpiredKeysAreFreed sees that keys whose time has come leave the memory, and
 // are not seen from their millisecond on.
-func TestExpiredKeysLeave(t *testing.T) {
+func TestExpiredKeysAreFreed(t *testing.T) {
 	for _, level := range []string{levelMemory, "quorum"} {
 		t.Run(level, func(t *testing.T) {
 			withNodes(t, 1, level, false, func(_ *clustertest.Kit, nodes []*testNode) {
@@ -629,9 +629,9 @@ func TestStateWithoutMajority(t *testing.T) {
 	})
 }
 
-// TestAnyWords: each command gets a reply whatever its number of words, also on a connection
+// TestCommandsReplyWithAnyArgumentCount: each command gets a reply whatever its number of words, also on a connection
 // that has subscribed and within a transaction.
-func TestAnyWords(t *testing.T) {
+func TestCommandsReplyWithAnyArgumentCount(t *testing.T) {
 	withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
 		x := nodes[0]
 		var names []string
@@ -673,9 +673,9 @@ func TestWatchExpiredKey(t *testing.T) {
 	})
 }
 
-// TestKeyspaceAtOnce: commands about all keys see a write as soon as it is acknowledged, which at
+// TestKeyspaceCommandsSeeAcknowledgedWrites: commands about all keys see a write as soon as it is acknowledged, which at
 // the level async is before any replica has applied it.
-func TestKeyspaceAtOnce(t *testing.T) {
+func TestKeyspaceCommandsSeeAcknowledgedWrites(t *testing.T) {
 	withNodes(t, 3, "async", false, func(_ *clustertest.Kit, nodes []*testNode) {
 		time.Sleep(time.Minute) // until no slot moves
 		x := nodes[slices.IndexFunc(nodes, func(x *testNode) bool { return x.ask("get foo") == "$-1\r\n" })]

@@ -92,9 +92,9 @@ func TestSlotsThatKeepAKeyMakeRoom(t *testing.T) {
 	}
 }
 
-// TestWhatWentBeforeTheDisksWereFullMakesRoom: a slot that keeps a key also keeps, in its events,
+// TestFullDiskReclaimsEarlierDeletions: a slot that keeps a key also keeps, in its events,
 // the values that have expired or were deleted. Those must not leave full disks with few keys.
-func TestWhatWentBeforeTheDisksWereFullMakesRoom(t *testing.T) {
+func TestFullDiskReclaimsEarlierDeletions(t *testing.T) {
 	for name, tt := range map[string]struct {
 		goes  string
 		disks []int // MB
@@ -125,9 +125,9 @@ func TestWhatWentBeforeTheDisksWereFullMakesRoom(t *testing.T) {
 	}
 }
 
-// TestFullDisksStayAsTheyAre: where there is nothing to free, the search for it does not use up the
+// TestFullDiskKeepsReserveForDeletes: where there is nothing to free, the search for it does not use up the
 // room that is kept for deleting.
-func TestFullDisksStayAsTheyAre(t *testing.T) {
+func TestFullDiskKeepsReserveForDeletes(t *testing.T) {
 	withDisks(t, 1, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*testNode) {
 		defer sweepAll(nodes)()
 		x, value := nodes[0], strings.Repeat("x", 50_000)

@@ -182,9 +182,9 @@ func TestClientList(t *testing.T) {
 	})
 }
 
-// TestEndedClientsCountNoMore: who sees its connection end can come again at once, also where
+// TestClosedClientReleasesItsSlot: who sees its connection end can come again at once, also where
 // there is room for one client only.
-func TestEndedClientsCountNoMore(t *testing.T) {
+func TestClosedClientReleasesItsSlot(t *testing.T) {
 	served(t, func(s *server) { s.limits.clients = 1 }, func(dial func() net.Conn) {
 		for range 300 {
 			c := dial()

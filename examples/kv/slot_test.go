@@ -48,8 +48,8 @@ func TestClockGoesBack(t *testing.T) {
 	}
 }
 
-// TestTimeGoesOn: keys expire although the slot was at a node whose clock is a year ahead.
-func TestTimeGoesOn(t *testing.T) {
+// TestKeysExpireAfterMoveFromFastClock: keys expire although the slot was at a node whose clock is a year ahead.
+func TestKeysExpireAfterMoveFromFastClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		shelf := new(localSlots)
 		s, err := newSlot(slotIDs()[0], shelf)

@@ -230,8 +230,8 @@ func TestSystemScale(t *testing.T) {
 	count(2)
 }
 
-// TestSystemCalledWrongly holds what a person is told.
-func TestSystemCalledWrongly(t *testing.T) {
+// TestSystemUsageErrors holds what a person is told.
+func TestSystemUsageErrors(t *testing.T) {
 	proctest.Skip(t)
 	taken := proctest.Ports(t, 1)[0]
 	l, err := net.Listen("tcp", taken)

@@ -43,10 +43,10 @@ func TestHelp(t *testing.T) {
 	}
 }
 
-func TestWrongCalls(t *testing.T) {
+func TestUsageErrors(t *testing.T) {
 	for line, want := range map[string]string{
 		"":                         "missing command",
-		"failure":                  `no command "failure"`,
+		"failure":                  `unknown command "failure"`,
 		"failover -n 0":            "-n 0",
 		"failover -preset slow":    `-preset "slow"`,
 		"failover -level most":     `level "most"`,

@@ -90,7 +90,7 @@ func TestBytesBothWaysAndEOF(t *testing.T) {
 	})
 }
 
-func TestNobodyListens(t *testing.T) {
+func TestDialWithoutListenerIsRefused(t *testing.T) {
 	n := memnet.New()
 	if _, err := n.Dial(t.Context(), "a:1", "b:1"); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("got %v, want ECONNREFUSED", err)
@@ -247,9 +247,9 @@ func TestKill(t *testing.T) {
 	})
 }
 
-// TestCutHidesTheEndOfThePeer: whoever is behind a cut learns only after it has healed that
+// TestCutHidesPeerCloseUntilHealed: whoever is behind a cut learns only after it has healed that
 // the other end was killed, or has closed.
-func TestCutHidesTheEndOfThePeer(t *testing.T) {
+func TestCutHidesPeerCloseUntilHealed(t *testing.T) {
 	for name, end := range map[string]func(*memnet.Network, net.Conn){
 		"killed": func(n *memnet.Network, _ net.Conn) { n.Kill("b:1") },
 		"closed": func(_ *memnet.Network, b net.Conn) { b.Close() },

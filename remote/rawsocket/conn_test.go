@@ -36,9 +36,9 @@ func (c trying) Read(b []byte) (n int, err error) {
 	return n, err
 }
 
-// TestReadsAsThePlainWay: what a reader says of data, deadlines and ends is what the
+// TestReadMatchesNetConn: what a reader says of data, deadlines and ends is what the
 // connection itself says.
-func TestReadsAsThePlainWay(t *testing.T) {
+func TestReadMatchesNetConn(t *testing.T) {
 	ends := map[string]struct {
 		end  func(near, far *net.TCPConn)
 		want error
@@ -91,9 +91,9 @@ func TestTryReadDoesNotWait(t *testing.T) {
 	}
 }
 
-// TestWritesAsThePlainWay: what a writer says of a socket that takes nothing more is what the
+// TestWriteMatchesNetConn: what a writer says of a socket that takes nothing more is what the
 // connection itself says.
-func TestWritesAsThePlainWay(t *testing.T) {
+func TestWriteMatchesNetConn(t *testing.T) {
 	ends := map[string]struct {
 		end  func(near, far *net.TCPConn)
 		want error
@@ -129,9 +129,9 @@ func TestWritesAsThePlainWay(t *testing.T) {
 	}
 }
 
-// TestWritesStayWhole: those of several goroutines do not mix, whatever their size and however
+// TestConcurrentWritesDoNotInterleave: those of several goroutines do not mix, whatever their size and however
 // slowly the other side reads.
-func TestWritesStayWhole(t *testing.T) {
+func TestConcurrentWritesDoNotInterleave(t *testing.T) {
 	near, far := tcppair.New(t)
 	w := rawsocket.New(near)
 	const writers, size = 4, 100_000

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestPipe: a user's net.Conn may have a descriptor that is no socket.
-func TestPipe(t *testing.T) {
+// TestConnWorksWithNonSocketDescriptor: a user's net.Conn may have a descriptor that is no socket.
+func TestConnWorksWithNonSocketDescriptor(t *testing.T) {
 	r, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)

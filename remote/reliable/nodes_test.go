@@ -116,9 +116,9 @@ func parse(t *testing.T, at *node, text string) actor.Ref[any] {
 	return ref
 }
 
-// TestAcrossNodes: a link that is cut, a consumer's node that dies and comes back,
+// TestDeliverySurvivesPartitionAndNodeRestarts: a link that is cut, a consumer's node that dies and comes back,
 // and a producer's node that does. Each part gets the numbers that follow.
-func TestAcrossNodes(t *testing.T) {
+func TestDeliverySurvivesPartitionAndNodeRestarts(t *testing.T) {
 	bubble(t, func(t *testing.T, n *memnet.Network) {
 		a, b := startNode(t, n, "a:1", 1), startNode(t, n, "b:1", 2)
 		s, queue := new(shelf), reliable.NewMemoryQueue()

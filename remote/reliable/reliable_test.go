@@ -88,7 +88,7 @@ func newPool(k *actortest.Kit, cfg reliable.Config) *reliable.Producer[text] {
 	return p
 }
 
-func TestInOrderAndOnce(t *testing.T) {
+func TestConsumerReceivesInOrderAndOnce(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		b := new(book)
 		p := newProducer(k, actortest.Spawn(k, b.behavior(reliable.ConsumerConfig{Window: 8})), reliable.Config{})
@@ -142,8 +142,8 @@ func TestSendWaitsForRoom(t *testing.T) {
 	})
 }
 
-// TestSendTooLate: who sends with a context that has ended takes no room for ever.
-func TestSendTooLate(t *testing.T) {
+// TestSendWithDoneContextLeaksNoCapacity: who sends with a context that has ended takes no room for ever.
+func TestSendWithDoneContextLeaksNoCapacity(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		b := new(book)
 		p := newProducer(k, actortest.Spawn(k, b.behavior(reliable.ConsumerConfig{})), reliable.Config{Buffer: 3})
@@ -163,8 +163,8 @@ func TestSendTooLate(t *testing.T) {
 	})
 }
 
-// TestFullMailbox: a confirmation that finds the consumer's mailbox full is not lost.
-func TestFullMailbox(t *testing.T) {
+// TestConfirmationSurvivesFullMailbox: a confirmation that finds the consumer's mailbox full is not lost.
+func TestConfirmationSurvivesFullMailbox(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		var held []reliable.Confirmation
 		b := &book{onText: func(c *reliable.Context, _ string) error {
@@ -243,7 +243,7 @@ func TestConsumerComesBack(t *testing.T) {
 	})
 }
 
-func TestConsumerComesLate(t *testing.T) {
+func TestConsumerStartsAfterProducer(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		b := new(book)
 		late, err := actor.ParseRef[any](k.System(), "pando://test@/ledger")
@@ -401,7 +401,7 @@ func TestMalformedLetters(t *testing.T) {
 	})
 }
 
-func TestUndecodable(t *testing.T) {
+func TestConsumerReceivesUndecodableMessage(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		b := new(book)
 		to := actortest.Spawn(k, b.behavior(reliable.ConsumerConfig{}))
@@ -429,7 +429,7 @@ func TestUndecodable(t *testing.T) {
 	})
 }
 
-func TestPoolSharesOut(t *testing.T) {
+func TestPoolDistributesWork(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		p, err := reliable.NewPool[text](k.System(), "jobs", reliable.Config{})
 		if err != nil {
@@ -550,7 +550,7 @@ func TestPoolRestarts(t *testing.T) {
 	})
 }
 
-func TestMisuse(t *testing.T) {
+func TestAPIMisuseIsRejected(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		b := new(book)
 		to := actortest.Spawn(k, b.behavior(reliable.ConsumerConfig{}))
@@ -632,8 +632,8 @@ func TestManyProducers(t *testing.T) {
 	})
 }
 
-// TestSenderGivesUp: of many that wait for room, those that give up leave it to the others.
-func TestSenderGivesUp(t *testing.T) {
+// TestCanceledSendLeavesCapacityToOthers: of many that wait for room, those that give up leave it to the others.
+func TestCanceledSendLeavesCapacityToOthers(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		b := new(book)
 		p := newProducer(k, actortest.Spawn(k, b.behavior(reliable.ConsumerConfig{})), reliable.Config{Buffer: 2})
@@ -671,9 +671,9 @@ func (q oldQueue) Open() (reliable.State, error) {
 	return s, err
 }
 
-// TestClockSetBack: a producer that starts again by an earlier clock is taken for a former one
+// TestProducerRestartsWithEarlierClock: a producer that starts again by an earlier clock is taken for a former one
 // until the consumer can be sure that it is none.
-func TestClockSetBack(t *testing.T) {
+func TestProducerRestartsWithEarlierClock(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		b := new(book)
 		to := actortest.Spawn(k, b.behavior(reliable.ConsumerConfig{}))
@@ -690,8 +690,7 @@ func TestClockSetBack(t *testing.T) {
 	})
 }
 
-// TestFlushesThatGaveUp leave their places to others.
-func TestFlushesThatGaveUp(t *testing.T) {
+func TestCanceledFlushesReleaseTheirSlots(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		p := newPool(k, reliable.Config{})
 		send(k, p, "1")
@@ -761,8 +760,8 @@ func TestPoolForgetsWhatIsConfirmed(t *testing.T) {
 	})
 }
 
-// TestFullPoolTakesItsOwnWorkers: adding one that is in is no error, however many there are.
-func TestFullPoolTakesItsOwnWorkers(t *testing.T) {
+// TestFullPoolAcceptsExistingWorker: adding one that is in is no error, however many there are.
+func TestFullPoolAcceptsExistingWorker(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		p, worker := newPool(k, reliable.Config{}), new(book).behavior(reliable.ConsumerConfig{})
 		var last actor.Ref[any]

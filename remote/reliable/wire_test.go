@@ -12,7 +12,7 @@ import (
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
 
-func TestPackIsAny(t *testing.T) {
+func TestPackMatchesAnyEncoding(t *testing.T) {
 	for name, m := range map[string]proto.Message{
 		"empty":  &wrapperspb.StringValue{},
 		"text":   wrapperspb.String("tea"),

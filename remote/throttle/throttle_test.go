@@ -30,7 +30,7 @@ func logged(t *testing.T, f func(log *slog.Logger)) []string {
 	return strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n")
 }
 
-func TestTheSameLineComesOnceAMinute(t *testing.T) {
+func TestRepeatedLineIsLoggedOncePerMinute(t *testing.T) {
 	got := logged(t, func(log *slog.Logger) {
 		for range 150 {
 			log.Warn("accept failed", "reason", errors.New("too many open files"))
@@ -96,7 +96,7 @@ func TestDifferentLines(t *testing.T) {
 
 // Codes come from other nodes: what is remembered of them is bounded, and so is
 // what they leave in the log.
-func TestManyTopics(t *testing.T) {
+func TestLoggerMemoryIsBoundedWithManyTopics(t *testing.T) {
 	got := logged(t, func(log *slog.Logger) {
 		for i := range 10_000 {
 			log.Warn("refused", "code", i)
@@ -107,8 +107,8 @@ func TestManyTopics(t *testing.T) {
 	}
 }
 
-// TestAfterAFlood: what other nodes have made the log say does not hold back other lines for ever.
-func TestAfterAFlood(t *testing.T) {
+// TestLoggerRecoversAfterFlood: what other nodes have made the log say does not hold back other lines for ever.
+func TestLoggerRecoversAfterFlood(t *testing.T) {
 	got := logged(t, func(log *slog.Logger) {
 		for i := range 10_000 {
 			log.Warn("refused", "code", i)
@@ -144,8 +144,8 @@ func (p pipe) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// TestNobodyReadsTheLog: whoever logs goes on, and the log has it all once it is read.
-func TestNobodyReadsTheLog(t *testing.T) {
+// TestBlockedLogDoesNotBlockCallers: whoever logs goes on, and the log has it all once it is read.
+func TestBlockedLogDoesNotBlockCallers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := make(pipe)
 		log := throttle.Logger(slog.New(slog.NewTextHandler(p, nil)))

@@ -35,8 +35,8 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// TestBomb: a few bytes do not become many.
-func TestBomb(t *testing.T) {
+// TestDecompressEnforcesLimit: a few bytes do not become many.
+func TestDecompressEnforcesLimit(t *testing.T) {
 	c := zstd.New()
 	bomb := c.Compress(nil, make([]byte, 64<<20))
 	for _, limit := range []int{100, 300 << 10, 1 << 30} {

@@ -177,9 +177,9 @@ func TestSRV(t *testing.T) {
 	}
 }
 
-// TestHalfAnswer: a server that fails for one kind of record makes no list of the
+// TestDNSRejectsPartialFailure: a server that fails for one kind of record makes no list of the
 // other kind.
-func TestHalfAnswer(t *testing.T) {
+func TestDNSRejectsPartialFailure(t *testing.T) {
 	z := newZone(t)
 	z.set("pando.test.", host("10.0.0.1"), host("fd00::1"))
 	z.set("six.test.", host("fd00::1"))

@@ -60,8 +60,8 @@ func TestFileIsReadEachTime(t *testing.T) {
 	}
 }
 
-// TestLongFile: of ten thousand contact points the lowest are taken, as from other sources.
-func TestLongFile(t *testing.T) {
+// TestOversizedFileKeepsLowestAddresses: of ten thousand contact points the lowest are taken, as from other sources.
+func TestOversizedFileKeepsLowestAddresses(t *testing.T) {
 	var text strings.Builder
 	for i := range 10_000 {
 		fmt.Fprintf(&text, "node-%05d.example.com:7000\n", i)

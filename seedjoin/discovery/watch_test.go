@@ -189,8 +189,8 @@ func TestSourcePanics(t *testing.T) {
 	}
 }
 
-// TestSameFailureFromAnotherPort is told once.
-func TestSameFailureFromAnotherPort(t *testing.T) {
+// Failures that differ only in the local port count as the same failure.
+func TestWatchLogsRepeatedFailureOnce(t *testing.T) {
 	port := 40000
 	_, failures := watchFor(t, func() ([]string, error) {
 		port++
@@ -201,8 +201,8 @@ func TestSameFailureFromAnotherPort(t *testing.T) {
 	}
 }
 
-// TestLongestPause: the longest Duration is a usual way to say never.
-func TestLongestPause(t *testing.T) {
+// TestWatchAcceptsMaximumInterval: the longest Duration is a usual way to say never.
+func TestWatchAcceptsMaximumInterval(t *testing.T) {
 	for _, every := range []time.Duration{math.MaxInt64, math.MaxInt64/2 + 1} {
 		watched(t, Config{Every: every}, func(s *script, _ func() []string) {
 			time.Sleep(time.Hour)
@@ -213,8 +213,8 @@ func TestLongestPause(t *testing.T) {
 	}
 }
 
-// TestLongestBackoff: doubling does not overflow into no pause, or a negative one.
-func TestLongestBackoff(t *testing.T) {
+// TestWatchBackoffDoesNotOverflow: doubling does not overflow into no pause, or a negative one.
+func TestWatchBackoffDoesNotOverflow(t *testing.T) {
 	w := watcher{cfg: Config{Backoff: math.MaxInt64, Logger: slog.New(slog.DiscardHandler), Failed: func(error) {}}}
 	for i := range 20 {
 		if pause := w.handleError(errors.New("no answer")); pause < maxBackoff/2 {
@@ -284,8 +284,8 @@ func TestMarginBeginsAgainAfterAFailure(t *testing.T) {
 	})
 }
 
-// TestListIsTheCallers: one that is shuffled, say, still becomes stable.
-func TestListIsTheCallers(t *testing.T) {
+// TestWatchToleratesCallerModifyingList: one that is shuffled, say, still becomes stable.
+func TestWatchToleratesCallerModifyingList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()

@@ -33,7 +33,7 @@ func TestLogger(t *testing.T) {
 }
 
 // A sample logs before it leaves, and must leave also if nobody reads that.
-func TestLoggerThatNobodyReads(t *testing.T) {
+func TestBlockedLogDoesNotPreventLeaving(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		reader, writer := io.Pipe()
 		defer time.AfterFunc(time.Minute, func() { reader.Close() }).Stop()

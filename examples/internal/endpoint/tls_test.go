@@ -13,8 +13,8 @@ import (
 	"testing"
 )
 
-// TestKeyIsGone: clients get the former certificate, and the log one line, however many they are.
-func TestKeyIsGone(t *testing.T) {
+// TestMissingKeyKeepsPreviousCertificate: clients get the former certificate, and the log one line, however many they are.
+func TestMissingKeyKeepsPreviousCertificate(t *testing.T) {
 	server := httptest.NewTLSServer(nil) // for its certificate
 	defer server.Close()
 	own := server.TLS.Certificates[0]

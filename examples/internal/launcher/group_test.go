@@ -8,7 +8,7 @@ import (
 )
 
 // Whoever kills a node to see what happens is told how to bring it back.
-func TestWatchTellsHowToStartANodeAgain(t *testing.T) {
+func TestWatchPrintsRestartCommand(t *testing.T) {
 	var children []*Child
 	for range 2 {
 		c, err := Start(os.Args[0], []string{"-test.run=^$", "two words", "-until-eof", "-requirepass=secret"}, "node", func(string) {})

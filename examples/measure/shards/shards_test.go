@@ -10,7 +10,7 @@ import (
 
 // The shows in a small form: what they check, not how fast it is. So nodes wait longer for
 // each other than they do elsewhere: a busy machine is not to lose one of them.
-func TestShows(t *testing.T) {
+func TestScenariosPassTheirChecks(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts nodes on loopback")
 	}

@@ -39,7 +39,7 @@ func TestTypeOf(t *testing.T) {
 	}
 }
 
-func TestAppendIsPackageProtos(t *testing.T) {
+func TestAppendMatchesProtoMarshal(t *testing.T) {
 	for i, m := range messages() {
 		want, err := proto.MarshalOptions{Deterministic: true}.MarshalAppend([]byte("before"), m)
 		got, ok := typeOf(m).Append([]byte("before"), pointer(m))
@@ -104,8 +104,8 @@ func FuzzRead(f *testing.F) {
 	})
 }
 
-// TestReadsAll holds that what package proto writes is read here and not left to it.
-func TestReadsAll(t *testing.T) {
+// TestReadDecodesFlatMessagesWithoutFallback holds that what package proto writes is read here and not left to it.
+func TestReadDecodesFlatMessagesWithoutFallback(t *testing.T) {
 	for _, m := range messages()[:4] {
 		b, err := proto.Marshal(m)
 		if err != nil {

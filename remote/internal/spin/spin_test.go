@@ -56,8 +56,8 @@ func withProcessors(t *testing.T, n int, f func(t *testing.T)) {
 	synctest.Test(t, f)
 }
 
-// TestReadsAsThePlainWay: the same bytes and the same end, whenever they come.
-func TestReadsAsThePlainWay(t *testing.T) {
+// TestPollingReadMatchesBlockingRead: the same bytes and the same end, whenever they come.
+func TestPollingReadMatchesBlockingRead(t *testing.T) {
 	withProcessors(t, 2, func(t *testing.T) {
 		tries := 0
 		for seed := range uint64(200) {
@@ -82,7 +82,7 @@ func TestReadsAsThePlainWay(t *testing.T) {
 	})
 }
 
-func TestSpinsOnlyWhereItPays(t *testing.T) {
+func TestReaderPollsOnlyForQuickMessages(t *testing.T) {
 	const messages, soon, late = 20, limit / 10, 3 * limit
 	for name, test := range map[string]struct {
 		gap        func(i int) time.Duration
@@ -146,8 +146,8 @@ func (l *link) TryRead([]byte) (int, error) {
 	return 1, nil
 }
 
-// TestSlowWakingIsToldFromASlowLink: to a reader that sleeps the two look the same.
-func TestSlowWakingIsToldFromASlowLink(t *testing.T) {
+// TestReaderDistinguishesSlowWakeupFromSlowLink: to a reader that sleeps the two look the same.
+func TestReaderDistinguishesSlowWakeupFromSlowLink(t *testing.T) {
 	withProcessors(t, 2, func(t *testing.T) {
 		l := new(link)
 		r := expecting{New(l)}
@@ -175,8 +175,8 @@ func TestSlowWakingIsToldFromASlowLink(t *testing.T) {
 	})
 }
 
-// TestSlowLinkAmongOthers: a message for which another reader had the right to spin was not quick.
-func TestSlowLinkAmongOthers(t *testing.T) {
+// TestReaderDetectsSlowLinkAmongOtherReaders: a message for which another reader had the right to spin was not quick.
+func TestReaderDetectsSlowLinkAmongOtherReaders(t *testing.T) {
 	withProcessors(t, 2, func(t *testing.T) {
 		defer spinning.Store(false)
 		l := &link{trip: 150 * time.Microsecond}

@@ -22,9 +22,9 @@ func between() (a, b *tunnel.Tunnel) {
 	return tunnel.New(x, x, true, time.Second), tunnel.New(y, y, false, time.Second)
 }
 
-// TestCarriesWhatConnectionsCarry: many connections, opened from both sides and written in
+// TestTunnelMultiplexesConnections: many connections, opened from both sides and written in
 // both directions at once, each bring what a connection of its own would have brought.
-func TestCarriesWhatConnectionsCarry(t *testing.T) {
+func TestTunnelMultiplexesConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := between()
 		defer a.Close()
@@ -76,8 +76,7 @@ func TestCarriesWhatConnectionsCarry(t *testing.T) {
 	})
 }
 
-// TestReaderThatDoesNotRead holds up its own connection and no other.
-func TestReaderThatDoesNotRead(t *testing.T) {
+func TestStalledReaderBlocksOnlyItsConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := between()
 		defer a.Close()
@@ -104,9 +103,9 @@ func TestReaderThatDoesNotRead(t *testing.T) {
 	})
 }
 
-// TestFirstBytesOutOfTurn: of two connections that one side opens at once, the later one may
+// TestConnectionsMayOpenOutOfOrder: of two connections that one side opens at once, the later one may
 // be written first.
-func TestFirstBytesOutOfTurn(t *testing.T) {
+func TestConnectionsMayOpenOutOfOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := between()
 		defer a.Close()
@@ -130,8 +129,8 @@ func TestFirstBytesOutOfTurn(t *testing.T) {
 	})
 }
 
-// TestSilentPeer: when the other side takes nothing, all who write are told so in time.
-func TestSilentPeer(t *testing.T) {
+// TestWritesTimeOutWhenPeerStalls: when the other side takes nothing, all who write are told so in time.
+func TestWritesTimeOutWhenPeerStalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x, y := net.Pipe()
 		defer y.Close()

@@ -106,9 +106,9 @@ func TestGoldenFramesAreRead(t *testing.T) {
 	}
 }
 
-// TestLaterFieldsOfFrames: what reads a frame understands it with a field that a later
+// TestFramesIgnoreUnknownFields: what reads a frame understands it with a field that a later
 // version adds. For batches see TestLaterFieldsAreSkipped.
-func TestLaterFieldsOfFrames(t *testing.T) {
+func TestFramesIgnoreUnknownFields(t *testing.T) {
 	hello := &remotepb.Hello{MinVersion: 1, MaxVersion: 2, Address: "a:1", Uid: 258, Dialled: "b:1", Lane: remotepb.Lane_LANE_CONTROL}
 	welcome := &remotepb.Welcome{Version: 1, Address: "b:1", Uid: 3}
 	fragment := wire.Fragment{Seq: 2, Transfer: 1, Size: 3, Data: []byte{1, 2, 3}}

@@ -26,7 +26,7 @@ func TestGoldenProof(t *testing.T) {
 	}
 }
 
-func TestProofsOfWrongForm(t *testing.T) {
+func TestMalformedProofsAreRejected(t *testing.T) {
 	short := []byte{1, 2, 3}
 	if _, err := wire.ParseChallenge(wire.KindChallenge, frame(t, wire.KindChallenge, &remotepb.Challenge{Nonce: short})[wire.HeadLen:]); err == nil {
 		t.Error("a challenge with a short nonce was taken")

@@ -56,9 +56,9 @@ func TestHeadCacheMisses(t *testing.T) {
 	}
 }
 
-// TestEnvelopesInARow: those that differ in the payload only share a head, but for
+// TestConsecutiveEnvelopesShareHead: those that differ in the payload only share a head, but for
 // headers, which are a map of each message's own.
-func TestEnvelopesInARow(t *testing.T) {
+func TestConsecutiveEnvelopesShareHead(t *testing.T) {
 	payload := func(to, text string, headers map[string]string) wire.Outgoing {
 		return wire.Outgoing{To: wire.Text{S: to}, Type: wire.Text{S: "t"}, Payload: []byte(text), Headers: headers}
 	}

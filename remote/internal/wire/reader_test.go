@@ -31,9 +31,9 @@ func (d *drips) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// TestReaderLongAmongMany: a frame that does not fit into one piece may come in the
+// TestReaderHandlesLargeFrameAmongSmallOnes: a frame that does not fit into one piece may come in the
 // middle of much else.
-func TestReaderLongAmongMany(t *testing.T) {
+func TestReaderHandlesLargeFrameAmongSmallOnes(t *testing.T) {
 	frame := func(n int) []byte {
 		b := wire.BeginBatch(nil)
 		b = wire.AppendEnvelope(b, &wire.Outgoing{To: wire.Text{S: "a"}, Type: wire.Text{S: "b"}, Payload: make([]byte, n)})
@@ -59,9 +59,9 @@ func TestReaderLongAmongMany(t *testing.T) {
 	}
 }
 
-// TestReaderGoesOn: an error that passes costs nothing of what has come, be it in
+// TestReaderResumesAfterTemporaryError: an error that passes costs nothing of what has come, be it in
 // the head, a short body or one that does not fit into the buffer.
-func TestReaderGoesOn(t *testing.T) {
+func TestReaderResumesAfterTemporaryError(t *testing.T) {
 	var stream []byte
 	var want [][]byte
 	for _, n := range []int{0, 1, 7, 5000, 128<<10 - 5, 128 << 10, 300 << 10, 3} {

@@ -133,7 +133,7 @@ func TestReaderRefuses(t *testing.T) {
 	}
 }
 
-func TestLongLengthCostsNothing(t *testing.T) {
+func TestReaderDoesNotPreallocateDeclaredLength(t *testing.T) {
 	head := []byte{0x3f, 0xff, 0xff, 0xff, byte(wire.KindControl)}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)

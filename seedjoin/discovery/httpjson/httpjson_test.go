@@ -52,7 +52,7 @@ func TestDiscover(t *testing.T) {
 	}
 }
 
-func TestUnusable(t *testing.T) {
+func TestDiscoverFailsWithUnusableSource(t *testing.T) {
 	if _, err := (Source{URL: "::"}).Discover(t.Context()); !errors.Is(err, discovery.ErrConfig) {
 		t.Errorf("got %v, want %v", err, discovery.ErrConfig)
 	}

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// TestNoConnectionStays: looks that time out on a slow API server leave no connection
+// TestTimedOutLookupLeaksNoConnection: looks that time out on a slow API server leave no connection
 // behind, and so no goroutine.
-func TestNoConnectionStays(t *testing.T) {
+func TestTimedOutLookupLeaksNoConnection(t *testing.T) {
 	s := newAPI(t)
 	s.hangs = true
 	for range 5 {

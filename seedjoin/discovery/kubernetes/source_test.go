@@ -267,7 +267,7 @@ func TestDiscoverFails(t *testing.T) {
 
 // Whoever starts a program outside of a pod is told so, and what to do, not which file of
 // Kubernetes is missing.
-func TestOutsideOfAPod(t *testing.T) {
+func TestDiscoverOutsidePodExplainsError(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "")
 	s := newAPI(t)
 	src := s.source()

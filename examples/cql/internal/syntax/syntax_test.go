@@ -48,7 +48,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
-func TestMistakesAndWhatIsNotOffered(t *testing.T) {
+func TestParseRejectsInvalidAndUnsupportedStatements(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                            "line 1:0 found the end where a statement was expected",
 		"SELEKT 1":                    "line 1:0 no viable alternative at input 'selekt'",

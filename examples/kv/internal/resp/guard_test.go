@@ -62,8 +62,8 @@ func TestGuard(t *testing.T) {
 	}
 }
 
-// TestNumberWithoutEnd: zeros, which never make a number too large, count as bytes of the command.
-func TestNumberWithoutEnd(t *testing.T) {
+// TestGuardLimitsLeadingZeros: zeros, which never make a number too large, count as bytes of the command.
+func TestGuardLimitsLeadingZeros(t *testing.T) {
 	for _, head := range []string{"*", "*1\r\n$"} {
 		conn := &fakeConn{r: strings.NewReader(head + strings.Repeat("0", 100_000))}
 		if _, err := io.Copy(io.Discard, resp.NewGuard(conn, 1000)); !errors.Is(err, resp.ErrCommand) {
@@ -72,8 +72,8 @@ func TestNumberWithoutEnd(t *testing.T) {
 	}
 }
 
-// TestNoWords: a command without words is nothing to the parser, however it comes.
-func TestNoWords(t *testing.T) {
+// TestEmptyCommandIsIgnored: a command without words is nothing to the parser, however it comes.
+func TestEmptyCommandIsIgnored(t *testing.T) {
 	const input = "*0\r\n*1\r\n$4\r\nPING\r\n*-12\r\n*0\r\nPING\r\n"
 	for name, r := range map[string]io.Reader{
 		"at once": strings.NewReader(input), "in bytes": iotest.OneByteReader(strings.NewReader(input)),

@@ -53,8 +53,8 @@ func TestReaderKeepsPipelines(t *testing.T) {
 	}
 }
 
-// TestReaderTellsOfNonsense after it has returned what came before.
-func TestReaderTellsOfNonsense(t *testing.T) {
+// The reader first returns the commands that precede the malformed input.
+func TestReaderReportsMalformedInput(t *testing.T) {
 	got, err := read(strings.NewReader("PING\r\n*1\r\nnonsense\r\n"))
 	if len(got) != 1 || !errors.As(err, new(resp.SyntaxError)) {
 		t.Errorf("got %q, %v", got, err)

@@ -13,9 +13,9 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/store"
 )
 
-// TestOneReply: whatever a command is given, and whatever its keys hold, it has one
+// TestEveryCommandRepliesOnce: whatever a command is given, and whatever its keys hold, it has one
 // reply, and an error changes nothing.
-func TestOneReply(t *testing.T) {
+func TestEveryCommandRepliesOnce(t *testing.T) {
 	list := store.Commands()
 	slices.SortFunc(list, func(a, b *store.Command) int { return strings.Compare(a.Name, b.Name) })
 	for seed := range uint64(400) {

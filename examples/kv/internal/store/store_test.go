@@ -290,9 +290,9 @@ func state(t *testing.T, s *store.Store) string {
 	return strings.Join(lines, "\n")
 }
 
-// TestChanges sees that a replica that repeats the changes has the same keys, and
+// TestReplayedChangesReproduceState sees that a replica that repeats the changes has the same keys, and
 // so has one that begins with a snapshot in the middle.
-func TestChanges(t *testing.T) {
+func TestReplayedChangesReproduceState(t *testing.T) {
 	for seed := range uint64(300) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		primary, replica, late := store.New(seed), store.New(seed+1), store.New(seed+2)

@@ -9,9 +9,8 @@ import (
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
 
-// TestManyWorkersGoAtOnce, as with their node: the backlog is not copied for each of them, and
-// what they had still goes first.
-func TestManyWorkersGoAtOnce(t *testing.T) {
+// This happens when their node is removed. Their unconfirmed messages are still sent first.
+func TestPoolRemovesManyWorkersWithoutCopyingBacklog(t *testing.T) {
 	const workers, messages = 200, 20_000
 	now := time.Unix(0, 0)
 	p := NewPool("p", 1, 1, Timing{Resend: time.Second, ResendMax: time.Second})

@@ -7,9 +7,9 @@ import (
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
 
-// TestSingleGoesOn: the consumer may acknowledge at once what the former incarnation of the
+// TestSingleAcceptsAckForPreviousIncarnation: the consumer may acknowledge at once what the former incarnation of the
 // producer has sent it.
-func TestSingleGoesOn(t *testing.T) {
+func TestSingleAcceptsAckForPreviousIncarnation(t *testing.T) {
 	now := time.Unix(0, 0)
 	p := NewSingle("p", "w", 1, 2, 5, Timing{Resend: time.Second, ResendMax: time.Second})
 	for range 3 {
