@@ -154,6 +154,16 @@ func TestLibrariesStayLight(t *testing.T) {
 	}
 }
 
+// The entity runtime reaches storage only through its Backend interface.
+func TestEntityRuntimeReachesNoStorage(t *testing.T) {
+	runtime := load(t)[Module+"/clusterd/sharding/durable/internal/entities"]
+	for _, ban := range []string{"go.etcd.io", "github.com/cockroachdb", Module + "/clusterd/store"} {
+		if imp := firstWithin(runtime.Deps, ban); imp != "" {
+			t.Errorf("%s reaches %s", runtime.dir(), imp)
+		}
+	}
+}
+
 func TestOnlyTestsLinkTestCode(t *testing.T) {
 	bans := SupportBans()
 	for _, l := range Layers() {

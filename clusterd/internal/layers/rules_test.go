@@ -86,6 +86,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/sharding/internal/nocopy", Pure: true},
 		{Dir: "clusterd/sharding/internal/multiraft", Imports: []string{"clusterd/internal/pqueue", "clusterd/sharding/internal/groupspb", "clusterd/sharding/internal/nocopy"}, Pure: true},
 		{Dir: "clusterd/sharding", Imports: []string{"actor", "mailbox", "clusterd", "clusterd/slots", "clusterd/engine", "remote/throttle"}},
+		{Dir: "clusterd/sharding/durable/internal/planner", Imports: []string{"clusterd/engine/member", "clusterd/slots", "clusterd/sharding/internal/multiraft"}, Pure: true},
 		{Dir: "clusterd/sharding/durable/durabletest", Imports: []string{"actor", "clusterd/sharding/durable"}, Support: true},
 		{Dir: "clusterd/ring", Imports: []string{"clusterd", "seedjoin"}},
 		{Dir: "clusterd/ring/wide"},

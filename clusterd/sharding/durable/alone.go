@@ -1,170 +1,71 @@
 package durable
 
 import (
-	"fmt"
-	"math"
 	"slices"
-	"sync"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/shardstate"
 )
 
-// Alone runs durable entities in an actor system without a cluster and without a disk: for
-// tests, see package durabletest. All else is as on a node: states, answers, timers, and
-// what entities send each other.
-type Alone struct {
-	svc  *service
-	home *home
-	run  uint64
-
-	mu   sync.Mutex
-	sent []Sent
-}
+// Alone runs durable entities in an actor system without a cluster or a disk. It is for tests; see
+// package durabletest. States, replies, timers and sends behave as they do on a node.
+type Alone struct{ backend *entities.Alone }
 
 // Sent is a message of [Context.Send].
 type Sent struct {
-	Kind, ID string // of the receiver; without a kind it is no durable entity, and ID the text of its ref
+	// Kind and ID name the receiver. If it is not a durable entity, Kind is empty and ID is the text
+	// of its ref.
+	Kind, ID string
 	Message  proto.Message
 }
 
-// loneNode is a node that has no others.
-type loneNode struct {
-	node
-	sys *actor.System
-}
-
-func (l loneNode) System() *actor.System { return l.sys }
-func (loneNode) Timing() engine.Timing   { return engine.Timing{} }
-func (loneNode) MayAct() bool            { return true }
-func (loneNode) Poke(string)             {}
-
-// RunAlone runs entities of the given kinds, starting with no stored state. Refs of the system
-// reach them; they end with it.
+// RunAlone runs entities of the given kinds, starting with no stored state. Refs of sys reach them,
+// and they stop when sys is closed.
 func RunAlone(sys *actor.System, kinds ...AnyKind) (*Alone, error) {
-	return runAlone(sys, Config{Shards: 1}, kinds...)
-}
-
-func runAlone(sys *actor.System, cfg Config, kinds ...AnyKind) (*Alone, error) {
 	byName, err := kindsOf(kinds)
 	if err != nil {
 		return nil, err
 	}
-	svc, err := newService(loneNode{sys: sys}, cfg.withDefaults(), byName, false)
+	backend, err := entities.RunAlone(Config{}.withDefaults().forRuntime(sys, byName))
 	if err != nil {
 		return nil, err
 	}
-	svc.shell.ends[0].Store(math.MaxInt64)
-	svc.shell.protocol.Store(storesTimers)
-	a := &Alone{svc: svc}
-	svc.shell.alone = a.apply
-	if a.home, err = newHome(svc, 0); err != nil {
-		return nil, err
+	return &Alone{backend}, nil
+}
+
+// Sent returns the messages that the entities have sent so far, in order.
+func (a *Alone) Sent() (all []Sent) {
+	for _, s := range a.backend.Sent() {
+		all = append(all, Sent(s))
 	}
-	a.begin(newReplica(0, svc.shell.span()))
-	return a, nil
+	return all
 }
 
-// begin starts a run with a state.
-func (a *Alone) begin(rep *replica) {
-	a.run++
-	a.svc.shell.locals[0].replica.Store(rep)
-	run := a.run
-	a.home.notify(func(n *updates) {
-		n.runChanges, n.progress = append(n.runChanges, runChange{run: run, rep: rep}), progress{}
-	})
-	a.svc.groups.SetPrimary(0, member.Node{Address: a.svc.address, UID: a.svc.sys.UID()}, run, a.home)
-}
+// Stop discards all behaviors. Messages then wait for [Alone.Restart].
+func (a *Alone) Stop() { a.backend.Stop() }
 
-// apply is what a log, its replicas and their disks do on a node.
-func (a *Alone) apply(p proposal) {
-	rep := a.svc.shell.replica(0)
-	if !rep.commit(p.cmd) {
-		return // of a run that has ended
-	}
-	a.recordSends(p.cmd)
-	seq := p.cmd.GetSeq()
-	done := progress{seq, seq, seq, seq}
-	a.home.notify(func(n *updates) { n.progress = done })
-}
+// Restart discards all behaviors and continues from the stored state, as after a crash of all nodes.
+// Waiting messages are handled afterwards.
+func (a *Alone) Restart() error { return a.backend.Restart() }
 
-// isPortable reports whether nodes can send each other an answer.
-func isPortable(answer any) bool {
-	switch m := answer.(type) {
-	case proto.Message:
-		_, err := proto.Marshal(m)
-		return err == nil
-	case []byte, string:
-		return true
-	}
-	return false
-}
+// RetryStarts immediately retries the always-running entities that failed to start.
+func (a *Alone) RetryStarts() { a.backend.RetryStarts() }
 
-// recordSends keeps what a command sends.
-func (a *Alone) recordSends(cmd *durablepb.Command) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, ch := range cmd.GetChanges() {
-		for _, s := range ch.GetSends() {
-			if m, err := decode(event{s.GetType(), s.GetData()}); err == nil {
-				sent := Sent{s.GetKind(), s.GetId(), m}
-				if sent.Kind == "" {
-					sent.ID = withCluster(sent.ID, a.svc.sys.Name())
-				}
-				a.sent = append(a.sent, sent)
-			}
-		}
-	}
-}
-
-// Sent returns what entities have sent each other so far, in order.
-func (a *Alone) Sent() []Sent {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return slices.Clone(a.sent)
-}
-
-// Stop ends all behaviors. Messages wait for [Alone.Restart].
-func (a *Alone) Stop() {
-	a.svc.groups.SetPrimary(0, member.Node{}, a.run, nil)
-	a.home.notify(func(n *updates) { n.runChanges = append(n.runChanges, runChange{last: n.progress}) })
-}
-
-// Restart ends all behaviors and goes on with what is stored, as after a crash of all
-// nodes. Messages that wait are handled afterwards.
-func (a *Alone) Restart() error {
-	rep := newReplica(0, a.svc.shell.span())
-	if err := rep.restore(marshal(a.svc.shell.replica(0).freeze().message())); err != nil {
-		return fmt.Errorf("durable: restart: %w", err)
-	}
-	a.Stop()
-	a.begin(rep)
-	return nil
-}
-
-// RetryStarts ends the pause of entities that always run and could not start.
-func (a *Alone) RetryStarts() { a.home.self.Tell(retryStarts{}) }
-
-// State reads the state of a [Stateful]; false if it has neither a state nor a timer.
+// State unmarshals the stored state of a [Stateful]. It reports whether the entity has a state or a timer.
 func (a *Alone) State(kind, id string, into proto.Message) (bool, error) {
-	rec := a.svc.shell.replica(0).get(key{kind, id})
-	if rec == nil {
-		return false, nil
-	}
-	return true, rec.read(into)
+	return peek(a.backend.State(0), kind, id, into)
 }
 
-// Timers returns when the timers of an entity are due, by name.
+// Timers returns the due times of an entity's timers, by name.
 func (a *Alone) Timers(kind, id string) map[string]time.Time {
 	due := map[string]time.Time{}
-	if rec := a.svc.shell.replica(0).get(key{kind, id}); rec != nil {
-		for _, t := range slices.Backward(rec.timers) { // a due timer hides its successor
-			due[t.publicName()] = time.Unix(0, t.due)
+	if rec := a.backend.State(0).Get(shardstate.Key{Kind: kind, ID: id}); rec != nil {
+		for _, t := range slices.Backward(rec.Timers) { // a due timer hides its successor
+			due[t.PublicName()] = time.Unix(0, t.Due)
 		}
 	}
 	return due

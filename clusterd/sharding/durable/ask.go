@@ -5,40 +5,40 @@ import (
 	"fmt"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
 )
 
-// Ask is actor.Ask whose errors tell what became of the message: the behavior's
-// own *actor.Failure; *actor.AnswerTypeError; or one that matches [ErrNotDone] or
+// Ask is like actor.Ask, but its error says what happened to the message. It is the behavior's own
+// *actor.Failure, a *actor.AnswerTypeError, or an error that matches [ErrNotDone] or
 // [ErrUnknownOutcome].
 func Ask[R any](ctx context.Context, e actor.Envelope) (R, error) {
-	over := ctx.Err() != nil
+	expired := ctx.Err() != nil
 	answer, err := actor.Ask[R](ctx, e)
-	return answer, outcomeOf(err, over)
+	return answer, outcomeOf(err, expired)
 }
 
-// outcomeOf is outcome for an ask whose context was over before it began: nothing is sent
-// then.
-func outcomeOf(err error, over bool) error {
-	if over {
+// outcomeOf classifies the error of an ask. If its context had already expired, nothing was sent.
+func outcomeOf(err error, expired bool) error {
+	if expired {
 		return fmt.Errorf("%w: %w", ErrNotDone, err)
 	}
-	return outcome(err)
+	return entities.Outcome(err)
 }
 
-// AskFuture is [Ask] that returns at once; see [actor.AskFuture].
+// AskFuture is like [Ask], but returns immediately. See [actor.AskFuture].
 func AskFuture[R any](ctx context.Context, e actor.Envelope) Future[R] {
-	over := ctx.Err() != nil
-	return Future[R]{actor.AskFuture[R](ctx, e), over}
+	expired := ctx.Err() != nil
+	return Future[R]{actor.AskFuture[R](ctx, e), expired}
 }
 
 // Future is the pending result of [AskFuture].
 type Future[R any] struct {
-	of   *actor.Future[R]
-	over bool // the context, before it was asked
+	of      *actor.Future[R]
+	expired bool // the context was done before the ask began
 }
 
-// Result waits for what [Ask] would have returned.
+// Result waits for the reply and returns it as [Ask] does.
 func (f Future[R]) Result() (R, error) {
 	answer, err := f.of.Result()
-	return answer, outcomeOf(err, f.over)
+	return answer, outcomeOf(err, f.expired)
 }

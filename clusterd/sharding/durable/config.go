@@ -5,47 +5,46 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
-// Config is what all kinds of a node have in common. The zero value is good for
-// three nodes or more that keep their data in memory. Shards and Replicas must be
-// the same on all nodes; the first nodes' Shards is kept for ever.
+// Config holds the settings that all durable kinds of a node share. The zero value suits three or
+// more nodes that keep their data in memory only. Shards and Replicas must be the same on all nodes.
 type Config struct {
-	// Store keeps what this node has of the shards; boltstore.Open makes one in a
-	// directory. It is closed when the node has ended; if Start fails, it is the
-	// caller's. Nil: in memory, so that a restarted node
-	// is a new, empty one.
+	// Store holds this node's replicas; see package store for the implementations. The node closes
+	// it when it stops. If Start fails, the caller must close it. Nil: in memory, so a restarted node
+	// is empty.
 	Store store.Store
-	// Standby: this node keeps replicas and votes, and is never a primary: for
-	// instance since it is far from the others. Each shard gets at least one replica
-	// on another node; if that is lost, the shard has no primary until it is rebuilt (see
-	// Rebuild). All members see it, as key "durable.standby" of the node's metadata.
+	// Standby makes this node store replicas and vote, but never become a primary, for example
+	// because it is far from the others. Each shard gets at least one replica on another node. If that
+	// one is lost, the shard has no primary until it is rebuilt (see Rebuild). Other members see the
+	// setting as the key "durable.standby" in the node's metadata.
 	Standby bool
-	// Shards is the number of ranges into which the 16384 slots are divided, a power of two. It cannot
-	// be changed later. Zero: 256.
+	// Shards is the number of ranges into which the 16384 slots are divided. It must be a power of two
+	// and cannot be changed later. Zero: 256.
 	Shards int
-	// Replicas is how many nodes keep each shard, if there are so many. Zero: 3.
+	// Replicas is the replication factor: the number of nodes that store each shard, if the cluster
+	// has that many. Zero: 3.
 	Replicas int
-	// Expect is how many hosts must be Up before an empty store is bootstrapped. Zero: Replicas.
-	// Expect or more nodes with empty stores bootstrap a second, empty store if no node with the data
-	// is among them.
+	// Expect is the number of hosts that must be Up before an empty store is bootstrapped. That many
+	// nodes with empty stores bootstrap a second, empty store if no node with the data is among them.
+	// Zero: Replicas.
 	Expect int
-	// Rebuild is how long a host that is gone keeps its replicas before others get
-	// them, if there are others. Zero: 15 s.
+	// Rebuild is how long a missing host keeps its replicas before they are rebuilt on other hosts.
+	// Zero: 15 s.
 	Rebuild time.Duration
-	// Idle is how long an entity may go without a message before it is passivated; its state stays.
+	// Idle is how long an entity may go without a message before it is passivated. Its state is kept.
 	// Zero: 2 minutes.
 	Idle time.Duration
-	// MaxLive is how many entities of one shard may keep their behaviors in
-	// memory; beyond it those that were used least recently leave. Zero: 4096.
+	// MaxLive is the number of entities per shard that may keep their behaviors in memory. Beyond it,
+	// the least recently used ones are passivated. Zero: 4096.
 	MaxLive int
-	// MaxWait is how long a message waits for a primary before ErrNoPrimary.
-	// Zero: 10 s.
+	// MaxWait is how long a message waits for a primary before it fails with ErrNoPrimary. Zero: 10 s.
 	MaxWait time.Duration
-
-	without rules
 }
 
 // volatileStore is the store of a node that was given none.
@@ -99,4 +98,11 @@ func (c *Config) validate() error {
 		fault("MaxLive, Rebuild, Idle and MaxWait must not be negative")
 	}
 	return errors.Join(faults...)
+}
+
+func (c Config) forRuntime(sys *actor.System, kinds map[string]*entities.Kind) entities.Config {
+	return entities.Config{
+		System: sys, Log: throttle.Logger(sys.Log()), Kinds: kinds,
+		Shards: c.Shards, MaxLive: c.MaxLive, Idle: c.Idle, MaxWait: c.MaxWait,
+	}
 }

@@ -2,180 +2,134 @@ package durable
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"log/slog"
-
-	pa "github.com/asynkron/protoactor-go/actor"
-	"go.opentelemetry.io/otel/trace"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
 )
 
-// Context is what a behavior has while it handles a message. It is valid during
-// that call only.
+// Context gives a behavior access to its entity while it handles one message. It is valid only
+// during that call.
 //
-// Whatever leaves the entity through it, answers, failures and [Context.Then], is
-// held until the message's changes have reached their [Level], and everything
-// that the entity held before has left. If the primary is lost before that, it
-// never leaves, and the asker gets ErrUnknownOutcome.
-type Context struct {
-	home         *home
-	entity       *entity
-	from         *pa.PID // the asker, nil for nobody or once answered
-	level        Level
-	out          []output
-	events       []*durablepb.Event
-	parts        parts  // what is left of a snapshot after this message
-	frame        []byte // of a large state, see encodeState
-	diskFull     bool   // the disks are full
-	unchanged    bool   // said to be unchanged
-	deleted      bool
-	persisted    bool               // Persist was called, successfully or not
-	refused      bool               // the handler returned an error, or was never called
-	timers       []*durablepb.Timer // set or cancelled
-	sends        []*durablepb.Send
-	taken        *durablepb.Taken // set if the message is a send of another entity
-	fault        error            // which undoes the message, whatever the behavior returns
-	askedForRoom bool             // the behavior has called CheckSpace, and decides by itself
-	trace        context.Context  // of the message; nil if it is of no trace
+// Replies, failures and the callbacks of [Context.Then] are held back until the message's changes have
+// reached their [Level] and the entity's earlier outputs have been released. If the primary fails
+// before that, they are discarded and the caller receives [ErrUnknownOutcome].
+type Context entities.Context
 
-	timerDelta int // by how many this message changes the entity's timers
+func (c *Context) turn() *entities.Context { return (*entities.Context)(c) }
+
+// ID returns the entity's id.
+func (c *Context) ID() string { return c.turn().ID() }
+
+// Kind returns the name of the entity's kind.
+func (c *Context) Kind() string { return c.turn().Kind() }
+
+// System returns the node's actor system.
+func (c *Context) System() *actor.System { return c.turn().System() }
+
+// Log returns the node's logger.
+func (c *Context) Log() *slog.Logger { return c.turn().Log() }
+
+// Context returns a context that is cancelled when this node stops being the primary of the entity's
+// shard. If the handler returns after that, its changes are discarded whatever it returns, and the
+// next primary handles the message.
+func (c *Context) Context() context.Context { return c.turn().Context() }
+
+// Trace returns [Context.Context] with the span of the current message, for calls that continue its
+// trace. It adds nothing if the message is not traced.
+func (c *Context) Trace() context.Context { return c.turn().Trace() }
+
+// Reply sends a reply to the caller. Only the first reply counts, and it is dropped if the message was
+// not an ask.
+//
+// If the behavior is [Stateful], a protobuf reply is copied when Receive returns, so it may be the
+// state or a part of it. Any other reply is not copied and must not be modified afterwards. A caller
+// on another node can receive a protobuf message, a string, a []byte, or a type that has a codec such
+// as remote.JSON.
+func (c *Context) Reply(answer any) { c.turn().Reply(answer) }
+
+// Fail replies with err as a *actor.Failure and keeps the message's changes. To discard them, return
+// the error instead. If there are changes, the failure never matches [ErrNotDone].
+func (c *Context) Fail(err error) { c.turn().Fail(err) }
+
+// Then calls f once the entity's changes so far have reached their level, for example to notify other
+// actors. f runs on another goroutine. It must not block or access the behavior. If the primary fails
+// first, f is never called.
+func (c *Context) Then(f func()) { c.turn().Then(f) }
+
+// Level overrides the kind's level for this message.
+func (c *Context) Level(l Level) { c.turn().Level(entities.Level(l)) }
+
+// Unchanged declares that this message changes nothing, which saves encoding and comparing the state
+// of a [Stateful]. A change that is made anyway is stored with the next message that does not call
+// Unchanged, or is lost.
+func (c *Context) Unchanged() { c.turn().Unchanged() }
+
+// Delete removes the entity's state and timers, and discards this message's other changes to them.
+// The next message is handled by a new behavior.
+func (c *Context) Delete() { c.turn().Delete() }
+
+// CheckSpace returns [ErrDiskFull] if the shard's disks are full, and nil otherwise. Normally a
+// message that grows the state is then refused with that error. After this call the behavior decides
+// instead: its changes are stored, so they should be deletions or of bounded size.
+func (c *Context) CheckSpace() error { return c.turn().CheckSpace() }
+
+// Persist applies an event to a [Sourced] and stores it. It returns any error of Apply. If Receive
+// returns that error, all changes of the message are discarded.
+func (c *Context) Persist(ev proto.Message) error { return c.turn().Persist(ev) }
+
+// After is like [Context.At], for the time d from now.
+func (c *Context) After(d time.Duration, name string, msg proto.Message) error {
+	return c.At(time.Now().Add(d), name, msg)
 }
 
-// output is an answer, a failure or a callback that waits for its message's level.
-type output struct {
-	to        *pa.PID // an asker
-	answer    any     // for to
-	fail      error   // for to, in place of answer
-	then      func()
-	by        *entity    // that called Context.Then
-	writeSpan trace.Span // if set, the output only ends this span
+// At sets a durable timer: the entity receives msg, a message of its kind, at time t by its
+// primary's clock. The timer is stored atomically with this message's changes and survives its node.
+// If it becomes due while the shard has no primary, it fires as soon as there is one.
+//
+// The timer's handler runs at least once. The timer is removed atomically with the handler's changes,
+// so these apply once. If the handler fails, the error is logged, its changes are discarded, and the
+// timer is removed unless the kind sets RetryTimers. A timer that is due when a message for its entity
+// arrives gets one attempt before that message.
+//
+// An entity has one timer per name, and a new one replaces the old one. In [Starter.Started], At does
+// not replace a timer that is due. That timer fires first, and the new one then takes its place; if the
+// new one is due as well, only the old one fires. To discard a due timer, call [Context.Cancel] first.
+//
+// At returns [ErrNotFinalized] before the cluster is finalized, and an error if msg cannot be stored.
+// It returns [ErrFull] if the entity has 1000 timers or its shard has a million, and the current
+// message then fails.
+func (c *Context) At(t time.Time, name string, msg proto.Message) error {
+	return c.turn().At(t, name, msg)
 }
 
-// ID is the entity's id.
-func (c *Context) ID() string { return c.entity.key.id }
+// Cancel removes the named timer, if it exists.
+func (c *Context) Cancel(name string) { c.turn().Cancel(name) }
 
-// Kind is the name of the entity's kind.
-func (c *Context) Kind() string { return c.entity.key.kind }
-
-// System is the node's actor system.
-func (c *Context) System() *actor.System { return c.home.svc.sys }
-
-// Log is the node's logger.
-func (c *Context) Log() *slog.Logger { return c.home.svc.sys.Log() }
-
-// Context ends when this node is no longer the primary of the entity's shard. A message whose
-// handler returns after that is undone, whatever it returns: the next primary handles it.
-func (c *Context) Context() context.Context { return c.home.ctx }
-
-// Reply answers the asker. The first answer wins. Without an asker it is dropped. A protobuf
-// message of a [Stateful] is copied when Receive returns, so it may be the state or a part of it.
-// Any other answer is not copied, and must not change any more. A caller on another node can receive a
-// protobuf message, a string, a []byte, or a type that has a codec such as remote.JSON.
-func (c *Context) Reply(answer any) {
-	if c.from != nil {
-		c.out = append(c.out, output{to: c.from, answer: answer})
-		c.from = nil
-	}
-}
-
-// copyAnswers takes answers out of the state, which changes while they wait to leave. Those
-// of a [Sourced], whose states are large, are not copied.
-func (c *Context) copyAnswers() {
-	if _, ok := c.entity.behavior.(Stateful); !ok {
-		return
-	}
-	for i := range c.out {
-		if m, ok := c.out[i].answer.(proto.Message); ok {
-			c.out[i].answer = proto.Clone(m)
-		}
-	}
-}
-
-// Fail answers with err as a *actor.Failure. The message's changes stay; to undo
-// them, return the error. If there are any, the answer does not match [ErrNotDone],
-// whatever err is.
-func (c *Context) Fail(err error) {
-	if c.from != nil {
-		c.out = append(c.out, output{to: c.from, fail: probeError(err)})
-		c.from = nil
-	}
-}
-
-// probeError reads a behavior's error and returns it. A nil pointer in it thus panics here and fails
-// one message, not later in the home of the whole shard.
-func probeError(err error) error {
-	if err != nil {
-		_ = failure(err)
-	}
-	return err
-}
-
-// maskNotDone keeps the failures of a message that has changed the state from matching ErrNotDone,
-// which would invite a retry.
-func (c *Context) maskNotDone() {
-	for i, o := range c.out {
-		if errors.Is(o.fail, ErrNotDone) {
-			c.out[i].fail = &actor.Failure{Text: "the change is stored, and the behavior failed with: " + o.fail.Error()}
-		}
-	}
-}
-
-// Then calls f when everything so far has reached its level: to tell others, for
-// instance. f runs on some goroutine of the node, must not block and must not
-// touch the behavior. If the primary is lost before that, f is never called.
-func (c *Context) Then(f func()) {
-	if f != nil {
-		c.out = append(c.out, output{then: f, by: c.entity})
-	}
-}
-
-// Level sets the level of this message, in place of its kind's.
-func (c *Context) Level(l Level) { c.level = min(l, All) }
-
-// Unchanged declares that this message changes nothing, which skips comparing the state of a
-// [Stateful]. A change made anyway is stored with the next message that does not call Unchanged, or
-// is lost.
-func (c *Context) Unchanged() { c.unchanged = true }
-
-// Delete removes the entity's state. The next message finds a fresh behavior.
-// What else this message did to the state has no effect.
-func (c *Context) Delete() { c.deleted = true }
-
-// CheckSpace returns ErrDiskFull if the disks of the shard have no room for more, else nil. A
-// message that makes the state larger is then refused with that error. After this call the behavior
-// decides instead: the message's changes are stored, so they should be deletions or of bounded
-// size.
-func (c *Context) CheckSpace() error {
-	c.askedForRoom = true
-	if c.home.svc.shell.isFull(c.home.shard) {
-		return ErrDiskFull
-	}
-	return nil
-}
-
-// Persist applies an event to a [Sourced] and stores it. An error of Apply undoes
-// the whole message if Receive returns it.
-func (c *Context) Persist(ev proto.Message) error {
-	c.persisted = true
-	s, ok := c.entity.behavior.(Sourced)
-	if !ok {
-		return fmt.Errorf("durable: %T is not Sourced", c.entity.behavior)
-	}
-	if ev == nil {
-		return errors.New("durable: no event")
-	}
-	data, err := proto.Marshal(ev)
-	if err != nil {
-		return fmt.Errorf("durable: event: %w", err)
-	}
-	if err := s.Apply(ev); err != nil {
-		return err
-	}
-	c.events = append(c.events, &durablepb.Event{Type: string(proto.MessageName(ev)), Data: data})
-	return nil
-}
+// Send delivers msg through the shard's outbox: exactly once to a durable entity, and at least once
+// to any other actor. The send is stored atomically with this message's changes, and is repeated until
+// the receiver has handled it, across moves, crashes of either side and restarts of all nodes.
+//
+// A receiver gets the sends from one shard in order. An actor that is not durable may get a duplicate
+// after later messages. A kind counts as durable if this node's [Host] has it, and any other kind is
+// assumed to belong to package sharding. So all nodes must host a new durable kind before entities
+// send to it.
+//
+// A send is dropped, which means logged at WARN, counted in [Status] and made a dead letter, if:
+//
+//   - the receiver returns an error or does not accept the message's type;
+//   - the receiver is an unnamed actor that has stopped; or
+//   - it has waited a day for a node that hosts the kind, for a program that knows its type, for a
+//     receiver that cannot start or has too many timers, or for an actor that is not durable.
+//
+// An actor that is not durable and fails with context.Canceled gets the message again, so an error that
+// it passes to Fail after its context has ended must wrap that error. A send whose handler fails with
+// ErrFull is repeated forever, so a cycle of sends must not multiply until it fills its own shard.
+//
+// Send returns [ErrNotFinalized] before the cluster is finalized. It returns an error if msg cannot be
+// stored, or if to is the zero Ref, an actor of a client or an entity of an unknown kind. It returns
+// [ErrFull] if the shard has a million undelivered sends, and the current message then fails.
+func (c *Context) Send(to actor.Addressable, msg proto.Message) error { return c.turn().Send(to, msg) }

@@ -1,7 +1,6 @@
-// Package durable has entities whose state survives their node. An entity is named
-// by a kind and an id, as in package sharding, and reached from every node by the
-// same ref; its state is kept by several nodes, which agree on every change before
-// anybody hears of it.
+// Package durable provides virtual actors whose state survives the loss of their node. As in package
+// sharding, an entity is named by a kind and an id, and the same ref reaches it from every node. Its
+// state is replicated on several nodes, and each change is committed before the caller gets a reply.
 //
 //	type account struct{ state bankpb.Account }
 //
@@ -25,37 +24,32 @@
 //
 // # State
 //
-// A behavior is [Stateful], its state being one protobuf message that is stored
-// when a message has changed it, or [Sourced], its state being what its events made
-// of it. After an error or a panic the entity is as it was before that message.
+// A behavior is either [Stateful], with one protobuf message that is stored whenever it changes, or
+// [Sourced], which uses event sourcing. An error or a panic discards the changes of that message.
 //
 // A message's timers ([Context.After]) and sends to other entities ([Context.Send]) are stored
-// atomically with the state, and outlive their node. [Entities] lists all of a kind in the cluster.
+// atomically with the state. [Entities] lists all entities of a kind in the cluster.
 //
 // # Shards
 //
-// The 16384 slots are cut into Config.Shards shards. Each is kept by
-// Config.Replicas nodes, one of which, the primary, runs its entities; they are a
-// Raft group. An entity handles one message at a time, and so do all entities of a
-// shard: a behavior computes and does not wait. While the changes of a message are
-// on their way to the other nodes, the next messages are handled; what leaves an
-// entity, answers above all, is held until the changes that it may tell of have
-// reached their [Level]. clusterd/sharding/durable/protocol.md says what each level can lose.
+// The 16384 slots are divided into Config.Shards shards. Each shard is a Raft group of Config.Replicas
+// nodes. One of them, the primary, runs the shard's entities, one message at a time for the whole
+// shard, so handlers must not block. The next messages are handled while earlier changes are being
+// replicated. A reply is held back until the changes that it may reveal have reached their [Level].
 //
 // # Errors
 //
-// [Ask] tells an asker whether a message without an answer was certainly not
-// handled ([ErrNotDone]) or may have been ([ErrUnknownOutcome]).
+// If [Ask] gets no reply, its error says whether the message was certainly not handled ([ErrNotDone])
+// or may have been ([ErrUnknownOutcome]).
 //
 // # Concurrency
 //
-// All functions may be called from any goroutine. The methods of a behavior are
-// called one at a time, and a [Context] is valid during one call.
+// All functions may be called from any goroutine. The methods of a behavior are called one at a time,
+// and a [Context] is valid during one call.
 //
-// # Not promised
+// # Limits
 //
-// A message of Tell or Ask is handled at most once. There is no order between the messages of a
-// sender who does not await answers while the primary changes. Other nodes than the
-// primary may be behind: [Keys], [Count], [Total] and [Peek] tell what this node
-// has applied.
+// A message of Tell or Ask is handled at most once. While the primary changes, the messages of a
+// sender that does not wait for replies may be reordered. [Keys], [Count], [Total] and [Peek] read the
+// local replica, which may lag behind the primary.
 package durable

@@ -2,107 +2,63 @@ package durable
 
 import (
 	"errors"
-	"fmt"
-	"strings"
 
-	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/raftdriver"
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 )
 
-// Errors of [Ask]. Each one that is not the behavior's own matches ErrNotDone or ErrUnknownOutcome,
-// so an asker knows whether a retry can repeat an effect.
+// Errors of [Ask]. Every error that does not come from the behavior matches ErrNotDone or
+// ErrUnknownOutcome, so a caller knows whether a retry can repeat an effect.
 //
-// Each error and its namesake in package sharding match each other. So do ErrNoPrimary and
-// sharding.ErrNoHome.
+// Each error and the error of the same name in package sharding match each other. So do ErrNoPrimary
+// and sharding.ErrNoHome.
 var (
-	// ErrNotDone: the message was not handled, and never will be. Ask again.
-	ErrNotDone = errors.New("durable: the message was not handled")
-	// ErrUnknownOutcome: the message may have been handled and its change may be
-	// durable, or not: the primary was lost, or no answer came in time. It may also be handled
-	// later, even after a read or another write. Retry a write only if the entity deduplicates it.
-	ErrUnknownOutcome = errors.New("durable: it is unknown whether the message was handled")
+	// ErrNotDone means that the message was not handled and never will be. A retry is safe.
+	ErrNotDone = entities.ErrNotDone
+	// ErrUnknownOutcome means that the primary failed or no reply arrived in time. The message may
+	// have been handled, or may still be handled later, even after a read or another write. Retry a
+	// write only if it is idempotent. It matches clusterd.ErrUnknownOutcome.
+	ErrUnknownOutcome = entities.ErrUnknownOutcome
 
-	// ErrNoPrimary: the shard had no primary for too long, for instance since no
-	// quorum of its group is reachable. Matches ErrNotDone.
-	ErrNoPrimary = router.WithReason(router.ErrNoHome, fmt.Errorf("%w: its shard has no primary", ErrNotDone))
-	// ErrFull: too many messages wait for the shard. Matches ErrNotDone.
-	ErrFull = router.WithReason(router.ErrFull, fmt.Errorf("%w: too many wait for its shard", ErrNotDone))
-	// ErrDiskFull: the disks of the shard's nodes have no room for more. Reads and deletions still
-	// work. Matches ErrNotDone.
-	ErrDiskFull = fmt.Errorf("%w: the disks of its shard are full", ErrNotDone)
-	// ErrStopped: this node has stopped. Matches ErrNotDone.
-	ErrStopped = router.WithReason(router.ErrStopped, fmt.Errorf("%w: the node has stopped", ErrNotDone))
-	// ErrTooLarge: what a message changed does not fit into one command of 3 MiB.
-	// Matches ErrNotDone.
-	ErrTooLarge = fmt.Errorf("%w: its change is too large", ErrNotDone)
-	// ErrBadID: the id is not 1 to 512 bytes of UTF-8, or the kind is not known
-	// where the message arrived. Matches ErrNotDone.
-	ErrBadID = router.WithReason(router.ErrBadID, fmt.Errorf("%w: the id is not 1 to 512 bytes of UTF-8, or the node of its shard does not host the kind", ErrNotDone))
+	// ErrNoPrimary means that the shard had no primary for Config.MaxWait, for example because no
+	// quorum of its replicas is reachable. It matches ErrNotDone.
+	ErrNoPrimary = entities.ErrNoPrimary
+	// ErrFull means that too many messages are waiting for the shard. It matches ErrNotDone.
+	ErrFull = entities.ErrFull
+	// ErrDiskFull means that the disks of the shard's replicas are full. Reads and deletions still
+	// work. It matches ErrNotDone and clusterd.ErrDiskFull.
+	ErrDiskFull = entities.ErrDiskFull
+	// ErrStopped means that this node has stopped. It matches ErrNotDone.
+	ErrStopped = entities.ErrStopped
+	// ErrTooLarge means that the changes of one message exceed 3 MiB. It matches ErrNotDone.
+	ErrTooLarge = entities.ErrTooLarge
+	// ErrBadID means that the id is not 1 to 512 bytes of UTF-8, or that the shard's primary does not
+	// host the kind. It matches ErrNotDone.
+	ErrBadID = entities.ErrBadID
+	// ErrNotFinalized means that the cluster can still be rolled back to a release that could not read
+	// what the call would store. See clusterd.Node.FinalizeUpgrade. It matches ErrNotDone.
+	ErrNotFinalized = entities.ErrNotFinalized
 )
 
-// ErrForeignStore is logged, and reported in [Status], when this node's store belongs to another
-// cluster's data. The node neither uses nor changes the store.
-var ErrForeignStore = errors.New("durable: the store belongs to other data than the cluster's")
-
-// codes are how an error travels to an asker on another node.
-var codes = []struct {
-	code string
-	err  error
-}{
-	{"durable.no-primary", ErrNoPrimary},
-	{"durable.full", ErrFull},
-	{"durable.disk-full", ErrDiskFull},
-	{"durable.stopped", ErrStopped},
-	{"durable.bad-id", ErrBadID},
-	{"durable.too-large", ErrTooLarge},
-	{"durable.not-finalized", ErrNotFinalized},
-	{"durable.not-done", ErrNotDone},
-	{"durable.unknown-outcome", ErrUnknownOutcome},
-}
-
-// transient tells whether a message that has ended with err may be handled at another try.
-func transient(err error) bool {
-	return errors.Is(err, ErrNotDone) && !errors.Is(err, ErrTooLarge) && !errors.Is(err, ErrBadID)
-}
-
-// failure is the form in which an error travels.
-func failure(err error) *actor.Failure {
-	for _, c := range codes {
-		if errors.Is(err, c.err) {
-			return &actor.Failure{Code: c.code, Text: err.Error()}
-		}
-	}
-	return &actor.Failure{Text: err.Error()}
-}
-
-// outcome puts an ask's error into the words of this package.
-func outcome(err error) error {
-	if err == nil {
-		return nil
-	}
-	var f *actor.Failure
-	var a *actor.AskError
-	switch {
-	case errors.As(err, &f):
-		for _, c := range codes {
-			if f.Code == c.code {
-				if why, ok := strings.CutPrefix(f.Text, c.err.Error()); ok && why != "" {
-					return fmt.Errorf("%w%s", c.err, why)
-				}
-				return c.err
-			}
-		}
-	case errors.Is(err, actor.ErrClosed):
-		return fmt.Errorf("%w: %w", ErrStopped, err)
-	case errors.Is(err, actor.ErrAnswerLost):
-		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
-	case errors.As(err, &a):
-		for _, never := range []error{actor.ErrNoActor, actor.ErrMailboxFull, actor.ErrNotPortable, actor.ErrMessageType} {
-			if errors.Is(err, never) {
-				return fmt.Errorf("%w: %w", ErrNotDone, err)
-			}
-		}
-		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
-	}
-	return err
-}
+// Errors that concern a node or its store.
+var (
+	// ErrNotInstalled means that the node has neither [Host] nor [Proxy] in clusterd.Config.Services.
+	ErrNotInstalled = router.WithReason(router.ErrNotInstalled, errors.New("durable: not installed on this node: add durable.Host or Proxy to Services"))
+	// ErrStandby means that the node has Config.Standby set, and is never a primary.
+	ErrStandby = raftdriver.ErrStandby
+	// ErrNoReplica means that the node has no replica of the shard.
+	ErrNoReplica = raftdriver.ErrNoReplica
+	// ErrNotEmpty means that a target store of [Restore] is not empty.
+	ErrNotEmpty = layout.ErrNotEmpty
+	// ErrForeignStore is logged, and reported in [Status], when this node's store belongs to another
+	// cluster's data. The node neither uses nor changes the store.
+	ErrForeignStore = layout.ErrForeignStore
+	// ErrStoreInUse is reported in [Status] while another member has the same store id as this node,
+	// which then hosts no shards. Either the store is a copy of that member's, or this node has returned
+	// at a new address and its former member is not removed yet. In the second case the store is the
+	// original and must be kept. If the cluster has no quorum to remove the former member, call
+	// clusterd.Node.Recover.
+	ErrStoreInUse = raftdriver.ErrStoreInUse
+)

@@ -5,84 +5,35 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
-	"sync"
-	"sync/atomic"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
 	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 )
 
-// Behavior is what an entity does. Its methods, and those of the optional
-// interfaces below, run one at a time for all entities of a shard: they compute,
-// and do not wait for others.
-//
-// It is [Stateful] or [Sourced]; else nothing of it is durable, and it starts
-// afresh whenever it is needed. That is logged, as is a method whose signature nearly matches
-// an optional interface.
-type Behavior[M any] interface {
-	// Receive handles a message. An error, a panic or runtime.Goexit undoes what the message did
-	// to the state; the asker gets it as a *actor.Failure. Without an asker the message becomes a dead
-	// letter. Receive must not change m, and must copy any part that it will change later: the next
-	// primary may be given the same m, if this one could not store its change.
-	Receive(c *Context, m M) error
-}
-
-// Stateful is a behavior whose state is one protobuf message.
-type Stateful interface {
-	// State returns the message in which the behavior keeps its state, the same
-	// one each time. What is stored is unmarshaled into it before the first
-	// message, in place of the values that Kind.New has put there; maps and inner
-	// messages that New has allocated stay so. After each message that is not said to
-	// be [Context.Unchanged], the state is stored if it differs from what is stored.
-	State() proto.Message
-}
-
-// Sourced is a behavior whose state follows from events, which it passes to
-// [Context.Persist]. It stores what is added rather than all of it: for states
-// that are large. Snapshots take the place of old events, so it keeps no history.
-//
-// Change the state only in Apply and Restore. If Receive returns an error without having called
-// Persist, an entity with more than 64 stored events or 64 KiB keeps its behavior instead of
-// replaying its events.
-type Sourced interface {
-	// Apply changes the state by an event, and does nothing else: it is called
-	// for a new event, and again whenever the entity is restored.
-	Apply(event proto.Message) error
-	// Snapshot returns the state, which takes the place of all events so far. If it fails or
-	// returns nil, that is logged, the events stay stored, and it is called again later.
-	Snapshot() (proto.Message, error)
-	// Restore is called before any Apply with what Snapshot returned, unless
-	// there never was one.
-	Restore(state proto.Message) error
-}
-
-// Kind is a kind of durable entities. All nodes that host it, or send to it, have
-// the same value.
+// Kind describes a kind of durable entity. All nodes that host it or send to it must use the same value.
 type Kind[M any] struct {
-	// Name is 1 to 64 letters, digits, '-', '_' or '.', and no name of a kind of
+	// Name is 1 to 64 letters, digits, '-', '_' or '.'. It must differ from the names of the kinds of
 	// package sharding.
 	Name string
-	// New makes the behavior of the entity with this id, without its state. It must not block, since
-	// the whole shard waits for it.
+	// New creates the behavior of an entity. Its stored state is loaded afterwards. New must not block,
+	// because the whole shard waits for it.
 	New func(id string) Behavior[M]
-	// Level is when replies leave. Zero: Quorum. See also [Context.Level].
+	// Level is how many replicas must store a change before the reply is sent. Zero: Quorum. See also
+	// [Context.Level].
 	Level Level
-	// SnapshotEvery is the least number of events between two snapshots of a Sourced. The events must
-	// also be as large as the last snapshot. Zero: any number, once they also reach 1 KiB.
-	// So a small event that removes much of the state frees no room until the next snapshot.
-	// After the first, one above 128 KiB is stored only if it frees a third of the entity's room.
+	// SnapshotEvery is the minimum number of events between two snapshots of a [Sourced]. The events
+	// must also take as much space as the last snapshot, so a small event that removes much of the
+	// state does not free space immediately. After the first snapshot, one above 128 KiB is stored only
+	// if it frees a third of the entity's space. Zero: any number of events that reach 1 KiB.
 	SnapshotEvery int
-	// Always are the ids of entities that run without a message, wherever the primary of
-	// their shard is, from its first moment on: see [Starter]. They stay in memory. At
-	// most 1000. See sharding.Term for how to fence what they do outside the cluster.
-	// Of ids like those
-	// of sharding.Numbered each node runs its share: to within one, or where they are so
-	// many that they share shards, to within what one of these has.
+	// Always lists up to 1000 ids of entities that start without a message as soon as their shard has
+	// a primary, and are never passivated. See [Starter], and sharding.Term for fencing their external
+	// effects. Ids like those of sharding.Numbered are spread evenly over the nodes: the counts differ
+	// by at most one or, if some of them share a shard, by the number in one shard.
 	Always []string
-	// Remember keeps every entity that has a state running, like those of Always.
+	// Remember keeps every entity that has a state running, like those in Always.
 	Remember bool
 	// DropExpiredAsks skips an ask whose caller's deadline has passed while it waited, so that a
 	// shard recovers quickly from overload. It does not make retries safe: an ask that has timed out
@@ -107,40 +58,29 @@ func NewKind[M any](name string, new func(id string) Behavior[M]) Kind[M] {
 
 // AnyKind is a Kind[M] of any M.
 type AnyKind interface {
-	// KindName is the kind's Name.
+	// KindName returns the kind's Name.
 	KindName() string
-	kind() (*kind, error)
+	kind() (*entities.Kind, error)
 }
 
-// KindName is the kind's Name.
+// KindName returns the kind's Name.
 func (k Kind[M]) KindName() string { return k.Name }
 
-// Ref follows the entity of this kind with an id of 1 to 512 bytes of UTF-8, wherever
-// its primary is. The system is that of a node, or of a behavior's context. It never
-// fails: messages to an id that is not allowed, or from a node where the kind is not
-// installed, are dead letters. The ref is valid on any node of the cluster, and may be
-// kept for ever.
+// Ref returns a reference to the entity with this id, which is 1 to 512 bytes of UTF-8. s is the
+// system of a node or of a behavior's context. The ref follows the entity when it moves, is valid on
+// any node and never expires. If the id is invalid, or the kind is not installed on the sending node,
+// messages become dead letters.
 func (k Kind[M]) Ref(s *actor.System, id string) actor.Ref[M] {
 	return actor.EntityRef[M](s, k.Name, id)
 }
 
-// maxKind bounds the name of a kind, and maxID the id of an entity, in bytes.
-const (
-	maxKind = 64
-	maxID   = 512
+// maxAlways is the maximum length of Kind.Always.
+const maxAlways = 1000
 
-	maxAlways = 1000 // entities of a kind
-)
-
-// validKind tells whether a kind may have a name. It allows more than [Kind] says, since stores may have such names.
-func validKind(name string) bool {
-	return router.ValidID(name) && len(name) <= maxKind && !strings.ContainsAny(name, "/#$")
-}
-
-func (k Kind[M]) kind() (*kind, error) {
+func (k Kind[M]) kind() (*entities.Kind, error) {
 	switch {
-	case !validKind(k.Name):
-		return nil, fmt.Errorf("kind %q: want 1 to %d letters, digits, '-', '_' or '.'", k.Name, maxKind)
+	case !entities.ValidKindName(k.Name):
+		return nil, fmt.Errorf("kind %q: want 1 to %d letters, digits, '-', '_' or '.'", k.Name, entities.MaxKindName)
 	case k.New == nil:
 		return nil, fmt.Errorf("kind %q has no constructor", k.Name)
 	case k.Level > All:
@@ -154,59 +94,39 @@ func (k Kind[M]) kind() (*kind, error) {
 	case k.MaxQueue < 0:
 		return nil, fmt.Errorf("kind %q: MaxQueue %d must not be negative", k.Name, k.MaxQueue)
 	}
-	out := &kind{
-		name: k.Name, level: k.Level, snapshotEvery: k.SnapshotEvery, remember: k.Remember, always: map[string]bool{},
-		dropExpired: k.DropExpiredAsks, maxQueue: k.MaxQueue, retryTimers: k.RetryTimers,
+	out := &entities.Kind{
+		Name: k.Name, Level: entities.Level(k.Level), SnapshotEvery: k.SnapshotEvery, Remember: k.Remember, Always: map[string]bool{},
+		DropExpiredAsks: k.DropExpiredAsks, MaxQueue: k.MaxQueue, RetryTimers: k.RetryTimers,
+		New: k.instance, Check: (&behaviorChecker{kind: k.Name}).check,
 	}
 	for _, id := range k.Always {
-		out.always[id] = true
-	}
-	out.start = func(id string) (*instance, error) {
-		b := k.New(id)
-		if b == nil {
-			return nil, errors.New("the constructor made no behavior")
-		}
-		accepts := func(m any) bool { _, ok := m.(M); return ok }
-		return &instance{behavior: b, accepts: accepts, receive: func(c *Context, m any) error {
-			typed, ok := m.(M)
-			if !ok {
-				return &wrongType{fmt.Sprintf("durable: kind %s accepts %v, not %T", k.Name, reflect.TypeFor[M](), m)}
-			}
-			return b.Receive(c, typed)
-		}}, nil
+		out.Always[id] = true
 	}
 	return out, nil
 }
 
-// kind is a Kind without its type.
-type kind struct {
-	name          string
-	level         Level
-	snapshotEvery int
-	dropExpired   bool
-	maxQueue      int
-	retryTimers   bool
-
-	always   map[string]bool // by id
-	remember bool
-	start    func(id string) (*instance, error)
-
-	checkedBehaviors sync.Map // the set of reflect.Type that checkBehavior has seen
-
-	shed              shedCounts
-	handled           atomic.Uint32           // messages, but for those from within
-	waiting, handling router.DurationRecorder // of those that are measured
+// instance creates a behavior and adapts it to the runtime.
+func (k Kind[M]) instance(id string) (*entities.Instance, error) {
+	b, name := k.New(id), k.Name
+	if b == nil {
+		return nil, errors.New("Kind.New returned nil")
+	}
+	in := &entities.Instance{
+		Behavior: b,
+		Accepts:  func(m any) bool { _, ok := m.(M); return ok },
+		Receive: func(c *entities.Context, m any) error {
+			typed, ok := m.(M)
+			if !ok {
+				return entities.WrongTypeError(fmt.Sprintf("durable: kind %s accepts %v, not %T", name, reflect.TypeFor[M](), m))
+			}
+			return b.Receive((*Context)(c), typed)
+		},
+	}
+	if s, ok := b.(Starter); ok {
+		in.OnStart = func(c *entities.Context) error { return s.Started((*Context)(c)) }
+	}
+	return in, nil
 }
 
-// wrongType is a message that no behavior has seen.
-type wrongType struct{ text string }
-
-func (w *wrongType) Error() string { return w.text }
-func (w *wrongType) Unwrap() error { return actor.ErrMessageType }
-
-// instance is a behavior without its type.
-type instance struct {
-	behavior any
-	accepts  func(m any) bool // it is a message of the kind
-	receive  func(c *Context, m any) error
-}
+// Ref is shorthand for k.Ref(n.System(), id).
+func Ref[M any](n *clusterd.Node, k Kind[M], id string) actor.Ref[M] { return k.Ref(n.System(), id) }

@@ -1,27 +1,28 @@
 package durable
 
-import "fmt"
+import (
+	"fmt"
 
-// Level is how many members of a shard's group must have a change before
-// anything that depends on it leaves the entity: its reply, and what it tells
-// others. clusterd/sharding/durable/protocol.md says what each level can lose.
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
+)
+
+// Level is how many replicas of a shard must store a change before the replies and other outputs that
+// depend on it are released.
 type Level uint8
 
 const (
-	// Quorum, the default: more than half of the group have it on their disks,
-	// and every later primary will have it.
-	Quorum Level = iota
-	// Async: the primary has put it into its log, and nobody has answered yet.
-	// What was acknowledged in the last moments before a failure may be lost.
-	Async
-	// All: every member of the group has it on its disk. One member that is down
-	// holds up all changes until it is back or has been replaced.
-	All
-
-	levels = int(All) + 1
+	// Quorum, the default, waits until a majority of the replicas have the change on disk. Every later
+	// primary has it.
+	Quorum = Level(entities.Quorum)
+	// Async waits only until the primary has appended the change to its log in memory. A failure may
+	// lose the changes that were acknowledged just before it.
+	Async = Level(entities.Async)
+	// All waits until every replica has the change on disk. While one replica is down, such changes
+	// wait until it returns or is replaced.
+	All = Level(entities.All)
 )
 
-// String is the level's name in lower case.
+// String returns the level's name in lower case.
 func (l Level) String() string {
 	switch l {
 	case Quorum:

@@ -2,117 +2,115 @@ package durable
 
 import (
 	"context"
-	"errors"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/shardstate"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Row is what a node knows of one shard.
+// Row is a node's knowledge of one shard.
 type Row struct {
 	Shard       int
-	First, Last uint16 // its slots
-	// Epoch grows with every primary: the term of the shard's group. 0: nothing
-	// is known.
+	First, Last uint16 // the shard's first and last slot
+	// Epoch is the Raft term of the shard, which grows with every new primary. It is 0 if unknown.
 	Epoch uint64
-	// Primary is the address of the node that runs the shard's entities; "" =
-	// none is known.
+	// Primary is the address of the node that runs the shard's entities, or "" if none is known.
 	Primary string
-	// Replicas are the addresses of the other nodes that have the shard's data,
-	// sorted. Those that catch up are not among them.
+	// Replicas holds the sorted addresses of the other nodes that have a complete replica.
 	Replicas []string
-	// Voters is how many nodes keep the shard's data, those that are gone among them.
-	// Each write needs a majority of them. 0: nothing is known.
+	// Voters is the number of complete replicas, including those on missing nodes. Each write needs a
+	// majority of them. It is 0 if unknown.
 	Voters int
-	// Filling is the number of learners: further nodes that are catching up.
+	// Filling is the number of further replicas that are still catching up.
 	Filling int
-	// To is the address of the node that is to become the primary, "" unless the
-	// shard is on the move.
+	// To is the address of the planned next primary, or "" unless the shard is moving.
 	To string
 }
 
-// Table returns the rows of all shards, as far as this node knows. Any goroutine.
+// Table returns the rows of all shards, as far as this node knows.
 func Table(n *clusterd.Node) ([]Row, error) {
-	s, err := serviceOf(n)
+	d, err := driverOf(n)
 	if err != nil {
 		return nil, err
 	}
-	return s.shell.table(), nil
+	rows := make([]Row, d.Runtime().Shards())
+	for shard := range rows {
+		rows[shard] = Row(d.Row(shard))
+	}
+	return rows, nil
 }
 
-// RowOf returns the row of the shard that a slot is in. Any goroutine.
+// RowOf returns the row of the shard that a slot is in.
 func RowOf(n *clusterd.Node, slot uint16) (Row, error) {
-	s, err := serviceOf(n)
+	d, err := driverOf(n)
 	if err != nil {
 		return Row{}, err
 	}
-	return s.shell.row(s.shardOf(slot % slots.Count)), nil
+	return Row(d.Row(d.Runtime().ShardOf(slot % slots.Count))), nil
 }
 
-// Keys returns the ids of the entities of a kind in a slot, sorted, as far as this
-// node has applied the shard's log; ErrNoReplica if it does not keep the shard.
+// Keys returns the sorted ids of the entities of a kind in a slot. It reads the local replica, which
+// may lag behind the primary, and returns [ErrNoReplica] if there is none.
 func Keys(n *clusterd.Node, kind string, slot uint16) ([]string, error) {
 	r, err := replicaOf(n, slot)
 	if err != nil {
 		return nil, err
 	}
-	return r.ids(kind, slot), nil
+	return r.IDs(kind, slot), nil
 }
 
-// Count returns how many entities of a kind a slot has. It reads and fails as [Keys] does.
+// Count is like [Keys], but returns only the number of entities.
 func Count(n *clusterd.Node, kind string, slot uint16) (int, error) {
 	r, err := replicaOf(n, slot)
 	if err != nil {
 		return 0, err
 	}
-	return r.count(kind, slot), nil
+	return r.Count(kind, slot), nil
 }
 
-// Total returns how many entities of a kind there are in the shards that this
-// node is the primary of, or, with replicas, in all that it keeps.
+// Total returns the number of entities of a kind in the shards whose primary is this node or, if
+// replicas is true, in all shards that this node stores.
 func Total(n *clusterd.Node, kind string, replicas bool) (int, error) {
-	s, err := serviceOf(n)
+	d, err := driverOf(n)
 	if err != nil {
 		return 0, err
 	}
 	total := 0
-	for shard := range s.cfg.Shards {
-		if r := s.shell.replica(shard); r != nil && (replicas || s.groups.Primary(shard) == s.address) {
-			total += r.total(kind)
+	for shard := range d.Runtime().Shards() {
+		if r := d.State(shard); r != nil && (replicas || d.Runtime().Router().Primary(shard) == n.System().Address()) {
+			total += r.Total(kind)
 		}
 	}
 	return total, nil
 }
 
-// Peek reads the state of a [Stateful] where this node keeps it, primary or not,
-// as far as it has applied the shard's log: what it sees may be old, and may be
-// lost if the entity's level is Async. It reports whether the entity has a state or a timer.
+// Peek unmarshals the state of a [Stateful] from the local replica, and reports whether the entity has
+// a state or a timer. The state may be stale. Peek returns [ErrNoReplica] if this node does not store
+// the shard.
 func Peek(n *clusterd.Node, kind, id string, into proto.Message) (bool, error) {
 	r, err := replicaOf(n, slots.Of(id))
 	if err != nil {
 		return false, err
 	}
-	rec := r.get(key{kind, id})
+	return peek(r, kind, id, into)
+}
+
+func peek(state *shardstate.State, kind, id string, into proto.Message) (bool, error) {
+	rec := state.Get(shardstate.Key{Kind: kind, ID: id})
 	if rec == nil {
 		return false, nil
 	}
-	return true, rec.read(into)
+	return true, rec.Read(into)
 }
 
-// ErrStandby: the node keeps replicas and is never a primary (Config.Standby).
-var ErrStandby = errors.New("durable: that node is never a primary")
-
-// ErrNoReplica: the node keeps no replica of the shard.
-var ErrNoReplica = errors.New("durable: no replica of this shard here")
-
-func replicaOf(n *clusterd.Node, slot uint16) (*replica, error) {
-	s, err := serviceOf(n)
+func replicaOf(n *clusterd.Node, slot uint16) (*shardstate.State, error) {
+	d, err := driverOf(n)
 	if err != nil {
 		return nil, err
 	}
-	if r := s.shell.replica(s.shardOf(slot % slots.Count)); r != nil {
+	if r := d.State(d.Runtime().ShardOf(slot % slots.Count)); r != nil {
 		return r, nil
 	}
 	return nil, ErrNoReplica
@@ -121,11 +119,11 @@ func replicaOf(n *clusterd.Node, slot uint16) (*replica, error) {
 // Transfer makes the node at an address the primary of a slot's shard: a planned hand-off, in which
 // no message is lost or handled twice. It may be called on any node that knows the primary and
 // returns once the new primary is known here. The planner may move the shard again later.
-// ErrNoReplica: that node does not keep the shard.
+// It returns [ErrNoReplica] if that node does not store the shard.
 func Transfer(ctx context.Context, n *clusterd.Node, slot uint16, to string) error {
-	s, err := serviceOf(n)
+	d, err := driverOf(n)
 	if err != nil {
 		return err
 	}
-	return s.shell.transfer(ctx, s.shardOf(slot%slots.Count), to)
+	return d.Transfer(ctx, d.Runtime().ShardOf(slot%slots.Count), to)
 }

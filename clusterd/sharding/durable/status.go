@@ -9,26 +9,26 @@ import (
 
 // Status describes a node's part in the store.
 type Status struct {
-	// Node is this store's id among the others, 0 on a proxy.
+	// Node is the id of this node's store, or 0 on a proxy.
 	Node uint64
-	// Store is the id of the data as a whole: drawn at bootstrap, and the same on all its nodes for
-	// ever. 0: this node knows of none yet.
+	// Store is the id of the cluster's data. It is drawn at bootstrap, is the same on all nodes and
+	// never changes. It is 0 until this node knows it.
 	Store uint64
-	// Founded means bootstrapped: the store exists and its shards have started.
+	// Founded reports that the store is bootstrapped and its shards have started.
 	Founded bool
 	// Waiting says what the store's bootstrap waits for.
 	Waiting string
 	// Fault is [ErrForeignStore], [ErrStoreInUse], the reason why the shards cannot start, or nil.
 	Fault error
-	// StoreFault is why the disk could not be written last time, nil if it could.
+	// StoreFault is the error of the latest write to the store, or nil if it succeeded.
 	StoreFault error
 	// Space is the store's used and free space, zero if the store does not report it.
 	Space store.Space
-	// Full tells that the store has space only for deletions: see [ErrDiskFull].
+	// Full reports that the store has space only for deletions: see [ErrDiskFull].
 	Full bool
 	// WriteTime is the recent latency of a durable write to the store.
 	WriteTime time.Duration
-	// SlowWrites is the same if it is unusually long, else 0.
+	// SlowWrites equals WriteTime if that is unusually long, and is 0 otherwise.
 	SlowWrites time.Duration
 	// Lag is how many log entries the slowest voter lacks, over all shards that this node leads.
 	Lag uint64
@@ -42,34 +42,23 @@ type Status struct {
 	DroppedAsks uint64
 	// Refused is how many messages this node has refused because a shard's queue was full.
 	Refused uint64
-	// Failed are shards whose replica here was stopped, since its data cannot be read
+	// Failed lists the shards whose local replica was stopped because its data cannot be read
 	// or contradicts its group's. The other nodes can fill an empty store only if they hold a
 	// majority of every shard's replicas; pandoctl status checks that.
 	Failed []int
 }
 
-// StatusOf returns a node's status. Any goroutine.
+// StatusOf returns a node's status.
 func StatusOf(n *clusterd.Node) (Status, error) {
-	s, err := serviceOf(n)
+	d, err := driverOf(n)
 	if err != nil {
 		return Status{}, err
 	}
-	s.shell.mu.Lock()
-	defer s.shell.mu.Unlock()
-	st := s.shell.status
-	if g := s.shell.diskStats.Load(); g != nil {
-		st.Space, st.Full, st.WriteTime, st.SlowWrites = g.space, g.fullness == full, g.writeLatency, g.slow
-	}
-	for _, k := range s.kinds { // order: sums
-		st.DroppedAsks += k.shed.droppedAsks.Load()
-		st.Refused += k.shed.refused.Load()
-	}
-	return st, nil
-}
-
-func (sh *shell) setStatus(change func(*Status)) {
-	sh.mu.Lock()
-	defer sh.mu.Unlock()
-	change(&sh.status)
-	sh.status.Node = sh.self
+	s, counts := d.Status(), d.Runtime().Counts()
+	return Status{
+		Node: s.Node, Store: s.Store, Founded: s.Founded, Waiting: s.Waiting, Fault: s.Fault, StoreFault: s.StoreFault,
+		Space: s.Space, Full: s.Full, WriteTime: s.WriteTime, SlowWrites: s.SlowWrites,
+		Lag: s.Lag, Recovering: s.Recovering, Failed: s.Failed,
+		Undelivered: counts.Undelivered, DroppedAsks: counts.DroppedAsks, Refused: counts.Refused,
+	}, nil
 }

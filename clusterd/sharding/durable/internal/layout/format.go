@@ -1,0 +1,35 @@
+package layout
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// A store records which version of the cluster's protocol its records need. Until an operator
+// finalizes an upgrade, nothing is written that the release before cannot read. The key is absent
+// then, which means version 1. A release that does not know the key refuses the store with the
+// key's text.
+var keyProtocol = []byte("m protocol: this store needs a newer release")
+
+// ProtocolOf reads the version, before anything that it may have changed.
+func ProtocolOf(s store.Store) (uint32, error) {
+	version := uint32(1)
+	err := s.Range(keyProtocol, append(keyProtocol[:len(keyProtocol):len(keyProtocol)], 0), func(_, v []byte) error {
+		if len(v) != 4 {
+			return fmt.Errorf("store: protocol version of %d bytes", len(v))
+		}
+		version = binary.BigEndian.Uint32(v)
+		return nil
+	})
+	return version, err
+}
+
+// ProtocolOp records a version. Version 1 has no record.
+func ProtocolOp(version uint32) store.Op {
+	if version == 1 {
+		return store.Delete(keyProtocol)
+	}
+	return store.Put(keyProtocol, binary.BigEndian.AppendUint32(nil, version))
+}

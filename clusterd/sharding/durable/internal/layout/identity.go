@@ -1,0 +1,49 @@
+package layout
+
+import (
+	crand "crypto/rand"
+	"encoding/binary"
+	"errors"
+
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// ErrForeignStore means that a store belongs to the data of another cluster.
+var ErrForeignStore = errors.New("durable: the store belongs to other data than the cluster's")
+
+// Identity identifies the data of a cluster and lists the stores that it was created on. The
+// released schema fixes the name of its message.
+type Identity = durablepb.Charter
+
+// FirstMembers are the first replicas of a shard, the first primary first: a run of
+// the identity's nodes that begins one further with each shard, so that both are
+// spread evenly. It must never change, since nodes that start later compute it too.
+func FirstMembers(ch *Identity, shard int) []uint64 {
+	n := len(ch.GetNodes())
+	list := make([]uint64, 0, ch.GetReplicas())
+	for k := range min(n, int(ch.GetReplicas())) {
+		list = append(list, ch.GetNodes()[(shard+k)%n])
+	}
+	return list
+}
+
+// GroupID identifies a shard's group. It is a short form of the store's id.
+func GroupID(ch *Identity) uint64 {
+	const bits = 1<<40 - 1
+	return ch.GetId()&bits | 1
+}
+
+// RandomID draws the id of a store: neither 0 nor one of the numbers that Raft keeps
+// for itself.
+func RandomID() uint64 {
+	var b [8]byte
+	crand.Read(b[:]) // never fails
+	return binary.BigEndian.Uint64(b[:])&(1<<62-1) | 1
+}
+
+// IdentityOp records an identity.
+func IdentityOp(id *Identity) store.Op {
+	return store.Put(keyIdentity, storeformat.Marshal(keyIdentity, id))
+}

@@ -1,0 +1,202 @@
+package layout
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// This file says where things stand in a store. A key is a letter, then for all
+// but "m" the shard, so that what belongs together stands together:
+//
+//	m node                  this store's id in its groups
+//	m charter               the identity of the cluster's store
+//	m protocol…             the version that all this needs; none is 1
+//	h SHARD                 group, term, vote, commit
+//	s SHARD                 which snapshot is current
+//	e SHARD INDEX           an entry of the log
+//	p SHARD FROM INDEX OFF  a piece of a snapshot, taken here (t) or received (r)
+//
+// Numbers are big-endian, so that their order is that of the keys. Values that can be
+// large, or are more than a number, have a checksum.
+
+var (
+	keyNode     = []byte(storeformat.Durable)
+	keyIdentity = []byte("mcharter")
+)
+
+const (
+	tagHard     = 'h'
+	tagSnapshot = 's'
+	tagEntry    = 'e'
+	tagPart     = 'p'
+
+	TakenHere = 't'
+	Received  = 'r'
+)
+
+// A snapshot is cut into parts for the store. bbolt needs one run of free pages for two to four
+// neighboring values, even to delete. Large parts leave long runs behind, which large entries need.
+// Small parts are for a full file, which has few of those.
+const partSize, smallPartSize = 64 << 10, 8<<10 - 64
+
+// PutParts stores the bytes that a snapshot has at an offset.
+func PutParts(ops []store.Op, shard uint32, id SnapshotID, offset uint64, data []byte, diskFull bool) []store.Op {
+	size := partSize
+	if diskFull {
+		size = smallPartSize
+	}
+	for part := range slices.Chunk(data, size) {
+		ops = append(ops, store.Put(partKey(shard, id.From, id.Index, offset), part))
+		offset += uint64(len(part))
+	}
+	return ops
+}
+
+// nodeID is the value of keyNode.
+func nodeID(id uint64) []byte { return binary.BigEndian.AppendUint64(nil, id) }
+
+func shardKey(tag byte, shard uint32) []byte {
+	return binary.BigEndian.AppendUint32([]byte{tag}, shard)
+}
+
+func entryKey(shard uint32, index uint64) []byte {
+	return binary.BigEndian.AppendUint64(shardKey(tagEntry, shard), index)
+}
+
+func partKey(shard uint32, from byte, index, offset uint64) []byte {
+	k := append(shardKey(tagPart, shard), from)
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(k, index), offset)
+}
+
+// PartsOf is the range of the pieces of one snapshot.
+func PartsOf(shard uint32, from byte, index uint64) (first, end []byte) {
+	return partKey(shard, from, index, 0), partKey(shard, from, index+1, 0)
+}
+
+func ShardOfKey(k []byte) uint32 { return binary.BigEndian.Uint32(k[1:]) }
+
+// SnapshotID names a snapshot of a shard.
+type SnapshotID struct {
+	Index uint64
+	From  byte
+}
+
+// DropParts deletes the pieces of all snapshots of a shard with an index below
+// limit, or all if that is 0, but those of keep.
+func DropParts(ops []store.Op, shard uint32, limit uint64, keep SnapshotID) []store.Op {
+	for _, from := range []byte{TakenHere, Received} {
+		first, end := partKey(shard, from, 0, 0), shardKey(tagPart, shard)
+		if end = append(end, from+1); limit != 0 {
+			end = partKey(shard, from, limit, 0)
+		}
+		if keep.From != from || limit != 0 && keep.Index >= limit {
+			ops = append(ops, store.DeleteRange(first, end))
+			continue
+		}
+		head, tail := PartsOf(shard, from, keep.Index)
+		ops = append(ops, store.DeleteRange(first, head), store.DeleteRange(tail, end))
+	}
+	return ops
+}
+
+// Layout turns the groups' writes into operations of the store. It knows each shard's current
+// snapshot. The driver owns it.
+type Layout struct {
+	Current  map[uint32]SnapshotID
+	DiskFull bool
+}
+
+func (l *Layout) Ops(ops []store.Op, w multiraft.Write) []store.Op {
+	shard := w.Shard
+	if w.Destroy {
+		delete(l.Current, shard)
+		ops = append(DropParts(ops, shard, 0, SnapshotID{}),
+			store.Delete(shardKey(tagSnapshot, shard)), dropEntries(shard, 0))
+	}
+	if p := w.Part; p != nil {
+		if p.Offset == 0 {
+			ops = l.stage(ops, shard)
+		}
+		ops = PutParts(ops, shard, SnapshotID{p.Index, Received}, p.Offset, p.Data, l.DiskFull)
+	}
+	if w.Install != nil {
+		ops = append(ops, dropEntries(shard, 0))
+		ops = l.setCurrent(ops, shard, w.Install, Received)
+		ops = DropParts(ops, shard, 0, l.Current[shard])
+	}
+	if w.Taken != nil {
+		ops = l.setCurrent(ops, shard, w.Taken, TakenHere)
+	}
+	if w.Hard {
+		k := shardKey(tagHard, shard)
+		ops = append(ops, store.Put(k, storeformat.Marshal(k, &durablepb.Hard{
+			Group: w.Group, Term: w.Term, Vote: w.Vote, Commit: w.Commit,
+		})))
+	}
+	if len(w.Entries) > 0 {
+		ops = append(ops, dropEntries(shard, w.Entries[0].Index))
+		for _, e := range w.Entries {
+			k := entryKey(shard, e.Index)
+			ops = append(ops, store.Put(k, entryRecord(k, e)))
+		}
+	}
+	if w.Compact > 0 {
+		ops = append(ops, store.DeleteRange(entryKey(shard, 0), entryKey(shard, w.Compact)))
+	}
+	return ops
+}
+
+// stage makes room for a snapshot that begins to arrive: whatever arrived before
+// it goes, unless it is the current one.
+func (l *Layout) stage(ops []store.Op, shard uint32) []store.Op {
+	first, end := partKey(shard, Received, 0, 0), append(shardKey(tagPart, shard), Received+1)
+	if keep := l.Current[shard]; keep.From == Received {
+		head, tail := PartsOf(shard, Received, keep.Index)
+		return append(ops, store.DeleteRange(first, head), store.DeleteRange(tail, end))
+	}
+	return append(ops, store.DeleteRange(first, end))
+}
+
+func (l *Layout) setCurrent(ops []store.Op, shard uint32, m *multiraft.SnapshotMeta, from byte) []store.Op {
+	l.Current[shard] = SnapshotID{m.Index, from}
+	k := shardKey(tagSnapshot, shard)
+	return append(ops, store.Put(k, storeformat.Marshal(k, &durablepb.Snapshot{
+		Index: m.Index, Term: m.Term, Voters: m.Voters, Learners: m.Learners, Size: m.Size, Taken: from == TakenHere,
+	})))
+}
+
+// dropEntries deletes the log from an index on.
+func dropEntries(shard uint32, index uint64) store.Op {
+	return store.DeleteRange(entryKey(shard, index), shardKey(tagEntry, shard+1))
+}
+
+// entryHead is what stands before an entry's data: the term and the kind.
+const entryHead = 9
+
+func entryRecord(k []byte, e multiraft.Entry) []byte {
+	b := make([]byte, entryHead, entryHead+storeformat.SumSize+len(e.Data))
+	binary.BigEndian.PutUint64(b, e.Term)
+	b[entryHead-1] = byte(e.Kind)
+	if len(e.Data) == 0 {
+		return b
+	}
+	b = append(b[:entryHead+storeformat.SumSize], e.Data...)
+	storeformat.Seal(b[entryHead:], k, b[:entryHead])
+	return b
+}
+
+func parseEntry(k, b []byte) (e multiraft.Entry, err error) {
+	if len(k) != 13 || len(b) < entryHead {
+		return e, storeformat.ErrChecksum
+	}
+	head := b[:entryHead]
+	e = multiraft.Entry{Index: binary.BigEndian.Uint64(k[5:]), Term: binary.BigEndian.Uint64(head), Kind: multiraft.Kind(head[8])}
+	data, err := storeformat.Unseal(b[entryHead:], k, head)
+	e.Data = append([]byte(nil), data...)
+	return e, err
+}

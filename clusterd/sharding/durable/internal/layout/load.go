@@ -1,0 +1,164 @@
+package layout
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/shardstate"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// Contents is what a store holds at the start.
+type Contents struct {
+	Node     uint64 // 0 = none yet
+	Identity *Identity
+	Stored   []multiraft.Stored
+	Layout   Layout
+}
+
+// Open reads a node's store, and gives it an id if it is new.
+func Open(s store.Store) (*Contents, error) {
+	l, err := load(s)
+	switch {
+	case err != nil || l.Node != 0:
+		return l, err
+	case len(l.Stored) > 0:
+		return nil, errors.New("the store has shards but no id: it is damaged, or its restore did not end; restore into a new one")
+	}
+	l.Node = RandomID()
+	return l, writeNow(s, store.Put(keyNode, nodeID(l.Node)))
+}
+
+// writeNow writes and syncs on the calling goroutine.
+func writeNow(s store.Store, ops ...store.Op) error {
+	if err := s.Apply(ops, true); err != nil {
+		return fmt.Errorf("durable: the store cannot be written: %w", err)
+	}
+	return nil
+}
+
+// load reads a store.
+func load(s store.Store) (*Contents, error) {
+	if err := storeformat.Durable.Check(s); err != nil {
+		return nil, err
+	}
+	l := &Contents{Layout: Layout{Current: map[uint32]SnapshotID{}}}
+	at := map[uint32]int{}
+	of := func(k []byte) (*multiraft.Stored, error) {
+		if len(k) < 5 {
+			return nil, fmt.Errorf("key %q", k)
+		}
+		shard := ShardOfKey(k)
+		if i, ok := at[shard]; ok {
+			return &l.Stored[i], nil
+		}
+		at[shard] = len(l.Stored)
+		l.Stored = append(l.Stored, multiraft.Stored{Shard: shard})
+		return &l.Stored[at[shard]], nil
+	}
+	err := s.Range(nil, []byte{tagPart}, func(k, v []byte) error { return l.read(k, v, of) })
+	if err == nil {
+		err = s.Range([]byte{tagPart + 1}, nil, func(k, v []byte) error { return l.read(k, v, of) })
+	}
+	if err != nil {
+		return nil, fmt.Errorf("store: %w", storeformat.NodeError(err))
+	}
+	return l, nil
+}
+
+func (l *Contents) read(k, v []byte, of func([]byte) (*multiraft.Stored, error)) error {
+	switch {
+	case string(k) == string(keyNode) && len(v) == 8:
+		l.Node = binary.BigEndian.Uint64(v)
+		return nil
+	case string(k) == string(keyProtocol):
+		return nil
+	case string(k) == string(keyIdentity):
+		l.Identity = new(Identity)
+		return storeformat.Unmarshal(k, v, l.Identity)
+	}
+	s, err := of(k)
+	if err != nil {
+		return err
+	}
+	switch k[0] {
+	case tagHard:
+		var h durablepb.Hard
+		err = storeformat.Unmarshal(k, v, &h)
+		s.Group, s.Term, s.Vote, s.Commit = h.GetGroup(), h.GetTerm(), h.GetVote(), h.GetCommit()
+	case tagSnapshot:
+		var m durablepb.Snapshot
+		err = storeformat.Unmarshal(k, v, &m)
+		s.Snapshot = multiraft.SnapshotMeta{Index: m.GetIndex(), Term: m.GetTerm(), Voters: m.GetVoters(), Learners: m.GetLearners(), Size: m.GetSize()}
+		from := byte(Received)
+		if m.GetTaken() {
+			from = TakenHere
+		}
+		l.Layout.Current[s.Shard] = SnapshotID{m.GetIndex(), from}
+	case tagEntry:
+		var e multiraft.Entry
+		e, err = parseEntry(k, v)
+		s.Entries = append(s.Entries, e)
+	default:
+		return fmt.Errorf("key %q", k)
+	}
+	if err != nil {
+		return fmt.Errorf("record %q: %w", k, err)
+	}
+	return nil
+}
+
+// LoadState replaces a shard's state with a stored snapshot.
+func LoadState(st *shardstate.State, s store.Store, shard uint32, id SnapshotID, size uint64) error {
+	data, err := readWholeSnapshot(s, shard, id, size)
+	if err != nil {
+		return err
+	}
+	if data, err = storeformat.Unseal(data); err != nil {
+		return fmt.Errorf("shard: %w", err)
+	}
+	return st.Restore(data)
+}
+
+// readWholeSnapshot returns a snapshot, which must have the given size.
+func readWholeSnapshot(s store.Store, shard uint32, id SnapshotID, size uint64) ([]byte, error) {
+	data, err := ReadSnapshot(s, shard, id.From, id.Index, 0, int(size))
+	if err == nil && uint64(len(data)) != size {
+		err = fmt.Errorf("snapshot %d has %d bytes, want %d", id.Index, len(data), size)
+	}
+	return data, err
+}
+
+// ReadSnapshot returns up to max bytes of a snapshot from an offset on.
+func ReadSnapshot(s store.Store, shard uint32, from byte, index, offset uint64, max int) ([]byte, error) {
+	var out []byte
+	start := offset - min(offset, maxPart)
+	next := uint64(0)
+	err := s.Range(partKey(shard, from, index, start), partKey(shard, from, index, offset+uint64(max)), func(k, v []byte) error {
+		at := binary.BigEndian.Uint64(k[14:])
+		end := at + uint64(len(v))
+		if end <= offset {
+			return nil
+		}
+		if len(out) == 0 {
+			next = offset
+		}
+		if at > next {
+			return fmt.Errorf("snapshot %d of shard %d has a hole at %d", index, shard, next)
+		}
+		out = append(out, v[next-at:]...)
+		next = end
+		return nil
+	})
+	if len(out) > max {
+		out = out[:max]
+	}
+	return out, err
+}
+
+// maxPart is more than any piece of a snapshot has.
+const maxPart = 4 << 20

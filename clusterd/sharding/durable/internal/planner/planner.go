@@ -1,0 +1,269 @@
+package planner
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// Config configures a [Planner].
+type Config struct {
+	Replicas int           // the replication factor
+	Rebuild  time.Duration // how long a missing host keeps its replicas
+	Leave    time.Duration // how long a host may take to leave
+	Sets     [][]int       // sets of shards that must each be spread evenly
+}
+
+// Planner holds the coordinator's state. Every host has one and records when others disappear.
+// Otherwise a new coordinator starts from nothing.
+type Planner struct {
+	cfg Config
+
+	// sent is the newest plan. Its View is the order by which plans are compared.
+	sent multiraft.Plan
+	// view is the view in which that plan was made, and sentAt is when it was last sent.
+	view   uint64
+	sentAt time.Time
+	// maxReportedOrder is the highest order that any host has reported.
+	maxReportedOrder uint64
+
+	// units is the assignment that was made for input with all rows known, or nil. It is kept while
+	// the input stays the same: planning from half-finished moves would redirect replicas in transit.
+	units [][]slots.Node
+	input planInput
+
+	goneSince    map[uint64]time.Time // when each missing host was first missed
+	leavingSince time.Time            // since when some host has been leaving, or zero
+	mixedSince   time.Time            // since when the hosts have differed in version, or zero
+	pins         map[int]uint64       // the primaries that an operator chose, by shard
+	disks        diskTable
+	// departed holds the stores that other hosts have seen leave or be replaced, possibly before this
+	// node started.
+	departed map[uint64]bool
+}
+
+// New returns a planner that has not planned yet.
+func New(cfg Config) *Planner {
+	return &Planner{cfg: cfg, disks: diskTable{}, departed: map[uint64]bool{}}
+}
+
+// Next computes the plan, and reports whether it must be sent to the hosts now.
+func (p *Planner) Next(now time.Time, s Situation) (plan multiraft.Plan, due bool) {
+	rows := p.plan(now, s)
+	same := slices.EqualFunc(rows, p.sent.Rows, func(a, b multiraft.PlanRow) bool {
+		return a.Shard == b.Shard && a.Primary == b.Primary && slices.Equal(a.Members, b.Members)
+	})
+	if same && p.view == s.View && now.Sub(p.sentAt) < planResendInterval {
+		return p.sent, false
+	}
+	if p.view != s.View {
+		// A host may have followed a plan of a younger cluster that was then dissolved. That cluster's
+		// views have higher numbers than this one's ever will.
+		p.view, p.sent = s.View, multiraft.Plan{View: max(s.View, p.maxReportedOrder+1, s.SeenOrder+1)}
+	}
+	if !same {
+		p.sent.Number++
+	}
+	p.sent.Rows, p.sentAt = rows, now
+	return p.sent, true
+}
+
+// Resign is called while another node is the coordinator. This one will not see the end of a leave
+// or an upgrade.
+func (p *Planner) Resign() { p.leavingSince, p.mixedSince, p.units = time.Time{}, time.Time{}, nil }
+
+// Suspend is called while this node may miss views, and with them the return of a host.
+func (p *Planner) Suspend() { p.goneSince, p.units = nil, nil }
+
+// Discard makes the next plan start from where the shards are.
+func (p *Planner) Discard() { p.units = nil }
+
+// RecordAnswer notes what a host has reported at the start of a view.
+func (p *Planner) RecordAnswer(order uint64, departed []uint64) {
+	p.maxReportedOrder = max(p.maxReportedOrder, order)
+	for _, id := range departed {
+		p.departed[id] = true
+	}
+}
+
+// ForgetStores forgets the stores that belong to no member and have no current or planned replica.
+// It deletes them from s.ByID too. Where disks are discarded with their nodes, every join adds a store.
+func (p *Planner) ForgetStores(s Situation, ofMembers []uint64) {
+	needed := holders(slices.Concat(s.current, p.units))
+	for _, id := range ofMembers {
+		needed[nodeOf(id)] = true
+	}
+	maps.DeleteFunc(s.ByID, func(id uint64, _ Host) bool { return !needed[nodeOf(id)] })
+	maps.DeleteFunc(p.goneSince, func(id uint64, _ time.Time) bool { return !needed[nodeOf(id)] })
+	maps.DeleteFunc(p.disks, func(id uint64, _ *diskHistory) bool { return !needed[nodeOf(id)] })
+}
+
+// planResendInterval is how often a plan is sent again, for those who missed it.
+const planResendInterval = 10 * time.Second
+
+// rebalanceGrace is how long shards of which nothing is known, as after a full restart, put off
+// rebalancing. It would go by a guess of where they are, and copy data for nothing.
+const rebalanceGrace = time.Minute
+
+// Pin makes a store the shard's primary for as long as it is able to be.
+func (p *Planner) Pin(shard int, to uint64) {
+	if p.pins == nil {
+		p.pins = map[int]uint64{}
+	}
+	p.pins[shard] = to
+}
+
+// NoteHosts records which hosts have disappeared between two views. Every host does so, or
+// Config.Rebuild would start over with each new coordinator.
+func (p *Planner) NoteHosts(now time.Time, before, after []Host) {
+	clear(p.departed) // the hosts report them again in each view
+	for _, h := range before {
+		p.missingSince(now, h.ID)
+	}
+	for _, h := range after {
+		if !h.Leaving {
+			delete(p.goneSince, h.ID)
+		}
+	}
+}
+
+// missingSince returns when a host was first missed, which may be now.
+func (p *Planner) missingSince(now time.Time, id uint64) time.Time {
+	if p.goneSince == nil {
+		p.goneSince = map[uint64]time.Time{}
+	}
+	if _, ok := p.goneSince[id]; !ok {
+		p.goneSince[id] = now
+	}
+	return p.goneSince[id]
+}
+
+// plan computes the plan from where the shards are, for those whose row is known.
+func (p *Planner) plan(now time.Time, s Situation) []multiraft.PlanRow {
+	current, whole, known := s.current, s.complete, s.known
+	among, able := p.candidates(now, s)
+	among.complete, among.leaveOverdue = whole, p.leaveOverdue(now, among.leaving, p.cfg.Leave)
+	units := p.assign(p.cfg.Replicas, current, known, among)
+	if p.units == nil && now.Sub(s.NoPrimarySince) < rebalanceGrace {
+		among.keepInPlace(units, current)
+	}
+	units = among.ensurePrimaryCandidate(among.avoidUnfitHosts(units), p.cfg.Replicas, able)
+	newest, leads := p.newestVersionHosts(now, s), map[slots.Node]int{}
+	for _, u := range units {
+		if len(u) > 0 {
+			leads[u[0]]++
+		}
+	}
+	var rows []multiraft.PlanRow
+	for shard, u := range units {
+		if !known[shard] || len(u) == 0 {
+			continue
+		}
+		row := multiraft.PlanRow{Shard: uint32(shard)}
+		if n := primaryInRoll(shard, current[shard], u, able, newest); n != "" && p.pins[shard] == 0 {
+			row.Primary = idOfNode(n)
+		} else {
+			row.Primary = p.primaryOf(shard, u, able, leads)
+		}
+		for _, n := range u {
+			row.Members = append(row.Members, idOfNode(n))
+		}
+		slices.Sort(row.Members)
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// candidates are the hosts that a plan may use, and which of them are there and may
+// be primaries.
+func (p *Planner) candidates(now time.Time, s Situation) (among planInput, able map[slots.Node]bool) {
+	present, able := map[slots.Node]bool{}, map[slots.Node]bool{}
+	avoided := p.disks.avoided(now, s.IDs())
+	among.unhealthy, among.standby = map[slots.Node]bool{}, map[slots.Node]bool{}
+	for id, h := range s.ByID { // order: a set
+		if h.Standby {
+			among.standby[nodeOf(id)] = true
+		}
+	}
+	for _, h := range s.Hosts {
+		if h.Leaving {
+			among.leaving = true
+			continue
+		}
+		n := nodeOf(h.ID)
+		delete(p.goneSince, h.ID)
+		present[n], able[n] = true, !h.Standby && !avoided[h.ID]
+		if avoided[h.ID] {
+			among.unhealthy[n] = true
+		} else {
+			among.healthy = append(among.healthy, n)
+		}
+		among.members = append(among.members, slots.Member{Node: n, Zone: h.Zone})
+	}
+	current := s.current
+	if p.units != nil {
+		current = p.units // whom the plan has left out already is not missed
+	}
+	for n := range holders(current) { // order: sorted below
+		if present[n] {
+			continue
+		}
+		id := idOfNode(n)
+		since := p.missingSince(now, id)
+		long, left := now.Sub(since) >= p.cfg.Rebuild, s.ByID[id].Leaving || p.departed[id]
+		switch {
+		case long && left, s.Replaced(id): // it is not expected back
+		case long || left || among.leaving: // a host that leaves cannot wait for others to come back
+			among.absent = append(among.absent, n)
+		default:
+			h, seen := s.ByID[id]
+			among.members = append(among.members, slots.Member{Node: n, Zone: h.Zone})
+			among.missing = append(among.missing, n)
+			among.unseen = among.unseen || !seen
+		}
+	}
+	slices.Sort(among.absent)
+	slices.SortFunc(among.members, func(a, b slots.Member) int { return cmp.Compare(a.Node, b.Node) })
+	return among, able
+}
+
+// leaveOverdue tells whether a host has been on its way out for a third of the time it has.
+func (p *Planner) leaveOverdue(now time.Time, leaving bool, limit time.Duration) bool {
+	if !leaving {
+		p.leavingSince = time.Time{}
+		return false
+	}
+	if p.leavingSince.IsZero() {
+		p.leavingSince = now
+	}
+	return now.Sub(p.leavingSince) >= limit/3
+}
+
+// primaryOf is a planned unit's primary: the operator's choice, or the planner's if
+// that one is able, or the one with the fewest of those that are.
+func (p *Planner) primaryOf(shard int, unit []slots.Node, able map[slots.Node]bool, leads map[slots.Node]int) uint64 {
+	if pin, ok := p.pins[shard]; ok {
+		if n := nodeOf(pin); slices.Contains(unit, n) && able[n] {
+			return pin
+		}
+		delete(p.pins, shard)
+	}
+	if able[unit[0]] {
+		return idOfNode(unit[0])
+	}
+	var best slots.Node
+	for _, n := range unit {
+		if able[n] && (best == "" || leads[n] < leads[best]) {
+			best = n
+		}
+	}
+	if best == "" {
+		return 0
+	}
+	leads[best]++
+	return idOfNode(best)
+}

@@ -1,0 +1,58 @@
+package planner
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// Situation is a node's knowledge of the cluster at one moment.
+type Situation struct {
+	HostSet
+	// View is the number of the active view.
+	View uint64
+	// SeenOrder is the order of the newest plan that this node has received.
+	SeenOrder uint64
+	// NoPrimarySince is since when some shard has had no primary, or zero.
+	NoPrimarySince time.Time
+
+	// Locate sets these fields, which are indexed by shard.
+	current  [][]slots.Node // the stores with a replica, the primary first
+	complete [][]slots.Node // those that are not still being filled
+	known    []bool         // the shard's primary has reported its row
+}
+
+// Locate records where the shards are. A shard without a known row is assumed to be on its initial
+// stores.
+func (s *Situation) Locate(rows []multiraft.Row, initial func(shard int) []uint64) {
+	s.current, s.complete, s.known = make([][]slots.Node, len(rows)), make([][]slots.Node, len(rows)), make([]bool, len(rows))
+	for i, r := range rows {
+		var ids []uint64
+		if s.known[i] = r.Index > 0; s.known[i] {
+			ids = slices.DeleteFunc(slices.Clone(r.Replicas), func(id uint64) bool { return id == r.Primary })
+			if r.Primary != 0 {
+				ids = slices.Insert(ids, 0, r.Primary)
+			}
+			ids = append(ids, r.Learners...)
+		} else {
+			ids = initial(i)
+		}
+		for _, id := range ids {
+			s.current[i] = append(s.current[i], nodeOf(id))
+		}
+		s.complete[i] = s.current[i][:len(ids)-len(r.Learners)]
+	}
+}
+
+// Departed lists the stores with replicas that this node has seen leave or be replaced.
+func (s Situation) Departed() (ids []uint64) {
+	for n := range holders(s.current) { // order: a set
+		if id := idOfNode(n); s.ByID[id].Leaving || s.Replaced(id) {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	return ids
+}

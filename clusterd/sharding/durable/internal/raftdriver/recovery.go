@@ -1,0 +1,81 @@
+package raftdriver
+
+import (
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// A store may be a copy of what it was some time ago, and lack what this node has
+// acknowledged since. The groups then recover from the other nodes; the store counts as
+// a copy until they all have.
+
+// recovery is how far that has come. It is owned by the driver's goroutine.
+type recovery struct {
+	copied     bool
+	recovered  int       // replicas that take part again
+	fromCopies int       // those of them whose group had only copies to recover from
+	logged     time.Time // when the log was told last
+}
+
+// reminderInterval is how often a state that needs an operator is logged again.
+const reminderInterval = time.Minute
+
+// handleRecovery takes note of a replica that takes part again.
+func (dr *Driver) handleRecovery(r multiraft.Recovery) {
+	dr.recovery.recovered++
+	if r.Copies {
+		dr.recovery.fromCopies++
+	}
+}
+
+// checkRecovery checks whether the store is complete. It runs periodically.
+func (dr *Driver) checkRecovery(now time.Time) {
+	r := &dr.recovery
+	if !r.copied || dr.machine == nil {
+		return
+	}
+	left := dr.machine.Recovering()
+	var hosts multiraft.Hosts
+	for _, h := range dr.membership.Hosts {
+		if h.Recovers && left > 0 {
+			hosts.IDs = append(hosts.IDs, h.ID)
+		}
+	}
+	dr.input(now, hosts)
+	dr.setStatus(func(s *Status) { s.Recovering = left })
+	switch {
+	case left == 0:
+		r.copied = false
+		dr.disk.Put(storewriter.Job{Sync: true, Done: dr.adopt})
+		dr.log.Info("the copied store is complete", "replicas", r.recovered)
+		if r.fromCopies > 0 {
+			dr.log.Warn("most replicas came back as copies: what the newest of them has holds, and later changes are lost", "shards", r.fromCopies)
+		}
+	case r.logged.IsZero():
+		dr.log.Warn("the store here is a copy: its replicas take part once the other nodes have told what they may lack", "replicas", left)
+		r.logged = now
+	case now.Sub(r.logged) >= reminderInterval:
+		dr.log.Error("replicas in a copied store wait for nodes that know what they may lack: start these, or restore a backup", "replicas", left)
+		r.logged = now
+	}
+}
+
+// publishLag notes how far the copies of other nodes are behind.
+func (dr *Driver) publishLag() {
+	if dr.machine != nil {
+		lag := dr.machine.Lag()
+		dr.setStatus(func(s *Status) { s.Lag = lag })
+	}
+}
+
+// adopt runs on the disk's goroutine.
+func (dr *Driver) adopt() {
+	if c, ok := dr.cfg.Store.(store.Copied); ok {
+		if err := c.Adopt(); err != nil {
+			dr.log.Warn("the store counts as a copy until the next start", "error", err)
+		}
+	}
+}

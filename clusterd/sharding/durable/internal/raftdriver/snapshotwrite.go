@@ -1,0 +1,165 @@
+package raftdriver
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
+	"github.com/pando-go/pando/clusterd/sharding/durable/internal/shardstate"
+	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// snapshotQueue limits the snapshots that are written at once to the free space. Evenly loaded
+// shards ask for theirs at about the same time.
+type snapshotQueue struct {
+	waiting  []waitingSnapshot
+	bytes    int       // of the states that are being written
+	ended    [2]int    // of those that have ended in this and in the last period of manageSpace
+	retryAt  time.Time // the earliest try of a snapshot that does not seem to fit
+	encoding sync.WaitGroup
+}
+
+type waitingSnapshot struct {
+	multiraft.SnapshotRequest
+	of *shardstate.State
+}
+
+// snapshotRetryPause follows a failed snapshot. One that does not seem to fit is still tried, since
+// a store may have more room than it can promise.
+const snapshotRetryPause = 10 * time.Second
+
+func (dr *Driver) queueSnapshot(r multiraft.SnapshotRequest) {
+	if state := dr.State(int(r.Shard)); state != nil { // otherwise it was given up
+		dr.snapshots.waiting = append(dr.snapshots.waiting, waitingSnapshot{r, state})
+	}
+}
+
+// startSnapshots starts the waiting snapshots that there is room for, oldest first. Only one at a
+// time may use the disk's reserve.
+func (dr *Driver) startSnapshots(now time.Time) {
+	q, stats := &dr.snapshots, dr.diskStats.Load()
+	size := func(w waitingSnapshot) int64 { return int64(dr.locals[w.Shard].size) }
+	for len(q.waiting) > 0 {
+		next := 0
+		switch {
+		case stats == nil || stats.space == store.Space{}:
+		case int64(q.bytes)+size(q.waiting[0]) <= (stats.space.Free-stats.reserve)/2:
+		case q.bytes > 0:
+			return
+		default:
+			next = slices.IndexFunc(q.waiting, func(w waitingSnapshot) bool { return size(w)+dr.snapshotMargin() < stats.space.Free })
+		}
+		if next < 0 && now.Before(q.retryAt) {
+			return
+		} else if next < 0 {
+			smallest := slices.MinFunc(q.waiting, func(a, b waitingSnapshot) int { return cmp.Compare(size(a), size(b)) })
+			next = slices.Index(q.waiting, smallest)
+		}
+		dr.snapshot(q.waiting[next])
+		q.waiting = slices.Delete(q.waiting, next, next+1)
+	}
+}
+
+// snapshot freezes a shard's state and writes it in the background.
+func (dr *Driver) snapshot(r waitingSnapshot) {
+	if dr.State(int(r.Shard)) != r.of {
+		dr.put(snapshotWritten{shard: r.Shard})
+		return
+	}
+	// Raft's own entries count in the index and are not applied here.
+	index := max(dr.locals[r.Shard].applied, r.Index)
+	if held := dr.layout.Current[r.Shard].Index; held >= index { // one came from another node meanwhile, in other bytes
+		dr.put(snapshotWritten{shard: r.Shard, index: held})
+		return
+	}
+	frozen, size := r.of.Freeze(), r.of.Size()
+	dr.snapshots.bytes += size
+	dr.meter.borrowed.Add(int64(size))
+	dr.snapshots.encoding.Go(func() {
+		w := snapshotWrite{dr, r.Shard, index, r.of, size, dr.snapshotMargin(), storeformat.Marshal(nil, frozen.Message())}
+		w.writeFrom(0)
+	})
+}
+
+// snapshotMargin returns the space that a snapshot must leave for the logs. Once it is complete it
+// cannot be given up, and it frees nothing until the logs' earlier writes have succeeded.
+func (dr *Driver) snapshotMargin() int64 {
+	if stats := dr.diskStats.Load(); stats != nil {
+		return min(stats.reserve/4, stats.space.Free/2)
+	}
+	return 0
+}
+
+func (dr *Driver) handleSnapshotWritten(now time.Time, in snapshotWritten) {
+	dr.snapshots.ended[0] += in.stateBytes
+	if dr.snapshots.bytes -= in.stateBytes; in.index == 0 {
+		dr.snapshots.retryAt = now.Add(snapshotRetryPause)
+	}
+	dr.input(now, multiraft.SnapshotReady{Shard: in.shard, Index: in.index, Size: in.size, StateBytes: in.stateBytes})
+}
+
+// snapshotWrite is a snapshot on its way to the disk. It queues one chunk at a time, so the logs of
+// all shards are written between two chunks.
+type snapshotWrite struct {
+	dr         *Driver
+	shard      uint32
+	index      uint64
+	of         *shardstate.State
+	stateBytes int
+	margin     int64 // of free space that it must leave
+	data       []byte
+}
+
+// snapshotChunk is as much as a shard's log can grow meanwhile, so the log cannot outrun the snapshot.
+const snapshotChunk = entities.MaxInflightBytes
+
+// writeFrom queues the chunk at an offset. The disk's goroutine goes on with the next.
+func (w snapshotWrite) writeFrom(at int) {
+	var ops []store.Op
+	if at == 0 {
+		ops = w.dropParts()
+	}
+	end := min(at+snapshotChunk, len(w.data))
+	stats := w.dr.diskStats.Load()
+	ops = layout.PutParts(ops, w.shard, layout.SnapshotID{Index: w.index, From: layout.TakenHere}, uint64(at), w.data[at:end], stats != nil && stats.fullness == full)
+	w.dr.disk.Put(storewriter.Job{Ops: ops, Sync: end == len(w.data), Dropped: w.abort, Done: func() {
+		switch {
+		case w.dr.State(int(w.shard)) != w.of: // removed or replaced, and its parts were deleted
+			w.abort()
+		case w.margin > 0 && w.dr.diskStats.Load().space.Free < w.margin:
+			w.abort()
+		case end < len(w.data):
+			w.writeFrom(end)
+		default:
+			w.dr.put(snapshotWritten{w.shard, w.index, uint64(end), w.stateBytes})
+		}
+	}})
+}
+
+// abort deletes what was written. The log stays, and the group asks again.
+func (w snapshotWrite) abort() {
+	failed := snapshotWritten{shard: w.shard, stateBytes: w.stateBytes}
+	w.dr.disk.Put(storewriter.Job{Ops: w.dropParts(), Frees: w.dropParts(), Done: func() { w.dr.put(failed) }})
+}
+
+func (w snapshotWrite) dropParts() []store.Op {
+	return []store.Op{store.DeleteRange(layout.PartsOf(w.shard, layout.TakenHere, w.index))}
+}
+
+// dropOrphanedParts deletes what the last process left of unfinished and replaced snapshots. On a
+// full disk that is the room which the next snapshot needs.
+func (dr *Driver) dropOrphanedParts() {
+	var ops []store.Op
+	for _, st := range dr.stored {
+		ops = layout.DropParts(ops, st.Shard, 0, dr.layout.Current[st.Shard])
+	}
+	if len(ops) > 0 {
+		dr.disk.Put(storewriter.Job{Ops: ops, Frees: ops})
+	}
+}

@@ -1,0 +1,39 @@
+package raftdriver
+
+import (
+	"time"
+
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// Status is the driver's part of durable.Status, which describes the fields.
+type Status struct {
+	Node, Store           uint64
+	Founded               bool
+	Waiting               string
+	Fault, StoreFault     error
+	Space                 store.Space
+	Full                  bool
+	WriteTime, SlowWrites time.Duration
+	Lag                   uint64
+	Recovering            int
+	Failed                []int
+}
+
+// Status returns the current status. It may be called from any goroutine.
+func (dr *Driver) Status() Status {
+	dr.mu.Lock()
+	defer dr.mu.Unlock()
+	st := dr.status
+	if g := dr.diskStats.Load(); g != nil {
+		st.Space, st.Full, st.WriteTime, st.SlowWrites = g.space, g.fullness == full, g.writeLatency, g.slow
+	}
+	return st
+}
+
+func (dr *Driver) setStatus(change func(*Status)) {
+	dr.mu.Lock()
+	defer dr.mu.Unlock()
+	change(&dr.status)
+	dr.status.Node = dr.self
+}
