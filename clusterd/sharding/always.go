@@ -9,8 +9,8 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
-	"github.com/pando-go/pando/clusterd/sharding/internal/router"
+	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
 // Always keeps the entities with the given ids running. Each is started on one node without waiting

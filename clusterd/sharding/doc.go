@@ -26,7 +26,7 @@
 //
 // Ownership of a slot is a token that is passed from node to node, so two nodes never run the same
 // entity, even if their membership views differ. The protocol is described in
-// clusterd/sharding/internal/placement/protocol.md.
+// clusterd/internal/sharding/placement/protocol.md.
 //
 // # Rebalancing
 //

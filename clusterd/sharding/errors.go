@@ -1,6 +1,6 @@
 package sharding
 
-import "github.com/pando-go/pando/clusterd/sharding/internal/router"
+import "github.com/pando-go/pando/clusterd/internal/sharding/router"
 
 // These errors explain why a message to an entity became a dead letter or an ask failed. Each also
 // matches an error of package actor, and the corresponding error of package durable.

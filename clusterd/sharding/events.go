@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 )
 
 // Progress reports on a node's incoming and outgoing moves of one kind under the newest plan.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
-	"github.com/pando-go/pando/clusterd/sharding/internal/router"
+	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
 // Option changes how a kind is hosted. The options of a kind should be the same

@@ -2,7 +2,7 @@ package sharding
 
 import (
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/internal/router"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
 // Counts holds the gauges and totals of a node's sharding service.

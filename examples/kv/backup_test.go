@@ -192,7 +192,7 @@ func fileOf(t *testing.T, folder string) []byte {
 // A node that has got no shards yet makes no backup, and does not spoil that of the others.
 func TestBackupOfANewNode(t *testing.T) {
 	fresh, old := nodeWith(t, fileOf(t, t.TempDir())), t.TempDir()
-	if _, err := backup(t.Context(), &credentials{}, fresh, t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), "in no cluster yet") {
+	if _, err := backup(t.Context(), &credentials{}, fresh, t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), "never joined a cluster") {
 		t.Errorf("alone: got %v, want that it has no data", err)
 	}
 	unpack(t, filepath.Join("testdata", "released", "stopped.tgz"), old)

@@ -73,7 +73,7 @@ func TestSystemOldCopy(t *testing.T) {
 	}
 	g.withDirs(dir, 0, 1)
 	proctest.Eventually(t, upTime, func() error {
-		if !strings.Contains(g.nodes[0].Log.String(), "the store here is a copy") {
+		if !strings.Contains(g.nodes[0].Log.String(), "local store is a copy") {
 			return fmt.Errorf("node 0 does not say that its store is a copy: %s", g.nodes[0].Log)
 		}
 		return nil

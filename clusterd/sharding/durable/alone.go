@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 )
 
 // Alone runs durable entities in an actor system without a cluster or a disk. It is for tests; see

@@ -6,17 +6,20 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
 )
 
 // roll notes who has started under which term.
@@ -155,4 +158,201 @@ func TestTermGrowsWithoutAStore(t *testing.T) {
 			k.T.Errorf("started under %s, then under %s", terms[0], terms[1])
 		}
 	})
+}
+
+// TestDeletedIsNotRemembered: Remember is for entities that have a state. One that was deleted
+// is not started again, where Started would bring it back with its next timer.
+func TestDeletedIsNotRemembered(t *testing.T) {
+	const tick, end = 1, 2
+	kind := script{
+		started: func(c *durable.Context, _ *int64) error { return c.After(time.Minute, "tick", wrapperspb.Int64(tick)) },
+		receive: func(c *durable.Context, ticks *int64, m int64) error {
+			if *ticks++; m == end {
+				c.Delete()
+			}
+			return c.After(time.Minute, "tick", wrapperspb.Int64(tick))
+		},
+	}.kind("poller")
+	kind.Remember = true
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		kind.Ref(k.System(), "p").Tell(wrapperspb.Int64(tick))
+		kind.Ref(k.System(), "p").Tell(wrapperspb.Int64(end))
+		k.Advance(time.Hour)
+		if ticks := new(wrapperspb.Int64Value); k.State(kind, "p", ticks) {
+			k.Errorf("it is there again, and has counted %d ticks", ticks.Value)
+		}
+	}, kind)
+}
+
+// TestRememberKeepsOnlyEntitiesWithState: ids that were only read, or deleted, leave the memory.
+func TestRememberKeepsOnlyEntitiesWithState(t *testing.T) {
+	starts := map[string]int{}
+	kind := script{
+		started: func(c *durable.Context, _ *int64) error { starts[c.ID()]++; return nil },
+		receive: func(c *durable.Context, sum *int64, m int64) error {
+			if *sum += m; m < 0 {
+				c.Delete()
+			}
+			return nil
+		},
+	}.kind("sum")
+	kind.Remember = true
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		tell := func(id string, list ...int64) {
+			for _, m := range list {
+				kind.Ref(k.System(), id).Tell(wrapperspb.Int64(m))
+			}
+		}
+		tell("kept", 1)
+		tell("read", 0)
+		tell("deleted", 1, -1, 0)
+		tell("made anew", 1, -1, 1)
+		k.Advance(time.Hour)
+		clear(starts)
+		for _, id := range []string{"kept", "read", "deleted", "made anew"} {
+			tell(id, 0)
+		}
+		if k.Settle(); fmt.Sprint(starts) != "map[deleted:1 read:1]" {
+			k.Errorf("started anew after an hour: got %v, want those without a state", starts)
+		}
+	}, kind)
+}
+
+// TestStartedThatDeletes: an entity that finds at its start that it has expired is not
+// started again and again, and the message that has started it is handled.
+func TestStartedThatDeletes(t *testing.T) {
+	for _, how := range []string{"on demand", "always", "remember"} {
+		t.Run(how, func(t *testing.T) {
+			starts := 0
+			kind := script{
+				started: func(c *durable.Context, _ *int64) error {
+					if starts++; starts > 1000 {
+						return errors.New("enough")
+					}
+					c.Delete()
+					return nil
+				},
+				receive: func(c *durable.Context, sum *int64, m int64) error {
+					*sum += m
+					c.Reply(wrapperspb.Int64(*sum))
+					return nil
+				},
+			}.kind("session")
+			if kind.Remember = how == "remember"; how == "always" {
+				kind.Always = []string{"s"}
+			}
+			durabletest.Run(t, func(k *durabletest.Kit) {
+				for range 2 {
+					if sum, err := askKit(k, kind, "s", 1); sum != 1 || err != nil {
+						k.Errorf("got %d, %v, want 1", sum, err)
+					}
+					k.Restart()
+					k.Advance(time.Minute)
+				}
+				if starts > 10 {
+					k.Errorf("got %d starts, want a few", starts)
+				}
+			}, kind)
+		})
+	}
+}
+
+// TestFailingStartupWorkBacksOff: Started gives an entity that always runs a message, whose failure
+// starts it again. That goes on, with pauses.
+func TestFailingStartupWorkBacksOff(t *testing.T) {
+	work := wrapperspb.Int64(1)
+	send := func(c *durable.Context) error { return c.Send(actor.EntityRef[any](c.System(), "job", "j"), work) }
+	for name, begin := range map[string]func(*durable.Context) error{
+		"timer":          func(c *durable.Context) error { return c.After(0, "work", work) },
+		"send":           send,
+		"two sends":      func(c *durable.Context) error { return errors.Join(send(c), send(c)) },
+		"timer and send": func(c *durable.Context) error { return errors.Join(c.After(0, "work", work), send(c)) },
+		"two timers": func(c *durable.Context) error {
+			return errors.Join(c.After(0, "a", work), c.After(0, "b", work))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			most := int64(30)
+			if name == "timer and send" {
+				most = 40 // a timer each second, and a send each half
+			}
+			var tries atomic.Int64
+			job := script{
+				started: func(c *durable.Context, _ *int64) error { return begin(c) },
+				receive: func(*durable.Context, *int64, int64) error {
+					if tries.Add(1) >= 1000 {
+						return nil // else a loop without pauses would hang the test
+					}
+					return errors.New("no")
+				},
+			}.kind("job")
+			job.Always = []string{"j"}
+			durabletest.Run(t, func(k *durabletest.Kit) {
+				k.Advance(10 * time.Second)
+				if got := tries.Load(); got < 10 || got > most {
+					k.Errorf("got %d tries in 10 s, want 10 to %d", got, most)
+				}
+			}, job)
+		})
+	}
+}
+
+// TestFailingSendsOfOthersDoNotWait: there is no pause for messages that the entity's start has
+// not caused, also if it sends itself one that succeeds.
+func TestFailingSendsOfOthersDoNotWait(t *testing.T) {
+	var failed atomic.Int64
+	job := script{
+		started: func(c *durable.Context, _ *int64) error {
+			return c.Send(actor.EntityRef[any](c.System(), "job", "j"), wrapperspb.Int64(0))
+		},
+		receive: func(_ *durable.Context, _ *int64, m int64) error {
+			if m == 0 {
+				return nil
+			}
+			failed.Add(1)
+			return errors.New("no")
+		},
+	}.kind("job")
+	sender := script{started: func(c *durable.Context, _ *int64) (err error) {
+		for range 50 {
+			err = errors.Join(err, c.Send(job.Ref(c.System(), "j"), wrapperspb.Int64(1)))
+		}
+		return err
+	}}.kind("sender")
+	sender.Always = []string{"s"}
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		if k.Advance(100 * time.Millisecond); failed.Load() != 50 {
+			k.Errorf("got %d messages, want 50", failed.Load())
+		}
+	}, job, sender)
+}
+
+// TestFailingTimerDelaysNoOther: the pause is for the timer that has failed, and only if Started
+// has chosen none.
+func TestFailingTimerDelaysNoOther(t *testing.T) {
+	for _, c := range []struct {
+		after     time.Duration // for the one that fails
+		bad, good int64         // at least, in half a second
+	}{{0, 1, 50}, {100 * time.Millisecond, 5, 50}} {
+		var bad, good atomic.Int64
+		job := script{
+			started: func(x *durable.Context, _ *int64) error {
+				return errors.Join(x.After(c.after, "bad", wrapperspb.Int64(0)), x.After(0, "good", wrapperspb.Int64(1)))
+			},
+			receive: func(x *durable.Context, _ *int64, m int64) error {
+				if m == 0 {
+					bad.Add(1)
+					return errors.New("no")
+				}
+				good.Add(1)
+				return x.After(10*time.Millisecond, "good", wrapperspb.Int64(1))
+			},
+		}.kind("job")
+		job.Always = []string{"j"}
+		durabletest.Run(t, func(k *durabletest.Kit) {
+			if k.Advance(500 * time.Millisecond); bad.Load() < c.bad || good.Load() < c.good {
+				k.Errorf("got %d and %d messages, want %+v", bad.Load(), good.Load(), c)
+			}
+		}, job)
+	}
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 )
 
 // Ask is like actor.Ask, but its error says what happened to the message. It is the behavior's own

@@ -243,7 +243,7 @@ func TestEmptyDiskIsFilled(t *testing.T) {
 
 // Who is not let in yet has not counted itself, and does not say that a store needs more nodes:
 // there is one.
-func TestNobodyWaitsForAStoreThatIsThere(t *testing.T) {
+func TestJoinerDoesNotWaitForExistingStore(t *testing.T) {
 	var log strings.Builder
 	logger := slog.New(slog.NewTextHandler(&log, nil)) // one for all: it has the lock
 	d := new(disks)
@@ -259,7 +259,7 @@ func TestNobodyWaitsForAStoreThatIsThere(t *testing.T) {
 		k.Restart(3)
 		settled(k, 3, 1, 2, 3)
 	})
-	if strings.Contains(log.String(), "durable entities wait") {
+	if strings.Contains(log.String(), "durable entities are waiting for more nodes") {
 		t.Error(log.String())
 	}
 }

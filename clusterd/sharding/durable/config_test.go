@@ -24,8 +24,8 @@ func TestVolatileStoreForgetsDeletions(t *testing.T) {
 	}
 }
 
-// TestStoreOfTheFuture: it says so before anything else of it is read.
-func TestStoreOfTheFuture(t *testing.T) {
+// TestStoreOfNewerProtocolIsRefused: it says so before anything else of it is read.
+func TestStoreOfNewerProtocolIsRefused(t *testing.T) {
 	k := clusterd.Config{
 		Name: "test", Listen: "127.0.0.1:0", FoundAlone: true,
 		Services: []clusterd.Service{Host(Config{Store: storeWith(t, layout.ProtocolOp(9), store.Put([]byte("a new kind of key"), nil))})},

@@ -3,10 +3,10 @@ package durable
 import (
 	"errors"
 
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/raftdriver"
-	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 )
 
 // Errors of [Ask]. Every error that does not come from the behavior matches ErrNotDone or

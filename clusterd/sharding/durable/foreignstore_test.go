@@ -282,7 +282,7 @@ func TestDissolveWithoutAStore(t *testing.T) {
 	}
 	clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
 		for i, id := range []string{"stays", "goes", "goes"} {
-			if err := k.Node(i+1).KeepsData("other", id); err != nil {
+			if err := k.Node(i+1).ServiceHandle().KeepsData("other", id); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -2,7 +2,7 @@ package durable
 
 import (
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/internal/router"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
 // Kinds returns the sorted names of the kinds that were passed to [Host] or [Proxy].

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 )
 
 // Entry is an entity in the listing of [Entities].

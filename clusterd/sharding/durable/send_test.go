@@ -4,9 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protodesc"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+	"google.golang.org/protobuf/types/descriptorpb"
+	"google.golang.org/protobuf/types/dynamicpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
@@ -14,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
 )
 
 // sender passes on what it gets, to a ref that its id names.
@@ -146,6 +155,137 @@ func TestDroppedSendIsLogged(t *testing.T) {
 				time.Sleep(time.Second)
 				log.wantOne(k.T, "durable send dropped", "bank/0", "google.protobuf.Int64Value", reason)
 			}, services...)
+		})
+	}
+}
+
+// TestSendThatWantsTooManyTimers: an asker is told the limit. What was sent waits a day for timers
+// to end. Then it is a dead letter, and what follows it arrives.
+func TestSendThatWantsTooManyTimers(t *testing.T) {
+	clock := script{receive: func(c *durable.Context, set *int64, more int64) (err error) {
+		for ; more > 0 && err == nil; more-- {
+			*set++
+			err = c.After(1000*time.Hour, fmt.Sprint(*set), wrapperspb.Int64(0))
+		}
+		return err
+	}}.kind("clock")
+	relay := script{receive: func(c *durable.Context, _ *int64, m int64) error {
+		return c.Send(clock.Ref(c.System(), "c"), wrapperspb.Int64(m))
+	}}.kind("relay")
+	durabletest.Run(t, func(k *durabletest.Kit) {
+		if _, err := askKit(k, clock, "c", 1001); !errors.Is(err, durable.ErrFull) || !strings.Contains(err.Error(), "1000 timers") {
+			k.Errorf("got %v, want ErrFull with the limit", err)
+		}
+		for _, m := range []int64{1000, 1, 0} {
+			relay.Ref(k.System(), "r").Tell(wrapperspb.Int64(m))
+		}
+		k.Advance(23 * time.Hour)
+		if lost := k.DeadLetters(); len(lost) != 0 {
+			k.Errorf("got the dead letters %v before a day is over", lost)
+		}
+		k.Advance(2 * time.Hour)
+		if lost := k.DeadLetters(); len(lost) != 1 || !errors.Is(lost[0].Reason, durable.ErrFull) {
+			k.Errorf("got the dead letters %v, want one for ErrFull", lost)
+		}
+	}, clock, relay)
+}
+
+// TestSendToInvalidReceiver: beside package sharding any kind may come to be hosted, but none whose
+// name is not allowed. The sender is told at once, as in a kit.
+func TestSendToInvalidReceiver(t *testing.T) {
+	names := []string{"", strings.Repeat("k", 65), "\xff"}
+	relay := script{receive: func(c *durable.Context, _ *int64, i int64) error {
+		c.Reply("sent")
+		if int(i) == len(names) {
+			return c.Send(nil, wrapperspb.Int64(1))
+		}
+		return c.Send(actor.EntityRef[any](c.System(), names[i], "x"), wrapperspb.Int64(1))
+	}}.kind("relay")
+	clustertest.Run(t, 1, func(int) clusterd.Config {
+		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1, Replicas: 1}, relay), sharding.Proxy()}}
+	}, func(k *clustertest.Kit) {
+		time.Sleep(5 * time.Second)
+		for i, want := range []string{"no kind", "no kind", "no kind", "zero Ref"} {
+			_, err := durable.Ask[any](k.T.Context(), durable.Ref(k.Node(1), relay, "r").With(wrapperspb.Int64(int64(i))))
+			if !strings.Contains(fmt.Sprint(err), want) {
+				k.T.Errorf("case %d: got %v, want %q in it", i, err, want)
+			}
+		}
+	})
+}
+
+var laterTypes atomic.Int32
+
+// laterType makes a type of message that this program does not know until it is registered.
+func laterType(t *testing.T) protoreflect.MessageType {
+	t.Helper()
+	name := fmt.Sprint("Later", laterTypes.Add(1))
+	file, err := protodesc.NewFile(&descriptorpb.FileDescriptorProto{
+		Name: proto.String(name + ".proto"), Package: proto.String("durable.test"),
+		MessageType: []*descriptorpb.DescriptorProto{{Name: proto.String(name)}},
+	}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dynamicpb.NewMessageType(file.Messages().Get(0))
+}
+
+// typeLog writes down the type of what it gets. What is told to "a" goes on to "b".
+type typeLog struct {
+	id  string
+	got wrapperspb.StringValue
+}
+
+func (n *typeLog) State() proto.Message { return &n.got }
+
+func (n *typeLog) Receive(c *durable.Context, m proto.Message) error {
+	if n.id == "a" {
+		return c.Send(durable.Kind[proto.Message]{Name: "typelog"}.Ref(c.System(), "b"), m)
+	}
+	n.got.Value += string(m.ProtoReflect().Descriptor().Name()) + " "
+	return nil
+}
+
+var TypeLog = durable.NewKind("typelog", func(id string) durable.Behavior[proto.Message] { return &typeLog{id: id} })
+
+// TestSendOfANewerProgram: in a roll an older node may get a message whose type only the
+// newer program knows. It waits until a program has the type, a day at most, and those after
+// it with it.
+func TestSendOfANewerProgram(t *testing.T) {
+	for name, known := range map[string]bool{"comes": true, "never comes": false} {
+		t.Run(name, func(t *testing.T) {
+			later := laterType(t)
+			durabletest.Run(t, func(k *durabletest.Kit) {
+				a := TypeLog.Ref(k.System(), "a")
+				a.Tell(later.New().Interface())
+				a.Tell(wrapperspb.String("behind it"))
+				k.Advance(5 * time.Minute)
+				want := ""
+				check := func() {
+					k.Helper()
+					var got wrapperspb.StringValue
+					if k.State(TypeLog, "b", &got); got.Value != want {
+						k.Errorf("got %q, want %q", got.Value, want)
+					}
+				}
+				if check(); len(k.DeadLetters()) > 0 {
+					k.Errorf("dead letters: %v", k.DeadLetters()[0].Reason)
+				}
+				if known {
+					if err := protoregistry.GlobalTypes.RegisterMessage(later); err != nil {
+						k.Fatal(err)
+					}
+					want = string(later.Descriptor().Name()) + " StringValue "
+					k.Advance(time.Minute)
+				} else {
+					want = "StringValue "
+					k.Advance(24 * time.Hour)
+					if dead := k.DeadLetters(); len(dead) != 1 || !strings.Contains(dead[0].Reason.Error(), "does not know") {
+						k.Errorf("dead letters: %v, want one that tells why", dead)
+					}
+				}
+				check()
+			}, TypeLog)
 		})
 	}
 }

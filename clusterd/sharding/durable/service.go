@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/raftdriver"
 )
 
@@ -57,7 +57,7 @@ func kindsOf(list []AnyKind) (map[string]*entities.Kind, error) {
 	for _, k := range list {
 		made, err := k.kind()
 		if err == nil && kinds[made.Name] != nil {
-			err = fmt.Errorf("kind %q is there twice", made.Name)
+			err = fmt.Errorf("kind %q is given twice", made.Name)
 		}
 		if err != nil {
 			faults = append(faults, err)

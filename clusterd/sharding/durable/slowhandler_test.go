@@ -1,7 +1,11 @@
 package durable_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"log/slog"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -10,10 +14,13 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // sleeper counts its messages, each of which takes as many milliseconds as it says. Message 0 only
@@ -158,5 +165,252 @@ func TestMovePastBlockedHandlerLosesNoMessage(t *testing.T) {
 				}
 			}, oneShard(3, kind))
 		})
+	}
+}
+
+// waiter asks another entity of its shard and waits for the answer, which cannot come.
+type waiter struct{ counter }
+
+func (w *waiter) Receive(c *durable.Context, m *wrapperspb.Int64Value) error {
+	if c.ID() != "{a}1" {
+		return w.counter.Receive(c, m)
+	}
+	_, err := durable.Ask[any](c.Context(), Waiter.Ref(c.System(), "{a}2").With(m).Within(10*time.Second))
+	return err
+}
+
+var Waiter durable.Kind[*wrapperspb.Int64Value]
+
+func init() {
+	Waiter = durable.NewKind("waiter", func(string) durable.Behavior[*wrapperspb.Int64Value] { return &waiter{} })
+}
+
+// TestBlockedHandlerIsLogged: it keeps all entities of its shard from going on, so the log names it.
+func TestBlockedHandlerIsLogged(t *testing.T) {
+	var log strings.Builder
+	logger := slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{Logger: logger, Services: []clusterd.Service{durable.Host(durable.Config{Shards: 8}, Waiter)}}
+	}, func(k *clustertest.Kit) {
+		ask := func(id string) {
+			durable.Ask[any](k.T.Context(), durable.Ref(k.Node(1), Waiter, id).With(wrapperspb.Int64(1)))
+		}
+		for range 100 {
+			ask("b") // each time for a moment
+			time.Sleep(100 * time.Millisecond)
+		}
+		ask("{a}1")
+	})
+	if text := log.String(); strings.Count(text, "is blocking its shard") != 1 || !strings.Contains(text, "kind=waiter id={a}1") {
+		t.Errorf("want one line on {a}1 in the log:\n%s", text)
+	}
+}
+
+// dawdler waits in what it gives to Then.
+type dawdler struct{}
+
+func (dawdler) Receive(c *durable.Context, _ *wrapperspb.Int64Value) error {
+	if c.ID() == "then" {
+		c.Then(func() { time.Sleep(10 * time.Second) })
+	}
+	return nil
+}
+
+// TestBlockingOutsideReceiveIsLogged: a constructor and a callback keep their shard waiting too.
+func TestBlockingOutsideReceiveIsLogged(t *testing.T) {
+	kind := durable.NewKind("dawdler", func(id string) durable.Behavior[*wrapperspb.Int64Value] {
+		if id == "new" {
+			time.Sleep(10 * time.Second)
+		}
+		return dawdler{}
+	})
+	for _, id := range []string{"new", "then"} {
+		var log strings.Builder
+		logger := slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+		clustertest.Run(t, 3, func(int) clusterd.Config {
+			return clusterd.Config{Logger: logger, Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1}, kind)}}
+		}, func(k *clustertest.Kit) {
+			durable.Ref(k.Node(1), kind, id).Tell(wrapperspb.Int64(1))
+			time.Sleep(30 * time.Second)
+		})
+		if text := log.String(); !strings.Contains(text, "is blocking its shard") || !strings.Contains(text, "kind=dawdler id="+id) {
+			t.Errorf("want a line on %s in the log:\n%s", id, text)
+		}
+	}
+}
+
+// hangingCall is a call to another service. The first one hangs for an hour, or until its context ends.
+type hangingCall struct{ began, aborted atomic.Bool }
+
+func (h *hangingCall) do(c *durable.Context) error {
+	if h.began.Swap(true) {
+		return nil
+	}
+	select {
+	case <-c.Context().Done():
+		h.aborted.Store(true)
+		return errors.New("the call was aborted")
+	case <-time.After(time.Hour):
+		return nil
+	}
+}
+
+// callerKind appends each message to its state as a digit. It makes the call for the digit 1, which
+// comes as the source says, or in Started.
+func callerKind(source string, call *hangingCall) durable.Kind[*wrapperspb.Int64Value] {
+	return script{
+		started: func(c *durable.Context, _ *int64) error {
+			if source == "start" {
+				return call.do(c)
+			}
+			return nil
+		},
+		receive: func(c *durable.Context, state *int64, m int64) error {
+			switch {
+			case m == 0:
+				c.Reply(wrapperspb.Int64(*state))
+			case m == -1 && source == "timer":
+				return c.After(time.Second, "t", wrapperspb.Int64(1))
+			case m == -1 && source == "send":
+				return c.Send(actor.EntityRef[any](c.System(), "caller", "a"), wrapperspb.Int64(1))
+			case source == "nil": // it gives up without an error, and without a change
+				if call.do(c) == nil {
+					*state = *state*10 + max(m, 1)
+				}
+			default:
+				*state = *state*10 + max(m, 1)
+				return call.do(c)
+			}
+			return nil
+		},
+	}.kind("caller")
+}
+
+// sameDigits ignores their order: when the primary changes, a Tell may overtake an earlier one.
+func sameDigits(got, want int64) bool { return got == want || got == 21 && want == 12 }
+
+// withHangingCall runs f while the entity hangs in its call on the node with the number primary.
+func withHangingCall(t *testing.T, source string, f func(k *clustertest.Kit, primary int, ref actor.Ref[*wrapperspb.Int64Value], call *hangingCall)) {
+	call := new(hangingCall)
+	kind := callerKind(source, call)
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{
+			FinalizeUpgrades: true, Logger: slog.New(slog.DiscardHandler),
+			Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1}, kind)},
+		}
+	}, func(k *clustertest.Kit) {
+		time.Sleep(15 * time.Second)
+		primary := 1
+		for k.Address(primary) != sharding.Home(k.Node(1), "caller", "a") {
+			primary++
+		}
+		ref := kind.Ref(k.Node(primary).System(), "a")
+		ref.Tell(wrapperspb.Int64(-1))
+		k.Eventually("the call begins", call.began.Load)
+		f(k, primary, ref, call)
+	})
+}
+
+// TestMoveInterruptsAHandler: the context ends while the handler runs. Whatever it returns then,
+// the next primary handles the message once.
+func TestMoveInterruptsAHandler(t *testing.T) {
+	for source, want := range map[string]int64{"tell": 12, "nil": 12, "start": 12, "timer": 1, "send": 1} {
+		t.Run(source, func(t *testing.T) {
+			withHangingCall(t, source, func(k *clustertest.Kit, primary int, ref actor.Ref[*wrapperspb.Int64Value], call *hangingCall) {
+				if want == 12 {
+					ref.Tell(wrapperspb.Int64(2))
+				}
+				if err := durable.Transfer(k.T.Context(), k.Node(primary), 0, k.Address(primary%3+1)); err != nil {
+					k.T.Fatal(err)
+				}
+				k.Eventually("the call is aborted", call.aborted.Load)
+				time.Sleep(15 * time.Second)
+				got, err := durable.Ask[*wrapperspb.Int64Value](k.T.Context(), ref.With(wrapperspb.Int64(0)))
+				if !sameDigits(got.GetValue(), want) {
+					k.T.Errorf("got the digits %d, %v; want %d", got.GetValue(), err, want)
+				}
+				if s, err := durable.StatusOf(k.Node(primary)); err != nil || s.Undelivered != 0 {
+					k.T.Errorf("got %d undelivered sends, %v; want none", s.Undelivered, err)
+				}
+			})
+		})
+	}
+}
+
+// TestEndOfAPrimaryInterruptsAHandler: so do a cut and the end of the node.
+func TestEndOfAPrimaryInterruptsAHandler(t *testing.T) {
+	for name, end := range map[string]func(*clustertest.Kit, int){
+		"cut":  func(k *clustertest.Kit, i int) { k.Split([]int{i}, []int{i%3 + 1, (i+1)%3 + 1}) },
+		"stop": (*clustertest.Kit).Kill,
+	} {
+		t.Run(name, func(t *testing.T) {
+			withHangingCall(t, "tell", func(k *clustertest.Kit, primary int, _ actor.Ref[*wrapperspb.Int64Value], call *hangingCall) {
+				end(k, primary)
+				k.Eventually("the call is aborted", call.aborted.Load)
+			})
+		})
+	}
+}
+
+// TestInterruptedMessagesWaitAnew: MaxWait bounds the wait for a primary. The time that messages
+// have spent in and behind a handler does not count.
+func TestInterruptedMessagesWaitAnew(t *testing.T) {
+	withHangingCall(t, "tell", func(k *clustertest.Kit, primary int, ref actor.Ref[*wrapperspb.Int64Value], call *hangingCall) {
+		ref.Tell(wrapperspb.Int64(2))
+		time.Sleep(time.Minute)
+		k.Split([]int{primary}, []int{primary%3 + 1, (primary+1)%3 + 1})
+		k.Eventually("the call is aborted", call.aborted.Load)
+		time.Sleep(500 * time.Millisecond)
+		k.HealAll()
+		time.Sleep(15 * time.Second)
+		got, err := durable.Ask[*wrapperspb.Int64Value](k.T.Context(), ref.With(wrapperspb.Int64(0)))
+		if !sameDigits(got.GetValue(), 12) {
+			k.T.Errorf("got the digits %d, %v; want 12", got.GetValue(), err)
+		}
+	})
+}
+
+// TestContextEndsWithThePrimary: work that an entity has begun under its context must not go on
+// beside that of the next primary, however the former one has lost its shard.
+func TestContextEndsWithThePrimary(t *testing.T) {
+	for name, lose := range map[string]func(k *clustertest.Kit, disk *atomic.Bool){
+		"stop":        func(k *clustertest.Kit, _ *atomic.Bool) { k.Kill(3) },
+		"cut":         func(k *clustertest.Kit, _ *atomic.Bool) { k.Split([]int{1, 2}, []int{3}) },
+		"broken disk": func(k *clustertest.Kit, disk *atomic.Bool) { disk.Store(true); addWithin(k, 3, "c", 1, time.Second) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			var d disks
+			var broken atomic.Bool
+			d.of(3).Fault = failsIf(&broken)
+			var contexts [4]atomic.Pointer[context.Context] // by node
+			config := func(i int) clusterd.Config {
+				boss := script{started: func(c *durable.Context, _ *int64) error { contexts[i].Store(new(c.Context())); return nil }}.kind("boss")
+				boss.Always = []string{"boss"}
+				return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1, Store: d.of(i)}, boss, Counter)}}
+			}
+			runs := func(i int) bool { ctx := contexts[i].Load(); return ctx != nil && (*ctx).Err() == nil }
+			clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
+				settled(k, 3, 1, 2, 3)
+				if err := durable.Transfer(k.T.Context(), k.Node(1), 0, k.Address(3)); err != nil {
+					k.T.Fatal(err)
+				}
+				k.Eventually("it runs on node 3 alone", func() bool { return runs(3) && !runs(1) && !runs(2) })
+				lose(k, &broken)
+				k.Eventually("it runs elsewhere", func() bool { return runs(1) || runs(2) })
+				if time.Sleep(time.Second); runs(3) {
+					k.T.Error("the context of the former primary has not ended")
+				}
+				broken.Store(false)
+			})
+		})
+	}
+}
+
+func failsIf(broken *atomic.Bool) func([]store.Op, bool) error {
+	return func([]store.Op, bool) error {
+		if broken.Load() {
+			return errors.New("read-only file system")
+		}
+		return nil
 	}
 }

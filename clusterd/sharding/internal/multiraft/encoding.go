@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/nocopy"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
 )
 
 // A packet has the messages of the Raft library as bytes, and protobuf would allocate these on

@@ -9,8 +9,8 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/nocopy"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/nocopy"
 )
 
 // peer is another node and what is on its way to it: at each Ready one packet,

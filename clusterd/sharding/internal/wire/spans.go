@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/internal/placement"
-	"github.com/pando-go/pando/clusterd/sharding/internal/shardpb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 

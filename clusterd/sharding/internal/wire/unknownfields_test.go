@@ -8,8 +8,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 	"github.com/pando-go/pando/clusterd/internal/unknownfields"
-	"github.com/pando-go/pando/clusterd/sharding/internal/shardpb"
 )
 
 // TestLaterFieldsAreSkipped: a message means the same with fields that a later version

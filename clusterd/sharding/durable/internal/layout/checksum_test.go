@@ -7,16 +7,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/shardstate"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// TestChangedOnDisk flips each bit that a store has, but for ids and versions, and the terms
+// TestFlippedBitsAreDetected flips each bit that a store has, but for ids and versions, and the terms
 // of empty entries. Each time it is either noticed or without effect.
-func TestChangedOnDisk(t *testing.T) {
+func TestFlippedBitsAreDetected(t *testing.T) {
 	var m store.Memory
 	st := shardstate.New(0, slots.Count)
 	if _, _, ok, err := st.Apply(command(1, 1, "a", "1")); !ok || err != nil {
@@ -68,7 +68,7 @@ func TestChangedOnDisk(t *testing.T) {
 }
 
 // A node that cannot start for a changed record says what helps.
-func TestDamageSaysWhatHelps(t *testing.T) {
+func TestDamagedRecordErrorNamesRemedy(t *testing.T) {
 	var m store.Memory
 	record := storeformat.Marshal(keyIdentity, &Identity{Id: 9})
 	record[len(record)-1] ^= 1

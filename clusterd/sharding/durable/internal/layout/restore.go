@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/shardstate"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/store"
@@ -114,7 +114,7 @@ func identityOf(copies []store.Store) (*Identity, error) {
 		}
 	}
 	if first == nil {
-		return nil, errors.New("durable: there is no copy with shards: a node that was in no cluster yet has none")
+		return nil, errors.New("durable: there is no copy with shards: the backups are from nodes that never joined a cluster")
 	}
 	return first, nil
 }

@@ -3,9 +3,9 @@ package raftdriver
 import (
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
@@ -36,17 +36,17 @@ func (dr *Driver) handleDiskStats(now time.Time, g diskStats) {
 	switch attrs := []any{"used", g.space.Used, "free", g.space.Free}; {
 	case g.fullness == was.fullness:
 	case g.fullness == full:
-		log.Error("the store's disk is full: what needs room is refused, reading and deleting go on", attrs...)
+		log.Error("the store's disk is full: writes that need space are refused; reads and deletions continue", attrs...)
 	case g.fullness == nearlyFull && was.fullness == hasSpace:
 		log.Warn("the store's disk is nearly full", attrs...)
 	default:
-		log.Info("the store's disk has room again", attrs...)
+		log.Info("the store's disk has free space again", attrs...)
 	}
 	switch {
 	case g.slow > 0 && was.slow == 0:
 		log.Warn("the store's disk is slow", "write", g.slow)
 	case g.slow == 0 && was.slow > 0:
-		log.Info("the store's disk is as fast as it should be again")
+		log.Info("the store's disk is no longer slow")
 	}
 	if room := g.forGroups(); room != was.forGroups() {
 		dr.input(now, room)

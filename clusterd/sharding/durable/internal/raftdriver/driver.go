@@ -12,14 +12,14 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/shardstate"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
-	"github.com/pando-go/pando/clusterd/sharding/internal/router"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -182,7 +182,7 @@ func New(cfg Config) (*Driver, error) {
 	}
 	dr.disk = storewriter.New(storewriter.Config{Store: cfg.Store, OnFault: dr.diskFault, OnStats: dr.publishDiskStats})
 	dr.bootstrap.keepsData = dr.node.KeepsData
-	dr.status.Waiting, dr.bootstrap.tooFewHosts = "it has not counted the other nodes yet", true
+	dr.status.Waiting, dr.bootstrap.tooFewHosts = "this node has not counted the other hosts yet", true
 	return dr, dr.announce()
 }
 
@@ -345,7 +345,7 @@ func (dr *Driver) diskFault(err error) {
 		dr.log.Info("the store can be written again")
 		return
 	}
-	dr.log.Error("the store cannot be written; nothing is acknowledged that needs it", "error", err)
+	dr.log.Error("the store cannot be written; writes that need it are not acknowledged", "error", err)
 }
 
 // span is the slots of a shard.

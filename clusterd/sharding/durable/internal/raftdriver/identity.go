@@ -9,8 +9,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/identity"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
 	"github.com/pando-go/pando/clusterd/store"
@@ -114,7 +114,7 @@ func (dr *Driver) awaitHosts(now time.Time) {
 	case !f.tooFewHosts || f.warnAt.IsZero():
 		f.warnAt = now.Add(firstHostsWarning)
 	case short && !now.Before(f.warnAt):
-		dr.log.Warn("durable entities wait", "why", why)
+		dr.log.Warn("durable entities are waiting for more nodes", "why", why)
 		f.warnAt = now.Add(hostsWarningInterval)
 	}
 	f.tooFewHosts = short
@@ -208,7 +208,7 @@ func (dr *Driver) dropIfGivenUp() bool {
 // becomeForeign takes this node's store out: it belongs to other data.
 func (dr *Driver) becomeForeign(by member.Node) {
 	if dr.status.Fault == nil {
-		dr.log.Error("the store here belongs to other data than the cluster's: nothing of it is used", "by", by.Address)
+		dr.log.Error("local store belongs to another cluster and is not used", "by", by.Address)
 	}
 	dr.setStatus(func(s *Status) { s.Fault, s.Founded = layout.ErrForeignStore, false })
 	dr.stopShards()

@@ -19,7 +19,7 @@ func (dr *Driver) warnNoPrimary(now time.Time) {
 	case since.IsZero():
 		*since = now
 	case now.Sub(*since) >= noPrimaryGrace:
-		dr.log.Warn("shards have no primary: start the nodes that have their copies, the one that was stopped last among them", "shards", left)
+		dr.log.Warn("shards have no primary: start the nodes that hold their replicas, including the one that was stopped last", "shards", left)
 	}
 }
 

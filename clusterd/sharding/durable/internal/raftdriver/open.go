@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
@@ -76,7 +76,7 @@ func (dr *Driver) startShards(now time.Time) {
 	}
 	_ = dr.bootstrap.keepsData(ServiceName, planner.FormatID(ch.GetId())) // else the node has stopped
 	dr.setStatus(func(s *Status) { s.Store, s.Founded, s.Waiting = ch.GetId(), true, "" })
-	dr.log.Info("durable shards are at work", "store", planner.FormatID(ch.GetId()), "id", planner.FormatID(dr.self))
+	dr.log.Info("durable shards started", "store", planner.FormatID(ch.GetId()), "id", planner.FormatID(dr.self))
 }
 
 // openMachine starts the groups of what is stored.

@@ -50,15 +50,15 @@ func (dr *Driver) checkRecovery(now time.Time) {
 	case left == 0:
 		r.copied = false
 		dr.disk.Put(storewriter.Job{Sync: true, Done: dr.adopt})
-		dr.log.Info("the copied store is complete", "replicas", r.recovered)
+		dr.log.Info("copied store has recovered", "replicas", r.recovered)
 		if r.fromCopies > 0 {
-			dr.log.Warn("most replicas came back as copies: what the newest of them has holds, and later changes are lost", "shards", r.fromCopies)
+			dr.log.Warn("majority restored from backup; using the newest replica; later writes are lost", "shards", r.fromCopies)
 		}
 	case r.logged.IsZero():
-		dr.log.Warn("the store here is a copy: its replicas take part once the other nodes have told what they may lack", "replicas", left)
+		dr.log.Warn("local store is a copy; its replicas are recovering from the other nodes", "replicas", left)
 		r.logged = now
 	case now.Sub(r.logged) >= reminderInterval:
-		dr.log.Error("replicas in a copied store wait for nodes that know what they may lack: start these, or restore a backup", "replicas", left)
+		dr.log.Error("replicas in a copied store cannot recover; start the other nodes, or restore a backup", "replicas", left)
 		r.logged = now
 	}
 }
@@ -75,7 +75,7 @@ func (dr *Driver) publishLag() {
 func (dr *Driver) adopt() {
 	if c, ok := dr.cfg.Store.(store.Copied); ok {
 		if err := c.Adopt(); err != nil {
-			dr.log.Warn("the store counts as a copy until the next start", "error", err)
+			dr.log.Warn("cannot mark the copied store as recovered", "error", err)
 		}
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
@@ -62,7 +62,7 @@ func (dr *Driver) beginRun(shard int) {
 	if l.runner == nil {
 		h, err := dr.rt.Spawn(shard)
 		if err != nil {
-			dr.log.Error("home of a shard cannot start", "shard", shard, "error", err)
+			dr.log.Error("cannot start shard actor", "shard", shard, "error", err)
 			return
 		}
 		l.runner = h

@@ -1,0 +1,123 @@
+package entities
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// Alone is a [Backend] for tests. It has one shard, and commits each command immediately, in memory.
+type Alone struct {
+	rt      *Runtime
+	actor   *shardActor
+	run     uint64
+	state   atomic.Pointer[shardstate.State]
+	propose func(Proposal) // apply, unless a test delays commits
+
+	mu   sync.Mutex
+	sent []Sent
+}
+
+// Sent is a committed message of [Context.Send].
+type Sent struct {
+	Kind, ID string
+	Message  proto.Message
+}
+
+// RunAlone starts a runtime on an empty Alone.
+func RunAlone(cfg Config) (*Alone, error) {
+	cfg.Shards, cfg.Poke, cfg.requirePortable = 1, func() {}, true
+	a := new(Alone)
+	a.propose = a.apply
+	var err error
+	if a.rt, err = New(cfg, a); err != nil {
+		return nil, err
+	}
+	if a.actor, err = newShardActor(a.rt, 0); err != nil {
+		return nil, err
+	}
+	a.begin(shardstate.New(0, slots.Count))
+	return a, nil
+}
+
+// These methods implement [Backend].
+
+func (a *Alone) Propose(p Proposal)          { a.propose(p) }
+func (a *Alone) State(int) *shardstate.State { return a.state.Load() }
+func (*Alone) MayServe(int) bool             { return true }
+func (*Alone) Capacity(int) Capacity         { return Capacity{} }
+func (*Alone) FreeSpace() (int64, bool)      { return 0, false }
+func (*Alone) Reachable(int) bool            { return true }
+func (*Alone) Protocol() uint32              { return member.Protocol }
+func (*Alone) Generation() uint64            { return 0 }
+func (*Alone) Waiting() string               { return "" }
+
+// begin starts a run with a state.
+func (a *Alone) begin(state *shardstate.State) {
+	a.run++
+	a.state.Store(state)
+	a.actor.BeginRun(a.run, state)
+	a.rt.groups.SetPrimary(0, member.Node{Address: a.rt.sys.Address(), UID: a.rt.sys.UID()}, a.run, a.actor)
+}
+
+// apply commits a command, unless its run has ended.
+func (a *Alone) apply(p Proposal) {
+	if a.State(0).Commit(p.Command) {
+		a.recordSends(p.Command)
+		seq := p.Command.GetSeq()
+		a.actor.Advance(Progress{seq, seq, seq, seq})
+	}
+}
+
+// recordSends keeps what a command sends.
+func (a *Alone) recordSends(cmd *durablepb.Command) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, ch := range cmd.GetChanges() {
+		for _, s := range ch.GetSends() {
+			if m, err := shardstate.Decode(shardstate.Message{Type: s.GetType(), Data: s.GetData()}); err == nil {
+				sent := Sent{s.GetKind(), s.GetId(), m}
+				if sent.Kind == "" {
+					sent.ID = withCluster(sent.ID, a.rt.sys.Name())
+				}
+				a.sent = append(a.sent, sent)
+			}
+		}
+	}
+}
+
+// Sent returns what entities have sent each other so far, in order.
+func (a *Alone) Sent() []Sent {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Clone(a.sent)
+}
+
+// Stop ends all behaviors. Messages wait for [Alone.Restart].
+func (a *Alone) Stop() {
+	a.rt.groups.SetPrimary(0, member.Node{}, a.run, nil)
+	a.actor.notify(func(n *updates) { n.runChanges = append(n.runChanges, runChange{last: n.progress}) })
+}
+
+// Restart ends all behaviors and goes on with what is stored, as after a crash of all
+// nodes. Messages that wait are handled afterwards.
+func (a *Alone) Restart() error {
+	state := shardstate.New(0, slots.Count)
+	if err := state.Restore(shardstate.Marshal(a.State(0).Freeze().Message())); err != nil {
+		return fmt.Errorf("durable: restart: %w", err)
+	}
+	a.Stop()
+	a.begin(state)
+	return nil
+}
+
+// RetryStarts ends the pause of entities that always run and could not start.
+func (a *Alone) RetryStarts() { a.actor.self.Tell(retryStarts{}) }

@@ -1,0 +1,123 @@
+package entities
+
+import (
+	"sync"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+)
+
+// callQueue holds the calls that a shard actor has not looked at yet. They bypass the shard actor's mailbox, so that
+// commit notifications, alarms and confirmations never wait behind them. It is unbounded unless
+// Kind.MaxQueue is set. Its methods may be called from any goroutine.
+type callQueue struct {
+	mu        sync.Mutex
+	calls     []*call // oldest first
+	scheduled bool    // the shard actor has a callsWaiting in its mailbox, or is handling one
+	closed    bool    // the shard actor has stopped
+
+	// A call waits from push until release, which includes its time in the shard actor's backlog.
+	pushed, released uint32
+	bounded          map[*Kind]int  // the waiting calls that count toward Kind.MaxQueue
+	newest           shardstate.Key // the entity of the last call
+}
+
+// isBounded reports whether a message counts toward its kind's MaxQueue. Durable sends do not: their
+// senders pace them, and a stream of asks must not starve them.
+func (k *Kind) isBounded(msg any) bool {
+	_, send := msg.(*durablepb.Delivery)
+	return k.MaxQueue > 0 && !send
+}
+
+// hasRoom reports whether a message fits into factor times its kind's MaxQueue.
+func (q *callQueue) hasRoom(k *Kind, msg any, factor int) bool {
+	if k.MaxQueue == 0 {
+		return true
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !k.isBounded(msg) { // repeated sends would pile up behind a blocked handler
+		return len(q.calls)-q.bounded[k] < maxBacklog
+	}
+	return q.bounded[k]/factor < k.MaxQueue
+}
+
+// push adds a call, unless the queue is closed. If signal is true, the caller must send the shard actor a
+// callsWaiting.
+func (q *callQueue) push(m *call) (signal, ok bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.closed {
+		return false, false
+	}
+	if m.kind.isBounded(m.msg) {
+		if q.bounded == nil {
+			q.bounded = map[*Kind]int{}
+		}
+		q.bounded[m.kind]++
+	}
+	q.pushed++
+	q.calls, q.newest, m.waits = append(q.calls, m), shardstate.Key{Kind: m.kind.Name, ID: m.id}, true
+	signal, q.scheduled = !q.scheduled, true
+	return signal, true
+}
+
+// release records that a call has stopped waiting. It is idempotent.
+func (q *callQueue) release(m *call) {
+	if !m.waits {
+		return
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if m.kind.isBounded(m.msg) {
+		q.bounded[m.kind]--
+	}
+	q.released++
+	m.waits = false
+}
+
+// sample returns the queue's state, and the entity of its last call.
+func (q *callQueue) sample(now time.Time) (router.QueueSample, shardstate.Key) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return router.QueueSample{At: now, Calls: q.released, Queued: int(q.pushed - q.released)}, q.newest
+}
+
+// pop removes the oldest call, and returns nil if there is none.
+func (q *callQueue) pop() *call {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.calls) == 0 {
+		return nil
+	}
+	m := q.calls[0]
+	q.calls[0] = nil
+	if q.calls = q.calls[1:]; len(q.calls) == 0 {
+		q.calls = nil // frees the array of a burst
+	}
+	return m
+}
+
+// reschedule ends the handling of a callsWaiting, and reports whether the shard actor needs another one.
+func (q *callQueue) reschedule() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.scheduled = len(q.calls) > 0
+	return q.scheduled
+}
+
+// close refuses all later calls, and removes those that wait.
+func (q *callQueue) close() (left []*call) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	left, q.calls, q.closed = q.calls, nil, true
+	return left
+}
+
+func (q *callQueue) len() int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return len(q.calls)
+}

@@ -1,0 +1,173 @@
+package entities
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// Config configures a [Runtime]. It has no defaults; durable.Config describes the limits.
+type Config struct {
+	System *actor.System
+	Log    *slog.Logger
+	Kinds  map[string]*Kind // by name
+	// Poke asks the node to call Sweep on the runtime's router soon.
+	Poke func()
+
+	Shards, MaxLive int
+	Idle, MaxWait   time.Duration
+
+	// requirePortable refuses replies that could not be sent to another node, so that tests without a
+	// cluster find them.
+	requirePortable bool
+	without         rules
+}
+
+// Runtime runs the durable entities of one node.
+type Runtime struct {
+	cfg     Config
+	sys     *actor.System
+	log     *slog.Logger
+	kinds   map[string]*Kind
+	backend Backend
+	groups  *router.Groups
+	base    time.Time // the start of the first period of the send windows
+	stopped chan struct{}
+
+	cost             atomic.Int64 // how much of NodeBudget the shards use
+	windows          nodeWindows
+	undeliveredSends atomic.Int64
+
+	// The backend's goroutine owns the following fields.
+	actors             []*shardActor // by shard; nil until this node first serves it
+	nextOverloadReport time.Time
+	reportedUnknown    map[shardstate.StoredType]bool // the stored types and kinds that were logged as unknown
+}
+
+// New registers a runtime with its actor system. It must be called before the system has traffic.
+func New(cfg Config, backend Backend) (*Runtime, error) {
+	rt := &Runtime{
+		cfg: cfg, sys: cfg.System, log: cfg.Log, kinds: cfg.Kinds, backend: backend,
+		base: time.Now(), stopped: make(chan struct{}),
+		actors: make([]*shardActor, cfg.Shards), reportedUnknown: map[shardstate.StoredType]bool{},
+	}
+	var err error
+	rt.groups, err = router.NewGroups(router.GroupsConfig{
+		System: rt.sys, Shards: cfg.Shards, Wait: cfg.MaxWait,
+		HasKind: rt.hasKind, Poke: cfg.Poke, Refuse: rt.undeliverable,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return rt, newLister(rt)
+}
+
+// Router returns the router, which the backend tells where each shard is served.
+func (rt *Runtime) Router() *router.Groups { return rt.groups }
+
+// Spawn starts the actor of a shard. The backend calls it once, before the shard's first run.
+func (rt *Runtime) Spawn(shard int) (Shard, error) {
+	sa, err := newShardActor(rt, shard)
+	if err != nil {
+		return nil, err
+	}
+	rt.actors[shard] = sa
+	return sa, nil
+}
+
+// Monitor looks for blocked and overloaded shards. The backend calls it periodically.
+func (rt *Runtime) Monitor(now time.Time) {
+	for _, sa := range rt.actors {
+		if sa != nil {
+			sa.checkBlocked(now)
+		}
+	}
+	rt.reportOverload(now)
+}
+
+// HasUnfinished reports whether a shard may still hold messages of a run that has ended. Only the
+// backend's goroutine may call it.
+func (rt *Runtime) HasUnfinished() bool {
+	return slices.ContainsFunc(rt.actors, func(sa *shardActor) bool { return sa != nil && sa.hasUnfinished() })
+}
+
+// Stop refuses all further messages.
+func (rt *Runtime) Stop() {
+	rt.groups.Stop()
+	close(rt.stopped)
+}
+
+// Shards returns the number of shards.
+func (rt *Runtime) Shards() int { return rt.cfg.Shards }
+
+// ShardOf returns the shard that contains a slot.
+func (rt *Runtime) ShardOf(slot uint16) int { return int(slot) / (slots.Count / rt.cfg.Shards) }
+
+func (rt *Runtime) hasKind(name string) bool { return rt.kinds[name] != nil }
+
+// answer sends an answer to an caller.
+func (rt *Runtime) answer(to *pa.PID, answer any) {
+	if rt.cfg.requirePortable && !isPortable(answer) {
+		rt.refuse(to, fmt.Errorf("%w: this answer, a %T, could not be sent to another node", ErrUnknownOutcome, answer))
+		return
+	}
+	rt.sys.Proto().Root.Send(to, answer)
+}
+
+// refuse tells an caller, if there is one, why there is no answer.
+func (rt *Runtime) refuse(to *pa.PID, err error) {
+	if to == nil {
+		return
+	}
+	var f *actor.Failure
+	if !errors.As(err, &f) {
+		err = failure(err)
+	}
+	rt.sys.Fail(to, err)
+}
+
+// undeliverable fails a message that found no primary. Its caller gets the error; without one it is a dead
+// letter.
+func (rt *Runtime) undeliverable(kind, id string, msg any, reason error) {
+	for _, c := range codes {
+		if errors.Is(c.err, reason) {
+			reason = c.err
+			break
+		}
+	}
+	if k := rt.kinds[kind]; k != nil && reason == ErrFull {
+		k.shed.refused.Add(1)
+	}
+	if why := rt.backend.Waiting(); why != "" && errors.Is(reason, ErrNoPrimary) {
+		reason = fmt.Errorf("%w: %s", reason, why)
+	}
+	_, m, from := pa.UnwrapEnvelope(msg)
+	if from != nil {
+		rt.refuse(from, reason)
+		return
+	}
+	rt.sys.DeadLetter(entityPID(kind, id), nil, m, reason)
+}
+
+// isPortable reports whether nodes can send each other an answer.
+func isPortable(answer any) bool {
+	switch m := answer.(type) {
+	case proto.Message:
+		_, err := proto.Marshal(m)
+		return err == nil
+	case []byte, string:
+		return true
+	}
+	return false
+}

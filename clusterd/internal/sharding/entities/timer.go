@@ -1,0 +1,134 @@
+package entities
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+	"unicode/utf8"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+)
+
+// Bounds of timers.
+const (
+	maxTimers  = 1000 // of one entity
+	maxPending = 1 << 20
+	maxName    = 512 // bytes
+)
+
+// At sets a timer, which is stored with the changes of this message.
+func (c *Context) At(t time.Time, name string, msg proto.Message) error {
+	switch {
+	case c.actor.rt.backend.Protocol() < storesTimers:
+		return ErrNotFinalized
+	case len(name) > maxName || !utf8.ValidString(name):
+		return fmt.Errorf("durable: the name of a timer has at most %d bytes of UTF-8", maxName)
+	case msg == nil || !c.entity.Accepts(msg):
+		return fmt.Errorf("durable: timer: kind %s does not accept %T", c.Kind(), msg)
+	}
+	data, err := proto.Marshal(msg)
+	if err != nil {
+		return fmt.Errorf("durable: timer: %w", err)
+	}
+	if err := c.checkTimerLimits(name); err != nil && !c.actor.rt.cfg.without.bounds {
+		c.fault = err
+		return err
+	}
+	c.removeSuccessor(name)
+	switch e := c.entity; {
+	case e.started: // the other cases are in Started
+	case c.hasDueTimer(name):
+		if !t.After(time.Now()) {
+			return nil
+		}
+		name += shardstate.SuccessorSuffix
+	case e.backoff != nil:
+		t = e.backoff.due(name, t)
+	}
+	c.actor.lastTimerSeq++
+	c.setTimer(&durablepb.Timer{
+		Name: name, Due: nanos(t), Run: c.actor.run, Seq: c.actor.lastTimerSeq,
+		Type: string(msg.ProtoReflect().Descriptor().FullName()), Data: data,
+	})
+	return nil
+}
+
+// hasDueTimer reports whether a stored timer is due, and this message has not changed it.
+func (c *Context) hasDueTimer(name string) bool {
+	t, ok := c.entity.rec.Timer(name)
+	return ok && t.Due <= time.Now().UnixNano() &&
+		!slices.ContainsFunc(c.timers, func(o *durablepb.Timer) bool { return o.GetName() == name })
+}
+
+// errTimers is the ErrFull of an entity that has all its timers. That may last for ever.
+var errTimers = fmt.Errorf("%w: an entity has at most %d timers", ErrFull, maxTimers)
+
+// checkTimerLimits returns an error if setting this timer would exceed the limit of the entity or of its
+// shard.
+func (c *Context) checkTimerLimits(name string) error {
+	rec := c.entity.rec
+	if _, old := rec.Timer(name); !old && c.actor.state.TimerCount() >= maxPending {
+		return ErrFull
+	}
+	if n := rec.TimerCount() + c.timerDelta; n >= maxTimers && !c.hasTimer(name) && n-rec.SuccessorCount() >= maxTimers {
+		return errTimers
+	}
+	return nil
+}
+
+// hasTimer tells whether this message so far leaves the entity a timer of a name.
+func (c *Context) hasTimer(name string) bool {
+	for _, t := range c.timers {
+		if t.GetName() == name {
+			return t.GetSeq() != 0
+		}
+	}
+	_, stored := c.entity.rec.Timer(name)
+	return stored
+}
+
+// nanos is a time as it is stored: the nearest that can be.
+func nanos(t time.Time) int64 {
+	if last := time.Unix(0, math.MaxInt64); t.After(last) {
+		return math.MaxInt64
+	}
+	if t.Before(time.Unix(0, 0)) {
+		return 0
+	}
+	return t.UnixNano()
+}
+
+// Cancel removes the timer of a name, if there is one. Its message does not come any more.
+func (c *Context) Cancel(name string) {
+	c.setTimer(&durablepb.Timer{Name: name})
+	c.removeSuccessor(name)
+}
+
+// removeSuccessor cancels a timer's successor. Outside Started only a stored one can exist.
+func (c *Context) removeSuccessor(name string) {
+	if _, stored := c.entity.rec.Timer(name + shardstate.SuccessorSuffix); stored || !c.entity.started {
+		c.setTimer(&durablepb.Timer{Name: name + shardstate.SuccessorSuffix})
+	}
+}
+
+// setTimer records that this message sets or cancels a timer. The last call for a name counts.
+func (c *Context) setTimer(t *durablepb.Timer) {
+	counts := !shardstate.IsSuccessor(t.GetName())
+	if counts && c.hasTimer(t.GetName()) {
+		c.timerDelta--
+	}
+	if counts && t.GetSeq() != 0 {
+		c.timerDelta++
+	}
+	c.timers = slices.DeleteFunc(c.timers, func(o *durablepb.Timer) bool { return o.GetName() == t.GetName() })
+	if _, known := c.entity.rec.Timer(t.GetName()); known || t.GetSeq() != 0 {
+		c.timers = append(c.timers, t)
+	}
+}
+
+// storesTimers is the version of the protocol that stores timers.
+const storesTimers = 2

@@ -1,0 +1,210 @@
+package router
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+)
+
+// Host makes this node run entities of a kind. It is called before traffic.
+func Host[M any](t *Tokens, k actor.Kind[M], o Options) {
+	t.kinds[k.Name] = &kind{Options: o, always: bySlot(o.Always), spawn: func(e *entity) error {
+		_, err := actor.Spawn(t.sys, "", func() actor.Behavior[M] { return &behavior[M]{kind: &k, entity: e} },
+			actor.WithMailbox(func() pa.Mailbox { return e }),
+			actor.WithSupervisor(entitySupervisor(e)),
+			actor.WithContext(func() context.Context { return WithTerm(t.lease.Load(), t.View().Cluster, e.queue.epoch) }))
+		return err
+	}}
+}
+
+// behavior wraps the user's behavior. It creates that on the entity's goroutine, and snapshots and
+// restores its state.
+type behavior[M any] struct {
+	kind     *actor.Kind[M]
+	entity   *entity
+	user     actor.Behavior[M] // nil until started
+	first    actor.Behavior[M] // what the kind made; nil until Become is called
+	restored bool              // it began with a state from elsewhere
+}
+
+// Started makes the user's behavior. After a restart that is a fresh one.
+func (b *behavior[M]) Started(c *actor.Context[M]) error {
+	if b.entity.failed {
+		if err := b.entity.prepareRestart(); err != nil {
+			return err
+		}
+	}
+	b.entity.started, b.entity.failed = false, false
+	if err := b.start(c); err != nil {
+		return err // the state that came is there for the next try
+	}
+	b.entity.started, b.restored, b.entity.state = true, b.entity.state.GetType() != "", nil
+	return nil
+}
+
+var errLeaseLost = errors.New("sharding: the node lost its lease while the entity restarted")
+
+// prepareRestart runs between the end of a failed behavior and the start of the next. The restart
+// began under the lease, but Stopped or background work may have outlasted that. The error makes the
+// supervisor try again, and that attempt waits for the lease.
+func (e *entity) prepareRestart() error {
+	if e.alwaysRuns() {
+		e.awaitWork()
+	}
+	if !e.tokens.mayAct() {
+		return errLeaseLost
+	}
+	return nil
+}
+
+func (b *behavior[M]) start(c *actor.Context[M]) error {
+	b.user = b.kind.New(b.entity.queue.id)
+	if b.user == nil {
+		return fmt.Errorf("sharding: kind %q made no behavior", b.kind.Name)
+	}
+	c.System().CheckBehavior(b.user, reflect.TypeFor[mover](),
+		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]())
+	if b.entity.state.GetType() != "" { // a remembered entity may have no state
+		if err := restore(b.user, b.entity.state); err == errNoMover {
+			c.Log().Error("entity moves without its state", "kind", b.kind.Name, "id", b.entity.queue.id, "error", err)
+		} else if err != nil {
+			return fmt.Errorf("sharding: restore: %w", err)
+		}
+	}
+	if s, ok := b.user.(actor.Starter[M]); ok {
+		return s.Started(c)
+	}
+	return nil
+}
+
+// Receive passes a message on.
+func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
+	lease := b.entity.tokens.lease.Load()
+	err := b.user.Receive(c, m)
+	if err != nil && lease.Err() != nil && !errors.As(err, new(*actor.Failure)) {
+		// Libraries have their own errors for a context that ended. See actor.CodeCanceled.
+		return fmt.Errorf("%w: its node lost the lease meanwhile: %w", err, lease.Err())
+	}
+	return err
+}
+
+// ReplaceWrapped is called by Context.Become, so that the wrapper stays in place.
+func (b *behavior[M]) ReplaceWrapped(next actor.Behavior[M]) {
+	if b.first == nil {
+		b.first = b.user
+	}
+	b.user = next
+}
+
+// Stopped takes the snapshot if the entity moves, then calls the user's Stopped. An entity that
+// never started keeps the state that it arrived with. So does a mover that stops itself before
+// its first message.
+func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
+	if b.user == nil && !b.entity.started { // else prepareRestart has failed, and Remember still applies
+		return
+	}
+	unused := b.restored && !b.entity.gotMessage && !b.entity.gotTerminated && cause == nil
+	if b.entity.state == nil && (unused || b.entity.isMoving()) {
+		b.saveState(c)
+	}
+	if s, ok := b.user.(actor.Stopper[M]); ok {
+		if b.entity.stopping { // and does not restart
+			b.entity.finalizeState()
+		}
+		s.Stopped(c, cause)
+	}
+}
+
+func (b *behavior[M]) saveState(c *actor.Context[M]) {
+	q := b.entity.queue
+	var state *shardpb.Entity
+	if !b.entity.failed && b.hasFirstBehavior() {
+		var err error
+		if state, err = snapshot(b.user, q.id); err != nil {
+			c.Log().Error("entity moves without its state", "kind", b.kind.Name, "id", q.id, "error", err)
+		}
+	}
+	if state == nil && q.slot.host.Remember {
+		state = &shardpb.Entity{Id: q.id}
+	}
+	b.entity.state = state
+}
+
+// hasFirstBehavior reports whether the behavior is the one that the kind made. The state of another
+// might not suit its Restore.
+func (b *behavior[M]) hasFirstBehavior() bool {
+	return b.first == nil || reflect.ValueOf(b.user).Comparable() && b.user == b.first
+}
+
+// Terminated calls the user's Terminated, if there is one.
+func (b *behavior[M]) Terminated(c *actor.Context[M], who actor.Gone) error {
+	b.entity.gotTerminated = true
+	if w, ok := b.user.(actor.Watcher[M]); ok {
+		return w.Terminated(c, who)
+	}
+	return nil
+}
+
+// mover is sharding.Mover.
+type mover interface {
+	Snapshot() (proto.Message, error)
+	Restore(proto.Message) error
+}
+
+// maxState bounds one entity's state, in bytes.
+const maxState = 16 << 20
+
+// snapshot asks a behavior for its state. Without one it returns nil.
+func snapshot(behavior any, id string) (_ *shardpb.Entity, err error) {
+	defer func() {
+		if r := recover(); r != nil {
+			err = fmt.Errorf("panic: %v", r)
+		}
+	}()
+	m, ok := behavior.(mover)
+	if !ok {
+		return nil, nil
+	}
+	state, err := m.Snapshot()
+	if err != nil || state == nil || !state.ProtoReflect().IsValid() { // the last is a nil pointer
+		return nil, err
+	}
+	data, err := proto.Marshal(state)
+	if err != nil {
+		return nil, err
+	}
+	if len(data) > maxState {
+		return nil, fmt.Errorf("state of %d bytes, want at most %d", len(data), maxState)
+	}
+	return &shardpb.Entity{Id: id, Type: string(state.ProtoReflect().Descriptor().FullName()), State: data}, nil
+}
+
+// errNoMover: another version of the program has taken the snapshot. No later start would use it.
+var errNoMover = errors.New("the behavior is no Mover here")
+
+// restore gives a behavior the state that it had at its former home.
+func restore(behavior any, e *shardpb.Entity) error {
+	m, ok := behavior.(mover)
+	if !ok {
+		return errNoMover
+	}
+	t, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(e.GetType()))
+	if err != nil {
+		return fmt.Errorf("state of type %q: %w", e.GetType(), err)
+	}
+	state := t.New().Interface()
+	if err := proto.Unmarshal(e.GetState(), state); err != nil {
+		return fmt.Errorf("state of type %q: %w", e.GetType(), err)
+	}
+	return m.Restore(state)
+}

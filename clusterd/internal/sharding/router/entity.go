@@ -1,0 +1,177 @@
+package router
+
+import (
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+	"github.com/pando-go/pando/mailbox"
+)
+
+// entityState is that of an entity at this node.
+type entityState uint8
+
+const (
+	idle     entityState = iota // does not run
+	starting                    // is being spawned
+	running
+	paused   // has no lease: what its mailbox brings is set aside
+	stopping // was told to stop: messages wait for the next run
+)
+
+// entity is one run of an entity on this node, from its start to its end. It is the
+// actor's mailbox, and sees each message before the actor does. It takes whole cache
+// lines, of which senders write the first only.
+type entity struct {
+	mailbox.Box
+	cell
+	tokens   *Tokens
+	queue    *queue
+	activity activity
+	flags    stopFlags // under the lock
+
+	// Owned by the actor's goroutine.
+	paused        bool            // it waits for the lease
+	stopping      bool            // it was told to stop
+	started       bool            // its behavior has started
+	gotMessage    bool            // it was given a message, a timer's tick, or a result of Go or AskThen
+	gotTerminated bool            // of an actor that it watches
+	measureNext   bool            // the next message is timed
+	failed        bool            // its behavior waits for a restart, and its state is of no use
+	owingSince    uint32          // since when it has done nothing but owe answers; 0 = it does not
+	unhandled     []any           // what the actor has not been given, in order; during a call, under the lock
+	state         *shardpb.Entity // to begin with, until it has; later what moves with the slot; nil = none
+	fault         *actor.Fault    // for which it cannot start
+}
+
+// stopFlags say why an entity stops and how far it is.
+type stopFlags uint8
+
+const (
+	moving stopFlags = 1 << iota // its slot moves
+	stopsItself
+	stateFinal // see [entity.finalizeState]
+)
+
+// has reports whether a flag is set. Callers hold the lock.
+func (e *entity) has(f stopFlags) bool { return e.flags&f != 0 }
+
+// cell is an actor as its mailbox sees it.
+type cell interface {
+	pa.MessageInvoker
+	mailbox.Refuser
+	PendingWork() (works, owes bool)
+}
+
+// RegisterHandlers puts the entity between the mailbox and the actor.
+func (e *entity) RegisterHandlers(to pa.MessageInvoker, d pa.Dispatcher) {
+	e.cell = to.(cell)
+	e.Box.RegisterHandlers(e, d)
+}
+
+// LogAttrs names the entity where package actor logs its failure.
+func (e *entity) LogAttrs() []any { return []any{"kind", e.queue.slot.kind, "id", e.queue.id} }
+
+// Close is called when the actor has ended. What is in the mailbox goes back to the
+// queue in place of becoming dead letters.
+func (e *entity) Close(func(any)) {
+	e.finalizeState()
+	e.awaitWorkAfterStop()
+	e.tokens.handleEntityStopped(e)
+}
+
+// PostSystemMessage notes that the entity stops itself: the order to stop for a move may be
+// ahead in the mailbox, and must not take along a state that was given up.
+func (e *entity) PostSystemMessage(msg any) {
+	if _, stop := msg.(*pa.Stop); stop {
+		e.queue.lock()
+		e.flags |= stopsItself
+		e.queue.unlock()
+	}
+	e.Box.PostSystemMessage(msg)
+}
+
+// isMoving tells whether the entity is to go on at another home.
+func (e *entity) isMoving() bool {
+	e.queue.lock()
+	defer e.queue.unlock()
+	return e.has(moving) && !e.has(stopsItself)
+}
+
+// InvokeSystemMessage notes the order to stop. What would start the behavior or tell it
+// something waits for the lease as user messages do.
+func (e *entity) InvokeSystemMessage(msg any) {
+	switch msg.(type) {
+	case resumeSignal:
+		e.resume()
+		return
+	case detachSignal:
+		e.detachItself()
+		return
+	case *pa.Stop:
+		e.stopping = true
+		e.resume() // the actor waits for its children, whose end may have been set aside
+	case *pa.Started, *pa.Restart, *pa.Terminated:
+		if !e.stopping && e.mustPause() {
+			e.pause(msg)
+			return
+		}
+	}
+	e.beginCall()
+	defer e.endCall()
+	e.cell.InvokeSystemMessage(msg)
+}
+
+// InvokeUserMessage keeps what comes after the order to stop, and what comes
+// while there is no lease.
+func (e *entity) InvokeUserMessage(msg any) {
+	switch mark := msg.(type) {
+	case arrivalStamp:
+		e.recordWait(mark)
+		return
+	case countMark:
+		if !e.stopping { // else the message keeps waiting, and requeue resets the count
+			e.queue.inMailbox.Add(-1)
+		}
+		return
+	}
+	switch mark, isIdleCheck := msg.(idleCheck); {
+	case isIdleCheck:
+		e.passivateIfIdle(uint32(mark))
+	case e.stopping:
+		e.unhandled = append(e.unhandled, msg)
+	case e.mustPause():
+		e.pause(msg)
+	case msg == replaySignal{}:
+		e.replayOne()
+	case len(e.unhandled) > 0:
+		e.unhandled = append(e.unhandled, msg)
+		e.PostUserMessage(replaySignal{})
+	default:
+		e.handle(msg)
+	}
+}
+
+// handle gives the actor a message.
+func (e *entity) handle(msg any) {
+	if e.dropIfExpired(msg) {
+		return
+	}
+	if (!e.gotMessage || e.owingSince != 0) && isUserMessage(msg) {
+		e.gotMessage, e.owingSince = true, 0
+	}
+	if !e.gotMessage {
+		_, e.gotMessage = msg.(mailbox.Carrier)
+	}
+	e.beginCall()
+	defer e.endCall()
+	if e.measureNext {
+		e.invokeTimed(msg)
+	} else {
+		e.cell.InvokeUserMessage(msg)
+	}
+	e.touchAfter(msg)
+}
+
+// mustPause tells, by the real clock, that the behavior may not begin anything.
+func (e *entity) mustPause() bool { return e.paused || !e.tokens.mayAct() }

@@ -1,0 +1,258 @@
+package router
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// This file moves slots, as the machine that has the tokens wants.
+
+// Apply carries out an action of the machine. For a [placement.Release] it returns the slots without
+// running entities; the others follow by TokensConfig.SlotsStopped.
+func (t *Tokens) Apply(a placement.Action) *placement.Stopped {
+	switch a := a.(type) {
+	case placement.Route:
+		t.handleRoute(a)
+	case placement.Run:
+		t.handleRun(a)
+	case placement.Release:
+		return t.handleRelease(a)
+	case placement.Detach:
+		t.handleDetach(a)
+	case placement.Forward:
+		t.handleForward(a)
+	case placement.Drop:
+		t.dropSlots(a.Kind, a.Slots)
+	}
+	return nil
+}
+
+// handleRoute notes where slots are, and looks again at what waits in them.
+func (t *Tokens) handleRoute(a placement.Route) {
+	t.table.set(a.Kind, a.Slots, a.To, uint64(a.Epoch), time.Now())
+	if t.Waiting.Load() == 0 {
+		return
+	}
+	for number := range a.Slots.Slots() {
+		k := key{a.Kind, number}
+		sh := t.shard(k)
+		sh.Lock()
+		if s := sh.slots[k]; s != nil {
+			t.drainSlot(s)
+		} else {
+			sh.Unlock()
+		}
+	}
+}
+
+// A move of more than so many entities, or bytes of their states, is carried out beside the
+// node's goroutine. Smaller ones are not, so that they do not pile up. With hash tags any
+// number of entities may be in one slot.
+const (
+	largeMoveEntities = 2 << 10
+	largeMoveBytes    = 64 << 10
+)
+
+// moveEach does f for each slot, beside the node's goroutine if the move is large.
+func (t *Tokens) moveEach(large bool, list []*slot, f func(*slot)) {
+	all := func() {
+		for _, s := range list {
+			f(s)
+		}
+	}
+	if large {
+		t.background.Go(all)
+	} else {
+		all()
+	}
+}
+
+// handleRun makes slots local and starts their entities that have messages or state, or always run.
+func (t *Tokens) handleRun(a placement.Run) {
+	movedState, size := map[uint16]*placement.SlotState{}, 0
+	for _, c := range a.States {
+		movedState[c.Slot] = &c
+		size += len(c.Data)
+	}
+	host := t.kinds[a.Kind]
+	host.heldSlots.Add(int64(a.Slots.Len()))
+	var withState []*slot
+	for number := range a.Slots.Slots() {
+		k := key{a.Kind, number}
+		sh := t.shard(k)
+		sh.Lock()
+		if sh.slots[k] == nil && movedState[number] == nil && host.always[number] == nil {
+			host.unused[number] = true
+			sh.Unlock()
+			continue
+		}
+		s := t.slot(k)
+		s.state, s.mayNeedFlush, s.movedState = here, true, movedState[number]
+		if s.movedState != nil {
+			withState = append(withState, s)
+		}
+		t.markAlwaysRunning(s)
+		t.drainSlot(s)
+	}
+	t.moveEach(size > largeMoveBytes, withState, func(s *slot) { t.restoreEntities(s, movedState[s.slot]) })
+}
+
+// restoreEntities gives the entities that ran at the former home their state, and starts them. The
+// slot may be lost meanwhile, or be released again.
+func (t *Tokens) restoreEntities(s *slot, movedState *placement.SlotState) {
+	var c shardpb.Cargo
+	if err := proto.Unmarshal(movedState.Data, &c); err != nil {
+		t.log.Error("states are lost in a move", "kind", s.kind, "slot", s.slot, "error", err)
+		c.Reset()
+	}
+	for _, e := range c.GetEntities() {
+		s.shard.Lock()
+		if id := e.GetId(); s.movedState == movedState && id != "" && slots.Of(id) == s.slot {
+			q := s.queue(id)
+			q.restored = e
+			t.updateQueue(q)
+		}
+		s.shard.Unlock()
+	}
+	s.shard.Lock()
+	if s.movedState == movedState {
+		s.movedState = nil
+	}
+	closed, onward := t.tryFinishClosing(s)
+	t.drainSlot(s)
+	if closed {
+		t.reportStopped(s, onward)
+	}
+}
+
+// handleRelease stops the entities of slots for a hand-off. Their messages are buffered from now
+// on.
+func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
+	out := &placement.Stopped{Kind: a.Kind, Slots: new(slots.Set)}
+	var busy []*slot
+	entities, now := 0, time.Now()
+	for number := range a.Slots.Slots() {
+		s := t.lockSlot(key{a.Kind, number})
+		s.release = &release{slot: s, patience: reopenAfter}
+		s.beginClosing(now)
+		if ok, movedState := t.tryFinishClosing(s); ok {
+			out.Slots.Add(number)
+			out.States = append(out.States, movedState...)
+		} else {
+			busy, entities = append(busy, s), entities+len(s.queues)
+			t.releases = append(t.releases, s.release)
+		}
+		s.shard.Unlock()
+	}
+	t.moveEach(entities > largeMoveEntities, busy, (*slot).stopForHandOff)
+	if len(busy) > 0 {
+		t.checkReleasesAt = placement.Earliest(t.checkReleasesAt, now.Add(closingCheckInterval))
+		t.cfg.Poke()
+	}
+	return out
+}
+
+// beginClosing makes a released slot buffer its messages. Callers hold the lock, and stop the entities
+// afterwards.
+func (s *slot) beginClosing(now time.Time) {
+	s.state, s.release.closedAt = closing, now
+	s.host.heldSlots.Add(-1)
+	s.unmarkAlwaysRunning()
+}
+
+// stopForHandOff tells the entities of a closing slot to stop and save their state. startEntity
+// stops those that are being spawned.
+func (s *slot) stopForHandOff() {
+	s.shard.Lock()
+	list := slices.Collect(maps.Values(s.queues))
+	s.shard.Unlock()
+	for _, q := range list {
+		q.lock()
+		if s.state == closing {
+			q.stopForHandOff()
+		}
+		q.unlock()
+	}
+}
+
+// stopForHandOff tells the entity, if there is one, to stop and save its state. Callers hold the lock.
+func (q *queue) stopForHandOff() {
+	if q.entity != nil {
+		q.entity.flags |= moving
+		q.stop()
+	}
+}
+
+// reportStopped tells the machine that a slot is ready to move.
+func (t *Tokens) reportStopped(s *slot, states []placement.SlotState) {
+	t.cfg.SlotsStopped(placement.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), States: states})
+}
+
+// tryFinishClosing puts a closing slot in transit if its last entity has stopped, and returns its
+// state. Callers hold the lock.
+func (t *Tokens) tryFinishClosing(s *slot) (bool, []placement.SlotState) {
+	if s.state != closing || s.liveEntities > 0 || s.movedState != nil {
+		return false, nil
+	}
+	s.state, s.release = inTransit, nil
+	// States that came and were not started yet move on as they are.
+	for _, q := range s.queues { // order: entities do not matter to each other
+		if q.restored != nil {
+			s.savedStates = append(s.savedStates, q.restored)
+			q.restored = nil
+		}
+	}
+	if len(s.savedStates) == 0 {
+		return true, nil
+	}
+	data, err := proto.Marshal(&shardpb.Cargo{Entities: s.savedStates})
+	s.savedStates = nil
+	if err != nil {
+		t.log.Error("states are lost in a move", "kind", s.kind, "slot", s.slot, "error", err)
+		return true, nil
+	}
+	return true, []placement.SlotState{{Slot: s.slot, Data: data}}
+}
+
+// handleForward forwards the buffered messages of slots that were handed off.
+func (t *Tokens) handleForward(a placement.Forward) {
+	t.Moved.Add(uint64(a.Slots.Len()))
+	for number := range a.Slots.Slots() {
+		s := t.lockSlot(key{a.Kind, number})
+		s.state = away
+		t.drainSlot(s)
+	}
+}
+
+// dropSlots stops those of the listed slots that are here, since their tokens are lost.
+func (t *Tokens) dropSlots(name string, list *slots.Set) {
+	host := t.kinds[name]
+	var lost []*slot
+	for number := range list.Slots() {
+		sh := t.shard(key{name, number})
+		sh.Lock()
+		if host.unused[number] {
+			host.unused[number] = false
+			host.heldSlots.Add(-1)
+		}
+		if s := sh.slots[key{name, number}]; s != nil && (s.state != away || s.liveEntities > 0) {
+			lost = append(lost, s)
+		}
+		sh.Unlock()
+	}
+	for _, s := range lost {
+		s.shard.Lock()
+		if s.state == here {
+			host.heldSlots.Add(-1)
+		}
+		s.state, s.savedStates, s.release = away, nil, nil
+		t.abortSlot(s)
+	}
+}

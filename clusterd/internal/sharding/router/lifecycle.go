@@ -1,0 +1,203 @@
+package router
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/mailbox"
+)
+
+// This file starts and ends entities.
+
+// startEntity spawns the entity of a queue. It is called with the lock, which it releases while it
+// spawns.
+func (t *Tokens) startEntity(q *queue) {
+	e := &entity{tokens: t, queue: q, state: q.restored}
+	q.entity, q.state, q.restored, q.gaveUp = e, starting, nil, false
+	_, q.epoch = t.Home(q.slot.kind, q.slot.slot)
+	q.lastUsed.Store(t.clockAt(time.Now())) // what came with its state may get no message for a while
+	if q.alwaysRuns != nil {
+		q.alwaysRuns.startedAt = time.Now()
+	}
+	q.slot.liveEntities++
+	q.slot.host.entities.Add(1)
+	t.Running.Add(1)
+	q.unlock()
+	err := q.slot.host.spawn(e)
+	q.lock()
+	switch {
+	case err != nil:
+		q.dropped = true // the system is closed
+		q.unlock()
+		t.log.Warn("entity is not started: this node stops", "kind", q.slot.kind, "id", q.id, "error", err)
+		t.handleEntityStopped(e)
+		q.lock()
+	case q.entity == e:
+		if q.state == starting {
+			q.state = running
+		}
+		if e.has(moving) || q.dropped {
+			q.stop()
+		}
+	}
+}
+
+// handleEntityStopped cleans up after an entity and puts its unhandled messages at the head of the
+// queue. It is called on the entity's goroutine.
+func (t *Tokens) handleEntityStopped(e *entity) {
+	q, s := e.queue, e.queue.slot
+	defer t.countStopped(s.host)
+	q.lock()
+	unhandled := e.unhandled
+	e.unhandled = nil
+	if e.cell != nil { // it has begun
+		e.Box.Close(func(msg any) { unhandled = append(unhandled, msg) })
+	}
+	if e.isDetached() {
+		q.unlock()
+		e.handleDetachedStopped(unhandled)
+		return
+	}
+	t.requeue(q, unhandled)
+	straggler := e.has(moving) && s.isReopened()
+	// A Terminated overtakes buffered messages, and may do so at every start.
+	worked := e.gotMessage || e.gotTerminated && len(q.inbound) == 0
+	startFailed := q.state != stopping && (!worked || e.fault != nil)
+	q.state, q.entity = idle, nil
+	s.liveEntities--
+	if s.host.Remember && e.state == nil && e.fault != nil && (e.gotMessage || e.gotTerminated) {
+		e.state = &shardpb.Entity{Id: q.id} // it has run, and could not restart
+	}
+	switch {
+	case e.state == nil || q.dropped:
+	case e.has(moving) && !straggler:
+		s.savedStates = append(s.savedStates, e.state)
+	case startFailed || straggler: // the next one will begin with it
+		q.restored = e.state
+	}
+	if worked {
+		q.retry = nil // of an earlier outage
+	}
+	var lost []bufferedMessage
+	reason := ErrStopped
+	switch {
+	case q.dropped:
+		lost, q.dropped = t.takeAll(q), false
+	case startFailed:
+		lost, reason = t.retryStart(q, e.fault)
+	default:
+		q.retry = nil
+	}
+	t.scheduleRestart(q)
+	closesAgain := straggler && s.stragglerStopped()
+	closed, movedState := t.tryFinishClosing(s)
+	t.drain(q)
+	t.refuseAll(s, lost, reason)
+	if closed {
+		t.reportStopped(s, movedState)
+	} else if closesAgain {
+		s.stopForHandOff()
+	}
+}
+
+// countStopped counts an entity out, and wakes those that wait for the last one.
+func (t *Tokens) countStopped(host *kind) {
+	host.entities.Add(-1)
+	if t.Running.Add(-1) == 0 {
+		select {
+		case t.allStopped <- struct{}{}:
+		default:
+		}
+		t.cfg.Poke() // a leave or shutdown waits for this
+	}
+}
+
+// requeue puts what an entity left behind before what came later. The actor's
+// own signals, timers and the like, end with it.
+func (t *Tokens) requeue(q *queue, unhandled []any) {
+	t.unpark(q)
+	q.inMailbox.Store(0)
+	var list []bufferedMessage
+	to := target{kind: q.slot.kind, id: q.id, admitted: q.isBounded()}
+	now, rt := time.Now(), t.table.lookup(q.slot.key)
+	for _, msg := range unhandled {
+		if _, m, _ := pa.UnwrapEnvelope(msg); isUserMessage(m) {
+			list = append(list, bufferedMessage{msg: msg, to: to, route: rt, arrivedAt: now})
+		}
+	}
+	if t.addBuffered(q.slot, len(list)); q.entity.has(moving) {
+		t.addRequeued(q.slot, int32(len(list)))
+	}
+	for _, h := range q.inbound {
+		h.isTell = false // there may be asks before it now
+		list = append(list, h)
+	}
+	q.inbound = list
+}
+
+// isUserMessage tells messages for the behavior from those of the actor system.
+func isUserMessage(msg any) bool {
+	switch msg.(type) {
+	case pa.SystemMessage, pa.MailboxMessage, *pa.PoisonPill, *pa.DeadLetterResponse:
+		return false
+	case mailbox.Carrier, arrivalStamp, countMark, idleCheck, replaySignal:
+		return false
+	}
+	return true
+}
+
+// Halt tells all entities to stop and refuses the buffered messages. No entity starts afterwards.
+func (t *Tokens) Halt() {
+	if !t.stopped.Swap(true) {
+		t.background.Go(func() { t.forEachSlot(func(s *slot) bool { return s.kind != groupPrefix }, t.abortSlot) })
+	}
+}
+
+// Stop ends all entities; ctx bounds the wait for them.
+func (t *Tokens) Stop(ctx context.Context) error {
+	t.Halt()
+	t.background.Wait()
+	return t.awaitEntitiesStopped(ctx)
+}
+
+// Reset stops all entities and forgets all routes. Messages for slots of other nodes stay buffered.
+// ctx bounds the wait for the entities.
+func (t *Tokens) Reset(ctx context.Context) error {
+	t.resetting.Store(true)
+	defer t.resetting.Store(false)
+	for name := range t.kinds { // order: kinds do not matter to each other
+		t.dropSlots(name, slots.All())
+	}
+	t.table.retainKinds(nil)
+	err := t.awaitEntitiesStopped(ctx)
+	t.SetView(&View{}) // not before, as a restart of an entity that ends takes its term from the view
+	return err
+}
+
+// awaitEntitiesStopped waits until no entity runs; ctx bounds that.
+func (t *Tokens) awaitEntitiesStopped(ctx context.Context) error {
+	for t.Running.Load() > 0 {
+		select {
+		case <-t.allStopped:
+		case <-ctx.Done():
+			return fmt.Errorf("%d entities still run%s: %w", t.Running.Load(), t.describeRunning(), ctx.Err())
+		}
+	}
+	return nil
+}
+
+// describeRunning names an entity that runs, for an error.
+func (t *Tokens) describeRunning() (text string) {
+	t.filterSlots(func(s *slot) bool {
+		if id := s.anyRunningID(); id != "" {
+			text = fmt.Sprintf(", among them %s %q", s.kind, id)
+		}
+		return false
+	})
+	return text
+}

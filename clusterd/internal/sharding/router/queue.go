@@ -1,0 +1,345 @@
+package router
+
+import (
+	"sync/atomic"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+)
+
+const (
+	maxBufferedPerSlot = 16 << 10  // messages that wait in one slot
+	maxBufferedPerNode = 256 << 10 // messages that wait on this node
+	sweepInterval      = 250 * time.Millisecond
+)
+
+// queue is an entity's place on this node: the actor, if it runs here, and the
+// messages that wait until it does, or until they can go to its home.
+type queue struct {
+	id         string
+	slot       *slot
+	entity     *entity           // nil when idle
+	restored   *shardpb.Entity   // the state to start with
+	inbound    []bufferedMessage // from other nodes, or left by an entity that has ended; oldest first
+	local      []bufferedMessage // of this node: they may have to wait for a marker
+	parked     *parkedMessages   // nil unless the queue has to wait for a slow stop
+	flush      *flush            // for the current route; nil = none was needed
+	retry      *startRetry       // nil if the last start succeeded
+	alwaysRuns *alwaysRunning    // nil if the entity runs on demand
+	epoch      uint64            // of the slot when the entity started
+	lastUsed   atomic.Uint32     // when the last message came, by the clock of Tokens
+	inMailbox  atomic.Int32      // messages in the mailbox; counted only with MaxQueue
+	work       atomic.Int32      // running calls of actor.Go by the entity and its descendants
+	state      entityState
+	draining   bool // a goroutine is in [Router.drain]
+	gaveUp     bool // the entity could not start: it waits for a message, or for retryRemembered
+	dropped    bool // the stopping entity's unhandled messages are to be refused
+}
+
+// bufferedMessage is a message in a queue.
+type bufferedMessage struct {
+	msg       any    // as it came: raw, or an envelope with the asker
+	to        target // as it came
+	route     *route // that this node knew when it came
+	arrivedAt time.Time
+	requeued  bool // a home has given it back
+	isTell    bool // takeAsks has seen that nobody waits for it
+}
+
+// isControl reports whether msg is the router's own, although it is addressed to an entity.
+func isControl(msg any) bool { return isFlush(msg) || lateStateOf(msg) != nil }
+
+// newBuffered copies msg if it is an envelope: the sender may reuse that once Send has returned.
+func (r *Router) newBuffered(k key, t target, msg any) bufferedMessage {
+	if env, ok := msg.(*pa.MessageEnvelope); ok {
+		msg = &pa.MessageEnvelope{Header: env.Header, Message: env.Message, Sender: env.Sender}
+	}
+	return bufferedMessage{msg: msg, to: t, route: r.table.lookup(k), arrivedAt: time.Now()}
+}
+
+func (q *queue) lock()   { q.slot.shard.Lock() }
+func (q *queue) unlock() { q.slot.shard.Unlock() }
+
+// stop tells the entity to stop, if it runs. Callers hold the lock.
+func (q *queue) stop() {
+	if q.state > starting && q.state < stopping {
+		q.state = stopping
+		q.entity.Box.PostSystemMessage(&pa.Stop{})
+	}
+}
+
+// isSteady reports whether only a message or its entity can change a queue. That holds for nearly
+// all queues, and sweeps and route changes skip them. Callers hold the lock.
+func (q *queue) isSteady() bool {
+	return q.state != idle && q.state != paused && len(q.inbound)+len(q.local) == 0 && q.flush == nil && q.parked == nil
+}
+
+// updateQueue deletes an unused queue and slot, and records whether the queue is pending. Callers
+// hold the lock.
+func (r *Router) updateQueue(q *queue) {
+	empty := q.entity == nil && len(q.inbound)+len(q.local) == 0 && q.restored == nil &&
+		q.alwaysRuns == nil && !q.draining && q.flush == nil && q.parked == nil
+	if empty {
+		delete(q.slot.queues, q.id)
+	}
+	if s := q.slot; s.requeued > s.buffered {
+		r.addRequeued(s, s.buffered-s.requeued)
+	}
+	r.setPending(q, !empty && !q.isSteady())
+	q.slot.deleteIfUnused()
+}
+
+// setPending notes whether a queue waits for something. Callers hold the lock.
+func (r *Router) setPending(q *queue, pending bool) {
+	switch s := q.slot; {
+	case pending == s.pending[q]:
+	case pending:
+		if s.pending == nil {
+			s.pending = map[*queue]bool{}
+		}
+		s.pending[q] = true
+		if r.pending.Add(1) == 1 {
+			r.poke()
+		}
+	default:
+		if delete(s.pending, q); len(s.pending) == 0 {
+			s.pending = nil
+		}
+		r.pending.Add(-1)
+	}
+}
+
+// addBuffered adds n to the counts of buffered messages. Callers hold the lock.
+func (r *Router) addBuffered(s *slot, n int) {
+	s.buffered += int32(n)
+	r.Waiting.Add(int64(n))
+}
+
+// addRequeued adds n to the counts of requeued messages. Callers hold the lock.
+func (r *Router) addRequeued(s *slot, n int32) {
+	s.requeued += n
+	r.requeued.Add(int64(n))
+}
+
+// hasDeliverable tells whether a message may go on. Callers hold the lock.
+func (r *Router) hasDeliverable(q *queue) bool {
+	return len(q.inbound) > 0 || len(q.local) > 0 && !r.awaitsFlush(q)
+}
+
+// takeDeliverable removes and returns the messages that wait for no marker. Callers hold the lock.
+func (r *Router) takeDeliverable(q *queue) []bufferedMessage {
+	if r.awaitsFlush(q) {
+		list := q.inbound
+		q.inbound = nil
+		r.addBuffered(q.slot, -len(list))
+		return list
+	}
+	return r.takeAll(q)
+}
+
+// takeAll empties a queue. Callers hold the lock.
+func (r *Router) takeAll(q *queue) []bufferedMessage {
+	list := append(q.inbound, q.local...)
+	q.inbound, q.local = nil, nil
+	r.addBuffered(q.slot, -len(list))
+	return list
+}
+
+// enqueue buffers a message, or refuses it, and drains its queue.
+func (r *Router) enqueue(k key, id string, h bufferedMessage) {
+	if reason := r.tryEnqueue(k, id, h); reason != nil {
+		r.owner(k).refuse(h.to, h.msg, reason)
+	}
+}
+
+// tryEnqueue is enqueue with an error in place of a dead letter.
+func (r *Router) tryEnqueue(k key, id string, h bufferedMessage) error {
+	o, q := r.owner(k), r.lockSlot(k).queue(id)
+	if h.requeued {
+		r.addRequeued(q.slot, 1)
+	}
+	reason := r.checkBuffer(o, q, h)
+	if reason == nil {
+		h.to.admitted = h.to.admitted || q.isBounded()
+		r.addBuffered(q.slot, 1)
+		list := &q.inbound
+		if h.to.hops == 0 {
+			list = &q.local
+		}
+		*list = append(*list, h)
+	}
+	r.drain(q)
+	return reason
+}
+
+// checkBuffer tells why a message may not wait in a queue; nil if it may. Callers hold the lock.
+func (r *Router) checkBuffer(o owner, q *queue, h bufferedMessage) error {
+	s := q.slot
+	if limit, reason := o.bufferTimeout(s.kind); limit == 0 {
+		return reason
+	}
+	if !h.requeued && s.homeIsFull(h.to, h.msg) {
+		return ErrFull
+	}
+	switch {
+	case s.buffered-s.requeued >= maxBufferedPerSlot || r.Waiting.Load()-r.requeued.Load() >= maxBufferedPerNode:
+		return ErrFull
+	case isControl(h.msg):
+	case q.isBounded() && s.host.exceedsMaxQueue(q.length(), h.to, h.msg):
+		return errMaxQueue
+	case r.lacksParkingRoom(q):
+		return ErrFull
+	}
+	return nil
+}
+
+// drain processes a queue as far as its state allows. It is called with the lock and releases it.
+// Only one goroutine drains a queue at a time, which keeps the order; it also sees changes made
+// meanwhile.
+func (r *Router) drain(q *queue) {
+	if !q.draining {
+		q.draining = true
+		for r.step(q) {
+		}
+		q.draining = false
+	}
+	r.updateQueue(q)
+	q.unlock()
+}
+
+// step does one thing for a queue; false if there is nothing to do now. It may release
+// the lock meanwhile.
+func (r *Router) step(q *queue) bool {
+	s := q.slot
+	rt, known := r.table.home(s.key)
+	elsewhere := known && rt.to.Address != r.self && s.state == away && q.entity == nil
+	switch {
+	case len(q.local) > 0 && (elsewhere || known && (s.state == here || q.parked != nil)) && r.sendFlush(q, rt):
+		return true
+	case q.parked != nil && !q.awaitsStop():
+		r.unpark(q)
+		return true
+	case (q.parked != nil || q.awaitsDetached()) && r.hasDeliverable(q):
+		r.park(q)
+		return true
+	case s.state == here:
+		return r.owner(s.key).stepLocal(q)
+	case elsewhere && r.hasDeliverable(q):
+		return r.forwardBuffered(q, rt)
+	}
+	return false
+}
+
+// forwardBuffered sends buffered messages to their home. A message at the hop limit waits for
+// sweepInterval or a new route, so that stale tables can catch up. Its hop count then restarts at
+// 1, not 0, so it keeps its origin.
+//
+// What finds no room in the send queue stays buffered. Once a message is about to expire, all go
+// regardless: a sender that is faster than the link must not keep the buffer full for ever.
+func (r *Router) forwardBuffered(q *queue, rt *route) bool {
+	fresh := func(h bufferedMessage) bool { return h.route == rt && time.Since(h.arrivedAt) < sweepInterval }
+	if len(q.inbound) > 0 && q.inbound[0].to.hops >= maxHops && fresh(q.inbound[0]) {
+		return false
+	}
+	o, from := r.owner(q.slot.key), &q.inbound
+	if len(q.inbound) == 0 {
+		from = &q.local
+	}
+	list, taken := *from, len(*from) // they count as buffered until they are sent
+	*from = nil
+	limit, _ := o.bufferTimeout(q.slot.kind)
+	q.unlock()
+	for urgent := false; len(list) > 0; list = list[1:] {
+		h := list[0]
+		if !fresh(h) {
+			h.to.hops = min(h.to.hops, 1)
+		}
+		h.to.hops = min(h.to.hops, maxHops-1)
+		if urgent = urgent || time.Since(h.arrivedAt) >= limit-2*sweepInterval; urgent {
+			r.forward(o, rt, h.to, h.msg)
+		} else if !r.forwardIfRoom(o, rt, h.to, h.msg) {
+			break
+		}
+		list[0] = bufferedMessage{} // the array may stay
+	}
+	q.lock()
+	if r.addBuffered(q.slot, len(list)-taken); len(list) == 0 {
+		return true
+	}
+	*from = append(list, *from...)
+	r.backloggedAt.Store(new(time.Now()))
+	limit, _ = o.bufferTimeout(q.slot.kind)
+	return limit == 0 // the owner has stopped meanwhile, and no sweep follows
+}
+
+// refuseAll ends messages that have waited.
+func (r *Router) refuseAll(s *slot, list []bufferedMessage, reason error) {
+	for _, h := range list {
+		r.owner(s.key).refuse(h.to, h.msg, reason)
+	}
+}
+
+// drainSlot drains the pending queues of a slot. It is called with the lock and releases it.
+func (r *Router) drainSlot(s *slot) { s.forEachPending(r.drain) }
+
+// abortSlot stops the entities of a slot and refuses its buffered messages. It is called with the
+// lock and releases it.
+func (r *Router) abortSlot(s *slot) {
+	s.unmarkAlwaysRunning()
+	s.movedState = nil
+	var lost []bufferedMessage
+	for _, q := range s.queues { // order: entities do not matter to each other
+		q.dropped = q.entity != nil
+		q.stop() // startEntity stops one that is being spawned
+		r.unpark(q)
+		lost = append(lost, r.takeAll(q)...)
+		q.restored = nil
+		r.updateQueue(q)
+	}
+	s.deleteIfUnused()
+	s.shard.Unlock()
+	r.refuseAll(s, lost, ErrStopped)
+}
+
+// Sweep expires buffered messages and retries blocked queues. It returns when to call it again, or
+// zero if no queue is pending. The services of a node share it.
+func (r *Router) Sweep(now time.Time) time.Time {
+	if r.pending.Load() == 0 {
+		return time.Time{}
+	}
+	if r.loadingEnded() || !now.Before(r.sweepAt) {
+		if r.sweepAt = now.Add(sweepInterval); r.Backlogged() {
+			r.sweepAt = now.Add(roomPoll)
+		}
+		r.runInBackground(&r.sweeping, func() {
+			r.forEachSlot(func(s *slot) bool { return len(s.pending) > 0 }, func(s *slot) {
+				s.forEachPending(func(q *queue) { r.sweep(q, now) })
+			})
+		})
+	}
+	return r.sweepAt
+}
+
+// sweep is Sweep for one queue. It is called with the lock and releases it.
+func (r *Router) sweep(q *queue, now time.Time) {
+	r.expireFlush(q, now)
+	r.parkIfSlow(q, now)
+	limit, reason := r.owner(q.slot.key).bufferTimeout(q.slot.kind)
+	limit = r.extendForLoading(q, now, limit)
+	var late []bufferedMessage
+	for _, list := range []*[]bufferedMessage{&q.inbound, &q.local} {
+		n := 0
+		for n < len(*list) && now.Sub((*list)[n].arrivedAt) >= limit {
+			n++
+		}
+		late = append(late, (*list)[:n]...)
+		clear((*list)[:n]) // the array may stay as long as the entity
+		*list = (*list)[n:]
+	}
+	r.addBuffered(q.slot, -len(late))
+	r.Expired.Add(uint64(len(late)))
+	r.drain(q) // the lease may be back unannounced, or a marker has taken too long
+	r.refuseAll(q.slot, late, reason)
+}

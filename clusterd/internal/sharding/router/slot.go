@@ -1,0 +1,151 @@
+package router
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+)
+
+// key names a slot of a kind. Slots that an owner keeps together have one key: that of
+// the first.
+type key struct {
+	kind string
+	slot uint16
+}
+
+// slotState is how far a slot is on its way.
+type slotState uint8
+
+const (
+	away      slotState = iota // messages go to its home
+	here                       // its home is this node
+	closing                    // it is here, and what runs is being stopped for a move
+	inTransit                  // it is on its way to another node: messages wait
+)
+
+// slot is a slot of a kind on this node. It exists while its state is not away
+// or something waits in one of its queues, but for those in [kind.unused].
+type slot struct {
+	key
+	state        slotState
+	delivered    atomic.Uint32 // messages handed to entities since the last report
+	shard        *lockShard
+	queues       map[string]*queue    // by the entity's id
+	pending      map[*queue]bool      // those of them that wait for something; see [queue.isSteady]
+	buffered     int32                // messages in the queues
+	requeued     int32                // those of them that were in a mailbox before; no limit counts them
+	liveEntities int32                // entities that must end before the slot can move
+	host         *kind                // nil if this node does not run entities of the kind by tokens
+	savedStates  []*shardpb.Entity    // states that move with the slot
+	movedState   *placement.SlotState // states that came with it, until they are unpacked: nothing starts before
+	home         Home                 // that runs a shard here; nil for tokens
+	release      *release             // nil unless it is to move once its entities have stopped
+	mayNeedFlush bool                 // messages of this node may still come by the old home
+}
+
+// lockShard guards some of the slots, of all kinds. Nothing of the user's runs
+// under its lock, and nothing is sent to another node.
+type lockShard struct {
+	sync.RWMutex
+	slots map[key]*slot
+}
+
+const (
+	lockBits   = 9
+	lockShards = 1 << lockBits
+)
+
+// forEachSlot calls f for the slots that want is true for. Both are called with the lock, want
+// for reading, and f releases it.
+func (r *Router) forEachSlot(want func(*slot) bool, f func(*slot)) {
+	for _, s := range r.filterSlots(want) {
+		s.shard.Lock()
+		f(s)
+	}
+}
+
+// runInBackground runs f, which may visit every entity, on a new goroutine, unless the last run
+// with this flag is still busy. It is called on the node's goroutine, which sends the heartbeats
+// and must not be late.
+func (r *Router) runInBackground(busy *atomic.Bool, f func()) {
+	if !busy.Swap(true) {
+		r.background.Go(func() {
+			defer busy.Store(false)
+			f()
+		})
+	}
+}
+
+// filterSlots calls want for each slot, with the lock for reading, and returns those that it is
+// true for.
+func (r *Router) filterSlots(want func(*slot) bool) (list []*slot) {
+	for i := range r.shards {
+		r.shards[i].RLock()
+		for _, s := range r.shards[i].slots { // order: up to the caller
+			if want(s) {
+				list = append(list, s)
+			}
+		}
+		r.shards[i].RUnlock()
+	}
+	return list
+}
+
+// filterSlotsByKind groups the result of filterSlots, so that one pass serves many kinds.
+func (r *Router) filterSlotsByKind(want func(*slot) bool) map[string][]*slot {
+	by := map[string][]*slot{}
+	for _, s := range r.filterSlots(want) {
+		by[s.kind] = append(by[s.kind], s)
+	}
+	return by
+}
+
+// queue returns an entity's queue, made if needed. Callers hold the lock.
+func (s *slot) queue(id string) *queue {
+	q := s.queues[id]
+	if q == nil {
+		q = &queue{id: id, slot: s}
+		if s.queues == nil {
+			s.queues = map[string]*queue{}
+		}
+		s.queues[id] = q
+	}
+	return q
+}
+
+// anyRunningID returns the id of an entity that runs; "" if none does. Callers hold the lock.
+func (s *slot) anyRunningID() string {
+	for id, q := range s.queues { // order: any will do
+		if q.entity != nil {
+			return id
+		}
+	}
+	return ""
+}
+
+// forEachPending calls f for each pending queue, with the lock, which f releases. It is itself
+// called with the lock and releases it.
+func (s *slot) forEachPending(f func(*queue)) {
+	list := slices.Collect(maps.Keys(s.pending))
+	s.deleteIfUnused()
+	s.shard.Unlock()
+	for _, q := range list {
+		q.lock()
+		if !s.pending[q] {
+			q.unlock() // no longer pending
+			continue
+		}
+		f(q)
+	}
+}
+
+// deleteIfUnused deletes a slot that is away and has no queues. Callers hold the lock.
+func (s *slot) deleteIfUnused() {
+	if s.state == away && len(s.queues) == 0 && s.shard.slots[s.key] == s {
+		delete(s.shard.slots, s.key)
+	}
+}

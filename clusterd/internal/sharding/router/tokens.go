@@ -1,0 +1,212 @@
+package router
+
+import (
+	"errors"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/remote/throttle"
+)
+
+const (
+	noHomeTimeout = 10 * time.Second // how long a message waits for its home
+	noHostTimeout = 3 * time.Second  // the same if no member hosts the kind
+)
+
+// Tokens owns the kinds of which each slot has a token, and runs the entities whose
+// token is on this node: each is an actor. One goroutine calls all methods that move slots.
+type Tokens struct {
+	*Router
+	cfg        TokensConfig
+	log        *slog.Logger
+	kinds      map[string]*kind // that run here; fixed before traffic
+	view       atomic.Pointer[View]
+	lease      atomic.Pointer[lease]
+	startedAt  time.Time
+	clock      atomic.Uint32 // in seconds since then; moves only if some kind passivates
+	stopped    atomic.Bool   // nothing starts any more
+	allStopped chan struct{} // signalled when the last entity may have stopped
+	resetting  atomic.Bool   // Reset waits for the entities
+	watchdog   watchdog
+
+	// Owned by the node's goroutine.
+	releases        []*release
+	checkReleasesAt time.Time
+}
+
+// TokensConfig is what Tokens need of their node.
+type TokensConfig struct {
+	System       *actor.System
+	MayAct       func() bool             // the node has its lease
+	Poke         func()                  // asks for a Tick soon
+	SlotsStopped func(placement.Stopped) // nothing runs in some slots any more; any goroutine
+}
+
+// View is the part of the active view that Tokens need. It is immutable.
+type View struct {
+	placement.View
+	Cluster string // of fixed length; a later cluster, or branch of one, has a higher one
+}
+
+// NewTokens registers the owner of kinds with tokens with the actor system. It runs before traffic.
+func NewTokens(cfg TokensConfig) (*Tokens, error) {
+	r := getOrCreate(cfg.System, cfg.Poke)
+	if r.tokens != nil {
+		return nil, errors.New("sharding: installed twice in this actor system")
+	}
+	t := &Tokens{
+		Router: r, cfg: cfg, startedAt: time.Now(), log: throttle.Logger(r.sys.Log()),
+		kinds: map[string]*kind{}, allStopped: make(chan struct{}, 1),
+	}
+	t.watchdog.shed = map[string]Shed{}
+	t.lease.Store(newLease())
+	t.view.Store(&View{})
+	r.tokens = t
+	r.sys.HandlePrefix(tokenPrefix, ProcessFunc(t.receive))
+	r.sys.HandlePrefix(flushedID, ProcessFunc(r.handleFlushed))
+	return t, nil
+}
+
+// receive takes a message that another node has passed on.
+func (t *Tokens) receive(id string, msg any) {
+	to, ok := parseTokenID(id)
+	if !ok {
+		t.refuse(to, msg, ErrBadID)
+		return
+	}
+	t.route(to, msg)
+}
+
+// Options say how entities of a kind run here.
+type Options struct {
+	Idle     time.Duration // they end after that long without a message; 0 = never
+	Limit    int           // how many may run; 0 = any number
+	Remember bool          // they start at a new home without a message
+	Always   []string      // the ids of those that run wherever their slots are
+
+	MaxQueue        int  // how many messages may wait for an entity; 0 = any number
+	DropExpiredAsks bool // asks are not handled after their deadline
+}
+
+// kind is a kind that runs here.
+type kind struct {
+	Options
+	always         map[uint16][]string // Options.Always by slot
+	unused         [slots.Count]bool   // is here, and nothing came for it yet; each under its slot's lock
+	spawn          func(*entity) error // starts the actor
+	nextScanAt     time.Time           // for passivation; owned by the node's goroutine
+	nextIdleScanAt time.Time           // the same while the kind is within its limit
+	scanning       atomic.Bool         // a scan for idle entities runs
+	waiting        DurationRecorder    // of messages, as far as they are measured
+	handling       DurationRecorder
+	heldSlots      atomic.Int64
+	entities       atomic.Int64
+	droppedAsks    atomic.Uint64
+	refused        atomic.Uint64
+}
+
+// SetView stores the active view.
+func (t *Tokens) SetView(v *View) { t.view.Store(v) }
+
+// KeepRoutes forgets the routes of all kinds but these, which are sorted.
+func (t *Tokens) KeepRoutes(kinds []string) { t.table.retainKinds(kinds) }
+
+// View returns the active view.
+func (t *Tokens) View() *View { return t.view.Load() }
+
+func (t *Tokens) bufferTimeout(kind string) (time.Duration, error) {
+	switch {
+	case t.stopped.Load():
+		return 0, ErrStopped
+	case !t.View().Hosted(kind):
+		return noHostTimeout, ErrNobody
+	}
+	return noHomeTimeout, ErrNoHome
+}
+
+func (t *Tokens) refuse(to target, msg any, reason error) {
+	if isFlush(msg) {
+		return // its sender goes on after flushTimeout
+	}
+	if reason == errMaxQueue {
+		t.kinds[to.kind].refused.Add(1)
+	}
+	_, m, from := pa.UnwrapEnvelope(msg)
+	t.sys.DeadLetter(to.ref(), from, m, reason)
+}
+
+func (t *Tokens) tryDeliver(s *slot, q *queue, to target, msg any) bool {
+	if q == nil || q.state != running || len(q.inbound)+len(q.local) > 0 || s.mayNeedFlush && to.hops == 0 || isControl(msg) {
+		return false
+	}
+	if s.host.MaxQueue > 0 && !q.tryReserve(to, msg) {
+		return false
+	}
+	t.touch(q)
+	if Sampled(s.delivered.Add(1)) {
+		q.entity.PostUserMessage(stampOf(time.Now()))
+	}
+	q.entity.PostUserMessage(msg)
+	s.shard.RUnlock()
+	return true
+}
+
+func (t *Tokens) stepLocal(q *queue) bool {
+	if rt := t.table.lookup(q.slot.key); rt == nil || !t.mustFlush(rt) {
+		q.slot.mayNeedFlush = false
+	}
+	switch ready := t.hasDeliverable(q); {
+	case q.slot.movedState != nil:
+		return false
+	case q.awaitsDetached():
+		return t.stepDetached(q)
+	case q.state == running && ready:
+		t.deliverBuffered(q)
+	case q.state == idle && len(q.inbound) > 0 && isFlush(q.inbound[0].msg):
+		mark := q.inbound[0].msg
+		q.inbound = q.inbound[1:]
+		t.addBuffered(q.slot, -1)
+		t.ackFlushes(q, mark)
+	case q.state == idle && q.inBackoff():
+		return t.refuseAsks(q)
+	case q.state == paused && t.mayAct():
+		q.state = running
+		q.entity.PostSystemMessage(resumeSignal{})
+	case q.state == idle && (ready || q.restored != nil && !q.gaveUp || q.restartDue()) && !t.stopped.Load() && t.mayAct():
+		t.startEntity(q)
+	default:
+		return false
+	}
+	return true
+}
+
+// deliverBuffered posts the buffered messages to the running entity and acknowledges the markers
+// among them. Callers hold the lock, which it releases while it acknowledges.
+func (t *Tokens) deliverBuffered(q *queue) {
+	var marks []any
+	t.touch(q)
+	list := t.takeDeliverable(q)
+	q.slot.delivered.Add(uint32(len(list)))
+	for _, h := range list {
+		if isFlush(h.msg) {
+			marks = append(marks, h.msg)
+			continue
+		}
+		if lateStateOf(h.msg) != nil {
+			continue // too late: the entity has started without it
+		}
+		if q.isBounded() {
+			q.inMailbox.Add(1)
+			q.entity.PostUserMessage(countMark{})
+		}
+		q.entity.PostUserMessage(stampOf(h.arrivedAt))
+		q.entity.PostUserMessage(h.msg)
+	}
+	t.ackFlushes(q, marks...)
+}

@@ -1,0 +1,36 @@
+package shardstate
+
+import "github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+
+// inbound is what a shard remembers of what another one has sent it.
+type inbound struct {
+	low         uint64         // everything below it was taken, or was for others
+	last        map[Key]uint64 // by receiver: the last number that was taken, if not below low
+	sizeAtPrune int            // len(last) after the last pruning
+}
+
+// take notes a number. It cleans early, since there is an inbound for each pair of shards.
+func (in *inbound) take(k Key, t *durablepb.Taken) {
+	in.last[k] = max(in.last[k], t.GetNumber())
+	if in.low = max(in.low, t.GetLow()); len(in.last) < 2*in.sizeAtPrune+4 {
+		return
+	}
+	kept := map[Key]uint64{}    // a map that was large once stays slow to walk
+	for k, n := range in.last { // order: each is for itself
+		if n >= in.low {
+			kept[k] = n
+		}
+	}
+	in.last, in.sizeAtPrune = kept, len(kept)
+}
+
+// LastTaken returns the last number of a shard that an entity has taken.
+func (st *State) LastTaken(shard uint32, k Key) uint64 {
+	st.mu.RLock()
+	defer st.mu.RUnlock()
+	in := st.in[shard]
+	if in == nil {
+		return 0
+	}
+	return max(in.last[k], max(in.low, 1)-1)
+}

@@ -1,0 +1,149 @@
+package shardstate
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+)
+
+// outbox has what the entities of a shard have sent and nobody has confirmed.
+type outbox struct {
+	sent         uint64                    // the highest number
+	queues       map[Key][]*durablepb.Send // by receiver, in order
+	count        int                       // in all queues
+	order        []uint64                  // the numbers for durable entities, confirmed ones too; the first is not confirmed
+	confirmed    map[uint64]struct{}       // those of order that are confirmed
+	newReceivers []Key                     // receivers with sends that the shard actor has not seen yet
+	tracking     bool                      // a shard actor runs, and takes newReceivers
+}
+
+func newOutbox() outbox {
+	return outbox{queues: map[Key][]*durablepb.Send{}, confirmed: map[uint64]struct{}{}}
+}
+
+func (o *outbox) add(s *durablepb.Send) {
+	k := Key{s.GetKind(), s.GetId()}
+	o.sent = max(o.sent, s.GetNumber())
+	o.queues[k] = append(o.queues[k], s)
+	o.count++
+	if k.Durable() {
+		o.order = append(o.order, s.GetNumber())
+	}
+	if o.tracking {
+		o.newReceivers = append(o.newReceivers, k)
+	}
+}
+
+// confirm forgets what a receiver has taken, up to a number.
+func (o *outbox) confirm(k Key, number uint64) (freed int) {
+	line := o.queues[k]
+	for len(line) > 0 && line[0].GetNumber() <= number {
+		if k.Durable() {
+			o.confirmed[line[0].GetNumber()] = struct{}{}
+		}
+		o.count--
+		freed += SendSize(line[0])
+		line[0] = nil
+		line = line[1:]
+	}
+	if o.queues[k] = line; len(line) == 0 {
+		delete(o.queues, k)
+	}
+	for len(o.order) > 0 && o.forget(o.order[0]) {
+		o.order = o.order[1:]
+	}
+	if 2*len(o.confirmed) > len(o.order) { // the first may wait for days
+		o.order = slices.DeleteFunc(o.order, o.forget)
+	}
+	return freed
+}
+
+// forget removes a number from confirmed, and reports whether it was there.
+func (o *outbox) forget(number uint64) bool {
+	_, ok := o.confirmed[number]
+	delete(o.confirmed, number)
+	return ok
+}
+
+// lowWatermark is the lowest unconfirmed number among the sends to durable entities. Other receivers do not
+// count: one that stays away must not make shards remember more numbers.
+func (o *outbox) lowWatermark() uint64 {
+	if len(o.order) == 0 {
+		return o.sent + 1
+	}
+	return o.order[0]
+}
+
+func SendSize(s *durablepb.Send) int {
+	return len(s.GetKind()) + len(s.GetId()) + len(s.GetType()) + len(s.GetData()) + timerCost
+}
+
+// applySends applies what an entity has sent and taken. Callers hold the lock.
+func (st *State) applySends(k Key, ch *durablepb.Change) {
+	for _, s := range ch.GetSends() {
+		st.out.add(s)
+		st.bytes += SendSize(s)
+	}
+	if t := ch.GetTaken(); t != nil {
+		if st.in[t.GetShard()] == nil {
+			st.in[t.GetShard()] = &inbound{last: map[Key]uint64{}}
+		}
+		st.in[t.GetShard()].take(k, t)
+	}
+}
+
+// TrackReceivers begins to collect receivers for TakeNewReceivers, starting with all that have sends.
+func (st *State) TrackReceivers() {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	st.out.tracking, st.out.newReceivers = true, slices.Collect(maps.Keys(st.out.queues))
+}
+
+// UntrackReceivers stops collecting them.
+func (st *State) UntrackReceivers() {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	st.out.tracking, st.out.newReceivers = false, nil
+}
+
+// TakeNewReceivers returns the receivers that have got sends since the last call.
+func (st *State) TakeNewReceivers() []Key {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	list := st.out.newReceivers
+	st.out.newReceivers = nil
+	return list
+}
+
+// NextSends returns the first messages for a receiver above a number, and the lowest number that
+// is not confirmed; left tells whether there are any for it at all.
+func (st *State) NextSends(k Key, after uint64, maxSends, maxBytes int) (list []*durablepb.Send, low uint64, left bool) {
+	st.mu.RLock()
+	defer st.mu.RUnlock()
+	line, size := st.out.queues[k], 0
+	for _, s := range line {
+		if s.GetNumber() <= after {
+			continue
+		}
+		if size += SendSize(s); len(list) >= maxSends || len(list) > 0 && size > maxBytes {
+			break
+		}
+		list = append(list, s)
+	}
+	return list, st.out.lowWatermark(), len(line) > 0
+}
+
+// LastSent is the highest number of a send.
+func (st *State) LastSent() uint64 {
+	st.mu.RLock()
+	defer st.mu.RUnlock()
+	return st.out.sent
+}
+
+// Unconfirmed returns how many messages of the shard are under way.
+func (st *State) Unconfirmed() int {
+	st.mu.RLock()
+	defer st.mu.RUnlock()
+	return st.out.count
+}

@@ -1,0 +1,209 @@
+package durable_test
+
+import (
+	"log/slog"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// leave has nodes leave one after the other, each some time after the one before.
+func leave(k *clustertest.Kit, nodes ...int) {
+	k.T.Helper()
+	for _, i := range nodes {
+		if err := k.Node(i).Leave(k.T.Context()); err != nil {
+			k.T.Fatalf("node %d: %v", i, err)
+		}
+		time.Sleep(30 * time.Second)
+	}
+}
+
+// TestShardsShrinkWithTheCluster: the last of three nodes serves everything, and the
+// others come back to it.
+func TestShardsShrinkWithTheCluster(t *testing.T) {
+	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		bumps(k, 1, 20, 1)
+		leave(k, 3)
+		settled(k, 2, 1, 2) // what waits for all replicas does not wait for node 3
+		bumps(k, 1, 20, 2)
+		leave(k, 2)
+		bumps(k, 1, 20, 3)
+		k.Restart(2)
+		k.Restart(3)
+		settled(k, 3, 1, 2, 3)
+		bumps(k, 3, 20, 4)
+		leave(k, 1, 2)
+		bumps(k, 3, 20, 5)
+	})
+}
+
+// TestConcurrentLeaves: six of nine leave together, then two of three.
+func TestConcurrentLeaves(t *testing.T) {
+	clustertest.Run(t, 9, hosts(new(disks), durable.Config{Shards: 16}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3, 4, 5, 6, 7, 8, 9)
+		bumps(k, 1, 40, 1)
+		together(k, 1, 2, 3, 4, 5, 6)
+		bumps(k, 8, 40, 2)
+		together(k, 7, 9)
+		bumps(k, 8, 40, 3)
+	})
+}
+
+// TestConsecutiveLeaves: the second leaves as soon as the first is gone, while the groups
+// still count on that one.
+func TestConsecutiveLeaves(t *testing.T) {
+	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 64}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		bumps(k, 1, 100, 1)
+		for i := 1; i <= 2; i++ {
+			begun := time.Now()
+			if err := k.Node(i).Leave(k.T.Context()); err != nil {
+				t.Fatal(err)
+			}
+			if took := time.Since(begun); took > 5*time.Second {
+				t.Errorf("node %d left after %v, want it to hand over at once", i, took)
+			}
+		}
+		bumps(k, 3, 100, 2)
+	})
+}
+
+// TestLeaveWhileOthersJoin: a node leaves at any moment in which the shards that it has
+// are on their way to nodes that have just come, one of them over a slow link.
+func TestLeaveWhileOthersJoin(t *testing.T) {
+	for wait := time.Duration(0); wait < race.Less(time.Second, 250*time.Millisecond); wait += 250 * time.Millisecond {
+		clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
+			settled(k, 3, 1, 2, 3)
+			bumps(k, 1, 20, 1)
+			leave(k, 3, 2)
+			k.Restart(2)
+			k.Restart(3)
+			k.Slow(1, 3, 100*time.Millisecond)
+			k.Slow(2, 3, 100*time.Millisecond)
+			time.Sleep(wait)
+			leave(k, 1)
+			bumps(k, 3, 20, 2)
+			leave(k, 2)
+			bumps(k, 3, 20, 3)
+		})
+	}
+}
+
+// TestLeaveWhileACopyIsFilled: a node does not wait until its last time to leave for a new
+// copy that takes long. One that stays and has everything goes on alone.
+func TestLeaveWhileACopyIsFilled(t *testing.T) {
+	var slow atomic.Bool
+	d := new(disks)
+	d.of(3).Fault = func([]store.Op, bool) error {
+		if slow.Load() {
+			time.Sleep(10 * time.Second)
+		}
+		return nil
+	}
+	clustertest.Run(t, 3, hosts(d, durable.Config{Shards: 8}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		bumps(k, 1, 20, 1)
+		leave(k, 3, 2)
+		slow.Store(true)
+		k.Restart(2)
+		k.Restart(3)
+		time.Sleep(5 * time.Second)
+		leave(k, 1)
+		bumps(k, 2, 20, 2)
+		slow.Store(false)
+		settled(k, 2, 2, 3)
+		bumps(k, 3, 20, 3)
+	})
+}
+
+// TestLeaveWhileOwnReplicaIsFilling: a node that came a moment ago and is still being filled
+// leaves without waiting for that.
+func TestLeaveWhileOwnReplicaIsFilling(t *testing.T) {
+	var slow atomic.Bool
+	d := new(disks)
+	d.of(3).Fault = func([]store.Op, bool) error {
+		if slow.Load() {
+			time.Sleep(10 * time.Second)
+		}
+		return nil
+	}
+	var log strings.Builder
+	logger, host := slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn})), hosts(d, durable.Config{Shards: 8})
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		cfg := host(i)
+		cfg.Logger = logger
+		return cfg
+	}, func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		bumps(k, 1, 20, 1)
+		leave(k, 3)
+		bumps(k, 1, 20, 2)
+		slow.Store(true)
+		k.Restart(3)
+		time.Sleep(5 * time.Second)
+		leave(k, 3)
+		leave(k, 2)
+		bumps(k, 1, 20, 3)
+	})
+	if strings.Contains(log.String(), "removed without leaving") {
+		t.Errorf("the others did not wait for its leave:\n%s", &log)
+	}
+}
+
+// together has nodes leave at one moment.
+func together(k *clustertest.Kit, nodes ...int) {
+	k.T.Helper()
+	var all sync.WaitGroup
+	for _, i := range nodes {
+		all.Go(func() {
+			if err := k.Node(i).Leave(k.T.Context()); err != nil {
+				k.T.Errorf("node %d: %v", i, err)
+			}
+		})
+	}
+	all.Wait()
+}
+
+// TestLeaveAfterACrash: who leaves does not wait for the replicas of a crashed node.
+func TestLeaveAfterACrash(t *testing.T) {
+	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		bumps(k, 1, 20, 1)
+		k.Kill(3)
+		k.Eventually("node 3 is removed", func() bool { return len(k.Up(1)) == 2 })
+		leave(k, 1)
+		bumps(k, 2, 20, 2)
+		k.Restart(3)
+		bumps(k, 3, 20, 3)
+	})
+}
+
+// TestQuickReturnKeepsReplicas: a node that restarts in order is not filled anew.
+func TestQuickReturnKeepsReplicas(t *testing.T) {
+	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		if err := k.Node(3).Leave(k.T.Context()); err != nil {
+			t.Fatal(err)
+		}
+		rows, err := durable.Table(k.Node(1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, r := range rows {
+			if len(r.Replicas) != 2 {
+				t.Errorf("shard %d: got replicas %v beside %s, want two", r.Shard, r.Replicas, r.Primary)
+			}
+		}
+		k.Restart(3)
+		settled(k, 3, 1, 2, 3)
+	})
+}
