@@ -1,5 +1,5 @@
-// Package store defines the storage of durable entities: a small ordered map that is changed in
-// atomic batches.
+// Package store defines the storage interface of durable entities, the ring and replicated data: an
+// ordered map that is changed in atomic batches.
 //
 //	err := s.Apply([]store.Op{
 //		store.Put(key, value),
@@ -7,9 +7,9 @@
 //	}, true) // durable when it returns
 //	err = s.Range(from, to, func(key, value []byte) error { … })
 //
-// [Memory] keeps everything in memory. Package boltstore keeps it in a file, and is
-// what a program should use; it is a package of its own so that others do not link
-// it. Package storetest tests an implementation against this contract.
+// [Memory] keeps the data in memory. Packages pebblestore and boltstore keep it on disk, and package
+// datadir opens a directory of either. Package storetest tests an implementation against this
+// contract.
 //
 // # Concurrency
 //

@@ -8,18 +8,18 @@ import (
 	"sync"
 )
 
-// Memory is a Store in memory: what is in it ends with the process. The zero
+// Memory is a Store in memory, whose data is lost when the process exits. The zero
 // Memory is empty and ready for use.
 //
-// It is also the disk of tests: [Memory.Crash] loses what was applied without
+// It also simulates a disk in tests: [Memory.Crash] discards batches applied without
 // sync, and Fault decides which batch fails.
 type Memory struct {
-	// Fault, if set, is called before each Apply; an error fails it, and nothing of
-	// the batch is there. Set it before the first call.
+	// Fault, if set, is called before each Apply. If it returns an error, Apply fails
+	// and changes nothing. Set it before the first call.
 	Fault func(ops []Op, sync bool) error
 
 	// Limit bounds the bytes of all keys and values: a batch that goes beyond it fails
-	// with ErrFull, unless it deletes as much. Zero: none. Set it before the first call.
+	// with ErrFull, unless it deletes as much. Zero means no limit. Set it before the first call.
 	Limit int
 
 	mu      sync.RWMutex
@@ -190,11 +190,10 @@ func (m *Memory) Range(from, to []byte, f func(key, value []byte) error) error {
 	return nil
 }
 
-// Close implements Store. What is in m stays, so that it can be opened again.
+// Close implements Store. The data is kept, so that m can be used again.
 func (m *Memory) Close() error { return nil }
 
-// Crash undoes what was applied since the last sync, as a machine that loses its
-// power does to what is not yet on its disk.
+// Crash simulates a power loss: it undoes the batches applied since the last sync.
 func (m *Memory) Crash() {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -3,24 +3,24 @@ package store
 import (
 	"bytes"
 	"errors"
+	"io"
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/sentinel"
 )
 
-// Store keeps pairs of keys and values, in the order of the keys' bytes.
+// Store holds key-value pairs, ordered bytewise by key.
 type Store interface {
-	// Apply carries out ops in their order, all or none. With sync they are
-	// durable when it returns nil, and so is everything applied before. After an
-	// error nothing of the batch is there, or all of it if only the sync has failed; the caller
-	// may try it again, for instance once the disk has room. The caller must not change keys and
-	// values afterwards: a store may keep them.
+	// Apply applies ops atomically and in order. If sync is true and Apply returns nil, this batch
+	// and all earlier ones are durable. After an error the batch is either absent or, if it was
+	// written but not confirmed, present in full. The caller may retry it, for example once the disk
+	// has space. The store may retain the keys and values, so the caller must not modify them.
 	Apply(ops []Op, sync bool) error
 	// Range calls f for each pair with from ≤ key < to, in order, until f returns
-	// an error, which it returns. A nil to means no end. It sees whole batches
-	// only. Key and value are valid during the call, and are not to be changed.
+	// an error, which it returns. A nil to means no upper bound. It sees whole batches
+	// only. Key and value are valid during the call, and must not be modified.
 	Range(from, to []byte, f func(key, value []byte) error) error
-	// Close releases everything. It is called once, after all other calls.
+	// Close releases the store's resources. It is called once, after all other calls.
 	Close() error
 }
 
@@ -35,8 +35,8 @@ type Copied interface {
 	Adopt() error
 }
 
-// Volatile is a Store that ends with its node: nobody opens it again. What only a restarted
-// node would read is not written to it.
+// Volatile is a Store that is discarded when its node stops. Services omit the records that only a
+// restarted node would read.
 type Volatile interface {
 	Store
 	// Volatile is a marker method and does nothing.
@@ -46,18 +46,18 @@ type Volatile interface {
 // SpaceReporter is a Store that reports its used and free space.
 type SpaceReporter interface {
 	Store
-	// Space is called at any time, by any goroutine.
+	// Space returns the current usage. Any goroutine may call it at any time.
 	Space() (Space, error)
 }
 
 // ReverseRanger is a Store that can also iterate in descending key order.
 type ReverseRanger interface {
 	Store
-	// RangeBack is Range with the last key first.
+	// RangeBack is like Range, in descending key order.
 	RangeBack(from, to []byte, f func(key, value []byte) error) error
 }
 
-// RangeBack is Range with the last key first. Unless s is a [ReverseRanger], it reads the range
+// RangeBack is like Range, in descending key order. Unless s is a [ReverseRanger], it reads the range
 // twice: once whole, and then in parts.
 func RangeBack(s Store, from, to []byte, f func(key, value []byte) error) error {
 	if r, ok := s.(ReverseRanger); ok {
@@ -90,7 +90,7 @@ func RangeBack(s Store, from, to []byte, f func(key, value []byte) error) error 
 	return err
 }
 
-// Space is a store's used and free space in bytes. Free may count what other programs on the same
+// Space is a store's used and free space in bytes. Free may include space that other programs on the same
 // disk can take first.
 type Space struct {
 	Used, Free int64
@@ -98,21 +98,29 @@ type Space struct {
 	Fragmented int64
 }
 
+// Snapshot is a point-in-time view of a store, from which a backup file is written.
+type Snapshot interface {
+	// Size returns the number of bytes that WriteTo writes.
+	Size() int64
+	io.WriterTo
+	io.Closer
+}
+
 // Op is one change; see [Put], [Delete] and [DeleteRange].
 type Op struct {
 	Key   []byte
 	Value []byte
-	// To, if not nil, makes the Op delete all keys from Key on and below To.
+	// To, if not nil, makes the Op delete all keys with Key ≤ key < To.
 	To []byte
 }
 
 // Put sets a key. A nil value is stored as an empty one.
 func Put(key, value []byte) Op { return Op{Key: key, Value: value} }
 
-// Delete deletes a key, if it is there.
+// Delete deletes a key, if it exists.
 func Delete(key []byte) Op { return DeleteRange(key, append(append([]byte(nil), key...), 0)) }
 
-// DeleteRange deletes all keys from ≤ key < to. A nil or empty to means no end.
+// DeleteRange deletes all keys from ≤ key < to. A nil or empty to means no upper bound.
 func DeleteRange(from, to []byte) Op {
 	if to == nil {
 		to = []byte{}
@@ -121,9 +129,9 @@ func DeleteRange(from, to []byte) Op {
 }
 
 var (
-	// ErrFull is matched by an error of Apply if there is no room for the batch.
+	// ErrFull is matched by an error of Apply if there is no space for the batch.
 	ErrFull = sentinel.Match(sentinel.ErrDiskFull, errors.New("store: no room"))
-	// ErrLocked is matched by an error of whoever opens a store that another
+	// ErrLocked is matched by the error from opening a store that another
 	// process has open.
 	ErrLocked = errors.New("store: in use by another process")
 )

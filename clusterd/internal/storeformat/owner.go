@@ -29,7 +29,7 @@ func (o Owner) Owns(s store.Store) (owns bool) {
 func (o Owner) Check(s store.Store) error {
 	for _, other := range []Owner{Durable, Ring, Replicated} {
 		if other != o && other.Owns(s) {
-			return fmt.Errorf("the store belongs to %s: give each service a directory of its own", names[other])
+			return fmt.Errorf("the store belongs to %s: give each service a directory of its own, for example with datadir.OpenAll", names[other])
 		}
 	}
 	return nil

@@ -7,23 +7,22 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	bolt "go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/clusterd/store/internal/boltfile"
+	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 )
 
 // fileName is the one file in the directory.
-const fileName = "shards.db"
+const fileName = storedir.MainFile
 
 // dataBucket holds the store's keys and values.
-var dataBucket = []byte("shards")
+var dataBucket = []byte(boltfile.DataBucket)
 
 // Store is a directory with one file. It implements store.Store, store.SpaceReporter and
 // store.ReverseRanger.
@@ -52,16 +51,16 @@ var (
 // Option changes how a directory is opened.
 type Option func(*Store)
 
-// MaxSize bounds the file: a batch that would let it grow beyond n bytes fails
-// with store.ErrFull. Default 0: as much as the disk has.
+// MaxSize limits the size of the file. A batch that would grow it beyond n bytes fails with
+// store.ErrFull. The default, 0, means no limit.
 func MaxSize(n int) Option { return func(s *Store) { s.maxSize = n } }
 
-// Open opens a directory, made if it is not there. The error matches
-// store.ErrLocked if another process has it open, and wholefile.ErrStaged if a restore into it has
-// not ended: a node would start empty there.
+// Open opens the store in dir, and creates both if necessary. The error matches
+// store.ErrLocked if another process has it open, and wholefile.ErrStaged if a restore into it is
+// unfinished. A directory of another engine is refused.
 //
-// Open reads the whole tree, and refuses a file that is cut short or whose structure is damaged,
-// without changing it. A file that is missing or has no bytes is a new store. Keys and values
+// Open reads the whole tree, and refuses a file that is truncated or whose structure is damaged,
+// without changing it. A file that is missing or empty is a new store. Keys and values
 // have no checksums here: durable entities, the ring and replicated data add their own.
 func Open(dir string, opts ...Option) (*Store, error) {
 	s := &Store{dir: dir, quit: make(chan struct{})}
@@ -69,6 +68,9 @@ func Open(dir string, opts ...Option) (*Store, error) {
 		o(s)
 	}
 	if err := CheckRestore(dir); err != nil {
+		return nil, s.wrap(err)
+	}
+	if err := storedir.Expect(s.path(), storedir.Bolt); err != nil {
 		return nil, s.wrap(err)
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -89,34 +91,23 @@ func Open(dir string, opts ...Option) (*Store, error) {
 	return s, nil
 }
 
-// CheckRestore returns an error if a restore into a directory has not ended. [Open] checks that too.
-// A program calls it before it writes files of its own there, which would be in the restore's way.
-func CheckRestore(dir string) error {
-	if staging := wholefile.Staged(dir); staging != "" && hasFile(staging) && !hasFile(dir) {
-		return fmt.Errorf("a restore into it has not ended: %s: %w, and restore again", staging, wholefile.ErrStaged)
-	}
-	return nil
-}
-
-// hasFile reports whether a directory has the file of a store.
-func hasFile(dir string) bool {
-	_, err := os.Lstat(filepath.Join(dir, fileName))
-	return err == nil
-}
+// CheckRestore returns an error if a restore into a directory is unfinished. [Open] checks that too.
+// A program calls it before it writes files of its own there, which would make the restore fail.
+func CheckRestore(dir string) error { return storedir.CheckRestore(dir) }
 
 func (s *Store) path() string { return filepath.Join(s.dir, fileName) }
 
 func (s *Store) wrap(err error) error { return fmt.Errorf("boltstore: %s: %w", s.dir, err) }
 
-// Apply implements store.Store. Every batch is synced: bbolt knows no other way that
-// keeps its file whole. Callers that have several batches put them into one.
+// Apply implements store.Store. Every batch is synced, because bbolt needs that to keep its
+// file consistent. Combine small batches for better throughput.
 func (s *Store) Apply(ops []store.Op, _ bool) error {
 	s.writeMu.Lock()
 	defer s.writeMu.Unlock()
 	if err := s.reopenIfNeeded(); err != nil {
 		return err
 	}
-	if isUnlinked(s.handle) {
+	if storedir.IsUnlinked(s.handle.Fd()) {
 		return s.wrap(errFileGone) // it can still be read, and copied
 	}
 	if err := s.commitBatch(ops); err != nil {
@@ -189,21 +180,12 @@ func (s *Store) handleFailedSync(id uint64) {
 	}
 }
 
-// isDiskFull tells whether a write failed for lack of room. bbolt passes some errors of the
-// operating system on as text.
+// isDiskFull reports whether a write failed for lack of space.
 func isDiskFull(err error) bool {
-	if errors.Is(err, berrors.ErrMaxSizeReached) {
-		return true
-	}
-	for _, errno := range []syscall.Errno{syscall.ENOSPC, syscall.EFBIG, syscall.EDQUOT} {
-		if errors.Is(err, errno) || strings.Contains(err.Error(), errno.Error()) {
-			return true
-		}
-	}
-	return false
+	return errors.Is(err, berrors.ErrMaxSizeReached) || storedir.IsFull(err)
 }
 
-// errFileGone: what is written now would not be there after a restart.
+// errFileGone means that a write would not survive a restart.
 var errFileGone = errors.New("the file was deleted, moved or replaced, or its disk is not mounted")
 
 // reopenIfNeeded reopens the file after a write that failed for another reason than a full disk:
@@ -221,7 +203,7 @@ func (s *Store) reopenIfNeeded() error {
 		_ = s.file.close() // it has failed already
 		s.db = nil
 	}
-	if id, err := fileIDOf(s.path()); err != nil || !bytes.Equal(id, s.id) {
+	if id, err := storedir.FileID(s.path()); err != nil || !bytes.Equal(id, s.id) {
 		return s.wrap(errFileGone) // opening it would make a new one
 	}
 	f, err := openFile(s.path(), s.maxSize)
@@ -336,7 +318,7 @@ func (s *Store) Space() (store.Space, error) {
 	if err != nil {
 		return store.Space{}, s.wrap(err)
 	}
-	free, err := available(s.dir)
+	free, err := storedir.Available(s.dir)
 	if err != nil {
 		return store.Space{}, s.wrap(err)
 	}

@@ -76,8 +76,8 @@ func (s *Store) compact() {
 }
 
 var (
-	errChunkFull        = errors.New("enough for one piece")
-	errReplayIncomplete = errors.New("not all is known that was written meanwhile")
+	errChunkFull        = errors.New("chunk is full")
+	errReplayIncomplete = errors.New("replay log is incomplete")
 )
 
 // copyTo copies the data in chunks. Concurrent writes may or may not be copied: replaceFile applies

@@ -13,6 +13,7 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 )
 
 // Snapshot is a point-in-time view of a store that stays in use. It takes space in the store's file
@@ -20,7 +21,7 @@ import (
 // was opened; on Windows and 32-bit systems, whenever it doubles.
 //
 // Meanwhile the file reuses no pages, and grows by 16 KiB or more with each batch. If that fills the
-// disk the writes go on, and the snapshot fails with store.ErrFull.
+// disk, the writes continue and the snapshot fails with store.ErrFull.
 type Snapshot struct {
 	tx      *bolt.Tx
 	size    int64
@@ -51,7 +52,7 @@ func (s *Store) Snapshot() (*Snapshot, error) {
 	return snap, nil
 }
 
-var errEvicted = fmt.Errorf("%w for the writes made during the copy", store.ErrFull)
+var errEvicted = fmt.Errorf("%w for the writes made during the backup", store.ErrFull)
 
 // evictSnapshots ends the open snapshots if they keep many freed pages from being reused, and reports
 // whether it did. A store that is full anyway can still be copied. Callers hold writeMu.
@@ -69,11 +70,11 @@ func (s *Store) evictSnapshots() (evicted bool) {
 	return evicted
 }
 
-// Size is how many bytes WriteTo writes.
+// Size returns the number of bytes that WriteTo writes.
 func (s *Snapshot) Size() int64 { return s.size }
 
 // WriteTo writes a file that [OpenCopy] opens. It fails if the store is closed meanwhile,
-// and may fail after a write of the store has failed: nobody waits for a slow w.
+// and may fail after a write of the store has failed. A slow w does not block the store.
 func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	s.mu.Lock()
 	stop := s.releaseOnAbort()
@@ -151,13 +152,16 @@ func (w writerFunc) Write(b []byte) (int, error) { return w(b) }
 // Close releases the snapshot.
 func (s *Snapshot) Close() error { return s.release() }
 
-// Copy is a copy of a store, to be read only. It implements store.Store.
-type Copy struct{ db *bolt.DB }
+// Copy is a backup or a store that is open read-only. It implements store.Store.
+type Copy struct {
+	db     *bolt.DB
+	copied bool
+}
 
 var _ store.Store = (*Copy)(nil)
 
-// OpenCopy opens what [Snapshot.WriteTo] wrote, or the directory of a store that no
-// process has open; else the error matches store.ErrLocked. Nothing in it changes.
+// OpenCopy opens a backup file or the directory of a store without changing it. The error matches
+// store.ErrLocked if the store is open for writing.
 func OpenCopy(path string) (*Copy, error) {
 	info, err := os.Stat(path)
 	if err == nil && info.IsDir() {
@@ -166,6 +170,9 @@ func OpenCopy(path string) (*Copy, error) {
 	}
 	if err == nil && info.Size() == 0 {
 		err = errors.New("it is empty")
+	}
+	if err == nil {
+		err = storedir.Expect(path, storedir.Bolt)
 	}
 	if err == nil {
 		err = verifyFile(path)
@@ -180,11 +187,12 @@ func OpenCopy(path string) (*Copy, error) {
 	if err != nil {
 		return nil, fmt.Errorf("boltstore: copy %s: %w", path, err)
 	}
-	c := &Copy{db}
+	c := &Copy{db: db}
 	err = db.View(func(tx *bolt.Tx) error {
 		if tx.Bucket(dataBucket) == nil {
-			return errors.New("it has no shards")
+			return errors.New("the file is not a Pando store")
 		}
+		c.copied = !isOriginal(tx, path)
 		return checkFormat(tx)
 	})
 	if err != nil {
@@ -193,9 +201,12 @@ func OpenCopy(path string) (*Copy, error) {
 	return c, nil
 }
 
-// Apply fails.
+// Copied reports whether [Store.Copied] would be true for this file.
+func (c *Copy) Copied() bool { return c.copied }
+
+// Apply always fails.
 func (c *Copy) Apply([]store.Op, bool) error {
-	return errors.New("boltstore: a copy is to be read only")
+	return errors.New("boltstore: the copy is read-only")
 }
 
 // Range implements store.Store.

@@ -1,7 +1,6 @@
-// Package boltstore keeps what durable entities need in one file of a directory,
-// with bbolt: a B+tree whose pages are never overwritten before the next version of
-// the tree is complete, so that a write that is torn by a crash is as if it had not
-// begun.
+// Package boltstore implements store.Store in one file, with bbolt. bbolt is a copy-on-write
+// B+tree, so a write that a crash interrupts has no effect. Package pebblestore writes faster and is
+// recommended for new directories; package datadir opens both kinds.
 //
 //	data, err := boltstore.Open("/var/lib/bank")
 //	if err != nil {
@@ -12,10 +11,10 @@
 //		Services: []clusterd.Service{durable.Host(durable.Config{Store: data}, Account)},
 //	})
 //
-// A file lock keeps the directory to one process at a time. Copy it only while no process has it
+// A file lock restricts the directory to one process at a time. Copy it only while no process has it
 // open.
 //
 // # Concurrency
 //
-// As store.Store says.
+// As described in package store.
 package boltstore

@@ -11,12 +11,12 @@ import (
 	"runtime/debug"
 	"sync/atomic"
 	"syscall"
-	"time"
 
 	bolt "go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
@@ -25,7 +25,7 @@ type file struct {
 	db             *bolt.DB      // nil if reopening has failed
 	handle         *os.File      // of db, which closes it
 	pageSize       int           // in bytes
-	id             []byte        // what fileIDOf returned when it was opened
+	id             []byte        // what storedir.FileID returned when it was opened
 	copied         bool          // it was not made here, is a snapshot, or has lost a meta page
 	metasSynced    bool          // its meta pages are known to be on the disk
 	unsyncedBatch  bool          // its last batch is there though its sync has failed
@@ -35,7 +35,7 @@ type file struct {
 }
 
 // lockTimeout is how long Open waits for a process that is just ending.
-const lockTimeout = time.Second
+const lockTimeout = storedir.LockTimeout
 
 // allocSize is by how much a file grows.
 const allocSize = 1 << 20
@@ -157,12 +157,8 @@ func (f *file) initialize(path string) error {
 	return nil
 }
 
-// isAt tells whether a path names this file.
-func (f *file) isAt(path string) bool {
-	mine, err1 := f.handle.Stat()
-	there, err2 := os.Stat(path)
-	return err1 == nil && err2 == nil && os.SameFile(mine, there)
-}
+// isAt reports whether path names this file.
+func (f *file) isAt(path string) bool { return storedir.IsAt(f.handle, path) }
 
 // update carries out a transaction, all or nothing. It returns its id, 0 if none began.
 func (f *file) update(do func(*bolt.Tx) error) (id uint64, err error) {
@@ -257,7 +253,7 @@ func (f *file) size() (size, idle int64, err error) {
 func (f *file) preallocate() {
 	size, _, err := f.size()
 	room := min(max(size/8, 1<<20), 64<<20)
-	if err == nil && size+room/2 > f.preallocated.Load() && allocate(f.handle, size, room) == nil {
+	if err == nil && size+room/2 > f.preallocated.Load() && storedir.Allocate(f.handle, size, room) == nil {
 		f.preallocated.Store(size + room)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 )
 
-// bbolt trusts its pages. With one flipped bit it may skip keys, recurse for ever, or panic
+// bbolt trusts its pages. With one flipped bit it may skip keys, recurse forever, or panic
 // on a goroutine of its own, which ends the process. So the tree is verified before bbolt
 // reads it. Its own Tx.Check cannot do that, for the same reasons.
 
@@ -70,7 +70,7 @@ func verifyTx(tx *bolt.Tx, file *os.File) error {
 	t := treeVerifier{file: file, pageSize: size, seen: make([]bool, tx.Size()/int64(size))}
 	t.walk(uint64(tx.Cursor().Bucket().Root()), nil, nil, bucketValue)
 	if first, _ := tx.Cursor().First(); first != nil && tx.Bucket(dataBucket) == nil {
-		return fmt.Errorf("%w (it has no shards, or is another program's)", errDamaged)
+		return fmt.Errorf("%w (its data bucket is missing, or it belongs to another program)", errDamaged)
 	}
 	return nil
 }

@@ -1,12 +1,12 @@
-package boltstore
+package storedir
 
 import (
 	"os"
 	"syscall"
 )
 
-// available returns how many bytes a folder's disk has for this process.
-func available(dir string) (int64, error) {
+// Available returns how many bytes this process can still write to the disk of dir.
+func Available(dir string) (int64, error) {
 	var st syscall.Statfs_t
 	if err := syscall.Statfs(dir, &st); err != nil {
 		return 0, os.NewSyscallError("statfs", err)
@@ -17,7 +17,7 @@ func available(dir string) (int64, error) {
 // keepSize is FALLOC_FL_KEEP_SIZE.
 const keepSize = 1
 
-// allocate reserves disk space for a range of a file without changing the file's size.
-func allocate(f *os.File, from, n int64) error {
+// Allocate reserves disk space for a range of a file without changing the file's size.
+func Allocate(f *os.File, from, n int64) error {
 	return syscall.Fallocate(int(f.Fd()), keepSize, from, n)
 }

@@ -1,0 +1,10 @@
+//go:build (!unix && !windows) || aix
+
+package storedir
+
+import (
+	"errors"
+	"os"
+)
+
+func tryLock(*os.File, bool) error { return errors.ErrUnsupported }

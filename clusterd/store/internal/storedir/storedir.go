@@ -1,0 +1,112 @@
+// Package storedir defines the layout of a store's directory, and provides the file system
+// operations that both storage engines need. All functions are safe for concurrent use.
+//
+// Every store has a main file, which is locked while the store is open and whose [FileID] reveals
+// a copied directory. For bbolt it is the database. Otherwise it starts with a line of text, which
+// makes releases that know only bbolt refuse the directory instead of creating an empty store.
+package storedir
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/pando-go/pando/clusterd/wholefile"
+)
+
+const (
+	// MainFile is the name of the main file.
+	MainFile = "shards.db"
+	// PebbleDir is the subdirectory with Pebble's files. It sorts before MainFile, so
+	// wholefile.CommitDir moves the main file last.
+	PebbleDir = "data.pebble"
+
+	// PebbleMagic starts the main file of a Pebble store.
+	PebbleMagic = "pando pebblestore "
+	// MovedMagic starts the main file that a move leaves behind.
+	MovedMagic = "pando store moved "
+)
+
+// Kind is what a directory contains.
+type Kind string
+
+// The kinds of directories.
+const (
+	None   Kind = ""
+	Bolt   Kind = "bolt"
+	Pebble Kind = "pebble"
+	Moved  Kind = "moved"
+)
+
+// KindOf classifies a store by its main file. Unknown content counts as Bolt, whose checks reject it.
+func KindOf(mainFile string) (Kind, error) {
+	head, err := readHead(mainFile)
+	switch {
+	case err != nil && !errors.Is(err, os.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR):
+		return None, err
+	case bytes.HasPrefix(head, []byte(PebbleMagic)):
+		return Pebble, nil
+	case bytes.HasPrefix(head, []byte(MovedMagic)):
+		return Moved, nil
+	case len(head) > 0:
+		return Bolt, nil
+	case Exists(filepath.Join(filepath.Dir(mainFile), PebbleDir)):
+		return Pebble, nil // it has lost its main file, and must not pass for a new store
+	}
+	return None, nil
+}
+
+func readHead(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.LimitReader(f, 64))
+}
+
+// Expect returns an error unless the store is new or of the wanted kind.
+func Expect(mainFile string, want Kind) error {
+	switch kind, err := KindOf(mainFile); {
+	case err != nil || kind == None || kind == want:
+		return err
+	case kind == Moved:
+		return fmt.Errorf("the store was moved: use its new directory, which the text file %s names", mainFile)
+	default:
+		return fmt.Errorf("the directory uses the %s engine: open it with datadir.Open, or convert it with pandoctl migrate -engine %s", kind, want)
+	}
+}
+
+// CheckRestore returns an error that matches wholefile.ErrStaged if a restore into dir is unfinished.
+func CheckRestore(dir string) error {
+	staging := wholefile.Staged(dir)
+	if staging != "" && (Exists(filepath.Join(staging, MainFile)) || Exists(filepath.Join(staging, PebbleDir))) && !Exists(filepath.Join(dir, MainFile)) {
+		return fmt.Errorf("a restore into it has not ended: %s: %w, and restore again", staging, wholefile.ErrStaged)
+	}
+	return nil
+}
+
+// Exists reports whether path exists.
+func Exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}
+
+// IsFull reports whether a write failed for lack of space. It also compares the error's text,
+// because bbolt does not wrap all errors of the operating system.
+func IsFull(err error) bool {
+	if err == nil {
+		return false
+	}
+	for _, errno := range []syscall.Errno{syscall.ENOSPC, syscall.EFBIG, syscall.EDQUOT} {
+		if errors.Is(err, errno) || strings.Contains(err.Error(), errno.Error()) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,35 @@
+package pebblestore
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/clusterd/store/internal/storedir"
+)
+
+var errReadOnly = errors.New("the store is open read-only")
+
+func damagedf(format string, args ...any) error {
+	return fmt.Errorf("the store is %w (%w)", storeformat.ErrDamaged, fmt.Errorf(format, args...))
+}
+
+func isDamage(err error) bool {
+	return errors.Is(err, storeformat.ErrDamaged) || pebble.IsCorruptionError(err)
+}
+
+// wrap adds the directory to an error, and makes it match the sentinel error for its cause.
+func (s *Store) wrap(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case storedir.IsFull(err):
+		err = fmt.Errorf("%w: %w", store.ErrFull, err)
+	case isDamage(err) && !errors.Is(err, storeformat.ErrDamaged):
+		err = damagedf("%w", err)
+	}
+	return fmt.Errorf("pebblestore: %s: %w", s.dir, err)
+}
