@@ -1,0 +1,242 @@
+// Package datadir opens, converts and moves the data directories of nodes, whichever storage engine
+// created them.
+//
+//	stores, err := datadir.OpenAll("/var/lib/bank", "entities", "ring")
+//	if err != nil {
+//		return err
+//	}
+//	services := []clusterd.Service{
+//		durable.Host(durable.Config{Store: stores["entities"]}, Account),
+//		ring.Host(ring.Config{Store: stores["ring"]}),
+//	}
+//
+// New stores use Pebble. Existing ones keep their engine until [Migrate] converts them.
+//
+// # Concurrency
+//
+// Any goroutine may call the functions. They lock the stores that they use, and return an error
+// that matches store.ErrLocked if one is open elsewhere.
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/internal/storedir"
+	"github.com/pando-go/pando/clusterd/store/pebblestore"
+	"github.com/pando-go/pando/clusterd/wholefile"
+)
+
+// Store is an open store of either engine.
+type Store interface {
+	store.Copied
+	store.SpaceReporter
+	store.ReverseRanger
+	// Snapshot starts a backup. The method can be used as admin.Config.Backup.
+	Snapshot() (store.Snapshot, error)
+}
+
+// Engine names a storage engine.
+type Engine string
+
+// The storage engines.
+const (
+	Pebble = Engine(storedir.Pebble) // package pebblestore
+	Bolt   = Engine(storedir.Bolt)   // package boltstore
+)
+
+// Validate returns an error unless e is a known engine.
+func (e Engine) Validate() error {
+	if e != Pebble && e != Bolt {
+		return fmt.Errorf("unknown storage engine %q: want %s or %s", e, Pebble, Bolt)
+	}
+	return nil
+}
+
+// Open opens or creates a store of this engine. It refuses a directory of the other engine.
+func (e Engine) Open(dir string) (Store, error) {
+	if err := e.Validate(); err != nil {
+		return nil, err
+	}
+	if e == Pebble {
+		return openPebble(dir)
+	}
+	s, err := boltstore.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	return boltStore{s}, nil
+}
+
+func openPebble(dir string, opts ...pebblestore.Option) (Store, error) {
+	s, err := pebblestore.Open(dir, opts...)
+	if err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+type boltStore struct{ *boltstore.Store }
+
+// Snapshot implements Store.
+func (s boltStore) Snapshot() (store.Snapshot, error) {
+	snap, err := s.Store.Snapshot()
+	if err != nil {
+		return nil, err
+	}
+	return snap, nil
+}
+
+func mainFile(dir string) string { return filepath.Join(dir, storedir.MainFile) }
+
+// Open opens the store in dir with the engine that created it. If there is none, it creates a
+// Pebble store.
+func Open(dir string) (Store, error) {
+	switch kind, err := storedir.KindOf(mainFile(dir)); {
+	case err != nil:
+		return nil, err
+	case kind == storedir.Bolt:
+		return Bolt.Open(dir)
+	case kind == storedir.None:
+		if err := checkNotStaged(dir); err != nil {
+			return nil, err
+		}
+	}
+	return Pebble.Open(dir)
+}
+
+// checkNotStaged returns an error if dir, or the directory that contains it, is still being filled.
+func checkNotStaged(dir string) error {
+	if err := storedir.CheckRestore(dir); err != nil {
+		return fmt.Errorf("%s: %w", dir, err)
+	}
+	dir = filepath.Clean(dir)
+	if staging := wholefile.Staged(filepath.Dir(dir)); staging != "" && storedir.Exists(filepath.Join(staging, filepath.Base(dir))) {
+		return fmt.Errorf("a move to %s is unfinished: %s: %w, and move again", dir, staging, wholefile.ErrStaged)
+	}
+	return nil
+}
+
+// OpenCopy opens a backup file, or the directory of a store that is not in use, read-only.
+func OpenCopy(path string) (store.Store, error) { return openCopy(path) }
+
+type readOnlyStore interface {
+	store.Store
+	Copied() bool
+}
+
+func openCopy(path string) (readOnlyStore, error) {
+	dir := path
+	if filepath.Base(path) == storedir.MainFile {
+		dir = filepath.Dir(path)
+	}
+	if kind, _ := storedir.KindOf(mainFile(dir)); kind == storedir.Pebble { // boltstore reports an unreadable path
+		return openPebble(dir, pebblestore.ReadOnly())
+	}
+	s, err := boltstore.OpenCopy(path)
+	if err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// Stores holds the stores of one node by name.
+type Stores map[string]Store
+
+var validName = regexp.MustCompile(`^[a-z0-9_-]{1,64}$`)
+
+// OpenAll opens a store for each service of a node, in the subdirectories of dir with the given
+// names. A name consists of up to 64 lowercase letters, digits, hyphens and underscores.
+func OpenAll(dir string, names ...string) (Stores, error) {
+	if dir == "" || len(names) == 0 {
+		return nil, errors.New("datadir: OpenAll needs a directory and at least one name")
+	}
+	for i, name := range names {
+		if !validName.MatchString(name) || slices.Contains(names[:i], name) {
+			return nil, fmt.Errorf("datadir: store name %q is invalid or repeated", name)
+		}
+	}
+	if storedir.Exists(mainFile(dir)) {
+		return nil, fmt.Errorf("datadir: %s is a store itself: move its files into the subdirectory for its service, such as %s", dir, filepath.Join(dir, names[0]))
+	}
+	stores := Stores{}
+	for _, name := range names {
+		s, err := Open(filepath.Join(dir, name))
+		if err != nil {
+			return nil, errors.Join(err, stores.Close())
+		}
+		stores[name] = s
+	}
+	_ = wholefile.SyncDir(filepath.Join(dir, "..")) // dir may be new; its parent may not be readable
+	return stores, nil
+}
+
+// Snapshots returns the value for admin.Config.Stores, which enables backups.
+func (s Stores) Snapshots() map[string]func() (store.Snapshot, error) {
+	m := map[string]func() (store.Snapshot, error){}
+	for name, one := range s {
+		m[name] = one.Snapshot
+	}
+	return m
+}
+
+// Close closes all stores. Services close their own stores when the node stops; closing them again
+// does nothing.
+func (s Stores) Close() (err error) {
+	for _, one := range s {
+		err = errors.Join(err, one.Close())
+	}
+	return err
+}
+
+// List returns the directories of the stores in or below dir. It fails if there are none. It does
+// not follow symbolic links below dir.
+func List(dir string) (stores []string, err error) {
+	err = fs.WalkDir(os.DirFS(dir), ".", func(path string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return fmt.Errorf("%s: %w", dir, err)
+		case e.IsDir() && path != "." && (e.Name() == "lost+found" || strings.HasSuffix(path, ".part")):
+			return fs.SkipDir
+		case e.Name() == storedir.MainFile:
+			stores = append(stores, filepath.Dir(filepath.Join(dir, path)))
+		}
+		return nil
+	})
+	if err == nil && len(stores) == 0 {
+		err = fmt.Errorf("%s contains no store", dir)
+	}
+	return stores, err
+}
+
+// forEachStore opens all stores in or below dir, so that nothing changes if one is in use, and then
+// calls f for each.
+func forEachStore(dir string, f func(dir string, s Store) error) (err error) {
+	dirs, err := List(dir)
+	if err != nil {
+		return err
+	}
+	stores := Stores{}
+	defer func() { err = errors.Join(err, stores.Close()) }()
+	for _, dir := range dirs {
+		s, err := Open(dir)
+		if err != nil {
+			return err
+		}
+		stores[dir] = s
+	}
+	for _, dir := range dirs {
+		if err := f(dir, stores[dir]); err != nil {
+			return fmt.Errorf("%s: %w", dir, err)
+		}
+	}
+	return nil
+}
