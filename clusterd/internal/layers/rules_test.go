@@ -62,6 +62,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/replicated", Imports: []string{"clusterd", "clusterd/store"}},
 		{Dir: "clusterd/client", Imports: []string{"actor", "mailbox", "clusterd", "remote"}},
 		{Dir: "clusterd/pubsub", Imports: []string{"actor", "clusterd"}},
+		{Dir: "clusterd/entity/internal/codec"},
 		{Dir: "clusterd/internal/harness"},
 		{Dir: "clusterd/internal/inbox"},
 		{Dir: "clusterd/internal/storeformat", Imports: []string{"clusterd/store"}},
