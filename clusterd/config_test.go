@@ -32,7 +32,7 @@ func TestConfigFaults(t *testing.T) {
 		}, []string{"TLSFiles: ", "no-cert"}},
 		{"short secret", func(c *Config) { c.JoinSecrets = []string{"hunter2"} }, []string{"join secret 1 has 7 bytes", "openssl"}},
 		{"secret file that is not there", func(c *Config) { c.JoinSecretFile = "no-file" }, []string{"join secret file: ", "no-file"}},
-		{"reserved name exposed", func(c *Config) { c.Expose = []string{"$guardian"} }, []string{`Expose: "$guardian"`}},
+		{"reserved name exposed", func(c *Config) { c.Expose = []string{"$guardian"} }, []string{`Expose: invalid actor name "$guardian"`}},
 		{"security in the transport", func(c *Config) { c.Transport.Secrets = []string{"x"} }, []string{"in Transport, "}},
 		{"transport limit", func(c *Config) { c.Transport.MaxConns = -1 }, []string{"MaxConns is negative"}},
 		{"beyond loopback in plain text", func(c *Config) { c.Listen, c.Seeds, c.Plaintext = "10.0.0.1:7001", far, true }, nil},

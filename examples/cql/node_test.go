@@ -32,7 +32,7 @@ func TestRowsThatAreNotServed(t *testing.T) {
 	for _, c := range []struct{ dir, clients, want string }{
 		{"", "127.0.0.1:9042", ""},
 		{dir, "127.0.0.1:9042", ""},
-		{dir, "127.0.0.11:9042", "those in 127.0.0.1"},
+		{dir, "127.0.0.11:9042", "not served: 127.0.0.1"},
 		{own, "127.0.0.1:9042", "cql node -dir " + own},
 	} {
 		if got := unservedWarning(c.dir, nodeAddresses(c.clients)); !strings.Contains(got, c.want) || c.want == "" && got != "" {

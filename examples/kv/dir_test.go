@@ -85,9 +85,9 @@ func TestSystemLauncherStartsNoPart(t *testing.T) {
 	proctest.Skip(t)
 	both := rows(t, 2)
 	for want, flags := range map[string][]string{
-		"is both -clients and -admin": {"-admin", both[1][0]},
-		"is both -listen and -admin":  {"-admin", both[0][0]},
-		"requires -level":             {"-level", "memory", "-dir", t.TempDir()},
+		"is used by both -clients and -admin": {"-admin", both[1][0]},
+		"is used by both -listen and -admin":  {"-admin", both[0][0]},
+		"requires -level":                     {"-level", "memory", "-dir", t.TempDir()},
 	} {
 		p := start(t, append(flags, "-listen", both[0][0], "-clients", both[1][0])...)
 		if code := p.Ends(upTime); code != 2 || !strings.Contains(p.Log.String(), want) {

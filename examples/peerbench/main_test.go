@@ -105,7 +105,7 @@ func TestFlags(t *testing.T) {
 		"spaces":         {"-peers=pando -only=ask,,tell1,", "pando tell1,ask", ""},
 		"unknown line":   {"-only swim", "", `-only: unknown name "swim", want one of tell1,tell8,pingpong,ask,asklimit,spawn,fanout,idle`},
 		"unknown peer":   {"-peers akka", "", `-peers: unknown name "akka", want one of pando,protoactor,goakt,hollywood,ergo`},
-		"no line":        {"-only=,", "", "-only: names nothing"},
+		"no line":        {"-only=,", "", "-only: the list is empty"},
 		"bad numbers":    {"-runs 0 -n 0 -d 0s -idleruns -1 -parked -1", "", "-runs must be at least 1\n-idleruns and -parked must not be negative\n-d and -limit must be positive\n-n must be at least 1"},
 		"an argument":    {"tell1", "", `unexpected argument "tell1"`},
 		"not a duration": {"-d fast", "", `invalid value "fast" for flag -d: parse error`},

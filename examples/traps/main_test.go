@@ -99,7 +99,7 @@ func TestTable(t *testing.T) {
 	}}
 	var out bytes.Buffer
 	table.print(&out)
-	want := []string{"tries", "one", "cluster", "two", "told", ">1", "formed", "median", "s", "worst", "s",
+	want := []string{"tries", "one", "cluster", "two", "reported", ">1", "formed", "median", "s", "worst", "s",
 		"the", "first", "seed", "is", "started", "last", "4", "3", "1", "2", "2.00", "3.00"}
 	if got := strings.Fields(out.String()); strings.Join(got, " ") != strings.Join(want, " ") {
 		t.Errorf("got %v, want %v", got, want)
