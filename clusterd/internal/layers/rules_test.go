@@ -95,6 +95,8 @@ func Layers() []Layer {
 		{Dir: "clusterd/sharding/durable/internal/planner", Imports: []string{"clusterd/engine/member", "clusterd/slots", "clusterd/sharding/internal/multiraft"}, Pure: true},
 		{Dir: "clusterd/sharding/durable/durabletest", Imports: []string{"actor", "clusterd/sharding/durable"}, Support: true},
 		{Dir: "clusterd/ring", Imports: []string{"clusterd", "seedjoin"}},
+		{Dir: "clusterd/entity", Imports: []string{"actor", "clusterd", "remote/throttle"}},
+		{Dir: "clusterd/entity/entitytest", Imports: []string{"actor", "clusterd", "remote/throttle"}, Support: true},
 		{Dir: "clusterd/ring/wide"},
 		{Dir: "clusterd/ring/internal/ringpb"},
 		{Dir: "clusterd/ring/internal/token", Pure: true},

@@ -1,11 +1,16 @@
 package durable
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )
 
 // Ask is like actor.Ask, but its error says what happened to the message. It is the behavior's own
@@ -15,6 +20,29 @@ func Ask[R any](ctx context.Context, e actor.Envelope) (R, error) {
 	expired := ctx.Err() != nil
 	answer, err := actor.Ask[R](ctx, e)
 	return answer, outcomeOf(err, expired)
+}
+
+// AskOnce is like [Ask], with an idempotency key of 1 to 512 bytes. The entity stores its reply or error
+// under the key, atomically with the message's changes, and answers later asks with that key without
+// handling them. So a retry with the same key is safe after [ErrUnknownOutcome], for Kind.KeyTTL.
+//
+// A key belongs to one entity and outlives its deletion. Using it for a different message fails with a
+// *actor.Failure whose Code is "durable.key-reused". Panics and errors that match [ErrNotDone] are not
+// stored. While the entity or its shard has too many keys, new ones fail with [ErrFull].
+//
+// msg must be a protobuf message, and the behavior must reply with a protobuf message, a string or a
+// []byte. The write waits for [Quorum] at least. AskOnce fails with [ErrNotFinalized] until protocol
+// version 3 is finalized.
+func AskOnce[R, M any](ctx context.Context, to actor.Ref[M], key string, msg M) (reply R, err error) {
+	m, ok := any(msg).(proto.Message)
+	if !ok {
+		return reply, fmt.Errorf("%w: AskOnce needs a protobuf message, not %T", ErrNotDone, msg)
+	}
+	data, err := proto.MarshalOptions{Deterministic: true}.Marshal(m)
+	if err = cmp.Or(err, typed.CheckText("idempotency key", key)); err != nil {
+		return reply, fmt.Errorf("%w: %w", ErrNotDone, err)
+	}
+	return Ask[R](ctx, actor.Ref[any](to).With(&durablepb.KeyedAsk{Key: key, Type: string(proto.MessageName(m)), Data: data}))
 }
 
 // outcomeOf classifies the error of an ask. If its context had already expired, nothing was sent.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"time"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
@@ -49,6 +50,8 @@ type Kind[M any] struct {
 	// starts over on a new primary. Other messages are handled meanwhile. By default a timer that
 	// fails is logged and removed.
 	RetryTimers bool
+	// KeyTTL is how long an entity remembers the idempotency keys of [AskOnce]. Zero: 1 hour.
+	KeyTTL time.Duration
 }
 
 // NewKind returns a Kind with the default level.
@@ -91,12 +94,14 @@ func (k Kind[M]) kind() (*entities.Kind, error) {
 		return nil, fmt.Errorf("kind %q: Always: %w", k.Name, ErrBadID)
 	case k.SnapshotEvery < 0:
 		return nil, fmt.Errorf("kind %q: SnapshotEvery %d must not be negative", k.Name, k.SnapshotEvery)
+	case k.KeyTTL < 0:
+		return nil, fmt.Errorf("kind %q: KeyTTL %v must not be negative", k.Name, k.KeyTTL)
 	case k.MaxQueue < 0:
 		return nil, fmt.Errorf("kind %q: MaxQueue %d must not be negative", k.Name, k.MaxQueue)
 	}
 	out := &entities.Kind{
 		Name: k.Name, Level: entities.Level(k.Level), SnapshotEvery: k.SnapshotEvery, Remember: k.Remember, Always: map[string]bool{},
-		DropExpiredAsks: k.DropExpiredAsks, MaxQueue: k.MaxQueue, RetryTimers: k.RetryTimers,
+		DropExpiredAsks: k.DropExpiredAsks, MaxQueue: k.MaxQueue, RetryTimers: k.RetryTimers, KeyTTL: k.KeyTTL,
 		New: k.instance, Check: (&behaviorChecker{kind: k.Name}).check,
 	}
 	for _, id := range k.Always {

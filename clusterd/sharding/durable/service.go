@@ -9,6 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/raftdriver"
 )
 
@@ -27,21 +28,26 @@ type installer struct {
 }
 
 // Install implements clusterd.Service.
-func (in *installer) Install(n *clusterd.Node) error {
-	if err := in.install(n); err != nil {
+func (in *installer) Install(n *clusterd.Node) error { return in.InstallTyped(n, nil) }
+
+// InstallTyped implements [typed.Installer].
+func (in *installer) InstallTyped(n *clusterd.Node, app *typed.Application) error {
+	if err := in.install(n, app); err != nil {
 		return fmt.Errorf("durable: %w", err)
 	}
 	return nil
 }
 
-func (in *installer) install(n *clusterd.Node) error {
+func (in *installer) install(n *clusterd.Node, app *typed.Application) error {
 	cfg := in.cfg.withDefaults()
 	kinds, err := kindsOf(in.kinds)
 	if err := errors.Join(cfg.validate(), err); err != nil {
 		return err
 	}
+	shared := cfg.forRuntime(n.System(), kinds)
+	shared.Typed = app
 	err = raftdriver.Install(n, raftdriver.Config{
-		Config: cfg.forRuntime(n.System(), kinds), Host: in.host,
+		Config: shared, Host: in.host,
 		Store: cfg.Store, Standby: cfg.Standby, Replicas: cfg.Replicas, Expect: cfg.Expect, Rebuild: cfg.Rebuild,
 	})
 	if err != nil {

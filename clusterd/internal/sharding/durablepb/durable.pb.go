@@ -28,6 +28,7 @@ type Command struct {
 	Seq           uint64                 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"` // counts the commands of a run from 1, without a gap
 	Changes       []*Change              `protobuf:"bytes,3,rep,name=changes,proto3" json:"changes,omitempty"`
 	Confirmed     []*Confirmed           `protobuf:"bytes,4,rep,name=confirmed,proto3" json:"confirmed,omitempty"` // sends that their receivers have handled
+	Ledger        *LedgerChange          `protobuf:"bytes,5,opt,name=ledger,proto3" json:"ledger,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -86,6 +87,13 @@ func (x *Command) GetChanges() []*Change {
 func (x *Command) GetConfirmed() []*Confirmed {
 	if x != nil {
 		return x.Confirmed
+	}
+	return nil
+}
+
+func (x *Command) GetLedger() *LedgerChange {
+	if x != nil {
+		return x.Ledger
 	}
 	return nil
 }
@@ -831,6 +839,7 @@ type Shard struct {
 	Sent          uint64                 `protobuf:"varint,4,opt,name=sent,proto3" json:"sent,omitempty"`  // the highest number of a send
 	Sends         []*Send                `protobuf:"bytes,5,rep,name=sends,proto3" json:"sends,omitempty"` // that are not confirmed, in order for each receiver
 	Received      []*Received            `protobuf:"bytes,6,rep,name=received,proto3" json:"received,omitempty"`
+	Ledger        *Ledger                `protobuf:"bytes,7,opt,name=ledger,proto3" json:"ledger,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -903,6 +912,13 @@ func (x *Shard) GetSends() []*Send {
 func (x *Shard) GetReceived() []*Received {
 	if x != nil {
 		return x.Received
+	}
+	return nil
+}
+
+func (x *Shard) GetLedger() *Ledger {
+	if x != nil {
+		return x.Ledger
 	}
 	return nil
 }
@@ -1199,6 +1215,7 @@ type Charter struct {
 	Nodes         []uint64               `protobuf:"fixed64,5,rep,packed,name=nodes,proto3" json:"nodes,omitempty"`                  // the first members, in ascending order
 	Open          bool                   `protobuf:"varint,6,opt,name=open,proto3" json:"open,omitempty"`                            // in force
 	CreatedMs     uint64                 `protobuf:"varint,7,opt,name=created_ms,json=createdMs,proto3" json:"created_ms,omitempty"` // since 1970; 0 if the first release drew it
+	Protocol      uint32                 `protobuf:"varint,8,opt,name=protocol,proto3" json:"protocol,omitempty"`                    // the hosts finalize this protocol version by themselves
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1278,6 +1295,13 @@ func (x *Charter) GetOpen() bool {
 func (x *Charter) GetCreatedMs() uint64 {
 	if x != nil {
 		return x.CreatedMs
+	}
+	return 0
+}
+
+func (x *Charter) GetProtocol() uint32 {
+	if x != nil {
+		return x.Protocol
 	}
 	return 0
 }
@@ -2012,12 +2036,13 @@ var File_pando_durable_durable_proto protoreflect.FileDescriptor
 
 const file_pando_durable_durable_proto_rawDesc = "" +
 	"\n" +
-	"\x1bpando/durable/durable.proto\x12\x10pando.durable.v1\"\x9c\x01\n" +
+	"\x1bpando/durable/durable.proto\x12\x10pando.durable.v1\x1a\x19pando/durable/typed.proto\"\xd4\x01\n" +
 	"\aCommand\x12\x10\n" +
 	"\x03run\x18\x01 \x01(\x04R\x03run\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x122\n" +
 	"\achanges\x18\x03 \x03(\v2\x18.pando.durable.v1.ChangeR\achanges\x129\n" +
-	"\tconfirmed\x18\x04 \x03(\v2\x1b.pando.durable.v1.ConfirmedR\tconfirmed\"\xf3\x02\n" +
+	"\tconfirmed\x18\x04 \x03(\v2\x1b.pando.durable.v1.ConfirmedR\tconfirmed\x126\n" +
+	"\x06ledger\x18\x05 \x01(\v2\x1e.pando.durable.v1.LedgerChangeR\x06ledger\"\xf3\x02\n" +
 	"\x06Change\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x16\n" +
@@ -2073,14 +2098,15 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x04data\x18\x06 \x01(\fR\x04data\"/\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x12\n" +
-	"\x04data\x18\x02 \x01(\fR\x04data\"\xd3\x01\n" +
+	"\x04data\x18\x02 \x01(\fR\x04data\"\x85\x02\n" +
 	"\x05Shard\x12\x10\n" +
 	"\x03run\x18\x01 \x01(\x04R\x03run\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12,\n" +
 	"\x05kinds\x18\x03 \x03(\v2\x16.pando.durable.v1.KindR\x05kinds\x12\x12\n" +
 	"\x04sent\x18\x04 \x01(\x04R\x04sent\x12,\n" +
 	"\x05sends\x18\x05 \x03(\v2\x16.pando.durable.v1.SendR\x05sends\x126\n" +
-	"\breceived\x18\x06 \x03(\v2\x1a.pando.durable.v1.ReceivedR\breceived\"P\n" +
+	"\breceived\x18\x06 \x03(\v2\x1a.pando.durable.v1.ReceivedR\breceived\x120\n" +
+	"\x06ledger\x18\a \x01(\v2\x18.pando.durable.v1.LedgerR\x06ledger\"P\n" +
 	"\x04Kind\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x124\n" +
 	"\bentities\x18\x02 \x03(\v2\x18.pando.durable.v1.EntityR\bentities\"\xb7\x01\n" +
@@ -2102,7 +2128,7 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x06voters\x18\x03 \x03(\x06R\x06voters\x12\x1a\n" +
 	"\blearners\x18\x04 \x03(\x06R\blearners\x12\x12\n" +
 	"\x04size\x18\x05 \x01(\x04R\x04size\x12\x14\n" +
-	"\x05taken\x18\x06 \x01(\bR\x05taken\"\xaa\x01\n" +
+	"\x05taken\x18\x06 \x01(\bR\x05taken\"\xc6\x01\n" +
 	"\aCharter\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
 	"\x04view\x18\x02 \x01(\x04R\x04view\x12\x16\n" +
@@ -2111,7 +2137,8 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x05nodes\x18\x05 \x03(\x06R\x05nodes\x12\x12\n" +
 	"\x04open\x18\x06 \x01(\bR\x04open\x12\x1d\n" +
 	"\n" +
-	"created_ms\x18\a \x01(\x04R\tcreatedMs\"\xef\x03\n" +
+	"created_ms\x18\a \x01(\x04R\tcreatedMs\x12\x1a\n" +
+	"\bprotocol\x18\b \x01(\rR\bprotocol\"\xef\x03\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x122\n" +
 	"\x06census\x18\x02 \x01(\v2\x18.pando.durable.v1.CensusH\x00R\x06census\x122\n" +
@@ -2172,68 +2199,72 @@ func file_pando_durable_durable_proto_rawDescGZIP() []byte {
 
 var file_pando_durable_durable_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_pando_durable_durable_proto_goTypes = []any{
-	(*Command)(nil),   // 0: pando.durable.v1.Command
-	(*Change)(nil),    // 1: pando.durable.v1.Change
-	(*Send)(nil),      // 2: pando.durable.v1.Send
-	(*Taken)(nil),     // 3: pando.durable.v1.Taken
-	(*Delivery)(nil),  // 4: pando.durable.v1.Delivery
-	(*Confirmed)(nil), // 5: pando.durable.v1.Confirmed
-	(*List)(nil),      // 6: pando.durable.v1.List
-	(*Page)(nil),      // 7: pando.durable.v1.Page
-	(*Received)(nil),  // 8: pando.durable.v1.Received
-	(*Timer)(nil),     // 9: pando.durable.v1.Timer
-	(*Event)(nil),     // 10: pando.durable.v1.Event
-	(*Shard)(nil),     // 11: pando.durable.v1.Shard
-	(*Kind)(nil),      // 12: pando.durable.v1.Kind
-	(*Entity)(nil),    // 13: pando.durable.v1.Entity
-	(*Hard)(nil),      // 14: pando.durable.v1.Hard
-	(*Snapshot)(nil),  // 15: pando.durable.v1.Snapshot
-	(*Charter)(nil),   // 16: pando.durable.v1.Charter
-	(*Packet)(nil),    // 17: pando.durable.v1.Packet
-	(*Express)(nil),   // 18: pando.durable.v1.Express
-	(*Census)(nil),    // 19: pando.durable.v1.Census
-	(*Rows)(nil),      // 20: pando.durable.v1.Rows
-	(*Row)(nil),       // 21: pando.durable.v1.Row
-	(*Plan)(nil),      // 22: pando.durable.v1.Plan
-	(*PlanRow)(nil),   // 23: pando.durable.v1.PlanRow
-	(*Move)(nil),      // 24: pando.durable.v1.Move
-	(*Health)(nil),    // 25: pando.durable.v1.Health
-	(*Foreign)(nil),   // 26: pando.durable.v1.Foreign
+	(*Command)(nil),      // 0: pando.durable.v1.Command
+	(*Change)(nil),       // 1: pando.durable.v1.Change
+	(*Send)(nil),         // 2: pando.durable.v1.Send
+	(*Taken)(nil),        // 3: pando.durable.v1.Taken
+	(*Delivery)(nil),     // 4: pando.durable.v1.Delivery
+	(*Confirmed)(nil),    // 5: pando.durable.v1.Confirmed
+	(*List)(nil),         // 6: pando.durable.v1.List
+	(*Page)(nil),         // 7: pando.durable.v1.Page
+	(*Received)(nil),     // 8: pando.durable.v1.Received
+	(*Timer)(nil),        // 9: pando.durable.v1.Timer
+	(*Event)(nil),        // 10: pando.durable.v1.Event
+	(*Shard)(nil),        // 11: pando.durable.v1.Shard
+	(*Kind)(nil),         // 12: pando.durable.v1.Kind
+	(*Entity)(nil),       // 13: pando.durable.v1.Entity
+	(*Hard)(nil),         // 14: pando.durable.v1.Hard
+	(*Snapshot)(nil),     // 15: pando.durable.v1.Snapshot
+	(*Charter)(nil),      // 16: pando.durable.v1.Charter
+	(*Packet)(nil),       // 17: pando.durable.v1.Packet
+	(*Express)(nil),      // 18: pando.durable.v1.Express
+	(*Census)(nil),       // 19: pando.durable.v1.Census
+	(*Rows)(nil),         // 20: pando.durable.v1.Rows
+	(*Row)(nil),          // 21: pando.durable.v1.Row
+	(*Plan)(nil),         // 22: pando.durable.v1.Plan
+	(*PlanRow)(nil),      // 23: pando.durable.v1.PlanRow
+	(*Move)(nil),         // 24: pando.durable.v1.Move
+	(*Health)(nil),       // 25: pando.durable.v1.Health
+	(*Foreign)(nil),      // 26: pando.durable.v1.Foreign
+	(*LedgerChange)(nil), // 27: pando.durable.v1.LedgerChange
+	(*Ledger)(nil),       // 28: pando.durable.v1.Ledger
 }
 var file_pando_durable_durable_proto_depIdxs = []int32{
 	1,  // 0: pando.durable.v1.Command.changes:type_name -> pando.durable.v1.Change
 	5,  // 1: pando.durable.v1.Command.confirmed:type_name -> pando.durable.v1.Confirmed
-	10, // 2: pando.durable.v1.Change.events:type_name -> pando.durable.v1.Event
-	9,  // 3: pando.durable.v1.Change.timers:type_name -> pando.durable.v1.Timer
-	2,  // 4: pando.durable.v1.Change.sends:type_name -> pando.durable.v1.Send
-	3,  // 5: pando.durable.v1.Change.taken:type_name -> pando.durable.v1.Taken
-	2,  // 6: pando.durable.v1.Delivery.sends:type_name -> pando.durable.v1.Send
-	13, // 7: pando.durable.v1.Page.entities:type_name -> pando.durable.v1.Entity
-	5,  // 8: pando.durable.v1.Received.last:type_name -> pando.durable.v1.Confirmed
-	12, // 9: pando.durable.v1.Shard.kinds:type_name -> pando.durable.v1.Kind
-	2,  // 10: pando.durable.v1.Shard.sends:type_name -> pando.durable.v1.Send
-	8,  // 11: pando.durable.v1.Shard.received:type_name -> pando.durable.v1.Received
-	13, // 12: pando.durable.v1.Kind.entities:type_name -> pando.durable.v1.Entity
-	10, // 13: pando.durable.v1.Entity.events:type_name -> pando.durable.v1.Event
-	9,  // 14: pando.durable.v1.Entity.timers:type_name -> pando.durable.v1.Timer
-	19, // 15: pando.durable.v1.Packet.census:type_name -> pando.durable.v1.Census
-	19, // 16: pando.durable.v1.Packet.answer:type_name -> pando.durable.v1.Census
-	16, // 17: pando.durable.v1.Packet.charter:type_name -> pando.durable.v1.Charter
-	20, // 18: pando.durable.v1.Packet.rows:type_name -> pando.durable.v1.Rows
-	22, // 19: pando.durable.v1.Packet.plan:type_name -> pando.durable.v1.Plan
-	24, // 20: pando.durable.v1.Packet.move:type_name -> pando.durable.v1.Move
-	26, // 21: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
-	25, // 22: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
-	18, // 23: pando.durable.v1.Packet.express:type_name -> pando.durable.v1.Express
-	16, // 24: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
-	21, // 25: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
-	21, // 26: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
-	23, // 27: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
-	28, // [28:28] is the sub-list for method output_type
-	28, // [28:28] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	27, // 2: pando.durable.v1.Command.ledger:type_name -> pando.durable.v1.LedgerChange
+	10, // 3: pando.durable.v1.Change.events:type_name -> pando.durable.v1.Event
+	9,  // 4: pando.durable.v1.Change.timers:type_name -> pando.durable.v1.Timer
+	2,  // 5: pando.durable.v1.Change.sends:type_name -> pando.durable.v1.Send
+	3,  // 6: pando.durable.v1.Change.taken:type_name -> pando.durable.v1.Taken
+	2,  // 7: pando.durable.v1.Delivery.sends:type_name -> pando.durable.v1.Send
+	13, // 8: pando.durable.v1.Page.entities:type_name -> pando.durable.v1.Entity
+	5,  // 9: pando.durable.v1.Received.last:type_name -> pando.durable.v1.Confirmed
+	12, // 10: pando.durable.v1.Shard.kinds:type_name -> pando.durable.v1.Kind
+	2,  // 11: pando.durable.v1.Shard.sends:type_name -> pando.durable.v1.Send
+	8,  // 12: pando.durable.v1.Shard.received:type_name -> pando.durable.v1.Received
+	28, // 13: pando.durable.v1.Shard.ledger:type_name -> pando.durable.v1.Ledger
+	13, // 14: pando.durable.v1.Kind.entities:type_name -> pando.durable.v1.Entity
+	10, // 15: pando.durable.v1.Entity.events:type_name -> pando.durable.v1.Event
+	9,  // 16: pando.durable.v1.Entity.timers:type_name -> pando.durable.v1.Timer
+	19, // 17: pando.durable.v1.Packet.census:type_name -> pando.durable.v1.Census
+	19, // 18: pando.durable.v1.Packet.answer:type_name -> pando.durable.v1.Census
+	16, // 19: pando.durable.v1.Packet.charter:type_name -> pando.durable.v1.Charter
+	20, // 20: pando.durable.v1.Packet.rows:type_name -> pando.durable.v1.Rows
+	22, // 21: pando.durable.v1.Packet.plan:type_name -> pando.durable.v1.Plan
+	24, // 22: pando.durable.v1.Packet.move:type_name -> pando.durable.v1.Move
+	26, // 23: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
+	25, // 24: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
+	18, // 25: pando.durable.v1.Packet.express:type_name -> pando.durable.v1.Express
+	16, // 26: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
+	21, // 27: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
+	21, // 28: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
+	23, // 29: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
+	30, // [30:30] is the sub-list for method output_type
+	30, // [30:30] is the sub-list for method input_type
+	30, // [30:30] is the sub-list for extension type_name
+	30, // [30:30] is the sub-list for extension extendee
+	0,  // [0:30] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_durable_proto_init() }
@@ -2241,6 +2272,7 @@ func file_pando_durable_durable_proto_init() {
 	if File_pando_durable_durable_proto != nil {
 		return
 	}
+	file_pando_durable_typed_proto_init()
 	file_pando_durable_durable_proto_msgTypes[13].OneofWrappers = []any{}
 	file_pando_durable_durable_proto_msgTypes[17].OneofWrappers = []any{
 		(*Packet_Census)(nil),

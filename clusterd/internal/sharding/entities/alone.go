@@ -18,9 +18,11 @@ import (
 type Alone struct {
 	rt      *Runtime
 	actor   *shardActor
-	run     uint64
+	run     atomic.Uint64
 	state   atomic.Pointer[shardstate.State]
 	propose func(Proposal) // apply, unless a test delays commits
+
+	commits, crashAt atomic.Int64
 
 	mu   sync.Mutex
 	sent []Sent
@@ -58,24 +60,39 @@ func (*Alone) FreeSpace() (int64, bool)      { return 0, false }
 func (*Alone) Reachable(int) bool            { return true }
 func (*Alone) Protocol() uint32              { return member.Protocol }
 func (*Alone) Generation() uint64            { return 0 }
+func (*Alone) Upgrading() bool               { return false }
 func (*Alone) Waiting() string               { return "" }
 
 // begin starts a run with a state.
 func (a *Alone) begin(state *shardstate.State) {
-	a.run++
+	run := a.run.Add(1)
 	a.state.Store(state)
-	a.actor.BeginRun(a.run, state)
-	a.rt.groups.SetPrimary(0, member.Node{Address: a.rt.sys.Address(), UID: a.rt.sys.UID()}, a.run, a.actor)
+	a.actor.BeginRun(run, state)
+	a.rt.groups.SetPrimary(0, member.Node{Address: a.rt.sys.Address(), UID: a.rt.sys.UID()}, run, a.actor)
 }
 
 // apply commits a command, unless its run has ended.
 func (a *Alone) apply(p Proposal) {
-	if a.State(0).Commit(p.Command) {
-		a.recordSends(p.Command)
-		seq := p.Command.GetSeq()
+	if p.Command.GetRun() != a.run.Load() || !a.State(0).Commit(p.Command) {
+		return
+	}
+	a.recordSends(p.Command)
+	seq := p.Command.GetSeq()
+	if a.commits.Add(1) != a.crashAt.Load() {
 		a.actor.Advance(Progress{seq, seq, seq, seq})
+		return
+	}
+	a.actor.notify(func(n *updates) { n.progress.Accepted = seq })
+	if err := a.Restart(); err != nil {
+		panic(err) // the state cannot read its own snapshot
 	}
 }
+
+// Commits returns the number of commands that have been committed.
+func (a *Alone) Commits() int { return int(a.commits.Load()) }
+
+// CrashAfter restarts the shard right after its nth commit, before that commit is acknowledged.
+func (a *Alone) CrashAfter(n int) { a.crashAt.Store(int64(n)) }
 
 // recordSends keeps what a command sends.
 func (a *Alone) recordSends(cmd *durablepb.Command) {
@@ -103,7 +120,7 @@ func (a *Alone) Sent() []Sent {
 
 // Stop ends all behaviors. Messages wait for [Alone.Restart].
 func (a *Alone) Stop() {
-	a.rt.groups.SetPrimary(0, member.Node{}, a.run, nil)
+	a.rt.groups.SetPrimary(0, member.Node{}, a.run.Load(), nil)
 	a.actor.notify(func(n *updates) { n.runChanges = append(n.runChanges, runChange{last: n.progress}) })
 }
 

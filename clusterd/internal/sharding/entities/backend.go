@@ -27,6 +27,8 @@ type Backend interface {
 	// Generation is higher for data that was created or restored later. It is the first part of
 	// each sharding.Term, because run numbers start over with new data.
 	Generation() uint64
+	// Upgrading reports whether the nodes run different versions of the program.
+	Upgrading() bool
 	// Waiting explains why the backend has not started yet, or returns "".
 	Waiting() string
 }

@@ -56,6 +56,7 @@ func newManualShard(t *testing.T) *shardActor {
 		t.Fatal(err)
 	}
 	sa := &shardActor{rt: rt, running: running{live: map[shardstate.Key]*entity{}, lru: list.New()}}
+	sa.turns = newScheduler(sa)
 	sa.beginRun(runChange{run: 1, state: shardstate.New(0, slots.Count)})
 	return sa
 }

@@ -47,16 +47,27 @@ func (sa *shardActor) reserve(level Level, size int) *durablepb.Command {
 
 // propose puts a change into the shard's log; an error if it is too large for that.
 func (sa *shardActor) propose(e *entity, level Level, ch *durablepb.Change) error {
+	return sa.proposeBeside(e, level, ch, 0)
+}
+
+// proposeBeside is like propose, and leaves extra bytes of space in the same command. Sends get their
+// numbers here, so that number order is commit order however long a handler has taken.
+func (sa *shardActor) proposeBeside(e *entity, level Level, ch *durablepb.Change, extra int) error {
+	for _, s := range ch.Sends {
+		if s.Number == 0 {
+			s.Number = sa.nextSendNumber()
+		}
+	}
 	size := proto.Size(ch)
-	if size+commandCost > MaxCommand {
-		return fmt.Errorf("%w: a change of %d bytes, the limit is %d", ErrTooLarge, size, MaxCommand)
+	if size+extra+commandCost > MaxCommand {
+		return fmt.Errorf("%w: a change of %d bytes, the limit is %d", ErrTooLarge, size+extra, MaxCommand)
 	}
 	e.rec = e.rec.ApplyInPlace(ch)
 	sa.forgetTimerFailures(e.key, ch)
 	if sa.supersedes(e, ch) {
 		sa.batch.size -= proto.Size(sa.batch.Changes[e.batchIndex])
 	}
-	cmd := sa.reserve(level, size)
+	cmd := sa.reserve(level, size+extra)
 	if sa.supersedes(e, ch) { // unless reserve has begun the next command
 		cmd.Changes[e.batchIndex] = ch
 		return nil

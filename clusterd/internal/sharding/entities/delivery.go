@@ -73,7 +73,9 @@ func (sa *shardActor) deliverDue(c *actor.Context[any]) {
 	}
 	now := time.Now()
 	for _, k := range sa.state.TakeNewReceivers() {
-		sa.deliveries.schedule(k, now)
+		if !k.IsParked() {
+			sa.deliveries.schedule(k, now)
+		}
 	}
 	for p := sa.nextDue(c, now); p != nil; p = sa.nextDue(c, now) {
 		sa.deliver(c, p, now)
@@ -133,7 +135,7 @@ func (sa *shardActor) deliver(c *actor.Context[any], p *destination, now time.Ti
 
 // canReach reports whether this node knows a durable receiver's kind and its primary.
 func (sa *shardActor) canReach(to shardstate.Key) bool {
-	return sa.rt.kinds[to.Kind] != nil && sa.rt.backend.Reachable(sa.rt.ShardOf(slots.Of(to.ID)))
+	return sa.rt.hasKind(to.Kind) && sa.rt.backend.Reachable(sa.rt.ShardOf(slots.Of(to.ID)))
 }
 
 // sendPacket sends to a durable entity.
@@ -145,7 +147,7 @@ func (sa *shardActor) sendPacket(p *destination, list []*durablepb.Send, low uin
 		sa.rt.log.Warn("durable send is delayed", "kind", p.to.Kind, "id", p.to.ID, "error", errUnconfirmed)
 	}
 	sa.scheduleResend(p, now)
-	if sa.rt.kinds[p.to.Kind] != nil {
+	if sa.rt.hasKind(p.to.Kind) {
 		sa.rt.sys.Proto().Root.Send(receiverPID(p.to, sa.rt.sys), &pa.MessageEnvelope{
 			Message: &durablepb.Delivery{Shard: uint32(sa.shard), Low: low, Sends: list}, Sender: sa.self.PID(),
 		})

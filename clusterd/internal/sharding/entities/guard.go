@@ -43,5 +43,10 @@ func (sa *shardActor) guard(c *Context, f func(), failed func(reason any)) {
 
 // guardOnGoroutine is guard for a shard actor that is in the middle of other work.
 func (sa *shardActor) guardOnGoroutine(c *Context, f func(), failed func(reason any)) {
-	onGoroutine(func() { sa.guard(c, f, failed) })
+	if c.actor == nil || !sa.rt.host.hosted {
+		onGoroutine(func() { sa.guard(c, f, failed) })
+		return
+	}
+	defer sa.handling.Store(sa.handling.Swap(c))
+	sa.turns.serveDuring(func() { guard(f, failed) })
 }

@@ -28,7 +28,7 @@ func (sa *shardActor) handle(m *call) (finished bool) {
 		return true
 	}
 	if m.timerLimit == 0 {
-		m.timerLimit = sa.lastTimerSeq + 1
+		m.timerLimit = sa.lastTimerSeq.Load() + 1
 	}
 	if d, ok := m.msg.(*durablepb.Delivery); ok {
 		return sa.handleDelivery(m, d) // before Started, which a repeated message must not call
@@ -71,7 +71,7 @@ func (sa *shardActor) interrupted() bool { return sa.run != 0 && sa.ctx.Err() !=
 // invoke calls the behavior, proposes its change and holds its outputs.
 func (sa *shardActor) invoke(e *entity, m *call) {
 	_, starts := m.msg.(startEntity)
-	if starts && e.started {
+	if starts && e.started || sa.answerFromKey(e, m) {
 		return
 	}
 	c := &Context{actor: sa, entity: e, from: m.from, level: m.kind.Level, parts: e.parts, diskFull: sa.capacity().Full}
@@ -81,14 +81,8 @@ func (sa *shardActor) invoke(e *entity, m *call) {
 		err = sa.ctx.Err()
 	}
 	own := uint64(0)
-	if err == nil && ch != nil && !sa.hasRoom(c, ch) {
-		err = ErrDiskFull
-	}
-	if err == nil && ch != nil {
-		c.maskNotDone()
-		sa.startWriteSpan(c, m)
-		err = sa.propose(e, c.level, ch)
-		own = sa.seq
+	if err == nil {
+		own, err = sa.store(c, m, ch)
 	}
 	if err != nil {
 		sa.undo(c, m, err)
@@ -114,6 +108,29 @@ func (sa *shardActor) invoke(e *entity, m *call) {
 		sa.newBehavior(e)
 		sa.queueStart(e)
 	}
+}
+
+// store proposes a message's change, which may be nil, and the receipt for its idempotency key. It
+// returns the number of their command, or 0 if there is nothing to store.
+func (sa *shardActor) store(c *Context, m *call, ch *durablepb.Change) (seq uint64, err error) {
+	if ch != nil {
+		c.maskNotDone()
+	}
+	r, err := sa.keyReceipt(c.entity, m, c.out)
+	if r != nil {
+		ch, c.level = cmp.Or(ch, c.entity.emptyChange()), stronger(c.level, Quorum)
+	}
+	if err != nil || ch == nil {
+		return 0, err
+	}
+	if !sa.hasRoom(c, ch) {
+		return 0, ErrDiskFull
+	}
+	sa.startWriteSpan(c, m)
+	if err := sa.proposeWith(c.entity, c.level, ch, r); err != nil {
+		return 0, err
+	}
+	return sa.seq, nil
 }
 
 // reject fails a message that no behavior has seen. Its caller gets the error; without one it is a
@@ -147,6 +164,9 @@ func (sa *shardActor) hasRoom(c *Context, ch *durablepb.Change) bool {
 // receive calls the behavior, turns a panic into an error, and returns the change. It is for
 // messages from outside, for which a goroutine would cost too much.
 func (sa *shardActor) receive(c *Context, m *call) (ch *durablepb.Change, err error) {
+	if sa.rt.host.hosted {
+		return sa.receiveOnGoroutine(c, m)
+	}
 	sa.guard(c, func() { ch, err = c.receive(m.msg) }, func(reason any) {
 		if err = sa.panicked(c, reason); reason == errGoexit { // the callers do not go on
 			sa.undo(c, m, err)
@@ -215,6 +235,12 @@ func (sa *shardActor) undo(c *Context, m *call, err error) {
 		}
 	}
 	if m.from != nil {
-		sa.hold(c.entity, c.level, m, 0, []output{{to: m.from, fail: err}})
+		own := uint64(0)
+		if c.out = []output{{to: m.from, fail: err}}; c.refused && !errors.Is(err, errUnreadable) {
+			if own, err = sa.store(c, m, nil); err != nil { // an idempotency key keeps a rejection too
+				c.out = []output{{to: m.from, fail: err}}
+			}
+		}
+		sa.hold(c.entity, c.level, m, own, c.out)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -21,6 +22,8 @@ type Kind struct {
 	RetryTimers     bool
 	Always          map[string]bool // by id
 	Remember        bool
+
+	KeyTTL time.Duration
 
 	// New creates the behavior of an entity, without its state.
 	New func(id string) (*Instance, error)

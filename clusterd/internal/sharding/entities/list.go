@@ -108,7 +108,7 @@ func (r *reader) next(ctx context.Context) (*durablepb.Page, error) {
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
-		case <-r.rt.stopped:
+		case <-r.rt.ctx.Done():
 			return nil, ErrStopped
 		case <-time.After(pageRetry):
 		}

@@ -1,6 +1,7 @@
 package entities
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -14,6 +15,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -22,11 +24,16 @@ type Config struct {
 	System *actor.System
 	Log    *slog.Logger
 	Kinds  map[string]*Kind // by name
+	// Typed holds the typed kinds. It may be nil.
+	Typed *typed.Application
 	// Poke asks the node to call Sweep on the runtime's router soon.
 	Poke func()
 
 	Shards, MaxLive int
 	Idle, MaxWait   time.Duration
+
+	// SteadyClock promises that nobody sets the clock, so a distant timer needs only one alarm.
+	SteadyClock bool
 
 	// requirePortable refuses replies that could not be sent to another node, so that tests without a
 	// cluster find them.
@@ -36,14 +43,18 @@ type Config struct {
 
 // Runtime runs the durable entities of one node.
 type Runtime struct {
-	cfg     Config
-	sys     *actor.System
-	log     *slog.Logger
-	kinds   map[string]*Kind
-	backend Backend
-	groups  *router.Groups
-	base    time.Time // the start of the first period of the send windows
-	stopped chan struct{}
+	cfg        Config
+	sys        *actor.System
+	log        *slog.Logger
+	kinds      map[string]*Kind
+	backend    Backend
+	groups     *router.Groups
+	base       time.Time // the start of the first period of the send windows
+	caller     *typed.Caller
+	host       typedHost
+	typedKinds map[string]*Kind // the options of typed kinds that shared code reads
+	ctx        context.Context  // cancelled by Stop
+	cancel     context.CancelFunc
 
 	cost             atomic.Int64 // how much of NodeBudget the shards use
 	windows          nodeWindows
@@ -59,8 +70,13 @@ type Runtime struct {
 func New(cfg Config, backend Backend) (*Runtime, error) {
 	rt := &Runtime{
 		cfg: cfg, sys: cfg.System, log: cfg.Log, kinds: cfg.Kinds, backend: backend,
-		base: time.Now(), stopped: make(chan struct{}),
+		base: time.Now(), caller: typed.CallerOf(cfg.System), typedKinds: map[string]*Kind{},
 		actors: make([]*shardActor, cfg.Shards), reportedUnknown: map[shardstate.StoredType]bool{},
+	}
+	rt.ctx, rt.cancel = context.WithCancel(context.Background())
+	rt.host.init(cfg.Typed)
+	for name, k := range rt.host.Kinds { // order: into a map
+		rt.typedKinds[name] = &Kind{Name: name, KeyTTL: k.KeyTTL}
 	}
 	var err error
 	rt.groups, err = router.NewGroups(router.GroupsConfig{
@@ -70,6 +86,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	if err != nil {
 		return nil, err
 	}
+	rt.sys.Proto().ProcessRegistry.Add(registered{func(string, any) {}, rt}, runtimeID)
 	return rt, newLister(rt)
 }
 
@@ -105,7 +122,7 @@ func (rt *Runtime) HasUnfinished() bool {
 // Stop refuses all further messages.
 func (rt *Runtime) Stop() {
 	rt.groups.Stop()
-	close(rt.stopped)
+	rt.cancel()
 }
 
 // Shards returns the number of shards.
@@ -114,7 +131,18 @@ func (rt *Runtime) Shards() int { return rt.cfg.Shards }
 // ShardOf returns the shard that contains a slot.
 func (rt *Runtime) ShardOf(slot uint16) int { return int(slot) / (slots.Count / rt.cfg.Shards) }
 
-func (rt *Runtime) hasKind(name string) bool { return rt.kinds[name] != nil }
+// hasKind reports whether the runtime routes a kind. It routes all typed kinds, so that only a shard's
+// primary decides that one is unknown.
+func (rt *Runtime) hasKind(name string) bool {
+	return rt.kinds[name] != nil || shardstate.IsTyped(name)
+}
+
+func (rt *Runtime) typedKind(name string) *Kind {
+	if k := rt.typedKinds[name]; k != nil {
+		return k
+	}
+	return &Kind{Name: name}
+}
 
 // answer sends an answer to an caller.
 func (rt *Runtime) answer(to *pa.PID, answer any) {
@@ -153,6 +181,10 @@ func (rt *Runtime) undeliverable(kind, id string, msg any, reason error) {
 		reason = fmt.Errorf("%w: %s", reason, why)
 	}
 	_, m, from := pa.UnwrapEnvelope(msg)
+	if rt.isTyped(kind) {
+		rt.refuseAttempt(m, from, refusal(reason).Text)
+		return
+	}
 	if from != nil {
 		rt.refuse(from, reason)
 		return

@@ -33,7 +33,7 @@ func (c *Context) Send(to actor.Addressable, msg proto.Message) error {
 		return fmt.Errorf("durable: send: %w", err)
 	}
 	c.sends = append(c.sends, &durablepb.Send{
-		Number: c.actor.nextSendNumber(), Kind: k.Kind, Id: k.ID, Since: time.Now().UnixNano(),
+		Kind: k.Kind, Id: k.ID, Since: time.Now().UnixNano(),
 		Type: string(msg.ProtoReflect().Descriptor().FullName()), Data: data,
 	})
 	return nil
@@ -60,7 +60,7 @@ func (c *Context) receiver(to actor.Addressable) (shardstate.Key, error) {
 	if c.actor.rt.kinds[kind] != nil {
 		return shardstate.Key{Kind: kind, ID: id}, nil
 	}
-	if _, known := sys.Proto().ProcessRegistry.Get(pid); !known || !ValidKindName(kind) {
+	if _, known := sys.Proto().ProcessRegistry.Get(pid); !known || !ValidKindName(kind) || c.actor.rt.isTyped(kind) {
 		return shardstate.Key{}, errNoKind(kind)
 	}
 	return volatile, nil

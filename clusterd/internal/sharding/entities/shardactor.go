@@ -29,6 +29,8 @@ type shardActor struct {
 	calls callQueue
 	// loan lets another goroutine forward those messages while a handler blocks the actor.
 	loan loan
+	// turns runs the typed entities.
+	turns *scheduler
 	// watch is owned by the backend's goroutine.
 	watch watch
 	// handling is the context of the behavior that is being called, or nil.
@@ -48,6 +50,11 @@ type shardActor struct {
 	outputs
 	running
 	alarms
+	receipts
+	// actorContext is the context of the current call of Receive.
+	actorContext *actor.Context[any]
+	// inBehavior is set while the actor serves typed entities during a slow behavior.
+	inBehavior bool
 	// backlog holds, oldest first, the calls that wait because too many changes are in flight.
 	backlog [lanes][]*call
 	// dueWorkWentFirst makes the backlog and due work take turns.
@@ -102,7 +109,7 @@ type running struct {
 
 // alarms is the shard actor's one real timer, and the entities' timers that could not fire yet.
 type alarms struct {
-	lastTimerSeq uint64 // the last number of a timer in this run
+	lastTimerSeq atomic.Uint64 // the last number of a timer in this run
 	alarmTimer   actor.Timer
 	alarmAt      time.Time // what alarmTimer is set for; zero = it is not set
 	timerRetryAt time.Time // when to try timers again whose messages could not be handled; zero = none
@@ -150,6 +157,7 @@ func newShardActor(rt *Runtime, shard int) (*shardActor, error) {
 	sa := &shardActor{rt: rt, shard: shard, running: running{live: map[shardstate.Key]*entity{}, lru: list.New()}}
 	sa.ctx, sa.cancel = context.WithCancel(context.Background())
 	sa.cancel()
+	sa.turns = newScheduler(sa)
 	var err error
 	resume := actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Resume() })
 	sa.self, err = actor.Spawn(rt.sys, "", func() actor.Behavior[any] { return sa }, actor.WithSupervisor(resume))
@@ -163,14 +171,17 @@ func (sa *shardActor) MayAct() bool {
 
 // HasRoom implements router.Home. Any goroutine.
 func (sa *shardActor) HasRoom(kind string, msg any, factor int) bool {
-	return sa.calls.hasRoom(sa.rt.kinds[kind], pa.UnwrapEnvelopeMessage(msg), factor)
+	return sa.rt.isTyped(kind) || sa.calls.hasRoom(sa.rt.kinds[kind], pa.UnwrapEnvelopeMessage(msg), factor)
 }
 
 // Take gets a message from the router. Any goroutine.
 func (sa *shardActor) Take(kind, id string, msg any, since time.Time) {
 	_, m, from := pa.UnwrapEnvelope(msg)
 	c := &call{kind: sa.rt.kinds[kind], id: id, msg: m, from: from, when: since, header: headerOf(msg)}
-	if signal, ok := sa.calls.push(c); !ok {
+	if sa.rt.isTyped(kind) {
+		c.kind = sa.rt.typedKind(kind)
+		sa.turns.take(c)
+	} else if signal, ok := sa.calls.push(c); !ok {
 		sa.dropStopped(c)
 	} else if signal {
 		sa.self.Tell(callsWaiting{})
@@ -208,11 +219,13 @@ func (sa *shardActor) returnToRouter(m *call) {
 // Receive handles one message. Behaviors are guarded one by one, so of their faults only
 // runtime.Goexit fails it, after which the shard actor is in order. It resumes after any failure.
 func (sa *shardActor) Receive(c *actor.Context[any], m any) error {
+	sa.actorContext = c
 	switch m := m.(type) {
 	case callsWaiting:
 		sa.admitWaiting()
 	case wake:
 		sa.applyUpdates()
+		sa.turns.work()
 		if sa.dueWorkGoesFirst() {
 			sa.runDueWork(c)
 		}
@@ -248,6 +261,7 @@ func (sa *shardActor) Receive(c *actor.Context[any], m any) error {
 // calls that wait.
 func (sa *shardActor) Stopped(*actor.Context[any], error) {
 	sa.cancel()
+	sa.turns.close()
 	for _, m := range slices.Concat(sa.backlog[:]...) {
 		sa.reject(m, ErrStopped)
 	}
@@ -261,4 +275,5 @@ func (sa *shardActor) runDueWork(c *actor.Context[any]) {
 	sa.startQueued(c)
 	sa.fireDueTimers(c)
 	sa.deliverDue(c)
+	sa.forgetReceipts(c)
 }

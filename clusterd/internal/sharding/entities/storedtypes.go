@@ -14,6 +14,9 @@ import (
 // ReportUnknownStored logs each stored kind and type that the program lacks, once. The backend
 // calls it periodically.
 func (rt *Runtime) ReportUnknownStored() {
+	if rt.host.hosted {
+		rt.host.checkOnce.Do(func() { go rt.checkStoredNames() }) // it ends with rt.ctx
+	}
 	byKind := map[string][]string{} // a line for each type would exceed the log's limit after a package is renamed
 	for shard := range rt.cfg.Shards {
 		st := rt.backend.State(shard)
@@ -35,7 +38,7 @@ func (rt *Runtime) ReportUnknownStored() {
 }
 
 func (rt *Runtime) reportUnknownKinds(st *shardstate.State) {
-	for _, name := range st.UnhostedKinds(rt.hasKind) {
+	for _, name := range st.UnhostedKinds(func(kind string) bool { return rt.kinds[kind] != nil || rt.typedKinds[kind] != nil }) {
 		if t := (shardstate.StoredType{Kind: name}); !rt.reportedUnknown[t] {
 			rt.reportedUnknown[t] = true
 			rt.log.Warn("stored kind is not hosted by this program", "kind", name)

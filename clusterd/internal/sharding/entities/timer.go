@@ -2,7 +2,6 @@ package entities
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"time"
 	"unicode/utf8"
@@ -49,9 +48,8 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	case e.backoff != nil:
 		t = e.backoff.due(name, t)
 	}
-	c.actor.lastTimerSeq++
 	c.setTimer(&durablepb.Timer{
-		Name: name, Due: nanos(t), Run: c.actor.run, Seq: c.actor.lastTimerSeq,
+		Name: name, Due: shardstate.Nanos(t), Run: c.actor.run, Seq: c.actor.lastTimerSeq.Add(1),
 		Type: string(msg.ProtoReflect().Descriptor().FullName()), Data: data,
 	})
 	return nil
@@ -89,17 +87,6 @@ func (c *Context) hasTimer(name string) bool {
 	}
 	_, stored := c.entity.rec.Timer(name)
 	return stored
-}
-
-// nanos is a time as it is stored: the nearest that can be.
-func nanos(t time.Time) int64 {
-	if last := time.Unix(0, math.MaxInt64); t.After(last) {
-		return math.MaxInt64
-	}
-	if t.Before(time.Unix(0, 0)) {
-		return 0
-	}
-	return t.UnixNano()
 }
 
 // Cancel removes the timer of a name, if there is one. Its message does not come any more.

@@ -42,7 +42,7 @@ func (sa *shardActor) fireDueTimers(c *actor.Context[any]) {
 			sa.state.RequeueFiring()
 			continue
 		}
-		if len(sa.parked) > 0 && !sa.busy(allLane) {
+		if len(sa.parked) > 0 && !sa.busy(allLane) && !sa.inBehavior {
 			t := sa.parked[0]
 			sa.parked = sa.parked[1:]
 			sa.fire(t, now)
@@ -70,17 +70,25 @@ func (sa *shardActor) wakeAt(c *actor.Context[any], at time.Time) {
 		return
 	}
 	sa.alarmTimer.Stop()
-	sa.alarmAt, sa.alarmTimer = at, c.After(min(max(0, time.Until(at)), maxAlarmDelay), alarm{})
+	delay := max(0, time.Until(at))
+	if !sa.rt.cfg.SteadyClock {
+		delay = min(delay, maxAlarmDelay)
+	}
+	sa.alarmAt, sa.alarmTimer = at, c.After(delay, alarm{})
 }
 
 // fire handles a timer's message, unless that timer was cancelled or set anew since.
 func (sa *shardActor) fire(t *shardstate.Timer, now time.Time) {
+	if sa.rt.isTyped(t.Key.Kind) {
+		sa.turns.fire(t)
+		return
+	}
 	k := sa.rt.kinds[t.Key.Kind]
 	if k == nil {
 		sa.rt.log.Warn("durable timer failed", "kind", t.Key.Kind, "id", t.Key.ID, "timer", t.PublicName(), "error", errNoKind(t.Key.Kind))
 		return // a program that hosts it comes with another primary
 	}
-	if sa.busy(k.lane()) {
+	if sa.busy(k.lane()) || sa.inBehavior {
 		sa.parked = append(sa.parked, t)
 		return
 	}
@@ -116,7 +124,7 @@ func (sa *shardActor) overdueTimer(e *entity, m *call) (first *shardstate.Timer)
 	}
 	arrived, failed := m.when.UnixNano(), sa.failedTimers[e.key]
 	for _, t := range e.rec.Timers {
-		if t.Due > arrived || t.Run == sa.run && t.Seq >= m.timerLimit {
+		if t.Due > arrived || t.IsTask() || t.Run == sa.run && t.Seq >= m.timerLimit {
 			continue
 		}
 		if _, attempted := failed[t.Name]; !attempted && (first == nil || t.Before(first)) {
@@ -139,6 +147,8 @@ func (c *Context) unwrap(msg any) (any, error) {
 	case incomingSend:
 		c.taken = m.taken
 		stored = shardstate.Message{Type: m.GetType(), Data: m.GetData()}
+	case *durablepb.KeyedAsk:
+		stored = shardstate.Message{Type: m.Type, Data: m.Data}
 	default:
 		return msg, nil
 	}
@@ -173,7 +183,7 @@ func (sa *shardActor) timerFailed(c *Context, t timerFired, err error) {
 	case transient(err) || errors.Is(err, errUnreadable):
 		sa.retryTimer(t.Timer, retryDelay)
 	case e.kind.RetryTimers || sa.propose(e, c.level, end) != nil:
-		sa.retryTimer(t.Timer, min(max(2*sa.failedTimers[t.Key][t.Name].delay, retryDelay), maxRetryDelay))
+		sa.retryTimer(t.Timer, sa.nextRetryDelay(t.Timer))
 	}
 	_, retried := sa.failedTimers[t.Key][t.Name]
 	sa.rt.log.Warn("durable timer failed", "kind", t.Key.Kind, "id", t.Key.ID, "timer", t.PublicName(), "retry", retried, "error", err)
@@ -183,13 +193,21 @@ func (sa *shardActor) timerFailed(c *Context, t timerFired, err error) {
 // retryDelay, and the delay is rounded down to that.
 func (sa *shardActor) retryTimer(t *shardstate.Timer, delay time.Duration) {
 	sa.retryTimersLater()
+	sa.noteTimerFailure(t, timerFailure{delay, sa.timerRetryAt.Add(delay - retryDelay)})
+}
+
+func (sa *shardActor) nextRetryDelay(t *shardstate.Timer) time.Duration {
+	return min(max(2*sa.failedTimers[t.Key][t.Name].delay, retryDelay), maxRetryDelay)
+}
+
+func (sa *shardActor) noteTimerFailure(t *shardstate.Timer, failure timerFailure) {
 	if sa.failedTimers == nil {
 		sa.failedTimers = map[shardstate.Key]map[string]timerFailure{}
 	}
 	if sa.failedTimers[t.Key] == nil {
 		sa.failedTimers[t.Key] = map[string]timerFailure{}
 	}
-	sa.failedTimers[t.Key][t.Name] = timerFailure{delay, sa.timerRetryAt.Add(delay - retryDelay)}
+	sa.failedTimers[t.Key][t.Name] = failure
 }
 
 // forgetTimerFailures forgets the failures of the timers that a change sets or removes.

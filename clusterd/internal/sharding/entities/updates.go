@@ -70,6 +70,10 @@ func (sa *shardActor) update(change func(*updates) (urgent bool)) {
 	sa.cancelIfRunEnded()
 	sa.updates.notified = sa.updates.notified || tell
 	sa.mu.Unlock()
+	select {
+	case sa.turns.nudge <- struct{}{}:
+	default:
+	}
 	if tell {
 		sa.self.Tell(wake{})
 	}
@@ -110,8 +114,10 @@ func (sa *shardActor) beginRun(t runChange) {
 	sa.state.RequeueFiring()
 	sa.state.TrackReceivers()
 	sa.queueAlwaysRunning()
-	sa.deliveries, sa.lastSendNumber, sa.lastTimerSeq, sa.parked = deliveries{byReceiver: map[shardstate.Key]*destination{}}, 0, 0, nil
-	sa.failedTimers = nil
+	sa.deliveries, sa.lastSendNumber, sa.parked = deliveries{byReceiver: map[shardstate.Key]*destination{}}, 0, nil
+	sa.lastTimerSeq.Store(0)
+	sa.failedTimers, sa.receipts = nil, receipts{ledger: sa.state.Ledger()}
+	sa.turns.beginRun()
 	sa.asked, sa.reached = [levels]uint64{}, [levels]uint64{}
 	term := t.run
 	if sa.rt.cfg.without.term {
@@ -136,4 +142,5 @@ func (sa *shardActor) endRun() {
 	clear(sa.live)
 	sa.lru.Init()
 	sa.returnUnfinished()
+	sa.turns.endRun()
 }

@@ -18,7 +18,7 @@ func (st *State) List(kind string) (all []Entry) {
 	if t := st.kinds[kind]; t != nil {
 		for _, m := range t.slots {
 			for id, rec := range m { // order: sorted below
-				all = append(all, Entry{id, rec.State, rec.Sourced()})
+				all = append(all, Entry{id, rec.State, !IsTyped(kind) && rec.Sourced()})
 			}
 		}
 	}

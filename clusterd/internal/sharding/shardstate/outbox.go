@@ -16,10 +16,12 @@ type outbox struct {
 	confirmed    map[uint64]struct{}       // those of order that are confirmed
 	newReceivers []Key                     // receivers with sends that the shard actor has not seen yet
 	tracking     bool                      // a shard actor runs, and takes newReceivers
+	names        nameCounts                // of typed sends
+	parked       int                       // how many of the sends are parked
 }
 
 func newOutbox() outbox {
-	return outbox{queues: map[Key][]*durablepb.Send{}, confirmed: map[uint64]struct{}{}}
+	return outbox{names: nameCounts{}, queues: map[Key][]*durablepb.Send{}, confirmed: map[uint64]struct{}{}}
 }
 
 func (o *outbox) add(s *durablepb.Send) {
@@ -27,6 +29,7 @@ func (o *outbox) add(s *durablepb.Send) {
 	o.sent = max(o.sent, s.GetNumber())
 	o.queues[k] = append(o.queues[k], s)
 	o.count++
+	o.countSend(s, 1)
 	if k.Durable() {
 		o.order = append(o.order, s.GetNumber())
 	}
@@ -43,6 +46,7 @@ func (o *outbox) confirm(k Key, number uint64) (freed int) {
 			o.confirmed[line[0].GetNumber()] = struct{}{}
 		}
 		o.count--
+		o.countSend(line[0], -1)
 		freed += SendSize(line[0])
 		line[0] = nil
 		line = line[1:]

@@ -86,6 +86,7 @@ func (st *State) Restore(data []byte) error {
 	defer st.mu.Unlock()
 	st.run, st.seq, st.kinds, st.bytes = in.GetRun(), in.GetSeq(), fresh.kinds, fresh.bytes
 	st.timers, st.firing, st.out, st.in = fresh.timers, fresh.firing, fresh.out, fresh.in
+	st.ledger, st.names, st.tasks = fresh.ledger, fresh.names, fresh.tasks
 	st.unknown, st.hostedKinds = fresh.unknown, 0
 	return nil
 }
@@ -107,7 +108,7 @@ func (st *State) PutAll(k *durablepb.Kind) error {
 
 // snapshotSends is the part of a snapshot that tells what was sent and taken. Callers hold the lock.
 func (st *State) snapshotSends() *durablepb.Shard {
-	out := &durablepb.Shard{Sent: st.out.sent}
+	out := &durablepb.Shard{Sent: st.out.sent, Ledger: st.ledger.message()}
 	for _, line := range st.out.queues { // order: each receiver has its own
 		out.Sends = append(out.Sends, line...)
 	}
@@ -131,7 +132,7 @@ func (st *State) RestoreMetadata(in *durablepb.Shard) {
 		st.out.add(s)
 		st.bytes += SendSize(s)
 	}
-	st.out.sent = in.GetSent()
+	st.out.sent, st.ledger = in.GetSent(), ledgerOf(in.GetLedger())
 	for _, m := range in.GetReceived() {
 		from := &inbound{low: m.GetLow(), last: map[Key]uint64{}}
 		for _, l := range m.GetLast() {

@@ -34,6 +34,10 @@ type State struct {
 	out    outbox
 	in     map[uint32]*inbound // by the sending shard
 
+	ledger Ledger
+	names  nameCounts // of typed states and timers
+	tasks  int        // the timers that stand for tasks
+
 	unknown     unknownTypes
 	hostedKinds int // how many of kinds the driver has found in the program
 }
@@ -45,7 +49,7 @@ type table struct {
 }
 
 func New(first uint16, span int) *State {
-	return &State{first: first, span: span, kinds: map[string]*table{}, firing: map[*Timer]struct{}{}, out: newOutbox(), in: map[uint32]*inbound{}}
+	return &State{first: first, span: span, kinds: map[string]*table{}, firing: map[*Timer]struct{}{}, out: newOutbox(), names: nameCounts{}, in: map[uint32]*inbound{}}
 }
 
 // Apply carries out a command of the log, which it may keep. It reports whether it counted.
@@ -74,6 +78,7 @@ func (st *State) Commit(cmd *durablepb.Command) (ok bool) {
 	for _, ch := range cmd.GetChanges() {
 		st.put(Key{ch.GetKind(), ch.GetId()}, ch)
 	}
+	st.ledger.Apply(cmd.GetLedger())
 	for _, m := range cmd.GetConfirmed() {
 		st.bytes -= st.out.confirm(Key{m.GetKind(), m.GetId()}, m.GetNumber())
 	}
@@ -95,7 +100,11 @@ func (st *State) put(k Key, ch *durablepb.Change) {
 	m := t.slots[at]
 	before := m[k.ID]
 	next := before.with(ch)
-	st.unknown.noteChange(ch, next)
+	if IsTyped(k.Kind) {
+		st.countTyped(k.Kind, before, next, ch)
+	} else {
+		st.unknown.noteChange(ch, next)
+	}
 	st.updateTimers(before, next, ch.GetTimers())
 	st.bytes += next.Size(k) - before.Size(k)
 	switch {
@@ -151,7 +160,7 @@ func (st *State) Count(kind string, slot uint16) int {
 func (st *State) Size() int {
 	st.mu.RLock()
 	defer st.mu.RUnlock()
-	return st.bytes
+	return st.bytes + st.ledger.SessionBytes + st.ledger.KeyBytes
 }
 
 // Total returns how many entities of a kind the shard has.

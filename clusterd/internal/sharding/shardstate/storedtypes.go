@@ -38,7 +38,7 @@ func (u *unknownTypes) noteChange(ch *durablepb.Change, rec *Record) {
 }
 
 func (u *unknownTypes) note(kind, name string) {
-	if name == "" || name == u.lastKnown {
+	if name == "" || name == u.lastKnown || IsTyped(kind) {
 		return
 	}
 	if _, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(name)); err == nil {

@@ -2,6 +2,7 @@ package shardstate
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -169,4 +170,15 @@ func (st *State) RequeueFiring() {
 		st.timers.Set(t)
 	}
 	clear(st.firing)
+}
+
+// Nanos returns the storable time that is nearest to t.
+func Nanos(t time.Time) int64 {
+	if last := time.Unix(0, math.MaxInt64); t.After(last) {
+		return math.MaxInt64
+	}
+	if t.Before(time.Unix(0, 0)) {
+		return 0
+	}
+	return t.UnixNano()
 }

@@ -82,3 +82,6 @@ func (dr *Driver) publishLeases() {
 	}
 	dr.leaseChanged = dr.leaseChanged[:0]
 }
+
+// Upgrading implements [entities.Backend].
+func (dr *Driver) Upgrading() bool { return dr.upgrading.Load() }

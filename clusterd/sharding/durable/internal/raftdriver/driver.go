@@ -107,6 +107,8 @@ type Driver struct {
 
 // published is the state that other goroutines read.
 type published struct {
+	upgrading   atomic.Bool               // the members differ in their program or protocol version
+	finalizing  atomic.Bool               // see finalizeNewStore
 	protocol    atomic.Uint32             // the newest protocol version whose records may be stored
 	createdMs   atomic.Uint64             // when the identity was drawn
 	diskStats   atomic.Pointer[diskStats] // nil before the first measurement
@@ -291,6 +293,7 @@ func (dr *Driver) tick(now time.Time) {
 	if !now.Before(dr.nextPeriodic) {
 		dr.nextPeriodic = now.Add(dr.cfg.Timing.Retry)
 		dr.bootstrapStep(now)
+		dr.finalizeNewStore()
 		dr.checkRecovery(now)
 		dr.publishLag()
 		dr.rebroadcastIfDue(now)

@@ -21,6 +21,9 @@ type membership struct {
 	members []member.Node        // all others, whether they host or not
 	present map[string]bool      // their addresses
 	foreign map[member.Node]bool // members whose stores belong to other data
+
+	protocol  uint32 // the newest protocol version that all members speak
+	finalized uint32 // the finalized protocol version
 }
 
 func newMembership() membership {
@@ -63,6 +66,10 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 		dr.planner.Discard()
 	}
 	dr.storeProtocol(v.Finalized)
+	c.protocol, c.finalized = v.Protocol, v.Finalized
+	dr.upgrading.Store(slices.ContainsFunc(v.Members, func(m clusterd.Member) bool {
+		return m.Info.Version != v.Members[0].Info.Version || m.Info.Protocol != v.Members[0].Info.Protocol
+	}))
 	dr.publishAddresses()
 	dr.updateRoutes()
 	dr.bootstrap.reset()

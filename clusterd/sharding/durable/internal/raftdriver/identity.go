@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/identity"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
@@ -129,6 +130,9 @@ func (dr *Driver) newIdentity() *layout.Identity {
 		ch.Nodes = append(ch.Nodes, h.ID)
 	}
 	slices.Sort(ch.Nodes)
+	if cfg.Typed != nil {
+		ch.Protocol = typed.Protocol
+	}
 	return ch
 }
 

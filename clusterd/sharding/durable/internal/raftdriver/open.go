@@ -1,6 +1,7 @@
 package raftdriver
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -146,4 +147,24 @@ func (dr *Driver) storeProtocol(version uint32) {
 		Sync: true,
 		Done: func() { dr.put(protocolWritten{version}) },
 	})
+}
+
+// finalizeTimeout bounds one attempt of finalizeNewStore.
+const finalizeTimeout = 10 * time.Second
+
+// finalizeNewStore finalizes the protocol version that the store was created for. Later versions are
+// left to the operator. It runs periodically.
+func (dr *Driver) finalizeNewStore() {
+	want := dr.bootstrap.identity.GetProtocol()
+	if dr.machine == nil || want <= dr.membership.finalized || want > dr.membership.protocol || dr.finalizing.Swap(true) {
+		return
+	}
+	go func() { // it ends with the node at the latest
+		defer dr.finalizing.Store(false)
+		ctx, cancel := context.WithTimeout(context.Background(), finalizeTimeout)
+		defer cancel()
+		if err := dr.node.FinalizeUpgrade(ctx); err != nil {
+			dr.log.Debug("cannot finalize the new store yet", "error", err)
+		}
+	}()
 }

@@ -1,6 +1,7 @@
 package raftdriver
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"time"
@@ -22,6 +23,7 @@ type Node interface {
 	Drained(service string)
 	MayAct() bool
 	View() clusterd.View
+	FinalizeUpgrade(context.Context) error
 }
 
 var (
@@ -49,8 +51,9 @@ type clusterNode struct {
 	node *clusterd.Node
 }
 
-func (n clusterNode) MayAct() bool        { return n.node.MayAct() }
-func (n clusterNode) View() clusterd.View { return n.node.View() }
+func (n clusterNode) FinalizeUpgrade(ctx context.Context) error { return n.node.FinalizeUpgrade(ctx) }
+func (n clusterNode) MayAct() bool                              { return n.node.MayAct() }
+func (n clusterNode) View() clusterd.View                       { return n.node.View() }
 
 // ViewActive passes each view on. Before the first one there is nothing to do.
 func (dr *Driver) ViewActive(v clusterd.ViewActive) {
@@ -86,7 +89,7 @@ func (dr *Driver) Waiting() string {
 	if dr.status.Waiting == "" && !dr.startupDone.Load() {
 		return "this node has just started, and knows no primary of some shards yet"
 	}
-	return dr.status.Waiting
+	return cmp.Or(dr.status.Waiting, dr.rt.Waiting())
 }
 
 // Receive takes a packet of another node's service.

@@ -1,0 +1,203 @@
+package entities
+
+import (
+	"bytes"
+	"context"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// maxEntityQueueBytes bounds the open calls of one entity. The last call may exceed it.
+const maxEntityQueueBytes = 8 << 20
+
+type callID struct{ session, number uint64 }
+
+// openCall is a call that waits or runs.
+type openCall struct {
+	*call
+	latest *durablepb.Call // the newest attempt, which gets the reply
+	method *typed.Method
+}
+
+// acceptCall queues or refuses an attempt. One that repeats an open call takes over its place.
+func (s *scheduler) acceptCall(m *call, attempt *durablepb.Call) {
+	id := callID{attempt.Session, attempt.Number}
+	if c := s.open[id]; c != nil || m.from == nil {
+		if s.release(m); m.from != nil && attempt.Attempt > c.latest.Attempt && len(attempt.Request) == len(c.latest.Request) {
+			c.latest, c.msg, c.from = attempt, attempt, m.from
+		}
+		return
+	}
+	a := s.activate(shardstate.Key{Kind: m.kind.Name, ID: m.id})
+	defer s.next(a)
+	for len(a.calls) > 0 && a.calls[0].latest.Deadline <= s.sa.now() { // a blocked handler must not keep them
+		s.reply(a, a.calls.pop(), expiredOutcome)
+	}
+	c := &openCall{m, attempt, a.typed.Methods[attempt.Method]}
+	full := a.bytes >= maxEntityQueueBytes
+	s.open[id] = c
+	a.bytes += queueCost(m)
+	switch known := s.knownOutcome(c); {
+	case known != nil:
+		s.reply(a, c, known)
+	case c.method == nil || c.method.Role == typed.Internal || attempt.Query != (c.method.Role == typed.Query):
+		outcome := typed.Errorf(durablepb.Outcome_INVALID, "%v", errNoMethod(a.typed, attempt.Method))
+		if s.rt.backend.Upgrading() {
+			outcome.Status = durablepb.Outcome_REFUSED
+		}
+		s.reply(a, c, outcome)
+	case attempt.Query && (attempt.FromTurn || s.overdueTimer(a, m) == nil):
+		s.startQuery(a, c)
+	case full:
+		s.reply(a, c, typed.Refused("too many calls are waiting for the entity"))
+	case attempt.Query:
+		a.queries.push(c)
+	default:
+		a.calls.push(c)
+	}
+}
+
+var expiredOutcome = typed.Refused("the deadline passed before the entity could handle the call")
+
+// knownOutcome returns the stored outcome of a call, or a refusal if the shard may have forgotten it.
+// It returns nil if the call has certainly not taken effect.
+func (s *scheduler) knownOutcome(c *openCall) *durablepb.Outcome {
+	switch r := s.sa.ledger.Session(c.latest.Session); {
+	case c.latest.Query:
+	case r != nil && r.Number == c.latest.Number:
+		return r.Outcome
+	case r.GetNumber() > c.latest.Number || c.latest.Expiry <= s.sa.ledger.Floor:
+		return expiredOutcome
+	}
+	return nil
+}
+
+// checkCall returns nil if a call may run now, and otherwise its outcome.
+func (s *scheduler) checkCall(c *openCall) *durablepb.Outcome {
+	switch now := s.sa.now(); {
+	case c.latest.Deadline <= now:
+		return expiredOutcome
+	case c.latest.Query:
+	case c.latest.Expiry > now+int64(2*typed.MaxCallTime): // its receipt would stay for too long
+		return typed.Refused("the caller's clock is ahead of the shard's")
+	case s.rt.backend.Protocol() < typed.Protocol:
+		return refusal(errTypedNotFinalized)
+	}
+	return s.knownOutcome(c)
+}
+
+var handlersFull = typed.Refused("too many handlers are running on the entity's node")
+
+func (s *scheduler) startQuery(a *activation, c *openCall) {
+	limit := s.rt.host.MaxHandlers
+	if c.latest.FromTurn { // the handlers that hold the slots wait for these
+		limit *= 2
+	}
+	if outcome := s.checkCall(c); outcome != nil {
+		s.reply(a, c, outcome)
+	} else if !reserve(&s.rt.host.handlers, 1, limit) {
+		s.reply(a, c, handlersFull)
+	} else {
+		s.start(a, c.method, s.newTurn(a, c.invocation()), func(outcome *durablepb.Outcome) {
+			if len(outcome.Result) > typed.MaxBytes {
+				outcome = typed.Errorf(durablepb.Outcome_FAILED, "the reply has %d bytes; the limit is %d", len(outcome.Result), typed.MaxBytes)
+			}
+			s.reply(a, c, outcome)
+		})
+	}
+}
+
+func (c *openCall) invocation() *durablepb.Invocation {
+	return &durablepb.Invocation{Request: c.latest.Request, Trace: c.header}
+}
+
+func (s *scheduler) startCall(a *activation, c *openCall) {
+	if outcome := s.checkCall(c); outcome != nil {
+		s.reply(a, c, outcome)
+		return
+	}
+	t := s.newTurn(a, c.invocation())
+	if r := s.sa.ledger.Key(a.key, c.latest.Key); r != nil {
+		outcome := r.Outcome
+		if a.typed.Methods[r.Target.GetMethod()] != c.method || !bytes.Equal(r.Fingerprint, c.latest.Fingerprint) {
+			outcome = typed.Failed(errKeyReused)
+		}
+		s.reply(a, c, s.conclude(a, c, t, outcome, ""))
+		return
+	}
+	if !reserve(&s.rt.host.handlers, 1, s.rt.host.MaxHandlers) {
+		s.reply(a, c, handlersFull)
+		return
+	}
+	ctx, cancel := context.WithTimeout(t.Context, time.Duration(c.latest.Deadline-s.sa.ledger.Time))
+	t.Context = ctx
+	s.start(a, c.method, t, func(outcome *durablepb.Outcome) {
+		defer cancel()
+		switch {
+		case outcome.Status == durablepb.Outcome_OK:
+			t.Touch()
+		case outcome.Status == durablepb.Outcome_FAILED && ctx.Err() != nil:
+			outcome = expiredOutcome
+		case outcome.Status == durablepb.Outcome_FAILED:
+			s.logFailure(a.key, c.method.Name, "call", outcome)
+		}
+		s.reply(a, c, s.conclude(a, c, t, outcome, c.latest.Key))
+	})
+}
+
+func (s *scheduler) logFailure(key shardstate.Key, method, source string, outcome *durablepb.Outcome) {
+	s.rt.log.Warn("entity handler failed", "kind", typed.DeclaredName(key.Kind), "id", key.ID, "method", method, "source", source, "error", outcome.Text)
+}
+
+// conclude proposes what a call has to store, and returns the outcome for its caller. A repeated attempt
+// stores its outcome even if it changes nothing, because an earlier attempt may still arrive.
+func (s *scheduler) conclude(a *activation, c *openCall, t *typed.Turn, outcome *durablepb.Outcome, key string) *durablepb.Outcome {
+	if known := s.knownOutcome(c); known != nil { // the caller has moved on while the handler ran
+		return known
+	}
+	switch outcome.Status {
+	case durablepb.Outcome_OK:
+	case durablepb.Outcome_REJECTED:
+		t.Effects = typed.Effects{}
+	case durablepb.Outcome_FAILED:
+		t.Effects, key = typed.Effects{}, ""
+	default:
+		return outcome
+	}
+	ch := t.Change()
+	if ch == nil && key == "" && c.latest.Attempt <= 1 && len(t.AfterCommit) == 0 && len(outcome.Result) <= typed.MaxBytes {
+		return outcome
+	}
+	r := &durablepb.Receipt{
+		Outcome: outcome, Session: c.latest.Session, Number: c.latest.Number,
+		Expiry: max(c.latest.Expiry, s.sa.ledger.Session(c.latest.Session).GetExpiry()),
+	}
+	if key != "" {
+		s.sa.addKey(r, &a.entity, key, c.method.Name, c.latest.Fingerprint)
+	}
+	if failure := s.commit(a, t, ch, r); failure != nil {
+		return s.conclude(a, c, t, failure, "")
+	}
+	return outcome
+}
+
+// reply closes a call. Any outcome but a refusal waits until everything that the turn saw is committed.
+func (s *scheduler) reply(a *activation, c *openCall, outcome *durablepb.Outcome) {
+	delete(s.open, callID{c.latest.Session, c.latest.Number})
+	a.bytes -= queueCost(c.call)
+	s.release(c.call)
+	reply := &durablepb.Reply{Outcome: outcome, Time: s.sa.now(), Shards: uint32(s.rt.cfg.Shards)}
+	switch {
+	case outcome == expiredOutcome:
+		s.rt.host.expired.Add(1)
+	case outcome.GetStatus() == durablepb.Outcome_REFUSED:
+		s.rt.host.refused.Add(1)
+	default:
+		s.sa.hold(&a.entity, Quorum, c.call, a.lastSeq, []output{{to: c.from, answer: reply}})
+		return
+	}
+	s.rt.answer(c.from, reply)
+}

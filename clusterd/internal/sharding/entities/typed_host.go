@@ -1,0 +1,133 @@
+package entities
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"runtime/debug"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+	"go.opentelemetry.io/otel/attribute"
+	otel "go.opentelemetry.io/otel/codes"
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// typedHost is what the typed entities of all shards of a node share.
+type typedHost struct {
+	*typed.Application
+	hosted bool // the program has typed kinds
+	stats  map[*typed.Method]*methodCounters
+	pools  map[*typed.Method]*taskPool
+
+	handlers    atomic.Int64  // that are running
+	queuedBytes atomic.Int64  // of the calls and sends that wait or run
+	expired     atomic.Uint64 // calls that were dropped at their deadline
+	refused     atomic.Uint64 // attempts that were refused for any other reason
+
+	checkOnce sync.Once
+	notReady  atomic.Pointer[string] // see Runtime.Waiting
+}
+
+// Defaults of entity.Config.
+const (
+	defaultMaxHandlers   = 10_000
+	defaultMaxQueueBytes = 128 << 20
+)
+
+// init prepares the host. A node without typed kinds still answers their calls and returns their sends.
+func (h *typedHost) init(app *typed.Application) {
+	h.hosted, h.Application = app != nil, cmp.Or(app, &typed.Application{Kinds: map[string]*typed.Kind{}})
+	h.MaxHandlers, h.MaxQueueBytes = cmp.Or(h.MaxHandlers, defaultMaxHandlers), cmp.Or(h.MaxQueueBytes, defaultMaxQueueBytes)
+	h.stats, h.pools = map[*typed.Method]*methodCounters{}, map[*typed.Method]*taskPool{}
+	for _, k := range h.Kinds { // order: into maps
+		for _, m := range k.Methods {
+			h.stats[m] = &methodCounters{kind: typed.DeclaredName(k.Name)}
+			if m.Task != nil {
+				h.pools[m] = &taskPool{limit: m.Task.MaxConcurrent}
+			}
+		}
+	}
+	h.Kinds[typed.ShardKind] = newShardKind()
+	if h.hosted && !h.IgnoreMissingTypes {
+		h.notReady.Store(new("this node has not checked the stored entity types yet"))
+	}
+}
+
+// kind returns a typed kind. One that the program lacks has no methods.
+func (h *typedHost) kind(name string) *typed.Kind {
+	if k := h.Kinds[name]; k != nil {
+		return k
+	}
+	return &typed.Kind{Name: name}
+}
+
+// reserve adds n to a counter, unless the counter has reached the limit.
+func reserve(counter *atomic.Int64, n, limit int) bool {
+	if counter.Add(int64(n))-int64(n) >= int64(limit) {
+		counter.Add(-int64(n))
+		return false
+	}
+	return true
+}
+
+// isTyped reports whether a kind is a typed one, known or not.
+func (rt *Runtime) isTyped(kind string) bool {
+	return shardstate.IsTyped(kind) && rt.kinds[kind] == nil
+}
+
+// refuseAttempt answers an attempt that has not reached a running shard. Other messages are dropped:
+// their senders repeat them.
+func (rt *Runtime) refuseAttempt(msg any, from *pa.PID, reason string) {
+	if _, ok := msg.(*durablepb.Call); ok && from != nil {
+		rt.host.refused.Add(1)
+		rt.answer(from, &durablepb.Reply{Outcome: typed.Refused("%s", reason)})
+	}
+}
+
+// userCall is one call of a handler, or one attempt of a task.
+type userCall struct {
+	key       shardstate.Key
+	method    *typed.Method
+	isAttempt bool
+	header    map[string]string // carries the trace
+}
+
+// observe calls f in a span, counts its outcome, and passes that to done. It also calls done if f
+// panics or ends the goroutine. f gets the header with which the trace continues, or nil.
+func (rt *Runtime) observe(ctx context.Context, c userCall, f func(context.Context, map[string]string) *durablepb.Outcome, done func(*durablepb.Outcome)) {
+	kind, began := typed.DeclaredName(c.key.Kind), time.Now()
+	var span trace.Span
+	var header map[string]string
+	if parent, traced := rt.sys.TraceOf(ctx, c.header); traced {
+		name := kind + "." + c.method.Name
+		if c.isAttempt {
+			name += " attempt"
+		}
+		ctx, span = rt.sys.Trace(parent, name, trace.SpanKindConsumer, kind+"/"+c.key.ID, nil)
+		span.SetAttributes(attribute.String("pando.kind", kind), attribute.String("pando.message", c.method.Name))
+		header = actor.TraceHeader(ctx, nil)
+	}
+	var outcome *durablepb.Outcome
+	defer func() {
+		rt.host.stats[c.method].record(c.isAttempt, outcome.Status, time.Since(began))
+		if span != nil {
+			if outcome.Status != durablepb.Outcome_OK {
+				span.SetStatus(otel.Error, outcome.Text)
+			}
+			span.End()
+		}
+		done(outcome)
+	}()
+	guard(func() { outcome = f(ctx, header) }, func(reason any) {
+		rt.log.Error("entity handler panicked", "kind", kind, "id", c.key.ID, "method", c.method.Name, "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
+		outcome = typed.Errorf(durablepb.Outcome_FAILED, "panic: %v", reason)
+	})
+}

@@ -1,0 +1,305 @@
+package entities
+
+import (
+	"sync"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// scheduler runs the typed entities of one shard. Each turn runs on its own goroutine, on a copy of its
+// entity, and then joins the shard's pending batch. Everything else happens on the shard actor.
+type scheduler struct {
+	sa *shardActor
+	rt *Runtime
+	// nudge tells serveDuring that there is work.
+	nudge chan struct{}
+	schedulerRun
+
+	mu       sync.Mutex
+	incoming fifo[*call]      // calls and deliveries that the actor has not looked at
+	posted   fifo[postedWork] // finished turns, and other work that needs space in the log
+	closed   bool
+}
+
+// schedulerRun is the state that is discarded when a run ends.
+type schedulerRun struct {
+	// active holds the entities that have work or uncommitted changes. No other entity takes memory here.
+	active map[shardstate.Key]*activation
+	// settling lists, oldest first, the entities that had no more work when they were added.
+	settling fifo[*activation]
+	// open holds the calls that wait or run.
+	open map[callID]*openCall
+	// tasks holds the tasks that were started and whose end is not proposed yet.
+	tasks map[taskID]*taskRun
+	// failedSends holds the attempts of the sends that are failing.
+	failedSends map[sendSource]sendFailure
+}
+
+type postedWork struct {
+	run uint64
+	do  func()
+}
+
+// activation is a typed entity that has work.
+type activation struct {
+	entity
+	typed     *typed.Kind
+	running   bool // a turn that may change the entity is in progress
+	readers   int  // queries in progress
+	postponed bool // a call of next is scheduled
+	settling  bool // the entity is in scheduler.settling
+
+	calls     fifo[*openCall]
+	queries   fifo[*openCall] // that wait for an overdue timer
+	packets   []*packet       // at most one per sending shard
+	internal  fifo[internalTurn]
+	bytes     int  // of the open calls
+	sendsNext bool // sends and calls take turns
+}
+
+func (a *activation) idle() bool {
+	return !a.running && !a.postponed && a.readers+len(a.calls)+len(a.queries)+len(a.packets)+len(a.internal) == 0
+}
+
+// fifo is a queue.
+type fifo[T any] []T
+
+func (q *fifo[T]) push(v T) { *q = append(*q, v) }
+
+// pop returns the zero value if the queue is empty.
+func (q *fifo[T]) pop() (v T) {
+	if len(*q) > 0 {
+		v, (*q)[0] = (*q)[0], v
+		*q = (*q)[1:]
+	}
+	if len(*q) == 0 {
+		*q = nil // frees the array of a burst
+	}
+	return v
+}
+
+func newScheduler(sa *shardActor) *scheduler {
+	return &scheduler{sa: sa, rt: sa.rt, nudge: make(chan struct{}, 1)}
+}
+
+// take accepts a message from the router. It may be called from any goroutine.
+func (s *scheduler) take(m *call) {
+	limit := s.rt.host.MaxQueueBytes
+	if c, ok := m.msg.(*durablepb.Call); !ok || c.FromTurn { // calls must not starve the work that they wait for
+		limit *= 2
+	}
+	if !reserve(&s.rt.host.queuedBytes, queueCost(m), limit) {
+		s.rt.refuseAttempt(m.msg, m.from, "too many calls are waiting on the entity's node")
+		return
+	}
+	s.mu.Lock()
+	closed := s.closed
+	if !closed {
+		s.incoming.push(m)
+	}
+	s.mu.Unlock()
+	if closed {
+		s.turnAway(m, "the entity's node has stopped")
+		return
+	}
+	s.sa.resumeLater()
+}
+
+// queueCost returns the bytes that a message counts for while it waits.
+func queueCost(m *call) int {
+	if d, ok := m.msg.(*durablepb.Delivery); ok {
+		return packetCost(d.Sends)
+	}
+	c, _ := m.msg.(*durablepb.Call)
+	return itemCost + len(c.GetRequest())
+}
+
+func (s *scheduler) release(m *call) { s.rt.host.queuedBytes.Add(-int64(queueCost(m))) }
+
+func (s *scheduler) turnAway(m *call, reason string) {
+	s.release(m)
+	s.rt.refuseAttempt(m.msg, m.from, reason)
+}
+
+// post has the actor call do once the log has space, unless the run has ended by then. It may be
+// called from any goroutine.
+func (s *scheduler) post(run uint64, do func()) {
+	s.mu.Lock()
+	s.posted.push(postedWork{run, do})
+	s.mu.Unlock()
+	s.sa.resumeLater()
+}
+
+// after is like post, after a delay. Only the actor calls it.
+func (s *scheduler) after(delay time.Duration, do func()) {
+	run := s.sa.run
+	time.AfterFunc(delay, func() { s.post(run, do) })
+}
+
+// work handles incoming messages and posted work in turns, for one time slice.
+func (s *scheduler) work() {
+	defer s.retire()
+	for slice := (timeSlice{}); !s.sa.interrupted(); {
+		var w postedWork
+		s.mu.Lock()
+		m := s.incoming.pop()
+		if !s.sa.busy(defaultLane) { // otherwise the backend wakes the actor
+			w = s.posted.pop()
+		}
+		s.mu.Unlock()
+		if m == nil && w.do == nil {
+			return
+		}
+		if w.do != nil && w.run == s.sa.run && !s.sa.interrupted() {
+			w.do()
+		}
+		if m != nil {
+			s.accept(m)
+		}
+		if !slice.next() {
+			s.sa.resumeLater()
+			return
+		}
+	}
+}
+
+// accept passes a message to its entity.
+func (s *scheduler) accept(m *call) {
+	if s.sa.run == 0 || !s.sa.MayAct() {
+		s.release(m)
+		s.sa.returnToRouter(m)
+		return
+	}
+	switch msg := m.msg.(type) {
+	case *durablepb.Call:
+		s.acceptCall(m, msg)
+	case *durablepb.Delivery:
+		s.acceptPacket(m, msg)
+	default:
+		s.release(m)
+		s.rt.sys.DeadLetter(entityPID(m.kind.Name, m.id), m.from, m.msg, actor.ErrMessageType)
+	}
+}
+
+// activate returns an entity. The caller must call next, or the entity is never retired.
+func (s *scheduler) activate(key shardstate.Key) *activation {
+	a := s.active[key]
+	if a == nil {
+		a = &activation{entity: entity{key: key, kind: s.rt.typedKind(key.Kind), rec: s.sa.state.Get(key).Clone()}, typed: s.rt.host.kind(key.Kind)}
+		s.active[key] = a
+	}
+	return a
+}
+
+// retire forgets the idle entities whose changes are committed.
+func (s *scheduler) retire() {
+	for len(s.settling) > 0 {
+		a := s.settling[0]
+		if a.idle() && max(a.lastSeq, a.holdSeq) > min(s.sa.applied, s.sa.reached[Quorum]) {
+			return
+		}
+		if s.settling.pop().settling = false; a.idle() {
+			delete(s.active, a.key)
+		}
+	}
+}
+
+// next starts an entity's next turn, unless one is running.
+func (s *scheduler) next(a *activation) {
+	for {
+		for len(a.queries) > 0 && s.overdueTimer(a, a.queries[0].call) == nil {
+			s.startQuery(a, a.queries.pop())
+		}
+		if a.running || a.postponed || !s.startOne(a) {
+			break
+		}
+	}
+	if a.idle() && !a.settling {
+		a.settling = true
+		s.settling.push(a)
+	}
+}
+
+// startOne starts or answers one item of an entity's work. It returns false if there is none.
+func (s *scheduler) startOne(a *activation) bool {
+	var m *call
+	send := len(a.packets) > 0 && (a.sendsNext || len(a.calls) == 0)
+	switch {
+	case len(a.queries) > 0:
+		m = a.queries[0].call
+	case send:
+		m = a.packets[0].call
+	case len(a.calls) > 0:
+		m = a.calls[0].call
+	}
+	timer := s.dueTimer(a, m)
+	switch {
+	case m == nil && timer == nil && len(a.internal) == 0:
+		return false
+	case !s.sa.MayAct():
+		s.postpone(a, leasePollInterval)
+	case s.sa.busy(defaultLane):
+		s.postpone(a, 0)
+	case len(a.internal) > 0:
+		s.startInternal(a)
+	case timer != nil:
+		s.startTimer(a, timer)
+	case send:
+		a.sendsNext = false
+		s.startSend(a)
+	default:
+		a.sendsNext = true
+		s.startCall(a, a.calls.pop())
+	}
+	return true
+}
+
+func (s *scheduler) postpone(a *activation, delay time.Duration) {
+	a.postponed = true
+	s.after(delay, func() { a.postponed = false; s.next(a) })
+}
+
+// beginRun prepares a run, and initializes the entities that exist without a message.
+func (s *scheduler) beginRun() {
+	s.schedulerRun = schedulerRun{
+		active: map[shardstate.Key]*activation{}, open: map[callID]*openCall{},
+		tasks: map[taskID]*taskRun{}, failedSends: map[sendSource]sendFailure{},
+	}
+	for _, k := range s.rt.host.Kinds { // order: entities are independent
+		for _, id := range k.Always {
+			if s.rt.ShardOf(slots.Of(id)) == s.sa.shard {
+				s.post(s.sa.run, func() { s.queueInternal(shardstate.Key{Kind: k.Name, ID: id}, internalTurn{method: k.Init}) })
+			}
+		}
+	}
+}
+
+// endRun discards the unfinished turns without waiting for them. Their callers retry.
+func (s *scheduler) endRun() {
+	for _, c := range s.open { // order: callers are independent
+		s.turnAway(c.call, "the entity is moving to another node")
+	}
+	for _, a := range s.active { // order: a sum
+		for _, p := range a.packets {
+			s.release(p.call)
+		}
+	}
+	s.schedulerRun = schedulerRun{}
+}
+
+// close refuses all current and future messages.
+func (s *scheduler) close() {
+	s.endRun()
+	s.mu.Lock()
+	left := s.incoming
+	s.incoming, s.closed = nil, true
+	s.mu.Unlock()
+	for _, m := range left {
+		s.turnAway(m, "the entity's node has stopped")
+	}
+}

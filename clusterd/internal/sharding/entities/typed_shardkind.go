@@ -1,0 +1,145 @@
+package entities
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// newShardKind returns the handlers of typed.ShardKind.
+func newShardKind() *typed.Kind {
+	k := typed.NewKind(typed.ShardKind)
+	k.Add(pagedQuery(typed.ListQuery, func(state *shardstate.State, kind string) []shardstate.Entry {
+		return slices.DeleteFunc(state.List(kind), func(e shardstate.Entry) bool { return len(e.State) == 0 })
+	}))
+	k.Add(pagedQuery(typed.ParkedQuery, func(state *shardstate.State, _ string) []shardstate.Entry { return state.Parked() }))
+	k.Add(pagedQuery(typed.NamesQuery, listNames))
+	k.Add(&typed.Method{Name: typed.RetryMethod, Role: typed.Write, Run: func(t *typed.Turn) *durablepb.Outcome { return t.Unpark(true) }})
+	k.Add(&typed.Method{Name: typed.DiscardMethod, Role: typed.Write, Run: func(t *typed.Turn) *durablepb.Outcome { return t.Unpark(false) }})
+	return k
+}
+
+// pagedQuery returns a query that answers a List with a Page of the sorted entries.
+func pagedQuery(name string, entries func(state *shardstate.State, kind string) []shardstate.Entry) *typed.Method {
+	return &typed.Method{Name: name, Role: typed.Query, Run: func(t *typed.Turn) *durablepb.Outcome {
+		var request durablepb.List
+		if err := proto.Unmarshal(t.In.Request, &request); err != nil {
+			return typed.Failed(err)
+		}
+		l := listing{all: entries(t.Shard, request.Kind)}
+		return typed.OK(shardstate.Marshal(l.page(request.After)))
+	}}
+}
+
+func listNames(state *shardstate.State, _ string) (all []shardstate.Entry) {
+	names := map[string]bool{}
+	for _, n := range state.Names() {
+		names[formatName(n)] = true
+	}
+	for _, name := range slices.Sorted(maps.Keys(names)) {
+		all = append(all, shardstate.Entry{ID: name})
+	}
+	return all
+}
+
+// formatName returns the text of a name. Nodes compare these texts, so they must not change.
+func formatName(n shardstate.Name) string {
+	if n.Method != "" {
+		return typed.DeclaredName(n.Kind) + " method " + n.Method
+	}
+	return typed.DeclaredName(n.Kind) + " version " + strconv.Itoa(n.Version)
+}
+
+// Waiting explains why this node is not ready for its typed kinds, or returns "".
+func (rt *Runtime) Waiting() string {
+	if why := rt.host.notReady.Load(); why != nil {
+		return *why
+	}
+	return ""
+}
+
+const (
+	namesTimeout     = 10 * time.Second // for all shards to list their names
+	namesConcurrency = 64
+	namesRecheck     = 10 * time.Second
+)
+
+// checkStoredNames keeps a starting node from being ready while any shard stores a name that the
+// program lacks. It asks the primaries, because a joining node has no data of its own.
+func (rt *Runtime) checkStoredNames() {
+	defer rt.host.notReady.Store(nil)
+	for missing := []string(nil); ; {
+		found, complete := rt.missingNames()
+		if complete || len(found) > 0 {
+			missing = found
+		}
+		if len(missing) == 0 {
+			return
+		}
+		names := strings.Join(missing, ", ")
+		rt.log.Error("stored entity types are missing from this program", "types", names)
+		if rt.host.IgnoreMissingTypes {
+			return
+		}
+		rt.host.notReady.Store(new("this program lacks stored entity types: " + names + "; declare them, or set entity.Config.IgnoreMissingTypes"))
+		select {
+		case <-time.After(namesRecheck):
+		case <-rt.ctx.Done():
+			return
+		}
+	}
+}
+
+// missingNames skips the shards that are unavailable: they may be waiting for this node to be ready.
+func (rt *Runtime) missingNames() (sorted []string, complete bool) {
+	ctx, cancel := context.WithTimeout(rt.ctx, namesTimeout)
+	defer cancel()
+	var mu sync.Mutex
+	var workers sync.WaitGroup
+	stored, answered := map[string]bool{}, 0
+	for first := range min(namesConcurrency, rt.cfg.Shards) {
+		workers.Go(func() {
+			for shard := first; shard < rt.cfg.Shards; shard += namesConcurrency {
+				names, ok := rt.namesOf(ctx, shard)
+				mu.Lock()
+				if maps.Copy(stored, names); ok {
+					answered++
+				}
+				mu.Unlock()
+			}
+		})
+	}
+	workers.Wait()
+	for _, k := range rt.host.Kinds { // order: deletions from a set
+		for method := range k.Methods {
+			delete(stored, formatName(shardstate.Name{Kind: k.Name, Method: method}))
+		}
+		for _, version := range k.Versions {
+			delete(stored, formatName(shardstate.Name{Kind: k.Name, Version: version}))
+		}
+	}
+	return slices.Sorted(maps.Keys(stored)), answered == rt.cfg.Shards
+}
+
+func (rt *Runtime) namesOf(ctx context.Context, shard int) (names map[string]bool, ok bool) {
+	names = map[string]bool{}
+	for request := new(durablepb.List); ; {
+		page, failure := rt.caller.Page(ctx, typed.NamesQuery, typed.ShardEntity(shard, rt.cfg.Shards), request)
+		for _, e := range page.GetEntities() {
+			names[e.Id], request.After = true, e.Id
+		}
+		if !page.GetMore() {
+			return names, failure == nil
+		}
+	}
+}

@@ -1,0 +1,149 @@
+package entities
+
+import (
+	"cmp"
+	"context"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// minTaskBackoff is the pause after a task's first failed attempt. It doubles up to maxRetryDelay.
+const minTaskBackoff = 200 * time.Millisecond
+
+type taskID struct {
+	entity shardstate.Key
+	timer  string
+}
+
+// taskRun is a task on the primary of its entity.
+type taskRun struct {
+	s      *scheduler
+	run    uint64
+	id     taskID
+	method *typed.Method
+	task   *typed.Task
+	in     *durablepb.Invocation
+	ctx    context.Context // ends with the run, or when the task is cancelled
+	cancel context.CancelFunc
+
+	// waiting is set between attempts. Whoever clears it owns the task and the following field.
+	waiting atomic.Bool
+	backoff time.Duration
+}
+
+// startTask starts a committed task, or passes on its cancellation.
+func (s *scheduler) startTask(a *activation, timer *shardstate.Timer) {
+	in, damaged := typed.DecodeInvocation(timer.Msg.Data)
+	id, method := taskID{a.key, timer.Name}, a.typed.Methods[timer.Msg.Type]
+	if damaged != nil || method == nil || method.Task == nil { // a later primary may know it
+		s.logFailure(a.key, timer.Msg.Type, "task", typed.Failed(cmp.Or(damaged, errNoMethod(a.typed, timer.Msg.Type))))
+		return
+	}
+	t, known := s.tasks[id]
+	if !known {
+		t = &taskRun{s: s, run: s.sa.run, id: id, method: method, task: cmp.Or(method.Task.ByID[a.key.ID], method.Task), in: in}
+		t.ctx, t.cancel = context.WithCancel(s.sa.ctx)
+		t.waiting.Store(true)
+		s.tasks[id] = t
+	}
+	if in.Cancelled {
+		t.cancel()
+		t.endIfCancelled()
+	} else if !known {
+		t.enqueue()
+	}
+}
+
+func (t *taskRun) enqueue() { t.s.rt.host.pools[t.method].submit(t) }
+
+// endIfCancelled ends a cancelled task unless an attempt is running, whose result must not be lost.
+func (t *taskRun) endIfCancelled() bool {
+	cancelled := t.ctx.Err() != nil
+	if cancelled && t.waiting.Swap(false) {
+		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "the task was cancelled"))
+	}
+	return cancelled
+}
+
+// attempt runs the task once, and then ends it or schedules the next attempt.
+func (t *taskRun) attempt() {
+	if t.endIfCancelled() || !t.waiting.Swap(false) {
+		return
+	}
+	rt, task := t.s.rt, t.task
+	ctx, cancel := context.WithTimeout(t.ctx, task.AttemptTimeout)
+	defer cancel()
+	rt.observe(ctx, userCall{t.id.entity, t.method, true, t.in.Trace}, func(ctx context.Context, _ map[string]string) *durablepb.Outcome {
+		return task.Attempt(ctx, rt.sys, t.id.entity.ID, t.in)
+	}, t.attempted)
+}
+
+func (t *taskRun) attempted(outcome *durablepb.Outcome) {
+	left := time.Until(time.Unix(0, t.in.Since).Add(t.task.GiveUpAfter))
+	switch {
+	case len(outcome.Result) > typed.MaxPayload:
+		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "the task's result has %d bytes; the limit is %d", len(outcome.Result), typed.MaxPayload))
+	case outcome.Status != durablepb.Outcome_FAILED:
+		t.end(outcome)
+	case left <= 0:
+		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up after %v: %s", t.task.GiveUpAfter, outcome.Text))
+	default:
+		t.backoff = min(max(2*t.backoff, minTaskBackoff), maxRetryDelay)
+		pause := min(t.backoff/2+rand.N(t.backoff/2), left)
+		if t.waiting.Store(true); !t.endIfCancelled() {
+			t.s.logFailure(t.id.entity, t.method.Name, "task", outcome)
+			time.AfterFunc(pause, t.enqueue)
+		}
+	}
+}
+
+// end replaces the stored task with a send of its outcome. If the run ends first, the next primary
+// attempts the task again.
+func (t *taskRun) end(outcome *durablepb.Outcome) {
+	t.cancel()
+	finish := &typed.Method{Name: t.method.Name, Run: func(turn *typed.Turn) *durablepb.Outcome {
+		turn.FinishTask(t.id.timer, t.method.Name, t.in, outcome)
+		return typed.OK(nil)
+	}}
+	t.s.post(t.run, func() { t.s.queueInternal(t.id.entity, internalTurn{finish, func() { delete(t.s.tasks, t.id) }}) })
+}
+
+// taskPool bounds the concurrent attempts of one task type on a node. A waiting task has no goroutine.
+type taskPool struct {
+	limit int
+
+	mu      sync.Mutex
+	workers int
+	queue   fifo[*taskRun]
+}
+
+func (p *taskPool) submit(t *taskRun) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.queue.push(t); p.workers < p.limit {
+		p.workers++
+		go p.work()
+	}
+}
+
+func (p *taskPool) work() {
+	for t := p.take(); t != nil; t = p.take() {
+		onGoroutine(t.attempt)
+	}
+}
+
+// take returns the next task, or nil if the worker is to exit.
+func (p *taskPool) take() *taskRun {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.queue) == 0 {
+		p.workers--
+	}
+	return p.queue.pop()
+}

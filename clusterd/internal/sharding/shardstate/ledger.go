@@ -1,0 +1,154 @@
+package shardstate
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+)
+
+// Ledger remembers the outcomes of recent calls, so that a repeated call is answered without running
+// again. It belongs to the shard, and outlives deleted entities. The zero value is empty. A Ledger
+// is not safe for concurrent use.
+type Ledger struct {
+	// Time is the shard's time at the latest change.
+	Time int64
+	// Floor is the latest expiry of any call that was forgotten. Calls up to it must not run.
+	Floor int64
+	// NextExpiry is no later than the expiry of any receipt. It is 0 if there are none.
+	NextExpiry int64
+	// SessionBytes and KeyBytes are the approximate sizes of the two kinds of receipt.
+	SessionBytes, KeyBytes int
+
+	sessions       map[uint64]*durablepb.Receipt // the newest call of each session
+	keys           map[entityKey]*durablepb.Receipt
+	entityKeyBytes map[Key]int
+}
+
+type entityKey struct {
+	entity Key
+	key    string
+}
+
+// ReceiptSize returns the approximate memory of a receipt, or 0 for nil.
+func ReceiptSize(r *durablepb.Receipt) int {
+	if r == nil {
+		return 0
+	}
+	const overhead = 320
+	return overhead + len(r.Key) + len(r.Target.GetId()) + len(r.Outcome.GetResult()) + len(r.Outcome.GetText())
+}
+
+// Session returns the receipt of a session's newest call, or nil.
+func (l *Ledger) Session(id uint64) *durablepb.Receipt { return l.sessions[id] }
+
+// Key returns the receipt for an entity's idempotency key, or nil.
+func (l *Ledger) Key(entity Key, key string) *durablepb.Receipt {
+	return l.keys[entityKey{entity, key}]
+}
+
+// KeyBytesOf returns an entity's part of KeyBytes.
+func (l *Ledger) KeyBytesOf(entity Key) int { return l.entityKeyBytes[entity] }
+
+// Apply applies a change, which may be nil. It keeps the receipts.
+func (l *Ledger) Apply(ch *durablepb.LedgerChange) {
+	l.Time = max(l.Time, ch.GetTime())
+	if ch.GetForget() != 0 {
+		l.forget(ch.Forget)
+	}
+	for _, r := range ch.GetReceipts() {
+		l.Add(r)
+	}
+}
+
+// Add records one receipt.
+func (l *Ledger) Add(r *durablepb.Receipt) {
+	if r.Session != 0 {
+		l.addSession(r)
+	}
+	if r.Key != "" {
+		l.addKey(r)
+	}
+}
+
+// addSession replaces the session's earlier receipt. The primary has made sure that r does not expire
+// before that one, so the floor will cover both calls.
+func (l *Ledger) addSession(r *durablepb.Receipt) {
+	if l.sessions == nil {
+		l.sessions = map[uint64]*durablepb.Receipt{}
+	}
+	l.SessionBytes += ReceiptSize(r) - ReceiptSize(l.sessions[r.Session])
+	l.sessions[r.Session] = r
+	l.noteExpiry(r.Expiry)
+}
+
+func (l *Ledger) addKey(r *durablepb.Receipt) {
+	if l.keys == nil {
+		l.keys, l.entityKeyBytes = map[entityKey]*durablepb.Receipt{}, map[Key]int{}
+	}
+	k := entityKey{Key{r.Target.GetKind(), r.Target.GetId()}, r.Key}
+	l.countKey(k.entity, ReceiptSize(r)-ReceiptSize(l.keys[k]))
+	l.keys[k] = r
+	l.noteExpiry(r.KeyExpiry)
+}
+
+func (l *Ledger) countKey(entity Key, bytes int) {
+	l.KeyBytes += bytes
+	if l.entityKeyBytes[entity] += bytes; l.entityKeyBytes[entity] == 0 {
+		delete(l.entityKeyBytes, entity)
+	}
+}
+
+func (l *Ledger) noteExpiry(at int64) { l.NextExpiry = min(cmp.Or(l.NextExpiry, at), at) }
+
+func (l *Ledger) forget(now int64) {
+	l.NextExpiry = 0
+	for id, r := range l.sessions { // order: sums and extremes
+		if r.Expiry > now {
+			l.noteExpiry(r.Expiry)
+			continue
+		}
+		l.Floor = max(l.Floor, r.Expiry)
+		l.SessionBytes -= ReceiptSize(r)
+		delete(l.sessions, id)
+	}
+	for k, r := range l.keys { // order: sums and extremes
+		if r.KeyExpiry > now {
+			l.noteExpiry(r.KeyExpiry)
+			continue
+		}
+		l.countKey(k.entity, -ReceiptSize(r))
+		delete(l.keys, k)
+	}
+	if l.NextExpiry == 0 { // maps never shrink
+		l.sessions, l.keys, l.entityKeyBytes = nil, nil, nil
+	}
+}
+
+// message returns the ledger's part of a snapshot, or nil if it was never used.
+func (l *Ledger) message() *durablepb.Ledger {
+	if l.Time == 0 {
+		return nil
+	}
+	return &durablepb.Ledger{Time: l.Time, Floor: l.Floor, Sessions: slices.Collect(maps.Values(l.sessions)), Keys: slices.Collect(maps.Values(l.keys))}
+}
+
+func ledgerOf(m *durablepb.Ledger) Ledger {
+	l := Ledger{Time: m.GetTime(), Floor: m.GetFloor()}
+	for _, r := range m.GetSessions() {
+		l.addSession(r)
+	}
+	for _, r := range m.GetKeys() {
+		l.addKey(r)
+	}
+	return l
+}
+
+// Ledger returns a copy of the committed ledger.
+func (st *State) Ledger() Ledger {
+	st.mu.RLock()
+	m := st.ledger.message()
+	st.mu.RUnlock()
+	return ledgerOf(m)
+}

@@ -1,0 +1,142 @@
+package typed
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+)
+
+// Protocol is the protocol version that must be finalized before typed entities or receipts are stored.
+const Protocol = 3
+
+// Application is the typed kinds of one node, with their handlers. entity.Config describes the limits.
+type Application struct {
+	Kinds                      map[string]*Kind // by stored name
+	MaxHandlers, MaxQueueBytes int
+	IgnoreMissingTypes         bool
+	// Intercept, if not nil, receives the publications of turns instead of package pubsub.
+	Intercept func(topic string, message any)
+}
+
+// Kind is a typed kind.
+type Kind struct {
+	Name        string             // the stored name, with shardstate.TypedPrefix
+	Methods     map[string]*Method // by name and by alias
+	Versions    []int              // the state versions that this program reads
+	KeyTTL      time.Duration      // 0 means the backend's default
+	ExpireAfter time.Duration      // 0 means never
+	// Init runs for each of the ids in Always whenever its shard gets a primary.
+	Init   *Method
+	Always []string
+}
+
+// Method is a handler.
+type Method struct {
+	Name string
+	Role Role
+	// Run handles a turn. Its effects are discarded unless the outcome is OK.
+	Run func(*Turn) *durablepb.Outcome
+	// Task is set if the method is a task. Run then handles the task's outcome.
+	Task *Task
+}
+
+// Role says how a method may be invoked.
+type Role uint8
+
+// The roles.
+const (
+	Internal Role = iota // only by the runtime
+	Write                // by calls, timers and sends
+	Query                // by calls that store nothing
+)
+
+// Task is work outside an entity.
+type Task struct {
+	// Attempt tries the work once. A FAILED outcome is retried.
+	Attempt                     func(ctx context.Context, sys *actor.System, id string, in *durablepb.Invocation) *durablepb.Outcome
+	MaxConcurrent               int
+	AttemptTimeout, GiveUpAfter time.Duration
+	// ByID replaces the function and the times for some entities.
+	ByID map[string]*Task
+}
+
+// Methods that every kind has. Declared names cannot contain '$'.
+const (
+	DeleteMethod = "$delete"
+	expireMethod = "$expire"
+	// unhandledMethod receives the failure of a send that has no fallback.
+	unhandledMethod = "$unhandled"
+)
+
+// ShardKind is a built-in kind with one entity per shard, whose methods concern the whole shard.
+const ShardKind = shardstate.TypedPrefix + "pando.shard"
+
+// Methods of [ShardKind]. The queries take a List and return a Page. The others take the id of a
+// parked send.
+const (
+	ListQuery     = "list"
+	ParkedQuery   = "parked"
+	NamesQuery    = "names"
+	RetryMethod   = "retry"
+	DiscardMethod = "discard"
+)
+
+// NewKind returns a kind that has only the built-in methods.
+func NewKind(storedName string) *Kind {
+	k := &Kind{Name: storedName, Methods: map[string]*Method{}}
+	k.Add(&Method{Name: DeleteMethod, Role: Write, Run: func(t *Turn) *durablepb.Outcome { t.Delete(); return OK(nil) }})
+	k.Add(&Method{Name: expireMethod, Run: (*Turn).expire})
+	k.Add(&Method{Name: unhandledMethod, Run: (*Turn).parkOriginal})
+	return k
+}
+
+// Add adds a method under its name.
+func (k *Kind) Add(m *Method) { k.Methods[m.Name] = m }
+
+// DeclaredName returns the name under which a stored kind was declared.
+func DeclaredName(kind string) string { return strings.TrimPrefix(kind, shardstate.TypedPrefix) }
+
+// DiskFullCode marks a refusal for lack of disk space.
+const DiskFullCode = "$disk-full"
+
+// OK returns a successful outcome.
+func OK(result []byte) *durablepb.Outcome {
+	return &durablepb.Outcome{Status: durablepb.Outcome_OK, Result: result}
+}
+
+// Errorf returns an unsuccessful outcome. Its text is cut to a size and form that can be stored.
+func Errorf(status durablepb.Outcome_Status, format string, args ...any) *durablepb.Outcome {
+	const maxText = 2 << 10
+	text := fmt.Sprintf(format, args...)
+	text = strings.ReplaceAll(text[:min(len(text), maxText)], "\x00", "\uFFFD")
+	return &durablepb.Outcome{Status: status, Text: strings.Clone(strings.ToValidUTF8(text, "\uFFFD"))}
+}
+
+// Failed returns the outcome of a handler that has failed.
+func Failed(err error) *durablepb.Outcome { return Errorf(durablepb.Outcome_FAILED, "%v", err) }
+
+// Refused returns the outcome of an attempt that may be repeated.
+func Refused(format string, args ...any) *durablepb.Outcome {
+	return Errorf(durablepb.Outcome_REFUSED, format, args...)
+}
+
+// CheckText returns an error unless an id, a key or the name of a timer can be stored.
+func CheckText(what, text string) error {
+	const maxBytes = 512
+	if text == "" || len(text) > maxBytes || !utf8.ValidString(text) || strings.Contains(text, "\x00") {
+		return fmt.Errorf("%s %.40q: want 1 to %d bytes of UTF-8 without NUL", what, text, maxBytes)
+	}
+	return nil
+}
+
+// Installer is a service that can host typed kinds in addition to its own.
+type Installer interface {
+	InstallTyped(*clusterd.Node, *Application) error
+}

@@ -1,0 +1,214 @@
+package typed
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// MaxCallTime is the longest time for which a call is retried.
+const MaxCallTime = time.Minute
+
+// An attempt's timeout, and the pause after a refusal, double between these bounds.
+const (
+	minAttemptTimeout, maxAttemptTimeout = time.Second, 4 * time.Second
+	minPause, maxPause                   = 4 * time.Millisecond, 500 * time.Millisecond
+)
+
+// Caller makes the calls of one actor system. It is safe for concurrent use.
+type Caller struct {
+	sys *actor.System
+	// Skew is added to the system's clock, as a caller and as a primary. Tests set it.
+	Skew atomic.Int64
+
+	mu   sync.Mutex
+	idle []*session
+	// offsets holds, by shard, how far its time is ahead of the local clock. It is empty before the
+	// first reply.
+	offsets []int64
+}
+
+// session numbers calls, of which it has one open at a time. A shard therefore remembers one call per
+// session, and a slow call keeps no other from being forgotten.
+type session struct{ id, number uint64 }
+
+// maxIdleSessions bounds what a burst of concurrent calls leaves behind.
+const maxIdleSessions = 1 << 14
+
+// registered ties a Caller to the lifetime of its system. It ignores messages.
+type registered struct {
+	inbox.Func
+	caller *Caller
+}
+
+// CallerOf returns the system's caller.
+func CallerOf(sys *actor.System) *Caller {
+	const id = "$entity.caller"
+	for registry := sys.Proto().ProcessRegistry; ; {
+		if p, ok := registry.GetLocal(id); ok {
+			return p.(registered).caller
+		}
+		registry.Add(registered{func(*pa.PID, any) {}, &Caller{sys: sys}}, id)
+	}
+}
+
+// Now returns the local time in nanoseconds since 1970.
+func (c *Caller) Now() int64 { return time.Now().UnixNano() + c.Skew.Load() }
+
+// Request describes a call. durablepb.Call describes the fields.
+type Request struct {
+	Kind, ID, Method string
+	Data             []byte
+	Key              string
+	Fingerprint      []byte
+	Query, FromTurn  bool
+}
+
+// Call makes attempts until one has a final outcome, ctx ends, or MaxCallTime has passed. The call
+// takes effect at most once. It has no effect unless the outcome is OK or UNKNOWN.
+func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
+	if len(r.Data) > MaxBytes {
+		return Errorf(durablepb.Outcome_INVALID, "the request has %d bytes; the limit is %d", len(r.Data), MaxBytes)
+	}
+	end := time.Now().Add(MaxCallTime)
+	if deadline, ok := ctx.Deadline(); ok && deadline.Before(end) {
+		end = deadline
+	}
+	s := c.acquire()
+	defer c.release(s)
+	var previous *durablepb.Call // nil unless an attempt is unanswered
+	var outcome *durablepb.Outcome
+	for timeout, pause := minAttemptTimeout, minPause; ctx.Err() == nil && time.Now().Before(end); pause = min(2*pause, maxPause) {
+		call := s.next(r, previous, c.shardTime(r.ID)+int64(time.Until(end)))
+		var stopped bool
+		switch outcome, stopped = c.attempt(ctx, r, call, max(min(timeout, time.Until(end)), 1)); outcome.Status {
+		case durablepb.Outcome_OK, durablepb.Outcome_REJECTED, durablepb.Outcome_FAILED:
+			return outcome
+		case durablepb.Outcome_INVALID:
+			stopped = previous == nil || r.Query
+		case durablepb.Outcome_REFUSED:
+		default:
+			previous, timeout = call, min(2*timeout, maxAttemptTimeout)
+		}
+		if previous != nil {
+			previous = call
+		}
+		if stopped {
+			break
+		}
+		sleep(ctx, pause/2+rand.N(pause/2), end)
+	}
+	switch {
+	case outcome == nil:
+		return Refused("%v", cmp.Or(ctx.Err(), context.DeadlineExceeded))
+	case previous != nil && !r.Query:
+		return Errorf(durablepb.Outcome_UNKNOWN, "%s", outcome.Text)
+	case outcome.Status == durablepb.Outcome_INVALID, outcome.Status == durablepb.Outcome_REFUSED:
+		return outcome
+	}
+	return Refused("%s", outcome.Text)
+}
+
+// sleep pauses between two attempts. It sleeps until end if little time would be left: an attempt that
+// is cut short turns a certain refusal into an unknown outcome.
+func sleep(ctx context.Context, pause time.Duration, end time.Time) {
+	if left := time.Until(end); left < pause+pause/2 {
+		pause = left
+	}
+	select {
+	case <-ctx.Done():
+	case <-time.After(pause):
+	}
+}
+
+// next returns the attempt that follows previous. If all attempts so far were refused, previous is nil,
+// and the call starts over with a new number and a new expiry.
+func (s *session) next(r Request, previous *durablepb.Call, deadline int64) *durablepb.Call {
+	if previous == nil {
+		s.number++
+	}
+	return &durablepb.Call{
+		Session: s.id, Number: s.number, Attempt: previous.GetAttempt() + 1, Expiry: cmp.Or(previous.GetExpiry(), deadline), Deadline: deadline,
+		Method: r.Method, Request: r.Data, Key: r.Key, Fingerprint: r.Fingerprint, Query: r.Query, FromTurn: r.FromTurn,
+	}
+}
+
+// attempt sends a call once. stopped reports that the local system can send no more.
+func (c *Caller) attempt(ctx context.Context, r Request, call *durablepb.Call, timeout time.Duration) (outcome *durablepb.Outcome, stopped bool) {
+	sentAt := c.Now()
+	reply, err := actor.Ask[*durablepb.Reply](ctx, actor.EntityRef[*durablepb.Call](c.sys, r.Kind, r.ID).With(call).Within(timeout))
+	switch {
+	case err == nil && reply.GetOutcome() != nil:
+		c.adjustClock(r.ID, reply, sentAt)
+		return reply.Outcome, false
+	case errors.Is(err, actor.ErrAnswerLost):
+	case errors.Is(err, actor.ErrClosed):
+		return Refused("this node or client has stopped"), true
+	case errors.Is(err, actor.ErrNoActor), errors.Is(err, actor.ErrNotPortable):
+		return Refused("%v (does every node have entity.Host or durable.Proxy?)", err), false
+	case errors.Is(err, actor.ErrMailboxFull):
+		return Refused("%v", err), false
+	}
+	return Errorf(durablepb.Outcome_UNKNOWN, "%v", err), false
+}
+
+func (c *Caller) acquire() *session {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.idle) == 0 {
+		return &session{id: rand.Uint64() | 1}
+	}
+	s := c.idle[len(c.idle)-1]
+	c.idle = c.idle[:len(c.idle)-1]
+	return s
+}
+
+func (c *Caller) release(s *session) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.idle) < maxIdleSessions {
+		c.idle = append(c.idle, s)
+	}
+}
+
+func shardOf(id string, shards int) int { return int(slots.Of(id)) * shards / slots.Count }
+
+// shardTime estimates the current time of an entity's shard.
+func (c *Caller) shardTime(id string) int64 {
+	now := c.Now()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.offsets) == 0 {
+		return now
+	}
+	return now + c.offsets[shardOf(id, len(c.offsets))]
+}
+
+// adjustClock corrects a shard's offset as little as necessary. The shard read its clock at some moment
+// between sentAt and now, so a slow reply does not disturb a good estimate.
+func (c *Caller) adjustClock(id string, reply *durablepb.Reply, sentAt int64) {
+	shards, now := int(reply.Shards), c.Now()
+	if shards < 1 || shards > slots.Count {
+		return
+	}
+	clamp := func(offset int64) int64 { return min(max(offset, reply.Time-now), reply.Time-sentAt) }
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.offsets) != shards {
+		c.offsets = slices.Repeat([]int64{clamp(0)}, shards)
+	}
+	offset := &c.offsets[shardOf(id, shards)]
+	*offset = clamp(*offset)
+}

@@ -1,0 +1,73 @@
+package typed
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+)
+
+// Send adds a send to the outbox. If it fails, the failure returns to the sender's method fallback,
+// or is parked if that is empty.
+func (t *Turn) Send(to *durablepb.Target, request []byte, fallback string) {
+	if t.Fail(cmp.Or(CheckText("entity id", to.Id), checkPayload(request))) {
+		return
+	}
+	t.post(to, &durablepb.Invocation{Request: request, Trace: t.Trace, Peer: t.self(cmp.Or(fallback, unhandledMethod))})
+}
+
+func (t *Turn) self(method string) *durablepb.Target {
+	return &durablepb.Target{Kind: t.Kind.Name, Id: t.ID, Method: method}
+}
+
+func (t *Turn) post(to *durablepb.Target, m proto.Message) {
+	data := shardstate.Marshal(m)
+	if t.sendBytes += len(data); t.sendBytes > MaxBytes {
+		t.Fail(fmt.Errorf("the sends of one turn exceed %d bytes", MaxBytes))
+		return
+	}
+	t.sends = append(t.sends, &durablepb.Send{Kind: to.GetKind(), Id: to.GetId(), Type: to.GetMethod(), Data: data, Since: time.Now().UnixNano()})
+}
+
+// Return replaces the effects of a send whose method has failed. The failure returns to the sender.
+// If the send was itself a failure or the outcome of a task, it is parked.
+func (t *Turn) Return(method string, failure *durablepb.Outcome) {
+	t.Effects = Effects{UsesReserve: true}
+	if t.In.Outcome != nil || t.In.Peer == nil {
+		t.park(t.self(method), t.In, failure)
+		return
+	}
+	t.post(t.In.Peer, &durablepb.Invocation{Request: t.In.Request, Trace: t.In.Trace, Peer: t.self(method), Outcome: failure})
+}
+
+// parkOriginal handles a returning failure that has no fallback.
+func (t *Turn) parkOriginal() *durablepb.Outcome {
+	t.park(t.In.Peer, &durablepb.Invocation{Request: t.In.Request, Peer: t.self(unhandledMethod)}, t.In.Outcome)
+	return OK(nil)
+}
+
+func (t *Turn) park(to *durablepb.Target, in *durablepb.Invocation, failure *durablepb.Outcome) {
+	t.Parked = &durablepb.Parked{From: t.self(""), To: to, Invocation: in, Error: failure.GetText(), Since: time.Now().UnixNano()}
+	t.post(&durablepb.Target{Id: fmt.Sprintf("%s%016x%08x", shardstate.ParkedPrefix, t.Parked.Since, rand.Uint32())}, t.Parked)
+}
+
+// Unpark removes the parked send whose id is the request. With retry it makes a new send of it.
+func (t *Turn) Unpark(retry bool) *durablepb.Outcome {
+	key := shardstate.Key{ID: string(t.In.Request)}
+	found, _, _ := t.Shard.NextSends(key, 0, 1, 0)
+	if !key.IsParked() || len(found) == 0 {
+		return Failed(errors.New("the send is no longer parked"))
+	}
+	t.Unparked, t.UsesReserve = &durablepb.Confirmed{Id: key.ID, Number: found[0].Number}, true
+	var parked durablepb.Parked
+	if retry && !t.Fail(proto.Unmarshal(found[0].Data, &parked)) {
+		t.post(parked.To, parked.Invocation)
+	}
+	return OK(nil)
+}

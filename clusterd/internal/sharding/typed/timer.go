@@ -1,0 +1,179 @@
+package typed
+
+import (
+	"bytes"
+	"cmp"
+	crand "crypto/rand"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+)
+
+// timer returns the named timer as the turn has left it so far, or nil.
+func (t *Turn) timer(name string) *durablepb.Timer {
+	for _, changed := range t.timers {
+		if changed.Name == name && changed.Seq == 0 {
+			return nil
+		} else if changed.Name == name {
+			return changed
+		}
+	}
+	if stored, ok := t.Record.Timer(name); ok {
+		return &durablepb.Timer{Name: name, Due: stored.Due, Type: stored.Msg.Type, Data: stored.Msg.Data}
+	}
+	return nil
+}
+
+func (t *Turn) timerCount() int {
+	n := len(t.Record.Timers)
+	for _, changed := range t.timers {
+		if changed.Seq == 0 {
+			n--
+		} else if _, stored := t.Record.Timer(changed.Name); !stored {
+			n++
+		}
+	}
+	return n
+}
+
+func (t *Turn) forgetChange(name string) {
+	t.timers = slices.DeleteFunc(t.timers, func(changed *durablepb.Timer) bool { return changed.Name == name })
+}
+
+func (t *Turn) putTimer(name, method string, due time.Time, in *durablepb.Invocation) {
+	t.forgetChange(name)
+	t.timers = append(t.timers, &durablepb.Timer{Name: name, Due: shardstate.Nanos(due), Seq: 1, Type: method, Data: shardstate.Marshal(in)})
+}
+
+func (t *Turn) removeTimer(name string) {
+	t.forgetChange(name)
+	if _, stored := t.Record.Timer(name); stored {
+		t.timers = append(t.timers, &durablepb.Timer{Name: name})
+	}
+}
+
+// removeTimers removes all timers but the tasks.
+func (t *Turn) removeTimers() {
+	t.timers = slices.DeleteFunc(t.timers, func(changed *durablepb.Timer) bool { return !strings.HasPrefix(changed.Name, shardstate.TaskPrefix) })
+	for _, stored := range t.Record.Timers {
+		if !stored.IsTask() {
+			t.timers = append(t.timers, &durablepb.Timer{Name: stored.Name})
+		}
+	}
+}
+
+// checkTimer returns an error unless the handler may set a timer or, with a prefix, start a task.
+func (t *Turn) checkTimer(prefix, name string, request []byte) error {
+	if len(t.Record.Timers)+len(t.timers) >= MaxTimers && t.timer(prefix+name) == nil && t.timerCount() >= MaxTimers {
+		return fmt.Errorf("an entity has at most %d timers and tasks", MaxTimers)
+	}
+	return cmp.Or(CheckText("timer or task name", name), checkPayload(request))
+}
+
+// SetTimer sets or replaces a timer that fires once.
+func (t *Turn) SetTimer(name, method string, due time.Time, request []byte) {
+	if !t.Fail(t.checkTimer("", name, request)) {
+		t.putTimer(name, method, due, &durablepb.Invocation{Request: request})
+	}
+}
+
+// Repeat sets or replaces a repeating timer. If its schedule is unchanged, so is its next tick.
+func (t *Turn) Repeat(name, method string, schedule *durablepb.Schedule, request []byte) {
+	now := time.Now()
+	due, err := NextTick(schedule, now, now)
+	if t.Fail(cmp.Or(err, t.checkTimer("", name, request))) {
+		return
+	}
+	if old := t.timer(name); old != nil {
+		if in, _ := DecodeInvocation(old.Data); proto.Equal(in.Schedule, schedule) { // a damaged timer is replaced
+			if old.Type == method && bytes.Equal(in.Request, request) {
+				return
+			}
+			due = time.Unix(0, old.Due)
+		}
+	}
+	t.putTimer(name, method, due, &durablepb.Invocation{Request: request, Schedule: schedule})
+}
+
+// Fired removes the timer that has caused this turn, or sets its next tick.
+func (t *Turn) Fired(name, method string) {
+	if t.In.Schedule == nil {
+		t.removeTimer(name)
+	} else if next, err := NextTick(t.In.Schedule, t.Due, time.Now()); !t.Fail(err) {
+		t.putTimer(name, method, next, t.In)
+	}
+}
+
+// StartTask records a task, which runs once the turn is committed.
+func (t *Turn) StartTask(name, method string, request []byte) {
+	if t.timer(shardstate.TaskPrefix+name) != nil {
+		t.Fail(fmt.Errorf("task %q is still running", name))
+	}
+	if !t.Fail(t.checkTimer(shardstate.TaskPrefix, name, request)) {
+		in := &durablepb.Invocation{Request: request, TaskKey: crand.Text(), Since: time.Now().UnixNano(), Trace: t.Trace}
+		t.putTimer(shardstate.TaskPrefix+name, method, time.Time{}, in) // due by any clock
+	}
+}
+
+// FinishTask removes a task, and sends its outcome to the entity.
+func (t *Turn) FinishTask(timer, method string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
+	t.removeTimer(timer)
+	t.UsesReserve = true
+	t.post(t.self(method), &durablepb.Invocation{Request: task.Request, Trace: task.Trace, Outcome: outcome})
+}
+
+// Cancel removes the named timer, and asks the named task to stop.
+func (t *Turn) Cancel(name string) {
+	if t.Fail(CheckText("timer or task name", name)) {
+		return
+	}
+	t.removeTimer(name)
+	if task := t.timer(shardstate.TaskPrefix + name); task != nil {
+		in, _ := DecodeInvocation(task.Data) // a damaged task can be cancelled too
+		in.Cancelled = true
+		t.putTimer(task.Name, task.Type, time.Time{}, in)
+	}
+}
+
+// Pending reports whether the entity has a timer or an unfinished task of this name.
+func (t *Turn) Pending(name string) bool {
+	return t.timer(name) != nil || t.timer(shardstate.TaskPrefix+name) != nil
+}
+
+// expiryTimer is the name of the timer that deletes an idle entity.
+const expiryTimer = "\x00expiry"
+
+// Touch postpones the entity's expiry. The timer is set a sixteenth later than necessary, so that
+// most turns need not write it.
+func (t *Turn) Touch() {
+	idle, now := t.Kind.ExpireAfter, time.Now()
+	if idle == 0 || !t.hasState() {
+		return
+	}
+	usedUntil := now.Add(idle / 16)
+	due := usedUntil.Add(idle)
+	if old := t.timer(expiryTimer); old == nil || old.Due < shardstate.Nanos(now.Add(idle)) || old.Due > shardstate.Nanos(due) {
+		t.putTimer(expiryTimer, expireMethod, due, &durablepb.Invocation{Since: usedUntil.UnixNano()})
+	}
+}
+
+// expire handles the expiry timer. The kind's setting may have changed since the timer was set.
+func (t *Turn) expire() *durablepb.Outcome {
+	idle := t.Kind.ExpireAfter
+	switch due := time.Unix(0, t.In.Since).Add(idle); {
+	case idle == 0:
+	case due.After(time.Now()):
+		t.putTimer(expiryTimer, expireMethod, due, t.In)
+	case slices.ContainsFunc(t.Record.Timers, (*shardstate.Timer).IsTask):
+		t.Touch()
+	default:
+		t.Delete()
+	}
+	return OK(nil)
+}

@@ -1,0 +1,116 @@
+package typed
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+)
+
+// Limits of one turn.
+const (
+	// MaxBytes bounds a request, and everything that one turn stores, including its reply.
+	MaxBytes = 3 << 20
+	// MaxPayload bounds the request of a timer, a send or a task, and the result of a task. A failure or
+	// an outcome that carries them therefore always fits into one turn.
+	MaxPayload = 1 << 20
+	// MaxTimers bounds the timers and tasks of one entity.
+	MaxTimers = 1000
+)
+
+// Turn is one run of a handler. It works on a copy of the entity, and changes nothing until the
+// runtime commits its [Turn.Change]. It is not safe for concurrent use.
+type Turn struct {
+	Context context.Context
+	System  *actor.System
+	Shard   *shardstate.State // the committed state of the entity's shard
+	Kind    *Kind
+	ID      string
+	Record  shardstate.Record     // the entity before the turn; it must not be modified
+	In      *durablepb.Invocation // the request
+	Due     time.Time             // the planned time, if a timer has fired
+	Trace   map[string]string     // passed on to sends and tasks
+
+	Effects
+}
+
+// Effects is what a turn has done so far.
+type Effects struct {
+	// Err is the first mistake of the handler. It fails the turn.
+	Err error
+	// AfterCommit holds functions to call once the turn is committed.
+	AfterCommit []func()
+	// Unparked is the parked send that the turn removes, or nil.
+	Unparked *durablepb.Confirmed
+	// Parked is the send that the turn parks, or nil.
+	Parked *durablepb.Parked
+	// UsesReserve means that the turn's sends return outcomes, and may exceed the outbox limit.
+	UsesReserve bool
+
+	state     []byte // nil if unchanged
+	deleted   bool
+	timers    []*durablepb.Timer // at most one per name; Seq is 1 if it is set, and 0 if it is removed
+	sends     []*durablepb.Send
+	sendBytes int
+}
+
+// Fail records a mistake, and reports whether the turn has failed. err may be nil.
+func (t *Turn) Fail(err error) bool {
+	if t.Err == nil {
+		t.Err = err
+	}
+	return t.Err != nil
+}
+
+// SetState replaces the entity's state.
+func (t *Turn) SetState(version int, data []byte) {
+	t.state = append(binary.AppendUvarint(make([]byte, 0, 1+len(data)), uint64(version)), data...)
+}
+
+// Delete removes the entity's state and timers at the end of the turn. Its tasks continue.
+func (t *Turn) Delete() { t.deleted = true }
+
+// Deleted reports whether Delete was called.
+func (t *Turn) Deleted() bool { return t.deleted }
+
+// Change returns the turn's effects on the shard, or nil if it has none. The caller numbers the
+// timers and sends.
+func (t *Turn) Change() *durablepb.Change {
+	ch := &durablepb.Change{Kind: t.Kind.Name, Id: t.ID, Replace: t.state != nil, State: t.state, Sends: t.sends}
+	if t.deleted {
+		t.removeTimers()
+		ch.Replace, ch.State = len(t.Record.State) > 0, nil
+	}
+	ch.Timers = t.timers
+	if existed := t.Record.State != nil || len(t.Record.Timers) > 0; existed && !t.hasState() && t.timerCount() == 0 {
+		ch.Delete, ch.Replace, ch.Timers = true, false, nil
+	}
+	if !ch.Delete && !ch.Replace && len(ch.Timers)+len(ch.Sends) == 0 && t.Unparked == nil {
+		return nil
+	}
+	return ch
+}
+
+func (t *Turn) hasState() bool { return !t.deleted && len(t.state)+len(t.Record.State) > 0 }
+
+func checkPayload(request []byte) error {
+	if len(request) > MaxPayload {
+		return fmt.Errorf("the request of a timer, send or task has %d bytes; the limit is %d", len(request), MaxPayload)
+	}
+	return nil
+}
+
+// DecodeInvocation decodes the data of a timer or a send. It returns an empty invocation with an error.
+func DecodeInvocation(data []byte) (*durablepb.Invocation, error) {
+	in := new(durablepb.Invocation)
+	if err := proto.Unmarshal(data, in); err != nil {
+		return new(durablepb.Invocation), fmt.Errorf("decode stored invocation: %w", err)
+	}
+	return in, nil
+}
