@@ -1,0 +1,106 @@
+package entity
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// Caller is where a call comes from: a *clusterd.Node, a *client.Client, an [Attempt] or a test kit.
+// A node needs [Host], or durable.Proxy if it stores no entities.
+type Caller interface{ System() *actor.System }
+
+// CallOption is an option of a call.
+type CallOption func(*callOptions)
+
+type callOptions struct {
+	key    string
+	hasKey bool
+}
+
+// Key gives a call an idempotency key of 1 to 512 bytes. For the kind's [KeyTTL], a call to the same
+// entity with the same key returns the first call's result or rejection without running again, even
+// if the entity was deleted. Use it for requests that your own callers may repeat.
+//
+// Using a key for another method or request fails with [ErrPermanent]. Fields with zero values do not
+// count as a difference. While the entity or its shard has too many keys, new ones are refused.
+func Key(key string) CallOption { return func(o *callOptions) { o.key, o.hasKey = key, true } }
+
+// call completes r, makes the call and decodes its result.
+func (s signature[Req, Res, S]) call(ctx context.Context, sys *actor.System, r typed.Request, req Req, opts []CallOption) (res Res, err error) {
+	r.Kind, r.Method = s.decl.kind.stored, s.decl.name
+	if err := s.encodeCall(&r, req, opts); err != nil {
+		return res, errorOf(typed.Failed(err), r.Kind, r.Method, r.ID, nil)
+	}
+	data, err := call(ctx, sys, r)
+	if err != nil {
+		return res, err
+	}
+	if err := s.result.Decode(data, &res); err != nil {
+		status := durablepb.Outcome_UNKNOWN // every other class promises that nothing was changed
+		if r.Query {
+			status = durablepb.Outcome_FAILED
+		}
+		return *new(Res), errorOf(typed.Errorf(status, "the call succeeded, but its result cannot be decoded: %v", err), r.Kind, r.Method, r.ID, nil)
+	}
+	return res, nil
+}
+
+func (s signature[Req, Res, S]) encodeCall(r *typed.Request, req Req, opts []CallOption) (err error) {
+	if err := cmp.Or(s.request.Check(), s.result.Check()); err != nil {
+		return err
+	}
+	if r.Data, err = s.request.Encode(&req); err != nil {
+		return fmt.Errorf("encode the request: %w", err)
+	}
+	var o callOptions
+	for _, opt := range opts {
+		opt(&o)
+	}
+	if !o.hasKey {
+		return nil
+	}
+	r.Key = o.key
+	r.Fingerprint, err = s.request.Fingerprint(&req)
+	return cmp.Or(err, typed.CheckText("idempotency key", o.key))
+}
+
+var errInTurn = errors.New("a handler must not make calls, because it may run twice: use Send, Read or a task")
+
+func call(ctx context.Context, sys *actor.System, r typed.Request) ([]byte, error) {
+	err := typed.CheckText("entity id", r.ID)
+	if !r.FromTurn && ctx.Value(turnKey{}) != nil {
+		err = errInTurn
+	}
+	if err != nil {
+		return nil, errorOf(typed.Failed(err), r.Kind, r.Method, r.ID, nil)
+	}
+	outcome := typed.CallerOf(sys).Call(ctx, r)
+	return outcome.Result, errorOf(outcome, r.Kind, r.Method, r.ID, contextCause(ctx, outcome))
+}
+
+// contextCause returns the context's error if that is why a call has stopped retrying.
+func contextCause(ctx context.Context, outcome *durablepb.Outcome) error {
+	if outcome.Status != durablepb.Outcome_REFUSED && outcome.Status != durablepb.Outcome_UNKNOWN {
+		return nil
+	}
+	if deadline, ok := ctx.Deadline(); ok && !time.Now().Before(deadline) { // its timer may not have fired yet
+		return cmp.Or(ctx.Err(), context.DeadlineExceeded)
+	}
+	return ctx.Err()
+}
+
+// scan runs a built-in query on all shards.
+func scan(ctx context.Context, via Caller, query, kind string, yield func(shard string, e *durablepb.Entity) bool) error {
+	failure := typed.CallerOf(via.System()).Scan(ctx, query, kind, yield)
+	if failure == nil {
+		return nil
+	}
+	return errorOf(failure, kind, query, "*", contextCause(ctx, failure))
+}

@@ -1,0 +1,83 @@
+package entity
+
+import (
+	"context"
+	"sync/atomic"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/pubsub"
+)
+
+// Context is one turn of an entity. It is valid until the handler returns, and must not be used
+// concurrently.
+//
+// The functions that take a Context to set a timer, send or start a task return no error. A mistake,
+// such as a request that cannot be encoded, fails the whole turn instead.
+type Context[S any] struct {
+	// Context is cancelled when the entity moves or its node stops, and at the deadline of a call.
+	context.Context
+	// ID is the entity's id.
+	ID string
+	// State is a copy of the entity's state. It is stored if the handler returns no error.
+	State *S
+
+	scope scope
+}
+
+// Turn is the [Context] of any kind.
+type Turn interface {
+	context.Context
+	current() *scope
+}
+
+// scope is the part of a Context that does not depend on the state's type.
+type scope struct {
+	context.Context
+	turn  *typed.Turn
+	host  *host
+	ended atomic.Bool
+}
+
+// turnKey marks the contexts that derive from a turn.
+type turnKey struct{}
+
+func (s *scope) Value(key any) any {
+	if key == (turnKey{}) {
+		return s
+	}
+	return s.Context.Value(key)
+}
+
+func (c *Context[S]) current() *scope {
+	if c.scope.turn == nil || c.scope.ended.Load() {
+		panic("entity: Context used outside its turn")
+	}
+	return &c.scope
+}
+
+// Delete removes the entity's state and all its timers when the turn commits. The turn's sends still
+// leave. Unfinished tasks continue, and their outcomes arrive at an entity with the zero state.
+func (c *Context[S]) Delete() { c.current().turn.Delete() }
+
+// Cancel removes the timer of this name and cancels the task of this name, if they exist. A cancelled
+// task still has an outcome: its result if the running attempt completes, and otherwise
+// [ErrUnknownOutcome].
+func (c *Context[S]) Cancel(name string) { c.current().turn.Cancel(name) }
+
+// Pending reports whether the entity has a timer or an unfinished task of this name.
+func (c *Context[S]) Pending(name string) bool { return c.current().turn.Pending(name) }
+
+// Publish publishes a message to a topic after the turn has committed. The message must not be modified
+// afterwards. Like any publication it is delivered at most once: it is lost if the node fails right after
+// the commit. The node needs pubsub.Host.
+func Publish[M any](c Turn, topic pubsub.Topic[M], message M) {
+	s := c.current()
+	h := s.host
+	s.turn.AfterCommit = append(s.turn.AfterCommit, func() {
+		if h.app.Intercept != nil {
+			h.app.Intercept(topic.Name(), message)
+		} else if err := topic.Publish(h.node, message); err != nil {
+			h.log.Warn("entity cannot publish", "topic", topic.Name(), "error", err)
+		}
+	})
+}

@@ -1,0 +1,50 @@
+// Package entity provides typed, durable virtual actors. It is the recommended way to write an
+// application on Pando: states and messages are plain structs or protobuf messages, and calls are
+// retried automatically and take effect at most once.
+//
+// Declare a kind and its methods in a package that clients can import too:
+//
+//	type Account struct{ Balance int64 }
+//
+//	var (
+//		Accounts = entity.Define[Account]("account")
+//		Withdraw = entity.NewMethod[int64, int64](Accounts, "withdraw")
+//		ErrFunds = entity.NewError("insufficient_funds")
+//	)
+//
+// Write the handlers, and add them to the services of every node:
+//
+//	func withdraw(c *entity.Context[Account], cents int64) (int64, error) {
+//		if c.State.Balance < cents {
+//			return 0, ErrFunds
+//		}
+//		c.State.Balance -= cents
+//		return c.State.Balance, nil
+//	}
+//
+//	service := entity.Host(embedded.Dir("data"), Withdraw.Handle(withdraw))
+//
+// Then call an entity by its id, from a node or a client:
+//
+//	balance, err := Withdraw.Call(ctx, node, "ada", 500)
+//
+// # Turns
+//
+// One run of a handler is a turn. An entity has one turn at a time, and a handler that blocks delays
+// only its own entity. The turn's state, timers, sends and tasks commit atomically if the handler
+// returns nil, and are discarded otherwise. The reply is sent after the commit.
+//
+// A handler may run more than once for one message, of which at most one run commits. It must therefore
+// have no side effects. Change other entities with Send, and call other systems from a [Task].
+//
+// # Errors
+//
+// Every error of a call matches exactly one of [ErrRejected], [ErrPermanent], [ErrRetryable] and
+// [ErrUnknownOutcome]. Only in the last case may the call have taken effect.
+//
+// # Concurrency
+//
+// Declare all methods of a kind before it is hosted, normally as package variables. Everything else
+// may be called from any goroutine, except that a [Context] belongs to its handler. Handlers of
+// different entities run concurrently, and a node that stops cancels them without waiting.
+package entity

@@ -1,0 +1,133 @@
+// Package entitytest runs entities without a cluster or a disk, in virtual time. Calls, timers, sends,
+// tasks and jobs use the same runtime as on a node.
+//
+//	entitytest.Run(t, handlers, func(k *entitytest.Kit) {
+//		err := Place.Call(k.Context(), k, "order-1", order)
+//		k.Advance(7 * 24 * time.Hour)
+//	})
+//
+// The test runs in a testing/synctest bubble, whose clock starts at midnight UTC on 2000-01-01. Tasks
+// should not use the network there: replace them with [entity.Task.Fake].
+package entitytest
+
+import (
+	"fmt"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/actortest"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/pubsub"
+	"github.com/pando-go/pando/remote/throttle"
+)
+
+// Kit is one test's entities. It is an [entity.Caller]. Report failures through the Kit, not through
+// the t that was passed to Run.
+type Kit struct {
+	testing.TB
+	sys   *actor.System
+	store *entities.Alone
+
+	mu        sync.Mutex
+	published map[string][]any // by topic
+}
+
+// Run calls test with an empty store.
+func Run(t *testing.T, handlers []entity.Handler, test func(*Kit)) {
+	t.Helper()
+	run(t, handlers, 0, test)
+}
+
+// RunWithCrashes runs test once without a crash, and then once for each commit, with a crash right
+// after that commit: its replies and publications are lost, and running turns and tasks start over.
+// handlers is called for each run, so that it can create new fakes.
+func RunWithCrashes(t *testing.T, handlers func() []entity.Handler, test func(*Kit)) {
+	t.Helper()
+	commits := run(t, handlers(), 0, test)
+	for n := 1; n <= commits && !t.Failed(); n++ {
+		t.Run(fmt.Sprint("crash after commit ", n), func(t *testing.T) { run(t, handlers(), n, test) })
+	}
+}
+
+func run(t *testing.T, handlers []entity.Handler, crashAfter int, test func(*Kit)) (commits int) {
+	t.Helper()
+	actortest.Run(t, func(actors *actortest.Kit) {
+		k := &Kit{TB: actors.TB, sys: actors.System(), published: map[string][]any{}}
+		if err := entity.Host(backend{k}, handlers...).Install(nil); err != nil {
+			k.Fatal(err)
+		}
+		synctest.Wait()
+		before := k.store.Commits() // these have scheduled the jobs
+		k.store.CrashAfter(before + crashAfter)
+		test(k)
+		commits = k.store.Commits() - before
+	})
+	return commits
+}
+
+type backend struct{ k *Kit }
+
+func (b backend) InstallTyped(_ *clusterd.Node, app *typed.Application) (err error) {
+	k := b.k
+	app.Intercept = func(topic string, message any) {
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		k.published[topic] = append(k.published[topic], message)
+	}
+	k.store, err = entities.RunAlone(entities.Config{System: k.sys, Log: throttle.Logger(k.sys.Log()), Typed: app, MaxWait: time.Minute, SteadyClock: true})
+	return err
+}
+
+// System implements [entity.Caller].
+func (k *Kit) System() *actor.System { return k.sys }
+
+// Advance lets d of virtual time pass, and waits until everything that is due has run. Advance(0) waits
+// for the sends and tasks that need no time.
+func (k *Kit) Advance(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+// Crash discards everything but the committed data, and restarts after downtime.
+func (k *Kit) Crash(downtime time.Duration) {
+	k.Helper()
+	synctest.Wait()
+	k.store.Stop()
+	k.Advance(downtime)
+	if err := k.store.Restart(); err != nil {
+		k.Fatal(err)
+	}
+	synctest.Wait()
+}
+
+// State returns an entity's committed state once all due work has run, or nil if it has none.
+func State[S any](k *Kit, kind *entity.Kind[S], id string) *S {
+	k.Helper()
+	synctest.Wait()
+	for e, err := range kind.List(k.Context(), k) {
+		if err != nil {
+			k.Fatal(err)
+		}
+		if e.ID == id {
+			return e.State
+		}
+	}
+	return nil
+}
+
+// Published returns what turns have published to a topic so far, in order.
+func Published[M any](k *Kit, topic pubsub.Topic[M]) (all []M) {
+	synctest.Wait()
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, m := range k.published[topic.Name()] {
+		all = append(all, m.(M))
+	}
+	return all
+}

@@ -1,0 +1,100 @@
+package entity
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/pando-go/pando/clusterd/internal/sentinel"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// The classes of errors. Test for them with errors.Is.
+var (
+	// ErrRejected means that the handler returned an error of [NewError], which the error matches too.
+	// Nothing was changed.
+	ErrRejected = errors.New("entity: rejected")
+	// ErrPermanent means that the call is invalid, or that its handler panicked or returned an undeclared
+	// error. Nothing was changed, and Pando does not retry.
+	ErrPermanent = errors.New("entity: failed")
+	// ErrRetryable means that the entity was unavailable or overloaded until the deadline. Nothing was
+	// changed, and the call may be made again.
+	ErrRetryable = errors.New("entity: unavailable")
+	// ErrUnknownOutcome means that the call or task may have taken effect, or still may. A call can be
+	// repeated safely only with the same [Key]. It matches clusterd.ErrUnknownOutcome.
+	ErrUnknownOutcome = sentinel.Match(sentinel.ErrUnknownOutcome, errors.New("entity: outcome unknown"))
+)
+
+// NewError declares an error with which handlers and tasks reject a request. Errors with the same name
+// match each other with errors.Is, on any node or client. A handler may wrap the error to add details,
+// which reach the caller as text. NewError panics unless name is 1 to 48 letters, digits, '-', '_' or '.'.
+func NewError(name string) error {
+	if err := checkName(name); err != nil {
+		panic("entity.NewError: " + err.Error())
+	}
+	return declaredError(name)
+}
+
+type declaredError string
+
+func (e declaredError) Error() string { return string(e) }
+
+// outcomeError is the error of a call, a send or a task. It matches a declared error without wrapping
+// it, so a handler that returns it does not reject its own call by accident.
+type outcomeError struct {
+	subject string
+	outcome *durablepb.Outcome
+	cause   error // the context's error, or nil
+}
+
+// errorOf returns nil for a successful outcome.
+func errorOf(outcome *durablepb.Outcome, kind, method, id string, cause error) error {
+	if outcome.GetStatus() == durablepb.Outcome_OK {
+		return nil
+	}
+	return &outcomeError{fmt.Sprintf("%s.%s %.80q", typed.DeclaredName(kind), strings.TrimPrefix(method, "$"), id), outcome, cause}
+}
+
+func (e *outcomeError) class() error {
+	switch e.outcome.GetStatus() {
+	case durablepb.Outcome_REJECTED:
+		return ErrRejected
+	case durablepb.Outcome_FAILED, durablepb.Outcome_INVALID:
+		return ErrPermanent
+	case durablepb.Outcome_REFUSED:
+		return ErrRetryable
+	}
+	return ErrUnknownOutcome
+}
+
+func (e *outcomeError) Error() string {
+	return fmt.Sprintf("%s: %s: %s", e.subject, strings.TrimPrefix(e.class().Error(), "entity: "), e.outcome.GetText())
+}
+
+func (e *outcomeError) Is(target error) bool {
+	code := e.outcome.GetCode()
+	return errors.Is(e.class(), target) || errors.Is(e.cause, target) ||
+		target == declaredError(code) || target == sentinel.ErrDiskFull && code == typed.DiskFullCode
+}
+
+// failureOf classifies the error of a handler or a task.
+func failureOf(err error) *durablepb.Outcome {
+	declared, ok := errors.AsType[declaredError](err)
+	if !ok {
+		return typed.Failed(err)
+	}
+	outcome := typed.Errorf(durablepb.Outcome_REJECTED, "%v", err)
+	outcome.Code = string(declared)
+	return outcome
+}
+
+var namePattern = regexp.MustCompile(`^[A-Za-z0-9._-]{1,48}$`)
+
+func checkName(name string) error {
+	if !namePattern.MatchString(name) {
+		return fmt.Errorf("name %.60q: want 1 to 48 letters, digits, '-', '_' or '.'", name)
+	}
+	return nil
+}

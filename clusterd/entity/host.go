@@ -1,0 +1,207 @@
+package entity
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/remote/throttle"
+)
+
+// Backend stores entities. See package embedded. It cannot be implemented outside Pando.
+type Backend interface{ typed.Installer }
+
+// Handler is the implementation of one declaration. It may hold dependencies in closures, so nodes in
+// one process can have different ones.
+type Handler struct {
+	decl  *methodDecl
+	role  typed.Role
+	isNil bool                                        // the user's function is nil
+	run   func(*typed.Turn, *host) *durablepb.Outcome // nil in a fake task
+	task  *typed.Task
+	job   *job // if set, nothing else is
+}
+
+// Host returns a service for clusterd.Config.Services that stores and runs entities. All hosts need the
+// same handlers. clusterd.Start fails unless every declaration of their kinds has exactly one.
+func Host(backend Backend, handlers ...Handler) clusterd.Service {
+	return Config{}.Host(backend, handlers...)
+}
+
+// Config holds the limits of a node. A call that exceeds one is refused, and its caller retries.
+type Config struct {
+	// MaxHandlers is the number of handlers that may run concurrently. Timers and sends may exceed it
+	// by an eighth, and queries from handlers by as much again. Zero: 10,000.
+	MaxHandlers int
+	// MaxQueueBytes bounds the calls that wait or run. Each counts as its request plus 1 KiB, and one
+	// entity may have 8 MiB. Sends may use as much again. Zero: 128 MiB.
+	MaxQueueBytes int
+	// IgnoreMissingTypes lets the node become healthy although the cluster stores kinds, versions or
+	// methods that this program lacks. They are logged either way.
+	IgnoreMissingTypes bool
+}
+
+// Host is like the function [Host], with these settings.
+func (c Config) Host(backend Backend, handlers ...Handler) clusterd.Service {
+	return &service{c, backend, slices.Clone(handlers)}
+}
+
+type service struct {
+	cfg      Config
+	backend  Backend
+	handlers []Handler
+}
+
+// host is one installation of a service.
+type host struct {
+	app   *typed.Application
+	kinds []*kindDecl
+	node  *clusterd.Node // nil in a test kit
+	log   *slog.Logger   // nil in a test kit
+}
+
+// Install implements clusterd.Service.
+func (s *service) Install(n *clusterd.Node) error {
+	if s.backend == nil || s.cfg.MaxHandlers < 0 || s.cfg.MaxQueueBytes < 0 {
+		return errors.New("entity: Host needs a backend, and its limits must not be negative")
+	}
+	h := &host{node: n, app: &typed.Application{
+		Kinds:       map[string]*typed.Kind{},
+		MaxHandlers: s.cfg.MaxHandlers, MaxQueueBytes: s.cfg.MaxQueueBytes, IgnoreMissingTypes: s.cfg.IgnoreMissingTypes,
+	}}
+	if n != nil {
+		h.log = throttle.Logger(n.System().Log())
+	}
+	if err := h.bindAll(s.handlers); err != nil {
+		return fmt.Errorf("entity: %w", err)
+	}
+	return s.backend.InstallTyped(n, h.app)
+}
+
+// bindAll fills the application, and reports all mistakes together.
+func (h *host) bindAll(handlers []Handler) error {
+	var faults []error
+	var fakes []Handler
+	table := jobTable{}
+	for _, handler := range handlers {
+		switch {
+		case handler.job != nil:
+			faults = append(faults, table.add(handler.job))
+		case handler.decl == nil:
+			faults = append(faults, errors.New("a handler is the zero Handler"))
+		case handler.isNil:
+			faults = append(faults, fmt.Errorf("%v: the handler's function is nil", handler.decl))
+		case handler.run == nil:
+			fakes = append(fakes, handler)
+		default:
+			faults = append(faults, h.bind(handler))
+		}
+	}
+	for _, handler := range table.handlers() {
+		faults = append(faults, h.bind(handler))
+	}
+	k := h.app.Kinds[jobs.decl.stored]
+	k.Init, k.Always = &typed.Method{Name: "schedule", Run: table.schedule}, slices.Collect(maps.Keys(table))
+	for _, fake := range fakes {
+		if m := h.method(fake.decl); m != nil && m.Task != nil {
+			m.Task.Attempt = fake.task.Attempt
+		} else {
+			faults = append(faults, fmt.Errorf("%v: a fake needs the task's own handler too", fake.decl))
+		}
+	}
+	for _, decl := range h.kinds {
+		faults = append(faults, h.checkKind(decl))
+	}
+	return errors.Join(faults...)
+}
+
+func (h *host) method(d *methodDecl) *typed.Method {
+	if k := h.app.Kinds[d.kind.stored]; k != nil {
+		return k.Methods[d.name]
+	}
+	return nil
+}
+
+func (h *host) bind(handler Handler) error {
+	d := handler.decl
+	k, err := h.kind(d.kind)
+	if err != nil {
+		return err
+	}
+	m := &typed.Method{Name: d.name, Role: handler.role, Run: func(t *typed.Turn) *durablepb.Outcome { return handler.run(t, h) }}
+	if handler.task != nil {
+		m.Task, err = new(*handler.task), checkTask(handler.task)
+	}
+	for _, name := range append([]string{d.name}, d.aliases...) {
+		if k.Methods[name] != nil {
+			err = errors.Join(err, fmt.Errorf("the name %q has two handlers", name))
+		}
+		k.Methods[name], err = m, errors.Join(err, checkName(name))
+	}
+	if err = errors.Join(err, runChecks(d.checks)); err != nil {
+		return fmt.Errorf("%v: %w", d, err)
+	}
+	return nil
+}
+
+// kind returns the application's kind for a declaration, and adds it if necessary.
+func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
+	if k := h.app.Kinds[d.stored]; slices.Contains(h.kinds, d) {
+		return k, nil
+	} else if k != nil {
+		return nil, fmt.Errorf("two kinds are named %q", d.name)
+	}
+	k := typed.NewKind(d.stored)
+	k.KeyTTL, k.ExpireAfter, k.Versions = d.keyTTL, d.expireAfter, []int{d.version}
+	for _, r := range d.otherVersions {
+		k.Versions = append(k.Versions, r.version)
+	}
+	h.app.Kinds[d.stored], h.kinds = k, append(h.kinds, d)
+	return k, nil
+}
+
+// reservedPrefix begins the names of Pando's own kinds.
+const reservedPrefix = "pando."
+
+func (h *host) checkKind(d *kindDecl) error {
+	err := errors.Join(checkName(d.name), runChecks(d.checks))
+	if strings.HasPrefix(d.name, reservedPrefix) && d != jobs.decl {
+		err = errors.Join(err, fmt.Errorf("names that begin with %q are reserved", reservedPrefix))
+	}
+	if versions := h.app.Kinds[d.stored].Versions; slices.Min(versions) < 1 || slices.Max(versions) > math.MaxInt32 {
+		err = errors.Join(err, fmt.Errorf("versions must be between 1 and %d", math.MaxInt32))
+	}
+	if d.keyTTL < 0 || d.expireAfter < 0 {
+		err = errors.Join(err, errors.New("KeyTTL and ExpireAfter must not be negative"))
+	}
+	for _, m := range d.methods {
+		if h.method(m) == nil {
+			err = errors.Join(err, fmt.Errorf("%v has no handler", m))
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("kind %s: %w", d.name, err)
+	}
+	return nil
+}
+
+func checkTask(t *typed.Task) error {
+	if t.MaxConcurrent < 1 || t.AttemptTimeout <= 0 || t.GiveUpAfter < 0 {
+		return errors.New("MaxConcurrent and AttemptTimeout must be positive, and GiveUpAfter must not be negative")
+	}
+	return nil
+}
+
+func runChecks(checks []func() error) (err error) {
+	for _, check := range checks {
+		err = errors.Join(err, check())
+	}
+	return err
+}

@@ -1,0 +1,111 @@
+package entity
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/entity/internal/codec"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// Task is work with side effects, such as a request to a payment service. A turn starts it, it runs
+// outside the entity with retries, and its outcome returns to the entity exactly once.
+type Task[Req, Res, S any] struct{ signature[Req, Res, S] }
+
+// NewTask declares a task of a kind. See [NewMethod]. Its request and result are limited to 1 MiB each.
+func NewTask[Req, Res, S any](k *Kind[S], name string, aliases ...string) Task[Req, Res, S] {
+	return Task[Req, Res, S]{declare[Req, Res](k, name, aliases)}
+}
+
+// Start runs the task after the turn has committed. The name identifies it for [Context.Cancel]. If the
+// entity has an unfinished task of that name, the turn fails.
+func (k Task[Req, Res, S]) Start(c *Context[S], name string, req Req) {
+	t, data := k.encodeOwn(c, req)
+	t.StartTask(name, k.decl.name, data)
+}
+
+// Attempt is one attempt of a task. It is both a context and a [Caller].
+type Attempt struct {
+	// Context is cancelled after AttemptTimeout, when the task is cancelled, and when the entity moves.
+	context.Context
+	// ID is the id of the entity that started the task.
+	ID string
+	// Key is random, the same in all attempts, and different for each Start. Pass it on as an
+	// idempotency key: a task runs at least once, and attempts may overlap after a move.
+	Key string
+
+	sys *actor.System
+}
+
+// System implements [Caller].
+func (a *Attempt) System() *actor.System { return a.sys }
+
+// Handle returns the task's handler, for [Host].
+//
+// run is attempted until it succeeds or returns an error of [NewError]. The pause between attempts
+// doubles from 200 ms to a minute.
+//
+// done then runs as a turn of the entity. Its error is nil, matches [ErrRejected] and the declared error,
+// or matches [ErrUnknownOutcome] if the task was cancelled or given up. If done fails as a send would,
+// the outcome is parked.
+func (k Task[Req, Res, S]) Handle(run func(*Attempt, Req) (Res, error), done func(*Context[S], Req, Res, error) error, opts ...TaskOption) Handler {
+	outcomes := signature[Req, None, S]{k.decl, k.kind, k.request, codec.For[None]()}
+	h := outcomes.handler(typed.Internal, run == nil || done == nil, func(c *Context[S], req Req) (None, error) {
+		var res Res
+		outcome := c.current().turn.In.Outcome
+		failure := errorOf(outcome, k.decl.kind.stored, k.decl.name, c.ID, nil)
+		if failure == nil {
+			if err := k.result.Decode(outcome.Result, &res); err != nil {
+				return None{}, fmt.Errorf("decode the task's result: %w", err)
+			}
+		}
+		return None{}, done(c, req, res, failure)
+	})
+	h.task = k.task(run, opts)
+	return h
+}
+
+// Fake returns a handler for tests. Given in addition to the task's own handler, it replaces that
+// handler's run function.
+func (k Task[Req, Res, S]) Fake(run func(*Attempt, Req) (Res, error)) Handler {
+	return Handler{decl: k.decl, isNil: run == nil, task: k.task(run, nil)}
+}
+
+func (k Task[Req, Res, S]) task(run func(*Attempt, Req) (Res, error), opts []TaskOption) *typed.Task {
+	options := taskOptions{MaxConcurrent: 100, AttemptTimeout: time.Minute, GiveUpAfter: 24 * time.Hour}
+	for _, opt := range opts {
+		opt(&options)
+	}
+	options.Attempt = func(ctx context.Context, sys *actor.System, id string, in *durablepb.Invocation) *durablepb.Outcome {
+		succeeded := false
+		outcome := k.invoke(in.Request, func(req Req) (Res, error) {
+			res, err := run(&Attempt{ctx, id, in.TaskKey, sys}, req)
+			succeeded = err == nil
+			return res, err
+		})
+		if succeeded && outcome.Status != durablepb.Outcome_OK { // another attempt would not make the result storable
+			outcome.Status = durablepb.Outcome_UNKNOWN
+		}
+		return outcome
+	}
+	return (*typed.Task)(&options)
+}
+
+// TaskOption is an option of [Task.Handle] and [Job].
+type TaskOption func(*taskOptions)
+
+type taskOptions typed.Task
+
+// MaxConcurrent limits the concurrent attempts of a task on each node. The default is 100.
+func MaxConcurrent(n int) TaskOption { return func(o *taskOptions) { o.MaxConcurrent = n } }
+
+// AttemptTimeout sets the time after which an attempt's context is cancelled. The default is a minute,
+// or an hour for a [Job].
+func AttemptTimeout(d time.Duration) TaskOption { return func(o *taskOptions) { o.AttemptTimeout = d } }
+
+// GiveUpAfter sets the time from the task's start after which a failed attempt is not retried. The
+// default is 24 hours, or an hour for a [Job].
+func GiveUpAfter(d time.Duration) TaskOption { return func(o *taskOptions) { o.GiveUpAfter = d } }
