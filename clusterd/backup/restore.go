@@ -1,0 +1,104 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/clusterd/store/datadir"
+	"github.com/pando-go/pando/clusterd/wholefile"
+)
+
+// Options configures [Set.Restore]. The zero value is valid.
+type Options struct {
+	// Engine is the storage engine of the new directories. The default is datadir.Pebble.
+	Engine datadir.Engine
+	// AcceptLoss restores the set even if [Set.Loss] reports that data may be missing.
+	AcceptLoss bool
+	// DryRun performs all checks but creates nothing.
+	DryRun bool
+	// Progress, if not nil, is called with the number of shards or ranges that have been written.
+	Progress func(done, all int)
+}
+
+// Restore creates the directories of the first nodes of a new cluster. One directory is enough if
+// its disk can hold all data; further nodes start empty and replicate from it. The error matches
+// [ErrIncomplete] if data may be missing.
+//
+// The stores are written to staging directories, which are renamed once all are written. If a
+// rename fails, that staging directory is kept and the error names it.
+func (s *Set) Restore(ctx context.Context, dirs []string, o Options) error {
+	o.Engine = cmp.Or(o.Engine, datadir.Pebble)
+	switch err := cmp.Or(o.Engine.Validate(), CheckDirs(dirs)); {
+	case err != nil:
+		return invalidError{err}
+	case s.service == Replicated && len(dirs) > 1:
+		return errMergeReplicated
+	case len(s.losses) > 0 && !o.AcceptLoss:
+		return fmt.Errorf("%w: %s", ErrIncomplete, s.Loss())
+	case o.DryRun:
+		return nil
+	}
+	staged, err := s.stage(ctx, dirs, o)
+	if err != nil {
+		for _, staging := range staged {
+			err = errors.Join(err, os.RemoveAll(staging))
+		}
+		return err
+	}
+	for i, staging := range staged {
+		if failed := wholefile.CommitDir(staging, dirs[i]); failed != nil {
+			err = errors.Join(err, fmt.Errorf("%s is written, but cannot be renamed: %w", staging, failed))
+		}
+	}
+	return err
+}
+
+// stage fills a staging directory for each of dirs. It returns those that it created, even on error.
+func (s *Set) stage(ctx context.Context, dirs []string, o Options) (staged []string, err error) {
+	var into []store.Store
+	defer func() { err = errors.Join(err, closeAll(into)) }()
+	for _, dir := range dirs {
+		staging, err := wholefile.StageDir(dir)
+		if err != nil {
+			return staged, invalidError{err}
+		}
+		staged = append(staged, staging)
+		target, err := o.Engine.Open(staging)
+		if err != nil {
+			return staged, err
+		}
+		into = append(into, target)
+	}
+	return staged, s.fill(ctx, into, o.Progress)
+}
+
+// CheckDirs returns an error that matches [ErrInvalid] unless dirs are separate directories that are
+// new or empty. [Set.Restore] checks this too; call it first to fail before large backups are read.
+func CheckDirs(dirs []string) error {
+	if len(dirs) == 0 {
+		return invalidError{errors.New("no target directory was given")}
+	}
+	for i, dir := range dirs {
+		if dir == "" || slices.ContainsFunc(dirs[:i], func(other string) bool { return contains(other, dir) || contains(dir, other) }) {
+			return invalidError{fmt.Errorf("%q: want different directories, none inside another", dirs)}
+		}
+		if err := wholefile.CheckDir(filepath.Clean(dir)); err != nil {
+			return invalidError{err}
+		}
+	}
+	return nil
+}
+
+// contains reports whether path is dir or below it.
+func contains(dir, path string) bool {
+	dir, _ = filepath.Abs(dir) // without a working directory, creating dir fails anyway
+	path, _ = filepath.Abs(path)
+	rel, err := filepath.Rel(dir, path)
+	return err == nil && filepath.IsLocal(rel)
+}
