@@ -79,6 +79,9 @@ func pebbleOptions(g *guard, cacheSize int64, tablesChanged func()) *pebble.Opti
 			},
 		},
 	}
+	if hasFewDescriptors() {
+		o.MaxOpenFiles = 74 // Pebble's minimum; its default is 1000
+	}
 	o.Levels[0].FilterPolicy = bloom.FilterPolicy(10) // the other levels inherit it
 	// Small tables and single-level compactions bound the space that a compaction needs.
 	o.Experimental.MultiLevelCompactionHeuristic = pebble.NoMultiLevel{}

@@ -1,0 +1,5 @@
+//go:build !unix
+
+package pebblestore
+
+func hasFewDescriptors() bool { return false }
