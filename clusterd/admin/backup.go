@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
@@ -31,9 +32,11 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), flushTimeout)
 	defer cancel()
 	tables.Of(h.node).Flush(ctx)
-	c, err := begin()
+	stream := newStreamWriter(w)
+	stop := stream.reportProcessing()
+	c, err := func() (Copy, error) { defer stop(); return begin() }()
 	if err != nil {
-		respond(w, nil, refuse(http.StatusInternalServerError, "the copy cannot begin: %s", err))
+		respond(w, nil, refuse(http.StatusInternalServerError, "cannot start the backup: %s", err))
 		return
 	}
 	defer c.Close()
@@ -44,7 +47,7 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 	h.log.Info("admin command", "command", "backup", "from", r.RemoteAddr, "bytes", c.Size())
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Content-Length", strconv.FormatInt(c.Size(), 10))
-	if _, err := c.WriteTo(newStreamWriter(w)); err != nil {
+	if _, err := c.WriteTo(stream); err != nil {
 		h.log.Warn("a backup was not completed", "to", r.RemoteAddr, "error", err)
 		panic(http.ErrAbortHandler) // the reader must see that it does not have all
 	}
@@ -59,9 +62,9 @@ func (c *Config) store(name string) (func() (Copy, error), error) {
 	case len(c.Stores) > 0:
 		return nil, refuse(http.StatusBadRequest, "name one store of this node at a time: %s", abbreviate(slices.Sorted(maps.Keys(c.Stores))))
 	case c.Backup == nil:
-		return nil, refuse(http.StatusNotFound, "this node keeps nothing that can be copied: its program sets no admin.Config.Backup")
+		return nil, refuse(http.StatusNotFound, "this node has no store to back up: its program does not set admin.Config.Backup")
 	case name != "":
-		return nil, refuse(http.StatusBadRequest, "this node has one store, without a name: leave %q out", name)
+		return nil, refuse(http.StatusBadRequest, "this node has a single unnamed store: omit %q", name)
 	}
 	return c.Backup, nil
 }
@@ -76,6 +79,25 @@ func newStreamWriter(w http.ResponseWriter) *streamWriter {
 	p := &streamWriter{w, http.NewResponseController(w)}
 	_ = p.rc.SetReadDeadline(time.Time{}) // a server without deadlines has none to change
 	return p
+}
+
+// reportProcessing sends interim responses until stop is called, so that the client keeps waiting
+// while a large store prepares its snapshot. After an hour it lets the client time out.
+func (p *streamWriter) reportProcessing() (stop func()) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
+	var sender sync.WaitGroup
+	sender.Go(func() {
+		for {
+			_ = p.rc.SetWriteDeadline(time.Now().Add(requestTimeout))
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(requestTimeout / 2):
+				p.w.WriteHeader(http.StatusProcessing)
+			}
+		}
+	})
+	return func() { cancel(); sender.Wait() }
 }
 
 // Write implements io.Writer.

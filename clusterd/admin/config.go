@@ -5,13 +5,13 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"strings"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // minToken is the least length of a token in bytes.
@@ -31,7 +31,7 @@ type Config struct {
 	LogLevel *slog.LevelVar
 	// Backup begins a copy of the node's store, for the command backup:
 	//
-	//	func() (admin.Copy, error) { return data.Snapshot() } // data is a *boltstore.Store
+	//	Backup: data.Snapshot // data is a datadir.Store
 	//
 	// Default: there is no such command.
 	Backup func() (Copy, error)
@@ -48,12 +48,8 @@ type Config struct {
 	Drain time.Duration
 }
 
-// Copy is a copy of a node's data that is about to be written; boltstore.Snapshot is one.
-type Copy interface {
-	Size() int64
-	io.WriterTo
-	io.Closer
-}
+// Copy is a snapshot of a store, from which a backup is written.
+type Copy = store.Snapshot
 
 func (c *Config) validate() error {
 	var faults []error

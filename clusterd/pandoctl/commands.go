@@ -52,8 +52,8 @@ func rebalance(_ context.Context, c *call) error {
 	return c.printEffect(admin.Effect{Text: "slots and copies rebalance by themselves; pandoctl shards tells where they are"})
 }
 
-// backup downloads a store. The file gets its name only once it is complete.
-func backup(ctx context.Context, c *call) error {
+// saveBackup downloads a store. The file gets its name only once it is complete.
+func saveBackup(ctx context.Context, c *call) error {
 	path := c.args[0]
 	c.args = c.args[1:] // the rest is for the node
 	if err := checkNewPath(path); err != nil {

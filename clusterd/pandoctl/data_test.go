@@ -115,7 +115,7 @@ func TestMoveBackupAndRestore(t *testing.T) {
 		if got := c.must(append([]string{"restore", "-dry-run", whole}, files...)...); !strings.Contains(got, "would do") {
 			t.Errorf("got %q", got)
 		}
-		if got := c.must("restore", "-dry-run", "-accept-loss", whole, files[0]); !strings.Contains(got, "of 4 shards there are copies of too few nodes") {
+		if got := c.must("restore", "-dry-run", "-accept-loss", whole, files[0]); !strings.Contains(got, "4 shards have backups from too few nodes") {
 			t.Errorf("with the copy of one node: got %q", got)
 		}
 		if _, err := os.Stat(whole); err == nil {

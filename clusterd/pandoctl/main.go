@@ -39,8 +39,8 @@ type program struct {
 
 // options are the flags, which may stand before a command or after it.
 type options struct {
-	admin, tokenFile, ca, output, kind string
-	dry, acceptLoss                    bool
+	admin, tokenFile, ca, output, kind, engine string
+	dry, acceptLoss                            bool
 }
 
 // call is one invocation of a command.
@@ -84,8 +84,11 @@ func commands() []command {
 		{"yield", "", "ends this cluster, and joins the other one of the same name that was met", 0, 0, post("/yield")},
 		{"shutdown", "", "stops the whole cluster", 0, 0, post("/shutdown")},
 		{"loglevel", "LEVEL [ADDRESS]", "debug, info, warn or error", 2, 1, post("/loglevel", "level", "at")},
-		{"backup", "FILE [STORE]", "copies the store of the node that is asked, or one of several", 2, 1, backup},
+		{"backup", "FILE [STORE]", "copies the store of the node that is asked, or one of several", 2, 1, saveBackup},
 		{"restore", "FOLDER FILE...", "makes a new cluster's first store of the backups of all nodes; several folders: with commas", 1000, 2, restore},
+		{"migrate", "DIR", "convert a stopped node's directory to another storage engine; safe to rerun", 1, 1, migrate},
+		{"relocate", "DIR NEW-DIR", "move a stopped node's directory to another disk; safe to rerun", 2, 2, relocate},
+		{"adopt", "DIR", "mark a directory that was moved with other tools as the original", 1, 1, adopt},
 	}
 }
 
@@ -130,8 +133,9 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 	f.StringVar(&o.ca, "ca", "", "`file` with the authorities of an https address, if the system does not know them")
 	f.StringVar(&o.output, "o", "text", "`format`: text or json")
 	f.StringVar(&o.kind, "kind", "", "shards, slots: `name` of a kind of entities")
+	f.StringVar(&o.engine, "engine", "", "storage `engine`, pebble or bolt; the default is pebble for migrate and bolt for restore")
 	f.BoolVar(&o.dry, "dry-run", false, "only tell what a command would do")
-	f.BoolVar(&o.acceptLoss, "accept-loss", false, "restore: go on although the copies may lack changes, or whole ranges of a ring")
+	f.BoolVar(&o.acceptLoss, "accept-loss", false, "restore, adopt: go on although the copies may lack changes, or whole ranges of a ring")
 	words, err := parse(f, args)
 	if errors.Is(err, flag.ErrHelp) || err == nil && (len(words) == 0 || words[0] == "help") {
 		f.SetOutput(p.errs)
@@ -157,8 +161,11 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 		if o.kind != "" && c.name != "shards" && c.name != "slots" {
 			return usagef("-kind is for shards and slots, not for %s", c.name)
 		}
-		if o.acceptLoss && c.name != "restore" {
-			return usagef("-accept-loss is for restore, not for %s", c.name)
+		if o.acceptLoss && c.name != "restore" && c.name != "adopt" {
+			return usagef("-accept-loss is for restore and adopt, not for %s", c.name)
+		}
+		if err := checkEngine(c.name, o.engine); err != nil {
+			return err
 		}
 		asked, err := p.client(o)
 		if err != nil {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -16,6 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/clusterd/store/boltstore"
 )
 
 func replicatedOn(s store.Store) clusterd.Service { return replicated.Host(replicated.StoredIn(s)) }
@@ -108,7 +110,11 @@ func save(t *testing.T, folder string, s store.Store, damaged string) {
 			op.Value[len(op.Value)-1] ^= 1
 		}
 	}
-	if err := fillFolders([]string{folder}, func(into []store.Store) error { return into[0].Apply(ops, true) }); err != nil {
+	into, err := boltstore.Open(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(into.Apply(ops, true), into.Close()); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -135,8 +141,8 @@ func TestRestoreFromFaultyCopies(t *testing.T) {
 					c.T.Errorf("%s: got a folder (%v)", one[0], os.RemoveAll("x"))
 				}
 			}
-			c.ends("restore x d1 r1"+dry, 2, "d1 has durable entities, and r1 the ring")
-			c.ends("restore x s1 d1"+dry, 2, "s1 has replicated data, and d1 durable entities")
+			c.ends("restore x d1 r1"+dry, 2, "d1 has durable entities, and r1 has the ring")
+			c.ends("restore x s1 d1"+dry, 2, "s1 has replicated data, and d1 has durable entities")
 			c.ends("restore r1 s1"+dry, 2, "nothing is written over")
 			c.ends("restore y d1 -accept-loss"+dry, 0, "changes may be missing")
 			c.ends("restore z r1 -accept-loss"+dry, 0, "changes may be missing")

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptrace"
+	"net/textproto"
 	"net/url"
 	"strings"
 	"time"
@@ -32,6 +34,10 @@ func (c *client) stream(ctx context.Context, method, path string, values url.Val
 		cancel(&unavailableError{fmt.Errorf("%s has sent nothing for %v", c.base, responseTimeout)})
 	})
 	defer silence.Stop()
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{Got1xxResponse: func(int, textproto.MIMEHeader) error {
+		silence.Reset(responseTimeout) // the node is still preparing its response
+		return nil
+	}})
 	resp, err := c.open(ctx, method, path, values)
 	if err != nil {
 		cancel(nil)

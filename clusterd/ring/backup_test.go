@@ -161,7 +161,7 @@ func TestRestoredStoreIsCopied(t *testing.T) {
 	if err == nil {
 		_ = node.Close()
 	}
-	if !errors.Is(err, ring.ErrCopiedStore) || !strings.Contains(err.Error(), "on one node") {
+	if !errors.Is(err, ring.ErrCopiedStore) || !strings.Contains(err.Error(), "on one node") || !strings.Contains(err.Error(), "pandoctl relocate") {
 		t.Errorf("got %v, want ErrCopiedStore, and where to restore", err)
 	}
 	b := readBackup(t, copied)
