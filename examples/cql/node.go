@@ -16,7 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/clusterd/wholefile"
 	"github.com/pando-go/pando/examples/internal/adminflag"
 	"github.com/pando-go/pando/examples/internal/cli"
@@ -160,19 +160,12 @@ func openStorage(cfg *nodeConfig) (id string, services []clusterd.Service, err e
 	if id, err = loadHostID(cfg.dir); err != nil {
 		return "", nil, err
 	}
-	rows, err := boltstore.Open(filepath.Join(cfg.dir, "rows"))
+	stores, err := datadir.OpenAll(cfg.dir, "rows", "schema")
 	if err != nil {
 		return "", nil, cli.Usagef("-dir %s: %s", cfg.dir, err)
 	}
-	schema, err := boltstore.Open(filepath.Join(cfg.dir, "schema"))
-	if err != nil {
-		_ = rows.Close() // nothing was written
-		return "", nil, cli.Usagef("-dir %s: %s", cfg.dir, err)
-	}
-	cfg.stores = map[string]func() (admin.Copy, error){
-		"rows":   func() (admin.Copy, error) { return rows.Snapshot() },
-		"schema": func() (admin.Copy, error) { return schema.Snapshot() },
-	}
+	cfg.stores = stores.Snapshots()
+	rows, schema := stores["rows"], stores["schema"]
 	return id, []clusterd.Service{ring.Host(ring.Config{Replicas: cfg.replicas, Store: rows}), replicated.Host(replicated.StoredIn(schema))}, nil
 }
 
@@ -195,7 +188,7 @@ func loadHostID(dir string) (string, error) {
 	if there := nodeDirsIn(dir); len(there) > 0 {
 		return "", cli.Usagef("-dir %s contains the directories of several nodes: choose one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
-	if s, err := boltstore.OpenCopy(dir); err == nil {
+	if s, err := datadir.OpenCopy(dir); err == nil {
 		_ = s.Close() // it was only read
 		return "", cli.Usagef("-dir %s is a store itself: a node keeps its stores in the subdirectories rows and schema of -dir", dir)
 	}

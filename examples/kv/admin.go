@@ -13,7 +13,7 @@ import (
 func serveAdmin(ctx context.Context, node *clusterd.Node, cfg nodeConfig, s *server) error {
 	adminCfg := admin.Config{LogLevel: cfg.level}
 	if s.data != nil {
-		adminCfg.Backup = func() (admin.Copy, error) { return s.data.Snapshot() }
+		adminCfg.Backup = s.data.Snapshot
 	}
 	if err := adminflag.Serve(ctx, node, cfg.admin, adminCfg); err != nil {
 		return endpoint.ListenError("admin", cfg.admin, err)

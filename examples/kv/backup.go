@@ -11,12 +11,11 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/durable"
-	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/backup"
 	"github.com/pando-go/pando/clusterd/wholefile"
 
 	"github.com/pando-go/pando/examples/internal/cli"
@@ -24,10 +23,10 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/resp"
 )
 
-const backupAbout = `kv backup copies the data of a running cluster into a new folder, with a file for
-each node that was started with -dir. The nodes go on meanwhile. What was
-acknowledged before the backup began is in it; each slot is as it was at one
-moment, which is not the same for all.
+const backupAbout = `kv backup backs up a running cluster into a new directory, with one file for each
+node that was started with -dir. The nodes keep serving. The backup contains every
+write that was acknowledged before it began. Each slot is consistent in itself, but
+different slots are from different moments.
 
 Example:
   kv backup -from 127.0.0.1:7001 -to backups/monday
@@ -42,12 +41,12 @@ const copySuffix = ".db"
 func backupMain(args []string, out, errs io.Writer) error {
 	var from, to string
 	f := cli.Flags("kv backup", backupAbout, errs)
-	f.StringVar(&from, "from", "", "`address` for clients of any node of the cluster (required)")
-	f.StringVar(&to, "to", "", "`folder` for the copies, which must be new or empty (required)")
+	f.StringVar(&from, "from", "", "client `address` of any node (required)")
+	f.StringVar(&to, "to", "", "new or empty `directory` for the backup (required)")
 	var creds credentials
-	f.StringVar(&creds.password, "requirepass", "", "`password` that the nodes want")
+	f.StringVar(&creds.password, "requirepass", "", "`password` that the nodes require")
 	f.StringVar(&creds.passwordFile, "requirepass-file", "", "`file` with that password")
-	f.StringVar(&creds.ca, "client-tls-ca", "", "`file` with the authorities of the nodes' -client-tls-cert, if they have one")
+	f.StringVar(&creds.ca, "client-tls-ca", "", "`file` with the CA certificates for the nodes' -client-tls-cert, if they have one")
 	if err := cli.Parse(f, args); err != nil {
 		return err
 	}
@@ -60,17 +59,17 @@ func backupMain(args []string, out, errs io.Writer) error {
 	}
 	ctx, _, release := clusterd.UntilSignal(context.Background())
 	defer release()
-	uncertain, err := backup(ctx, &creds, from, staging, errs)
+	loss, err := backUpCluster(ctx, &creds, from, staging, errs)
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(staging))
 	}
 	if err := wholefile.CommitDir(staging, to); err != nil {
 		return err
 	}
-	if uncertain > 0 {
-		return fmt.Errorf("%s has every slot, but the last changes may be missing: "+tooFewCopies, to, uncertain)
+	if loss != "" {
+		return fmt.Errorf("%s has every slot, but %s", to, loss)
 	}
-	say(out, "%s is complete. To make a new cluster of it:\n  kv restore -from %s -to NEW-FOLDER", to, shellQuote(to))
+	say(out, "%s is complete. To create a new cluster from it:\n  kv restore -from %s -to NEW-FOLDER", to, shellQuote(to))
 	return nil
 }
 
@@ -84,12 +83,12 @@ func shellQuote(name string) string {
 
 var errNoBackup = errors.New("interrupted: there is no backup")
 
-const tooFewCopies = "of %d shards too few nodes were copied"
+var errNoTarget = cli.Usagef("-to is missing: pass a new directory")
 
 // makeStagingDir creates the directory in which the content of the folder given by -to is prepared.
 func makeStagingDir(folder string) (string, error) {
 	if folder == "" {
-		return "", cli.Usagef("-to is missing: give it a new folder")
+		return "", errNoTarget
 	}
 	staging, err := wholefile.StageDir(folder)
 	if err != nil {
@@ -98,22 +97,22 @@ func makeStagingDir(folder string) (string, error) {
 	return staging, nil
 }
 
-// backup copies the stores of all nodes into a folder. It returns how many shards may lack
-// something, since nodes could not be copied.
-func backup(ctx context.Context, creds *credentials, from, folder string, log io.Writer) (uncertain int, err error) {
+// backUpCluster copies the stores of all nodes into a folder. It returns a description of the data
+// that may be missing because some nodes could not be copied.
+func backUpCluster(ctx context.Context, creds *credentials, from, folder string, log io.Writer) (loss string, err error) {
 	nodes, err := nodesAt(ctx, creds, from)
 	if ctx.Err() != nil {
-		return 0, errNoBackup
+		return "", errNoBackup
 	}
 	if err != nil {
-		return 0, fmt.Errorf("ask %s for its nodes: %w", from, err)
+		return "", fmt.Errorf("ask %s for its nodes: %w", from, err)
 	}
 	copied := 0
 	for id, address := range nodes { // order: each has its own file
 		err := copyNode(ctx, creds, address, filepath.Join(folder, id+copySuffix), log)
 		switch {
 		case ctx.Err() != nil:
-			return 0, errNoBackup
+			return "", errNoBackup
 		case err != nil:
 			say(log, "copy %s: %s", address, err)
 		default:
@@ -121,14 +120,13 @@ func backup(ctx context.Context, creds *credentials, from, folder string, log io
 		}
 	}
 	if copied == 0 {
-		return 0, errors.New("no node could be copied")
+		return "", errors.New("no node could be copied")
 	}
-	copies, err := openCopies([]string{folder})
-	defer closeAll(copies)
+	set, err := backup.Open(ctx, copiesIn(folder), nil)
 	if err != nil {
-		return 0, err
+		return "", err
 	}
-	return durable.UncertainShards(copies)
+	return set.Loss(), set.Close()
 }
 
 // request sends a command and returns the length of the bulk string that answers it.
@@ -155,16 +153,16 @@ func request(ctx context.Context, creds *credentials, address, command string) (
 	}
 	switch {
 	case errors.Is(err, io.EOF) && creds.ca == "" && creds.cert == "":
-		err = errors.New("it closes the connection: if it talks in TLS, name its authority with -client-tls-ca")
+		err = errors.New("the node closed the connection: if it uses TLS, pass its CA with -client-tls-ca")
 	case err != nil:
 	case line == "-"+errNoAuth:
-		err = errors.New("it wants a password: give it with -requirepass-file")
+		err = errors.New("the node requires a password: pass it with -requirepass-file")
 	case strings.HasPrefix(line, "$"):
 		size, err = strconv.ParseInt(line[1:], 10, 64)
 	case strings.HasPrefix(line, "-"):
 		err = errors.New(strings.TrimPrefix(line, "-ERR "))
 	default:
-		err = errors.New("this is no address for clients")
+		err = errors.New("not a client address")
 	}
 	if err != nil {
 		conn.Close()
@@ -183,6 +181,9 @@ func exchange(conn io.Writer, in *bufio.Reader, words ...string) (string, error)
 		return "", err
 	}
 	line, err := in.ReadString('\n')
+	for line == "\n" { // see keepAlive
+		line, err = in.ReadString('\n')
+	}
 	return strings.TrimSpace(line), err
 }
 
@@ -285,23 +286,16 @@ func (c *counter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// openCopies opens store files, backup folders and the folders of stopped nodes. The caller closes
-// the returned stores, even after an error.
-func openCopies(paths []string) (list []store.Store, err error) {
+// backupFiles replaces each directory in paths with the store files that it contains.
+func backupFiles(paths []string) (all []string) {
 	for _, path := range paths {
 		files := copiesIn(path)
 		if len(files) == 0 {
 			files = []string{path}
 		}
-		for _, file := range files {
-			c, err := boltstore.OpenCopy(file)
-			if err != nil {
-				return list, err
-			}
-			list = append(list, c)
-		}
+		all = append(all, files...)
 	}
-	return list, nil
+	return all
 }
 
 // copiesIn lists the store files in a folder.
@@ -315,19 +309,33 @@ func copiesIn(folder string) (files []string) {
 	return files
 }
 
-func closeAll(list []store.Store) {
-	for _, s := range list {
-		_ = s.Close() // nothing was written, or an error was already reported
-	}
+// keepAlive calls send shortly before each idle timeout, until stop is called or an hour has passed.
+// A node uses it to send empty lines while a large store prepares its snapshot.
+func keepAlive(send func()) (stop func()) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
+	var sender sync.WaitGroup
+	sender.Go(func() {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(backupIdleTimeout * 2 / 3):
+				send()
+			}
+		}
+	})
+	return func() { cancel(); sender.Wait() }
 }
 
 // backup implements CLUSTER BACKUP. It streams this node's store file as one bulk string.
 func (c *client) backup() {
 	if c.srv.data == nil {
-		c.w.Error("ERR this node keeps nothing on a disk: start it with -dir")
+		c.w.Error("ERR this node stores no data on disk: start it with -dir")
 		return
 	}
+	stop := keepAlive(func() { c.w.Raw([]byte("\n")); c.send() })
 	snap, err := c.srv.data.Snapshot()
+	stop()
 	if err != nil {
 		c.w.Error("ERR " + err.Error())
 		return

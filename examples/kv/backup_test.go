@@ -38,11 +38,13 @@ func backupIn(t *testing.T, folder string) {
 func TestFolderNameIsNoPattern(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "monday[1]")
 	backupIn(t, dir)
-	copies, err := openCopies([]string{dir})
-	defer closeAll(copies)
-	if err != nil || len(copies) != 1 {
-		t.Errorf("got %d copies, %v", len(copies), err)
+	files := backupFiles([]string{dir})
+	if len(files) != 1 {
+		t.Fatalf("got %q, want one file", files)
 	}
+	file, err := boltstore.OpenCopy(files[0])
+	must(t, err)
+	must(t, file.Close())
 	_, err = idIn(filepath.Join(dir, "7001"))
 	must(t, err)
 	if got := nodesIn(dir); len(got) != 1 {
@@ -68,7 +70,7 @@ func TestUnfinishedRestoreIsNoDirOfANode(t *testing.T) {
 	s, err := boltstore.Open(staging)
 	must(t, err)
 	must(t, s.Close())
-	if _, err := idIn(dir); err == nil || !strings.Contains(err.Error(), "has not ended") {
+	if _, err := idIn(dir); err == nil || !strings.Contains(err.Error(), "is unfinished") {
 		t.Errorf("got %v, want a word on the restore", err)
 	}
 	must(t, wholefile.CommitDir(staging, dir))
@@ -99,7 +101,7 @@ func TestBackupIsInterrupted(t *testing.T) {
 		}
 	}()
 	began := time.Now()
-	_, err = backup(ctx, &credentials{}, ln.Addr().String(), t.TempDir(), io.Discard)
+	_, err = backUpCluster(ctx, &credentials{}, ln.Addr().String(), t.TempDir(), io.Discard)
 	if took := time.Since(began); err == nil || !strings.Contains(err.Error(), "interrupted") || took >= backupIdleTimeout {
 		t.Errorf("got %v after %v", err, took)
 	}
@@ -135,16 +137,11 @@ func (folder intruder) Write(b []byte) (int, error) {
 func TestRestoreKeepsWhatIsComplete(t *testing.T) {
 	from, to := t.TempDir(), t.TempDir()
 	unpack(t, filepath.Join("testdata", "released", "stopped.tgz"), from)
-	copies, err := openCopies([]string{from})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer closeAll(copies)
-	err = restore(t.Context(), []string{to}, copies, intruder(to))
+	err := restoreMain([]string{"-from", from, "-to", to}, io.Discard, intruder(to))
 	if err == nil {
 		t.Fatal("a folder was filled that is not empty")
 	}
-	draft, _, _ := strings.Cut(err.Error(), " is complete")
+	draft, _, _ := strings.Cut(err.Error(), " is written")
 	if files, _ := os.ReadDir(draft); len(files) == 0 {
 		t.Errorf("nothing is left of the draft: %v", err)
 	}
@@ -167,7 +164,7 @@ func nodeWith(t *testing.T, file []byte, others ...string) (address string) {
 				word = in.Text()
 			}
 			reply := map[string][]byte{"NODES": nodes, "BACKUP": file}[word]
-			fmt.Fprintf(conn, "$%d\r\n%s\r\n", len(reply), reply)
+			fmt.Fprintf(conn, "\n\n$%d\r\n%s\r\n", len(reply), reply) // after two keepalives
 			conn.Close()
 		}
 	}()
@@ -192,12 +189,12 @@ func fileOf(t *testing.T, folder string) []byte {
 // A node that has got no shards yet makes no backup, and does not spoil that of the others.
 func TestBackupOfANewNode(t *testing.T) {
 	fresh, old := nodeWith(t, fileOf(t, t.TempDir())), t.TempDir()
-	if _, err := backup(t.Context(), &credentials{}, fresh, t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), "never joined a cluster") {
+	if _, err := backUpCluster(t.Context(), &credentials{}, fresh, t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), "never joined a cluster") {
 		t.Errorf("alone: got %v, want that it has no data", err)
 	}
 	unpack(t, filepath.Join("testdata", "released", "stopped.tgz"), old)
 	saved := t.TempDir()
-	if _, err := backup(t.Context(), &credentials{}, nodeWith(t, fileOf(t, old), fresh), saved, io.Discard); err != nil {
+	if _, err := backUpCluster(t.Context(), &credentials{}, nodeWith(t, fileOf(t, old), fresh), saved, io.Discard); err != nil {
 		t.Fatalf("beside a node with data: %v", err)
 	}
 	must(t, restoreMain([]string{"-from", saved, "-to", t.TempDir()}, io.Discard, io.Discard))

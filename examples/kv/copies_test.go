@@ -122,9 +122,14 @@ func TestSystemBackup(t *testing.T) {
 	again.wantAll(1, keys, "monday")
 	g.wantAll(2, keys, "tuesday")
 
-	run(1, "this is no address for clients", "backup", "-from", g.listen[0], "-to", saved+"-0")
+	run(1, "not a client address", "backup", "-from", g.listen[0], "-to", saved+"-0")
 	g.kill(0)
 	run(0, "is complete", "backup", "-from", g.clients[1], "-to", saved+"-1")
 	g.kill(2)
-	run(1, "of 256 shards too few nodes were copied", "backup", "-from", g.clients[1], "-to", saved+"-2")
+	run(1, "256 shards have backups from too few nodes", "backup", "-from", g.clients[1], "-to", saved+"-2")
+	var report strings.Builder
+	must(t, restoreMain([]string{"-from", saved + "-2", "-to", filepath.Join(fresh, "partial")}, &report, &report))
+	if got := report.String(); !strings.Contains(got, "data may be missing") || strings.Contains(got, "complete") {
+		t.Errorf("restore from too few nodes: got %q, want a warning and no claim to be complete", got)
+	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/slots"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/examples/kv/internal/store"
 	"github.com/pando-go/pando/examples/kv/kvpb"
 )
@@ -30,7 +30,7 @@ type replicated struct {
 	refs  []actor.Ref[kvpb.Command]
 	ids   []string
 	local *localSlots
-	data  *boltstore.Store // nil: in memory
+	data  datadir.Store // nil: in memory
 	frozenTable
 	full        atomic.Bool // a slot has found the disks of its shard full
 	fullChecked time.Time   // when full was last read; owned by the sweep
@@ -171,7 +171,7 @@ func newReplicated(level durable.Level, replicas, shards int, dir string) (*repl
 	}}
 	r.kind.DropExpiredAsks, r.kind.MaxQueue = true, maxQueue
 	if dir != "" {
-		data, err := boltstore.Open(dir)
+		data, err := datadir.Open(dir)
 		if err != nil {
 			return nil, nil, err
 		}

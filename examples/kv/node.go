@@ -236,7 +236,7 @@ func idIn(dir string) (string, error) {
 	return id, nil
 }
 
-// storeFile is where boltstore keeps the data of a directory.
+// storeFile is the main file of a store, with either engine.
 const storeFile = "shards.db"
 
 // hasStore tells whether a node has kept its keys in a directory, or kv restore has made it.

@@ -5,66 +5,51 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/sharding/durable"
-	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/clusterd/backup"
 
 	"github.com/pando-go/pando/examples/internal/cli"
 )
 
-const restoreAbout = `kv restore makes the folder of the first node of a new cluster from copies: those of
-kv backup, or the folders of nodes that do not run. Of each slot the newest copy
-holds. The new cluster may have any number of nodes and any addresses, and has
-nothing to do with the one that the copies are from.
+const restoreAbout = `kv restore creates the directory of the first node of a new cluster, from the output
+of kv backup or from the directories of stopped nodes. Each slot is restored from its
+newest replica. The new cluster can have any number of nodes and any addresses, and
+is independent of the old one.
 
 Example:
   kv restore -from backups/monday -to data/1
   kv node -dir data/1 -listen 127.0.0.1:7101 -clients 127.0.0.1:7001 -seeds 127.0.0.1:7101
-Then start further nodes with new folders: they get their part by themselves. If
-one disk has no room for all, give -to a folder for each of several nodes.
+Then start more nodes with new directories; they receive their share automatically.
+If the data does not fit on one disk, pass -to one directory per node.
 `
 
 func restoreMain(args []string, out, errs io.Writer) error {
 	var from, to string
 	f := cli.Flags("kv restore", restoreAbout, errs)
-	f.StringVar(&from, "from", "", "`folders` or files with copies, with commas (required)")
-	f.StringVar(&to, "to", "", "`folder` of the first node, new or empty; or several, with commas (required)")
+	f.StringVar(&from, "from", "", "comma-separated `paths` of backups or of stopped nodes' directories (required)")
+	f.StringVar(&to, "to", "", "new or empty `directory` of the first node, or a comma-separated list (required)")
 	if err := cli.Parse(f, args); err != nil {
 		return err
 	}
 	if from == "" {
-		return cli.Usagef("-from is missing: give it a folder that kv backup made")
-	}
-	copies, err := openCopies(foldersOf(from))
-	defer closeAll(copies)
-	if err != nil {
-		return cli.Usagef("-from: %s", err)
-	}
-	folders := foldersOf(to)
-	if len(folders) == 0 {
-		folders = []string{""}
-	}
-	uncertain, err := durable.UncertainShards(copies)
-	if err != nil {
-		return err
-	}
-	if uncertain > 0 {
-		say(errs, "the last changes may be missing: "+tooFewCopies, uncertain)
+		return cli.Usagef("-from is missing: pass a directory that kv backup created")
 	}
 	ctx, _, release := clusterd.UntilSignal(context.Background())
 	defer release()
-	if err := restore(ctx, folders, copies, errs); err != nil {
+	set, err := backup.Open(ctx, backupFiles(foldersOf(from)), nil)
+	if errors.Is(err, backup.ErrInvalid) {
+		return cli.Usagef("-from: %s", err)
+	}
+	if err != nil {
 		return err
 	}
-	for _, folder := range folders {
-		say(out, "%s is complete: start a node with -dir %s", folder, shellQuote(folder))
+	defer set.Close()
+	if set.Service() != backup.Durable {
+		return fmt.Errorf("-from: the backup belongs to %s: use pandoctl restore", set.Service())
 	}
-	return nil
+	return restore(ctx, set, foldersOf(to), out, errs)
 }
 
 // foldersOf splits a list at its commas. A name may have blanks within it.
@@ -77,48 +62,32 @@ func foldersOf(list string) (folders []string) {
 	return folders
 }
 
-// restore creates all folders or none. A complete staging directory that cannot be renamed is kept.
-func restore(ctx context.Context, folders []string, copies []store.Store, log io.Writer) (err error) {
-	var stagingDirs []string
-	var into []store.Store
-	defer func() {
-		if err != nil {
-			for _, d := range stagingDirs {
-				err = errors.Join(err, os.RemoveAll(d))
-			}
-		}
-	}()
-	defer func() { closeAll(into) }()
-	for _, folder := range folders {
-		staging, err := makeStagingDir(folder)
-		if err != nil {
-			return err
-		}
-		stagingDirs = append(stagingDirs, staging)
-		s, err := boltstore.Open(staging)
-		if err != nil {
-			return err
-		}
-		into = append(into, s)
+// restore creates the directories. It warns if data may be missing, but still restores.
+func restore(ctx context.Context, set *backup.Set, dirs []string, out, log io.Writer) error {
+	if len(dirs) == 0 {
+		return errNoTarget
+	}
+	outcome := "is complete"
+	if loss := set.Loss(); loss != "" {
+		say(log, "%s", loss)
+		outcome = "is restored, but data may be missing"
 	}
 	p := newProgress(log, "restored %d of %d shards", 0)
-	err = durable.Restore(ctx, into, copies, func(done, all int) { p.all = all; p.at(done) })
+	err := set.Restore(ctx, dirs, backup.Options{AcceptLoss: true, Progress: func(done, all int) {
+		if p.all = all; done < all {
+			p.at(done)
+		} else {
+			p.done()
+		}
+	}})
+	if errors.Is(err, backup.ErrInvalid) {
+		return cli.Usagef("-to: %s", err)
+	}
 	if err != nil {
 		return err
 	}
-	for _, s := range into {
-		if err := s.Close(); err != nil {
-			return err
-		}
-	}
-	into = nil
-	p.done()
-	complete := stagingDirs
-	stagingDirs = nil
-	for i, staging := range complete {
-		if err := wholefile.CommitDir(staging, folders[i]); err != nil {
-			return fmt.Errorf("%s is complete, but cannot get its name: %w", staging, err)
-		}
+	for _, dir := range dirs {
+		say(out, "%s %s: start a node with -dir %s", dir, outcome, shellQuote(dir))
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/slots"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/examples/kv/internal/resp"
 	"github.com/pando-go/pando/examples/kv/internal/store"
 	"github.com/pando-go/pando/examples/kv/kvpb"
@@ -32,7 +32,7 @@ type server struct {
 	host     string                                          // for clients
 	port     int                                             // for clients
 	proxy    bool
-	data     *boltstore.Store // nil: nothing is kept on a disk
+	data     datadir.Store // nil: nothing is kept on a disk
 	log      *slog.Logger
 	limits   limits
 	password string // for clients; "" = none

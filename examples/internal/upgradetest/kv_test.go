@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 // TestSystemUpgradeKV rolls the key-value server forward and back.
@@ -88,6 +90,38 @@ func TestSystemUpgradeFinalized(t *testing.T) {
 	c.settle()
 	kept.check()
 	c.tell("%d keys are as they were", len(kept.entries))
+}
+
+// TestSystemUpgradeMigrated converts released directories to Pebble. The release refuses them until
+// they are converted back.
+func TestSystemUpgradeMigrated(t *testing.T) { fromEachRelease(t, migrateKV) }
+
+func migrateKV(t *testing.T, from, to build) {
+	c := newKV(t, "quorum")
+	migrate := func(engine datadir.Engine) {
+		for node, p := range c.process {
+			p.Kill()
+			flags := c.flags(c, node)
+			if err := datadir.Migrate(t.Context(), flags[len(flags)-1], engine); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	c.form(from)
+	kept := &ledger{t: t, addresses: c.public}
+	kept.write("on bbolt")
+	migrate(datadir.Pebble)
+	c.start(0, from)
+	if code := c.process[0].Ends(settleTime); code == 0 {
+		t.Error("the released version has opened a Pebble directory")
+	}
+	c.refused(0, "boltstore: ")
+	c.form(to)
+	kept.check()
+	kept.write("on Pebble")
+	migrate(datadir.Bolt)
+	c.form(from)
+	kept.check()
 }
 
 // newKV is a cluster that keeps on disks what it replicates.

@@ -18,7 +18,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/launcher"
 )
@@ -104,7 +104,7 @@ func Main() {
 
 func runNode(s setup) error {
 	signal.Ignore(os.Interrupt) // a terminal sends it to all: the parent says when this one ends
-	data, err := boltstore.Open(s.Dir)
+	data, err := datadir.Open(s.Dir)
 	if err != nil {
 		return err
 	}

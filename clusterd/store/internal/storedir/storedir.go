@@ -86,7 +86,7 @@ func Expect(mainFile string, want Kind) error {
 func CheckRestore(dir string) error {
 	staging := wholefile.Staged(dir)
 	if staging != "" && (Exists(filepath.Join(staging, MainFile)) || Exists(filepath.Join(staging, PebbleDir))) && !Exists(filepath.Join(dir, MainFile)) {
-		return fmt.Errorf("a restore into it has not ended: %s: %w, and restore again", staging, wholefile.ErrStaged)
+		return fmt.Errorf("a restore into it is unfinished: %s: %w, and restore again", staging, wholefile.ErrStaged)
 	}
 	return nil
 }
