@@ -14,7 +14,7 @@
 //
 //	var Account = durable.NewKind("account", func(id string) durable.Behavior[*bankpb.Deposit] { return &account{} })
 //
-//	data, err := boltstore.Open("/var/lib/bank")
+//	data, err := datadir.Open("/var/lib/bank")
 //	node, err := clusterd.Start(ctx, clusterd.Config{
 //		…
 //		Services: []clusterd.Service{durable.Host(durable.Config{Store: data}, Account)},
