@@ -79,7 +79,7 @@ func (m *Machine) handleCompare(p *ringpb.Packet, c *ringpb.Compare) error {
 		}
 		r := m.ranges[id]
 		switch {
-		case c.Phases[i] != r.phase():
+		case c.Phases[i] != r.epoch():
 			m.send(p.From, r, &ringpb.Packet_Copies{Copies: r.state.Copies})
 		case m.sharesSums(r, c.Purpose, c.Sums[i]):
 			m.send(p.From, r, &ringpb.Packet_Sums{Sums: m.sums(r)})
@@ -97,7 +97,7 @@ func (m *Machine) sharesSums(r *keyRange, purpose ringpb.Purpose, sum uint64) bo
 	case ringpb.Purpose_FILL:
 		return !r.state.Damaged || m.onlySource(r)
 	case ringpb.Purpose_REFILL:
-		return r.state.FilledPhase == r.phase()
+		return r.state.FilledPhase == r.epoch()
 	}
 	return true
 }
@@ -110,8 +110,8 @@ func (m *Machine) sums(r *keyRange) *ringpb.Sums {
 	return s
 }
 
-// fill pulls each unfilled range from the copies of the previous phase. It uses enough sources to
-// intersect every majority of that phase.
+// fill pulls each unfilled range from the copies of the previous epoch. It uses enough sources to
+// intersect every majority of that epoch.
 func (m *Machine) fill() {
 	asked := 0
 	for _, r := range m.ranges {
@@ -126,7 +126,7 @@ func (m *Machine) fill() {
 		}
 		stores, _ := m.sourcesOf(r)
 		purpose := ringpb.Purpose_FILL
-		if r.state.FilledPhase == r.phase() {
+		if r.state.FilledPhase == r.epoch() {
 			purpose = ringpb.Purpose_REFILL
 		}
 		for range stores {
@@ -151,11 +151,11 @@ func (m *Machine) requestSums(r *keyRange, peer string, purpose ringpb.Purpose) 
 
 // needsFill reports whether this store is a copy that has to be filled.
 func (m *Machine) needsFill(r *keyRange) bool {
-	return (r.state.FilledPhase < r.phase() || r.state.Damaged) && m.isCopy(r)
+	return (r.state.FilledPhase < r.epoch() || r.state.Damaged) && m.isCopy(r)
 }
 
 // finishFill marks a range as filled once enough sources were pulled. This store counts if it was a
-// copy in the previous phase, since it accepts no more writes of that phase. The sources' Paxos
+// copy in the previous epoch, since it accepts no more writes of that epoch. The sources' Paxos
 // promises are below their clocks, so this copy promises everything up to its own clock.
 func (m *Machine) finishFill(r *keyRange) bool {
 	stores, need := m.sourcesOf(r)
@@ -170,7 +170,7 @@ func (m *Machine) finishFill(r *keyRange) bool {
 	}
 	r.promisedUpTo = max(r.promisedUpTo, m.clock)
 	m.updateState(r, func(s *ringpb.State) {
-		s.FilledPhase, s.Damaged, s.PromisedUpTo = r.phase(), false, max(s.PromisedUpTo, r.promisedUpTo)
+		s.FilledPhase, s.Damaged, s.PromisedUpTo = r.epoch(), false, max(s.PromisedUpTo, r.promisedUpTo)
 	})
 	m.progressDue = true
 	return true
@@ -184,7 +184,7 @@ func (m *Machine) handleSums(r *keyRange, p *ringpb.Packet, s *ringpb.Sums) erro
 	if !r.mayPull() || m.pulls >= maxPulls || !m.isCopy(r) {
 		return nil
 	}
-	known := slices.Contains(r.copies(), p.From) || r.state.FilledPhase < r.phase() && slices.Contains(r.state.Copies.Previous, p.From)
+	known := slices.Contains(r.copies(), p.From) || r.state.FilledPhase < r.epoch() && slices.Contains(r.state.Copies.Previous, p.From)
 	if !known && r.state.Damaged {
 		return nil // it would take in what was deleted while that store was away
 	}
@@ -243,7 +243,7 @@ func (m *Machine) fetchNext(r *keyRange) {
 		return
 	}
 	pl.expires = m.now.Add(m.rtt.Timeout(m.now, 2*resendAfter))
-	m.sendPacket(&ringpb.Packet{To: pl.from, Range: uint32(r.id), Phase: r.phase(), Id: pl.id, Round: uint32(m.node)}, &ringpb.Packet_Fetch{Fetch: q})
+	m.sendPacket(&ringpb.Packet{To: pl.from, Range: uint32(r.id), Phase: r.epoch(), Id: pl.id, Round: uint32(m.node)}, &ringpb.Packet_Fetch{Fetch: q})
 }
 
 // supersedesBefore returns the stamp below which a value adds nothing to an entry. Any value may add
@@ -316,7 +316,7 @@ func (m *Machine) handleFetchReply(r *keyRange, p *ringpb.Packet, f *ringpb.Fetc
 	if pl == nil || pl.from != p.From || pl.id != p.Id || p.Round != uint32(m.node) || int(f.Leaves) > len(pl.inflight) {
 		return nil
 	}
-	if f.Damaged && r.state.FilledPhase < r.phase() && !m.onlySource(r) {
+	if f.Damaged && r.state.FilledPhase < r.epoch() && !m.onlySource(r) {
 		m.endPull(r) // with its low watermark, what it lacks would count as deleted
 		return nil
 	}
@@ -396,5 +396,5 @@ func (m *Machine) finishPull(r *keyRange) {
 }
 
 func addToCompare(c *ringpb.Compare, r *keyRange) {
-	c.Ranges, c.Phases, c.Sums = append(c.Ranges, uint32(r.id)), append(c.Phases, r.phase()), append(c.Sums, r.sum)
+	c.Ranges, c.Phases, c.Sums = append(c.Ranges, uint32(r.id)), append(c.Phases, r.epoch()), append(c.Sums, r.sum)
 }

@@ -62,18 +62,18 @@ func (b *Backup) Gaps() (lost, uncertain int) {
 	return lost, uncertain
 }
 
-// wasFilled reports whether this store is a copy that was filled, in this phase or in the one before.
+// wasFilled reports whether this store is a copy that was filled, in this epoch or in the one before.
 func (m *Machine) wasFilled(r *keyRange) bool {
-	return m.isCopy(r) && r.state.FilledPhase > 0 && r.state.FilledPhase+1 >= r.phase()
+	return m.isCopy(r) && r.state.FilledPhase > 0 && r.state.FilledPhase+1 >= r.epoch()
 }
 
 // hasQuorumWrites reports whether the stores have every write that a majority acknowledged. A filled
-// copy has the writes of earlier phases. Half the copies of a phase have the writes of that phase.
+// copy has the writes of earlier epochs. Half the copies of an epoch have the writes of that epoch.
 func (b *Backup) hasQuorumWrites(id int) bool {
 	newest, filled, sound := &ringpb.Copies{}, uint64(0), map[string]bool{}
 	for _, m := range b.stores {
 		r := m.ranges[id]
-		if r.phase() > newest.Phase {
+		if r.epoch() > newest.Phase {
 			newest = r.state.Copies
 		}
 		if !r.state.Damaged && m.wasFilled(r) {

@@ -118,8 +118,8 @@ func TestBackupWithALateDamagedCopy(t *testing.T) {
 
 // TestGapsWhileARangeMoves: random scenarios seldom copy a store at these moments.
 func TestGapsWhileARangeMoves(t *testing.T) {
-	copies := func(phase uint64, before, stores string) *ringpb.Copies {
-		return &ringpb.Copies{Phase: phase, Previous: strings.Fields(before), Stores: strings.Fields(stores)}
+	copies := func(epoch uint64, before, stores string) *ringpb.Copies {
+		return &ringpb.Copies{Phase: epoch, Previous: strings.Fields(before), Stores: strings.Fields(stores)}
 	}
 	shrunk, pair := copies(2, "a b c", "a b"), copies(1, "", "a b")
 	for _, tt := range []struct {

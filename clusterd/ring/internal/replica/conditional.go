@@ -9,13 +9,13 @@ import (
 
 // A conditional write is a Paxos round for one key, as in Rystsov's CASPaxos. A majority promises to
 // refuse lower ballots and returns its values. The new value is derived from the newest of them and
-// written with that ballot. Both steps happen in one phase of the range. The ballot is the stamp of
+// written with that ballot. Both steps happen in one epoch of the range. The ballot is the stamp of
 // the entry, so ordinary repair applies.
 
 // Ballot is the result of a Paxos prepare, which the conditional write passes back.
 type Ballot struct {
 	Stamp *ringpb.Stamp
-	Phase uint64
+	Epoch uint64
 }
 
 // promise is a copy's promise to refuse conditional writes with a lower ballot.
@@ -89,7 +89,7 @@ func (m *Machine) acceptsBallot(r *keyRange, pos string, held *ringpb.Entry, b *
 	reaches := func(time int64, node uint64) bool { return b.Time > time || b.Time == time && b.Node == node }
 	last := r.ballots[pos].ballot
 	promised := b.Time > r.promisedUpTo && reaches(last.GetTime(), last.GetNode())
-	return reaches(held.GetTime(), held.GetNode()) && (promised || m.cfg.off.pledge)
+	return reaches(held.GetTime(), held.GetNode()) && (promised || m.cfg.off.promise)
 }
 
 // tallyPromises finishes the prepare step once a quorum has promised, or refusals prevent that.
@@ -98,7 +98,7 @@ func (m *Machine) tallyPromises(op *operation) {
 	_, refused := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && a.read.Refused })
 	switch {
 	case have >= need:
-		res := Result{Ballot: Ballot{op.Read.Ballot, op.phase}}
+		res := Result{Ballot: Ballot{op.Read.Ballot, op.epoch}}
 		for c, a := range op.replies { // order: the newest is the same in any
 			if a.read.Refused {
 				delete(op.replies, c)

@@ -58,7 +58,7 @@ const (
 type operation struct {
 	Request
 	r         *keyRange
-	phase     uint64
+	epoch     uint64
 	round     uint32
 	sent      bool // the request was sent at least once
 	resends   int
@@ -142,14 +142,14 @@ func (m *Machine) stamped(op *operation, above int64) *ringpb.Entry {
 
 // startOp starts or restarts a request with the current copies of its range.
 func (m *Machine) startOp(op *operation) {
-	op.phase, op.replies, op.repairing, op.restamped = op.r.phase(), map[string]*reply{}, false, false
+	op.epoch, op.replies, op.repairing, op.restamped = op.r.epoch(), map[string]*reply{}, false, false
 	op.digests = map[string]*ringpb.ReadReply{}
 	op.round++
-	if op.phase == 0 {
+	if op.epoch == 0 {
 		op.resendAt = m.now
 		return // there is no ring yet
 	}
-	if b := op.Ballot; b.Stamp != nil && b.Phase != op.phase {
+	if b := op.Ballot; b.Stamp != nil && b.Epoch != op.epoch {
 		m.finishOp(op, Result{Err: ErrConflict})
 		return
 	}
@@ -217,14 +217,14 @@ func (m *Machine) sendTo(op *operation, c string) {
 func (op *operation) backoff() time.Duration { return resendAfter << min(op.resends, maxDoublings) }
 
 func (op *operation) packetTo(store string) *ringpb.Packet {
-	return &ringpb.Packet{To: store, Range: uint32(op.r.id), Phase: op.phase, Id: op.ID, Round: op.round}
+	return &ringpb.Packet{To: store, Range: uint32(op.r.id), Phase: op.epoch, Id: op.ID, Round: op.round}
 }
 
 // tickOps expires, restarts or resends the requests that are due.
 func (m *Machine) tickOps() {
 	var due []*operation
 	for _, op := range m.ops { // order: sorted below
-		if !m.now.Before(op.resendAt) || op.phase != op.r.phase() || !m.now.Before(op.Deadline) || len(op.postponed) > 0 {
+		if !m.now.Before(op.resendAt) || op.epoch != op.r.epoch() || !m.now.Before(op.Deadline) || len(op.postponed) > 0 {
 			due = append(due, op)
 		}
 	}
@@ -233,7 +233,7 @@ func (m *Machine) tickOps() {
 		switch {
 		case !m.now.Before(op.Deadline):
 			m.expireOp(op)
-		case op.phase != op.r.phase() || !op.sent:
+		case op.epoch != op.r.epoch() || !op.sent:
 			m.startOp(op)
 		case m.now.Before(op.resendAt):
 			m.sendPostponed(op)
@@ -280,7 +280,7 @@ func (m *Machine) finishOp(op *operation, res Result) {
 func (m *Machine) pendingOp(p *ringpb.Packet) *operation {
 	m.lastReplies[p.From] = lastReply{p.Id, m.now}
 	op := m.ops[p.Id]
-	if op == nil || op.round != p.Round || op.phase != p.Phase && !m.cfg.off.phase || !slices.Contains(op.r.copies(), p.From) {
+	if op == nil || op.round != p.Round || op.epoch != p.Phase && !m.cfg.off.epoch || !slices.Contains(op.r.copies(), p.From) {
 		return nil
 	}
 	return op

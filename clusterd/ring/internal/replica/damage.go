@@ -127,7 +127,7 @@ func (m *Machine) verify(r *keyRange, leaf int, sum uint64) {
 	}
 }
 
-// onlySource reports whether one copy is all that is left of the phase before. New copies take what it
+// onlySource reports whether one copy is all that is left of the epoch before. New copies take what it
 // has even if it is damaged: nobody has more.
 func (m *Machine) onlySource(r *keyRange) bool {
 	stores, _ := m.quorum(r.state.Copies.Previous)
@@ -139,7 +139,7 @@ func (m *Machine) onlySource(r *keyRange) bool {
 // that waits for this one.
 func (m *Machine) sourcesOf(r *keyRange) (stores []string, need int) {
 	all := r.state.Copies.Previous
-	if r.state.FilledPhase == r.phase() {
+	if r.state.FilledPhase == r.epoch() {
 		all = r.copies()
 	}
 	stores, _ = m.quorum(all)
@@ -154,5 +154,5 @@ func (m *Machine) sourcesOf(r *keyRange) (stores []string, need int) {
 	if stores = slices.Delete(stores, i, i+1); r.state.Damaged {
 		return stores, min(need, len(stores))
 	}
-	return stores, need - 1 // it takes no more writes of that phase
+	return stores, need - 1 // it takes no more writes of that epoch
 }

@@ -163,7 +163,7 @@ func (m *Machine) takeSpace(r *keyRange, e *ringpb.Entry) bool {
 	switch {
 	case e.Deleted:
 		keep = s.reserve / 16
-	case r.state.FilledPhase < r.phase() && !slices.Contains(r.state.Copies.Previous, m.cfg.Self):
+	case r.state.FilledPhase < r.epoch() && !slices.Contains(r.state.Copies.Previous, m.cfg.Self):
 		keep = s.reserve // a new copy
 	}
 	cost := writeAmplification * int64(proto.Size(e))

@@ -9,7 +9,8 @@
 // request: it asks all copies of the key's range and answers once as many have answered as
 // the level says. protocol.md has the rules and what happens without each of them.
 //
-// A copy is a replica, and a phase is the epoch of a range's set of replicas.
+// An epoch numbers the successive replica sets of a range. The protobuf messages call it a phase, and
+// call a replica set Copies.
 //
 // # Concurrency
 //

@@ -17,7 +17,7 @@ import (
 // needsHandOff reports whether this store has lost a range and still has to hand it off.
 func (m *Machine) needsHandOff(r *keyRange) bool {
 	was := r.leaves != nil || slices.Contains(r.state.Copies.Previous, m.cfg.Self)
-	return was && !m.cfg.off.leftover && r.handedOffPhase != r.phase() && !m.isCopy(r)
+	return was && !m.cfg.off.leftover && r.handedOffEpoch != r.epoch() && !m.isCopy(r)
 }
 
 // handleHandOffAck starts to delete a lost range once all copies have pulled it. They are filled by
@@ -40,7 +40,7 @@ func (m *Machine) handleHandOffAck(r *keyRange, p *ringpb.Packet, t *ringpb.Hand
 
 // mayHint reports whether a request is a write at Any for which this store has room.
 func (m *Machine) mayHint(op *operation) bool {
-	return op.Write != nil && op.Level == Any && op.phase > 0 && !m.diskDown() && !m.space.full
+	return op.Write != nil && op.Level == Any && op.epoch > 0 && !m.diskDown() && !m.space.full
 }
 
 // storeHint finishes a write at Any that reaches no copy (hinted hand-off). The coordinator keeps the
@@ -62,7 +62,7 @@ func (m *Machine) storeHint(op *operation) {
 	default:
 		m.merge(op.r, op.Write)
 	}
-	if op.r.handedOffPhase, op.r.handOffAcks = 0, nil; op.r.isScanning(scanClear) {
+	if op.r.handedOffEpoch, op.r.handOffAcks = 0, nil; op.r.isScanning(scanClear) {
 		op.r.scan = nil
 	}
 	m.finishOp(op, Result{})
@@ -122,18 +122,18 @@ func (m *Machine) neededForRebuild(r *keyRange, c string) bool {
 	case m.isAway(c) || holds && m.stopsEarlier(c):
 		return holds && m.replacementFor(r) != ""
 	default:
-		return t == nil || t.Phases[r.id] != r.phase() || t.States[r.id] != isFilled
+		return t == nil || t.Phases[r.id] != r.epoch() || t.States[r.id] != isFilled
 	}
 }
 
-// hasQuorumPresent reports whether enough copies of a range are members to decide the next phase.
+// hasQuorumPresent reports whether enough copies of a range are members to decide the next epoch.
 func (m *Machine) hasQuorumPresent(r *keyRange) bool {
 	_, need := m.quorum(r.copies())
 	return len(m.presentCopies(r)) >= need
 }
 
-// stopUnconfirmed reports whether copy c may know of a phase or proposal that includes this stopping
-// store. After it has learned of the stop, each member must report that it knows no later phase and
+// stopUnconfirmed reports whether copy c may know of an epoch or proposal that includes this stopping
+// store. After it has learned of the stop, each member must report that it knows no later epoch and
 // no such proposal. From then on it accepts proposals only from leaders that know of the stop.
 func (m *Machine) stopUnconfirmed(r *keyRange, c string) bool {
 	switch t := m.peerProgress[c]; {
@@ -142,7 +142,7 @@ func (m *Machine) stopUnconfirmed(r *keyRange, c string) bool {
 	case c == m.cfg.Self:
 		return slices.Contains(r.state.Proposal.GetStores(), c)
 	default:
-		return t == nil || t.View < m.stopView || t.Phases[r.id] > r.phase() || t.Phases[r.id] == r.phase() && t.Proposals[r.id] == namesReceiver
+		return t == nil || t.View < m.stopView || t.Phases[r.id] > r.epoch() || t.Phases[r.id] == r.epoch() && t.Proposals[r.id] == namesReceiver
 	}
 }
 

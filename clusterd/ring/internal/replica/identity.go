@@ -111,7 +111,7 @@ func (m *Machine) setIdentity(id *ringpb.Identity) {
 	}
 	m.refreshCopies()
 	for i, r := range m.ranges {
-		if r.phase() > 0 {
+		if r.epoch() > 0 {
 			continue
 		}
 		first := &ringpb.Copies{Phase: 1}
@@ -119,6 +119,6 @@ func (m *Machine) setIdentity(id *ringpb.Identity) {
 			at := (i + k) % len(id.Stores)
 			first.Stores, first.Zones = append(first.Stores, id.Stores[at]), append(first.Zones, id.Zones[at])
 		}
-		m.enterPhase(r, first)
+		m.enterEpoch(r, first)
 	}
 }

@@ -27,14 +27,14 @@ type keyRange struct {
 	scan   *scan             // nil = it is not being read
 	sweeps map[string]*sweep // unfinished, by position
 
-	filledFrom     map[string]bool // the sources pulled in this phase
+	filledFrom     map[string]bool // the sources pulled in this epoch
 	nextFillAt     time.Time       // when to ask the next source for its sums
 	peerCursor     int             // which other copy is compared with next
 	pull           *pull
 	overflowed     bool            // the last pull left out entries for lack of room
 	pullPaused     bool            // until resumePulls
 	handOffAcks    map[string]bool // the copies that have taken over what is left here
-	handedOffPhase uint64          // the phase whose copies all have what was left here
+	handedOffEpoch uint64          // the epoch whose copies all have what was left here
 	purgeRound     *purgeRound
 	ballots        map[string]promise // by position
 	promisedUpTo   int64              // no conditional write up to this time is taken
@@ -73,7 +73,7 @@ func (r *keyRange) leafStart(leaf int) string {
 	return prefixStart(r.id*(prefixes/r.rangeCount) + leaf*(prefixes/r.rangeCount/leaves))
 }
 
-func (r *keyRange) phase() uint64 { return r.state.Copies.Phase }
+func (r *keyRange) epoch() uint64 { return r.state.Copies.Phase }
 
 func (r *keyRange) copies() []string { return r.state.Copies.Stores }
 
@@ -206,7 +206,7 @@ func (m *Machine) inRange(r *keyRange, e *ringpb.Entry) bool {
 func (m *Machine) isCopy(r *keyRange) bool { return slices.Contains(r.copies(), m.cfg.Self) }
 
 // serves reports whether this store answers requests for the range: it is one of its
-// copies, and has all that was acknowledged in the phases before.
+// copies, and has all that was acknowledged in the epochs before.
 func (m *Machine) serves(r *keyRange) bool {
 	return m.isCopy(r) && (!m.needsFill(r) || m.cfg.off.fill)
 }

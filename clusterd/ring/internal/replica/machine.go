@@ -300,10 +300,10 @@ func (m *Machine) receive(p *ringpb.Packet) error {
 	return m.handleRangeMessage(m.ranges[p.Range], p)
 }
 
-// handleRangeMessage dispatches a message about one range. A sender in another phase gets this
+// handleRangeMessage dispatches a message about one range. A sender in another epoch gets this
 // store's copies instead.
 func (m *Machine) handleRangeMessage(r *keyRange, p *ringpb.Packet) error {
-	if p.Phase != r.phase() && !(m.cfg.off.phase && p.Id != 0) {
+	if p.Phase != r.epoch() && !(m.cfg.off.epoch && p.Id != 0) {
 		m.send(p.From, r, &ringpb.Packet_Copies{Copies: r.state.Copies})
 		return nil
 	}
@@ -434,14 +434,14 @@ func (m *Machine) Ready() Ready {
 
 // send sends a message about a range to a store, which may be this one.
 func (m *Machine) send(to string, r *keyRange, body ringpb.Body) {
-	m.sendPacket(&ringpb.Packet{To: to, Range: uint32(r.id), Phase: r.phase()}, body)
+	m.sendPacket(&ringpb.Packet{To: to, Range: uint32(r.id), Phase: r.epoch()}, body)
 }
 
 func (m *Machine) sendReply(p *ringpb.Packet, r *keyRange, body ringpb.Body) {
 	if m.newlyDamaged(r) {
 		return // the reply may be incomplete
 	}
-	m.sendPacket(&ringpb.Packet{To: p.From, Range: p.Range, Phase: r.phase(), Id: p.Id, Round: p.Round}, body)
+	m.sendPacket(&ringpb.Packet{To: p.From, Range: p.Range, Phase: r.epoch(), Id: p.Id, Round: p.Round}, body)
 }
 
 func (m *Machine) sendPacket(p *ringpb.Packet, body ringpb.Body) {

@@ -19,14 +19,14 @@ const (
 	isDiskDown // or too small for the range
 )
 
-// What a copy has accepted for the next phase of a range, in Progress.Proposals.
+// What a copy has accepted for the next epoch of a range, in Progress.Proposals.
 const (
 	noProposal = iota
 	namesOthers
 	namesReceiver
 )
 
-// gossipProgress sends this store's phases and states to the leader and to one other member in turn.
+// gossipProgress sends this store's epochs and states to the leader and to one other member in turn.
 func (m *Machine) gossipProgress() {
 	if len(m.view.Members) == 0 {
 		return
@@ -55,7 +55,7 @@ func (m *Machine) sendProgress(to string, answer bool) {
 		Answer: answer, View: m.view.Number, StopView: m.stopView, DiskFull: m.space.full,
 	}
 	for i, r := range m.ranges {
-		t.Phases[i] = r.phase()
+		t.Phases[i] = r.epoch()
 		if next := r.state.Proposal; slices.Contains(next.GetStores(), to) {
 			t.Proposals[i] = namesReceiver
 		} else if next != nil {
@@ -74,7 +74,7 @@ func (m *Machine) sendProgress(to string, answer bool) {
 	m.sendPacket(&ringpb.Packet{To: to}, &ringpb.Packet_Progress{Progress: t})
 }
 
-// handleProgress sends a peer the phases that it lacks, and asks for those that this store lacks.
+// handleProgress sends a peer the epochs that it lacks, and asks for those that this store lacks.
 func (m *Machine) handleProgress(p *ringpb.Packet, t *ringpb.Progress) error {
 	if len(t.Phases) != len(m.ranges) || len(t.States) != len(m.ranges) || len(t.Proposals) != len(m.ranges) {
 		return ErrMalformed
@@ -85,8 +85,8 @@ func (m *Machine) handleProgress(p *ringpb.Packet, t *ringpb.Progress) error {
 	}
 	behind := false
 	for i, r := range m.ranges {
-		behind = behind || t.Phases[i] > r.phase()
-		if t.Phases[i] < r.phase() {
+		behind = behind || t.Phases[i] > r.epoch()
+		if t.Phases[i] < r.epoch() {
 			m.send(p.From, r, &ringpb.Packet_Copies{Copies: r.state.Copies})
 		}
 	}
@@ -97,7 +97,7 @@ func (m *Machine) handleProgress(p *ringpb.Packet, t *ringpb.Progress) error {
 }
 
 // stillFilled returns a report in which a copy whose disk is out counts as filled if it was so before,
-// in the same phase. It needs no source, and nobody replaces it: there is nothing to wait for.
+// in the same epoch. It needs no source, and nobody replaces it: there is nothing to wait for.
 func stillFilled(before, t *ringpb.Progress) *ringpb.Progress {
 	t = &ringpb.Progress{Phases: t.Phases, States: slices.Clone(t.States), Proposals: t.Proposals, View: t.View, StopView: t.StopView, DiskFull: t.DiskFull}
 	for i, was := range before.GetStates() {
@@ -204,11 +204,11 @@ func (m *Machine) plan() {
 func (m *Machine) hasPendingProposal(r *keyRange) bool {
 	return slices.ContainsFunc(r.copies(), func(c string) bool {
 		t := m.lead.progress[c]
-		return t != nil && t.Phases[r.id] == r.phase() && t.Proposals[r.id] != noProposal
+		return t != nil && t.Phases[r.id] == r.epoch() && t.Proposals[r.id] != noProposal
 	})
 }
 
-// needsZoneUpdate reports whether a range should get a new phase only to record the zones of its copies,
+// needsZoneUpdate reports whether a range should get a new epoch only to record the zones of its copies,
 // which count while a copy is away. They are stale after a node has changed its zone, and after a restore.
 // That waits until all copies are healthy, since each has to be filled again.
 func (m *Machine) needsZoneUpdate(r *keyRange, able map[string]bool) bool {
@@ -240,7 +240,7 @@ func (m *Machine) anyLeaving(stores []string) bool {
 	return slices.ContainsFunc(stores, func(s string) bool { return m.members[s].HandsOff })
 }
 
-// acceptors returns the copies that can vote on a range's next phase, now or soon, and whether all of
+// acceptors returns the copies that can vote on a range's next epoch, now or soon, and whether all of
 // them are filled.
 func (m *Machine) acceptors(r *keyRange) (able map[string]bool, ready bool) {
 	able, ready = map[string]bool{}, true
@@ -250,7 +250,7 @@ func (m *Machine) acceptors(r *keyRange) (able map[string]bool, ready bool) {
 			continue
 		}
 		able[c] = true
-		ready = ready && t.Phases[r.id] == r.phase() && t.States[r.id] == isFilled
+		ready = ready && t.Phases[r.id] == r.epoch() && t.States[r.id] == isFilled
 	}
 	return able, ready
 }

@@ -86,7 +86,7 @@ func TestFetchReplyFromBeforeRestart(t *testing.T) {
 	firstPull := func() {
 		s.reboot(s.c)
 		s.deliver(&ringpb.Packet{
-			From: s.a.name, To: s.c.name, Ring: s.a.m.ID(), Range: uint32(s.at(s.a).id), Phase: s.at(s.a).phase(),
+			From: s.a.name, To: s.c.name, Ring: s.a.m.ID(), Range: uint32(s.at(s.a).id), Phase: s.at(s.a).epoch(),
 			Body: &ringpb.Packet_Sums{Sums: s.a.m.sums(s.at(s.a))},
 		})
 		s.wait(100 * time.Millisecond)

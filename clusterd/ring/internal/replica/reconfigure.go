@@ -10,9 +10,9 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// The copies of a range choose those of the next phase in a Paxos round. A copy serves one phase at a
-// time. It serves a new phase once it has pulled from at least half the previous copies, which have
-// stopped serving the old one. So each phase sees all writes acknowledged in earlier phases.
+// The copies of a range choose those of the next epoch in a Paxos round. A copy serves one epoch at a
+// time. It serves a new epoch once it has pulled from at least half the previous copies, which have
+// stopped serving the old one. So each epoch sees all writes acknowledged in earlier epochs.
 
 func compareBallots(a, b *ringpb.Ballot) int {
 	return cmp.Or(cmp.Compare(a.GetCounter(), b.GetCounter()), cmp.Compare(a.GetStore(), b.GetStore()))
@@ -35,11 +35,11 @@ func (m *Machine) handlePrepare(r *keyRange, p *ringpb.Packet, q *ringpb.Prepare
 	return nil
 }
 
-// handleAccept accepts a proposal. Only a filled copy does, so a majority of this phase has all data
+// handleAccept accepts a proposal. Only a filled copy does, so a majority of this epoch has all data
 // before the next one begins. A leader in an earlier view is refused: it may not know of a stopping
 // node to which this copy has already reported its proposals.
 func (m *Machine) handleAccept(r *keyRange, p *ringpb.Packet, a *ringpb.Accept) error {
-	if a.Ballot == nil || a.Proposal == nil || a.Proposal.Phase != r.phase()+1 || len(a.Proposal.Stores) == 0 {
+	if a.Ballot == nil || a.Proposal == nil || a.Proposal.Phase != r.epoch()+1 || len(a.Proposal.Stores) == 0 {
 		return ErrMalformed
 	}
 	if m.view.Number == 0 || a.View < m.view.Number {
@@ -57,19 +57,19 @@ func (m *Machine) handleAccept(r *keyRange, p *ringpb.Packet, a *ringpb.Accept) 
 func (m *Machine) handleCopies(p *ringpb.Packet, c *ringpb.Copies) error {
 	r := m.ranges[p.Range]
 	switch {
-	case c.Phase > r.phase():
+	case c.Phase > r.epoch():
 		if len(c.Stores) == 0 {
 			return ErrMalformed
 		}
-		m.enterPhase(r, c)
-	case c.Phase < r.phase():
+		m.enterEpoch(r, c)
+	case c.Phase < r.epoch():
 		m.send(p.From, r, &ringpb.Packet_Copies{Copies: r.state.Copies})
 	}
 	return nil
 }
 
-// enterPhase begins a phase that was decided.
-func (m *Machine) enterPhase(r *keyRange, c *ringpb.Copies) {
+// enterEpoch begins an epoch that was decided.
+func (m *Machine) enterEpoch(r *keyRange, c *ringpb.Copies) {
 	m.endPull(r)
 	m.lead.target = nil
 	delete(m.lead.proposals, r.id)
@@ -95,7 +95,7 @@ type leader struct {
 	moving     bool // some ranges are not where they should be
 }
 
-// proposal is a Paxos round for the next phase of a range.
+// proposal is a Paxos round for the next epoch of a range.
 type proposal struct {
 	ballot    *ringpb.Ballot
 	value     *ringpb.Copies
@@ -109,7 +109,7 @@ type proposal struct {
 func (m *Machine) propose(r *keyRange, stores []string) {
 	pr := &proposal{ // a ballot from before a restart may still be around, even with the same time
 		startedAt: m.now, ballot: &ringpb.Ballot{Counter: uint64(m.stamp()), Store: fmt.Sprintf("%s/%x", m.cfg.Self, m.node)},
-		value:    &ringpb.Copies{Phase: r.phase() + 1, Stores: stores, Previous: r.copies()},
+		value:    &ringpb.Copies{Phase: r.epoch() + 1, Stores: stores, Previous: r.copies()},
 		promises: map[string]bool{},
 	}
 	for _, s := range stores {
@@ -180,13 +180,13 @@ func (m *Machine) handleAccepted(r *keyRange, p *ringpb.Packet, a *ringpb.Accept
 	m.maybeCommit(r, pr)
 }
 
-// maybeCommit enters the next phase once a quorum has accepted, and informs the old and new copies.
+// maybeCommit enters the next epoch once a quorum has accepted, and informs the old and new copies.
 func (m *Machine) maybeCommit(r *keyRange, pr *proposal) {
 	if !m.isQuorum(r, pr.accepts) {
 		return
 	}
 	before, target := r.copies(), m.lead.target
-	m.enterPhase(r, pr.value)
+	m.enterEpoch(r, pr.value)
 	if pr.accepted == nil {
 		m.lead.target = target // it is a step on the way there
 	}

@@ -3,7 +3,7 @@ package replica
 // rules names parts of the protocol that a test can take out. TestRules shows what goes
 // wrong then.
 type rules struct {
-	phase      bool // copies answer requests of their own phase only
+	epoch      bool // copies answer requests of their own epoch only
 	fill       bool // a copy answers once it is filled
 	majority   bool // from most of those before
 	accept     bool // only filled copies decide who the next ones are
@@ -23,7 +23,7 @@ type rules struct {
 	name       bool // an emptied store is another one; here the simulator sees to it
 	identity   bool // a ring is formed once all stores of a view have said that they know of none
 	zones      bool // copies are spread over zones
-	pledge     bool // most copies promise to take no lower ballot
+	promise    bool // most copies promise to take no lower ballot
 	overflow   bool // a pull that left out entries for lack of room does not count as done
 	undo       bool // entries that do not fit stay if their range has a new state in the same batch
 	late       bool // what is older than an earlier promise counts once it is written again

@@ -206,7 +206,7 @@ var withoutOne = []rule{
 		s.wait(3 * time.Second)
 		s.get(s.c, Quorum, "1")
 	}},
-	{"range movement: copies answer requests of their own phase", rules{phase: true}, 4, time.Hour, func(s *stage) {
+	{"range movement: copies answer requests of their own epoch", rules{epoch: true}, 4, time.Hour, func(s *stage) {
 		s.put(s.a, All, "1")
 		s.c.side = 1
 		s.await("d takes the place of c", s.replaced)

@@ -112,7 +112,7 @@ func (m *Machine) finishScan(r *keyRange, p *scan) {
 		r.summary, r.checks, r.scan = p.scanned.summary, nil, nil
 	case scanClear:
 		r.summary, r.checks, r.scan = summary{}, nil, nil
-		r.handedOffPhase = r.phase()
+		r.handedOffEpoch = r.epoch()
 		m.updateState(r, func(s *ringpb.State) { s.Damaged = false })
 	}
 }

@@ -148,7 +148,7 @@ var scenarios = []rule{
 			}
 		}
 	}},
-	{"conditional writes: of two conditional writes that read the same only one is done", rules{pledge: true}, 3, time.Hour, func(s *stage) {
+	{"conditional writes: of two conditional writes that read the same only one is done", rules{promise: true}, 3, time.Hour, func(s *stage) {
 		one := s.call(s.a, &call{key: s.key, read: true, prepare: true, level: Quorum})
 		two := s.call(s.b, &call{key: s.key, read: true, prepare: true, level: Quorum})
 		first := s.call(s.a, &call{key: s.key, value: "1", level: Quorum, ballot: one.ballot})
@@ -264,7 +264,7 @@ func TestScenarios(t *testing.T) {
 }
 
 // TestBallotsAfterRestart: who proposes copies for a range, ends, and proposes others when it is back
-// makes no two decisions about one phase, also if its clock gives the same times again.
+// makes no two decisions about one epoch, also if its clock gives the same times again.
 func TestBallotsAfterRestart(t *testing.T) {
 	s := newStage(5, time.Hour, rules{})
 	r := s.a.m.rangeOf(keyPosition(s.key)).id
@@ -305,6 +305,6 @@ func TestBallotsAfterRestart(t *testing.T) {
 		second = propose(s.c, s.b, s.c) // with a higher ballot
 	}
 	if first.Phase != second.Phase || !slices.Equal(first.Stores, second.Stores) {
-		t.Errorf("decided were phase %d with %v and phase %d with %v", first.Phase, first.Stores, second.Phase, second.Stores)
+		t.Errorf("decided were epoch %d with %v and epoch %d with %v", first.Phase, first.Stores, second.Phase, second.Stores)
 	}
 }

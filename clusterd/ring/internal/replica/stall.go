@@ -43,7 +43,7 @@ func needsDisk(r *keyRange, p *ringpb.Packet) bool {
 	case *ringpb.Packet_Progress, *ringpb.Packet_Copies:
 		return false
 	case *ringpb.Packet_WriteReply, *ringpb.Packet_ReadReply, *ringpb.Packet_ReadRepairAck, *ringpb.Packet_Promise, *ringpb.Packet_Accepted:
-		return p.Phase != r.phase()
+		return p.Phase != r.epoch()
 	}
 	return true
 }

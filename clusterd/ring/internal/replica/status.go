@@ -60,7 +60,7 @@ func (m *Machine) missingCopies(r *keyRange, there []string, want int) (n int) {
 	}
 	if m.view.leader() == m.cfg.Self && slices.ContainsFunc(there, func(c string) bool {
 		t := m.lead.progress[c]
-		return t != nil && (t.Phases[r.id] != r.phase() || t.States[r.id] < isFilled)
+		return t != nil && (t.Phases[r.id] != r.epoch() || t.States[r.id] < isFilled)
 	}) {
 		n++ // a range changes one copy at a time
 	}
