@@ -76,7 +76,7 @@ func loadCopy(ctx context.Context, s store.Store, reached func(pos string)) (*re
 	if name == "" {
 		return nil, errors.New("ring: it is not the store of a ring")
 	}
-	m := replica.New(replica.Config{Self: name, Rand: newRand(), Disk: &disk{}}) // with a disk it keeps no entries
+	m := replica.New(replica.Config{Self: name, Rand: newRand(), OnDisk: true}) // so that it keeps no entries
 	return m, loadStore(s, func(rec replica.Record) error {
 		if rec.Entry != nil {
 			reached(rec.Position)

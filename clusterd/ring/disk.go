@@ -1,305 +1,102 @@
 package ring
 
 import (
+	"cmp"
 	"context"
-	"encoding/binary"
-	"errors"
-	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"sync/atomic"
-	"time"
 
-	"github.com/cespare/xxhash/v2"
-	"google.golang.org/protobuf/proto"
-
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
-	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// This file says where things stand in a store:
-//
-//	m format             1, 2 (see wideProtocol), or "restoring" until Backup.Restore has ended
-//	m name               the store's, drawn when it was empty
-//	m identity           the ring's
-//	s RANGE              state of a range
-//	e POSITION              an entry; those of a range are together
-//
-// The last two and the identity end with a checksum of key and value.
-var (
-	keyFormat   = []byte("mformat")
-	keyName     = []byte(storeformat.Ring)
-	keyIdentity = []byte("midentity")
-)
-
-const (
-	tagState   = 's'
-	tagEntry   = 'e'
-	format     = "1"
-	wideFormat = "2"
-	restoring  = "restoring"
-)
-
-func newStoreName() string { return fmt.Sprintf("%016x", rand.Uint64()) }
-
-// openStore returns the name of a store, which an empty one is given now.
-func openStore(s store.Store) (name string, err error) {
-	if name, err = nameOf(s); err != nil {
-		return "", err
-	}
-	if c, ok := s.(store.Copied); ok && c.Copied() {
-		return "", ErrCopiedStore
-	}
-	if name != "" {
-		return name, nil
-	}
-	if err := loadStore(s, func(replica.Record) error { return nil }); err != nil {
-		return "", err // before the first write, which would ruin a store with other data
-	}
-	name = newStoreName()
-	return name, s.Apply([]store.Op{store.Put(keyFormat, []byte(format)), store.Put(keyName, []byte(name))}, true)
-}
-
-// nameOf returns the name of a store, "" if no ring has used it, and whether this release can use it.
-func nameOf(s store.Store) (name string, err error) {
-	if err := recoverDamage(func() error { return storeformat.Ring.Check(s) }); err != nil {
-		return "", err
-	}
-	has := format
-	err = readStore(s, []byte("m"), []byte("n"), func(key, value []byte) error {
-		switch string(key) {
-		case string(keyName):
-			name = string(value)
-		case string(keyFormat):
-			has = string(value)
-		}
-		return nil
-	})
-	switch {
-	case err != nil || has == format || has == wideFormat:
-		return name, err
-	case has == restoring:
-		return name, errors.New("ring: a restore into this store did not end: delete the store, and restore again")
-	}
-	return name, fmt.Errorf("ring: the store has format %.10q, which this release does not know", has)
-}
-
-// loadStore calls f with all else that is in a store.
-func loadStore(s store.Store, f func(replica.Record) error) error {
-	return readStore(s, nil, nil, func(key, value []byte) error {
-		switch {
-		case string(key) == string(keyFormat), string(key) == string(keyName):
-			return nil
-		case len(key) > 3 && key[0] == tagEntry:
-			for _, rec := range entriesOf(key, value) {
-				if err := f(rec); err != nil {
-					return err
-				}
-			}
-			return nil
-		}
-		rec, err := recordOf(key, value)
-		if err != nil {
-			return err
-		}
-		return f(rec)
-	})
-}
-
-func readStore(s store.Store, from, to []byte, f func(key, value []byte) error) error {
-	return recoverDamage(func() error { return s.Range(from, to, f) })
-}
-
-// recoverDamage turns a panic into an error: bbolt panics if corruption has broken its key order.
-func recoverDamage(read func() error) (err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("ring: the store is %w: %v", storeformat.ErrDamaged, p)
-		}
-	}()
-	return read()
-}
-
-// recordOf returns the identity or the state of a range. Others do not have it, so a damaged
-// one is not replaced.
-func recordOf(key, value []byte) (rec replica.Record, err error) {
-	value, intact := unseal(key, value)
-	switch {
-	case string(key) == string(keyIdentity):
-		rec.Identity = &ringpb.Identity{}
-		err = proto.Unmarshal(value, rec.Identity)
-	case len(key) == 3 && key[0] == tagState:
-		rec.Range, rec.State = int(binary.BigEndian.Uint16(key[1:])), &ringpb.State{}
-		err = proto.Unmarshal(value, rec.State)
-	default:
-		return rec, fmt.Errorf("ring: the store has a key %.20q that is not the ring's: give it a directory of its own", key)
-	}
-	if err != nil || !intact {
-		err = fmt.Errorf("ring: record %.20q is %w", key, storeformat.ErrDamaged)
-	}
-	return rec, err
-}
-
-// entriesOf decodes an entry. For a corrupt one it returns empty records for the position where it was
-// found and the position where it belongs, since the key may be the corrupt part.
-func entriesOf(key, value []byte) []replica.Record {
-	value, intact := unseal(key, value)
-	e, pos := &ringpb.Entry{}, string(key[1:])
-	err := proto.Unmarshal(value, e)
-	if intact && err == nil {
-		return []replica.Record{{Position: pos, Entry: e}}
-	}
-	found := []replica.Record{{Position: pos}}
-	if home := replica.PositionOf(e); err == nil && home != pos {
-		found = append(found, replica.Record{Position: home})
-	}
-	return found
-}
-
-func checksum(key, value []byte) uint64 {
-	return xxhash.Sum64(key)*31 + xxhash.Sum64(value)
-}
-
-func unseal(key, sealed []byte) (value []byte, intact bool) {
-	n := len(sealed) - 8
-	if n < 0 {
-		return nil, false
-	}
-	return sealed[:n], binary.BigEndian.Uint64(sealed[n:]) == checksum(key, sealed[:n])
-}
-
-// opsOf returns what to write for records.
-func opsOf(records []replica.Record) (ops []store.Op, err error) {
-	put := func(key []byte, m proto.Message) {
-		b, e := proto.MarshalOptions{}.MarshalAppend(make([]byte, 0, proto.Size(m)+8), m)
-		if e != nil {
-			err = e
-		}
-		ops = append(ops, store.Put(key, binary.BigEndian.AppendUint64(b, checksum(key, b))))
-	}
-	for _, rec := range records {
-		switch {
-		case rec.Identity != nil:
-			put(keyIdentity, rec.Identity)
-		case rec.Position != "" && rec.Entry == nil:
-			ops = append(ops, store.Delete(entryKey(rec.Position)))
-		case rec.Position != "":
-			put(entryKey(rec.Position), rec.Entry)
-		default:
-			put(binary.BigEndian.AppendUint16([]byte{tagState}, uint16(rec.Range)), rec.State)
-		}
-	}
-	return ops, err
-}
-
-func entryKey(pos string) []byte { return append([]byte{tagEntry}, pos...) }
-
-// disk adapts a store for the machine. It retries reads and writes until they succeed; meanwhile the
-// ring works without this store.
+// disk performs the machine's reads and writes in the background, and puts their outcomes into the event
+// loop's inbox. It retries them until they succeed; in the meantime the ring works without this store.
 type disk struct {
-	store         store.Store
-	quit          chan struct{} // closed when the node ends
-	restartLoop   func()        // runs the service after a read was abandoned
-	reads, writes ioMonitor
-	epoch         time.Time
-	readStartedAt atomic.Int64 // in ns since epoch; 0 = no read in flight, -1 = abandoned
-	watchdogArmed atomic.Bool
+	inbox  *inbox.Inbox
+	reader diskReader
+	writer *storewriter.Writer
+	writes ioMonitor
+	stats  atomic.Pointer[storewriter.Stats] // the latest measurement, until the loop takes it
 
-	// Owned by the goroutine of the service.
-	writing    *inflightWrite // nil = nothing is being stored
-	measuredAt time.Time      // zero after a write
+	started bool // owned by the node's goroutine
+
+	// Owned by the event loop, which clears them when it receives the outcome.
+	reading, writing bool
 }
 
-func newDisk(s store.Store, log *slog.Logger, quit chan struct{}, restartLoop func()) *disk {
-	return &disk{
-		store: s, quit: quit, restartLoop: restartLoop, epoch: time.Now().Add(-time.Second), // before all reads
-		reads:  ioMonitor{kind: "a read", report: func(why string) { log.Error("the ring cannot read its store, and waits", "error", why) }},
+func newDisk(s store.Store, log *slog.Logger, in *inbox.Inbox) *disk {
+	d := &disk{
+		inbox:  in,
 		writes: ioMonitor{kind: "a write", report: func(why string) { log.Error("the ring cannot write to its store, and waits", "error", why) }},
+		reader: diskReader{
+			store: s, requests: make(chan []replica.DiskRead, 1), exited: make(chan struct{}),
+			monitor: ioMonitor{kind: "a read", report: func(why string) { log.Error("the ring cannot read its store, and waits", "error", why) }},
+			deliver: func(results readsDone) { in.Put(results, 0) },
+		},
+	}
+	d.writer = storewriter.New(storewriter.Config{Store: s, OnStats: func(st storewriter.Stats) { d.stats.Store(&st) }})
+	return d
+}
+
+// start starts the goroutines, unless they are running. The reader exits when quit is closed.
+func (d *disk) start(quit <-chan struct{}) {
+	if !d.started {
+		d.started = true
+		d.writer.Start()
+		go d.reader.run(quit)
 	}
 }
 
-// fault returns why the store cannot be used, "" if it can. Any goroutine.
-func (d *disk) fault() string {
-	for _, a := range []*ioMonitor{&d.writes, &d.reads} {
-		if why := a.failing.Load(); why != nil {
-			return *why
-		}
-	}
-	return ""
+// read starts reads. The inbox receives a readsDone.
+func (d *disk) read(reads []replica.DiskRead) {
+	d.reading = true
+	d.reader.requests <- reads
 }
 
-// close closes the store once nobody uses it.
-func (d *disk) close(ctx context.Context) error {
-	if d.writing != nil {
-		select {
-		case <-d.writing.ended:
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-	}
-	for !d.readable() {
-		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-time.After(10 * time.Millisecond):
-		}
-	}
-	return d.store.Close()
-}
-
-// Range implements replica.Disk. It reads a little at first, since most want no more.
-func (d *disk) Range(from, to string, back bool, f func(pos string, e *ringpb.Entry) bool) {
-	for rows := 2; ; rows = min(4*rows, 512) {
-		var p page
-		d.read(func() (err error) { p, err = d.page(from, to, back, rows); return err })
-		for _, rec := range p.entries {
-			if !f(rec.Position, rec.Entry) {
-				return
+// write starts to write a batch. The inbox receives the batch when it is durable or does not fit.
+func (d *disk) write(b *batch) {
+	d.writing = true
+	d.writes.begin()
+	d.writer.Put(storewriter.Job{
+		Write: func(s store.Store) error {
+			err := b.writeTo(s)
+			if err != nil {
+				d.writes.fail(err)
 			}
-		}
-		switch {
-		case !p.more:
-			return
-		case back:
-			to = p.last
-		default:
-			from = p.last + "\x00"
-		}
-	}
-}
-
-// page is a part of what was asked for.
-type page struct {
-	entries []replica.Record
-	last    string // the last position
-	more    bool   // there is something behind it, or before it
-}
-
-var errStopScan = errors.New("enough")
-
-func (d *disk) page(from, to string, back bool, rows int) (p page, err error) {
-	read := d.store.Range
-	if back {
-		read = func(from, to []byte, f func(key, value []byte) error) error {
-			return store.RangeBack(d.store, from, to, f)
-		}
-	}
-	size := 0
-	err = recoverDamage(func() error {
-		return read(entryKey(from), entryKey(to), func(key, value []byte) error {
-			if rows == 0 || size >= pageBytes {
-				p.more = true
-				return errStopScan
-			}
-			rows, size = rows-1, size+len(value)
-			p.last, p.entries = string(key[1:]), append(p.entries, entriesOf(key, value)...)
-			return nil
-		})
+			return err
+		},
+		Done: func() {
+			d.writes.succeed()
+			d.inbox.Put(b, 0)
+		},
 	})
-	if errors.Is(err, errStopScan) {
-		err = nil
+}
+
+// fault returns why the store cannot be used, or "" if it can or d is nil. Any goroutine may call it.
+func (d *disk) fault() string {
+	if d == nil {
+		return ""
 	}
-	return p, storeformat.NodeError(err)
+	return cmp.Or(d.writes.fault(), d.reader.monitor.fault())
+}
+
+// close closes the store once the goroutines have exited. If they outlast ctx, it returns an error and
+// the store is closed later.
+func (d *disk) close(ctx context.Context) error {
+	if !d.started {
+		return d.writer.Stop(ctx)
+	}
+	select {
+	case <-d.reader.exited:
+		return d.writer.Stop(ctx)
+	case <-ctx.Done():
+		go func() {
+			<-d.reader.exited
+			_ = d.writer.Stop(ctx) // the caller has already received an error
+		}()
+		return context.Cause(ctx)
+	}
 }

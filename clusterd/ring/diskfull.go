@@ -5,44 +5,28 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"sync/atomic"
-	"time"
 
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// manageSpace tells the machine how much room there is, or that the batch under way does not fit.
-func (s *service) manageSpace() {
-	if space, ok := s.disk.measure(); ok {
-		s.machine.SetSpace(s.Now(), space.Used, usableBytes(space))
-	}
-	if b := s.batch; b != nil && b.noRoom.Load() && b.rest.Load() == nil {
-		rest := s.machine.ReportNoRoom(s.Now(), b.records)
-		slices.SortStableFunc(rest, func(a, b replica.Record) int { return cmp.Compare(a.Range, b.Range) })
-		b.rest.Store(&rest)
+// reportSpace gives the machine the latest measurement, if there is a new one. A store that cannot
+// report its space counts as unlimited.
+func (s *service) reportSpace() {
+	switch stats := s.disk.stats.Swap(nil); {
+	case stats == nil:
+	case stats.SpaceKnown:
+		s.machine.SetSpace(s.Now(), stats.Space.Used, usableBytes(stats.Space))
+	default:
+		s.machine.SetSpace(s.Now(), 0, math.MaxInt64)
 	}
 }
 
-// measure returns the store's space if it may have changed, by a write or by other programs. A store
-// that cannot tell counts as endless.
-func (d *disk) measure() (space store.Space, ok bool) {
-	const every = 100 * time.Millisecond
-	if d.store == nil || d.writing != nil || !d.readable() || time.Since(d.measuredAt) < every {
-		return space, false
-	}
-	d.measuredAt, space = time.Now(), store.Space{Free: math.MaxInt64}
-	if r, reports := d.store.(store.SpaceReporter); reports {
-		latency := d.reads.lastLatency.Load()
-		d.read(func() error { // it may hang like any read
-			if s, err := r.Space(); err == nil {
-				space = s
-			}
-			return nil
-		})
-		d.reads.lastLatency.Store(latency) // a slow disk tells its space quickly
-	}
-	return space, true
+// writeRest replaces a batch that does not fit with the records that the machine cannot undo.
+func (s *service) writeRest() {
+	rest := s.machine.ReportNoRoom(s.Now())
+	slices.SortStableFunc(rest, func(a, b replica.Record) int { return cmp.Compare(a.Range, b.Range) })
+	s.write(&batch{records: rest, inParts: true})
 }
 
 // usableBytes estimates the room for entries. Most fit where others were deleted, so gaps count, but
@@ -54,15 +38,15 @@ func usableBytes(s store.Space) int64 {
 	return free + min(s.Fragmented/2, int64(multiple*float64(free)))
 }
 
-// batch is the records of one Ready on their way to the store.
+// batch is a list of records on their way to the store. The writer owns it until it is in the inbox.
 type batch struct {
 	records []replica.Record
-	upgrade bool                             // the store must get wideFormat first
-	noRoom  atomic.Bool                      // the store has answered ErrFull
-	rest    atomic.Pointer[[]replica.Record] // what is left to store after that, sorted by range
+	upgrade bool // the store must get wideFormat first
+	inParts bool // the records are sorted by range, and are retried until they fit
+	noRoom  bool // the batch was abandoned because it does not fit
 }
 
-// writeTo is one try to store the batch.
+// writeTo makes one attempt to store the batch.
 func (b *batch) writeTo(s store.Store) error {
 	if b.upgrade {
 		if err := s.Apply([]store.Op{store.Put(keyFormat, []byte(wideFormat))}, true); err != nil {
@@ -70,11 +54,13 @@ func (b *batch) writeTo(s store.Store) error {
 		}
 		b.upgrade = false
 	}
-	if rest := b.rest.Load(); rest != nil {
-		return applyInParts(s, *rest)
+	if b.inParts {
+		return applyInParts(s, b.records)
 	}
 	err := apply(s, b.records)
-	b.noRoom.Store(errors.Is(err, store.ErrFull))
+	if b.noRoom = errors.Is(err, store.ErrFull); b.noRoom {
+		return nil
+	}
 	return err
 }
 

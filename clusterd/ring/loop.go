@@ -9,39 +9,14 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// restartLoop replaces a goroutine that is blocked in a read of the store.
-func (s *service) restartLoop() {
-	s.machine.ReportUnreadable()
-	s.Loop(s.turn)
-}
-
-// turn drives the machine. Whatever has come while the disk was busy is stored at once.
+// turn is one iteration of the event loop: it gives the machine all pending input, and acts on the
+// output. It never waits for the disk.
 func (s *service) turn() (wait time.Duration, keepRunning bool) {
 	s.machine.SetWallClock(s.Now(), time.Now())
-	if s.disk.writing != nil && s.disk.pollWrite() {
-		s.batch = nil
-		s.machine.ReportStored()
-	}
-	if s.disk.readable() {
-		s.machine.ReportReadable()
-	}
 	s.updateReachability()
-	s.manageSpace()
-	for s.items = append(s.items, s.Inbox.Take()...); len(s.items) > 0; {
-		item := s.items[0]
-		s.items = s.items[1:]
-		switch in := item.(type) {
-		case func(now time.Time):
-			in(s.Now())
-		case *ringpb.Packet:
-			s.receive(in)
-			for _, p := range in.Bundled {
-				s.receive(p)
-			}
-		}
-		if s.machine.BatchFull() && !s.givenUp {
-			s.advance()
-		}
+	s.checkDisk()
+	for _, item := range s.Inbox.Take() {
+		s.handle(item)
 	}
 	if s.givenUp {
 		s.sendIdentityToOtherRing()
@@ -53,20 +28,61 @@ func (s *service) turn() (wait time.Duration, keepRunning bool) {
 		s.Node.Drained(serviceName)
 	}
 	s.publishStatus()
-	return s.nextTickAt.Sub(s.Now()), true
+	wait = s.nextTickAt.Sub(s.Now())
+	if d := s.disk; d != nil && (d.reading || d.writing) {
+		wait = min(wait, checkDiskEvery)
+	}
+	return wait, true
 }
 
-// advance ticks the machine if that is due, stores its records, and then sends its messages.
+// handle dispatches one item of the inbox.
+func (s *service) handle(item any) {
+	switch in := item.(type) {
+	case func(now time.Time):
+		in(s.Now())
+	case *ringpb.Packet:
+		s.receive(in)
+		for _, p := range in.Bundled {
+			s.receive(p)
+		}
+	case readsDone:
+		s.disk.reading = false
+		s.machine.ReportRead(s.Now(), in)
+	case *batch:
+		s.finishWrite(in)
+	}
+}
+
+// checkDiskEvery is how often an otherwise idle loop checks a read or write that is in flight.
+const checkDiskEvery = 100 * time.Millisecond
+
+// checkDisk tells the machine about faults, timeouts and free space.
+func (s *service) checkDisk() {
+	d := s.disk
+	if d == nil {
+		return
+	}
+	if d.reading && d.reader.monitor.fault() != "" {
+		s.machine.ReportUnreadable()
+	}
+	if !d.writing {
+		s.reportSpace()
+	} else if d.writes.fault() != "" {
+		s.machine.ReportStall()
+	}
+}
+
+// advance ticks the machine if that is due, starts its reads and writes, and sends its messages.
 func (s *service) advance() {
 	if now := s.Now(); !now.Before(s.nextTickAt) {
 		s.nextTickAt = time.Time{}
 		s.machine.Tick(now)
 	}
-	rd := s.machine.Ready()
-	if !s.persist(rd) {
-		s.machine.ReportStall(s.Now())
-		rd = s.machine.Ready()
+	if s.disk != nil && !s.wideStore && s.checkFinalized() == nil {
+		s.machine.RequestWrite()
 	}
+	rd := s.machine.Ready()
+	s.startIO(rd)
 	if s.nextTickAt.IsZero() || rd.Wake.Before(s.nextTickAt) {
 		s.nextTickAt = rd.Wake
 	}
@@ -128,36 +144,42 @@ func (s *service) updateReachability() {
 	}
 }
 
-// persist stores records durably. It returns false on a fault or timeout; the packets and results of
-// the same Ready must then not be sent.
-func (s *service) persist(rd replica.Ready) bool {
+// startIO hands the machine's reads and records to the disk.
+func (s *service) startIO(rd replica.Ready) {
 	if rd.Damaged > 0 {
 		s.Log.Error("the disk has damaged data of the ring, which other nodes replace", "places", rd.Damaged)
 	}
-	if s.cfg.Store == nil {
-		return true
+	if len(rd.Reads) > 0 {
+		s.disk.read(rd.Reads)
 	}
-	// Another node may know of the finalization first, and send new entries.
-	upgrade := !s.wideStore && s.disk.writing == nil && (s.checkFinalized() == nil || needsWideFormat(rd.Records))
-	if len(rd.Records) == 0 && !upgrade {
-		return true
+	if len(rd.Records) > 0 {
+		s.write(&batch{records: rd.Records})
 	}
-	b := &batch{records: rd.Records, upgrade: upgrade}
-	s.wideStore = s.wideStore || upgrade
-	if !s.disk.write(func() error { return b.writeTo(s.cfg.Store) }) {
-		s.batch = b
-		return false
+}
+
+// write starts to write a batch, and upgrades the store's format first if that is due.
+func (s *service) write(b *batch) {
+	// Another node may learn of the finalization first, and send new entries.
+	b.upgrade = !s.wideStore && (s.checkFinalized() == nil || needsWideFormat(b.records))
+	s.wideStore = s.wideStore || b.upgrade
+	s.disk.write(b)
+}
+
+// finishWrite gives the machine the outcome of a write.
+func (s *service) finishWrite(b *batch) {
+	if b.noRoom {
+		s.writeRest()
+		return
 	}
-	s.machine.ReportStored()
-	return true
+	s.disk.writing = false
+	s.reportSpace()
+	s.machine.ReportStored(s.Now())
 }
 
 // send sends what the machine has to say, to other nodes and to the program.
 func (s *service) send(rd replica.Ready) {
-	if s.disk.writing == nil { // else it may not be stored yet
-		if err := s.reportIdentity(); err != nil {
-			s.Log.Debug("the node has stopped", "error", err)
-		}
+	if err := s.reportIdentity(); err != nil {
+		s.Log.Debug("the node has stopped", "error", err)
 	}
 	if s.protocol.Load() >= wideProtocol {
 		rd.Packets = bundleReads(rd.Packets)

@@ -27,7 +27,7 @@ type service struct {
 	store     string        // its name
 	unstarted chan struct{} // holds a token for each call that the goroutine has yet to begin with
 	status    atomic.Pointer[Status]
-	disk      *disk
+	disk      *disk         // nil without a store
 	protocol  atomic.Uint32 // the newest version that all members speak
 
 	queues  queues
@@ -39,8 +39,6 @@ type service struct {
 	addresses      map[string]string // of the members' stores
 	lastID         uint64            // of a request
 	pending        map[uint64]chan replica.Result
-	batch          *batch    // what the disk has stalled on; nil = nothing
-	items          []any     // of the inbox, to be handled in this turn
 	nextTickAt     time.Time // when the machine wants a Tick; zero = not
 	reachCheckedAt time.Time // when reachability was last checked
 	publishedAt    time.Time // when status was made
@@ -73,11 +71,10 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 		addresses: map[string]string{}, pending: map[uint64]chan replica.Result{}, keepsData: n.KeepsData,
 		queues: queues{byID: map[queueID]*queue{}},
 	}
-	s.disk = newDisk(cfg.Store, s.Log, s.Quit, s.restartLoop)
 	s.status.Store(&Status{})
 	conf := replica.Config{
 		Self: replica.MemoryStoreName(n.System().Address(), newStoreName()), Copies: cfg.Replicas, Expect: cfg.Expect, ReplaceAfter: cfg.Rebuild,
-		GCGrace: cfg.keep, Cache: cfg.Cache, Rand: newRand(),
+		GCGrace: cfg.keep, Cache: cfg.Cache, Rand: newRand(), Volatile: cfg.Store == nil, OnDisk: cfg.Store != nil,
 	}
 	if cfg.Store != nil {
 		name, err := openStore(cfg.Store)
@@ -90,7 +87,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 		if err != nil {
 			return nil, err
 		}
-		conf.Self, conf.Disk = name, s.disk
+		conf.Self, s.disk = name, newDisk(cfg.Store, s.Log, s.Inbox)
 	}
 	s.store, s.machine = conf.Self, replica.New(conf)
 	if cfg.Store != nil {
@@ -105,7 +102,7 @@ func newRand() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint
 
 // reportIdentity gives the node the ring's ID, so that it joins no cluster with another ring.
 func (s *service) reportIdentity() error {
-	id := s.machine.ID()
+	id := s.machine.StoredID()
 	if id == s.reportedID || s.yielded {
 		return nil
 	}
@@ -129,6 +126,9 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 		s.noteOtherRing(v)
 		s.updateReachability()
 	})
+	if s.disk != nil {
+		s.disk.start(s.Quit)
+	}
 	s.Run(s.turn)
 }
 
@@ -141,8 +141,7 @@ func (s *service) Stop(ctx context.Context) {
 	s.End()
 	select {
 	case <-s.Ended:
-	case <-ctx.Done():
-		return
+	case <-ctx.Done(): // the loop does not use the store
 	}
 	if s.cfg.Store == nil {
 		return
@@ -155,8 +154,7 @@ func (s *service) Stop(ctx context.Context) {
 const (
 	// callTimeout limits every call, even if its context has a later deadline.
 	callTimeout = 10 * time.Second
-	// maxQueue bounds the calls that the goroutine has not started. While it waits for the disk,
-	// cancelled calls stay in the queue.
+	// maxQueue bounds the calls that the goroutine has not started. Canceled calls stay in the queue.
 	maxQueue = 1024
 )
 
@@ -200,14 +198,12 @@ func (s *service) submit(ctx context.Context, req replica.Request, ahead []readA
 		s.lastID++
 		req.ID = s.lastID
 		s.pending[req.ID] = answer
-		for _, a := range ahead { // as separate inputs, because a disk that hangs makes the loop abandon one
-			s.items = append(s.items, func(now time.Time) {
-				s.lastID++
-				s.pending[s.lastID] = a.result
-				s.machine.Submit(now, replica.Request{ID: s.lastID, Level: req.Level, Deadline: req.Deadline, Read: a.read})
-			})
-		}
 		s.machine.Submit(now, req)
+		for _, a := range ahead {
+			s.lastID++
+			s.pending[s.lastID] = a.result
+			s.machine.Submit(now, replica.Request{ID: s.lastID, Level: req.Level, Deadline: req.Deadline, Read: a.read})
+		}
 	})
 	select {
 	case res := <-answer:
@@ -267,6 +263,6 @@ func (s *service) contextError(ctx context.Context, err error) error {
 	return fmt.Errorf("%w: %w", s.withReason(err), context.Cause(ctx))
 }
 
-// expireGrace is how long a call whose context has ended waits for the goroutine, which may
-// wait for its disk.
+// expireGrace is how long a call whose context has ended waits for its result. The loop may be
+// busy, and a hint must be stored first.
 const expireGrace = 100 * time.Millisecond

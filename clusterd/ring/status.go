@@ -74,7 +74,7 @@ func (s *service) publishStatus() {
 	m, st := s.machine.Status(), &Status{}
 	if s.givenUp {
 		m, st.Waiting = replica.Status{}, "the ring of this node was given up for that of the cluster: start the node again; if it has a store, keep that, since this cluster has none of its data, and use a new one"
-	} else if id := s.machine.ID(); id != 0 {
+	} else if id := s.machine.StoredID(); id != 0 {
 		st.ID = strconv.FormatUint(id, 16)
 		st.NodesMissing, st.NoQuorum = max(s.cfg.Replicas-m.Stores, 0), m.NoQuorum
 	} else if s.view.Number > 0 && m.Stores < s.cfg.Expect {

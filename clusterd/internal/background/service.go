@@ -83,13 +83,12 @@ func (s *Service) Run(turn func() (wait time.Duration, goOn bool)) bool {
 		return false
 	}
 	s.started = true
-	go s.Loop(turn)
+	go s.loop(turn)
 	return true
 }
 
-// Loop is the goroutine's body. If one hangs in turn, another may replace it. The first must then
-// call runtime.Goexit instead of returning.
-func (s *Service) Loop(turn func() (wait time.Duration, goOn bool)) {
+// loop is the goroutine's body.
+func (s *Service) loop(turn func() (wait time.Duration, goOn bool)) {
 	var timer inbox.Timer
 	for due := timer.After(0); s.next(due); {
 		wait, goOn := turn()

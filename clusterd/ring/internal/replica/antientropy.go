@@ -1,11 +1,8 @@
 package replica
 
 import (
-	"math"
 	"slices"
 	"time"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
@@ -30,6 +27,7 @@ type pull struct {
 	inflight   []*ringpb.Leaf
 	id         uint64 // of the Fetch in flight; replies to earlier ones are ignored
 	expires    time.Time
+	busy       bool // a task has the next step, so no reply is expected and the pull does not expire
 	overflowed bool // entries were left out for lack of room
 }
 
@@ -115,7 +113,7 @@ func (m *Machine) sums(r *keyRange) *ringpb.Sums {
 func (m *Machine) fill() {
 	asked := 0
 	for _, r := range m.ranges {
-		if r.pull != nil && !m.now.Before(r.pull.expires) {
+		if r.pull != nil && !r.pull.busy && !m.now.Before(r.pull.expires) {
 			m.endPull(r)
 		}
 		if !r.mayPull() || !m.needsFill(r) || m.pulls+asked >= maxPulls || m.now.Before(r.nextFillAt) {
@@ -190,7 +188,7 @@ func (m *Machine) handleSums(r *keyRange, p *ringpb.Packet, s *ringpb.Sums) erro
 	}
 	r.pull = &pull{from: p.From, handOff: !known, sums: s}
 	m.pulls++
-	m.fetchNext(r)
+	m.continuePull(r, m.fetchNext)
 	return nil
 }
 
@@ -198,175 +196,6 @@ func (m *Machine) endPull(r *keyRange) {
 	if r.pull != nil {
 		r.pull = nil
 		m.pulls--
-	}
-}
-
-// fetchLeaves is how many leaves are asked for at a time.
-const fetchLeaves = 16
-
-// fetchBytes is about how much of its own entries a store reads for one Fetch. A partition of any
-// size is in one leaf, so a Fetch may end within a leaf, and the next one resumes there.
-const fetchBytes = 1 << 20
-
-// fetchNext asks for the next leaves that differ. A damaged copy asks for all: the sums may be older
-// than what it has lost.
-func (m *Machine) fetchNext(r *keyRange) {
-	pl, q, size := r.pull, &ringpb.Fetch{}, 0
-	pl.id = m.rtt.NextID(m.now)
-	for ; pl.nextLeaf < leaves && len(q.Leaves) < fetchLeaves; pl.nextLeaf++ {
-		if r.leafSum(pl.nextLeaf) == pl.sums.Leaves[pl.nextLeaf] && !r.state.Damaged && !m.cfg.off.exact {
-			continue
-		}
-		have := &ringpb.Leaf{Leaf: uint32(pl.nextLeaf)}
-		if pl.pos > r.leafStart(pl.nextLeaf) {
-			have.From = []byte(pl.pos)
-		}
-		if pl.until > r.leafStart(pl.nextLeaf) {
-			have.To = []byte(pl.until)
-		}
-		for pos, e := range r.leafEntries(pl.nextLeaf, have.From, have.To) {
-			if size >= fetchBytes {
-				have.To = []byte(pos)
-				break
-			}
-			size += proto.Size(e) + rowBytes
-			have.Keys, have.Sums = append(have.Keys, hashOf(pos)), append(have.Sums, sumOf(e))
-			have.Stamps, have.Times = append(have.Stamps, supersedesBefore(e)), append(have.Times, writeTime(e))
-		}
-		q.Leaves = append(q.Leaves, have)
-		if pl.pos = string(have.To); pl.pos != "" {
-			break
-		}
-	}
-	if pl.inflight = q.Leaves; len(q.Leaves) == 0 {
-		m.finishPull(r)
-		return
-	}
-	pl.expires = m.now.Add(m.rtt.Timeout(m.now, 2*resendAfter))
-	m.sendPacket(&ringpb.Packet{To: pl.from, Range: uint32(r.id), Phase: r.epoch(), Id: pl.id, Round: uint32(m.node)}, &ringpb.Packet_Fetch{Fetch: q})
-}
-
-// supersedesBefore returns the stamp below which a value adds nothing to an entry. Any value may add
-// cells to a wide row.
-func supersedesBefore(e *ringpb.Entry) int64 {
-	if e.Kind == ringpb.Kind_ROW {
-		return math.MinInt64
-	}
-	return e.Time
-}
-
-// handleFetch replies with the entries that the peer lacks, and with the keys that the peer still has
-// although their tombstones were purged.
-func (m *Machine) handleFetch(r *keyRange, p *ringpb.Packet, q *ringpb.Fetch) error {
-	out, size := &ringpb.FetchReply{}, 0
-	for _, l := range q.Leaves {
-		if l.Leaf >= leaves || len(l.Keys) != len(l.Times) || len(l.Keys) != len(l.Sums) || len(l.Keys) != len(l.Stamps) {
-			return ErrMalformed
-		}
-		if size >= maxReplyBytes {
-			break
-		}
-		theirs := map[uint64]int{}
-		for i, k := range l.Keys {
-			theirs[k] = i
-		}
-		whole, sum := true, uint64(0)
-		for pos, e := range r.leafEntries(int(l.Leaf), l.From, l.To) {
-			sum += mix(hashOf(pos), sumOf(e))
-			i, has := theirs[hashOf(pos)]
-			delete(theirs, hashOf(pos))
-			older := has && e.Time < l.Stamps[i] && l.Times[i] > r.state.LowWatermark && !e.Deleted && e.Siblings == nil && e.Kind == ringpb.Kind_VALUE // for sure
-			if older || has && l.Sums[i] == sumOf(e) {
-				continue
-			}
-			if size >= maxReplyBytes {
-				whole = false
-				break
-			}
-			out.Entries = append(out.Entries, e)
-			size += proto.Size(e)
-		}
-		switch {
-		case !whole || len(l.From) > 0:
-		case len(l.To) == 0:
-			m.verify(r, int(l.Leaf), sum)
-		default: // the first piece is done once all of the leaf is verified
-			whole = m.checkLeaf(r, int(l.Leaf))
-		}
-		if !whole {
-			break // it is asked again
-		}
-		for k, i := range theirs { // order: sorted below
-			if l.Times[i] <= r.state.LowWatermark {
-				out.Purged = append(out.Purged, k)
-			}
-		}
-		out.Leaves++
-	}
-	slices.Sort(out.Purged)
-	out.Damaged = r.state.Damaged
-	m.sendReply(p, r, &ringpb.Packet_FetchReply{FetchReply: out})
-	return nil
-}
-
-// handleFetchReply merges the reply to a Fetch and continues the pull.
-func (m *Machine) handleFetchReply(r *keyRange, p *ringpb.Packet, f *ringpb.FetchReply) error {
-	m.rtt.Observe(m.now, p.Id, maxRoundTrip)
-	pl := r.pull
-	if pl == nil || pl.from != p.From || pl.id != p.Id || p.Round != uint32(m.node) || int(f.Leaves) > len(pl.inflight) {
-		return nil
-	}
-	if f.Damaged && r.state.FilledPhase < r.epoch() && !m.onlySource(r) {
-		m.endPull(r) // with its low watermark, what it lacks would count as deleted
-		return nil
-	}
-	whole := !pl.handOff && !f.Damaged // it has all that was not deleted up to its low watermark
-	before := r.sum
-	for _, e := range f.Entries {
-		if !m.valid(r, e) {
-			m.endPull(r)
-			return ErrMalformed
-		}
-		if !m.takeSpace(r, e) {
-			pl.overflowed = !m.cfg.off.overflow
-			continue
-		}
-		pos := PositionOf(e)
-		if old := r.rows.get(pos); whole && old != nil && writeTime(old) <= pl.sums.LowWatermark {
-			m.set(r, pos, old, e) // the key may have been deleted in between
-		}
-		m.merge(r, e)
-	}
-	if whole {
-		m.dropPurged(r, pl, f.Purged)
-	}
-	if int(f.Leaves) < len(pl.inflight) {
-		rest := pl.inflight[f.Leaves] // it did not fit
-		pl.nextLeaf, pl.pos = int(rest.Leaf), string(rest.From)
-	}
-	if pl.until = ""; f.Leaves == 0 && len(f.Entries) > 0 && r.sum == before {
-		// All was refused, so the same question would get the same answer. One that ends behind these entries fits.
-		pl.until = PositionOf(f.Entries[len(f.Entries)-1]) + "\x00"
-	}
-	m.fetchNext(r)
-	return nil
-}
-
-// dropPurged forgets what was deleted on all copies while this one was away.
-func (m *Machine) dropPurged(r *keyRange, pl *pull, gone []uint64) {
-	if len(gone) == 0 {
-		return
-	}
-	var rows []row
-	for _, l := range pl.inflight {
-		for pos, e := range r.leafEntries(int(l.Leaf), l.From, l.To) {
-			if _, found := slices.BinarySearch(gone, hashOf(pos)); found && writeTime(e) <= pl.sums.LowWatermark {
-				rows = append(rows, row{pos, e})
-			}
-		}
-	}
-	for _, at := range rows {
-		m.set(r, at.pos, at.entry, nil)
 	}
 }
 

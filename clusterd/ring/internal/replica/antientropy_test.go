@@ -47,7 +47,7 @@ func TestLateAnswer(t *testing.T) {
 	}
 	lacking := 0
 	for _, s.key = range keys {
-		if s.d.m.rangeOf(keyPosition(s.key)).rows.get(keyPosition(s.key)) == nil {
+		if s.d.entry(s.key) == nil {
 			lacking++
 		}
 	}

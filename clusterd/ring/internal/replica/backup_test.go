@@ -18,9 +18,15 @@ func (p *proc) backup() *Machine {
 	for pos, e := range p.disk.entries.between("", LastPosition, false) {
 		d.entries.set(pos, e)
 	}
-	m := New(Config{Self: p.name, Rand: rand.New(rand.NewPCG(0, 0)), Disk: d, ranges: simRanges})
+	m := New(Config{Self: p.name, Rand: rand.New(rand.NewPCG(0, 0)), OnDisk: true, ranges: simRanges})
 	if err := d.load(m); err != nil {
 		p.w.fail("%s: backup: %v", p.name, err)
+	}
+	for pos := range d.flipped {
+		d.entries.set(pos, nil)
+	}
+	for _, r := range m.ranges {
+		r.rows = d.entries // for restored
 	}
 	return m
 }

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"iter"
 	"math"
 
@@ -21,9 +22,9 @@ const (
 // handleWrite takes an entry and answers with the newest stamp that is known of its key.
 func (m *Machine) handleWrite(r *keyRange, p *ringpb.Packet, w *ringpb.Write) error {
 	e := w.Entry
-	isMutation := e.GetKind() == ringpb.Kind_MUTATION && validMutation(e) && m.inRange(r, e)
+	isMutation := e.GetKind() == ringpb.Kind_MUTATION && validMutation(e) && r.inRange(e)
 	switch {
-	case !isMutation && !m.valid(r, e):
+	case !isMutation && !r.valid(e):
 		return ErrMalformed
 	case !m.serves(r):
 		return nil // the coordinator asks again
@@ -33,11 +34,13 @@ func (m *Machine) handleWrite(r *keyRange, p *ringpb.Packet, w *ringpb.Write) er
 	case isMutation:
 		m.handleMutation(r, p, e)
 		return nil
-	case !m.takeSpace(r, e):
-		return nil
 	}
 	pos := PositionOf(e)
 	held := r.rows.get(pos)
+	r.headerAt(pos) // for mergeAt
+	if m.mustLoad() || !m.takeSpace(r, held, e) {
+		return nil
+	}
 	if w.Conditional && !m.acceptsBallot(r, pos, held, &ringpb.Stamp{Time: e.Time, Node: e.Node}) {
 		m.sendReply(p, r, &ringpb.Packet_WriteReply{WriteReply: &ringpb.WriteReply{Refused: true, Clock: m.clock}})
 		return nil
@@ -46,7 +49,7 @@ func (m *Machine) handleWrite(r *keyRange, p *ringpb.Packet, w *ringpb.Write) er
 	covers := e.Deleted && held.GetSiblings() != nil && held.Time > e.Time
 	before := held
 	if takes = takes && !r.tooManySiblings(held, e); takes {
-		held = m.merge(r, e)
+		held = m.mergeAt(r, pos, held, e)
 	}
 	out := &ringpb.WriteReply{Refused: !takes, Clock: m.clock}
 	if held == nil {
@@ -87,11 +90,14 @@ func (m *Machine) handleReadRepair(r *keyRange, p *ringpb.Packet, d *ringpb.Read
 	if !m.serves(r) {
 		return nil
 	}
+	if !r.allValid(d.Entries) {
+		return ErrMalformed
+	}
+	if r.readForMerge(d.Entries...); m.mustLoad() {
+		return nil
+	}
 	for _, e := range d.Entries {
-		if !m.valid(r, e) {
-			return ErrMalformed
-		}
-		if !m.takeSpace(r, e) {
+		if !m.takeSpace(r, r.rows.get(PositionOf(e)), e) {
 			return nil
 		}
 		m.merge(r, e)
@@ -120,14 +126,23 @@ func (m *Machine) handleRead(r *keyRange, p *ringpb.Packet, q *ringpb.Read) erro
 		m.sendReply(p, r, &ringpb.Packet_ReadReply{ReadReply: &ringpb.ReadReply{Dropped: true, Clock: m.clock}})
 		return nil
 	}
-	if q.Ballot != nil && !m.promiseBallot(r, from, q.Ballot) {
+	out := &listing{q: q, ReadReply: &ringpb.ReadReply{LowWatermark: r.state.LowWatermark}}
+	out.fill(r.requested(q, from, min(to, r.leafStart(leaves))))
+	var header, held *ringpb.Entry
+	if q.Ballot == nil {
+		header = r.headerAt(from)
+	} else if !m.mustLoad() {
+		held = r.rows.get(from)
+	}
+	if m.mustLoad() {
+		return nil
+	}
+	if q.Ballot != nil && !m.promiseBallot(r, from, held, q.Ballot) {
 		m.sendReply(p, r, &ringpb.Packet_ReadReply{ReadReply: &ringpb.ReadReply{Refused: true, Clock: m.clock}})
 		return nil
 	}
-	out := &listing{q: q, ReadReply: &ringpb.ReadReply{LowWatermark: r.state.LowWatermark, Clock: m.clock}}
-	out.InProgress = q.Ballot != nil && r.ballots[from].before > r.rows.get(from).GetTime()
-	out.fill(r.requested(q, from, min(to, r.leafStart(leaves))))
-	if header := r.headerAt(from); header != nil && q.Ballot == nil {
+	out.Clock, out.InProgress = m.clock, q.Ballot != nil && r.ballots[from].before > held.GetTime()
+	if header != nil {
 		out.Entries, out.size = append(out.Entries, header), out.size+proto.Size(header)
 	}
 	if out.size > m.cfg.digestThreshold && !q.NoDigest && p.From != m.cfg.Self {
@@ -171,10 +186,11 @@ func (l *listing) fill(entries iter.Seq2[string, *ringpb.Entry]) {
 // requested yields the entries that a read asks for, in its order.
 func (r *keyRange) requested(q *ringpb.Read, from, to string) iter.Seq2[string, *ringpb.Entry] {
 	return func(yield func(string, *ringpb.Entry) bool) {
-		get := func(pos string) bool { // unlike between, this uses the cache
+		get := func(pos string) bool { // unlike find, this uses the cache
 			e := r.rows.get(pos)
 			return e == nil || yield(pos, e)
 		}
+		expect := amount{int(min(q.Limit, checkRows)), int(min(cmp.Or(q.MaxBytes, maxReplyBytes), maxReplyBytes))}
 		switch {
 		case to == from+"\x00":
 			get(from)
@@ -186,13 +202,13 @@ func (r *keyRange) requested(q *ringpb.Read, from, to string) iter.Seq2[string, 
 				}
 			}
 		case q.Reverse:
-			for pos, e := range r.rows.between(from, to, true) {
+			for pos, e := range r.rows.find(query{from: from, to: to, back: true, expect: expect}) {
 				if e.Table != q.Table || !yield(pos, e) {
 					return
 				}
 			}
 		default:
-			r.tableEntries(q.Table, from, to)(yield)
+			r.rows.find(query{from: from, to: to, table: q.Table, expect: expect})(yield)
 		}
 	}
 }

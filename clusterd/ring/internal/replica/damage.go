@@ -11,13 +11,7 @@ import (
 // A copy with a corrupt entry has lost data that it acknowledged. It drops the entry and stops
 // serving the range until it has pulled from enough copies to intersect every majority.
 
-// newlyDamaged reports whether corruption was found in a range and its repair has not begun.
-func (m *Machine) newlyDamaged(r *keyRange) bool {
-	return m.disk != nil && slices.ContainsFunc(m.disk.damaged, func(pos string) bool { return m.rangeOf(pos) == r })
-}
-
-// noteDamage marks the ranges that have corrupt entries. The mark is stored in the same batch as any
-// write that has just replaced such an entry.
+// noteDamage marks the ranges that have corrupt entries.
 func (m *Machine) noteDamage() {
 	if m.disk == nil {
 		return
@@ -73,13 +67,15 @@ func (m *Machine) scrub() {
 	if m.disk == nil {
 		return
 	}
-	for range scrubLeaves {
+	end := m.scrubs + scrubLeaves
+	m.startSeries(&m.tasks.scrubbing, func() bool {
 		if r, leaf := m.nextScrubLeaf(); r.leaves == nil {
 			m.scrubs++
 		} else if !m.checkLeaf(r, leaf) {
-			return
+			return false
 		}
-	}
+		return m.scrubs < end
+	})
 }
 
 func (m *Machine) nextScrubLeaf() (r *keyRange, leaf int) {
@@ -99,7 +95,7 @@ func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
 	if old := r.checks[leaf]; old != nil && m.now.Before(old.expires) {
 		c = *old
 	}
-	for pos, e := range r.leafEntries(leaf, c.next, nil) {
+	for pos, e := range r.leafEntries(leaf, c.next, nil, ofWeight(checkRows)) {
 		if rows >= checkRows {
 			if r.checks == nil {
 				r.checks = map[int]*check{}
@@ -109,6 +105,9 @@ func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
 		}
 		rows += weight(e)
 		c.sum += mix(hashOf(pos), sumOf(e))
+	}
+	if m.mustLoad() {
+		return false
 	}
 	delete(r.checks, leaf)
 	m.verify(r, leaf, c.sum)
@@ -121,7 +120,7 @@ func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
 // verify compares the sum read from a leaf with the expected one, and refills the range if they
 // differ.
 func (m *Machine) verify(r *keyRange, leaf int, sum uint64) {
-	if sum != r.leafSum(leaf) && !m.newlyDamaged(r) && !r.isScanning(scanRecount) {
+	if sum != r.leafSum(leaf) && !r.isScanning(scanRecount) {
 		m.out.Damaged++
 		m.refill(r)
 	}

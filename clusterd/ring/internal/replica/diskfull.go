@@ -24,24 +24,26 @@ const writeAmplification = 4
 
 // space is what is known of the room on this store's disk.
 type space struct {
-	free    int64 // as last measured, less an estimate of what was written since
-	reserve int64 // 0 = the store has no limit
-	full    bool  // only the reserve is left
-	cursor  int   // the range whose pull was resumed last
+	free      int64 // as last measured, less an estimate of what was written since
+	reserve   int64 // 0 = the store has no limit
+	unwritten int64 // the part of that estimate that belongs to the open batch
+	cursor    int   // the range whose pull was resumed last
 
 	noRoomUntil time.Time // see ReportNoRoom
 }
 
-// SetSpace reports the used and free bytes of the disk, with all records stored.
+// SetSpace reports the used and free bytes of the disk, measured after the latest write. No write may
+// be in flight.
 func (m *Machine) SetSpace(now time.Time, used, free int64) {
 	m.now = now
-	s, wasFull := &m.space, m.space.full
+	s, wasFull := &m.space, m.diskFull
 	s.free, s.reserve = free, min(used/reservePart+free/reservePart, maxReserve)
 	if now.Before(s.noRoomUntil) {
 		s.free = min(free, s.reserve/4)
 	}
-	s.full = s.free < s.reserve || wasFull && s.free < s.reserve+s.reserve/4
-	if s.full != wasFull && m.ID() != 0 {
+	m.diskFull = s.free < s.reserve || wasFull && s.free < s.reserve+s.reserve/4
+	s.free -= s.unwritten
+	if m.diskFull != wasFull && m.ID() != 0 {
 		for _, n := range m.view.Members {
 			m.sendProgress(n.Store, false)
 		}
@@ -52,15 +54,15 @@ func (m *Machine) SetSpace(now time.Time, used, free int64) {
 // noRoomFor is how long a disk that has refused a batch takes no values, whatever it reports.
 const noRoomFor = 5 * time.Second
 
-// ReportNoRoom reports that the records of a stall do not fit. It undoes those that add data, which
-// nobody was told of, and returns the rest. The caller may store either list: the next Ready writes
-// the old entries back.
-func (m *Machine) ReportNoRoom(now time.Time, records []Record) (rest []Record) {
+// ReportNoRoom reports that the write in flight was abandoned because it does not fit, which starts a
+// stall. It undoes the changes that add data, none of which was acknowledged, and returns the other
+// records of that batch and of the open one. The caller must store these instead, atomically per range.
+// The next batch writes the old entries back, in case the failed write has left its own.
+func (m *Machine) ReportNoRoom(now time.Time) (rest []Record) {
 	m.now, m.space.noRoomUntil = now, now.Add(noRoomFor)
+	m.ReportStall()
+	records := slices.Concat(m.batches.inflight, m.sealBatch())
 	newState := map[int]bool{} // it may vouch for the entries, as when a copy is filled
-	for _, id := range m.dirty {
-		newState[id] = true
-	}
 	kept := map[string]bool{}
 	mustStay := func(rec Record) bool {
 		return rec.Entry == nil || rec.swept || newState[rec.Range] || kept[rec.Position]
@@ -90,49 +92,6 @@ func (m *Machine) ReportNoRoom(now time.Time, records []Record) (rest []Record) 
 	return rest
 }
 
-// isFull reports whether a store has only its reserve left, as far as this one knows.
-func (m *Machine) isFull(store string) bool {
-	if store == m.cfg.Self {
-		return m.space.full
-	}
-	return m.peerProgress[store].GetDiskFull()
-}
-
-// needsFullCopy reports whether a request cannot reach its level without a copy whose disk is full.
-func (m *Machine) needsFullCopy(op *operation) bool {
-	if !slices.ContainsFunc(op.r.copies(), m.isFull) {
-		return false
-	}
-	need, have := m.tally(op.Level, op.r, func(c string) bool { return m.isReachable(c) && !m.isFull(c) })
-	return have < need
-}
-
-// agreedRows replaces each row with what enough copies hold alike, which may be nothing. A read that
-// had asked only those copies would return the same, and needs no room for a repair.
-func (m *Machine) agreedRows(op *operation, newest []row) (agreed []row, ok bool) {
-	for _, at := range newest {
-		i := slices.IndexFunc(op.r.copies(), func(holder string) bool {
-			need, have := m.tally(op.Level, op.r, func(c string) bool {
-				a, b := op.replies[holder], op.replies[c]
-				return a != nil && b != nil && sumOf(a.rows[at.pos]) == sumOf(b.rows[at.pos])
-			})
-			return have >= need
-		})
-		if i < 0 {
-			return nil, false
-		}
-		if e := op.replies[op.r.copies()[i]].rows[at.pos]; e != nil {
-			agreed = append(agreed, row{at.pos, e})
-		}
-	}
-	return agreed, true
-}
-
-// addsData reports whether a request writes a value that may be larger than the one that it replaces.
-func (op *operation) addsData() bool {
-	return op.Write != nil && !op.Write.Deleted && grows(op.Replaces, op.Write)
-}
-
 // grows reports whether e takes more room than old, which may be nil.
 func grows(old, e *ringpb.Entry) bool {
 	return old == nil || old.Deleted && !e.Deleted || ValueBytes(e) > ValueBytes(old)
@@ -153,8 +112,8 @@ func ValueBytes(e *ringpb.Entry) int {
 	return n
 }
 
-// takeSpace reports whether there is room to merge e into a range, and counts that room as used.
-func (m *Machine) takeSpace(r *keyRange, e *ringpb.Entry) bool {
+// takeSpace reports whether there is room to merge e with old, and counts that room as used.
+func (m *Machine) takeSpace(r *keyRange, old, e *ringpb.Entry) bool {
 	s := &m.space
 	if s.reserve == 0 {
 		return true
@@ -168,17 +127,16 @@ func (m *Machine) takeSpace(r *keyRange, e *ringpb.Entry) bool {
 	}
 	cost := writeAmplification * int64(proto.Size(e))
 	if s.free < max(keep, 3*cost) { // deleting it may cost as much again, in one piece
-		old := r.rows.get(PositionOf(e))
 		return !grows(old, join(old, e, r.state.LowWatermark))
 	}
-	s.free -= cost
+	s.free, s.unwritten = s.free-cost, s.unwritten+cost
 	return true
 }
 
 // resumePulls lets ranges that did not fit be pulled again: all of them once there is room, else one
 // at a time. Such a pull fetches much in vain, but brings the deletions that the copy has missed.
 func (m *Machine) resumePulls() {
-	if !m.space.full {
+	if !m.diskFull {
 		for _, r := range m.ranges {
 			r.overflowed, r.pullPaused = false, false
 		}

@@ -3,7 +3,7 @@
 //	m := replica.New(replica.Config{Self: store, Copies: 3, Expect: 3, Rand: rng})
 //	m.SetView(now, view)
 //	m.Submit(now, replica.Request{ID: 1, Level: replica.Quorum, Deadline: soon, Write: entry})
-//	rd := m.Ready() // records to store, then packets to send and results
+//	rd := m.Ready() // records to store, entries to read, packets to send and results
 //
 // The ring is cut into [Ranges] equal parts by the tokens of keys. Any node coordinates a
 // request: it asks all copies of the key's range and answers once as many have answered as

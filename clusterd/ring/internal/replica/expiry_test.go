@@ -11,7 +11,7 @@ import (
 // TestClockThatIsSet: values expire by the wall clock, also after somebody has set it.
 func TestClockThatIsSet(t *testing.T) {
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	m := New(Config{Self: "a", Copies: 1, Expect: 1, GCGrace: time.Second, Rand: rand.New(rand.NewPCG(1, 1))})
+	m := New(Config{Self: "a", Copies: 1, Expect: 1, Volatile: true, GCGrace: time.Second, Rand: rand.New(rand.NewPCG(1, 1))})
 	m.SetView(now, View{Number: 1, Members: []Member{{Store: "a", Address: "a:1", Reachable: true}}})
 	calls := uint64(0)
 	ask := func(req Request) Result {

@@ -43,90 +43,90 @@ func (w *window) indexOf(id uint64, round uint32) int {
 	return slices.IndexFunc(w.inflight, func(t transfer) bool { return t.id == id && t.round == round })
 }
 
-func (m *Machine) hasRoom(w *window) bool { return w.bytes < windowDigests*m.cfg.digestThreshold }
+func (co *coordinator) hasRoom(w *window) bool { return w.bytes < windowDigests*co.cfg.digestThreshold }
 
-func (m *Machine) isTransferring(op *operation, store string) bool {
-	return m.windows[store].indexOf(op.ID, op.round) >= 0
+func (co *coordinator) isTransferring(op *operation, store string) bool {
+	return co.windows[store].indexOf(op.ID, op.round) >= 0
 }
 
 // awaitsFetch reports whether a read has a fetch under way, and should not begin one from a store. It
 // does hedge once that fetch has taken twice as long as the store's last transfer.
-func (m *Machine) awaitsFetch(op *operation, store string) bool {
-	other := m.windows[store]
-	mayHedge := other != nil && other.latency > 0 && m.hasRoom(other)
+func (co *coordinator) awaitsFetch(op *operation, store string) bool {
+	other := co.windows[store]
+	mayHedge := other != nil && other.latency > 0 && co.hasRoom(other)
 	return slices.ContainsFunc(op.r.copies(), func(c string) bool {
-		w := m.windows[c]
+		w := co.windows[c]
 		i := w.indexOf(op.ID, op.round)
 		if i < 0 || op.replies[c] != nil {
 			return false
 		}
-		return !mayHedge || m.now.Sub(w.inflight[i].sentAt) < max(resendAfter, 2*other.latency)
+		return !mayHedge || co.now.Sub(w.inflight[i].sentAt) < max(resendAfter, 2*other.latency)
 	})
 }
 
 // beginTransfer reports whether a read may move size bytes now. If the window is full, the read is
 // resumed in its turn.
-func (m *Machine) beginTransfer(op *operation, store string, size int) bool {
-	w := m.windows[store]
+func (co *coordinator) beginTransfer(op *operation, store string, size int) bool {
+	w := co.windows[store]
 	switch {
 	case w == nil:
 		w = &window{}
-		m.windows[store] = w
-	case m.isTransferring(op, store):
+		co.windows[store] = w
+	case co.isTransferring(op, store):
 		return false
-	case !m.hasRoom(w):
+	case !co.hasRoom(w):
 		w.waiting = append(w.waiting, op.ID)
 		return false
 	}
-	t := transfer{op.ID, op.round, size, m.now, op.backoff() + time.Duration(size)*slowLink}
+	t := transfer{op.ID, op.round, size, co.now, op.backoff() + time.Duration(size)*slowLink}
 	if len(w.inflight) == 0 {
-		w.lostAt = m.now.Add(t.timeout)
+		w.lostAt = co.now.Add(t.timeout)
 	}
 	w.inflight, w.bytes = append(w.inflight, t), w.bytes+size
 	return true
 }
 
 // endTransfer frees the room of the transfer that a packet completes, if any.
-func (m *Machine) endTransfer(p *ringpb.Packet) {
-	w := m.windows[p.From]
+func (co *coordinator) endTransfer(p *ringpb.Packet) {
+	w := co.windows[p.From]
 	i := w.indexOf(p.Id, p.Round)
 	if i < 0 {
 		return
 	}
-	w.bytes, w.latency = w.bytes-w.inflight[i].size, m.now.Sub(w.inflight[i].sentAt)
+	w.bytes, w.latency = w.bytes-w.inflight[i].size, co.now.Sub(w.inflight[i].sentAt)
 	if w.inflight = slices.Delete(w.inflight, i, i+1); i == 0 && len(w.inflight) > 0 {
-		w.lostAt = m.now.Add(w.inflight[0].timeout)
+		w.lostAt = co.now.Add(w.inflight[0].timeout)
 	}
-	m.resumeWaiting(w)
+	co.resumeWaiting(w)
 }
 
 // resumeWaiting fills a window. It skips reads that would end before their transfer does: under
 // overload each would else start just before its deadline.
-func (m *Machine) resumeWaiting(w *window) {
-	for len(w.waiting) > 0 && m.hasRoom(w) {
-		op := m.ops[w.waiting[0]]
-		if w.waiting = w.waiting[1:]; op != nil && op.Deadline.Sub(m.now) > 2*w.latency {
-			m.sendTransfers(op)
+func (co *coordinator) resumeWaiting(w *window) {
+	for len(w.waiting) > 0 && co.hasRoom(w) {
+		op := co.ops[w.waiting[0]]
+		if w.waiting = w.waiting[1:]; op != nil && op.Deadline.Sub(co.now) > 2*w.latency {
+			co.sendTransfers(op)
 		}
 	}
 }
 
 // tickWindows gives up overdue transfers, whose reads then try another copy or the same one again.
-func (m *Machine) tickWindows() {
-	for _, store := range slices.Sorted(maps.Keys(m.windows)) {
-		w := m.windows[store]
-		if m.now.Before(w.lostAt) {
+func (co *coordinator) tickWindows() {
+	for _, store := range slices.Sorted(maps.Keys(co.windows)) {
+		w := co.windows[store]
+		if co.now.Before(w.lostAt) {
 			continue
 		}
 		lost := w.inflight
 		w.inflight, w.bytes = nil, 0
 		for _, t := range lost {
-			if op := m.ops[t.id]; op != nil {
-				m.sendTransfers(op)
+			if op := co.ops[t.id]; op != nil {
+				co.sendTransfers(op)
 			}
 		}
-		if m.resumeWaiting(w); len(w.inflight) == 0 && m.now.Sub(w.lostAt) > keepIdle {
-			delete(m.windows, store)
+		if co.resumeWaiting(w); len(w.inflight) == 0 && co.now.Sub(w.lostAt) > keepIdle {
+			delete(co.windows, store)
 		}
 	}
 }
@@ -139,7 +139,7 @@ type lastReply struct {
 
 // isBacklogged reports whether a copy is still answering earlier requests. A repeat would then only
 // lengthen its queue.
-func (m *Machine) isBacklogged(store string, op *operation) bool {
-	last := m.lastReplies[store]
-	return last.id < op.ID && m.now.Sub(last.at) < resendAfter
+func (co *coordinator) isBacklogged(store string, op *operation) bool {
+	last := co.lastReplies[store]
+	return last.id < op.ID && co.now.Sub(last.at) < resendAfter
 }

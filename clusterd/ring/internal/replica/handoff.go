@@ -2,8 +2,6 @@ package replica
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"iter"
 	"math"
 	"slices"
@@ -36,36 +34,6 @@ func (m *Machine) handleHandOffAck(r *keyRange, p *ringpb.Packet, t *ringpb.Hand
 	}
 	m.updateState(r, func(s *ringpb.State) { s.ClosedUpTo, s.LowWatermark = 0, 0 })
 	m.beginScan(r, &scan{purpose: scanClear, upTo: math.MaxInt64})
-}
-
-// mayHint reports whether a request is a write at Any for which this store has room.
-func (m *Machine) mayHint(op *operation) bool {
-	return op.Write != nil && op.Level == Any && op.epoch > 0 && !m.diskDown() && !m.space.full
-}
-
-// storeHint finishes a write at Any that reaches no copy (hinted hand-off). The coordinator keeps the
-// entry, like those of a range that it has lost, until all copies have taken it over.
-func (m *Machine) storeHint(op *operation) {
-	op.sent = true
-	switch {
-	case m.cfg.off.hint:
-	case op.r.isDropped(op.Write):
-		m.finishOp(op, Result{Err: ErrDropped})
-		return
-	case op.Write.Kind == ringpb.Kind_MUTATION:
-		changes, err := m.planMutation(op.r, op.Write)
-		if err != nil {
-			m.finishOp(op, Result{Err: fmt.Errorf("%w: %w", ErrUnknownOutcome, sizeError(err.Error(), errors.Is(err, errRewritesTooMuch)))})
-			return
-		}
-		m.setAll(op.r, changes)
-	default:
-		m.merge(op.r, op.Write)
-	}
-	if op.r.handedOffEpoch, op.r.handOffAcks = 0, nil; op.r.isScanning(scanClear) {
-		op.r.scan = nil
-	}
-	m.finishOp(op, Result{})
 }
 
 // StopBlockers yields, per range, the stores that this one waits for before its node may stop. The

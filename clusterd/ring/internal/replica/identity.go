@@ -105,7 +105,8 @@ func supersedes(id, held *ringpb.Identity) bool {
 // stores from index i on. This rule must never change, since nodes that join later compute it too.
 func (m *Machine) setIdentity(id *ringpb.Identity) {
 	m.identity = id
-	m.out.Records = append(m.out.Records, Record{Identity: id})
+	m.batches.lastIdentity = m.batches.open
+	m.addRecord(Record{Identity: id})
 	if !id.Committed {
 		return
 	}

@@ -8,11 +8,14 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// rows are the entries of a range in the order of their positions. Callers keep within the range.
+// rows holds the entries of a range in the order of their positions. Callers stay within the range.
+// Only a task may read, and it must check Machine.mustLoad before it acts on what it has read.
 type rows interface {
 	get(pos string) *ringpb.Entry
-	set(pos string, e *ringpb.Entry) // nil: there is none any more
-	between(from, to string, back bool) iter.Seq2[string, *ringpb.Entry]
+	// find yields the entries that match a query. Nothing may be put in the meantime.
+	find(q query) iter.Seq2[string, *ringpb.Entry]
+	// put replaces an entry, or removes it if e is nil, as a part of the given batch.
+	put(pos string, e *ringpb.Entry, batch uint64)
 }
 
 type row struct {
@@ -29,6 +32,10 @@ func (s *memoryRows) get(pos string) *ringpb.Entry {
 	e, _ := s.tree.Get(pos)
 	return e
 }
+
+func (s *memoryRows) find(q query) iter.Seq2[string, *ringpb.Entry] { return q.selectFrom(s.between) }
+
+func (s *memoryRows) put(pos string, e *ringpb.Entry, _ uint64) { s.set(pos, e) }
 
 // set puts an entry in its place; nil means that there is none.
 func (s *memoryRows) set(pos string, e *ringpb.Entry) {

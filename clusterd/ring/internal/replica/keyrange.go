@@ -18,14 +18,15 @@ const (
 
 // keyRange is one part of the ring, with what this store has of it.
 type keyRange struct {
-	id         int
-	rangeCount int
-	state      *ringpb.State // immutable: see Machine.updateState
-	rows       rows
+	rangeInfo
+	rows rows
 	summary
 	checks map[int]*check    // by leaf
 	scan   *scan             // nil = it is not being read
 	sweeps map[string]*sweep // unfinished, by position
+
+	stateBatch  uint64 // the newest batch that changes the state
+	changeBatch uint64 // the newest batch that changes the state or an entry
 
 	filledFrom     map[string]bool // the sources pulled in this epoch
 	nextFillAt     time.Time       // when to ask the next source for its sums
@@ -67,28 +68,16 @@ func (m *Machine) rangeOf(pos string) *keyRange {
 	return m.ranges[prefixOf(pos)/(prefixes/len(m.ranges))]
 }
 
-// leafStart returns the first position of a leaf. That of the last one and one more is the
-// range's end.
-func (r *keyRange) leafStart(leaf int) string {
-	return prefixStart(r.id*(prefixes/r.rangeCount) + leaf*(prefixes/r.rangeCount/leaves))
-}
-
-func (r *keyRange) epoch() uint64 { return r.state.Copies.Phase }
-
-func (r *keyRange) copies() []string { return r.state.Copies.Stores }
-
 // set puts an entry in the place of an old one, and has that stored. Either may be nil.
 func (m *Machine) set(r *keyRange, pos string, old, e *ringpb.Entry) {
+	m.assertLoaded()
 	r.count(pos, old, -1)
 	r.count(pos, e, 1)
-	r.rows.set(pos, e)
-	m.out.Records = append(m.out.Records, Record{Position: pos, Entry: e, Range: r.id, old: old})
-	m.changedBytes += ValueBytes(old) + ValueBytes(e)
+	r.changeBatch = m.batches.open
+	r.rows.put(pos, e, r.changeBatch)
+	m.addRecord(Record{Position: pos, Entry: e, Range: r.id, old: old})
 	m.scheduleSweep(r, pos, old, e)
 }
-
-// lastRecord returns the record of the latest call of set.
-func (m *Machine) lastRecord() *Record { return &m.out.Records[len(m.out.Records)-1] }
 
 // count adds an entry to the sums, or takes it out.
 func (r *keyRange) count(pos string, e *ringpb.Entry, sign int) {
@@ -139,38 +128,38 @@ func (r *keyRange) leafSum(id int) uint64 {
 }
 
 // leafEntries yields what a leaf has from one position up to another. An empty one is no bound.
-func (r *keyRange) leafEntries(leaf int, from, to []byte) iter.Seq2[string, *ringpb.Entry] {
+func (r *keyRange) leafEntries(leaf int, from, to []byte, expect amount) iter.Seq2[string, *ringpb.Entry] {
 	end := r.leafStart(leaf + 1)
 	if len(to) > 0 {
 		end = min(end, string(to))
 	}
-	return r.rows.between(max(r.leafStart(leaf), string(from)), end, false)
+	return r.rows.find(query{from: max(r.leafStart(leaf), string(from)), to: end, expect: expect})
 }
 
-// tableEntries yields the entries of a table in [from, to). It seeks past those of other tables.
-func (r *keyRange) tableEntries(table, from, to string) iter.Seq2[string, *ringpb.Entry] {
-	return func(yield func(string, *ringpb.Entry) bool) {
-		for at := TableFrom(from, table); at < to; {
-			next := to
-			for pos, e := range r.rows.between(at, to, false) {
-				if e.Table != table {
-					next = TableFrom(pos, table)
-					break
-				}
-				if !yield(pos, e) {
-					return
-				}
-			}
-			at = next
+// readForMerge reads everything that merging the entries will read, so that a task can check
+// Machine.mustLoad before its first change.
+func (r *keyRange) readForMerge(entries ...*ringpb.Entry) {
+	hasHeaders := r.headers != 0 || slices.ContainsFunc(entries, func(e *ringpb.Entry) bool { return e.Kind == ringpb.Kind_HEADER })
+	lastHeader := ""
+	for _, e := range entries {
+		pos := PositionOf(e)
+		r.rows.get(pos)
+		if header, ok := headerPositionOf(pos); ok && hasHeaders && header != lastHeader {
+			r.rows.get(header)
+			lastHeader = header
 		}
 	}
 }
 
 // merge takes an entry in unless what is held has all of it, and returns what is held then.
 func (m *Machine) merge(r *keyRange, e *ringpb.Entry) *ringpb.Entry {
-	m.observe(writeTime(e))
 	pos := PositionOf(e)
-	old := r.rows.get(pos)
+	return m.mergeAt(r, pos, r.rows.get(pos), e)
+}
+
+// mergeAt is merge for a caller that has already read the old entry.
+func (m *Machine) mergeAt(r *keyRange, pos string, old, e *ringpb.Entry) *ringpb.Entry {
+	m.observe(writeTime(e))
 	if writeTime(e) <= r.state.LowWatermark && !r.state.Damaged && !m.cfg.off.floor {
 		return old // all copies had it, or something in its place, which may be a tombstone that went
 	}
@@ -182,24 +171,6 @@ func (m *Machine) merge(r *keyRange, e *ringpb.Entry) *ringpb.Entry {
 		m.set(r, pos, old, both)
 	}
 	return both
-}
-
-// valid reports whether an entry of another store is one of this range.
-func (m *Machine) valid(r *keyRange, e *ringpb.Entry) bool {
-	switch e.GetKind() {
-	case ringpb.Kind_VALUE, ringpb.Kind_ROW:
-		return m.inRange(r, e)
-	case ringpb.Kind_HEADER:
-		return m.inRange(r, e) && sumOf(e) == sumOf(newHeader(e, e.Tombstones))
-	case ringpb.Kind_DROP:
-		return m.inRange(r, e) && string(e.Key) == r.leafStart(0)
-	}
-	return false
-}
-
-// inRange reports whether an entry has a stamp and a position in this range.
-func (m *Machine) inRange(r *keyRange, e *ringpb.Entry) bool {
-	return e != nil && writeTime(e) > 0 && len(e.Key)+len(e.Partition) > 0 && m.rangeOf(PositionOf(e)) == r
 }
 
 // isCopy reports whether this store is one of the range's copies, filled or not.

@@ -3,7 +3,6 @@ package replica
 import (
 	"errors"
 	"fmt"
-	"slices"
 )
 
 // Level says how many copies have to answer.
@@ -43,14 +42,13 @@ var (
 	ErrConflict = errors.New("the key has changed")
 )
 
-// tally counts the copies for which something holds, as far as a level counts them.
-func (m *Machine) tally(l Level, r *keyRange, holds func(store string) bool) (need, have int) {
-	copies, zones := map[string]int{}, map[string]int{}
+// tally returns how many replicas a level needs, and how many of those that it counts satisfy holds.
+func (t *topology) tally(l Level, r *rangeInfo, holds func(store string) bool) (need, have int) {
+	if l == LocalOne || l == LocalQuorum || l == EachQuorum {
+		return t.tallyZones(l, r, holds)
+	}
 	for _, c := range r.copies() {
-		zone := m.zoneOf(r, c)
-		copies[zone]++
 		if holds(c) {
-			zones[zone]++
 			have++
 		}
 	}
@@ -63,26 +61,29 @@ func (m *Machine) tally(l Level, r *keyRange, holds func(store string) bool) (ne
 		return majority(len(r.copies())), have
 	case All:
 		return max(len(r.copies()), 1), have
-	case LocalOne:
-		return 1, zones[m.zone]
-	case LocalQuorum:
-		return majority(copies[m.zone]), zones[m.zone]
-	case EachQuorum:
-		have = 0
-		for zone, n := range copies { // order: a sum is the same in any
-			need += majority(n)
-			have += min(majority(n), zones[zone])
-		}
-		return max(need, 1), have
 	}
 	return 1, have
 }
 
-// zoneOf returns the zone of a store, also while a copy of the range is away.
-func (m *Machine) zoneOf(r *keyRange, store string) string {
-	n, member := m.members[store]
-	if i := slices.Index(r.copies(), store); !member && i >= 0 && i < len(r.state.Copies.Zones) {
-		return r.state.Copies.Zones[i]
+// tallyZones is tally for the levels that count by zone.
+func (t *topology) tallyZones(l Level, r *rangeInfo, holds func(store string) bool) (need, have int) {
+	replicas, holding := map[string]int{}, map[string]int{}
+	for _, c := range r.copies() {
+		zone := t.zoneOf(r, c)
+		replicas[zone]++
+		if holds(c) {
+			holding[zone]++
+		}
 	}
-	return n.Zone
+	switch l {
+	case LocalOne:
+		return 1, holding[t.zone]
+	case LocalQuorum:
+		return majority(replicas[t.zone]), holding[t.zone]
+	}
+	for zone, n := range replicas { // order: a sum is the same in any
+		need += majority(n)
+		have += min(majority(n), holding[zone])
+	}
+	return max(need, 1), have
 }

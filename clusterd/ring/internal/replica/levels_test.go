@@ -173,7 +173,7 @@ func need(l Level) int {
 	m := New(Config{Self: "a", Copies: 3, Rand: rand.New(rand.NewPCG(1, 1))})
 	r := m.ranges[0]
 	r.state = &ringpb.State{Copies: &ringpb.Copies{Phase: 1, Stores: []string{"a", "b", "c"}}}
-	n, _ := m.tally(l, r, func(string) bool { return true })
+	n, _ := m.tally(l, &r.rangeInfo, func(string) bool { return true })
 	return n
 }
 

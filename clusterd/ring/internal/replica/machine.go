@@ -3,12 +3,9 @@ package replica
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/rtt"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
@@ -29,11 +26,14 @@ type Config struct {
 	digestThreshold int   // instead of digestThreshold: nothing is large in simulations
 	moves           int   // instead of maxMoves: few ranges have to wait for each other, too
 	page            int   // instead of pageRows: small ranges have several pages, too
+	batchBytes      int   // instead of maxBatchBytes: small batches fill up, too
 	off             rules // parts of the protocol that a test takes out
 
-	// Disk must hold the records of each Ready once ReportStored is called. Nil: all is in memory.
-	Disk Disk
-	// Cache is how many bytes of entries stay in memory with a Disk.
+	// Volatile means that nothing is stored: Ready has no Records, and no message waits for them.
+	Volatile bool
+	// OnDisk means that entries are read back through Ready.Reads instead of all staying in memory.
+	OnDisk bool
+	// Cache is how many bytes of entries stay in memory with OnDisk.
 	Cache int
 }
 
@@ -76,14 +76,21 @@ type Record struct {
 	swept     bool          // a sweep made it, and would not do so again
 }
 
-// Ready is the output of a [Machine]. The caller must store Records durably before it sends Packets or
-// returns Results.
+// Ready is the output of a [Machine]. Its parts are independent of each other: the machine itself holds
+// back whatever depends on records that are not durable yet.
 type Ready struct {
+	// Records is a batch to store atomically. The next one follows only after [Machine.ReportStored].
 	Records []Record
+	// Reads are to be executed in order. The next ones follow only after [Machine.ReportRead].
+	Reads []DiskRead
+	// Packets may be sent immediately.
 	Packets []*ringpb.Packet
+	// Results may be returned to their callers immediately.
 	Results []Result
-	Wake    time.Time // when Tick is due
-	Damaged int       // corrupt entries or leaves found; other copies repair them
+	// Wake is when Tick is due.
+	Wake time.Time
+	// Damaged counts the corrupt entries or leaves that were found. Other replicas repair them.
+	Damaged int
 }
 
 // ErrMalformed is returned for an invalid packet or record.
@@ -91,48 +98,69 @@ var ErrMalformed = errors.New("malformed")
 
 // Machine is the state machine of one store in the ring.
 type Machine struct {
-	cfg            Config
-	now            time.Time
-	wallOffset     time.Duration // wall clock minus now; values expire by the wall clock
-	clock          int64         // hybrid logical clock
-	node           uint64        // random per process; distinguishes its stamps, ballots and requests
-	identity       *ringpb.Identity
-	identities     map[string]*ringpb.Handshake // the answers in this view
-	ranges         []*keyRange
-	view           View
-	members        map[string]Member
-	zone           string               // of this store
-	foreign        map[string]bool      // stores of another ring
-	awaySince      map[string]time.Time // stores of ranges that are no members, and since when
-	stopView       uint64               // the view in which this store learned that its node stops; 0 = it does not
-	ops            map[uint64]*operation
-	inflightBytes  int                         // bytes of the values in ops
-	windows        map[string]*window          // by store
-	lastReplies    map[string]lastReply        // by store
-	finished       []*operation                // their results go into the next Ready
-	lastFinished   []*operation                // their results were in the last Ready
-	stalled        bool                        // the disk accepts no writes: see ReportStall
-	unreadable     bool                        // the disk cannot be read: see ReportUnreadable
-	peerProgress   map[string]*ringpb.Progress // the last progress of each peer: see stillFilled
-	lead           leader
-	purges         purgeCycle
-	nextRoundAt    time.Time // when the next comparisons are due
-	rounds         int
-	progressDue    bool // the leader needs this store's progress
+	clocks
+	topology
+	cfg Config
+	// coordinator runs the requests of this node's callers.
+	coordinator *coordinator
+	// ranges holds every range of the ring in token order, including those without a replica here.
+	ranges []*keyRange
+
+	// identity is the ring's identity, or nil. Once committed, it never changes.
+	identity *ringpb.Identity
+	// identities holds each store's reply to the leader's handshake in the active view.
+	identities map[string]*ringpb.Handshake
+	// view is the active view, without the stores in foreign.
+	view View
+	// foreign is the set of stores that belong to another ring.
+	foreign map[string]bool
+	// awaySince holds, for each current or previous replica outside the view, when it was first missed.
+	awaySince map[string]time.Time
+	// stopView is the view in which this store learned that its node is stopping, or 0 if it is not.
+	stopView uint64
+	// lead is the state of the leader's role. It is reset in every view.
+	lead leader
+	// progressDue is set when the leader needs a new progress report from this store.
+	progressDue bool
+	// progressSentAt is when the latest report was sent to the leader.
 	progressSentAt time.Time
-	copiesKnownAt  time.Time // until then the known copies may be stale
-	pulls          int
-	rtt            rtt.Estimator
-	local          []*ringpb.Packet // to this store itself
-	dirty          []int            // ranges whose state has to be stored
-	scans          []*keyRange      // ranges queued for a scan
-	sweeps         []*sweep         // running, in order
-	waitingSweeps  []*sweep         // they start in the next round
-	changedBytes   int              // of the old and new values in out.Records
-	disk           *onDisk          // nil = all is in memory
-	space          space
-	scrubs         int // leaves whose entries were read again
-	out            Ready
+
+	// disk provides the entries of all ranges. It is nil unless Config.OnDisk is set.
+	disk *onDisk
+	// batches tracks the changes that are not durable, and the packets that wait for them.
+	batches batches
+	// tasks holds the work that waits for a disk read or for room in the open batch.
+	tasks taskQueue
+	// hints holds the writes at Any that this store has yet to make durable.
+	hints []*hint
+	// space estimates the free space on the disk.
+	space space
+	// stalled is set from ReportStall until ReportStored. There are no tasks in the meantime.
+	stalled bool
+	// unreadable is set from ReportUnreadable until ReportRead. There are no tasks in the meantime.
+	unreadable bool
+
+	// rounds counts the rounds of periodic work, which normally start once per second.
+	rounds int
+	// nextRoundAt is when the next round is due.
+	nextRoundAt time.Time
+	// pulls is the number of ranges with a pull in progress. It never exceeds maxPulls.
+	pulls int
+	// rtt estimates the round-trip time of a Fetch.
+	rtt rtt.Estimator
+	// purges is the current cycle of tombstone purges.
+	purges purgeCycle
+	// scans is the queue of ranges to scan. No range appears twice.
+	scans []*keyRange
+	// sweeps is the queue of running sweeps, and waitingSweeps holds those that join it in the next round.
+	sweeps, waitingSweeps []*sweep
+	// scrubs counts the leaves that were scrubbed, and so determines the next one.
+	scrubs int
+
+	// local holds the packets that this store has sent to itself. It is empty between inputs.
+	local []*ringpb.Packet
+	// out accumulates the next Ready.
+	out Ready
 }
 
 // New returns a machine without data or a view. [Machine.Load] restores stored data.
@@ -140,21 +168,23 @@ func New(cfg Config) *Machine {
 	cfg.GCGrace = cmp.Or(cfg.GCGrace, 10*time.Minute)
 	cfg.ReplaceAfter = cmp.Or(cfg.ReplaceAfter, time.Minute)
 	cfg.digestThreshold, cfg.moves = cmp.Or(cfg.digestThreshold, digestThreshold), cmp.Or(cfg.moves, maxMoves)
-	cfg.page = cmp.Or(cfg.page, pageRows)
+	cfg.page, cfg.batchBytes = cmp.Or(cfg.page, pageRows), cmp.Or(cfg.batchBytes, maxBatchBytes)
 	if cfg.off.keep {
 		cfg.GCGrace = time.Second
 	}
 	m := &Machine{
-		cfg: cfg, node: cfg.Rand.Uint64(), members: map[string]Member{}, foreign: map[string]bool{}, peerProgress: map[string]*ringpb.Progress{}, awaySince: map[string]time.Time{},
-		windows: map[string]*window{}, lastReplies: map[string]lastReply{},
-		ops: map[uint64]*operation{}, identities: map[string]*ringpb.Handshake{}, ranges: make([]*keyRange, cmp.Or(cfg.ranges, Ranges)),
+		cfg: cfg, clocks: clocks{node: cfg.Rand.Uint64()}, batches: batches{open: 1},
+		topology: topology{self: cfg.Self, members: map[string]Member{}, peerProgress: map[string]*ringpb.Progress{}},
+		foreign:  map[string]bool{}, awaySince: map[string]time.Time{}, identities: map[string]*ringpb.Handshake{},
+		ranges: make([]*keyRange, cmp.Or(cfg.ranges, Ranges)),
 	}
-	if cfg.Disk != nil {
-		m.disk = &onDisk{disk: cfg.Disk, recent: cache{limit: cfg.Cache}}
+	m.coordinator = newCoordinator(cfg, &m.clocks, &m.topology)
+	if cfg.OnDisk {
+		m.disk = &onDisk{recent: cache{limit: cfg.Cache}}
 	}
 	for i := range m.ranges {
-		r := &keyRange{id: i, rangeCount: len(m.ranges), state: &ringpb.State{Copies: &ringpb.Copies{}}, rows: &memoryRows{}}
-		m.ranges[i] = r
+		r := &keyRange{rangeInfo: rangeInfo{i, len(m.ranges), &ringpb.State{Copies: &ringpb.Copies{}}}, rows: &memoryRows{}}
+		m.ranges[i], m.layout = r, append(m.layout, &r.rangeInfo)
 		if m.disk != nil {
 			r.rows = m.disk
 		}
@@ -174,7 +204,7 @@ func (m *Machine) Load(rec Record) error {
 		r := m.rangeOf(rec.Position)
 		r.count(rec.Position, rec.Entry, 1)
 		if m.disk == nil {
-			r.rows.set(rec.Position, rec.Entry)
+			r.rows.put(rec.Position, rec.Entry, 0)
 		}
 		m.observe(writeTime(rec.Entry))
 		m.scheduleSweep(r, rec.Position, nil, rec.Entry)
@@ -195,6 +225,14 @@ func (m *Machine) ID() uint64 {
 	return m.identity.Id
 }
 
+// StoredID is like ID, but returns 0 until the identity is durable.
+func (m *Machine) StoredID() uint64 {
+	if !m.isDurable(m.batches.lastIdentity) {
+		return 0
+	}
+	return m.ID()
+}
+
 // SetView sets the active view, or updates its reachability. The number may decrease: a store outlives
 // its cluster, and the next one counts from 1.
 func (m *Machine) SetView(now time.Time, v View) {
@@ -207,7 +245,7 @@ func (m *Machine) SetView(now time.Time, v View) {
 	}
 	if v.Number != m.view.Number {
 		clear(m.identities)
-		clear(m.lastReplies)
+		m.coordinator.viewChanged()
 		m.lead = leader{since: now, progress: map[string]*ringpb.Progress{}, proposals: map[int]*proposal{}}
 		m.progressDue = true
 	}
@@ -245,121 +283,13 @@ func (m *Machine) Receive(now time.Time, p *ringpb.Packet) error {
 	return err
 }
 
-// deliverLocal handles what the store has sent to itself.
-func (m *Machine) deliverLocal() {
-	for len(m.local) > 0 {
-		p := m.local[0]
-		m.local = m.local[1:]
-		if err := m.receive(p); err != nil {
-			panic(fmt.Sprintf("ring: own message: %v", err))
-		}
-	}
-	m.repairDamage()
-}
-
-// ReportStored reports that the records of the last Ready are on the disk.
-func (m *Machine) ReportStored() {
-	m.stalled = false
-	if m.disk != nil {
-		m.disk.clearPending()
-		for _, rec := range m.out.Records { // changes made during a stall
-			if rec.Position != "" {
-				m.disk.set(rec.Position, rec.Entry)
-			}
-		}
-	}
-}
-
-func (m *Machine) receive(p *ringpb.Packet) error {
-	if p.From == "" || int(p.Range) >= len(m.ranges) {
-		return ErrMalformed
-	}
-	switch b := p.Body.(type) {
-	case *ringpb.Packet_Handshake:
-		if !m.stalled {
-			return m.handleHandshake(p, b.Handshake)
-		}
-		return nil
-	case nil:
-		return ErrMalformed
-	}
-	if id := m.ID(); id == 0 || p.Ring != id {
-		return nil // whoever is behind is told by broadcastIdentity
-	}
-	if m.diskDown() && needsDisk(m.ranges[p.Range], p) {
-		return nil
-	}
-	switch b := p.Body.(type) {
-	case *ringpb.Packet_Progress:
-		return m.handleProgress(p, b.Progress)
-	case *ringpb.Packet_Copies:
-		return m.handleCopies(p, b.Copies)
-	case *ringpb.Packet_Compare:
-		return m.handleCompare(p, b.Compare)
-	}
-	return m.handleRangeMessage(m.ranges[p.Range], p)
-}
-
-// handleRangeMessage dispatches a message about one range. A sender in another epoch gets this
-// store's copies instead.
-func (m *Machine) handleRangeMessage(r *keyRange, p *ringpb.Packet) error {
-	if p.Phase != r.epoch() && !(m.cfg.off.epoch && p.Id != 0) {
-		m.send(p.From, r, &ringpb.Packet_Copies{Copies: r.state.Copies})
-		return nil
-	}
-	switch b := p.Body.(type) {
-	case *ringpb.Packet_Prepare:
-		return m.handlePrepare(r, p, b.Prepare)
-	case *ringpb.Packet_Promise:
-		m.handlePromise(r, p, b.Promise)
-	case *ringpb.Packet_Accept:
-		return m.handleAccept(r, p, b.Accept)
-	case *ringpb.Packet_Accepted:
-		m.handleAccepted(r, p, b.Accepted)
-	case *ringpb.Packet_Write:
-		return m.handleWrite(r, p, b.Write)
-	case *ringpb.Packet_WriteReply:
-		m.handleWriteReply(p, b.WriteReply)
-	case *ringpb.Packet_Read:
-		return m.handleRead(r, p, b.Read)
-	case *ringpb.Packet_ReadReply:
-		return m.handleReadReply(p, b.ReadReply)
-	case *ringpb.Packet_ReadRepair:
-		return m.handleReadRepair(r, p, b.ReadRepair)
-	case *ringpb.Packet_ReadRepairAck:
-		m.handleReadRepairAck(p, b.ReadRepairAck)
-	case *ringpb.Packet_Sums:
-		return m.handleSums(r, p, b.Sums)
-	case *ringpb.Packet_Fetch:
-		return m.handleFetch(r, p, b.Fetch)
-	case *ringpb.Packet_FetchReply:
-		return m.handleFetchReply(r, p, b.FetchReply)
-	case *ringpb.Packet_HandOff:
-		if m.serves(r) && r.pull == nil {
-			m.requestSums(r, p.From, ringpb.Purpose_HAND_OFF)
-		}
-	case *ringpb.Packet_HandOffAck:
-		m.handleHandOffAck(r, p, b.HandOffAck)
-	case *ringpb.Packet_PreparePurge:
-		m.handlePreparePurge(r, p, b.PreparePurge)
-	case *ringpb.Packet_PurgeVote:
-		m.handlePurgeVote(r, p, b.PurgeVote)
-	case *ringpb.Packet_Purge:
-		m.handlePurge(r, b.Purge)
-	default:
-		return ErrMalformed
-	}
-	return nil
-}
-
 // tickEvery is how often requests and repairs are looked at.
 const tickEvery = 50 * time.Millisecond
 
 // Tick runs the timeouts and periodic work that are due.
 func (m *Machine) Tick(now time.Time) {
 	m.now = now
-	m.tickWindows()
-	m.tickOps()
+	m.coordinator.tick()
 	if !now.Before(m.nextRoundAt) {
 		m.beginRound()
 	}
@@ -401,80 +331,31 @@ func (m *Machine) beginRound() {
 	}
 }
 
-// BatchFull reports whether the caller should store the pending records before it gives more input.
-// A small write to a wide row rewrites all of it, so the size of the input does not bound their memory.
-func (m *Machine) BatchFull() bool {
-	const maxBatch = 8 << 20
-	return m.changedBytes >= maxBatch && !m.stalled
-}
-
 // Ready returns and clears the pending output.
 func (m *Machine) Ready() Ready {
-	if m.stalled {
-		out := Ready{Packets: m.out.Packets, Results: m.out.Results, Wake: m.now.Add(tickEvery)}
-		m.out.Packets, m.out.Results, m.finished = nil, nil, nil
-		return out
+	records := m.startWrite()
+	if m.deliverLocal(); len(records) == 0 { // tasks may have waited for a new batch
+		records = m.startWrite()
 	}
-	slices.Sort(m.dirty)
-	for _, i := range slices.Compact(m.dirty) {
-		m.out.Records = append(m.out.Records, Record{Range: i, State: m.ranges[i].state})
-	}
+	m.finishHints()
 	out := m.out
-	m.dirty, m.out, m.changedBytes = nil, Ready{}, 0
-	m.finished, m.lastFinished = nil, m.finished
-	out.Wake = m.nextRoundAt
-	if len(m.ops) > 0 || m.pulls > 0 || m.progressDue || m.lead.moving || slices.ContainsFunc(m.ranges, m.needsFill) {
-		out.Wake = m.now.Add(tickEvery)
-	}
-	if len(m.scans)+len(m.sweeps) > 0 && !m.unreadable {
-		out.Wake = m.now.Add(time.Millisecond)
-	}
+	m.out, out.Records, out.Reads, out.Wake = Ready{}, records, m.startReads(), m.nextWake()
 	return out
 }
 
-// send sends a message about a range to a store, which may be this one.
-func (m *Machine) send(to string, r *keyRange, body ringpb.Body) {
-	m.sendPacket(&ringpb.Packet{To: to, Range: uint32(r.id), Phase: r.epoch()}, body)
-}
-
-func (m *Machine) sendReply(p *ringpb.Packet, r *keyRange, body ringpb.Body) {
-	if m.newlyDamaged(r) {
-		return // the reply may be incomplete
+// nextWake returns when Tick is due.
+func (m *Machine) nextWake() time.Time {
+	switch pageDue := len(m.scans) > 0 && !m.tasks.scanning || len(m.sweeps) > 0 && !m.tasks.sweeping; {
+	case pageDue && !m.diskDown():
+		return m.now.Add(time.Millisecond)
+	case !m.coordinator.isIdle(), len(m.batches.inflight) > 0, m.pulls > 0, m.progressDue, m.lead.moving,
+		slices.ContainsFunc(m.ranges, m.needsFill):
+		return m.now.Add(tickEvery)
 	}
-	m.sendPacket(&ringpb.Packet{To: p.From, Range: p.Range, Phase: r.epoch(), Id: p.Id, Round: p.Round}, body)
-}
-
-func (m *Machine) sendPacket(p *ringpb.Packet, body ringpb.Body) {
-	p.From, p.Ring = m.cfg.Self, m.ID()
-	p.Body = body
-	_, member := m.members[p.To]
-	switch {
-	case p.To == m.cfg.Self:
-		m.local = append(m.local, p)
-	case member:
-		m.out.Packets = append(m.out.Packets, p)
-	}
-}
-
-// stamp advances the hybrid logical clock and returns a unique time.
-func (m *Machine) stamp() int64 {
-	m.clock = max(m.clock+1, m.now.UnixNano())
-	return m.clock
+	return m.nextRoundAt
 }
 
 // SetWallClock sets the wall-clock time, by which values expire.
 func (m *Machine) SetWallClock(now, wall time.Time) {
 	m.wallOffset = time.Duration(wall.UnixNano() - now.UnixNano())
-}
-
-// wall returns the time by which values expire.
-func (m *Machine) wall() int64 { return m.now.Add(m.wallOffset).UnixNano() }
-
-func (m *Machine) observe(t int64) { m.clock = max(m.clock, t) }
-
-// updateState applies f to a clone of a range's state and marks it to be stored.
-func (m *Machine) updateState(r *keyRange, f func(s *ringpb.State)) {
-	r.state = proto.CloneOf(r.state)
-	f(r.state)
-	m.dirty = append(m.dirty, r.id)
 }

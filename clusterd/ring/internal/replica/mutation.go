@@ -33,6 +33,8 @@ func (m *Machine) handleMutation(r *keyRange, p *ringpb.Packet, e *ringpb.Entry)
 	if !out.Refused {
 		changes, err := m.planMutation(r, e)
 		switch {
+		case m.mustLoad():
+			return
 		case err != nil:
 			out.TooLarge, out.Splittable = err.Error(), errors.Is(err, errRewritesTooMuch)
 		case !m.takeSpaceForAll(r, changes):
@@ -45,7 +47,8 @@ func (m *Machine) handleMutation(r *keyRange, p *ringpb.Packet, e *ringpb.Entry)
 	m.sendReply(p, r, &ringpb.Packet_WriteReply{WriteReply: out})
 }
 
-// planMutation returns the records that a mutation changes, or the limit that it exceeds.
+// planMutation returns the records that a mutation changes, or the limit that it exceeds. The caller
+// must check mustLoad first.
 func (m *Machine) planMutation(r *keyRange, e *ringpb.Entry) (changes []Record, err error) {
 	header := r.headerAt(PositionOf(e))
 	if len(e.Tombstones) > 0 {
@@ -60,8 +63,12 @@ func (m *Machine) planMutation(r *keyRange, e *ringpb.Entry) (changes []Record, 
 	rewritten := 0
 	for _, part := range e.Rows {
 		pos := Position(e.Table, e.Partition, part.Key)
+		old := r.rows.get(pos)
+		if m.mustLoad() {
+			continue // only to request the other rows in the same read
+		}
 		like := &ringpb.Entry{Table: e.Table, Partition: e.Partition, Key: part.Key, Time: writeTime(e), Node: e.Node}
-		row, old := decodeRow(part.Value), r.rows.get(pos)
+		row := decodeRow(part.Value)
 		if old != nil {
 			row, like = wide.Merge(rowOf(old), row), lastWritten(old, like)
 		}
@@ -90,10 +97,10 @@ func headerOfMutation(e *ringpb.Entry) *ringpb.Entry {
 
 // takeSpaceForAll is takeSpace for changes that are made together or not at all.
 func (m *Machine) takeSpaceForAll(r *keyRange, changes []Record) bool {
-	free := m.space.free
+	before := m.space
 	for _, rec := range changes {
-		if !m.takeSpace(r, rec.Entry) {
-			m.space.free = free
+		if !m.takeSpace(r, rec.old, rec.Entry) {
+			m.space = before
 			return false
 		}
 	}
@@ -117,42 +124,6 @@ func validMutation(e *ringpb.Entry) bool {
 		}
 	}
 	return len(e.Partition) > 0
-}
-
-// tallyMutation finishes a mutation once enough replicas have applied it, or too many have refused it.
-func (m *Machine) tallyMutation(op *operation, last *ringpb.WriteReply) {
-	if last.Refused { // the stamp is older than a purge; the reply has advanced the clock
-		m.restamp(op, 0)
-		return
-	}
-	need, applied := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && a.write.TooLarge == "" })
-	if applied >= need {
-		m.finishOp(op, Result{})
-		return
-	}
-	// If enough replicas may accept the mutation in parts, the caller need not wait for the others.
-	// Range deletions are rarely safe to split, so their caller waits for a definite refusal.
-	_, willing := m.tally(op.Level, op.r, func(c string) bool {
-		a := op.replies[c]
-		return a != nil && (a.write.TooLarge == "" || a.write.Splittable)
-	})
-	split := willing >= need
-	wait := !split || len(op.Write.Tombstones) > 0
-	reason, refusals := "", 0
-	for _, c := range op.r.copies() {
-		switch a := op.replies[c]; {
-		case a == nil && m.isReachable(c) && wait:
-			return
-		case a != nil && a.write.TooLarge != "":
-			reason, refusals = a.write.TooLarge, refusals+1
-		}
-	}
-	switch {
-	case refusals == len(op.r.copies()):
-		m.finishOp(op, Result{Err: sizeError(reason, split)})
-	case refusals > 0:
-		m.finishOp(op, Result{Err: fmt.Errorf("%w: %w", ErrUnknownOutcome, sizeError(reason, split))})
-	}
 }
 
 // sizeError returns the error for a mutation that exceeds a replica's limit.

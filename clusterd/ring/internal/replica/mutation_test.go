@@ -36,6 +36,7 @@ func TestRandomMutations(t *testing.T) {
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		w := newWorld(seed, 3+int(seed%3), 3, rules{})
 		w.loss, w.late, w.page, w.badDisk, w.smallDisks = 0.1, seed%2 == 0, int(seed/2%2), seed%5 == 0, seed%7 == 0
+		w.varyDisks()
 		for _, p := range w.procs {
 			p.start()
 		}
@@ -120,7 +121,8 @@ func TestBusyHeaderShedsOldTombstones(t *testing.T) {
 		s.call(s.b, mutate(Quorum, 1, 0, "", string(key), string(key+1)))
 		s.wait(time.Second)
 	}
-	held := len(s.at(s.c).headerAt(Position("t", []byte("k"), nil)).Tombstones)
+	header, _ := headerPositionOf(Position("t", []byte("k"), nil))
+	held := len(s.c.disk.entries.get(header).Tombstones)
 	if read := s.call(s.c, readPartition()); held > 15 || len(read.entries) > 0 || read.err != nil {
 		t.Errorf("got %d tombstones, %d rows and %v, want at most 15 tombstones and no row", held, len(read.entries), read.err)
 	}
@@ -151,8 +153,13 @@ func TestFullDiskUndoesWholeMutation(t *testing.T) {
 	s := play(t, 3, time.Minute)
 	s.call(s.a, mutate(All, 1, 0, "a", "", ""))
 	m, before := s.a.m, s.at(s.a).sum
-	m.Submit(m.now, Request{ID: 1, Level: One, Write: mutate(One, 2, 0, "ab", "", "").request.Write}) // only b adds data
-	if rest := m.ReportNoRoom(m.now, m.Ready().Records); len(rest) > 0 || s.at(s.a).sum != before {
-		t.Errorf("%d records remain, and the replica has %s", len(rest), s.at(s.a).dump())
+	s.a.syncTime = time.Hour
+	s.ask(s.a, mutate(One, 2, 0, "ab", "", "")) // only b adds data
+	s.ask(s.a, mutate(One, 3, 1, "bc", "", "")) // the open batch builds on the one in flight
+	if len(m.batches.inflight) != 2 || len(m.batches.records) != 2 {
+		t.Fatalf("got %d records in flight and %d open, want 2 and 2", len(m.batches.inflight), len(m.batches.records))
+	}
+	if rest := m.ReportNoRoom(m.now); len(rest) > 0 || s.at(s.a).sum != before {
+		t.Errorf("%d records remain, and the replica has %s", len(rest), s.a.dump(s.at(s.a)))
 	}
 }

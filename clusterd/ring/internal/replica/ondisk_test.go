@@ -2,20 +2,20 @@ package replica
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"runtime"
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// reader is a disk that counts what is read of it.
-type reader struct {
-	*disk
-	n int
-}
-
-func (d *reader) Range(from, to string, back bool, f func(pos string, e *ringpb.Entry) bool) {
-	d.disk.Range(from, to, back, func(pos string, e *ringpb.Entry) bool { d.n++; return f(pos, e) })
+// list returns what a machine with one range lists for a read.
+func list(m *Machine, d Disk, q *ringpb.Read, from, to string) (l *listing) {
+	m.runNow(d, func() {
+		l = &listing{q: q, ReadReply: &ringpb.ReadReply{}}
+		l.fill(m.ranges[0].requested(q, from, to))
+	})
+	return l
 }
 
 // TestBackwardOnDisk: a partition is read from its end, page by page, with changes that are not on
@@ -25,8 +25,8 @@ func TestBackwardOnDisk(t *testing.T) {
 	own := newDisk()
 	d := &reader{disk: &own}
 	from, to := PartitionBounds("t", "p", "", "")
-	rows := &onDisk{disk: d}
-	r := &keyRange{rangeCount: Ranges, state: &ringpb.State{}, rows: rows}
+	m := New(Config{Rand: rand.New(rand.NewPCG(1, 1)), OnDisk: true, ranges: 1})
+	r := m.ranges[0]
 	want := 0
 	for i := range n {
 		e := &ringpb.Entry{Table: "t", Partition: []byte("p"), Key: fmt.Appendf(nil, "%04d", i), Value: []byte("old"), Time: 1}
@@ -35,17 +35,16 @@ func TestBackwardOnDisk(t *testing.T) {
 		}
 		switch i % 10 {
 		case 1, 2:
-			rows.set(PositionOf(e), &ringpb.Entry{Table: e.Table, Partition: e.Partition, Key: e.Key, Value: []byte("new"), Time: 2})
+			r.rows.put(PositionOf(e), &ringpb.Entry{Table: e.Table, Partition: e.Partition, Key: e.Key, Value: []byte("new"), Time: 2}, 1)
 		case 3:
-			rows.set(PositionOf(e), nil)
+			r.rows.put(PositionOf(e), nil, 1)
 			continue
 		}
 		want++
 	}
 	got := 0
 	for last := "9"; to != ""; {
-		l := &listing{q: &ringpb.Read{Table: "t", Limit: 7, Reverse: true}, ReadReply: &ringpb.ReadReply{}}
-		l.fill(r.requested(l.q, from, to))
+		l := list(m, d, &ringpb.Read{Table: "t", Limit: 7, Reverse: true}, from, to)
 		for _, e := range l.Entries {
 			if key := string(e.Key); key >= last || (string(e.Value) == "new") != (key[3] == '1' || key[3] == '2') {
 				t.Errorf("%s=%s came after %s", key, e.Value, last)
@@ -66,11 +65,9 @@ func TestReadAgain(t *testing.T) {
 	d := &reader{disk: &own}
 	e := &ringpb.Entry{Table: "t", Key: []byte("k"), Time: 1}
 	own.store(Record{Position: PositionOf(e), Entry: e})
-	disk := &onDisk{disk: d, recent: cache{limit: 1 << 20}}
-	r := &keyRange{id: prefixOf(PositionOf(e)) / (prefixes / Ranges), rangeCount: Ranges, state: &ringpb.State{}, rows: disk}
+	m := New(Config{Rand: rand.New(rand.NewPCG(1, 1)), OnDisk: true, Cache: 1 << 20, ranges: 1})
 	for range 3 {
-		l := &listing{q: &ringpb.Read{Table: "t", Limit: 1}, ReadReply: &ringpb.ReadReply{}}
-		if l.fill(r.requested(l.q, PositionOf(e), PositionOf(e)+"\x00")); len(l.Entries) != 1 || l.Next != nil {
+		if l := list(m, d, &ringpb.Read{Table: "t", Limit: 1}, PositionOf(e), PositionOf(e)+"\x00"); len(l.Entries) != 1 || l.Next != nil {
 			t.Errorf("got %v, want one entry", l.ReadReply)
 		}
 	}
@@ -109,6 +106,7 @@ func TestCacheBound(t *testing.T) {
 			e := fresh(i)
 			e.Table, e.Key = "t", append(e.Key, fmt.Sprint(i)...)
 			c.put(PositionOf(e), e)
+			c.evict()
 		}
 		if took := memoryUsed() - before; took > limit*5/4 {
 			t.Errorf("%s: %d KiB are in use, want %d at most", name, took>>10, limit>>10)

@@ -19,7 +19,7 @@ func partition(rows int) *stage {
 		p.step(func(time.Time) {
 			for i := range rows {
 				e := s.row(i)
-				p.m.merge(p.m.rangeOf(PositionOf(e)), e)
+				p.m.mergeNow(&p.disk, p.m.rangeOf(PositionOf(e)), e)
 			}
 		})
 	}
@@ -103,7 +103,7 @@ func singleStore(t *testing.T, rows int) (m *Machine, d *reader, step func(do fu
 	t.Helper()
 	own := newDisk()
 	d = &reader{disk: &own}
-	m = New(Config{Self: "a", Copies: 1, Expect: 1, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: 1})
+	m = New(Config{Self: "a", Copies: 1, Expect: 1, Rand: rand.New(rand.NewPCG(1, 1)), OnDisk: true, ranges: 1})
 	for i := range rows {
 		e := singleStoreRow(i)
 		rec := Record{Position: PositionOf(e), Entry: e}
@@ -116,10 +116,7 @@ func singleStore(t *testing.T, rows int) (m *Machine, d *reader, step func(do fu
 	return m, d, func(do func()) int {
 		d.n = 0
 		do()
-		for _, rec := range m.Ready().Records {
-			own.store(rec)
-		}
-		m.ReportStored()
+		d.drain(m)
 		return d.n
 	}
 }
@@ -136,16 +133,17 @@ func TestLargePartitionIsScrubbedInSteps(t *testing.T) {
 	m, d, step := singleStore(t, rows)
 	r, now, most := m.ranges[0], began, 0
 	scrub := func() (damaged int) {
+		d.damaged = 0
 		for i := range 30 {
 			now = now.Add(time.Second)
-			most = max(most, step(func() { m.Tick(now); damaged += m.out.Damaged }))
+			most = max(most, step(func() { m.Tick(now) }))
 			for _, row := range []int{i + 2, rows - 1 - i} {
 				e := singleStoreRow(row)
 				e.Time = now.UnixNano()
-				step(func() { m.merge(r, e) })
+				step(func() { m.mergeNow(d, r, e) })
 			}
 		}
-		return damaged
+		return d.damaged
 	}
 	if damaged := scrub(); damaged > 0 || most > rows/2 {
 		t.Errorf("found damage %d times, and one step read %d entries; want none, and at most %d", damaged, most, rows/2)
@@ -163,19 +161,14 @@ func TestLargePartitionIsVerifiedInSteps(t *testing.T) {
 	for _, lost := range []bool{false, true} {
 		m, d, step := singleStore(t, rows)
 		step(func() { m.Tick(began) })
-		r, first := m.ranges[0], PositionOf(singleStoreRow(0))
+		first := PositionOf(singleStoreRow(0))
 		if lost {
 			d.entries.set(PositionOf(singleStoreRow(rows-100)), nil)
 		}
 		q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(prefixOf(first) / (prefixes / leaves)), To: []byte(PositionOf(singleStoreRow(10)))}}}
 		var found *ringpb.FetchReply
 		for try := 0; try < 10 && found.GetLeaves() == 0 && !found.GetDamaged(); try++ {
-			n := step(func() {
-				if err := m.handleFetch(r, &ringpb.Packet{From: "a"}, q); err != nil {
-					t.Fatal(err)
-				}
-				found, m.local = m.local[0].GetFetchReply(), nil
-			})
+			n := step(func() { found = d.ask(m, &ringpb.Packet_Fetch{Fetch: q}).GetFetchReply() })
 			if n > rows/2 && !lost {
 				t.Errorf("one question read %d entries, want at most %d", n, rows/2)
 			}
@@ -216,24 +209,18 @@ func TestScrubPassesAPartitionThatIsCompared(t *testing.T) {
 	for i := 0; other.Key == nil || prefixOf(PositionOf(other))/(prefixes/leaves) == leaf; i++ {
 		other.Key = fmt.Append(nil, i)
 	}
-	step(func() { m.merge(r, other) })
+	step(func() { m.mergeNow(d, r, other) })
 	q := &ringpb.Fetch{Leaves: []*ringpb.Leaf{{Leaf: uint32(leaf), To: []byte(PositionOf(singleStoreRow(10)))}}}
-	damaged := 0
 	for i := 1; i <= 30; i++ {
 		if i == 10 {
 			d.entries.set(PositionOf(other), nil)
 		}
-		step(func() { m.Tick(began.Add(time.Duration(i) * time.Second)); damaged += m.out.Damaged })
-		for done := false; !done; m.local = nil {
-			step(func() {
-				if err := m.handleFetch(r, &ringpb.Packet{From: "a"}, q); err != nil {
-					t.Fatal(err)
-				}
-			})
-			done = m.local[0].GetFetchReply().Leaves == 1
+		step(func() { m.Tick(began.Add(time.Duration(i) * time.Second)) })
+		for done := false; !done; {
+			done = d.ask(m, &ringpb.Packet_Fetch{Fetch: q}).GetFetchReply().Leaves == 1
 		}
 	}
-	if damaged != 1 {
+	if damaged := d.damaged; damaged != 1 {
 		t.Errorf("found damage %d times after the disk has lost a key, want once", damaged)
 	}
 }
@@ -249,7 +236,7 @@ func TestRefusedRowsFillAnAnswer(t *testing.T) {
 			for i := range rows {
 				e := s.row(i)
 				if e.Deleted, e.Value = i < rows-1, nil; p != s.a || !e.Deleted {
-					p.m.merge(r, e)
+					p.m.mergeNow(&p.disk, r, e)
 				}
 			}
 			p.m.updateState(r, func(st *ringpb.State) { st.ClosedUpTo, st.LowWatermark = began.UnixNano(), began.UnixNano() })

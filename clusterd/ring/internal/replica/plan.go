@@ -52,7 +52,7 @@ func (m *Machine) sendProgress(to string, answer bool) {
 	n := len(m.ranges)
 	t := &ringpb.Progress{
 		Phases: make([]uint64, n), States: make([]byte, n), Proposals: make([]byte, n),
-		Answer: answer, View: m.view.Number, StopView: m.stopView, DiskFull: m.space.full,
+		Answer: answer, View: m.view.Number, StopView: m.stopView, DiskFull: m.diskFull,
 	}
 	for i, r := range m.ranges {
 		t.Phases[i] = r.epoch()
@@ -212,7 +212,7 @@ func (m *Machine) hasPendingProposal(r *keyRange) bool {
 // which count while a copy is away. They are stale after a node has changed its zone, and after a restore.
 // That waits until all copies are healthy, since each has to be filled again.
 func (m *Machine) needsZoneUpdate(r *keyRange, able map[string]bool) bool {
-	current := slices.EqualFunc(r.copies(), r.state.Copies.Zones, func(c, zone string) bool { return m.zoneOf(r, c) == zone })
+	current := slices.EqualFunc(r.copies(), r.state.Copies.Zones, func(c, zone string) bool { return m.zoneOf(&r.rangeInfo, c) == zone })
 	return !current && !slices.ContainsFunc(r.copies(), func(c string) bool { return !able[c] || !m.isStable(c) || m.isFull(c) })
 }
 
@@ -278,7 +278,7 @@ func (m *Machine) target() [][]slots.Node {
 		for _, s := range r.copies() {
 			current[i] = append(current[i], slots.Node(s))
 			if m.mayReturn(s) {
-				add(s, m.zoneOf(r, s))
+				add(s, m.zoneOf(&r.rangeInfo, s))
 			}
 		}
 	}

@@ -100,7 +100,7 @@ func TestFetchReplyFromBeforeRestart(t *testing.T) {
 		s.deliver((*held)[0]) // the second time it is a duplicate
 	}
 	if s.at(s.c).pull == nil && s.at(s.c).sum != s.at(s.a).sum {
-		t.Errorf("c is done with a, and has %s of %s", s.at(s.c).dump(), s.at(s.a).dump())
+		t.Errorf("c is done with a, and has %s of %s", s.c.dump(s.at(s.c)), s.a.dump(s.at(s.a)))
 	}
 }
 
@@ -153,7 +153,7 @@ func TestDamageWhileCopied(t *testing.T) {
 	t.Run("changed", func(t *testing.T) {
 		damageWhileCopied(t, func(s *stage) {
 			s.b.disk.flipped[keyPosition(s.key)] = true
-			s.b.step(func(time.Time) { s.at(s.b).dump(); s.b.m.deliverLocal() })
+			s.b.step(func(time.Time) { s.b.readAll(s.at(s.b)) })
 		})
 	})
 	t.Run("missing", func(t *testing.T) {
@@ -201,7 +201,7 @@ func TestSumsFromBeforeDamage(t *testing.T) {
 	s.put(s.a, Quorum, "1")
 	s.among(s.a, s.c)
 	s.a.flip()
-	s.a.step(func(time.Time) { s.at(s.a).dump(); s.a.m.deliverLocal() })
+	s.a.step(func(time.Time) { s.a.readAll(s.at(s.a)) })
 	s.deliver(late...)
 	s.wait(5 * time.Second)
 	s.get(s.c, Quorum, "1")
@@ -256,7 +256,7 @@ func writtenAgain(t *testing.T, key string, leaving bool) {
 	}
 	s.wait(20 * time.Second)
 	for _, c := range s.at(s.a).copies() {
-		e := s.at(s.proc(c)).rows.get(keyPosition(key))
+		e := s.proc(c).entry(key)
 		got := string(e.GetValue())
 		for _, v := range e.GetSiblings().GetVersions() {
 			got += string(v.Value)
@@ -337,7 +337,7 @@ func TestSourceThatHasHandedOff(t *testing.T) {
 // damage has the disk of a store change the entry of a key, and the store find that.
 func (s *stage) damage(p *proc, key string) {
 	p.disk.flipped[keyPosition(key)] = true
-	p.step(func(time.Time) { s.at(p).dump(); p.m.deliverLocal() })
+	p.step(func(time.Time) { p.readAll(s.at(p)) })
 }
 
 // TestDamagedCopyAndFormerOne: a damaged copy takes in what is as old as dropped tombstones. It

@@ -12,21 +12,19 @@ import (
 // This file is what a coordinator does with the replies to a read: digests, merging, read repair.
 
 // handleReadReply handles a copy's reply to a read.
-func (m *Machine) handleReadReply(p *ringpb.Packet, l *ringpb.ReadReply) error {
-	m.observe(l.Clock)
-	defer m.continueRead(p, l.Digest == 0)
-	op := m.pendingOp(p)
+func (co *coordinator) handleReadReply(p *ringpb.Packet, l *ringpb.ReadReply) error {
+	co.observe(l.Clock)
+	defer co.continueRead(p, l.Digest == 0)
+	op := co.pendingOp(p)
 	if op == nil || op.Read == nil || op.replies[p.From] != nil {
 		return nil
 	}
 	if l.Dropped {
-		m.finishOp(op, Result{Err: ErrDropped})
+		co.finishOp(op, Result{Err: ErrDropped})
 		return nil
 	}
-	for _, e := range l.Entries {
-		if !m.valid(op.r, e) {
-			return ErrMalformed
-		}
+	if !op.r.allValid(l.Entries) {
+		return ErrMalformed
 	}
 	if l.Digest == 0 {
 		op.addReply(p.From, l)
@@ -35,20 +33,20 @@ func (m *Machine) handleReadReply(p *ringpb.Packet, l *ringpb.ReadReply) error {
 	}
 	op.matchDigests()
 	if op.Prepare {
-		m.tallyPromises(op)
+		co.tallyPromises(op)
 	} else {
-		m.resolveRead(op)
+		co.resolveRead(op)
 	}
 	return nil
 }
 
 // continueRead starts the transfers that a reply makes necessary, or makes room for.
-func (m *Machine) continueRead(p *ringpb.Packet, endsTransfer bool) {
+func (co *coordinator) continueRead(p *ringpb.Packet, endsTransfer bool) {
 	if endsTransfer {
-		m.endTransfer(p)
+		co.endTransfer(p)
 	}
-	if op := m.ops[p.Id]; op != nil {
-		m.sendTransfers(op)
+	if op := co.ops[p.Id]; op != nil {
+		co.sendTransfers(op)
 	}
 }
 
@@ -72,30 +70,30 @@ func (op *operation) matchDigests() {
 
 // sendTransfers asks one copy for the entries behind its digest, and later the copies whose digests
 // differ. It also sends the read repairs.
-func (m *Machine) sendTransfers(op *operation) {
+func (co *coordinator) sendTransfers(op *operation) {
 	for _, c := range op.r.copies() {
 		switch a, l := op.replies[c], op.digests[c]; {
 		case a != nil:
-			m.sendRepair(op, c, a)
-		case l == nil || m.awaitsFetch(op, c):
-		case m.beginTransfer(op, c, int(l.Size)):
+			co.sendRepair(op, c, a)
+		case l == nil || co.awaitsFetch(op, c):
+		case co.beginTransfer(op, c, int(l.Size)):
 			delete(op.digests, c)
 			q := proto.CloneOf(op.Read)
 			q.NoDigest = true
-			m.sendPacket(op.packetTo(c), &ringpb.Packet_Read{Read: q})
+			co.sendPacket(op.packetTo(c), &ringpb.Packet_Read{Read: q})
 		}
 	}
 }
 
-func (m *Machine) sendRepair(op *operation, store string, a *reply) {
+func (co *coordinator) sendRepair(op *operation, store string, a *reply) {
 	if len(a.repairsInflight) == 0 {
 		a.repairsInflight = a.missing
 	}
 	if len(a.repairsInflight) == 0 {
 		return
 	}
-	if repair := repairOf(a.repairsInflight); m.beginTransfer(op, store, proto.Size(repair)) {
-		m.sendPacket(op.packetTo(store), &ringpb.Packet_ReadRepair{ReadRepair: repair})
+	if repair := repairOf(a.repairsInflight); co.beginTransfer(op, store, proto.Size(repair)) {
+		co.sendPacket(op.packetTo(store), &ringpb.Packet_ReadRepair{ReadRepair: repair})
 	}
 }
 
@@ -119,9 +117,9 @@ func (op *operation) replyWithDigest(sum uint64) *ringpb.ReadReply {
 }
 
 // handleReadRepairAck records that a copy has applied a read repair.
-func (m *Machine) handleReadRepairAck(p *ringpb.Packet, d *ringpb.ReadRepairAck) {
-	defer m.continueRead(p, true)
-	op := m.pendingOp(p)
+func (co *coordinator) handleReadRepairAck(p *ringpb.Packet, d *ringpb.ReadRepairAck) {
+	defer co.continueRead(p, true)
+	op := co.pendingOp(p)
 	if op == nil || op.replies[p.From] == nil {
 		return
 	}
@@ -133,13 +131,13 @@ func (m *Machine) handleReadRepairAck(p *ringpb.Packet, d *ringpb.ReadRepairAck)
 		a.rows[at.pos] = at.entry
 	}
 	a.repairsInflight, a.missing = nil, nil
-	m.resolveRead(op)
+	co.resolveRead(op)
 }
 
 // resolveRead finishes a read once the level's number of copies hold the result, and notes the read
 // repairs until then. Otherwise a later read could return older data.
-func (m *Machine) resolveRead(op *operation) {
-	need, have := m.tally(op.Level, op.r, func(c string) bool { return op.replies[c] != nil })
+func (co *coordinator) resolveRead(op *operation) {
+	need, have := co.tally(op.Level, op.r, func(c string) bool { return op.replies[c] != nil })
 	if have < need {
 		return
 	}
@@ -153,13 +151,13 @@ func (m *Machine) resolveRead(op *operation) {
 			}
 		}
 	}
-	_, alike := m.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && len(a.missing) == 0 })
-	done := alike >= need || m.cfg.off.readRepair
-	if !done && m.needsFullCopy(op) {
-		best, done = m.agreedRows(op, best)
+	_, alike := co.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && len(a.missing) == 0 })
+	done := alike >= need || co.cfg.off.readRepair
+	if !done && co.needsFullCopy(op) {
+		best, done = co.agreedRows(op, best)
 	}
 	if op.repairing = !done; done {
-		m.finishOp(op, m.result(op, best, next))
+		co.finishOp(op, co.result(op, best, next))
 	}
 }
 
@@ -205,15 +203,15 @@ func (op *operation) isPurged(pos string, e *ringpb.Entry) bool {
 }
 
 // result omits deleted and expired entries. At the end of a range, Next points to the following one.
-func (m *Machine) result(op *operation, best []row, next string) Result {
+func (co *coordinator) result(op *operation, best []row, next string) Result {
 	res := Result{Next: next}
 	headers := headersOf(best)
 	for _, at := range best {
 		switch e := applyHeader(headers[string(at.entry.Partition)], at.entry); {
-		case e.Kind != ringpb.Kind_VALUE && (e.Deleted || e.Expires != 0 && e.Expires <= m.wall()):
+		case e.Kind != ringpb.Kind_VALUE && (e.Deleted || e.Expires != 0 && e.Expires <= co.wall()):
 		case e.Deleted:
 			res.DeletedAt = max(res.DeletedAt, e.Time)
-		case e.Expires != 0 && e.Expires <= m.wall() && !(op.WithExpired && e.Siblings != nil):
+		case e.Expires != 0 && e.Expires <= co.wall() && !(op.WithExpired && e.Siblings != nil):
 			res.DeletedAt = max(res.DeletedAt, e.Expires)
 		default:
 			res.Entries = append(res.Entries, e)
@@ -224,4 +222,25 @@ func (m *Machine) result(op *operation, best []row, next string) Result {
 		res.Next = end
 	}
 	return res
+}
+
+// agreedRows replaces each row with what enough copies hold alike, which may be nothing. A read that
+// had asked only those copies would return the same, and needs no room for a repair.
+func (co *coordinator) agreedRows(op *operation, newest []row) (agreed []row, ok bool) {
+	for _, at := range newest {
+		i := slices.IndexFunc(op.r.copies(), func(holder string) bool {
+			need, have := co.tally(op.Level, op.r, func(c string) bool {
+				a, b := op.replies[holder], op.replies[c]
+				return a != nil && b != nil && sumOf(a.rows[at.pos]) == sumOf(b.rows[at.pos])
+			})
+			return have >= need
+		})
+		if i < 0 {
+			return nil, false
+		}
+		if e := op.replies[op.r.copies()[i]].rows[at.pos]; e != nil {
+			agreed = append(agreed, row{at.pos, e})
+		}
+	}
+	return agreed, true
 }

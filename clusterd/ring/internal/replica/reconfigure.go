@@ -113,7 +113,7 @@ func (m *Machine) propose(r *keyRange, stores []string) {
 		promises: map[string]bool{},
 	}
 	for _, s := range stores {
-		pr.value.Zones = append(pr.value.Zones, m.zoneOf(r, s))
+		pr.value.Zones = append(pr.value.Zones, m.zoneOf(&r.rangeInfo, s))
 	}
 	m.lead.proposals[r.id] = pr
 	m.sendProposal(r, pr)

@@ -26,5 +26,7 @@ type rules struct {
 	promise    bool // most copies promise to take no lower ballot
 	overflow   bool // a pull that left out entries for lack of room does not count as done
 	undo       bool // entries that do not fit stay if their range has a new state in the same batch
+	sync       bool // a reply waits until the changes that it depends on are durable
+	overlay    bool // a change stays in memory while a read that may have missed it is in use
 	late       bool // what is older than an earlier promise counts once it is written again
 }

@@ -118,6 +118,44 @@ type rule struct {
 // withoutOne lists the rules of the protocol, each with a scenario that goes wrong when only
 // that rule is taken out.
 var withoutOne = []rule{
+	{"disks: a reply waits until its changes are durable", rules{sync: true}, 3, time.Hour, func(s *stage) {
+		for _, p := range s.procs {
+			p.syncTime = 200 * time.Millisecond
+		}
+		s.put(s.a, Quorum, "1")
+		s.cutPower()
+		s.wait(5 * time.Second)
+		s.get(s.b, Quorum, "1")
+	}},
+	{"disks: the coordinator's own replica also waits for its disk", rules{sync: true}, 3, time.Hour, func(s *stage) {
+		s.a.syncTime = 200 * time.Millisecond
+		s.among(s.a, s.b)
+		s.put(s.a, Quorum, "1")
+		s.among(s.a, s.c)
+		s.reboot(s.a)
+		s.wait(3 * time.Second)
+		s.get(s.c, Quorum, "1")
+	}},
+	{"disks: a hint is acknowledged once it is durable", rules{sync: true}, 4, time.Hour, func(s *stage) {
+		s.d.syncTime, s.deaf[s.d] = 200*time.Millisecond, true
+		s.put(s.d, Any, "1")
+		s.reboot(s.d)
+		s.all()
+		s.wait(5 * time.Second)
+		s.get(s.a, Quorum, "1")
+	}},
+	{"disks: a read that a write overtakes is corrected", rules{overlay: true}, 3, time.Hour, func(s *stage) {
+		s.a.inMemory = false
+		s.reboot(s.a)
+		s.wait(3 * time.Second)
+		s.among(s.a)
+		s.a.syncTime = 100 * time.Millisecond
+		s.ask(s.a, mutate(One, 1, 0, "a", "", ""))
+		s.a.readTime = 200 * time.Millisecond
+		if read := readPartition(); s.call(s.a, &call{level: One, request: read.request}).entries == nil {
+			s.fail("the row is neither in the result of the disk read nor in memory")
+		}
+	}},
 	{"clock skew: a write that is older than what copies know is stamped again", rules{restamp: true}, 3, time.Hour, func(s *stage) {
 		s.a.skew = time.Hour
 		s.among(s.a, s.b)

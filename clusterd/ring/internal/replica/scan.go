@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// A range may be larger than memory, and requests wait while a store reads. So a scan reads one page
+// A range may be larger than memory, and other reads wait for the disk. So a scan reads one page
 // in each Tick. Scans are not stored. After a restart Load recounts everything, the next purge round
 // finds the remaining tombstones, and a lost range is handed off again.
 
@@ -44,7 +44,7 @@ func (p *scan) counts() bool { return p.purpose == scanChecksum || p.purpose == 
 // beginScan queues a scan, replacing the range's current one. A queued range keeps its position.
 // Otherwise a recount goes first, since its range is not served meanwhile.
 func (m *Machine) beginScan(r *keyRange, p *scan) {
-	p.next, p.scanned = r.leafStart(0), keyRange{id: r.id, rangeCount: r.rangeCount}
+	p.next, p.scanned = r.leafStart(0), keyRange{rangeInfo: r.rangeInfo}
 	r.scan = p
 	switch {
 	case slices.Contains(m.scans, r):
@@ -59,43 +59,54 @@ func (r *keyRange) isScanning(g purpose) bool { return r.scan != nil && r.scan.p
 
 // scanNextPage reads one page from the first queued range, and from further ones if there is room.
 func (m *Machine) scanNextPage() {
-	for room := m.cfg.page; room > 0 && len(m.scans) > 0; m.scans = m.scans[1:] {
-		r := m.scans[0]
-		p, next := r.scan, LastPosition
-		if p == nil {
-			continue
+	if room := m.cfg.page; len(m.scans) > 0 {
+		m.startSeries(&m.tasks.scanning, func() bool {
+			room = m.continueScan(room)
+			return room > 0 && len(m.scans) > 0
+		})
+	}
+}
+
+// continueScan advances the first queued scan by about the given weight, and returns the unused weight.
+func (m *Machine) continueScan(room int) int {
+	r := m.scans[0]
+	p := r.scan
+	if p == nil {
+		m.scans = m.scans[1:]
+		return room
+	}
+	page, next, left := r.readPage(query{from: p.next, to: r.leafStart(leaves)}, room)
+	if m.mustLoad() {
+		return room
+	}
+	for _, at := range page {
+		switch e := at.entry; {
+		case p.counts():
+			p.scanned.count(at.pos, writtenUpTo(e, p.upTo), 1)
+		case p.purpose == scanClear, writeTime(e) <= p.upTo && purgeTime(e) != 0 && purgeTime(e) <= max(p.now, 1):
+			m.set(r, at.pos, e, nil)
+		default:
+			p.scanned.notePurgeDue(e)
 		}
-		var page []row
-		for pos, e := range r.rows.between(p.next, r.leafStart(leaves), false) {
-			if room <= 0 {
-				next = pos
-				break
-			}
-			if room -= weight(e); writeTime(e) <= p.upTo {
-				page = append(page, row{pos, e})
-			} else if p.purpose == scanPurge {
-				p.scanned.notePurgeDue(e)
-			} else if part := writtenUpTo(e, p.upTo); part != nil {
-				page = append(page, row{pos, part})
-			}
-		}
-		if m.newlyDamaged(r) {
-			return // repairDamage comes first
-		}
-		for _, at := range page {
-			if p.counts() {
-				p.scanned.count(at.pos, at.entry, 1)
-			} else if e := at.entry; p.purpose == scanClear || purgeTime(e) != 0 && purgeTime(e) <= max(p.now, 1) {
-				m.set(r, at.pos, e, nil)
-			} else {
-				p.scanned.notePurgeDue(e)
-			}
-		}
-		if p.next = next; next != LastPosition {
-			return
-		}
+	}
+	if p.next = next; next == LastPosition {
+		m.scans = m.scans[1:]
 		m.finishScan(r, p)
 	}
+	return left
+}
+
+// readPage reads entries of about the given weight. It also returns where to resume, which is
+// LastPosition at the end of the query, and the unused weight.
+func (r *keyRange) readPage(q query, room int) (page []row, next string, left int) {
+	q.expect = ofWeight(room)
+	for pos, e := range r.rows.find(q) {
+		if room <= 0 {
+			return page, pos, room
+		}
+		page, room = append(page, row{pos, e}), room-weight(e)
+	}
+	return page, LastPosition, room
 }
 
 // finishScan acts on the result of a completed scan.

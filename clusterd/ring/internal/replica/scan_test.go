@@ -17,7 +17,7 @@ func TestLargeRangeIsReadInPages(t *testing.T) {
 	for _, c := range []struct{ rows, size, most int }{{100_000, 0, 25_000}, {200, 1 << 20, 50}} {
 		own, value := newDisk(), make([]byte, c.size)
 		d := &reader{disk: &own}
-		m := New(Config{Self: "a", Copies: 1, Expect: 1, GCGrace: 5 * time.Second, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: 1})
+		m := New(Config{Self: "a", Copies: 1, Expect: 1, GCGrace: 5 * time.Second, Rand: rand.New(rand.NewPCG(1, 1)), OnDisk: true, ranges: 1})
 		for i := range c.rows {
 			e := singleStoreRow(i)
 			if e.Deleted = i%2 == 1; !e.Deleted {
@@ -32,13 +32,10 @@ func TestLargeRangeIsReadInPages(t *testing.T) {
 		m.SetView(now, View{Number: 1, Members: []Member{{Store: "a", Reachable: true}}})
 		run := func(what string, left, damage int) {
 			most, damaged := 0, 0
-			for end := now.Add(40 * time.Second); now.Before(end); m.ReportStored() {
+			for end := now.Add(40 * time.Second); now.Before(end); {
 				d.n = 0
 				m.Tick(now)
-				rd := m.Ready()
-				for _, rec := range rd.Records {
-					own.store(rec)
-				}
+				rd := d.drain(m)
 				now, most, damaged = rd.Wake, max(most, d.n, len(rd.Records)), damaged+rd.Damaged
 			}
 			if most > c.most {
@@ -68,7 +65,7 @@ func TestBetweenPages(t *testing.T) {
 func betweenPages(seed uint64) error {
 	const rows = 100
 	s := &stage{world: newWorld(seed, 3, 3, rules{})}
-	s.page = 1
+	s.page, s.badDisk, s.diskLatency = 1, true, time.Duration(seed%2)*5*time.Millisecond
 	for _, p := range s.procs {
 		p.start()
 	}
@@ -127,13 +124,13 @@ func betweenPages(seed uint64) error {
 func (p *proc) miscounted() error {
 	for _, r := range p.m.scans {
 		at := r.scan
-		if at == nil || !at.counts() || p.m.diskDown() || len(p.disk.flipped) > 0 {
+		if at == nil || !at.counts() || !p.m.isDurable(r.changeBatch) || len(p.disk.flipped) > 0 {
 			continue
 		}
 		if at.purpose == scanRecount && (r.pull != nil || p.m.serves(r)) && !p.w.off.damage && !p.w.off.fill {
 			return fmt.Errorf("%s fills or serves range %d before it has counted it", p.name, r.id)
 		}
-		want := &keyRange{id: r.id, rangeCount: r.rangeCount}
+		want := &keyRange{rangeInfo: r.rangeInfo}
 		for pos, e := range p.disk.entries.between(r.leafStart(0), at.next, false) {
 			if writeTime(e) <= at.upTo {
 				want.count(pos, e, 1)
@@ -157,7 +154,7 @@ func TestTombstonesHalfGone(t *testing.T) {
 	for i := 0; len(old) < 20; i++ {
 		if s.key = fmt.Sprint("k", i); s.rangeAt(p).id == 0 {
 			s.put(p, All, "1")
-			old = append(old, s.rangeAt(p).rows.get(keyPosition(s.key)))
+			old = append(old, p.entry(s.key))
 			s.put(p, All, "")
 		}
 	}
@@ -171,7 +168,7 @@ func TestTombstonesHalfGone(t *testing.T) {
 		t.Fatalf("%d of %d tombstones are left, want some", r.n, len(old))
 	}
 	for _, e := range old {
-		if held := p.m.merge(r, e); held != nil && !held.Deleted {
+		if held := p.m.mergeNow(&p.disk, r, e); held != nil && !held.Deleted {
 			t.Errorf("%s is back", e.Key)
 		}
 	}
@@ -179,15 +176,11 @@ func TestTombstonesHalfGone(t *testing.T) {
 
 // TestTakenInAfterTheAnswer: a copy that has taken in something old since it answered keeps its tombstones.
 func TestTakenInAfterTheAnswer(t *testing.T) {
-	m, _, step := singleStore(t, 10)
+	m, d, step := singleStore(t, 10)
 	step(func() { m.Tick(began) })
 	r, at := m.ranges[0], began.UnixNano()
-	step(func() {
-		m.handlePreparePurge(r, &ringpb.Packet{From: "a"}, &ringpb.PreparePurge{Time: at})
-		m.scanNextPage()
-	})
-	sum := m.local[0].GetPurgeVote().Sum
-	step(func() { m.merge(r, singleStoreRow(10)) })
+	sum := d.ask(m, &ringpb.Packet_PreparePurge{PreparePurge: &ringpb.PreparePurge{Time: at}}).GetPurgeVote().Sum
+	step(func() { m.mergeNow(d, r, singleStoreRow(10)) })
 	step(func() { m.handlePurge(r, &ringpb.Purge{Time: at, Sum: sum}); m.Tick(began) })
 	if r.state.LowWatermark != 0 || r.tombstones != 1 {
 		t.Errorf("got low watermark %d and %d tombstones, want 0 and 1", r.state.LowWatermark, r.tombstones)
@@ -203,12 +196,13 @@ func TestDamageDuringARecount(t *testing.T) {
 	for _, i := range []int{0, 5, rows - 1} {
 		pos := PositionOf(singleStoreRow(i))
 		d.flipped[pos] = true
-		step(func() { r.rows.get(pos); m.deliverLocal() })
+		step(func() { m.startFunc(func() { r.rows.get(pos) }) })
 		step(func() { m.Tick(began) })
 	}
 	for len(m.scans) > 0 {
 		step(func() { m.Tick(began) })
 	}
+	step(func() { m.Tick(began) }) // the last page arrived after the previous tick
 	if r.n != rows-3 || !m.serves(r) {
 		t.Errorf("got %d entries, served: %t; want %d, served", r.n, m.serves(r), rows-3)
 	}

@@ -97,6 +97,9 @@ var scenarios = []rule{
 		s.among(s.c)
 		s.put(s.c, One, "1")
 		s.all()
+		s.hold(func(p *ringpb.Packet) bool { // the new replica is filled from a and b
+			return p.To == s.c.name && p.GetCompare().GetPurpose() == ringpb.Purpose_FILL
+		})
 		s.c.leaving = true
 		s.await("c is free to go", func() bool { return s.replaced() && s.c.m.MayStop(true) })
 		s.c.crash()
@@ -237,13 +240,13 @@ func TestSiblingLimit(t *testing.T) {
 		t.Errorf("one too many: got %v", err)
 	}
 	var all []uint64
-	for _, v := range s.a.m.rangeOf(keyPosition(s.key)).rows.get(keyPosition(s.key)).Siblings.Versions {
+	for _, v := range s.a.entry(s.key).Siblings.Versions {
 		all = append(all, v.Id)
 	}
 	if err := write(all); err != nil {
 		t.Errorf("one for all: %v", err)
 	}
-	if n := len(s.b.m.rangeOf(keyPosition(s.key)).rows.get(keyPosition(s.key)).Siblings.Versions); n != 1 {
+	if n := len(s.b.entry(s.key).Siblings.Versions); n != 1 {
 		t.Errorf("%d values are left, want 1", n)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"container/heap"
 	"errors"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -47,6 +46,10 @@ type world struct {
 	off        rules
 	keep       time.Duration
 	err        error
+
+	diskLatency time.Duration // the limit of each random delay of a read or write
+	cache       int           // Config.Cache
+	batchBytes  int           // Config.batchBytes
 }
 
 type proc struct {
@@ -63,96 +66,12 @@ type proc struct {
 	view     uint64
 	away     bool          // it left for good
 	stalls   time.Duration // the disk takes so long with what comes next
+	syncTime time.Duration // added to each write, before it takes effect
+	readTime time.Duration // added to each read, after it has taken effect
 	refuses  bool          // the disk has no room for the next batch with an entry
 	inMemory bool          // it reads nothing from its disk but at the start
 	leaving  bool          // it hands off what it has
 	ending   bool          // its node stops
-}
-
-// disk is what a process has stored.
-type disk struct {
-	identity *ringpb.Identity
-	states   map[int]*ringpb.State
-	entries  *memoryRows
-	flipped  map[string]bool // positions whose entries have changed by themselves
-	capacity int             // in entries; 0 = no limit
-	reads    int             // after so many entries it cannot be read for a while; less than 1 = it can
-}
-
-func newDisk() disk {
-	return disk{states: map[int]*ringpb.State{}, entries: &memoryRows{}, flipped: map[string]bool{}}
-}
-
-// Range implements Disk.
-func (d *disk) Range(from, to string, back bool, f func(pos string, e *ringpb.Entry) bool) {
-	for pos, e := range d.entries.between(from, to, back) {
-		if d.reads--; d.reads == 0 {
-			panic(errUnreadable)
-		}
-		if d.flipped[pos] {
-			e = nil
-		}
-		if !f(pos, e) {
-			return
-		}
-	}
-}
-
-// errUnreadable is the panic that ends a call of the machine which reads from a disk that hangs.
-var errUnreadable = errors.New("the disk cannot be read")
-
-// try gives the machine an input.
-func (p *proc) try(do func(now time.Time)) {
-	defer func() {
-		switch err := recover(); err {
-		case nil:
-		case errUnreadable:
-			p.m.ReportUnreadable()
-		default:
-			panic(err)
-		}
-	}()
-	do(p.time())
-}
-
-func (d *disk) positions(from, to string) (all []string) {
-	for pos := range d.entries.between(from, to, false) {
-		all = append(all, pos)
-	}
-	return all
-}
-
-func (d *disk) store(rec Record) {
-	switch {
-	case rec.Identity != nil:
-		d.identity = rec.Identity
-	case rec.Position != "":
-		d.entries.set(rec.Position, rec.Entry)
-		delete(d.flipped, rec.Position)
-	default:
-		d.states[rec.Range] = rec.State
-	}
-}
-
-func (d *disk) load(m *Machine) error {
-	d.reads = 0 // who cannot read it does not start
-	if d.identity == nil {
-		return nil
-	}
-	if err := m.Load(Record{Identity: d.identity}); err != nil {
-		return err
-	}
-	for i, s := range d.states {
-		if err := m.Load(Record{Range: i, State: s}); err != nil {
-			return err
-		}
-	}
-	var err error
-	d.Range("", LastPosition, false, func(pos string, e *ringpb.Entry) bool {
-		err = m.Load(Record{Position: pos, Entry: e})
-		return err == nil
-	})
-	return err
 }
 
 type event struct {
@@ -233,13 +152,13 @@ func (p *proc) start() {
 	p.skew = w.between(-time.Hour, time.Hour)
 	cfg := Config{
 		Self: p.name, Copies: w.copies, Expect: w.copies, Rand: rand.New(rand.NewPCG(w.rng.Uint64(), 2)),
-		GCGrace: w.keep, ReplaceAfter: 8 * time.Second, off: w.off, ranges: simRanges, moves: w.moves, page: w.page,
+		GCGrace: w.keep, ReplaceAfter: 8 * time.Second, off: w.off, ranges: simRanges, moves: w.moves, page: w.page, batchBytes: w.batchBytes,
 	}
 	if !p.inMemory {
-		cfg.Disk, cfg.Cache, cfg.digestThreshold = &p.disk, 2000, 1
+		cfg.OnDisk, cfg.Cache, cfg.digestThreshold = true, w.cache, 1
 	}
 	p.m = New(cfg)
-	p.view, p.asked = 0, 0
+	p.view, p.asked, p.due = 0, 0, 0
 	if err := p.disk.load(p.m); err != nil {
 		w.fail("%s: load: %v", p.name, err)
 	}
@@ -250,37 +169,39 @@ func (p *proc) time() time.Time { return began.Add(p.skew + p.w.now) }
 // step has a process do something, and does what it wants then.
 func (p *proc) step(do func(now time.Time)) {
 	w, waiting := p.w, p.m.urgentWaiting()
-	p.try(p.measure)
-	p.try(do)
+	p.measure(p.time())
+	do(p.time())
 	rd := p.m.Ready()
-	if w.aimed {
-		p.disturbMove(rd.Records)
-	}
-	if p.refuses && len(rd.Records) > 0 && rd.Records[0].Entry != nil {
-		p.refuses, p.stalls = false, w.between(1, time.Second)
-	}
-	switch {
-	case len(rd.Records) > 0 && p.stalls > 0:
-		p.stall(rd.Records)
-		return
-	case !p.m.stalled:
-		for _, rec := range rd.Records {
-			p.disk.store(rec)
-		}
-		p.m.ReportStored()
+	if rd.Damaged > 0 && w.diskLatency > 0 && !w.badDisk {
+		w.fail("%s finds damage on a sound disk", p.name)
 	}
 	p.urgentFirst(waiting, rd.Packets)
 	for _, packet := range rd.Packets {
+		p.checkDurable(packet)
 		w.send(p, packet)
 	}
 	for _, res := range rd.Results {
 		w.answered(res)
 	}
-	at := max(rd.Wake.Sub(p.time()), time.Millisecond)
-	p.due = w.now + at
-	due, run := p.due, p.run
-	w.after(at, func() {
-		if p.run == run && p.due == due && p.m != nil {
+	p.scheduleTick(max(rd.Wake.Sub(p.time()), time.Millisecond))
+	if len(rd.Records) > 0 {
+		p.write(rd.Records)
+	}
+	if len(rd.Reads) > 0 {
+		p.read(rd.Reads)
+	}
+}
+
+// scheduleTick sets the timer of a process. As in the service, an earlier one stays.
+func (p *proc) scheduleTick(after time.Duration) {
+	due := p.w.now + after
+	if p.due != 0 && p.due <= due {
+		return
+	}
+	p.due = due
+	p.later(after, func() {
+		if p.due == due {
+			p.due = 0
 			p.step(p.m.Tick)
 		}
 	})
@@ -307,19 +228,6 @@ func (p *proc) disturbMove(records []Record) {
 			w.after(w.between(0, 10*time.Second)>>w.rng.IntN(8), p.restart)
 		}
 	})
-}
-
-// measure tells the machine the room on its disk.
-func (p *proc) measure(now time.Time) {
-	const entryBytes = 1000
-	switch {
-	case !p.w.smallDisks || p.m.diskDown():
-	case p.disk.capacity == 0:
-		p.m.SetSpace(now, 0, math.MaxInt64)
-	default:
-		used := len(p.disk.positions("", LastPosition))
-		p.m.SetSpace(now, int64(used*entryBytes), int64(max(p.disk.capacity-used, 0)*entryBytes))
-	}
 }
 
 // urgent reports whether a copy of a range hands off, or no majority of them stays.
@@ -357,35 +265,6 @@ func (p *proc) urgentFirst(waiting []*keyRange, sent []*ringpb.Packet) {
 				p.w.fail("%s moves range %d before range %d of %v", p.name, packet.Range, r.id, r.copies())
 			}
 		}
-	}
-}
-
-// stall has the disk take long with records. If the process crashes meanwhile, it has them or not.
-func (p *proc) stall(records []Record) {
-	w, run, during := p.w, p.run, p.stalls
-	p.stalls = 0
-	store := func() {
-		for _, rec := range records {
-			p.disk.store(rec)
-		}
-	}
-	soon := w.rng.IntN(2) == 0
-	if soon {
-		store()
-	}
-	w.after(during, func() {
-		if p.run != run {
-			return
-		}
-		if !soon {
-			store()
-		}
-		p.m.ReportStored()
-		p.step(p.m.Tick)
-	})
-	p.step(p.m.ReportStall)
-	if w.smallDisks {
-		p.step(func(now time.Time) { records = p.m.ReportNoRoom(now, records) })
 	}
 }
 
@@ -673,27 +552,18 @@ func (w *world) act() {
 		p.disk.capacity = w.rng.IntN(7)
 	case x < 44 && w.smallDisks:
 		p.refuses = true
+	case x == 44 && w.diskLatency > 0 && w.rng.IntN(2) == 0:
+		w.cutPower()
 	case p.m != nil:
 		w.use(p)
 	}
 }
 
-// unread has the disk fail for a while after so many entries.
-func (p *proc) unread(reads int, during time.Duration) {
-	p.disk.reads = reads
-	p.w.after(during, p.readable)
-}
-
-func (p *proc) readable() {
-	if p.disk.reads = 0; p.m != nil {
-		p.m.ReportReadable()
-	}
-}
-
-// flip has the disk change an entry.
-func (p *proc) flip() {
-	if positions := p.disk.positions("", LastPosition); len(positions) > 0 {
-		p.disk.flipped[positions[p.w.rng.IntN(len(positions))]] = true
+// cutPower crashes all processes at the same moment, so only what is on the disks survives.
+func (w *world) cutPower() {
+	for _, p := range w.running() {
+		p.crash()
+		w.after(w.between(0, time.Second), p.restart)
 	}
 }
 
@@ -792,7 +662,7 @@ func (w *world) prepend(p *proc, word string) {
 
 // settle ends all faults, and holds that soon all copies are equal and at rest.
 func (w *world) settle() {
-	w.loss, w.late = 0, false
+	w.loss, w.late, w.diskLatency = 0, false, min(w.diskLatency, 10*time.Millisecond)
 	for _, p := range w.procs {
 		p.side, p.disk.capacity = 0, 0
 	}
@@ -809,7 +679,7 @@ func (w *world) settle() {
 	if len(w.calls) > 0 {
 		w.fail("%d calls were never answered", len(w.calls))
 	}
-	w.within(3*w.keep, func() error { return cmp.Or(w.leftTombstones(), w.unequal()) })
+	w.within(3*w.keep, func() error { return cmp.Or(w.leftTombstones(), w.unequal(), w.diverged()) })
 	w.merged()
 }
 
@@ -855,9 +725,8 @@ func (w *world) leftTombstones() error {
 // merged holds that all values of a key that were acknowledged at Quorum are there to be merged.
 func (w *world) merged() {
 	there := map[string]bool{}
-	at := keyPosition(mergedKey)
 	for _, p := range w.running() {
-		for _, v := range p.m.rangeOf(at).rows.get(at).GetSiblings().GetVersions() {
+		for _, v := range p.entry(mergedKey).GetSiblings().GetVersions() {
 			there[string(v.Value)] = true
 		}
 	}
@@ -885,23 +754,15 @@ func (w *world) unequal() error {
 			case !proto.Equal(r.state.Copies, first.state.Copies):
 				return fmt.Errorf("range %d: %s has copies %v, n0 %v", i, p.name, r.state.Copies, first.state.Copies)
 			case !copied && r.leaves != nil:
-				return fmt.Errorf("range %d: %s is no copy and still has %s", i, p.name, r.dump())
+				return fmt.Errorf("range %d: %s is no copy and still has %s", i, p.name, p.dump(r))
 			case copied && !p.m.serves(r):
 				return fmt.Errorf("range %d: %s does not serve: %v", i, p.name, r.state)
 			case copied && r.sum != o.sum:
-				return fmt.Errorf("range %d: %s has %s, %s %s", i, p.name, r.dump(), first.copies()[0], o.dump())
+				return fmt.Errorf("range %d: %s has %s, %s %s", i, p.name, p.dump(r), first.copies()[0], w.proc(first.copies()[0]).dump(o))
 			}
 		}
 	}
 	return nil
-}
-
-func (r *keyRange) dump() string {
-	var lines []string
-	for _, e := range r.rows.between(r.leafStart(0), r.leafStart(leaves), false) {
-		lines = append(lines, fmt.Sprintf("%s=%q@%d.%x %t", e.Key, e.Value, e.Time, e.Node, e.Deleted))
-	}
-	return fmt.Sprintf("[%s] low watermark %d closed %d", strings.Join(lines, "; "), r.state.LowWatermark, r.state.ClosedUpTo)
 }
 
 // randomScenario plays one random run from beginning to end.
@@ -912,6 +773,7 @@ func randomScenario(seed uint64, off rules) error {
 	w.loss, w.late, w.encoded = 0.1, trait()%2 == 0, trait()%8 == 0
 	w.badDisk, w.moves = trait()%7 < 3, int(trait()/2%2*2)
 	w.page, w.smallDisks = int(trait()/4%2), trait()%11 < 4
+	w.varyDisks()
 	for _, p := range w.procs {
 		p.start()
 	}

@@ -1,10 +1,6 @@
 package replica
 
 import (
-	"maps"
-	"slices"
-	"time"
-
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
@@ -14,28 +10,23 @@ import (
 // diskDown reports whether the disk cannot be written or read.
 func (m *Machine) diskDown() bool { return m.stalled || m.unreadable }
 
-// ReportStall reports that storing the records of the last Ready is slow. The rest of that Ready was not
-// sent, and counts as lost by the network. The machine takes no data until ReportStored.
-func (m *Machine) ReportStall(now time.Time) {
-	m.now, m.stalled = now, true
-	for _, op := range m.lastFinished {
-		m.trackOp(op)
-	}
-	for _, id := range slices.Sorted(maps.Keys(m.ops)) {
-		m.startOp(m.ops[id]) // this copy may have answered
+// ReportStall reports that the write in flight has failed or timed out. The packets that wait for the
+// disk count as lost by the network, and the store accepts no data until [Machine.ReportStored].
+func (m *Machine) ReportStall() {
+	if !m.stalled {
+		m.stalled, m.batches.held = true, nil
+		m.dropTasks()
 	}
 }
 
-// ReportUnreadable reports that the previous call will never return, because the disk cannot be read.
-// Its input counts as lost by the network. Handlers must therefore finish their reads before they make
-// changes that belong together.
+// ReportUnreadable reports that a read in flight has failed or timed out. The requests that wait for
+// the disk count as lost by the network, and the store accepts no more until [Machine.ReportRead].
 func (m *Machine) ReportUnreadable() {
-	m.unreadable, m.local = true, nil
-	m.noteDamage()
+	if !m.unreadable {
+		m.unreadable = true
+		m.dropTasks()
+	}
 }
-
-// ReportReadable reports that the disk can be read again.
-func (m *Machine) ReportReadable() { m.unreadable = false }
 
 // needsDisk reports whether a message is for this store as a copy, not as a coordinator or leader.
 func needsDisk(r *keyRange, p *ringpb.Packet) bool {

@@ -16,7 +16,7 @@ type Status struct {
 
 // Status computes the counts by visiting all ranges.
 func (m *Machine) Status() Status {
-	s := Status{Stores: len(m.view.Members), DiskFull: m.space.full}
+	s := Status{Stores: len(m.view.Members), DiskFull: m.diskFull}
 	want := 0 // copies, as far as there are stores for them
 	for _, store := range m.view.Members {
 		if !store.HandsOff {

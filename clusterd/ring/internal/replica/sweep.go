@@ -84,34 +84,40 @@ func (m *Machine) beginSweeps() {
 
 // sweepNextPage continues the running sweeps for one page.
 func (m *Machine) sweepNextPage() {
-	for room := m.cfg.page; room > 0 && len(m.sweeps) > 0; m.sweeps = m.sweeps[1:] {
-		s := m.sweeps[0]
-		switch deletion := s.r.rows.get(s.pos); {
-		case deletion == nil:
-			s.current = span{}
-		case m.serves(s.r): // otherwise rows may be stale, and a new stamp would lift them above the low watermark
-			if room = m.sweepPage(s, deletion, room); !s.current.empty() {
-				return
-			}
-		}
-		if room--; s.current.empty() && s.next.empty() {
-			delete(s.r.sweeps, s.pos)
-		} else {
-			m.waitingSweeps = append(m.waitingSweeps, s)
+	if room := m.cfg.page; len(m.sweeps) > 0 {
+		m.startSeries(&m.tasks.sweeping, func() bool {
+			room = m.continueSweep(room)
+			return room > 0 && len(m.sweeps) > 0
+		})
+	}
+}
+
+// continueSweep advances the first running sweep by about the given weight, and returns the unused weight.
+func (m *Machine) continueSweep(room int) int {
+	s := m.sweeps[0]
+	switch deletion := s.r.rows.get(s.pos); {
+	case m.mustLoad():
+		return room
+	case deletion == nil:
+		s.current = span{}
+	case m.serves(s.r): // otherwise rows may be stale, and a new stamp would lift them above the low watermark
+		if room = m.sweepPage(s, deletion, room); !s.current.empty() {
+			return room
 		}
 	}
+	if m.sweeps = m.sweeps[1:]; s.current.empty() && s.next.empty() {
+		delete(s.r.sweeps, s.pos)
+	} else {
+		m.waitingSweeps = append(m.waitingSweeps, s)
+	}
+	return room - 1
 }
 
 // sweepPage sweeps entries of about the given weight, and returns the unused weight.
 func (m *Machine) sweepPage(s *sweep, deletion *ringpb.Entry, room int) int {
-	var page []row
-	var rest span
-	for pos, e := range s.r.tableEntries(deletion.Table, s.current.from, s.current.to) {
-		if room <= 0 {
-			rest = span{pos, s.current.to, s.current.since}
-			break
-		}
-		page, room = append(page, row{pos, e}), room-weight(e)
+	page, next, left := s.r.readPage(query{from: s.current.from, to: s.current.to, table: deletion.Table}, room)
+	if m.mustLoad() {
+		return room
 	}
 	for _, at := range page {
 		if deletion.Kind == ringpb.Kind_DROP {
@@ -121,8 +127,10 @@ func (m *Machine) sweepPage(s *sweep, deletion *ringpb.Entry, room int) int {
 			m.lastRecord().swept = true
 		}
 	}
-	s.current = rest
-	return room
+	if s.current.from = next; next == LastPosition {
+		s.current = span{}
+	}
+	return left
 }
 
 // sweptUpTo reports whether all deletions written up to a time have been swept. Purging one earlier

@@ -16,7 +16,7 @@ func TestTombstonesGoInSteps(t *testing.T) {
 	const rows, ranges = 60_000, 64
 	own := newDisk()
 	d := &reader{disk: &own}
-	m := New(Config{Self: "a", Copies: 1, Expect: 1, GCGrace: 5 * time.Second, Rand: rand.New(rand.NewPCG(1, 1)), Disk: d, ranges: ranges})
+	m := New(Config{Self: "a", Copies: 1, Expect: 1, GCGrace: 5 * time.Second, Rand: rand.New(rand.NewPCG(1, 1)), OnDisk: true, ranges: ranges})
 	for i := range rows {
 		e := &ringpb.Entry{Table: "t", Key: fmt.Append(nil, i), Time: began.UnixNano(), Deleted: i%10 == 0}
 		rec := Record{Position: PositionOf(e), Entry: e}
@@ -30,10 +30,7 @@ func TestTombstonesGoInSteps(t *testing.T) {
 	for second := range 60 {
 		d.n = 0
 		m.Tick(began.Add(time.Duration(second) * time.Second))
-		for _, rec := range m.Ready().Records {
-			own.store(rec)
-		}
-		m.ReportStored()
+		d.drain(m)
 		most = max(most, d.n)
 	}
 	if most > rows/3 {
@@ -102,11 +99,11 @@ func TestNoPurgeBeforeAnExpiry(t *testing.T) {
 // still gets a later one.
 func TestPurgeRemembersWhatItLeaves(t *testing.T) {
 	for _, during := range []bool{false, true} {
-		m, _, step := singleStore(t, 3*pageRows)
+		m, d, step := singleStore(t, 3*pageRows)
 		step(func() { m.Tick(began) })
 		r, e := m.ranges[0], singleStoreRow(0)
 		e.Time, e.Expires = e.Time+1, began.Add(time.Hour).UnixNano()
-		write := func() { m.merge(r, e) }
+		write := func() { m.mergeNow(d, r, e) }
 		if !during {
 			step(write)
 		}
