@@ -100,7 +100,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/ring/wide"},
 		{Dir: "clusterd/ring/internal/ringpb"},
 		{Dir: "clusterd/ring/internal/token", Pure: true},
-		{Dir: "clusterd/ring/internal/replica", Imports: []string{"clusterd/internal/rtt", "clusterd/internal/sentinel", "clusterd/ring/internal", "clusterd/ring/wide", "clusterd/slots"}, Pure: true},
+		{Dir: "clusterd/ring/internal/replica", Imports: []string{"clusterd/internal/identity", "clusterd/internal/rtt", "clusterd/internal/sentinel", "clusterd/ring/internal", "clusterd/ring/wide", "clusterd/slots"}, Pure: true},
 		{Dir: "clusterd/backup", Imports: []string{"clusterd/internal/gossipstore/tables", "clusterd/internal/storeformat", "clusterd/ring", "clusterd/sharding", "clusterd/store", "clusterd/wholefile"}},
 		{Dir: "clusterd/admin", Imports: []string{"actor", "clusterd", "remote"}},
 		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/backup", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "clusterd/store", "remote/textfile"}, Program: true},

@@ -5,33 +5,50 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/identity"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// A ring gets its identity once. The leader of a view asks all its stores. If none holds
-// an identity it draws one, and each store keeps that. Once all stores of a view say that
-// they hold the same, it is committed, and the ring begins its work. So no second one is drawn
-// wherever a store of the first turns up.
+// A ring gets its identity once, by the two-phase agreement of package identity, which the leader of the
+// view coordinates. A Handshake both asks and offers, and every store adopts the identity with the
+// highest precedence that it sees. So the leader always holds the one to continue with.
 
-// broadcastIdentity asks the stores that have not answered, or tells them of a committed identity.
+func identityOf(id *ringpb.Identity) identity.Identity {
+	return identity.Identity{ID: id.GetId(), View: id.GetView(), Committed: id.GetCommitted()}
+}
+
+// broadcastIdentity advances the agreement, if this store is the leader.
 func (m *Machine) broadcastIdentity() {
 	if m.view.leader() != m.cfg.Self {
 		return
 	}
-	m.identities[m.cfg.Self] = m.handshake(true)
-	all := m.agreeIdentity()
-	for _, n := range m.view.Members {
-		if a := m.identities[n.Store]; n.Store != m.cfg.Self && (a == nil || !proto.Equal(a.Identity, m.identity)) {
-			m.sendPacket(&ringpb.Packet{To: n.Store}, &ringpb.Packet_Handshake{Handshake: m.handshake(false)})
-			all = false
-		}
-	}
-	if (all || m.cfg.off.identity) && m.identity != nil && !m.identity.Committed {
-		committed := proto.CloneOf(m.identity)
+	switch step := m.nextIdentityStep(); step.Action {
+	case identity.Draw:
+		m.drawIdentity()
+		m.broadcastIdentity()
+	case identity.Commit:
+		committed := proto.CloneOf(step.Record)
 		committed.Committed = true
 		m.setIdentity(committed)
 		m.broadcastIdentity()
+	case identity.Ask, identity.Offer:
+		for _, store := range step.To {
+			m.sendPacket(&ringpb.Packet{To: store}, &ringpb.Packet_Handshake{Handshake: m.handshake(false)})
+		}
 	}
+}
+
+func (m *Machine) nextIdentityStep() identity.Step[string, *ringpb.Identity] {
+	var stores []string
+	for _, n := range m.view.Members {
+		stores = append(stores, n.Store)
+	}
+	m.agreement.Record(m.cfg.Self, m.identity)
+	step := m.agreement.Next(stores, m.cfg.Expect)
+	if m.cfg.off.identity && step.Action == identity.Ask && len(stores)-len(step.To) >= m.cfg.Expect {
+		return m.agreement.Next(slices.DeleteFunc(stores, func(s string) bool { return slices.Contains(step.To, s) }), m.cfg.Expect)
+	}
+	return step
 }
 
 func (m *Machine) handshake(answer bool) *ringpb.Handshake {
@@ -45,15 +62,8 @@ func (m *Machine) HandshakeFor(to string) *ringpb.Packet {
 	return &ringpb.Packet{From: m.cfg.Self, To: to, Body: &ringpb.Packet_Handshake{Handshake: hello}}
 }
 
-// agreeIdentity reports whether all stores have answered, and draws an identity if none
-// has one.
-func (m *Machine) agreeIdentity() bool {
-	if len(m.identities) < len(m.view.Members) && !(m.cfg.off.identity && len(m.identities) >= m.cfg.Expect) {
-		return false
-	}
-	if m.identity != nil || len(m.view.Members) < m.cfg.Expect {
-		return true
-	}
+// drawIdentity creates an identity whose first stores are the members of the view.
+func (m *Machine) drawIdentity() {
 	id := &ringpb.Identity{Id: m.cfg.Rand.Uint64() | 1, View: m.view.Number, Copies: uint32(m.cfg.Copies)}
 	for _, n := range m.view.Members {
 		id.Stores = append(id.Stores, n.Store)
@@ -63,7 +73,6 @@ func (m *Machine) agreeIdentity() bool {
 		id.Zones = append(id.Zones, m.members[s].Zone)
 	}
 	m.setIdentity(id)
-	return true
 }
 
 // handleHandshake adopts an identity that supersedes this store's, and replies.
@@ -72,34 +81,22 @@ func (m *Machine) handleHandshake(p *ringpb.Packet, c *ringpb.Handshake) error {
 		if id.Id == 0 || len(id.Stores) == 0 || len(id.Zones) != len(id.Stores) || id.Copies == 0 {
 			return ErrMalformed
 		}
-		if supersedes(id, m.identity) {
+		if identityOf(id).Supersedes(identityOf(m.identity)) {
 			m.setIdentity(id)
 		}
 	}
-	if id := c.Identity; id.GetCommitted() && m.ID() != 0 && id.Id != m.ID() {
+	if identityOf(c.Identity).ConflictsWith(identityOf(m.identity)) {
 		m.foreign[p.From] = true
 		m.updateMembers()
 	}
 	if !c.Answer {
 		m.sendPacket(&ringpb.Packet{To: p.From}, &ringpb.Packet_Handshake{Handshake: m.handshake(true)})
-	} else if c.View == m.view.Number {
-		m.identities[p.From] = c
+	} else if c.View == m.view.Number && !m.foreign[p.From] {
+		m.agreement.Record(p.From, c.Identity)
 	}
 	return nil
 }
 
-// supersedes reports whether id replaces the held identity. A committed identity is never replaced.
-func supersedes(id, held *ringpb.Identity) bool {
-	switch {
-	case held == nil:
-		return true
-	case held.Committed || id.Committed:
-		return !held.Committed
-	case id.View != held.View:
-		return id.View > held.View
-	}
-	return id.Id > held.Id
-}
 
 // setIdentity stores an identity. A committed one determines the first copies: range i gets consecutive
 // stores from index i on. This rule must never change, since nodes that join later compute it too.

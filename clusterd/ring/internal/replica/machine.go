@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/identity"
 	"github.com/pando-go/pando/clusterd/internal/rtt"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
@@ -108,8 +109,8 @@ type Machine struct {
 
 	// identity is the ring's identity, or nil. Once committed, it never changes.
 	identity *ringpb.Identity
-	// identities holds each store's reply to the leader's handshake in the active view.
-	identities map[string]*ringpb.Handshake
+	// agreement holds each store's reply to the leader's handshake in the active view.
+	agreement *identity.Round[string, *ringpb.Identity]
 	// view is the active view, without the stores in foreign.
 	view View
 	// foreign is the set of stores that belong to another ring.
@@ -175,7 +176,7 @@ func New(cfg Config) *Machine {
 	m := &Machine{
 		cfg: cfg, clocks: clocks{node: cfg.Rand.Uint64()}, batches: batches{open: 1},
 		topology: topology{self: cfg.Self, members: map[string]Member{}, peerProgress: map[string]*ringpb.Progress{}},
-		foreign:  map[string]bool{}, awaySince: map[string]time.Time{}, identities: map[string]*ringpb.Handshake{},
+		foreign:  map[string]bool{}, awaySince: map[string]time.Time{}, agreement: identity.NewRound[string](identityOf),
 		ranges: make([]*keyRange, cmp.Or(cfg.ranges, Ranges)),
 	}
 	m.coordinator = newCoordinator(cfg, &m.clocks, &m.topology)
@@ -244,7 +245,7 @@ func (m *Machine) SetView(now time.Time, v View) {
 		clear(m.peerProgress) // their views would pass for later ones
 	}
 	if v.Number != m.view.Number {
-		clear(m.identities)
+		m.agreement = identity.NewRound[string](identityOf)
 		m.coordinator.viewChanged()
 		m.lead = leader{since: now, progress: map[string]*ringpb.Progress{}, proposals: map[int]*proposal{}}
 		m.progressDue = true
