@@ -61,7 +61,7 @@ func (in installer) Install(n *clusterd.Node) error {
 	}
 	return errors.Join(
 		s.reportIdentity(),
-		s.Node.Compare("ring.copies", strconv.Itoa(cfg.Replicas)),
+		s.Node.ServiceHandle().Compare("ring.copies", strconv.Itoa(cfg.Replicas)),
 		s.Attach(s, s.store, func() proto.Message { return &ringpb.Packet{} }),
 	)
 }

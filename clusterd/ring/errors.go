@@ -63,7 +63,7 @@ type unknownOutcome struct{ err error }
 func (e unknownOutcome) Error() string { return fmt.Sprintf("%v: %v", ErrUnknownOutcome, e.err) }
 
 func (e unknownOutcome) Is(target error) bool {
-	return target == ErrUnknownOutcome || target != ErrTooFew && target != ErrDiskFull && errors.Is(e.err, target)
+	return errors.Is(ErrUnknownOutcome, target) || target != ErrTooFew && !errors.Is(ErrDiskFull, target) && errors.Is(e.err, target)
 }
 
 func (e unknownOutcome) As(target any) bool { return errors.As(e.err, target) }

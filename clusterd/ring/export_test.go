@@ -14,5 +14,5 @@ func WithGCGrace(cfg Config, d time.Duration) Config {
 
 // Hold has the goroutine of a node's service wait, and with it all that comes into its inbox.
 func Hold(n *clusterd.Node, until <-chan struct{}) {
-	n.Attachment(serviceName).(*service).do(func(time.Time) { <-until })
+	n.ServiceHandle().Attachment(serviceName).(*service).do(func(time.Time) { <-until })
 }

@@ -25,7 +25,7 @@ func (s *service) turn() (wait time.Duration, keepRunning bool) {
 	}
 	if s.leaving && (s.givenUp || s.shutdown || s.mayStop()) {
 		s.leaving = false
-		s.Node.Drained(serviceName)
+		s.Node.ServiceHandle().Drained(serviceName)
 	}
 	s.publishStatus()
 	wait = s.nextTickAt.Sub(s.Now())

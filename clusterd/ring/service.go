@@ -63,12 +63,12 @@ var (
 )
 
 func newService(n *clusterd.Node, cfg Config) (*service, error) {
-	if err := n.RequireMessageSize(4 << 20); err != nil {
+	if err := n.ServiceHandle().RequireMessageSize(4 << 20); err != nil {
 		return nil, err
 	}
 	s := &service{
 		Service: background.New(n, serviceName), cfg: cfg, unstarted: make(chan struct{}, maxQueue),
-		addresses: map[string]string{}, pending: map[uint64]chan replica.Result{}, keepsData: n.KeepsData,
+		addresses: map[string]string{}, pending: map[uint64]chan replica.Result{}, keepsData: n.ServiceHandle().KeepsData,
 		queues: queues{byID: map[queueID]*queue{}},
 	}
 	s.status.Store(&Status{})
@@ -82,7 +82,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 			return nil, err
 		}
 		if s.wideStore, err = hasWideFormat(cfg.Store); s.wideStore {
-			err = n.RequireProtocol(wideProtocol)
+			err = n.ServiceHandle().RequireProtocol(wideProtocol)
 		}
 		if err != nil {
 			return nil, err

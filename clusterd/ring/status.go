@@ -40,7 +40,7 @@ type Status struct {
 
 // StatusOf returns a node's status, or [ErrNotInstalled]. Any goroutine.
 func StatusOf(n *clusterd.Node) (Status, error) {
-	s, ok := n.Attachment(serviceName).(*service)
+	s, ok := n.ServiceHandle().Attachment(serviceName).(*service)
 	if !ok {
 		return Status{}, ErrNotInstalled
 	}

@@ -55,7 +55,7 @@ func NewTable[M proto.Message](name string, opts ...TableOption[M]) Table[M] {
 
 // At binds the table to a node. It is cheap.
 func (t Table[M]) At(n *clusterd.Node) TableAt[M] {
-	s, _ := n.Attachment(serviceName).(*service)
+	s, _ := n.ServiceHandle().Attachment(serviceName).(*service)
 	return TableAt[M]{t, s}
 }
 

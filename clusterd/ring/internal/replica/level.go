@@ -3,6 +3,8 @@ package replica
 import (
 	"errors"
 	"fmt"
+
+	"github.com/pando-go/pando/clusterd/internal/sentinel"
 )
 
 // Level says how many copies have to answer.
@@ -28,9 +30,9 @@ var (
 	// ErrTooFew: nothing was written.
 	ErrTooFew = errors.New("ring: too few copies can be reached")
 	// ErrUnknownOutcome: some copies may have the write.
-	ErrUnknownOutcome = errors.New("ring: it is not known whether the write holds")
+	ErrUnknownOutcome = sentinel.Match(sentinel.ErrUnknownOutcome, errors.New("ring: it is not known whether the write holds"))
 	// ErrDiskFull: too few copies have room. Nothing was written.
-	ErrDiskFull = errors.New("ring: too few copies have room on their disks")
+	ErrDiskFull = sentinel.Match(sentinel.ErrDiskFull, errors.New("ring: too few copies have room on their disks"))
 	// ErrTooLarge: a write exceeds a size limit.
 	ErrTooLarge = errors.New("ring: key or value of a wrong size")
 	// ErrMutationTooLarge: the rows of a mutation are too large together. It matches ErrTooLarge.
