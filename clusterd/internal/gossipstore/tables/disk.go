@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -23,18 +24,17 @@ import (
 // moments after the change, from a goroutine of its own, or immediately if a write waits for it.
 type disk struct {
 	store   store.Store
+	writer  *storewriter.Writer
 	tables  *Tables
 	flush   chan struct{} // unbuffered: each token begins a write
 	urgent  chan struct{} // holds a token while a write waits for the store
 	ended   chan struct{}
-	fault   atomic.Value // a string: see StoreFault
-	savedAt time.Time    // when it last wrote; owned by the goroutine
+	savedAt time.Time // when it last wrote; owned by the writer's goroutine
 }
 
 const (
 	writeEvery      = 100 * time.Millisecond
 	checkpointEvery = 30 * time.Second // while nothing changes
-	retryEvery      = time.Second
 	batchOps        = 4096
 )
 
@@ -69,7 +69,10 @@ func (t *Tables) UseStore(s store.Store) error {
 		}
 	}
 	t.do(func(now time.Time, m *gossipstore.Machine) { m.Restore(now, checkpoint, entries) })
-	t.disk = &disk{store: s, tables: t, flush: make(chan struct{}), urgent: make(chan struct{}, 1), ended: make(chan struct{})}
+	t.disk = &disk{
+		store: s, writer: storewriter.New(storewriter.Config{Store: s}), tables: t,
+		flush: make(chan struct{}), urgent: make(chan struct{}, 1), ended: make(chan struct{}),
+	}
 	return nil
 }
 
@@ -152,6 +155,7 @@ func load(s store.Store) (checkpoint *spreadpb.Checkpoint, entries []*gossipstor
 // run writes until the tables have ended.
 func (d *disk) run() {
 	defer close(d.ended)
+	d.writer.Start()
 	var timer inbox.Timer
 	writeAt := time.Now().Add(writeEvery)
 	for last := false; !last; {
@@ -167,7 +171,7 @@ func (d *disk) run() {
 			break // a later checkpoint would claim rows that are missing
 		}
 	}
-	if err := d.store.Close(); err != nil {
+	if err := d.writer.Stop(context.Background()); err != nil {
 		d.tables.Log.Error("replicated data cannot be stored", "error", err)
 	}
 }
@@ -189,34 +193,51 @@ func (d *disk) confirm() {
 	}
 }
 
-// StoreFault returns why the last write to the store has failed, "" if it has not. Any goroutine.
+// StoreFault returns why the current write has failed or counts as hung, or "". Any goroutine may call it.
 func (t *Tables) StoreFault() string {
 	if t.disk == nil {
 		return ""
 	}
-	why, _ := t.disk.fault.Load().(string)
-	return why
+	switch err := t.disk.writer.Fault(); {
+	case err != nil:
+		return err.Error()
+	case t.disk.writer.Stuck(storewriter.HangTimeout):
+		return fmt.Sprintf("a write has taken more than %v", storewriter.HangTimeout)
+	}
+	return ""
 }
 
-// write stores what has changed. It tries again until it can, or returns false when the node ends.
-// Each try includes the newest changes, since their deletions may make the room that is lacking.
+// write stores the changes and waits for that. It returns false if an attempt has failed and the node
+// has stopped. Each attempt includes the newest changes, since their deletions may free the missing space.
 func (d *disk) write(last bool) bool {
-	b := &backlog{rows: map[string]store.Op{}}
-	for {
-		d.collect(b, last)
-		err := b.writeTo(d.store)
-		if err == nil {
-			d.fault.Store("")
+	b, stored := &backlog{rows: map[string]store.Op{}}, make(chan struct{})
+	failed := make(chan struct{})
+	noteFailure := sync.OnceFunc(func() { close(failed) })
+	d.writer.Put(storewriter.Job{
+		Write: func(s store.Store) error {
+			d.collect(b, last)
+			err := b.writeTo(s)
+			if err != nil {
+				d.tables.Log.Error("replicated data cannot be stored", "error", err)
+				noteFailure()
+			}
+			return err
+		},
+		Done: func() {
 			d.confirm()
-			return true
-		}
-		d.fault.Store(err.Error())
-		d.tables.Log.Error("replicated data cannot be stored", "error", err)
-		select {
-		case <-time.After(retryEvery):
-		case <-d.tables.Ended:
-			return false
-		}
+			close(stored)
+		},
+	})
+	select {
+	case <-stored:
+		return true
+	case <-failed:
+	}
+	select {
+	case <-stored:
+		return true
+	case <-d.tables.Ended:
+		return false
 	}
 }
 
