@@ -89,7 +89,7 @@ func TestHealthyWhileServicesWait(t *testing.T) {
 		"durable": {func() clusterd.Service {
 			return durable.Host(durable.Config{Shards: 4, Store: new(store.Memory)}, kind)
 		}, "durable entities wait"},
-		"ring": {func() clusterd.Service { return ring.Host(ring.Config{}) }, "the ring waits"},
+		"ring": {func() clusterd.Service { return ring.Host(ring.Config{}) }, "ring is not ready"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var logs [4]strings.Builder

@@ -24,7 +24,7 @@ var (
 	conflictingWrites = limit{1, callTimeout}
 	// Each concurrent write leaves a sibling, which all later ones read and merge.
 	mergesOfKey = limit{16, callTimeout}
-	// More would only wait at the copies, where a time-out leaves their outcome unknown.
+	// More would only wait at the replicas, where a time-out leaves their outcome unknown.
 	requests = limit{1024, time.Second}
 	// The transport drops what does not fit into its queue, which by default is twice this size.
 	largeWriteBytes = limit{8 << 20, 2 * time.Second}
@@ -33,7 +33,7 @@ var (
 // largeWrite is the size above which a value counts towards largeWriteBytes instead of requests.
 const largeWrite = 4 << 10
 
-// queueID names the calls that share a limit. Each level has its own queues, since a silent copy
+// queueID names the calls that share a limit. Each level has its own queues, since a silent replica
 // holds up only some levels.
 type queueID struct {
 	limit

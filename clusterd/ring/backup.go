@@ -17,12 +17,12 @@ import (
 // Backup holds copies of one ring's stores, from which [Backup.Restore] makes a new ring. If Lost and
 // Uncertain are 0, it has every write acknowledged at Quorum before the first copy began.
 type Backup struct {
-	// Lost is how many of the 512 ranges none of the copies keeps.
+	// Lost is how many of the 512 ranges are in none of the copies.
 	Lost int
 	// Uncertain is how many other ranges may lack writes or deletions: fewer than half of
 	// their nodes have an undamaged copy here.
 	Uncertain int
-	// AcceptLoss lets Restore go on although ranges are lost. Their keys are then missing.
+	// AcceptLoss lets Restore proceed even if ranges are lost. Their keys are then missing.
 	AcceptLoss bool
 
 	copies []store.Store

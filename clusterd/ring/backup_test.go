@@ -95,8 +95,8 @@ func TestRestore(t *testing.T) {
 	}
 }
 
-// TestRestoreWhatIsLeft: one store of four makes a ring only if the loss of the rest is accepted.
-func TestRestoreWhatIsLeft(t *testing.T) {
+// TestRestoreOfTooFewStoresNeedsAcceptLoss: one store of four makes a ring only if the loss of the rest is accepted.
+func TestRestoreOfTooFewStoresNeedsAcceptLoss(t *testing.T) {
 	old, rows, _ := usedStores(t, 4)
 	b, into := readBackup(t, old[0]), emptyStores(1)
 	if err := b.Restore(t.Context(), asStores(into...), nil); !errors.Is(err, ring.ErrRangesLost) || b.Lost != 128 || b.Uncertain != 384 {
@@ -114,7 +114,7 @@ func TestRestoreWhatIsLeft(t *testing.T) {
 	})
 }
 
-func TestRestoreRefuses(t *testing.T) {
+func TestRestoreRejectsInvalidInput(t *testing.T) {
 	old, _, _ := usedStores(t, 3)
 	b, other, half := readBackup(t, old...), new(store.Memory), new(store.Memory)
 	check := func(err error, want string) {
@@ -131,7 +131,7 @@ func TestRestoreRefuses(t *testing.T) {
 	check(b.Restore(ctx, asStores(other), nil), "<nil>")
 	check(b.Restore(ctx, asStores(other), nil), "store 1: it is not empty")
 	check(b.Restore(ctx, nil, nil), "no store")
-	check(read(ctx), "no copy")
+	check(read(ctx), "none of the copies")
 	check(read(ctx, old[0], other), "copies 1 and 2 are of different rings")
 	check(read(ctx, old[0], half), "copy 2: ring: it is not the store of a ring")
 
@@ -143,7 +143,7 @@ func TestRestoreRefuses(t *testing.T) {
 
 	check(b.Restore(ctx, asStores(half), func(int, int) { cancel() }), "canceled")
 	check(read(ctx, old...), "canceled")
-	check(read(t.Context(), half), "did not end")
+	check(read(t.Context(), half), "did not finish")
 }
 
 // TestRestoredStoreIsCopied: nothing in the copy tells whether its original has run since, so it is

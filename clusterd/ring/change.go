@@ -25,7 +25,7 @@ const (
 
 // Change is an atomic read-modify-write of a key. f gets the current value; ok is false if there is
 // none. f may run several times, and only its last result counts. Change needs two round trips to a
-// majority of the copies. The changes of one key on one node take turns, so f should be quick and must
+// majority of the replicas. The changes of one key on one node take turns, so f should be quick and must
 // not change that key itself.
 //
 // The options are [Part] and [TTL]. Do not also write the key with Put or Delete. To read its newest
@@ -38,7 +38,7 @@ func (t TableAt[M]) Change(ctx context.Context, key string, f func(value M, ok b
 		return err
 	}
 	if req.Stamped || req.Level != replica.Quorum || t.table.merge != nil {
-		return errors.New("ring: Change takes no level and no Timestamp, and its table merges nothing")
+		return errors.New("ring: Change does not support a level, Timestamp or a table with Merge")
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -78,7 +78,7 @@ type change[M proto.Message] struct {
 	TableAt[M]
 	key   *ringpb.Entry
 	f     func(value M, ok bool) (M, Action)
-	tried []replica.Ballot // writes that some copies may have
+	tried []replica.Ballot // writes that some replicas may have
 }
 
 // try reports whether the change is done. If an earlier try turns out to have come through,
@@ -98,7 +98,7 @@ func (c *change[M]) try(ctx context.Context) (done bool, err error) {
 	next := held
 	done, known := replica.HistoryContains(held, c.tried)
 	if !known {
-		return false, fmt.Errorf("ring: too many others have changed %.20q meanwhile", c.key.Key)
+		return false, fmt.Errorf("ring: too many concurrent changes of %.20q", c.key.Key)
 	}
 	if !done {
 		if next, err = c.apply(held); err != nil {

@@ -97,9 +97,9 @@ func appendX(v *wrapperspb.StringValue, _ bool) (*wrapperspb.StringValue, ring.A
 	return wrapperspb.String(v.GetValue() + "x"), ring.Set
 }
 
-// TestChangeWithoutOneCopy: two copies of three are enough for users who get in each other's
+// TestContendedChangeSucceedsWithOneReplicaDown: two copies of three are enough for users who get in each other's
 // way, whether or not the third is known to be gone.
-func TestChangeWithoutOneCopy(t *testing.T) {
+func TestContendedChangeSucceedsWithOneReplicaDown(t *testing.T) {
 	for name, known := range map[string]bool{"removed": true, "silent": false} {
 		t.Run(name, func(t *testing.T) {
 			run(t, 3, onDisks([]*store.Memory{{}, {}, {}}), func(k kit) {
@@ -128,9 +128,9 @@ func TestChangeWithoutOneCopy(t *testing.T) {
 	}
 }
 
-// TestChangeThatMayHold: once a copy may have taken a change, no error says that nothing was
+// TestChangeReportsUnknownOutcomeAfterPartialWrite: once a copy may have taken a change, no error says that nothing was
 // written.
-func TestChangeThatMayHold(t *testing.T) {
+func TestChangeReportsUnknownOutcomeAfterPartialWrite(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
 		k.put(1, "formed", "yes", ring.All)
 		k.Slow(1, 2, 50*time.Millisecond)
@@ -151,9 +151,9 @@ func TestChangeThatMayHold(t *testing.T) {
 	})
 }
 
-// TestChangeThatWasNotSeen: a change with an unknown outcome does not come through after somebody has
+// TestUnseenChangeNeverTakesEffectLater: a change with an unknown outcome does not come through after somebody has
 // looked and not found it, also where the key was not there before.
-func TestChangeThatWasNotSeen(t *testing.T) {
+func TestUnseenChangeNeverTakesEffectLater(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
 		k.put(1, "formed", "yes", ring.All)
 		ctx, cancel := context.WithTimeout(k.T.Context(), 200*time.Millisecond)

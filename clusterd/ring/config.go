@@ -15,8 +15,8 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// Config describes a node's part in the ring. The zero value is good for three nodes or
-// more that keep their data in memory.
+// Config configures a node's part in the ring. The zero value suits three or more nodes that keep their
+// data in memory.
 type Config struct {
 	// Store holds this node's data and serves its reads; boltstore.Open makes one in a directory of its
 	// own. The node closes it when it stops; if Start fails, the caller must. Nil: all data is in
@@ -24,27 +24,28 @@ type Config struct {
 	Store store.Store
 	// Cache is how many bytes of recently used entries stay in memory with a Store. Zero: 64 MiB.
 	Cache int
-	// Replicas is the replication factor, 1 to 7; a smaller ring has each key on all nodes. It must be
-	// the same on all nodes and never change. No zone has more than Replicas/zones, rounded up; with 4 in
-	// 3 zones one may have none. Replacing a store needs a majority of the copies, so with 1 or 2 a
-	// missing store must come back. Zero: 3.
+	// Replicas is the replication factor, from 1 to 7. A ring with fewer nodes stores each key on all of
+	// them. It must be the same on all nodes and must never change. No zone holds more than Replicas/zones
+	// replicas of a key, rounded up; with 4 replicas in 3 zones, one zone may hold none. Replacing a store
+	// needs a majority of the replicas, so with 1 or 2 a missing store must return. Zero: 3.
 	Replicas int
 	// Copies is the former name of Replicas. If both are set, they must be equal. Zero: Replicas.
 	//
 	// Deprecated: Use Replicas.
 	Copies int
-	// Expect is how many nodes there must be before a new ring is formed. Until then they are not
-	// healthy, so a roll that adds the ring must not wait for the first ones. Zero: Replicas.
+	// Expect is the number of nodes required to form a new ring. They are not healthy until then, so a
+	// rolling upgrade that adds the ring must not wait for the first ones. Zero: Replicas.
 	Expect int
-	// Rebuild is how long a node may be gone before its copies are rebuilt on other nodes. The wait
-	// ends early if a second node leaves. It should exceed the time between the first and the last
-	// start of a full restart, or data moves for nothing. So it does in a roll that changes zones. Zero: 15 s.
+	// Rebuild is how long a node may be absent before its replicas are rebuilt on other nodes. The wait
+	// ends early if a second node leaves. It should exceed the time between the first and the last start
+	// of a full restart, or data moves needlessly. Data also moves needlessly during a rolling restart
+	// that changes zones. Zero: 15 s.
 	Rebuild time.Duration
 
 	keep time.Duration // how long tombstones stay, in tests; 0 = as the machine has it
 }
 
-// Host is a service for clusterd.Config.Services: this node is a part of the ring.
+// Host returns a service for clusterd.Config.Services that makes this node a member of the ring.
 func Host(cfg Config) clusterd.Service { return installer{cfg} }
 
 type installer struct{ cfg Config }

@@ -30,10 +30,10 @@ type disk struct {
 func newDisk(s store.Store, log *slog.Logger, in *inbox.Inbox) *disk {
 	d := &disk{
 		inbox:  in,
-		writes: ioMonitor{kind: "a write", report: func(why string) { log.Error("the ring cannot write to its store, and waits", "error", why) }},
+		writes: ioMonitor{kind: "a write", report: func(why string) { log.Error("cannot write to ring store; retrying", "error", why) }},
 		reader: diskReader{
 			store: s, requests: make(chan []replica.DiskRead, 1), exited: make(chan struct{}),
-			monitor: ioMonitor{kind: "a read", report: func(why string) { log.Error("the ring cannot read its store, and waits", "error", why) }},
+			monitor: ioMonitor{kind: "a read", report: func(why string) { log.Error("cannot read from ring store; retrying", "error", why) }},
 			deliver: func(results readsDone) { in.Put(results, 0) },
 		},
 	}

@@ -47,9 +47,9 @@ func flip(t *testing.T, s *store.Memory, word string, inKey bool) {
 	}
 }
 
-// TestFlippedBits: what a disk has changed, in a value or in a key, is found by reading and
+// TestCorruptEntriesAreRepaired: what a disk has changed, in a value or in a key, is found by reading and
 // at the start, and replaced from the other nodes.
-func TestFlippedBits(t *testing.T) {
+func TestCorruptEntriesAreRepaired(t *testing.T) {
 	for _, inKey := range []bool{false, true} {
 		t.Run(fmt.Sprint("in a key: ", inKey), func(t *testing.T) {
 			stores := []*store.Memory{{}, {}, {}}
@@ -90,9 +90,9 @@ func (s *faultyReads) Range(from, to []byte, f func(key, value []byte) error) er
 	return s.Memory.Range(from, to, f)
 }
 
-// TestDiskOut: while a node's disk fails or hangs, the other copies serve whoever asks that node, at
+// TestNodeCoordinatesWhileItsDiskIsDown: while a node's disk fails or hangs, the other copies serve whoever asks that node, at
 // the levels that they can, and at others it says why not. Afterwards it has what it missed.
-func TestDiskOut(t *testing.T) {
+func TestNodeCoordinatesWhileItsDiskIsDown(t *testing.T) {
 	fails := func() error { return errors.New("no room") }
 	hangs := func() error { time.Sleep(time.Minute); return nil }
 	for _, out := range []struct {
@@ -181,9 +181,9 @@ func TestSlowDisks(t *testing.T) {
 	})
 }
 
-// TestFullDisk: what a node was asked for while too few disks took anything, and nobody waits for
+// TestAbandonedWritesDoNotAccumulate: what a node was asked for while too few disks took anything, and nobody waits for
 // any more, takes little memory meanwhile and does not undo what was written since.
-func TestFullDisk(t *testing.T) {
+func TestAbandonedWritesDoNotAccumulate(t *testing.T) {
 	stores := []*store.Memory{{}, {}, {}}
 	var full atomic.Bool
 	for _, s := range stores[:2] {
@@ -236,9 +236,9 @@ func memoryUsed() int {
 	return int(now.HeapAlloc)
 }
 
-// TestDiskOutOfLeader: others get copies of what a node had that has gone, although the leader's disk
+// TestLeaderMovesRangesWhileItsDiskIsDown: others get copies of what a node had that has gone, although the leader's disk
 // takes nothing.
-func TestDiskOutOfLeader(t *testing.T) {
+func TestLeaderMovesRangesWhileItsDiskIsDown(t *testing.T) {
 	var full atomic.Bool
 	config := func(i int) clusterd.Config {
 		s := &store.Memory{Fault: func([]store.Op, bool) error {

@@ -224,8 +224,8 @@ func TestFullDisksAndPartialWrites(t *testing.T) {
 	})
 }
 
-// TestFullFile: the gaps that deletions leave in a file count as room.
-func TestFullFile(t *testing.T) {
+// TestDeletionsFreeSpaceInFullBoltFile: the gaps that deletions leave in a file count as room.
+func TestDeletionsFreeSpaceInFullBoltFile(t *testing.T) {
 	run(t, 1, func(int) clusterd.Config {
 		s, err := boltstore.Open(t.TempDir(), boltstore.MaxSize(12<<20))
 		if err != nil {

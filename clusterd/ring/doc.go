@@ -1,5 +1,5 @@
-// Package ring stores tables on a ring of equal nodes, as Cassandra does. Each key has copies
-// (replicas) on several nodes. Any node coordinates any request, and each call chooses its consistency
+// Package ring stores tables on a ring of equal nodes, as Cassandra does. Each key has replicas
+// on several nodes. Any node coordinates any request, and each call chooses its consistency
 // level.
 //
 //	var Carts = ring.NewTable[*shoppb.Cart]("carts")
@@ -13,8 +13,8 @@
 //
 // The last write wins, unless the table has a [Merge] function. Keys of one [Part] are read in order.
 // [Apply] changes several rows of a partition atomically, with a timestamp for each cell.
-// When nodes join, leave or fail, each range of keys moves one copy at a time, while a majority of its
-// copies is reachable. docs/ring.md says what each level guarantees. If a majority is lost for good, a
+// When nodes join, leave or fail, each range of keys moves one replica at a time, while a majority of its
+// replicas is reachable. docs/ring.md says what each level guarantees. If a majority is lost for good, a
 // [Backup] makes a new ring from the remaining stores.
 //
 // # Concurrency

@@ -7,27 +7,30 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 )
 
-// The errors of this package, beside clusterd.ErrStopped.
+// The errors of this package. Calls may also return clusterd.ErrStopped.
 var (
-	// ErrTooFew: fewer copies are reachable than the level needs, too few answered a read in time,
-	// or the call waited too long on an overloaded node. Nothing was written. A [CopiesError]
-	// has the counts, if they are known.
+	// ErrTooFew means that fewer replicas are reachable than the level needs, that too few replied to a
+	// read in time, or that the call waited too long on an overloaded node. Nothing was written. A
+	// [CopiesError] carries the counts, if they are known.
 	ErrTooFew = replica.ErrTooFew
-	// ErrUnknownOutcome: too few copies answered in time, so the write may or may not take effect. Put
-	// and Delete are safe to retry. A [CopiesError] has the counts, if they are known.
+	// ErrUnknownOutcome means that too few replicas replied in time, so the write may or may not take
+	// effect. Put and Delete are safe to retry. A [CopiesError] carries the counts, if they are known. It
+	// matches clusterd.ErrUnknownOutcome.
 	ErrUnknownOutcome = replica.ErrUnknownOutcome
-	// ErrDiskFull: fewer copies have room than the level needs. Nothing was written. Deletions still
-	// work, and so do merges and changes that make a value no larger. A read fails so only if it must
-	// repair a copy that has used up its reserve, which [One] never must.
+	// ErrDiskFull means that fewer replicas have free space than the level needs. Nothing was written.
+	// Deletions still work, as do merges and changes that do not enlarge a value. A read returns it only
+	// if it must repair a replica that has used up its reserve, which never happens at [One]. It matches
+	// clusterd.ErrDiskFull.
 	ErrDiskFull = replica.ErrDiskFull
-	// ErrTooLarge: a key has 1 to 1,024 bytes, a value up to 1 MiB.
+	// ErrTooLarge means that a size is out of range. A key must have 1 to 1,024 bytes, and a value at most
+	// 1 MiB.
 	ErrTooLarge = replica.ErrTooLarge
-	// ErrMutationTooLarge: a [Mutation] writes or changes too much at once; [Apply] may accept it in
-	// several parts. It matches [ErrTooLarge].
+	// ErrMutationTooLarge means that a [Mutation] writes or changes too much data. [Apply] may accept it
+	// in several parts. It matches [ErrTooLarge].
 	ErrMutationTooLarge = replica.ErrMutationTooLarge
-	// ErrDropped: [TableAt.Drop] has deleted the table. Any call may return it.
+	// ErrDropped means that [TableAt.Drop] has deleted the table. Any call may return it.
 	ErrDropped = replica.ErrDropped
-	// ErrNotInstalled: add [Host] to clusterd.Config.Services.
+	// ErrNotInstalled means that [Host] is missing from clusterd.Config.Services.
 	ErrNotInstalled = errors.New("ring: not installed on this node: add ring.Host to Services")
 	// ErrCopiedStore: the store is a copy of another one, or was moved to another disk, even right after a
 	// restore. Keep it. The other nodes can fill an empty store only if every range has a quorum without
@@ -38,17 +41,17 @@ var (
 	ErrRangesLost = errors.New("ring: some ranges are in none of the copies")
 )
 
-// CopiesError reports that too few copies answered. It matches [ErrTooFew] or [ErrUnknownOutcome].
+// CopiesError reports that too few replicas replied. It matches [ErrTooFew] or [ErrUnknownOutcome].
 type CopiesError struct {
-	Need int  // copies that had to answer
-	Have int  // copies that can be reached, or that have answered if Late
-	Late bool // enough could be reached, but did not answer in time
+	Need int  // the number of replicas that had to reply
+	Have int  // the number that are reachable or, if Late, that have replied
+	Late bool // enough replicas were reachable, but too few replied in time
 	err  error
 }
 
 func (e *CopiesError) Error() string {
 	if e.Late {
-		return fmt.Sprintf("%v: of %d copies %d have answered in time", e.err, e.Need, e.Have)
+		return fmt.Sprintf("%v: %d of the %d required replicas replied in time", e.err, e.Have, e.Need)
 	}
 	return fmt.Sprintf("%v: %d, want %d", e.err, e.Have, e.Need)
 }
@@ -56,8 +59,8 @@ func (e *CopiesError) Error() string {
 // Unwrap returns [ErrTooFew] or [ErrUnknownOutcome].
 func (e *CopiesError) Unwrap() error { return e.err }
 
-// unknownOutcome is an error that came after a write which some copies may have. It matches all
-// that the error does but [ErrTooFew] and [ErrDiskFull], which say that nothing was written.
+// unknownOutcome wraps an error that followed a write which some replicas may have. It matches whatever
+// that error matches, except [ErrTooFew] and [ErrDiskFull], which promise that nothing was written.
 type unknownOutcome struct{ err error }
 
 func (e unknownOutcome) Error() string { return fmt.Sprintf("%v: %v", ErrUnknownOutcome, e.err) }

@@ -51,7 +51,7 @@ func (m *ioMonitor) fault() string {
 	timeout := min(max(2*m.latency, minIOTimeout), maxIOTimeout).Round(time.Second)
 	timedOut := m.why == "" && !m.startedAt.IsZero() && time.Since(m.startedAt) >= timeout
 	if timedOut {
-		m.why = m.kind + " has taken " + timeout.String() + " and is not done"
+		m.why = m.kind + " has taken more than " + timeout.String()
 	}
 	why := m.why
 	m.mu.Unlock()

@@ -77,9 +77,9 @@ func nameOf(s store.Store) (name string, err error) {
 	case err != nil || has == format || has == wideFormat:
 		return name, err
 	case has == restoring:
-		return name, errors.New("ring: a restore into this store did not end: delete the store, and restore again")
+		return name, errors.New("ring: a restore into this store did not finish: delete the store and restore again")
 	}
-	return name, fmt.Errorf("ring: the store has format %.10q, which this release does not know", has)
+	return name, fmt.Errorf("ring: the store has format %.10q, which this release does not support", has)
 }
 
 // loadStore calls f with all else that is in a store.
@@ -130,7 +130,7 @@ func recordOf(key, value []byte) (rec replica.Record, err error) {
 		rec.Range, rec.State = int(binary.BigEndian.Uint16(key[1:])), &ringpb.State{}
 		err = proto.Unmarshal(value, rec.State)
 	default:
-		return rec, fmt.Errorf("ring: the store has a key %.20q that is not the ring's: give it a directory of its own", key)
+		return rec, fmt.Errorf("ring: the store has a key %.20q that does not belong to the ring: give it a directory of its own", key)
 	}
 	if err != nil || !intact {
 		err = fmt.Errorf("ring: record %.20q is %w", key, storeformat.ErrDamaged)

@@ -48,16 +48,16 @@ func (k kit) closeAll(nodes ...int) {
 	wg.Wait()
 }
 
-// TestMostLeaveAtOnce: five of eight nodes hand off what they have in memory before their time is up.
-func TestMostLeaveAtOnce(t *testing.T) {
+// TestMajorityLeavesConcurrently: five of eight nodes hand off what they have in memory before their time is up.
+func TestMajorityLeavesConcurrently(t *testing.T) {
 	run(t, 8, inMemory, func(k kit) {
 		time.Sleep(15 * time.Second)
 		k.keepsKeys(func() { k.closeAll(4, 5, 6, 7, 8) })
 	})
 }
 
-// TestRemoveSomeOfMany: each node hears soon that the one before it is replaced, however many there are.
-func TestRemoveSomeOfMany(t *testing.T) {
+// TestSequentialRemovalsInLargeRing: each node hears soon that the one before it is replaced, however many there are.
+func TestSequentialRemovalsInLargeRing(t *testing.T) {
 	run(t, 12, onDisks(newStores(12)), func(k kit) {
 		time.Sleep(15 * time.Second)
 		for i := 12; i > 8; i-- {
@@ -83,8 +83,8 @@ func TestLeaveAfterACrash(t *testing.T) {
 	})
 }
 
-// TestRemoveTwoAtOnce: as TestRemoveTwo, but the second node does not wait for the end of the first.
-func TestRemoveTwoAtOnce(t *testing.T) {
+// TestRemovingTwoNodesConcurrentlyLosesNoData: as TestRemovingTwoNodesLosesNoData, but the second node does not wait for the end of the first.
+func TestRemovingTwoNodesConcurrentlyLosesNoData(t *testing.T) {
 	for _, later := range []time.Duration{0, 50 * time.Millisecond} {
 		run(t, 5, onDisks(newStores(5)), func(k kit) {
 			time.Sleep(20 * time.Second)
@@ -111,9 +111,9 @@ func TestLeaveWithoutAQuorum(t *testing.T) {
 	})
 }
 
-// TestNoCopiesForWhoIsGone: two nodes come, and crash before they have their share. They keep their
+// TestPlannerSkipsCrashedNewNodes: two nodes come, and crash before they have their share. They keep their
 // place for a while, but get no more copies: a range with both would have no quorum.
-func TestNoCopiesForWhoIsGone(t *testing.T) {
+func TestPlannerSkipsCrashedNewNodes(t *testing.T) {
 	run(t, 3, onDisks(newStores(5)), func(k kit) {
 		time.Sleep(5 * time.Second)
 		for _, i := range []int{k.Begin(), k.Begin()} {
@@ -145,9 +145,9 @@ func TestSuccessorCrashesToo(t *testing.T) {
 	})
 }
 
-// TestLeaveWhileCopiesAreTooFew: one of two nodes with stores goes as soon as a third has come. It waits
+// TestLeaveWaitsWhileUnderReplicated: one of two nodes with stores goes as soon as a third has come. It waits
 // for the third copies, without which the other one has no quorum.
-func TestLeaveWhileCopiesAreTooFew(t *testing.T) {
+func TestLeaveWaitsWhileUnderReplicated(t *testing.T) {
 	stores := newStores(3)
 	run(t, 2, func(i int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Expect: 2, Store: stores[i-1]})}}
@@ -160,9 +160,9 @@ func TestLeaveWhileCopiesAreTooFew(t *testing.T) {
 	})
 }
 
-// TestLeaveGoesBeforeJoins: a node that has its copies in memory has little time to hand them off,
+// TestHandOffHasPriorityOverJoins: a node that has its copies in memory has little time to hand them off,
 // and does not wait behind the moves for nodes that have just joined.
-func TestLeaveGoesBeforeJoins(t *testing.T) {
+func TestHandOffHasPriorityOverJoins(t *testing.T) {
 	config := func(int) clusterd.Config {
 		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 5, Expect: 3})}}
 	}
@@ -177,9 +177,9 @@ func TestLeaveGoesBeforeJoins(t *testing.T) {
 	})
 }
 
-// TestMajoritiesGoBeforeJoins: two of three nodes with stores stop while more ranges move to new nodes
+// TestEndangeredQuorumsHavePriorityOverJoins: two of three nodes with stores stop while more ranges move to new nodes
 // than there is time for. Those that need them for a quorum move first.
-func TestMajoritiesGoBeforeJoins(t *testing.T) {
+func TestEndangeredQuorumsHavePriorityOverJoins(t *testing.T) {
 	stores := newStores(7)
 	config := func(i int) clusterd.Config {
 		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 5, Expect: 3, Store: stores[i-1]})}}
@@ -208,9 +208,9 @@ func neverMended(cfg clusterd.Config) clusterd.Config {
 	return cfg
 }
 
-// TestLeaveWhileTheLeaderMissesOne: the link between the first member and another one is broken. A third
+// TestLeaveWhileLeaderCannotReachAMember: the link between the first member and another one is broken. A third
 // one hands off all the same.
-func TestLeaveWhileTheLeaderMissesOne(t *testing.T) {
+func TestLeaveWhileLeaderCannotReachAMember(t *testing.T) {
 	run(t, 5, func(i int) clusterd.Config { return neverMended(inMemory(i)) }, func(k kit) {
 		time.Sleep(10 * time.Second)
 		k.keepsKeys(func() {
@@ -221,8 +221,8 @@ func TestLeaveWhileTheLeaderMissesOne(t *testing.T) {
 	})
 }
 
-// TestLeaveTellsForWhomItWaits: a node does not hear a copy of its ranges, which may need it as a source.
-func TestLeaveTellsForWhomItWaits(t *testing.T) {
+// TestLeaveLogsBlockingMembers: a node does not hear a copy of its ranges, which may need it as a source.
+func TestLeaveLogsBlockingMembers(t *testing.T) {
 	for _, config := range []func(int) clusterd.Config{inMemory, onDisks(newStores(3))} {
 		var log bytes.Buffer
 		var silent string

@@ -6,32 +6,32 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 )
 
-// Level is a consistency level: how many copies of a key must answer before a call returns. It is an
+// Level is a consistency level: how many replicas of a key must reply before a call returns. It is an
 // option of each call; the default is [Quorum].
 type Level int
 
 // The levels. A read sees every acknowledged write if both levels add up to more than the number of
-// copies, such as Quorum and Quorum, or All and One. While copies move, this holds only for writes that
+// replicas, such as Quorum and Quorum, or All and One. While replicas move, this holds only for writes that
 // a majority has; the others appear a little later.
 const (
 	One    = Level(replica.One)
 	Two    = Level(replica.Two)
 	Three  = Level(replica.Three)
-	Quorum = Level(replica.Quorum) // more than half
+	Quorum = Level(replica.Quorum) // a majority of the replicas
 	All    = Level(replica.All)
-	// Any is for writes. If no copy is reachable, this node keeps the write as a hint. Reads do not see
+	// Any is for writes. If no replica is reachable, this node keeps the write as a hint. Reads do not see
 	// it until it is handed off.
 	Any = Level(replica.Any)
-	// LocalOne and LocalQuorum count the copies in the zone of this node alone.
+	// LocalOne and LocalQuorum count the replicas in this node's zone only.
 	LocalOne    = Level(replica.LocalOne)
 	LocalQuorum = Level(replica.LocalQuorum)
-	EachQuorum  = Level(replica.EachQuorum) // more than half of those in each zone
+	EachQuorum  = Level(replica.EachQuorum) // a majority of the replicas in each zone
 )
 
-// WriteOption changes a Put or Delete: a [Level], [Part], [TTL] or [Timestamp].
+// WriteOption configures a Put or Delete. It is a [Level], [Part], [TTL] or [Timestamp].
 type WriteOption interface{ write(*options) }
 
-// ReadOption changes a Get: a [Level] or [Part].
+// ReadOption configures a Get. It is a [Level] or [Part].
 type ReadOption interface{ read(*options) }
 
 type options struct {
@@ -51,7 +51,7 @@ type Partition string
 func (p Partition) write(o *options) { o.partition, o.inPart = string(p), true }
 func (p Partition) read(o *options)  { o.partition, o.inPart = string(p), true }
 
-// Part puts a key into a partition. All keys of a partition have the same copies, and [TableAt.Rows]
+// Part puts a key into a partition. All keys of a partition have the same replicas, and [TableAt.Rows]
 // reads them in order. The same key in another partition, or in none, is a different row.
 func Part(partition string) Partition { return Partition(partition) }
 
@@ -59,8 +59,9 @@ type writeOption func(*options)
 
 func (set writeOption) write(o *options) { set(o) }
 
-// TTL sets a value's time to live; d <= 0 means forever. It is as exact as the nodes' clocks. A merged
-// write lasts at least as long as the values that it has read; concurrent ones expire each by itself.
+// TTL sets a value's time to live; d <= 0 means forever. Expiry is as accurate as the nodes' clocks. A
+// merged write lasts at least as long as the values that it has read, and concurrent writes expire
+// independently.
 func TTL(d time.Duration) WriteOption { return writeOption(func(o *options) { o.expire = d }) }
 
 // Timestamp sets a write's timestamp, between the years 1700 and 2200. The ring never raises it, so the

@@ -104,7 +104,7 @@ func (s *service) mayStop() bool {
 			members[s.addresses[store]] = true
 		}
 		s.waitLoggedAt = now
-		s.Log.Info("the ring waits for other members before this node stops", "members", slices.Sorted(maps.Keys(members)))
+		s.Log.Info("ring is waiting for other members before this node stops", "members", slices.Sorted(maps.Keys(members)))
 	}
 	return false
 }
@@ -115,7 +115,7 @@ func (s *service) receive(p *ringpb.Packet) {
 		return
 	}
 	if err := s.machine.Receive(s.Now(), p); err != nil {
-		s.Log.Debug("message of the ring refused", "from", p.From, "error", err)
+		s.Log.Debug("rejected ring message", "from", p.From, "error", err)
 	}
 }
 
@@ -147,7 +147,7 @@ func (s *service) updateReachability() {
 // startIO hands the machine's reads and records to the disk.
 func (s *service) startIO(rd replica.Ready) {
 	if rd.Damaged > 0 {
-		s.Log.Error("the disk has damaged data of the ring, which other nodes replace", "places", rd.Damaged)
+		s.Log.Error("found corrupt ring data; repairing it from other replicas", "places", rd.Damaged)
 	}
 	if len(rd.Reads) > 0 {
 		s.disk.read(rd.Reads)
@@ -176,10 +176,10 @@ func (s *service) finishWrite(b *batch) {
 	s.machine.ReportStored(s.Now())
 }
 
-// send sends what the machine has to say, to other nodes and to the program.
+// send delivers the machine's packets to other nodes, and its results to their callers.
 func (s *service) send(rd replica.Ready) {
 	if err := s.reportIdentity(); err != nil {
-		s.Log.Debug("the node has stopped", "error", err)
+		s.Log.Debug("cannot report ring identity", "error", err)
 	}
 	if s.protocol.Load() >= wideProtocol {
 		rd.Packets = bundleReads(rd.Packets)

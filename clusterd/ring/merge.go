@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// Copies do not run [Merge] functions. They keep concurrent values as siblings. A reader merges them,
+// Replicas do not run [Merge] functions. They keep concurrent values as siblings. A reader merges them,
 // and a writer replaces those that it has read with one value.
 
 // putMerged writes a value merged with what is there.
@@ -37,7 +37,7 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 		}
 	}
 	after := int64(0) // the newest deletion that is known
-	tried := false    // a write that some copies may have
+	tried := false    // a write that some replicas may have
 	defer func() {
 		if tried && err != nil && !errors.Is(err, ErrUnknownOutcome) {
 			err = unknownOutcome{err}

@@ -22,9 +22,9 @@ type Mutation struct {
 }
 
 // Deletion is a range tombstone. It deletes the cells of the keys [From, To) with timestamps up to
-// and including Written, also those that arrive later.
+// and including Written, including those that arrive later.
 type Deletion struct {
-	From, To  string // To "" = the end of the partition
+	From, To  string // an empty To means the end of the partition
 	Written   int64  // in microseconds since 1970
 	KeepUntil int64  // as in [wide.Row]
 }
@@ -84,9 +84,9 @@ func checkCells(key string, row *wide.Row) error {
 // Get, Rows, Scan and Page return the merged rows, which may contain tombstones and expired cells.
 //
 // The errors are those of [Mutation.Validate] and Put, and one that matches errors.ErrUnsupported
-// until the cluster's upgrade is finalized. Replicas answer [ErrTooLarge] if a merged row would exceed
+// until the cluster's upgrade is finalized. Replicas return [ErrTooLarge] if a merged row would exceed
 // 1 MiB or the partition's range tombstones 256 KiB, and [ErrMutationTooLarge] if the stored rows to
-// be changed exceed 16 MiB. Unless all of them have answered so, the error also matches [ErrUnknownOutcome].
+// be changed exceed 16 MiB. Unless all of them do, the error also matches [ErrUnknownOutcome].
 func Apply(ctx context.Context, t TableAt[*wide.Row], m Mutation, level Level) error {
 	if err := errors.Join(level.check(true), t.table.checkName(), m.Validate(), t.service.checkFinalized()); err != nil {
 		return err

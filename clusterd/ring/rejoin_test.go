@@ -141,7 +141,7 @@ func TestYieldToTheSameRing(t *testing.T) {
 					if err := k.Node(goes).Yield(k.T.Context()); err != nil {
 						k.T.Fatal(err)
 					}
-					k.Eventually("the node has yielded", k.Node(goes).DataGivenUp)
+					k.Eventually("the node has yielded", k.Node(goes).ServiceHandle().DataGivenUp)
 					k.Settle()
 					time.Sleep(10 * time.Second)
 					k.atRest(1, 2, 3, 4, 5)
@@ -161,7 +161,7 @@ func TestYieldToTheSameRing(t *testing.T) {
 // keepApart gives node 1 other data than the cluster of nodes 2 to 4, in whose ring it puts a key.
 func (k kit) keepApart() {
 	for i, id := range []string{"stays", "goes", "goes", "goes"} {
-		if err := k.Node(i+1).KeepsData("other", id); err != nil {
+		if err := k.Node(i+1).ServiceHandle().KeepsData("other", id); err != nil {
 			k.T.Fatal(err)
 		}
 	}
@@ -175,7 +175,7 @@ func (k kit) yieldToFirst() {
 	if err := k.Node(5).Yield(k.T.Context()); err != nil {
 		k.T.Fatal(err)
 	}
-	k.Eventually("the node has yielded", k.Node(2).DataGivenUp)
+	k.Eventually("the node has yielded", k.Node(2).ServiceHandle().DataGivenUp)
 	k.Settle()
 	time.Sleep(10 * time.Second)
 }

@@ -95,10 +95,10 @@ func TestTable(t *testing.T) {
 	})
 }
 
-// TestCut: both sides of a network that is cut for 14 s write and read at One, and afterwards
+// TestBothSidesOfPartitionServeAtOne: both sides of a network that is cut for 14 s write and read at One, and afterwards
 // all is there, merged where the table merges. At Quorum the smaller side is told at once that
 // it cannot.
-func TestCut(t *testing.T) {
+func TestBothSidesOfPartitionServeAtOne(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
 		k.put(1, "both", "before", ring.All)
 		k.Split([]int{1, 2}, []int{3})
@@ -137,9 +137,9 @@ func TestCut(t *testing.T) {
 	})
 }
 
-// TestKill: nothing that was acknowledged at Quorum is lost by nodes that crash one after
+// TestQuorumWritesSurviveSequentialCrashes: nothing that was acknowledged at Quorum is lost by nodes that crash one after
 // another, each with what it had in memory, and writing goes on meanwhile.
-func TestKill(t *testing.T) {
+func TestQuorumWritesSurviveSequentialCrashes(t *testing.T) {
 	run(t, 4, inMemory, func(k kit) {
 		written := 0
 		write := func() {
@@ -164,9 +164,9 @@ func TestKill(t *testing.T) {
 	})
 }
 
-// TestMostAreLost: when most nodes crash at once, the ring goes on with what is left as
+// TestRingRecoversAfterMajorityCrashes: when most nodes crash at once, the ring goes on with what is left as
 // soon as others run in their places.
-func TestMostAreLost(t *testing.T) {
+func TestRingRecoversAfterMajorityCrashes(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
 		k.put(1, "a", "1", ring.All)
 		k.Kill(2)
@@ -223,9 +223,9 @@ func TestRestartOfAll(t *testing.T) {
 	})
 }
 
-// TestTooFewForCopies: a ring that shrinks below its copies tells that nodes are missing, not copies
+// TestStatusReportsMissingNodes: a ring that shrinks below its copies tells that nodes are missing, not copies
 // which nobody could make, until another node comes.
-func TestTooFewForCopies(t *testing.T) {
+func TestStatusReportsMissingNodes(t *testing.T) {
 	stores := []*store.Memory{{}, {}, {}}
 	run(t, 3, onDisks(stores), func(k kit) {
 		check := func(when string, nodes int) {
@@ -265,9 +265,9 @@ func TestLeave(t *testing.T) {
 	})
 }
 
-// TestRemoveTwo: nodes that are stopped for good one right after the other, with their disks, take
+// TestRemovingTwoNodesLosesNoData: nodes that are stopped for good one right after the other, with their disks, take
 // nothing along that was acknowledged.
-func TestRemoveTwo(t *testing.T) {
+func TestRemovingTwoNodesLosesNoData(t *testing.T) {
 	stores := []*store.Memory{{}, {}, {}, {}, {}}
 	run(t, 5, onDisks(stores), func(k kit) {
 		const keys = 50
@@ -326,8 +326,8 @@ func TestBadInput(t *testing.T) {
 	})
 }
 
-// TestSmallMessages: a service whose messages would not get through does not start.
-func TestSmallMessages(t *testing.T) {
+// TestStartRejectsSmallMaxMessage: a service whose messages would not get through does not start.
+func TestStartRejectsSmallMaxMessage(t *testing.T) {
 	for name, service := range map[string]clusterd.Service{"ring": ring.Host(ring.Config{}), "replicated": replicated.Host(), "pubsub": pubsub.Host()} {
 		cfg := clusterd.Config{Name: "small", Listen: "127.0.0.1:0", FoundAlone: true, Services: []clusterd.Service{service}}
 		cfg.Transport.MaxMessage = 128 << 10
@@ -341,8 +341,8 @@ func TestSmallMessages(t *testing.T) {
 	}
 }
 
-// TestStatusTellsOfNoQuorum: an operator learns that calls fail, not only that they soon may.
-func TestStatusTellsOfNoQuorum(t *testing.T) {
+// TestStatusReportsLostQuorum: an operator learns that calls fail, not only that they soon may.
+func TestStatusReportsLostQuorum(t *testing.T) {
 	run(t, 3, onDisks([]*store.Memory{{}, {}, {}}), func(k kit) {
 		k.put(1, "a", "1", ring.All)
 		for gone, want := range []int{0, 512} {
@@ -355,8 +355,8 @@ func TestStatusTellsOfNoQuorum(t *testing.T) {
 	})
 }
 
-// TestHealthyNodeAnswersAtOnce: there may be nodes enough, and no ring yet.
-func TestHealthyNodeAnswersAtOnce(t *testing.T) {
+// TestHealthyNodeServesImmediately: there may be nodes enough, and no ring yet.
+func TestHealthyNodeServesImmediately(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
 		k.Eventually("node 3 is healthy", func() bool { return k.Node(3).Healthy() == nil })
 		if st, err := ring.StatusOf(k.Node(3)); err != nil || st.ID == "" {
@@ -370,9 +370,9 @@ func TestHealthyNodeAnswersAtOnce(t *testing.T) {
 	})
 }
 
-// TestWriteThatNeverBegins: a write says that nothing was written if its node has not joined, or if
+// TestUnstartedWriteReportsNothingWritten: a write says that nothing was written if its node has not joined, or if
 // it has waited in vain behind others. It is not done later either.
-func TestWriteThatNeverBegins(t *testing.T) {
+func TestUnstartedWriteReportsNothingWritten(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
 		notDone := func(when string, n *clusterd.Node) {
 			for name, write := range map[string]func(ctx context.Context) error{

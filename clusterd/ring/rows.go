@@ -21,22 +21,22 @@ import (
 type Row[M proto.Message] struct {
 	Key       string
 	Value     M
-	Partition string    // "" = the key is in none
+	Partition string    // empty if the key is not in a partition
 	Written   time.Time // by the clock of the node that wrote it, or by [Timestamp]
-	Expires   time.Time // zero = never
+	Expires   time.Time // zero if the value does not expire
 	pos       string
 }
 
-// Range names rows of one partition. Its zero values mean the whole partition.
+// Range selects rows of one partition. With only Partition set, it selects all of them.
 type Range struct {
 	Partition string
 	From      string // the first key
-	To        string // exclusive; "" = the end
-	Limit     int    // of rows
-	Reverse   bool   // the last key first
+	To        string // the exclusive upper bound; empty for the end of the partition
+	Limit     int    // the maximum number of rows; less than 1 means all
+	Reverse   bool   // selects descending order
 }
 
-// Rows yields rows of a partition in the order of their keys, and ends with the first error.
+// Rows yields rows of a partition in the order of their keys, and stops at the first error.
 // It is not a snapshot: concurrent writes may or may not appear.
 func (t TableAt[M]) Rows(ctx context.Context, r Range, level ...Level) iter.Seq2[Row[M], error] {
 	if err := cmp.Or(t.table.checkName(), checkBounds(r.Partition, r.From, r.To)); err != nil {
@@ -46,7 +46,7 @@ func (t TableAt[M]) Rows(ctx context.Context, r Range, level ...Level) iter.Seq2
 	return t.rows(ctx, &ringpb.Read{Table: t.table.name, From: []byte(from), To: []byte(to), Reverse: r.Reverse}, r.Limit, level)
 }
 
-// GetMany yields the rows with up to 1,000 keys of a partition, and ends with the first error. The keys
+// GetMany yields the rows with up to 1,000 keys of a partition, and stops at the first error. The keys
 // must be strictly ascending or descending. Unlike calls of Get it sees all of a [Mutation] or nothing,
 // if the rows have less than 256 KiB. Until the cluster's upgrade is finalized, the error matches
 // errors.ErrUnsupported.
@@ -75,7 +75,7 @@ func errorSeq[M proto.Message](err error) iter.Seq2[Row[M], error] {
 	return func(yield func(Row[M], error) bool) { yield(Row[M]{}, err) }
 }
 
-// Scan yields the whole table in the order of Cassandra's tokens, and ends with the first
+// Scan yields the whole table in the order of Cassandra's tokens, and stops at the first
 // error. It is not a snapshot: concurrent writes may or may not appear.
 func (t TableAt[M]) Scan(ctx context.Context, level ...Level) iter.Seq2[Row[M], error] {
 	q, err := t.table.readOfTokens(Tokens{})
@@ -87,8 +87,8 @@ func (t TableAt[M]) Scan(ctx context.Context, level ...Level) iter.Seq2[Row[M], 
 
 // Tokens selects a token range of a table; see [TokenOf]. The zero value is the whole table.
 type Tokens struct {
-	After, UpTo int64  // the range (After, UpTo]; equal = all tokens
-	Limit       int    // of rows; less than 1 = 1,000
+	After, UpTo int64  // the range (After, UpTo]; equal values select all tokens
+	Limit       int    // the maximum number of rows; less than 1 means 1,000
 	From        string // the cursor that the previous [TableAt.Page] returned
 
 	// EndEarly ends the page, possibly without rows, once half the time until the context's deadline
@@ -149,7 +149,7 @@ func (t Table[M]) readOfTokens(q Tokens) (*ringpb.Read, error) {
 	}
 	if q.From != "" {
 		if !replica.InTable(q.From, t.name) {
-			return nil, errors.New("ring: Tokens.From is not what Page has returned for this table")
+			return nil, errors.New("ring: Tokens.From is not a cursor that Page returned for this table")
 		}
 		from = max(from, q.From)
 	}
@@ -157,7 +157,7 @@ func (t Table[M]) readOfTokens(q Tokens) (*ringpb.Read, error) {
 }
 
 const (
-	maxRows   = 1000    // that a copy is asked for at a time
+	maxRows   = 1000    // that a replica is asked for at a time
 	pageBytes = 1 << 20 // after which a page ends
 )
 
@@ -201,7 +201,7 @@ func (t TableAt[M]) nextRows(ctx context.Context, sc *scanner) iter.Seq2[Row[M],
 // check reports a level that a call cannot have.
 func (l Level) check(write bool) error {
 	if l < One || l > EachQuorum || l == Any && !write {
-		return fmt.Errorf("ring: level %d is none for this call", l)
+		return fmt.Errorf("ring: level %d is not valid for this call", l)
 	}
 	return nil
 }

@@ -154,9 +154,9 @@ func TestLargeRows(t *testing.T) {
 	})
 }
 
-// TestStamp: a stamp of the program's own stays, whatever the clocks say, and what is
+// TestExplicitTimestampIsKept: a stamp of the program's own stays, whatever the clocks say, and what is
 // written later without one wins.
-func TestStamp(t *testing.T) {
+func TestExplicitTimestampIsKept(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
 		at := func(second int64) ring.WriteOption { return ring.Timestamp(time.Unix(second, 0)) }
 		k.put(1, "a", "new", at(2))
@@ -234,8 +234,8 @@ func TestMerge(t *testing.T) {
 	})
 }
 
-// TestZones: local levels ask for the copies in the node's own zone alone.
-func TestZones(t *testing.T) {
+// TestLocalLevelsCountOwnZone: local levels ask for the copies in the node's own zone alone.
+func TestLocalLevelsCountOwnZone(t *testing.T) {
 	config := func(i int) clusterd.Config {
 		return clusterd.Config{Zone: []string{"east", "west"}[(i-1)/2], Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 4})}}
 	}
@@ -257,9 +257,9 @@ func TestZones(t *testing.T) {
 	})
 }
 
-// TestAny: a write at Any is kept by a node that reaches no copy, and handed off later,
+// TestWriteAtAnyIsHandedOff: a write at Any is kept by a node that reaches no copy, and handed off later,
 // also if the node leaves.
-func TestAny(t *testing.T) {
+func TestWriteAtAnyIsHandedOff(t *testing.T) {
 	config := func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 1, Rebuild: time.Hour})}}
 	}
@@ -282,9 +282,9 @@ func TestAny(t *testing.T) {
 	})
 }
 
-// TestMergeOfExpiring: what one side of a cut wrote for good is not gone with what the other one
+// TestPermanentSiblingOutlivesExpiringOne: what one side of a cut wrote for good is not gone with what the other one
 // wrote for a minute.
-func TestMergeOfExpiring(t *testing.T) {
+func TestPermanentSiblingOutlivesExpiringOne(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {
 		ctx := k.T.Context()
 		k.put(1, "the ring", "is there", ring.All)
@@ -379,9 +379,9 @@ func TestMergeOfLargeValues(t *testing.T) {
 	})
 }
 
-// TestMergedPutThatMayHold: a Put that has to read again may have reached a copy. From then on no
+// TestMergedPutReportsUnknownOutcomeAfterPartialWrite: a Put that has to read again may have reached a copy. From then on no
 // error says that nothing was written.
-func TestMergedPutThatMayHold(t *testing.T) {
+func TestMergedPutReportsUnknownOutcomeAfterPartialWrite(t *testing.T) {
 	largest := ring.NewTable("largest", ring.Merge(func(a, b *wrapperspb.StringValue) *wrapperspb.StringValue {
 		return wrapperspb.String(max(a.Value, b.Value))
 	}))

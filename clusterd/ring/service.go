@@ -92,7 +92,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 	s.store, s.machine = conf.Self, replica.New(conf)
 	if cfg.Store != nil {
 		if err := loadStore(cfg.Store, s.machine.Load); err != nil {
-			return nil, fmt.Errorf("ring: what is stored cannot be read: %w", err)
+			return nil, fmt.Errorf("ring: cannot load store: %w", err)
 		}
 	}
 	return s, nil
@@ -147,7 +147,7 @@ func (s *service) Stop(ctx context.Context) {
 		return
 	}
 	if err := s.disk.close(ctx); err != nil {
-		s.Log.Error("the store of the ring was not closed", "error", err)
+		s.Log.Error("cannot close ring store", "error", err)
 	}
 }
 

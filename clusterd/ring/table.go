@@ -17,29 +17,31 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// Table names a table of the ring. It needs no node, and all with the same name share their data.
+// Table identifies a table of the ring. It is independent of any node, and all tables with the same
+// name share their data.
 type Table[M proto.Message] struct {
 	name   string
 	merge  func(a, b M) M          // nil = the newer value wins
 	expiry func(value M) time.Time // nil = writes say it
 }
 
-// TableOption changes a table: [Merge] or [Expiry].
+// TableOption configures a table. See [Merge] and [Expiry].
 type TableOption[M proto.Message] func(*Table[M])
 
 // Merge makes a table merge concurrent values with f, instead of keeping the newer one. f must be
 // commutative, associative, idempotent and the same on all nodes. It may modify and return a.
 //
-// A deletion removes the earlier writes and keeps the later ones, also if their writers have not seen
-// it; docs/ring.md has the limits of that. A value from before the table had Merge is merged too, and
-// removes a write that has not read it.
+// A deletion removes earlier writes and keeps later ones, even if their writers have not seen it;
+// docs/ring.md describes the limits. A value written before the table had Merge is merged too, but
+// overrides a write that has not read it.
 func Merge[M proto.Message](f func(a, b M) M) TableOption[M] {
 	return func(t *Table[M]) { t.merge = f }
 }
 
-// Expiry derives the expiry time from each value, and overrides [TTL]. f returns zero for never. In
-// a merging table it gets the merged value, and concurrent values expire only as that does. So an
-// expired value keeps hiding those that it has overwritten. f must be the same on all nodes.
+// Expiry derives the expiry time from each value, and overrides [TTL]. f returns the zero time for a
+// value that never expires. In a table with [Merge], f receives the merged value and concurrent values
+// expire together, so an expired value keeps hiding those that it has overwritten. f must be the same
+// on all nodes.
 func Expiry[M proto.Message](f func(value M) time.Time) TableOption[M] {
 	return func(t *Table[M]) { t.expiry = f }
 }
@@ -59,15 +61,15 @@ func (t Table[M]) At(n *clusterd.Node) TableAt[M] {
 	return TableAt[M]{t, s}
 }
 
-// TableAt is a [Table] bound to the node that coordinates its requests. Calls end with their context,
-// or after 10 s. It is safe for concurrent use.
+// TableAt is a [Table] bound to the node that coordinates its requests. A call fails when its context
+// is done, or after 10 s. It is safe for concurrent use.
 type TableAt[M proto.Message] struct {
 	table   Table[M]
 	service *service
 }
 
-// Put writes a value. Errors: [ErrTooFew], [ErrUnknownOutcome], [ErrDiskFull], [ErrTooLarge],
-// [ErrNotInstalled], clusterd.ErrStopped.
+// Put writes a value. It may return [ErrTooFew], [ErrUnknownOutcome], [ErrDiskFull], [ErrTooLarge],
+// [ErrNotInstalled] or clusterd.ErrStopped.
 func (t TableAt[M]) Put(ctx context.Context, key string, value M, opts ...WriteOption) error {
 	req, err := t.request(key, opts)
 	if err != nil {
@@ -108,7 +110,7 @@ func nanosOf(at time.Time) int64 {
 	return at.UnixNano()
 }
 
-// Delete removes a key. The errors are those of Put.
+// Delete removes a key. It returns the same errors as Put.
 func (t TableAt[M]) Delete(ctx context.Context, key string, opts ...WriteOption) error {
 	req, err := t.request(key, opts)
 	if err != nil {
@@ -132,7 +134,7 @@ func (t TableAt[M]) request(key string, opts []WriteOption) (replica.Request, er
 	req := replica.Request{Level: replica.Level(o.level), Write: e}
 	if o.stamp != nil {
 		if y := o.stamp.Year(); y < 1700 || y > 2200 || t.table.merge != nil {
-			return req, fmt.Errorf("ring: Timestamp(%v): the years are 1700 to 2200, and a table that merges has no stamps", *o.stamp)
+			return req, fmt.Errorf("ring: Timestamp(%v): the year must be between 1700 and 2200, and the table must not have Merge", *o.stamp)
 		}
 		e.Time, req.Stamped = o.stamp.UnixNano(), true
 	}
@@ -153,7 +155,7 @@ func (t TableAt[M]) check(key string, o *options) error {
 func (t Table[M]) checkName() error {
 	name := t.name
 	if name == "" || len(name) > maxTable || !utf8.ValidString(name) || strings.Contains(name, "\x00") {
-		return fmt.Errorf("%w: a table's name has 1 to %d bytes of UTF-8 without zero bytes, not %.20q", ErrTooLarge, maxTable, name)
+		return fmt.Errorf("%w: a table name must have 1 to %d bytes of UTF-8 without zero bytes, not %.20q", ErrTooLarge, maxTable, name)
 	}
 	return nil
 }

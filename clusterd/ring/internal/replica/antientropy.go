@@ -7,7 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// Anti-entropy makes copies equal. A store compares sums with another one and fetches what
+// Anti-entropy makes replicas equal. A store compares sums with another one and fetches what
 // it lacks; the other one does the same in its turn.
 
 // maxPulls bounds how many ranges a store fetches at a time.
@@ -36,7 +36,7 @@ func (r *keyRange) mayPull() bool {
 	return r.pull == nil && !r.pullPaused && !r.isScanning(scanRecount)
 }
 
-// sendCompares sends one other copy of each range the sum of what is held here.
+// sendCompares sends one other replica of each range the sum of what is held here.
 func (m *Machine) sendCompares() {
 	to := map[string]*ringpb.Compare{}
 	for _, r := range m.ranges {
@@ -86,8 +86,8 @@ func (m *Machine) handleCompare(p *ringpb.Packet, c *ringpb.Compare) error {
 	return nil
 }
 
-// sharesSums reports whether a Compare is answered with the leaf sums. A new copy must not be filled
-// from a damaged one, but two damaged copies may need each other.
+// sharesSums reports whether a Compare is answered with the leaf sums. A new replica must not be filled
+// from a damaged one, but two damaged replicas may need each other.
 func (m *Machine) sharesSums(r *keyRange, purpose ringpb.Purpose, sum uint64) bool {
 	switch purpose {
 	case ringpb.Purpose_REPAIR:
@@ -108,7 +108,7 @@ func (m *Machine) sums(r *keyRange) *ringpb.Sums {
 	return s
 }
 
-// fill pulls each unfilled range from the copies of the previous epoch. It uses enough sources to
+// fill pulls each unfilled range from the replicas of the previous epoch. It uses enough sources to
 // intersect every majority of that epoch.
 func (m *Machine) fill() {
 	asked := 0
@@ -147,14 +147,14 @@ func (m *Machine) requestSums(r *keyRange, peer string, purpose ringpb.Purpose) 
 	m.send(peer, r, &ringpb.Packet_Compare{Compare: c})
 }
 
-// needsFill reports whether this store is a copy that has to be filled.
+// needsFill reports whether this store is a replica that has to be filled.
 func (m *Machine) needsFill(r *keyRange) bool {
 	return (r.state.FilledPhase < r.epoch() || r.state.Damaged) && m.isCopy(r)
 }
 
 // finishFill marks a range as filled once enough sources were pulled. This store counts if it was a
-// copy in the previous epoch, since it accepts no more writes of that epoch. The sources' Paxos
-// promises are below their clocks, so this copy promises everything up to its own clock.
+// replica in the previous epoch, since it accepts no more writes of that epoch. The sources' Paxos
+// promises are below their clocks, so this replica promises everything up to its own clock.
 func (m *Machine) finishFill(r *keyRange) bool {
 	stores, need := m.sourcesOf(r)
 	have := 0

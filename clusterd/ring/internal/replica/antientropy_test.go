@@ -8,9 +8,9 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// TestLateAnswer: a new copy is filled whole although an answer comes so late that the same was
+// TestFillToleratesLateFetchReply: a new copy is filled whole although an answer comes so late that the same was
 // asked again.
-func TestLateAnswer(t *testing.T) {
+func TestFillToleratesLateFetchReply(t *testing.T) {
 	s := newStage(4, time.Hour, rules{})
 	s.mute = comparing
 	s.among(s.b, s.c)

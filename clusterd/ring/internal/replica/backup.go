@@ -14,7 +14,7 @@ type Backup struct{ stores []*Machine }
 // NewBackup takes machines of one ring that were loaded and never run.
 func NewBackup(stores []*Machine) (*Backup, error) {
 	if !slices.ContainsFunc(stores, func(m *Machine) bool { return m.ID() != 0 }) {
-		return nil, errors.New("no copy is of a node that was in a ring yet")
+		return nil, errors.New("none of the copies is from a node that had joined a ring")
 	}
 	for _, m := range stores {
 		m.noteDamage()

@@ -46,7 +46,7 @@ func (co *coordinator) tallyPromises(op *operation) {
 }
 
 // tallyAccepts finishes a conditional write once a quorum has accepted it. A preempted write ends
-// when all reachable copies have replied. Later reads may still find it on the copies that accepted.
+// when all reachable replicas have replied. Later reads may still find it on the replicas that accepted.
 func (co *coordinator) tallyAccepts(op *operation) {
 	need, taken := co.tally(op.Level, op.r, func(c string) bool { a := op.replies[c]; return a != nil && !a.write.Refused })
 	switch {
@@ -61,8 +61,8 @@ func (co *coordinator) allReachableReplied(op *operation) bool {
 	return !slices.ContainsFunc(op.r.copies(), func(c string) bool { return op.replies[c] == nil && co.isReachable(c) })
 }
 
-// preempted reports whether a copy has refused the ballot of a request. To begin again with a
-// higher one is always safe, so such a request does not wait long for copies that are silent.
+// preempted reports whether a replica has refused the ballot of a request. To begin again with a
+// higher one is always safe, so such a request does not wait long for replicas that are silent.
 func (op *operation) preempted() bool {
 	for _, a := range op.replies { // order: one is enough
 		if a.read.GetRefused() || op.Ballot.Stamp != nil && a.write.Refused {

@@ -65,7 +65,7 @@ func (co *coordinator) sendPacket(p *ringpb.Packet, body ringpb.Body) {
 	co.out.packets = append(co.out.packets, p)
 }
 
-// A copy that does not answer is asked again after resendAfter, then after twice as long each time.
+// A replica that does not answer is asked again after resendAfter, then after twice as long each time.
 // Each wait also includes the time that a slow link needs for the writes under way, so that repeats
 // do not fill it.
 const (
@@ -75,7 +75,7 @@ const (
 	maxQueued    = 4 * time.Second
 )
 
-// operation is a request under way. It begins anew when its range gets other copies.
+// operation is a request under way. It begins anew when its range gets other replicas.
 type operation struct {
 	Request
 	r         *rangeInfo
@@ -84,14 +84,14 @@ type operation struct {
 	sent      bool // the request was sent at least once
 	resends   int
 	resendAt  time.Time
-	postponed []string // copies whose repeat is due once they are not backlogged
+	postponed []string // replicas whose repeat is due once they are not backlogged
 	replies   map[string]*reply
 	digests   map[string]*ringpb.ReadReply // answers without their entries, which are large
 	repairing bool                         // read repair is in progress
 	restamped bool
 }
 
-// reply is what a copy has answered.
+// reply is what a replica has answered.
 type reply struct {
 	write           *ringpb.WriteReply
 	read            *ringpb.ReadReply        // with all entries
@@ -124,7 +124,7 @@ func (co *coordinator) expire(id uint64) {
 	}
 }
 
-// startOp starts or restarts a request with the current copies of its range.
+// startOp starts or restarts a request with the current replicas of its range.
 func (co *coordinator) startOp(op *operation) {
 	op.epoch, op.replies, op.repairing, op.restamped = op.r.epoch(), map[string]*reply{}, false, false
 	op.digests = map[string]*ringpb.ReadReply{}
@@ -140,7 +140,7 @@ func (co *coordinator) startOp(op *operation) {
 	need, have := co.tally(op.Level, op.r, co.isReachable)
 	if have < need && (op.Write == nil || !op.sent) && !co.cfg.off.count {
 		if co.now.Before(co.copiesKnownAt) {
-			op.resendAt = co.now // the known set of copies may be stale
+			op.resendAt = co.now // the known set of replicas may be stale
 		} else {
 			co.failOrHint(op, Result{Err: ErrTooFew, Shortfall: Shortfall{need, have, false}})
 		}
@@ -153,7 +153,7 @@ func (co *coordinator) startOp(op *operation) {
 	co.sendOp(op)
 }
 
-// sendOp sends the request to the copies that have not replied.
+// sendOp sends the request to the replicas that have not replied.
 func (co *coordinator) sendOp(op *operation) {
 	op.sent, op.postponed = true, nil
 	co.scheduleResend(op)
@@ -162,7 +162,7 @@ func (co *coordinator) sendOp(op *operation) {
 	}
 }
 
-// sendPostponed repeats the request to the copies that have worked off their backlog.
+// sendPostponed repeats the request to the replicas that have worked off their backlog.
 func (co *coordinator) sendPostponed(op *operation) {
 	left := op.postponed[:0]
 	for _, c := range op.postponed {
@@ -179,7 +179,7 @@ func (co *coordinator) scheduleResend(op *operation) {
 	op.resendAt = co.now.Add(op.backoff() + min(time.Duration(co.inflightBytes)*slowLink, maxQueued))
 }
 
-// sendTo sends the request to one copy, unless that has replied.
+// sendTo sends the request to one replica, unless that has replied.
 func (co *coordinator) sendTo(op *operation, c string) {
 	switch {
 	case op.replies[c] != nil || op.digests[c] != nil || co.isTransferring(op, c):
@@ -269,7 +269,7 @@ func (co *coordinator) pendingOp(p *ringpb.Packet) *operation {
 	return op
 }
 
-// needsFullCopy reports whether a request cannot reach its level without a copy whose disk is full.
+// needsFullCopy reports whether a request cannot reach its level without a replica whose disk is full.
 func (co *coordinator) needsFullCopy(op *operation) bool {
 	if !slices.ContainsFunc(op.r.copies(), co.isFull) {
 		return false

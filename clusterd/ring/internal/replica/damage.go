@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// A copy with a corrupt entry has lost data that it acknowledged. It drops the entry and stops
-// serving the range until it has pulled from enough copies to intersect every majority.
+// A replica with a corrupt entry has lost data that it acknowledged. It drops the entry and stops
+// serving the range until it has pulled from enough replicas to intersect every majority.
 
 // noteDamage marks the ranges that have corrupt entries.
 func (m *Machine) noteDamage() {
@@ -44,7 +44,7 @@ func (m *Machine) repairDamage() {
 	m.disk.damaged = nil
 }
 
-// refill schedules a range to be pulled again from other copies. It recounts the range first, so that
+// refill schedules a range to be pulled again from other replicas. It recounts the range first, so that
 // the pull repairs any loss that the new sums hide.
 func (m *Machine) refill(r *keyRange) {
 	m.beginScan(r, &scan{purpose: scanRecount, upTo: math.MaxInt64})
@@ -61,7 +61,7 @@ const (
 	checkRows = 1 << 14
 )
 
-// scrub reads a little of what is on the disk, so that damage is found while other copies
+// scrub reads a little of what is on the disk, so that damage is found while other replicas
 // can repair it.
 func (m *Machine) scrub() {
 	if m.disk == nil {
@@ -112,7 +112,7 @@ func (m *Machine) checkLeaf(r *keyRange, leaf int) bool {
 	delete(r.checks, leaf)
 	m.verify(r, leaf, c.sum)
 	if at, due := m.nextScrubLeaf(); at == r && due == leaf {
-		m.scrubs++ // also if a question of another copy has read the rest, as it may each time
+		m.scrubs++ // also if a question of another replica has read the rest, as it may each time
 	}
 	return true
 }
@@ -126,15 +126,15 @@ func (m *Machine) verify(r *keyRange, leaf int, sum uint64) {
 	}
 }
 
-// onlySource reports whether one copy is all that is left of the epoch before. New copies take what it
+// onlySource reports whether one replica is all that is left of the epoch before. New replicas take what it
 // has even if it is damaged: nobody has more.
 func (m *Machine) onlySource(r *keyRange) bool {
 	stores, _ := m.quorum(r.state.Copies.Previous)
 	return len(stores) == 1
 }
 
-// sourcesOf returns from which copies this one has to be filled, and from how many of them: so many that
-// each majority has one of these. With more, such as both of two, it could wait for a damaged copy
+// sourcesOf returns from which replicas this one has to be filled, and from how many of them: so many that
+// each majority has one of these. With more, such as both of two, it could wait for a damaged replica
 // that waits for this one.
 func (m *Machine) sourcesOf(r *keyRange) (stores []string, need int) {
 	all := r.state.Copies.Previous

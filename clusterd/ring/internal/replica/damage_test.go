@@ -33,9 +33,9 @@ func (s *stage) tombstones(n int) {
 	})
 }
 
-// TestDamage: an entry that the disk has changed is found while nobody reads it, and fetched
+// TestScrubRepairsCorruptEntry: an entry that the disk has changed is found while nobody reads it, and fetched
 // from the other copies, also if it is as old as dropped tombstones: it was not deleted.
-func TestDamage(t *testing.T) {
+func TestScrubRepairsCorruptEntry(t *testing.T) {
 	for name, keep := range map[string]time.Duration{"new entries": time.Hour, "old ones": 2 * time.Second} {
 		t.Run(name, func(t *testing.T) {
 			s := onDisks(t, keep)

@@ -62,7 +62,7 @@ func (m *Machine) ReportNoRoom(now time.Time) (rest []Record) {
 	m.now, m.space.noRoomUntil = now, now.Add(noRoomFor)
 	m.ReportStall()
 	records := slices.Concat(m.batches.inflight, m.sealBatch())
-	newState := map[int]bool{} // it may vouch for the entries, as when a copy is filled
+	newState := map[int]bool{} // it may vouch for the entries, as when a replica is filled
 	kept := map[string]bool{}
 	mustStay := func(rec Record) bool {
 		return rec.Entry == nil || rec.swept || newState[rec.Range] || kept[rec.Position]
@@ -123,7 +123,7 @@ func (m *Machine) takeSpace(r *keyRange, old, e *ringpb.Entry) bool {
 	case e.Deleted:
 		keep = s.reserve / 16
 	case r.state.FilledPhase < r.epoch() && !slices.Contains(r.state.Copies.Previous, m.cfg.Self):
-		keep = s.reserve // a new copy
+		keep = s.reserve // a new replica
 	}
 	cost := writeAmplification * int64(proto.Size(e))
 	if s.free < max(keep, 3*cost) { // deleting it may cost as much again, in one piece
@@ -134,7 +134,7 @@ func (m *Machine) takeSpace(r *keyRange, old, e *ringpb.Entry) bool {
 }
 
 // resumePulls lets ranges that did not fit be pulled again: all of them once there is room, else one
-// at a time. Such a pull fetches much in vain, but brings the deletions that the copy has missed.
+// at a time. Such a pull fetches much in vain, but brings the deletions that the replica has missed.
 func (m *Machine) resumePulls() {
 	if !m.diskFull {
 		for _, r := range m.ranges {

@@ -6,7 +6,7 @@
 //	rd := m.Ready() // records to store, entries to read, packets to send and results
 //
 // The ring is cut into [Ranges] equal parts by the tokens of keys. Any node coordinates a
-// request: it asks all copies of the key's range and answers once as many have answered as
+// request: it asks all replicas of the key's range and answers once as many have answered as
 // the level says. protocol.md has the rules and what happens without each of them.
 //
 // An epoch numbers the successive replica sets of a range. The protobuf messages call it a phase, and
@@ -20,6 +20,6 @@
 // # Not promised
 //
 // Either of two concurrent writes may win. A write below Quorum is lost if only a lost store had it. A
-// range waits for a majority of its copies, except for in-memory copies whose processes are known to
+// range waits for a majority of its replicas, except for in-memory replicas whose processes are known to
 // have ended.
 package replica

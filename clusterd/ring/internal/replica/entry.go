@@ -12,7 +12,7 @@ import (
 
 // join merges two entries of a key, commutatively. It returns the newer one, or the siblings of both
 // in a merging table. Either may be nil. If one includes the other, that one is returned. Deletions
-// up to watermark are ignored, since all copies have applied them.
+// up to watermark are ignored, since all replicas have applied them.
 func join(a, b *ringpb.Entry, watermark int64) *ringpb.Entry {
 	switch {
 	case b == nil:

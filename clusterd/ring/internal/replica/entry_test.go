@@ -9,9 +9,9 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// TestJoin: copies that were given the same entries in any order, and then each other's, have
+// TestJoinConvergesInAnyOrder: copies that were given the same entries in any order, and then each other's, have
 // the same.
-func TestJoin(t *testing.T) {
+func TestJoinConvergesInAnyOrder(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for run := range 20_000 {
 		var all []*ringpb.Entry

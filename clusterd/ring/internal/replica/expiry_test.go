@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// TestClockThatIsSet: values expire by the wall clock, also after somebody has set it.
-func TestClockThatIsSet(t *testing.T) {
+// TestExpiryFollowsAdjustedWallClock: values expire by the wall clock, also after somebody has set it.
+func TestExpiryFollowsAdjustedWallClock(t *testing.T) {
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	m := New(Config{Self: "a", Copies: 1, Expect: 1, Volatile: true, GCGrace: time.Second, Rand: rand.New(rand.NewPCG(1, 1))})
 	m.SetView(now, View{Number: 1, Members: []Member{{Store: "a", Address: "a:1", Reachable: true}}})
@@ -44,9 +44,9 @@ func TestClockThatIsSet(t *testing.T) {
 	}
 }
 
-// TestOneClockIsAhead: what has expired by one clock alone stays at the copies, for whoever reads
+// TestFastClockDoesNotPurgeEarly: what has expired by one clock alone stays at the copies, for whoever reads
 // by another one.
-func TestOneClockIsAhead(t *testing.T) {
+func TestFastClockDoesNotPurgeEarly(t *testing.T) {
 	for _, ahead := range []string{"a", "b"} {
 		s := newStage(3, 10*time.Second, rules{})
 		p := map[string]*proc{"a": s.a, "b": s.b}[ahead]

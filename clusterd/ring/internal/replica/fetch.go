@@ -52,7 +52,7 @@ func (m *Machine) fetchNext(r *keyRange) {
 	m.sendPacket(&ringpb.Packet{To: pl.from, Range: uint32(r.id), Phase: r.epoch(), Id: pl.id, Round: uint32(m.node)}, &ringpb.Packet_Fetch{Fetch: q})
 }
 
-// planFetch returns the next Fetch of a pull, and where the following one resumes. A damaged copy asks
+// planFetch returns the next Fetch of a pull, and where the following one resumes. A damaged replica asks
 // for all leaves: the sums may be older than what it has lost.
 func (m *Machine) planFetch(r *keyRange) (q *ringpb.Fetch, leaf int, resume string) {
 	pl, q, size := r.pull, &ringpb.Fetch{}, 0
@@ -209,7 +209,7 @@ func (m *Machine) mergeFetched(r *keyRange, f *ringpb.FetchReply) {
 	m.continuePull(r, m.fetchNext)
 }
 
-// purgedRows returns the entries that were deleted on all copies while this one was away.
+// purgedRows returns the entries that were deleted on all replicas while this one was away.
 func (r *keyRange) purgedRows(f *ringpb.FetchReply) (rows []row) {
 	if len(f.Purged) == 0 {
 		return nil

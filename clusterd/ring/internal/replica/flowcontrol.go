@@ -9,7 +9,7 @@ import (
 )
 
 // A read learns its size only from the digests, so admission control cannot limit it. Instead the
-// coordinator has a window for each copy, for the entries that reads fetch from it or repair at it.
+// coordinator has a window for each replica, for the entries that reads fetch from it or repair at it.
 
 // windowDigests is the size of a window in units of digestThreshold: 4 MiB. The transport's queue has
 // 16, of which writes take 8.
@@ -18,7 +18,7 @@ const windowDigests = 256
 // keepIdle is how long an unused window is kept for its latency: until each read was due once more.
 const keepIdle = resendAfter << maxDoublings
 
-// window has the transfers with one copy. As in TCP, one timer runs for the oldest.
+// window has the transfers with one replica. As in TCP, one timer runs for the oldest.
 type window struct {
 	inflight []transfer
 	bytes    int
@@ -111,7 +111,7 @@ func (co *coordinator) resumeWaiting(w *window) {
 	}
 }
 
-// tickWindows gives up overdue transfers, whose reads then try another copy or the same one again.
+// tickWindows gives up overdue transfers, whose reads then try another replica or the same one again.
 func (co *coordinator) tickWindows() {
 	for _, store := range slices.Sorted(maps.Keys(co.windows)) {
 		w := co.windows[store]
@@ -131,13 +131,13 @@ func (co *coordinator) tickWindows() {
 	}
 }
 
-// lastReply is the request that a copy has answered last, and when.
+// lastReply is the request that a replica has answered last, and when.
 type lastReply struct {
 	id uint64
 	at time.Time
 }
 
-// isBacklogged reports whether a copy is still answering earlier requests. A repeat would then only
+// isBacklogged reports whether a replica is still answering earlier requests. A repeat would then only
 // lengthen its queue.
 func (co *coordinator) isBacklogged(store string, op *operation) bool {
 	last := co.lastReplies[store]

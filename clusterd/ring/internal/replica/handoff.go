@@ -9,8 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// A store that is no copy of a range any more hands off what it has: it may be the only
-// one with a write at One, and the next copies may need it to be filled.
+// A store that is no replica of a range any more hands off what it has: it may be the only
+// one with a write at One, and the next replicas may need it to be filled.
 
 // needsHandOff reports whether this store has lost a range and still has to hand it off.
 func (m *Machine) needsHandOff(r *keyRange) bool {
@@ -18,7 +18,7 @@ func (m *Machine) needsHandOff(r *keyRange) bool {
 	return was && !m.cfg.off.leftover && r.handedOffEpoch != r.epoch() && !m.isCopy(r)
 }
 
-// handleHandOffAck starts to delete a lost range once all copies have pulled it. They are filled by
+// handleHandOffAck starts to delete a lost range once all replicas have pulled it. They are filled by
 // then, so none needs this store as a source. The low watermark is reset first: it would refuse these
 // entries if the store gets the range again.
 func (m *Machine) handleHandOffAck(r *keyRange, p *ringpb.Packet, t *ringpb.HandOffAck) {
@@ -37,7 +37,7 @@ func (m *Machine) handleHandOffAck(r *keyRange, p *ringpb.Packet, t *ringpb.Hand
 }
 
 // StopBlockers yields, per range, the stores that this one waits for before its node may stop. The
-// leader stands for copies that are not replaced yet. handsOff means that this store will lose its
+// leader stands for replicas that are not replaced yet. handsOff means that this store will lose its
 // data.
 func (m *Machine) StopBlockers(handsOff bool) iter.Seq[string] {
 	return func(yield func(string) bool) {
@@ -46,7 +46,7 @@ func (m *Machine) StopBlockers(handsOff bool) iter.Seq[string] {
 		case m.identity == nil || m.view.leader() == "":
 			return // nobody is left who could take over
 		case !m.identity.Committed:
-			yield(m.view.leader()) // it may be among the first copies
+			yield(m.view.leader()) // it may be among the first replicas
 			return
 		}
 		for _, r := range m.ranges {
@@ -71,14 +71,14 @@ func (m *Machine) MayStop(handsOff bool) bool {
 	return true
 }
 
-// handOffPending reports whether copy c is still this store, or a member that has not acknowledged
+// handOffPending reports whether replica c is still this store, or a member that has not acknowledged
 // the hand-off.
 func (m *Machine) handOffPending(r *keyRange, c string) bool {
 	return c == m.cfg.Self || m.needsHandOff(r) && !r.handOffAcks[c] && !m.isAway(c)
 }
 
-// neededForRebuild reports whether this store must stay because copy c is being rebuilt, or could be.
-// If it stopped now, writes acknowledged by a majority could be lost. A former copy is needed as a
+// neededForRebuild reports whether this store must stay because replica c is being rebuilt, or could be.
+// If it stopped now, writes acknowledged by a majority could be lost. A former replica is needed as a
 // source for its successors. Stores that stop together each count the earlier ones as gone.
 func (m *Machine) neededForRebuild(r *keyRange, c string) bool {
 	holds := m.isCopy(r)
@@ -94,13 +94,13 @@ func (m *Machine) neededForRebuild(r *keyRange, c string) bool {
 	}
 }
 
-// hasQuorumPresent reports whether enough copies of a range are members to decide the next epoch.
+// hasQuorumPresent reports whether enough replicas of a range are members to decide the next epoch.
 func (m *Machine) hasQuorumPresent(r *keyRange) bool {
 	_, need := m.quorum(r.copies())
 	return len(m.presentCopies(r)) >= need
 }
 
-// stopUnconfirmed reports whether copy c may know of an epoch or proposal that includes this stopping
+// stopUnconfirmed reports whether replica c may know of an epoch or proposal that includes this stopping
 // store. After it has learned of the stop, each member must report that it knows no later epoch and
 // no such proposal. From then on it accepts proposals only from leaders that know of the stop.
 func (m *Machine) stopUnconfirmed(r *keyRange, c string) bool {

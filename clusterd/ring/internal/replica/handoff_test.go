@@ -60,8 +60,8 @@ func TestHandedOffRangeIsDeletedInPages(t *testing.T) {
 	}
 }
 
-// TestGivenBackHalfDeleted: a store that gets a range again takes in the rows that it has deleted, however old.
-func TestGivenBackHalfDeleted(t *testing.T) {
+// TestHalfClearedRangeIsRefilled: a store that gets a range again takes in the rows that it has deleted, however old.
+func TestHalfClearedRangeIsRefilled(t *testing.T) {
 	s, keys := halfCleared(t)
 	s.c.unread(1, 5*time.Second)
 	s.c.leaving, s.d.leaving = false, true

@@ -97,7 +97,7 @@ func (m *Machine) handleHandshake(p *ringpb.Packet, c *ringpb.Handshake) error {
 	return nil
 }
 
-// setIdentity stores an identity. A committed one determines the first copies: range i gets consecutive
+// setIdentity stores an identity. A committed one determines the first replicas: range i gets consecutive
 // stores from index i on. This rule must never change, since nodes that join later compute it too.
 func (m *Machine) setIdentity(id *ringpb.Identity) {
 	m.identity = id

@@ -30,12 +30,12 @@ type keyRange struct {
 
 	filledFrom     map[string]bool // the sources pulled in this epoch
 	nextFillAt     time.Time       // when to ask the next source for its sums
-	peerCursor     int             // which other copy is compared with next
+	peerCursor     int             // which other replica is compared with next
 	pull           *pull
 	overflowed     bool            // the last pull left out entries for lack of room
 	pullPaused     bool            // until resumePulls
-	handOffAcks    map[string]bool // the copies that have taken over what is left here
-	handedOffEpoch uint64          // the epoch whose copies all have what was left here
+	handOffAcks    map[string]bool // the replicas that have taken over what is left here
+	handedOffEpoch uint64          // the epoch whose replicas all have what was left here
 	purgeRound     *purgeRound
 	ballots        map[string]promise // by position
 	promisedUpTo   int64              // no conditional write up to this time is taken
@@ -161,7 +161,7 @@ func (m *Machine) merge(r *keyRange, e *ringpb.Entry) *ringpb.Entry {
 func (m *Machine) mergeAt(r *keyRange, pos string, old, e *ringpb.Entry) *ringpb.Entry {
 	m.observe(writeTime(e))
 	if writeTime(e) <= r.state.LowWatermark && !r.state.Damaged && !m.cfg.off.floor {
-		return old // all copies had it, or something in its place, which may be a tombstone that went
+		return old // all replicas had it, or something in its place, which may be a tombstone that went
 	}
 	if r.isDropped(e) {
 		return old
@@ -173,11 +173,11 @@ func (m *Machine) mergeAt(r *keyRange, pos string, old, e *ringpb.Entry) *ringpb
 	return both
 }
 
-// isCopy reports whether this store is one of the range's copies, filled or not.
+// isCopy reports whether this store is one of the range's replicas, filled or not.
 func (m *Machine) isCopy(r *keyRange) bool { return slices.Contains(r.copies(), m.cfg.Self) }
 
 // serves reports whether this store answers requests for the range: it is one of its
-// copies, and has all that was acknowledged in the epochs before.
+// replicas, and has all that was acknowledged in the epochs before.
 func (m *Machine) serves(r *keyRange) bool {
 	return m.isCopy(r) && (!m.needsFill(r) || m.cfg.off.fill)
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// TestLarge: copies that have the same large value do not all send it to whoever reads.
-func TestLarge(t *testing.T) {
+// TestLargeValueIsTransferredOnce: copies that have the same large value do not all send it to whoever reads.
+func TestLargeValueIsTransferredOnce(t *testing.T) {
 	const size = 1 << 20
 	s := newStage(4, time.Hour, rules{})
 	sent, lose := 0, 0

@@ -7,16 +7,16 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sentinel"
 )
 
-// Level says how many copies have to answer.
+// Level says how many replicas have to answer.
 type Level int
 
-// The levels. The local ones count the copies in the coordinator's own zone.
+// The levels. The local ones count the replicas in the coordinator's own zone.
 const (
 	One Level = iota + 1
 	Two
 	Quorum // more than half
 	All
-	Any // one copy, or else a hint on the coordinator
+	Any // one replica, or else a hint on the coordinator
 	Three
 	LocalOne
 	LocalQuorum
@@ -29,9 +29,9 @@ func majority(copies int) int { return copies/2 + 1 }
 var (
 	// ErrTooFew: nothing was written.
 	ErrTooFew = errors.New("ring: too few copies can be reached")
-	// ErrUnknownOutcome: some copies may have the write.
+	// ErrUnknownOutcome: some replicas may have the write.
 	ErrUnknownOutcome = sentinel.Match(sentinel.ErrUnknownOutcome, errors.New("ring: it is not known whether the write holds"))
-	// ErrDiskFull: too few copies have room. Nothing was written.
+	// ErrDiskFull: too few replicas have room. Nothing was written.
 	ErrDiskFull = sentinel.Match(sentinel.ErrDiskFull, errors.New("ring: too few copies have room on their disks"))
 	// ErrTooLarge: a write exceeds a size limit.
 	ErrTooLarge = errors.New("ring: key or value of a wrong size")

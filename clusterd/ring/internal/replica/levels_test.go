@@ -18,8 +18,8 @@ var levels = []struct {
 	level Level
 }{{"One", One}, {"Two", Two}, {"Quorum", Quorum}, {"All", All}}
 
-// TestPage plays what docs/ring.md says of each level, with as few copies as each asks for.
-func TestPage(t *testing.T) {
+// TestDocumentedLevelGuarantees plays what docs/ring.md says of each level, with as few copies as each asks for.
+func TestDocumentedLevelGuarantees(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join("..", "..", "..", "..", "docs", "ring.md"))
 	if err != nil {
 		t.Fatal(err)

@@ -54,7 +54,7 @@ type View struct {
 	Members []Member // in one order everywhere
 }
 
-// leader is the store that proposes who the copies are: the same for all who know a view.
+// leader is the store that proposes who the replicas are: the same for all who know a view.
 func (v *View) leader() string {
 	for _, n := range v.Members {
 		if !n.HandsOff {
@@ -255,7 +255,7 @@ func (m *Machine) SetView(now time.Time, v View) {
 	m.deliverLocal()
 }
 
-// refreshCopies asks the leader for the current copies, since this store's may be stale.
+// refreshCopies asks the leader for the current replicas, since this store's may be stale.
 func (m *Machine) refreshCopies() { m.progressDue, m.copiesKnownAt = true, m.now.Add(2*time.Second) }
 
 // updateMembers rebuilds members from the view. It omits stores of another ring, which an operator

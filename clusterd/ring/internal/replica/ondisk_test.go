@@ -18,9 +18,9 @@ func list(m *Machine, d Disk, q *ringpb.Read, from, to string) (l *listing) {
 	return l
 }
 
-// TestBackwardOnDisk: a partition is read from its end, page by page, with changes that are not on
+// TestReverseReadIncludesPendingChanges: a partition is read from its end, page by page, with changes that are not on
 // the disk yet, and no page reads more than it returns.
-func TestBackwardOnDisk(t *testing.T) {
+func TestReverseReadIncludesPendingChanges(t *testing.T) {
 	const n = 300
 	own := newDisk()
 	d := &reader{disk: &own}
@@ -59,8 +59,8 @@ func TestBackwardOnDisk(t *testing.T) {
 	}
 }
 
-// TestReadAgain: what was read recently is in memory, and read from the disk no more.
-func TestReadAgain(t *testing.T) {
+// TestRepeatedReadUsesCache: what was read recently is in memory, and read from the disk no more.
+func TestRepeatedReadUsesCache(t *testing.T) {
 	own := newDisk()
 	d := &reader{disk: &own}
 	e := &ringpb.Entry{Table: "t", Key: []byte("k"), Time: 1}

@@ -225,9 +225,9 @@ func TestScrubPassesAPartitionThatIsCompared(t *testing.T) {
 	}
 }
 
-// TestRefusedRowsFillAnAnswer: one copy has dropped more tombstones of a partition than fit into an answer, and
+// TestFillAdvancesPastPurgedRows: one copy has dropped more tombstones of a partition than fit into an answer, and
 // the others have not when the range moves. That one refuses them, and is filled all the same.
-func TestRefusedRowsFillAnAnswer(t *testing.T) {
+func TestFillAdvancesPastPurgedRows(t *testing.T) {
 	const rows = 20_000
 	s := partition(0)
 	for _, p := range []*proc{s.a, s.b, s.c} {

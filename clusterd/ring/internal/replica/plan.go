@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// The state of a store's copy of a range, in Progress.States.
+// The state of a store's replica of a range, in Progress.States.
 const (
 	noCopy = iota
 	notFilled
@@ -19,7 +19,7 @@ const (
 	isDiskDown // or too small for the range
 )
 
-// What a copy has accepted for the next epoch of a range, in Progress.Proposals.
+// What a replica has accepted for the next epoch of a range, in Progress.Proposals.
 const (
 	noProposal = iota
 	namesOthers
@@ -96,7 +96,7 @@ func (m *Machine) handleProgress(p *ringpb.Packet, t *ringpb.Progress) error {
 	return nil
 }
 
-// stillFilled returns a report in which a copy whose disk is out counts as filled if it was so before,
+// stillFilled returns a report in which a replica whose disk is out counts as filled if it was so before,
 // in the same epoch. It needs no source, and nobody replaces it: there is nothing to wait for.
 func stillFilled(before, t *ringpb.Progress) *ringpb.Progress {
 	t = &ringpb.Progress{Phases: t.Phases, States: slices.Clone(t.States), Proposals: t.Proposals, View: t.View, StopView: t.StopView, DiskFull: t.DiskFull}
@@ -108,7 +108,7 @@ func stillFilled(before, t *ringpb.Progress) *ringpb.Progress {
 	return t
 }
 
-// trackAwayStores records since when each current or previous copy has not been a member.
+// trackAwayStores records since when each current or previous replica has not been a member.
 func (m *Machine) trackAwayStores() {
 	gone := map[string]time.Time{}
 	note := func(stores []string) {
@@ -156,14 +156,14 @@ func (m *Machine) quorum(stores []string) (alive []string, need int) {
 	return alive, min(majority(len(stores)), len(alive))
 }
 
-// maxMoves bounds how many ranges get other copies at a time.
+// maxMoves bounds how many ranges get other replicas at a time.
 const maxMoves = 64
 
 // leaderTimeout is how long a leader waits for the members' progress, and for the end of a round.
 const leaderTimeout = 2 * time.Second
 
-// plan has the leader give ranges other copies: where a store has come, goes, or is away
-// for long. A range changes one copy at a time, so that the others go on serving. A member that does
+// plan has the leader give ranges other replicas: where a store has come, goes, or is away
+// for long. A range changes one replica at a time, so that the others go on serving. A member that does
 // not send its progress in time counts as unreachable: a broken link need not cost it its membership.
 func (m *Machine) plan() {
 	if m.view.leader() != m.cfg.Self || len(m.lead.progress) < len(m.view.Members) && m.now.Sub(m.lead.since) < leaderTimeout {
@@ -200,7 +200,7 @@ func (m *Machine) plan() {
 	m.lead.moving = moving > 0
 }
 
-// hasPendingProposal reports whether a copy has told the leader that it has accepted the next copies of a range.
+// hasPendingProposal reports whether a replica has told the leader that it has accepted the next replicas of a range.
 func (m *Machine) hasPendingProposal(r *keyRange) bool {
 	return slices.ContainsFunc(r.copies(), func(c string) bool {
 		t := m.lead.progress[c]
@@ -208,15 +208,15 @@ func (m *Machine) hasPendingProposal(r *keyRange) bool {
 	})
 }
 
-// needsZoneUpdate reports whether a range should get a new epoch only to record the zones of its copies,
-// which count while a copy is away. They are stale after a node has changed its zone, and after a restore.
-// That waits until all copies are healthy, since each has to be filled again.
+// needsZoneUpdate reports whether a range should get a new epoch only to record the zones of its replicas,
+// which count while a replica is away. They are stale after a node has changed its zone, and after a restore.
+// That waits until all replicas are healthy, since each has to be filled again.
 func (m *Machine) needsZoneUpdate(r *keyRange, able map[string]bool) bool {
 	current := slices.EqualFunc(r.copies(), r.state.Copies.Zones, func(c, zone string) bool { return m.zoneOf(&r.rangeInfo, c) == zone })
 	return !current && !slices.ContainsFunc(r.copies(), func(c string) bool { return !able[c] || !m.isStable(c) || m.isFull(c) })
 }
 
-// byUrgency returns the ranges, urgent ones first: those with a leaving copy, and those whose
+// byUrgency returns the ranges, urgent ones first: those with a leaving replica, and those whose
 // majority needs a stopping store. Such stores have little time.
 func (m *Machine) byUrgency() []*keyRange {
 	var first, later []*keyRange
@@ -240,7 +240,7 @@ func (m *Machine) anyLeaving(stores []string) bool {
 	return slices.ContainsFunc(stores, func(s string) bool { return m.members[s].HandsOff })
 }
 
-// acceptors returns the copies that can vote on a range's next epoch, now or soon, and whether all of
+// acceptors returns the replicas that can vote on a range's next epoch, now or soon, and whether all of
 // them are filled.
 func (m *Machine) acceptors(r *keyRange) (able map[string]bool, ready bool) {
 	able, ready = map[string]bool{}, true
@@ -301,7 +301,7 @@ func (m *Machine) mayReturn(store string) bool {
 	return m.now.Sub(m.awaySince[store]) < m.cfg.ReplaceAfter && !waits || m.cfg.off.replace
 }
 
-// nextCopies returns the next copies of a range, nil if it stays as it is. The leader has to hear a quorum
+// nextCopies returns the next replicas of a range, nil if it stays as it is. The leader has to hear a quorum
 // of them: the others may have crashed, and nobody could replace them any more. A full store gets no range.
 func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 	next := m.stepTowards(r, target)
@@ -314,8 +314,8 @@ func (m *Machine) nextCopies(r *keyRange, target []slots.Node) []string {
 	return next
 }
 
-// stepTowards returns the next copies of a range on its way to a target, nil if it is there. It
-// replaces copies before it adds further ones: those that go may have little time. A copy that is
+// stepTowards returns the next replicas of a range on its way to a target, nil if it is there. It
+// replaces replicas before it adds further ones: those that go may have little time. A replica that is
 // away goes only when another one takes its place, but then before any sound one. A store that is
 // away or about to stop gets only the place of another such one: two of them in a range may leave
 // it without a quorum. One about to stop gets none while another store is free: it may have gone already.
@@ -342,7 +342,7 @@ func (m *Machine) stepTowards(r *keyRange, target []slots.Node) []string {
 		if out >= 0 && !m.isStable(next[out]) {
 			added, next[len(next)-1] = free, free
 		} else if len(r.copies()) < m.cfg.Copies && m.isStable(free) {
-			return append(slices.Clone(r.copies()), free) // copies that stop wait for that, and the added one may wait for them
+			return append(slices.Clone(r.copies()), free) // replicas that stop wait for that, and the added one may wait for them
 		}
 	}
 	switch {
@@ -354,7 +354,7 @@ func (m *Machine) stepTowards(r *keyRange, target []slots.Node) []string {
 	return nil
 }
 
-// replacementFor returns a member that could be another copy of a range, since its node does not stop, or "".
+// replacementFor returns a member that could be another replica of a range, since its node does not stop, or "".
 // A full one counts: a stopping node must wait for it rather than take the range's majority away.
 func (m *Machine) replacementFor(r *keyRange) string {
 	for k := range m.view.Members { // each range begins with another one
@@ -381,7 +381,7 @@ func (m *Machine) isStable(store string) bool {
 	return !m.isUnresponsive(store) && !m.members[store].Stopping
 }
 
-// copyToRemove returns the index of the copy to remove, or -1. It prefers lost, then away, then
+// copyToRemove returns the index of the replica to remove, or -1. It prefers lost, then away, then
 // leaving stores. Without a replacement, an away store stays until another one leaves: afterwards too
 // few might be left to replace it.
 func (m *Machine) copyToRemove(stores []string, isTarget func(string) bool, replaced bool) int {

@@ -8,11 +8,11 @@ import (
 
 // This file is the replica's part of a conditional write: the Paxos acceptor.
 
-// promise is a copy's promise to refuse conditional writes with a lower ballot.
+// promise is a replica's promise to refuse conditional writes with a lower ballot.
 type promise struct {
 	ballot *ringpb.Stamp
 	// before is the time of the highest earlier ballot. If that is above the entry, its write may be under
-	// way or on other copies: so what most copies have is not sure to stay.
+	// way or on other replicas: so what most replicas have is not sure to stay.
 	before int64
 	round  int // Machine.rounds when it was given
 }

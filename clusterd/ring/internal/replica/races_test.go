@@ -61,9 +61,9 @@ func (s *stage) reboot(p *proc) {
 	s.wait(time.Second)
 }
 
-// TestAnswerFromBeforeRestart: what copies answered to a process that has ended acknowledges nothing
+// TestReplyFromBeforeRestartIsIgnored: what copies answered to a process that has ended acknowledges nothing
 // for the next one, whose requests have the same numbers.
-func TestAnswerFromBeforeRestart(t *testing.T) {
+func TestReplyFromBeforeRestartIsIgnored(t *testing.T) {
 	s := play(t, 4, time.Hour)
 	_, release := s.hold(func(p *ringpb.Packet) bool { return p.GetWriteReply() != nil })
 	s.ask(s.d, &call{key: s.key, value: "1", level: Quorum})
@@ -104,9 +104,9 @@ func TestFetchReplyFromBeforeRestart(t *testing.T) {
 	}
 }
 
-// TestBallotsOfOneTime: nodes that have heard of a clock which is ahead give the same times. Of two
+// TestBallotsWithEqualTimesConflict: nodes that have heard of a clock which is ahead give the same times. Of two
 // conditional writes with such ballots, none is acknowledged and lost.
-func TestBallotsOfOneTime(t *testing.T) {
+func TestBallotsWithEqualTimesConflict(t *testing.T) {
 	s := play(t, 5, time.Hour)
 	others := slices.DeleteFunc(slices.Clone(s.procs), func(p *proc) bool { return p == s.a || p == s.b || p == s.c })
 	first, second := others[0], others[1]
@@ -340,10 +340,10 @@ func (s *stage) damage(p *proc, key string) {
 	p.step(func(time.Time) { p.readAll(s.at(p)) })
 }
 
-// TestDamagedCopyAndFormerOne: a damaged copy takes in what is as old as dropped tombstones. It
+// TestDamagedReplicaRejectsHandOff: a damaged copy takes in what is as old as dropped tombstones. It
 // must not take that from a store which was away while the key was deleted, or it passes the
 // value on to another damaged copy.
-func TestDamagedCopyAndFormerOne(t *testing.T) {
+func TestDamagedReplicaRejectsHandOff(t *testing.T) {
 	s := play(t, 4, 2*time.Second)
 	for _, p := range s.procs {
 		p.inMemory = false

@@ -11,7 +11,7 @@ import (
 
 // This file is what a coordinator does with the replies to a read: digests, merging, read repair.
 
-// handleReadReply handles a copy's reply to a read.
+// handleReadReply handles a replica's reply to a read.
 func (co *coordinator) handleReadReply(p *ringpb.Packet, l *ringpb.ReadReply) error {
 	co.observe(l.Clock)
 	defer co.continueRead(p, l.Digest == 0)
@@ -68,7 +68,7 @@ func (op *operation) matchDigests() {
 	}
 }
 
-// sendTransfers asks one copy for the entries behind its digest, and later the copies whose digests
+// sendTransfers asks one replica for the entries behind its digest, and later the replicas whose digests
 // differ. It also sends the read repairs.
 func (co *coordinator) sendTransfers(op *operation) {
 	for _, c := range op.r.copies() {
@@ -116,7 +116,7 @@ func (op *operation) replyWithDigest(sum uint64) *ringpb.ReadReply {
 	return nil
 }
 
-// handleReadRepairAck records that a copy has applied a read repair.
+// handleReadRepairAck records that a replica has applied a read repair.
 func (co *coordinator) handleReadRepairAck(p *ringpb.Packet, d *ringpb.ReadRepairAck) {
 	defer co.continueRead(p, true)
 	op := co.pendingOp(p)
@@ -134,7 +134,7 @@ func (co *coordinator) handleReadRepairAck(p *ringpb.Packet, d *ringpb.ReadRepai
 	co.resolveRead(op)
 }
 
-// resolveRead finishes a read once the level's number of copies hold the result, and notes the read
+// resolveRead finishes a read once the level's number of replicas hold the result, and notes the read
 // repairs until then. Otherwise a later read could return older data.
 func (co *coordinator) resolveRead(op *operation) {
 	need, have := co.tally(op.Level, op.r, func(c string) bool { return op.replies[c] != nil })
@@ -191,8 +191,8 @@ func (op *operation) mergeReplies() (best []row, next string) {
 	return best, next
 }
 
-// isPurged reports whether a copy lacks the entry although its low watermark covers it. The entry was
-// then deleted, and the copy that returned it has not purged it yet.
+// isPurged reports whether a replica lacks the entry although its low watermark covers it. The entry was
+// then deleted, and the replica that returned it has not purged it yet.
 func (op *operation) isPurged(pos string, e *ringpb.Entry) bool {
 	for _, a := range op.replies { // order: one is enough
 		if a.rows[pos] == nil && writeTime(e) <= a.read.LowWatermark {
@@ -224,8 +224,8 @@ func (co *coordinator) result(op *operation, best []row, next string) Result {
 	return res
 }
 
-// agreedRows replaces each row with what enough copies hold alike, which may be nothing. A read that
-// had asked only those copies would return the same, and needs no room for a repair.
+// agreedRows replaces each row with what enough replicas hold alike, which may be nothing. A read that
+// had asked only those replicas would return the same, and needs no room for a repair.
 func (co *coordinator) agreedRows(op *operation, newest []row) (agreed []row, ok bool) {
 	for _, at := range newest {
 		i := slices.IndexFunc(op.r.copies(), func(holder string) bool {

@@ -10,8 +10,8 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// The copies of a range choose those of the next epoch in a Paxos round. A copy serves one epoch at a
-// time. It serves a new epoch once it has pulled from at least half the previous copies, which have
+// The replicas of a range choose those of the next epoch in a Paxos round. A replica serves one epoch at a
+// time. It serves a new epoch once it has pulled from at least half the previous replicas, which have
 // stopped serving the old one. So each epoch sees all writes acknowledged in earlier epochs.
 
 func compareBallots(a, b *ringpb.Ballot) int {
@@ -35,9 +35,9 @@ func (m *Machine) handlePrepare(r *keyRange, p *ringpb.Packet, q *ringpb.Prepare
 	return nil
 }
 
-// handleAccept accepts a proposal. Only a filled copy does, so a majority of this epoch has all data
+// handleAccept accepts a proposal. Only a filled replica does, so a majority of this epoch has all data
 // before the next one begins. A leader in an earlier view is refused: it may not know of a stopping
-// node to which this copy has already reported its proposals.
+// node to which this replica has already reported its proposals.
 func (m *Machine) handleAccept(r *keyRange, p *ringpb.Packet, a *ringpb.Accept) error {
 	if a.Ballot == nil || a.Proposal == nil || a.Proposal.Phase != r.epoch()+1 || len(a.Proposal.Stores) == 0 {
 		return ErrMalformed
@@ -53,7 +53,7 @@ func (m *Machine) handleAccept(r *keyRange, p *ringpb.Packet, a *ringpb.Accept) 
 	return nil
 }
 
-// handleCopies learns the copies of a range, or tells them to a store that is behind.
+// handleCopies learns the replicas of a range, or tells them to a store that is behind.
 func (m *Machine) handleCopies(p *ringpb.Packet, c *ringpb.Copies) error {
 	r := m.ranges[p.Range]
 	switch {
@@ -105,7 +105,7 @@ type proposal struct {
 	startedAt time.Time
 }
 
-// propose begins a round that gives a range other copies, or ends what another leader began.
+// propose begins a round that gives a range other replicas, or ends what another leader began.
 func (m *Machine) propose(r *keyRange, stores []string) {
 	pr := &proposal{ // a ballot from before a restart may still be around, even with the same time
 		startedAt: m.now, ballot: &ringpb.Ballot{Counter: uint64(m.stamp()), Store: fmt.Sprintf("%s/%x", m.cfg.Self, m.node)},
@@ -120,7 +120,7 @@ func (m *Machine) propose(r *keyRange, stores []string) {
 	m.maybeSendAccept(r, pr)
 }
 
-// sendProposal sends Prepare or Accept to the copies that have not answered it.
+// sendProposal sends Prepare or Accept to the replicas that have not answered it.
 func (m *Machine) sendProposal(r *keyRange, pr *proposal) {
 	for _, c := range r.copies() {
 		if pr.accepts == nil && !pr.promises[c] {
@@ -150,7 +150,7 @@ func (m *Machine) handlePromise(r *keyRange, p *ringpb.Packet, a *ringpb.Promise
 	m.maybeSendAccept(r, pr)
 }
 
-// isQuorum reports whether a quorum of a range's copies is among some.
+// isQuorum reports whether a quorum of a range's replicas is among some.
 func (m *Machine) isQuorum(r *keyRange, some map[string]bool) bool {
 	alive, need := m.quorum(r.copies())
 	for _, c := range alive {
@@ -180,7 +180,7 @@ func (m *Machine) handleAccepted(r *keyRange, p *ringpb.Packet, a *ringpb.Accept
 	m.maybeCommit(r, pr)
 }
 
-// maybeCommit enters the next epoch once a quorum has accepted, and informs the old and new copies.
+// maybeCommit enters the next epoch once a quorum has accepted, and informs the old and new replicas.
 func (m *Machine) maybeCommit(r *keyRange, pr *proposal) {
 	if !m.isQuorum(r, pr.accepts) {
 		return

@@ -34,9 +34,9 @@ type Result struct {
 	Committed bool            // after Prepare: the entry is decided, and needs no rewrite
 }
 
-// Shortfall says how many copies a request has lacked.
+// Shortfall says how many replicas a request has lacked.
 type Shortfall struct {
-	Need     int  // copies that had to answer
+	Need     int  // replicas that had to answer
 	Have     int  // those that could be reached or, if TimedOut, have answered
 	TimedOut bool // enough could be reached
 }

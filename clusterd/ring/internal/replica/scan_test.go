@@ -51,9 +51,9 @@ func TestLargeRangeIsReadInPages(t *testing.T) {
 	}
 }
 
-// TestBetweenPages: writes, repairs, damage, restarts and a move come while three copies read a range
+// TestScanToleratesChangesBetweenPages: writes, repairs, damage, restarts and a move come while three copies read a range
 // row by row. What is counted is what they have, no value is lost and none comes back.
-func TestBetweenPages(t *testing.T) {
+func TestScanToleratesChangesBetweenPages(t *testing.T) {
 	race.SkipPure(t)
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		if err := betweenPages(seed); err != nil {
@@ -143,8 +143,8 @@ func (p *proc) miscounted() error {
 	return nil
 }
 
-// TestTombstonesHalfGone: a copy that has dropped some tombstones refuses their values, also after a start.
-func TestTombstonesHalfGone(t *testing.T) {
+// TestPartialPurgeRejectsDeletedValues: a copy that has dropped some tombstones refuses their values, also after a start.
+func TestPartialPurgeRejectsDeletedValues(t *testing.T) {
 	s := &stage{world: newWorld(1, 1, 1, rules{})}
 	p := s.procs[0]
 	s.page = 1
@@ -174,8 +174,8 @@ func TestTombstonesHalfGone(t *testing.T) {
 	}
 }
 
-// TestTakenInAfterTheAnswer: a copy that has taken in something old since it answered keeps its tombstones.
-func TestTakenInAfterTheAnswer(t *testing.T) {
+// TestPurgeIsSkippedIfRangeChangedAfterVote: a copy that has taken in something old since it answered keeps its tombstones.
+func TestPurgeIsSkippedIfRangeChangedAfterVote(t *testing.T) {
 	m, d, step := singleStore(t, 10)
 	step(func() { m.Tick(began) })
 	r, at := m.ranges[0], began.UnixNano()

@@ -4,7 +4,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// A store whose disk cannot be written or read is a copy that does not answer. It goes on as a
+// A store whose disk cannot be written or read is a replica that does not answer. It goes on as a
 // coordinator and as a leader, which need no disk.
 
 // diskDown reports whether the disk cannot be written or read.
@@ -28,7 +28,7 @@ func (m *Machine) ReportUnreadable() {
 	}
 }
 
-// needsDisk reports whether a message is for this store as a copy, not as a coordinator or leader.
+// needsDisk reports whether a message is for this store as a replica, not as a coordinator or leader.
 func needsDisk(r *keyRange, p *ringpb.Packet) bool {
 	switch p.Body.(type) {
 	case *ringpb.Packet_Progress, *ringpb.Packet_Copies:

@@ -8,16 +8,16 @@ type Status struct {
 	Copies   int // ranges assigned to this store
 	Filling  int // of these, the ones not filled yet
 	Leaving  int // ranges that it still hands off
-	NoQuorum int // ranges of the whole ring without a majority of copies in the view
+	NoQuorum int // ranges of the whole ring without a majority of replicas in the view
 	Entries  int // tombstones included
-	Missing  int // unassigned or unfilled copies; exactly one store reports each
+	Missing  int // unassigned or unfilled replicas; exactly one store reports each
 	DiskFull bool
 }
 
 // Status computes the counts by visiting all ranges.
 func (m *Machine) Status() Status {
 	s := Status{Stores: len(m.view.Members), DiskFull: m.diskFull}
-	want := 0 // copies, as far as there are stores for them
+	want := 0 // replicas, as far as there are stores for them
 	for _, store := range m.view.Members {
 		if !store.HandsOff {
 			want = min(want+1, m.cfg.Copies)
@@ -44,7 +44,7 @@ func (m *Machine) Status() Status {
 	return s
 }
 
-// presentCopies returns the copies of a range whose stores are members. The caller does not change them.
+// presentCopies returns the replicas of a range whose stores are members. The caller does not change them.
 func (m *Machine) presentCopies(r *keyRange) []string {
 	if !slices.ContainsFunc(r.copies(), m.isAway) {
 		return r.copies()
@@ -52,8 +52,8 @@ func (m *Machine) presentCopies(r *keyRange) []string {
 	return slices.DeleteFunc(slices.Clone(r.copies()), m.isAway)
 }
 
-// missingCopies counts the missing or unfilled copies of a range, so that only one store reports
-// each. The first present copy reports unassigned ones, and the leader reports unfilled ones.
+// missingCopies counts the missing or unfilled replicas of a range, so that only one store reports
+// each. The first present replica reports unassigned ones, and the leader reports unfilled ones.
 func (m *Machine) missingCopies(r *keyRange, there []string, want int) (n int) {
 	if len(there) > 0 && there[0] == m.cfg.Self {
 		n = max(want-len(there), 0)
@@ -62,7 +62,7 @@ func (m *Machine) missingCopies(r *keyRange, there []string, want int) (n int) {
 		t := m.lead.progress[c]
 		return t != nil && (t.Phases[r.id] != r.epoch() || t.States[r.id] < isFilled)
 	}) {
-		n++ // a range changes one copy at a time
+		n++ // a range changes one replica at a time
 	}
 	return n
 }

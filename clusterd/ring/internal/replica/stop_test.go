@@ -62,8 +62,8 @@ func TestStopWaitsForAProposal(t *testing.T) {
 	}
 }
 
-// TestStopWaitsForWhatIsDecided: d has taken the place of c, and has not heard of it.
-func TestStopWaitsForWhatIsDecided(t *testing.T) {
+// TestStopWaitsForUnseenEpoch: d has taken the place of c, and has not heard of it.
+func TestStopWaitsForUnseenEpoch(t *testing.T) {
 	s := play(t, 5, time.Hour)
 	_, release := s.hold(func(p *ringpb.Packet) bool { return p.To == s.d.name && p.GetCopies() != nil })
 	s.suggest(s.a, s.b, s.d)
@@ -110,8 +110,8 @@ func TestStopAfterASkippedView(t *testing.T) {
 	}
 }
 
-// TestFormerCopyWaits: d takes the place of c, and needs c to be filled if a or b has gone for good.
-func TestFormerCopyWaits(t *testing.T) {
+// TestFormerReplicaWaitsForItsSuccessor: d takes the place of c, and needs c to be filled if a or b has gone for good.
+func TestFormerReplicaWaitsForItsSuccessor(t *testing.T) {
 	s := play(t, 5, time.Hour)
 	_, release := s.hold(func(p *ringpb.Packet) bool {
 		return p.To == s.d.name && p.GetSums() != nil && int(p.Range) == s.at(s.d).id
@@ -123,9 +123,9 @@ func TestFormerCopyWaits(t *testing.T) {
 	s.goes(s.c, 5*time.Second)
 }
 
-// TestNoCopyForANodeThatStops: such a node may have gone before it hears of a range, so another one
+// TestPlannerSkipsStoppingNodes: such a node may have gone before it hears of a range, so another one
 // replaces a store that is away.
-func TestNoCopyForANodeThatStops(t *testing.T) {
+func TestPlannerSkipsStoppingNodes(t *testing.T) {
 	for i := 1; i < 5; i++ {
 		s := play(t, 5, time.Hour)
 		gone, stops := s.procs[i], s.procs[i%4+1]
@@ -142,9 +142,9 @@ func TestNoCopyForANodeThatStops(t *testing.T) {
 	}
 }
 
-// TestStopsEndSoon: on a sound ring one, two or three nodes stop at once and for good, with or without
+// TestConcurrentStopsFinishPromptly: on a sound ring one, two or three nodes stop at once and for good, with or without
 // handing off. None waits long, and the ring gets all its copies again.
-func TestStopsEndSoon(t *testing.T) {
+func TestConcurrentStopsFinishPromptly(t *testing.T) {
 	for seed := range uint64(12) {
 		w := newWorld(seed, 6, 3, rules{})
 		w.run(15 * time.Second)
@@ -174,9 +174,9 @@ func TestStopInANewCluster(t *testing.T) {
 	s.goes(s.d, 5*time.Second)
 }
 
-// TestStopsWhileCopiesAreTooFew: nodes stop while a ring grows to its number of copies. Each waits for the
+// TestStopsWhileUnderReplicated: nodes stop while a ring grows to its number of copies. Each waits for the
 // copies that its ranges lack, so these must not be kept for another one that stops.
-func TestStopsWhileCopiesAreTooFew(t *testing.T) {
+func TestStopsWhileUnderReplicated(t *testing.T) {
 	for seed := range uint64(20) {
 		w := newWorld(seed, 2, 4, rules{})
 		for _, p := range w.procs {
@@ -215,9 +215,9 @@ func TestStopAfterALostPacket(t *testing.T) {
 	}
 }
 
-// TestLeaveBesideACrash: nodes hand off while others have crashed for good and are still members. No range
+// TestLeaveWhileCrashedNodesAreMembers: nodes hand off while others have crashed for good and are still members. No range
 // comes to need one of these for its majority.
-func TestLeaveBesideACrash(t *testing.T) {
+func TestLeaveWhileCrashedNodesAreMembers(t *testing.T) {
 	for _, c := range []struct{ nodes, crash, leave int }{{3, 1, 1}, {7, 2, 2}} {
 		for seed := range uint64(5) {
 			w := newWorld(seed, c.nodes, 3, rules{})

@@ -7,9 +7,9 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// Tombstones go when nobody can bring the old value back. The first copy of a range names
-// a time that lies GCGrace behind. Each copy takes no new write up to it from then on, and
-// answers with the sum of what it has up to it. If all copies had the same, tombstones up
+// Tombstones go when nobody can bring the old value back. The first replica of a range names
+// a time that lies GCGrace behind. Each replica takes no new write up to it from then on, and
+// answers with the sum of what it has up to it. If all replicas had the same, tombstones up
 // to then go: whatever is as old and not held was deleted, and is refused.
 
 // purgeCycle is one sweep of purge rounds over all ranges. It purges up to the start of the previous
@@ -21,19 +21,19 @@ type purgeCycle struct {
 	todo   []*keyRange // ranges whose round has not begun
 }
 
-// purgeRound collects the copies' replies to a PreparePurge.
+// purgeRound collects the replicas' replies to a PreparePurge.
 type purgeRound struct {
 	time int64
-	now  int64 // the slowest wall clock: an entry must have expired on all copies
+	now  int64 // the slowest wall clock: an entry must have expired on all replicas
 	sums map[string]uint64
 }
 
 // purgeRows limits the entries of the ranges whose purge begins in one second; the last range may
-// exceed it. Each copy reads all of them.
+// exceed it. Each replica reads all of them.
 const purgeRows = 4096
 
-// beginPurges starts purge rounds once per GCGrace, a few each second, for the ranges whose first copy
-// is this store and has something to purge. An unfinished round keeps its time: a copy may need longer
+// beginPurges starts purge rounds once per GCGrace, a few each second, for the ranges whose first replica
+// is this store and has something to purge. An unfinished round keeps its time: a replica may need longer
 // than GCGrace to scan, and another time would restart its scan.
 func (m *Machine) beginPurges() {
 	if len(m.purges.todo) == 0 && (m.now.Sub(m.purges.at) >= m.cfg.GCGrace || m.purges.at.IsZero()) {
@@ -91,7 +91,7 @@ func (m *Machine) handlePurgeVote(r *keyRange, p *ringpb.Packet, c *ringpb.Purge
 	}
 }
 
-// handlePurge drops the tombstones that all copies have, unless this one has taken
+// handlePurge drops the tombstones that all replicas have, unless this one has taken
 // something in since it was asked. The low watermark rises before the first one goes: from then on it
 // is what keeps their values out.
 func (m *Machine) handlePurge(r *keyRange, f *ringpb.Purge) {

@@ -10,9 +10,9 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// TestTombstonesGoInSteps: requests wait while a store reads, so no step reads all that it has.
+// TestTombstonesArePurgedIncrementally: requests wait while a store reads, so no step reads all that it has.
 // All tombstones still go, also if that takes longer than GCGrace.
-func TestTombstonesGoInSteps(t *testing.T) {
+func TestTombstonesArePurgedIncrementally(t *testing.T) {
 	const rows, ranges = 60_000, 64
 	own := newDisk()
 	d := &reader{disk: &own}
@@ -95,9 +95,9 @@ func TestNoPurgeBeforeAnExpiry(t *testing.T) {
 	s.await("the expired value is gone", holds(0))
 }
 
-// TestPurgeRemembersWhatItLeaves: an entry that is too new for a purge, or is written behind its scan,
+// TestPurgeReschedulesSkippedEntries: an entry that is too new for a purge, or is written behind its scan,
 // still gets a later one.
-func TestPurgeRemembersWhatItLeaves(t *testing.T) {
+func TestPurgeReschedulesSkippedEntries(t *testing.T) {
 	for _, during := range []bool{false, true} {
 		m, d, step := singleStore(t, 3*pageRows)
 		step(func() { m.Tick(began) })

@@ -44,7 +44,7 @@ func (co *coordinator) stamped(op *operation, above int64) *ringpb.Entry {
 	return e
 }
 
-// handleWriteReply handles a copy's reply to a write. If a copy had a newer stamp, the write would lose
+// handleWriteReply handles a replica's reply to a write. If a replica had a newer stamp, the write would lose
 // to an earlier one, so it is stamped again above all replies. Once is enough: anything newer after
 // that is a concurrent write.
 func (co *coordinator) handleWriteReply(p *ringpb.Packet, w *ringpb.WriteReply) {
@@ -93,7 +93,7 @@ func (co *coordinator) restamp(op *operation, above int64) {
 	co.sendOp(op)
 }
 
-// superseded reports whether copies have refused a write or had something newer, and the newest
+// superseded reports whether replicas have refused a write or had something newer, and the newest
 // stamp that they had.
 func (op *operation) superseded() (late bool, above int64) {
 	above = math.MinInt64

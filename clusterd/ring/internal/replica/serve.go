@@ -10,10 +10,10 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// This file is what a copy does for coordinators.
+// This file is what a replica does for coordinators.
 
-// Limits on the unmerged values (siblings) of a key on one copy. The byte limit applies if there are
-// several. The siblings of three diverged copies must fit into one message.
+// Limits on the unmerged values (siblings) of a key on one replica. The byte limit applies if there are
+// several. The siblings of three diverged replicas must fit into one message.
 const (
 	maxVersions     = 64
 	maxSiblingBytes = 1 << 20
@@ -85,7 +85,7 @@ func (r *keyRange) tooManySiblings(held, e *ringpb.Entry) bool {
 	return n > maxVersions || n > 1 && proto.Size(both) > max(maxSiblingBytes, size)
 }
 
-// handleReadRepair merges the newer entries that a coordinator has read from other copies.
+// handleReadRepair merges the newer entries that a coordinator has read from other replicas.
 func (m *Machine) handleReadRepair(r *keyRange, p *ringpb.Packet, d *ringpb.ReadRepair) error {
 	if !m.serves(r) {
 		return nil
@@ -109,7 +109,7 @@ func (m *Machine) handleReadRepair(r *keyRange, p *ringpb.Packet, d *ringpb.Read
 const (
 	// maxReplyBytes is about how many bytes of entries a message has, and one entry more.
 	maxReplyBytes = 256 << 10
-	// digestThreshold is the size in bytes above which a copy answers a read with a digest.
+	// digestThreshold is the size in bytes above which a replica answers a read with a digest.
 	digestThreshold = 16 << 10
 )
 
@@ -152,7 +152,7 @@ func (m *Machine) handleRead(r *keyRange, p *ringpb.Packet, q *ringpb.Read) erro
 	return nil
 }
 
-// digestOf is a hash of what a copy has listed.
+// digestOf is a hash of what a replica has listed.
 func digestOf(l *ringpb.ReadReply) uint64 {
 	sum := hashOf(string(l.Next))
 	for _, e := range l.Entries {
