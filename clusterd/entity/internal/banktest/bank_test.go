@@ -1,0 +1,106 @@
+package banktest
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/entity"
+)
+
+// account counts how often each step of each transfer was applied. Nothing here checks for duplicates.
+type account struct {
+	Balance int
+	Steps   map[string]int
+}
+
+type transfer struct {
+	ID, To string
+	Cents  int
+	Via    route
+}
+
+// route is how a transfer reaches its receiver.
+type route int
+
+const (
+	bySend route = iota
+	byTimer
+	byTask
+	routes
+)
+
+const (
+	accountCount = 6
+	overdraft    = 60       // all accounts start at 0
+	closedID     = "closed" // rejects all credits
+)
+
+var (
+	accounts = entity.Define[account]("account", entity.KeyTTL(5*time.Second))
+	debit    = entity.NewMethod[transfer, string](accounts, "debit")
+	forward  = entity.NewCommand[transfer](accounts, "forward")
+	approve  = entity.NewTask[transfer, entity.None](accounts, "approve")
+	credit   = entity.NewCommand[transfer](accounts, "credit")
+	refund   = entity.NewFallback[transfer](accounts, "refund")
+	debited  = entity.NewQuery[string, int](accounts, "debited")
+	errFunds = entity.NewError("insufficient_funds")
+)
+
+type turn = entity.Context[account]
+
+func book(c *turn, step string, t transfer, cents int) error {
+	if c.State.Steps == nil {
+		c.State.Steps = map[string]int{}
+	}
+	c.State.Steps[step+" "+t.ID]++
+	c.State.Balance += cents
+	return nil
+}
+
+func send(c *turn, t transfer) error {
+	credit.SendOr(c, t.To, t, refund)
+	return nil
+}
+
+// dawdle makes some handlers outlast an attempt's timeout.
+func dawdle(ctx context.Context, t transfer) {
+	if t.Cents%16 == 0 {
+		select {
+		case <-ctx.Done():
+		case <-time.After(time.Duration(t.Cents) * 25 * time.Millisecond):
+		}
+	}
+}
+
+var handlers = []entity.Handler{
+	debit.Handle(func(c *turn, t transfer) (string, error) {
+		if dawdle(c, t); c.State.Balance-t.Cents < -overdraft {
+			return "", errFunds
+		}
+		switch t.Via {
+		case byTimer:
+			forward.After(c, t.ID, time.Second, t)
+		case byTask:
+			approve.Start(c, t.ID, t)
+		default:
+			credit.SendOr(c, t.To, t, refund)
+		}
+		return t.ID, book(c, "debit", t, -t.Cents)
+	}),
+	forward.Handle(send),
+	approve.Handle(
+		func(a *entity.Attempt, t transfer) (entity.None, error) { dawdle(a, t); return entity.None{}, a.Err() },
+		func(c *turn, t transfer, _ entity.None, err error) error { return cmp.Or(err, send(c, t)) },
+	),
+	credit.Handle(func(c *turn, t transfer) error {
+		if dawdle(c, t); c.ID == closedID {
+			return errFunds
+		}
+		return book(c, "credit", t, t.Cents)
+	}),
+	refund.Handle(func(c *turn, f entity.FailedSend[transfer]) error {
+		return book(c, "credit", f.Request, f.Request.Cents)
+	}),
+	debited.Handle(func(a *account, id string) (int, error) { return a.Steps["debit "+id], nil }),
+}
