@@ -59,8 +59,7 @@ func mainErr(ctx context.Context, args []string, out, errs io.Writer) error {
 	}
 	tables, page := "", ""
 	if r := (report{b, got}); o.remote == nil {
-		tables = r.String()
-		page = tables
+		tables, page = r.String(), r.summary()
 	} else {
 		between := remoteReport{r, o.remote}
 		tables, page = between.String(), between.summary()

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -144,7 +145,10 @@ func TestTablesIntoAPage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := "# Before\n" + pageBegin + out.String() + pageEnd + "after\n"; string(got) != want {
+	// The page has the printed tables, without the two budget columns of the ratios.
+	medians, ratios, _ := strings.Cut(out.String(), "| Pando's advantage")
+	ratios = regexp.MustCompile(`(?m)^(.*\|.*\|)[^|\n]*\|[^|\n]*\|$`).ReplaceAllString(ratios, "$1")
+	if want := "# Before\n" + pageBegin + medians + "| Pando's advantage" + ratios + pageEnd + "after\n"; string(got) != want {
 		t.Errorf("got page\n%s\nwant\n%s", got, want)
 	}
 	if n := strings.Count(errs.String(), "\n"); n != 2 {

@@ -13,11 +13,13 @@ type remoteReport struct {
 	lines []remoteLine
 }
 
-func (r remoteReport) String() string { return r.summary() + "\n" + r.costs() }
+func (r remoteReport) String() string { return r.tables(r.ratios()) + "\n" + r.costs() }
 
-// summary is what a page shows: all but the costs of the single processes.
-func (r remoteReport) summary() string {
-	return strings.Join([]string{r.setting(), r.medians(), r.ratios(), r.latencies(), r.cpuRatios()}, "\n")
+// summary is the report for a page of the manual. It omits the budgets and the costs per process.
+func (r remoteReport) summary() string { return r.tables(withoutBudget(r.ratios())) }
+
+func (r remoteReport) tables(ratios table) string {
+	return strings.Join([]string{r.setting(), r.medians(), ratios.String(), r.latencies(), r.cpuRatios()}, "\n")
 }
 
 func (r remoteReport) series(l remoteLine, p peer) series { return r.results[pair{l.name, p.name}] }
@@ -44,15 +46,15 @@ func (r remoteReport) against(l remoteLine, p peer) spread {
 }
 
 // ratios is the table of how Pando compares, and whether that is within budget.
-func (r remoteReport) ratios() string {
-	t := grid("Pando's advantage over", r.lines, r.rivals(), remoteLine.heading, func(l remoteLine, p peer) string {
+func (r remoteReport) ratios() table {
+	t := grid("Pando's advantage (×) over", r.lines, r.rivals(), remoteLine.heading, func(l remoteLine, p peer) string {
 		return r.against(l, p).text(false)
 	})
 	t.head = append(t.head, "budget", "")
 	for i, l := range r.lines {
 		t.rows[i] = append(t.rows[i], l.budget(), r.verdict(l))
 	}
-	return t.String()
+	return t
 }
 
 // maxTLSRatio bounds the cost of TLS relative to plaintext. maxExtraAllocs bounds the allocations of
@@ -115,7 +117,7 @@ func (r remoteReport) verdict(l remoteLine) string {
 	return "met"
 }
 
-// pairs is a table of two values a measurement.
+// pairs is a table of two values per measurement.
 func (r remoteReport) pairs(head string, lines []remoteLine, first, second func(result) float64, format func(a, b float64) string) string {
 	return grid(head, lines, r.peers, remoteLine.heading, func(l remoteLine, p peer) string {
 		a, b := r.series(l, p).spread(first), r.series(l, p).spread(second)
@@ -126,14 +128,22 @@ func (r remoteReport) pairs(head string, lines []remoteLine, first, second func(
 	}).String()
 }
 
-// latencies is the table of p50 and p99 of asks.
+// latencies returns the tables of the p50 and p99 latency of asks.
 func (r remoteReport) latencies() string {
 	asks := slices.DeleteFunc(slices.Clone(r.lines), func(l remoteLine) bool { return l.asks == 0 })
 	if len(asks) == 0 {
 		return ""
 	}
-	return r.pairs("p50 / p99, µs", asks, func(m result) float64 { return m.P50 }, func(m result) float64 { return m.P99 },
-		func(a, b float64) string { return number(a) + " / " + number(b) })
+	percentile := func(head string, value func(result) float64) string {
+		return grid(head, asks, r.peers, remoteLine.heading, func(l remoteLine, p peer) string {
+			if s := r.series(l, p).spread(value); s.n > 0 {
+				return number(s.median)
+			}
+			return "–"
+		}).String()
+	}
+	return percentile("p50 latency, µs", func(m result) float64 { return m.P50 }) + "\n" +
+		percentile("p99 latency, µs", func(m result) float64 { return m.P99 })
 }
 
 // costs are the tables of allocations and CPU, sender + receiver.

@@ -13,8 +13,24 @@ type report struct {
 }
 
 // String is the machine and the tables.
-func (r report) String() string {
-	parts := []string{r.setting(), r.medians(), r.ratios()}
+func (r report) String() string { return r.tables(r.ratios()) }
+
+// summary is the report for a page of the manual. It omits the budgets, which are development
+// targets.
+func (r report) summary() string { return r.tables(withoutBudget(r.ratios())) }
+
+// withoutBudget removes the last two columns of a table of ratios: the budget and the verdict.
+func withoutBudget(ratios table) table {
+	n := len(ratios.head) - 2
+	t := table{head: ratios.head[:n]}
+	for _, row := range ratios.rows {
+		t.rows = append(t.rows, row[:n])
+	}
+	return t
+}
+
+func (r report) tables(ratios table) string {
+	parts := []string{r.setting(), r.medians(), ratios.String()}
 	if t := r.allocations(); t != "" {
 		parts = append(parts, t)
 	}
@@ -102,8 +118,8 @@ func (r report) best(w workload) string {
 
 // ratios is the table of how many times as good as each peer Pando is. The best
 // peer of a line is bold.
-func (r report) ratios() string {
-	t := table{head: []string{"Pando's advantage over"}}
+func (r report) ratios() table {
+	t := table{head: []string{"Pando's advantage (×) over"}}
 	for _, p := range r.rivals() {
 		t.head = append(t.head, p.title)
 	}
@@ -111,7 +127,7 @@ func (r report) ratios() string {
 	for _, w := range r.workloads {
 		t.rows = append(t.rows, r.ratioRow(w))
 	}
-	return t.String()
+	return t
 }
 
 func (r report) ratioRow(w workload) []string {

@@ -63,13 +63,13 @@ func TestTables(t *testing.T) {
 | ping-pong, round trip, µs ↓ | **1.00** [1.00–1.00] | 6.00 [4.00–8.00], 1 of 3 failed | 3 of 3 failed |
 | idle actor, 1,000,000 of them, bytes ↓ | 390 | 1,234 | **300** |
 
-| Pando's advantage over | goakt | ergo | budget |  |
+| Pando's advantage (×) over | goakt | ergo | budget |  |
 | --- | ---: | ---: | ---: | ---: |
 | tell, 1 producer | **2.00** [1.50–2.00] | 4.00 [3.00–6.00] | ≥ 1.3 × | met |
 | ping-pong, round trip | **6.00** [4.00–8.00] | – | ≥ 2.5 ×, 0 allocations | **not met** |
 | idle actor, 1,000,000 of them | 3.16 | **0.77** | ≤ 400 bytes | met |
 
-| allocations an operation | Pando | goakt | ergo |
+| allocations per operation | Pando | goakt | ergo |
 | --- | ---: | ---: | ---: |
 | tell, 1 producer | 0.4 | 0.2 | 0.1 |
 | ping-pong, round trip | 0.1 | 0.6 | – |
@@ -87,11 +87,11 @@ func TestTablesWithoutPeers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := `| Pando's advantage over | budget |  |
+	want := `| Pando's advantage (×) over | budget |  |
 | --- | ---: | ---: |
 | tell, 1 producer | ≥ 1.3 × | – |
 `
-	if got := (report{b, got}).ratios(); got != want {
+	if got := (report{b, got}).ratios().String(); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
