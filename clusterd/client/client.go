@@ -15,6 +15,7 @@ import (
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
@@ -42,6 +43,9 @@ type Config struct {
 	// Transport configures the connection. Its TLS, Secrets and Codecs must be compatible with
 	// those of the members.
 	Transport remote.Config
+	// Tracer is an OpenTelemetry tracer. If it is set, a trace in the context of a request continues
+	// through the gateway to the entity. The members need clusterd.Config.Tracer as well.
+	Tracer trace.Tracer
 }
 
 // Client is a connection to a cluster from a program that is not a member.
@@ -57,6 +61,8 @@ type Client struct {
 	inflight     atomic.Pointer[inflight]            // nil unless a ping is under way
 	asking       sync.WaitGroup                      // goroutines that wait for answers to pings
 	subs         *subscriptions
+	decoders     decoders
+	canConfirm   atomic.Bool   // the gateway confirms subscriptions
 	gatewayEpoch atomic.Uint64 // identifies the current gateway in delivery ids
 	watcher      actor.Ref[any]
 	quit         context.CancelFunc
@@ -117,6 +123,7 @@ func start(cfg Config) (*Client, error) {
 	}
 	sys, err := actor.NewSystem(actor.Config{
 		Name: cfg.Name, Address: address, UID: member.NextUID(time.Now(), 0, rand.Uint64()), Logger: log,
+		Tracer: cfg.Tracer,
 	})
 	if err != nil {
 		return nil, err

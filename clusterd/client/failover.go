@@ -121,6 +121,7 @@ func (c *Client) sendPing(ctx context.Context) error {
 	c.noteIncarnation(at)
 	c.updateCandidates(answer)
 	c.lastGateway.Store(at)
+	c.canConfirm.Store(answer.CanConfirm)
 	if c.fallbacks = answer.Nodes; !answer.Lost {
 		c.subs.handleReply(hello, answer.Refused)
 	}

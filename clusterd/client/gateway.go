@@ -39,6 +39,8 @@ type (
 		Topic string `json:"topic"`
 		Group string `json:"group,omitempty"`
 		Actor string `json:"actor"` // its id at the client
+
+		decoder string // name in Client.decoders for a JSON topic; not sent
 	}
 	pingReply struct {
 		Self    string         `json:"self"`  // as the cluster knows it; the client may have dialled another address
@@ -48,6 +50,8 @@ type (
 		Lost    bool           `json:"lost,omitempty"`    // nothing was done: the client is to tell all
 		Apart   bool           `json:"apart,omitempty"`   // this node is in touch with no quorum
 		Beyond  []string       `json:"beyond,omitempty"`  // then: the gateways that it does not reach
+
+		CanConfirm bool `json:"canConfirm,omitempty"` // older gateways ignore "confirm" requests
 	}
 )
 
@@ -106,6 +110,10 @@ func (g *gateway) receive(to *pa.PID, msg any) {
 		if err := pubsub.NewTopic[any](rest).Publish(g.node, m); err != nil {
 			g.node.System().DeadLetter(to, sender, m, err)
 		}
+	case "confirm":
+		if request, ok := m.([]byte); ok && sender != nil {
+			go g.handleConfirm(sender, request)
+		}
 	case "hello":
 		if text, ok := m.([]byte); ok && sender != nil {
 			root.Send(sender, actor.ProtocolBytes(g.handlePing(sender.Address, text)))
@@ -142,7 +150,7 @@ func (g *gateway) leave(ctx context.Context) error {
 // handlePing applies a client's ping and returns the encoded reply.
 func (g *gateway) handlePing(client string, text []byte) []byte {
 	var hello ping
-	answer := pingReply{Self: g.node.System().Address(), Nodes: g.gateways(true), Apart: !g.node.MayAct()}
+	answer := pingReply{Self: g.node.System().Address(), Nodes: g.gateways(true), Apart: !g.node.MayAct(), CanConfirm: true}
 	if answer.Apart {
 		answer.Beyond = g.gateways(false)
 	}

@@ -12,11 +12,19 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/topicname"
+	"github.com/pando-go/pando/clusterd/internal/topics"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
 
-// Publish is [pubsub.Topic.Publish] for a client.
-func Publish[M any](c *Client, t pubsub.Topic[M], m M) { c.send("publish", t.Name(), m) }
+// Publish is [pubsub.Topic.Publish] for a client. A message that cannot be encoded becomes a dead letter.
+func Publish[M any](c *Client, t pubsub.Topic[M], m M) {
+	msg, err := topics.Encode(m, isJSON(t))
+	if err != nil {
+		c.sys.DeadLetter(viaGateway(c.gateway.Load(), "publish", t.Name()), nil, m, err)
+		return
+	}
+	c.send("publish", t.Name(), msg)
+}
 
 // Subscribe subscribes an actor of the client's system to a topic until the actor stops or
 // [Unsubscribe] is called. It returns once a gateway has accepted or refused the subscription. If
@@ -35,6 +43,9 @@ func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who act
 		return errClosed
 	default:
 	}
+	if isJSON(t) {
+		s.decoder = c.decoders.register(topics.JSON[M]{})
+	}
 	process := inbox.ProcessOf(c.sys.Proto(), who.PID())
 	result := c.subs.add(s, process)
 	c.watcher.Tell(subscriber{who.PID(), process})
@@ -43,14 +54,18 @@ func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who act
 
 // deliveryPrefix begins the ids to which a gateway sends what is published:
 //
-//	$heard/THROUGH/ACTOR
+//	$heard/EPOCH[.DECODER]/ACTOR
 const deliveryPrefix = "$heard/"
 
 // withDeliveryIDs returns subscriptions with the ids to which the present gateway is to send.
 func (c *Client) withDeliveryIDs(all []subscription) []subscription {
 	all = slices.Clone(all)
 	for i := range all {
-		all[i].Actor = deliveryPrefix + strconv.FormatUint(c.gatewayEpoch.Load(), 36) + "/" + all[i].Actor
+		route := strconv.FormatUint(c.gatewayEpoch.Load(), 36)
+		if all[i].decoder != "" {
+			route += "." + all[i].decoder
+		}
+		all[i].Actor = deliveryPrefix + route + "/" + all[i].Actor
 	}
 	return all
 }
@@ -58,10 +73,19 @@ func (c *Client) withDeliveryIDs(all []subscription) []subscription {
 // deliver passes on what is published, unless it comes through a former gateway: an actor would
 // get it twice.
 func (c *Client) deliver(to *pa.PID, msg any) {
-	through, who, _ := strings.Cut(strings.TrimPrefix(to.Id, deliveryPrefix), "/")
-	if through == strconv.FormatUint(c.gatewayEpoch.Load(), 36) {
-		c.sys.Proto().Root.Send(&pa.PID{Address: c.sys.Address(), Id: who}, msg)
+	route, id, _ := strings.Cut(strings.TrimPrefix(to.Id, deliveryPrefix), "/")
+	epoch, decoder, _ := strings.Cut(route, ".")
+	if epoch != strconv.FormatUint(c.gatewayEpoch.Load(), 36) {
+		return
 	}
+	who := &pa.PID{Address: c.sys.Address(), Id: id}
+	if data, ok := pa.UnwrapEnvelopeMessage(msg).([]byte); ok {
+		if d := c.decoders.lookup(decoder); d != nil {
+			d.Deliver(c.sys, who, data)
+			return
+		}
+	}
+	c.sys.Proto().Root.Send(who, msg)
 }
 
 // Unsubscribe ends all subscriptions that an actor has to the topic.

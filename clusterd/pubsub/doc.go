@@ -16,9 +16,12 @@
 // subscribers, so a topic can also serve as a registry, and a [Router] distributes messages among
 // them.
 //
+// [Topic.Listen] reads a topic in a range loop, without an actor. [NewJSONTopic] declares a topic
+// whose messages are plain structs.
+//
 // # Concurrency
 //
-// All functions and methods are safe for concurrent use, and none of them blocks. Messages are
+// All functions and methods are safe for concurrent use, and only [Topic.Listen] blocks. Messages are
 // queued in each subscriber's mailbox, so a slow subscriber does not delay publishers or other
 // subscribers. Give it a bounded mailbox if it may fall behind.
 //

@@ -21,6 +21,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/topics"
 )
 
 // prefix begins the id under which a node passes a message on to another:
@@ -39,6 +40,8 @@ type mediator struct {
 	tables  *tables.Tables
 	watcher actor.Ref[any] // watches subscribers
 	pending pending
+
+	decoders sync.Map // from decoderKey to topics.Decoder; written under subscribeMu
 
 	firstRouter sync.Once
 	routed      sync.Map // the set of topics that have a router here
@@ -91,7 +94,7 @@ func mediatorPID(address, hops, group, topic string) *pa.PID {
 	return &pa.PID{Address: address, Id: prefix + hops + "/" + url.PathEscape(group) + "/" + topic + "/"}
 }
 
-func (h *mediator) subscribe(s subscription, who *pa.PID) error {
+func (h *mediator) subscribe(s subscription, who *pa.PID, decoder topics.Decoder) error {
 	h.subscribeMu.Lock()
 	defer h.subscribeMu.Unlock()
 	rows := []gossipstore.Write{{Table: table, Key: s.key(), Owned: true}}
@@ -100,11 +103,18 @@ func (h *mediator) subscribe(s subscription, who *pa.PID) error {
 	case known == nil:
 	case known.process != now: // the watcher has not seen the predecessor stop yet
 		rows = append(known.allDeletes(s.ref), rows...)
+		h.dropDecoders(known, who)
 		known = nil
 	case slices.Contains(known.groups[s.topic], s.group):
 		return nil
 	}
+	if decoder != nil { // before the write, which starts deliveries
+		h.decoders.Store(decoderKey{s.topic, who.Id}, decoder)
+	}
 	if err := h.write(rows...); err != nil {
+		if known == nil || known.groups[s.topic] == nil {
+			h.decoders.Delete(decoderKey{s.topic, who.Id})
+		}
 		return err
 	}
 	if known == nil {
@@ -119,13 +129,14 @@ func (h *mediator) subscribe(s subscription, who *pa.PID) error {
 	return nil
 }
 
-func (h *mediator) unsubscribe(ref, topic string) error {
+func (h *mediator) unsubscribe(ref string, who *pa.PID, topic string) error {
 	h.subscribeMu.Lock()
 	defer h.subscribeMu.Unlock()
 	known := h.subscribers[ref]
 	if known == nil {
 		return nil
 	}
+	defer h.decoders.Delete(decoderKey{topic, who.Id})
 	rows := known.topicDeletes(ref, topic)
 	if delete(known.groups, topic); len(known.groups) == 0 {
 		delete(h.subscribers, ref)
@@ -146,6 +157,7 @@ func (h *mediator) removeStopped(ref string, who *pa.PID) (successor pa.Process,
 		return nil, nil
 	}
 	delete(h.subscribers, ref)
+	defer h.dropDecoders(known, who)
 	return nil, h.write(known.allDeletes(ref)...)
 }
 
@@ -265,8 +277,8 @@ func (h *mediator) publish(name string, m any) {
 		return
 	}
 	all, groups := h.targets(name)
-	h.deliver(all.local, m)
-	h.deliver(all.nodes, m)
+	h.deliver(all.local, name, m)
+	h.deliver(all.nodes, name, m)
 	h.deliverToGroups(groups, name, m)
 }
 
@@ -299,9 +311,9 @@ func (h *mediator) deliverToGroups(groups []string, name string, m any) {
 	}
 }
 
-func (h *mediator) deliver(to []*pa.PID, m any) {
+func (h *mediator) deliver(to []*pa.PID, name string, m any) {
 	for _, who := range to {
-		h.sys.Proto().Root.Send(who, m)
+		h.send(who, name, m)
 	}
 }
 
@@ -311,7 +323,7 @@ func (h *mediator) deliverOne(to *pa.PID, name string, m any) {
 		h.deadLetter(name, m, actor.ErrNoActor)
 		return
 	}
-	h.sys.Proto().Root.Send(to, m)
+	h.send(to, name, m)
 }
 
 // pickPreferring picks on a leaving node only if there is no other: it may end before the message arrives.
@@ -375,5 +387,5 @@ func (h *mediator) receive(to *pa.PID, msg any) {
 		here = t.groups[""].recipients(name).local
 	}
 	h.mu.RUnlock()
-	h.deliver(here, m)
+	h.deliver(here, name, m)
 }

@@ -39,7 +39,7 @@ func (h *mediator) joining() bool { return h.pending.releasedFor.Load() != h.tab
 func (h *mediator) publishJoining(name string, m any) {
 	p := publication{topic: name, message: m}
 	all, groups := h.targets(name)
-	h.deliver(all.local, m)
+	h.deliver(all.local, name, m)
 	for _, group := range groups {
 		if who := h.pick("0", group, name, nil); who != nil {
 			h.deliverOne(who, name, m)
@@ -96,7 +96,7 @@ func (q *pending) release(uid uint64, f func(publication)) {
 // forward sends a publication to the other nodes and the remaining groups.
 func (h *mediator) forward(p publication) {
 	all, groups := h.targets(p.topic)
-	h.deliver(all.nodes, p.message)
+	h.deliver(all.nodes, p.topic, p.message)
 	h.deliverToGroups(slices.DeleteFunc(groups, func(g string) bool { return slices.Contains(p.served, g) }), p.topic, p.message)
 }
 

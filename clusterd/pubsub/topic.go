@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/topicname"
+	"github.com/pando-go/pando/clusterd/internal/topics"
 )
 
 // Errors returned by this package, in addition to clusterd.ErrStopped.
@@ -28,12 +29,16 @@ var (
 	ErrNotLocal = errors.New("pubsub: the subscriber does not run on this node")
 )
 
-// Topic is a named channel for messages of type M, which are encoded like messages to actors.
-type Topic[M any] struct{ name string }
+// Topic is a named channel for messages of type M, which are encoded like messages to actors
+// unless the topic comes from [NewJSONTopic].
+type Topic[M any] struct {
+	name string
+	json bool
+}
 
 // NewTopic returns the topic with the given name; see [ErrBadName] for the limits. The name alone
 // identifies a topic, so use it with one M only.
-func NewTopic[M any](name string) Topic[M] { return Topic[M]{name} }
+func NewTopic[M any](name string) Topic[M] { return Topic[M]{name: name} }
 
 // Name returns the topic's name.
 func (t Topic[M]) Name() string { return t.name }
@@ -72,7 +77,7 @@ func (t Topic[M]) Subscribe(n *clusterd.Node, who actor.Ref[M], opts ...Option) 
 	if pid == nil || pid.Address != n.System().Address() {
 		return fmt.Errorf("%w: %s", ErrNotLocal, s.ref)
 	}
-	return h.subscribe(s, pid)
+	return h.subscribe(s, pid, t.decoder())
 }
 
 // Unsubscribe ends all subscriptions that an actor has to the topic.
@@ -81,11 +86,12 @@ func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
 	if err != nil {
 		return err
 	}
-	return h.unsubscribe(who.String(), t.name)
+	return h.unsubscribe(who.String(), who.PID(), t.name)
 }
 
 // Publish sends a message to the subscribers on all nodes. A message that is too large to send, or has
-// no codec, becomes a dead letter on this node.
+// no codec, becomes a dead letter on this node. A JSON topic returns actor.ErrNotPortable if it
+// cannot encode the message.
 //
 // A joining node delivers to its own subscribers immediately, and buffers up to 16,384 messages until
 // it knows those of the other nodes. Further messages become dead letters.
@@ -94,11 +100,15 @@ func (t Topic[M]) Publish(n *clusterd.Node, m M) error {
 	if err != nil {
 		return err
 	}
+	msg, err := topics.Encode(m, t.json)
+	if err != nil {
+		return fmt.Errorf("pubsub: %w", err)
+	}
 	select {
 	case <-n.Done():
 		return clusterd.ErrStopped
 	default:
-		h.publish(t.name, m)
+		h.publish(t.name, msg)
 		return nil
 	}
 }
@@ -139,10 +149,9 @@ func (t Topic[M]) mediator(n *clusterd.Node) (*mediator, error) {
 	return mediatorOf(n)
 }
 
-// table has a row for each subscription, which belongs to the subscriber's node.
-const table = "topics"
+const table = topics.Table
 
-func (s subscription) key() string { return s.topic + "\x00" + s.group + "\x00" + s.ref }
+func (s subscription) key() string { return topics.Key(s.topic, s.group, s.ref) }
 
 func parseSubscription(e *gossipstore.Entry) (s subscription, ok bool) {
 	topic, rest, _ := strings.Cut(e.Key, "\x00")

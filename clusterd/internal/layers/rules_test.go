@@ -61,6 +61,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/gossipstore/tables", Imports: []string{"clusterd", "clusterd/store"}},
 		{Dir: "clusterd/replicated", Imports: []string{"clusterd", "clusterd/store"}},
 		{Dir: "clusterd/client", Imports: []string{"actor", "mailbox", "clusterd", "remote"}},
+		{Dir: "clusterd/internal/topics", Imports: []string{"actor", "mailbox", "clusterd"}},
 		{Dir: "clusterd/pubsub", Imports: []string{"actor", "clusterd"}},
 		{Dir: "clusterd/entity/internal/codec"},
 		{Dir: "clusterd/internal/harness"},

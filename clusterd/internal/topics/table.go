@@ -1,0 +1,52 @@
+// Package topics holds the parts of publish-subscribe that nodes and clients share: confirming a
+// subscription, encoding JSON messages, and reading a topic with an iterator.
+package topics
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
+)
+
+// Table has a row for each subscription, which belongs to the subscriber's node.
+const Table = "topics"
+
+// Key returns the key of a subscription in [Table].
+func Key(topic, group, ref string) string { return topic + "\x00" + group + "\x00" + ref }
+
+// unreachableWait is how long the other members get to confirm while one is unreachable.
+const unreachableWait = time.Second
+
+var errUnreachable = errors.New("a member is unreachable")
+
+// Confirm waits until every member knows one of n's subscriptions. Topics stay available during
+// a network partition, so it also succeeds after unreachableWait if a member is unreachable.
+func Confirm(ctx context.Context, n *clusterd.Node, key string) error {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	wg.Go(func() {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(unreachableWait):
+			}
+			for _, m := range n.View().Members {
+				if !m.Reachable {
+					cancel(errUnreachable)
+				}
+			}
+		}
+	})
+	if err := tables.Of(n).AwaitWrite(ctx, Table, key, gossipstore.All); !errors.Is(err, errUnreachable) {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,37 @@
+package pubsub
+
+import (
+	"context"
+	"iter"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/topics"
+)
+
+// ErrSlowReader means that the reader of [Topic.Listen] fell behind by 65,536 messages or 16 MiB,
+// and its subscription has ended. The reader receives the buffered messages before this error.
+var ErrSlowReader = topics.ErrSlowReader
+
+// Listen subscribes to the topic and returns a single-use iterator over its messages.
+//
+// Listen blocks until every member knows the subscription, so the iterator sees messages that any
+// node publishes afterwards, even before the loop starts. While a member is marked unreachable,
+// Listen waits only one second. Delivery is at most once, as for any subscriber.
+//
+// The subscription ends when the loop exits or ctx is done, so cancel ctx if the loop may never
+// run. Unless the loop exits early, its last iteration has an error: the cause of ctx,
+// clusterd.ErrStopped, [ErrSlowReader], or actor.ErrMessageType for a message that is not an M.
+func (t Topic[M]) Listen(ctx context.Context, n *clusterd.Node, opts ...Option) (iter.Seq2[M, error], error) {
+	return topics.Listen[M](ctx, topics.Source{
+		System:  n.System(),
+		JSON:    t.json,
+		Stopped: clusterd.ErrStopped,
+		Subscribe: func(who actor.Ref[any]) error {
+			if err := NewTopic[any](t.name).Subscribe(n, who, opts...); err != nil {
+				return err
+			}
+			return topics.Confirm(ctx, n, topics.Key(t.name, GroupOf(opts...), who.String()))
+		},
+	})
+}
