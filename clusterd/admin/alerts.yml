@@ -28,6 +28,10 @@ groups:
     expr: increase(pando_entity_sends_undelivered_total[1h]) > 0 or (pando_entity_sends_undelivered_total > 0 unless last_over_time(pando_entity_sends_undelivered_total[1h] offset 1h))
     annotations:
       summary: "A durable send was dropped after its sender had committed. Search the log of {{ $labels.instance }} for 'durable send dropped'."
+  - alert: PandoEntitySendsParked
+    expr: pando_entity_sends_parked > 0
+    annotations:
+      summary: "A send of a typed entity failed and is parked. Search the logs for 'was parked', fix the cause, and retry it."
   - alert: PandoDeadLetters
     expr: rate(pando_dead_letters_total{reason="mailbox_full"}[5m]) > 0
     for: 5m

@@ -37,6 +37,7 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 	to := metricSink(out)
 	c.membership(to)
 	c.entities(to)
+	c.typedEntities(to)
 	c.store(to)
 	c.tables(to)
 	s := c.node.TransportStats()

@@ -115,8 +115,7 @@ func kindsOf(n *clusterd.Node) []Kind {
 	for _, k := range sharding.Stats(n).Kinds {
 		list = append(list, Kind{Kind: k.Kind, Entities: k.Entities, Slots: k.Slots})
 	}
-	names, _ := durable.Kinds(n) // none without durable entities
-	for _, name := range names {
+	for _, name := range storedKinds(n) {
 		if total, err := durable.Total(n, name, false); err == nil {
 			list = append(list, Kind{Kind: name, Durable: true, Entities: total})
 		}

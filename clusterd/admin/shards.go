@@ -47,7 +47,7 @@ type Shard struct {
 
 func (h *Handler) shards(r *http.Request) (any, error) {
 	wanted, kinds := r.FormValue("kind"), allKinds(h.node)
-	stored, _ := durable.Kinds(h.node) // none without durable entities
+	stored := storedKinds(h.node)
 	switch {
 	case wanted == "":
 		return h.placements(durableShards(h.node)), nil

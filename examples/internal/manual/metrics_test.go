@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
@@ -78,7 +79,7 @@ func allServices(int) clusterd.Config {
 	return clusterd.Config{
 		Logger: slog.New(slog.DiscardHandler),
 		Services: []clusterd.Service{
-			sharding.Host(cart), durable.Host(durable.Config{Shards: 4}, account),
+			sharding.Host(cart), entity.Host(durable.Host(durable.Config{Shards: 4}, account).(entity.Backend)),
 			pubsub.Host(), replicated.Host(), ring.Host(ring.Config{}),
 		},
 	}
