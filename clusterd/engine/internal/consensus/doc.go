@@ -14,7 +14,8 @@
 //	again, err := c.Receive(from, m) // a message came; again = call Drive
 //
 // Who leads, and what the next view says, is asked of the [Node]. Rules V1 to V5 are those
-// of clusterd/engine/protocol.md; the tests of package engine and the simulator play them.
+// of clusterd/engine/protocol.md. The tests here check the proposer and the voter in isolation;
+// those of package engine and the simulator run whole clusters.
 //
 // A Consensus is owned by one goroutine. It has no clock and no network of its own.
 package consensus
