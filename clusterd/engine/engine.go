@@ -19,42 +19,91 @@ import (
 // Engine is the membership core of one node: a function of its state, the
 // input and now. It is owned by one goroutine. Create it with [New].
 type Engine struct {
-	cfg         Config
-	self        member.Node
-	now         time.Time // of the newest input
-	loopCounter uint64    // inputs and ticks so far
+	// cfg is the validated configuration, with defaults applied.
+	cfg Config
+	// self is the incarnation that this engine runs. It never changes: a node that rejoins creates
+	// a new Engine.
+	self member.Node
+	// now is the latest time passed to Step or Tick. It never decreases, even if the caller's clock
+	// does, and always equals the detector's clock.
+	now time.Time
+	// loopCounter is the number of inputs and ticks so far. Heartbeats carry it, so that peers can
+	// detect a node whose loop has stalled.
+	loopCounter uint64
 
-	id          member.Identity // zero = not a member yet
-	welcomeFrom member.Node     // from whom a Welcome is expected
-	wasMember   bool            // of a decided view
-	removed     bool            // this incarnation is over
+	// id identifies this node's cluster. It is zero until the node forms or joins one, and afterwards
+	// changes only when a recovery starts a new branch. If it is not zero, views.Decided is not nil.
+	id member.Identity
+	// welcomeFrom is the only node from which a Welcome is accepted, as set by the latest Expect.
+	// A UID of 0 matches any incarnation at that address.
+	welcomeFrom member.Node
+	// wasMember records that a decided view has listed self. From then on, a decided view without
+	// self means removal, even if the tombstone has been pruned. It is never reset.
+	wasMember bool
+	// removed records that this incarnation has been removed. It is never reset: Step then returns
+	// ErrRemoved, Tick does nothing, and the node has no lease.
+	removed bool
 
-	// What the node knows.
-	views             viewchain.Chain
-	table             gossip.Table
-	tombstonesApplied uint64 // number of the newest view whose tombstones are in table
-	peers             peers.Table
-	partialView       *partialView // a view that comes in pages; nil = none does
+	// views holds the newest acknowledged, decided and active views. For a member,
+	// Active.Number <= Decided.Number <= Acked.Number <= Decided.Number+1.
+	views viewchain.Chain
+	// table holds the gossiped facts: at most one member record and one reachability row per address.
+	table gossip.Table
+	// tombstonesApplied is the number of the newest view whose tombstones have been merged into
+	// table. Between inputs, it equals views.Decided.Number on a member.
+	tombstonesApplied uint64
+	// peers holds the link state for the other nodes in views and table. It lags behind them only
+	// while stalePeers is set.
+	peers peers.Table
+	// partialView is the view that is being reassembled from pages, or nil. At most one is in
+	// progress, and it does not affect views until it is complete.
+	partialView *partialView
 
-	// The protocols, which share that and the detector's clock.
-	gossiper  *gossiper.Gossiper
-	detector  *detector.Detector
+	// The subprotocols hold pointers to views, table, peers and the detector's clock, so an Engine
+	// must not be copied.
+
+	// gossiper disseminates the facts in table and repairs differences by anti-entropy.
+	gossiper *gossiper.Gossiper
+	// detector decides which peers this node monitors and suspects. It owns the shared clock.
+	detector *detector.Detector
+	// consensus decides and activates views, and records them in views.
 	consensus *consensus.Consensus
-	lease     *quorumlease.Lease
-	external  *externallease.Holder // nil unless a lease outside the cluster decides
+	// lease tracks how long this node may act for the cluster. Running entities has further
+	// conditions; see hosting.
+	lease *quorumlease.Lease
+	// external tracks the external lease. It is non-nil if and only if cfg.Downing is a
+	// [downing.Leased].
+	external *externallease.Holder
 
-	// State that is derived from the protocols.
-	stale         stale // which parts of it must be recomputed
-	rosterCache   rosterCache
-	reachability  reachability
+	// stale marks the derived state that must be recomputed. Code that changes an input of that
+	// state sets the flag, and reconcile or the next reader clears it.
+	stale stale
+	// rosterCache holds results derived from the decided view and table, so that most inputs need
+	// not scan all members.
+	rosterCache rosterCache
+	// reachability holds the unreachable members, the leader and the monitor nodes, as derived from
+	// the suspicions of all members. It must be recomputed when staleReachability is set.
+	reachability reachability
+	// downingTimers records how long each member has been unreachable, which determines when a
+	// leader may propose its removal.
 	downingTimers downing.Timers
-	hosting       hosting
-	succession    succession
+	// hosting holds the lease for running entities as of the last accepted input. That lease is zero
+	// unless the node is Up or Leaving and has not drained.
+	hosting hosting
+	// succession is the state of an automatic recovery, in which restarted voters agree to continue
+	// the cluster on a new branch.
+	succession succession
 
+	// nextHeartbeatAt is when the next round of heartbeats is due. It is zero until the node joins.
 	nextHeartbeatAt time.Time
-	wakeAt          time.Time // when Tick was last said to be due
-	outbox          []*Message
-	published       published
+	// wakeAt is the Wake time of the last Ready, or zero if there was none. A call that comes more
+	// than one heartbeat interval later counts as a stall of this node, not as silence of its peers.
+	wakeAt time.Time
+	// outbox holds the messages produced since the last Ready, in order. Ready passes the slice to
+	// the caller, so it is never reused.
+	outbox []*Message
+	// published holds the snapshot that callers see, and the events that the next Ready returns.
+	published published
 }
 
 // New returns an engine that has not joined a cluster: it forms one with
