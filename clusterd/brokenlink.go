@@ -33,7 +33,7 @@ func (n *Node) logBrokenLinks(now time.Time, s *engine.Snapshot) {
 		case !known:
 			link.since = now
 		case (!link.logged || n.upSince.IsZero()) && now.Sub(link.since) >= 3*n.cfg.Timing.Heartbeat:
-			n.log.Warn("link to a member is broken, though others reach it", "member", other.Address)
+			n.log.Warn("link to a member is broken, although other nodes reach it", "member", other.Address)
 			link.since, link.logged = now, true
 		}
 		broken[other] = link
@@ -41,7 +41,7 @@ func (n *Node) logBrokenLinks(now time.Time, s *engine.Snapshot) {
 	for other, link := range n.brokenLinks { // order: each is for itself
 		_, still := broken[other]
 		if link.logged && !still && slices.ContainsFunc(s.Members, func(m engine.Member) bool { return m.Node == other && m.Reachable }) {
-			n.log.Info("link to a member works again", "member", other.Address)
+			n.log.Info("link to a member restored", "member", other.Address)
 		}
 	}
 	n.brokenLinks = broken

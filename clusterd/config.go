@@ -179,24 +179,24 @@ func (c *Config) validate() error {
 		if err := checkAddress(c.Advertise, false); err != nil {
 			fault("Advertise %q: %w", c.Advertise, err)
 		} else if isUnspecified(c.Advertise) {
-			fault("Advertise %q: others cannot connect to it; give a host name or the address of one interface", c.Advertise)
+			fault("Advertise %q: other nodes cannot connect to this address; use a host name or the address of one interface", c.Advertise)
 		}
 	}
 	c.checkDiscovery(fault)
 	if len(c.Seeds) == 0 && !c.FoundAlone && c.Discovery.Source == nil {
-		fault("Seeds: want at least one host:port, the same list on every node with the first seed at its head (or FoundAlone)")
+		fault("Seeds: want at least one host:port; use the same list in the same order on every node, or set FoundAlone")
 	}
 	for _, s := range c.Seeds {
 		if err := checkAddress(s, false); err != nil {
 			fault("Seeds: %q: %w", s, err)
 		} else if isUnspecified(s) {
-			fault("Seeds: %q: each machine would find itself there; give the address at which others reach that seed", s)
+			fault("Seeds: %q refers to the local machine on every node; use the address at which other nodes reach that seed", s)
 		} else if own := cmp.Or(c.Advertise, c.Listen); isLoopback(s) && checkAddress(own, true) == nil && !isUnspecified(own) && !isLoopback(own) {
-			fault("Seeds: %q is another process on each machine, and this node is reached beyond its own at %s; give the address at which others reach that seed", s, own)
+			fault("Seeds: %q is a loopback address, but this node advertises %s to other machines; use the address at which other nodes reach that seed", s, own)
 		}
 	}
 	if c.TLS == nil && c.TLSFiles == (remote.TLSFiles{}) && !c.Plaintext && !isLoopback(c.Listen) && checkAddress(c.Listen, true) == nil {
-		fault("Listen %q reaches beyond this machine without TLS; set TLS or TLSFiles, or Plaintext if that is meant", c.Listen)
+		fault("Listen %q accepts connections from other machines without TLS; set TLS or TLSFiles, or set Plaintext to allow this", c.Listen)
 	}
 	faults = append(faults, c.checkTransport(), c.checkMeta())
 	for _, k := range c.OptionalSettings {
@@ -242,37 +242,37 @@ func (c *Config) checkMembership(fault func(format string, args ...any)) {
 	c.checkStrategy("NextDowning", c.NextDowning, fault)
 	switch d, ok := c.leaseMajority(); {
 	case !ok && isLeased(c.Downing):
-		fault("Downing: lease-majority needs its lease: lease.Majority{Store: …}")
+		fault("Downing: lease-majority requires a lease store; use lease.Majority{Store: …}")
 	case ok:
 		if d.Store == nil {
 			fault("Downing: lease.Majority without a Store")
 		}
 		if least := cmp.Or(c.Timing, engine.Lan()).LeaseFor; d.Lease() < least {
-			fault("Downing: a TTL of %v, want at least Timing.LeaseFor of %v", d.Lease(), least)
+			fault("Downing: the lease TTL is %v, want at least Timing.LeaseFor (%v)", d.Lease(), least)
 		}
 	}
 	changes := c.NextDowning != nil || c.NextTiming != (engine.Timing{})
 	if changes && (isLeased(c.Downing) || isLeased(c.NextDowning)) {
-		fault("NextTiming, NextDowning: a cluster with lease-majority has to be stopped for such a change")
+		fault("NextTiming, NextDowning: with lease-majority, this change requires a full cluster restart")
 	}
 	if now, next := cmp.Or(c.Timing, engine.Lan()), c.NextTiming; next != (engine.Timing{}) {
 		if lease, beat := max(next.LeaseFor, 4*next.Heartbeat), now.Heartbeat; lease < 2*beat {
-			fault("NextTiming: a lease of %v would run out between heartbeats of %v: go by way of a Timing in between, such as Lan", lease, beat)
+			fault("NextTiming: a lease of %v would expire between heartbeats sent every %v; change to an intermediate Timing such as Lan first", lease, beat)
 		}
 	}
 	switch {
 	case !c.NonVoting:
 	case c.FoundAlone:
-		fault("NonVoting: such a node forms no cluster, so FoundAlone makes no sense")
+		fault("NonVoting: a non-voting node cannot form a cluster, so it cannot set FoundAlone")
 	case !c.Symmetric && len(c.Seeds) > 0 && c.Seeds[0] == cmp.Or(c.Advertise, c.Listen):
-		fault("NonVoting: the first seed %s forms the cluster, so it must vote; put another one at the head of Seeds", c.Seeds[0])
+		fault("NonVoting: the first seed %s forms the cluster, so it must vote; list a voting node first in Seeds", c.Seeds[0])
 	}
 	if c.MinMembers < 0 {
 		fault("MinMembers %d: must not be negative", c.MinMembers)
 	}
 	for _, role := range slices.Sorted(maps.Keys(c.MinByRole)) {
 		if c.MinByRole[role] < 0 || role == "" {
-			fault("MinByRole[%q] %d: want a role and no negative number", role, c.MinByRole[role])
+			fault("MinByRole[%q] %d: the role must not be empty and the number must not be negative", role, c.MinByRole[role])
 		}
 	}
 	if _, err := gossip.ParseKind(c.Gossip.String()); err != nil {
@@ -292,7 +292,7 @@ func (c *Config) checkStrategy(field string, s downing.Strategy, fault func(form
 	case ok && c.MinMembers > l.Limit():
 		fault("MinMembers %d: %s %s allows %d members", c.MinMembers, field, l, l.Limit())
 	case ok && c.NonVoting && l.Limit() == 1:
-		fault("NonVoting: %s %s allows one voter, which could never hand its vote on; take keep-majority", field, l)
+		fault("NonVoting: %s %s allows only one voter, which could never be replaced; use keep-majority", field, l)
 	}
 }
 
@@ -301,7 +301,7 @@ func (c *Config) checkTransport() error {
 	var err error
 	if t := c.Transport; t.TLS != nil || t.TLSFiles != (remote.TLSFiles{}) || t.Secrets != nil || t.SecretFile != "" || t.Plaintext ||
 		t.Expose != nil || t.Dial != nil || t.Logger != nil {
-		err = errors.New("in Transport, TLS, TLSFiles, Secrets, SecretFile, Plaintext, Expose, Dial and Logger must be zero: they are set beside it")
+		err = errors.New("in Transport, TLS, TLSFiles, Secrets, SecretFile, Plaintext, Expose, Dial and Logger must be zero: the node sets them from clusterd.Config")
 	}
 	address := cmp.Or(c.Advertise, c.Listen)
 	if checkAddress(address, false) != nil || isUnspecified(address) {

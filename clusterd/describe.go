@@ -48,7 +48,7 @@ func (n *Node) Describe(ctx context.Context, d Description) error {
 	d = d.clone()
 	for key := range d.Meta {
 		if _, taken := n.serviceMeta[key]; taken {
-			return fmt.Errorf("clusterd: describe: Meta key %q is a service's", key)
+			return fmt.Errorf("clusterd: describe: Meta key %q belongs to a service", key)
 		}
 	}
 	c := n.configWith(&d)
@@ -65,7 +65,7 @@ func (n *Node) Describe(ctx context.Context, d Description) error {
 func checkEncodable(info member.Info, settings []seedjoin.Setting) error {
 	_, err := wire.Append(nil, &core.Packet{Join: &seedjoin.Message{Body: seedjoin.Join{Info: info, Settings: settings}}})
 	if err != nil {
-		return fmt.Errorf("this node's description or settings cannot be told to others: %w", err)
+		return fmt.Errorf("cannot encode this node's description or settings: %w", err)
 	}
 	return nil
 }

@@ -29,12 +29,12 @@ func (l *discoveryWatcher) errorText() string {
 func (c *Config) checkDiscovery(fault func(format string, args ...any)) {
 	switch {
 	case c.Discovery.Source == nil && c.Expect != 0:
-		fault("Expect: it is for Discovery, which is not set")
+		fault("Expect: requires Discovery, which is not set")
 	case c.Discovery.Source == nil:
 	case len(c.Seeds) > 0:
-		fault("Discovery: it takes the place of Seeds; set one of them")
+		fault("Discovery: cannot be combined with Seeds; set only one of them")
 	case c.Expect < 1 || c.Expect > seedjoin.MaxSeeds:
-		fault("Expect %d: want how many contact points a complete list has, 1 to %d", c.Expect, seedjoin.MaxSeeds)
+		fault("Expect %d: want the number of contact points in a complete list, from 1 to %d", c.Expect, seedjoin.MaxSeeds)
 	default:
 		if err := c.Discovery.Validate(); err != nil {
 			fault("%w", err)
@@ -65,7 +65,7 @@ func (n *Node) startDiscovery() {
 			n.inbox.Put(seedjoin.Seeds{Addresses: l.Addresses, Unsettled: !l.Stable}, 0)
 		})
 		if ctx.Err() == nil {
-			n.log.Error("discovery has ended", "error", err)
+			n.log.Error("discovery stopped", "error", err)
 		}
 	}()
 }
@@ -79,7 +79,7 @@ func (n *Node) stopDiscovery(ctx context.Context) {
 	select {
 	case <-n.discovery.done:
 	case <-ctx.Done():
-		n.log.Warn("the source of Discovery does not stop, and is left behind", "source", fmt.Sprintf("%T", n.cfg.Discovery.Source))
+		n.log.Warn("discovery source did not stop; abandoning it", "source", fmt.Sprintf("%T", n.cfg.Discovery.Source))
 	}
 }
 
@@ -89,6 +89,6 @@ func (n *Node) updateContacts() {
 		return
 	}
 	if err := n.stepCore(n.contacts); err != nil {
-		n.log.Error("contact points refused", "error", err)
+		n.log.Error("discovery returned invalid contact points", "error", err)
 	}
 }

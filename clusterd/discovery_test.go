@@ -141,10 +141,10 @@ func TestDiscoveryConfig(t *testing.T) {
 		change func(cfg *Config)
 		want   string
 	}{
-		{"with seeds", func(cfg *Config) { cfg.Seeds = seeds }, "takes the place of Seeds"},
+		{"with seeds", func(cfg *Config) { cfg.Seeds = seeds }, "cannot be combined with Seeds"},
 		{"without Expect", func(cfg *Config) { cfg.Expect = 0 }, "Expect 0"},
 		{"Expect beyond what is asked", func(cfg *Config) { cfg.Expect = 65 }, "Expect 65"},
-		{"Expect alone", func(cfg *Config) { cfg.Discovery.Source = nil }, "Expect: it is for Discovery"},
+		{"Expect alone", func(cfg *Config) { cfg.Discovery.Source = nil }, "Expect: requires Discovery"},
 		{"negative", func(cfg *Config) { cfg.Discovery.Every = -1 }, "negative"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -83,7 +83,7 @@ func TestNotReadyOnceRemoved(t *testing.T) {
 				}
 			case SelfRemoved:
 				time.Sleep(time.Second / 2)
-				if err := n.Healthy(); err == nil || !strings.Contains(err.Error(), "about to end") {
+				if err := n.Healthy(); err == nil || !strings.Contains(err.Error(), "is stopping") {
 					t.Errorf("Healthy() = %v, want it to tell of the end", err)
 				}
 				if err := n.Ready(t.Context()); !errors.Is(err, ErrRemoved) {

@@ -106,9 +106,9 @@ func (w *leaseWorker) logStoreError(err error) {
 	}
 	switch {
 	case text != "" && text != w.lastError:
-		w.log.Warn("the lease outside the cluster is not to be had", "error", text)
+		w.log.Warn("cannot acquire external lease", "error", text)
 	case text == "" && w.lastError != "":
-		w.log.Info("the lease outside the cluster can be asked for again")
+		w.log.Info("external lease store is available again")
 	}
 	w.lastError = text
 }

@@ -24,9 +24,9 @@ func TestLeaseConfig(t *testing.T) {
 	}{
 		{"good", lease.Majority{Store: slowStore{}}, ""},
 		{"no store", lease.Majority{}, "without a Store"},
-		{"no lease", downing.LeaseMajority{}, "needs its lease"},
+		{"no lease", downing.LeaseMajority{}, "requires a lease store"},
 		{"pointer without a store", &lease.Majority{}, "without a Store"},
-		{"pointer without a lease", &downing.LeaseMajority{}, "needs its lease"},
+		{"pointer without a lease", &downing.LeaseMajority{}, "requires a lease store"},
 		{"too short", lease.Majority{LeaseMajority: downing.LeaseMajority{TTL: time.Second}, Store: slowStore{}}, "at least Timing.LeaseFor"},
 	} {
 		cfg := Config{Name: "x", Listen: "127.0.0.1:0", Seeds: []string{"127.0.0.1:1"}, Downing: c.s}

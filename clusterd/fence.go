@@ -40,10 +40,10 @@ func (n *Node) checkFence(now, clock time.Time) {
 	if valid := n.core.Lease().Valid(clock); valid != n.leaseValid {
 		switch {
 		case !valid && !n.draining:
-			n.log.Warn("no contact with a quorum: what is hosted here pauses")
+			n.log.Warn("lost contact with a quorum; pausing entities")
 			n.fenceLogged = true
 		case valid && n.fenceLogged:
-			n.log.Info("contact with a quorum again: what is hosted here goes on")
+			n.log.Info("regained contact with a quorum; resuming entities")
 			n.fenceLogged = false
 		}
 		n.notifyFence(now, valid)

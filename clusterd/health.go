@@ -8,8 +8,8 @@ import (
 
 var (
 	errLeaving       = errors.New("clusterd: this node is leaving")
-	errTooFewMembers = errors.New("clusterd: the cluster runs nothing before it has had the members that MinMembers and MinByRole ask for")
-	errFenced        = errors.New("clusterd: this node hears no quorum of the members, so what it hosts pauses: it goes on by itself once they reach each other again")
+	errTooFewMembers = errors.New("clusterd: the cluster runs no entities until it has the members that MinMembers and MinByRole require")
+	errFenced        = errors.New("clusterd: this node has no quorum, so its entities are paused; they resume automatically when contact is restored")
 )
 
 // Healthy is a readiness probe. It returns nil if this node is Up, is not leaving and holds its
@@ -45,7 +45,7 @@ func (n *Node) checkServicesReady() error {
 			continue
 		}
 		if why := s.Waiting(); why != "" {
-			return fmt.Errorf("clusterd: service %s waits: %s", a.name, why)
+			return fmt.Errorf("clusterd: service %s is waiting: %s", a.name, why)
 		}
 	}
 	return nil
@@ -92,6 +92,6 @@ func (n *Node) Alive(ctx context.Context) error {
 		}
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("clusterd: the node's goroutine does not answer: %w", context.Cause(ctx))
+		return fmt.Errorf("clusterd: the node's goroutine is not responding: %w", context.Cause(ctx))
 	}
 }

@@ -32,7 +32,7 @@ func TestHealthyTellsTheReason(t *testing.T) {
 	clustertest.Run(t, 3, nil, func(k *clustertest.Kit) {
 		healthBecomes(k, 1, "")
 		k.Split([]int{1}, []int{2, 3})
-		healthBecomes(k, 1, "hears no quorum")
+		healthBecomes(k, 1, "has no quorum")
 		healthBecomes(k, 2, "")
 		k.HealAll()
 		k.Settle() // 1 was removed, and has joined again
@@ -161,7 +161,7 @@ func TestLogTellsOfANodeThatWasHeldUp(t *testing.T) {
 		}
 	})
 	for i := 1; i <= 3; i++ {
-		if got := strings.Count(logs[i].String(), "this node was held up"); got != i/3 {
+		if got := strings.Count(logs[i].String(), "this node stalled"); got != i/3 {
 			t.Errorf("node %d tells of it %d times, want %d", i, got, i/3)
 		}
 	}

@@ -63,7 +63,7 @@ func (n *Node) undrainedSuffix() string {
 	if len(by) == 0 {
 		return ""
 	}
-	return ", before all was handed over: " + strings.Join(by, ", ")
+	return "; services that had not finished their hand-off: " + strings.Join(by, ", ")
 }
 
 // Close calls [Node.Leave] with a timeout of Config.LeaveTimeout.
@@ -78,7 +78,7 @@ func (n *Node) leaveWithin(d time.Duration) {
 	ctx, cancel := context.WithTimeout(context.Background(), d)
 	defer cancel()
 	if err := n.Leave(ctx); err != nil {
-		n.log.Warn("the shutdown did not end in order", "error", err)
+		n.log.Warn("graceful shutdown failed", "error", err)
 	}
 }
 

@@ -126,12 +126,12 @@ func (n *Node) runTasks(ctx context.Context, p Phase, tasks []*leaveTask) {
 		select {
 		case o := <-outcomes:
 			if o.err != nil {
-				n.log.Warn("task of leaving failed", "phase", p.String(), "task", o.task.name, "error", o.err)
+				n.log.Warn("leave hook failed", "phase", p.String(), "task", o.task.name, "error", o.err)
 			}
 			ended[o.task] = true
 		case <-ctx.Done():
 			open := slices.DeleteFunc(slices.Clone(tasks), func(t *leaveTask) bool { return ended[t] })
-			n.log.Warn("tasks of leaving are not waited for any longer", "phase", p.String(), "tasks", taskNames(open))
+			n.log.Warn("leave hooks timed out", "phase", p.String(), "tasks", taskNames(open))
 			return
 		}
 	}

@@ -150,7 +150,7 @@ func TestLeaveTellsWhatHeldItUp(t *testing.T) {
 		c.ready(n)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		want := "clusterd: leave: context deadline exceeded, before all was handed over: probe"
+		want := "clusterd: leave: context deadline exceeded; services that had not finished their hand-off: probe"
 		if err := n.Leave(ctx); err == nil || err.Error() != want {
 			t.Errorf("Leave() = %v, want %s", err, want)
 		}

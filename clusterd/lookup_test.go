@@ -48,7 +48,7 @@ func TestSeedThatCannotBeLookedUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer n.Close()
-	const want = `msg="address cannot be looked up"`
+	const want = `msg="cannot resolve address"`
 	for end := time.Now().Add(time.Minute); !strings.Contains(log.String(), want); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("the operator reads %s", &log)

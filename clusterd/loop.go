@@ -138,7 +138,7 @@ func (n *Node) handleSendFailed(f sendFailed) {
 		in.Refused, in.Exceed = refused.Text, refused.Exceed
 	}
 	if unknown := (*net.DNSError)(nil); errors.As(f.err, &unknown) && n.upSince.IsZero() {
-		n.log.Warn("address cannot be looked up", "to", f.to.Address, "error", unknown)
+		n.log.Warn("cannot resolve address", "to", f.to.Address, "error", unknown)
 	}
 	if err := n.stepCore(in); err != nil {
 		n.log.Debug("failed send ignored", "to", f.to, "error", err)
@@ -149,7 +149,7 @@ func (n *Node) handleSendFailed(f sendFailed) {
 func (n *Node) tick(now time.Time) {
 	if t := n.clock.now(); !n.wake.IsZero() && !t.Before(n.wake) {
 		if late := t.Sub(n.wake); late > n.cfg.Timing.LeaseFor/2 {
-			n.log.Warn("heartbeats are late: this node was held up", "by", late.Round(time.Millisecond))
+			n.log.Warn("heartbeats are late because this node stalled", "by", late.Round(time.Millisecond))
 		}
 		n.core.Tick(t)
 	}
@@ -184,7 +184,7 @@ func (n *Node) logDroppedPackets(now time.Time) {
 	if dropped == n.dropsLogged || now.Sub(n.dropsLoggedAt) < throttle.Window {
 		return
 	}
-	n.log.Warn("control packets dropped: this node does not keep up with what others send", "packets", dropped-n.dropsLogged)
+	n.log.Warn("control packets dropped because this node is overloaded", "packets", dropped-n.dropsLogged)
 	n.dropsLogged, n.dropsLoggedAt = dropped, now
 }
 
@@ -228,7 +228,7 @@ const maxEncodeBuf = 1 << 10
 func (n *Node) send(p *core.Packet) {
 	payload, err := wire.Append(n.encodeBuf[:0], p)
 	if err != nil {
-		n.log.Error("control packet cannot be encoded", "to", p.To, "error", err)
+		n.log.Error("cannot encode control packet", "to", p.To, "error", err)
 		return
 	}
 	n.ServiceHandle().Post(p.To, memberService, payload)
@@ -254,7 +254,7 @@ func (n *Node) recordNote(now time.Time, note core.Note) {
 	}
 	n.mu.Unlock()
 	if note.Alarm {
-		n.log.Error("another cluster of the same name", "by", note.By, "why", note.Text)
+		n.log.Error("found another cluster of the same name", "by", note.By, "why", note.Text)
 		return
 	}
 	if note.Refused {
@@ -397,7 +397,7 @@ func (n *Node) markDrained(service string) {
 func (n *Node) handleSelfRemoved(e engine.SelfRemoved) {
 	switch {
 	case n.leaving && e.Cause != member.CauseLeft.String() && !n.phases.reached(HandedOver):
-		n.log.Warn("removed from the cluster before it had handed over everything", "cause", e.Cause)
+		n.log.Warn("removed from the cluster before the hand-off finished", "cause", e.Cause)
 		n.fail(ErrRemoved)
 	case n.leaving, e.Cause == member.CauseLeft.String(): // the latter in a cluster shutdown
 		n.leaving, n.leftGracefully = true, true
@@ -406,7 +406,7 @@ func (n *Node) handleSelfRemoved(e engine.SelfRemoved) {
 		n.log.Error("removed from the cluster", "cause", e.Cause)
 		n.fail(ErrRemoved)
 	default:
-		n.log.Warn("removed from the cluster; joining again under a new UID", "uid", fmt.Sprintf("%x", n.self().UID), "cause", e.Cause)
+		n.log.Warn("removed from the cluster; rejoining under a new UID", "uid", fmt.Sprintf("%x", n.self().UID), "cause", e.Cause)
 	}
 }
 

@@ -383,9 +383,9 @@ func (n *Node) Ready(ctx context.Context) error {
 func (n *Node) whyNotUp(cause error) error {
 	switch {
 	case isClosed(n.loopDone):
-		return &WaitingError{For: "this node is out of its cluster, and is about to end", Cause: cause}
+		return &WaitingError{For: "this node is no longer a member and is stopping", Cause: cause}
 	case n.rejoining.Load():
-		return &WaitingError{For: "this node was removed from its cluster, and is about to join again", Cause: cause}
+		return &WaitingError{For: "this node was removed from its cluster and is about to rejoin", Cause: cause}
 	}
 	if why := n.whyStillJoining(); why != "" {
 		return &WaitingError{For: why, Cause: cause}
@@ -409,16 +409,16 @@ func (n *Node) whyStillJoining() string {
 	if i < 0 {
 		return ""
 	}
-	why := fmt.Sprintf("a cluster has let this node in, where it is %s among %d members", s.Members[i].Status, len(s.Members))
+	why := fmt.Sprintf("this node was admitted and is %s in a cluster of %d members", s.Members[i].Status, len(s.Members))
 	if n.cfg.MinMembers > len(s.Members) {
-		return fmt.Sprintf("%s; nobody more becomes Up before there are %d (MinMembers)", why, n.cfg.MinMembers)
+		return fmt.Sprintf("%s; no further member becomes Up until there are %d (MinMembers)", why, n.cfg.MinMembers)
 	}
 	for _, l := range s.BrokenLinks {
 		if other, ok := n.linkPeer(l); ok {
-			return fmt.Sprintf("%s; its link to %s is broken, and it becomes Up when that works", why, other.Address)
+			return fmt.Sprintf("%s; its link to %s is broken, and it becomes Up once the link is restored", why, other.Address)
 		}
 	}
-	return why + "; it becomes Up by a view, which takes a quorum, and the members of each role that MinByRole asks for"
+	return why + "; it becomes Up in the next view, which requires a quorum and the members that MinByRole specifies"
 }
 
 // System returns the node's actor system.

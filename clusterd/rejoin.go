@@ -51,7 +51,7 @@ func (n *Node) rejoin() bool {
 		n.leftGracefully = true
 		return false
 	case err != nil:
-		n.log.Error("cannot join again; the node ends", "error", err)
+		n.log.Error("cannot rejoin the cluster; stopping", "error", err)
 		n.fail(fmt.Errorf("%w: %w", ErrRemoved, err))
 		return false
 	}
@@ -99,7 +99,7 @@ func (n *Node) stopHosted(ctx context.Context) error {
 	var errs []error
 	for _, a := range n.attached {
 		if err := a.service.Removed(ctx); err != nil {
-			errs = append(errs, fmt.Errorf("service %s does not stop: %w", a.name, err))
+			errs = append(errs, fmt.Errorf("service %s did not stop: %w", a.name, err))
 		}
 		a.drained = false // its Tick stays due: what waits must expire though no cluster is found
 	}

@@ -85,7 +85,7 @@ type attachment struct {
 const memberService = "member"
 
 // errStarted is returned by calls that belong into a service's Install.
-var errStarted = errors.New("clusterd: only possible while services are being installed")
+var errStarted = errors.New("clusterd: this method may be called only during Service.Install")
 
 // Host announces to all members that this node hosts entities of kind. Call it during Install.
 func (h ServiceHandle) Host(kind string) error {
@@ -142,7 +142,7 @@ func (h ServiceHandle) Compare(key, value string) error {
 		return errStarted
 	}
 	if slices.ContainsFunc(n.serviceSettings, func(s seedjoin.Setting) bool { return s.Key == key }) {
-		return fmt.Errorf("clusterd: two services of this node have %q: one needs another name", key)
+		return fmt.Errorf("clusterd: two services of this node use %q; rename one of them", key)
 	}
 	n.serviceSettings = append(n.serviceSettings, seedjoin.Setting{Key: key, Value: value, Rule: seedjoin.MayMiss})
 	return nil

@@ -59,7 +59,7 @@ func (n *Node) handleDataReport(k dataReport) {
 	}
 	n.stores = stores
 	if err := n.stepCore(core.SetStores{Stores: stores, Info: n.info()}); err != nil {
-		n.log.Warn("the other members are not told which data is kept here", "error", err)
+		n.log.Warn("cannot announce this node's data sets", "error", err)
 	}
 }
 
@@ -92,7 +92,7 @@ func (n *Node) info() member.Info {
 		if size := metaSize(with); size < metaLimit { // one byte is kept for the protocol version
 			cfg.Meta = with
 		} else { // the service's own checks remain
-			n.log.Warn("no room is left in Meta to tell which data is kept here", "bytes", size, "limit", metaLimit)
+			n.log.Warn("cannot announce this node's data sets because Meta is full", "bytes", size, "limit", metaLimit)
 		}
 	}
 	return cfg.info(n.kinds)

@@ -37,7 +37,7 @@ func (n *Node) FinalizeUpgrade(ctx context.Context) error {
 	for range n.Events(ctx) {
 		if version := n.Finalized(); version >= n.versionToFinalize() {
 			if version < n.maxProtocol() {
-				n.log.Info("an older protocol version is finalized: finalize again once every member runs the new release", "protocol", version)
+				n.log.Info("finalized an older protocol version; finalize again once every member runs the new release", "protocol", version)
 			}
 			return nil
 		}
@@ -78,7 +78,7 @@ func (h ServiceHandle) RequireProtocol(version uint32) error {
 		return errStarted
 	}
 	if version > n.maxProtocol() {
-		return fmt.Errorf("clusterd: what is stored needs protocol version %d, and this release speaks versions up to %d: start a newer one", version, n.maxProtocol())
+		return fmt.Errorf("clusterd: the stored data needs protocol version %d, and this release speaks versions up to %d; use a newer release", version, n.maxProtocol())
 	}
 	n.finalized.Store(max(n.finalized.Load(), version))
 	return nil
@@ -103,7 +103,7 @@ func (n *Node) updateProtocol(v engine.ViewActive) {
 		n.log.Info("upgrade finalized", "protocol", v.Finalized)
 	}
 	if n.commonProtocol != 0 && n.commonProtocol < v.Protocol && v.Protocol == n.maxProtocol() && v.Leader == n.address && !n.cfg.FinalizeUpgrades {
-		n.log.Info("every member runs the new release: Node.FinalizeUpgrade can end the upgrade", "protocol", v.Protocol)
+		n.log.Info("every member runs the new release; call Node.FinalizeUpgrade to complete the upgrade", "protocol", v.Protocol)
 	}
 	n.commonProtocol = v.Protocol
 }

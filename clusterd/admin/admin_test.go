@@ -173,7 +173,7 @@ func TestLeaveAndDown(t *testing.T) {
 			t.Fatalf("after dry runs: got %v", got)
 		}
 
-		if r.ask(1, "POST", "/leave?at=n4:1", &e); e.DryRun || !strings.Contains(e.Text, "n4:1 hands over") {
+		if r.ask(1, "POST", "/leave?at=n4:1", &e); e.DryRun || !strings.Contains(e.Text, "n4:1 hands off") {
 			t.Errorf("leave: got %+v", e)
 		}
 		<-r.Node(4).Done()
@@ -280,12 +280,12 @@ func TestBadQuestions(t *testing.T) {
 			{"GET", "/nothing", 404, "not found"},
 			{"GET", "/shards?kind=%3Cb%3E", 404, "no member hosts"},
 			{"GET", "/cluster?at=n9:1", 404, "there are 2: n1:1, n2:1"},
-			{"GET", "/events?at=n2:1", 400, "ask n2:1 itself"},
+			{"GET", "/events?at=n2:1", 400, "directly to the admin address of n2:1"},
 			{"POST", "/down", 400, "member is missing"},
 			{"POST", "/leave?dry-run=yes", 400, "want true or false"},
 			{"POST", "/loglevel?level=debug", 404, "LogLevel"},
 			{"POST", "/backup", 404, "Backup"},
-			{"POST", "/recover", 409, "hears a quorum"},
+			{"POST", "/recover", 409, "has a quorum"},
 		} {
 			status, text := r.ask(1, c.method, c.path, nil)
 			if status != c.status || !strings.Contains(text, c.want) {
@@ -428,9 +428,9 @@ func TestProblemsOfAStore(t *testing.T) {
 		text, remedy string
 	}{
 		{Store{Fault: "a copy", Unused: true}, "is not used: a copy", "its own directory"},
-		{Store{Fault: "sync failed"}, "has failed: sync failed", "look at its disk"},
-		{Store{Full: true}, "takes only what deletes", "larger disk"},
-		{Store{Full: true, Fault: "no room"}, "not even what deletes", "make room"},
+		{Store{Fault: "sync failed"}, "has failed: sync failed", "check its disk"},
+		{Store{Full: true}, "accepts only deletions", "larger disk"},
+		{Store{Full: true, Fault: "no room"}, "even deletions fail", "free disk space"},
 	} {
 		r := Report{Healthy: true, Store: &c.store}
 		if got := r.problems(Overview{}); len(got) != 1 || !strings.Contains(got[0].Text, c.text) || !strings.Contains(got[0].Remedy, c.remedy) {
@@ -476,7 +476,7 @@ func TestCopiesOfALostDisk(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for path, want := range map[string]string{"/overview": "4 copies of durable shards are gone or being made", "/metrics": "pando_store_copies_missing 4"} {
+		for path, want := range map[string]string{"/overview": "4 replicas of durable shards are missing or catching up", "/metrics": "pando_store_copies_missing 4"} {
 			if _, text := ask(k.T, h, "", "GET", path, nil); !strings.Contains(text, want) {
 				t.Errorf("%s: want %q in %s", path, want, text)
 			}
@@ -626,7 +626,7 @@ func TestReportsOfAll(t *testing.T) {
 		r.Split([]int{1}, []int{2, 3})
 		r.Eventually("n1 misses the others", func() bool {
 			got := reasons(1)
-			return len(got) == 3 && strings.Contains(got[0], "hears no quorum") && got[1] == "n2:1: it is unreachable" && got[2] == "n3:1: it is unreachable"
+			return len(got) == 3 && strings.Contains(got[0], "has no quorum") && got[1] == "n2:1: it is unreachable" && got[2] == "n3:1: it is unreachable"
 		})
 	})
 }
@@ -638,14 +638,14 @@ func TestWhy(t *testing.T) {
 			r.ask(i, "GET", "/why?member="+address, &w)
 			return w.Status + ": " + strings.Join(w.Reasons, "; ")
 		}
-		for address, want := range map[string]string{"n1:1": "up: it is a member like the others; it leads", "n9:1": ": no member has this address"} {
+		for address, want := range map[string]string{"n1:1": "up: it is a full member; it is the leader", "n9:1": ": no member has this address"} {
 			if got := reasons(2, address); !strings.HasPrefix(got, want) {
 				t.Errorf("%s: got %q, want %q", address, got, want)
 			}
 		}
 		r.Split([]int{1}, []int{2, 3})
-		r.Eventually("n1 misses n2", func() bool { return strings.Contains(reasons(1, "n2:1"), "it does not answer") })
-		if got := reasons(1, "n1:1"); !strings.Contains(got, "hears no quorum") {
+		r.Eventually("n1 misses n2", func() bool { return strings.Contains(reasons(1, "n2:1"), "it is not responding") })
+		if got := reasons(1, "n1:1"); !strings.Contains(got, "has no quorum") {
 			t.Errorf("of who is cut off: got %q", got)
 		}
 		r.HealAll()
@@ -658,7 +658,7 @@ func TestWhy(t *testing.T) {
 		if err := r.Node(3).Close(); err != nil {
 			t.Error(err)
 		}
-		if got := <-leaving; !strings.Contains(got, "it says itself: this node is leaving") {
+		if got := <-leaving; !strings.Contains(got, "the node reports: this node is leaving") {
 			t.Errorf("of who leaves: got %q", got)
 		}
 	})

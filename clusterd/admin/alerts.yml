@@ -7,22 +7,22 @@ groups:
     expr: pando_node_unhealthy > 0
     for: 2m
     annotations:
-      summary: "{{ $labels.instance }} takes no work. Ask it why: pandoctl why -admin {{ $labels.instance }}"
+      summary: "{{ $labels.instance }} is not accepting work. For the reason, run: pandoctl why -admin {{ $labels.instance }}"
   - alert: PandoMembersUnreachable
     expr: pando_members_unreachable > 0
     for: 1m
     annotations:
-      summary: "{{ $labels.instance }} misses members and cannot remove them: is there a quorum? See pandoctl status on several nodes."
+      summary: "{{ $labels.instance }} has unreachable members that it cannot remove, and may have lost its quorum. Run pandoctl status on several nodes."
   - alert: PandoViewPending
     expr: pando_view_pending > 0
     for: 5m
     annotations:
-      summary: "The members do not agree on a new view: nobody joins or leaves. See pandoctl status for who is unreachable."
+      summary: "The members cannot agree on a new view, so no node can join or leave. Run pandoctl status to find unreachable members."
   - alert: PandoEntityMessagesExpired
     expr: rate(pando_entity_messages_expired_total[5m]) > 0
     for: 5m
     annotations:
-      summary: "Messages wait in vain for entities: does a member host their kind? See pandoctl shards."
+      summary: "Messages to entities are expiring. Run pandoctl shards to check that a member hosts their kind."
   # The second term covers sends that a new node dropped before its first scrape.
   - alert: PandoEntitySendsUndelivered
     expr: increase(pando_entity_sends_undelivered_total[1h]) > 0 or (pando_entity_sends_undelivered_total > 0 unless last_over_time(pando_entity_sends_undelivered_total[1h] offset 1h))
@@ -36,7 +36,7 @@ groups:
     expr: rate(pando_dead_letters_total{reason="mailbox_full"}[5m]) > 0
     for: 5m
     annotations:
-      summary: "Actors or connections do not keep up with what is sent: the log of {{ $labels.instance }} names them."
+      summary: "Actors or connections are overloaded. The log of {{ $labels.instance }} names them."
   - alert: PandoStoreFreeBytes
     expr: pando_store_free_bytes / (pando_store_free_bytes + pando_store_used_bytes) < 0.1
     for: 5m
@@ -46,31 +46,31 @@ groups:
     expr: pando_store_slow_write_seconds > 0
     for: 5m
     annotations:
-      summary: "Writes to the disk of {{ $labels.instance }} are slow: look at the disk. Other nodes run its entities meanwhile."
+      summary: "Writes to the disk of {{ $labels.instance }} are slow: check the disk. Other nodes run its entities in the meantime."
   - alert: PandoStoreShardsWithoutPrimary
     expr: pando_store_shards_without_primary > 0
     for: 1m
     annotations:
-      summary: "Durable entities do not answer, since most copies of their shards are away: start the nodes that have them."
+      summary: "Durable entities are unavailable because a majority of their replicas is down. Start the nodes that hold those replicas."
   - alert: PandoStoreCopiesMissing
     expr: pando_store_copies_missing > 0
     for: 10m
     annotations:
-      summary: "Some data has too few copies: start the node that is gone, or another one. Stop no other node until then."
+      summary: "Some data has too few replicas. Restart the missing node or add another one, and do not stop another node until then."
   - alert: PandoStoreReplicasFailed
     expr: pando_store_replicas_failed > 0
     annotations:
-      summary: "Data of {{ $labels.instance }} cannot be read: keep its directory. pandoctl status tells whether other nodes can replace the data."
+      summary: "Data of {{ $labels.instance }} cannot be read: keep its directory. pandoctl status shows whether other nodes can replace the data."
   - alert: PandoRingCopiesMissing
     expr: pando_ring_copies_missing > 0
     for: 10m
     annotations:
-      summary: "Some keys of the ring have too few copies, which are being made: stop no other node until they are there."
+      summary: "Some keys of the ring have too few replicas. Do not stop another node until the new replicas have caught up."
   - alert: PandoRingNodesMissing
     expr: pando_ring_nodes_missing > 0 unless pando_ring_nodes_missing offset 1d > 0
     for: 10m
     annotations:
-      summary: "The ring has fewer nodes than each key has copies, so the next loss may stop it: start the node that is gone, or another one. If that is meant, this ends after a day."
+      summary: "The ring has fewer nodes than its replication factor, so one more failure may make it unavailable. Restart the missing node or add another one. If the smaller size is intended, this alert clears after a day."
   - alert: PandoStoreFailing
     expr: pando_store_failing > 0
     for: 1m
@@ -85,4 +85,4 @@ groups:
     expr: pando_replicated_store_failing > 0
     for: 1m
     annotations:
-      summary: "Changes of replicated data are in memory only on {{ $labels.instance }}: free space or repair the disk. Keep its directory, and see pandoctl status."
+      summary: "Changes to replicated data are in memory only on {{ $labels.instance }}: free space or repair the disk. Keep its directory, and see pandoctl status."

@@ -15,29 +15,29 @@ import (
 type Cluster struct {
 	ID                string   `json:"id"`                 // "" before the node has joined
 	Node              string   `json:"node"`               // address of the responding node
-	Leader            string   `json:"leader"`             // "" = none is known
+	Leader            string   `json:"leader"`             // "" if no leader is known
 	View              uint64   `json:"view"`               // number of the newest active view
 	Converged         bool     `json:"converged"`          // no newer view is pending
 	FinalizedProtocol uint32   `json:"finalized_protocol"` // the protocol version that the last upgrade has finalized
-	ShuttingDown      bool     `json:"shutting_down"`      // the whole cluster shuts down
-	Members           []Member `json:"members"`            // by address
+	ShuttingDown      bool     `json:"shutting_down"`      // the whole cluster is shutting down
+	Members           []Member `json:"members"`            // sorted by address
 
-	BrokenLinks [][2]string `json:"broken_links,omitempty"` // pairs of members whose link fails, though others reach both
+	BrokenLinks [][2]string `json:"broken_links,omitempty"` // pairs of members that cannot reach each other, although others reach both
 }
 
 // Member is one member of a [Cluster].
 type Member struct {
 	Address   string            `json:"address"`
-	UID       string            `json:"uid"` // of the incarnation, in hexadecimal
+	UID       string            `json:"uid"` // UID of the incarnation, in hexadecimal
 	Status    string            `json:"status"`
 	Reachable bool              `json:"reachable"`
 	Leader    bool              `json:"leader"`
-	AgeRank   int               `json:"age_rank"` // 1 is the oldest; 0 was never Up
+	AgeRank   int               `json:"age_rank"` // 1 for the oldest member; 0 if it was never Up
 	Roles     []string          `json:"roles,omitempty"`
 	Zone      string            `json:"zone,omitempty"`
-	Version   string            `json:"version,omitempty"` // of the program
-	Protocol  uint32            `json:"protocol"`          // the newest version that it speaks
-	Kinds     []string          `json:"kinds,omitempty"`   // of entities that it hosts
+	Version   string            `json:"version,omitempty"` // application version
+	Protocol  uint32            `json:"protocol"`          // newest supported protocol version
+	Kinds     []string          `json:"kinds,omitempty"`   // entity kinds that it hosts
 	Meta      map[string]string `json:"meta,omitempty"`
 }
 

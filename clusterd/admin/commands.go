@@ -35,20 +35,20 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	var text string
 	switch len(h.node.View().Members) {
 	case 0:
-		text = self + " ends; it is in no cluster"
+		text = self + " stops; it is not in a cluster"
 	case 1:
-		text = self + " is the last member: the cluster ends with it, and what is on no disk is lost"
+		text = self + " is the last member: the cluster stops with it, and all in-memory state is lost"
 	default:
-		text = fmt.Sprintf("%s hands over %s, leaves the cluster and ends", self, describeHandOff(h.node))
+		text = fmt.Sprintf("%s hands off %s, leaves the cluster and stops", self, describeHandOff(h.node))
 		if part := ringOf(h.node); part != nil && part.Ranges > 0 {
-			text += fmt.Sprintf("; its %d ranges of the ring are handed over only if they are in memory: keep its directory until status misses no copies", part.Ranges)
+			text += fmt.Sprintf("; its %d ring ranges are handed off only if they are in memory, so keep its directory until status reports no missing replicas", part.Ranges)
 		}
 		text += h.replicationWarning(r.Context(), self)
 	}
 	return text, func(context.Context) error {
 		time.AfterFunc(leaveDelay, func() {
 			if err := h.node.Close(); err != nil { // ends with the node, within LeaveTimeout
-				h.log.Warn("admin command: the node was stopped before it had left", "error", err)
+				h.log.Warn("admin command: node stopped before it finished leaving", "error", err)
 			}
 		})
 		return nil
@@ -90,20 +90,20 @@ func (h *Handler) replicationWarning(ctx context.Context, address string) string
 		lacks = append(lacks, "no other member can take its durable shards, so keep its directory")
 	}
 	if gone := unreachable(h.node.View().Members); len(gone) > 0 { // their copies count as missing only once they are removed
-		lacks = append(lacks, "there is no answer from "+abbreviate(gone))
+		lacks = append(lacks, "no response from "+abbreviate(gone))
 	}
 	for _, p := range replicationProblems(nodes, h.clusterShards(ctx, nodes)) {
 		lacks = append(lacks, p.Text)
 	}
 	for _, n := range nodes {
 		if n.Store != nil && n.Store.Recovering > 0 {
-			lacks = append(lacks, fmt.Sprintf("%d copies on %s are being filled", n.Store.Recovering, n.Address))
+			lacks = append(lacks, fmt.Sprintf("%d replicas on %s are catching up", n.Store.Recovering, n.Address))
 		}
 	}
 	if len(lacks) == 0 {
 		return ""
 	}
-	return "; warning, data may have too few copies without it: " + strings.Join(lacks, "; ")
+	return "; warning: data may have too few replicas without it: " + strings.Join(lacks, "; ")
 }
 
 // isOnlyHost reports whether a member keeps durable shards, and all others have answered that they
@@ -118,15 +118,15 @@ func isOnlyHost(nodes []Report, address string) bool {
 func (h *Handler) down(r *http.Request) (string, effect, error) {
 	address := r.FormValue("member")
 	if address == "" {
-		return "", nil, refuse(http.StatusBadRequest, "member is missing: give it the address of a member, such as %s", h.node.Self().Address)
+		return "", nil, refuse(http.StatusBadRequest, "member is missing: specify the address of a member, such as %s", h.node.Self().Address)
 	}
 	m, err := h.findMember(r.Context(), address)
 	if err != nil {
 		return "", nil, err
 	}
-	text := fmt.Sprintf("%s is removed from the cluster, with what it runs", m.Address)
+	text := fmt.Sprintf("%s is removed from the cluster without handing off its entities", m.Address)
 	if m.Reachable {
-		text += "; it is reachable, so it joins again as a new member unless its program sets StopWhenRemoved: leave would let it hand over and end"
+		text += "; it is reachable, so it rejoins as a new member unless its program sets StopWhenRemoved; use leave to stop it gracefully"
 		text += h.replicationWarning(r.Context(), m.Address)
 	}
 	return text, func(ctx context.Context) error { return h.remove(ctx, m, r.RemoteAddr) }, h.needQuorum()
@@ -150,7 +150,7 @@ func (h *Handler) await(ctx context.Context, self clusterd.Member, done func(clu
 		case done(s):
 			return nil
 		case ctx.Err() == nil && !isMember(s, self):
-			return refuse(http.StatusServiceUnavailable, "%s was removed from the cluster before it saw this done: look at the cluster through another node, and ask there", self.Address)
+			return refuse(http.StatusServiceUnavailable, "%s was removed from the cluster before it could confirm the command; check the result on another node and retry there", self.Address)
 		}
 	}
 	return cmp.Or(ctx.Err(), clusterd.ErrStopped)
@@ -172,15 +172,15 @@ func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 	}
 	switch {
 	case len(old) > 0:
-		return "", nil, refuse(http.StatusConflict, "these members run the release before: %s", abbreviate(old))
+		return "", nil, refuse(http.StatusConflict, "these members run the previous release: %s", abbreviate(old))
 	case s.Finalized >= member.Protocol:
-		return "the upgrade is finalized already", noEffect, nil
+		return "the upgrade is already finalized", noEffect, nil
 	}
-	return "the upgrade is finalized: no node may go back to the release before", h.node.FinalizeUpgrade, h.needQuorum()
+	return "the upgrade is finalized: nodes can no longer roll back to the previous release", h.node.FinalizeUpgrade, h.needQuorum()
 }
 
 func (h *Handler) shutdown(*http.Request) (string, effect, error) {
-	return fmt.Sprintf("all %d members stop what they run and end; what is on no disk is lost", len(h.node.View().Members)), h.stopAll, h.needQuorum()
+	return fmt.Sprintf("all %d members stop, and all in-memory state is lost", len(h.node.View().Members)), h.stopAll, h.needQuorum()
 }
 
 // stopAll waits until the cluster has agreed.
@@ -199,7 +199,7 @@ func (h *Handler) needQuorum() error {
 	if h.node.MayAct() || len(gone) == 0 { // a node that is joining or leaving holds no lease either
 		return nil
 	}
-	return refuse(http.StatusConflict, "this node hears no quorum, and misses %s: ask another node, or start those; if they are gone for good, recover first", abbreviate(gone))
+	return refuse(http.StatusConflict, "this node has no quorum and cannot reach %s; use another node or start those members; if they are permanently lost, run recover first", abbreviate(gone))
 }
 
 func unreachable(members []clusterd.Member) (addresses []string) {
@@ -215,17 +215,17 @@ func (h *Handler) recover(*http.Request) (string, effect, error) {
 	gone := unreachable(h.node.View().Members)
 	switch {
 	case h.node.MayAct():
-		return "", nil, refuse(http.StatusConflict, "this node hears a quorum: there is nothing to recover")
+		return "", nil, refuse(http.StatusConflict, "this node has a quorum: there is nothing to recover")
 	case len(gone) == 0:
-		return "", nil, refuse(http.StatusConflict, "this node misses no member yet: try again when /cluster shows who is gone as unreachable")
+		return "", nil, refuse(http.StatusConflict, "no member is unreachable yet: try again when /cluster shows the lost members as unreachable")
 	}
-	text := "the others go on for good without " + strings.Join(gone, ", ")
+	text := "the cluster continues permanently without " + strings.Join(gone, ", ")
 	rows := durableRows(h.node)
 	if len(rows) == 0 && h.hasUnreachableStore("durable") || slices.ContainsFunc(rows, func(row durable.Row) bool { return !hasMajority(row, gone) }) {
-		text += "; durable shards that have lost most of their copies stay without a primary until nodes with those copies are back: if they are gone for good, restore what is left into a new cluster"
+		text += "; durable shards that have lost a majority of their replicas have no primary until those nodes return; if they are permanently lost, restore the remaining data into a new cluster"
 	}
 	if h.hasUnreachableStore("ring") { // the ring counts such ranges only once the members are removed
-		text += "; ranges of the ring may have lost most of their copies, so that calls at Quorum fail: if status then says so, " + ringRemedy
+		text += "; ring ranges may have lost a majority of their replicas, which makes calls at Quorum fail; if status reports that, " + ringRemedy
 	}
 	return text, h.node.Recover, nil
 }
@@ -251,21 +251,21 @@ func hasMajority(row durable.Row, without []string) bool {
 func (h *Handler) yield(*http.Request) (string, effect, error) {
 	e, ok := h.otherCluster()
 	if !ok {
-		return "", nil, refuse(http.StatusConflict, "this node has heard of no other cluster in the last minute: ask the others")
+		return "", nil, refuse(http.StatusConflict, "this node has seen no other cluster in the last minute; try another node")
 	}
-	return fmt.Sprintf("all %d members join the %d of the other cluster, if %s tells that it has a quorum; what they have in memory is lost, and what is on their disks is not used there",
+	return fmt.Sprintf("all %d members join the other cluster of %d if %s confirms that it has a quorum; their in-memory state is lost, and the other cluster does not use the data on their disks",
 		len(h.node.View().Members), e.Size, e.By), h.node.Yield, nil
 }
 
 func (h *Handler) logLevel(r *http.Request) (string, effect, error) {
 	if h.cfg.LogLevel == nil {
-		return "", nil, refuse(http.StatusNotFound, "the log level of this program cannot be changed: it sets no admin.Config.LogLevel")
+		return "", nil, refuse(http.StatusNotFound, "cannot change the log level: the program does not set admin.Config.LogLevel")
 	}
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(r.FormValue("level"))); err != nil {
 		return "", nil, refuse(http.StatusBadRequest, "level=%q: want debug, info, warn or error", r.FormValue("level"))
 	}
-	text := fmt.Sprintf("the log level of %s goes from %s to %s", h.node.Self().Address, h.cfg.LogLevel.Level(), level)
+	text := fmt.Sprintf("the log level of %s changes from %s to %s", h.node.Self().Address, h.cfg.LogLevel.Level(), level)
 	return text, func(context.Context) error { h.cfg.LogLevel.Set(level); return nil }, nil
 }
 
@@ -273,7 +273,7 @@ func (h *Handler) logLevel(r *http.Request) (string, effect, error) {
 func (h *Handler) move(r *http.Request) (string, effect, error) {
 	rows := durableRows(h.node)
 	if len(rows) == 0 {
-		return "", nil, refuse(http.StatusNotFound, "this program has no durable entities: slots of others move by themselves")
+		return "", nil, refuse(http.StatusNotFound, "this program has no durable entities, and other entities are rebalanced automatically")
 	}
 	shard, err := strconv.Atoi(r.FormValue("shard"))
 	if err != nil || shard < 0 || shard >= len(rows) {
@@ -281,19 +281,19 @@ func (h *Handler) move(r *http.Request) (string, effect, error) {
 	}
 	row, to := rows[shard], r.FormValue("to")
 	if to != "" && to == row.Primary {
-		return fmt.Sprintf("%s is the primary of shard %d already", to, shard), noEffect, nil
+		return fmt.Sprintf("%s is already the primary of shard %d", to, shard), noEffect, nil
 	}
 	if !slices.Contains(row.Replicas, to) {
-		return "", nil, refuse(http.StatusBadRequest, "to=%q keeps no copy of shard %d: these do: %s", to, shard, strings.Join(row.Replicas, ", "))
+		return "", nil, refuse(http.StatusBadRequest, "to=%q has no replica of shard %d; its replicas are on: %s", to, shard, strings.Join(row.Replicas, ", "))
 	}
 	err = h.needQuorum()
 	if err == nil && row.Primary == "" {
-		err = refuse(http.StatusConflict, "shard %d has no primary that could hand it over: it gets one by itself once most of its copies are there", shard)
+		err = refuse(http.StatusConflict, "shard %d has no primary to hand it off; one is elected automatically once a majority of its replicas is available", shard)
 	}
-	return fmt.Sprintf("shard %d goes from %s to %s", shard, row.Primary, to), func(ctx context.Context) error {
+	return fmt.Sprintf("shard %d moves from %s to %s", shard, row.Primary, to), func(ctx context.Context) error {
 		err := durable.Transfer(ctx, h.node, row.First, to)
 		if errors.Is(err, durable.ErrNoReplica) {
-			return fmt.Errorf("%s leaves or is gone, or has lost its copy of shard %d", to, shard)
+			return fmt.Errorf("%s is leaving, is gone, or has lost its replica of shard %d", to, shard)
 		}
 		return err
 	}, err

@@ -27,7 +27,7 @@ func TestCommandsThatNeedAQuorum(t *testing.T) {
 			return !r.Node(1).MayAct() && !c.Members[1].Reachable
 		})
 		for _, path := range []string{"/shutdown?dry-run=true", "/finalize", "/down?member=n3:1", "/shutdown"} {
-			if status, text := r.ask(1, "POST", path, nil); status != http.StatusConflict || !strings.Contains(text, "hears no quorum") {
+			if status, text := r.ask(1, "POST", path, nil); status != http.StatusConflict || !strings.Contains(text, "has no quorum") {
 				r.T.Errorf("%s: got %d %s, want a refusal", path, status, text)
 			}
 		}
@@ -135,16 +135,16 @@ func TestCommandThatTakesTooLong(t *testing.T) {
 func TestQuestionsWithWrongArguments(t *testing.T) {
 	run(t, 2, nil, func(r *rig) {
 		for path, want := range map[string]string{
-			"/why?address=n2:1":            `no argument \"address\": it takes member, at`,
+			"/why?address=n2:1":            `unknown argument \"address\": this request accepts member, at`,
 			"/why?member=":                 "member is empty",
 			"/why?member=n1:1&member=n2:1": "member is given 2 times",
-			"/why?at=n2:1&memebr=n1:1":     "no argument",
-			"/node?member=n2:1":            "it takes at",
+			"/why?at=n2:1&memebr=n1:1":     "unknown argument",
+			"/node?member=n2:1":            "accepts at",
 			"/node?at=":                    "at is empty",
 			"/node?at=n1:1&at=n2:1":        "at is given 2 times",
-			"/shards?kinds=echo":           "it takes kind, at",
-			"/events?member=n2:1":          "no argument",
-			"/nodes?kind=echo":             "no argument",
+			"/shards?kinds=echo":           "accepts kind, at",
+			"/events?member=n2:1":          "unknown argument",
+			"/nodes?kind=echo":             "unknown argument",
 		} {
 			if status, text := r.ask(1, "GET", path, nil); status != http.StatusBadRequest || !strings.Contains(text, want) {
 				r.T.Errorf("%s: got %d %.80s, want a refusal with %s", path, status, text, want)
@@ -172,7 +172,7 @@ func TestCommandAtNobody(t *testing.T) {
 func TestDownOfALiveNodeSaysThatItReturns(t *testing.T) {
 	run(t, 3, nil, func(r *rig) {
 		before := r.Node(3).Self().UID
-		if _, text := r.ask(1, "POST", "/down?member=n3:1", nil); !strings.Contains(text, "joins again") {
+		if _, text := r.ask(1, "POST", "/down?member=n3:1", nil); !strings.Contains(text, "rejoins") {
 			r.T.Errorf("got %s", text)
 		}
 		r.Eventually("n3 is back", func() bool { return r.Node(3).Self().UID != before && r.Node(3).Healthy() == nil })
@@ -254,7 +254,7 @@ func TestAnswerToACommandIsLost(t *testing.T) {
 func TestProbeOfAnotherNode(t *testing.T) {
 	run(t, 2, nil, func(r *rig) {
 		for _, path := range []string{"/startup", "/ready", "/alive", "/metrics"} {
-			if status, text := r.ask(1, "GET", path+"?at=n2:1", nil); status != http.StatusBadRequest || !strings.Contains(text, "ask n2:1 itself") {
+			if status, text := r.ask(1, "GET", path+"?at=n2:1", nil); status != http.StatusBadRequest || !strings.Contains(text, "directly to the admin address of n2:1") {
 				r.T.Errorf("%s: got %d %.80q", path, status, text)
 			}
 		}

@@ -19,15 +19,15 @@ const minToken = 16
 
 // Config configures the service. The zero value serves queries and refuses commands.
 type Config struct {
-	// Token is the bearer token that commands require: at least 16 random bytes. Default: commands are
-	// refused.
+	// Token is the bearer token that commands require. It should be random and must have at least
+	// 16 bytes. If it is empty, all commands are refused.
 	Token string
-	// TLS encrypts what [Serve] serves. Default: plain HTTP.
+	// TLS makes [Serve] use HTTPS. If it is nil, Serve uses plain HTTP.
 	TLS *tls.Config
-	// Plaintext must be true for [Serve] to take a Token beyond loopback without TLS.
+	// Plaintext allows [Serve] to accept a Token on a non-loopback address without TLS.
 	Plaintext bool
-	// LogLevel is the level of the program's logger, for the command loglevel. Default: there
-	// is no such command.
+	// LogLevel is the level of the program's logger, which the loglevel command changes. If it is
+	// nil, that command is unavailable.
 	LogLevel *slog.LevelVar
 	// Backup begins a copy of the node's store, for the command backup:
 	//
@@ -38,13 +38,14 @@ type Config struct {
 	// Stores replaces Backup in a program with several stores, such as one for durable entities and
 	// one for the ring. The command names one of them.
 	Stores map[string]func() (Copy, error)
-	// Ready is called by GET /ready once the node is healthy. An error says why the program wants no
-	// work yet. It must return when its context ends, after a second at most.
+	// Ready is an additional check that GET /ready runs once the node is healthy. It returns an
+	// error that explains why the program cannot accept work yet. It must return when its context
+	// is done, which takes at most a second.
 	Ready func(ctx context.Context) error
-	// Drain is how long a leaving node keeps working while GET /ready responds 503, so that load
-	// balancers switch to others first. It must be longer than they take to notice, and shorter than
-	// half of clusterd.Config.LeaveTimeout. Close the servers that they use in the phase
-	// clusterd.HandedOver. Default 0.
+	// Drain is how long a leaving node keeps working while GET /ready responds with 503, so that
+	// load balancers can switch to other nodes first. It must be longer than they take to notice,
+	// and shorter than half of clusterd.Config.LeaveTimeout. Close the load-balanced servers in the
+	// clusterd.HandedOver phase. The default is 0.
 	Drain time.Duration
 }
 
@@ -54,13 +55,13 @@ type Copy = store.Snapshot
 func (c *Config) validate() error {
 	var faults []error
 	if c.Token != "" && len(c.Token) < minToken {
-		faults = append(faults, fmt.Errorf("admin: Token has %d bytes: want at least %d, drawn at random", len(c.Token), minToken))
+		faults = append(faults, fmt.Errorf("admin: Token has %d bytes: want at least %d random bytes", len(c.Token), minToken))
 	}
 	if strings.ContainsFunc(c.Token, func(r rune) bool { return r <= ' ' || r > '~' }) {
-		faults = append(faults, errors.New("admin: Token has a blank, the end of a line or another character that no request can carry: was it read from a file?"))
+		faults = append(faults, errors.New("admin: Token contains a space, newline or other character that a bearer token cannot contain; if it was read from a file, trim it"))
 	}
 	if c.Backup != nil && len(c.Stores) > 0 {
-		faults = append(faults, errors.New("admin: Backup and Stores are both set: give each store its name in Stores"))
+		faults = append(faults, errors.New("admin: Backup and Stores are both set: list all stores in Stores instead"))
 	}
 	if c.Drain < 0 {
 		faults = append(faults, fmt.Errorf("admin: Drain is %v: want 0 or more", c.Drain))
@@ -89,5 +90,5 @@ func (c *Config) checkListener(listener net.Addr) error {
 	if c.Token == "" || c.TLS != nil || c.Plaintext || ok && at.IP.IsLoopback() {
 		return nil
 	}
-	return errors.New("admin: whoever listens on the way could read the Token: listen on loopback, set TLS, or Plaintext where the network is trusted")
+	return errors.New("admin: the Token would be sent unencrypted: listen on loopback, set TLS, or set Plaintext if the network is trusted")
 }

@@ -1,5 +1,5 @@
-// Package admin is the HTTP API for operating a cluster: membership, placement, health probes and
-// an operator's commands. Any node responds for the whole cluster.
+// Package admin provides the HTTP API for operating a cluster: membership, placement, health probes
+// and operator commands. Any node can respond for the whole cluster.
 //
 //	node, err := clusterd.Start(ctx, cfg)
 //	if err != nil {
@@ -10,20 +10,20 @@
 //	}
 //	return node.Run(ctx)
 //
-// GET / lists the routes, and clusterd/pandoctl calls them from a terminal.
+// GET / lists the routes. The pandoctl command is a client for them.
 //
 // # Access
 //
-// Nothing is served unless a program calls [Serve] or [New]. Anyone who reaches the listener may
-// read, and so may other nodes, over the cluster's connections. Every command needs [Config.Token],
-// and can be tried with dry-run=true first.
+// Nothing is served unless the program calls [Serve] or [New]. Queries need no authentication: they
+// are open to anyone who can reach the listener, and to other nodes over the cluster's connections.
+// Every command requires [Config.Token], and can be previewed with dry-run=true.
 //
 // # Relaying
 //
-// A request with at=ADDRESS is relayed to the member at that address, which must run this service
-// too. That member checks the token.
+// A request with at=ADDRESS is relayed to the member at that address, which must also run this
+// service. That member checks the token.
 //
 // # Concurrency
 //
-// Everything here may be used from any goroutine. A [Server] ends with its node.
+// All functions and methods are safe for concurrent use. A [Server] stops when its node stops.
 package admin

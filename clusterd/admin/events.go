@@ -20,10 +20,10 @@ const keepAliveEvery = 15 * time.Second
 // Event is one event of GET /events. A snapshot comes first, then each change.
 type Event struct {
 	Type    string   `json:"type"` // its name in package clusterd/engine, such as MemberChanged
-	Text    string   `json:"text"` // for people
+	Text    string   `json:"text"` // human-readable description
 	Cluster *Cluster `json:"cluster,omitempty"`
 	Member  *Member  `json:"member,omitempty"`
-	Cause   string   `json:"cause,omitempty"` // of a removal, as in engine.SelfRemoved; "" = no removal, or unknown
+	Cause   string   `json:"cause,omitempty"` // cause of a removal, as in engine.SelfRemoved; "" if none or unknown
 }
 
 func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
@@ -69,7 +69,7 @@ func (h *Handler) eventText(e clusterd.Event) string {
 	ev := eventOf(h.node.Self().Address, e)
 	data, err := json.Marshal(ev)
 	if err != nil {
-		return fmt.Sprintf(": %s cannot be told\n\n", ev.Type)
+		return fmt.Sprintf(": cannot encode %s\n\n", ev.Type)
 	}
 	return fmt.Sprintf("event: %s\ndata: %s\n\n", ev.Type, data)
 }

@@ -28,8 +28,8 @@ const (
 	maxBody     = 64 << 10
 )
 
-// Handler is one node's service as an http.Handler, for a program that has an HTTP server. [Serve]
-// starts a server too.
+// Handler serves the admin API of one node as an http.Handler, for programs that already have an
+// HTTP server. Other programs use [Serve].
 type Handler struct {
 	node     *clusterd.Node
 	cfg      Config
@@ -42,7 +42,7 @@ type Handler struct {
 	wasUp    atomic.Bool
 }
 
-// New creates the service of a node. A node can have only one.
+// New returns the admin handler of a node. A node can have only one.
 func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
@@ -54,37 +54,37 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 	}
 	h.routes()
 	if err := h.startRelayActor(); err != nil {
-		return nil, fmt.Errorf("admin: does this node have an admin service already? %w", err)
+		return nil, fmt.Errorf("admin: cannot start; this node may already have an admin service: %w", err)
 	}
 	h.cfg.drain(node)
 	return h, nil
 }
 
 func (h *Handler) routes() {
-	h.routeProbe("/startup", "200 once this node was Up", h.started)
-	h.routeProbe("/ready", "200 while this node wants work", h.ready)
-	h.routeProbe("/alive", "200 unless only a restart of the process helps", h.node.Alive)
-	h.routeQuery("/cluster", "the members: status, reachability, age, roles, version, who leads", func(r *http.Request) (any, error) {
+	h.routeProbe("/startup", "startup probe: 200 once this node has been Up", h.started)
+	h.routeProbe("/ready", "readiness probe: 200 while this node accepts work", h.ready)
+	h.routeProbe("/alive", "liveness probe: 200 unless the process needs a restart", h.node.Alive)
+	h.routeQuery("/cluster", "the leader and the members, with status, reachability, age, roles and version", func(r *http.Request) (any, error) {
 		return clusterOf(h.node.Self().Address, snapshotOf(r.Context(), h.node)), nil
 	})
-	h.routeQuery("/why", "member=ADDRESS: why a member, or a node that is none, is in its state", h.why, "member")
-	h.routeQuery("/node", "this node: health, entities by kind, dead letters by reason, its store", func(*http.Request) (any, error) { return h.ownReport(), nil })
-	h.routeQuery("/nodes", "the same of all members", func(r *http.Request) (any, error) { return h.reports(r.Context()), nil })
-	h.routeQuery("/peers", "the connections of this node: messages, queues, latency", func(*http.Request) (any, error) { return peersOf(h.node), nil })
-	h.routeQuery("/shards", "kind=NAME: where slots are; without it how many each node has, and durable shards with their copies", h.shards, "kind")
+	h.routeQuery("/why", "member=ADDRESS: explains the state of a member, or of a node that has not joined", h.why, "member")
+	h.routeQuery("/node", "this node's health, entities by kind, dead letters by reason, and store", func(*http.Request) (any, error) { return h.ownReport(), nil })
+	h.routeQuery("/nodes", "the /node report of every member", func(r *http.Request) (any, error) { return h.reports(r.Context()), nil })
+	h.routeQuery("/peers", "this node's connections: messages, queues and latency", func(*http.Request) (any, error) { return peersOf(h.node), nil })
+	h.routeQuery("/shards", "slots per node, and durable shards with their replicas; kind=NAME: the slot ranges of one kind", h.shards, "kind")
 	h.routeQuery("/topics", "the topics with the most subscribers", h.topics)
 	h.routeQuery("/tables", "replicated maps, sets and counters, with their size", h.tables)
-	h.routeQuery("/overview", "members, reports and shards at once, with what is wrong and what helps", h.overview)
-	h.routeLocal("GET /events", "what changes, as server-sent events", limit(h.streams, h.events))
-	h.routeCommand("/leave", "drains this node: it hands over what it runs, leaves and ends", h.leave)
-	h.routeCommand("/down", "member=ADDRESS: removes a member without its doing", h.down, "member")
-	h.routeCommand("/finalize", "ends the upgrade of the whole cluster", h.finalize)
+	h.routeQuery("/overview", "members, node reports and shards, with problems and suggested fixes", h.overview)
+	h.routeLocal("GET /events", "membership changes, as server-sent events", limit(h.streams, h.events))
+	h.routeCommand("/leave", "drains this node: it hands off its entities, leaves the cluster and stops", h.leave)
+	h.routeCommand("/down", "member=ADDRESS: forcibly removes a member", h.down, "member")
+	h.routeCommand("/finalize", "finalizes a rolling upgrade, after which nodes cannot roll back", h.finalize)
 	h.routeCommand("/shutdown", "stops the whole cluster", h.shutdown)
-	h.routeCommand("/recover", "goes on without the unreachable members when there is no quorum", h.recover)
-	h.routeCommand("/yield", "this cluster ends, and joins the other one of the same name that it has met", h.yield)
-	h.routeCommand("/move", "shard=NUMBER, to=ADDRESS: another node that keeps a durable shard leads it; all else rebalances by itself", h.move, "shard", "to")
+	h.routeCommand("/recover", "continues without the unreachable members after the quorum is lost", h.recover)
+	h.routeCommand("/yield", "dissolves this cluster and joins the other detected cluster of the same name", h.yield)
+	h.routeCommand("/move", "shard=NUMBER, to=ADDRESS: makes another replica the primary of a durable shard; everything else is rebalanced automatically", h.move, "shard", "to")
 	h.routeCommand("/loglevel", "level=debug, info, warn or error", h.logLevel, "level")
-	h.routeLocal("POST /backup", "a copy of this node's store; store=NAME: of one of several", limit(h.inflight, h.backup))
+	h.routeLocal("POST /backup", "a backup of this node's store; store=NAME selects one of several", limit(h.inflight, h.backup))
 	h.routeMetrics()
 	h.routePage()
 }
@@ -95,12 +95,12 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	r.Body = http.MaxBytesReader(w, r.Body, maxBody)
 	if err := r.ParseForm(); err != nil { // half a form could be another command
-		respond(w, nil, refuse(http.StatusBadRequest, "the form cannot be read: %s", err))
+		respond(w, nil, refuse(http.StatusBadRequest, "cannot parse the form: %s", err))
 		return
 	}
 	if r.ContentLength != 0 {
 		if n, _ := r.Body.Read(make([]byte, 1)); n > 0 { // ParseForm passes over what is no form
-			respond(w, nil, refuse(http.StatusBadRequest, "the body is not read: put the arguments into the URL, or POST them as application/x-www-form-urlencoded"))
+			respond(w, nil, refuse(http.StatusBadRequest, "unsupported request body: put the arguments in the URL, or POST them as application/x-www-form-urlencoded"))
 			return
 		}
 	}
@@ -110,8 +110,8 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // serveIndex is what GET / answers to clients other than browsers.
 func (h *Handler) serveIndex(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	fmt.Fprintf(w, "%s\n\nPOST needs the header Authorization: Bearer TOKEN; dry-run=true only tells what it would do.\n"+
-		"at=ADDRESS asks the member at that address.\n", strings.Join(h.index, "\n"))
+	fmt.Fprintf(w, "%s\n\nPOST requires the header Authorization: Bearer TOKEN; dry-run=true shows the effect without applying it.\n"+
+		"at=ADDRESS relays the request to the member at that address.\n", strings.Join(h.index, "\n"))
 }
 
 func (h *Handler) addToIndex(pattern, about string) {
@@ -143,7 +143,7 @@ func (h *Handler) routeQuery(path, about string, f func(r *http.Request) (any, e
 // Effect is the response to a command.
 type Effect struct {
 	DryRun bool   `json:"dry_run"`
-	Text   string `json:"text"` // what is done, or would be
+	Text   string `json:"text"` // what the command did, or would do in a dry run
 }
 
 // routeCommand registers a POST route. f returns the description and the effect; args are its
@@ -161,7 +161,7 @@ func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (stri
 		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 		defer cancel()
 		if err := do(ctx); errors.Is(err, context.DeadlineExceeded) {
-			return nil, fmt.Errorf("not done within %v, and it may still take effect: %w", commandTimeout, err)
+			return nil, fmt.Errorf("the command did not finish within %v and may still take effect: %w", commandTimeout, err)
 		} else if err != nil {
 			return nil, err
 		}
@@ -173,12 +173,12 @@ func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (stri
 // authorize lets nobody pass without the token, checks the arguments, and reads whether it is a dry run.
 func (h *Handler) authorize(r *http.Request, args ...string) (dry bool, err error) {
 	if h.cfg.Token == "" {
-		return false, refuse(http.StatusForbidden, "%s takes no commands: its program sets no admin.Config.Token, which the samples take from $PANDO_TOKEN", h.node.System().Address())
+		return false, refuse(http.StatusForbidden, "%s does not accept commands: its program does not set admin.Config.Token, which the sample servers read from $PANDO_TOKEN", h.node.System().Address())
 	}
 	token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	if subtle.ConstantTimeCompare([]byte(token), []byte(h.cfg.Token)) != 1 {
-		h.log.Warn("admin command refused: not the token", "from", r.RemoteAddr)
-		return false, refuse(http.StatusUnauthorized, "a command needs the token of this node: Authorization: Bearer TOKEN")
+		h.log.Warn("admin command refused: invalid token", "from", r.RemoteAddr)
+		return false, refuse(http.StatusUnauthorized, "commands require this node's token: Authorization: Bearer TOKEN")
 	}
 	if err := checkArguments(r.Form, slices.Concat(args, []string{"at", "dry-run"})); err != nil {
 		return false, err
@@ -199,11 +199,11 @@ func checkArguments(form url.Values, known []string) error {
 	for _, name := range slices.Sorted(maps.Keys(form)) {
 		switch values := form[name]; {
 		case !slices.Contains(known, name):
-			return refuse(http.StatusBadRequest, "this request has no argument %q: it takes %s", name, strings.Join(known, ", "))
+			return refuse(http.StatusBadRequest, "unknown argument %q: this request accepts %s", name, strings.Join(known, ", "))
 		case len(values) != 1:
 			return refuse(http.StatusBadRequest, "%s is given %d times", name, len(values))
 		case values[0] == "":
-			return refuse(http.StatusBadRequest, "%s is empty: give it a value, or leave it out", name)
+			return refuse(http.StatusBadRequest, "%s is empty: set a value or omit it", name)
 		}
 	}
 	return nil
@@ -240,7 +240,7 @@ func (h *Handler) routeLocal(pattern, about string, f http.HandlerFunc) {
 	h.addToIndex(pattern, about)
 	h.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 		if at := r.FormValue("at"); at != "" && at != h.node.Self().Address {
-			respond(w, nil, refuse(http.StatusBadRequest, "this cannot be passed on: ask %s itself, at its admin address", at))
+			respond(w, nil, refuse(http.StatusBadRequest, "this request cannot be relayed: send it directly to the admin address of %s", at))
 			return
 		}
 		f(w, r)
@@ -256,7 +256,7 @@ func limit(places chan struct{}, f http.HandlerFunc) http.HandlerFunc {
 			f(w, r)
 		default:
 			w.Header().Set("Retry-After", "1")
-			respond(w, nil, refuse(http.StatusServiceUnavailable, "%d requests are in hand already: try again", cap(places)))
+			respond(w, nil, refuse(http.StatusServiceUnavailable, "%d requests are already in progress: try again", cap(places)))
 		}
 	}
 }

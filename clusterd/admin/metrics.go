@@ -19,7 +19,7 @@ func (h *Handler) routeMetrics() {
 	all := prometheus.NewRegistry()
 	all.MustRegister(Collector(h.node), collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	serve := promhttp.HandlerFor(all, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: requestTimeout})
-	h.routeLocal("GET /metrics", "the figures of this node, for Prometheus", serve.ServeHTTP)
+	h.routeLocal("GET /metrics", "this node's Prometheus metrics", serve.ServeHTTP)
 }
 
 // Collector returns a node's metrics for a program's own registry. They are read only during a
@@ -42,8 +42,8 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 	c.tables(to)
 	s := c.node.TransportStats()
 	counter(to, "transport_sent_bytes", "Bytes written to other nodes.", s.SentBytes)
-	counter(to, "transport_received_bytes", "Bytes that other nodes sent.", s.ReceivedBytes)
-	counter(to, "transport_refused_connections", "Connections of others that were refused.", s.Refused)
+	counter(to, "transport_received_bytes", "Bytes received from other nodes.", s.ReceivedBytes)
+	counter(to, "transport_refused_connections", "Incoming connections that were refused.", s.Refused)
 	c.peers(to)
 }
 
@@ -57,8 +57,8 @@ func (c collector) peers(to metricSink) {
 			continue
 		}
 		queues(to, p)
-		counter(to, "peer_sent_messages", "Messages for a peer that were queued.", p.Sent, "peer", p.Address)
-		counter(to, "peer_received_messages", "Messages that a peer sent.", p.Received, "peer", p.Address)
+		counter(to, "peer_sent_messages", "Messages queued for sending to a peer.", p.Sent, "peer", p.Address)
+		counter(to, "peer_received_messages", "Messages received from a peer.", p.Received, "peer", p.Address)
 		counter(to, "peer_connects", "Connections to a peer, reconnects included.", p.Connects, "peer", p.Address)
 		for reason, n := range p.Dropped {
 			counter(to, "peer_dropped_messages", "Messages for a peer that became dead letters here.", n, "peer", p.Address, "reason", reason)
@@ -68,8 +68,8 @@ func (c collector) peers(to metricSink) {
 }
 
 func queues(to metricSink, p Peer) {
-	gauge(to, "peer_queued_bytes", "Bytes of messages that wait for a peer or for its acknowledgement.", p.Queued, "peer", p.Address)
-	gauge(to, "peer_ack_latency_seconds", "How long acknowledgements of a peer took of late: the slowest lane.", p.AckLatency, "peer", p.Address)
+	gauge(to, "peer_queued_bytes", "Bytes of messages to a peer that are unsent or unacknowledged.", p.Queued, "peer", p.Address)
+	gauge(to, "peer_ack_latency_seconds", "Recent acknowledgement latency of the slowest lane to a peer.", p.AckLatency, "peer", p.Address)
 }
 
 // metricSink receives the metrics of one scrape.
@@ -123,9 +123,9 @@ func (c collector) membership(to metricSink) {
 	for status, n := range byStatus {
 		gauge(to, "members", "Members of the cluster as this node sees them.", n, "status", status)
 	}
-	gauge(to, "node_unhealthy", "1 while this node should get no work: it is not Up, may not act, or leaves.", boolInt(c.node.Healthy() != nil))
-	gauge(to, "members_unreachable", "Members that do not answer, as this node sees it.", len(unreachable(view.Members)))
-	gauge(to, "view_pending", "1 while a new view of the members is on its way.", boolInt(!view.Converged))
+	gauge(to, "node_unhealthy", "1 while this node should receive no work, for example because it is not Up, has no lease or is leaving.", boolInt(c.node.Healthy() != nil))
+	gauge(to, "members_unreachable", "Members that this node considers unreachable.", len(unreachable(view.Members)))
+	gauge(to, "view_pending", "1 while a new membership view is pending.", boolInt(!view.Converged))
 	for reason, n := range deadLettersByReason(c.node.System().DeadLetters()) {
 		counter(to, "dead_letters", "Messages that could not be delivered.", n, "reason", reason)
 	}
@@ -139,18 +139,18 @@ func (c collector) entities(to metricSink) {
 		}
 	}
 	for _, t := range append(sharding.Timings(c.node), durable.Timings(c.node)...) {
-		histogram(to, "entity_message_waiting_seconds", "How long messages waited until an entity handled them. One in 64 is measured.", t.Waiting, "kind", t.Kind)
-		histogram(to, "entity_message_handling_seconds", "How long an entity took to handle a message, of the same messages.", t.Handling, "kind", t.Kind)
+		histogram(to, "entity_message_waiting_seconds", "Time that messages waited before an entity handled them. One message in 64 is sampled.", t.Waiting, "kind", t.Kind)
+		histogram(to, "entity_message_handling_seconds", "Time that entities took to handle the sampled messages.", t.Handling, "kind", t.Kind)
 	}
 	s := sharding.Stats(c.node)
-	gauge(to, "entity_messages_waiting", "Messages that wait for the home of an entity.", s.Waiting)
-	counter(to, "entity_messages_forwarded", "Messages for entities that were sent on to another node.", s.Forwarded)
-	counter(to, "entity_messages_expired", "Messages for entities that waited too long.", s.Expired)
+	gauge(to, "entity_messages_waiting", "Messages buffered until their entity has a hosting node.", s.Waiting)
+	counter(to, "entity_messages_forwarded", "Entity messages forwarded to another node.", s.Forwarded)
+	counter(to, "entity_messages_expired", "Entity messages that expired in a buffer.", s.Expired)
 	d, _ := durable.StatusOf(c.node) // zero without durable entities
 	counter(to, "entity_asks_dropped", "Asks that entities skipped because their timeout had passed.", s.DroppedAsks+d.DroppedAsks)
 	counter(to, "entity_messages_refused", "Messages that were refused because the queue of an entity or shard was full.", s.Refused+d.Refused)
-	counter(to, "slots_moved", "Slots that this node has handed over.", s.Moved)
-	counter(to, "entities_passivated", "Entities that were stopped since nobody used them.", s.Passivated)
+	counter(to, "slots_moved", "Slots that this node has handed off.", s.Moved)
+	counter(to, "entities_passivated", "Idle entities that were stopped.", s.Passivated)
 }
 
 func (c collector) store(to metricSink) {
@@ -158,38 +158,38 @@ func (c collector) store(to metricSink) {
 	if err != nil {
 		return // this program has no durable entities
 	}
-	counter(to, "entity_sends_undelivered", "Messages of durable entities that nobody handled.", s.Undelivered)
-	gauge(to, "store_used_bytes", "Bytes that the store of durable entities takes.", s.Space.Used)
-	gauge(to, "store_free_bytes", "Bytes that it has left.", s.Space.Free)
-	gauge(to, "store_full", "1 while it has no room but for what deletes.", boolInt(s.Full))
-	gauge(to, "store_failing", "1 while writes to it fail.", boolInt(s.StoreFault != nil))
-	gauge(to, "store_write_seconds", "What a write to it takes of late, until it is on the disk.", s.WriteTime.Seconds())
-	gauge(to, "store_slow_write_seconds", "The same, if it is unusually long.", s.SlowWrites.Seconds())
-	gauge(to, "store_lag_changes", "Changes that other nodes' copies lack of a shard whose primary is here, at most.", s.Lag)
+	counter(to, "entity_sends_undelivered", "Messages sent by durable entities that were never handled.", s.Undelivered)
+	gauge(to, "store_used_bytes", "Bytes used by the durable entity store.", s.Space.Used)
+	gauge(to, "store_free_bytes", "Bytes still available to the durable entity store.", s.Space.Free)
+	gauge(to, "store_full", "1 while the durable entity store is full and accepts no writes except deletions.", boolInt(s.Full))
+	gauge(to, "store_failing", "1 while writes to the durable entity store fail.", boolInt(s.StoreFault != nil))
+	gauge(to, "store_write_seconds", "Recent write latency of the durable entity store, including the sync.", s.WriteTime.Seconds())
+	gauge(to, "store_slow_write_seconds", "Write latency of the durable entity store if it is unusually high, otherwise 0.", s.SlowWrites.Seconds())
+	gauge(to, "store_lag_changes", "Largest number of changes by which a replica trails a primary on this node.", s.Lag)
 	shards := durableShards(c.node)
-	gauge(to, "store_shards_without_primary", "Shards of the whole cluster whose entities do not answer.", withoutPrimary(shards))
-	gauge(to, "store_copies_missing", "Copies of the whole cluster's shards that are gone or are being filled.", missingCopies(shards))
-	gauge(to, "store_replicas_recovering", "Replicas here that are being filled.", s.Recovering)
-	gauge(to, "store_replicas_failed", "Replicas here that have stopped.", len(s.Failed))
+	gauge(to, "store_shards_without_primary", "Shards in the cluster that have no primary, so their entities are unavailable.", withoutPrimary(shards))
+	gauge(to, "store_copies_missing", "Shard replicas in the cluster that are missing or catching up.", missingCopies(shards))
+	gauge(to, "store_replicas_recovering", "Replicas on this node that are catching up.", s.Recovering)
+	gauge(to, "store_replicas_failed", "Replicas on this node that have failed.", len(s.Failed))
 }
 
 // tables tells of what the services beside entities keep.
 func (c collector) tables(to metricSink) {
 	if s, err := pubsub.StatsOf(c.node); err == nil {
-		gauge(to, "topics", "Topics that have subscribers, on whatever node.", s.Topics)
-		gauge(to, "topic_subscriptions", "Subscriptions to all topics, on whatever node.", s.Subscriptions)
+		gauge(to, "topics", "Topics in the cluster that have subscribers.", s.Topics)
+		gauge(to, "topic_subscriptions", "Subscriptions to all topics in the cluster.", s.Subscriptions)
 	}
 	if s, err := replicated.StatsOf(c.node); err == nil {
-		gauge(to, "replicated_keys", "Keys of replicated data and of subscriptions, those deleted lately included.", s.Keys)
-		gauge(to, "replicated_bytes", "Bytes that they take in the memory of each node.", s.Bytes)
+		gauge(to, "replicated_keys", "Keys of replicated data and subscriptions, including tombstones.", s.Keys)
+		gauge(to, "replicated_bytes", "Bytes of memory that replicated data and subscriptions use on each node.", s.Bytes)
 		gauge(to, "replicated_store_failing", "1 while replicated data cannot be written to its disk.", boolInt(s.StoreFault != ""))
 	}
 	if s, err := ring.StatusOf(c.node); err == nil {
-		gauge(to, "ring_ranges", "Of 512 ranges of the ring, those that this node has a copy of.", s.Ranges)
-		gauge(to, "ring_ranges_filling", "Of these, those that are being copied from others.", s.Filling)
-		gauge(to, "ring_copies_missing", "Copies of ranges that are being made or should be, on whatever node. Each is told by one node.", s.Missing)
-		gauge(to, "ring_nodes_missing", "How many more nodes the ring needs for all copies of each key.", s.NodesMissing)
-		gauge(to, "ring_entries", "Keys of the ring that this node has, those deleted lately included.", s.Entries)
+		gauge(to, "ring_ranges", "Ring ranges, out of 512, that have a replica on this node.", s.Ranges)
+		gauge(to, "ring_ranges_filling", "Ring ranges that this node is still copying from other nodes.", s.Filling)
+		gauge(to, "ring_copies_missing", "Range replicas in the cluster that are missing or being created. Each is reported by one node.", s.Missing)
+		gauge(to, "ring_nodes_missing", "Additional nodes that the ring needs to reach its replication factor.", s.NodesMissing)
+		gauge(to, "ring_entries", "Ring keys on this node, including tombstones.", s.Entries)
 		gauge(to, "ring_store_failing", "1 while the disk of the ring is full or cannot be written.", boolInt(s.DiskFull || s.StoreFault != ""))
 	}
 }

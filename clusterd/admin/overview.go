@@ -20,7 +20,7 @@ type Overview struct {
 
 // Problem describes a fault and its remedy.
 type Problem struct {
-	Member string `json:"member"` // "" = the cluster as a whole
+	Member string `json:"member"` // "" if the problem affects the whole cluster
 	Text   string `json:"text"`
 	Remedy string `json:"remedy"`
 	Urgent bool   `json:"urgent"` // false if it resolves itself, or does no harm yet
@@ -48,8 +48,8 @@ func (h *Handler) dataWithoutMembers(o Overview) (all []Problem) {
 		if kept || len(members) == 0 || o.Cluster.ShuttingDown || !h.node.ServiceHandle().ClusterHasData(data.service) || slices.ContainsFunc(o.Nodes, data.reports) {
 			continue
 		}
-		all = append(all, Problem{"", "no member is left that keeps " + data.name,
-			"start those nodes again with their directories; if the data is not needed any more, restart the other nodes", true})
+		all = append(all, Problem{"", "no remaining member stores " + data.name,
+			"restart those nodes with their directories; if the data is no longer needed, restart the other nodes instead", true})
 	}
 	return all
 }
@@ -60,7 +60,7 @@ func problems(o Overview) []Problem {
 	all := []Problem{}
 	say := func(urgent bool, about, text, remedy string) { all = append(all, Problem{about, text, remedy, urgent}) }
 	if o.Cluster.ShuttingDown {
-		say(false, "", "the whole cluster is shutting down", "wait until all nodes have ended, then start them again")
+		say(false, "", "the whole cluster is shutting down", "wait until all nodes have stopped, then start them again")
 	}
 	if i := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.OtherCluster != "" }); i >= 0 { // each that has heard of it says the same
 		say(true, "", o.Nodes[i].OtherCluster, yieldRemedy)
@@ -72,11 +72,11 @@ func problems(o Overview) []Problem {
 	all = append(all, replicationProblems(o.Nodes, shards)...)
 	if unfinalized(o) {
 		say(false, "", "timers and messages of durable entities are refused until the upgrade is finalized",
-			"finalize it, in a new cluster too, once nobody wants to go back to the release before")
+			"finalize the upgrade once you no longer need to roll back to the previous release; a new cluster needs this too")
 	}
 	for _, l := range o.Cluster.BrokenLinks {
-		say(true, "", fmt.Sprintf("the link between %s and %s is broken, though others reach both", l[0], l[1]),
-			"look at their logs for a certificate that is refused, else at the network between them: if it stays broken, one of them is removed until it works")
+		say(true, "", fmt.Sprintf("the link between %s and %s is broken, although other nodes reach both", l[0], l[1]),
+			"check their logs for a rejected certificate, then the network between them; if the link stays broken, one of them is removed until it is restored")
 	}
 	gone := map[string]bool{}
 	for _, m := range o.Cluster.Members {
@@ -84,8 +84,8 @@ func problems(o Overview) []Problem {
 			continue
 		}
 		gone[m.Address] = true
-		say(true, m.Address, "it does not answer: its process has ended or is held still, or the network is cut",
-			"start it again at the same address, or have it removed: "+removalRemedy)
+		say(true, m.Address, "it is not responding: its process has exited or is paused, or the network is partitioned",
+			"restart it at the same address, or let it be removed: "+removalRemedy)
 	}
 	for _, n := range o.Nodes {
 		if !gone[n.Address] {
@@ -98,37 +98,37 @@ func problems(o Overview) []Problem {
 
 // replicationProblems are the problems of durable shards and of the ring that lack copies.
 func replicationProblems(nodes []Report, shards []Shard) (all []Problem) {
-	const wait = "stop no other node until they are there; if a node is gone, start it again, or another one"
+	const wait = "do not stop another node until they have caught up; if a node is down, restart it or add another node"
 	say := func(urgent bool, text, remedy string) { all = append(all, Problem{"", text, remedy, urgent}) }
 	if n := withoutPrimary(shards); n > 0 {
-		say(true, fmt.Sprintf("%d durable shards have no primary: their entities do not answer", n), primaryRemedy(nodes))
+		say(true, fmt.Sprintf("%d durable shards have no primary, so their entities are unavailable", n), primaryRemedy(nodes))
 	}
 	if n := missingCopies(shards); n > 0 {
-		say(false, fmt.Sprintf("%d copies of durable shards are gone or being made", n), wait)
+		say(false, fmt.Sprintf("%d replicas of durable shards are missing or catching up", n), wait)
 	}
 	if n := missingOfRing(nodes); n > 0 {
-		say(false, fmt.Sprintf("%d copies of the ring's ranges are gone or being made", n), wait)
+		say(false, fmt.Sprintf("%d replicas of ring ranges are missing or catching up", n), wait)
 	}
 	if i := slices.IndexFunc(nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NoQuorum > 0 }); i >= 0 {
-		say(true, fmt.Sprintf("%d ranges of the ring have lost most of their copies: calls at Quorum fail", nodes[i].Ring.NoQuorum), ringRemedy)
+		say(true, fmt.Sprintf("%d ring ranges have lost a majority of their replicas, so calls at Quorum fail", nodes[i].Ring.NoQuorum), ringRemedy)
 	} else if i := slices.IndexFunc(nodes, func(n Report) bool { return n.Ring != nil && n.Ring.NodesMissing > 0 }); i >= 0 {
 		say(false, fmt.Sprintf("nodes missing in the ring: %d; if one more stops, calls at Quorum may fail", nodes[i].Ring.NodesMissing),
-			"start the node that is gone, or another one")
+			"restart the missing node or add another one")
 	}
 	return all
 }
 
 // ringRemedy is what helps ranges of the ring that have lost most of their copies.
-const ringRemedy = "start the nodes that are gone, with their directories, or at their addresses if they had none. If the directories are lost, restore what is left into a new cluster"
+const ringRemedy = "restart the missing nodes with their directories, or at their old addresses if they had no directory. If the directories are lost, restore the remaining data into a new cluster"
 
 // primaryRemedy is what helps shards without a primary. Those of a cluster that still waits for
 // its first nodes have lost nothing.
 func primaryRemedy(nodes []Report) string {
 	waits := slices.IndexFunc(nodes, func(n Report) bool { return n.Store != nil && n.Store.WaitingFor != "" })
 	if waits >= 0 && !slices.ContainsFunc(nodes, func(n Report) bool { return n.Store != nil && n.Store.Ready }) {
-		return "they have not begun yet: " + nodes[waits].Store.WaitingFor
+		return "the shards have not started yet: " + nodes[waits].Store.WaitingFor
 	}
-	return "start the nodes that have their copies, the one that was stopped last among them; it passes by itself while a majority of them is left. If they are gone for good, restore what is left into a new cluster"
+	return "start the nodes that hold their replicas, including the node that stopped last; a shard recovers automatically if a majority of its replicas is running. If those nodes are permanently lost, restore the remaining data into a new cluster"
 }
 
 // missingOfRing counts the copies that are gone or being made. Of the latter the nodes that make
@@ -156,7 +156,7 @@ func unfinalized(o Overview) bool {
 // problems returns the problems of one node. Their remedies depend on the rest of the cluster.
 func (r *Report) problems(o Overview) (all []Problem) {
 	if r.NoAdmin { // as long as an upgrade goes on, for instance
-		return []Problem{{r.Address, r.Reason, "its health is not known: upgrade it, or have its program serve package admin", false}}
+		return []Problem{{r.Address, r.Reason, "its health is unknown: upgrade it, or start the admin service in its program", false}}
 	}
 	ring, store := cmp.Or(r.Ring, &Ring{}), cmp.Or(r.Store, &Store{})
 	passing := slices.Contains([]string{member.Leaving.String(), member.Exiting.String(), member.Joining.String()}, r.Status)
@@ -171,18 +171,18 @@ func (r *Report) problems(o Overview) (all []Problem) {
 		is, urgent   bool
 		text, remedy string
 	}{
-		{!r.Healthy, !passing, r.Reason, "it takes no work until this is over; pandoctl why " + r.Address + " tells more"},
+		{!r.Healthy, !passing, r.Reason, "it accepts no work until this is resolved; run pandoctl why " + r.Address + " for details"},
 		{ring.StoreFault != "", true, "the ring cannot write to its disk: " + ring.StoreFault, "free disk space or repair the disk; if that does not help: " + replace},
 		{ring.DiskFull && ring.StoreFault == "", true, "the ring's disk is full", "delete keys, add a node, or enlarge the disk"},
-		{r.ReplicatedFault != "", true, "changes of replicated data are in memory only: " + r.ReplicatedFault, "free disk space or repair the disk, and keep the node running meanwhile"},
+		{r.ReplicatedFault != "", true, "changes to replicated data are in memory only: " + r.ReplicatedFault, "free disk space or repair the disk, and keep the node running meanwhile"},
 		{store.Unused, true, "its store is not used: " + store.Fault, unused},
-		{store.Fault != "" && !store.Unused && !store.Full, true, "its store has failed: " + store.Fault, "look at its disk, and restart it with the same directory; if that does not help: " + replace},
-		{store.Full && store.Fault == "", true, "its disk is full: it takes only what deletes", "delete entities, or move its directory to a larger disk"},
-		{store.Full && store.Fault != "", true, "its disk is full, and takes not even what deletes", "make room on it; the node goes on by itself"},
-		{len(store.FailedShards) > 0, true, fmt.Sprintf("it cannot read its copies of %d shards", len(store.FailedShards)), replace},
-		{store.SlowWrites != "", true, "a write to its disk takes " + store.SlowWrites, "look at the disk; other nodes run its entities meanwhile"},
-		{store.Undelivered > 0, false, fmt.Sprintf("%d messages of durable entities were handled by nobody", store.Undelivered), "its log tells for whom they were, and why; they do not come again"},
-		{store.Recovering > 0, false, fmt.Sprintf("%d of its copies are being filled", store.Recovering), "stop no other node until it is done"},
+		{store.Fault != "" && !store.Unused && !store.Full, true, "its store has failed: " + store.Fault, "check its disk and restart it with the same directory; if that does not help: " + replace},
+		{store.Full && store.Fault == "", true, "its disk is full, so it accepts only deletions", "delete entities, or move its directory to a larger disk"},
+		{store.Full && store.Fault != "", true, "its disk is full, and even deletions fail", "free disk space; the node then resumes automatically"},
+		{len(store.FailedShards) > 0, true, fmt.Sprintf("it cannot read its replicas of %d shards", len(store.FailedShards)), replace},
+		{store.SlowWrites != "", true, "a write to its disk takes " + store.SlowWrites, "check the disk; other nodes run its entities in the meantime"},
+		{store.Undelivered > 0, false, fmt.Sprintf("%d messages sent by durable entities were never handled", store.Undelivered), "check its log for the recipients and reasons; these messages are not redelivered"},
+		{store.Recovering > 0, false, fmt.Sprintf("%d of its replicas are catching up", store.Recovering), "do not stop another node until they have caught up"},
 	} {
 		if p.is {
 			all = append(all, Problem{r.Address, p.text, p.remedy, p.urgent})

@@ -49,7 +49,7 @@ func TestOverview(t *testing.T) {
 		r.Eventually("n1 tells that it is cut off", func() bool {
 			r.ask(1, "GET", "/overview", &o)
 			return slices.ContainsFunc(o.Problems, func(p Problem) bool {
-				return p.Member == "n1:1" && p.Urgent && strings.Contains(p.Text, "hears no quorum")
+				return p.Member == "n1:1" && p.Urgent && strings.Contains(p.Text, "has no quorum")
 			})
 		})
 	})
@@ -76,25 +76,25 @@ func TestProblems(t *testing.T) {
 		want   string // in the text
 	}{
 		"stopping":    {func(o *Overview) { o.Cluster.ShuttingDown = true }, false, "shutting down"},
-		"unreachable": {func(o *Overview) { o.Cluster.Members[0].Reachable = false; o.Nodes[0].Healthy = false }, true, "does not answer"},
+		"unreachable": {func(o *Overview) { o.Cluster.Members[0].Reachable = false; o.Nodes[0].Healthy = false }, true, "is not responding"},
 		"homeless":    {func(o *Overview) { o.Shards.Shards = []Shard{{}, {Primary: "a:1"}} }, true, "1 durable shards have no primary"},
-		"copies":      {func(o *Overview) { o.Shards.Shards = []Shard{{Primary: "a:1", Missing: 2}} }, false, "2 copies of durable shards are gone"},
-		"ring":        {func(o *Overview) { o.Nodes[0].Ring = &Ring{Filling: 2} }, false, "2 copies of the ring's ranges are gone"},
+		"copies":      {func(o *Overview) { o.Shards.Shards = []Shard{{Primary: "a:1", Missing: 2}} }, false, "2 replicas of durable shards are missing"},
+		"ring":        {func(o *Overview) { o.Nodes[0].Ring = &Ring{Filling: 2} }, false, "2 replicas of ring ranges are missing"},
 		"small ring":  {func(o *Overview) { o.Nodes[0].Ring = &Ring{NodesMissing: 1} }, false, "nodes missing in the ring: 1"},
-		"no quorum":   {func(o *Overview) { o.Nodes[0].Ring = &Ring{NodesMissing: 2, NoQuorum: 5} }, true, "5 ranges of the ring have lost most"},
+		"no quorum":   {func(o *Overview) { o.Nodes[0].Ring = &Ring{NodesMissing: 2, NoQuorum: 5} }, true, "5 ring ranges have lost a majority"},
 		"refused": {func(o *Overview) {
-			*o = Overview{Nodes: []Report{{Address: "a:1", Reason: "another name"}}, Shards: Shards{Shards: []Shard{{}}}}
-		}, true, "another name"},
+			*o = Overview{Nodes: []Report{{Address: "a:1", Reason: "rename one cluster"}}, Shards: Shards{Shards: []Shard{{}}}}
+		}, true, "rename one cluster"},
 		"mixed":       {func(o *Overview) { o.Cluster.FinalizedProtocol, o.Cluster.Members[0].Protocol = 1, 2 }, false, "until the upgrade is finalized"},
 		"unfinalized": {func(o *Overview) { o.Cluster.FinalizedProtocol = 1 }, false, "until the upgrade is finalized"},
 		"leaving":     {func(o *Overview) { o.Nodes[0] = Report{Address: "a:1", Status: "leaving", Reason: "it leaves"} }, false, "it leaves"},
 		"fault":       {func(o *Overview) { o.Nodes[0].Store.Fault = "bad disk" }, true, "bad disk"},
 		"full":        {func(o *Overview) { o.Nodes[0].Store.Full = true }, true, "disk is full"},
-		"failed":      {func(o *Overview) { o.Nodes[0].Store.FailedShards = []int{1, 2} }, true, "copies of 2 shards"},
+		"failed":      {func(o *Overview) { o.Nodes[0].Store.FailedShards = []int{1, 2} }, true, "replicas of 2 shards"},
 		"slow":        {func(o *Overview) { o.Nodes[0].Store.SlowWrites = "2s" }, true, "takes 2s"},
 		"waiting":     {func(o *Overview) { o.Nodes[0].Healthy, o.Nodes[0].Reason = false, "service durable waits" }, true, "service durable waits"},
 		"undelivered": {func(o *Overview) { o.Nodes[0].Store.Undelivered = 2 }, false, "2 messages"},
-		"recovering":  {func(o *Overview) { o.Nodes[0].Store.Recovering = 3 }, false, "3 of its copies"},
+		"recovering":  {func(o *Overview) { o.Nodes[0].Store.Recovering = 3 }, false, "3 of its replicas"},
 	} {
 		o := well()
 		c.spoil(&o)

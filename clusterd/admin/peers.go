@@ -4,14 +4,15 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
-// Traffic counts what a node and the others sent each other, since it started.
+// Traffic counts the messages and bytes that a node has exchanged with other nodes since it
+// started.
 type Traffic struct {
-	Sent          uint64  `json:"sent"` // messages of actors
+	Sent          uint64  `json:"sent"` // actor messages
 	Received      uint64  `json:"received"`
 	SentBytes     uint64  `json:"sent_bytes"`
 	ReceivedBytes uint64  `json:"received_bytes"`
 	Queued        int     `json:"queued_bytes"`        // unsent or unacknowledged
-	AckLatency    float64 `json:"ack_latency_seconds"` // recent, of the slowest peer
+	AckLatency    float64 `json:"ack_latency_seconds"` // recent latency of the slowest peer
 }
 
 func trafficOf(n *clusterd.Node) Traffic {
@@ -31,7 +32,7 @@ type Peer struct {
 	Received   uint64            `json:"received"`
 	Connects   uint64            `json:"connects"` // reconnects included
 	Queued     int               `json:"queued_bytes"`
-	AckLatency float64           `json:"ack_latency_seconds"` // recent, of the slowest lane
+	AckLatency float64           `json:"ack_latency_seconds"` // recent latency of the slowest lane
 	Dropped    map[string]uint64 `json:"dropped"`             // messages that became dead letters here, by reason
 }
 

@@ -100,16 +100,16 @@ func (h *Handler) roundTrip(ctx context.Context, at string, request relayedReque
 	raw, err := actor.Ask[[]byte](ctx, to.With(question).Within(timeout))
 	switch {
 	case errors.Is(err, actor.ErrNoActor), errors.Is(err, actor.ErrNotExposed):
-		return a, noAdminError{refuse(http.StatusBadGateway, "%s has no admin service: its program does not start one, or is of an earlier release", at)}
+		return a, noAdminError{refuse(http.StatusBadGateway, "%s has no admin service: its program does not start one, or uses an earlier release", at)}
 	case errors.Is(err, context.DeadlineExceeded) && !m.Reachable:
-		return a, refuse(http.StatusBadGateway, "%s is unreachable: its process has ended or is held still, or the network is cut", at)
+		return a, refuse(http.StatusBadGateway, "%s is unreachable: its process has exited or is paused, or the network is partitioned", at)
 	case errors.Is(err, context.DeadlineExceeded):
-		return a, refuse(http.StatusBadGateway, "%s does not answer in time", at)
+		return a, refuse(http.StatusBadGateway, "%s did not respond in time", at)
 	case err != nil:
-		return a, refuse(http.StatusBadGateway, "%s does not answer: %s", at, err)
+		return a, refuse(http.StatusBadGateway, "%s did not respond: %s", at, err)
 	}
 	if err := json.Unmarshal(raw, &a); err != nil || a.Status < 200 || a.Status > 599 {
-		return a, refuse(http.StatusBadGateway, "%s gives an answer that this node does not understand", at)
+		return a, refuse(http.StatusBadGateway, "%s sent a response that this node cannot decode", at)
 	}
 	return a, nil
 }
@@ -139,11 +139,11 @@ func (h *Handler) startRelayActor() error {
 func (h *Handler) handleRelayed(ctx context.Context, from string, raw []byte) ([]byte, error) {
 	var q relayedRequest
 	if err := json.Unmarshal(raw, &q); err != nil {
-		return nil, fmt.Errorf("admin: not a question: %w", err)
+		return nil, fmt.Errorf("admin: malformed relayed request: %w", err)
 	}
 	r, err := http.NewRequestWithContext(ctx, q.Method, (&url.URL{Path: q.Path}).String(), http.NoBody)
 	if err != nil {
-		return nil, fmt.Errorf("admin: not a question: %w", err)
+		return nil, fmt.Errorf("admin: malformed relayed request: %w", err)
 	}
 	r.Form, r.PostForm, r.RemoteAddr = q.Form, url.Values{}, from
 	r.Header.Set("Authorization", q.Token)
@@ -151,9 +151,9 @@ func (h *Handler) handleRelayed(ctx context.Context, from string, raw []byte) ([
 	h.relayMux.ServeHTTP(w, r)
 	switch {
 	case w.body.Len() > maxRelayedBytes:
-		w = badGateway("the answer is too long to be passed on: ask that node itself, at its admin address")
+		w = badGateway("the response is too large to relay: send the request directly to that node's admin address")
 	case !json.Valid(w.body.Bytes()): // said by the multiplexer
-		w = badGateway("that node does not know this question: does it run another release?")
+		w = badGateway("that node does not support this request; it may run a different release")
 	}
 	return json.Marshal(relayedResponse{w.status, w.body.Bytes()})
 }

@@ -13,7 +13,7 @@ import (
 // replacementRemedy returns the last resort for a node whose store cannot be repaired.
 func (o Overview) replacementRemedy(address string) string {
 	if o.replicatedWithout(address) {
-		return "other nodes hold a majority of all replicas, so you can start this node with an empty directory; keep the old one until status reports no missing copies"
+		return "other nodes hold a majority of all replicas, so you can start this node with an empty directory; keep the old one until status reports no missing replicas"
 	}
 	return "keep its directory, since too few healthy replicas are known on other nodes; repair or start those first, or restore all directories or a backup into a new cluster"
 }
@@ -36,7 +36,7 @@ func (o Overview) unusedStoreRemedy(r *Report) string {
 }
 
 // removalRemedy explains how unreachable members are removed.
-const removalRemedy = "a cluster with a quorum removes unreachable members by itself; without one, make sure that their processes have exited, then run pandoctl recover on a member that is up"
+const removalRemedy = "a cluster with a quorum removes unreachable members automatically; without one, make sure that their processes have exited, then run pandoctl recover on a member that is up"
 
 // memberWithSameStore returns another member that advertises the same durable store id as the
 // member at address. It prefers an unreachable one.

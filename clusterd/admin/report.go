@@ -24,12 +24,12 @@ type Report struct {
 	LogLevel        string            `json:"log_level,omitempty"` // "" if it cannot be changed
 	Kinds           []Kind            `json:"kinds"`
 	Moves           []Move            `json:"moves,omitempty"`
-	WaitingMessages int               `json:"waiting_messages"` // messages that wait for an entity's home
+	WaitingMessages int               `json:"waiting_messages"` // messages buffered until their entity has a hosting node
 	DeadLetters     map[string]uint64 `json:"dead_letters"`     // by reason, since the node started
 	Traffic         Traffic           `json:"traffic"`
 	Store           *Store            `json:"store,omitempty"`
 	Ring            *Ring             `json:"ring,omitempty"`
-	// ReplicatedFault is why replicated data cannot be stored.
+	// ReplicatedFault is the error that prevents replicated data from being stored, if any.
 	ReplicatedFault string `json:"replicated_fault,omitempty"`
 	// OtherCluster describes a separate cluster of the same name, and what will happen.
 	OtherCluster string `json:"other_cluster,omitempty"`
@@ -48,8 +48,8 @@ type Move struct {
 	Kind      string  `json:"kind"`
 	Slots     int     `json:"slots"`
 	SlotsLeft int     `json:"slots_left"`
-	Bytes     uint64  `json:"bytes"`       // of entity state sent so far
-	ETA       float64 `json:"eta_seconds"` // 0 = not known yet
+	Bytes     uint64  `json:"bytes"`       // entity state sent so far
+	ETA       float64 `json:"eta_seconds"` // 0 if not known yet
 }
 
 // Store is the state of a node's durable entities: see durable.Status.
@@ -57,17 +57,17 @@ type Store struct {
 	Ready        bool    `json:"ready"`
 	WaitingFor   string  `json:"waiting_for,omitempty"` // set while it is not ready
 	Fault        string  `json:"fault,omitempty"`
-	Unused       bool    `json:"unused,omitempty"` // it is another cluster's, or another node's
+	Unused       bool    `json:"unused,omitempty"` // the store belongs to another cluster or node
 	Used         int64   `json:"used_bytes"`
 	Free         int64   `json:"free_bytes"`
 	Full         bool    `json:"full"`
 	WriteTime    float64 `json:"write_seconds"`           // recent write latency, including the sync
-	SlowWrites   string  `json:"slow_writes,omitempty"`   // the same, if it is unusually long
-	Lag          uint64  `json:"lag"`                     // the most changes by which a replica trails a primary here
-	Recovering   int     `json:"recovering"`              // replicas that are being filled
+	SlowWrites   string  `json:"slow_writes,omitempty"`   // the write latency as text, if it is unusually high
+	Lag          uint64  `json:"lag"`                     // largest number of changes by which a replica trails a primary on this node
+	Recovering   int     `json:"recovering"`              // replicas that are catching up
 	FailedShards []int   `json:"failed_shards,omitempty"` // shards whose replica here has stopped
 
-	Undelivered int `json:"undelivered,omitempty"` // messages of durable entities that nobody handled
+	Undelivered int `json:"undelivered,omitempty"` // messages sent by durable entities that were never handled
 }
 
 func (h *Handler) ownReport() Report {
@@ -79,7 +79,7 @@ func (h *Handler) ownReport() Report {
 		Ring: ringOf(h.node), ReplicatedFault: data.StoreFault,
 	}
 	if e, ok := h.otherCluster(); ok {
-		r.OtherCluster = fmt.Sprintf("another cluster of the same name lives: %d members, one of them at %s; %s", e.Size, e.By, e.Plan)
+		r.OtherCluster = fmt.Sprintf("another cluster of the same name is running: %d members, one of them at %s; %s", e.Size, e.By, e.Plan)
 	}
 	for _, m := range h.node.View().Members {
 		if m.Node == self.Node && (m.Status == member.Leaving || m.Status == member.Exiting) {

@@ -23,14 +23,15 @@ const (
 	shutdownTimeout = time.Second // that answers under way get when the node has ended
 )
 
-// Server serves HTTP until its node has ended.
+// Server is an HTTP server for the admin API. It stops when its node stops.
 type Server struct {
 	listener net.Listener
 	http     *http.Server
 	running  sync.WaitGroup
 }
 
-// Serve serves the API at an address until the node has ended; port 0 picks a free one.
+// Serve starts serving the admin API on address in the background, until the node stops. Port 0
+// selects a free port.
 func Serve(node *clusterd.Node, address string, cfg Config) (*Server, error) {
 	ln, err := net.Listen("tcp", address)
 	if err != nil {
@@ -62,7 +63,7 @@ func serve(node *clusterd.Node, ln net.Listener, cfg Config) (*Server, error) {
 	}
 	s.running.Go(func() {
 		if err := s.http.Serve(ln); !errors.Is(err, http.ErrServerClosed) {
-			h.log.Error("admin service has ended", "error", err)
+			h.log.Error("admin server stopped", "error", err)
 		}
 	})
 	s.running.Go(func() {
@@ -72,10 +73,10 @@ func serve(node *clusterd.Node, ln net.Listener, cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// Address is the host:port that is listened on.
+// Address returns the host:port on which the server listens.
 func (s *Server) Address() string { return s.listener.Addr().String() }
 
-// Wait waits until the server has ended, which it does soon after its node.
+// Wait blocks until the server has stopped, which happens shortly after its node stops.
 func (s *Server) Wait() { s.running.Wait() }
 
 func (s *Server) shutdown() {

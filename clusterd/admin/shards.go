@@ -11,21 +11,21 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// Shards is the response to GET /shards: where entities are, as one node knows.
+// Shards is the response to GET /shards: the placement of entities as one node knows it.
 type Shards struct {
 	Kinds  []Placement `json:"kinds"`
-	Shards []Shard     `json:"shards,omitempty"` // of durable entities, whatever their kind
+	Shards []Shard     `json:"shards,omitempty"` // shards of durable entities, shared by all durable kinds
 }
 
-// Placement is where the slots of a kind are.
+// Placement describes which nodes own the slots of a kind.
 type Placement struct {
 	Kind  string         `json:"kind"`
-	Slots map[string]int `json:"slots"` // by the address of the node
-	// Ranges are the slots themselves, if the kind was asked for.
+	Slots map[string]int `json:"slots"` // number of slots per node address
+	// Ranges lists the slots. It is set only if the request named the kind.
 	Ranges []Range `json:"ranges,omitempty"`
 }
 
-// Range is a run of slots on one node.
+// Range is a sequence of consecutive slots on one node.
 type Range struct {
 	First   uint16 `json:"first"`
 	Last    uint16 `json:"last"` // inclusive
@@ -33,14 +33,14 @@ type Range struct {
 	Epoch   uint64 `json:"epoch"` // a higher one is newer
 }
 
-// Shard is a group of slots whose durable entities several nodes keep.
+// Shard is a group of slots whose durable entities are replicated together.
 type Shard struct {
 	Shard    int      `json:"shard"`
 	First    uint16   `json:"first"`
 	Last     uint16   `json:"last"`
-	Primary  string   `json:"primary"`             // "" = none is known
+	Primary  string   `json:"primary"`             // "" if no primary is known
 	Replicas []string `json:"replicas"`            // the other nodes that have its data
-	Missing  int      `json:"missing"`             // copies that are gone or are being filled
+	Missing  int      `json:"missing"`             // replicas that are gone or are catching up
 	MovingTo string   `json:"moving_to,omitempty"` // the target of the primary's hand-off
 	Epoch    uint64   `json:"epoch"`
 }

@@ -13,10 +13,10 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
-// NotifySystemd reports a node's state to systemd, for a unit of Type=notify. It sends READY once
-// the node is healthy, the reason until then, and STOPPING when ctx or the node ends. With
-// WatchdogSec it also reports liveness, as GET /alive does. Without systemd it does nothing. See
-// pando.service beside this file.
+// NotifySystemd reports a node's state to systemd, for a unit with Type=notify. It reports why the
+// node is not healthy yet, sends READY once it is, and sends STOPPING when ctx is done or the node
+// stops. With WatchdogSec it also reports liveness, as GET /alive does. Without systemd it does
+// nothing. The file pando.service in this directory is an example unit.
 func NotifySystemd(ctx context.Context, node *clusterd.Node) error {
 	socket := os.Getenv("NOTIFY_SOCKET")
 	if socket == "" {
@@ -68,7 +68,7 @@ func notify(ctx context.Context, node *clusterd.Node, every time.Duration, watch
 		select {
 		case <-tick.C:
 		case <-stop:
-			say("STOPPING=1\nSTATUS=leaves the cluster")
+			say("STOPPING=1\nSTATUS=leaving the cluster")
 			stop = nil
 		case <-node.Done():
 			if stop != nil {

@@ -16,7 +16,7 @@ type Table = replicated.TableStats
 func (h *Handler) tables(*http.Request) (any, error) {
 	list, err := replicated.TablesOf(h.node)
 	if err != nil {
-		return nil, refuse(http.StatusNotFound, "this program has no replicated data: it has no replicated.Host")
+		return nil, refuse(http.StatusNotFound, "this program has no replicated data: replicated.Host is not installed")
 	}
 	return append([]Table{}, largest(list)...), nil
 }

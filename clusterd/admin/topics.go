@@ -22,7 +22,7 @@ type Topic = pubsub.TopicStats
 func (h *Handler) topics(*http.Request) (any, error) {
 	s, err := pubsub.StatsOf(h.node)
 	if err != nil {
-		return nil, refuse(http.StatusNotFound, "this program has no topics: it has no pubsub.Host")
+		return nil, refuse(http.StatusNotFound, "this program has no topics: pubsub.Host is not installed")
 	}
 	list, err := pubsub.Largest(h.node, maxListed)
 	return Topics{s.Topics, s.Subscriptions, list}, err

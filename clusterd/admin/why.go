@@ -13,8 +13,8 @@ import (
 // Explanation is the response to GET /why.
 type Explanation struct {
 	Address string   `json:"address"`
-	Status  string   `json:"status"`  // "" = it is no member
-	Reasons []string `json:"reasons"` // reasons and remedies, a sentence each
+	Status  string   `json:"status"`  // "" if the node is not a member
+	Reasons []string `json:"reasons"` // reasons and suggested fixes, one sentence each
 }
 
 func (h *Handler) why(r *http.Request) (any, error) {
@@ -32,7 +32,7 @@ func (h *Handler) why(r *http.Request) (any, error) {
 	case address == self && m.Address == "": // what others know of a non-member is no use here
 		w.Reasons = append([]string{own.Reason}, remedies(own.Reason)...)
 	default:
-		w.Reasons = append(w.Reasons, "it says itself: "+own.Reason)
+		w.Reasons = append(w.Reasons, "the node reports: "+own.Reason)
 	}
 	if err := h.needQuorum(); err != nil && m.Address != "" {
 		w.Reasons = append(w.Reasons, err.Error())
@@ -44,15 +44,15 @@ func (h *Handler) why(r *http.Request) (any, error) {
 }
 
 // yieldRemedy is what helps when two clusters have met and do not become one by themselves.
-const yieldRemedy = "to make them one, say yield to the one that is to end; to keep both, correct the seeds of the node that knows both, or give one another name"
+const yieldRemedy = "to merge them, run pandoctl yield on the cluster that should dissolve; to keep both, correct the seeds of the node that lists both, or rename one cluster"
 
 // remedies are what helps a node that is not let in, where the reason does not say it itself.
 func remedies(reason string) (all []string) {
 	for _, c := range []struct{ sign, remedy string }{
-		{"settings differ", "make them equal, and start this node again"},
-		{"only the first seed forms one", "start the first seed, the one at the head of the list; if it is gone for good, start all nodes with a list that begins with another one"},
-		{"is still a member at this address", "wait: the process that ran there before is being removed"},
-		{"has not answered", "start that node, or take it off the list of seeds if it is gone for good. If it runs, see whether another process has the address that this one advertises: that one gets the answers"},
+		{"settings differ", "make the settings equal and restart this node"},
+		{"only the first seed forms one", "start the first seed in the list; if it is permanently lost, start all nodes with a list that begins with another seed"},
+		{"is still a member at this address", "wait until the previous process at this address has been removed"},
+		{"has not answered", "start that node, or remove it from the seeds if it is permanently lost. If it is running, check whether another process listens on this node's advertised address and receives its replies"},
 	} {
 		if strings.Contains(reason, c.sign) {
 			all = append(all, c.remedy)
@@ -80,35 +80,35 @@ func explain(s clusterd.Snapshot, address string) (w Explanation, m clusterd.Mem
 	}
 	if m.Address == "" {
 		say("no member has this address; %s", describeMembers(s.Members))
-		say("if a process runs there, ask it by its own admin address: it knows who refuses it, or for whom it waits")
+		say("if a process runs there, query its own admin address to see which node refuses it or what it is waiting for")
 		return w, m
 	}
 	w.Status = m.Status.String()
 	if !m.Reachable {
-		say("it does not answer the members that watch it: its process has ended or is held still, or the network is cut; with a quorum the cluster removes it after a while")
+		say("it is not responding to heartbeats: its process has exited or is paused, or the network is partitioned; a cluster with a quorum removes it automatically")
 	}
 	for _, l := range s.BrokenLinks {
 		if l.A == m.Node || l.B == m.Node {
-			say("the link between %s and %s is broken, though others reach both: look at their logs for a certificate that is refused, else at the network between them; who joins becomes Up only once it works", l.A.Address, l.B.Address)
+			say("the link between %s and %s is broken, although other nodes reach both: check their logs for a rejected certificate, then the network between them; a joining node becomes Up only once the link is restored", l.A.Address, l.B.Address)
 		}
 	}
 	switch m.Status {
 	case member.Joining, member.WeaklyUp:
-		say("it was let in and becomes Up by the next view, which takes a quorum of the members")
+		say("it was admitted and becomes Up in the next view, which requires a quorum")
 	case member.Leaving, member.Exiting:
-		say("it was asked to leave, and hands over what it runs")
+		say("it was asked to leave and is handing off its entities")
 	case member.Down:
-		say("it is to be removed, since it was unreachable for too long or an operator wanted it")
+		say("it is marked for removal, because it was unreachable for too long or an operator downed it")
 	case member.Up:
 		if m.Reachable {
-			say("it is a member like the others")
+			say("it is a full member")
 		}
 	}
 	if m.Address == s.Leader {
-		say("it leads: of the reachable members that are Up or Leaving it has the lowest address")
+		say("it is the leader, because it has the lowest address among the reachable members that are Up or Leaving")
 	}
 	if silent := unreachable(s.Members); !s.Converged && len(silent) > 0 {
-		say("a new view is on its way and these members do not answer: %s", abbreviate(silent))
+		say("a new view is pending, and these members are not responding: %s", abbreviate(silent))
 	}
 	return w, m
 }

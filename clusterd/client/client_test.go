@@ -250,7 +250,7 @@ func TestLongOutage(t *testing.T) {
 			time.Sleep(5 * time.Second)
 		}
 		must(k, c.Close())
-		if n := strings.Count(log.String(), "gateway does not answer"); n < 12 || n > 20 {
+		if n := strings.Count(log.String(), "gateway is not responding"); n < 12 || n > 20 {
 			k.T.Errorf("%d lines for two times three minutes without a node, want 12 to 20:\n%s", n, log.String())
 		}
 	})

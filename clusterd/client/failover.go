@@ -65,7 +65,7 @@ func (c *Client) findQuorum(ctx context.Context) {
 	c.probed++
 	next := others[c.probed%len(others)]
 	if answer, err := c.roundTrip(ctx, next, ping{}); err == nil && !answer.Apart && answer.stays() {
-		c.log.Info("gateway reaches no quorum; taking another", "gateway", at, "next", next)
+		c.log.Info("gateway reaches no quorum; switching to another", "gateway", at, "next", next)
 		c.switchGateway(ctx, next)
 	}
 }
@@ -91,7 +91,7 @@ func (c *Client) failOver(why error) {
 	next := others[rand.IntN(len(others))]
 	c.useGateway(next)
 	if c.failures++; c.failures&(c.failures-1) == 0 {
-		c.log.Warn("gateway does not answer; trying another", "gateway", before, "next", next, "reason", why, "times", c.failures)
+		c.log.Warn("gateway is not responding; trying another", "gateway", before, "next", next, "reason", why, "times", c.failures)
 	}
 }
 
@@ -186,7 +186,7 @@ func (c *Client) roundTrip(ctx context.Context, at string, hello ping) (answer p
 		return answer, err
 	}
 	if err := json.Unmarshal(text, &answer); err != nil {
-		return answer, fmt.Errorf("client: answer of %s: %w", at, err)
+		return answer, fmt.Errorf("client: reply from %s: %w", at, err)
 	}
 	if answer.Error != "" {
 		return answer, errors.New("client: " + at + ": " + answer.Error)

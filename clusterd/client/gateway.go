@@ -76,7 +76,7 @@ func (service) Install(n *clusterd.Node) error {
 		return fmt.Errorf("client: %w", err)
 	}
 	g := &gateway{node: n, clients: map[string]*session{}}
-	n.OnLeave(clusterd.BeforeLeave, "clients take other gateways", g.leave)
+	n.OnLeave(clusterd.BeforeLeave, "move clients to other gateways", g.leave)
 	n.System().HandlePrefix(prefix, inbox.Func(g.receive))
 	return nil
 }

@@ -1,6 +1,6 @@
-// Package clustertest runs a whole cluster inside one test: real nodes over a
-// network in memory, in virtual time. So a test can cut the network, kill and
-// restart nodes and wait for minutes of timeouts, and still take milliseconds.
+// Package clustertest runs a whole cluster inside one test, with real nodes on an in-memory network
+// and in virtual time. A test can partition the network, kill and restart nodes, and wait for
+// minutes of timeouts, and still finish in milliseconds.
 //
 //	func TestRoomSurvivesItsNode(t *testing.T) {
 //		host := func(int) clusterd.Config {
@@ -15,19 +15,21 @@
 //		})
 //	}
 //
-// Nodes are numbered from 1. Time is that of a [testing/synctest] bubble. It advances only while
-// all goroutines are blocked, so a time.Sleep in the test, or in an actor, costs nothing.
+// Nodes are numbered from 1. The test runs in a [testing/synctest] bubble, where time advances only
+// while all goroutines are blocked, so time.Sleep in the test or in an actor takes no real time.
 //
 // # Concurrency
 //
-// A Kit is used by the test's own goroutine. It ends all nodes when the test
-// function returns; goroutines of the test that use a node must end by then.
+// Use a Kit only from the test's goroutine. All nodes stop when the test function returns, and any
+// goroutines that use a node must have exited by then.
 //
-// # Not promised
+// # Limits
 //
-// Single bytes are never lost: a link works, is slow, or is silent, as a TCP connection sees it. A
-// killed node's actors are stopped, so their stop hooks run, unlike with kill -9. They may handle
-// more messages until then, and Kill waits five seconds for a busy one. Nothing that they send
-// leaves the node. A frozen node pauses between two messages; a running handler finishes. The log
-// output of protoactor itself is not shown.
+// The network behaves like TCP: a link can work, be slow or be silent, but it never loses
+// individual bytes.
+//
+// Unlike kill -9, Kill stops the node's actors, so their stop hooks run. They may handle more
+// messages before they stop, and Kill waits up to five seconds for a busy actor, but nothing that
+// they send leaves the node. A frozen node pauses between messages, so a running handler finishes.
+// Log output from protoactor itself is not shown.
 package clustertest

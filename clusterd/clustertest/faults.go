@@ -17,22 +17,22 @@ func (k *Kit) ClientNetwork(address string) (net.Listener, func(ctx context.Cont
 	return ln, k.net.Dialer(address)
 }
 
-// Cut silences the link between two nodes, as a pulled cable does: bytes stop
-// on the way, connections stay open, dials hang.
+// Cut silences the link between two nodes, like an unplugged cable. Bytes in transit are held,
+// connections stay open, and dials hang.
 func (k *Kit) Cut(a, b int) {
 	k.CutOneWay(a, b)
 	k.CutOneWay(b, a)
 }
 
-// CutOneWay silences the link from one node to another; the way back works.
+// CutOneWay silences the link from one node to another. The opposite direction keeps working.
 func (k *Kit) CutOneWay(from, to int) {
 	k.T.Helper()
 	k.cuts[[2]int{from, to}] = true
 	k.updateLink(from, to)
 }
 
-// Heal lets bytes pass again between two nodes, both ways. What was under way
-// arrives now.
+// Heal restores the link between two nodes in both directions, and delivers the bytes that were
+// held.
 func (k *Kit) Heal(a, b int) {
 	k.T.Helper()
 	delete(k.cuts, [2]int{a, b})
@@ -41,8 +41,8 @@ func (k *Kit) Heal(a, b int) {
 	k.updateLink(b, a)
 }
 
-// Split cuts every link between nodes of different groups, both ways. A node
-// in no group keeps all its links.
+// Split creates a network partition by cutting every link between nodes of different groups. A node
+// that is in no group keeps all its links.
 func (k *Kit) Split(groups ...[]int) {
 	k.T.Helper()
 	for g, group := range groups {
@@ -56,7 +56,7 @@ func (k *Kit) Split(groups ...[]int) {
 	}
 }
 
-// HealAll ends all cuts.
+// HealAll restores all links that were cut.
 func (k *Kit) HealAll() {
 	k.T.Helper()
 	for a := 1; a <= len(k.nodes); a++ {
@@ -77,15 +77,15 @@ func (k *Kit) updateLink(from, to int) {
 	}
 }
 
-// Slow delays all bytes between two nodes, each way by d; 0 ends that.
+// Slow adds a latency of d in each direction between two nodes. A d of 0 removes it.
 func (k *Kit) Slow(a, b int, d time.Duration) {
 	k.T.Helper()
 	k.net.Slow(k.Address(a), k.Address(b), d)
 	k.net.Slow(k.Address(b), k.Address(a), d)
 }
 
-// Kill crashes node i: the others see connections break and dials refused, as after kill -9. To
-// simulate a power loss, Cut its links first. Killing a node that has ended is harmless.
+// Kill crashes node i. Other nodes see broken connections and refused dials, as after kill -9. To
+// simulate a power loss, Cut its links first. It is safe to kill a node that has already stopped.
 func (k *Kit) Kill(i int) {
 	k.T.Helper()
 	n := k.nodeAt(i)

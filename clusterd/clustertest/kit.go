@@ -23,7 +23,7 @@ const waitTimeout = 3 * time.Minute
 
 // Kit is a running cluster.
 type Kit struct {
-	// T is the test, inside the bubble: its Context ends when the nodes do.
+	// T is the test inside the synctest bubble. Its Context is canceled when the nodes stop.
 	T *testing.T
 
 	cfg   func(i int) clusterd.Config
@@ -42,10 +42,10 @@ type node struct {
 	frozen  bool
 }
 
-// Run starts n nodes and calls f when all are Up. f uses k.T in place of t, and must not start
-// parallel tests. Node i has the configuration cfg(i); cfg may be nil. The defaults are cluster
-// "test", address "ni:1", the first two nodes as seeds, and logs from Warn up in the test's output.
-// All nodes have ended when Run returns.
+// Run starts n nodes and calls f once all of them are Up. f must use k.T instead of t, and must not
+// start parallel tests. Node i is configured by cfg(i); cfg may be nil. By default the cluster is
+// named "test", the addresses are "n1:1", "n2:1" and so on, the first two nodes are the seeds, and
+// warnings and errors are logged to the test's output. All nodes have stopped when Run returns.
 func Run(t *testing.T, n int, cfg func(i int) clusterd.Config, f func(k *Kit)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -146,7 +146,7 @@ func (k *Kit) nodeAt(i int) *node {
 // Len returns how many nodes were started, killed ones included.
 func (k *Kit) Len() int { return len(k.nodes) }
 
-// Node returns the current process of node i; after Kill, the one that ended.
+// Node returns the current instance of node i. After Kill it returns the stopped instance.
 func (k *Kit) Node(i int) *clusterd.Node { return k.nodeAt(i).node }
 
 // Address returns the address of node i.

@@ -87,9 +87,9 @@ func TestLogs(t *testing.T) {
 	gone := func(by, member int) string {
 		return fmt.Sprintf("WARN member removed without leaving node=n%d:1 member=n%d:1 status=removed cause=unreachable", by, member)
 	}
-	const pauses = "WARN no contact with a quorum: what is hosted here pauses node=n%d:1"
+	const pauses = "WARN lost contact with a quorum; pausing entities node=n%d:1"
 	const waits = `WARN waiting node=n%d:1 for=n3:1, n4:1, n5:1 why=this node cannot reach a quorum of its cluster and makes no decisions until it can`
-	const back = "WARN removed from the cluster; joining again under a new UID node=n%d:1 cause=unreachable"
+	const back = "WARN removed from the cluster; rejoining under a new UID node=n%d:1 cause=unreachable"
 	for _, tt := range []struct {
 		name  string
 		nodes int
@@ -126,8 +126,8 @@ func TestLogs(t *testing.T) {
 			time.Sleep(3 * time.Second)
 			k.HealAll()
 		}, []string{
-			"WARN link to a member is broken, though others reach it node=n4:1 member=n5:1",
-			"WARN link to a member is broken, though others reach it node=n5:1 member=n4:1",
+			"WARN link to a member is broken, although other nodes reach it node=n4:1 member=n5:1",
+			"WARN link to a member is broken, although other nodes reach it node=n5:1 member=n4:1",
 		}},
 		{"a rolling restart", 5, func(k *clustertest.Kit) {
 			for i := 1; i <= 5; i++ {

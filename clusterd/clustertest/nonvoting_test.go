@@ -46,8 +46,8 @@ func TestNonVotingNodeFormsNoCluster(t *testing.T) {
 		change func(*clusterd.Config)
 		want   string
 	}{
-		{"first seed", func(c *clusterd.Config) { c.Seeds = []string{c.Listen, "127.0.0.1:2"} }, "put another one at the head of Seeds"},
-		{"alone", func(c *clusterd.Config) { c.FoundAlone = true }, "FoundAlone makes no sense"},
+		{"first seed", func(c *clusterd.Config) { c.Seeds = []string{c.Listen, "127.0.0.1:2"} }, "list a voting node first in Seeds"},
+		{"alone", func(c *clusterd.Config) { c.FoundAlone = true }, "cannot set FoundAlone"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			cfg := clusterd.Config{Name: "test", Listen: "127.0.0.1:1", NonVoting: true}

@@ -23,8 +23,8 @@ func (k *Kit) Eventually(what string, ok func() bool) {
 	}
 }
 
-// Settle waits until the running nodes agree. Each sees exactly these nodes, Up and reachable,
-// names the same leader, has converged, and may act.
+// Settle waits until the running nodes agree on the membership. Each of them must see exactly these
+// nodes as Up and reachable, report the same leader, have converged, and hold its lease.
 func (k *Kit) Settle() {
 	k.T.Helper()
 	var running []int
@@ -38,8 +38,8 @@ func (k *Kit) Settle() {
 	k.SettleAmong(running...)
 }
 
-// SettleAmong is Settle for one side of a cut network: the given nodes agree
-// that they are the members.
+// SettleAmong is like Settle for one side of a network partition. It waits until the given nodes
+// agree that they are the only members.
 func (k *Kit) SettleAmong(nodes ...int) {
 	k.T.Helper()
 	var want []string
@@ -62,8 +62,7 @@ func (k *Kit) SettleAmong(nodes ...int) {
 	time.Sleep(time.Nanosecond) // services on goroutines of their own get that view, too
 }
 
-// Up returns the addresses of the members that node i sees Up and reachable, in
-// the order of addresses.
+// Up returns the sorted addresses of the members that node i sees as Up and reachable.
 func (k *Kit) Up(i int) []string {
 	k.T.Helper()
 	var up []string

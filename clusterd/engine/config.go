@@ -69,7 +69,7 @@ func (c Config) validated() (Config, error) {
 		c.Info.SetProtocol(member.Protocol)
 	}
 	if c.Info.Finalized > c.Info.Speaks() {
-		faults = append(faults, fmt.Errorf("engine: Info: protocol version %d is finalized, this node speaks versions up to %d", c.Info.Finalized, c.Info.Speaks()))
+		faults = append(faults, fmt.Errorf("engine: Info: protocol version %d is finalized, but this node supports versions up to %d", c.Info.Finalized, c.Info.Speaks()))
 	}
 	if err := c.Info.Validate(); err != nil {
 		faults = append(faults, fmt.Errorf("engine: Info: %w", err))

@@ -66,7 +66,7 @@ func (e *OutdatedError) Error() string {
 	for i, n := range e.Members {
 		names[i] = n.Address
 	}
-	return fmt.Sprintf("members that do not speak protocol version %d yet: %s; upgrade them first, or let them leave",
+	return fmt.Sprintf("members that do not support protocol version %d yet: %s; upgrade or remove them first",
 		e.Protocol, strings.Join(names, ", "))
 }
 

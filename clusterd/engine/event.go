@@ -15,26 +15,26 @@ type Event interface {
 	event()
 }
 
-// MemberChanged tells a member's new status, Joining to Removed.
+// MemberChanged reports a member's new status, from Joining to Removed.
 type MemberChanged struct {
 	Member   Member
-	Previous member.Status // 0 = was unknown
-	Cause    string        // why it was removed, in the words of SelfRemoved; "" = it was not, or nobody here knows
+	Previous member.Status // 0 if the member was not known before
+	Cause    string        // cause of a removal, as in SelfRemoved; "" if not removed or unknown
 }
 
-// ReachabilityChanged tells that a member became unreachable or reachable.
+// ReachabilityChanged reports that a member became unreachable or reachable.
 type ReachabilityChanged struct{ Member Member }
 
-// InfoChanged tells that a member's Info has changed.
+// InfoChanged reports that a member's Info has changed.
 type InfoChanged struct{ Member Member }
 
-// LeaderChanged tells the leader that this node derives.
-type LeaderChanged struct{ Leader string } // address; "" = none
+// LeaderChanged reports which member this node now considers the leader.
+type LeaderChanged struct{ Leader string } // the leader's address; "" if there is none
 
-// RoleLeaderChanged tells the leader of one role that this node derives.
+// RoleLeaderChanged reports which member this node now considers the leader of a role.
 type RoleLeaderChanged struct {
 	Role   string
-	Leader string // address; "" = no reachable member has the role
+	Leader string // the leader's address; "" if no reachable member has the role
 }
 
 // ClusterShutdown reports that the whole cluster is shutting down. The receiver stops its work
@@ -42,37 +42,36 @@ type RoleLeaderChanged struct {
 // that stop earlier.
 type ClusterShutdown struct{}
 
-// LeaseLost reports that this node hears no quorum. Until LeaseBack its hosted work pauses, and it
-// must not start work that may run only once.
+// LeaseLost reports that this node has lost contact with a quorum. Until [LeaseBack], its entities
+// pause and it must not start work that has to be unique in the cluster.
 type LeaseLost struct{}
 
-// LeaseBack tells that this node holds a lease, for the first time or again.
-// It is renewed without further events: ask [Engine.Lease].
+// LeaseBack reports that this node has acquired or regained its lease. Renewals cause no further
+// events; [Engine.Lease] returns the current lease.
 type LeaseBack struct{ Lease Lease }
 
 // ViewActive reports that a new view is active, so placement follows it. Views are reported once
 // and in order, but a node may skip some. None is reported until [Config.MinMembers] is met.
 type ViewActive struct {
 	Number    uint64
-	Leader    string   // who led it
-	Shutdown  bool     // the whole cluster is shutting down: nothing moves any more
+	Leader    string   // address of the view's leader
+	Shutdown  bool     // the whole cluster is shutting down, so entities no longer move
 	Members   []Member // the view's members, sorted by address: Up, Leaving, Exiting
-	Protocol  uint32   // the newest version of the protocol that all members speak; falls when an older node joins
-	Finalized uint32   // the version that an operator has finalized, which never falls: see [Finalize]
+	Protocol  uint32   // newest protocol version that all members support; decreases when an older node joins
+	Finalized uint32   // finalized protocol version, which never decreases; see [Finalize]
 }
 
-// SelfRemoved tells that this incarnation is no longer a member. It is the
-// last event of an engine.
+// SelfRemoved reports that this incarnation is no longer a member. It is an engine's last event.
 type SelfRemoved struct{ Cause string } // such as left, overdue, unreachable, down, replaced, cluster lost
 
 // IslandDetected reports a separate cluster of the same name, or another branch of this one. It
 // repeats every few seconds while that cluster is seen. The join machine detects it; the engine
 // itself never emits it.
 type IslandDetected struct {
-	By    string          // address of a member of it
+	By    string          // address of a member of the other cluster
 	Other member.Identity // the other cluster
-	Size  int             // how many members it has
-	Own   int             // how many members this one has
+	Size  int             // number of members in the other cluster
+	Own   int             // number of members in this cluster
 	Plan  string          // what happens next, for the operator
 }
 
@@ -108,7 +107,7 @@ func (e LeaderChanged) String() string {
 
 // String returns the event as one line.
 func (e InfoChanged) String() string {
-	return fmt.Sprintf("member %s tells version %q, zone %q, roles %q", e.Member.Node, e.Member.Info.Version, e.Member.Info.Zone, e.Member.Info.Roles)
+	return fmt.Sprintf("member %s has version %q, zone %q, roles %q", e.Member.Node, e.Member.Info.Version, e.Member.Info.Zone, e.Member.Info.Roles)
 }
 
 // String returns the event as one line.
@@ -135,7 +134,7 @@ func (e ViewActive) String() string {
 
 // String returns the event as one line.
 func (e IslandDetected) String() string {
-	return fmt.Sprintf("separate cluster %s branch %d with %d members, seen at %s, beside this cluster with %d: %s",
+	return fmt.Sprintf("separate cluster %s branch %d with %d members, seen at %s (this cluster has %d): %s",
 		e.Other.Cluster, e.Other.Branch, e.Size, e.By, e.Own, e.Plan)
 }
 

@@ -59,7 +59,7 @@ func (e *Engine) expectWelcome(x Expect) error {
 		return ErrMember
 	}
 	if x.From.Address == "" {
-		return malformed("welcome expected from nobody")
+		return malformed("expected welcome has no sender")
 	}
 	e.welcomeFrom = x.From
 	return nil
@@ -73,7 +73,7 @@ func (e *Engine) expectsWelcomeFrom(n member.Node) bool {
 // onWelcome makes this node a member. A repeated Welcome changes nothing.
 func (e *Engine) onWelcome(from member.Node, id member.Identity, w *Welcome) error {
 	if id.IsZero() {
-		return malformed("welcome to no cluster")
+		return malformed("welcome without a cluster ID")
 	}
 	if !e.id.IsZero() {
 		if e.id == id {

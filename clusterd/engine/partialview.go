@@ -64,7 +64,7 @@ func (e *Engine) onPage(from member.Node, id member.Identity, p *Page) error {
 func (e *Engine) checkPageSender(from member.Node, id member.Identity, p *Page) error {
 	switch {
 	case id.IsZero():
-		return malformed("page of no cluster")
+		return malformed("page without a cluster ID")
 	case e.id.IsZero():
 		if !e.expectsWelcomeFrom(from) {
 			return ErrUnexpected

@@ -15,9 +15,9 @@ type Snapshot struct {
 	Leader    string   // address; "" while unknown
 	Converged bool     // the newest view known here is active
 	View      uint64   // number of the newest active view; 0 = none
-	Open      bool     // the configured least numbers of members were met once: placement may start
-	Lease     Lease    // of what is hosted at this node, when the snapshot was taken
-	Shutdown  bool     // the whole cluster is shutting down: nothing is taken over any more
+	Open      bool     // the cluster has reached its minimum size, so placement may start
+	Lease     Lease    // this node's lease for running entities when the snapshot was taken
+	Shutdown  bool     // the whole cluster is shutting down: entities no longer fail over
 	Finalized uint32   // the version of the protocol that is finalized: see [Finalize]; 0 until joined
 	Members   []Member // sorted by address; removed members are not listed
 
@@ -40,7 +40,7 @@ type Member struct {
 	Status    member.Status // as in the newest active view; Joining or WeaklyUp before
 	Reachable bool          // in this node's view
 	UpNumber  uint64        // 0 until Up; lower is older
-	Info      member.Info   // the newest known here
+	Info      member.Info   // the newest metadata that this node knows
 }
 
 // Standing is what the join machine needs to know of the engine.

@@ -5,33 +5,63 @@ import (
 	"time"
 )
 
-// Timing is a preset of every duration of the protocol. See [Fast], [Lan] and
-// [Wan]; a zero Timing means Lan. None may be longer than a year.
+// Timing holds the intervals and timeouts of the membership protocol. Start from one of the presets
+// [Fast], [Lan] or [Wan]; the zero Timing means Lan. No duration may exceed a year.
 type Timing struct {
-	Gossip      time.Duration // between two gossip rounds
-	Heartbeat   time.Duration // between two heartbeats to one peer
-	Accuse      time.Duration // suspicion timeout T_acc: the shortest silence after which a node is suspected
-	Probe       time.Duration // silence after which indirect probes start, before the suspicion; 0 = half of Accuse, as in all presets
-	Phi         float64       // φ from which silence is suspect: 8 is one chance in a hundred million; 0 = 8
-	Deviation   time.Duration // the minimum standard deviation of the intervals between answers; 0 = 50 ms
-	Pause       time.Duration // acceptable heartbeat pause, added to the mean interval; 0 = 1.9 s
-	StableAfter time.Duration // base of the stable time before downing; grows with the logarithm of the size
-	Mend        time.Duration // broken-link timeout: after it one end of the link is removed; 0 = never
-	LeaseFor    time.Duration // T_f: how long a quorum's answers let this node act; at least four heartbeats
-	Drift       float64       // ρ: by how much the rate of a clock may be wrong, as a part of 1; 0 = 0.05
-	Found       time.Duration // bootstrap timeout T_found: how long a first seed collects answers
-	GiveUp      time.Duration // T_giveup: how long a node waits for a cluster that has lost its quorum
-	Retry       time.Duration // between two tries of a join, a broadcast or a hand-off
-	WeaklyUp    time.Duration // after so long without a new view healthy joiners become WeaklyUp; 0 = never
-	Leave       time.Duration // a leaving member that has not drained after this is removed as if it were down
-	Tombstones  time.Duration // how long a removed UID is remembered; less than a day is for tests
+	// Gossip is the interval between gossip rounds.
+	Gossip time.Duration
+	// Heartbeat is the interval between heartbeats to one peer.
+	Heartbeat time.Duration
+	// Accuse is the suspicion timeout, T_acc in protocol.md: the shortest silence after which a
+	// node is suspected.
+	Accuse time.Duration
+	// Probe is the silence after which indirect probes start, before the node is suspected. The
+	// default, which all presets use, is half of Accuse.
+	Probe time.Duration
+	// Phi is the threshold of the phi accrual failure detector. The default, 8, corresponds to a
+	// chance of one in a hundred million that the reply is merely late.
+	Phi float64
+	// Deviation is the minimum standard deviation that the failure detector assumes for the
+	// intervals between heartbeat replies. The default is 50 ms.
+	Deviation time.Duration
+	// Pause is the acceptable heartbeat pause, which is added to the mean interval. The default is
+	// 1.9 s.
+	Pause time.Duration
+	// StableAfter is how long a member must stay unreachable before it is downed. The effective
+	// value grows with the logarithm of the cluster size.
+	StableAfter time.Duration
+	// Mend is how long the link between two members may stay broken before one of them is removed.
+	// Zero disables such removals.
+	Mend time.Duration
+	// LeaseFor is the lease duration, T_f in protocol.md: how long replies from a quorum allow this
+	// node to run entities. It must be at least four heartbeat intervals.
+	LeaseFor time.Duration
+	// Drift is the maximum error in the rate of a clock as a fraction, ρ in protocol.md. The
+	// default is 0.05.
+	Drift float64
+	// Found is the bootstrap timeout, T_found in seedjoin/protocol.md: how long the first seed
+	// collects replies before it forms a cluster.
+	Found time.Duration
+	// GiveUp, T_giveup in seedjoin/protocol.md, is how long a node waits for a cluster that has
+	// lost its quorum.
+	GiveUp time.Duration
+	// Retry is the interval between attempts of a join, broadcast or hand-off.
+	Retry time.Duration
+	// WeaklyUp is how long healthy joining nodes wait for a new view before they become WeaklyUp.
+	// Zero disables that status.
+	WeaklyUp time.Duration
+	// Leave is how long a leaving member may take to hand off its work. After that it is removed as
+	// if it were down.
+	Leave time.Duration
+	// Tombstones is how long a removed UID is remembered. Use less than a day only in tests.
+	Tombstones time.Duration
 
 	// LeaseOfOthers is the lease length of other nodes, if it exceeds LeaseFor. Set it while a
 	// cluster changes its Timing.
 	LeaseOfOthers time.Duration
 }
 
-// Fast suits one machine or one rack: a crash is removed after about 1.5 s.
+// Fast returns the preset for one machine or rack. A crashed node is removed after about 1.5 s.
 func Fast() Timing {
 	return Timing{
 		Gossip:      100 * time.Millisecond,
@@ -52,8 +82,7 @@ func Fast() Timing {
 	}
 }
 
-// Lan suits one data centre and is the default: a crash is removed after about
-// 4 s.
+// Lan returns the default preset, for one data center. A crashed node is removed after about 4 s.
 func Lan() Timing {
 	return Timing{
 		Gossip:      200 * time.Millisecond,
@@ -74,7 +103,7 @@ func Lan() Timing {
 	}
 }
 
-// Wan suits members in several regions: a crash is removed after about 19 s.
+// Wan returns the preset for several regions. A crashed node is removed after about 19 s.
 func Wan() Timing {
 	return Timing{
 		Gossip:      time.Second,

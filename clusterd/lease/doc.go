@@ -1,4 +1,4 @@
-// Package lease provides the external lease of the downing strategy lease-majority.
+// Package lease provides the external lease for the lease-majority split-brain strategy.
 //
 //	store := lease.New(&lease.File{Path: "/var/lib/pando/lease"})
 //	node, err := clusterd.Start(ctx, clusterd.Config{
@@ -6,30 +6,29 @@
 //		// …
 //	})
 //
-// A [Store] grants one lease to one owner at a time, with a TTL, a fencing number and a short note
-// for the next holder. [New] builds one on a [Register], which holds one record with
-// compare-and-swap. [File] is for tests and nodes of one host; package kubernetes uses a Lease of
-// the Kubernetes API. A Register for etcd, Redis or a database is some forty lines.
+// A [Store] grants one lease to one owner at a time, with a TTL, a fencing token and a short note
+// for the next holder. [New] builds a Store on a [Register], which holds a single record and
+// supports compare-and-swap. [File] is a Register for tests and for nodes on one host, and package
+// kubernetes provides one that uses a Kubernetes Lease. A Register for etcd, Redis or a database
+// takes about forty lines.
 //
-// [Hold] makes a lock of a Store, for what one process at a time may do, in a cluster or
-// not. Inside a cluster sharding.Singleton does that without a store.
+// [Hold] uses a Store as a distributed lock, with or without a cluster. Inside a cluster,
+// sharding.Singleton provides mutual exclusion without an external store.
 //
-// # No common clock
+// # Clocks
 //
-// Nothing here compares clocks of two machines. The holder counts the TTL from the
-// moment at which it sent its request. Others count TTL·(1+ρ)/(1−ρ), ρ = 5 %, from
-// the moment at which they first saw the record as it is; every renewal changes
-// it. So whoever waited for so long waited longer than the holder holds it.
+// This package never compares the clocks of two machines. The holder measures the TTL from the
+// moment it sent its request. Other nodes wait for TTL·(1+ρ)/(1−ρ), where ρ = 5% is the allowed
+// clock drift, from the moment they first saw the current record. Every renewal changes the record,
+// so a node that has waited that long knows that the lease has expired.
 //
 // # Concurrency
 //
-// A Store made by New and the Registers of this module may be used from several
-// goroutines. Each node of a cluster needs a Store of its own: it remembers what it
-// has seen.
+// A Store returned by New and the Registers of this module are safe for concurrent use. Each node
+// needs its own Store, because a Store remembers when it saw each record.
 //
-// # Not promised
+// # Limits
 //
-// That anybody holds the lease. A store that is down, or that the leader of the
-// cluster does not reach, stops what the cluster hosts when the TTL has run out,
-// until it is back.
+// If the store is down or the cluster's leader cannot reach it, the lease expires after the TTL.
+// All entities in the cluster then pause until the store is available again.
 package lease

@@ -7,23 +7,22 @@ import (
 )
 
 var (
-	// ErrLost is what Renew returns when somebody else has the lease, or nobody.
+	// ErrLost is returned by Renew when the caller no longer holds the lease.
 	ErrLost = errors.New("lease: it is not held by this owner")
-	// ErrConflict is what a Register returns, wrapped or not, when the record is
-	// not the one that was to be replaced.
+	// ErrConflict is returned, possibly wrapped, by Register.Swap when the record has changed since
+	// it was loaded.
 	ErrConflict = errors.New("lease: somebody else has changed the record")
-	// ErrBadRecord is returned for a record that nobody here wrote, for an owner or a note
-	// that is too long, for no owner, and for a negative TTL.
+	// ErrBadRecord is returned for a malformed record, an empty owner, an owner or note that is too
+	// long, or a negative TTL.
 	ErrBadRecord = errors.New("lease: not a record of a lease")
 )
 
-// HeldError is what Acquire returns while somebody else holds the lease, or may
-// hold it.
+// HeldError is returned by Acquire while another owner holds the lease or may still hold it.
 type HeldError struct {
-	Owner string        // who
-	For   time.Duration // how long it may be held yet, as far as is known here
+	Owner string        // the current holder
+	For   time.Duration // how much longer the lease may be held, as far as this Store knows
 }
 
 func (e *HeldError) Error() string {
-	return fmt.Sprintf("lease: held by %s, for %v more at most unless renewed", e.Owner, e.For)
+	return fmt.Sprintf("lease: held by %s for up to %v more unless renewed", e.Owner, e.For)
 }

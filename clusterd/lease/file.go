@@ -18,7 +18,7 @@ import (
 // exchange, so a paused holder keeps the lease only for its TTL. Do not use network file systems,
 // whose locks are unreliable. Systems without file locks get [errors.ErrUnsupported].
 type File struct {
-	Path string // the folder must be there
+	Path string // path of the file; its directory must exist
 }
 
 // maxFile bounds what is read of a file that somebody else may have written.
@@ -36,11 +36,11 @@ func (f *File) Load(ctx context.Context) (r Record, err error) {
 	return r, err
 }
 
-// Swap implements Register. It returns ErrBadRecord for an owner or a note that is no UTF-8,
-// since JSON would change it.
+// Swap implements Register. It returns ErrBadRecord if the owner or note is not valid UTF-8,
+// because JSON encoding would alter it.
 func (f *File) Swap(ctx context.Context, old, next Record) error {
 	if !utf8.ValidString(next.Owner) || !utf8.ValidString(next.Note) {
-		return fmt.Errorf("%w: a file keeps owners and notes of UTF-8 only", ErrBadRecord)
+		return fmt.Errorf("%w: File requires the owner and note to be valid UTF-8", ErrBadRecord)
 	}
 	return f.withLock(ctx, func() error {
 		now, err := f.read()

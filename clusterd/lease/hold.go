@@ -8,18 +8,20 @@ import (
 	"time"
 )
 
-// Hold is a lock: it waits for the lease, calls work, and renews the lease until work returns. Then
-// it releases the lease and returns work's error.
+// Hold uses s as a distributed lock. It waits for the lease, calls work, and renews the lease until
+// work returns. It then releases the lease and returns the error of work.
 //
-// work's context ends with ctx, or with the cause [ErrLost] when the lease is lost or was not
-// renewed for ttl. Operations in flight may still take effect. So send number, which grows with
-// each holder, as a fencing token: the receiver refuses one lower than it has seen.
+// The context passed to work is canceled when ctx is done, or with the cause [ErrLost] when the
+// lease is lost or has not been renewed for ttl. Operations in flight may still take effect after
+// that. Use number, which increases with each holder, as a fencing token: the receiver should
+// reject a number lower than one it has already seen.
 //
-// owner is only a label: calls with the same one still exclude each other. Hold returns without
-// calling work if ctx ends or the store fails, or with ErrLost if the store took longer than ttl.
+// owner is only a label, so calls with the same owner still exclude each other. Hold returns
+// without calling work if ctx is done or the store fails. If the store takes longer than ttl to
+// grant the lease, the error is ErrLost.
 func Hold(ctx context.Context, s Store, owner string, ttl time.Duration, work func(ctx context.Context, number uint64) error) error {
 	if ttl <= 0 {
-		return fmt.Errorf("%w: a TTL of %v", ErrBadRecord, ttl)
+		return fmt.Errorf("%w: invalid TTL %v", ErrBadRecord, ttl)
 	}
 	owner += " " + rand.Text()
 	began, grant, err := acquire(ctx, s, owner, ttl)

@@ -10,54 +10,53 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
 )
 
-// Store grants one lease. Its methods may be called from any goroutine. After an error that is not
-// of this package, the outcome is unknown. Each must return when its context ends: otherwise it
-// blocks the next call, and the lease expires.
+// Store grants a single lease. Its methods must be safe for concurrent use. If one returns an error
+// that this package does not define, the outcome is unknown. Each method must return when its
+// context is done; otherwise it blocks the next call and the lease expires.
 type Store interface {
-	// Acquire takes the lease for owner, where nobody holds it or owner does
-	// already. The lease lasts for ttl after the call began. It returns a
-	// *HeldError while somebody else may hold it.
+	// Acquire takes the lease for owner if it is free or owner already holds it. The lease lasts
+	// for ttl from the start of the call. Acquire returns a *HeldError while another owner may hold
+	// it.
 	Acquire(ctx context.Context, owner string, ttl time.Duration) (Grant, error)
-	// Renew lets the lease last for ttl after the call began, and stores a note
-	// with it, in one step. It returns ErrLost if owner does not hold it.
+	// Renew atomically extends the lease to ttl from the start of the call and stores note. It
+	// returns ErrLost if owner does not hold the lease.
 	Renew(ctx context.Context, owner string, ttl time.Duration, note string) (Grant, error)
-	// Release gives the lease up, if owner holds it. The note stays.
+	// Release frees the lease if owner holds it. The note is kept.
 	Release(ctx context.Context, owner string) error
 }
 
 // Grant is the result of acquiring or renewing the lease.
 type Grant struct {
-	Number uint64 // grows with each change of the holder; 1 for the first
-	Note   string // the newest that a holder stored; "" = none
+	Number uint64 // fencing token; starts at 1 and increases with each new holder
+	Note   string // the latest note that a holder stored, if any
 }
 
-// Majority is the downing strategy lease-majority with its lease, for
-// clusterd.Config.Downing. All nodes need the same TTL, and Stores of the same
-// Register.
+// Majority combines the lease-majority strategy with its lease, for clusterd.Config.Downing. All
+// nodes must use the same TTL, and their Stores must use the same Register.
 type Majority struct {
 	downing.LeaseMajority
 	Store Store // required
 }
 
-// Record is what a Register holds.
+// Record is the state of a lease, as stored in a Register.
 type Record struct {
-	Owner    string        // who holds the lease; "" = nobody
-	Number   uint64        // grows with each change of the holder
-	Sequence uint64        // grows with each change of the record; 0 = there is none yet
-	TTL      time.Duration // how long the holder means to hold it
+	Owner    string        // the holder; "" if the lease is free
+	Number   uint64        // increases with each new holder
+	Sequence uint64        // increases with each change; 0 if there is no record yet
+	TTL      time.Duration // how long the holder intends to hold the lease
 	Note     string        // at most MaxText bytes
-	Version  string        // for the Register alone, which may tell records apart by it
+	Version  string        // opaque value that the Register may use for compare-and-swap
 }
 
-// MaxText is how long Owner and Note of a record may be, in bytes.
+// MaxText is the maximum length of a record's Owner and Note, in bytes.
 const MaxText = 1024
 
 // Register holds one record. Its methods may be called from any goroutine.
 type Register interface {
-	// Load returns the record; the zero Record if there is none yet.
+	// Load returns the record, or the zero Record if there is none yet.
 	Load(ctx context.Context) (Record, error)
-	// Swap replaces the record that Load returned as old. It returns ErrConflict,
-	// wrapped or not, and changes nothing if the record is another one by now.
+	// Swap replaces old, which Load returned, with next. If the record has changed since, Swap
+	// changes nothing and returns an error that matches ErrConflict.
 	Swap(ctx context.Context, old, next Record) error
 }
 
@@ -98,7 +97,7 @@ func (s *registerStore) load(ctx context.Context) (r Record, unchanged time.Dura
 
 func (s *registerStore) Acquire(ctx context.Context, owner string, ttl time.Duration) (Grant, error) {
 	if owner == "" || len(owner) > MaxText || ttl < 0 {
-		return Grant{}, fmt.Errorf("%w: an owner of %d bytes, a TTL of %v", ErrBadRecord, len(owner), ttl)
+		return Grant{}, fmt.Errorf("%w: invalid owner (%d bytes) or TTL (%v)", ErrBadRecord, len(owner), ttl)
 	}
 	old, unchanged, err := s.load(ctx)
 	if err != nil {
@@ -117,14 +116,14 @@ func (s *registerStore) Acquire(ctx context.Context, owner string, ttl time.Dura
 		}
 	})
 	if errors.Is(err, ErrConflict) {
-		return Grant{}, &HeldError{Owner: "somebody who was faster", For: ttl}
+		return Grant{}, &HeldError{Owner: "a concurrent caller", For: ttl}
 	}
 	return Grant{next.Number, next.Note}, err
 }
 
 func (s *registerStore) Renew(ctx context.Context, owner string, ttl time.Duration, note string) (Grant, error) {
 	if len(note) > MaxText || ttl < 0 {
-		return Grant{}, fmt.Errorf("%w: a note of %d bytes, at most %d, a TTL of %v", ErrBadRecord, len(note), MaxText, ttl)
+		return Grant{}, fmt.Errorf("%w: invalid note (%d bytes, the limit is %d) or TTL (%v)", ErrBadRecord, len(note), MaxText, ttl)
 	}
 	old, _, err := s.load(ctx)
 	switch {

@@ -65,7 +65,7 @@ func (p *program) client(o options) (*client, error) {
 		}
 		roots := x509.NewCertPool()
 		if !roots.AppendCertsFromPEM([]byte(textfile.Decode(text))) {
-			return nil, usagef("-ca %s: it has no certificate", o.ca)
+			return nil, usagef("-ca %s: the file contains no certificate", o.ca)
 		}
 		p.transport.TLSClientConfig = &tls.Config{RootCAs: roots}
 	}
@@ -93,7 +93,7 @@ func (c *client) ping(ctx context.Context) error {
 	}
 	resp, err := c.send(req)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return &unavailableError{fmt.Errorf("%s does not answer within %v: is this the address of its admin service, or one for clients or other nodes?", c.base, pingTimeout)}
+		return &unavailableError{fmt.Errorf("%s did not respond within %v; check that this is the admin address, not the address for clients or other nodes", c.base, pingTimeout)}
 	}
 	if err != nil {
 		return err
@@ -111,11 +111,11 @@ func (c *client) send(req *http.Request) (*http.Response, error) {
 	case errors.Is(err, context.Canceled):
 		return nil, errInterrupted
 	case !c.reachable:
-		err = fmt.Errorf("%w: does the program there serve package admin at this address?", err)
+		err = fmt.Errorf("%w; check that the program serves the admin API at this address", err)
 	case req.Method == http.MethodPost:
-		err = fmt.Errorf("%w: the node no longer answers, and the command may have been carried out", err)
+		err = fmt.Errorf("%w: the node stopped responding, and the command may have been carried out", err)
 	default:
-		err = fmt.Errorf("%w: the node no longer answers", err)
+		err = fmt.Errorf("%w: the node stopped responding", err)
 	}
 	return nil, &unavailableError{err}
 }
@@ -137,7 +137,7 @@ func (c *client) open(ctx context.Context, method, path string, values url.Value
 	}
 	if method == http.MethodPost {
 		if strings.ContainsFunc(c.token, unicode.IsControl) {
-			return nil, usagef("what $PANDO_TOKEN or -token-file has is no token: it has several lines, or is no text")
+			return nil, usagef("invalid token in $PANDO_TOKEN or -token-file: it must be a single line of text")
 		}
 		req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		req.Header.Set("Authorization", "Bearer "+c.token)
@@ -156,7 +156,7 @@ func (c *client) open(ctx context.Context, method, path string, values url.Value
 // notAdminError is the error for a 200 that lacks what every admin service sends. Other servers, and
 // login pages of proxies, may answer any request with 200.
 func (c *client) notAdminError(path string) error {
-	return &unavailableError{fmt.Errorf("%s gives an unexpected answer to %s: is it an admin service?", c.base, path)}
+	return &unavailableError{fmt.Errorf("%s sent an unexpected response to %s: is it an admin service?", c.base, path)}
 }
 
 // responseError converts a response other than 200 to an error.
@@ -165,13 +165,13 @@ func (c *client) responseError(resp *http.Response, path string) error {
 	var refused struct{ Error string }
 	switch {
 	case err != nil || json.Unmarshal(text, &refused) != nil || refused.Error == "":
-		return &unavailableError{fmt.Errorf("%s answers %s to %s, %.80q: is it an admin service of this release?", c.base, resp.Status, path, text)}
+		return &unavailableError{fmt.Errorf("%s responded with %s to %s, %.80q: is it an admin service of this release?", c.base, resp.Status, path, text)}
 	case resp.StatusCode != http.StatusUnauthorized:
 		return errors.New(refused.Error)
 	case c.token == "":
-		return errors.New("this needs the token of the node: put it into $PANDO_TOKEN, or name a file that has it with -token-file")
+		return errors.New("this command requires the node's token: set $PANDO_TOKEN or use -token-file")
 	}
-	return errors.New("what $PANDO_TOKEN or -token-file has is not the token of the node that is to do this")
+	return errors.New("the target node rejected the token from $PANDO_TOKEN or -token-file")
 }
 
 // fetchJSON decodes a whole response into v, and also returns its text.
@@ -193,7 +193,7 @@ func (c *client) fetchJSON(ctx context.Context, method, path string, values url.
 		err = fmt.Errorf("%w: the command may have been carried out", err)
 	}
 	if err != nil {
-		return nil, &unavailableError{fmt.Errorf("the answer of %s breaks off or is none: %w", c.base, err)}
+		return nil, &unavailableError{fmt.Errorf("the response from %s is truncated or malformed: %w", c.base, err)}
 	}
 	return text, nil
 }

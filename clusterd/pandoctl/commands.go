@@ -49,7 +49,7 @@ func (c *call) printEffect(e admin.Effect) error {
 // rebalance exists because other clusters have such a command. It only explains that none is
 // needed.
 func rebalance(_ context.Context, c *call) error {
-	return c.printEffect(admin.Effect{Text: "slots and copies rebalance by themselves; pandoctl shards tells where they are"})
+	return c.printEffect(admin.Effect{Text: "slots and replicas are rebalanced automatically; pandoctl shards shows their placement"})
 }
 
 // saveBackup downloads a store. The file gets its name only once it is complete.
@@ -80,7 +80,7 @@ func saveBackup(ctx context.Context, c *call) error {
 	return c.printEffect(admin.Effect{Text: fmt.Sprintf("%s has %d bytes", path, n)})
 }
 
-var errStandardOutput = usagef("nothing is written to standard output: give a path in place of -")
+var errStandardOutput = usagef("cannot write to standard output: specify a path instead of -")
 
 // checkNewPath returns an error if path exists or cannot be used.
 func checkNewPath(path string) error {
@@ -88,7 +88,7 @@ func checkNewPath(path string) error {
 	case path == "-":
 		return errStandardOutput
 	case err == nil:
-		return usagef("%s is there already, and nothing is written over", path)
+		return usagef("%s already exists; refusing to overwrite it", path)
 	case !errors.Is(err, os.ErrNotExist):
 		return usagef("%s", err)
 	}
@@ -98,7 +98,7 @@ func checkNewPath(path string) error {
 // tempFileError explains why the temporary .part file cannot be created.
 func tempFileError(err error) error {
 	if errors.Is(err, os.ErrExist) {
-		return usagef("%s: is another backup at work? If not, delete it", err)
+		return usagef("%s: another backup may be running; if not, delete the file", err)
 	}
 	return usagef("%s", err)
 }
@@ -114,7 +114,7 @@ func download(ctx context.Context, c *call, w io.Writer) (int64, error) {
 	}
 	n, err := io.Copy(w, body)
 	if err != nil {
-		err = fmt.Errorf("the copy breaks off: %w", err)
+		err = fmt.Errorf("the backup is truncated: %w", err)
 	}
 	return n, err
 }

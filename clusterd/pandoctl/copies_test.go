@@ -72,7 +72,7 @@ func TestShardsShowTheCopyOfTheSurvivor(t *testing.T) {
 			if s.Primary != "" || s.MovingTo != "" || !slices.Equal(s.Replicas, []string{"n1:1"}) {
 				c.T.Errorf("got %+v, want no primary, no move, and the copy of n1:1", s)
 			}
-			c.want(1, "these do: n1:1\n", "move", fmt.Sprint(s.Shard), "n2:1") // which was removed
+			c.want(1, "its replicas are on: n1:1\n", "move", fmt.Sprint(s.Shard), "n2:1") // which was removed
 		}
 	})
 }
@@ -105,7 +105,7 @@ func TestRecoverWithMostCopiesLeft(t *testing.T) {
 			c.Kill(i)
 		}
 		time.Sleep(10 * time.Second)
-		c.says(false, "copies", "recover")
+		c.says(false, "replicas", "recover")
 		c.Eventually("all shards have a primary", func() bool {
 			return len(c.Up(1)) == 2 && !slices.ContainsFunc(c.shards(), func(s admin.Shard) bool { return s.Primary == "" })
 		})
@@ -118,7 +118,7 @@ func TestShardsGoOnWhenACopyIsBackAfterRecover(t *testing.T) {
 		c.Kill(2)
 		c.Kill(3)
 		time.Sleep(10 * time.Second)
-		c.says(true, "until nodes with those copies are back", "recover")
+		c.says(true, "until those nodes return", "recover")
 		time.Sleep(time.Minute)
 		c.Restart(2)
 		c.Eventually("all shards have a primary", func() bool {
@@ -133,7 +133,7 @@ func TestRingGoesOnWhenCopiesAreBackAfterRecover(t *testing.T) {
 	for name, service := range map[string]func(store.Store) clusterd.Service{"on disks": ringOn, "in memory": inMemory} {
 		t.Run(name, func(t *testing.T) {
 			runWithStores(t, 3, service, func(c *terminal) {
-				const lost = "512 ranges of the ring have lost most of their copies"
+				const lost = "512 ring ranges have lost a majority of their replicas"
 				words := ring.NewTable[*wrapperspb.StringValue]("words").At(c.Node(1))
 				if err := words.Put(c.T.Context(), "a", wrapperspb.String("b"), ring.All); err != nil {
 					c.T.Fatal(err)
@@ -145,10 +145,10 @@ func TestRingGoesOnWhenCopiesAreBackAfterRecover(t *testing.T) {
 				c.Kill(2)
 				c.Kill(3)
 				time.Sleep(10 * time.Second)
-				c.says(true, "ranges of the ring may have lost most of their copies", "recover")
+				c.says(true, "ring ranges may have lost a majority of their replicas", "recover")
 				time.Sleep(10 * time.Second)
 				c.want(1, lost, "status")
-				c.want(1, "restore what is left", "status")
+				c.want(1, "restore the remaining data", "status")
 				c.says(true, lost, "ring")
 				if !found(ring.One) || found(ring.Quorum) {
 					c.T.Error("want the key at One, and not at Quorum")
@@ -163,7 +163,7 @@ func TestRingGoesOnWhenCopiesAreBackAfterRecover(t *testing.T) {
 
 // A node that has no part in the data warns of it all the same.
 func TestRecoverAtANodeWithoutData(t *testing.T) {
-	for text, service := range map[string]func(store.Store) clusterd.Service{"durable shards": durableOn, "the ring": ringOn} {
+	for text, service := range map[string]func(store.Store) clusterd.Service{"durable shards": durableOn, "ring ranges": ringOn} {
 		t.Run(text, func(t *testing.T) {
 			runWithStores(t, 4, service, func(c *terminal) {
 				for i := 1; i <= 3; i++ {
@@ -181,7 +181,7 @@ func TestMoveThatCannotBeDone(t *testing.T) {
 	runWithStores(t, 3, durableOn, func(c *terminal) {
 		shard := fmt.Sprint(slices.IndexFunc(c.shards(), func(s admin.Shard) bool { return s.Primary == "n1:1" }))
 		c.Kill(3)
-		c.want(1, "n3:1 leaves or is gone, or has lost its copy", "move", shard, "n3:1")
+		c.want(1, "n3:1 is leaving, is gone, or has lost its replica", "move", shard, "n3:1")
 		c.Kill(2)
 		time.Sleep(time.Minute)
 		c.want(1, "has no primary", "move", shard, "n1:1", "-dry-run")
@@ -206,16 +206,16 @@ func TestWarningOfCopiesThatAreBeingFilled(t *testing.T) {
 			c.T.Fatal(err)
 		}
 		time.Sleep(10 * time.Second)
-		c.says(true, "4 copies on n2:1 are being filled", "leave -dry-run n1:1")
-		c.says(true, "4 copies on n2:1 are being filled", "down -dry-run n1:1")
+		c.says(true, "4 replicas on n2:1 are catching up", "leave -dry-run n1:1")
+		c.says(true, "4 replicas on n2:1 are catching up", "down -dry-run n1:1")
 	})
 }
 
 // An operator who asks first hears that copies are missing, if the node that is to go keeps data.
 func TestDryRunTellsOfMissingCopies(t *testing.T) {
 	for lack, service := range map[string]func(store.Store) clusterd.Service{
-		"4 copies of durable shards are gone": durableOn,
-		"nodes missing in the ring: 1":        ringOn,
+		"4 replicas of durable shards are missing": durableOn,
+		"nodes missing in the ring: 1":             ringOn,
 	} {
 		t.Run(lack, func(t *testing.T) {
 			runWithStores(t, 5, service, func(c *terminal) {
@@ -230,13 +230,13 @@ func TestDryRunTellsOfMissingCopies(t *testing.T) {
 					missed := func(m clusterd.Member) bool { return !m.Reachable }
 					return slices.ContainsFunc(c.Node(1).View().Members, missed) && slices.ContainsFunc(c.Node(2).View().Members, missed)
 				})
-				both(true, "no answer from n3:1", "n2:1")
+				both(true, "no response from n3:1", "n2:1")
 				c.says(false, "warning", "down -dry-run n3:1") // its copies are gone already
 				time.Sleep(time.Minute)
 				c.says(true, lack, "status")
 				both(true, lack, "n2:1")
 				both(false, "warning", "n4:1")
-				c.says(true, "what is on no disk is lost", "shutdown -dry-run")
+				c.says(true, "all in-memory state is lost", "shutdown -dry-run")
 			})
 		})
 	}
@@ -245,7 +245,7 @@ func TestDryRunTellsOfMissingCopies(t *testing.T) {
 // What a ring has on a disk is not handed over, so the operator must not delete it at once.
 func TestLeaveTellsOfTheRing(t *testing.T) {
 	runWithStores(t, 3, ringOn, func(c *terminal) {
-		c.says(true, "its 512 ranges of the ring are handed over only if they are in memory", "leave -dry-run n2:1")
+		c.says(true, "its 512 ring ranges are handed off only if they are in memory", "leave -dry-run n2:1")
 	})
 }
 
@@ -274,5 +274,6 @@ func TestReportsOfFarMembers(t *testing.T) {
 	runWith(t, 2, func(int) clusterd.Config { return clusterd.Config{Timing: engine.Wan()} }, nil, func(c *terminal) {
 		c.Slow(1, 2, 550*time.Millisecond)
 		c.says(false, "no answer", "nodes")
+		c.says(false, "did not respond", "nodes")
 	})
 }

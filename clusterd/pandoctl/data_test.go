@@ -93,7 +93,7 @@ func TestMoveBackupAndRestore(t *testing.T) {
 		c.Eventually("shard 0 has all copies", func() bool { return len(first().Replicas) == 2 && first().Missing == 0 })
 		was := first()
 		to := was.Replicas[0]
-		want := fmt.Sprintf("shard 0 goes from %s to %s\n", was.Primary, to)
+		want := fmt.Sprintf("shard 0 moves from %s to %s\n", was.Primary, to)
 		if got := c.must("move", "0", to, "-dry-run"); got != "would do: "+want || first().Primary != was.Primary {
 			t.Errorf("got %q, and the primary is %s", got, first().Primary)
 		}
@@ -101,7 +101,7 @@ func TestMoveBackupAndRestore(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 		c.Eventually(to+" leads shard 0", func() bool { return first().Primary == to })
-		if got, want := c.must("move", "0", to), to+" is the primary of shard 0 already\n"; got != want {
+		if got, want := c.must("move", "0", to), to+" is already the primary of shard 0\n"; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 		for i := 1; i <= 3; i++ {
@@ -194,7 +194,7 @@ func TestTopicsTablesAndRing(t *testing.T) {
 				t.Errorf("%s: got %d and %q", line, code, errs)
 			}
 		}
-		if got := c.must("ring"); !strings.Contains(got, "has no part of it") {
+		if got := c.must("ring"); !strings.Contains(got, "not in the ring") {
 			t.Errorf("ring: got %q", got)
 		}
 	})
@@ -241,10 +241,10 @@ func TestStatusWithoutAnyDataNode(t *testing.T) {
 		c.must("status")
 		c.Kill(3)
 		c.Eventually("n3 is removed", func() bool { return len(c.Node(1).View().Members) == 2 })
-		c.ends("status", 1, "no member is left that keeps durable entities")
-		c.ends("status", 1, "no member is left that keeps the ring")
+		c.ends("status", 1, "no remaining member stores durable entities")
+		c.ends("status", 1, "no remaining member stores the ring")
 		c.Restart(3)
 		time.Sleep(30 * time.Second)
-		c.says(false, "no member is left", "status")
+		c.says(false, "no remaining member", "status")
 	})
 }

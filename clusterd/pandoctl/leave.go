@@ -18,7 +18,7 @@ const pollInterval = 200 * time.Millisecond
 // quorum takes about 19 s with the slowest preset.
 const removalTimeout = time.Minute
 
-var errNotRemoved = errors.New("it does not answer, and nobody removes it: is there a quorum? pandoctl status tells")
+var errNotRemoved = errors.New("it is not responding and has not been removed; run pandoctl status to check for a quorum")
 
 // leave returns once the member is gone, and fails if it did not leave gracefully.
 func leave(ctx context.Context, c *call) error {
@@ -47,7 +47,7 @@ func leave(ctx context.Context, c *call) error {
 		c.awaitEnd(ctx, before)
 	}
 	if ctx.Err() != nil {
-		return fmt.Errorf("%w: %s goes on leaving", errInterrupted, address)
+		return fmt.Errorf("%w: %s is still leaving", errInterrupted, address)
 	}
 	return err
 }
@@ -81,15 +81,15 @@ func awaitRemoval(events eventReader, before admin.Cluster, address string, stop
 			if drained || e.Cause == "left" || e.Cause == "" {
 				return nil
 			}
-			return fmt.Errorf("%s was removed before it had left, cause %s: what it had not handed over ends as in a crash", address, e.Cause)
+			return fmt.Errorf("%s was removed before it finished leaving, cause %s: entities that it had not handed off stop as in a crash", address, e.Cause)
 		case e.Type == "SelfRemoved", e.Cluster != nil && memberAt(*e.Cluster, address).UID != id:
-			err = &unavailableError{errors.New("the node that was asked has not seen the end of it")}
+			err = &unavailableError{errors.New("the queried node did not see the leave finish")}
 		}
 		switch {
 		case err != nil && drained:
 			return nil
 		case err != nil:
-			return fmt.Errorf("whether %s has handed over is not known: %w", address, err)
+			return fmt.Errorf("cannot confirm that %s finished its hand-off: %w", address, err)
 		}
 	}
 }

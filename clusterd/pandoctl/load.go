@@ -47,7 +47,7 @@ func printSlotCounts(w io.Writer, v admin.Shards) {
 		durable[cmp.Or(s.Primary, "-")] += int(s.Last-s.First) + 1
 	}
 	for _, address := range slices.Sorted(maps.Keys(durable)) {
-		row(w, address, durable[address], "all durable ones")
+		row(w, address, durable[address], "all durable kinds")
 	}
 }
 

@@ -5,8 +5,8 @@
 //	pandoctl why 10.0.0.3:7001
 //	pandoctl leave 10.0.0.3:7001 -dry-run
 //
-// Exit codes: 0 done, 1 refused or failed, 2 called wrongly, 3 the node cannot be asked.
-// status and nodes also end with 1 if something is wrong that does not pass by itself.
+// Exit codes: 0 success, 1 refused or failed, 2 usage error, 3 node unavailable.
+// status and nodes also exit with 1 if they find a problem that needs an operator.
 package main
 
 import (
@@ -61,31 +61,31 @@ type command struct {
 
 func commands() []command {
 	return []command{
-		{"status", "", "the members: status, age, version, who leads; and what is wrong", 0, 0, withProblems(query("/cluster", printStatus))},
-		{"why", "[ADDRESS]", "why a member, or the node that is asked, is in its state", 1, 0, query("/why", printWhy, "member")},
-		{"node", "[ADDRESS]", "health, entities, dead letters and store of one node", 1, 0, query("/node", printNode, "at")},
-		{"nodes", "", "the health and load of all nodes, and what is wrong", 0, 0, withProblems(query("/nodes", printNodes))},
-		{"entities", "", "how many run of each kind, by node", 0, 0, query("/nodes", printEntities)},
-		{"slots", "[KIND]", "how many slots each node has; of one kind which", 1, 0, slots},
-		{"shards", "", "the same, and the primaries and copies of durable shards", 0, 0, shards},
-		{"peers", "[ADDRESS]", "the connections of a node: messages, queues, latency", 1, 0, query("/peers", printPeers, "at")},
-		{"topics", "", "the topics with the most subscribers", 0, 0, query("/topics", printTopics)},
-		{"tables", "", "replicated maps, sets and counters, with their size", 0, 0, query("/tables", printTables)},
-		{"ring", "", "which part of the ring each node has", 0, 0, query("/nodes", printRing)},
-		{"top", "", "what the nodes do, every two seconds, until Ctrl-C", 0, 0, untilInterrupt(top)},
-		{"watch", "", "tells what changes, until Ctrl-C", 0, 0, untilInterrupt(watch)},
-		{"leave", "ADDRESS", "has a member hand over what it runs and leave, and waits for it", 1, 1, leave},
-		{"drain", "ADDRESS", "the same as leave: there is no draining without an end", 1, 1, leave},
-		{"down", "ADDRESS", "removes a member that is gone", 1, 1, post("/down", "member")},
-		{"move", "SHARD ADDRESS", "has another node that keeps a durable shard lead it", 2, 2, post("/move", "shard", "to")},
-		{"rebalance", "", "not needed: slots and copies rebalance by themselves", 0, 0, rebalance},
-		{"finalize", "", "ends the upgrade of the whole cluster", 0, 0, post("/finalize")},
-		{"recover", "", "goes on without the unreachable members when there is no quorum", 0, 0, post("/recover")},
-		{"yield", "", "ends this cluster, and joins the other one of the same name that was met", 0, 0, post("/yield")},
-		{"shutdown", "", "stops the whole cluster", 0, 0, post("/shutdown")},
-		{"loglevel", "LEVEL [ADDRESS]", "debug, info, warn or error", 2, 1, post("/loglevel", "level", "at")},
-		{"backup", "FILE [STORE]", "copies the store of the node that is asked, or one of several", 2, 1, saveBackup},
-		{"restore", "FOLDER FILE...", "makes a new cluster's first store of the backups of all nodes; several folders: with commas", 1000, 2, restore},
+		{"status", "", "show the members, the leader and any problems", 0, 0, withProblems(query("/cluster", printStatus))},
+		{"why", "[ADDRESS]", "explain the state of a member (default: the queried node)", 1, 0, query("/why", printWhy, "member")},
+		{"node", "[ADDRESS]", "show the health, entities, dead letters and store of one node", 1, 0, query("/node", printNode, "at")},
+		{"nodes", "", "show the health and load of all nodes, and any problems", 0, 0, withProblems(query("/nodes", printNodes))},
+		{"entities", "", "count the running entities by kind and node", 0, 0, query("/nodes", printEntities)},
+		{"slots", "[KIND]", "count the slots per node, or list the slots of one kind", 1, 0, slots},
+		{"shards", "", "show slot counts, and the primaries and replicas of durable shards", 0, 0, shards},
+		{"peers", "[ADDRESS]", "show the messages, queues and latency of a node's connections", 1, 0, query("/peers", printPeers, "at")},
+		{"topics", "", "list the topics with the most subscribers", 0, 0, query("/topics", printTopics)},
+		{"tables", "", "list replicated maps, sets and counters with their sizes", 0, 0, query("/tables", printTables)},
+		{"ring", "", "show each node's share of the ring", 0, 0, query("/nodes", printRing)},
+		{"top", "", "show node activity every two seconds, until Ctrl-C", 0, 0, untilInterrupt(top)},
+		{"watch", "", "print membership changes, until Ctrl-C", 0, 0, untilInterrupt(watch)},
+		{"leave", "ADDRESS", "make a member hand off its entities and leave, and wait for it", 1, 1, leave},
+		{"drain", "ADDRESS", "same as leave; the drained node stops", 1, 1, leave},
+		{"down", "ADDRESS", "forcibly remove a failed member", 1, 1, post("/down", "member")},
+		{"move", "SHARD ADDRESS", "make another replica the primary of a durable shard", 2, 2, post("/move", "shard", "to")},
+		{"rebalance", "", "do nothing; slots and replicas are rebalanced automatically", 0, 0, rebalance},
+		{"finalize", "", "finalize a rolling upgrade, after which nodes cannot roll back", 0, 0, post("/finalize")},
+		{"recover", "", "continue without the unreachable members after the quorum is lost", 0, 0, post("/recover")},
+		{"yield", "", "dissolve this cluster and join the other cluster of the same name", 0, 0, post("/yield")},
+		{"shutdown", "", "stop the whole cluster", 0, 0, post("/shutdown")},
+		{"loglevel", "LEVEL [ADDRESS]", "set the log level to debug, info, warn or error", 2, 1, post("/loglevel", "level", "at")},
+		{"backup", "FILE [STORE]", "back up the queried node's store; STORE selects one of several", 2, 1, saveBackup},
+		{"restore", "FOLDER FILE...", "create a new cluster's first store from the backups of all nodes; separate several folders with commas", 1000, 2, restore},
 		{"migrate", "DIR", "convert a stopped node's directory to another storage engine; safe to rerun", 1, 1, migrate},
 		{"relocate", "DIR NEW-DIR", "move a stopped node's directory to another disk; safe to rerun", 2, 2, relocate},
 		{"adopt", "DIR", "mark a directory that was moved with other tools as the original", 1, 1, adopt},
@@ -128,14 +128,14 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 	var o options
 	f := flag.NewFlagSet("pandoctl", flag.ContinueOnError)
 	f.SetOutput(io.Discard) // run prints the error, in one line
-	f.StringVar(&o.admin, "admin", p.env("PANDO_ADMIN"), "`address` of any node's admin service, its port on this machine, or its URL; default $PANDO_ADMIN, else 127.0.0.1:7080")
-	f.StringVar(&o.tokenFile, "token-file", "", "`file` with the token for commands; default: the text of $PANDO_TOKEN")
-	f.StringVar(&o.ca, "ca", "", "`file` with the authorities of an https address, if the system does not know them")
-	f.StringVar(&o.output, "o", "text", "`format`: text or json")
-	f.StringVar(&o.kind, "kind", "", "shards, slots: `name` of a kind of entities")
+	f.StringVar(&o.admin, "admin", p.env("PANDO_ADMIN"), "`address`, local port or URL of any node's admin service (default $PANDO_ADMIN, or 127.0.0.1:7080)")
+	f.StringVar(&o.tokenFile, "token-file", "", "`file` that contains the token for commands (default: the value of $PANDO_TOKEN)")
+	f.StringVar(&o.ca, "ca", "", "`file` with the CA certificates for an https address (default: the system's CAs)")
+	f.StringVar(&o.output, "o", "text", "output `format`: text or json")
+	f.StringVar(&o.kind, "kind", "", "shards, slots: `name` of an entity kind")
 	f.StringVar(&o.engine, "engine", "", "storage `engine`, pebble or bolt; the default is pebble for migrate and bolt for restore")
-	f.BoolVar(&o.dry, "dry-run", false, "only tell what a command would do")
-	f.BoolVar(&o.acceptLoss, "accept-loss", false, "restore, adopt: go on although the copies may lack changes, or whole ranges of a ring")
+	f.BoolVar(&o.dry, "dry-run", false, "show what a command would do without doing it")
+	f.BoolVar(&o.acceptLoss, "accept-loss", false, "restore, adopt: continue even if the data may lack writes or whole ring ranges")
 	words, err := parse(f, args)
 	if errors.Is(err, flag.ErrHelp) || err == nil && (len(words) == 0 || words[0] == "help") {
 		f.SetOutput(p.errs)
@@ -146,14 +146,14 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 		return err
 	}
 	if o.output != "text" && o.output != "json" {
-		return usagef("-o %s: it is text or json", o.output)
+		return usagef("-o %s: want text or json", o.output)
 	}
 	for _, c := range commands() {
 		if c.name != words[0] {
 			continue
 		}
 		if n := len(words) - 1; n < c.minArgs || n > c.maxArgs {
-			return usagef("it is called so: pandoctl %s %s", c.name, c.args)
+			return usagef("usage: pandoctl %s %s", c.name, c.args)
 		}
 		if err := checkNoEmptyArgs(f, words); err != nil {
 			return err
@@ -173,7 +173,7 @@ func (p *program) dispatch(ctx context.Context, args []string) error {
 		}
 		return c.run(ctx, &call{asked, o, words[1:], p.out, p.errs})
 	}
-	return usagef("there is no command %q: try -h", words[0])
+	return usagef("unknown command %q: try -h", words[0])
 }
 
 // parse reads flags wherever they stand, and returns the other words.
@@ -207,10 +207,10 @@ func checkNoEmptyArgs(f *flag.FlagSet, words []string) (err error) {
 
 func usage(f *flag.FlagSet) {
 	var b strings.Builder
-	b.WriteString("pandoctl looks after a running cluster: it asks the admin service of any node.\n\nCommands:\n")
+	b.WriteString("pandoctl inspects and operates a running cluster through the admin service of any node.\n\nCommands:\n")
 	for _, c := range commands() {
 		fmt.Fprintf(&b, "  %-26s %s\n", strings.TrimSpace(c.name+" "+c.args), c.about)
 	}
-	fmt.Fprintf(f.Output(), "%s\nExit codes: 0 done, 1 refused or failed, 2 called wrongly, 3 the node cannot be asked.\nstatus and nodes also end with 1 if something is wrong that does not pass by itself.\n\nFlags:\n", &b)
+	fmt.Fprintf(f.Output(), "%s\nExit codes: 0 success, 1 refused or failed, 2 usage error, 3 node unavailable.\nstatus and nodes also exit with 1 if they find a problem that needs an operator.\n\nFlags:\n", &b)
 	f.PrintDefaults()
 }

@@ -57,7 +57,7 @@ func runAdmins(t *testing.T, n int, node func(int) clusterd.Config, service func
 		k.Settle()
 		c := &terminal{Kit: k, network: memnet.New()}
 		for i := 1; i <= n; i++ {
-			k.Eventually("the node hears a quorum", k.Node(i).MayAct)
+			k.Eventually("the node has a quorum", k.Node(i).MayAct)
 			defer c.serve(i, service(i)).Close()
 		}
 		f(c)
@@ -109,8 +109,8 @@ func TestCommands(t *testing.T) {
 			{"status", 0, "as n1:1 sees it: members 3"},
 			{"status -admin http://n2:1", 0, "as n2:1 sees it"},
 			{"status", 0, "a�[2Jb"},
-			{"why", 0, "n1:1 is up\n  it is a member like the others\n  it leads"},
-			{"why n9:1", 0, "n9:1 is no member"},
+			{"why", 0, "n1:1 is up\n  it is a full member\n  it is the leader"},
+			{"why n9:1", 0, "n9:1 is not a member"},
 			{"node n3:1", 0, "n3:1"},
 			{"nodes", 0, "n3:1     0         0        0             healthy"},
 			{"shards", 0, "no member hosts entities"},
@@ -125,21 +125,21 @@ func TestCommands(t *testing.T) {
 			{"status -accept-loss", 2, "is for restore"},
 			{"move 1", 2, "pandoctl move SHARD ADDRESS"},
 			{"restore " + saved + ".d " + saved, 2, "copy.db"},
-			{"restore " + filepath.Dir(filepath.Dir(saved)) + " " + saved, 2, "nothing is written over"},
-			{"drain n3:1 -dry-run", 0, "would do: n3:1 hands over"},
-			{"leave n3:1 -dry-run", 0, "would do: n3:1 hands over"},
+			{"restore " + filepath.Dir(filepath.Dir(saved)) + " " + saved, 2, "refusing to overwrite"},
+			{"drain n3:1 -dry-run", 0, "would do: n3:1 hands off"},
+			{"leave n3:1 -dry-run", 0, "would do: n3:1 hands off"},
 			{"-dry-run down n3:1", 0, "would do: n3:1 is removed"},
-			{"drain n3:1 -token-file " + wrong, 1, "is not the token of the node"},
-			{"drain n3:1 -token-file " + empty, 1, "put it into $PANDO_TOKEN"},
+			{"drain n3:1 -token-file " + wrong, 1, "rejected the token"},
+			{"drain n3:1 -token-file " + empty, 1, "set $PANDO_TOKEN"},
 			{"drain n3:1 -token-file " + wrong + "-none", 2, "-token-file"},
-			{"rebalance", 0, "rebalance by themselves"},
+			{"rebalance", 0, "are rebalanced automatically"},
 			{"finalize", 0, "finalized"},
-			{"recover", 1, "hears a quorum"},
+			{"recover", 1, "has a quorum"},
 			{"loglevel loud", 1, "want debug"},
 			{"loglevel debug n2:1", 0, "from INFO to DEBUG"},
 			{"backup " + saved + " -dry-run", 0, "9 bytes"},
 			{"backup " + saved, 0, "has 9 bytes"},
-			{"backup " + saved, 2, "nothing is written over"},
+			{"backup " + saved, 2, "refusing to overwrite"},
 			{"backup " + saved + "2 -o json", 0, `"text": "`},
 			{"down n9:1", 1, "no member has the address"},
 			{"leave", 2, "pandoctl leave ADDRESS"},
@@ -147,13 +147,13 @@ func TestCommands(t *testing.T) {
 			{"status -admin ftp://n1:1", 2, "want an address"},
 			{"status -admin n9", 3, "n9:7080"},
 			{"status -admin 7081", 3, "127.0.0.1:7081"},
-			{"status -admin n9:1", 3, "does the program there serve package admin"},
+			{"status -admin n9:1", 3, "check that the program serves the admin API"},
 			{"status -admin n1:1/else", 3, "is it an admin service"},
 			{"stat", 2, "try -h"},
 			{"status -no", 2, "try -h"},
 			{"-h", 0, "loglevel LEVEL [ADDRESS]"},
-			{"help", 0, "slots and copies rebalance by themselves"},
-			{"leave n3:1", 0, "n3:1 hands over"},
+			{"help", 0, "slots and replicas are rebalanced automatically"},
+			{"leave n3:1", 0, "n3:1 hands off"},
 		} {
 			var out strings.Builder
 			code, errs := c.do(c.T.Context(), &out, strings.Fields(step.line)...)
@@ -202,7 +202,7 @@ func TestSilentPort(t *testing.T) {
 		defer ln.Close()
 		began := time.Now()
 		code, errs := c.do(c.T.Context(), io.Discard, "status", "-admin", "silent:1")
-		if took := time.Since(began); code != 3 || took > 5*time.Second || !strings.Contains(errs, "http://silent:1 does not answer within") {
+		if took := time.Since(began); code != 3 || took > 5*time.Second || !strings.Contains(errs, "http://silent:1 did not respond within") {
 			t.Errorf("after %v: got code %d and %q", took, code, errs)
 		}
 	})
@@ -245,7 +245,7 @@ func TestTop(t *testing.T) {
 
 // Zeros would pass for the figures of an idle node.
 func TestNoFiguresOfANodeThatDoesNotAnswer(t *testing.T) {
-	silent := admin.Overview{Nodes: []admin.Report{{Address: "n2:1", Reason: "it does not answer"}}}
+	silent := admin.Overview{Nodes: []admin.Report{{Address: "n2:1", Reason: "it is not responding"}}}
 	var out strings.Builder
 	printNodes(&out, silent.Nodes)
 	if err := printLoad(&out, silent, nil, 1); err != nil || strings.Contains(out.String(), "0") {
@@ -281,7 +281,7 @@ func TestInterrupt(t *testing.T) {
 			ctx, cancel := context.WithCancel(c.T.Context())
 			stop := time.AfterFunc(time.Second, cancel)
 			code, errs := c.do(ctx, io.Discard, strings.Fields(line)...)
-			if stop.Stop(); code != want || want == 1 && !strings.Contains(errs, "n3:1 goes on leaving") {
+			if stop.Stop(); code != want || want == 1 && !strings.Contains(errs, "n3:1 is still leaving") {
 				t.Errorf("%s: got code %d and %q", line, code, errs)
 			}
 			cancel()

@@ -37,7 +37,7 @@ func withBackup(t *testing.T, f func(c *terminal, dir, file string)) {
 		c.Eventually("no copy is missing", func() bool {
 			var out strings.Builder
 			code, _ := c.do(c.T.Context(), &out, "status")
-			return code == 0 && !strings.Contains(out.String(), "copies")
+			return code == 0 && !strings.Contains(out.String(), "replicas")
 		})
 		file := filepath.Join(dir, "copy.db")
 		c.must("backup", file)
@@ -66,7 +66,7 @@ func TestRestoreTakesAnyNewFolder(t *testing.T) {
 				c.T.Errorf("%s has nothing: %v", folder, err)
 			}
 		}
-		c.want(2, "nothing is written over", "backup", file, "-dry-run")
+		c.want(2, "refusing to overwrite", "backup", file, "-dry-run")
 	})
 }
 
@@ -97,7 +97,7 @@ func TestBackupToWhereNoFileCanBe(t *testing.T) {
 		for _, dry := range []string{"-dry-run=true", "-dry-run=false"} {
 			c.want(2, "missing", "backup", "missing/copy.db", dry)
 			c.want(2, "missing", "backup", "missing/", dry)
-			c.want(2, "is another backup at work?", "backup", "busy.db", dry)
+			c.want(2, "another backup may be running", "backup", "busy.db", dry)
 			c.want(2, "standard output", "backup", "-", dry)
 			c.want(2, "is another command at work?", "restore", "busy.db", file, dry)
 			c.want(2, "standard output", "restore", "-", file, dry)
@@ -150,7 +150,7 @@ func TestFileThatIsNoToken(t *testing.T) {
 		t.Fatal(err)
 	}
 	run(t, func(c *terminal) {
-		c.want(2, "is no token", "finalize", "-token-file", file)
+		c.want(2, "invalid token", "finalize", "-token-file", file)
 		c.want(0, "", "status", "-token-file", file)
 	})
 }
@@ -194,10 +194,10 @@ func TestLeaveThatFails(t *testing.T) {
 		code        int
 		want        string
 	}{
-		{"killed", "n1:1", func(c *terminal) { c.Kill(3) }, 1, "n3:1 was removed before it had left"},
-		{"too slow", "n1:1", func(*terminal) {}, 1, "n3:1 was removed before it had left"},
-		{"killed and asked itself", "n3:1", func(c *terminal) { c.Kill(3) }, 3, "whether n3:1 has handed over is not known"},
-		{"taken down and asked itself", "n3:1", func(c *terminal) { c.must("down", "n3:1") }, 1, "n3:1 was removed before it had left"},
+		{"killed", "n1:1", func(c *terminal) { c.Kill(3) }, 1, "n3:1 was removed before it finished leaving"},
+		{"too slow", "n1:1", func(*terminal) {}, 1, "n3:1 was removed before it finished leaving"},
+		{"killed and asked itself", "n3:1", func(c *terminal) { c.Kill(3) }, 3, "cannot confirm that n3:1 finished its hand-off"},
+		{"taken down and asked itself", "n3:1", func(c *terminal) { c.must("down", "n3:1") }, 1, "n3:1 was removed before it finished leaving"},
 	} {
 		t.Run(one.name, func(t *testing.T) {
 			runWith(t, 3, node, nil, func(c *terminal) {
@@ -230,7 +230,7 @@ func TestTargetThatCannotBeMade(t *testing.T) {
 		below := filepath.Join(file, "new")
 		c.want(2, "not a directory", "backup", below)
 		c.want(2, "not a directory", "restore", below, file)
-		c.want(2, "is there already", "backup", file)
+		c.want(2, "already exists", "backup", file)
 	})
 }
 
@@ -242,8 +242,8 @@ func TestLeaveWithoutAQuorum(t *testing.T) {
 		c.Kill(4)
 		c.Kill(5)
 		time.Sleep(time.Minute)
-		c.want(1, "hears no quorum", "leave", "n2:1", "-dry-run")
-		c.want(1, "hears no quorum", "leave", "n2:1")
+		c.want(1, "has no quorum", "leave", "n2:1", "-dry-run")
+		c.want(1, "has no quorum", "leave", "n2:1")
 	})
 }
 
@@ -256,7 +256,7 @@ func TestQuorumIsLostDuringALeave(t *testing.T) {
 				c.Node(2).OnLeave(phase, "work", func(context.Context) error { time.Sleep(3 * time.Second); return nil })
 				done := make(chan struct{})
 				time.AfterFunc(2*time.Second, func() { defer close(done); c.Kill(3); c.Kill(4); c.Kill(5) })
-				c.want(1, "is there a quorum?", "leave", "n2:1")
+				c.want(1, "check for a quorum", "leave", "n2:1")
 				<-done
 			})
 		})
@@ -272,7 +272,7 @@ func TestMoveWithoutAQuorum(t *testing.T) {
 		c.Kill(2)
 		c.Kill(3)
 		time.Sleep(10 * time.Second)
-		c.want(1, "hears no quorum", "move", "0", rows[0].Replicas[0])
+		c.want(1, "has no quorum", "move", "0", rows[0].Replicas[0])
 	})
 }
 
@@ -281,7 +281,7 @@ func TestKindIsNotPassedOver(t *testing.T) {
 	run(t, func(c *terminal) {
 		c.want(1, `no member hosts entities of kind "cart"`, "slots", "-kind", "cart")
 		c.want(2, "-kind is for shards and slots", "entities", "-kind", "cart")
-		c.want(2, "name one kind", "slots", "order", "-kind", "cart")
+		c.want(2, "specify one kind", "slots", "order", "-kind", "cart")
 	})
 }
 
@@ -292,8 +292,8 @@ func TestMostCopiesAreGone(t *testing.T) {
 		c.Kill(2)
 		c.Kill(3)
 		time.Sleep(10 * time.Second)
-		c.want(1, "pandoctl: n2:1: it does not answer", "status")
-		if got := c.must("recover"); !strings.Contains(got, "durable shards that have lost most of their copies stay without a primary") {
+		c.want(1, "pandoctl: n2:1: it is not responding", "status")
+		if got := c.must("recover"); !strings.Contains(got, "durable shards that have lost a majority of their replicas have no primary") {
 			c.T.Errorf("recover: got %q, want a word on durable shards", got)
 		}
 		time.Sleep(10 * time.Second)

@@ -96,7 +96,7 @@ func sanitize(s string) string {
 
 func printStatus(w io.Writer, v admin.Cluster) {
 	if v.ID == "" {
-		row(w, v.Node+" is in no cluster yet")
+		row(w, v.Node+" has not joined a cluster yet")
 		return
 	}
 	row(w, fmt.Sprintf("cluster %s as %s sees it: members %d, view %d", v.ID, v.Node, len(v.Members), v.View))
@@ -114,12 +114,12 @@ func printStatus(w io.Writer, v admin.Cluster) {
 	if v.ShuttingDown {
 		row(w, "the whole cluster is shutting down")
 	} else if !v.Converged {
-		row(w, "a new view is on its way")
+		row(w, "a new view is pending")
 	}
 }
 
 func printWhy(w io.Writer, v admin.Explanation) {
-	row(w, fmt.Sprintf("%s is %s", v.Address, cmp.Or(v.Status, "no member")))
+	row(w, fmt.Sprintf("%s is %s", v.Address, cmp.Or(v.Status, "not a member")))
 	for _, reason := range v.Reasons {
 		row(w, "  "+reason)
 	}
@@ -132,9 +132,9 @@ func printNode(w io.Writer, v admin.Report) {
 		row(w, "entities of "+k.Kind, k.Entities)
 	}
 	for _, m := range v.Moves {
-		row(w, "moves of "+m.Kind, fmt.Sprintf("%d of %d slots left%s", m.SlotsLeft, m.Slots, map[bool]string{true: ", for some " + seconds(m.ETA).String()}[m.ETA > 0]))
+		row(w, "moves of "+m.Kind, fmt.Sprintf("%d of %d slots left%s", m.SlotsLeft, m.Slots, map[bool]string{true: ", about " + seconds(m.ETA).String()}[m.ETA > 0]))
 	}
-	row(w, "messages that wait", v.WaitingMessages)
+	row(w, "buffered messages", v.WaitingMessages)
 	for _, reason := range slices.Sorted(maps.Keys(v.DeadLetters)) {
 		if n := v.DeadLetters[reason]; n > 0 {
 			row(w, "dead letters: "+strings.ReplaceAll(reason, "_", " "), n)
@@ -151,8 +151,8 @@ func printNode(w io.Writer, v admin.Report) {
 				row(w, "", fault)
 			}
 		}
-		row(w, "a write takes", seconds(s.WriteTime))
-		row(w, "copies are behind by", fmt.Sprintf("%d changes", s.Lag))
+		row(w, "write latency", seconds(s.WriteTime))
+		row(w, "replica lag", fmt.Sprintf("%d changes", s.Lag))
 	}
 }
 
@@ -170,7 +170,7 @@ func printNodes(w io.Writer, v []admin.Report) {
 func shards(ctx context.Context, c *call) error {
 	if c.kind != "" {
 		if len(c.args) > 0 && c.args[0] != c.kind {
-			return usagef("name one kind, not %q and %q", c.args[0], c.kind)
+			return usagef("specify one kind, not both %q and %q", c.args[0], c.kind)
 		}
 		c.args = []string{c.kind}
 	}
@@ -195,7 +195,7 @@ func printPlacements(w io.Writer, v admin.Shards) {
 		}
 	}
 	if len(v.Shards) > 0 {
-		row(w, "SHARD", "PRIMARY", "OTHER COPIES", "MISSING", "MOVES TO")
+		row(w, "SHARD", "PRIMARY", "OTHER REPLICAS", "MISSING", "MOVES TO")
 	}
 	for _, s := range v.Shards {
 		var missing any = s.Missing

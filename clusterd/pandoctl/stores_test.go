@@ -143,7 +143,7 @@ func TestRestoreFromFaultyCopies(t *testing.T) {
 			}
 			c.ends("restore x d1 r1"+dry, 2, "d1 has durable entities, and r1 has the ring")
 			c.ends("restore x s1 d1"+dry, 2, "s1 has replicated data, and d1 has durable entities")
-			c.ends("restore r1 s1"+dry, 2, "nothing is written over")
+			c.ends("restore r1 s1"+dry, 2, "refusing to overwrite")
 			c.ends("restore y d1 -accept-loss"+dry, 0, "changes may be missing")
 			c.ends("restore z r1 -accept-loss"+dry, 0, "changes may be missing")
 		}

@@ -80,12 +80,12 @@ func (s eventReader) next() (e admin.Event, data string, err error) {
 			continue
 		}
 		if err := json.Unmarshal([]byte(data), &e); err != nil {
-			return e, "", &unavailableError{fmt.Errorf("not an event: %w", err)}
+			return e, "", &unavailableError{fmt.Errorf("malformed event: %w", err)}
 		}
 		return e, data, nil
 	}
 	if err := s.lines.Err(); errors.As(err, new(*unavailableError)) || errors.Is(err, errNotRemoved) {
 		return e, "", err
 	}
-	return e, "", &unavailableError{errors.Join(errors.New("the node that was asked has ended"), s.lines.Err())}
+	return e, "", &unavailableError{errors.Join(errors.New("the queried node has stopped"), s.lines.Err())}
 }

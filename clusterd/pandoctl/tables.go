@@ -40,12 +40,12 @@ func printRing(w io.Writer, v []admin.Report) {
 			row(w, n.Address, r.Ranges, r.Filling, r.Leaving, r.Entries, strings.TrimSpace(r.Waiting+" "+fault))
 			lost = max(lost, r.NoQuorum)
 		case n.Healthy:
-			row(w, n.Address, "", "", "", "", "has no part of it")
+			row(w, n.Address, "", "", "", "", "not in the ring")
 		default:
 			row(w, n.Address, "", "", "", "", n.Reason)
 		}
 	}
 	if lost > 0 {
-		row(w, fmt.Sprintf("%d ranges of the ring have lost most of their copies: pandoctl status tells what helps", lost))
+		row(w, fmt.Sprintf("%d ring ranges have lost a majority of their replicas; run pandoctl status for a suggested fix", lost))
 	}
 }

@@ -29,7 +29,7 @@ func TestWhyANodeDoesNotComeUp(t *testing.T) {
 	}{
 		{"not the first seed", clusterd.Config{Seeds: []string{"n9:1", "n8:1"}}, "only the first seed forms one", "start the first seed"},
 		{"another name", clusterd.Config{Name: "other"}, `belongs to cluster "test"`, "use the same cluster name on both"},
-		{"other settings", clusterd.Config{Settings: map[string]string{"color": "blue"}}, `color is "blue" here and "red" in the cluster`, "make them equal"},
+		{"other settings", clusterd.Config{Settings: map[string]string{"color": "blue"}}, `color is "blue" here and "red" in the cluster`, "make the settings equal"},
 		{"an address twice", clusterd.Config{Advertise: "n2:1"}, "another node is running at n2:1", "advertise a different address"},
 		{"another secret", clusterd.Config{JoinSecrets: []string{strings.ToUpper(secret)}}, "join secret", "configure the same secret"},
 	} {
@@ -89,7 +89,7 @@ func TestWhyARestartedNodeWaits(t *testing.T) {
 		k.Slow(1, 3, 2*time.Second) // so a new view takes its time
 		time.Sleep(10 * time.Second)
 		k.Kill(2)
-		t.Logf("pandoctl why prints:\n%s", awaitOutput(t, serve(k, k.Begin()), "n2:1#", "is still a member at this address", "wait: the process that ran there before is being removed"))
+		t.Logf("pandoctl why prints:\n%s", awaitOutput(t, serve(k, k.Begin()), "n2:1#", "is still a member at this address", "wait until the previous process at this address has been removed"))
 	})
 }
 
@@ -105,15 +105,15 @@ func TestWhyAndYieldWhenTwoClustersMeet(t *testing.T) {
 	}, func(k *clustertest.Kit) {
 		k.Settle()
 		first := serve(k, 1)
-		if text := first("yield"); !strings.Contains(text, "heard of no other cluster") {
+		if text := first("yield"); !strings.Contains(text, "seen no other cluster") {
 			t.Errorf("before they meet: got %q", text)
 		}
 		ask := serve(k, k.Begin())
-		t.Logf("pandoctl why prints:\n%s", awaitOutput(t, ask, "n3:1 is up", "another cluster of the same name lives: 2 members", "say yield to the one that is to end"))
-		if text := ask("top"); !strings.Contains(text, "another cluster of the same name lives") {
+		t.Logf("pandoctl why prints:\n%s", awaitOutput(t, ask, "n3:1 is up", "another cluster of the same name is running: 2 members", "run pandoctl yield on the cluster that should dissolve"))
+		if text := ask("top"); !strings.Contains(text, "another cluster of the same name is running") {
 			t.Errorf("top: got %q", text)
 		}
-		if text := ask("yield"); !strings.Contains(text, "all 1 members join the 2 of the other cluster") {
+		if text := ask("yield"); !strings.Contains(text, "all 1 members join the other cluster of 2") {
 			t.Errorf("yield: got %q", text)
 		}
 		k.Settle()

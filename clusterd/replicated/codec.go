@@ -27,7 +27,7 @@ func encode[V any](v V) (string, error) {
 		return "", err
 	}
 	if t := unencodedType(reflect.ValueOf(v)); t != nil {
-		return "", fmt.Errorf("nothing of a %v would be kept: it has no exported fields, nor a method MarshalJSON of the value", t)
+		return "", fmt.Errorf("cannot encode %v: it has no exported fields and no MarshalJSON method with a value receiver", t)
 	}
 	_, err = decode[V](string(b)) // what nobody could read is refused here, not missing there
 	return string(b), err
@@ -111,7 +111,7 @@ func decode[V any](text string) (v V, err error) {
 		err = proto.Unmarshal([]byte(text), m)
 		v, ok = m.(V)
 		if !ok && err == nil {
-			err = fmt.Errorf("a %T is no %T", m, v)
+			err = fmt.Errorf("value has type %T, want %T", m, v)
 		}
 		return v, err
 	}

@@ -28,7 +28,7 @@ func (h hook) WithGroup(string) slog.Handler                 { return h }
 func TestLogHandlerUsesTheTables(t *testing.T) {
 	ratios := replicated.NewMerged("ratios", func(a, b float64) float64 { return a / b })
 	for line, cause := range map[string]func(k *clustertest.Kit){
-		"two values cannot be merged": func(k *clustertest.Kit) {
+		"cannot merge replicated values": func(k *clustertest.Kit) {
 			must(k, ratios.At(k.Node(1)).Set("ada", 9))
 			must(k, ratios.At(k.Node(1)).Set("ada", 0))
 		},

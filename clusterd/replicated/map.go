@@ -61,7 +61,7 @@ func (m Map[V]) At(n *clusterd.Node) MapAt[V] {
 		return MapAt[V]{err: ErrNotInstalled}
 	}
 	if m.merge != nil && !t.HasMerge(m.table) {
-		return MapAt[V]{err: fmt.Errorf("%w: a map made by NewMerged has to be among the arguments of Host", ErrNotInstalled)}
+		return MapAt[V]{err: fmt.Errorf("%w: a map created by NewMerged must be passed to Host", ErrNotInstalled)}
 	}
 	sort, _, _ := strings.Cut(m.table, "/")
 	return MapAt[V]{m: m, tables: t, cache: tables.SharedView(t, sort, newDecodeCache)}

@@ -163,7 +163,7 @@ func TestLateStore(t *testing.T) {
 // TestOutdatedStore: no loss is logged for a store that has merely missed changes of a running cluster.
 func TestOutdatedStore(t *testing.T) {
 	log, stores := slog.New(hook(func(message string) {
-		if strings.Contains(message, "was discarded") || strings.Contains(message, "too long to bring") {
+		if strings.Contains(message, "was discarded") || strings.Contains(message, "discarded local replicated writes") {
 			t.Errorf("got %q", message)
 		}
 	})), []*store.Memory{{}, {}}

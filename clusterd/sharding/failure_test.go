@@ -50,7 +50,7 @@ func TestStuckEntityIsNamed(t *testing.T) {
 		_ = k.Node(1).Close() // it is cut short
 		time.Sleep(time.Minute)
 	})
-	if !strings.Contains(log.String(), `1 entities still run, among them cart \"bob\"`) {
+	if !strings.Contains(log.String(), `1 entities are still running, including cart \"bob\"`) {
 		t.Errorf("the log does not name the entity:\n%s", &log)
 	}
 }

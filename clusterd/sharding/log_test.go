@@ -24,7 +24,7 @@ func TestLogHandlerUsesEntities(t *testing.T) {
 	var node atomic.Pointer[clusterd.Node]
 	var asked atomic.Bool
 	log := slog.New(slog.NewTextHandler(eachLine(func(line string) {
-		if strings.Contains(line, "entity is not started") {
+		if strings.Contains(line, "cannot start entity") {
 			asked.Store(sharding.Locate(node.Load(), kind.Name, "ada").Local)
 		}
 	}), nil))

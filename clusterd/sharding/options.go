@@ -74,7 +74,7 @@ func MaxQueue(messages int) Option { return option(func(h *kindOptions) { h.MaxQ
 func OnRole(role string) Option { return option(func(h *kindOptions) { h.role = role }) }
 
 // errOptions is what Start returns for options that contradict each other.
-var errOptions = errors.New("sharding: an entity cannot be remembered and passivated")
+var errOptions = errors.New("sharding: Remember cannot be combined with passivation")
 
 func applyOptions(kind string, opts []Option) (kindOptions, error) {
 	var h kindOptions
@@ -87,11 +87,11 @@ func applyOptions(kind string, opts []Option) (kindOptions, error) {
 	case slices.ContainsFunc(h.Always, func(id string) bool { return !router.ValidID(id) }):
 		return h, fmt.Errorf("kind %q: Always: want ids of 1 to 512 bytes of UTF-8: %w", kind, ErrBadID)
 	case len(h.Always) > placement.MaxNumbered:
-		return h, fmt.Errorf("sharding: kind %q: %d entities always run, the limit is %d", kind, len(h.Always), placement.MaxNumbered)
+		return h, fmt.Errorf("sharding: kind %q: Always lists %d entities, the limit is %d", kind, len(h.Always), placement.MaxNumbered)
 	case h.MaxQueue < 0:
 		return h, fmt.Errorf("sharding: kind %q: MaxQueue is %d, must not be negative", kind, h.MaxQueue)
 	case h.Idle < 0 || h.Idle > 0 && h.Idle < time.Second || h.Limit < 0:
-		return h, fmt.Errorf("sharding: kind %q: want to passivate after at least a second, and a limit that is not negative", kind)
+		return h, fmt.Errorf("sharding: kind %q: PassivateAfter must be at least a second, and AtMost must not be negative", kind)
 	}
 	return h, nil
 }

@@ -251,7 +251,7 @@ func (s *service) apply(a placement.Action) {
 func (s *service) send(p placement.Packet) {
 	payload, err := wire.Append(nil, p.Message)
 	if err != nil {
-		s.log.Error("control packet cannot be encoded", "to", p.Peer, "error", err)
+		s.log.Error("cannot encode control packet", "to", p.Peer, "error", err)
 		return
 	}
 	s.node.Post(p.Peer, serviceName, payload)

@@ -87,7 +87,7 @@ func TestWaitForBackgroundWorkIsBounded(t *testing.T) {
 		closed := w.beginClose(2)
 		time.Sleep(6 * time.Second)
 		w.wantIntact(id, 3)
-		if got := w.logged("background work of an entity did not end in time"); got != 1 {
+		if got := w.logged("background work of an entity did not stop in time"); got != 1 {
 			w.T.Errorf("got %d warnings, want 1", got)
 		}
 		<-closed

@@ -64,7 +64,7 @@ func Staged(dir string) string {
 func checkEmpty(dir string) error {
 	list, err := os.ReadDir(dir)
 	if slices.ContainsFunc(list, func(e os.DirEntry) bool { return e.Name() != innerStaging && e.Name() != "lost+found" }) {
-		return fmt.Errorf("%s is not empty, and nothing is written over", dir)
+		return fmt.Errorf("%s is not empty; refusing to overwrite it", dir)
 	}
 	return err
 }

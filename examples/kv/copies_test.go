@@ -107,10 +107,10 @@ func TestSystemBackup(t *testing.T) {
 		}
 	}
 	run(0, "is complete", "backup", "-from", g.clients[1], "-to", saved)
-	run(2, "nothing is written over", "backup", "-from", g.clients[1], "-to", saved)
+	run(2, "refusing to overwrite", "backup", "-from", g.clients[1], "-to", saved)
 	g.setAll(0, keys, "tuesday")
 	run(0, "restored 256 of 256 shards", "restore", "-from", saved, "-to", filepath.Join(fresh, "0"))
-	run(2, "nothing is written over", "restore", "-from", saved, "-to", filepath.Join(fresh, "0"))
+	run(2, "refusing to overwrite", "restore", "-from", saved, "-to", filepath.Join(fresh, "0"))
 	run(2, "in use by another process", "restore", "-from", filepath.Join(dir, "1"), "-to", filepath.Join(fresh, "9"))
 
 	again := newTestCluster(t, 2, "quorum")

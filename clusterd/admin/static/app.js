@@ -44,9 +44,9 @@ async function question() {
 
 function draw(all) {
   if (!all) {
-    show("live", "lost", "no answer");
-    problems([{ member: "", urgent: true, text: "the node that serves this page does not tell anything, and what it shows is old",
-      remedy: "open the page of another node; this one goes on by itself when the node is back" }]);
+    show("live", "lost", "no response");
+    problems([{ member: "", urgent: true, text: "the node that serves this page is not responding, so the page is out of date",
+      remedy: "open the page of another node; this page reconnects automatically when the node is back" }]);
     return;
   }
   show("live", "open", "live");
@@ -56,11 +56,11 @@ function draw(all) {
   picture.draw(all, work);
   members.draw(all, work, rates);
   problems(all.problems);
-  $("summary").textContent = cluster.id === "" ? "in no cluster yet" : count(cluster.members.length, "member");
-  const [text, kind] = cluster.id === "" ? ["not joined", "busy"] : cluster.converged ? ["all agree", "good"] : ["agreeing", "busy"];
+  $("summary").textContent = cluster.id === "" ? "not in a cluster yet" : count(cluster.members.length, "member");
+  const [text, kind] = cluster.id === "" ? ["not joined", "busy"] : cluster.converged ? ["converged", "good"] : ["converging", "busy"];
   $("converged").textContent = text;
   $("converged").className = "chip " + kind;
-  $("legend").textContent = work.total ? "A ring shows how much of the work a node has, an arrow how many slots or shards move." : "No entities run here.";
+  $("legend").textContent = work.total ? "Each ring shows a node's share of the work. Arrows show how many slots or shards are moving." : "No entities run here.";
 }
 
 // workOf counts the slots that each node has: those of durable shards are its primary's.
@@ -82,7 +82,7 @@ function problems(list) {
   if (problems.shown === text) return; // a screen reader would read it again
   problems.shown = text;
   $("problems").classList.toggle("fine", list.length === 0);
-  $("problem-list").replaceChildren(...(list.length ? list : [{ text: "Nothing: all is well.", fine: true }]).map((p) =>
+  $("problem-list").replaceChildren(...(list.length ? list : [{ text: "No problems found.", fine: true }]).map((p) =>
     element("li", { class: p.fine ? "fine" : p.urgent ? "bad" : "busy" },
       p.member && element("code", {}, p.member), element("span", {}, p.text), p.remedy && element("em", {}, p.remedy))));
   document.title = (list.some((p) => p.urgent) ? "! " : "") + "Pando cluster";
@@ -97,7 +97,7 @@ function log(text) {
 function tell({ type, text, member }) {
   switch (type) {
     case "MemberChanged": return `${member.address} is ${member.status}`;
-    case "ReachabilityChanged": return `${member.address} ${member.reachable ? "answers again" : "does not answer"}`;
+    case "ReachabilityChanged": return `${member.address} ${member.reachable ? "is reachable again" : "is unreachable"}`;
   }
   return text;
 }

@@ -2,13 +2,13 @@
 import { $, element } from "./dom.js";
 
 const commands = {
-  leave: { title: (v) => `Let ${v.at} leave`, about: "It hands over what it runs, leaves the cluster and ends.", go: "Leave" },
-  down: { title: (v) => `Remove ${v.member}`, about: "For a node that is gone: what it had in memory is lost, and its process, if it lives, ends or joins anew.", go: "Remove" },
-  loglevel: { title: (v) => `Log level of ${v.at}`, about: "Until its next start.", go: "Set" },
-  finalize: { title: () => "Finalize the upgrade", about: "From then on no node can go back to the release before.", go: "Finalize" },
-  recover: { title: () => "Go on without a quorum", about: "Only if the unreachable members are gone for good.", go: "Recover" },
-  yield: { title: () => "Join the other cluster", about: "For two clusters of one name that have met: this one ends, and what its nodes have in memory is lost.", go: "Join" },
-  shutdown: { title: () => "Stop the whole cluster", about: "All nodes stop what they run, and end.", go: "Stop all" },
+  leave: { title: (v) => `Drain ${v.at}`, about: "The node hands off its entities, leaves the cluster and stops.", go: "Leave" },
+  down: { title: (v) => `Remove ${v.member}`, about: "Use this for a failed node. Its in-memory state is lost. If its process is still running, it stops or rejoins.", go: "Remove" },
+  loglevel: { title: (v) => `Log level of ${v.at}`, about: "The level applies until the node restarts.", go: "Set" },
+  finalize: { title: () => "Finalize the upgrade", about: "Nodes can then no longer roll back to the previous release.", go: "Finalize" },
+  recover: { title: () => "Continue without a quorum", about: "Use this only if the unreachable members are permanently lost.", go: "Recover" },
+  yield: { title: () => "Join the other cluster", about: "Use this to merge two clusters of the same name. This cluster dissolves, and its in-memory state is lost.", go: "Join" },
+  shutdown: { title: () => "Stop the whole cluster", about: "All nodes stop their entities and shut down.", go: "Stop all" },
 };
 
 export class Command {
@@ -40,7 +40,7 @@ export class Command {
     this.tried = false;
     this.question = Symbol();
     $("effect").hidden = true;
-    $("go").textContent = "Show what it does";
+    $("go").textContent = "Preview";
     $("go").classList.remove("danger");
   }
 
@@ -74,7 +74,7 @@ export class Command {
       const response = await fetch(this.name, { method: "POST", body, headers: { Authorization: `Bearer ${$("token").value}` } });
       return await response.json();
     } catch {
-      return { error: "The node did not answer: whether it was done is not known." };
+      return { error: "The node did not respond. The command may or may not have taken effect." };
     }
   }
 }

@@ -47,15 +47,15 @@ export class Members {
     return element("li", { class: "member", "data-testid": "member", "data-address": address },
       element("div", { class: "name" }), element("div", { class: "tags" }), element("dl", {}),
       element("div", { class: "buttons" },
-        button("Leave", "It hands over what it runs, leaves and ends", () => this.command.open("leave", { at: address })),
-        button("Remove", "Removes it without its doing", () => this.command.open("down", { member: address })),
-        button("Log level", "Until its next start", () => this.command.open("loglevel", { at: address }))));
+        button("Leave", "Hand off its entities, leave the cluster and stop", () => this.command.open("leave", { at: address })),
+        button("Remove", "Forcibly remove it from the cluster", () => this.command.open("down", { member: address })),
+        button("Log level", "Change the log level until the node restarts", () => this.command.open("loglevel", { at: address }))));
   }
 }
 
 function tagsOf(m, cluster) {
   return [
-    m.address === cluster.node && "tells this page",
+    m.address === cluster.node && "serves this page",
     m.leader && "leads",
     m.age_rank === 1 ? "oldest" : m.age_rank > 1 && `no. ${m.age_rank} by age`,
     m.version && `version ${m.version}`,
@@ -81,7 +81,7 @@ function figuresOf(address, report, shards, work, rates) {
   const store = report.store;
   if (store) {
     rows.push(["Store", `${bytes(store.used_bytes)} used` + (store.free_bytes < noLimit ? `, ${bytes(store.free_bytes)} free` : "")]);
-    if (store.lag >= 100) rows.push(["Copies", `${short(store.lag)} changes behind`]); // some are always under way
+    if (store.lag >= 100) rows.push(["Replicas", `${short(store.lag)} changes behind`]); // some are always under way
   }
   return rows;
 }

@@ -1,24 +1,22 @@
-// Package downing says which side of a partitioned cluster survives and when the members that are
-// unreachable are removed.
+// Package downing resolves split brains. It decides which side of a network partition survives, and
+// when unreachable members are removed.
 //
-// A [Strategy] is a quorum system over the voters of the last decided view. A side that holds a
-// quorum may decide the next view without the others; a side that holds none waits. Since any two
-// quorums share a voter, at most one side goes on.
+// A [Strategy] is a quorum system over the voters of the last decided view. A side with a quorum
+// may decide the next view without the other members, and a side without one waits. Because any two
+// quorums share a voter, at most one side stays available.
 //
 //	strategy, err := downing.Parse("static-quorum:3")
 //	if strategy.Quorum(view, reachable) {
-//		// this side goes on
+//		// this side survives
 //	}
 //
-// [Timers] keeps a timer per unreachable member: downing waits until reachability has been stable
-// for a while. [Cover] says who would have to go where links broke between members that others
-// still reach.
+// [Timers] keeps a timer per unreachable member, so that downing waits until reachability is
+// stable. [Cover] selects the members to remove when links are broken between members that others
+// can still reach.
 //
-// Everything here is a pure function of its arguments or, like Timers, a plain
-// value for one goroutine.
+// All functions are pure. Timers is not safe for concurrent use.
 //
-// Not promised: that any side lives. A cut into three parts can leave all
-// below a quorum, and so can the loss of the one node that keep-oldest or
-// keep-referee builds on. Such sides wait, paused, for the heal or for an
-// operator.
+// It is possible that no side survives. A three-way partition can leave every side without a
+// quorum, and so can the loss of the node that keep-oldest or keep-referee depends on. All sides
+// then pause until the partition heals or an operator intervenes.
 package downing

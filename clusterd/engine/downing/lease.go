@@ -11,25 +11,25 @@ import (
 // survives, even if it is the smaller one.
 type Leased interface {
 	Strategy
-	// Lease returns for how long the lease is held without being renewed.
+	// Lease returns how long the lease lasts without renewal.
 	Lease() time.Duration
 }
 
-// LeaseMajority keeps the side that holds an external lease. The majority, as in [KeepMajority],
-// tries to acquire it at once. The minority tries later, so it survives only if the majority is
-// gone. It suits two nodes or two sites with a shared store, and clusters that should survive the
-// loss of a majority. Without that store no hosted work runs anywhere in the cluster.
+// LeaseMajority keeps the side that holds an external lease. The majority, as defined by
+// [KeepMajority], tries to acquire the lease immediately. The minority tries later, so it survives
+// only if the majority is gone. The strategy suits two nodes or two sites with a shared store, and
+// clusters that must survive the loss of a majority. While that store is unavailable, no entities
+// run anywhere in the cluster.
 type LeaseMajority struct {
-	// TTL is for how long the lease is held without being renewed; 0 = 5 s. A
-	// longer one bridges longer failures of the store and delays the takeover
-	// from a holder that is gone.
+	// TTL is how long the lease lasts without renewal. The default is 5 s. A longer TTL tolerates
+	// longer outages of the store, but delays the takeover from a failed holder.
 	TTL time.Duration
 }
 
 const defaultLeaseTTL = 5 * time.Second
 
-// Quorum implements [Strategy]: a majority. It only says which side may try for the lease first.
-// The holder decides the views.
+// Quorum implements [Strategy] with a majority. It determines only which side may try to acquire
+// the lease first. The lease holder decides the views.
 func (LeaseMajority) Quorum(v *member.View, have func(member.Node) bool) bool {
 	return countVoters(v, have).majority()
 }
@@ -37,7 +37,7 @@ func (LeaseMajority) Quorum(v *member.View, have func(member.Node) bool) bool {
 // Lease implements [Leased].
 func (s LeaseMajority) Lease() time.Duration { return cmp.Or(s.TTL, defaultLeaseTTL) }
 
-// String returns "lease-majority", and after a colon the TTL if there is one.
+// String returns "lease-majority", followed by a colon and the TTL if one is set.
 func (s LeaseMajority) String() string {
 	if s.TTL == 0 {
 		return "lease-majority"

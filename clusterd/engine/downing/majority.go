@@ -2,9 +2,9 @@ package downing
 
 import "github.com/pando-go/pando/clusterd/engine/member"
 
-// KeepMajority is the default strategy. It keeps more than half of the voters, or exactly half
-// including the oldest. Of two members the older survives, so losing it stops both; [KeepReferee]
-// avoids that.
+// KeepMajority is the default strategy. It keeps the side with more than half of the voters, or
+// with exactly half including the oldest. In a cluster of two the older member survives, so losing
+// it stops both; [KeepReferee] avoids that.
 type KeepMajority struct{}
 
 // Quorum implements [Strategy].

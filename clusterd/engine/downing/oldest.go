@@ -2,13 +2,13 @@ package downing
 
 import "github.com/pando-go/pando/clusterd/engine/member"
 
-// KeepOldest keeps the side of the oldest voter, however small, so the singletons on that voter
-// need not move. If the oldest is cut off alone, the others survive instead. Of two voters the
-// oldest survives.
+// KeepOldest keeps the side with the oldest voter, however small that side is, so the singletons on
+// that voter need not move. If the oldest voter is isolated from all others, the others survive
+// instead. With only two voters, the oldest survives.
 type KeepOldest struct{}
 
-// Quorum implements [Strategy]: the oldest and one more, or all but the
-// oldest; of two, the oldest.
+// Quorum implements [Strategy]. A quorum is the oldest voter and at least one other, or all voters
+// except the oldest. With two voters, it is any set that includes the oldest.
 func (KeepOldest) Quorum(v *member.View, have func(member.Node) bool) bool {
 	t := countVoters(v, have)
 	if t.voters <= 2 {

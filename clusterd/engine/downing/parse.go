@@ -8,14 +8,13 @@ import (
 	"time"
 )
 
-// ErrUnknownStrategy is what Parse returns, wrapped, for a text that names no
-// strategy or lacks its argument.
+// ErrUnknownStrategy is wrapped in the error that Parse returns for an unknown strategy or a
+// missing argument.
 var ErrUnknownStrategy = errors.New("downing: unknown strategy")
 
-// Parse reads a strategy as configuration spells it: keep-majority,
-// static-quorum:SIZE, keep-oldest, keep-referee:HOST:PORT, lease-majority:TTL or
-// down-all. An empty text means keep-majority. What lease-majority returns names
-// no lease yet: package lease makes a strategy of it.
+// Parse parses the text form of a strategy: keep-majority, static-quorum:SIZE, keep-oldest,
+// keep-referee:HOST:PORT, lease-majority:TTL or down-all. The empty string means keep-majority. The
+// result for lease-majority has no lease store yet; add one with lease.Majority.
 func Parse(text string) (Strategy, error) {
 	name, argument, given := strings.Cut(text, ":")
 	switch {

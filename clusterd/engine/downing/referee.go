@@ -2,10 +2,10 @@ package downing
 
 import "github.com/pando-go/pando/clusterd/engine/member"
 
-// KeepReferee keeps the side that can reach one chosen node, for example one in a third place that
-// both halves of a data centre reach. It suits clusters of two. While the referee is not a voter, a
-// majority decides, as in [KeepMajority]; if it dies without leaving, the others wait until an
-// operator recovers the cluster.
+// KeepReferee keeps the side that can reach a designated node, such as a node at a third site that
+// both halves of a data center can reach. It suits clusters of two. While the referee is not a
+// voter, a majority decides, as in [KeepMajority]. If the referee crashes, the other members wait
+// until an operator recovers the cluster.
 type KeepReferee struct {
 	// Address is the referee's advertised host:port.
 	Address string

@@ -10,8 +10,8 @@ import (
 // cluster of a fixed size: a side too small to do the work stops, even when it
 // is the larger one.
 type StaticQuorum struct {
-	// Size is how many voters go on, at least 1. It should be more than half
-	// of the planned size of the cluster.
+	// Size is the number of voters that a side needs to survive, at least 1. It should be more than
+	// half of the planned cluster size.
 	Size int
 }
 
@@ -23,8 +23,8 @@ func (s StaticQuorum) Quorum(v *member.View, have func(member.Node) bool) bool {
 	return t.majority() && t.onSide >= min(s.Size, t.voters)
 }
 
-// Limit implements [Limiter]: 2·Size−1 voters. One more and both halves of a
-// cut could have Size.
+// Limit implements [Limiter]. It returns 2·Size−1, because with more voters both sides of a
+// partition could have Size.
 func (s StaticQuorum) Limit() int { return 2*s.Size - 1 }
 
 // String returns "static-quorum:" and the size.

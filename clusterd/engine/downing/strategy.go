@@ -10,15 +10,15 @@ type Strategy interface {
 	// a quorum. Any two quorums of one view have a voter in common; a superset
 	// of a quorum is one. It calls have for voters only.
 	Quorum(v *member.View, have func(member.Node) bool) bool
-	// String returns the strategy as configuration spells it: [Parse] reads it.
+	// String returns the text form of the strategy, which [Parse] accepts.
 	String() string
 }
 
-// Limiter is a [Strategy] that holds for views of a limited size only.
+// Limiter is a [Strategy] that is valid only up to a certain number of voters.
 type Limiter interface {
 	Strategy
-	// Limit returns how many voters a view may have at most. A leader proposes
-	// no view with more.
+	// Limit returns the maximum number of voters in a view. A leader never proposes a view with
+	// more.
 	Limit() int
 }
 

@@ -22,9 +22,9 @@ func StableAfter(base time.Duration, n int) time.Duration {
 	return base + time.Duration(growth*float64(base))
 }
 
-// Timers says who has been unreachable for long enough. Each subject has its
-// own timer, so that new trouble elsewhere does not postpone downing for ever.
-// The zero value is ready to use.
+// Timers tracks which members have been unreachable for long enough to be removed. Each member has
+// its own timer, so that new failures elsewhere cannot postpone its removal forever. The zero value
+// is ready to use.
 type Timers struct {
 	subjects        []subject // sorted by node
 	lastSuspicionAt time.Time // when the last new suspicion was heard

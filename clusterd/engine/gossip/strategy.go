@@ -95,7 +95,7 @@ func ParseKind(name string) (Kind, error) {
 	if name == "" {
 		return ByDelegate, nil
 	}
-	return 0, fmt.Errorf("gossip: no strategy %q, want one of %v", name, kinds)
+	return 0, fmt.Errorf("gossip: unknown strategy %q, want one of %v", name, kinds)
 }
 
 // DefaultFanout is k, the number of peers that are told in one round.

@@ -1,17 +1,15 @@
-// Package member holds what a cluster knows of its members: nodes and their
-// incarnations, statuses, the cluster's identity, the facts that travel by
-// gossip ([Record]) and the views that are decided ([View]).
+// Package member defines the data types of cluster membership: nodes and their incarnations,
+// statuses, the cluster's identity, gossiped records ([Record]) and decided views ([View]).
 //
-// Facts merge in any order and any number of times with the same result, so
-// they may be lost, repeated and reordered on their way:
+// Merging records gives the same result in any order and any number of times, so the network may
+// lose, duplicate and reorder them:
 //
-//	r := member.Merge(mine, theirs) // commutes, associates, is idempotent
+//	r := member.Merge(mine, theirs) // commutative, associative and idempotent
 //
-// Views do not merge. View k+1 follows view k by the acknowledgement of a
-// quorum of k's voters; see package engine.
+// Views do not merge. View k+1 is decided when a quorum of the voters of view k acknowledges it;
+// see package engine.
 //
-// All values are immutable once they are published: share the pointers, never
-// write through them. Everything is safe for concurrent reading.
+// All values are immutable once published, so pointers to them may be shared and read concurrently.
 //
 // The package is pure and imports only the standard library and xxhash.
 package member

@@ -2,9 +2,9 @@ package member
 
 import "encoding/binary"
 
-// AppendBinary appends a canonical form of the record to b: two records have
-// the same bytes if and only if they are equal. It is for digests and for
-// ties, not for the wire.
+// AppendBinary appends a canonical encoding of the record to b. Two records have the same encoding
+// if and only if they are equal. It is used for digests and to break ties, and is not the wire
+// format.
 func (r *Record) AppendBinary(b []byte) []byte {
 	b = r.Node.AppendBinary(b)
 	b = binary.AppendUvarint(b, r.Accepted)

@@ -6,9 +6,9 @@ import (
 	"encoding/hex"
 )
 
-// ClusterID names one formation of a cluster: 48 bits of milliseconds since
-// 1970 of the first member's clock, then 80 random bits, so that IDs are ordered by
-// time. The zero ClusterID means "no cluster".
+// ClusterID identifies one formation of a cluster. It consists of the first member's Unix time in
+// milliseconds (48 bits) followed by 80 random bits, so IDs sort by time. The zero ClusterID means
+// no cluster.
 type ClusterID [16]byte
 
 // String returns 32 lower-case hexadecimal digits, "" for the zero ID.
@@ -19,7 +19,7 @@ func (c ClusterID) String() string {
 	return hex.EncodeToString(c[:])
 }
 
-// Compare orders clusters by the time of their forming.
+// Compare orders clusters by the time at which they were formed.
 func (c ClusterID) Compare(o ClusterID) int { return bytes.Compare(c[:], o[:]) }
 
 // Identity identifies a cluster by its formation and, after a recovery without a quorum, its

@@ -10,26 +10,26 @@ import (
 // Info is the metadata that a member publishes. It is immutable once published; the slices are
 // sorted and free of duplicates. The zero Info is valid.
 type Info struct {
-	Roles   []string // names under which placement may choose the member
-	Zone    string   // where copies should not be together; "" = one zone
-	Version string   // of the application; "" = not told
+	Roles   []string // roles by which placement may select the member
+	Zone    string   // failure domain across which replicas are spread; "" counts as one zone
+	Version string   // application version; "" if not set
 	Kinds   []string // names of the entity kinds that the member hosts
-	Meta    []Pair   // sorted by key; at most 1 KiB in all
+	Meta    []Pair   // sorted by key; at most 1 KiB in total
 
-	// NonVoting asks that no quorum depend on the member, which still hosts work. A view grants the
-	// request: see [Entry.Votes].
+	// NonVoting requests that the member be excluded from quorums. It still hosts entities. The
+	// request takes effect in a view; see [Entry.Votes].
 	NonVoting bool
 
 	// Leaving is how long the member's hand-off may take, if that exceeds the leave timeout of the
-	// others; 0 = it does not. See [RoundLeaving].
+	// other members, and 0 otherwise. See [RoundLeaving].
 	Leaving time.Duration
 
-	// Protocol is the newest version of the cluster's protocol that the member
-	// speaks; 0 = 1. See [Info.SetProtocol].
+	// Protocol is the newest protocol version that the member supports. Zero means version 1. See
+	// [Info.SetProtocol].
 	Protocol uint32
 	// Finalized is the protocol version that the member wants finalized, because an operator or its
-	// stored data requires it. In a view it is the finalized version, the same for all members. 0 =
-	// 1.
+	// stored data requires it. In a view it is the finalized version, which is the same for all
+	// members. Zero means version 1.
 	Finalized uint32
 
 	// Voteless is set only in views, and means that the member has no vote. It is separate from the
@@ -61,7 +61,7 @@ func sorted(list []string) []string {
 	return slices.Compact(list)
 }
 
-// Size is about how many bytes the info has in a message.
+// Size returns the approximate encoded size of the info, in bytes.
 func (i *Info) Size() int {
 	const head = 4 // of a field
 	size := len(i.Zone) + len(i.Version) + 4*head
@@ -101,7 +101,7 @@ func (i *Info) Validate() error {
 		return fmt.Errorf("member: meta of %d bytes, want at most %d", meta, MaxMeta)
 	}
 	if (i.NonVoting || i.Leaving > 0) && meta > MaxMeta-3 {
-		return fmt.Errorf("member: meta of %d bytes, want at most %d where the member is non-voting or takes long to leave", meta, MaxMeta-3)
+		return fmt.Errorf("member: meta of %d bytes, want at most %d for a member that is non-voting or has a long leave timeout", meta, MaxMeta-3)
 	}
 	if i.Size() <= MaxInfo { // which is more than it has in its canonical form
 		return nil

@@ -8,8 +8,8 @@ import (
 	"sort"
 )
 
-// At returns the entry at an address, or nil. It is asked for each message, so the
-// search copies no entries.
+// At returns the entry at an address, or nil. It is called for every message, so it avoids copying
+// entries.
 func (v *View) At(address string) *Entry {
 	i := sort.Search(len(v.Members), func(i int) bool { return CompareAddress(v.Members[i].Address, address) >= 0 })
 	if i == len(v.Members) || v.Members[i].Address != address {
@@ -31,8 +31,8 @@ func (v *View) Find(n Node) *Entry {
 	return nil
 }
 
-// Beside yields, sorted by address, the entries that two views have at each
-// address. One of them is nil where the other view alone has one.
+// Beside yields the entries of two views in pairs, sorted by address. If only one view has an entry
+// at an address, the other element is nil.
 func Beside(a, b *View) iter.Seq2[*Entry, *Entry] {
 	return pairByAddress(a.Members, b.Members, addressOfEntry)
 }
@@ -47,7 +47,7 @@ func (v *View) Votes(n Node) bool {
 	return e != nil && e.Votes()
 }
 
-// Hosts reports whether n is a member of the view that may host, voter or not.
+// Hosts reports whether n is a member of the view that may host entities, whether or not it votes.
 func (v *View) Hosts(n Node) bool {
 	e := v.Find(n)
 	return e != nil && e.Status.Hosts()
@@ -79,8 +79,8 @@ func (v *View) Tombstone(address string) *Tombstone {
 // later incarnation as a tombstone or a member.
 func (v *View) WasRemoved(n Node) bool { return v.WasRemovedGiven(v.At(n.Address), n) }
 
-// WasRemovedGiven is [View.WasRemoved] for a caller that already has the entry e at the address of
-// n; nil = there is none.
+// WasRemovedGiven is like [View.WasRemoved] for a caller that has already looked up the entry e at
+// the address of n. e is nil if there is no such entry.
 func (v *View) WasRemovedGiven(e *Entry, n Node) bool {
 	if e != nil {
 		return e.UID > n.UID // no address has both a member and a tombstone
@@ -92,8 +92,8 @@ func (v *View) WasRemovedGiven(e *Entry, n Node) bool {
 // maxNumber keeps the numbers of views and members far from overflow.
 const maxNumber = 1 << 62
 
-// Validate returns the first fault of a received view, which must not be nil. It checks the
-// invariants that the methods and package engine rely on.
+// Validate returns the first error that it finds in a received view, which must not be nil. It
+// checks the invariants that the view's methods and package engine rely on.
 func (v *View) Validate() error {
 	switch {
 	case v == nil:

@@ -5,12 +5,11 @@ import (
 	"cmp"
 )
 
-// Merge joins two records of one address. It commutes, associates and is
-// idempotent, so records may travel in any order and any number of times. The
-// result is a or b itself when the other one brings nothing new.
+// Merge combines two records of the same address. It is commutative, associative and idempotent. It
+// returns a or b itself if the other record adds nothing.
 //
-// The higher UID replaces the lower. Within one UID a tombstone replaces what the member said of
-// itself, the member's own part goes by its version, and a request to remove it is never withdrawn.
+// The higher UID wins. For the same UID, a tombstone replaces the member's own state, a higher
+// version of that state replaces a lower one, and a removal request is never withdrawn.
 func Merge(a, b *Record) *Record {
 	switch {
 	case a == b || a.UID > b.UID:
@@ -49,15 +48,15 @@ func (r *Record) covers(o *Record) bool {
 	return r.Accepted >= o.Accepted && (r.Weakly || !o.Weakly) && r.Wanted >= o.Wanted
 }
 
-// Normalize drops from a tombstone what a tombstone does not carry. Records
-// from outside are normalized before they are merged.
+// Normalize clears the fields that a tombstone does not use. Received records are normalized before
+// they are merged.
 func (r *Record) Normalize() {
 	if r.Removed != 0 {
 		r.Accepted, r.Own, r.Weakly = 0, Own{}, false
 	}
 }
 
-// Live reports whether the record is of a member that was not removed.
+// Live reports whether the record's member has not been removed.
 func (r *Record) Live() bool { return r.Removed == 0 }
 
 func (r *Record) equal(o *Record) bool {

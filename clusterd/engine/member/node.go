@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Node is one incarnation of a cluster node: an address and a UID that grows
-// with each start at that address. UID 0 means "whoever is there".
+// Node is one incarnation of a cluster node: an address, and a UID that increases with each start
+// at that address. UID 0 stands for any incarnation at the address.
 type Node struct {
 	Address string // host:port, as advertised
 	UID     uint64 // see NextUID
@@ -18,7 +18,7 @@ type Node struct {
 // String returns address#uid with the UID in lower-case hexadecimal.
 func (n Node) String() string { return n.Address + "#" + strconv.FormatUint(n.UID, 16) }
 
-// IsZero reports whether the node names nobody.
+// IsZero reports whether n is the zero Node.
 func (n Node) IsZero() bool { return n == Node{} }
 
 // Compare orders nodes by address as [CompareAddress] does, then by UID.
@@ -43,12 +43,10 @@ func NextUID(now time.Time, highest, random uint64) uint64 {
 	return ms<<randomBits | random&(1<<randomBits-1)
 }
 
-// CompareAddress orders addresses by host, then by port as a number. A port
-// that is no number comes before all that are.
+// CompareAddress orders addresses by host, then numerically by port. Non-numeric ports sort first.
 //
-// Every lookup in a sorted table comes down to this function, so two plain
-// ports are compared as text: of two numbers without leading zeros the longer
-// one is larger.
+// Every lookup in a sorted table calls this function, so it avoids parsing ordinary ports: of two
+// numbers without leading zeros, the longer one is larger.
 func CompareAddress(a, b string) int {
 	if a == b {
 		return 0
@@ -102,7 +100,7 @@ func splitHostPort(address string) (host string, port int) {
 	return address[:colon], n
 }
 
-// MaxAddress is the greatest length of an address in bytes.
+// MaxAddress is the maximum length of an address in bytes.
 const MaxAddress = 512
 
 // Validate returns an error unless the node names one incarnation.

@@ -16,7 +16,7 @@ type NodeList interface {
 	Len() int
 	// Find returns the node at an address, and whether there is one.
 	Find(address string) (Node, bool)
-	// All yields all of them.
+	// All iterates over the nodes.
 	All() iter.Seq[Node]
 }
 

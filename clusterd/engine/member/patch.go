@@ -10,7 +10,7 @@ import (
 // cost grows with the change and not with the cluster. It is immutable.
 type Patch struct {
 	Base     uint64 // number of the view that it changes
-	BaseTerm Term   // of that view: number and term name its content
+	BaseTerm Term   // term of that view; number and term together identify its content
 	// Head is the new view without its members and tombstones.
 	Head View
 	// Gone lists, sorted, the addresses that have no member any more.
@@ -57,8 +57,7 @@ func (p *Patch) Apply(base *View) (*View, error) {
 	return &next, nil
 }
 
-// Validate reports the first fault of a patch from outside that can be seen
-// without its base.
+// Validate returns the first error in a received patch that can be detected without its base view.
 func (p *Patch) Validate() error {
 	switch {
 	case p == nil:
@@ -71,7 +70,7 @@ func (p *Patch) Validate() error {
 	return nil
 }
 
-// Names reports whether v is the view that the patch leads to.
+// Names reports whether v is the view that results from the patch.
 func (p *Patch) Names(v *View) bool {
 	return v != nil && v.Number == p.Head.Number && v.Term == p.Head.Term
 }

@@ -5,28 +5,26 @@ import (
 	"time"
 )
 
-// Protocol is the newest version of the cluster's protocol that this build
-// speaks. A version is a number that grows with each release that changes what
-// members rely on. Version 1 is that of the first release, whose nodes do not
-// tell it. Version 2 added non-voting members and the timers and sends of durable
+// Protocol is the newest cluster protocol version that this build supports. It increases with each
+// release that changes behavior on which members rely. Version 1 is the first release, whose nodes
+// do not announce a version. Version 2 added non-voting members and the timers and sends of durable
 // entities. Version 3 added the wide rows and drop markers of the ring.
 const Protocol = 3
 
-// Speaks returns the newest version of the protocol that the member speaks, at
-// least 1.
+// Speaks returns the newest protocol version that the member supports, at least 1.
 func (i *Info) Speaks() uint32 { return max(1, i.Protocol) }
 
 func (i *Info) finalized() uint32 { return max(1, i.Finalized) }
 
-// Protocol returns the newest version of the protocol that all members of the view
-// speak. It follows from the view alone, so that all who know the view agree on it.
-// It falls when an older node joins: see [View.Finalized].
+// Protocol returns the newest protocol version that all members of the view support. It depends
+// only on the view, so all nodes with that view agree on it. It decreases when an older node joins;
+// see [View.Finalized].
 func (v *View) Protocol() uint32 {
 	return minVersion(v, (*Info).Speaks)
 }
 
-// Finalized returns the version of the protocol that an operator has finalized, at
-// least 1. No member of the view, and of any later one, speaks only older versions.
+// Finalized returns the finalized protocol version, at least 1. Every member of this view and of
+// all later views supports it.
 func (v *View) Finalized() uint32 {
 	return minVersion(v, (*Info).finalized)
 }

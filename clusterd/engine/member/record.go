@@ -14,15 +14,15 @@ type Record struct {
 	// Own is the part that the member itself writes.
 	Own Own
 
-	// Weakly tells that a joiner was ready to become Up while no view could be decided: its status
-	// is WeaklyUp. It is never taken back.
+	// Weakly means that a joining node was ready to become Up while no view could be decided, so
+	// its status is WeaklyUp. It is never reset.
 	Weakly bool
 
-	// Wanted is why the member is marked for removal; 0 = it is not. In a tombstone it is the cause
-	// of the removal.
+	// Wanted is the reason why the member is marked for removal, or 0 if it is not. In a tombstone
+	// it is the cause of the removal.
 	Wanted Cause
-	// Removed is the number of the decided view that removed the member;
-	// 0 = it lives.
+	// Removed is the number of the decided view that removed the member, or 0 if it has not been
+	// removed.
 	Removed uint64
 
 	hashed *Record // the record that hash and size were computed for, so that a copy recomputes them; nil = none
@@ -33,7 +33,7 @@ type Record struct {
 // Own is the part of a record that its member alone writes. The higher
 // Version replaces the lower.
 type Own struct {
-	Version uint64 // grows with each change; 0 = written by whoever accepted the member
+	Version uint64 // increases with each change; 0 if written by the node that accepted the member
 	Present bool   // the member has been welcomed and knows the cluster
 	Leaving bool   // it wants to leave
 	Drained bool   // it has finished its hand-off
@@ -41,7 +41,7 @@ type Own struct {
 	Info    Info   // its metadata
 }
 
-// Validate reports the first fault of a record from outside.
+// Validate returns the first error that it finds in a received record.
 func (r *Record) Validate() error {
 	if r == nil {
 		return errors.New("member: no record")

@@ -3,19 +3,33 @@ package member
 // Standing is the membership state that package engine passes to package seedjoin. The zero
 // Standing means that the node is not a member.
 type Standing struct {
-	Identity     Identity
-	View         uint64   // number of the newest decided view
-	Lease        bool     // it holds a lease
-	Leaving      bool     // it is leaving or the cluster is shutting down, so it admits no joiner
-	Steward      bool     // monitor node: one of the three lowest reachable Up voters, which invite the seeds (rule S3)
-	OtherSteward Node     // other monitor node, the lowest: it gets the joiners that this node cannot accept; zero = none
-	Change       uint64   // differs from before when Members or Voters do
-	Members      NodeList // every address in use, Joining to Down, as it is when asked; nil = none
-	Voters       NodeList // the voters of the view, likewise
-	Finalized    uint32   // the version of the protocol that is finalized; 0 = seedjoin's Config.Versions has it
-	Protocol     uint32   // the newest that all members speak; 0 = Config.Versions has it
+	Identity Identity
+	// View is the number of the newest decided view.
+	View uint64
+	// Lease reports whether the node holds a lease.
+	Lease bool
+	// Leaving reports whether the node is leaving or the cluster is shutting down. The node then
+	// admits no new members.
+	Leaving bool
+	// Steward reports whether the node is a monitor node: one of the three lowest reachable Up
+	// voters, which invite the seeds (rule S3).
+	Steward bool
+	// OtherSteward is the lowest other monitor node, or zero if there is none. It receives the join
+	// requests that this node cannot accept.
+	OtherSteward Node
+	// Change takes a new value whenever Members or Voters changes.
+	Change uint64
+	// Members is a live list of all nodes with a status from Joining to Down. Nil means none.
+	Members NodeList
+	// Voters is a live list of the view's voters. Nil means none.
+	Voters NodeList
+	// Finalized is the finalized protocol version. If it is 0, seedjoin uses its Config.Versions.
+	Finalized uint32
+	// Protocol is the newest version that all members support. If it is 0, seedjoin uses its
+	// Config.Versions.
+	Protocol uint32
 
-	// Replaced lists, sorted, the voters that new processes have replaced, if only they keep this
-	// leader from a quorum. It is usually nil.
+	// Replaced is the sorted list of voters that new processes have replaced. It is set only if
+	// their absence alone keeps this leader from a quorum, and is usually nil.
 	Replaced []Node
 }

@@ -8,7 +8,7 @@ type Status uint8
 // The statuses, in the order of a member's life.
 const (
 	Joining  Status = 1 + iota // known by gossip, not in a view yet
-	WeaklyUp                   // as Joining, while no view can be decided for a while
+	WeaklyUp                   // like Joining, after no view could be decided for some time
 	Up                         // a full member; a voter unless Info.Voteless
 	Leaving                    // asked to leave; keeps its vote during the hand-off
 	Exiting                    // drained; about to be removed
@@ -26,26 +26,25 @@ func (s Status) String() string {
 
 var statuses = [...]string{Joining: "joining", WeaklyUp: "weaklyup", Up: "up", Leaving: "leaving", Exiting: "exiting", Down: "down", Removed: "removed"}
 
-// Hosts reports whether a member with this status may host what runs once in the
-// cluster.
+// Hosts reports whether a member with this status may host entities.
 func (s Status) Hosts() bool { return s == Up || s == Leaving }
 
 // Votes is the former name of Hosts.
 //
-// Deprecated: whether a member votes, its status alone does not tell: see [Entry.Votes].
+// Deprecated: The status alone does not determine whether a member votes. Use [Entry.Votes].
 func (s Status) Votes() bool { return s.Hosts() }
 
-// Cause tells why a member is marked for removal or was removed. Where two causes meet, the greater
-// one stands.
+// Cause is the reason why a member is marked for removal or was removed. If two causes apply, the
+// greater value wins.
 type Cause uint8
 
-// The causes. The zero Cause means that nobody wants the member out.
+// The causes of removal. The zero Cause means that the member is not marked for removal.
 const (
 	CauseLeft        Cause = 1 + iota // it asked to leave and was drained
 	CauseOverdue                      // it asked to leave and had not drained by the leave deadline
 	CauseUnreachable                  // downing removed it after the stable time
-	CauseDown                         // an operator wanted it down
-	CauseReplaced                     // a newer incarnation wants its address
+	CauseDown                         // an operator downed it
+	CauseReplaced                     // a newer incarnation is joining at its address
 )
 
 // String returns the cause in lower case; "" for the zero Cause.

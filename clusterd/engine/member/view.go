@@ -4,8 +4,8 @@ import "cmp"
 
 // Term orders leaders. No two leaders ever have the same term.
 type Term struct {
-	Counter uint64 // 0 = no leader yet
-	Leader  Node   // who drew the term
+	Counter uint64 // 0 if there has been no leader yet
+	Leader  Node   // the node that started the term
 }
 
 // Compare orders terms by counter, then by leader.
@@ -13,11 +13,11 @@ func (t Term) Compare(o Term) int {
 	return cmp.Or(cmp.Compare(t.Counter, o.Counter), cmp.Compare(t.Leader.UID, o.Leader.UID), cmp.Compare(t.Leader.Address, o.Leader.Address))
 }
 
-// View is one decided, or proposed, list of members. Views of one cluster are
-// numbered without gaps and for each number one content is ever decided.
+// View is a decided or proposed list of members. The views of a cluster are numbered consecutively,
+// and only one view is ever decided for each number.
 type View struct {
-	Number  uint64  // 1 is the first member's; 0 = no view
-	Term    Term    // of the leader who wrote it; a later leader may propose it again unchanged
+	Number  uint64  // starts at 1 when the cluster forms; 0 means no view
+	Term    Term    // term of the leader that created it; a later leader may propose it again unchanged
 	Members []Entry // sorted by address: Up, Leaving, Exiting and Down
 
 	// Removed lists, sorted by address, the tombstones of views above Floor, except at addresses
@@ -30,10 +30,10 @@ type View struct {
 	// Floor is the low watermark: the tombstones of this view number and earlier ones are pruned.
 	// An unknown record that was accepted at or before it is refused.
 	Floor uint64
-	// Open tells that the configured least number of members has been met
-	// once, so placement may start. It never becomes false again.
+	// Open means that the cluster has reached its configured minimum size, so placement may start.
+	// It never becomes false again.
 	Open bool
-	// Shutdown tells that the whole cluster is shutting down.
+	// Shutdown means that the whole cluster is shutting down.
 	Shutdown bool
 }
 
@@ -42,16 +42,16 @@ type Entry struct {
 	Node
 	Status   Status // Up to Down
 	UpNumber uint64 // grows in the order in which members became Up; never changes
-	Cause    Cause  // why it is going or gone; 0 while it stays
+	Cause    Cause  // why the member is being removed; 0 if it is not
 	Info     Info   // as it was when the view was written
 }
 
 // Votes reports whether the member is a voter: it is Up or Leaving, and not [Info.Voteless].
 func (e *Entry) Votes() bool { return e.Status.Hosts() && !e.Info.Voteless }
 
-// Tombstone tells who was removed, when and why.
+// Tombstone records the removal of a member.
 type Tombstone struct {
 	Node
 	View  uint64 // number of the view that removed it
-	Cause Cause  // why
+	Cause Cause  // why it was removed
 }

@@ -115,7 +115,7 @@ func (s *Service) next(due <-chan time.Time) bool {
 func (s *Service) Send(address string, m proto.Message) {
 	b, err := proto.Marshal(m)
 	if err != nil {
-		s.Log.Error("message of a service cannot be encoded", "service", s.name, "to", address, "error", err)
+		s.Log.Error("cannot encode service message", "service", s.name, "to", address, "error", err)
 		return
 	}
 	s.Node.System().Proto().Root.Send(&pa.PID{Address: address, Id: s.path()}, b)

@@ -38,7 +38,7 @@ func noteFor(e seedjoin.Event) (Note, bool) {
 	case seedjoin.DataConflict:
 		return Note{Refused: e.Barred, Alarm: true, By: e.By, Text: e.Why, dedupKey: e.Why}, true
 	case seedjoin.Replaced:
-		return Note{Routine: true, By: e.By.Address, Text: fmt.Sprintf("%s took the place of %s, which is wanted down", e.By, e.Old)}, true
+		return Note{Routine: true, By: e.By.Address, Text: fmt.Sprintf("%s replaced %s, which is marked for removal", e.By, e.Old)}, true
 	case seedjoin.Lost:
 		return Note{Text: e.Why}, true
 	case seedjoin.RecoveryAgreed:
@@ -46,15 +46,15 @@ func noteFor(e seedjoin.Event) (Note, bool) {
 		for _, n := range e.Replaced {
 			addresses = append(addresses, n.Address)
 		}
-		return Note{By: strings.Join(addresses, ", "), Text: "restarted, and nobody else is missing: the cluster goes on without a quorum"}, true
+		return Note{By: strings.Join(addresses, ", "), Text: "restarted, and no other member is missing: the cluster continues without a quorum"}, true
 	case seedjoin.SeparateClusterDetected:
 		return Note{Alarm: e.Stays, By: e.By.Address, dedupKey: fmt.Sprint(e.Other, e.Plan), Text: fmt.Sprintf(
-			"another cluster of the same name lives: %s branch %d with %d members, beside this one with %d; %s",
+			"another cluster of the same name is running: %s branch %d with %d members (this cluster has %d); %s",
 			e.Other.Cluster, e.Other.Branch, e.Size, e.Own, e.Plan)}, true
 	case seedjoin.Dissolved:
-		return Note{By: e.By.Address, Text: fmt.Sprintf("this cluster ends and its members join %s", e.To.Cluster)}, true
+		return Note{By: e.By.Address, Text: fmt.Sprintf("this cluster is dissolving, and its members join %s", e.To.Cluster)}, true
 	case seedjoin.SettingsDiffer:
-		return Note{By: e.Node.Address, Text: "it is let in, though settings differ: " + e.Text}, true
+		return Note{By: e.Node.Address, Text: "admitted although settings differ: " + e.Text}, true
 	}
 	return Note{}, false
 }

@@ -114,7 +114,7 @@ func (c *Core) resolveStoreConflict(now time.Time) {
 		c.ended, c.cause = true, CauseOtherData
 		c.rejoin = c.former
 		c.rejoin.Contacts = []string{} // not nil, or RejoinState would list this cluster's members
-		c.emitNote(now, Note{Alarm: true, Text: "this node leaves a cluster of the same name that keeps other data than its store, and goes on seeking its own: " + why})
+		c.emitNote(now, Note{Alarm: true, Text: "this node is leaving a cluster of the same name whose data does not match its store, and keeps looking for its own cluster: " + why})
 		c.command(now, engine.Abandon{})
 	}
 }

@@ -33,7 +33,7 @@ func (m *Machine) Write(now time.Time, changes ...Write) error {
 		case len(w.Value) > MaxValue:
 			return fmt.Errorf("%w: the value of %q in table %q has %d bytes, the limit is %d", ErrTooLarge, w.Key, w.Table, len(w.Value), MaxValue)
 		case w.Merged && m.mergeTooLarge(w):
-			return fmt.Errorf("%w: the value of %q in table %q would be merged to more than %d bytes", ErrTooLarge, w.Key, w.Table, MaxValue)
+			return fmt.Errorf("%w: the value of %q in table %q would exceed %d bytes after merging", ErrTooLarge, w.Key, w.Table, MaxValue)
 		}
 		if size += len(w.Key) + len(w.Value) + overhead; size > m.cfg.MaxBytes && !m.deletesExisting(w) {
 			return fmt.Errorf("%w: %d bytes, the limit is %d", ErrFull, m.tree.bytes, m.cfg.MaxBytes)

@@ -171,7 +171,7 @@ func (f *field) checkString(s string) error {
 	case len(s) > f.maxLen:
 		return fmt.Errorf("%w: %s of %d bytes, at most %d", ErrTooLarge, f.name, len(s), f.maxLen)
 	case !utf8.ValidString(s):
-		return fmt.Errorf("%w: %s is no UTF-8", ErrMalformed, f.name)
+		return fmt.Errorf("%w: %s is not valid UTF-8", ErrMalformed, f.name)
 	}
 	return nil
 }
@@ -291,7 +291,7 @@ func (f *field) decodeOne(v reflect.Value, value []byte, remaining *budget) erro
 		return f.message.decode(v, value, remaining)
 	case v.Kind() == reflect.Array:
 		if len(value) != 0 && len(value) != v.Len() {
-			return fmt.Errorf("%w: %s of %d bytes in place of %d", ErrMalformed, f.name, len(value), v.Len())
+			return fmt.Errorf("%w: %s has %d bytes, want %d", ErrMalformed, f.name, len(value), v.Len())
 		}
 		copy(v.Bytes(), value)
 		return nil

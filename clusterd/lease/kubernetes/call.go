@@ -127,7 +127,7 @@ func (r *Register) try(ctx context.Context, method, name string, body, into *obj
 	case err != nil:
 		return resp.StatusCode, err
 	case len(text) > maxBody:
-		return resp.StatusCode, fmt.Errorf("%w: kubernetes: an answer of more than %d bytes", lease.ErrBadRecord, maxBody)
+		return resp.StatusCode, fmt.Errorf("%w: kubernetes: response exceeds %d bytes", lease.ErrBadRecord, maxBody)
 	case resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusServiceUnavailable:
 		err := kubernetes.Refusal(resp.Status, text)
 		if wait, ok := retryAfter(resp); ok {
@@ -217,8 +217,7 @@ func (r *Register) httpClient() (*http.Client, error) {
 	return client, nil
 }
 
-// Close closes the connections that are kept for the next request. The Register
-// stays usable.
+// Close closes idle connections. The Register remains usable.
 func (r *Register) Close() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

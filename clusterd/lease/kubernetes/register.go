@@ -19,12 +19,18 @@ var ErrConfig = errors.New("kubernetes: bad configuration")
 // errForbidden tells that the service account lacks a right.
 var errForbidden = errors.New("kubernetes: forbidden")
 
-// Register is a lease.Register.
+// Register is a lease.Register that is backed by a Kubernetes Lease.
 type Register struct {
-	Name      string // of the Lease; required. It is created when it is not there
-	Namespace string // "" = the pod's own
-	API       string // "" = https at KUBERNETES_SERVICE_HOST and _PORT; a URL such as https://10.0.0.1:6443
-	Account   string // folder of the service account; "" = where Kubernetes mounts it
+	// Name is the name of the Lease, which is created if it does not exist. It is required.
+	Name string
+	// Namespace is the namespace of the Lease. The default is the pod's namespace.
+	Namespace string
+	// API is the URL of the API server, such as https://10.0.0.1:6443. The default is built from
+	// KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT.
+	API string
+	// Account is the directory of the service account's files. The default is the standard mount
+	// path.
+	Account string
 
 	copyStale atomic.Bool // the last write of the copy failed
 
@@ -65,8 +71,8 @@ type spec struct {
 	RenewTime            string  `json:"renewTime,omitempty"`
 }
 
-// Load implements lease.Register. Where somebody has deleted the Lease, its copy tells
-// who may still count on it.
+// Load implements lease.Register. If the Lease was deleted, Load uses the duplicate to find out
+// which owner may still rely on it.
 func (r *Register) Load(ctx context.Context) (lease.Record, error) {
 	rec, err := r.load(ctx, r.Name)
 	if err != nil || rec.Version != "" {
@@ -158,7 +164,7 @@ func (o *object) record() (lease.Record, error) {
 	rec.Number, errs[1] = strconv.ParseUint(o.Metadata.Annotations[numberKey], 10, 64)
 	rec.TTL, errs[2] = time.ParseDuration(o.Metadata.Annotations[ttlKey])
 	if rec.Version == "" {
-		return lease.Record{}, fmt.Errorf("%w: kubernetes: it has no resourceVersion", lease.ErrBadRecord)
+		return lease.Record{}, fmt.Errorf("%w: kubernetes: the Lease has no resourceVersion", lease.ErrBadRecord)
 	}
 	if err := errors.Join(errs[:]...); err != nil {
 		return lease.Record{}, fmt.Errorf("%w: kubernetes: %w", lease.ErrBadRecord, err)

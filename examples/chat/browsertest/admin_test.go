@@ -168,9 +168,9 @@ func TestSystemAdminPage(t *testing.T) {
 	p.lateDryRun()
 	p.command("#whole button")
 	p.run(chromedp.KeyEvent(adminToken + "\r")) // the field has the focus
-	p.says("[data-testid=effect]", "no node may go back")
+	p.says("[data-testid=effect]", "can no longer roll back")
 	p.run(chromedp.KeyEvent("\r"))
-	p.says("[data-testid=problems]", "all is well")
+	p.says("[data-testid=problems]", "No problems found")
 	p.rest("three-nodes")
 	p.run(scheme("dark"))
 	p.pause(time.Second)
@@ -180,7 +180,7 @@ func TestSystemAdminPage(t *testing.T) {
 	if err := nodes.nodes[2].Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	p.says("[data-testid=log]", "does not answer")
+	p.says("[data-testid=log]", "is unreachable")
 	p.pause(600 * time.Millisecond) // it is removed after a second or more
 	p.picture("kill")
 	p.says("[data-testid=summary]", "2 members")
@@ -196,9 +196,9 @@ func TestSystemAdminPage(t *testing.T) {
 	p.says("[data-testid=members]", gone)
 	p.command(fmt.Sprintf("[data-address=%q] button", gone))
 	p.run(chromedp.KeyEvent("not the token\r"))
-	p.says("[data-testid=effect]", "needs the token")
+	p.says("[data-testid=effect]", "require this node's token")
 	p.run(chromedp.Evaluate(`document.activeElement.select()`, nil), chromedp.KeyEvent(adminToken+"\r"))
-	p.says("[data-testid=effect]", gone+" hands over")
+	p.says("[data-testid=effect]", gone+" hands off")
 	p.picture("dry-run")
 	p.says("[data-testid=members]", gone) // a dry run changes nothing
 	p.run(chromedp.KeyEvent("\r"))
@@ -233,7 +233,7 @@ func (p *page) lateDryRun() {
 	p.run(chromedp.KeyEvent(adminToken+"\r"), chromedp.Poll(`window.answer !== undefined`, nil), chromedp.Click("#cancel", chromedp.ByQuery))
 	p.command("#whole button:last-child")
 	p.run(chromedp.Evaluate(`answer()`, nil), chromedp.WaitEnabled("#go", chromedp.ByQuery))
-	if got, want := p.text("#go"), "Show what it does"; got != want {
+	if got, want := p.text("#go"), "Preview"; got != want {
 		p.t.Fatalf("after the dry run of another command the button says %q, want %q", got, want)
 	}
 	p.run(chromedp.Evaluate(`document.getElementById("token").value = ""`, nil), chromedp.Click("#cancel", chromedp.ByQuery))

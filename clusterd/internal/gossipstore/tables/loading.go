@@ -51,7 +51,7 @@ func (t *Tables) Waiting() string {
 	if t.filled.Load() && !t.Node.ServiceHandle().Loading() {
 		return ""
 	}
-	return "this node has yet to copy replicated data and subscriptions from another one"
+	return "this node has yet to copy replicated data and subscriptions from another member"
 }
 
 // checkLoaded notifies the observer and the node when the copy is complete or has stalled.

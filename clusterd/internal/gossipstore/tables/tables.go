@@ -102,7 +102,7 @@ func Of(n *clusterd.Node) *Tables {
 // RegisterMerge sets a table's merge function. Services call it during Install.
 func (t *Tables) RegisterMerge(table string, j MergeFunc) error {
 	if t.merges[table] != nil {
-		return fmt.Errorf("table %q is there twice", table)
+		return fmt.Errorf("table %q is registered twice", table)
 	}
 	t.merges[table] = j
 	return nil
@@ -172,7 +172,7 @@ func (t *Tables) unlock() {
 		t.Log.Error("cannot decode replicated value for a merge; keeping the other one", "table", u.table, "error", u.why)
 	}
 	for _, u := range list {
-		t.Log.Error("two values cannot be merged; the newer one is kept", "table", u.table, "why", u.why)
+		t.Log.Error("cannot merge replicated values; keeping the newer one", "table", u.table, "why", u.why)
 	}
 }
 
@@ -366,7 +366,7 @@ func (t *Tables) send() time.Duration {
 	if dropped > 0 {
 		t.Log.Warn("stored replicated data was discarded", "entries", max(dropped, lost))
 	} else if lost > 0 {
-		t.Log.Warn("this node was cut off for too long to bring its changes back", "entries", lost)
+		t.Log.Warn("discarded local replicated writes after a long network partition", "entries", lost)
 	}
 	for _, p := range packets {
 		t.Send(p.Peer.Address, p.Message)

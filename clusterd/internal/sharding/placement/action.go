@@ -82,7 +82,7 @@ type SlotState struct {
 	Data []byte
 }
 
-var errStates = errors.New("placement: malformed cargo")
+var errStates = errors.New("placement: malformed entity states")
 
 // encodeStates joins state for the wire: slot, length and data of each.
 func encodeStates(list []SlotState) []byte {

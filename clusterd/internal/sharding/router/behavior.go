@@ -70,13 +70,13 @@ func (e *entity) prepareRestart() error {
 func (b *behavior[M]) start(c *actor.Context[M]) error {
 	b.user = b.kind.New(b.entity.queue.id)
 	if b.user == nil {
-		return fmt.Errorf("sharding: kind %q made no behavior", b.kind.Name)
+		return fmt.Errorf("sharding: the constructor of kind %q returned no behavior", b.kind.Name)
 	}
 	c.System().CheckBehavior(b.user, reflect.TypeFor[mover](),
 		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]())
 	if b.entity.state.GetType() != "" { // a remembered entity may have no state
 		if err := restore(b.user, b.entity.state); err == errNoMover {
-			c.Log().Error("entity moves without its state", "kind", b.kind.Name, "id", b.entity.queue.id, "error", err)
+			c.Log().Error("entity moved without its state", "kind", b.kind.Name, "id", b.entity.queue.id, "error", err)
 		} else if err != nil {
 			return fmt.Errorf("sharding: restore: %w", err)
 		}
@@ -93,7 +93,7 @@ func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
 	err := b.user.Receive(c, m)
 	if err != nil && lease.Err() != nil && !errors.As(err, new(*actor.Failure)) {
 		// Libraries have their own errors for a context that ended. See actor.CodeCanceled.
-		return fmt.Errorf("%w: its node lost the lease meanwhile: %w", err, lease.Err())
+		return fmt.Errorf("%w: its node lost the lease during the call: %w", err, lease.Err())
 	}
 	return err
 }
@@ -131,7 +131,7 @@ func (b *behavior[M]) saveState(c *actor.Context[M]) {
 	if !b.entity.failed && b.hasFirstBehavior() {
 		var err error
 		if state, err = snapshot(b.user, q.id); err != nil {
-			c.Log().Error("entity moves without its state", "kind", b.kind.Name, "id", q.id, "error", err)
+			c.Log().Error("entity moved without its state", "kind", b.kind.Name, "id", q.id, "error", err)
 		}
 	}
 	if state == nil && q.slot.host.Remember {
@@ -190,7 +190,7 @@ func snapshot(behavior any, id string) (_ *shardpb.Entity, err error) {
 }
 
 // errNoMover: another version of the program has taken the snapshot. No later start would use it.
-var errNoMover = errors.New("the behavior is no Mover here")
+var errNoMover = errors.New("the behavior does not implement Mover on this node")
 
 // restore gives a behavior the state that it had at its former home.
 func restore(behavior any, e *shardpb.Entity) error {

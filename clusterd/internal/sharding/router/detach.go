@@ -189,7 +189,7 @@ func (t *Tokens) stepDetached(q *queue) bool {
 	}
 	if q.stopAwaitingDetached(); stateless {
 		q.unlock()
-		t.log.Warn("entity did not stop before its node left; it starts afresh", "kind", q.slot.kind, "id", q.id, "from", node.Address)
+		t.log.Warn("entity did not stop before its node left; restarting it without state", "kind", q.slot.kind, "id", q.id, "from", node.Address)
 		q.lock()
 	}
 	return true

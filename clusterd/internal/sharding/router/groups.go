@@ -47,7 +47,7 @@ type Home interface {
 func NewGroups(cfg GroupsConfig) (*Groups, error) {
 	r := getOrCreate(cfg.System, cfg.Poke)
 	if r.groups != nil {
-		return nil, errors.New("a node has one Host or Proxy: give it all kinds")
+		return nil, errors.New("a node can have only one Host or Proxy; pass all kinds to it")
 	}
 	g := &Groups{Router: r, cfg: cfg}
 	r.groups = g

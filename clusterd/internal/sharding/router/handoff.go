@@ -109,7 +109,7 @@ func (t *Tokens) handleRun(a placement.Run) {
 func (t *Tokens) restoreEntities(s *slot, movedState *placement.SlotState) {
 	var c shardpb.Cargo
 	if err := proto.Unmarshal(movedState.Data, &c); err != nil {
-		t.log.Error("states are lost in a move", "kind", s.kind, "slot", s.slot, "error", err)
+		t.log.Error("entity states lost while moving a slot", "kind", s.kind, "slot", s.slot, "error", err)
 		c.Reset()
 	}
 	for _, e := range c.GetEntities() {
@@ -215,7 +215,7 @@ func (t *Tokens) tryFinishClosing(s *slot) (bool, []placement.SlotState) {
 	data, err := proto.Marshal(&shardpb.Cargo{Entities: s.savedStates})
 	s.savedStates = nil
 	if err != nil {
-		t.log.Error("states are lost in a move", "kind", s.kind, "slot", s.slot, "error", err)
+		t.log.Error("entity states lost while moving a slot", "kind", s.kind, "slot", s.slot, "error", err)
 		return true, nil
 	}
 	return true, []placement.SlotState{{Slot: s.slot, Data: data}}

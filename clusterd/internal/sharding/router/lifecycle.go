@@ -34,7 +34,7 @@ func (t *Tokens) startEntity(q *queue) {
 	case err != nil:
 		q.dropped = true // the system is closed
 		q.unlock()
-		t.log.Warn("entity is not started: this node stops", "kind", q.slot.kind, "id", q.id, "error", err)
+		t.log.Warn("cannot start entity because this node is stopping", "kind", q.slot.kind, "id", q.id, "error", err)
 		t.handleEntityStopped(e)
 		q.lock()
 	case q.entity == e:
@@ -185,7 +185,7 @@ func (t *Tokens) awaitEntitiesStopped(ctx context.Context) error {
 		select {
 		case <-t.allStopped:
 		case <-ctx.Done():
-			return fmt.Errorf("%d entities still run%s: %w", t.Running.Load(), t.describeRunning(), ctx.Err())
+			return fmt.Errorf("%d entities are still running%s: %w", t.Running.Load(), t.describeRunning(), ctx.Err())
 		}
 	}
 	return nil
@@ -195,7 +195,7 @@ func (t *Tokens) awaitEntitiesStopped(ctx context.Context) error {
 func (t *Tokens) describeRunning() (text string) {
 	t.filterSlots(func(s *slot) bool {
 		if id := s.anyRunningID(); id != "" {
-			text = fmt.Sprintf(", among them %s %q", s.kind, id)
+			text = fmt.Sprintf(", including %s %q", s.kind, id)
 		}
 		return false
 	})

@@ -40,7 +40,7 @@ func (e *entity) awaitWork() {
 	for began := time.Now(); q.work.Load() > 0 && !t.stopped.Load() && !t.resetting.Load(); {
 		waited := time.Since(began)
 		if waited >= workTimeout {
-			t.log.Warn("background work of an entity did not end in time", "kind", q.slot.kind, "id", q.id, "waited", workTimeout)
+			t.log.Warn("background work of an entity did not stop in time", "kind", q.slot.kind, "id", q.id, "waited", workTimeout)
 			return
 		}
 		if waited >= closingCheckInterval {

@@ -148,7 +148,7 @@ func (d *decoder) body(p *shardpb.Packet) placement.Body {
 	case *shardpb.Packet_Left:
 		return placement.LeaveAck{}
 	}
-	d.err = errors.New("no body that is known here")
+	d.err = errors.New("unknown body")
 	return nil
 }
 
