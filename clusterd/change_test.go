@@ -11,7 +11,7 @@ import (
 
 // Between a node that knows of a change and one before or after it, each waits for longer
 // than the other holds a lease, and hears of it before it suspects it.
-func TestTimingsThatMeet(t *testing.T) {
+func TestNextTimingIsSafeWithOldAndNewTiming(t *testing.T) {
 	presets := []engine.Timing{engine.Fast(), engine.Lan(), engine.Wan()}
 	for _, from := range presets {
 		for _, to := range presets {
@@ -32,7 +32,7 @@ func TestTimingsThatMeet(t *testing.T) {
 }
 
 // Two sides of a cut never both go on, whatever each has of a change.
-func TestStrategiesThatMeet(t *testing.T) {
+func TestNextDowningPreventsSplitBrain(t *testing.T) {
 	var v member.View
 	for i := range 5 {
 		v.Members = append(v.Members, member.Entry{
@@ -61,7 +61,7 @@ func TestStrategiesThatMeet(t *testing.T) {
 }
 
 // A change needs both rolls: a node that brings it at once is refused.
-func TestSettingsOfAChange(t *testing.T) {
+func TestSafetySettingsNeedTwoRollingRestarts(t *testing.T) {
 	value := func(c Config, key string) string {
 		c = c.withDefaults()
 		for _, s := range c.settings() {

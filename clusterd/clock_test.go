@@ -51,7 +51,7 @@ func TestLeaseRunsOutDuringSleep(t *testing.T) {
 }
 
 // The clock goes on with the machine's, and never back.
-func TestClockGoesOn(t *testing.T) {
+func TestClockIsMonotonic(t *testing.T) {
 	c := newClock()
 	last := c.elapsed()
 	for range 1000 {

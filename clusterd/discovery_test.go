@@ -118,8 +118,8 @@ func (s stubborn) Discover(context.Context) ([]string, error) {
 	return nil, nil
 }
 
-// TestStubbornSourceHoldsNothingUp for longer than stopTimeout.
-func TestStubbornSourceHoldsNothingUp(t *testing.T) {
+// TestHungDiscoverySourceDoesNotBlockNode for longer than stopTimeout.
+func TestHungDiscoverySourceDoesNotBlockNode(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		source := make(stubborn)
 		defer close(source)

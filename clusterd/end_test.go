@@ -172,9 +172,9 @@ func TestEndWithALeaseStoreThatHangs(t *testing.T) {
 	})
 }
 
-// TestUpAndRemovedAtOnce: a node that is held still while it joins may learn in one go that it was
+// TestReadyWaitsIfRemovedWhileBecomingUp: a node that is held still while it joins may learn in one go that it was
 // Up and that it was removed. It is not Ready before its next incarnation is Up.
-func TestUpAndRemovedAtOnce(t *testing.T) {
+func TestReadyWaitsIfRemovedWhileBecomingUp(t *testing.T) {
 	for after := 200 * time.Millisecond; after < 500*time.Millisecond; after += 50 * time.Millisecond {
 		nodeTest(t, func(t *testing.T, c *cluster) {
 			other := c.startAll(seeds...)[0]

@@ -142,8 +142,8 @@ func TestAlive(t *testing.T) {
 	})
 }
 
-// TestLogTellsOfANodeThatWasHeldUp: whoever looks into a removal learns that it was not the network.
-func TestLogTellsOfANodeThatWasHeldUp(t *testing.T) {
+// TestNodeStallIsLogged: whoever looks into a removal learns that it was not the network.
+func TestNodeStallIsLogged(t *testing.T) {
 	var logs [4]strings.Builder
 	clustertest.Run(t, 3, func(i int) clusterd.Config {
 		return clusterd.Config{Logger: slog.New(slog.NewTextHandler(&logs[i], nil))}

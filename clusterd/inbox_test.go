@@ -41,8 +41,8 @@ func TestInboxClosed(t *testing.T) {
 	}
 }
 
-// TestDroppedPacketsAreTold: once a minute, with how many there were since.
-func TestDroppedPacketsAreTold(t *testing.T) {
+// TestDroppedPacketsAreLogged: once a minute, with how many there were since.
+func TestDroppedPacketsAreLogged(t *testing.T) {
 	var log strings.Builder
 	n := &Node{inbox: newInbox(), log: slog.New(slog.NewTextHandler(&log, nil))}
 	now := time.Now()

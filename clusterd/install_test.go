@@ -37,9 +37,9 @@ func TestViewDuringInstall(t *testing.T) {
 	})
 }
 
-// TestFailedStartEndsWhoWaits: nothing that a service started waits for ever for a node
+// TestFailedStartReleasesWaiters: nothing that a service started waits for ever for a node
 // that does not come.
-func TestFailedStartEndsWhoWaits(t *testing.T) {
+func TestFailedStartReleasesWaiters(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		var heard func() []string
 		var node *Node

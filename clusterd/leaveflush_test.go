@@ -42,7 +42,7 @@ func TestLeaveFlushesSendQueues(t *testing.T) {
 	})
 }
 
-func TestEndlessSenderHoldsUpNoLeave(t *testing.T) {
+func TestEndlessSenderDoesNotBlockLeave(t *testing.T) {
 	clustertest.Run(t, 2, nil, func(k *clustertest.Kit) {
 		sink, _ := slowSink(k)
 		go func() {

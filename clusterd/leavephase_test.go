@@ -71,9 +71,9 @@ func TestPhasesOfLeaving(t *testing.T) {
 	})
 }
 
-// TestPhasesHoldNothingUpForEver: a task that fails, one that panics and one
+// TestLeaveHooksCannotBlockForever: a task that fails, one that panics and one
 // that does not return before its time.
-func TestPhasesHoldNothingUpForEver(t *testing.T) {
+func TestLeaveHooksCannotBlockForever(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		nodes := c.startAll("a:1", "b:1", "c:1")
 		var d phaseLog
@@ -104,9 +104,9 @@ func TestPhasesHoldNothingUpForEver(t *testing.T) {
 	})
 }
 
-// TestPhasesOfOtherEnds: a node that never joined, one that is removed for
+// TestLeavePhasesAfterFailedJoinRemovalOrTimeout: a node that never joined, one that is removed for
 // good, and one that is cut short.
-func TestPhasesOfOtherEnds(t *testing.T) {
+func TestLeavePhasesAfterFailedJoinRemovalOrTimeout(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		var lone, removed, cut phaseLog
 		n := c.start(c.config("b:1"))

@@ -468,9 +468,9 @@ type failing struct{}
 
 func (failing) Install(*Node) error { return errFailing }
 
-// TestReadyIsNotLeftToChance: what is so counts before a context that has ended, and the
+// TestReadyPrefersNodeStateToContextError: what is so counts before a context that has ended, and the
 // node's end before that it was Up.
-func TestReadyIsNotLeftToChance(t *testing.T) {
+func TestReadyPrefersNodeStateToContextError(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		n := c.startAll("a:1", "b:1")[1]
 		ended, cancel := context.WithCancel(t.Context())
@@ -491,9 +491,9 @@ func TestReadyIsNotLeftToChance(t *testing.T) {
 	})
 }
 
-// TestCallerKeepsWhatItGivesAndGets: a program may fill one Config for several nodes, and
+// TestNodeCopiesConfigAndMemberSlices: a program may fill one Config for several nodes, and
 // sort or filter the members.
-func TestCallerKeepsWhatItGivesAndGets(t *testing.T) {
+func TestNodeCopiesConfigAndMemberSlices(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		cfg := c.config("a:1")
 		cfg.Roles, cfg.Meta = []string{"web"}, map[string]string{"rack": "1"}
@@ -517,7 +517,7 @@ func TestCallerKeepsWhatItGivesAndGets(t *testing.T) {
 }
 
 // A process that is killed while it is held still does nothing any more.
-func TestHaltAtTheGate(t *testing.T) {
+func TestNodeKilledWhileFrozenDoesNothing(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		cfg := c.config("a:1")
 		cfg.Harness.Gate = &harness.Gate{}

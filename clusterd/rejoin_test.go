@@ -153,7 +153,7 @@ func TestFirstSeedRejoins(t *testing.T) {
 
 // What is hosted does not stop in time: the node ends, since a copy of it may run
 // elsewhere by now.
-func TestHandlerThatRunsOnEndsTheNode(t *testing.T) {
+func TestHungHandlerStopsRemovedNode(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		nodes := c.startAll("a:1", "b:1")
 		cfg := c.config("c:1")

@@ -18,9 +18,9 @@ func (k keeper) Install(n *Node) error {
 	return errors.Join(n.ServiceHandle().KeepsData("audit", k.data), n.ServiceHandle().Compare("audit.format", k.value))
 }
 
-// TestServicesTellWhatTheyKeep: a service's data and options are compared at joining,
+// TestJoinComparesServiceDataAndSettings: a service's data and options are compared at joining,
 // also by a member that has neither, as far as data goes.
-func TestServicesTellWhatTheyKeep(t *testing.T) {
+func TestJoinComparesServiceDataAndSettings(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		with := func(address string, k ...Service) Config {
 			cfg := c.config(address)

@@ -270,7 +270,7 @@ func TestProbes(t *testing.T) {
 	})
 }
 
-func TestBadQuestions(t *testing.T) {
+func TestHandlerRejectsInvalidRequests(t *testing.T) {
 	run(t, 2, nil, func(r *rig) {
 		for _, c := range []struct {
 			method, path string
@@ -330,7 +330,7 @@ func TestMemberWithoutTheService(t *testing.T) {
 
 // A node that is not let in knows who refuses it, or for whom it waits, and what would
 // help. Nobody else does.
-func TestWhyANodeIsNotIn(t *testing.T) {
+func TestWhyExplainsFailedJoin(t *testing.T) {
 	strangers := []struct {
 		cfg  clusterd.Config
 		want []string
@@ -441,7 +441,7 @@ func TestProblemsOfAStore(t *testing.T) {
 
 // A copy that is being made is missing, though its node has no part in the shard yet: here it
 // never gets one, since its disk takes nothing but the ids.
-func TestCopyThatIsBeingMade(t *testing.T) {
+func TestReplicaBeingCreatedCountsAsMissing(t *testing.T) {
 	clustertest.Run(t, 1, func(i int) clusterd.Config {
 		cfg := durable.Config{Shards: 4, Replicas: 2, Expect: 1}
 		if i == 2 {
@@ -457,7 +457,7 @@ func TestCopyThatIsBeingMade(t *testing.T) {
 
 // A node that is back at its address with an empty disk has no copy. Whoever replaces one disk
 // after the other must hear it.
-func TestCopiesOfALostDisk(t *testing.T) {
+func TestReplicasOfALostDiskCountAsMissing(t *testing.T) {
 	disk := new(store.Memory)
 	clustertest.Run(t, 3, func(i int) clusterd.Config {
 		cfg := durable.Config{Shards: 4}
@@ -486,7 +486,7 @@ func TestCopiesOfALostDisk(t *testing.T) {
 
 // Whoever replaces the ring's disks one after the other, and waits each time until all is well,
 // loses nothing.
-func TestDisksOfTheRing(t *testing.T) {
+func TestReplacingRingDisksWhenHealthyLosesNothing(t *testing.T) {
 	words := ring.NewTable[*wrapperspb.StringValue]("words")
 	disks := [3]*store.Memory{{}, {}, {}}
 	clustertest.Run(t, 3, func(i int) clusterd.Config {
@@ -610,7 +610,7 @@ func TestDurableEntities(t *testing.T) {
 	})
 }
 
-func TestReportsOfAll(t *testing.T) {
+func TestNodesRouteReportsUnreachableMembers(t *testing.T) {
 	run(t, 3, nil, func(r *rig) {
 		reasons := func(i int) (all []string) {
 			var list []Report
@@ -683,7 +683,7 @@ func TestMoves(t *testing.T) {
 }
 
 // Whoever drains the last member is told that nobody takes over.
-func TestLeaveOfTheLast(t *testing.T) {
+func TestLeaveWarnsAboutLastMember(t *testing.T) {
 	run(t, 1, nil, func(r *rig) {
 		var e Effect
 		if r.ask(1, "POST", "/leave?dry-run=true", &e); !strings.Contains(e.Text, "the last member") {
@@ -698,7 +698,7 @@ func TestLeaveOfTheLast(t *testing.T) {
 }
 
 // A question to a member that is gone is answered soon, with the reason.
-func TestAskingWhoIsUnreachable(t *testing.T) {
+func TestQueryToUnreachableMemberFailsQuickly(t *testing.T) {
 	run(t, 3, nil, func(r *rig) {
 		r.Split([]int{1}, []int{2, 3}) // so nobody is removed
 		r.Eventually("n1 misses n2", func() bool {

@@ -74,7 +74,7 @@ func TestShutdownJustAfterTheQuorumIsGone(t *testing.T) {
 }
 
 // A node beyond a cut is removed, or ends, while it waits. Its request is lost then.
-func TestCommandOfANodeThatIsOutMeanwhile(t *testing.T) {
+func TestCommandFailsIfNodeIsRemovedWhileWaiting(t *testing.T) {
 	for _, path := range []string{"/down?member=n3:1", "/shutdown"} {
 		for name, out := range map[string]func(*rig){"removed": (*rig).HealAll, "killed": func(r *rig) { r.Kill(1) }} {
 			t.Run(path[1:]+" "+name, func(t *testing.T) {
@@ -91,7 +91,7 @@ func TestCommandOfANodeThatIsOutMeanwhile(t *testing.T) {
 }
 
 // The answer must be out before the removal of the node that passes it on.
-func TestDownOfTheNodeThatPassesItOn(t *testing.T) {
+func TestDownOfRelayingNodeStillResponds(t *testing.T) {
 	run(t, 3, nil, func(r *rig) {
 		r.Slow(1, 2, 50*time.Millisecond)
 		r.Slow(1, 3, 50*time.Millisecond)
@@ -132,7 +132,7 @@ func TestCommandThatTakesTooLong(t *testing.T) {
 }
 
 // The answer to a question whose argument is misspelt would pass for that about another node.
-func TestQuestionsWithWrongArguments(t *testing.T) {
+func TestQueryRejectsUnknownArguments(t *testing.T) {
 	run(t, 2, nil, func(r *rig) {
 		for path, want := range map[string]string{
 			"/why?address=n2:1":            `unknown argument \"address\": this request accepts member, at`,
@@ -160,7 +160,7 @@ func TestQuestionsWithWrongArguments(t *testing.T) {
 }
 
 // A variable that a script has not set must not stand for the node that is asked.
-func TestCommandAtNobody(t *testing.T) {
+func TestCommandRejectsEmptyTarget(t *testing.T) {
 	run(t, 2, nil, func(r *rig) {
 		if status, text := r.ask(1, "POST", "/leave?at=", nil); status != http.StatusBadRequest || !strings.Contains(text, "at is empty") {
 			r.T.Errorf("got %d %s", status, text)
@@ -181,7 +181,7 @@ func TestDownOfALiveNodeSaysThatItReturns(t *testing.T) {
 
 // What the service does not read must not be left out: the command would be no dry run, or
 // strike the node that is asked.
-func TestCommandWithWhatIsNotUnderstood(t *testing.T) {
+func TestCommandRejectsUnparsedArguments(t *testing.T) {
 	const form, parts = "application/x-www-form-urlencoded", "multipart/form-data; boundary=b"
 	run(t, 2, nil, func(r *rig) {
 		for _, c := range []struct{ path, kind, body string }{
@@ -214,7 +214,7 @@ func TestCommandWithWhatIsNotUnderstood(t *testing.T) {
 
 // A command for a member that does not answer must not wait in the queue for it, and strike when
 // the network heals.
-func TestCommandForWhoIsCutOff(t *testing.T) {
+func TestCommandToPartitionedMemberIsNotQueued(t *testing.T) {
 	for name, noticed := range map[string]bool{"just now": false, "unreachable": true} {
 		t.Run(name, func(t *testing.T) {
 			var level slog.LevelVar
@@ -262,7 +262,7 @@ func TestProbeOfAnotherNode(t *testing.T) {
 }
 
 // Pages that people have left open need no token, and must not keep the nightly backup out.
-func TestReadersKeepNoBackupOut(t *testing.T) {
+func TestEventStreamsDoNotBlockBackup(t *testing.T) {
 	backup := func() (Copy, error) { return &truncatedCopy{text: "0123456789"}, nil }
 	run(t, 1, func(int) Config { return Config{Token: token, Backup: backup} }, func(r *rig) {
 		for range maxStreams { // as if so many read the events

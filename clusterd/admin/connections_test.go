@@ -22,7 +22,7 @@ func (c pausedCopy) WriteTo(w io.Writer) (int64, error) {
 }
 
 // A long backup has the oldest connection. Idle ones are closed before it.
-func TestIdleConnectionsEndNoBackup(t *testing.T) {
+func TestIdleConnectionsDoNotAbortBackup(t *testing.T) {
 	clustertest.Run(t, 1, nil, func(k *clustertest.Kit) {
 		network, paused := memnet.New(), pausedCopy{make(chan struct{})}
 		s, client := webOver(k, Config{Token: token, Backup: func() (Copy, error) { return paused, nil }}, network)

@@ -27,7 +27,7 @@ func TestReasonsStayShort(t *testing.T) {
 }
 
 // Of a map for each user the largest are named, and the others are counted.
-func TestMoreTablesThanRoom(t *testing.T) {
+func TestTablesRouteSummarizesBeyondLimit(t *testing.T) {
 	var all []Table
 	for i := range 5000 {
 		all = append(all, Table{Type: "map", Name: fmt.Sprint(i), Keys: 2, Bytes: 100})

@@ -97,7 +97,7 @@ func TestEventsUntilTheNodeEnds(t *testing.T) {
 }
 
 // Whoever holds connections open and asks nothing keeps no probe out.
-func TestIdleConnectionsKeepNobodyOut(t *testing.T) {
+func TestIdleConnectionsDoNotBlockClients(t *testing.T) {
 	clustertest.Run(t, 1, nil, func(k *clustertest.Kit) {
 		network := memnet.New()
 		s, client := webOver(k, Config{}, network)

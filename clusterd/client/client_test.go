@@ -325,9 +325,9 @@ func TestUnsubscribe(t *testing.T) {
 	})
 }
 
-// TestNameTakenOver: who takes the name of a subscriber that has just stopped has the
+// TestReusedActorNameKeepsOwnSubscription: who takes the name of a subscriber that has just stopped has the
 // subscription that it makes itself.
-func TestNameTakenOver(t *testing.T) {
+func TestReusedActorNameKeepsOwnSubscription(t *testing.T) {
 	clustertest.Run(t, 1, nodes, func(k *clustertest.Kit) {
 		c := connect(k, "", 1)
 		defer c.Close()
@@ -408,8 +408,8 @@ func TestBadNameAmongOthers(t *testing.T) {
 	})
 }
 
-// TestClosed: whoever uses a client that was closed is told so at once.
-func TestClosed(t *testing.T) {
+// TestClosedClientFailsImmediately: whoever uses a client that was closed is told so at once.
+func TestClosedClientFailsImmediately(t *testing.T) {
 	clustertest.Run(t, 1, nodes, func(k *clustertest.Kit) {
 		k.Settle()
 		c := connect(k, "", 1)
@@ -430,8 +430,8 @@ func TestClosed(t *testing.T) {
 	})
 }
 
-// TestNobodyAnswers: who cannot connect is told so when his time is up, and not later.
-func TestNobodyAnswers(t *testing.T) {
+// TestConnectFailsAtDeadline: who cannot connect is told so when his time is up, and not later.
+func TestConnectFailsAtDeadline(t *testing.T) {
 	clustertest.Run(t, 1, nil, func(k *clustertest.Kit) {
 		ln, dial := k.ClientNetwork("10.9.9.9:0")
 		must(k, ln.Close())
@@ -551,8 +551,8 @@ func TestNodeOfAnEntityDies(t *testing.T) {
 	})
 }
 
-// TestAskedBeforeARestart: who asked a cluster of one node that died hears so when it is back.
-func TestAskedBeforeARestart(t *testing.T) {
+// TestPendingAskFailsAfterClusterRestart: who asked a cluster of one node that died hears so when it is back.
+func TestPendingAskFailsAfterClusterRestart(t *testing.T) {
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{sharding.Host(mute), sharding.Host(echo), client.Gateway()}}
 	}, func(k *clustertest.Kit) {
@@ -592,9 +592,9 @@ func (p pausing) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// TestHeardOnce: who turns away from a gateway that was silent for a moment gets nothing twice,
+// TestGatewayFailoverDuplicatesNoPublication: who turns away from a gateway that was silent for a moment gets nothing twice,
 // though that one still takes him for its client.
-func TestHeardOnce(t *testing.T) {
+func TestGatewayFailoverDuplicatesNoPublication(t *testing.T) {
 	clustertest.Run(t, 2, nodes, func(k *clustertest.Kit) {
 		k.Settle()
 		var paused atomic.Bool
@@ -677,9 +677,9 @@ func TestGatewayIsCutOff(t *testing.T) {
 	})
 }
 
-// TestNameThatCannotTravel: a name that no ping can carry is refused at once, and holds up
+// TestSubscribeRejectsUnencodableName: a name that no ping can carry is refused at once, and holds up
 // no other subscription.
-func TestNameThatCannotTravel(t *testing.T) {
+func TestSubscribeRejectsUnencodableName(t *testing.T) {
 	clustertest.Run(t, 1, nodes, func(k *clustertest.Kit) {
 		c := connect(k, "", 1)
 		defer c.Close()
@@ -721,9 +721,9 @@ type lingering struct{}
 func (lingering) Receive(*actor.Context[text], text) error { return nil }
 func (lingering) Stopped(*actor.Context[text], error)      { time.Sleep(time.Second) }
 
-// TestSuccessorByAParsedRef: an actor takes the name of a subscriber whose end is not known yet,
+// TestSubscriptionByParsedRefEndsWithActor: an actor takes the name of a subscriber whose end is not known yet,
 // and is subscribed by a ref that was read from text. The third of that name inherits nothing.
-func TestSuccessorByAParsedRef(t *testing.T) {
+func TestSubscriptionByParsedRefEndsWithActor(t *testing.T) {
 	clustertest.Run(t, 1, nodes, func(k *clustertest.Kit) {
 		c, ctx := connect(k, "", 1), k.T.Context()
 		defer c.Close()

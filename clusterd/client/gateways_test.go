@@ -113,9 +113,9 @@ func TestGatewayThatLeftIsBack(t *testing.T) {
 	})
 }
 
-// TestFormerSelfStaysOut: a program that was replaced under its ID does not take the place back
+// TestReplacedClientCannotReclaimID: a program that was replaced under its ID does not take the place back
 // because another member is silent.
-func TestFormerSelfStaysOut(t *testing.T) {
+func TestReplacedClientCannotReclaimID(t *testing.T) {
 	clustertest.Run(t, 3, nodes, func(k *clustertest.Kit) {
 		k.Settle()
 		dial := outside(k)
@@ -139,9 +139,9 @@ func TestFormerSelfStaysOut(t *testing.T) {
 	})
 }
 
-// TestFormerSelfStaysOutAfterAnotherGateway: nor does it take the place back because another member
+// TestReplacedClientCannotReclaimIDAfterFailover: nor does it take the place back because another member
 // has served it meanwhile.
-func TestFormerSelfStaysOutAfterAnotherGateway(t *testing.T) {
+func TestReplacedClientCannotReclaimIDAfterFailover(t *testing.T) {
 	clustertest.Run(t, 2, nodes, func(k *clustertest.Kit) {
 		k.Settle()
 		former := connect(k, "web", 1)
@@ -174,9 +174,9 @@ func (w watcher) Terminated(*actor.Context[actor.Ref[text]], actor.Gone) error {
 	return nil
 }
 
-// TestRemovalIsMissed: a client that was away while a node was removed hears later that the
+// TestClientLearnsOfRemovalAfterReconnecting: a client that was away while a node was removed hears later that the
 // actors there have ended, and no others.
-func TestRemovalIsMissed(t *testing.T) {
+func TestClientLearnsOfRemovalAfterReconnecting(t *testing.T) {
 	for name, again := range map[string]bool{"gone for good": false, "started again": true} {
 		t.Run(name, func(t *testing.T) {
 			clustertest.Run(t, 3, nodes, func(k *clustertest.Kit) {

@@ -15,9 +15,9 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding"
 )
 
-// TestRoll: a client gets all answers while one node after the other leaves and starts again,
+// TestClientLosesNoReplyInRollingRestart: a client gets all answers while one node after the other leaves and starts again,
 // its gateway among them.
-func TestRoll(t *testing.T) {
+func TestClientLosesNoReplyInRollingRestart(t *testing.T) {
 	clustertest.Run(t, 3, nodes, func(k *clustertest.Kit) {
 		k.Settle()
 		c := connect(k, "", 1, 2, 3)

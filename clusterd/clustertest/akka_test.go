@@ -117,7 +117,7 @@ func TestBothSidesDownEachOther(t *testing.T) {
 	})
 }
 
-func TestSunnyWeather(t *testing.T) {
+func TestHealthyClusterEmitsNoChanges(t *testing.T) {
 	clustertest.Run(t, 5, nil, func(k *clustertest.Kit) {
 		k.Settle()
 		stop := watchEvents(k, 3, changes)
@@ -173,9 +173,9 @@ func leave(k *clustertest.Kit, nodes ...int) {
 	}
 }
 
-// TestFindsBackWithoutSeeds: a node is removed while it is cut off, and all its
+// TestRemovedNodeRejoinsWithoutSeeds: a node is removed while it is cut off, and all its
 // seeds are gone when it comes back. It asks those whom it knew.
-func TestFindsBackWithoutSeeds(t *testing.T) {
+func TestRemovedNodeRejoinsWithoutSeeds(t *testing.T) {
 	clustertest.Run(t, 5, fast, func(k *clustertest.Kit) {
 		leave(k, 1, 2)
 		k.Split([]int{3}, []int{4, 5})
@@ -185,9 +185,9 @@ func TestFindsBackWithoutSeeds(t *testing.T) {
 	})
 }
 
-// TestInstability: a broken pair, an isolated node and two partitions heal before
+// TestShortPartitionsRemoveNoMember: a broken pair, an isolated node and two partitions heal before
 // anybody is removed; then a node joins while another is cut off.
-func TestInstability(t *testing.T) {
+func TestShortPartitionsRemoveNoMember(t *testing.T) {
 	clustertest.Run(t, 6, nil, func(k *clustertest.Kit) {
 		k.Settle()
 		k.Cut(2, 5)

@@ -81,9 +81,9 @@ func (s *total) Receive(c *durable.Context, m *wrapperspb.Int64Value) error {
 
 var Total = durable.NewKind("total", func(string) durable.Behavior[*wrapperspb.Int64Value] { return &total{} })
 
-// TestLogs holds which lines an operator reads at Warn and above, and that nothing
+// TestClusterLogsOnlyExpectedWarnings holds which lines an operator reads at Warn and above, and that nothing
 // is called undeliverable that nobody had sent.
-func TestLogs(t *testing.T) {
+func TestClusterLogsOnlyExpectedWarnings(t *testing.T) {
 	gone := func(by, member int) string {
 		return fmt.Sprintf("WARN member removed without leaving node=n%d:1 member=n%d:1 status=removed cause=unreachable", by, member)
 	}

@@ -58,9 +58,9 @@ func TestFlappingLinkCostsNobody(t *testing.T) {
 	}
 }
 
-// TestReturnsWithWholeLinksOnly: whoever was removed for a broken link is not let
+// TestRejoinWaitsForBrokenLinkToHeal: whoever was removed for a broken link is not let
 // in again before that works: it would be removed for it over and over.
-func TestReturnsWithWholeLinksOnly(t *testing.T) {
+func TestRejoinWaitsForBrokenLinkToHeal(t *testing.T) {
 	p := newPump(t, 10)
 	p.cluster("a", "b", "c", "d", "e")
 	p.cut("b", "d")

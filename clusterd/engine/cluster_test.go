@@ -263,8 +263,8 @@ func TestOneWayLoss(t *testing.T) {
 	}
 }
 
-// TestDeaf: a member that hears nothing but still sends is removed.
-func TestDeaf(t *testing.T) {
+// TestMemberThatCannotReceiveIsRemoved: a member that hears nothing but still sends is removed.
+func TestMemberThatCannotReceiveIsRemoved(t *testing.T) {
 	p := newPump(t, 12)
 	p.cluster("a", "b", "c", "d")
 	p.cutOneWay("abc", "d")

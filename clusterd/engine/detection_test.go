@@ -15,7 +15,7 @@ import (
 
 // Silence is never a vote of health. On both sides of a cut
 // everybody sees all others go, also where monitors are few.
-func TestSilenceIsNoVoteOfHealth(t *testing.T) {
+func TestPartitionMarksWholeOtherSideUnreachable(t *testing.T) {
 	race.SkipPure(t)
 	for _, c := range []struct{ left, right string }{
 		{"ab", "cde"}, {"a", "bcde"}, {"abcdefgh", "ijklmnopqrstuvwx"}, {"abcdefghijklmnop", "qrstuvwx"}, {"hijk", "abcdefg"},
@@ -58,7 +58,7 @@ func TestOneBadLinkSuspectsNobody(t *testing.T) {
 
 // Joiners that are accepted all the time and never come do not
 // keep others from being admitted: no decision waits for equal digests.
-func TestChurnStarvesNobody(t *testing.T) {
+func TestVanishingJoinersDoNotBlockAdmission(t *testing.T) {
 	p := newPump(t, 12)
 	p.cluster("a", "b", "c", "d")
 	ghost := 0
@@ -132,7 +132,7 @@ func TestRemovedIsToldAfterTheFence(t *testing.T) {
 }
 
 // A suspicion dies with either end in an active view.
-func TestRowsDieWithEitherEnd(t *testing.T) {
+func TestSuspicionEndsWhenEitherNodeIsRemoved(t *testing.T) {
 	p := newPump(t, 34)
 	p.cluster("a", "b", "c", "d", "e")
 	d, e := p.get("d").self, p.get("e").self

@@ -120,9 +120,9 @@ func TestExternalLeaseIsLost(t *testing.T) {
 	}
 }
 
-// TestWhoIsBehindGivesTheLeaseBack: a note of a view that this node does not know
+// TestStaleNodeReleasesExternalLease: a note of a view that this node does not know
 // makes it give up the lease, before it shows one.
-func TestWhoIsBehindGivesTheLeaseBack(t *testing.T) {
+func TestStaleNodeReleasesExternalLease(t *testing.T) {
 	own := member.Identity{Cluster: member.ClusterID{7}}
 	for _, c := range []struct {
 		name string

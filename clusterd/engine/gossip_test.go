@@ -46,8 +46,8 @@ func TestAtRestANodeTalksToFew(t *testing.T) {
 	}
 }
 
-// TestAnybodyIsDrawn: the digests after a difference may go to each of the others.
-func TestAnybodyIsDrawn(t *testing.T) {
+// TestDigestCanTargetEveryPeer: the digests after a difference may go to each of the others.
+func TestDigestCanTargetEveryPeer(t *testing.T) {
 	race.SkipPure(t)
 	p := newPump(t, 84)
 	all := names(30)

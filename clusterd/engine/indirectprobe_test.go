@@ -56,10 +56,10 @@ func TestHelpersKeepABadLinkFromSuspecting(t *testing.T) {
 	}
 }
 
-// TestAGapIsNobodyElsesConcern: a link that is silent for too short a time to
+// TestShortLinkOutageIsNotGossiped: a link that is silent for too short a time to
 // suspect anybody is looked around, and no row tells of it: in a large cluster each
 // row goes to all.
-func TestAGapIsNobodyElsesConcern(t *testing.T) {
+func TestShortLinkOutageIsNotGossiped(t *testing.T) {
 	p := newPump(t, 8)
 	p.cluster("a", "b", "c", "d", "e")
 	b, d := p.get("b"), p.get("d")

@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// TestLaterCause: a member is removed for a cause that a later version may have.
-func TestLaterCause(t *testing.T) {
+// TestRemovalWithUnknownCauseIsAccepted: a member is removed for a cause that a later version may have.
+func TestRemovalWithUnknownCauseIsAccepted(t *testing.T) {
 	p := newPump(t, 7)
 	p.cluster("a", "b", "c")
 	in, c := p.get("b").Inspect(), p.get("c").self
@@ -25,9 +25,9 @@ func TestLaterCause(t *testing.T) {
 	}
 }
 
-// TestLaterStatus: a view with a status that is not known here is refused, and the
+// TestViewWithUnknownStatusIsRefused: a view with a status that is not known here is refused, and the
 // member goes on with the one that it has.
-func TestLaterStatus(t *testing.T) {
+func TestViewWithUnknownStatusIsRefused(t *testing.T) {
 	p := newPump(t, 7)
 	p.cluster("a", "b", "c")
 	b := p.get("b")

@@ -250,7 +250,7 @@ func (p *pump) cutMore(left, right string) {
 
 // A node whose loop stands still answers heartbeats and never
 // acts; one that answers and takes no view in stalls everybody.
-func TestALoopThatStandsStill(t *testing.T) {
+func TestNodeWithStalledLoopIsDetected(t *testing.T) {
 	p := newPump(t, 21)
 	p.cluster("a", "b", "c", "d")
 	p.drop = func(m *Message) bool { // what d says is made up: it sends heartbeats, and nothing else
@@ -286,7 +286,7 @@ func TestAVoterThatHearsButDoesNotAck(t *testing.T) {
 }
 
 // A peer that never answered a heartbeat is found too.
-func TestNeverAnswered(t *testing.T) {
+func TestPeerThatNeverRepliedIsSuspected(t *testing.T) {
 	p := newPump(t, 23)
 	p.cluster("a", "b", "c")
 	p.drop = func(m *Message) bool { // d hears everything and is never heard, but for its join

@@ -10,7 +10,7 @@ import (
 )
 
 // A static quorum of 2 holds for 3 members: of more, two sides could each have 2.
-func TestNobodyIsLetInBeyondTheLimit(t *testing.T) {
+func TestJoinIsRefusedAtMemberLimit(t *testing.T) {
 	p := newPump(t, 45)
 	p.config = func(c *Config) { c.Downing = downing.StaticQuorum{Size: 2} }
 	p.form("a")

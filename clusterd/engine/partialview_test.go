@@ -41,9 +41,9 @@ func asReceived(p *Page) *Page {
 	}
 }
 
-// TestPagesComeTogether: whatever is lost, repeated and overtaken, and although
+// TestViewIsReassembledFromPages: whatever is lost, repeated and overtaken, and although
 // two senders cut the view differently, a joiner gets the whole of it.
-func TestPagesComeTogether(t *testing.T) {
+func TestViewIsReassembledFromPages(t *testing.T) {
 	for seed := range uint64(40) {
 		rng := rand.New(rand.NewPCG(seed, 7))
 		v := largeView(rng, 1+rng.IntN(300))

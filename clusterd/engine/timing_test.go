@@ -10,9 +10,9 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// TestNoTimingMeansNever: a stable time without an end would have overflowed, and the
+// TestTimingRejectsOverflowingDurations: a stable time without an end would have overflowed, and the
 // unreachable would have been removed at once.
-func TestNoTimingMeansNever(t *testing.T) {
+func TestTimingRejectsOverflowingDurations(t *testing.T) {
 	const never = time.Duration(math.MaxInt64)
 	for name, set := range map[string]func(*Timing){
 		"StableAfter": func(t *Timing) { t.StableAfter = never },

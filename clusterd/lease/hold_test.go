@@ -135,9 +135,9 @@ func TestHoldWhileWorkEnds(t *testing.T) {
 	})
 }
 
-// TestHoldBeginsNoWorkInVain: work is not called once ctx has ended, nor under a lease that ran
+// TestHoldSkipsWorkAfterCancelOrExpiry: work is not called once ctx has ended, nor under a lease that ran
 // out before the store's answer came.
-func TestHoldBeginsNoWorkInVain(t *testing.T) {
+func TestHoldSkipsWorkAfterCancelOrExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ended, cancel := context.WithCancel(t.Context())
 		cancel()

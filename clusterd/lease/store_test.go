@@ -217,7 +217,7 @@ func TestBadClaim(t *testing.T) {
 	}
 }
 
-func TestFileThatIsNone(t *testing.T) {
+func TestFileRejectsInvalidContentAndPath(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "lease")
 	if err := os.WriteFile(path, []byte("not a record"), 0o600); err != nil {
 		t.Fatal(err)
@@ -276,8 +276,8 @@ func TestLongestTTL(t *testing.T) {
 	}
 }
 
-// TestRenewByNobody: a free lease is not held by the owner without a name.
-func TestRenewByNobody(t *testing.T) {
+// TestRenewRejectsEmptyOwner: a free lease is not held by the owner without a name.
+func TestRenewRejectsEmptyOwner(t *testing.T) {
 	if _, err := New(&memory{}).Renew(t.Context(), "", ttl, ""); !errors.Is(err, ErrLost) {
 		t.Errorf("got %v, want %v", err, ErrLost)
 	}

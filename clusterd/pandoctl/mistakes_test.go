@@ -111,7 +111,7 @@ func TestBackupToWhereNoFileCanBe(t *testing.T) {
 }
 
 // A variable that a script has not set becomes an empty word.
-func TestEmptyWordsAreRefused(t *testing.T) {
+func TestEmptyArgumentsAreRefused(t *testing.T) {
 	t.Chdir(t.TempDir())
 	run(t, func(c *terminal) {
 		for _, line := range [][]string{{"leave", ""}, {"backup", ""}, {"loglevel", "debug", ""}, {"shutdown", "-admin", ""}, {"shutdown", "-dry-run", "-token-file", ""}} {
@@ -277,7 +277,7 @@ func TestMoveWithoutAQuorum(t *testing.T) {
 }
 
 // An answer about all kinds would be taken for one about the kind that was named.
-func TestKindIsNotPassedOver(t *testing.T) {
+func TestKindFlagIsNeverIgnored(t *testing.T) {
 	run(t, func(c *terminal) {
 		c.want(1, `no member hosts entities of kind "cart"`, "slots", "-kind", "cart")
 		c.want(2, "-kind is for shards and slots", "entities", "-kind", "cart")

@@ -14,10 +14,10 @@ import (
 	"github.com/pando-go/pando/clusterd/replicated"
 )
 
-// TestCut: while the network is cut 3 | 2 each side writes, and hears what it publishes
+// TestBothSidesPublishDuringPartition: while the network is cut 3 | 2 each side writes, and hears what it publishes
 // itself. Afterwards all nodes have the writes of both sides, and hear everybody again. -v
 // prints what each node sees.
-func TestCut(t *testing.T) {
+func TestBothSidesPublishDuringPartition(t *testing.T) {
 	both := func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{pubsub.Host(), replicated.Host()}}
 	}

@@ -16,9 +16,9 @@ import (
 	"github.com/pando-go/pando/mailbox"
 )
 
-// TestOrder: small messages do not overtake large ones, and nothing comes twice, also
+// TestPublicationsStayOrderedAcrossSizesAndStalls: small messages do not overtake large ones, and nothing comes twice, also
 // where the network stands still now and then.
-func TestOrder(t *testing.T) {
+func TestPublicationsStayOrderedAcrossSizesAndStalls(t *testing.T) {
 	clustertest.Run(t, 2, hosts, func(k *clustertest.Kit) {
 		k.Settle()
 		l := listen(k, 2)
@@ -54,9 +54,9 @@ func TestOrder(t *testing.T) {
 	})
 }
 
-// TestGroupPassesOn: a node whose member has just gone passes a message on to another
+// TestGroupForwardsOnceWhenSubscriberIsGone: a node whose member has just gone passes a message on to another
 // one, once, and nobody gets it twice.
-func TestGroupPassesOn(t *testing.T) {
+func TestGroupForwardsOnceWhenSubscriberIsGone(t *testing.T) {
 	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
 		k.Settle()
 		a, b := listen(k, 2), listen(k, 3)

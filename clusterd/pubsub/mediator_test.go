@@ -14,9 +14,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 )
 
-// TestSubscribersHere: whoever comes and goes in whatever order, a group has those that
+// TestGroupTracksLocalSubscribers: whoever comes and goes in whatever order, a group has those that
 // are there, each once.
-func TestSubscribersHere(t *testing.T) {
+func TestGroupTracksLocalSubscribers(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	top, want := &topic{all: map[subscription]bool{}, groups: map[string]*group{}}, map[string]bool{}
 	for step := range 5000 {

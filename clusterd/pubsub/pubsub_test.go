@@ -228,9 +228,9 @@ func TestStopWhileSubscribing(t *testing.T) {
 	})
 }
 
-// TestNameTakenOver: who takes the name of a subscriber that has just stopped has the
+// TestReusedActorNameInheritsNoSubscription: who takes the name of a subscriber that has just stopped has the
 // subscriptions that it makes itself, and none of the other's.
-func TestNameTakenOver(t *testing.T) {
+func TestReusedActorNameInheritsNoSubscription(t *testing.T) {
 	clustertest.Run(t, 1, hosts, func(k *clustertest.Kit) {
 		old := pubsub.NewTopic[text]("old")
 		all := make([]*listener, 400)
@@ -537,9 +537,9 @@ type lingering struct{}
 func (lingering) Receive(*actor.Context[text], text) error { return nil }
 func (lingering) Stopped(*actor.Context[text], error)      { time.Sleep(time.Second) }
 
-// TestSuccessorByAParsedRef: an actor takes the name of a subscriber whose end is not known yet,
+// TestSubscriptionByParsedRefEndsWithActor: an actor takes the name of a subscriber whose end is not known yet,
 // and is subscribed by a ref that was read from text. That subscription too ends with it.
-func TestSuccessorByAParsedRef(t *testing.T) {
+func TestSubscriptionByParsedRefEndsWithActor(t *testing.T) {
 	clustertest.Run(t, 1, hosts, func(k *clustertest.Kit) {
 		n := k.Node(1)
 		first, err := actor.Spawn(n.System(), "reader", func() actor.Behavior[text] { return lingering{} })

@@ -14,9 +14,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 )
 
-// TestGoneBeforeItIsWatched: a subscriber stops and another actor takes its name while the watcher
+// TestSubscriberReplacedBeforeWatchIsUnsubscribed: a subscriber stops and another actor takes its name while the watcher
 // is busy. That one has not subscribed.
-func TestGoneBeforeItIsWatched(t *testing.T) {
+func TestSubscriberReplacedBeforeWatchIsUnsubscribed(t *testing.T) {
 	hosts := func(int) clusterd.Config { return clusterd.Config{Services: []clusterd.Service{Host()}} }
 	clustertest.Run(t, 1, hosts, func(k *clustertest.Kit) {
 		n, topic := k.Node(1), NewTopic[string]("news")

@@ -26,9 +26,9 @@ type (
 
 func (plane) area() int { return 1 }
 
-// TestNothingIsLostUnseen: a value of which JSON would keep nothing is refused, and every
+// TestCodecRejectsValuesWithoutExportedData: a value of which JSON would keep nothing is refused, and every
 // other one is taken as ever.
-func TestNothingIsLostUnseen(t *testing.T) {
+func TestCodecRejectsValuesWithoutExportedData(t *testing.T) {
 	for name, got := range map[string]error{
 		"struct":         tried(hidden{1}),
 		"pointer":        tried(&hidden{1}),

@@ -78,9 +78,9 @@ func TestNewestWins(t *testing.T) {
 	})
 }
 
-// TestCut: both sides of a cut write, and after it all have both; where they wrote the
+// TestMapConvergesAfterPartition: both sides of a cut write, and after it all have both; where they wrote the
 // same key, the newer value.
-func TestCut(t *testing.T) {
+func TestMapConvergesAfterPartition(t *testing.T) {
 	clustertest.Run(t, 5, hosts, func(k *clustertest.Kit) {
 		must(k, limits.At(k.Node(1)).Set("both", wrapperspb.Int64(1)))
 		must(k, hits.At(k.Node(5)).Add(10))
@@ -196,8 +196,8 @@ func TestLevels(t *testing.T) {
 	})
 }
 
-// TestDeleteWhatIsOnItsWay: a deletion takes an older value that its node has not heard of yet.
-func TestDeleteWhatIsOnItsWay(t *testing.T) {
+// TestDeleteOverridesOlderWriteInTransit: a deletion takes an older value that its node has not heard of yet.
+func TestDeleteOverridesOlderWriteInTransit(t *testing.T) {
 	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
 		ctx := k.T.Context()
 		k.Settle()
@@ -357,9 +357,9 @@ func TestFullRestart(t *testing.T) {
 	})
 }
 
-// TestLongCut: who was cut off for more than five minutes takes over what the others have,
+// TestLongPartitionReportsLostWrites: who was cut off for more than five minutes takes over what the others have,
 // where nothing deleted returns, and is handed what only it had. What it counted counts.
-func TestLongCut(t *testing.T) {
+func TestLongPartitionReportsLostWrites(t *testing.T) {
 	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
 		k.Settle()
 		get := func(n *clusterd.Node) string {

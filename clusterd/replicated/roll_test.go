@@ -58,9 +58,9 @@ func TestHealthyNodeHasTheData(t *testing.T) {
 	}
 }
 
-// TestMostDuringARoll: earlier views count for Quorum, so their members must not all go before
+// TestQuorumWritesDuringRollingRestart: earlier views count for Quorum, so their members must not all go before
 // the views are forgotten.
-func TestMostDuringARoll(t *testing.T) {
+func TestQuorumWritesDuringRollingRestart(t *testing.T) {
 	clustertest.Run(t, 5, hosts, func(k *clustertest.Kit) {
 		slowAll(k, 20*time.Millisecond)
 		healthy(k, 1)

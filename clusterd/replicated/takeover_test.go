@@ -434,9 +434,9 @@ func TestNewMemberIsNotTakenOver(t *testing.T) {
 	c.all(5)()
 }
 
-// TestTakingOverAList: a node ends when it has listed and deleted a part, and the next one takes
+// TestCounterTakeoverCountsNothingTwiceAfterNodeStops: a node ends when it has listed and deleted a part, and the next one takes
 // over its list. A member that hears late of the deletion of that list counts nothing twice.
-func TestTakingOverAList(t *testing.T) {
+func TestCounterTakeoverCountsNothingTwiceAfterNodeStops(t *testing.T) {
 	c := threeCounters(t)
 	first, late := c.nodes[0], c.nodes[2]
 	for len(first.sum.parts) != 3 || len(first.sum.takenOver) == 0 {

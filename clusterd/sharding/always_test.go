@@ -95,9 +95,9 @@ func daemons(book *shifts) actor.Kind[*wrapperspb.StringValue] {
 	return actor.NewKind("daemon", func(id string) actor.Behavior[*wrapperspb.StringValue] { return &daemon{id, book} })
 }
 
-// TestDaemons: 16 numbered entities run within a second, four on each of four nodes, and
+// TestNumberedEntitiesStayBalanced: 16 numbered entities run within a second, four on each of four nodes, and
 // stay even when a node joins, leaves or crashes.
-func TestDaemons(t *testing.T) {
+func TestNumberedEntitiesStayBalanced(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		book := new(shifts)
 		start := func(i int) *fakeNode {

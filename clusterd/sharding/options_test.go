@@ -395,7 +395,7 @@ func TestShutdownMovesNothing(t *testing.T) {
 }
 
 // An entity that works beside its mailbox, owes an answer or is in a handler is not idle.
-func TestPassivateNoWork(t *testing.T) {
+func TestBusyEntityIsNotPassivated(t *testing.T) {
 	const idle = 2 * time.Second
 	slow := actor.NewKind("slow", func(string) actor.Behavior[*text] { return actor.Func(slowly)() })
 	for name, do := range map[string]func(*actor.Context[*text], *text, actor.Replier){

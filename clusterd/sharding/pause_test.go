@@ -136,9 +136,9 @@ func TestFenceEndsContexts(t *testing.T) {
 	})
 }
 
-// TestLeaseThatComesBackUnheard: the lease was late by a moment, which the gate
+// TestEntityResumesAfterLeaseGapThatLoopMissed: the lease was late by a moment, which the gate
 // of an entity has seen and the node's loop has not. What was set aside goes on.
-func TestLeaseThatComesBackUnheard(t *testing.T) {
+func TestEntityResumesAfterLeaseGapThatLoopMissed(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		n := w.start("a:1", hosting(room)...)
 		w.decide(0)

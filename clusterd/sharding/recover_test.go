@@ -12,10 +12,10 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// TestRecoverIssuesAgain: three of five nodes die at once, more than the others may
+// TestRecoverReassignsSlots: three of five nodes die at once, more than the others may
 // remove by themselves. An operator's word restores service: what the dead ran
 // starts afresh at the two that are left, what ran there goes on.
-func TestRecoverIssuesAgain(t *testing.T) {
+func TestRecoverReassignsSlots(t *testing.T) {
 	config := func(int) clusterd.Config {
 		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{sharding.Host(Tally)}}
 	}

@@ -323,7 +323,7 @@ func TestPlannedMove(t *testing.T) {
 	})
 }
 
-func TestCrashIssuesAgain(t *testing.T) {
+func TestCrashReassignsSlots(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		a := w.start("a:1", hosting(room)...)
 		b := w.start("b:1", hosting(room)...)

@@ -242,7 +242,7 @@ func TestEntityThatWatchesWhatIsGone(t *testing.T) {
 }
 
 // Failed starts are forgotten once the entity has worked: messages wait in each outage anew.
-func TestSecondOutage(t *testing.T) {
+func TestStartFailuresResetAfterSuccess(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		var down atomic.Bool
 		kind := actor.NewKind("starting", func(string) actor.Behavior[*text] {

@@ -14,7 +14,7 @@ var (
 	dayLength = flag.Duration("day.length", 10*time.Minute, "how long the day of TestDay lasts")
 )
 
-func TestDayThatCannotBe(t *testing.T) {
+func TestDayRejectsInvalidParameters(t *testing.T) {
 	for _, d := range []Day{{Nodes: -1}, {Nodes: 3, Every: time.Second}, {Nodes: 3, Stall: time.Hour}} {
 		if r, err := d.Run(nil); err == nil {
 			t.Errorf("%+v was lived through: %v", d, r)

@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	trapScenarios = flag.Int("traps", race.Less(10, 2), "how many scenarios of each first-seed trap TestTraps plays")
+	trapScenarios = flag.Int("traps", race.Less(10, 2), "how many scenarios of each first-seed trap TestStartOrdersNeverFormTwoClusters plays")
 	trapsFrom     = flag.Uint64("traps-from", 1, "the first seed of them")
 )
 
@@ -26,8 +26,8 @@ var (
 // separate clusters are only reported: then two clusters may stay, if on both sides an
 // IslandDetected names both sizes.
 //
-//	go test ./clusterd/sim -run TestTraps -v -traps 10000
-func TestTraps(t *testing.T) {
+//	go test ./clusterd/sim -run TestStartOrdersNeverFormTwoClusters -v -traps 10000
+func TestStartOrdersNeverFormTwoClusters(t *testing.T) {
 	for _, trap := range []struct {
 		name  string
 		write func(*generator)

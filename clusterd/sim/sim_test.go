@@ -27,7 +27,7 @@ func TestPacketsAndTimers(t *testing.T) {
 	}
 }
 
-func TestNobodyThere(t *testing.T) {
+func TestSendToAbsentNodeFails(t *testing.T) {
 	s, at := fakes(Config{Seeds: []int{1, 2}})
 	s.Start(1)
 	s.Run(50 * time.Millisecond)
@@ -38,7 +38,7 @@ func TestNobodyThere(t *testing.T) {
 	}
 }
 
-func TestCut(t *testing.T) {
+func TestCutDropsPacketsInOneDirection(t *testing.T) {
 	s, at := fakes(Config{Seeds: []int{1, 2}})
 	s.Start(1)
 	s.Start(2)

@@ -24,16 +24,16 @@ func TestWrite(t *testing.T) {
 	}
 }
 
-// TestWriteTellsOneReason: a draft that was never made need not be removed.
-func TestWriteTellsOneReason(t *testing.T) {
+// TestWriteReportsOnlyTheCreateError: a draft that was never made need not be removed.
+func TestWriteReportsOnlyTheCreateError(t *testing.T) {
 	err := Write(filepath.Join(t.TempDir(), "missing", "f"), nil, 0o600)
 	if !errors.Is(err, os.ErrNotExist) || strings.Contains(err.Error(), "\n") {
 		t.Errorf("got %q", err)
 	}
 }
 
-// TestWriteKeepsWhatThereWas: the draft cannot be written.
-func TestWriteKeepsWhatThereWas(t *testing.T) {
+// TestFailedWriteKeepsExistingFile: the draft cannot be written.
+func TestFailedWriteKeepsExistingFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "f")
 	if err := Write(path, []byte("old"), 0o600); err != nil {
 		t.Fatal(err)

@@ -45,10 +45,10 @@ var strategies = []struct {
 	{LeaseMajority{TTL: 1500 * time.Millisecond}, true},
 }
 
-// TestQuorumsMeet tries every pair of subsets of small views: two quorums share
+// TestQuorumsIntersect tries every pair of subsets of small views: two quorums share
 // a voter, a superset of a quorum is one, all voters are one, nobody is none,
 // and of a set and its complement exactly one is, where the strategy says so.
-func TestQuorumsMeet(t *testing.T) {
+func TestQuorumsIntersect(t *testing.T) {
 	for _, s := range strategies {
 		for n := 1; n <= 7; n++ {
 			v, full := view(n), 1<<n-1
@@ -190,7 +190,7 @@ func TestTimersDoNotWaitForEver(t *testing.T) {
 	wantDue(t, &timers, 3000, node(1))
 }
 
-func TestTimersForgetWhoAnswers(t *testing.T) {
+func TestTimersResetForReachableMember(t *testing.T) {
 	var timers Timers
 	timers.Update(at(0), []member.Node{node(1)})
 	timers.Update(at(1000), nil)

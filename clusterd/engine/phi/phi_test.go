@@ -126,7 +126,7 @@ func TestTimeThatRunsBackIsIgnored(t *testing.T) {
 	}
 }
 
-func TestAttention(t *testing.T) {
+func TestAttentionExcludesStalls(t *testing.T) {
 	start := time.Unix(1000, 0)
 	a := NewAttention(250 * ms)
 	now := start

@@ -292,7 +292,7 @@ func TestAllSeedsRestartBesideTheOldestMember(t *testing.T) {
 	}
 }
 
-func TestTwoHeads(t *testing.T) {
+func TestTwoFirstSeedsFormOneCluster(t *testing.T) {
 	p := newPump(t)
 	p.up(b, []string{b, a})
 	p.up(a, []string{a, b})

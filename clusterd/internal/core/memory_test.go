@@ -52,7 +52,7 @@ func TestRemovedAndNobodyLeftToTellIt(t *testing.T) {
 }
 
 // Two of three restart at once, and come back to c.
-func TestMostRestart(t *testing.T) {
+func TestRestartedMajorityRejoinsSurvivor(t *testing.T) {
 	p := newPump(t)
 	seeds := []string{a, b}
 	for _, address := range []string{a, b, c} {
@@ -76,7 +76,7 @@ func TestMostRestart(t *testing.T) {
 
 // While d joins, somebody else has had its address: a member that remembers him never
 // talks to d again. It begins anew, above him. Who is Up is left to the others.
-func TestFollowedWhileJoining(t *testing.T) {
+func TestJoinerRetriesAboveNewerUIDAtItsAddress(t *testing.T) {
 	const d = "127.0.0.1:7004"
 	p := newPump(t)
 	seeds := []string{a, b}

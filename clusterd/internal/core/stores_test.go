@@ -29,10 +29,10 @@ func (n *node) causes() (list []string) {
 	return list
 }
 
-// TestOfTwoDataOneStays: two nodes with different data are let into a cluster without
+// TestOneOfTwoJoinersWithDifferentDataLeaves: two nodes with different data are let into a cluster without
 // any at the same moment, by members that know of neither. One of them leaves, and is
 // not let in again: the others know by then what the cluster keeps.
-func TestOfTwoDataOneStays(t *testing.T) {
+func TestOneOfTwoJoinersWithDifferentDataLeaves(t *testing.T) {
 	p := newPump(t)
 	p.up(a, []string{a})
 	p.up(b, []string{a})

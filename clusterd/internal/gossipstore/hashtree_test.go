@@ -48,8 +48,8 @@ func TestHashTree(t *testing.T) {
 	}
 }
 
-// TestTablesStandApart: who reads one of many small tables looks at few entries of others.
-func TestTablesStandApart(t *testing.T) {
+// TestTableScanSkipsOtherTables: who reads one of many small tables looks at few entries of others.
+func TestTableScanSkipsOtherTables(t *testing.T) {
 	const many = 10_000
 	var tree hashTree
 	for i := range many {

@@ -163,9 +163,9 @@ func (w *world) answered() {
 	}
 }
 
-// TestReadBeginsAgain: a node that reads has the newest value, and the answer of another
+// TestReadRestartsAfterRemoval: a node that reads has the newest value, and the answer of another
 // that has it, when it is removed and gives up its former state. It asks everybody once more.
-func TestReadBeginsAgain(t *testing.T) {
+func TestReadRestartsAfterRemoval(t *testing.T) {
 	for seed := range uint64(10) {
 		w := newWorld(seed, 5, rules{})
 		w.play(10 * time.Second)
@@ -189,10 +189,10 @@ func TestReadBeginsAgain(t *testing.T) {
 	}
 }
 
-// TestPushWithoutRoom: a new member that cannot keep what it hears does not report it as
+// TestFullMemberForwardsPushWithoutAcknowledging: a new member that cannot keep what it hears does not report it as
 // taken, or it would count for Most. It hands it on all the same, or others would hear of it
 // when its sender has waited in vain.
-func TestPushWithoutRoom(t *testing.T) {
+func TestFullMemberForwardsPushWithoutAcknowledging(t *testing.T) {
 	w := newWorld(1, 3, rules{})
 	w.loss = 1
 	w.run(5 * time.Second)

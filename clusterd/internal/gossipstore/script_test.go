@@ -55,9 +55,9 @@ func TestWriteJustBeforeALongCut(t *testing.T) {
 	}
 }
 
-// TestShortVisits: a node writes while it is cut off, and comes back now and then for too
+// TestWriteSurvivesBriefReconnectsOrIsReportedLost: a node writes while it is cut off, and comes back now and then for too
 // short a time to hand that over. In the end all have the write, or the node is told of its loss.
-func TestShortVisits(t *testing.T) {
+func TestWriteSurvivesBriefReconnectsOrIsReportedLost(t *testing.T) {
 	for _, c := range []struct {
 		visits int
 		last   time.Duration // the last cut

@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// TestFirstWrite: what a process writes before it has the tables is new all the same,
+// TestEarlyWriteWinsDespiteSlowClock: what a process writes before it has the tables is new all the same,
 // though its clock is a year behind.
-func TestFirstWrite(t *testing.T) {
+func TestEarlyWriteWinsDespiteSlowClock(t *testing.T) {
 	w := newWorld(1, 2, rules{})
 	w.run(5 * time.Second)
 	old, fresh := w.procs[0], w.procs[1]
@@ -53,9 +53,9 @@ func TestMergedWriteBeforeTheTables(t *testing.T) {
 	}
 }
 
-// TestFull: while a member can neither be reached nor removed, tombstones stay and take
+// TestFullStoreRefusesWritesAndKeepsTombstones: while a member can neither be reached nor removed, tombstones stay and take
 // room. Then writes are refused, and nothing is forgotten to make some.
-func TestFull(t *testing.T) {
+func TestFullStoreRefusesWritesAndKeepsTombstones(t *testing.T) {
 	w := newWorld(1, 3, rules{})
 	w.run(5 * time.Second)
 	w.procs[2].side = 1
@@ -97,8 +97,8 @@ func TestTombstoneOfOneKey(t *testing.T) {
 	}
 }
 
-// TestAwaitWhatHasLeft: who asks late whether most have a write hears it as soon as others.
-func TestAwaitWhatHasLeft(t *testing.T) {
+// TestAwaitCompletesForWriteAlreadySent: who asks late whether most have a write hears it as soon as others.
+func TestAwaitCompletesForWriteAlreadySent(t *testing.T) {
 	w := newWorld(1, 3, rules{})
 	w.run(10 * time.Second)
 	p, reached := w.procs[0], false

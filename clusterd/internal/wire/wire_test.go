@@ -29,7 +29,7 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// engineBodies and joinBodies are one of each body. TestEveryBodyIsHere holds
+// engineBodies and joinBodies are one of each body. TestSamplesCoverEveryBodyType holds
 // that none is missing.
 func engineBodies() []engine.Body {
 	return []engine.Body{
@@ -45,7 +45,7 @@ func joinBodies() []seedjoin.Body {
 	return []seedjoin.Body{seedjoin.Probe{}, seedjoin.Answer{}, seedjoin.Join{}, seedjoin.Refusal{}, seedjoin.Invite{}, seedjoin.Look{}, seedjoin.Reached{}, seedjoin.Yielding{}}
 }
 
-func TestEveryBodyIsHere(t *testing.T) {
+func TestSamplesCoverEveryBodyType(t *testing.T) {
 	var engines, joins []string
 	for _, b := range engineBodies() {
 		engines = append(engines, reflect.TypeOf(b).Elem().Name())
@@ -200,8 +200,8 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// TestHeartbeatsByHand: they are on the wire as the tables have them.
-func TestHeartbeatsByHand(t *testing.T) {
+// TestHeartbeatFastPathMatchesGenericEncoding: they are on the wire as the tables have them.
+func TestHeartbeatFastPathMatchesGenericEncoding(t *testing.T) {
 	f := filler{rand.New(rand.NewPCG(7, 8))}
 	byHand := 0
 	for i := range 1000 {

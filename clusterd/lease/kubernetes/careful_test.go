@@ -14,9 +14,9 @@ import (
 	"github.com/pando-go/pando/clusterd/lease"
 )
 
-// TestCarefulClient goes through what the leader election of client-go and the API
+// TestRegisterFollowsAPIConventions goes through what the leader election of client-go and the API
 // conventions expect of a client, and what they leave open.
-func TestCarefulClient(t *testing.T) {
+func TestRegisterFollowsAPIConventions(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
 		others string // what client-go does

@@ -52,8 +52,8 @@ func TestDeletedDuringARenewal(t *testing.T) {
 	}
 }
 
-// TestLateCopy: the next holder has the lease before the one that released it has copied that.
-func TestLateCopy(t *testing.T) {
+// TestAcquireBeforeReleaseIsCopied: the next holder has the lease before the one that released it has copied that.
+func TestAcquireBeforeReleaseIsCopied(t *testing.T) {
 	s := newAPI(t)
 	a, b, c := lease.New(s.register(t)), lease.New(s.register(t)), lease.New(s.register(t))
 	var releasing atomic.Bool

@@ -92,7 +92,7 @@ func (t *table) pass(silent ...int) Report {
 
 // A member that falls silent is looked for by others, then suspected, and taken back
 // with its first answer. Nobody else is.
-func TestSilence(t *testing.T) {
+func TestSilentMemberIsProbedThenSuspected(t *testing.T) {
 	d := watching(4)
 	for range 8 {
 		if r := d.pass(); r.Changed || len(r.Probes) > 0 {
@@ -290,7 +290,7 @@ func TestRareHeartbeats(t *testing.T) {
 
 // While a cluster changes its timing, a node with slower heartbeats is not taken for silent
 // between two of them: a joiner would never become Up.
-func TestSpeaksAtThePaceOfOthers(t *testing.T) {
+func TestSlowerHeartbeatsAreNotSilenceDuringTimingChange(t *testing.T) {
 	d := watching(1)
 	d.cfg.HeartbeatOfOthers = 4 * beat
 	d.pass()

@@ -7,9 +7,9 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// TestOneContentANumber plays leaders and voters that lose most of what they say to each
+// TestBallotsDecideOneViewPerNumber plays leaders and voters that lose most of what they say to each
 // other: whatever two leaders decide under one number is the same view.
-func TestOneContentANumber(t *testing.T) {
+func TestBallotsDecideOneViewPerNumber(t *testing.T) {
 	type voter struct {
 		promised, under member.Term
 		acked           *member.View

@@ -206,7 +206,7 @@ func TestFinalized(t *testing.T) {
 }
 
 // The leader that makes thousands of drafts makes none anew while nothing has changed.
-func TestNothingNewCostsNothing(t *testing.T) {
+func TestBuilderSkipsDraftWithoutChanges(t *testing.T) {
 	s := lead("a b c")
 	s.say("b", leaving)
 	s.next()

@@ -78,8 +78,8 @@ func (p *pair) deliver(tb testing.TB, from int, lose func(*spreadpb.Packet) bool
 	}
 }
 
-// TestOneDifference: among many entries one that the other node lacks costs some KiB.
-func TestOneDifference(t *testing.T) {
+// TestRepairOfOneEntrySendsFewBytes: among many entries one that the other node lacks costs some KiB.
+func TestRepairOfOneEntrySendsFewBytes(t *testing.T) {
 	p := newPair(t, 50_000)
 	p.run(t, time.Second, nil)
 	if _, ok := p.machines[1].Get("t", "49999"); !ok {
@@ -145,8 +145,8 @@ func BenchmarkCancel(b *testing.B) {
 	}
 }
 
-// TestCancel: in whatever order watchers end, the others stay.
-func TestCancel(t *testing.T) {
+// TestCancelingWatcherKeepsOthers: in whatever order watchers end, the others stay.
+func TestCancelingWatcherKeepsOthers(t *testing.T) {
 	all, heard := &Tables{machine: newPair(t, 0).machines[0], watchers: map[string][]*Watcher{}}, map[int]int{}
 	var cancel []func()
 	for i := range 20 {

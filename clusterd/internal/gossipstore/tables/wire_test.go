@@ -101,8 +101,8 @@ func FuzzReceive(f *testing.F) {
 	})
 }
 
-// TestAnyName: names of tables and keys are any bytes, on the wire and in a store.
-func TestAnyName(t *testing.T) {
+// TestTableNamesAndKeysMayBeAnyBytes: names of tables and keys are any bytes, on the wire and in a store.
+func TestTableNamesAndKeysMayBeAnyBytes(t *testing.T) {
 	e := gossipstore.Entry{Table: "map/\xff", Key: "\xfe", Value: "\xfd", Stamp: gossipstore.Stamp{Time: 1, Node: 2}}
 	b, err := proto.Marshal(e.Row())
 	if err != nil {

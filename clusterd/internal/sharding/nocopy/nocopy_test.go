@@ -27,7 +27,7 @@ func entries(sizes ...int) *raftpb.Message {
 	return m
 }
 
-func TestWhatIsLeftInPlace(t *testing.T) {
+func TestDecodingLeavesEntryDataInPlace(t *testing.T) {
 	for name, c := range map[string]struct {
 		sizes  []int
 		around int // bytes of the buffer beside the message

@@ -49,7 +49,7 @@ func (r *rolling) shares() []int {
 
 // Whether nodes are replaced by a newer version or go back to an older one: while versions
 // are mixed each slot moves once at most, and what loses its home goes to the new ones.
-func TestRoll(t *testing.T) {
+func TestRollingUpgradeMovesEachSlotAtMostOnce(t *testing.T) {
 	for _, n := range []int{2, 3, 7} {
 		t.Run(fmt.Sprint(n, " nodes"), func(t *testing.T) {
 			r := &rolling{t: t, now: make([][]slots.Node, slots.Count), moved: make([]int, slots.Count), up: uint64(n)}

@@ -494,7 +494,7 @@ func TestPlanAckOfOlderViewIsVoid(t *testing.T) {
 }
 
 // The last host that leaves lets go of everything though nobody can take it.
-func TestLastHostLetsGo(t *testing.T) {
+func TestLastHostReleasesSlotsOnLeave(t *testing.T) {
 	l := newLab(t, "x")
 	l.enter("x", 1, "x")
 	v := View{Number: 2, Leader: "x", Members: []Member{{Node: labNode("x"), Status: member.Leaving, Kinds: []string{"room"}}}}

@@ -6,9 +6,9 @@ import (
 	"unsafe"
 )
 
-// TestNobodyAgesWithTheWallClock: an entity that had a message a minute ago is not idle for an hour
+// TestPassivationIgnoresWallClock: an entity that had a message a minute ago is not idle for an hour
 // because somebody has set the machine's clock ahead.
-func TestNobodyAgesWithTheWallClock(t *testing.T) {
+func TestPassivationIgnoresWallClock(t *testing.T) {
 	tokens := &Tokens{startedAt: time.Now()}
 	now := tokens.startedAt.Add(time.Minute)
 	*(*uint64)(unsafe.Pointer(&now)) += 3600 << 30 // the seconds of the wall clock, in a time that has both

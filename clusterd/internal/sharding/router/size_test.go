@@ -5,9 +5,9 @@ import (
 	"unsafe"
 )
 
-// TestWholeCacheLines: where an entity shared a line with its neighbour, or the senders'
+// TestEntityFillsWholeCacheLines: where an entity shared a line with its neighbour, or the senders'
 // part of its mailbox with the runner's, each message would cost a tenth more.
-func TestWholeCacheLines(t *testing.T) {
+func TestEntityFillsWholeCacheLines(t *testing.T) {
 	if size := unsafe.Sizeof(entity{}); size != 192 {
 		t.Errorf("an entity has %d bytes, want 192", size)
 	}

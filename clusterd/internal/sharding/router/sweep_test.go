@@ -108,9 +108,9 @@ func TestSweepsSkipWhatRuns(t *testing.T) {
 	})
 }
 
-// TestNodeWaitsForNoWalk: the goroutine that sends the node's heartbeats does not look at all
+// TestSweepDoesNotBlockNodeGoroutine: the goroutine that sends the node's heartbeats does not look at all
 // entities, which takes a second for a million. Here such a walk does not end until the call has.
-func TestNodeWaitsForNoWalk(t *testing.T) {
+func TestSweepDoesNotBlockNodeGoroutine(t *testing.T) {
 	for name, call := range map[string]func(*alone){
 		"sweep":      func(a *alone) { a.Sweep(time.Now()) },
 		"lease back": func(a *alone) { a.Fence(false) },
