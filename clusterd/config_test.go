@@ -58,7 +58,7 @@ func TestConfigFaults(t *testing.T) {
 		{"minimum beyond the next limit", func(c *Config) { c.NextDowning, c.MinMembers = downing.StaticQuorum{Size: 2}, 4 }, []string{"MinMembers 4: NextDowning static-quorum:2 allows 3"}},
 		{"minimums", func(c *Config) { c.MinMembers, c.MinByRole = -1, map[string]int{"store": -2} }, []string{"MinMembers -1", `MinByRole["store"] -2`}},
 		{"minimum beyond the limit", func(c *Config) { c.Downing, c.MinMembers = downing.StaticQuorum{Size: 2}, 4 }, []string{"MinMembers 4: Downing static-quorum:2 allows 3"}},
-		{"no room to stand in", func(c *Config) { c.NonVoting, c.Symmetric, c.Downing = true, true, downing.StaticQuorum{Size: 1} }, []string{"NonVoting: Downing static-quorum:1 allows one voter"}},
+		{"no room to stand in", func(c *Config) { c.NonVoting, c.Symmetric, c.Downing = true, true, downing.StaticQuorum{Size: 1} }, []string{"NonVoting: Downing static-quorum:1 allows only one voter"}},
 		{"unknown gossip", func(c *Config) { c.Gossip = 99 }, []string{"Gossip: "}},
 		{"fanout", func(c *Config) { c.GossipFanout = -1 }, []string{"GossipFanout -1"}},
 		{"nil service", func(c *Config) { c.Services = []Service{nil} }, []string{"Services[0] is nil"}},

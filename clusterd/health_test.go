@@ -97,7 +97,7 @@ func TestHealthyWhileServicesWait(t *testing.T) {
 				return clusterd.Config{Services: []clusterd.Service{c.service()}, Logger: slog.New(slog.NewTextHandler(&logs[i], nil))}
 			}, func(k *clustertest.Kit) {
 				for i := 1; i <= 2; i++ {
-					healthBecomes(k, i, "service "+name+" waits: there are 2 of the 3 nodes")
+					healthBecomes(k, i, "service "+name+" is waiting: there are 2 of the 3 nodes")
 				}
 				time.Sleep(5 * time.Second)
 				k.Add()

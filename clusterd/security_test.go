@@ -119,7 +119,7 @@ func TestSecuredCluster(t *testing.T) {
 			cfg     Config
 			want    string
 		}{
-			{"d:1", secured("d:1", ca, "another secret of a test, 32 by."), "another join secret"},
+			{"d:1", secured("d:1", ca, "another secret of a test, 32 by."), "different join secrets"},
 			{"e:1", secured("e:1", stranger, joinSecret), "certificate"},
 			{"f:1", c.config("f:1"), "TLS"},
 		} {
