@@ -88,7 +88,7 @@ func TestHealthyWhileServicesWait(t *testing.T) {
 	}{
 		"durable": {func() clusterd.Service {
 			return durable.Host(durable.Config{Shards: 4, Store: new(store.Memory)}, kind)
-		}, "durable entities wait"},
+		}, "durable entities are waiting"},
 		"ring": {func() clusterd.Service { return ring.Host(ring.Config{}) }, "ring is not ready"},
 	} {
 		t.Run(name, func(t *testing.T) {
