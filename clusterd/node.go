@@ -246,6 +246,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 		defer cancel()
 		n.closeInbox()
 		n.release(ctx)
+		n.abortServices()
 		return nil, err
 	}
 	n.started = true

@@ -132,6 +132,15 @@ func (n *Node) republish() {
 	}
 }
 
+// abortServices notifies the services that were installed before Start failed.
+func (n *Node) abortServices() {
+	for _, a := range n.attached {
+		if s, ok := a.service.(core.Aborter); ok {
+			s.Abort()
+		}
+	}
+}
+
 // Compare makes the cluster refuse a node that has a different value for key, with an error that
 // names both values. A node without the key, because it lacks the service or runs an older release,
 // is admitted. Use it for settings on which nodes must agree to avoid losing or duplicating state.

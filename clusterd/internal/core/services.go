@@ -21,3 +21,9 @@ type TimedLeaver interface {
 	// SetLeaveDeadline is called just before Leaving, with the time at which the leave may be cut short.
 	SetLeaveDeadline(time.Time)
 }
+
+// Aborter is implemented by an attached service that acquires resources when it is installed.
+type Aborter interface {
+	// Abort is called instead of Stop if the node fails to start.
+	Abort()
+}

@@ -23,6 +23,8 @@ type Application struct {
 	IgnoreMissingTypes         bool
 	// Intercept, if not nil, receives the publications of turns instead of package pubsub.
 	Intercept func(topic string, message any)
+	// StartFailed, if not nil, is called if the node fails to start after the application was installed.
+	StartFailed func()
 }
 
 // Kind is a typed kind.

@@ -119,6 +119,13 @@ func (dr *Driver) Removed(context.Context) error {
 	return nil
 }
 
+// Abort implements core.Aborter. The store is closed by whoever opened it.
+func (dr *Driver) Abort() {
+	if app := dr.cfg.Typed; app != nil && app.StartFailed != nil {
+		app.StartFailed()
+	}
+}
+
 // Stop ends the service.
 func (dr *Driver) Stop(ctx context.Context) {
 	dr.rt.Stop()

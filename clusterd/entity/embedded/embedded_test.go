@@ -1,0 +1,245 @@
+package embedded_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/backup"
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/pubsub"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/clusterd/store/datadir"
+)
+
+// These tests use real time and loopback, because Pebble cannot run in a synctest bubble.
+
+type counter struct{ Sum int }
+
+var (
+	counters = entity.Define[counter]("counter")
+	add      = entity.NewMethod[int, int](counters, "add")
+	report   = entity.NewCommand[entity.None](counters, "report")
+	sums     = pubsub.NewJSONTopic[int]("sums")
+
+	handlers = []entity.Handler{
+		add.Handle(func(c *entity.Context[counter], n int) (int, error) {
+			c.State.Sum += n
+			return c.State.Sum, nil
+		}),
+		report.Handle(func(c *entity.Context[counter], _ entity.None) error {
+			entity.Publish(c, sums, c.State.Sum)
+			report.Every(c, "report", 50*time.Millisecond, entity.None{})
+			return nil
+		}),
+	}
+)
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func startDev(t *testing.T, dir string) *clusterd.Node {
+	t.Helper()
+	began := time.Now()
+	node, err := embedded.StartDev(t.Context(), dir, handlers...)
+	check(t, err)
+	t.Logf("StartDev took %v", time.Since(began))
+	t.Cleanup(func() { node.Close() })
+	return node
+}
+
+func config(backend entity.Backend, seeds ...string) clusterd.Config {
+	return clusterd.Config{
+		Name: "shop", Listen: "127.0.0.1:0", Seeds: seeds, FoundAlone: len(seeds) == 0,
+		Services: []clusterd.Service{entity.Host(backend, handlers...)},
+	}
+}
+
+func start(t *testing.T, backend entity.Backend, seeds ...string) *clusterd.Node {
+	t.Helper()
+	node, err := clusterd.Start(t.Context(), config(backend, seeds...))
+	check(t, err)
+	t.Cleanup(func() { node.Close() })
+	check(t, node.Ready(t.Context()))
+	return node
+}
+
+// increment adds one to counters in many shards.
+func increment(t *testing.T, node *clusterd.Node, want int) {
+	t.Helper()
+	for id := range 20 {
+		if got, err := add.Call(t.Context(), node, fmt.Sprint(id), 1); got != want || err != nil {
+			t.Fatalf("counter %d = %d, %v; want %d", id, got, err, want)
+		}
+	}
+}
+
+func TestDevNodeKeepsStateAndTimers(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "new", "data")
+	node := startDev(t, dir)
+	increment(t, node, 1)
+	check(t, report.Call(t.Context(), node, "0", entity.None{}))
+	if _, err := embedded.StartDev(t.Context(), dir, handlers...); !errors.Is(err, store.ErrLocked) {
+		t.Errorf("a second node on the directory: %v, want ErrLocked", err)
+	}
+	check(t, node.Close())
+
+	node = startDev(t, dir)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	reports, err := sums.Listen(ctx, node)
+	check(t, err)
+	for sum, err := range reports {
+		if sum != 1 || err != nil {
+			t.Errorf("the timer published %d, %v; want 1", sum, err)
+		}
+		break
+	}
+	increment(t, node, 2)
+}
+
+func TestDevDirectoryGrowsIntoThreeNodes(t *testing.T) {
+	dir := t.TempDir()
+	dev := startDev(t, dir)
+	increment(t, dev, 1)
+	check(t, dev.Close())
+
+	first := start(t, embedded.Dir(dir))
+	second := start(t, embedded.Dir(t.TempDir()), first.System().Address())
+	third := start(t, embedded.Dir(t.TempDir()), first.System().Address())
+	increment(t, third, 2)
+	waitForThreeReplicas(t, first, second, third)
+	check(t, first.Close())
+	check(t, os.RemoveAll(dir))
+	increment(t, second, 3)
+}
+
+func waitForThreeReplicas(t *testing.T, nodes ...*clusterd.Node) {
+	t.Helper()
+	deadline := time.Now().Add(2 * time.Minute)
+	for _, node := range nodes {
+		for {
+			rows, err := durable.Table(node)
+			check(t, err)
+			i := slices.IndexFunc(rows, func(r durable.Row) bool { return r.Voters != 3 })
+			if i < 0 {
+				break
+			}
+			if time.Now().After(deadline) {
+				t.Fatalf("a shard does not get three replicas: %+v", rows[i])
+			}
+			time.Sleep(50 * time.Millisecond)
+		}
+	}
+}
+
+type failingService struct{}
+
+func (failingService) Install(*clusterd.Node) error { return errors.New("cannot install") }
+
+func TestFailedStartUnlocksDirectory(t *testing.T) {
+	for name, services := range map[string]func(host clusterd.Service) []clusterd.Service{
+		"a later service fails": func(host clusterd.Service) []clusterd.Service {
+			return []clusterd.Service{host, failingService{}}
+		},
+		"the backend fails": func(host clusterd.Service) []clusterd.Service {
+			return []clusterd.Service{durable.Host(durable.Config{}), host}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			backend := embedded.Dir(dir)
+			cfg := config(backend)
+			cfg.Services = services(cfg.Services[0])
+			if _, err := clusterd.Start(t.Context(), cfg); err == nil {
+				t.Fatal("Start succeeded")
+			}
+			if _, err := backend.Snapshot(); err == nil {
+				t.Error("Snapshot succeeded without a node")
+			}
+			data, err := datadir.Open(dir)
+			check(t, err)
+			check(t, data.Close())
+		})
+	}
+}
+
+func TestEmptyPathIsRefused(t *testing.T) {
+	if _, err := embedded.StartDev(t.Context(), "", handlers...); err == nil {
+		t.Error("StartDev succeeded")
+	}
+}
+
+func TestBackupThroughAdmin(t *testing.T) {
+	const token = "0123456789abcdef"
+	dir, restored, file := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "backup.db")
+	check(t, startDev(t, dir).Close())
+	data := embedded.Dir(dir)
+	node := start(t, data)
+	increment(t, node, 1)
+
+	handler, err := admin.New(node, admin.Config{Token: token, Backup: data.Snapshot})
+	check(t, err)
+	request := httptest.NewRequest(http.MethodPost, "http://127.0.0.1/backup", nil)
+	request.Header.Set("Authorization", "Bearer "+token)
+	response := httptest.NewRecorder()
+	handler.ServeHTTP(response, request)
+	body := response.Body.Bytes()
+	if response.Code != http.StatusOK {
+		t.Fatalf("backup: status %d: %s", response.Code, body)
+	}
+	check(t, os.WriteFile(file, body, 0o600))
+
+	set, err := backup.Open(t.Context(), []string{file}, nil)
+	check(t, err)
+	defer set.Close()
+	check(t, set.Restore(t.Context(), []string{restored}, backup.Options{}))
+	increment(t, start(t, embedded.Dir(restored)), 2)
+}
+
+type tally struct{ sum wrapperspb.Int64Value }
+
+func (b *tally) State() proto.Message { return &b.sum }
+
+func (b *tally) Receive(c *durable.Context, n *wrapperspb.Int64Value) error {
+	b.sum.Value += n.Value
+	c.Reply(wrapperspb.Int64(b.sum.Value))
+	return nil
+}
+
+func TestDurableKindsShareTheStore(t *testing.T) {
+	kind := durable.Kind[*wrapperspb.Int64Value]{
+		Name: "counter", // the same name as the typed kind
+		New:  func(string) durable.Behavior[*wrapperspb.Int64Value] { return &tally{} },
+	}
+	dir := t.TempDir()
+	for run := 1; run <= 2; run++ {
+		data, err := datadir.Open(dir)
+		check(t, err)
+		node := start(t, embedded.New(durable.Config{Store: data, Expect: 1, Shards: 4}, kind))
+		increment(t, node, run)
+		got, err := durable.Ask[*wrapperspb.Int64Value](t.Context(), durable.Ref(node, kind, "0").With(wrapperspb.Int64(10)))
+		if want := int64(10 * run); got.GetValue() != want || err != nil {
+			t.Errorf("the durable entity has %v, %v; want %d", got, err, want)
+		}
+		check(t, node.Close())
+	}
+}
