@@ -32,9 +32,9 @@ func TestConfigurationNamesEveryField(t *testing.T) {
 		t.Fatal(err)
 	}
 	row := regexp.MustCompile("(?m)^\\| `(\\w+)` \\|([^|]*)\\|")
-	for name, dir := range map[string]string{
-		"clusterd.Config": "clusterd", "durable.Config": "clusterd/sharding/durable", "remote.Config": "remote",
-		"admin.Config": "clusterd/admin", "ring.Config": "clusterd/ring",
+	for name, file := range map[string]string{
+		"clusterd.Config": "clusterd/config.go", "durable.Config": "clusterd/sharding/durable/config.go", "remote.Config": "remote/config.go",
+		"admin.Config": "clusterd/admin/config.go", "ring.Config": "clusterd/ring/config.go", "entity.Config": "clusterd/entity/host.go",
 	} {
 		_, section, found := strings.Cut(string(text), "\n## "+name+"\n")
 		if !found {
@@ -42,7 +42,7 @@ func TestConfigurationNamesEveryField(t *testing.T) {
 			continue
 		}
 		section, _, _ = strings.Cut(section, "\n## ")
-		fields := comments(t, filepath.Join(root, dir, "config.go"))
+		fields := comments(t, filepath.Join(root, file))
 		for _, m := range row.FindAllStringSubmatch(section, -1) {
 			comment, ok := fields[m[1]]
 			if !ok {

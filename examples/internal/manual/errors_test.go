@@ -16,7 +16,7 @@ import (
 func TestErrorsNamesEveryError(t *testing.T) {
 	exists := map[string]bool{}
 	for _, dir := range []string{
-		"actor", "clusterd", "clusterd/sharding", "clusterd/sharding/durable", "clusterd/store", "clusterd/replicated", "clusterd/pubsub", "clusterd/client", "clusterd/ring", "remote/reliable",
+		"actor", "clusterd", "clusterd/entity", "clusterd/sharding", "clusterd/sharding/durable", "clusterd/store", "clusterd/replicated", "clusterd/pubsub", "clusterd/client", "clusterd/ring", "remote/reliable",
 	} {
 		for _, name := range errorValues(t, dir) {
 			exists[filepath.Base(dir)+"."+name] = true
