@@ -182,7 +182,7 @@ func (s *service) send(rd replica.Ready) {
 		s.Log.Debug("cannot report ring identity", "error", err)
 	}
 	if s.protocol.Load() >= wideProtocol {
-		rd.Packets = bundleReads(rd.Packets)
+		rd.Packets = bundlePackets(rd.Packets)
 	}
 	for _, p := range rd.Packets {
 		if address, member := s.addresses[p.To]; member {
