@@ -57,7 +57,7 @@ const (
 	// scrubLeaves is how many leaves are read in a round: a store of a million keys is through in
 	// little more than an hour.
 	scrubLeaves = 16
-	// checkRows is the weight of what is read of a leaf at a time to verify it: requests wait meanwhile.
+	// checkRows is the weight of what is read of a leaf at a time to verify it: other reads wait meanwhile.
 	checkRows = 1 << 14
 )
 

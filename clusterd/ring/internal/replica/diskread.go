@@ -55,7 +55,8 @@ func (res *DiskResult) addPage(d Disk, q query) (err error) {
 				if e == nil {
 					res.damaged = append(res.damaged, pos)
 				}
-				return e == nil || yield(pos, e)
+				misplaced := pos < from || pos >= to // corruption can break the order of a store's keys
+				return e == nil || misplaced || yield(pos, e)
 			})
 		}
 	}

@@ -125,7 +125,7 @@ func singleStoreRow(i int) *ringpb.Entry {
 	return &ringpb.Entry{Table: "t", Partition: []byte("p"), Key: fmt.Appendf(nil, "%06d", i), Time: began.UnixNano(), Deleted: i == 1}
 }
 
-// TestLargePartitionIsScrubbedInSteps: requests wait while a store reads, so no step reads a whole partition.
+// TestLargePartitionIsScrubbedInSteps: other reads wait for the disk, so no step reads a whole partition.
 // Rows that are written between the steps are not taken for damage, and one that the disk has lost is missed.
 func TestLargePartitionIsScrubbedInSteps(t *testing.T) {
 	race.SkipPure(t)

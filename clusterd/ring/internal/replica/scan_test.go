@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// TestLargeRangeIsReadInPages: requests wait while a store reads. So no step reads or drops much of a
+// TestLargeRangeIsReadInPages: other reads wait for the disk. So no step reads or drops much of a
 // range, whether tombstones go or damage is found, and whether its rows are many or large.
 func TestLargeRangeIsReadInPages(t *testing.T) {
 	race.SkipPure(t)

@@ -80,3 +80,30 @@ func TestPullOutlastsSlowLocalReads(t *testing.T) {
 	s.d.readTime = 2 * time.Second
 	s.fill()
 }
+
+// unordered is a disk that ignores the bounds of a read.
+type unordered struct{ *disk }
+
+func (d unordered) Range(_, _ string, back bool, f func(pos string, e *ringpb.Entry) bool) error {
+	return d.disk.Range("", LastPosition, back, f)
+}
+
+func TestDiskReadSkipsEntriesOutsideItsBounds(t *testing.T) {
+	m, d, _ := singleStore(t, 5)
+	var got *ringpb.Entry
+	want := PositionOf(singleStoreRow(3))
+	if m.runNow(unordered{d.disk}, func() { got = m.ranges[0].rows.get(want) }); PositionOf(got) != want {
+		t.Errorf("got %v, want row 3", got)
+	}
+}
+
+// TestDropMarkerNeedsATable: the sweep for a marker without one would match all tables.
+func TestDropMarkerNeedsATable(t *testing.T) {
+	r := rangeInfo{rangeCount: Ranges}
+	for table, want := range map[string]bool{"t": true, "": false} {
+		e := DropMarkers(table, 1)[0]
+		if e.Time = 1; r.valid(e) != want {
+			t.Errorf("table %q: got valid %t, want %t", table, !want, want)
+		}
+	}
+}

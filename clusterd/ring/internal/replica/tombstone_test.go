@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// TestTombstonesArePurgedIncrementally: requests wait while a store reads, so no step reads all that it has.
+// TestTombstonesArePurgedIncrementally: other reads wait for the disk, so no step reads all that it has.
 // All tombstones still go, also if that takes longer than GCGrace.
 func TestTombstonesArePurgedIncrementally(t *testing.T) {
 	const rows, ranges = 60_000, 64

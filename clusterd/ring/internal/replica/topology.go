@@ -75,7 +75,7 @@ func (r *rangeInfo) valid(e *ringpb.Entry) bool {
 	case ringpb.Kind_HEADER:
 		return r.inRange(e) && sumOf(e) == sumOf(newHeader(e, e.Tombstones))
 	case ringpb.Kind_DROP:
-		return r.inRange(e) && string(e.Key) == r.leafStart(0)
+		return r.inRange(e) && e.Table != "" && string(e.Key) == r.leafStart(0)
 	}
 	return false
 }
