@@ -38,6 +38,7 @@ type Packet struct {
 	Standby          bool                   `protobuf:"varint,11,opt,name=standby,proto3" json:"standby,omitempty"`                                          // the sender is never a primary
 	Critical         bool                   `protobuf:"varint,12,opt,name=critical,proto3" json:"critical,omitempty"`                                        // the sender's disk is full, and half of its reserve is used too
 	Express          bool                   `protobuf:"varint,13,opt,name=express,proto3" json:"express,omitempty"`                                          // it may overtake others, and has only from, to and one Beat, one Echo or votes
+	MemoryFull       bool                   `protobuf:"varint,14,opt,name=memory_full,json=memoryFull,proto3" json:"memory_full,omitempty"`                  // the sender has reached its memory limit
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -159,6 +160,13 @@ func (x *Packet) GetCritical() bool {
 func (x *Packet) GetExpress() bool {
 	if x != nil {
 		return x.Express
+	}
+	return false
+}
+
+func (x *Packet) GetMemoryFull() bool {
+	if x != nil {
+		return x.MemoryFull
 	}
 	return false
 }
@@ -931,7 +939,7 @@ var File_pando_groups_groups_proto protoreflect.FileDescriptor
 
 const file_pando_groups_groups_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xa2\x03\n" +
+	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xc3\x03\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12)\n" +
@@ -949,7 +957,9 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"unwritable\x12\x18\n" +
 	"\astandby\x18\v \x01(\bR\astandby\x12\x1a\n" +
 	"\bcritical\x18\f \x01(\bR\bcritical\x12\x18\n" +
-	"\aexpress\x18\r \x01(\bR\aexpress\"\x90\x01\n" +
+	"\aexpress\x18\r \x01(\bR\aexpress\x12\x1f\n" +
+	"\vmemory_full\x18\x0e \x01(\bR\n" +
+	"memoryFull\"\x90\x01\n" +
 	"\x04Beat\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x16\n" +

@@ -46,7 +46,7 @@ func (g *group) handleStorageAppend(msg *raftpb.Message, sync bool) {
 		sync = true
 	}
 	if !g.m.cfg.Volatile {
-		g.hardStateWriter.fillWrite(&w, msg, sync)
+		g.fillWrite(&w, msg, sync)
 	}
 	if w.Hard || w.Install != nil || w.Entries != nil {
 		g.write(w)

@@ -1,6 +1,7 @@
 package multiraft
 
 import (
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -22,9 +23,9 @@ type compaction struct {
 	stateBytesStale            bool // a command was applied since that report
 }
 
-// maybeCompact requests a snapshot when the log after the last one is as large as that snapshot,
-// and at least Limits.LogBytes: otherwise a large shard would be rewritten again and again. So at
-// most twice the log is written, and a start reads at most twice the state. It also requests one
+// maybeCompact requests a snapshot when the log after the last one is about as large as that snapshot,
+// and at least Limits.LogBytes: otherwise a large shard would be rewritten again and again. So about
+// twice the log is written, and a start reads at most 2.5 times the state. It also requests one
 // when that frees enough space. If space is short, only that counts.
 //
 // A volatile log is compacted without a snapshot: one is taken only when a member needs it.
@@ -55,7 +56,17 @@ func (g *group) snapshotBytes() int {
 }
 
 func (g *group) logIsLong() bool {
-	return g.logBytes >= max(g.m.cfg.Limits.LogBytes, g.snapshotBytes())
+	return g.logBytes >= max(g.m.cfg.Limits.LogBytes, g.jittered(g.snapshotBytes()))
+}
+
+// jittered returns between 3/4 and 5/4 of a snapshot threshold. The factor differs by node, shard and
+// snapshot. Without it, all replicas of evenly loaded shards would take their snapshots together.
+func (g *group) jittered(threshold int) int {
+	if g.m.cfg.Volatile {
+		return threshold
+	}
+	rng := rand.NewPCG(g.m.cfg.Self, uint64(g.shard)<<48^g.storage.snap.Index)
+	return threshold - threshold/4 + int(rng.Uint64()%uint64(threshold/2+1))
 }
 
 // logPinned reports whether other members may still need the log, and it has grown little since the
@@ -162,7 +173,7 @@ func (g *group) compactIndex(index uint64, size int) uint64 {
 	}
 	first := index + 1 // the first entry to keep
 	for catchUp, lag, n := g.catchUpBytes(size), l.LagBytes, 0; first > g.storage.base.Index+1; first-- {
-		c := entrySize(g.storage.between(first-2, first-1)[0])
+		c := g.storage.bytesBetween(first-2, first-1)
 		catchUp, lag, n = catchUp-c, lag-c, n+1
 		if (catchUp < 0 || n > l.KeepEntries) && (lag < 0 || first <= minMatch) {
 			break
@@ -234,10 +245,7 @@ func (g *group) completeSnapshot(meta SnapshotMeta, base uint64) {
 // recountLog recomputes logBytes and trims confHistory after a compaction.
 func (g *group) recountLog() {
 	from := max(g.storage.snap.Index, g.storage.base.Index)
-	g.logBytes = 0
-	for _, e := range g.storage.between(from, g.applied) {
-		g.logBytes += entrySize(e)
-	}
+	g.logBytes = g.storage.bytesBetween(from, g.applied)
 	g.logBytesRetained = g.logBytes
 	for len(g.confHistory) > 1 && g.confHistory[1].index <= from {
 		g.confHistory = g.confHistory[1:]

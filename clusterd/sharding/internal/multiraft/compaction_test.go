@@ -181,3 +181,24 @@ func TestVolatileLogShrinksWithTheState(t *testing.T) {
 		t.Errorf("the log has %d bytes, and %d without a state; want all entries, then 1000 at most", before, g.logBytes)
 	}
 }
+
+func TestEquallyLoadedShardsReachSnapshotThresholdAtDifferentTimes(t *testing.T) {
+	const shards, size = 64, 1_000_000
+	tr := newTestCluster(t, 1, Config{Shards: shards})
+	for shard := range uint32(shards) {
+		tr.create(shard, 1)
+	}
+	for _, c := range []struct{ logBytes, least, most int }{
+		{749_999, 0, 0}, {875_000, 8, 24}, {1_125_000, 40, 56}, {1_250_000, shards, shards},
+	} {
+		due := 0
+		for _, g := range tr.node(1).m.groups {
+			if g.storage.snap.Size, g.logBytes = size, c.logBytes; g.logIsLong() {
+				due++
+			}
+		}
+		if due < c.least || due > c.most {
+			t.Errorf("with logs of %d bytes, %d snapshots are due, want %d to %d", c.logBytes, due, c.least, c.most)
+		}
+	}
+}

@@ -27,6 +27,9 @@ type Config struct {
 	// Volatile means that the storage does not outlive this node, so no log or vote is written. A
 	// snapshot is written once another node needs it.
 	Volatile bool
+	// Log reads back the entries that were evicted from memory. The machine calls it from Step and
+	// Ready. If it is nil, or the storage is volatile, whole logs stay in memory.
+	Log LogReader
 	// Seed seeds the jitter of elections.
 	Seed uint64
 	// Standby: this node votes and keeps data, and is never a primary.
@@ -81,7 +84,7 @@ type Limits struct {
 	// ApplyBytes bounds what one Ready hands over to be applied. Default 1 MiB.
 	ApplyBytes int
 	// LogBytes bounds the log after the newest snapshot, including each entry's overhead. The machine
-	// asks for a new snapshot when the log exceeds both this and the last snapshot's size. Default 4
+	// asks for a new snapshot when the log exceeds both this and about the last snapshot's size. Default 4
 	// MiB over all Shards, for each at least 1 KiB and at most 64 KiB.
 	LogBytes int
 	// KeepEntries is how many entries before the newest snapshot stay in the
@@ -91,6 +94,12 @@ type Limits struct {
 	// LagBytes is how much more of the log is kept for a responsive replica that is catching up.
 	// Default 4 MiB.
 	LagBytes int
+	// CacheBytes bounds the applied entries in memory, over all shards. Each shard has an equal share,
+	// and always keeps its last applied entry. Default 16 MiB.
+	CacheBytes int
+	// ReadBytes bounds what one Ready reads from Config.Log, over all shards, so that a returning node
+	// cannot delay heartbeats for long. The last message may exceed it. Default 16 MiB.
+	ReadBytes int
 	// PartBytes is the size of a snapshot's parts and Window how many of them
 	// are under way. Defaults 64 KiB, 4.
 	PartBytes, Window int
@@ -131,6 +140,8 @@ func (cfg Config) withDefaults() (Config, error) {
 	orDefault(&l.LogBytes, min(max(4<<20/max(cfg.Shards, 1), 1<<10), 64<<10))
 	orDefault(&l.KeepEntries, 1024)
 	orDefault(&l.LagBytes, 4<<20)
+	orDefault(&l.CacheBytes, 16<<20)
+	orDefault(&l.ReadBytes, 16<<20)
 	orDefault(&l.PartBytes, 64<<10)
 	orDefault(&l.Window, 4)
 	orDefault(&l.Transfers, 2)
@@ -156,7 +167,7 @@ func (cfg Config) validate() error {
 	check(t.Lease >= 3*t.Heartbeat, "Lease %v is shorter than three times Heartbeat %v", t.Lease, t.Heartbeat)
 	check(t.ElectionTimeout >= t.Guard(), "ElectionTimeout %v is shorter than the guard %v", t.ElectionTimeout, t.Guard())
 	for _, n := range []int{l.OpenBytes, l.Open, l.CommandBytes, l.MessageBytes, l.Inflight, l.ApplyBytes,
-		l.LogBytes, l.KeepEntries, l.LagBytes, l.PartBytes, l.Window, l.Transfers, l.PacketBytes, l.Peers} {
+		l.LogBytes, l.KeepEntries, l.LagBytes, l.CacheBytes, l.ReadBytes, l.PartBytes, l.Window, l.Transfers, l.PacketBytes, l.Peers} {
 		check(n > 0, "a limit is negative")
 	}
 	return errors.Join(faults...)

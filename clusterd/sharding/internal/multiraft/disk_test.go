@@ -10,6 +10,10 @@ import (
 // and complains about writes that make no sense.
 type disk struct {
 	shards map[uint32]*diskShard
+
+	logReads      int // calls of ReadLog
+	failReadEvery int // every so many of them fail; 0: none
+	hardWrites    int // writes of a hard state
 }
 
 type diskShard struct {
@@ -81,6 +85,9 @@ func (d *disk) mirror(m *Machine, states map[uint32]*state, queue []Ready) {
 
 func (d *disk) apply(writes []Write) error {
 	for _, w := range writes {
+		if w.Hard {
+			d.hardWrites++
+		}
 		if err := d.shard(w.Shard).apply(w); err != nil {
 			return fmt.Errorf("shard %d: %w", w.Shard, err)
 		}
@@ -173,4 +180,13 @@ func (d *disk) stored() []Stored {
 			Snapshot: s.snap, Entries: slices.Clone(s.log)})
 	}
 	return out
+}
+
+// ReadLog implements LogReader.
+func (d *disk) ReadLog(shard uint32, first, last uint64) []Entry {
+	d.logReads++
+	if d.failReadEvery > 0 && d.logReads%d.failReadEvery == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(d.shard(shard).log), func(e Entry) bool { return e.Index < first || e.Index > last })
 }

@@ -234,7 +234,8 @@ func (g *group) handleShrinkRequest(from, maxSize uint64) {
 	g.m.markDirty(g)
 }
 
-// snapshotPaused reports whether the receiver's disk has no room for a snapshot.
+// snapshotPaused reports whether the receiver has no disk space or no memory for a snapshot.
 func (g *group) snapshotPaused(s *outgoingSnapshot) bool {
-	return g.pausedForDisk(s.to, true) && (!s.shrinks || g.m.findPeer(s.to).disk == diskUnwritable)
+	return g.member(s.to).awaitsMemory() ||
+		g.pausedForDisk(s.to, true) && (!s.shrinks || g.m.findPeer(s.to).disk == diskUnwritable)
 }

@@ -121,6 +121,12 @@ type Room struct {
 	Pressure uint8
 }
 
+// Memory reports whether this node has memory for more state. The shell sends it on each change.
+type Memory struct {
+	// Full means that the node's shards must not grow: see [Machine.HasMemory].
+	Full bool
+}
+
 // Hosts names the running nodes that may keep replicas and answer a recovery. The shell sends it
 // periodically while its storage is a copy.
 type Hosts struct{ IDs []uint64 }
@@ -180,6 +186,7 @@ func (Resized) input()       {}
 func (Hosts) input()         {}
 func (KnownTerm) input()     {}
 func (Shrink) input()        {}
+func (Memory) input()        {}
 func (Room) input()          {}
 func (Transfer) input()      {}
 func (Abandon) input()       {}

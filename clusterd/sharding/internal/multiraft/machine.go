@@ -35,6 +35,9 @@ type Machine struct {
 
 	nextHeartbeatAt time.Time
 	flushCommitsAt  time.Time // when delayed commit indexes are sent; zero: there are none
+	writeCommitsAt  time.Time // when deferred commit indexes are stored; zero: there are none
+	logBytesRead    int       // read from Config.Log since the last Ready
+	memoryFull      bool      // see Memory
 	plan            plan
 	activeSnapshots int // snapshots that this node is sending
 	diskSpace
@@ -96,6 +99,9 @@ func (m *Machine) Step(now time.Time, in Input) error {
 	case Room:
 		m.handleRoom(in)
 		return nil
+	case Memory:
+		m.handleMemory(in)
+		return nil
 	case Hosts:
 		m.handleHosts(in)
 		return nil
@@ -156,6 +162,7 @@ func (m *Machine) Tick(now time.Time) {
 	}
 	m.retrySnapshots()
 	m.flushCommits()
+	m.writeDeferredCommits()
 	if !m.nextHeartbeatAt.After(m.now) {
 		m.markLeasesDirty() // a member that has gone silent no longer counts for HasRoom
 		m.bcastHeartbeats()
@@ -186,6 +193,7 @@ func (m *Machine) Ready() Ready {
 		m.closeBatch()
 	}
 	m.nextBatch.received = 0 // what is left of it was ignored
+	m.logBytesRead = 0
 	m.flushPeers()
 	for _, g := range m.dirtyLeases {
 		g.leaseDirty = false
@@ -243,6 +251,9 @@ func (m *Machine) nextWake() time.Time {
 	}
 	if !m.flushCommitsAt.IsZero() {
 		earliest(m.flushCommitsAt)
+	}
+	if !m.writeCommitsAt.IsZero() {
+		earliest(m.writeCommitsAt)
 	}
 	if m.timers.Len() > 0 {
 		earliest(m.timers.First().timer.at)

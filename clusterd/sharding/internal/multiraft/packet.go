@@ -35,10 +35,10 @@ func (m *Machine) handlePacket(in Receive) error {
 	}
 	if p := m.findPeer(in.From); p != nil {
 		disk := Room{Full: pkt.Full, Critical: pkt.Critical, Unwritable: pkt.Unwritable}.state()
-		if p.disk != disk {
+		if p.disk != disk || p.memoryFull != pkt.MemoryFull {
 			m.markLeasesDirty()
 		}
-		p.disk, p.heardAt = disk, m.now
+		p.disk, p.memoryFull, p.heardAt = disk, pkt.MemoryFull, m.now
 	}
 	if pkt.Beat != nil {
 		note(m.handleBeat(in.From, pkt.Beat))

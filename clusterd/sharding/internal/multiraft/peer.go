@@ -25,6 +25,7 @@ type peer struct {
 	bytes      int // of the items
 	inUse      bool
 	disk       diskState
+	memoryFull bool
 	heardAt    time.Time // when its last packet came, express ones aside
 
 	congestedAt  time.Time    // when an express Beat last went to it or came from it
@@ -108,6 +109,9 @@ func (g *group) send(msg *raftpb.Message) {
 		if len(msg.GetEntries()) > 0 && (g.pausedForDisk(msg.GetTo(), isCatchUp(msg)) || g.dedupAppend(msg)) || g.maybeDelayCommit(msg) {
 			return // as if it was lost: the library retries after each heartbeat
 		}
+		if !g.loadEvicted(msg) {
+			return
+		}
 	}
 	g.enqueue(msg.GetTo(), queuedItem{new(groupspb.Item), msg, proto.Size(msg)})
 }
@@ -168,7 +172,7 @@ func (m *Machine) flushPeer(p *peer) {
 	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.buildBeat(p.id, p.heartbeats), Echoes: p.echoes,
 		PlanView: m.plan.newestSeen.view, PlanNumber: m.plan.newestSeen.number,
 		Full: m.disk >= diskFull, Critical: m.disk >= diskCritical, Unwritable: m.disk == diskUnwritable,
-		SupportsRecovery: true, Standby: m.cfg.Standby}
+		SupportsRecovery: true, Standby: m.cfg.Standby, MemoryFull: m.memoryFull}
 	m.out.Packets = append(m.out.Packets, Packet{To: p.id, Data: encodePacket(pkt, p.items)})
 	clear(p.items)
 	p.heartbeats, p.echoes, p.items, p.bytes = p.heartbeats[:0], nil, p.items[:0], 0

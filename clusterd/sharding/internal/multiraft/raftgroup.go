@@ -173,6 +173,7 @@ func (g *group) drainReady() {
 		g.markLeaseDirty()
 	}
 	g.maybeCompact()
+	g.evictApplied()
 	g.publishRoleAndRow()
 }
 

@@ -2,26 +2,39 @@ package multiraft
 
 import (
 	"fmt"
+	"slices"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 )
 
 // storage is what the Raft library reads of one replica: the durable part of
-// its log, kept in memory between the compaction's index and the last entry
+// its log, between the compaction's index and the last entry
 // that was reported with Persisted. It implements raft.Storage without a lock:
 // the machine has one caller.
 type storage struct {
+	// hardState is the library's hard state as of the last durable batch.
 	hardState *raftpb.HardState
-	snap      SnapshotMeta
-	// base is the entry before the log: its index and term alone count.
+	// snap describes the newest durable snapshot.
+	snap SnapshotMeta
+	// base is the entry before the first one of the log. Only its index and term are set.
+	// Invariant: base.Index <= snap.Index, unless the storage is volatile.
 	base Entry
-	log  []*raftpb.Entry
-	// bytesBeforeSnap is the size of the log's entries up to the snapshot.
+	// evicted describes the entries after base that are only on disk. All of them are applied.
+	evicted []evictedEntry
+	// log holds the entries after the evicted ones, without gaps.
+	log []*raftpb.Entry
+	// cachedBytes is the sum of entrySize over log.
+	cachedBytes int
+	// bytesBeforeSnap is the size of the entries after base up to the snapshot, evicted or not.
 	bytesBeforeSnap int
+	// lastUnreadable is the highest index that could not be read back, or 0. A replica that
+	// lacks this entry gets a snapshot.
+	lastUnreadable uint64
 	// minSnapIndex is the lowest index of a snapshot that may be sent: the receiver must be a
-	// member in its configuration. snapshotWanted is set when a newer snapshot is needed.
-	minSnapIndex   uint64
+	// member in its configuration.
+	minSnapIndex uint64
+	// snapshotWanted is set when another replica needs a newer snapshot than snap.
 	snapshotWanted bool
 }
 
@@ -31,7 +44,7 @@ func loadStorage(s Stored) (*storage, error) {
 	st := &storage{snap: s.Snapshot, base: Entry{Index: s.Snapshot.Index, Term: s.Snapshot.Term}}
 	entries := s.Entries
 	if len(entries) > 0 && entries[0].Index <= s.Snapshot.Index {
-		st.base, entries = entries[0], entries[1:]
+		st.base, entries = Entry{Index: entries[0].Index, Term: entries[0].Term}, entries[1:]
 	}
 	if term := max(s.Term, s.Snapshot.Term); term != 0 {
 		st.hardState = &raftpb.HardState{Term: new(term), Vote: new(s.Vote), Commit: new(max(s.Commit, s.Snapshot.Index))}
@@ -63,10 +76,14 @@ func fromRaft(e *raftpb.Entry) Entry {
 	return Entry{Index: e.GetIndex(), Term: e.GetTerm(), Kind: kind, Data: e.GetData()}
 }
 
-func (st *storage) lastIndex() uint64 { return st.base.Index + uint64(len(st.log)) }
+func (st *storage) lastIndex() uint64 { return st.firstCached() + uint64(len(st.log)) - 1 }
+
+// firstCached is the index of log[0].
+func (st *storage) firstCached() uint64 { return st.base.Index + uint64(len(st.evicted)) + 1 }
 
 func (st *storage) push(e *raftpb.Entry) {
 	st.log = append(st.log, e)
+	st.cachedBytes += entrySize(e)
 	if e.GetIndex() <= st.snap.Index {
 		st.bytesBeforeSnap += entrySize(e)
 	}
@@ -79,8 +96,8 @@ const entryStorageOverhead = 128
 
 // append puts entries in place of all from the first one's index on.
 func (st *storage) append(entries []*raftpb.Entry) {
-	for len(entries) > 0 && entries[0].GetIndex() <= st.base.Index {
-		entries = entries[1:] // compacted since
+	for len(entries) > 0 && entries[0].GetIndex() < st.firstCached() {
+		entries = entries[1:] // compacted or evicted since
 	}
 	if len(entries) == 0 {
 		return
@@ -93,10 +110,11 @@ func (st *storage) append(entries []*raftpb.Entry) {
 
 // truncateFrom drops the entries from index on.
 func (st *storage) truncateFrom(index uint64) {
-	keep := int(index - st.base.Index - 1)
+	keep := int(index - st.firstCached())
 	if keep >= len(st.log) {
 		return
 	}
+	st.cachedBytes -= st.bytesBetween(index-1, st.lastIndex())
 	// The library may still hold a slice of what is cut: the next append copies.
 	st.log = st.log[:keep:keep]
 }
@@ -108,30 +126,46 @@ func (st *storage) applySnapshot(meta SnapshotMeta) {
 
 // advanceSnapshot moves the snapshot forward within the log.
 func (st *storage) advanceSnapshot(meta SnapshotMeta) {
-	for _, e := range st.between(st.snap.Index, meta.Index) {
-		st.bytesBeforeSnap += entrySize(e)
-	}
+	st.bytesBeforeSnap += st.bytesBetween(st.snap.Index, meta.Index)
 	st.snap = meta
 }
 
-// between returns the entries after one index up to another; both are in the log.
-func (st *storage) between(after, upTo uint64) []*raftpb.Entry {
-	after = max(after, st.base.Index)
-	return st.log[after-st.base.Index : max(upTo, after)-st.base.Index]
+// bytesBetween returns the size of the log's entries after one index, up to and including another.
+func (st *storage) bytesBetween(after, upTo uint64) (size int) {
+	for i := max(after, st.base.Index) + 1; i <= upTo; i++ {
+		size += entryStorageOverhead + st.dataSizeAt(i)
+	}
+	return size
+}
+
+// dataSizeAt returns the size of the data of an entry that is in the log.
+func (st *storage) dataSizeAt(i uint64) int {
+	if i < st.firstCached() {
+		return st.evicted[i-st.base.Index-1].dataSize
+	}
+	return len(st.log[i-st.firstCached()].GetData())
+}
+
+// termAt returns the term of an entry that is in the log.
+func (st *storage) termAt(i uint64) uint64 {
+	if i < st.firstCached() {
+		return st.evicted[i-st.base.Index-1].term
+	}
+	return st.log[i-st.firstCached()].GetTerm()
 }
 
 // compact drops the entries up to index, which stays as base.
 func (st *storage) compact(index uint64) {
-	n := int(index - st.base.Index)
-	if n <= 0 {
+	if index <= st.base.Index {
 		return
 	}
-	last := st.log[n-1]
-	for _, e := range st.between(st.base.Index, min(index, st.snap.Index)) {
-		st.bytesBeforeSnap -= entrySize(e)
-	}
-	st.base = Entry{Index: last.GetIndex(), Term: last.GetTerm()}
-	st.log = append([]*raftpb.Entry(nil), st.log[n:]...)
+	base, n := Entry{Index: index, Term: st.termAt(index)}, int(index-st.base.Index)
+	st.bytesBeforeSnap -= st.bytesBetween(st.base.Index, min(index, st.snap.Index))
+	st.cachedBytes -= st.bytesBetween(st.firstCached()-1, index)
+	evicted := min(n, len(st.evicted))
+	st.base = base
+	st.evicted = append([]evictedEntry(nil), st.evicted[evicted:]...)
+	st.log = append([]*raftpb.Entry(nil), st.log[n-evicted:]...)
 }
 
 func (st *storage) InitialState() (*raftpb.HardState, *raftpb.ConfState, error) {
@@ -142,22 +176,30 @@ func confState(m SnapshotMeta) *raftpb.ConfState {
 	return &raftpb.ConfState{Voters: m.Voters, Learners: m.Learners, AutoLeave: new(false)}
 }
 
+// Entries returns either cached entries or stubs, never both: see loadEvicted.
 func (st *storage) Entries(lo, hi, maxSize uint64) ([]*raftpb.Entry, error) {
-	if lo <= st.base.Index {
+	if lo <= max(st.base.Index, st.lastUnreadable) {
 		return nil, raft.ErrCompacted
 	}
 	if hi > st.lastIndex()+1 {
 		return nil, raft.ErrUnavailable
 	}
-	from := lo - st.base.Index - 1
-	to, size := from, uint64(0)
-	for end := hi - st.base.Index - 1; to < end; to++ {
-		size += uint64(len(st.log[to].GetData())) + entryWireOverhead
-		if to > from && size > maxSize {
-			break
+	cached := st.firstCached()
+	if lo < cached {
+		return st.stubs(lo, st.limitRange(lo, min(hi, cached), maxSize)), nil
+	}
+	return slices.Clip(st.log[lo-cached : st.limitRange(lo, hi, maxSize)-cached]), nil
+}
+
+// limitRange returns the end of the longest prefix of [lo, hi) that fits in maxSize bytes. The first
+// entry always fits.
+func (st *storage) limitRange(lo, hi, maxSize uint64) uint64 {
+	for i, size := lo, uint64(0); i < hi; i++ {
+		if size += uint64(st.dataSizeAt(i)) + entryWireOverhead; i > lo && size > maxSize {
+			return i
 		}
 	}
-	return st.log[from:to:to], nil
+	return hi
 }
 
 // entryWireOverhead estimates the encoded size of an entry without its data.
@@ -172,7 +214,7 @@ func (st *storage) Term(i uint64) (uint64, error) {
 	case i > st.lastIndex():
 		return 0, raft.ErrUnavailable
 	}
-	return st.log[i-st.base.Index-1].GetTerm(), nil
+	return st.termAt(i), nil
 }
 
 func (st *storage) LastIndex() (uint64, error)  { return st.lastIndex(), nil }
@@ -180,7 +222,7 @@ func (st *storage) FirstIndex() (uint64, error) { return st.base.Index + 1, nil 
 
 // Snapshot describes the newest snapshot; its data travels in parts of its own.
 func (st *storage) Snapshot() (*raftpb.Snapshot, error) {
-	if st.snap.Index < max(st.minSnapIndex, st.base.Index) {
+	if st.snap.Index < max(st.minSnapIndex, st.base.Index, st.lastUnreadable) {
 		st.snapshotWanted = true
 		return nil, raft.ErrSnapshotTemporarilyUnavailable
 	}

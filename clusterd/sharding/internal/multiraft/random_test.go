@@ -65,6 +65,10 @@ func TestRandom(t *testing.T) {
 	t.Logf("%d runs, %d failed: %+v", *seedsFlag, failed, sum)
 }
 
+// recordedRules are the rules under which the seeds below were recorded. Any additional write or
+// dropped message would turn a seed into a different run.
+var recordedRules = rules{deferCommit: true}
+
 // TestFixedSeeds keeps the seeds of faults that were found and fixed: an own
 // snapshot written after a newer one was installed, a receiver that waited for ever
 // when the log was shortened before it had installed, writes at All that left no
@@ -78,7 +82,7 @@ func TestRandom(t *testing.T) {
 func TestFixedSeeds(t *testing.T) {
 	race.SkipPure(t)
 	for _, seed := range []uint64{13, 92, 1140, 2962, 200268, 300304, 700853, 900149, 920279, 930237, 940749, 502410148, 1000001475, 1000020926, 1000021056} {
-		if w := randomRun(seed, rules{}); w.err != nil {
+		if w := randomRun(seed, recordedRules); w.err != nil {
 			t.Errorf("seed %d: %v", seed, w.err)
 		}
 	}
@@ -91,7 +95,7 @@ func TestStandbySeeds(t *testing.T) {
 	defer func(old bool) { *standbyFlag = old }(*standbyFlag)
 	*standbyFlag = true
 	for _, seed := range []uint64{16, 96, 97} {
-		if w := randomRun(seed, rules{}); w.err != nil {
+		if w := randomRun(seed, recordedRules); w.err != nil {
 			t.Errorf("seed %d: %v", seed, w.err)
 		}
 	}

@@ -12,5 +12,6 @@ type rules struct {
 	blankRefuses bool // a replica without data does not vote
 	renewFirst   bool // a removed member returns in a later term only
 	recovery     bool // a replica that may have lost acknowledged entries recovers first
+	deferCommit  bool // a busy group stores its commit index periodically, not with each append
 	released     bool // a failed transfer ends the term, as its message may yet arrive
 }

@@ -48,6 +48,9 @@ type world struct {
 	replays bool          // some packets come once more, many terms later
 	standby bool          // every other node is a standby
 	moving  bool          // plans come often, and faults hit the moment of a configuration change
+
+	cacheBytes, readBytes int // see Limits
+	failReadEvery         int // see disk
 }
 
 type simStats struct {
@@ -174,6 +177,10 @@ func newWorld(seed uint64, off rules) *world {
 	w.sudden = *harshFlag || seed%19 < 4
 	w.replays = *harshFlag || seed%23 < 6
 	w.standby = *standbyFlag || seed%29 >= 24
+	w.cacheBytes = int(seed%31) * entryStorageOverhead / 2
+	if seed%37 >= 9 && seed%37 < 20 && !off.deferCommit { // see recordedRules
+		w.readBytes, w.failReadEvery = 1, 7
+	}
 	if seed >= swarm.FirstSeed { // each trait is in about half of these runs
 		for _, trait := range []*bool{&w.lazy, &w.tight, &w.barred, &w.fickle, &w.prompt, &w.busy, &w.sudden, &w.replays, &w.standby} {
 			*trait = *trait || w.rng.IntN(3) == 0
@@ -240,9 +247,10 @@ func (n *simNode) clock() time.Time {
 
 func (w *world) config(n *simNode) Config {
 	return Config{
-		Self: n.id, Boot: n.boot, Copied: n.copied, Standby: n.standby(), Volatile: w.prompt, Shards: w.shards, Seed: w.rng.Uint64(),
+		Self: n.id, Boot: n.boot, Copied: n.copied, Standby: n.standby(), Volatile: w.prompt, Shards: w.shards, Seed: w.rng.Uint64(), Log: n.disk,
 		Timing: Timing{Heartbeat: w.beatLen, Lease: 400 * time.Millisecond, ElectionTimeout: 500 * time.Millisecond, Jitter: w.spread, TransferTimeout: 150 * time.Millisecond},
-		Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: w.lag, KeepEntries: 8, PartBytes: 64, Window: 2, Transfers: 2, MessageBytes: 200, Inflight: 4, ApplyBytes: 300, Open: 32},
+		Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: w.lag, KeepEntries: 8, PartBytes: 64, Window: 2, Transfers: 2, MessageBytes: 200, Inflight: 4, ApplyBytes: 300, Open: 32,
+			CacheBytes: w.cacheBytes, ReadBytes: w.readBytes},
 	}
 }
 
@@ -252,6 +260,7 @@ func (n *simNode) start() {
 	w.check.boots++
 	n.boot, n.life, n.queue = w.check.boots, n.life+1, nil
 	stored := n.disk.stored()
+	n.disk.failReadEvery = w.failReadEvery
 	m, err := New(w.config(n), nil)
 	if err != nil {
 		w.failf("new: %v", err)

@@ -56,11 +56,13 @@ func newTestCluster(t testing.TB, n int, cfg Config) *testCluster {
 	for id := range uint64(n) {
 		cfg := cfg
 		cfg.Self, cfg.Boot, cfg.Seed = id+1, id+1, id
+		d := newDisk()
+		cfg.Log = d
 		m, err := New(cfg, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		tr.nodes = append(tr.nodes, &testNode{id: id + 1, m: m, disk: newDisk(), state: map[uint32]*state{}})
+		tr.nodes = append(tr.nodes, &testNode{id: id + 1, m: m, disk: d, state: map[uint32]*state{}})
 	}
 	return tr
 }

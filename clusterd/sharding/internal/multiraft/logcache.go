@@ -1,0 +1,89 @@
+package multiraft
+
+import (
+	"slices"
+
+	"go.etcd.io/raft/v3/raftpb"
+)
+
+// A shard's stored log grows about as large as its state, but only a lagging replica needs entries
+// that were already applied. So a replica evicts those from memory, and keeps their terms and sizes.
+//
+// For an evicted entry the Raft library gets a stub. The entry is read back only when a message with
+// the stub is really sent: the library also builds many appends that send drops.
+
+// LogReader reads entries back from a node's storage.
+type LogReader interface {
+	// ReadLog returns a shard's stored entries from first to last, inclusive, and the machine keeps
+	// them. It returns fewer if some were deleted or cannot be read.
+	ReadLog(shard uint32, first, last uint64) []Entry
+}
+
+// evictedEntry is what stays in memory of an evicted entry.
+type evictedEntry struct {
+	term     uint64
+	dataSize int
+}
+
+// stubType marks a stub. No log has entries of this type, and receivers reject them.
+const stubType = raftpb.EntryConfChange
+
+func isStub(e *raftpb.Entry) bool { return e.GetType() == stubType }
+
+// evictApplied reduces the entries in memory to the shard's share of Limits.CacheBytes. The last
+// applied entry stays: the library would take stubs at the end of the durable log for small entries,
+// and add more to their message.
+func (g *group) evictApplied() {
+	if cfg := &g.m.cfg; cfg.Log != nil && !cfg.Volatile {
+		g.storage.evict(g.applied, cfg.Limits.CacheBytes/cfg.Shards)
+	}
+}
+
+// evict removes the oldest entries before an index from memory, if they exceed limit bytes.
+func (st *storage) evict(before uint64, limit int) {
+	if st.cachedBytes <= limit {
+		return
+	}
+	n, left := 0, st.cachedBytes
+	for ; n < len(st.log) && st.log[n].GetIndex() < before && left > limit/2; n++ {
+		e := st.log[n]
+		left -= entrySize(e)
+		st.evicted = append(st.evicted, evictedEntry{e.GetTerm(), len(e.GetData())})
+	}
+	if n > 0 {
+		st.log, st.cachedBytes = slices.Clone(st.log[n:]), left // the library may still hold the old slice
+	}
+}
+
+// stubs returns stubs for the evicted entries in [lo, hi).
+func (st *storage) stubs(lo, hi uint64) []*raftpb.Entry {
+	stubs := make([]*raftpb.Entry, 0, hi-lo)
+	for i := lo; i < hi; i++ {
+		stubs = append(stubs, &raftpb.Entry{Index: new(i), Term: new(st.termAt(i)), Type: stubType.Enum()})
+	}
+	return stubs
+}
+
+// loadEvicted replaces the stubs in a message by stored entries. If it returns false the message must
+// be dropped, and the library retries after a heartbeat. If the entries are unreadable, that retry
+// sends a snapshot.
+func (g *group) loadEvicted(msg *raftpb.Message) bool {
+	stubs := msg.GetEntries()
+	if len(stubs) == 0 || !isStub(stubs[0]) {
+		return true
+	}
+	if g.m.logBytesRead >= g.m.cfg.Limits.ReadBytes {
+		return false
+	}
+	first := stubs[0].GetIndex()
+	stored := g.m.cfg.Log.ReadLog(g.shard, first, stubs[len(stubs)-1].GetIndex())
+	for i, stub := range stubs {
+		if i >= len(stored) || stored[i].Index != stub.GetIndex() || stored[i].Term != stub.GetTerm() {
+			g.storage.lastUnreadable = max(g.storage.lastUnreadable, stub.GetIndex())
+			return false
+		}
+		stubs[i] = toRaft(stored[i])
+		g.m.logBytesRead += entrySize(stubs[i])
+	}
+	return true
+}
