@@ -12,15 +12,18 @@ import (
 // What a replica keeps is in proportion to the shard's state, however many changes
 // made it and however many shards a node has.
 type compaction struct {
-	snapshotRequested bool      // a snapshot was requested and is not yet durable
-	snapshotRetryAt   time.Time // the earliest next request, after a snapshot has failed
-	// logBytes is the size of the applied entries after the snapshot. logBytesRetained is its value
-	// right after the last compaction.
+	// snapshotRequested is set from the request for a snapshot until that is durable or has failed.
+	snapshotRequested bool
+	// snapshotRetryAt is the earliest time for the next request after a snapshot has failed.
+	snapshotRetryAt time.Time
+	// logBytes is the size of the applied entries after the snapshot, evicted or not. logBytesRetained
+	// is its value right after the last compaction. Invariant: logBytesRetained <= logBytes.
 	logBytes, logBytesRetained int
 	// stateBytes is the size of the state as the shell last reported it, and snapStateBytes its
-	// size at the last snapshot; -1: not reported yet.
+	// size at the last snapshot. Each is -1 until it is reported.
 	stateBytes, snapStateBytes int
-	stateBytesStale            bool // a command was applied since that report
+	// stateBytesStale is set if a command was applied since the last report.
+	stateBytesStale bool
 }
 
 // maybeCompact requests a snapshot when the log after the last one is about as large as that snapshot,

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// TestSlowSnapshots: the log goes on while the shell takes a snapshot. The next one is
-// asked for if the log behind this one is too long, also when nothing more is written,
-// and not before.
-func TestSlowSnapshots(t *testing.T) {
+// TestNextSnapshotWaitsForSlowSnapshot: the log goes on while the shell takes a snapshot. The next one
+// is asked for if the log behind this one is too long, also when nothing more is written, and not
+// before.
+func TestNextSnapshotWaitsForSlowSnapshot(t *testing.T) {
 	tr := newTestCluster(t, 1, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead, KeepEntries: 5}})
 	tr.create(0, 1)
 	tr.slowSnapshots = true
@@ -30,8 +30,8 @@ func TestSlowSnapshots(t *testing.T) {
 	}
 }
 
-// TestSnapshotThatFailed: it is tried again, also if nothing more is written.
-func TestSnapshotThatFailed(t *testing.T) {
+// TestFailedSnapshotIsRetried: it is tried again, also if nothing more is written.
+func TestFailedSnapshotIsRetried(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead, KeepEntries: 5}})
 	tr.create(0, 1, 2, 3)
 	tr.slowSnapshots = true
@@ -79,9 +79,9 @@ func TestSnapshotAfterDeleting(t *testing.T) {
 	}
 }
 
-// TestVolatileLog: it stays short without a snapshot. Who lacks what it had gets one that is
-// made for him.
-func TestVolatileLog(t *testing.T) {
+// TestVolatileLogIsCompactedWithoutSnapshot: it stays short without a snapshot. Who lacks what it had
+// gets one that is made for him.
+func TestVolatileLogIsCompactedWithoutSnapshot(t *testing.T) {
 	const room = 20 * entryStorageOverhead
 	tr := newTestCluster(t, 3, Config{Shards: 1, Volatile: true, Limits: Limits{LogBytes: room, LagBytes: 1}})
 	tr.create(0, 1, 2, 3)
@@ -106,9 +106,9 @@ func TestVolatileLog(t *testing.T) {
 	}
 }
 
-// TestVolatileLogThatAMemberLacks: each try to shorten a log reads and copies all of it. While a
+// TestPinnedVolatileLogIsRarelyCopied: each try to shorten a log reads and copies all of it. While a
 // member keeps it long that is not done for every write, and it is short again once that has all.
-func TestVolatileLogThatAMemberLacks(t *testing.T) {
+func TestPinnedVolatileLogIsRarelyCopied(t *testing.T) {
 	const lag, writes = 500, 2000
 	tr := newTestCluster(t, 3, Config{Shards: 1, Volatile: true, Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: lag * entryStorageOverhead}})
 	tr.create(0, 1, 2, 3)

@@ -158,10 +158,10 @@ func (cfg Config) validate() error {
 		}
 	}
 	t, l := cfg.Timing, cfg.Limits
-	check(validID(cfg.Self), "Self %d is no node id", cfg.Self)
+	check(validID(cfg.Self), "Self %d is not a valid node id", cfg.Self)
 	check(cfg.Boot != 0, "Boot is 0")
 	check(cfg.Shards > 0 && cfg.Shards <= 16384 && cfg.Shards&(cfg.Shards-1) == 0,
-		"Shards %d is no power of two up to 16384", cfg.Shards)
+		"Shards %d is not a power of two up to 16384", cfg.Shards)
 	check(t.Heartbeat > 0 && t.Jitter > 0 && t.TransferTimeout > 0, "Heartbeat, Jitter and TransferTimeout must not be negative")
 	check(t.Drift > 0 && t.Drift < 0.5, "Drift %g is not between 0 and 0.5", t.Drift)
 	check(t.Lease >= 3*t.Heartbeat, "Lease %v is shorter than three times Heartbeat %v", t.Lease, t.Heartbeat)

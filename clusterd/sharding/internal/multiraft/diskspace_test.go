@@ -9,9 +9,9 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
-// TestFullDisks: a full replica gets no entries while the others have room, gets everything
-// once one of those is lost or full, and catches up when it has room again.
-func TestFullDisks(t *testing.T) {
+// TestReplicationToFullDiskPausesAndResumes: a full replica gets no entries while the others have room,
+// gets everything once one of those is lost or full, and catches up when it has room again.
+func TestReplicationToFullDiskPausesAndResumes(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
@@ -61,8 +61,8 @@ func TestFullDisks(t *testing.T) {
 	check("all have room again", true, true)
 }
 
-// TestNewPrimaryCountsOnRoom: the first to answer a new primary may be the full one.
-func TestNewPrimaryCountsOnRoom(t *testing.T) {
+// TestNewPrimaryAssumesSilentVotersHaveSpace: the first to answer a new primary may be the full one.
+func TestNewPrimaryAssumesSilentVotersHaveSpace(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
@@ -87,9 +87,9 @@ func TestNewPrimaryCountsOnRoom(t *testing.T) {
 	}
 }
 
-// TestUnwritableDisk: the primary's disk takes nothing more. It goes on to serve until the
-// others have stored something without it. That is acknowledged, and one of them leads.
-func TestUnwritableDisk(t *testing.T) {
+// TestUnwritablePrimaryTransfersLeadership: the primary's disk takes nothing more. It goes on to serve
+// until the others have stored something without it. That is acknowledged, and one of them leads.
+func TestUnwritablePrimaryTransfersLeadership(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
@@ -192,8 +192,8 @@ func TestShrinkKeepsToItsBudget(t *testing.T) {
 	}
 }
 
-// TestIgnoredWritesUseNoRoom: an admitted message may turn out to be a duplicate.
-func TestIgnoredWritesUseNoRoom(t *testing.T) {
+// TestIgnoredWritesReserveNoSpace: an admitted message may turn out to be a duplicate.
+func TestIgnoredWritesReserveNoSpace(t *testing.T) {
 	tr := newTestCluster(t, 1, Config{Shards: 1})
 	tr.create(0, 1)
 	g, room := tr.node(1).m.groups[0], Receive{Free: 400}

@@ -9,9 +9,10 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
-// TestStartOnABusyMachine: packets are under way for up to 200 ms when all nodes start again,
-// so several campaign for one shard. A leader that is voted out at once soon campaigns again.
-func TestStartOnABusyMachine(t *testing.T) {
+// TestElectionAfterRestartWithDelayedPackets: packets are under way for up to 200 ms when all nodes
+// start again, so several campaign for one shard. A leader that is voted out at once soon campaigns
+// again.
+func TestElectionAfterRestartWithDelayedPackets(t *testing.T) {
 	race.SkipPure(t)
 	for seed := range uint64(5) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { testSlowStart(t, seed) })

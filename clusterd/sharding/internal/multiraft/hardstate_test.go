@@ -30,9 +30,9 @@ func TestOneWriteForOneCommand(t *testing.T) {
 	}
 }
 
-// TestCommitOfAChangeIsStored: the last member of a group knows after a restart that it is. Else
-// it would wait for the vote of a replica that is gone.
-func TestCommitOfAChangeIsStored(t *testing.T) {
+// TestConfChangeCommitIsStored: the last member of a group knows after a restart that it is. Else it
+// would wait for the vote of a replica that is gone.
+func TestConfChangeCommitIsStored(t *testing.T) {
 	tr := newTestCluster(t, 2, Config{Shards: 1})
 	tr.create(0, 1, 2)
 	tr.run(time.Second)

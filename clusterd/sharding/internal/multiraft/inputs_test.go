@@ -9,9 +9,9 @@ import (
 // A shell gives the machine all inputs that wait before it asks for a Ready. These tests are
 // for inputs that meet in between.
 
-// TestHeartbeatAfterAVote: node 3 has heard nothing for so long that it votes for 2, and a
-// heartbeat of 1 comes in the same moment. An answer to that would renew the lease of 1.
-func TestHeartbeatAfterAVote(t *testing.T) {
+// TestOldLeaderHeartbeatIsIgnoredAfterVote: node 3 has heard nothing for so long that it votes for 2,
+// and a heartbeat of 1 comes in the same moment. An answer to that would renew the lease of 1.
+func TestOldLeaderHeartbeatIsIgnoredAfterVote(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)

@@ -9,32 +9,47 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 )
 
-// leaderState is what a replica knows while it leads its group.
+// leaderState is what a replica knows while it leads its group. It is zero at other times.
 type leaderState struct {
-	electedStamp   int64    // when this node became leader
-	termStartIndex uint64   // index of the first entry of this term, 0 until it is appended
-	members        []member // of the configuration, by id
-	// established: all entries of earlier terms are applied here, and a quorum has answered once.
+	// electedStamp is when this node became leader. Replies to earlier heartbeats do not count.
+	electedStamp int64
+	// termStartIndex is the index of the first entry of this term, or 0 until that is appended.
+	termStartIndex uint64
+	// members holds the voters and learners of group.conf, sorted by id.
+	members []member
+	// established is set once all entries of earlier terms are applied here and a quorum has replied.
 	established bool
-	// leaseReleased: this term's lease was given up for good.
+	// leaseReleased is set once this term's lease was given up. It is never cleared within the term.
 	leaseReleased bool
 
-	openBytes      int        // of the commands not yet applied
-	unappended     []proposal // proposed, not yet seen in the log
-	queuedEntries  []*raftpb.Entry
-	inflight       []proposal // in the log, not yet applied
-	awaitingQuorum []proposal // applied, Quorum not yet acknowledged
-	awaitingAll    []proposal // applied, not yet everywhere
+	// An open proposal is in exactly one of unappended, inflight, awaitingQuorum and awaitingAll.
+	// Each of these queues is in log order.
 
+	// openBytes is the total size of the commands in unappended and inflight.
+	openBytes int
+	// unappended holds the proposals that have no log index yet.
+	unappended []proposal
+	// queuedEntries holds the entries that were not yet passed to the library.
+	// Invariant: they belong to the last len(queuedEntries) proposals of unappended.
+	queuedEntries []*raftpb.Entry
+	// inflight holds the proposals that are in the log but not yet applied.
+	inflight []proposal
+	// awaitingQuorum holds the applied Quorum proposals that are not yet acknowledged.
+	awaitingQuorum []proposal
+	// awaitingAll holds the applied All proposals that are not yet acknowledged.
+	awaitingAll []proposal
+
+	// pendingConf is the configuration change in progress. There is at most one.
 	pendingConf confChange
-	transfer    leadTransfer
+	// transfer is the leadership transfer in progress, if any.
+	transfer leadTransfer
 	// renewAboveTerm, if not 0, asks this leader to start a term above it, because a member has to
 	// recover or is added again.
 	renewAboveTerm uint64
-	// removedInTerm are the members removed in this term. They return only in a later one: their
+	// removedInTerm holds the members removed in this term. They return only in a later one: their
 	// late responses would be mistaken for those of the new replica.
 	removedInTerm []uint64
-	// unnotified are those of them that were not yet sent Gone.
+	// unnotified is the subset of removedInTerm that was not yet sent Gone.
 	unnotified []uint64
 	// removalBarrier is the index of the empty entry appended after the last removal was applied.
 	removalBarrier uint64
@@ -42,28 +57,48 @@ type leaderState struct {
 
 // member is another replica, or this one, as its leader sees it.
 type member struct {
-	id           uint64
-	learner      bool
-	peer         *peer // nil for this node
-	match        uint64
-	stalledSince time.Time // since when it is behind without progress; zero: it is not behind
-	state        tracker.StateType
-	ackedStamp   int64         // of the newest heartbeat that it answered in this term
-	rtt          time.Duration // of that heartbeat
-	leaseStamp   int64         // like ackedStamp, but express heartbeats count too
-	lastAckAt    time.Time     // when the last answer came
-	recovering   bool          // it has lost entries that it acknowledged in this term
-	needsProbe   bool          // it may have missed messages: the next empty append is sent
-	commitDue    time.Time     // by when it must hear that the whole log is committed; zero: no need
+	// id is the member's node.
+	id uint64
+	// learner is set if the member has no vote.
+	learner bool
+	// peer is the member's node. It is nil for this node, and for a node beyond Limits.Peers.
+	peer *peer
+	// match is the highest index that the member is known to have stored. It is 0 during its recovery.
+	match uint64
+	// stalledSince is when the member fell behind or last made progress. It is zero if the member has
+	// the whole log.
+	stalledSince time.Time
+	// state says whether the library probes the member, replicates to it or sends it a snapshot.
+	state tracker.StateType
+	// ackedStamp is the stamp of the newest ordered heartbeat that the member answered in this term.
+	ackedStamp int64
+	// rtt is the round-trip time of that heartbeat.
+	rtt time.Duration
+	// leaseStamp is like ackedStamp, but counts express heartbeats too. Invariant: ackedStamp <= leaseStamp.
+	leaseStamp int64
+	// lastAckAt is when the member's last heartbeat response arrived.
+	lastAckAt time.Time
+	// recovering is set if the member may have lost entries that it acknowledged in this term.
+	recovering bool
+	// needsProbe is set if the member may have missed messages, so the next empty append must be sent.
+	needsProbe bool
+	// commitDue is when the member must learn that the whole log is committed, or zero if it need not.
+	commitDue time.Time
 
 	// A catch-up round ends when the member has the log as it was when the round began (Ongaro's
 	// dissertation, section 4.2.1).
-	roundTarget    uint64 // the last index of the log at roundStart
-	roundStart     time.Time
-	prevRoundStart time.Time // the member has the whole log of that time
 
-	lastAppendStamp int64  // when it was last sent entries
-	lastAppendPrev  uint64 // the index before those entries
+	// roundTarget is the index at which the log ended at roundStart.
+	roundTarget uint64
+	// roundStart is when the current round began.
+	roundStart time.Time
+	// prevRoundStart is when the last completed round began. The member has the whole log of that time.
+	prevRoundStart time.Time
+
+	// lastAppendStamp is when the member was last sent entries.
+	lastAppendStamp int64
+	// lastAppendPrev is the index before those entries.
+	lastAppendPrev uint64
 }
 
 // mayHaveLost reports whether to probe a member that has answered the heartbeat sent at stamp.

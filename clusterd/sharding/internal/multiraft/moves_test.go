@@ -48,9 +48,9 @@ func testMoveOfAReplica(t *testing.T, volatile bool) {
 	tr.wantPrimary(0, 1)
 }
 
-// TestLeaverWaitsForTheNewCopy: the next primary has to be filled first. Nobody else
+// TestLeavingPrimaryWaitsForPlannedSuccessor: the next primary has to be filled first. Nobody else
 // leads meanwhile, or the shard would move twice.
-func TestLeaverWaitsForTheNewCopy(t *testing.T) {
+func TestLeavingPrimaryWaitsForPlannedSuccessor(t *testing.T) {
 	tr := newTestCluster(t, 4, Config{Shards: 1, Limits: Limits{PartBytes: 100}})
 	tr.create(0, 1, 2, 3)
 	for i := range 50 {
@@ -71,8 +71,9 @@ func TestLeaverWaitsForTheNewCopy(t *testing.T) {
 	}
 }
 
-// TestLeaverTakesAnother: the next primary cannot be reached, and the others have all.
-func TestLeaverTakesAnother(t *testing.T) {
+// TestLeavingPrimarySkipsUnreachableSuccessor: the next primary cannot be reached, and the others have
+// all.
+func TestLeavingPrimarySkipsUnreachableSuccessor(t *testing.T) {
 	tr := newTestCluster(t, 4, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.drop = cutOff(4)
@@ -85,7 +86,7 @@ func TestLeaverTakesAnother(t *testing.T) {
 	}
 }
 
-func TestResync(t *testing.T) {
+func TestReturningReplicaCatchesUp(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		writes int
@@ -150,10 +151,10 @@ func TestSnapshotResumes(t *testing.T) {
 	}
 }
 
-// TestSnapshotOfTheNextPrimary: the primary dies while it sends a snapshot. The next
-// one has a snapshot of the same index with the same content, in other bytes: the
-// receiver must not put the two halves together.
-func TestSnapshotOfTheNextPrimary(t *testing.T) {
+// TestSnapshotTransferRestartsWithNewPrimary: the primary dies while it sends a snapshot. The next one
+// has a snapshot of the same index with the same content, in other bytes: the receiver must not put the
+// two halves together.
+func TestSnapshotTransferRestartsWithNewPrimary(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: 1, KeepEntries: 5, PartBytes: 50, Window: 1}})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
@@ -180,9 +181,9 @@ func TestSnapshotOfTheNextPrimary(t *testing.T) {
 	}
 }
 
-// TestSnapshotBegunAgain: a sender's snapshot gives way to another's, then comes again
-// from the beginning, while the disk still writes what came first.
-func TestSnapshotBegunAgain(t *testing.T) {
+// TestSnapshotTransferRestartsDuringPendingWrites: a sender's snapshot gives way to another's, then
+// comes again from the beginning, while the disk still writes what came first.
+func TestSnapshotTransferRestartsDuringPendingWrites(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
@@ -207,9 +208,9 @@ func TestSnapshotBegunAgain(t *testing.T) {
 	}
 }
 
-// TestSnapshotOfTheLastTerm: the term changes while the last part of a snapshot is
-// being written. Then the snapshot was sent in vain, and the same one comes again.
-func TestSnapshotOfTheLastTerm(t *testing.T) {
+// TestSnapshotIsResentAfterTermChange: the term changes while the last part of a snapshot is being
+// written. Then the snapshot was sent in vain, and the same one comes again.
+func TestSnapshotIsResentAfterTermChange(t *testing.T) {
 	tr := leftBehind(t)
 	tr.drop, tr.late = nil, []uint64{3}
 	tr.run(300 * time.Millisecond)
@@ -227,9 +228,9 @@ func TestSnapshotOfTheLastTerm(t *testing.T) {
 	}
 }
 
-// TestSnapshotThatIsFollowedByTheNext: a receiver's disk is slow. While it installs one
-// snapshot, the log has gone on so far that the next one begins to arrive.
-func TestSnapshotThatIsFollowedByTheNext(t *testing.T) {
+// TestSnapshotArrivesDuringPreviousInstall: a receiver's disk is slow. While it installs one snapshot,
+// the log has gone on so far that the next one begins to arrive.
+func TestSnapshotArrivesDuringPreviousInstall(t *testing.T) {
 	tr := leftBehind(t)
 	tr.drop, tr.late = nil, []uint64{3}
 	tr.run(300 * time.Millisecond)
@@ -252,9 +253,9 @@ func TestSnapshotThatIsFollowedByTheNext(t *testing.T) {
 	}
 }
 
-// TestLostReceiverHoldsNothingUp: a replica dies for good while it is sent a snapshot.
-// It keeps neither the log from being shortened nor its successor from being filled.
-func TestLostReceiverHoldsNothingUp(t *testing.T) {
+// TestDeadSnapshotReceiverReleasesLog: a replica dies for good while it is sent a snapshot. It keeps
+// neither the log from being shortened nor its successor from being filled.
+func TestDeadSnapshotReceiverReleasesLog(t *testing.T) {
 	tr := newTestCluster(t, 4, Config{Shards: 1, Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: 1, KeepEntries: 5, PartBytes: 50, Window: 1, Transfers: 1}})
 	tr.create(0, 1, 2, 3)
 	tr.run(time.Second)
@@ -350,9 +351,9 @@ func TestOldPlanIsNotFollowed(t *testing.T) {
 	tr.wantPrimary(0, 3)
 }
 
-// TestGoneBeforeThePlan: node 2 has just left for good, and node 1 is to go as well. A
-// group that lets node 1 go first has no majority ever again.
-func TestGoneBeforeThePlan(t *testing.T) {
+// TestRemovalKeepsQuorumAfterRecentFailure: node 2 has just left for good, and node 1 is to go as well.
+// A group that lets node 1 go first has no majority ever again.
+func TestRemovalKeepsQuorumAfterRecentFailure(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 3, 1, 2)
 	tr.run(time.Second)
@@ -369,9 +370,9 @@ func TestGoneBeforeThePlan(t *testing.T) {
 	}
 }
 
-// TestGoneAndKeptByThePlan: nodes 4 and 5 have just left, and node 3 is to go as well. The plan
-// keeps a place for 4, which is no sign of life: without 3 the others would be two of four.
-func TestGoneAndKeptByThePlan(t *testing.T) {
+// TestRemovalDoesNotCountDeadPlannedMember: nodes 4 and 5 have just left, and node 3 is to go as well.
+// The plan keeps a place for 4, which is no sign of life: without 3 the others would be two of four.
+func TestRemovalDoesNotCountDeadPlannedMember(t *testing.T) {
 	tr := newTestCluster(t, 5, Config{Shards: 1})
 	tr.create(0, 1, 2, 3, 4, 5)
 	tr.run(time.Second)
@@ -383,9 +384,9 @@ func TestGoneAndKeptByThePlan(t *testing.T) {
 	}
 }
 
-// TestSuccessorIsLostToo: node 4 takes the place of node 3, which is gone, and is lost itself as soon
-// as it is a voter. Nodes 1 and 2 have run throughout, and must not be two of four.
-func TestSuccessorIsLostToo(t *testing.T) {
+// TestGroupSurvivesLossOfReplacementVoter: node 4 takes the place of node 3, which is gone, and is lost
+// itself as soon as it is a voter. Nodes 1 and 2 have run throughout, and must not be two of four.
+func TestGroupSurvivesLossOfReplacementVoter(t *testing.T) {
 	tr := newTestCluster(t, 4, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.drop = cutOff(3)
@@ -444,9 +445,9 @@ func leftBehind(t *testing.T) *testCluster {
 	return tr
 }
 
-// TestFarMemberInABusyGroup: node 4 is further away than node 2, and so lacks the last of what
-// is committed at all times. It takes the place of one that is lost or that leaves all the same.
-func TestFarMemberInABusyGroup(t *testing.T) {
+// TestDistantLearnerIsPromotedUnderLoad: node 4 is further away than node 2, and so lacks the last of
+// what is committed at all times. It takes the place of one that is lost or that leaves all the same.
+func TestDistantLearnerIsPromotedUnderLoad(t *testing.T) {
 	for name, members := range map[string][]uint64{"lost": {1, 2, 4}, "leaves": {1, 3, 4}} {
 		t.Run(name, func(t *testing.T) {
 			tr := newTestCluster(t, 4, Config{Shards: 1})
@@ -473,8 +474,8 @@ func TestFarMemberInABusyGroup(t *testing.T) {
 	}
 }
 
-// TestPauseEndsByItself: the only voter holds commands back for a learner, which then falls silent.
-func TestPauseEndsByItself(t *testing.T) {
+// TestProposalPauseTimesOut: the only voter holds commands back for a learner, which then falls silent.
+func TestProposalPauseTimesOut(t *testing.T) {
 	tr := newTestCluster(t, 2, Config{Shards: 1})
 	tr.create(0, 1)
 	tr.run(time.Second)
@@ -541,10 +542,10 @@ func TestMoveUnderAHeavyLoad(t *testing.T) {
 	}
 }
 
-// TestAwayVoterMayYetBeNeeded: node 4 takes the place of node 3, which is only away, and another node
-// fails as soon as the voters have changed. Whichever it is, the shard goes on when node 3 returns.
-// Had node 3 gone first, as a lost one does, nodes 1 and 2 would be the only voters.
-func TestAwayVoterMayYetBeNeeded(t *testing.T) {
+// TestUnreachableVoterIsKeptUntilPromotion: node 4 takes the place of node 3, which is only away, and
+// another node fails as soon as the voters have changed. Whichever it is, the shard goes on when node 3
+// returns. Had node 3 gone first, as a lost one does, nodes 1 and 2 would be the only voters.
+func TestUnreachableVoterIsKeptUntilPromotion(t *testing.T) {
 	for _, fails := range []uint64{1, 2, 4} {
 		tr := newTestCluster(t, 4, Config{Shards: 1})
 		tr.create(0, 1, 2, 3)
@@ -563,9 +564,9 @@ func TestAwayVoterMayYetBeNeeded(t *testing.T) {
 	}
 }
 
-// TestAwayVoterWaitsForNoOtherLearner: node 3 is away, and two new members are planned, of which
-// node 5 is slow to be filled. Meanwhile the group must not need all three voters that answer.
-func TestAwayVoterWaitsForNoOtherLearner(t *testing.T) {
+// TestUnreachableVoterIsRemovedDespiteSlowLearner: node 3 is away, and two new members are planned, of
+// which node 5 is slow to be filled. Meanwhile the group must not need all three voters that answer.
+func TestUnreachableVoterIsRemovedDespiteSlowLearner(t *testing.T) {
 	for _, fails := range []uint64{1, 2, 4} {
 		tr := newTestCluster(t, 5, Config{Shards: 1})
 		tr.create(0, 1, 2, 3)

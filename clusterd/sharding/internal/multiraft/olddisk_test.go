@@ -83,9 +83,9 @@ func (w *world) waitsForLost(shard uint32) bool {
 	return lost > 0 && 2*lost >= len(voters)-1 && len(minus(voters, copies)) < len(voters)
 }
 
-// TestCopyWaitsForALostDisk: of three voters one has lost its disk, and one restarts as a copy.
-// The third may lack what these two acknowledged, so the shard must not get a primary.
-func TestCopyWaitsForALostDisk(t *testing.T) {
+// TestRestoredReplicaWaitsForLostDisk: of three voters one has lost its disk, and one restarts as a
+// copy. The third may lack what these two acknowledged, so the shard must not get a primary.
+func TestRestoredReplicaWaitsForLostDisk(t *testing.T) {
 	race.SkipPure(t)
 	w := newWorld(1, rules{})
 	w.create(Create{Shard: 0, Group: 100, Members: []uint64{1, 2, 3}})

@@ -40,9 +40,9 @@ func TestCreatedGroupServesAtOnce(t *testing.T) {
 	}
 }
 
-// TestSnapshotOfAFormerPrimary: an order for a snapshot that comes with the loss of the
+// TestFormerPrimaryStartsNoSnapshotTransfer: an order for a snapshot that comes with the loss of the
 // leadership takes none of the places for snapshots, which nobody would give back.
-func TestSnapshotOfAFormerPrimary(t *testing.T) {
+func TestFormerPrimaryStartsNoSnapshotTransfer(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.wantPrimary(0, 1)
@@ -127,7 +127,7 @@ func TestSteadyWritesNeedNoCommitHeartbeat(t *testing.T) {
 	}
 }
 
-func TestLevels(t *testing.T) {
+func TestProposalsAreAcknowledgedAtTheirLevel(t *testing.T) {
 	// What is acknowledged when 1, 2 and 3 of three nodes can be reached.
 	for _, c := range []struct {
 		lost  []uint64
@@ -383,9 +383,9 @@ func TestPreVote(t *testing.T) {
 	}
 }
 
-// TestDeafPrimary: a primary whose heartbeats arrive but which hears no answer
+// TestPrimaryStepsDownWithoutResponses: a primary whose heartbeats arrive but which hears no answer
 // steps down (CheckQuorum), or its group would wait for it for ever.
-func TestDeafPrimary(t *testing.T) {
+func TestPrimaryStepsDownWithoutResponses(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
 	tr.drop = func(from, to uint64) bool { return to == 1 }
@@ -436,7 +436,7 @@ func TestPeersAreForgotten(t *testing.T) {
 	}
 }
 
-func TestStoredNonsense(t *testing.T) {
+func TestInvalidStoredStateIsRejected(t *testing.T) {
 	snap := SnapshotMeta{Index: 5, Term: 2, Voters: []uint64{1}}
 	for _, c := range []struct {
 		name string
@@ -468,7 +468,7 @@ func TestStoredNonsense(t *testing.T) {
 	}
 }
 
-func TestConfigFaults(t *testing.T) {
+func TestInvalidConfigIsRejected(t *testing.T) {
 	_, err := New(Config{Shards: 3, Timing: Timing{ElectionTimeout: time.Second}}, nil)
 	for _, want := range []string{"Self 0", "Boot is 0", "Shards 3", "ElectionTimeout 1s"} {
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -19,27 +19,46 @@ import (
 // The library is never ticked: it draws its election jitter from a global source, and its ticks
 // would touch every idle group. Deadlines take the place of ticks.
 type group struct {
-	m       *Machine
-	shard   uint32
-	id      uint64
-	rn      *raft.RawNode // nil once broken
+	// m is the machine that owns this replica.
+	m *Machine
+	// shard is the number of the shard. Invariant: m.groups[shard] is this replica until it is
+	// destroyed or replaced.
+	shard uint32
+	// id is the identity that the group was created with. Only a blank replica may change it.
+	id uint64
+	// rn is the Raft library's node. It is nil once the replica has failed or was destroyed.
+	rn *raft.RawNode
+	// storage is the durable part of the log, which rn reads.
 	storage *storage
 
-	// The library's HardState and SoftState, as last read.
+	// term, vote and commit are the library's HardState as last read. They may not be durable yet.
 	term, vote, commit uint64
-	lead               uint64
-	state              raft.StateType
+	// lead is the leader of the current term, or 0 if it is unknown.
+	lead uint64
+	// state is the library's role for this replica, as last read.
+	// Invariant: the group is in m.leading exactly while state is StateLeader.
+	state raft.StateType
 
-	applied     uint64
-	lastIndex   uint64 // newest index in the log, durable or not
-	conf        conf
-	confHistory []conf // of the applied log since the snapshot, oldest first
-	role        RoleChange
-	row         Row
-	dirty       bool
+	// applied is the index of the last entry or snapshot that was handed to the shell.
+	// Invariant: storage.snap.Index <= applied <= min(commit, storage.lastIndex()).
+	applied uint64
+	// lastIndex is the index of the newest entry in the log, durable or not. It is 0 in a blank replica.
+	lastIndex uint64
+	// conf is the newest applied configuration. Invariant: conf.index <= applied.
+	conf conf
+	// confHistory holds the configurations that a new snapshot may need, oldest first.
+	// Invariant: it ends with conf.
+	confHistory []conf
+	// role is the role that was last reported in Ready.Roles.
+	role RoleChange
+	// row is the row that was last reported in Ready.Rows.
+	row Row
+	// dirty is set while the group waits in m.dirty for the next Ready.
+	dirty bool
+	// leaseDirty is set while the group is in m.dirtyLeases.
+	leaseDirty bool
 
-	leaseDirty bool // the group is in Machine.dirtyLeases
-
+	// Each embedded struct holds the state of one part of the protocol, and is declared with it.
 	timer
 	hardStateWriter
 	electionState

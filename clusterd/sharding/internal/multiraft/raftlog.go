@@ -52,7 +52,7 @@ func loadStorage(s Stored) (*storage, error) {
 	for prev, i := st.base, 0; i < len(entries); i++ {
 		e := entries[i]
 		if e.Index != prev.Index+1 || e.Term < prev.Term {
-			return nil, fmt.Errorf("%w: stored entry %d of term %d after %d of term %d", ErrBroken, e.Index, e.Term, prev.Index, prev.Term)
+			return nil, fmt.Errorf("%w: stored entry %d of term %d cannot follow entry %d of term %d", ErrBroken, e.Index, e.Term, prev.Index, prev.Term)
 		}
 		st.push(toRaft(e))
 		prev = e

@@ -30,19 +30,30 @@ import (
 
 // recoveryState holds a replica's own recovery, and its promises to other recovering replicas.
 type recoveryState struct {
-	recovering      bool
-	leaderlessSince time.Time // the start of the recovery, or the last heartbeat since
-	lastSender      uint64    // of a heartbeat or Raft message of this group
-	recoveryTerm    uint64    // the term for the others to promise; 0: only a leader answers
+	// recovering is set until the replica has learned its recovery target. Meanwhile it neither
+	// votes, campaigns nor replies to a leader.
+	recovering bool
+	// leaderlessSince is when the recovery began, or when the last heartbeat arrived since then.
+	leaderlessSince time.Time
+	// lastSender is the node that sent this group's last heartbeat or Raft message, or 0.
+	lastSender uint64
+	// recoveryTerm is the term that the others are asked to promise. While it is 0, only a leader replies.
+	recoveryTerm uint64
+	// recoveryReplies holds the replies by sender. Invariant: all of them are for recoveryTerm.
 	recoveryReplies map[uint64]*groupspb.RecoveryReply
-	recoveryTarget  logPosition
-	voteAboveTerm   uint64
+	// recoveryTarget is the position that the log must reach before the replica may campaign. It is
+	// reset to zero when the log has reached it.
+	recoveryTarget logPosition
+	// voteAboveTerm is the highest term in which the replica may have cast a vote that it has lost.
+	voteAboveTerm uint64
 
 	// promisedTerm is the last term that this replica entered only by promising it.
 	// termBeforePromise is the last term that it entered otherwise.
 	promisedTerm, termBeforePromise uint64
-	pendingReplies                  []*groupspb.RecoveryReply // they wait until the promise is durable
-	pendingRepliesTo                []uint64
+	// pendingReplies holds the replies that must wait until their promise is durable.
+	pendingReplies []*groupspb.RecoveryReply
+	// pendingRepliesTo holds their recipients. Invariant: both slices have the same length.
+	pendingRepliesTo []uint64
 }
 
 // logPosition is the end of a log. Of two logs, the one with the greater position has all that was

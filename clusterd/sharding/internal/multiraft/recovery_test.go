@@ -102,9 +102,9 @@ func TestRecoveryUnderLoad(t *testing.T) {
 	}
 }
 
-// TestAllDisksAreCopies: an operator put back old copies of all disks, made at different
-// moments. What the newest has holds.
-func TestAllDisksAreCopies(t *testing.T) {
+// TestNewestLogWinsWhenAllDisksAreRestored: an operator put back old copies of all disks, made at
+// different moments. What the newest has holds.
+func TestNewestLogWinsWhenAllDisksAreRestored(t *testing.T) {
 	tr, old := recoveryCluster(t)
 	tr.write(1, 0, Quorum, "22")
 	tr.run(time.Second)
@@ -130,9 +130,9 @@ func TestAllDisksAreCopies(t *testing.T) {
 	}
 }
 
-// TestCopyOfAnOnlyVoter: it leads again if it has stayed alone. If the group has grown since the
-// copy was made, those who came later know more.
-func TestCopyOfAnOnlyVoter(t *testing.T) {
+// TestRecoveryOfSoleVoter: it leads again if it has stayed alone. If the group has grown since the copy
+// was made, those who came later know more.
+func TestRecoveryOfSoleVoter(t *testing.T) {
 	for want, grows := range map[string]bool{"1;": false, "1;22;": true} {
 		tr := newTestCluster(t, 3, Config{Shards: 1})
 		tr.create(0, 1)
@@ -155,9 +155,9 @@ func TestCopyOfAnOnlyVoter(t *testing.T) {
 	}
 }
 
-// TestUnnoticedCopy: nobody has told the node that its disk went back. Its leader's
+// TestHeartbeatRevealsRestoredDisk: nobody has told the node that its disk went back. Its leader's
 // heartbeats do.
-func TestUnnoticedCopy(t *testing.T) {
+func TestHeartbeatRevealsRestoredDisk(t *testing.T) {
 	tr, old := recoveryCluster(t)
 	tr.write(1, 0, Quorum, "22")
 	tr.run(time.Second)
@@ -168,9 +168,9 @@ func TestUnnoticedCopy(t *testing.T) {
 	}
 }
 
-// TestOldLeaderAnswersNoRecovery: a release that knows nothing of recoveries leads. The
-// replica takes part as it would have there.
-func TestOldLeaderAnswersNoRecovery(t *testing.T) {
+// TestRecoveryEndsUnderLegacyLeader: a release that knows nothing of recoveries leads. The replica
+// takes part as it would have there.
+func TestRecoveryEndsUnderLegacyLeader(t *testing.T) {
 	tr, old := recoveryCluster(t)
 	tr.rewind(3, old[3], true)
 	m := tr.node(3).m
@@ -207,10 +207,10 @@ func TestStoredVoters(t *testing.T) {
 	}
 }
 
-// TestCopyAnswersACopy: a write is on nodes 1, 2 and 3 of five. The disk of 2 goes back, and it is
-// told by 1 what it lacks; then that of 3 does, and 1 is away. Node 2 must pass on what it was
-// told, or 3 would help to elect a primary without the write.
-func TestCopyAnswersACopy(t *testing.T) {
+// TestRecoveringReplicaForwardsRecoveryTarget: a write is on nodes 1, 2 and 3 of five. The disk of 2
+// goes back, and it is told by 1 what it lacks; then that of 3 does, and 1 is away. Node 2 must pass on
+// what it was told, or 3 would help to elect a primary without the write.
+func TestRecoveringReplicaForwardsRecoveryTarget(t *testing.T) {
 	tr := newTestCluster(t, 5, Config{Shards: 1})
 	tr.create(0, 1, 2, 3, 4, 5)
 	tr.run(time.Second)
@@ -350,9 +350,9 @@ func TestRecoveryWithAnUncommittedPromotion(t *testing.T) {
 	tr.wantList("x;")
 }
 
-// TestRemovedCopyTellsOfItsRemoval: the last voter has crashed before it stored that the removal is
+// TestRestoredReplicaReportsItsRemoval: the last voter has crashed before it stored that the removal is
 // committed. It needs the removed one, which waits for a leader.
-func TestRemovedCopyTellsOfItsRemoval(t *testing.T) {
+func TestRestoredReplicaReportsItsRemoval(t *testing.T) {
 	tr := newTestCluster(t, 2, Config{Shards: 1})
 	tr.create(0, 1, 2)
 	tr.run(time.Second)
@@ -372,9 +372,9 @@ func TestRemovedCopyTellsOfItsRemoval(t *testing.T) {
 	tr.wantList("x;")
 }
 
-// TestLateGoneEndsNoRecovery: the message is about an earlier membership, but the disk has gone back
-// to that time.
-func TestLateGoneEndsNoRecovery(t *testing.T) {
+// TestLateGoneDoesNotEndRecovery: the message is about an earlier membership, but the disk has gone
+// back to that time.
+func TestLateGoneDoesNotEndRecovery(t *testing.T) {
 	tr, old := recoveryCluster(t)
 	tr.drop = cutOff(3)
 	tr.rewind(3, old[3], true)

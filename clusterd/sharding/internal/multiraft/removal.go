@@ -14,7 +14,8 @@ import (
 // The one exception follows a restore: see dropIfDiverged.
 
 // proposeRemovalBarrier appends an empty entry after a removal was applied. A replica stores the
-// commit index with each entry, so one that acknowledges this entry knows of the removal.
+// commit index of a configuration change immediately, so one that acknowledges this entry knows of
+// the removal.
 func (g *group) proposeRemovalBarrier() {
 	g.removalBarrier = g.lastIndex + 1
 	_ = g.rn.Propose(nil) // refused if this node itself was removed, and leads no more

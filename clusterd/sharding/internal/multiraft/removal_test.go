@@ -148,10 +148,10 @@ func TestLateGoneSparesAReturningMember(t *testing.T) {
 	}
 }
 
-// TestSnapshotAfterTheEnd: the snapshot that filled node 2 comes once more when that has destroyed
-// its replica. With it node 2 would be a voter of the first configuration again, and make a
-// majority of that with node 3, which has missed everything since.
-func TestSnapshotAfterTheEnd(t *testing.T) {
+// TestDestroyedReplicaRejectsLateSnapshot: the snapshot that filled node 2 comes once more when that
+// has destroyed its replica. With it node 2 would be a voter of the first configuration again, and make
+// a majority of that with node 3, which has missed everything since.
+func TestDestroyedReplicaRejectsLateSnapshot(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	var toTwo []Receive
 	tr.alter = func(data []byte) []byte {

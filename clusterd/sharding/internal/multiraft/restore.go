@@ -91,7 +91,7 @@ func (g *group) dropIfDiverged(entry logPosition) bool {
 	case err == nil && term == entry.term, err != nil && entry.term <= g.storage.base.Term:
 		return false
 	case g.conf.isVoter(g.m.cfg.Self):
-		g.fail(fmt.Errorf("%w: the leader has another entry %d; were old copies of disks put back?", ErrBroken, entry.index))
+		g.fail(fmt.Errorf("%w: applied entry %d differs from the leader's; were other nodes restored from old backups?", ErrBroken, entry.index))
 	default:
 		g.destroy()
 	}

@@ -37,8 +37,8 @@ func (tr *testCluster) restartAll(old map[uint64]*disk, copies ...uint64) {
 	}
 }
 
-// TestCopiesWaitForEveryHost: only node 5 knows of the move. The copy of 4 is blank.
-func TestCopiesWaitForEveryHost(t *testing.T) {
+// TestRestoredReplicasWaitForEveryHost: only node 5 knows of the move. The copy of 4 is blank.
+func TestRestoredReplicasWaitForEveryHost(t *testing.T) {
 	tr, old := movedCluster(t)
 	tr.drop = cutOff(5)
 	tr.restartAll(old, 1, 2, 3, 4)
@@ -49,8 +49,9 @@ func TestCopiesWaitForEveryHost(t *testing.T) {
 	tr.wantList("old;new;")
 }
 
-// TestRemovedCopiesEndNoElection: they must not go on to ask for promises of higher terms.
-func TestRemovedCopiesEndNoElection(t *testing.T) {
+// TestRemovedRestoredReplicasDoNotDisruptElections: they must not go on to ask for promises of higher
+// terms.
+func TestRemovedRestoredReplicasDoNotDisruptElections(t *testing.T) {
 	tr, old := movedCluster(t)
 	tr.delay = func(from, to uint64) time.Duration {
 		if from == 2 || to == 2 {

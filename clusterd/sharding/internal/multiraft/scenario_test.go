@@ -80,10 +80,10 @@ func (tr *testCluster) begin(id uint64, off rules, copied bool) {
 	m.Tick(tr.now)
 }
 
-// TestGuard: node 3 hears nothing of 1 and campaigns; then 1 hears nothing of 2 any more.
-// Without its promise to 1, node 2 would vote for 3 while 1 still has the lease that
-// 2 gave it.
-func TestGuard(t *testing.T) {
+// TestGuardBlocksVotesDuringLease: node 3 hears nothing of 1 and campaigns; then 1 hears nothing of 2
+// any more. Without its promise to 1, node 2 would vote for 3 while 1 still has the lease that 2 gave
+// it.
+func TestGuardBlocksVotesDuringLease(t *testing.T) {
 	withAndWithout(t, rules{guard: true}, func(tr *testCluster, off rules) {
 		tr.drop = func(from, to uint64) bool { return from+to == 4 }
 		tr.run(2500 * time.Millisecond)
@@ -92,10 +92,10 @@ func TestGuard(t *testing.T) {
 	})
 }
 
-// TestRestartGuard: node 1 leads with the support of 2; 3 hears nothing of 1
-// and campaigns in vain. Now 2 restarts and 1 hears no more of it. If 2 did not
-// wait, it would vote for 3 while 1 still has the lease that 2 gave it.
-func TestRestartGuard(t *testing.T) {
+// TestGuardBlocksVotesAfterRestart: node 1 leads with the support of 2; 3 hears nothing of 1 and
+// campaigns in vain. Now 2 restarts and 1 hears no more of it. If 2 did not wait, it would vote for 3
+// while 1 still has the lease that 2 gave it.
+func TestGuardBlocksVotesAfterRestart(t *testing.T) {
 	withAndWithout(t, rules{restartGuard: true}, func(tr *testCluster, off rules) {
 		tr.drop = func(from, to uint64) bool { return from+to == 4 }
 		tr.run(10 * time.Second)
@@ -109,9 +109,9 @@ func TestRestartGuard(t *testing.T) {
 	})
 }
 
-// TestOwnStamp: the answers to node 1 arrive 1.9 s late. A lease that counted
-// from their arrival would outlast the promises.
-func TestOwnStamp(t *testing.T) {
+// TestLeaseCountsFromHeartbeatStamp: the answers to node 1 arrive 1.9 s late. A lease that counted from
+// their arrival would outlast the promises.
+func TestLeaseCountsFromHeartbeatStamp(t *testing.T) {
 	withAndWithout(t, rules{ownStamp: true}, func(tr *testCluster, off rules) {
 		var late []Receive
 		tr.drop = cutOff(1)
@@ -160,10 +160,10 @@ func (tr *testCluster) deliver(to uint64, late []Receive) {
 	}
 }
 
-// TestReleased: node 1 hands over to 2, but the order is late; 1 is primary
-// again when it arrives. The votes that 2 then asks for are forced: in the same
-// term 3 would break its promise to 1.
-func TestReleased(t *testing.T) {
+// TestLateTransferCannotCreateSecondPrimary: node 1 hands over to 2, but the order is late; 1 is
+// primary again when it arrives. The votes that 2 then asks for are forced: in the same term 3 would
+// break its promise to 1.
+func TestLateTransferCannotCreateSecondPrimary(t *testing.T) {
 	withAndWithout(t, rules{released: true}, func(tr *testCluster, off rules) {
 		tr.step(1, Transfer{Shard: 0, To: 2})
 		late := tr.hold(1)
@@ -175,10 +175,10 @@ func TestReleased(t *testing.T) {
 	})
 }
 
-// TestReturnOfAMember: an answer of node 3's old replica arrives when 3 is back
-// with an empty one. In the same term the leader would believe that the new one
-// has what the old one had, and never send it that.
-func TestReturnOfAMember(t *testing.T) {
+// TestRemovedMemberReturnsInLaterTerm: an answer of node 3's old replica arrives when 3 is back with an
+// empty one. In the same term the leader would believe that the new one has what the old one had, and
+// never send it that.
+func TestRemovedMemberReturnsInLaterTerm(t *testing.T) {
 	race.SkipPure(t)
 	withAndWithout(t, rules{renewFirst: true, recovery: true}, func(tr *testCluster, off rules) {
 		tr.step(1, Propose{Shard: 0, ID: 1, Level: Quorum, Data: []byte("a=x")})
@@ -203,10 +203,10 @@ func TestReturnOfAMember(t *testing.T) {
 	})
 }
 
-// TestJointAck: node 2 is being taken out while a write is under way that 3 has
-// not got. Nodes 1 and 2 are a majority of the old voters, but of the new ones,
-// 1 and 3, only node 1 would have what was acknowledged.
-func TestJointAck(t *testing.T) {
+// TestAckNeedsOldAndNewMajority: node 2 is being taken out while a write is under way that 3 has not
+// got. Nodes 1 and 2 are a majority of the old voters, but of the new ones, 1 and 3, only node 1 would
+// have what was acknowledged.
+func TestAckNeedsOldAndNewMajority(t *testing.T) {
 	withAndWithout(t, rules{jointAck: true}, func(tr *testCluster, off rules) {
 		tr.drop = cutOff(3)
 		tr.step(1, Propose{Shard: 0, ID: 1, Level: Quorum, Data: []byte("a=x")})
@@ -237,9 +237,10 @@ func TestJointAck(t *testing.T) {
 	})
 }
 
-// TestBlankRefuses: node 3 has missed that the group shrank to node 1, and campaigns. The vote of
-// node 2, which has destroyed its replica, would give it a majority of the voters that it knows.
-func TestBlankRefuses(t *testing.T) {
+// TestBlankReplicaDoesNotVote: node 3 has missed that the group shrank to node 1, and campaigns. The
+// vote of node 2, which has destroyed its replica, would give it a majority of the voters that it
+// knows.
+func TestBlankReplicaDoesNotVote(t *testing.T) {
 	withAndWithout(t, rules{blankRefuses: true}, func(tr *testCluster, off rules) {
 		tr.drop = cutOff(3)
 		tr.plan(1, 1, 2)

@@ -13,7 +13,8 @@ import (
 // come, and what is durable is reported. When the last one is, the Raft library
 // is given the snapshot, and installing it is a write like any other.
 type snapshotReceiver struct {
-	meta SnapshotMeta // Index 0: none
+	// meta describes the snapshot that is being staged. Its Index is 0 if there has been none.
+	meta SnapshotMeta
 	// from is the sender and source its snapshotSource. Two snapshots of one index have the same
 	// content, but may differ in their bytes.
 	from, source uint64
@@ -21,6 +22,7 @@ type snapshotReceiver struct {
 	// parts of the first attempt are still being written.
 	attempt uint64
 	// queuedBytes of the snapshot were handed to the shell to be written; durableBytes are durable.
+	// Invariant: durableBytes <= queuedBytes <= meta.Size.
 	queuedBytes, durableBytes uint64
 	// installingIndex is the newest snapshot whose installation was handed to the shell. An older
 	// local snapshot must not be written after it.

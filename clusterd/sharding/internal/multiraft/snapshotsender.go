@@ -16,8 +16,11 @@ import (
 // The parts are read from the shell's storage, a window of them ahead of what
 // the receiver reports durable; what was lost is sent again from there.
 type snapshotSender struct {
+	// outgoingSnapshots holds at most one send per member. It is empty unless the replica leads.
 	outgoingSnapshots []*outgoingSnapshot
-	droppedBelow      uint64 // the index of the last SnapshotDrop
+	// droppedBelow is the index below which snapshots were released.
+	// Invariant: droppedBelow <= storage.snap.Index.
+	droppedBelow uint64
 
 	// snapshotSource identifies the encoding of this replica's snapshots. Replicas encode the same
 	// state in different bytes. So a receiver must start over after this replica has installed

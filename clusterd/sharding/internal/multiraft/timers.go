@@ -11,7 +11,8 @@ import (
 // no heap operation.
 type timer struct {
 	pqueue.Place
-	at time.Time // not after the group's deadline
+	// at is the entry's key in the heap. Invariant: it is not after the group's deadline.
+	at time.Time
 }
 
 // Before orders the timer heap.

@@ -11,9 +11,9 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
-// TestLaterFieldsAreSkipped: groups work whose packets all have fields, at any depth,
-// that this version does not know, and before all else a message of a new type.
-func TestLaterFieldsAreSkipped(t *testing.T) {
+// TestUnknownPacketFieldsAreIgnored: groups work whose packets all have fields, at any depth, that this
+// version does not know, and before all else a message of a new type.
+func TestUnknownPacketFieldsAreIgnored(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 8})
 	altered := 0
 	tr.alter = func(data []byte) []byte {
