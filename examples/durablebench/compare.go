@@ -1,0 +1,80 @@
+//go:build linux
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"os/exec"
+	"slices"
+	"strings"
+)
+
+// compare runs each load on all systems in interleaved rounds, and prints a Markdown table.
+func compare(ctx context.Context, o *options, out io.Writer) error {
+	var systems []*system
+	for _, sp := range o.systems {
+		s, err := start(ctx, o, sp)
+		if o.skipMissing && errors.Is(err, exec.ErrNotFound) {
+			log.Printf("skipped: %v", err)
+			continue
+		} else if err != nil {
+			return err
+		}
+		defer s.stop()
+		if _, err := s.fill(ctx); err != nil {
+			return err
+		}
+		systems = append(systems, s)
+	}
+	fmt.Fprintf(out, "%d entities of %d bytes, medians of %d × %v.\n\n", o.entities, o.size, o.rounds, o.duration)
+	fmt.Fprintln(out, "| load | system | ops/s [lowest–highest] | ratio | p50 ms | p99 ms | max ms | server CPU µs | caller CPU µs | disk bytes | flushes | failed |")
+	fmt.Fprintln(out, "|---|---|"+strings.Repeat("---:|", 10))
+	for _, l := range o.loads {
+		results := make([][]result, len(systems))
+		for round := range o.rounds {
+			for turn := range systems {
+				i := (turn + round) % len(systems)
+				results[i] = append(results[i], systems[i].measure(ctx, l))
+				if err := cmp.Or(ctx.Err(), systems[i].checkServers()); err != nil {
+					return err
+				}
+			}
+		}
+		for i, s := range systems {
+			printRow(out, l, s.spec, results[i], results[0])
+		}
+	}
+	return nil
+}
+
+// printRow prints medians over the rounds, except for the maximum latency and the total of failures.
+func printRow(out io.Writer, l load, name spec, rs, first []result) {
+	sorted := func(of func(round int) float64) []float64 {
+		values := make([]float64, len(rs))
+		for i := range rs {
+			values[i] = of(i)
+		}
+		slices.Sort(values)
+		return values
+	}
+	median := func(of func(round int) float64) float64 { return sorted(of)[len(rs)/2] }
+	rates := sorted(func(i int) float64 { return rs[i].rate })
+	worst, failed := 0.0, 0
+	for _, r := range rs {
+		worst, failed = max(worst, r.worst), failed+r.failed
+	}
+	fmt.Fprintf(out, "| %v | %s | %.0f [%.0f–%.0f] | %.2f | %.2f | %.1f | %.0f | %.0f | %.0f | %.0f | %.2f | %d |\n",
+		l, name, rates[len(rs)/2], rates[0], rates[len(rs)-1],
+		median(func(i int) float64 { return rs[i].rate / first[i].rate }),
+		median(func(i int) float64 { return rs[i].p50 }),
+		median(func(i int) float64 { return rs[i].p99 }), worst,
+		median(func(i int) float64 { return rs[i].serverCPU }),
+		median(func(i int) float64 { return rs[i].callerCPU }),
+		median(func(i int) float64 { return rs[i].diskBytes }),
+		median(func(i int) float64 { return rs[i].flushes }), failed)
+}
