@@ -33,6 +33,9 @@ var (
 	// ErrDiskFull means that an operation was refused for lack of disk space. It is matched by
 	// durable.ErrDiskFull, ring.ErrDiskFull and store.ErrFull.
 	ErrDiskFull = sentinel.ErrDiskFull
+	// ErrMemoryFull means that a write was refused because a node has reached its memory limit. It is
+	// matched by durable.ErrMemoryFull and by the same refusal of a typed entity.
+	ErrMemoryFull = sentinel.ErrMemoryFull
 )
 
 // RefusedError reports why a cluster does not admit this node. Ready returns it when its context

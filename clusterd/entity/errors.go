@@ -76,7 +76,8 @@ func (e *outcomeError) Error() string {
 func (e *outcomeError) Is(target error) bool {
 	code := e.outcome.GetCode()
 	return errors.Is(e.class(), target) || errors.Is(e.cause, target) ||
-		target == declaredError(code) || target == sentinel.ErrDiskFull && code == typed.DiskFullCode
+		target == declaredError(code) || target == sentinel.ErrDiskFull && code == typed.DiskFullCode ||
+		target == sentinel.ErrMemoryFull && code == typed.MemoryFullCode
 }
 
 // failureOf classifies the error of a handler or a task.

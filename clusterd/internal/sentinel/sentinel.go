@@ -8,6 +8,7 @@ import "errors"
 var (
 	ErrUnknownOutcome = errors.New("clusterd: the outcome of the write is unknown")
 	ErrDiskFull       = errors.New("clusterd: disk is full")
+	ErrMemoryFull     = errors.New("clusterd: memory limit reached")
 )
 
 // Match returns an error that has the text of err and matches both err and shared.

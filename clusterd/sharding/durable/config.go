@@ -43,6 +43,15 @@ type Config struct {
 	// MaxLive is the number of entities per shard that may keep their behaviors in memory. Beyond it,
 	// the least recently used ones are passivated. Zero: 4096.
 	MaxLive int
+	// MaxLivePerNode is the same limit for all shards of this node together. Beyond it, shards with
+	// more than an equal share passivate entities, but each keeps its most recently used one. Entities
+	// that always run do not count. Zero: 65536, or no limit if MaxLive is set.
+	MaxLivePerNode int
+	// MemoryLimit is the memory in bytes that this node's replicas may need. When Status.MemoryNeeded
+	// reaches it, messages that would grow one of its shards fail with [ErrMemoryFull], whichever node
+	// is the primary, and the node receives no new replicas. It does not cover the store's caches or the
+	// rest of the program. Zero: no limit.
+	MemoryLimit int64
 	// MaxWait is how long a message waits for a primary before it fails with ErrNoPrimary. Zero: 10 s.
 	MaxWait time.Duration
 }
@@ -65,6 +74,9 @@ func (c Config) withDefaults() Config {
 	set(&c.Shards, 256)
 	set(&c.Replicas, 3)
 	set(&c.Expect, c.Replicas)
+	if c.MaxLive == 0 {
+		set(&c.MaxLivePerNode, 65536)
+	}
 	set(&c.MaxLive, 4096)
 	if c.Store == nil {
 		c.Store = new(volatileStore)
@@ -97,12 +109,15 @@ func (c *Config) validate() error {
 	if c.MaxLive < 1 || c.Idle < 0 || c.MaxWait < 0 || c.Rebuild < 0 {
 		fault("MaxLive, Rebuild, Idle and MaxWait must not be negative")
 	}
+	if c.MaxLivePerNode < 0 || c.MemoryLimit < 0 {
+		fault("MaxLivePerNode and MemoryLimit must not be negative")
+	}
 	return errors.Join(faults...)
 }
 
 func (c Config) forRuntime(sys *actor.System, kinds map[string]*entities.Kind) entities.Config {
 	return entities.Config{
 		System: sys, Log: throttle.Logger(sys.Log()), Kinds: kinds,
-		Shards: c.Shards, MaxLive: c.MaxLive, Idle: c.Idle, MaxWait: c.MaxWait,
+		Shards: c.Shards, MaxLive: c.MaxLive, MaxLivePerNode: c.MaxLivePerNode, Idle: c.Idle, MaxWait: c.MaxWait,
 	}
 }

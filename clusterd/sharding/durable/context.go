@@ -72,9 +72,10 @@ func (c *Context) Unchanged() { c.turn().Unchanged() }
 // The next message is handled by a new behavior.
 func (c *Context) Delete() { c.turn().Delete() }
 
-// CheckSpace returns [ErrDiskFull] if the shard's disks are full, and nil otherwise. Normally a
-// message that grows the state is then refused with that error. After this call the behavior decides
-// instead: its changes are stored, so they should be deletions or of bounded size.
+// CheckSpace returns [ErrDiskFull] if the shard's disks are full, [ErrMemoryFull] if one of its nodes
+// is at its memory limit, and nil otherwise. Normally a message that grows the state is then refused
+// with that error. After this call the behavior decides instead: its changes are stored, so they should
+// be deletions or of bounded size.
 func (c *Context) CheckSpace() error { return c.turn().CheckSpace() }
 
 // Persist applies an event to a [Sourced] and stores it. It returns any error of Apply. If Receive

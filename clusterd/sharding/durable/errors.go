@@ -30,6 +30,10 @@ var (
 	// ErrDiskFull means that the disks of the shard's replicas are full. Reads and deletions still
 	// work. It matches ErrNotDone and clusterd.ErrDiskFull.
 	ErrDiskFull = entities.ErrDiskFull
+	// ErrMemoryFull means that the message would grow the state, and a node with a replica of the shard
+	// has reached its Config.MemoryLimit. Reads, deletions and updates that do not grow the state still
+	// work. It matches ErrNotDone and clusterd.ErrMemoryFull.
+	ErrMemoryFull = entities.ErrMemoryFull
 	// ErrStopped means that this node has stopped. It matches ErrNotDone.
 	ErrStopped = entities.ErrStopped
 	// ErrTooLarge means that the changes of one message exceed 3 MiB. It matches ErrNotDone.

@@ -49,6 +49,7 @@ func (in *installer) install(n *clusterd.Node, app *typed.Application) error {
 	err = raftdriver.Install(n, raftdriver.Config{
 		Config: shared, Host: in.host,
 		Store: cfg.Store, Standby: cfg.Standby, Replicas: cfg.Replicas, Expect: cfg.Expect, Rebuild: cfg.Rebuild,
+		MemoryLimit: cfg.MemoryLimit,
 	})
 	if err != nil {
 		return err

@@ -26,6 +26,12 @@ type Status struct {
 	Space store.Space
 	// Full reports that the store has space only for deletions: see [ErrDiskFull].
 	Full bool
+	// MemoryNeeded estimates the memory in bytes that this node's replicas need, including headroom for
+	// behaviors, restarts and the garbage collector.
+	MemoryNeeded int64
+	// MemoryFull reports that MemoryNeeded has reached Config.MemoryLimit, and has not yet fallen 5%
+	// below it: see [ErrMemoryFull].
+	MemoryFull bool
 	// WriteTime is the recent latency of a durable write to the store.
 	WriteTime time.Duration
 	// SlowWrites equals WriteTime if that is unusually long, and is 0 otherwise.
@@ -58,6 +64,7 @@ func StatusOf(n *clusterd.Node) (Status, error) {
 	return Status{
 		Node: s.Node, Store: s.Store, Founded: s.Founded, Waiting: s.Waiting, Fault: s.Fault, StoreFault: s.StoreFault,
 		Space: s.Space, Full: s.Full, WriteTime: s.WriteTime, SlowWrites: s.SlowWrites,
+		MemoryNeeded: s.MemoryNeeded, MemoryFull: s.MemoryFull,
 		Lag: s.Lag, Recovering: s.Recovering, Failed: s.Failed,
 		Undelivered: counts.Undelivered, DroppedAsks: counts.DroppedAsks, Refused: counts.Refused,
 	}, nil

@@ -71,6 +71,20 @@ type Capacity struct {
 	Full       bool // the state must not grow
 	Critical   bool // half of the reserve for deletions is used as well
 	Unwritable bool // even deletions fail
+
+	// MemoryFull means that the state must not grow, because at least one replica is at its memory limit.
+	MemoryFull bool
+}
+
+// growthError returns the reason why the state must not grow, or nil.
+func (c Capacity) growthError() error {
+	switch {
+	case c.Full:
+		return ErrDiskFull
+	case c.MemoryFull:
+		return ErrMemoryFull
+	}
+	return nil
 }
 
 // Limits of the runtime that a backend must be able to accept.

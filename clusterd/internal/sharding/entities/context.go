@@ -24,7 +24,7 @@ type Context struct {
 	events       []*durablepb.Event
 	parts        parts  // what is left of a snapshot after this message
 	frame        []byte // of a large state, see encodeState
-	diskFull     bool   // the disks are full
+	full         bool   // the disks or the memory are full
 	unchanged    bool   // said to be unchanged
 	deleted      bool
 	persisted    bool               // Persist was called, successfully or not
@@ -128,13 +128,10 @@ func (c *Context) Unchanged() { c.unchanged = true }
 // Delete removes the entity's state and timers.
 func (c *Context) Delete() { c.deleted = true }
 
-// CheckSpace returns ErrDiskFull if the shard is full, and leaves the decision to the behavior.
+// CheckSpace returns an error if the shard is full, and leaves the decision to the behavior.
 func (c *Context) CheckSpace() error {
 	c.askedForRoom = true
-	if c.actor.capacity().Full {
-		return ErrDiskFull
-	}
-	return nil
+	return c.actor.capacity().growthError()
 }
 
 // Persist applies an event to a [Sourced] and stores it. An error of Apply undoes

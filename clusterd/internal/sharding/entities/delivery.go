@@ -256,7 +256,7 @@ func (sa *shardActor) sendFailed(c *Context, p incomingSend, err error) {
 
 // expireAtFaulty gives up a send that has waited too long for its receiver to start.
 func (sa *shardActor) expireAtFaulty(e *entity, msg any) {
-	if p, ok := msg.(incomingSend); ok && !errors.Is(e.fault, ErrDiskFull) && expired(p.Send, sa.began, time.Now()) {
+	if p, ok := msg.(incomingSend); ok && !lacksSpace(e.fault) && expired(p.Send, sa.began, time.Now()) {
 		sa.takeAsDeadLetter(e, p, e.fault)
 	}
 }

@@ -60,8 +60,10 @@ func (sa *shardActor) updateLRU(e *entity) {
 	case always && e.lruElement != nil:
 		sa.lru.Remove(e.lruElement)
 		e.lruElement = nil
+		sa.countLive()
 	case !always && e.lruElement == nil:
 		e.lruElement = sa.lru.PushBack(e)
+		sa.countLive()
 	}
 }
 
@@ -120,7 +122,7 @@ func (sa *shardActor) proposeParts() {
 		if len(e.parts.rest) == 0 || sa.live[e.key] != e {
 			return true
 		}
-		if e.lastSeq <= sa.applied && !sa.busy(defaultLane) && !capacity.Full && !capacity.Unwritable {
+		if e.lastSeq <= sa.applied && !sa.busy(defaultLane) && capacity.growthError() == nil && !capacity.Unwritable {
 			ch := &durablepb.Change{Kind: e.key.Kind, Id: e.key.ID}
 			e.parts.next(ch)
 			_ = sa.propose(e, Async, ch) // a part is never too large
@@ -129,9 +131,9 @@ func (sa *shardActor) proposeParts() {
 	})
 }
 
-// passivateExcess passivates the least recently used entities beyond Config.MaxLive.
+// passivateExcess passivates the least recently used entities beyond the limits of the shard and the node.
 func (sa *shardActor) passivateExcess() {
-	for at := sa.lru.Front(); at != nil && sa.lru.Len() > sa.rt.cfg.MaxLive; {
+	for at := sa.lru.Front(); at != nil && sa.hasExcessLive(); {
 		e := at.Value.(*entity)
 		at = at.Next()
 		if at == nil || !sa.passivate(e) { // the newest is about to be used
@@ -162,6 +164,7 @@ func (sa *shardActor) passivate(e *entity) bool {
 	delete(sa.live, e.key)
 	if e.lruElement != nil {
 		sa.lru.Remove(e.lruElement)
+		sa.countLive()
 	}
 	return true
 }

@@ -80,8 +80,8 @@ func (c *Context) changeSourced(b Sourced, ch *durablepb.Change) {
 	switch {
 	case size > MaxCommand:
 		return // the next one has room
-	case c.diskFull:
-		c.compactOnFullDisk(b, ch)
+	case c.full:
+		c.compactWhenFull(b, ch)
 		return
 	}
 	if len(c.parts.rest) == 0 && e.snapshotDue(c.events) {
@@ -101,11 +101,11 @@ func (c *Context) changeSourced(b Sourced, ch *durablepb.Change) {
 	c.parts.next(ch)
 }
 
-// compactOnFullDisk has a snapshot take the place of all events while the disk is full, where that frees
+// compactWhenFull replaces all events with a snapshot while disk or memory is full, where that frees
 // at least what it takes. It must be whole at once: parts of many entities would take the
 // room that is left, and give none back before the last of them. It looks at each of the first
 // events, since one may delete most of the state, and later after an eighth to a quarter more.
-func (c *Context) compactOnFullDisk(b Sourced, ch *durablepb.Change) {
+func (c *Context) compactWhenFull(b Sourced, ch *durablepb.Change) {
 	rec := c.entity.rec
 	if rec == nil {
 		return

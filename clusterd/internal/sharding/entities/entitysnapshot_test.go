@@ -172,7 +172,7 @@ func TestEntitySnapshotsSpareCriticalDisks(t *testing.T) {
 		backendOf(sa).capacity.Critical = tt.critical
 		c := &Context{actor: sa, entity: &entity{rec: &shardstate.Record{EventBytes: 100_000}}, events: make([]*durablepb.Event, 1)}
 		var ch durablepb.Change
-		if c.compactOnFullDisk(sizedState{bytes: tt.bytes}, &ch); ch.Replace != tt.want {
+		if c.compactWhenFull(sizedState{bytes: tt.bytes}, &ch); ch.Replace != tt.want {
 			t.Errorf("%+v: snapshot %v", tt, ch.Replace)
 		}
 	}

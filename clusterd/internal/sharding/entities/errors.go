@@ -17,6 +17,7 @@ var (
 	ErrNoPrimary      = router.WithReason(router.ErrNoHome, fmt.Errorf("%w: its shard has no primary", ErrNotDone))
 	ErrFull           = router.WithReason(router.ErrFull, fmt.Errorf("%w: too many wait for its shard", ErrNotDone))
 	ErrDiskFull       = sentinel.Match(sentinel.ErrDiskFull, fmt.Errorf("%w: the disks of its shard are full", ErrNotDone))
+	ErrMemoryFull     = sentinel.Match(sentinel.ErrMemoryFull, fmt.Errorf("%w: a node of its shard has reached its memory limit", ErrNotDone))
 	ErrStopped        = router.WithReason(router.ErrStopped, fmt.Errorf("%w: the node has stopped", ErrNotDone))
 	ErrTooLarge       = fmt.Errorf("%w: its change is too large", ErrNotDone)
 	ErrBadID          = router.WithReason(router.ErrBadID, fmt.Errorf("%w: the id is not 1 to 512 bytes of UTF-8, or the node of its shard does not host the kind", ErrNotDone))
@@ -44,6 +45,9 @@ func transient(err error) bool {
 	return errors.Is(err, ErrNotDone) && !errors.Is(err, ErrTooLarge) && !errors.Is(err, ErrBadID)
 }
 
+// lacksSpace reports whether err is a refusal for lack of disk space or memory.
+func lacksSpace(err error) bool { return errors.Is(err, ErrDiskFull) || errors.Is(err, ErrMemoryFull) }
+
 // failure is the form in which an error travels.
 func failure(err error) *actor.Failure {
 	for _, c := range codes {
@@ -65,6 +69,10 @@ func Outcome(err error) error {
 	case errors.As(err, &f):
 		for _, c := range codes {
 			if f.Code == c.code {
+				// ErrMemoryFull travels as ErrNotDone, so that earlier releases know that a retry is safe.
+				if c.err == ErrNotDone && strings.Contains(f.Text, ErrMemoryFull.Error()) {
+					c.err = ErrMemoryFull
+				}
 				if why, ok := strings.CutPrefix(f.Text, c.err.Error()); ok && why != "" {
 					return fmt.Errorf("%w%s", c.err, why)
 				}

@@ -74,7 +74,7 @@ func (sa *shardActor) invoke(e *entity, m *call) {
 	if starts && e.started || sa.answerFromKey(e, m) {
 		return
 	}
-	c := &Context{actor: sa, entity: e, from: m.from, level: m.kind.Level, parts: e.parts, diskFull: sa.capacity().Full}
+	c := &Context{actor: sa, entity: e, from: m.from, level: m.kind.Level, parts: e.parts, full: sa.capacity().growthError() != nil}
 	defer sa.updateLRU(e)
 	ch, err := sa.observe(c, m)
 	if sa.interrupted() { // it may have given up, even without an error
@@ -123,8 +123,8 @@ func (sa *shardActor) store(c *Context, m *call, ch *durablepb.Change) (seq uint
 	if err != nil || ch == nil {
 		return 0, err
 	}
-	if !sa.hasRoom(c, ch) {
-		return 0, ErrDiskFull
+	if err := sa.checkCapacity(c, ch); err != nil {
+		return 0, err
 	}
 	sa.startWriteSpan(c, m)
 	if err := sa.proposeWith(c.entity, c.level, ch, r); err != nil {
@@ -147,17 +147,19 @@ func (sa *shardActor) reject(m *call, err error) {
 	}
 }
 
-// hasRoom tells whether the disks of the shard take a change.
-func (sa *shardActor) hasRoom(c *Context, ch *durablepb.Change) bool {
-	switch disks, rec := sa.capacity(), c.entity.rec; {
-	case disks.Unwritable:
-		return false
-	case c.askedForRoom || !disks.Full:
-		return true
-	case disks.Critical && rec != nil && len(ch.GetState()) > (len(rec.State)+rec.EventBytes)/2:
-		return false // the log stores the whole new state, which would use up the room for deletions
+// checkCapacity returns an error if the shard's disks or memory cannot take a change.
+func (sa *shardActor) checkCapacity(c *Context, ch *durablepb.Change) error {
+	switch capacity, rec := sa.capacity(), c.entity.rec; {
+	case capacity.Unwritable:
+		return ErrDiskFull
+	case c.askedForRoom:
+		return nil
+	case capacity.Critical && rec != nil && len(ch.GetState()) > (len(rec.State)+rec.EventBytes)/2:
+		return ErrDiskFull // the log stores the whole new state, which would use up the room for deletions
+	case rec.Grows(ch):
+		return capacity.growthError()
 	default:
-		return !rec.Grows(ch)
+		return nil
 	}
 }
 

@@ -30,6 +30,7 @@ type Config struct {
 	Poke func()
 
 	Shards, MaxLive int
+	MaxLivePerNode  int // 0 means no limit
 	Idle, MaxWait   time.Duration
 
 	// SteadyClock promises that nobody sets the clock, so a distant timer needs only one alarm.
@@ -57,6 +58,7 @@ type Runtime struct {
 	cancel     context.CancelFunc
 
 	cost             atomic.Int64 // how much of NodeBudget the shards use
+	live             liveCounts
 	windows          nodeWindows
 	undeliveredSends atomic.Int64
 
@@ -108,6 +110,9 @@ func (rt *Runtime) Monitor(now time.Time) {
 	for _, sa := range rt.actors {
 		if sa != nil {
 			sa.checkBlocked(now)
+			if sa.hasExcessLive() { // an idle shard would not notice that others need its share
+				sa.notify(func(*updates) {})
+			}
 		}
 	}
 	rt.reportOverload(now)

@@ -101,6 +101,8 @@ type weight struct{ bytes, cost int }
 
 // running are the entities whose behavior is in memory.
 type running struct {
+	// liveCount is the length of lru. Unlike the other fields, any goroutine may read it.
+	liveCount      atomic.Int64
 	live           map[shardstate.Key]*entity
 	lru            *list.List // of live, the least recently used first
 	snapshotting   []*entity  // whose snapshots are on their way, in parts
@@ -231,6 +233,7 @@ func (sa *shardActor) Receive(c *actor.Context[any], m any) error {
 		}
 		sa.drainBacklog()
 		sa.runDueWork(c)
+		sa.passivateExcess()
 	case gathered:
 		sa.gathering = false
 	case alarm:

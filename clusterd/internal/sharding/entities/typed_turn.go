@@ -93,8 +93,11 @@ func (s *scheduler) commit(a *activation, t *typed.Turn, ch *durablepb.Change, r
 // refusal turns an error of the runtime into a retryable outcome.
 func refusal(err error) *durablepb.Outcome {
 	outcome := typed.Refused("%s", strings.TrimPrefix(err.Error(), ErrNotDone.Error()+": "))
-	if errors.Is(err, ErrDiskFull) {
+	switch {
+	case errors.Is(err, ErrDiskFull):
 		outcome.Code = typed.DiskFullCode
+	case errors.Is(err, ErrMemoryFull):
+		outcome.Code = typed.MemoryFullCode
 	}
 	return outcome
 }
@@ -147,10 +150,7 @@ func (s *scheduler) checkLimits(a *activation, t *typed.Turn, ch *durablepb.Chan
 			return errors.New("the shard has too many unfinished tasks")
 		}
 	}
-	if !s.sa.hasRoom(&Context{actor: s.sa, entity: &a.entity}, ch) {
-		return ErrDiskFull
-	}
-	return nil
+	return s.sa.checkCapacity(&Context{actor: s.sa, entity: &a.entity}, ch)
 }
 
 // stillParked reports whether a send is certain to be parked. A turn sees only the committed outbox.

@@ -141,6 +141,7 @@ func (sa *shardActor) endRun() {
 	sa.inflight, sa.bytes, sa.batch, sa.snapshotting = nil, 0, pendingBatch{}, nil
 	clear(sa.live)
 	sa.lru.Init()
+	sa.countLive()
 	sa.returnUnfinished()
 	sa.turns.endRun()
 }

@@ -87,7 +87,7 @@ func (st *State) Restore(data []byte) error {
 	st.run, st.seq, st.kinds, st.bytes = in.GetRun(), in.GetSeq(), fresh.kinds, fresh.bytes
 	st.timers, st.firing, st.out, st.in = fresh.timers, fresh.firing, fresh.out, fresh.in
 	st.ledger, st.names, st.tasks = fresh.ledger, fresh.names, fresh.tasks
-	st.unknown, st.hostedKinds = fresh.unknown, 0
+	st.unknown, st.hostedKinds, st.overhead = fresh.unknown, 0, fresh.overhead
 	return nil
 }
 

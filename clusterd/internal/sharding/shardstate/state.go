@@ -24,15 +24,16 @@ type State struct {
 	first uint16 // the shard's first slot
 	span  int    // how many slots it has
 
-	mu     sync.RWMutex
-	run    uint64
-	seq    uint64
-	kinds  map[string]*table
-	bytes  int // what the entities take
-	timers pqueue.Queue[*Timer]
-	firing map[*Timer]struct{} // whose messages are being handled
-	out    outbox
-	in     map[uint32]*inbound // by the sending shard
+	mu       sync.RWMutex
+	run      uint64
+	seq      uint64
+	kinds    map[string]*table
+	bytes    int // what the entities take
+	overhead int // the sum of Record.overhead
+	timers   pqueue.Queue[*Timer]
+	firing   map[*Timer]struct{} // whose messages are being handled
+	out      outbox
+	in       map[uint32]*inbound // by the sending shard
 
 	ledger Ledger
 	names  nameCounts // of typed states and timers
@@ -107,6 +108,7 @@ func (st *State) put(k Key, ch *durablepb.Change) {
 	}
 	st.updateTimers(before, next, ch.GetTimers())
 	st.bytes += next.Size(k) - before.Size(k)
+	st.overhead += next.overhead() - before.overhead()
 	switch {
 	case next == nil && before != nil:
 		delete(m, k.ID)

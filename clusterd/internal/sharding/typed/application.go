@@ -108,6 +108,9 @@ func DeclaredName(kind string) string { return strings.TrimPrefix(kind, shardsta
 // DiskFullCode marks a refusal for lack of disk space.
 const DiskFullCode = "$disk-full"
 
+// MemoryFullCode marks a refusal because a node has reached its memory limit.
+const MemoryFullCode = "$memory-full"
+
 // OK returns a successful outcome.
 func OK(result []byte) *durablepb.Outcome {
 	return &durablepb.Outcome{Status: durablepb.Outcome_OK, Result: result}

@@ -109,6 +109,10 @@ func DropParts(ops []store.Op, shard uint32, limit uint64, keep SnapshotID) []st
 type Layout struct {
 	Current  map[uint32]SnapshotID
 	DiskFull bool
+
+	// lastIndex is, by shard, an upper bound on the index of the last stored entry. A shard is missing
+	// until its first append.
+	lastIndex map[uint32]uint64
 }
 
 func (l *Layout) Ops(ops []store.Op, w multiraft.Write) []store.Op {
@@ -139,14 +143,27 @@ func (l *Layout) Ops(ops []store.Op, w multiraft.Write) []store.Op {
 		})))
 	}
 	if len(w.Entries) > 0 {
-		ops = append(ops, dropEntries(shard, w.Entries[0].Index))
-		for _, e := range w.Entries {
-			k := entryKey(shard, e.Index)
-			ops = append(ops, store.Put(k, entryRecord(k, e)))
-		}
+		ops = l.appendEntries(ops, shard, w.Entries)
 	}
 	if w.Compact > 0 {
 		ops = append(ops, store.DeleteRange(entryKey(shard, 0), entryKey(shard, w.Compact)))
+	}
+	return ops
+}
+
+// appendEntries replaces the log from the first entry's index on. It omits the deletion if there is
+// nothing to replace, because even an empty range deletion is costly in a log-structured store.
+func (l *Layout) appendEntries(ops []store.Op, shard uint32, entries []multiraft.Entry) []store.Op {
+	if last, known := l.lastIndex[shard]; !known || entries[0].Index <= last {
+		ops = append(ops, dropEntries(shard, entries[0].Index))
+	}
+	if l.lastIndex == nil {
+		l.lastIndex = map[uint32]uint64{}
+	}
+	l.lastIndex[shard] = entries[len(entries)-1].Index
+	for _, e := range entries {
+		k := entryKey(shard, e.Index)
+		ops = append(ops, store.Put(k, entryRecord(k, e)))
 	}
 	return ops
 }

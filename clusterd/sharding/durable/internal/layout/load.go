@@ -112,6 +112,20 @@ func (l *Contents) read(k, v []byte, of func([]byte) (*multiraft.Stored, error))
 	return nil
 }
 
+// ReadEntries returns a shard's stored entries from first to last, inclusive. With an error it returns
+// those before the unreadable one.
+func ReadEntries(s store.Store, shard uint32, first, last uint64) (entries []multiraft.Entry, err error) {
+	err = s.Range(entryKey(shard, first), entryKey(shard, last+1), func(k, v []byte) error {
+		e, err := parseEntry(k, v)
+		if err != nil {
+			return fmt.Errorf("record %q: %w", k, err)
+		}
+		entries = append(entries, e)
+		return nil
+	})
+	return entries, err
+}
+
 // LoadState replaces a shard's state with a stored snapshot.
 func LoadState(st *shardstate.State, s store.Store, shard uint32, id SnapshotID, size uint64) error {
 	data, err := readWholeSnapshot(s, shard, id, size)
@@ -135,8 +149,16 @@ func readWholeSnapshot(s store.Store, shard uint32, id SnapshotID, size uint64) 
 
 // ReadSnapshot returns up to max bytes of a snapshot from an offset on.
 func ReadSnapshot(s store.Store, shard uint32, from byte, index, offset uint64, max int) ([]byte, error) {
+	// A part usually begins at the offset, and then the parts before it need not be read.
+	if out, err := readParts(s, shard, from, index, offset, offset, max); offset == 0 || err == nil && len(out) > 0 {
+		return out, err
+	}
+	return readParts(s, shard, from, index, offset-min(offset, maxPart), offset, max)
+}
+
+// readParts is ReadSnapshot over the parts that begin at start or later.
+func readParts(s store.Store, shard uint32, from byte, index, start, offset uint64, max int) ([]byte, error) {
 	var out []byte
-	start := offset - min(offset, maxPart)
 	next := uint64(0)
 	err := s.Range(partKey(shard, from, index, start), partKey(shard, from, index, offset+uint64(max)), func(k, v []byte) error {
 		at := binary.BigEndian.Uint64(k[14:])

@@ -21,7 +21,8 @@ func (dr *Driver) State(shard int) *shardstate.State { return dr.locals[shard].r
 // Capacity implements [entities.Backend].
 func (dr *Driver) Capacity(shard int) entities.Capacity {
 	d := &dr.disks[shard]
-	return entities.Capacity{Full: d.full.Load(), Critical: d.critical.Load(), Unwritable: d.unwritable.Load()}
+	return entities.Capacity{Full: d.full.Load(), Critical: d.critical.Load(), Unwritable: d.unwritable.Load(),
+		MemoryFull: dr.memoryFull[shard].Load()}
 }
 
 // FreeSpace implements [entities.Backend].
@@ -46,6 +47,8 @@ type leases struct {
 	base  time.Time
 	ends  []atomic.Int64 // by shard: of its lease, after base; 0 = none
 	disks []shardDisks   // by shard that this node leads
+
+	memoryFull []atomic.Bool // by shard that this node leads: some replica is at its memory limit
 }
 
 // shardDisks is the state of the majority of a shard's disks. See multiraft.Room.
@@ -71,6 +74,7 @@ func (dr *Driver) publishLeases() {
 		disks.full.Store(critical || !dr.machine.HasRoom(uint32(shard)))
 		disks.critical.Store(critical)
 		disks.unwritable.Store(critical && !dr.machine.Writable(uint32(shard)))
+		dr.memoryFull[shard].Store(!dr.machine.HasMemory(uint32(shard)))
 		_, end := dr.machine.Lease(uint32(shard))
 		until := int64(0)
 		if !end.IsZero() {

@@ -35,6 +35,7 @@ type Config struct {
 	Standby          bool
 	Replicas, Expect int
 	Rebuild          time.Duration
+	MemoryLimit      int64
 }
 
 // Driver runs this node's Raft groups on one goroutine. The protocol is multiraft.Machine. The driver
@@ -61,7 +62,8 @@ type Driver struct {
 	// Any goroutine may read these.
 	leases
 	published
-	meter meter
+	meter  meter
+	memory memoryUse
 
 	// The node's goroutine owns these.
 	started       bool
@@ -96,6 +98,7 @@ type Driver struct {
 
 	runs
 	layout     layout.Layout
+	hold       outputHold
 	snapshots  snapshotQueue
 	membership membership
 	bootstrap  bootstrap
@@ -152,6 +155,8 @@ type localShard struct {
 	applied uint64
 	// size is the approximate size of replica in bytes.
 	size int
+	// memory is the estimated memory that replica needs, in bytes.
+	memory int64
 	// incoming is the snapshot that is being received, or nil.
 	incoming *layout.IncomingSnapshot
 }
@@ -164,7 +169,7 @@ func New(cfg Config) (*Driver, error) {
 		cfg: cfg, node: cfg.Node, sys: cfg.System, log: cfg.Log, address: cfg.System.Address(),
 		inbox: inbox.New(), quit: make(chan struct{}), ended: make(chan struct{}),
 		locals:     make([]localShard, n),
-		leases:     leases{base: time.Now(), ends: make([]atomic.Int64, n), disks: make([]shardDisks, n)},
+		leases:     leases{base: time.Now(), ends: make([]atomic.Int64, n), disks: make([]shardDisks, n), memoryFull: make([]atomic.Bool, n)},
 		published:  published{noRoute: make([]atomic.Bool, n), rows: make([]multiraft.Row, n), lost: make([]time.Time, n), routes: make([]uint64, n), plannedPrimaries: make([]uint64, n)},
 		runs:       runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
 		membership: newMembership(),
@@ -215,6 +220,11 @@ func (dr *Driver) loop() {
 			dr.step(time.Now(), item)
 		}
 		now := time.Now()
+		if wait := dr.hold.remaining(now); wait > 0 {
+			due = timer.After(wait)
+			continue
+		}
+		dr.hold.drainedAt = now
 		dr.tick(now)
 		dr.drainReady(now)
 		dr.publishLeases()
@@ -236,6 +246,7 @@ func (dr *Driver) step(now time.Time, item any) {
 	case entities.Proposal:
 		dr.handleProposal(now, in)
 	case batchWritten:
+		dr.hold.writing--
 		dr.input(now, multiraft.Persisted{Batch: in.batch})
 	case diskStats:
 		dr.handleDiskStats(now, in)

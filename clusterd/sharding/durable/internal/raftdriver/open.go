@@ -86,7 +86,7 @@ func (dr *Driver) openMachine(now time.Time, ch *layout.Identity) error {
 	_, volatile := dr.cfg.Store.(store.Volatile)
 	m, err := multiraft.New(multiraft.Config{
 		Self: dr.self, Boot: dr.sys.UID(), Shards: dr.cfg.Shards, Seed: layout.RandomID(),
-		Standby: dr.cfg.Standby, Copied: dr.recovery.copied, Volatile: volatile,
+		Standby: dr.cfg.Standby, Copied: dr.recovery.copied, Volatile: volatile, Log: dr,
 		Timing: multiraft.Timing{
 			Heartbeat: t.Heartbeat, Lease: t.LeaseFor, LeaseOfOthers: t.LeaseOfOthers, Drift: t.Drift, ElectionTimeout: t.Accuse,
 		},
@@ -129,6 +129,7 @@ func (dr *Driver) stopShards() {
 		dr.endRun(shard)
 		dr.ends[shard].Store(0)
 		l.replica.Store(nil)
+		dr.setReplicaMemory(uint32(shard), 0)
 		l.role, l.incoming = multiraft.RoleChange{}, nil
 	}
 	clear(dr.lead)

@@ -18,6 +18,7 @@ import (
 // drainReady handles the machine's output until there is none.
 func (dr *Driver) drainReady(now time.Time) {
 	for dr.machine != nil {
+		dr.checkMemory(now)
 		rd := dr.machine.Ready()
 		dr.wake = rd.Wake
 		dr.handleReady(now, rd)
@@ -79,7 +80,7 @@ func (dr *Driver) write(rd multiraft.Ready) {
 	if rd.Batch == 0 {
 		return
 	}
-	var ops []store.Op
+	ops := make([]store.Op, 0, len(rd.Writes))
 	for _, w := range rd.Writes {
 		ops = dr.layout.Ops(ops, w)
 		if w.Destroy {
@@ -89,6 +90,8 @@ func (dr *Driver) write(rd multiraft.Ready) {
 			dr.preload(int(w.Shard), w.Part)
 		}
 	}
+	dr.snapshots.noteLogged(ops)
+	dr.hold.writing++
 	batch := rd.Batch
 	dr.disk.Put(storewriter.Job{Ops: ops, Sync: rd.Sync, GroupOf: layout.ShardOfKey, Done: func() { dr.put(batchWritten{batch}) }})
 }
@@ -115,6 +118,7 @@ func (dr *Driver) handleInstall(now time.Time, in multiraft.Install) {
 func (dr *Driver) reportSize(now time.Time, shard uint32) {
 	if st := dr.locals[shard].replica.Load(); st != nil {
 		dr.locals[shard].size = st.Size()
+		dr.setReplicaMemory(shard, st.HeapBytes())
 		dr.input(now, multiraft.Resized{Shard: shard, Bytes: dr.locals[shard].size})
 	}
 }
@@ -122,6 +126,7 @@ func (dr *Driver) reportSize(now time.Time, shard uint32) {
 // stopReplica stops a replica that could not apply an entry or a snapshot.
 func (dr *Driver) stopReplica(now time.Time, shard uint32, err error) {
 	dr.locals[shard].replica.Store(nil)
+	dr.setReplicaMemory(shard, 0)
 	dr.input(now, multiraft.Broken{Shard: shard, Err: err})
 }
 
@@ -238,6 +243,15 @@ func (dr *Driver) readSnapshotPart(r multiraft.SnapshotRead) (data []byte, err e
 		}
 	}
 	return data, err
+}
+
+// ReadLog implements [multiraft.LogReader].
+func (dr *Driver) ReadLog(shard uint32, first, last uint64) []multiraft.Entry {
+	entries, err := layout.ReadEntries(dr.cfg.Store, shard, first, last)
+	if err != nil {
+		dr.log.Warn("log entries cannot be read; sending a snapshot instead", "shard", shard, "error", err)
+	}
+	return entries
 }
 
 // dropSnapshots deletes snapshots that nobody needs.

@@ -24,6 +24,7 @@ func (dr *Driver) changeRole(r multiraft.RoleChange) {
 	l.role = r
 	if r.Role == multiraft.None {
 		l.replica.Store(nil)
+		dr.setReplicaMemory(r.Shard, 0)
 	}
 	if was.Role == multiraft.Primary && (r.Role != multiraft.Primary || r.Term != was.Term) {
 		delete(dr.lead, shard)

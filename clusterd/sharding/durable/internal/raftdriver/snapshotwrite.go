@@ -15,14 +15,38 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// snapshotQueue limits the snapshots that are written at once to the free space. Evenly loaded
-// shards ask for theirs at about the same time.
+// snapshotQueue paces snapshots, and limits those that are written concurrently to the free space.
 type snapshotQueue struct {
 	waiting  []waitingSnapshot
 	bytes    int       // of the states that are being written
 	ended    [2]int    // of those that have ended in this and in the last period of manageSpace
 	retryAt  time.Time // the earliest try of a snapshot that does not seem to fit
 	encoding sync.WaitGroup
+
+	// credit is how many bytes the groups have written while snapshots were waiting, less the sizes
+	// of the snapshots that have started since. It is never negative.
+	credit int64
+}
+
+// smallSnapshots is the total size up to which snapshots are always written concurrently.
+const smallSnapshots = 256 << 10
+
+// mayStart reports whether it is the turn of a snapshot. Snapshots are normally written one at a
+// time, since each delays the logs and holds a copy of its state in memory. More start if the logs
+// would otherwise grow faster than they are compacted.
+func (q *snapshotQueue) mayStart(size int64) bool {
+	return q.bytes == 0 || int64(q.bytes)+size <= smallSnapshots || q.credit >= size
+}
+
+// noteLogged accounts for a batch of the groups.
+func (q *snapshotQueue) noteLogged(ops []store.Op) {
+	if len(q.waiting) == 0 {
+		q.credit = 0
+		return
+	}
+	for _, op := range ops {
+		q.credit += int64(len(op.Key) + len(op.Value))
+	}
 }
 
 type waitingSnapshot struct {
@@ -45,7 +69,7 @@ func (dr *Driver) queueSnapshot(r multiraft.SnapshotRequest) {
 func (dr *Driver) startSnapshots(now time.Time) {
 	q, stats := &dr.snapshots, dr.diskStats.Load()
 	size := func(w waitingSnapshot) int64 { return int64(dr.locals[w.Shard].size) }
-	for len(q.waiting) > 0 {
+	for len(q.waiting) > 0 && q.mayStart(size(q.waiting[0])) {
 		next := 0
 		switch {
 		case stats == nil || stats.space == store.Space{}:
@@ -61,6 +85,7 @@ func (dr *Driver) startSnapshots(now time.Time) {
 			smallest := slices.MinFunc(q.waiting, func(a, b waitingSnapshot) int { return cmp.Compare(size(a), size(b)) })
 			next = slices.Index(q.waiting, smallest)
 		}
+		q.credit = max(q.credit-size(q.waiting[next]), 0)
 		dr.snapshot(q.waiting[next])
 		q.waiting = slices.Delete(q.waiting, next, next+1)
 	}

@@ -107,6 +107,7 @@ func TestSnapshotsWaitForRoom(t *testing.T) {
 	for range 3 {
 		dr.queueSnapshot(multiraft.SnapshotRequest{Index: 10})
 	}
+	dr.snapshots.credit = 1 << 30 // so that only space limits them
 	check("room for one", 15<<20, 3)
 	dr.handleSnapshotWritten(now, snapshotWritten{stateBytes: dr.locals[0].size})
 	check("no room, after a failure", 1<<20, 3)

@@ -15,6 +15,8 @@ type Status struct {
 	Space                 store.Space
 	Full                  bool
 	WriteTime, SlowWrites time.Duration
+	MemoryNeeded          int64
+	MemoryFull            bool
 	Lag                   uint64
 	Recovering            int
 	Failed                []int
@@ -25,6 +27,7 @@ func (dr *Driver) Status() Status {
 	dr.mu.Lock()
 	defer dr.mu.Unlock()
 	st := dr.status
+	st.MemoryNeeded, st.MemoryFull = dr.memory.needed.Load(), dr.memory.full.Load()
 	if g := dr.diskStats.Load(); g != nil {
 		st.Space, st.Full, st.WriteTime, st.SlowWrites = g.space, g.fullness == full, g.writeLatency, g.slow
 	}
