@@ -5,10 +5,13 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"sync/atomic"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
 // measureGrowth prints the costs that depend on the amount of data, and checks that a crash loses none.
@@ -22,6 +25,10 @@ func measureGrowth(ctx context.Context, o *options, out io.Writer) error {
 	p := s.client.(*pando) // parseOptions admits no other system
 	fmt.Fprintf(out, "%s, %d entities of %d bytes: %d MB on each node\n", sp, o.entities, o.size, o.entities*o.size/1e6)
 	filled, err := s.fill(ctx)
+	if errors.Is(err, durable.ErrMemoryFull) {
+		s.entities = filled.done
+		fmt.Fprintf(out, "at the memory limit:\n  %s\n", s.footprint())
+	}
 	if err != nil {
 		return err
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/pebblestore"
 )
 
 type blob = *wrapperspb.BytesValue
@@ -72,12 +73,13 @@ func (f ringFront) Receive(c *actor.Context[blob], m blob) (err error) {
 
 // stores are the values of the option "store". "memory" gives an upper bound for any store.
 var stores = map[string]func(dir string) (store.Store, error){
+	"pebble": func(dir string) (store.Store, error) { return pebblestore.Open(dir) },
 	"bolt":   func(dir string) (store.Store, error) { return boltstore.Open(dir) },
 	"memory": func(string) (store.Store, error) { return nil, nil },
 }
 
 func durableConfig(sp spec, data store.Store) durable.Config {
-	return durable.Config{Store: data, Shards: sp.shards}
+	return durable.Config{Store: data, Shards: sp.shards, MemoryLimit: int64(sp.memoryLimit)}
 }
 
 // nodeCommand is the first argument with which this program starts itself as a server.
@@ -85,7 +87,7 @@ const nodeCommand = "node"
 
 // runNode runs a server of pando or ring. It serves its progress and profiles on the control address.
 func runNode(ctx context.Context, sp spec, dir, listen, control string, seeds []string) error {
-	data, err := stores[cmp.Or(sp.store, "bolt")](dir)
+	data, err := stores[cmp.Or(sp.store, "pebble")](dir)
 	if err != nil {
 		return err
 	}

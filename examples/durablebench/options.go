@@ -18,8 +18,8 @@ Measures durable entities under evenly spread load, and compares them with other
 replicated stores. Each system runs as three processes on 127.0.0.1.
 
 Systems, with the programs that they need on PATH, and their options:
-  pando      store=bolt|memory, shards=N, exe=PATH
-  ring       store=bolt|memory, exe=PATH
+  pando      store=pebble|bolt|memory, shards=N, memorylimit=SIZE, exe=PATH
+  ring       store=pebble|bolt|memory, exe=PATH
   etcd       (etcd)
   postgres   (postgres, initdb)
   redis      (redis-server)
@@ -80,11 +80,12 @@ func parseOptions(args []string, stderr io.Writer) (*options, error) {
 
 // spec is a system and its options, such as "pando,shards=16". A zero option means its default.
 type spec struct {
-	text, name string
-	store      string // a key of stores
-	exe        string // another build of this program, to run the servers
-	shards     int
-	sync       string // the sync_interval of NATS
+	text, name  string
+	store       string // a key of stores
+	exe         string // another build of this program, to run the servers
+	shards      int
+	memoryLimit cli.Size
+	sync        string // the sync_interval of NATS
 }
 
 func (sp spec) String() string { return sp.text }
@@ -116,6 +117,8 @@ func (sp *spec) set(key, value string) (err error) {
 		sp.exe = value
 	case key == "shards" && sp.name == "pando":
 		sp.shards, err = strconv.Atoi(value)
+	case key == "memorylimit" && sp.name == "pando":
+		err = sp.memoryLimit.Set(value)
 	case key == "sync" && sp.name == "nats":
 		if sp.sync = value; value != "always" {
 			_, err = time.ParseDuration(value)

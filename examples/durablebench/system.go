@@ -5,6 +5,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/examples/internal/launcher"
 )
 
@@ -129,12 +131,12 @@ func (s *system) withLog(err error) error {
 // patience bounds the wait for a server. It allows for a restart with gigabytes of data.
 const patience = 3 * time.Minute
 
-// await repeats try until it succeeds, a server exits, or patience runs out.
+// await repeats try until it succeeds, memory is full, a server exits, or patience runs out.
 func (s *system) await(ctx context.Context, try func() error) error {
 	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
 		err := try()
-		if err == nil {
-			return nil
+		if err == nil || errors.Is(err, durable.ErrMemoryFull) {
+			return err
 		}
 		if fatal := cmp.Or(ctx.Err(), s.checkServers()); fatal != nil {
 			return fatal
