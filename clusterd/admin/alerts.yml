@@ -42,6 +42,10 @@ groups:
     for: 5m
     annotations:
       summary: "The disk of {{ $labels.instance }} is nearly full: delete entities, or enlarge the disk."
+  - alert: PandoStoreMemoryFull
+    expr: pando_store_memory_full > 0
+    annotations:
+      summary: "{{ $labels.instance }} has reached its memory limit, so durable state cannot grow. Delete entities, add nodes, or raise the limit."
   - alert: PandoStoreSlowWrite
     expr: pando_store_slow_write_seconds > 0
     for: 5m

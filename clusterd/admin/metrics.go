@@ -166,6 +166,8 @@ func (c collector) store(to metricSink) {
 	gauge(to, "store_write_seconds", "Recent write latency of the durable entity store, including the sync.", s.WriteTime.Seconds())
 	gauge(to, "store_slow_write_seconds", "Write latency of the durable entity store if it is unusually high, otherwise 0.", s.SlowWrites.Seconds())
 	gauge(to, "store_lag_changes", "Largest number of changes by which a replica trails a primary on this node.", s.Lag)
+	gauge(to, "store_memory_needed_bytes", "Estimated memory that the durable replicas of this node need.", s.MemoryNeeded)
+	gauge(to, "store_memory_full", "1 while this node is at its memory limit for durable state.", boolInt(s.MemoryFull))
 	shards := durableShards(c.node)
 	gauge(to, "store_shards_without_primary", "Shards in the cluster that have no primary, so their entities are unavailable.", withoutPrimary(shards))
 	gauge(to, "store_copies_missing", "Shard replicas in the cluster that are missing or catching up.", missingCopies(shards))

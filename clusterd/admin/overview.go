@@ -183,6 +183,7 @@ func (r *Report) problems(o Overview) (all []Problem) {
 		{store.SlowWrites != "", true, "a write to its disk takes " + store.SlowWrites, "check the disk; other nodes run its entities in the meantime"},
 		{store.Undelivered > 0, false, fmt.Sprintf("%d messages sent by durable entities were never handled", store.Undelivered), "check its log for the recipients and reasons; these messages are not redelivered"},
 		{store.Recovering > 0, false, fmt.Sprintf("%d of its replicas are catching up", store.Recovering), "do not stop another node until they have caught up"},
+		{store.MemoryFull, true, "it has reached its memory limit, so its durable shards cannot grow", "delete entities, add nodes, or raise durable.Config.MemoryLimit"},
 	} {
 		if p.is {
 			all = append(all, Problem{r.Address, p.text, p.remedy, p.urgent})

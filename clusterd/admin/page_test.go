@@ -91,6 +91,7 @@ func TestProblems(t *testing.T) {
 		"fault":       {func(o *Overview) { o.Nodes[0].Store.Fault = "bad disk" }, true, "bad disk"},
 		"full":        {func(o *Overview) { o.Nodes[0].Store.Full = true }, true, "disk is full"},
 		"failed":      {func(o *Overview) { o.Nodes[0].Store.FailedShards = []int{1, 2} }, true, "replicas of 2 shards"},
+		"memory":      {func(o *Overview) { o.Nodes[0].Store.MemoryFull = true }, true, "memory limit"},
 		"slow":        {func(o *Overview) { o.Nodes[0].Store.SlowWrites = "2s" }, true, "takes 2s"},
 		"waiting":     {func(o *Overview) { o.Nodes[0].Healthy, o.Nodes[0].Reason = false, "service durable waits" }, true, "service durable waits"},
 		"undelivered": {func(o *Overview) { o.Nodes[0].Store.Undelivered = 2 }, false, "2 messages"},

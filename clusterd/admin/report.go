@@ -61,6 +61,7 @@ type Store struct {
 	Used         int64   `json:"used_bytes"`
 	Free         int64   `json:"free_bytes"`
 	Full         bool    `json:"full"`
+	MemoryFull   bool    `json:"memory_full,omitempty"`   // the node is at durable.Config.MemoryLimit
 	WriteTime    float64 `json:"write_seconds"`           // recent write latency, including the sync
 	SlowWrites   string  `json:"slow_writes,omitempty"`   // the write latency as text, if it is unusually high
 	Lag          uint64  `json:"lag"`                     // largest number of changes by which a replica trails a primary on this node
@@ -151,7 +152,7 @@ func storeOf(n *clusterd.Node) *Store {
 		return nil
 	}
 	r := &Store{
-		Ready: s.Founded, WaitingFor: s.Waiting, Used: s.Space.Used, Free: s.Space.Free, Full: s.Full,
+		Ready: s.Founded, WaitingFor: s.Waiting, Used: s.Space.Used, Free: s.Space.Free, Full: s.Full, MemoryFull: s.MemoryFull,
 		WriteTime: s.WriteTime.Seconds(), Lag: s.Lag, Recovering: s.Recovering, FailedShards: s.Failed, Undelivered: s.Undelivered,
 	}
 	if fault := cmp.Or(s.Fault, s.StoreFault); fault != nil {
