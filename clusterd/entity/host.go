@@ -36,12 +36,14 @@ func Host(backend Backend, handlers ...Handler) clusterd.Service {
 }
 
 // Config holds the limits of a node. A call that exceeds one is refused, and its caller retries.
+//
+// Three classes of work share each limit: calls, queries from handlers, and timers and sends. Each may
+// always use an eighth of it, so the total can exceed the limit by a quarter.
 type Config struct {
-	// MaxHandlers is the number of handlers that may run concurrently. Timers and sends may exceed it
-	// by an eighth, and queries from handlers by as much again. Zero: 10,000.
+	// MaxHandlers is the number of handlers that may run concurrently. Zero: 10,000.
 	MaxHandlers int
-	// MaxQueueBytes bounds the calls that wait or run. Each counts as its request plus 1 KiB, and one
-	// entity may have 8 MiB. Sends may use as much again. Zero: 128 MiB.
+	// MaxQueueBytes bounds the calls and sends that wait or run. A call counts as its request plus
+	// 1 KiB. One entity may have 8 MiB of calls and 8 MiB of sends. Zero: 128 MiB.
 	MaxQueueBytes int
 	// IgnoreMissingTypes lets the node become healthy although the cluster stores kinds, versions or
 	// methods that this program lacks. They are logged either way.

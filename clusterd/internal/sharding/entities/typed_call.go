@@ -3,6 +3,7 @@ package entities
 import (
 	"bytes"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
@@ -10,7 +11,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )
 
-// maxEntityQueueBytes bounds the open calls of one entity. The last call may exceed it.
+// maxEntityQueueBytes bounds the open calls of one entity, and separately its waiting sends. The last
+// message may exceed it.
 const maxEntityQueueBytes = 8 << 20
 
 type callID struct{ session, number uint64 }
@@ -26,16 +28,13 @@ type openCall struct {
 func (s *scheduler) acceptCall(m *call, attempt *durablepb.Call) {
 	id := callID{attempt.Session, attempt.Number}
 	if c := s.open[id]; c != nil || m.from == nil {
-		if s.release(m); m.from != nil && attempt.Attempt > c.latest.Attempt && len(attempt.Request) == len(c.latest.Request) {
+		if s.release(m); m.from != nil && repeats(attempt, c.latest) {
 			c.latest, c.msg, c.from = attempt, attempt, m.from
 		}
 		return
 	}
 	a := s.activate(shardstate.Key{Kind: m.kind.Name, ID: m.id})
 	defer s.next(a)
-	for len(a.calls) > 0 && a.calls[0].latest.Deadline <= s.sa.now() { // a blocked handler must not keep them
-		s.reply(a, a.calls.pop(), expiredOutcome)
-	}
 	c := &openCall{m, attempt, a.typed.Methods[attempt.Method]}
 	full := a.bytes >= maxEntityQueueBytes
 	s.open[id] = c
@@ -60,7 +59,25 @@ func (s *scheduler) acceptCall(m *call, attempt *durablepb.Call) {
 	}
 }
 
+// repeats reports whether next is a later attempt that can take the place of previous.
+func repeats(next, previous *durablepb.Call) bool {
+	return next.Attempt > previous.Attempt && len(next.Request) == len(previous.Request) &&
+		next.Query == previous.Query && next.FromTurn == previous.FromTurn
+}
+
 var expiredOutcome = typed.Refused("the deadline passed before the entity could handle the call")
+
+// dropExpired refuses the entity's waiting calls whose deadline has passed.
+func (s *scheduler) dropExpired(a *activation, now int64) {
+	drop := func(c *openCall) bool {
+		if c.latest.Deadline > now {
+			return false
+		}
+		s.reply(a, c, expiredOutcome)
+		return true
+	}
+	a.calls, a.queries = slices.DeleteFunc(a.calls, drop), slices.DeleteFunc(a.queries, drop)
+}
 
 // knownOutcome returns the stored outcome of a call, or a refusal if the shard may have forgotten it.
 // It returns nil if the call has certainly not taken effect.
@@ -92,16 +109,13 @@ func (s *scheduler) checkCall(c *openCall) *durablepb.Outcome {
 var handlersFull = typed.Refused("too many handlers are running on the entity's node")
 
 func (s *scheduler) startQuery(a *activation, c *openCall) {
-	limit := s.rt.host.MaxHandlers
-	if c.latest.FromTurn { // the handlers that hold the slots wait for these
-		limit *= 2
-	}
+	class := classOf(c.call)
 	if outcome := s.checkCall(c); outcome != nil {
 		s.reply(a, c, outcome)
-	} else if !reserve(&s.rt.host.handlers, 1, limit) {
+	} else if !s.rt.host.handlers.reserve(class, 1) {
 		s.reply(a, c, handlersFull)
 	} else {
-		s.start(a, c.method, s.newTurn(a, c.invocation()), func(outcome *durablepb.Outcome) {
+		s.start(a, class, c.method, s.newTurn(a, c.invocation()), func(outcome *durablepb.Outcome) {
 			if len(outcome.Result) > typed.MaxBytes {
 				outcome = typed.Errorf(durablepb.Outcome_FAILED, "the reply has %d bytes; the limit is %d", len(outcome.Result), typed.MaxBytes)
 			}
@@ -128,13 +142,13 @@ func (s *scheduler) startCall(a *activation, c *openCall) {
 		s.reply(a, c, s.conclude(a, c, t, outcome, ""))
 		return
 	}
-	if !reserve(&s.rt.host.handlers, 1, s.rt.host.MaxHandlers) {
+	if !s.rt.host.handlers.reserve(callWork, 1) {
 		s.reply(a, c, handlersFull)
 		return
 	}
 	ctx, cancel := context.WithTimeout(t.Context, time.Duration(c.latest.Deadline-s.sa.ledger.Time))
 	t.Context = ctx
-	s.start(a, c.method, t, func(outcome *durablepb.Outcome) {
+	s.start(a, callWork, c.method, t, func(outcome *durablepb.Outcome) {
 		defer cancel()
 		switch {
 		case outcome.Status == durablepb.Outcome_OK:

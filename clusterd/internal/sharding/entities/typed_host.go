@@ -27,8 +27,8 @@ type typedHost struct {
 	stats  map[*typed.Method]*methodCounters
 	pools  map[*typed.Method]*taskPool
 
-	handlers    atomic.Int64  // that are running
-	queuedBytes atomic.Int64  // of the calls and sends that wait or run
+	handlers    budget        // that are running
+	queuedBytes budget        // of the calls and sends that wait or run
 	expired     atomic.Uint64 // calls that were dropped at their deadline
 	refused     atomic.Uint64 // attempts that were refused for any other reason
 
@@ -45,7 +45,8 @@ const (
 // init prepares the host. A node without typed kinds still answers their calls and returns their sends.
 func (h *typedHost) init(app *typed.Application) {
 	h.hosted, h.Application = app != nil, cmp.Or(app, &typed.Application{Kinds: map[string]*typed.Kind{}})
-	h.MaxHandlers, h.MaxQueueBytes = cmp.Or(h.MaxHandlers, defaultMaxHandlers), cmp.Or(h.MaxQueueBytes, defaultMaxQueueBytes)
+	h.handlers.limit = int64(cmp.Or(h.MaxHandlers, defaultMaxHandlers))
+	h.queuedBytes.limit = int64(cmp.Or(h.MaxQueueBytes, defaultMaxQueueBytes))
 	h.stats, h.pools = map[*typed.Method]*methodCounters{}, map[*typed.Method]*taskPool{}
 	for _, k := range h.Kinds { // order: into maps
 		for _, m := range k.Methods {
@@ -67,15 +68,6 @@ func (h *typedHost) kind(name string) *typed.Kind {
 		return k
 	}
 	return &typed.Kind{Name: name}
-}
-
-// reserve adds n to a counter, unless the counter has reached the limit.
-func reserve(counter *atomic.Int64, n, limit int) bool {
-	if counter.Add(int64(n))-int64(n) >= int64(limit) {
-		counter.Add(-int64(n))
-		return false
-	}
-	return true
 }
 
 // isTyped reports whether a kind is a typed one, known or not.

@@ -32,6 +32,10 @@ type schedulerRun struct {
 	active map[shardstate.Key]*activation
 	// settling lists, oldest first, the entities that had no more work when they were added.
 	settling fifo[*activation]
+	// starved lists, oldest first, the entities whose timers or sends wait for a handler slot.
+	starved fifo[*activation]
+	// polling is set while a call of poll is scheduled.
+	polling bool
 	// open holds the calls that wait or run.
 	open map[callID]*openCall
 	// tasks holds the tasks that were started and whose end is not proposed yet.
@@ -89,11 +93,7 @@ func newScheduler(sa *shardActor) *scheduler {
 
 // take accepts a message from the router. It may be called from any goroutine.
 func (s *scheduler) take(m *call) {
-	limit := s.rt.host.MaxQueueBytes
-	if c, ok := m.msg.(*durablepb.Call); !ok || c.FromTurn { // calls must not starve the work that they wait for
-		limit *= 2
-	}
-	if !reserve(&s.rt.host.queuedBytes, queueCost(m), limit) {
+	if !s.rt.host.queuedBytes.reserve(classOf(m), queueCost(m)) {
 		s.rt.refuseAttempt(m.msg, m.from, "too many calls are waiting on the entity's node")
 		return
 	}
@@ -119,7 +119,7 @@ func queueCost(m *call) int {
 	return itemCost + len(c.GetRequest())
 }
 
-func (s *scheduler) release(m *call) { s.rt.host.queuedBytes.Add(-int64(queueCost(m))) }
+func (s *scheduler) release(m *call) { s.rt.host.queuedBytes.release(classOf(m), queueCost(m)) }
 
 func (s *scheduler) turnAway(m *call, reason string) {
 	s.release(m)
@@ -145,6 +145,7 @@ func (s *scheduler) after(delay time.Duration, do func()) {
 func (s *scheduler) work() {
 	defer s.retire()
 	for slice := (timeSlice{}); !s.sa.interrupted(); {
+		resumed := s.resumeStarved()
 		var w postedWork
 		s.mu.Lock()
 		m := s.incoming.pop()
@@ -152,7 +153,7 @@ func (s *scheduler) work() {
 			w = s.posted.pop()
 		}
 		s.mu.Unlock()
-		if m == nil && w.do == nil {
+		if m == nil && w.do == nil && !resumed {
 			return
 		}
 		if w.do != nil && w.run == s.sa.run && !s.sa.interrupted() {
@@ -165,6 +166,46 @@ func (s *scheduler) work() {
 			s.sa.resumeLater()
 			return
 		}
+	}
+}
+
+// resumeStarved gives a free handler slot to the entity that has waited longest, and reports whether it did.
+func (s *scheduler) resumeStarved() bool {
+	if len(s.starved) == 0 || !s.rt.host.handlers.available(storedWork) {
+		return false
+	}
+	a := s.starved.pop()
+	a.postponed = false
+	s.next(a)
+	return true
+}
+
+// pollInterval is the time between two calls of poll while work waits.
+const pollInterval = 250 * time.Millisecond
+
+func (s *scheduler) pollLater() {
+	if !s.polling {
+		s.polling = true
+		s.after(pollInterval, s.poll)
+	}
+}
+
+// poll drops the expired calls that wait, or blocked handlers could keep the node's queue full. It also
+// wakes the actor for resumeStarved, because other shards free their slots without notice.
+func (s *scheduler) poll() {
+	s.polling = false
+	now, waiting, stale := s.sa.now(), len(s.starved), map[*activation]bool{}
+	for _, c := range s.open { // order: into a set
+		a := s.active[shardstate.Key{Kind: c.kind.Name, ID: c.id}]
+		if waiting += min(len(a.calls)+len(a.queries), 1); c.latest.Deadline <= now {
+			stale[a] = true
+		}
+	}
+	for a := range stale { // order: entities are independent
+		s.dropExpired(a, now)
+	}
+	if waiting > 0 {
+		s.pollLater()
 	}
 }
 
@@ -219,6 +260,9 @@ func (s *scheduler) next(a *activation) {
 			break
 		}
 	}
+	if len(a.calls)+len(a.queries) > 0 {
+		s.pollLater()
+	}
 	if a.idle() && !a.settling {
 		a.settling = true
 		s.settling.push(a)
@@ -230,12 +274,12 @@ func (s *scheduler) startOne(a *activation) bool {
 	var m *call
 	send := len(a.packets) > 0 && (a.sendsNext || len(a.calls) == 0)
 	switch {
-	case len(a.queries) > 0:
-		m = a.queries[0].call
 	case send:
 		m = a.packets[0].call
 	case len(a.calls) > 0:
 		m = a.calls[0].call
+	case len(a.queries) > 0: // last, or a stream of queries would let slow timers starve the calls
+		m = a.queries[0].call
 	}
 	timer := s.dueTimer(a, m)
 	switch {

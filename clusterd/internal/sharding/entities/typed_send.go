@@ -18,6 +18,7 @@ const maxSendAttempts = 3
 type packet struct {
 	*call
 	delivery *durablepb.Delivery
+	cost     int // see queueCost
 }
 
 // sendSource identifies the ordered stream of sends from one shard to one entity.
@@ -31,14 +32,19 @@ type sendFailure struct {
 	attempts int
 }
 
-// acceptPacket queues a delivery, unless the entity still has one from that shard. The sender repeats
-// whatever that one does not confirm.
+// acceptPacket queues a delivery, unless the entity still has one from that shard, or too many. The
+// sender repeats whatever is not confirmed.
 func (s *scheduler) acceptPacket(m *call, d *durablepb.Delivery) {
 	a := s.activate(shardstate.Key{Kind: m.kind.Name, ID: m.id})
-	if m.from == nil || slices.ContainsFunc(a.packets, func(p *packet) bool { return p.delivery.Shard == d.Shard }) {
+	queued, duplicate := 0, false
+	for _, p := range a.packets {
+		queued += p.cost
+		duplicate = duplicate || p.delivery.Shard == d.Shard
+	}
+	if m.from == nil || duplicate || queued >= maxEntityQueueBytes {
 		s.release(m)
 	} else {
-		a.packets = append(a.packets, &packet{m, d})
+		a.packets = append(a.packets, &packet{m, d, queueCost(m)})
 	}
 	s.next(a)
 }
@@ -82,7 +88,7 @@ func (s *scheduler) startSend(a *activation) {
 	case unknown != nil || damaged != nil:
 		finish(typed.Failed(cmp.Or(unknown, damaged)))
 	case s.reserveHandler(a):
-		s.start(a, method, t, finish)
+		s.start(a, storedWork, method, t, finish)
 	}
 }
 

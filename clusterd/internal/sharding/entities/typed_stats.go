@@ -72,7 +72,7 @@ type TypedStats struct {
 // TypedStats returns the current statistics.
 func (rt *Runtime) TypedStats() TypedStats {
 	h := &rt.host
-	s := TypedStats{Hosted: h.hosted, Handlers: h.handlers.Load(), QueuedBytes: h.queuedBytes.Load(), Expired: h.expired.Load(), Refused: h.refused.Load()}
+	s := TypedStats{Hosted: h.hosted, Handlers: h.handlers.total(), QueuedBytes: h.queuedBytes.total(), Expired: h.expired.Load(), Refused: h.refused.Load()}
 	for m, c := range h.stats { // order: sorted below
 		s.Methods = append(s.Methods, MethodStats{c.kind, m.Name, m.Task != nil, c.turns.load(), c.attempts.load()})
 	}

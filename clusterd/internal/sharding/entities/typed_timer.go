@@ -45,11 +45,16 @@ func (s *scheduler) dueTimer(a *activation, m *call) (first *shardstate.Timer) {
 		}
 		at = m.when
 	}
+	earliest := at.UnixNano()
 	for _, t := range a.rec.Timers {
-		failure, failed := s.sa.failedTimers[a.key][t.Name]
-		due := failed && !failure.retryAt.After(at) || !failed && m == nil && t.Due <= at.UnixNano()
-		if due && !t.IsTask() && (first == nil || t.Before(first)) {
-			first = t
+		due := t.Due
+		if failure, failed := s.sa.failedTimers[a.key][t.Name]; failed {
+			due = failure.retryAt.UnixNano() // by its original time it would always precede the other timers
+		} else if m != nil || t.IsTask() {
+			continue
+		}
+		if due < earliest || due == earliest && (first == nil || t.Before(first)) {
+			first, earliest = t, due
 		}
 	}
 	return first
@@ -68,7 +73,7 @@ func (s *scheduler) startTimer(a *activation, timer *shardstate.Timer) {
 	t := s.newTurn(a, in)
 	t.Due = time.Unix(0, timer.Due)
 	t.Fired(timer.Name, method.Name)
-	s.start(a, method, t, func(outcome *durablepb.Outcome) {
+	s.start(a, storedWork, method, t, func(outcome *durablepb.Outcome) {
 		switch outcome.Status {
 		case durablepb.Outcome_OK:
 			if len(t.Record.State) == 0 { // a timer does not postpone the expiry, but may have to begin it

@@ -24,20 +24,20 @@ func (s *scheduler) newTurn(a *activation, in *durablepb.Invocation) *typed.Turn
 	return t
 }
 
-// reserveHandler takes one of the node's handler slots for start. Timers and sends may exceed the limit
-// a little, so that calls do not starve them. If there is no slot, the entity is postponed.
+// reserveHandler takes a handler slot for storedWork. If there is none, the entity waits for one.
 func (s *scheduler) reserveHandler(a *activation) bool {
-	limit := s.rt.host.MaxHandlers
-	ok := reserve(&s.rt.host.handlers, 1, limit+limit/8)
+	ok := s.rt.host.handlers.reserve(storedWork, 1)
 	if !ok {
-		s.postpone(a, leasePollInterval)
+		a.postponed = true
+		s.starved.push(a)
+		s.pollLater()
 	}
 	return ok
 }
 
 // start runs a handler on a new goroutine, and then calls finish on the actor. The caller has reserved
-// a handler slot.
-func (s *scheduler) start(a *activation, m *typed.Method, t *typed.Turn, finish func(*durablepb.Outcome)) {
+// a handler slot of this class.
+func (s *scheduler) start(a *activation, class workClass, m *typed.Method, t *typed.Turn, finish func(*durablepb.Outcome)) {
 	run, query := s.sa.run, m.Role == typed.Query
 	if query {
 		a.readers++
@@ -53,7 +53,7 @@ func (s *scheduler) start(a *activation, m *typed.Method, t *typed.Turn, finish 
 		return outcome
 	}
 	go s.rt.observe(t.Context, userCall{key: a.key, method: m, header: t.In.Trace}, handle, func(outcome *durablepb.Outcome) {
-		s.rt.host.handlers.Add(-1)
+		s.rt.host.handlers.release(class, 1)
 		s.post(run, func() {
 			if query {
 				a.readers--
@@ -176,7 +176,7 @@ func (s *scheduler) startInternal(a *activation) {
 		return
 	}
 	work, t := a.internal.pop(), s.newTurn(a, new(durablepb.Invocation))
-	s.start(a, work.method, t, func(outcome *durablepb.Outcome) {
+	s.start(a, storedWork, work.method, t, func(outcome *durablepb.Outcome) {
 		if outcome.Status != durablepb.Outcome_OK || s.commit(a, t, t.Change(), nil) != nil {
 			s.after(retryDelay, func() { s.queueInternal(a.key, work) })
 		} else if work.proposed != nil {
