@@ -64,7 +64,8 @@ func (c *Context[S]) Delete() { c.current().turn.Delete() }
 // [ErrUnknownOutcome].
 func (c *Context[S]) Cancel(name string) { c.current().turn.Cancel(name) }
 
-// Pending reports whether the entity has a timer or an unfinished task of this name.
+// Pending reports whether the entity has a timer or an unfinished task of this name. A task is
+// unfinished until the turn that handles its outcome.
 func (c *Context[S]) Pending(name string) bool { return c.current().turn.Pending(name) }
 
 // Publish publishes a message to a topic after the turn has committed. The message must not be modified

@@ -77,6 +77,7 @@ func (s *scheduler) startSend(a *activation) {
 	send := d.Sends[n]
 	in, damaged := typed.DecodeInvocation(send.Data)
 	t := s.newTurn(a, in)
+	t.ForgetTask()
 	finish := func(outcome *durablepb.Outcome) {
 		if !s.concludeSend(a, t, d, send, outcome) || n+1 == len(d.Sends) {
 			s.closePacket(a)

@@ -37,13 +37,16 @@ type taskRun struct {
 	backoff time.Duration
 }
 
-// startTask starts a committed task, or passes on its cancellation.
+// startTask starts a committed task, or passes on its cancellation. A damaged task is cancelled.
 func (s *scheduler) startTask(a *activation, timer *shardstate.Timer) {
 	in, damaged := typed.DecodeInvocation(timer.Msg.Data)
 	id, method := taskID{a.key, timer.Name}, a.typed.Methods[timer.Msg.Type]
-	if damaged != nil || method == nil || method.Task == nil { // a later primary may know it
-		s.logFailure(a.key, timer.Msg.Type, "task", typed.Failed(cmp.Or(damaged, errNoMethod(a.typed, timer.Msg.Type))))
-		return
+	if method == nil || method.Task == nil {
+		if !in.Cancelled { // a later primary may know it
+			s.logFailure(a.key, timer.Msg.Type, "task", typed.Failed(errNoMethod(a.typed, timer.Msg.Type)))
+			return
+		}
+		method = &typed.Method{Name: timer.Msg.Type, Task: new(typed.Task)}
 	}
 	t, known := s.tasks[id]
 	if !known {
@@ -52,7 +55,7 @@ func (s *scheduler) startTask(a *activation, timer *shardstate.Timer) {
 		t.waiting.Store(true)
 		s.tasks[id] = t
 	}
-	if in.Cancelled {
+	if in.Cancelled || damaged != nil {
 		t.cancel()
 		t.endIfCancelled()
 	} else if !known {
@@ -103,7 +106,7 @@ func (t *taskRun) attempted(outcome *durablepb.Outcome) {
 	}
 }
 
-// end replaces the stored task with a send of its outcome. If the run ends first, the next primary
+// end marks the stored task as finished and sends its outcome. If the run ends first, the next primary
 // attempts the task again.
 func (t *taskRun) end(outcome *durablepb.Outcome) {
 	t.cancel()

@@ -40,6 +40,7 @@ func (t *Turn) post(to *durablepb.Target, m proto.Message) {
 func (t *Turn) Return(method string, failure *durablepb.Outcome) {
 	t.Effects = Effects{UsesReserve: true}
 	if t.In.Outcome != nil || t.In.Peer == nil {
+		t.ForgetTask()
 		t.park(t.self(method), t.In, failure)
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	crand "crypto/rand"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -121,11 +122,28 @@ func (t *Turn) StartTask(name, method string, request []byte) {
 	}
 }
 
-// FinishTask removes a task, and sends its outcome to the entity.
+// never is the due time of a task that has finished, and whose outcome is on its way.
+const never = math.MaxInt64
+
+// FinishTask sends a task's outcome to the entity. The task stays pending until [Turn.ForgetTask], or
+// a handler that has not seen the outcome yet might start it again.
 func (t *Turn) FinishTask(timer, method string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
-	t.removeTimer(timer)
+	t.putTimer(timer, method, time.Unix(0, never), &durablepb.Invocation{TaskKey: task.TaskKey})
 	t.UsesReserve = true
-	t.post(t.self(method), &durablepb.Invocation{Request: task.Request, Trace: task.Trace, Outcome: outcome})
+	t.post(t.self(method), &durablepb.Invocation{Request: task.Request, Trace: task.Trace, TaskKey: task.TaskKey, Outcome: outcome})
+}
+
+// ForgetTask removes the finished task whose outcome has caused this turn, if any.
+func (t *Turn) ForgetTask() {
+	if t.In.Outcome == nil || t.In.Peer != nil {
+		return
+	}
+	finished := shardstate.Marshal(&durablepb.Invocation{TaskKey: t.In.TaskKey})
+	for _, stored := range t.Record.Timers {
+		if stored.Due == never && stored.IsTask() && bytes.Equal(stored.Msg.Data, finished) {
+			t.removeTimer(stored.Name)
+		}
+	}
 }
 
 // Cancel removes the named timer, and asks the named task to stop.
@@ -134,7 +152,7 @@ func (t *Turn) Cancel(name string) {
 		return
 	}
 	t.removeTimer(name)
-	if task := t.timer(shardstate.TaskPrefix + name); task != nil {
+	if task := t.timer(shardstate.TaskPrefix + name); task != nil && task.Due != never {
 		in, _ := DecodeInvocation(task.Data) // a damaged task can be cancelled too
 		in.Cancelled = true
 		t.putTimer(task.Name, task.Type, time.Time{}, in)
