@@ -45,21 +45,48 @@ func nextCronTick(spec, zone string, now time.Time) (time.Time, error) {
 	if !ok {
 		return time.Time{}, errors.New("want five fields, or a descriptor such as @daily")
 	}
-	const allHours = 1<<24 - 1
-	next := schedule.Next(now)
-	for !next.IsZero() && schedule.Hour&allHours != allHours && isRepeated(next.In(schedule.Location)) {
-		next = schedule.Next(next)
-	}
+	next := nextInZone(*schedule, now)
 	if next.IsZero() {
 		return next, errors.New("it never matches")
 	}
 	return next, nil
 }
 
-// isRepeated reports whether the clocks have already shown t's local time, before they were set back.
-func isRepeated(t time.Time) bool {
-	start, _ := t.ZoneBounds()
-	_, before := start.Add(-time.Second).Zone()
+// nextInZone returns the first match after now, or the zero time. It searches each period between two
+// clock changes with a fixed offset, because SpecSchedule.Next misses a day if the clocks change at
+// midnight or by half an hour.
+//
+// Unless the schedule matches every hour, a skipped or repeated time of day counts once, with the offset
+// from before the change.
+func nextInZone(s cron.SpecSchedule, now time.Time) (first time.Time) {
+	const allHours, day = 1<<24 - 1, 24 * time.Hour
+	for t := now.Add(-day).In(s.Location); first.IsZero() || t.Before(first); {
+		start, end := t.ZoneBounds()
+		if !end.IsZero() && !end.After(t) { // ZoneBounds can omit the last day of a leap year
+			end = t.Add(day)
+		}
+		from, until := start.Add(-time.Second), end
+		if s.Hour&allHours != allHours {
+			from, until = from.Add(max(-clockChange(start), 0)), until.Add(max(clockChange(end), 0))
+		}
+		if from.Before(now) {
+			from = now
+		}
+		s.Location = time.FixedZone(t.Zone())
+		next := s.Next(from)
+		if !next.IsZero() && (end.IsZero() || next.Before(until)) && (first.IsZero() || next.Before(first)) {
+			first = next
+		}
+		if t = end; end.IsZero() || next.IsZero() {
+			break
+		}
+	}
+	return first
+}
+
+// clockChange returns how far the clocks of t's zone are set forward at t.
+func clockChange(t time.Time) time.Duration {
+	_, before := t.Add(-time.Second).Zone()
 	_, after := t.Zone()
-	return !start.IsZero() && t.Sub(start) < time.Duration(before-after)*time.Second
+	return time.Duration(after-before) * time.Second
 }
