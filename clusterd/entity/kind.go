@@ -51,6 +51,9 @@ func Define[S any](name string, opts ...KindOption) *Kind[S] {
 	}
 	k.readers = map[int]func([]byte, *S) (codec.Unknown, error){k.decl.version: k.state.DecodeState}
 	var faults error
+	if t := reflect.TypeFor[S](); t.Kind() == reflect.Pointer { // every entity would start as nil
+		faults = fmt.Errorf("the state must not be a pointer: use Define[%v]", t.Elem())
+	}
 	for _, r := range k.decl.otherVersions {
 		switch read, ok := r.read.(func([]byte, *S) (codec.Unknown, error)); {
 		case !ok:
@@ -72,13 +75,15 @@ type KindOption func(*kindDecl)
 // renamed, removed, or changes its type or meaning, and add [ReadVersion] for each version that may
 // still be stored.
 //
-// To stay available throughout, roll out a new version in two steps. The first program keeps the old
-// version and can read the new one. The second writes the new version and can read the old one. A node
-// never overwrites a state of a higher version than its own; such calls are retried.
+// Roll out a new version in two steps. The first program keeps the old version and can read the new one.
+// The second writes the new version and can read the old one. A node never overwrites a state of a higher
+// version than its own. If such an entity moves to an old node during the second step, it answers queries,
+// but its writes are refused with [ErrRetryable] until that node is upgraded.
 func Version(version int) KindOption { return func(k *kindDecl) { k.version = version } }
 
 // ReadVersion lets a kind read states of another version, whose type was Stored. A converted state is
-// stored with the kind's own [Version] when a turn next changes it.
+// stored with the kind's own [Version] when a turn next changes it. Stored must have all fields of that
+// version, including those that convert drops. Otherwise the state can be read but not changed.
 func ReadVersion[Stored, S any](version int, convert func(from *Stored, to *S)) KindOption {
 	stored := codec.For[Stored]()
 	read := func(data []byte, state *S) (codec.Unknown, error) {
@@ -91,6 +96,9 @@ func ReadVersion[Stored, S any](version int, convert func(from *Stored, to *S)) 
 	}
 	return func(k *kindDecl) {
 		k.otherVersions, k.checks = append(k.otherVersions, versionReader{version, read}), append(k.checks, stored.Check)
+		if convert == nil {
+			k.checks = append(k.checks, func() error { return fmt.Errorf("ReadVersion(%d) needs a function", version) })
+		}
 	}
 }
 

@@ -74,6 +74,8 @@ func (k *Kind[S]) runTurn(t *typed.Turn, h *host, handle func(*Context[S]) *dura
 	switch {
 	case l.version > k.decl.version:
 		return k.refuseNewer(l.version)
+	case l.version != k.decl.version && l.unknown.HasTopLevel(): // they may mean something else in this version
+		return typed.Refused("the stored state has fields that the type of ReadVersion(%d) lacks, and that this node would lose", l.version)
 	case l.unknown.Nested != "":
 		return typed.Refused("the stored state has the field %s, which this node does not know and would lose", l.unknown.Nested)
 	}

@@ -36,6 +36,9 @@ type Unknown struct {
 	fields []byte
 }
 
+// HasTopLevel reports whether there are unknown top-level fields.
+func (u Unknown) HasTopLevel() bool { return len(u.fields) > 0 }
+
 // format is the encoding of one type T. In every method, v is a *T.
 type format interface {
 	encode(v any, unknownFields []byte) ([]byte, error)
