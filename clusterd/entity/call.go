@@ -53,7 +53,7 @@ func (s signature[Req, Res, S]) call(ctx context.Context, sys *actor.System, r t
 }
 
 func (s signature[Req, Res, S]) encodeCall(r *typed.Request, req Req, opts []CallOption) (err error) {
-	if err := cmp.Or(s.request.Check(), s.result.Check()); err != nil {
+	if err := cmp.Or(checkName(s.decl.name), s.request.Check(), s.result.Check()); err != nil {
 		return err
 	}
 	if r.Data, err = s.request.Encode(&req); err != nil {
@@ -74,7 +74,7 @@ func (s signature[Req, Res, S]) encodeCall(r *typed.Request, req Req, opts []Cal
 var errInTurn = errors.New("a handler must not make calls, because it may run twice: use Send, Read or a task")
 
 func call(ctx context.Context, sys *actor.System, r typed.Request) ([]byte, error) {
-	err := typed.CheckText("entity id", r.ID)
+	err := cmp.Or(checkName(typed.DeclaredName(r.Kind)), typed.CheckText("entity id", r.ID))
 	if !r.FromTurn && ctx.Value(turnKey{}) != nil {
 		err = errInTurn
 	}

@@ -3,7 +3,6 @@ package entity
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/pando-go/pando/clusterd/internal/sentinel"
@@ -19,11 +18,12 @@ var (
 	// ErrPermanent means that the call is invalid, or that its handler panicked or returned an undeclared
 	// error. Nothing was changed, and Pando does not retry.
 	ErrPermanent = errors.New("entity: failed")
-	// ErrRetryable means that the entity was unavailable or overloaded until the deadline. Nothing was
+	// ErrRetryable means that every attempt was refused, for example under overload. Nothing was
 	// changed, and the call may be made again.
 	ErrRetryable = errors.New("entity: unavailable")
 	// ErrUnknownOutcome means that the call or task may have taken effect, or still may. A call can be
-	// repeated safely only with the same [Key]. It matches clusterd.ErrUnknownOutcome.
+	// repeated safely only with the same [Key]. Any attempt without a reply can cause it, including one
+	// that waited for a shard without a primary. It matches clusterd.ErrUnknownOutcome.
 	ErrUnknownOutcome = sentinel.Match(sentinel.ErrUnknownOutcome, errors.New("entity: outcome unknown"))
 )
 
@@ -91,10 +91,9 @@ func failureOf(err error) *durablepb.Outcome {
 	return outcome
 }
 
-var namePattern = regexp.MustCompile(`^[A-Za-z0-9._-]{1,48}$`)
-
 func checkName(name string) error {
-	if !namePattern.MatchString(name) {
+	const allowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_."
+	if name == "" || len(name) > 48 || strings.TrimLeft(name, allowed) != "" {
 		return fmt.Errorf("name %.60q: want 1 to 48 letters, digits, '-', '_' or '.'", name)
 	}
 	return nil

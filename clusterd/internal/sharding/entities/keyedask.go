@@ -35,10 +35,12 @@ func (sa *shardActor) answerFromKey(e *entity, m *call) bool {
 	if !ok {
 		return false
 	}
-	out := output{to: m.from}
+	out, invalid := output{to: m.from}, typed.CheckText("idempotency key", ask.Key)
 	switch r := sa.ledger.Key(e.key, ask.Key); {
 	case sa.rt.backend.Protocol() < typed.Protocol:
 		out.fail = ErrNotFinalized
+	case invalid != nil:
+		out.fail = fmt.Errorf("%w: %w", ErrNotDone, invalid)
 	case r == nil:
 		if out.fail = sa.checkReceipt(e, &durablepb.Receipt{Key: ask.Key}); out.fail == nil {
 			return false

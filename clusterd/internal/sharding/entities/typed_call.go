@@ -26,6 +26,12 @@ type openCall struct {
 
 // acceptCall queues or refuses an attempt. One that repeats an open call takes over its place.
 func (s *scheduler) acceptCall(m *call, attempt *durablepb.Call) {
+	if !wellFormed(attempt) {
+		if s.release(m); m.from != nil {
+			s.rt.answer(m.from, &durablepb.Reply{Outcome: typed.Errorf(durablepb.Outcome_INVALID, "malformed call")})
+		}
+		return
+	}
 	id := callID{attempt.Session, attempt.Number}
 	if c := s.open[id]; c != nil || m.from == nil {
 		if s.release(m); m.from != nil && repeats(attempt, c.latest) {
@@ -57,6 +63,13 @@ func (s *scheduler) acceptCall(m *call, attempt *durablepb.Call) {
 	default:
 		a.calls.push(c)
 	}
+}
+
+// wellFormed reports whether an attempt can be deduplicated, and its receipt has a bounded size.
+func wellFormed(c *durablepb.Call) bool {
+	const maxFingerprint = 32
+	return c.Session != 0 && (c.Query || !c.FromTurn) && len(c.Fingerprint) <= maxFingerprint &&
+		(c.Key == "" || typed.CheckText("key", c.Key) == nil)
 }
 
 // repeats reports whether next is a later attempt that can take the place of previous.

@@ -158,10 +158,16 @@ func (c *Caller) attempt(ctx context.Context, r Request, call *durablepb.Call, t
 		return Refused("this node or client has stopped"), true
 	case errors.Is(err, actor.ErrNoActor), errors.Is(err, actor.ErrNotPortable):
 		return Refused("%v (does every node have entity.Host or durable.Proxy?)", err), false
-	case errors.Is(err, actor.ErrMailboxFull):
+	case errors.Is(err, actor.ErrMailboxFull), isUnknownKind(err):
 		return Refused("%v", err), false
 	}
 	return Errorf(durablepb.Outcome_UNKNOWN, "%v", err), false
+}
+
+// isUnknownKind reports whether err is how a release without typed entities refuses their kinds.
+func isUnknownKind(err error) bool {
+	f, ok := errors.AsType[*actor.Failure](err)
+	return ok && f.Code == "durable.bad-id"
 }
 
 func (c *Caller) acquire() *session {
