@@ -18,6 +18,9 @@ const (
 	totalReceiptBytes = 512 << 20
 	minReceiptBytes   = 4 << 20
 	maxEntityKeyBytes = 2 << 20
+	// An eighth of the space is reserved for receipts up to this size, so that a few large replies do not
+	// stop all writes to their shard.
+	smallReceiptBytes = 2 << 10
 
 	defaultKeyTTL = time.Hour
 	// forgetDelay lets many expired receipts share one command.
@@ -52,11 +55,14 @@ var (
 
 // checkReceipt returns an error if the ledger has no space for a receipt.
 func (sa *shardActor) checkReceipt(e *entity, r *durablepb.Receipt) error {
-	l, limit := &sa.ledger, sa.rt.maxReceiptBytes()
-	switch {
-	case r.Session != 0 && l.SessionBytes >= limit && shardstate.ReceiptSize(r) > shardstate.ReceiptSize(l.Session(r.Session)):
+	l, limit, size := &sa.ledger, sa.rt.maxReceiptBytes(), shardstate.ReceiptSize(r)
+	if size > smallReceiptBytes {
+		limit -= limit / 8
+	}
+	switch growth := size - shardstate.ReceiptSize(l.Session(r.Session)); {
+	case r.Session != 0 && growth > 0 && l.SessionBytes+growth > limit:
 		return errSessionsFull
-	case r.Key != "" && (l.KeyBytes >= limit || l.KeyBytesOf(e.key) >= maxEntityKeyBytes):
+	case r.Key != "" && (l.KeyBytes+size > limit || l.KeyBytesOf(e.key) >= maxEntityKeyBytes):
 		return errKeysFull
 	}
 	return nil
