@@ -149,7 +149,7 @@ func (sa *shardActor) sendPacket(p *destination, list []*durablepb.Send, low uin
 	sa.scheduleResend(p, now)
 	if sa.rt.hasKind(p.to.Kind) {
 		sa.rt.sys.Proto().Root.Send(receiverPID(p.to, sa.rt.sys), &pa.MessageEnvelope{
-			Message: &durablepb.Delivery{Shard: uint32(sa.shard), Low: low, Sends: list}, Sender: sa.self.PID(),
+			Message: &durablepb.Delivery{Shard: uint32(sa.shard), Low: low, Sends: list}, Sender: sa.turns.confirmTo(p.to.Kind),
 		})
 	} else if expired(list[0], p.began, now) {
 		sa.abandon(p, list[0], ErrBadID)

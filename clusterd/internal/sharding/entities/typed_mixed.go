@@ -1,6 +1,13 @@
 package entities
 
-import "time"
+import (
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+)
 
 // A behavior of package durable occupies its shard actor. If it takes longer than slowBehavior, the
 // actor serves typed entities while it waits, and checks their timers every mixedPollInterval.
@@ -37,6 +44,27 @@ func (s *scheduler) serveDuring(behavior func()) {
 	sa.loan.offer()
 	defer sa.loan.reclaim()
 	<-done
+}
+
+// confirmTo returns the address to which a receiver confirms its sends. The shard actor does not read its
+// mailbox during a behavior, so on a node with both APIs a second actor takes the typed confirmations.
+func (s *scheduler) confirmTo(kind string) *pa.PID {
+	if len(s.rt.kinds) == 0 || !s.rt.isTyped(kind) {
+		return s.sa.self.PID()
+	}
+	if s.confirmer == nil {
+		ref, err := actor.Spawn(s.rt.sys, "", actor.Func(func(_ *actor.Context[any], m any) error {
+			if confirmed, ok := m.(*durablepb.Confirmed); ok {
+				s.post(anyRun, func() { s.sa.handleConfirmed(confirmed) })
+			}
+			return nil
+		}))
+		if err != nil { // the node is stopping
+			return s.sa.self.PID()
+		}
+		s.confirmer = ref.PID()
+	}
+	return s.confirmer
 }
 
 // serveOnce does the part of the actor's work that calls no behavior. It returns false if the run has ended.

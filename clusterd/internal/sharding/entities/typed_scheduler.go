@@ -4,6 +4,8 @@ import (
 	"sync"
 	"time"
 
+	pa "github.com/asynkron/protoactor-go/actor"
+
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
@@ -18,6 +20,8 @@ type scheduler struct {
 	rt *Runtime
 	// nudge tells serveDuring that there is work.
 	nudge chan struct{}
+	// confirmer is nil until confirmTo needs it.
+	confirmer *pa.PID
 	schedulerRun
 
 	mu       sync.Mutex
@@ -43,6 +47,9 @@ type schedulerRun struct {
 	// failedSends holds the attempts of the sends that are failing.
 	failedSends map[sendSource]sendFailure
 }
+
+// anyRun marks posted work that remains valid when a run ends.
+const anyRun = 0
 
 type postedWork struct {
 	run uint64
@@ -156,7 +163,7 @@ func (s *scheduler) work() {
 		if m == nil && w.do == nil && !resumed {
 			return
 		}
-		if w.do != nil && w.run == s.sa.run && !s.sa.interrupted() {
+		if w.do != nil && (w.run == s.sa.run || w.run == anyRun) && !s.sa.interrupted() {
 			w.do()
 		}
 		if m != nil {
