@@ -1,0 +1,75 @@
+package entity_test
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+)
+
+func TestKeyRepeatsResultsAndRejections(t *testing.T) {
+	onShard(t, func(s *shard) {
+		s.want(s.add("ada", -1, entity.Key("out")), rejected, "")
+		s.must(s.add("ada", 5, entity.Key("in")))
+		s.must(s.add("bob", 7, entity.Key("in")))
+		s.want(s.add("ada", -1, entity.Key("out")), rejected, "1 missing")
+		s.want(s.add("ada", 6, entity.Key("in")), permanent, "different request")
+		s.want(errOf(pad.Call(s.Context(), s, "ada", 5, entity.Key("in"))), permanent, "different request")
+
+		s.must(accounts.Delete(s.Context(), s, "ada"))
+		s.restart(59*time.Minute, program()...)
+		reply, err := add.Call(s.Context(), s, "ada", 5, entity.Key("in"))
+		s.must(err)
+		equal(s, "reply", reply, 5)
+		s.wantBalance("ada", 0)
+
+		advance(2 * time.Minute)
+		equal(s, "usage", s.state.Usage(), shardstate.Usage{})
+		s.must(s.add("ada", 6, entity.Key("in")))
+	})
+}
+
+func TestKeyIsNotUsedUpByFailure(t *testing.T) {
+	onShard(t, func(s *shard) {
+		s.want(run.Call(s.Context(), s, "ada", failWith(errBroken), entity.Key("k")), permanent, "broken")
+		s.must(s.add("ada", 1, entity.Key("k")))
+	})
+}
+
+func TestConcurrentCallsWithOneKeyApplyOnce(t *testing.T) {
+	onShard(t, func(s *shard) {
+		s.pauseCommits()
+		call := func() error { return s.add("ada", 5, entity.Key("k")) }
+		first, second := background(call), background(call)
+		equal(s, "replies before the commit", len(first)+len(second), 0)
+		s.resumeCommits()
+		s.must(errors.Join(<-first, <-second))
+		s.wantBalance("ada", 5)
+	})
+}
+
+func TestKeySurvivesNewFieldAndNewMethodName(t *testing.T) {
+	type before struct{ N int }
+	type after struct{ Added, N int }
+	old := entity.NewCommand[before](entity.Define[int]("k", entity.KeyTTL(24*time.Hour)), "old")
+	renamed := entity.NewCommand[after](entity.Define[int]("k"), "new", "old")
+	onShard(t, func(s *shard) {
+		s.restart(0, old.Handle(func(*entity.Context[int], before) error { return nil }))
+		s.must(old.Call(s.Context(), s, "a", before{1}, entity.Key("k")))
+		s.restart(23*time.Hour, renamed.Handle(func(*entity.Context[int], after) error { return errBroken }))
+		s.must(renamed.Call(s.Context(), s, "a", after{N: 1}, entity.Key("k")))
+		s.want(renamed.Call(s.Context(), s, "a", after{1, 1}, entity.Key("k")), permanent, "different request")
+	})
+}
+
+func TestEntityAtKeyLimitRefusesOnlyItsNewKeys(t *testing.T) {
+	onShard(t, func(s *shard) {
+		s.must(s.add("ada", 1, entity.Key("old")))
+		s.must(errOf(pad.Call(s.Context(), s, "ada", 2<<20, entity.Key("large"))))
+		s.want(errOf(add.Call(s.soon(), s, "ada", 1, entity.Key("new"))), retryable, "too many idempotency keys")
+		s.must(errors.Join(s.add("ada", 1, entity.Key("old")), s.add("ada", 1), s.add("bob", 1, entity.Key("new"))))
+		s.wantBalance("ada", 3)
+	})
+}

@@ -1,0 +1,215 @@
+package entity_test
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// shard runs one shard in virtual time. Unlike entitytest, it can delay commits and messages, fill the
+// disk, and start another program on the same data.
+type shard struct {
+	user
+	*backend
+	cfg entity.Config
+}
+
+func onShard(t *testing.T, test func(*shard)) { onShardWith(t, entity.Config{}, program(), test) }
+
+func onShardWith(t *testing.T, cfg entity.Config, handlers []entity.Handler, test func(*shard)) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &shard{user: user{TB: t}, cfg: cfg}
+		s.start(shardstate.New(0, slots.Count), handlers)
+		defer s.stop()
+		test(s)
+	})
+}
+
+func (s *shard) start(state *shardstate.State, handlers []entity.Handler) {
+	sys, err := actor.NewSystem(actor.Config{Name: "test", UID: 1, Small: true, Dispatcher: pa.NewDefaultDispatcher(100), Logger: slog.New(slog.DiscardHandler)})
+	s.must(err)
+	s.backend = &backend{sys: sys, state: state, run: state.LastRun()}
+	s.Caller = s.backend
+	s.must(s.cfg.Host(s.backend, handlers...).Install(nil))
+	s.move()
+}
+
+func (s *shard) stop() {
+	advance(0)
+	s.rt.Stop()
+	s.must(s.sys.Close(context.Background()))
+}
+
+// restart starts a program on a snapshot of the committed state.
+func (s *shard) restart(downtime time.Duration, handlers ...entity.Handler) {
+	s.stop()
+	advance(downtime)
+	state := shardstate.New(0, slots.Count)
+	s.must(state.Restore(shardstate.Marshal(s.state.Freeze().Message())))
+	s.start(state, handlers)
+}
+
+// plant stores a change that no handler could make.
+func (s *shard) plant(ch *durablepb.Change) {
+	advance(0)
+	s.set(func() {
+		s.run++
+		s.state.Commit(&durablepb.Command{Run: s.run, Seq: 1, Changes: []*durablepb.Change{ch}})
+	})
+	s.move()
+}
+
+// begin runs a script in the background.
+func (s *shard) begin(id string, script int) chan error {
+	return background(func() error { return run.Call(s.Context(), s, id, script) })
+}
+
+// background starts f, and lets it run as far as it can without time passing.
+func background(f func() error) chan error {
+	done := make(chan error, 1)
+	go func() { done <- f() }()
+	advance(0)
+	return done
+}
+
+func advance(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+// backend is an entities.Backend with faults.
+type backend struct {
+	entities.Alone // only for its constant methods
+	sys            *actor.System
+	rt             *entities.Runtime
+	actor          entities.Shard
+	state          *shardstate.State
+
+	mu        sync.Mutex
+	run       uint64
+	progress  entities.Progress
+	paused    bool
+	pending   [][]byte
+	capacity  entities.Capacity
+	upgrading bool
+	intercept func(message) bool // reports whether it has taken the message
+}
+
+func (b *backend) System() *actor.System       { return b.sys }
+func (b *backend) State(int) *shardstate.State { return b.state }
+
+func (b *backend) Capacity(int) (c entities.Capacity) { b.set(func() { c = b.capacity }); return c }
+func (b *backend) Upgrading() (yes bool)              { b.set(func() { yes = b.upgrading }); return yes }
+
+// set calls f under the lock.
+func (b *backend) set(f func()) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	f()
+}
+
+func (b *backend) InstallTyped(_ *clusterd.Node, app *typed.Application) (err error) {
+	b.rt, err = entities.New(entities.Config{System: b.sys, Log: b.sys.Log(), Typed: app, Shards: 1, Poke: func() {}, MaxWait: time.Minute, SteadyClock: true}, b)
+	if err == nil {
+		b.actor, err = b.rt.Spawn(0)
+	}
+	return err
+}
+
+func (b *backend) Propose(p entities.Proposal) {
+	b.set(func() {
+		if p.Command.Run == b.run {
+			b.pending, b.progress.Accepted = append(b.pending, p.Data), p.Command.Seq
+			b.commit()
+		}
+	})
+}
+
+func (b *backend) commit() {
+	for ; !b.paused && len(b.pending) > 0; b.pending = b.pending[1:] {
+		_, seq, ok, err := b.state.Apply(b.pending[0])
+		if !ok || err != nil || len(b.pending[0]) > entities.MaxCommand {
+			panic("the runtime has proposed an invalid command")
+		}
+		b.progress.Applied, b.progress.Quorum = seq, seq
+	}
+	b.actor.Advance(b.progress)
+}
+
+func (b *backend) pauseCommits()  { advance(0); b.set(func() { b.paused = true }) }
+func (b *backend) resumeCommits() { b.set(func() { b.paused = false; b.commit() }); advance(0) }
+
+// move begins a new run, as on another primary. Paused commits are lost.
+func (b *backend) move() {
+	b.set(func() {
+		b.actor.EndRun(b.progress)
+		b.run, b.progress, b.pending, b.paused = b.run+1, entities.Progress{}, nil, false
+		b.actor.BeginRun(b.run, b.state)
+	})
+	b.rt.Router().SetPrimary(0, member.Node{Address: b.sys.Address(), UID: b.sys.UID()}, b.run, path{b.actor, b})
+	advance(0)
+}
+
+// path is the way from the router to the shard.
+type path struct {
+	entities.Shard
+	b *backend
+}
+
+func (p path) Take(kind, id string, msg any, _ time.Time) {
+	_, body, from := pa.UnwrapEnvelope(msg)
+	m, taken := message{p.b, kind, id, body, from}, false
+	if p.b.set(func() { taken = p.b.intercept != nil && p.b.intercept(m) }); !taken {
+		m.deliver()
+	}
+}
+
+// message is an attempt of a call, or a delivery of sends.
+type message struct {
+	b        *backend
+	kind, id string
+	body     any
+	from     *pa.PID
+}
+
+func (m message) deliver() {
+	m.b.actor.Take(m.kind, m.id, &pa.MessageEnvelope{Message: m.body, Sender: m.from}, time.Now())
+}
+
+// deliverLosingReply delivers the message, and sends its reply nowhere.
+func (m message) deliverLosingReply() {
+	m.from = pa.NewPID(m.b.sys.Address(), "nobody")
+	m.deliver()
+	advance(0)
+}
+
+// stall diverts the next n messages of type M into the returned channel.
+func stall[M any](s *shard, n int) chan message {
+	stalled := make(chan message, n)
+	s.set(func() {
+		s.intercept = func(m message) bool {
+			if _, ok := m.body.(M); !ok || n == 0 {
+				return false
+			}
+			n--
+			stalled <- m
+			return true
+		}
+	})
+	return stalled
+}
