@@ -111,7 +111,7 @@ func KeyTTL(d time.Duration) KindOption { return func(k *kindDecl) { k.keyTTL = 
 func ExpireAfter(d time.Duration) KindOption { return func(k *kindDecl) { k.expireAfter = d } }
 
 // Delete removes an entity's state and timers, as [Context.Delete] does. It runs no handler, so it works
-// even if the state cannot be decoded.
+// even if the state cannot be decoded, or the nodes no longer host the kind.
 func (k *Kind[S]) Delete(ctx context.Context, via Caller, id string) error {
 	_, err := call(ctx, via.System(), typed.Request{Kind: k.decl.stored, ID: id, Method: typed.DeleteMethod})
 	return err

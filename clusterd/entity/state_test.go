@@ -168,6 +168,8 @@ func TestStartingNodeNamesMissingTypes(t *testing.T) {
 		s.cfg.IgnoreMissingTypes = true
 		s.restart(0)
 		equal(s, "when ignored", s.missingTypes(), "")
+		s.must(accounts.Delete(s.Context(), s, "ada"))
+		equal(s, "states after deletion", len(listIDs(&s.user, accounts)), 0)
 	})
 }
 

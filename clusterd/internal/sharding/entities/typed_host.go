@@ -62,12 +62,12 @@ func (h *typedHost) init(app *typed.Application) {
 	}
 }
 
-// kind returns a typed kind. One that the program lacks has no methods.
+// kind returns a typed kind, even if the program lacks it.
 func (h *typedHost) kind(name string) *typed.Kind {
 	if k := h.Kinds[name]; k != nil {
 		return k
 	}
-	return &typed.Kind{Name: name}
+	return typed.UnhostedKind(name)
 }
 
 // isTyped reports whether a kind is a typed one, known or not.

@@ -194,7 +194,7 @@ func methodFor(k *typed.Kind, name string) (*typed.Method, error) {
 }
 
 func errNoMethod(k *typed.Kind, name string) error {
-	if k.Methods == nil {
+	if k.Unhosted {
 		return fmt.Errorf("the entity's node does not host kind %q", typed.DeclaredName(k.Name))
 	}
 	return fmt.Errorf("the entity's node has no such handler for %s.%.64s", typed.DeclaredName(k.Name), name)

@@ -34,6 +34,7 @@ type Kind struct {
 	Versions    []int              // the state versions that this program reads
 	KeyTTL      time.Duration      // 0 means the backend's default
 	ExpireAfter time.Duration      // 0 means never
+	Unhosted    bool               // the program lacks this kind
 	// Init runs for each of the ids in Always whenever its shard gets a primary.
 	Init   *Method
 	Always []string
@@ -93,10 +94,21 @@ const (
 // NewKind returns a kind that has only the built-in methods.
 func NewKind(storedName string) *Kind {
 	k := &Kind{Name: storedName, Methods: map[string]*Method{}}
-	k.Add(&Method{Name: DeleteMethod, Role: Write, Run: func(t *Turn) *durablepb.Outcome { t.Delete(); return OK(nil) }})
+	k.Add(newDeleteMethod())
 	k.Add(&Method{Name: expireMethod, Run: (*Turn).expire})
 	k.Add(&Method{Name: unhandledMethod, Run: (*Turn).parkOriginal})
 	return k
+}
+
+// UnhostedKind stands in for a kind that the program lacks. Its entities can only be deleted.
+func UnhostedKind(storedName string) *Kind {
+	k := &Kind{Name: storedName, Unhosted: true, Methods: map[string]*Method{}}
+	k.Add(newDeleteMethod())
+	return k
+}
+
+func newDeleteMethod() *Method {
+	return &Method{Name: DeleteMethod, Role: Write, Run: func(t *Turn) *durablepb.Outcome { t.Delete(); return OK(nil) }}
 }
 
 // Add adds a method under its name.
