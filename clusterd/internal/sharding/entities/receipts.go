@@ -84,6 +84,9 @@ func (sa *shardActor) proposeWith(e *entity, level Level, ch *durablepb.Change, 
 	if err := sa.checkReceipt(e, r); err != nil {
 		return err
 	}
+	if err := sa.capacity().growthError(); err != nil && r.Key != "" && !ch.Delete { // a new key is growth too
+		return err
+	}
 	size := shardstate.ReceiptSize(r)
 	if err := sa.proposeBeside(e, level, ch, size); err != nil {
 		return err

@@ -150,7 +150,9 @@ func (s *scheduler) checkLimits(a *activation, t *typed.Turn, ch *durablepb.Chan
 			return errors.New("the shard has too many unfinished tasks")
 		}
 	}
-	return s.sa.checkCapacity(&Context{actor: s.sa, entity: &a.entity}, ch)
+	// An outcome or a failure replaces a stored task or send, and exists only in memory until it is stored.
+	exempt := t.UsesReserve && !s.sa.capacity().Critical
+	return s.sa.checkCapacity(&Context{actor: s.sa, entity: &a.entity, askedForRoom: exempt}, ch)
 }
 
 // stillParked reports whether a send is certain to be parked. A turn sees only the committed outbox.
