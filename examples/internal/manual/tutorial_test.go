@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"os"
 	"os/exec"
@@ -16,11 +17,8 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// module is this module's path, and version the one under which the tutorial gets it.
-const (
-	module  = "github.com/pando-go/pando"
-	version = "v0.0.1"
-)
+// module is this module's path.
+const module = "github.com/pando-go/pando"
 
 // TestSystemTutorial does what the tutorial says, in an empty folder: it writes its
 // files, gives its commands to a shell, and waits for each line that it promises.
@@ -137,11 +135,13 @@ func proxy(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The version depends on the sources, or the module cache would supply those of an earlier run.
+	version := fmt.Sprint("v0.0.", crc32.ChecksumIEEE(archive(t, "")))
 	for name, text := range map[string][]byte{
 		"list":            []byte(version + "\n"),
 		version + ".info": []byte(`{"Version":"` + version + `"}`),
 		version + ".mod":  mod,
-		version + ".zip":  archive(t),
+		version + ".zip":  archive(t, version),
 	} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			t.Fatal(err)
@@ -154,7 +154,7 @@ func proxy(t *testing.T) string {
 }
 
 // archive is the module as a proxy serves it: without the modules inside it.
-func archive(t *testing.T) []byte {
+func archive(t *testing.T, version string) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	w := zip.NewWriter(&b)
