@@ -83,13 +83,13 @@ func (c *counter) Receive(*durable.Context, *wrapperspb.Int64Value) error { retu
 func TestHealthyWhileServicesWait(t *testing.T) {
 	kind := durable.NewKind("counter", func(string) durable.Behavior[*wrapperspb.Int64Value] { return new(counter) })
 	for name, c := range map[string]struct {
-		service func() clusterd.Service
-		log     string
+		service  func() clusterd.Service
+		log, why string
 	}{
 		"durable": {func() clusterd.Service {
 			return durable.Host(durable.Config{Shards: 4, Store: new(store.Memory)}, kind)
-		}, "durable entities are waiting"},
-		"ring": {func() clusterd.Service { return ring.Host(ring.Config{}) }, "ring is not ready"},
+		}, "durable entities are waiting", "there are 2 of the 3 nodes"},
+		"ring": {func() clusterd.Service { return ring.Host(ring.Config{}) }, "ring is not ready", "only 2 of the 3 nodes"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var logs [4]strings.Builder
@@ -97,7 +97,7 @@ func TestHealthyWhileServicesWait(t *testing.T) {
 				return clusterd.Config{Services: []clusterd.Service{c.service()}, Logger: slog.New(slog.NewTextHandler(&logs[i], nil))}
 			}, func(k *clustertest.Kit) {
 				for i := 1; i <= 2; i++ {
-					healthBecomes(k, i, "service "+name+" is waiting: there are 2 of the 3 nodes")
+					healthBecomes(k, i, "service "+name+" is waiting: "+c.why)
 				}
 				time.Sleep(5 * time.Second)
 				k.Add()

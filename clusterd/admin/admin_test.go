@@ -20,6 +20,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding"
@@ -570,7 +571,7 @@ func lack(k *clustertest.Kit, missing int) func() bool {
 }
 
 func TestDurableEntities(t *testing.T) {
-	kind := accounts
+	kind, typed := accounts, typedEntityMetrics(t)
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 4, Replicas: 1}, kind), ring.Host(ring.Config{Replicas: 1}), replicated.Host()}}
 	}, func(k *clustertest.Kit) {
@@ -605,8 +606,8 @@ func TestDurableEntities(t *testing.T) {
 				t.Errorf("%s is missing in\n%s", want, text)
 			}
 		}
-		checkNames(t, "alerts.yml", text)
-		checkNames(t, "dashboard.json", text)
+		checkNames(t, "alerts.yml", text+typed)
+		checkNames(t, "dashboard.json", text+typed)
 	})
 }
 
@@ -741,4 +742,21 @@ func TestNodeThatHasLeftIsNoAlarm(t *testing.T) {
 			}
 		})
 	}
+}
+
+// typedEntityMetrics returns the metrics of a node that hosts a typed kind. Some exist only there.
+func typedEntityMetrics(t *testing.T) (text string) {
+	place := entity.NewCommand[int](entity.Define[int]("order"), "place")
+	service := entity.Host(durable.Host(durable.Config{Shards: 4, Expect: 1}).(entity.Backend),
+		place.Handle(func(*entity.Context[int], int) error { return nil }))
+	clustertest.Run(t, 1, func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{service}}
+	}, func(k *clustertest.Kit) {
+		h, err := New(k.Node(1), Config{})
+		if err != nil {
+			k.T.Fatal(err)
+		}
+		_, text = ask(k.T, h, "", "GET", "/metrics", nil)
+	})
+	return text
 }
