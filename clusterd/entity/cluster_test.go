@@ -136,6 +136,24 @@ func TestPublicationWaitsForCommit(t *testing.T) {
 	})
 }
 
+func TestNewStoreDoesNotFinalizeLaterUpgrades(t *testing.T) {
+	disk, protocol := new(store.Memory), uint32(typed.Protocol)
+	onCluster(t, 1, func(int) clusterd.Config {
+		cfg := hostOn(disk, program())
+		cfg.Harness.Protocol = protocol
+		return cfg
+	}, func(c *cluster) {
+		c.must(c.add("ada", 1))
+		protocol++
+		c.Kill(1)
+		c.Restart(1)
+		c.Caller = c.Node(1)
+		c.must(c.add("ada", 1))
+		advance(5 * time.Second)
+		equal(c, "finalized version", c.Node(1).Finalized(), typed.Protocol)
+	})
+}
+
 func TestExistingStoreNeedsFinalizedUpgrade(t *testing.T) {
 	disk, upgraded := new(store.Memory), false
 	onCluster(t, 1, func(int) clusterd.Config {
