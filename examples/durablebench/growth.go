@@ -66,7 +66,7 @@ func measureGrowth(ctx context.Context, o *options, out io.Writer) error {
 // verify reads all entities. The counters of durable entities must include every acknowledged write.
 func (p *pando) verify(ctx context.Context, out io.Writer) error {
 	var counted atomic.Uint64
-	r := p.drive(ctx, maxCallers, p.eachEntity(), func(caller int, id string) error {
+	r := p.drive(ctx, maxCallers, p.eachEntity(ctx), func(caller int, id string) error {
 		state, err := p.readWhole(ctx, caller, id)
 		counted.Add(writesOf(state))
 		return err

@@ -72,9 +72,9 @@ func (s *system) fill(ctx context.Context) (result, error) {
 	if s.spec.name == "pando" {
 		callers *= 8 // to save time; this client ignores the number of the caller
 	}
-	ctx, abort := context.WithCancelCause(ctx)
+	filling, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
-	r := s.drive(ctx, callers, s.eachEntity(), func(caller int, id string) error {
+	r := s.drive(ctx, callers, s.eachEntity(filling), func(caller int, id string) error {
 		err := s.await(ctx, func() error { return s.client.write(ctx, caller, id, s.newState()) })
 		if err != nil {
 			abort(err)
@@ -83,17 +83,18 @@ func (s *system) fill(ctx context.Context) (result, error) {
 	})
 	log.Printf("filled %s: %v", s.spec, r)
 	if r.done < s.entities {
-		return r, fmt.Errorf("fill %s: stopped after %d entities: %w", s.spec, r.done, context.Cause(ctx))
+		return r, fmt.Errorf("fill %s: stopped after %d entities: %w", s.spec, r.done, context.Cause(filling))
 	}
 	return r, nil
 }
 
-// eachEntity returns a function that yields every entity once, to any number of goroutines.
-func (s *system) eachEntity() func() (int, bool) {
+// eachEntity returns a function that yields every entity once, to any number of goroutines,
+// until ctx ends.
+func (s *system) eachEntity(ctx context.Context) func() (int, bool) {
 	var taken atomic.Int64
 	return func() (int, bool) {
 		i := int(taken.Add(1)) - 1
-		return i, i < s.entities
+		return i, i < s.entities && ctx.Err() == nil
 	}
 }
 

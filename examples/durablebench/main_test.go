@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/examples/internal/cli"
 )
 
@@ -76,6 +77,13 @@ func TestSystemCompareSkipsMissingPeers(t *testing.T) {
 func TestSystemGrowthVerifiesWrites(t *testing.T) {
 	if out, err := runSmall(t.Context(), t, "-growth -system pando,shards=4"); err != nil || !strings.Contains(out, "verified") {
 		t.Errorf("got error %v and this output, want verified writes:\n%s", err, out)
+	}
+}
+
+func TestSystemGrowthStopsAtMemoryLimit(t *testing.T) {
+	out, err := runSmall(t.Context(), t, "-growth -n 100000 -system pando,shards=4,memorylimit=1mb")
+	if !errors.Is(err, durable.ErrMemoryFull) || !regexp.MustCompile(`first node: [1-9]`).MatchString(out) {
+		t.Errorf("got error %v and this output, want ErrMemoryFull and the memory of a running node:\n%s", err, out)
 	}
 }
 
