@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -225,21 +226,74 @@ func (b *tally) Receive(c *durable.Context, n *wrapperspb.Int64Value) error {
 	return nil
 }
 
-func TestDurableKindsShareTheStore(t *testing.T) {
-	kind := durable.Kind[*wrapperspb.Int64Value]{
-		Name: "counter", // the same name as the typed kind
-		New:  func(string) durable.Behavior[*wrapperspb.Int64Value] { return &tally{} },
+var tallies = durable.Kind[*wrapperspb.Int64Value]{
+	Name: "counter", // the same name as the typed kind
+	New:  func(string) durable.Behavior[*wrapperspb.Int64Value] { return &tally{} },
+}
+
+func addTen(t *testing.T, node *clusterd.Node, want int64) {
+	t.Helper()
+	got, err := durable.Ask[*wrapperspb.Int64Value](t.Context(), durable.Ref(node, tallies, "0").With(wrapperspb.Int64(10)))
+	if got.GetValue() != want || err != nil {
+		t.Errorf("the durable entity has %v, %v; want %d", got, err, want)
 	}
+}
+
+func TestDurableKindsShareTheStore(t *testing.T) {
 	dir := t.TempDir()
 	for run := 1; run <= 2; run++ {
 		data, err := datadir.Open(dir)
 		check(t, err)
-		node := start(t, embedded.New(durable.Config{Store: data, Expect: 1, Shards: 4}, kind))
+		node := start(t, embedded.New(durable.Config{Store: data, Expect: 1, Shards: 4}, tallies))
 		increment(t, node, run)
-		got, err := durable.Ask[*wrapperspb.Int64Value](t.Context(), durable.Ref(node, kind, "0").With(wrapperspb.Int64(10)))
-		if want := int64(10 * run); got.GetValue() != want || err != nil {
-			t.Errorf("the durable entity has %v, %v; want %d", got, err, want)
-		}
+		addTen(t, node, int64(10*run))
 		check(t, node.Close())
 	}
+}
+
+func TestExistingStoreNeedsFinalizing(t *testing.T) {
+	dir := t.TempDir()
+	open := func() durable.Config {
+		data, err := datadir.Open(dir)
+		check(t, err)
+		return durable.Config{Store: data, Expect: 1, Shards: 4}
+	}
+	cfg := config(nil)
+	cfg.Services = []clusterd.Service{durable.Host(open(), tallies)}
+	old, err := clusterd.Start(t.Context(), cfg)
+	check(t, err)
+	defer old.Close()
+	check(t, old.Ready(t.Context()))
+	addTen(t, old, 10)
+	check(t, old.Close())
+
+	node := start(t, embedded.New(open(), tallies))
+	addTen(t, node, 20)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	if _, err = add.Call(ctx, node, "early", 1); err == nil {
+		t.Error("a typed call succeeded before the upgrade was finalized")
+	}
+	t.Log(err)
+	check(t, node.FinalizeUpgrade(t.Context()))
+	increment(t, node, 1)
+}
+
+func TestSystemDevNodeRestartsAfterACrash(t *testing.T) {
+	const dirVariable = "PANDO_EMBEDDED_TEST_DIR"
+	const crashed = 42
+	if dir := os.Getenv(dirVariable); dir != "" {
+		increment(t, startDev(t, dir), 1)
+		os.Exit(crashed)
+	}
+	if testing.Short() {
+		t.Skip("starts a process")
+	}
+	dir := t.TempDir()
+	cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+	cmd.Env = append(os.Environ(), dirVariable+"="+dir)
+	if out, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != crashed {
+		t.Fatalf("the first run: %v\n%s", err, out)
+	}
+	increment(t, startDev(t, dir), 2)
 }
