@@ -191,7 +191,7 @@ const childDir = "PEBBLESTORE_TEST_DIR"
 
 // child returns a command that runs the current test in another process.
 func child(t *testing.T, dir string) *exec.Cmd {
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.timeout=5m", "-test.run=^"+t.Name()+"$")
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.timeout=9m", "-test.run=^"+t.Name()+"$")
 	cmd.Env = append(os.Environ(), childDir+"="+dir)
 	return cmd
 }

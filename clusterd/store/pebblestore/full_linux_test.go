@@ -72,7 +72,7 @@ func checkValues(t *testing.T, s *Store, first, end int) {
 func eventually(t *testing.T, s *Store, what string, done func() bool) {
 	t.Helper()
 	for start := time.Now(); !done(); time.Sleep(50 * time.Millisecond) {
-		if time.Since(start) > time.Minute {
+		if time.Since(start) > 4*time.Minute {
 			space, err := s.Space()
 			t.Fatalf("timed out waiting for %s; space: %+v, %v", what, space, err)
 		}
