@@ -76,7 +76,7 @@ func (a *account) Restore(snapshot proto.Message) error {
 func main() { demo.Main(config, run) }
 
 func config() clusterd.Config {
-	// The replicas are in memory. To keep them on disk, set Store to the result of boltstore.Open.
+	// The replicas are in memory. To keep them on disk, set Store to the result of datadir.Open.
 	return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 8}, accounts)}}
 }
 

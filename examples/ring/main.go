@@ -40,7 +40,7 @@ func register(ctx context.Context, node *clusterd.Node, sensor, user string) (ow
 func main() { demo.Main(config, run) }
 
 func config() clusterd.Config {
-	// The tables are in memory. To keep them on disk, set Store to the result of boltstore.Open.
+	// The tables are in memory. To keep them on disk, set Store to the result of datadir.Open.
 	return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 3})}}
 }
 
