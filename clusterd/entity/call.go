@@ -28,15 +28,15 @@ type callOptions struct {
 // entity with the same key returns the first call's result or rejection without running again, even
 // if the entity was deleted. Use it for requests that your own callers may repeat.
 //
-// Using a key for another method or request fails with [ErrPermanent]. Fields with zero values do not
-// count as a difference. While the entity or its shard has too many keys, new ones are refused.
+// Using a key for another method or request fails with [ErrBadCall]. A field with its zero value
+// equals a missing one. While the entity or its shard has too many keys, new ones are refused.
 func Key(key string) CallOption { return func(o *callOptions) { o.key, o.hasKey = key, true } }
 
 // call completes r, makes the call and decodes its result.
 func (s signature[Req, Res, S]) call(ctx context.Context, sys *actor.System, r typed.Request, req Req, opts []CallOption) (res Res, err error) {
 	r.Kind, r.Method = s.decl.kind.stored, s.decl.name
 	if err := s.encodeCall(&r, req, opts); err != nil {
-		return res, errorOf(typed.Failed(err), r.Kind, r.Method, r.ID, nil)
+		return res, errorOf(typed.BadCall(err), r.Kind, r.Method, r.ID, nil)
 	}
 	data, err := call(ctx, sys, r)
 	if err != nil {
@@ -79,7 +79,7 @@ func call(ctx context.Context, sys *actor.System, r typed.Request) ([]byte, erro
 		err = errInTurn
 	}
 	if err != nil {
-		return nil, errorOf(typed.Failed(err), r.Kind, r.Method, r.ID, nil)
+		return nil, errorOf(typed.BadCall(err), r.Kind, r.Method, r.ID, nil)
 	}
 	outcome := typed.CallerOf(sys).Call(ctx, r)
 	return outcome.Result, errorOf(outcome, r.Kind, r.Method, r.ID, contextCause(ctx, outcome))

@@ -2,8 +2,12 @@ package entity
 
 import (
 	"context"
+	"fmt"
+	"reflect"
+	"sync"
 	"sync/atomic"
 
+	"github.com/pando-go/pando/clusterd/entity/internal/codec"
 	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
@@ -70,10 +74,16 @@ func (c *Context[S]) Pending(name string) bool { return c.current().turn.Pending
 
 // Publish publishes a message to a topic after the turn has committed. The message must not be modified
 // afterwards. Like any publication it is delivered at most once: it is lost if the node fails right after
-// the commit. The node needs pubsub.Host.
+// the commit. The node needs pubsub.Host. The message type of a JSON topic must follow the rules of
+// [Define], or the turn fails.
 func Publish[M any](c Turn, topic pubsub.Topic[M], message M) {
 	s := c.current()
 	h := s.host
+	if topic == pubsub.NewJSONTopic[M](topic.Name()) {
+		if err := checkMessageType[M](); err != nil {
+			s.turn.Fail(fmt.Errorf("publish to %.80q: %w", topic.Name(), err))
+		}
+	}
 	s.turn.AfterCommit = append(s.turn.AfterCommit, func() {
 		if h.app.Intercept != nil {
 			h.app.Intercept(topic.Name(), message)
@@ -81,4 +91,12 @@ func Publish[M any](c Turn, topic pubsub.Topic[M], message M) {
 			h.log.Warn("entity cannot publish", "topic", topic.Name(), "error", err)
 		}
 	})
+}
+
+// messageCodecs caches the codecs of published types, by reflect.Type.
+var messageCodecs sync.Map
+
+func checkMessageType[M any]() error {
+	c, _ := messageCodecs.LoadOrStore(reflect.TypeFor[M](), codec.For[M]())
+	return c.(*codec.Codec[M]).Check()
 }

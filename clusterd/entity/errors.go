@@ -27,6 +27,11 @@ var (
 	ErrUnknownOutcome = sentinel.Match(sentinel.ErrUnknownOutcome, errors.New("entity: outcome unknown"))
 )
 
+// ErrBadCall means that a call's id, key or request is not allowed, or that its [Key] was used for a
+// different request. These usually come from the application's own clients. Such an error also matches
+// [ErrPermanent].
+var ErrBadCall = errors.New("entity: bad call")
+
 // NewError declares an error with which handlers and tasks reject a request. Errors with the same name
 // match each other with errors.Is, on any node or client. A handler may wrap the error to add details,
 // which reach the caller as text. NewError panics unless name is 1 to 48 letters, digits, '-', '_' or '.'.
@@ -77,6 +82,7 @@ func (e *outcomeError) Is(target error) bool {
 	code := e.outcome.GetCode()
 	return errors.Is(e.class(), target) || errors.Is(e.cause, target) ||
 		target == declaredError(code) || target == sentinel.ErrDiskFull && code == typed.DiskFullCode ||
+		target == ErrBadCall && code == typed.BadCallCode ||
 		target == sentinel.ErrMemoryFull && code == typed.MemoryFullCode
 }
 

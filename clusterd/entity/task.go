@@ -2,6 +2,7 @@ package entity
 
 import (
 	"context"
+	crand "crypto/rand"
 	"fmt"
 	"time"
 
@@ -21,9 +22,12 @@ func NewTask[Req, Res, S any](k *Kind[S], name string, aliases ...string) Task[R
 }
 
 // Start runs the task after the turn has committed. The name identifies it for [Context.Cancel]. If the
-// entity has an unfinished task of that name, the turn fails.
+// entity has an unfinished task of that name, the turn fails. Any number of tasks may have the name "".
 func (k Task[Req, Res, S]) Start(c *Context[S], name string, req Req) {
 	t, data := k.encodeOwn(c, req)
+	if name == "" {
+		name = crand.Text()
+	}
 	t.StartTask(name, k.decl.name, data)
 }
 
@@ -50,10 +54,13 @@ func (a *Attempt) System() *actor.System { return a.sys }
 //
 // done then runs as a turn of the entity. Its error is nil, matches [ErrRejected] and the declared error,
 // or matches [ErrUnknownOutcome] if the task was cancelled or given up. If done fails as a send would,
-// the outcome is parked.
+// the outcome is parked. A nil done ignores a result, and parks any other outcome.
 func (k Task[Req, Res, S]) Handle(run func(*Attempt, Req) (Res, error), done func(*Context[S], Req, Res, error) error, opts ...TaskOption) Handler {
+	if done == nil {
+		done = func(_ *Context[S], _ Req, _ Res, err error) error { return err }
+	}
 	outcomes := signature[Req, None, S]{k.decl, k.kind, k.request, codec.For[None]()}
-	h := outcomes.handler(typed.Internal, run == nil || done == nil, func(c *Context[S], req Req) (None, error) {
+	h := outcomes.handler(typed.Internal, run == nil, func(c *Context[S], req Req) (None, error) {
 		var res Res
 		outcome := c.current().turn.In.Outcome
 		failure := errorOf(outcome, k.decl.kind.stored, k.decl.name, c.ID, nil)

@@ -41,21 +41,22 @@ type Kit struct {
 // Run calls test with an empty store.
 func Run(t *testing.T, handlers []entity.Handler, test func(*Kit)) {
 	t.Helper()
-	run(t, handlers, 0, test)
+	run(t, handlers, nil, 0, test)
 }
 
-// RunWithCrashes runs test once without a crash, and then once for each commit, with a crash right
-// after that commit: its replies and publications are lost, and running turns and tasks start over.
-// handlers is called for each run, so that it can create new fakes.
+// RunWithCrashes runs test once without a crash, and then twice for each commit. A crash right before
+// the commit makes its handlers and tasks run again. A crash right after it loses its replies and
+// publications. handlers is called for each run, so that it can create new fakes.
 func RunWithCrashes(t *testing.T, handlers func() []entity.Handler, test func(*Kit)) {
 	t.Helper()
-	commits := run(t, handlers(), 0, test)
+	commits := run(t, handlers(), nil, 0, test)
 	for n := 1; n <= commits && !t.Failed(); n++ {
-		t.Run(fmt.Sprint("crash after commit ", n), func(t *testing.T) { run(t, handlers(), n, test) })
+		t.Run(fmt.Sprint("crash before commit ", n), func(t *testing.T) { run(t, handlers(), (*entities.Alone).CrashBefore, n, test) })
+		t.Run(fmt.Sprint("crash after commit ", n), func(t *testing.T) { run(t, handlers(), (*entities.Alone).CrashAfter, n, test) })
 	}
 }
 
-func run(t *testing.T, handlers []entity.Handler, crashAfter int, test func(*Kit)) (commits int) {
+func run(t *testing.T, handlers []entity.Handler, crash func(*entities.Alone, int), commit int, test func(*Kit)) (commits int) {
 	t.Helper()
 	actortest.Run(t, func(actors *actortest.Kit) {
 		k := &Kit{TB: actors.TB, sys: actors.System(), published: map[string][]any{}}
@@ -64,7 +65,9 @@ func run(t *testing.T, handlers []entity.Handler, crashAfter int, test func(*Kit
 		}
 		synctest.Wait()
 		before := k.store.Commits() // these have scheduled the jobs
-		k.store.CrashAfter(before + crashAfter)
+		if crash != nil {
+			crash(k.store, before+commit)
+		}
 		test(k)
 		commits = k.store.Commits() - before
 	})

@@ -102,3 +102,29 @@ func TestSimulatedWeek(t *testing.T) {
 		}
 	})
 }
+
+func TestRunWithCrashesRepeatsSideEffects(t *testing.T) {
+	kind := entity.Define[int]("mailer")
+	greet, mail := entity.NewCommand[int](kind, "greet"), entity.NewTask[int, int](kind, "mail")
+	var runs, turns, mails atomic.Int32
+	entitytest.RunWithCrashes(t, func() []entity.Handler {
+		runs.Add(1)
+		return []entity.Handler{
+			greet.Handle(func(c *entity.Context[int], _ int) error {
+				turns.Add(1)
+				mail.Start(c, "", 1)
+				mail.Start(c, "", 2)
+				return nil
+			}),
+			mail.Handle(func(*entity.Attempt, int) (int, error) { mails.Add(1); return 0, nil }, nil),
+		}
+	}, func(k *entitytest.Kit) {
+		if err := greet.Call(k.Context(), k, "ada", 0); err != nil {
+			k.Fatal(err)
+		}
+		k.Advance(time.Minute)
+	})
+	if turns.Load() <= runs.Load() || mails.Load() <= 2*runs.Load() {
+		t.Errorf("got %d turns and %d mails in %d runs, want some of each to be repeated", turns.Load(), mails.Load(), runs.Load())
+	}
+}

@@ -22,7 +22,7 @@ type Alone struct {
 	state   atomic.Pointer[shardstate.State]
 	propose func(Proposal) // apply, unless a test delays commits
 
-	commits, crashAt atomic.Int64
+	commits, crashBefore, crashAfter atomic.Int64
 
 	mu   sync.Mutex
 	sent []Sent
@@ -73,16 +73,28 @@ func (a *Alone) begin(state *shardstate.State) {
 
 // apply commits a command, unless its run has ended.
 func (a *Alone) apply(p Proposal) {
-	if p.Command.GetRun() != a.run.Load() || !a.State(0).Commit(p.Command) {
+	if p.Command.GetRun() != a.run.Load() {
+		return
+	}
+	if a.crashBefore.CompareAndSwap(a.commits.Load()+1, 0) {
+		a.crash(p)
+		return
+	}
+	if !a.State(0).Commit(p.Command) {
 		return
 	}
 	a.recordSends(p.Command)
 	seq := p.Command.GetSeq()
-	if a.commits.Add(1) != a.crashAt.Load() {
+	if a.commits.Add(1) != a.crashAfter.Load() {
 		a.actor.Advance(Progress{seq, seq, seq, seq})
 		return
 	}
-	a.actor.notify(func(n *updates) { n.progress.Accepted = seq })
+	a.crash(p)
+}
+
+// crash restarts the shard, which does not learn whether p was committed.
+func (a *Alone) crash(p Proposal) {
+	a.actor.notify(func(n *updates) { n.progress.Accepted = p.Command.GetSeq() })
 	if err := a.Restart(); err != nil {
 		panic(err) // the state cannot read its own snapshot
 	}
@@ -91,8 +103,11 @@ func (a *Alone) apply(p Proposal) {
 // Commits returns the number of commands that have been committed.
 func (a *Alone) Commits() int { return int(a.commits.Load()) }
 
+// CrashBefore restarts the shard instead of making its nth commit.
+func (a *Alone) CrashBefore(n int) { a.crashBefore.Store(int64(n)) }
+
 // CrashAfter restarts the shard right after its nth commit, before that commit is acknowledged.
-func (a *Alone) CrashAfter(n int) { a.crashAt.Store(int64(n)) }
+func (a *Alone) CrashAfter(n int) { a.crashAfter.Store(int64(n)) }
 
 // recordSends keeps what a command sends.
 func (a *Alone) recordSends(cmd *durablepb.Command) {

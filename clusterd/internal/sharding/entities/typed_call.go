@@ -150,7 +150,7 @@ func (s *scheduler) startCall(a *activation, c *openCall) {
 	if r := s.sa.ledger.Key(a.key, c.latest.Key); r != nil {
 		outcome := r.Outcome
 		if a.typed.Methods[r.Target.GetMethod()] != c.method || !bytes.Equal(r.Fingerprint, c.latest.Fingerprint) {
-			outcome = typed.Failed(errKeyReused)
+			outcome = typed.BadCall(errKeyReused)
 		}
 		s.reply(a, c, s.conclude(a, c, t, outcome, ""))
 		return

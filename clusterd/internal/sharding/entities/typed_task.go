@@ -100,7 +100,7 @@ func (t *taskRun) attempted(outcome *durablepb.Outcome) {
 		t.backoff = min(max(2*t.backoff, minTaskBackoff), maxRetryDelay)
 		pause := min(t.backoff/2+rand.N(t.backoff/2), left)
 		if t.waiting.Store(true); !t.endIfCancelled() {
-			t.s.logFailure(t.id.entity, t.method.Name, "task", outcome)
+			t.s.rt.log.Warn("task attempt failed and will be retried", "kind", typed.DeclaredName(t.id.entity.Kind), "id", t.id.entity.ID, "method", t.method.Name, "error", outcome.Text)
 			time.AfterFunc(pause, t.enqueue)
 		}
 	}

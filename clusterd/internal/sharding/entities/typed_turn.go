@@ -92,7 +92,7 @@ func (s *scheduler) commit(a *activation, t *typed.Turn, ch *durablepb.Change, r
 
 // refusal turns an error of the runtime into a retryable outcome.
 func refusal(err error) *durablepb.Outcome {
-	outcome := typed.Refused("%s", strings.TrimPrefix(err.Error(), ErrNotDone.Error()+": "))
+	outcome := typed.Refused("%s", strings.TrimPrefix(strings.TrimPrefix(err.Error(), ErrFull.Error()+": "), ErrNotDone.Error()+": "))
 	switch {
 	case errors.Is(err, ErrDiskFull):
 		outcome.Code = typed.DiskFullCode

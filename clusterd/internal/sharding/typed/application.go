@@ -139,6 +139,16 @@ func Errorf(status durablepb.Outcome_Status, format string, args ...any) *durabl
 // Failed returns the outcome of a handler that has failed.
 func Failed(err error) *durablepb.Outcome { return Errorf(durablepb.Outcome_FAILED, "%v", err) }
 
+// BadCallCode marks a failure that the arguments of a call have caused.
+const BadCallCode = "$bad-call"
+
+// BadCall returns such a failure.
+func BadCall(err error) *durablepb.Outcome {
+	outcome := Failed(err)
+	outcome.Code = BadCallCode
+	return outcome
+}
+
 // Refused returns the outcome of an attempt that may be repeated.
 func Refused(format string, args ...any) *durablepb.Outcome {
 	return Errorf(durablepb.Outcome_REFUSED, format, args...)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -80,7 +81,7 @@ type Request struct {
 // takes effect at most once. It has no effect unless the outcome is OK or UNKNOWN.
 func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
 	if len(r.Data) > MaxBytes {
-		return Errorf(durablepb.Outcome_INVALID, "the request has %d bytes; the limit is %d", len(r.Data), MaxBytes)
+		return BadCall(fmt.Errorf("the request has %d bytes; the limit is %d", len(r.Data), MaxBytes))
 	}
 	end := time.Now().Add(MaxCallTime)
 	if deadline, ok := ctx.Deadline(); ok && deadline.Before(end) {
