@@ -19,13 +19,14 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/lease"
 	"github.com/pando-go/pando/seedjoin/discovery"
 )
 
 var (
 	firstSeed = flag.Uint64("first", 1, "the first seed of TestRandomizedScenarios")
-	seedCount = flag.Uint64("seeds", 2, "how many seeds TestRandomizedScenarios plays")
+	seedCount = flag.Uint64("seeds", longtest.Pick[uint64](1, 2), "how many seeds TestRandomizedScenarios plays")
 	logLevel  = flag.Int("level", 99, "from which slog level on the nodes of TestRandomizedScenarios log")
 )
 

@@ -21,6 +21,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/mailbox"
 	"github.com/pando-go/pando/remote"
@@ -28,7 +29,7 @@ import (
 
 var (
 	firstFlag = flag.Uint64("first", 1, "the first seed of TestRandomizedScenarios")
-	seedsFlag = flag.Uint64("seeds", 2, "how many seeds TestRandomizedScenarios tries")
+	seedsFlag = flag.Uint64("seeds", longtest.Pick[uint64](1, 2), "how many seeds TestRandomizedScenarios tries")
 	pauseFlag = flag.Duration("pause", time.Second, "how long TestRandomizedScenarios lets some cuts go on; after 5m a node gives up its tables")
 )
 

@@ -17,14 +17,14 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
 var (
 	firstFlag = flag.Uint64("first", 8, "the first seed of TestRandomizedScenarios")
-	seedsFlag = flag.Uint64("seeds", race.Less[uint64](2, 1), "how many seeds TestRandomizedScenarios tries")
+	seedsFlag = flag.Uint64("seeds", longtest.Pick[uint64](1, 2), "how many seeds TestRandomizedScenarios tries")
 )
 
 // TestRandomizedScenarios: a ring with a random number of copies and zones, with nodes that have a store, have none

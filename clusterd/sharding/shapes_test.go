@@ -23,13 +23,14 @@ import (
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
 var (
 	firstSeed = flag.Uint64("first", 0, "the first seed of TestRandomizedScenarios")
-	seeds     = flag.Uint64("seeds", 4, "how many seeds TestRandomizedScenarios plays")
+	seeds     = flag.Uint64("seeds", longtest.Pick[uint64](1, 4), "how many seeds TestRandomizedScenarios plays")
 )
 
 // TestRandomizedScenarios: nodes with random roles, weights, versions and settings join, leave and restart

@@ -4,12 +4,13 @@ import (
 	"flag"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
 var (
 	firstFlag = flag.Uint64("first", 1, "the first seed of TestRandom")
-	seedsFlag = flag.Uint64("seeds", 30, "how many seeds TestRandom tries")
+	seedsFlag = flag.Uint64("seeds", longtest.Pick[uint64](7, 30), "how many seeds TestRandom tries")
 )
 
 // TestRandom plays clusters of two to seven nodes for a minute and a half each: writes of

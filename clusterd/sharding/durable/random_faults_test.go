@@ -19,6 +19,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -210,7 +211,7 @@ func (w durableWatch) Receive(c *durable.Context, _ *wrapperspb.StringValue) err
 }
 
 var (
-	seedsFlag = flag.Uint64("seeds", 2, "how many seeds TestRandomFaultHistories, TestRandomizedScenarios and TestRandom… play")
+	seedsFlag = flag.Uint64("seeds", longtest.Pick[uint64](1, 2), "how many seeds TestRandomFaultHistories, TestRandomizedScenarios and TestRandom… play")
 	firstFlag = flag.Uint64("first", 0, "the seed of the first of them")
 )
 

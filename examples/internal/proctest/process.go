@@ -167,3 +167,11 @@ func Eventually(t *testing.T, within time.Duration, ok func() error) {
 		time.Sleep(Poll)
 	}
 }
+
+// LongOnly skips the test unless PANDO_TEST_LONG is set.
+func LongOnly(t testing.TB) {
+	t.Helper()
+	if os.Getenv("PANDO_TEST_LONG") == "" {
+		t.Skip("a long test: set PANDO_TEST_LONG=1")
+	}
+}

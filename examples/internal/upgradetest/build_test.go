@@ -84,6 +84,7 @@ var errNoHistory = errors.New("the released commit is not in this clone")
 func builds(t *testing.T, r release) (from, to build) {
 	t.Helper()
 	proctest.Skip(t)
+	proctest.LongOnly(t)
 	from, err := r.build()
 	if errors.Is(err, errNoHistory) && os.Getenv("CI") != "true" {
 		t.Skip(err)

@@ -19,6 +19,7 @@ import (
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
@@ -29,7 +30,7 @@ import (
 )
 
 var (
-	seeds = flag.Uint64("seeds", 4, "how many seeds TestRandomizedScenarios plays")
+	seeds = flag.Uint64("seeds", longtest.Pick[uint64](1, 40), "how many seeds TestRandomizedScenarios plays")
 	first = flag.Uint64("first", 1, "its first seed")
 )
 

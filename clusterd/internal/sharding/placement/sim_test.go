@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/internal/swarm"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -18,7 +19,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("first", 1, "the first seed of TestRandom")
-	manySeeds = flag.Uint64("seeds", 8, "run TestRandom with so many seeds")
+	manySeeds = flag.Uint64("seeds", longtest.Pick[uint64](2, 8), "run TestRandom with so many seeds")
 )
 
 var simKinds = []string{"cart", "room"}

@@ -4,12 +4,13 @@ import (
 	"flag"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
 var (
 	firstFlag = flag.Uint64("first", 1, "the first seed of TestRandom")
-	seedsFlag = flag.Uint64("seeds", 20, "how many seeds TestRandom tries")
+	seedsFlag = flag.Uint64("seeds", longtest.Pick[uint64](5, 20), "how many seeds TestRandom tries")
 )
 
 // TestRandom plays rings of three to eight stores with two to four copies for forty seconds each: users at

@@ -12,12 +12,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
 var (
 	seedFlag    = flag.Uint64("seed", 0, "the one seed that TestRandom runs")
-	seedsFlag   = flag.Int("seeds", 12, "how many seeds TestRandom runs")
+	seedsFlag   = flag.Int("seeds", longtest.Pick(3, 12), "how many seeds TestRandom runs")
 	firstFlag   = flag.Uint64("first", 1, "the first of these seeds")
 	oldFlag     = flag.Bool("rewinds", false, "disks go back in each story, not in three of ten")
 	standbyFlag = flag.Bool("standbys", false, "standbys are in each run, not in some")

@@ -1,0 +1,27 @@
+// Package longtest is the switch between the quick default test run and the long one of CI:
+//
+//	PANDO_TEST_LONG=1 go test ./...
+package longtest
+
+import (
+	"os"
+	"testing"
+)
+
+func enabled() bool { return os.Getenv("PANDO_TEST_LONG") != "" }
+
+// Pick returns long in a long run, and quick otherwise.
+func Pick[N ~int | ~uint64](quick, long N) N {
+	if enabled() {
+		return long
+	}
+	return quick
+}
+
+// Only skips the test unless this is a long run.
+func Only(t testing.TB) {
+	t.Helper()
+	if !enabled() {
+		t.Skip("a long test: set PANDO_TEST_LONG=1")
+	}
+}
