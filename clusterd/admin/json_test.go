@@ -34,7 +34,7 @@ var jsonKeys = map[string]string{
 	"Shard":  "shard first last primary replicas missing moving_to? epoch",
 	"Shards": "kinds shards?",
 	"Status": "id waiting_for? ranges filling leaving missing? nodes_missing? no_quorum? entries disk_full? fault?",
-	"Store": "ready waiting_for? fault? unused? used_bytes free_bytes full write_seconds slow_writes? " +
+	"Store": "ready waiting_for? fault? unused? used_bytes free_bytes full memory_full? write_seconds slow_writes? " +
 		"lag recovering failed_shards? undelivered?",
 	"TableStats":      "type name keys bytes",
 	"TopicStats":      "topic subscribers groups",

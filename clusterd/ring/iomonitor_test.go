@@ -15,7 +15,7 @@ func TestIOTimeoutAdaptsToSlowDisk(t *testing.T) {
 			m.begin()
 			time.Sleep(seconds*time.Second - 1)
 			early := m.fault()
-			if time.Sleep(1); early != "" || m.fault() == "" || reports != i+1 {
+			if time.Sleep(time.Nanosecond); early != "" || m.fault() == "" || reports != i+1 {
 				t.Errorf("timeout of %d s: got %q before it, %q at it, and %d reports in all", seconds, early, m.fault(), reports)
 			}
 			if m.succeed(); m.fault() != "" {

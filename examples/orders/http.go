@@ -88,7 +88,7 @@ func serveJSON[Req, Res any](call func(r *http.Request, id string, req Req) (Res
 
 func statusOf(err error) int {
 	switch {
-	case errors.Is(err, ErrInvalid):
+	case errors.Is(err, ErrInvalid), errors.Is(err, entity.ErrBadCall):
 		return http.StatusBadRequest
 	case errors.Is(err, ErrNotFound):
 		return http.StatusNotFound

@@ -19,6 +19,7 @@
 package datadir
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -106,7 +107,7 @@ func Open(dir string) (Store, error) {
 	case kind == storedir.Bolt:
 		return Bolt.Open(dir)
 	case kind == storedir.None:
-		if err := checkNotStaged(dir); err != nil {
+		if err := cmp.Or(checkNotStaged(dir), checkNoStoreBelow(dir)); err != nil {
 			return nil, err
 		}
 	}
@@ -236,6 +237,17 @@ func forEachStore(dir string, f func(dir string, s Store) error) (err error) {
 	for _, dir := range dirs {
 		if err := f(dir, stores[dir]); err != nil {
 			return fmt.Errorf("%s: %w", dir, err)
+		}
+	}
+	return nil
+}
+
+// checkNoStoreBelow keeps Open from creating an empty store in a directory that OpenAll has created.
+func checkNoStoreBelow(dir string) error {
+	entries, _ := os.ReadDir(dir) // opening the store reports any problem with dir
+	for _, e := range entries {
+		if sub := filepath.Join(dir, e.Name()); e.IsDir() && storedir.Exists(filepath.Join(sub, storedir.PebbleDir)) {
+			return fmt.Errorf("datadir: %s is not a store, but contains the store %s: open that one, or choose an empty directory", dir, sub)
 		}
 	}
 	return nil

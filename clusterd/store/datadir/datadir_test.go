@@ -225,3 +225,15 @@ func TestRunningNodeIsRefused(t *testing.T) {
 		})
 	}
 }
+
+func TestOpenRefusesTheParentOfAStore(t *testing.T) {
+	dir := t.TempDir()
+	stores, err := OpenAll(dir, "entities")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer stores.Close()
+	if _, err := Open(dir); err == nil || !strings.Contains(err.Error(), "entities") {
+		t.Errorf("got %v, want an error that names the store", err)
+	}
+}
