@@ -17,6 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -84,6 +85,7 @@ var Total = durable.NewKind("total", func(string) durable.Behavior[*wrapperspb.I
 // TestClusterLogsOnlyExpectedWarnings holds which lines an operator reads at Warn and above, and that nothing
 // is called undeliverable that nobody had sent.
 func TestClusterLogsOnlyExpectedWarnings(t *testing.T) {
+	longtest.Only(t)
 	gone := func(by, member int) string {
 		return fmt.Sprintf("WARN member removed without leaving node=n%d:1 member=n%d:1 status=removed cause=unreachable", by, member)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -36,6 +37,7 @@ func wantData(k *clustertest.Kit, want string, nodes ...int) {
 
 // TestSeedStartsLongBeforeTheOthers: all nodes are down, and the seed has a stale or an empty store.
 func TestSeedStartsLongBeforeTheOthers(t *testing.T) {
+	longtest.Only(t)
 	for name, c := range map[string]struct {
 		missed, alone   time.Duration // how long the others run without the seed, and then the seed without them
 		empty, restarts bool          // the seed has a new disk; it restarts just before the others come

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -21,6 +22,7 @@ import (
 // or one that it has not written to for long. Once the others are back all have the newest data,
 // and what the first one has written meanwhile.
 func TestRestartFromTheWorstStore(t *testing.T) {
+	longtest.Only(t)
 	for name, c := range map[string]struct {
 		stores   []*store.Memory
 		away     time.Duration // node 1, before the others end
@@ -117,6 +119,7 @@ func TestEndWithAFullDisk(t *testing.T) {
 // TestLateStore: a store that comes late after a restart of all nodes is merged. A warning names the
 // keys that an operator should check.
 func TestLateStore(t *testing.T) {
+	longtest.Only(t)
 	for name, c := range map[string]struct {
 		late          time.Duration
 		empty, delete bool // the first node has lost its store; it has missed a deletion

@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
@@ -216,6 +217,7 @@ func (c *counters) comeBack(n *counterNode) {
 // come back, and others are replaced, nobody counts too much or less than before, and in
 // the end nothing is missing.
 func TestCounterKeepsWhatWasCounted(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for seed := range *runsFlag {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) { countUnderFaults(t, seed) })

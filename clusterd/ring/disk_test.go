@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -93,6 +94,7 @@ func (s *faultyReads) Range(from, to []byte, f func(key, value []byte) error) er
 // TestNodeCoordinatesWhileItsDiskIsDown: while a node's disk fails or hangs, the other copies serve whoever asks that node, at
 // the levels that they can, and at others it says why not. Afterwards it has what it missed.
 func TestNodeCoordinatesWhileItsDiskIsDown(t *testing.T) {
+	longtest.Only(t)
 	fails := func() error { return errors.New("no room") }
 	hangs := func() error { time.Sleep(time.Minute); return nil }
 	for _, out := range []struct {

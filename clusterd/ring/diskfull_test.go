@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/boltstore"
@@ -226,6 +227,7 @@ func TestFullDisksAndPartialWrites(t *testing.T) {
 
 // TestDeletionsFreeSpaceInFullBoltFile: the gaps that deletions leave in a file count as room.
 func TestDeletionsFreeSpaceInFullBoltFile(t *testing.T) {
+	longtest.Only(t)
 	run(t, 1, func(int) clusterd.Config {
 		s, err := boltstore.Open(t.TempDir(), boltstore.MaxSize(12<<20))
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/ring"
 )
@@ -63,6 +64,7 @@ func TestBurstOfReads(t *testing.T) {
 
 // TestTooManyLargeReadsKeepTheirThroughput: the links carry 49 a second, and 200 are asked for.
 func TestTooManyLargeReadsKeepTheirThroughput(t *testing.T) {
+	longtest.Only(t)
 	withRemoteValue(t, 4e5, 10*time.Millisecond, func(k kit, read func(time.Duration) error) {
 		var done atomic.Int64
 		seconds := race.Less(8, 1)

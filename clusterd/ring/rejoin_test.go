@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store"
@@ -110,6 +111,7 @@ func (k kit) atRest(nodes ...int) {
 // TestYieldToTheSameRing: Recover has made two clusters of one, and each has gone on with the ranges
 // of which it had most copies. Whichever yields, the ring is whole again, with what both have written.
 func TestYieldToTheSameRing(t *testing.T) {
+	longtest.Only(t)
 	for _, disks := range []bool{false, true} {
 		for _, goes := range []int{1, 3}[:race.Less(2, 1)] {
 			stores := make([]store.Memory, 5)

@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -49,6 +50,7 @@ func (w *workers) burst(to actor.Ref[command]) (percent, refused uint64) {
 }
 
 func TestEntityRecoversFromOverload(t *testing.T) {
+	longtest.Only(t)
 	for name, c := range map[string]struct {
 		opts           []sharding.Option
 		drops, refuses bool

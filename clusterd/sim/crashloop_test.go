@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
@@ -43,6 +44,7 @@ func TestCrashLoopHoldsNobodyUp(t *testing.T) {
 // Pods that crash at once, each at a new address, are silent long before they are suspected. If
 // they became voters meanwhile, one more crash would cost the quorum.
 func TestDeadJoinersGetNoVote(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for seed := range uint64(4) {
 		s := largeCluster(t, Config{Seed: seed}, 6)

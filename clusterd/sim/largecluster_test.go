@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
@@ -115,6 +116,7 @@ func TestTenThousandRest(t *testing.T) {
 // its removal, so that nobody who joins or leaves waits for it. It lasted 20 s once;
 // nodes that closed meanwhile were cut off, which held up the next.
 func TestTenThousandGoOnAfterACrash(t *testing.T) {
+	longtest.Only(t)
 	s := tenThousand(t, Config{})
 	s.Crash(99)
 	s.Run(6 * time.Second / part)

@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/sim"
 )
@@ -90,6 +91,7 @@ func numbers(t *testing.T, text string) []int {
 // their numbers, the network is cut, and who goes on is compared with the cell.
 // After the heal everybody is together again.
 func TestPartitionsTable(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	rows := readTable(t, "cut")
 	if len(rows) < 20 {

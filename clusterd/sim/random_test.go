@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
@@ -80,6 +81,7 @@ func TestRandomPair(t *testing.T) {
 
 // TestCutStress plays scenarios that invite a second cluster.
 func TestCutStress(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for seed := uint64(1); seed <= 100; seed++ {
 		if _, err := CutStress(seed, 0).Run(Config{}); err != nil {

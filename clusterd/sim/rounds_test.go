@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/sim"
 )
@@ -32,6 +33,7 @@ var tried = []string{
 //
 //	go test ./clusterd/sim -run TestPartitionRounds -rounds 1000 -timeout 1h
 func TestPartitionRounds(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for seed := *firstRound; seed < *firstRound+uint64(*rounds); seed++ {
 		for _, strategy := range tried {

@@ -144,6 +144,7 @@ func (g *testCluster) roomFor(t *testing.T, moves bool) (name string) {
 }
 
 func TestSystemTenThousandLines(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	for _, c := range []struct {
 		name  string

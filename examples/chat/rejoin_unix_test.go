@@ -14,6 +14,7 @@ import (
 // A node stands still for so long that the others remove it. It finds that out
 // when it runs again, and comes back as a new member in the same process.
 func TestSystemRemovedNodeRejoins(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	g := newTestCluster(t, 3)

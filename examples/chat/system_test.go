@@ -83,6 +83,7 @@ func TestSystemLauncherKilled(t *testing.T) {
 }
 
 func TestSystemLauncherLosesAChild(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	g, p := launchedCluster(t)

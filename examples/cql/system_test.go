@@ -53,6 +53,7 @@ func connectTCP(t *testing.T, address string) *testClient {
 // TestSystemLauncher runs the launcher as a person does: three nodes come up, one of them is
 // killed, which costs no row, and SIGTERM stops the others.
 func TestSystemLauncher(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	addresses := rows(t, 2)
 	p := proctest.Start(t, asCQL, "-fast", "-listen", addresses[0], "-clients", addresses[1])

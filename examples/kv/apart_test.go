@@ -14,6 +14,7 @@ import (
 // of each, in both orders of addresses. Each keeps its nodes and its data, and says
 // whom it met and through whom.
 func TestSystemClustersStayApart(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	for _, lower := range []string{"older", "later"} {
 		t.Run("the "+lower+" has the lower addresses", func(t *testing.T) {

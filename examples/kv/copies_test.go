@@ -47,6 +47,7 @@ func (g *testCluster) wantAll(node, n int, value string) {
 // TestSystemOldCopy puts an old copy in the place of a node's folder while the only
 // other node that has what was acknowledged since is down.
 func TestSystemOldCopy(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	const keys = 12
@@ -91,6 +92,7 @@ func TestSystemOldCopy(t *testing.T) {
 // TestSystemBackup copies a cluster that runs, and makes one of another size from that,
 // at other addresses, while the first one goes on.
 func TestSystemBackup(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	const keys = 12

@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // wire is a connection without a network.
@@ -592,6 +593,7 @@ func TestStateOfLostSlots(t *testing.T) {
 // TestStateWithoutMajority: CLUSTER INFO counts as served what can be written to, also
 // when the primary of some slots is there and most of their replicas are not.
 func TestStateWithoutMajority(t *testing.T) {
+	proctest.LongOnly(t)
 	withNodes(t, 5, "quorum", false, func(k *clustertest.Kit, nodes []*testNode) {
 		k.Eventually("all nodes have slots", func() bool { return strings.Contains(nodes[0].ask("cluster info"), "cluster_size:5") })
 		table := func() []durable.Row {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // TestFullDisk: once the disks are full, what needs room is refused in the words of
@@ -69,6 +70,7 @@ func TestFullSlots(t *testing.T) {
 // TestExpiryMakesRoom: disks that are full of keys whose time has come get their room back,
 // although there is no key left that a client could delete.
 func TestExpiryMakesRoom(t *testing.T) {
+	proctest.LongOnly(t)
 	withDisks(t, 3, "quorum", true, 4<<20, func(k *clustertest.Kit, nodes []*testNode) {
 		defer sweepAll(nodes)()
 		time.Sleep(time.Minute) // until no slot moves
@@ -87,6 +89,7 @@ func TestExpiryMakesRoom(t *testing.T) {
 // TestSlotsThatKeepAKeyMakeRoom: so do disks whose slots each keep one small key, whether the large
 // ones expire or are deleted.
 func TestSlotsThatKeepAKeyMakeRoom(t *testing.T) {
+	proctest.LongOnly(t)
 	for name, expiry := range map[string]string{"expired": " ex 30", "deleted": ""} {
 		t.Run(name, func(t *testing.T) { testRoomBesideAKey(t, expiry) })
 	}
@@ -95,6 +98,7 @@ func TestSlotsThatKeepAKeyMakeRoom(t *testing.T) {
 // TestFullDiskReclaimsEarlierDeletions: a slot that keeps a key also keeps, in its events,
 // the values that have expired or were deleted. Those must not leave full disks with few keys.
 func TestFullDiskReclaimsEarlierDeletions(t *testing.T) {
+	proctest.LongOnly(t)
 	for name, tt := range map[string]struct {
 		goes  string
 		disks []int // MB

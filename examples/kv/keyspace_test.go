@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // TestSlotThatCannotBeCounted: a slot that does not answer is not taken for an empty one.
 func TestSlotThatCannotBeCounted(t *testing.T) {
+	proctest.LongOnly(t)
 	// Each command waits for the slot, and after some seconds the node is no longer its primary.
 	expectErrorsWhenCutOff(t, "scan 0", "keys *", "flushall")
 	expectErrorsWhenCutOff(t, "dbsize", "randomkey")

@@ -21,6 +21,7 @@ func rows(t *testing.T, n int) [][]string {
 // TestSystemLauncher runs the launcher as a person does: three nodes come up, one of
 // them is killed, which is told and costs no key, and SIGTERM stops the others.
 func TestSystemLauncher(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	both := rows(t, 2)

@@ -14,6 +14,7 @@ import (
 // TestSystemClients drives a cluster that grows from 3 to 5 nodes and shrinks
 // again with the programs of Debian's redis-tools.
 func TestSystemClients(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	for _, level := range []string{"memory", "quorum"} {
 		t.Run(level, func(t *testing.T) { clientsScenario(t, level) })
@@ -193,6 +194,7 @@ func TestSystemRestart(t *testing.T) {
 
 // TestSystemScale: nodes leave one after the other, and the last has all keys.
 func TestSystemScale(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	dir := t.TempDir()

@@ -4,11 +4,14 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // TestSystemDaemons: sharded and durable daemons are spread evenly as nodes come and go, and
 // none runs twice.
 func TestSystemDaemons(t *testing.T) {
+	proctest.LongOnly(t)
 	if testing.Short() || runtime.GOOS == "windows" {
 		t.Skip("starts processes and kills them")
 	}

@@ -5,11 +5,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // TestSystemFailover kills five primaries under load: what was acknowledged is not
 // lost, and the histories of all keys are linearizable.
 func TestSystemFailover(t *testing.T) {
+	proctest.LongOnly(t)
 	if testing.Short() || runtime.GOOS == "windows" {
 		t.Skip("starts processes and kills them")
 	}

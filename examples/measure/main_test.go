@@ -70,6 +70,7 @@ func TestUsageErrors(t *testing.T) {
 // TestSystemInterrupt ends a run in which nodes are processes of their own: it leaves
 // nothing behind.
 func TestSystemInterrupt(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)

@@ -80,6 +80,7 @@ func TestSystemLauncherStartsThreeNodes(t *testing.T) {
 // TestSystemKillsUnderLoad kills each node in turn while a client moves money. The client makes each
 // call once, with a deadline of 30 s. No call may fail, and every balance must be exact.
 func TestSystemKillsUnderLoad(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	listen, web, dir := proctest.Ports(t, 3), proctest.Ports(t, 3), t.TempDir()
 	start := func(i int) *proctest.Process {

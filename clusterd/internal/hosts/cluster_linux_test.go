@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 )
 
 // budget is what crash, cut and rejoin take at most with the fast preset; waits
@@ -146,6 +148,7 @@ func (g *testCluster) served() {
 // TestSystemHosts takes five nodes on five hosts through what an operator
 // fears. It is one test since a cluster takes seconds to form.
 func TestSystemHosts(t *testing.T) {
+	longtest.Only(t)
 	g := newTestCluster(t)
 	g.served()
 

@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -102,6 +103,7 @@ func TestMismatchedConfigIsRefused(t *testing.T) {
 // other through a node that has seeds in both, whichever has the lower addresses.
 // Neither gives way, and nodes that start again with seeds of both find their own.
 func TestClustersWithDataStayApart(t *testing.T) {
+	longtest.Only(t)
 	for _, hosts := range [][2]string{{"a", "z"}, {"z", "a"}}[:race.Less(2, 1)] {
 		t.Run(hosts[0]+" is older", func(t *testing.T) { stayApart(t, hosts) })
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
@@ -227,6 +228,7 @@ func TestSendsToALostShardDelayNoOthers(t *testing.T) {
 
 // An entity that handles 100 calls per second gets 200 per second for 10 s, and then 80.
 func TestRecoveryFromOverload(t *testing.T) {
+	longtest.Only(t)
 	for name, c := range map[string]struct {
 		drop     bool
 		maxQueue int

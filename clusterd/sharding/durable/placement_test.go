@@ -11,6 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -222,6 +223,7 @@ func TestStaleLeaveDoesNotShrinkAGroup(t *testing.T) {
 }
 
 func TestSecondCrashDoesNotDelayRebuild(t *testing.T) {
+	longtest.Only(t)
 	const first, observer, rebuild = 7, 6, 10 * time.Second
 	for second := 1; second < observer; second++ { // node 1 is the coordinator
 		t.Run(fmt.Sprint("node ", second), func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
@@ -19,6 +20,7 @@ import (
 // writes are quick again, and the shards come back once, after it has been well for a
 // while.
 func TestSlowDisk(t *testing.T) {
+	longtest.Only(t)
 	var slow atomic.Bool
 	var d disks
 	d.of(3).Fault = func([]store.Op, bool) error {

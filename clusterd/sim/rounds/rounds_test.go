@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/race"
 )
 
@@ -62,6 +63,7 @@ func faults() []Setup {
 // (a), (b) and (c) at every point, and that nobody is left out. Where all
 // faults come together (b) is ahead among 10 nodes at k = 1, by 7 %.
 func TestDefaultIsAhead(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for _, n := range []int{10, 100} {
 		for fanout := 1; fanout <= 3; fanout++ {

@@ -13,6 +13,7 @@ import (
 // TestSystemCommandsHaveTheirFlags builds each program that a page runs, and holds
 // that its own help has every flag that the page gives it.
 func TestSystemCommandsHaveTheirFlags(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	command := regexp.MustCompile(`^go run (\./\S+)(.*)$`)
 	built, helps := map[string]string{}, map[string]string{}

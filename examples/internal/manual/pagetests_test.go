@@ -15,6 +15,7 @@ import (
 // TestSystemPageTests runs the tests that pages show, each with all that its page
 // declares.
 func TestSystemPageTests(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	c, ran := newChecker(t), 0
 	for _, page := range pages(t) {

@@ -24,6 +24,7 @@ const module = "github.com/pando-go/pando"
 // files, gives its commands to a shell, and waits for each line that it promises.
 // Only the ports are others.
 func TestSystemTutorial(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip("there is no bash")

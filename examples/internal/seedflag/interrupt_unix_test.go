@@ -17,6 +17,7 @@ import (
 // Whoever presses Ctrl-C twice, quickly, does not wait for a node that cannot leave, and is
 // told why it has ended. The other node stands still, so that there is no quorum to leave by.
 func TestSystemSecondSignal(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	for sample, start := range samples(t) {
 		t.Run(sample, func(t *testing.T) {
@@ -56,6 +57,7 @@ func TestSystemSecondSignal(t *testing.T) {
 
 // A closed terminal makes a node leave.
 func TestSystemHangup(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	if signal.Ignored(syscall.SIGHUP) {
 		t.Skip("the nodes would inherit that SIGHUP is ignored")

@@ -18,6 +18,7 @@ import (
 // Two nodes of each sample find each other in a file: one is told of it by flags, the other
 // by its environment.
 func TestSystemDiscovery(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	for sample, start := range samples(t) {
 		t.Run(sample, func(t *testing.T) {

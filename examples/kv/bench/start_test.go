@@ -11,6 +11,7 @@ import (
 // TestSystemRedisReplicates: the first cell is measured at once after the start. Redis must keep
 // as many copies then as the server that it is compared with.
 func TestSystemRedisReplicates(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Need(t, "redis-server", "redis-server")
 	proctest.Need(t, "redis-cli", "redis-tools")
 	dir := t.TempDir()
