@@ -80,7 +80,7 @@ func isEncodingMark(r rune) bool { return r == '\ufeff' || r == 0 || r == utf8.R
 func (c *Config) secretSource() (func() joinSecrets, error) {
 	switch {
 	case c.SecretFile != "" && len(c.Secrets) > 0:
-		return nil, errors.New("Secrets and SecretFile are mutually exclusive")
+		return nil, errors.New("the fields Secrets and SecretFile are mutually exclusive")
 	case c.SecretFile != "":
 		file, err := newReloader("join secrets", []string{c.SecretFile}, c.Logger, func(content [][]byte) (joinSecrets, error) {
 			s, err := parseSecrets(content[0])

@@ -103,7 +103,7 @@ func TunnelAddress(name string, cfg Config) (string, error) {
 	}
 	address := cmp.Or(name, strings.ToLower(rand.Text())) + "~" + host
 	if !wire.CheckAddress(address) || strings.Count(address, "~") != 1 || strings.ContainsAny(name, "/#@") {
-		return "", fmt.Errorf("remote: invalid client name %q: it must be short and must not contain any of /#@~:", name)
+		return "", fmt.Errorf("remote: invalid client name %q: it must be short and must not contain any of :/#@~", name)
 	}
 	return address, nil
 }
