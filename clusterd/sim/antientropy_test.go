@@ -21,7 +21,7 @@ var newsNodes = flag.Int("news", 60, "how many nodes TestNewsThatTheTreeLost has
 // cut heals. So it is where a tenth of the members has just crashed, and with a
 // tenth of all packets lost.
 //
-//	go test ./clusterd/sim -run TestNewsThatTheTreeLost -v -news 1000
+//	PANDO_TEST_LONG=1 go test ./clusterd/sim -run TestNewsThatTheTreeLost -v -news 1000
 func TestNewsThatTheTreeLost(t *testing.T) {
 	longtest.Only(t)
 	race.SkipPure(t)

@@ -31,7 +31,7 @@ var tried = []string{
 // All along I1 and I3 hold, so nothing hosted ever runs twice, also while links
 // flap, and after the heal all are together in one cluster.
 //
-//	go test ./clusterd/sim -run TestPartitionRounds -rounds 1000 -timeout 1h
+//	PANDO_TEST_LONG=1 go test ./clusterd/sim -run TestPartitionRounds -rounds 1000 -timeout 1h
 func TestPartitionRounds(t *testing.T) {
 	longtest.Only(t)
 	race.SkipPure(t)
