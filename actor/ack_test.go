@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// TestAckCompletesAskOnceHandled: who asks for an acknowledgement hears when the message was handled, from this
+// TestAckCompletesAskOnceHandled: a caller that requests an acknowledgement learns when the message was handled, from this
 // node and from another one, also if it was stashed or passed on; an answer comes first.
 func TestAckCompletesAskOnceHandled(t *testing.T) {
 	onNodes(t, func(t *testing.T, here, there *actor.System) {

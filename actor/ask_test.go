@@ -146,7 +146,7 @@ func TestAskWithNilReply(t *testing.T) {
 	}
 }
 
-// TestLateReplyDoesNotReachLaterAsk: an answer after the asker gave up is a dead
+// TestLateReplyDoesNotReachLaterAsk: an answer after the caller gave up is a dead
 // letter, and never the answer to a later ask.
 func TestLateReplyDoesNotReachLaterAsk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -436,7 +436,7 @@ type pointerError struct{ text string }
 
 func (e *pointerError) Error() string { return e.text }
 
-// TestAskFailsWhenErrorMethodPanics: its Error panics, which must not cost the asker the answer.
+// TestAskFailsWhenErrorMethodPanics: its Error panics, which must not cost the caller the answer.
 func TestAskFailsWhenErrorMethodPanics(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sys := newSystem(t, actor.Config{})

@@ -140,7 +140,7 @@ func TestForwardedAskEndsWithItsNode(t *testing.T) {
 	}
 }
 
-// observer runs what it is told, and passes on the ends that it hears of.
+// observer runs what it receives, and passes on the ends that it hears of.
 type observer chan actor.Gone
 
 type errand = func(*actor.Context[any])

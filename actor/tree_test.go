@@ -112,7 +112,7 @@ func (tr *tree) note(format string, args ...any) {
 	tr.log = append(tr.log, fmt.Sprintf(format, args...))
 }
 
-// ticker counts what it is told, and does as doer does else.
+// ticker counts what it receives, and does as doer does else.
 type ticker struct{ n int }
 
 func (b *ticker) Receive(c *actor.Context[any], m any) error {

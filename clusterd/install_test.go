@@ -37,7 +37,7 @@ func TestViewDuringInstall(t *testing.T) {
 	})
 }
 
-// TestFailedStartReleasesWaiters: nothing that a service started waits for ever for a node
+// TestFailedStartReleasesWaiters: nothing that a service started waits forever for a node
 // that does not come.
 func TestFailedStartReleasesWaiters(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {

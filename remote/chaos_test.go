@@ -227,7 +227,7 @@ func parseChaos(text string) (pair string, n int) {
 	return f[0], n
 }
 
-// chaosWatcher watches what it is told to, and counts what it hears.
+// chaosWatcher watches what it receives to, and counts what it hears.
 type chaosWatcher struct {
 	w   *chaosWorld
 	uid uint64

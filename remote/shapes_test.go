@@ -239,7 +239,7 @@ func (w *shapeWorld) enter(i int, sys *actor.System, r *Remote) {
 	w.locked(func() { w.nodes[i] = &shapeNode{System: sys, r: r, i: i} })
 }
 
-// shapeVictim runs what it is told.
+// shapeVictim runs what it receives.
 var shapeVictim = actor.NewKind("victim", func(string) actor.Behavior[any] {
 	return actor.Func(func(c *actor.Context[any], m any) error {
 		m.(func(*actor.Context[any]))(c)

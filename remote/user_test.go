@@ -516,7 +516,7 @@ func TestInboundConnectionTriggersImmediateDial(t *testing.T) {
 	})
 }
 
-// TestRefusingQueueKeepsRefusingAfterDrain: a queue that makes dead letters of all it is given goes on to do so,
+// TestRefusingQueueKeepsRefusingAfterDrain: a queue that makes dead letters of all it is given continues to do so,
 // whatever empties it later.
 func TestRefusingQueueKeepsRefusingAfterDrain(t *testing.T) {
 	for name, event := range map[string]func(c *cluster, a, b *node){

@@ -19,7 +19,7 @@ import (
 	"github.com/pando-go/pando/remote/internal/remotepb"
 )
 
-// watcher is an actor that watches what it is told to and keeps what it hears.
+// watcher is an actor that watches what it receives to and keeps what it hears.
 type watcher struct {
 	mu  sync.Mutex
 	got []string

@@ -408,7 +408,7 @@ func TestBadNameAmongOthers(t *testing.T) {
 	})
 }
 
-// TestClosedClientFailsImmediately: whoever uses a client that was closed is told so at once.
+// TestClosedClientFailsImmediately: a closed client returns an error immediately.
 func TestClosedClientFailsImmediately(t *testing.T) {
 	clustertest.Run(t, 1, nodes, func(k *clustertest.Kit) {
 		k.Settle()
@@ -430,7 +430,7 @@ func TestClosedClientFailsImmediately(t *testing.T) {
 	})
 }
 
-// TestConnectFailsAtDeadline: who cannot connect is told so when his time is up, and not later.
+// TestConnectFailsAtDeadline: Connect returns its error at the deadline, and not later.
 func TestConnectFailsAtDeadline(t *testing.T) {
 	clustertest.Run(t, 1, nil, func(k *clustertest.Kit) {
 		ln, dial := k.ClientNetwork("10.9.9.9:0")
@@ -551,7 +551,7 @@ func TestNodeOfAnEntityDies(t *testing.T) {
 	})
 }
 
-// TestPendingAskFailsAfterClusterRestart: who asked a cluster of one node that died hears so when it is back.
+// TestPendingAskFailsAfterClusterRestart: an ask to a crashed single-node cluster fails when the node restarts.
 func TestPendingAskFailsAfterClusterRestart(t *testing.T) {
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{sharding.Host(mute), sharding.Host(echo), client.Gateway()}}

@@ -164,7 +164,7 @@ func TestQuorumWritesSurviveSequentialCrashes(t *testing.T) {
 	})
 }
 
-// TestRingRecoversAfterMajorityCrashes: when most nodes crash at once, the ring goes on with what is left as
+// TestRingRecoversAfterMajorityCrashes: when most nodes crash at once, the ring continues with what is left as
 // soon as others run in their places.
 func TestRingRecoversAfterMajorityCrashes(t *testing.T) {
 	run(t, 3, inMemory, func(k kit) {

@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/native"
 )
 
-// TestClientsMustAuthenticate: nobody is served who has not said a name and its password; the file may change
+// TestClientsMustAuthenticate: a client must give a name and its password; the file may change
 // while the node runs.
 func TestClientsMustAuthenticate(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "users")

@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/native"
 )
 
-// TestConsistencyLevelsOnThreeNodes: what one node is told, all know; each level needs its copies, and errors say
+// TestConsistencyLevelsOnThreeNodes: all nodes see a write to any one; each level needs its copies, and errors say
 // how many there are.
 func TestConsistencyLevelsOnThreeNodes(t *testing.T) {
 	runScenario(t, 3, func(k *kit) {

@@ -232,7 +232,7 @@ func TestSystemScale(t *testing.T) {
 	count(2)
 }
 
-// TestSystemUsageErrors holds what a person is told.
+// TestSystemUsageErrors checks the error messages.
 func TestSystemUsageErrors(t *testing.T) {
 	proctest.Skip(t)
 	taken := proctest.Ports(t, 1)[0]

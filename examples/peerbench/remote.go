@@ -11,7 +11,7 @@ import (
 )
 
 // The remote lines measure two processes over loopback. The near one sends and
-// asks; the far one has one actor that counts what it is told and one that
+// asks; the far one has one actor that counts what it receives and one that
 // answers what it is asked. What the two say to each other about the measurement
 // goes through the far one's stdin and stdout, never through the runtime.
 

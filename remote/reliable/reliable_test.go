@@ -142,7 +142,7 @@ func TestSendWaitsForRoom(t *testing.T) {
 	})
 }
 
-// TestSendWithDoneContextLeaksNoCapacity: who sends with a context that has ended takes no room for ever.
+// TestSendWithDoneContextLeaksNoCapacity: who sends with a context that has ended takes no room forever.
 func TestSendWithDoneContextLeaksNoCapacity(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		b := new(book)

@@ -107,7 +107,7 @@ func TestLoggerMemoryIsBoundedWithManyTopics(t *testing.T) {
 	}
 }
 
-// TestLoggerRecoversAfterFlood: what other nodes have made the log say does not hold back other lines for ever.
+// TestLoggerRecoversAfterFlood: what other nodes have made the log say does not hold back other lines forever.
 func TestLoggerRecoversAfterFlood(t *testing.T) {
 	got := logged(t, func(log *slog.Logger) {
 		for i := range 10_000 {
@@ -144,7 +144,7 @@ func (p pipe) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// TestBlockedLogDoesNotBlockCallers: whoever logs goes on, and the log has it all once it is read.
+// TestBlockedLogDoesNotBlockCallers: whoever logs continues, and the log has it all once it is read.
 func TestBlockedLogDoesNotBlockCallers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := make(pipe)

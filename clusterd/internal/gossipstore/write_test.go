@@ -97,7 +97,7 @@ func TestTombstoneOfOneKey(t *testing.T) {
 	}
 }
 
-// TestAwaitCompletesForWriteAlreadySent: who asks late whether most have a write hears it as soon as others.
+// TestAwaitCompletesForWriteAlreadySent: a late wait for a quorum completes as soon as an early one.
 func TestAwaitCompletesForWriteAlreadySent(t *testing.T) {
 	w := newWorld(1, 3, rules{})
 	w.run(10 * time.Second)

@@ -258,7 +258,7 @@ func TestStartedThatDeletes(t *testing.T) {
 }
 
 // TestFailingStartupWorkBacksOff: Started gives an entity that always runs a message, whose failure
-// starts it again. That goes on, with pauses.
+// starts it again. That continues, with pauses.
 func TestFailingStartupWorkBacksOff(t *testing.T) {
 	work := wrapperspb.Int64(1)
 	send := func(c *durable.Context) error { return c.Send(actor.EntityRef[any](c.System(), "job", "j"), work) }

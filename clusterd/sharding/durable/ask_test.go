@@ -104,7 +104,7 @@ func (p *profile) Receive(c *durable.Context, name *wrapperspb.StringValue) erro
 	return nil
 }
 
-// TestReplyMayAliasTheState: an asker on the same node has the state as it was when Receive
+// TestReplyMayAliasTheState: a caller on the same node has the state as it was when Receive
 // returned, and what he does to it is his own affair.
 func TestReplyMayAliasTheState(t *testing.T) {
 	kind := durable.NewKind("profile", func(string) durable.Behavior[*wrapperspb.StringValue] { return &profile{} })
@@ -202,7 +202,7 @@ func TestWaitsEndWithTheNode(t *testing.T) {
 	})
 }
 
-// clerk is an entity in memory that passes on what it is told to the counter of its name.
+// clerk is an entity in memory that passes on what it receives to the counter of its name.
 var clerk = actor.NewKind("clerk", func(id string) actor.Behavior[*wrapperspb.Int64Value] {
 	return actor.Func(func(c *actor.Context[*wrapperspb.Int64Value], m *wrapperspb.Int64Value) error {
 		c.Forward(Counter.Ref(c.System(), id))

@@ -147,7 +147,7 @@ func TestNilValuesDoNotStopAShard(t *testing.T) {
 	}
 }
 
-// TestFailAfterAChangeIsNotRetryable: who is told ErrNotDone asks again, so a behavior that
+// TestFailAfterAChangeIsNotRetryable: a caller that gets ErrNotDone retries, so a behavior that
 // passes one to Fail and keeps its change must not have it say that.
 func TestFailAfterAChangeIsNotRetryable(t *testing.T) {
 	kind := script{receive: func(c *durable.Context, left *int64, pay int64) error {
@@ -165,7 +165,7 @@ func TestFailAfterAChangeIsNotRetryable(t *testing.T) {
 	}, kind, Counter)
 }
 
-// hooked adds what it is told, and calls a hook in each of its methods. What is above 100 it
+// hooked adds what it receives, and calls a hook in each of its methods. What is above 100 it
 // adds by two timers that are due together, what is above 1000 by two messages to itself.
 type hooked struct {
 	hook func(method string)

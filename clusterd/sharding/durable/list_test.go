@@ -81,7 +81,7 @@ func TestEntities(t *testing.T) {
 	})
 }
 
-// TestEntitiesRejectsUnknownKind: who mistypes a kind is told, in place of that there are no entities.
+// TestEntitiesRejectsUnknownKind: a mistyped kind is an error, not an empty listing.
 func TestEntitiesRejectsUnknownKind(t *testing.T) {
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1, Replicas: 1}, Counter)}}
@@ -120,7 +120,7 @@ func twoPages(t *testing.T, f func(k *clustertest.Kit)) {
 
 const overAPage = 1010
 
-// TestListingsOfTwoPrimaries: a reader that goes on at the next primary does not get the pages
+// TestListingsOfTwoPrimaries: a reader that continues at the next primary does not get the pages
 // of another reader there.
 func TestListingsOfTwoPrimaries(t *testing.T) {
 	twoPages(t, func(k *clustertest.Kit) {

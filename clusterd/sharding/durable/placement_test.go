@@ -167,7 +167,7 @@ func TestPlanStandsWhileOthersComeAndGo(t *testing.T) {
 
 // TestNewCoordinatorLearnsOfDepartedHosts: no host can take the place of a store that is gone
 // for good, and only other hosts than the coordinator have seen it go. It votes no more, or what
-// is at All would wait for ever.
+// is at All would wait forever.
 func TestNewCoordinatorLearnsOfDepartedHosts(t *testing.T) {
 	for _, name := range []string{"its own disk was replaced", "another host has left"} {
 		t.Run(name, func(t *testing.T) {

@@ -63,7 +63,7 @@ func TestOldCopyLosesNothing(t *testing.T) {
 }
 
 // TestAllStoresAreCopies: an operator put back old copies of all disks. The newest of
-// them holds, and the cluster goes on from there.
+// them holds, and the cluster continues from there.
 func TestAllStoresAreCopies(t *testing.T) {
 	d := new(disks)
 	clustertest.Run(t, 3, hosts(d, durable.Config{Shards: 4}), func(k *clustertest.Kit) {

@@ -159,7 +159,7 @@ func TestDroppedSendIsLogged(t *testing.T) {
 	}
 }
 
-// TestSendThatWantsTooManyTimers: an asker is told the limit. What was sent waits a day for timers
+// TestSendThatWantsTooManyTimers: the caller's error names the limit. What was sent waits a day for timers
 // to end. Then it is a dead letter, and what follows it arrives.
 func TestSendThatWantsTooManyTimers(t *testing.T) {
 	clock := script{receive: func(c *durable.Context, set *int64, more int64) (err error) {
@@ -191,7 +191,7 @@ func TestSendThatWantsTooManyTimers(t *testing.T) {
 }
 
 // TestSendToInvalidReceiver: beside package sharding any kind may come to be hosted, but none whose
-// name is not allowed. The sender is told at once, as in a kit.
+// name is not allowed. The sender gets an error immediately, as in a kit.
 func TestSendToInvalidReceiver(t *testing.T) {
 	names := []string{"", strings.Repeat("k", 65), "\xff"}
 	relay := script{receive: func(c *durable.Context, _ *int64, i int64) error {
@@ -230,7 +230,7 @@ func laterType(t *testing.T) protoreflect.MessageType {
 	return dynamicpb.NewMessageType(file.Messages().Get(0))
 }
 
-// typeLog writes down the type of what it gets. What is told to "a" goes on to "b".
+// typeLog writes down the type of what it gets. Entity "a" forwards its messages to "b".
 type typeLog struct {
 	id  string
 	got wrapperspb.StringValue

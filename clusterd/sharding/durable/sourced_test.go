@@ -114,7 +114,7 @@ func TestFailingSnapshotDoesNotFailWrites(t *testing.T) {
 	}
 }
 
-// total adds up what it is told, as events.
+// total adds up what it receives, as events.
 type total struct{ sum int64 }
 
 func (s *total) Apply(ev proto.Message) error {

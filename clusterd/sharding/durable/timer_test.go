@@ -173,7 +173,7 @@ func TestTimersThatEndMakeRoom(t *testing.T) {
 	}, kind)
 }
 
-// TestTimerThatCanNeverBeHandledEnds: it is not tried again every second for ever.
+// TestTimerThatCanNeverBeHandledEnds: it is not tried again every second forever.
 func TestTimerThatCanNeverBeHandledEnds(t *testing.T) {
 	for name, fail := range map[string]func(c *durable.Context) error{
 		"too large": func(c *durable.Context) error {
@@ -292,7 +292,7 @@ func TestTimerSetAnewByItsOwnStart(t *testing.T) {
 }
 
 // TestTimerSetForNowBySlowStart: time passes in Started, as it does by a real clock. A timer that it
-// sets for now is not one for later, or a message that fails would start its entity for ever.
+// sets for now is not one for later, or a message that fails would start its entity forever.
 func TestTimerSetForNowBySlowStart(t *testing.T) {
 	rung := 0
 	kind := script{

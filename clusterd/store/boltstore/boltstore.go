@@ -333,7 +333,7 @@ func (s *Store) Space() (store.Space, error) {
 // reusable estimates how many of a file's idle bytes can take large values, which need long runs of
 // pages. Up to a quarter of the file may be too fragmented, and up to half after the disk was full.
 // A value that finds no run makes the file grow, so the second quarter counts only while it can.
-// A little always counts if it cannot, so that the user goes on to free more.
+// A little always counts if it cannot, so that the user continues to free space.
 func reusable(size, idle, canGrow int64) int64 {
 	return max(0, (idle-size/2)*3/2, min(idle-size/4, 2*min(canGrow, size)), min(idle/16, 32<<20)-canGrow)
 }

@@ -139,7 +139,7 @@ func (a *Alone) Stop() {
 	a.actor.notify(func(n *updates) { n.runChanges = append(n.runChanges, runChange{last: n.progress}) })
 }
 
-// Restart ends all behaviors and goes on with what is stored, as after a crash of all
+// Restart ends all behaviors and continues with what is stored, as after a crash of all
 // nodes. Messages that wait are handled afterwards.
 func (a *Alone) Restart() error {
 	state := shardstate.New(0, slots.Count)

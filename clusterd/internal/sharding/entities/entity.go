@@ -113,7 +113,7 @@ func (sa *shardActor) construct(e *entity) (err error) {
 	return probeError(loadBehavior(e.rec, e.Behavior))
 }
 
-// proposeParts goes on with the snapshots of entities that have no message to take the next part
+// proposeParts continues with the snapshots of entities that have no message to take the next part
 // along. Else one that leaves the memory between its messages would begin a snapshot with each,
 // and never end one.
 func (sa *shardActor) proposeParts() {

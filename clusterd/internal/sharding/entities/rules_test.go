@@ -20,7 +20,7 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// page is an entity that keeps what it is told, line by line, but for orders.
+// page is an entity that keeps what it receives, line by line, but for orders.
 type page struct {
 	s    *scene
 	text wrapperspb.StringValue

@@ -29,7 +29,7 @@ func deliverTo(t *testing.T, sa *shardActor, m any) {
 	}
 }
 
-// sum adds what it is told: what is negative at All, else at the level of its kind.
+// sum adds what it receives: what is negative at All, else at the level of its kind.
 type sum struct{ wrapperspb.Int64Value }
 
 func (s *sum) State() proto.Message { return &s.Int64Value }
@@ -212,7 +212,7 @@ func (b *brittle) Receive(c *Context, m string) error {
 }
 
 // TestPanicsBesideReceive: what an entity does when its state is stored, or in Then,
-// is its own affair too. The shard actor, which is that of all entities of the shard, goes on.
+// is its own affair too. The shard actor, which is that of all entities of the shard, continues.
 func TestPanicsBesideReceive(t *testing.T) {
 	k := newKind("brittle", Quorum, func(string) Behavior[string] { return &brittle{} })
 	sa := newManualShard(t)

@@ -62,7 +62,7 @@ func (c *Context) hasDueTimer(name string) bool {
 		!slices.ContainsFunc(c.timers, func(o *durablepb.Timer) bool { return o.GetName() == name })
 }
 
-// errTimers is the ErrFull of an entity that has all its timers. That may last for ever.
+// errTimers is the ErrFull of an entity that has all its timers. That may last forever.
 var errTimers = fmt.Errorf("%w: an entity has at most %d timers", ErrFull, maxTimers)
 
 // checkTimerLimits returns an error if setting this timer would exceed the limit of the entity or of its

@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/actor/actortest"
 )
 
-// note is told of what rings.
+// note records the timers that fire.
 type note struct {
 	wrapperspb.Int64Value
 	rang *[]int64

@@ -11,7 +11,7 @@ import (
 )
 
 // TestClock sets, cancels and rings timers at random, beside a plain list, and now and
-// then goes on with what a snapshot has.
+// then continues with what a snapshot has.
 func TestClock(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(1, 24))
 	st, model := New(0, 16384), map[[2]string]int64{}

@@ -34,7 +34,7 @@ func (m *Machine) receive(p *ringpb.Packet) error {
 		return ErrMalformed
 	}
 	if id := m.ID(); id == 0 || p.Ring != id {
-		return nil // whoever is behind is told by broadcastIdentity
+		return nil // broadcastIdentity updates the store that is behind
 	}
 	if m.diskDown() && needsDisk(m.ranges[p.Range], p) {
 		return nil

@@ -4,7 +4,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 
-// A store whose disk cannot be written or read is a replica that does not answer. It goes on as a
+// A store whose disk cannot be written or read is a replica that does not answer. It continues as a
 // coordinator and as a leader, which need no disk.
 
 // diskDown reports whether the disk cannot be written or read.

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// TestNextSnapshotWaitsForSlowSnapshot: the log goes on while the shell takes a snapshot. The next one
+// TestNextSnapshotWaitsForSlowSnapshot: the log continues while the shell takes a snapshot. The next one
 // is asked for if the log behind this one is too long, also when nothing more is written, and not
 // before.
 func TestNextSnapshotWaitsForSlowSnapshot(t *testing.T) {

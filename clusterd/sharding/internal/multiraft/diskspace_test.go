@@ -87,7 +87,7 @@ func TestNewPrimaryAssumesSilentVotersHaveSpace(t *testing.T) {
 	}
 }
 
-// TestUnwritablePrimaryTransfersLeadership: the primary's disk takes nothing more. It goes on to serve
+// TestUnwritablePrimaryTransfersLeadership: the primary's disk takes nothing more. It continues to serve
 // until the others have stored something without it. That is acknowledged, and one of them leads.
 func TestUnwritablePrimaryTransfersLeadership(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})

@@ -543,7 +543,7 @@ func TestMoveUnderAHeavyLoad(t *testing.T) {
 }
 
 // TestUnreachableVoterIsKeptUntilPromotion: node 4 takes the place of node 3, which is only away, and
-// another node fails as soon as the voters have changed. Whichever it is, the shard goes on when node 3
+// another node fails as soon as the voters have changed. Whichever it is, the shard continues when node 3
 // returns. Had node 3 gone first, as a lost one does, nodes 1 and 2 would be the only voters.
 func TestUnreachableVoterIsKeptUntilPromotion(t *testing.T) {
 	for _, fails := range []uint64{1, 2, 4} {

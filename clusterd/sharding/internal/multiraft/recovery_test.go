@@ -208,7 +208,7 @@ func TestStoredVoters(t *testing.T) {
 }
 
 // TestRecoveringReplicaForwardsRecoveryTarget: a write is on nodes 1, 2 and 3 of five. The disk of 2
-// goes back, and it is told by 1 what it lacks; then that of 3 does, and 1 is away. Node 2 must pass on
+// goes back, and it learns from 1 what it lacks; then that of 3 does, and 1 is away. Node 2 must pass on
 // what it was told, or 3 would help to elect a primary without the write.
 func TestRecoveringReplicaForwardsRecoveryTarget(t *testing.T) {
 	tr := newTestCluster(t, 5, Config{Shards: 1})

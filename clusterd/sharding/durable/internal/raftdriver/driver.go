@@ -350,7 +350,7 @@ func (dr *Driver) stop(ctx context.Context, started bool) error {
 	return nil
 }
 
-// diskFault is told by the disk's goroutine.
+// diskFault is called by the disk's goroutine.
 func (dr *Driver) diskFault(err error) {
 	dr.mu.Lock()
 	dr.status.StoreFault = err

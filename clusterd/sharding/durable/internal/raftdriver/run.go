@@ -74,7 +74,7 @@ func (dr *Driver) beginRun(shard int) {
 	l.runner.BeginRun(run, state)
 	dr.leaseChanged = append(dr.leaseChanged, shard)
 	dr.noRoute[shard].Store(false)
-	dr.groups.SetPrimary(shard, dr.memberOf(dr.self), l.role.Term, l.runner) // what waits goes on with the lease
+	dr.groups.SetPrimary(shard, dr.memberOf(dr.self), l.role.Term, l.runner) // buffered messages resume with the lease
 }
 
 // closeRun begins to end a run whose command was refused, since all that follows is

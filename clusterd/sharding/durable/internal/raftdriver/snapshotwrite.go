@@ -144,7 +144,7 @@ type snapshotWrite struct {
 // snapshotChunk is as much as a shard's log can grow meanwhile, so the log cannot outrun the snapshot.
 const snapshotChunk = entities.MaxInflightBytes
 
-// writeFrom queues the chunk at an offset. The disk's goroutine goes on with the next.
+// writeFrom queues the chunk at an offset. The disk's goroutine continues with the next.
 func (w snapshotWrite) writeFrom(at int) {
 	var ops []store.Op
 	if at == 0 {

@@ -28,7 +28,7 @@ func beginLargeSnapshot(t *testing.T) *Driver {
 	return dr
 }
 
-// finishSnapshot writes all that is queued, and returns what the driver is told.
+// finishSnapshot writes all that is queued, and returns the result that the driver receives.
 func finishSnapshot(t *testing.T, dr *Driver) snapshotWritten {
 	dr.writeAll()
 	told := dr.inbox.Take()
