@@ -99,6 +99,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/ring", Imports: []string{"clusterd", "seedjoin"}},
 		{Dir: "clusterd/entity", Imports: []string{"actor", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/entity/embedded", Imports: []string{"clusterd"}},
+		{Dir: "clusterd/entity/postgres/postgrestest", Support: true},
 		{Dir: "clusterd/entity/entitytest", Imports: []string{"actor", "clusterd", "remote/throttle"}, Support: true},
 		{Dir: "clusterd/ring/wide"},
 		{Dir: "clusterd/ring/internal/ringpb"},

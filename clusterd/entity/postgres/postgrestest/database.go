@@ -1,0 +1,98 @@
+package postgrestest
+
+import (
+	"context"
+	"crypto/rand"
+	"net/url"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// shared is the server that tests share under [Run].
+var shared struct {
+	sync.Mutex
+	enabled bool
+	server  *Server
+}
+
+// Run runs a package's tests like m.Run, and lets all calls of [Database] share one server, which
+// starts at the first call. Call it from TestMain.
+func Run(m *testing.M) int {
+	shared.enabled = true
+	defer func() {
+		if shared.server != nil {
+			shared.server.remove()
+		}
+	}()
+	return m.Run()
+}
+
+// Database returns the URL of an empty database, which is removed when the test ends.
+func Database(t testing.TB) string {
+	t.Helper()
+	server := os.Getenv("PANDO_TEST_POSTGRES")
+	if server == "" {
+		if !shared.enabled {
+			return Start(t).URL()
+		}
+		server = sharedServer(t).URL()
+	}
+	u := parseURL(t, server)
+	name := "pando_test_" + strings.ToLower(rand.Text())
+	if err := execute(server, "CREATE DATABASE "+name); err != nil {
+		t.Fatalf("postgrestest: create a database: %v", err)
+	}
+	t.Cleanup(func() {
+		if err := execute(server, "DROP DATABASE "+name+" WITH (FORCE)"); err != nil {
+			t.Errorf("postgrestest: drop database %s: %v", name, err)
+		}
+	})
+	u.Path = "/" + name
+	return u.String()
+}
+
+func sharedServer(t testing.TB) *Server {
+	t.Helper()
+	shared.Lock()
+	defer shared.Unlock()
+	if shared.server == nil {
+		shared.server = newServer(t, nil)
+	}
+	return shared.server
+}
+
+func parseURL(t testing.TB, s string) *url.URL {
+	t.Helper()
+	u, err := url.Parse(s)
+	if err != nil || u.Hostname() == "" {
+		t.Fatal("postgrestest: the URL must have the form postgres://user:password@host:port/database")
+	}
+	if u.Port() == "" {
+		u.Host += ":5432"
+	}
+	return u
+}
+
+// redirect returns u with another address, which is reached without TLS.
+func redirect(u url.URL, address string) string {
+	q := u.Query()
+	q.Set("sslmode", "disable")
+	u.Host, u.RawQuery = address, q.Encode()
+	return u.String()
+}
+
+// execute runs a statement on a connection of its own.
+func execute(url, sql string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	conn, err := pgconn.Connect(ctx, url)
+	if err != nil {
+		return err
+	}
+	defer conn.Close(ctx)
+	return conn.Exec(ctx, sql).Close()
+}
