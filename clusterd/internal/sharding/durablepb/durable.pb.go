@@ -29,6 +29,7 @@ type Command struct {
 	Changes       []*Change              `protobuf:"bytes,3,rep,name=changes,proto3" json:"changes,omitempty"`
 	Confirmed     []*Confirmed           `protobuf:"bytes,4,rep,name=confirmed,proto3" json:"confirmed,omitempty"` // sends that their receivers have handled
 	Ledger        *LedgerChange          `protobuf:"bytes,5,opt,name=ledger,proto3" json:"ledger,omitempty"`
+	Feed          *FeedChange            `protobuf:"bytes,6,opt,name=feed,proto3" json:"feed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -94,6 +95,13 @@ func (x *Command) GetConfirmed() []*Confirmed {
 func (x *Command) GetLedger() *LedgerChange {
 	if x != nil {
 		return x.Ledger
+	}
+	return nil
+}
+
+func (x *Command) GetFeed() *FeedChange {
+	if x != nil {
+		return x.Feed
 	}
 	return nil
 }
@@ -840,6 +848,9 @@ type Shard struct {
 	Sends         []*Send                `protobuf:"bytes,5,rep,name=sends,proto3" json:"sends,omitempty"` // that are not confirmed, in order for each receiver
 	Received      []*Received            `protobuf:"bytes,6,rep,name=received,proto3" json:"received,omitempty"`
 	Ledger        *Ledger                `protobuf:"bytes,7,opt,name=ledger,proto3" json:"ledger,omitempty"`
+	FeedState     *FeedState             `protobuf:"bytes,8,opt,name=feed_state,json=feedState,proto3" json:"feed_state,omitempty"`
+	Feed          []*FeedEntry           `protobuf:"bytes,9,rep,name=feed,proto3" json:"feed,omitempty"`        // by number
+	History       []*FeedEntry           `protobuf:"bytes,10,rep,name=history,proto3" json:"history,omitempty"` // by number for each entity
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -919,6 +930,27 @@ func (x *Shard) GetReceived() []*Received {
 func (x *Shard) GetLedger() *Ledger {
 	if x != nil {
 		return x.Ledger
+	}
+	return nil
+}
+
+func (x *Shard) GetFeedState() *FeedState {
+	if x != nil {
+		return x.FeedState
+	}
+	return nil
+}
+
+func (x *Shard) GetFeed() []*FeedEntry {
+	if x != nil {
+		return x.Feed
+	}
+	return nil
+}
+
+func (x *Shard) GetHistory() []*FeedEntry {
+	if x != nil {
+		return x.History
 	}
 	return nil
 }
@@ -2036,13 +2068,14 @@ var File_pando_durable_durable_proto protoreflect.FileDescriptor
 
 const file_pando_durable_durable_proto_rawDesc = "" +
 	"\n" +
-	"\x1bpando/durable/durable.proto\x12\x10pando.durable.v1\x1a\x19pando/durable/typed.proto\"\xd4\x01\n" +
+	"\x1bpando/durable/durable.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/feed.proto\x1a\x19pando/durable/typed.proto\"\x86\x02\n" +
 	"\aCommand\x12\x10\n" +
 	"\x03run\x18\x01 \x01(\x04R\x03run\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x122\n" +
 	"\achanges\x18\x03 \x03(\v2\x18.pando.durable.v1.ChangeR\achanges\x129\n" +
 	"\tconfirmed\x18\x04 \x03(\v2\x1b.pando.durable.v1.ConfirmedR\tconfirmed\x126\n" +
-	"\x06ledger\x18\x05 \x01(\v2\x1e.pando.durable.v1.LedgerChangeR\x06ledger\"\xf3\x02\n" +
+	"\x06ledger\x18\x05 \x01(\v2\x1e.pando.durable.v1.LedgerChangeR\x06ledger\x120\n" +
+	"\x04feed\x18\x06 \x01(\v2\x1c.pando.durable.v1.FeedChangeR\x04feed\"\xf3\x02\n" +
 	"\x06Change\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x16\n" +
@@ -2098,7 +2131,7 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x04data\x18\x06 \x01(\fR\x04data\"/\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x12\n" +
-	"\x04data\x18\x02 \x01(\fR\x04data\"\x85\x02\n" +
+	"\x04data\x18\x02 \x01(\fR\x04data\"\xa9\x03\n" +
 	"\x05Shard\x12\x10\n" +
 	"\x03run\x18\x01 \x01(\x04R\x03run\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12,\n" +
@@ -2106,7 +2139,12 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x04sent\x18\x04 \x01(\x04R\x04sent\x12,\n" +
 	"\x05sends\x18\x05 \x03(\v2\x16.pando.durable.v1.SendR\x05sends\x126\n" +
 	"\breceived\x18\x06 \x03(\v2\x1a.pando.durable.v1.ReceivedR\breceived\x120\n" +
-	"\x06ledger\x18\a \x01(\v2\x18.pando.durable.v1.LedgerR\x06ledger\"P\n" +
+	"\x06ledger\x18\a \x01(\v2\x18.pando.durable.v1.LedgerR\x06ledger\x12:\n" +
+	"\n" +
+	"feed_state\x18\b \x01(\v2\x1b.pando.durable.v1.FeedStateR\tfeedState\x12/\n" +
+	"\x04feed\x18\t \x03(\v2\x1b.pando.durable.v1.FeedEntryR\x04feed\x125\n" +
+	"\ahistory\x18\n" +
+	" \x03(\v2\x1b.pando.durable.v1.FeedEntryR\ahistory\"P\n" +
 	"\x04Kind\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x124\n" +
 	"\bentities\x18\x02 \x03(\v2\x18.pando.durable.v1.EntityR\bentities\"\xb7\x01\n" +
@@ -2227,44 +2265,51 @@ var file_pando_durable_durable_proto_goTypes = []any{
 	(*Health)(nil),       // 25: pando.durable.v1.Health
 	(*Foreign)(nil),      // 26: pando.durable.v1.Foreign
 	(*LedgerChange)(nil), // 27: pando.durable.v1.LedgerChange
-	(*Ledger)(nil),       // 28: pando.durable.v1.Ledger
+	(*FeedChange)(nil),   // 28: pando.durable.v1.FeedChange
+	(*Ledger)(nil),       // 29: pando.durable.v1.Ledger
+	(*FeedState)(nil),    // 30: pando.durable.v1.FeedState
+	(*FeedEntry)(nil),    // 31: pando.durable.v1.FeedEntry
 }
 var file_pando_durable_durable_proto_depIdxs = []int32{
 	1,  // 0: pando.durable.v1.Command.changes:type_name -> pando.durable.v1.Change
 	5,  // 1: pando.durable.v1.Command.confirmed:type_name -> pando.durable.v1.Confirmed
 	27, // 2: pando.durable.v1.Command.ledger:type_name -> pando.durable.v1.LedgerChange
-	10, // 3: pando.durable.v1.Change.events:type_name -> pando.durable.v1.Event
-	9,  // 4: pando.durable.v1.Change.timers:type_name -> pando.durable.v1.Timer
-	2,  // 5: pando.durable.v1.Change.sends:type_name -> pando.durable.v1.Send
-	3,  // 6: pando.durable.v1.Change.taken:type_name -> pando.durable.v1.Taken
-	2,  // 7: pando.durable.v1.Delivery.sends:type_name -> pando.durable.v1.Send
-	13, // 8: pando.durable.v1.Page.entities:type_name -> pando.durable.v1.Entity
-	5,  // 9: pando.durable.v1.Received.last:type_name -> pando.durable.v1.Confirmed
-	12, // 10: pando.durable.v1.Shard.kinds:type_name -> pando.durable.v1.Kind
-	2,  // 11: pando.durable.v1.Shard.sends:type_name -> pando.durable.v1.Send
-	8,  // 12: pando.durable.v1.Shard.received:type_name -> pando.durable.v1.Received
-	28, // 13: pando.durable.v1.Shard.ledger:type_name -> pando.durable.v1.Ledger
-	13, // 14: pando.durable.v1.Kind.entities:type_name -> pando.durable.v1.Entity
-	10, // 15: pando.durable.v1.Entity.events:type_name -> pando.durable.v1.Event
-	9,  // 16: pando.durable.v1.Entity.timers:type_name -> pando.durable.v1.Timer
-	19, // 17: pando.durable.v1.Packet.census:type_name -> pando.durable.v1.Census
-	19, // 18: pando.durable.v1.Packet.answer:type_name -> pando.durable.v1.Census
-	16, // 19: pando.durable.v1.Packet.charter:type_name -> pando.durable.v1.Charter
-	20, // 20: pando.durable.v1.Packet.rows:type_name -> pando.durable.v1.Rows
-	22, // 21: pando.durable.v1.Packet.plan:type_name -> pando.durable.v1.Plan
-	24, // 22: pando.durable.v1.Packet.move:type_name -> pando.durable.v1.Move
-	26, // 23: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
-	25, // 24: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
-	18, // 25: pando.durable.v1.Packet.express:type_name -> pando.durable.v1.Express
-	16, // 26: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
-	21, // 27: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
-	21, // 28: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
-	23, // 29: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
-	30, // [30:30] is the sub-list for method output_type
-	30, // [30:30] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	28, // 3: pando.durable.v1.Command.feed:type_name -> pando.durable.v1.FeedChange
+	10, // 4: pando.durable.v1.Change.events:type_name -> pando.durable.v1.Event
+	9,  // 5: pando.durable.v1.Change.timers:type_name -> pando.durable.v1.Timer
+	2,  // 6: pando.durable.v1.Change.sends:type_name -> pando.durable.v1.Send
+	3,  // 7: pando.durable.v1.Change.taken:type_name -> pando.durable.v1.Taken
+	2,  // 8: pando.durable.v1.Delivery.sends:type_name -> pando.durable.v1.Send
+	13, // 9: pando.durable.v1.Page.entities:type_name -> pando.durable.v1.Entity
+	5,  // 10: pando.durable.v1.Received.last:type_name -> pando.durable.v1.Confirmed
+	12, // 11: pando.durable.v1.Shard.kinds:type_name -> pando.durable.v1.Kind
+	2,  // 12: pando.durable.v1.Shard.sends:type_name -> pando.durable.v1.Send
+	8,  // 13: pando.durable.v1.Shard.received:type_name -> pando.durable.v1.Received
+	29, // 14: pando.durable.v1.Shard.ledger:type_name -> pando.durable.v1.Ledger
+	30, // 15: pando.durable.v1.Shard.feed_state:type_name -> pando.durable.v1.FeedState
+	31, // 16: pando.durable.v1.Shard.feed:type_name -> pando.durable.v1.FeedEntry
+	31, // 17: pando.durable.v1.Shard.history:type_name -> pando.durable.v1.FeedEntry
+	13, // 18: pando.durable.v1.Kind.entities:type_name -> pando.durable.v1.Entity
+	10, // 19: pando.durable.v1.Entity.events:type_name -> pando.durable.v1.Event
+	9,  // 20: pando.durable.v1.Entity.timers:type_name -> pando.durable.v1.Timer
+	19, // 21: pando.durable.v1.Packet.census:type_name -> pando.durable.v1.Census
+	19, // 22: pando.durable.v1.Packet.answer:type_name -> pando.durable.v1.Census
+	16, // 23: pando.durable.v1.Packet.charter:type_name -> pando.durable.v1.Charter
+	20, // 24: pando.durable.v1.Packet.rows:type_name -> pando.durable.v1.Rows
+	22, // 25: pando.durable.v1.Packet.plan:type_name -> pando.durable.v1.Plan
+	24, // 26: pando.durable.v1.Packet.move:type_name -> pando.durable.v1.Move
+	26, // 27: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
+	25, // 28: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
+	18, // 29: pando.durable.v1.Packet.express:type_name -> pando.durable.v1.Express
+	16, // 30: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
+	21, // 31: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
+	21, // 32: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
+	23, // 33: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
+	34, // [34:34] is the sub-list for method output_type
+	34, // [34:34] is the sub-list for method input_type
+	34, // [34:34] is the sub-list for extension type_name
+	34, // [34:34] is the sub-list for extension extendee
+	0,  // [0:34] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_durable_proto_init() }
@@ -2272,6 +2317,7 @@ func file_pando_durable_durable_proto_init() {
 	if File_pando_durable_durable_proto != nil {
 		return
 	}
+	file_pando_durable_feed_proto_init()
 	file_pando_durable_typed_proto_init()
 	file_pando_durable_durable_proto_msgTypes[13].OneofWrappers = []any{}
 	file_pando_durable_durable_proto_msgTypes[17].OneofWrappers = []any{
