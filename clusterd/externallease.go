@@ -3,7 +3,10 @@ package clusterd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"sync/atomic"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/core"
@@ -25,6 +28,15 @@ type leaseWorker struct {
 	cancel    context.CancelFunc
 	done      chan struct{} // closed when the goroutine has ended
 	lastError string        // the error text last logged; owned by the goroutine
+
+	failure atomic.Pointer[claimFailure] // nil if the last claim succeeded
+}
+
+// claimFailure is the error of a claim. It expires because a node stops claiming once another member
+// holds the lease.
+type claimFailure struct {
+	text    string
+	expires time.Time
 }
 
 // claimResult is the store's response to a claim.
@@ -91,11 +103,26 @@ func (w *leaseWorker) execute(ctx context.Context, claim engine.Claim) {
 		grant, err = w.store.Acquire(ctx, claim.Owner, claim.TTL)
 	}
 	w.logStoreError(err)
+	var failure *claimFailure
 	a := claimResult{owner: claim.Owner, input: engine.Granted{Stamp: claim.Stamp, Number: grant.Number, Note: grant.Note}}
 	if err != nil {
 		a.input = engine.Denied{Stamp: claim.Stamp, Lost: errors.Is(err, lease.ErrLost)}
+		failure = &claimFailure{err.Error(), time.Now().Add(max(time.Minute, 2*claim.TTL))}
 	}
+	w.failure.Store(failure)
 	w.onResult(a)
+}
+
+// annotate adds the error of the last claim to err, if that claim failed recently. It may be called
+// from any goroutine, and on a nil worker.
+func (w *leaseWorker) annotate(err error) error {
+	if w == nil {
+		return err
+	}
+	if f := w.failure.Load(); f != nil && time.Now().Before(f.expires) {
+		return fmt.Errorf("%w; cannot acquire external lease: %s", err, f.text)
+	}
+	return err
 }
 
 // logStoreError logs the store's error when it changes. A lease held by another owner is no error.

@@ -10,6 +10,7 @@ var (
 	errLeaving       = errors.New("clusterd: this node is leaving")
 	errTooFewMembers = errors.New("clusterd: the cluster runs no entities until it has the members that MinMembers and MinByRole require")
 	errFenced        = errors.New("clusterd: this node has no quorum, so its entities are paused; they resume automatically when contact is restored")
+	errNoLeaseHolder = errors.New("clusterd: this node has no quorum because neither it nor a member that it reaches holds the external lease, so its entities are paused")
 )
 
 // Healthy is a readiness probe. It returns nil if this node is Up, is not leaving and holds its
@@ -27,7 +28,9 @@ func (n *Node) Healthy() error {
 	case isClosed(n.leaveCalled):
 		return errLeaving
 	case !isClosed(up):
-		return n.whyNotUp(nil)
+		return n.leaseWorker.annotate(n.whyNotUp(nil))
+	case !n.MayAct() && n.leaseWorker != nil:
+		return n.leaseWorker.annotate(errNoLeaseHolder)
 	case !n.MayAct():
 		return errFenced
 	}

@@ -68,13 +68,34 @@ func certificatesOf(text []byte) (list []*x509.Certificate) {
 	}
 }
 
+// CertificateExpiry returns when the certificate in use expires, or its CA if that is earlier, and
+// whether either is due for renewal. The CA counts only with [TLSFiles]. The time is zero without
+// TLS, or if a callback supplies the certificate.
+func (r *Remote) CertificateExpiry() (expires time.Time, due bool) {
+	if r.tls == nil {
+		return time.Time{}, false
+	}
+	for _, t := range r.tls().validities() {
+		if expires.IsZero() || t.notAfter.Before(expires) {
+			expires = t.notAfter
+		}
+		due = due || !time.Now().Before(t.warnAt())
+	}
+	return expires, due
+}
+
+// warnAt returns when the certificate is due for renewal.
+func (t validity) warnAt() time.Time {
+	if life := t.notAfter.Sub(t.notBefore); life < shortLived {
+		return t.notAfter.Add(-life / 3)
+	}
+	return t.notAfter.Add(-warnBefore)
+}
+
 // logExpiry logs if the certificate is not valid now or expires soon. It returns when to check
 // again.
 func (t validity) logExpiry(log *slog.Logger, now time.Time) (next time.Time) {
-	warnAt := t.notAfter.Add(-warnBefore)
-	if life := t.notAfter.Sub(t.notBefore); life < shortLived {
-		warnAt = t.notAfter.Add(-life / 3)
-	}
+	warnAt := t.warnAt()
 	args := []any{"what", t.what, "for", t.subject}
 	switch {
 	case now.Before(t.notBefore):
