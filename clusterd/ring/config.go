@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 	"github.com/pando-go/pando/clusterd/store"
@@ -60,6 +61,7 @@ func (in installer) Install(n *clusterd.Node) error {
 	if err != nil {
 		return storeformat.NodeError(err)
 	}
+	health.Register(n.System(), s.protocolFindings)
 	return errors.Join(
 		s.reportIdentity(),
 		s.Node.ServiceHandle().Compare("ring.copies", strconv.Itoa(cfg.Replicas)),

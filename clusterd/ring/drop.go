@@ -22,7 +22,7 @@ const dropLifetime = 10 * 24 * time.Hour
 // matches errors.ErrUnsupported until the cluster's upgrade is finalized. After [ErrUnknownOutcome]
 // a part of the table may be dropped: call Drop again.
 func (t TableAt[M]) Drop(ctx context.Context) error {
-	if err := errors.Join(t.table.checkName(), t.service.checkFinalized()); err != nil {
+	if err := errors.Join(t.table.checkName(), t.service.requireFinalized()); err != nil {
 		return err
 	}
 	markers := replica.DropMarkers(t.table.name, time.Now().Add(dropLifetime).UnixNano())

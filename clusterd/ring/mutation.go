@@ -88,7 +88,7 @@ func checkCells(key string, row *wide.Row) error {
 // 1 MiB or the partition's range tombstones 256 KiB, and [ErrMutationTooLarge] if the stored rows to
 // be changed exceed 16 MiB. Unless all of them do, the error also matches [ErrUnknownOutcome].
 func Apply(ctx context.Context, t TableAt[*wide.Row], m Mutation, level Level) error {
-	if err := errors.Join(level.check(true), t.table.checkName(), m.Validate(), t.service.checkFinalized()); err != nil {
+	if err := errors.Join(level.check(true), t.table.checkName(), m.Validate(), t.service.requireFinalized()); err != nil {
 		return err
 	}
 	_, err := t.service.call(ctx, replica.Request{Level: replica.Level(level), Write: m.entry(t.table.name)})

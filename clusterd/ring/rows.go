@@ -51,7 +51,7 @@ func (t TableAt[M]) Rows(ctx context.Context, r Range, level ...Level) iter.Seq2
 // if the rows have less than 256 KiB. Until the cluster's upgrade is finalized, the error matches
 // errors.ErrUnsupported.
 func (t TableAt[M]) GetMany(ctx context.Context, partition string, keys []string, level ...Level) iter.Seq2[Row[M], error] {
-	if err := cmp.Or(t.table.checkName(), t.service.checkFinalized()); err != nil {
+	if err := cmp.Or(t.table.checkName(), t.service.requireFinalized()); err != nil {
 		return errorSeq[M](err)
 	}
 	q := &ringpb.Read{Table: t.table.name, Reverse: len(keys) > 1 && keys[0] > keys[1]}

@@ -29,6 +29,7 @@ type service struct {
 	status    atomic.Pointer[Status]
 	disk      *disk         // nil without a store
 	protocol  atomic.Uint32 // the newest version that all members speak
+	needed    atomic.Uint32 // the version that a refused call needed; 0 if none was refused
 
 	queues  queues
 	latency atomic.Int64 // of successful requests once they are admitted, in ns

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -25,6 +26,20 @@ func (s *service) checkFinalized() error {
 		return errNotFinalized
 	}
 	return nil
+}
+
+// requireFinalized is checkFinalized for a call that fails otherwise. It records the refusal for the
+// operator.
+func (s *service) requireFinalized() error {
+	err := s.checkFinalized()
+	if errors.Is(err, errNotFinalized) {
+		s.needed.Store(wideProtocol)
+	}
+	return err
+}
+
+func (s *service) protocolFindings() []health.Finding {
+	return health.Unfinalized("the ring", s.needed.Load(), s.Node.Finalized())
 }
 
 // needsWideFormat reports whether older releases would misread any of the records.

@@ -26,6 +26,8 @@ type Status struct {
 	Space store.Space
 	// Full reports that the store has space only for deletions: see [ErrDiskFull].
 	Full bool
+	// NearlyFull reports that the store is short of space, but not Full yet.
+	NearlyFull bool
 	// MemoryNeeded estimates the memory in bytes that this node's replicas need, including headroom for
 	// behaviors, restarts and the garbage collector.
 	MemoryNeeded int64
@@ -38,6 +40,12 @@ type Status struct {
 	SlowWrites time.Duration
 	// Lag is how many log entries the slowest voter lacks, over all shards that this node leads.
 	Lag uint64
+	// Behind counts, by the address of their node, the voters of those shards that are not keeping up.
+	Behind map[string]int
+	// Replicas is the configured replication factor, or 0 on a proxy.
+	Replicas int
+	// NodesMissing is how many hosts the cluster is short of Replicas. It is 0 until Founded.
+	NodesMissing int
 	// Recovering is how many local replicas must still recover from other nodes, since the store is a
 	// copy: see store.Copied.
 	Recovering int
@@ -63,9 +71,9 @@ func StatusOf(n *clusterd.Node) (Status, error) {
 	s, counts := d.Status(), d.Runtime().Counts()
 	return Status{
 		Node: s.Node, Store: s.Store, Founded: s.Founded, Waiting: s.Waiting, Fault: s.Fault, StoreFault: s.StoreFault,
-		Space: s.Space, Full: s.Full, WriteTime: s.WriteTime, SlowWrites: s.SlowWrites,
+		Space: s.Space, Full: s.Full, NearlyFull: s.NearlyFull, WriteTime: s.WriteTime, SlowWrites: s.SlowWrites,
 		MemoryNeeded: s.MemoryNeeded, MemoryFull: s.MemoryFull,
-		Lag: s.Lag, Recovering: s.Recovering, Failed: s.Failed,
+		Lag: s.Lag, Behind: s.Behind, Replicas: s.Replicas, NodesMissing: s.NodesMissing, Recovering: s.Recovering, Failed: s.Failed,
 		Undelivered: counts.Undelivered, DroppedAsks: counts.DroppedAsks, Refused: counts.Refused,
 	}, nil
 }

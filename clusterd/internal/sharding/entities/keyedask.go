@@ -37,7 +37,7 @@ func (sa *shardActor) answerFromKey(e *entity, m *call) bool {
 	}
 	out, invalid := output{to: m.from}, typed.CheckText("idempotency key", ask.Key)
 	switch r := sa.ledger.Key(e.key, ask.Key); {
-	case sa.rt.backend.Protocol() < typed.Protocol:
+	case sa.rt.lacksProtocol(typed.Protocol):
 		out.fail = ErrNotFinalized
 	case invalid != nil:
 		out.fail = fmt.Errorf("%w: %w", ErrNotDone, invalid)

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
@@ -61,6 +62,7 @@ type Runtime struct {
 	live             liveCounts
 	windows          nodeWindows
 	undeliveredSends atomic.Int64
+	neededProtocol   atomic.Uint32 // see lacksProtocol
 
 	// The backend's goroutine owns the following fields.
 	actors             []*shardActor // by shard; nil until this node first serves it
@@ -76,6 +78,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 		actors: make([]*shardActor, cfg.Shards), reportedUnknown: map[shardstate.StoredType]bool{},
 	}
 	rt.ctx, rt.cancel = context.WithCancel(context.Background())
+	health.Register(rt.sys, rt.protocolFindings)
 	rt.host.init(cfg.Typed)
 	for name, k := range rt.host.Kinds { // order: into a map
 		rt.typedKinds[name] = &Kind{Name: name, KeyTTL: k.KeyTTL}

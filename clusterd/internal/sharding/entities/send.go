@@ -20,7 +20,7 @@ func (c *Context) Send(to actor.Addressable, msg proto.Message) error {
 	switch {
 	case err != nil:
 		return err
-	case c.actor.rt.backend.Protocol() < storesTimers:
+	case c.actor.rt.lacksProtocol(storesTimers):
 		return ErrNotFinalized
 	case msg == nil:
 		return fmt.Errorf("durable: send to %s/%s: no message", k.Kind, k.ID)

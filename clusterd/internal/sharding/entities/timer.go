@@ -22,7 +22,7 @@ const (
 // At sets a timer, which is stored with the changes of this message.
 func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	switch {
-	case c.actor.rt.backend.Protocol() < storesTimers:
+	case c.actor.rt.lacksProtocol(storesTimers):
 		return ErrNotFinalized
 	case len(name) > maxName || !utf8.ValidString(name):
 		return fmt.Errorf("durable: the name of a timer has at most %d bytes of UTF-8", maxName)

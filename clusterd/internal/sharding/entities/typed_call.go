@@ -113,7 +113,7 @@ func (s *scheduler) checkCall(c *openCall) *durablepb.Outcome {
 	case c.latest.Query:
 	case c.latest.Expiry > now+int64(2*typed.MaxCallTime): // its receipt would stay for too long
 		return typed.Refused("the caller's clock is ahead of the shard's")
-	case s.rt.backend.Protocol() < typed.Protocol:
+	case s.rt.lacksProtocol(typed.Protocol):
 		return refusal(errTypedNotFinalized)
 	}
 	return s.knownOutcome(c)

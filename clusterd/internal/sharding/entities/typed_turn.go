@@ -134,7 +134,7 @@ func (s *scheduler) checkLimits(a *activation, t *typed.Turn, ch *durablepb.Chan
 		maxSends += maxPending / 8
 	}
 	switch {
-	case s.rt.backend.Protocol() < typed.Protocol:
+	case s.rt.lacksProtocol(typed.Protocol):
 		return errTypedNotFinalized
 	case len(ch.Sends) > 0 && t.Parked == nil && t.Unparked == nil && state.Unconfirmed()+len(ch.Sends) > maxSends:
 		return errors.New("the shard has too many undelivered or parked sends")

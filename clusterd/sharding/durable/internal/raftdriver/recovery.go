@@ -65,10 +65,17 @@ func (dr *Driver) checkRecovery(now time.Time) {
 
 // publishLag notes how far the copies of other nodes are behind.
 func (dr *Driver) publishLag() {
-	if dr.machine != nil {
-		lag := dr.machine.Lag()
-		dr.setStatus(func(s *Status) { s.Lag = lag })
+	if dr.machine == nil {
+		return
 	}
+	lag, byStore, hosts := dr.machine.Lag(), dr.machine.Behind(), dr.membership.Hosts
+	behind := map[string]int{}
+	for _, h := range hosts {
+		if n := byStore[h.ID]; n > 0 {
+			behind[h.Node.Address] = n
+		}
+	}
+	dr.setStatus(func(s *Status) { s.Lag, s.Behind, s.NodesMissing = lag, behind, max(dr.cfg.Replicas-len(hosts), 0) })
 }
 
 // adopt runs on the disk's goroutine.

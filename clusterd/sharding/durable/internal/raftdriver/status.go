@@ -1,6 +1,7 @@
 package raftdriver
 
 import (
+	"maps"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/store"
@@ -13,11 +14,14 @@ type Status struct {
 	Waiting               string
 	Fault, StoreFault     error
 	Space                 store.Space
-	Full                  bool
+	Full, NearlyFull      bool
 	WriteTime, SlowWrites time.Duration
 	MemoryNeeded          int64
 	MemoryFull            bool
 	Lag                   uint64
+	Behind                map[string]int
+	Replicas              int
+	NodesMissing          int
 	Recovering            int
 	Failed                []int
 }
@@ -27,9 +31,14 @@ func (dr *Driver) Status() Status {
 	dr.mu.Lock()
 	defer dr.mu.Unlock()
 	st := dr.status
+	st.Behind = maps.Clone(st.Behind)
+	if dr.cfg.Host {
+		st.Replicas = dr.cfg.Replicas
+	}
 	st.MemoryNeeded, st.MemoryFull = dr.memory.needed.Load(), dr.memory.full.Load()
 	if g := dr.diskStats.Load(); g != nil {
 		st.Space, st.Full, st.WriteTime, st.SlowWrites = g.space, g.fullness == full, g.writeLatency, g.slow
+		st.NearlyFull = g.fullness == nearlyFull
 	}
 	return st
 }
