@@ -16,6 +16,7 @@ require (
 	github.com/prometheus/client_golang v1.17.0
 	github.com/tidwall/btree v1.8.1
 	github.com/tidwall/redcon v1.6.4
+	github.com/urfave/cli/v3 v3.17.1
 	go.etcd.io/bbolt v1.5.0
 	go.etcd.io/raft/v3 v3.7.0
 	go.opentelemetry.io/otel v1.21.0

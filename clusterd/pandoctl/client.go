@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -9,11 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -34,23 +31,17 @@ type client struct {
 	base      string
 	token     string
 	reachable bool // a ping has succeeded
+
+	candidates []string  // the URLs from which ping chooses base
+	notices    io.Writer // reports that the first candidate was skipped
 }
 
 func (p *program) client(o options) (*client, error) {
-	base := cmp.Or(o.admin, "127.0.0.1:7080")
-	if _, err := strconv.ParseUint(base, 10, 16); err == nil {
-		base = "127.0.0.1:" + base
+	bases, err := parseAddresses(o.admin)
+	if err != nil {
+		return nil, err
 	}
-	if !strings.Contains(base, "://") {
-		if _, _, err := net.SplitHostPort(base); err != nil {
-			base = net.JoinHostPort(strings.Trim(base, "[]"), "7080")
-		}
-		base = "http://" + base
-	}
-	if u, err := url.Parse(base); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, usagef("-admin %s: want an address such as 127.0.0.1:7080, or a URL", o.admin)
-	}
-	c := &client{http: &http.Client{Transport: p.transport}, base: strings.TrimSuffix(base, "/"), token: strings.TrimSpace(p.env("PANDO_TOKEN"))}
+	c := &client{http: &http.Client{Transport: p.transport}, base: bases[0], candidates: bases, notices: p.errs, token: strings.TrimSpace(p.env("PANDO_TOKEN"))}
 	if o.tokenFile != "" {
 		text, err := os.ReadFile(o.tokenFile)
 		if err != nil {
@@ -78,30 +69,6 @@ var errInterrupted = errors.New("interrupted")
 type unavailableError struct{ error }
 
 func (e *unavailableError) Unwrap() error { return e.error }
-
-// ping checks that the address responds at all. A probe takes less than a second, while other
-// requests may have to wait for the cluster.
-func (c *client) ping(ctx context.Context) error {
-	if c.reachable {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
-	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.base+"/alive", nil)
-	if err != nil {
-		return err
-	}
-	resp, err := c.send(req)
-	if errors.Is(err, context.DeadlineExceeded) {
-		return &unavailableError{fmt.Errorf("%s did not respond within %v; check that this is the admin address, not the address for clients or other nodes", c.base, pingTimeout)}
-	}
-	if err != nil {
-		return err
-	}
-	resp.Body.Close()
-	c.reachable = true
-	return nil
-}
 
 func (c *client) send(req *http.Request) (*http.Response, error) {
 	resp, err := c.http.Do(req)

@@ -54,17 +54,3 @@ func (c *call) changeStores(verb, pastTense, outcome string, change func() error
 	}
 	return c.printEffect(admin.Effect{DryRun: c.dry, Text: verb + " " + strings.Join(stores, ", ") + " " + outcome})
 }
-
-// checkEngine validates the -engine flag of a command.
-func checkEngine(command, engine string) error {
-	if engine == "" {
-		return nil
-	}
-	if command != "restore" && command != "migrate" {
-		return usagef("-engine is for restore and migrate, not for %s", command)
-	}
-	if err := datadir.Engine(engine).Validate(); err != nil {
-		return usagef("-engine: %s", err)
-	}
-	return nil
-}
