@@ -99,6 +99,7 @@ type Driver struct {
 	runs
 	layout     layout.Layout
 	hold       outputHold
+	pause      pause
 	snapshots  snapshotQueue
 	membership membership
 	bootstrap  bootstrap
@@ -173,6 +174,7 @@ func New(cfg Config) (*Driver, error) {
 		published:  published{noRoute: make([]atomic.Bool, n), rows: make([]multiraft.Row, n), lost: make([]time.Time, n), routes: make([]uint64, n), plannedPrimaries: make([]uint64, n)},
 		runs:       runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
 		membership: newMembership(),
+		pause:      newPause(cfg.Timing.LeaseFor),
 	}
 	var err error
 	if dr.rt, err = entities.New(cfg.Config, dr); err != nil {
@@ -227,6 +229,7 @@ func (dr *Driver) loop() {
 		dr.hold.drainedAt = now
 		dr.tick(now)
 		dr.drainReady(now)
+		dr.checkPause(now)
 		dr.publishLeases()
 		dr.startSnapshots(now)
 		due = timer.After(dr.nextWake().Sub(now))
@@ -258,6 +261,8 @@ func (dr *Driver) step(now time.Time, item any) {
 		dr.bootstrap.giveUp(in)
 	case protocolWritten:
 		dr.protocol.Store(max(dr.protocol.Load(), in.protocol))
+	case cutRequest:
+		dr.handleCut(now, in)
 	case transferRequest:
 		in.done <- dr.handleTransfer(now, in)
 	case leaving:
@@ -329,6 +334,9 @@ func (dr *Driver) nextWake() time.Time {
 	}
 	if len(dr.unhealthy) > 0 && dr.recheck.Before(next) {
 		next = dr.recheck
+	}
+	if dr.pause.Paused() && dr.pause.Wake().Before(next) {
+		next = dr.pause.Wake()
 	}
 	return next
 }

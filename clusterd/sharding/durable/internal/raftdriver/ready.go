@@ -200,6 +200,10 @@ func (dr *Driver) handleProposal(now time.Time, p entities.Proposal) {
 	if l.run != p.Command.GetRun() || l.closing {
 		return
 	}
+	if dr.pause.Paused() {
+		dr.pause.held = append(dr.pause.held, p)
+		return
+	}
 	if dr.diskStalled() {
 		dr.closeRun(now, p.Shard)
 		return
