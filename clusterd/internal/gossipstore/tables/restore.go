@@ -17,12 +17,15 @@ func CheckCopy(s store.Store) error {
 	return err
 }
 
-// Restore fills an empty store from a copy that has passed [CheckCopy].
+// Restore fills an empty store with all keys of a copy. Check replicated data with [CheckCopy] first.
 func Restore(ctx context.Context, into, from store.Store) error {
+	const batchBytes = 4 << 20
 	var ops []store.Op
+	size := 0
 	err := from.Range(nil, nil, func(key, value []byte) (err error) {
-		if ops = append(ops, store.Put(bytes.Clone(key), bytes.Clone(value))); len(ops) == batchOps {
-			ops, err = nil, into.Apply(ops, true)
+		ops, size = append(ops, store.Put(bytes.Clone(key), bytes.Clone(value))), size+len(key)+len(value)
+		if len(ops) == batchOps || size >= batchBytes {
+			ops, size, err = nil, 0, into.Apply(ops, true)
 		}
 		return errors.Join(err, context.Cause(ctx))
 	})
