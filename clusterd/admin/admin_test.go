@@ -450,8 +450,9 @@ func TestReplicaBeingCreatedCountsAsMissing(t *testing.T) {
 		}
 		return clusterd.Config{Services: []clusterd.Service{durable.Host(cfg, accounts)}, Logger: slog.New(slog.DiscardHandler)}
 	}, func(k *clustertest.Kit) {
-		k.Eventually("the shards are at work", lack(k, 0))
+		k.Eventually("the shards are at work", lack(k, 1))
 		k.Add()
+		time.Sleep(30 * time.Second)
 		k.Eventually("every shard lacks a copy", lack(k, 1))
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/pando-go/pando/clusterd"
 )
@@ -23,6 +24,10 @@ type Cluster struct {
 	Members           []Member `json:"members"`            // sorted by address
 
 	BrokenLinks [][2]string `json:"broken_links,omitempty"` // pairs of members that cannot reach each other, although others reach both
+
+	Name     string    `json:"name,omitempty"`      // clusterd.Config.Name
+	NoQuorum bool      `json:"no_quorum,omitempty"` // unreachable members have left the responding node without a quorum
+	Removed  []Removal `json:"removed,omitempty"`   // the latest removals of the last week, newest first
 }
 
 // Member is one member of a [Cluster].
@@ -39,6 +44,7 @@ type Member struct {
 	Protocol  uint32            `json:"protocol"`          // newest supported protocol version
 	Kinds     []string          `json:"kinds,omitempty"`   // entity kinds that it hosts
 	Meta      map[string]string `json:"meta,omitempty"`
+	Started   time.Time         `json:"started,omitzero"` // when it started or last rejoined, by its own clock
 }
 
 // snapshotOf returns what the node knows now.
@@ -49,6 +55,20 @@ func snapshotOf(ctx context.Context, n *clusterd.Node) clusterd.Snapshot {
 		}
 	}
 	return clusterd.Snapshot{}
+}
+
+func (h *Handler) cluster(*http.Request) (any, error) {
+	c := currentCluster(h.node)
+	c.Removed = h.removals.list(c, nil)
+	return c, nil
+}
+
+// currentCluster returns a node's view of the membership, without removals. It does not block.
+func currentCluster(n *clusterd.Node) Cluster {
+	c := clusterOf(n.Self().Address, snapshotOf(context.Background(), n))
+	c.Name = n.System().Name()
+	c.NoQuorum = !n.MayAct() && len(c.unreachable()) > 0 // a node that is joining or leaving holds no lease either
+	return c
 }
 
 func clusterOf(node string, s clusterd.Snapshot) Cluster {
@@ -71,11 +91,32 @@ func clusterOf(node string, s clusterd.Snapshot) Cluster {
 	return c
 }
 
+// member returns the member at an address.
+func (c Cluster) member(address string) (Member, bool) {
+	if i := slices.IndexFunc(c.Members, func(m Member) bool { return m.Address == address }); i >= 0 {
+		return c.Members[i], true
+	}
+	return Member{}, false
+}
+
+func (c Cluster) unreachable() (addresses []string) {
+	for _, m := range c.Members {
+		if !m.Reachable {
+			addresses = append(addresses, m.Address)
+		}
+	}
+	return addresses
+}
+
+// uidRandomBits is the number of bits that follow the time in a UID; see member.NextUID.
+const uidRandomBits = 20
+
 // memberOf converts a member. AgeRank and Leader stay zero, since they depend on the others.
 func memberOf(m clusterd.Member) Member {
 	row := Member{
 		Address: m.Address, UID: strconv.FormatUint(m.UID, 16), Status: m.Status.String(), Reachable: m.Reachable,
 		Roles: m.Info.Roles, Zone: m.Info.Zone, Version: m.Info.Version, Kinds: m.Info.Kinds, Protocol: m.Info.Speaks(),
+		Started: time.UnixMilli(int64(m.UID >> uidRandomBits)).UTC(),
 	}
 	for _, p := range m.Info.Meta {
 		if row.Meta == nil {
@@ -108,9 +149,11 @@ func describeMembers(members []clusterd.Member) string {
 	return fmt.Sprintf("there are %d: %s", len(all), abbreviate(all))
 }
 
+// maxShown is the number of members that a sentence lists.
+const maxShown = 8
+
 // abbreviate names as many addresses as there is room for in a sentence.
 func abbreviate(addresses []string) string {
-	const maxShown = 8
 	if len(addresses) > maxShown {
 		return fmt.Sprintf("%s and %d others", strings.Join(addresses[:maxShown], ", "), len(addresses)-maxShown)
 	}

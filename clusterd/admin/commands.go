@@ -76,43 +76,17 @@ func describeHandOff(n *clusterd.Node) string {
 	return cmp.Or(strings.Join(all, " and "), "nothing")
 }
 
-// replicationWarning returns a suffix for a command's text if data already lacks copies and the
-// departing member may hold some of it, or if nobody can take that over. Otherwise it returns "".
+// replicationWarning returns a suffix for a command's text if a member keeps data, and its departure
+// is unsafe or leaves fewer replicas than configured. Otherwise it returns "".
 func (h *Handler) replicationWarning(ctx context.Context, address string) string {
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // the command itself needs the rest of relayTimeout
 	defer cancel()
-	nodes := h.reports(ctx)
-	if slices.ContainsFunc(nodes, func(n Report) bool { return n.Address == address && n.keepsNothing() }) {
+	o := h.survey(ctx)
+	own, risks := o.report(address), append(o.departureRisks(address), o.stopRisks(address)...)
+	if own.keepsNothing() || len(risks) == 0 {
 		return ""
 	}
-	var lacks []string
-	if len(nodes) > 1 && isOnlyHost(nodes, address) {
-		lacks = append(lacks, "no other member can take its durable shards, so keep its directory")
-	}
-	if gone := unreachable(h.node.View().Members); len(gone) > 0 { // their copies count as missing only once they are removed
-		lacks = append(lacks, "no response from "+abbreviate(gone))
-	}
-	for _, p := range replicationProblems(nodes, h.clusterShards(ctx, nodes)) {
-		lacks = append(lacks, p.Text)
-	}
-	for _, n := range nodes {
-		if n.Store != nil && n.Store.Recovering > 0 {
-			lacks = append(lacks, fmt.Sprintf("%d replicas on %s are catching up", n.Store.Recovering, n.Address))
-		}
-	}
-	if len(lacks) == 0 {
-		return ""
-	}
-	return "; warning: data may have too few replicas without it: " + strings.Join(lacks, "; ")
-}
-
-// isOnlyHost reports whether a member keeps durable shards, and all others have answered that they
-// keep none.
-func isOnlyHost(nodes []Report, address string) bool {
-	return !slices.ContainsFunc(nodes, func(n Report) bool {
-		hosts := n.Store != nil && n.Store.Ready
-		return n.Kinds == nil || hosts != (n.Address == address)
-	})
+	return "; warning: " + strings.Join(risks, "; ")
 }
 
 func (h *Handler) down(r *http.Request) (string, effect, error) {
@@ -195,11 +169,11 @@ func (h *Handler) stopAll(ctx context.Context) error {
 // needQuorum refuses a command that the cluster cannot agree on now. The node would keep
 // it, and carry it out at whatever time the others are back.
 func (h *Handler) needQuorum() error {
-	gone := unreachable(h.node.View().Members)
-	if h.node.MayAct() || len(gone) == 0 { // a node that is joining or leaving holds no lease either
+	c := currentCluster(h.node)
+	if !c.NoQuorum {
 		return nil
 	}
-	return refuse(http.StatusConflict, "this node has no quorum and cannot reach %s; use another node or start those members; if they are permanently lost, run recover first", abbreviate(gone))
+	return refuse(http.StatusConflict, "this node has no quorum and cannot reach %s; use another node or start those members; if they are permanently lost, run recover first", abbreviate(c.unreachable()))
 }
 
 func unreachable(members []clusterd.Member) (addresses []string) {
@@ -249,7 +223,7 @@ func hasMajority(row durable.Row, without []string) bool {
 }
 
 func (h *Handler) yield(*http.Request) (string, effect, error) {
-	e, ok := h.otherCluster()
+	e, ok := otherCluster(h.node)
 	if !ok {
 		return "", nil, refuse(http.StatusConflict, "this node has seen no other cluster in the last minute; try another node")
 	}

@@ -31,7 +31,7 @@ func TestCommandsThatNeedAQuorum(t *testing.T) {
 				r.T.Errorf("%s: got %d %s, want a refusal", path, status, text)
 			}
 		}
-		if _, text := r.ask(1, "GET", "/why?member=n2:1", nil); !strings.Contains(text, "recover first") {
+		if _, text := r.ask(1, "GET", "/why?member=n2:1", nil); !strings.Contains(text, "run pandoctl recover") {
 			r.T.Errorf("why n2:1 stays: got %s, want the missing quorum and what helps", text)
 		}
 		r.Thaw(2)

@@ -40,6 +40,8 @@ type Handler struct {
 	streams  chan struct{}  // semaphore for event streams
 	index    []string
 	wasUp    atomic.Bool
+	monitor  *monitor
+	removals removalLog
 }
 
 // New returns the admin handler of a node. A node can have only one.
@@ -48,7 +50,7 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 		return nil, err
 	}
 	h := &Handler{
-		node: node, cfg: cfg, log: throttle.Logger(node.System().Log()),
+		node: node, cfg: cfg, monitor: &monitor{node: node}, log: throttle.Logger(node.System().Log()),
 		mux: http.NewServeMux(), relayMux: http.NewServeMux(),
 		inflight: make(chan struct{}, maxRequests), streams: make(chan struct{}, maxStreams),
 	}
@@ -57,6 +59,8 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 		return nil, fmt.Errorf("admin: cannot start; this node may already have an admin service: %w", err)
 	}
 	h.cfg.drain(node)
+	go h.removals.follow(node)
+	go h.monitor.logProblems(node.System().Log())
 	return h, nil
 }
 
@@ -64,9 +68,8 @@ func (h *Handler) routes() {
 	h.routeProbe("/startup", "startup probe: 200 once this node has been Up", h.started)
 	h.routeProbe("/ready", "readiness probe: 200 while this node accepts work", h.ready)
 	h.routeProbe("/alive", "liveness probe: 200 unless the process needs a restart", h.node.Alive)
-	h.routeQuery("/cluster", "the leader and the members, with status, reachability, age, roles and version", func(r *http.Request) (any, error) {
-		return clusterOf(h.node.Self().Address, snapshotOf(r.Context(), h.node)), nil
-	})
+	h.routeLocal("GET /safe-to-stop", "200 if the cluster can do without this node, or without member=ADDRESS, and otherwise 409; wait=DURATION waits for that", limit(h.streams, h.safeToStop))
+	h.routeQuery("/cluster", "the leader and the members, with status, reachability, age, roles and version", h.cluster)
 	h.routeQuery("/why", "member=ADDRESS: explains the state of a member, or of a node that has not joined", h.why, "member")
 	h.routeQuery("/node", "this node's health, entities by kind, dead letters by reason, and store", func(*http.Request) (any, error) { return h.ownReport(), nil })
 	h.routeQuery("/nodes", "the /node report of every member", func(r *http.Request) (any, error) { return h.reports(r.Context()), nil })
@@ -115,7 +118,7 @@ func (h *Handler) serveIndex(w http.ResponseWriter, _ *http.Request) {
 }
 
 func (h *Handler) addToIndex(pattern, about string) {
-	h.index = append(h.index, fmt.Sprintf("%-15s %s", pattern, about))
+	h.index = append(h.index, fmt.Sprintf("%-18s %s", pattern, about))
 }
 
 // statusError is an error with an HTTP status.
@@ -175,8 +178,7 @@ func (h *Handler) authorize(r *http.Request, args ...string) (dry bool, err erro
 	if h.cfg.Token == "" {
 		return false, refuse(http.StatusForbidden, "%s does not accept commands: its program does not set admin.Config.Token, which the sample servers read from $PANDO_TOKEN", h.node.System().Address())
 	}
-	token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-	if subtle.ConstantTimeCompare([]byte(token), []byte(h.cfg.Token)) != 1 {
+	if subtle.ConstantTimeCompare([]byte(bearerToken(r)), []byte(h.cfg.Token)) != 1 {
 		h.log.Warn("admin command refused: invalid token", "from", r.RemoteAddr)
 		return false, refuse(http.StatusUnauthorized, "commands require this node's token: Authorization: Bearer TOKEN")
 	}
@@ -191,6 +193,16 @@ func (h *Handler) authorize(r *http.Request, args ...string) (dry bool, err erro
 	default:
 		return false, refuse(http.StatusBadRequest, "dry-run=%q: want true or false", v)
 	}
+}
+
+// bearerToken returns the token of a request. The scheme is case-insensitive (RFC 9110, section 11.1),
+// and may be omitted.
+func bearerToken(r *http.Request) string {
+	header := r.Header.Get("Authorization")
+	if scheme, token, _ := strings.Cut(header, " "); strings.EqualFold(scheme, "Bearer") {
+		return strings.TrimLeft(token, " ")
+	}
+	return header
 }
 
 // checkArguments refuses unknown, empty and repeated arguments. A typo could otherwise turn a dry run

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/clustertest"
@@ -17,25 +18,28 @@ import (
 // jsonKeys lists the keys of each JSON object of the API; "?" marks one that is omitted when empty.
 // Scripts, the page and nodes of other releases read them, so keys may only be added.
 var jsonKeys = map[string]string{
-	"Cluster":     "id node leader view converged finalized_protocol shutting_down members broken_links?",
+	"Cluster":     "id node leader view converged finalized_protocol shutting_down members broken_links? name? no_quorum? removed?",
 	"Effect":      "dry_run text",
 	"Event":       "type text cluster? member? cause?",
 	"Explanation": "address status reasons",
 	"Kind":        "kind durable entities slots",
-	"Member":      "address uid status reachable leader age_rank roles? zone? version? protocol kinds? meta?",
+	"Member":      "address uid status reachable leader age_rank roles? zone? version? protocol kinds? meta? started,omitzero",
 	"Move":        "kind slots slots_left bytes eta_seconds",
 	"Overview":    "cluster nodes shards problems",
 	"Peer":        "address sent received connects queued_bytes ack_latency_seconds dropped",
 	"Placement":   "kind slots ranges?",
-	"Problem":     "member text remedy urgent",
+	"Problem":     "member text remedy urgent code",
+	"Memory":      "used_bytes limit_bytes",
+	"Removal":     "address uid time cause rejoined?",
+	"StopCheck":   "address safe",
 	"Range":       "first last address epoch",
 	"Report": "address status healthy reason? no_admin? log_level? kinds moves? waiting_messages " +
-		"dead_letters traffic store? ring? replicated_fault? other_cluster?",
+		"dead_letters traffic store? ring? replicated_fault? other_cluster? release? memory findings?",
 	"Shard":  "shard first last primary replicas missing moving_to? epoch",
 	"Shards": "kinds shards?",
 	"Status": "id waiting_for? ranges filling leaving missing? nodes_missing? no_quorum? entries disk_full? fault?",
 	"Store": "ready waiting_for? fault? unused? used_bytes free_bytes full memory_full? write_seconds slow_writes? " +
-		"lag recovering failed_shards? undelivered?",
+		"lag recovering failed_shards? undelivered? nearly_full? replicas? nodes_missing? behind?",
 	"TableStats":      "type name keys bytes",
 	"TopicStats":      "topic subscribers groups",
 	"Topics":          "topics subscriptions largest",
@@ -46,7 +50,7 @@ var jsonKeys = map[string]string{
 
 func TestJSONKeys(t *testing.T) {
 	for _, v := range []any{
-		Overview{}, Event{}, Effect{}, Explanation{}, Peer{}, Table{}, Topics{}, relayedRequest{}, relayedResponse{},
+		Overview{}, StopCheck{}, Event{}, Effect{}, Explanation{}, Peer{}, Table{}, Topics{}, relayedRequest{}, relayedResponse{},
 	} {
 		checkKeys(t, reflect.TypeOf(v))
 	}
@@ -74,6 +78,9 @@ func checkKeys(t *testing.T, typ reflect.Type) {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
 		checkKeys(t, typ.Elem())
 	case reflect.Struct:
+		if typ == reflect.TypeFor[time.Time]() {
+			return
+		}
 		var keys []string
 		for _, f := range reflect.VisibleFields(typ) {
 			keys = append(keys, strings.Replace(cmp.Or(f.Tag.Get("json"), f.Name), ",omitempty", "?", 1))

@@ -17,16 +17,16 @@ import (
 // routeMetrics serves GET /metrics: those of the node, the Go runtime and the process.
 func (h *Handler) routeMetrics() {
 	all := prometheus.NewRegistry()
-	all.MustRegister(Collector(h.node), collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	all.MustRegister(collector{h.monitor}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	serve := promhttp.HandlerFor(all, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: requestTimeout})
 	h.routeLocal("GET /metrics", "this node's Prometheus metrics", serve.ServeHTTP)
 }
 
 // Collector returns a node's metrics for a program's own registry. They are read only during a
 // scrape. The number of series grows with kinds and members, not with actors or clients.
-func Collector(node *clusterd.Node) prometheus.Collector { return collector{node} }
+func Collector(node *clusterd.Node) prometheus.Collector { return collector{&monitor{node: node}} }
 
-type collector struct{ node *clusterd.Node }
+type collector struct{ *monitor }
 
 // Describe implements prometheus.Collector. It names nothing, which allows a collector to
 // have other metrics each time.
@@ -35,6 +35,7 @@ func (c collector) Describe(chan<- *prometheus.Desc) {}
 // Collect implements prometheus.Collector.
 func (c collector) Collect(out chan<- prometheus.Metric) {
 	to := metricSink(out)
+	c.health(to)
 	c.membership(to)
 	c.entities(to)
 	c.typedEntities(to)
@@ -171,6 +172,7 @@ func (c collector) store(to metricSink) {
 	shards := durableShards(c.node)
 	gauge(to, "store_shards_without_primary", "Shards in the cluster that have no primary, so their entities are unavailable.", withoutPrimary(shards))
 	gauge(to, "store_copies_missing", "Shard replicas in the cluster that are missing or catching up.", missingCopies(shards))
+	gauge(to, "store_nodes_missing", "Additional hosts that durable shards need to reach their replication factor.", s.NodesMissing)
 	gauge(to, "store_replicas_recovering", "Replicas on this node that are catching up.", s.Recovering)
 	gauge(to, "store_replicas_failed", "Replicas on this node that have failed.", len(s.Failed))
 }

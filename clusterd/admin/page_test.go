@@ -58,17 +58,17 @@ func TestOverview(t *testing.T) {
 func TestProblems(t *testing.T) {
 	well := func() Overview {
 		return Overview{
-			Cluster: Cluster{FinalizedProtocol: member.Protocol, Members: []Member{{Address: "a:1", Reachable: true, Protocol: member.Protocol}}},
-			Nodes:   []Report{{Address: "a:1", Healthy: true, Store: &Store{Ready: true}}},
+			Cluster: Cluster{Converged: true, FinalizedProtocol: member.Protocol, Members: []Member{{Address: "a:1", Reachable: true, Protocol: member.Protocol}}},
+			Nodes:   []Report{{Address: "a:1", Status: "up", Healthy: true, Store: &Store{Ready: true}}},
 		}
 	}
 	if got := problems(well()); len(got) != 0 {
 		t.Errorf("when all is well: got %+v", got)
 	}
 	upgraded := well()
-	upgraded.Cluster.FinalizedProtocol = 2
+	upgraded.Cluster.FinalizedProtocol = 1
 	if got := problems(upgraded); len(got) != 0 {
-		t.Errorf("with the version of timers finalized: got %+v", got)
+		t.Errorf("with a version that nothing needs finalized: got %+v", got)
 	}
 	for name, c := range map[string]struct {
 		spoil  func(o *Overview)
@@ -80,13 +80,11 @@ func TestProblems(t *testing.T) {
 		"homeless":    {func(o *Overview) { o.Shards.Shards = []Shard{{}, {Primary: "a:1"}} }, true, "1 durable shards have no primary"},
 		"copies":      {func(o *Overview) { o.Shards.Shards = []Shard{{Primary: "a:1", Missing: 2}} }, false, "2 replicas of durable shards are missing"},
 		"ring":        {func(o *Overview) { o.Nodes[0].Ring = &Ring{Filling: 2} }, false, "2 replicas of ring ranges are missing"},
-		"small ring":  {func(o *Overview) { o.Nodes[0].Ring = &Ring{NodesMissing: 1} }, false, "nodes missing in the ring: 1"},
+		"small ring":  {func(o *Overview) { o.Nodes[0].Ring = &Ring{NodesMissing: 1} }, true, "nodes missing in the ring: 1"},
 		"no quorum":   {func(o *Overview) { o.Nodes[0].Ring = &Ring{NodesMissing: 2, NoQuorum: 5} }, true, "5 ring ranges have lost a majority"},
 		"refused": {func(o *Overview) {
 			*o = Overview{Nodes: []Report{{Address: "a:1", Reason: "rename one cluster"}}, Shards: Shards{Shards: []Shard{{}}}}
 		}, true, "rename one cluster"},
-		"mixed":       {func(o *Overview) { o.Cluster.FinalizedProtocol, o.Cluster.Members[0].Protocol = 1, 2 }, false, "until the upgrade is finalized"},
-		"unfinalized": {func(o *Overview) { o.Cluster.FinalizedProtocol = 1 }, false, "until the upgrade is finalized"},
 		"leaving":     {func(o *Overview) { o.Nodes[0] = Report{Address: "a:1", Status: "leaving", Reason: "it leaves"} }, false, "it leaves"},
 		"fault":       {func(o *Overview) { o.Nodes[0].Store.Fault = "bad disk" }, true, "bad disk"},
 		"full":        {func(o *Overview) { o.Nodes[0].Store.Full = true }, true, "disk is full"},

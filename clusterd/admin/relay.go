@@ -55,7 +55,7 @@ func (h *Handler) relay(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodPost {
 		pass = h.relayCommand
 	}
-	a, err := pass(r.Context(), at, relayedRequest{r.Method, r.URL.Path, r.Form, r.Header.Get("Authorization")})
+	a, err := pass(r.Context(), at, relayedRequest{r.Method, r.URL.Path, r.Form, "Bearer " + bearerToken(r)})
 	if err != nil {
 		respond(w, nil, err)
 		return

@@ -3,12 +3,58 @@ package admin
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// This file chooses the remedies for faulty stores. Only replacementRemedy may suggest an empty
+// This file chooses the remedies for problems. Only replacementRemedy may suggest an empty
 // directory or a new disk, because it checks that the cluster can do without the node's data.
+
+const (
+	catchUpRemedy = "do not stop another node until they have caught up; pandoctl safe-to-stop checks that"
+	rebuildRemedy = "they are rebuilt automatically if enough nodes are running; do not stop another node until pandoctl safe-to-stop allows it"
+	spaceRemedy   = "delete entities, or move its directory to a larger disk"
+	ringRemedy    = "restart the missing nodes with their directories, or at their old addresses if they had no directory. If the directories are lost, restore the remaining data into a new cluster"
+	quorumRemedy  = "if those members are running, repair the network; if they have stopped, restart them with their directories at the same addresses; " +
+		"if they are lost or have new addresses, make sure that their old processes have exited, then run pandoctl recover on a member that is up " +
+		"(if it accepts no commands, restart the remaining members with their directories, which loses in-memory state)"
+)
+
+// unreachableRemedy suggests no removal without a quorum, since none can be agreed then.
+func (c Cluster) unreachableRemedy() string {
+	if c.NoQuorum {
+		return "restore the quorum; until then it cannot be removed, not even by pandoctl down"
+	}
+	return "restart it with its directory, or repair the network; a cluster with a quorum removes it automatically in the meantime"
+}
+
+// missingNodesRemedy is the remedy for a cluster with fewer nodes than its replication factor.
+func (c Cluster) missingNodesRemedy() string {
+	remedy := "restart the missing nodes with their directories, or add new nodes"
+	if i := slices.IndexFunc(c.Removed, func(r Removal) bool { return !r.Rejoined }); i >= 0 {
+		remedy += "; the last member to be removed was " + c.Removed[i].Address
+	}
+	return remedy
+}
+
+// primaryRemedy is the remedy for shards without a primary. Those of a cluster that still waits for its
+// first nodes have lost nothing.
+func (o Overview) primaryRemedy() string {
+	waits := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.Store != nil && n.Store.WaitingFor != "" })
+	switch {
+	case o.Cluster.NoQuorum:
+		return "restore the quorum first"
+	case waits >= 0 && !slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.Store != nil && n.Store.Ready }):
+		return "the shards have not started yet: " + o.Nodes[waits].Store.WaitingFor
+	}
+	return "start or repair the nodes that hold their replicas, including the node that stopped last; a shard recovers automatically if a majority of its replicas is running. If those nodes are permanently lost, restore the remaining data into a new cluster"
+}
+
+// unhealthyRemedy is the remedy for a node that accepts no work.
+func (r *Report) unhealthyRemedy() string {
+	return cmp.Or(strings.Join(remedies(r.Reason), "; "), "it accepts no work until this is resolved; run pandoctl why "+r.Address+" for details")
+}
 
 // replacementRemedy returns the last resort for a node whose store cannot be repaired.
 func (o Overview) replacementRemedy(address string) string {
@@ -38,10 +84,12 @@ func (o Overview) unusedStoreRemedy(r *Report) string {
 // removalRemedy explains how unreachable members are removed.
 const removalRemedy = "a cluster with a quorum removes unreachable members automatically; without one, make sure that their processes have exited, then run pandoctl recover on a member that is up"
 
+// storeIDKey is the key of Member.Meta under which a host of durable shards publishes its store's id.
+const storeIDKey = "durable"
+
 // memberWithSameStore returns another member that advertises the same durable store id as the
 // member at address. It prefers an unreachable one.
 func (c Cluster) memberWithSameStore(address string) (other Member, found bool) {
-	const storeIDKey = "durable"
 	i := slices.IndexFunc(c.Members, func(m Member) bool { return m.Address == address && m.Meta[storeIDKey] != "" })
 	if i < 0 {
 		return Member{}, false
@@ -58,33 +106,36 @@ func (c Cluster) memberWithSameStore(address string) (other Member, found bool) 
 // disk. It covers all services, since their stores usually share that disk. No node with a faulty
 // store counts as a replica, so an operator may follow the remedies for several nodes at once.
 func (o Overview) replicatedWithout(address string) bool {
-	var own Report
-	intact := map[string]Report{}
-	for _, n := range o.Nodes {
-		switch {
-		case n.Address == address:
-			own = n
-		case !n.Healthy: // includes nodes that did not report
-			return false
-		case n.storesIntact():
-			intact[n.Address] = n
-		}
+	if slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.Address != address && !n.Healthy }) { // includes nodes that did not report
+		return false
 	}
+	own, intact := o.report(address), o.intactWithout(address)
 	return len(intact) > 0 &&
-		(own.Store == nil || shardsHaveMajorityOn(o.Shards.Shards, intact)) &&
+		(own.Store == nil || o.shardsHaveMajorityOn(intact)) &&
 		(own.Ring == nil || ringHasMajorityOn(o.Nodes, intact))
 }
 
-// storesIntact reports whether all of a node's stores work and are up to date.
+// intactWithout returns the other members that are healthy, and whose stores work and are up to date.
+func (o Overview) intactWithout(address string) map[string]Report {
+	intact, behind := map[string]Report{}, o.replicasBehind()
+	for _, n := range o.Nodes {
+		if n.Address != address && n.Healthy && n.storesIntact() && behind[n.Address] == 0 {
+			intact[n.Address] = n
+		}
+	}
+	return intact
+}
+
+// storesIntact reports whether all of a node's stores work.
 func (r *Report) storesIntact() bool {
 	ring, store := cmp.Or(r.Ring, &Ring{}), cmp.Or(r.Store, &Store{})
-	return store.Fault == "" && len(store.FailedShards) == 0 && store.Recovering == 0 && ring.StoreFault == "" && r.ReplicatedFault == ""
+	return store.Fault == "" && len(store.FailedShards) == 0 && ring.StoreFault == "" && r.ReplicatedFault == ""
 }
 
 // shardsHaveMajorityOn reports whether every shard has a primary, and a majority of its replicas on
 // the intact nodes.
-func shardsHaveMajorityOn(shards []Shard, intact map[string]Report) bool {
-	for _, s := range shards {
+func (o Overview) shardsHaveMajorityOn(intact map[string]Report) bool {
+	for _, s := range o.Shards.Shards {
 		holders, count := append([]string{s.Primary}, s.Replicas...), 0
 		for _, address := range holders {
 			count += boolInt(intact[address].Store != nil)
@@ -93,7 +144,7 @@ func shardsHaveMajorityOn(shards []Shard, intact map[string]Report) bool {
 			return false
 		}
 	}
-	return len(shards) > 0
+	return len(o.Shards.Shards) > 0 && !o.hasUnattributedLag()
 }
 
 // ringRanges is the number of ranges in every ring.

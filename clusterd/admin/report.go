@@ -17,8 +17,8 @@ import (
 // Report is the response to GET /node: a node's own state.
 type Report struct {
 	Address         string            `json:"address"`
-	Status          string            `json:"status"` // "" before it has joined
-	Healthy         bool              `json:"healthy"`
+	Status          string            `json:"status"`              // "" before it has joined
+	Healthy         bool              `json:"healthy"`             // it accepts work; it may still have problems
 	Reason          string            `json:"reason,omitempty"`    // why it is unhealthy
 	NoAdmin         bool              `json:"no_admin,omitempty"`  // it has no admin service, so its health is not known
 	LogLevel        string            `json:"log_level,omitempty"` // "" if it cannot be changed
@@ -33,6 +33,13 @@ type Report struct {
 	ReplicatedFault string `json:"replicated_fault,omitempty"`
 	// OtherCluster describes a separate cluster of the same name, and what will happen.
 	OtherCluster string `json:"other_cluster,omitempty"`
+
+	// Earlier releases do not report the following fields.
+
+	Release string `json:"release,omitempty"` // version of Pando's module
+	Memory  Memory `json:"memory"`
+	// Findings lists the problems that do not follow from other fields. [Overview] lists all problems.
+	Findings []Problem `json:"findings,omitempty"`
 }
 
 // Kind counts a node's entities and slots of one kind.
@@ -69,20 +76,34 @@ type Store struct {
 	FailedShards []int   `json:"failed_shards,omitempty"` // shards whose replica here has stopped
 
 	Undelivered int `json:"undelivered,omitempty"` // messages sent by durable entities that were never handled
+
+	NearlyFull   bool           `json:"nearly_full,omitempty"`
+	Replicas     int            `json:"replicas,omitempty"`      // replication factor; 0 on a proxy or an earlier release
+	NodesMissing int            `json:"nodes_missing,omitempty"` // hosts that the cluster is short of Replicas
+	Behind       map[string]int `json:"behind,omitempty"`        // replicas that trail a primary on this node, by address
 }
 
 func (h *Handler) ownReport() Report {
-	self := h.node.Self()
-	data, _ := replicated.StatsOf(h.node) // zero without the service
-	r := Report{
-		Address: self.Address, Kinds: kindsOf(h.node), WaitingMessages: sharding.Stats(h.node).Waiting,
-		Moves: movesOf(h.node), DeadLetters: deadLettersByReason(h.node.System().DeadLetters()), Traffic: trafficOf(h.node), Store: storeOf(h.node),
-		Ring: ringOf(h.node), ReplicatedFault: data.StoreFault,
+	r := h.monitor.report()
+	if h.cfg.LogLevel != nil {
+		r.LogLevel = h.cfg.LogLevel.Level().String()
 	}
-	if e, ok := h.otherCluster(); ok {
+	return r
+}
+
+func (m *monitor) report() Report {
+	n := m.node
+	self := n.Self()
+	data, _ := replicated.StatsOf(n) // zero without the service
+	r := Report{
+		Address: self.Address, Kinds: kindsOf(n), WaitingMessages: sharding.Stats(n).Waiting,
+		Moves: movesOf(n), DeadLetters: deadLettersByReason(n.System().DeadLetters()), Traffic: trafficOf(n), Store: storeOf(n),
+		Ring: ringOf(n), ReplicatedFault: data.StoreFault, Release: release(), Memory: currentMemory(),
+	}
+	if e, ok := otherCluster(n); ok {
 		r.OtherCluster = fmt.Sprintf("another cluster of the same name is running: %d members, one of them at %s; %s", e.Size, e.By, e.Plan)
 	}
-	for _, m := range h.node.View().Members {
+	for _, m := range n.View().Members {
 		if m.Node == self.Node && (m.Status == member.Leaving || m.Status == member.Exiting) {
 			self = m // also once it is out: "removed" is an alarm, for a node that has not asked to leave
 		}
@@ -90,26 +111,28 @@ func (h *Handler) ownReport() Report {
 	if self.Status != 0 {
 		r.Status = self.Status.String()
 	}
-	r.Reason = reason(h.node.Healthy())
+	r.Reason = reason(n.Healthy())
 	r.Healthy = r.Reason == ""
-	if h.cfg.LogLevel != nil {
-		r.LogLevel = h.cfg.LogLevel.Level().String()
-	}
+	r.Findings = m.findings(&r)
 	return r
 }
 
 // otherCluster is Node.OtherCluster without reports that name a reachable member of this cluster.
 // A joining node makes such a report if it hears of a recovery before it is part of it.
-func (h *Handler) otherCluster() (clusterd.SeparateClusterDetected, bool) {
-	e, ok := h.node.OtherCluster()
+func otherCluster(n *clusterd.Node) (clusterd.SeparateClusterDetected, bool) {
+	e, ok := n.OtherCluster()
 	isReporter := func(m clusterd.Member) bool { return m.Reachable && m.Address == e.By }
-	return e, ok && !slices.ContainsFunc(h.node.View().Members, isReporter)
+	return e, ok && !slices.ContainsFunc(n.View().Members, isReporter)
 }
 
 // keepsNothing reports whether a node has answered, and has no part in durable shards or the ring.
 func (r *Report) keepsNothing() bool {
-	return r.Kinds != nil && (r.Store == nil || !r.Store.Ready) && (r.Ring == nil || r.Ring.ID == "")
+	return r.Kinds != nil && (r.Store == nil || !r.Store.Ready) && !r.hostsRing()
 }
+
+func (r *Report) hostsShards() bool { return r.Store != nil && r.Store.Ready && !r.Store.Unused }
+
+func (r *Report) hostsRing() bool { return r.Ring != nil && r.Ring.ID != "" }
 
 func kindsOf(n *clusterd.Node) []Kind {
 	list := []Kind{}
@@ -154,6 +177,7 @@ func storeOf(n *clusterd.Node) *Store {
 	r := &Store{
 		Ready: s.Founded, WaitingFor: s.Waiting, Used: s.Space.Used, Free: s.Space.Free, Full: s.Full, MemoryFull: s.MemoryFull,
 		WriteTime: s.WriteTime.Seconds(), Lag: s.Lag, Recovering: s.Recovering, FailedShards: s.Failed, Undelivered: s.Undelivered,
+		NearlyFull: s.NearlyFull, Replicas: s.Replicas, NodesMissing: s.NodesMissing, Behind: s.Behind,
 	}
 	if fault := cmp.Or(s.Fault, s.StoreFault); fault != nil {
 		r.Fault, r.Unused = fault.Error(), s.Fault != nil

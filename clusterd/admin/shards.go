@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -40,7 +41,7 @@ type Shard struct {
 	Last     uint16   `json:"last"`
 	Primary  string   `json:"primary"`             // "" if no primary is known
 	Replicas []string `json:"replicas"`            // the other nodes that have its data
-	Missing  int      `json:"missing"`             // replicas that are gone or are catching up
+	Missing  int      `json:"missing"`             // replicas that it is short of the replication factor
 	MovingTo string   `json:"moving_to,omitempty"` // the target of the primary's hand-off
 	Epoch    uint64   `json:"epoch"`
 }
@@ -48,13 +49,17 @@ type Shard struct {
 func (h *Handler) shards(r *http.Request) (any, error) {
 	wanted, kinds := r.FormValue("kind"), allKinds(h.node)
 	stored := storedKinds(h.node)
+	var nodes []Report
+	if s := storeOf(h.node); s != nil && s.Replicas == 0 { // a proxy does not know the replication factor
+		nodes = h.reports(r.Context())
+	}
 	switch {
 	case wanted == "":
-		return h.placements(durableShards(h.node)), nil
+		return h.placements(h.clusterShards(r.Context(), nodes)), nil
 	case slices.Contains(kinds, wanted):
 		return Shards{Kinds: []Placement{placementOf(h.node, wanted, true)}}, nil
 	case slices.Contains(stored, wanted): // all durable kinds are in the same shards
-		return Shards{Kinds: []Placement{}, Shards: durableShards(h.node)}, nil
+		return Shards{Kinds: []Placement{}, Shards: h.clusterShards(r.Context(), nodes)}, nil
 	}
 	return nil, refuse(http.StatusNotFound, "no member hosts entities of kind %q; the kinds are: %s", wanted, cmp.Or(abbreviate(slices.Concat(stored, kinds)), "none"))
 }
@@ -74,35 +79,43 @@ func (h *Handler) lacksShards() bool {
 	return storeOf(h.node) == nil && slices.ContainsFunc(h.node.View().Members, func(m clusterd.Member) bool { return keepsData(m, "durable") })
 }
 
-// shardsHost returns a member that keeps durable shards and answers, or "".
-func shardsHost(nodes []Report) string {
-	for _, n := range nodes {
-		if n.Store != nil && n.Store.Ready && !n.Store.Unused {
-			return n.Address
+// shardsHost returns a member that keeps durable shards and has replied, or "". It prefers one that
+// counts replicas against the replication factor, which earlier releases do not.
+func shardsHost(nodes []Report) (address string) {
+	for _, n := range slices.Backward(nodes) {
+		if n.hostsShards() && (address == "" || n.Store.Replicas > 0) {
+			address = n.Address
 		}
 	}
-	return ""
+	return address
 }
 
-// clusterShards are the durable shards as this node knows them, or else as another one does.
+// clusterShards returns the durable shards as this node knows them if it is a host, and otherwise as a
+// host does.
 func (h *Handler) clusterShards(ctx context.Context, nodes []Report) []Shard {
 	var reply Shards
-	if host := shardsHost(nodes); host != "" && storeOf(h.node) == nil && h.get(ctx, host, "/shards", &reply) == nil {
+	own := Report{Store: storeOf(h.node)}
+	if host := shardsHost(nodes); host != "" && !own.hostsShards() && h.get(ctx, host, "/shards", &reply) == nil {
 		return reply.Shards
 	}
 	return durableShards(h.node)
 }
 
-// durableShards are none without durable entities.
+// durableShards returns this node's table, which is empty without durable entities.
 func durableShards(n *clusterd.Node) (all []Shard) {
+	status, _ := durable.StatusOf(n)
+	available := map[string]bool{}
+	for _, m := range n.View().Members {
+		available[m.Address] = m.Reachable && m.Status == member.Up
+	}
 	for _, row := range durableRows(n) {
-		if row.Voters == 0 { // its replicas are not known yet, so it must not look complete
-			row.Primary = ""
+		s := Shard{Shard: row.Shard, First: row.First, Last: row.Last, Replicas: append([]string{}, row.Replicas...), Epoch: row.Epoch}
+		if row.Voters > 0 { // otherwise its replicas are not known yet, so it must not look complete
+			s.Primary = row.Primary
+			s.Missing = max(max(row.Voters, status.Replicas)-boolInt(s.Primary != "")-len(s.Replicas), 0)
 		}
-		s := Shard{Shard: row.Shard, First: row.First, Last: row.Last, Primary: row.Primary, Replicas: append([]string{}, row.Replicas...), Epoch: row.Epoch}
-		if s.Primary != "" {
-			s.MovingTo = row.To                                        // without a primary it is only planned, and may never be
-			s.Missing = max(row.Voters-1-len(s.Replicas), row.Filling) // a copy that is being filled replaces one that is gone
+		if s.Primary != "" && available[row.To] { // otherwise the move is only planned, and may never happen
+			s.MovingTo = row.To
 		}
 		all = append(all, s)
 	}

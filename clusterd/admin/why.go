@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/health"
 )
 
 // Explanation is the response to GET /why.
@@ -20,25 +22,30 @@ type Explanation struct {
 func (h *Handler) why(r *http.Request) (any, error) {
 	self := h.node.Self().Address
 	address := cmp.Or(r.FormValue("member"), self)
+	o := h.survey(r.Context())
 	w, m := explain(snapshotOf(r.Context(), h.node), address)
-	own := Report{}
-	if address == self {
-		own = h.ownReport()
-	} else if m.Reachable {
-		_ = h.get(r.Context(), address, "/node", &own) // without the service there it says nothing
-	}
+	own := o.report(address)
 	switch {
-	case own.Reason == "":
+	case own.Reason == "" || own.Kinds == nil:
 	case address == self && m.Address == "": // what others know of a non-member is no use here
 		w.Reasons = append([]string{own.Reason}, remedies(own.Reason)...)
 	default:
 		w.Reasons = append(w.Reasons, "the node reports: "+own.Reason)
+		w.Reasons = append(w.Reasons, remedies(own.Reason)...)
 	}
-	if err := h.needQuorum(); err != nil && m.Address != "" {
-		w.Reasons = append(w.Reasons, err.Error())
+	if i := slices.IndexFunc(o.Cluster.Removed, func(r Removal) bool { return r.Address == address }); i >= 0 {
+		if removal := o.Cluster.Removed[i]; removal.Rejoined {
+			w.Reasons = append(w.Reasons, removal.describe()+", and has rejoined")
+		} else {
+			w.Reasons = slices.Insert(w.Reasons, 0, removal.describe())
+		}
 	}
-	if own.OtherCluster != "" {
-		w.Reasons = append(w.Reasons, own.OtherCluster, yieldRemedy)
+	for _, p := range o.Problems {
+		affectsAll := p.Code == health.QuorumLost.Code || p.Code == health.SeparateCluster.Code
+		explained := p.Text == own.Reason || p.Code == health.MembersUnreachable.Code
+		if affectsAll || p.Member == address && !explained {
+			w.Reasons = append(w.Reasons, p.Text, p.Remedy)
+		}
 	}
 	return w, nil
 }
@@ -46,9 +53,10 @@ func (h *Handler) why(r *http.Request) (any, error) {
 // yieldRemedy is what helps when two clusters have met and do not become one by themselves.
 const yieldRemedy = "to merge them, run pandoctl yield on the cluster that should dissolve; to keep both, correct the seeds of the node that lists both, or rename one cluster"
 
-// remedies are what helps a node that is not let in, where the reason does not say it itself.
+// remedies returns the remedies for an unhealthy node whose reason does not include one.
 func remedies(reason string) (all []string) {
 	for _, c := range []struct{ sign, remedy string }{
+		{"external lease", "check that the members can reach the store of the external lease, and may read and update the lease; they resume automatically"},
 		{"settings differ", "make the settings equal and restart this node"},
 		{"only the first seed forms one", "start the first seed in the list; if it is permanently lost, start all nodes with a list that begins with another seed"},
 		{"is still a member at this address", "wait until the previous process at this address has been removed"},

@@ -1,0 +1,166 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+)
+
+// StopCheck is the response to GET /safe-to-stop if the member can be stopped. Otherwise the response
+// has the status 409, and its error gives the reasons.
+type StopCheck struct {
+	Address string `json:"address"`
+	Safe    bool   `json:"safe"`
+}
+
+const (
+	maxStopWait       = 10 * time.Minute
+	stopCheckInterval = time.Second
+)
+
+func (h *Handler) safeToStop(w http.ResponseWriter, r *http.Request) {
+	wait, err := time.ParseDuration(cmp.Or(r.FormValue("wait"), "0"))
+	if err != nil || wait < 0 || wait > maxStopWait {
+		err = refuse(http.StatusBadRequest, "wait=%q: want a duration such as 30s, at most %v", r.FormValue("wait"), maxStopWait)
+	}
+	if err = cmp.Or(checkArguments(r.Form, []string{"member", "wait", "at"}), err); err != nil {
+		respond(w, nil, err)
+		return
+	}
+	deadline := time.Now().Add(wait)
+	_ = http.NewResponseController(w).SetWriteDeadline(deadline.Add(requestTimeout)) // not every writer has deadlines
+	address := cmp.Or(r.FormValue("member"), h.node.Self().Address)
+	respond(w, StopCheck{Address: address, Safe: true}, h.awaitSafeToStop(r.Context(), address, deadline))
+}
+
+// awaitSafeToStop checks at least once, and then until the deadline.
+func (h *Handler) awaitSafeToStop(ctx context.Context, address string, deadline time.Time) error {
+	for {
+		if _, err := h.findMember(ctx, address); err != nil && address != h.node.Self().Address {
+			return err
+		}
+		risks := h.survey(ctx).stopRisks(address)
+		if len(risks) == 0 {
+			return nil
+		}
+		err := refuse(http.StatusConflict, "it is not safe to stop %s: %s", address, strings.Join(risks, "; "))
+		if !time.Now().Before(deadline) {
+			return err
+		}
+		select {
+		case <-time.After(min(stopCheckInterval, time.Until(deadline))):
+		case <-ctx.Done():
+			return err
+		case <-h.node.Done():
+			return err
+		}
+	}
+}
+
+// stopRisks returns the reasons not to stop a member now. It does not count on a hand-off, which a
+// timeout or a kill can cut short. The member's own faults are no reason, since a restart may cure them.
+func (o Overview) stopRisks(address string) []string {
+	switch _, isMember := o.Cluster.member(o.Cluster.Node); {
+	case o.Cluster.ShuttingDown:
+		return nil
+	case !isMember:
+		return []string{o.Cluster.Node + " has not joined, so it cannot tell what the cluster needs"}
+	case len(o.Cluster.Members) == 1:
+		return []string{"it is the last member"}
+	}
+	return append(o.membershipRisks(address), o.dataRisks(address)...)
+}
+
+func (o Overview) membershipRisks(address string) []string {
+	var silent, unready []string
+	for _, n := range o.Nodes {
+		switch {
+		case n.Address == address || n.Healthy || n.NoAdmin && !n.inTransition():
+		case n.Kinds == nil && !n.NoAdmin:
+			silent = append(silent, n.Address)
+		default:
+			unready = append(unready, n.Address)
+		}
+	}
+	risks := o.Cluster.problems().texts()
+	if len(silent) > 0 {
+		risks = append(risks, "no response from "+abbreviate(silent))
+	}
+	if len(unready) > 0 {
+		risks = append(risks, "other members are not ready: "+abbreviate(unready))
+	}
+	return risks
+}
+
+func (o Overview) dataRisks(address string) (risks []string) {
+	m, _ := o.Cluster.member(address)
+	own, intact := o.report(address), o.intactWithout(address)
+	if m.Meta[storeIDKey] != "" && !o.shardsHaveMajorityOn(intact) {
+		risks = append(risks, "the other members are not known to hold a majority of the replicas of every durable shard")
+		risks = append(risks, o.shardProblems().texts()...)
+	}
+	mayHostRing := own.hostsRing() || own.Kinds == nil && slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.hostsRing() })
+	if mayHostRing && !ringHasMajorityOn(o.Nodes, intact) {
+		risks = append(risks, "the other members are not known to hold a majority of the replicas of every ring range")
+		risks = append(risks, o.ringProblems().texts()...)
+	}
+	if own.ReplicatedFault != "" && len(intact) == 0 {
+		risks = append(risks, "no member is known to have saved the replicated data")
+	}
+	if len(risks) == 0 {
+		return nil
+	}
+	return append(risks, o.describeUnusableReplicas(address)...)
+}
+
+// describeUnusableReplicas explains why the replicas of some other members do not count.
+func (o Overview) describeUnusableReplicas(address string) (all []string) {
+	behind := o.replicasBehind()
+	for _, n := range o.Nodes {
+		switch {
+		case n.Address == address:
+		case n.NoAdmin:
+			all = append(all, n.Address+" has no admin service")
+		case !n.storesIntact():
+			all = append(all, "a store of "+n.Address+" is faulty")
+		case behind[n.Address] > 0:
+			all = append(all, fmt.Sprintf("%d replicas on %s are catching up", behind[n.Address], n.Address))
+		}
+	}
+	return all[:min(len(all), maxShown)]
+}
+
+// departureRisks returns what the cluster lacks after a member has left, even with a complete hand-off.
+func (o Overview) departureRisks(address string) (risks []string) {
+	own, hosts, ringHosts, ranges := o.report(address), 0, 0, 0
+	for _, n := range o.Nodes {
+		if m, _ := o.Cluster.member(n.Address); n.hostsShards() || n.Kinds == nil && m.Meta[storeIDKey] != "" {
+			hosts++
+		}
+		if n.hostsRing() {
+			ringHosts, ranges = ringHosts+1, ranges+n.Ring.Ranges
+		}
+	}
+	switch replicas := o.referenceStore().Replicas; {
+	case !own.hostsShards():
+	case hosts == 1:
+		risks = append(risks, "no other member can take its durable shards, so keep its directory")
+	case hosts <= replicas:
+		risks = append(risks, fmt.Sprintf("durable shards will have only %d of %d replicas until a node joins", hosts-1, replicas))
+	}
+	if own.hostsRing() && ranges == ringHosts*ringRanges { // every node has every range
+		risks = append(risks, fmt.Sprintf("ring ranges will have only %d of %d replicas until a node joins", ringHosts-1, ringHosts+own.Ring.NodesMissing))
+	}
+	return risks
+}
+
+func (l problemList) texts() (all []string) {
+	for _, p := range l {
+		all = append(all, p.Text)
+	}
+	return all
+}
