@@ -73,3 +73,35 @@ func TestEntityAtKeyLimitRefusesOnlyItsNewKeys(t *testing.T) {
 		s.wantBalance("ada", 3)
 	})
 }
+
+func TestKeyFromTaskLastsAsLongAsItsRetries(t *testing.T) {
+	for name, c := range map[string]struct {
+		outage  time.Duration
+		outcome string
+	}{
+		"retried after the kind's KeyTTL": {20 * time.Hour, "paid"},
+		"retried after the key is gone":   {72 * time.Hour, unknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onShard(t, func(s *shard) {
+				began := time.Now()
+				s.do("ada", func(t *turn) {
+					work.Start(t, "pay", attempts(func(a *entity.Attempt) (string, error) {
+						time.Sleep(time.Second) // the shard forgets expired keys meanwhile
+						if _, err := add.Call(a, a, "bob", 5, entity.Key(a.Key)); err != nil || time.Since(began) > time.Hour {
+							return "paid", err
+						}
+						return awaitCancel(a)
+					}))
+				})
+				advance(2 * time.Second)
+				s.restart(c.outage, program()...)
+				advance(2 * time.Second)
+				s.wantBalance("bob", 5)
+				s.wantNotes("ada", c.outcome)
+				advance(6 * time.Hour)
+				equal(s, "usage", s.state.Usage(), shardstate.Usage{})
+			})
+		})
+	}
+}

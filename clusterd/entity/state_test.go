@@ -189,3 +189,23 @@ func TestDamagedStateFailsOnlyItsEntity(t *testing.T) {
 		})
 	}
 }
+
+func TestOlderProgramDoesNotExpireNewerState(t *testing.T) {
+	onShard(t, func(s *shard) {
+		s.must(newCell[int](entity.Version(2), entity.ExpireAfter(time.Hour)).write(s, 7))
+		s.restart(2*time.Hour, newCell[int](entity.ExpireAfter(time.Hour)).handlers...)
+		newCell[int](entity.Version(2)).wantState(s, "7")
+	})
+}
+
+func TestTypesOfUnavailableShardAreCheckedWhenItReturns(t *testing.T) {
+	onShard(t, func(s *shard) {
+		s.must(s.add("ada", 1))
+		s.restart(0)
+		stall[*durablepb.Call](s, 1000)
+		equal(s, "while the shard is unavailable", s.missingTypes(), "")
+		stall[*durablepb.Call](s, 0)
+		advance(time.Minute)
+		equal(s, "the kind is named", strings.Contains(s.rt.Waiting(), "account version 1"), true)
+	})
+}

@@ -92,7 +92,8 @@ type Call struct {
 	Key           string                 `protobuf:"bytes,8,opt,name=key,proto3" json:"key,omitempty"`                 // the idempotency key, if any
 	Fingerprint   []byte                 `protobuf:"bytes,9,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"` // of the request, if there is a key
 	Query         bool                   `protobuf:"varint,10,opt,name=query,proto3" json:"query,omitempty"`
-	FromTurn      bool                   `protobuf:"varint,11,opt,name=from_turn,json=fromTurn,proto3" json:"from_turn,omitempty"` // the query comes from a handler
+	FromTurn      bool                   `protobuf:"varint,11,opt,name=from_turn,json=fromTurn,proto3" json:"from_turn,omitempty"`        // the query comes from a handler
+	KeyHorizon    int64                  `protobuf:"fixed64,12,opt,name=key_horizon,json=keyHorizon,proto3" json:"key_horizon,omitempty"` // when the calling task stops retrying; the key's lifetime starts no earlier
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -202,6 +203,13 @@ func (x *Call) GetFromTurn() bool {
 		return x.FromTurn
 	}
 	return false
+}
+
+func (x *Call) GetKeyHorizon() int64 {
+	if x != nil {
+		return x.KeyHorizon
+	}
+	return 0
 }
 
 // Reply answers one attempt.
@@ -938,7 +946,7 @@ var File_pando_durable_typed_proto protoreflect.FileDescriptor
 
 const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\"\x9f\x02\n" +
+	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\"\xc0\x02\n" +
 	"\x04Call\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x18\n" +
@@ -951,7 +959,9 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\vfingerprint\x18\t \x01(\fR\vfingerprint\x12\x14\n" +
 	"\x05query\x18\n" +
 	" \x01(\bR\x05query\x12\x1b\n" +
-	"\tfrom_turn\x18\v \x01(\bR\bfromTurn\"h\n" +
+	"\tfrom_turn\x18\v \x01(\bR\bfromTurn\x12\x1f\n" +
+	"\vkey_horizon\x18\f \x01(\x10R\n" +
+	"keyHorizon\"h\n" +
 	"\x05Reply\x123\n" +
 	"\aoutcome\x18\x01 \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x10R\x04time\x12\x16\n" +

@@ -2,6 +2,7 @@ package entities
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -141,6 +142,14 @@ func (c *openCall) invocation() *durablepb.Invocation {
 	return &durablepb.Invocation{Request: c.latest.Request, Trace: c.header}
 }
 
+var keyExpired = &durablepb.Outcome{Code: typed.KeyExpiredCode, Text: "the task has outlived its idempotency key, which an earlier attempt may have used"}
+
+// taskKeyExpiry returns the time until which the key of a call from a task is certain to be kept. It is
+// the same in all attempts of the task, so it does not depend on anyone's clock being right.
+func (c *openCall) taskKeyExpiry() int64 {
+	return shardstate.Nanos(time.Unix(0, c.latest.KeyHorizon).Add(cmp.Or(c.kind.KeyTTL, defaultKeyTTL)))
+}
+
 func (s *scheduler) startCall(a *activation, c *openCall) {
 	if outcome := s.checkCall(c); outcome != nil {
 		s.reply(a, c, outcome)
@@ -153,6 +162,10 @@ func (s *scheduler) startCall(a *activation, c *openCall) {
 			outcome = typed.BadCall(errKeyReused)
 		}
 		s.reply(a, c, s.conclude(a, c, t, outcome, ""))
+		return
+	}
+	if c.latest.KeyHorizon != 0 && c.taskKeyExpiry() <= s.sa.ledger.Time {
+		s.reply(a, c, keyExpired)
 		return
 	}
 	if !s.rt.host.handlers.reserve(callWork, 1) {
@@ -204,6 +217,7 @@ func (s *scheduler) conclude(a *activation, c *openCall, t *typed.Turn, outcome 
 	}
 	if key != "" {
 		s.sa.addKey(r, &a.entity, key, c.method.Name, c.latest.Fingerprint)
+		r.KeyExpiry = max(r.KeyExpiry, c.taskKeyExpiry())
 	}
 	if failure := s.commit(a, t, ch, r); failure != nil {
 		return s.conclude(a, c, t, failure, "")

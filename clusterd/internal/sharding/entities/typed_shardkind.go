@@ -83,15 +83,18 @@ func (rt *Runtime) checkStoredNames() {
 		if complete || len(found) > 0 {
 			missing = found
 		}
-		if len(missing) == 0 {
+		switch names := strings.Join(missing, ", "); {
+		case names != "":
+			rt.log.Error("stored entity types are missing from this program", "types", names)
+			if rt.host.IgnoreMissingTypes {
+				return
+			}
+			rt.host.notReady.Store(new("this program lacks stored entity types: " + names + "; declare them, or set entity.Config.IgnoreMissingTypes"))
+		case complete:
 			return
+		default: // the unavailable shards are checked when they return
+			rt.host.notReady.Store(nil)
 		}
-		names := strings.Join(missing, ", ")
-		rt.log.Error("stored entity types are missing from this program", "types", names)
-		if rt.host.IgnoreMissingTypes {
-			return
-		}
-		rt.host.notReady.Store(new("this program lacks stored entity types: " + names + "; declare them, or set entity.Config.IgnoreMissingTypes"))
 		select {
 		case <-time.After(namesRecheck):
 		case <-rt.ctx.Done():

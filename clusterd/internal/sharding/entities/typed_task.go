@@ -83,7 +83,7 @@ func (t *taskRun) attempt() {
 	ctx, cancel := context.WithTimeout(t.ctx, task.AttemptTimeout)
 	defer cancel()
 	rt.observe(ctx, userCall{t.id.entity, t.method, true, t.in.Trace}, func(ctx context.Context, _ map[string]string) *durablepb.Outcome {
-		return task.Attempt(ctx, rt.sys, t.id.entity.ID, t.in)
+		return task.Attempt(task.WithHorizon(ctx, t.in), rt.sys, t.id.entity.ID, t.in)
 	}, t.attempted)
 }
 

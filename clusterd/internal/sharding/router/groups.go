@@ -18,6 +18,8 @@ type Groups struct {
 	used    atomic.Bool // of all routes
 	arrived atomic.Bool // see TakeArrived
 	stopped atomic.Bool
+
+	attempts attemptWindow
 }
 
 // GroupsConfig is what Groups need of their node.

@@ -187,6 +187,8 @@ func (r *Router) checkBuffer(o owner, q *queue, h bufferedMessage) error {
 	case s.buffered-s.requeued >= maxBufferedPerSlot || r.Waiting.Load()-r.requeued.Load() >= maxBufferedPerNode:
 		return ErrFull
 	case isControl(h.msg):
+	case s.kind == groupPrefix && !r.groups.attempts.admit(h.msg):
+		return ErrFull
 	case q.isBounded() && s.host.exceedsMaxQueue(q.length(), h.to, h.msg):
 		return errMaxQueue
 	case r.lacksParkingRoom(q):
@@ -338,8 +340,9 @@ func (r *Router) sweep(q *queue, now time.Time) {
 		clear((*list)[:n]) // the array may stay as long as the entity
 		*list = (*list)[n:]
 	}
-	r.addBuffered(q.slot, -len(late))
 	r.Expired.Add(uint64(len(late)))
+	late = append(late, q.takeLateAttempts(now)...)
+	r.addBuffered(q.slot, -len(late))
 	r.drain(q) // the lease may be back unannounced, or a marker has taken too long
 	r.refuseAll(q.slot, late, reason)
 }

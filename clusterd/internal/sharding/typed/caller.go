@@ -92,24 +92,31 @@ func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
 	var previous *durablepb.Call // nil unless an attempt is unanswered
 	var outcome *durablepb.Outcome
 	for timeout, pause := minAttemptTimeout, minPause; ctx.Err() == nil && time.Now().Before(end); pause = min(2*pause, maxPause) {
-		call := s.next(r, previous, c.shardTime(r.ID)+int64(time.Until(end)))
+		left := time.Until(end)
+		call := s.next(r, previous, c.shardTime(r.ID)+int64(left))
+		if r.Key != "" {
+			call.KeyHorizon, _ = ctx.Value(horizonKey{}).(int64)
+		}
 		var stopped bool
-		switch outcome, stopped = c.attempt(ctx, r, call, max(min(timeout, time.Until(end)), 1)); outcome.Status {
+		switch outcome, stopped = c.attempt(ctx, r, call, max(min(timeout, left), 1)); outcome.Status {
 		case durablepb.Outcome_OK, durablepb.Outcome_REJECTED, durablepb.Outcome_FAILED:
 			return outcome
 		case durablepb.Outcome_INVALID:
 			stopped = previous == nil || r.Query
 		case durablepb.Outcome_REFUSED:
 		default:
-			previous, timeout = call, min(2*timeout, maxAttemptTimeout)
+			previous, timeout, stopped = call, min(2*timeout, maxAttemptTimeout), outcome.Code == KeyExpiredCode
 		}
+		margin := pause / 2
 		if previous != nil {
 			previous = call
+		} else {
+			margin += 2 * (left - time.Until(end)) // the next refusal may be slower than this one
 		}
 		if stopped {
 			break
 		}
-		sleep(ctx, pause/2+rand.N(pause/2), end)
+		sleep(ctx, pause/2+rand.N(pause/2), margin, end)
 	}
 	switch {
 	case outcome == nil:
@@ -122,10 +129,10 @@ func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
 	return Refused("%s", outcome.Text)
 }
 
-// sleep pauses between two attempts. It sleeps until end if little time would be left: an attempt that
-// is cut short turns a certain refusal into an unknown outcome.
-func sleep(ctx context.Context, pause time.Duration, end time.Time) {
-	if left := time.Until(end); left < pause+pause/2 {
+// sleep pauses between two attempts. It sleeps until end if less than margin would be left: an attempt
+// that is cut short turns a certain refusal into an unknown outcome.
+func sleep(ctx context.Context, pause, margin time.Duration, end time.Time) {
+	if left := time.Until(end); left < pause+margin {
 		pause = left
 	}
 	select {

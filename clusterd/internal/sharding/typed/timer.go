@@ -184,7 +184,10 @@ func (t *Turn) Touch() {
 // expire handles the expiry timer. The kind's setting may have changed since the timer was set.
 func (t *Turn) expire() *durablepb.Outcome {
 	idle := t.Kind.ExpireAfter
+	version, _ := shardstate.SplitState(t.Record.State)
 	switch due := time.Unix(0, t.In.Since).Add(idle); {
+	case version > t.Kind.Versions[0]:
+		return Refused("the stored state has version %d, whose expiry this node does not know", version)
 	case idle == 0:
 	case due.After(time.Now()):
 		t.putTimer(expiryTimer, expireMethod, due, t.In)
