@@ -30,7 +30,7 @@ func Ask[R any](ctx context.Context, e Envelope) (R, error) {
 	if err == nil {
 		r, err = await[R](ctx, e, corr, replyCh)
 	}
-	s.end(err)
+	endAsk(s, r, err)
 	return r, err
 }
 
@@ -175,11 +175,17 @@ var errNoKind = withText(ErrNoActor, "actor: no such actor: this node does not k
 // [Envelope.Within] set a shorter timeout.
 func AskThen[R, M any](c *Context[M], e Envelope, d time.Duration, then func(R, error) M) {
 	if x := c.cell.x; x != nil && x.trace != nil {
-		s := e.startSpan(x.trace)
-		askThen(c, e, d, s.header, func(r R, err error) M { s.end(err); return then(r, err) })
+		AskThenIn(x.trace, c, e, d, then)
 		return
 	}
 	askThen(c, e, d, nil, then)
+}
+
+// AskThenIn is like [AskThen], but continues the trace of ctx instead of the current message's. Use
+// it for work that the actor has deferred. The deadline and cancellation of ctx have no effect.
+func AskThenIn[R, M any](ctx context.Context, c *Context[M], e Envelope, d time.Duration, then func(R, error) M) {
+	s := e.startSpan(ctx)
+	askThen(c, e, d, s.header, func(r R, err error) M { endAsk(s, r, err); return then(r, err) })
 }
 
 func askThen[R, M any](c *Context[M], e Envelope, d time.Duration, header map[string]string, then func(R, error) M) {

@@ -90,7 +90,9 @@ func (c *cell[M]) rejectType() {
 		return
 	}
 	text := fmt.Sprintf("actor: accepts %v, not %T", reflect.TypeFor[M](), c.msg)
-	c.sys.DeadLetter(c.self(), c.replyTo.pid(), c.msg, withText(ErrMessageType, text))
+	err := withText(ErrMessageType, text)
+	c.traceFailure(err)
+	c.sys.DeadLetter(c.self(), c.replyTo.pid(), c.msg, err)
 	c.replyTo = replyTarget{}
 }
 

@@ -44,7 +44,10 @@ func (c *Context[M]) Reply(answer any) { c.cell.replyTo.reply(&c.cell.core, answ
 
 // Fail replies with a *[Failure] built from err, unless a reply has already been sent. The actor
 // itself does not fail. If err wraps a *Failure, its Code is preserved.
-func (c *Context[M]) Fail(err error) { c.cell.replyTo.fail(&c.cell.core, err) }
+func (c *Context[M]) Fail(err error) {
+	c.cell.traceFailure(err)
+	c.cell.replyTo.fail(&c.cell.core, err)
+}
 
 // Replier returns a handle for replying to the current message later, from any goroutine.
 func (c *Context[M]) Replier() Replier {

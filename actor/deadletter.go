@@ -97,6 +97,8 @@ func (s *System) recordDeadLetter(to, from *pa.PID, msg any, reason error) *Dead
 	}
 	if _, m, sender := pa.UnwrapEnvelope(msg); sender != nil {
 		msg, from = m, sender
+	} else if headerOf(msg)[traceParent] != "" { // tracing must not change what subscribers see
+		msg = m
 	}
 	if s.reportLostAnswer(to, msg, reason) {
 		return nil

@@ -30,7 +30,7 @@ func (f *Future[R]) Result() (R, error) {
 	if f.replyCh != nil {
 		f.answer, f.err = await[R](f.ctx, f.envelope, f.corr, f.replyCh)
 		f.replyCh = nil
-		f.span.end(f.err)
+		endAsk(f.span, f.answer, f.err)
 	}
 	return f.answer, f.err
 }

@@ -1,21 +1,21 @@
 package actor
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"maps"
+	"strings"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
-	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/trace"
 )
 
-// A trace goes on where a context or a message brings one, and begins nowhere here: its
-// first span is an HTTP middleware's, or the program's own. The header of a message
-// carries it, in the form of W3C Trace Context, so messages without a trace stay as they
-// are.
+// Pando continues traces, but never starts one. Spans follow OpenTelemetry's conventions for RPC if
+// the message is an ask, and for messaging otherwise. Their names contain the kind of an entity but
+// no ID or actor name, because backends group spans by name.
 
 // sendSpan is the span of a message that is sent. The zero value means no tracing.
 type sendSpan struct {
@@ -23,23 +23,49 @@ type sendSpan struct {
 	header map[string]string // carries the trace to the receiver
 }
 
-// end ends the span; err is what went wrong.
+// end ends the span, as failed if err is not nil.
 func (s sendSpan) end(err error) {
+	if s.span != nil {
+		TraceError(s.span, err)
+		s.span.End()
+	}
+}
+
+// A service that wraps calls in its own messages describes them with these interfaces.
+type (
+	wrappedRequest interface {
+		TraceTarget(entityKind string) (service, method string)
+	}
+	wrappedReply interface{ TraceFailure() (code, text string) }
+)
+
+// endAsk ends the span of an ask.
+func endAsk[R any](s sendSpan, reply R, err error) {
 	if s.span == nil {
 		return
 	}
-	if err != nil {
-		s.span.SetStatus(codes.Error, err.Error())
+	if r, ok := any(reply).(wrappedReply); ok && err == nil {
+		if code, text := r.TraceFailure(); code != "" {
+			err = &Failure{Code: code, Text: text}
+		}
 	}
-	s.span.End()
+	s.end(err)
 }
 
-// startSpan starts the span of a message that is sent, if ctx carries a trace.
-func (s *System) startSpan(ctx context.Context, name string, to *pa.PID, msg any) sendSpan {
+// startSpan starts the span of an "ask" or a "tell", if ctx carries a trace.
+func (s *System) startSpan(ctx context.Context, operation string, to *pa.PID, msg any) sendSpan {
 	if s.tracer == nil || !isTraced(ctx) {
 		return sendSpan{}
 	}
-	ctx, span := s.Trace(ctx, name, trace.SpanKindProducer, s.format(to), msg)
+	kind := trace.SpanKindProducer
+	if operation == "ask" {
+		kind = trace.SpanKindClient
+	}
+	if to.GetAddress() == EntityAddress {
+		entityKind, _, _ := strings.Cut(to.Id, "/")
+		operation += " " + entityKind
+	}
+	ctx, span := s.Trace(ctx, operation, kind, s.format(to), msg)
 	return sendSpan{span, TraceHeader(ctx, nil)}
 }
 
@@ -47,27 +73,74 @@ func isTraced(ctx context.Context) bool { return trace.SpanContextFromContext(ct
 
 // Trace starts a span for a message and an actor. It is intended for services that forward or
 // handle messages themselves. Call it only if [System.TraceOf] found a trace.
+//
+// The name is an operation, optionally followed by a space and a target, as in "handle cart". Client
+// and server spans get RPC attributes, and producer and consumer spans get messaging attributes.
 func (s *System) Trace(ctx context.Context, name string, kind trace.SpanKind, actor string, msg any) (context.Context, trace.Span) {
-	return s.tracer.Start(ctx, name, trace.WithSpanKind(kind), trace.WithAttributes(
-		attribute.String("pando.actor", actor), attribute.String("pando.node", s.address), attribute.String("pando.message", fmt.Sprintf("%T", msg))))
-}
-
-// TraceOf returns parent with the trace from a message's headers. It returns false if there is no
-// trace or this system has no tracer.
-func (s *System) TraceOf(parent context.Context, header map[string]string) (context.Context, bool) {
-	if s.tracer == nil || len(header) == 0 {
-		return parent, false
+	operation, target, _ := strings.Cut(name, " ")
+	method := fmt.Sprintf("%T", msg)
+	if r, ok := msg.(wrappedRequest); ok {
+		target, method = r.TraceTarget(target)
+		name = operation + " " + target + "." + method
 	}
-	ctx := propagation.TraceContext{}.Extract(parent, propagation.MapCarrier(header))
-	return ctx, isTraced(ctx)
+	attrs := append(standardAttributes(kind, operation, target, method),
+		attribute.String("pando.actor", actor), attribute.String("pando.node", s.address), attribute.String("pando.message", method))
+	return s.tracer.Start(ctx, name, trace.WithSpanKind(kind), trace.WithAttributes(attrs...))
 }
 
-// TraceHeader returns a copy of header with the trace of ctx added.
-func TraceHeader(ctx context.Context, header map[string]string) map[string]string {
-	with := make(map[string]string, len(header)+1)
-	maps.Copy(with, header)
-	propagation.TraceContext{}.Inject(ctx, propagation.MapCarrier(with))
-	return with
+// standardAttributes returns the attributes that the semantic conventions define for a span.
+func standardAttributes(kind trace.SpanKind, operation, target, method string) (attrs []attribute.KeyValue) {
+	add := func(key, value string) {
+		if value != "" {
+			attrs = append(attrs, attribute.String(key, value))
+		}
+	}
+	operationType := "process"
+	switch kind {
+	case trace.SpanKindClient, trace.SpanKindServer:
+		add("rpc.system", "pando")
+		add("rpc.service", target)
+		add("rpc.method", method)
+	case trace.SpanKindProducer:
+		operationType = "send"
+		fallthrough
+	case trace.SpanKindConsumer:
+		add("messaging.system", "pando")
+		add("messaging.operation.name", operation)
+		add("messaging.operation.type", operationType)
+		add("messaging.destination.name", target)
+	}
+	return attrs
+}
+
+// TraceError marks a span as failed, unless err is nil. It sets the attribute error.type to the Code
+// of a [Failure], to a reason such as "timeout" or "no_actor", or else to "_OTHER".
+func TraceError(span trace.Span, err error) {
+	if err == nil {
+		return
+	}
+	var class string
+	_ = safeCall(func() error { class = errorType(err); return nil }) // the user's Unwrap may panic
+	span.SetStatus(codes.Error, truncateText(fmt.Sprint(err)))
+	span.SetAttributes(attribute.String("error.type", cmp.Or(truncateText(class), "_OTHER")))
+}
+
+func errorType(err error) string {
+	if f, ok := errors.AsType[*Failure](err); ok {
+		return f.Code
+	}
+	for _, r := range reasons {
+		if errors.Is(err, r.err) {
+			return strings.ToLower(strings.TrimPrefix(r.wire.String(), "REASON_"))
+		}
+	}
+	switch {
+	case errors.Is(err, context.DeadlineExceeded):
+		return "timeout"
+	case errors.Is(err, context.Canceled):
+		return "canceled"
+	}
+	return ""
 }
 
 // Trace returns the actor's context with the span of the current message. Pass it to [Ask],
@@ -102,12 +175,12 @@ func (c *core) handleTraced() bool {
 		return false
 	}
 	x := c.extra()
-	ctx, span := c.sys.Trace(ctx, "handle", trace.SpanKindConsumer, c.sys.format(c.self()), c.msg)
+	ctx, span := c.startHandlerSpan(ctx)
 	x.trace = ctx
 	returned := false
 	defer func() {
 		if !returned {
-			span.SetStatus(codes.Error, "panic")
+			TraceError(span, &Failure{Code: "panic", Text: "panic"})
 		}
 		x.trace = nil
 		span.End()
@@ -118,9 +191,26 @@ func (c *core) handleTraced() bool {
 	return true
 }
 
+// entityMailbox is the mailbox of an entity, whose actor has only a generated name.
+type entityMailbox interface{ EntityName() (kind, id string) }
+
+func (c *core) startHandlerSpan(ctx context.Context) (context.Context, trace.Span) {
+	kind := trace.SpanKindConsumer
+	if isAsker(c.env.Sender) {
+		kind = trace.SpanKindServer
+	}
+	if !c.hasDefaultMailbox() {
+		if e, ok := c.custom.Mailbox.(entityMailbox); ok {
+			entityKind, id := e.EntityName()
+			return c.sys.Trace(ctx, "handle "+entityKind, kind, entityKind+"/"+id, c.msg)
+		}
+	}
+	return c.sys.Trace(ctx, "handle", kind, c.sys.format(c.self()), c.msg)
+}
+
 // traceFailure notes in the span of the current message why it failed.
 func (c *core) traceFailure(err error) {
 	if c.x != nil && c.x.trace != nil {
-		trace.SpanFromContext(c.x.trace).SetStatus(codes.Error, err.Error())
+		TraceError(trace.SpanFromContext(c.x.trace), err)
 	}
 }

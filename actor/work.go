@@ -10,12 +10,12 @@ import (
 // callback's result as a message; return [Context.None] to skip that. The callback runs in the
 // actor, so it may use its state. If the actor stops or restarts, work's context is cancelled and
 // the callback never runs. A panic in work becomes an error that wraps a *Failure, and
-// runtime.Goexit becomes mailbox.ErrGoexit.
+// runtime.Goexit becomes mailbox.ErrGoexit. The context continues the trace of the current message.
 //
 // A stop does not wait for work to return. A sharded entity that moves waits up to five seconds for
 // its own work and that of its children, before it starts on the other node.
 func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then func(T, error) M) {
-	cell, ctx, gen := c.cell, c.cell.lifetime(), c.cell.gen
+	cell, ctx, gen := c.cell, c.Trace(), c.cell.gen
 	d := &cell.extra().pending
 	d.goroutines.Add(1)
 	counter := cell.workCounter()

@@ -71,8 +71,8 @@ func TestTypedEntitiesAreTracedAndCounted(t *testing.T) {
 		}
 	})
 	for last, want := range map[string]string{
-		"order.charge attempt": "POST /orders > ask > order.place > order.pay > order.charge attempt",
-		"order.ship":           "POST /orders > ask > order.place > order.pay > order.charge > order.ship",
+		"attempt order.charge": "POST /orders > ask order.place > handle order.place > handle order.pay > attempt order.charge",
+		"handle order.ship":    "POST /orders > ask order.place > handle order.place > handle order.pay > handle order.charge > handle order.ship",
 	} {
 		if got := pathToSpan(spans.GetSpans(), func(s tracetest.SpanStub) bool { return s.Name == last }); strings.Join(got, " > ") != want {
 			t.Errorf("got the spans %q, want %s", got, want)
@@ -80,15 +80,12 @@ func TestTypedEntitiesAreTracedAndCounted(t *testing.T) {
 	}
 }
 
-// pathToSpan returns the names from the root to a span, without those of the router.
+// pathToSpan returns the names from the root to a span.
 func pathToSpan(spans tracetest.SpanStubs, match func(tracetest.SpanStub) bool) []string {
 	i := slices.IndexFunc(spans, match)
 	if i < 0 {
 		return nil
 	}
 	path := pathToSpan(spans, func(s tracetest.SpanStub) bool { return s.SpanContext.SpanID() == spans[i].Parent.SpanID() })
-	if spans[i].Name == "forward" {
-		return path
-	}
 	return append(path, spans[i].Name)
 }

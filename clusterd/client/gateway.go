@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/topics"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
 
@@ -107,7 +108,7 @@ func (g *gateway) receive(to *pa.PID, msg any) {
 	case "entity":
 		root.Send(&pa.PID{Address: actor.EntityAddress, Id: rest}, msg)
 	case "publish":
-		if err := pubsub.NewTopic[any](rest).Publish(g.node, m); err != nil {
+		if err := pubsub.NewTopic[any](rest).Publish(g.node, topics.Wrap(topics.Unwrap(msg))); err != nil {
 			g.node.System().DeadLetter(to, sender, m, err)
 		}
 	case "confirm":

@@ -17,13 +17,19 @@ import (
 )
 
 // Publish is [pubsub.Topic.Publish] for a client. A message that cannot be encoded becomes a dead letter.
-func Publish[M any](c *Client, t pubsub.Topic[M], m M) {
+func Publish[M any](c *Client, t pubsub.Topic[M], m M) { PublishIn(context.Background(), c, t, m) }
+
+// PublishIn is like [Publish], but the subscribed actors continue the trace of ctx, if any. It
+// publishes even if ctx is done.
+func PublishIn[M any](ctx context.Context, c *Client, t pubsub.Topic[M], m M) {
+	header, end := topics.StartSpan(ctx, c.sys, t.Name(), m)
 	msg, err := topics.Encode(m, isJSON(t))
+	defer end(err)
 	if err != nil {
 		c.sys.DeadLetter(viaGateway(c.gateway.Load(), "publish", t.Name()), nil, m, err)
 		return
 	}
-	c.send("publish", t.Name(), msg)
+	c.send("publish", t.Name(), topics.Wrap(msg, header))
 }
 
 // Subscribe subscribes an actor of the client's system to a topic until the actor stops or
@@ -79,9 +85,10 @@ func (c *Client) deliver(to *pa.PID, msg any) {
 		return
 	}
 	who := &pa.PID{Address: c.sys.Address(), Id: id}
-	if data, ok := pa.UnwrapEnvelopeMessage(msg).([]byte); ok {
+	m, header := topics.Unwrap(msg)
+	if data, ok := m.([]byte); ok {
 		if d := c.decoders.lookup(decoder); d != nil {
-			d.Deliver(c.sys, who, data)
+			d.Deliver(c.sys, who, data, header)
 			return
 		}
 	}

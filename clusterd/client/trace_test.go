@@ -41,8 +41,8 @@ func TestTraceFromClientToDurableWrite(t *testing.T) {
 			span.End()
 			time.Sleep(time.Second) // spans may end after the reply
 
-			got := slices.DeleteFunc(ancestry(spans.GetSpans(), "durable write"), func(s string) bool { return s == "node: forward" })
-			if want := []string{"node: durable write", "node: handle", "client: ask", "client: request"}; !slices.Equal(got, want) {
+			got := ancestry(spans.GetSpans(), "durable write")
+			if want := []string{"node: durable write", "node: handle account", "client: ask account", "client: request"}; !slices.Equal(got, want) {
 				k.T.Errorf("gateway %d: got %q, want %q", gateway, got, want)
 			}
 		}

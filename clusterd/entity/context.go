@@ -78,7 +78,7 @@ func (c *Context[S]) Pending(name string) bool { return c.current().turn.Pending
 // [Define], or the turn fails.
 func Publish[M any](c Turn, topic pubsub.Topic[M], message M) {
 	s := c.current()
-	h := s.host
+	h, ctx := s.host, s.turn.Context
 	if topic == pubsub.NewJSONTopic[M](topic.Name()) {
 		if err := checkMessageType[M](); err != nil {
 			s.turn.Fail(fmt.Errorf("publish to %.80q: %w", topic.Name(), err))
@@ -87,7 +87,7 @@ func Publish[M any](c Turn, topic pubsub.Topic[M], message M) {
 	s.turn.AfterCommit = append(s.turn.AfterCommit, func() {
 		if h.app.Intercept != nil {
 			h.app.Intercept(topic.Name(), message)
-		} else if err := topic.Publish(h.node, message); err != nil {
+		} else if err := topic.PublishIn(ctx, h.node, message); err != nil {
 			h.log.Warn("entity cannot publish", "topic", topic.Name(), "error", err)
 		}
 	})

@@ -27,14 +27,18 @@ func (t Topic[M]) decoder() topics.Decoder {
 
 // send sends a message to a subscriber or to another node. It decodes the message for a local
 // subscriber of a JSON topic.
-func (h *mediator) send(to *pa.PID, name string, m any) {
+func (h *mediator) send(to *pa.PID, name string, msg any) {
+	m, header := topics.Unwrap(msg)
 	if data, ok := m.([]byte); ok {
 		if d, ok := h.decoders.Load(decoderKey{name, to.Id}); ok {
-			d.(topics.Decoder).Deliver(h.sys, to, data)
+			d.(topics.Decoder).Deliver(h.sys, to, data, header)
 			return
 		}
 	}
-	h.sys.Proto().Root.Send(to, m)
+	if len(header) > 0 {
+		msg = topics.Wrap(m, header) // each receiver owns its headers
+	}
+	h.sys.Proto().Root.Send(to, msg)
 }
 
 // dropDecoders removes the decoders of a stopped subscriber.

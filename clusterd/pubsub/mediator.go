@@ -365,7 +365,7 @@ func (h *mediator) pick(hops, group, name string, reachable map[string]bool) *pa
 // receive takes a message that another node passed on. If the group has no member here
 // any more it goes to another node, once.
 func (h *mediator) receive(to *pa.PID, msg any) {
-	_, m, _ := pa.UnwrapEnvelope(msg)
+	m := topics.Wrap(topics.Unwrap(msg))
 	hops, rest, _ := strings.Cut(strings.TrimPrefix(to.Id, prefix), "/")
 	escaped, name, _ := strings.Cut(rest, "/")
 	name = strings.TrimSuffix(name, "/")

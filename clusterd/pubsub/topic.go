@@ -1,6 +1,7 @@
 package pubsub
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"iter"
@@ -95,7 +96,18 @@ func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
 //
 // A joining node delivers to its own subscribers immediately, and buffers up to 16,384 messages until
 // it knows those of the other nodes. Further messages become dead letters.
-func (t Topic[M]) Publish(n *clusterd.Node, m M) error {
+func (t Topic[M]) Publish(n *clusterd.Node, m M) error { return t.publish(n, m, nil) }
+
+// PublishIn is like [Topic.Publish], but the subscribed actors continue the trace of ctx, if any. It
+// publishes even if ctx is done.
+func (t Topic[M]) PublishIn(ctx context.Context, n *clusterd.Node, m M) error {
+	header, end := topics.StartSpan(ctx, n.System(), t.name, m)
+	err := t.publish(n, m, header)
+	end(err)
+	return err
+}
+
+func (t Topic[M]) publish(n *clusterd.Node, m M, header map[string]string) error {
 	h, err := t.mediator(n)
 	if err != nil {
 		return err
@@ -108,7 +120,7 @@ func (t Topic[M]) Publish(n *clusterd.Node, m M) error {
 	case <-n.Done():
 		return clusterd.ErrStopped
 	default:
-		h.publish(t.name, msg)
+		h.publish(t.name, topics.Wrap(msg, header))
 		return nil
 	}
 }

@@ -27,20 +27,20 @@ func Encode[M any](m M, asJSON bool) (any, error) {
 // Decoder decodes the messages of a JSON topic. Decoders for the same type are equal.
 type Decoder interface {
 	// Deliver sends the message in data to a local actor, or makes it a dead letter.
-	Deliver(sys *actor.System, to *pa.PID, data []byte)
+	Deliver(sys *actor.System, to *pa.PID, data []byte, header map[string]string)
 }
 
 // JSON is the [Decoder] for messages of type M.
 type JSON[M any] struct{}
 
 // Deliver implements [Decoder].
-func (JSON[M]) Deliver(sys *actor.System, to *pa.PID, data []byte) {
+func (JSON[M]) Deliver(sys *actor.System, to *pa.PID, data []byte, header map[string]string) {
 	m, err := decode[M](data)
 	if err != nil {
 		sys.DeadLetter(to, nil, data, err)
 		return
 	}
-	sys.Proto().Root.Send(to, m)
+	sys.Proto().Root.Send(to, Wrap(m, header))
 }
 
 func decode[M any](data []byte) (m M, err error) {

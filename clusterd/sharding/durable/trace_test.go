@@ -49,7 +49,7 @@ func TestTraceFromRequestToWrite(t *testing.T) {
 		}
 		got := chain(spans.GetSpans(), "durable write")
 		t.Logf("%d spans: %s", len(spans.GetSpans()), strings.Join(got, " > "))
-		if want := []string{"POST /bump @", "ask @n1:1", "forward @n1:1", "handle @" + primaryOf(k, id), "durable write @" + primaryOf(k, id)}; !slices.Equal(got, want) {
+		if want := []string{"POST /bump @", "ask counter @n1:1", "handle counter @" + primaryOf(k, id), "durable write @" + primaryOf(k, id)}; !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 		for _, s := range spans.GetSpans() {

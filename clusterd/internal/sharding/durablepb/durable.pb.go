@@ -250,6 +250,7 @@ type Send struct {
 	Since         int64                  `protobuf:"fixed64,4,opt,name=since,proto3" json:"since,omitempty"`  // in nanoseconds since 1970
 	Type          string                 `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"`      // full name of the message
 	Data          []byte                 `protobuf:"bytes,6,opt,name=data,proto3" json:"data,omitempty"`
+	Trace         string                 `protobuf:"bytes,7,opt,name=trace,proto3" json:"trace,omitempty"` // the headers that continue the sender's trace, encoded like a URL query
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -324,6 +325,13 @@ func (x *Send) GetData() []byte {
 		return x.Data
 	}
 	return nil
+}
+
+func (x *Send) GetTrace() string {
+	if x != nil {
+		return x.Trace
+	}
+	return ""
 }
 
 // Taken identifies a send that an entity has handled, so that duplicates are detected.
@@ -2089,14 +2097,15 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x06timers\x18\n" +
 	" \x03(\v2\x17.pando.durable.v1.TimerR\x06timers\x12,\n" +
 	"\x05sends\x18\v \x03(\v2\x16.pando.durable.v1.SendR\x05sends\x12-\n" +
-	"\x05taken\x18\f \x01(\v2\x17.pando.durable.v1.TakenR\x05taken\"\x80\x01\n" +
+	"\x05taken\x18\f \x01(\v2\x17.pando.durable.v1.TakenR\x05taken\"\x96\x01\n" +
 	"\x04Send\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x03 \x01(\tR\x02id\x12\x14\n" +
 	"\x05since\x18\x04 \x01(\x10R\x05since\x12\x12\n" +
 	"\x04type\x18\x05 \x01(\tR\x04type\x12\x12\n" +
-	"\x04data\x18\x06 \x01(\fR\x04data\"G\n" +
+	"\x04data\x18\x06 \x01(\fR\x04data\x12\x14\n" +
+	"\x05trace\x18\a \x01(\tR\x05trace\"G\n" +
 	"\x05Taken\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x10\n" +

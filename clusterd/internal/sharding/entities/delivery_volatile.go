@@ -49,7 +49,8 @@ func (sa *shardActor) askVolatile(c *actor.Context[any], p *destination, s *dura
 		window, timeout = probes, p.ackTimeout
 	}
 	sa.deliveries.set(p, window, now.Add(p.ackTimeout+minResendBackoff))
-	actor.AskThen(c, ref.With(msg).Ack(), timeout, func(_ any, err error) any { return askResult{p, s, err, now} })
+	ctx, _ := sa.rt.sys.TraceOf(sa.ctx, decodeTrace(s.GetTrace()))
+	actor.AskThenIn(ctx, c, ref.With(msg).Ack(), timeout, func(_ any, err error) any { return askResult{p, s, err, now} })
 }
 
 // handleAskResult confirms the message, makes it a dead letter, or schedules it again.

@@ -34,7 +34,7 @@ func (c *Context) Send(to actor.Addressable, msg proto.Message) error {
 	}
 	c.sends = append(c.sends, &durablepb.Send{
 		Kind: k.Kind, Id: k.ID, Since: time.Now().UnixNano(),
-		Type: string(msg.ProtoReflect().Descriptor().FullName()), Data: data,
+		Type: string(msg.ProtoReflect().Descriptor().FullName()), Data: data, Trace: encodeTrace(c.trace),
 	})
 	return nil
 }

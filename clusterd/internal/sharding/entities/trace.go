@@ -1,15 +1,19 @@
 package entities
 
 import (
+	"cmp"
 	"context"
+	"net/url"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
-	otel "go.opentelemetry.io/otel/codes"
+	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/trace"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )
 
 // headerOf returns the headers of a message, in which its trace is.
@@ -31,6 +35,9 @@ func (c *Context) Trace() context.Context {
 
 // observe is receive whose time is noted now and then, in a span if the message is of a trace.
 func (sa *shardActor) observe(c *Context, m *call) (ch *durablepb.Change, err error) {
+	if span := sa.startHandlerSpan(c, m); span != nil {
+		defer func() { endSpan(span, cmp.Or(err, c.failure())) }()
+	}
 	switch m.msg.(type) {
 	case startEntity, timerFired, incomingSend: // nobody outside waits for it
 		return sa.receiveOnGoroutine(c, m)
@@ -40,18 +47,58 @@ func (sa *shardActor) observe(c *Context, m *call) (ch *durablepb.Change, err er
 		m.kind.waiting.Add(began.Sub(m.when))
 		defer func() { m.kind.handling.Add(time.Since(began)) }()
 	}
-	ctx, traced := sa.rt.sys.TraceOf(sa.ctx, m.header)
-	if !traced {
-		return sa.receive(c, m)
+	return sa.receive(c, m)
+}
+
+// startHandlerSpan starts the span of a handler, or returns nil if its message is not traced.
+func (sa *shardActor) startHandlerSpan(c *Context, m *call) (span trace.Span) {
+	header := m.header
+	if send, ok := m.msg.(incomingSend); ok {
+		header = decodeTrace(send.GetTrace())
 	}
-	ctx, span := sa.rt.sys.Trace(ctx, "handle", trace.SpanKindConsumer, m.kind.Name+"/"+m.id, m.msg)
-	c.trace = ctx
-	defer span.End()
-	ch, err = sa.receive(c, m)
-	if err != nil {
-		span.SetStatus(otel.Error, err.Error())
+	if ctx, traced := sa.rt.sys.TraceOf(sa.ctx, header); traced {
+		c.trace, span = sa.startSpan(ctx, "handle "+m.kind.Name, handlerSpanKind(m.from != nil), m)
 	}
-	return ch, err
+	return span
+}
+
+func (sa *shardActor) startSpan(ctx context.Context, name string, kind trace.SpanKind, m *call) (context.Context, trace.Span) {
+	ctx, span := sa.rt.sys.Trace(ctx, name, kind, m.kind.Name+"/"+m.id, m.msg)
+	switch wrapper := m.msg.(type) {
+	case incomingSend:
+		span.SetAttributes(attribute.String("pando.message", wrapper.GetType()))
+	case *durablepb.KeyedAsk:
+		span.SetAttributes(attribute.String("pando.message", wrapper.GetType()))
+	}
+	return ctx, span
+}
+
+// startTypedSpan starts the span of a typed handler or of a task's attempt.
+func (rt *Runtime) startTypedSpan(ctx context.Context, c userCall) (context.Context, trace.Span) {
+	operation, kind := "handle ", typed.DeclaredName(c.key.Kind)
+	if c.isAttempt {
+		operation = "attempt "
+	}
+	ctx, span := rt.sys.Trace(ctx, operation+c.key.Kind, trace.SpanKindConsumer, kind+"/"+c.key.ID, &durablepb.Call{Method: c.method.Name})
+	span.SetAttributes(attribute.String("pando.kind", kind))
+	return ctx, span
+}
+
+func handlerSpanKind(hasCaller bool) trace.SpanKind {
+	if hasCaller {
+		return trace.SpanKindServer
+	}
+	return trace.SpanKindConsumer
+}
+
+// failure returns the error that the handler passed to [Context.Fail], if any.
+func (c *Context) failure() error {
+	for _, o := range c.out {
+		if o.fail != nil {
+			return o.fail
+		}
+	}
+	return nil
 }
 
 // startWriteSpan begins the span of a durable write, which ends when what the message has changed
@@ -60,17 +107,43 @@ func (sa *shardActor) startWriteSpan(c *Context, m *call) {
 	if c.trace == nil {
 		return
 	}
-	_, span := sa.rt.sys.Trace(c.trace, "durable write", trace.SpanKindInternal, m.kind.Name+"/"+m.id, m.msg)
+	_, span := sa.startSpan(c.trace, "durable write", trace.SpanKindInternal, m)
 	c.out = append([]output{{writeSpan: span}}, c.out...)
 }
 
 // endTrace ends the span of a durable write, if o is one.
 func (o *output) endTrace(err error) {
-	if o.writeSpan == nil {
-		return
+	if o.writeSpan != nil {
+		endSpan(o.writeSpan, err)
 	}
-	if err != nil {
-		o.writeSpan.SetStatus(otel.Error, err.Error())
+}
+
+func endSpan(span trace.Span, err error) {
+	actor.TraceError(span, err)
+	span.End()
+}
+
+// encodeTrace returns the stored form of the trace in ctx, which may be nil.
+func encodeTrace(ctx context.Context) string {
+	if ctx == nil {
+		return ""
 	}
-	o.writeSpan.End()
+	fields := url.Values{}
+	for key, value := range actor.TraceHeader(ctx, nil) { // order: Encode sorts
+		fields.Set(key, value)
+	}
+	return fields.Encode()
+}
+
+// decodeTrace returns the headers that encodeTrace stored.
+func decodeTrace(stored string) map[string]string {
+	if stored == "" {
+		return nil
+	}
+	fields, _ := url.ParseQuery(stored) // a malformed field only ends the trace
+	header := make(map[string]string, len(fields))
+	for key := range fields { // order: into a map
+		header[key] = fields.Get(key)
+	}
+	return header
 }

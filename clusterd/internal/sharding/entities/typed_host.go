@@ -10,8 +10,6 @@ import (
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
-	"go.opentelemetry.io/otel/attribute"
-	otel "go.opentelemetry.io/otel/codes"
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/pando-go/pando/actor"
@@ -99,20 +97,15 @@ func (rt *Runtime) observe(ctx context.Context, c userCall, f func(context.Conte
 	var span trace.Span
 	var header map[string]string
 	if parent, traced := rt.sys.TraceOf(ctx, c.header); traced {
-		name := kind + "." + c.method.Name
-		if c.isAttempt {
-			name += " attempt"
-		}
-		ctx, span = rt.sys.Trace(parent, name, trace.SpanKindConsumer, kind+"/"+c.key.ID, nil)
-		span.SetAttributes(attribute.String("pando.kind", kind), attribute.String("pando.message", c.method.Name))
+		ctx, span = rt.startTypedSpan(parent, c)
 		header = actor.TraceHeader(ctx, nil)
 	}
 	var outcome *durablepb.Outcome
 	defer func() {
 		rt.host.stats[c.method].record(c.isAttempt, outcome.Status, time.Since(began))
 		if span != nil {
-			if outcome.Status != durablepb.Outcome_OK {
-				span.SetStatus(otel.Error, outcome.Text)
+			if code, text := outcome.TraceFailure(); code != "" {
+				actor.TraceError(span, &actor.Failure{Code: code, Text: text})
 			}
 			span.End()
 		}

@@ -247,5 +247,6 @@ func (r *Router) nextHop(o owner, rt *route, t target, msg any) (*pa.PID, any) {
 		t.hops = max(t.hops, 2) // see forwardedQueueFactor
 	}
 	t.epoch = rt.epoch
-	return o.address(t, rt.to.Address), r.traceForward(t, msg)
+	r.traceForward(t, msg)
+	return o.address(t, rt.to.Address), msg
 }

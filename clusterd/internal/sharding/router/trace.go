@@ -5,22 +5,20 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/trace"
-
-	"github.com/pando-go/pando/actor"
 )
 
-// traceForward notes in the trace of a message, if it has one, that it is sent on to another
-// node.
-func (r *Router) traceForward(t target, msg any) any {
+// traceForward records in a message's trace, if it has one, that it is forwarded to another node.
+// The handler's span remains a child of the sender's, because service graphs pair those two.
+func (r *Router) traceForward(t target, msg any) {
 	env, ok := msg.(*pa.MessageEnvelope)
 	if !ok || len(env.Header) == 0 {
-		return msg
+		return
 	}
-	ctx, ok := r.sys.TraceOf(context.Background(), env.Header)
-	if !ok {
-		return msg
+	if ctx, ok := r.sys.TraceOf(context.Background(), env.Header); ok {
+		_, span := r.sys.Trace(ctx, "forward "+t.kind, trace.SpanKindInternal, t.kind+"/"+t.id, env.Message)
+		span.End()
 	}
-	ctx, span := r.sys.Trace(ctx, "forward", trace.SpanKindProducer, t.kind+"/"+t.id, env.Message)
-	span.End() // the receiver records the time in transit
-	return &pa.MessageEnvelope{Message: env.Message, Sender: env.Sender, Header: actor.TraceHeader(ctx, env.Header)}
 }
+
+// EntityName is called by package actor to name the entity in its spans.
+func (e *entity) EntityName() (kind, id string) { return e.queue.slot.kind, e.queue.id }

@@ -80,7 +80,7 @@ func (o *outbox) lowWatermark() uint64 {
 }
 
 func SendSize(s *durablepb.Send) int {
-	return len(s.GetKind()) + len(s.GetId()) + len(s.GetType()) + len(s.GetData()) + timerCost
+	return len(s.GetKind()) + len(s.GetId()) + len(s.GetType()) + len(s.GetData()) + len(s.GetTrace()) + timerCost
 }
 
 // applySends applies what an entity has sent and taken. Callers hold the lock.
