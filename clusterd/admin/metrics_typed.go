@@ -38,6 +38,7 @@ func (c collector) typedEntities(to metricSink) {
 			handlerRuns(to, "entity_task_attempt", "attempts of a task", m, m.Attempts)
 		}
 	}
+	projectionMetrics(to, entities.Of(c.node.System()).FeedStats())
 	counter(to, "entity_calls_expired", "Attempts of calls that were dropped because their deadline had passed.", s.Expired)
 	counter(to, "entity_calls_refused", "Attempts of calls that were refused for any other reason.", s.Refused)
 	gauge(to, "entity_handlers_running", "Handlers of typed entities that are running.", s.Handlers)

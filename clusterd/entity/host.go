@@ -27,6 +27,8 @@ type Handler struct {
 	run   func(*typed.Turn, *host) *durablepb.Outcome // nil in a fake task
 	task  *typed.Task
 	job   *job // if set, nothing else is
+
+	project func(*host) error // adds a projection; if set, nothing else is
 }
 
 // Host returns a service for clusterd.Config.Services that stores and runs entities. All hosts need the
@@ -45,6 +47,9 @@ type Config struct {
 	// MaxQueueBytes bounds the calls and sends that wait or run. A call counts as its request plus
 	// 1 KiB. One entity may have 8 MiB of calls and 8 MiB of sends. Zero: 128 MiB.
 	MaxQueueBytes int
+	// MaxFeedBytes bounds the events that one shard of the embedded backend keeps for projections. An event
+	// counts as its value plus about 200 bytes. Zero: 512 MiB divided by the shards, and at least 2 MiB.
+	MaxFeedBytes int
 	// IgnoreMissingTypes lets the node become healthy although the cluster stores kinds, versions or
 	// methods that this program lacks. They are logged either way.
 	IgnoreMissingTypes bool
@@ -71,11 +76,12 @@ type host struct {
 
 // Install implements clusterd.Service.
 func (s *service) Install(n *clusterd.Node) error {
-	if s.backend == nil || s.cfg.MaxHandlers < 0 || s.cfg.MaxQueueBytes < 0 {
+	if s.backend == nil || s.cfg.MaxHandlers < 0 || s.cfg.MaxQueueBytes < 0 || s.cfg.MaxFeedBytes < 0 {
 		return errors.New("entity: Host needs a backend, and its limits must not be negative")
 	}
 	h := &host{node: n, app: &typed.Application{
 		Kinds:       map[string]*typed.Kind{},
+		Projections: map[string]*typed.Projection{}, MaxFeedBytes: s.cfg.MaxFeedBytes,
 		MaxHandlers: s.cfg.MaxHandlers, MaxQueueBytes: s.cfg.MaxQueueBytes, IgnoreMissingTypes: s.cfg.IgnoreMissingTypes,
 	}}
 	if n != nil {
@@ -90,12 +96,14 @@ func (s *service) Install(n *clusterd.Node) error {
 // bindAll fills the application, and reports all mistakes together.
 func (h *host) bindAll(handlers []Handler) error {
 	var faults []error
-	var fakes []Handler
+	var fakes, projections []Handler
 	table := jobTable{}
 	for _, handler := range handlers {
 		switch {
 		case handler.job != nil:
 			faults = append(faults, table.add(handler.job))
+		case handler.project != nil:
+			projections = append(projections, handler)
 		case handler.decl == nil:
 			faults = append(faults, errors.New("a handler is the zero Handler"))
 		case handler.isNil:
@@ -117,6 +125,9 @@ func (h *host) bindAll(handlers []Handler) error {
 		} else {
 			faults = append(faults, fmt.Errorf("%v: a fake needs the task's own handler too", fake.decl))
 		}
+	}
+	for _, p := range projections {
+		faults = append(faults, p.project(h))
 	}
 	for _, decl := range h.kinds {
 		faults = append(faults, h.checkKind(decl))
@@ -161,6 +172,7 @@ func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
 		return nil, fmt.Errorf("two kinds are named %q", d.name)
 	}
 	k := typed.NewKind(d.stored)
+	k.History = d.history
 	k.KeyTTL, k.ExpireAfter, k.Versions = d.keyTTL, d.expireAfter, []int{d.version}
 	for _, r := range d.otherVersions {
 		k.Versions = append(k.Versions, r.version)

@@ -29,7 +29,9 @@ type kindDecl struct {
 	keyTTL, expireAfter time.Duration
 	otherVersions       []versionReader
 	methods             []*methodDecl
-	checks              []func() error // of its types, run by Host
+	events              map[string]*eventDecl // by name and by alias
+	history             int                   // see typed.Kind.History
+	checks              []func() error        // of its types, run by Host
 }
 
 // versionReader reads one version of a state.

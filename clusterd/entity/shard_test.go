@@ -40,11 +40,14 @@ func onShardWith(t *testing.T, cfg entity.Config, handlers []entity.Handler, tes
 	})
 }
 
-func (s *shard) start(state *shardstate.State, handlers []entity.Handler) {
+func (s *shard) start(state *shardstate.State, handlers []entity.Handler, prepare ...func(*backend)) {
 	sys, err := actor.NewSystem(actor.Config{Name: "test", UID: 1, Small: true, Dispatcher: pa.NewDefaultDispatcher(100), Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
 	s.backend = &backend{sys: sys, state: state, run: state.LastRun()}
 	s.Caller = s.backend
+	for _, f := range prepare {
+		f(s.backend)
+	}
 	s.must(s.cfg.Host(s.backend, handlers...).Install(nil))
 	s.move()
 }
@@ -104,6 +107,7 @@ type backend struct {
 	run       uint64
 	progress  entities.Progress
 	paused    bool
+	silent    bool // progress is not reported, so turns share a command
 	pending   [][]byte
 	capacity  entities.Capacity
 	upgrading bool
@@ -148,7 +152,9 @@ func (b *backend) commit() {
 		}
 		b.progress.Applied, b.progress.Quorum = seq, seq
 	}
-	b.actor.Advance(b.progress)
+	if !b.silent {
+		b.actor.Advance(b.progress)
+	}
 }
 
 func (b *backend) pauseCommits()  { advance(0); b.set(func() { b.paused = true }) }

@@ -1,5 +1,5 @@
 // Package entitytest runs entities without a cluster or a disk, in virtual time. Calls, timers, sends,
-// tasks and jobs use the same runtime as on a node.
+// tasks, jobs and projections use the same runtime as on a node.
 //
 //	entitytest.Run(t, handlers, func(k *entitytest.Kit) {
 //		err := Place.Call(k.Context(), k, "order-1", order)
@@ -78,6 +78,7 @@ type backend struct{ k *Kit }
 
 func (b backend) InstallTyped(_ *clusterd.Node, app *typed.Application) (err error) {
 	k := b.k
+	app.CommitAllEvents = true
 	app.Intercept = func(topic string, message any) {
 		k.mu.Lock()
 		defer k.mu.Unlock()

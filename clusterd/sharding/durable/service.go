@@ -32,6 +32,9 @@ func (in *installer) Install(n *clusterd.Node) error { return in.InstallTyped(n,
 
 // InstallTyped implements [typed.Installer].
 func (in *installer) InstallTyped(n *clusterd.Node, app *typed.Application) error {
+	if err := app.RequireBoundedHistories(); err != nil {
+		return err
+	}
 	if err := in.install(n, app); err != nil {
 		return fmt.Errorf("durable: %w", err)
 	}

@@ -66,6 +66,9 @@ func (c *Codec[T]) Check() error {
 	return c.err
 }
 
+// IsJSON reports whether values are encoded as JSON, rather than as protobuf.
+func (*Codec[T]) IsJSON() bool { return !isMessage(indirect(reflect.TypeFor[T]())) }
+
 // Encode returns the deterministic encoding of *v, which is never nil. Cycles
 // are errors. In JSON, so are NaN, infinities, NUL and invalid UTF-8.
 func (c *Codec[T]) Encode(v *T) ([]byte, error) { return c.EncodeState(v, Unknown{}) }

@@ -24,8 +24,9 @@ type Alone struct {
 
 	commits, crashBefore, crashAfter atomic.Int64
 
-	mu   sync.Mutex
-	sent []Sent
+	mu      sync.Mutex
+	sent    []Sent
+	emitted []*durablepb.FeedEntry
 }
 
 // Sent is a committed message of [Context.Send].
@@ -83,7 +84,7 @@ func (a *Alone) apply(p Proposal) {
 	if !a.State(0).Commit(p.Command) {
 		return
 	}
-	a.recordSends(p.Command)
+	a.record(p.Command)
 	seq := p.Command.GetSeq()
 	if a.commits.Add(1) != a.crashAfter.Load() {
 		a.actor.Advance(Progress{seq, seq, seq, seq})
@@ -109,10 +110,11 @@ func (a *Alone) CrashBefore(n int) { a.crashBefore.Store(int64(n)) }
 // CrashAfter restarts the shard right after its nth commit, before that commit is acknowledged.
 func (a *Alone) CrashAfter(n int) { a.crashAfter.Store(int64(n)) }
 
-// recordSends keeps what a command sends.
-func (a *Alone) recordSends(cmd *durablepb.Command) {
+// record keeps what a command sends and emits.
+func (a *Alone) record(cmd *durablepb.Command) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.emitted = append(a.emitted, cmd.GetFeed().GetEntries()...)
 	for _, ch := range cmd.GetChanges() {
 		for _, s := range ch.GetSends() {
 			if m, err := shardstate.Decode(shardstate.Message{Type: s.GetType(), Data: s.GetData()}); err == nil {
@@ -131,6 +133,13 @@ func (a *Alone) Sent() []Sent {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return slices.Clone(a.sent)
+}
+
+// Emitted returns the feed entries that have been committed so far, in order.
+func (a *Alone) Emitted() []*durablepb.FeedEntry {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Clone(a.emitted)
 }
 
 // Stop ends all behaviors. Messages wait for [Alone.Restart].

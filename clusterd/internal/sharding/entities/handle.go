@@ -127,7 +127,7 @@ func (sa *shardActor) store(c *Context, m *call, ch *durablepb.Change) (seq uint
 		return 0, err
 	}
 	sa.startWriteSpan(c, m)
-	if err := sa.proposeWith(c.entity, c.level, ch, r); err != nil {
+	if err := sa.proposeWith(c.entity, c.level, ch, r, 0); err != nil {
 		return 0, err
 	}
 	return sa.seq, nil

@@ -75,11 +75,11 @@ func (sa *shardActor) addKey(r *durablepb.Receipt, e *entity, key, method string
 	r.KeyExpiry = shardstate.Nanos(time.Unix(0, sa.now()).Add(cmp.Or(e.kind.KeyTTL, defaultKeyTTL)))
 }
 
-// proposeWith is like propose, but puts a receipt into the same command. r may be nil. Receipts are
+// proposeWith is like proposeBeside, but puts a receipt into the same command. r may be nil. Receipts are
 // kept apart from the changes, so that the states of a busy entity still supersede each other.
-func (sa *shardActor) proposeWith(e *entity, level Level, ch *durablepb.Change, r *durablepb.Receipt) error {
+func (sa *shardActor) proposeWith(e *entity, level Level, ch *durablepb.Change, r *durablepb.Receipt, extra int) error {
 	if r == nil {
-		return sa.propose(e, level, ch)
+		return sa.proposeBeside(e, level, ch, extra)
 	}
 	if err := sa.checkReceipt(e, r); err != nil {
 		return err
@@ -88,7 +88,7 @@ func (sa *shardActor) proposeWith(e *entity, level Level, ch *durablepb.Change, 
 		return err
 	}
 	size := shardstate.ReceiptSize(r)
-	if err := sa.proposeBeside(e, level, ch, size); err != nil {
+	if err := sa.proposeBeside(e, level, ch, size+extra); err != nil {
 		return err
 	}
 	if sa.batch.Ledger == nil {

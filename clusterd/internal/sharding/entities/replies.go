@@ -67,6 +67,7 @@ func (sa *shardActor) advance(p Progress) {
 	if p.Applied > sa.applied {
 		n := min(int(p.Applied-sa.applied), len(sa.inflight))
 		sa.applied = p.Applied
+		sa.turns.feed.advance(p.Applied)
 		for _, w := range sa.inflight[:n] {
 			sa.bytes -= w.bytes
 			sa.charge(-w.cost)

@@ -54,6 +54,7 @@ type Runtime struct {
 	base       time.Time // the start of the first period of the send windows
 	caller     *typed.Caller
 	host       typedHost
+	feeds      feedHost
 	typedKinds map[string]*Kind // the options of typed kinds that shared code reads
 	ctx        context.Context  // cancelled by Stop
 	cancel     context.CancelFunc
@@ -80,6 +81,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	rt.ctx, rt.cancel = context.WithCancel(context.Background())
 	health.Register(rt.sys, rt.protocolFindings)
 	rt.host.init(cfg.Typed)
+	rt.initFeeds()
 	for name, k := range rt.host.Kinds { // order: into a map
 		rt.typedKinds[name] = &Kind{Name: name, KeyTTL: k.KeyTTL}
 	}

@@ -46,6 +46,8 @@ type schedulerRun struct {
 	tasks map[taskID]*taskRun
 	// failedSends holds the attempts of the sends that are failing.
 	failedSends map[sendSource]sendFailure
+	// feed numbers the events and runs the projections.
+	feed *feedRun
 }
 
 // anyRun marks posted work that remains valid when a run ends.

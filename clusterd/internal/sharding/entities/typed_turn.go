@@ -115,9 +115,14 @@ func (s *scheduler) propose(a *activation, t *typed.Turn, ch *durablepb.Change, 
 			timer.Run, timer.Seq = s.sa.run, s.sa.lastTimerSeq.Add(1)
 		}
 	}
-	if err := s.sa.proposeWith(&a.entity, Quorum, ch, r); err != nil {
+	entries, size, err := s.feed.prepare(t, ch)
+	if err != nil {
 		return err
 	}
+	if err := s.sa.proposeWith(&a.entity, Quorum, ch, r, size); err != nil {
+		return err
+	}
+	s.feed.add(t, entries, size)
 	if t.Unparked != nil {
 		s.sa.batch.Confirmed = append(s.sa.batch.Confirmed, t.Unparked)
 	}

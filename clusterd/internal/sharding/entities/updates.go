@@ -96,6 +96,7 @@ func (sa *shardActor) applyUpdates() {
 	for _, t := range n.runChanges {
 		if t.run != 0 {
 			sa.beginRun(t)
+			sa.turns.beginFeed()
 			continue
 		}
 		sa.advance(t.last)

@@ -32,6 +32,7 @@ func (st *State) Freeze() *Frozen {
 	st.mu.RLock()
 	defer st.mu.RUnlock()
 	f := &Frozen{run: st.run, seq: st.seq, mail: st.snapshotSends()}
+	st.feed.snapshot(f.mail)
 	for _, name := range slices.Sorted(maps.Keys(st.kinds)) {
 		t := st.kinds[name]
 		k := frozenKind{name: name, ids: make([]string, 0, t.count), records: make([]*Record, 0, t.count)}
@@ -87,6 +88,7 @@ func (st *State) Restore(data []byte) error {
 	st.run, st.seq, st.kinds, st.bytes = in.GetRun(), in.GetSeq(), fresh.kinds, fresh.bytes
 	st.timers, st.firing, st.out, st.in = fresh.timers, fresh.firing, fresh.out, fresh.in
 	st.ledger, st.names, st.tasks = fresh.ledger, fresh.names, fresh.tasks
+	st.feed = fresh.feed
 	st.unknown, st.hostedKinds, st.overhead = fresh.unknown, 0, fresh.overhead
 	return nil
 }
@@ -133,6 +135,7 @@ func (st *State) RestoreMetadata(in *durablepb.Shard) {
 		st.bytes += SendSize(s)
 	}
 	st.out.sent, st.ledger = in.GetSent(), ledgerOf(in.GetLedger())
+	st.bytes += st.feed.restore(in)
 	for _, m := range in.GetReceived() {
 		from := &inbound{low: m.GetLow(), last: map[Key]uint64{}}
 		for _, l := range m.GetLast() {

@@ -36,6 +36,7 @@ type State struct {
 	in       map[uint32]*inbound // by the sending shard
 
 	ledger Ledger
+	feed   feed
 	names  nameCounts // of typed states and timers
 	tasks  int        // the timers that stand for tasks
 
@@ -80,6 +81,7 @@ func (st *State) Commit(cmd *durablepb.Command) (ok bool) {
 		st.put(Key{ch.GetKind(), ch.GetId()}, ch)
 	}
 	st.ledger.Apply(cmd.GetLedger())
+	st.bytes += st.feed.apply(cmd.GetFeed())
 	for _, m := range cmd.GetConfirmed() {
 		st.bytes -= st.out.confirm(Key{m.GetKind(), m.GetId()}, m.GetNumber())
 	}

@@ -21,6 +21,10 @@ type Application struct {
 	Kinds                      map[string]*Kind // by stored name
 	MaxHandlers, MaxQueueBytes int
 	IgnoreMissingTypes         bool
+	Projections                map[string]*Projection // by name
+	MaxFeedBytes               int
+	// CommitAllEvents puts events into commands even if nothing stores them, for a test kit.
+	CommitAllEvents bool
 	// Intercept, if not nil, receives the publications of turns instead of package pubsub.
 	Intercept func(topic string, message any)
 	// StartFailed, if not nil, is called if the node fails to start after the application was installed.
@@ -34,6 +38,7 @@ type Kind struct {
 	Versions    []int              // the state versions that this program reads
 	KeyTTL      time.Duration      // 0 means the backend's default
 	ExpireAfter time.Duration      // 0 means never
+	History     int                // the events that each entity keeps, or shardstate.KeepAll
 	Unhosted    bool               // the program lacks this kind
 	// Init runs for each of the ids in Always whenever its shard gets a primary.
 	Init   *Method
@@ -95,6 +100,7 @@ const (
 func NewKind(storedName string) *Kind {
 	k := &Kind{Name: storedName, Methods: map[string]*Method{}}
 	k.Add(newDeleteMethod())
+	k.Add(newEraseHistoryMethod())
 	k.Add(&Method{Name: expireMethod, Run: (*Turn).expire})
 	k.Add(&Method{Name: unhandledMethod, Run: (*Turn).parkOriginal})
 	return k
@@ -104,6 +110,7 @@ func NewKind(storedName string) *Kind {
 func UnhostedKind(storedName string) *Kind {
 	k := &Kind{Name: storedName, Unhosted: true, Methods: map[string]*Method{}}
 	k.Add(newDeleteMethod())
+	k.Add(newEraseHistoryMethod())
 	return k
 }
 

@@ -195,6 +195,7 @@ func (t *Turn) expire() *durablepb.Outcome {
 		t.Touch()
 	default:
 		t.Delete()
+		t.ErasesHistory = t.Kind.History > 0
 	}
 	return OK(nil)
 }

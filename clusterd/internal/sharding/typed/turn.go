@@ -52,6 +52,7 @@ type Effects struct {
 	Parked *durablepb.Parked
 	// UsesReserve means that the turn's sends return outcomes, and may exceed the outbox limit.
 	UsesReserve bool
+	FeedEffects
 
 	state     []byte // nil if unchanged
 	deleted   bool
@@ -91,7 +92,7 @@ func (t *Turn) Change() *durablepb.Change {
 	if existed := t.Record.State != nil || len(t.Record.Timers) > 0; existed && !t.hasState() && t.timerCount() == 0 {
 		ch.Delete, ch.Replace, ch.Timers = true, false, nil
 	}
-	if !ch.Delete && !ch.Replace && len(ch.Timers)+len(ch.Sends) == 0 && t.Unparked == nil {
+	if !ch.Delete && !ch.Replace && len(ch.Timers)+len(ch.Sends) == 0 && t.Unparked == nil && !t.changesFeed() {
 		return nil
 	}
 	return ch

@@ -1,0 +1,181 @@
+package entity
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/entity/internal/codec"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// Event is a type of fact that the entities of a kind record, for their histories and for projections.
+// Events do not make up the state, which is stored as usual.
+type Event[E, S any] struct {
+	decl  *eventDecl
+	codec *codec.Codec[E]
+}
+
+// eventDecl is the part of an Event that does not depend on its types.
+type eventDecl struct {
+	methodDecl
+	decode func([]byte) (any, error)
+}
+
+// NewEvent declares an event of a kind. Give the type of its value; S is inferred. Values are encoded
+// like states, and names follow the same rules: see [Define]. Fields may be added to E. For any other
+// change, declare a new event. Keep a declaration for as long as such events are stored.
+//
+// Events are stored under the name, and those stored under an alias are read as this event too. To
+// rename it, first roll out the new name as an alias, and then swap the two.
+func NewEvent[E, S any](k *Kind[S], name string, aliases ...string) Event[E, S] {
+	e := Event[E, S]{&eventDecl{methodDecl: methodDecl{kind: k.decl, name: name}}, codec.For[E]()}
+	e.decl.decode = func(data []byte) (any, error) { return e.decode(data) }
+	if k.decl.events == nil {
+		k.decl.events = map[string]*eventDecl{}
+	}
+	var faults error
+	for _, stored := range append([]string{name}, aliases...) {
+		if k.decl.events[stored] != nil {
+			faults = errors.Join(faults, fmt.Errorf("the name %q is declared twice", stored))
+		}
+		k.decl.events[stored], faults = e.decl, errors.Join(faults, checkName(stored))
+	}
+	k.decl.checks = append(k.decl.checks, func() error {
+		if err := errors.Join(faults, e.codec.Check()); err != nil {
+			return fmt.Errorf("event %s: %w", name, err)
+		}
+		return nil
+	})
+	return e
+}
+
+// String returns the names of the kind and the event, as in "account.paid".
+func (e Event[E, S]) String() string { return e.decl.String() }
+
+// Emit records an event of up to 1 MiB, which commits with the turn. It is added to the entity's history
+// if the kind keeps one, and is delivered to the projections that exist at that time.
+func (e Event[E, S]) Emit(c *Context[S], value E) {
+	t := c.current().turn
+	e.decl.requireKindOf(t)
+	if data, err := e.codec.Encode(&value); err != nil {
+		t.Fail(fmt.Errorf("encode the event %v: %w", e, err))
+	} else {
+		t.Emit(e.decl.name, data, e.codec.IsJSON())
+	}
+}
+
+// From returns the value of a record of the kind's [Kind.History], if the record is this event.
+func (e Event[E, S]) From(r Record[any]) (value E, ok bool) {
+	if r.Name == e.decl.name {
+		value, ok = r.Value.(E)
+	}
+	return value, ok
+}
+
+func (e Event[E, S]) decode(data []byte) (value E, err error) {
+	if err := e.codec.Decode(data, &value); err != nil {
+		return value, fmt.Errorf("decode the stored event: %w", err)
+	}
+	return value, nil
+}
+
+// Record is an event or a state of one entity.
+type Record[V any] struct {
+	// ID is the entity's id.
+	ID string
+	// Name is the event's declared name, even if it was stored under an alias. It is empty for a state.
+	Name string
+	// Number increases from each event of an entity to the next, and likewise for its states, but not in
+	// steps of one. Numbers are used again after a restore.
+	Number uint64
+	// Time is when the turn ended, by the clock of the entity's node. For a state from which a projection
+	// is built, it is when the build began.
+	Time time.Time
+	// Value is the event or the state.
+	Value V
+}
+
+func recordOf[V any](e *durablepb.FeedEntry, name string, value V) Record[V] {
+	return Record[V]{e.Id, name, e.Number, time.Unix(0, e.Time), value}
+}
+
+// KeepHistory makes each entity keep its latest n events for [Kind.History] and for new projections. The
+// default is to keep none. A lower limit takes effect with an entity's next event.
+//
+// A history outlives the deletion of its entity, until it is erased. [ExpireAfter] does erase it.
+func KeepHistory(n int) KindOption {
+	return func(k *kindDecl) {
+		if k.history = n; n < 1 {
+			k.checks = append(k.checks, func() error { return errors.New("KeepHistory needs a positive limit") })
+		}
+	}
+}
+
+// KeepFullHistory is like [KeepHistory] without a limit, and [ExpireAfter] does not erase the history.
+// It needs the PostgreSQL backend.
+func KeepFullHistory() KindOption { return func(k *kindDecl) { k.history = shardstate.KeepAll } }
+
+// History yields the events that an entity has kept, oldest first, including those of every write that
+// was acknowledged before the call. Each value has the type of its event; see [Event.From]. A long
+// history is read in pages, so events that are removed meanwhile may be missing.
+//
+// If an event is not declared or cannot be decoded, History yields a record without a value together with
+// an error, and continues. Any other error comes with the zero record, and ends the sequence.
+func (k *Kind[S]) History(ctx context.Context, via Caller, id string) iter.Seq2[Record[any], error] {
+	return func(yield func(Record[any], error) bool) {
+		failure := operate(ctx, via, k.decl.name, func(c *typed.Caller) *durablepb.Outcome {
+			return c.History(ctx, id, &durablepb.HistoryRequest{Kind: k.decl.stored}, func(e *durablepb.FeedEntry) bool {
+				r, err := k.decl.decodeEvent(e)
+				if err != nil {
+					err = errorOf(typed.Failed(err), k.decl.stored, typed.HistoryQuery, id, nil)
+				}
+				return yield(r, err)
+			})
+		})
+		if failure != nil {
+			yield(Record[any]{}, errorOf(failure, k.decl.stored, typed.HistoryQuery, id, contextCause(ctx, failure)))
+		}
+	}
+}
+
+func (d *kindDecl) decodeEvent(e *durablepb.FeedEntry) (Record[any], error) {
+	event := d.events[e.Name]
+	if event == nil {
+		return recordOf[any](e, e.Name, nil), errUndeclaredEvent(e)
+	}
+	value, err := event.decode(e.Data)
+	if err != nil {
+		value = nil
+	}
+	return recordOf(e, event.name, value), err
+}
+
+func errUndeclaredEvent(e *durablepb.FeedEntry) error {
+	return fmt.Errorf("this program declares no event with the name or alias %q", e.Name)
+}
+
+// EraseHistory removes an entity's history, as [Context.EraseHistory] does. It runs no handler.
+func (k *Kind[S]) EraseHistory(ctx context.Context, via Caller, id string) error {
+	_, err := call(ctx, via.System(), typed.Request{Kind: k.decl.stored, ID: id, Method: typed.EraseHistoryMethod})
+	return err
+}
+
+// EraseHistory removes the events of all earlier turns from the entity's history when the turn commits.
+// Projections still receive the events that they have not handled yet.
+func (c *Context[S]) EraseHistory() { c.current().turn.ErasesHistory = true }
+
+// operate runs an operation on the kind or projection of this name, unless ctx belongs to a turn.
+func operate(ctx context.Context, via Caller, name string, op func(*typed.Caller) *durablepb.Outcome) (failure *durablepb.Outcome) {
+	if ctx.Value(turnKey{}) != nil {
+		return typed.BadCall(errInTurn)
+	}
+	if err := checkName(name); err != nil {
+		return typed.BadCall(err)
+	}
+	return op(typed.CallerOf(via.System()))
+}

@@ -1,0 +1,185 @@
+package entity_test
+
+import (
+	"context"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// memorySink is a sink for one shard. Like a database, it may commit after its caller has given up.
+type memorySink struct {
+	recorder
+	offset *durablepb.Offset
+	// fault, if not nil, is called under the lock. It delays a commit, and may lose its reply.
+	fault func() (delay time.Duration, lost error)
+}
+
+type memoryTx struct {
+	context.Context
+	texts []string
+}
+
+func (*memorySink) Check() error                              { return nil }
+func (*memorySink) Concurrency() int                          { return 100 }
+func (*memorySink) Transaction(ctx context.Context) *memoryTx { return ctx.(*memoryTx) }
+
+func (m *memorySink) set(f func()) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	f()
+}
+
+func (m *memorySink) Offset(context.Context, string, int) (offset *durablepb.Offset, _ error) {
+	m.set(func() { offset = m.offset })
+	return offset, nil
+}
+
+func (m *memorySink) Commit(ctx context.Context, _ string, _ int, from, to *durablepb.Offset, apply func(context.Context) error) (err error) {
+	tx := &memoryTx{Context: ctx}
+	if err := apply(tx); err != nil {
+		return err
+	}
+	var delay time.Duration
+	m.set(func() {
+		if m.fault != nil {
+			delay, err = m.fault()
+		}
+	})
+	time.Sleep(delay)
+	m.set(func() {
+		if m.offset.GetBuild() != from.GetBuild() || m.offset.GetCommits() != from.GetCommits() {
+			err = typed.ErrOffsetMoved
+			return
+		}
+		m.offset, m.texts = to, append(m.texts, tx.texts...)
+	})
+	return err
+}
+
+func (m *memorySink) project(j journal) []entity.Handler {
+	return j.with(entity.ProjectInto(m, report, entity.OnEvent(j.wrote, func(tx *memoryTx, e entity.Record[string]) error {
+		tx.texts = append(tx.texts, e.Value)
+		return m.check(e.Value)
+	})))
+}
+
+// backUp returns a function that restores the shard's current state, and starts a program on it.
+func (s *shard) backUp() (restore func([]entity.Handler)) {
+	advance(0)
+	data := shardstate.Marshal(s.state.Freeze().Message())
+	return func(handlers []entity.Handler) {
+		s.stop()
+		state := shardstate.New(0, slots.Count)
+		s.must(state.Restore(data))
+		s.start(state, handlers)
+	}
+}
+
+func TestOverlappingWorkersCommitEachEventOnce(t *testing.T) {
+	for seed := range uint64(20) {
+		steps, faults := rand.New(rand.NewPCG(seed, 1)), rand.New(rand.NewPCG(seed, 2))
+		j, sink := newJournal(entity.KeepFullHistory()), &memorySink{fault: func() (time.Duration, error) {
+			return time.Duration(faults.Int64N(int64(3 * time.Second))), []error{nil, nil, nil, errBroken}[faults.IntN(4)]
+		}}
+		skipped := entity.NewEvent[int](j.kind, "skipped")
+		onJournal(t, sink.project(j), func(s *shard, u *user) {
+			s.Logf("seed %d", seed)
+			for _, text := range numbers(40) {
+				j.write(u, "ada", text)
+				advance(time.Duration(steps.IntN(3000)) * time.Millisecond)
+				switch n := steps.IntN(30); {
+				case n == 0:
+					s.move()
+					s.must(report.Rebuild(s.Context(), s, entity.RebuildOptions{Clear: sink.clear}))
+				case n < 12:
+					s.move()
+				case n < 20:
+					s.must(j.try(u, "ada", func(c *turn) { skipped.Emit(c, 0) }))
+					advance(2 * time.Second)
+				}
+			}
+			advance(10 * time.Minute)
+			sink.want(u, strings.Join(numbers(40), " "))
+			equal(s, "epochs that are kept", len(s.state.Feed().Epochs), 1)
+		})
+	}
+}
+
+func TestSinkCommitsUpToTheFailingEvent(t *testing.T) {
+	j, sink := newJournal(), new(memorySink)
+	sink.broken.Store(true)
+	onJournal(t, sink.project(j), func(s *shard, u *user) {
+		j.write(u, "ada", "a", "b", "c", "d", "bad", "e")
+		advance(time.Minute)
+		equal(s, "results", sink.String(), "a b c d")
+		u.wantStopped("event 5")
+		sink.broken.Store(false)
+		sink.want(u, "a b c d bad e")
+	})
+}
+
+func TestSinkAheadOfRestoredStoreStops(t *testing.T) {
+	j, sink := newJournal(entity.KeepFullHistory()), new(memorySink)
+	onJournal(t, j.with(), func(s *shard, u *user) {
+		beforeProjection := s.backUp()
+		s.restart(0, sink.project(j)...)
+		j.write(u, "ada", "a")
+		restore := s.backUp()
+		restore(sink.project(j)) // the sink is not beyond the restored point
+		j.write(u, "ada", "lost")
+		sink.want(u, "a lost")
+
+		beforeProjection(sink.project(j))
+		u.wantStopped("another store or build")
+		restore(sink.project(j))
+		u.wantStopped("after a restore")
+		j.write(u, "ada", "b", "c") // the sink's number exists again
+		advance(time.Minute)
+		u.wantStopped("after a restore")
+		s.must(report.Rebuild(s.soon(), s, entity.RebuildOptions{Clear: sink.clear}))
+		sink.want(u, "a b c")
+	})
+}
+
+func TestSinkWithStateBeyondRestoredPointStops(t *testing.T) {
+	j, sink := newJournal(), new(memorySink)
+	sink.broken.Store(true)
+	handlers := j.with(entity.ProjectInto(sink, report, entity.OnState(j.kind, func(_ *memoryTx, e entity.Record[*account]) error { return sink.check(e.ID) })))
+	onJournal(t, handlers, func(s *shard, u *user) {
+		s.restart(0, j.with()...)
+		j.write(u, "ada")
+		j.write(u, "bad")
+		restore := s.backUp()
+		j.write(u, "ada")
+		s.restart(0, handlers...)
+		advance(time.Minute) // the sink is at the first mark, and has the second state
+		restore(handlers)
+		u.wantStopped("after a restore")
+	})
+}
+
+func TestSinkBehindTheFeedStops(t *testing.T) {
+	j, sink := newJournal(), new(memorySink)
+	onJournal(t, sink.project(j), func(s *shard, u *user) {
+		j.write(u, "ada", "a")
+		sink.want(u, "a")
+		old, _ := sink.Offset(s.Context(), "report", 0)
+		j.write(u, "ada", "b")
+		advance(2 * time.Second)
+		for _, offset := range []*durablepb.Offset{old, nil} {
+			sink.set(func() { sink.offset, sink.texts = offset, nil })
+			j.write(u, "ada", "c")
+			advance(time.Minute)
+			u.wantStopped("older than the oldest event")
+			equal(s, "results", sink.String(), "")
+		}
+	})
+}

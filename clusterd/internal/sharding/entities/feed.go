@@ -1,0 +1,238 @@
+package entities
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// feedRun is a shard's feed during one run. It numbers the entries, stores the cursors, and owns the
+// workers of the projections.
+type feedRun struct {
+	s     *scheduler
+	run   uint64
+	ctx   context.Context // ends with the run
+	state *shardstate.State
+
+	// The actor owns the following fields.
+
+	view     *durablepb.FeedState // includes the changes that are not committed yet
+	dirty    bool                 // view has changes that are not proposed, other than Last
+	hasEpoch bool                 // this run has numbered an entry
+	retrying bool                 // a call of flush is scheduled
+
+	// mu guards the following fields, and the progress of the workers.
+	mu                sync.Mutex
+	proposed, applied uint64 // the newest command that changes the feed, and the newest that is applied
+	trimmed           uint64 // as proposed
+	workers           map[string]*projector
+	changed           chan struct{} // closed at the next change; nil while nobody waits
+}
+
+// beginFeed subscribes the program's projections before the run's first turn.
+func (s *scheduler) beginFeed() {
+	f := &feedRun{s: s, run: s.sa.run, ctx: s.sa.ctx, state: s.sa.state, view: proto.CloneOf(s.sa.state.Feed()), workers: map[string]*projector{}}
+	f.trimmed = f.view.Trimmed
+	for _, name := range slices.Sorted(maps.Keys(s.rt.host.Projections)) {
+		f.subscribe(name, s.rt.host.Projections[name].Sources)
+	}
+	s.feed = f
+	current := &s.rt.feeds.runs[s.sa.shard]
+	current.Store(f)
+	context.AfterFunc(f.ctx, func() { current.CompareAndSwap(f, nil) })
+	if len(f.view.Cursors) > 0 {
+		s.post(f.run, f.flush)
+	}
+}
+
+func (f *feedRun) subscribe(name string, sources []string) {
+	c := shardstate.CursorOf(f.view, name)
+	if c == nil {
+		c = &durablepb.Cursor{Name: name}
+		beginBuild(c, rand.Uint64()|1, f.view.Last)
+		f.view.Cursors = append(f.view.Cursors, c)
+	}
+	if f.s.rt.backend.Upgrading() { // the other version may have more sources
+		sources = slices.Compact(slices.Sorted(slices.Values(slices.Concat(sources, c.Sources))))
+	}
+	if !slices.Equal(c.Sources, sources) {
+		c.Sources, f.dirty = sources, true
+	}
+}
+
+// beginBuild makes a cursor start over: with the histories and states, and then with the entries after last.
+func beginBuild(c *durablepb.Cursor, build, last uint64) {
+	c.Offset, c.Since = &durablepb.Offset{Build: build, Number: last, Backfill: new(durablepb.Backfill)}, time.Now().UnixNano()
+}
+
+// prepare returns the entries of a turn and the space that they need in its command, or why the shard
+// cannot take them now.
+func (f *feedRun) prepare(t *typed.Turn, ch *durablepb.Change) (entries []*durablepb.FeedEntry, size int, err error) {
+	grows := false // a deletion is never refused
+	if len(t.Events) > 0 {
+		grows = shardstate.Subscribed(f.view, shardstate.Source{Kind: ch.Kind})
+		for _, e := range t.Events {
+			if e.Projected = grows; grows || e.Keep != 0 || f.s.rt.host.CommitAllEvents {
+				entries = append(entries, e)
+			}
+		}
+		if err := f.s.sa.capacity().growthError(); err != nil && len(entries) > 0 {
+			return nil, 0, err
+		}
+	}
+	changesState := ch.Replace || ch.Delete && len(t.Record.State) > 0
+	if changesState && shardstate.Subscribed(f.view, shardstate.Source{Kind: ch.Kind, States: true}) {
+		entries = append(entries, &durablepb.FeedEntry{Kind: ch.Kind, Id: ch.Id, Projected: true})
+		grows = grows || len(ch.State) > 0
+	}
+	if grows && f.state.FeedBytes() >= f.s.rt.feeds.maxBytes {
+		return nil, 0, fmt.Errorf("the shard's event feed is full until projection %q catches up or is dropped", shardstate.Slowest(f.state.Feed()).GetName())
+	}
+	for _, e := range entries {
+		size += shardstate.EntrySize(e)
+	}
+	if t.ErasesHistory {
+		size += commandCost + len(ch.Kind) + len(ch.Id)
+	}
+	if size > 0 && (f.dirty || !f.hasEpoch || t.ErasesHistory) || t.EditCursors != nil {
+		size += f.viewSize()
+	}
+	return entries, size, nil
+}
+
+// viewSize bounds the encoded size of the view after one more turn.
+func (f *feedRun) viewSize() int { return proto.Size(f.view) + 4*commandCost }
+
+// add adds the results of prepare to the command that has just taken the turn's change. Entries get their
+// numbers here, so number order is commit order however long a handler has taken. They are kept apart
+// from the changes, so that the states of a busy entity still supersede each other.
+func (f *feedRun) add(t *typed.Turn, entries []*durablepb.FeedEntry, size int) {
+	if size == 0 {
+		return
+	}
+	sa, change := f.s.sa, f.change()
+	sa.batch.cost += size
+	sa.charge(size)
+	if t.ErasesHistory {
+		change.Erasures = append(change.Erasures, &durablepb.Erasure{Kind: t.Kind.Name, Id: t.ID, Number: f.view.Last})
+		f.dirty = true // it may remove the entry with the highest number
+	}
+	if len(entries) > 0 && !f.hasEpoch {
+		f.view.Epochs = append(f.view.Epochs, &durablepb.Epoch{Id: rand.Uint64() | 1, First: f.view.Last + 1})
+		f.hasEpoch, f.dirty = true, true
+	}
+	now := time.Now().Truncate(time.Microsecond).UnixNano() // the precision of every backend
+	for _, e := range entries {
+		f.view.Last++
+		e.Number, e.Time = f.view.Last, now
+	}
+	change.Entries = append(change.Entries, entries...)
+	if t.EditCursors != nil {
+		t.EditCursors(f.view)
+		f.dirty = true
+	}
+	if f.dirty {
+		f.proposeView()
+	}
+}
+
+// change returns the feed's part of the pending command.
+func (f *feedRun) change() *durablepb.FeedChange {
+	cmd := f.s.sa.batch.Command
+	if cmd.Feed == nil {
+		cmd.Feed = new(durablepb.FeedChange)
+		f.mu.Lock()
+		f.proposed = cmd.Seq
+		f.mu.Unlock()
+	}
+	return cmd.Feed
+}
+
+// flush proposes the view if it has changed, and starts the missing workers.
+func (f *feedRun) flush() {
+	switch sa := f.s.sa; {
+	case !f.dirty:
+		f.updateWorkers()
+	case sa.MayAct() && f.s.rt.backend.Protocol() >= typed.Protocol && !sa.capacity().Unwritable:
+		sa.reserve(Quorum, f.viewSize())
+		f.proposeView()
+	case !f.retrying:
+		f.retrying = true
+		f.s.after(pollInterval, func() { f.retrying = false; f.flush() })
+	}
+}
+
+// proposeView adds the view to the pending command.
+func (f *feedRun) proposeView() {
+	shardstate.Trim(f.view)
+	f.change().State, f.dirty = proto.CloneOf(f.view), false
+	f.updateWorkers()
+}
+
+// updateWorkers gives each proposed cursor a worker for its current build and mode.
+func (f *feedRun) updateWorkers() {
+	f.update(func() {
+		f.trimmed = f.view.Trimmed
+		for _, c := range f.view.Cursors {
+			if old := f.workers[c.Name]; old == nil || old.cursor.Mode != c.Mode || old.cursor.Offset.GetBuild() != c.Offset.GetBuild() {
+				f.workers[c.Name] = startProjector(f, proto.CloneOf(c), old)
+			}
+		}
+	})
+}
+
+// advance records that the commands up to seq are applied. Only the actor calls it. f may be nil.
+func (f *feedRun) advance(seq uint64) {
+	if f != nil && f.applied < f.proposed { // no other goroutine writes these
+		f.update(func() { f.applied = seq })
+	}
+}
+
+// update calls change with the lock held, and wakes the goroutines in waitFor.
+func (f *feedRun) update(change func()) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if change(); f.changed != nil {
+		close(f.changed)
+		f.changed = nil
+	}
+}
+
+// waitFor waits until done, which it calls with the lock held, returns true.
+func (f *feedRun) waitFor(ctx context.Context, done func() bool) error {
+	for {
+		f.mu.Lock()
+		if done() {
+			f.mu.Unlock()
+			return nil
+		}
+		if f.changed == nil {
+			f.changed = make(chan struct{})
+		}
+		changed := f.changed
+		f.mu.Unlock()
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// sync waits until the committed state has all changes of the feed that were proposed before the call.
+func (f *feedRun) sync(ctx context.Context) error {
+	f.mu.Lock()
+	proposed := f.proposed
+	f.mu.Unlock()
+	return f.waitFor(ctx, func() bool { return f.applied >= proposed })
+}

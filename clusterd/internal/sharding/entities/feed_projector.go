@@ -1,0 +1,312 @@
+package entities
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+const (
+	// projectionTimeout bounds a read, a transaction of a sink, or one handler without a sink.
+	projectionTimeout = time.Minute
+	// projectionSlice is the time after which a projection without a sink lets another shard have its slot.
+	projectionSlice = time.Second
+	// confirmDelay lets many entries share the command that stores an offset.
+	confirmDelay = time.Second
+	// The pause after a failure doubles between these bounds.
+	minProjectionBackoff, maxProjectionBackoff = 100 * time.Millisecond, 30 * time.Second
+)
+
+// projector is the worker of one projection in one shard. It runs on the shard's primary, so projections
+// are spread and moved with the shards. It ends with the run, or when its cursor gets another build or mode.
+type projector struct {
+	f          *feedRun
+	rt         *Runtime
+	shard      int
+	cursor     *durablepb.Cursor // as at the start
+	projection *typed.Projection // nil if the program lacks it
+	ctx        context.Context
+	cancel     context.CancelFunc
+	done       chan struct{} // closed when this worker and its predecessors have ended
+
+	// The worker's goroutine owns the following fields.
+	stored    *durablepb.Offset // the sink's offset, if ready; nil if it has none
+	batchSize int               // the most items in a transaction
+
+	// f.mu guards the following fields. Only the worker writes the first four.
+	offset  *durablepb.Offset // it is replaced, never modified
+	ready   bool              // the offset agrees with the sink, and earlier builds have ended
+	oldest  int64             // about the time of the oldest unhandled entry; 0 if none is known
+	failure string            // why the last step has failed
+	confirm *time.Timer       // stores the offset; nil unless that is pending
+}
+
+// startProjector starts a worker that takes the place of previous, which may be nil.
+func startProjector(f *feedRun, c *durablepb.Cursor, previous *projector) *projector {
+	w := &projector{
+		f: f, rt: f.s.rt, shard: f.s.sa.shard, cursor: c, projection: f.s.rt.host.Projections[c.Name], done: make(chan struct{}),
+		offset: cmp.Or(c.Offset, new(durablepb.Offset)), batchSize: shardstate.FeedPageEntries,
+	}
+	w.ctx, w.cancel = context.WithCancel(f.ctx)
+	if previous != nil {
+		previous.cancel()
+	}
+	go func() {
+		defer close(w.done)
+		if previous != nil {
+			<-previous.done
+		}
+		if c.Mode != durablepb.Cursor_DROPPED && f.sync(w.ctx) == nil { // the cursor is committed
+			w.run()
+		}
+	}()
+	return w
+}
+
+// errNotNow makes a worker try again later, without reporting a failure.
+var errNotNow = errors.New("the projection has to wait")
+
+func (w *projector) run() {
+	for backoff := time.Duration(0); w.f.waitFor(w.ctx, w.hasWork) == nil; {
+		err := w.step()
+		switch {
+		case w.ctx.Err() != nil:
+			return
+		case err == nil:
+			backoff = 0
+			w.f.update(func() { w.failure = "" })
+			continue
+		}
+		w.fail(err)
+		backoff = min(max(2*backoff, minProjectionBackoff), maxProjectionBackoff)
+		select {
+		case <-time.After(backoff/2 + rand.N(backoff/2)):
+		case <-w.ctx.Done():
+			return
+		}
+	}
+}
+
+// hasWork reports whether there is a step to take, and notes since when. Callers hold the lock.
+func (w *projector) hasWork() bool {
+	behind := w.offset.Backfill != nil || w.offset.Number < w.f.state.Feed().Last
+	if !behind {
+		w.oldest = 0
+	} else if w.oldest == 0 {
+		w.oldest = time.Now().UnixNano()
+	}
+	return !w.ready || behind && w.cursor.Mode == durablepb.Cursor_RUNNING
+}
+
+// fail records a failed step. A transaction may have committed nevertheless, so the sink is read again.
+func (w *projector) fail(err error) {
+	failure := typed.Failed(err).Text
+	if errors.Is(err, errNotNow) || errors.Is(err, typed.ErrOffsetMoved) {
+		failure = w.failure
+	} else if failure != w.failure {
+		w.rt.log.Error("projection has stopped and will be retried", "projection", w.cursor.Name, "shard", w.shard, "error", failure)
+	}
+	w.f.update(func() { w.ready, w.failure = false, failure })
+}
+
+// step handles one batch.
+func (w *projector) step() error {
+	lacks := func(source string) bool { return w.projection == nil || !slices.Contains(w.projection.Sources, source) }
+	switch {
+	case w.rt.backend.Upgrading() && slices.ContainsFunc(w.cursor.Sources, lacks):
+		return errNotNow
+	case w.projection == nil:
+		return errUnhostedProjection
+	}
+	slots := w.rt.feeds.slots[w.cursor.Name]
+	select {
+	case slots <- struct{}{}:
+		defer func() { <-slots }()
+	case <-w.ctx.Done():
+		return w.ctx.Err()
+	}
+	if !w.rt.backend.MayServe(w.shard) {
+		return errNotNow
+	}
+	ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
+	defer cancel()
+	if err := w.resume(ctx); err != nil || w.cursor.Mode != durablepb.Cursor_RUNNING {
+		return err
+	}
+	b, err := w.read(ctx)
+	switch {
+	case err != nil:
+		return err
+	case w.projection.Sink == nil:
+		return w.deliver(b)
+	}
+	return w.commit(ctx, b)
+}
+
+var errUnhostedProjection = errors.New("this program has no handlers for it; add them, or drop the projection")
+
+// resume compares the offset with the sink's, unless the worker is ready. A paused build replaces the
+// offset of any other, so that a former primary cannot commit after the results are cleared.
+func (w *projector) resume(ctx context.Context) (err error) {
+	if w.ready {
+		return nil
+	}
+	offset := w.offset
+	if sink := w.projection.Sink; sink != nil {
+		if w.stored, err = sink.Offset(ctx, w.cursor.Name, w.shard); err != nil {
+			return err
+		}
+		if w.cursor.Mode == durablepb.Cursor_RUNNING {
+			offset, err = resumeAt(w.f.state.Feed(), offset, w.stored)
+		} else if w.stored.GetBuild() != offset.Build {
+			err = sink.Commit(ctx, w.cursor.Name, w.shard, w.stored, offset, func(context.Context) error { return nil })
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if offset != w.offset {
+		w.advance(offset)
+	}
+	w.f.update(func() { w.ready = true })
+	return nil
+}
+
+func (w *projector) read(ctx context.Context) (b feedBatch, err error) {
+	b.end.number = w.offset.Number
+	if reader, last := w.f.state.FeedReader(), w.f.state.Feed().Last; w.offset.Backfill != nil {
+		b, err = readBackfill(ctx, reader, w.projection, w.offset, w.cursor.Since)
+	} else if w.offset.Number < last {
+		b, err = readFeed(ctx, reader, w.projection, w.offset.Number, last)
+	}
+	if err != nil {
+		return b, fmt.Errorf("read the feed: %w", err)
+	}
+	w.f.mu.Lock()
+	defer w.f.mu.Unlock()
+	if w.offset.Number < w.f.trimmed { // checked after the read, which a trim may have overtaken
+		return b, errBehindFeed
+	}
+	switch {
+	case w.offset.Backfill != nil:
+		w.oldest = w.cursor.Since
+	case len(b.items) > 0:
+		w.oldest = b.items[0].Time
+	default:
+		w.oldest = 0
+	}
+	return b, nil
+}
+
+// deliver handles a batch without a sink.
+func (w *projector) deliver(b feedBatch) error {
+	began := time.Now()
+	for _, item := range b.items {
+		ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
+		err := w.handle(ctx, item.FeedEntry)
+		if cancel(); err != nil {
+			return err
+		}
+		if w.advance(movedTo(w.offset, item.end)); time.Since(began) > projectionSlice {
+			return nil
+		}
+	}
+	w.pass(b)
+	return nil
+}
+
+// pass moves the offset to the end of a batch that has no more work.
+func (w *projector) pass(b feedBatch) {
+	if b.end != (feedPosition{w.offset.Number, w.offset.Backfill}) {
+		w.advance(movedTo(w.offset, b.end))
+	}
+}
+
+// commit handles a batch in one transaction of the sink. After a failure the transactions start small,
+// so that everything before a failing entry commits.
+func (w *projector) commit(ctx context.Context, b feedBatch) error {
+	if len(b.items) == 0 && w.offset.Backfill == nil {
+		w.pass(b)
+		return nil
+	}
+	b.limit(w.batchSize)
+	next := movedTo(w.offset, b.end)
+	next.Commits, next.Seen = next.Commits+1, max(next.Seen, next.Number)
+	if slices.ContainsFunc(b.items, func(item feedItem) bool { return item.Name == "" }) { // a state may be newer than its mark
+		if err := w.f.sync(ctx); err != nil {
+			return err
+		}
+		next.Seen = w.f.state.Feed().Last
+	}
+	next.Epoch = shardstate.EpochOf(w.f.state.Feed(), next.Seen)
+	err := w.projection.Sink.Commit(ctx, w.cursor.Name, w.shard, w.stored, next, func(tx context.Context) error {
+		for _, item := range b.items {
+			if err := w.handle(tx, item.FeedEntry); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		w.batchSize = 1
+		return err
+	}
+	w.stored, w.batchSize = next, min(2*w.batchSize, shardstate.FeedPageEntries)
+	w.advance(next)
+	return nil
+}
+
+// handle calls the projection's handler.
+func (w *projector) handle(ctx context.Context, e *durablepb.FeedEntry) (err error) {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	kind := typed.DeclaredName(e.Kind)
+	onGoroutine(func() {
+		guard(func() { err = w.projection.Handle(ctx, w.rt.sys, w.offset.Build, e) }, func(reason any) {
+			w.rt.log.Error("projection handler panicked", "projection", w.cursor.Name, "kind", kind, "id", e.Id, "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
+			err = fmt.Errorf("panic: %v", reason)
+		})
+	})
+	switch {
+	case err == nil:
+		return nil
+	case e.Name == "":
+		return fmt.Errorf("the state of %s %.80q: %w", kind, e.Id, err)
+	}
+	return fmt.Errorf("event %d, %s.%s of %.80q: %w", e.Number, kind, e.Name, e.Id, err)
+}
+
+// advance publishes an offset, and has the shard store it soon.
+func (w *projector) advance(offset *durablepb.Offset) {
+	urgent := w.f.state.FeedBytes() >= w.rt.feeds.maxBytes/4
+	w.f.update(func() {
+		if w.offset = offset; w.confirm == nil {
+			w.confirm = time.AfterFunc(confirmDelay, func() { w.f.s.post(w.f.run, w.storeOffset) })
+		}
+		if urgent && w.confirm.Stop() {
+			w.confirm.Reset(0)
+		}
+	})
+}
+
+// storeOffset proposes the offset. Only the actor calls it.
+func (w *projector) storeOffset() {
+	if w.ctx.Err() != nil { // the cursor belongs to a successor
+		return
+	}
+	w.f.mu.Lock()
+	shardstate.CursorOf(w.f.view, w.cursor.Name).Offset, w.confirm = w.offset, nil
+	w.f.mu.Unlock()
+	w.f.dirty = true
+	w.f.flush()
+}

@@ -1,0 +1,121 @@
+package entities
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+const (
+	// maxHealthyLag is the lag beyond which a projection is a problem.
+	maxHealthyLag = time.Minute
+	// maxRebuildPause is the time after which a paused build counts as stopped.
+	maxRebuildPause = time.Minute
+	pausedText      = "a rebuild has paused it; if that rebuild has failed, run it again"
+)
+
+// waiting returns why typed.AwaitQuery has to wait, or "". w may be nil. Callers hold the lock.
+func (w *projector) waiting(build, number uint64) string {
+	switch {
+	case w == nil:
+		return projectionNotStarted.Text
+	case w.ready && build == w.offset.Build, w.ready && build == 0 && w.offset.Backfill == nil && w.offset.Number >= number:
+		return ""
+	case w.failure != "":
+		return "the projection has stopped: " + w.failure
+	case build != 0:
+		return "a handler of the projection is still running"
+	case w.cursor.Mode == durablepb.Cursor_PAUSED:
+		return "the projection has stopped: " + pausedText
+	case w.offset.Backfill != nil:
+		return "the projection is still being built"
+	}
+	return "the projection is behind"
+}
+
+// status describes the worker of a feed whose highest number is last. Callers hold the lock.
+func (w *projector) status(last uint64) *durablepb.ProjectionStatus {
+	if w.cursor.Mode == durablepb.Cursor_DROPPED {
+		return &durablepb.ProjectionStatus{Dropped: true}
+	}
+	s := &durablepb.ProjectionStatus{Behind: last - min(w.offset.Number, last), Building: w.offset.Backfill != nil, Error: w.failure}
+	if now := time.Now().UnixNano(); s.Building {
+		s.Lag = max(now-w.cursor.Since, 0)
+	} else if s.Behind > 0 {
+		s.Lag = max(now-cmp.Or(w.oldest, now), 0)
+	}
+	if w.cursor.Mode == durablepb.Cursor_PAUSED && s.Lag > int64(maxRebuildPause) {
+		s.Error = cmp.Or(s.Error, pausedText)
+	}
+	return s
+}
+
+// eachStatus reports all projections but those that were both dropped and removed from the program.
+func (f *feedRun) eachStatus(report func(name string, status *durablepb.ProjectionStatus)) {
+	last := f.state.Feed().Last
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for name, w := range f.workers { // order: up to the caller
+		if s := w.status(last); !s.Dropped || w.projection != nil {
+			report(name, s)
+		}
+	}
+}
+
+// FeedStats describes the feeds of the shards that a node serves.
+type FeedStats struct {
+	Projections []typed.ProjectionStatus // sorted by name
+	Bytes       int                      // of the entries in memory
+	FullShards  int
+	Slowest     string // the slowest projection of some full shard
+}
+
+// FeedStats returns the current statistics. It does no I/O.
+func (rt *Runtime) FeedStats() (s FeedStats) {
+	totals := typed.ProjectionTotals{}
+	for name := range rt.host.Projections { // order: into a map
+		totals.Add(name, new(durablepb.ProjectionStatus))
+	}
+	for shard := range rt.feeds.runs {
+		f := rt.feeds.runs[shard].Load()
+		if f == nil {
+			continue
+		}
+		f.eachStatus(totals.Add)
+		bytes := f.state.FeedBytes()
+		if s.Bytes += bytes; bytes >= rt.feeds.maxBytes {
+			s.FullShards, s.Slowest = s.FullShards+1, shardstate.Slowest(f.state.Feed()).GetName()
+		}
+	}
+	s.Projections = totals.Sorted()
+	return s
+}
+
+// feedFindings omits the errors of handlers, which may quote an entity's data.
+func (rt *Runtime) feedFindings() (all []health.Finding) {
+	add := func(c *health.Condition, remedy, format string, args ...any) {
+		all = append(all, health.Finding{Condition: c, Text: fmt.Sprintf(format, args...), Remedy: remedy})
+	}
+	stats := rt.FeedStats()
+	for _, p := range stats.Projections {
+		switch {
+		case p.Stopped > 0 && rt.host.Projections[p.Name] == nil:
+			add(health.ProjectionStopped, "add its handlers to the program, or drop it", "events are kept for projection %s, which this program lacks", p.Name)
+		case p.Stopped > 0:
+			add(health.ProjectionStopped, "look up its error in the node's log; it resumes by itself once the cause is fixed", "projection %s has stopped in %d of this node's shards", p.Name, p.Stopped)
+		case p.Dropped > 0:
+			add(health.ProjectionStopped, "rebuild it, or remove it from the program", "projection %s was dropped, so its results are not updated", p.Name)
+		case p.Lag > maxHealthyLag:
+			add(health.ProjectionLagging, "unless it is being built, check its handlers and the system that they write to", "projection %s is %v behind", p.Name, p.Lag.Round(time.Second))
+		}
+	}
+	if stats.FullShards > 0 {
+		add(health.FeedFull, "repair or drop that projection", "%d of this node's shards refuse new events until projection %s catches up", stats.FullShards, stats.Slowest)
+	}
+	return all
+}

@@ -1,0 +1,83 @@
+package shardstate
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+)
+
+// Source is the events or the states of a kind.
+type Source struct {
+	Kind   string
+	States bool
+}
+
+// Events sort before states, so a new projection ends with each entity's state.
+const eventsPrefix, statesPrefix = "events ", "states "
+
+// String returns the form in which cursors store the source.
+func (s Source) String() string {
+	if s.States {
+		return statesPrefix + s.Kind
+	}
+	return eventsPrefix + s.Kind
+}
+
+// ParseSource is the inverse of [Source.String].
+func ParseSource(text string) Source {
+	if kind, ok := strings.CutPrefix(text, statesPrefix); ok {
+		return Source{kind, true}
+	}
+	return Source{strings.TrimPrefix(text, eventsPrefix), false}
+}
+
+// CursorOf returns the cursor of a projection, or nil.
+func CursorOf(feed *durablepb.FeedState, name string) *durablepb.Cursor {
+	for _, c := range feed.Cursors {
+		if c.Name == name {
+			return c
+		}
+	}
+	return nil
+}
+
+// Subscribed reports whether some projection reads a source.
+func Subscribed(feed *durablepb.FeedState, source Source) bool {
+	return slices.ContainsFunc(feed.Cursors, func(c *durablepb.Cursor) bool {
+		return c.Mode != durablepb.Cursor_DROPPED && slices.ContainsFunc(c.Sources, func(s string) bool { return ParseSource(s) == source })
+	})
+}
+
+// Slowest returns the cursor for which the feed keeps its oldest entry, or nil.
+func Slowest(feed *durablepb.FeedState) (slowest *durablepb.Cursor) {
+	for _, c := range feed.Cursors {
+		if c.Mode != durablepb.Cursor_DROPPED && (slowest == nil || c.Offset.GetNumber() < slowest.Offset.GetNumber()) {
+			slowest = c
+		}
+	}
+	return slowest
+}
+
+// Trim marks the entries that all projections have confirmed as trimmed, and removes the epochs to which
+// no valid offset can refer.
+func Trim(feed *durablepb.FeedState) {
+	if c := Slowest(feed); c != nil {
+		feed.Trimmed = max(feed.Trimmed, c.Offset.GetNumber())
+	} else {
+		feed.Trimmed = feed.Last
+	}
+	for len(feed.Epochs) > 1 && feed.Epochs[1].First <= feed.Trimmed {
+		feed.Epochs = feed.Epochs[1:]
+	}
+}
+
+// EpochOf returns the id of the epoch in which a number was assigned, or 0 if the feed does not know it.
+func EpochOf(feed *durablepb.FeedState, number uint64) uint64 {
+	for _, e := range slices.Backward(feed.Epochs) {
+		if e.First <= number && number <= feed.Last {
+			return e.Id
+		}
+	}
+	return 0
+}

@@ -1,0 +1,79 @@
+package typed
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+)
+
+// Projection is the handlers of a projection.
+type Projection struct {
+	Sources []string // sorted; see shardstate.Source
+	// Wants reports whether an entry must be passed to Handle.
+	Wants func(*durablepb.FeedEntry) bool
+	// Handle handles an entry. With a sink, ctx is the one that Sink.Commit has passed to apply.
+	Handle func(ctx context.Context, sys *actor.System, build uint64, e *durablepb.FeedEntry) error
+	// Sink is nil if delivery is at least once.
+	Sink Sink
+}
+
+// Sink stores the results of projections together with their offsets. It is safe for concurrent use.
+type Sink interface {
+	// Check returns an error if the sink's settings are invalid. It does no I/O.
+	Check() error
+	// Concurrency returns for how many shards a projection may use the sink at a time.
+	Concurrency() int
+	// Offset returns a stored offset, or nil.
+	Offset(ctx context.Context, projection string, shard int) (*durablepb.Offset, error)
+	// Commit replaces the offset from, which may be nil, and calls apply in the same transaction. It
+	// returns [ErrOffsetMoved] if the stored offset has another build or count of commits.
+	Commit(ctx context.Context, projection string, shard int, from, to *durablepb.Offset, apply func(tx context.Context) error) error
+}
+
+// SinkOf is a sink whose transactions have the type Tx.
+type SinkOf[Tx context.Context] interface {
+	Sink
+	// Transaction converts the argument of apply.
+	Transaction(context.Context) Tx
+}
+
+// ErrOffsetMoved means that another worker has committed in the meantime.
+var ErrOffsetMoved = errors.New("another worker has changed the offset")
+
+// ProjectionStatus describes a projection in several shards. entity.ProjectionStatus describes the fields.
+type ProjectionStatus struct {
+	Name                       string
+	Behind                     uint64
+	Lag                        time.Duration
+	Building, Stopped, Dropped int
+	Error                      string
+}
+
+// ProjectionTotals sums up the statuses of shards, by projection.
+type ProjectionTotals map[string]ProjectionStatus
+
+// Add adds the status of one shard.
+func (t ProjectionTotals) Add(name string, shard *durablepb.ProjectionStatus) {
+	s := t[name]
+	s.Name, s.Behind, s.Lag, s.Error = name, s.Behind+shard.Behind, max(s.Lag, time.Duration(shard.Lag)), cmp.Or(s.Error, shard.Error)
+	switch {
+	case shard.Dropped:
+		s.Dropped++
+	case shard.Error != "":
+		s.Stopped++
+	case shard.Building:
+		s.Building++
+	}
+	t[name] = s
+}
+
+// Sorted returns the totals, sorted by name.
+func (t ProjectionTotals) Sorted() []ProjectionStatus {
+	return slices.SortedFunc(maps.Values(t), func(a, b ProjectionStatus) int { return cmp.Compare(a.Name, b.Name) })
+}
