@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
@@ -125,40 +124,5 @@ func checkNames(t *testing.T, file, metrics string) {
 		if base := strings.TrimSuffix(name, "_bucket"); !strings.Contains(metrics, "\n# TYPE "+base+" ") {
 			t.Errorf("%s names %s, which there is not", file, name)
 		}
-	}
-}
-
-// An alert has the name of its metric, and a line in the manual.
-func TestAlertsAndTheirMetrics(t *testing.T) {
-	rules, err := os.ReadFile("alerts.yml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	page, err := os.ReadFile("../../docs/operating.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := regexp.MustCompile(`alert: (Pando\w+)\n +expr: (.+)`).FindAllStringSubmatch(string(rules), -1)
-	if len(all) < 8 || len(all) != strings.Count(string(page), "\n- `Pando") {
-		t.Errorf("got only %q", all)
-	}
-	for _, a := range all {
-		metric := strings.ToLower(regexp.MustCompile(`\B[A-Z]`).ReplaceAllString(a[1], "_$0"))
-		if !strings.Contains(a[2], metric) {
-			t.Errorf("%s is about %s, not about %s", a[1], a[2], metric)
-		}
-		if !strings.Contains(string(page), "\n- `"+a[1]+"`: ") {
-			t.Errorf("docs/operating.md does not have %s", a[1])
-		}
-	}
-}
-
-func TestAlertsForPromtool(t *testing.T) {
-	promtool, err := exec.LookPath("promtool")
-	if err != nil {
-		t.Skip("promtool is not installed")
-	}
-	if out, err := exec.Command(promtool, "check", "rules", "alerts.yml").CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -30,6 +30,7 @@ type command struct {
 func commands() []command {
 	return slices.Concat(
 		inspectCommands(),
+		safeToStopCommands(),
 		operateCommands(),
 		backupCommands(),
 		directoryCommands(),
@@ -39,9 +40,9 @@ func commands() []command {
 func inspectCommands() []command {
 	return []command{{
 		name:    "status",
-		about:   "show the members, the leader and any problems",
+		about:   "show the members, recent removals and any problems",
 		details: "Exits with 1 if a problem needs an operator, so a script can wait for a healthy cluster.",
-		run:     withProblems(query("/cluster", printStatus)),
+		run:     withProblems("/cluster", printStatus),
 	}, {
 		name: "why", args: "[ADDRESS]", maxArgs: 1,
 		about:   "explain the state of a member (default: the queried node)",
@@ -50,12 +51,12 @@ func inspectCommands() []command {
 	}, {
 		name: "node", args: "[ADDRESS]", maxArgs: 1,
 		about: "show the health, entities, dead letters and store of one node",
-		run:   query("/node", printNode, "at"),
+		run:   showNode,
 	}, {
 		name:    "nodes",
 		about:   "show the health and load of all nodes, and any problems",
 		details: "Exits with 1 if a problem needs an operator.",
-		run:     withProblems(query("/nodes", printNodes)),
+		run:     withProblems("/nodes", printNodes),
 	}, {
 		name:  "entities",
 		about: "count the running entities by kind and node",

@@ -195,7 +195,7 @@ func TestWarningOfCopiesThatAreBeingFilled(t *testing.T) {
 		return clusterd.Config{Services: []clusterd.Service{durableOn(disks[i-1])}, Logger: slog.New(slog.DiscardHandler)}
 	}, nil, func(c *terminal) {
 		time.Sleep(30 * time.Second)
-		c.says(false, "warning", "leave -dry-run n1:1")
+		c.says(false, "catching up", "leave -dry-run n1:1")
 		c.Kill(2)
 		time.Sleep(10 * time.Second)
 		c.Kill(3) // it may know more than the old copy, which waits for it
@@ -224,7 +224,8 @@ func TestDryRunTellsOfMissingCopies(t *testing.T) {
 					c.says(want, text, "leave -dry-run "+address)
 					c.says(want, text, "down -dry-run "+address)
 				}
-				both(false, "warning", "n2:1")
+				both(true, "will have only 2 of 3 replicas", "n2:1")
+				both(false, "majority", "n2:1")
 				c.Kill(3)
 				c.Eventually("n1 and n2 miss n3", func() bool {
 					missed := func(m clusterd.Member) bool { return !m.Reachable }
@@ -233,7 +234,7 @@ func TestDryRunTellsOfMissingCopies(t *testing.T) {
 				both(true, "no response from n3:1", "n2:1")
 				c.says(false, "warning", "down -dry-run n3:1") // its copies are gone already
 				time.Sleep(time.Minute)
-				c.says(true, lack, "status")
+				c.want(1, "the last member to be removed was n3:1", "status")
 				both(true, lack, "n2:1")
 				both(false, "warning", "n4:1")
 				c.says(true, "all in-memory state is lost", "shutdown -dry-run")

@@ -317,7 +317,7 @@ func TestServerThatIsNoAdminService(t *testing.T) {
 		})}
 		go func() { _ = server.Serve(ln) }() // until it is closed below
 		defer server.Close()
-		for _, line := range [][]string{{"backup", filepath.Join(dir, "copy.db")}, {"shutdown"}, {"status"}} {
+		for _, line := range [][]string{{"backup", filepath.Join(dir, "copy.db")}, {"shutdown"}, {"status"}, {"safe-to-stop"}} {
 			c.want(3, "is it an admin service", append(line, "-admin", "shop:1")...)
 		}
 		if left, _ := os.ReadDir(dir); len(left) > 0 {

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -29,10 +28,23 @@ func query[T any](path string, show func(w io.Writer, v T), args ...string) func
 			_, err = c.out.Write(text)
 			return err
 		}
-		w := tabwriter.NewWriter(c.out, 0, 0, 2, ' ', 0)
-		show(w, v)
-		return w.Flush()
+		return printTable(c.out, show, v)
 	}
+}
+
+// printTable aligns the rows that show writes. An empty row starts a new table.
+func printTable[T any](out io.Writer, show func(io.Writer, T), v T) error {
+	var aligned, trimmed strings.Builder
+	w := tabwriter.NewWriter(&aligned, 0, 0, 2, ' ', 0)
+	show(w, v)
+	if err := w.Flush(); err != nil {
+		return err
+	}
+	for line := range strings.Lines(aligned.String()) {
+		trimmed.WriteString(strings.TrimRight(line, " \n") + "\n")
+	}
+	_, err := io.WriteString(out, trimmed.String())
+	return err
 }
 
 // values maps the positional arguments to the named parameters. The parameter "at" makes the
@@ -45,43 +57,13 @@ func (c *call) values(names ...string) url.Values {
 	return all
 }
 
-// withProblems also prints the cluster's problems after a query, and fails if one is urgent. So a
-// script can wait until the cluster is healthy.
-func withProblems(run func(context.Context, *call) error) func(context.Context, *call) error {
-	return func(ctx context.Context, c *call) error {
-		if err := run(ctx, c); err != nil {
-			return err
-		}
-		var v admin.Overview
-		if _, err := c.fetchJSON(ctx, http.MethodGet, "/overview", nil, &v); err != nil {
-			return err
-		}
-		if len(v.Nodes) == 0 { // a node always reports itself
-			return c.notAdminError("/overview")
-		}
-		var urgent []error
-		for _, p := range v.Problems {
-			if p.Urgent {
-				urgent = append(urgent, errors.New(formatProblem(p)))
-			} else if c.output != "json" {
-				row(c.out, formatProblem(p))
-			}
-		}
-		return errors.Join(urgent...)
-	}
-}
-
-func formatProblem(p admin.Problem) string {
-	return strings.TrimPrefix(p.Member+": "+p.Text, ": ") + " -> " + p.Remedy
-}
-
 // row prints a table row. The cells may contain users' text.
 func row(w io.Writer, cells ...any) {
 	var line []string
 	for _, c := range cells {
 		line = append(line, sanitize(fmt.Sprint(c)))
 	}
-	fmt.Fprintln(w, strings.TrimRight(strings.Join(line, "\t"), "\t"))
+	fmt.Fprintln(w, strings.Join(line, "\t")) // without its empty cells, the row would end their columns
 }
 
 // sanitize replaces control characters, so that untrusted text cannot control the terminal.
@@ -94,30 +76,6 @@ func sanitize(s string) string {
 	}, s)
 }
 
-func printStatus(w io.Writer, v admin.Cluster) {
-	if v.ID == "" {
-		row(w, v.Node+" has not joined a cluster yet")
-		return
-	}
-	row(w, fmt.Sprintf("cluster %s as %s sees it: members %d, view %d", v.ID, v.Node, len(v.Members), v.View))
-	row(w, "ADDRESS", "STATUS", "AGE", "VERSION", "ZONE", "ROLES", "NOTES")
-	for _, m := range v.Members {
-		var notes []string
-		if m.Leader {
-			notes = append(notes, "leader")
-		}
-		if !m.Reachable {
-			notes = append(notes, "UNREACHABLE")
-		}
-		row(w, m.Address, m.Status, m.AgeRank, cmp.Or(m.Version, "-"), cmp.Or(m.Zone, "-"), cmp.Or(strings.Join(m.Roles, ","), "-"), strings.Join(notes, ", "))
-	}
-	if v.ShuttingDown {
-		row(w, "the whole cluster is shutting down")
-	} else if !v.Converged {
-		row(w, "a new view is pending")
-	}
-}
-
 func printWhy(w io.Writer, v admin.Explanation) {
 	row(w, fmt.Sprintf("%s is %s", v.Address, cmp.Or(v.Status, "not a member")))
 	for _, reason := range v.Reasons {
@@ -125,9 +83,9 @@ func printWhy(w io.Writer, v admin.Explanation) {
 	}
 }
 
-func printNode(w io.Writer, v admin.Report) {
+func printNode(w io.Writer, v admin.Report, problems []admin.Problem) {
 	row(w, "address", v.Address)
-	row(w, "health", map[bool]string{true: "healthy", false: v.Reason}[v.Healthy])
+	row(w, "health", healthOf(v, problems))
 	for _, k := range v.Kinds {
 		row(w, "entities of "+k.Kind, k.Entities)
 	}
@@ -153,17 +111,6 @@ func printNode(w io.Writer, v admin.Report) {
 		}
 		row(w, "write latency", seconds(s.WriteTime))
 		row(w, "replica lag", fmt.Sprintf("%d changes", s.Lag))
-	}
-}
-
-func printNodes(w io.Writer, v []admin.Report) {
-	row(w, "ADDRESS", "ENTITIES", "WAITING", "DEAD LETTERS", "HEALTH")
-	for _, n := range v {
-		if n.Kinds == nil { // it did not answer
-			row(w, n.Address, "-", "-", "-", n.Reason)
-			continue
-		}
-		row(w, n.Address, totalEntities(n), n.WaitingMessages, totalDeadLetters(n.DeadLetters), map[bool]string{true: "healthy", false: n.Reason}[n.Healthy])
 	}
 }
 
@@ -195,11 +142,14 @@ func printPlacements(w io.Writer, v admin.Shards) {
 		}
 	}
 	if len(v.Shards) > 0 {
+		if len(v.Kinds) > 0 {
+			row(w)
+		}
 		row(w, "SHARD", "PRIMARY", "OTHER REPLICAS", "MISSING", "MOVES TO")
 	}
 	for _, s := range v.Shards {
 		var missing any = s.Missing
-		if s.Primary == "" { // only a primary knows
+		if s.Primary == "" && s.Missing == 0 { // its replicas may not be known
 			missing = "-"
 		}
 		row(w, s.Shard, cmp.Or(s.Primary, "-"), cmp.Or(strings.Join(s.Replicas, ","), "-"), missing, s.MovingTo)

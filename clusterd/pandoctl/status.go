@@ -1,0 +1,169 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/admin"
+)
+
+// This file prints the members and their health, which derives from the admin service's list of problems.
+
+// withProblems returns a command that prints part of the overview, or the JSON at path, and then the
+// cluster's problems. It fails if one is urgent, so a script can wait until the cluster is healthy.
+func withProblems(path string, show func(io.Writer, admin.Overview)) func(context.Context, *call) error {
+	return func(ctx context.Context, c *call) error {
+		o, err := c.overview(ctx)
+		if err != nil {
+			return err
+		}
+		if c.output == "json" {
+			err = query[json.RawMessage](path, nil)(ctx, c)
+		} else {
+			err = printTable(c.out, show, o)
+		}
+		failures := []error{err}
+		for _, p := range o.Problems {
+			if p.Urgent {
+				failures = append(failures, errors.New(formatProblem(p)))
+			} else if c.output != "json" {
+				row(c.out, formatProblem(p))
+			}
+		}
+		return errors.Join(failures...)
+	}
+}
+
+// overview fetches the overview. A node of an earlier release misses some problems, so during an
+// upgrade they come from a healthy member that is already upgraded.
+func (c *client) overview(ctx context.Context) (o admin.Overview, err error) {
+	if _, err := c.fetchJSON(ctx, http.MethodGet, "/overview", nil, &o); err != nil {
+		return o, err
+	}
+	if len(o.Nodes) == 0 { // a node always reports itself
+		return o, c.notAdminError("/overview")
+	}
+	own := memberAt(o.Cluster, o.Cluster.Node)
+	i := slices.IndexFunc(o.Nodes, func(n admin.Report) bool { return n.Healthy && memberAt(o.Cluster, n.Address).Protocol > own.Protocol })
+	if i < 0 {
+		return o, nil
+	}
+	var newer admin.Overview
+	if _, err := c.fetchJSON(ctx, http.MethodGet, "/overview", url.Values{"at": {o.Nodes[i].Address}}, &newer); err != nil {
+		return o, err
+	}
+	o.Problems, o.Cluster.Name, o.Cluster.Removed = newer.Problems, newer.Cluster.Name, newer.Cluster.Removed
+	return o, nil
+}
+
+// formatProblem returns one line, whatever the problem quotes.
+func formatProblem(p admin.Problem) string {
+	return sanitize(strings.TrimPrefix(p.Member+": "+p.Text, ": ") + " -> " + p.Remedy)
+}
+
+func printStatus(w io.Writer, o admin.Overview) {
+	v := o.Cluster
+	if v.ID == "" {
+		row(w, v.Node+" has not joined a cluster yet")
+		return
+	}
+	name := v.ID
+	if v.Name != "" {
+		name = fmt.Sprintf("%s (%s)", v.Name, v.ID)
+	}
+	row(w, fmt.Sprintf("cluster %s as %s sees it: members %d, view %d, finalized protocol %d", name, v.Node, len(v.Members), v.View, v.FinalizedProtocol))
+	row(w, "ADDRESS", "STATUS", "AGE", "VERSION", "ZONE", "ROLES", "NOTES")
+	for _, m := range v.Members {
+		row(w, m.Address, m.Status, formatAge(m.Started), cmp.Or(m.Version, "-"), cmp.Or(m.Zone, "-"), cmp.Or(strings.Join(m.Roles, ","), "-"), memberNotes(m))
+	}
+	printRemovals(w, v.Removed)
+}
+
+func memberNotes(m admin.Member) string {
+	var notes []string
+	if m.Leader {
+		notes = append(notes, "leader")
+	}
+	if m.AgeRank == 1 {
+		notes = append(notes, "oldest")
+	}
+	if !m.Reachable {
+		notes = append(notes, "UNREACHABLE")
+	}
+	return strings.Join(notes, ", ")
+}
+
+// printRemovals omits orderly restarts.
+func printRemovals(w io.Writer, all []admin.Removal) {
+	const maxRows = 10
+	all = slices.DeleteFunc(slices.Clone(all), func(r admin.Removal) bool { return r.Rejoined && r.Cause == "left" })
+	if len(all) == 0 {
+		return
+	}
+	row(w)
+	row(w, "REMOVED", "CAUSE", "TIME", "AGO", "NOTES")
+	for _, r := range all[:min(len(all), maxRows)] {
+		row(w, r.Address, r.Cause, r.Time.Format(time.RFC3339), formatAge(r.Time), map[bool]string{true: "rejoined"}[r.Rejoined])
+	}
+	if len(all) > maxRows {
+		row(w, fmt.Sprintf("and %d earlier removals, which -o json lists", len(all)-maxRows))
+	}
+}
+
+// formatAge returns the time since t in one unit, or "-" if t is not known.
+func formatAge(t time.Time) string {
+	const day = 24 * time.Hour
+	switch d := max(time.Since(t), 0); {
+	case t.IsZero():
+		return "-"
+	case d < 2*time.Minute:
+		return fmt.Sprintf("%ds", d/time.Second)
+	case d < 2*time.Hour:
+		return fmt.Sprintf("%dm", d/time.Minute)
+	case d < 2*day:
+		return fmt.Sprintf("%dh", d/time.Hour)
+	default:
+		return fmt.Sprintf("%dd", d/day)
+	}
+}
+
+func printNodes(w io.Writer, o admin.Overview) {
+	row(w, "ADDRESS", "ENTITIES", "WAITING", "DEAD LETTERS", "HEALTH")
+	for _, n := range o.Nodes {
+		if n.Kinds == nil { // it did not reply
+			row(w, n.Address, "-", "-", "-", n.Reason)
+			continue
+		}
+		row(w, n.Address, totalEntities(n), n.WaitingMessages, totalDeadLetters(n.DeadLetters), healthOf(n, o.Problems))
+	}
+}
+
+// showNode prints the report of one node. Its health depends on the reports of the others too.
+func showNode(ctx context.Context, c *call) error {
+	o, err := c.overview(ctx)
+	if err != nil {
+		return err
+	}
+	return query("/node", func(w io.Writer, n admin.Report) { printNode(w, n, o.Problems) }, "at")(ctx, c)
+}
+
+// healthOf returns a node's most urgent problem, or "healthy".
+func healthOf(n admin.Report, problems []admin.Problem) string {
+	switch own := slices.DeleteFunc(slices.Clone(problems), func(p admin.Problem) bool { return p.Member != n.Address }); len(own) {
+	case 0:
+		return cmp.Or(n.Reason, "healthy")
+	case 1:
+		return own[0].Text
+	default:
+		return fmt.Sprintf("%s (and %d more)", own[0].Text, len(own)-1)
+	}
+}
