@@ -11,12 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
+	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
 )
-
-// flushTimeout is how long a backup waits for replicated data to be stored. Then it goes on: a disk
-// that takes no writes is still worth copying.
-const flushTimeout = 5 * time.Second
 
 // backup streams a copy of the node's store, in place of the JSON of other commands.
 func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
@@ -29,9 +25,7 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 		respond(w, nil, err)
 		return
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), flushTimeout)
-	defer cancel()
-	tables.Of(h.node).Flush(ctx)
+	clusterbackup.FlushTables(r.Context(), h.node)
 	stream := newStreamWriter(w)
 	stop := stream.reportProcessing()
 	c, err := func() (Copy, error) { defer stop(); return begin() }()

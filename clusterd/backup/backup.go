@@ -1,18 +1,3 @@
-// Package backup restores the backups of durable entities, the ring or replicated data into the
-// data directories of a new cluster. It works offline.
-//
-//	set, err := backup.Open(ctx, []string{"monday-1.db", "monday-2.db"}, nil)
-//	if err != nil {
-//		return err
-//	}
-//	defer set.Close()
-//	return set.Restore(ctx, []string{"data/1"}, backup.Options{})
-//
-// To take a backup, write the Snapshot of each node's store to a file, or run pandoctl backup.
-//
-// # Concurrency
-//
-// A [Set] must be used by one goroutine at a time.
 package backup
 
 import (

@@ -1,14 +1,26 @@
 package backup
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
+)
 
 var (
 	// ErrIncomplete means that the backups may lack acknowledged writes. Add the backups of more
 	// nodes, or set [Options.AcceptLoss].
-	ErrIncomplete = errors.New("backup: too few backups")
+	ErrIncomplete = errors.New("backup: incomplete")
 	// ErrInvalid is matched by the errors for unusable arguments, such as a path that is not a
 	// backup or a directory that is not empty.
 	ErrInvalid = errors.New("backup: invalid argument")
+	// ErrDamaged means that a file of a cluster backup is missing, truncated or corrupted.
+	ErrDamaged = errors.New("backup: damaged")
+	// ErrUnavailable means that a cluster backup could not begin within 30 seconds, for example because
+	// a shard has no primary.
+	ErrUnavailable = clusterbackup.ErrUnavailable
+	// ErrOldRelease means that a member's release does not support cluster backups. Back up each node
+	// separately instead.
+	ErrOldRelease = clusterbackup.ErrOldRelease
 )
 
 var errMergeReplicated = invalidError{errors.New("only running nodes can merge replicated data: restore each backup separately into the directory of one node")}

@@ -8,21 +8,23 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
-// Options configures [Set.Restore]. The zero value is valid.
+// Options configures [Cluster.Restore] and [Set.Restore]. The zero value is valid.
 type Options struct {
-	// Engine is the storage engine of the new directories. The default is datadir.Pebble.
+	// Engine is the storage engine of the new directories. The default is the original engine for a
+	// Cluster, and datadir.Pebble for a Set.
 	Engine datadir.Engine
-	// AcceptLoss restores the set even if [Set.Loss] reports that data may be missing.
+	// AcceptLoss restores the backup even if data may be missing.
 	AcceptLoss bool
 	// DryRun performs all checks but creates nothing.
 	DryRun bool
-	// Progress, if not nil, is called with the number of shards or ranges that have been written.
+	// Progress, if not nil, is called as shards or ranges are written. The work is done/all complete.
 	Progress func(done, all int)
 }
 
@@ -39,12 +41,32 @@ func (s *Set) Restore(ctx context.Context, dirs []string, o Options) error {
 		return invalidError{err}
 	case s.service == Replicated && len(dirs) > 1:
 		return errMergeReplicated
-	case len(s.losses) > 0 && !o.AcceptLoss:
-		return fmt.Errorf("%w: %s", ErrIncomplete, s.Loss())
-	case o.DryRun:
+	}
+	if err := checkLosses(s.losses, o.AcceptLoss); err != nil || o.DryRun {
+		return err
+	}
+	return fillDirs(dirs, func(staged []string) error { return s.write(ctx, staged, o) })
+}
+
+// write creates the restored stores directly in dirs.
+func (s *Set) write(ctx context.Context, dirs []string, o Options) error {
+	return fillStores(dirs, o.Engine, func(into []store.Store) error { return s.fill(ctx, into, o.Progress) })
+}
+
+func checkLosses(losses []string, accept bool) error {
+	if len(losses) == 0 || accept {
 		return nil
 	}
-	staged, err := s.stage(ctx, dirs, o)
+	return fmt.Errorf("%w: %s", ErrIncomplete, strings.Join(losses, "; "))
+}
+
+// fillDirs calls fill with a staging directory for each of dirs. It renames them if fill succeeds, and
+// removes them otherwise.
+func fillDirs(dirs []string, fill func(staged []string) error) error {
+	staged, err := stageDirs(dirs)
+	if err == nil {
+		err = fill(staged)
+	}
 	if err != nil {
 		for _, staging := range staged {
 			err = errors.Join(err, os.RemoveAll(staging))
@@ -59,23 +81,30 @@ func (s *Set) Restore(ctx context.Context, dirs []string, o Options) error {
 	return err
 }
 
-// stage fills a staging directory for each of dirs. It returns those that it created, even on error.
-func (s *Set) stage(ctx context.Context, dirs []string, o Options) (staged []string, err error) {
-	var into []store.Store
-	defer func() { err = errors.Join(err, closeAll(into)) }()
+// stageDirs returns the staging directories that it has created, even on error.
+func stageDirs(dirs []string) (staged []string, err error) {
 	for _, dir := range dirs {
 		staging, err := wholefile.StageDir(dir)
 		if err != nil {
 			return staged, invalidError{err}
 		}
 		staged = append(staged, staging)
-		target, err := o.Engine.Open(staging)
+	}
+	return staged, nil
+}
+
+// fillStores creates a store in each of dirs, calls fill, and closes the stores.
+func fillStores(dirs []string, engine datadir.Engine, fill func([]store.Store) error) (err error) {
+	var into []store.Store
+	defer func() { err = errors.Join(err, closeAll(into)) }()
+	for _, dir := range dirs {
+		target, err := engine.Open(dir)
 		if err != nil {
-			return staged, err
+			return err
 		}
 		into = append(into, target)
 	}
-	return staged, s.fill(ctx, into, o.Progress)
+	return fill(into)
 }
 
 // CheckDirs returns an error that matches [ErrInvalid] unless dirs are separate directories that are
