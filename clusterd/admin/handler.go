@@ -58,6 +58,9 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 	if err := h.startRelayActor(); err != nil {
 		return nil, fmt.Errorf("admin: cannot start; this node may already have an admin service: %w", err)
 	}
+	if err := h.routeClusterBackup(); err != nil {
+		return nil, fmt.Errorf("admin: cannot start the backup agent: %w", err)
+	}
 	h.cfg.drain(node)
 	go h.removals.follow(node)
 	go h.monitor.logProblems(node.System().Log())
