@@ -50,6 +50,7 @@ type Runtime struct {
 	log        *slog.Logger
 	kinds      map[string]*Kind
 	backend    Backend
+	store      *storeHost // nil unless the backend is a Store
 	groups     *router.Groups
 	base       time.Time // the start of the first period of the send windows
 	caller     *typed.Caller
@@ -85,6 +86,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	for name, k := range rt.host.Kinds { // order: into a map
 		rt.typedKinds[name] = &Kind{Name: name, KeyTTL: k.KeyTTL}
 	}
+	rt.initStore()
 	var err error
 	rt.groups, err = router.NewGroups(router.GroupsConfig{
 		System: rt.sys, Shards: cfg.Shards, Wait: cfg.MaxWait,
@@ -115,7 +117,7 @@ func (rt *Runtime) Monitor(now time.Time) {
 	for _, sa := range rt.actors {
 		if sa != nil {
 			sa.checkBlocked(now)
-			if sa.hasExcessLive() { // an idle shard would not notice that others need its share
+			if sa.hasExcessLive() || rt.store.full() { // an idle shard would not notice that others need its share
 				sa.notify(func(*updates) {})
 			}
 		}

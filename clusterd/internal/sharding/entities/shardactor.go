@@ -279,4 +279,5 @@ func (sa *shardActor) runDueWork(c *actor.Context[any]) {
 	sa.fireDueTimers(c)
 	sa.deliverDue(c)
 	sa.forgetReceipts(c)
+	sa.turns.cache.maintain()
 }

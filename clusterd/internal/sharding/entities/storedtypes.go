@@ -14,9 +14,7 @@ import (
 // ReportUnknownStored logs each stored kind and type that the program lacks, once. The backend
 // calls it periodically.
 func (rt *Runtime) ReportUnknownStored() {
-	if rt.host.hosted {
-		rt.host.checkOnce.Do(func() { go rt.checkStoredNames() }) // it ends with rt.ctx
-	}
+	rt.CheckStoredNames()
 	byKind := map[string][]string{} // a line for each type would exceed the log's limit after a package is renamed
 	for shard := range rt.cfg.Shards {
 		st := rt.backend.State(shard)
@@ -34,6 +32,13 @@ func (rt *Runtime) ReportUnknownStored() {
 	for kind, names := range byKind { // order: each is logged separately
 		slices.Sort(names)
 		rt.log.Warn("stored message type is unknown to this program", "kind", kind, "types", strings.Join(names, ", "))
+	}
+}
+
+// CheckStoredNames starts the check that [Runtime.Waiting] reports, unless it has started already.
+func (rt *Runtime) CheckStoredNames() {
+	if rt.host.hosted {
+		rt.host.checkOnce.Do(func() { go rt.checkStoredNames() }) // it ends with rt.ctx
 	}
 }
 

@@ -23,6 +23,8 @@ type openCall struct {
 	*call
 	latest *durablepb.Call // the newest attempt, which gets the reply
 	method *typed.Method
+
+	storedKey *keyEntry // nil unless its idempotency key is in a Store
 }
 
 // acceptCall queues or refuses an attempt. One that repeats an open call takes over its place.
@@ -42,7 +44,7 @@ func (s *scheduler) acceptCall(m *call, attempt *durablepb.Call) {
 	}
 	a := s.activate(shardstate.Key{Kind: m.kind.Name, ID: m.id})
 	defer s.next(a)
-	c := &openCall{m, attempt, a.typed.Methods[attempt.Method]}
+	c := &openCall{call: m, latest: attempt, method: a.typed.Methods[attempt.Method]}
 	full := a.bytes >= maxEntityQueueBytes
 	s.open[id] = c
 	a.bytes += queueCost(m)
@@ -55,7 +57,7 @@ func (s *scheduler) acceptCall(m *call, attempt *durablepb.Call) {
 			outcome.Status = durablepb.Outcome_REFUSED
 		}
 		s.reply(a, c, outcome)
-	case attempt.Query && (attempt.FromTurn || s.overdueTimer(a, m) == nil):
+	case attempt.Query && !a.loading && (attempt.FromTurn || s.overdueTimer(a, m) == nil):
 		s.startQuery(a, c)
 	case full:
 		s.reply(a, c, typed.Refused("too many calls are waiting for the entity"))
@@ -63,6 +65,7 @@ func (s *scheduler) acceptCall(m *call, attempt *durablepb.Call) {
 		a.queries.push(c)
 	default:
 		a.calls.push(c)
+		s.cache.lookUpKey(a, c)
 	}
 }
 
@@ -156,7 +159,10 @@ func (s *scheduler) startCall(a *activation, c *openCall) {
 		return
 	}
 	t := s.newTurn(a, c.invocation())
-	if r := s.sa.ledger.Key(a.key, c.latest.Key); r != nil {
+	if r, failure := s.receiptForKey(a, c); failure != nil {
+		s.reply(a, c, failure)
+		return
+	} else if r != nil {
 		outcome := r.Outcome
 		if a.typed.Methods[r.Target.GetMethod()] != c.method || !bytes.Equal(r.Fingerprint, c.latest.Fingerprint) {
 			outcome = typed.BadCall(errKeyReused)
@@ -229,6 +235,7 @@ func (s *scheduler) conclude(a *activation, c *openCall, t *typed.Turn, outcome 
 func (s *scheduler) reply(a *activation, c *openCall, outcome *durablepb.Outcome) {
 	delete(s.open, callID{c.latest.Session, c.latest.Number})
 	a.bytes -= queueCost(c.call)
+	s.cache.callClosed(c)
 	s.release(c.call)
 	reply := &durablepb.Reply{Outcome: outcome, Time: s.sa.now(), Shards: uint32(s.rt.cfg.Shards)}
 	switch {

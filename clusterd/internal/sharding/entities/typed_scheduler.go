@@ -46,6 +46,8 @@ type schedulerRun struct {
 	tasks map[taskID]*taskRun
 	// failedSends holds the attempts of the sends that are failing.
 	failedSends map[sendSource]sendFailure
+	// cache is nil unless entities are loaded on demand.
+	cache *cache
 	// feed numbers the events and runs the projections.
 	feed *feedRun
 }
@@ -62,6 +64,7 @@ type postedWork struct {
 type activation struct {
 	entity
 	typed     *typed.Kind
+	loading   bool // the record has not arrived from the store yet
 	running   bool // a turn that may change the entity is in progress
 	readers   int  // queries in progress
 	postponed bool // a call of next is scheduled
@@ -76,7 +79,7 @@ type activation struct {
 }
 
 func (a *activation) idle() bool {
-	return !a.running && !a.postponed && a.readers+len(a.calls)+len(a.queries)+len(a.packets)+len(a.internal) == 0
+	return !a.loading && !a.running && !a.postponed && a.readers+len(a.calls)+len(a.queries)+len(a.packets)+len(a.internal) == 0
 }
 
 // fifo is a queue.
@@ -242,6 +245,7 @@ func (s *scheduler) activate(key shardstate.Key) *activation {
 	if a == nil {
 		a = &activation{entity: entity{key: key, kind: s.rt.typedKind(key.Kind), rec: s.sa.state.Get(key).Clone()}, typed: s.rt.host.kind(key.Kind)}
 		s.active[key] = a
+		s.cache.activated(a)
 	}
 	return a
 }
@@ -255,13 +259,14 @@ func (s *scheduler) retire() {
 		}
 		if s.settling.pop().settling = false; a.idle() {
 			delete(s.active, a.key)
+			s.cache.touch(a)
 		}
 	}
 }
 
 // next starts an entity's next turn, unless one is running.
 func (s *scheduler) next(a *activation) {
-	for {
+	for !a.loading {
 		for len(a.queries) > 0 && s.overdueTimer(a, a.queries[0].call) == nil {
 			s.startQuery(a, a.queries.pop())
 		}
@@ -305,6 +310,8 @@ func (s *scheduler) startOne(a *activation) bool {
 	case send:
 		a.sendsNext = false
 		s.startSend(a)
+	case a.calls[0].awaitsKey():
+		return false
 	default:
 		a.sendsNext = true
 		s.startCall(a, a.calls.pop())
@@ -321,7 +328,7 @@ func (s *scheduler) postpone(a *activation, delay time.Duration) {
 func (s *scheduler) beginRun() {
 	s.schedulerRun = schedulerRun{
 		active: map[shardstate.Key]*activation{}, open: map[callID]*openCall{},
-		tasks: map[taskID]*taskRun{}, failedSends: map[sendSource]sendFailure{},
+		tasks: map[taskID]*taskRun{}, failedSends: map[sendSource]sendFailure{}, cache: newCache(s),
 	}
 	for _, k := range s.rt.host.Kinds { // order: entities are independent
 		for _, id := range k.Always {
@@ -342,6 +349,7 @@ func (s *scheduler) endRun() {
 			s.release(p.call)
 		}
 	}
+	s.cache.close()
 	s.schedulerRun = schedulerRun{}
 }
 

@@ -41,9 +41,13 @@ func pagedQuery(name string, entries func(state *shardstate.State, kind string) 
 	}}
 }
 
-func listNames(state *shardstate.State, _ string) (all []shardstate.Entry) {
+func listNames(state *shardstate.State, _ string) []shardstate.Entry {
+	return nameEntries(state.Names())
+}
+
+func nameEntries(stored []shardstate.Name) (all []shardstate.Entry) {
 	names := map[string]bool{}
-	for _, n := range state.Names() {
+	for _, n := range stored {
 		names[formatName(n)] = true
 	}
 	for _, name := range slices.Sorted(maps.Keys(names)) {

@@ -24,6 +24,7 @@ type Ledger struct {
 	sessions       map[uint64]*durablepb.Receipt // the newest call of each session
 	keys           map[entityKey]*durablepb.Receipt
 	entityKeyBytes map[Key]int
+	externalKeys   bool // idempotency keys are kept in a database instead
 }
 
 type entityKey struct {
@@ -67,7 +68,7 @@ func (l *Ledger) Add(r *durablepb.Receipt) {
 	if r.Session != 0 {
 		l.addSession(r)
 	}
-	if r.Key != "" {
+	if r.Key != "" && !l.externalKeys {
 		l.addKey(r)
 	}
 }
@@ -150,5 +151,7 @@ func (st *State) Ledger() Ledger {
 	st.mu.RLock()
 	m := st.ledger.message()
 	st.mu.RUnlock()
-	return ledgerOf(m)
+	l := ledgerOf(m)
+	l.externalKeys = st.partial
+	return l
 }

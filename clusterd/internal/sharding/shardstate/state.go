@@ -24,6 +24,8 @@ type State struct {
 	first uint16 // the shard's first slot
 	span  int    // how many slots it has
 
+	partial bool // see NewPartial
+
 	mu       sync.RWMutex
 	run      uint64
 	seq      uint64

@@ -1,0 +1,150 @@
+package entities
+
+import (
+	"container/list"
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// cache decides which entities a partial state holds during one run. An entity with work or uncommitted
+// changes is active and is never evicted, so the store has the latest record of every other one.
+//
+// A scheduler without a [Store] has a nil cache. The shard actor owns it.
+type cache struct {
+	s       *scheduler
+	store   *storeHost
+	entries map[shardstate.Key]*list.Element // includes entities that are known to have no record
+	lru     list.List                        // of *cacheEntry, the least recently used first
+	bytes   int64
+	timers  timerPager
+	keys    keyTable
+}
+
+type cacheEntry struct {
+	key   shardstate.Key
+	bytes int64
+}
+
+// cacheEntryOverhead is the heap of a cacheEntry, its list element and its map entry.
+const cacheEntryOverhead = 208
+
+func newCache(s *scheduler) *cache {
+	if s.rt.store == nil {
+		return nil
+	}
+	s.rt.store.shards.Add(1)
+	return &cache{s: s, store: s.rt.store, entries: map[shardstate.Key]*list.Element{}, keys: keyTable{entries: map[keyID]*keyEntry{}}}
+}
+
+// close frees the cache at the end of its run. c may be nil.
+func (c *cache) close() {
+	if c != nil {
+		c.store.shards.Add(-1)
+		c.store.bytes.Add(-c.bytes)
+		c.s.sa.state = shardstate.New(0, 0)
+	}
+}
+
+// activated starts to load an entity unless it is cached. c may be nil.
+func (c *cache) activated(a *activation) {
+	if c != nil && c.entries[a.key] == nil && a.key.Kind != typed.ShardKind {
+		a.loading = true
+		c.load(a)
+	}
+}
+
+func (c *cache) load(a *activation) {
+	run := c.s.sa.run
+	c.store.LoadEntity(a.key, func(e *durablepb.Entity, err error) {
+		c.s.post(run, func() {
+			if err != nil {
+				c.loadFailed(a, err)
+			} else {
+				c.loaded(a, e)
+			}
+		})
+	})
+}
+
+func (c *cache) loaded(a *activation, e *durablepb.Entity) {
+	if e != nil {
+		c.s.sa.state.Load(a.key, e)
+	}
+	a.rec, a.loading = c.s.sa.state.Get(a.key).Clone(), false
+	c.entries[a.key] = c.lru.PushBack(&cacheEntry{key: a.key})
+	c.touch(a)
+	c.timers.settle(a.key)
+	a.queries = slices.DeleteFunc(a.queries, func(q *openCall) bool {
+		if q.latest.FromTurn { // it waits for no timer
+			c.s.startQuery(a, q)
+		}
+		return q.latest.FromTurn
+	})
+	c.s.next(a)
+}
+
+// loadFailed turns away the work that its senders repeat. For any other work it tries again.
+func (c *cache) loadFailed(a *activation, err error) {
+	for _, call := range slices.Concat(a.calls, a.queries) {
+		c.s.reply(a, call, typed.Refused("cannot load the entity: %v", err))
+	}
+	for _, p := range a.packets {
+		c.s.release(p.call)
+	}
+	a.calls, a.queries, a.packets = nil, nil, nil
+	if c.timers.awaited[a.key] || len(a.internal) > 0 || c.s.sa.failedTimers[a.key] != nil {
+		c.s.after(retryDelay, func() { c.load(a) })
+	} else {
+		delete(c.s.active, a.key)
+	}
+}
+
+// touch records an entity's use and its current size. c may be nil.
+func (c *cache) touch(a *activation) {
+	if c == nil {
+		return
+	}
+	if at := c.entries[a.key]; at != nil {
+		c.lru.MoveToBack(at)
+		c.resize(at.Value.(*cacheEntry), int64(cacheEntryOverhead+len(a.key.Kind)+len(a.key.ID)+a.rec.HeapBytes(a.key)))
+	}
+}
+
+func (c *cache) resize(e *cacheEntry, bytes int64) {
+	c.bytes += bytes - e.bytes
+	c.store.bytes.Add(bytes - e.bytes)
+	e.bytes = bytes
+}
+
+// maintain is called whenever the shard actor has done some work. c may be nil.
+func (c *cache) maintain() {
+	if c != nil {
+		c.keys.releaseApplied(c.s.sa.applied)
+		c.evictExcess()
+		c.pageTimers()
+	}
+}
+
+// full reports whether the caches of the node exceed their limit. h may be nil.
+func (h *storeHost) full() bool { return h != nil && h.bytes.Load() > h.CacheBytes() }
+
+// evictExcess evicts entities while the node's caches are full and this one exceeds its equal share.
+func (c *cache) evictExcess() {
+	const maxSkipped = 32 // bounds the work when most entities are in use
+	for skipped := 0; skipped < maxSkipped && c.store.full() && c.bytes > c.store.CacheBytes()/c.store.shards.Load(); {
+		at := c.lru.Front()
+		e := at.Value.(*cacheEntry)
+		if c.s.active[e.key] != nil || !c.timers.takeOver(c.s.sa.state, e.key) {
+			c.lru.MoveToBack(at)
+			skipped++
+			continue
+		}
+		c.s.sa.state.Evict(e.key)
+		c.resize(e, 0)
+		c.lru.Remove(at)
+		delete(c.entries, e.key)
+	}
+}

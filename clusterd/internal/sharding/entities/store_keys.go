@@ -1,0 +1,102 @@
+package entities
+
+import (
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// keyTable holds the idempotency keys of a [Store] that open calls or uncommitted receipts use. The store
+// has the latest receipt of every other key.
+type keyTable struct {
+	entries     map[keyID]*keyEntry
+	uncommitted fifo[proposedKey]
+}
+
+type keyID struct {
+	entity shardstate.Key
+	key    string
+}
+
+type keyEntry struct {
+	id      keyID
+	users   int
+	loading bool
+	receipt *durablepb.Receipt // nil if the key is new
+	err     error              // of the lookup
+}
+
+type proposedKey struct {
+	*keyEntry
+	seq uint64
+}
+
+// lookUpKey starts to load the idempotency key of a call, if it has one. c may be nil.
+func (c *cache) lookUpKey(a *activation, call *openCall) {
+	if c == nil || call.latest.Key == "" {
+		return
+	}
+	id := keyID{a.key, call.latest.Key}
+	e := c.keys.entries[id]
+	if e == nil || e.err != nil {
+		e = &keyEntry{id: id, loading: true}
+		c.keys.entries[id] = e
+		run := c.s.sa.run
+		c.store.LoadKey(id.entity, id.key, func(r *durablepb.Receipt, err error) {
+			c.s.post(run, func() {
+				e.receipt, e.err, e.loading = r, err, false
+				if a := c.s.active[id.entity]; a != nil {
+					c.s.next(a)
+				}
+			})
+		})
+	}
+	e.users++
+	call.storedKey = e
+}
+
+func (c *openCall) awaitsKey() bool { return c.storedKey != nil && c.storedKey.loading }
+
+// receiptForKey returns the receipt of an earlier call with the same idempotency key, or nil.
+func (s *scheduler) receiptForKey(a *activation, c *openCall) (r *durablepb.Receipt, failure *durablepb.Outcome) {
+	switch e := c.storedKey; {
+	case e == nil:
+		return s.sa.ledger.Key(a.key, c.latest.Key), nil
+	case e.err != nil:
+		return nil, typed.Refused("cannot look up the idempotency key: %v", e.err)
+	case e.receipt.GetKeyExpiry() > s.sa.now():
+		return e.receipt, nil
+	}
+	return nil, nil
+}
+
+// keyProposed keeps the key of a receipt until the newest command is applied. c and r may be nil.
+func (c *cache) keyProposed(a *activation, r *durablepb.Receipt) {
+	if c == nil {
+		return
+	}
+	if e := c.keys.entries[keyID{a.key, r.GetKey()}]; e != nil {
+		e.receipt = r
+		e.users++
+		c.keys.uncommitted.push(proposedKey{e, c.s.sa.seq})
+	}
+}
+
+// callClosed releases a call's key. c may be nil.
+func (c *cache) callClosed(call *openCall) {
+	if call.storedKey != nil {
+		c.keys.release(call.storedKey)
+	}
+}
+
+func (t *keyTable) releaseApplied(applied uint64) {
+	for len(t.uncommitted) > 0 && t.uncommitted[0].seq <= applied {
+		t.release(t.uncommitted.pop().keyEntry)
+	}
+}
+
+func (t *keyTable) release(e *keyEntry) {
+	if e.users--; e.users == 0 && t.entries[e.id] == e {
+		delete(t.entries, e.id)
+	}
+}

@@ -1,0 +1,113 @@
+package entities
+
+import (
+	"math"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+)
+
+const (
+	maxTimerPages = 4   // that a node loads concurrently
+	timerPageSize = 128 // positions
+)
+
+// timerPager loads the entities whose timers or tasks are due. It fires nothing itself: a loaded
+// entity's timers are in the state's heap, like those of any other backend.
+//
+// Every stored timer belongs to a cached entity, has fired in this run, or follows cursor and is due no
+// earlier than next. The zero value reads from the beginning, immediately.
+type timerPager struct {
+	cursor  TimerPosition // the last one that was loaded
+	horizon int64         // the cursor does not pass it, even with the page that is being read
+	next    int64
+	reading bool
+	// awaited holds the entities of the current page that are still loading. done is closed after the last.
+	awaited map[shardstate.Key]bool
+	done    chan struct{}
+}
+
+// takeOver makes the pager responsible for the timers of an entity that is about to be evicted. It
+// returns false if one of them might be behind the cursor and has not fired yet.
+func (p *timerPager) takeOver(state *shardstate.State, key shardstate.Key) bool {
+	rec, next := state.Get(key), p.next
+	for i := range rec.TimerCount() {
+		if t := rec.Timers[i]; t.Due > p.horizon {
+			next = min(next, t.Due)
+		} else if !state.HasFired(t) || t.Due > time.Now().UnixNano() { // the clock may have been set back
+			return false
+		}
+	}
+	p.next = next
+	return true
+}
+
+// settle records that an entity is loaded.
+func (p *timerPager) settle(key shardstate.Key) {
+	if p.awaited[key] {
+		delete(p.awaited, key)
+		p.finishIfLoaded()
+	}
+}
+
+func (p *timerPager) finishIfLoaded() {
+	if len(p.awaited) == 0 {
+		close(p.done)
+		p.reading, p.awaited = false, nil
+	}
+}
+
+// pageTimers starts to read the next page, or sets the alarm for that.
+func (c *cache) pageTimers() {
+	p, sa := &c.timers, c.s.sa
+	if p.reading || p.next == math.MaxInt64 || len(c.s.starved) > 0 || sa.busy(defaultLane) || !sa.MayAct() { // other code wakes the actor
+		return
+	}
+	now := time.Now().UnixNano()
+	if p.next > now {
+		sa.wakeAt(sa.actorContext, time.Unix(0, p.next))
+		return
+	}
+	p.reading, p.done, p.horizon, p.next = true, make(chan struct{}), max(p.horizon, now), math.MaxInt64
+	ctx, run, cursor, done := sa.ctx, sa.run, p.cursor, p.done
+	go func() { // it ends with the run
+		c.store.pages <- struct{}{}
+		defer func() { <-c.store.pages }()
+		limit := timerPageSize
+		if c.store.bytes.Load()/2 > c.store.CacheBytes() { // entities are loaded faster than they are handled
+			limit = 1
+		}
+		page, err := c.store.NextTimers(ctx, sa.shard, cursor, limit)
+		c.s.post(run, func() { c.loadPage(page, err, now, len(page) == limit) })
+		select {
+		case <-done:
+		case <-ctx.Done():
+		case <-time.After(retryDelay): // a stalled shard must not stop the others
+		}
+	}()
+}
+
+// loadPage activates the entities of a page whose timers were due at the given time.
+func (c *cache) loadPage(page []TimerPosition, err error, now int64, more bool) {
+	p, next := &c.timers, int64(math.MaxInt64)
+	switch {
+	case err != nil:
+		next = time.Now().Add(retryDelay).UnixNano()
+	case more:
+		next = now
+	}
+	p.awaited = map[shardstate.Key]bool{}
+	for _, at := range page {
+		if at.Due > now {
+			next = at.Due
+			break
+		}
+		p.cursor = at
+		a := c.s.activate(at.Entity)
+		if c.s.next(a); a.loading {
+			p.awaited[a.key] = true
+		}
+	}
+	p.next = min(p.next, next)
+	p.finishIfLoaded()
+}
