@@ -1,0 +1,171 @@
+// Package driver connects the entity runtime of a node to PostgreSQL. It runs the goroutines that renew
+// the lease, claim shards, commit and load. Package ownership makes the decisions, and package pgstore has
+// the SQL.
+package driver
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/pgstore"
+	"github.com/pando-go/pando/clusterd/internal/pgstore/ownership"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/remote/throttle"
+)
+
+const serviceName = "postgres"
+
+// hostMeta marks the members that have this service.
+var hostMeta = member.Pair{Key: "entities.external", Value: "PostgreSQL"}
+
+// maxWait is how long the router holds a message for a shard that is moving. Its sender repeats it.
+const maxWait = 2 * time.Second
+
+// Config has no defaults. postgres.Config describes the fields.
+type Config struct {
+	CacheBytes int64
+	Writers    int
+	Lease      time.Duration
+}
+
+// Driver is the backend of one node.
+type Driver struct {
+	cfg  Config
+	db   *pgstore.DB
+	node *clusterd.Node
+	rt   *entities.Runtime
+	log  *slog.Logger
+
+	cancel  context.CancelFunc // nil until the first view; owned by the node's goroutine
+	workers sync.WaitGroup
+
+	reconcileNow, renewNow, claimNow, writeNow signal
+	recovery                                   sync.Mutex // lets failing shards use only one connection
+
+	entityLoads loader[shardstate.Key, *durablepb.Entity]
+	keyLoads    loader[pgstore.IdempotencyKey, *durablepb.Receipt]
+
+	shards     []shard
+	leaseUntil atomic.Pointer[time.Time]
+	leaseFault fault // of the latest renewal
+	claimFault fault // of the latest attempt to claim shards
+	upgrading  atomic.Bool
+	started    atomic.Bool // every shard has had a primary
+	counters
+
+	// mu guards the following fields, and all calls of entities.Shard. It is not held during I/O.
+	mu       sync.Mutex
+	identity string // of the cluster; empty while this node is no member
+	joined   uint64 // this node's first view in that cluster
+	table    *ownership.Table
+	lease    ownership.Lease
+	chain    *pgstore.Chain
+	ready    []*run // that have commands and no commit in flight, oldest first
+	leaving  bool   // the node waits for Drained
+}
+
+// Install attaches a new driver to a node.
+func Install(n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Config) (err error) {
+	d := &Driver{
+		cfg: cfg, db: db, node: n, log: throttle.Logger(n.System().Log()), shards: make([]shard, db.Shards),
+		reconcileNow: newSignal(), renewNow: newSignal(), claimNow: newSignal(), writeNow: newSignal(),
+	}
+	d.entityLoads, d.keyLoads = newLoader(d, db.LoadEntities), newLoader(d, db.LoadKeys)
+	d.table = ownership.NewTable(d.self(), db.Shards)
+	d.setCluster("", 0)
+	h := n.ServiceHandle()
+	d.rt, err = entities.New(entities.Config{
+		System: n.System(), Log: d.log, Typed: app, Poke: func() { h.Poke(serviceName) }, Shards: db.Shards, MaxWait: maxWait,
+	}, d)
+	if err != nil {
+		return err
+	}
+	health.Register(n.System(), d.findings)
+	return errors.Join(
+		h.RequireProtocol(typed.Protocol),
+		h.PublishMeta(hostMeta.Key, hostMeta.Value),
+		// Package durable compares this key too, so nodes with another backend or schema are refused.
+		h.Compare("durable.shards", fmt.Sprintf("%d in the PostgreSQL schema with store_id %d", db.Shards, db.ID)),
+		h.Attach(serviceName, d),
+	)
+}
+
+func (d *Driver) self() member.Node {
+	return member.Node{Address: d.node.System().Address(), UID: d.node.System().UID()}
+}
+
+// start starts the goroutines, which Stop ends.
+func (d *Driver) start() {
+	var ctx context.Context
+	ctx, d.cancel = context.WithCancel(context.Background())
+	repeat := func(interval time.Duration, early signal, f func(context.Context)) {
+		d.workers.Go(func() {
+			for ctx.Err() == nil {
+				f(ctx)
+				pause(ctx, interval, early)
+			}
+		})
+	}
+	repeat(reconcileInterval, d.reconcileNow, (&reconciler{Driver: d, routes: make([]route, len(d.shards))}).reconcile)
+	repeat(d.cfg.Lease/10, d.renewNow, d.renew)
+	repeat(claimInterval, d.claimNow, d.claimWanted)
+	repeat(d.cfg.Lease, nil, d.sweep)
+	for range d.cfg.Writers {
+		d.workers.Go(func() { d.write(ctx) })
+		d.workers.Go(func() { d.entityLoads.run(ctx) })
+		d.workers.Go(func() { d.keyLoads.run(ctx) })
+	}
+}
+
+// sweep deletes expired rows, on the node that serves the first shard.
+func (d *Driver) sweep(ctx context.Context) {
+	for more := true; more && d.MayServe(0); {
+		var err error
+		more, err = d.db.Sweep(ctx)
+		d.noteError(ctx, "delete expired rows", err)
+	}
+}
+
+// signal wakes a goroutine.
+type signal chan struct{}
+
+func newSignal() signal { return make(signal, 1) }
+
+func (s signal) raise() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
+}
+
+// pause waits for a duration, the context or a signal, which may be nil.
+func pause(ctx context.Context, d time.Duration, early signal) {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	case <-early:
+	}
+}
+
+// fault holds an error or nil. It is safe for concurrent use.
+type fault struct{ err atomic.Pointer[error] }
+
+func (f *fault) set(err error) { f.err.Store(&err) }
+
+func (f *fault) get() error {
+	if err := f.err.Load(); err != nil {
+		return *err
+	}
+	return nil
+}

@@ -1,0 +1,87 @@
+package driver
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/pgstore/ownership"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+)
+
+// ViewActive implements [clusterd.Attached].
+func (d *Driver) ViewActive(v clusterd.ViewActive) {
+	var hosts []ownership.Host
+	for _, m := range v.Members {
+		if slices.Contains(m.Info.Meta, hostMeta) {
+			hosts = append(hosts, ownership.Host{Node: m.Node, Leaving: m.Status != member.Up || v.Shutdown})
+		}
+	}
+	d.upgrading.Store(entities.VersionsDiffer(v.Members))
+	cluster := d.node.View()
+	d.update(func() {
+		if identity := fmt.Sprintf("%s/%d", cluster.ClusterID, cluster.Branch); identity != d.identity {
+			d.setCluster(identity, v.Number)
+		}
+		if d.table.Self() != d.self() {
+			d.table = ownership.NewTable(d.self(), len(d.shards))
+		}
+		d.table.SetView(v.Number, hosts)
+	})
+	if d.cancel == nil {
+		d.start()
+	}
+}
+
+// update calls change with the lock, and has its consequences carried out.
+func (d *Driver) update(change func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	change()
+	d.reconcileNow.raise()
+	d.claimNow.raise()
+}
+
+// Receive implements [clusterd.Attached]. It ignores a malformed report.
+func (d *Driver) Receive(from member.Node, payload []byte) {
+	var report ownership.Report
+	if json.Unmarshal(payload, &report) == nil {
+		d.update(func() { d.table.Receive(from, report) })
+	}
+}
+
+// SendFailed does nothing, because reports are repeated.
+func (*Driver) SendFailed(member.Node, []byte, error) {}
+
+// Leaving implements [clusterd.Attached].
+func (d *Driver) Leaving() { d.update(func() { d.leaving = true }) }
+
+// Fenced implements [clusterd.Attached]. MayServe checks the node's lease for each message.
+func (d *Driver) Fenced(bool) { d.renewNow.raise() }
+
+// Tick implements [clusterd.Attached].
+func (d *Driver) Tick(now time.Time) time.Time { return d.rt.Router().Sweep(now) }
+
+// Removed implements [clusterd.Attached].
+func (d *Driver) Removed(context.Context) error {
+	d.update(func() {
+		d.setCluster("", 0)
+		d.table.SetView(0, nil)
+	})
+	return nil
+}
+
+// Stop implements [clusterd.Attached].
+func (d *Driver) Stop(ctx context.Context) {
+	d.rt.Stop()
+	if d.cancel != nil {
+		d.cancel()
+		d.workers.Wait()
+	}
+	d.update(d.dropShards)
+	d.releaseIfLast(ctx)
+}

@@ -1,0 +1,81 @@
+package driver
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/pgstore"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+)
+
+// For this long, operators are told about a failed operation and about lost commits.
+const reportErrorFor, reportLossFor = 15 * time.Second, time.Hour
+
+type counters struct {
+	commitTimes, loadTimes router.DurationRecorder
+	failures, fenced       atomic.Uint64
+	lastFailure            atomic.Pointer[failure]
+	lostCommitsAt          atomic.Pointer[time.Time]
+}
+
+type failure struct {
+	at   time.Time
+	text string
+}
+
+// noteError logs and counts the error of an operation, unless it is nil or ctx was cancelled.
+func (d *Driver) noteError(ctx context.Context, operation string, err error) {
+	if err != nil && ctx.Err() == nil {
+		d.log.Warn("database operation failed", "operation", operation, "error", err)
+		d.failures.Add(1)
+		d.lastFailure.Store(&failure{time.Now(), operation + ": " + err.Error()})
+	}
+}
+
+// Waiting implements clusterd.Starting and [entities.Backend]. A short outage does not make a node unready.
+func (d *Driver) Waiting() string {
+	switch {
+	case !d.holdsLease():
+		return cmp.Or(d.leaseFault.get(), errors.New("this node has no lease on the database schema yet")).Error()
+	case !d.started.Load():
+		return cmp.Or(d.claimFault.get(), errors.New("this node has just started, and some shards have no primary yet")).Error()
+	}
+	return d.rt.Waiting()
+}
+
+func (d *Driver) findings() (all []health.Finding) {
+	add := func(c *health.Condition, text, remedy string) {
+		all = append(all, health.Finding{Condition: c, Text: text, Remedy: remedy})
+	}
+	switch err, last, lost := d.leaseFault.get(), d.lastFailure.Load(), d.lostCommitsAt.Load(); {
+	case errors.Is(err, errOtherCluster):
+		add(health.DatabaseUnavailable, err.Error(), "if this lasts, stop the other cluster, or give all nodes the same seeds")
+	case err != nil:
+		add(health.DatabaseUnavailable, err.Error(), "check the server, the network and the size of the pool; the node recovers automatically")
+	case lost != nil && time.Since(*lost) < reportLossFor:
+		add(health.DatabaseDegraded, pgstore.ErrLostCommits.Error(), "check the writes made before "+lost.UTC().Format(time.RFC3339)+", and use synchronous replication")
+	case last != nil && time.Since(last.at) < reportErrorFor:
+		add(health.DatabaseDegraded, "a database operation has failed recently: "+last.text, "see the logs of the node and of the server; the node retries automatically")
+	}
+	return all
+}
+
+// Status implements [entities.Store].
+func (d *Driver) Status() entities.StoreStatus {
+	s := entities.StoreStatus{
+		Name: hostMeta.Value, Available: d.holdsLease() && d.leaseFault.get() == nil,
+		Commits: d.commitTimes.Durations(), Loads: d.loadTimes.Durations(), Failures: d.failures.Load(), Fenced: d.fenced.Load(),
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for shard := range d.shards {
+		primary, run := d.table.Primary(shard)
+		s.Shards = append(s.Shards, entities.ShardOwner{Primary: primary.Address, Planned: d.table.Planned(shard).Address, Run: run})
+	}
+	return s
+}

@@ -1,0 +1,110 @@
+// Package postgres is the backend of package entity that stores entities in PostgreSQL 13 or later.
+// Nodes need no disk and no stable name, data may be larger than memory, and SQL can read the states.
+//
+//	pool, err := pgxpool.New(ctx, os.Getenv("DATABASE_URL"))
+//	...
+//	cfg.Services = []clusterd.Service{entity.Host(postgres.New(pool), handlers...)}
+//
+// clusterd.Start creates or migrates the schema, and fails if it cannot use the database. A running node
+// outlasts an outage, during which calls fail with [entity.ErrRetryable] or, if they were in flight, with
+// [entity.ErrUnknownOutcome].
+//
+// Nodes cache entities, so other programs must not change the tables while a cluster runs. A cluster
+// with this backend cannot host kinds of package durable.
+//
+// # Concurrency
+//
+// Any goroutine may call the functions and methods. Several nodes may share a backend.
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/entity/postgres/internal/driver"
+	"github.com/pando-go/pando/clusterd/internal/pgstore"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// New returns a backend with the defaults of [Config]. The application may use the pool too, but must not
+// hold all its connections for seconds. Close the pool after the node has stopped.
+func New(pool *pgxpool.Pool) entity.Backend { return Config{}.New(pool) }
+
+// Config holds the settings of the backend.
+type Config struct {
+	// Schema is the schema that holds the tables. It belongs to one cluster name, and consists of
+	// lower-case letters, digits and '_'. Empty: "pando".
+	Schema string
+	// Shards is the number of parts into which the entities are divided among the nodes. It must be a
+	// power of two, and cannot change later. Zero: the number in the schema, or 256 for a new one.
+	Shards int
+	// CacheBytes bounds the states and timers in this node's memory. Entities that have work or
+	// uncommitted changes may exceed it. Zero: 256 MiB.
+	CacheBytes int64
+	// Writers is the number of transactions with which this node commits concurrently. Each carries the
+	// changes of many entities. Zero: 2.
+	Writers int
+
+	lease time.Duration // tests shorten it
+}
+
+// New is like the function [New], with these settings.
+func (c Config) New(pool *pgxpool.Pool) entity.Backend { return backend{c, pool} }
+
+// SQL returns the statements that create the schema, for databases in which nodes may not create tables.
+func (c Config) SQL() (string, error) {
+	sql, err := pgstore.Config{Schema: c.Schema}.SQL()
+	if err != nil {
+		return "", fmt.Errorf("postgres: %w", err)
+	}
+	return sql, nil
+}
+
+const (
+	defaultCacheBytes = 256 << 20
+	defaultWriters    = 2
+	maxWriters        = 256
+	leaseDuration     = 10 * time.Second
+	openTimeout       = 20 * time.Second
+)
+
+type backend struct {
+	cfg  Config
+	pool *pgxpool.Pool
+}
+
+// InstallTyped implements [entity.Backend].
+func (b backend) InstallTyped(n *clusterd.Node, app *typed.Application) error {
+	if err := b.install(n, app); err != nil {
+		return fmt.Errorf("postgres: %w", err)
+	}
+	return nil
+}
+
+func (b backend) install(n *clusterd.Node, app *typed.Application) error {
+	c := b.cfg
+	switch {
+	case b.pool == nil:
+		return errors.New("the pool is nil")
+	case c.CacheBytes < 0 || c.Writers < 0 || c.Writers > maxWriters:
+		return fmt.Errorf("CacheBytes must not be negative, and Writers must be between 0 and %d", maxWriters)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), openTimeout)
+	defer cancel()
+	db, err := pgstore.Open(ctx, b.pool, pgstore.Config{Schema: c.Schema, Cluster: n.System().Name(), Shards: c.Shards})
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("the database did not respond in time, or the pool has no free connection: %w", err)
+	} else if err != nil {
+		return err
+	}
+	return driver.Install(n, db, app, driver.Config{
+		CacheBytes: cmp.Or(c.CacheBytes, defaultCacheBytes), Writers: cmp.Or(c.Writers, defaultWriters), Lease: cmp.Or(c.lease, leaseDuration),
+	})
+}

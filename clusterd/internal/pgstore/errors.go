@@ -1,0 +1,59 @@
+package pgstore
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// ErrLostCommits means that the database lacks a transaction that it had acknowledged.
+var ErrLostCommits = errors.New("the database has lost acknowledged commits, as after a restore or an asynchronous failover")
+
+const (
+	readOnlyAdvice  = "the server is read-only; connect to the primary"
+	privilegeAdvice = "the database user lacks a privilege"
+	poolerAdvice    = "the connection pooler does not support prepared statements; add default_query_exec_mode=exec to the URL"
+)
+
+// advice is keyed by SQLSTATE.
+var advice = map[string]string{
+	"28P01": "wrong user name or password",
+	"42501": privilegeAdvice,
+	"25006": readOnlyAdvice,
+	"26000": poolerAdvice,
+	"42P05": poolerAdvice,
+	"55P03": "another transaction holds a lock on Pando's tables",
+}
+
+// explain adds the likely cause to an error of the server. err may be nil.
+func explain(err error) error {
+	if IsRejection(err) {
+		e, _ := errors.AsType[*pgconn.PgError](err)
+		return rejection{e}
+	}
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok && advice[e.Code] != "" {
+		return fmt.Errorf("%s: %w", advice[e.Code], err)
+	}
+	return err
+}
+
+// IsRejection reports whether the server has refused the data of a commit, so that repeating the commit
+// is useless. That happens if users add constraints, indexes or triggers.
+func IsRejection(err error) bool {
+	const dataException, constraintViolation, limitExceeded, raisedByTrigger = "22", "23", "54", "P0"
+	e, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && len(e.Code) > 2 && slices.Contains([]string{dataException, constraintViolation, limitExceeded, raisedByTrigger}, e.Code[:2])
+}
+
+// rejection omits the server's message, which may quote a state. Errors reach the callers of other
+// entities, and the status page.
+type rejection struct{ cause *pgconn.PgError }
+
+func (r rejection) Unwrap() error { return r.cause }
+
+func (r rejection) Error() string {
+	return fmt.Sprintf("%s refuses the data (SQLSTATE %s); see the server's log", cmp.Or(r.cause.ConstraintName, "a constraint, index or trigger"), r.cause.Code)
+}

@@ -1,0 +1,119 @@
+package pgstore
+
+import (
+	"context"
+	"math"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// shardLoad is what a shard needs before its first entity.
+type shardLoad struct {
+	durablepb.Shard
+	tasks    int
+	hasSends bool
+}
+
+// LoadShards returns the partial states of shards that the caller has claimed.
+func (db *DB) LoadShards(ctx context.Context, shards []int) (map[int]*shardstate.State, error) {
+	loads := map[int]*shardLoad{}
+	for _, shard := range shards {
+		loads[shard] = &shardLoad{Shard: durablepb.Shard{Ledger: new(durablepb.Ledger)}}
+	}
+	tx := db.beginRead()
+	tx.loadCounters(shards, loads)
+	tx.loadCalls(shards, loads)
+	tx.loadReceived(shards, loads)
+	if err := tx.run(ctx); err != nil {
+		return nil, err
+	}
+	states, span := map[int]*shardstate.State{}, slots.Count/db.Shards
+	for shard, l := range loads {
+		if err := db.loadOutbox(ctx, shard, l); err != nil {
+			return nil, err
+		}
+		states[shard] = shardstate.NewPartial(uint16(shard*span), span, &l.Shard, l.tasks)
+	}
+	return states, nil
+}
+
+// loadCounters finds tasks by their due times, which are the lowest and the highest.
+func (tx *transaction) loadCounters(shards []int, loads map[int]*shardLoad) {
+	var shard, tasks int
+	var sent, floor int64
+	var hasSends bool
+	tx.queue(`SELECT s, coalesce((SELECT value FROM pando.marks WHERE shard = s AND name = $2), 0),
+			coalesce((SELECT value FROM pando.marks WHERE shard = s AND name = $3), 0),
+			(SELECT count(*) FROM pando.timers WHERE shard >= 0 AND shard = s AND due IN (0, $4::bigint) AND internal AND name LIKE 'task %'),
+			(SELECT min(number) FROM pando.outbox WHERE shard = s) IS NOT NULL
+		FROM unnest($1::int[]) s`, shards, sentMark, floorMark, int64(math.MaxInt64)).
+		each([]any{&shard, &sent, &floor, &tasks, &hasSends}, func() {
+			l := loads[shard]
+			l.Sent, l.Ledger.Floor, l.Ledger.Time, l.tasks, l.hasSends = uint64(sent), floor, floor, tasks, hasSends
+		})
+}
+
+func (tx *transaction) loadCalls(shards []int, loads map[int]*shardLoad) {
+	var shard int
+	var session, number, handled, expiry int64
+	var outcome []byte
+	tx.queue(`SELECT shard, session, number, handled, expiry, outcome FROM pando.calls WHERE shard = ANY ($1::int[])`, shards).
+		each([]any{&shard, &session, &number, &handled, &expiry, &outcome}, func() {
+			l := loads[shard].Ledger
+			l.Time = max(l.Time, handled)
+			l.Sessions = append(l.Sessions, &durablepb.Receipt{Session: uint64(session), Number: uint64(number), Expiry: expiry, Outcome: decodeOutcome(outcome)})
+		})
+}
+
+// decodeOutcome lets a damaged outcome affect only the call that it belongs to.
+func decodeOutcome(data []byte) *durablepb.Outcome {
+	outcome := new(durablepb.Outcome)
+	if err := proto.Unmarshal(data, outcome); err != nil {
+		return typed.Errorf(durablepb.Outcome_UNKNOWN, "the stored outcome is damaged: %v", err)
+	}
+	return outcome
+}
+
+func (tx *transaction) loadReceived(shards []int, loads map[int]*shardLoad) {
+	var shard, sender int
+	var number, low uint64
+	var kind, id string
+	tx.queue(`SELECT shard, sender, kind, id, max(number), max(low) FROM pando.received WHERE shard = ANY ($1::int[])
+		GROUP BY 1, 2, 3, 4 ORDER BY 1, 2`, shards).
+		each([]any{&shard, &sender, &kind, &id, &number, &low}, func() {
+			l := loads[shard]
+			if n := len(l.Received); n == 0 || l.Received[n-1].Shard != uint32(sender) {
+				l.Received = append(l.Received, &durablepb.Received{Shard: uint32(sender)})
+			}
+			r := l.Received[len(l.Received)-1]
+			r.Low, r.Last = max(r.Low, low), append(r.Last, &durablepb.Confirmed{Kind: storedKind(kind), Id: id, Number: number})
+		})
+}
+
+// loadOutbox reads pages of at most 5,000 sends and about 4 MiB.
+func (db *DB) loadOutbox(ctx context.Context, shard int, l *shardLoad) error {
+	var number, since int64
+	var kind, id, method string
+	var data []byte
+	for more := l.hasSends; more; {
+		more = false
+		tx := db.beginRead()
+		tx.queue(`SELECT number, kind, id, method, since, data FROM (
+				SELECT *, sum(octet_length(data)) OVER (ORDER BY number ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS before
+				FROM pando.outbox WHERE shard = $1 AND number > $2 ORDER BY number LIMIT 5000) page
+			WHERE coalesce(before, 0) < 4 << 20 ORDER BY number`, shard, number).
+			each([]any{&number, &kind, &id, &method, &since, &data}, func() {
+				more = true
+				l.Sends = append(l.Sends, &durablepb.Send{Number: uint64(number), Kind: storedKind(kind), Id: id, Type: method, Since: since, Data: data})
+			})
+		if err := tx.run(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,6 @@
+// Package ownership decides which cluster may use a schema, and which node may serve each shard.
+//
+// [Lease] and [Table] are state machines without I/O, clocks or goroutines. The caller runs the SQL,
+// carries the reports and passes in the time. They are not safe for concurrent use. The page
+// protocol.md in package postgres explains the rules.
+package ownership

@@ -1,0 +1,129 @@
+package pgstore
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// LoadEntities returns the state and timers for each of one or more keys, or nil if there are none.
+// Nobody may be changing these entities.
+func (db *DB) LoadEntities(ctx context.Context, keys []shardstate.Key) ([]*durablepb.Entity, error) {
+	var wanted table
+	for i, k := range keys {
+		wanted.add(i, typed.DeclaredName(k.Kind), k.ID)
+	}
+	unnest, args := wanted.unnest(nil)
+	from := func(table string) string {
+		return ` FROM ` + unnest + ` r (i, kind, id), LATERAL (SELECT * FROM ` + table + ` WHERE kind = r.kind AND id = r.id OFFSET 0) t`
+	}
+	found := make([]*durablepb.Entity, len(keys))
+	var i, version int
+	var data []byte
+	var internal bool
+	var t durablepb.Timer
+	tx := db.beginRead()
+	tx.queue(`SELECT i, `+stateColumns+from("pando.entities"), args...).each([]any{&i, &version, &data}, func() {
+		found[i] = &durablepb.Entity{Id: keys[i].ID, State: joinState(version, data)}
+	})
+	tx.queue(`SELECT i, internal, name, due, run, seq, method, data`+from("pando.timers"), args...).
+		each([]any{&i, &internal, &t.Name, &t.Due, &t.Run, &t.Seq, &t.Type, &data}, func() {
+			if found[i] == nil {
+				found[i] = &durablepb.Entity{Id: keys[i].ID}
+			}
+			if internal {
+				t.Name = internalPrefix + t.Name
+			}
+			found[i].Timers = append(found[i].Timers, &durablepb.Timer{Name: t.Name, Due: t.Due, Run: t.Run, Seq: t.Seq, Type: t.Type, Data: data})
+		})
+	return found, tx.run(ctx)
+}
+
+// IdempotencyKey is a caller's key for one entity.
+type IdempotencyKey struct {
+	Entity shardstate.Key
+	Key    string
+}
+
+// LoadKeys returns the receipt for each of one or more keys, or nil if there is none.
+func (db *DB) LoadKeys(ctx context.Context, keys []IdempotencyKey) ([]*durablepb.Receipt, error) {
+	var wanted table
+	for i, k := range keys {
+		wanted.add(i, typed.DeclaredName(k.Entity.Kind), k.Entity.ID, k.Key)
+	}
+	unnest, args := wanted.unnest(nil)
+	found := make([]*durablepb.Receipt, len(keys))
+	var i int
+	var method string
+	var expiry int64
+	var fingerprint, outcome []byte
+	tx := db.beginRead()
+	tx.queue(`SELECT i, method, expiry, fingerprint, outcome FROM `+unnest+` r (i, kind, id, key),
+		LATERAL (SELECT * FROM pando.idempotency_keys WHERE kind = r.kind AND id = r.id AND key = r.key OFFSET 0) t`, args...).
+		each([]any{&i, &method, &expiry, &fingerprint, &outcome}, func() {
+			target := &durablepb.Target{Kind: keys[i].Entity.Kind, Id: keys[i].Entity.ID, Method: method}
+			found[i] = &durablepb.Receipt{Key: keys[i].Key, Target: target, KeyExpiry: expiry, Fingerprint: fingerprint, Outcome: decodeOutcome(outcome)}
+		})
+	return found, tx.run(ctx)
+}
+
+// NextTimers implements part of [entities.Store].
+func (db *DB) NextTimers(ctx context.Context, shard int, after entities.TimerPosition, limit int) (page []entities.TimerPosition, err error) {
+	var at entities.TimerPosition
+	tx := db.beginRead()
+	tx.queue(`SELECT due, kind, id FROM pando.timers WHERE shard >= 0 AND shard = $1 AND (due, kind, id) > ($2, $3, $4) ORDER BY due, kind, id LIMIT $5`,
+		shard, after.Due, typed.DeclaredName(after.Entity.Kind), after.Entity.ID, limit).
+		each([]any{&at.Due, &at.Entity.Kind, &at.Entity.ID}, func() {
+			at.Entity.Kind = storedKind(at.Entity.Kind)
+			page = append(page, at)
+		})
+	if err := tx.run(ctx); err != nil {
+		return nil, err
+	}
+	return page, nil
+}
+
+// List implements part of [entities.Store]. A page has one entity, or up to 500 within 256 KiB.
+func (db *DB) List(ctx context.Context, shard int, kind, after string) (*durablepb.Page, error) {
+	page := new(durablepb.Page)
+	var id string
+	var version int
+	var data []byte
+	tx := db.beginRead()
+	tx.queue(`SELECT id, more, `+stateColumns+` FROM (
+			SELECT id, version, json_text, bytes, row_number() OVER w AS n, lead(id) OVER w IS NOT NULL AS more,
+				sum(octet_length(id) + coalesce(octet_length(json_text), octet_length(bytes), 0)) OVER w AS total
+			FROM pando.entities WHERE shard >= 0 AND shard = $1 AND kind = $2 AND id > $3 WINDOW w AS (ORDER BY id) ORDER BY id LIMIT 500) page
+		WHERE n = 1 OR total <= 256 << 10 ORDER BY id`, shard, typed.DeclaredName(kind), after).
+		each([]any{&id, &page.More, &version, &data}, func() {
+			page.Entities = append(page.Entities, &durablepb.Entity{Id: id, State: joinState(version, data)})
+		})
+	return page, tx.run(ctx)
+}
+
+// distinctSQL lists the distinct pairs of a column and the kind, with one index lookup for each. Its
+// arguments are the column, the table and the predicate of the index.
+const distinctSQL = `WITH RECURSIVE found AS (
+		(SELECT %[1]s, kind FROM %[2]s WHERE %[3]s ORDER BY 1, 2 LIMIT 1)
+		UNION ALL SELECT n.* FROM found f, LATERAL (
+			SELECT %[1]s, kind FROM %[2]s WHERE %[3]s AND (%[1]s, kind) > (f.%[1]s, f.kind) ORDER BY 1, 2 LIMIT 1) n)
+	SELECT * FROM found`
+
+// Names implements part of [entities.Store].
+func (db *DB) Names(ctx context.Context) (names []shardstate.Name, err error) {
+	var kind, method string
+	var version int
+	tx := db.beginRead()
+	tx.queue(fmt.Sprintf(distinctSQL, "version", "pando.entities", "version > 0")).each([]any{&version, &kind}, func() {
+		names = append(names, shardstate.Name{Kind: storedKind(kind), Version: version})
+	})
+	tx.queue(fmt.Sprintf(distinctSQL, "method", "pando.timers", "method <> ''")).each([]any{&method, &kind}, func() {
+		names = append(names, shardstate.Name{Kind: storedKind(kind), Method: method})
+	})
+	err = tx.run(ctx)
+	return names, err
+}
