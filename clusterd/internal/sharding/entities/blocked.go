@@ -26,8 +26,10 @@ func (sa *shardActor) checkBlocked(now time.Time) {
 	switch w, c := &sa.watch, sa.handling.Load(); {
 	case c != w.handling:
 		w.handling, w.since = c, now
+		sa.published.blocked.Store(nil)
 	case c != nil && now.Sub(w.since) >= blockedAfter:
-		sa.rt.log.Warn("durable entity is blocking its shard", "kind", c.Kind(), "id", c.ID())
+		sa.published.blocked.Store(new(*w))
+		sa.rt.log.Warn("durable entity is blocking its shard", "kind", c.Kind(), "id", c.ID(), "shard", sa.shard)
 		if !w.serving && sa.loan.borrow() {
 			go sa.evacuate() // it may call Context.Then functions; the actor waits for it in reclaim
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"sync"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 )
 
 // errGoexit stands for the value of a panic where an entity has called runtime.Goexit, as a
@@ -37,7 +39,7 @@ func (sa *shardActor) guard(c *Context, f func(), failed func(reason any)) {
 			sa.loan.offer()
 			defer sa.loan.reclaim()
 		}
-		f()
+		meter.Run(c, f)
 	}, failed)
 }
 
@@ -48,5 +50,5 @@ func (sa *shardActor) guardOnGoroutine(c *Context, f func(), failed func(reason 
 		return
 	}
 	defer sa.handling.Store(sa.handling.Swap(c))
-	sa.turns.serveDuring(func() { guard(f, failed) })
+	sa.turns.serveDuring(func() { guard(func() { meter.Run(c, f) }, failed) })
 }

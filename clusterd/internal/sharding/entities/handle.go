@@ -199,7 +199,7 @@ func (c *Context) receive(msg any) (ch *durablepb.Change, err error) {
 	if _, starts := msg.(startEntity); starts {
 		call = func(c *Context, _ any) error { return c.entity.OnStart(c) }
 	}
-	if err := cmp.Or(call(c, msg), c.fault); err != nil {
+	if err := cmp.Or(c.measure(call, msg), c.fault); err != nil {
 		c.refused = true
 		return nil, probeError(err)
 	}
@@ -219,6 +219,7 @@ func (sa *shardActor) undo(c *Context, m *call, err error) {
 		return
 	}
 	sa.rollBack(c)
+	sa.rt.measurements.kinds[c.entity.kind].Restarts.Add(1)
 	switch msg := m.msg.(type) {
 	case startEntity: // its caller tries again, after a pause
 		c.entity.fault = fmt.Errorf("%w: it cannot start: %w", ErrNotDone, err)

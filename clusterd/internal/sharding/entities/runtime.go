@@ -64,6 +64,7 @@ type Runtime struct {
 	live             liveCounts
 	windows          nodeWindows
 	undeliveredSends atomic.Int64
+	measurements     measurements
 	neededProtocol   atomic.Uint32 // see lacksProtocol
 
 	// The backend's goroutine owns the following fields.
@@ -95,6 +96,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	if err != nil {
 		return nil, err
 	}
+	rt.measurements.init(rt)
 	rt.sys.Proto().ProcessRegistry.Add(registered{func(string, any) {}, rt}, runtimeID)
 	return rt, newLister(rt)
 }
@@ -109,6 +111,7 @@ func (rt *Runtime) Spawn(shard int) (Shard, error) {
 		return nil, err
 	}
 	rt.actors[shard] = sa
+	rt.measurements.addActor(sa)
 	return sa, nil
 }
 

@@ -35,6 +35,8 @@ type shardActor struct {
 	watch watch
 	// handling is the context of the behavior that is being called, or nil.
 	handling atomic.Pointer[Context]
+	// published shows operators the unfinished work.
+	published published
 
 	// The actor owns the following fields.
 

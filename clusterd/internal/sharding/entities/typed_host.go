@@ -111,7 +111,8 @@ func (rt *Runtime) observe(ctx context.Context, c userCall, f func(context.Conte
 		}
 		done(outcome)
 	}()
-	guard(func() { outcome = f(ctx, header) }, func(reason any) {
+	run := func() *durablepb.Outcome { return f(ctx, header) }
+	guard(func() { outcome = rt.measurements.runTyped(&c, began, run) }, func(reason any) {
 		rt.log.Error("entity handler panicked", "kind", kind, "id", c.key.ID, "method", c.method.Name, "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
 		outcome = typed.Errorf(durablepb.Outcome_FAILED, "panic: %v", reason)
 	})

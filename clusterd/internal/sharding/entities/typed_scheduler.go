@@ -216,6 +216,7 @@ func (s *scheduler) poll() {
 	for a := range stale { // order: entities are independent
 		s.dropExpired(a, now)
 	}
+	s.publishQueues()
 	if waiting > 0 {
 		s.pollLater()
 	}
@@ -351,6 +352,7 @@ func (s *scheduler) endRun() {
 	}
 	s.cache.close()
 	s.schedulerRun = schedulerRun{}
+	s.sa.published.queues.Store(nil)
 }
 
 // close refuses all current and future messages.

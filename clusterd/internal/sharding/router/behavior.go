@@ -18,7 +18,7 @@ import (
 
 // Host makes this node run entities of a kind. It is called before traffic.
 func Host[M any](t *Tokens, k actor.Kind[M], o Options) {
-	t.kinds[k.Name] = &kind{Options: o, always: bySlot(o.Always), spawn: func(e *entity) error {
+	t.kinds[k.Name] = &kind{Options: o, meter: t.Meter.Kind(k.Name), always: bySlot(o.Always), spawn: func(e *entity) error {
 		_, err := actor.Spawn(t.sys, "", func() actor.Behavior[M] { return &behavior[M]{kind: &k, entity: e} },
 			actor.WithMailbox(func() pa.Mailbox { return e }),
 			actor.WithSupervisor(entitySupervisor(e)),
@@ -48,6 +48,7 @@ func (b *behavior[M]) Started(c *actor.Context[M]) error {
 	if err := b.start(c); err != nil {
 		return err // the state that came is there for the next try
 	}
+	b.entity.setInspector(b.user)
 	b.entity.started, b.restored, b.entity.state = true, b.entity.state.GetType() != "", nil
 	return nil
 }
@@ -87,8 +88,16 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 	return nil
 }
 
-// Receive passes a message on.
+// Receive passes a message on, and measures the call.
 func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
+	q := b.entity.queue
+	method := q.slot.host.meter.Known(reflect.TypeOf(m))
+	if method == nil {
+		method = q.slot.host.meter.MethodOf(m)
+	}
+	if call, measured := method.Begin(); measured {
+		defer call.End(q.id)
+	}
 	lease := b.entity.tokens.lease.Load()
 	err := b.user.Receive(c, m)
 	if err != nil && lease.Err() != nil && !errors.As(err, new(*actor.Failure)) {
@@ -104,12 +113,14 @@ func (b *behavior[M]) ReplaceWrapped(next actor.Behavior[M]) {
 		b.first = b.user
 	}
 	b.user = next
+	b.entity.setInspector(next)
 }
 
 // Stopped takes the snapshot if the entity moves, then calls the user's Stopped. An entity that
 // never started keeps the state that it arrived with. So does a mover that stops itself before
 // its first message.
 func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
+	b.entity.setInspector(nil)
 	if b.user == nil && !b.entity.started { // else prepareRestart has failed, and Remember still applies
 		return
 	}

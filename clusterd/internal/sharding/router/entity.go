@@ -4,6 +4,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 	"github.com/pando-go/pando/mailbox"
 )
@@ -75,6 +76,7 @@ func (e *entity) LogAttrs() []any { return []any{"kind", e.queue.slot.kind, "id"
 // Close is called when the actor has ended. What is in the mailbox goes back to the
 // queue in place of becoming dead letters.
 func (e *entity) Close(func(any)) {
+	e.setInspector(nil)
 	e.finalizeState()
 	e.awaitWorkAfterStop()
 	e.tokens.handleEntityStopped(e)
@@ -101,7 +103,10 @@ func (e *entity) isMoving() bool {
 // InvokeSystemMessage notes the order to stop. What would start the behavior or tell it
 // something waits for the lease as user messages do.
 func (e *entity) InvokeSystemMessage(msg any) {
-	switch msg.(type) {
+	switch msg := msg.(type) {
+	case inspectSignal:
+		msg <- e.readContents()
+		return
 	case resumeSignal:
 		e.resume()
 		return
@@ -119,7 +124,7 @@ func (e *entity) InvokeSystemMessage(msg any) {
 	}
 	e.beginCall()
 	defer e.endCall()
-	e.cell.InvokeSystemMessage(msg)
+	meter.Run(e, func() { e.cell.InvokeSystemMessage(msg) })
 }
 
 // InvokeUserMessage keeps what comes after the order to stop, and what comes
@@ -165,11 +170,13 @@ func (e *entity) handle(msg any) {
 	}
 	e.beginCall()
 	defer e.endCall()
-	if e.measureNext {
-		e.invokeTimed(msg)
-	} else {
-		e.cell.InvokeUserMessage(msg)
-	}
+	meter.Run(e, func() {
+		if e.measureNext {
+			e.invokeTimed(msg)
+		} else {
+			e.cell.InvokeUserMessage(msg)
+		}
+	})
 	e.touchAfter(msg)
 }
 

@@ -7,6 +7,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 )
 
 // An entity may end before it has taken a message: it stops itself in Started, or cannot start at
@@ -32,7 +33,14 @@ type startRetry struct {
 func entitySupervisor(e *entity) actor.Supervisor {
 	return actor.SupervisorFunc(func(f actor.Fault) actor.Decision {
 		e.failed = true
+		measured := e.queue.slot.host.meter
+		if e.started && f.Message != nil && isUserMessage(f.Message) {
+			measured.MethodOf(f.Message).Failed()
+		} else {
+			measured.Method(meter.Lifecycle).Failed()
+		}
 		if e.started || f.Failures < startTries {
+			measured.Restarts.Add(1)
 			return actor.Backoff{}.Decide(f)
 		}
 		e.fault = &f

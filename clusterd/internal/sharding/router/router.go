@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -34,6 +35,9 @@ type Router struct {
 
 	requeued     atomic.Int64              // the sum of [slot.requeued]
 	backloggedAt atomic.Pointer[time.Time] // see [Router.Backlogged]
+
+	// Meter measures the handlers of all kinds on this node.
+	Meter *meter.Meter
 
 	loading
 	Counters
@@ -63,6 +67,7 @@ func getOrCreate(sys *actor.System, poke func()) *Router {
 		return r
 	}
 	r := &Router{sys: sys, self: sys.Address(), origin: originOf(member.Node{Address: sys.Address()}), poke: poke}
+	r.Meter = meter.New(r.self)
 	r.bindNode()
 	r.flushes.inflight = map[uint64]*queue{}
 	r.table.kinds.Store(&map[string]*kindTable{})

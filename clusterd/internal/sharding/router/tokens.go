@@ -3,12 +3,14 @@ package router
 import (
 	"errors"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/remote/throttle"
@@ -65,6 +67,7 @@ func NewTokens(cfg TokensConfig) (*Tokens, error) {
 		kinds: map[string]*kind{}, allStopped: make(chan struct{}, 1),
 	}
 	t.watchdog.shed = map[string]Shed{}
+	t.watchdog.watchlist.Store(new(watchlist))
 	t.lease.Store(newLease())
 	t.view.Store(&View{})
 	r.tokens = t
@@ -97,6 +100,8 @@ type Options struct {
 // kind is a kind that runs here.
 type kind struct {
 	Options
+	meter          *meter.Kind
+	inspectors     sync.Map            // from *entity to inspector
 	always         map[uint16][]string // Options.Always by slot
 	unused         [slots.Count]bool   // is here, and nothing came for it yet; each under its slot's lock
 	spawn          func(*entity) error // starts the actor

@@ -18,8 +18,9 @@ const (
 )
 
 type watchdog struct {
-	nextAt   time.Time // owned by the node's goroutine
-	scanning atomic.Bool
+	nextAt    time.Time // owned by the node's goroutine
+	scanning  atomic.Bool
+	watchlist atomic.Pointer[watchlist]
 
 	// Owned by the running scan.
 	samples map[*entity]sample // of the entities that were busy or had a long queue
@@ -53,12 +54,16 @@ func (s *QueueSample) KeepsGrowing(previous QueueSample) bool {
 type sample struct {
 	QueueSample
 	inCall     bool
-	loggedCall bool // the running call has been logged
+	callSeenAt time.Time // the first scan that saw the running call
+	loggedCall bool      // the running call has been logged
 }
 
 // follow compares a sample with the previous one and reports what to log. A call is logged once.
 func (s *sample) follow(previous sample) (slow, growing bool) {
 	s.loggedCall = s.inCall && previous.inCall && s.Calls == previous.Calls
+	if s.loggedCall {
+		s.callSeenAt = previous.callSeenAt
+	}
 	return s.loggedCall && !previous.loggedCall, s.KeepsGrowing(previous.QueueSample)
 }
 
@@ -76,7 +81,7 @@ func (t *Tokens) Watch(now time.Time) time.Time {
 }
 
 func (t *Tokens) logSlowEntities(now time.Time) {
-	samples := t.sampleEntities(now)
+	samples, queued := t.sampleEntities(now)
 	for e, s := range samples { // order: only of the log
 		previous, q := t.watchdog.samples[e], e.queue
 		slow, growing := s.follow(previous)
@@ -89,29 +94,28 @@ func (t *Tokens) logSlowEntities(now time.Time) {
 		samples[e] = s
 	}
 	t.watchdog.samples = samples
+	t.watchdog.watchlist.Store(newWatchlist(samples, queued))
 }
 
-func (t *Tokens) sampleEntities(now time.Time) map[*entity]sample {
+func (t *Tokens) sampleEntities(now time.Time) (samples map[*entity]sample, queued int) {
 	if t.Running.Load() == 0 {
-		return nil
+		return nil, 0
 	}
-	samples := map[*entity]sample{}
+	samples = map[*entity]sample{}
 	t.filterSlots(func(sl *slot) bool {
 		for _, q := range sl.queues { // order: the result is a map
 			if q.state <= starting {
 				continue
 			}
-			s := sample{QueueSample: QueueSample{At: now, Queued: q.length()}}
-			if !q.isBounded() {
-				s.Queued += q.entity.UserMessageCount()
-			}
+			s := sample{QueueSample: QueueSample{At: now, Queued: q.depth()}, callSeenAt: now}
+			queued += s.Queued
 			if s.Calls, s.inCall = q.entity.activity.sample(); s.inCall || s.Queued >= minLoggedQueue {
 				samples[q.entity] = s
 			}
 		}
 		return false
 	})
-	return samples
+	return samples, queued
 }
 
 // logShedLoad leaves the counts out, so that the throttled log has one line per kind and minute.

@@ -1,0 +1,92 @@
+package entities
+
+import (
+	"sync"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// measurements is what a runtime records for operators.
+type measurements struct {
+	// These maps are fixed before traffic.
+	kinds   map[*Kind]*meter.Kind
+	methods map[*typed.Method]*meter.Method
+
+	mu      sync.Mutex
+	actors  []*shardActor           // only appended to
+	running map[*userCall]time.Time // typed handlers and task attempts, with their start
+}
+
+func (ms *measurements) init(rt *Runtime) {
+	ms.kinds, ms.methods, ms.running = map[*Kind]*meter.Kind{}, map[*typed.Method]*meter.Method{}, map[*userCall]time.Time{}
+	for name, k := range rt.kinds { // order: into a map
+		ms.kinds[k] = rt.groups.Meter.Kind(name)
+	}
+	for name, k := range rt.host.Kinds { // order: into a map
+		for _, m := range k.Methods {
+			if builtInQuery := m.Role == typed.Query && m.Name[0] == '$'; name != typed.ShardKind && !builtInQuery {
+				ms.methods[m] = rt.groups.Meter.Kind(name).Method(m.Name)
+			}
+		}
+	}
+}
+
+func (ms *measurements) addActor(sa *shardActor) {
+	ms.mu.Lock()
+	defer ms.mu.Unlock()
+	ms.actors = append(ms.actors, sa)
+}
+
+// runTyped calls a typed handler or a task attempt, which may panic.
+func (ms *measurements) runTyped(c *userCall, began time.Time, f func() *durablepb.Outcome) (outcome *durablepb.Outcome) {
+	ms.mu.Lock()
+	ms.running[c] = began
+	ms.mu.Unlock()
+	defer func() {
+		ms.mu.Lock()
+		defer ms.mu.Unlock()
+		delete(ms.running, c)
+	}()
+	if method := ms.methods[c.method]; method != nil && !c.isAttempt {
+		if call, measured := method.Begin(); measured {
+			defer call.End(c.key.ID)
+		}
+		defer func() {
+			if status := outcome.GetStatus(); status == durablepb.Outcome_REJECTED {
+				method.Rejected()
+			} else if status != durablepb.Outcome_OK {
+				method.Failed()
+			}
+		}()
+	}
+	meter.Run(c, func() { outcome = f() })
+	return outcome
+}
+
+// measure calls a durable behavior, which may panic.
+func (c *Context) measure(handler func(*Context, any) error, msg any) (err error) {
+	kind := c.actor.rt.measurements.kinds[c.entity.kind]
+	var method *meter.Method
+	if _, starts := msg.(startEntity); starts {
+		method = kind.Method(meter.Lifecycle)
+	} else {
+		method = kind.MethodOf(msg)
+	}
+	if call, measured := method.Begin(); measured {
+		defer call.End(c.ID())
+	}
+	returned := false
+	defer func() {
+		if !returned || c.fault != nil {
+			method.Failed()
+		} else if err != nil {
+			method.Rejected()
+		}
+	}()
+	err = handler(c, msg)
+	returned = true
+	return err
+}

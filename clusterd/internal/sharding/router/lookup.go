@@ -1,0 +1,87 @@
+package router
+
+import (
+	"context"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// inspector is sharding.Inspector.
+type inspector interface{ InspectState() any }
+
+// inspectSignal is the system message that asks an entity for its state. It overtakes queued messages.
+type inspectSignal chan<- *inspect.Contents
+
+// inspectTimeout is how long a lookup waits for a running handler.
+const inspectTimeout = time.Second
+
+// Lookup describes a plain entity of this node without starting it.
+func (r *Router) Lookup(ctx context.Context, kind, id string, withContents bool) inspect.Entity {
+	k := key{kind, slots.Of(id)}
+	found := inspect.Entity{Ref: inspect.Ref{Kind: kind, ID: id, Node: r.self}, API: "plain", Slot: int(k.slot)}
+	var e *entity
+	sh := r.shard(k)
+	sh.RLock()
+	if s := sh.slots[k]; s != nil && s.queues[id] != nil {
+		q := s.queues[id]
+		if found.Queued = q.depth(); q.state > starting {
+			e = q.entity
+		}
+	}
+	sh.RUnlock()
+	if e != nil {
+		if h, inCall := r.tokens.watchdog.watchlist.Load().check(e); inCall {
+			found.Running = []inspect.Handler{h}
+		}
+	}
+	if withContents {
+		found.Contents = contentsOf(ctx, e, len(found.Running) > 0 && found.Running[0].Seconds >= inspect.StuckAfter.Seconds())
+	}
+	return found
+}
+
+func contentsOf(ctx context.Context, e *entity, stuck bool) *inspect.Contents {
+	if e == nil {
+		return inspect.Note("the entity is not running")
+	}
+	if !stuck { // or the signals would pile up
+		reply := make(chan *inspect.Contents, 1)
+		e.Box.PostSystemMessage(inspectSignal(reply))
+		select {
+		case c := <-reply:
+			return c
+		case <-time.After(inspectTimeout):
+		case <-ctx.Done():
+		}
+	}
+	return inspect.Note("the state of a plain entity cannot be read while its handler is running")
+}
+
+// setInspector records the entity's current behavior, which may be nil. The kind holds it, so that only
+// entities with an inspector pay for the reference.
+func (e *entity) setInspector(behavior any) {
+	if i, ok := behavior.(inspector); ok {
+		e.queue.slot.host.inspectors.Store(e, i)
+	} else {
+		e.queue.slot.host.inspectors.Delete(e)
+	}
+}
+
+// readContents runs on the entity's goroutine.
+func (e *entity) readContents() *inspect.Contents {
+	i, ok := e.queue.slot.host.inspectors.Load(e)
+	switch {
+	case !e.started || e.stopping || e.mustPause():
+		return inspect.Note("the entity is starting, stopping or waiting for its node's lease")
+	case !ok:
+		return inspect.Note("the entity is running; to show its state, implement sharding.Inspector")
+	}
+	e.beginCall()
+	defer e.endCall()
+	c := new(inspect.Contents)
+	meter.Run(e, func() { c.SetState(func() (any, error) { return i.(inspector).InspectState(), nil }) })
+	return c
+}

@@ -1,0 +1,11 @@
+package sharding
+
+// Inspector is an optional interface for behaviors that show their state to operators, in "pandoctl
+// entity" and on the admin page. Both require the admin token.
+//
+// InspectState is called on the entity's goroutine between two messages, and must not block or change
+// the entity. Its result is encoded as JSON before the next message, so it need not be a copy. It may be
+// a protobuf message.
+type Inspector interface {
+	InspectState() any
+}
