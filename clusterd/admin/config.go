@@ -26,6 +26,10 @@ type Config struct {
 	TLS *tls.Config
 	// Plaintext allows [Serve] to accept a Token on a non-loopback address without TLS.
 	Plaintext bool
+	// ProbeAddress is a second address on which [Serve] and [Listen] serve only the health probes and
+	// /metrics, over plain HTTP. Kubernetes and Prometheus can use it while the rest of the API stays
+	// on loopback or behind mutual TLS. If it is empty, there is no second listener.
+	ProbeAddress string
 	// LogLevel is the level of the program's logger, which the loglevel command changes. If it is
 	// nil, that command is unavailable.
 	LogLevel *slog.LevelVar

@@ -29,7 +29,10 @@ func webOver(k *clustertest.Kit, cfg Config, network *memnet.Network) (*Server, 
 		k.T.Fatal(err)
 	}
 	cfg.Plaintext = true
-	s, err := serve(k.Node(1), ln, cfg)
+	s, err := newServer(ln, cfg)
+	if err == nil {
+		err = s.Attach(k.Node(1), cfg)
+	}
 	if err != nil {
 		k.T.Fatal(err)
 	}

@@ -133,6 +133,8 @@ func (c *client) responseError(resp *http.Response, path string) error {
 	switch {
 	case err != nil || json.Unmarshal(text, &refused) != nil || refused.Error == "":
 		return &unavailableError{fmt.Errorf("%s responded with %s to %s, %.80q: is it an admin service of this release?", c.base, resp.Status, path, text)}
+	case resp.Header.Get("Pando-Starting") != "":
+		return &unavailableError{errors.New(refused.Error)}
 	case resp.StatusCode != http.StatusUnauthorized:
 		return errors.New(refused.Error)
 	case c.token == "":

@@ -2,11 +2,14 @@ package main
 
 import (
 	"io"
+	"net/http"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/admin"
 )
 
 func TestCommandLine(t *testing.T) {
@@ -86,4 +89,17 @@ func TestTimeoutsOfSilentAddressesDoNotAddUp(t *testing.T) {
 			t.Errorf("took %v, want about %v", took, pingTimeout)
 		}
 	})
+}
+
+func TestStartingNodeIsUnavailable(t *testing.T) {
+	server, err := admin.Listen("127.0.0.1:0", admin.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	var errs strings.Builder
+	p := &program{out: io.Discard, errs: &errs, env: os.Getenv, transport: &http.Transport{DisableKeepAlives: true}}
+	if code := p.run(t.Context(), []string{"status", "-admin", server.Address()}); code != 3 || !strings.Contains(errs.String(), "is starting") {
+		t.Errorf("got code %d and %q", code, &errs)
+	}
 }

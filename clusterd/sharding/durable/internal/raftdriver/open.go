@@ -17,6 +17,8 @@ import (
 
 // open reads the store, and gives it an id if it is new.
 func (dr *Driver) open() error {
+	progress := startLoadProgress(dr.log)
+	defer progress.stop()
 	s := dr.cfg.Store
 	protocol, err := layout.ProtocolOf(s)
 	if err == nil {
@@ -37,7 +39,8 @@ func (dr *Driver) open() error {
 		dr.recovery.copied = c.Copied()
 	}
 	dr.self, dr.layout, dr.stored, dr.bootstrap.identity = l.Node, l.Layout, l.Stored, l.Identity
-	for _, st := range l.Stored {
+	for i, st := range l.Stored {
+		progress.set(i, len(l.Stored))
 		if err := dr.loadSnapshot(st); err != nil { // the other shards have no part in it
 			dr.unreadable = append(dr.unreadable, multiraft.Broken{Shard: st.Shard, Err: err})
 		}
