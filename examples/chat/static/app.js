@@ -4,7 +4,7 @@ import { Cluster } from "./cluster.js";
 import { Connection } from "./connection.js";
 import { Diagram } from "./diagram.js";
 import { Talk } from "./talk.js";
-import { $, avatar, element, port } from "./dom.js";
+import { $, avatar, element, labels } from "./dom.js";
 
 const textMax = 4096; // bytes of a line
 const nameMax = 64;
@@ -25,7 +25,7 @@ let here = []; // who is in this room
 const talk = new Talk(() => user);
 const diagram = new Diagram();
 const cluster = new Cluster(location.host, {
-  state: (state) => { showCluster(state); connection?.learn(cluster.pages()); },
+  state: (state) => { showCluster(state); showRooms(); connection?.learn(cluster.pages()); },
   rooms: (rooms) => { listed = rooms; showRooms(); },
   happened: (change) => diagram.log(change),
 });
@@ -120,13 +120,14 @@ $("newroom-name").addEventListener("input", (event) => event.target.setCustomVal
 // ---- what is shown around the conversation ----
 
 function showRooms() {
+  const nodes = labels(cluster.state.members);
   const names = new Set([room, ...listed.map((r) => r.name), ...visited].filter(Boolean));
   const rows = [...names].sort((a, b) => a.localeCompare(b)).map((name) => {
     const known = listed.find((r) => r.name === name);
     const count = name === room ? here.length : known?.users ?? 0;
     const button = element("button", { type: "button", title: known?.home ? `hosted by ${known.home}` : "" },
       element("span", { class: "name" }, name),
-      known?.home ? element("small", {}, port(known.home)) : null,
+      known?.home ? element("small", {}, nodes.get(known.home) ?? known.home) : null,
       count ? element("span", { class: "n", "aria-label": `${count} here` }, String(count)) : null);
     if (name === room) button.setAttribute("aria-current", "true");
     button.addEventListener("click", () => go(name));

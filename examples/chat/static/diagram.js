@@ -1,6 +1,6 @@
 // The cluster drawn: members on a ring, the leader's crown, and the room as a
 // token that moves to the node that hosts it.
-import { $, element, icon, port, shape, time } from "./dom.js";
+import { $, element, icon, labels, shape, time } from "./dom.js";
 
 const middle = { x: 160, y: 142 }; // of the drawing
 const logged = 40;
@@ -22,6 +22,7 @@ export class Diagram {
   draw(state, room, home) {
     this.home = home;
     this.self = state.self;
+    this.labels = labels(state.members);
     this.place(state.members);
     this.drawNodes(state, home);
     this.drawEdges(state.members);
@@ -75,7 +76,8 @@ export class Diagram {
     disc.setAttribute("r", this.size);
     ring.setAttribute("r", this.size + 6);
     crown.setAttribute("transform", `translate(-12 ${-this.size - 24}) scale(1.2)`);
-    text.textContent = this.size > 15 ? port(m.address) : "";
+    text.textContent = this.size > 15 ? this.labels.get(m.address) : "";
+    text.style.fontSize = `${Math.max(7, Math.min(12, (3.4 * this.size) / text.textContent.length))}px`; // to fit the disc
     const left = this.places.get(m.address).x < this.centre.x - 1; // beside the node: the room's token comes from the middle
     you.setAttribute("x", (this.size + 13) * (left ? -1 : 1));
     you.style.textAnchor = left ? "end" : "start";

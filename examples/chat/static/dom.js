@@ -37,5 +37,21 @@ export function avatar(name) {
 
 export const time = (date) => date.toLocaleTimeString([], { hour: "2-digit", minute: "2-digit" });
 
-// port is the short name of a node where space is scarce.
-export const port = (address) => address.slice(address.lastIndexOf(":"));
+const host = (address) => address.slice(0, address.lastIndexOf(":"));
+const port = (address) => address.slice(address.lastIndexOf(":"));
+
+// shortHost returns the end of an IP address, or the first label of a host name.
+function shortHost(address) {
+  const name = host(address);
+  if (name.startsWith("[")) return "…" + name.slice(name.lastIndexOf(":"), -1);
+  return /^[\d.]+$/.test(name) ? name.split(".").slice(-2).join(".") : name.split(".")[0];
+}
+
+// labels maps the members' addresses to short, distinct names.
+export function labels(members) {
+  const addresses = [...new Set(members.map((m) => m.address))];
+  const count = (form) => new Set(addresses.map(form)).size;
+  const forms = count(host) === 1 ? [port] : [shortHost, (a) => shortHost(a) + port(a), host, (a) => a];
+  const form = forms.find((f) => count(f) === addresses.length);
+  return new Map(addresses.map((a) => [a, form(a)]));
+}
