@@ -78,6 +78,11 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 		return endpoint.ListenError("http", cfg.http, err)
 	}
 	defer listener.Close()
+	adminService, err := adminflag.Listen(cfg.Admin, cfg.Probes, cfg.Logger)
+	if err != nil {
+		return err
+	}
+	defer adminService.Close()
 	host, port := endpoint.Reachable(listener.Addr(), cmp.Or(cfg.Advertise, cfg.Listen))
 	cfg.Meta = map[string]string{metaHTTP: net.JoinHostPort(host, strconv.Itoa(port))}
 	cfg.Services = []clusterd.Service{
@@ -91,8 +96,8 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 		return err
 	}
 	defer node.Close()
-	if err := adminflag.Serve(ctx, node, cfg.Admin, admin.Config{LogLevel: &cfg.Level}); err != nil {
-		return endpoint.ListenError("admin", cfg.Admin, err)
+	if err := adminService.Attach(ctx, node, admin.Config{LogLevel: &cfg.Level}); err != nil {
+		return err
 	}
 	h := &hub{node: node, sessions: map[string]actor.Ref[chatpb.Notice]{}}
 	s := newServer(node, newRooms(h.listRooms, h.home), h.slots, cfg.Logger)

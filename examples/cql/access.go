@@ -2,18 +2,14 @@ package main
 
 import (
 	"bytes"
-	"crypto/subtle"
-	"fmt"
 	"log/slog"
 	"net"
-	"os"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/endpoint"
-	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/examples/internal/passwordfile"
 )
 
 // access configures authentication and TLS for clients.
@@ -35,7 +31,7 @@ func (a *access) check() error {
 	if a.users == "" {
 		return nil
 	}
-	if _, err := readUsers(a.users); err != nil {
+	if _, err := passwordfile.ReadUsers(a.users); err != nil {
 		return cli.Usagef("-users: %s", err)
 	}
 	return nil
@@ -58,30 +54,6 @@ type users struct {
 	last map[string]string // passwords by name
 }
 
-// readUsers reads lines of the form name:password. It skips empty lines and lines that begin with #.
-func readUsers(file string) (map[string]string, error) {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	all, n := map[string]string{}, 0
-	for line := range strings.Lines(textfile.Decode(text)) {
-		n++
-		if line = strings.TrimSuffix(line, "\n"); line == "" || line[0] == '#' {
-			continue
-		}
-		name, password, ok := strings.Cut(line, ":")
-		if !ok || name == "" || password == "" {
-			return nil, fmt.Errorf("%s, line %d: want name:password", file, n)
-		}
-		all[name] = password
-	}
-	if len(all) == 0 {
-		return nil, fmt.Errorf("%s contains no users", file)
-	}
-	return all, nil
-}
-
 // authFailureDelay delays the response to a wrong password.
 const authFailureDelay = 200 * time.Millisecond
 
@@ -92,11 +64,11 @@ func (u *users) authenticate(said []byte) bool {
 		return false
 	}
 	password, ok := u.reload()[string(parts[1])]
-	return subtle.ConstantTimeCompare([]byte(password), parts[2]) == 1 && ok
+	return passwordfile.Matches(password, parts[2]) && ok
 }
 
 func (u *users) reload() map[string]string {
-	all, err := readUsers(u.file)
+	all, err := passwordfile.ReadUsers(u.file)
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if err != nil {

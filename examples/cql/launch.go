@@ -62,7 +62,9 @@ func launchMain(args []string, out, errs io.Writer) error {
 		}
 		return err
 	}
-	ctx, again, release := clusterd.UntilSignal(context.Background())
+	ctx, stop := launcher.UntilHangup(context.Background())
+	defer stop()
+	ctx, again, release := clusterd.UntilSignal(ctx)
 	defer release()
 	return launch(ctx, again, cfg, listen, clients, out)
 }

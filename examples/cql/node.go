@@ -93,6 +93,11 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 		return endpoint.ListenError("clients", cfg.clients, err)
 	}
 	defer listener.Close()
+	adminService, err := adminflag.Listen(cfg.Admin, cfg.Probes, cfg.Logger)
+	if err != nil {
+		return err
+	}
+	defer adminService.Close()
 	if most, fits := endpoint.MaxClients(cfg.limits.clients); !fits {
 		log.Warn("the open file limit is too low for -max-clients; raise it with ulimit -n or LimitNOFILE=", "clients", most)
 		cfg.limits.clients = most
@@ -102,8 +107,8 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 		return err
 	}
 	defer node.Close()
-	if err := adminflag.Serve(ctx, node, cfg.Admin, admin.Config{LogLevel: &cfg.Level, Stores: cfg.stores}); err != nil {
-		return endpoint.ListenError("admin", cfg.Admin, err)
+	if err := adminService.Attach(ctx, node, admin.Config{LogLevel: &cfg.Level, Stores: cfg.stores}); err != nil {
+		return err
 	}
 	if err := adminflag.Ready(ctx, node, log, sharedFlags); err != nil { // clients that come meanwhile wait for their first answer
 		if ctx.Err() != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bufio"
 	"bytes"
 	"crypto/subtle"
 	"crypto/tls"
@@ -9,10 +10,10 @@ import (
 	"log/slog"
 	"net"
 	"os"
-	"strings"
 
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/endpoint"
+	"github.com/pando-go/pando/examples/internal/passwordfile"
 	"github.com/pando-go/pando/examples/kv/internal/store"
 	"github.com/pando-go/pando/remote/textfile"
 )
@@ -39,12 +40,9 @@ func (a *access) resolve() error {
 	if a.passwordFile == "" {
 		return nil
 	}
-	text, err := os.ReadFile(a.passwordFile)
-	if err != nil {
+	var err error
+	if a.password, err = passwordfile.Read(a.passwordFile); err != nil {
 		return cli.Usagef("-requirepass-file: %s", err)
-	}
-	if a.password = strings.TrimSuffix(textfile.Decode(text), "\n"); a.password == "" || strings.Contains(a.password, "\n") {
-		return cli.Usagef("-requirepass-file %s: want one line with the password", a.passwordFile)
 	}
 	return nil
 }
@@ -84,12 +82,18 @@ func (c *client) checkUnauthenticated(args [][]byte) (fault string) {
 
 // login authenticates the client if user and password are right. The only user is "default".
 func (c *client) login(user, password []byte) bool {
-	want := c.srv.password
-	if string(user) != "default" || want != "" && subtle.ConstantTimeCompare([]byte(want), password) == 0 {
+	if string(user) != "default" || !c.srv.acceptsPassword(password) {
 		return false
 	}
 	c.authenticated = true
 	return true
+}
+
+func (s *server) acceptsPassword(given []byte) bool {
+	if s.passwordFromFile {
+		return passwordfile.Matches(s.password, given)
+	}
+	return s.password == "" || subtle.ConstantTimeCompare([]byte(s.password), given) == 1
 }
 
 func (c *client) auth(args [][]byte) {
@@ -115,6 +119,16 @@ func (c *client) auth(args [][]byte) {
 type credentials struct {
 	access
 	ca string // file with the CAs of the nodes' certificates
+}
+
+// authenticate sends the password, and returns the reply. A password from a file is tried as written
+// and then trimmed.
+func (c *credentials) authenticate(conn net.Conn, in *bufio.Reader) (reply string, err error) {
+	reply, err = exchange(conn, in, "AUTH", c.password)
+	if trimmed := passwordfile.Trim(c.password); reply == "-"+errWrongPass && c.passwordFile != "" && trimmed != c.password {
+		return exchange(conn, in, "AUTH", trimmed)
+	}
+	return reply, err
 }
 
 // wrapTLS starts TLS on conn if a CA or a certificate is set.

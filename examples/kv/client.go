@@ -19,6 +19,7 @@ const (
 	errNotCovered = "CLUSTERDOWN Hash slot not served"
 	errDown       = "CLUSTERDOWN The cluster is down"
 	errTooLarge   = "ERR the slot does not take changes of this size at once"
+	errMemoryFull = "OOM command not allowed when used memory > 'maxmemory'."
 	errDiskFull   = "MISCONF Errors writing to the AOF file: No space left on device"
 	errOutcome    = "ERR no answer in time: nobody knows whether the command was carried out"
 	errOutput     = "ERR the reply is larger than client-output-buffer-limit" // and the connection is closed

@@ -70,7 +70,7 @@ func (s *durableSlot) Receive(c *durable.Context, m kvpb.Command) error {
 			if b.GetTransaction() && mayGrow(b) {
 				return err
 			}
-			s.store.RefuseGrowth(errDiskFull)
+			s.store.RefuseGrowth(growthRefusal(err))
 			defer s.store.RefuseGrowth("")
 		}
 	}
@@ -82,6 +82,14 @@ func (s *durableSlot) Receive(c *durable.Context, m kvpb.Command) error {
 		c.Reply(answer)
 	}
 	return nil
+}
+
+// growthRefusal returns Redis's reply for an error of CheckSpace.
+func growthRefusal(err error) string {
+	if errors.Is(err, durable.ErrMemoryFull) {
+		return errMemoryFull
+	}
+	return errDiskFull
 }
 
 func mayGrow(b *kvpb.Batch) (needs bool) {
@@ -159,9 +167,9 @@ const maxQueue = 4 * slots.Count
 
 // newReplicated returns the backend and the services that the node must host. An empty dir keeps
 // the data in memory. Call start before any other method.
-func newReplicated(level durable.Level, replicas, shards int, dir string) (*replicated, []clusterd.Service, error) {
+func newReplicated(level durable.Level, replicas, shards int, dir string, maxMemory int64) (*replicated, []clusterd.Service, error) {
 	r := &replicated{ids: slotIDs(), local: new(localSlots)}
-	r.cfg = durable.Config{Replicas: replicas, Shards: shards, Idle: 1000 * time.Hour, MaxLive: slots.Count, MaxWait: clientWait}
+	r.cfg = durable.Config{Replicas: replicas, Shards: shards, Idle: 1000 * time.Hour, MaxLive: slots.Count, MaxWait: clientWait, MemoryLimit: maxMemory}
 	r.kind = durable.Kind[kvpb.Command]{Name: kindName, Level: level, SnapshotEvery: snapshotEvery, New: func(id string) durable.Behavior[kvpb.Command] {
 		s, err := newSlot(id, r.local)
 		if stats := r.local[s.number].Load(); stats != nil {
@@ -195,6 +203,8 @@ func (r *replicated) ask(slot uint16, m kvpb.Command) (wait func() (proto.Messag
 		switch {
 		case errors.Is(err, durable.ErrTooLarge), errors.Is(err, durable.ErrNotDone) && errors.Is(err, actor.ErrNotPortable):
 			return nil, errTooBig
+		case errors.Is(err, durable.ErrMemoryFull):
+			return nil, errNoMemory
 		case errors.Is(err, durable.ErrDiskFull):
 			return nil, errNoSpace
 		case errors.Is(err, durable.ErrNotDone):

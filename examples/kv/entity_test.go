@@ -71,6 +71,11 @@ func withDisks(t *testing.T, n int, level string, proxy bool, room int, f func(k
 
 // withDiskSizes is withDisks where node i has a disk of room(i) bytes.
 func withDiskSizes(t *testing.T, n int, level string, proxy bool, room func(i int) int, f func(k *clustertest.Kit, nodes []*testNode)) {
+	withCapacity(t, n, level, proxy, room, 0, f)
+}
+
+// withCapacity is withDiskSizes with a value for -maxmemory.
+func withCapacity(t *testing.T, n int, level string, proxy bool, room func(i int) int, maxMemory int64, f func(k *clustertest.Kit, nodes []*testNode)) {
 	nodes := make([]*testNode, n)
 	clustertest.Run(t, n, func(i int) clusterd.Config {
 		x := &testNode{}
@@ -82,7 +87,7 @@ func withDiskSizes(t *testing.T, n int, level string, proxy bool, room func(i in
 			if err != nil {
 				t.Fatal(err)
 			}
-			r, _, err := newReplicated(l, min(n, 3), defaultShards, "")
+			r, _, err := newReplicated(l, min(n, 3), defaultShards, "", maxMemory)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -16,6 +16,7 @@ func clientFlags(f *flag.FlagSet, a *access, l *limits) {
 	f.IntVar(&l.clients, "maxclients", l.clients, "maximum `number` of connected clients")
 	f.Var(&l.output, "client-output-buffer-limit", "maximum `size` of a client's unread replies before it is disconnected, such as 256mb; 0 means no limit")
 	f.Var(&l.query, "client-query-buffer-limit", "maximum `size` of a command")
+	f.Var(&l.data, "maxmemory", "maximum `size` of the memory for stored data, estimated as four times its size (eight without -dir); at the limit, commands that add data fail; 0 means no limit")
 	f.Var(&l.all, "maxmemory-clients", "maximum total `size` of all client buffers before the largest clients are disconnected; 0 means no limit")
 }
 

@@ -190,3 +190,24 @@ func testRoomBesideAKey(t *testing.T, expiry string) {
 		}
 	})
 }
+
+func TestMaxMemoryRefusesGrowthUntilKeysAreDeleted(t *testing.T) {
+	withCapacity(t, 1, "quorum", true, func(int) int { return 0 }, 8<<20, func(k *clustertest.Kit, nodes []*testNode) {
+		x, value := nodes[0], strings.Repeat("x", 50_000)
+		const full = "-" + errMemoryFull + "\r\n"
+		set := func(i int) string { return x.ask(fmt.Sprintf("set {%d}%d %s", i%5, i, value)) }
+		keys := 0
+		for ; keys < 100 && set(keys) == "+OK\r\n"; keys++ {
+			time.Sleep(100 * time.Millisecond)
+		}
+		if got, want := x.ask("strlen {0}0", "set a 1", "multi", "set a 1", "exec"), ":50000\r\n"+full+"+OK\r\n+QUEUED\r\n"+full; got != want {
+			k.T.Fatalf("after %d keys: got %q, want %q", keys, got, want)
+		}
+		for i := range keys {
+			if got := x.ask(fmt.Sprintf("del {%d}%d", i%5, i)); got != ":1\r\n" {
+				k.T.Fatalf("del %d of %d: got %q", i, keys, got)
+			}
+		}
+		k.Eventually("writes resume", func() bool { return set(0) == "+OK\r\n" })
+	})
+}

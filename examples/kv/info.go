@@ -54,7 +54,7 @@ func (c *client) sections() []section {
 		{"Memory", func() string {
 			var m runtime.MemStats
 			runtime.ReadMemStats(&m)
-			return lines("used_memory", m.HeapAlloc, "used_memory_rss", m.Sys, "maxmemory", 0)
+			return lines("used_memory", m.HeapAlloc, "used_memory_rss", m.Sys, "maxmemory", int64(s.limits.data))
 		}},
 		{"Persistence", func() string { return lines("loading", 0) }},
 		{"Stats", func() string {
@@ -94,7 +94,7 @@ func (c *client) configGet(args [][]byte) {
 		{"appendonly", "no"}, {"bind", c.srv.host}, {"cluster-enabled", "yes"}, {"databases", "1"},
 		{"client-output-buffer-limit", fmt.Sprintf("normal %d 0 0", int64(limits.output))},
 		{"client-query-buffer-limit", fmt.Sprint(int64(limits.query))}, {"maxclients", fmt.Sprint(limits.clients)},
-		{"maxmemory", "0"}, {"maxmemory-clients", fmt.Sprint(int64(limits.all))}, {"maxmemory-policy", "noeviction"},
+		{"maxmemory", fmt.Sprint(int64(limits.data))}, {"maxmemory-clients", fmt.Sprint(int64(limits.all))}, {"maxmemory-policy", "noeviction"},
 		{"port", fmt.Sprint(c.srv.port)}, {"save", ""}, {"timeout", "0"},
 	} {
 		for _, p := range patterns {

@@ -78,7 +78,9 @@ func launchMain(args []string, out, errs io.Writer) error {
 	if err := endpoint.CheckDistinct(clients, listen, admins); err != nil {
 		return err
 	}
-	ctx, again, release := clusterd.UntilSignal(context.Background())
+	ctx, stop := launcher.UntilHangup(context.Background())
+	defer stop()
+	ctx, again, release := clusterd.UntilSignal(ctx)
 	defer release()
 	return launch(ctx, again, cfg, listen, clients, &lineWriter{w: out})
 }
@@ -136,7 +138,7 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 	if err := cli.Parse(f, args); err != nil {
 		return cfg, err
 	}
-	if err := checkLevel(cfg.level, cfg.dir); err != nil {
+	if err := checkLevel(cfg.level, cfg.dir, cfg.limits.data); err != nil {
 		return cfg, err
 	}
 	cfg.pass = forwardedFlags(f)

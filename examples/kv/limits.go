@@ -17,6 +17,7 @@ type limits struct {
 	output  cli.Size // client-output-buffer-limit: of replies that one client has not read
 	query   cli.Size // client-query-buffer-limit: of one command
 	all     cli.Size // maxmemory-clients: of all buffers of all clients
+	data    cli.Size // maxmemory: of the replicas on this node; 0 means no limit
 }
 
 func defaultLimits() limits {
@@ -27,6 +28,8 @@ func (l limits) check() error {
 	switch {
 	case l.clients < 1:
 		return cli.Usagef("-maxclients %d: want 1 or more", l.clients)
+	case l.data > 0 && l.data < 1<<20:
+		return cli.Usagef("-maxmemory %s: want at least 1mb, or 0 for no limit", &l.data)
 	case l.query < 1<<20 || l.query > resp.MaxCommand:
 		return cli.Usagef("-client-query-buffer-limit %s: want 1mb to %s", &l.query, cli.Size(resp.MaxCommand))
 	}

@@ -68,6 +68,8 @@ var (
 	errTooBig = errors.New("kv: the change is too large")
 	// errNoSpace: the message was not handled, because the disks are full.
 	errNoSpace = errors.New("kv: the disks are full")
+	// errNoMemory: the message was not handled, because a node has reached -maxmemory.
+	errNoMemory = errors.New("kv: the memory limit is reached")
 	// errUnknown: the message may or may not have been handled.
 	errUnknown = errors.New("kv: no answer in time")
 )

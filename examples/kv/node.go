@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -72,7 +73,7 @@ type nodeConfig struct {
 	access                     access
 	level                      *slog.LevelVar
 	json                       bool   // log in JSON
-	admin                      string // "" = none
+	admin, probes              string // "" = none
 	stdin                      bool   // also leave when standard input ends: the launcher is gone
 }
 
@@ -102,6 +103,7 @@ func parseNode(args []string, w io.Writer) (nodeConfig, error) {
 	f.StringVar(&cfg.clients, "clients", "", "`address` to listen on for clients, which other nodes also advertise for this node (required)")
 	cfg.seeds.Flags(f)
 	f.StringVar(&cfg.admin, "admin", "", adminflag.Usage)
+	f.StringVar(&cfg.probes, "probes", "", adminflag.ProbesUsage)
 	f.StringVar(&cfg.name, "name", "kv", "cluster `name`; nodes with a different name are refused")
 	f.StringVar(&cfg.zone, "zone", "", "availability `zone` of the node")
 	f.StringVar(&cfg.acks, "level", "quorum", "`when` writes are acknowledged: async (by the primary), quorum (by a majority of replicas) or all (by every replica); memory disables replication. Must be the same on all nodes")
@@ -146,11 +148,14 @@ func (cfg nodeConfig) check() error {
 		faults = append(faults, cli.Usagef("-shards %d: want a power of two up to %d", n, slots.Count))
 	}
 	apart := endpoint.CheckDistinct([]string{cfg.clients}, []string{cfg.listen}, []string{cfg.admin})
-	return errors.Join(append(faults, apart, checkLevel(cfg.acks, cfg.dir), cfg.limits.check())...)
+	return errors.Join(append(faults, apart, checkLevel(cfg.acks, cfg.dir, cfg.limits.data), cfg.limits.check())...)
 }
 
-// checkLevel rejects a -level that is unknown or conflicts with -dir.
-func checkLevel(name, dir string) error {
+// checkLevel rejects a -level that is unknown or conflicts with -dir or -maxmemory.
+func checkLevel(name, dir string, maxMemory cli.Size) error {
+	if name == levelMemory && maxMemory > 0 {
+		return cli.Usagef("-maxmemory requires -level async, quorum or all")
+	}
 	if name == levelMemory && dir != "" {
 		return cli.Usagef("-dir requires -level async, quorum or all")
 	}
@@ -187,7 +192,7 @@ func newBackend(cfg nodeConfig) (b backend, services []clusterd.Service, id stri
 	if id, err = idIn(cfg.dir); err != nil {
 		return nil, nil, "", err
 	}
-	b, services, err = newReplicated(level, cfg.replicas, cfg.shards, cfg.dir)
+	b, services, err = newReplicated(level, cfg.replicas, cfg.shards, cfg.dir, int64(cfg.limits.data))
 	if errors.Is(err, store.ErrLocked) {
 		return nil, nil, "", cli.Usagef("-dir %s: another node uses it: each node needs its own directory", cfg.dir)
 	}
@@ -266,6 +271,11 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 		return endpoint.ListenError("clients", cfg.clients, err)
 	}
 	defer listener.Close()
+	adminService, err := adminflag.Listen(cfg.admin, cfg.probes, log)
+	if err != nil {
+		return err
+	}
+	defer adminService.Close()
 	slots, services, id, err := newBackend(cfg)
 	if err != nil {
 		return err
@@ -273,9 +283,10 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 	cfg.limits.clients = fitClients(cfg.limits.clients, log)
 	s := newServer(slots, log)
 	s.id, s.proxy, s.limits = id, cfg.proxy, cfg.limits
-	s.password, s.tls = cfg.access.password, cfg.access.cert != ""
-	if r, ok := slots.(*replicated); ok {
-		s.data = r.data
+	s.password, s.passwordFromFile, s.tls = cfg.access.password, cfg.access.passwordFile != "", cfg.access.cert != ""
+	adminCfg := admin.Config{LogLevel: cfg.level}
+	if r, ok := slots.(*replicated); ok && r.data != nil {
+		s.data, adminCfg.Backup = r.data, r.data.Snapshot
 	}
 	s.host, s.port = endpoint.Reachable(listener.Addr(), cmp.Or(cfg.advertise, cfg.listen))
 	node, err := startNode(ctx, cfg, s, services, log)
@@ -283,7 +294,7 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 		return err
 	}
 	defer node.Close()
-	if err := serveAdmin(ctx, node, cfg, s); err != nil {
+	if err := adminService.Attach(ctx, node, adminCfg); err != nil {
 		return err
 	}
 	if err := s.channels.start(node); err != nil {
@@ -348,7 +359,7 @@ func startNode(ctx context.Context, cfg nodeConfig, s *server, services []cluste
 	}
 	node, err := clusterd.Start(ctx, clusterd.Config{
 		Name: cfg.name, Listen: cfg.listen, Advertise: cfg.advertise,
-		Seeds: cfg.seeds.Seeds, Discovery: cfg.seeds.Discovery, Expect: cfg.seeds.Expect,
+		Seeds: cfg.seeds.Seeds, Discovery: cfg.seeds.Discovery, Expect: cfg.seeds.Expect, Symmetric: cfg.seeds.Symmetric,
 		Zone: cfg.zone, Version: version.String(),
 		Meta:           map[string]string{metaID: s.id, metaClients: net.JoinHostPort(s.host, strconv.Itoa(s.port))},
 		TLSFiles:       cfg.tls,

@@ -151,6 +151,8 @@ func errorReply(err error) string {
 		return errTooLarge
 	case errors.Is(err, errNoSpace):
 		return errDiskFull
+	case errors.Is(err, errNoMemory):
+		return errMemoryFull
 	}
 	return errOutcome
 }

@@ -9,8 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/admin"
-	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/remote/throttle"
 )
 
@@ -49,9 +47,31 @@ func TestBlockedLogDoesNotPreventLeaving(t *testing.T) {
 // The error names the token's variable, which users know, rather than its field.
 func TestFaultyToken(t *testing.T) {
 	t.Setenv("PANDO_TOKEN", "short")
-	clustertest.Run(t, 1, nil, func(k *clustertest.Kit) {
-		if err := Serve(k.T.Context(), k.Node(1), "127.0.0.1:0", admin.Config{}); err == nil || !strings.Contains(err.Error(), "$PANDO_TOKEN") {
-			t.Errorf("got %v", err)
+	if _, err := Listen("127.0.0.1:0", "", slog.Default()); err == nil || !strings.Contains(err.Error(), "$PANDO_TOKEN") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestProbesFlagIsChecked(t *testing.T) {
+	for address, probes := range map[string]string{"": "127.0.0.1:7081", "127.0.0.1:0": "7081", "127.0.0.1:7080": "127.0.0.1:7080"} {
+		if _, err := Listen(address, probes, slog.Default()); err == nil || !strings.Contains(err.Error(), "-probes") {
+			t.Errorf("-admin %q -probes %q: got %v", address, probes, err)
+		}
+	}
+}
+
+func TestLongStartIsLogged(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out strings.Builder
+		s, err := Listen("", "", slog.New(slog.NewTextHandler(&out, nil)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(12 * time.Second)
+		s.Close()
+		time.Sleep(time.Minute)
+		if !strings.HasSuffix(out.String(), "elapsed=10s\n") {
+			t.Errorf("got %q", &out)
 		}
 	})
 }

@@ -22,8 +22,9 @@ import (
 // Node holds a node's flags. The sample sets the remaining fields of Config.
 type Node struct {
 	clusterd.Config
-	Admin string        // address of its admin service; "" = none
-	Level slog.LevelVar // of its log
+	Admin  string        // address of its admin service; "" = none
+	Probes string        // second address, for probes and metrics; "" = none
+	Level  slog.LevelVar // of its log
 
 	seeds                       seedflag.Seeds
 	verbose, quiet, json, stdin bool
@@ -35,6 +36,7 @@ func (n *Node) Flags(f *flag.FlagSet, name, zone string) {
 	f.StringVar(&n.Advertise, "advertise", "", "`address` at which other nodes reach this node, if different from -listen")
 	n.seeds.Flags(f)
 	f.StringVar(&n.Admin, "admin", "", adminflag.Usage)
+	f.StringVar(&n.Probes, "probes", "", adminflag.ProbesUsage)
 	f.StringVar(&n.Name, "name", name, "cluster `name`; nodes with a different name are refused")
 	f.StringVar(&n.Zone, "zone", "", "availability `zone` of the node"+zone)
 	f.StringVar(&n.TLSFiles.Cert, "tls-cert", "", "certificate `file` of this node; with -tls-key and -tls-ca, enables mutual TLS between nodes")
@@ -63,7 +65,7 @@ func (n *Node) Check() error {
 		err = errors.Join(err, endpoint.CheckAnyPort("admin", n.Admin))
 	}
 	err = errors.Join(err, n.seeds.Resolve())
-	n.Seeds, n.Discovery, n.Expect = n.seeds.Seeds, n.seeds.Discovery, n.seeds.Expect
+	n.Seeds, n.Discovery, n.Expect, n.Symmetric = n.seeds.Seeds, n.seeds.Discovery, n.seeds.Expect, n.seeds.Symmetric
 	return err
 }
 

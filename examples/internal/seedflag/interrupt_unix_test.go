@@ -5,7 +5,6 @@ package seedflag
 import (
 	"fmt"
 	"os"
-	"os/signal"
 	"strings"
 	"syscall"
 	"testing"
@@ -50,34 +49,6 @@ func TestSystemSecondSignal(t *testing.T) {
 			}
 			if got := nodes[0].Log.String(); !strings.Contains(got, "stopped at once by a second signal") || strings.Contains(got, "canceled") {
 				t.Errorf("got %s", got)
-			}
-		})
-	}
-}
-
-// A closed terminal makes a node leave.
-func TestSystemHangup(t *testing.T) {
-	proctest.LongOnly(t)
-	proctest.Skip(t)
-	if signal.Ignored(syscall.SIGHUP) {
-		t.Skip("the nodes would inherit that SIGHUP is ignored")
-	}
-	for sample, start := range samples(t) {
-		t.Run(sample, func(t *testing.T) {
-			t.Parallel()
-			listen, admin := proctest.Ports(t, 2), proctest.Ports(t, 2)
-			var node *proctest.Process
-			for i := range listen {
-				node = start(t, nil, "-listen", listen[i], "-admin", admin[i], "-seeds", strings.Join(listen, ","))
-			}
-			for i := range admin {
-				proctest.Eventually(t, time.Minute, func() error { return sees(admin[i], listen[1-i]) })
-			}
-			if err := node.Cmd.Process.Signal(syscall.SIGHUP); err != nil {
-				t.Fatal(err)
-			}
-			if code := node.Ends(time.Minute); code != 0 {
-				t.Errorf("got exit code %d, want 0: %s", code, node.Log.String())
 			}
 		})
 	}

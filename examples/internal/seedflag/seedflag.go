@@ -18,6 +18,7 @@ import (
 
 // Seeds are where a node finds the others: the fields of clusterd.Config with these names.
 type Seeds struct {
+	Symmetric bool
 	Seeds     []string
 	Discovery discovery.Config
 	Expect    int
@@ -28,6 +29,7 @@ type Seeds struct {
 // Flags adds the flags.
 func (s *Seeds) Flags(f *flag.FlagSet) {
 	f.StringVar(&s.seeds, "seeds", "", "comma-separated `addresses` of the seed nodes, starting with the first seed (required unless -discovery is set)")
+	f.BoolVar(&s.Symmetric, "symmetric", false, "let any majority of -seeds form the cluster, not only the first seed; must be the same on all nodes")
 	f.StringVar(&s.source, "discovery", "", "`source` of seed addresses: file:PATH, dns:NAME:PORT, srv:NAME or kubernetes:SERVICE:PORTNAME. Default $PANDO_DISCOVERY")
 	f.IntVar(&s.Expect, "expect", 0, "`number` of seed nodes that -discovery finds when all are running. Default $PANDO_EXPECT")
 }

@@ -38,8 +38,8 @@ func TestSystemDiscovery(t *testing.T) {
 }
 
 // samples builds the programs, and returns how to start a node of each with more in its
-// environment and more flags.
-func samples(t *testing.T) map[string]func(t *testing.T, env []string, args ...string) *proctest.Process {
+// environment and more flags. Each prepare function is called before a node starts.
+func samples(t *testing.T, prepare ...func(*exec.Cmd)) map[string]func(t *testing.T, env []string, args ...string) *proctest.Process {
 	t.Helper()
 	programs := t.TempDir()
 	build := exec.Command("go", "build", "-o", programs, "./examples/chat", "./examples/kv", "./examples/cql")
@@ -53,6 +53,9 @@ func samples(t *testing.T) map[string]func(t *testing.T, env []string, args ...s
 			t.Helper()
 			cmd := exec.Command(filepath.Join(programs, sample), slices.Concat([]string{"node"}, args, own, proctest.Ports(t, 1))...)
 			cmd.Env = append(os.Environ(), env...)
+			for _, f := range prepare {
+				f(cmd)
+			}
 			return proctest.StartCommand(t, cmd)
 		}
 	}
