@@ -1,0 +1,122 @@
+package admin
+
+import (
+	"fmt"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"testing/synctest"
+	"time"
+)
+
+func TestStopRisks(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(o *Overview)
+		want   string // in the reasons not to stop node a; "" if that is safe
+	}{
+		"healthy":          {func(*Overview) {}, ""},
+		"own fault":        {func(o *Overview) { o.Nodes[0].Store.Fault = "input/output error" }, ""},
+		"itself behind":    {func(o *Overview) { o.Nodes[1].Store.Behind = map[string]int{"a": 1} }, ""},
+		"another behind":   {func(o *Overview) { o.Nodes[1].Store.Behind = map[string]int{"c": 1} }, "1 replicas on c are catching up"},
+		"earlier release":  {func(o *Overview) { o.Nodes[1].Store.Lag = 5000 }, "far behind a primary"},
+		"no admin service": {func(o *Overview) { o.Nodes[2] = Report{Address: "c", NoAdmin: true} }, "c has no admin service"},
+		"another leaving":  {func(o *Overview) { o.Nodes[2].Healthy, o.Nodes[2].Kinds = false, []Kind{} }, "not ready: c"},
+		"two replicas":     {func(o *Overview) { o.Shards.Shards[0].Replicas = []string{"a"} }, "every durable shard"},
+		"unknown shards":   {func(o *Overview) { o.Shards.Shards = nil }, "every durable shard"},
+		"filling ring":     {func(o *Overview) { o.Nodes[2].Ring.Filling = 1 }, "every ring range"},
+		"pending view":     {func(o *Overview) { o.Cluster.Converged = false }, "view is pending"},
+		"last member":      {func(o *Overview) { o.Cluster.Members = o.Cluster.Members[:1] }, "last member"},
+		"not joined":       {func(o *Overview) { o.Cluster.Members = nil }, "has not joined"},
+	} {
+		o := threeReplicas()
+		o.Cluster.Node, o.Cluster.Converged, o.Cluster.Members[0].Meta = "a", true, map[string]string{storeIDKey: "1"}
+		c.change(&o)
+		if got := strings.Join(o.stopRisks("a"), "; "); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestSafeToStopArguments(t *testing.T) {
+	run(t, 1, nil, func(r *rig) {
+		for query, want := range map[string]int{"": 409, "wait=3s": 409, "wait=3": 400, "wait=-1s": 400, "wait=1h": 400, "node=n1:1": 400, "member=": 400, "member=n9:1": 404} {
+			if got, text := r.ask(1, "GET", "/safe-to-stop?"+query, nil); got != want {
+				r.T.Errorf("%q: got %d %s, want %d", query, got, text, want)
+			}
+		}
+	})
+}
+
+func TestBearerSchemeIsCaseInsensitive(t *testing.T) {
+	run(t, 2, nil, func(r *rig) {
+		for scheme, want := range map[string]int{"bearer ": 200, "BEARER  ": 200, "": 200, "Basic ": 401, "Bearer": 401} {
+			for _, at := range []string{"n1:1", "n2:1"} {
+				w, req := httptest.NewRecorder(), httptest.NewRequest("POST", "/shutdown?dry-run=true&at="+at, nil)
+				req.Header.Set("Authorization", scheme+token)
+				if r.at[0].ServeHTTP(w, req); w.Code != want {
+					r.T.Errorf("%q at %s: got %d, want %d", scheme, at, w.Code, want)
+				}
+			}
+		}
+	})
+}
+
+func TestMemoryLimitsOnLinux(t *testing.T) {
+	for name, c := range map[string]struct {
+		cgroup, file, limit string
+		want                uint64
+	}{
+		"no limit":     {"0::/\n", "memory.max", "max\n", 8 << 20},
+		"container":    {"0::/\n", "memory.max", "1048576\n", 1 << 20},
+		"parent group": {"0::/a/b\n", "a/memory.max", "1048576\n", 1 << 20},
+		"version 1":    {"5:cpu:/\n4:memory:/a\n", "memory/a/memory.limit_in_bytes", "1048576\n", 1 << 20},
+	} {
+		got := systemMemory(fstest.MapFS{
+			"proc/self/status":        {Data: []byte("VmRSS:\t 5000 kB\nRssAnon:\t  1000 kB\n")},
+			"proc/meminfo":            {Data: []byte("MemTotal:   8192 kB\n")},
+			"proc/self/cgroup":        {Data: []byte(c.cgroup)},
+			"sys/fs/cgroup/" + c.file: {Data: []byte(c.limit)},
+		})
+		if want := (Memory{Used: 1000 << 10, Limit: c.want}); got != want || got.high() != (c.want == 1<<20) {
+			t.Errorf("%s: got %+v, high %t; want %+v", name, got, got.high(), want)
+		}
+	}
+	if got := systemMemory(fstest.MapFS{}); got != (Memory{}) || got.high() {
+		t.Errorf("without the files: got %+v", got)
+	}
+}
+
+func TestRemovalLogIsBounded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var l removalLog
+		for i := range 1000 {
+			for _, cause := range []string{unknownCause, "down", unknownCause} {
+				l.add(Removal{Address: fmt.Sprint(i), UID: "1", Time: time.Now(), Cause: cause})
+				time.Sleep(time.Second)
+			}
+		}
+		if got := l.list(Cluster{}, nil); len(got) != maxRemovals || got[0].Address != "999" || got[0].Cause != "down" {
+			t.Errorf("got %+v, want the last %d with their causes", got, maxRemovals)
+		}
+		time.Sleep(maxRemovalAge)
+		if got := l.list(Cluster{}, nil); len(got) != 0 {
+			t.Errorf("after a week: got %+v", got)
+		}
+	})
+}
+
+func TestTrendForgetsOldLosses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var losses trend
+		for i, step := range []struct {
+			count uint64
+			want  bool
+		}{{0, false}, {2, true}, {2, true}, {2, false}, {3, true}} {
+			if got := losses.roseWithin(time.Minute, step.count); got != step.want {
+				t.Errorf("step %d: got %t, want %t", i, got, step.want)
+			}
+			time.Sleep(40 * time.Second)
+		}
+	})
+}
