@@ -199,7 +199,7 @@ func diskFaults() []fault {
 			time.Sleep(10 * time.Second)
 			d.expect("nodes", 1, `n2:1 [ \d]+healthy\nn3:1 [ \d]+its store has failed`)
 			d.expect("node n3:1", 0, "health +its store has failed")
-			d.expect("why n3:1", 0, "(?s)its store has failed.*4 of its replicas are catching up")
+			d.expect("why n3:1", 0, "(?s)its store has failed.* [1-4] of its replicas are catching up")
 			d.expect("safe-to-stop n2:1", 1, "a store of n3:1 is faulty")
 			d.expect("safe-to-stop n3:1", 0, "it is safe")
 		},

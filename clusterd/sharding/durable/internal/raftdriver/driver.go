@@ -123,6 +123,7 @@ type published struct {
 	rows             []multiraft.Row   // by shard; under mu
 	lost             []time.Time       // by shard: since when this node is its last known primary, and leads it no more; under mu
 	routes           []uint64          // by shard: the other store that its messages go to, 0 = none; under mu
+	failovers        []failover        // by shard: the latest; under mu
 	plannedPrimaries []uint64          // by shard: the planned primary, 0 = none; under mu
 	addresses        map[uint64]string // addresses by id; under mu
 	status           Status            // under mu
@@ -171,7 +172,7 @@ func New(cfg Config) (*Driver, error) {
 		inbox: inbox.New(), quit: make(chan struct{}), ended: make(chan struct{}),
 		locals:     make([]localShard, n),
 		leases:     leases{base: time.Now(), ends: make([]atomic.Int64, n), disks: make([]shardDisks, n), memoryFull: make([]atomic.Bool, n)},
-		published:  published{noRoute: make([]atomic.Bool, n), rows: make([]multiraft.Row, n), lost: make([]time.Time, n), routes: make([]uint64, n), plannedPrimaries: make([]uint64, n)},
+		published:  published{noRoute: make([]atomic.Bool, n), rows: make([]multiraft.Row, n), lost: make([]time.Time, n), routes: make([]uint64, n), failovers: make([]failover, n), plannedPrimaries: make([]uint64, n)},
 		runs:       runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
 		membership: newMembership(),
 		pause:      newPause(cfg.Timing.LeaseFor),

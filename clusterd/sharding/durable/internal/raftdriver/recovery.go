@@ -63,7 +63,7 @@ func (dr *Driver) checkRecovery(now time.Time) {
 	}
 }
 
-// publishLag notes how far the copies of other nodes are behind.
+// publishLag publishes which replicas are behind, and how many hosts are missing.
 func (dr *Driver) publishLag() {
 	if dr.machine == nil {
 		return
@@ -71,7 +71,7 @@ func (dr *Driver) publishLag() {
 	lag, byStore, hosts := dr.machine.Lag(), dr.machine.Behind(), dr.membership.Hosts
 	behind := map[string]int{}
 	for _, h := range hosts {
-		if n := byStore[h.ID]; n > 0 {
+		if n := byStore[h.ID]; n > 0 && !dr.diskStalled() { // a stalled node does not learn that it no longer leads
 			behind[h.Node.Address] = n
 		}
 	}

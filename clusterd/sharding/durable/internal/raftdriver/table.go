@@ -33,6 +33,9 @@ func (dr *Driver) mergeRows(rows []multiraft.Row, own bool) {
 			dr.locals[r.Shard].row = r
 		}
 		if int(r.Shard) < len(dr.rows) && newer(r, dr.rows[r.Shard]) {
+			if old := dr.rows[r.Shard].Primary; old != r.Primary && old == dr.plannedPrimaries[r.Shard] {
+				dr.failovers[r.Shard] = failover{from: old, at: time.Now()}
+			}
 			dr.rows[r.Shard], dr.lost[r.Shard] = r, time.Time{}
 			changed = append(changed, r)
 		}
@@ -217,10 +220,21 @@ func (dr *Driver) Row(shard int) Row {
 		}
 	}
 	slices.Sort(out.Replicas)
-	if w := dr.plannedPrimaries[shard]; w != 0 && w != r.Primary {
+	if w := dr.plannedPrimaries[shard]; w != 0 && w != r.Primary && !dr.failovers[shard].recentlyFrom(w) {
 		out.To = dr.addresses[w]
 	}
 	return out
+}
+
+// failover records that a shard lost its planned primary. A group elects another one before the
+// membership notices a crash, so the plan names the dead node for a while. That is not a move.
+type failover struct {
+	from uint64
+	at   time.Time
+}
+
+func (f failover) recentlyFrom(id uint64) bool {
+	return f.from == id && time.Since(f.at) < noPrimaryGrace
 }
 
 // lostPrimary tells that this node was the primary, and that for long nobody took its place.
