@@ -39,6 +39,8 @@ type Handler struct {
 	inflight chan struct{}  // semaphore for queries and commands
 	streams  chan struct{}  // semaphore for event streams
 	index    []string
+	timeline timeline
+	typeScan chan struct{} // semaphore for listings of stored types
 	wasUp    atomic.Bool
 	monitor  *monitor
 	removals removalLog
@@ -52,6 +54,7 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 	h := &Handler{
 		node: node, cfg: cfg, monitor: &monitor{node: node}, log: throttle.Logger(node.System().Log()),
 		mux: http.NewServeMux(), relayMux: http.NewServeMux(),
+		typeScan: make(chan struct{}, 1),
 		inflight: make(chan struct{}, maxRequests), streams: make(chan struct{}, maxStreams),
 	}
 	h.routes()
@@ -61,6 +64,7 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 	if err := h.routeClusterBackup(); err != nil {
 		return nil, fmt.Errorf("admin: cannot start the backup agent: %w", err)
 	}
+	h.timeline.start(node)
 	h.cfg.drain(node)
 	go h.removals.follow(node)
 	go h.monitor.logProblems(node.System().Log())
@@ -91,6 +95,7 @@ func (h *Handler) routes() {
 	h.routeCommand("/move", "shard=NUMBER, to=ADDRESS: makes another replica the primary of a durable shard; everything else is rebalanced automatically", h.move, "shard", "to")
 	h.routeCommand("/loglevel", "level=debug, info, warn or error", h.logLevel, "level")
 	h.routeLocal("POST /backup", "a backup of this node's store; store=NAME selects one of several", limit(h.inflight, h.backup))
+	h.routeInspection()
 	h.routeMetrics()
 	h.routePage()
 }
@@ -172,6 +177,7 @@ func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (stri
 			return nil, err
 		}
 		h.log.Info("admin command", "command", strings.TrimPrefix(path, "/"), "from", r.RemoteAddr, "effect", text)
+		h.timeline.log(strings.TrimPrefix(path, "/") + ": " + text)
 		return Effect{Text: text}, nil
 	})
 }
@@ -241,6 +247,9 @@ func (h *Handler) routeJSON(pattern, about string, f func(r *http.Request) (any,
 	h.mux.HandleFunc(pattern, limit(h.inflight, func(w http.ResponseWriter, r *http.Request) {
 		if !r.Form.Has("at") && (pattern == "GET /shards" || pattern == "POST /move") && h.lacksShards() {
 			r.Form.Set("at", cmp.Or(shardsHost(h.reports(r.Context())), h.node.Self().Address))
+		}
+		if host := h.entityHost(r); host != "" {
+			r.Form.Set("at", host)
 		}
 		if at := r.FormValue("at"); at != "" && at != h.node.Self().Address {
 			h.relay(w, r)

@@ -39,6 +39,7 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 	c.membership(to)
 	c.entities(to)
 	c.typedEntities(to)
+	c.handlers(to)
 	c.store(to)
 	c.tables(to)
 	s := c.node.TransportStats()

@@ -28,7 +28,7 @@ func (m *monitor) overview() Overview {
 
 // findings returns the problems that do not follow from other fields of the node's report.
 func (m *monitor) findings(r *Report) (all problemList) {
-	found := health.Findings(m.node.System())
+	found := append(health.Findings(m.node.System()), entityFindings(m.node)...)
 	for _, f := range found {
 		all.add(f.Condition, r.Address, f.Text, f.Remedy)
 	}

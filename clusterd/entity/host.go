@@ -172,6 +172,7 @@ func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
 		return nil, fmt.Errorf("two kinds are named %q", d.name)
 	}
 	k := typed.NewKind(d.stored)
+	k.DecodeState, k.DecodeEvent = d.decodeState, d.eventValue
 	k.History = d.history
 	k.KeyTTL, k.ExpireAfter, k.Versions = d.keyTTL, d.expireAfter, []int{d.version}
 	for _, r := range d.otherVersions {

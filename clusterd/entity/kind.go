@@ -27,6 +27,7 @@ type kindDecl struct {
 	name, stored        string
 	version             int
 	keyTTL, expireAfter time.Duration
+	decodeState         func([]byte) (any, error)
 	otherVersions       []versionReader
 	methods             []*methodDecl
 	events              map[string]*eventDecl // by name and by alias
@@ -52,6 +53,7 @@ func Define[S any](name string, opts ...KindOption) *Kind[S] {
 		opt(k.decl)
 	}
 	k.readers = map[int]func([]byte, *S) (codec.Unknown, error){k.decl.version: k.state.DecodeState}
+	k.decl.decodeState = k.decodeState
 	var faults error
 	if t := reflect.TypeFor[S](); t.Kind() == reflect.Pointer { // every entity would start as nil
 		faults = fmt.Errorf("the state must not be a pointer: use Define[%v]", t.Elem())

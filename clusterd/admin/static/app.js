@@ -1,7 +1,9 @@
 // The page asks the node that serves it for everything, every two seconds and whenever
 // it tells of a change.
-import { $, count, element } from "./dom.js";
+import { $, count, element, moment, replace, table } from "./dom.js";
+import { Poller, query } from "./api.js";
 import { Command } from "./command.js";
+import { Entities } from "./entities.js";
 import { Members } from "./members.js";
 import { Picture } from "./picture.js";
 import { Rates } from "./rates.js";
@@ -9,12 +11,26 @@ import { Rates } from "./rates.js";
 const pause = 2000; // ms between two questions; more in a large cluster
 const soon = 150;
 const patience = 25000;
-const logged = 60;
 
 const picture = new Picture();
 const rates = new Rates();
-const members = new Members(new Command((text) => { log(text); look(soon); }));
+const command = new Command(commandEnded);
+const members = new Members(command);
+const entities = new Entities(command, interval);
+const history = new Poller(() => 2.5 * interval(), drawHistory);
+const ownEvents = []; // results of commands that the serving node may not have recorded
 let timer, asking, cluster;
+
+function interval() {
+  return Math.max(pause, 40 * (cluster?.members.length ?? 0));
+}
+
+function commandEnded({ error, text }) {
+  ownEvents.push({ time: new Date().toISOString(), text: error ?? text });
+  look(soon);
+  history.now();
+  entities.refresh();
+}
 
 function look(after) {
   clearTimeout(timer);
@@ -28,7 +44,7 @@ async function ask() {
     draw(await question());
   } finally {
     asking = false;
-    look(Math.max(pause, 40 * (cluster?.members.length ?? 0)));
+    look(interval());
   }
 }
 
@@ -55,9 +71,13 @@ function draw(all) {
   rates.add(all.nodes, performance.now());
   picture.draw(all, work);
   members.draw(all, work, rates);
+  entities.setNodes(all.nodes);
+  $("cluster-name").textContent = cluster.name || "Pando";
   problems(all.problems);
+  drawRemoved(cluster.removed ?? []);
   $("summary").textContent = cluster.id === "" ? "not in a cluster yet" : count(cluster.members.length, "member");
-  const [text, kind] = cluster.id === "" ? ["not joined", "busy"] : cluster.converged ? ["converged", "good"] : ["converging", "busy"];
+  const [text, kind] = cluster.id === "" ? ["not joined", "busy"] : cluster.no_quorum ? ["no quorum", "bad"] :
+    cluster.converged ? ["converged", "good"] : ["converging", "busy"];
   $("converged").textContent = text;
   $("converged").className = "chip " + kind;
   $("legend").textContent = work.total ? "Each ring shows a node's share of the work. Arrows show how many slots or shards are moving." : "No entities run here.";
@@ -85,21 +105,34 @@ function problems(list) {
   $("problem-list").replaceChildren(...(list.length ? list : [{ text: "No problems found.", fine: true }]).map((p) =>
     element("li", { class: p.fine ? "fine" : p.urgent ? "bad" : "busy" },
       p.member && element("code", {}, p.member), element("span", {}, p.text), p.remedy && element("em", {}, p.remedy))));
-  document.title = (list.some((p) => p.urgent) ? "! " : "") + "Pando cluster";
+  document.title = (list.some((p) => p.urgent) ? "! " : "") + (cluster?.name ? `${cluster.name} · Pando` : "Pando cluster");
 }
 
-function log(text) {
-  const at = new Date().toLocaleTimeString([], { hour: "2-digit", minute: "2-digit", second: "2-digit" });
-  $("log").prepend(element("li", {}, element("time", {}, at), element("span", {}, text)));
-  while ($("log").childElementCount > logged) $("log").lastElementChild.remove();
+function drawRemoved(removed) {
+  $("removed-panel").hidden = removed.length === 0;
+  replace($("removed"), table(["Node", "Removed", "Cause", "Rejoined"],
+    removed.map((r) => [element("code", {}, r.address), moment(r.time), r.cause, r.rejoined ? "yes" : "no"])));
 }
 
-function tell({ type, text, member }) {
-  switch (type) {
-    case "MemberChanged": return `${member.address} is ${member.status}`;
-    case "ReachabilityChanged": return `${member.address} ${member.reachable ? "is reachable again" : "is unreachable"}`;
+async function drawHistory() {
+  if ($("cluster-view").hidden) return;
+  const { error, events, nodes } = await query("history");
+  if (error) return; // the list of problems reports it
+  members.setHistory(nodes);
+  const all = [...events, ...ownEvents.filter((own) => !events.some((e) => e.text.endsWith(own.text)))];
+  all.sort((a, b) => new Date(a.time) - new Date(b.time)).reverse();
+  replace($("log"), ...all.map((e) => element("li", {}, moment(e.time), element("span", {}, e.text))));
+}
+
+// showView shows the view that the URL names.
+function showView() {
+  const current = location.hash.startsWith("#entities") ? "entities" : "cluster";
+  for (const view of ["cluster", "entities"]) {
+    $(view + "-view").hidden = view !== current;
+    $(view + "-tab").ariaCurrent = view === current ? "page" : null;
   }
-  return text;
+  history.now();
+  entities.open();
 }
 
 function show(id, state, text) {
@@ -112,11 +145,13 @@ function show(id, state, text) {
 function follow() {
   const events = new EventSource("events");
   for (const type of ["MemberChanged", "ReachabilityChanged", "LeaderChanged", "ClusterShutdown", "SelfRemoved"]) {
-    events.addEventListener(type, (event) => { log(tell(JSON.parse(event.data))); look(soon); });
+    events.addEventListener(type, () => { history.now(); look(soon); });
   }
   events.addEventListener("ViewActive", () => look(soon));
   events.addEventListener("error", () => { if (events.readyState === EventSource.CLOSED) setTimeout(follow, 10 * pause); });
 }
 
+addEventListener("hashchange", showView);
+showView();
 follow();
 ask();

@@ -1,5 +1,6 @@
 // What changes something: it needs the token, and is tried as a dry run before it is done.
 import { $, element } from "./dom.js";
+import { session } from "./api.js";
 
 const commands = {
   leave: { title: (v) => `Drain ${v.at}`, about: "The node hands off its entities, leaves the cluster and stops.", go: "Leave" },
@@ -8,6 +9,9 @@ const commands = {
   finalize: { title: () => "Finalize the upgrade", about: "Nodes can then no longer roll back to the previous release.", go: "Finalize" },
   recover: { title: () => "Continue without a quorum", about: "Use this only if the unreachable members are permanently lost.", go: "Recover" },
   yield: { title: () => "Join the other cluster", about: "Use this to merge two clusters of the same name. This cluster dissolves, and its in-memory state is lost.", go: "Join" },
+  retry: { title: () => "Retry the parked send", about: "It goes to the same handler. If it fails, it is parked again.", go: "Retry" },
+  discard: { title: () => "Discard the parked send", about: "It will never be handled. This cannot be undone.", go: "Discard" },
+  "drop-projection": { title: (v) => `Drop the projection ${v.name}`, about: "It stops receiving events, and its position is deleted.", go: "Drop" },
   shutdown: { title: () => "Stop the whole cluster", about: "All nodes stop their entities and shut down.", go: "Stop all" },
 };
 
@@ -31,6 +35,7 @@ export class Command {
     $("command-about").textContent = commands[name].about;
     $("command-level").hidden = name !== "loglevel";
     this.ask();
+    $("token").value ||= session.token;
     $("command").showModal();
     $("token").focus();
   }
@@ -50,7 +55,7 @@ export class Command {
     const answer = await this.post(dry);
     $("go").disabled = false;
     if (question !== this.question) { // the dialog is about something else by now
-      if (!dry) this.done(answer.error ?? answer.text);
+      if (!dry) this.done(answer);
       return;
     }
     $("effect").hidden = false;
@@ -64,7 +69,7 @@ export class Command {
       return;
     }
     $("command").close();
-    this.done(answer.text);
+    this.done(answer);
   }
 
   async post(dry) {

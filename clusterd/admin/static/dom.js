@@ -37,3 +37,54 @@ export function labels(addresses) {
   const unique = new Set(hosts).size === hosts.length;
   return new Map(addresses.map((a, i) => [a, sameHost ? parts[i][1] : unique ? hosts[i] : hosts[i] + parts[i][1]]));
 }
+
+export function duration(seconds) {
+  for (const [unit, size] of [["d", 86400], ["h", 3600], ["min", 60], ["s", 1], ["ms", 1e-3]]) {
+    if (seconds >= size * 0.9995) return `${short(seconds / size)} ${unit}`;
+  }
+  return `${short(seconds * 1e6)} µs`;
+}
+
+// moment formats a timestamp in local time, with its date unless that is today.
+export function moment(timestamp) {
+  const at = new Date(timestamp);
+  return element("time", { datetime: timestamp }, at.toDateString() === new Date().toDateString() ? at.toLocaleTimeString() : at.toLocaleString());
+}
+
+export function button(text, label, run) {
+  const b = element("button", { type: "button", "aria-label": label }, text);
+  b.addEventListener("click", run);
+  return b;
+}
+
+export const hint = (text, kind = "") => element("p", { class: "hint " + kind }, text);
+
+// table makes a table, or a hint if it has no rows. A heading that begins with # marks a column of numbers.
+export function table(headings, rows, empty) {
+  if (!rows?.length) return hint(empty);
+  const style = (i) => (headings[i].startsWith("#") ? { class: "number" } : {});
+  return element("div", { class: "scroll" }, element("table", {},
+    element("thead", {}, element("tr", {}, ...headings.map((h, i) => element("th", { scope: "col", ...style(i) }, h.replace("#", ""))))),
+    element("tbody", {}, ...rows.map((row) => element("tr", {}, ...row.map((cell, i) => element("td", style(i), cell)))))));
+}
+
+// replace redraws a part of the page. It keeps the focus and scroll positions, and leaves selected text alone.
+export function replace(parent, ...children) {
+  const selection = getSelection();
+  if (!selection.isCollapsed && parent.contains(selection.anchorNode)) return;
+  const name = (e) => e.getAttribute("href") ?? e.getAttribute("aria-label");
+  const focused = parent.contains(document.activeElement) && name(document.activeElement);
+  const scrollers = () => [...parent.querySelectorAll(".scroll, pre")];
+  const positions = scrollers().map((e) => [e.scrollLeft, e.scrollTop]);
+  parent.replaceChildren(...children.filter(Boolean));
+  scrollers().forEach((e, i) => positions[i] && e.scrollTo(...positions[i]));
+  if (focused) [...parent.querySelectorAll("a, button")].find((e) => name(e) === focused)?.focus({ preventScroll: true });
+}
+
+// sparkline draws values from 0 to top, with the newest at the right edge.
+export function sparkline(values, top, label) {
+  const width = Math.max(values.length - 1, 12), first = width - values.length + 1;
+  const line = values.map((v, i) => `${i ? "L" : "M"}${first + i} ${(19 - (17 * v) / (top || 1)).toFixed(1)}`).join("");
+  return shape("svg", { viewBox: `0 0 ${width} 20`, preserveAspectRatio: "none", role: "img", "aria-label": label },
+    shape("path", { class: "area", d: `${line}V20H${first}z` }), shape("path", { d: line }));
+}

@@ -1,5 +1,5 @@
 // A card for each member: its state, what it runs, and what an operator can do with it.
-import { $, bytes, crown, element, short } from "./dom.js";
+import { $, bytes, crown, duration, element, short, sparkline } from "./dom.js";
 import { state } from "./picture.js";
 
 const most = 200; // cards; more members are in pandoctl status
@@ -9,9 +9,15 @@ export class Members {
   constructor(command) {
     this.command = command;
     this.cards = new Map(); // by address; kept, so that a button keeps the focus
+    this.history = new Map(); // by address
   }
 
-  draw({ cluster, nodes, shards }, work, rates) {
+  setHistory(nodes) {
+    this.history = new Map(nodes.map((n) => [n.node, n]));
+    for (const [address, card] of this.cards) card.querySelector(".load").replaceChildren(...loadOf(this.history.get(address)));
+  }
+
+  draw({ cluster, nodes, shards, problems }, work, rates) {
     const reports = new Map(nodes.map((n) => [n.address, n]));
     const members = cluster.members.slice(0, most);
     for (const [address, card] of this.cards) {
@@ -25,10 +31,12 @@ export class Members {
       if ($("members").children[i] !== card) $("members").insertBefore(card, $("members").children[i] ?? null);
       const bad = !m.reachable || m.status === "down";
       card.dataset.status = state(m);
-      card.classList.toggle("bad", bad);
-      const [top, tags, figures, buttons] = card.children;
+      const [health, severity] = healthOf(reports.get(m.address), problems.filter((p) => p.member === m.address));
+      card.classList.toggle("bad", bad || severity === "bad");
+      const [top, tags, figures, , buttons] = card.children;
       top.replaceChildren(element("code", { title: `incarnation ${m.uid}` }, m.address), m.leader ? crown() : "",
-        element("span", { class: "badge " + (bad ? "bad" : m.status === "up" ? "" : "busy") }, state(m)));
+        element("span", { class: "badge " + (bad ? "bad" : m.status === "up" ? "" : "busy") }, state(m)),
+        bad ? "" : element("span", { class: "badge " + severity }, health));
       tags.replaceChildren(...tagsOf(m, cluster).map((tag) => element("span", {}, tag)));
       figures.replaceChildren(...figuresOf(m.address, reports.get(m.address), shards, work, rates)
         .flatMap(([name, value]) => [element("dt", {}, name), element("dd", {}, value)]));
@@ -46,6 +54,7 @@ export class Members {
     };
     return element("li", { class: "member", "data-testid": "member", "data-address": address },
       element("div", { class: "name" }), element("div", { class: "tags" }), element("dl", {}),
+      element("div", { class: "load" }, ...loadOf(this.history.get(address))),
       element("div", { class: "buttons" },
         button("Leave", "Hand off its entities, leave the cluster and stop", () => this.command.open("leave", { at: address })),
         button("Remove", "Forcibly remove it from the cluster", () => this.command.open("down", { member: address })),
@@ -53,11 +62,31 @@ export class Members {
   }
 }
 
+function healthOf(report, problems) {
+  if (!report || report.no_admin) return ["health unknown", "busy"];
+  if (problems.some((p) => p.urgent)) return ["unhealthy", "bad"];
+  if (!report.healthy) return ["not ready", "busy"];
+  return problems.length ? ["degraded", "busy"] : ["healthy", ""];
+}
+
+// loadOf charts a node's samples of the last ten minutes.
+function loadOf(history) {
+  if (!history?.samples.length) return [];
+  const chart = (name, key, format, least) => {
+    const values = history.samples.map((s) => s[key]), peak = Math.max(...values), label = `${name}: peak ${format(peak)} in the last ten minutes`;
+    return element("div", { class: "rate", title: label }, element("small", {}, name), element("b", {}, format(values.at(-1))),
+      sparkline(values, Math.max(least, peak), label));
+  };
+  return [chart("CPU", "cpu_cores", (n) => `${Math.round(100 * n / history.cores)}%`, history.cores / 4),
+    chart("Memory", "memory_bytes", bytes, 0), chart("Calls", "calls_per_second", (n) => short(n) + "/s", 1)];
+}
+
 function tagsOf(m, cluster) {
   return [
     m.address === cluster.node && "serves this page",
     m.leader && "leads",
-    m.age_rank === 1 ? "oldest" : m.age_rank > 1 && `no. ${m.age_rank} by age`,
+    m.age_rank === 1 && "oldest",
+    m.started && `up ${duration(Math.max(1, (Date.now() - new Date(m.started)) / 1000))}`,
     m.version && `version ${m.version}`,
     m.zone && `zone ${m.zone}`,
     m.roles?.join(", "),

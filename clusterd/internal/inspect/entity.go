@@ -122,6 +122,16 @@ func Format(v any, limit int) (Value, error) {
 	return Text([]byte(strings.TrimSpace(text.String())), limit), err
 }
 
+// Payload returns a stored message as JSON, or in its encoded form if decode fails.
+func Payload(data []byte, decode func() (any, error)) Value {
+	if message, err := decode(); err == nil {
+		if v, err := Format(message, MaxPayloadBytes); err == nil {
+			return v
+		}
+	}
+	return Encoded(data, MaxPayloadBytes)
+}
+
 // SetState sets the state to the result of read, which is user code, or notes why that has failed.
 func (c *Contents) SetState(read func() (any, error)) {
 	defer func() {

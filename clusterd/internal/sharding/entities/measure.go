@@ -2,6 +2,7 @@ package entities
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
@@ -14,6 +15,8 @@ type measurements struct {
 	// These maps are fixed before traffic.
 	kinds   map[*Kind]*meter.Kind
 	methods map[*typed.Method]*meter.Method
+
+	decoders atomic.Int32 // running calls of decodeState
 
 	mu      sync.Mutex
 	actors  []*shardActor           // only appended to

@@ -43,6 +43,9 @@ type Kind struct {
 	// Init runs for each of the ids in Always whenever its shard gets a primary.
 	Init   *Method
 	Always []string
+	// DecodeState and DecodeEvent return stored protobuf data for display. They may be nil.
+	DecodeState func(stored []byte) (any, error)
+	DecodeEvent func(*durablepb.FeedEntry) (any, error)
 }
 
 // Method is a handler.
@@ -101,6 +104,7 @@ func NewKind(storedName string) *Kind {
 	k := &Kind{Name: storedName, Methods: map[string]*Method{}}
 	k.Add(newDeleteMethod())
 	k.Add(newEraseHistoryMethod())
+	k.Add(&Method{Name: inspectQuery, Role: Query, Run: (*Turn).inspect})
 	k.Add(&Method{Name: expireMethod, Run: (*Turn).expire})
 	k.Add(&Method{Name: unhandledMethod, Run: (*Turn).parkOriginal})
 	return k

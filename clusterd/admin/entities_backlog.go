@@ -1,0 +1,72 @@
+package admin
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+)
+
+// backlogOf returns the stuck handlers, deepest queues and parked sends of a node. Its cost does not
+// depend on the number of entities.
+func backlogOf(n *clusterd.Node) (b inspect.Backlog) {
+	if r := router.Of(n.System()); r != nil {
+		b.Merge(r.Backlog())
+	}
+	if rt := entities.Of(n.System()); rt != nil {
+		b.Merge(rt.Backlog())
+	}
+	return b
+}
+
+const (
+	// deepQueue is the length from which a queue is a problem. A typed entity's holds at most 8192 calls.
+	deepQueue = 5000
+	// maxNamed is the number of entities that one problem names.
+	maxNamed = 3
+)
+
+// entityFindings reports stuck handlers, and the deep queues of other entities.
+func entityFindings(n *clusterd.Node) (all []health.Finding) {
+	b := backlogOf(n)
+	if b.StuckCount > 0 {
+		all = append(all, stuckFinding(b))
+	}
+	var deep []string
+	for _, q := range b.Queues {
+		if q.Messages >= deepQueue && !slices.ContainsFunc(b.Stuck, func(h inspect.Handler) bool { return h.Ref == q.Ref }) {
+			deep = append(deep, fmt.Sprintf("%d messages are waiting for %s", q.Messages, q.Describe()))
+		}
+	}
+	if len(deep) > 0 {
+		all = append(all, health.Finding{
+			Condition: health.QueueDeep, Text: nameSome(deep, len(deep)),
+			Remedy: "run pandoctl hot; make the handler faster, spread the work over more entities, or slow the senders down with Ask or MaxQueue",
+		})
+	}
+	return all
+}
+
+func stuckFinding(b inspect.Backlog) health.Finding {
+	var texts []string
+	for _, h := range b.Stuck {
+		texts = append(texts, h.Describe())
+	}
+	remedy := "run pandoctl stuck to see what the handler waits for; if it cannot return, restart the node"
+	if i := slices.IndexFunc(b.Stuck, func(h inspect.Handler) bool { return h.Shard != nil }); i >= 0 {
+		remedy += fmt.Sprintf("; meanwhile, pandoctl move %d ADDRESS frees the shard's other entities", *b.Stuck[i].Shard)
+	}
+	return health.Finding{Condition: health.HandlerStuck, Text: "entity " + nameSome(texts, b.StuckCount), Remedy: remedy}
+}
+
+func nameSome(texts []string, total int) string {
+	if total > maxNamed {
+		return fmt.Sprintf("%s; and %d more", strings.Join(texts[:maxNamed], "; "), total-maxNamed)
+	}
+	return strings.Join(texts, "; ")
+}

@@ -1,0 +1,38 @@
+package admin
+
+import (
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+)
+
+func meteredKinds(n *clusterd.Node) []*meter.Kind {
+	if r := router.Of(n.System()); r != nil {
+		return r.Meter.Kinds()
+	}
+	return nil
+}
+
+// handlers reports the calls and queues of plain, durable and typed entities alike.
+func (c collector) handlers(to metricSink) {
+	for _, k := range meteredKinds(c.node) {
+		counter(to, "entity_restarts", "Behaviors that were restarted after an error or a panic.", k.Restarts.Load(), "kind", k.Name)
+		for _, m := range k.Methods() {
+			total, labels := m.Total(), []string{"kind", k.Name, "method", m.Name}
+			if total.Calls+total.Failed == 0 {
+				continue
+			}
+			counter(to, "entity_handler_calls", "Finished calls of a handler. Estimated above 1,000 per second.", total.Calls, labels...)
+			counter(to, "entity_handler_seconds", "Time spent in those calls.", total.Seconds, labels...)
+			counter(to, "entity_handler_failures", "Calls of a handler that panicked or failed.", total.Failed, labels...)
+			counter(to, "entity_handler_rejections", "Calls that a durable or typed handler declined with an error.", total.Rejected, labels...)
+		}
+	}
+	b, deepest := backlogOf(c.node), 0
+	if len(b.Queues) > 0 {
+		deepest = b.Queues[0].Messages
+	}
+	gauge(to, "entity_handlers_stuck", "Handlers that have been running for at least 10 seconds.", b.StuckCount)
+	gauge(to, "entity_mailbox_messages", "Messages that wait for the entities of this node.", b.Queued)
+	gauge(to, "entity_mailbox_max_messages", "Messages in the deepest queue of an entity or durable shard.", deepest)
+}

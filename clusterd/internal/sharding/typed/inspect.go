@@ -1,0 +1,111 @@
+package typed
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+)
+
+// inspectQuery is a method of every kind that returns an inspect.Contents as JSON. As a query it does not
+// wait for a running turn, and the backend loads the entity if necessary.
+const inspectQuery = "$inspect"
+
+// Inspect returns the contents of an entity. Failures become notes.
+func (c *Caller) Inspect(ctx context.Context, k *Kind, id string) *inspect.Contents {
+	contents := new(inspect.Contents)
+	// FromTurn keeps the query from waiting for an overdue timer, whose handler may be stuck.
+	outcome := c.Call(ctx, Request{Kind: k.Name, ID: id, Method: inspectQuery, Query: true, FromTurn: true})
+	if outcome.Status != durablepb.Outcome_OK {
+		contents.Notef("cannot read the entity: %s", outcome.Text)
+	} else if err := json.Unmarshal(outcome.Result, contents); err != nil {
+		contents.Notef("cannot read the entity: %v", err)
+	}
+	c.addHistory(ctx, contents, k, id)
+	return contents
+}
+
+func (c *Caller) addHistory(ctx context.Context, to *inspect.Contents, k *Kind, id string) {
+	failure := c.History(ctx, id, &durablepb.HistoryRequest{Kind: k.Name, NewestFirst: true}, func(e *durablepb.FeedEntry) bool {
+		if len(to.History) == inspect.MaxHistory {
+			to.Notef("only the newest %d events are shown", inspect.MaxHistory)
+			return false
+		}
+		to.History = append(to.History, inspect.Event{Number: e.Number, Time: time.Unix(0, e.Time).UTC(), Type: e.Name, Data: k.formatEvent(e)})
+		return true
+	})
+	if failure != nil {
+		to.Notef("cannot read the history: %s", failure.Text)
+	}
+	slices.Reverse(to.History)
+}
+
+func (k *Kind) formatEvent(e *durablepb.FeedEntry) inspect.Value {
+	if e.Json || k.DecodeEvent == nil {
+		return inspect.Encoded(e.Data, inspect.MaxPayloadBytes)
+	}
+	return inspect.Payload(e.Data, func() (any, error) { return k.DecodeEvent(e) })
+}
+
+func (t *Turn) inspect() *durablepb.Outcome {
+	var c inspect.Contents
+	version, stored := shardstate.SplitState(t.Record.State)
+	if c.Version = version; len(t.Record.State) == 0 {
+		c.Notef("the entity has no stored state")
+	} else if !json.Valid(stored) && t.Kind.DecodeState != nil { // JSON is shown as stored, with unknown fields
+		c.SetState(func() (any, error) { return t.Kind.DecodeState(t.Record.State) })
+	}
+	if c.State == nil && len(stored) > 0 {
+		c.State = new(inspect.Encoded(stored, inspect.MaxStateBytes))
+	}
+	DescribeTimers(&c, t.Record.Timers)
+	data, err := json.Marshal(c)
+	if err != nil {
+		return Failed(err)
+	}
+	return OK(data)
+}
+
+// DescribeTimers adds the timers and tasks of a typed or durable entity to its contents.
+func DescribeTimers(c *inspect.Contents, stored []*shardstate.Timer) {
+	for _, t := range stored {
+		in := new(durablepb.Invocation)
+		if shardstate.IsTyped(t.Key.Kind) {
+			in, _ = DecodeInvocation(t.Msg.Data) // a damaged timer is listed without details
+		}
+		if t.IsTask() {
+			c.Tasks = append(c.Tasks, describeTask(t, in))
+			continue
+		}
+		timer := inspect.Timer{Name: strings.TrimPrefix(t.PublicName(), "\x00"), Method: t.Msg.Type, Due: time.Unix(0, t.Due).UTC()}
+		if s := in.Schedule; s != nil {
+			timer.Repeats = cmp.Or(strings.TrimSpace(s.Cron+" "+s.Zone), "every "+time.Duration(s.Period).String())
+		}
+		c.Timers = append(c.Timers, timer)
+	}
+	slices.SortStableFunc(c.Timers, func(a, b inspect.Timer) int { return a.Due.Compare(b.Due) })
+	if max(len(c.Timers), len(c.Tasks)) > inspect.MaxTimers {
+		c.Notef("the entity has %d timers and %d tasks; at most %d of each are shown", len(c.Timers), len(c.Tasks), inspect.MaxTimers)
+		c.Timers, c.Tasks = c.Timers[:min(len(c.Timers), inspect.MaxTimers)], c.Tasks[:min(len(c.Tasks), inspect.MaxTimers)]
+	}
+}
+
+func describeTask(t *shardstate.Timer, in *durablepb.Invocation) inspect.Task {
+	task := inspect.Task{Name: strings.TrimPrefix(t.Name, shardstate.TaskPrefix), Method: t.Msg.Type, Status: "running"}
+	switch {
+	case t.Due == never:
+		task.Status = "finished"
+	case in.Cancelled:
+		task.Status = "cancelled"
+	}
+	if in.Since != 0 {
+		task.Started = time.Unix(0, in.Since).UTC()
+	}
+	return task
+}
