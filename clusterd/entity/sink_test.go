@@ -28,7 +28,7 @@ type memoryTx struct {
 }
 
 func (*memorySink) Check() error                              { return nil }
-func (*memorySink) Concurrency() int                          { return 100 }
+func (*memorySink) Pool() (any, int)                          { return nil, 400 }
 func (*memorySink) Transaction(ctx context.Context) *memoryTx { return ctx.(*memoryTx) }
 
 func (m *memorySink) set(f func()) {
@@ -56,7 +56,7 @@ func (m *memorySink) Commit(ctx context.Context, _ string, _ int, from, to *dura
 	time.Sleep(delay)
 	m.set(func() {
 		if m.offset.GetBuild() != from.GetBuild() || m.offset.GetCommits() != from.GetCommits() {
-			err = typed.ErrOffsetMoved
+			err = typed.ErrConflict
 			return
 		}
 		m.offset, m.texts = to, append(m.texts, tx.texts...)

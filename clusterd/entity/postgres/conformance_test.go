@@ -56,6 +56,9 @@ var scenarios = map[string]func(*cluster) (afterRestart func(*cluster)){
 	"failed sends return or park":    failedSends,
 	"tasks outlive their entity":     tasks,
 	"listing spans pages":            listing,
+	"histories are bounded":          boundedHistories,
+	"histories can be erased":        erasedHistories,
+	"projections resume and rebuild": projections,
 }
 
 func TestSystemConformance(t *testing.T) {
@@ -63,6 +66,7 @@ func TestSystemConformance(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			backend, c := open(t), newCluster(t)
+			c.handlers = append(c.handlers, diaryProgram()...)
 			as := func(t *testing.T) *cluster { sub := *c; sub.TB = t; return &sub }
 			first, later := c.start(backend(0)), map[string]func(*cluster){}
 			for name, begin := range scenarios {

@@ -64,8 +64,8 @@ func (tx *transaction) runIn(ctx context.Context, c *Chain) error {
 	return r.acknowledge(intact)
 }
 
-// Sweep deletes some old receipts and expired idempotency keys, and reports whether there may be more.
-// A key must have expired by its shard's stored time, which no later owner can be behind.
+// Sweep deletes some old receipts, expired idempotency keys and trimmed feed entries, and reports whether
+// there may be more. A key must have expired by its shard's stored time, which no later owner can be behind.
 func (db *DB) Sweep(ctx context.Context) (more bool, err error) {
 	tx := db.begin()
 	tx.queue(`WITH receipts AS (DELETE FROM pando.commits WHERE ctid = ANY (ARRAY(
@@ -76,6 +76,7 @@ func (db *DB) Sweep(ctx context.Context) (more bool, err error) {
 			WHERE m.name = $2 LIMIT 5000)) RETURNING 1)
 		SELECT (SELECT count(*) FROM receipts) = 20000 OR (SELECT count(*) FROM keys) = 5000`,
 		int64(ReceiptLifetime/time.Second), floorMark).scan(&more)
+	tx.sweepFeeds(&more)
 	err = tx.run(ctx)
 	return more && err == nil, err
 }

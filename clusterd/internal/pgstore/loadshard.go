@@ -39,6 +39,9 @@ func (db *DB) LoadShards(ctx context.Context, shards []int) (map[int]*shardstate
 		}
 		states[shard] = shardstate.NewPartial(uint16(shard*span), span, &l.Shard, l.tasks)
 	}
+	if err := db.loadFeeds(ctx, shards, states); err != nil {
+		return nil, err
+	}
 	return states, nil
 }
 

@@ -25,7 +25,7 @@ const (
 var version1 string
 
 // migrations[i] leads from version i to version i+1. A released migration must never change.
-var migrations = []string{version1}
+var migrations = []string{version1 + sinkTable}
 
 // Config names a schema, and describes it in case it has to be created.
 type Config struct {
@@ -104,21 +104,29 @@ func (db *DB) checkServer(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-// migrate needs the privilege to create objects only if some are missing.
-func (db *DB) migrate(ctx context.Context, tx pgx.Tx) error {
+// lockSchema takes the migration lock, and creates the schema if it is missing.
+func (db *DB) lockSchema(ctx context.Context, tx pgx.Tx) error {
 	_, err := tx.Exec(ctx, `SELECT set_config('idle_in_transaction_session_timeout', '10s', true), pg_advisory_xact_lock(hashtext('pando'), hashtext($1))`, db.schema)
 	if err != nil {
 		return fmt.Errorf("wait for the migration lock: %w", err)
 	}
-	var hasSchema, hasTables bool
-	var version int
-	err = tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1),
-		EXISTS (SELECT FROM pg_tables WHERE schemaname = $1 AND tablename = 'migrations')`, db.schema).Scan(&hasSchema, &hasTables)
-	switch {
-	case err != nil:
-	case !hasSchema:
+	var exists bool
+	err = tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1)`, db.schema).Scan(&exists)
+	if err == nil && !exists {
 		_, err = tx.Exec(ctx, createSchema(db.schema))
-	case hasTables:
+	}
+	return err
+}
+
+// migrate needs the privilege to create objects only if some are missing.
+func (db *DB) migrate(ctx context.Context, tx pgx.Tx) error {
+	if err := db.lockSchema(ctx, tx); err != nil {
+		return err
+	}
+	var hasTables bool
+	var version int
+	err := tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname = $1 AND tablename = 'migrations')`, db.schema).Scan(&hasTables)
+	if hasTables {
 		err = tx.QueryRow(ctx, qualify(`SELECT greatest(max(version), 0) FROM pando.migrations`, db.schema)).Scan(&version)
 	}
 	if err != nil {

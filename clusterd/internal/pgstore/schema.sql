@@ -123,4 +123,46 @@ CREATE TABLE pando.idempotency_keys (
 );
 CREATE INDEX idempotency_keys_by_expiry ON pando.idempotency_keys (shard, expiry);
 
+-- What each shard knows about its feed: counters, and the offsets of the projections.
+CREATE TABLE pando.feeds (
+    shard   integer PRIMARY KEY,
+    trimmed bigint NOT NULL, -- no projection needs the entries up to this number
+    state   bytea  NOT NULL
+) WITH (fillfactor = 30);
+
+-- Events that wait for projections. An empty name marks a change of the entity's state.
+CREATE TABLE pando.feed (
+    shard  integer,
+    number bigint,
+    kind   text COLLATE "C" NOT NULL,
+    id     text COLLATE "C" NOT NULL,
+    name   text   NOT NULL,
+    time   bigint NOT NULL,
+    data   bytea,
+    PRIMARY KEY (shard, number)
+);
+
+-- The histories of the entities. json_text can be cast to jsonb.
+CREATE TABLE pando.history (
+    kind      text COLLATE "C",
+    id        text COLLATE "C",
+    number    bigint,
+    shard     integer NOT NULL,
+    name      text    NOT NULL,
+    time      bigint  NOT NULL,
+    json_text text,
+    bytes     bytea, -- protobuf, or JSON beyond the limits of jsonb
+    PRIMARY KEY (kind, id, number)
+);
+CREATE INDEX history_by_shard ON pando.history (shard, kind, id, number) WHERE shard >= 0;
+CREATE INDEX history_by_number ON pando.history (shard, number) WHERE name <> '';
+
+-- Histories that were too long to erase in one transaction. Their events up to the number are being deleted.
+CREATE TABLE pando.erasures (
+    kind   text COLLATE "C",
+    id     text COLLATE "C",
+    number bigint,
+    PRIMARY KEY (kind, id, number)
+);
+
 INSERT INTO pando.migrations (version) VALUES (1);

@@ -20,7 +20,7 @@ import (
 // feedHost is what the feeds of all shards of a node share.
 type feedHost struct {
 	runs     []atomic.Pointer[feedRun] // by shard; nil while this node does not serve it
-	slots    map[string]chan struct{}  // by projection; they bound the shards that it handles at a time
+	slots    map[string][]semaphore    // by projection; they bound the shards that it handles at a time
 	maxBytes int                       // of one shard's feed
 }
 
@@ -37,15 +37,8 @@ const (
 // initFeeds prepares the node's feeds, and adds their methods to typed.ShardKind.
 func (rt *Runtime) initFeeds() {
 	rt.feeds = feedHost{
-		runs: make([]atomic.Pointer[feedRun], rt.cfg.Shards), slots: map[string]chan struct{}{},
+		runs: make([]atomic.Pointer[feedRun], rt.cfg.Shards), slots: projectionSlots(rt.host.Projections),
 		maxBytes: cmp.Or(rt.host.MaxFeedBytes, max(totalFeedBytes/rt.cfg.Shards, minFeedBytes)),
-	}
-	for name, p := range rt.host.Projections { // order: into a map
-		n := projectionConcurrency
-		if p.Sink != nil {
-			n = p.Sink.Concurrency()
-		}
-		rt.feeds.slots[name] = make(chan struct{}, n)
 	}
 	addFeedMethod(rt, typed.HistoryQuery, typed.Query, (*feedRun).history)
 	addFeedMethod(rt, typed.ProjectionsQuery, typed.Query, (*feedRun).listProjections)
@@ -54,6 +47,27 @@ func (rt *Runtime) initFeeds() {
 	addFeedMethod(rt, typed.ResumeMethod, typed.Write, (*feedRun).resume)
 	addFeedMethod(rt, typed.DropMethod, typed.Write, (*feedRun).drop)
 	health.Register(rt.sys, rt.feedFindings)
+}
+
+// semaphore holds one value for each slot that is in use.
+type semaphore chan struct{}
+
+// projectionSlots returns the semaphores that each projection takes for a step, in order. Blocked
+// projections leave half of a pool to the backend and the application, and one does not starve the others.
+func projectionSlots(projections map[string]*typed.Projection) map[string][]semaphore {
+	all, byPool := map[string][]semaphore{}, map[any]semaphore{}
+	for name, p := range projections { // order: into maps
+		if p.Sink == nil {
+			all[name] = []semaphore{make(semaphore, projectionConcurrency)}
+			continue
+		}
+		pool, connections := p.Sink.Pool()
+		if byPool[pool] == nil {
+			byPool[pool] = make(semaphore, max(connections/2, 1))
+		}
+		all[name] = []semaphore{make(semaphore, max(connections/4, 1)), byPool[pool]}
+	}
+	return all
 }
 
 // addFeedMethod adds a method whose handler finds all acknowledged changes in the committed feed.

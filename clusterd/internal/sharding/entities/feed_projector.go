@@ -110,7 +110,7 @@ func (w *projector) hasWork() bool {
 // fail records a failed step. A transaction may have committed nevertheless, so the sink is read again.
 func (w *projector) fail(err error) {
 	failure := typed.Failed(err).Text
-	if errors.Is(err, errNotNow) || errors.Is(err, typed.ErrOffsetMoved) {
+	if errors.Is(err, errNotNow) || errors.Is(err, typed.ErrConflict) {
 		failure = w.failure
 	} else if failure != w.failure {
 		w.rt.log.Error("projection has stopped and will be retried", "projection", w.cursor.Name, "shard", w.shard, "error", failure)
@@ -127,12 +127,13 @@ func (w *projector) step() error {
 	case w.projection == nil:
 		return errUnhostedProjection
 	}
-	slots := w.rt.feeds.slots[w.cursor.Name]
-	select {
-	case slots <- struct{}{}:
-		defer func() { <-slots }()
-	case <-w.ctx.Done():
-		return w.ctx.Err()
+	for _, slots := range w.rt.feeds.slots[w.cursor.Name] {
+		select {
+		case slots <- struct{}{}:
+			defer func() { <-slots }()
+		case <-w.ctx.Done():
+			return w.ctx.Err()
+		}
 	}
 	if !w.rt.backend.MayServe(w.shard) {
 		return errNotNow

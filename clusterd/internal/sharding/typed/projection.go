@@ -27,12 +27,12 @@ type Projection struct {
 type Sink interface {
 	// Check returns an error if the sink's settings are invalid. It does no I/O.
 	Check() error
-	// Concurrency returns for how many shards a projection may use the sink at a time.
-	Concurrency() int
+	// Pool describes the sink's connection pool. Sinks that share one return equal identities.
+	Pool() (identity any, connections int)
 	// Offset returns a stored offset, or nil.
 	Offset(ctx context.Context, projection string, shard int) (*durablepb.Offset, error)
 	// Commit replaces the offset from, which may be nil, and calls apply in the same transaction. It
-	// returns [ErrOffsetMoved] if the stored offset has another build or count of commits.
+	// returns [ErrConflict] if the stored offset has another build or count of commits.
 	Commit(ctx context.Context, projection string, shard int, from, to *durablepb.Offset, apply func(tx context.Context) error) error
 }
 
@@ -43,8 +43,8 @@ type SinkOf[Tx context.Context] interface {
 	Transaction(context.Context) Tx
 }
 
-// ErrOffsetMoved means that another worker has committed in the meantime.
-var ErrOffsetMoved = errors.New("another worker has changed the offset")
+// ErrConflict means that a transaction was rolled back because of a concurrent one.
+var ErrConflict = errors.New("the transaction conflicts with another")
 
 // ProjectionStatus describes a projection in several shards. entity.ProjectionStatus describes the fields.
 type ProjectionStatus struct {

@@ -1,0 +1,42 @@
+package postgres
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/pgstore"
+)
+
+// Tx is the context and the transaction of a projection's handler. Its methods are those of pgx.Tx,
+// without the ones that would end it. It is valid until the handler returns.
+//
+// The isolation level is READ COMMITTED. The server ends a transaction that is idle for 15 seconds.
+type Tx interface {
+	context.Context
+	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
+	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
+	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
+	SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults
+	CopyFrom(ctx context.Context, table pgx.Identifier, columns []string, rows pgx.CopyFromSource) (int64, error)
+	// Begin sets a savepoint, so that the handler can continue after a statement has failed.
+	Begin(ctx context.Context) (pgx.Tx, error)
+}
+
+// Sink returns the destination for [entity.ProjectInto]. The entities may have any backend. Offsets are
+// stored in the table pando.projection_offsets, which is created if it is missing.
+//
+// A node's projections use at most half of the pool's connections, and each at most a quarter.
+func Sink(pool *pgxpool.Pool) entity.Sink[Tx] { return Config{}.Sink(pool) }
+
+// Sink is like the function [Sink], with the offsets in c.Schema. It ignores the other settings.
+func (c Config) Sink(pool *pgxpool.Pool) entity.Sink[Tx] {
+	return sink{pgstore.NewSink(pool, c.Schema)}
+}
+
+type sink struct{ pgstore.Sink }
+
+func (sink) Transaction(ctx context.Context) Tx { return ctx.(pgstore.SinkTx) }

@@ -1,0 +1,135 @@
+package pgstore
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+)
+
+// maxDeleted bounds the rows that one sweep deletes from a table, or one commit from a history.
+const maxDeleted = "10000"
+
+var (
+	putFeedState = &write{"put_feed_state", "trimmed, state", `INSERT INTO pando.feeds (shard, trimmed, state) SELECT shard, trimmed, coalesce(state, '') FROM r
+		ON CONFLICT (shard) DO UPDATE SET trimmed = excluded.trimmed, state = excluded.state`}
+	putFeedEntry = &write{"put_feed_entry", "number, kind, id, name, time, data", `INSERT INTO pando.feed (shard, number, kind, id, name, time, data) SELECT * FROM r`}
+
+	putHistory = &write{"put_history", "kind, id, number, name, time, json_text, bytes", `INSERT INTO pando.history (shard, kind, id, number, name, time, json_text, bytes)
+		SELECT shard, kind, id, number, name, time, nullif(json_text, ''), bytes FROM r`}
+	// trimHistory does not see the rows that the same statement inserts.
+	trimHistory = &write{"trim_history", "kind, id, keep", `DELETE FROM pando.history WHERE ctid = ANY (ARRAY(SELECT found.ctid FROM r,
+		LATERAL (SELECT ctid FROM pando.history WHERE kind = r.kind AND id = r.id ORDER BY number DESC OFFSET r.keep LIMIT ` + maxDeleted + `) found))`}
+	// hideHistory leaves the rest of a long history to [DB.Sweep].
+	hideHistory = &write{"hide_history", "kind, id, keep", `INSERT INTO pando.erasures (kind, id, number) SELECT kind, id, number FROM r,
+		LATERAL (SELECT number FROM pando.history WHERE kind = r.kind AND id = r.id ORDER BY number DESC OFFSET r.keep + ` + maxDeleted + ` LIMIT 1) found
+		ON CONFLICT DO NOTHING`}
+)
+
+// historyChange is the combined effect of some commands on one history.
+type historyChange struct {
+	added   []*durablepb.FeedEntry
+	trimmed bool  // stored events are removed,
+	keep    int64 // except for this many of the newest
+}
+
+func (h historyChange) add(e *durablepb.FeedEntry) historyChange {
+	if h.added = append(h.added, e); e.Keep < 0 {
+		return h
+	}
+	h.added = h.added[max(int64(len(h.added))-e.Keep, 0):]
+	if keep := e.Keep - int64(len(h.added)); !h.trimmed || keep < h.keep {
+		h.trimmed, h.keep = true, keep
+	}
+	return h
+}
+
+// erase relies on an erasure to cover all stored events.
+func (h historyChange) erase(upTo uint64) historyChange {
+	return historyChange{added: slices.DeleteFunc(h.added, func(e *durablepb.FeedEntry) bool { return e.Number <= upTo }), trimmed: true}
+}
+
+// addFeed leaves the trimmed entries to [DB.Sweep], because dropping a projection may trim any number.
+func (b *Batch) addFeed(shard int, commands []*durablepb.Command) {
+	var state *durablepb.FeedState
+	histories := map[shardstate.Key]historyChange{}
+	for _, cmd := range commands {
+		state = cmp.Or(cmd.Feed.GetState(), state)
+		for _, e := range cmd.Feed.GetEntries() {
+			if e.Projected {
+				b.add(putFeedEntry, shard, e.Number, typed.DeclaredName(e.Kind), e.Id, e.Name, e.Time, e.Data)
+			}
+			if key := (shardstate.Key{Kind: e.Kind, ID: e.Id}); e.Keep != 0 {
+				histories[key] = histories[key].add(e)
+			}
+		}
+		for _, e := range cmd.Feed.GetErasures() {
+			key := shardstate.Key{Kind: e.Kind, ID: e.Id}
+			histories[key] = histories[key].erase(e.Number)
+		}
+	}
+	if state != nil {
+		b.add(putFeedState, shard, state.Trimmed, shardstate.Marshal(state))
+	}
+	for key, h := range histories {
+		b.addHistory(shard, key, h)
+	}
+}
+
+func (b *Batch) addHistory(shard int, key shardstate.Key, h historyChange) {
+	kind := typed.DeclaredName(key.Kind)
+	if h.trimmed {
+		b.add(trimHistory, shard, kind, key.ID, h.keep)
+		b.add(hideHistory, shard, kind, key.ID, h.keep)
+	}
+	for _, e := range h.added {
+		text, data := "", e.Data
+		if e.Json {
+			text, data = splitJSON(data)
+		}
+		b.add(putHistory, shard, kind, key.ID, e.Number, e.Name, e.Time, text, data)
+	}
+}
+
+// loadFeeds connects new states with their feeds. The counter follows from the newest rows, so that a
+// commit need not update it. Whatever may delete those rows also stores it.
+func (db *DB) loadFeeds(ctx context.Context, shards []int, states map[int]*shardstate.State) error {
+	var shard int
+	var last uint64
+	var data []byte
+	var damaged error
+	tx := db.beginRead()
+	tx.queue(`SELECT s, (SELECT state FROM pando.feeds WHERE shard = s), greatest(0,
+			(SELECT number FROM pando.feed WHERE shard = s ORDER BY number DESC LIMIT 1),
+			(SELECT number FROM pando.history WHERE name <> '' AND shard = s ORDER BY number DESC LIMIT 1))
+		FROM unnest($1::int[]) s`, shards).
+		each([]any{&shard, &data, &last}, func() {
+			feed := new(durablepb.FeedState)
+			if err := proto.Unmarshal(data, feed); err != nil {
+				damaged = fmt.Errorf("the row of shard %d in the table feeds is damaged: %w", shard, err)
+			}
+			feed.Last = max(feed.Last, last)
+			states[shard].UseExternalFeed(feed, feedReader{db, shard})
+		})
+	err := tx.run(ctx)
+	return cmp.Or(err, damaged)
+}
+
+// sweepFeeds deletes some trimmed entries and erased events, and sets more if there may be others.
+func (tx *transaction) sweepFeeds(more *bool) {
+	sweep := func(table, bounds, condition string) {
+		var full bool
+		tx.queue(`WITH deleted AS (DELETE FROM `+table+` WHERE ctid = ANY (ARRAY(SELECT found.ctid FROM `+bounds+` b,
+				LATERAL (SELECT ctid FROM `+table+` WHERE `+condition+` FOR UPDATE SKIP LOCKED) found LIMIT `+maxDeleted+`)) RETURNING 1)
+			SELECT count(*) = `+maxDeleted+` FROM deleted`).each([]any{&full}, func() { *more = *more || full })
+	}
+	sweep("pando.feed", "pando.feeds", `shard = b.shard AND number <= b.trimmed`)
+	sweep("pando.history", "pando.erasures", `kind = b.kind AND id = b.id AND number <= b.number`)
+	tx.queue(`DELETE FROM pando.erasures b WHERE NOT EXISTS (SELECT FROM pando.history WHERE kind = b.kind AND id = b.id AND number <= b.number OFFSET 0)`)
+}
