@@ -37,6 +37,11 @@
 // A handler may run more than once for one message, of which at most one run commits. It must therefore
 // have no side effects. Change other entities with Send, and call other systems from a [Task].
 //
+// # Events
+//
+// A turn may also emit an [Event]. Events form the entity's [Kind.History], and a [Projection] derives
+// read models from events and states, for queries across entities.
+//
 // # Errors
 //
 // Every error of a call matches exactly one of [ErrRejected], [ErrPermanent], [ErrRetryable] and

@@ -31,7 +31,8 @@ func (k Task[Req, Res, S]) Start(c *Context[S], name string, req Req) {
 	t.StartTask(name, k.decl.name, data)
 }
 
-// Attempt is one attempt of a task. It is both a context and a [Caller].
+// Attempt is one attempt of a task. It is both a context and a [Caller]. The handlers of a projection get
+// one too, with the id of the record's entity: see [Projection.Handle].
 type Attempt struct {
 	// Context is cancelled after AttemptTimeout, when the task is cancelled, and when the entity moves.
 	context.Context

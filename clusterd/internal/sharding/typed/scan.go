@@ -5,10 +5,7 @@ import (
 	"strconv"
 	"sync"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -56,13 +53,9 @@ func (c *Caller) Scan(ctx context.Context, query, kind string, yield func(shard 
 
 // Page runs a query of [ShardKind] once.
 func (c *Caller) Page(ctx context.Context, query, shard string, request *durablepb.List) (page *durablepb.Page, failure *durablepb.Outcome) {
-	outcome := c.Call(ctx, Request{Kind: ShardKind, ID: shard, Method: query, Data: shardstate.Marshal(request), Query: true})
-	if outcome.Status != durablepb.Outcome_OK {
-		return nil, outcome
-	}
 	page = new(durablepb.Page)
-	if err := proto.Unmarshal(outcome.Result, page); err != nil {
-		return nil, Failed(err)
+	if failure := c.queryShard(ctx, query, shard, request, page); failure != nil {
+		return nil, failure
 	}
 	return page, nil
 }
