@@ -99,6 +99,8 @@ func Layers() []Layer {
 		{Dir: "clusterd/ring", Imports: []string{"clusterd", "seedjoin"}},
 		{Dir: "clusterd/entity", Imports: []string{"actor", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/entity/embedded", Imports: []string{"clusterd"}},
+		{Dir: "clusterd/internal/pgstore/ownership", Imports: []string{"clusterd/engine/member"}, Pure: true},
+		{Dir: "clusterd/internal/pgstore", Imports: []string{"clusterd/internal/pgstore", "clusterd/internal/sharding", "clusterd/slots"}},
 		{Dir: "clusterd/entity/postgres/postgrestest", Support: true},
 		{Dir: "clusterd/entity/entitytest", Imports: []string{"actor", "clusterd", "remote/throttle"}, Support: true},
 		{Dir: "clusterd/ring/wide"},
