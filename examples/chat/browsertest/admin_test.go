@@ -25,7 +25,7 @@ const pageTime = 2 * time.Minute
 
 const adminToken = "0123456789abcdef"
 
-// store is a cluster of the kv command, whose nodes serve the admin page.
+// store is a cluster of processes that serve the admin page.
 type store struct {
 	t                      *testing.T
 	binary                 string
@@ -53,8 +53,12 @@ func startStore(t *testing.T) *store {
 func (s *store) start() {
 	s.t.Helper()
 	i := len(s.nodes)
-	node := exec.Command(s.binary, "node", "-listen", s.listen[i], "-clients", s.clients[i], "-admin", s.admin[i],
-		"-seeds", s.listen[0]+","+s.listen[1], "-zone", "<i>a</i>", "-proxy", "-q")
+	s.launch(exec.Command(s.binary, "node", "-listen", s.listen[i], "-clients", s.clients[i], "-admin", s.admin[i],
+		"-seeds", s.listen[0]+","+s.listen[1], "-zone", "<i>a</i>", "-proxy", "-q"))
+}
+
+func (s *store) launch(node *exec.Cmd) {
+	s.t.Helper()
 	node.Env = append(os.Environ(), "PANDO_TOKEN="+adminToken)
 	if err := node.Start(); err != nil {
 		s.t.Fatal(err)
@@ -164,7 +168,6 @@ func TestSystemAdminPage(t *testing.T) {
 	p := openAdmin(t, chromium, nodes.admin[0])
 	p.says("[data-testid=summary]", "3 members")
 	p.says("[data-testid=members]", "zone <i>a</i>") // text of users stays text
-	p.says("[data-testid=problems]", "until the upgrade is finalized")
 	p.lateDryRun()
 	p.command("#whole button")
 	p.run(chromedp.KeyEvent(adminToken + "\r")) // the field has the focus
@@ -184,6 +187,7 @@ func TestSystemAdminPage(t *testing.T) {
 	p.pause(600 * time.Millisecond) // it is removed after a second or more
 	p.picture("kill")
 	p.says("[data-testid=summary]", "2 members")
+	p.says("#removed", nodes.listen[2])
 	for range 3 {
 		nodes.start()
 	}

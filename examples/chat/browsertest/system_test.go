@@ -14,7 +14,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-var update = flag.Bool("update", false, "write docs/chat.png; uses the ports 7001-7003 and 8081-8083")
+var update = flag.Bool("update", false, "write the screenshots in docs; uses the ports 7001-7003 and 8081-8083")
 
 func TestMain(m *testing.M) {
 	flag.Parse()
