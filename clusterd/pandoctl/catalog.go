@@ -150,19 +150,6 @@ func operateCommands() []command {
 	}}
 }
 
-func backupCommands() []command {
-	return []command{{
-		name: "backup", args: "FILE [STORE]", minArgs: 1, maxArgs: 2,
-		about: "back up the queried node's store; STORE selects one of several",
-		run:   saveBackup,
-	}, {
-		name: "restore", args: "FOLDER FILE...", minArgs: 2, maxArgs: 1000,
-		about: "create a new cluster's first store from the backups of all nodes; separate several folders with commas",
-		flags: []cli.Flag{engineFlag(), acceptLossFlag()},
-		run:   restore,
-	}}
-}
-
 func directoryCommands() []command {
 	return []command{{
 		name: "migrate", args: "DIR", minArgs: 1, maxArgs: 1,

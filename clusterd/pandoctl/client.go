@@ -126,13 +126,20 @@ func (c *client) notAdminError(path string) error {
 	return &unavailableError{fmt.Errorf("%s sent an unexpected response to %s: is it an admin service?", c.base, path)}
 }
 
+// unexpectedStatusError is a failure without the JSON body that an admin service's routes send.
+type unexpectedStatusError struct {
+	error
+	status int
+}
+
 // responseError converts a response other than 200 to an error.
 func (c *client) responseError(resp *http.Response, path string) error {
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
 	var refused struct{ Error string }
 	switch {
 	case err != nil || json.Unmarshal(text, &refused) != nil || refused.Error == "":
-		return &unavailableError{fmt.Errorf("%s responded with %s to %s, %.80q: is it an admin service of this release?", c.base, resp.Status, path, text)}
+		err := fmt.Errorf("%s responded with %s to %s, %.80q: is it an admin service of this release?", c.base, resp.Status, path, text)
+		return &unavailableError{unexpectedStatusError{err, resp.StatusCode}}
 	case resp.Header.Get("Pando-Starting") != "":
 		return &unavailableError{errors.New(refused.Error)}
 	case resp.StatusCode != http.StatusUnauthorized:

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
 
 	"github.com/pando-go/pando/clusterd/admin"
@@ -34,16 +35,20 @@ func post(path string, args ...string) func(context.Context, *call) error {
 // printEffect prints what is done, or would be.
 func (c *call) printEffect(e admin.Effect) error {
 	if c.output == "json" {
-		to := json.NewEncoder(c.out)
-		to.SetEscapeHTML(false)
-		to.SetIndent("", "  ")
-		return to.Encode(e)
+		return c.jsonEncoder().Encode(e)
 	}
 	if e.DryRun {
 		fmt.Fprint(c.out, "would do: ")
 	}
 	_, err := fmt.Fprintln(c.out, sanitize(e.Text))
 	return err
+}
+
+func (c *call) jsonEncoder() *json.Encoder {
+	to := json.NewEncoder(c.out)
+	to.SetEscapeHTML(false)
+	to.SetIndent("", "  ")
+	return to
 }
 
 // rebalance exists because other clusters have such a command. It only explains that none is
@@ -68,7 +73,7 @@ func saveBackup(ctx context.Context, c *call) error {
 		if err := errors.Join(file.Close(), os.Remove(temp)); err != nil {
 			return err
 		}
-		return post("/backup", "store")(ctx, c)
+		return previewBackup(ctx, c)
 	}
 	n, err := download(ctx, c, file)
 	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
@@ -103,15 +108,38 @@ func tempFileError(err error) error {
 	return usagef("%s", err)
 }
 
+// previewBackup is the dry run of saveBackup. Unlike post, it waits while a large store is measured.
+func previewBackup(ctx context.Context, c *call) error {
+	values := c.values("store")
+	values.Set("dry-run", "true")
+	body, err := c.stream(ctx, http.MethodPost, "/backup", values)
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	var e admin.Effect
+	if json.NewDecoder(io.LimitReader(body, maxResponseBytes)).Decode(&e) != nil || e.Text == "" {
+		return c.notAdminError("/backup")
+	}
+	return c.printEffect(e)
+}
+
+// openDownload sends a command whose response is binary. The caller must close the result.
+func (c *client) openDownload(ctx context.Context, path string, values url.Values) (*stream, error) {
+	body, err := c.stream(ctx, http.MethodPost, path, values)
+	if err == nil && body.header.Get("Content-Type") != "application/octet-stream" {
+		body.Close()
+		return nil, c.notAdminError(path)
+	}
+	return body, err
+}
+
 func download(ctx context.Context, c *call, w io.Writer) (int64, error) {
-	body, err := c.stream(ctx, http.MethodPost, "/backup", c.values("store"))
+	body, err := c.openDownload(ctx, "/backup", c.values("store"))
 	if err != nil {
 		return 0, err
 	}
 	defer body.Close()
-	if body.header.Get("Content-Type") != "application/octet-stream" {
-		return 0, c.notAdminError("/backup")
-	}
 	n, err := io.Copy(w, body)
 	if err != nil {
 		err = fmt.Errorf("the backup is truncated: %w", err)

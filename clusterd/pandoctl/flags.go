@@ -26,7 +26,7 @@ func kindFlag() cli.Flag {
 }
 
 func engineFlag() cli.Flag {
-	return &cli.StringFlag{Name: "engine", Usage: "storage `engine`, pebble or bolt; the default is pebble for migrate and bolt for restore"}
+	return &cli.StringFlag{Name: "engine", Usage: "storage `engine`, pebble or bolt; migrate defaults to pebble, and restore to the engine in a cluster backup or else bolt"}
 }
 
 func acceptLossFlag() cli.Flag {

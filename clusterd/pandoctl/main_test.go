@@ -122,7 +122,7 @@ func TestCommands(t *testing.T) {
 			{"peers n2:1", 0, "n3:1"},
 			{"move 1 n2:1", 1, "no durable entities"},
 			{"backup " + saved + " rows", 1, "a single unnamed store"},
-			{"status -accept-loss", 2, "is for restore"},
+			{"status -accept-loss", 2, "restore and adopt, not for status"},
 			{"move 1", 2, "pandoctl move SHARD ADDRESS"},
 			{"restore " + saved + ".d " + saved, 2, "copy.db"},
 			{"restore " + filepath.Dir(filepath.Dir(saved)) + " " + saved, 2, "refusing to overwrite"},
@@ -255,8 +255,8 @@ func TestNoFiguresOfANodeThatDoesNotAnswer(t *testing.T) {
 
 // Programs read what any command prints.
 func TestEachCommandAsJSON(t *testing.T) {
-	args := map[string]string{"leave": "n3:1", "drain": "n3:1", "down": "n3:1", "loglevel": "debug", "backup": "copy.db", "move": "0 n2:1", "restore": "folder file"}
-	refused := []string{"move", "restore", "migrate", "relocate", "adopt", "topics", "tables", "recover", "yield"} // in this cluster
+	args := map[string]string{"leave": "n3:1", "drain": "n3:1", "down": "n3:1", "loglevel": "debug", "backup": "copy.db", "backup-cluster": "monday", "move": "0 n2:1", "restore": "folder file"}
+	refused := []string{"move", "restore", "verify-backup", "migrate", "relocate", "adopt", "topics", "tables", "recover", "yield"} // in this cluster
 	run(t, func(c *terminal) {
 		for _, one := range commands() {
 			ctx, cancel := context.WithTimeout(c.T.Context(), topInterval/2) // for those without an end

@@ -36,6 +36,9 @@ func restoreInto(ctx context.Context, c *call, dirs []string) error {
 	if err := backup.CheckDirs(dirs); err != nil {
 		return err
 	}
+	if slices.ContainsFunc(c.args[1:], backup.IsCluster) {
+		return restoreCluster(ctx, c, dirs)
+	}
 	set, err := backup.Open(ctx, c.args[1:], c.progress("checked"))
 	if err != nil {
 		return err
