@@ -112,7 +112,7 @@ func TestBackupNamesTheMissingFlag(t *testing.T) {
 				_, _ = io.WriteString(conn, reply) // TLS closes without a reply
 			}
 		}()
-		if _, err := backUpCluster(t.Context(), &credentials{}, ln.Addr().String(), t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), want) {
+		if err := backUp(t.Context(), &credentials{}, ln.Addr().String(), t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("after %q: got %v, want a word on %s", reply, err, want)
 		}
 	}

@@ -23,10 +23,11 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/resp"
 )
 
-const backupAbout = `kv backup backs up a running cluster into a new directory, with one file for each
-node that was started with -dir. The nodes keep serving. The backup contains every
-write that was acknowledged before it began. Each slot is consistent in itself, but
-different slots are from different moments.
+const backupAbout = `kv backup backs up a running cluster into a new directory, through any one node. The
+backup holds all keys as they were at one moment, for which writes wait briefly.
+
+If a node runs an earlier release, or a slot is unavailable, kv backup warns and copies
+the nodes one by one. Different slots are then from different moments.
 
 Example:
   kv backup -from 127.0.0.1:7001 -to backups/monday
@@ -53,24 +54,55 @@ func backupMain(args []string, out, errs io.Writer) error {
 	if err := errors.Join(endpoint.Check("from", from), creds.resolve()); err != nil {
 		return err
 	}
-	staging, err := makeStagingDir(to)
-	if err != nil {
-		return err
+	if to == "" {
+		return errNoTarget
+	}
+	if err := backup.CheckDirs([]string{to}); err != nil {
+		return cli.Usagef("-to: %s", err)
 	}
 	ctx, _, release := clusterd.UntilSignal(context.Background())
 	defer release()
-	loss, err := backUpCluster(ctx, &creds, from, staging, errs)
-	if err != nil {
-		return errors.Join(err, os.RemoveAll(staging))
-	}
-	if err := wholefile.CommitDir(staging, to); err != nil {
+	if err := backUp(ctx, &creds, from, to, errs); err != nil {
 		return err
-	}
-	if loss != "" {
-		return fmt.Errorf("%s has every slot, but %s", to, loss)
 	}
 	say(out, "%s is complete. To create a new cluster from it:\n  kv restore -from %s -to NEW-FOLDER", to, shellQuote(to))
 	return nil
+}
+
+// backUp takes a cluster backup, or copies the nodes if the cluster cannot provide one. The copies count
+// as a success only for an earlier release, which has nothing better.
+func backUp(ctx context.Context, creds *credentials, from, to string, log io.Writer) error {
+	err := saveCluster(ctx, creds, from, to, log)
+	oldRelease := errors.Is(err, backup.ErrOldRelease)
+	switch {
+	case err != nil && ctx.Err() != nil:
+		return errNoBackup
+	case errors.Is(err, backup.ErrInvalid):
+		return cli.Usagef("-to: %s", err)
+	case !oldRelease && !errors.Is(err, backup.ErrUnavailable):
+		return err
+	}
+	say(log, "%s\nwarning: copying the nodes one by one, so the slots will be from different moments", err)
+	if err := saveNodes(ctx, creds, from, to, log); err != nil || oldRelease {
+		return err
+	}
+	return fmt.Errorf("%s has every acknowledged write, but its slots are from different moments", to)
+}
+
+// saveNodes creates a directory with a copy of each node's store. It keeps an incomplete one.
+func saveNodes(ctx context.Context, creds *credentials, from, to string, log io.Writer) error {
+	staging, err := wholefile.StageDir(to)
+	if err != nil {
+		return cli.Usagef("-to: %s", err)
+	}
+	loss, err := copyNodes(ctx, creds, from, staging, log)
+	if err != nil {
+		return errors.Join(err, os.RemoveAll(staging))
+	}
+	if err := wholefile.CommitDir(staging, to); err != nil || loss == "" {
+		return err
+	}
+	return fmt.Errorf("%s has every slot, but %s", to, loss)
 }
 
 // shellQuote quotes a name, if need be, for a command that is pasted into a shell.
@@ -85,21 +117,9 @@ var errNoBackup = errors.New("interrupted: there is no backup")
 
 var errNoTarget = cli.Usagef("-to is missing: pass a new directory")
 
-// makeStagingDir creates the directory in which the content of the folder given by -to is prepared.
-func makeStagingDir(folder string) (string, error) {
-	if folder == "" {
-		return "", errNoTarget
-	}
-	staging, err := wholefile.StageDir(folder)
-	if err != nil {
-		return "", cli.Usagef("-to: %s", err)
-	}
-	return staging, nil
-}
-
-// backUpCluster copies the stores of all nodes into a folder. It returns a description of the data
+// copyNodes copies the stores of all nodes into a folder. It returns a description of the data
 // that may be missing because some nodes could not be copied.
-func backUpCluster(ctx context.Context, creds *credentials, from, folder string, log io.Writer) (loss string, err error) {
+func copyNodes(ctx context.Context, creds *credentials, from, folder string, log io.Writer) (loss string, err error) {
 	nodes, err := nodesAt(ctx, creds, from)
 	if ctx.Err() != nil {
 		return "", errNoBackup
@@ -129,7 +149,7 @@ func backUpCluster(ctx context.Context, creds *credentials, from, folder string,
 	return set.Loss(), set.Close()
 }
 
-// request sends a command and returns the length of the bulk string that answers it.
+// request sends a command and returns the length of the bulk string that answers it, or 0 for a stream.
 func request(ctx context.Context, creds *credentials, address, command string) (conn net.Conn, in *bufio.Reader, size int64, err error) {
 	conn, err = (&net.Dialer{Timeout: 5 * time.Second}).DialContext(ctx, "tcp", address)
 	if err != nil {
@@ -154,7 +174,7 @@ func request(ctx context.Context, creds *credentials, address, command string) (
 	switch {
 	case errors.Is(err, io.EOF) && creds.ca == "" && creds.cert == "":
 		err = errors.New("the node closed the connection: if it uses TLS, pass its CA with -client-tls-ca")
-	case err != nil:
+	case err != nil, line == streamReply:
 	case line == "-"+errNoAuth:
 		err = errors.New("the node requires a password: pass it with -requirepass-file")
 	case strings.HasPrefix(line, "$"):

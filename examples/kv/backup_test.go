@@ -65,7 +65,7 @@ func TestBackupIsNoDirOfANode(t *testing.T) {
 // A node that starts before its restore has ended would have no keys, and would be in its way.
 func TestUnfinishedRestoreIsNoDirOfANode(t *testing.T) {
 	dir := t.TempDir()
-	staging, err := makeStagingDir(dir)
+	staging, err := wholefile.StageDir(dir)
 	must(t, err)
 	s, err := boltstore.Open(staging)
 	must(t, err)
@@ -101,7 +101,7 @@ func TestBackupIsInterrupted(t *testing.T) {
 		}
 	}()
 	began := time.Now()
-	_, err = backUpCluster(ctx, &credentials{}, ln.Addr().String(), t.TempDir(), io.Discard)
+	err = backUp(ctx, &credentials{}, ln.Addr().String(), t.TempDir(), io.Discard)
 	if took := time.Since(began); err == nil || !strings.Contains(err.Error(), "interrupted") || took >= backupIdleTimeout {
 		t.Errorf("got %v after %v", err, took)
 	}
@@ -147,7 +147,7 @@ func TestRestoreKeepsWhatIsComplete(t *testing.T) {
 	}
 }
 
-// nodeWith answers kv backup as a node does that has this file and knows these other nodes.
+// nodeWith answers kv backup like a node of an earlier release that has this file and these peers.
 func nodeWith(t *testing.T, file []byte, others ...string) (address string) {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -160,8 +160,11 @@ func nodeWith(t *testing.T, file []byte, others ...string) (address string) {
 	go func() {
 		for conn, err := ln.Accept(); err == nil; conn, err = ln.Accept() {
 			in, word := bufio.NewScanner(conn), ""
-			for word != "NODES" && word != "BACKUP" && in.Scan() {
+			for word != "NODES" && !strings.HasPrefix(word, "BACKUP") && in.Scan() {
 				word = in.Text()
+			}
+			if word == "BACKUP-ALL" {
+				fmt.Fprint(conn, "-ERR unknown subcommand 'BACKUP-ALL'. Try CLUSTER HELP.\r\n")
 			}
 			reply := map[string][]byte{"NODES": nodes, "BACKUP": file}[word]
 			fmt.Fprintf(conn, "\n\n$%d\r\n%s\r\n", len(reply), reply) // after two keepalives
@@ -189,12 +192,12 @@ func fileOf(t *testing.T, folder string) []byte {
 // A node that has got no shards yet makes no backup, and does not spoil that of the others.
 func TestBackupOfANewNode(t *testing.T) {
 	fresh, old := nodeWith(t, fileOf(t, t.TempDir())), t.TempDir()
-	if _, err := backUpCluster(t.Context(), &credentials{}, fresh, t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), "never joined a cluster") {
+	if err := backUp(t.Context(), &credentials{}, fresh, t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), "never joined a cluster") {
 		t.Errorf("alone: got %v, want that it has no data", err)
 	}
 	unpack(t, filepath.Join("testdata", "released", "stopped.tgz"), old)
 	saved := t.TempDir()
-	if _, err := backUpCluster(t.Context(), &credentials{}, nodeWith(t, fileOf(t, old), fresh), saved, io.Discard); err != nil {
+	if err := backUp(t.Context(), &credentials{}, nodeWith(t, fileOf(t, old), fresh), saved, io.Discard); err != nil {
 		t.Fatalf("beside a node with data: %v", err)
 	}
 	must(t, restoreMain([]string{"-from", saved, "-to", t.TempDir()}, io.Discard, io.Discard))

@@ -20,6 +20,7 @@ import (
 func clusterSubs() []*serverCommand {
 	list := []*serverCommand{
 		{name: "backup", arity: 2, run: func(c *client, _ [][]byte) { c.backup() }},
+		{name: "backup-all", arity: 2, run: func(c *client, _ [][]byte) { c.backupAll() }},
 		{name: "count-failure-reports", arity: 3, run: (*client).clusterReports},
 		{name: "countkeysinslot", arity: 3, run: (*client).countKeysInSlot},
 		{name: "failover", arity: -2, run: (*client).clusterFailover},

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/backup"
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
@@ -110,6 +111,9 @@ func TestSystemBackup(t *testing.T) {
 	}
 	run(0, "is complete", "backup", "-from", g.clients[1], "-to", saved)
 	run(2, "refusing to overwrite", "backup", "-from", g.clients[1], "-to", saved)
+	if _, err := backup.OpenCluster(t.Context(), saved, nil); err != nil {
+		t.Fatalf("got %v, want a cluster backup", err)
+	}
 	g.setAll(0, keys, "tuesday")
 	run(0, "restored 256 of 256 shards", "restore", "-from", saved, "-to", filepath.Join(fresh, "0"))
 	run(2, "refusing to overwrite", "restore", "-from", saved, "-to", filepath.Join(fresh, "0"))

@@ -21,6 +21,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/backup"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -249,7 +250,7 @@ func hasStore(dir string) bool { return slices.Contains(copiesIn(dir), filepath.
 
 // isBackup tells whether a directory has the files that kv backup writes.
 func isBackup(dir string) bool {
-	return slices.ContainsFunc(copiesIn(dir), func(file string) bool {
+	return backup.IsCluster(dir) || slices.ContainsFunc(copiesIn(dir), func(file string) bool {
 		return isID(strings.TrimSuffix(filepath.Base(file), copySuffix))
 	})
 }
@@ -295,6 +296,9 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 	}
 	defer node.Close()
 	if err := adminService.Attach(ctx, node, adminCfg); err != nil {
+		return err
+	}
+	if s.backups, err = startBackupAgent(node, s.data); err != nil {
 		return err
 	}
 	if err := s.channels.start(node); err != nil {

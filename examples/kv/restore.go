@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/pando-go/pando/clusterd"
@@ -38,6 +39,9 @@ func restoreMain(args []string, out, errs io.Writer) error {
 	}
 	ctx, _, release := clusterd.UntilSignal(context.Background())
 	defer release()
+	if err := verifyClusterBackup(ctx, foldersOf(from), errs); err != nil {
+		return err
+	}
 	set, err := backup.Open(ctx, backupFiles(foldersOf(from)), nil)
 	if errors.Is(err, backup.ErrInvalid) {
 		return cli.Usagef("-from: %s", err)
@@ -50,6 +54,19 @@ func restoreMain(args []string, out, errs io.Writer) error {
 		return fmt.Errorf("-from: the backup belongs to %s: use pandoctl restore", set.Service())
 	}
 	return restore(ctx, set, foldersOf(to), out, errs)
+}
+
+// verifyClusterBackup verifies a cluster backup among the paths. Its file of entities is then restored like
+// the backup of a single node.
+func verifyClusterBackup(ctx context.Context, paths []string, log io.Writer) error {
+	if !slices.ContainsFunc(paths, backup.IsCluster) {
+		return nil
+	}
+	if len(paths) > 1 {
+		return cli.Usagef("-from: a cluster backup cannot be combined with other paths")
+	}
+	_, err := backup.OpenCluster(ctx, paths[0], printSteps(log))
+	return err
 }
 
 // foldersOf splits a list at its commas. A name may have blanks within it.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/backup"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/examples/kv/internal/resp"
@@ -33,6 +34,7 @@ type server struct {
 	port             int                                             // for clients
 	proxy            bool
 	data             datadir.Store // nil: nothing is kept on a disk
+	backups          *backup.Agent
 	log              *slog.Logger
 	limits           limits
 	password         string // for clients; "" = none
