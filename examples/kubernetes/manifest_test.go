@@ -1,18 +1,25 @@
 package kubernetes
 
 import (
+	"fmt"
 	"maps"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	apps "k8s.io/api/apps/v1"
 	core "k8s.io/api/core/v1"
+	networking "k8s.io/api/networking/v1"
 	policy "k8s.io/api/policy/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/pando-go/pando/examples/internal/cli"
 )
 
 // manifest is what kv.yaml has.
@@ -73,6 +80,8 @@ func read(t *testing.T) manifest {
 			m.services[s.Name] = s
 		case "policy/v1 PodDisruptionBudget":
 			d.decode(t, &m.budget)
+		case "networking.k8s.io/v1 NetworkPolicy":
+			d.decode(t, new(networking.NetworkPolicy))
 		case "apps/v1 StatefulSet":
 			d.decode(t, &m.set)
 		default:
@@ -111,13 +120,19 @@ func TestManifestReferencesResolve(t *testing.T) {
 	if a, ok := m.accounts[pod.Spec.ServiceAccountName]; !ok || a.AutomountServiceAccountToken == nil || *a.AutomountServiceAccountToken {
 		t.Errorf("the pods may ask the API server as %q", pod.Spec.ServiceAccountName)
 	}
-	if ports[c.ReadinessProbe.HTTPGet.Port.StrVal] != 7080 || ports[c.LivenessProbe.HTTPGet.Port.StrVal] != 7080 {
-		t.Error("a probe does not ask the port of -admin")
+	for _, probe := range []*core.HTTPGetAction{c.StartupProbe.HTTPGet, c.LivenessProbe.HTTPGet, c.ReadinessProbe.HTTPGet, c.Lifecycle.PreStop.HTTPGet} {
+		if !slices.Contains(c.Args, fmt.Sprint("-probes=0.0.0.0:", ports[probe.Port.StrVal])) {
+			t.Errorf("%s does not use the port of -probes", probe.Path)
+		}
 	}
 	if c.VolumeMounts[0].Name != m.set.Spec.VolumeClaimTemplates[0].Name || !slices.Contains(c.Args, "-dir="+c.VolumeMounts[0].MountPath) {
 		t.Error("the data is not on the volume")
 	}
-	if *pod.Spec.TerminationGracePeriodSeconds < 60+15 {
+	preStop, err := url.Parse(c.Lifecycle.PreStop.HTTPGet.Path)
+	must(t, err)
+	wait, err := time.ParseDuration(preStop.Query().Get("wait"))
+	must(t, err)
+	if *pod.Spec.TerminationGracePeriodSeconds < int64(wait.Seconds())+60+15 {
 		t.Error("a pod is killed before it has left: a node takes up to a minute, and some seconds to end")
 	}
 }
@@ -127,17 +142,52 @@ func TestSystemFlags(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a program")
 	}
+	program := buildKV(t)
+	args := read(t).set.Spec.Template.Spec.Containers[0].Args
+	out, _ := exec.Command(program, args[0], "-h").CombinedOutput()
+	for _, a := range args[1:] {
+		if flag, _, _ := strings.Cut(a, "="); !regexp.MustCompile(`\n  ` + flag + `\s`).Match(out) {
+			t.Errorf("kv %s has no flag %s", args[0], flag)
+		}
+	}
+}
+
+func TestWritesAreRefusedBeforeTheMemoryLimit(t *testing.T) {
+	c := read(t).set.Spec.Template.Spec.Containers[0]
+	settings := map[string]string{}
+	for _, arg := range c.Args {
+		name, value, _ := strings.Cut(arg, "=")
+		settings[name] = value
+	}
+	for _, v := range c.Env {
+		settings[v.Name] = strings.Replace(v.Value, "iB", "b", 1)
+	}
+	size := func(name string) int64 {
+		var n cli.Size
+		must(t, n.Set(settings[name]))
+		return int64(n)
+	}
+	const overhead = 400 << 20 // see docs/sizing.md
+	needed, soft, hard := size("-maxmemory")+size("-maxmemory-clients")+overhead, size("GOMEMLIMIT"), c.Resources.Limits.Memory().Value()
+	if needed > soft || soft > hard*9/10 {
+		t.Errorf("the flags allow %d bytes, GOMEMLIMIT %d, and the container %d", needed, soft, hard)
+	}
+}
+
+func buildKV(t *testing.T) string {
+	t.Helper()
 	program := filepath.Join(t.TempDir(), "kv.exe")
 	build := exec.Command("go", "build", "-o", program, "./examples/kv")
 	build.Dir = "../.."
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	args := read(t).set.Spec.Template.Spec.Containers[0].Args
-	out, _ := exec.Command(program, args[0], "-h").CombinedOutput()
-	for _, a := range args[1:] {
-		if flag, _, _ := strings.Cut(a, "="); !strings.Contains(string(out), "\n  "+flag+" ") {
-			t.Errorf("kv %s has no flag %s", args[0], flag)
-		}
+	return program
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -1,0 +1,13 @@
+# The image for the manifests in this directory. Build it from the root of the repository:
+#
+#   docker build -f examples/kubernetes/Dockerfile -t registry.example/kv:1 .
+FROM golang:1.26 AS build
+WORKDIR /src
+COPY . .
+RUN CGO_ENABLED=0 go build -trimpath -o /out/ ./examples/kv ./examples/orders ./clusterd/pandoctl
+
+FROM scratch
+COPY --from=build /out/ /bin/
+ENV PATH=/bin
+USER 1000:1000
+ENTRYPOINT ["/bin/kv"]

@@ -1,0 +1,174 @@
+package kubernetes
+
+import (
+	"bufio"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/netip"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	core "k8s.io/api/core/v1"
+
+	"github.com/pando-go/pando/examples/internal/proctest"
+)
+
+const (
+	namespace = "shop"
+	domain    = "kv-nodes." + namespace + ".svc.cluster.local"
+	secret    = "0123456789abcdef" // the token and the password
+)
+
+// statefulSet runs the container of kv.yaml as processes, each on its own loopback address. A
+// hosts file in a mount namespace stands in for the DNS records of the headless Service.
+type statefulSet struct {
+	t            *testing.T
+	container    core.Container
+	program, dir string
+	ports        map[string]string // free ports that replace those of the manifest
+	pods         [3]*proctest.Process
+	ips          [3]netip.Addr
+}
+
+func newStatefulSet(t *testing.T) *statefulSet {
+	s := &statefulSet{t: t, container: read(t).set.Spec.Template.Spec.Containers[0], program: buildKV(t), dir: t.TempDir(), ports: map[string]string{}}
+	free := proctest.Ports(t, 4)
+	for i, port := range []string{"7001", "7080", "7081", "7101"} {
+		_, s.ports[port], _ = net.SplitHostPort(free[i])
+	}
+	s.writeSecrets()
+	s.updateDNS()
+	must(t, os.WriteFile(filepath.Join(s.dir, "nsswitch.conf"), []byte("hosts: files\n"), 0o600))
+	if out, err := s.command("true").CombinedOutput(); err != nil {
+		t.Skipf("cannot use a mount namespace: %v: %s", err, out)
+	}
+	return s
+}
+
+// command returns a command that resolves names only with the set's hosts file.
+func (s *statefulSet) command(program string) *exec.Cmd {
+	const script = `mount --bind hosts /etc/hosts && mount --bind nsswitch.conf /etc/nsswitch.conf && exec "$0" "$@"`
+	cmd := exec.Command("unshare", "--map-root-user", "--mount", "sh", "-c", script, program)
+	cmd.Dir, cmd.Env = s.dir, []string{"PATH=" + os.Getenv("PATH")}
+	return cmd
+}
+
+// writeSecrets creates the password file and a wildcard certificate that is its own CA.
+func (s *statefulSet) writeSecrets() {
+	public, private, err := ed25519.GenerateKey(nil)
+	must(s.t, err)
+	template := &x509.Certificate{DNSNames: []string{"*." + domain}, IsCA: true, BasicConstraintsValid: true, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().AddDate(1, 0, 0)}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	must(s.t, err)
+	key, err := x509.MarshalPKCS8PrivateKey(private)
+	must(s.t, err)
+	cert := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
+	for name, data := range map[string][]byte{"password": []byte(secret), "ca.crt": cert, "tls.crt": cert, "tls.key": pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})} {
+		must(s.t, os.WriteFile(filepath.Join(s.dir, name), data, 0o440))
+	}
+}
+
+// start runs a pod with its volume at the address 127.0.77.host. It does not update DNS.
+func (s *statefulSet) start(pod int, host byte) {
+	s.ips[pod] = netip.AddrFrom4([4]byte{127, 0, 77, host})
+	name, ip := fmt.Sprint("kv-", pod), s.ips[pod].String()
+	replace := []string{"0.0.0.0", ip, "127.0.0.1", ip, "=/data", "=" + filepath.Join(s.dir, name), "=/tls", "=" + s.dir, "=/secrets", "=" + s.dir}
+	for port, free := range s.ports {
+		replace = append(replace, ":"+port, ":"+free)
+	}
+	cmd := s.command(s.program)
+	for _, v := range s.container.Env {
+		value := secret
+		if v.ValueFrom == nil {
+			value = strings.NewReplacer(replace...).Replace(v.Value)
+		} else if field := v.ValueFrom.FieldRef; field != nil {
+			value = map[string]string{"metadata.name": name, "metadata.namespace": namespace, "status.podIP": ip}[field.FieldPath]
+		}
+		cmd.Env, replace = append(cmd.Env, v.Name+"="+value), append(replace, "$("+v.Name+")", value)
+	}
+	for _, arg := range s.container.Args {
+		cmd.Args = append(cmd.Args, strings.NewReplacer(replace...).Replace(arg))
+	}
+	cmd.Args = append(cmd.Args, "-shards=8", "-proxy")
+	s.pods[pod] = proctest.StartCommand(s.t, cmd)
+}
+
+// kill stops a pod without letting it leave. It does not update DNS.
+func (s *statefulSet) kill(pod int) {
+	s.pods[pod].Kill()
+	s.pods[pod] = nil
+}
+
+// updateDNS publishes the current addresses of the running pods.
+func (s *statefulSet) updateDNS() {
+	var hosts []byte
+	for pod, process := range s.pods {
+		if process != nil {
+			hosts = fmt.Appendf(hosts, "%s kv-%d.%s\n", s.ips[pod], pod, domain)
+		}
+	}
+	must(s.t, os.WriteFile(filepath.Join(s.dir, "hosts"), hosts, 0o600))
+}
+
+func (s *statefulSet) address(pod int, port string) string {
+	return net.JoinHostPort(s.ips[pod].String(), s.ports[port])
+}
+
+// await waits until a probe or hook of the manifest succeeds on the given pods.
+func (s *statefulSet) await(probe *core.HTTPGetAction, pods ...int) {
+	s.t.Helper()
+	for _, pod := range pods {
+		proctest.Eventually(s.t, 2*time.Minute, func() error { return request("GET", s.address(pod, "7081")+probe.Path) })
+	}
+}
+
+// request returns an error unless the response is 200. A POST carries the token.
+func request(method, target string) error {
+	req, err := http.NewRequest(method, "http://"+target, nil)
+	if err != nil {
+		return err
+	}
+	if method == "POST" {
+		req.Header.Set("Authorization", "Bearer "+secret)
+	}
+	resp, err := (&http.Client{Timeout: 10 * time.Second}).Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	if text, _ := io.ReadAll(resp.Body); resp.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s: %s: %s", target, resp.Status, text)
+	}
+	return nil
+}
+
+// expect repeats a Redis command until its reply contains want.
+func (s *statefulSet) expect(pod int, command, want string) {
+	s.t.Helper()
+	proctest.Eventually(s.t, time.Minute, func() error {
+		conn, err := net.Dial("tcp", s.address(pod, "7001"))
+		if err != nil {
+			return err
+		}
+		defer conn.Close()
+		must(s.t, conn.SetDeadline(time.Now().Add(10*time.Second)))
+		fmt.Fprintf(conn, "AUTH %s\r\n%s\r\nQUIT\r\n", secret, command)
+		in := bufio.NewReader(conn)
+		_, _ = in.ReadString('\n') // if AUTH fails, so does the command
+		reply, err := io.ReadAll(in)
+		if got := strings.TrimSuffix(string(reply), "+OK\r\n"); !strings.Contains(got, want) {
+			return fmt.Errorf("%s: got %q, %v, want %q", command, got, err, want)
+		}
+		return nil
+	})
+}
