@@ -245,6 +245,9 @@ func (h *Handler) logLevel(r *http.Request) (string, effect, error) {
 
 // move has a durable shard led by another node that keeps it.
 func (h *Handler) move(r *http.Request) (string, effect, error) {
+	if db := databaseOf(h.node); db != nil {
+		return "", nil, refuse(http.StatusConflict, "shards in %s are placed automatically, and cannot be moved", db.System)
+	}
 	rows := durableRows(h.node)
 	if len(rows) == 0 {
 		return "", nil, refuse(http.StatusNotFound, "this program has no durable entities, and other entities are rebalanced automatically")

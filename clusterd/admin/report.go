@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -38,6 +39,9 @@ type Report struct {
 
 	Release string `json:"release,omitempty"` // version of Pando's module
 	Memory  Memory `json:"memory"`
+	// Database is set if the node stores typed entities in an external database. Kinds then counts only
+	// the cached ones.
+	Database *Database `json:"database,omitempty"`
 	// Findings lists the problems that do not follow from other fields. [Overview] lists all problems.
 	Findings []Problem `json:"findings,omitempty"`
 }
@@ -98,7 +102,7 @@ func (m *monitor) report() Report {
 	r := Report{
 		Address: self.Address, Kinds: kindsOf(n), WaitingMessages: sharding.Stats(n).Waiting,
 		Moves: movesOf(n), DeadLetters: deadLettersByReason(n.System().DeadLetters()), Traffic: trafficOf(n), Store: storeOf(n),
-		Ring: ringOf(n), ReplicatedFault: data.StoreFault, Release: release(), Memory: currentMemory(),
+		Database: databaseOf(n), Ring: ringOf(n), ReplicatedFault: data.StoreFault, Release: release(), Memory: currentMemory(),
 	}
 	if e, ok := otherCluster(n); ok {
 		r.OtherCluster = fmt.Sprintf("another cluster of the same name is running: %d members, one of them at %s; %s", e.Size, e.By, e.Plan)
@@ -140,9 +144,11 @@ func kindsOf(n *clusterd.Node) []Kind {
 		list = append(list, Kind{Kind: k.Kind, Entities: k.Entities, Slots: k.Slots})
 	}
 	for _, name := range storedKinds(n) {
-		if total, err := durable.Total(n, name, false); err == nil {
-			list = append(list, Kind{Kind: name, Durable: true, Entities: total})
+		total, err := durable.Total(n, name, false)
+		if err != nil { // the kind is in an external database
+			total = entities.Of(n.System()).CachedEntities(name)
 		}
+		list = append(list, Kind{Kind: name, Durable: true, Entities: total})
 	}
 	slices.SortFunc(list, func(a, b Kind) int { return cmp.Compare(a.Kind, b.Kind) })
 	return list

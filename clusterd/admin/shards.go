@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -76,14 +77,16 @@ func (h *Handler) placements(shards []Shard) Shards {
 // lacksShards reports whether other members keep durable shards of which this node hears nothing: it has
 // neither durable.Host nor durable.Proxy.
 func (h *Handler) lacksShards() bool {
-	return storeOf(h.node) == nil && slices.ContainsFunc(h.node.View().Members, func(m clusterd.Member) bool { return keepsData(m, "durable") })
+	return entities.Of(h.node.System()) == nil && slices.ContainsFunc(h.node.View().Members, func(m clusterd.Member) bool {
+		return keepsData(m, "durable") || slices.Contains(m.Info.Meta, entities.PostgresMeta)
+	})
 }
 
 // shardsHost returns a member that keeps durable shards and has replied, or "". It prefers one that
 // counts replicas against the replication factor, which earlier releases do not.
 func shardsHost(nodes []Report) (address string) {
 	for _, n := range slices.Backward(nodes) {
-		if n.hostsShards() && (address == "" || n.Store.Replicas > 0) {
+		if n.Database != nil || n.hostsShards() && (address == "" || n.Store.Replicas > 0) {
 			address = n.Address
 		}
 	}
@@ -95,7 +98,7 @@ func shardsHost(nodes []Report) (address string) {
 func (h *Handler) clusterShards(ctx context.Context, nodes []Report) []Shard {
 	var reply Shards
 	own := Report{Store: storeOf(h.node)}
-	if host := shardsHost(nodes); host != "" && !own.hostsShards() && h.get(ctx, host, "/shards", &reply) == nil {
+	if host := shardsHost(nodes); host != "" && !own.hostsShards() && databaseOf(h.node) == nil && h.get(ctx, host, "/shards", &reply) == nil {
 		return reply.Shards
 	}
 	return durableShards(h.node)
@@ -103,6 +106,9 @@ func (h *Handler) clusterShards(ctx context.Context, nodes []Report) []Shard {
 
 // durableShards returns this node's table, which is empty without durable entities.
 func durableShards(n *clusterd.Node) (all []Shard) {
+	if s, ok := databaseStatus(n); ok {
+		return databaseShards(s)
+	}
 	status, _ := durable.StatusOf(n)
 	available := map[string]bool{}
 	for _, m := range n.View().Members {

@@ -98,6 +98,10 @@ func printNode(w io.Writer, v admin.Report, problems []admin.Problem) {
 			row(w, "dead letters: "+strings.ReplaceAll(reason, "_", " "), n)
 		}
 	}
+	if db := v.Database; db != nil {
+		row(w, "database", db.System+map[bool]string{false: " (unavailable)"}[db.Available])
+		row(w, "cached entities", fmt.Sprintf("%d MB", db.CachedBytes>>20))
+	}
 	if s := v.Store; s != nil {
 		room := "no limit"
 		if s.Free < 1<<60 { // a store in memory has none of its own

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
@@ -36,6 +37,9 @@ type Store interface {
 	// Status describes the store for operators.
 	Status() StoreStatus
 }
+
+// PostgresMeta is in the metadata of the members whose [Store] is PostgreSQL.
+var PostgresMeta = member.Pair{Key: "entities.external", Value: "PostgreSQL"}
 
 // StoreStatus is one node's view of a [Store].
 type StoreStatus struct {
@@ -66,6 +70,7 @@ const storeKeyTTL = 24 * time.Hour
 type storeHost struct {
 	Store
 	bytes  atomic.Int64  // of all caches
+	outbox atomic.Int64  // the bytes of all outboxes
 	shards atomic.Int64  // that have a run
 	pages  chan struct{} // holds a token for each page of due timers that is being loaded
 }
@@ -114,12 +119,14 @@ func (h *storeHost) listNames(t *typed.Turn, shard int, r *durablepb.List) (_ *d
 	return l.page(r.After), nil
 }
 
-// checkWrite is Store.CheckWrite. h may be nil.
-func (h *storeHost) checkWrite(shard int, entity shardstate.Key) error {
-	if h == nil {
-		return nil
+// CachedEntities returns how many entities of a kind are in this node's memory.
+func (rt *Runtime) CachedEntities(kind string) (total int) {
+	for shard := range rt.cfg.Shards {
+		if state := rt.backend.State(shard); state != nil {
+			total += state.Total(kind)
+		}
 	}
-	return h.CheckWrite(shard, entity)
+	return total
 }
 
 // StoreStatus returns false unless the backend is a [Store]. rt may be nil.

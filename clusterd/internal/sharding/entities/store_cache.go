@@ -2,6 +2,7 @@ package entities
 
 import (
 	"container/list"
+	"errors"
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
@@ -19,6 +20,7 @@ type cache struct {
 	entries map[shardstate.Key]*list.Element // includes entities that are known to have no record
 	lru     list.List                        // of *cacheEntry, the least recently used first
 	bytes   int64
+	outbox  int64 // its part of storeHost.outbox
 	timers  timerPager
 	keys    keyTable
 }
@@ -44,6 +46,7 @@ func (c *cache) close() {
 	if c != nil {
 		c.store.shards.Add(-1)
 		c.store.bytes.Add(-c.bytes)
+		c.countOutbox(0)
 		c.s.sa.state = shardstate.New(0, 0)
 	}
 }
@@ -123,9 +126,31 @@ func (c *cache) resize(e *cacheEntry, bytes int64) {
 func (c *cache) maintain() {
 	if c != nil {
 		c.keys.releaseApplied(c.s.sa.applied)
+		c.countOutbox(int64(c.s.sa.state.OutboxBytes()))
 		c.evictExcess()
 		c.pageTimers()
 	}
+}
+
+func (c *cache) countOutbox(bytes int64) {
+	if bytes != c.outbox {
+		c.store.outbox.Add(bytes - c.outbox)
+		c.outbox = bytes
+	}
+}
+
+// checkWrite returns an error if the store cannot take a change now. Sends cannot be evicted, so they have a
+// limit of their own. Turns that handle sends are exempt, or outboxes could block each other. c may be nil.
+func (c *cache) checkWrite(a *activation, t *typed.Turn, ch *durablepb.Change) error {
+	if c == nil {
+		return nil
+	}
+	const minOutboxLimit = 64 << 20
+	limit, limited := max(c.store.CacheBytes(), minOutboxLimit), len(ch.Sends) > 0 && ch.Taken == nil && !t.UsesReserve
+	if limited && c.store.outbox.Load() > limit && c.outbox > limit/c.store.shards.Load() {
+		return errors.New("the undelivered or parked sends of the entity's node take too much memory")
+	}
+	return c.store.CheckWrite(c.s.sa.shard, a.key)
 }
 
 // full reports whether the caches of the node exceed their limit. h may be nil.

@@ -107,7 +107,7 @@ func (e *entity) emptyChange() *durablepb.Change {
 }
 
 func (s *scheduler) propose(a *activation, t *typed.Turn, ch *durablepb.Change, r *durablepb.Receipt) error {
-	if err := cmp.Or(s.rt.store.checkWrite(s.sa.shard, a.key), s.checkLimits(a, t, ch)); err != nil {
+	if err := cmp.Or(s.cache.checkWrite(a, t, ch), s.checkLimits(a, t, ch)); err != nil {
 		return err
 	}
 	for _, timer := range ch.Timers {

@@ -12,6 +12,7 @@ type outbox struct {
 	sent         uint64                    // the highest number
 	queues       map[Key][]*durablepb.Send // by receiver, in order
 	count        int                       // in all queues
+	bytes        int                       // the sum of their SendSize
 	order        []uint64                  // the numbers for durable entities, confirmed ones too; the first is not confirmed
 	confirmed    map[uint64]struct{}       // those of order that are confirmed
 	newReceivers []Key                     // receivers with sends that the shard actor has not seen yet

@@ -66,3 +66,10 @@ func (st *State) SendsUpTo(c *durablepb.Confirmed) (numbers []uint64) {
 	}
 	return numbers
 }
+
+// OutboxBytes returns the size of the unconfirmed and parked sends.
+func (st *State) OutboxBytes() int {
+	st.mu.RLock()
+	defer st.mu.RUnlock()
+	return st.out.bytes
+}

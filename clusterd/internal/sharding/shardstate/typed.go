@@ -80,6 +80,7 @@ func (st *State) countTyped(kind string, before, after *Record, ch *durablepb.Ch
 
 // countSend updates the counts when a send is added or removed.
 func (o *outbox) countSend(s *durablepb.Send, n int) {
+	o.bytes += n * SendSize(s)
 	if IsTyped(s.Kind) {
 		o.names.add(Name{Kind: s.Kind, Method: s.Type}, n)
 	} else if (Key{s.Kind, s.Id}).IsParked() {

@@ -26,9 +26,6 @@ import (
 
 const serviceName = "postgres"
 
-// hostMeta marks the members that have this service.
-var hostMeta = member.Pair{Key: "entities.external", Value: "PostgreSQL"}
-
 // maxWait is how long the router holds a message for a shard that is moving. Its sender repeats it.
 const maxWait = 2 * time.Second
 
@@ -94,7 +91,7 @@ func Install(n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Confi
 	health.Register(n.System(), d.findings)
 	return errors.Join(
 		h.RequireProtocol(typed.Protocol),
-		h.PublishMeta(hostMeta.Key, hostMeta.Value),
+		h.PublishMeta(entities.PostgresMeta.Key, entities.PostgresMeta.Value),
 		// Package durable compares this key too, so nodes with another backend or schema are refused.
 		h.Compare("durable.shards", fmt.Sprintf("%d in the PostgreSQL schema with store_id %d", db.Shards, db.ID)),
 		h.Attach(serviceName, d),

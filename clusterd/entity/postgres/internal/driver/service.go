@@ -17,7 +17,7 @@ import (
 func (d *Driver) ViewActive(v clusterd.ViewActive) {
 	var hosts []ownership.Host
 	for _, m := range v.Members {
-		if slices.Contains(m.Info.Meta, hostMeta) {
+		if slices.Contains(m.Info.Meta, entities.PostgresMeta) {
 			hosts = append(hosts, ownership.Host{Node: m.Node, Leaving: m.Status != member.Up || v.Shutdown})
 		}
 	}

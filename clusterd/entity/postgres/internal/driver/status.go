@@ -68,7 +68,7 @@ func (d *Driver) findings() (all []health.Finding) {
 // Status implements [entities.Store].
 func (d *Driver) Status() entities.StoreStatus {
 	s := entities.StoreStatus{
-		Name: hostMeta.Value, Available: d.holdsLease() && d.leaseFault.get() == nil,
+		Name: entities.PostgresMeta.Value, Available: d.holdsLease() && d.leaseFault.get() == nil,
 		Commits: d.commitTimes.Durations(), Loads: d.loadTimes.Durations(), Failures: d.failures.Load(), Fenced: d.fenced.Load(),
 	}
 	d.mu.Lock()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
 )
@@ -67,9 +68,7 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 	}
 	dr.storeProtocol(v.Finalized)
 	c.protocol, c.finalized = v.Protocol, v.Finalized
-	dr.upgrading.Store(slices.ContainsFunc(v.Members, func(m clusterd.Member) bool {
-		return m.Info.Version != v.Members[0].Info.Version || m.Info.Protocol != v.Members[0].Info.Protocol
-	}))
+	dr.upgrading.Store(entities.VersionsDiffer(v.Members))
 	dr.publishAddresses()
 	dr.updateRoutes()
 	dr.bootstrap.reset()
