@@ -15,7 +15,7 @@ import (
 	"github.com/pando-go/pando/remote/throttle"
 )
 
-// Backend stores entities. See package embedded. It cannot be implemented outside Pando.
+// Backend stores entities. See packages embedded and postgres. It cannot be implemented outside Pando.
 type Backend interface{ typed.Installer }
 
 // Handler is the implementation of one declaration. It may hold dependencies in closures, so nodes in

@@ -106,7 +106,8 @@ func ReadVersion[Stored, S any](version int, convert func(from *Stored, to *S)) 
 	}
 }
 
-// KeyTTL sets how long an entity remembers an idempotency [Key]. The default is an hour.
+// KeyTTL sets how long an entity remembers an idempotency [Key]. The default is an hour, or a day on
+// PostgreSQL.
 func KeyTTL(d time.Duration) KindOption { return func(k *kindDecl) { k.keyTTL = d } }
 
 // ExpireAfter deletes an entity that has had no successful call, send or task outcome for d, or up to a

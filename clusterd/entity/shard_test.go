@@ -26,14 +26,15 @@ import (
 type shard struct {
 	user
 	*backend
-	cfg entity.Config
+	cfg      entity.Config
+	onDemand bool // see database
 }
 
 func onShard(t *testing.T, test func(*shard)) { onShardWith(t, entity.Config{}, program(), test) }
 
 func onShardWith(t *testing.T, cfg entity.Config, handlers []entity.Handler, test func(*shard)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &shard{user: user{TB: t}, cfg: cfg}
+		s := &shard{user: user{TB: t}, cfg: cfg, onDemand: *onDemand}
 		s.start(shardstate.New(0, slots.Count), handlers)
 		defer s.stop()
 		test(s)
@@ -45,6 +46,9 @@ func (s *shard) start(state *shardstate.State, handlers []entity.Handler, prepar
 	s.must(err)
 	s.backend = &backend{sys: sys, state: state, run: state.LastRun()}
 	s.Caller = s.backend
+	if s.onDemand {
+		s.db = &database{backend: s.backend}
+	}
 	for _, f := range prepare {
 		f(s.backend)
 	}
@@ -102,6 +106,7 @@ type backend struct {
 	rt             *entities.Runtime
 	actor          entities.Shard
 	state          *shardstate.State
+	db             *database // nil unless entities are loaded on demand
 
 	mu        sync.Mutex
 	run       uint64
@@ -128,7 +133,11 @@ func (b *backend) set(f func()) {
 }
 
 func (b *backend) InstallTyped(_ *clusterd.Node, app *typed.Application) (err error) {
-	b.rt, err = entities.New(entities.Config{System: b.sys, Log: b.sys.Log(), Typed: app, Shards: 1, Poke: func() {}, MaxWait: time.Minute, SteadyClock: true}, b)
+	var as entities.Backend = b
+	if b.db != nil {
+		as = b.db
+	}
+	b.rt, err = entities.New(entities.Config{System: b.sys, Log: b.sys.Log(), Typed: app, Shards: 1, Poke: func() {}, MaxWait: time.Minute, SteadyClock: true}, as)
 	if err == nil {
 		b.actor, err = b.rt.Spawn(0)
 	}
@@ -147,6 +156,9 @@ func (b *backend) Propose(p entities.Proposal) {
 func (b *backend) commit() {
 	for ; !b.paused && len(b.pending) > 0; b.pending = b.pending[1:] {
 		_, seq, ok, err := b.state.Apply(b.pending[0])
+		if ok && b.db != nil {
+			_, _, ok, err = b.db.partial.Apply(b.pending[0])
+		}
 		if !ok || err != nil || len(b.pending[0]) > entities.MaxCommand {
 			panic("the runtime has proposed an invalid command")
 		}
@@ -165,7 +177,7 @@ func (b *backend) move() {
 	b.set(func() {
 		b.actor.EndRun(b.progress)
 		b.run, b.progress, b.pending, b.paused = b.run+1, entities.Progress{}, nil, false
-		b.actor.BeginRun(b.run, b.state)
+		b.actor.BeginRun(b.run, b.runState())
 	})
 	b.rt.Router().SetPrimary(0, member.Node{Address: b.sys.Address(), UID: b.sys.UID()}, b.run, path{b.actor, b})
 	advance(0)
