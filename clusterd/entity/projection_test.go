@@ -13,10 +13,13 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/remote"
 )
 
 var report = entity.NewProjection("report")
@@ -366,5 +369,43 @@ func TestFeedSurvivesRestoreAndSnapshotTransfer(t *testing.T) {
 		r.broken.Store(false)
 		r.want(&c.user, "a bad c")
 		j.wantHistory(&c.user, "ada", "c")
+	})
+}
+
+func TestProjectionRunsOnPrimariesAndSurvivesThem(t *testing.T) {
+	j, r := newJournal(entity.KeepHistory(5)), new(recorder)
+	onCluster(t, 3, func(node int) clusterd.Config {
+		return hostOn(new(store.Memory), j.with(report.Handle(entity.OnEvent(j.wrote, func(_ *entity.Attempt, e entity.Record[string]) error {
+			if err := r.check(e.Value); err != nil {
+				return err
+			}
+			return r.add(fmt.Sprint(e.Value, node))
+		}))))
+	}, func(c *cluster) {
+		ids := [2]string{typed.ShardEntity(0, 2), typed.ShardEntity(1, 2)}
+		c.Eventually("the shards are on different nodes", func() bool { return c.primaryOf(ids[0]) != c.primaryOf(ids[1]) })
+		if c.primaryOf(ids[1]) == 1 { // that node is the client's gateway
+			ids[0], ids[1] = ids[1], ids[0]
+		}
+		listener, dial := c.ClientNetwork("client:1") // in memory
+		c.must(listener.Close())
+		outside, err := client.Connect(c.Context(), client.Config{Name: "test", Nodes: []string{c.Address(1)}, Transport: remote.Config{Dial: dial}})
+		c.must(err)
+		defer outside.Close()
+		u, want := &user{c.T, outside}, ""
+		for _, id := range ids {
+			j.write(u, id, "a")
+			u.must(report.Wait(u.Context(), u, id))
+			want += fmt.Sprint("a", c.primaryOf(id), " ")
+		}
+		r.broken.Store(true)
+		j.write(u, ids[1], "bad")
+		advance(2 * time.Second)
+		u.wantStopped("broken")
+		c.Kill(c.primaryOf(ids[1]))
+		j.wantHistory(u, ids[1], "a bad")
+		advance(20 * time.Second)
+		r.broken.Store(false)
+		r.want(u, fmt.Sprint(want, "bad", c.primaryOf(ids[1])))
 	})
 }
