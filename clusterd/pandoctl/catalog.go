@@ -31,6 +31,7 @@ func commands() []command {
 	return slices.Concat(
 		inspectCommands(),
 		safeToStopCommands(),
+		entityCommands(),
 		operateCommands(),
 		backupCommands(),
 		directoryCommands(),

@@ -32,6 +32,8 @@ type client struct {
 	token     string
 	reachable bool // a ping has succeeded
 
+	authorizeQueries bool // queries carry the token too
+
 	candidates []string  // the URLs from which ping chooses base
 	notices    io.Writer // reports that the first candidate was skipped
 }
@@ -102,7 +104,7 @@ func (c *client) open(ctx context.Context, method, path string, values url.Value
 	if err != nil {
 		return nil, err
 	}
-	if method == http.MethodPost {
+	if method == http.MethodPost || c.authorizeQueries && c.token != "" {
 		if strings.ContainsFunc(c.token, unicode.IsControl) {
 			return nil, usagef("invalid token in $PANDO_TOKEN or -token-file: it must be a single line of text")
 		}

@@ -19,17 +19,22 @@ import (
 // query returns a command that GETs path. It prints the raw JSON, or the text that show writes.
 func query[T any](path string, show func(w io.Writer, v T), args ...string) func(context.Context, *call) error {
 	return func(ctx context.Context, c *call) error {
-		var v T
-		text, err := c.fetchJSON(ctx, http.MethodGet, path, c.values(args...), &v)
-		if err != nil {
-			return err
-		}
-		if c.output == "json" {
-			_, err = c.out.Write(text)
-			return err
-		}
-		return printTable(c.out, show, v)
+		_, err := fetchAndPrint(ctx, c, path, c.values(args...), show)
+		return err
 	}
+}
+
+// fetchAndPrint runs a query, and also returns its result.
+func fetchAndPrint[T any](ctx context.Context, c *call, path string, values url.Values, show func(io.Writer, T)) (v T, err error) {
+	text, err := c.fetchJSON(ctx, http.MethodGet, path, values, &v)
+	if err != nil {
+		return v, err
+	}
+	if c.output == "json" {
+		_, err = c.out.Write(text)
+		return v, err
+	}
+	return v, printTable(c.out, show, v)
 }
 
 // printTable aligns the rows that show writes. An empty row starts a new table.

@@ -66,6 +66,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/entity/internal/codec"},
 		{Dir: "clusterd/internal/harness"},
 		{Dir: "clusterd/internal/inbox"},
+		{Dir: "clusterd/internal/inspect"},
 		{Dir: "clusterd/internal/storeformat", Imports: []string{"clusterd/store"}},
 		{Dir: "clusterd/internal/storewriter", Imports: []string{"clusterd/internal/inbox", "clusterd/store"}},
 		{Dir: "clusterd/internal/pqueue", Pure: true},
@@ -111,7 +112,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/clusterbackup", Imports: []string{"actor", "clusterd"}},
 		{Dir: "clusterd/backup", Imports: []string{"clusterd"}},
 		{Dir: "clusterd/admin", Imports: []string{"actor", "clusterd", "remote"}},
-		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/backup", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "clusterd/store", "remote/textfile"}, Program: true},
+		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/internal/inspect", "clusterd/backup", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "clusterd/store", "remote/textfile"}, Program: true},
 		{Dir: "examples/internal/seedflag", Imports: []string{"examples/internal", "seedjoin/discovery"}, Program: true},
 		{Dir: "examples", Imports: []string{"actor", "mailbox", "remote", "clusterd", "examples/internal/launcher", "examples/internal/seedflag"}, Program: true},
 	}

@@ -1,0 +1,57 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"strconv"
+
+	"github.com/pando-go/pando/clusterd/internal/inspect"
+)
+
+func lookUpEntity(ctx context.Context, c *call) error {
+	c.args = append(c.args, strconv.FormatBool(c.token != ""))
+	return query("/entity", printEntity, "kind", "id", "contents")(ctx, c)
+}
+
+func printEntity(w io.Writer, e inspect.Entity) {
+	row(w, "entity", e.Name()+" ("+e.API+")")
+	row(w, "node", e.Node)
+	row(w, "slot", e.Slot)
+	if e.Shard != nil {
+		row(w, "shard", *e.Shard)
+	}
+	row(w, "waiting", e.Queued)
+	row(w)
+	for _, h := range e.Running {
+		printHandler(w, h)
+	}
+	if e.Contents == nil {
+		row(w, "to see its state, timers, tasks and history, set $PANDO_TOKEN or use -token-file")
+		return
+	}
+	printContents(w, e.Contents)
+}
+
+func printContents(w io.Writer, c *inspect.Contents) {
+	if c.State != nil {
+		heading, text := "STATE", c.State.String()
+		if c.Version != 0 {
+			heading += " (version " + strconv.Itoa(c.Version) + ")"
+		}
+		if indented := new(bytes.Buffer); json.Indent(indented, []byte(text), "", "  ") == nil {
+			text = indented.String()
+		}
+		row(w, heading)
+		printIndented(w, text)
+	}
+	printSection(w, c.Timers, "TIMER\tMETHOD\tDUE\tREPEATS", func(t inspect.Timer) {
+		row(w, t.Name, t.Method, formatTime(t.Due), t.Repeats)
+	})
+	printSection(w, c.Tasks, "TASK\tMETHOD\tSTATUS\tSTARTED", func(t inspect.Task) { row(w, t.Name, t.Method, t.Status, formatTime(t.Started)) })
+	printSection(w, c.History, "EVENT\tTIME\tTYPE\tDATA", func(e inspect.Event) { row(w, e.Number, formatTime(e.Time), e.Type, e.Data) })
+	for _, note := range c.Notes {
+		row(w, note)
+	}
+}
