@@ -57,7 +57,7 @@ func stuckFinding(b inspect.Backlog) health.Finding {
 	for _, h := range b.Stuck {
 		texts = append(texts, h.Describe())
 	}
-	remedy := "run pandoctl stuck to see what the handler waits for; if it cannot return, restart the node"
+	remedy := "run pandoctl stuck to see what the handler waits for; if it cannot return, restart the node gracefully"
 	if i := slices.IndexFunc(b.Stuck, func(h inspect.Handler) bool { return h.Shard != nil }); i >= 0 {
 		remedy += fmt.Sprintf("; meanwhile, pandoctl move %d ADDRESS frees the shard's other entities", *b.Stuck[i].Shard)
 	}

@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"strings"
+
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
@@ -19,7 +21,7 @@ func (c collector) handlers(to metricSink) {
 		counter(to, "entity_restarts", "Behaviors that were restarted after an error or a panic.", k.Restarts.Load(), "kind", k.Name)
 		for _, m := range k.Methods() {
 			total, labels := m.Total(), []string{"kind", k.Name, "method", m.Name}
-			if total.Calls+total.Failed == 0 {
+			if total.Calls+total.Failed == 0 && strings.HasPrefix(m.Name, "$") { // most kinds never use their built-in methods
 				continue
 			}
 			counter(to, "entity_handler_calls", "Finished calls of a handler. Estimated above 1,000 per second.", total.Calls, labels...)

@@ -80,7 +80,7 @@ function draw(all) {
     cluster.converged ? ["converged", "good"] : ["converging", "busy"];
   $("converged").textContent = text;
   $("converged").className = "chip " + kind;
-  $("legend").textContent = work.total ? "Each ring shows a node's share of the work. Arrows show how many slots or shards are moving." : "No entities run here.";
+  $("legend").textContent = work.total ? "Each ring shows a node's share of the work. Arrows show moving slots or shards." : "No entities run here.";
 }
 
 // workOf counts the slots that each node has: those of durable shards are its primary's.
@@ -100,6 +100,8 @@ function workOf(shards) {
 function problems(list) {
   const text = JSON.stringify(list);
   if (problems.shown === text) return; // a screen reader would read it again
+  const wording = (s) => s?.replace(/\d+/g, "");
+  $("problems").ariaLive = wording(problems.shown) === wording(text) ? "off" : "polite"; // counts change with every poll
   problems.shown = text;
   $("problems").classList.toggle("fine", list.length === 0);
   $("problem-list").replaceChildren(...(list.length ? list : [{ text: "No problems found.", fine: true }]).map((p) =>

@@ -22,7 +22,7 @@ const units = ["", "k", "M", "G", "T"];
 export function short(n) {
   let unit = 0;
   while (n >= 999.5 && unit < units.length - 1) [n, unit] = [n / 1000, unit + 1];
-  return (n >= 10 || Number.isInteger(n) ? Math.round(n) : n.toFixed(1)) + (unit ? " " + units[unit] : "");
+  return (n >= 9.95 || Number.isInteger(n) ? Math.round(n) : n.toFixed(1)) + (unit ? " " + units[unit] : "");
 }
 
 export const bytes = (n) => `${short(n)}${n >= 999.5 ? "" : " "}B`;
@@ -35,7 +35,9 @@ export function labels(addresses) {
   const sameHost = new Set(parts.map(([host]) => host)).size === 1;
   const hosts = parts.map(([host]) => (/^[\d.]+$/.test(host) ? host.split(".").slice(-2).join(".") : host.split(".")[0]));
   const unique = new Set(hosts).size === hosts.length;
-  return new Map(addresses.map((a, i) => [a, sameHost ? parts[i][1] : unique ? hosts[i] : hosts[i] + parts[i][1]]));
+  const names = addresses.map((a, i) => (sameHost ? parts[i][1] : unique ? hosts[i] : hosts[i] + parts[i][1]));
+  const distinct = new Set(names).size === names.length;
+  return new Map(addresses.map((a, i) => [a, distinct ? names[i] : a]));
 }
 
 export function duration(seconds) {
@@ -81,10 +83,10 @@ export function replace(parent, ...children) {
   if (focused) [...parent.querySelectorAll("a, button")].find((e) => name(e) === focused)?.focus({ preventScroll: true });
 }
 
-// sparkline draws values from 0 to top, with the newest at the right edge.
+// sparkline draws values from 0 to top.
 export function sparkline(values, top, label) {
-  const width = Math.max(values.length - 1, 12), first = width - values.length + 1;
-  const line = values.map((v, i) => `${i ? "L" : "M"}${first + i} ${(19 - (17 * v) / (top || 1)).toFixed(1)}`).join("");
+  const width = Math.max(values.length - 1, 1);
+  const line = values.map((v, i) => `${i ? "L" : "M"}${i} ${(19 - (17 * v) / (top || 1)).toFixed(1)}`).join("");
   return shape("svg", { viewBox: `0 0 ${width} 20`, preserveAspectRatio: "none", role: "img", "aria-label": label },
-    shape("path", { class: "area", d: `${line}V20H${first}z` }), shape("path", { d: line }));
+    shape("path", { class: "area", d: `${line}V20H0z` }), shape("path", { d: line }));
 }

@@ -13,9 +13,10 @@ export class Picture {
     this.recent = []; // arrows of slots that have moved
   }
 
-  draw({ cluster, shards, nodes }, work) {
+  draw({ cluster, shards, nodes, problems }, work) {
     this.place(cluster.members);
     this.idle = new Set(nodes.filter((n) => !n.healthy).map((n) => n.address));
+    this.unhealthy = new Set(problems.filter((p) => p.urgent).map((p) => p.member));
     const names = labels(cluster.members.map((m) => m.address));
     for (const [address, node] of this.drawn) {
       if (this.places.has(address)) continue;
@@ -71,6 +72,7 @@ export class Picture {
     const bad = !m.reachable || m.status === "down";
     node.classList.toggle("leader", m.leader);
     node.classList.toggle("bad", bad);
+    node.classList.toggle("unhealthy", this.unhealthy.has(m.address));
     node.classList.toggle("busy", !bad && (m.status !== "up" || this.idle.has(m.address)));
   }
 

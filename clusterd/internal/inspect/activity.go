@@ -54,7 +54,11 @@ type Method struct {
 // Merge adds the activity of another node.
 func (a *Activity) Merge(other Activity) {
 	a.Backlog.Merge(other.Backlog)
-	a.Busiest, a.Slowest = rank(a.Busiest, other.Busiest...), rank(a.Slowest, other.Slowest...)
+	a.Busiest = rankOnce(a.Busiest, other.Busiest, func(high, low Busy) Busy {
+		rate := high.Rate + low.Rate
+		return Busy{high.Ref, rate, (high.Mean*high.Rate + low.Mean*low.Rate) / rate}
+	})
+	a.Slowest = rankOnce(a.Slowest, other.Slowest, func(high, _ Slow) Slow { return high })
 	if a.Methods == nil {
 		a.Methods = []Method{}
 	}
@@ -70,6 +74,20 @@ func (a *Activity) Merge(other Activity) {
 		sum.Rate += m.Rate
 		sum.Mean, sum.P99 = sum.Seconds/float64(max(sum.Calls, 1)), sum.quantile(0.99)
 	}
+}
+
+// rankOnce is like rank, but combines the rows of an entity that has moved between nodes.
+func rankOnce[T ranked](ranking, rows []T, combine func(high, low T) T) []T {
+	ranking = rank(ranking) // not nil even without rows
+	for _, row := range rows {
+		ref := row.ref()
+		if i := slices.IndexFunc(ranking, func(r T) bool { return r.ref().ID == ref.ID && r.ref().Kind == ref.Kind }); i >= 0 {
+			both := rank(nil, ranking[i], row)
+			row, ranking = combine(both[0], both[1]), slices.Delete(ranking, i, i+1)
+		}
+		ranking = rank(ranking, row)
+	}
+	return ranking
 }
 
 // Counts summarizes finished calls.

@@ -81,13 +81,13 @@ func TestSystemEntityPage(t *testing.T) {
 	p.click("#entity-panel header a")
 	p.says("#parked", "sold_out")
 	p.says("#projections", "sales")
-	if *update {
-		p.writeScreenshot(filepath.Join(root, "docs", "inspecting.png"))
-	}
 	p.click("#show-stacks")
 	p.says("#stuck", "main.reserveStock")
 	p.click("#list-types")
 	p.says("#types", "method charge")
+	if *update {
+		p.writeScreenshot(filepath.Join(root, "docs", "inspecting.png"))
+	}
 
 	p.run(chromedp.SetValue("#lookup-kind", "typed:order", chromedp.ByQuery), chromedp.SendKeys("#lookup-id", item+"\r", chromedp.ByQuery))
 	p.says("#entity-name", "order/"+item)

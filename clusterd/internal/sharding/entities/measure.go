@@ -1,6 +1,7 @@
 package entities
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -85,7 +86,7 @@ func (c *Context) measure(handler func(*Context, any) error, msg any) (err error
 	defer func() {
 		if !returned || c.fault != nil {
 			method.Failed()
-		} else if err != nil {
+		} else if err != nil || slices.ContainsFunc(c.out, func(o output) bool { return o.fail != nil }) {
 			method.Rejected()
 		}
 	}()
