@@ -16,6 +16,7 @@
 //
 // Nothing is served unless the program calls [Serve] or [New]. Queries need no authentication: they
 // are open to anyone who can reach the listener, and to other nodes over the cluster's connections.
+// The exceptions are the states and stacks of entities, parked sends and profiles, which need the token.
 // Every command requires [Config.Token], and can be previewed with dry-run=true.
 //
 // # Relaying

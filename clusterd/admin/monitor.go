@@ -55,7 +55,7 @@ const (
 // messageFindings reports messages that are parked, or were dropped recently.
 func (m *monitor) messageFindings(r *Report) (all problemList) {
 	if n := typedStats(m.node).Parked; n > 0 {
-		all.add(health.SendsParked, r.Address, fmt.Sprintf("%d sends of typed entities failed and are parked", n),
+		all.add(health.SendsParked, r.Address, fmt.Sprintf("failed sends of typed entities are parked: %d", n),
 			"list them with pandoctl parked and fix the cause, then run pandoctl retry ID or pandoctl discard ID")
 	}
 	if rt := entities.Of(m.node.System()); rt != nil {
