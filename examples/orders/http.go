@@ -27,12 +27,49 @@ func routes(via entity.Caller) *http.ServeMux {
 	mux.Handle("POST /orders/{id}", command(via, Place))
 	mux.Handle("POST /orders/{id}/deliver", command(via, Deliver))
 	mux.Handle("POST /orders/{id}/cancel", command(via, Cancel))
+	mux.Handle("GET /orders/{id}/history", history(via))
+	mux.Handle("GET /customers/{id}/orders", openOrders(via))
 	mux.Handle("GET /wallets/{id}", query(via, GetWallet))
 	mux.Handle("POST /wallets/{id}/deposit", method(via, Deposit))
 	mux.Handle("POST /wallets/{id}/transfer", method(via, Transfer))
 	mux.Handle("POST /wallets/{id}/freeze", command(via, Freeze))
 	mux.Handle("GET /reports/{id}", query(via, GetReport))
 	return mux
+}
+
+// step is an entry of an order's history.
+type step struct {
+	Time   time.Time
+	Status Status
+}
+
+func history(via entity.Caller) http.Handler {
+	return serveJSON(func(r *http.Request, id string, _ entity.None) (steps []step, _ error) {
+		for record, err := range Orders.History(r.Context(), via, id) {
+			if err != nil {
+				return nil, err
+			}
+			if change, ok := StatusChanged.From(record); ok {
+				steps = append(steps, step{record.Time, change.To})
+			}
+		}
+		if steps == nil {
+			return nil, ErrNotFound
+		}
+		return steps, nil
+	})
+}
+
+// openOrders may lag behind the orders. With ?after=ID, it reflects that order's earlier changes.
+func openOrders(via entity.Caller) http.Handler {
+	return serveJSON(func(r *http.Request, id string, req entity.None) (Customer, error) {
+		if order := r.URL.Query().Get("after"); order != "" {
+			if err := OpenOrders.Wait(r.Context(), via, order); err != nil {
+				return Customer{}, err
+			}
+		}
+		return GetCustomer.Call(r.Context(), via, id, req)
+	})
 }
 
 func method[Req, Res, S any](via entity.Caller, m entity.Method[Req, Res, S]) http.Handler {

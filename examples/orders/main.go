@@ -6,6 +6,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -14,13 +15,17 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/examples/internal/endpoint"
 	"github.com/pando-go/pando/examples/internal/launcher"
+	"github.com/pando-go/pando/examples/internal/seedflag"
 )
+
+const postgresEnv = "ORDERS_POSTGRES"
 
 func main() {
 	if err := run(os.Args[1:]); err != nil {
@@ -32,10 +37,20 @@ func main() {
 func run(args []string) error {
 	var cfg nodeConfig
 	f := flag.NewFlagSet("orders", flag.ExitOnError)
-	f.StringVar(&cfg.listen, "listen", "127.0.0.1:7001", "cluster `address`; further nodes use consecutive ports")
-	f.StringVar(&cfg.http, "http", "127.0.0.1:8081", "HTTP `address`; further nodes use consecutive ports")
-	f.StringVar(&cfg.dir, "dir", "", "data `directory`, required with -seeds (default: a temporary one)")
-	seeds := f.String("seeds", "", "run one node with these comma-separated seed `addresses`, instead of three nodes")
+	f.Usage = func() {
+		fmt.Fprintln(f.Output(), "orders runs a cluster of three nodes, or a single node if -seeds or -discovery is set.")
+		f.PrintDefaults()
+	}
+	f.StringVar(&cfg.cluster.Listen, "listen", "127.0.0.1:7001", "cluster `address`; further nodes use consecutive ports")
+	f.StringVar(&cfg.httpAddress, "http", "127.0.0.1:8081", "HTTP `address`; further nodes use consecutive ports")
+	f.StringVar(&cfg.adminAddress, "admin", "127.0.0.1:7080", "`address` for pandoctl, whose commands need $PANDO_TOKEN; further nodes use consecutive ports")
+	f.StringVar(&cfg.dir, "dir", "", "store the entities in this `directory` (default for three nodes: a temporary one)")
+	f.StringVar(&cfg.postgres, "postgres", "", "store the entities in the database at this `URL` (default $"+postgresEnv+")")
+	f.StringVar(&cfg.admin.ProbeAddress, "probes", "", "second `address` for the health probes and metrics of a single node")
+	f.DurationVar(&cfg.admin.Drain, "drain", 0, "how long a single node keeps serving after SIGTERM, while it is not ready")
+	f.StringVar(&cfg.cluster.JoinSecretFile, "secrets", "", "`file` with the join secret; lets a single node listen beyond loopback, without encryption")
+	var seeds seedflag.Seeds
+	seeds.Flags(f)
 	untilEOF := f.Bool("until-eof", false, "stop when standard input is closed")
 	_ = f.Parse(args) // exits after an error
 	slog.SetLogLoggerLevel(slog.LevelWarn)
@@ -45,26 +60,45 @@ func run(args []string) error {
 	if *untilEOF {
 		ctx = launcher.UntilEOF(ctx, os.Stdin)
 	}
+	cfg.postgres = cmp.Or(cfg.postgres, os.Getenv(postgresEnv))
 	switch {
 	case f.NArg() > 0:
 		return fmt.Errorf("unexpected argument %q", f.Arg(0))
-	case *seeds == "":
+	case cfg.dir != "" && cfg.postgres != "":
+		return errors.New("-dir cannot be combined with -postgres or $" + postgresEnv)
+	case !forSingleNode(f):
 		return launch(ctx, cfg)
-	case cfg.dir == "":
-		return errors.New("-seeds needs -dir")
+	case cfg.dir == "" && cfg.postgres == "":
+		return errors.New("a single node needs -dir or -postgres")
 	}
-	cfg.seeds = strings.Split(*seeds, ",")
+	if err := seeds.Resolve(); err != nil {
+		return err
+	}
+	c := &cfg.cluster
+	c.Seeds, c.Symmetric, c.Discovery, c.Expect = seeds.Seeds, seeds.Symmetric, seeds.Discovery, seeds.Expect
+	c.Plaintext = c.JoinSecretFile != ""
+	cfg.admin.Token = os.Getenv("PANDO_TOKEN")
 	return runNode(ctx, cfg)
+}
+
+// forSingleNode reports whether a flag is set that launch does not support.
+func forSingleNode(f *flag.FlagSet) (single bool) {
+	f.Visit(func(set *flag.Flag) {
+		single = single || !slices.Contains([]string{"listen", "http", "admin", "dir", "postgres", "until-eof"}, set.Name)
+	})
+	return single
 }
 
 // launch runs three nodes, each in its own process, until Ctrl-C or the end of ctx.
 func launch(ctx context.Context, first nodeConfig) (err error) {
-	seeds, listenErr := threeAddresses("listen", first.listen)
-	web, httpErr := threeAddresses("http", first.http)
-	if err := errors.Join(listenErr, httpErr); err != nil {
+	seeds, listenErr := threeAddresses("listen", first.cluster.Listen)
+	web, httpErr := threeAddresses("http", first.httpAddress)
+	admins, adminErr := threeAddresses("admin", first.adminAddress)
+	envErr := os.Setenv(postgresEnv, first.postgres) // arguments are printed, and the URL may have a password
+	if err := errors.Join(listenErr, httpErr, adminErr, envErr); err != nil {
 		return err
 	}
-	if first.dir == "" {
+	if first.dir == "" && first.postgres == "" {
 		if first.dir, err = os.MkdirTemp("", "pando-orders-"); err != nil {
 			return err
 		}
@@ -74,11 +108,11 @@ func launch(ctx context.Context, first nodeConfig) (err error) {
 	var nodes []launcher.Node
 	for i := range seeds {
 		name := fmt.Sprint("node", i+1)
-		nodes = append(nodes, launcher.Node{
-			Name: name,
-			Args: []string{"-until-eof", "-listen", seeds[i], "-http", web[i], "-seeds", strings.Join(seeds, ","), "-dir", filepath.Join(first.dir, name)},
-			Line: func(line string) { say("%s: %s", name, line) },
-		})
+		args := []string{"-until-eof", "-listen", seeds[i], "-http", web[i], "-admin", admins[i], "-seeds", strings.Join(seeds, ",")}
+		if first.dir != "" {
+			args = append(args, "-dir", filepath.Join(first.dir, name))
+		}
+		nodes = append(nodes, launcher.Node{Name: name, Args: args, Line: func(line string) { say("%s: %s", name, line) }})
 	}
 	ctx, again, release := clusterd.UntilSignal(ctx)
 	defer release()

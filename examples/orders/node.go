@@ -2,52 +2,62 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"slices"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/entity/postgres"
 )
 
 type nodeConfig struct {
-	listen, http, dir string
-	seeds             []string
+	cluster                   clusterd.Config
+	admin                     admin.Config
+	httpAddress, adminAddress string
+	dir, postgres             string // where the entities are stored: a directory or a URL
 }
 
 func handlers(bank Bank) []entity.Handler {
-	return slices.Concat(walletHandlers(), orderHandlers(bank), reportHandlers())
+	return slices.Concat(walletHandlers(), orderHandlers(bank), customerHandlers(), reportHandlers())
 }
 
 // runNode runs one node and its HTTP server until Ctrl-C or the end of ctx.
 func runNode(ctx context.Context, cfg nodeConfig) error {
-	listener, err := net.Listen("tcp", cfg.http)
+	listener, err := net.Listen("tcp", cfg.httpAddress)
 	if err != nil {
 		return err
 	}
 	defer listener.Close()
-	node, err := clusterd.Start(ctx, clusterd.Config{
-		Name: "orders", Listen: cfg.listen, Seeds: cfg.seeds,
-		Services: []clusterd.Service{
-			entity.Host(embedded.Dir(cfg.dir), handlers(flakyBank{})...),
-			client.Gateway(),
-		},
-	})
+
+	var backend entity.Backend = embedded.Dir(cfg.dir)
+	if cfg.postgres != "" {
+		pool, err := pgxpool.New(ctx, cfg.postgres)
+		if err != nil {
+			return err
+		}
+		defer pool.Close()
+		backend = postgres.New(pool)
+	}
+	cfg.cluster.Name = "orders"
+	cfg.cluster.Services = []clusterd.Service{entity.Host(backend, handlers(flakyBank{})...), client.Gateway()}
+	node, err := clusterd.Start(ctx, cfg.cluster)
 	if err != nil {
 		return err
 	}
+	if _, err := admin.Serve(node, cfg.adminAddress, cfg.admin); err != nil { // for pandoctl, probes and metrics
+		return errors.Join(err, node.Close())
+	}
 
-	mux := routes(node)
-	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) {
-		if err := node.Healthy(); err != nil {
-			http.Error(w, err.Error(), http.StatusServiceUnavailable)
-		}
-	})
-	server := &http.Server{Handler: mux, ReadTimeout: time.Minute}
+	server := &http.Server{Handler: routes(node), ReadTimeout: time.Minute}
 	defer server.Close()
 	node.OnLeave(clusterd.HandedOver, "http", server.Shutdown) // finishes the requests in flight
 	go server.Serve(listener)

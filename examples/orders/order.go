@@ -28,10 +28,19 @@ const (
 	NeedsReview Status = "needs review" // the bank has not confirmed the refund for a day
 )
 
+// open reports whether the customer is still waiting for the delivery.
+func (s Status) open() bool { return s == Charging || s == Paid }
+
+// StatusChange is the event from which histories and the lists of open orders are made.
+type StatusChange struct {
+	Customer string
+	From, To Status
+}
+
 // Purchase is a request to place an order.
 type Purchase struct {
-	Card, Seller string
-	Cents        int64
+	Customer, Card, Seller string
+	Cents                  int64
 }
 
 // Order charges the buyer's card, and pays the seller's wallet on delivery.
@@ -41,16 +50,17 @@ type Order struct {
 	Reason string `json:",omitempty"` // why the order is refunded
 }
 
-// The order's methods, tasks and errors. Cancel takes a reason.
+// The order's methods, tasks, event and errors. Cancel takes a reason.
 var (
-	Orders       = entity.Define[Order]("order")
-	Place        = entity.NewCommand[Purchase](Orders, "place")
-	Deliver      = entity.NewCommand[entity.None](Orders, "deliver")
-	Cancel       = entity.NewCommand[string](Orders, "cancel")
-	GetOrder     = entity.NewQuery[entity.None, Order](Orders, "get")
-	Charge       = entity.NewTask[Purchase, entity.None](Orders, "charge")
-	Refund       = entity.NewTask[entity.None, entity.None](Orders, "refund")
-	PayoutFailed = entity.NewFallback[int64](Orders, "payout-failed")
+	Orders        = entity.Define[Order]("order", entity.KeepHistory(10))
+	Place         = entity.NewCommand[Purchase](Orders, "place")
+	Deliver       = entity.NewCommand[entity.None](Orders, "deliver")
+	Cancel        = entity.NewCommand[string](Orders, "cancel")
+	GetOrder      = entity.NewQuery[entity.None, Order](Orders, "get")
+	Charge        = entity.NewTask[Purchase, entity.None](Orders, "charge")
+	Refund        = entity.NewTask[entity.None, entity.None](Orders, "refund")
+	PayoutFailed  = entity.NewFallback[int64](Orders, "payout-failed")
+	StatusChanged = entity.NewEvent[StatusChange](Orders, "status-changed")
 
 	ErrNotFound = entity.NewError("not_found")
 	ErrStatus   = entity.NewError("wrong_status")
@@ -82,7 +92,11 @@ func place(c *entity.Context[Order], p Purchase) error {
 	if err := (Payment{p.Seller, p.Cents}).check(); err != nil {
 		return err
 	}
-	*c.State = Order{Purchase: p, Status: Charging}
+	if !validID.MatchString(p.Customer) {
+		return fmt.Errorf("%w: the customer must match %v", ErrInvalid, validID)
+	}
+	c.State.Purchase = p
+	setStatus(c, Charging)
 	Charge.Start(c, "charge", p)
 	Cancel.After(c, "deadline", payWithin, "not paid in time")
 	return nil
@@ -92,10 +106,10 @@ func charged(c *entity.Context[Order], _ Purchase, _ entity.None, err error) err
 	switch {
 	case c.State.Status != Charging: // canceled meanwhile; the refund covers any outcome
 	case err == nil:
-		c.State.Status = Paid
+		setStatus(c, Paid)
 		Cancel.After(c, "deadline", deliverWithin, "not delivered in time")
 	case errors.Is(err, ErrDeclined):
-		c.State.Status = Declined
+		setStatus(c, Declined)
 		c.Cancel("deadline")
 	default: // the card may have been charged
 		startRefund(c, "the payment was not confirmed")
@@ -107,7 +121,7 @@ func deliver(c *entity.Context[Order], _ entity.None) error {
 	if c.State.Status != Paid {
 		return c.State.wrongStatus()
 	}
-	c.State.Status = Delivered
+	setStatus(c, Delivered)
 	c.Cancel("deadline")
 	Deposit.SendOr(c, c.State.Seller, c.State.Cents, PayoutFailed)
 	return nil
@@ -119,7 +133,7 @@ func payoutFailed(c *entity.Context[Order], _ entity.FailedSend[int64]) error {
 }
 
 func cancel(c *entity.Context[Order], reason string) error {
-	if c.State.Status != Charging && c.State.Status != Paid {
+	if !c.State.Status.open() {
 		return c.State.wrongStatus()
 	}
 	startRefund(c, reason)
@@ -128,18 +142,25 @@ func cancel(c *entity.Context[Order], reason string) error {
 
 // startRefund compensates for the charge, whether or not it has happened.
 func startRefund(c *entity.Context[Order], reason string) {
-	c.State.Status, c.State.Reason = Refunding, reason
+	setStatus(c, Refunding)
+	c.State.Reason = reason
 	c.Cancel("deadline")
 	c.Cancel("charge")
 	Refund.Start(c, "refund", entity.None{})
 }
 
 func refunded(c *entity.Context[Order], _, _ entity.None, err error) error {
-	c.State.Status = Refunded
 	if err != nil {
-		c.State.Status = NeedsReview
+		setStatus(c, NeedsReview)
+	} else {
+		setStatus(c, Refunded)
 	}
 	return nil
+}
+
+func setStatus(c *entity.Context[Order], to Status) {
+	StatusChanged.Emit(c, StatusChange{Customer: c.State.Customer, From: c.State.Status, To: to})
+	c.State.Status = to
 }
 
 func getOrder(o *Order, _ entity.None) (Order, error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -67,6 +68,13 @@ func wantBalance(k *entitytest.Kit, id string, want int64) {
 	}
 }
 
+func wantOpen(k *entitytest.Kit, listed, unlisted int) {
+	k.Helper()
+	if got := entitytest.State(k, Customers, "cy"); len(got.Open) != listed || got.Unlisted != unlisted {
+		k.Errorf("got %d listed and %d unlisted orders, want %d and %d", len(got.Open), got.Unlisted, listed, unlisted)
+	}
+}
+
 func TestOrderSurvivesACrashAfterAnyCommit(t *testing.T) {
 	for _, tt := range []struct {
 		name, card      string
@@ -91,7 +99,7 @@ func TestOrderSurvivesACrashAfterAnyCommit(t *testing.T) {
 			}, func(k *entitytest.Kit) {
 				bank.silentUntil = time.Now().Add(tt.outage)
 				check(k, Freeze.Call(k.Context(), k, "ada", tt.frozen))
-				check(k, Place.Call(k.Context(), k, "1", Purchase{Card: tt.card, Seller: "ada", Cents: 500}))
+				check(k, Place.Call(k.Context(), k, "1", Purchase{Customer: "cy", Card: tt.card, Seller: "ada", Cents: 500}))
 				k.Advance(payWithin)
 				if tt.deliver {
 					check(k, Deliver.Call(k.Context(), k, "1", entity.None{}))
@@ -101,6 +109,7 @@ func TestOrderSurvivesACrashAfterAnyCommit(t *testing.T) {
 					k.Errorf("got %+v with %d cents charged; want %q, %q and %d", got, bank.held, tt.want, tt.reason, tt.cents)
 				}
 				wantBalance(k, "ada", tt.cents)
+				wantOpen(k, 0, 0)
 			})
 		})
 	}
@@ -109,11 +118,23 @@ func TestOrderSurvivesACrashAfterAnyCommit(t *testing.T) {
 func TestUnconfirmedRefundNeedsReview(t *testing.T) {
 	failing := Refund.Fake(func(*entity.Attempt, entity.None) (entity.None, error) { return entity.None{}, errBankDown })
 	entitytest.Run(t, append(handlers(&fakeBank{}), failing), func(k *entitytest.Kit) {
-		check(k, Place.Call(k.Context(), k, "1", Purchase{Seller: "ada", Cents: 500}))
+		check(k, Place.Call(k.Context(), k, "1", Purchase{Customer: "cy", Seller: "ada", Cents: 500}))
 		k.Advance(25 * time.Hour)
 		if got := entitytest.State(k, Orders, "1").Status; got != NeedsReview {
 			k.Errorf("got %q, want %q", got, NeedsReview)
 		}
+	})
+}
+
+func TestCustomerWithManyOrders(t *testing.T) {
+	entitytest.Run(t, handlers(&fakeBank{}), func(k *entitytest.Kit) {
+		for i := range maxListed + 2 {
+			check(k, Place.Call(k.Context(), k, strconv.Itoa(i), Purchase{Customer: "cy", Seller: "ada", Cents: 1}))
+		}
+		check(k, OpenOrders.WaitAll(k.Context(), k))
+		wantOpen(k, maxListed, 2)
+		k.Advance(2 * deliverWithin)
+		wantOpen(k, 0, 0)
 	})
 }
 
@@ -135,7 +156,7 @@ func TestTransferArrivesOrBounces(t *testing.T) {
 
 func TestNightlyReportIsMadeAfterAnOutageAndExpires(t *testing.T) {
 	entitytest.Run(t, handlers(&fakeBank{}), func(k *entitytest.Kit) {
-		check(k, Place.Call(k.Context(), k, "1", Purchase{Card: "stolen", Seller: "ada", Cents: 500}))
+		check(k, Place.Call(k.Context(), k, "1", Purchase{Customer: "cy", Card: "stolen", Seller: "ada", Cents: 500}))
 		k.Advance(time.Hour)
 		k.Crash(2 * time.Hour)
 		k.Advance(time.Minute)
@@ -162,9 +183,14 @@ func TestHTTP(t *testing.T) {
 			{"POST", "/orders/1", "", `{"Cents":1}`, 400, "receiver"},
 			{"POST", "/orders/1", "", `{"Card":"` + strings.Repeat("x", maxBody), 400, "too large"},
 			{"GET", "/orders/%00", "", "", 400, "an ID"},
-			{"POST", "/orders/1", "", `{"Seller":"ada","Cents":500}`, 200, "{}"},
+			{"POST", "/orders/1", "", `{"Seller":"ada","Cents":500}`, 400, "customer"},
+			{"GET", "/orders/1/history", "", "", 404, "not_found"},
+			{"POST", "/orders/1", "", `{"Customer":"cy","Seller":"ada","Cents":500}`, 200, "{}"},
+			{"GET", "/customers/cy/orders?after=1", "", "", 200, `{"Open":["1"]}`},
 			{"POST", "/orders/1/deliver", "", "", 200, "{}"},
 			{"POST", "/orders/1/cancel", "", `"too slow"`, 409, "delivered"},
+			{"GET", "/customers/cy/orders?after=1", "", "", 200, `{"Open":[]}`},
+			{"GET", "/orders/1/history", "", "", 200, `"Status":"delivered"}]`},
 			{"POST", "/wallets/ada/transfer", "a", `{"To":"bob","Cents":200}`, 200, "300"},
 			{"POST", "/wallets/ada/transfer", "a", `{"To":"bob","Cents":200}`, 200, "300"},
 			{"POST", "/wallets/ada/transfer", "", `{"To":"bob","Cents":301}`, 409, "insufficient_funds"},

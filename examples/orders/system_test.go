@@ -17,6 +17,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
@@ -32,6 +33,7 @@ func TestMain(m *testing.M) {
 		main()
 		return
 	}
+	os.Unsetenv(postgresEnv)
 	m.Run()
 }
 
@@ -62,15 +64,23 @@ func waitReady(t *testing.T, addresses []string) {
 
 func TestSystemLauncherStartsThreeNodes(t *testing.T) {
 	proctest.Skip(t)
-	listen, web := proctest.ConsecutivePorts(t, 3), proctest.ConsecutivePorts(t, 3)
-	cmd := exec.Command(os.Args[0], "-until-eof", "-listen", listen[0], "-http", web[0])
+	t.Run("embedded", func(t *testing.T) { testLauncher(t) })
+	t.Run("postgres", func(t *testing.T) { testLauncher(t, "-postgres", postgrestest.Database(t)) })
+}
+
+func testLauncher(t *testing.T, flags ...string) {
+	listen, web, admins := proctest.ConsecutivePorts(t, 3), proctest.ConsecutivePorts(t, 3), proctest.ConsecutivePorts(t, 3)
+	cmd := exec.Command(os.Args[0], append(flags, "-until-eof", "-listen", listen[0], "-http", web[0], "-admin", admins[0])...)
 	cmd.Env = append(os.Environ(), asMain+"=1", "TMPDIR="+t.TempDir())
 	stdin, err := cmd.StdinPipe()
 	check(t, err)
 	p := proctest.StartCommand(t, cmd)
-	waitReady(t, web)
-	check(t, request("POST", web[0]+"/orders/1", `{"Card":"stolen","Seller":"ada","Cents":500}`, "{}"))
-	proctest.Eventually(t, patience, func() error { return request("GET", web[2]+"/orders/1", "", string(Declined)) })
+	waitReady(t, admins)
+	check(t, request("POST", web[0]+"/orders/1", `{"Customer":"cy","Card":"stolen","Seller":"ada","Cents":500}`, "{}"))
+	proctest.Eventually(t, patience, func() error { return request("GET", web[2]+"/orders/1/history", "", string(Declined)) })
+	check(t, request("POST", web[0]+"/orders/2", `{"Customer":"cy","Seller":"ada","Cents":500}`, "{}"))
+	check(t, request("GET", web[1]+"/customers/cy/orders?after=2", "", `"2"`))
+	check(t, request("GET", web[2]+"/customers/cy/orders?after=1", "", `["2"]`))
 	check(t, stdin.Close())
 	if code := p.Ends(patience); code != 0 {
 		t.Errorf("got exit code %d, want 0", code)
@@ -82,12 +92,12 @@ func TestSystemLauncherStartsThreeNodes(t *testing.T) {
 func TestSystemKillsUnderLoad(t *testing.T) {
 	proctest.LongOnly(t)
 	proctest.Skip(t)
-	listen, web, dir := proctest.Ports(t, 3), proctest.Ports(t, 3), t.TempDir()
+	listen, web, admins, dir := proctest.Ports(t, 3), proctest.Ports(t, 3), proctest.Ports(t, 3), t.TempDir()
 	start := func(i int) *proctest.Process {
-		return proctest.Start(t, asMain, "-listen", listen[i], "-http", web[i], "-seeds", strings.Join(listen, ","), "-dir", filepath.Join(dir, fmt.Sprint(i)))
+		return proctest.Start(t, asMain, "-listen", listen[i], "-http", web[i], "-admin", admins[i], "-seeds", strings.Join(listen, ","), "-dir", filepath.Join(dir, fmt.Sprint(i)))
 	}
 	nodes := []*proctest.Process{start(0), start(1), start(2)}
-	waitReady(t, web)
+	waitReady(t, admins)
 	c, err := client.Connect(t.Context(), client.Config{Name: "orders", Nodes: listen})
 	check(t, err)
 	defer c.Close()
@@ -103,7 +113,7 @@ func TestSystemKillsUnderLoad(t *testing.T) {
 			l.waitForProgress()
 		}
 		nodes[kill%3] = start(kill % 3)
-		waitReady(t, web)
+		waitReady(t, admins)
 	}
 	l.waitForProgress()
 	stop()
