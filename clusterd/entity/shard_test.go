@@ -42,6 +42,11 @@ func onShardWith(t *testing.T, cfg entity.Config, handlers []entity.Handler, tes
 }
 
 func (s *shard) start(state *shardstate.State, handlers []entity.Handler, prepare ...func(*backend)) {
+	s.install(state, handlers, prepare...)
+	s.move()
+}
+
+func (s *shard) install(state *shardstate.State, handlers []entity.Handler, prepare ...func(*backend)) {
 	sys, err := actor.NewSystem(actor.Config{Name: "test", UID: 1, Small: true, Dispatcher: pa.NewDefaultDispatcher(100), Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
 	s.backend = &backend{sys: sys, state: state, run: state.LastRun()}
@@ -53,7 +58,6 @@ func (s *shard) start(state *shardstate.State, handlers []entity.Handler, prepar
 		f(s.backend)
 	}
 	s.must(s.cfg.Host(s.backend, handlers...).Install(nil))
-	s.move()
 }
 
 func (s *shard) stop() {
@@ -173,14 +177,15 @@ func (b *backend) pauseCommits()  { advance(0); b.set(func() { b.paused = true }
 func (b *backend) resumeCommits() { b.set(func() { b.paused = false; b.commit() }); advance(0) }
 
 // move begins a new run, as on another primary. Paused commits are lost.
-func (b *backend) move() {
+func (b *backend) move() { b.beginRun(); advance(0) }
+
+func (b *backend) beginRun() {
 	b.set(func() {
 		b.actor.EndRun(b.progress)
 		b.run, b.progress, b.pending, b.paused = b.run+1, entities.Progress{}, nil, false
 		b.actor.BeginRun(b.run, b.runState())
 	})
 	b.rt.Router().SetPrimary(0, member.Node{Address: b.sys.Address(), UID: b.sys.UID()}, b.run, path{b.actor, b})
-	advance(0)
 }
 
 // path is the way from the router to the shard.

@@ -93,6 +93,7 @@ type userCall struct {
 // observe calls f in a span, counts its outcome, and passes that to done. It also calls done if f
 // panics or ends the goroutine. f gets the header with which the trace continues, or nil.
 func (rt *Runtime) observe(ctx context.Context, c userCall, f func(context.Context, map[string]string) *durablepb.Outcome, done func(*durablepb.Outcome)) {
+	growStack()
 	kind, began := typed.DeclaredName(c.key.Kind), time.Now()
 	var span trace.Span
 	var header map[string]string
