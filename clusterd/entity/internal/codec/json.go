@@ -59,11 +59,20 @@ func (f jsonFormat) decodeState(data []byte, v any) (Unknown, error) {
 // marshal is json.Marshal without HTML escaping, which would make some
 // characters six times as large.
 func marshal(v any) ([]byte, error) {
-	var buf bytes.Buffer
-	enc := json.NewEncoder(&buf)
+	var out appender
+	enc := json.NewEncoder(&out)
 	enc.SetEscapeHTML(false)
 	if err := enc.Encode(v); err != nil {
 		return nil, err
 	}
-	return bytes.TrimSuffix(buf.Bytes(), []byte("\n")), nil
+	return bytes.TrimSuffix(out, []byte("\n")), nil
+}
+
+// appender is a writer that, unlike bytes.Buffer, has no minimum size. Most
+// results are small, and receipts keep them.
+type appender []byte
+
+func (a *appender) Write(p []byte) (int, error) {
+	*a = append(*a, p...)
+	return len(p), nil
 }

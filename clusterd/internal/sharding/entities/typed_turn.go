@@ -69,8 +69,11 @@ func (s *scheduler) start(a *activation, class workClass, m *typed.Method, t *ty
 // commit proposes a turn's change, which may be nil, and a receipt, which may be nil too. It returns
 // nil, or why nothing was proposed.
 func (s *scheduler) commit(a *activation, t *typed.Turn, ch *durablepb.Change, r *durablepb.Receipt) (failure *durablepb.Outcome) {
-	if ch != nil || r != nil {
-		switch err := s.propose(a, t, cmp.Or(ch, a.emptyChange()), r); {
+	if ch == nil && r != nil {
+		ch = a.emptyChange()
+	}
+	if ch != nil {
+		switch err := s.propose(a, t, ch, r); {
 		case errors.Is(err, ErrTooLarge):
 			return typed.Errorf(durablepb.Outcome_FAILED, "the turn stores more than %d bytes, including its reply", typed.MaxBytes)
 		case err != nil:
