@@ -76,10 +76,15 @@ func exportedMetrics(t *testing.T, node *clusterd.Node) map[string]metric {
 func allServices(int) clusterd.Config {
 	cart := actor.NewKind("cart", func(string) actor.Behavior[string] { return nil })
 	account := durable.NewKind("account", func(string) durable.Behavior[string] { return nil })
+	orders := entity.Define[int]("order")
+	handlers := []entity.Handler{
+		entity.NewCommand[int](orders, "place").Handle(func(*entity.Context[int], int) error { return nil }),
+		entity.NewProjection("sales").Handle(entity.OnState(orders, func(*entity.Attempt, entity.Record[*int]) error { return nil })),
+	}
 	return clusterd.Config{
 		Logger: slog.New(slog.DiscardHandler),
 		Services: []clusterd.Service{
-			sharding.Host(cart), entity.Host(durable.Host(durable.Config{Shards: 4}, account).(entity.Backend)),
+			sharding.Host(cart), entity.Host(durable.Host(durable.Config{Shards: 4}, account).(entity.Backend), handlers...),
 			pubsub.Host(), replicated.Host(), ring.Host(ring.Config{}),
 		},
 	}
