@@ -142,8 +142,8 @@ func TestTraceAndBaggageReachSendsTasksAndTopics(t *testing.T) {
 	}
 	for _, want := range []string{
 		"server handle relay: relay/first", "consumer handle relay: relay/second", "server handle plain: plain/ada",
-		"consumer handle order.place: order/o1", "consumer handle order.pay: order", "consumer attempt order.charge: order/payer",
-		"client ask order.cancel: too_late", "consumer handle order.cancel: too_late", "producer publish: orders",
+		"server handle order.place: order/o1", "consumer handle order.pay: order", "consumer attempt order.charge: order/payer",
+		"client ask order.cancel: too_late", "server handle order.cancel: too_late", "producer publish: orders",
 	} {
 		if !slices.Contains(got, want) {
 			t.Errorf("no span %q in %q", want, got)

@@ -79,7 +79,7 @@ func (rt *Runtime) startTypedSpan(ctx context.Context, c userCall) (context.Cont
 	if c.isAttempt {
 		operation = "attempt "
 	}
-	ctx, span := rt.sys.Trace(ctx, operation+c.key.Kind, trace.SpanKindConsumer, kind+"/"+c.key.ID, &durablepb.Call{Method: c.method.Name})
+	ctx, span := rt.sys.Trace(ctx, operation+c.key.Kind, handlerSpanKind(c.hasCaller), kind+"/"+c.key.ID, &durablepb.Call{Method: c.method.Name})
 	span.SetAttributes(attribute.String("pando.kind", kind))
 	return ctx, span
 }

@@ -87,6 +87,7 @@ type userCall struct {
 	key       shardstate.Key
 	method    *typed.Method
 	isAttempt bool
+	hasCaller bool              // false for sends, timers and tasks
 	header    map[string]string // carries the trace
 }
 

@@ -82,7 +82,7 @@ func (t *taskRun) attempt() {
 	rt, task := t.s.rt, t.task
 	ctx, cancel := context.WithTimeout(t.ctx, task.AttemptTimeout)
 	defer cancel()
-	rt.observe(ctx, userCall{t.id.entity, t.method, true, t.in.Trace}, func(ctx context.Context, _ map[string]string) *durablepb.Outcome {
+	rt.observe(ctx, userCall{key: t.id.entity, method: t.method, isAttempt: true, header: t.in.Trace}, func(ctx context.Context, _ map[string]string) *durablepb.Outcome {
 		return task.Attempt(task.WithHorizon(ctx, t.in), rt.sys, t.id.entity.ID, t.in)
 	}, t.attempted)
 }

@@ -52,7 +52,7 @@ func (s *scheduler) start(a *activation, class workClass, m *typed.Method, t *ty
 		}
 		return outcome
 	}
-	go s.rt.observe(t.Context, userCall{key: a.key, method: m, header: t.In.Trace}, handle, func(outcome *durablepb.Outcome) {
+	go s.rt.observe(t.Context, userCall{key: a.key, method: m, hasCaller: class != storedWork, header: t.In.Trace}, handle, func(outcome *durablepb.Outcome) {
 		s.rt.host.handlers.release(class, 1)
 		s.post(run, func() {
 			if query {
