@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
@@ -21,7 +22,7 @@ import (
 // The files of a cluster backup.
 const (
 	manifestFile    = "pando-backup.json"
-	entitiesFile    = "entities.db"
+	entitiesFile    = clusterbackup.EntitiesFile
 	storeFilePrefix = "store-"
 )
 

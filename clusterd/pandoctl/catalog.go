@@ -35,6 +35,7 @@ func commands() []command {
 		operateCommands(),
 		backupCommands(),
 		directoryCommands(),
+		postgresCommands(),
 	)
 }
 

@@ -17,6 +17,7 @@ type call struct {
 	flags     *cli.Command // has the values of the command's own flags
 	args      []string
 	out, errs io.Writer
+	env       func(string) string
 }
 
 // dispatch parses a command line and runs its command.
@@ -96,7 +97,7 @@ func (p *program) invoke(ctx context.Context, c command, parsed *cli.Command) er
 	if c.oneNode && len(node.candidates) > 1 {
 		return usagef("the effect of %s depends on the node that receives it: specify a single -admin address", c.name)
 	}
-	return c.run(ctx, &call{client: node, options: o, flags: parsed, args: args, out: p.out, errs: p.errs})
+	return c.run(ctx, &call{client: node, options: o, flags: parsed, args: args, out: p.out, errs: p.errs, env: p.env})
 }
 
 // literalMark hides an argument from the flag parser. No real argument contains a NUL byte.

@@ -256,7 +256,7 @@ func TestNoFiguresOfANodeThatDoesNotAnswer(t *testing.T) {
 // Programs read what any command prints.
 func TestEachCommandAsJSON(t *testing.T) {
 	args := map[string]string{"leave": "n3:1", "drain": "n3:1", "down": "n3:1", "loglevel": "debug", "backup": "copy.db", "backup-cluster": "monday", "move": "0 n2:1", "restore": "folder file"}
-	refused := []string{"entity", "retry", "discard", "drop-projection", "profile", "move", "restore", "verify-backup", "migrate", "relocate", "adopt", "topics", "tables", "recover", "yield"} // in this cluster
+	refused := []string{"entity", "retry", "discard", "drop-projection", "profile", "move", "restore", "verify-backup", "migrate", "relocate", "adopt", "copy-to-postgres", "topics", "tables", "recover", "yield"} // in this cluster
 	run(t, func(c *terminal) {
 		for _, one := range commands() {
 			ctx, cancel := context.WithTimeout(c.T.Context(), topInterval/2) // for those without an end

@@ -24,6 +24,7 @@ type DB struct {
 	pool     *pgxpool.Pool
 	schema   string
 	settings string // the statement that follows BEGIN
+	outer    pgx.Tx // of an [Import]; all transactions become part of it
 }
 
 // transactionTimeout bounds a transaction, including the wait for a connection.
@@ -75,6 +76,9 @@ func (q query) each(into []any, f func()) {
 
 // run sends the transaction. After an error it may have been committed, or may still be.
 func (tx *transaction) run(ctx context.Context) error {
+	if tx.db.outer != nil {
+		return tx.runInImport(ctx)
+	}
 	ctx, cancel := context.WithTimeout(ctx, transactionTimeout)
 	defer cancel()
 	conn, err := tx.db.pool.Acquire(ctx)

@@ -59,17 +59,24 @@ func createSchema(name string) string {
 	return "CREATE SCHEMA IF NOT EXISTS " + pgx.Identifier{name}.Sanitize()
 }
 
-// Open checks the server, creates or migrates the schema under a lock, and checks that it matches cfg.
-func Open(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*DB, error) {
+func newDB(pool *pgxpool.Pool, cfg Config) (*DB, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
 	if pool.Config().ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeSimpleProtocol {
 		return nil, errors.New("the pool uses the simple protocol, which has no parameters; use default_query_exec_mode=exec")
 	}
-	db := &DB{pool: pool, schema: cmp.Or(cfg.Schema, DefaultSchema), settings: settings}
+	return &DB{pool: pool, schema: cmp.Or(cfg.Schema, DefaultSchema), settings: settings}, nil
+}
+
+// Open checks the server, creates or migrates the schema under a lock, and checks that it matches cfg.
+func Open(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*DB, error) {
+	db, err := newDB(pool, cfg)
+	if err != nil {
+		return nil, err
+	}
 	register := func(ctx context.Context, tx pgx.Tx) error { return db.register(ctx, tx, cfg) }
-	err := pgx.BeginTxFunc(ctx, pool, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
+	err = pgx.BeginTxFunc(ctx, pool, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
 		for _, step := range []func(context.Context, pgx.Tx) error{db.checkServer, db.migrate, db.checkPrivileges, register} {
 			if err := step(ctx, tx); err != nil {
 				return err
@@ -108,7 +115,7 @@ func (db *DB) checkServer(ctx context.Context, tx pgx.Tx) error {
 func (db *DB) lockSchema(ctx context.Context, tx pgx.Tx) error {
 	_, err := tx.Exec(ctx, `SELECT set_config('idle_in_transaction_session_timeout', '10s', true), pg_advisory_xact_lock(hashtext('pando'), hashtext($1))`, db.schema)
 	if err != nil {
-		return fmt.Errorf("wait for the migration lock: %w", err)
+		return fmt.Errorf("wait for the migration lock, which pandoctl copy-to-postgres also holds: %w", err)
 	}
 	var exists bool
 	err = tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1)`, db.schema).Scan(&exists)
@@ -145,17 +152,21 @@ func (db *DB) migrate(ctx context.Context, tx pgx.Tx) error {
 
 var createTable = regexp.MustCompile(`CREATE TABLE (pando\.\w+)`)
 
-// checkPrivileges finds at the start what would otherwise fail the first timer or send.
-func (db *DB) checkPrivileges(ctx context.Context, tx pgx.Tx) error {
-	var tables []string
+// tables returns the qualified names of the tables that nodes write, except that of a [Sink].
+func (db *DB) tables() (tables []string) {
 	for _, match := range createTable.FindAllStringSubmatch(strings.Join(migrations, ""), -1) {
 		if match[1] != "pando.migrations" {
 			tables = append(tables, qualify(match[1], db.schema))
 		}
 	}
+	return tables
+}
+
+// checkPrivileges finds at the start what would otherwise fail the first timer or send.
+func (db *DB) checkPrivileges(ctx context.Context, tx pgx.Tx) error {
 	var missing string
 	err := tx.QueryRow(ctx, `SELECT coalesce(string_agg(p || ' on ' || t, ', '), '')
-		FROM unnest($1::text[]) t, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p WHERE NOT has_table_privilege(t, p)`, tables).Scan(&missing)
+		FROM unnest($1::text[]) t, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p WHERE NOT has_table_privilege(t, p)`, db.tables()).Scan(&missing)
 	if missing != "" {
 		return fmt.Errorf("%s: %s", privilegeAdvice, missing)
 	}

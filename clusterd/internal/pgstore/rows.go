@@ -96,20 +96,22 @@ var (
 	deleteSend = &write{"delete_send", "number", deleteWhere("pando.outbox", `(t.shard, t.number) = (r.shard, r.number)`)}
 )
 
+// sendBlock rounds the number of a send up to the end of its block.
+const sendBlock = 1<<24 - 1
+
 // addSends relies on the runtime to confirm only committed sends. It reserves their numbers in blocks.
 // Numbers follow the clock in microseconds, so a shard writes its mark about once in 17 s.
 func (b *Batch) addSends(shard int, state *shardstate.State, commands []*durablepb.Command) {
-	const block = 1<<24 - 1
 	reserved := state.LastSent()
 	if reserved != 0 {
-		reserved |= block
+		reserved |= sendBlock
 	}
 	for _, cmd := range commands {
 		for _, ch := range cmd.Changes {
 			for _, s := range ch.Sends {
 				b.add(putSend, shard, s.Number, typed.DeclaredName(s.Kind), s.Id, s.Type, s.Since, s.Data)
 				if s.Number > reserved {
-					reserved = s.Number | block
+					reserved = s.Number | sendBlock
 					b.add(raiseMark, shard, sentMark, reserved)
 				}
 			}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
@@ -129,10 +130,11 @@ func restoreShard(ch *Identity, shard int, into, copies []store.Store) error {
 	if err != nil {
 		return err
 	}
-	state, err := best.state(slots.Count / int(ch.GetShards()))
+	message, err := best.state(slots.Count / int(ch.GetShards()))
 	if err != nil {
 		return storeformat.CopyError(copies, best.position, err)
 	}
+	state := storeformat.Marshal(nil, message)
 	members := FirstMembers(ch, shard)
 	meta := multiraft.SnapshotMeta{Index: best.index, Term: best.term, Voters: slices.Sorted(slices.Values(members)), Size: uint64(len(state))}
 	for i, id := range ch.GetNodes() {
@@ -245,7 +247,7 @@ func (c *storedShard) verifySnapshot() error {
 
 // state carries out the log on the snapshot. The end of the log may never have been
 // acknowledged; as after any failure, it counts if nobody knows better.
-func (c *storedShard) state(span int) ([]byte, error) {
+func (c *storedShard) state(span int) (*durablepb.Shard, error) {
 	st := shardstate.New(uint16(int(c.stored.Shard)*span), span)
 	meta := c.stored.Snapshot
 	if meta.Size > 0 {
@@ -261,5 +263,5 @@ func (c *storedShard) state(span int) ([]byte, error) {
 			return nil, fmt.Errorf("entry %d: %w", e.Index, err)
 		}
 	}
-	return storeformat.Marshal(nil, st.Freeze().Message()), nil
+	return st.Freeze().Message(), nil
 }

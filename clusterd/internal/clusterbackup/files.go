@@ -1,0 +1,4 @@
+package clusterbackup
+
+// EntitiesFile is the file in a saved backup that holds all shards.
+const EntitiesFile = "entities.db"

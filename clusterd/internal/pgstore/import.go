@@ -1,0 +1,166 @@
+package pgstore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+)
+
+// Import fills an unused schema in one transaction, so nodes see all of its data or none. It holds the
+// migration lock, for which starting nodes wait. It is not safe for concurrent use.
+type Import struct {
+	// Repeated is true if the schema is registered but has never served, as after an earlier import. Then
+	// nothing is written, and the data is only compared.
+	Repeated bool
+	// Rows counts what was passed to Shard.
+	Rows RowCounts
+
+	db *DB
+}
+
+// RowCounts has the number of rows of the tables that hold an application's data.
+type RowCounts struct{ Entities, Timers, Outbox, Calls, Keys, Feed, History int }
+
+var errNotEmpty = errors.New("the schema is not empty; choose another schema or database")
+
+// BeginImport creates the schema if it is missing. Only the offsets of a [Sink] may be in it already. The
+// caller must close the import.
+func BeginImport(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*Import, error) {
+	db, err := newDB(pool, cfg)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	db.outer, err = pool.BeginTx(ctx, pgx.TxOptions{BeginQuery: `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '10s'; SET LOCAL statement_timeout = 0`})
+	if err != nil {
+		return nil, explain(err)
+	}
+	im := &Import{db: db}
+	register := func(ctx context.Context, tx pgx.Tx) error { return db.register(ctx, tx, cfg) }
+	for _, step := range []func(context.Context, pgx.Tx) error{db.checkServer, db.migrate, db.checkPrivileges, im.checkUnused, register, allowPauses} {
+		if err := step(ctx, db.outer); err != nil {
+			im.Close()
+			return nil, fmt.Errorf("open schema %s: %w", db.schema, explain(err))
+		}
+	}
+	return im, nil
+}
+
+// allowPauses leaves time to read a large shard between two statements.
+func allowPauses(ctx context.Context, tx pgx.Tx) error {
+	_, err := tx.Exec(ctx, `SET LOCAL idle_in_transaction_session_timeout = '5min'`)
+	return err
+}
+
+func (im *Import) checkUnused(ctx context.Context, tx pgx.Tx) error {
+	var name, holder string
+	var renewals int64
+	err := tx.QueryRow(ctx, qualify(`SELECT name, holder, counter FROM pando.cluster`, im.db.schema)).Scan(&name, &holder, &renewals)
+	switch {
+	case errors.Is(err, pgx.ErrNoRows):
+		return im.checkEmpty(ctx, tx)
+	case holder != "":
+		return fmt.Errorf("it is in use by the cluster %q, or was until that crashed; choose another schema or database", name)
+	case renewals > 0:
+		return fmt.Errorf("the cluster %q has used it: %w", name, errNotEmpty)
+	}
+	im.Repeated = true
+	return err
+}
+
+func (im *Import) checkEmpty(ctx context.Context, tx pgx.Tx) error {
+	for _, table := range im.db.tables() {
+		var hasRows bool
+		if err := tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM `+table+`)`).Scan(&hasRows); err != nil || hasRows {
+			return cmp.Or(err, fmt.Errorf("%s has rows: %w", table, errNotEmpty))
+		}
+	}
+	return nil
+}
+
+// Shard stores a snapshot that has only typed entities, and reads it back as a node would. It may reorder
+// the snapshot's lists.
+func (im *Import) Shard(ctx context.Context, shard int, s *durablepb.Shard) error {
+	im.Rows.add(s)
+	if !im.Repeated {
+		if err := im.db.writeSnapshot(ctx, shard, s); err != nil {
+			return fmt.Errorf("write shard %d: %w", shard, err)
+		}
+	}
+	if err := im.db.verifySnapshot(ctx, shard, s); err != nil {
+		return im.explainMismatch(fmt.Errorf("verify shard %d: %w", shard, err))
+	}
+	return nil
+}
+
+func (im *Import) explainMismatch(err error) error {
+	if im.Repeated && errors.Is(err, errMismatch) {
+		return fmt.Errorf("%w (%w)", errNotEmpty, err)
+	}
+	return err
+}
+
+func (c *RowCounts) add(s *durablepb.Shard) {
+	for _, kind := range s.Kinds {
+		for _, e := range kind.Entities {
+			if c.Timers += len(e.Timers); len(e.State) > 0 {
+				c.Entities++
+			}
+		}
+	}
+	c.Outbox += len(s.Sends)
+	c.Calls += len(s.Ledger.GetSessions())
+	c.Keys += len(s.Ledger.GetKeys())
+	c.Feed += len(s.Feed)
+	c.History += len(s.History)
+}
+
+// VerifyCounts checks that the tables have no rows beyond those that Shard has verified.
+func (im *Import) VerifyCounts(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 30*time.Minute)
+	defer cancel()
+	if _, err := im.db.outer.Exec(ctx, `SET LOCAL enable_seqscan = on`); err != nil {
+		return err
+	}
+	var got RowCounts
+	err := im.db.outer.QueryRow(ctx, qualify(`SELECT (SELECT count(*) FROM pando.entities), (SELECT count(*) FROM pando.timers),
+		(SELECT count(*) FROM pando.outbox), (SELECT count(*) FROM pando.calls), (SELECT count(*) FROM pando.idempotency_keys),
+		(SELECT count(*) FROM pando.feed), (SELECT count(*) FROM pando.history)`, im.db.schema)).
+		Scan(&got.Entities, &got.Timers, &got.Outbox, &got.Calls, &got.Keys, &got.Feed, &got.History)
+	if err == nil && got != im.Rows {
+		return im.explainMismatch(fmt.Errorf("%w: it has the rows %+v, want %+v", errMismatch, got, im.Rows))
+	}
+	return explain(err)
+}
+
+// Commit makes the data visible. After an error it may or may not be.
+func (im *Import) Commit(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, importTimeout)
+	defer cancel()
+	return explain(im.db.outer.Commit(ctx))
+}
+
+// Close discards everything unless it was committed.
+func (im *Import) Close() {
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	_ = im.db.outer.Rollback(ctx) // a failure closes the connection, which has the same effect
+}
+
+// importTimeout bounds one round trip of an import.
+const importTimeout = 2 * time.Minute
+
+// runInImport sends the statements without their BEGIN.
+func (tx *transaction) runInImport(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, importTimeout)
+	defer cancel()
+	return explain(tx.db.outer.SendBatch(ctx, &pgx.Batch{QueuedQueries: tx.batch.QueuedQueries[1:]}).Close())
+}
