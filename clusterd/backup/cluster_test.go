@@ -18,6 +18,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/backup"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store"
@@ -301,4 +302,31 @@ func TestDamagedFiles(t *testing.T) {
 	want(t, err, nil)
 	_, err = backup.OpenCluster(t.Context(), t.TempDir(), nil)
 	want(t, err, backup.ErrInvalid)
+}
+
+// The store of the entities is not transferred, but its name and engine are restored.
+func TestRestoreKeepsEngine(t *testing.T) {
+	for _, engine := range []datadir.Engine{datadir.Pebble, datadir.Bolt} {
+		// The node registers a stand-in with the same marker, which keeps the engine out of virtual time.
+		s, err := engine.Open(t.TempDir())
+		want(t, err, nil)
+		defer s.Close()
+		want(t, s.Apply([]store.Op{store.Put([]byte(storeformat.Durable), []byte("12345678"))}, true), nil)
+		snap, err := s.Snapshot()
+		want(t, err, nil)
+		var stream []byte
+		runCluster(t, 3, bankInMemory, func(i int) snapshots {
+			return map[int]snapshots{1: {"bank": func() (store.Snapshot, error) { return snap, nil }}}[i]
+		}, func(c cluster) { stream = c.stream(1) })
+		if bytes.Contains(stream, []byte("12345678")) {
+			t.Errorf("%s: the stream contains the node's store", engine)
+		}
+		saved, err := backup.Save(t.Context(), bytes.NewReader(stream), t.TempDir(), backup.SaveOptions{})
+		want(t, err, nil)
+		dir := t.TempDir()
+		want(t, saved.Restore(t.Context(), []string{dir}, backup.Options{}), nil)
+		if loadStore(t, engine, filepath.Join(dir, "bank")).Size() == 0 {
+			t.Errorf("%s: the restored store is empty", engine)
+		}
+	}
 }

@@ -78,6 +78,9 @@ func (s *sim) serving(host string) (list []Position) {
 func (s *sim) elect(shard int) {
 	p := &s.positions[shard]
 	s.applied[shard] += s.rand.IntN(int(p.Accepted-p.Applied) + 1) // the others are lost
+	if s.fault(2) {
+		s.applied[shard]++ // by a short-lived primary on a host that takes no part
+	}
 	s.primaries[shard], *p = simHosts[s.rand.IntN(len(simHosts))], Position{Shard: shard, Run: p.Run + 1}
 }
 
