@@ -33,14 +33,14 @@ type Config struct {
 	// LogLevel is the level of the program's logger, which the loglevel command changes. If it is
 	// nil, that command is unavailable.
 	LogLevel *slog.LevelVar
-	// Backup begins a copy of the node's store, for the command backup:
+	// Backup takes a snapshot of the node's store, for the commands backup-cluster and backup:
 	//
 	//	Backup: data.Snapshot // data is a datadir.Store
 	//
-	// Default: there is no such command.
+	// If it is nil, a cluster backup includes only the node's durable entities.
 	Backup func() (Copy, error)
 	// Stores replaces Backup in a program with several stores, such as one for durable entities and
-	// one for the ring. The command names one of them.
+	// one for the ring. A cluster backup restores each into the subdirectory with its name.
 	Stores map[string]func() (Copy, error)
 	// Ready is an additional check that GET /ready runs once the node is healthy. It returns an
 	// error that explains why the program cannot accept work yet. It must return when its context
