@@ -15,19 +15,20 @@ func TestStopRisks(t *testing.T) {
 		change func(o *Overview)
 		want   string // in the reasons not to stop node a; "" if that is safe
 	}{
-		"healthy":          {func(*Overview) {}, ""},
-		"own fault":        {func(o *Overview) { o.Nodes[0].Store.Fault = "input/output error" }, ""},
-		"itself behind":    {func(o *Overview) { o.Nodes[1].Store.Behind = map[string]int{"a": 1} }, ""},
-		"another behind":   {func(o *Overview) { o.Nodes[1].Store.Behind = map[string]int{"c": 1} }, "1 replicas on c are catching up"},
-		"earlier release":  {func(o *Overview) { o.Nodes[1].Store.Lag = 5000 }, "far behind a primary"},
-		"no admin service": {func(o *Overview) { o.Nodes[2] = Report{Address: "c", NoAdmin: true} }, "c has no admin service"},
-		"another leaving":  {func(o *Overview) { o.Nodes[2].Healthy, o.Nodes[2].Kinds = false, []Kind{} }, "not ready: c"},
-		"two replicas":     {func(o *Overview) { o.Shards.Shards[0].Replicas = []string{"a"} }, "every durable shard"},
-		"unknown shards":   {func(o *Overview) { o.Shards.Shards = nil }, "every durable shard"},
-		"filling ring":     {func(o *Overview) { o.Nodes[2].Ring.Filling = 1 }, "every ring range"},
-		"pending view":     {func(o *Overview) { o.Cluster.Converged = false }, "view is pending"},
-		"last member":      {func(o *Overview) { o.Cluster.Members = o.Cluster.Members[:1] }, "last member"},
-		"not joined":       {func(o *Overview) { o.Cluster.Members = nil }, "has not joined"},
+		"healthy":            {func(*Overview) {}, ""},
+		"own fault":          {func(o *Overview) { o.Nodes[0].Store.Fault = "input/output error" }, ""},
+		"itself behind":      {func(o *Overview) { o.Nodes[1].Store.Behind = map[string]int{"a": 1} }, ""},
+		"another behind":     {func(o *Overview) { o.Nodes[1].Store.Behind = map[string]int{"c": 1} }, "1 replicas on c are catching up"},
+		"earlier release":    {func(o *Overview) { o.Nodes[1].Store.Lag = 5000 }, "far behind a primary"},
+		"no admin service":   {func(o *Overview) { o.Nodes[2] = Report{Address: "c", NoAdmin: true} }, "c has no admin service"},
+		"another leaving":    {func(o *Overview) { o.Nodes[2].Healthy, o.Nodes[2].Kinds = false, []Kind{} }, "not ready: c"},
+		"two replicas":       {func(o *Overview) { o.Shards.Shards[0].Replicas = []string{"a"} }, "every durable shard"},
+		"unknown shards":     {func(o *Overview) { o.Shards.Shards = nil }, "every durable shard"},
+		"filling ring":       {func(o *Overview) { o.Nodes[2].Ring.Filling = 1 }, "every ring range"},
+		"only database user": {func(o *Overview) { o.Nodes[0].Database = &Database{Available: true} }, "can use the database"},
+		"pending view":       {func(o *Overview) { o.Cluster.Converged = false }, "view is pending"},
+		"last member":        {func(o *Overview) { o.Cluster.Members = o.Cluster.Members[:1] }, "last member"},
+		"not joined":         {func(o *Overview) { o.Cluster.Members = nil }, "has not joined"},
 	} {
 		o := threeReplicas()
 		o.Cluster.Node, o.Cluster.Converged, o.Cluster.Members[0].Meta = "a", true, map[string]string{storeIDKey: "1"}

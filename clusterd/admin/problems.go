@@ -171,9 +171,9 @@ func (r *Report) storeProblems(o Overview) (all problemList) {
 	ring, store := cmp.Or(r.Ring, &Ring{}), cmp.Or(r.Store, &Store{})
 	earlierRelease := store.Replicas == 0 // it reports neither NearlyFull nor Findings
 	nearlyFull := store.NearlyFull || earlierRelease && store.Free < store.Used/9
-	var replace, unused string
+	var replace, repair, unused string
 	if !r.storesIntact() {
-		replace = o.replacementRemedy(r.Address)
+		replace, repair = o.replacementRemedy(r.Address), o.failedStoreRemedy(r.Address)
 	}
 	if store.Unused {
 		unused = o.unusedStoreRemedy(r)
@@ -187,7 +187,7 @@ func (r *Report) storeProblems(o Overview) (all problemList) {
 		{ring.DiskFull && ring.StoreFault == "", health.RingStoreFailing, "the ring's disk is full", "delete keys, add a node, or enlarge the disk"},
 		{r.ReplicatedFault != "", health.ReplicatedStoreFailing, "changes to replicated data are in memory only: " + r.ReplicatedFault, "free disk space or repair the disk, and keep the node running meanwhile"},
 		{store.Unused, health.StoreUnused, "its store is not used: " + store.Fault, unused},
-		{store.Fault != "" && !store.Unused && !store.Full, health.StoreFailing, "its store has failed: " + store.Fault, "check its disk and restart it with the same directory; if that does not help: " + replace},
+		{store.Fault != "" && !store.Unused && !store.Full, health.StoreFailing, "its store has failed: " + store.Fault, repair},
 		{store.Full && store.Fault == "", health.StoreFull, "its disk is full, so it accepts only deletions", spaceRemedy},
 		{store.Full && store.Fault != "", health.StoreFull, "its disk is full, and even deletions fail", "free disk space; the node then resumes automatically"},
 		{nearlyFull && !store.Full, health.StoreNearlyFull, fmt.Sprintf("its disk is nearly full: %d MB are free", store.Free>>20), spaceRemedy},

@@ -66,6 +66,16 @@ func (o Overview) replacementRemedy(address string) string {
 	return "keep its directory, since too few healthy replicas are known on other nodes; repair or start those first, or restore all directories or a backup into a new cluster"
 }
 
+// failedStoreRemedy returns the remedy for a store that cannot be written. If its files were deleted,
+// only the running process still has them, and a restart is the same as an empty directory.
+func (o Overview) failedStoreRemedy(address string) string {
+	remedy := "check its disk and restart it with the same directory; if that does not help: " + o.replacementRemedy(address)
+	if o.replicatedWithout(address) {
+		return remedy
+	}
+	return "first save its store with pandoctl backup while it still runs, because a restart loses files that were deleted; then " + remedy
+}
+
 // unusedStoreRemedy returns the remedy for a node that takes no part in durable shards.
 func (o Overview) unusedStoreRemedy(r *Report) string {
 	const restart = "restart it with its own directory"

@@ -61,3 +61,13 @@ func TestEmptyDirectoryNeedsAMajorityElsewhere(t *testing.T) {
 		}
 	}
 }
+
+func TestBackupPrecedesTheRestartOfANeededStore(t *testing.T) {
+	o := threeReplicas()
+	for i, want := range []bool{false, true, true} {
+		o.Nodes[i].Store.Fault = "the store's files were deleted"
+		if remedy := problems(o)[0].Remedy; strings.HasPrefix(remedy, "first save its store") != want {
+			t.Errorf("with %d failed stores: got %q; want a backup first: %t", i+1, remedy, want)
+		}
+	}
+}

@@ -108,6 +108,9 @@ func (o Overview) dataRisks(address string) (risks []string) {
 		risks = append(risks, "the other members are not known to hold a majority of the replicas of every ring range")
 		risks = append(risks, o.ringProblems().texts()...)
 	}
+	if own.usesDatabase() && !slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.Address != address && n.usesDatabase() }) {
+		risks = append(risks, "no other member can use the database")
+	}
 	if own.ReplicatedFault != "" && len(intact) == 0 {
 		risks = append(risks, "no member is known to have saved the replicated data")
 	}
@@ -116,6 +119,8 @@ func (o Overview) dataRisks(address string) (risks []string) {
 	}
 	return append(risks, o.describeUnusableReplicas(address)...)
 }
+
+func (r *Report) usesDatabase() bool { return r.Database != nil && r.Database.Available }
 
 // describeUnusableReplicas explains why the replicas of some other members do not count.
 func (o Overview) describeUnusableReplicas(address string) (all []string) {

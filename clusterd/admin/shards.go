@@ -107,21 +107,30 @@ func (h *Handler) clusterShards(ctx context.Context, nodes []Report) []Shard {
 // durableShards returns this node's table, which is empty without durable entities.
 func durableShards(n *clusterd.Node) (all []Shard) {
 	if s, ok := databaseStatus(n); ok {
-		return databaseShards(s)
+		all = databaseShards(s)
+	} else {
+		all = replicatedShards(n)
 	}
-	status, _ := durable.StatusOf(n)
 	available := map[string]bool{}
 	for _, m := range n.View().Members {
 		available[m.Address] = m.Reachable && m.Status == member.Up
 	}
+	for i, s := range all {
+		if s.Primary == "" || !available[s.MovingTo] { // the move is only planned, and may never happen
+			all[i].MovingTo = ""
+		}
+	}
+	return all
+}
+
+// replicatedShards returns the shards that the members store themselves.
+func replicatedShards(n *clusterd.Node) (all []Shard) {
+	status, _ := durable.StatusOf(n)
 	for _, row := range durableRows(n) {
 		s := Shard{Shard: row.Shard, First: row.First, Last: row.Last, Replicas: append([]string{}, row.Replicas...), Epoch: row.Epoch}
 		if row.Voters > 0 { // otherwise its replicas are not known yet, so it must not look complete
-			s.Primary = row.Primary
+			s.Primary, s.MovingTo = row.Primary, row.To
 			s.Missing = max(max(row.Voters, status.Replicas)-boolInt(s.Primary != "")-len(s.Replicas), 0)
-		}
-		if s.Primary != "" && available[row.To] { // otherwise the move is only planned, and may never happen
-			s.MovingTo = row.To
 		}
 		all = append(all, s)
 	}

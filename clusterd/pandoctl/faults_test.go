@@ -37,10 +37,10 @@ type fault struct {
 }
 
 func TestFaultsAndRemedies(t *testing.T) {
-	for _, faults := range [][]fault{nodeFaults(), quorumFaults(), diskFaults(), ringFaults(), configurationFaults()} {
+	for _, faults := range [][]fault{nodeFaults(), quorumFaults(), diskFaults(), ringFaults(), configurationFaults(), typedFaults(), messageFaults()} {
 		for _, f := range faults {
 			t.Run(f.name, func(t *testing.T) {
-				if f.setup.withRing {
+				if f.setup.withRing || f.setup.configure != nil {
 					longtest.Only(t)
 				}
 				runDrill(t, f.setup, f.run)

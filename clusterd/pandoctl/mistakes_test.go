@@ -298,8 +298,8 @@ func TestMostCopiesAreGone(t *testing.T) {
 		}
 		time.Sleep(10 * time.Second)
 		_, rows, _ := strings.Cut(c.must("shards"), "MOVES TO\n")
-		if cells := strings.Fields(rows); cells[1] != "-" || cells[3] != "-" {
-			c.T.Errorf("shards: got %q, want neither a primary nor a number of missing copies", rows)
+		if cells := strings.Fields(rows); cells[1] != "-" || cells[3] != "2" {
+			c.T.Errorf("shards: got %q, want no primary and two missing replicas", rows)
 		}
 	})
 }
