@@ -26,6 +26,7 @@ type Report struct {
 	Kinds           []Kind            `json:"kinds"`
 	Moves           []Move            `json:"moves,omitempty"`
 	WaitingMessages int               `json:"waiting_messages"` // messages buffered until their entity has a hosting node
+	QueuedMessages  int               `json:"queued_messages"`  // messages that wait for busy entities of this node
 	DeadLetters     map[string]uint64 `json:"dead_letters"`     // by reason, since the node started
 	Traffic         Traffic           `json:"traffic"`
 	Store           *Store            `json:"store,omitempty"`
@@ -104,6 +105,7 @@ func (m *monitor) report() Report {
 		Moves: movesOf(n), DeadLetters: deadLettersByReason(n.System().DeadLetters()), Traffic: trafficOf(n), Store: storeOf(n),
 		Database: databaseOf(n), Ring: ringOf(n), ReplicatedFault: data.StoreFault, Release: release(), Memory: currentMemory(),
 	}
+	r.QueuedMessages = backlogOf(n).Queued
 	if e, ok := otherCluster(n); ok {
 		r.OtherCluster = fmt.Sprintf("another cluster of the same name is running: %d members, one of them at %s; %s", e.Size, e.By, e.Plan)
 	}

@@ -173,7 +173,7 @@ func TestStuckEntitiesAreVisible(t *testing.T) {
 		s.expect("status", 0)
 		time.Sleep(15 * time.Second)
 		for _, kind := range shopKinds {
-			s.expect("status", 1, kind+`/x has been in .* for 1\ds`)
+			s.expect("status", 1, "UNHEALTHY: .*"+kind+`/x has been in .* for 1\ds`)
 			s.expect("hot", 0, `(?s)DEEPEST.*`+kind+`/x +3[01] `)
 			s.expect("entity "+kind+" x", 0, `waiting +3[01]\n`, `\(\*shop\).obey`)
 			s.expect("entity "+kind+" x"+withoutToken, 0, `node +n[23]:1`, "!obey", "!before")
@@ -184,6 +184,7 @@ func TestStuckEntitiesAreVisible(t *testing.T) {
 		s.expect("entity order x", 0, `STATE .*\n  "before"`, "was-set")
 		s.expect("entity wallet {x}neighbor", 0, "wallet/x .* blocks shard")
 		s.expect("types", 0, "wallet")
+		s.expect("nodes", 1, `n[23]:1 +\d+ +[69]\d `)
 
 		for range shopKinds {
 			s.release <- struct{}{}
@@ -191,6 +192,23 @@ func TestStuckEntitiesAreVisible(t *testing.T) {
 		time.Sleep(time.Second)
 		s.expect("status", 0)
 		s.expect("hot", 0, "!STUCK", "!DEEPEST")
+	})
+}
+
+func TestMoveFreesABlockedShard(t *testing.T) {
+	runShop(t, func(s *shop) {
+		s.send("x", "hang", 1)
+		s.send("{x}neighbor", "delayed", 1)
+		time.Sleep(15 * time.Second)
+		remedy := regexp.MustCompile(`move \d+ `).FindString(s.expect("status", 1))
+		other := "n2:1"
+		if strings.Contains(s.expect("entity wallet {x}neighbor", 0, "no stored state"), other) {
+			other = "n3:1"
+		}
+		s.expect(remedy+other, 0)
+		time.Sleep(3 * time.Second)
+		s.expect("entity wallet {x}neighbor", 0, `STATE\n  "delayed"`)
+		s.expect("status", 1, "wallet/x has been", "!blocks shard")
 	})
 }
 

@@ -127,7 +127,7 @@ func printLoad(out io.Writer, v admin.Overview, before map[string]admin.Report, 
 			return fmt.Sprintf("%.0f", float64(now-old)/passed)
 		}
 		old := before[n.Address].Traffic
-		row(w, n.Address, rate(n.Traffic.Sent, old.Sent), rate(n.Traffic.Received, old.Received), totalEntities(n), n.WaitingMessages,
+		row(w, n.Address, rate(n.Traffic.Sent, old.Sent), rate(n.Traffic.Received, old.Received), totalEntities(n), n.WaitingMessages+n.QueuedMessages,
 			n.Traffic.Queued, seconds(n.Traffic.AckLatency))
 	}
 	for _, p := range v.Problems {

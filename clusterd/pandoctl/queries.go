@@ -98,6 +98,7 @@ func printNode(w io.Writer, v admin.Report, problems []admin.Problem) {
 		row(w, "moves of "+m.Kind, fmt.Sprintf("%d of %d slots left%s", m.SlotsLeft, m.Slots, map[bool]string{true: ", about " + seconds(m.ETA).String()}[m.ETA > 0]))
 	}
 	row(w, "buffered messages", v.WaitingMessages)
+	row(w, "queued messages", v.QueuedMessages)
 	for _, reason := range slices.Sorted(maps.Keys(v.DeadLetters)) {
 		if n := v.DeadLetters[reason]; n > 0 {
 			row(w, "dead letters: "+strings.ReplaceAll(reason, "_", " "), n)

@@ -83,12 +83,12 @@ func printStatus(w io.Writer, o admin.Overview) {
 	row(w, fmt.Sprintf("cluster %s as %s sees it: members %d, view %d, finalized protocol %d", name, v.Node, len(v.Members), v.View, v.FinalizedProtocol))
 	row(w, "ADDRESS", "STATUS", "AGE", "VERSION", "ZONE", "ROLES", "NOTES")
 	for _, m := range v.Members {
-		row(w, m.Address, m.Status, formatAge(m.Started), cmp.Or(m.Version, "-"), cmp.Or(m.Zone, "-"), cmp.Or(strings.Join(m.Roles, ","), "-"), memberNotes(m))
+		row(w, m.Address, m.Status, formatAge(m.Started), cmp.Or(m.Version, "-"), cmp.Or(m.Zone, "-"), cmp.Or(strings.Join(m.Roles, ","), "-"), memberNotes(m, o.Problems))
 	}
 	printRemovals(w, v.Removed)
 }
 
-func memberNotes(m admin.Member) string {
+func memberNotes(m admin.Member, problems []admin.Problem) string {
 	var notes []string
 	if m.Leader {
 		notes = append(notes, "leader")
@@ -98,6 +98,8 @@ func memberNotes(m admin.Member) string {
 	}
 	if !m.Reachable {
 		notes = append(notes, "UNREACHABLE")
+	} else if slices.ContainsFunc(problems, func(p admin.Problem) bool { return p.Urgent && p.Member == m.Address }) {
+		notes = append(notes, "UNHEALTHY: "+healthOf(admin.Report{Address: m.Address}, problems))
 	}
 	return strings.Join(notes, ", ")
 }
@@ -143,7 +145,7 @@ func printNodes(w io.Writer, o admin.Overview) {
 			row(w, n.Address, "-", "-", "-", n.Reason)
 			continue
 		}
-		row(w, n.Address, totalEntities(n), n.WaitingMessages, totalDeadLetters(n.DeadLetters), healthOf(n, o.Problems))
+		row(w, n.Address, totalEntities(n), n.WaitingMessages+n.QueuedMessages, totalDeadLetters(n.DeadLetters), healthOf(n, o.Problems))
 	}
 }
 

@@ -12,7 +12,7 @@ const curves = [
   { name: "Bytes between nodes", show: (n) => short(n) + "B/s", of: (now, rate) => rate((n) => n.traffic?.sent_bytes) },
   { name: "Slowest acknowledgement", show: (n) => `${(1000 * n).toFixed(1)} ms`, of: (now) => Math.max(0, ...now.map((n) => n.traffic?.ack_latency_seconds ?? 0)) },
   { name: "Entities", show: short, of: (now) => sum(now, (n) => sum(n.kinds ?? [], (k) => k.entities)) },
-  { name: "Messages awaiting a node", show: short, of: (now) => sum(now, (n) => n.waiting_messages) },
+  { name: "Waiting messages", show: short, of: (now) => sum(now, (n) => n.waiting_messages + (n.queued_messages ?? 0)) },
   { name: "Dead letters", show: perSecond, of: (now, rate) => rate(lost), alarm: true },
 ];
 
