@@ -1,0 +1,167 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io/fs"
+	"maps"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
+	"github.com/pando-go/pando/clusterd/internal/pgimport"
+	"github.com/pando-go/pando/clusterd/internal/pgstore"
+)
+
+const wrongPassword = "hunter2"
+
+// pandoctl checks a command's exit code and output, which must have no password.
+func (s *movingShop) pandoctl(args []string, code int, wants ...string) {
+	s.Helper()
+	var out strings.Builder
+	env := map[string]string{"PANDO_POSTGRES": s.url, "PANDO_ADMIN": s.admin, "PANDO_TOKEN": token}
+	p := &program{out: &out, errs: &out, env: func(name string) string { return env[name] }, transport: &http.Transport{DisableKeepAlives: true}}
+	got := p.run(s.Context(), args)
+	for _, want := range wants {
+		if got != code || !strings.Contains(out.String(), want) || strings.Contains(out.String(), wrongPassword) {
+			s.Fatalf("%q: got %d and\n%s\nwant %d and %q", args, got, &out, code, want)
+		}
+	}
+}
+
+func copyArgs(sources []string, more ...string) []string {
+	return append(append([]string{"copy-to-postgres", "-cluster", "shop"}, sources...), more...)
+}
+
+// checksums returns the size and checksum of every file of the nodes.
+func (s *movingShop) checksums() map[string]string {
+	sums := map[string]string{}
+	for _, dir := range s.dirs {
+		s.must(filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+			if err != nil || e.IsDir() {
+				return err
+			}
+			data, err := os.ReadFile(path)
+			sums[path] = fmt.Sprint(len(data), crc32.ChecksumIEEE(data))
+			return err
+		}))
+	}
+	return sums
+}
+
+func TestSystemCopyToPostgres(t *testing.T) {
+	s := &movingShop{T: t, url: postgrestest.Start(t).URL()}
+	var err error
+	s.pool, err = pgxpool.New(t.Context(), s.url)
+	s.must(err)
+	t.Cleanup(s.pool.Close)
+	s.exec(`CREATE TABLE takings (cents int)`)
+	s.startEmbedded()
+	s.trade()
+	saved := filepath.Join(t.TempDir(), "backup")
+	s.pandoctl([]string{"backup-cluster", saved}, 0, saved)
+	s.pandoctl(copyArgs(s.dirs), 1, "is in use; stop all nodes")
+	s.pandoctl(copyArgs(s.dirs[2:]), 1, "is in use; stop all nodes")
+	s.stop()
+	before := s.checksums()
+
+	s.pandoctl(copyArgs(s.dirs[:1], s.dirs[0]), 1, "too few replicas of 4 shards")
+	s.pandoctl(copyArgs(s.dirs[:1], "-accept-loss", "-dry-run"), 0, "4 shards may lack", "would do")
+	s.pandoctl(copyArgs(s.dirs, saved), 2, "cannot be combined")
+	s.pandoctl(copyArgs(s.dirs, "-postgres", strings.Replace(s.url, "@", wrongPassword+"@", 1)), 1, "wrong user name or password")
+	s.interruptCopy()
+	s.cutCopy((*postgrestest.Commit).Disconnect)
+	s.awaitSQL(`to_regclass('pando.entities') IS NULL`)
+	s.cutCopy((*postgrestest.Commit).Deliver)
+	s.pandoctl(copyArgs(s.dirs), 0, "was already complete", "6 states, 1 timers, 1 tasks", "1 parked", "1 idempotency keys",
+		"403 events", "offsets: takings", "left behind: kind turnstile of package durable, with 1 entities")
+	s.copyBackup(saved)
+	if after := s.checksums(); !maps.Equal(after, before) {
+		t.Errorf("the sources have changed from %v to %v", before, after)
+	}
+
+	s.resume()
+	s.pandoctl(copyArgs(s.dirs), 1, `in use by the cluster "shop"`)
+	s.stop()
+	s.pandoctl(copyArgs(s.dirs), 1, "not empty")
+}
+
+// interruptCopy cancels a copy halfway, after checking that no node can open its schema.
+func (s *movingShop) interruptCopy() {
+	ctx, cancel := context.WithCancel(s.Context())
+	defer cancel()
+	_, err := pgimport.Copy(ctx, pgimport.Config{Sources: s.dirs, URL: s.url, Cluster: "shop", Progress: func(done, all int) {
+		if done != all/2 {
+			return
+		}
+		defer cancel()
+		brief, stop := context.WithTimeout(ctx, 200*time.Millisecond)
+		defer stop()
+		if _, err := pgstore.Open(brief, s.pool, pgstore.Config{Cluster: "shop"}); err == nil {
+			s.Error("a node has opened a half-copied schema")
+		}
+	}})
+	if !errors.Is(err, context.Canceled) {
+		s.Fatalf("got %v, want a cancellation", err)
+	}
+}
+
+func (s *movingShop) cutCopy(fault func(*postgrestest.Commit)) {
+	proxy := postgrestest.NewProxy(s, s.url)
+	proxy.CutCommit("put_entity", fault)
+	s.pandoctl(copyArgs(s.dirs, "-postgres", proxy.URL()), 1, "did not confirm the commit", "run the command again")
+}
+
+// copyBackup fills a schema that was created with SQL, and checks that verification notices changes.
+func (s *movingShop) copyBackup(saved string) {
+	args := copyArgs([]string{saved}, "-schema", "other")
+	sql, err := pgstore.Config{Schema: "other"}.SQL()
+	s.must(err)
+	s.exec(sql + `; INSERT INTO other.marks VALUES (0, 'stray', 0)`)
+	s.pandoctl(args, 1, "marks has rows")
+	s.exec(`DELETE FROM other.marks`)
+	s.pandoctl(append(args, "-o", "json"), 0, `"already_copied": false`, `"states": 6`, `"turnstile": 1`)
+	for _, tt := range []struct{ table, column, want string }{
+		{"entities", "version", "in till"},
+		{"timers", "due", `in till "ada"`},
+		{"outbox", "since", "the outbox"},
+		{"received", "low", "the received sends"},
+		{"calls", "number", "the request IDs"},
+		{"idempotency_keys", "expiry", "the idempotency keys"},
+		{"feed", "time", "the feed"},
+		{"history", "time", "the histories"},
+		{"shards", "run", "the shard's run"},
+	} {
+		toggle := fmt.Sprintf(`UPDATE other.%s SET %s = %[2]s # 2`, tt.table, tt.column)
+		s.exec(toggle)
+		s.pandoctl(args, 1, "not empty", tt.want)
+		s.exec(toggle)
+	}
+	s.exec(`INSERT INTO other.entities (kind, id, shard, version) VALUES ('till', 'stray', 0, 1)`)
+	s.pandoctl(args, 1, "not empty", "Entities:7")
+}
+
+// The source is an empty directory, so none of these commands gets as far as connecting.
+func TestCopyToPostgresRejectsArgumentsWithoutPrintingPasswords(t *testing.T) {
+	s, empty := &movingShop{T: t}, []string{t.TempDir()}
+	s.pandoctl(copyArgs(empty), 2, "$PANDO_POSTGRES")
+	for _, form := range []string{
+		"postgres://u:%s@db.invalid:port/d", "postgres://u:1/%s@db.invalid/d", "postgres://u:a@%s@db.invalid/d", "postgres://u:%s%%zz@db.invalid/d",
+		"u:%s@db.invalid/d?sslmode=disable", "postgres://db.invalid/d?password=%s&sslmode=maybe",
+	} {
+		s.pandoctl(copyArgs(empty, "-postgres", fmt.Sprintf(form, wrongPassword)), 2, "the URL must have the form")
+	}
+	s.url = "postgres://u:" + wrongPassword + "@db.invalid/d"
+	s.pandoctl(copyArgs([]string{s.url}), 2, "a URL was given as a source")
+	s.pandoctl(copyArgs(empty, "-schema", s.url), 2, "a URL was given")
+	s.pandoctl(copyArgs(empty, "-cluster", s.url), 2, "the cluster's name")
+	s.pandoctl(copyArgs(empty), 2, "contains no store")
+}
