@@ -1,0 +1,88 @@
+# The shop of examples/orders with its entities in PostgreSQL. The pods have no disks and no stable names.
+# Build the image and create the secret orders first: see examples/orders/README.md.
+#
+# The pods find each other through the DNS records of this Service.
+apiVersion: v1
+kind: Service
+metadata: {name: orders-nodes}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true # pods must find each other before they can become ready
+  selector: {app: orders}
+  ports: [{name: cluster, port: 7101, targetPort: cluster}]
+---
+# Routes requests to pods that are ready.
+apiVersion: v1
+kind: Service
+metadata: {name: orders}
+spec:
+  selector: {app: orders}
+  ports: [{name: http, port: 8081, targetPort: http}]
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: orders}
+spec:
+  podSelector: {matchLabels: {app: orders}}
+  ingress:
+  - from: [{podSelector: {matchLabels: {app: orders}}}] # this traffic is not encrypted
+    ports: [{port: cluster}]
+  - ports: [{port: http}, {port: probes}] # add "from" to admit only your clients and Prometheus
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: orders}
+spec:
+  maxUnavailable: 1
+  selector: {matchLabels: {app: orders}}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: orders}
+spec:
+  replicas: 3 # change -expect with it
+  strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
+  minReadySeconds: 5
+  selector: {matchLabels: {app: orders}}
+  template:
+    metadata:
+      labels: {app: orders}
+      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "7081"}
+    spec:
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 30 # a node leaves within 10 s, including -drain
+      securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
+      topologySpreadConstraints: # one failure should not take most of the pods
+      - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: orders}}}
+      - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: orders}}}
+      containers:
+      - name: orders
+        image: registry.example/orders:1
+        command: [/bin/orders]
+        args:
+        - -listen=$(POD_IP):7101 # with IPv6, put the address in brackets
+        - -discovery=dns:orders-nodes.$(POD_NAMESPACE).svc.cluster.local:7101
+        - -expect=3
+        - -secrets=/secrets/join
+        - -http=0.0.0.0:8081
+        - -admin=127.0.0.1:7080 # for kubectl exec and port-forward
+        - -probes=0.0.0.0:7081
+        - -drain=4s
+        env:
+        - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+        - {name: ORDERS_POSTGRES, valueFrom: {secretKeyRef: {name: orders, key: postgres}}}
+        - {name: PANDO_TOKEN, valueFrom: {secretKeyRef: {name: orders, key: token}}}
+        - {name: GOMEMLIMIT, value: 900MiB} # about 90% of the memory limit
+        ports:
+        - {name: cluster, containerPort: 7101}
+        - {name: http, containerPort: 8081}
+        - {name: probes, containerPort: 7081}
+        # A database outage fails only /ready, so it restarts no pod.
+        livenessProbe: {httpGet: {path: /alive, port: probes}, periodSeconds: 10, timeoutSeconds: 2, failureThreshold: 6}
+        readinessProbe: {httpGet: {path: /ready, port: probes}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2}
+        resources: {requests: {cpu: 500m, memory: 1Gi}, limits: {memory: 1Gi}}
+        securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+        volumeMounts: [{name: secrets, mountPath: /secrets, readOnly: true}]
+      volumes:
+      - {name: secrets, secret: {secretName: orders, defaultMode: 0440, items: [{key: join, path: join}]}}
