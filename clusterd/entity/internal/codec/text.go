@@ -3,16 +3,10 @@ package codec
 import (
 	"bytes"
 	"encoding"
-	"errors"
 	"reflect"
-	"strconv"
-	"unicode/utf16"
 	"unicode/utf8"
-)
 
-var (
-	errNUL  = errors.New("string contains NUL; use []byte for binary data")
-	errUTF8 = errors.New("string is not valid UTF-8; use []byte for binary data")
+	"github.com/pando-go/pando/clusterd/internal/jsonb"
 )
 
 // checkText verifies that data, the JSON encoding of v, represents v's strings
@@ -22,39 +16,9 @@ func checkText(data []byte, s *schema, v reflect.Value) error {
 	// legitimate, so only the original value can tell the two cases apart.
 	suspect := bytes.Contains(data, []byte(`\ufffd`)) || bytes.Contains(data, []byte("\ufffd"))
 	if !utf8.Valid(data) || suspect && !validStrings(s, v) {
-		return errUTF8
+		return jsonb.ErrUTF8
 	}
-	return checkEscapes(data)
-}
-
-// checkEscapes refuses NUL and unpaired surrogates in valid JSON.
-func checkEscapes(data []byte) error {
-	for {
-		i := bytes.IndexByte(data, '\\')
-		if i < 0 {
-			return nil
-		}
-		data = data[i:]
-		switch r := escapedRune(data); {
-		case r == 0:
-			return errNUL
-		case utf16.IsSurrogate(r):
-			data = data[len(`\u0000`):]
-			if utf16.DecodeRune(r, escapedRune(data)) == utf8.RuneError {
-				return errUTF8
-			}
-		}
-		data = data[2:]
-	}
-}
-
-// escapedRune returns the value of the \u escape at the start of data, or -1.
-func escapedRune(data []byte) rune {
-	if !bytes.HasPrefix(data, []byte(`\u`)) {
-		return -1
-	}
-	n, _ := strconv.ParseUint(string(data[2:6]), 16, 16) // valid JSON has four digits here
-	return rune(n)
+	return jsonb.CheckEscapes(data)
 }
 
 // validStrings reports whether all encoded strings in v are valid UTF-8.

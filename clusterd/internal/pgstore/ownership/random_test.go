@@ -259,3 +259,14 @@ func TestPlacementIsEvenAndMovesFewShards(t *testing.T) {
 		}
 	}
 }
+
+func TestOwnerFromLaterViewIsNotTakenForRemoved(t *testing.T) {
+	self := member.Node{Address: "a", UID: 1}
+	table, read := NewTable(self, 1), Claim{Tenure: 1, Node: member.Node{Address: "b", UID: 2}, View: 2}
+	for _, view := range []uint64{1, 3} {
+		table.SetView(view, []Host{{Node: self}})
+		if _, got := table.Claim(0, read, 1); got != (view > read.View) {
+			t.Errorf("in view %d, replacing a claim from view %d: got %v", view, read.View, got)
+		}
+	}
+}
