@@ -18,7 +18,7 @@ func TestSystemStatefulSetHealsAtNewAddresses(t *testing.T) {
 	proctest.Skip(t)
 	s := newStatefulSet(t)
 	ready, preStop := s.container.ReadinessProbe.HTTPGet, s.container.Lifecycle.PreStop.HTTPGet
-	for pod := range s.pods {
+	for pod := range 3 {
 		s.start(pod, byte(pod+1))
 		s.await(s.container.StartupProbe.HTTPGet, pod) // passes without a cluster
 	}

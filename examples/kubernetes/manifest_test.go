@@ -142,7 +142,7 @@ func TestSystemFlags(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a program")
 	}
-	program := buildKV(t)
+	program := build(t, "kv")
 	args := read(t).set.Spec.Template.Spec.Containers[0].Args
 	out, _ := exec.Command(program, args[0], "-h").CombinedOutput()
 	for _, a := range args[1:] {
@@ -174,12 +174,12 @@ func TestWritesAreRefusedBeforeTheMemoryLimit(t *testing.T) {
 	}
 }
 
-func buildKV(t *testing.T) string {
+func build(t *testing.T, sample string) string {
 	t.Helper()
-	program := filepath.Join(t.TempDir(), "kv.exe")
-	build := exec.Command("go", "build", "-o", program, "./examples/kv")
-	build.Dir = "../.."
-	if out, err := build.CombinedOutput(); err != nil {
+	program := filepath.Join(t.TempDir(), sample+".exe")
+	cmd := exec.Command("go", "build", "-o", program, "./examples/"+sample)
+	cmd.Dir = "../.."
+	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	return program

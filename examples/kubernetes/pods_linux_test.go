@@ -2,6 +2,7 @@ package kubernetes
 
 import (
 	"bufio"
+	"cmp"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/x509"
@@ -29,21 +30,28 @@ const (
 	secret    = "0123456789abcdef" // the token and the password
 )
 
-// statefulSet runs the container of kv.yaml as processes, each on its own loopback address. A
+// podSet runs the container of a manifest as processes, each on its own loopback address. A
 // hosts file in a mount namespace stands in for the DNS records of the headless Service.
-type statefulSet struct {
+type podSet struct {
 	t            *testing.T
 	container    core.Container
 	program, dir string
+	dnsName      func(pod int) string
 	ports        map[string]string // free ports that replace those of the manifest
-	pods         [3]*proctest.Process
-	ips          [3]netip.Addr
+	pods         [4]*proctest.Process
+	ips          [4]netip.Addr
 }
 
-func newStatefulSet(t *testing.T) *statefulSet {
-	s := &statefulSet{t: t, container: read(t).set.Spec.Template.Spec.Containers[0], program: buildKV(t), dir: t.TempDir(), ports: map[string]string{}}
-	free := proctest.Ports(t, 4)
-	for i, port := range []string{"7001", "7080", "7081", "7101"} {
+func newStatefulSet(t *testing.T) *podSet {
+	c := read(t).set.Spec.Template.Spec.Containers[0]
+	c.Args = append(c.Args, "-shards=8", "-proxy")
+	return newPodSet(t, c, func(pod int) string { return fmt.Sprintf("kv-%d.%s", pod, domain) })
+}
+
+func newPodSet(t *testing.T, c core.Container, dnsName func(pod int) string) *podSet {
+	s := &podSet{t: t, container: c, dnsName: dnsName, program: build(t, c.Name), dir: t.TempDir(), ports: map[string]string{}}
+	free := proctest.Ports(t, 5)
+	for i, port := range []string{"7001", "7080", "7081", "7101", "8081"} {
 		_, s.ports[port], _ = net.SplitHostPort(free[i])
 	}
 	s.writeSecrets()
@@ -56,15 +64,15 @@ func newStatefulSet(t *testing.T) *statefulSet {
 }
 
 // command returns a command that resolves names only with the set's hosts file.
-func (s *statefulSet) command(program string) *exec.Cmd {
+func (s *podSet) command(program string) *exec.Cmd {
 	const script = `mount --bind hosts /etc/hosts && mount --bind nsswitch.conf /etc/nsswitch.conf && exec "$0" "$@"`
 	cmd := exec.Command("unshare", "--map-root-user", "--mount", "sh", "-c", script, program)
-	cmd.Dir, cmd.Env = s.dir, []string{"PATH=" + os.Getenv("PATH")}
+	cmd.Dir, cmd.Env = s.dir, []string{"PATH=" + os.Getenv("PATH"), "GODEBUG=netdns=go"}
 	return cmd
 }
 
-// writeSecrets creates the password file and a wildcard certificate that is its own CA.
-func (s *statefulSet) writeSecrets() {
+// writeSecrets creates the password file, the join secret, and a wildcard certificate that is its own CA.
+func (s *podSet) writeSecrets() {
 	public, private, err := ed25519.GenerateKey(nil)
 	must(s.t, err)
 	template := &x509.Certificate{DNSNames: []string{"*." + domain}, IsCA: true, BasicConstraintsValid: true, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().AddDate(1, 0, 0)}
@@ -73,22 +81,22 @@ func (s *statefulSet) writeSecrets() {
 	key, err := x509.MarshalPKCS8PrivateKey(private)
 	must(s.t, err)
 	cert := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
-	for name, data := range map[string][]byte{"password": []byte(secret), "ca.crt": cert, "tls.crt": cert, "tls.key": pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})} {
+	for name, data := range map[string][]byte{"password": []byte(secret), "join": []byte(secret + secret), "ca.crt": cert, "tls.crt": cert, "tls.key": pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})} {
 		must(s.t, os.WriteFile(filepath.Join(s.dir, name), data, 0o440))
 	}
 }
 
 // start runs a pod with its volume at the address 127.0.77.host. It does not update DNS.
-func (s *statefulSet) start(pod int, host byte) {
+func (s *podSet) start(pod int, host byte) {
 	s.ips[pod] = netip.AddrFrom4([4]byte{127, 0, 77, host})
-	name, ip := fmt.Sprint("kv-", pod), s.ips[pod].String()
+	name, ip := fmt.Sprint(s.container.Name, "-", pod), s.ips[pod].String()
 	replace := []string{"0.0.0.0", ip, "127.0.0.1", ip, "=/data", "=" + filepath.Join(s.dir, name), "=/tls", "=" + s.dir, "=/secrets", "=" + s.dir}
 	for port, free := range s.ports {
 		replace = append(replace, ":"+port, ":"+free)
 	}
 	cmd := s.command(s.program)
 	for _, v := range s.container.Env {
-		value := secret
+		value := cmp.Or(v.Value, secret) // a test may fill in the value of a secret
 		if v.ValueFrom == nil {
 			value = strings.NewReplacer(replace...).Replace(v.Value)
 		} else if field := v.ValueFrom.FieldRef; field != nil {
@@ -99,33 +107,32 @@ func (s *statefulSet) start(pod int, host byte) {
 	for _, arg := range s.container.Args {
 		cmd.Args = append(cmd.Args, strings.NewReplacer(replace...).Replace(arg))
 	}
-	cmd.Args = append(cmd.Args, "-shards=8", "-proxy")
 	s.pods[pod] = proctest.StartCommand(s.t, cmd)
 }
 
 // kill stops a pod without letting it leave. It does not update DNS.
-func (s *statefulSet) kill(pod int) {
+func (s *podSet) kill(pod int) {
 	s.pods[pod].Kill()
 	s.pods[pod] = nil
 }
 
 // updateDNS publishes the current addresses of the running pods.
-func (s *statefulSet) updateDNS() {
+func (s *podSet) updateDNS() {
 	var hosts []byte
 	for pod, process := range s.pods {
 		if process != nil {
-			hosts = fmt.Appendf(hosts, "%s kv-%d.%s\n", s.ips[pod], pod, domain)
+			hosts = fmt.Appendf(hosts, "%s %s\n", s.ips[pod], s.dnsName(pod))
 		}
 	}
 	must(s.t, os.WriteFile(filepath.Join(s.dir, "hosts"), hosts, 0o600))
 }
 
-func (s *statefulSet) address(pod int, port string) string {
+func (s *podSet) address(pod int, port string) string {
 	return net.JoinHostPort(s.ips[pod].String(), s.ports[port])
 }
 
 // await waits until a probe or hook of the manifest succeeds on the given pods.
-func (s *statefulSet) await(probe *core.HTTPGetAction, pods ...int) {
+func (s *podSet) await(probe *core.HTTPGetAction, pods ...int) {
 	s.t.Helper()
 	for _, pod := range pods {
 		proctest.Eventually(s.t, 2*time.Minute, func() error { return request("GET", s.address(pod, "7081")+probe.Path) })
@@ -153,7 +160,7 @@ func request(method, target string) error {
 }
 
 // expect repeats a Redis command until its reply contains want.
-func (s *statefulSet) expect(pod int, command, want string) {
+func (s *podSet) expect(pod int, command, want string) {
 	s.t.Helper()
 	proctest.Eventually(s.t, time.Minute, func() error {
 		conn, err := net.Dial("tcp", s.address(pod, "7001"))
