@@ -19,6 +19,7 @@ import (
 // Scripts, the page and nodes of other releases read them, so keys may only be added.
 var jsonKeys = map[string]string{
 	"Cluster":     "id node leader view converged finalized_protocol shutting_down members broken_links? name? no_quorum? removed?",
+	"Database":    "system available cached_bytes",
 	"Effect":      "dry_run text",
 	"Event":       "type text cluster? member? cause?",
 	"Explanation": "address status reasons",
@@ -34,7 +35,7 @@ var jsonKeys = map[string]string{
 	"StopCheck":   "address safe",
 	"Range":       "first last address epoch",
 	"Report": "address status healthy reason? no_admin? log_level? kinds moves? waiting_messages queued_messages " +
-		"dead_letters traffic store? ring? replicated_fault? other_cluster? release? memory findings?",
+		"dead_letters traffic store? ring? replicated_fault? other_cluster? release? memory database? findings?",
 	"Shard":  "shard first last primary replicas missing moving_to? epoch",
 	"Shards": "kinds shards?",
 	"Status": "id waiting_for? ranges filling leaving missing? nodes_missing? no_quorum? entries disk_full? fault?",
