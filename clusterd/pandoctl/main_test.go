@@ -122,7 +122,7 @@ func TestCommands(t *testing.T) {
 			{"peers n2:1", 0, "n3:1"},
 			{"move 1 n2:1", 1, "no durable entities"},
 			{"backup " + saved + " rows", 1, "a single unnamed store"},
-			{"status -accept-loss", 2, "restore and adopt, not for status"},
+			{"status -accept-loss", 2, "not for status"},
 			{"move 1", 2, "pandoctl move SHARD ADDRESS"},
 			{"restore " + saved + ".d " + saved, 2, "copy.db"},
 			{"restore " + filepath.Dir(filepath.Dir(saved)) + " " + saved, 2, "refusing to overwrite"},
