@@ -219,7 +219,7 @@ func (sa *shardActor) undo(c *Context, m *call, err error) {
 		return
 	}
 	sa.rollBack(c)
-	sa.rt.measurements.kinds[c.entity.kind].Restarts.Add(1)
+	sa.rt.meterOf(c.entity.kind).Restarts.Add(1)
 	switch msg := m.msg.(type) {
 	case startEntity: // its caller tries again, after a pause
 		c.entity.fault = fmt.Errorf("%w: it cannot start: %w", ErrNotDone, err)

@@ -38,6 +38,14 @@ func (ms *measurements) init(rt *Runtime) {
 	}
 }
 
+// meterOf returns the measurements of a durable kind. It takes no lock for a configured one.
+func (rt *Runtime) meterOf(k *Kind) *meter.Kind {
+	if m := rt.measurements.kinds[k]; m != nil {
+		return m
+	}
+	return rt.groups.Meter.Kind(k.Name)
+}
+
 func (ms *measurements) addActor(sa *shardActor) {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
@@ -72,7 +80,7 @@ func (ms *measurements) runTyped(c *userCall, began time.Time, f func() *durable
 
 // measure calls a durable behavior, which may panic.
 func (c *Context) measure(handler func(*Context, any) error, msg any) (err error) {
-	kind := c.actor.rt.measurements.kinds[c.entity.kind]
+	kind := c.actor.rt.meterOf(c.entity.kind)
 	var method *meter.Method
 	if _, starts := msg.(startEntity); starts {
 		method = kind.Method(meter.Lifecycle)
