@@ -58,7 +58,8 @@ func pebbleOptions(g *guard, cacheSize int64, tablesChanged func()) *pebble.Opti
 		FS:     g,
 		Logger: quietLogger{},
 		Merger: tallyMerger,
-		// The format is fixed, so that a newer Pebble does not prevent a rollback.
+		// The format is fixed, so that a newer Pebble does not prevent a rollback. It excludes value
+		// separation, because Pebble 2.1 does not check at Open that the files with the values exist.
 		FormatMajorVersion:          pebble.FormatTableFormatV6,
 		CacheSize:                   cacheSize + 2*unit, // Pebble charges memtables to the cache
 		MemTableSize:                uint64(unit),
@@ -82,7 +83,8 @@ func pebbleOptions(g *guard, cacheSize int64, tablesChanged func()) *pebble.Opti
 	if hasFewDescriptors() {
 		o.MaxOpenFiles = 74 // Pebble's minimum; its default is 1000
 	}
-	o.Levels[0].FilterPolicy = bloom.FilterPolicy(10) // the other levels inherit it
+	// The other levels inherit these. A compaction makes about two system calls per block.
+	o.Levels[0].FilterPolicy, o.Levels[0].BlockSize = bloom.FilterPolicy(10), 16<<10
 	// Small tables and single-level compactions bound the space that a compaction needs.
 	o.Experimental.MultiLevelCompactionHeuristic = pebble.NoMultiLevel{}
 	for i := range o.TargetFileSizes {

@@ -17,6 +17,8 @@ const (
 	maxBatchSize = 2<<30 - 1<<20 // Pebble panics at 2 GiB on 32-bit systems
 	maxUnsynced  = 4 << 20       // a batch is synced if more bytes than this await a sync
 	opOverhead   = 16            // an upper bound on the bytes that encoding adds to an operation
+
+	batchOverhead = 64 // an upper bound on the size of a batch's header and tally
 )
 
 // Apply implements store.Store. Keys must have 1 to 32,768 bytes, and a batch must be smaller than
@@ -43,7 +45,7 @@ func (s *Store) apply(ops []store.Op, sync bool) error {
 	}
 	se := s.session
 	se.throttle(size)
-	b := se.db.NewBatch()
+	b := se.db.NewBatchWithSize(int(size) + batchOverhead)
 	defer b.Close()
 	if err := se.encode(b, ops); err != nil {
 		return cmp.Or(se.guard.err(), err)

@@ -167,7 +167,7 @@ func readParts(s store.Store, shard uint32, from byte, index, start, offset uint
 			return nil
 		}
 		if len(out) == 0 {
-			next = offset
+			next, out = offset, make([]byte, 0, min(uint(max), maxPrealloc))
 		}
 		if at > next {
 			return fmt.Errorf("snapshot %d of shard %d has a hole at %d", index, shard, next)
@@ -181,6 +181,9 @@ func readParts(s store.Store, shard uint32, from byte, index, start, offset uint
 	}
 	return out, err
 }
+
+// maxPrealloc bounds the memory that is allocated for a snapshot before its parts have been read.
+const maxPrealloc = 16 << 20
 
 // maxPart is more than any piece of a snapshot has.
 const maxPart = 4 << 20
