@@ -2,6 +2,7 @@ package multiraft
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -12,7 +13,8 @@ import (
 // half of all messages when writes come one by one. Nobody waits for a follower to apply, so these
 // appends are dropped and the next entries carry the index. If none come soon, one heartbeat
 // carries it for all such groups: durable.Peek reads a follower's state, and a follower frees disk
-// space only by applying.
+// space only by applying. That heartbeat joins another packet if possible, and has no stamp, so it is
+// not answered. Earlier releases do answer it, and their Echo is ignored.
 
 // commitDelay is how long a follower may not know that the end of its log is committed.
 const commitDelay = 10 * time.Millisecond
@@ -33,9 +35,9 @@ func (g *group) maybeDelayCommit(msg *raftpb.Message) bool {
 		mem.needsProbe = false
 		return false
 	}
-	if msg.GetCommit() >= g.lastIndex { // else more is under way, and will be committed
+	if mem.peer != nil && msg.GetCommit() >= g.lastIndex { // else more is under way, and will be committed
 		mem.commitDue = cmp.Or(due, g.m.now.Add(commitDelay))
-		g.m.flushCommitsAt = cmp.Or(g.m.flushCommitsAt, mem.commitDue)
+		mem.peer.scheduleCommit(mem.commitDue)
 	}
 	return true
 }
@@ -43,24 +45,46 @@ func (g *group) maybeDelayCommit(msg *raftpb.Message) bool {
 // flushCommits sends the delayed commit indexes in heartbeats, once they are due. Recent ones
 // wait for the next flush, so a group with steady writes sends none.
 func (m *Machine) flushCommits() {
-	if m.flushCommitsAt.IsZero() || m.flushCommitsAt.After(m.now) {
-		return
-	}
-	m.flushCommitsAt = time.Time{}
-	soon := m.now.Add(commitDelay / 2)
-	for _, g := range m.leading {
-		for i := range g.members {
-			switch mem := &g.members[i]; {
-			case mem.commitDue.IsZero() || mem.peer == nil:
-			case mem.commitDue.After(soon):
-				if m.flushCommitsAt.IsZero() || mem.commitDue.Before(m.flushCommitsAt) {
-					m.flushCommitsAt = mem.commitDue
-				}
-			default:
-				mem.commitDue, mem.peer.heartbeats = time.Time{}, append(mem.peer.heartbeats, g)
-			}
+	if slices.ContainsFunc(m.peers, func(p *peer) bool { return p.hasCommitsDueBy(m.now) }) {
+		for _, p := range m.peers {
+			m.queueCommits(p, m.now.Add(commitDelay/2))
 		}
 	}
+}
+
+// piggybackCommits adds the delayed commit indexes to a packet that is about to be sent. It waits
+// until the oldest has used a quarter of its delay, so that a busy node rarely searches its groups.
+func (m *Machine) piggybackCommits(p *peer) {
+	if p.hasCommitsDueBy(m.now.Add(commitDelay*3/4)) && !m.without.quietCommit {
+		m.queueCommits(p, m.now.Add(commitDelay))
+	}
+}
+
+// queueCommits queues heartbeats with the commit indexes that are due at a peer by the given time.
+func (m *Machine) queueCommits(p *peer, by time.Time) {
+	if p.commitsDue.IsZero() {
+		return
+	}
+	p.commitsDue = time.Time{}
+	for _, g := range m.leading {
+		switch mem := g.member(p.id); {
+		case mem == nil || mem.commitDue.IsZero():
+		case mem.commitDue.After(by):
+			p.scheduleCommit(mem.commitDue)
+		default:
+			mem.commitDue, p.heartbeats = time.Time{}, append(p.heartbeats, g)
+		}
+	}
+}
+
+func (p *peer) scheduleCommit(due time.Time) {
+	if !p.hasCommitsDueBy(due) {
+		p.commitsDue = due
+	}
+}
+
+func (p *peer) hasCommitsDueBy(t time.Time) bool {
+	return !p.commitsDue.IsZero() && !p.commitsDue.After(t)
 }
 
 // Without a leader the commit index travels with PreVotes. Replicas use the configuration that they

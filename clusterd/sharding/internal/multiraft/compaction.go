@@ -33,16 +33,19 @@ type compaction struct {
 //
 // A volatile log is compacted without a snapshot: one is taken only when a member needs it.
 func (g *group) maybeCompact() {
-	size, long := g.snapshotBytes(), g.logIsLong()
+	size, long, awaited := g.snapshotBytes(), g.logIsLong(), g.storage.snapshotWanted
 	if long && g.m.cfg.Volatile && !g.snapshotRequested && !g.logPinned() {
 		g.storage.compact(g.compactIndex(g.applied, size))
 		g.recountLog()
 	}
-	needed := long && !g.m.cfg.Volatile && g.m.pressure == 0 || g.snapshotFreesSpace() || g.storage.snapshotWanted
+	needed := long && !g.m.cfg.Volatile && g.m.pressure == 0 || g.snapshotFreesSpace() || awaited
 	if needed && !g.snapshotRequested && !g.m.now.Before(g.snapshotRetryAt) &&
 		g.applied > max(g.storage.snap.Index, g.installingIndex) {
 		g.snapshotRequested, g.storage.snapshotWanted = true, false
 		g.m.out.Snapshots = append(g.m.out.Snapshots, SnapshotRequest{Shard: g.shard, Index: g.applied})
+	}
+	if awaited && g.snapshotRequested {
+		g.m.out.AwaitedSnapshots = append(g.m.out.AwaitedSnapshots, g.shard)
 	}
 	if g.storage.bytesBeforeSnap > 2*g.catchUpBytes(size) && len(g.outgoingSnapshots) == 0 &&
 		!(g.isLeader() && g.minLaggingMatch() < g.storage.snap.Index) {
@@ -235,6 +238,9 @@ func (g *group) completeSnapshot(meta SnapshotMeta, base uint64) {
 	}
 	g.storage.advanceSnapshot(meta)
 	g.storage.compact(base)
+	if g.storage.canSendSnapshot() && !g.m.without.oneSnapshot {
+		g.storage.snapshotWanted = false
+	}
 	g.recountLog()
 	g.dropOldSnapshots()
 	g.m.markDirty(g)

@@ -202,3 +202,28 @@ func TestEquallyLoadedShardsReachSnapshotThresholdAtDifferentTimes(t *testing.T)
 		}
 	}
 }
+
+// TestNewMemberCostsOneSnapshot: the library keeps asking for a snapshot while one is being taken.
+func TestNewMemberCostsOneSnapshot(t *testing.T) {
+	for off, want := range map[rules]int{{}: 1, {oneSnapshot: true}: 2} {
+		tr := newTestCluster(t, 3, Config{Shards: 1})
+		tr.create(0, 1, 2)
+		tr.run(time.Second)
+		primary, taken := tr.node(1), 0
+		tr.slowSnapshots, primary.m.without = true, off
+		for _, n := range tr.nodes {
+			tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Members: []uint64{1, 2, 3}, Primary: 1}}})
+		}
+		for range 4 {
+			tr.run(time.Second)
+			taken += len(primary.taken)
+			tr.reportSnapshots(primary)
+		}
+		if joined := primary.m.groups[0].conf.isVoter(3); taken != want || !joined {
+			t.Errorf("got %d snapshots (joined: %v), want %d", taken, joined, want)
+		}
+		if len(primary.all.AwaitedSnapshots) == 0 {
+			t.Error("the snapshot was not reported as awaited")
+		}
+	}
+}

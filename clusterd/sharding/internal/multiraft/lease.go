@@ -54,7 +54,7 @@ func (m *Machine) bcastHeartbeats() {
 func (g *group) bcastHeartbeat() {
 	for i := range g.members {
 		if mem := &g.members[i]; mem.peer != nil {
-			mem.peer.heartbeats = append(mem.peer.heartbeats, g)
+			mem.peer.heartbeats, mem.peer.needsEcho = append(mem.peer.heartbeats, g), true
 		}
 	}
 }

@@ -34,7 +34,6 @@ type Machine struct {
 	out             Ready
 
 	nextHeartbeatAt time.Time
-	flushCommitsAt  time.Time // when delayed commit indexes are sent; zero: there are none
 	writeCommitsAt  time.Time // when deferred commit indexes are stored; zero: there are none
 	logBytesRead    int       // read from Config.Log since the last Ready
 	memoryFull      bool      // see Memory
@@ -249,8 +248,10 @@ func (m *Machine) nextWake() time.Time {
 	if len(m.leading) > 0 {
 		earliest(m.nextHeartbeatAt)
 	}
-	if !m.flushCommitsAt.IsZero() {
-		earliest(m.flushCommitsAt)
+	for _, p := range m.peers {
+		if !p.commitsDue.IsZero() {
+			earliest(p.commitsDue)
+		}
 	}
 	if !m.writeCommitsAt.IsZero() {
 		earliest(m.writeCommitsAt)

@@ -52,14 +52,14 @@ func (m *Machine) handlePacket(in Receive) error {
 	return errors.Join(faults...)
 }
 
-// handleBeat handles the heartbeats in a Beat and queues the Echo.
+// handleBeat handles the heartbeats in a Beat and queues the Echo, unless the Beat has no stamp.
 func (m *Machine) handleBeat(from uint64, b *groupspb.Beat) error {
 	p, err := m.ensurePeer(from)
 	if err != nil {
 		return err
 	}
 	echo, err := m.echoOf(from, b, m.handleHeartbeat)
-	if echo == nil {
+	if echo == nil || b.Stamp == 0 {
 		return err
 	}
 	if len(p.echoes) == maxEchoes {

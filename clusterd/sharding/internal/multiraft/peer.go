@@ -28,6 +28,9 @@ type peer struct {
 	memoryFull bool
 	heardAt    time.Time // when its last packet came, express ones aside
 
+	commitsDue time.Time // no member.commitDue for this node is earlier; zero if there is none
+	needsEcho  bool      // the next Beat is for leases, and not only for commit indexes
+
 	congestedAt  time.Time    // when an express Beat last went to it or came from it
 	expressItems []queuedItem // for the next express packet
 
@@ -158,6 +161,7 @@ func (g *group) enqueue(to uint64, q queuedItem) {
 func (m *Machine) flushPeers() {
 	for _, p := range m.peers {
 		if len(p.heartbeats) > 0 || len(p.echoes) > 0 || len(p.items) > 0 {
+			m.piggybackCommits(p)
 			m.flushPeer(p)
 		}
 		if len(p.expressItems) > 0 {
@@ -173,6 +177,10 @@ func (m *Machine) flushPeer(p *peer) {
 		PlanView: m.plan.newestSeen.view, PlanNumber: m.plan.newestSeen.number,
 		Full: m.disk >= diskFull, Critical: m.disk >= diskCritical, Unwritable: m.disk == diskUnwritable,
 		SupportsRecovery: true, Standby: m.cfg.Standby, MemoryFull: m.memoryFull}
+	if pkt.Beat != nil && !p.needsEcho && !m.without.quietCommit {
+		pkt.Beat.Stamp = 0
+	}
+	p.needsEcho = false
 	m.out.Packets = append(m.out.Packets, Packet{To: p.id, Data: encodePacket(pkt, p.items)})
 	clear(p.items)
 	p.heartbeats, p.echoes, p.items, p.bytes = p.heartbeats[:0], nil, p.items[:0], 0

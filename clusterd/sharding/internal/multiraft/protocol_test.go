@@ -106,22 +106,15 @@ func TestSteadyWritesNeedNoCommitHeartbeat(t *testing.T) {
 		tr.run(time.Second)
 		sent, primary := 0, tr.node(1).m
 		tr.drop = func(_, _ uint64) bool { sent++; return false }
-		pass := func(d time.Duration) {
-			for end := tr.now.Add(d); tr.now.Before(end); tr.settle() {
-				if tr.now = tr.now.Add(time.Millisecond); !primary.nextWake().After(tr.now) {
-					primary.Tick(tr.now)
-				}
-			}
-		}
 		for i := range writes {
-			pass(time.Millisecond)
+			tr.runPrecisely(primary, time.Millisecond)
 			tr.step(1, Propose{ID: uint64(i + 1), Level: Quorum, Data: []byte("a=x")})
 			tr.settle()
 		}
 		if sent > 2*(writes+1) { // one regular heartbeat, and the answers
 			t.Errorf("%d packets for %d writes", sent, writes)
 		}
-		if pass(commitDelay); len(tr.node(2).all.Applies) != writes {
+		if tr.runPrecisely(primary, commitDelay); len(tr.node(2).all.Applies) != writes {
 			t.Errorf("the replica has applied %d of %d", len(tr.node(2).all.Applies), writes)
 		}
 	}

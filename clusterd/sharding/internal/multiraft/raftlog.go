@@ -222,11 +222,16 @@ func (st *storage) FirstIndex() (uint64, error) { return st.base.Index + 1, nil 
 
 // Snapshot describes the newest snapshot; its data travels in parts of its own.
 func (st *storage) Snapshot() (*raftpb.Snapshot, error) {
-	if st.snap.Index < max(st.minSnapIndex, st.base.Index, st.lastUnreadable) {
+	if !st.canSendSnapshot() {
 		st.snapshotWanted = true
 		return nil, raft.ErrSnapshotTemporarilyUnavailable
 	}
 	return toSnapshot(st.snap), nil
+}
+
+// canSendSnapshot reports whether any member can catch up from the snapshot and the log after it.
+func (st *storage) canSendSnapshot() bool {
+	return st.snap.Index >= max(st.minSnapIndex, st.base.Index, st.lastUnreadable)
 }
 
 func toSnapshot(m SnapshotMeta) *raftpb.Snapshot {

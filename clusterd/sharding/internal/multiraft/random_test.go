@@ -68,7 +68,17 @@ func TestRandom(t *testing.T) {
 
 // recordedRules are the rules under which the seeds below were recorded. Any additional write or
 // dropped message would turn a seed into a different run.
-var recordedRules = rules{deferCommit: true}
+var recordedRules = rules{deferCommit: true, quietCommit: true, oneSnapshot: true}
+
+// replaySeed runs a seed as it was recorded, and in the production configuration.
+func replaySeed(t *testing.T, seed uint64) {
+	t.Helper()
+	for name, off := range map[string]rules{"recorded": recordedRules, "production": {}} {
+		if w := randomRun(seed, off); w.err != nil {
+			t.Errorf("seed %d with the %s rules: %v", seed, name, w.err)
+		}
+	}
+}
 
 // TestFixedSeeds keeps the seeds of faults that were found and fixed: an own
 // snapshot written after a newer one was installed, a receiver that waited for ever
@@ -83,9 +93,7 @@ var recordedRules = rules{deferCommit: true}
 func TestFixedSeeds(t *testing.T) {
 	race.SkipPure(t)
 	for _, seed := range []uint64{13, 92, 1140, 2962, 200268, 300304, 700853, 900149, 920279, 930237, 940749, 502410148, 1000001475, 1000020926, 1000021056} {
-		if w := randomRun(seed, recordedRules); w.err != nil {
-			t.Errorf("seed %d: %v", seed, w.err)
-		}
+		replaySeed(t, seed)
 	}
 }
 
@@ -96,9 +104,7 @@ func TestStandbySeeds(t *testing.T) {
 	defer func(old bool) { *standbyFlag = old }(*standbyFlag)
 	*standbyFlag = true
 	for _, seed := range []uint64{16, 96, 97} {
-		if w := randomRun(seed, recordedRules); w.err != nil {
-			t.Errorf("seed %d: %v", seed, w.err)
-		}
+		replaySeed(t, seed)
 	}
 }
 

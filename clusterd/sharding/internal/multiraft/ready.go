@@ -36,6 +36,9 @@ type Ready struct {
 	Leases []uint32
 	// Snapshots ask the shell to take snapshots.
 	Snapshots []SnapshotRequest
+	// AwaitedSnapshots lists the shards whose requested snapshot another member needs, so the shell
+	// should not delay it. The request is in this Ready or an earlier one. A shard may be repeated.
+	AwaitedSnapshots []uint32
 	// Reads ask for parts of snapshots that were taken.
 	Reads []SnapshotRead
 	// Drops name snapshots that nobody needs any more.

@@ -13,5 +13,7 @@ type rules struct {
 	renewFirst   bool // a removed member returns in a later term only
 	recovery     bool // a replica that may have lost acknowledged entries recovers first
 	deferCommit  bool // a busy group stores its commit index periodically, not with each append
+	quietCommit  bool // delayed commit indexes join other packets, and are not answered
+	oneSnapshot  bool // a snapshot also serves the members that asked for one while it was taken
 	released     bool // a failed transfer ends the term, as its message may yet arrive
 }

@@ -167,6 +167,7 @@ func (tr *testCluster) ready(n *testNode) bool {
 	n.all.Installs = append(n.all.Installs, rd.Installs...)
 	n.all.Acks = append(n.all.Acks, rd.Acks...)
 	n.all.Roles = append(n.all.Roles, rd.Roles...)
+	n.all.AwaitedSnapshots = append(n.all.AwaitedSnapshots, rd.AwaitedSnapshots...)
 	n.all.Rows = append(n.all.Rows, rd.Rows...)
 	n.all.Failures = append(n.all.Failures, rd.Failures...)
 	return busy
@@ -207,6 +208,15 @@ func (tr *testCluster) run(d time.Duration) {
 			return true
 		})
 		tr.settle()
+	}
+}
+
+// runPrecisely lets d pass in steps of a millisecond, and ticks one machine whenever that is due.
+func (tr *testCluster) runPrecisely(m *Machine, d time.Duration) {
+	for end := tr.now.Add(d); tr.now.Before(end); tr.settle() {
+		if tr.now = tr.now.Add(time.Millisecond); !m.nextWake().After(tr.now) {
+			m.Tick(tr.now)
+		}
 	}
 }
 
