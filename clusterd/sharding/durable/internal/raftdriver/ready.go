@@ -60,6 +60,9 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 	for _, r := range rd.Snapshots {
 		dr.queueSnapshot(r)
 	}
+	for _, shard := range rd.AwaitedSnapshots {
+		dr.snapshots.expedite(shard)
+	}
 	for _, r := range rd.Reads {
 		dr.handleSnapshotRead(now, r)
 	}

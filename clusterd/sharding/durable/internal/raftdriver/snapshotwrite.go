@@ -26,6 +26,9 @@ type snapshotQueue struct {
 	// credit is how many bytes the groups have written while snapshots were waiting, less the sizes
 	// of the snapshots that have started since. It is never negative.
 	credit int64
+	rate   snapshotRate
+	// awaited is how many snapshots at the front of waiting are needed by other replicas.
+	awaited int
 }
 
 // smallSnapshots is the total size up to which snapshots are always written concurrently.
@@ -33,19 +36,46 @@ const smallSnapshots = 256 << 10
 
 // mayStart reports whether it is the turn of a snapshot. Snapshots are normally written one at a
 // time, since each delays the logs and holds a copy of its state in memory. More start if the logs
-// would otherwise grow faster than they are compacted.
-func (q *snapshotQueue) mayStart(size int64) bool {
-	return q.bytes == 0 || int64(q.bytes)+size <= smallSnapshots || q.credit >= size
+// would otherwise grow faster than they are compacted. Their rate is limited unless space is short or
+// another replica is waiting.
+func (q *snapshotQueue) mayStart(now time.Time, size int64, spaceIsShort bool) bool {
+	if int64(q.bytes)+size <= smallSnapshots || q.credit >= size {
+		return true
+	}
+	return q.bytes == 0 && (spaceIsShort || q.awaited > 0 || !q.rate.exceeded(now))
+}
+
+// expedite moves a shard's waiting snapshot ahead of those that no other replica needs.
+func (q *snapshotQueue) expedite(shard uint32) {
+	for i := q.awaited; i < len(q.waiting); i++ {
+		if w := q.waiting[i]; w.Shard == shard {
+			q.waiting = slices.Insert(slices.Delete(q.waiting, i, i+1), q.awaited, w)
+			q.awaited++
+		}
+	}
+}
+
+// take removes the waiting snapshot at position i, and accounts for its size.
+func (q *snapshotQueue) take(i int, size int64) waitingSnapshot {
+	w := q.waiting[i]
+	q.waiting = slices.Delete(q.waiting, i, i+1)
+	if i < q.awaited {
+		q.awaited--
+	}
+	q.credit = max(q.credit-size, 0)
+	q.rate.charge(size)
+	return w
 }
 
 // noteLogged accounts for a batch of the groups.
 func (q *snapshotQueue) noteLogged(ops []store.Op) {
-	if len(q.waiting) == 0 {
-		q.credit = 0
-		return
-	}
+	var logged int64
 	for _, op := range ops {
-		q.credit += int64(len(op.Key) + len(op.Value))
+		logged += int64(len(op.Key) + len(op.Value))
+	}
+	q.rate.repay(logged)
+	if q.credit += logged; len(q.waiting) == 0 {
+		q.credit = 0
 	}
 }
 
@@ -64,12 +94,13 @@ func (dr *Driver) queueSnapshot(r multiraft.SnapshotRequest) {
 	}
 }
 
-// startSnapshots starts the waiting snapshots that there is room for, oldest first. Only one at a
+// startSnapshots starts the waiting snapshots that there is room for, in order. Only one at a
 // time may use the disk's reserve.
 func (dr *Driver) startSnapshots(now time.Time) {
 	q, stats := &dr.snapshots, dr.diskStats.Load()
 	size := func(w waitingSnapshot) int64 { return int64(dr.locals[w.Shard].size) }
-	for len(q.waiting) > 0 && q.mayStart(size(q.waiting[0])) {
+	spaceIsShort := stats != nil && (stats.pressure > 0 || stats.fullness != hasSpace)
+	for len(q.waiting) > 0 && q.mayStart(now, size(q.waiting[0]), spaceIsShort) {
 		next := 0
 		switch {
 		case stats == nil || stats.space == store.Space{}:
@@ -85,9 +116,7 @@ func (dr *Driver) startSnapshots(now time.Time) {
 			smallest := slices.MinFunc(q.waiting, func(a, b waitingSnapshot) int { return cmp.Compare(size(a), size(b)) })
 			next = slices.Index(q.waiting, smallest)
 		}
-		q.credit = max(q.credit-size(q.waiting[next]), 0)
-		dr.snapshot(q.waiting[next])
-		q.waiting = slices.Delete(q.waiting, next, next+1)
+		dr.snapshot(q.take(next, size(q.waiting[next])))
 	}
 }
 
