@@ -22,15 +22,16 @@ type acknowledger struct {
 	writing chan struct{}
 	buf     []byte
 
-	mu          sync.Mutex // guards what follows
-	posts       uint64     // control and spawn frames handled
-	frames      int        // handled since the last acknowledgement
-	bytes       int        // of them
-	timer       *time.Timer
-	armed       bool
-	lazy        bool      // the timer is set for a control frame
-	steadyUntil time.Time // user frames before it continue steady traffic
-	stopped     bool
+	mu      sync.Mutex // guards what follows
+	posts   uint64     // control and spawn frames handled
+	frames  int        // handled since the last acknowledgement
+	bytes   int        // of them
+	timer   *time.Timer
+	armed   bool
+	lazy    bool      // the timer is set for a control frame
+	streak  int       // acknowledged user frames since the last pause, up to steadyFrames
+	ackedAt time.Time // when the last ack of user frames was sent
+	stopped bool
 }
 
 // countPost counts a control or spawn frame. Those have no sequence number.
@@ -69,9 +70,10 @@ func controlAckDelay(h *remotepb.Hello, own time.Duration) time.Duration {
 
 // Under steady traffic an ack every ackDelay would wake both nodes 200 times a second for each
 // connection. That costs about 3 % of the CPU time of replicated writes (examples/kv/bench).
-// Traffic is steady if an ack has covered steadyFrames, and the next frame follows within ackDelay.
+// Traffic is steady once steadyFrames are acknowledged, until no frame follows an ack for steadyPause.
 const (
 	steadyFrames   = 3
+	steadyPause    = 20 * time.Millisecond
 	steadyAckDelay = 40 * time.Millisecond
 )
 
@@ -90,7 +92,9 @@ func (a *acknowledger) arm(lazy bool) {
 	delay := ackDelay
 	if lazy {
 		delay = max(delay, a.controlDelay)
-	} else if time.Now().Before(a.steadyUntil) {
+	} else if time.Since(a.ackedAt) >= steadyPause {
+		a.streak = 0
+	} else if a.streak == steadyFrames {
 		delay = max(delay, a.steadyDelay)
 	}
 	if a.timer == nil {
@@ -122,8 +126,8 @@ func (a *acknowledger) ackNow() error {
 // write is called under writing.
 func (a *acknowledger) write() error {
 	a.mu.Lock()
-	if a.frames >= steadyFrames && a.c.lane == remotepb.Lane_LANE_USER {
-		a.steadyUntil = time.Now().Add(ackDelay)
+	if a.c.lane == remotepb.Lane_LANE_USER {
+		a.streak, a.ackedAt = min(a.streak+a.frames, steadyFrames), time.Now()
 	}
 	a.frames, a.bytes = 0, 0
 	posts := a.posts

@@ -11,8 +11,13 @@ import (
 func TestSteadyTrafficIsAcknowledgedRarely(t *testing.T) {
 	for name, tt := range map[string]struct {
 		queue       int
+		interval    time.Duration
 		least, most int64
-	}{"default": {0, 20, 30}, "small queue": {5 << 20, 150, 210}} {
+	}{
+		"default":       {0, time.Millisecond, 20, 30},
+		"moderate rate": {0, 7 * time.Millisecond, 20, 30},
+		"small queue":   {5 << 20, time.Millisecond, 150, 210},
+	} {
 		t.Run(name, func(t *testing.T) {
 			bubble(t, func(c *cluster) {
 				var acks atomic.Int64
@@ -25,9 +30,9 @@ func TestSteadyTrafficIsAcknowledgedRarely(t *testing.T) {
 					}
 				})
 				b := c.start("b:1", 2)
-				for range 1000 {
+				for range time.Second / tt.interval {
 					a.tell(b.pid("box"), "x")
-					time.Sleep(time.Millisecond)
+					time.Sleep(tt.interval)
 				}
 				time.Sleep(2 * steadyAckDelay)
 				if n := acks.Swap(0); n < tt.least || n > tt.most {
