@@ -117,6 +117,7 @@ func (dr *Driver) publishAddresses() {
 	dr.mu.Lock()
 	defer dr.mu.Unlock()
 	dr.addresses = names
+	clear(dr.failovers) // a crashed primary is now removed or has restarted
 }
 
 // memberOf returns where a store is, the zero node if that is not known.
