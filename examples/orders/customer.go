@@ -7,58 +7,45 @@ import (
 )
 
 // maxListed keeps a customer's state small.
-const maxListed = 1000
+const maxListed = 100
 
 // Customer is a read model, which the projection OpenOrders keeps up to date.
 type Customer struct {
-	Open     []string // the IDs of the open orders
-	Unlisted int      `json:",omitempty"` // the number of further open orders
+	Open       []string `json:",omitempty"` // the IDs of the open orders
+	Incomplete bool     `json:",omitempty"` // the list has been full, so orders may be missing
 }
 
-// The customer's methods, and the projection that calls them. The commands take an order's ID.
+// The customer's methods, and the projection that calls them. Refresh takes an order's ID.
 var (
 	Customers   = entity.Define[Customer]("customer")
-	AddOrder    = entity.NewCommand[string](Customers, "add-order")
-	RemoveOrder = entity.NewCommand[string](Customers, "remove-order")
+	Refresh     = entity.NewCommand[string](Customers, "refresh")
 	GetCustomer = entity.NewQuery[entity.None, Customer](Customers, "get")
 	OpenOrders  = entity.NewProjection("open-orders")
 )
 
 func customerHandlers() []entity.Handler {
 	return []entity.Handler{
-		OpenOrders.Handle(entity.OnEvent(StatusChanged, updateCustomer)),
-		AddOrder.Handle(addOrder),
-		RemoveOrder.Handle(removeOrder),
+		OpenOrders.Handle(entity.OnEvent(StatusChanged, func(a *entity.Attempt, r entity.Record[StatusChange]) error {
+			return Refresh.Call(a, a, r.Value.Customer, r.ID)
+		})),
+		Refresh.Handle(refresh),
 		GetCustomer.Handle(func(c *Customer, _ entity.None) (Customer, error) { return *c, nil }),
 	}
 }
 
-// updateCustomer may receive an event again after a crash. The key makes its call apply once.
-func updateCustomer(a *entity.Attempt, r entity.Record[StatusChange]) error {
-	switch change := r.Value; {
-	case change.From.open() == change.To.open():
-		return nil
-	case change.To.open():
-		return AddOrder.Call(a, a, change.Customer, r.ID, entity.Key(a.Key))
+// refresh reads the order's current status, so it does no harm if a crash repeats or delays an event.
+func refresh(c *entity.Context[Customer], id string) error {
+	order, err := GetOrder.Read(c, id, entity.None{})
+	switch {
+	case err != nil:
+		return err
+	case !order.Status.open():
+		c.State.Open = slices.DeleteFunc(c.State.Open, func(listed string) bool { return listed == id })
+	case slices.Contains(c.State.Open, id):
+	case len(c.State.Open) < maxListed:
+		c.State.Open = append(c.State.Open, id)
 	default:
-		return RemoveOrder.Call(a, a, change.Customer, r.ID, entity.Key(a.Key))
-	}
-}
-
-func addOrder(c *entity.Context[Customer], order string) error {
-	if len(c.State.Open) < maxListed {
-		c.State.Open = append(c.State.Open, order)
-	} else {
-		c.State.Unlisted++
-	}
-	return nil
-}
-
-func removeOrder(c *entity.Context[Customer], order string) error {
-	if i := slices.Index(c.State.Open, order); i >= 0 {
-		c.State.Open = slices.Delete(c.State.Open, i, i+1)
-	} else {
-		c.State.Unlisted--
+		c.State.Incomplete = true
 	}
 	return nil
 }

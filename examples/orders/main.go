@@ -81,12 +81,12 @@ func run(args []string) error {
 	return runNode(ctx, cfg)
 }
 
-// forSingleNode reports whether a flag is set that launch does not support.
+// forSingleNode reports whether there is a setting that launch does not support.
 func forSingleNode(f *flag.FlagSet) (single bool) {
 	f.Visit(func(set *flag.Flag) {
 		single = single || !slices.Contains([]string{"listen", "http", "admin", "dir", "postgres", "until-eof"}, set.Name)
 	})
-	return single
+	return single || os.Getenv("PANDO_DISCOVERY") != ""
 }
 
 // launch runs three nodes, each in its own process, until Ctrl-C or the end of ctx.

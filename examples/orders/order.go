@@ -34,7 +34,7 @@ func (s Status) open() bool { return s == Charging || s == Paid }
 // StatusChange is the event from which histories and the lists of open orders are made.
 type StatusChange struct {
 	Customer string
-	From, To Status
+	To       Status
 }
 
 // Purchase is a request to place an order.
@@ -159,7 +159,7 @@ func refunded(c *entity.Context[Order], _, _ entity.None, err error) error {
 }
 
 func setStatus(c *entity.Context[Order], to Status) {
-	StatusChanged.Emit(c, StatusChange{Customer: c.State.Customer, From: c.State.Status, To: to})
+	StatusChanged.Emit(c, StatusChange{Customer: c.State.Customer, To: to})
 	c.State.Status = to
 }
 

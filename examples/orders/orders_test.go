@@ -68,10 +68,10 @@ func wantBalance(k *entitytest.Kit, id string, want int64) {
 	}
 }
 
-func wantOpen(k *entitytest.Kit, listed, unlisted int) {
+func wantOpen(k *entitytest.Kit, listed int, incomplete bool) {
 	k.Helper()
-	if got := entitytest.State(k, Customers, "cy"); len(got.Open) != listed || got.Unlisted != unlisted {
-		k.Errorf("got %d listed and %d unlisted orders, want %d and %d", len(got.Open), got.Unlisted, listed, unlisted)
+	if got := entitytest.State(k, Customers, "cy"); len(got.Open) != listed || got.Incomplete != incomplete {
+		k.Errorf("got %+v, want %d orders and Incomplete:%t", got, listed, incomplete)
 	}
 }
 
@@ -109,7 +109,7 @@ func TestOrderSurvivesACrashAfterAnyCommit(t *testing.T) {
 					k.Errorf("got %+v with %d cents charged; want %q, %q and %d", got, bank.held, tt.want, tt.reason, tt.cents)
 				}
 				wantBalance(k, "ada", tt.cents)
-				wantOpen(k, 0, 0)
+				wantOpen(k, 0, false)
 			})
 		})
 	}
@@ -132,9 +132,9 @@ func TestCustomerWithManyOrders(t *testing.T) {
 			check(k, Place.Call(k.Context(), k, strconv.Itoa(i), Purchase{Customer: "cy", Seller: "ada", Cents: 1}))
 		}
 		check(k, OpenOrders.WaitAll(k.Context(), k))
-		wantOpen(k, maxListed, 2)
+		wantOpen(k, maxListed, true)
 		k.Advance(2 * deliverWithin)
-		wantOpen(k, 0, 0)
+		wantOpen(k, 0, true)
 	})
 }
 
@@ -189,7 +189,7 @@ func TestHTTP(t *testing.T) {
 			{"GET", "/customers/cy/orders?after=1", "", "", 200, `{"Open":["1"]}`},
 			{"POST", "/orders/1/deliver", "", "", 200, "{}"},
 			{"POST", "/orders/1/cancel", "", `"too slow"`, 409, "delivered"},
-			{"GET", "/customers/cy/orders?after=1", "", "", 200, `{"Open":[]}`},
+			{"GET", "/customers/cy/orders?after=1", "", "", 200, "{}"},
 			{"GET", "/orders/1/history", "", "", 200, `"Status":"delivered"}]`},
 			{"POST", "/wallets/ada/transfer", "a", `{"To":"bob","Cents":200}`, 200, "300"},
 			{"POST", "/wallets/ada/transfer", "a", `{"To":"bob","Cents":200}`, 200, "300"},
