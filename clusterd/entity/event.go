@@ -91,7 +91,7 @@ type Record[V any] struct {
 	// Name is the event's declared name, even if it was stored under an alias. It is empty for a state.
 	Name string
 	// Number increases from each event of an entity to the next, and likewise for its states, but not in
-	// steps of one. Numbers are used again after a restore.
+	// steps of one. It also increases across a restore, unless the clock was set back.
 	Number uint64
 	// Time is when the turn ended, by the clock of the entity's node. For a state from which a projection
 	// is built, it is when the build began.

@@ -49,7 +49,7 @@ func (s *shard) start(state *shardstate.State, handlers []entity.Handler, prepar
 func (s *shard) install(state *shardstate.State, handlers []entity.Handler, prepare ...func(*backend)) {
 	sys, err := actor.NewSystem(actor.Config{Name: "test", UID: 1, Small: true, Dispatcher: pa.NewDefaultDispatcher(100), Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
-	s.backend = &backend{sys: sys, state: state, run: state.LastRun()}
+	s.backend = &backend{sys: sys, log: sys.Log(), state: state, run: state.LastRun()}
 	s.Caller = s.backend
 	if s.onDemand {
 		s.db = &database{backend: s.backend}
@@ -111,6 +111,8 @@ type backend struct {
 	actor          entities.Shard
 	state          *shardstate.State
 	db             *database // nil unless entities are loaded on demand
+	log            *slog.Logger
+	generation     uint64
 
 	mu        sync.Mutex
 	run       uint64
@@ -125,6 +127,7 @@ type backend struct {
 
 func (b *backend) System() *actor.System       { return b.sys }
 func (b *backend) State(int) *shardstate.State { return b.state }
+func (b *backend) Generation() uint64          { return b.generation }
 
 func (b *backend) Capacity(int) (c entities.Capacity) { b.set(func() { c = b.capacity }); return c }
 func (b *backend) Upgrading() (yes bool)              { b.set(func() { yes = b.upgrading }); return yes }
@@ -141,7 +144,7 @@ func (b *backend) InstallTyped(_ *clusterd.Node, app *typed.Application) (err er
 	if b.db != nil {
 		as = b.db
 	}
-	b.rt, err = entities.New(entities.Config{System: b.sys, Log: b.sys.Log(), Typed: app, Shards: 1, Poke: func() {}, MaxWait: time.Minute, SteadyClock: true}, as)
+	b.rt, err = entities.New(entities.Config{System: b.sys, Log: b.log, Typed: app, Shards: 1, Poke: func() {}, MaxWait: time.Minute, SteadyClock: true}, as)
 	if err == nil {
 		b.actor, err = b.rt.Spawn(0)
 	}

@@ -120,7 +120,7 @@ func TestSinkCommitsUpToTheFailingEvent(t *testing.T) {
 		j.write(u, "ada", "a", "b", "c", "d", "bad", "e")
 		advance(time.Minute)
 		equal(s, "results", sink.String(), "a b c d")
-		u.wantStopped("event 5")
+		u.wantStopped("005, journal.wrote")
 		sink.broken.Store(false)
 		sink.want(u, "a b c d bad e")
 	})

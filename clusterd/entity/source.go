@@ -65,16 +65,17 @@ func OnState[C context.Context, S any](k *Kind[S], f func(C, Record[*S]) error) 
 // Handle returns the projection's handler, for [Host]. Each record is delivered at least once: after a
 // crash or a move the latest ones are repeated, and a handler may still be running on the former node.
 //
-// The attempt's Key is the same whenever a record is repeated, and changes with a rebuild. Pass it on as
-// an idempotency key.
+// The attempt's Key is the same whenever a record is repeated, and changes with a rebuild. It is an
+// idempotency key for as long as the receiver keeps keys. A record may be repeated after any time, so a
+// receiver that must never apply an event twice stores each entity's highest [Record.Number].
 func (p Projection) Handle(sources ...Source[*Attempt]) Handler {
 	return project(p, nil, sources, func(ctx context.Context, sys *actor.System, build uint64, e *durablepb.FeedEntry) *Attempt {
 		return &Attempt{ctx, e.Id, recordKey(build, e), sys}
 	})
 }
 
-// recordKey includes the time because a restore reuses numbers, and a state because it may have changed
-// when it is repeated.
+// recordKey includes the time because a restore with a wrong clock may reuse numbers, and a state because
+// it may have changed when it is repeated.
 func recordKey(build uint64, e *durablepb.FeedEntry) string {
 	h := sha256.New()
 	fmt.Fprintf(h, "%d %d %d %s %s\x00%s\x00", build, e.Number, e.Time, e.Kind, e.Name, e.Id)

@@ -139,7 +139,7 @@ func TestSystemRestoredDatabaseStopsSinkThatIsAhead(t *testing.T) {
 	c.write("ada", "lost")
 	c.wantPages(db, "a lost")
 	restartAfter(`TRUNCATE pando.%[1]s; INSERT INTO pando.%[1]s TABLE saved_%[1]s`)
-	c.write("ada", "b", "c") // these get the numbers that the sink has seen
+	c.write("ada", "b", "c")
 	c.awaitStopped("after a restore")
 	c.rebuildPages(db)
 	c.wantPages(db, "a b c")
@@ -151,6 +151,9 @@ func TestSystemEventNumbersSurviveWithoutProjections(t *testing.T) {
 	ledgers := entity.Define[none]("ledger", entity.KeepFullHistory())
 	book, booked := entity.NewCommand[int](ledgers, "book"), entity.NewEvent[account](ledgers, "booked")
 	c.handlers = []entity.Handler{book.Handle(func(t *entity.Context[none], n int) error { booked.Emit(t, account{Balance: n}); return nil })}
+	const base = "9000000000000000" // ahead of the clock
+	c.must(errOf(pgstore.Open(t.Context(), db.Pool, pgstore.Config{Cluster: c.name, Shards: shards})))
+	db.exec(`INSERT INTO pando.history SELECT 'ledger', s, ` + base + `, s, 'booked', 0 FROM generate_series(0, 1) s`)
 	n, kept, erased := c.start(small.New(db.Pool)), idIn(0, "kept"), idIn(1, "erased")
 	for _, id := range []string{kept, kept, erased, erased} {
 		c.must(book.Call(c.Context(), c, id, 5))
@@ -159,7 +162,7 @@ func TestSystemEventNumbersSurviveWithoutProjections(t *testing.T) {
 	c.leave(n)
 	c.start(small.New(db.Pool))
 	c.must(errors.Join(book.Call(c.Context(), c, kept, 7), book.Call(c.Context(), c, erased, 9)))
-	c.must(db.differs(`SELECT string_agg(number || ':' || (json_text::jsonb->>'Balance'), ' ' ORDER BY shard, number) FROM pando.history`, "1:5 2:5 3:7 3:9"))
+	c.must(db.differs(`SELECT string_agg(number - `+base+` || ':' || (json_text::jsonb->>'Balance'), ' ' ORDER BY shard, number) FROM pando.history`, "1:5 2:5 3:7 3:9"))
 	c.must(db.differs(`SELECT count(*) FROM pando.feed`, "0"))
 }
 

@@ -73,7 +73,7 @@ func (Cursor_Mode) EnumDescriptor() ([]byte, []int) {
 // FeedEntry is an event of a typed entity, or a mark that its state has changed.
 type FeedEntry struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"` // counts the shard's entries in commit order
+	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"` // increases in commit order; by one within an epoch
 	Kind          string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
 	Id            string                 `protobuf:"bytes,3,opt,name=id,proto3" json:"id,omitempty"`
 	Name          string                 `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"`  // of the event; empty in a mark
@@ -376,6 +376,7 @@ type Epoch struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"fixed64,1,opt,name=id,proto3" json:"id,omitempty"` // random
 	First         uint64                 `protobuf:"varint,2,opt,name=first,proto3" json:"first,omitempty"`
+	Skipped       uint64                 `protobuf:"varint,3,opt,name=skipped,proto3" json:"skipped,omitempty"` // how many numbers before first are unused
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -424,6 +425,13 @@ func (x *Epoch) GetFirst() uint64 {
 	return 0
 }
 
+func (x *Epoch) GetSkipped() uint64 {
+	if x != nil {
+		return x.Skipped
+	}
+	return 0
+}
+
 // Cursor is what a shard stores about one projection.
 type Cursor struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -431,7 +439,8 @@ type Cursor struct {
 	Mode          Cursor_Mode            `protobuf:"varint,2,opt,name=mode,proto3,enum=pando.durable.v1.Cursor_Mode" json:"mode,omitempty"`
 	Sources       []string               `protobuf:"bytes,3,rep,name=sources,proto3" json:"sources,omitempty"` // sorted; see shardstate.Source
 	Offset        *Offset                `protobuf:"bytes,4,opt,name=offset,proto3" json:"offset,omitempty"`
-	Since         int64                  `protobuf:"fixed64,5,opt,name=since,proto3" json:"since,omitempty"` // when the build began
+	Since         int64                  `protobuf:"fixed64,5,opt,name=since,proto3" json:"since,omitempty"`          // when the build began
+	Generation    uint64                 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"` // of the store; it changes with each restore that the backend knows of
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -497,6 +506,13 @@ func (x *Cursor) GetOffset() *Offset {
 func (x *Cursor) GetSince() int64 {
 	if x != nil {
 		return x.Since
+	}
+	return 0
+}
+
+func (x *Cursor) GetGeneration() uint64 {
+	if x != nil {
+		return x.Generation
 	}
 	return 0
 }
@@ -989,16 +1005,20 @@ const file_pando_durable_feed_proto_rawDesc = "" +
 	"\x04last\x18\x01 \x01(\x04R\x04last\x12\x18\n" +
 	"\atrimmed\x18\x02 \x01(\x04R\atrimmed\x12/\n" +
 	"\x06epochs\x18\x03 \x03(\v2\x17.pando.durable.v1.EpochR\x06epochs\x122\n" +
-	"\acursors\x18\x04 \x03(\v2\x18.pando.durable.v1.CursorR\acursors\"-\n" +
+	"\acursors\x18\x04 \x03(\v2\x18.pando.durable.v1.CursorR\acursors\"G\n" +
 	"\x05Epoch\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x14\n" +
-	"\x05first\x18\x02 \x01(\x04R\x05first\"\xdf\x01\n" +
+	"\x05first\x18\x02 \x01(\x04R\x05first\x12\x18\n" +
+	"\askipped\x18\x03 \x01(\x04R\askipped\"\xff\x01\n" +
 	"\x06Cursor\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x121\n" +
 	"\x04mode\x18\x02 \x01(\x0e2\x1d.pando.durable.v1.Cursor.ModeR\x04mode\x12\x18\n" +
 	"\asources\x18\x03 \x03(\tR\asources\x120\n" +
 	"\x06offset\x18\x04 \x01(\v2\x18.pando.durable.v1.OffsetR\x06offset\x12\x14\n" +
-	"\x05since\x18\x05 \x01(\x10R\x05since\",\n" +
+	"\x05since\x18\x05 \x01(\x10R\x05since\x12\x1e\n" +
+	"\n" +
+	"generation\x18\x06 \x01(\x04R\n" +
+	"generation\",\n" +
 	"\x04Mode\x12\v\n" +
 	"\aRUNNING\x10\x00\x12\n" +
 	"\n" +

@@ -68,6 +68,21 @@ func (f *feedRun) subscribe(name string, sources []string) {
 	if !slices.Equal(c.Sources, sources) {
 		c.Sources, f.dirty = sources, true
 	}
+	f.checkGeneration(c)
+}
+
+// checkGeneration warns once after a restore about a projection whose results cannot be checked. It does
+// not stop the projection, because results that are entities were restored together with its offsets.
+func (f *feedRun) checkGeneration(c *durablepb.Cursor) {
+	rt := f.s.rt
+	generation := rt.backend.Generation()
+	if generation == 0 || generation == c.Generation {
+		return
+	}
+	if c.Generation != 0 && c.Mode == durablepb.Cursor_RUNNING && rt.host.Projections[c.Name].Sink == nil {
+		rt.log.Warn("projection continues after a restore, and its results may include lost writes", "projection", c.Name, "shard", f.s.sa.shard)
+	}
+	c.Generation, f.dirty = generation, true
 }
 
 // beginBuild makes a cursor start over: with the histories and states, and then with the entries after last.
@@ -128,7 +143,7 @@ func (f *feedRun) add(t *typed.Turn, entries []*durablepb.FeedEntry, size int) {
 		f.dirty = true // it may remove the entry with the highest number
 	}
 	if len(entries) > 0 && !f.hasEpoch {
-		f.view.Epochs = append(f.view.Epochs, &durablepb.Epoch{Id: rand.Uint64() | 1, First: f.view.Last + 1})
+		shardstate.BeginEpoch(f.view, rand.Uint64()|1, time.Now())
 		f.hasEpoch, f.dirty = true, true
 	}
 	now := time.Now().Truncate(time.Microsecond).UnixNano() // the precision of every backend

@@ -38,12 +38,12 @@ func (w *projector) waiting(build, number uint64) string {
 	return "the projection is behind"
 }
 
-// status describes the worker of a feed whose highest number is last. Callers hold the lock.
-func (w *projector) status(last uint64) *durablepb.ProjectionStatus {
+// status describes the worker. Callers hold the lock.
+func (w *projector) status(feed *durablepb.FeedState) *durablepb.ProjectionStatus {
 	if w.cursor.Mode == durablepb.Cursor_DROPPED {
 		return &durablepb.ProjectionStatus{Dropped: true}
 	}
-	s := &durablepb.ProjectionStatus{Behind: last - min(w.offset.Number, last), Building: w.offset.Backfill != nil, Error: w.failure}
+	s := &durablepb.ProjectionStatus{Behind: shardstate.CountAfter(feed, w.offset.Number), Building: w.offset.Backfill != nil, Error: w.failure}
 	if now := time.Now().UnixNano(); s.Building {
 		s.Lag = max(now-w.cursor.Since, 0)
 	} else if s.Behind > 0 {
@@ -57,11 +57,11 @@ func (w *projector) status(last uint64) *durablepb.ProjectionStatus {
 
 // eachStatus reports all projections but those that were both dropped and removed from the program.
 func (f *feedRun) eachStatus(report func(name string, status *durablepb.ProjectionStatus)) {
-	last := f.state.Feed().Last
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	feed := f.state.Feed()
 	for name, w := range f.workers { // order: up to the caller
-		if s := w.status(last); !s.Dropped || w.projection != nil {
+		if s := w.status(feed); !s.Dropped || w.projection != nil {
 			report(name, s)
 		}
 	}

@@ -3,6 +3,7 @@ package shardstate
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
@@ -72,12 +73,33 @@ func Trim(feed *durablepb.FeedState) {
 	}
 }
 
+// BeginEpoch adds an epoch, and sets Last to the number before its first. Numbers start at the time in
+// microseconds and advance more slowly than that, so a restored shard does not reuse those that it has lost.
+func BeginEpoch(feed *durablepb.FeedState, id uint64, now time.Time) {
+	last := max(feed.Last, uint64(max(now.UnixMicro(), 0)))
+	feed.Epochs = append(feed.Epochs, &durablepb.Epoch{Id: id, First: last + 1, Skipped: last - feed.Last})
+	feed.Last = last
+}
+
 // EpochOf returns the id of the epoch in which a number was assigned, or 0 if the feed does not know it.
 func EpochOf(feed *durablepb.FeedState, number uint64) uint64 {
+	last := feed.Last
 	for _, e := range slices.Backward(feed.Epochs) {
-		if e.First <= number && number <= feed.Last {
+		if e.First <= number && number <= last {
 			return e.Id
 		}
+		last = e.First - 1 - e.Skipped
 	}
 	return 0
+}
+
+// CountAfter returns how many numbers were assigned after that of a cursor's offset.
+func CountAfter(feed *durablepb.FeedState, number uint64) uint64 {
+	count := feed.Last - min(number, feed.Last)
+	for _, e := range feed.Epochs {
+		if e.First > number {
+			count -= e.Skipped
+		}
+	}
+	return count
 }
