@@ -50,8 +50,8 @@ type Config struct {
 	// MaxFeedBytes bounds the events that one shard of the embedded backend keeps for projections. An event
 	// counts as its value plus about 200 bytes. Zero: 512 MiB divided by the shards, and at least 2 MiB.
 	MaxFeedBytes int
-	// IgnoreMissingTypes lets the node become healthy although the cluster stores kinds, versions or
-	// methods that this program lacks. They are logged either way.
+	// IgnoreMissingTypes lets the node become healthy although the cluster stores kinds, versions,
+	// methods or events that this program lacks. They are logged either way.
 	IgnoreMissingTypes bool
 }
 
@@ -173,7 +173,7 @@ func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
 	}
 	k := typed.NewKind(d.stored)
 	k.DecodeState, k.DecodeEvent = d.decodeState, d.eventValue
-	k.History = d.history
+	k.History, k.Events = d.history, slices.Collect(maps.Keys(d.events))
 	k.KeyTTL, k.ExpireAfter, k.Versions = d.keyTTL, d.expireAfter, []int{d.version}
 	for _, r := range d.otherVersions {
 		k.Versions = append(k.Versions, r.version)

@@ -115,7 +115,7 @@ const distinctSQL = `WITH RECURSIVE found AS (
 
 // Names implements part of [entities.Store].
 func (db *DB) Names(ctx context.Context) (names []shardstate.Name, err error) {
-	var kind, method string
+	var kind, method, event string
 	var version int
 	tx := db.beginRead()
 	tx.queue(fmt.Sprintf(distinctSQL, "version", "pando.entities", "version > 0")).each([]any{&version, &kind}, func() {
@@ -124,6 +124,11 @@ func (db *DB) Names(ctx context.Context) (names []shardstate.Name, err error) {
 	tx.queue(fmt.Sprintf(distinctSQL, "method", "pando.timers", "method <> ''")).each([]any{&method, &kind}, func() {
 		names = append(names, shardstate.Name{Kind: storedKind(kind), Method: method})
 	})
+	for _, table := range []string{"pando.feed", "pando.history"} {
+		tx.queue(fmt.Sprintf(distinctSQL, "name", table, "length(name) > 0")).each([]any{&event, &kind}, func() {
+			names = append(names, shardstate.Name{Kind: storedKind(kind), Event: event})
+		})
+	}
 	err = tx.run(ctx)
 	return names, err
 }

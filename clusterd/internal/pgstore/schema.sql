@@ -136,11 +136,12 @@ CREATE TABLE pando.feed (
     number bigint,
     kind   text COLLATE "C" NOT NULL,
     id     text COLLATE "C" NOT NULL,
-    name   text   NOT NULL,
+    name   text COLLATE "C" NOT NULL,
     time   bigint NOT NULL,
     data   bytea,
     PRIMARY KEY (shard, number)
 );
+CREATE INDEX feed_by_name ON pando.feed (name, kind) WHERE length(name) > 0;
 
 -- The histories of the entities. json_text can be cast to jsonb.
 CREATE TABLE pando.history (
@@ -148,7 +149,7 @@ CREATE TABLE pando.history (
     id        text COLLATE "C",
     number    bigint,
     shard     integer NOT NULL,
-    name      text    NOT NULL,
+    name      text COLLATE "C" NOT NULL,
     time      bigint  NOT NULL,
     json_text text,
     bytes     bytea, -- protobuf, or JSON beyond the limits of jsonb
@@ -156,6 +157,7 @@ CREATE TABLE pando.history (
 );
 CREATE INDEX history_by_shard ON pando.history (shard, kind, id, number) WHERE shard >= 0;
 CREATE INDEX history_by_number ON pando.history (shard, number) WHERE name <> '';
+CREATE INDEX history_by_name ON pando.history (name, kind) WHERE length(name) > 0;
 
 -- Histories that were too long to erase in one transaction. Their events up to the number are being deleted.
 CREATE TABLE pando.erasures (

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -110,7 +108,7 @@ func (rt *Runtime) StoredTypes(ctx context.Context) (all inspect.StoredTypes) {
 		names, ok := rt.typedNames(ctx, shard, state)
 		for text := range names { // order: Add sorts
 			kind, name, _ := strings.Cut(shardstate.TypedPrefix+text, " ")
-			add(kind, name, declares(rt.host.kind(kind), name))
+			add(kind, name, rt.host.declares(text))
 		}
 		if ok {
 			all.Coverage.Read++
@@ -129,12 +127,4 @@ func (rt *Runtime) typedNames(ctx context.Context, shard int, state *shardstate.
 		names[formatName(n)] = true
 	}
 	return names, true
-}
-
-// declares reports whether a kind has "method NAME" or "version N".
-func declares(k *typed.Kind, name string) bool {
-	if method, ok := strings.CutPrefix(name, "method "); ok {
-		return k.Methods[method] != nil
-	}
-	return slices.ContainsFunc(k.Versions, func(v int) bool { return name == "version "+strconv.Itoa(v) })
 }

@@ -32,7 +32,7 @@ type Store interface {
 	NextTimers(ctx context.Context, shard int, after TimerPosition, limit int) ([]TimerPosition, error)
 	// List returns the next states of a kind in a shard, sorted by id.
 	List(ctx context.Context, shard int, kind, after string) (*durablepb.Page, error)
-	// Names returns the names that the states, timers and tasks of all shards use.
+	// Names returns the names that the states, timers, tasks and events of all shards use.
 	Names(ctx context.Context) ([]shardstate.Name, error)
 	// Status describes the store for operators.
 	Status() StoreStatus

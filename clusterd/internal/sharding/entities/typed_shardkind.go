@@ -58,10 +58,29 @@ func nameEntries(stored []shardstate.Name) (all []shardstate.Entry) {
 
 // formatName returns the text of a name. Nodes compare these texts, so they must not change.
 func formatName(n shardstate.Name) string {
-	if n.Method != "" {
+	switch {
+	case n.Method != "":
 		return typed.DeclaredName(n.Kind) + " method " + n.Method
+	case n.Event != "":
+		return typed.DeclaredName(n.Kind) + " event " + n.Event
 	}
 	return typed.DeclaredName(n.Kind) + " version " + strconv.Itoa(n.Version)
+}
+
+// declares reports whether the program has the name for which formatName returns this text.
+func (h *typedHost) declares(text string) bool {
+	kind, rest, _ := strings.Cut(text, " ")
+	k := h.Kinds[shardstate.TypedPrefix+kind]
+	switch class, name, _ := strings.Cut(rest, " "); {
+	case k == nil:
+		return false
+	case class == "method":
+		return k.Methods[name] != nil
+	case class == "event":
+		return slices.Contains(k.Events, name)
+	default:
+		return slices.ContainsFunc(k.Versions, func(v int) bool { return name == strconv.Itoa(v) })
+	}
 }
 
 // Waiting explains why this node is not ready for its typed kinds, or returns "".
@@ -127,15 +146,7 @@ func (rt *Runtime) missingNames() (sorted []string, complete bool) {
 		})
 	}
 	workers.Wait()
-	for _, k := range rt.host.Kinds { // order: deletions from a set
-		for method := range k.Methods {
-			delete(stored, formatName(shardstate.Name{Kind: k.Name, Method: method}))
-		}
-		for _, version := range k.Versions {
-			delete(stored, formatName(shardstate.Name{Kind: k.Name, Version: version}))
-		}
-	}
-	return slices.Sorted(maps.Keys(stored)), answered == rt.cfg.Shards
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(stored)), rt.host.declares), answered == rt.cfg.Shards
 }
 
 func (rt *Runtime) namesOf(ctx context.Context, shard int) (names map[string]bool, ok bool) {

@@ -23,6 +23,7 @@ type feed struct {
 	entries   []*durablepb.FeedEntry // that some projection has not confirmed, by number
 	bytes     int                    // of entries
 	histories map[Key][]*durablepb.FeedEntry
+	names     nameCounts // of the events in entries and histories
 	external  FeedReader // if set, entries and histories stay empty
 }
 
@@ -76,7 +77,7 @@ func (f *feed) apply(ch *durablepb.FeedChange) (growth int) {
 		growth -= f.forget(key, countUpTo(f.histories[key], e.Number))
 	}
 	var freed int
-	f.entries, freed = dropOldest(f.entries, countUpTo(f.entries, f.state.GetTrimmed()))
+	f.entries, freed = f.dropOldest(f.entries, countUpTo(f.entries, f.state.GetTrimmed()))
 	f.bytes -= freed
 	return growth - freed
 }
@@ -84,6 +85,7 @@ func (f *feed) apply(ch *durablepb.FeedChange) (growth int) {
 func (f *feed) push(e *durablepb.FeedEntry) (growth int) {
 	f.entries = append(f.entries, e)
 	f.bytes += EntrySize(e)
+	f.countName(e, 1)
 	return EntrySize(e)
 }
 
@@ -93,6 +95,7 @@ func (f *feed) remember(e *durablepb.FeedEntry) (growth int) {
 		f.histories = map[Key][]*durablepb.FeedEntry{}
 	}
 	key := Key{e.Kind, e.Id}
+	f.countName(e, 1)
 	history := append(f.histories[key], e)
 	if f.histories[key] = history; e.Keep > 0 && int64(len(history)) > e.Keep {
 		return EntrySize(e) - f.forget(key, len(history)-int(e.Keep))
@@ -102,7 +105,7 @@ func (f *feed) remember(e *durablepb.FeedEntry) (growth int) {
 
 // forget removes the n oldest events of a history.
 func (f *feed) forget(key Key, n int) (freed int) {
-	rest, freed := dropOldest(f.histories[key], n)
+	rest, freed := f.dropOldest(f.histories[key], n)
 	if rest == nil {
 		delete(f.histories, key)
 	} else {
@@ -111,14 +114,24 @@ func (f *feed) forget(key Key, n int) (freed int) {
 	return freed
 }
 
-func dropOldest(entries []*durablepb.FeedEntry, n int) (rest []*durablepb.FeedEntry, freed int) {
+func (f *feed) dropOldest(entries []*durablepb.FeedEntry, n int) (rest []*durablepb.FeedEntry, freed int) {
 	for _, e := range entries[:n] {
 		freed += EntrySize(e)
+		f.countName(e, -1)
 	}
 	if clear(entries[:n]); n == len(entries) {
 		return nil, freed
 	}
 	return entries[n:], freed
+}
+
+func (f *feed) countName(e *durablepb.FeedEntry, n int) {
+	if f.names == nil {
+		f.names = nameCounts{}
+	}
+	if e.Name != "" {
+		f.names.add(Name{Kind: e.Kind, Event: e.Name}, n)
+	}
 }
 
 // countUpTo returns how many of the sorted entries have this number or a lower one.

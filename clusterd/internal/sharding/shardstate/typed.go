@@ -41,10 +41,10 @@ func SplitState(state []byte) (version int, data []byte) {
 	return int(v), state[n:]
 }
 
-// Name is a version of a typed kind's state, or a method that a timer, a task or a send refers to.
+// Name is a version of a typed kind's state, an event, or a method that a timer, a task or a send refers to.
 type Name struct {
-	Kind, Method string
-	Version      int
+	Kind, Method, Event string
+	Version             int
 }
 
 // nameCounts counts the records that use each name, so that listing the names needs no scan.
@@ -89,10 +89,13 @@ func (o *outbox) countSend(s *durablepb.Send, n int) {
 }
 
 // Names returns the names that the shard's typed records use, in no order and possibly repeated.
-func (st *State) Names() []Name {
+func (st *State) Names() (names []Name) {
 	st.mu.RLock()
 	defer st.mu.RUnlock()
-	return slices.AppendSeq(slices.Collect(maps.Keys(st.names)), maps.Keys(st.out.names))
+	for _, counts := range []nameCounts{st.names, st.out.names, st.feed.names} {
+		names = slices.AppendSeq(names, maps.Keys(counts))
+	}
+	return names
 }
 
 // Usage is what typed entities keep in a shard in addition to their states and timers.

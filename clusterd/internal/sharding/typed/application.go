@@ -36,6 +36,7 @@ type Kind struct {
 	Name        string             // the stored name, with shardstate.TypedPrefix
 	Methods     map[string]*Method // by name and by alias
 	Versions    []int              // the state versions that this program reads
+	Events      []string           // the names and aliases of its events
 	KeyTTL      time.Duration      // 0 means the backend's default
 	ExpireAfter time.Duration      // 0 means never
 	History     int                // the events that each entity keeps, or shardstate.KeepAll
