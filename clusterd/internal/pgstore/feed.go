@@ -103,22 +103,23 @@ func (db *DB) loadFeeds(ctx context.Context, shards []int, states map[int]*shard
 	var shard int
 	var last uint64
 	var data []byte
-	var damaged error
+	var trimmed int64
 	tx := db.beginRead()
-	tx.queue(`SELECT s, (SELECT state FROM pando.feeds WHERE shard = s), greatest(0,
+	tx.queue(`SELECT s, f.state, coalesce(f.trimmed, 0), greatest(0,
 			(SELECT number FROM pando.feed WHERE shard = s ORDER BY number DESC LIMIT 1),
 			(SELECT number FROM pando.history WHERE name <> '' AND shard = s ORDER BY number DESC LIMIT 1))
-		FROM unnest($1::int[]) s`, shards).
-		each([]any{&shard, &data, &last}, func() {
+		FROM unnest($1::int[]) s LEFT JOIN pando.feeds f ON f.shard = s`, shards).
+		each([]any{&shard, &data, &trimmed, &last}, func() {
 			feed := new(durablepb.FeedState)
-			if err := proto.Unmarshal(data, feed); err != nil {
-				damaged = fmt.Errorf("the row of shard %d in the table feeds is damaged: %w", shard, err)
+			var damage error
+			if proto.Unmarshal(data, feed) != nil || feed.Trimmed != uint64(trimmed) {
+				feed.Reset()
+				damage = fmt.Errorf("the row of shard %d in the table feeds is damaged; delete the row, restart the shard's node, and rebuild all projections", shard)
 			}
 			feed.Last = max(feed.Last, last)
-			states[shard].UseExternalFeed(feed, feedReader{db, shard})
+			states[shard].UseExternalFeed(feed, feedReader{db, shard}, damage)
 		})
-	err := tx.run(ctx)
-	return cmp.Or(err, damaged)
+	return tx.run(ctx)
 }
 
 // sweepFeeds deletes some trimmed entries and erased events, and sets more if there may be others.

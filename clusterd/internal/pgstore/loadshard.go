@@ -82,11 +82,12 @@ func decodeOutcome(data []byte) *durablepb.Outcome {
 	return outcome
 }
 
+// loadReceived ignores negative numbers, so that a damaged row does not fail the load.
 func (tx *transaction) loadReceived(shards []int, loads map[int]*shardLoad) {
 	var shard, sender int
 	var number, low uint64
 	var kind, id string
-	tx.queue(`SELECT shard, sender, kind, id, max(number), max(low) FROM pando.received WHERE shard = ANY ($1::int[])
+	tx.queue(`SELECT shard, sender, kind, id, greatest(max(number), 0), greatest(max(low), 0) FROM pando.received WHERE shard = ANY ($1::int[])
 		GROUP BY 1, 2, 3, 4 ORDER BY 1, 2`, shards).
 		each([]any{&shard, &sender, &kind, &id, &number, &low}, func() {
 			l := loads[shard]

@@ -26,19 +26,20 @@ func (db *DB) LoadEntities(ctx context.Context, keys []shardstate.Key) ([]*durab
 	var data []byte
 	var internal bool
 	var t durablepb.Timer
+	var run, seq int64 // signed, so that a damaged row does not fail the batch
 	tx := db.beginRead()
 	tx.queue(`SELECT i, `+stateColumns+from("pando.entities"), args...).each([]any{&i, &version, &data}, func() {
 		found[i] = &durablepb.Entity{Id: keys[i].ID, State: joinState(version, data)}
 	})
 	tx.queue(`SELECT i, internal, name, due, run, seq, method, data`+from("pando.timers"), args...).
-		each([]any{&i, &internal, &t.Name, &t.Due, &t.Run, &t.Seq, &t.Type, &data}, func() {
+		each([]any{&i, &internal, &t.Name, &t.Due, &run, &seq, &t.Type, &data}, func() {
 			if found[i] == nil {
 				found[i] = &durablepb.Entity{Id: keys[i].ID}
 			}
 			if internal {
 				t.Name = internalPrefix + t.Name
 			}
-			found[i].Timers = append(found[i].Timers, &durablepb.Timer{Name: t.Name, Due: t.Due, Run: t.Run, Seq: t.Seq, Type: t.Type, Data: data})
+			found[i].Timers = append(found[i].Timers, &durablepb.Timer{Name: t.Name, Due: t.Due, Run: uint64(run), Seq: uint64(seq), Type: t.Type, Data: data})
 		})
 	return found, tx.run(ctx)
 }

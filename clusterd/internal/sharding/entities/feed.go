@@ -19,10 +19,11 @@ import (
 // feedRun is a shard's feed during one run. It numbers the entries, stores the cursors, and owns the
 // workers of the projections.
 type feedRun struct {
-	s     *scheduler
-	run   uint64
-	ctx   context.Context // ends with the run
-	state *shardstate.State
+	s      *scheduler
+	run    uint64
+	ctx    context.Context // ends with the run
+	state  *shardstate.State
+	damage error // see shardstate.State.FeedDamage
 
 	// The actor owns the following fields.
 
@@ -42,7 +43,7 @@ type feedRun struct {
 // beginFeed subscribes the program's projections before the run's first turn.
 func (s *scheduler) beginFeed() {
 	f := &feedRun{s: s, run: s.sa.run, ctx: s.sa.ctx, state: s.sa.state, view: proto.CloneOf(s.sa.state.Feed()), workers: map[string]*projector{}}
-	f.trimmed = f.view.Trimmed
+	f.trimmed, f.damage = f.view.Trimmed, f.state.FeedDamage()
 	for _, name := range slices.Sorted(maps.Keys(s.rt.host.Projections)) {
 		f.subscribe(name, s.rt.host.Projections[name].Sources)
 	}
@@ -122,6 +123,9 @@ func (f *feedRun) prepare(t *typed.Turn, ch *durablepb.Change) (entries []*durab
 	if size > 0 && (f.dirty || !f.hasEpoch || t.ErasesHistory) || t.EditCursors != nil {
 		size += f.viewSize()
 	}
+	if f.damage != nil && (size > 0 || len(t.Events) > 0) {
+		return nil, 0, f.damage
+	}
 	return entries, size, nil
 }
 
@@ -176,7 +180,7 @@ func (f *feedRun) change() *durablepb.FeedChange {
 // flush proposes the view if it has changed, and starts the missing workers.
 func (f *feedRun) flush() {
 	switch sa := f.s.sa; {
-	case !f.dirty:
+	case !f.dirty, f.damage != nil:
 		f.updateWorkers()
 	case sa.MayAct() && f.s.rt.backend.Protocol() >= typed.Protocol && !sa.capacity().Unwritable:
 		sa.reserve(Quorum, f.viewSize())

@@ -113,6 +113,8 @@ func (f *feedRun) listProjections(*typed.Turn, *durablepb.ProjectionRequest) *du
 // checkHosted returns nil if the program has a projection and the shard has stored its cursor.
 func (f *feedRun) checkHosted(name string) (failure *durablepb.Outcome) {
 	switch {
+	case f.damage != nil:
+		failure = refusal(f.damage)
 	case f.s.rt.host.Projections[name] == nil:
 		failure = typed.Errorf(durablepb.Outcome_INVALID, "the shard's node has no handlers for this projection")
 		if f.s.rt.backend.Upgrading() {
@@ -181,6 +183,8 @@ func (f *feedRun) resume(t *typed.Turn, r *durablepb.ProjectionRequest) *durable
 // the old results.
 func (f *feedRun) drop(t *typed.Turn, r *durablepb.ProjectionRequest) *durablepb.Outcome {
 	switch {
+	case f.damage != nil:
+		return refusal(f.damage)
 	case shardstate.CursorOf(f.state.Feed(), r.Name) != nil:
 		t.EditCursors = func(feed *durablepb.FeedState) { shardstate.CursorOf(feed, r.Name).Mode = durablepb.Cursor_DROPPED }
 		return typed.OK([]byte(r.Name))

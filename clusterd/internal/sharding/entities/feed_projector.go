@@ -122,6 +122,8 @@ func (w *projector) fail(err error) {
 func (w *projector) step() error {
 	lacks := func(source string) bool { return w.projection == nil || !slices.Contains(w.projection.Sources, source) }
 	switch {
+	case w.f.damage != nil:
+		return w.f.damage
 	case w.rt.backend.Upgrading() && slices.ContainsFunc(w.cursor.Sources, lacks):
 		return errNotNow
 	case w.projection == nil:

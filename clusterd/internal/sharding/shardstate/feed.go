@@ -25,14 +25,22 @@ type feed struct {
 	histories map[Key][]*durablepb.FeedEntry
 	names     nameCounts // of the events in entries and histories
 	external  FeedReader // if set, entries and histories stay empty
+	damage    error      // why the stored state is unreadable, or nil
 }
 
 // UseExternalFeed tells a new state that the backend stores its feed and histories. stored.Last must be
-// the shard's highest number.
-func (st *State) UseExternalFeed(stored *durablepb.FeedState, reader FeedReader) {
+// the shard's highest number. damage is nil unless the rest of stored could not be read.
+func (st *State) UseExternalFeed(stored *durablepb.FeedState, reader FeedReader, damage error) {
 	st.mu.Lock()
 	defer st.mu.Unlock()
-	st.feed = feed{state: stored, last: stored.GetLast(), external: reader}
+	st.feed = feed{state: stored, last: stored.GetLast(), external: reader, damage: damage}
+}
+
+// FeedDamage returns an error if the feed's cursors are unknown. The feed must then not be changed.
+func (st *State) FeedDamage() error {
+	st.mu.RLock()
+	defer st.mu.RUnlock()
+	return st.feed.damage
 }
 
 // Feed returns the committed state of the feed. Its cursors and epochs must not be modified.
