@@ -111,8 +111,10 @@ func (u *user) wantFindings(want string) {
 
 func TestEventsAreNumberedAndDeliveredAtCommit(t *testing.T) {
 	j, r := newJournal(), new(recorder)
+	var last atomic.Uint64
 	handlers := j.with(report.Handle(entity.OnEvent(j.wrote, func(_ *entity.Attempt, e entity.Record[string]) error {
-		return r.add(fmt.Sprint(e.Value, e.Number%1000))
+		equal(t, "the number has increased", last.Swap(e.Number) < e.Number, true)
+		return r.add(e.Value)
 	})))
 	onJournal(t, handlers, func(s *shard, u *user) {
 		gate := make(chan none)
@@ -122,14 +124,14 @@ func TestEventsAreNumberedAndDeliveredAtCommit(t *testing.T) {
 		s.pauseCommits()
 		close(gate)
 		advance(0)
-		equal(s, "results before the commit", r.String(), "a1 b2")
+		equal(s, "results before the commit", r.String(), "a b")
 		s.move() // the commit is lost, and the call is repeated
 		s.must(<-slow)
 		advance(2 * time.Second)
 		equal(s, "bytes in the feed", s.state.FeedBytes(), 0)
 		s.restart(0, handlers...)
 		j.write(u, "bob", "c")
-		r.want(u, "a1 b2 slow1 c1")
+		r.want(u, "a b slow c")
 	})
 }
 

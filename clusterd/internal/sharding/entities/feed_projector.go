@@ -20,6 +20,8 @@ const (
 	projectionTimeout = time.Minute
 	// projectionSlice is the time after which a projection without a sink lets another shard have its slot.
 	projectionSlice = time.Second
+	// transactionTarget is the duration for which the transactions of a sink are sized.
+	transactionTarget = 5 * time.Second
 	// confirmDelay lets many entries share the command that stores an offset.
 	confirmDelay = time.Second
 	// The pause after a failure doubles between these bounds.
@@ -77,6 +79,7 @@ var errNotNow = errors.New("the projection has to wait")
 
 func (w *projector) run() {
 	for backoff := time.Duration(0); w.f.waitFor(w.ctx, w.hasWork) == nil; {
+		before := w.offset
 		err := w.step()
 		switch {
 		case w.ctx.Err() != nil:
@@ -85,6 +88,8 @@ func (w *projector) run() {
 			backoff = 0
 			w.f.update(func() { w.failure = "" })
 			continue
+		case w.offset != before: // the record that failed last time has succeeded
+			backoff = 0
 		}
 		w.fail(err)
 		backoff = min(max(2*backoff, minProjectionBackoff), maxProjectionBackoff)
@@ -251,6 +256,7 @@ func (w *projector) commit(ctx context.Context, b feedBatch) error {
 		next.Seen = w.f.state.Feed().Last
 	}
 	next.Epoch = shardstate.EpochOf(w.f.state.Feed(), next.Seen)
+	began := time.Now()
 	err := w.projection.Sink.Commit(ctx, w.cursor.Name, w.shard, w.stored, next, func(tx context.Context) error {
 		for _, item := range b.items {
 			if err := w.handle(tx, item.FeedEntry); err != nil {
@@ -264,6 +270,10 @@ func (w *projector) commit(ctx context.Context, b feedBatch) error {
 		return err
 	}
 	w.stored, w.batchSize = next, min(2*w.batchSize, shardstate.FeedPageEntries)
+	if took := time.Since(began); took > 0 && len(b.items) > 0 {
+		fitting := int64(len(b.items)) * int64(transactionTarget) / int64(took)
+		w.batchSize = int(min(int64(w.batchSize), max(fitting, 1)))
+	}
 	w.advance(next)
 	return nil
 }
