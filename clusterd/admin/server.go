@@ -32,7 +32,7 @@ type Server struct {
 	listener net.Listener
 	probes   net.Listener // nil without Config.ProbeAddress
 	tls      *tls.Config
-	servers  []*http.Server
+	servers  [2]*http.Server         // for listener and probes; a slice would make Server incomparable
 	handler  atomic.Pointer[Handler] // nil until Attach
 	opened   time.Time
 
@@ -79,12 +79,12 @@ func newServer(ln net.Listener, cfg Config) (_ *Server, err error) {
 		if s.probes, err = net.Listen("tcp", cfg.ProbeAddress); err != nil {
 			return nil, fmt.Errorf("admin: listen for probes on %s: %w", cfg.ProbeAddress, err)
 		}
-		s.start(s.probes, s.serveProbes)
+		s.servers[1] = s.start(s.probes, s.serveProbes)
 	}
 	if cfg.TLS != nil {
 		ln = tls.NewListener(ln, cfg.TLS)
 	}
-	s.start(ln, s.serveAll)
+	s.servers[0] = s.start(ln, s.serveAll)
 	return s, nil
 }
 
@@ -127,7 +127,7 @@ func (s *Server) Close() {
 		defer cancel()
 		for _, server := range s.servers {
 			s.running.Go(func() {
-				if server.Shutdown(ctx) != nil {
+				if server != nil && server.Shutdown(ctx) != nil {
 					_ = server.Close() // the caller could do nothing about its error
 				}
 			})
@@ -138,19 +138,19 @@ func (s *Server) Close() {
 }
 
 // start serves one listener in the background.
-func (s *Server) start(ln net.Listener, handler http.HandlerFunc) {
+func (s *Server) start(ln net.Listener, handler http.HandlerFunc) *http.Server {
 	server := &http.Server{
 		Handler: handler, ConnState: new(connections).trackState,
 		ReadHeaderTimeout: headerTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout, IdleTimeout: idleTimeout,
 		MaxHeaderBytes: 16 << 10,
 		ErrorLog:       log.New(debugLog{s}, "", 0),
 	}
-	s.servers = append(s.servers, server)
 	s.running.Go(func() {
 		if err := server.Serve(ln); !errors.Is(err, http.ErrServerClosed) {
 			s.log().Error("admin server stopped", "error", err)
 		}
 	})
+	return server
 }
 
 func (s *Server) serveAll(w http.ResponseWriter, r *http.Request) {
