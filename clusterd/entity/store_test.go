@@ -71,6 +71,11 @@ func (*database) Status() entities.StoreStatus         { return entities.StoreSt
 
 func (d *database) Names(context.Context) ([]shardstate.Name, error) { return d.state.Names(), nil }
 
+func (d *database) Propose(p entities.Proposal) {
+	p.Data = shardstate.Marshal(p.Command)
+	d.backend.Propose(p)
+}
+
 func reply[T any](d *database, read T, done func(T, error)) {
 	d.set(func() {
 		err := d.loadErr

@@ -55,7 +55,8 @@ type Proposal struct {
 	Shard   int
 	Level   Level
 	Command *durablepb.Command
-	Data    []byte // the encoded command
+	Data    []byte // the encoded command; nil for a [Store]
+	Size    int    // its length, estimated for a Store
 }
 
 // Progress holds the sequence number of the newest command of a run that has reached each stage.

@@ -143,8 +143,12 @@ func (sa *shardActor) submit() {
 	if sa.shared = max(sa.shared-1, 0); d.messages > 1 {
 		sa.shared = sharedFor
 	}
-	data := d.encode()
-	sa.inflight = append(sa.inflight, weight{len(data), d.cost})
-	sa.bytes += len(data)
-	sa.rt.backend.Propose(Proposal{sa.shard, d.level, d.Command, data})
+	p := Proposal{Shard: sa.shard, Level: d.level, Command: d.Command, Size: d.size}
+	if sa.rt.store == nil {
+		p.Data = d.encode()
+		p.Size = len(p.Data)
+	}
+	sa.inflight = append(sa.inflight, weight{p.Size, d.cost})
+	sa.bytes += p.Size
+	sa.rt.backend.Propose(p)
 }

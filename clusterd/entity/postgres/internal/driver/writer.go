@@ -36,7 +36,7 @@ func (d *Driver) Propose(p entities.Proposal) {
 	if r == nil || r.number != p.Command.Run {
 		return
 	}
-	r.queue, r.queueBytes, r.progress.Accepted = append(r.queue, p.Command), r.queueBytes+len(p.Data), p.Command.Seq
+	r.queue, r.queueBytes, r.progress.Accepted = append(r.queue, p.Command), r.queueBytes+p.Size, p.Command.Seq
 	s.actor.Accepted(r.progress)
 	d.schedule(r)
 }
