@@ -85,6 +85,7 @@ func TestSystemLostCommitsDropWarmCache(t *testing.T) {
 }
 
 func TestSystemLockedRowStopsOnlyItsShard(t *testing.T) {
+	longtest.Only(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	c.start(postgres.Config{Shards: shards, Writers: 1}.New(connect(t, db.url).Pool))
@@ -183,6 +184,7 @@ func TestSystemNodeWithoutDatabaseHandsOverShards(t *testing.T) {
 }
 
 func TestSystemSecondClusterWaitsForFirst(t *testing.T) {
+	longtest.Only(t)
 	t.Parallel()
 	first, second, db := newCluster(t), newCluster(t), newDatabase(t)
 	pool, proxy := db.proxied()

@@ -15,6 +15,7 @@ import (
 )
 
 func TestSystemStartNamesTheCause(t *testing.T) {
+	longtest.Only(t)
 	t.Parallel()
 	c, db := newCluster(t), connect(t, postgrestest.Start(t).URL()) // roles belong to the whole server
 	as := func(password, options string) entity.Backend {
@@ -52,6 +53,7 @@ func TestSystemStartNamesTheCause(t *testing.T) {
 }
 
 func TestSystemNodeWithOtherStoreCannotJoin(t *testing.T) {
+	longtest.Only(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	c.start(small.New(db.Pool))
