@@ -92,6 +92,7 @@ func TestHandlerMetricsAndProblems(t *testing.T) {
 func BenchmarkInspection(b *testing.B) {
 	node, err := clusterd.Start(b.Context(), clusterd.Config{
 		Name: "bench", Listen: "127.0.0.1:0", FoundAlone: true, Services: []clusterd.Service{sharding.Host(echo)}, Logger: slog.New(slog.DiscardHandler),
+		LeaveTimeout: 5 * time.Minute, // to stop a million entities
 	})
 	if err != nil {
 		b.Fatal(err)

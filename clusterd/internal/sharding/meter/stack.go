@@ -27,7 +27,7 @@ func Marker(owner any) string { return fmt.Sprintf("%p", owner) }
 
 const (
 	// maxGoroutines bounds the pause of a dump, which stops the whole process.
-	maxGoroutines     = 12_000
+	maxGoroutines     = 5000
 	bytesPerGoroutine = 4 << 10
 	maxStackBytes     = 16 << 10
 )
