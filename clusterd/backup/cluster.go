@@ -80,13 +80,17 @@ func (c *Cluster) Summary() Summary {
 // Restore creates the directories of the first nodes of a new cluster, like [Set.Restore]. Each store
 // gets its original engine, unless o.Engine is set, and the subdirectory that [StoreSummary.Dir] names.
 //
-// Replicated data and the program's own stores cannot be merged offline, so each directory gets those
-// of one node. If that leaves out one of the program's stores, the error matches [ErrIncomplete].
+// The program's own stores, and differing values in merged maps, cannot be combined offline. They need
+// one directory for each old node, or the error matches [ErrIncomplete].
 func (c *Cluster) Restore(ctx context.Context, dirs []string, o Options) error {
 	if err := cmp.Or(cmp.Or(o.Engine, datadir.Pebble).Validate(), CheckDirs(dirs)); err != nil {
 		return invalidError{err}
 	}
-	losses, nodes := slices.Clone(c.manifest.Losses), c.nodesWithOwnData()
+	unions, unmerged, err := c.combineReplicated(ctx, len(dirs))
+	if err != nil {
+		return err
+	}
+	losses, nodes := slices.Concat(c.manifest.Losses, unmerged), c.nodesWithOwnData()
 	if len(nodes) > len(dirs) {
 		losses = append(losses, fmt.Sprintf("%d nodes have stores that cannot be merged, and each needs its own directory", len(nodes)))
 	}
@@ -100,7 +104,7 @@ func (c *Cluster) Restore(ctx context.Context, dirs []string, o Options) error {
 					o.Progress(i*all+done, len(c.manifest.Stores)*all)
 				}
 			}}
-			if err := c.restoreStore(ctx, s, staged, one); err != nil {
+			if err := c.restoreStore(ctx, s, unions[s], staged, one); err != nil {
 				return fmt.Errorf("restore %s: %w", s, err)
 			}
 		}
@@ -149,10 +153,14 @@ func (c *Cluster) nodesWithOwnData() (nodes []string) {
 	return slices.Compact(nodes)
 }
 
-func (c *Cluster) restoreStore(ctx context.Context, s *savedStore, nodeDirs []string, o Options) error {
+func (c *Cluster) restoreStore(ctx context.Context, s *savedStore, union *tables.Union, nodeDirs []string, o Options) error {
 	var dirs []string
 	for _, dir := range nodeDirs {
 		dirs = append(dirs, filepath.Join(dir, s.Dir))
+	}
+	if union != nil {
+		defer o.Progress(1, 1)
+		return fillStores(dirs[:1], o.Engine, func(into []store.Store) error { return union.Store(into[0]) })
 	}
 	if s.Kind.merged() {
 		set, err := Open(ctx, c.paths(s), nil)

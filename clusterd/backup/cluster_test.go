@@ -106,6 +106,37 @@ func TestAllStores(t *testing.T) {
 	})
 }
 
+func TestOneDirectoryGetsReplicatedWritesThatSomeNodesLack(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stores := map[int]datadir.Store{}
+	var stale store.Snapshot
+	runCluster(t, 3, func(i int) clusterd.Config {
+		stores[i] = openBolt(t)
+		return nodeWith(replicated.Host(replicated.StoredIn(stores[i])))
+	}, func(i int) snapshots {
+		if i == 3 {
+			return snapshots{"schema": func() (store.Snapshot, error) { return stale, nil }}
+		}
+		return snapshots{"schema": stores[i].Snapshot}
+	}, func(c cluster) {
+		time.Sleep(5 * time.Second)
+		var err error
+		stale, err = stores[3].Snapshot()
+		want(c.T, errors.Join(err, settings.At(c.Node(1)).Set("a", 3)), nil)
+		time.Sleep(time.Second)
+		saved, err := c.save(c.T.Context(), "monday", backup.SaveOptions{})
+		want(c.T, err, nil)
+		want(c.T, saved.Restore(c.T.Context(), []string{"1"}, backup.Options{}), nil)
+	})
+	runCluster(t, 1, func(int) clusterd.Config {
+		return nodeWith(replicated.Host(replicated.StoredIn(loadStore(t, datadir.Bolt, "1/schema"))))
+	}, nil, func(c cluster) {
+		if got, _ := settings.At(c.Node(1)).Get("a"); got != 3 {
+			c.T.Errorf("got %d, want 3", got)
+		}
+	})
+}
+
 func TestRingWithFailingStores(t *testing.T) {
 	stores := map[int]datadir.Store{}
 	var failing atomic.Int64

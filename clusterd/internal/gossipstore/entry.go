@@ -43,6 +43,10 @@ type Entry struct {
 // Before orders tombstones for purging, oldest first.
 func (e *Entry) Before(o *Entry) bool { return e.changedAt() < o.changedAt() }
 
+// PurgedBy reports whether tables that lack the entry, and have purged their tombstones up to this time,
+// must have deleted it.
+func (e *Entry) PurgedBy(purged int64) bool { return e.enteredAt() <= purged }
+
 // enteredAt and changedAt return when an entry entered these tables, and when it last changed in them.
 // Purging goes by these times, and conflicts by the stamp.
 func (e *Entry) enteredAt() int64 { return max(e.createdAt().Time, e.admittedAt) }

@@ -173,7 +173,7 @@ func (m *Machine) eachBelow(prefix Prefix, f func(*Entry)) {
 
 // merge takes an entry in if it is newer than what is held, and reports whether it was.
 func (m *Machine) merge(e *Entry) bool {
-	if e.enteredAt() <= m.purgedUpTo && m.tree.get(e.keyHash, e.Table, e.Key) == nil && !m.cfg.off.refuse {
+	if e.PurgedBy(m.purgedUpTo) && m.tree.get(e.keyHash, e.Table, e.Key) == nil && !m.cfg.off.refuse {
 		return false // all had it, and then all had its tombstone
 	}
 	return m.mergeLive(e)

@@ -263,16 +263,24 @@ func (d *disk) collect(b *backlog, last bool) {
 		clear(b.rows)
 	}
 	for name, e := range changes.Rows {
-		key := append(binary.AppendUvarint([]byte{rowByte}, uint64(len(name.Table))), name.Table+name.Key...)
+		key := rowKey(name)
 		switch _, waits := b.rows[string(key)]; {
 		case e != nil:
-			b.rows[string(key)] = store.Put(key, storeformat.Marshal(key, e.Row()))
+			b.put(key, e)
 		case waits && d.lacks(key): // it came and went while the store took nothing
 			delete(b.rows, string(key))
 		default:
 			b.rows[string(key)] = store.Delete(key)
 		}
 	}
+}
+
+func rowKey(name gossipstore.Name) []byte {
+	return append(binary.AppendUvarint([]byte{rowByte}, uint64(len(name.Table))), name.Table+name.Key...)
+}
+
+func (b *backlog) put(key []byte, e *gossipstore.Entry) {
+	b.rows[string(key)] = store.Put(key, storeformat.Marshal(key, e.Row()))
 }
 
 // lacks reports whether a key is known not to be in the store.
