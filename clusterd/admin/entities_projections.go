@@ -12,7 +12,7 @@ import (
 
 // projections includes the errors only for a request with the token, because they may quote events.
 func (h *Handler) projections(r *http.Request) (any, error) {
-	withErrors := r.Header.Get("Authorization") != "" && h.requireToken(r) == nil
+	withErrors := bearerToken(r) != "" && h.requireToken(r) == nil
 	statuses, err := h.projectionStatuses(r.Context())
 	all := inspect.Projections{Projections: []inspect.Projection{}}
 	for _, s := range statuses {

@@ -72,10 +72,11 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 }
 
 func (h *Handler) routes() {
+	stopChecks := make(chan struct{}, maxStreams) // separate, so that open pages cannot fail a preStop hook
 	h.routeProbe("/startup", "startup probe: 200 once this node has been Up", h.started)
 	h.routeProbe("/ready", "readiness probe: 200 while this node accepts work", h.ready)
 	h.routeProbe("/alive", "liveness probe: 200 unless the process needs a restart", h.node.Alive)
-	h.routeLocal("GET /safe-to-stop", "200 if the cluster can do without this node, or without member=ADDRESS, and otherwise 409; wait=DURATION waits for that", limit(h.streams, h.safeToStop))
+	h.routeLocal("GET /safe-to-stop", "200 if the cluster can do without this node, or without member=ADDRESS, and otherwise 409; wait=DURATION waits for that", limit(stopChecks, h.safeToStop))
 	h.routeQuery("/cluster", "the leader and the members, with status, reachability, age, roles and version", h.cluster)
 	h.routeQuery("/why", "member=ADDRESS: explains the state of a member, or of a node that has not joined", h.why, "member")
 	h.routeQuery("/node", "this node's health, entities by kind, dead letters by reason, and store", func(*http.Request) (any, error) { return h.ownReport(), nil })
@@ -177,7 +178,7 @@ func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (stri
 			return nil, err
 		}
 		h.log.Info("admin command", "command", strings.TrimPrefix(path, "/"), "from", r.RemoteAddr, "effect", text)
-		h.timeline.log(strings.TrimPrefix(path, "/") + ": " + text)
+		h.timeline.logCommand(strings.TrimPrefix(path, "/"), text)
 		return Effect{Text: text}, nil
 	})
 }
@@ -293,7 +294,7 @@ func respond(w http.ResponseWriter, v any, err error) {
 	}
 	text, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
-		status, text = http.StatusInternalServerError, []byte(`{"error": "the answer is no JSON"}`)
+		status, text = http.StatusInternalServerError, []byte(`{"error": "cannot encode the response as JSON"}`)
 	}
 	if status == http.StatusUnauthorized {
 		w.Header().Set("WWW-Authenticate", "Bearer")

@@ -65,9 +65,21 @@ func logText(e Event) string {
 	return ""
 }
 
+// logCommand records an operator's command. It omits the details of parked sends, which need the token.
+func (t *timeline) logCommand(name, effect string) {
+	if name == "retry" || name == "discard" {
+		effect = "one or more parked sends"
+	}
+	t.log(name + ": " + effect)
+}
+
+// log records an event. A repetition replaces the last entry, so that a bulk command cannot evict the others.
 func (t *timeline) log(text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if last := len(t.events) - 1; last >= 0 && t.events[last].Text == text {
+		t.events = t.events[:last]
+	}
 	t.events = appendBounded(t.events, inspect.LogEntry{Time: time.Now().UTC(), Text: text}, maxLogEntries)
 }
 
