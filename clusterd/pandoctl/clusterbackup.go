@@ -37,7 +37,7 @@ func backupCommands() []command {
 		flags: []cli.Flag{engineFlag(), acceptLossFlag()},
 		run:   restore,
 	}, {
-		name: "backup", args: "FILE [STORE]", minArgs: 1, maxArgs: 2,
+		name: "backup", args: "FILE [STORE]", minArgs: 1, maxArgs: 2, oneNode: true,
 		about:   "back up one store of the queried node; STORE selects one of several",
 		details: "The files of different nodes are from different moments. Prefer backup-cluster, unless the cluster has no quorum or runs an earlier release.",
 		run:     saveBackup,

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 	"strconv"
+	"strings"
 
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
@@ -36,15 +37,12 @@ func printEntity(w io.Writer, e inspect.Entity) {
 
 func printContents(w io.Writer, c *inspect.Contents) {
 	if c.State != nil {
-		heading, text := "STATE", c.State.String()
+		heading := "STATE"
 		if c.Version != 0 {
 			heading += " (version " + strconv.Itoa(c.Version) + ")"
 		}
-		if indented := new(bytes.Buffer); json.Indent(indented, []byte(text), "", "  ") == nil {
-			text = indented.String()
-		}
 		row(w, heading)
-		printIndented(w, text)
+		printIndented(w, indentJSON(c.State.String()))
 	}
 	printSection(w, c.Timers, "TIMER\tMETHOD\tDUE\tREPEATS", func(t inspect.Timer) {
 		row(w, t.Name, t.Method, formatTime(t.Due), t.Repeats)
@@ -54,4 +52,27 @@ func printContents(w io.Writer, c *inspect.Contents) {
 	for _, note := range c.Notes {
 		row(w, note)
 	}
+}
+
+// indentJSON indents valid JSON unless it is deeply nested, since the result grows with the square of
+// the depth.
+func indentJSON(text string) string {
+	const maxDepth = 32
+	tokens := json.NewDecoder(strings.NewReader(text))
+	tokens.UseNumber()
+	for depth := 0; depth <= maxDepth; {
+		switch token, err := tokens.Token(); {
+		case err != nil:
+			var indented bytes.Buffer
+			if json.Indent(&indented, []byte(text), "", "  ") != nil {
+				return text
+			}
+			return indented.String()
+		case token == json.Delim('{'), token == json.Delim('['):
+			depth++
+		case token == json.Delim('}'), token == json.Delim(']'):
+			depth--
+		}
+	}
+	return text
 }

@@ -15,6 +15,11 @@ import (
 
 var errUnreadShards = errors.New("some shards could not be read: check pandoctl status, and try again")
 
+// isIncomplete reports whether a listing may lack shards. If no host responded, their number is unknown.
+func isIncomplete(c inspect.Coverage, missing []inspect.Missing) bool {
+	return c.Unread() > 0 || c.Shards == 0 && len(missing) > 0
+}
+
 func printParked(w io.Writer, p inspect.ParkedSends) {
 	for _, s := range p.Sends {
 		row(w, "id", s.ID)
@@ -72,7 +77,7 @@ func unparkAll(ctx context.Context, c *call, verb string) error {
 }
 
 func fetchParked(ctx context.Context, c *call) (p inspect.ParkedSends, err error) {
-	if _, err = c.fetchJSON(ctx, http.MethodGet, "/parked", c.values("kind"), &p); err == nil && p.Coverage.Unread() > 0 {
+	if _, err = c.fetchJSON(ctx, http.MethodGet, "/parked", c.values("kind"), &p); err == nil && isIncomplete(p.Coverage, p.Missing) {
 		err = errUnreadShards
 	}
 	return p, err
@@ -81,7 +86,7 @@ func fetchParked(ctx context.Context, c *call) (p inspect.ParkedSends, err error
 // listTypes fails if the list is incomplete, because its reader may remove what it does not name.
 func listTypes(ctx context.Context, c *call) error {
 	s, err := fetchAndPrint(ctx, c, "/types", nil, printTypes)
-	if err == nil && (s.Coverage.Unread() > 0 || s.Coverage.Shards == 0 && len(s.Missing) > 0) {
+	if err == nil && isIncomplete(s.Coverage, s.Missing) {
 		return errUnreadShards
 	}
 	return err

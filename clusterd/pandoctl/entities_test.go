@@ -20,6 +20,7 @@ import (
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/internal/inspect"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -278,7 +279,27 @@ func TestParkedSendsAreRetriedAndDiscarded(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		s.expect("status", 0)
 		s.expect("entity order receiver", 0, `STATE.*\n  "refuse"`, "newest 50 events")
+		s.expect("history -admin n2:1"+withoutToken, 0, "began to record", "discard: ", "retry: ", "!receiver")
 	})
+}
+
+func TestListingsFailWithoutAnyHost(t *testing.T) {
+	runShop(t, func(s *shop) {
+		s.Split([]int{1}, []int{2, 3})
+		time.Sleep(5 * time.Second)
+		for _, line := range []string{"types", "retry all", "discard all -dry-run"} {
+			s.expect(line, 1, "shards could not be read")
+		}
+	})
+}
+
+func TestDeeplyNestedStateIsNotIndented(t *testing.T) {
+	state := strings.Repeat("[", 2000) + strings.Repeat("]", 2000)
+	var out strings.Builder
+	printContents(&out, &inspect.Contents{State: &inspect.Value{Text: state}})
+	if !strings.Contains(out.String(), state) {
+		t.Errorf("got %d bytes for a state of %d", out.Len(), len(state))
+	}
 }
 
 func TestProjectionLagAndDrop(t *testing.T) {

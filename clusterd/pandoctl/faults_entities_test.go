@@ -12,17 +12,21 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/sharding"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/mailbox"
 )
 
 // typedFaults are caused by a warehouse that a send and a projection depend on.
 func typedFaults() []fault {
 	type turn = entity.Context[int]
-	var warehouseDown atomic.Bool
+	var warehouseDown, warehouseSlow atomic.Bool
 	var delivered atomic.Int64
 	deliver := func() error {
 		if warehouseDown.Load() {
 			return entity.NewError("warehouse_down")
+		}
+		if warehouseSlow.Load() {
+			time.Sleep(20 * time.Second)
 		}
 		delivered.Add(1)
 		return nil
@@ -62,9 +66,51 @@ func typedFaults() []fault {
 		condition: health.ProjectionStopped, exit: 1, text: "projection notes has stopped", remedy: "once the cause is fixed",
 		follow: repair,
 	}, {
+		name: "a projection is slow", setup: setup,
+		inject: func(d *drill) {
+			warehouseSlow.Store(true)
+			delivered.Store(0)
+			for accepted = 0; accepted < 8; accepted++ {
+				d.check(note.Call(d.T.Context(), d.Node(1), "o1", "x"))
+			}
+		},
+		condition: health.ProjectionLagging, text: `projection notes is 1m\d+s behind`, remedy: "check its handlers",
+		follow: func(d *drill) { warehouseSlow.Store(false); repair(d) },
+	}, {
 		name: "the feed is full", setup: setup, inject: emit(20),
 		condition: health.FeedFull, exit: 1, text: "refuse new events", remedy: "repair",
 		follow: repair,
+	}}
+}
+
+// misdirected sends an account a message of a type that accounts do not accept.
+type misdirected struct{ account }
+
+func (*misdirected) Receive(c *durable.Context, _ *wrapperspb.Int64Value) error {
+	return c.Send(accounts.Ref(c.System(), "recipient"), wrapperspb.String("ten"))
+}
+
+func sendFaults() []fault {
+	senders := durable.NewKind("sender", func(string) durable.Behavior[*wrapperspb.Int64Value] { return new(misdirected) })
+	return []fault{{
+		name: "a durable send is dropped",
+		setup: drillSetup{configure: func(d *drill, node int, cfg *clusterd.Config) {
+			cfg.FinalizeUpgrades = true
+			cfg.Services[0] = durable.Host(durable.Config{Shards: 4, Store: &d.machines[node].durable}, accounts, senders)
+		}},
+		inject:    func(d *drill) { durable.Ref(d.Node(1), senders, "s1").Tell(wrapperspb.Int64(1)) },
+		condition: health.SendsUndelivered, text: "sent by durable entities were never handled", remedy: "check its log for the recipients",
+		follow: func(d *drill) {
+			if d.log.count("durable send dropped") == 0 || d.log.count("recipient") == 0 {
+				d.T.Error("the log does not name the recipient")
+			}
+			for node := 1; node <= 3; node++ { // otherwise the problem is reported for an hour
+				d.expect("safe-to-stop -wait 1m "+d.Address(node), 0, "it is safe")
+				d.stop(node)
+				d.restart(node)
+				d.Settle()
+			}
+		},
 	}}
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/ed25519"
 	"crypto/rand"
@@ -19,8 +20,10 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/longtest"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/lease"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // fault is a row of TestFaultsAndRemedies.
@@ -37,7 +40,7 @@ type fault struct {
 }
 
 func TestFaultsAndRemedies(t *testing.T) {
-	for _, faults := range [][]fault{nodeFaults(), quorumFaults(), diskFaults(), ringFaults(), configurationFaults(), typedFaults(), messageFaults()} {
+	for _, faults := range [][]fault{nodeFaults(), quorumFaults(), diskFaults(), ringFaults(), configurationFaults(), topologyFaults(), typedFaults(), sendFaults(), messageFaults()} {
 		for _, f := range faults {
 			t.Run(f.name, func(t *testing.T) {
 				if f.setup.withRing || f.setup.configure != nil {
@@ -205,6 +208,11 @@ func diskFaults() []fault {
 		},
 		follow: func(d *drill) { d.crash(3); d.machines[3] = new(machine); d.restart(3) },
 	}, {
+		name:      "replicas are unreadable",
+		inject:    func(d *drill) { time.Sleep(time.Second); d.crash(3); truncateCommands(d, 3); d.restart(3) },
+		condition: health.StoreReplicasFailed, exit: 1, text: "n3:1: it cannot read its replicas", remedy: "start this node with an empty directory",
+		follow: func(d *drill) { d.crash(3); d.machines[3] = new(machine); d.restart(3) },
+	}, {
 		name: "a disk is nearly full", inject: fill(85),
 		condition: health.StoreNearlyFull, text: "n3:1: its disk is nearly full", remedy: "a larger disk",
 		follow: fill(40),
@@ -227,6 +235,20 @@ func diskFaults() []fault {
 		condition: health.StoreUnused, exit: 1, text: "n4:1: its store is not used", remedy: "start this node with an empty directory",
 		follow: func(d *drill) { d.crash(4); d.machines[4] = new(machine); d.restart(4) },
 	}}
+}
+
+// truncateCommands damages the writes in a stopped node's Raft logs. Their checksums stay valid, since
+// the node would otherwise refuse to start.
+func truncateCommands(d *drill, node int) {
+	const entryTag, headerSize = 'e', 9 // as in package layout
+	disk := &d.machines[node].durable
+	for _, op := range contents(disk) {
+		if end := bytes.Index(op.Value, []byte(accounts.Name)); op.Key[0] == entryTag && end >= 0 {
+			entry := bytes.Clone(op.Value[:end])
+			storeformat.Seal(entry[headerSize:], op.Key, entry[:headerSize])
+			d.check(disk.Apply([]store.Op{store.Put(op.Key, entry)}, true))
+		}
+	}
 }
 
 func ringFaults() []fault {
