@@ -183,3 +183,22 @@ func TestSinkBehindTheFeedStops(t *testing.T) {
 		}
 	})
 }
+
+func TestSinkThatLosesOffsetOfNewBuildStops(t *testing.T) {
+	for _, rebuild := range []bool{false, true} {
+		j, sink := newJournal(entity.KeepFullHistory()), new(memorySink)
+		onJournal(t, j.with(), func(s *shard, u *user) {
+			j.write(u, "ada", "a", "b")
+			s.restart(0, sink.project(j)...)
+			if rebuild {
+				s.must(report.Rebuild(s.soon(), s, entity.RebuildOptions{Clear: sink.clear}))
+			}
+			sink.want(u, "a b")
+			sink.set(func() { sink.offset = nil })
+			s.move() // before the shard's periodic update of the offset
+			advance(time.Minute)
+			equal(s, "results", sink.String(), "a b")
+			u.wantStopped("offset is missing")
+		})
+	}
+}

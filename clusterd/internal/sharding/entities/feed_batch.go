@@ -113,7 +113,7 @@ var (
 // is the sink's, which may be nil. The two differ after a crash, and after a restore of either side.
 func resumeAt(feed *durablepb.FeedState, known, stored *durablepb.Offset) (*durablepb.Offset, error) {
 	switch {
-	case stored == nil && known.Backfill != nil && known.Backfill.Source == "": // nothing is handled yet
+	case stored == nil && known.Commits == 0 && known.Backfill != nil && known.Backfill.Source == "": // nothing is handled yet
 		return known, nil
 	case stored == nil:
 		return nil, errBehindFeed

@@ -156,8 +156,34 @@ func (w *projector) step() error {
 		return err
 	case w.projection.Sink == nil:
 		return w.deliver(b)
+	case len(b.items) > 0:
+		if err := w.establishOffset(ctx); err != nil {
+			return err
+		}
 	}
 	return w.commit(ctx, b)
+}
+
+// establishOffset returns once the sink has an offset of this build and the shard has committed that fact.
+// No handler may run earlier, because a sink that has lost its offset would be taken for an unused one.
+func (w *projector) establishOffset(ctx context.Context) error {
+	established := func() bool {
+		known := shardstate.CursorOf(w.f.state.Feed(), w.cursor.Name).GetOffset()
+		return known.GetBuild() == w.offset.Build && known.GetCommits() > 0
+	}
+	if w.offset.Commits == 0 {
+		if err := w.transact(ctx, feedBatch{end: feedPosition{w.offset.Number, w.offset.Backfill}}); err != nil {
+			return err
+		}
+	}
+	if established() {
+		return nil
+	}
+	w.f.s.post(w.f.run, w.storeOffset)
+	if err := w.f.waitFor(ctx, established); err != nil {
+		return fmt.Errorf("store the offset in the shard: %w", err)
+	}
+	return nil
 }
 
 var errUnhostedProjection = errors.New("this program has no handlers for it; add them, or drop the projection")
@@ -239,13 +265,18 @@ func (w *projector) pass(b feedBatch) {
 	}
 }
 
-// commit handles a batch in one transaction of the sink. After a failure the transactions start small,
-// so that everything before a failing entry commits.
+// commit handles a batch with a sink.
 func (w *projector) commit(ctx context.Context, b feedBatch) error {
 	if len(b.items) == 0 && w.offset.Backfill == nil {
 		w.pass(b)
 		return nil
 	}
+	return w.transact(ctx, b)
+}
+
+// transact handles a batch in one transaction of the sink. After a failure the transactions start small,
+// so that everything before a failing entry commits.
+func (w *projector) transact(ctx context.Context, b feedBatch) error {
 	b.limit(w.batchSize)
 	next := movedTo(w.offset, b.end)
 	next.Commits, next.Seen = next.Commits+1, max(next.Seen, next.Number)
