@@ -28,8 +28,9 @@ var advice = map[string]string{
 	"55P03": "another transaction holds a lock on Pando's tables",
 }
 
-// explain adds the likely cause to an error of the server. err may be nil.
+// explain adds the likely cause to an error of the server, and shortens a failure to connect. err may be nil.
 func explain(err error) error {
+	err = shortenConnectError(err)
 	if IsRejection(err) {
 		e, _ := errors.AsType[*pgconn.PgError](err)
 		return rejection{e}

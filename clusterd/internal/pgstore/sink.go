@@ -110,7 +110,7 @@ func (s Sink) Commit(ctx context.Context, projection string, shard int, from, to
 	case errors.Is(err, pgx.ErrTxCommitRollback):
 		return errors.New("a handler has ignored the error of a statement, which aborted the transaction")
 	}
-	return err
+	return shortenConnectError(err)
 }
 
 func hasCode(err error, code string) bool {
