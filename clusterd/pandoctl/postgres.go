@@ -96,6 +96,9 @@ func describeCopy(r pgimport.Report) (lines []string) {
 	for _, name := range r.LeftStores {
 		add("left behind: %s", name)
 	}
+	for _, name := range slices.Sorted(maps.Keys(r.MissingOffsets)) {
+		add("warning: this schema lacks the sink offsets of projection %s for %d shards; rebuild it, unless its sink uses another schema or database", name, r.MissingOffsets[name])
+	}
 	if r.UncertainShards > 0 {
 		add("warning: %d shards may lack acknowledged writes", r.UncertainShards)
 	}

@@ -10,12 +10,14 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/pgimport"
 	"github.com/pando-go/pando/clusterd/internal/pgstore"
@@ -84,6 +86,7 @@ func TestSystemCopyToPostgres(t *testing.T) {
 	s.pandoctl(copyArgs(s.dirs), 0, "was already complete", "6 states, 1 timers, 1 tasks", "1 parked", "1 idempotency keys",
 		"403 events", "offsets: takings", "left behind: kind turnstile of package durable, with 1 entities")
 	s.copyBackup(saved)
+	s.copyAfterEarlyStart()
 	if after := s.checksums(); !maps.Equal(after, before) {
 		t.Errorf("the sources have changed from %v to %v", before, after)
 	}
@@ -92,6 +95,27 @@ func TestSystemCopyToPostgres(t *testing.T) {
 	s.pandoctl(copyArgs(s.dirs), 1, `in use by the cluster "shop"`)
 	s.stop()
 	s.pandoctl(copyArgs(s.dirs), 1, "not empty")
+}
+
+// copyAfterEarlyStart follows the manual after a node has run on an empty schema.
+func (s *movingShop) copyAfterEarlyStart() {
+	page, err := os.ReadFile("../../docs/moving-to-postgres.md")
+	s.must(err)
+	truncate := string(regexp.MustCompile(`TRUNCATE [^;]+`).Find(page))
+	s.exec(truncate)
+	n := s.start(postgres.Config{Shards: 4}.New(s.pool), true)
+	s.await("a healthy node", func() bool { return n.Healthy() == nil })
+	s.stop()
+	s.pandoctl(copyArgs(s.dirs), 1, "except migrations and projection_offsets")
+	s.pandoctl(copyArgs(s.dirs, "-schema", "unused", "-dry-run"), 0, "lacks the sink offsets of projection takings")
+	s.exec(truncate)
+	s.pandoctl(copyArgs(s.dirs, "-cluster", "shpo"), 0, "is complete")
+	s.pandoctl(copyArgs(s.dirs), 1, "update the column name in pando.cluster")
+	s.exec(`UPDATE pando.cluster SET name = 'shop'`)
+	report, err := pgimport.Copy(s.Context(), pgimport.Config{Sources: s.dirs, URL: s.url, Cluster: "shop"})
+	if err != nil || len(report.MissingOffsets) > 0 {
+		s.Fatalf("got the missing offsets %v and the error %v, want neither", report.MissingOffsets, err)
+	}
 }
 
 // interruptCopy cancels a copy halfway, after checking that no node can open its schema.

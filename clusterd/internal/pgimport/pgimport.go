@@ -75,7 +75,10 @@ func Copy(ctx context.Context, cfg Config) (Report, error) {
 }
 
 func copyShards(ctx context.Context, from source, to *pgstore.Import, progress func(done, all int)) (Report, error) {
-	r := Report{Shards: from.Count, UncertainShards: from.Uncertain, AlreadyCopied: to.Repeated, LeftKinds: map[string]int{}, LeftStores: from.others}
+	r := Report{
+		Shards: from.Count, UncertainShards: from.Uncertain, AlreadyCopied: to.Repeated,
+		MissingOffsets: map[string]int{}, LeftKinds: map[string]int{}, LeftStores: from.others,
+	}
 	for shard := range from.Count {
 		s, err := from.Read(shard)
 		if err != nil {
@@ -84,6 +87,13 @@ func copyShards(ctx context.Context, from source, to *pgstore.Import, progress f
 		r.removeUntyped(s)
 		if err := to.Shard(ctx, shard, s); err != nil {
 			return r, err
+		}
+		missing, err := to.MissingOffsets(ctx, shard, s.FeedState)
+		if err != nil {
+			return r, err
+		}
+		for _, name := range missing {
+			r.MissingOffsets[name]++
 		}
 		if r.count(s, to.Rows); progress != nil {
 			progress(shard+1, from.Count)

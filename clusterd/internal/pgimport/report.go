@@ -28,6 +28,10 @@ type Report struct {
 	Feed        int      `json:"feed_records"`
 	Projections []string `json:"projections,omitempty"`
 
+	// MissingOffsets has, for each projection with a sink, the number of shards whose offsets are not in the
+	// target schema. They are lost, unless the sink uses another schema or database.
+	MissingOffsets map[string]int `json:"missing_sink_offsets,omitempty"`
+
 	// LeftKinds has the number of entities of each kind of package durable.
 	LeftKinds map[string]int `json:"kinds_left_behind,omitempty"`
 	// LeftSends is the number of their undelivered sends.

@@ -23,12 +23,17 @@ type Import struct {
 	Rows RowCounts
 
 	db *DB
+	// These describe the table of a [Sink], which may belong to another user.
+	hasOffsets, mayReadOffsets bool
 }
 
 // RowCounts has the number of rows of the tables that hold an application's data.
 type RowCounts struct{ Entities, Timers, Outbox, Calls, Keys, Feed, History int }
 
-var errNotEmpty = errors.New("the schema is not empty; choose another schema or database")
+const usedSchemaAdvice = "choose another schema; or, if you do not need its entities, stop its nodes and truncate all its tables " +
+	"except migrations and projection_offsets (see docs/moving-to-postgres.md)"
+
+var errNotEmpty = errors.New("the schema is not empty; " + usedSchemaAdvice)
 
 // BeginImport creates the schema if it is missing. Only the offsets of a [Sink] may be in it already. The
 // caller must close the import.
@@ -45,7 +50,7 @@ func BeginImport(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*Import, 
 	}
 	im := &Import{db: db}
 	register := func(ctx context.Context, tx pgx.Tx) error { return db.register(ctx, tx, cfg) }
-	for _, step := range []func(context.Context, pgx.Tx) error{db.checkServer, db.migrate, db.checkPrivileges, im.checkUnused, register, allowPauses} {
+	for _, step := range []func(context.Context, pgx.Tx) error{db.checkServer, db.migrate, db.checkPrivileges, im.checkUnused, im.findOffsets, register, allowPauses} {
 		if err := step(ctx, db.outer); err != nil {
 			im.Close()
 			return nil, fmt.Errorf("open schema %s: %w", db.schema, explain(err))
@@ -68,7 +73,7 @@ func (im *Import) checkUnused(ctx context.Context, tx pgx.Tx) error {
 	case errors.Is(err, pgx.ErrNoRows):
 		return im.checkEmpty(ctx, tx)
 	case holder != "":
-		return fmt.Errorf("it is in use by the cluster %q, or was until that crashed; choose another schema or database", name)
+		return fmt.Errorf("it is in use by the cluster %q, or was until that crashed; %s", name, usedSchemaAdvice)
 	case renewals > 0:
 		return fmt.Errorf("the cluster %q has used it: %w", name, errNotEmpty)
 	}
@@ -99,6 +104,34 @@ func (im *Import) Shard(ctx context.Context, shard int, s *durablepb.Shard) erro
 		return im.explainMismatch(fmt.Errorf("verify shard %d: %w", shard, err))
 	}
 	return nil
+}
+
+// MissingOffsets returns the projections of a shard that have committed to a sink, but whose offsets are
+// not in this schema. It returns none if the user may not read the offsets.
+func (im *Import) MissingOffsets(ctx context.Context, shard int, feed *durablepb.FeedState) (names []string, err error) {
+	for _, c := range feed.GetCursors() {
+		if c.Mode != durablepb.Cursor_RUNNING || c.Offset.GetCommits() == 0 || im.hasOffsets && !im.mayReadOffsets {
+			continue
+		}
+		found := false
+		if im.hasOffsets {
+			tx := im.db.beginRead()
+			tx.queue(`SELECT EXISTS (SELECT FROM pando.projection_offsets WHERE projection = $1 AND shard = $2 AND build = $3)`,
+				c.Name, shard, int64(c.Offset.Build)).scan(&found)
+			if err := tx.run(ctx); err != nil {
+				return nil, fmt.Errorf("read the offsets of shard %d: %w", shard, err)
+			}
+		}
+		if !found {
+			names = append(names, c.Name)
+		}
+	}
+	return names, nil
+}
+
+func (im *Import) findOffsets(ctx context.Context, tx pgx.Tx) error {
+	return tx.QueryRow(ctx, `SELECT t IS NOT NULL, has_table_privilege(t, 'SELECT') IS TRUE FROM to_regclass($1) t`,
+		qualify("pando.projection_offsets", im.db.schema)).Scan(&im.hasOffsets, &im.mayReadOffsets)
 }
 
 func (im *Import) explainMismatch(err error) error {
