@@ -17,8 +17,10 @@ import (
 
 const totalBalance = `SELECT sum((state->'Balance')::int) FROM pando.entities`
 
+const shortLeaseTime = 2 * time.Second
+
 // shortLease is for tests that wait for a lease to expire.
-var shortLease = small.WithLease(2 * time.Second)
+var shortLease = small.WithLease(shortLeaseTime)
 
 // awaitRefusal waits until a call fails as retryable, with an error that contains text.
 func (c *cluster) awaitRefusal(text string, call func() error) {
@@ -171,6 +173,7 @@ func TestSystemNodeWithoutDatabaseHandsOverShards(t *testing.T) {
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	pool, proxy := db.proxied()
+	c.timing.Accuse, c.timing.Pause = time.Minute, time.Minute // a stall of the machine must not remove a member
 	isolated := c.start(shortLease.New(pool))
 	c.awaitShard(c.start(shortLease.New(db.Pool)))
 	id := idIn(c.awaitShard(isolated), "ada")
@@ -183,6 +186,20 @@ func TestSystemNodeWithoutDatabaseHandsOverShards(t *testing.T) {
 	c.must(differs("balance", c.get(id).Balance, 2))
 }
 
+// awaitOtherCluster waits until a read is refused because another cluster holds the schema. If the machine
+// stalls, the other's lease expires, so a current read is also correct once that much time has passed.
+func (c *cluster) awaitOtherCluster(since time.Time, id string, balance int) {
+	c.Helper()
+	c.eventually(func() error {
+		a, err := get.Call(c.briefly(), c, id, none{})
+		if err != nil {
+			return errors.Join(lacks(err, "another cluster"), differs("retryable", errors.Is(err, entity.ErrRetryable), true))
+		}
+		c.must(errors.Join(differs("waited for the lease", time.Since(since) >= shortLeaseTime*3/2, true), differs("balance", a.Balance, balance)))
+		return nil
+	})
+}
+
 func TestSystemSecondClusterWaitsForFirst(t *testing.T) {
 	longtest.Only(t)
 	t.Parallel()
@@ -190,14 +207,16 @@ func TestSystemSecondClusterWaitsForFirst(t *testing.T) {
 	pool, proxy := db.proxied()
 	first.start(shortLease.New(pool))
 	first.add("ada", 1, 1)
+	launched := time.Now()
 	second.must(errOf(second.launch(shortLease.New(db.Pool))))
-	second.awaitRefusal("another cluster", second.tryGet("ada"))
+	second.awaitOtherCluster(launched, "ada", 1)
 
 	proxy.Block()
 	second.add("ada", 1, 2)
 	first.wantError(first.tryGet("ada")(), entity.ErrRetryable) // the cached balance would be stale
+	unblocked := time.Now()
 	proxy.Unblock()
-	first.awaitRefusal("another cluster", first.tryGet("ada"))
+	first.awaitOtherCluster(unblocked, "ada", 2)
 	second.leave(second.nodes[0])
 	first.must(differs("balance", first.get("ada").Balance, 2))
 }

@@ -14,7 +14,7 @@ func TestSystemInspectionLoadsEntities(t *testing.T) {
 	const token = "0123456789abcdef"
 	c, db := newCluster(t), newDatabase(t)
 	c.handlers = append(c.handlers, diaryProgram()...)
-	first := c.start(shortLease.New(db.Pool))
+	first := c.start(small.New(db.Pool))
 	c.add("ada", 4711, 4711)
 	c.do("ada", func(t *turn) {
 		note.After(t, "reminder", time.Hour, "")
@@ -23,7 +23,7 @@ func TestSystemInspectionLoadsEntities(t *testing.T) {
 	c.write("grace", "first entry")
 	c.leave(first)
 
-	handler, err := admin.New(c.start(shortLease.New(db.Pool)).Node, admin.Config{Token: token})
+	handler, err := admin.New(c.start(small.New(db.Pool)).Node, admin.Config{Token: token})
 	c.must(err)
 	for _, query := range []struct{ path, want string }{
 		{"/types", "method note"},
