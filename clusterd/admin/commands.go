@@ -37,7 +37,7 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	case 0:
 		text = self + " stops; it is not in a cluster"
 	case 1:
-		text = self + " is the last member: the cluster stops with it, and all in-memory state is lost"
+		text = self + " is the last member: the cluster stops with it, and only stored data is kept"
 	default:
 		text = fmt.Sprintf("%s hands off %s, leaves the cluster and stops", self, describeHandOff(h.node))
 		if part := ringOf(h.node); part != nil && part.Ranges > 0 {
@@ -154,7 +154,7 @@ func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 }
 
 func (h *Handler) shutdown(*http.Request) (string, effect, error) {
-	return fmt.Sprintf("all %d members stop, and all in-memory state is lost", len(h.node.View().Members)), h.stopAll, h.needQuorum()
+	return fmt.Sprintf("all %d members stop, and only stored data is kept", len(h.node.View().Members)), h.stopAll, h.needQuorum()
 }
 
 // stopAll waits until the cluster has agreed.

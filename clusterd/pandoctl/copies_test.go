@@ -237,7 +237,7 @@ func TestDryRunTellsOfMissingCopies(t *testing.T) {
 				c.want(1, "the last member to be removed was n3:1", "status")
 				both(true, lack, "n2:1")
 				both(false, "warning", "n4:1")
-				c.says(true, "all in-memory state is lost", "shutdown -dry-run")
+				c.says(true, "only stored data is kept", "shutdown -dry-run")
 			})
 		})
 	}

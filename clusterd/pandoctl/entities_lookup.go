@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"strconv"
 	"strings"
@@ -13,7 +14,11 @@ import (
 
 func lookUpEntity(ctx context.Context, c *call) error {
 	c.args = append(c.args, strconv.FormatBool(c.token != ""))
-	return query("/entity", printEntity, "kind", "id", "contents")(ctx, c)
+	e, err := fetchAndPrint(ctx, c, "/entity", c.values("kind", "id", "contents"), printEntity)
+	if err == nil && e.Contents != nil && e.Contents.Failed {
+		return errors.New("the entity could not be read completely")
+	}
+	return err
 }
 
 func printEntity(w io.Writer, e inspect.Entity) {

@@ -42,10 +42,18 @@ type Contents struct {
 	History []Event `json:"history,omitempty"` // the newest events, oldest first
 	// Notes explain what is absent or incomplete.
 	Notes []string `json:"notes,omitempty"`
+	// Failed means that some of the contents could not be read. A note has the reason.
+	Failed bool `json:"failed,omitempty"`
 }
 
 // Note returns contents that consist of one note.
 func Note(text string) *Contents { return &Contents{Notes: []string{text}} }
+
+// Failf adds a note about a failure.
+func (c *Contents) Failf(format string, args ...any) {
+	c.Failed = true
+	c.Notef(format, args...)
+}
 
 // Notef adds a note.
 func (c *Contents) Notef(format string, args ...any) {
@@ -136,7 +144,7 @@ func Payload(data []byte, decode func() (any, error)) Value {
 func (c *Contents) SetState(read func() (any, error)) {
 	defer func() {
 		if r := recover(); r != nil {
-			c.Notef("cannot read the state: panic: %v", r)
+			c.Failf("cannot read the state: panic: %v", r)
 		}
 	}()
 	var state Value
@@ -145,7 +153,7 @@ func (c *Contents) SetState(read func() (any, error)) {
 		state, err = Format(v, MaxStateBytes)
 	}
 	if err != nil {
-		c.Notef("cannot read the state: %v", err)
+		c.Failf("cannot read the state: %v", err)
 		return
 	}
 	c.State = &state

@@ -107,7 +107,7 @@ func (rt *Runtime) feedFindings() (all []health.Finding) {
 		case p.Stopped > 0 && rt.host.Projections[p.Name] == nil:
 			add(health.ProjectionStopped, "add its handlers to the program, or drop it", "events are kept for projection %s, which this program lacks", p.Name)
 		case p.Stopped > 0:
-			add(health.ProjectionStopped, "look up its error in the node's log; it resumes by itself once the cause is fixed", "projection %s has stopped in %d of this node's shards", p.Name, p.Stopped)
+			add(health.ProjectionStopped, "run pandoctl projections to see its error; it resumes once the cause is fixed, unless the error asks for a rebuild", "projection %s has stopped in %d of this node's shards", p.Name, p.Stopped)
 		case p.Dropped > 0:
 			add(health.ProjectionStopped, "rebuild it, or remove it from the program", "projection %s was dropped, so its results are not updated", p.Name)
 		case p.Lag > maxHealthyLag:

@@ -23,9 +23,9 @@ func (c *Caller) Inspect(ctx context.Context, k *Kind, id string) *inspect.Conte
 	// FromTurn keeps the query from waiting for an overdue timer, whose handler may be stuck.
 	outcome := c.Call(ctx, Request{Kind: k.Name, ID: id, Method: inspectQuery, Query: true, FromTurn: true})
 	if outcome.Status != durablepb.Outcome_OK {
-		contents.Notef("cannot read the entity: %s", outcome.Text)
+		contents.Failf("cannot read the entity: %s", outcome.Text)
 	} else if err := json.Unmarshal(outcome.Result, contents); err != nil {
-		contents.Notef("cannot read the entity: %v", err)
+		contents.Failf("cannot read the entity: %v", err)
 	}
 	c.addHistory(ctx, contents, k, id)
 	return contents
@@ -41,7 +41,7 @@ func (c *Caller) addHistory(ctx context.Context, to *inspect.Contents, k *Kind, 
 		return true
 	})
 	if failure != nil {
-		to.Notef("cannot read the history: %s", failure.Text)
+		to.Failf("cannot read the history: %s", failure.Text)
 	}
 	slices.Reverse(to.History)
 }
