@@ -108,6 +108,10 @@ func withCapacity(t *testing.T, n int, level string, proxy bool, room func(i int
 			}
 			s := newServer(x.backend, slog.New(slog.DiscardHandler))
 			s.sys = k.Node(i + 1).System()
+			var err error
+			if s.backups, err = startBackupAgent(k.Node(i+1), nil); err != nil {
+				t.Fatal(err)
+			}
 			s.id, s.host, s.port, s.proxy, s.down, s.finalize = fmt.Sprintf("%040d", i+1), fmt.Sprintf("10.0.0.%d", i+1), 6379, proxy, k.Node(i+1).Down, k.Node(i+1).FinalizeUpgrade
 			x.wire.Conn, _ = net.Pipe()
 			x.client = &client{srv: s, conn: &x.wire, from: "test", id: int64(i + 1), since: time.Now()}
