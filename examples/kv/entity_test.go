@@ -661,8 +661,10 @@ func TestCommandsReplyWithAnyArgumentCount(t *testing.T) {
 					if x.ask(first); x.ask(command) == "" {
 						t.Errorf("%s, then %s: got no reply", first, command)
 					}
-					x.closing = false
-					x.ask("exec", "reset")
+					for _, cleanup := range []string{"exec", "reset"} {
+						x.closing = false // a queued command can close the connection too
+						x.ask(cleanup)
+					}
 				}
 			}
 		}
