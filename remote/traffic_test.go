@@ -169,7 +169,7 @@ func laneOf(t *testing.T, session []byte) remotepb.Lane {
 	return h.Lane
 }
 
-// TestRecordedSessionIsUnderstood: what an earlier build wrote is still taken.
+// TestRecordedSessionIsUnderstood: traffic recorded from an earlier version is still accepted.
 func TestRecordedSessionIsUnderstood(t *testing.T) {
 	all := loadCaptures(t)
 	bubble(t, func(c *cluster) {

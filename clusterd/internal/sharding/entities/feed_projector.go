@@ -46,7 +46,7 @@ type projector struct {
 
 	// f.mu guards the following fields. Only the worker writes the first four.
 	offset  *durablepb.Offset // it is replaced, never modified
-	ready   bool              // the offset agrees with the sink, and earlier builds have ended
+	ready   bool              // the offset agrees with the sink, and no worker from before a rebuild is left
 	oldest  int64             // about the time of the oldest unhandled entry; 0 if none is known
 	failure string            // why the last step has failed
 	confirm *time.Timer       // stores the offset; nil unless that is pending

@@ -18,7 +18,7 @@ const (
 	// ProjectionsQuery returns a Page with the name and the ProjectionStatus of each projection.
 	ProjectionsQuery = "projections"
 	// AwaitQuery returns a ProjectionProgress after at most AwaitTime. It waits until the projection has
-	// handled a number or, if a build is given, until earlier builds can no longer write.
+	// handled a number or, if a build is given, until the workers that preceded it can no longer write.
 	AwaitQuery = "await"
 	// ResetMethod begins a build, which is paused.
 	ResetMethod = "reset"
@@ -81,7 +81,7 @@ func (c *Caller) await(ctx context.Context, id string, request *durablepb.Projec
 	}
 }
 
-// ResetProjection begins a paused build in all shards, and waits until earlier builds have ended.
+// ResetProjection begins a paused build in all shards, and waits until the previous workers have stopped.
 func (c *Caller) ResetProjection(ctx context.Context, request *durablepb.ProjectionRequest) (failure *durablepb.Outcome) {
 	return c.eachShard(ctx, func(ctx context.Context, shard string) *durablepb.Outcome {
 		if _, failure := c.changeShard(ctx, ResetMethod, shard, request); failure != nil {
