@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
-	"github.com/pando-go/pando/clusterd/sharding/internal/wire"
+	"github.com/pando-go/pando/clusterd/internal/sharding/wire"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/remote/throttle"
 )
