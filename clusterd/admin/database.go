@@ -2,7 +2,7 @@ package admin
 
 import (
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"

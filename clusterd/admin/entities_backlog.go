@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 

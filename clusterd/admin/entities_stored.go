@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 )
 
 var errNoStoredEntities = refuse(http.StatusNotFound, "this node has no durable or typed entities")

@@ -1,6 +1,6 @@
 package admin
 
-import "github.com/pando-go/pando/clusterd/internal/sharding/entities"
+import "github.com/pando-go/pando/clusterd/internal/entities"
 
 // projectionMetrics exports the metrics of the shards whose primary is this node.
 func projectionMetrics(to metricSink, s entities.FeedStats) {

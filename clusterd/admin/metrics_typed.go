@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )

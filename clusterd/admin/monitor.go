@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/health"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/sharding"
 )
 

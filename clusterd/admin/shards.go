@@ -8,7 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )

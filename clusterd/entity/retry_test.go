@@ -9,8 +9,8 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )
 

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/longtest"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 	"github.com/pando-go/pando/clusterd/slots"
 )

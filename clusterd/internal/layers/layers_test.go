@@ -156,7 +156,7 @@ func TestLibrariesStayLight(t *testing.T) {
 
 // The entity runtime reaches storage only through its Backend interface.
 func TestEntityRuntimeReachesNoStorage(t *testing.T) {
-	runtime := load(t)[Module+"/clusterd/internal/sharding/entities"]
+	runtime := load(t)[Module+"/clusterd/internal/entities"]
 	for _, ban := range []string{"go.etcd.io", "github.com/cockroachdb", Module + "/clusterd/store"} {
 		if imp := firstWithin(runtime.Deps, ban); imp != "" {
 			t.Errorf("%s reaches %s", runtime.dir(), imp)

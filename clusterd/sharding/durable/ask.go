@@ -8,8 +8,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )
 

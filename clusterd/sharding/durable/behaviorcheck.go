@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 )
 
 // behaviorChecker checks the behaviors of one kind.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/remote/throttle"

@@ -3,7 +3,7 @@ package durable
 import (
 	"fmt"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 )
 
 // Level is how many replicas of a shard must store a change before the replies and other outputs that

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/raftdriver"
 )

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 )
 
 // maxBatchBytes bounds the commands of one transaction. The last shard may exceed it.

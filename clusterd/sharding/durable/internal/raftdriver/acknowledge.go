@@ -1,7 +1,7 @@
 package raftdriver
 
 import (
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"

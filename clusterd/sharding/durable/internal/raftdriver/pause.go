@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/clusterbackup/cut"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
 )
 

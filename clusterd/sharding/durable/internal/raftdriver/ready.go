@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"

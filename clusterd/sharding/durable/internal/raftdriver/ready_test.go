@@ -3,7 +3,7 @@ package raftdriver
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 

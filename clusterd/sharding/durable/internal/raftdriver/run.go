@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/entities"
 )
 
 // Transfer makes the node at an address the shard's primary. It may be called from any goroutine.
