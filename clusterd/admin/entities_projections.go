@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )
 
 // projections includes the errors only for a request with the token, because they may quote events.

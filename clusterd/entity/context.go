@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/pando-go/pando/clusterd/entity/internal/codec"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
 

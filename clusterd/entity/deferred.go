@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )
 
 // deferred has the ways in which a turn runs a method later. Their requests are limited to 1 MiB.

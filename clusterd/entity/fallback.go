@@ -1,6 +1,6 @@
 package entity
 
-import "github.com/pando-go/pando/clusterd/internal/sharding/typed"
+import "github.com/pando-go/pando/clusterd/internal/entities/typed"
 
 // FailedSend is a send that has not been applied, and never will be.
 type FailedSend[Req any] struct {

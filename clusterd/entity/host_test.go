@@ -12,7 +12,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 func TestHostReportsMistakes(t *testing.T) {

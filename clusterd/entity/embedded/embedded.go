@@ -21,7 +21,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/datadir"

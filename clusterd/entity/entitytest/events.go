@@ -5,7 +5,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/internal/codec"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // Emitted returns the events of one type that an entity has committed once all due work has run, in

@@ -22,7 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/remote/throttle"
 )

@@ -20,8 +20,8 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/harness"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 	"github.com/pando-go/pando/remote/memnet"
 )
 

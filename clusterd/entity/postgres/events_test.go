@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )
 
 // This file has the scenarios of the conformance suite that concern events.

@@ -29,8 +29,8 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/postgres/internal/driver"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )
 
 // New returns a backend with the defaults of [Config]. The application may use the pool too, but must not

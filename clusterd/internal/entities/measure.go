@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )
 
 // measurements is what a runtime records for operators.

@@ -11,9 +11,9 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
 )
 
 // headerOf returns the headers of a message, in which its trace is.

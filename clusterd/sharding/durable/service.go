@@ -9,7 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/internal/sharding/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/raftdriver"
 )
 
