@@ -1,9 +1,9 @@
 package entities
 
 import (
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
-	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 )
 
 // Backend stores the shards of a [Runtime] and decides which node serves each. It reports back through

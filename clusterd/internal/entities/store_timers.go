@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
 const (

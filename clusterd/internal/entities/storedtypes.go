@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
 // This file reports stored kinds and message types that the program lacks, before an entity needs

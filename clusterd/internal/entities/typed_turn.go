@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 )
 
 // maxTasks bounds the unfinished tasks of one shard.

@@ -5,9 +5,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
-	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 )
 
 // This file reports running handlers and queues. It never waits for a shard actor, which may be blocked.

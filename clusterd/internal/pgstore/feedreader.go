@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 )
 
 // feedReader implements [shardstate.FeedReader].

@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/longtest"
-	"github.com/pando-go/pando/clusterd/internal/sharding/shardstate"
 )
 
 func TestSystemStandbyIsNeitherOpenedNorRead(t *testing.T) {
