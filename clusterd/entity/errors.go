@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/sentinel"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // The classes of errors. Test for them with errors.Is.

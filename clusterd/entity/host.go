@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/remote/throttle"
 )
 

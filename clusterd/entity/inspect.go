@@ -3,7 +3,7 @@ package entity
 import (
 	"errors"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // This file decodes stored data for operators, whose tools do not know its types.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // Job returns a handler for [Host] that runs a function on a schedule, on one node of the cluster. The

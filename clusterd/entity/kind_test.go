@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 func listIDs[S any](u *user, k *entity.Kind[S]) (ids []string) {

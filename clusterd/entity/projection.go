@@ -6,8 +6,8 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // Projection derives a read model, such as a table or an index, from committed events and states. It

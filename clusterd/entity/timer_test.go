@@ -8,8 +8,8 @@ import (
 	_ "time/tzdata"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 func TestDueTimerWaitsForHandlerAndPrecedesLaterMessages(t *testing.T) {

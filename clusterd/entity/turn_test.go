@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 func TestUnsuccessfulTurnHasNoEffects(t *testing.T) {

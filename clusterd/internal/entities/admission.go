@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // This file is admission control: when a shard actor takes up more work, and what waits meanwhile.

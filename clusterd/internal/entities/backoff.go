@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // A message that fails starts its entity again, and Started may cause that message anew: by a

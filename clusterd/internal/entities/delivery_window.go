@@ -4,8 +4,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // This file is the flow control of sends. A shard may have a million receivers. If it sent to all

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 const (

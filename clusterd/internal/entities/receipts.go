@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // This file stores the outcomes of calls together with their changes, and forgets them again.

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // cache decides which entities a partial state holds during one run. An entity with work or uncommitted

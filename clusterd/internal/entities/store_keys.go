@@ -1,9 +1,9 @@
 package entities
 
 import (
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // keyTable holds the idempotency keys of a [Store] that open calls or uncommitted receipts use. The store

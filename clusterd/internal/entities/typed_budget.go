@@ -3,7 +3,7 @@ package entities
 import (
 	"sync/atomic"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // workClass is a source of work for typed entities.

@@ -4,9 +4,9 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 func TestReceiptsAreBoundedAndLargeOnesLeaveSpace(t *testing.T) {

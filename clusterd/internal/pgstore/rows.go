@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // Add adds the combined effect of a shard's next commands. state is the shard before them, and must hold

@@ -9,8 +9,8 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // Ask is like actor.Ask, but its error says what happened to the message. It is the behavior's own

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // Source is the events or the states of a kind.

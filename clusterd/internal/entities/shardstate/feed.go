@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"sort"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // KeepAll is the length of a history that has no limit.

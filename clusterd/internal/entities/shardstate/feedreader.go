@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // FeedReader reads the committed events and states of one shard. It is safe for concurrent use.

@@ -1,6 +1,6 @@
 package shardstate
 
-import "github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+import "github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 
 // inbound is what a shard remembers of what another one has sent it.
 type inbound struct {

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // Ledger remembers the outcomes of recent calls, so that a repeated call is answered without running

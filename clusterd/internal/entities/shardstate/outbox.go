@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // outbox has what the entities of a shard have sent and nobody has confirmed.

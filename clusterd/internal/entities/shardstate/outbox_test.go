@@ -3,7 +3,7 @@ package shardstate
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // TestOutboxForgetsWhatIsConfirmed: one receiver that takes nothing does not make a shard

@@ -1,6 +1,6 @@
 package shardstate
 
-import "github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+import "github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 
 // NewPartial returns the state of a shard whose entities are in a database. It holds only the entities
 // that were added with [State.Load], and no idempotency keys. A command must change only loaded entities.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/nocopy"
 	"github.com/pando-go/pando/clusterd/slots"
 )

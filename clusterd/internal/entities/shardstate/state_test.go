@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/nocopy"
 	"github.com/pando-go/pando/clusterd/slots"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // TestClock sets, cancels and rings timers at random, beside a plain list, and now and

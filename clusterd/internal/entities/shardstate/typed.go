@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // Typed entities use the same records as other entities, with these conventions.

@@ -14,8 +14,8 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // KeyExpiredCode marks an unknown outcome that no further attempt can settle: the call comes from a

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // inspectQuery is a method of every kind that returns an inspect.Contents as JSON. As a query it does not

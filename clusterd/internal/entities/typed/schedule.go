@@ -8,7 +8,7 @@ import (
 
 	cron "github.com/netresearch/go-cron"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // cronParser reads the five fields of crontab(5), and descriptors such as @daily.

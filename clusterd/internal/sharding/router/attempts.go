@@ -7,7 +7,7 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // The caller of a typed entity retries by itself, so an attempt is buffered only long enough to bridge a

@@ -5,10 +5,10 @@ import (
 	"context"
 
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // The exported methods in this file implement [entities.Backend] and [entities.Store].

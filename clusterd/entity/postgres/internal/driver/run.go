@@ -5,9 +5,9 @@ import (
 	"sync/atomic"
 
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // shard is what outlasts the runs of a shard. Changing it requires the driver's lock.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 )
 
 // maxBatchBytes bounds the commands of one transaction. The last shard may exceed it.

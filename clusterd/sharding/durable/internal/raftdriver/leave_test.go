@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 

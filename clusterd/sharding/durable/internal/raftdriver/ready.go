@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
 	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/internal/sharding/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // Transfer makes the node at an address the shard's primary. It may be called from any goroutine.

@@ -1032,7 +1032,7 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\bKeyedAsk\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x12\n" +
-	"\x04data\x18\x03 \x01(\fR\x04dataB@Z>github.com/pando-go/pando/clusterd/internal/sharding/durablepbb\x06proto3"
+	"\x04data\x18\x03 \x01(\fR\x04dataB@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
 
 var (
 	file_pando_durable_typed_proto_rawDescOnce sync.Once

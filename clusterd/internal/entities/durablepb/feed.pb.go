@@ -1055,7 +1055,7 @@ const file_pando_durable_feed_proto_rawDesc = "" +
 	"\x03lag\x18\x02 \x01(\x03R\x03lag\x12\x1a\n" +
 	"\bbuilding\x18\x03 \x01(\bR\bbuilding\x12\x18\n" +
 	"\adropped\x18\x04 \x01(\bR\adropped\x12\x14\n" +
-	"\x05error\x18\x05 \x01(\tR\x05errorB@Z>github.com/pando-go/pando/clusterd/internal/sharding/durablepbb\x06proto3"
+	"\x05error\x18\x05 \x01(\tR\x05errorB@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
 
 var (
 	file_pando_durable_feed_proto_rawDescOnce sync.Once

@@ -2230,7 +2230,7 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x06Health\x12\x12\n" +
 	"\x04full\x18\x01 \x01(\bR\x04full\x12!\n" +
 	"\fwrite_micros\x18\x02 \x01(\x04R\vwriteMicros\"\t\n" +
-	"\aForeignB@Z>github.com/pando-go/pando/clusterd/internal/sharding/durablepbb\x06proto3"
+	"\aForeignB@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
 
 var (
 	file_pando_durable_durable_proto_rawDescOnce sync.Once
