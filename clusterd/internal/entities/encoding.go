@@ -3,8 +3,8 @@ package entities
 import (
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/sharding/nocopy"
 )
 
 // A large state is encoded behind some headroom, and the rest of its command is written there. One

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/nocopy"
+	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 

@@ -8,7 +8,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/clusterd/internal/sharding/nocopy"
+	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
 	"github.com/pando-go/pando/clusterd/internal/unknownfields"
 	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
