@@ -7,7 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/pando-go/pando/clusterd/entity/internal/codec"
+	"github.com/pando-go/pando/clusterd/internal/entities/codec"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )

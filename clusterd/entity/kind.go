@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/entity/internal/codec"
+	"github.com/pando-go/pando/clusterd/internal/entities/codec"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"

@@ -4,7 +4,7 @@ import (
 	"testing/synctest"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/entity/internal/codec"
+	"github.com/pando-go/pando/clusterd/internal/entities/codec"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 

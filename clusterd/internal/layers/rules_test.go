@@ -64,7 +64,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/topics", Imports: []string{"actor", "mailbox", "clusterd"}},
 		{Dir: "clusterd/pubsub", Imports: []string{"actor", "clusterd"}},
 		{Dir: "clusterd/internal/jsonb"},
-		{Dir: "clusterd/entity/internal/codec", Imports: []string{"clusterd/internal/jsonb"}},
+		{Dir: "clusterd/internal/entities/codec", Imports: []string{"clusterd/internal/jsonb"}},
 		{Dir: "clusterd/internal/harness"},
 		{Dir: "clusterd/internal/inbox"},
 		{Dir: "clusterd/internal/inspect"},
