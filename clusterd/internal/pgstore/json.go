@@ -3,7 +3,7 @@ package pgstore
 import (
 	"encoding/binary"
 
-	"github.com/pando-go/pando/clusterd/internal/jsonb"
+	"github.com/pando-go/pando/clusterd/internal/entities/jsonb"
 )
 
 // splitJSON returns data as text if jsonb accepts it, and otherwise as bytes. Either is stored exactly, so

@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"unicode/utf8"
 
-	"github.com/pando-go/pando/clusterd/internal/jsonb"
+	"github.com/pando-go/pando/clusterd/internal/entities/jsonb"
 )
 
 // checkText verifies that data, the JSON encoding of v, represents v's strings
