@@ -211,7 +211,7 @@ const file_pando_bank_v1_bank_proto_rawDesc = "" +
 	"\x04last\x18\x02 \x03(\v2 .pando.bank.v1.Account.LastEntryR\x04last\x1aO\n" +
 	"\tLastEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12,\n" +
-	"\x05value\x18\x02 \x01(\v2\x16.pando.bank.v1.ReceiptR\x05value:\x028\x01BEZCgithub.com/pando-go/pando/clusterd/sharding/durable/internal/bankpbb\x06proto3"
+	"\x05value\x18\x02 \x01(\v2\x16.pando.bank.v1.ReceiptR\x05value:\x028\x01B@Z>github.com/pando-go/pando/clusterd/internal/testsupport/bankpbb\x06proto3"
 
 var (
 	file_pando_bank_v1_bank_proto_rawDescOnce sync.Once
