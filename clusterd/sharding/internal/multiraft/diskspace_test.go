@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
 // TestReplicationToFullDiskPausesAndResumes: a full replica gets no entries while the others have room,

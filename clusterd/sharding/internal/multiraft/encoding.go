@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
 // A packet has the messages of the Raft library as bytes, and protobuf would allocate these on

@@ -8,9 +8,9 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
 	"github.com/pando-go/pando/clusterd/internal/unknownfields"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
 func marshalled(t testing.TB, m proto.Message) []byte {

@@ -6,7 +6,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
 // Heartbeats share an ordered link with entries, so a burst of writes can delay them for longer than a

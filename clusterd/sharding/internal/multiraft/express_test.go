@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
 // TestExpressHeartbeats: they keep a primary whose ordered links stand still, but not for ever.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
 func TestMoveOfAReplica(t *testing.T) {

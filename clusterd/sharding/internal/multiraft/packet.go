@@ -6,8 +6,8 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
 // handlePacket decodes a packet and dispatches its parts. An error in one does not stop the others.

@@ -9,8 +9,8 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
 // peer is another node and what is on its way to it: at each Ready one packet,

@@ -8,7 +8,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
 // recoveryCluster is three nodes with a shard that 1 leads, and what their disks were

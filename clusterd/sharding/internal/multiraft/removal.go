@@ -3,7 +3,7 @@ package multiraft
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
 // A replica that was taken out of its group is destroyed only when the group's

@@ -8,7 +8,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
 // plan gives all nodes a plan for shard 0.

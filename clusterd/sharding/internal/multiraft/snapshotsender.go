@@ -8,7 +8,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
 // snapshotSender is the sending side of snapshots: a follower that lacks entries which

@@ -7,8 +7,8 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 	"github.com/pando-go/pando/clusterd/internal/unknownfields"
-	"github.com/pando-go/pando/clusterd/sharding/internal/groupspb"
 )
 
 // TestUnknownPacketFieldsAreIgnored: groups work whose packets all have fields, at any depth, that this

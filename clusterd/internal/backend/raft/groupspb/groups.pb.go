@@ -1024,7 +1024,7 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"last_index\x18\b \x01(\x04R\tlastIndex\x12\x16\n" +
 	"\x06voters\x18\t \x03(\x06R\x06voters\x12#\n" +
 	"\rformer_voters\x18\n" +
-	" \x03(\x06R\fformerVotersB?Z=github.com/pando-go/pando/clusterd/sharding/internal/groupspbb\x06proto3"
+	" \x03(\x06R\fformerVotersBCZAgithub.com/pando-go/pando/clusterd/internal/backend/raft/groupspbb\x06proto3"
 
 var (
 	file_pando_groups_groups_proto_rawDescOnce sync.Once

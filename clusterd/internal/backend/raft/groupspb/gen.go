@@ -2,4 +2,4 @@
 // send each other.
 package groupspb
 
-//go:generate ../../../../.ci/protoc pando/groups
+//go:generate ../../../../../.ci/protoc pando/groups
