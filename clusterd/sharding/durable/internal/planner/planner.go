@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 

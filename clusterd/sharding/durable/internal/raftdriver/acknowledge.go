@@ -1,8 +1,8 @@
 package raftdriver
 
 import (
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // This file tells a shard actor how far its commands have come, so that it can release their answers.

@@ -3,11 +3,11 @@ package raftdriver
 import (
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
-	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // Each host reports to the coordinator when its disk is full or slow. Its primaries then move to

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 )
 
 // leave is how far this node is on its way out.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // TestLeaverWaitsForItsRow: a coordinator that has just started knows no row of a shard without a

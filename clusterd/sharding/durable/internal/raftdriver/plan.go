@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
 	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
-	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // This file connects the planner to the cluster: it supplies the input, sends the plans, and passes

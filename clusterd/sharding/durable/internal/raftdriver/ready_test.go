@@ -3,8 +3,8 @@ package raftdriver
 import (
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
 )
 
 // TestLastAcksCountWhenATermEnds: a primary ends its term in the same step in which

@@ -5,7 +5,7 @@ import (
 	"log"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sharding/internal/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 )
 
 // A node that is the only replica of a shard takes a command.
