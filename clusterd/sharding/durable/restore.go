@@ -3,7 +3,7 @@ package durable
 import (
 	"context"
 
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

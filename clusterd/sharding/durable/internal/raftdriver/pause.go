@@ -5,9 +5,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/clusterbackup/cut"
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/layout"
 )
 
 // pause holds back this node's proposals while a backup captures all shards. See package cut.
