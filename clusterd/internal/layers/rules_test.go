@@ -96,7 +96,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/backend/raft/multiraft", Imports: []string{"clusterd/internal/pqueue", "clusterd/internal/backend/raft/groupspb", "clusterd/internal/entities/nocopy"}, Pure: true},
 		{Dir: "clusterd/internal/sharding", Imports: []string{"actor", "mailbox", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/sharding", Imports: []string{"actor", "mailbox", "clusterd", "clusterd/slots", "clusterd/engine", "remote/throttle"}},
-		{Dir: "clusterd/sharding/durable/internal/planner", Imports: []string{"clusterd/engine/member", "clusterd/slots", "clusterd/internal/backend/raft/multiraft"}, Pure: true},
+		{Dir: "clusterd/internal/backend/raft/planner", Imports: []string{"clusterd/engine/member", "clusterd/slots", "clusterd/internal/backend/raft/multiraft"}, Pure: true},
 		{Dir: "clusterd/sharding/durable/durabletest", Imports: []string{"actor", "clusterd/sharding/durable"}, Support: true},
 		{Dir: "clusterd/ring", Imports: []string{"clusterd", "seedjoin"}},
 		{Dir: "clusterd/entity", Imports: []string{"actor", "clusterd", "remote/throttle"}},

@@ -4,10 +4,10 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
 )
 
 // Each host reports to the coordinator when its disk is full or slow. Its primaries then move to

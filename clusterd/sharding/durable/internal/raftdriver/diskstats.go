@@ -4,8 +4,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

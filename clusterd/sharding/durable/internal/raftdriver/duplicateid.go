@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 )
 
 // Two nodes whose stores have one id are the same member of a group: either one store is a copy of

@@ -7,8 +7,8 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
 )
 
 // A store's id stays the same over restarts, which its member's UID and perhaps its

@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 )
 
 // TestStoresThatAreGoneAreForgotten: hosts come and go, each with a store of its own. One

@@ -9,11 +9,11 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/identity"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

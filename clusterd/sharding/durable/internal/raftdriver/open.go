@@ -9,9 +9,9 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

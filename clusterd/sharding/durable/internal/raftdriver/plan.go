@@ -6,8 +6,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
 )
 
 // This file connects the planner to the cluster: it supplies the input, sends the plans, and passes

@@ -11,10 +11,10 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/planner"
 )
 
 // Packets of the groups travel as user messages: their lanes take large ones apart
