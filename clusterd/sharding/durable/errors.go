@@ -3,10 +3,10 @@ package durable
 import (
 	"errors"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/raftdriver"
 )
 
 // Errors of [Ask]. Every error that does not come from the behavior matches ErrNotDone or
@@ -51,9 +51,9 @@ var (
 	// ErrNotInstalled means that the node has neither [Host] nor [Proxy] in clusterd.Config.Services.
 	ErrNotInstalled = router.WithReason(router.ErrNotInstalled, errors.New("durable: not installed on this node: add durable.Host or Proxy to Services"))
 	// ErrStandby means that the node has Config.Standby set, and is never a primary.
-	ErrStandby = raftdriver.ErrStandby
+	ErrStandby = raft.ErrStandby
 	// ErrNoReplica means that the node has no replica of the shard.
-	ErrNoReplica = raftdriver.ErrNoReplica
+	ErrNoReplica = raft.ErrNoReplica
 	// ErrNotEmpty means that a target store of [Restore] is not empty.
 	ErrNotEmpty = layout.ErrNotEmpty
 	// ErrForeignStore is logged, and reported in [Status], when this node's store belongs to another
@@ -64,5 +64,5 @@ var (
 	// at a new address and its former member is not removed yet. In the second case the store is the
 	// original and must be kept. If the cluster has no quorum to remove the former member, call
 	// clusterd.Node.Recover.
-	ErrStoreInUse = raftdriver.ErrStoreInUse
+	ErrStoreInUse = raft.ErrStoreInUse
 )

@@ -8,9 +8,9 @@ import (
 	"strconv"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/sharding/durable/internal/raftdriver"
 )
 
 // Host returns a service for clusterd.Config.Services. The node stores shards and runs entities of
@@ -49,7 +49,7 @@ func (in *installer) install(n *clusterd.Node, app *typed.Application) error {
 	}
 	shared := cfg.forRuntime(n.System(), kinds)
 	shared.Typed = app
-	err = raftdriver.Install(n, raftdriver.Config{
+	err = raft.Install(n, raft.Config{
 		Config: shared, Host: in.host,
 		Store: cfg.Store, Standby: cfg.Standby, Replicas: cfg.Replicas, Expect: cfg.Expect, Rebuild: cfg.Rebuild,
 		MemoryLimit: cfg.MemoryLimit,
@@ -96,8 +96,8 @@ func (in *installer) declareSettings(n *clusterd.Node, cfg Config, kinds map[str
 	return nil
 }
 
-func driverOf(n *clusterd.Node) (*raftdriver.Driver, error) {
-	if d, ok := n.ServiceHandle().Attachment(raftdriver.ServiceName).(*raftdriver.Driver); ok {
+func driverOf(n *clusterd.Node) (*raft.Driver, error) {
+	if d, ok := n.ServiceHandle().Attachment(raft.ServiceName).(*raft.Driver); ok {
 		return d, nil
 	}
 	return nil, ErrNotInstalled

@@ -1,0 +1,377 @@
+package raft
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// Config configures a [Driver]. It has no defaults; durable.Config describes most fields.
+type Config struct {
+	entities.Config
+	Node   Node
+	Timing engine.Timing
+
+	Host             bool // this node stores shards; otherwise it only routes messages
+	Store            store.Store
+	Standby          bool
+	Replicas, Expect int
+	Rebuild          time.Duration
+	MemoryLimit      int64
+}
+
+// Driver runs this node's Raft groups on one goroutine. The protocol is multiraft.Machine. The driver
+// carries packets, writes, snapshots and committed commands between it, the other nodes, the disk
+// and the entity runtime.
+type Driver struct {
+	// These fields do not change after New.
+	cfg     Config
+	node    Node
+	sys     *actor.System
+	log     *slog.Logger
+	rt      *entities.Runtime
+	groups  *router.Groups
+	address string
+	// self is the id of this node's store, or 0 if the node is not a host.
+	self  uint64
+	inbox *inbox.Inbox
+	// disk is nil if the node is not a host.
+	disk *storewriter.Writer
+	// quit is closed to stop the loop, which then closes ended.
+	quit, ended chan struct{}
+	locals      []localShard
+
+	// Any goroutine may read these.
+	leases
+	published
+	meter  meter
+	memory memoryUse
+
+	// The node's goroutine owns these.
+	started       bool
+	leaveDeadline time.Time
+
+	// The loop owns the remaining fields.
+
+	// machine is nil until the store has a committed identity, and after stopShards.
+	machine *multiraft.Machine
+	// wake is when the machine's next Tick is due.
+	wake time.Time
+	// stored holds what was read from the store, until the machine is created from it.
+	stored []multiraft.Stored
+	// unreadable lists the stored shards whose snapshots could not be read.
+	unreadable []multiraft.Broken
+	// shardsStopped means that the machine was stopped and cannot start again in this process.
+	shardsStopped bool
+	// duplicate is set while an older member uses a store with the same id.
+	duplicate bool
+	// seenView and SeenOrder identify the newest plan that this node has received.
+	seenView, seenOrder uint64
+	// NoPrimarySince is since when the coordinator has seen shards without a primary, or zero.
+	noPrimarySince time.Time
+	// stallRecheck is when to check whether a stalled disk has recovered.
+	stallRecheck time.Time
+	// nextPeriodic is when the periodic work in tick is due.
+	nextPeriodic time.Time
+	// nextRowBroadcast is when this node repeats the rows of the shards that it leads.
+	nextRowBroadcast time.Time
+	// startupDeadline is when to stop waiting for the first primaries.
+	startupDeadline time.Time
+
+	runs
+	layout     layout.Layout
+	hold       outputHold
+	pause      pause
+	snapshots  snapshotQueue
+	membership membership
+	bootstrap  bootstrap
+	recovery   recovery
+	planner    *planner.Planner
+	health     health
+	leaving    leave
+}
+
+// published is the state that other goroutines read.
+type published struct {
+	upgrading   atomic.Bool               // the members differ in their program or protocol version
+	finalizing  atomic.Bool               // see finalizeNewStore
+	protocol    atomic.Uint32             // the newest protocol version whose records may be stored
+	createdMs   atomic.Uint64             // when the identity was drawn
+	diskStats   atomic.Pointer[diskStats] // nil before the first measurement
+	startupDone atomic.Bool               // the wait for the first primaries is over
+	noRoute     []atomic.Bool             // by shard: no member is known to be its primary
+
+	mu               sync.Mutex
+	rows             []multiraft.Row   // by shard; under mu
+	lost             []time.Time       // by shard: since when this node is its last known primary, and leads it no more; under mu
+	routes           []uint64          // by shard: the other store that its messages go to, 0 = none; under mu
+	failovers        []failover        // by shard: the latest; under mu
+	plannedPrimaries []uint64          // by shard: the planned primary, 0 = none; under mu
+	addresses        map[uint64]string // addresses by id; under mu
+	status           Status            // under mu
+}
+
+// localShard is the driver's state for one shard. The loop owns all fields but the first.
+type localShard struct {
+	// replica is the committed state, or nil if this node has no replica.
+	replica atomic.Pointer[shardstate.State]
+	// runner is the runtime's side of the shard. It is nil until this node first becomes the primary.
+	runner entities.Shard
+	// role is the latest role that the machine has reported.
+	role multiraft.RoleChange
+	// run is the number of the current run, or 0. It is not 0 only while this node is the primary.
+	run uint64
+	// LastRun is the highest run that has begun on this node.
+	lastRun uint64
+	// unacked counts the proposals of any run whose outcome is open. A run begins only at 0.
+	unacked int
+	// own holds the commands of the run that are in the log and not applied yet, in order.
+	own []*durablepb.Command
+	// closing is set after a proposal was refused. The run ends once the earlier ones are settled.
+	closing bool
+	// progress is what was last reported to the runtime for this run.
+	progress entities.Progress
+	// planned lists the stores that should have a replica, according to the newest plan.
+	planned []uint64
+	// row is the row that this node last published for the shard.
+	row multiraft.Row
+	// applied is the log index of the newest command or snapshot in replica.
+	applied uint64
+	// size is the approximate size of replica in bytes.
+	size int
+	// memory is the estimated memory that replica needs, in bytes.
+	memory int64
+	// incoming is the snapshot that is being received, or nil.
+	incoming *layout.IncomingSnapshot
+}
+
+// New reads the store, and creates the driver and its runtime. The driver starts with the node's
+// first view.
+func New(cfg Config) (*Driver, error) {
+	n := cfg.Shards
+	dr := &Driver{
+		cfg: cfg, node: cfg.Node, sys: cfg.System, log: cfg.Log, address: cfg.System.Address(),
+		inbox: inbox.New(), quit: make(chan struct{}), ended: make(chan struct{}),
+		locals:     make([]localShard, n),
+		leases:     leases{base: time.Now(), ends: make([]atomic.Int64, n), disks: make([]shardDisks, n), memoryFull: make([]atomic.Bool, n)},
+		published:  published{noRoute: make([]atomic.Bool, n), rows: make([]multiraft.Row, n), lost: make([]time.Time, n), routes: make([]uint64, n), failovers: make([]failover, n), plannedPrimaries: make([]uint64, n)},
+		runs:       runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
+		membership: newMembership(),
+		pause:      newPause(cfg.Timing.LeaseFor),
+	}
+	var err error
+	if dr.rt, err = entities.New(cfg.Config, dr); err != nil {
+		return nil, err
+	}
+	dr.groups = dr.rt.Router()
+	dr.planner = planner.New(planner.Config{Replicas: cfg.Replicas, Rebuild: cfg.Rebuild, Leave: cfg.Timing.Leave, Sets: dr.rt.NumberedShards()})
+	dr.sys.HandlePrefix(groupPrefix, inlet{dr.receiveGroupPacket})
+	if !cfg.Host {
+		return dr, nil
+	}
+	if err := dr.open(); err != nil {
+		return nil, err
+	}
+	dr.disk = storewriter.New(storewriter.Config{Store: cfg.Store, OnFault: dr.diskFault, OnStats: dr.publishDiskStats})
+	dr.bootstrap.keepsData = dr.node.KeepsData
+	dr.status.Waiting, dr.bootstrap.tooFewHosts = "this node has not counted the other hosts yet", true
+	return dr, dr.announce()
+}
+
+// Runtime returns the runtime that this driver is the backend of.
+func (dr *Driver) Runtime() *entities.Runtime { return dr.rt }
+
+// start begins to run, once the node has all its services.
+func (dr *Driver) start() {
+	if dr.cfg.Host {
+		dr.disk.Start()
+		dr.dropOrphanedParts()
+	}
+	go dr.loop()
+}
+
+func (dr *Driver) loop() {
+	defer close(dr.ended)
+	var timer inbox.Timer
+	for due := timer.After(0); ; {
+		select {
+		case <-dr.quit:
+			return
+		case <-dr.inbox.Ready():
+		case <-due:
+		}
+		runtime.Gosched() // shard actors that are about to propose then share the packets and the write
+		for _, item := range dr.inbox.Take() {
+			dr.step(time.Now(), item)
+		}
+		now := time.Now()
+		if wait := dr.hold.remaining(now); wait > 0 {
+			due = timer.After(wait)
+			continue
+		}
+		dr.hold.drainedAt = now
+		dr.tick(now)
+		dr.drainReady(now)
+		dr.checkPause(now)
+		dr.publishLeases()
+		dr.startSnapshots(now)
+		due = timer.After(dr.nextWake().Sub(now))
+	}
+}
+
+// step dispatches one item of the inbox.
+func (dr *Driver) step(now time.Time, item any) {
+	switch in := item.(type) {
+	case viewChanged:
+		dr.handleView(now, in)
+	case controlPacket:
+		dr.handleControl(now, in)
+	case groupPacket:
+		free, keep := dr.spaceForPackets()
+		dr.input(now, multiraft.Receive{From: in.from, Data: in.payload, Free: free, KeepFree: keep})
+	case entities.Proposal:
+		dr.handleProposal(now, in)
+	case batchWritten:
+		dr.hold.writing--
+		dr.input(now, multiraft.Persisted{Batch: in.batch})
+	case diskStats:
+		dr.handleDiskStats(now, in)
+	case snapshotWritten:
+		dr.handleSnapshotWritten(now, in)
+	case identityWritten:
+		in.answer()
+	case dataGivenUp:
+		dr.bootstrap.giveUp(in)
+	case protocolWritten:
+		dr.protocol.Store(max(dr.protocol.Load(), in.protocol))
+	case cutRequest:
+		dr.handleCut(now, in)
+	case transferRequest:
+		in.done <- dr.handleTransfer(now, in)
+	case leaving:
+		dr.leaving = leave{requested: true, awaitHandlersUntil: in.deadline.Add(-in.deadline.Sub(now) / 5), view: dr.membership.view}
+		dr.nextPeriodic = now
+	case removed:
+		dr.leaving, dr.seenView = leave{}, 0
+		dr.forgetRows(0) // the next cluster may be another one, with other data
+		dr.membership.ForgetLeaves()
+	}
+}
+
+// diskStalled reports whether the disk hangs, or has failed for the time of a lease. The node then drops
+// out of its groups until the disk recovers, so that its shards get other primaries. A disk that is
+// only full does not count: the groups know of it, and the node still supports their leaders.
+func (dr *Driver) diskStalled() bool {
+	return dr.disk != nil && !dr.health.local.refuses && dr.disk.Stuck(dr.cfg.Timing.LeaseFor)
+}
+
+// input steps the machine. A refused input is only logged.
+func (dr *Driver) input(now time.Time, in multiraft.Input) {
+	if dr.machine == nil {
+		return
+	}
+	if _, packet := in.(multiraft.Receive); packet && dr.diskStalled() {
+		return
+	}
+	if err := dr.machine.Step(now, in); err != nil {
+		dr.log.Debug("durable input refused", "input", fmt.Sprintf("%T", in), "error", err)
+	}
+}
+
+// tick does what is due.
+func (dr *Driver) tick(now time.Time) {
+	if dr.machine != nil && !dr.wake.IsZero() && !now.Before(dr.wake) {
+		if dr.diskStalled() {
+			dr.stallRecheck = now.Add(dr.cfg.Timing.Heartbeat)
+		} else {
+			dr.machine.Tick(now)
+		}
+	}
+	dr.retryRuns(now)
+	dr.awaitPrimaries(now)
+	if !now.Before(dr.nextPeriodic) {
+		dr.nextPeriodic = now.Add(dr.cfg.Timing.Retry)
+		dr.bootstrapStep(now)
+		dr.finalizeNewStore()
+		dr.checkRecovery(now)
+		dr.publishLag()
+		dr.rebroadcastIfDue(now)
+		dr.reportHealth(now)
+		dr.manageSpace(now)
+		dr.rt.Monitor(now)
+		if dr.startupDone.Load() { // until then the logs may still delete what the snapshots contain
+			dr.rt.ReportUnknownStored()
+		}
+		dr.replan(now)
+		dr.reportDrained(now)
+	}
+}
+
+func (dr *Driver) nextWake() time.Time {
+	next := dr.nextPeriodic
+	if dr.machine != nil && !dr.wake.IsZero() && dr.wake.Before(next) {
+		next = dr.wake
+		if next.Before(dr.stallRecheck) {
+			next = dr.stallRecheck
+		}
+	}
+	if len(dr.unhealthy) > 0 && dr.recheck.Before(next) {
+		next = dr.recheck
+	}
+	if dr.pause.Paused() && dr.pause.Wake().Before(next) {
+		next = dr.pause.Wake()
+	}
+	return next
+}
+
+// stop ends the goroutines, if they were started, and closes the store.
+func (dr *Driver) stop(ctx context.Context, started bool) error {
+	close(dr.quit)
+	if started {
+		<-dr.ended
+		dr.snapshots.encoding.Wait()
+	}
+	for i := range dr.ends {
+		dr.ends[i].Store(0)
+		dr.endRun(i)
+	}
+	if dr.disk != nil {
+		return dr.disk.Stop(ctx)
+	}
+	return nil
+}
+
+// diskFault is called by the disk's goroutine.
+func (dr *Driver) diskFault(err error) {
+	dr.mu.Lock()
+	dr.status.StoreFault = err
+	dr.mu.Unlock()
+	if err == nil {
+		dr.log.Info("the store can be written again")
+		return
+	}
+	dr.log.Error("the store cannot be written; writes that need it are not acknowledged", "error", err)
+}
+
+// span is the slots of a shard.
+func (dr *Driver) span() int { return slots.Count / dr.cfg.Shards }
+
+func (dr *Driver) firstSlot(shard int) uint16 { return uint16(shard * dr.span()) }

@@ -1,0 +1,44 @@
+package raft
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+)
+
+// Two nodes whose stores have one id are the same member of a group: either one store is a copy of
+// the other, or a node has returned at a new address. The older member keeps its part.
+
+// isSelf reports whether an id names this node's store among the others.
+func (dr *Driver) isSelf(id uint64) bool { return id == dr.self && !dr.duplicate }
+
+// refuseDuplicates leaves one host for each id.
+func (dr *Driver) refuseDuplicates() {
+	c := &dr.membership
+	elder := map[uint64]planner.Host{}
+	for _, h := range c.Hosts {
+		if e, ok := elder[h.ID]; !ok || h.UpNumber < e.UpNumber {
+			elder[h.ID] = h
+		}
+	}
+	maps.Copy(c.ByID, elder)
+	c.Hosts = slices.DeleteFunc(c.Hosts, func(h planner.Host) bool { return elder[h.ID].Node != h.Node })
+	e, ok := elder[dr.self]
+	duplicate := ok && e.Node.Address != dr.address
+	if dr.duplicate = duplicate; duplicate {
+		c.Hosts = slices.DeleteFunc(c.Hosts, func(h planner.Host) bool { return h.ID == dr.self })
+	}
+	switch was := errors.Is(dr.status.Fault, ErrStoreInUse); {
+	case duplicate && dr.status.Fault == nil:
+		dr.log.Warn("another member has the same store id: this node hosts no shards until that member is removed; keep its directory", "member", e.Node.Address)
+		dr.setStatus(func(s *Status) { s.Fault = ErrStoreInUse })
+		if dr.machine != nil {
+			dr.stopShards()
+			dr.shardsStopped = true
+		}
+	case was && !duplicate && !dr.shardsStopped:
+		dr.setStatus(func(s *Status) { s.Fault = nil })
+	}
+}

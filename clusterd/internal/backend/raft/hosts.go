@@ -1,0 +1,129 @@
+package raft
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+	"github.com/pando-go/pando/clusterd/internal/entities"
+)
+
+// A store's id stays the same over restarts, which its member's UID and perhaps its
+// address do not. Each host shows its id to all members; the newest active view
+// tells which member has which id.
+
+// membership is what the newest active view says of the hosts and other members.
+type membership struct {
+	planner.HostSet
+	view    uint64
+	members []member.Node        // all others, whether they host or not
+	present map[string]bool      // their addresses
+	foreign map[member.Node]bool // members whose stores belong to other data
+
+	protocol  uint32 // the newest protocol version that all members speak
+	finalized uint32 // the finalized protocol version
+}
+
+func newMembership() membership {
+	return membership{HostSet: planner.HostSet{ByID: map[uint64]planner.Host{}}, foreign: map[member.Node]bool{}}
+}
+
+// handleView updates the membership from a new active view.
+func (dr *Driver) handleView(now time.Time, v viewChanged) {
+	c := &dr.membership
+	if dr.status.Fault == layout.ErrForeignStore { // also under the UID of a rejoin, or it might be the coordinator
+		c.foreign[member.Node{Address: dr.address, UID: dr.sys.UID()}] = true
+		dr.nextRowBroadcast = now.Add(rowBroadcastInterval) // a joiner of the first release panics if it receives this before its view
+	}
+	known := map[member.Node]bool{}
+	for _, m := range c.members {
+		known[m] = true
+	}
+	before := c.Hosts
+	c.view, c.members, c.Hosts, c.present = v.epoch, nil, nil, map[string]bool{}
+	fresh := false
+	for _, m := range v.Members {
+		if m.Address != dr.address {
+			c.members = append(c.members, m.Node)
+			c.present[m.Address] = true
+			fresh = fresh || !known[m.Node]
+		}
+		id, ok := idOf(m)
+		if !ok || c.foreign[m.Node] || m.Status != member.Up && m.Status != member.Leaving {
+			continue
+		}
+		h := planner.Host{ID: id, Node: m.Node, Zone: m.Info.Zone, Leaving: m.Status == member.Leaving, Standby: isStandby(m), UpNumber: m.UpNumber, Version: m.Info.Version}
+		h.Recovers = m.Info.Protocol > 1
+		c.Hosts = append(c.Hosts, h)
+	}
+	dr.refuseDuplicates()
+	dr.planner.NoteHosts(now, before, c.Hosts)
+	dr.planner.ForgetStores(dr.situation(), storesOf(v.Members))
+	dr.dropIfGivenUp()
+	if !slices.Equal(c.Hosts, before) {
+		dr.planner.Discard()
+	}
+	dr.storeProtocol(v.Finalized)
+	c.protocol, c.finalized = v.Protocol, v.Finalized
+	dr.upgrading.Store(entities.VersionsDiffer(v.Members))
+	dr.publishAddresses()
+	dr.updateRoutes()
+	dr.bootstrap.reset()
+	if fresh {
+		dr.broadcastOwnRows()
+	}
+	dr.nextPeriodic = now
+}
+
+// storesOf returns the ids of the members' stores.
+func storesOf(members []clusterd.Member) (ids []uint64) {
+	for _, m := range members {
+		if id, ok := idOf(m); ok {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// idOf reads the id that a host shows.
+func idOf(m clusterd.Member) (uint64, bool) {
+	for _, p := range m.Info.Meta {
+		if p.Key == ServiceName {
+			id := planner.ParseID(p.Value)
+			return id, id != 0
+		}
+	}
+	return 0, false
+}
+
+// standbyKey is in the metadata of a host that is never a primary.
+const standbyKey = ServiceName + ".standby"
+
+func isStandby(m clusterd.Member) bool {
+	return slices.ContainsFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == standbyKey })
+}
+
+// publishAddresses makes the addresses of the stores known to other goroutines.
+func (dr *Driver) publishAddresses() {
+	names := map[uint64]string{}
+	for id, h := range dr.membership.ByID { // order: into a map
+		if !dr.membership.Replaced(id) {
+			names[id] = h.Node.Address
+		}
+	}
+	dr.mu.Lock()
+	defer dr.mu.Unlock()
+	dr.addresses = names
+	clear(dr.failovers) // a crashed primary is now removed or has restarted
+}
+
+// memberOf returns where a store is, the zero node if that is not known.
+func (dr *Driver) memberOf(id uint64) member.Node {
+	if dr.isSelf(id) {
+		return member.Node{Address: dr.address, UID: dr.sys.UID()}
+	}
+	return dr.membership.ByID[id].Node
+}

@@ -1,0 +1,233 @@
+package raft
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/identity"
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// This file does the I/O for the agreement on the store's identity, which package identity decides.
+// The record calls a committed identity "open".
+//
+// Data belongs to that identity, not to the cluster: after a restart of all nodes, the cluster may be
+// a new one. A shard starts when a quorum of its own stored configuration is present. A node whose
+// store has a different identity takes no part, and reports that.
+
+// bootstrap is this node's part in agreeing on the store's identity.
+type bootstrap struct {
+	identity    *layout.Identity // on the disk; nil = none
+	writing     bool
+	givenUp     bool                                           // there was one when the node yielded
+	round       *identity.Round[member.Node, *layout.Identity] // nil before the first view
+	settled     bool                                           // all hosts have the open identity
+	tooFewHosts bool                                           // there are too few hosts for a new store
+	warnAt      time.Time                                      // when to log that next
+
+	keepsData func(service, id string) error // tells the node of the store
+}
+
+// reset starts again in a new view.
+func (f *bootstrap) reset() { f.round, f.settled = identity.NewRound[member.Node](summarize), false }
+
+// bootstrapStep takes the next step towards a common identity. It runs periodically.
+func (dr *Driver) bootstrapStep(now time.Time) {
+	f := &dr.bootstrap
+	if !dr.cfg.Host || f.writing || dr.membership.view == 0 && !f.identity.GetOpen() {
+		return
+	}
+	if f.identity.GetOpen() && dr.machine == nil && dr.status.Fault == nil {
+		dr.startShards(now)
+	}
+	dr.awaitHosts(now)
+	coordinator, ok := dr.membership.Coordinator()
+	if !ok || coordinator.ID != dr.self || f.settled || f.round == nil {
+		return
+	}
+	f.round.Record(coordinator.Node, f.identity)
+	dr.coordinateIdentity(now, coordinator.Node)
+}
+
+// coordinateIdentity carries out the next step of the round.
+func (dr *Driver) coordinateIdentity(now time.Time, self member.Node) {
+	var hosts []member.Node
+	for _, h := range dr.membership.Hosts {
+		hosts = append(hosts, h.Node)
+	}
+	step := dr.bootstrap.round.Next(hosts, dr.cfg.Expect)
+	switch step.Action {
+	case identity.Done:
+		dr.bootstrap.settled = true
+	case identity.Draw:
+		step.Record = dr.newIdentity()
+	case identity.Commit:
+		step.Record, step.To = proto.CloneOf(step.Record), []member.Node{self}
+		step.Record.Open = true
+	}
+	for _, to := range step.To {
+		switch {
+		case step.Action == identity.Ask:
+			dr.sendControl(to, &durablepb.Packet{Body: &durablepb.Packet_Census{Census: &durablepb.Census{}}})
+		case to == self:
+			dr.acceptIdentity(now, self, step.Record)
+		default:
+			dr.sendControl(to, &durablepb.Packet{Body: &durablepb.Packet_Charter{Charter: step.Record}})
+		}
+	}
+}
+
+func summarize(id *layout.Identity) identity.Identity {
+	return identity.Identity{ID: id.GetId(), View: id.GetView(), Committed: id.GetOpen()}
+}
+
+// How long there may be too few hosts before that is logged, and how often.
+const (
+	firstHostsWarning    = 2 * time.Second
+	hostsWarningInterval = time.Minute
+)
+
+// awaitHosts tells, on every host, that others must come before there is a store.
+func (dr *Driver) awaitHosts(now time.Time) {
+	f, n, want := &dr.bootstrap, len(dr.membership.Hosts), dr.cfg.Expect
+	if f.identity == nil && !slices.Contains(dr.membership.IDs(), dr.self) {
+		return // it is not let in yet, and there may be a store
+	}
+	short := f.identity == nil && n < want
+	if !short && !f.tooFewHosts {
+		return
+	}
+	why := ""
+	if short {
+		why = fmt.Sprintf("there are %d of the %d nodes that form a new store: start the others", n, want)
+	}
+	dr.setStatus(func(s *Status) { s.Waiting = why })
+	switch {
+	case !f.tooFewHosts || f.warnAt.IsZero():
+		f.warnAt = now.Add(firstHostsWarning)
+	case short && !now.Before(f.warnAt):
+		dr.log.Warn("durable entities are waiting for more nodes", "why", why)
+		f.warnAt = now.Add(hostsWarningInterval)
+	}
+	f.tooFewHosts = short
+}
+
+// newIdentity draws an identity for the hosts of this view.
+func (dr *Driver) newIdentity() *layout.Identity {
+	cfg := dr.cfg
+	ch := &layout.Identity{Id: layout.RandomID(), View: dr.membership.view, Shards: uint32(cfg.Shards), Replicas: uint32(cfg.Replicas)}
+	ch.CreatedMs = uint64(time.Now().UnixMilli())
+	for _, h := range dr.membership.Hosts {
+		ch.Nodes = append(ch.Nodes, h.ID)
+	}
+	slices.Sort(ch.Nodes)
+	if cfg.Typed != nil {
+		ch.Protocol = typed.Protocol
+	}
+	return ch
+}
+
+// handleIdentityReply takes a host's answer about the identity that it has. One from another view than ours
+// might be from before another coordinator gave it an identity.
+func (dr *Driver) handleIdentityReply(from member.Node, view uint64, answer *durablepb.Census) {
+	if f := &dr.bootstrap; f.round != nil && view == dr.membership.view {
+		f.round.Record(from, answer.GetCharter())
+		dr.planner.RecordAnswer(answer.GetOrder(), answer.GetDeparted())
+		dr.nextPeriodic = time.Time{}
+	}
+}
+
+// acceptIdentity takes an identity to hold, or the one that is in force.
+func (dr *Driver) acceptIdentity(now time.Time, from member.Node, ch *layout.Identity) {
+	f := &dr.bootstrap
+	held, offered := summarize(f.identity), summarize(ch)
+	switch {
+	case f.writing || ch.GetId() == 0 || !dr.cfg.Host:
+		return
+	case held.ConflictsWith(offered):
+		dr.becomeForeign(from)
+		return
+	case !held.Accepts(offered):
+		dr.replyIdentity(from)
+		return
+	case int(ch.GetShards()) != dr.cfg.Shards:
+		dr.setStatus(func(s *Status) {
+			s.Waiting = fmt.Sprintf("the cluster's store has %d shards, Config.Shards here is %d", ch.GetShards(), dr.cfg.Shards)
+		})
+		return
+	}
+	f.writing = true
+	dr.disk.Put(storewriter.Job{Ops: []store.Op{layout.IdentityOp(ch)}, Sync: true, Done: func() {
+		dr.put(identityWritten{func() {
+			f.writing, f.identity = false, ch
+			dr.replyIdentity(from)
+			dr.nextPeriodic = now
+		}})
+	}})
+}
+
+// replyIdentity answers the coordinator, which plans once all hosts have. An identity that is
+// given up counts for nothing: see broadcastForeign.
+func (dr *Driver) replyIdentity(to member.Node) {
+	if dr.dropIfGivenUp() || to.Address == dr.address { // bootstrapStep looks at its own
+		return
+	}
+	answer := &durablepb.Census{Charter: dr.bootstrap.identity, Order: dr.seenOrder, Departed: dr.situation().Departed()}
+	dr.sendControl(to, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: answer}})
+}
+
+// GivenUp gives up the store that is here now, but none that this node gets afterwards.
+func (dr *Driver) GivenUp(keepsData func(service, id string) error) {
+	dr.put(dataGivenUp{keepsData})
+}
+
+// giveUp records a call of GivenUp. It also gives up an identity that is only held, which may be
+// open on other nodes.
+func (f *bootstrap) giveUp(in dataGivenUp) {
+	if f.givenUp = f.identity != nil || f.writing; !f.givenUp {
+		f.keepsData = in.keepsData
+	}
+}
+
+// dropIfGivenUp takes this node's store out if an operator has given up its data.
+func (dr *Driver) dropIfGivenUp() bool {
+	if !dr.bootstrap.givenUp {
+		return false
+	}
+	if dr.status.Fault != layout.ErrForeignStore {
+		dr.becomeForeign(member.Node{Address: dr.address})
+	}
+	return true
+}
+
+// becomeForeign takes this node's store out: it belongs to other data.
+func (dr *Driver) becomeForeign(by member.Node) {
+	if dr.status.Fault == nil {
+		dr.log.Error("local store belongs to another cluster and is not used", "by", by.Address)
+	}
+	dr.setStatus(func(s *Status) { s.Fault, s.Founded = layout.ErrForeignStore, false })
+	dr.stopShards()
+	dr.forgetRows(0)
+	dr.mu.Lock()
+	clear(dr.plannedPrimaries)
+	dr.mu.Unlock()
+	dr.broadcastForeign()
+	dr.membership.Hosts = slices.DeleteFunc(dr.membership.Hosts, func(h planner.Host) bool { return h.ID == dr.self })
+}
+
+// broadcastForeign tells all members that this node is no host. It is repeated for those who start
+// later, or missed it, or know this node by a former UID.
+func (dr *Driver) broadcastForeign() {
+	for _, m := range dr.membership.members {
+		dr.sendControl(m, &durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})
+	}
+}

@@ -1,0 +1,97 @@
+package raft
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+)
+
+// leave is how far this node is on its way out.
+type leave struct {
+	requested bool
+	reported  bool
+	view      uint64 // the first one in which this node leaves
+
+	awaitHandlersUntil time.Time // see awaitsHandlers
+	handedOverAt       time.Time
+	lastMessageAt      time.Time // for an entity, from another node or back from a shard actor
+}
+
+// A node that has handed over its shards forwards the messages that were on their way to it. It
+// stays until none has come for lingerQuiet, and for maxLinger at most.
+const (
+	lingerQuiet = 150 * time.Millisecond
+	maxLinger   = 5 * time.Second
+)
+
+// lingers is called once all shards are handed over.
+func (l *leave) lingers(now time.Time) bool {
+	if l.handedOverAt.IsZero() {
+		l.handedOverAt = now
+	}
+	return now.Sub(l.lastMessageAt) < lingerQuiet && now.Sub(l.handedOverAt) < maxLinger
+}
+
+// reportDrained tells the node once all shards are handed over. That needs a plan that knows of the
+// leave. This node must be no primary, and each group with a replica here must be as planned. Such
+// a group has a majority without this node; before that it may not, since another member may have
+// just come. A node whose disk has stalled waits only if a group needs it for a majority.
+func (dr *Driver) reportDrained(now time.Time) {
+	l := &dr.leaving
+	if dr.groups.TakeArrived() {
+		l.lastMessageAt = now
+	}
+	if !l.requested || l.reported || dr.groups.Backlogged() {
+		return
+	}
+	if dr.machine != nil && (!dr.diskStalled() || dr.neededForQuorum()) {
+		if _, others := dr.membership.Coordinator(); others && (dr.seenView < l.view || !dr.handedOver() || dr.awaitsHandlers(now) || l.lingers(now)) {
+			return
+		}
+	}
+	l.reported = true
+	dr.node.Drained(ServiceName)
+}
+
+// awaitsHandlers reports whether the leave should wait for a slow behavior, whose message is forwarded
+// when it returns. The last fifth of the leave timeout is kept for leaving in order without it.
+func (dr *Driver) awaitsHandlers(now time.Time) bool {
+	return now.Before(dr.leaving.awaitHandlersUntil) && dr.rt.HasUnfinished()
+}
+
+// neededForQuorum tells whether a group with a replica here has no majority among the hosts that stay.
+func (dr *Driver) neededForQuorum() bool {
+	dr.mu.Lock()
+	defer dr.mu.Unlock()
+	for i, row := range dr.rows {
+		stay := 0
+		for _, h := range dr.membership.Hosts {
+			if !h.Leaving && h.ID != dr.self && slices.Contains(row.Replicas, h.ID) {
+				stay++
+			}
+		}
+		if dr.locals[i].role.Role != multiraft.None && stay <= len(row.Replicas)/2 {
+			return true
+		}
+	}
+	return false
+}
+
+func (dr *Driver) handedOver() bool {
+	if len(dr.lead) > 0 {
+		return false
+	}
+	dr.mu.Lock()
+	defer dr.mu.Unlock()
+	for i := range dr.locals {
+		l, row := &dr.locals[i], dr.rows[i]
+		if l.role.Role == multiraft.None {
+			continue
+		}
+		if !slices.Contains(l.planned, dr.self) || row.Epoch < l.role.Term || !slices.Equal(row.Replicas, l.planned) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,51 @@
+package raft
+
+import (
+	"sync/atomic"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// memoryFactor is how many bytes of memory a node needs per byte of heap that its states occupy. As
+// much again is needed for live behaviors and snapshots, or for the logs during a restart, and the
+// garbage collector doubles the sum. A volatile store also keeps logs and snapshots in memory.
+const memoryFactor, volatileMemoryFactor = 4, 8
+
+// memoryUse estimates the memory that this node's replicas need. Unlike a measurement of the heap, the
+// estimate falls as soon as entities are deleted, and ignores garbage and the rest of the program.
+// The loop writes the fields, and any goroutine may read them.
+type memoryUse struct {
+	// needed is the sum of localShard.memory.
+	needed atomic.Int64
+	// full is set from when needed reaches Config.MemoryLimit until it is 5% below it.
+	full atomic.Bool
+}
+
+// setReplicaMemory records the heap that a shard's state occupies, which is 0 without a replica.
+func (dr *Driver) setReplicaMemory(shard uint32, heapBytes int) {
+	factor := int64(memoryFactor)
+	if _, volatile := dr.cfg.Store.(store.Volatile); volatile {
+		factor = volatileMemoryFactor
+	}
+	l, needed := &dr.locals[shard], factor*int64(heapBytes)
+	dr.memory.needed.Add(needed - l.memory)
+	l.memory = needed
+}
+
+// checkMemory informs the groups when the node reaches its memory limit, or has memory again.
+func (dr *Driver) checkMemory(now time.Time) {
+	limit, needed, wasFull := dr.cfg.MemoryLimit, dr.memory.needed.Load(), dr.memory.full.Load()
+	full := limit > 0 && (needed >= limit || wasFull && needed >= limit-limit/20)
+	if full == wasFull {
+		return
+	}
+	dr.memory.full.Store(full)
+	dr.input(now, multiraft.Memory{Full: full})
+	if full {
+		dr.log.Error("memory limit reached; writes that grow durable state are refused", "needed", needed, "limit", limit)
+	} else {
+		dr.log.Info("durable state is below the memory limit again", "needed", needed, "limit", limit)
+	}
+}

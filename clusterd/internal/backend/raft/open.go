@@ -1,0 +1,174 @@
+package raft
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// open reads the store, and gives it an id if it is new.
+func (dr *Driver) open() error {
+	progress := startLoadProgress(dr.log)
+	defer progress.stop()
+	s := dr.cfg.Store
+	protocol, err := layout.ProtocolOf(s)
+	if err == nil {
+		err = dr.node.RequireProtocol(protocol)
+	}
+	if err != nil {
+		return err
+	}
+	l, err := layout.Open(s)
+	if err != nil {
+		return err
+	}
+	if ch := l.Identity; ch != nil && int(ch.GetShards()) != dr.cfg.Shards {
+		return fmt.Errorf("the store has %d shards and Config.Shards is %d: they cannot be changed", ch.GetShards(), dr.cfg.Shards)
+	}
+	dr.protocol.Store(protocol)
+	if c, ok := s.(store.Copied); ok {
+		dr.recovery.copied = c.Copied()
+	}
+	dr.self, dr.layout, dr.stored, dr.bootstrap.identity = l.Node, l.Layout, l.Stored, l.Identity
+	for i, st := range l.Stored {
+		progress.set(i, len(l.Stored))
+		if err := dr.loadSnapshot(st); err != nil { // the other shards have no part in it
+			dr.unreadable = append(dr.unreadable, multiraft.Broken{Shard: st.Shard, Err: err})
+		}
+	}
+	return nil
+}
+
+// loadSnapshot gives a shard the state of its stored snapshot.
+func (dr *Driver) loadSnapshot(st multiraft.Stored) error {
+	if int(st.Shard) >= len(dr.locals) || st.Snapshot.Index == 0 {
+		return nil // it was destroyed
+	}
+	return dr.install(multiraft.Install{Shard: st.Shard, SnapshotMeta: st.Snapshot})
+}
+
+// announce tells the cluster about this node's store.
+func (dr *Driver) announce() error {
+	if id := dr.bootstrap.identity; id.GetOpen() {
+		if err := dr.node.KeepsData(ServiceName, planner.FormatID(id.GetId())); err != nil {
+			return err
+		}
+	}
+	if err := dr.node.PublishMeta(ServiceName, planner.FormatID(dr.self)); err != nil || !dr.cfg.Standby {
+		return err
+	}
+	return dr.node.PublishMeta(standbyKey, "yes")
+}
+
+// startShards starts the shards.
+func (dr *Driver) startShards(now time.Time) {
+	ch := dr.bootstrap.identity
+	if err := dr.openMachine(now, ch); err != nil {
+		dr.log.Error("the shards cannot start", "error", err)
+		dr.setStatus(func(s *Status) { s.Fault = err })
+		dr.machine = nil
+		return
+	}
+	_ = dr.bootstrap.keepsData(ServiceName, planner.FormatID(ch.GetId())) // else the node has stopped
+	dr.setStatus(func(s *Status) { s.Store, s.Founded, s.Waiting = ch.GetId(), true, "" })
+	dr.log.Info("durable shards started", "store", planner.FormatID(ch.GetId()), "id", planner.FormatID(dr.self))
+}
+
+// openMachine starts the groups of what is stored.
+func (dr *Driver) openMachine(now time.Time, ch *layout.Identity) error {
+	t := dr.cfg.Timing
+	_, volatile := dr.cfg.Store.(store.Volatile)
+	m, err := multiraft.New(multiraft.Config{
+		Self: dr.self, Boot: dr.sys.UID(), Shards: dr.cfg.Shards, Seed: layout.RandomID(),
+		Standby: dr.cfg.Standby, Copied: dr.recovery.copied, Volatile: volatile, Log: dr,
+		Timing: multiraft.Timing{
+			Heartbeat: t.Heartbeat, Lease: t.LeaseFor, LeaseOfOthers: t.LeaseOfOthers, Drift: t.Drift, ElectionTimeout: t.Accuse,
+		},
+		Limits: multiraft.Limits{CommandBytes: entities.MaxCommand, OpenBytes: 4 * entities.MaxInflightBytes, Open: 2 * entities.MaxInflight},
+	}, dr.stored)
+	if err != nil {
+		return err
+	}
+	dr.machine = m
+	dr.createdMs.Store(ch.GetCreatedMs())
+	m.Tick(now) // its clock begins
+	dr.input(now, dr.health.local.forGroups())
+	for _, b := range dr.unreadable {
+		dr.input(now, b)
+	}
+	have := map[uint32]bool{}
+	for _, st := range dr.stored {
+		dr.reportSize(now, st.Shard)
+		have[st.Shard] = true
+	}
+	dr.stored = nil
+	for shard := range dr.cfg.Shards {
+		members := layout.FirstMembers(ch, shard)
+		if have[uint32(shard)] || !slices.Contains(members, dr.self) {
+			continue
+		}
+		err := m.Step(now, multiraft.Create{Shard: uint32(shard), Group: layout.GroupID(ch), Members: members})
+		if err != nil && !errors.Is(err, multiraft.ErrExists) {
+			return err
+		}
+	}
+	return nil
+}
+
+// stopShards ends this node's part in all shards until its next start, which reads the store
+// again.
+func (dr *Driver) stopShards() {
+	for shard := range dr.locals {
+		l := &dr.locals[shard]
+		dr.endRun(shard)
+		dr.ends[shard].Store(0)
+		l.replica.Store(nil)
+		dr.setReplicaMemory(uint32(shard), 0)
+		l.role, l.incoming = multiraft.RoleChange{}, nil
+	}
+	clear(dr.lead)
+	clear(dr.unhealthy)
+	dr.machine = nil
+}
+
+// storeProtocol writes a finalized version to the store. Records of new kinds may be written once it is
+// on the disk, which sh.protocol shows.
+func (dr *Driver) storeProtocol(version uint32) {
+	if !dr.cfg.Host || version <= dr.protocol.Load() {
+		return
+	}
+	dr.disk.Put(storewriter.Job{
+		Ops:  []store.Op{layout.ProtocolOp(version)},
+		Sync: true,
+		Done: func() { dr.put(protocolWritten{version}) },
+	})
+}
+
+// finalizeTimeout bounds one attempt of finalizeNewStore.
+const finalizeTimeout = 10 * time.Second
+
+// finalizeNewStore finalizes the protocol version that the store was created for. Later versions are
+// left to the operator. It runs periodically.
+func (dr *Driver) finalizeNewStore() {
+	want := dr.bootstrap.identity.GetProtocol()
+	if dr.machine == nil || want <= dr.membership.finalized || want > dr.membership.protocol || dr.finalizing.Swap(true) {
+		return
+	}
+	go func() { // it ends with the node at the latest
+		defer dr.finalizing.Store(false)
+		ctx, cancel := context.WithTimeout(context.Background(), finalizeTimeout)
+		defer cancel()
+		if err := dr.node.FinalizeUpgrade(ctx); err != nil {
+			dr.log.Debug("cannot finalize the new store yet", "error", err)
+		}
+	}()
+}

@@ -1,0 +1,120 @@
+package raft
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/clusterbackup/cut"
+	"github.com/pando-go/pando/clusterd/internal/entities"
+)
+
+// pause holds back this node's proposals while a backup captures all shards. See package cut.
+type pause struct {
+	cut.Participant
+	since  time.Time
+	held   []entities.Proposal // bounded by the shard actors' limits on commands in flight
+	waiter chan<- cutResult    // receives the reply to the request that began the pause
+}
+
+func newPause(lease time.Duration) pause {
+	return pause{Participant: cut.Participant{Limit: cut.PauseLimit(lease)}}
+}
+
+// cutRequest is a call of Cut.
+type cutRequest struct {
+	cut.Request
+	done chan<- cutResult
+}
+
+type cutResult struct {
+	reply  cut.Reply
+	frozen *cut.Frozen
+}
+
+// HostedShards returns the number of shards in the cluster, or 0 if this node is not a host.
+func (dr *Driver) HostedShards() int {
+	if !dr.cfg.Host {
+		return 0
+	}
+	return dr.cfg.Shards
+}
+
+// Cut handles a request of a backup's coordinator, and returns the states after a successful Freeze. If
+// a pause is aborted before its reply, Cut waits for ctx. It may be called from any goroutine.
+func (dr *Driver) Cut(ctx context.Context, req cut.Request) (cut.Reply, *cut.Frozen, error) {
+	done := make(chan cutResult, 1)
+	dr.put(cutRequest{req, done})
+	select {
+	case r := <-done:
+		return r.reply, r.frozen, nil
+	case <-ctx.Done():
+		return cut.Reply{}, nil, ctx.Err()
+	case <-dr.quit:
+		return cut.Reply{}, nil, entities.ErrStopped
+	}
+}
+
+func (dr *Driver) handleCut(now time.Time, in cutRequest) {
+	switch reply, ready := dr.pause.Step(now, in.Request, dr.positions(now)); {
+	case !ready:
+		dr.pause.since, dr.pause.waiter = now, in.done
+	case in.Round == cut.Freeze && reply.Refusal == "":
+		in.done <- cutResult{reply, dr.freeze(in.Positions)}
+	default:
+		in.done <- cutResult{reply: reply}
+	}
+	dr.proposeHeld(time.Now())
+}
+
+// checkPause reports a pause once the accepted commands are applied, and ends it at its time limit.
+func (dr *Driver) checkPause(now time.Time) {
+	if !dr.pause.Paused() {
+		return
+	}
+	if reply, ready := dr.pause.Tick(now, dr.positions(now)); ready {
+		dr.pause.waiter <- cutResult{reply: reply}
+	}
+	dr.proposeHeld(now)
+	dr.drainReady(now)
+}
+
+// proposeHeld proposes the commands that were held back, if the pause is over.
+func (dr *Driver) proposeHeld(now time.Time) {
+	if dr.pause.Paused() {
+		return
+	}
+	for _, p := range dr.pause.held {
+		dr.handleProposal(now, p)
+	}
+	dr.pause.held = nil
+}
+
+// positions returns the progress of the shards that this node may serve.
+func (dr *Driver) positions(now time.Time) (list []cut.Position) {
+	for shard := range dr.locals {
+		if l := &dr.locals[shard]; l.run != 0 && !l.closing && dr.State(shard) != nil && dr.machine.CanServe(uint32(shard), now) {
+			list = append(list, cut.Position{Shard: shard, Run: l.run, Accepted: l.progress.Accepted, Applied: l.progress.Applied})
+		}
+	}
+	return list
+}
+
+// freeze captures shards in parallel, because all writes of this node wait for it.
+func (dr *Driver) freeze(positions []cut.Position) *cut.Frozen {
+	id := dr.bootstrap.identity
+	f := &cut.Frozen{Store: id.GetId(), Protocol: max(dr.protocol.Load(), dr.membership.finalized)}
+	shards := make([]layout.FrozenShard, len(positions))
+	var freezing sync.WaitGroup
+	for i, p := range positions {
+		l := &dr.locals[p.Shard]
+		f.Bytes += int64(l.size)
+		freezing.Go(func() {
+			shards[i] = layout.FrozenShard{Shard: uint32(p.Shard), Term: l.role.Term, Index: l.applied, State: l.replica.Load().Freeze()}
+		})
+	}
+	freezing.Wait()
+	f.Pairs, f.Paused = layout.Export(id, f.Protocol, shards), time.Since(dr.pause.since)
+	return f
+}

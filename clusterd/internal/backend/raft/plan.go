@@ -1,0 +1,99 @@
+package raft
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+)
+
+// This file connects the planner to the cluster: it supplies the input, sends the plans, and passes
+// received plans to the groups.
+
+// planRows is the maximum number of rows in one packet.
+const planRows = 512
+
+// replan sends a plan if this node is the coordinator and one is due. It runs periodically.
+func (dr *Driver) replan(now time.Time) {
+	coordinator, ok := dr.membership.Coordinator()
+	coordinates := ok && coordinator.ID == dr.self
+	if !coordinates {
+		dr.noPrimarySince = time.Time{}
+		dr.planner.Resign()
+	}
+	if dr.machine == nil || !dr.node.MayAct() {
+		dr.planner.Suspend()
+		return
+	}
+	if !coordinates || !dr.bootstrap.settled { // unsettled at the start of each view, which must not postpone Config.Rebuild
+		return
+	}
+	dr.warnNoPrimary(now)
+	if plan, due := dr.planner.Next(now, dr.situation()); due {
+		dr.broadcastPlan(now, plan)
+	}
+}
+
+// situation returns the planner's input.
+func (dr *Driver) situation() planner.Situation {
+	s := planner.Situation{HostSet: dr.membership.HostSet, View: dr.membership.view, SeenOrder: dr.seenOrder, NoPrimarySince: dr.noPrimarySince}
+	dr.mu.Lock()
+	defer dr.mu.Unlock()
+	s.Locate(dr.rows, func(shard int) []uint64 { return layout.FirstMembers(dr.bootstrap.identity, shard) })
+	return s
+}
+
+// broadcastPlan sends a plan to all hosts.
+func (dr *Driver) broadcastPlan(now time.Time, plan multiraft.Plan) {
+	for chunk := range slices.Chunk(plan.Rows, planRows) {
+		out := &durablepb.Plan{Number: plan.Number, Order: plan.View}
+		for _, r := range chunk {
+			out.Rows = append(out.Rows, &durablepb.PlanRow{Shard: r.Shard, Members: r.Members, Primary: r.Primary})
+		}
+		for _, h := range dr.membership.Hosts {
+			if h.ID == dr.self {
+				dr.handlePlan(now, dr.membership.view, out)
+			} else {
+				dr.sendControl(h.Node, &durablepb.Packet{Body: &durablepb.Packet_Plan{Plan: out}})
+			}
+		}
+	}
+}
+
+// handlePlan passes a plan to the groups and publishes its primaries.
+func (dr *Driver) handlePlan(now time.Time, view uint64, in *durablepb.Plan) {
+	out := multiraft.Plan{View: max(view, in.GetOrder()), Number: in.GetNumber()}
+	for id := range dr.membership.ByID { // order: a set
+		if dr.membership.Replaced(id) {
+			out.Lost = append(out.Lost, id)
+		}
+	}
+	for _, r := range in.GetRows() {
+		out.Rows = append(out.Rows, multiraft.PlanRow{Shard: r.GetShard(), Members: r.GetMembers(), Primary: r.GetPrimary()})
+	}
+	dr.input(now, out)
+	if out.View < dr.seenOrder {
+		return
+	}
+	if out.View != dr.seenOrder { // it has no row for a shard of which the coordinator knows nothing yet
+		for i := range dr.locals {
+			dr.locals[i].planned = nil
+		}
+	}
+	dr.seenView, dr.seenOrder = view, out.View
+	dr.mu.Lock()
+	for _, r := range out.Rows {
+		if int(r.Shard) < len(dr.plannedPrimaries) {
+			dr.plannedPrimaries[r.Shard] = r.Primary
+		}
+	}
+	dr.mu.Unlock()
+	for _, r := range out.Rows {
+		if int(r.Shard) < len(dr.locals) {
+			dr.locals[r.Shard].planned = r.Members
+		}
+	}
+}

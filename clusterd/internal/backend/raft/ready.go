@@ -1,0 +1,274 @@
+package raft
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// This file handles multiraft.Ready: packets to send, writes, committed commands and snapshots.
+
+// drainReady handles the machine's output until there is none.
+func (dr *Driver) drainReady(now time.Time) {
+	for dr.machine != nil {
+		dr.checkMemory(now)
+		rd := dr.machine.Ready()
+		dr.wake = rd.Wake
+		dr.handleReady(now, rd)
+		if rd.Batch == 0 && len(rd.Packets)+len(rd.Installs)+len(rd.Applies)+len(rd.Roles)+len(rd.Acks)+
+			len(rd.Snapshots)+len(rd.Reads)+len(rd.Drops)+len(rd.Rows)+len(rd.Recoveries)+len(rd.Failures) == 0 {
+			return
+		}
+	}
+}
+
+// handleReady does what one Ready asks for. Acknowledgements come before the roles: a
+// primary that settles its last commands and ends its term in one step must not take
+// them for lost.
+func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
+	for _, shard := range rd.Leases {
+		dr.leaseChanged = append(dr.leaseChanged, int(shard))
+		if !dr.machine.CanServe(shard, now) { // a packet may let the next primary begin, however long the rest takes
+			dr.ends[shard].Store(0)
+		}
+	}
+	for _, p := range rd.Packets {
+		dr.sendGroupPacket(p)
+	}
+	for _, in := range rd.Installs { // before a write that puts the next in its place
+		dr.handleInstall(now, in)
+	}
+	dr.write(rd)
+	for i, a := range rd.Applies {
+		if dr.apply(now, a); i+1 == len(rd.Applies) || rd.Applies[i+1].Shard != a.Shard {
+			dr.reportSize(now, a.Shard)
+		}
+	}
+	for _, a := range rd.Acks {
+		dr.handleAck(a)
+	}
+	for _, r := range rd.Roles {
+		dr.changeRole(r)
+	}
+	for _, r := range rd.Snapshots {
+		dr.queueSnapshot(r)
+	}
+	for _, shard := range rd.AwaitedSnapshots {
+		dr.snapshots.expedite(shard)
+	}
+	for _, r := range rd.Reads {
+		dr.handleSnapshotRead(now, r)
+	}
+	for _, d := range rd.Drops {
+		dr.dropSnapshots(d)
+	}
+	dr.mergeRows(rd.Rows, true)
+	for _, r := range rd.Recoveries {
+		dr.handleRecovery(r)
+	}
+	for _, f := range rd.Failures {
+		dr.reportFailure(f)
+	}
+}
+
+// write queues a batch for the disk.
+func (dr *Driver) write(rd multiraft.Ready) {
+	if rd.Batch == 0 {
+		return
+	}
+	ops := make([]store.Op, 0, len(rd.Writes))
+	for _, w := range rd.Writes {
+		ops = dr.layout.Ops(ops, w)
+		if w.Destroy {
+			dr.locals[w.Shard].incoming, dr.locals[w.Shard].size = nil, 0
+		}
+		if w.Part != nil {
+			dr.preload(int(w.Shard), w.Part)
+		}
+	}
+	dr.snapshots.noteLogged(ops)
+	dr.hold.writing++
+	batch := rd.Batch
+	dr.disk.Put(storewriter.Job{Ops: ops, Sync: rd.Sync, GroupOf: layout.ShardOfKey, Done: func() { dr.put(batchWritten{batch}) }})
+}
+
+// preload decodes a part of a snapshot that is about to be stored.
+func (dr *Driver) preload(shard int, p *multiraft.StagedPart) {
+	l := &dr.locals[shard]
+	if p.Offset == 0 {
+		l.incoming = layout.NewIncomingSnapshot(p.Index, shardstate.New(dr.firstSlot(shard), dr.span()))
+	}
+	l.incoming.Add(p)
+}
+
+// handleInstall replaces a shard's state by a snapshot that is durable here.
+func (dr *Driver) handleInstall(now time.Time, in multiraft.Install) {
+	if err := dr.install(in); err != nil {
+		dr.stopReplica(now, in.Shard, err)
+		return
+	}
+	dr.reportSize(now, in.Shard)
+}
+
+// reportSize lets the groups know how large a shard is.
+func (dr *Driver) reportSize(now time.Time, shard uint32) {
+	if st := dr.locals[shard].replica.Load(); st != nil {
+		dr.locals[shard].size = st.Size()
+		dr.setReplicaMemory(shard, st.HeapBytes())
+		dr.input(now, multiraft.Resized{Shard: shard, Bytes: dr.locals[shard].size})
+	}
+}
+
+// stopReplica stops a replica that could not apply an entry or a snapshot.
+func (dr *Driver) stopReplica(now time.Time, shard uint32, err error) {
+	dr.locals[shard].replica.Store(nil)
+	dr.setReplicaMemory(shard, 0)
+	dr.input(now, multiraft.Broken{Shard: shard, Err: err})
+}
+
+func (dr *Driver) install(in multiraft.Install) error {
+	l := &dr.locals[in.Shard]
+	st := shardstate.New(dr.firstSlot(int(in.Shard)), dr.span())
+	if built := l.incoming.Finish(in.SnapshotMeta); built != nil {
+		st = built
+	} else if in.Size > 0 {
+		holds := dr.layout.Current[in.Shard]
+		if holds.Index != in.Index {
+			return fmt.Errorf("snapshot %d is not stored", in.Index)
+		}
+		if err := layout.LoadState(st, dr.cfg.Store, in.Shard, holds, in.Size); err != nil {
+			return err
+		}
+	}
+	l.advance(in.Index)
+	l.replica.Store(st)
+	return nil
+}
+
+// advance notes how far the state is. A snapshot that has nothing newer is of no more use.
+func (l *localShard) advance(index uint64) {
+	if l.applied = index; l.incoming != nil && l.incoming.Index <= index {
+		l.incoming = nil
+	}
+}
+
+// apply carries out a committed command.
+func (dr *Driver) apply(now time.Time, a multiraft.Apply) {
+	l := &dr.locals[a.Shard]
+	st := l.replica.Load()
+	if st == nil {
+		return // given up
+	}
+	l.advance(a.Index)
+	run, seq, ok, err := l.run, a.ID>>levelBits, false, error(nil)
+	if own := l.takeOwnCommand(seq); own != nil {
+		ok = st.Commit(own)
+	} else if run, seq, ok, err = st.Apply(a.Data); err != nil {
+		dr.stopReplica(now, a.Shard, err)
+		return
+	}
+	if ok && run == l.run {
+		l.progress.Applied = seq
+		l.runner.Advance(l.progress)
+		if l.closing && l.drained() {
+			dr.endRun(int(a.Shard))
+		}
+	}
+}
+
+// takeOwnCommand returns the command that this run has proposed under a number, or nil. Thus the primary
+// need not decode its own commands.
+func (l *localShard) takeOwnCommand(seq uint64) *durablepb.Command {
+	if seq == 0 || len(l.own) == 0 || l.own[0].GetSeq() != seq {
+		return nil
+	}
+	cmd := l.own[0]
+	l.own[0] = nil
+	l.own = l.own[1:]
+	return cmd
+}
+
+// handleProposal proposes a shard actor's command. That of a run that is over is dropped: the shard actor learns of the
+// run's end.
+func (dr *Driver) handleProposal(now time.Time, p entities.Proposal) {
+	l := &dr.locals[p.Shard]
+	seq := p.Command.GetSeq()
+	if l.run != p.Command.GetRun() || l.closing {
+		return
+	}
+	if dr.pause.Paused() {
+		dr.pause.held = append(dr.pause.held, p)
+		return
+	}
+	if dr.diskStalled() {
+		dr.closeRun(now, p.Shard)
+		return
+	}
+	err := dr.machine.Step(now, multiraft.Propose{Shard: uint32(p.Shard), ID: seq<<levelBits | uint64(p.Level), Level: levelOf(p.Level), Data: p.Data})
+	if err != nil {
+		dr.log.Debug("durable proposal refused", "shard", p.Shard, "error", err)
+		dr.closeRun(now, p.Shard)
+		return
+	}
+	l.unacked++
+	l.own = append(l.own, p.Command)
+	l.progress.Accepted = seq
+	l.runner.Accepted(l.progress)
+}
+
+// levelBits is how many bits of a proposal's id tell its level; the others are its number.
+const levelBits = 2
+
+// restartBits is how many bits of a run's number count its restarts in a term. More
+// restarts than that take the numbers of the next term.
+const restartBits = 20
+
+// handleSnapshotRead gives the machine a piece of a snapshot.
+func (dr *Driver) handleSnapshotRead(now time.Time, r multiraft.SnapshotRead) {
+	data, err := dr.readSnapshotPart(r)
+	if err != nil {
+		dr.log.Warn("snapshot cannot be read", "shard", r.Shard, "error", err)
+		data = nil
+	}
+	dr.input(now, multiraft.SnapshotPart{Shard: r.Shard, Index: r.Index, To: r.To, Offset: r.Offset, Data: data})
+}
+
+// readSnapshotPart reads from the store. The snapshot need not be the current one: a newer one may have been
+// taken during its transfer.
+func (dr *Driver) readSnapshotPart(r multiraft.SnapshotRead) (data []byte, err error) {
+	for _, from := range []byte{layout.TakenHere, layout.Received} {
+		data, err = layout.ReadSnapshot(dr.cfg.Store, r.Shard, from, r.Index, r.Offset, r.Max)
+		if err != nil || len(data) > 0 {
+			break
+		}
+	}
+	return data, err
+}
+
+// ReadLog implements [multiraft.LogReader].
+func (dr *Driver) ReadLog(shard uint32, first, last uint64) []multiraft.Entry {
+	entries, err := layout.ReadEntries(dr.cfg.Store, shard, first, last)
+	if err != nil {
+		dr.log.Warn("log entries cannot be read; sending a snapshot instead", "shard", shard, "error", err)
+	}
+	return entries
+}
+
+// dropSnapshots deletes snapshots that nobody needs.
+func (dr *Driver) dropSnapshots(d multiraft.SnapshotDrop) {
+	ops := layout.DropParts(nil, d.Shard, d.Index, dr.layout.Current[d.Shard])
+	dr.disk.Put(storewriter.Job{Ops: ops, Frees: ops})
+}
+
+// reportFailure reports a replica that was stopped.
+func (dr *Driver) reportFailure(f multiraft.Failure) {
+	dr.log.Error("replica of a shard stopped", "shard", f.Shard, "error", f.Err)
+	dr.setStatus(func(s *Status) { s.Failed = append(s.Failed[:len(s.Failed):len(s.Failed)], int(f.Shard)) })
+}

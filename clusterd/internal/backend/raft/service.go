@@ -1,0 +1,135 @@
+package raft
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/core"
+)
+
+// ServiceName is the name under which the services of all nodes find each other.
+const ServiceName = "durable"
+
+// Node is the part of a cluster node that the driver uses.
+type Node interface {
+	PublishMeta(key, value string) error
+	KeepsData(service, id string) error
+	RequireProtocol(version uint32) error
+	Post(to member.Node, service string, payload []byte)
+	Drained(service string)
+	MayAct() bool
+	View() clusterd.View
+	FinalizeUpgrade(context.Context) error
+}
+
+var (
+	_ clusterd.Attached = (*Driver)(nil)
+	_ clusterd.Starting = (*Driver)(nil)
+	_ core.TimedLeaver  = (*Driver)(nil)
+	_ core.Resuming     = (*Driver)(nil)
+)
+
+// Install attaches a new driver to a node. It sets cfg.Node, cfg.Timing and cfg.Poke.
+func Install(n *clusterd.Node, cfg Config) error {
+	handle := n.ServiceHandle()
+	cfg.Node, cfg.Timing = clusterNode{handle, n}, n.Timing()
+	cfg.Poke = func() { handle.Poke(ServiceName) }
+	dr, err := New(cfg)
+	if err != nil {
+		return err
+	}
+	return handle.Attach(ServiceName, dr)
+}
+
+// clusterNode implements [Node].
+type clusterNode struct {
+	clusterd.ServiceHandle
+	node *clusterd.Node
+}
+
+func (n clusterNode) FinalizeUpgrade(ctx context.Context) error { return n.node.FinalizeUpgrade(ctx) }
+func (n clusterNode) MayAct() bool                              { return n.node.MayAct() }
+func (n clusterNode) View() clusterd.View                       { return n.node.View() }
+
+// ViewActive passes each view on. Before the first one there is nothing to do.
+func (dr *Driver) ViewActive(v clusterd.ViewActive) {
+	// Queue the view first. Shards that start before it is known must be stopped for good if it shows
+	// this node's former member with the same store.
+	dr.put(viewChanged{v, epochOf(dr.node.View().ClusterID, v.Number)})
+	if !dr.started {
+		dr.started = true
+		dr.start()
+	}
+}
+
+// epochOf numbers views over all clusters that a store lives in: after a restart of
+// all nodes views count from 1 again, under a ClusterID whose first 48 bits are the
+// time of its bootstrap in milliseconds.
+func epochOf(cluster string, view uint64) uint64 {
+	b, err := hex.DecodeString(cluster)
+	if err != nil || len(b) < 6 {
+		return view
+	}
+	var ms uint64
+	for _, x := range b[:6] {
+		ms = ms<<8 | uint64(x)
+	}
+	const viewBits = 26
+	return ms>>10<<viewBits | view&(1<<viewBits-1)
+}
+
+// Waiting implements clusterd.Starting.
+func (dr *Driver) Waiting() string {
+	dr.mu.Lock()
+	defer dr.mu.Unlock()
+	if dr.status.Waiting == "" && !dr.startupDone.Load() {
+		return "this node has just started, and knows no primary of some shards yet"
+	}
+	return cmp.Or(dr.status.Waiting, dr.rt.Waiting())
+}
+
+// Receive takes a packet of another node's service.
+func (dr *Driver) Receive(from member.Node, payload []byte) {
+	dr.put(controlPacket{from, payload})
+}
+
+// SendFailed needs no answer: what matters is sent again.
+func (dr *Driver) SendFailed(member.Node, []byte, error) {}
+
+// SetLeaveDeadline implements core.TimedLeaver.
+func (dr *Driver) SetLeaveDeadline(deadline time.Time) { dr.leaveDeadline = deadline }
+
+// Leaving hands the shards over.
+func (dr *Driver) Leaving() { dr.put(leaving{dr.leaveDeadline}) }
+
+// Fenced does nothing: the lease is checked for each message, so there is nothing to pause.
+func (dr *Driver) Fenced(bool) {}
+
+// Tick looks after the messages that wait.
+func (dr *Driver) Tick(now time.Time) time.Time { return dr.groups.Sweep(now) }
+
+// Removed ends nothing: a shard's group decides who is its primary, and without a
+// lease this node answers for none.
+func (dr *Driver) Removed(context.Context) error {
+	dr.put(removed{})
+	return nil
+}
+
+// Abort implements core.Aborter. The store is closed by whoever opened it.
+func (dr *Driver) Abort() {
+	if app := dr.cfg.Typed; app != nil && app.StartFailed != nil {
+		app.StartFailed()
+	}
+}
+
+// Stop ends the service.
+func (dr *Driver) Stop(ctx context.Context) {
+	dr.rt.Stop()
+	if err := dr.stop(ctx, dr.started); err != nil {
+		dr.log.Error("store did not close", "error", err)
+	}
+}

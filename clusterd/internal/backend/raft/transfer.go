@@ -1,0 +1,81 @@
+package raft
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+)
+
+// Transfer makes the node at an address the shard's primary. It may be called from any goroutine.
+func (dr *Driver) Transfer(ctx context.Context, shard int, to string) error {
+	for {
+		if dr.Row(shard).Primary == to {
+			return nil
+		}
+		done := make(chan error, 1)
+		dr.put(transferRequest{shard, to, done})
+		select {
+		case err := <-done:
+			if err != nil {
+				return err
+			}
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-dr.quit:
+			return entities.ErrStopped
+		}
+		if err := dr.awaitPrimary(ctx, shard, to); err != nil {
+			return err
+		}
+	}
+}
+
+// transferPoll is how often transfer looks at the table.
+const transferPoll = 5 * time.Millisecond
+
+// awaitPrimary waits for a new primary for a while.
+func (dr *Driver) awaitPrimary(ctx context.Context, shard int, to string) error {
+	timer := time.NewTicker(transferPoll)
+	defer timer.Stop()
+	for end := time.Now().Add(dr.cfg.Timing.Retry); time.Now().Before(end); {
+		select {
+		case <-timer.C:
+			if dr.Row(shard).Primary == to {
+				return nil
+			}
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-dr.quit:
+			return entities.ErrStopped
+		}
+	}
+	return nil
+}
+
+// handleTransfer checks a request and passes it to the coordinator.
+func (dr *Driver) handleTransfer(now time.Time, in transferRequest) error {
+	coordinator, ok := dr.membership.Coordinator()
+	dr.mu.Lock()
+	row := dr.rows[in.shard]
+	dr.mu.Unlock()
+	for _, h := range dr.membership.Hosts {
+		switch {
+		case h.Node.Address != in.to || h.Leaving || !ok:
+		case h.Standby:
+			return ErrStandby
+		case row.Index > 0 && !slices.Contains(row.Replicas, h.ID) && !slices.Contains(row.Learners, h.ID):
+			return ErrNoReplica // the planner would ignore it
+		case coordinator.ID == dr.self:
+			dr.planner.Pin(in.shard, h.ID)
+			dr.replan(now)
+			return nil
+		default:
+			dr.sendControl(coordinator.Node, &durablepb.Packet{Body: &durablepb.Packet_Move{Move: &durablepb.Move{Shard: uint32(in.shard), To: h.ID}}})
+			return nil
+		}
+	}
+	return ErrNoReplica
+}

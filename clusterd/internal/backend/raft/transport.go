@@ -1,0 +1,105 @@
+package raft
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+)
+
+// Packets of the groups travel as user messages: their lanes take large ones apart
+// and have room, and the control lane with its heartbeats of the membership stays
+// free. The receiver is $durable.groups/TO/FROM with the ids of both stores, so
+// that a packet for a store that is no longer at this address goes nowhere, and all
+// packets from one to the other take one lane, in order. Only express packets take the control lane.
+const groupPrefix = "$durable.groups/"
+
+// sendGroupPacket sends a packet of the groups to another node.
+func (dr *Driver) sendGroupPacket(p multiraft.Packet) {
+	to := dr.memberOf(p.To).Address
+	if !dr.membership.present[to] || p.To == dr.self {
+		return // it is not known where, or its member is gone; Raft asks again
+	}
+	if p.Express {
+		dr.sendControl(dr.memberOf(p.To), &durablepb.Packet{Body: &durablepb.Packet_Express{Express: &durablepb.Express{From: dr.self, Packet: p.Data}}})
+		return
+	}
+	pid := &pa.PID{Address: to, Id: groupPrefix + planner.FormatID(p.To) + "/" + planner.FormatID(dr.self)}
+	dr.sys.Proto().Root.Send(pid, actor.FrozenBytes(p.Data))
+}
+
+// receiveGroupPacket takes a packet of another node's groups.
+func (dr *Driver) receiveGroupPacket(path string, msg any) {
+	_, m, _ := pa.UnwrapEnvelope(msg)
+	payload, ok := m.([]byte)
+	to, from, cut := strings.Cut(strings.TrimPrefix(path, groupPrefix), "/")
+	id := planner.ParseID(from)
+	if !ok || !cut || id == 0 || dr.self == 0 || to != planner.FormatID(dr.self) {
+		return
+	}
+	dr.put(groupPacket{id, payload})
+}
+
+// inlet is the process behind groupPrefix.
+type inlet struct{ router.ProcessFunc }
+
+// SuppressDeadLetter implements actor.DeadLetterSuppression: Raft sends again what it misses.
+func (inlet) SuppressDeadLetter() {}
+
+// sendControl sends a control message to the service on another member.
+func (dr *Driver) sendControl(to member.Node, p *durablepb.Packet) {
+	p.View = dr.membership.view
+	dr.node.Post(to, ServiceName, shardstate.Marshal(p))
+}
+
+// handleControl decodes a control message and dispatches it.
+func (dr *Driver) handleControl(now time.Time, in controlPacket) {
+	var p durablepb.Packet
+	if err := proto.Unmarshal(in.payload, &p); err != nil {
+		dr.log.Debug("durable packet refused", "from", in.from, "error", err)
+		return
+	}
+	switch b := p.GetBody().(type) {
+	case *durablepb.Packet_Express:
+		dr.step(now, groupPacket{b.Express.GetFrom(), b.Express.GetPacket()})
+	case *durablepb.Packet_Census:
+		dr.replyIdentity(in.from)
+	case *durablepb.Packet_Answer:
+		dr.handleIdentityReply(in.from, p.GetView(), b.Answer)
+	case *durablepb.Packet_Charter:
+		if b.Charter.GetOpen() || p.GetView() >= dr.membership.view {
+			dr.acceptIdentity(now, in.from, b.Charter)
+		} // else the newer view's coordinator may count on what is held here
+	case *durablepb.Packet_Rows:
+		dr.handleRows(now, in.from, b.Rows)
+	case *durablepb.Packet_Plan:
+		dr.handlePlan(now, p.GetView(), b.Plan)
+	case *durablepb.Packet_Move:
+		dr.planner.Pin(int(b.Move.GetShard()), b.Move.GetTo())
+		dr.replan(now)
+	case *durablepb.Packet_Health:
+		for _, h := range dr.membership.Hosts {
+			if h.Node == in.from {
+				dr.planner.RecordDisk(now, h.ID, planner.DiskProblem{Full: b.Health.GetFull(), Slow: time.Duration(b.Health.GetWriteMicros()) * time.Microsecond})
+			}
+		}
+	case *durablepb.Packet_Foreign:
+		dr.membership.foreign[in.from] = true
+		for _, h := range dr.membership.Hosts {
+			if h.Node == in.from {
+				dr.forgetRows(h.ID)
+			}
+		}
+		dr.membership.Hosts = slices.DeleteFunc(dr.membership.Hosts, func(h planner.Host) bool { return h.Node == in.from })
+	}
+}
