@@ -101,7 +101,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/ring", Imports: []string{"clusterd", "seedjoin"}},
 		{Dir: "clusterd/entity", Imports: []string{"actor", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/entity/embedded", Imports: []string{"clusterd"}},
-		{Dir: "clusterd/internal/pgstore/ownership", Imports: []string{"clusterd/engine/member"}, Pure: true},
+		{Dir: "clusterd/internal/backend/postgres/ownership", Imports: []string{"clusterd/engine/member"}, Pure: true},
 		{Dir: "clusterd/internal/pgstore", Imports: []string{"clusterd/internal/entities/jsonb", "clusterd/internal/pgstore", "clusterd/internal/entities", "clusterd/slots"}},
 		{Dir: "clusterd/entity/postgres/postgrestest", Support: true},
 		{Dir: "clusterd/entity/entitytest", Imports: []string{"actor", "clusterd", "remote/throttle"}, Support: true},

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/pando-go/pando/clusterd/internal/pgstore/ownership"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 )
 
 // Fence is the condition under which a shard's writes take effect.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 	"github.com/pando-go/pando/clusterd/internal/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/pgstore/ownership"
 )
 
 var errOtherCluster = errors.New("another cluster of the same name holds the schema")

@@ -9,8 +9,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/internal/pgstore/ownership"
 )
 
 // ViewActive implements [clusterd.Attached].
