@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity/postgres"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/longtest"
-	"github.com/pando-go/pando/clusterd/internal/pgstore"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 

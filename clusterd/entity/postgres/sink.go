@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/pgstore"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 )
 
 // Tx is the context and the transaction of a projection's handler. Its methods are those of pgx.Tx,

@@ -102,7 +102,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/entity", Imports: []string{"actor", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/entity/embedded", Imports: []string{"clusterd"}},
 		{Dir: "clusterd/internal/backend/postgres/ownership", Imports: []string{"clusterd/engine/member"}, Pure: true},
-		{Dir: "clusterd/internal/pgstore", Imports: []string{"clusterd/internal/entities/jsonb", "clusterd/internal/pgstore", "clusterd/internal/entities", "clusterd/slots"}},
+		{Dir: "clusterd/internal/backend/postgres/pgstore", Imports: []string{"clusterd/internal/entities/jsonb", "clusterd/internal/backend/postgres/pgstore", "clusterd/internal/entities", "clusterd/slots"}},
 		{Dir: "clusterd/entity/postgres/postgrestest", Support: true},
 		{Dir: "clusterd/entity/entitytest", Imports: []string{"actor", "clusterd", "remote/throttle"}, Support: true},
 		{Dir: "clusterd/internal/entities", Imports: []string{"actor", "mailbox", "clusterd", "remote/throttle"}},

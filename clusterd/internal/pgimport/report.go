@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/pgstore"
 )
 
 // Report counts what was copied and verified, and what was left behind.

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/pgstore"
 )
 
 // The exported methods in this file implement [entities.Backend] and [entities.Store].

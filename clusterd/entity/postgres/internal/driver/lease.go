@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
-	"github.com/pando-go/pando/clusterd/internal/pgstore"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 )
 
 var errOtherCluster = errors.New("another cluster of the same name holds the schema")
