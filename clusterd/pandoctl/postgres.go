@@ -13,7 +13,7 @@ import (
 	"github.com/urfave/cli/v3"
 
 	"github.com/pando-go/pando/clusterd/admin"
-	"github.com/pando-go/pando/clusterd/internal/pgimport"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgimport"
 )
 
 func postgresCommands() []command {

@@ -19,8 +19,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgimport"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/pgimport"
 )
 
 const wrongPassword = "hunter2"

@@ -114,9 +114,9 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/clusterbackup/cut", Pure: true},
 		{Dir: "clusterd/internal/clusterbackup", Imports: []string{"actor", "clusterd"}},
 		{Dir: "clusterd/backup", Imports: []string{"clusterd"}},
-		{Dir: "clusterd/internal/pgimport", Imports: []string{"clusterd"}},
+		{Dir: "clusterd/internal/backend/postgres/pgimport", Imports: []string{"clusterd"}},
 		{Dir: "clusterd/admin", Imports: []string{"actor", "clusterd", "remote"}},
-		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/internal/inspect", "clusterd/backup", "clusterd/internal/pgimport", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "clusterd/store", "remote/textfile"}, Program: true},
+		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/internal/inspect", "clusterd/backup", "clusterd/internal/backend/postgres/pgimport", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "clusterd/store", "remote/textfile"}, Program: true},
 		{Dir: "examples/internal/seedflag", Imports: []string{"examples/internal", "seedjoin/discovery"}, Program: true},
 		{Dir: "examples", Imports: []string{"actor", "mailbox", "remote", "clusterd", "examples/internal/launcher", "examples/internal/seedflag"}, Program: true},
 	}
