@@ -28,7 +28,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/entity/postgres/internal/driver"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -104,7 +104,7 @@ func (b backend) install(n *clusterd.Node, app *typed.Application) error {
 	} else if err != nil {
 		return err
 	}
-	return driver.Install(n, db, app, driver.Config{
+	return postgres.Install(n, db, app, postgres.Config{
 		CacheBytes: cmp.Or(c.CacheBytes, defaultCacheBytes), Writers: cmp.Or(c.Writers, defaultWriters), Lease: cmp.Or(c.lease, leaseDuration),
 	})
 }

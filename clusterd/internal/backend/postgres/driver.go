@@ -1,7 +1,7 @@
-// Package driver connects the entity runtime of a node to PostgreSQL. It runs the goroutines that renew
+// Package postgres connects the entity runtime of a node to PostgreSQL. It runs the goroutines that renew
 // the lease, claim shards, commit and load. Package ownership makes the decisions, and package pgstore has
 // the SQL.
-package driver
+package postgres
 
 import (
 	"context"
