@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 // budget is what crash, cut and rejoin take at most with the fast preset; waits

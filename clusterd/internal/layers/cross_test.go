@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/internal/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 // TestOtherSystemsTypeCheck checks the module and its tests for Windows and macOS. It works from

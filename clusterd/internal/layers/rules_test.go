@@ -75,7 +75,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/identity", Pure: true},
 		{Dir: "clusterd/internal/sentinel", Pure: true},
 		{Dir: "clusterd/internal/race"},
-		{Dir: "clusterd/internal/longtest", Support: true},
+		{Dir: "clusterd/internal/testsupport/longtest", Support: true},
 		{Dir: "clusterd/internal/swarm"},
 		{Dir: "clusterd/internal/hosts", Support: true},
 		{Dir: "clusterd/clustertest", Imports: []string{"clusterd", "mailbox", "remote/memnet"}, Support: true},

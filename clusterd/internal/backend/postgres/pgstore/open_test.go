@@ -9,7 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 func TestSystemStandbyIsNeitherOpenedNorRead(t *testing.T) {
