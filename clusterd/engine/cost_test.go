@@ -6,7 +6,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // TestGossipAtRestCostsTheSameAtAnySize: each node sends a digest of fixed size now and

@@ -10,7 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // Silence is never a vote of health. On both sides of a cut

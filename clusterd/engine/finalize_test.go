@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // speaking has the nodes of these names speak version 1 of the protocol only.

@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/internal/consensus"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // largeView is a view of n members and a third as many tombstones.

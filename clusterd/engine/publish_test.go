@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // follow is what a subscriber holds who got the empty snapshot and then every

@@ -13,8 +13,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
-	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 var runsFlag = flag.Uint64("runs", 20, "how many seeds TestCounterKeepsWhatWasCounted tries")

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/race"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // Each start of a node in a crash loop leaves a joiner to remove. The others must go on

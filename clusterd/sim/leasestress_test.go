@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 var stressRuns = flag.Int("stress", 60, "how many scenarios TestLeaseStress plays")

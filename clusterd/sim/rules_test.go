@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/engine/rules"
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 var tellRules = flag.Bool("rules", false, "show how the invariants break without each rule")

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/engine/rules"
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden output in testdata")

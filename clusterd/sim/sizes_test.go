@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // TestSizesTable plays every set of nodes that goes, in clusters of one to five, in

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // busiest returns the largest load of a node beside its fair share.

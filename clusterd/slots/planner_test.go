@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 func TestShare(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // randomRows makes rows that collide: few epochs, few nodes.

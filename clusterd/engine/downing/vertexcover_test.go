@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 func link(a, b int) Link { return Link{A: node(a), B: node(b)} }

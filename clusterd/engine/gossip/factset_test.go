@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // TestFactSet checks against a map, which is sorted each time: facts come one by

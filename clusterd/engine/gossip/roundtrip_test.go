@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // TestSlowAnswersMakeNoStorm: where messages take several times as long as a tree was

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 var findFlag = flag.Uint64("find", 0, "TestRules tries this many seeds for a rule in place of the stored one")

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // pkg is what `go list -json` tells of one package.

@@ -74,7 +74,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/rtt", Pure: true},
 		{Dir: "clusterd/internal/identity", Pure: true},
 		{Dir: "clusterd/internal/sentinel", Pure: true},
-		{Dir: "clusterd/internal/race"},
+		{Dir: "clusterd/internal/testsupport/race"},
 		{Dir: "clusterd/internal/testsupport/longtest", Support: true},
 		{Dir: "clusterd/internal/swarm"},
 		{Dir: "clusterd/internal/hosts", Support: true},

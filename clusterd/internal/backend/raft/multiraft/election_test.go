@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // TestElectionAfterRestartWithDelayedPackets: packets are under way for up to 200 ms when all nodes

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // rewinds has disks go back: a copy of some disk is made, and some time later it takes

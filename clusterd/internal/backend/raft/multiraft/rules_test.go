@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/internal/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 var findFlag = flag.Int("find", 0, "TestRules tries this many seeds for a part of the protocol in place of the stored one")
