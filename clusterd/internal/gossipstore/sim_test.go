@@ -14,7 +14,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
-	"github.com/pando-go/pando/clusterd/internal/swarm"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/swarm"
 )
 
 // world plays some processes, the network between them and the views of their cluster,

@@ -76,7 +76,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/sentinel", Pure: true},
 		{Dir: "clusterd/internal/testsupport/race"},
 		{Dir: "clusterd/internal/testsupport/longtest", Support: true},
-		{Dir: "clusterd/internal/swarm"},
+		{Dir: "clusterd/internal/testsupport/swarm"},
 		{Dir: "clusterd/internal/hosts", Support: true},
 		{Dir: "clusterd/clustertest", Imports: []string{"clusterd", "mailbox", "remote/memnet"}, Support: true},
 		{Dir: "clusterd/internal/sharding/placement", Imports: []string{"clusterd/slots", "clusterd/engine"}, Pure: true},

@@ -13,7 +13,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/clusterd/internal/swarm"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/swarm"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/swarm"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/swarm"
 )
 
 // world is a simulated cluster of machines: one seed, one heap of events. The
