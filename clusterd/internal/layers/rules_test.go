@@ -77,7 +77,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/testsupport/race"},
 		{Dir: "clusterd/internal/testsupport/longtest", Support: true},
 		{Dir: "clusterd/internal/testsupport/swarm"},
-		{Dir: "clusterd/internal/hosts", Support: true},
+		{Dir: "clusterd/internal/testsupport/hosts", Support: true},
 		{Dir: "clusterd/clustertest", Imports: []string{"clusterd", "mailbox", "remote/memnet"}, Support: true},
 		{Dir: "clusterd/internal/sharding/placement", Imports: []string{"clusterd/slots", "clusterd/engine"}, Pure: true},
 		{Dir: "clusterd/store", Imports: []string{"clusterd/internal/sentinel"}},
