@@ -29,7 +29,7 @@ type Layer struct {
 // Layers lists every folder, lowest first.
 func Layers() []Layer {
 	return []Layer{
-		{Dir: "clusterd/internal/unknownfields", Support: true},
+		{Dir: "clusterd/internal/testsupport/unknownfields", Support: true},
 		{Dir: "remote/textfile"},
 		{Dir: "remote/throttle"},
 		{Dir: "remote/rawsocket", Imports: []string{"remote/internal/tcppair"}},

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/unknownfields"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/unknownfields"
 	"github.com/pando-go/pando/clusterd/internal/wire/wirepb"
 )
 

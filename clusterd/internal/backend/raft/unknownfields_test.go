@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/unknownfields"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/unknownfields"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

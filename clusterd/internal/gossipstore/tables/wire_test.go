@@ -11,7 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
-	"github.com/pando-go/pando/clusterd/internal/unknownfields"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/unknownfields"
 )
 
 var update = flag.Bool("update", false, "write testdata/packets.txt anew")

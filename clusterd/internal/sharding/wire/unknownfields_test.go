@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
-	"github.com/pando-go/pando/clusterd/internal/unknownfields"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/unknownfields"
 )
 
 // TestLaterFieldsAreSkipped: a message means the same with fields that a later version

@@ -10,7 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
-	"github.com/pando-go/pando/clusterd/internal/unknownfields"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/unknownfields"
 )
 
 func marshalled(t testing.TB, m proto.Message) []byte {

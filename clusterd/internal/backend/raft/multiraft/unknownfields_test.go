@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
-	"github.com/pando-go/pando/clusterd/internal/unknownfields"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/unknownfields"
 )
 
 // TestUnknownPacketFieldsAreIgnored: groups work whose packets all have fields, at any depth, that this
