@@ -1,6 +1,0 @@
-// Package banktest runs a bank on typed entities through random faults, and benchmarks typed writes.
-// It has only tests:
-//
-//	go test ./clusterd/entity/internal/banktest -seeds 1000
-//	go test ./clusterd/entity/internal/banktest -run '^$' -bench . -benchtime 10x
-package banktest
