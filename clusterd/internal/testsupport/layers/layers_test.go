@@ -73,7 +73,7 @@ func load(t *testing.T) map[string]*pkg {
 // root is the module's folder.
 func root(t *testing.T) string {
 	t.Helper()
-	dir, err := filepath.Abs("../../..")
+	dir, err := filepath.Abs("../../../..")
 	if err != nil {
 		t.Fatal(err)
 	}

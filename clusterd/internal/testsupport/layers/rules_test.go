@@ -50,7 +50,7 @@ func Layers() []Layer {
 		{Dir: "seedjoin/discovery", Imports: []string{"clusterd/engine/member", "seedjoin/discovery", "remote/textfile", "remote/throttle"}},
 		{Dir: "clusterd/internal/core", Imports: []string{"clusterd/engine", "seedjoin"}, Pure: true},
 		{Dir: "clusterd/internal/wire", Imports: []string{"clusterd/internal/core", "clusterd/engine", "seedjoin"}},
-		{Dir: "clusterd/internal/layers"},
+		{Dir: "clusterd/internal/testsupport/layers"},
 		{Dir: "clusterd/sim/cmd", Imports: []string{"clusterd/sim", "clusterd/engine", "clusterd/internal"}, Program: true},
 		{Dir: "clusterd/sim", Imports: []string{"clusterd/internal/core", "clusterd/internal/pqueue", "clusterd/engine", "seedjoin"}, Pure: true},
 		{Dir: "clusterd/lease", Imports: []string{"clusterd/lease", "clusterd/engine", "seedjoin/discovery", "clusterd/wholefile"}},
