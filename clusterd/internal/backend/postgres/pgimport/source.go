@@ -8,17 +8,16 @@ import (
 	"path/filepath"
 
 	"github.com/pando-go/pando/clusterd/backup"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
-	"github.com/pando-go/pando/clusterd/internal/sharding/offline"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	_ "github.com/pando-go/pando/clusterd/sharding/durable" // sets offline.Open
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 // source is the entity stores of a cluster, opened read-only.
 type source struct {
-	offline.Shards
+	layout.Shards
 	stores []store.Store
 	others []string // the stores of other services
 }
@@ -42,7 +41,7 @@ func (s *source) open(ctx context.Context, paths []string) (err error) {
 	if len(s.stores) == 0 {
 		return errors.New("the sources have no store with entities")
 	}
-	s.Shards, err = offline.Open(s.stores)
+	s.Shards, err = layout.OpenShards(s.stores)
 	return err
 }
 
