@@ -4,5 +4,6 @@
 // [Driver] does the I/O for three pure state machines: multiraft replicates the shards, identity
 // agrees on the store's identity, and planner places the replicas. It implements [entities.Backend]
 // for the runtime and clusterd.Attached for the node. One goroutine owns the state machines, and
-// all other goroutines reach it through its inbox. See ../../protocol.md for the guarantees.
+// all other goroutines reach it through its inbox. The guarantees are in
+// clusterd/sharding/durable/protocol.md.
 package raft

@@ -2,5 +2,5 @@
 //
 // [Lease] and [Table] are state machines without I/O, clocks or goroutines. The caller runs the SQL,
 // carries the reports and passes in the time. They are not safe for concurrent use. The page
-// protocol.md in package postgres explains the rules.
+// clusterd/entity/postgres/protocol.md explains the rules.
 package ownership
