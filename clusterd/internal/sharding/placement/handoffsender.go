@@ -43,17 +43,19 @@ func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slots.Set, states [
 	var order []batch
 	batches := map[batch]*slots.Set{}
 	for slot := range s.Slots() {
-		to, ok := k.table.owner(slot)
+		k.epoch[slot] = k.epoch[slot].next(m.view.Number)
+	}
+	for first, last := range runs(s, &k.table.target, k.epoch) {
+		to, ok := k.table.owner(first)
 		if !ok {
 			panic("placement: hand-over of a slot without an owner")
 		}
-		k.epoch[slot] = k.epoch[slot].next(m.view.Number)
-		b := batch{to, k.epoch[slot]}
+		b := batch{to, k.epoch[first]}
 		if batches[b] == nil {
 			batches[b] = new(slots.Set)
 			order = append(order, b)
 		}
-		batches[b].Add(slot)
+		batches[b].AddRange(first, last)
 	}
 	for _, b := range order {
 		m.nextID++

@@ -97,7 +97,7 @@ func (m *Machine) releaseNext(k *tokens) {
 	if k.inTransit > 0 && room < k.moveLimit/4 {
 		return
 	}
-	s := k.held.Clone()
+	s := k.held // a copy
 	s.Subtract(&k.unconfirmed)
 	s.Subtract(&k.early)
 	s.Subtract(&k.table.owned)
@@ -108,12 +108,13 @@ func (m *Machine) releaseNext(k *tokens) {
 			}
 		}
 	}
-	if s = s.First(room); s.Empty() {
+	if room <= 0 || s.Empty() {
 		return
 	}
-	k.held.Subtract(s)
-	k.stopping.Union(s)
-	m.emit(Release{Kind: k.name, Slots: s.Clone()})
+	batch := s.First(room)
+	k.held.Subtract(batch)
+	k.stopping.Union(batch)
+	m.emit(Release{Kind: k.name, Slots: batch})
 }
 
 // unansweredSlots returns how many slots of a kind are in transit to unresponsive members, and those

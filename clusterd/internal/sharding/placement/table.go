@@ -1,6 +1,8 @@
 package placement
 
 import (
+	"iter"
+
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -101,14 +103,31 @@ func (t *table) clearHolders(s *slots.Set) {
 // spans returns the known holders of the slots in s.
 func (t *table) spans(s *slots.Set) []Span {
 	var list []Span
-	for slot := range s.Slots() {
-		if t.holder[slot] == 0 {
-			continue
+	for first, last := range runs(s, &t.holder, &t.epoch) {
+		if t.holder[first] != 0 {
+			node, epoch := t.lookup(first)
+			list = append(list, Span{first, last, node, epoch})
 		}
-		node, epoch := t.lookup(slot)
-		list = appendSpan(list, Span{slot, slot, node, epoch})
 	}
 	return list
+}
+
+// runs iterates over the longest ranges of s in which all slots have the same node and epoch. It
+// yields the first and the last slot of each.
+func runs(s *slots.Set, node *[slots.Count]uint16, epoch *[slots.Count]Epoch) iter.Seq2[uint16, uint16] {
+	return func(yield func(first, last uint16) bool) {
+		for first, end := range s.Ranges() {
+			for slot := first; slot <= end; slot++ {
+				if slot < end && node[slot+1] == node[first] && epoch[slot+1] == epoch[first] {
+					continue
+				}
+				if !yield(first, slot) {
+					return
+				}
+				first = slot + 1
+			}
+		}
+	}
 }
 
 // appendSpan appends r, or extends the last span if r continues it.
@@ -129,9 +148,9 @@ func (t *table) setTarget(view uint64, number uint32, spans []Span, self member.
 		i := t.nodeIndex(r.Node)
 		for slot := int(r.First); slot <= int(r.Last); slot++ {
 			t.target[slot] = i
-			if r.Node == self {
-				t.owned.Add(uint16(slot))
-			}
+		}
+		if r.Node == self {
+			t.owned.AddRange(r.First, r.Last)
 		}
 	}
 }

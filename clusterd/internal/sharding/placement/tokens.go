@@ -93,8 +93,8 @@ func (m *Machine) acquire(k *tokens, s *slots.Set, e Epoch) *slots.Set {
 // routeToSelf writes into the table that slots are here.
 func (m *Machine) routeToSelf(k *tokens, s *slots.Set) {
 	var spans []Span
-	for slot := range s.Slots() {
-		spans = appendSpan(spans, Span{slot, slot, m.cfg.Self, k.epoch[slot]})
+	for first, last := range runs(s, &k.table.holder, k.epoch) {
+		spans = appendSpan(spans, Span{first, last, m.cfg.Self, k.epoch[first]})
 	}
 	m.mergeRoutes(k.table, spans)
 }

@@ -89,7 +89,7 @@ func (t *Tokens) handleRun(a placement.Run) {
 		sh := t.shard(k)
 		sh.Lock()
 		if sh.slots[k] == nil && movedState[number] == nil && host.always[number] == nil {
-			host.unused[number] = true
+			host.unused[number] = here
 			sh.Unlock()
 			continue
 		}
@@ -137,9 +137,19 @@ func (t *Tokens) restoreEntities(s *slot, movedState *placement.SlotState) {
 func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
 	out := &placement.Stopped{Kind: a.Kind, Slots: new(slots.Set)}
 	var busy []*slot
-	entities, now := 0, time.Now()
+	host, entities, now := t.kinds[a.Kind], 0, time.Now()
 	for number := range a.Slots.Slots() {
-		s := t.lockSlot(key{a.Kind, number})
+		k := key{a.Kind, number}
+		sh := t.shard(k)
+		sh.Lock()
+		if host.unused[number] == here {
+			host.unused[number] = inTransit
+			host.heldSlots.Add(-1)
+			out.Slots.Add(number)
+			sh.Unlock()
+			continue
+		}
+		s := t.slot(k)
 		s.release = &release{slot: s, patience: reopenAfter}
 		s.beginClosing(now)
 		if ok, movedState := t.tryFinishClosing(s); ok {
@@ -149,7 +159,7 @@ func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
 			busy, entities = append(busy, s), entities+len(s.queues)
 			t.releases = append(t.releases, s.release)
 		}
-		s.shard.Unlock()
+		sh.Unlock()
 	}
 	t.moveEach(entities > largeMoveEntities, busy, (*slot).stopForHandOff)
 	if len(busy) > 0 {
@@ -224,8 +234,17 @@ func (t *Tokens) tryFinishClosing(s *slot) (bool, []placement.SlotState) {
 // handleForward forwards the buffered messages of slots that were handed off.
 func (t *Tokens) handleForward(a placement.Forward) {
 	t.Moved.Add(uint64(a.Slots.Len()))
+	host := t.kinds[a.Kind]
 	for number := range a.Slots.Slots() {
-		s := t.lockSlot(key{a.Kind, number})
+		k := key{a.Kind, number}
+		sh := t.shard(k)
+		sh.Lock()
+		if host.unused[number] != away {
+			host.unused[number] = away
+			sh.Unlock()
+			continue
+		}
+		s := t.slot(k)
 		s.state = away
 		t.drainSlot(s)
 	}
@@ -238,10 +257,10 @@ func (t *Tokens) dropSlots(name string, list *slots.Set) {
 	for number := range list.Slots() {
 		sh := t.shard(key{name, number})
 		sh.Lock()
-		if host.unused[number] {
-			host.unused[number] = false
+		if host.unused[number] == here {
 			host.heldSlots.Add(-1)
 		}
+		host.unused[number] = away
 		if s := sh.slots[key{name, number}]; s != nil && (s.state != away || s.liveEntities > 0) {
 			lost = append(lost, s)
 		}

@@ -28,8 +28,8 @@ func (r *Router) IsLocal(kind string, number uint16) (local, moving bool) {
 	if s := sh.slots[k]; s != nil {
 		return s.state == here, s.state == closing || s.state == inTransit
 	}
-	host := r.host(k.kind)
-	return host != nil && host.unused[k.slot], false
+	state := r.unusedState(k)
+	return state == here, state == inTransit
 }
 
 // IDs returns the entities of a kind that run in a slot.

@@ -158,9 +158,9 @@ func (r *Router) slot(k key) *slot {
 	s := sh.slots[k]
 	if s == nil {
 		s = &slot{key: k, shard: sh, host: r.host(k.kind)}
-		if s.host != nil && s.host.unused[k.slot] {
-			s.host.unused[k.slot] = false
-			s.state, s.mayNeedFlush = here, true
+		if s.host != nil && s.host.unused[k.slot] != away {
+			s.state, s.mayNeedFlush = s.host.unused[k.slot], true
+			s.host.unused[k.slot] = away
 		}
 		sh.slots[k] = s
 	}
@@ -173,6 +173,14 @@ func (r *Router) host(name string) *kind {
 		return nil
 	}
 	return r.tokens.kinds[name]
+}
+
+// unusedState returns the state of a slot that has no [slot] value. Callers hold the lock.
+func (r *Router) unusedState(k key) slotState {
+	if host := r.host(k.kind); host != nil {
+		return host.unused[k.slot]
+	}
+	return away
 }
 
 // lockSlot returns a slot with its lock.
@@ -207,7 +215,7 @@ func (r *Router) deliverOrLocate(k key, id string, t target, msg any) (_ *route,
 		r.checkEpoch(t, k, msg)
 		return nil, true
 	}
-	direct := q == nil && (s == nil || s.state == away)
+	direct := s == nil && r.unusedState(k) != inTransit || s != nil && q == nil && s.state == away
 	sh.RUnlock()
 	r.checkEpoch(t, k, msg)
 	rt, known := r.table.home(k)

@@ -46,7 +46,7 @@ type alone struct {
 	closed chan placement.Stopped
 }
 
-func newAlone(t *testing.T, o Options, entities int) *alone {
+func newAlone(t testing.TB, o Options, entities int) *alone {
 	t.Helper()
 	sys, err := actor.NewSystem(actor.Config{Address: "here:1", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -70,7 +70,9 @@ func newAlone(t *testing.T, o Options, entities int) *alone {
 	for i := range entities {
 		a.tell(i)
 	}
-	synctest.Wait()
+	if entities > 0 { // otherwise the caller need not be in a bubble
+		synctest.Wait()
+	}
 	return a
 }
 

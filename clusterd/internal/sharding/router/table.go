@@ -56,9 +56,11 @@ func (t *table) home(k key) (*route, bool) {
 func (t *table) set(kind string, s *slots.Set, to member.Node, epoch uint64, now time.Time) {
 	routes := t.forKind(kind)
 	fresh := map[*route]*route{}
+	var old, rt *route
 	for slot := range s.Slots() {
-		old := routes[slot].Load()
-		rt := fresh[old]
+		if current := routes[slot].Load(); current != old { // neighbors mostly share a route
+			old, rt = current, fresh[current]
+		}
 		if rt == nil {
 			rt = newRoute(to, epoch, now, new(atomic.Bool))
 			if last := lastUsedRoute(old, now); last != nil {

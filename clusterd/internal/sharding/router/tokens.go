@@ -103,7 +103,6 @@ type kind struct {
 	meter          *meter.Kind
 	inspectors     sync.Map            // from *entity to inspector
 	always         map[uint16][]string // Options.Always by slot
-	unused         [slots.Count]bool   // is here, and nothing came for it yet; each under its slot's lock
 	spawn          func(*entity) error // starts the actor
 	nextScanAt     time.Time           // for passivation; owned by the node's goroutine
 	nextIdleScanAt time.Time           // the same while the kind is within its limit
@@ -114,6 +113,11 @@ type kind struct {
 	entities       atomic.Int64
 	droppedAsks    atomic.Uint64
 	refused        atomic.Uint64
+
+	// unused has the state of each slot that has no [slot] value because nothing has arrived for it.
+	// Most slots are unused, so moving them must be cheap. An element is away if the value exists,
+	// is never closing, and is guarded by its slot's lock.
+	unused [slots.Count]slotState
 }
 
 // SetView stores the active view.
