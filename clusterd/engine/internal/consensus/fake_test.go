@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
 const retryInterval = time.Second
@@ -80,9 +81,13 @@ func newFakeNode(t *testing.T, letter string) *fakeNode {
 			f.Links(func(l *detector.Link) bool { return yield(l.Node, f.clock.Now()) })
 		},
 	})
+	without, err := rules.Parse(*withoutFlag)
+	if err != nil {
+		t.Fatal(err)
+	}
 	f.c = New(Config{
 		Self: self, Downing: downing.KeepMajority{}, Retry: retryInterval, Hop: retryInterval / 10, Tombstones: time.Hour,
-		Fanout: 8, MaxMessage: 1 << 20, Rand: rand.New(rand.NewPCG(1, 2)),
+		Fanout: 8, MaxMessage: 1 << 20, Rand: rand.New(rand.NewPCG(1, 2)), Without: without,
 		Views: &f.views, Clock: &f.clock, Peers: f, Lease: f.lease,
 	}, f)
 	f.views.Promised = firstView().Term
