@@ -9,10 +9,11 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 var (
-	seeds     = flag.Uint64("seeds", 60, "number of simulations")
+	seeds     = flag.Uint64("seeds", longtest.Pick[uint64](10, 60), "number of simulations")
 	firstSeed = flag.Uint64("first", 0, "first seed")
 )
 
