@@ -27,8 +27,9 @@ type Import struct {
 	hasOffsets, mayReadOffsets bool
 }
 
-// RowCounts has the number of rows of the tables that hold an application's data.
-type RowCounts struct{ Entities, Timers, Outbox, Calls, Keys, Feed, History int }
+// RowCounts has the number of rows of the tables that hold an application's data. An import writes no
+// erasures.
+type RowCounts struct{ Entities, Timers, Outbox, Calls, Keys, Feed, History, Erasures int }
 
 const usedSchemaAdvice = "choose another schema; or, if you do not need its entities, stop its nodes and truncate all its tables " +
 	"except migrations and projection_offsets (see docs/moving-to-postgres.md)"
@@ -166,8 +167,8 @@ func (im *Import) VerifyCounts(ctx context.Context) error {
 	var got RowCounts
 	err := im.db.outer.QueryRow(ctx, qualify(`SELECT (SELECT count(*) FROM pando.entities), (SELECT count(*) FROM pando.timers),
 		(SELECT count(*) FROM pando.outbox), (SELECT count(*) FROM pando.calls), (SELECT count(*) FROM pando.idempotency_keys),
-		(SELECT count(*) FROM pando.feed), (SELECT count(*) FROM pando.history)`, im.db.schema)).
-		Scan(&got.Entities, &got.Timers, &got.Outbox, &got.Calls, &got.Keys, &got.Feed, &got.History)
+		(SELECT count(*) FROM pando.feed), (SELECT count(*) FROM pando.history), (SELECT count(*) FROM pando.erasures)`, im.db.schema)).
+		Scan(&got.Entities, &got.Timers, &got.Outbox, &got.Calls, &got.Keys, &got.Feed, &got.History, &got.Erasures)
 	if err == nil && got != im.Rows {
 		return im.explainMismatch(fmt.Errorf("%w: it has the rows %+v, want %+v", errMismatch, got, im.Rows))
 	}

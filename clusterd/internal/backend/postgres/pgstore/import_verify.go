@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
@@ -40,6 +41,7 @@ func (db *DB) verifySnapshot(ctx context.Context, shard int, want *durablepb.Sha
 		verifyMetadata(got, want),
 		db.verifyEntities(ctx, want.Kinds),
 		db.verifyKeys(ctx, want.Ledger.GetKeys()),
+		db.verifyShardColumns(ctx, shard, want),
 		verifyFeed(ctx, got.FeedReader(), want.Feed),
 		verifyHistories(ctx, got.FeedReader(), want.History),
 	)
@@ -50,18 +52,41 @@ func verifyMetadata(state *shardstate.State, want *durablepb.Shard) error {
 	lacksCall := func(w *durablepb.Receipt) bool {
 		return !proto.Equal(ledger.Session(w.Session), &durablepb.Receipt{Session: w.Session, Number: w.Number, Expiry: w.Expiry, Outcome: w.Outcome})
 	}
-	lacksReceived := func(from *durablepb.Received) bool {
-		floor := max(from.Low, 1) - 1
-		return state.LastTaken(from.Shard, shardstate.Key{}) != floor || slices.ContainsFunc(from.Last, func(w *durablepb.Confirmed) bool {
-			return state.LastTaken(from.Shard, shardstate.Key{Kind: w.Kind, ID: w.Id}) != max(w.Number, floor)
-		})
+	wantTime := want.Ledger.GetFloor()
+	if len(want.Ledger.GetSessions()) > 0 { // only their rows store the ledger's time
+		wantTime = max(wantTime, want.Ledger.Time)
 	}
 	return cmp.Or(
-		expect(got.Sent >= want.Sent && sameSet(got.Sends, want.Sends, (*durablepb.Send).GetNumber), "the outbox"),
-		expect(!slices.ContainsFunc(want.Received, lacksReceived), "the received sends"),
-		expect(ledger.Floor == want.Ledger.GetFloor() && !slices.ContainsFunc(want.Ledger.GetSessions(), lacksCall), "the request IDs"),
+		expect(got.Sent == want.Sent|sendBlock && sameSet(got.Sends, want.Sends, (*durablepb.Send).GetNumber), "the outbox"),
+		expect(sameReceived(got.Received, want.Received), "the received sends"),
+		expect(ledger.Floor == want.Ledger.GetFloor() && got.Ledger.GetTime() == wantTime && !slices.ContainsFunc(want.Ledger.GetSessions(), lacksCall), "the request IDs"),
 		expect(proto.Equal(state.Feed(), cmp.Or(want.FeedState, new(durablepb.FeedState))), "the projection offsets"),
 	)
+}
+
+// sameReceived reports whether two shards have the same watermarks, and have taken the same sends at or
+// above them. Records below a watermark have no effect.
+func sameReceived(a, b []*durablepb.Received) bool {
+	type record struct {
+		sender      uint32
+		low, number uint64
+		receiver    shardstate.Key
+	}
+	records := func(list []*durablepb.Received) map[record]bool {
+		set := map[record]bool{}
+		for _, from := range list {
+			if from.Low > 0 {
+				set[record{sender: from.Shard, low: from.Low}] = true
+			}
+			for _, last := range from.Last {
+				if last.Number >= from.Low {
+					set[record{sender: from.Shard, number: last.Number, receiver: shardstate.Key{Kind: last.Kind, ID: last.Id}}] = true
+				}
+			}
+		}
+		return set
+	}
+	return maps.Equal(records(a), records(b))
 }
 
 // sameSet sorts two lists by a key, and reports whether they are equal.
@@ -96,6 +121,39 @@ func (db *DB) verifyKeys(ctx context.Context, keys []*durablepb.Receipt) error {
 		want := &durablepb.Receipt{Key: w.Key, Target: w.Target, KeyExpiry: w.KeyExpiry, Fingerprint: w.Fingerprint, Outcome: w.Outcome}
 		return expect(proto.Equal(got, want), "the idempotency keys")
 	})
+}
+
+// verifyShardColumns checks the shard of the rows that were loaded by entity. A row in the wrong shard
+// loads correctly, but the state is not listed, or the timer does not fire.
+func (db *DB) verifyShardColumns(ctx context.Context, shard int, want *durablepb.Shard) error {
+	keys := map[shardstate.Key]bool{}
+	for _, kind := range want.Kinds {
+		for _, e := range kind.Entities {
+			keys[shardstate.Key{Kind: kind.Name, ID: e.Id}] = true
+		}
+	}
+	for _, r := range want.Ledger.GetKeys() {
+		keys[shardstate.Key{Kind: r.Target.Kind, ID: r.Target.Id}] = true
+	}
+	const keysPerQuery = 4096
+	for chunk := range slices.Chunk(slices.Collect(maps.Keys(keys)), keysPerQuery) {
+		var wanted table
+		for _, k := range chunk {
+			wanted.add(typed.DeclaredName(k.Kind), k.ID)
+		}
+		unnest, args := wanted.unnest([]any{shard})
+		var misplaced bool
+		tx := db.beginRead()
+		tx.queue(`SELECT EXISTS (SELECT FROM `+unnest+` r (kind, id), LATERAL (
+				SELECT shard FROM pando.entities WHERE kind = r.kind AND id = r.id
+				UNION ALL SELECT shard FROM pando.timers WHERE kind = r.kind AND id = r.id
+				UNION ALL SELECT shard FROM pando.idempotency_keys WHERE kind = r.kind AND id = r.id OFFSET 0) t
+			WHERE t.shard <> $1)`, args...).scan(&misplaced)
+		if err := tx.run(ctx); err != nil || misplaced {
+			return cmp.Or(err, fmt.Errorf("%w in the shard of a state, timer or idempotency key", errMismatch))
+		}
+	}
+	return nil
 }
 
 // verifyByKey loads the wanted records in chunks, and compares each.
