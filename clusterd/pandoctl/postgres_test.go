@@ -21,6 +21,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgimport"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 const wrongPassword = "hunter2"
@@ -59,7 +60,8 @@ func (s *movingShop) checksums() map[string]string {
 	return sums
 }
 
-func TestSystemCopyToPostgres(t *testing.T) {
+// newMovingShop starts a database, and a cluster that has data on the embedded backend.
+func newMovingShop(t *testing.T) *movingShop {
 	s := &movingShop{T: t, url: postgrestest.Start(t).URL()}
 	var err error
 	s.pool, err = pgxpool.New(t.Context(), s.url)
@@ -68,6 +70,19 @@ func TestSystemCopyToPostgres(t *testing.T) {
 	s.exec(`CREATE TABLE takings (cents int)`)
 	s.startEmbedded()
 	s.trade()
+	return s
+}
+
+func TestSystemCopyToPostgresAndResume(t *testing.T) {
+	s := newMovingShop(t)
+	s.stop()
+	s.pandoctl(copyArgs(s.dirs), 0, "is complete", "6 states, 1 timers, 1 tasks")
+	s.resume()
+}
+
+func TestSystemCopyToPostgres(t *testing.T) {
+	longtest.Only(t)
+	s := newMovingShop(t)
 	saved := filepath.Join(t.TempDir(), "backup")
 	s.pandoctl([]string{"backup-cluster", saved}, 0, saved)
 	s.pandoctl(copyArgs(s.dirs), 1, "is in use; stop all nodes")
