@@ -30,7 +30,7 @@ func TestRandom(t *testing.T) {
 func TestSeeds(t *testing.T) {
 	for seed, about := range map[uint64]string{
 		118:     "only a comparison shows that a write and a read have reached most",
-		1000:    "a packet that is 37 s late changes a stamp just before the last check",
+		1000:    "a packet that is 37 s late repeats a write that was already merged",
 		17021:   "who has the tables ends while others copy them, and they begin anew by a clock that is far behind",
 		1101494: "a node reads at Most while it still tells others what it wrote to that key",
 		901742:  "a node that waits for a write to reach most is removed, and its memory is given up",
@@ -39,6 +39,15 @@ func TestSeeds(t *testing.T) {
 	} {
 		if err := random(seed)(rules{}); err != nil {
 			t.Errorf("seed %d, in which %s: %v", seed, about, err)
+		}
+	}
+}
+
+// In these runs of TestRandom, a write arrives again long after all nodes have merged it.
+func TestSeedsWithLateDuplicates(t *testing.T) {
+	for _, seed := range []uint64{1622, 1630} {
+		if err := randomScenario(seed, rules{}); err != nil {
+			t.Errorf("seed %d: %v", seed, err)
 		}
 	}
 }

@@ -34,7 +34,7 @@ type world struct {
 	blind   bool                                      // keys are deleted also where they are not held
 	disks   bool                                      // processes keep their tables, and are away for a while when they crash
 	view    View
-	changed time.Duration // when somebody last followed a view, or a late packet brought something
+	changed time.Duration // when somebody last followed a view
 	unheard map[member.Node]time.Duration
 	uid     uint64
 	off     rules
@@ -282,11 +282,7 @@ func (w *world) send(from *proc, packet Packet) {
 			if to.node != packet.Peer || to.side != from.side || to.off {
 				continue
 			}
-			before := to.m.tree.root.sum
 			to.step(func(now time.Time) { _ = to.m.Receive(now, asSeenBy(from.legacy || to.legacy, packet.Message)) })
-			if took > time.Second && to.m.tree.root.sum != before {
-				w.changed = w.now
-			}
 		}
 	})
 }
@@ -477,7 +473,7 @@ func (w *world) settle() {
 }
 
 // converge checks that all are equal after as many comparisons as the number of members asks for,
-// counted from the last view or late packet that changed something.
+// counted from the last view.
 func (w *world) converge() {
 	rounds := time.Duration(bits.Len(uint(len(w.procs)-1))+3) * time.Second
 	for w.err == nil && w.now < w.changed+rounds {

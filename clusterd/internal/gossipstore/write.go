@@ -85,7 +85,7 @@ func (m *Machine) write(w Write) {
 		m.push.add(e)
 	}
 	if !e.Owned {
-		m.history.raise(e.Stamp.Node, e.Stamp.Time)
+		m.history.raise(e.Stamp.Node, m.clock.last) // merging may have raised the stamp
 	}
 }
 
@@ -227,9 +227,12 @@ func (m *Machine) resolve(old, e *Entry) *Entry {
 		if first.Stamp.Compare(last.Stamp) > 0 {
 			both.Stamp = first.Stamp
 		}
-		if old.Stamp == e.Stamp && old.Payload() != e.Payload() && both.Payload() < max(old.Payload(), e.Payload()) {
-			both.Stamp.Time++ // a member without the merge function would keep the unmerged value
+		// The result must beat both inputs by the rule of newerValue. Then a member without the merge
+		// function accepts it, and merging either input again has no effect.
+		if both.Payload() < newerValue(old, e) {
+			both.Stamp.Time++
 			m.observe(both.Stamp.Time)
+			m.noteWriter(&both)
 		}
 	}
 	if !old.Deleted && both.Value == old.Value && both.Stamp == old.Stamp && both.afterDeletion == old.afterDeletion {
@@ -260,6 +263,11 @@ func (m *Machine) joinValues(old, e *Entry) string {
 			return both
 		}
 	}
+	return newerValue(old, e)
+}
+
+// newerValue returns the value with the higher stamp, or the greater value if the stamps are equal.
+func newerValue(old, e *Entry) string {
 	if c := e.Stamp.Compare(old.Stamp); c > 0 || c == 0 && e.Payload() > old.Payload() {
 		return e.Payload()
 	}

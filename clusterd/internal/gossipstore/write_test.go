@@ -154,3 +154,78 @@ func TestAwaitADeletionWhileItCatchesUp(t *testing.T) {
 		t.Errorf("in the end all have it: %v, want true; error: %v", reached, w.err)
 	}
 }
+
+// concurrentWrites returns two writes to one merged key. Their union "lt" sorts before the newer value.
+func concurrentWrites(m *Machine) (older, newer *Entry) {
+	entry := func(value string, uid uint64) *Entry {
+		e := &Entry{Table: "t", Key: "k", Merged: true, keyHash: keyHashOf("t", "k"), Stamp: Stamp{m.clock.next(m.now), uid}}
+		e.Value = m.generation(nil, e) + value
+		return e
+	}
+	return entry("l", 1), entry("t", 2)
+}
+
+func TestMergedValueSupersedesItsInputs(t *testing.T) {
+	for _, order := range []string{"older first", "newer first"} {
+		t.Run(order, func(t *testing.T) {
+			w := newWorld(1, 2, rules{})
+			w.run(5 * time.Second)
+			merging, plain := w.procs[0].m, w.procs[1].m
+			plain.cfg.Merge = nil
+			a, b := concurrentWrites(merging)
+			if order == "newer first" {
+				a, b = b, a
+			}
+			for _, m := range []*Machine{merging, plain} {
+				m.merge(a)
+				m.merge(b)
+			}
+			merged, _ := merging.Get("t", "k")
+			if merging.merge(a) || merging.merge(b) {
+				t.Error("a duplicate of a write changed the merged entry")
+			}
+			plain.merge(merged)
+			if got, _ := plain.Get("t", "k"); got.Payload() != "lt" {
+				t.Errorf("a member without the merge function has %q after receiving the merged value, want lt", got.Payload())
+			}
+		})
+	}
+}
+
+// If the version vector did not cover a stamp that merging has raised, an old store could bring the
+// value back after its deletion.
+func TestHistoryCoversMergedValue(t *testing.T) {
+	w := newWorld(1, 2, rules{})
+	w.run(5 * time.Second)
+	check := func(p *proc, want string) {
+		t.Helper()
+		if e, _ := p.m.Get("t", "k"); e.Payload() != want || !p.m.history.seen.covers(e) {
+			t.Errorf("%v has %q at %v and the vector %v, want %q to be covered", p.node, e.Payload(), e.Stamp, p.m.history.seen, want)
+		}
+	}
+	a, b := concurrentWrites(w.procs[0].m)
+	for _, p := range w.procs {
+		p.step(func(time.Time) {
+			p.m.merge(a)
+			p.m.merge(b)
+		})
+	}
+	w.run(w.now + 5*time.Second)
+	for _, p := range w.procs {
+		check(p, "lt")
+	}
+	w.procs[0].write(Write{Table: "t", Key: "k", Value: "z", Merged: true})
+	check(w.procs[0], "ltz")
+
+	// A store brings the last write of a former member.
+	_, stored := concurrentWrites(w.procs[0].m)
+	stored.Stamp.Node, stored.Value = 99, stored.Value+"u"
+	w.procs[0].step(func(time.Time) {
+		w.procs[0].m.admit(*stored)
+		w.procs[0].m.history.raise(stored.Stamp.Node, stored.Stamp.Time)
+	})
+	w.run(w.now + 5*time.Second)
+	for _, p := range w.procs {
+		check(p, "ltuz")
+	}
+}
