@@ -77,23 +77,12 @@ func (sa *shardActor) newBehavior(e *entity) {
 	}
 }
 
-// A record within these limits is cheap to restore.
-const (
-	cheapEvents = 64
-	cheapBytes  = 64 << 10
-)
-
 // rollBack returns an entity to its state before a failed message. It has to start again.
-//
-// The state of a Sourced follows from its events, so a refusal before Persist leaves nothing to
-// undo, and the shard need not wait for a replay. Where a replay is cheap it is done regardless,
-// which also discards what the handler has changed outside Apply.
 func (sa *shardActor) rollBack(c *Context) {
 	e := c.entity
 	_, stateful := e.Behavior.(Stateful)
 	_, sourced := e.Behavior.(Sourced)
-	costly := e.rec != nil && (len(e.rec.Events) > cheapEvents || len(e.rec.State)+e.rec.EventBytes > cheapBytes)
-	if sourced && !stateful && costly && c.refused && !c.persisted {
+	if e.kind.SkipReplayOnRefusal && sourced && !stateful && c.refused && !c.persisted {
 		e.started = false
 		return
 	}

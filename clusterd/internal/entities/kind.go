@@ -23,6 +23,8 @@ type Kind struct {
 	Always          map[string]bool // by id
 	Remember        bool
 
+	SkipReplayOnRefusal bool
+
 	KeyTTL time.Duration
 
 	// New creates the behavior of an entity, without its state.

@@ -29,9 +29,8 @@ type Stateful interface {
 // Sourced is an event-sourced behavior. It passes events to [Context.Persist], and only these are
 // written, which suits large states. Snapshots replace old events, so no history is kept.
 //
-// Change the state only in Apply and Restore. If Receive returns an error without having called
-// Persist, an entity with more than 64 stored events or 64 KiB keeps its behavior instead of
-// replaying its events.
+// Change the state only in Apply and Restore. After an error the behavior is rebuilt from its
+// snapshot and events; see Kind.SkipReplayOnRefusal.
 type Sourced interface {
 	// Apply changes the state according to an event. It must have no side effects, because it is called
 	// again whenever the entity is loaded.
@@ -45,8 +44,8 @@ type Sourced interface {
 
 // Starter is an optional interface of behaviors. Started is called before the first message. It is
 // called again on a new behavior after a change of primary, after passivation, and after an error has
-// undone a message. A large [Sourced] that refuses a message before Persist is started again on the
-// same behavior. Entities of Kind.Always and Kind.Remember start without a message.
+// undone a message. If Kind.SkipReplayOnRefusal keeps the behavior, Started is called on that one
+// again. Entities of Kind.Always and Kind.Remember start without a message.
 //
 // Three delays keep Started and a failing message from causing each other in a tight loop:
 //

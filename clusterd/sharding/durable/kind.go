@@ -52,6 +52,11 @@ type Kind[M any] struct {
 	RetryTimers bool
 	// KeyTTL is how long an entity remembers the idempotency keys of [AskOnce]. Zero: 1 hour.
 	KeyTTL time.Duration
+	// SkipReplayOnRefusal keeps the behavior of a [Sourced] whose Receive returns an error without
+	// having called Persist. Set it only if Receive never changes the state directly, because such a
+	// change would survive the error. By default every error rebuilds the behavior from its snapshot
+	// and events, while the shard waits.
+	SkipReplayOnRefusal bool
 }
 
 // NewKind returns a Kind with the default level.
@@ -102,7 +107,7 @@ func (k Kind[M]) kind() (*entities.Kind, error) {
 	out := &entities.Kind{
 		Name: k.Name, Level: entities.Level(k.Level), SnapshotEvery: k.SnapshotEvery, Remember: k.Remember, Always: map[string]bool{},
 		DropExpiredAsks: k.DropExpiredAsks, MaxQueue: k.MaxQueue, RetryTimers: k.RetryTimers, KeyTTL: k.KeyTTL,
-		New: k.instance, Check: (&behaviorChecker{kind: k.Name}).check,
+		SkipReplayOnRefusal: k.SkipReplayOnRefusal, New: k.instance, Check: (&behaviorChecker{kind: k.Name}).check,
 	}
 	for _, id := range k.Always {
 		out.Always[id] = true

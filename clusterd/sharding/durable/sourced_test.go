@@ -54,10 +54,38 @@ func (l *eventCounter) Restore(m proto.Message) error {
 	return nil
 }
 
+// carelessCounter changes its state outside Apply before it refuses the message 0.
+type carelessCounter struct{ eventCounter }
+
+func (l *carelessCounter) Receive(c *durable.Context, m *wrapperspb.Int64Value) error {
+	if m.Value == 0 {
+		l.count = -1
+	}
+	return l.eventCounter.Receive(c, m)
+}
+
+func TestErrorLeavesSourcedEntityOfAnySizeUnchanged(t *testing.T) {
+	kind := durable.NewKind("careless", func(string) durable.Behavior[*wrapperspb.Int64Value] {
+		return &carelessCounter{eventCounter{applied: new(atomic.Int64)}}
+	})
+	kind.SnapshotEvery = 1 << 20
+	for _, events := range []int64{1, 100, 20_000} {
+		durabletest.Run(t, func(k *durabletest.Kit) {
+			kind.Ref(k.System(), "l").Tell(wrapperspb.Int64(events))
+			if _, err := askKit(k, kind, "l", 0); err == nil {
+				k.Error("the message was not refused")
+			}
+			if count, err := askKit(k, kind, "l", 1); count != events+1 {
+				k.Errorf("got %d, %v; want %d", count, err, events+1)
+			}
+		}, kind)
+	}
+}
+
 func TestRefusalBeforePersistDoesNotReplay(t *testing.T) {
 	var applied atomic.Int64
 	kind := eventCounter{applied: &applied}.kind()
-	kind.SnapshotEvery = 1 << 20
+	kind.SnapshotEvery, kind.SkipReplayOnRefusal = 1<<20, true
 	durabletest.Run(t, func(k *durabletest.Kit) {
 		kind.Ref(k.System(), "l").Tell(wrapperspb.Int64(5000))
 		for range 20 {
