@@ -12,16 +12,17 @@ import (
 // leaves the entity as it was.
 func (c *Context) change() (*durablepb.Change, error) {
 	ch, err := c.changeState()
+	timers := c.timers.List()
 	if c.deleted {
-		c.timers = nil
+		timers = nil
 	}
-	if err != nil || len(c.timers)+len(c.sends) == 0 && c.taken == nil {
+	if err != nil || len(timers)+len(c.sends) == 0 && c.taken == nil {
 		return ch, err
 	}
 	if ch == nil {
 		ch = &durablepb.Change{Kind: c.Kind(), Id: c.ID()}
 	}
-	ch.Timers, ch.Sends, ch.Taken = c.timers, c.sends, c.taken
+	ch.Timers, ch.Sends, ch.Taken = timers, c.sends, c.taken
 	return ch, nil
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
 // Context collects the changes and outputs of one message. durable.Context documents its methods.
@@ -27,16 +28,14 @@ type Context struct {
 	full         bool   // the disks or the memory are full
 	unchanged    bool   // said to be unchanged
 	deleted      bool
-	persisted    bool               // Persist was called, successfully or not
-	refused      bool               // the handler returned an error, or was never called
-	timers       []*durablepb.Timer // set or cancelled
+	persisted    bool // Persist was called, successfully or not
+	refused      bool // the handler returned an error, or was never called
+	timers       shardstate.TimerChanges
 	sends        []*durablepb.Send
 	taken        *durablepb.Taken // set if the message is a send of another entity
 	fault        error            // which undoes the message, whatever the behavior returns
 	askedForRoom bool             // the behavior has called CheckSpace, and decides by itself
 	trace        context.Context  // of the message; nil if it is of no trace
-
-	timerDelta int // by how many this message changes the entity's timers
 }
 
 // output is an answer, a failure or a callback that waits for its message's level.

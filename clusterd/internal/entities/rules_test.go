@@ -49,7 +49,7 @@ func (p *page) Receive(c *Context, m *wrapperspb.StringValue) error {
 	case "cancel":
 		c.Cancel("t")
 	case "fill":
-		for i := range maxTimers + 1 {
+		for i := range shardstate.MaxTimers + 1 {
 			if err := c.At(time.Now().Add(time.Hour), fmt.Sprint(i), wrapperspb.String("rang")); err != nil {
 				return err
 			}

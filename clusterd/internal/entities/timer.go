@@ -2,7 +2,6 @@ package entities
 
 import (
 	"fmt"
-	"slices"
 	"time"
 	"unicode/utf8"
 
@@ -14,7 +13,6 @@ import (
 
 // Bounds of timers.
 const (
-	maxTimers  = 1000 // of one entity
 	maxPending = 1 << 20
 	maxName    = 512 // bytes
 )
@@ -48,7 +46,7 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	case e.backoff != nil:
 		t = e.backoff.due(name, t)
 	}
-	c.setTimer(&durablepb.Timer{
+	c.timers.Stage(c.entity.rec, &durablepb.Timer{
 		Name: name, Due: shardstate.Nanos(t), Run: c.actor.run, Seq: c.actor.lastTimerSeq.Add(1),
 		Type: string(msg.ProtoReflect().Descriptor().FullName()), Data: data,
 	})
@@ -58,12 +56,11 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 // hasDueTimer reports whether a stored timer is due, and this message has not changed it.
 func (c *Context) hasDueTimer(name string) bool {
 	t, ok := c.entity.rec.Timer(name)
-	return ok && t.Due <= time.Now().UnixNano() &&
-		!slices.ContainsFunc(c.timers, func(o *durablepb.Timer) bool { return o.GetName() == name })
+	return ok && t.Due <= time.Now().UnixNano() && !c.timers.Changed(name)
 }
 
 // errTimers is the ErrFull of an entity that has all its timers. That may last forever.
-var errTimers = fmt.Errorf("%w: an entity has at most %d timers", ErrFull, maxTimers)
+var errTimers = fmt.Errorf("%w: an entity has at most %d timers", ErrFull, shardstate.MaxTimers)
 
 // checkTimerLimits returns an error if setting this timer would exceed the limit of the entity or of its
 // shard.
@@ -72,48 +69,22 @@ func (c *Context) checkTimerLimits(name string) error {
 	if _, old := rec.Timer(name); !old && c.actor.state.TimerCount() >= maxPending {
 		return ErrFull
 	}
-	if n := rec.TimerCount() + c.timerDelta; n >= maxTimers && !c.hasTimer(name) && n-rec.SuccessorCount() >= maxTimers {
+	if !c.timers.Fits(rec, name) {
 		return errTimers
 	}
 	return nil
 }
 
-// hasTimer tells whether this message so far leaves the entity a timer of a name.
-func (c *Context) hasTimer(name string) bool {
-	for _, t := range c.timers {
-		if t.GetName() == name {
-			return t.GetSeq() != 0
-		}
-	}
-	_, stored := c.entity.rec.Timer(name)
-	return stored
-}
-
 // Cancel removes the timer of a name, if there is one. Its message does not come any more.
 func (c *Context) Cancel(name string) {
-	c.setTimer(&durablepb.Timer{Name: name})
+	c.timers.Remove(c.entity.rec, name)
 	c.removeSuccessor(name)
 }
 
 // removeSuccessor cancels a timer's successor. Outside Started only a stored one can exist.
 func (c *Context) removeSuccessor(name string) {
 	if _, stored := c.entity.rec.Timer(name + shardstate.SuccessorSuffix); stored || !c.entity.started {
-		c.setTimer(&durablepb.Timer{Name: name + shardstate.SuccessorSuffix})
-	}
-}
-
-// setTimer records that this message sets or cancels a timer. The last call for a name counts.
-func (c *Context) setTimer(t *durablepb.Timer) {
-	counts := !shardstate.IsSuccessor(t.GetName())
-	if counts && c.hasTimer(t.GetName()) {
-		c.timerDelta--
-	}
-	if counts && t.GetSeq() != 0 {
-		c.timerDelta++
-	}
-	c.timers = slices.DeleteFunc(c.timers, func(o *durablepb.Timer) bool { return o.GetName() == t.GetName() })
-	if _, known := c.entity.rec.Timer(t.GetName()); known || t.GetSeq() != 0 {
-		c.timers = append(c.timers, t)
+		c.timers.Remove(c.entity.rec, name+shardstate.SuccessorSuffix)
 	}
 }
 

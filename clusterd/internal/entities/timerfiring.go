@@ -141,7 +141,7 @@ func (c *Context) unwrap(msg any) (any, error) {
 	switch m := msg.(type) {
 	case timerFired:
 		for _, t := range c.entity.rec.EndTimer(m.Name) {
-			c.setTimer(t)
+			c.timers.Stage(c.entity.rec, t)
 		}
 		stored = m.Msg
 	case incomingSend:

@@ -52,7 +52,7 @@ func TestFullOutboxHasReserveForReturningFailures(t *testing.T) {
 func TestUnfinishedTasksAreBoundedPerShard(t *testing.T) {
 	s := newManualShard(t).turns
 	var tasks []*durablepb.Timer
-	for i := range typed.MaxTimers {
+	for i := range shardstate.MaxTimers {
 		tasks = append(tasks, &durablepb.Timer{Name: shardstate.TaskPrefix + strconv.Itoa(1000+i), Seq: 1})
 	}
 	for i := 0; i*len(tasks) <= maxTasks; i++ {

@@ -68,8 +68,8 @@ func (r *Record) TimerCount() int {
 	return len(r.Timers)
 }
 
-// SuccessorCount returns how many of them are successors, which do not count toward maxTimers.
-func (r *Record) SuccessorCount() (n int) {
+// successorCount returns how many of them are successors, which do not count toward MaxTimers.
+func (r *Record) successorCount() (n int) {
 	for i := range r.TimerCount() {
 		if IsSuccessor(r.Timers[i].Name) {
 			n++

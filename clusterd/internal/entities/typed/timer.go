@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -17,62 +16,18 @@ import (
 )
 
 // timer returns the named timer as the turn has left it so far, or nil.
-func (t *Turn) timer(name string) *durablepb.Timer {
-	for _, changed := range t.timers {
-		if changed.Name == name && changed.Seq == 0 {
-			return nil
-		} else if changed.Name == name {
-			return changed
-		}
-	}
-	if stored, ok := t.Record.Timer(name); ok {
-		return &durablepb.Timer{Name: name, Due: stored.Due, Type: stored.Msg.Type, Data: stored.Msg.Data}
-	}
-	return nil
-}
-
-func (t *Turn) timerCount() int {
-	n := len(t.Record.Timers)
-	for _, changed := range t.timers {
-		if changed.Seq == 0 {
-			n--
-		} else if _, stored := t.Record.Timer(changed.Name); !stored {
-			n++
-		}
-	}
-	return n
-}
-
-func (t *Turn) forgetChange(name string) {
-	t.timers = slices.DeleteFunc(t.timers, func(changed *durablepb.Timer) bool { return changed.Name == name })
-}
+func (t *Turn) timer(name string) *durablepb.Timer { return t.timers.Get(&t.Record, name) }
 
 func (t *Turn) putTimer(name, method string, due time.Time, in *durablepb.Invocation) {
-	t.forgetChange(name)
-	t.timers = append(t.timers, &durablepb.Timer{Name: name, Due: shardstate.Nanos(due), Seq: 1, Type: method, Data: shardstate.Marshal(in)})
+	t.timers.Stage(&t.Record, &durablepb.Timer{Name: name, Due: shardstate.Nanos(due), Seq: 1, Type: method, Data: shardstate.Marshal(in)})
 }
 
-func (t *Turn) removeTimer(name string) {
-	t.forgetChange(name)
-	if _, stored := t.Record.Timer(name); stored {
-		t.timers = append(t.timers, &durablepb.Timer{Name: name})
-	}
-}
-
-// removeTimers removes all timers but the tasks.
-func (t *Turn) removeTimers() {
-	t.timers = slices.DeleteFunc(t.timers, func(changed *durablepb.Timer) bool { return !strings.HasPrefix(changed.Name, shardstate.TaskPrefix) })
-	for _, stored := range t.Record.Timers {
-		if !stored.IsTask() {
-			t.timers = append(t.timers, &durablepb.Timer{Name: stored.Name})
-		}
-	}
-}
+func (t *Turn) removeTimer(name string) { t.timers.Remove(&t.Record, name) }
 
 // checkTimer returns an error unless the handler may set a timer or, with a prefix, start a task.
 func (t *Turn) checkTimer(prefix, name string, request []byte) error {
-	if len(t.Record.Timers)+len(t.timers) >= MaxTimers && t.timer(prefix+name) == nil && t.timerCount() >= MaxTimers {
-		return fmt.Errorf("an entity has at most %d timers and tasks", MaxTimers)
+	if !t.timers.Fits(&t.Record, prefix+name) {
+		return fmt.Errorf("an entity has at most %d timers and tasks", shardstate.MaxTimers)
 	}
 	return cmp.Or(CheckText("timer or task name", name), checkPayload(request))
 }

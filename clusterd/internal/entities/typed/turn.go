@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -20,8 +21,6 @@ const (
 	// MaxPayload bounds the request of a timer, a send or a task, and the result of a task. A failure or
 	// an outcome that carries them therefore always fits into one turn.
 	MaxPayload = 1 << 20
-	// MaxTimers bounds the timers and tasks of one entity.
-	MaxTimers = 1000
 )
 
 // Turn is one run of a handler. It works on a copy of the entity, and changes nothing until the
@@ -56,7 +55,7 @@ type Effects struct {
 
 	state     []byte // nil if unchanged
 	deleted   bool
-	timers    []*durablepb.Timer // at most one per name; Seq is 1 if it is set, and 0 if it is removed
+	timers    shardstate.TimerChanges // a timer that is set has Seq 1 until the runtime numbers it
 	sends     []*durablepb.Send
 	sendBytes int
 }
@@ -85,11 +84,11 @@ func (t *Turn) Deleted() bool { return t.deleted }
 func (t *Turn) Change() *durablepb.Change {
 	ch := &durablepb.Change{Kind: t.Kind.Name, Id: t.ID, Replace: t.state != nil, State: t.state, Sends: t.sends}
 	if t.deleted {
-		t.removeTimers()
+		t.timers.RemoveFunc(&t.Record, func(name string) bool { return !strings.HasPrefix(name, shardstate.TaskPrefix) })
 		ch.Replace, ch.State = len(t.Record.State) > 0, nil
 	}
-	ch.Timers = t.timers
-	if existed := t.Record.State != nil || len(t.Record.Timers) > 0; existed && !t.hasState() && t.timerCount() == 0 {
+	ch.Timers = t.timers.List()
+	if existed := t.Record.State != nil || len(t.Record.Timers) > 0; existed && !t.hasState() && t.timers.Count(&t.Record) == 0 {
 		ch.Delete, ch.Replace, ch.Timers = true, false, nil
 	}
 	if !ch.Delete && !ch.Replace && len(ch.Timers)+len(ch.Sends) == 0 && t.Unparked == nil && !t.changesFeed() {
