@@ -54,7 +54,7 @@ func newLoad(level durable.Level, remember, large, gossips bool) *load {
 		New: func(string) durable.Behavior[*wrapperspb.StringValue] { return &logbook{load: l} },
 	}
 	l.slate = durable.Kind[*wrapperspb.StringValue]{
-		Name: "slate", Level: level, SnapshotEvery: 3,
+		Name: "slate", Level: level, SnapshotEvery: 3, SkipReplayOnRefusal: remember,
 		New: func(id string) durable.Behavior[*wrapperspb.StringValue] {
 			return &slate{load: l, large: large && id == "for 0"}
 		},
