@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -166,7 +167,7 @@ func (b *backend) commit() {
 		if ok && b.db != nil {
 			_, _, ok, err = b.db.partial.Apply(b.pending[0])
 		}
-		if !ok || err != nil || len(b.pending[0]) > entities.MaxCommand {
+		if !ok || err != nil || len(b.pending[0]) > commitlog.MaxCommand {
 			panic("the runtime has proposed an invalid command")
 		}
 		b.progress.Applied, b.progress.Quorum = seq, seq

@@ -17,7 +17,7 @@ import (
 // Alone is a [Backend] for tests. It has one shard, and commits each command immediately, in memory.
 type Alone struct {
 	rt      *Runtime
-	actor   *shardActor
+	shard   *shard
 	run     atomic.Uint64
 	state   atomic.Pointer[shardstate.State]
 	propose func(Proposal) // apply, unless a test delays commits
@@ -44,7 +44,8 @@ func RunAlone(cfg Config) (*Alone, error) {
 	if a.rt, err = New(cfg, a); err != nil {
 		return nil, err
 	}
-	if a.actor, err = newShardActor(a.rt, 0); err != nil {
+	a.shard = newShard(a.rt, 0)
+	if err := spawnShardActor(a.shard); err != nil {
 		return nil, err
 	}
 	a.begin(shardstate.New(0, slots.Count))
@@ -68,8 +69,8 @@ func (*Alone) Waiting() string               { return "" }
 func (a *Alone) begin(state *shardstate.State) {
 	run := a.run.Add(1)
 	a.state.Store(state)
-	a.actor.BeginRun(run, state)
-	a.rt.groups.SetPrimary(0, member.Node{Address: a.rt.sys.Address(), UID: a.rt.sys.UID()}, run, a.actor)
+	a.shard.BeginRun(run, state)
+	a.rt.groups.SetPrimary(0, member.Node{Address: a.rt.sys.Address(), UID: a.rt.sys.UID()}, run, a.shard)
 }
 
 // apply commits a command, unless its run has ended.
@@ -87,7 +88,7 @@ func (a *Alone) apply(p Proposal) {
 	a.record(p.Command)
 	seq := p.Command.GetSeq()
 	if a.commits.Add(1) != a.crashAfter.Load() {
-		a.actor.Advance(Progress{seq, seq, seq, seq})
+		a.shard.Advance(Progress{Accepted: seq, Applied: seq, Quorum: seq, All: seq})
 		return
 	}
 	a.crash(p)
@@ -95,7 +96,7 @@ func (a *Alone) apply(p Proposal) {
 
 // crash restarts the shard, which does not learn whether p was committed.
 func (a *Alone) crash(p Proposal) {
-	a.actor.notify(func(n *updates) { n.progress.Accepted = p.Command.GetSeq() })
+	a.shard.notify(func(n *updates) { n.progress.Accepted = p.Command.GetSeq() })
 	if err := a.Restart(); err != nil {
 		panic(err) // the state cannot read its own snapshot
 	}
@@ -145,7 +146,7 @@ func (a *Alone) Emitted() []*durablepb.FeedEntry {
 // Stop ends all behaviors. Messages wait for [Alone.Restart].
 func (a *Alone) Stop() {
 	a.rt.groups.SetPrimary(0, member.Node{}, a.run.Load(), nil)
-	a.actor.notify(func(n *updates) { n.runChanges = append(n.runChanges, runChange{last: n.progress}) })
+	a.shard.notify(func(n *updates) { n.changeRun(runChange{last: n.progress}) })
 }
 
 // Restart ends all behaviors and continues with what is stored, as after a crash of all
@@ -161,4 +162,4 @@ func (a *Alone) Restart() error {
 }
 
 // RetryStarts ends the pause of entities that always run and could not start.
-func (a *Alone) RetryStarts() { a.actor.self.Tell(retryStarts{}) }
+func (a *Alone) RetryStarts() { a.shard.mailbox.Tell(retryStarts{}) }

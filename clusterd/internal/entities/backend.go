@@ -1,6 +1,7 @@
 package entities
 
 import (
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
@@ -9,9 +10,7 @@ import (
 // Backend stores the shards of a [Runtime] and decides which node serves each. It reports back through
 // [Shard]. All methods may be called from any goroutine, and must not block.
 type Backend interface {
-	// Propose starts to commit a command. The commands of a run must take effect in order. If one
-	// cannot be committed, the backend ends the run.
-	Propose(Proposal)
+	commitlog.Proposer
 	// MayServe reports whether this node holds the shard's lease at this moment.
 	MayServe(shard int) bool
 	// State returns the shard's committed state, or nil if this node does not have it.
@@ -50,23 +49,6 @@ type Shard interface {
 	EndRun(last Progress)
 }
 
-// Proposal is a command that the runtime wants committed.
-type Proposal struct {
-	Shard   int
-	Level   Level
-	Command *durablepb.Command
-	Data    []byte // the encoded command; nil for a [Store]
-	Size    int    // its length, estimated for a Store
-}
-
-// Progress holds the sequence number of the newest command of a run that has reached each stage.
-type Progress struct {
-	Accepted uint64 // it may commit from now on, even if the run ends
-	Applied  uint64 // it is part of the shard's committed state
-	Quorum   uint64 // it is acknowledged at Quorum, which also proves that the lease held
-	All      uint64 // it is acknowledged at All
-}
-
 // Capacity describes the storage that a majority of a shard's replicas has left.
 type Capacity struct {
 	Full       bool // the state must not grow
@@ -88,9 +70,32 @@ func (c Capacity) growthError() error {
 	return nil
 }
 
-// Limits of the runtime that a backend must be able to accept.
+// check returns an error if a change of a record cannot be stored. An exempt change is refused only if
+// nothing can be written.
+func (c Capacity) check(rec *shardstate.Record, ch *durablepb.Change, exempt bool) error {
+	switch {
+	case c.Unwritable:
+		return ErrDiskFull
+	case exempt:
+		return nil
+	case c.Critical && rec != nil && len(ch.GetState()) > (len(rec.State)+rec.EventBytes)/2:
+		return ErrDiskFull // the log stores the whole new state, which would use up the space for deletions
+	case rec.Grows(ch):
+		return c.growthError()
+	}
+	return nil
+}
+
+// These types of the commit log are part of the contract with a backend.
+type (
+	Proposal = commitlog.Proposal
+	Progress = commitlog.Progress
+	Level    = commitlog.Level
+)
+
+// The levels.
 const (
-	MaxInflight      = 2048    // commands of one shard that are not applied yet
-	MaxInflightBytes = 4 << 20 // their bytes; the last command may exceed the limit
-	MaxCommand       = 3 << 20 // bytes of one command
+	Quorum = commitlog.Quorum
+	Async  = commitlog.Async
+	All    = commitlog.All
 )

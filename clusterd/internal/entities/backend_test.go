@@ -1,7 +1,6 @@
 package entities
 
 import (
-	"container/list"
 	"context"
 	"log/slog"
 	"testing"
@@ -29,7 +28,7 @@ func (b *manualBackend) take() (all []Proposal) {
 	return all
 }
 
-func backendOf(sa *shardActor) *manualBackend { return sa.rt.backend.(*manualBackend) }
+func backendOf(sa *shardActor) *manualBackend { return sa.shard.rt.backend.(*manualBackend) }
 
 func testConfig(sys *actor.System, kinds ...*Kind) Config {
 	cfg := Config{
@@ -55,10 +54,20 @@ func newManualShard(t *testing.T) *shardActor {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sa := &shardActor{rt: rt, running: running{live: map[shardstate.Key]*entity{}, lru: list.New()}}
-	sa.turns = newScheduler(sa)
-	sa.beginRun(runChange{run: 1, state: shardstate.New(0, slots.Count)})
+	return newManualActor(rt)
+}
+
+func newManualActor(rt *Runtime) *shardActor {
+	sa := &shardActor{shard: newShard(rt, 0)}
+	sa.beginRun(1, shardstate.New(0, slots.Count))
 	return sa
+}
+
+// fillLog makes the commit log refuse new work until its commands are applied.
+func fillLog(sa *shardActor) {
+	for log := sa.run.log; !log.Full(Quorum); log.Submit() {
+		log.Reserve(Quorum, 0)
+	}
 }
 
 type Behavior[M any] interface{ Receive(*Context, M) error }

@@ -1,13 +1,14 @@
 package entities
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"runtime/debug"
 
 	pa "github.com/asynkron/protoactor-go/actor"
-	"go.opentelemetry.io/otel/trace"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
@@ -17,14 +18,15 @@ import (
 
 // Context collects the changes and outputs of one message. durable.Context documents its methods.
 type Context struct {
-	actor        *shardActor
-	entity       *entity
+	run          *run
+	code         userCode // identifies this call for the watchdog
+	entity       *liveEntity
 	from         *pa.PID // the caller, nil for nobody or once answered
 	level        Level
 	out          []output
 	events       []*durablepb.Event
 	parts        parts  // what is left of a snapshot after this message
-	frame        []byte // of a large state, see encodeState
+	frame        []byte // of a large state, see commitlog.EncodeState
 	full         bool   // the disks or the memory are full
 	unchanged    bool   // said to be unchanged
 	deleted      bool
@@ -38,16 +40,6 @@ type Context struct {
 	trace        context.Context  // of the message; nil if it is of no trace
 }
 
-// output is an answer, a failure or a callback that waits for its message's level.
-type output struct {
-	to        *pa.PID // an caller
-	answer    any     // for to
-	fail      error   // for to, in place of answer
-	then      func()
-	by        *entity    // that called Context.Then
-	writeSpan trace.Span // if set, the output only ends this span
-}
-
 // ID is the entity's id.
 func (c *Context) ID() string { return c.entity.key.ID }
 
@@ -55,13 +47,13 @@ func (c *Context) ID() string { return c.entity.key.ID }
 func (c *Context) Kind() string { return c.entity.key.Kind }
 
 // System is the node's actor system.
-func (c *Context) System() *actor.System { return c.actor.rt.sys }
+func (c *Context) System() *actor.System { return c.run.rt.sys }
 
 // Log is the node's logger.
-func (c *Context) Log() *slog.Logger { return c.actor.rt.sys.Log() }
+func (c *Context) Log() *slog.Logger { return c.run.rt.sys.Log() }
 
 // Context is cancelled when the run ends.
-func (c *Context) Context() context.Context { return c.actor.ctx }
+func (c *Context) Context() context.Context { return c.run.ctx }
 
 // Reply answers the caller, unless it already has a reply.
 func (c *Context) Reply(answer any) {
@@ -114,7 +106,7 @@ func (c *Context) maskNotDone() {
 // Then calls f once the message has reached its level.
 func (c *Context) Then(f func()) {
 	if f != nil {
-		c.out = append(c.out, output{then: f, by: c.entity})
+		c.out = append(c.out, output{then: f, by: &c.entity.entity})
 	}
 }
 
@@ -130,7 +122,7 @@ func (c *Context) Delete() { c.deleted = true }
 // CheckSpace returns an error if the shard is full, and leaves the decision to the behavior.
 func (c *Context) CheckSpace() error {
 	c.askedForRoom = true
-	return c.actor.capacity().growthError()
+	return c.run.shard.capacity().growthError()
 }
 
 // Persist applies an event to a [Sourced] and stores it. An error of Apply undoes
@@ -153,4 +145,60 @@ func (c *Context) Persist(ev proto.Message) error {
 	}
 	c.events = append(c.events, &durablepb.Event{Type: string(proto.MessageName(ev)), Data: data})
 	return nil
+}
+
+// receive passes a message to the behavior, and returns its change.
+func (c *Context) receive(msg any) (ch *durablepb.Change, err error) {
+	if msg, err = c.unwrap(msg); err != nil {
+		c.refused = true
+		return nil, err
+	}
+	call := c.entity.Receive
+	if _, starts := msg.(startEntity); starts {
+		call = func(c *Context, _ any) error { return c.entity.OnStart(c) }
+	}
+	if err := cmp.Or(c.measure(call, msg), c.fault); err != nil {
+		c.refused = true
+		return nil, probeError(err)
+	}
+	if answer, wanted := actor.Acknowledgement(c.from); wanted {
+		c.Reply(answer)
+	}
+	c.copyAnswers()
+	ch, err = c.change()
+	return ch, probeError(err)
+}
+
+// unwrap decodes the message of a timer or a send. It also removes that timer, or marks that send as
+// taken, as part of this message's change.
+func (c *Context) unwrap(msg any) (any, error) {
+	var stored shardstate.Message
+	switch m := msg.(type) {
+	case timerFired:
+		for _, t := range c.entity.rec.EndTimer(m.Name) {
+			c.timers.Stage(c.entity.rec, t)
+		}
+		stored = m.Msg
+	case incomingSend:
+		c.taken = m.taken
+		stored = shardstate.Message{Type: m.GetType(), Data: m.GetData()}
+	case *durablepb.KeyedAsk:
+		stored = shardstate.Message{Type: m.Type, Data: m.Data}
+	default:
+		return msg, nil
+	}
+	opened, err := shardstate.Decode(stored)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errUnreadable, err)
+	}
+	return opened, nil
+}
+
+// errUnreadable: this program does not know the type of a stored message.
+var errUnreadable = errors.New("durable: a stored message cannot be read")
+
+// panicked logs a panic of the behavior, and returns the error for its caller.
+func (c *Context) panicked(reason any) error {
+	c.run.rt.log.Error("durable entity panicked", "kind", c.Kind(), "id", c.ID(), "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
+	return &actor.Failure{Code: "panic", Text: fmt.Sprint(reason)}
 }

@@ -19,9 +19,12 @@ import (
 // waited in the backlog or in the mailbox. The service's own messages are none.
 func TestStoppedShardActorReportsDeadLetters(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		rt := newManualShard(t).rt
+		sa := newManualShard(t)
+		fillLog(sa)
+		rt := sa.shard.rt
 		rt.kinds = map[string]*Kind{"sum": {Name: "sum"}}
-		sa, err := newShardActor(rt, 0)
+		var err error
+		sa.shard.mailbox, err = actor.Spawn(rt.sys, "", func() actor.Behavior[any] { return sa })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -38,15 +41,14 @@ func TestStoppedShardActorReportsDeadLetters(t *testing.T) {
 				lost = append(lost, l.Message)
 			}
 		})
-		sa.waiting = maxHeld
-		sa.Take("sum", "a", "in the backlog", time.Now())
+		sa.shard.Take("sum", "a", "in the backlog", time.Now())
 		synctest.Wait()
 		if err := rt.sys.Close(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		sa.Take("sum", "a", "late", time.Now())
-		sa.Take("sum", "a", &durablepb.Delivery{}, time.Now())
-		sa.notify(func(*updates) {})
+		sa.shard.Take("sum", "a", "late", time.Now())
+		sa.shard.Take("sum", "a", &durablepb.Delivery{}, time.Now())
+		sa.shard.wake()
 		if want := []any{"in the backlog", "late"}; !slices.Equal(lost, want) {
 			t.Errorf("got the dead letters %v, want %v", lost, want)
 		}
@@ -56,7 +58,7 @@ func TestStoppedShardActorReportsDeadLetters(t *testing.T) {
 // TestStoppedListerRefusesAtOnce: its reader need not wait for a time-out to ask the next primary.
 func TestStoppedListerRefusesAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		sys := newManualShard(t).rt.sys
+		sys := newManualShard(t).shard.rt.sys
 		stopped := router.ProcessFunc(func(_ string, msg any) {
 			_, m, from := pa.UnwrapEnvelope(msg)
 			sys.DeadLetter(nil, nil, listCall{m.(*durablepb.List), from}, actor.ErrStopped)

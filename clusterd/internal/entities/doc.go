@@ -1,11 +1,25 @@
-// Package entities is the runtime of durable entities. It runs behaviors one message at a time, turns
-// their changes into commands, fires timers, delivers and deduplicates sends, and holds back replies
-// until the changes that they depend on are committed.
+// Package entities is the runtime of typed and durable entities. It runs their handlers, turns their
+// changes into commands, fires timers, delivers and deduplicates sends, and holds back replies until
+// the changes that they depend on are committed.
 //
 // The runtime does not know how commands are stored or replicated. It proposes them to a [Backend],
-// which reports runs and their progress through [Shard]. Package raft is the backend of a
-// node, and [Alone] is that of tests.
+// which reports runs and their progress through [Shard]. The backends of a node are backend/raft and
+// backend/postgres, and [Alone] is that of tests. The methods of [Runtime] may be called from any
+// goroutine unless they say otherwise.
 //
-// Each shard that a node serves has one actor, which owns the shard's live entities. The methods of
-// [Runtime] may be called from any goroutine unless they say otherwise.
+// # The parts of a shard
+//
+// Each part refers only to those below it:
+//
+//	shardActor        reads signals, calls the parts and sets one timer
+//	behaviorExecutor  runs the behaviors of package durable (behavior_*.go, context*.go)
+//	standIn           drives the parts below while a behavior is slow
+//	turnExecutor      runs typed entities (typed_*.go), with their feed and cache (feed*.go, store*.go)
+//	courier           transmits the packets of the outbox
+//	run               joins a commitlog.Log, a timerqueue.Queue and an outbox.Outbox
+//	shard             queues what the router and the backend pass in, and signals the actor
+//
+// The actor and the shard last as long as the node. The other parts are created for each run, so
+// nothing uncommitted can reach the next one. While a behavior runs, its executor lends its waiting
+// calls to the shard's watchdog, which forwards them if the behavior blocks after the run has ended.
 package entities

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -34,18 +35,17 @@ func TestLargeStateIsNotCopied(t *testing.T) {
 	blobs := newKind("blob", Quorum, func(string) Behavior[int] { return new(blob) })
 	isShared := func(writes ...write) bool {
 		sa := newManualShard(t)
-		sa.gathering = true
 		for _, w := range writes {
-			sa.handle(&call{kind: blobs, id: w.id, msg: w.size})
+			sa.behaviors.handle(&call{kind: blobs, id: w.id, msg: w.size})
 		}
-		sa.submit()
+		sa.run.log.Submit()
 		p := backendOf(sa).take()[0]
 		var got durablepb.Command
 		if err := proto.Unmarshal(p.Data, &got); err != nil || !proto.Equal(&got, p.Command) {
 			t.Fatalf("%.20v: another command is read, error %v", writes, err)
 		}
 		last := writes[len(writes)-1]
-		state := sa.live[shardstate.Key{Kind: "blob", ID: last.id}].rec.State
+		state := sa.behaviors.live.byKey[shardstate.Key{Kind: "blob", ID: last.id}].rec.State
 		if want := shardstate.Marshal(wrapperspb.Bytes(bytes.Repeat([]byte{byte(last.size)}, last.size))); !bytes.Equal(state, want) {
 			t.Fatalf("%.20v: the entity has another state", writes)
 		}
@@ -71,7 +71,7 @@ func TestLargeStateIsNotCopied(t *testing.T) {
 	}
 	var writes []write
 	for n := range 24 { // across the end of the headroom, by a long id and by many changes
-		isShared(write{strings.Repeat("a", headroom-12-n), large})
+		isShared(write{strings.Repeat("a", commitlog.Headroom-12-n), large})
 		writes = append(writes, write{string(rune('A' + n)), 1})
 		isShared(append(writes, write{"last", large})...)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/sentinel"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
@@ -90,6 +91,17 @@ func Outcome(err error) error {
 			}
 		}
 		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
+	}
+	return err
+}
+
+// logError translates an error of the commit log, which may be nil.
+func logError(err error) error {
+	switch {
+	case errors.As(err, new(commitlog.TooLargeError)):
+		return fmt.Errorf("%w: %w", ErrTooLarge, err)
+	case errors.Is(err, commitlog.ErrKeysFull):
+		return fmt.Errorf("%w: %w", ErrFull, err)
 	}
 	return err
 }

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -19,9 +20,9 @@ import (
 // feedRun is a shard's feed during one run. It numbers the entries, stores the cursors, and owns the
 // workers of the projections.
 type feedRun struct {
-	s      *scheduler
-	run    uint64
-	ctx    context.Context // ends with the run
+	run    *run
+	rt     *Runtime
+	posted *workQueue
 	state  *shardstate.State
 	damage error // see shardstate.State.FeedDamage
 
@@ -40,20 +41,20 @@ type feedRun struct {
 	changed           chan struct{} // closed at the next change; nil while nobody waits
 }
 
-// beginFeed subscribes the program's projections before the run's first turn.
-func (s *scheduler) beginFeed() {
-	f := &feedRun{s: s, run: s.sa.run, ctx: s.sa.ctx, state: s.sa.state, view: proto.CloneOf(s.sa.state.Feed()), workers: map[string]*projector{}}
+// newFeedRun subscribes the program's projections before the run's first turn.
+func newFeedRun(r *run, posted *workQueue) *feedRun {
+	f := &feedRun{run: r, rt: r.rt, posted: posted, state: r.state, view: proto.CloneOf(r.state.Feed()), workers: map[string]*projector{}}
 	f.trimmed, f.damage = f.view.Trimmed, f.state.FeedDamage()
-	for _, name := range slices.Sorted(maps.Keys(s.rt.host.Projections)) {
-		f.subscribe(name, s.rt.host.Projections[name].Sources)
+	for _, name := range slices.Sorted(maps.Keys(f.rt.host.Projections)) {
+		f.subscribe(name, f.rt.host.Projections[name].Sources)
 	}
-	s.feed = f
-	current := &s.rt.feeds.runs[s.sa.shard]
+	current := &f.rt.feeds.runs[r.shard.index]
 	current.Store(f)
-	context.AfterFunc(f.ctx, func() { current.CompareAndSwap(f, nil) })
+	context.AfterFunc(r.ctx, func() { current.CompareAndSwap(f, nil) })
 	if len(f.view.Cursors) > 0 {
-		s.post(f.run, f.flush)
+		posted.post(f.flush)
 	}
+	return f
 }
 
 func (f *feedRun) subscribe(name string, sources []string) {
@@ -63,7 +64,7 @@ func (f *feedRun) subscribe(name string, sources []string) {
 		beginBuild(c, rand.Uint64()|1, f.view.Last)
 		f.view.Cursors = append(f.view.Cursors, c)
 	}
-	if f.s.rt.backend.Upgrading() { // the other version may have more sources
+	if f.rt.backend.Upgrading() { // the other version may have more sources
 		sources = slices.Compact(slices.Sorted(slices.Values(slices.Concat(sources, c.Sources))))
 	}
 	if !slices.Equal(c.Sources, sources) {
@@ -75,13 +76,13 @@ func (f *feedRun) subscribe(name string, sources []string) {
 // checkGeneration warns once after a restore about a projection whose results cannot be checked. It does
 // not stop the projection, because results that are entities were restored together with its offsets.
 func (f *feedRun) checkGeneration(c *durablepb.Cursor) {
-	rt := f.s.rt
+	rt := f.rt
 	generation := rt.backend.Generation()
 	if generation == 0 || generation == c.Generation {
 		return
 	}
 	if c.Generation != 0 && c.Mode == durablepb.Cursor_RUNNING && rt.host.Projections[c.Name].Sink == nil {
-		rt.log.Warn("projection continues after a restore, and its results may include lost writes", "projection", c.Name, "shard", f.s.sa.shard)
+		rt.log.Warn("projection continues after a restore, and its results may include lost writes", "projection", c.Name, "shard", f.run.shard.index)
 	}
 	c.Generation, f.dirty = generation, true
 }
@@ -98,11 +99,11 @@ func (f *feedRun) prepare(t *typed.Turn, ch *durablepb.Change) (entries []*durab
 	if len(t.Events) > 0 {
 		grows = shardstate.Subscribed(f.view, shardstate.Source{Kind: ch.Kind})
 		for _, e := range t.Events {
-			if e.Projected = grows; grows || e.Keep != 0 || f.s.rt.host.CommitAllEvents {
+			if e.Projected = grows; grows || e.Keep != 0 || f.rt.host.CommitAllEvents {
 				entries = append(entries, e)
 			}
 		}
-		if err := f.s.sa.capacity().growthError(); err != nil && len(entries) > 0 {
+		if err := f.run.shard.capacity().growthError(); err != nil && len(entries) > 0 {
 			return nil, 0, err
 		}
 	}
@@ -111,14 +112,14 @@ func (f *feedRun) prepare(t *typed.Turn, ch *durablepb.Change) (entries []*durab
 		entries = append(entries, &durablepb.FeedEntry{Kind: ch.Kind, Id: ch.Id, Projected: true})
 		grows = grows || len(ch.State) > 0
 	}
-	if grows && f.state.FeedBytes() >= f.s.rt.feeds.maxBytes {
+	if grows && f.state.FeedBytes() >= f.rt.feeds.maxBytes {
 		return nil, 0, fmt.Errorf("the shard's event feed is full until projection %q catches up or is dropped", shardstate.Slowest(f.state.Feed()).GetName())
 	}
 	for _, e := range entries {
 		size += shardstate.EntrySize(e)
 	}
 	if t.ErasesHistory {
-		size += commandCost + len(ch.Kind) + len(ch.Id)
+		size += commitlog.CommandOverhead + len(ch.Kind) + len(ch.Id)
 	}
 	if size > 0 && (f.dirty || !f.hasEpoch || t.ErasesHistory) || t.EditCursors != nil {
 		size += f.viewSize()
@@ -130,7 +131,7 @@ func (f *feedRun) prepare(t *typed.Turn, ch *durablepb.Change) (entries []*durab
 }
 
 // viewSize bounds the encoded size of the view after one more turn.
-func (f *feedRun) viewSize() int { return proto.Size(f.view) + 4*commandCost }
+func (f *feedRun) viewSize() int { return proto.Size(f.view) + 4*commitlog.CommandOverhead }
 
 // add adds the results of prepare to the command that has just taken the turn's change. Entries get their
 // numbers here, so number order is commit order however long a handler has taken. They are kept apart
@@ -139,9 +140,7 @@ func (f *feedRun) add(t *typed.Turn, entries []*durablepb.FeedEntry, size int) {
 	if size == 0 {
 		return
 	}
-	sa, change := f.s.sa, f.change()
-	sa.batch.cost += size
-	sa.charge(size)
+	change := f.change()
 	if t.ErasesHistory {
 		change.Erasures = append(change.Erasures, &durablepb.Erasure{Kind: t.Kind.Name, Id: t.ID, Number: f.view.Last})
 		f.dirty = true // it may remove the entry with the highest number
@@ -167,27 +166,25 @@ func (f *feedRun) add(t *typed.Turn, entries []*durablepb.FeedEntry, size int) {
 
 // change returns the feed's part of the pending command.
 func (f *feedRun) change() *durablepb.FeedChange {
-	cmd := f.s.sa.batch.Command
-	if cmd.Feed == nil {
-		cmd.Feed = new(durablepb.FeedChange)
+	if seq := f.run.log.Seq(); f.proposed != seq { // no other goroutine writes it
 		f.mu.Lock()
-		f.proposed = cmd.Seq
+		f.proposed = seq
 		f.mu.Unlock()
 	}
-	return cmd.Feed
+	return f.run.log.Feed()
 }
 
 // flush proposes the view if it has changed, and starts the missing workers.
 func (f *feedRun) flush() {
-	switch sa := f.s.sa; {
+	switch {
 	case !f.dirty, f.damage != nil:
 		f.updateWorkers()
-	case sa.MayAct() && f.s.rt.backend.Protocol() >= typed.Protocol && !sa.capacity().Unwritable:
-		sa.reserve(Quorum, f.viewSize())
+	case f.run.shard.MayAct() && f.rt.backend.Protocol() >= typed.Protocol && !f.run.shard.capacity().Unwritable:
+		f.run.log.Reserve(Quorum, f.viewSize())
 		f.proposeView()
 	case !f.retrying:
 		f.retrying = true
-		f.s.after(pollInterval, func() { f.retrying = false; f.flush() })
+		f.posted.after(pollInterval, func() { f.retrying = false; f.flush() })
 	}
 }
 
@@ -210,9 +207,9 @@ func (f *feedRun) updateWorkers() {
 	})
 }
 
-// advance records that the commands up to seq are applied. Only the actor calls it. f may be nil.
+// advance records that the commands up to seq are applied. Only the actor calls it.
 func (f *feedRun) advance(seq uint64) {
-	if f != nil && f.applied < f.proposed { // no other goroutine writes these
+	if f.applied < f.proposed { // no other goroutine writes these
 		f.update(func() { f.applied = seq })
 	}
 }

@@ -115,9 +115,9 @@ func (f *feedRun) checkHosted(name string) (failure *durablepb.Outcome) {
 	switch {
 	case f.damage != nil:
 		failure = refusal(f.damage)
-	case f.s.rt.host.Projections[name] == nil:
+	case f.rt.host.Projections[name] == nil:
 		failure = typed.Errorf(durablepb.Outcome_INVALID, "the shard's node has no handlers for this projection")
-		if f.s.rt.backend.Upgrading() {
+		if f.rt.backend.Upgrading() {
 			failure.Status = durablepb.Outcome_REFUSED
 		}
 	case shardstate.CursorOf(f.state.Feed(), name) == nil:
@@ -156,7 +156,7 @@ func (f *feedRun) reset(t *typed.Turn, r *durablepb.ProjectionRequest) *durablep
 	if failure := f.checkHosted(r.Name); failure != nil {
 		return failure
 	}
-	host := &f.s.rt.host
+	host := &f.rt.host
 	for _, text := range host.Projections[r.Name].Sources {
 		if source := shardstate.ParseSource(text); !source.States && !r.AcceptPartial && host.kind(source.Kind).History != shardstate.KeepAll {
 			return typed.BadCall(fmt.Errorf("kind %s does not keep all its events: set AcceptPartialHistory to rebuild from those that remain", typed.DeclaredName(source.Kind)))
@@ -188,7 +188,7 @@ func (f *feedRun) drop(t *typed.Turn, r *durablepb.ProjectionRequest) *durablepb
 	case shardstate.CursorOf(f.state.Feed(), r.Name) != nil:
 		t.EditCursors = func(feed *durablepb.FeedState) { shardstate.CursorOf(feed, r.Name).Mode = durablepb.Cursor_DROPPED }
 		return typed.OK([]byte(r.Name))
-	case f.s.rt.host.Projections[r.Name] != nil:
+	case f.rt.host.Projections[r.Name] != nil:
 		return projectionNotStarted
 	}
 	return typed.OK(nil)

@@ -55,10 +55,10 @@ type projector struct {
 // startProjector starts a worker that takes the place of previous, which may be nil.
 func startProjector(f *feedRun, c *durablepb.Cursor, previous *projector) *projector {
 	w := &projector{
-		f: f, rt: f.s.rt, shard: f.s.sa.shard, cursor: c, projection: f.s.rt.host.Projections[c.Name], done: make(chan struct{}),
+		f: f, rt: f.rt, shard: f.run.shard.index, cursor: c, projection: f.rt.host.Projections[c.Name], done: make(chan struct{}),
 		offset: cmp.Or(c.Offset, new(durablepb.Offset)), batchSize: shardstate.FeedPageEntries,
 	}
-	w.ctx, w.cancel = context.WithCancel(f.ctx)
+	w.ctx, w.cancel = context.WithCancel(f.run.ctx)
 	if previous != nil {
 		previous.cancel()
 	}
@@ -179,7 +179,7 @@ func (w *projector) establishOffset(ctx context.Context) error {
 	if established() {
 		return nil
 	}
-	w.f.s.post(w.f.run, w.storeOffset)
+	w.f.posted.post(w.storeOffset)
 	if err := w.f.waitFor(ctx, established); err != nil {
 		return fmt.Errorf("store the offset in the shard: %w", err)
 	}
@@ -335,7 +335,7 @@ func (w *projector) advance(offset *durablepb.Offset) {
 	urgent := w.f.state.FeedBytes() >= w.rt.feeds.maxBytes/4
 	w.f.update(func() {
 		if w.offset = offset; w.confirm == nil {
-			w.confirm = time.AfterFunc(confirmDelay, func() { w.f.s.post(w.f.run, w.storeOffset) })
+			w.confirm = time.AfterFunc(confirmDelay, func() { w.f.posted.post(w.storeOffset) })
 		}
 		if urgent && w.confirm.Stop() {
 			w.confirm.Reset(0)

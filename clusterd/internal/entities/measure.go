@@ -20,7 +20,6 @@ type measurements struct {
 	decoders atomic.Int32 // running calls of decodeState
 
 	mu      sync.Mutex
-	actors  []*shardActor           // only appended to
 	running map[*userCall]time.Time // typed handlers and task attempts, with their start
 }
 
@@ -44,12 +43,6 @@ func (rt *Runtime) meterOf(k *Kind) *meter.Kind {
 		return m
 	}
 	return rt.groups.Meter.Kind(k.Name)
-}
-
-func (ms *measurements) addActor(sa *shardActor) {
-	ms.mu.Lock()
-	defer ms.mu.Unlock()
-	ms.actors = append(ms.actors, sa)
 }
 
 // runTyped calls a typed handler or a task attempt, which may panic.
@@ -80,7 +73,7 @@ func (ms *measurements) runTyped(c *userCall, began time.Time, f func() *durable
 
 // measure calls a durable behavior, which may panic.
 func (c *Context) measure(handler func(*Context, any) error, msg any) (err error) {
-	kind := c.actor.rt.meterOf(c.entity.kind)
+	kind := c.run.rt.meterOf(c.entity.kind)
 	var method *meter.Method
 	if _, starts := msg.(startEntity); starts {
 		method = kind.Method(meter.Lifecycle)

@@ -18,7 +18,7 @@ func TestErrMemoryFullTravelsWithAReleasedCode(t *testing.T) {
 func TestCheckSpaceReportsFullMemory(t *testing.T) {
 	sa := newManualShard(t)
 	backendOf(sa).capacity.MemoryFull = true
-	if got := (&Context{actor: sa}).CheckSpace(); got != ErrMemoryFull {
+	if got := (&Context{run: sa.run}).CheckSpace(); got != ErrMemoryFull {
 		t.Errorf("got %v, want ErrMemoryFull", got)
 	}
 }

@@ -21,15 +21,12 @@ func (rt *Runtime) reportOverload(now time.Time) {
 		return
 	}
 	rt.nextOverloadReport = now.Add(router.WatchInterval)
-	for shard, sa := range rt.actors {
-		if sa == nil {
-			continue
+	for s := range rt.spawnedShards {
+		sample, newest := s.calls.sample(now)
+		if sample.KeepsGrowing(s.lastQueue) {
+			rt.log.Warn("queue of a durable shard keeps growing", "shard", s.index, "messages", sample.Queued, "kind", newest.Kind, "id", newest.ID)
 		}
-		sample, newest := sa.calls.sample(now)
-		if sample.KeepsGrowing(sa.watch.queue) {
-			rt.log.Warn("queue of a durable shard keeps growing", "shard", shard, "messages", sample.Queued, "kind", newest.Kind, "id", newest.ID)
-		}
-		sa.watch.queue = sample
+		s.lastQueue = sample
 	}
 	for name, k := range rt.kinds { // order: each is logged separately
 		if sum := k.shed.droppedAsks.Load() + k.shed.refused.Load(); sum != k.shed.logged {

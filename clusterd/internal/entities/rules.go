@@ -1,17 +1,17 @@
 package entities
 
-// rules names what a test can take out. Each test of its name shows what goes
-// wrong then.
+// rules lists the rules that a test can disable through Config.without. TestRules shows what goes wrong
+// without each of them.
 type rules struct {
-	restart   bool // what always runs is started again after an error has undone a message
-	term      bool // the term of an entity is that of its shard's log
-	numbered  bool // the shards of numbered entities are even by themselves
-	arming    bool // a timer is handled only while it is the one that was set
-	counter   bool // one count of sends outlives the primaries and the entities of a shard
-	clock     bool // and begins at the clock, where that is higher
-	memory    bool // what was taken is known to the shard, not to the entity
-	committed bool // a send is confirmed once it is committed that it was taken
-	refusal   bool // a send that the behavior refuses was taken
-	bounds    bool // an entity has a limited number of timers
-	moment    bool // the pages of a listing are of one moment
+	restart   bool // An always-running entity starts again after an error.
+	term      bool // The term of an entity is the number of its shard's run.
+	numbered  bool // The shards of numbered entities are spread evenly as a set.
+	arming    bool // A timer does not fire once it is cancelled or replaced.
+	counter   bool // Send numbers continue after those of earlier runs.
+	clock     bool // Send numbers are above the clock, so they increase after a restore.
+	memory    bool // The shard remembers the sends that a deleted entity has taken.
+	committed bool // A send is confirmed only after its effect is committed.
+	refusal   bool // A send that the behavior refuses counts as taken.
+	bounds    bool // An entity has a limited number of timers.
+	moment    bool // All pages of a listing show the same moment.
 }

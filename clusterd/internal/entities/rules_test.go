@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/actor/actortest"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -124,14 +125,25 @@ func (s *scene) crash() {
 
 // deliver brings the reader a message of another shard.
 func (s *scene) deliver(number uint64, text string) {
+	s.deliverSend(&durablepb.Send{Number: number, Kind: "page", Id: "reader", Type: "google.protobuf.StringValue", Data: shardstate.Marshal(wrapperspb.String(text))})
+}
+
+// flag is a typed entity that exists after its method "set".
+var flag = shardstate.Key{Kind: shardstate.TypedPrefix + "flag", ID: "a"}
+
+func (s *scene) deliverToFlag(number uint64, method string) {
+	s.deliverSend(&durablepb.Send{Number: number, Kind: flag.Kind, Id: flag.ID, Type: method})
+}
+
+func (s *scene) deliverSend(send *durablepb.Send) {
 	from := actortest.Spawn(s.Kit, actor.Func(func(_ *actor.Context[any], m any) error {
 		if c, ok := m.(*durablepb.Confirmed); ok {
 			s.confirmed = append(s.confirmed, c.GetNumber())
 		}
 		return nil
 	}))
-	s.System().Proto().Root.Send(s.ref("reader").PID(), &pa.MessageEnvelope{Sender: from.PID(), Message: &durablepb.Delivery{
-		Shard: 9, Low: 1, Sends: []*durablepb.Send{{Number: number, Kind: "page", Id: "reader", Type: "google.protobuf.StringValue", Data: shardstate.Marshal(wrapperspb.String(text))}},
+	s.System().Proto().Root.Send(entityPID(send.Kind, send.Id), &pa.MessageEnvelope{Sender: from.PID(), Message: &durablepb.Delivery{
+		Shard: 9, Low: 1, Sends: []*durablepb.Send{send},
 	}})
 	s.Settle()
 }
@@ -189,7 +201,7 @@ var ruleTests = []struct {
 		if err := old.Restore(shardstate.Marshal(backup)); err != nil {
 			s.Fatal(err)
 		}
-		s.alone.actor.notify(func(n *updates) { n.runChanges = append(n.runChanges, runChange{last: n.progress}) })
+		s.alone.Stop()
 		s.alone.begin(old)
 		s.tell("author", "send 2")
 		return unless(s.text("reader") == "2", "sent 2 after a restore, the reader has %q", s.text("reader"))
@@ -205,6 +217,18 @@ var ruleTests = []struct {
 		s.deliver(5, "once")
 		s.crash()
 		return unless(len(s.confirmed) == 0 || s.text("reader") != "", "message %v was confirmed, and lost in a crash", s.confirmed)
+	}},
+	{"the shard knows what a typed entity has taken", rules{memory: true}, func(s *scene) string {
+		s.deliverToFlag(5, "set")
+		s.deliverToFlag(6, typed.DeleteMethod)
+		s.deliverToFlag(5, "set")
+		return unless(s.alone.State(0).Get(flag) == nil, "a repeated send has created the deleted entity again")
+	}},
+	{"a typed entity confirms what is committed", rules{committed: true}, func(s *scene) string {
+		s.hold()
+		s.deliverToFlag(5, "set")
+		s.crash()
+		return unless(len(s.confirmed) == 0 || s.alone.State(0).Get(flag) != nil, "send %v was confirmed, and lost in a crash", s.confirmed)
 	}},
 	{"a refused message was taken", rules{refusal: true}, func(s *scene) string {
 		s.tell("author", "send refuse", "send 2")
@@ -266,7 +290,12 @@ func play(t *testing.T, without rules, scenario func(*scene) string) (fault stri
 		kind := newKind("page", Quorum, func(string) Behavior[*wrapperspb.StringValue] { return &page{s: s} })
 		kind.Always = map[string]bool{"boss": true}
 		cfg := testConfig(k.System(), kind)
-		cfg.without = without
+		flags := typed.NewKind(flag.Kind)
+		flags.Add(&typed.Method{Name: "set", Role: typed.Write, Run: func(t *typed.Turn) *durablepb.Outcome {
+			t.SetState(1, nil)
+			return typed.OK(nil)
+		}})
+		cfg.without, cfg.Typed = without, &typed.Application{Kinds: map[string]*typed.Kind{flag.Kind: flags}}
 		var err error
 		if s.alone, err = RunAlone(cfg); err != nil {
 			k.Fatal(err)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -13,6 +12,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
+	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
@@ -52,7 +53,6 @@ type Runtime struct {
 	backend    Backend
 	store      *storeHost // nil unless the backend is a Store
 	groups     *router.Groups
-	base       time.Time // the start of the first period of the send windows
 	caller     *typed.Caller
 	host       typedHost
 	feeds      feedHost
@@ -60,15 +60,15 @@ type Runtime struct {
 	ctx        context.Context  // cancelled by Stop
 	cancel     context.CancelFunc
 
-	cost             atomic.Int64 // how much of NodeBudget the shards use
-	live             liveCounts
-	windows          nodeWindows
+	shards           []atomic.Pointer[shard] // nil until this node first serves the shard
+	budget           *commitlog.Budget
+	live             liveLimits
+	windows          *outbox.Windows
 	undeliveredSends atomic.Int64
 	measurements     measurements
 	neededProtocol   atomic.Uint32 // see lacksProtocol
 
 	// The backend's goroutine owns the following fields.
-	actors             []*shardActor // by shard; nil until this node first serves it
 	nextOverloadReport time.Time
 	reportedUnknown    map[shardstate.StoredType]bool // the stored types and kinds that were logged as unknown
 }
@@ -77,8 +77,10 @@ type Runtime struct {
 func New(cfg Config, backend Backend) (*Runtime, error) {
 	rt := &Runtime{
 		cfg: cfg, sys: cfg.System, log: cfg.Log, kinds: cfg.Kinds, backend: backend,
-		base: time.Now(), caller: typed.CallerOf(cfg.System), typedKinds: map[string]*Kind{},
-		actors: make([]*shardActor, cfg.Shards), reportedUnknown: map[shardstate.StoredType]bool{},
+		caller: typed.CallerOf(cfg.System), typedKinds: map[string]*Kind{},
+		shards: make([]atomic.Pointer[shard], cfg.Shards), reportedUnknown: map[shardstate.StoredType]bool{},
+		budget: commitlog.NewBudget(cfg.Shards), windows: outbox.NewWindows(cfg.Shards, time.Now()),
+		live: liveLimits{perShard: int64(cfg.MaxLive), perNode: int64(cfg.MaxLivePerNode)},
 	}
 	rt.ctx, rt.cancel = context.WithCancel(context.Background())
 	health.Register(rt.sys, rt.protocolFindings)
@@ -105,33 +107,48 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 func (rt *Runtime) Router() *router.Groups { return rt.groups }
 
 // Spawn starts the actor of a shard. The backend calls it once, before the shard's first run.
-func (rt *Runtime) Spawn(shard int) (Shard, error) {
-	sa, err := newShardActor(rt, shard)
-	if err != nil {
+func (rt *Runtime) Spawn(index int) (Shard, error) {
+	s := newShard(rt, index)
+	if err := spawnShardActor(s); err != nil {
 		return nil, err
 	}
-	rt.actors[shard] = sa
-	rt.measurements.addActor(sa)
-	return sa, nil
+	rt.shards[index].Store(s)
+	return s, nil
+}
+
+// spawnedShards yields the shards that this node has served so far.
+func (rt *Runtime) spawnedShards(yield func(*shard) bool) {
+	for i := range rt.shards {
+		if s := rt.shards[i].Load(); s != nil && !yield(s) {
+			return
+		}
+	}
 }
 
 // Monitor looks for blocked and overloaded shards. The backend calls it periodically.
 func (rt *Runtime) Monitor(now time.Time) {
-	for _, sa := range rt.actors {
-		if sa != nil {
-			sa.checkBlocked(now)
-			if sa.hasExcessLive() || rt.store.full() { // an idle shard would not notice that others need its share
-				sa.notify(func(*updates) {})
+	for s := range rt.spawnedShards {
+		if e := s.watchdog.check(now); e != nil {
+			rt.log.Warn("durable entity is blocking its shard", "kind", e.key.Kind, "id", e.key.ID, "shard", s.index)
+			if !s.peek().serving {
+				s.watchdog.loan.evacuate()
 			}
+		}
+		if s.live.exceeded() || rt.store.full() { // an idle shard would not notice that others need its share
+			s.wake()
 		}
 	}
 	rt.reportOverload(now)
 }
 
-// HasUnfinished reports whether a shard may still hold messages of a run that has ended. Only the
-// backend's goroutine may call it.
+// HasUnfinished reports whether a shard may still hold messages of a run that has ended.
 func (rt *Runtime) HasUnfinished() bool {
-	return slices.ContainsFunc(rt.actors, func(sa *shardActor) bool { return sa != nil && sa.hasUnfinished() })
+	for s := range rt.spawnedShards {
+		if s.hasUnfinished() {
+			return true
+		}
+	}
+	return false
 }
 
 // Stop refuses all further messages.
@@ -159,7 +176,7 @@ func (rt *Runtime) typedKind(name string) *Kind {
 	return &Kind{Name: name}
 }
 
-// answer sends an answer to an caller.
+// answer sends an answer to a caller.
 func (rt *Runtime) answer(to *pa.PID, answer any) {
 	if rt.cfg.requirePortable && !isPortable(answer) {
 		rt.refuse(to, fmt.Errorf("%w: this answer, a %T, could not be sent to another node", ErrUnknownOutcome, answer))
@@ -168,7 +185,7 @@ func (rt *Runtime) answer(to *pa.PID, answer any) {
 	rt.sys.Proto().Root.Send(to, answer)
 }
 
-// refuse tells an caller, if there is one, why there is no answer.
+// refuse tells a caller, if there is one, why there is no answer.
 func (rt *Runtime) refuse(to *pa.PID, err error) {
 	if to == nil {
 		return

@@ -3,6 +3,7 @@ package entities
 import (
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -12,14 +13,16 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
 )
 
 // deliverTo has a shard actor receive a signal, or a call by way of its queue.
 func deliverTo(t *testing.T, sa *shardActor, m any) {
 	t.Helper()
 	if c, ok := m.(*call); ok {
-		if _, ok := sa.calls.push(c); !ok {
+		if _, ok := sa.shard.calls.push(c); !ok {
 			t.Fatal("the queue is closed")
 		}
 		m = callsWaiting{}
@@ -60,18 +63,18 @@ func (n *nextHome) Take(_, _ string, msg any, since time.Time) {
 func TestNothingAcceptedIsHandledAgain(t *testing.T) {
 	k := newKind("sum", Async, func(string) Behavior[int64] { return &sum{} })
 	sa := newManualShard(t)
-	sa.rt.kinds = map[string]*Kind{k.Name: k}
-	sa.handle(&call{kind: k, id: "a", msg: int64(-1)})
-	sa.handle(&call{kind: k, id: "a", msg: int64(2)})
-	sa.handle(&call{kind: k, id: "a", msg: int64(3)})
-	sa.submit()
-	if sa.seq != 5 {
-		t.Fatalf("%d commands: the test is for three changes and two empty ones", sa.seq)
+	sa.shard.rt.kinds = map[string]*Kind{k.Name: k}
+	sa.behaviors.handle(&call{kind: k, id: "a", msg: int64(-1)})
+	sa.behaviors.handle(&call{kind: k, id: "a", msg: int64(2)})
+	sa.behaviors.handle(&call{kind: k, id: "a", msg: int64(3)})
+	sa.run.log.Submit()
+	if sa.run.log.Seq() != 5 {
+		t.Fatalf("%d commands: the test is for three changes and two empty ones", sa.run.log.Seq())
 	}
-	sa.advance(Progress{Accepted: 2})
-	sa.endRun()
+	sa.run.advance(Progress{Accepted: 2})
+	sa.endRun(Progress{})
 	next := new(nextHome)
-	sa.rt.groups.SetPrimary(0, member.Node{Address: "a:1"}, 1, next)
+	sa.shard.rt.groups.SetPrimary(0, member.Node{Address: "a:1"}, 1, next)
 	if again := next.taken; len(again) != 1 || again[0] != int64(3) {
 		t.Errorf("handled again: got %d messages, want the last one alone", len(next.taken))
 	}
@@ -94,9 +97,9 @@ func TestAcceptedWakesOnlyAWaitingShard(t *testing.T) {
 			}
 		}
 		receive(c.before)
-		sa.Accepted(Progress{Accepted: 1})
-		if receive(c.after); sa.updates.notified != c.want {
-			t.Errorf("%+v: woken = %v", c, sa.updates.notified)
+		sa.shard.Accepted(Progress{Accepted: 1})
+		if receive(c.after); sa.shard.woken != c.want {
+			t.Errorf("%+v: woken = %v", c, sa.shard.woken)
 		}
 	}
 }
@@ -109,7 +112,7 @@ func TestBusyShardGathers(t *testing.T) {
 	sa.sweepScheduled = true // so Receive needs no actor
 	mailbox := make(chan any, 1)
 	var err error
-	sa.self, err = actor.Spawn(sa.rt.sys, "", actor.Func(func(_ *actor.Context[any], m any) error { mailbox <- m; return nil }))
+	sa.shard.mailbox, err = actor.Spawn(sa.shard.rt.sys, "", actor.Func(func(_ *actor.Context[any], m any) error { mailbox <- m; return nil }))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -119,7 +122,7 @@ func TestBusyShardGathers(t *testing.T) {
 		}
 		for _, p := range backendOf(sa).take() {
 			changes = append(changes, len(p.Command.Changes))
-			sa.advance(Progress{Accepted: p.Command.Seq})
+			sa.run.advance(Progress{Accepted: p.Command.Seq})
 		}
 		return changes
 	}
@@ -134,7 +137,7 @@ func TestBusyShardGathers(t *testing.T) {
 	if got := receive(<-mailbox); !slices.Equal(got, []int{3}) {
 		t.Fatalf("commands with %v changes, want one for the whole burst", got)
 	}
-	for range sharedFor {
+	for range commitlog.GatherCommands {
 		if got := receive(add("a")); got != nil {
 			t.Fatalf("commands with %v changes soon after a burst, want none yet", got)
 		}
@@ -152,8 +155,8 @@ func TestChangesShareACommand(t *testing.T) {
 	sa := newManualShard(t)
 	tell := func(ids ...string) (changes []int) {
 		for _, id := range ids {
-			sa.admit(&call{kind: k, id: id, msg: int64(1)})
-			sa.flush()
+			sa.behaviors.admit(&call{kind: k, id: id, msg: int64(1)})
+			sa.run.flush()
 		}
 		for _, p := range backendOf(sa).take() {
 			changes = append(changes, len(p.Command.Changes))
@@ -164,7 +167,7 @@ func TestChangesShareACommand(t *testing.T) {
 		t.Errorf("commands with %v changes, want one with the first", got)
 	}
 	tell("b", "c", "b")
-	sa.advance(Progress{Accepted: 1})
+	sa.run.advance(Progress{Accepted: 1})
 	if got := tell("a"); !slices.Equal(got, []int{4}) {
 		t.Errorf("commands with %v changes, want one with the last state of each", got)
 	}
@@ -175,13 +178,13 @@ func TestChangesShareACommand(t *testing.T) {
 func TestQuorumIsAskedForBesideAll(t *testing.T) {
 	k := newKind("sum", Async, func(string) Behavior[int64] { return &sum{} })
 	sa, answered := newManualShard(t), false
-	sa.handle(&call{kind: k, id: "a", msg: int64(1)})
-	sa.handle(&call{kind: k, id: "b", msg: int64(-1)})
-	sa.hold(sa.live[shardstate.Key{Kind: k.Name, ID: "a"}], Quorum, nil, 0, []output{{then: func() { answered = true }}})
-	sa.submit()
+	sa.behaviors.handle(&call{kind: k, id: "a", msg: int64(1)})
+	sa.behaviors.handle(&call{kind: k, id: "b", msg: int64(-1)})
+	sa.run.hold(&sa.behaviors.live.byKey[shardstate.Key{Kind: k.Name, ID: "a"}].entity, Quorum, nil, 0, []output{{then: func() { answered = true }}})
+	sa.run.log.Submit()
 	for _, p := range backendOf(sa).take() {
 		if p.Level == Quorum {
-			sa.advance(Progress{Quorum: p.Command.GetSeq()})
+			sa.run.advance(Progress{Quorum: p.Command.GetSeq()})
 		}
 	}
 	if !answered {
@@ -217,16 +220,17 @@ func TestPanicsBesideReceive(t *testing.T) {
 	k := newKind("brittle", Quorum, func(string) Behavior[string] { return &brittle{} })
 	sa := newManualShard(t)
 	for _, m := range []string{"", "state", "then", ""} {
-		sa.handle(&call{kind: k, id: "a", msg: m})
+		sa.behaviors.handle(&call{kind: k, id: "a", msg: m})
 	}
-	if got := len(sa.batch.Changes); sa.seq != 1 || got != 1 {
-		t.Errorf("got %d states in %d commands, want the last in one", got, sa.seq)
+	sa.run.log.Submit()
+	if got := len(backendOf(sa).take()[0].Command.Changes); sa.run.log.Seq() != 1 || got != 1 {
+		t.Errorf("got %d states in %d commands, want the last in one", got, sa.run.log.Seq())
 	}
-	sa.advance(Progress{Accepted: 1, Applied: 1, Quorum: 1})
-	if sa.waiting != 0 {
-		t.Errorf("%d messages wait", sa.waiting)
+	sa.run.advance(Progress{Accepted: 1, Applied: 1, Quorum: 1})
+	if unknown, repeat := sa.run.log.TakeUnfinished(); len(unknown)+len(repeat) != 0 {
+		t.Errorf("%d messages wait", len(unknown)+len(repeat))
 	}
-	if got := sa.live[shardstate.Key{Kind: "brittle", ID: "a"}].Behavior.(*brittle).Value; got != 3 {
+	if got := sa.behaviors.live.byKey[shardstate.Key{Kind: "brittle", ID: "a"}].Behavior.(*brittle).Value; got != 3 {
 		t.Errorf("the state is %d, want 3: the message that failed is undone", got)
 	}
 }
@@ -239,27 +243,27 @@ func TestLevelAllDoesNotBlockQuorumWrites(t *testing.T) {
 		return k
 	}
 	sa, all, quorum := newManualShard(t), kindAt(All), kindAt(Quorum)
-	for range maxHeldAll + 1 {
-		sa.admit(&call{kind: all, id: "a", msg: int64(1)})
-		sa.submit()
-		sa.advance(Progress{Accepted: sa.seq, Applied: sa.seq, Quorum: sa.seq})
+	for range commitlog.MaxHeldAll + 1 {
+		sa.behaviors.admit(&call{kind: all, id: "a", msg: int64(1)})
+		sa.run.log.Submit()
+		sa.run.advance(Progress{Accepted: sa.run.log.Seq(), Applied: sa.run.log.Seq(), Quorum: sa.run.log.Seq()})
 	}
-	if len(sa.backlog[allLane]) == 0 {
+	if len(sa.behaviors.backlog[allLane]) == 0 {
 		t.Fatal("the test is for more messages at All than may be under way")
 	}
-	before := sa.seq
-	sa.admit(&call{kind: quorum, id: "b", msg: int64(1)})
-	if sa.seq != before+1 {
+	before := sa.run.log.Seq()
+	sa.behaviors.admit(&call{kind: quorum, id: "b", msg: int64(1)})
+	if sa.run.log.Seq() != before+1 {
 		t.Error("a message at Quorum waits for those at All")
 	}
 	for range 2 {
-		sa.submit()
-		sa.advance(Progress{Accepted: sa.seq, Applied: sa.seq, Quorum: sa.seq, All: sa.seq})
-		for len(sa.backlog[allLane]) > 0 && !sa.busy(allLane) { // each call is one time slice
-			sa.drainBacklog()
+		sa.run.log.Submit()
+		sa.run.advance(Progress{Accepted: sa.run.log.Seq(), Applied: sa.run.log.Seq(), Quorum: sa.run.log.Seq(), All: sa.run.log.Seq()})
+		for len(sa.behaviors.backlog[allLane]) > 0 && !sa.run.log.Busy(All) { // each call is one time slice
+			sa.behaviors.drainBacklog()
 		}
 	}
-	if len(sa.backlog[allLane]) > 0 || sa.live[shardstate.Key{Kind: all.Name, ID: "a"}].Behavior.(*sum).Value != maxHeldAll+1 {
+	if len(sa.behaviors.backlog[allLane]) > 0 || sa.behaviors.live.byKey[shardstate.Key{Kind: all.Name, ID: "a"}].Behavior.(*sum).Value != commitlog.MaxHeldAll+1 {
 		t.Error("the messages at All were not handled once the member was back")
 	}
 }
@@ -285,8 +289,7 @@ func (d *diarist) Receive(c *Context, m remark) error {
 }
 
 // TestOutputs mixes reads and writes of some entities, with the log behind them by chance. What
-// leaves an entity does so in order, whatever the levels. Nothing that is safe waits behind what
-// is not: the end of the run would tell its caller that the outcome is unknown.
+// leaves an entity does so in order, whatever the levels.
 func TestOutputs(t *testing.T) {
 	k := newKind("diarist", Quorum, func(string) Behavior[remark] { return &diarist{} })
 	for name, mix := range map[string][]Level{"one level": {Quorum}, "all levels": {Async, Quorum, All}} {
@@ -299,26 +302,21 @@ func TestOutputs(t *testing.T) {
 					e := r.IntN(len(asked))
 					n := asked[e]
 					asked[e]++
-					sa.handle(&call{kind: k, id: fmt.Sprint(e), msg: remark{mix[r.IntN(len(mix))], r.IntN(2) == 0, func() {
+					sa.behaviors.handle(&call{kind: k, id: fmt.Sprint(e), msg: remark{mix[r.IntN(len(mix))], r.IntN(2) == 0, func() {
 						if left[e]++; left[e] != n+1 {
 							t.Errorf("seed %d: output %d of entity %d leaves as number %d", seed, n+1, e, left[e])
 						}
 					}}})
-					if sa.batch.Command == nil || r.IntN(2) == 0 {
+					if r.IntN(2) == 0 {
 						continue
 					}
-					sa.submit()
-					p.Accepted += r.Uint64N(sa.seq - p.Accepted + 1)
+					sa.run.log.Submit()
+					p.Accepted += r.Uint64N(sa.run.log.Seq() - p.Accepted + 1)
 					p.Quorum += r.Uint64N(p.Accepted - p.Quorum + 1)
 					p.All += r.Uint64N(p.Quorum - p.All + 1)
-					sa.advance(p)
-					for l, queue := range sa.pending {
-						if slices.ContainsFunc(queue, func(x pendingReply) bool { return x.seq <= sa.reached[l] }) {
-							t.Fatalf("seed %d: an output at %v is safe and waits", seed, Level(l))
-						}
-					}
+					sa.run.advance(p)
 				}
-				if sa.advance(Progress{sa.seq, 0, sa.seq, sa.seq}); left != asked {
+				if sa.run.advance(Progress{Accepted: sa.run.log.Seq(), Quorum: sa.run.log.Seq(), All: sa.run.log.Seq()}); left != asked {
 					t.Errorf("seed %d: %v outputs have left of %v", seed, left, asked)
 				}
 			}
@@ -330,12 +328,12 @@ func TestOutputs(t *testing.T) {
 // dead letter.
 func TestTellToFullBacklogIsADeadLetter(t *testing.T) {
 	sa := newManualShard(t)
-	sa.waiting = maxHeld
-	before := sa.rt.sys.DeadLetters()
+	fillLog(sa)
+	before := sa.shard.rt.sys.DeadLetters()
 	for range maxBacklog + 1 {
-		sa.admit(&call{kind: &Kind{Name: "sum"}, id: "a", msg: int64(1)})
+		sa.behaviors.admit(&call{kind: &Kind{Name: "sum"}, id: "a", msg: int64(1)})
 	}
-	if sa.rt.sys.DeadLetters() == before {
+	if sa.shard.rt.sys.DeadLetters() == before {
 		t.Error("got no dead letter, want one")
 	}
 }
@@ -344,13 +342,13 @@ func TestTellToFullBacklogIsADeadLetter(t *testing.T) {
 // that have been in the backlog for MaxWait.
 func TestBacklogIsNoWaitForAPrimary(t *testing.T) {
 	sa, next, lost := newManualShard(t), new(nextHome), time.Now()
-	sa.rt.kinds = map[string]*Kind{"sum": {Name: "sum"}}
-	sa.waiting = maxHeld
-	sa.admit(&call{kind: &Kind{Name: "sum"}, id: "a", msg: int64(1), when: lost.Add(-time.Minute)})
+	sa.shard.rt.kinds = map[string]*Kind{"sum": {Name: "sum"}}
+	fillLog(sa)
+	sa.behaviors.admit(&call{kind: &Kind{Name: "sum"}, id: "a", msg: int64(1), arrival: timerqueue.Arrival{Time: lost.Add(-time.Minute)}})
 	backendOf(sa).leaseLost = true
-	sa.waiting = 0
-	sa.drainBacklog()
-	sa.rt.groups.SetPrimary(0, member.Node{Address: "a:1"}, 1, next)
+	sa.run.advance(Progress{Applied: sa.run.log.Seq()})
+	sa.behaviors.drainBacklog()
+	sa.shard.rt.groups.SetPrimary(0, member.Node{Address: "a:1"}, 1, next)
 	if len(next.taken) != 1 || next.since.Before(lost) {
 		t.Errorf("got %v, waiting since %v before the lease was lost; want one that waits since then", next.taken, lost.Sub(next.since))
 	}
@@ -360,14 +358,14 @@ func TestBacklogIsNoWaitForAPrimary(t *testing.T) {
 func TestEndedRunFreesTheBudget(t *testing.T) {
 	k := newKind("sum", Quorum, func(string) Behavior[int64] { return &sum{} })
 	sa := newManualShard(t)
-	sa.rt.kinds = map[string]*Kind{k.Name: k}
+	sa.shard.rt.kinds = map[string]*Kind{k.Name: k}
 	for _, id := range []string{"submitted", "drafted"} {
-		sa.admit(&call{kind: k, id: id, msg: int64(1)})
-		sa.flush()
+		sa.behaviors.admit(&call{kind: k, id: id, msg: int64(1)})
+		sa.run.flush()
 	}
-	used := sa.rt.cost.Load()
-	if sa.endRun(); used < 2*itemCost || sa.rt.cost.Load() != 0 {
-		t.Errorf("the budget's use went from %d to %d, want from two changes to 0", used, sa.rt.cost.Load())
+	used := sa.shard.rt.budget.Used()
+	if sa.endRun(Progress{}); used < 2<<10 || sa.shard.rt.budget.Used() != 0 {
+		t.Errorf("the budget's use went from %d to %d, want from two changes to 0", used, sa.shard.rt.budget.Used())
 	}
 }
 
@@ -392,12 +390,34 @@ func TestLeaseEndsWhileAnEntityStarts(t *testing.T) {
 			lapse()
 			return struct{ Behavior[int64] }{slowStarter{nil, &received}} // no Starter
 		})
-		sa.rt.kinds = map[string]*Kind{k.Name: k}
-		sa.handle(&call{kind: k, id: "a", msg: int64(1)})
+		sa.shard.rt.kinds = map[string]*Kind{k.Name: k}
+		sa.behaviors.handle(&call{kind: k, id: "a", msg: int64(1)})
 		next := new(nextHome)
-		sa.rt.groups.SetPrimary(0, member.Node{Address: "a:1"}, 1, next)
+		sa.shard.rt.groups.SetPrimary(0, member.Node{Address: "a:1"}, 1, next)
 		if received != 0 || len(next.taken) != 1 {
 			t.Errorf("the lease ends in %s: %d messages are handled here and %d by the next home, want 0 and 1", in, received, len(next.taken))
 		}
 	}
+}
+
+func TestNoPartPointsToTheActor(t *testing.T) {
+	actorType, seen := reflect.TypeFor[shardActor](), map[reflect.Type]bool{}
+	var visit func(path string, typ reflect.Type)
+	visit = func(path string, typ reflect.Type) {
+		if seen[typ] {
+			if typ == actorType {
+				t.Errorf("%s leads back to the actor", path)
+			}
+			return
+		}
+		switch seen[typ] = true; typ.Kind() {
+		case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map, reflect.Chan:
+			visit(path, typ.Elem())
+		case reflect.Struct:
+			for field := range typ.Fields() {
+				visit(path+"."+field.Name, field.Type)
+			}
+		}
+	}
+	visit("shardActor", actorType)
 }

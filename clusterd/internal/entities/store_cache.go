@@ -4,6 +4,7 @@ import (
 	"container/list"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -13,9 +14,10 @@ import (
 // cache decides which entities a partial state holds during one run. An entity with work or uncommitted
 // changes is active and is never evicted, so the store has the latest record of every other one.
 //
-// A scheduler without a [Store] has a nil cache. The shard actor owns it.
+// An executor without a [Store] has a nil cache. The shard actor owns it.
 type cache struct {
-	s       *scheduler
+	turns   *turnExecutor
+	run     *run
 	store   *storeHost
 	entries map[shardstate.Key]*list.Element // includes entities that are known to have no record
 	lru     list.List                        // of *cacheEntry, the least recently used first
@@ -33,12 +35,12 @@ type cacheEntry struct {
 // cacheEntryOverhead is the heap of a cacheEntry, its list element and its map entry.
 const cacheEntryOverhead = 208
 
-func newCache(s *scheduler) *cache {
-	if s.rt.store == nil {
+func newCache(x *turnExecutor) *cache {
+	if x.rt.store == nil {
 		return nil
 	}
-	s.rt.store.shards.Add(1)
-	return &cache{s: s, store: s.rt.store, entries: map[shardstate.Key]*list.Element{}, keys: keyTable{entries: map[keyID]*keyEntry{}}}
+	x.rt.store.shards.Add(1)
+	return &cache{turns: x, run: x.run, store: x.rt.store, entries: map[shardstate.Key]*list.Element{}, keys: keyTable{entries: map[keyID]*keyEntry{}}}
 }
 
 // close frees the cache at the end of its run. c may be nil.
@@ -47,7 +49,6 @@ func (c *cache) close() {
 		c.store.shards.Add(-1)
 		c.store.bytes.Add(-c.bytes)
 		c.countOutbox(0)
-		c.s.sa.state = shardstate.New(0, 0)
 	}
 }
 
@@ -60,9 +61,8 @@ func (c *cache) activated(a *activation) {
 }
 
 func (c *cache) load(a *activation) {
-	run := c.s.sa.run
 	c.store.LoadEntity(a.key, func(e *durablepb.Entity, err error) {
-		c.s.post(run, func() {
+		c.turns.posted.post(func() {
 			if err != nil {
 				c.loadFailed(a, err)
 			} else {
@@ -74,34 +74,34 @@ func (c *cache) load(a *activation) {
 
 func (c *cache) loaded(a *activation, e *durablepb.Entity) {
 	if e != nil {
-		c.s.sa.state.Load(a.key, e)
+		c.run.state.Load(a.key, e)
 	}
-	a.rec, a.loading = c.s.sa.state.Get(a.key).Clone(), false
+	a.rec, a.loading = c.run.state.Get(a.key).Clone(), false
 	c.entries[a.key] = c.lru.PushBack(&cacheEntry{key: a.key})
 	c.touch(a)
 	c.timers.settle(a.key)
 	a.queries = slices.DeleteFunc(a.queries, func(q *openCall) bool {
 		if q.latest.FromTurn { // it waits for no timer
-			c.s.startQuery(a, q)
+			c.turns.startQuery(a, q)
 		}
 		return q.latest.FromTurn
 	})
-	c.s.next(a)
+	c.turns.next(a)
 }
 
 // loadFailed turns away the work that its senders repeat. For any other work it tries again.
 func (c *cache) loadFailed(a *activation, err error) {
 	for _, call := range slices.Concat(a.calls, a.queries) {
-		c.s.reply(a, call, typed.Refused("cannot load the entity: %v", err))
+		c.turns.reply(a, call, typed.Refused("cannot load the entity: %v", err))
 	}
 	for _, p := range a.packets {
-		c.s.release(p.call)
+		c.turns.queue.release(p.call)
 	}
 	a.calls, a.queries, a.packets = nil, nil, nil
-	if c.timers.awaited[a.key] || len(a.internal) > 0 || c.s.sa.failedTimers[a.key] != nil {
-		c.s.after(retryDelay, func() { c.load(a) })
+	if c.timers.awaited[a.key] || len(a.internal) > 0 || c.run.timers.HasFailures(a.key) {
+		c.turns.posted.after(retryDelay, func() { c.load(a) })
 	} else {
-		delete(c.s.active, a.key)
+		delete(c.turns.active, a.key)
 	}
 }
 
@@ -122,14 +122,16 @@ func (c *cache) resize(e *cacheEntry, bytes int64) {
 	e.bytes = bytes
 }
 
-// maintain is called whenever the shard actor has done some work. c may be nil.
-func (c *cache) maintain() {
+// maintain is called whenever the shard actor has done some work, and returns when to call it again.
+// c may be nil.
+func (c *cache) maintain() (next time.Time) {
 	if c != nil {
-		c.keys.releaseApplied(c.s.sa.applied)
-		c.countOutbox(int64(c.s.sa.state.OutboxBytes()))
+		c.keys.releaseApplied(c.run.log.Applied())
+		c.countOutbox(int64(c.run.state.OutboxBytes()))
 		c.evictExcess()
-		c.pageTimers()
+		next = c.pageTimers()
 	}
+	return next
 }
 
 func (c *cache) countOutbox(bytes int64) {
@@ -150,7 +152,7 @@ func (c *cache) checkWrite(a *activation, t *typed.Turn, ch *durablepb.Change) e
 	if limited && c.store.outbox.Load() > limit && c.outbox > limit/c.store.shards.Load() {
 		return errors.New("the undelivered or parked sends of the entity's node take too much memory")
 	}
-	return c.store.CheckWrite(c.s.sa.shard, a.key)
+	return c.store.CheckWrite(c.run.shard.index, a.key)
 }
 
 // full reports whether the caches of the node exceed their limit. h may be nil.
@@ -162,12 +164,12 @@ func (c *cache) evictExcess() {
 	for skipped := 0; skipped < maxSkipped && c.store.full() && c.bytes > c.store.CacheBytes()/c.store.shards.Load(); {
 		at := c.lru.Front()
 		e := at.Value.(*cacheEntry)
-		if c.s.active[e.key] != nil || !c.timers.takeOver(c.s.sa.state, e.key) {
+		if c.turns.active[e.key] != nil || !c.timers.takeOver(c.run.state, e.key) {
 			c.lru.MoveToBack(at)
 			skipped++
 			continue
 		}
-		c.s.sa.state.Evict(e.key)
+		c.run.state.Evict(e.key)
 		c.resize(e, 0)
 		c.lru.Remove(at)
 		delete(c.entries, e.key)

@@ -41,12 +41,11 @@ func (c *cache) lookUpKey(a *activation, call *openCall) {
 	if e == nil || e.err != nil {
 		e = &keyEntry{id: id, loading: true}
 		c.keys.entries[id] = e
-		run := c.s.sa.run
 		c.store.LoadKey(id.entity, id.key, func(r *durablepb.Receipt, err error) {
-			c.s.post(run, func() {
+			c.turns.posted.post(func() {
 				e.receipt, e.err, e.loading = r, err, false
-				if a := c.s.active[id.entity]; a != nil {
-					c.s.next(a)
+				if a := c.turns.active[id.entity]; a != nil {
+					c.turns.next(a)
 				}
 			})
 		})
@@ -58,13 +57,13 @@ func (c *cache) lookUpKey(a *activation, call *openCall) {
 func (c *openCall) awaitsKey() bool { return c.storedKey != nil && c.storedKey.loading }
 
 // receiptForKey returns the receipt of an earlier call with the same idempotency key, or nil.
-func (s *scheduler) receiptForKey(a *activation, c *openCall) (r *durablepb.Receipt, failure *durablepb.Outcome) {
+func (x *turnExecutor) receiptForKey(a *activation, c *openCall) (r *durablepb.Receipt, failure *durablepb.Outcome) {
 	switch e := c.storedKey; {
 	case e == nil:
-		return s.sa.ledger.Key(a.key, c.latest.Key), nil
+		return x.run.log.Receipts().Key(a.key, c.latest.Key), nil
 	case e.err != nil:
 		return nil, typed.Refused("cannot look up the idempotency key: %v", e.err)
-	case e.receipt.GetKeyExpiry() > s.sa.now():
+	case e.receipt.GetKeyExpiry() > x.run.now():
 		return e.receipt, nil
 	}
 	return nil, nil
@@ -78,7 +77,7 @@ func (c *cache) keyProposed(a *activation, r *durablepb.Receipt) {
 	if e := c.keys.entries[keyID{a.key, r.GetKey()}]; e != nil {
 		e.receipt = r
 		e.users++
-		c.keys.uncommitted.push(proposedKey{e, c.s.sa.seq})
+		c.keys.uncommitted.push(proposedKey{e, c.run.log.Seq()})
 	}
 }
 

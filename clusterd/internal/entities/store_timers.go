@@ -57,19 +57,18 @@ func (p *timerPager) finishIfLoaded() {
 	}
 }
 
-// pageTimers starts to read the next page, or sets the alarm for that.
-func (c *cache) pageTimers() {
-	p, sa := &c.timers, c.s.sa
-	if p.reading || p.next == math.MaxInt64 || len(c.s.starved) > 0 || sa.busy(defaultLane) || !sa.MayAct() { // other code wakes the actor
-		return
+// pageTimers starts to read the next page, or returns the time for that.
+func (c *cache) pageTimers() time.Time {
+	p := &c.timers
+	if p.reading || p.next == math.MaxInt64 || len(c.turns.starved) > 0 || c.run.log.Busy(Quorum) || !c.run.shard.MayAct() { // other code wakes the actor
+		return time.Time{}
 	}
 	now := time.Now().UnixNano()
 	if p.next > now {
-		sa.wakeAt(sa.actorContext, time.Unix(0, p.next))
-		return
+		return time.Unix(0, p.next)
 	}
 	p.reading, p.done, p.horizon, p.next = true, make(chan struct{}), max(p.horizon, now), math.MaxInt64
-	ctx, run, cursor, done := sa.ctx, sa.run, p.cursor, p.done
+	ctx, cursor, done := c.run.ctx, p.cursor, p.done
 	go func() { // it ends with the run
 		c.store.pages <- struct{}{}
 		defer func() { <-c.store.pages }()
@@ -77,14 +76,15 @@ func (c *cache) pageTimers() {
 		if c.store.bytes.Load()/2 > c.store.CacheBytes() { // entities are loaded faster than they are handled
 			limit = 1
 		}
-		page, err := c.store.NextTimers(ctx, sa.shard, cursor, limit)
-		c.s.post(run, func() { c.loadPage(page, err, now, len(page) == limit) })
+		page, err := c.store.NextTimers(ctx, c.run.shard.index, cursor, limit)
+		c.turns.posted.post(func() { c.loadPage(page, err, now, len(page) == limit) })
 		select {
 		case <-done:
 		case <-ctx.Done():
 		case <-time.After(retryDelay): // a stalled shard must not stop the others
 		}
 	}()
+	return time.Time{}
 }
 
 // loadPage activates the entities of a page whose timers were due at the given time.
@@ -103,8 +103,8 @@ func (c *cache) loadPage(page []TimerPosition, err error, now int64, more bool) 
 			break
 		}
 		p.cursor = at
-		a := c.s.activate(at.Entity)
-		if c.s.next(a); a.loading {
+		a := c.turns.activate(at.Entity)
+		if c.turns.next(a); a.loading {
 			p.awaited[a.key] = true
 		}
 	}

@@ -22,6 +22,3 @@ func (s *timeSlice) next() bool {
 	}
 	return s.items <= sliceItems && time.Since(s.began) < sliceTime
 }
-
-// resumeLater makes the shard actor continue with its backlog and due work after what is in its mailbox.
-func (sa *shardActor) resumeLater() { sa.notify(func(*updates) {}) }

@@ -1,10 +1,8 @@
 package entities
 
 import (
-	"cmp"
 	"context"
 	"net/url"
-	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/attribute"
@@ -13,7 +11,6 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
 // headerOf returns the headers of a message, in which its trace is.
@@ -33,37 +30,20 @@ func (c *Context) Trace() context.Context {
 	return c.Context()
 }
 
-// observe is receive whose time is noted now and then, in a span if the message is of a trace.
-func (sa *shardActor) observe(c *Context, m *call) (ch *durablepb.Change, err error) {
-	if span := sa.startHandlerSpan(c, m); span != nil {
-		defer func() { endSpan(span, cmp.Or(err, c.failure())) }()
-	}
-	switch m.msg.(type) {
-	case startEntity, timerFired, incomingSend: // nobody outside waits for it
-		return sa.receiveOnGoroutine(c, m)
-	}
-	if router.Sampled(m.kind.handled.Add(1)) {
-		began := time.Now()
-		m.kind.waiting.Add(began.Sub(m.when))
-		defer func() { m.kind.handling.Add(time.Since(began)) }()
-	}
-	return sa.receive(c, m)
-}
-
 // startHandlerSpan starts the span of a handler, or returns nil if its message is not traced.
-func (sa *shardActor) startHandlerSpan(c *Context, m *call) (span trace.Span) {
+func (c *Context) startHandlerSpan(m *call) (span trace.Span) {
 	header := m.header
 	if send, ok := m.msg.(incomingSend); ok {
 		header = decodeTrace(send.GetTrace())
 	}
-	if ctx, traced := sa.rt.sys.TraceOf(sa.ctx, header); traced {
-		c.trace, span = sa.startSpan(ctx, "handle "+m.kind.Name, handlerSpanKind(m.from != nil), m)
+	if ctx, traced := c.run.rt.sys.TraceOf(c.run.ctx, header); traced {
+		c.trace, span = c.startSpan(ctx, "handle "+m.kind.Name, handlerSpanKind(m.from != nil), m)
 	}
 	return span
 }
 
-func (sa *shardActor) startSpan(ctx context.Context, name string, kind trace.SpanKind, m *call) (context.Context, trace.Span) {
-	ctx, span := sa.rt.sys.Trace(ctx, name, kind, m.kind.Name+"/"+m.id, m.msg)
+func (c *Context) startSpan(ctx context.Context, name string, kind trace.SpanKind, m *call) (context.Context, trace.Span) {
+	ctx, span := c.run.rt.sys.Trace(ctx, name, kind, m.kind.Name+"/"+m.id, m.msg)
 	switch wrapper := m.msg.(type) {
 	case incomingSend:
 		span.SetAttributes(attribute.String("pando.message", wrapper.GetType()))
@@ -103,11 +83,11 @@ func (c *Context) failure() error {
 
 // startWriteSpan begins the span of a durable write, which ends when what the message has changed
 // has reached its level, just before its answer leaves.
-func (sa *shardActor) startWriteSpan(c *Context, m *call) {
+func (c *Context) startWriteSpan(m *call) {
 	if c.trace == nil {
 		return
 	}
-	_, span := sa.startSpan(c.trace, "durable write", trace.SpanKindInternal, m)
+	_, span := c.startSpan(c.trace, "durable write", trace.SpanKindInternal, m)
 	c.out = append([]output{{writeSpan: span}}, c.out...)
 }
 

@@ -1,7 +1,6 @@
 package entities
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"slices"
@@ -28,44 +27,44 @@ type openCall struct {
 }
 
 // acceptCall queues or refuses an attempt. One that repeats an open call takes over its place.
-func (s *scheduler) acceptCall(m *call, attempt *durablepb.Call) {
+func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 	if !wellFormed(attempt) {
-		if s.release(m); m.from != nil {
-			s.rt.answer(m.from, &durablepb.Reply{Outcome: typed.Errorf(durablepb.Outcome_INVALID, "malformed call")})
+		if x.queue.release(m); m.from != nil {
+			x.rt.answer(m.from, &durablepb.Reply{Outcome: typed.Errorf(durablepb.Outcome_INVALID, "malformed call")})
 		}
 		return
 	}
 	id := callID{attempt.Session, attempt.Number}
-	if c := s.open[id]; c != nil || m.from == nil {
-		if s.release(m); m.from != nil && repeats(attempt, c.latest) {
+	if c := x.open[id]; c != nil || m.from == nil {
+		if x.queue.release(m); m.from != nil && repeats(attempt, c.latest) {
 			c.latest, c.msg, c.from = attempt, attempt, m.from
 		}
 		return
 	}
-	a := s.activate(shardstate.Key{Kind: m.kind.Name, ID: m.id})
-	defer s.next(a)
+	a := x.activate(m.key())
+	defer x.next(a)
 	c := &openCall{call: m, latest: attempt, method: a.typed.Methods[attempt.Method]}
 	full := a.bytes >= maxEntityQueueBytes
-	s.open[id] = c
+	x.open[id] = c
 	a.bytes += queueCost(m)
-	switch known := s.knownOutcome(c); {
+	switch known := x.knownOutcome(c); {
 	case known != nil:
-		s.reply(a, c, known)
+		x.reply(a, c, known)
 	case c.method == nil || c.method.Role == typed.Internal || attempt.Query != (c.method.Role == typed.Query):
 		outcome := typed.Errorf(durablepb.Outcome_INVALID, "%v", errNoMethod(a.typed, attempt.Method))
-		if s.rt.backend.Upgrading() {
+		if x.rt.backend.Upgrading() {
 			outcome.Status = durablepb.Outcome_REFUSED
 		}
-		s.reply(a, c, outcome)
-	case attempt.Query && !a.loading && (attempt.FromTurn || s.overdueTimer(a, m) == nil):
-		s.startQuery(a, c)
+		x.reply(a, c, outcome)
+	case attempt.Query && !a.loading && (attempt.FromTurn || x.run.timers.Overdue(a.rec, &m.arrival) == nil):
+		x.startQuery(a, c)
 	case full:
-		s.reply(a, c, typed.Refused("too many calls are waiting for the entity"))
+		x.reply(a, c, typed.Refused("too many calls are waiting for the entity"))
 	case attempt.Query:
 		a.queries.push(c)
 	default:
 		a.calls.push(c)
-		s.cache.lookUpKey(a, c)
+		x.cache.lookUpKey(a, c)
 	}
 }
 
@@ -85,12 +84,12 @@ func repeats(next, previous *durablepb.Call) bool {
 var expiredOutcome = typed.Refused("the deadline passed before the entity could handle the call")
 
 // dropExpired refuses the entity's waiting calls whose deadline has passed.
-func (s *scheduler) dropExpired(a *activation, now int64) {
+func (x *turnExecutor) dropExpired(a *activation, now int64) {
 	drop := func(c *openCall) bool {
 		if c.latest.Deadline > now {
 			return false
 		}
-		s.reply(a, c, expiredOutcome)
+		x.reply(a, c, expiredOutcome)
 		return true
 	}
 	a.calls, a.queries = slices.DeleteFunc(a.calls, drop), slices.DeleteFunc(a.queries, drop)
@@ -98,51 +97,55 @@ func (s *scheduler) dropExpired(a *activation, now int64) {
 
 // knownOutcome returns the stored outcome of a call, or a refusal if the shard may have forgotten it.
 // It returns nil if the call has certainly not taken effect.
-func (s *scheduler) knownOutcome(c *openCall) *durablepb.Outcome {
-	switch r := s.sa.ledger.Session(c.latest.Session); {
+func (x *turnExecutor) knownOutcome(c *openCall) *durablepb.Outcome {
+	switch r := x.run.log.Receipts().Session(c.latest.Session); {
 	case c.latest.Query:
 	case r != nil && r.Number == c.latest.Number:
 		return r.Outcome
-	case r.GetNumber() > c.latest.Number || c.latest.Expiry <= s.sa.ledger.Floor:
+	case r.GetNumber() > c.latest.Number || c.latest.Expiry <= x.run.log.Receipts().Floor():
 		return expiredOutcome
 	}
 	return nil
 }
 
 // checkCall returns nil if a call may run now, and otherwise its outcome.
-func (s *scheduler) checkCall(c *openCall) *durablepb.Outcome {
-	switch now := s.sa.now(); {
+func (x *turnExecutor) checkCall(c *openCall) *durablepb.Outcome {
+	switch now := x.run.now(); {
 	case c.latest.Deadline <= now:
 		return expiredOutcome
 	case c.latest.Query:
 	case c.latest.Expiry > now+int64(2*typed.MaxCallTime): // its receipt would stay for too long
 		return typed.Refused("the caller's clock is ahead of the shard's")
-	case s.rt.lacksProtocol(typed.Protocol):
+	case x.rt.lacksProtocol(typed.Protocol):
 		return refusal(errTypedNotFinalized)
 	}
-	return s.knownOutcome(c)
+	return x.knownOutcome(c)
 }
 
 var handlersFull = typed.Refused("too many handlers are running on the entity's node")
 
-func (s *scheduler) startQuery(a *activation, c *openCall) {
+func (x *turnExecutor) startQuery(a *activation, c *openCall) {
 	class := classOf(c.call)
-	if outcome := s.checkCall(c); outcome != nil {
-		s.reply(a, c, outcome)
-	} else if !s.rt.host.handlers.reserve(class, 1) {
-		s.reply(a, c, handlersFull)
+	if outcome := x.checkCall(c); outcome != nil {
+		x.reply(a, c, outcome)
+	} else if !x.rt.host.handlers.reserve(class, 1) {
+		x.reply(a, c, handlersFull)
 	} else {
-		s.start(a, class, c.method, s.newTurn(a, c.invocation()), func(outcome *durablepb.Outcome) {
+		x.start(a, class, c.method, x.newTurn(a, c.invocation()), func(outcome *durablepb.Outcome) {
 			if len(outcome.Result) > typed.MaxBytes {
 				outcome = typed.Errorf(durablepb.Outcome_FAILED, "the reply has %d bytes; the limit is %d", len(outcome.Result), typed.MaxBytes)
 			}
-			s.reply(a, c, outcome)
+			x.reply(a, c, outcome)
 		})
 	}
 }
 
 func (c *openCall) invocation() *durablepb.Invocation {
 	return &durablepb.Invocation{Request: c.latest.Request, Trace: c.header}
+}
+
+func (c *openCall) keyedRequest(a *activation) keyedRequest {
+	return keyedRequest{key: c.latest.Key, method: c.method.Name, fingerprint: c.latest.Fingerprint, methods: a.typed.Methods}
 }
 
 var keyExpired = &durablepb.Outcome{Code: typed.KeyExpiredCode, Text: "the task has outlived its idempotency key, which an earlier attempt may have used"}
@@ -153,34 +156,34 @@ func (c *openCall) taskKeyExpiry() int64 {
 	return shardstate.Nanos(time.Unix(0, c.latest.KeyHorizon).Add(cmp.Or(c.kind.KeyTTL, defaultKeyTTL)))
 }
 
-func (s *scheduler) startCall(a *activation, c *openCall) {
-	if outcome := s.checkCall(c); outcome != nil {
-		s.reply(a, c, outcome)
+func (x *turnExecutor) startCall(a *activation, c *openCall) {
+	if outcome := x.checkCall(c); outcome != nil {
+		x.reply(a, c, outcome)
 		return
 	}
-	t := s.newTurn(a, c.invocation())
-	if r, failure := s.receiptForKey(a, c); failure != nil {
-		s.reply(a, c, failure)
+	t := x.newTurn(a, c.invocation())
+	if r, failure := x.receiptForKey(a, c); failure != nil {
+		x.reply(a, c, failure)
 		return
-	} else if r != nil {
+	} else if match := c.keyedRequest(a).match(r); match != keyNew {
 		outcome := r.Outcome
-		if a.typed.Methods[r.Target.GetMethod()] != c.method || !bytes.Equal(r.Fingerprint, c.latest.Fingerprint) {
+		if match == keyReused {
 			outcome = typed.BadCall(errKeyReused)
 		}
-		s.reply(a, c, s.conclude(a, c, t, outcome, ""))
+		x.reply(a, c, x.conclude(a, c, t, outcome, ""))
 		return
 	}
-	if c.latest.KeyHorizon != 0 && c.taskKeyExpiry() <= s.sa.ledger.Time {
-		s.reply(a, c, keyExpired)
+	if c.latest.KeyHorizon != 0 && c.taskKeyExpiry() <= x.run.log.Receipts().Time() {
+		x.reply(a, c, keyExpired)
 		return
 	}
-	if !s.rt.host.handlers.reserve(callWork, 1) {
-		s.reply(a, c, handlersFull)
+	if !x.rt.host.handlers.reserve(callWork, 1) {
+		x.reply(a, c, handlersFull)
 		return
 	}
-	ctx, cancel := context.WithTimeout(t.Context, time.Duration(c.latest.Deadline-s.sa.ledger.Time))
+	ctx, cancel := context.WithTimeout(t.Context, time.Duration(c.latest.Deadline-x.run.log.Receipts().Time()))
 	t.Context = ctx
-	s.start(a, callWork, c.method, t, func(outcome *durablepb.Outcome) {
+	x.start(a, callWork, c.method, t, func(outcome *durablepb.Outcome) {
 		defer cancel()
 		switch {
 		case outcome.Status == durablepb.Outcome_OK:
@@ -188,20 +191,20 @@ func (s *scheduler) startCall(a *activation, c *openCall) {
 		case outcome.Status == durablepb.Outcome_FAILED && ctx.Err() != nil:
 			outcome = expiredOutcome
 		case outcome.Status == durablepb.Outcome_FAILED:
-			s.logFailure(a.key, c.method.Name, "call", outcome)
+			x.logFailure(a.key, c.method.Name, "call", outcome)
 		}
-		s.reply(a, c, s.conclude(a, c, t, outcome, c.latest.Key))
+		x.reply(a, c, x.conclude(a, c, t, outcome, c.latest.Key))
 	})
 }
 
-func (s *scheduler) logFailure(key shardstate.Key, method, source string, outcome *durablepb.Outcome) {
-	s.rt.log.Warn("entity handler failed", "kind", typed.DeclaredName(key.Kind), "id", key.ID, "method", method, "source", source, "error", outcome.Text)
+func (x *turnExecutor) logFailure(key shardstate.Key, method, source string, outcome *durablepb.Outcome) {
+	x.rt.log.Warn("entity handler failed", "kind", typed.DeclaredName(key.Kind), "id", key.ID, "method", method, "source", source, "error", outcome.Text)
 }
 
 // conclude proposes what a call has to store, and returns the outcome for its caller. A repeated attempt
 // stores its outcome even if it changes nothing, because an earlier attempt may still arrive.
-func (s *scheduler) conclude(a *activation, c *openCall, t *typed.Turn, outcome *durablepb.Outcome, key string) *durablepb.Outcome {
-	if known := s.knownOutcome(c); known != nil { // the caller has moved on while the handler ran
+func (x *turnExecutor) conclude(a *activation, c *openCall, t *typed.Turn, outcome *durablepb.Outcome, key string) *durablepb.Outcome {
+	if known := x.knownOutcome(c); known != nil { // the caller has moved on while the handler ran
 		return known
 	}
 	switch outcome.Status {
@@ -219,33 +222,33 @@ func (s *scheduler) conclude(a *activation, c *openCall, t *typed.Turn, outcome 
 	}
 	r := &durablepb.Receipt{
 		Outcome: outcome, Session: c.latest.Session, Number: c.latest.Number,
-		Expiry: max(c.latest.Expiry, s.sa.ledger.Session(c.latest.Session).GetExpiry()),
+		Expiry: max(c.latest.Expiry, x.run.log.Receipts().Session(c.latest.Session).GetExpiry()),
 	}
 	if key != "" {
-		s.sa.addKey(r, &a.entity, key, c.method.Name, c.latest.Fingerprint)
+		c.keyedRequest(a).addTo(r, &a.entity, x.run.now())
 		r.KeyExpiry = max(r.KeyExpiry, c.taskKeyExpiry())
 	}
-	if failure := s.commit(a, t, ch, r); failure != nil {
-		return s.conclude(a, c, t, failure, "")
+	if failure := x.commit(a, t, ch, r); failure != nil {
+		return x.conclude(a, c, t, failure, "")
 	}
 	return outcome
 }
 
 // reply closes a call. Any outcome but a refusal waits until everything that the turn saw is committed.
-func (s *scheduler) reply(a *activation, c *openCall, outcome *durablepb.Outcome) {
-	delete(s.open, callID{c.latest.Session, c.latest.Number})
+func (x *turnExecutor) reply(a *activation, c *openCall, outcome *durablepb.Outcome) {
+	delete(x.open, callID{c.latest.Session, c.latest.Number})
 	a.bytes -= queueCost(c.call)
-	s.cache.callClosed(c)
-	s.release(c.call)
-	reply := &durablepb.Reply{Outcome: outcome, Time: s.sa.now(), Shards: uint32(s.rt.cfg.Shards)}
+	x.cache.callClosed(c)
+	x.queue.release(c.call)
+	reply := &durablepb.Reply{Outcome: outcome, Time: x.run.now(), Shards: uint32(x.rt.cfg.Shards)}
 	switch {
 	case outcome == expiredOutcome:
-		s.rt.host.expired.Add(1)
+		x.rt.host.expired.Add(1)
 	case outcome.GetStatus() == durablepb.Outcome_REFUSED:
-		s.rt.host.refused.Add(1)
+		x.rt.host.refused.Add(1)
 	default:
-		s.sa.hold(&a.entity, Quorum, c.call, a.lastSeq, []output{{to: c.from, answer: reply}})
+		x.run.hold(&a.entity, Quorum, c.call, a.pos.Seq(), []output{{to: c.from, answer: reply}})
 		return
 	}
-	s.rt.answer(c.from, reply)
+	x.rt.answer(c.from, reply)
 }

@@ -9,32 +9,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-func TestReceiptsAreBoundedAndLargeOnesLeaveSpace(t *testing.T) {
-	for _, want := range []error{errSessionsFull, errKeysFull} {
-		sa, n := newManualShard(t), 0
-		sa.rt.cfg.Shards = 256
-		for _, size := range []int{typed.MaxBytes, 100 << 10, 10} {
-			outcome, accepted := typed.OK(make([]byte, size)), 0
-			for ; accepted < 20_000; accepted++ {
-				n++
-				e, r := &entity{key: shardstate.Key{ID: strconv.Itoa(n)}, kind: new(Kind)}, &durablepb.Receipt{Outcome: outcome}
-				if want == errKeysFull {
-					sa.addKey(r, e, "key", "method", nil)
-				} else {
-					r.Session = uint64(n)
-				}
-				if sa.checkReceipt(e, r) == want {
-					break
-				}
-				sa.ledger.Add(r)
-			}
-			if used := sa.ledger.SessionBytes + sa.ledger.KeyBytes; accepted == 0 || used > minReceiptBytes {
-				t.Errorf("%v: accepted %d replies of %d bytes, and uses %d bytes", want, accepted, size, used)
-			}
-		}
-	}
-}
-
 func TestFullOutboxHasReserveForReturningFailures(t *testing.T) {
 	s := newManualShard(t).turns
 	a := s.activate(shardstate.Key{Kind: "typed:k", ID: "a"})
@@ -61,6 +35,6 @@ func TestUnfinishedTasksAreBoundedPerShard(t *testing.T) {
 		if full := i*len(tasks) == maxTasks; (err != nil) != full {
 			t.Fatalf("with %d tasks: got %v", i*len(tasks), err)
 		}
-		s.sa.state.Commit(&durablepb.Command{Run: 1, Seq: uint64(i + 1), Changes: []*durablepb.Change{ch}})
+		s.run.state.Commit(&durablepb.Command{Run: 1, Seq: uint64(i + 1), Changes: []*durablepb.Change{ch}})
 	}
 }

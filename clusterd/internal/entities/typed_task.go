@@ -13,8 +13,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// minTaskBackoff is the pause after a task's first failed attempt. It doubles up to maxRetryDelay.
-const minTaskBackoff = 200 * time.Millisecond
+// The pause after a task's failed attempt doubles between these bounds.
+const minTaskBackoff, maxTaskBackoff = 200 * time.Millisecond, time.Minute
 
 type taskID struct {
 	entity shardstate.Key
@@ -23,8 +23,7 @@ type taskID struct {
 
 // taskRun is a task on the primary of its entity.
 type taskRun struct {
-	s      *scheduler
-	run    uint64
+	turns  *turnExecutor
 	id     taskID
 	method *typed.Method
 	task   *typed.Task
@@ -38,22 +37,22 @@ type taskRun struct {
 }
 
 // startTask starts a committed task, or passes on its cancellation. A damaged task is cancelled.
-func (s *scheduler) startTask(a *activation, timer *shardstate.Timer) {
+func (x *turnExecutor) startTask(a *activation, timer *shardstate.Timer) {
 	in, damaged := typed.DecodeInvocation(timer.Msg.Data)
 	id, method := taskID{a.key, timer.Name}, a.typed.Methods[timer.Msg.Type]
 	if method == nil || method.Task == nil {
 		if !in.Cancelled { // a later primary may know it
-			s.logFailure(a.key, timer.Msg.Type, "task", typed.Failed(errNoMethod(a.typed, timer.Msg.Type)))
+			x.logFailure(a.key, timer.Msg.Type, "task", typed.Failed(errNoMethod(a.typed, timer.Msg.Type)))
 			return
 		}
 		method = &typed.Method{Name: timer.Msg.Type, Task: new(typed.Task)}
 	}
-	t, known := s.tasks[id]
+	t, known := x.tasks[id]
 	if !known {
-		t = &taskRun{s: s, run: s.sa.run, id: id, method: method, task: cmp.Or(method.Task.ByID[a.key.ID], method.Task), in: in}
-		t.ctx, t.cancel = context.WithCancel(s.sa.ctx)
+		t = &taskRun{turns: x, id: id, method: method, task: cmp.Or(method.Task.ByID[a.key.ID], method.Task), in: in}
+		t.ctx, t.cancel = context.WithCancel(x.run.ctx)
 		t.waiting.Store(true)
-		s.tasks[id] = t
+		x.tasks[id] = t
 	}
 	if in.Cancelled || damaged != nil {
 		t.cancel()
@@ -63,7 +62,7 @@ func (s *scheduler) startTask(a *activation, timer *shardstate.Timer) {
 	}
 }
 
-func (t *taskRun) enqueue() { t.s.rt.host.pools[t.method].submit(t) }
+func (t *taskRun) enqueue() { t.turns.rt.host.pools[t.method].submit(t) }
 
 // endIfCancelled ends a cancelled task unless an attempt is running, whose result must not be lost.
 func (t *taskRun) endIfCancelled() bool {
@@ -79,7 +78,7 @@ func (t *taskRun) attempt() {
 	if t.endIfCancelled() || !t.waiting.Swap(false) {
 		return
 	}
-	rt, task := t.s.rt, t.task
+	rt, task := t.turns.rt, t.task
 	ctx, cancel := context.WithTimeout(t.ctx, task.AttemptTimeout)
 	defer cancel()
 	rt.observe(ctx, userCall{key: t.id.entity, method: t.method, isAttempt: true, header: t.in.Trace}, func(ctx context.Context, _ map[string]string) *durablepb.Outcome {
@@ -97,10 +96,10 @@ func (t *taskRun) attempted(outcome *durablepb.Outcome) {
 	case left <= 0:
 		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up after %v: %s", t.task.GiveUpAfter, outcome.Text))
 	default:
-		t.backoff = min(max(2*t.backoff, minTaskBackoff), maxRetryDelay)
+		t.backoff = min(max(2*t.backoff, minTaskBackoff), maxTaskBackoff)
 		pause := min(t.backoff/2+rand.N(t.backoff/2), left)
 		if t.waiting.Store(true); !t.endIfCancelled() {
-			t.s.rt.log.Warn("task attempt failed and will be retried", "kind", typed.DeclaredName(t.id.entity.Kind), "id", t.id.entity.ID, "method", t.method.Name, "error", outcome.Text)
+			t.turns.rt.log.Warn("task attempt failed and will be retried", "kind", typed.DeclaredName(t.id.entity.Kind), "id", t.id.entity.ID, "method", t.method.Name, "error", outcome.Text)
 			time.AfterFunc(pause, t.enqueue)
 		}
 	}
@@ -114,7 +113,9 @@ func (t *taskRun) end(outcome *durablepb.Outcome) {
 		turn.FinishTask(t.id.timer, t.method.Name, t.in, outcome)
 		return typed.OK(nil)
 	}}
-	t.s.post(t.run, func() { t.s.queueInternal(t.id.entity, internalTurn{finish, func() { delete(t.s.tasks, t.id) }}) })
+	t.turns.posted.post(func() {
+		t.turns.queueInternal(t.id.entity, internalTurn{finish, func() { delete(t.turns.tasks, t.id) }})
+	})
 }
 
 // taskPool bounds the concurrent attempts of one task type on a node. A waiting task has no goroutine.

@@ -2,7 +2,6 @@ package entities
 
 import (
 	"maps"
-	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -11,23 +10,6 @@ import (
 )
 
 // This file reports running handlers and queues. It never waits for a shard actor, which may be blocked.
-
-// published is what other goroutines may read of a shard's unfinished work.
-type published struct {
-	blocked atomic.Pointer[watch]                  // set while a behavior blocks the actor
-	queues  atomic.Pointer[map[shardstate.Key]int] // the waiting calls of typed entities; may be nil
-}
-
-// publishQueues records the queues of typed entities.
-func (s *scheduler) publishQueues() {
-	queues := map[shardstate.Key]int{}
-	for key, a := range s.active { // order: into a map
-		if n := len(a.calls) + len(a.queries); n > 0 {
-			queues[key] = n
-		}
-	}
-	s.sa.published.queues.Store(&queues)
-}
 
 // Backlog returns the stuck handlers, deepest queues and parked sends of this node's shards.
 func (rt *Runtime) Backlog() (b inspect.Backlog) {
@@ -41,13 +23,13 @@ func (rt *Runtime) Backlog() (b inspect.Backlog) {
 func (rt *Runtime) visitUnfinished(handler func(inspect.Handler), queue func(inspect.Queue)) {
 	ms := &rt.measurements
 	ms.mu.Lock()
-	actors, running := ms.actors, maps.Clone(ms.running)
+	running := maps.Clone(ms.running)
 	ms.mu.Unlock()
 
 	queued := map[shardstate.Key]int{}
-	for _, sa := range actors {
-		sa.visitBehaviors(handler, queue)
-		if queues := sa.published.queues.Load(); queues != nil {
+	for s := range rt.spawnedShards {
+		s.visitBehaviors(handler, queue)
+		if queues := s.typedCalls.depths.Load(); queues != nil {
 			maps.Copy(queued, *queues)
 		}
 	}
@@ -74,16 +56,16 @@ func (c *userCall) attemptTimeout() time.Duration {
 }
 
 // visitBehaviors visits the running durable behavior of a shard, and the queue that its behaviors share.
-func (sa *shardActor) visitBehaviors(handler func(inspect.Handler), queue func(inspect.Queue)) {
-	queued, receiver := sa.calls.depth()
+func (s *shard) visitBehaviors(handler func(inspect.Handler), queue func(inspect.Queue)) {
+	queued, receiver := s.calls.depth()
 	if queued > 0 {
-		queue(inspect.Queue{Ref: sa.rt.refOf(receiver), Messages: queued, Shard: new(sa.shard)})
+		queue(inspect.Queue{Ref: s.rt.refOf(receiver), Messages: queued, Shard: new(s.index)})
 	}
-	if c := sa.handling.Load(); c != nil {
-		h := inspect.Handler{Ref: sa.rt.refOf(c.entity.key), Queued: queued, Marker: meter.Marker(c)}
-		if w := sa.published.blocked.Load(); w != nil && w.handling == c {
-			if h.Seconds = time.Since(w.since).Seconds(); w.serving {
-				h.Shard = new(sa.shard)
+	if c := s.watchdog.running.Load(); c != nil {
+		h := inspect.Handler{Ref: s.rt.refOf(c.entity.key), Queued: queued, Marker: meter.Marker(c)}
+		if w := s.watchdog.blocking.Load(); w != nil && w.code == c {
+			if h.Seconds = time.Since(w.since).Seconds(); s.peek().serving {
+				h.Shard = new(s.index)
 			}
 		}
 		handler(h)

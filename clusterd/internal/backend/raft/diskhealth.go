@@ -5,7 +5,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
-	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 )
@@ -62,7 +62,7 @@ func (g diskStats) forGroups() multiraft.Room {
 // reach the disk before what is admitted now.
 func (dr *Driver) spaceForPackets() (free, keep int64) {
 	if stats := dr.diskStats.Load(); stats != nil && stats.reserve > 0 {
-		return max(stats.space.Free-int64(dr.snapshots.bytes), 1), min(stats.reserve/4, entities.NodeBudget)
+		return max(stats.space.Free-int64(dr.snapshots.bytes), 1), min(stats.reserve/4, commitlog.BudgetBytes)
 	}
 	return 0, 0
 }

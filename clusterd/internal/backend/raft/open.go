@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
-	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -93,7 +93,7 @@ func (dr *Driver) openMachine(now time.Time, ch *layout.Identity) error {
 		Timing: multiraft.Timing{
 			Heartbeat: t.Heartbeat, Lease: t.LeaseFor, LeaseOfOthers: t.LeaseOfOthers, Drift: t.Drift, ElectionTimeout: t.Accuse,
 		},
-		Limits: multiraft.Limits{CommandBytes: entities.MaxCommand, OpenBytes: 4 * entities.MaxInflightBytes, Open: 2 * entities.MaxInflight},
+		Limits: multiraft.Limits{CommandBytes: commitlog.MaxCommand, OpenBytes: 4 * commitlog.MaxInflightBytes, Open: 2 * commitlog.MaxInflight},
 	}, dr.stored)
 	if err != nil {
 		return err

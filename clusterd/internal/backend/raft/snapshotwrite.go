@@ -8,7 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
-	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
@@ -171,7 +171,7 @@ type snapshotWrite struct {
 }
 
 // snapshotChunk is as much as a shard's log can grow meanwhile, so the log cannot outrun the snapshot.
-const snapshotChunk = entities.MaxInflightBytes
+const snapshotChunk = commitlog.MaxInflightBytes
 
 // writeFrom queues the chunk at an offset. The disk's goroutine continues with the next.
 func (w snapshotWrite) writeFrom(at int) {

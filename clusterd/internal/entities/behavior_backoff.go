@@ -22,7 +22,7 @@ type backoff struct {
 	pausedUntil time.Time // one of these has failed, and the next waits until then
 }
 
-func (e *entity) ensureBackoff() *backoff {
+func (e *liveEntity) ensureBackoff() *backoff {
 	if e.backoff == nil {
 		e.backoff = &backoff{timers: map[string]time.Time{}}
 	}
@@ -45,7 +45,7 @@ func (b *backoff) due(name string, t time.Time) time.Time {
 }
 
 // noteOwnSends remembers which of the sends of Started are for the entity itself.
-func (e *entity) noteOwnSends(sends []*durablepb.Send) {
+func (e *liveEntity) noteOwnSends(sends []*durablepb.Send) {
 	for _, s := range sends {
 		if (shardstate.Key{Kind: s.GetKind(), ID: s.GetId()}) == e.key {
 			b := e.ensureBackoff()
@@ -56,29 +56,11 @@ func (e *entity) noteOwnSends(sends []*durablepb.Send) {
 
 // isOwnSend reports whether an entity's own start has sent it a message. Sends arrive in order,
 // so it forgets the earlier ones.
-func (sa *shardActor) isOwnSend(e *entity, t *durablepb.Taken) bool {
-	if e.backoff == nil || int(t.GetShard()) != sa.shard {
+func (e *liveEntity) isOwnSend(t *durablepb.Taken, ownShard int) bool {
+	if e.backoff == nil || int(t.GetShard()) != ownShard {
 		return false
 	}
 	i, own := slices.BinarySearch(e.backoff.ownSends, t.GetNumber())
 	e.backoff.ownSends = e.backoff.ownSends[i:]
 	return own
-}
-
-// queueStartAfterSend is queueStart, after a pause if another send has just failed.
-func (sa *shardActor) queueStartAfterSend(e *entity, t *durablepb.Taken) {
-	b, now := e.ensureBackoff(), time.Now()
-	if sa.isOwnSend(e, t) {
-		b.pausedUntil = now.Add(minResendBackoff) // when the outbox sends it again
-	}
-	again := now.Sub(b.sendFailedAt) < retryDelay
-	if b.sendFailedAt = now; !again || !e.alwaysRuns() {
-		sa.queueStart(e)
-		return
-	}
-	w := &sa.starts
-	if w.failed = append(w.failed, e.key); w.retryAt.IsZero() {
-		w.retryAt = now.Add(retryDelay)
-		sa.self.Tell(wake{})
-	}
 }

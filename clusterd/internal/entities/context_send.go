@@ -20,11 +20,11 @@ func (c *Context) Send(to actor.Addressable, msg proto.Message) error {
 	switch {
 	case err != nil:
 		return err
-	case c.actor.rt.lacksProtocol(storesTimers):
+	case c.run.rt.lacksProtocol(storesTimers):
 		return ErrNotFinalized
 	case msg == nil:
 		return fmt.Errorf("durable: send to %s/%s: no message", k.Kind, k.ID)
-	case c.actor.state.Unconfirmed()+len(c.sends) >= maxPending:
+	case c.run.state.Unconfirmed()+len(c.sends) >= maxPending:
 		c.fault = ErrFull
 		return ErrFull
 	}
@@ -57,10 +57,10 @@ func (c *Context) receiver(to actor.Addressable) (shardstate.Key, error) {
 	if !router.ValidID(id) {
 		return shardstate.Key{}, ErrBadID
 	}
-	if c.actor.rt.kinds[kind] != nil {
+	if c.run.rt.kinds[kind] != nil {
 		return shardstate.Key{Kind: kind, ID: id}, nil
 	}
-	if _, known := sys.Proto().ProcessRegistry.Get(pid); !known || !ValidKindName(kind) || c.actor.rt.isTyped(kind) {
+	if _, known := sys.Proto().ProcessRegistry.Get(pid); !known || !ValidKindName(kind) || c.run.rt.isTyped(kind) {
 		return shardstate.Key{}, errNoKind(kind)
 	}
 	return volatile, nil
@@ -68,18 +68,4 @@ func (c *Context) receiver(to actor.Addressable) (shardstate.Key, error) {
 
 func errNoKind(kind string) error {
 	return fmt.Errorf("durable: no kind %q on this node: give it to Host or Proxy, in a test to Run or Kit.Host", kind)
-}
-
-// nextSendNumber draws the number of a send: above all that the shard has used, and, if its state
-// is from a backup, above what it may have used since. Hence the clock.
-func (sa *shardActor) nextSendNumber() uint64 {
-	without, last := sa.rt.cfg.without, sa.state.LastSent()
-	if without.counter {
-		last = 0
-	}
-	if !without.clock && !without.counter {
-		last = max(last, uint64(time.Now().UnixMicro()))
-	}
-	sa.lastSendNumber = max(sa.lastSendNumber, last) + 1
-	return sa.lastSendNumber
 }

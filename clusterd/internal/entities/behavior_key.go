@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -24,41 +25,42 @@ const (
 	bytesReply  = "$bytes"
 )
 
-func fingerprintOf(ask *durablepb.KeyedAsk) []byte {
+func keyedRequestOf(ask *durablepb.KeyedAsk) keyedRequest {
 	sum := sha256.Sum256(ask.Data)
-	return sum[:16]
+	return keyedRequest{key: ask.Key, method: ask.Type, fingerprint: sum[:16]}
 }
 
 // answerFromKey answers a keyed ask that must not reach the behavior, and reports whether it did.
-func (sa *shardActor) answerFromKey(e *entity, m *call) bool {
+func answerFromKey(r *run, e *entity, m *call) bool {
 	ask, ok := m.msg.(*durablepb.KeyedAsk)
 	if !ok {
 		return false
 	}
 	out, invalid := output{to: m.from}, typed.CheckText("idempotency key", ask.Key)
-	switch r := sa.ledger.Key(e.key, ask.Key); {
-	case sa.rt.lacksProtocol(typed.Protocol):
+	stored := r.log.Receipts().Key(e.key, ask.Key)
+	switch match := keyedRequestOf(ask).match(stored); {
+	case r.rt.lacksProtocol(typed.Protocol):
 		out.fail = ErrNotFinalized
 	case invalid != nil:
 		out.fail = fmt.Errorf("%w: %w", ErrNotDone, invalid)
-	case r == nil:
-		if out.fail = sa.checkReceipt(e, &durablepb.Receipt{Key: ask.Key}); out.fail == nil {
+	case match == keyNew:
+		if out.fail = logError(r.log.Receipts().Check(e.key, &durablepb.Receipt{Key: ask.Key})); out.fail == nil {
 			return false
 		}
-	case r.Target.GetMethod() != ask.Type || !bytes.Equal(r.Fingerprint, fingerprintOf(ask)):
+	case match == keyReused:
 		out.fail = &actor.Failure{Code: "durable.key-reused", Text: "durable: " + errKeyReused.Error()}
 	default:
-		out.answer, out.fail = decodeReply(r.Outcome)
+		out.answer, out.fail = decodeReply(stored.Outcome)
 	}
 	if m.from != nil {
-		sa.hold(e, stronger(Quorum, e.kind.Level), m, 0, []output{out})
+		r.hold(e, commitlog.Stronger(Quorum, e.kind.Level), m, 0, []output{out})
 	}
 	return true
 }
 
 // keyReceipt returns the receipt for the reply among a message's outputs. It returns nil if the message
 // has no key, or if the reply invites a retry.
-func (sa *shardActor) keyReceipt(e *entity, m *call, outputs []output) (*durablepb.Receipt, error) {
+func keyReceipt(r *run, e *entity, m *call, outputs []output) (*durablepb.Receipt, error) {
 	ask, ok := m.msg.(*durablepb.KeyedAsk)
 	if !ok {
 		return nil, nil
@@ -74,9 +76,9 @@ func (sa *shardActor) keyReceipt(e *entity, m *call, outputs []output) (*durable
 	if err != nil {
 		return nil, err
 	}
-	r := &durablepb.Receipt{Outcome: outcome}
-	sa.addKey(r, e, ask.Key, ask.Type, fingerprintOf(ask))
-	return r, nil
+	receipt := &durablepb.Receipt{Outcome: outcome}
+	keyedRequestOf(ask).addTo(receipt, e, r.now())
+	return receipt, nil
 }
 
 func encodeReply(o output) (outcome *durablepb.Outcome, err error) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
@@ -39,7 +40,7 @@ func (c *Context) changeState() (*durablepb.Change, error) {
 		if c.unchanged {
 			return nil, nil
 		}
-		state, frame, err := encodeState(b.State())
+		state, frame, err := commitlog.EncodeState(b.State())
 		if err != nil {
 			return nil, fmt.Errorf("durable: state: %w", err)
 		}
@@ -60,7 +61,7 @@ func (c *Context) changeState() (*durablepb.Change, error) {
 }
 
 // hasState tells whether a Stateful would start with this state.
-func (e *entity) hasState(state []byte) bool {
+func (e *liveEntity) hasState(state []byte) bool {
 	if e.rec == nil || e.rec.State == nil {
 		return len(state) == 0 && !e.hasDefaults
 	}

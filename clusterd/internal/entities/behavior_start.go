@@ -1,11 +1,11 @@
 package entities
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"time"
 
-	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -35,7 +35,9 @@ func (rt *Runtime) NumberedShards() (sets [][]int) {
 type startEntity struct{}
 
 // alwaysRuns reports whether an entity starts without a message and is never passivated.
-func (e *entity) alwaysRuns() bool { return e.kind.Remember && e.rec != nil || e.kind.Always[e.key.ID] }
+func (e *liveEntity) alwaysRuns() bool {
+	return e.kind.Remember && e.rec != nil || e.kind.Always[e.key.ID]
+}
 
 // startQueue has the always-running entities that are to be started: all of them when a run begins,
 // later those that restart.
@@ -55,44 +57,44 @@ const (
 	maxStartBackoff = 10 * time.Second
 )
 
-// queueAlwaysRunning queues all always-running entities of the shard for their start.
-func (sa *shardActor) queueAlwaysRunning() {
-	sa.starts = startQueue{}
-	for _, k := range sa.rt.kinds { // order: entities do not matter to each other
+// newStartQueue returns a queue with all always-running entities of a shard.
+func newStartQueue(r *run) (w startQueue) {
+	for _, k := range r.rt.kinds { // order: entities are independent
 		for id := range k.Always {
-			if sa.rt.ShardOf(slots.Of(id)) == sa.shard {
-				sa.starts.add(k, shardstate.Key{Kind: k.Name, ID: id})
+			if r.rt.ShardOf(slots.Of(id)) == r.shard.index {
+				w.add(k, shardstate.Key{Kind: k.Name, ID: id})
 			}
 		}
 		if k.Remember {
-			sa.starts.add(k, sa.state.Keys(k.Name)...)
+			w.add(k, r.state.Keys(k.Name)...)
 		}
 	}
+	return w
 }
 
 // startQueued starts a batch of queued entities. Those that fail are retried, with a backoff that grows
-// as long as any fails.
-func (sa *shardActor) startQueued(c *actor.Context[any]) {
-	w, now := &sa.starts, time.Now()
+// as long as any fails. It returns when to call it again.
+func (x *behaviorExecutor) startQueued() (next time.Time) {
+	w, now := &x.starts, time.Now()
 	if !w.retryAt.IsZero() && !now.Before(w.retryAt) {
 		for _, k := range w.failed {
-			w.add(sa.rt.kinds[k.Kind], k)
+			w.add(x.rt.kinds[k.Kind], k)
 		}
 		w.failed, w.retryAt = nil, time.Time{}
 	}
-	for lane := range w.ready {
-		for slice := (timeSlice{}); sa.run != 0 && len(w.ready[lane]) > 0; {
+	for lane := range lanes {
+		for slice := (timeSlice{}); len(w.ready[lane]) > 0; {
 			if !slice.next() {
-				sa.resumeLater()
+				x.run.shard.wake()
 				break
 			}
-			if sa.busy(lane) || !sa.MayAct() {
-				sa.wakeAt(c, now.Add(minStartBackoff))
+			if x.run.log.Busy(lane.level()) || !x.run.shard.MayAct() {
+				next = now.Add(minStartBackoff)
 				break
 			}
 			k := w.ready[lane][0]
 			w.ready[lane] = w.ready[lane][1:]
-			if !sa.start(k, now) {
+			if !x.start(k) {
 				w.failed = append(w.failed, k)
 			}
 		}
@@ -104,26 +106,26 @@ func (sa *shardActor) startQueued(c *actor.Context[any]) {
 		w.backoff = min(max(2*w.backoff, minStartBackoff), maxStartBackoff)
 		w.retryAt = now.Add(w.backoff)
 	}
-	sa.wakeAt(c, w.retryAt)
+	return cmp.Or(next, w.retryAt)
 }
 
 // start starts an always-running entity, and reports whether that is done.
-func (sa *shardActor) start(k shardstate.Key, now time.Time) bool {
-	m := &call{kind: sa.rt.kinds[k.Kind], id: k.ID, msg: startEntity{}, when: now}
-	if !sa.entity(m).alwaysRuns() {
+func (x *behaviorExecutor) start(k shardstate.Key) bool {
+	m := &call{kind: x.rt.kinds[k.Kind], id: k.ID, msg: startEntity{}}
+	if !x.entity(m).alwaysRuns() {
 		return true // deleted meanwhile
 	}
-	sa.handle(m)
-	e := sa.live[k]
+	x.handle(m)
+	e := x.live.byKey[k]
 	if e != nil && e.fault != nil {
-		sa.passivate(e)
+		x.live.passivate(e)
 	}
 	return e != nil && e.started
 }
 
 // ensureStarted calls Started before an entity's first message. It returns false if the caller must check
 // the message again: New or Started has outlasted the lease, or Started has deleted the state.
-func (sa *shardActor) ensureStarted(e *entity, m *call) bool {
+func (x *behaviorExecutor) ensureStarted(e *liveEntity, m *call) bool {
 	if e.started {
 		return true
 	}
@@ -132,15 +134,15 @@ func (sa *shardActor) ensureStarted(e *entity, m *call) bool {
 	} else if _, starts := m.msg.(startEntity); starts {
 		return true
 	} else {
-		sa.handle(m.derive(startEntity{}))
+		x.handle(m.derive(startEntity{}))
 	}
-	return e.fault != nil || e.started && sa.MayAct()
+	return e.fault != nil || e.started && x.run.shard.MayAct()
 }
 
 // queueStart queues the next start of an entity, if it always runs.
-func (sa *shardActor) queueStart(e *entity) {
-	if e.alwaysRuns() && !sa.rt.cfg.without.restart {
-		sa.starts.add(e.kind, e.key)
-		sa.self.Tell(wake{})
+func (x *behaviorExecutor) queueStart(e *liveEntity) {
+	if e.alwaysRuns() && !x.rt.cfg.without.restart {
+		x.starts.add(e.kind, e.key)
+		x.run.shard.wake()
 	}
 }

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"math"
 	"math/bits"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
@@ -18,7 +20,7 @@ import (
 // come now. Beyond the number that the kind may say they must also take as much room
 // as the last snapshot: else a large entity would be written anew again and again,
 // and so each change costs twice its own size at most, whatever the entity's.
-func (e *entity) snapshotDue(more []*durablepb.Event) bool {
+func (e *liveEntity) snapshotDue(more []*durablepb.Event) bool {
 	n, bytes, state := len(more), 0, 0
 	for _, ev := range more {
 		bytes += len(ev.Data)
@@ -78,7 +80,7 @@ func (c *Context) changeSourced(b Sourced, ch *durablepb.Change) {
 		size += len(ev.Type) + len(ev.Data) + eventCost
 	}
 	switch {
-	case size > MaxCommand:
+	case size > commitlog.MaxCommand:
 		return // the next one has room
 	case c.full:
 		c.compactWhenFull(b, ch)
@@ -115,11 +117,11 @@ func (c *Context) compactWhenFull(b Sourced, ch *durablepb.Change) {
 		return
 	}
 	room := int64(partBytes)
-	if free, known := c.actor.rt.backend.FreeSpace(); known {
-		room = min(free/8, MaxCommand/2) // others may do the same before the disk is measured again
+	if free, known := c.run.rt.backend.FreeSpace(); known {
+		room = min(free/8, commitlog.MaxCommand/2) // others may do the same before the disk is measured again
 	}
 	shrink := 2
-	if c.actor.capacity().Critical {
+	if c.run.shard.capacity().Critical {
 		shrink = 16 // the log grows by it until the shard's own snapshot
 	}
 	state, _, _ := c.trySnapshot(b, min((len(rec.State)+rec.EventBytes)/shrink, int(room)))
@@ -155,10 +157,10 @@ func (p *parts) next(ch *durablepb.Change) {
 func (c *Context) trySnapshot(b Sourced, limit int) (state []byte, size int, ok bool) {
 	var err error
 	onGoroutine(func() {
-		guard(func() { state, size, err = snapshotOf(b, limit) }, func(reason any) { err = c.actor.panicked(c, reason) })
+		guard(func() { state, size, err = snapshotOf(b, limit) }, func(reason any) { err = c.panicked(reason) })
 	})
 	if err != nil {
-		c.actor.rt.log.Warn("cannot take a snapshot; the entity keeps its events", "kind", c.Kind(), "id", c.ID(), "error", err)
+		c.run.rt.log.Warn("cannot take a snapshot; the entity keeps its events", "kind", c.Kind(), "id", c.ID(), "error", err)
 	}
 	return state, size, err == nil
 }
@@ -182,4 +184,22 @@ func snapshotOf(b Sourced, limit int) (state []byte, size int, err error) {
 		return nil, 0, fmt.Errorf("durable: snapshot: %w", err)
 	}
 	return state, size, nil
+}
+
+// proposeParts continues with the snapshots of entities that have no message to take the next part
+// along. Else one that leaves the memory between its messages would begin a snapshot with each,
+// and never end one.
+func (x *behaviorExecutor) proposeParts() {
+	capacity := x.run.shard.capacity()
+	x.snapshotting = slices.DeleteFunc(x.snapshotting, func(e *liveEntity) bool {
+		if len(e.parts.rest) == 0 || x.live.byKey[e.key] != e {
+			return true
+		}
+		if e.pos.Seq() <= x.run.log.Applied() && !x.run.log.Busy(Quorum) && capacity.growthError() == nil && !capacity.Unwritable {
+			ch := &durablepb.Change{Kind: e.key.Kind, Id: e.key.ID}
+			e.parts.next(ch)
+			_ = x.run.propose(&e.entity, commitlog.Write{Level: Async, Change: ch}) // a part is never too large
+		}
+		return false
+	})
 }

@@ -11,16 +11,13 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
-// Bounds of timers.
-const (
-	maxPending = 1 << 20
-	maxName    = 512 // bytes
-)
+// maxName bounds the bytes of a timer's name.
+const maxName = 512
 
 // At sets a timer, which is stored with the changes of this message.
 func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	switch {
-	case c.actor.rt.lacksProtocol(storesTimers):
+	case c.run.rt.lacksProtocol(storesTimers):
 		return ErrNotFinalized
 	case len(name) > maxName || !utf8.ValidString(name):
 		return fmt.Errorf("durable: the name of a timer has at most %d bytes of UTF-8", maxName)
@@ -31,7 +28,7 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	if err != nil {
 		return fmt.Errorf("durable: timer: %w", err)
 	}
-	if err := c.checkTimerLimits(name); err != nil && !c.actor.rt.cfg.without.bounds {
+	if err := c.checkTimerLimits(name); err != nil && !c.run.rt.cfg.without.bounds {
 		c.fault = err
 		return err
 	}
@@ -46,10 +43,9 @@ func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	case e.backoff != nil:
 		t = e.backoff.due(name, t)
 	}
-	c.timers.Stage(c.entity.rec, &durablepb.Timer{
-		Name: name, Due: shardstate.Nanos(t), Run: c.actor.run, Seq: c.actor.lastTimerSeq.Add(1),
-		Type: string(msg.ProtoReflect().Descriptor().FullName()), Data: data,
-	})
+	timer := &durablepb.Timer{Name: name, Due: shardstate.Nanos(t), Type: string(proto.MessageName(msg)), Data: data}
+	c.run.timers.Number(timer)
+	c.timers.Stage(c.entity.rec, timer)
 	return nil
 }
 
@@ -66,7 +62,7 @@ var errTimers = fmt.Errorf("%w: an entity has at most %d timers", ErrFull, shard
 // shard.
 func (c *Context) checkTimerLimits(name string) error {
 	rec := c.entity.rec
-	if _, old := rec.Timer(name); !old && c.actor.state.TimerCount() >= maxPending {
+	if _, old := rec.Timer(name); !old && c.run.state.TimerCount() >= maxPending {
 		return ErrFull
 	}
 	if !c.timers.Fits(rec, name) {

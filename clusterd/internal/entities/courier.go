@@ -1,0 +1,118 @@
+package entities
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+)
+
+var errUnconfirmed = errors.New("not confirmed for a minute: check that all nodes host the kind, and see the log of the receiver's primary")
+
+// courier transmits the packets of a run's outbox, and commits their confirmations.
+type courier struct {
+	run *run
+	rt  *Runtime
+}
+
+// deliverDue handles the answers so far, transmits what is due, and returns when to call it again.
+func (c *courier) deliverDue() time.Time {
+	r, now := c.run, time.Now()
+	confirmations, results := r.shard.relay.take()
+	for _, confirmed := range confirmations {
+		if r.outbox.Confirm(confirmed, now) {
+			r.log.Confirm(confirmed)
+		}
+	}
+	for _, result := range results {
+		c.asked(result.packet, result.err, now)
+	}
+	for {
+		if next := r.outbox.Next(now); next.IsZero() || next.After(now) {
+			return next
+		}
+		if !r.shard.MayAct() {
+			return now.Add(leasePollInterval)
+		}
+		if p, ok := r.outbox.Due(now); ok && p.To.Durable() {
+			c.send(p, now)
+		} else if ok {
+			c.ask(p, now)
+		}
+	}
+}
+
+// send transmits a packet to a durable entity.
+func (c *courier) send(p outbox.Packet, now time.Time) {
+	if p.Delayed(now) {
+		c.rt.log.Warn("durable send is delayed", "kind", p.To.Kind, "id", p.To.ID, "error", errUnconfirmed)
+	}
+	if s := c.run.shard; c.rt.hasKind(p.To.Kind) {
+		s.relay.send(p.To, &durablepb.Delivery{Shard: uint32(s.index), Low: p.Low, Sends: p.Sends})
+	} else if p.Expired(now) {
+		c.abandon(p, ErrBadID, now)
+	}
+}
+
+// ask transmits a packet to an actor that is not durable.
+func (c *courier) ask(p outbox.Packet, now time.Time) {
+	s := p.Sends[0]
+	ref, err := receiverRef(p.To, c.rt.sys)
+	msg, unreadable := shardstate.Decode(shardstate.Message{Type: s.GetType(), Data: s.GetData()})
+	if err = errors.Join(err, unreadable); err != nil { // a newer program may know the type
+		c.asked(p, err, now)
+		return
+	}
+	ctx, _ := c.rt.sys.TraceOf(c.run.ctx, decodeTrace(s.GetTrace()))
+	c.run.shard.relay.ask(askRequest{ctx, ref.With(msg).Ack(), p})
+}
+
+// asked confirms the send of an ask, makes it a dead letter, or leaves it to be repeated.
+func (c *courier) asked(p outbox.Packet, err error, now time.Time) {
+	switch {
+	case !c.run.outbox.Awaits(p):
+	case err == nil, errors.Is(err, actor.ErrAnswerLost):
+		c.settle(p, outbox.Handled, now)
+	case c.run.shard.MayAct() && (c.isPermanent(p.To, err) || p.Expired(now)): // to a removed node, all others look removed
+		c.abandon(p, err, now)
+	default:
+		if p.Delayed(now) {
+			c.rt.log.Warn("durable send is delayed", "to", describeReceiver(p.To, c.rt.sys), "error", err)
+		}
+		if errors.Is(err, actor.ErrTimeout) {
+			c.settle(p, outbox.TimedOut, now)
+		} else {
+			c.settle(p, outbox.Refused, now)
+		}
+	}
+}
+
+// abandon makes the first send of a packet a dead letter.
+func (c *courier) abandon(p outbox.Packet, reason error, now time.Time) {
+	c.rt.undelivered(p.To, p.Sends[0], reason)
+	c.settle(p, outbox.Abandoned, now)
+}
+
+func (c *courier) settle(p outbox.Packet, result outbox.Result, now time.Time) {
+	if confirmed := c.run.outbox.Settle(p, result, now); confirmed != nil {
+		c.run.log.Confirm(confirmed)
+	}
+}
+
+// isPermanent reports whether an error means that the receiver will never handle a message.
+func (c *courier) isPermanent(to shardstate.Key, err error) bool {
+	var failed *actor.Failure
+	if errors.As(Outcome(err), &failed) { // its behavior's own
+		return failed.Code != actor.CodeCanceled
+	}
+	reasons := []error{actor.ErrMessageType, actor.ErrNotPortable, actor.ErrNotExposed}
+	if pid := receiverPID(to, c.rt.sys); pid != nil && pid.Address != actor.EntityAddress && strings.Contains("/"+pid.Id, "/$") {
+		reasons = append(reasons, actor.ErrNoActor, actor.ErrStopped, actor.ErrNodeRemoved) // it had no name that another one could take
+	}
+	return slices.ContainsFunc(reasons, func(r error) bool { return errors.Is(err, r) })
+}

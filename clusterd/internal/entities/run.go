@@ -1,0 +1,168 @@
+package entities
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
+	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+)
+
+const (
+	// retryDelay is the pause before the runtime repeats work of its own that has failed.
+	retryDelay = time.Second
+	// leasePollInterval is the time between two checks for a missing lease.
+	leasePollInterval = 100 * time.Millisecond
+	// maxPending bounds the timers of a shard, and separately its unconfirmed sends.
+	maxPending = 1 << 20
+)
+
+// run is what both executors share during one unbroken period in which this node serves a shard. It
+// connects the commit log, the timer queue and the outbox to each other and to the callers.
+//
+// Its fields never change, so any goroutine may read them. Only the shard actor calls its methods.
+type run struct {
+	rt    *Runtime
+	shard *shard
+	began time.Time
+	// ctx is cancelled as soon as the backend ends the run.
+	ctx    context.Context
+	cancel context.CancelFunc
+	// state is the shard's committed state. Only the backend applies commands to it.
+	state *shardstate.State
+
+	log    *commitlog.Log[heldCall]
+	timers *timerqueue.Queue
+	outbox *outbox.Outbox
+}
+
+// heldCall is a handled message whose outputs wait for a commit.
+type heldCall struct {
+	call    *call // nil if there is nothing to repeat in the next run
+	outputs []output
+}
+
+func newRun(s *shard, number uint64, state *shardstate.State) *run {
+	rt, term, lastSent := s.rt, number, state.LastSent()
+	if rt.cfg.without.term {
+		term = 1
+	}
+	if rt.cfg.without.counter {
+		lastSent = 0
+	}
+	r := &run{
+		rt: rt, shard: s, began: time.Now(), state: state,
+		log: commitlog.New[heldCall](commitlog.Config{
+			Shard: s.index, Run: number, Backend: rt.backend, Encode: rt.store == nil, Budget: rt.budget, Ledger: state.Ledger(),
+		}),
+		timers: timerqueue.New(state, number),
+		outbox: outbox.New(outbox.Config{State: state, LastNumber: lastSent, Windows: rt.windows, Reachable: rt.canReach}),
+	}
+	r.ctx, r.cancel = context.WithCancel(router.WithTerm(context.Background(), fmt.Sprintf("%012x", rt.backend.Generation()), term))
+	s.cancelAtEndOfRun(r.cancel)
+	return r
+}
+
+// ended reports whether the backend has ended the run. The actor may not have read that update yet.
+func (r *run) ended() bool { return r.ctx.Err() != nil }
+
+// now returns the shard's time.
+func (r *run) now() int64 { return r.log.Receipts().Now(r.rt.caller.Now()) }
+
+// propose adds a write to the log, and applies it to the entity. After an error it has done neither.
+func (r *run) propose(e *entity, w commitlog.Write) error {
+	if w.Receipt.GetKey() != "" && !w.Change.Delete { // a new key is growth too
+		if err := r.shard.capacity().growthError(); err != nil {
+			return err
+		}
+	}
+	for _, s := range w.Change.Sends { // number order is commit order, however long a handler has taken
+		s.Number = r.sendNumber()
+	}
+	if err := r.log.Propose(&e.pos, w); err != nil {
+		return logError(err)
+	}
+	e.apply(w.Change)
+	r.timers.Changed(w.Change)
+	return nil
+}
+
+func (r *run) sendNumber() uint64 {
+	if without := &r.rt.cfg.without; without.clock || without.counter {
+		return r.outbox.Number(time.Unix(0, 0))
+	}
+	return r.outbox.Number(time.Now())
+}
+
+// hold emits a message's outputs once the entity's changes have reached a level. own is the message's
+// command, or 0 if it has none.
+func (r *run) hold(e *entity, level Level, m *call, own uint64, outputs []output) {
+	if h := (heldCall{m, outputs}); !r.log.Hold(&e.pos, level, own, h) {
+		r.release(h)
+	}
+}
+
+// flush submits the log's batch if that is due, and has the actor woken if it waits for the backend.
+//
+// A busy shard first lets the goroutines that are ready add their messages. Go runs a woken goroutine
+// next, so the first message of each burst would otherwise get a round of replication to itself. With 17
+// callers of one shard this saves a tenth of the nodes' CPU time. Waiting on a timer would save another
+// tenth, but would delay messages that arrive at random times by milliseconds.
+func (r *run) flush() {
+	if gather := r.log.Flush(); gather {
+		runtime.Gosched()
+		r.shard.mailbox.Tell(gathered{})
+	}
+	if r.log.AwaitsAccepted() {
+		r.shard.awaitAccepted(r.log.Accepted())
+	}
+}
+
+// advance records the backend's progress, and emits the outputs that have waited for it.
+func (r *run) advance(p Progress) { r.log.Advance(p, r.release) }
+
+func (r *run) release(h heldCall) {
+	for i := range h.outputs {
+		h.outputs[i].emit(r.shard)
+	}
+}
+
+// end closes the parts, after the last advance.
+func (r *run) end() {
+	r.cancel()
+	r.outbox.Close()
+	r.log.Close()
+	r.returnHeld()
+}
+
+// returnHeld disposes of the messages whose commit this run will not see.
+func (r *run) returnHeld() {
+	unknown, repeat := r.log.TakeUnfinished()
+	for _, h := range unknown {
+		for _, o := range h.outputs {
+			o.endTrace(ErrUnknownOutcome)
+			r.rt.refuse(o.to, ErrUnknownOutcome)
+		}
+	}
+	for _, h := range repeat {
+		if h.call != nil {
+			r.returnCall(h.call)
+		}
+	}
+}
+
+// returnCall gives up a message that has had no effect, so that it is handled later, here or elsewhere.
+func (r *run) returnCall(m *call) {
+	switch m.msg.(type) {
+	case timerFired:
+		r.timers.RetryAll(time.Now())
+	case startEntity, incomingSend: // the start queue or the sender repeats it
+	default:
+		r.shard.requeue(m, time.Now())
+	}
+}

@@ -1,0 +1,107 @@
+package entities
+
+import (
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+)
+
+// shard is the part of a shard that outlives its runs, and that other goroutines use. It implements
+// [Shard]: it queues what the router and the backend pass to it, and signals the shard actor.
+type shard struct {
+	rt    *Runtime
+	index int
+
+	signals
+	// calls and typedCalls hold the messages that the two executors have not looked at yet.
+	calls      callQueue
+	typedCalls typedQueue
+	// relay collects the answers to the shard's sends.
+	relay relay
+	// watchdog knows the user code that occupies the actor.
+	watchdog watchdog
+	// live is the shard's part of the node's limit on live behaviors.
+	live liveShare
+	// lastQueue is the state of calls at the last check for overload. The backend's goroutine owns it.
+	lastQueue router.QueueSample
+}
+
+// call is a message for an entity.
+type call struct {
+	kind    *Kind
+	id      string
+	msg     any
+	from    *pa.PID // the caller, or nil
+	header  map[string]string
+	arrival timerqueue.Arrival
+	waits   bool // the callQueue counts it as waiting
+}
+
+func (m *call) key() shardstate.Key { return shardstate.Key{Kind: m.kind.Name, ID: m.id} }
+
+func newShard(rt *Runtime, index int) *shard {
+	s := &shard{rt: rt, index: index, signals: signals{nudge: make(chan struct{}, 1)}, live: liveShare{node: &rt.live}}
+	s.typedCalls.rt = rt
+	s.relay.sys, s.relay.signals = rt.sys, &s.signals
+	return s
+}
+
+// MayAct reports whether this node may answer for the shard at this moment.
+func (s *shard) MayAct() bool { return s.rt.backend.MayServe(s.index) && !s.rt.groups.Loading() }
+
+// HasRoom implements router.Home.
+func (s *shard) HasRoom(kind string, msg any, factor int) bool {
+	return s.rt.isTyped(kind) || s.calls.hasRoom(s.rt.kinds[kind], pa.UnwrapEnvelopeMessage(msg), factor)
+}
+
+// Take implements router.Home.
+func (s *shard) Take(kind, id string, msg any, since time.Time) {
+	_, m, from := pa.UnwrapEnvelope(msg)
+	c := &call{kind: s.rt.kinds[kind], id: id, msg: m, from: from, arrival: timerqueue.Arrival{Time: since}, header: headerOf(msg)}
+	if s.rt.isTyped(kind) {
+		if c.kind = s.rt.typedKind(kind); s.typedCalls.push(c) {
+			s.wake()
+		}
+	} else if signal, ok := s.calls.push(c); !ok {
+		s.dropStopped(c)
+	} else if signal {
+		s.mailbox.Tell(callsWaiting{})
+	}
+}
+
+func (s *shard) capacity() Capacity { return s.rt.backend.Capacity(s.index) }
+
+// requeue lets the router find the shard's next primary for a call. The time before lostPrimary does not
+// count toward Config.MaxWait.
+func (s *shard) requeue(m *call, lostPrimary time.Time) {
+	s.calls.release(m)
+	msg, since := m.msg, m.arrival.Time
+	if m.from != nil || m.header != nil {
+		msg = &pa.MessageEnvelope{Message: m.msg, Sender: m.from, Header: m.header}
+	}
+	if lostPrimary.After(since) {
+		since = lostPrimary
+	}
+	s.rt.groups.Requeue(m.kind.Name, m.id, msg, since)
+}
+
+// hasUnfinished reports whether the shard may still hold messages of a run that has ended.
+func (s *shard) hasUnfinished() bool { return len(s.peek().runChanges) > 0 || s.calls.len() > 0 }
+
+// close refuses the queued calls and all later ones.
+func (s *shard) close() {
+	s.typedCalls.close()
+	for _, m := range s.calls.close() {
+		s.dropStopped(m)
+	}
+}
+
+// dropStopped makes a call a dead letter, like a message in the mailbox of any actor that has stopped.
+func (s *shard) dropStopped(m *call) {
+	s.rt.sys.DeadLetter(entityPID(m.kind.Name, m.id), m.from, m.msg, actor.ErrStopped)
+}

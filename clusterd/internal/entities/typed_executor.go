@@ -1,0 +1,279 @@
+package entities
+
+import (
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// turnExecutor runs the typed entities of a shard during one run. Each turn runs on its own goroutine, on
+// a copy of its entity, and then joins the commit log. Everything else happens on the shard actor.
+type turnExecutor struct {
+	run    *run
+	rt     *Runtime
+	queue  *typedQueue
+	posted *workQueue
+
+	// active holds the entities that have work or uncommitted changes. No other entity takes memory here.
+	active map[shardstate.Key]*activation
+	// settling lists, oldest first, the entities that had no more work when they were added.
+	settling fifo[*activation]
+	// starved lists, oldest first, the entities whose timers or sends wait for a handler slot.
+	starved fifo[*activation]
+	// polling is set while a call of poll is scheduled.
+	polling bool
+	// open holds the calls that wait or run.
+	open map[callID]*openCall
+	// tasks holds the tasks that were started and whose end is not proposed yet.
+	tasks map[taskID]*taskRun
+	// failedSends holds the attempts of the sends that are failing.
+	failedSends map[sendSource]sendFailure
+	// cache is nil unless entities are loaded on demand.
+	cache *cache
+	// feed numbers the events and runs the projections.
+	feed *feedRun
+}
+
+// activation is a typed entity that has work.
+type activation struct {
+	entity
+	typed     *typed.Kind
+	loading   bool // the record has not arrived from the store yet
+	running   bool // a turn that may change the entity is in progress
+	readers   int  // queries in progress
+	postponed bool // a call of next is scheduled
+	settling  bool // the entity is in turnExecutor.settling
+
+	calls     fifo[*openCall]
+	queries   fifo[*openCall] // that wait for an overdue timer
+	packets   []*packet       // at most one per sending shard
+	internal  fifo[internalTurn]
+	bytes     int  // of the open calls
+	sendsNext bool // sends and calls take turns
+}
+
+func (a *activation) idle() bool {
+	return !a.loading && !a.running && !a.postponed && a.readers+len(a.calls)+len(a.queries)+len(a.packets)+len(a.internal) == 0
+}
+
+// newTurnExecutor starts the run's projections, and initializes the entities that exist without a message.
+func newTurnExecutor(r *run) *turnExecutor {
+	x := &turnExecutor{
+		run: r, rt: r.rt, queue: &r.shard.typedCalls, posted: &workQueue{signals: &r.shard.signals},
+		active: map[shardstate.Key]*activation{}, open: map[callID]*openCall{},
+		tasks: map[taskID]*taskRun{}, failedSends: map[sendSource]sendFailure{},
+	}
+	for _, k := range x.rt.host.Kinds { // order: entities are independent
+		for _, id := range k.Always {
+			if x.rt.ShardOf(slots.Of(id)) == r.shard.index {
+				x.posted.post(func() { x.queueInternal(shardstate.Key{Kind: k.Name, ID: id}, internalTurn{method: k.Init}) })
+			}
+		}
+	}
+	x.cache, x.feed = newCache(x), newFeedRun(r, x.posted)
+	return x
+}
+
+// work handles incoming messages and posted work in turns, for one time slice.
+func (x *turnExecutor) work() {
+	defer x.retire()
+	x.feed.advance(x.run.log.Applied())
+	for slice := (timeSlice{}); !x.run.ended(); {
+		resumed, m := x.resumeStarved(), x.queue.pop()
+		var do func()
+		if !x.run.log.Busy(Quorum) { // otherwise the backend wakes the actor
+			do = x.posted.pop()
+		}
+		if m == nil && do == nil && !resumed {
+			return
+		}
+		if do != nil && !x.run.ended() { // the end of the run may have caused its result
+			do()
+		}
+		if m != nil {
+			x.accept(m)
+		}
+		if !slice.next() {
+			x.run.shard.wake()
+			return
+		}
+	}
+}
+
+// resumeStarved gives a free handler slot to the entity that has waited longest, and reports whether it did.
+func (x *turnExecutor) resumeStarved() bool {
+	if len(x.starved) == 0 || !x.rt.host.handlers.available(storedWork) {
+		return false
+	}
+	a := x.starved.pop()
+	a.postponed = false
+	x.next(a)
+	return true
+}
+
+// pollInterval is the time between two calls of poll while work waits.
+const pollInterval = 250 * time.Millisecond
+
+func (x *turnExecutor) pollLater() {
+	if !x.polling {
+		x.polling = true
+		x.posted.after(pollInterval, x.poll)
+	}
+}
+
+// poll drops the expired calls that wait, or blocked handlers could keep the node's queue full. It also
+// wakes the actor for resumeStarved, because other shards free their slots without notice.
+func (x *turnExecutor) poll() {
+	x.polling = false
+	now, waiting, stale := x.run.now(), len(x.starved), map[*activation]bool{}
+	for _, c := range x.open { // order: into a set
+		a := x.active[c.key()]
+		if waiting += min(len(a.calls)+len(a.queries), 1); c.latest.Deadline <= now {
+			stale[a] = true
+		}
+	}
+	for a := range stale { // order: entities are independent
+		x.dropExpired(a, now)
+	}
+	x.publishQueues()
+	if waiting > 0 {
+		x.pollLater()
+	}
+}
+
+// accept passes a message to its entity.
+func (x *turnExecutor) accept(m *call) {
+	if !x.run.shard.MayAct() {
+		x.queue.release(m)
+		x.run.returnCall(m)
+		return
+	}
+	switch msg := m.msg.(type) {
+	case *durablepb.Call:
+		x.acceptCall(m, msg)
+	case *durablepb.Delivery:
+		x.acceptPacket(m, msg)
+	default:
+		x.queue.release(m)
+		x.rt.sys.DeadLetter(entityPID(m.kind.Name, m.id), m.from, m.msg, actor.ErrMessageType)
+	}
+}
+
+// activate returns an entity. The caller must call next, or the entity is never retired.
+func (x *turnExecutor) activate(key shardstate.Key) *activation {
+	a := x.active[key]
+	if a == nil {
+		a = &activation{entity: entity{key: key, kind: x.rt.typedKind(key.Kind), rec: x.run.state.Get(key).Clone()}, typed: x.rt.host.kind(key.Kind)}
+		x.active[key] = a
+		x.cache.activated(a)
+	}
+	return a
+}
+
+// retire forgets the idle entities whose changes are committed.
+func (x *turnExecutor) retire() {
+	for len(x.settling) > 0 {
+		a := x.settling[0]
+		if a.idle() && !(x.run.log.Settled(&a.pos) && x.run.log.Reached(&a.pos, Quorum)) {
+			return
+		}
+		if x.settling.pop().settling = false; a.idle() {
+			delete(x.active, a.key)
+			x.cache.touch(a)
+		}
+	}
+}
+
+// next starts an entity's next turn, unless one is running.
+func (x *turnExecutor) next(a *activation) {
+	for !a.loading {
+		for len(a.queries) > 0 && x.run.timers.Overdue(a.rec, &a.queries[0].arrival) == nil {
+			x.startQuery(a, a.queries.pop())
+		}
+		if a.running || a.postponed || !x.startOne(a) {
+			break
+		}
+	}
+	if len(a.calls)+len(a.queries) > 0 {
+		x.pollLater()
+	}
+	if a.idle() && !a.settling {
+		a.settling = true
+		x.settling.push(a)
+	}
+}
+
+// startOne starts or answers one item of an entity's work. It returns false if there is none.
+func (x *turnExecutor) startOne(a *activation) bool {
+	var m *timerqueue.Arrival
+	send := len(a.packets) > 0 && (a.sendsNext || len(a.calls) == 0)
+	switch {
+	case send:
+		m = &a.packets[0].arrival
+	case len(a.calls) > 0:
+		m = &a.calls[0].arrival
+	case len(a.queries) > 0: // last, or a stream of queries would let slow timers starve the calls
+		m = &a.queries[0].arrival
+	}
+	var timer *shardstate.Timer
+	if a.rec.TimerCount() > 0 { // most turns need not read the clock
+		timer = x.run.timers.First(a.rec, m, time.Now())
+	}
+	switch {
+	case m == nil && timer == nil && len(a.internal) == 0:
+		return false
+	case !x.run.shard.MayAct():
+		x.postpone(a, leasePollInterval)
+	case x.run.log.Busy(Quorum):
+		x.postpone(a, 0)
+	case len(a.internal) > 0:
+		x.startInternal(a)
+	case timer != nil:
+		x.startTimer(a, timer)
+	case send:
+		a.sendsNext = false
+		x.startSend(a)
+	case a.calls[0].awaitsKey():
+		return false
+	default:
+		a.sendsNext = true
+		x.startCall(a, a.calls.pop())
+	}
+	return true
+}
+
+func (x *turnExecutor) postpone(a *activation, delay time.Duration) {
+	a.postponed = true
+	x.posted.after(delay, func() { a.postponed = false; x.next(a) })
+}
+
+// endRun discards the unfinished turns without waiting for them. Their callers retry. It is idempotent.
+func (x *turnExecutor) endRun() {
+	for _, c := range x.open { // order: callers are independent
+		x.queue.refuse(c.call, "the entity is moving to another node")
+	}
+	for _, a := range x.active { // order: a sum
+		for _, p := range a.packets {
+			x.queue.release(p.call)
+		}
+	}
+	x.cache.close()
+	x.active, x.open, x.settling, x.starved, x.tasks, x.cache = nil, nil, nil, nil, nil, nil
+	x.queue.depths.Store(nil)
+}
+
+// publishQueues records the queues of typed entities.
+func (x *turnExecutor) publishQueues() {
+	queues := map[shardstate.Key]int{}
+	for key, a := range x.active { // order: into a map
+		if n := len(a.calls) + len(a.queries); n > 0 {
+			queues[key] = n
+		}
+	}
+	x.queue.depths.Store(&queues)
+}
