@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -110,6 +111,9 @@ func TestImportsPointOneWay(t *testing.T) {
 			if ours && !mayImport(l, to) {
 				t.Errorf("%s imports %s, which layer %s does not allow", dir, to, l.Dir)
 			}
+			if ours && !isImporter(dir, to) {
+				t.Errorf("%s imports %s, but is not among its Importers", dir, to)
+			}
 		}
 	}
 }
@@ -124,6 +128,75 @@ func mayImport(l Layer, to string) bool {
 		}
 	}
 	return false
+}
+
+func isImporter(from, to string) bool {
+	var allowed []string
+	for dir, importers := range Importers() {
+		if within(to, dir) {
+			allowed = append(append(allowed, dir), importers...)
+		}
+	}
+	return allowed == nil || slices.ContainsFunc(allowed, func(dir string) bool { return within(from, dir) })
+}
+
+func TestRulesRefuseBackwardImports(t *testing.T) {
+	for _, edge := range [][2]string{
+		{"entities", "backend/raft/planner"},
+		{"entities/commitlog", "entities/outbox"},
+		{"entities/timerqueue", "entities/typed"},
+		{"backend/raft", "backend/postgres/pgstore"},
+		{"backend/postgres", "backend/raft/layout"},
+		{"sharding/router", "entities/shardstate"},
+	} {
+		from, to := "clusterd/internal/"+edge[0], "clusterd/internal/"+edge[1]
+		if l, _ := layerOf(from); mayImport(l, to) && isImporter(from, to) {
+			t.Errorf("%s may import %s", from, to)
+		}
+	}
+}
+
+func TestClocklessSource(t *testing.T) {
+	race.SkipPure(t)
+	pkgs := load(t)
+	for _, p := range pkgs {
+		if l, _ := layerOf(p.dir()); !l.Clockless {
+			continue
+		}
+		for _, f := range impurities(t, pkgs, p.ImportPath, sources(t, p)) {
+			if !strings.Contains(f, "import of sync") {
+				t.Error(f)
+			}
+		}
+	}
+}
+
+// TestArchitectureShowsTheTree compares the tree in docs/architecture.md with the packages.
+func TestArchitectureShowsTheTree(t *testing.T) {
+	doc, err := os.ReadFile(filepath.Join(root(t), "docs", "architecture.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, tree, _ := strings.Cut(string(doc), "```\nclusterd/internal/\n")
+	tree, _, _ = strings.Cut(tree, "```")
+	var shown, parents, exist []string
+	for line := range strings.Lines(tree) {
+		name := strings.Fields(line)[0]
+		parents = append(parents[:strings.Index(line, name)/2-1], name)
+		if strings.TrimSpace(line) != name { // a folder without a description is not a package
+			shown = append(shown, path.Join(parents...))
+		}
+	}
+	for _, p := range load(t) {
+		dir, ok := strings.CutPrefix(p.dir(), "clusterd/internal/")
+		if top, _, _ := strings.Cut(dir, "/"); ok && slices.Contains([]string{"sharding", "entities", "backend", "testsupport"}, top) {
+			exist = append(exist, dir)
+		}
+	}
+	slices.Sort(shown)
+	if slices.Sort(exist); !slices.Equal(shown, exist) {
+		t.Errorf("docs/architecture.md shows\n%v\nwant\n%v", shown, exist)
+	}
 }
 
 func TestEveryLayerExists(t *testing.T) {

@@ -18,6 +18,8 @@ type Layer struct {
 	Imports []string
 	// Pure code has no I/O, clock, goroutine, lock or global randomness.
 	Pure bool
+	// Clockless code is like pure code, but may share data through locks and atomics.
+	Clockless bool
 	// Program code is a command or an example: it may use command-line, web
 	// and browser packages.
 	Program bool
@@ -29,7 +31,7 @@ type Layer struct {
 // Layers lists every folder, lowest first.
 func Layers() []Layer {
 	return []Layer{
-		{Dir: "clusterd/internal/testsupport/unknownfields", Support: true},
+		{Dir: "clusterd/internal/testsupport", Support: true},
 		{Dir: "remote/textfile"},
 		{Dir: "remote/throttle"},
 		{Dir: "remote/rawsocket", Imports: []string{"remote/internal/tcppair"}},
@@ -50,7 +52,6 @@ func Layers() []Layer {
 		{Dir: "seedjoin/discovery", Imports: []string{"clusterd/engine/member", "seedjoin/discovery", "remote/textfile", "remote/throttle"}},
 		{Dir: "clusterd/internal/core", Imports: []string{"clusterd/engine", "seedjoin"}, Pure: true},
 		{Dir: "clusterd/internal/wire", Imports: []string{"clusterd/internal/core", "clusterd/engine", "seedjoin"}},
-		{Dir: "clusterd/internal/testsupport/layers"},
 		{Dir: "clusterd/sim/cmd", Imports: []string{"clusterd/sim", "clusterd/engine", "clusterd/internal"}, Program: true},
 		{Dir: "clusterd/sim", Imports: []string{"clusterd/internal/core", "clusterd/internal/pqueue", "clusterd/engine", "seedjoin"}, Pure: true},
 		{Dir: "clusterd/lease", Imports: []string{"clusterd/lease", "clusterd/engine", "seedjoin/discovery", "clusterd/wholefile"}},
@@ -63,8 +64,6 @@ func Layers() []Layer {
 		{Dir: "clusterd/client", Imports: []string{"actor", "mailbox", "clusterd", "remote"}},
 		{Dir: "clusterd/internal/topics", Imports: []string{"actor", "mailbox", "clusterd"}},
 		{Dir: "clusterd/pubsub", Imports: []string{"actor", "clusterd"}},
-		{Dir: "clusterd/internal/entities/jsonb"},
-		{Dir: "clusterd/internal/entities/codec", Imports: []string{"clusterd/internal/entities/jsonb"}},
 		{Dir: "clusterd/internal/harness"},
 		{Dir: "clusterd/internal/inbox"},
 		{Dir: "clusterd/internal/inspect"},
@@ -74,10 +73,6 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/rtt", Pure: true},
 		{Dir: "clusterd/internal/identity", Pure: true},
 		{Dir: "clusterd/internal/sentinel", Pure: true},
-		{Dir: "clusterd/internal/testsupport/race"},
-		{Dir: "clusterd/internal/testsupport/longtest", Support: true},
-		{Dir: "clusterd/internal/testsupport/swarm"},
-		{Dir: "clusterd/internal/testsupport/hosts", Support: true},
 		{Dir: "clusterd/clustertest", Imports: []string{"clusterd", "mailbox", "remote/memnet"}, Support: true},
 		{Dir: "clusterd/internal/sharding/placement", Imports: []string{"clusterd/slots", "clusterd/engine"}, Pure: true},
 		{Dir: "clusterd/store", Imports: []string{"clusterd/internal/sentinel"}},
@@ -92,21 +87,30 @@ func Layers() []Layer {
 		{Dir: "clusterd/store/pebblestore", Imports: []string{"clusterd/store", "clusterd/internal/storeformat", "clusterd/wholefile"}},
 		{Dir: "clusterd/store/datadir", Imports: []string{"clusterd/store", "clusterd/store/boltstore", "clusterd/store/pebblestore", "clusterd/wholefile"}},
 		{Dir: "clusterd/store/boltstore", Imports: []string{"clusterd/store", "clusterd/wholefile"}},
-		{Dir: "clusterd/internal/entities/nocopy", Pure: true},
-		{Dir: "clusterd/internal/backend/raft/multiraft", Imports: []string{"clusterd/internal/pqueue", "clusterd/internal/backend/raft/groupspb", "clusterd/internal/entities/nocopy"}, Pure: true},
 		{Dir: "clusterd/internal/sharding", Imports: []string{"actor", "mailbox", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/sharding", Imports: []string{"actor", "mailbox", "clusterd", "clusterd/slots", "clusterd/engine", "remote/throttle"}},
+		{Dir: "clusterd/internal/entities/durablepb"},
+		{Dir: "clusterd/internal/entities/nocopy", Pure: true},
+		{Dir: "clusterd/internal/entities/jsonb"},
+		{Dir: "clusterd/internal/entities/codec", Imports: []string{"clusterd/internal/entities/jsonb"}},
+		{Dir: "clusterd/internal/entities/shardstate", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/nocopy", "clusterd/internal/pqueue", "clusterd/slots"}, Clockless: true},
+		{Dir: "clusterd/internal/entities/commitlog", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/shardstate", "clusterd/internal/entities/nocopy"}, Clockless: true},
+		{Dir: "clusterd/internal/entities/timerqueue", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/shardstate"}, Clockless: true},
+		{Dir: "clusterd/internal/entities/outbox", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/shardstate", "clusterd/internal/pqueue"}, Clockless: true},
+		{Dir: "clusterd/internal/entities", Imports: []string{"actor", "clusterd"}},
+		{Dir: "clusterd/internal/backend/raft/groupspb"},
+		{Dir: "clusterd/internal/backend/raft/multiraft", Imports: []string{"clusterd/internal/pqueue", "clusterd/internal/backend/raft/groupspb", "clusterd/internal/entities/nocopy"}, Pure: true},
 		{Dir: "clusterd/internal/backend/raft/planner", Imports: []string{"clusterd/engine/member", "clusterd/slots", "clusterd/internal/backend/raft/multiraft"}, Pure: true},
+		{Dir: "clusterd/internal/backend/raft", Imports: []string{"actor", "clusterd"}},
+		{Dir: "clusterd/internal/backend/postgres/ownership", Imports: []string{"clusterd/engine/member"}, Pure: true},
+		{Dir: "clusterd/internal/backend/postgres/pgstore", Imports: []string{"clusterd/internal/backend/postgres/ownership", "clusterd/internal/entities", "clusterd/slots"}},
+		{Dir: "clusterd/internal/backend/postgres", Imports: []string{"clusterd", "remote/throttle"}},
 		{Dir: "clusterd/sharding/durable/durabletest", Imports: []string{"actor", "clusterd/sharding/durable"}, Support: true},
 		{Dir: "clusterd/ring", Imports: []string{"clusterd", "seedjoin"}},
 		{Dir: "clusterd/entity", Imports: []string{"actor", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/entity/embedded", Imports: []string{"clusterd"}},
-		{Dir: "clusterd/internal/backend/postgres/ownership", Imports: []string{"clusterd/engine/member"}, Pure: true},
-		{Dir: "clusterd/internal/backend/postgres/pgstore", Imports: []string{"clusterd/internal/entities/jsonb", "clusterd/internal/backend/postgres/pgstore", "clusterd/internal/entities", "clusterd/slots"}},
 		{Dir: "clusterd/entity/postgres/postgrestest", Support: true},
 		{Dir: "clusterd/entity/entitytest", Imports: []string{"actor", "clusterd", "remote/throttle"}, Support: true},
-		{Dir: "clusterd/internal/entities", Imports: []string{"actor", "mailbox", "clusterd", "remote/throttle"}},
-		{Dir: "clusterd/internal/backend", Imports: []string{"actor", "mailbox", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/ring/wide"},
 		{Dir: "clusterd/ring/internal/ringpb"},
 		{Dir: "clusterd/ring/internal/token", Pure: true},
@@ -114,11 +118,24 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/clusterbackup/cut", Pure: true},
 		{Dir: "clusterd/internal/clusterbackup", Imports: []string{"actor", "clusterd"}},
 		{Dir: "clusterd/backup", Imports: []string{"clusterd"}},
-		{Dir: "clusterd/internal/backend/postgres/pgimport", Imports: []string{"clusterd"}},
 		{Dir: "clusterd/admin", Imports: []string{"actor", "clusterd", "remote"}},
 		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/internal/inspect", "clusterd/backup", "clusterd/internal/backend/postgres/pgimport", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "clusterd/store", "remote/textfile"}, Program: true},
 		{Dir: "examples/internal/seedflag", Imports: []string{"examples/internal", "seedjoin/discovery"}, Program: true},
 		{Dir: "examples", Imports: []string{"actor", "mailbox", "remote", "clusterd", "examples/internal/launcher", "examples/internal/seedflag"}, Program: true},
+	}
+}
+
+// Importers lists the folders that only certain others may import. The rule for a folder below
+// another one adds to that folder's rule.
+func Importers() map[string][]string {
+	const internal = "clusterd/internal/"
+	return map[string][]string{
+		internal + "entities":                  {internal + "backend", "clusterd/entity", "clusterd/sharding/durable", "clusterd/admin"},
+		internal + "entities/durablepb":        {internal + "sharding/router"},
+		internal + "backend/raft":              {"clusterd/sharding/durable"},
+		internal + "backend/raft/layout":       {internal + "backend/postgres/pgimport"},
+		internal + "backend/postgres":          {"clusterd/entity/postgres"},
+		internal + "backend/postgres/pgimport": {"clusterd/pandoctl"},
 	}
 }
 
@@ -128,7 +145,7 @@ func Bans() map[string]string {
 	const protoactor = "github.com/asynkron/protoactor-go/"
 	return map[string]string{
 		protoactor + "remote":        "Pando has its own transport",
-		protoactor + "cluster":       "it brings Consul, etcd and Kubernetes clients",
+		protoactor + "cluster":       "it brings gRPC",
 		protoactor + "router":        "its routers race",
 		protoactor + "plugin":        "it leaks a goroutine a timer",
 		protoactor + "persistence":   "it ends the process on errors",
