@@ -25,7 +25,7 @@ var (
 	ErrNotFinalized   = fmt.Errorf("%w: timers and messages to others need clusterd.Config.FinalizeUpgrades, or pandoctl finalize once", ErrNotDone)
 )
 
-// codes are how an error travels to an caller on another node.
+// codes are how an error travels to a caller on another node.
 var codes = []struct {
 	code string
 	err  error

@@ -139,7 +139,7 @@ type listing struct {
 	used time.Time
 }
 
-// listCall is a request and its caller. Without an caller it ends its listing.
+// listCall is a request and its caller. Without a caller it ends its listing.
 type listCall struct {
 	*durablepb.List
 	from *pa.PID

@@ -37,7 +37,7 @@ func (st *State) Freeze() *Frozen {
 		t := st.kinds[name]
 		k := frozenKind{name: name, ids: make([]string, 0, t.count), records: make([]*Record, 0, t.count)}
 		for _, m := range t.slots {
-			for id, rec := range m {
+			for id, rec := range m { // order: the same
 				k.ids = append(k.ids, id)
 				k.records = append(k.records, rec)
 			}
@@ -116,7 +116,7 @@ func (st *State) snapshotSends() *durablepb.Shard {
 	}
 	for shard, in := range st.in { // order: the same
 		m := &durablepb.Received{Shard: shard, Low: in.low}
-		for k, n := range in.last {
+		for k, n := range in.last { // order: the same
 			m.Last = append(m.Last, &durablepb.Confirmed{Kind: k.Kind, Id: k.ID, Number: n})
 		}
 		out.Received = append(out.Received, m)
