@@ -92,8 +92,12 @@ func (m *Machine) releaseNext(k *tokens) {
 		return
 	}
 	unanswered, unresponsive := m.unansweredSlots(k)
+	limit := k.moveLimit
+	if m.adaptive && !m.view.Hosted(k.name) { // no receiver sets the pace, and each batch costs CPU time
+		limit = k.dropLimit
+	}
 	// If each acknowledgement released what it frees, hand-offs would split until each had one slot.
-	room := k.moveLimit + k.extraMoves + k.stallMoves + unanswered + k.stalled.Len() - k.moving()
+	room := limit + k.extraMoves + k.stallMoves + unanswered + k.stalled.Len() - k.moving()
 	if k.inTransit > 0 && room < k.moveLimit/4 {
 		return
 	}
@@ -129,10 +133,12 @@ func (m *Machine) unansweredSlots(k *tokens) (n int, unresponsive []uint16) {
 }
 
 // SetMoveLimit bounds the slots of a kind that this node hands off at a time, to between 1 and
-// Config.Moves. Slots with many entities call for a lower limit.
+// Config.Moves. Slots with many entities call for a lower limit. The default of Config.Moves does not
+// apply to slots that no member can take over.
 func (m *Machine) SetMoveLimit(kind string, moves int) {
 	if k := m.kind(kind); k != nil {
-		k.moveLimit = min(max(moves, 1), m.cfg.Moves)
+		k.dropLimit = max(moves, 1)
+		k.moveLimit = min(k.dropLimit, m.cfg.Moves)
 	}
 }
 

@@ -23,6 +23,7 @@ type tokens struct {
 	earlyPlan      uint32
 	claimed        slots.Set // in custody at any time since this view began
 	moveLimit      int       // slots that may be on their way at a time
+	dropLimit      int       // replaces moveLimit if no member can take the slots over
 	extraMoves     int       // allowed beyond moveLimit, where round trips are long
 	stallMoves     int       // allowed beyond moveLimit, because slots have stalled in a leave
 	inTransit      int       // slots in outgoing hand-offs
@@ -33,7 +34,7 @@ type tokens struct {
 }
 
 func newTokens(t *table, moveLimit int) *tokens {
-	return &tokens{name: t.name, table: t, moveLimit: moveLimit, epoch: new([slots.Count]Epoch)}
+	return &tokens{name: t.name, table: t, moveLimit: moveLimit, dropLimit: moveLimit, epoch: new([slots.Count]Epoch)}
 }
 
 // custody returns the slots that are held, stopping or in transit from here.

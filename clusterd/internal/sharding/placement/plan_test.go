@@ -1,0 +1,28 @@
+package placement
+
+import (
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+func TestLastHostDropsSlotsInBatchesThatFollowItsEntities(t *testing.T) {
+	for name, c := range map[string]struct{ moves, limit, want int }{
+		"no entities":   {0, 512 * slots.Count, slots.Count},
+		"many entities": {0, 10, 10},
+		"fixed pace":    {8, slots.Count, 8},
+	} {
+		l := newLab(t)
+		a := New(Config{Self: labNode("a"), Kinds: l.kinds, Moves: c.moves})
+		l.machines["a"], l.slow = a, "a"
+		l.enter("a", 1, "a")
+		a.SetMoveLimit("room", c.limit)
+		if err := a.Step(l.now, View{Number: 2, Leader: "a", Members: []Member{{Node: labNode("a"), Status: member.Leaving, Kinds: l.kinds}}}); err != nil {
+			t.Fatal(err)
+		}
+		if got := a.kind("room").stopping.Len(); got != c.want {
+			t.Errorf("%s: the first batch has %d slots, want %d", name, got, c.want)
+		}
+	}
+}
