@@ -15,12 +15,14 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/entity/embedded"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding"
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 const (
@@ -35,7 +37,9 @@ var storeNames = []string{"durable", "ring", "replicated"}
 type cluster struct {
 	*clustertest.Kit
 	dir      string
-	upgraded bool // whether the cluster reads recorded data, as opposed to writing it
+	engine   datadir.Engine
+	typed    *typedApp // nil for a program without the features of protocol version 3
+	upgraded bool      // whether the cluster reads recorded data, as opposed to writing it
 	backups  map[int]map[string]func() (admin.Copy, error)
 }
 
@@ -50,14 +54,20 @@ func (c *cluster) run(t *testing.T, f func()) {
 
 func (c *cluster) config(node int) clusterd.Config {
 	c.backups[node] = map[string]func() (admin.Copy, error){}
-	open := func(name string) *boltstore.Store {
-		s, err := boltstore.Open(filepath.Join(c.dir, fmt.Sprint(node), name))
+	open := func(name string) datadir.Store {
+		s, err := c.engine.Open(filepath.Join(c.dir, fmt.Sprint(node), name))
 		must(c.T, err)
-		c.backups[node][name] = func() (admin.Copy, error) { return s.Snapshot() }
+		c.backups[node][name] = s.Snapshot
 		return s
 	}
+	cfg := durable.Config{Shards: 2, Expect: 1, Store: open("durable")}
+	kinds := []durable.AnyKind{notes, journals, inboxes(c.upgraded)}
+	entities := durable.Host(cfg, kinds...)
+	if c.typed != nil {
+		entities = entity.Host(embedded.New(cfg, append(kinds, keyedNotes)...), c.typed.handlers()...)
+	}
 	return clusterd.Config{Seeds: []string{"n1:1"}, Services: []clusterd.Service{
-		durable.Host(durable.Config{Shards: 2, Expect: 1, Store: open("durable")}, notes, journals, inboxes(c.upgraded)),
+		entities,
 		ring.Host(ring.Config{Store: open("ring")}),
 		replicated.Host(replicated.StoredIn(open("replicated")), highScores),
 		sharding.Host(echoes),

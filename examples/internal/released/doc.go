@@ -1,26 +1,45 @@
 // Package released tests that this version keeps the promises of every release. For each released
 // commit, api_COMMIT_test.go uses all exported names, and testdata/COMMIT holds what the release
-// produced:
+// produced. Every release has:
 //
-//	flags.txt        the commands, flags and defaults of the programs
-//	frames.txt       every protobuf message, with all fields set
-//	routes.txt       the admin service's routes, arguments, JSON keys and metrics
-//	unfinalized.zip  three nodes' stores: durable states and events, the ring, replicated data
-//	finalized.zip    the same after FinalizeUpgrade, with pending timers and sends
-//	backup.zip       backups of such a cluster
-//	queue.zip        a reliable.FileQueue
-//	kv.zip, cql.zip  a sample's directory and backup, and its replies to a list of queries
+//	flags.txt           the commands, flags and defaults of the programs
+//	frames.txt          every protobuf message, with all fields set
 //
-// Release 0c22e17 has only the first two. Its stored data is tested in examples/kv, and the routes
-// of the chat, which are the same in both releases, in examples/chat.
+// Releases since 4e52676e also have:
 //
-// To add a release, or to regenerate the files of 4e52676e or a later one, run:
+//	routes.txt          the admin service's routes, arguments, JSON keys and metrics
+//	unfinalized.zip     three nodes' stores: durable states and events, the ring, replicated data
+//	finalized.zip       the same after FinalizeUpgrade, with pending timers and sends
+//	backup.zip          backups of the single nodes of such a cluster
+//	queue.zip           a reliable.FileQueue
+//	kv.zip, cql.zip     a sample's directory and backup, and its replies to a list of queries
+//
+// Releases since cdf0e026 also have:
+//
+//	typed-routes.txt    like routes.txt, for a node with typed entities
+//	orders-routes.txt   the routes of the sample orders
+//	typed-bolt.zip      like finalized.zip, plus typed states, idempotency keys, timers, pending and
+//	                    parked sends, tasks, a job, histories and feeds
+//	typed-pebble.zip    the same on Pebble
+//	cluster-backup.zip  a backup of that whole cluster
+//	postgres.sql        the same typed entities in PostgreSQL, with a projection into a table
+//
+// The stored data of 0c22e17 is tested in examples/kv, and the routes of the chat in examples/chat.
+//
+// Except for the samples, data is written and read in virtual time, so the date has no effect on timers
+// and expiry. The tests that build programs or start PostgreSQL run only if PANDO_TEST_LONG is set.
+//
+// # Adding a release
+//
+// Add the commit to protocolOf, its new programs to commands, and its new routes to adminRequests or
+// typedRequests. Then run the following, with PostgreSQL installed and pg_dump in PATH:
 //
 //	examples/internal/released/record COMMIT
 //
 // The script copies this package into a temporary clone of the commit and runs it there, so the
-// release's own code writes the files. The tests must therefore compile against that commit. Add
-// new programs to commands, and new routes to adminRequests, first.
+// release's own code writes the files. Further arguments go to go test, so -run selects files. The
+// tests must compile against that commit: to record an older release again, use the script in a
+// checkout of the release that followed it.
 //
 // Never edit a recorded file to make a test pass: the failure means that users of that release
 // would break.

@@ -15,9 +15,10 @@ import (
 type text = wrapperspb.StringValue
 
 var (
-	notes    = durable.NewKind("note", func(string) durable.Behavior[*text] { return &note{} })
-	journals = durable.Kind[*text]{Name: "journal", SnapshotEvery: 4, New: func(string) durable.Behavior[*text] { return &journal{} }}
-	echoes   = actor.NewKind("echo", func(string) actor.Behavior[*text] { return echo{} })
+	notes      = durable.NewKind("note", func(string) durable.Behavior[*text] { return &note{} })
+	journals   = durable.Kind[*text]{Name: "journal", SnapshotEvery: 4, New: func(string) durable.Behavior[*text] { return &journal{} }}
+	keyedNotes = durable.Kind[*text]{Name: "keyed-note", KeyTTL: 24 * time.Hour, New: notes.New}
+	echoes     = actor.NewKind("echo", func(string) actor.Behavior[*text] { return echo{} })
 )
 
 // note is a durable entity with a state. It executes commands, and replies with its text.
@@ -131,6 +132,13 @@ func (c *cluster) checkEntities(group string) {
 	c.wantText(notes, group+"deleted", "")
 	c.wantText(journals, group+"events", "ab")
 	c.wantText(journals, group+"compacted", "abcdef")
+}
+
+// askOnce asks with an idempotency key. The reply shows whether it was handled again.
+func (c *cluster) askOnce(group string) {
+	got, err := durable.AskOnce[*text](c.T.Context(), durable.Ref(c.Node(1), keyedNotes, group), "key", wrapperspb.String("append a"))
+	must(c.T, err)
+	equal(c.T, "reply to AskOnce", got.Value, "a")
 }
 
 func (c *cluster) writeTimersAndSends(group string) {

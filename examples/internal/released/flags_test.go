@@ -9,20 +9,20 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/pando-go/pando/examples/internal/proctest"
 )
+
+const pandoctl = "clusterd/pandoctl"
 
 // commands are the programs and subcommands whose flags are recorded.
 var commands = []string{
-	"clusterd/pandoctl", "clusterd/sim/cmd/pandosim",
+	pandoctl, "clusterd/sim/cmd/pandosim",
 	"examples/chat", "examples/chat join", "examples/chat node",
 	"examples/cql", "examples/cql node",
 	"examples/kv", "examples/kv backup", "examples/kv node", "examples/kv restore", "examples/kv/bench",
 	"examples/measure daemons", "examples/measure failover", "examples/measure gossiptable", "examples/measure handover",
 	"examples/measure heartbeats", "examples/measure join", "examples/measure shards", "examples/measure simday",
 	"examples/measure singleton", "examples/measure spread",
-	"examples/traps",
+	"examples/orders", "examples/traps",
 }
 
 // machineDefaults are the flags whose defaults depend on the machine, and so are not recorded.
@@ -37,24 +37,35 @@ var changed = map[string]string{
 // TestSystemFlags checks that each program still has its released commands, flags and defaults.
 // Each line of the file has a command, a flag, and its default as the help prints it.
 func TestSystemFlags(t *testing.T) {
-	proctest.Skip(t)
+	longOnly(t)
 	forEachRelease(t, "flags.txt", recordFlags, checkFlags)
 }
 
 func recordFlags(t *testing.T) (text []byte) {
-	for _, command := range commands {
+	for _, command := range append(pandoctlCommands(t), commands...) {
 		flags := flagsOf(t, command)
 		if len(flags) == 0 {
 			t.Fatalf("%s has no flags", command)
 		}
 		for _, name := range slices.Sorted(maps.Keys(flags)) {
-			if slices.Contains(machineDefaults, command+" "+name) {
+			if slices.Contains(machineDefaults, command+" "+name) || strings.HasPrefix(command, pandoctl+" ") {
 				flags[name] = ""
 			}
 			text = fmt.Appendf(text, "%s|%s|%s\n", command, name, flags[name])
 		}
 	}
 	return text
+}
+
+// pandoctlCommands returns the subcommands of pandoctl that have flags. Their defaults are recorded
+// only once, for pandoctl itself.
+func pandoctlCommands(t *testing.T) (all []string) {
+	for _, name := range slices.Sorted(maps.Keys(flagsOf(t, pandoctl))) {
+		if !strings.HasPrefix(name, "-") && name != "completion" {
+			all = append(all, pandoctl+" "+name)
+		}
+	}
+	return all
 }
 
 func checkFlags(t *testing.T, recorded []byte) {
@@ -79,12 +90,12 @@ func checkFlags(t *testing.T, recorded []byte) {
 
 var (
 	flagLine    = regexp.MustCompile(`(?m)^  (-\S+)`)
-	commandLine = regexp.MustCompile(`(?m)^  ([a-z]+) `)
-	defaultText = regexp.MustCompile(`\(default .*\)\s*$`)
+	commandLine = regexp.MustCompile(`(?m)^  ([a-z][a-z-]*) `)
+	defaultText = regexp.MustCompile(`\(default .*\)$`)
 )
 
 // flagsOf returns the flags that a command's help lists, with their defaults. The subcommands of
-// pandoctl share their flags, so they are returned like flags without a default.
+// pandoctl are returned like flags without a default.
 func flagsOf(t *testing.T, command string) map[string]string {
 	words := strings.Fields(command)
 	help, _ := exec.Command(build(t, words[0]), append(words[1:], "-h")...).CombinedOutput() // some exit with 2
@@ -95,9 +106,10 @@ func flagsOf(t *testing.T, command string) map[string]string {
 		if i+1 < len(at) {
 			end = at[i+1][0]
 		}
-		flags[string(help[m[2]:m[3]])] = strings.TrimSpace(defaultText.FindString(string(help[m[0]:end])))
+		unwrapped := strings.Join(strings.Fields(string(help[m[0]:end])), " ")
+		flags[string(help[m[2]:m[3]])] = defaultText.FindString(unwrapped)
 	}
-	if command == "clusterd/pandoctl" {
+	if command == pandoctl {
 		for _, m := range commandLine.FindAllSubmatch(help, -1) {
 			flags[string(m[1])] = ""
 		}

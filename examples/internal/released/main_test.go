@@ -5,14 +5,14 @@ import (
 	"bytes"
 	"flag"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/sharding/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 var recording = flag.String("record", "", "write testdata for this `commit`; only for the script record")
@@ -73,16 +73,13 @@ func forEachArchive(t *testing.T, name string, record, check func(t *testing.T, 
 
 // adoptStores marks the stores below dir as originals, which they are in an upgrade. Unpacking has
 // changed their inodes, so nodes would treat them as copies.
-func adoptStores(t *testing.T, dir string) {
-	must(t, filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
-		if err != nil || filepath.Ext(path) != ".db" {
-			return err
-		}
-		s, err := boltstore.Open(filepath.Dir(path))
-		must(t, err)
-		must(t, s.Adopt())
-		return s.Close()
-	}))
+func adoptStores(t *testing.T, dir string) { must(t, datadir.Adopt(dir)) }
+
+// longOnly marks a test that runs the Go toolchain or other real processes.
+func longOnly(t *testing.T) {
+	t.Helper()
+	proctest.Skip(t)
+	proctest.LongOnly(t)
 }
 
 // build builds the program in a folder of the module, unless that is done, and returns its path.

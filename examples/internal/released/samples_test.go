@@ -34,7 +34,7 @@ type sampleNode struct {
 // TestSystemSampleData starts each sample on the directory of a released node that was killed, and
 // on its restored backup. The sample must reply to all queries as the release did.
 func TestSystemSampleData(t *testing.T) {
-	proctest.Skip(t)
+	longOnly(t)
 	t.Setenv("PANDO_TOKEN", adminToken)
 	for _, s := range []sample{kvSample, cqlSample} {
 		t.Run(s.name, func(t *testing.T) { forEachArchive(t, s.name+".zip", s.record, s.check) })
@@ -164,12 +164,12 @@ var cqlSample = sample{
 	backup: func(t *testing.T, node sampleNode, to string) {
 		must(t, os.Mkdir(to, 0o700))
 		for _, name := range cqlStores {
-			run(t, build(t, "clusterd/pandoctl"), "-admin", node.admin, "backup", filepath.Join(to, name), name)
+			run(t, build(t, pandoctl), "-admin", node.admin, "backup", filepath.Join(to, name), name)
 		}
 	},
 	restore: func(t *testing.T, from, to string) {
 		for _, name := range cqlStores {
-			run(t, build(t, "clusterd/pandoctl"), "restore", filepath.Join(to, name), filepath.Join(from, name))
+			run(t, build(t, pandoctl), "restore", filepath.Join(to, name), filepath.Join(from, name))
 		}
 	},
 }

@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path"
 	"path/filepath"
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/examples/internal/proctest"
+	"github.com/pando-go/pando/clusterd/backup"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 // Virtual time starts at midnight on 1 January 2000, when the release writes its data.
@@ -23,19 +25,60 @@ func TestStores(t *testing.T) {
 	for name, finalized := range map[string]bool{"unfinalized": false, "finalized": true} {
 		t.Run(name, func(t *testing.T) {
 			forEachArchive(t, name+".zip", func(t *testing.T, dir string) {
-				c := &cluster{dir: dir}
+				c := &cluster{dir: dir, engine: datadir.Bolt}
 				c.run(t, func() { c.writeAll(finalized) })
 			}, func(t *testing.T, dir string) {
 				adoptStores(t, dir)
-				checkAll(t, dir, finalized)
+				checkAll(t, &cluster{dir: dir, engine: datadir.Bolt}, finalized)
 			})
 		})
 	}
 }
 
+// TestTypedStores is like TestStores for a cluster that also has typed entities, on each engine.
+func TestTypedStores(t *testing.T) {
+	for _, engine := range []datadir.Engine{datadir.Pebble, datadir.Bolt} {
+		t.Run(string(engine), func(t *testing.T) {
+			forEachArchive(t, "typed-"+string(engine)+".zip", func(t *testing.T, dir string) {
+				c := &cluster{dir: dir, engine: engine, typed: newTypedApp(false)}
+				c.run(t, func() { c.writeAll(true) })
+				// Reopening makes Pebble flush its log, so one node has its data in tables.
+				stores, err := datadir.OpenAll(filepath.Join(dir, "1"), storeNames...)
+				must(t, err)
+				must(t, stores.Close())
+			}, func(t *testing.T, dir string) {
+				adoptStores(t, dir)
+				checkAll(t, &cluster{dir: dir, engine: engine, typed: newTypedApp(true)}, true)
+			})
+		})
+	}
+}
+
+// TestClusterBackup verifies and restores a release's backup of a whole cluster, and starts a cluster on it.
+func TestClusterBackup(t *testing.T) {
+	forEachArchive(t, "cluster-backup.zip", recordClusterBackup, func(t *testing.T, dir string) {
+		saved, err := backup.OpenCluster(t.Context(), filepath.Join(dir, "backup"), nil)
+		must(t, err)
+		must(t, saved.Restore(t.Context(), []string{filepath.Join(dir, "1")}, backup.Options{}))
+		checkAll(t, &cluster{dir: dir, engine: datadir.Pebble, typed: newTypedApp(true)}, true)
+	})
+}
+
+func recordClusterBackup(t *testing.T, dir string) {
+	c := &cluster{dir: t.TempDir(), engine: datadir.Pebble, typed: newTypedApp(false)}
+	c.run(t, func() {
+		c.writeAll(true)
+		c.startAdmin(2)
+		c.startAdmin(3)
+		stream := c.startAdmin(1)("POST /backup-cluster").Body
+		_, err := backup.Save(c.T.Context(), stream, filepath.Join(dir, "backup"), backup.SaveOptions{})
+		must(c.T, err)
+	})
+}
+
 // TestSystemBackup restores the backups of a release with pandoctl, and starts a cluster on them.
 func TestSystemBackup(t *testing.T) {
-	proctest.Skip(t)
+	longOnly(t)
 	forEachArchive(t, "backup.zip", recordBackups, func(t *testing.T, dir string) {
 		restored := t.TempDir()
 		for _, name := range storeNames {
@@ -44,14 +87,14 @@ func TestSystemBackup(t *testing.T) {
 			if name == "replicated" { // every node has all of it
 				files = files[:1]
 			}
-			run(t, build(t, "clusterd/pandoctl"), append([]string{"restore", filepath.Join(restored, "1", name)}, files...)...)
+			run(t, build(t, pandoctl), append([]string{"restore", filepath.Join(restored, "1", name)}, files...)...)
 		}
-		checkAll(t, restored, true)
+		checkAll(t, &cluster{dir: restored, engine: datadir.Bolt}, true)
 	})
 }
 
 func recordBackups(t *testing.T, dir string) {
-	c := &cluster{dir: t.TempDir()}
+	c := &cluster{dir: t.TempDir(), engine: datadir.Bolt}
 	c.run(t, func() {
 		c.writeAll(true)
 		for node := 1; node <= nodeCount; node++ {
@@ -74,10 +117,17 @@ func (c *cluster) writeAll(finalized bool) {
 	if finalized {
 		c.finalize()
 	}
+	if c.typed != nil {
+		c.writeProjected()
+	}
 	for _, group := range entityGroups {
 		c.writeEntities(group)
 		if finalized {
 			c.writeTimersAndSends(group)
+		}
+		if c.typed != nil {
+			c.askOnce(group)
+			c.writeTyped(group)
 		}
 		c.startNodes()
 	}
@@ -86,8 +136,16 @@ func (c *cluster) writeAll(finalized bool) {
 	time.Sleep(10 * time.Second) // for writes in the background
 }
 
-func checkAll(t *testing.T, dir string, finalized bool) {
-	c := &cluster{dir: dir, upgraded: true}
+// protocolOf has the highest protocol version of each release with recorded stores.
+var protocolOf = map[string]int{"4e52676e": 2, "cdf0e026": 3}
+
+// checkAll runs a cluster on the data of the release after which the test is named.
+func checkAll(t *testing.T, c *cluster, finalized bool) {
+	c.upgraded = true
+	protocol := 1
+	if finalized {
+		protocol = protocolOf[path.Base(t.Name())]
+	}
 	c.run(t, func() {
 		time.Sleep(time.Until(upgradeTime))
 		c.startNodes()
@@ -97,16 +155,26 @@ func checkAll(t *testing.T, dir string, finalized bool) {
 				if finalized {
 					c.checkTimersAndSends(group, due)
 				}
+				if c.typed != nil {
+					c.wantText(keyedNotes, group, "a")
+					c.askOnce(group)
+				}
+			}
+			if c.typed != nil {
+				c.checkTyped(due)
 			}
 			c.checkRing(due)
 			c.checkReplicated()
 			time.Sleep(time.Until(dueTime.Add(5 * time.Second)))
 		}
-		if got := c.Node(1).Finalized(); got > 2 {
+		if got := c.Node(1).Finalized(); int(got) > protocol {
 			c.T.Errorf("opening the stores has finalized version %d, which prevents a rollback", got)
 		}
 		c.checkEntitiesAcceptWrites(finalized)
 		c.checkTablesAcceptWrites()
+		if c.typed != nil {
+			c.checkTypedAcceptsWrites()
+		}
 	})
 }
 

@@ -1,6 +1,7 @@
 package released
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -15,6 +16,7 @@ type limit struct{ Rate, Burst int }
 
 var (
 	names   = ring.NewTable[*text]("names")
+	dropped = ring.NewTable[*text]("dropped")
 	maximum = ring.NewTable("maximum", ring.Merge(func(a, b *text) *text { return wrapperspb.String(max(a.Value, b.Value)) }))
 
 	settings   = replicated.NewMap[string]("settings")
@@ -47,6 +49,10 @@ func (c *cluster) writeRing() {
 	c.put(names, "deleted", "f")
 	must(c.T, names.At(c.Node(1)).Delete(c.T.Context(), "deleted", ring.All))
 	c.put(maximum, "merged", "m")
+	if c.typed != nil {
+		c.put(dropped, "key", "g")
+		must(c.T, dropped.At(c.Node(1)).Drop(c.T.Context()))
+	}
 }
 
 func (c *cluster) checkRing(due bool) {
@@ -62,6 +68,11 @@ func (c *cluster) checkRing(due bool) {
 	c.wantValue(names, "plain", "a")
 	c.wantValue(names, "second", "c", ring.Part("partition"))
 	c.wantValue(maximum, "merged", "m")
+	if c.typed != nil {
+		if _, _, err := dropped.At(c.Node(2)).Get(c.T.Context(), "key", ring.All); !errors.Is(err, ring.ErrDropped) {
+			c.T.Errorf("dropped table: got %v, want ErrDropped", err)
+		}
+	}
 }
 
 func (c *cluster) writeReplicated() {

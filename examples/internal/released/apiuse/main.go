@@ -4,8 +4,9 @@
 // version if programs written against that commit do, also where a type has moved
 // behind an alias.
 //
-//	cd examples/internal/released
-//	go run ./apiuse COMMIT
+// The script record runs it on a checkout of the commit:
+//
+//	go run ./apiuse COMMIT CHECKOUT
 package main
 
 import (
@@ -21,31 +22,22 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"strings"
 )
 
 func main() {
 	out := flag.String("o", "", "write the program into this file (default api_COMMIT_test.go)")
 	flag.Parse()
-	if flag.NArg() != 1 {
-		fmt.Fprintln(os.Stderr, "usage: apiuse [-o FILE] COMMIT")
+	if flag.NArg() != 2 {
+		fmt.Fprintln(os.Stderr, "usage: apiuse [-o FILE] COMMIT CHECKOUT")
 		os.Exit(2)
 	}
-	if err := run(flag.Arg(0), cmp.Or(*out, "api_"+flag.Arg(0)+"_test.go")); err != nil {
+	if err := run(flag.Arg(0), flag.Arg(1), cmp.Or(*out, "api_"+flag.Arg(0)+"_test.go")); err != nil {
 		fmt.Fprintln(os.Stderr, "apiuse:", err)
 		os.Exit(1)
 	}
 }
 
-func run(commit, out string) error {
-	dir, err := os.MkdirTemp("", "apiuse")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	if err := checkout(commit, dir); err != nil {
-		return err
-	}
+func run(commit, dir, out string) error {
 	public, err := load(dir)
 	if err != nil {
 		return err
@@ -55,19 +47,6 @@ func run(commit, out string) error {
 		return err
 	}
 	return os.WriteFile(out, src, 0o644)
-}
-
-// checkout puts a commit of this repository into an empty folder.
-func checkout(commit, dir string) error {
-	root, err := output("", "git", "rev-parse", "--show-toplevel")
-	if err != nil {
-		return err
-	}
-	if _, err := output("", "git", "clone", "-q", "--shared", "--no-checkout", strings.TrimSpace(string(root)), dir); err != nil {
-		return err
-	}
-	_, err = output(dir, "git", "checkout", "-q", "--detach", commit)
-	return err
 }
 
 func output(dir, name string, args ...string) ([]byte, error) {
