@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 )
 
-// Stamp orders all changes of a cluster by hybrid logical clock, then by writer. Each is unique.
+// Stamp orders all changes of a cluster by hybrid logical clock, then by writer. Each write has its own.
 type Stamp struct {
 	Time int64  // nanoseconds since 1970, by the cluster's clock
 	Node uint64 // the UID of the member that made the change

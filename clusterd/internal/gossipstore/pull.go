@@ -305,7 +305,7 @@ func (m *Machine) applyPullReply(a *spreadpb.PullReply) {
 			if e.Owned { // a store has none, so a node that comes back lacks even the oldest
 				m.mergeLive(e)
 			} else {
-				m.merge(e)
+				m.mergePulled(e)
 			}
 		}
 		if len(f.Sums) != fanout && !f.More || p.inflight[i].Depth == maxDepth {

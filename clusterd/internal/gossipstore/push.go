@@ -304,7 +304,7 @@ func (m *Machine) handleFetchReply(from member.Node, a *spreadpb.PullReply) {
 	}
 	for _, f := range a.Parts {
 		for _, e := range entriesOf(f.Rows) {
-			m.merge(e)
+			m.mergePulled(e)
 		}
 	}
 	w.acks[from.UID] = true

@@ -158,12 +158,6 @@ func (m *Machine) admit(e Entry) bool {
 	if next == old {
 		return false
 	}
-	// If merging has raised the stamp, no version vector would ever cover it, because its writer is gone.
-	// The merged value becomes this node's write instead. Its generation still decides conflicts.
-	if old != nil && next.Stamp != old.Stamp && next.Stamp != e.Stamp {
-		next.Stamp = Stamp{m.clock.next(m.now), m.cfg.Self.UID}
-		m.noteWriter(next)
-	}
 	// Legacy members ignore admittedAt, and take so old an entry only as a new write. The margin is
 	// for members that have purged a little further than this node's peer.
 	if m.view.Legacy && m.purgedUpTo > 0 && next.createdAt().Time <= m.purgedUpTo+int64(m.cfg.GCGrace/10) {

@@ -85,7 +85,7 @@ func (m *Machine) write(w Write) {
 		m.push.add(e)
 	}
 	if !e.Owned {
-		m.history.raise(e.Stamp.Node, m.clock.last) // merging may have raised the stamp
+		m.history.raise(e.Stamp.Node, e.Stamp.Time)
 	}
 }
 
@@ -179,6 +179,20 @@ func (m *Machine) merge(e *Entry) bool {
 	return m.mergeLive(e)
 }
 
+// mergePulled is merge for an entry that a member holds now. If that member lacks the merge function, it
+// keeps the greater of two values with one stamp, so a smaller merged value needs a newer stamp. A
+// pushed entry must not have this effect: it may be a late duplicate of a write that all have merged.
+func (m *Machine) mergePulled(e *Entry) {
+	if m.merge(e); !e.Merged || e.Deleted {
+		return
+	}
+	if held := m.tree.get(e.keyHash, e.Table, e.Key); held != nil && !held.Deleted && held.Stamp == e.Stamp && held.Payload() < e.Payload() {
+		raised := *held
+		raised.Stamp.Time++
+		m.mergeLive(&raised)
+	}
+}
+
 // mergeLive is merge without the check against purged tombstones. An entry that a member holds now
 // was not deleted, however old it is.
 func (m *Machine) mergeLive(e *Entry) bool {
@@ -227,13 +241,6 @@ func (m *Machine) resolve(old, e *Entry) *Entry {
 		if first.Stamp.Compare(last.Stamp) > 0 {
 			both.Stamp = first.Stamp
 		}
-		// The result must beat both inputs by the rule of newerValue. Then a member without the merge
-		// function accepts it, and merging either input again has no effect.
-		if both.Payload() < newerValue(old, e) {
-			both.Stamp.Time++
-			m.observe(both.Stamp.Time)
-			m.noteWriter(&both)
-		}
 	}
 	if !old.Deleted && both.Value == old.Value && both.Stamp == old.Stamp && both.afterDeletion == old.afterDeletion {
 		return old
@@ -263,11 +270,6 @@ func (m *Machine) joinValues(old, e *Entry) string {
 			return both
 		}
 	}
-	return newerValue(old, e)
-}
-
-// newerValue returns the value with the higher stamp, or the greater value if the stamps are equal.
-func newerValue(old, e *Entry) string {
 	if c := e.Stamp.Compare(old.Stamp); c > 0 || c == 0 && e.Payload() > old.Payload() {
 		return e.Payload()
 	}

@@ -165,67 +165,52 @@ func concurrentWrites(m *Machine) (older, newer *Entry) {
 	return entry("l", 1), entry("t", 2)
 }
 
-func TestMergedValueSupersedesItsInputs(t *testing.T) {
-	for _, order := range []string{"older first", "newer first"} {
-		t.Run(order, func(t *testing.T) {
-			w := newWorld(1, 2, rules{})
-			w.run(5 * time.Second)
-			merging, plain := w.procs[0].m, w.procs[1].m
-			plain.cfg.Merge = nil
-			a, b := concurrentWrites(merging)
-			if order == "newer first" {
-				a, b = b, a
-			}
-			for _, m := range []*Machine{merging, plain} {
-				m.merge(a)
-				m.merge(b)
-			}
-			merged, _ := merging.Get("t", "k")
-			if merging.merge(a) || merging.merge(b) {
-				t.Error("a duplicate of a write changed the merged entry")
-			}
-			plain.merge(merged)
-			if got, _ := plain.Get("t", "k"); got.Payload() != "lt" {
-				t.Errorf("a member without the merge function has %q after receiving the merged value, want lt", got.Payload())
-			}
-		})
+func TestMergingIgnoresOrderAndDuplicates(t *testing.T) {
+	w := newWorld(1, 2, rules{})
+	w.run(5 * time.Second)
+	older, newer := concurrentWrites(w.procs[0].m)
+	for i, arrivals := range [][]*Entry{{older, newer, newer, older}, {newer, older, older, newer}} {
+		m := w.procs[i].m
+		for _, e := range arrivals {
+			m.merge(e)
+		}
+		if got, _ := m.Get("t", "k"); got.Payload() != "lt" || got.Stamp != newer.Stamp {
+			t.Errorf("got %q at %v, want lt at %v", got.Payload(), got.Stamp, newer.Stamp)
+		}
 	}
 }
 
-// If the version vector did not cover a stamp that merging has raised, an old store could bring the
-// value back after its deletion.
-func TestHistoryCoversMergedValue(t *testing.T) {
+func TestMemberWithoutMergeFunctionGetsMergedValue(t *testing.T) {
 	w := newWorld(1, 2, rules{})
 	w.run(5 * time.Second)
-	check := func(p *proc, want string) {
-		t.Helper()
-		if e, _ := p.m.Get("t", "k"); e.Payload() != want || !p.m.history.seen.covers(e) {
-			t.Errorf("%v has %q at %v and the vector %v, want %q to be covered", p.node, e.Payload(), e.Stamp, p.m.history.seen, want)
-		}
-	}
-	a, b := concurrentWrites(w.procs[0].m)
+	w.procs[1].m.cfg.Merge = nil
+	older, newer := concurrentWrites(w.procs[0].m)
 	for _, p := range w.procs {
 		p.step(func(time.Time) {
-			p.m.merge(a)
-			p.m.merge(b)
+			p.m.merge(older)
+			p.m.merge(newer)
 		})
 	}
-	w.run(w.now + 5*time.Second)
+	w.run(w.now + 10*time.Second)
 	for _, p := range w.procs {
-		check(p, "lt")
+		if e, _ := p.m.Get("t", "k"); e.Payload() != "lt" || !p.m.history.seen.covers(e) {
+			t.Errorf("%v has %q at %v and the vector %v, want lt to be covered", p.node, e.Payload(), e.Stamp, p.m.history.seen)
+		}
 	}
-	w.procs[0].write(Write{Table: "t", Key: "k", Value: "z", Merged: true})
-	check(w.procs[0], "ltz")
+}
 
-	// A store brings the last write of a former member.
-	_, stored := concurrentWrites(w.procs[0].m)
-	stored.Stamp.Node, stored.Value = 99, stored.Value+"u"
-	w.procs[0].step(func(time.Time) {
-		w.procs[0].m.admit(*stored)
-		w.procs[0].m.history.raise(stored.Stamp.Node, stored.Stamp.Time)
-	})
-	w.run(w.now + 5*time.Second)
-	for _, p := range w.procs {
-		check(p, "ltuz")
+// Stale stores bring two writes, and a last store has purged the tombstone of their key.
+func TestValueMergedFromStoresStaysDeleted(t *testing.T) {
+	w := newWorld(1, 3, rules{})
+	w.run(5 * time.Second)
+	m := w.procs[2].m
+	older, newer := concurrentWrites(m)
+	for _, e := range []*Entry{older, newer, newer} {
+		m.admit(*e)
+	}
+	merged, _ := m.Get("t", "k")
+	seen := versionVector{older.Stamp.Node: older.Stamp.Time, newer.Stamp.Node: newer.Stamp.Time}
+	if got := m.reconcile(seen, nil, merged, new(StoreMerged)); got == nil || !got.Deleted {
+		t.Errorf("got %+v, want a tombstone", got)
 	}
 }
