@@ -37,17 +37,16 @@ func answerFromKey(r *run, e *entity, m *call) bool {
 		return false
 	}
 	out, invalid := output{to: m.from}, typed.CheckText("idempotency key", ask.Key)
-	stored := r.log.Receipts().Key(e.key, ask.Key)
-	switch match := keyedRequestOf(ask).match(stored); {
+	switch stored := r.log.Receipts().Key(e.key, ask.Key); {
 	case r.rt.lacksProtocol(typed.Protocol):
 		out.fail = ErrNotFinalized
 	case invalid != nil:
 		out.fail = fmt.Errorf("%w: %w", ErrNotDone, invalid)
-	case match == keyNew:
+	case stored == nil:
 		if out.fail = logError(r.log.Receipts().Check(e.key, &durablepb.Receipt{Key: ask.Key})); out.fail == nil {
 			return false
 		}
-	case match == keyReused:
+	case !keyedRequestOf(ask).repeats(stored):
 		out.fail = &actor.Failure{Code: "durable.key-reused", Text: "durable: " + errKeyReused.Error()}
 	default:
 		out.answer, out.fail = decodeReply(stored.Outcome)

@@ -15,7 +15,7 @@
 //	behaviorExecutor  runs the behaviors of package durable (behavior_*.go, context*.go)
 //	standIn           drives the parts below while a behavior is slow
 //	turnExecutor      runs typed entities (typed_*.go), with their feed and cache (feed*.go, store*.go)
-//	courier           transmits the packets of the outbox
+//	courier           transmits the packets of the outbox, through the shard's relay
 //	run               joins a commitlog.Log, a timerqueue.Queue and an outbox.Outbox
 //	shard             queues what the router and the backend pass in, and signals the actor
 //

@@ -98,6 +98,7 @@ func Outcome(err error) error {
 // logError translates an error of the commit log, which may be nil.
 func logError(err error) error {
 	switch {
+	case err == nil:
 	case errors.As(err, new(commitlog.TooLargeError)):
 		return fmt.Errorf("%w: %w", ErrTooLarge, err)
 	case errors.Is(err, commitlog.ErrKeysFull):

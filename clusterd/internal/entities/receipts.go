@@ -27,28 +27,14 @@ type keyedRequest struct {
 	methods map[string]*typed.Method
 }
 
-// keyMatch is how a request relates to the earlier use of its key.
-type keyMatch int
-
-const (
-	keyNew      keyMatch = iota // the handler runs
-	keyRepeated                 // the stored outcome is the reply
-	keyReused                   // the key belongs to a different request
-)
-
-// match compares the request with the receipt of its key, which may be nil.
-func (k keyedRequest) match(r *durablepb.Receipt) keyMatch {
-	if r == nil {
-		return keyNew
-	}
+// repeats reports whether the request is the one that has stored the receipt of its key. If not, the key
+// is being reused.
+func (k keyedRequest) repeats(r *durablepb.Receipt) bool {
 	method := r.Target.GetMethod()
 	if m := k.methods[method]; m != nil {
 		method = m.Name
 	}
-	if method != k.method || !bytes.Equal(r.Fingerprint, k.fingerprint) {
-		return keyReused
-	}
-	return keyRepeated
+	return method == k.method && bytes.Equal(r.Fingerprint, k.fingerprint)
 }
 
 // addTo makes a receipt answer the key. now is the shard's time.

@@ -25,7 +25,8 @@ const (
 // run is what both executors share during one unbroken period in which this node serves a shard. It
 // connects the commit log, the timer queue and the outbox to each other and to the callers.
 //
-// Its fields never change, so any goroutine may read them. Only the shard actor calls its methods.
+// Its fields never change, so any goroutine may read them. Only the shard actor calls its methods, or the
+// holder of its [loan].
 type run struct {
 	rt    *Runtime
 	shard *shard

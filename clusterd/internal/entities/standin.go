@@ -10,7 +10,7 @@ const (
 )
 
 // standIn serves the typed entities of a shard while its actor waits for a slow behavior. It runs on
-// the actor's goroutine. The methods of Context touch nothing that it changes.
+// the actor's goroutine. The methods of Context use only what is safe for concurrent use.
 type standIn struct {
 	run     *run
 	turns   *turnExecutor

@@ -165,9 +165,9 @@ func (x *turnExecutor) startCall(a *activation, c *openCall) {
 	if r, failure := x.receiptForKey(a, c); failure != nil {
 		x.reply(a, c, failure)
 		return
-	} else if match := c.keyedRequest(a).match(r); match != keyNew {
+	} else if r != nil {
 		outcome := r.Outcome
-		if match == keyReused {
+		if !c.keyedRequest(a).repeats(r) {
 			outcome = typed.BadCall(errKeyReused)
 		}
 		x.reply(a, c, x.conclude(a, c, t, outcome, ""))

@@ -64,7 +64,7 @@ func (a *activation) idle() bool {
 // newTurnExecutor starts the run's projections, and initializes the entities that exist without a message.
 func newTurnExecutor(r *run) *turnExecutor {
 	x := &turnExecutor{
-		run: r, rt: r.rt, queue: &r.shard.typedCalls, posted: &workQueue{signals: &r.shard.signals},
+		run: r, rt: r.rt, queue: &r.shard.typedCalls, posted: newWorkQueue(&r.shard.signals),
 		active: map[shardstate.Key]*activation{}, open: map[callID]*openCall{},
 		tasks: map[taskID]*taskRun{}, failedSends: map[sendSource]sendFailure{},
 	}
@@ -263,6 +263,7 @@ func (x *turnExecutor) endRun() {
 		}
 	}
 	x.cache.close()
+	x.posted.close()
 	x.active, x.open, x.settling, x.starved, x.tasks, x.cache = nil, nil, nil, nil, nil, nil
 	x.queue.depths.Store(nil)
 }

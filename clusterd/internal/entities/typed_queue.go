@@ -3,7 +3,6 @@ package entities
 import (
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
@@ -86,32 +85,4 @@ func queueCost(m *call) int {
 	const overhead = 1 << 10
 	c, _ := m.msg.(*durablepb.Call)
 	return overhead + len(c.GetRequest())
-}
-
-// workQueue brings finished turns and other results to the shard actor, which runs them when the commit
-// log has capacity. Work that is left when the run ends is discarded. It is safe for concurrent use.
-type workQueue struct {
-	signals *signals
-
-	mu   sync.Mutex
-	work fifo[func()]
-}
-
-func (q *workQueue) post(do func()) {
-	q.mu.Lock()
-	q.work.push(do)
-	q.mu.Unlock()
-	q.signals.wake()
-}
-
-// after is like post, after a delay.
-func (q *workQueue) after(delay time.Duration, do func()) {
-	time.AfterFunc(delay, func() { q.post(do) })
-}
-
-// pop removes the oldest work, and returns nil if there is none.
-func (q *workQueue) pop() func() {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return q.work.pop()
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"weak"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -23,7 +24,9 @@ type taskID struct {
 
 // taskRun is a task on the primary of its entity.
 type taskRun struct {
-	turns  *turnExecutor
+	rt *Runtime
+	// turns is weak, because a task can wait in its pool or hang long after the run has ended.
+	turns  weak.Pointer[turnExecutor]
 	id     taskID
 	method *typed.Method
 	task   *typed.Task
@@ -49,7 +52,7 @@ func (x *turnExecutor) startTask(a *activation, timer *shardstate.Timer) {
 	}
 	t, known := x.tasks[id]
 	if !known {
-		t = &taskRun{turns: x, id: id, method: method, task: cmp.Or(method.Task.ByID[a.key.ID], method.Task), in: in}
+		t = &taskRun{rt: x.rt, turns: weak.Make(x), id: id, method: method, task: cmp.Or(method.Task.ByID[a.key.ID], method.Task), in: in}
 		t.ctx, t.cancel = context.WithCancel(x.run.ctx)
 		t.waiting.Store(true)
 		x.tasks[id] = t
@@ -62,7 +65,7 @@ func (x *turnExecutor) startTask(a *activation, timer *shardstate.Timer) {
 	}
 }
 
-func (t *taskRun) enqueue() { t.turns.rt.host.pools[t.method].submit(t) }
+func (t *taskRun) enqueue() { t.rt.host.pools[t.method].submit(t) }
 
 // endIfCancelled ends a cancelled task unless an attempt is running, whose result must not be lost.
 func (t *taskRun) endIfCancelled() bool {
@@ -78,7 +81,7 @@ func (t *taskRun) attempt() {
 	if t.endIfCancelled() || !t.waiting.Swap(false) {
 		return
 	}
-	rt, task := t.turns.rt, t.task
+	rt, task := t.rt, t.task
 	ctx, cancel := context.WithTimeout(t.ctx, task.AttemptTimeout)
 	defer cancel()
 	rt.observe(ctx, userCall{key: t.id.entity, method: t.method, isAttempt: true, header: t.in.Trace}, func(ctx context.Context, _ map[string]string) *durablepb.Outcome {
@@ -99,7 +102,7 @@ func (t *taskRun) attempted(outcome *durablepb.Outcome) {
 		t.backoff = min(max(2*t.backoff, minTaskBackoff), maxTaskBackoff)
 		pause := min(t.backoff/2+rand.N(t.backoff/2), left)
 		if t.waiting.Store(true); !t.endIfCancelled() {
-			t.turns.rt.log.Warn("task attempt failed and will be retried", "kind", typed.DeclaredName(t.id.entity.Kind), "id", t.id.entity.ID, "method", t.method.Name, "error", outcome.Text)
+			t.rt.log.Warn("task attempt failed and will be retried", "kind", typed.DeclaredName(t.id.entity.Kind), "id", t.id.entity.ID, "method", t.method.Name, "error", outcome.Text)
 			time.AfterFunc(pause, t.enqueue)
 		}
 	}
@@ -113,9 +116,9 @@ func (t *taskRun) end(outcome *durablepb.Outcome) {
 		turn.FinishTask(t.id.timer, t.method.Name, t.in, outcome)
 		return typed.OK(nil)
 	}}
-	t.turns.posted.post(func() {
-		t.turns.queueInternal(t.id.entity, internalTurn{finish, func() { delete(t.turns.tasks, t.id) }})
-	})
+	if x := t.turns.Value(); x != nil {
+		x.posted.post(func() { x.queueInternal(t.id.entity, internalTurn{finish, func() { delete(x.tasks, t.id) }}) })
+	}
 }
 
 // taskPool bounds the concurrent attempts of one task type on a node. A waiting task has no goroutine.

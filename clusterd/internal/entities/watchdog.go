@@ -47,8 +47,8 @@ func (w *watchdog) check(now time.Time) *entity {
 	return nil
 }
 
-// loan lets another goroutine use a run's backlog and commit log while the shard actor is inside a
-// behavior. The methods of Context do not touch these.
+// loan lets another goroutine use a run and its waiting calls while the shard actor is inside a behavior.
+// The methods of Context use only what is safe for concurrent use.
 type loan struct {
 	mu      sync.Mutex // locked during an evacuation
 	offered *invoker   // nil outside a behavior

@@ -6,8 +6,8 @@
 //
 //   - Send numbers increase, also across runs.
 //   - Only committed sends are transmitted, and parked ones never are.
+//   - Every other send is retransmitted until it is confirmed or abandoned.
 //   - A packet begins with its receiver's first unconfirmed send, so no send overtakes another.
-//   - Every receiver with an unconfirmed send has a next attempt.
 //   - A confirmation counts once, and only for sends that this run has transmitted.
 //   - The unanswered packets of a period are bounded in bytes; see [Windows].
 //
