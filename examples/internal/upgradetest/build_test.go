@@ -1,11 +1,14 @@
 package upgradetest
 
 import (
+	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -13,31 +16,48 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
+// The programs that the tests run. Those in testdata always have their present source, and are built
+// against the library of each release.
+const (
+	chatProgram   = "./examples/chat"
+	cqlProgram    = "./examples/cql"
+	kvProgram     = "./examples/kv"
+	timersProgram = "./examples/internal/upgradetest/testdata/timers"
+	typedProgram  = "./examples/internal/upgradetest/testdata/typed"
+)
+
+const (
+	moduleRoot      = "../../.."
+	presentProtocol = 3 // the highest protocol version of the working tree
+)
+
+var (
+	release1 = newRelease("0c22e1734d4bc2459763dc55d9edfb493e1432f0", 1, chatProgram, kvProgram)
+	release2 = newRelease("4e52676e4aecebaceccefdf75ad6bd50901c8885", 2, chatProgram, cqlProgram, kvProgram, timersProgram)
+	release3 = newRelease("cdf0e0267785a60fb7f39a001f602f7886b1c7eb", 3, chatProgram, cqlProgram, kvProgram, timersProgram, typedProgram)
+
+	// releases are all releases, oldest first.
+	releases = []release{release1, release2, release3}
+)
+
 // release is a released commit.
 type release struct {
-	commit string
-	build  func() (build, error)
+	commit   string
+	programs []string
+	build    func() (build, error)
 }
 
-// releases are all releases, oldest first.
-var releases = []release{
-	newRelease("0c22e1734d4bc2459763dc55d9edfb493e1432f0", "./examples/chat", "./examples/kv"),
-	newRelease("4e52676e4aecebaceccefdf75ad6bd50901c8885", samples...),
+func newRelease(commit string, protocol int, programs ...string) release {
+	return release{commit, programs, sync.OnceValues(func() (build, error) { return buildRelease(commit, protocol, programs) })}
 }
 
-var firstRelease, latestRelease = releases[0], releases[len(releases)-1]
-
-var samples = []string{"./examples/chat", "./examples/cql", "./examples/kv", timersProgram}
-
-// timersProgram is copied into the source of a release, to be built against it.
-const timersProgram = "./examples/internal/upgradetest/testdata/timers"
-
-func newRelease(commit string, samples ...string) release {
-	return release{commit, sync.OnceValues(func() (build, error) { return buildCommit(commit, samples) })}
+// releasesWith returns the releases that have a program.
+func releasesWith(program string) []release {
+	return slices.DeleteFunc(slices.Clone(releases), func(r release) bool { return !slices.Contains(r.programs, program) })
 }
 
-// fromEachRelease runs a test in parallel for each release.
-func fromEachRelease(t *testing.T, test func(t *testing.T, from, to build)) {
+// fromEach runs a test in parallel for each of some releases.
+func fromEach(t *testing.T, releases []release, test func(t *testing.T, from, to build)) {
 	for _, r := range releases {
 		builds(t, r) // before any cluster runs, which a compiler would starve
 	}
@@ -51,29 +71,28 @@ func fromEachRelease(t *testing.T, test func(t *testing.T, from, to build)) {
 	}
 }
 
-// build is the samples as one commit has them.
+// build is the programs of one commit.
 type build struct {
-	version string // as the processes tell it, if they do
-	dir     string // of the programs
+	version  string // what the processes report as their version, if they do
+	protocol int    // the highest protocol version that they support
+	dir      string // the directory of the executables
 }
 
 func (b build) program(sample string) string { return filepath.Join(b.dir, sample) }
 
 var (
-	scratch string // a folder that lives as long as the tests
+	scratch string // a directory that is removed after the tests
 	present = sync.OnceValues(buildPresent)
 )
 
 func TestMain(m *testing.M) {
-	dir, err := os.MkdirTemp("", "upgrade")
-	if err != nil {
+	var err error
+	if scratch, err = os.MkdirTemp("", "upgrade"); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	scratch = dir
-	code := m.Run()
-	_ = os.RemoveAll(dir)
-	os.Exit(code)
+	defer os.RemoveAll(scratch)
+	m.Run()
 }
 
 // errNoHistory means that the clone is shallow, or that this is not a clone.
@@ -98,48 +117,117 @@ func builds(t *testing.T, r release) (from, to build) {
 	return from, to
 }
 
-// buildCommit builds the samples of a commit in a folder of their own.
-func buildCommit(commit string, samples []string) (build, error) {
-	if _, err := command(".", "git", "cat-file", "-e", commit+"^{commit}"); err != nil {
-		return build{}, fmt.Errorf("%w: git fetch --unshallow, or git fetch origin %s, brings it", errNoHistory, commit)
-	}
-	source, archive := filepath.Join(scratch, commit+"-source"), filepath.Join(scratch, commit+".tar")
-	if err := os.Mkdir(source, 0o700); err != nil {
-		return build{}, err
-	}
-	if _, err := command("../../..", "git", "archive", "--output", archive, commit); err != nil {
-		return build{}, err
-	}
-	if _, err := command(source, "tar", "-xf", archive); err != nil {
-		return build{}, err
-	}
-	err := os.CopyFS(filepath.Join(source, timersProgram), os.DirFS("testdata/timers"))
-	if err != nil && !errors.Is(err, os.ErrExist) { // later releases have their own
-		return build{}, err
-	}
-	return buildIn(source, commit, samples)
-}
-
-func buildPresent() (build, error) { return buildIn("../../..", "HEAD", samples) }
-
-// buildIn builds the samples whose source is in a folder, and tells them their version.
-func buildIn(source, commit string, samples []string) (build, error) {
-	version, err := command(".", "git", "show", "--no-patch", "--date=format-local:%Y%m%d%H%M%S", "--abbrev=12", "--format=v0.0.0-%cd-%h", commit)
+func buildPresent() (build, error) {
+	version, err := versionOf("HEAD")
 	if err != nil {
 		return build{}, err
 	}
-	b := build{version: strings.TrimSpace(version), dir: filepath.Join(scratch, commit)}
-	_, err = command(source, "go", append([]string{"build", "-trimpath", "-buildvcs=false",
-		"-ldflags", "-X github.com/pando-go/pando/examples/internal/version.linked=" + b.version,
-		"-o", b.dir + string(filepath.Separator)}, samples...)...)
-	return b, err
+	b := build{version, presentProtocol, filepath.Join(scratch, "present")}
+	return b, goBuild(moduleRoot, b.dir, buildArgs(version, releases[len(releases)-1].programs))
 }
 
-// command runs a program in a folder and returns what it printed.
+// buildRelease returns the programs of a commit from the cache, and builds them if they are missing.
+func buildRelease(commit string, protocol int, programs []string) (build, error) {
+	version, err := versionOf(commit)
+	if err != nil {
+		return build{}, fmt.Errorf("%w: run git fetch --unshallow, or git fetch origin %s: %w", errNoHistory, commit, err)
+	}
+	args, files := buildArgs(version, programs), testdataFiles(programs)
+	key, err := buildKey(args, files)
+	if err != nil {
+		return build{}, err
+	}
+	dir, err := cached(filepath.Join(cacheDir(), commit, key), func(dir string) error {
+		// The source keeps its path, because that is part of the keys of Go's build cache.
+		source, err := cached(filepath.Join(cacheDir(), commit, "source"), func(dir string) error { return extract(commit, dir) })
+		if err != nil {
+			return err
+		}
+		overlay := filepath.Join(dir, "overlay.json")
+		if err := writeOverlay(overlay, files); err != nil {
+			return err
+		}
+		return goBuild(source, dir, append([]string{"-overlay", overlay}, args...))
+	})
+	return build{version, protocol, dir}, err
+}
+
+// versionOf returns the pseudo-version of a commit.
+func versionOf(commit string) (string, error) {
+	version, err := command(".", "git", "show", "--no-patch", "--date=format-local:%Y%m%d%H%M%S", "--abbrev=12", "--format=v0.0.0-%cd-%h", commit)
+	return strings.TrimSpace(version), err
+}
+
+// buildArgs has no flag for the compiler, so that the dependencies come from the ordinary build cache.
+func buildArgs(version string, programs []string) []string {
+	return append([]string{"-buildvcs=false", "-ldflags=-s -X github.com/pando-go/pando/examples/internal/version.linked=" + version}, programs...)
+}
+
+// testdataFiles returns the sources of the programs in testdata, each of which is one file.
+func testdataFiles(programs []string) (files []string) {
+	for _, program := range programs {
+		if strings.Contains(program, "/testdata/") {
+			files = append(files, filepath.Join(program, "main.go"))
+		}
+	}
+	return files
+}
+
+// buildKey hashes the inputs of a build that its commit does not determine.
+func buildKey(args, files []string) (string, error) {
+	toolchain, err := command(".", "go", "env", "GOVERSION", "GOOS", "GOARCH", "GOFLAGS", "GOEXPERIMENT", "CGO_ENABLED")
+	if err != nil {
+		return "", err
+	}
+	hash := sha256.New()
+	fmt.Fprintln(hash, toolchain, args)
+	for _, file := range files {
+		text, err := os.ReadFile(filepath.Join(moduleRoot, file))
+		if err != nil {
+			return "", err
+		}
+		hash.Write(text)
+	}
+	return fmt.Sprintf("%.8x", hash.Sum(nil)), nil
+}
+
+// extract writes the files of a commit into dir.
+func extract(commit, dir string) error {
+	archive := filepath.Join(scratch, commit+".tar")
+	if _, err := command(moduleRoot, "git", "archive", "--output", archive, commit); err != nil {
+		return err
+	}
+	_, err := command(dir, "tar", "-xf", archive)
+	return err
+}
+
+// writeOverlay writes a file for go build -overlay that takes the given files from the working tree.
+func writeOverlay(path string, files []string) error {
+	root, err := filepath.Abs(moduleRoot)
+	if err != nil {
+		return err
+	}
+	overlay := struct{ Replace map[string]string }{map[string]string{}}
+	for _, file := range files {
+		overlay.Replace[file] = filepath.Join(root, file)
+	}
+	text, err := json.Marshal(overlay)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path, text, 0o600)
+}
+
+func goBuild(source, outputDir string, args []string) error {
+	_, err := command(source, "go", append([]string{"build", "-o", outputDir + string(filepath.Separator)}, args...)...)
+	return err
+}
+
+// command runs a program in a directory and returns what it printed.
 func command(dir, name string, args ...string) (string, error) {
 	cmd := exec.Command(name, args...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "TZ=UTC")
+	cmd.Env = append(os.Environ(), "TZ=UTC", "GOGC=400") // fewer collections speed up the compiler and the linker
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("%s: %w\n%s", strings.Join(cmd.Args, " "), err, out)

@@ -12,9 +12,9 @@ import (
 
 // TestSystemUpgradeCQL rolls the CQL server forward and back, and with it the ring and replicated
 // data. After each step it creates a table, every node writes to it, and every node reads all tables.
-func TestSystemUpgradeCQL(t *testing.T) {
-	from, to := builds(t, latestRelease)
-	t.Parallel()
+func TestSystemUpgradeCQL(t *testing.T) { fromEach(t, releasesWith(cqlProgram), rollCQL) }
+
+func rollCQL(t *testing.T, from, to build) {
 	dir := t.TempDir()
 	c := newCluster(t, "cql", func(c *cluster, node int) []string {
 		return []string{"-clients", c.public[node], "-dir", filepath.Join(dir, fmt.Sprint(node))}

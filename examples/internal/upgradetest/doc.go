@@ -1,10 +1,13 @@
-// Package upgradetest rolls clusters of the samples from each released version to the
-// present one, and back, while clients use them. Its tests start real processes of
-// both, which they build from the repository's own history:
+// Package upgradetest rolls clusters from each released version to the present one, and back, while
+// clients use them. It covers the samples, durable timers, and typed entities on both backends. Its
+// tests start real processes, which they build from the repository's own history:
 //
 //	PANDO_TEST_LONG=1 go test -v ./examples/internal/upgradetest
 //
 // build_test.go lists the released commits. No acknowledged write may be lost, each key must be
 // linearizable, and nothing that worked before may be refused. The longest wait of a client is
 // logged, not checked.
+//
+// The programs of a release are built once per toolchain, and kept in the directory pando-upgradetest
+// of [os.UserCacheDir]. It can be deleted whenever no test is running.
 package upgradetest

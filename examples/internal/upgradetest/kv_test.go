@@ -13,7 +13,7 @@ import (
 )
 
 // TestSystemUpgradeKV rolls the key-value server forward and back.
-func TestSystemUpgradeKV(t *testing.T) { fromEachRelease(t, rollKVAtEachLevel) }
+func TestSystemUpgradeKV(t *testing.T) { fromEach(t, releases, rollKVAtEachLevel) }
 
 func rollKVAtEachLevel(t *testing.T, from, to build) {
 	for _, level := range []string{"quorum", "memory"} {
@@ -26,7 +26,7 @@ func rollKVAtEachLevel(t *testing.T, from, to build) {
 
 // TestSystemUpgradeKVAtOnce kills all nodes and starts them with the other version: it
 // opens the directories that the first one left.
-func TestSystemUpgradeKVAtOnce(t *testing.T) { fromEachRelease(t, restartKV) }
+func TestSystemUpgradeKVAtOnce(t *testing.T) { fromEach(t, releases, restartKV) }
 
 func restartKV(t *testing.T, from, to build) {
 	c := newKV(t, "quorum")
@@ -47,7 +47,7 @@ func restartKV(t *testing.T, from, to build) {
 // is refused while a released node is a member;
 // afterwards such a node is refused, with its data and without.
 func TestSystemUpgradeFinalized(t *testing.T) {
-	from, to := builds(t, firstRelease)
+	from, to := builds(t, release1)
 	t.Parallel()
 	c := newKV(t, "quorum")
 	c.form(from)
@@ -92,9 +92,9 @@ func TestSystemUpgradeFinalized(t *testing.T) {
 	c.tell("%d keys are as they were", len(kept.entries))
 }
 
-// TestSystemUpgradeMigrated converts released directories to Pebble. The release refuses them until
-// they are converted back.
-func TestSystemUpgradeMigrated(t *testing.T) { fromEachRelease(t, migrateKV) }
+// TestSystemUpgradeMigrated converts the directories of the releases without Pebble to that engine.
+// The release refuses them until they are converted back.
+func TestSystemUpgradeMigrated(t *testing.T) { fromEach(t, []release{release1, release2}, migrateKV) }
 
 func migrateKV(t *testing.T, from, to build) {
 	c := newKV(t, "quorum")
@@ -140,7 +140,7 @@ func newKV(t *testing.T, level string) *cluster {
 func rollKV(t *testing.T, level string, from, to build) {
 	c := newKV(t, level)
 	c.form(from)
-	if first, _ := builds(t, firstRelease); from != first { // so that the nodes use all formats of their release
+	if from.protocol > 1 { // so that the nodes use all formats of their release
 		if reply, err := (&client{nodes: c.public[:1]}).do("CLUSTER", "FINALIZE-UPGRADE"); err != nil || reply.String() != "OK" {
 			t.Fatalf("finalize: got %q, %v", reply.String(), err)
 		}
@@ -155,8 +155,12 @@ func rollKV(t *testing.T, level string, from, to build) {
 			t.Fatal(err)
 		}
 		if node == nodes-1 && b == to { // the first step
-			if reply, err := (&client{nodes: c.public[node:]}).do("CLUSTER", "FINALIZE-UPGRADE"); !strings.Contains(reply.String(), c.listen[0]) {
-				t.Errorf("finalize during the roll: got %q, %v; want an error that names %s", reply.String(), err, c.listen[0])
+			want := c.listen[0] // in an error that lists the old members
+			if from.protocol == to.protocol {
+				want = "OK"
+			}
+			if reply, err := (&client{nodes: c.public[node:]}).do("CLUSTER", "FINALIZE-UPGRADE"); !strings.Contains(reply.String(), want) {
+				t.Errorf("finalize during the roll: got %q, %v; want %q in it", reply.String(), err, want)
 			}
 		}
 		kept.write(fmt.Sprintf("once node %d ran %s", node, b.version))

@@ -8,14 +8,14 @@ import (
 	"testing"
 )
 
-// TestSystemUpgradeTimers rolls a cluster that is finalized at version 2 forward and back, while durable
+// TestSystemUpgradeTimers rolls a cluster that the release has finalized forward and back, while durable
 // timers and sends run. The nodes call FinalizeUpgrade at each start, except the last one to be
 // upgraded, whose call would end the upgrade.
-func TestSystemUpgradeTimers(t *testing.T) {
-	from, to := builds(t, latestRelease)
-	t.Parallel()
+func TestSystemUpgradeTimers(t *testing.T) { fromEach(t, releasesWith(timersProgram), rollTimers) }
+
+func rollTimers(t *testing.T, from, to build) {
 	c := newTimers(t)
-	c.finalize, c.want = [nodes]string{"call", "call", ""}, 2
+	c.finalize, c.want = [nodes]string{"call", "call", ""}, from.protocol
 	c.form(from)
 	c.client(from, "start", 0)
 	for _, b := range []build{to, from} {
@@ -29,7 +29,7 @@ func TestSystemUpgradeTimers(t *testing.T) {
 // TestSystemUpgradeTimersFromVersion1: FinalizeUpgrades takes a mixed cluster to version 2, and to
 // version 3 once the roll is complete. That refuses nodes of the release, but not its clients.
 func TestSystemUpgradeTimersFromVersion1(t *testing.T) {
-	from, to := builds(t, latestRelease)
+	from, to := builds(t, release2)
 	t.Parallel()
 	c := newTimers(t)
 	c.want = 1

@@ -1,4 +1,4 @@
-// Timers keeps durable timers and sends busy. The tests build it against release 4e52676e and against
+// Timers keeps durable timers and sends busy. The tests build it against the releases and against
 // the present version.
 //
 //	timers node FLAGS       runs a node until its input ends
