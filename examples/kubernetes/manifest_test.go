@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/pando-go/pando/examples/internal/cli"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // manifest is what kv.yaml has.
@@ -142,7 +142,7 @@ func TestSystemFlags(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a program")
 	}
-	program := build(t, "kv")
+	program := proctest.Build(t, "examples/kv")
 	args := read(t).set.Spec.Template.Spec.Containers[0].Args
 	out, _ := exec.Command(program, args[0], "-h").CombinedOutput()
 	for _, a := range args[1:] {
@@ -172,17 +172,6 @@ func TestWritesAreRefusedBeforeTheMemoryLimit(t *testing.T) {
 	if needed > soft || soft > hard*9/10 {
 		t.Errorf("the flags allow %d bytes, GOMEMLIMIT %d, and the container %d", needed, soft, hard)
 	}
-}
-
-func build(t *testing.T, sample string) string {
-	t.Helper()
-	program := filepath.Join(t.TempDir(), sample+".exe")
-	cmd := exec.Command("go", "build", "-o", program, "./examples/"+sample)
-	cmd.Dir = "../.."
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	return program
 }
 
 func must(t *testing.T, err error) {

@@ -37,12 +37,7 @@ type store struct {
 func startStore(t *testing.T) *store {
 	t.Helper()
 	all := proctest.Ports(t, 18)
-	s := &store{t: t, binary: filepath.Join(t.TempDir(), "kv"), listen: all[:6], clients: all[6:12], admin: all[12:]}
-	build := exec.Command("go", "build", "-o", s.binary, "./examples/kv")
-	build.Dir = root
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build the store: %v\n%s", err, out)
-	}
+	s := &store{t: t, binary: proctest.Build(t, "examples/kv"), listen: all[:6], clients: all[6:12], admin: all[12:]}
 	for range 3 {
 		s.start()
 	}

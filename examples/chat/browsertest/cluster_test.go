@@ -7,11 +7,11 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 const (
@@ -27,23 +27,10 @@ type cluster struct {
 	nodes        []*exec.Cmd
 }
 
-var program string // where buildChat puts the chat command; set by TestMain
-
-var buildChat = sync.OnceValue(func() error {
-	build := exec.Command("go", "build", "-o", program, "./examples/chat")
-	build.Dir = root
-	if out, err := build.CombinedOutput(); err != nil {
-		return fmt.Errorf("build the chat: %w\n%s", err, out)
-	}
-	return nil
-})
-
 // startCluster starts three nodes and waits until they agree.
 func startCluster(t *testing.T, listen, pages []string) *cluster {
 	t.Helper()
-	if err := buildChat(); err != nil {
-		t.Fatal(err)
-	}
+	program := proctest.Build(t, "examples/chat")
 	c := &cluster{t: t, listen: listen, http: pages}
 	for i := range c.listen {
 		node := exec.Command(program, "node", "-listen", c.listen[i], "-http", c.http[i], "-seeds", c.listen[0]+","+c.listen[1])

@@ -18,7 +18,7 @@ func startShop(t *testing.T, item string) *store {
 	t.Helper()
 	ports := proctest.Ports(t, 6)
 	s := &store{t: t, binary: filepath.Join(t.TempDir(), "shop"), listen: ports[:3], admin: ports[3:]}
-	build := exec.Command("go", "build", "-o", s.binary, "examples/chat/browsertest/testdata/shop.go")
+	build := exec.Command("go", "build", "-ldflags=-s", "-o", s.binary, "examples/chat/browsertest/testdata/shop.go")
 	build.Dir = root
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build the shop: %v\n%s", err, out)

@@ -16,18 +16,6 @@ import (
 
 var update = flag.Bool("update", false, "write the screenshots in docs; uses the ports 7001-7003 and 8081-8083")
 
-func TestMain(m *testing.M) {
-	flag.Parse()
-	dir, err := os.MkdirTemp("", "chat")
-	if err != nil {
-		panic(err)
-	}
-	program = filepath.Join(dir, "chat")
-	code := m.Run()
-	_ = os.RemoveAll(dir) // it is in the temporary folder
-	os.Exit(code)
-}
-
 // backTime bounds how soon people talk again after the node of their room died. That takes the
 // protocols some 6 seconds; the machine may be busy.
 const backTime = 2 * time.Minute

@@ -5,47 +5,25 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	gocql "github.com/apache/cassandra-gocql-driver/v2"
+
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 const upTime = time.Minute
 
-var program string // where build puts the cql command; set by TestMain
-
-func TestMain(m *testing.M) {
-	dir, err := os.MkdirTemp("", "cql")
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
-	program = filepath.Join(dir, "cql")
-	code := m.Run()
-	os.RemoveAll(dir)
-	os.Exit(code)
-}
-
-var build = sync.OnceValue(func() error {
-	cmd := exec.Command("go", "build", "-o", program, "./examples/cql")
-	cmd.Dir = "../../.."
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("build cql: %w\n%s", err, out)
-	}
-	return nil
-})
-
 // cluster is processes of the cql command, each on an address of its own.
 type cluster struct {
 	t             *testing.T
+	program       string
 	port, members int // for clients and for the nodes
 	dir           string
 	flags         []string
@@ -66,10 +44,7 @@ func newCluster(t *testing.T, flags ...string) *cluster {
 	if testing.Short() {
 		t.Skip("starts real processes")
 	}
-	if err := build(); err != nil {
-		t.Fatal(err)
-	}
-	c := &cluster{t: t, port: freePort(t), dir: t.TempDir(), flags: flags}
+	c := &cluster{t: t, program: proctest.Build(t, "examples/cql"), port: freePort(t), dir: t.TempDir(), flags: flags}
 	for c.members = freePort(t); c.members == c.port; {
 		c.members = freePort(t)
 	}
@@ -108,7 +83,7 @@ func (c *cluster) start(i int) {
 	c.t.Helper()
 	address := func(i, port int) string { return net.JoinHostPort(host(i), strconv.Itoa(port)) }
 	n := &node{done: make(chan struct{})}
-	n.cmd = exec.Command(program, append([]string{"node", "-fast", "-listen", address(i, c.members), "-clients", address(i, c.port),
+	n.cmd = exec.Command(c.program, append([]string{"node", "-fast", "-listen", address(i, c.members), "-clients", address(i, c.port),
 		"-seeds", address(1, c.members) + "," + address(2, c.members), "-dir", filepath.Join(c.dir, strconv.Itoa(i))}, c.flags...)...)
 	n.cmd.Stderr = &n.log
 	if err := n.cmd.Start(); err != nil {

@@ -31,7 +31,7 @@ func TestSystemCommandsHaveTheirFlags(t *testing.T) {
 				}
 				program := filepath.Join(dir, m[1])
 				if built[program] == "" {
-					built[program] = build(t, dir, m[1])
+					built[program] = proctest.Build(t, program)
 				}
 				words := strings.Fields(m[2])
 				call := []string{built[program]}
@@ -54,15 +54,4 @@ func TestSystemCommandsHaveTheirFlags(t *testing.T) {
 	if len(built) < 4 {
 		t.Errorf("the pages run %d programs: has their form changed?", len(built))
 	}
-}
-
-func build(t *testing.T, dir, path string) string {
-	t.Helper()
-	program := filepath.Join(t.TempDir(), "program.exe")
-	cmd := exec.Command("go", "build", "-o", program, path)
-	cmd.Dir = filepath.Join(root, dir)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%s: %v\n%s", path, err, out)
-	}
-	return program
 }

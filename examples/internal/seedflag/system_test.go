@@ -41,17 +41,12 @@ func TestSystemDiscovery(t *testing.T) {
 // environment and more flags. Each prepare function is called before a node starts.
 func samples(t *testing.T, prepare ...func(*exec.Cmd)) map[string]func(t *testing.T, env []string, args ...string) *proctest.Process {
 	t.Helper()
-	programs := t.TempDir()
-	build := exec.Command("go", "build", "-o", programs, "./examples/chat", "./examples/kv", "./examples/cql")
-	build.Dir = "../../.."
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
 	all := map[string]func(*testing.T, []string, ...string) *proctest.Process{}
 	for sample, own := range map[string][]string{"chat": {"-http"}, "kv": {"-replicas=2", "-clients"}, "cql": {"-replicas=2", "-clients"}} {
+		program := proctest.Build(t, "examples/"+sample)
 		all[sample] = func(t *testing.T, env []string, args ...string) *proctest.Process {
 			t.Helper()
-			cmd := exec.Command(filepath.Join(programs, sample), slices.Concat([]string{"node"}, args, own, proctest.Ports(t, 1))...)
+			cmd := exec.Command(program, slices.Concat([]string{"node"}, args, own, proctest.Ports(t, 1))...)
 			cmd.Env = append(os.Environ(), env...)
 			for _, f := range prepare {
 				f(cmd)

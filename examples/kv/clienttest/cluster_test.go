@@ -4,11 +4,8 @@ import (
 	"bufio"
 	"fmt"
 	"net"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -17,37 +14,14 @@ import (
 )
 
 const (
-	root   = "../../.." // of the repository
 	upTime = 40 * time.Second
 	poll   = 50 * time.Millisecond
 )
 
-var program string // where build puts the kv command; set by TestMain
-
-func TestMain(m *testing.M) {
-	dir, err := os.MkdirTemp("", "kv")
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
-	program = filepath.Join(dir, "kv")
-	code := m.Run()
-	os.RemoveAll(dir)
-	os.Exit(code)
-}
-
-var build = sync.OnceValue(func() error {
-	cmd := exec.Command("go", "build", "-o", program, "./examples/kv")
-	cmd.Dir = root
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("build kv: %w\n%s", err, out)
-	}
-	return nil
-})
-
 // cluster is processes of the kv command.
 type cluster struct {
 	t               *testing.T
+	program         string
 	listen, clients []string
 	flags           []string
 	nodes           []*node // by number; nil = not running
@@ -62,11 +36,8 @@ type node struct {
 // newCluster finds addresses for n nodes. The first two are the seeds.
 func newCluster(t *testing.T, n int, level string, flags ...string) *cluster {
 	t.Helper()
-	if err := build(); err != nil {
-		t.Fatal(err)
-	}
 	all := proctest.Ports(t, 2*n)
-	c := &cluster{t: t, flags: append(flags, "-level", level), nodes: make([]*node, n), listen: all[:n], clients: all[n:]}
+	c := &cluster{t: t, program: proctest.Build(t, "examples/kv"), flags: append(flags, "-level", level), nodes: make([]*node, n), listen: all[:n], clients: all[n:]}
 	return c
 }
 
@@ -75,7 +46,7 @@ func (c *cluster) start(nodes ...int) {
 	c.t.Helper()
 	for _, i := range nodes {
 		n := &node{done: make(chan struct{})}
-		n.cmd = exec.Command(program, append([]string{"node", "-listen", c.listen[i], "-clients", c.clients[i],
+		n.cmd = exec.Command(c.program, append([]string{"node", "-listen", c.listen[i], "-clients", c.clients[i],
 			"-seeds", strings.Join(c.listen[:2], ",")}, c.flags...)...)
 		n.cmd.Stderr = &n.log
 		if err := n.cmd.Start(); err != nil {
