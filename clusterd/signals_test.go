@@ -5,11 +5,14 @@ import (
 	"os"
 	"os/exec"
 	"testing"
+
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 // TestSystemNobodyReadsOutput: a log whose reader is gone must not end a program, or the first
 // member that crashes would take all others along: each of them logs it.
 func TestSystemNobodyReadsOutput(t *testing.T) {
+	longtest.Only(t)
 	if os.Getenv("PANDO_BROKEN_PIPE") != "" {
 		_, _, release := UntilSignal(context.Background())
 		defer release()

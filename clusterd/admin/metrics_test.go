@@ -15,13 +15,13 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/remote"
 )
 
-var entityCount = flag.Int("entities", race.Less(100_000, 10_000), "how many entities TestMetrics runs")
+var entityCount = flag.Int("entities", longtest.Pick(10_000, 100_000), "how many entities TestMetrics runs")
 
 // The metrics keep Prometheus' rules for names, and there are as many of them for a
 // hundred thousand entities as for ten; for a million with -entities 1000000.

@@ -125,6 +125,7 @@ func TestBackupsDuringTransfers(t *testing.T) {
 }
 
 func TestBackupsWhilePrimariesChange(t *testing.T) {
+	longtest.OrRace(t)
 	runLoad(t, func(c cluster, l *load) []takenBackup {
 		taken := make([]takenBackup, 2*longtest.Pick(1, 4))
 		for i := 0; i < len(taken); i += 2 {

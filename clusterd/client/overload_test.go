@@ -14,7 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/remote"
@@ -102,7 +102,7 @@ func TestFullQueueKeepsTheGateway(t *testing.T) {
 				}
 				before := subscribers()
 				defer o.flood(tell)()
-				time.Sleep(race.Less(10*time.Second, time.Second))
+				time.Sleep(longtest.Pick(time.Second, 10*time.Second))
 				if got := subscribers(); got != before {
 					o.T.Errorf("the subscribers are %q, want still %q", got, before)
 				}

@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/client"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 // nodeOf has this program be a node of TestSystemClient: "" is the first, else the address
@@ -82,6 +83,7 @@ func startNode(t *testing.T, seed string) (*exec.Cmd, string) {
 // TestSystemClient: a program without any listener asks entities of three processes, and goes
 // on when the one that it is connected to is killed.
 func TestSystemClient(t *testing.T) {
+	longtest.Only(t)
 	first, address := startNode(t, "")
 	startNode(t, address)
 	startNode(t, address)

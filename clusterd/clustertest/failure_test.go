@@ -61,7 +61,7 @@ func TestAsksOfALostNodeEnd(t *testing.T) {
 	silent := actor.NewKind("silent", func(string) actor.Behavior[*wrapperspb.StringValue] { return mute{} })
 	stored := durable.NewKind("stored", func(string) durable.Behavior[*wrapperspb.StringValue] { return dumb{} })
 	hosts := func(int) clusterd.Config {
-		return clusterd.Config{Services: []clusterd.Service{sharding.Host(silent), durable.Host(durable.Config{}, stored)}}
+		return clusterd.Config{Services: []clusterd.Service{sharding.Host(silent), durable.Host(durable.Config{Shards: 4}, stored)}}
 	}
 	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
 		k.Settle()

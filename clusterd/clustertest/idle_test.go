@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/clustertest"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 // TestIdleHour: tests may let hours pass. A cluster at rest sends heartbeats and
@@ -14,7 +14,7 @@ func TestIdleHour(t *testing.T) {
 	begun := time.Now()
 	clustertest.Run(t, 3, nil, func(k *clustertest.Kit) {
 		k.Settle()
-		before, hour := k.Node(1).TransportStats(), time.Hour/time.Duration(race.Less(1, 60))
+		before, hour := k.Node(1).TransportStats(), time.Hour/time.Duration(longtest.Pick(60, 1))
 		time.Sleep(hour)
 		k.Settle()
 		after := k.Node(1).TransportStats()

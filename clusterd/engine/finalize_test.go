@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 // speaking has the nodes of these names speak version 1 of the protocol only.
@@ -143,7 +143,7 @@ func TestFinalizeByStoredData(t *testing.T) {
 // for it again and again: the pump's check holds what each view says.
 func TestFinalizeAtRandom(t *testing.T) {
 	names, finalized := []string{"a", "b", "c", "d", "e"}, 0
-	for seed := range race.Less[uint64](40, 8) {
+	for seed := range longtest.Pick[uint64](8, 40) {
 		p := newPump(t, 1000+seed)
 		speaks := map[string]uint32{}
 		p.config = func(c *Config) { c.Info.Protocol = speaks[c.Self.Address[:1]] }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
@@ -13,6 +14,7 @@ import (
 // changes, does not grow with the cluster: the successors that it monitors and
 // the monitor nodes, those that monitor it, and now and then anybody.
 func TestAtRestANodeTalksToFew(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	const rounds = 64
 	most := map[int]int{}

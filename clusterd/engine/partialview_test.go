@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/internal/consensus"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
@@ -138,6 +139,7 @@ func TestNewerViewBeginsAnew(t *testing.T) {
 // TestNoMessageIsLarge: a cluster forms, loses members, is cut and recovers
 // without a message that has many more entries than its limit leaves room for.
 func TestNoMessageIsLarge(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	p := newPump(t, 85)
 	p.config = func(c *Config) { c.MaxMessage = 1 << 10 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
@@ -90,7 +91,7 @@ func (p *pump) enter(name string) {
 }
 
 func TestRandomFaults(t *testing.T) {
-	seeds := race.Less[uint64](24, 6)
+	seeds := longtest.Pick[uint64](6, 24)
 	if testing.Short() {
 		seeds = 10
 	}

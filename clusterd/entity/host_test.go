@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 func TestHostReportsMistakes(t *testing.T) {
@@ -69,6 +70,7 @@ type acceptAll struct{}
 func (acceptAll) InstallTyped(*clusterd.Node, *typed.Application) error { return nil }
 
 func TestSystemWrongTypesDoNotCompile(t *testing.T) {
+	longtest.Only(t)
 	const file = "testdata/wrongtypes.go"
 	source, err := os.ReadFile(file)
 	if err != nil {

@@ -342,6 +342,7 @@ func nodeTLS(host string, validFor time.Duration) *tls.Config {
 // The test runs at a tenth of the real times: a node is away for 30 s instead of the five minutes that
 // the manual allows, and no problem may last for a tenth of the delay of its alert.
 func TestRollingRestartRaisesNoAlert(t *testing.T) {
+	longtest.Only(t)
 	runDrill(t, drillSetup{withRing: true}, func(d *drill) {
 		since := map[string]time.Time{}
 		observe := func(period time.Duration) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
@@ -50,6 +51,7 @@ func TestCounterOfShortRuns(t *testing.T) {
 // TestCounterOfManyFormerRuns: nobody has read a counter while jobs left more parts than one row
 // could list. The first node that stays takes them over in turns.
 func TestCounterOfManyFormerRuns(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	c := &counters{t: t, rng: rand.New(rand.NewPCG(1, 2)), now: time.Unix(1_800_000_000, 0), nodes: make([]*counterNode, 1), keep: 2 * time.Second}
 	const jobs, each = 70_000, 1 << 45 // large numbers fill a row sooner

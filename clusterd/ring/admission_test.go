@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/ring"
 )
 
@@ -95,6 +96,7 @@ func TestMergesOfALargeHotKey(t *testing.T) {
 
 // TestBurstOfLargeWrites: together they are several times the transport's queue.
 func TestBurstOfLargeWrites(t *testing.T) {
+	longtest.OrRace(t)
 	large := wrapperspb.String(strings.Repeat("x", 1e6))
 	withLatency(t, time.Millisecond, func(k kit) {
 		k.atOnce(80, func(i int) error { return words.At(k.Node(1)).Put(k.T.Context(), fmt.Sprint(i), large, ring.All) })

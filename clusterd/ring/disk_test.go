@@ -186,6 +186,7 @@ func TestSlowDisks(t *testing.T) {
 // TestAbandonedWritesDoNotAccumulate: what a node was asked for while too few disks took anything, and nobody waits for
 // any more, takes little memory meanwhile and does not undo what was written since.
 func TestAbandonedWritesDoNotAccumulate(t *testing.T) {
+	longtest.Only(t)
 	stores := []*store.Memory{{}, {}, {}}
 	var full atomic.Bool
 	for _, s := range stores[:2] {
@@ -241,6 +242,7 @@ func memoryUsed() int {
 // TestLeaderMovesRangesWhileItsDiskIsDown: others get copies of what a node had that has gone, although the leader's disk
 // takes nothing.
 func TestLeaderMovesRangesWhileItsDiskIsDown(t *testing.T) {
+	longtest.OrRace(t)
 	var full atomic.Bool
 	config := func(i int) clusterd.Config {
 		s := &store.Memory{Fault: func([]store.Op, bool) error {

@@ -131,6 +131,7 @@ func TestFullDisksAndANewNode(t *testing.T) {
 
 // TestFullDisksAndALostNode: its copies are not rebuilt where there is no room, but once there is.
 func TestFullDisksAndALostNode(t *testing.T) {
+	longtest.OrRace(t)
 	run(t, 4, smallDisks(2, 0, 0, 0), func(k kit) {
 		time.Sleep(10 * time.Second)
 		n := k.fillDisks(ring.All)

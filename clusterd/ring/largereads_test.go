@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/ring"
 )
 
@@ -41,6 +40,7 @@ func withRemoteValue(t *testing.T, size int, oneWay time.Duration, f func(k kit,
 
 // TestBurstOfReads: replies that wait for a link are neither dropped nor asked for again.
 func TestBurstOfReads(t *testing.T) {
+	longtest.OrRace(t)
 	for name, c := range map[string]struct {
 		reads, size, senders int
 		oneWay, timeout      time.Duration
@@ -67,7 +67,7 @@ func TestTooManyLargeReadsKeepTheirThroughput(t *testing.T) {
 	longtest.Only(t)
 	withRemoteValue(t, 4e5, 10*time.Millisecond, func(k kit, read func(time.Duration) error) {
 		var done atomic.Int64
-		seconds := race.Less(8, 1)
+		seconds := longtest.Pick(1, 8)
 		k.atOnce(200*seconds, func(i int) error {
 			if time.Sleep(time.Duration(i) * 5 * time.Millisecond); read(2*time.Second) == nil {
 				done.Add(1)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -50,6 +51,7 @@ func (k kit) closeAll(nodes ...int) {
 
 // TestMajorityLeavesConcurrently: five of eight nodes hand off what they have in memory before their time is up.
 func TestMajorityLeavesConcurrently(t *testing.T) {
+	longtest.Only(t)
 	run(t, 8, inMemory, func(k kit) {
 		time.Sleep(15 * time.Second)
 		k.keepsKeys(func() { k.closeAll(4, 5, 6, 7, 8) })
@@ -58,6 +60,7 @@ func TestMajorityLeavesConcurrently(t *testing.T) {
 
 // TestSequentialRemovalsInLargeRing: each node hears soon that the one before it is replaced, however many there are.
 func TestSequentialRemovalsInLargeRing(t *testing.T) {
+	longtest.Only(t)
 	run(t, 12, onDisks(newStores(12)), func(k kit) {
 		time.Sleep(15 * time.Second)
 		for i := 12; i > 8; i-- {
@@ -71,6 +74,7 @@ func TestSequentialRemovalsInLargeRing(t *testing.T) {
 
 // TestLeaveAfterACrash: a node that hands off does not leave a ring behind of which half is gone.
 func TestLeaveAfterACrash(t *testing.T) {
+	longtest.OrRace(t)
 	run(t, 3, inMemory, func(k kit) {
 		k.keepsKeys(func() {
 			k.Kill(3)
@@ -85,6 +89,7 @@ func TestLeaveAfterACrash(t *testing.T) {
 
 // TestRemovingTwoNodesConcurrentlyLosesNoData: as TestRemovingTwoNodesLosesNoData, but the second node does not wait for the end of the first.
 func TestRemovingTwoNodesConcurrentlyLosesNoData(t *testing.T) {
+	longtest.OrRace(t)
 	for _, later := range []time.Duration{0, 50 * time.Millisecond} {
 		run(t, 5, onDisks(newStores(5)), func(k kit) {
 			time.Sleep(20 * time.Second)
@@ -163,6 +168,7 @@ func TestLeaveWaitsWhileUnderReplicated(t *testing.T) {
 // TestHandOffHasPriorityOverJoins: a node that has its copies in memory has little time to hand them off,
 // and does not wait behind the moves for nodes that have just joined.
 func TestHandOffHasPriorityOverJoins(t *testing.T) {
+	longtest.Only(t)
 	config := func(int) clusterd.Config {
 		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 5, Expect: 3})}}
 	}
@@ -180,6 +186,7 @@ func TestHandOffHasPriorityOverJoins(t *testing.T) {
 // TestEndangeredQuorumsHavePriorityOverJoins: two of three nodes with stores stop while more ranges move to new nodes
 // than there is time for. Those that need them for a quorum move first.
 func TestEndangeredQuorumsHavePriorityOverJoins(t *testing.T) {
+	longtest.Only(t)
 	stores := newStores(7)
 	config := func(i int) clusterd.Config {
 		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 5, Expect: 3, Store: stores[i-1]})}}

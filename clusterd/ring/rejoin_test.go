@@ -56,6 +56,7 @@ func TestRejoinOfANewCluster(t *testing.T) {
 // TestYield: of two clusters with a ring each, one is given up. Its nodes answer no call and hold up
 // nobody, whether one of them comes first in the view or not. They take part once they start empty.
 func TestYield(t *testing.T) {
+	longtest.OrRace(t)
 	for _, stays := range []int{1, 3} {
 		goes := 4 - stays
 		config := func(i int) clusterd.Config {
@@ -185,6 +186,7 @@ func (k kit) yieldToFirst() {
 // TestYieldToNoRing: the cluster that stays keeps other data, and has too few hosts for a ring. The ring
 // of those who yield goes on, and takes them in.
 func TestYieldToNoRing(t *testing.T) {
+	longtest.Only(t)
 	config := func(i int) clusterd.Config {
 		cfg := clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{ring.Host(ring.Config{})}}
 		for _, seed := range [][]int{{1}, {2}, {2}, {2}, {2, 3, 1}}[i-1] {
@@ -236,6 +238,7 @@ func withNoHost(t *testing.T, seeds []int, f func(k kit)) {
 // TestYieldToNoHost: the cluster that stays has no host of a ring. The ring goes on there, and a node
 // with another ring stays out, whichever member it asks.
 func TestYieldToNoHost(t *testing.T) {
+	longtest.Only(t)
 	for _, seed := range []int{1, 2} {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			withNoHost(t, []int{seed}, func(k kit) {

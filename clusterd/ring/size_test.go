@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store/boltstore"
 )
@@ -24,6 +25,7 @@ var keysFlag = flag.Int("keys", 2000, "how many keys of 1 KiB TestSystemManyKeys
 // TestSystemManyKeys writes more than a node may keep in memory, starts it again on the same
 // directory, and reads some. With -v and -keys it tells what that takes.
 func TestSystemManyKeys(t *testing.T) {
+	longtest.Only(t)
 	dir, value := t.TempDir(), strings.Repeat("x", 1000)
 	start := func() *clusterd.Node {
 		began := time.Now()

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/ring"
 )
 
@@ -40,6 +41,7 @@ func TestWritesOnSlowLinks(t *testing.T) {
 
 // TestJoinBehindASlowLink: a node is filled also where one value takes three seconds to get there.
 func TestJoinBehindASlowLink(t *testing.T) {
+	longtest.OrRace(t)
 	run(t, 3, inMemory, func(k kit) {
 		for i := range 4 {
 			k.put(1, fmt.Sprint(i), strings.Repeat("x", 900<<10), ring.All)

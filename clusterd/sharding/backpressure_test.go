@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/remote"
 )
@@ -104,6 +105,7 @@ func (s *stream) wantAll() {
 }
 
 func TestLongMailboxMoves(t *testing.T) {
+	longtest.OrRace(t)
 	for _, c := range []struct {
 		name              string
 		n, size, meantime int

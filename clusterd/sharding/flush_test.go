@@ -12,7 +12,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -49,8 +49,8 @@ func TestOrderOfThirdSenders(t *testing.T) {
 		slow("a:1", "b:1")
 		w.decide(0)
 		w.settle()
-		rooms := race.Less(24, 14)
-		each := race.Less(1200, 700)
+		rooms := longtest.Pick(14, 24)
+		each := longtest.Pick(700, 1200)
 		senders := []*fakeNode{p, a, b}
 		var wg sync.WaitGroup
 		for k, n := range senders {
@@ -105,7 +105,7 @@ func TestOrderAtTheNewHome(t *testing.T) {
 		w.net.Slow("b:1", "a:1", 20*time.Millisecond)
 		w.decide(0)
 		w.settle()
-		rooms, each := race.Less(24, 12), race.Less(1500, 700)
+		rooms, each := longtest.Pick(12, 24), longtest.Pick(700, 1500)
 		time.AfterFunc(100*time.Millisecond, func() {
 			a.status = member.Leaving
 			w.decide(5 * time.Millisecond)

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -160,6 +161,7 @@ func TestLargeStateFollowsItsSlot(t *testing.T) {
 }
 
 func TestHungEntitiesCostNoOtherStateInALeave(t *testing.T) {
+	longtest.OrRace(t)
 	for _, delay := range []string{"sleep", "sleep-in-Stopped", "sleep-in-Go"} {
 		for _, hung := range []int{100, 1000} {
 			t.Run(fmt.Sprint(delay, " ", hung), func(t *testing.T) {
@@ -219,6 +221,7 @@ func TestSlowPassivationLosesNoMessage(t *testing.T) {
 }
 
 func TestMessagesForHungEntitiesAreBounded(t *testing.T) {
+	longtest.OrRace(t)
 	runWorkers(t, 1, func(w *workers) {
 		const perEntity, perNode, perSlot = 64 << 10, 256 << 10, 16 << 10
 		ids, m := w.idsOn(1, 5), wrapperspb.String("")

@@ -6,12 +6,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 var (
 	dayNodes  = flag.Int("day.nodes", 20, "nodes in the day of TestDay")
-	dayLength = flag.Duration("day.length", 10*time.Minute, "how long the day of TestDay lasts")
+	dayLength = flag.Duration("day.length", longtest.Pick(time.Minute, 10*time.Minute), "how long the day of TestDay lasts")
 )
 
 func TestDayRejectsInvalidParameters(t *testing.T) {

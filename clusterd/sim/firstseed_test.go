@@ -11,11 +11,11 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 var (
-	trapScenarios = flag.Int("traps", race.Less(10, 2), "how many scenarios of each first-seed trap TestStartOrdersNeverFormTwoClusters plays")
+	trapScenarios = flag.Int("traps", longtest.Pick(2, 10), "how many scenarios of each first-seed trap TestStartOrdersNeverFormTwoClusters plays")
 	trapsFrom     = flag.Uint64("traps-from", 1, "the first seed of them")
 )
 

@@ -31,6 +31,7 @@ func largeCluster(tb testing.TB, cfg Config, n int) *Sim {
 // TestFiftyNodes: 50 nodes join, one crashes, one leaves, all agree, and the
 // same seed gives the same run to the byte.
 func TestFiftyNodes(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	one, again := xxhash.New(), xxhash.New()
 	run := fiftyNodes(t, Config{Seed: 1, Transcript: one})
@@ -100,6 +101,7 @@ func tenThousand(t *testing.T, cfg Config) *Sim {
 // 3 % are lost and heartbeats to monitor nodes are rare. A row of a silence goes to all, so
 // each node would cost more the more there are.
 func TestTenThousandRest(t *testing.T) {
+	longtest.Only(t)
 	s := tenThousand(t, Config{Link: Link{Loss: 0.03}})
 	sent := map[string]int{}
 	s.MeasurePackets(func(p *core.Packet) int {
@@ -143,6 +145,7 @@ func TestTenThousandGoOnAfterACrash(t *testing.T) {
 // active is told so. It got the pages of the view instead, for as long as that lasted,
 // which it dropped since it had them.
 func TestMissedCommitIsMadeUpFor(t *testing.T) {
+	longtest.Only(t)
 	s := tenThousand(t, Config{MaxMessage: 1024})
 	lag := s.node(33)
 	s.Crash(57)

@@ -4,10 +4,11 @@ import (
 	"flag"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
-var stressRuns = flag.Int("stress", 60, "how many scenarios TestLeaseStress plays")
+var stressRuns = flag.Int("stress", longtest.Pick(8, 60), "how many scenarios TestLeaseStress plays")
 
 // TestLeaseStress removes nodes that are well while clocks drift, processes stop and
 // links fail one way: I1 and I3 above all must hold. A longer run:

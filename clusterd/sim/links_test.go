@@ -9,6 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/sim"
 )
@@ -17,6 +18,7 @@ import (
 // clusterd/sim/partitions.md: pairs of nodes that do not hear each other while all others
 // hear both, and who is Up at the end. After the heal everybody is together again.
 func TestBrokenLinksTable(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for _, row := range readTable(t, "broken") {
 		for _, strategy := range slices.Sorted(keys(row.lives)) {

@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 // observed is a core of which alarm hears what clusterd would log as a warning.
@@ -77,7 +77,7 @@ func (o *observed) Ready() core.Ready {
 // TestOrderlyEventsAreQuiet: while nodes are restarted one after the other and others join,
 // nobody is suspected, nobody pauses, and no operator reads a warning.
 func TestOrderlyEventsAreQuiet(t *testing.T) {
-	for seed := range race.Less[uint64](20, 5) {
+	for seed := range longtest.Pick[uint64](5, 20) {
 		var s *Sim
 		var alarms strings.Builder
 		rng := rand.New(rand.NewPCG(seed, 1))

@@ -7,12 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // TestSizesTable plays every set of nodes that goes, in clusters of one to five, in
 // every way: those who go on ten seconds later still host what they did.
 func TestSizesTable(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	rows := readTable(t, "stopped nodes")
 	if want := 1 + 3 + 7 + 15 + 31; len(rows) != want {

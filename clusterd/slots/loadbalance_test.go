@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
@@ -27,6 +28,7 @@ func busiest(units [][]Node, load []uint64, members []Member) float64 {
 }
 
 func TestRelieve(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for seed := range uint64(60) {
 		h := &cluster{rnd: rand.New(rand.NewPCG(seed, 6)), weights: seed%2 == 0}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
@@ -129,6 +130,7 @@ func moves(before, after [][]Node) (n int) {
 }
 
 func TestPlannerOverHistories(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for _, c := range []struct {
 		name          string

@@ -10,6 +10,7 @@ import (
 
 // A node with -admin is ready once it is up, and a caller with the token can make it leave.
 func TestSystemAdmin(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	const token = "0123456789abcdef"
 	t.Setenv("PANDO_TOKEN", token)

@@ -16,6 +16,7 @@ import (
 )
 
 func TestSystemSpellingsOfSeeds(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	g := newTestCluster(t, 2)
@@ -75,6 +76,7 @@ func TestSystemLauncherStops(t *testing.T) {
 }
 
 func TestSystemLauncherKilled(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	g, p := launchedCluster(t)
@@ -115,6 +117,7 @@ func TestSystemLauncherLosesAChild(t *testing.T) {
 }
 
 func TestSystemPortTaken(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	g := newTestCluster(t, 1)
@@ -146,6 +149,7 @@ func TestSystemPortTaken(t *testing.T) {
 
 // TestSystemClientReconnectsAfterNodeCrash: the terminal client's node dies while it talks.
 func TestSystemClientReconnectsAfterNodeCrash(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	g := newTestCluster(t, 3)
@@ -192,6 +196,7 @@ func TestSystemClientReconnectsAfterNodeCrash(t *testing.T) {
 }
 
 func TestSystemPipe(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	g := newTestCluster(t, 1)

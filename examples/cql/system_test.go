@@ -53,7 +53,6 @@ func connectTCP(t *testing.T, address string) *testClient {
 // TestSystemLauncher runs the launcher as a person does: three nodes come up, one of them is
 // killed, which costs no row, and SIGTERM stops the others.
 func TestSystemLauncher(t *testing.T) {
-	proctest.LongOnly(t)
 	proctest.Skip(t)
 	addresses := rows(t, 2)
 	p := proctest.Start(t, asCQL, "-fast", "-listen", addresses[0], "-clients", addresses[1])
@@ -97,6 +96,7 @@ func TestSystemLauncher(t *testing.T) {
 
 // TestSystemUsageErrors: usage errors say how to call the command.
 func TestSystemUsageErrors(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/cql/internal/value"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // The definitions of tables with one and two value columns.
@@ -80,6 +81,7 @@ func TestSingleValueColumnIsACell(t *testing.T) {
 
 // TestExplicitTombstonesOutlastPurges: the ring purges other tombstones within half an hour.
 func TestExplicitTombstonesOutlastPurges(t *testing.T) {
+	proctest.LongOnly(t)
 	runScenario(t, 1, func(k *kit) {
 		v := k.createTable(oneValue)
 		expectAnswers(v, "DELETE FROM shop.t USING TIMESTAMP 5 WHERE p = 1 AND c < 1", "void",
@@ -115,6 +117,7 @@ func TestRangeDeletionBeyondTombstoneLimit(t *testing.T) {
 
 // TestPermanentTombstones covers USING TIMESTAMP in a table with several value columns.
 func TestPermanentTombstones(t *testing.T) {
+	proctest.LongOnly(t)
 	runScenario(t, 1, func(k *kit) {
 		v, srv := k.createTable(twoValues), k.servers[1]
 		for _, where := range []string{"p = 1 AND c = 1", "p = 2"} {

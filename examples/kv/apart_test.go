@@ -53,6 +53,7 @@ func TestSystemClustersStayApart(t *testing.T) {
 // TestSystemNodeWithDifferentFlagsIsRefused: a node with another -level or -replicas would serve
 // an empty copy of all keys, or keep fewer copies than the others count on.
 func TestSystemNodeWithDifferentFlagsIsRefused(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	g := newTestCluster(t, 2, "quorum", "-fast", "-replicas", "1") // of which one is started
 	g.start(0)

@@ -120,6 +120,7 @@ func TestBackupNamesTheMissingFlag(t *testing.T) {
 
 // TestSystemSecureClients: redis-cli and kv backup with a password, over TLS.
 func TestSystemSecureClients(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	cert, key := certificate(t)

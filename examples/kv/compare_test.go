@@ -64,6 +64,7 @@ var unqueued = []string{"dbsize", "keys", "scan", "hrandfield", "randomkey", "sp
 // TestSystemCompare sends the same random commands to this server and to a real one. A
 // reply may differ only where differences says so, and each of those must differ.
 func TestSystemCompare(t *testing.T) {
+	proctest.LongOnly(t)
 	for _, version := range []string{"2", "3"} {
 		t.Run("RESP"+version, func(t *testing.T) {
 			t.Parallel()

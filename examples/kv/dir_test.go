@@ -82,6 +82,7 @@ func TestLauncherInABackup(t *testing.T) {
 
 // What all nodes would refuse, or one of them, is told once, and no node is started.
 func TestSystemLauncherStartsNoPart(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	both := rows(t, 2)
 	for want, flags := range map[string][]string{

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -87,14 +86,12 @@ func withCapacity(t *testing.T, n int, level string, proxy bool, room func(i int
 			if err != nil {
 				t.Fatal(err)
 			}
-			r, _, err := newReplicated(l, min(n, 3), defaultShards, "", maxMemory)
+			const shards = 32 // the heartbeats of the default 256 would take most of the time
+			r, _, err := newReplicated(l, min(n, 3), shards, "", maxMemory)
 			if err != nil {
 				t.Fatal(err)
 			}
 			r.cfg.Store = &store.Memory{Limit: room(i)}
-			if withRaceDetector() {
-				r.cfg.Shards = 32 // the heartbeats of 256 take most of the time, and run the same code
-			}
 			x.backend, services = r, []clusterd.Service{durable.Host(r.cfg, r.kind)}
 		}
 		nodes[i-1] = x
@@ -756,9 +753,4 @@ func TestProxyThatHasLeft(t *testing.T) {
 			})
 		})
 	}
-}
-
-func withRaceDetector() bool {
-	info, ok := debug.ReadBuildInfo()
-	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }

@@ -16,6 +16,7 @@ import (
 // TestSystemFewFiles: clients use up what a node may open, and another node joins it all
 // the same. The log has one line on it.
 func TestSystemFewFiles(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	g := newTestCluster(t, 2, "quorum", "-fast", "-replicas", "1")

@@ -14,6 +14,7 @@ import (
 // TestSystemClientsWaitWhileANodeJoins: clients know the address of a node that restarts, and
 // ask no probe. The cluster is not down just because that node is not in it yet.
 func TestSystemClientsWaitWhileANodeJoins(t *testing.T) {
+	proctest.LongOnly(t)
 	g := newTestCluster(t, 2, "quorum", "-replicas", "1")
 	g.start(0)
 	g.cli(0, "ping")

@@ -9,6 +9,7 @@ import (
 
 // Whoever starts a node with other flags than the rest is told which, and not that it serves.
 func TestSystemOtherFlags(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	g := newTestCluster(t, 2, "quorum", "-fast", "-replicas", "1")

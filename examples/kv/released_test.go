@@ -18,6 +18,7 @@ import (
 // one was stopped in order, the other was killed. Each key is there with its type, what
 // was deleted or has expired is not, and the node keeps its id.
 func TestSystemReleasedData(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	for _, name := range []string{"stopped", "killed"} {
 		t.Run(name, func(t *testing.T) {

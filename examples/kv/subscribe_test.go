@@ -24,6 +24,7 @@ var pubsubTalks = map[string]string{
 // TestSystemPubSub: who subscribes on one node hears what is published on another, and
 // each reply is that of a real server.
 func TestSystemPubSub(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	g := newTestCluster(t, 2, levelMemory, "-proxy")
 	g.start(0, 1)

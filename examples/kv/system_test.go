@@ -160,6 +160,7 @@ func benchmark(t *testing.T, g *testCluster) {
 // TestSystemRestart stops a whole cluster at once and starts it again: the keys
 // and the nodes' names for clients come from the directories.
 func TestSystemRestart(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
 	dir := t.TempDir()
@@ -234,6 +235,7 @@ func TestSystemScale(t *testing.T) {
 
 // TestSystemUsageErrors checks the error messages.
 func TestSystemUsageErrors(t *testing.T) {
+	proctest.LongOnly(t)
 	proctest.Skip(t)
 	taken := proctest.Ports(t, 1)[0]
 	l, err := net.Listen("tcp", taken)

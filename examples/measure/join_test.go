@@ -4,11 +4,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // TestSystemJoin has a fourth node join: it gets its share by itself, no copy is
 // moved needlessly, and what clients see is linearizable.
 func TestSystemJoin(t *testing.T) {
+	proctest.LongOnly(t)
 	if testing.Short() {
 		t.Skip("starts processes")
 	}

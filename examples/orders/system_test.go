@@ -65,10 +65,7 @@ func waitReady(t *testing.T, addresses []string) {
 func TestSystemLauncherStartsThreeNodes(t *testing.T) {
 	proctest.Skip(t)
 	t.Run("embedded", func(t *testing.T) { testLauncher(t) })
-	t.Run("postgres", func(t *testing.T) {
-		proctest.LongOnly(t)
-		testLauncher(t, "-postgres", postgrestest.Database(t))
-	})
+	t.Run("postgres", func(t *testing.T) { testLauncher(t, "-postgres", postgrestest.Database(t)) })
 }
 
 func testLauncher(t *testing.T, flags ...string) {

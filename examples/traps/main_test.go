@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // TestMain lets the test binary be a node, as the command is.
@@ -27,6 +29,9 @@ func TestSystemFirstSeedTraps(t *testing.T) {
 	for i := range traps {
 		tr := &traps[i]
 		t.Run(tr.name, func(t *testing.T) {
+			if i > 0 {
+				proctest.LongOnly(t)
+			}
 			t.Parallel()
 			for repeat := range 3 {
 				r, err := tr.run(t.Context(), rand.New(rand.NewPCG(uint64(i), uint64(repeat))), repeat)

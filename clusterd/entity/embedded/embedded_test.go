@@ -21,6 +21,7 @@ import (
 	"github.com/pando-go/pando/clusterd/backup"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
@@ -118,6 +119,7 @@ func TestDevNodeKeepsStateAndTimers(t *testing.T) {
 }
 
 func TestDevDirectoryGrowsIntoThreeNodes(t *testing.T) {
+	longtest.OrRace(t)
 	dir := t.TempDir()
 	dev := startDev(t, dir)
 	increment(t, dev, 1)

@@ -10,9 +10,11 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 func TestSystemAdminReportsDatabase(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c := newCluster(t)
 	pool, proxy := newDatabase(t).proxied()

@@ -17,6 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -64,6 +65,9 @@ var scenarios = map[string]func(*cluster) (afterRestart func(*cluster)){
 func TestSystemConformance(t *testing.T) {
 	for name, open := range backends {
 		t.Run(name, func(t *testing.T) {
+			if name != "embedded" && name != "postgres" {
+				longtest.OrRace(t)
+			}
 			t.Parallel()
 			backend, c := open(t), newCluster(t)
 			c.handlers = append(c.handlers, diaryProgram()...)

@@ -40,6 +40,7 @@ func (c *cluster) tryNote(id string) func() error {
 }
 
 func TestSystemCommitWithUnknownOutcomeAppliesOnce(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	pool, proxy := db.proxied()
@@ -64,6 +65,7 @@ func TestSystemCommitWithUnknownOutcomeAppliesOnce(t *testing.T) {
 }
 
 func TestSystemFencedOwnerDropsItsCache(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	n := c.start(small.New(db.Pool))
@@ -74,6 +76,7 @@ func TestSystemFencedOwnerDropsItsCache(t *testing.T) {
 }
 
 func TestSystemLostCommitsDropWarmCache(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	n := c.start(small.New(db.Pool))
@@ -104,6 +107,7 @@ func TestSystemLockedRowStopsOnlyItsShard(t *testing.T) {
 }
 
 func TestSystemRejectedRowStopsOnlyItsEntity(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	c.start(small.New(db.Pool))
@@ -113,6 +117,7 @@ func TestSystemRejectedRowStopsOnlyItsEntity(t *testing.T) {
 }
 
 func TestSystemFailedLoadIsNotAnEmptyState(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	first := c.start(small.New(db.Pool))
@@ -131,6 +136,7 @@ func TestSystemFailedLoadIsNotAnEmptyState(t *testing.T) {
 }
 
 func TestSystemCacheStaysWithinItsLimit(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	const limit = 64 << 10
 	c := newCluster(t)
@@ -148,6 +154,7 @@ func TestSystemCacheStaysWithinItsLimit(t *testing.T) {
 }
 
 func TestSystemOutage(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	pool, proxy := db.proxied()
@@ -170,6 +177,7 @@ func TestSystemOutage(t *testing.T) {
 }
 
 func TestSystemNodeWithoutDatabaseHandsOverShards(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	pool, proxy := db.proxied()

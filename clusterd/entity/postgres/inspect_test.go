@@ -6,10 +6,12 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 // A new node has no entities in memory, so each lookup must read the database.
 func TestSystemInspectionLoadsEntities(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	const token = "0123456789abcdef"
 	c, db := newCluster(t), newDatabase(t)

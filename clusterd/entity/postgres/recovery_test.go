@@ -11,9 +11,11 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 func TestSystemStartingNodeNamesMissingEvents(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	db := newDatabase(t)
 	c := newSinkCluster(db, db.Pool)
@@ -27,6 +29,7 @@ func TestSystemStartingNodeNamesMissingEvents(t *testing.T) {
 }
 
 func TestSystemDamagedFeedStopsOnlyTheEventsOfItsShard(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	db, id := newDatabase(t), idIn(0, "ada")
 	c := newSinkCluster(db, db.Pool)
@@ -56,6 +59,7 @@ func TestSystemDamagedFeedStopsOnlyTheEventsOfItsShard(t *testing.T) {
 }
 
 func TestSystemDamagedRowsDoNotFailLoads(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db, id := newCluster(t), newDatabase(t), idIn(0, "ada")
 	first := c.start(small.New(db.Pool))
@@ -71,6 +75,7 @@ func TestSystemDamagedRowsDoNotFailLoads(t *testing.T) {
 }
 
 func TestSystemSinkRetriesAfterDeadlock(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	db.exec(`CREATE TABLE totals (id text PRIMARY KEY, n int); INSERT INTO totals VALUES ('x', 0), ('y', 0)`)

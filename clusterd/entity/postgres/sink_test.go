@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 var pages = entity.NewProjection("pages")
@@ -60,6 +61,7 @@ func (c *cluster) awaitStopped(text string) {
 }
 
 func TestSystemSinkAppliesEachEventOnce(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	for _, name := range []string{"embedded", "postgres"} {
 		t.Run(name, func(t *testing.T) {
@@ -96,6 +98,7 @@ func TestSystemSinkAppliesEachEventOnce(t *testing.T) {
 }
 
 func TestSystemRebuildSpansPagesThroughPgBouncer(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	db := newDatabase(t)
 	pool := connect(t, postgrestest.PgBouncer(t, db.url)).Pool
@@ -122,6 +125,7 @@ func TestSystemRebuildSpansPagesThroughPgBouncer(t *testing.T) {
 }
 
 func TestSystemRestoredDatabaseStopsSinkThatIsAhead(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	db := newDatabase(t)
 	c, backend := newSinkCluster(db, db.Pool), small.New(db.Pool)
@@ -146,6 +150,7 @@ func TestSystemRestoredDatabaseStopsSinkThatIsAhead(t *testing.T) {
 }
 
 func TestSystemEventNumbersSurviveWithoutProjections(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	ledgers := entity.Define[none]("ledger", entity.KeepFullHistory())
@@ -167,6 +172,7 @@ func TestSystemEventNumbersSurviveWithoutProjections(t *testing.T) {
 }
 
 func TestSystemLongHistoryIsErasedInParts(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	db, id := newDatabase(t), idIn(0, "long")
 	c := newSinkCluster(db, db.Pool)
@@ -188,6 +194,7 @@ func TestSystemLongHistoryIsErasedInParts(t *testing.T) {
 }
 
 func TestSystemBlockedProjectionsLeaveConnectionsToTheBackend(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	c.handlers = diaryProgram()[:1]
@@ -209,6 +216,7 @@ func TestSystemBlockedProjectionsLeaveConnectionsToTheBackend(t *testing.T) {
 }
 
 func TestSystemSinkComparesOffsets(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	c.must(errors.Join(lacks(postgres.Sink(nil).Check(), "pool is nil"), lacks(postgres.Config{Schema: "a;b"}.Sink(db.Pool).Check(), "schema name")))

@@ -66,6 +66,7 @@ func TestSystemNodeWithOtherStoreCannotJoin(t *testing.T) {
 }
 
 func TestSystemStartingNodeNamesMissingTypes(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	first := c.start(small.New(db.Pool))
@@ -78,6 +79,7 @@ func TestSystemStartingNodeNamesMissingTypes(t *testing.T) {
 }
 
 func TestSystemLastNodeReleasesSchema(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	first, second := c.start(small.New(db.Pool)), c.start(small.New(db.Pool))
@@ -99,6 +101,7 @@ func TestSystemNodesThatLeaveTogetherReleaseSchema(t *testing.T) {
 }
 
 func TestSystemDamagedStateFailsOnlyItsEntity(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	c.start(small.New(db.Pool))

@@ -139,8 +139,8 @@ func TestRefusalIncludesItsCause(t *testing.T) {
 		want     error
 		says     string
 	}{
-		"too few nodes": {counter, []clusterd.Service{durable.Host(durable.Config{}, counter)}, durable.ErrNoPrimary, "1 of the 3 nodes"},
-		"cannot start":  {lame, []clusterd.Service{durable.Host(durable.Config{Replicas: 1}, lame)}, durable.ErrNotDone, "no licence"},
+		"too few nodes": {counter, []clusterd.Service{durable.Host(durable.Config{Shards: 4}, counter)}, durable.ErrNoPrimary, "1 of the 3 nodes"},
+		"cannot start":  {lame, []clusterd.Service{durable.Host(durable.Config{Shards: 4, Replicas: 1}, lame)}, durable.ErrNotDone, "no licence"},
 		"not hosted":    {counter, nil, actor.ErrNoActor, "Host or Proxy"},
 	} {
 		clustertest.Run(t, 1, func(int) clusterd.Config { return clusterd.Config{Services: c.services} }, func(k *clustertest.Kit) {

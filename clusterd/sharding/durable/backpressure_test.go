@@ -15,7 +15,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/remote"
 )
@@ -146,7 +146,7 @@ func TestFloodOfTellsCostsNoElection(t *testing.T) {
 			}
 			sinks = append(sinks, pa.NewPID(s.Address(i), sink.PID().Id))
 		}
-		for end := time.Now().Add(race.Less(6*time.Second, 300*time.Millisecond)); time.Now().Before(end); time.Sleep(211 * time.Microsecond) {
+		for end := time.Now().Add(longtest.Pick(300*time.Millisecond, 6*time.Second)); time.Now().Before(end); time.Sleep(211 * time.Microsecond) {
 			for _, sink := range sinks {
 				for size := len(padding); size > 0; size /= 2 { // to the last bytes
 					for full := sys.DeadLetters().MailboxFull; sys.DeadLetters().MailboxFull == full; {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -80,7 +80,7 @@ func TestConsecutiveLeaves(t *testing.T) {
 // TestLeaveWhileOthersJoin: a node leaves at any moment in which the shards that it has
 // are on their way to nodes that have just come, one of them over a slow link.
 func TestLeaveWhileOthersJoin(t *testing.T) {
-	for wait := time.Duration(0); wait < race.Less(time.Second, 250*time.Millisecond); wait += 250 * time.Millisecond {
+	for wait := time.Duration(0); wait < longtest.Pick(250*time.Millisecond, time.Second); wait += 250 * time.Millisecond {
 		clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
 			settled(k, 3, 1, 2, 3)
 			bumps(k, 1, 20, 1)

@@ -126,6 +126,7 @@ func TestLeaveIsNotLateByAnEarlierOne(t *testing.T) {
 // TestPlanStandsWhileOthersComeAndGo: a host is being filled, and a node that keeps no shards
 // restarts. The new host begins no copy that it does not keep, and no other host begins any.
 func TestPlanStandsWhileOthersComeAndGo(t *testing.T) {
+	longtest.Only(t)
 	const shards = 64
 	d := new(disks)
 	takes := slowWrites(d, 6)
@@ -293,6 +294,7 @@ func TestCoordinatorDoesNotGuessAZone(t *testing.T) {
 // TestFullRestartMovesNoCopy: the coordinator hears of some shards before the others, which are no
 // longer where they were created.
 func TestFullRestartMovesNoCopy(t *testing.T) {
+	longtest.Only(t)
 	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 32}), func(k *clustertest.Kit) {
 		placement := func() (all [][]string) {
 			time.Sleep(time.Minute)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/store"
@@ -23,6 +24,7 @@ import (
 // during the moves. Each shard serves again with one history, and has lost
 // nothing if one of its replicas was left alone.
 func TestRandomOldCopies(t *testing.T) {
+	longtest.OrRace(t)
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rng, d := rand.New(rand.NewPCG(seed, 0)), new(disks)
@@ -117,6 +119,7 @@ func checkOneHistory(k *clustertest.Kit, nodes []int, before []durable.Row, inta
 // TestRandomFullDisks writes more than fits to disks of random sizes, and deletes, while nodes crash.
 // Nothing acknowledged is lost, everything can be deleted, and then every disk has room.
 func TestRandomFullDisks(t *testing.T) {
+	longtest.OrRace(t)
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rng, d := rand.New(rand.NewPCG(seed, 0)), new(disks)

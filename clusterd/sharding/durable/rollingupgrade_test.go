@@ -8,12 +8,14 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
 // TestRollMovesNothingTwice replaces the nodes one by one by those of another version:
 // primaries go to nodes that have been replaced, and stay there.
 func TestRollMovesNothingTwice(t *testing.T) {
+	longtest.Only(t)
 	version, disks := "1.9", new(disks)
 	clustertest.Run(t, 4, func(i int) clusterd.Config {
 		cfg := durable.Config{Shards: 32, Store: disks.of(i)}

@@ -17,6 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
@@ -42,6 +43,7 @@ func mailer(handle func(m int64)) actor.Kind[*wrapperspb.Int64Value] {
 
 // TestSendsToASlowActor: the wait in its mailbox is longer than the first time-outs.
 func TestSendsToASlowActor(t *testing.T) {
+	longtest.OrRace(t)
 	const sends, takes = 160, 5 * time.Second
 	var distinct, calls atomic.Int64
 	var ended atomic.Bool

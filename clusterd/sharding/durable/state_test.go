@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
 )
@@ -226,6 +227,7 @@ func keep(k *clustertest.Kit, node int, id, text string) error {
 // it, not to how often they changed, at any number of shards; and what is deleted
 // makes room.
 func TestStoreSizeFollowsLiveData(t *testing.T) {
+	longtest.Only(t)
 	for _, c := range []struct {
 		nodes, shards, entities, changes, size int
 		// most is the bytes beside an empty store: for each shard that is used a snapshot,

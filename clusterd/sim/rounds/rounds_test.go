@@ -18,6 +18,7 @@ func runs(n int) int {
 }
 
 func TestReference(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for _, ref := range References() {
 		count := runs(ref.Nodes)

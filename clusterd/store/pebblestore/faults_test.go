@@ -19,6 +19,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 )
@@ -198,6 +199,7 @@ func child(t *testing.T, dir string) *exec.Cmd {
 
 // TestSystemUnguardedPebbleExits records why the guard exists.
 func TestSystemUnguardedPebbleExits(t *testing.T) {
+	longtest.Only(t)
 	if os.Getenv(childDir) != "" {
 		var broken atomic.Bool
 		db, err := pebble.Open("db", &pebble.Options{FS: errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
@@ -216,6 +218,7 @@ func TestSystemUnguardedPebbleExits(t *testing.T) {
 }
 
 func TestSystemKillsUnderLoad(t *testing.T) {
+	longtest.Only(t)
 	if dir := os.Getenv(childDir); dir != "" {
 		s := open(t, dir, smallTables)
 		for n := checkBatches(t, s, 0) + 1; ; n++ {

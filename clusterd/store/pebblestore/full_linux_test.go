@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -108,6 +109,7 @@ func recoverSpace(t *testing.T, s *Store, count int) {
 }
 
 func TestSystemStoreFillsDisk(t *testing.T) {
+	longtest.Only(t)
 	onTmpfs(t, func(disk string) {
 		s := open(t, disk)
 		snap, err := s.Snapshot()
@@ -130,6 +132,7 @@ func fillDisk(t *testing.T, disk string) (file string) {
 }
 
 func TestSystemOtherProgramFillsDisk(t *testing.T) {
+	longtest.Only(t)
 	onTmpfs(t, func(disk string) {
 		s := open(t, disk)
 		count := fill(t, s, 0, 3000)
@@ -139,6 +142,7 @@ func TestSystemOtherProgramFillsDisk(t *testing.T) {
 }
 
 func TestSystemFullDiskWithoutReserve(t *testing.T) {
+	longtest.Only(t)
 	onTmpfs(t, func(disk string) {
 		s := open(t, disk)
 		count := fill(t, s, 0, 500)

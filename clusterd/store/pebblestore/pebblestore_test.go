@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
@@ -227,6 +228,7 @@ func files(t *testing.T, dir string) map[string]string {
 // TestDamageIsNeverSilent damages each file in several ways. The store must return an error, have
 // all its data, or lack only the last batch and count as a copy.
 func TestDamageIsNeverSilent(t *testing.T) {
+	longtest.OrRace(t)
 	const batches = 25
 	s := open(t, t.TempDir(), smallTables)
 	applyBatches(t, s, 1, batches)

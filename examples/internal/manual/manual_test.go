@@ -19,6 +19,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // root is the folder of the module.
@@ -103,6 +105,7 @@ func blocks(t *testing.T, page string) []block {
 // is a program. The others of a page are fragments of one package: declarations, or
 // statements, which may use what the comment before them gives.
 func TestGoCompiles(t *testing.T) {
+	proctest.LongOnly(t)
 	c := newChecker(t)
 	for _, page := range pages(t) {
 		var fragments strings.Builder

@@ -7,9 +7,12 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 func TestSystemOnlyDeliveredCommitSurvivesCrash(t *testing.T) {
+	longtest.Only(t)
 	server, ctx := Start(t), context.Background()
 	connect := func(url string) *pgxpool.Pool {
 		pool, err := pgxpool.New(ctx, url)

@@ -7,11 +7,13 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 var (
 	firstSeed = flag.Uint64("seed", 1, "first seed of TestRandom")
-	seeds     = flag.Uint64("seeds", 200, "number of seeds of TestRandom")
+	seeds     = flag.Uint64("seeds", longtest.Pick[uint64](50, 200), "number of seeds of TestRandom")
 )
 
 const (

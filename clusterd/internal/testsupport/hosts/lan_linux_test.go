@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 // asEcho makes this test binary a server on a host: it answers each line that
@@ -65,6 +67,7 @@ func check(err error) {
 // TestSystemCablesAndBlocks shows that a cable, a blocked direction and a split
 // do to a connection what they say, and end when they say so.
 func TestSystemCablesAndBlocks(t *testing.T) {
+	longtest.Only(t)
 	lan := New(t, 2)
 	_, server := run(t, lan.Command(2, os.Args[0]), asEcho+"="+lan.IP(2)+":7000")
 	if got := <-server; got != "listening" {
@@ -134,6 +137,7 @@ func run(t *testing.T, cmd *exec.Cmd, env string) (io.Writer, <-chan string) {
 }
 
 func TestSystemHostsAreRemoved(t *testing.T) {
+	longtest.Only(t)
 	var lan *LAN
 	t.Run("with hosts", func(t *testing.T) {
 		lan = New(t, 3)

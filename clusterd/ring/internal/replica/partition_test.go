@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
@@ -46,6 +47,7 @@ func (s *stage) fill() {
 // TestLargePartitionIsFilledInPieces: no question of a new copy grows with the partition, or
 // it would outgrow a message. All questions together name each row a few times.
 func TestLargePartitionIsFilledInPieces(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	const rows = 30_000
 	s := partition(rows)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
@@ -13,6 +14,7 @@ import (
 // TestLargeRangeIsReadInPages: other reads wait for the disk. So no step reads or drops much of a
 // range, whether tombstones go or damage is found, and whether its rows are many or large.
 func TestLargeRangeIsReadInPages(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for _, c := range []struct{ rows, size, most int }{{100_000, 0, 25_000}, {200, 1 << 20, 50}} {
 		own, value := newDisk(), make([]byte, c.size)

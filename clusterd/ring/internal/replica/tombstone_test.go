@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
@@ -44,6 +45,7 @@ func TestTombstonesArePurgedIncrementally(t *testing.T) {
 // TestTombstonesOfALongScan: tombstones are purged even if scanning one range, or all, takes longer
 // than GCGrace, and the copies differ in speed.
 func TestTombstonesOfALongScan(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for _, ranges := range []int{1, simRanges} {
 		s := play(t, 3, 2*time.Second)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 func TestMoveOfAReplica(t *testing.T) {
@@ -502,6 +503,7 @@ func TestProposalPauseTimesOut(t *testing.T) {
 // are on their way to it. It becomes a voter and the primary all the same. One that is behind by
 // more than the election timeout does not.
 func TestMoveUnderAHeavyLoad(t *testing.T) {
+	longtest.Only(t)
 	for _, c := range []struct {
 		name         string
 		lost         []uint64

@@ -91,6 +91,7 @@ func replaySeed(t *testing.T, seed uint64) {
 // its lease was looked at. In one, a volatile replica begins and ends while its disk refuses.
 // In one, the only member that is no standby has a full disk. In three, a disk goes back during a move.
 func TestFixedSeeds(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for _, seed := range []uint64{13, 92, 1140, 2962, 200268, 300304, 700853, 900149, 920279, 930237, 940749, 502410148, 1000001475, 1000020926, 1000021056} {
 		replaySeed(t, seed)
