@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"flag"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -22,24 +23,37 @@ import (
 func TestOtherSystemsTypeCheck(t *testing.T) {
 	longtest.Only(t)
 	for goos, goarch := range map[string]string{"windows": "amd64", "darwin": "arm64"} {
-		t.Run(goos, func(t *testing.T) {
-			cmd := exec.Command("go", "list", "-deps", "-test", "-json=ImportPath,Dir,GoFiles,ImportMap", Module+"/...")
-			cmd.Env, cmd.Stderr = append(os.Environ(), "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED=0"), t.Output()
-			out, err := cmd.Output()
-			if err != nil {
-				t.Fatal(err)
-			}
-			files, checked := token.NewFileSet(), map[string]*types.Package{"unsafe": types.Unsafe}
-			for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); { // dependencies come first
-				p := sourcePackage{checked: checked}
-				if err := dec.Decode(&p); err != nil {
-					t.Fatal(err)
-				}
-				if checked[p.ImportPath] == nil && !strings.HasSuffix(p.ImportPath, ".test") {
-					checked[p.ImportPath] = p.check(t, files)
-				}
-			}
-		})
+		t.Run(goos, func(t *testing.T) { typeCheck(t, "GOOS="+goos, "GOARCH="+goarch) })
+	}
+}
+
+var modfile = flag.String("with-modfile", "", "the go.mod `file` of TestOtherVersionsTypeCheck")
+
+// TestOtherVersionsTypeCheck checks the module and its tests with other versions of its dependencies.
+func TestOtherVersionsTypeCheck(t *testing.T) {
+	if *modfile == "" {
+		t.Skip("needs -with-modfile: run .ci/protoactor typecheck")
+	}
+	typeCheck(t, "GOFLAGS=-mod=mod -modfile="+*modfile)
+}
+
+// typeCheck checks the packages that go list finds with env added to its environment.
+func typeCheck(t *testing.T, env ...string) {
+	cmd := exec.Command("go", "list", "-deps", "-test", "-json=ImportPath,Dir,GoFiles,ImportMap,Standard", Module+"/...")
+	cmd.Env, cmd.Stderr = append(os.Environ(), append(env, "CGO_ENABLED=0")...), t.Output()
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, checked := token.NewFileSet(), map[string]*types.Package{"unsafe": types.Unsafe}
+	for dec := json.NewDecoder(bytes.NewReader(out)); dec.More(); { // dependencies come first
+		p := sourcePackage{checked: checked}
+		if err := dec.Decode(&p); err != nil {
+			t.Fatal(err)
+		}
+		if checked[p.ImportPath] == nil && !strings.HasSuffix(p.ImportPath, ".test") {
+			checked[p.ImportPath] = p.check(t, files)
+		}
 	}
 }
 
@@ -48,6 +62,7 @@ type sourcePackage struct {
 	ImportPath, Dir string
 	GoFiles         []string
 	ImportMap       map[string]string
+	Standard        bool
 
 	checked map[string]*types.Package
 }
@@ -66,7 +81,9 @@ func (p sourcePackage) check(t *testing.T, files *token.FileSet) *types.Package 
 		parsed = append(parsed, f)
 	}
 	path, _, _ := strings.Cut(p.ImportPath, " ") // a variant for a test has a suffix
-	cfg := types.Config{Importer: p, IgnoreFuncBodies: !within(path, Module)}
+	// With other versions, the dependencies may also be incompatible with each other.
+	bodies := within(path, Module) || *modfile != "" && !p.Standard
+	cfg := types.Config{Importer: p, IgnoreFuncBodies: !bodies}
 	checked, err := cfg.Check(path, files, parsed, nil)
 	if err != nil {
 		t.Fatal(err)
