@@ -25,7 +25,7 @@ func (c *cluster) writeTyped(group string) {
 	c.script(group+"deleted", "delete")
 	c.script(group+"timers", "every-40m a", "daily-0:50 b", "at-downtime c", "at-due-time d", "at-due-time e")
 	c.script(group+"timers", "cancel e")
-	c.script(group+"sends", "send-parked a", "send b", "send-later c", "send-bouncing d", "send-later e", "send f")
+	c.script(group+"sends", "send-parked a", "send b", "send-unconfirmed u", "send-later c", "send-bouncing d", "send-later e", "send f")
 	c.script(group+"task", "task a")
 	c.callWithKeys(group)
 	c.saveDraft(group+"draft", "expires")
@@ -33,7 +33,8 @@ func (c *cluster) writeTyped(group string) {
 	time.Sleep(5 * time.Second)
 	c.wantPage(group+"sends-delivered", "b f")
 	c.wantPage(group+"task-attempts", "a")
-	for _, id := range []string{"timers", "sends", "sends-pending", "sends-parked", "task"} {
+	c.wantPage(group+"sends-pending", "u")
+	for _, id := range []string{"timers", "sends", "sends-parked", "task"} {
 		c.wantPage(group+id, "")
 	}
 }
@@ -73,7 +74,7 @@ func (c *cluster) checkTyped(due bool) {
 		}
 		c.wantPage(group+"sends", "bounced-d")
 		c.wantPage(group+"sends-delivered", "b f")
-		c.wantPage(group+"sends-pending", "c e")
+		c.wantPage(group+"sends-pending", "u c e")
 		c.wantPage(group+"sends-parked", "")
 		c.wantPage(group+"task", "A")
 		c.wantPage(group+"task-attempts", "a")
@@ -100,7 +101,7 @@ func (c *cluster) checkTypedAcceptsWrites() {
 		time.Sleep(time.Second)
 		c.wantPage(group+"sends-parked", "a")
 		c.wantPage(group+"sends-delivered", "b f y")
-		c.wantPage(group+"sends-pending", "c e z")
+		c.wantPage(group+"sends-pending", "u c e z")
 		c.setLabel(group+"label", "c", "b")
 		c.wantLabel(group+"label", "c", "b")
 		c.saveDraft(group+"draft", "new")

@@ -152,6 +152,8 @@ func script(c *entity.Context[page], commands []string) error {
 			c.Cancel(word)
 		case "send":
 			addWord.Send(c, c.ID+"-delivered", word)
+		case "send-unconfirmed": // is applied, but stays in the outbox if the next send to its receiver blocks
+			addWord.Send(c, c.ID+"-pending", word)
 		case "send-later":
 			addLater.Send(c, c.ID+"-pending", edit{Word: word})
 		case "send-bouncing":
