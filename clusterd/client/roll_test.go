@@ -12,12 +12,14 @@ import (
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 )
 
 // TestClientLosesNoReplyInRollingRestart: a client gets all answers while one node after the other leaves and starts again,
 // its gateway among them.
 func TestClientLosesNoReplyInRollingRestart(t *testing.T) {
+	longtest.OrRace(t)
 	clustertest.Run(t, 3, nodes, func(k *clustertest.Kit) {
 		k.Settle()
 		c := connect(k, "", 1, 2, 3)

@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
@@ -213,6 +214,7 @@ func TestWarningOfCopiesThatAreBeingFilled(t *testing.T) {
 
 // An operator who asks first hears that copies are missing, if the node that is to go keeps data.
 func TestDryRunTellsOfMissingCopies(t *testing.T) {
+	longtest.OrRace(t)
 	for lack, service := range map[string]func(store.Store) clusterd.Service{
 		"4 replicas of durable shards are missing": durableOn,
 		"nodes missing in the ring: 1":             ringOn,

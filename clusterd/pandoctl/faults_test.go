@@ -40,6 +40,7 @@ type fault struct {
 }
 
 func TestFaultsAndRemedies(t *testing.T) {
+	longtest.OrRace(t)
 	for _, faults := range [][]fault{nodeFaults(), quorumFaults(), diskFaults(), ringFaults(), configurationFaults(), topologyFaults(), typedFaults(), sendFaults(), messageFaults()} {
 		for _, f := range faults {
 			t.Run(f.name, func(t *testing.T) {

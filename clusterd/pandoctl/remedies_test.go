@@ -14,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -140,6 +141,7 @@ func TestRemedyForAClonedVolume(t *testing.T) {
 }
 
 func TestRemedyForFailingDisks(t *testing.T) {
+	longtest.OrRace(t)
 	for _, c := range []struct {
 		name      string
 		replicas  int

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/replicated"
 )
 
@@ -63,6 +64,7 @@ func TestJoinBehindASlowLink(t *testing.T) {
 
 // TestBurstOnSlowLinks: the links need 7 to 14 s for the values, many times a push's time-out.
 func TestBurstOnSlowLinks(t *testing.T) {
+	longtest.OrRace(t)
 	for name, c := range map[string]struct{ values, size, writers int }{
 		"large values": {18, 500_000, 1}, "more than the send queue": {300, 60_000, 1}, "all write": {300, 60_000, 3},
 	} {

@@ -236,6 +236,7 @@ func TestFullStoreForgetsKeysThatCameAndWent(t *testing.T) {
 
 // TestCounterAfterACutAndARestart: the node discards its store before the program uses the counter.
 func TestCounterAfterACutAndARestart(t *testing.T) {
+	longtest.OrRace(t)
 	var stores [4]store.Memory
 	clustertest.Run(t, 3, func(i int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{replicated.Host(replicated.StoredIn(&stores[i]))}}

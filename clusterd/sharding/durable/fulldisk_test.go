@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -21,6 +22,7 @@ import (
 // more is taken, and askers are told why; reading and deleting go on at all nodes, and
 // what is deleted makes room. With one that is full everything goes on.
 func TestFullDisks(t *testing.T) {
+	longtest.OrRace(t)
 	for _, small := range []int{1, 2, 3} {
 		t.Run(fmt.Sprint(small, " small disks"), func(t *testing.T) {
 			d := new(disks)

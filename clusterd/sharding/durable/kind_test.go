@@ -22,6 +22,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
@@ -79,6 +80,7 @@ func TestKindThatSomeNodesLack(t *testing.T) {
 // TestWorkForAKindThatIsNotHosted: nodes restart with a program that lacks a kind. Its timers, and
 // what is sent to it, wait for one that has it, and the log says so.
 func TestWorkForAKindThatIsNotHosted(t *testing.T) {
+	longtest.OrRace(t)
 	const jobs = 16
 	for name, c := range map[string]struct {
 		first string // the kind that has the timers

@@ -255,6 +255,7 @@ func TestSecondCrashDoesNotDelayRebuild(t *testing.T) {
 // TestCoordinatorDoesNotGuessAZone: the coordinator restarts while a host is down, and so does not
 // know that host's zone. No copy moves for it, and those of a lost disk are made again.
 func TestCoordinatorDoesNotGuessAZone(t *testing.T) {
+	longtest.OrRace(t)
 	d := new(disks)
 	clustertest.Run(t, 6, func(i int) clusterd.Config {
 		cfg := hosts(d, durable.Config{Shards: 32, Expect: 6, Rebuild: time.Hour})(i)

@@ -20,6 +20,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/sharding/durable/durabletest"
@@ -162,6 +163,7 @@ func TestDroppedSendIsLogged(t *testing.T) {
 // TestSendThatWantsTooManyTimers: the caller's error names the limit. What was sent waits a day for timers
 // to end. Then it is a dead letter, and what follows it arrives.
 func TestSendThatWantsTooManyTimers(t *testing.T) {
+	longtest.OrRace(t)
 	clock := script{receive: func(c *durable.Context, set *int64, more int64) (err error) {
 		for ; more > 0 && err == nil; more-- {
 			*set++

@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -69,6 +70,7 @@ func ledBy(k *clustertest.Kit, nodes ...int) {
 
 // TestNoShardIsLeftToStandbys: there are as many standbys as a shard has copies, or more.
 func TestNoShardIsLeftToStandbys(t *testing.T) {
+	longtest.OrRace(t)
 	for replicas := 1; replicas <= 3; replicas++ {
 		t.Run(fmt.Sprint(replicas, " copies, from the start"), func(t *testing.T) {
 			clustertest.Run(t, 6, withStandbys(1, durable.Config{Shards: 16, Replicas: replicas, Expect: 6}), func(k *clustertest.Kit) {
