@@ -190,6 +190,9 @@ func snapshotOf(b Sourced, limit int) (state []byte, size int, err error) {
 // along. Else one that leaves the memory between its messages would begin a snapshot with each,
 // and never end one.
 func (x *behaviorExecutor) proposeParts() {
+	if len(x.snapshotting) == 0 {
+		return
+	}
 	capacity := x.run.shard.capacity()
 	x.snapshotting = slices.DeleteFunc(x.snapshotting, func(e *liveEntity) bool {
 		if len(e.parts.rest) == 0 || x.live.byKey[e.key] != e {

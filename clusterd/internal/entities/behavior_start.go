@@ -75,7 +75,12 @@ func newStartQueue(r *run) (w startQueue) {
 // startQueued starts a batch of queued entities. Those that fail are retried, with a backoff that grows
 // as long as any fails. It returns when to call it again.
 func (x *behaviorExecutor) startQueued() (next time.Time) {
-	w, now := &x.starts, time.Now()
+	w := &x.starts
+	if len(w.failed)+len(w.ready[defaultLane])+len(w.ready[allLane]) == 0 {
+		w.backoff, w.retryAt = 0, time.Time{}
+		return time.Time{}
+	}
+	now := time.Now()
 	if !w.retryAt.IsZero() && !now.Before(w.retryAt) {
 		for _, k := range w.failed {
 			w.add(x.rt.kinds[k.Kind], k)

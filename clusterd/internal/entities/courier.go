@@ -22,8 +22,12 @@ type courier struct {
 
 // deliverDue handles the answers so far, transmits what is due, and returns when to call it again.
 func (c *courier) deliverDue() time.Time {
-	r, now := c.run, time.Now()
+	r := c.run
 	confirmations, results := r.shard.relay.take()
+	if r.outbox.Idle() { // any answer is a duplicate
+		return time.Time{}
+	}
+	now := time.Now()
 	for _, confirmed := range confirmations {
 		if r.outbox.Confirm(confirmed, now) {
 			r.log.Confirm(confirmed)

@@ -57,6 +57,9 @@ func (r *relay) ask(request askRequest) {
 
 // take removes the answers that have arrived.
 func (r *relay) take() (confirmations []*durablepb.Confirmed, results []askResult) {
+	if r.pid == nil {
+		return nil, nil
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	confirmations, results, r.confirmations, r.results = r.confirmations, r.results, nil, nil

@@ -60,12 +60,15 @@ func (p *timerPager) finishIfLoaded() {
 // pageTimers starts to read the next page, or returns the time for that.
 func (c *cache) pageTimers() time.Time {
 	p := &c.timers
-	if p.reading || p.next == math.MaxInt64 || len(c.turns.starved) > 0 || c.run.log.Busy(Quorum) || !c.run.shard.MayAct() { // other code wakes the actor
+	if p.reading || p.next == math.MaxInt64 || len(c.turns.starved) > 0 || c.run.log.Busy(Quorum) { // other code wakes the actor
 		return time.Time{}
 	}
 	now := time.Now().UnixNano()
 	if p.next > now {
 		return time.Unix(0, p.next)
+	}
+	if !c.run.shard.MayAct() {
+		return time.Now().Add(leasePollInterval)
 	}
 	p.reading, p.done, p.horizon, p.next = true, make(chan struct{}), max(p.horizon, now), math.MaxInt64
 	ctx, cursor, done := c.run.ctx, p.cursor, p.done

@@ -10,6 +10,9 @@ import (
 // fireDueTimers passes due timers to their executors for one time slice, and returns when to call it
 // again. behaviors is nil while one of them occupies the actor; their timers are then deferred.
 func fireDueTimers(r *run, turns *turnExecutor, behaviors *behaviorExecutor) time.Time {
+	if r.timers.Idle() {
+		return time.Time{}
+	}
 	now := time.Now()
 	for slice := (timeSlice{}); !r.log.Busy(Quorum); { // otherwise the backend wakes the actor
 		if !slice.next() {

@@ -89,6 +89,9 @@ func (o *Outbox) Number(now time.Time) uint64 {
 	return o.lastNumber
 }
 
+// Idle reports whether there is no send and no receiver, so that Next need not be called.
+func (o *Outbox) Idle() bool { return len(o.receivers) == 0 && o.state.Unconfirmed() == 0 }
+
 // Next returns when to call Due, or the zero time if no send waits. A commit or a confirmation may
 // make a packet due earlier.
 func (o *Outbox) Next(now time.Time) time.Time {

@@ -112,7 +112,7 @@ func TestSendsArriveOnceAndInOrderDespiteLossAndRestarts(t *testing.T) {
 				f.confirm(p.To, p.Sends[len(p.Sends)-1].Number)
 			}
 		}
-		if !reflect.DeepEqual(taken, sent) || f.state.Unconfirmed()+len(f.receivers) != 0 {
+		if !reflect.DeepEqual(taken, sent) || !f.Idle() {
 			t.Fatalf("seed %d: took %v, want %v; %d sends and %d receivers are left", seed, taken, sent, f.state.Unconfirmed(), len(f.receivers))
 		}
 	}

@@ -55,6 +55,11 @@ func Armed(rec *shardstate.Record, t *shardstate.Timer) bool {
 	return ok && set.Run == t.Run && set.Seq == t.Seq
 }
 
+// Idle reports whether there is no timer and no pending retry, so that Due need not be called.
+func (q *Queue) Idle() bool {
+	return q.round.end.IsZero() && len(q.round.deferred) == 0 && q.state.TimerCount() == 0
+}
+
 // Due hands out the next due timer. If there is none, it returns when to call it again, or the zero
 // time. With withDeferred, the timers that were passed to Defer come first.
 func (q *Queue) Due(now time.Time, withDeferred bool) (t *shardstate.Timer, next time.Time) {
