@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
@@ -19,6 +20,7 @@ var tellRules = flag.Bool("rules", false, "show how the invariants break without
 // invariant breaks and the scenario ends as stored, without it the invariant that
 // the rule names breaks.
 func TestEachRuleIsNeeded(t *testing.T) {
+	longtest.Only(t)
 	race.SkipPure(t)
 	for _, r := range rules.All() {
 		t.Run(r.String(), func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/cql/internal/value"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 func TestRefusedBatchChangesNothing(t *testing.T) {
@@ -47,6 +48,7 @@ func TestRefusedBatchChangesNothing(t *testing.T) {
 
 // TestOversizedBatchIsSplit exceeds first the bytes that a mutation may write, then those that it may change.
 func TestOversizedBatchIsSplit(t *testing.T) {
+	proctest.LongOnly(t)
 	runScenario(t, 3, func(k *kit) {
 		const rows = 20
 		v, large := k.createTable("(p int, c int, a int, b text, PRIMARY KEY (p, c))"), strings.Repeat("x", 900<<10)

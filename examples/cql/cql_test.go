@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/examples/cql/internal/native"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // expectAnswers executes statements in order. Each is followed by its expected answer.
@@ -319,6 +320,7 @@ func TestPreparedStatements(t *testing.T) {
 // TestMemoryOfPrepared: prepared statements take no more memory than they may, however many values
 // a short text has.
 func TestMemoryOfPrepared(t *testing.T) {
+	proctest.LongOnly(t)
 	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created")

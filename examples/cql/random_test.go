@@ -29,6 +29,7 @@ func createModelTables(v *testClient, name string) {
 // TestRandomStatements writes at ONE to replicas that cannot reach each other, with TTLs. Reads at ALL
 // must match the model at once, and reads at ONE after anti-entropy.
 func TestRandomStatements(t *testing.T) {
+	proctest.LongOnly(t)
 	for seed := range *seedsFlag {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			runScenario(t, 3, func(k *kit) {

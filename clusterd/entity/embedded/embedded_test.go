@@ -192,6 +192,7 @@ func TestEmptyPathIsRefused(t *testing.T) {
 }
 
 func TestBackupThroughAdmin(t *testing.T) {
+	longtest.OrRace(t)
 	const token = "0123456789abcdef"
 	dir, restored, file := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "backup.db")
 	check(t, startDev(t, dir).Close())
@@ -254,6 +255,7 @@ func TestDurableKindsShareTheStore(t *testing.T) {
 }
 
 func TestExistingStoreNeedsFinalizing(t *testing.T) {
+	longtest.OrRace(t)
 	dir := t.TempDir()
 	open := func() durable.Config {
 		data, err := datadir.Open(dir)

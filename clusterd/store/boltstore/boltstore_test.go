@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/clusterd/store/storetest"
@@ -269,6 +270,7 @@ func TestCallsAfterClose(t *testing.T) {
 // TestDeleteLongRange: to delete keys costs about as much as to write them. At a cost that grows
 // with their square, these take fifty times as long.
 func TestDeleteLongRange(t *testing.T) {
+	longtest.Only(t)
 	s := open(t, t.TempDir())
 	defer s.Close()
 	timed := func(ops ...store.Op) time.Duration {

@@ -54,6 +54,7 @@ func isSync(op errorfs.Op) bool {
 // TestPowerLoss cuts the power at random writes, including those of creation, recovery and
 // compactions. None or some of the unsynced blocks survive.
 func TestPowerLoss(t *testing.T) {
+	longtest.OrRace(t)
 	type image struct {
 		disk   *vfs.MemFS
 		marker []byte

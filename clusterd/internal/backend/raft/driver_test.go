@@ -19,6 +19,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -215,6 +216,7 @@ func TestLeaseEndsWithTheOrderToTakeOver(t *testing.T) {
 // TestManyRunsInOneTerm: a primary has begun as many runs as its term has numbers. The
 // replicas would skip the commands of a run with a lower number, though they are acknowledged.
 func TestManyRunsInOneTerm(t *testing.T) {
+	longtest.Only(t)
 	dr := newManualDriver(t, new(store.Memory))
 	h := new(recordingShard)
 	l, state := &dr.locals[0], shardstate.New(0, dr.span())
