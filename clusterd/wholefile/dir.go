@@ -69,11 +69,17 @@ func checkEmpty(dir string) error {
 	return err
 }
 
-// CommitDir durably makes a staging directory, whose files are synced, the content of dir. Into a dir
-// that was there the files move one by one, so a crash may leave some of several behind.
-func CommitDir(staging, dir string) error {
+// CommitDir durably makes a staging directory, whose files are synced, the content of dir. If dir
+// exists, the files move one by one in the order of their names. A crash may then leave the later
+// ones in the staging directory, which [Staged] reports.
+func CommitDir(staging, dir string) error { return commitDir(staging, dir, SyncDir) }
+
+func commitDir(staging, dir string, syncDir func(string) error) error {
 	if dir = filepath.Clean(dir); filepath.Dir(staging) != dir {
-		return errors.Join(SyncDir(staging), Rename(staging, dir))
+		if err := syncDir(staging); err != nil {
+			return err
+		}
+		return Rename(staging, dir)
 	}
 	files, err := os.ReadDir(staging)
 	if err = errors.Join(err, checkEmpty(dir)); err != nil {
@@ -83,6 +89,9 @@ func CommitDir(staging, dir string) error {
 		if err := os.Rename(filepath.Join(staging, f.Name()), filepath.Join(dir, f.Name())); err != nil {
 			return err
 		}
+		if err := syncDir(dir); err != nil {
+			return err
+		}
 	}
-	return errors.Join(os.Remove(staging), SyncDir(dir))
+	return errors.Join(os.Remove(staging), syncDir(dir))
 }

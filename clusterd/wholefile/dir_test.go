@@ -2,8 +2,10 @@ package wholefile
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -89,5 +91,36 @@ func TestStageDir(t *testing.T) {
 	}
 	if _, err := StageDir(filepath.Join(dir, "a")); !errors.Is(err, ErrStaged) {
 		t.Errorf("the second one: %v", err)
+	}
+}
+
+// A power loss may keep any of the changes since a directory's last sync, so each needs its own.
+func TestCommitSyncsEachChange(t *testing.T) {
+	dir := t.TempDir()
+	staging, err := StageDir(dir)
+	must(t, err)
+	for _, name := range []string{"b", "a"} {
+		must(t, os.WriteFile(filepath.Join(staging, name), nil, 0o600))
+	}
+	var synced []string
+	must(t, commitDir(staging, dir, func(dir string) error {
+		names, err := fs.Glob(os.DirFS(dir), "*")
+		synced = append(synced, strings.Join(names, " "))
+		return err
+	}))
+	if want := []string{"a " + innerStaging, "a b " + innerStaging, "a b"}; !slices.Equal(synced, want) {
+		t.Errorf("got syncs of %q, want %q", synced, want)
+	}
+}
+
+func TestCommitStaysUnfinishedAfterFailedSync(t *testing.T) {
+	for name, dir := range map[string]string{"empty": t.TempDir(), "new": filepath.Join(t.TempDir(), "new")} {
+		staging, err := StageDir(dir)
+		must(t, err)
+		must(t, os.WriteFile(filepath.Join(staging, "a"), nil, 0o600))
+		broken := errors.New("broken disk")
+		if err := commitDir(staging, dir, func(string) error { return broken }); !errors.Is(err, broken) || Staged(dir) != staging {
+			t.Errorf("%s directory: got error %v and staging directory %q, want %v and %q", name, err, Staged(dir), broken, staging)
+		}
 	}
 }
