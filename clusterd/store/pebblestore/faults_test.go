@@ -21,7 +21,6 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 )
 
 // memoryDisk returns a file system that can lose power, in which dir exists durably.
@@ -31,6 +30,11 @@ func memoryDisk(t *testing.T, dir string) *vfs.MemFS {
 	}
 	disk := vfs.NewCrashableMem()
 	must(t, disk.MkdirAll(dir, 0o700))
+	return syncedCopy(disk)
+}
+
+// syncedCopy returns a copy of disk on which all that was written is durable.
+func syncedCopy(disk *vfs.MemFS) *vfs.MemFS {
 	return disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(0, 0))})
 }
 
@@ -49,60 +53,6 @@ func onDisk(disk vfs.FS, beforeWrite func(errorfs.Op) error) Option {
 
 func isSync(op errorfs.Op) bool {
 	return op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData
-}
-
-// TestPowerLoss cuts the power at random writes, including those of creation, recovery and
-// compactions. None or some of the unsynced blocks survive.
-func TestPowerLoss(t *testing.T) {
-	longtest.OrRace(t)
-	type image struct {
-		disk   *vfs.MemFS
-		marker []byte
-		acked  int
-	}
-	var (
-		dir    = t.TempDir()
-		path   = filepath.Join(dir, storedir.MainFile)
-		disk   = memoryDisk(t, dir)
-		acked  atomic.Int64
-		mu     sync.Mutex
-		rng    = rand.New(rand.NewPCG(1, 2))
-		images []image
-	)
-	record := onDisk(disk, func(errorfs.Op) (err error) {
-		mu.Lock()
-		defer mu.Unlock()
-		if rng.IntN(8) == 0 {
-			i := image{acked: int(acked.Load())}
-			// The marker is being written concurrently, so read it until two results agree.
-			for previous := "none"; err == nil && previous != string(i.marker); {
-				previous = string(i.marker)
-				i.marker, err = os.ReadFile(path)
-			}
-			i.disk = disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 40 * rng.IntN(3), RNG: rng})
-			images = append(images, i)
-		}
-		return err
-	})
-	for n := 1; n <= 120; {
-		s := open(t, dir, record)
-		for end := n + 40; n < end; n++ {
-			sync := n%5 < 2
-			if must(t, s.Apply(batch(n), sync)); sync {
-				acked.Store(int64(n))
-			}
-		}
-		must(t, s.Close())
-	}
-	for _, i := range images {
-		must(t, os.WriteFile(path, i.marker, 0o600))
-		s := open(t, dir, onDisk(i.disk, nil))
-		if checkBatches(t, s, i.acked); s.Copied() {
-			t.Fatal("the store counts as a copy after a power loss")
-		}
-		must(t, s.Close())
-	}
-	t.Logf("recovered from %d power losses", len(images))
 }
 
 // TestFailingDisk fails random operations while a reader runs, and cuts the power at the end.

@@ -85,6 +85,13 @@ func (g *guard) Create(name string, category vfs.DiskWriteCategory) (vfs.File, e
 	if category == compactionCategory && !g.awaitCompaction() {
 		return nil, errCompactionAborted
 	}
+	if strings.HasPrefix(g.PathBase(name), "marker.") {
+		// The name of such a file selects the current manifest or format. Pebble creates a manifest,
+		// creates its marker and removes the previous marker before it syncs the directory. If a
+		// power loss kept one of these changes without the earlier ones, the store would not open.
+		g.syncDir(g.PathDir(name))
+		defer g.syncDir(g.PathDir(name))
+	}
 	f := g.openForWrite(func() (vfs.File, error) {
 		if isTable(name) {
 			g.mu.Lock()
@@ -102,6 +109,18 @@ func (g *guard) Create(name string, category vfs.DiskWriteCategory) (vfs.File, e
 		return manifestFile{f}, nil
 	}
 	return f, nil
+}
+
+// syncDir makes the entries of a directory durable, or fails the session. It does not use doByPath,
+// because a failed sync must not be retried.
+func (g *guard) syncDir(name string) {
+	_ = g.do(func() error {
+		dir, err := g.FS.OpenDir(name)
+		if err != nil {
+			return err
+		}
+		return errors.Join(dir.Sync(), dir.Close())
+	})
 }
 
 func isTable(name string) bool { return strings.HasSuffix(name, ".sst") }
