@@ -10,7 +10,8 @@ import (
 
 const scheme = "pando://"
 
-// maxText bounds what ParseRef looks at, in bytes.
+// maxText limits the text of a ref, in bytes. An escape counts as one byte, so that the String of a
+// parsed ref is within the limit too.
 const maxText = 4096
 
 // isUnescaped reports whether b stands for itself in the text of a ref. Other bytes are written
@@ -71,7 +72,7 @@ func badRef(text, format string, args ...any) error {
 
 // parse is the inverse of format.
 func (s *System) parse(text string) (*pa.PID, error) {
-	if len(text) > maxText {
+	if len(text) > 3*maxText || len(text)-2*strings.Count(text, "%") > maxText {
 		return nil, badRef(text, "longer than %d bytes", maxText)
 	}
 	rest, ok := strings.CutPrefix(text, scheme)

@@ -80,6 +80,21 @@ func TestBadRefText(t *testing.T) {
 	}
 }
 
+func TestRefLengthDoesNotDependOnEscaping(t *testing.T) {
+	sys := newSystem(t, actor.Config{Name: "chat", Address: "h:1"})
+	for _, prefix := range []string{"pando://chat/room/", "pando://chat@h:1/"} {
+		longest, err := actor.ParseRef[any](sys, prefix+strings.Repeat(" ", 4096-len(prefix)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := actor.ParseRef[any](sys, longest.String()); err != nil {
+			t.Errorf("parsing the String of the longest ref: %v", err)
+		}
+		_, err = actor.ParseRef[any](sys, longest.String()+"%20")
+		wantErr(t, err, actor.ErrBadRef)
+	}
+}
+
 func TestOwnIncarnationIsStripped(t *testing.T) {
 	sys := newSystem(t, actor.Config{Address: "h:1", UID: 0x2a})
 	ref := spawn(t, sys, "x", doer)
