@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -89,6 +91,46 @@ func TestKeyspaceEventPrecedesTableEvent(t *testing.T) {
 		v.cql("DROP KEYSPACE k00")
 		if got := []string{v.nextEvent(), v.nextEvent()}; !slices.Equal(got, []string{"DROPPED k00.t", "DROPPED k00"}) {
 			t.Errorf("after the end of a keyspace: got %q", got)
+		}
+	})
+}
+
+// TestListingWhileAKeyspaceIsDropped checks that a listing of the schema has a keyspace with all of
+// its tables, or neither. Schema events are the differences between such listings.
+func TestListingWhileAKeyspaceIsDropped(t *testing.T) {
+	runScenario(t, 1, func(k *kit) {
+		const count = 10
+		for i := range count {
+			if err := tables.At(k.Node(1)).Set(fmt.Sprint("shop.t", i), &cqlpb.Table{}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		v := k.connect(1)
+		var done atomic.Bool
+		var readers sync.WaitGroup
+		defer readers.Wait()
+		defer done.Store(true)
+		readers.Go(func() {
+			for !done.Load() {
+				if n := len(k.servers[1].schema.objects()); n != 0 && n != 1+count {
+					t.Errorf("the schema has %d objects, want 0 or %d", n, 1+count)
+					return
+				}
+			}
+		})
+		readers.Go(func() {
+			for !done.Load() {
+				got := v.cql("DESCRIBE SCHEMA")
+				if n := strings.Count(got, "CREATE "); strings.HasPrefix(got, "error") || n != 0 && n != 1+count {
+					t.Errorf("DESCRIBE SCHEMA has %d statements, want 0 or %d: %.80s", n, 1+count, got)
+					return
+				}
+			}
+		})
+		for i := range 10_000 {
+			if err := keyspaces.At(k.Node(1)).Set("shop", &cqlpb.Keyspace{Dropped: i%2 == 1}); err != nil {
+				t.Fatal(err)
+			}
 		}
 	})
 }

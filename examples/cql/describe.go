@@ -53,7 +53,7 @@ func rowsOf(columns []native.Column, texts [][]string) native.Rows {
 func (d description) names(s *server) (rows [][]string) {
 	switch d.What {
 	case "keyspaces":
-		for _, name := range slices.Concat(systemKeyspaces, s.schema.keyspaceNames()) {
+		for _, name := range slices.Concat(systemKeyspaces, s.schema.keyspaces().names()) {
 			rows = append(rows, []string{name, "keyspace", name})
 		}
 	case "tables":
@@ -80,16 +80,18 @@ func (d description) statements(s *server) (rows [][]string, err error) {
 	if name.Keyspace == "" {
 		name.Keyspace = d.inUse
 	}
+	set := s.schema.keyspaces()
+	all := append(sortedSystemTables(), s.schema.tablesIn(set)...)
 	wanted := []string{name.Keyspace}
 	if d.What == "schema" {
-		wanted = s.schema.keyspaceNames()
+		wanted = set.names()
 	}
 	for _, keyspace := range wanted {
-		k, err := s.schema.keyspace(keyspace)
+		k := set[keyspace]
 		if systemTables[keyspace] != nil {
 			k = &cqlpb.Keyspace{Replication: map[string]string{"class": "LocalStrategy"}}
-		} else if err != nil {
-			return nil, err
+		} else if k == nil {
+			return nil, unknownKeyspace(keyspace)
 		}
 		var options []string
 		for _, key := range slices.Sorted(maps.Keys(k.Replication)) {
@@ -97,7 +99,7 @@ func (d description) statements(s *server) (rows [][]string, err error) {
 		}
 		rows = append(rows, []string{keyspace, "keyspace", keyspace, fmt.Sprintf("CREATE KEYSPACE %s WITH replication = {%s} AND durable_writes = %t;",
 			identifier(keyspace), strings.Join(options, ", "), !k.Volatile)})
-		for _, t := range s.allTables() {
+		for _, t := range all {
 			if t.keyspace == keyspace {
 				rows = append(rows, []string{t.keyspace, "table", t.name, t.statement()})
 			}

@@ -110,7 +110,11 @@ func (s *schema) keyspace(name string) (*cqlpb.Keyspace, error) {
 	if k, ok := keyspaces.At(s.node).Get(name); ok && !k.Dropped {
 		return k, nil
 	}
-	return nil, native.Invalidf("Keyspace '%.48s' does not exist", name)
+	return nil, unknownKeyspace(name)
+}
+
+func unknownKeyspace(name string) error {
+	return native.Invalidf("Keyspace '%.48s' does not exist", name)
 }
 
 // table returns a table. An unqualified name refers to the keyspace inUse.
@@ -149,22 +153,32 @@ func (s *schema) hasChanged(t *table) bool {
 	return m != t.stored
 }
 
-// keyspaceNames returns the sorted names of the user keyspaces.
-func (s *schema) keyspaceNames() (all []string) {
+// keyspaceSet holds the user keyspaces of one moment, by name. A listing uses one set throughout, so
+// that a concurrent DROP KEYSPACE cannot separate a keyspace from its tables.
+type keyspaceSet map[string]*cqlpb.Keyspace
+
+// names returns the sorted names of the keyspaces.
+func (set keyspaceSet) names() []string { return slices.Sorted(maps.Keys(set)) }
+
+// keyspaces returns the user keyspaces.
+func (s *schema) keyspaces() keyspaceSet {
+	set := keyspaceSet{}
 	for name, k := range keyspaces.At(s.node).All() {
 		if !k.Dropped {
-			all = append(all, name)
+			set[name] = k
 		}
 	}
-	slices.Sort(all)
-	return all
+	return set
 }
 
 // tables returns the user tables, sorted by name.
-func (s *schema) tables() (all []*table) {
+func (s *schema) tables() []*table { return s.tablesIn(s.keyspaces()) }
+
+// tablesIn returns the tables of a set of keyspaces, sorted by name.
+func (s *schema) tablesIn(set keyspaceSet) (all []*table) {
 	for name, m := range tables.At(s.node).All() {
 		keyspace, name, _ := strings.Cut(name, ".")
-		if k, err := s.keyspace(keyspace); err == nil && !m.Dropped && m.Keyspace == k.Generation {
+		if k := set[keyspace]; k != nil && !m.Dropped && m.Keyspace == k.Generation {
 			all = append(all, tableOf(keyspace, name, m))
 		}
 	}
@@ -187,17 +201,16 @@ type schemaObject struct {
 
 // objects returns all keyspaces, then all tables, sorted by name.
 func (s *schema) objects() (all []schemaObject) {
-	tables, names := s.tables(), s.keyspaceNames() // in this order, so that a new table has its keyspace
-	for _, name := range names {
-		if k, err := s.keyspace(name); err == nil {
-			text := fmt.Sprintln(name, k.Generation, k.Volatile)
-			for _, key := range slices.Sorted(maps.Keys(k.Replication)) {
-				text += fmt.Sprintln(key, k.Replication[key])
-			}
-			all = append(all, schemaObject{native.SchemaChange{Keyspace: name}, text})
+	set := s.keyspaces()
+	for _, name := range set.names() {
+		k := set[name]
+		text := fmt.Sprintln(name, k.Generation, k.Volatile)
+		for _, key := range slices.Sorted(maps.Keys(k.Replication)) {
+			text += fmt.Sprintln(key, k.Replication[key])
 		}
+		all = append(all, schemaObject{native.SchemaChange{Keyspace: name}, text})
 	}
-	for _, t := range tables {
+	for _, t := range s.tablesIn(set) {
 		all = append(all, schemaObject{native.SchemaChange{Keyspace: t.keyspace, Table: t.name}, fmt.Sprintln(t.id, t.ttl, t.comment)})
 	}
 	return all

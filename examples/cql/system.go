@@ -225,11 +225,9 @@ func keyspaceRows(s *server) (rows [][]any) {
 	for _, name := range systemKeyspaces {
 		rows = append(rows, []any{name, true, [][2]string{{"class", strategyPrefix + "LocalStrategy"}}})
 	}
-	for _, name := range s.schema.keyspaceNames() {
-		k, err := s.schema.keyspace(name)
-		if err != nil {
-			continue // dropped meanwhile
-		}
+	set := s.schema.keyspaces()
+	for _, name := range set.names() {
+		k := set[name]
 		var replication [][2]string
 		for _, key := range slices.Sorted(maps.Keys(k.Replication)) {
 			replication = append(replication, [2]string{key, k.Replication[key]})
@@ -240,13 +238,15 @@ func keyspaceRows(s *server) (rows [][]any) {
 }
 
 // allTables returns the system tables and the user tables.
-func (s *server) allTables() (all []*table) {
+func (s *server) allTables() []*table { return append(sortedSystemTables(), s.schema.tables()...) }
+
+func sortedSystemTables() (all []*table) {
 	for _, keyspace := range systemKeyspaces {
 		for _, name := range slices.Sorted(maps.Keys(systemTables[keyspace])) {
 			all = append(all, systemTables[keyspace][name])
 		}
 	}
-	return append(all, s.schema.tables()...)
+	return all
 }
 
 func tableRows(s *server) (rows [][]any) {
