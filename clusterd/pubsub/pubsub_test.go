@@ -483,6 +483,8 @@ func TestEntitiesSubscribe(t *testing.T) {
 		return clusterd.Config{Services: []clusterd.Service{pubsub.Host(), sharding.Host(readers, sharding.Always(sharding.Numbered(6)...))}}
 	}, func(k *clustertest.Kit) {
 		for round := range 2 {
+			k.Settle()
+			time.Sleep(10 * time.Second) // a reader misses what is published while it moves
 			members(k, 6, 2, 3)
 			must(k, news.Publish(k.Node(3), wrapperspb.String("hello")))
 			time.Sleep(time.Second)
@@ -493,8 +495,6 @@ func TestEntitiesSubscribe(t *testing.T) {
 			}
 			if round == 0 {
 				k.Kill(1)
-				k.Settle()
-				time.Sleep(10 * time.Second)
 			}
 		}
 	})
