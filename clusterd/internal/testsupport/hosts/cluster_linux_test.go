@@ -73,7 +73,11 @@ func (g *testCluster) agree(hosts ...int) time.Duration {
 		time.Sleep(20 * time.Millisecond)
 	}
 	for _, i := range hosts {
-		g.t.Logf("host %d: %+v", i, g.hosts[i].state())
+		last := g.hosts[i].state()
+		g.t.Logf("host %d: %+v", i, last)
+		if time.Duration(sinceBoot()-last.At) > budget {
+			g.hosts[i].dumpStacks()
+		}
 	}
 	g.errorf("hosts %v do not agree within %v", hosts, 3*budget)
 	g.t.FailNow()

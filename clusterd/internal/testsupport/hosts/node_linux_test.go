@@ -177,7 +177,7 @@ func startNode(t *testing.T, lan *LAN, i int, seeds []string) *host {
 		for in.Scan() {
 			h.take(in.Bytes())
 		}
-		_ = cmd.Wait()
+		h.log = append(h.log, fmt.Sprintf("the process ended: %v", cmd.Wait()))
 	}()
 	t.Cleanup(func() {
 		h.stop(syscall.SIGCONT)
@@ -188,6 +188,16 @@ func startNode(t *testing.T, lan *LAN, i int, seeds []string) *host {
 		}
 	})
 	return h
+}
+
+// dumpStacks ends the process with SIGQUIT, which prints its goroutines to the test's output.
+func (h *host) dumpStacks() {
+	h.stop(syscall.SIGQUIT)
+	select {
+	case <-h.done:
+	case <-time.After(budget):
+		h.t.Logf("host %d does not respond to SIGQUIT", h.i)
+	}
 }
 
 func (h *host) take(text []byte) {
