@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -34,6 +35,9 @@ func smallDisks(sizes ...int) func(int) clusterd.Config {
 func (k kit) fillDisks(opts ...ring.WriteOption) (n int) {
 	k.T.Helper()
 	for ; ; n++ {
+		// A replica that lags reports its full disk too late: the write has been sent by then, so its
+		// outcome is unknown.
+		synctest.Wait()
 		if err := words.At(k.Node(1)).Put(k.T.Context(), fmt.Sprint(n), wrapperspb.String(filler), opts...); err != nil {
 			if !errors.Is(err, ring.ErrDiskFull) || errors.Is(err, ring.ErrUnknownOutcome) {
 				k.T.Errorf("write %d: got %v, want ErrDiskFull", n, err)
