@@ -263,6 +263,10 @@ func TestSendsOutliveTheReceiversNode(t *testing.T) {
 				return err == nil
 			})
 		}
+		// While the shards are forming, an ask would time out, and its retry would store a second send.
+		k.Eventually("the shards are ready", func() bool {
+			return errors.Join(k.Node(1).Healthy(), k.Node(2).Healthy(), k.Node(3).Healthy()) == nil
+		})
 		send("bell", "here")
 		if got := <-heard; got != "here" {
 			k.T.Errorf("the bell got %q", got)
