@@ -26,7 +26,7 @@ func TestIdleMemory(t *testing.T) {
 		last = spawnB(t, sys, "", idle)
 	}
 	spawned := time.Since(begun)
-	each := (heap() - before) / uint64(*idleActors)
+	each := (heap() - before) / *idleActors
 	begun = time.Now()
 	if err := sys.Close(t.Context()); err != nil {
 		t.Fatal(err)
@@ -38,9 +38,10 @@ func TestIdleMemory(t *testing.T) {
 	runtime.KeepAlive(last)
 }
 
-func heap() uint64 {
+func heap() int {
 	var m runtime.MemStats
 	runtime.GC()
+	runtime.GC() // empties the pools
 	runtime.ReadMemStats(&m)
-	return m.HeapAlloc
+	return int(m.HeapAlloc)
 }

@@ -168,6 +168,7 @@ func TestSlowLorisCostsLittle(t *testing.T) {
 		b := c.start("b:1", 2, func(c *Config) { c.MaxHandshakesPerHost = n })
 		var before, after runtime.MemStats
 		runtime.GC()
+		runtime.GC() // empties the pools
 		runtime.ReadMemStats(&before)
 		var conns []net.Conn
 		defer func() { closeConns(conns) }()
@@ -185,6 +186,7 @@ func TestSlowLorisCostsLittle(t *testing.T) {
 		}
 		synctest.Wait()
 		runtime.GC()
+		runtime.GC() // empties the pools
 		runtime.ReadMemStats(&after)
 		if each := int64(after.HeapAlloc-before.HeapAlloc) / n; each > 256<<10 {
 			t.Errorf("got %d bytes for each connection, want at most 256 KiB", each)

@@ -456,6 +456,7 @@ func TestMutatedTraffic(t *testing.T) {
 func heapInUse() int64 {
 	var m runtime.MemStats
 	runtime.GC()
+	runtime.GC() // empties the pools
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc)
 }

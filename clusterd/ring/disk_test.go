@@ -234,6 +234,7 @@ func TestAbandonedWritesDoNotAccumulate(t *testing.T) {
 
 func memoryUsed() int {
 	runtime.GC()
+	runtime.GC() // empties the pools
 	var now runtime.MemStats
 	runtime.ReadMemStats(&now)
 	return int(now.HeapAlloc)

@@ -336,6 +336,7 @@ func TestMemoryOfPrepared(t *testing.T) {
 
 func memoryUsed() int {
 	runtime.GC()
+	runtime.GC() // empties the pools
 	var now runtime.MemStats
 	runtime.ReadMemStats(&now)
 	return int(now.HeapAlloc)

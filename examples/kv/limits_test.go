@@ -73,6 +73,7 @@ func askConn(t *testing.T, c net.Conn, command string, want int) string {
 func heap() int {
 	var m runtime.MemStats
 	runtime.GC()
+	runtime.GC() // empties the pools
 	runtime.ReadMemStats(&m)
 	return int(m.HeapAlloc >> 20)
 }

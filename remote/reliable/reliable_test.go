@@ -732,6 +732,7 @@ func TestPoolForgetsWhatIsConfirmed(t *testing.T) {
 	heap := func() int {
 		var m runtime.MemStats
 		runtime.GC()
+		runtime.GC() // empties the pools
 		runtime.ReadMemStats(&m)
 		return int(m.HeapAlloc)
 	}

@@ -4,12 +4,15 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"os"
+	"os/exec"
 	"runtime"
 	"strconv"
 	"testing"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity/postgres"
+	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -47,8 +50,23 @@ func liveHeap() float64 {
 }
 
 // The test compares a tenth of the data with all of it. Each time it reads more than the cache holds.
+//
+// It runs in a process of its own. Otherwise memory that earlier tests release during a
+// measurement would be subtracted from the result.
 func TestSystemMemoryIsIndependentOfData(t *testing.T) {
 	longtest.Only(t)
+	const isChild = "PANDO_TEST_MEASURE_HEAP"
+	if os.Getenv(isChild) == "" {
+		child := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$",
+			"-test.timeout="+flag.Lookup("test.timeout").Value.String(), fmt.Sprint("-entities=", *scaleEntities))
+		child.Env = append(os.Environ(), isChild+"=1", "PANDO_TEST_POSTGRES="+postgrestest.Database(t))
+		out, err := child.CombinedOutput()
+		t.Logf("%s", out)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
 	db, all := newDatabase(t), *scaleEntities
 	db.createSchema()
 	const dueEvery = 500

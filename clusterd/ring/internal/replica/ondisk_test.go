@@ -116,9 +116,10 @@ func TestCacheBound(t *testing.T) {
 }
 
 // memoryUsed returns how many bytes are in use.
-func memoryUsed() uint64 {
+func memoryUsed() int {
 	runtime.GC()
+	runtime.GC() // empties the pools
 	var now runtime.MemStats
 	runtime.ReadMemStats(&now)
-	return now.HeapAlloc
+	return int(now.HeapAlloc)
 }
