@@ -8,8 +8,9 @@ import (
 // Protocol is the newest cluster protocol version that this build supports. It increases with each
 // release that changes behavior on which members rely. Version 1 is the first release, whose nodes
 // do not announce a version. Version 2 added non-voting members and the timers and sends of durable
-// entities. Version 3 added the wide rows and drop markers of the ring.
-const Protocol = 3
+// entities. Version 3 added the wide rows and drop markers of the ring, and typed entities. Version 4
+// added the records with which typed entities contain faults of the application and of the database.
+const Protocol = 4
 
 // Speaks returns the newest protocol version that the member supports, at least 1.
 func (i *Info) Speaks() uint32 { return max(1, i.Protocol) }
