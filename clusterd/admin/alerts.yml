@@ -95,6 +95,13 @@ groups:
     annotations:
       summary: "The certificate of a node, or of its CA, has expired."
       description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+  - alert: PandoClockSkewed
+    expr: pando_problems{code="clock_skewed"} > 0
+    for: 1m
+    labels: {severity: critical, code: clock_skewed}
+    annotations:
+      summary: "The clock of a node is far from the clocks of the other members."
+      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
   - alert: PandoMemoryHigh
     expr: pando_problems{code="memory_high"} > 0
     for: 5m
@@ -122,6 +129,27 @@ groups:
     labels: {severity: critical, code: entity_handler_stuck}
     annotations:
       summary: "A handler has not returned, and blocks the messages behind it."
+      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+  - alert: PandoEntityHandlersAbandoned
+    expr: pando_problems{code="entity_handlers_abandoned"} > 0
+    for: 10m
+    labels: {severity: warning, code: entity_handlers_abandoned}
+    annotations:
+      summary: "Handlers or task attempts have ignored their deadline and are still running."
+      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+  - alert: PandoEntityWorkFatal
+    expr: pando_problems{code="entity_work_fatal"} > 0
+    for: 0m
+    labels: {severity: critical, code: entity_work_fatal}
+    annotations:
+      summary: "A task, timer or send was stopped because its process crashed each time it ran."
+      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+  - alert: PandoEntityFieldsUnknown
+    expr: pando_problems{code="entity_fields_unknown"} > 0
+    for: 0m
+    labels: {severity: critical, code: entity_fields_unknown}
+    annotations:
+      summary: "Entities refuse changes that would lose a field that another version of the program has stored."
       description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
   - alert: PandoEntityQueueDeep
     expr: pando_problems{code="entity_queue_deep"} > 0
@@ -206,6 +234,13 @@ groups:
     labels: {severity: critical, code: store_replicas_failed}
     annotations:
       summary: "A node cannot read some of its replicas."
+      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+  - alert: PandoStoreDamaged
+    expr: pando_problems{code="store_damaged"} > 0
+    for: 0m
+    labels: {severity: critical, code: store_damaged}
+    annotations:
+      summary: "A node has found damaged or missing files in its directory."
       description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
   - alert: PandoStoreUnused
     expr: pando_problems{code="store_unused"} > 0
