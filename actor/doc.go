@@ -47,7 +47,7 @@
 // # See also
 //
 // [Pool] and [Group] route messages to many actors behind one ref. [Adapt] converts messages.
-// Package actortest tests actors without sleeping. docs/actors.md is the introduction.
+// Package actortest tests actors without sleeping. docs/building-blocks/actors.md is the introduction.
 //
 // # Out of scope
 //

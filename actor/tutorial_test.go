@@ -15,7 +15,7 @@ import (
 	"github.com/pando-go/pando/actor/actortest"
 )
 
-// The code of docs/actors.md.
+// The code of docs/building-blocks/actors.md.
 
 // Command is what a poll understands.
 type Command interface{ poll() string }
@@ -172,7 +172,7 @@ func TestPoolOfPolls(t *testing.T) {
 // Every block of Go in the tutorial stands in this file, so what it says compiles
 // and runs. Indentation does not count.
 func TestTutorialMatchesTestedCode(t *testing.T) {
-	doc, err := os.ReadFile("../docs/actors.md")
+	doc, err := os.ReadFile("../docs/building-blocks/actors.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -180,7 +180,8 @@ func TestTutorialMatchesTestedCode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks := strings.Split(string(doc), "```go\n")[1:]
+	tutorial, _, _ := strings.Cut(string(doc), "\n## Mailboxes\n")
+	blocks := strings.Split(tutorial, "```go\n")[1:]
 	if len(blocks) < 6 {
 		t.Fatalf("%d blocks of code, want 6 at least", len(blocks))
 	}
@@ -189,7 +190,7 @@ func TestTutorialMatchesTestedCode(t *testing.T) {
 		text, _, _ := strings.Cut(b, "```")
 		for _, part := range strings.Split(text, "// …\n") {
 			if !strings.Contains(have, unindent(part)) {
-				t.Errorf("docs/actors.md has code that tutorial_test.go lacks:\n%s", part)
+				t.Errorf("docs/building-blocks/actors.md has code that tutorial_test.go lacks:\n%s", part)
 			}
 		}
 	}

@@ -74,7 +74,7 @@ type Config struct {
 	NonVoting bool
 	// TLS encrypts the connections between nodes and authenticates their addresses with mutual TLS.
 	// TLSFiles does the same with files, which may be replaced while the node runs. See the fields
-	// of the same names in [remote.Config], and docs/security.md.
+	// of the same names in [remote.Config], and docs/operations/security.md.
 	TLS      *tls.Config
 	TLSFiles remote.TLSFiles
 	// JoinSecrets admit only peers that know one of them; this node authenticates with the first.
@@ -132,7 +132,7 @@ type Config struct {
 	Timing engine.Timing
 	// NextTiming and NextDowning are the values that Timing and Downing will have after the next
 	// rolling restart. A node that sets them is compatible with both the old and the new values;
-	// see docs/upgrading.md. Leave them zero if no change is planned.
+	// see docs/operations/upgrading.md. Leave them zero if no change is planned.
 	NextTiming  engine.Timing
 	NextDowning downing.Strategy
 	// FinalizeUpgrades finalizes each protocol version as soon as every member supports it, so a

@@ -21,7 +21,7 @@ import (
 	"github.com/pando-go/pando/remote"
 )
 
-// authority makes the files that each node of a TLS cluster has, as docs/security.md
+// authority makes the files that each node of a TLS cluster has, as docs/operations/security.md
 // does by commands.
 type authority struct {
 	t    *testing.T

@@ -32,7 +32,7 @@ type Config struct {
 	// Secrets are the join secrets. Both sides of a connection must prove during the handshake that
 	// they know one. This node uses the first secret for its own proof and accepts any of them, so
 	// secrets can be rotated one node at a time. Use at most 8, each of at least 16 random bytes.
-	// Without TLS they protect the handshake only: see docs/security.md. Default none.
+	// Without TLS they protect the handshake only: see docs/operations/security.md. Default none.
 	Secrets []string
 	// SecretFile is the path of a file with one join secret per line. The file can be replaced
 	// while the node runs. Secrets and SecretFile are mutually exclusive.

@@ -63,5 +63,5 @@
 // A dead letter may still have arrived, if the connection broke permanently before the
 // acknowledgement. A message may arrive twice if its sender stays partitioned while the receiver
 // forgets about Config.MaxPeers other addresses. Without TLS, a peer's claimed address is not
-// verified. docs/security.md has the threat model.
+// verified. docs/operations/security.md has the threat model.
 package remote

@@ -68,7 +68,7 @@ func (l *logged) String() string {
 // log makes a node log into l, from Info on.
 func (l *logged) config(c *Config) { c.Logger = slog.New(slog.NewTextHandler(l, nil)) }
 
-// TestUnauthorizedPeersAreRefused: docs/security.md has this table for operators.
+// TestUnauthorizedPeersAreRefused: docs/operations/security.md has this table for operators.
 func TestUnauthorizedPeersAreRefused(t *testing.T) {
 	ca, other := newAuthority(t), newAuthority(t)
 	secured := func(a *authority, hosts ...string) func(*Config) {
@@ -360,7 +360,7 @@ func TestWelcomeWithoutProofIsRefused(t *testing.T) {
 	}
 }
 
-// TestCertificatesAreReplaced walks through the rotation of docs/security.md: a
+// TestCertificatesAreReplaced walks through the rotation of docs/operations/security.md: a
 // new authority, then new certificates, then the old authority goes. A broken
 // file on the way harms nothing.
 func TestCertificatesAreReplaced(t *testing.T) {

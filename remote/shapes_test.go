@@ -123,7 +123,7 @@ func (w *shapeWorld) config(i int) Config {
 	return c
 }
 
-// writeFiles writes what a node has after its step of the table in docs/security.md. w.mu is held.
+// writeFiles writes what a node has after its step of the table in docs/operations/security.md. w.mu is held.
 func (w *shapeWorld) writeFiles(i int) (files TLSFiles, secretFile string) {
 	var trusted []*authority
 	var secrets string

@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
 )
 
-// TestChangeTimingAndDowning follows docs/upgrading.md: two rolls, after which both hold,
+// TestChangeTimingAndDowning follows docs/operations/upgrading.md: two rolls, after which both hold,
 // and no node is ever refused.
 func TestChangeTimingAndDowning(t *testing.T) {
 	cfg := clusterd.Config{Timing: engine.Fast(), Downing: downing.KeepMajority{}}

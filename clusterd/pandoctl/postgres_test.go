@@ -114,7 +114,7 @@ func TestSystemCopyToPostgres(t *testing.T) {
 
 // copyAfterEarlyStart follows the manual after a node has run on an empty schema.
 func (s *movingShop) copyAfterEarlyStart() {
-	page, err := os.ReadFile("../../docs/moving-to-postgres.md")
+	page, err := os.ReadFile("../../docs/entities/postgres.md")
 	s.must(err)
 	truncate := string(regexp.MustCompile(`TRUNCATE [^;]+`).Find(page))
 	s.exec(truncate)

@@ -63,7 +63,7 @@ func Singleton[M any](k actor.Kind[M], opts ...Option) clusterd.Service {
 // but the older one may survive the merge, and a database that rejects lower terms would then lock
 // it out. Let the database issue the token instead. In Started, increment the token and load the
 // state in one transaction. Make each write conditional on the token, and return an error if a
-// write is rejected, so that the entity restarts and takes a new token. docs/entities.md has an
+// write is rejected, so that the entity restarts and takes a new token. docs/building-blocks/in-memory-entities.md has an
 // example.
 func Term(c interface{ Context() context.Context }) string { return router.Term(c.Context()) }
 

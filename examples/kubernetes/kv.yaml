@@ -1,5 +1,5 @@
 # The key-value server of examples/kv on three pods, each with its own volume.
-# Build the image and create the secrets kv and kv-tls first: see docs/kubernetes.md.
+# Build the image and create the secrets kv and kv-tls first: see docs/operations/kubernetes.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: kv}

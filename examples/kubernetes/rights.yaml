@@ -1,5 +1,5 @@
 # The rights of pods that ask the API server for the other nodes (-discovery kubernetes:…) or
-# keep the cluster's lease there (docs/partitions.md). Take out what a program does not use.
+# keep the cluster's lease there (docs/operations/partitions.md). Take out what a program does not use.
 #
 #   kubectl apply -f examples/kubernetes/rights.yaml
 #

@@ -18,7 +18,7 @@ import (
 	"github.com/pando-go/pando/remote"
 )
 
-// bankAccount and teller are the recipe of docs/durable-entities.md.
+// bankAccount and teller are the recipe of docs/building-blocks/durable-entities.md.
 
 type bankAccount struct{ state bankpb.Account }
 

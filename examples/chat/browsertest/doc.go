@@ -3,5 +3,5 @@
 // module of its own, so that nobody who uses Pando gets a browser driver with it.
 //
 //	go test ./...            needs Chromium, and skips without it unless CI=true
-//	go test ./... -update    also writes docs/chat.png and docs/inspecting.png
+//	go test ./... -update    also writes docs/chat.png and docs/operations/inspecting.png
 package browsertest

@@ -86,7 +86,7 @@ func TestSystemEntityPage(t *testing.T) {
 	p.click("#list-types")
 	p.says("#types", "method charge")
 	if *update {
-		p.writeScreenshot(filepath.Join(root, "docs", "inspecting.png"))
+		p.writeScreenshot(filepath.Join(root, "docs", "operations", "inspecting.png"))
 	}
 
 	p.run(chromedp.SetValue("#lookup-kind", "typed:order", chromedp.ByQuery), chromedp.SendKeys("#lookup-id", item+"\r", chromedp.ByQuery))

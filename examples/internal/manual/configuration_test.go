@@ -27,7 +27,7 @@ var elsewhere = map[string]string{
 // TestConfigurationNamesEveryField holds the tables to the structs: every field is
 // there, and its default is the one that the field's own comment tells.
 func TestConfigurationNamesEveryField(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(root, "docs", "configuration.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs", "reference", "configuration.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

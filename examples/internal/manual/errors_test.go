@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// TestErrorsNamesEveryError holds docs/errors.md to the packages that programs use:
+// TestErrorsNamesEveryError holds docs/reference/errors.md to the packages that programs use:
 // it has each of their exported error values, and no other.
 func TestErrorsNamesEveryError(t *testing.T) {
 	exists := map[string]bool{}
@@ -22,7 +22,7 @@ func TestErrorsNamesEveryError(t *testing.T) {
 			exists[filepath.Base(dir)+"."+name] = true
 		}
 	}
-	text, err := os.ReadFile(filepath.Join(root, "docs", "errors.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs", "reference", "errors.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

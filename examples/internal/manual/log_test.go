@@ -14,10 +14,10 @@ import (
 	"testing"
 )
 
-// TestLogNamesEveryMessage holds docs/log.md to the packages that programs link: it has
+// TestLogNamesEveryMessage holds docs/reference/log.md to the packages that programs link: it has
 // each message that they log at WARN and ERROR, with its level, and no other.
 func TestLogNamesEveryMessage(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(root, "docs", "log.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs", "reference", "log.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

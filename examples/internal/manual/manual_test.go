@@ -45,12 +45,15 @@ func (b block) String() string { return fmt.Sprintf("%s:%d", b.page, b.line) }
 // pages are the README and the manual.
 func pages(t *testing.T) []string {
 	t.Helper()
-	all, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
+	all, err := filepath.Glob(filepath.Join(root, "docs", "*", "*.md"))
 	if err != nil || len(all) == 0 {
 		t.Fatalf("no pages: %v", err)
 	}
 	return append([]string{filepath.Join(root, "README.md")}, all...)
 }
+
+// pageName returns the path of a page within the repository.
+func pageName(page string) string { return strings.TrimPrefix(filepath.ToSlash(page), root+"/") }
 
 // with, file and from are comments before a block:
 //
@@ -77,7 +80,7 @@ func blocks(t *testing.T, page string) []block {
 		fence, isFence := strings.CutPrefix(strings.TrimSpace(line), "```")
 		switch {
 		case isFence && open == nil:
-			open = &block{page: filepath.Base(page), lang: fence, line: i + 2, with: next.with, file: next.file, from: next.from}
+			open = &block{page: pageName(page), lang: fence, line: i + 2, with: next.with, file: next.file, from: next.from}
 		case isFence:
 			all = append(all, *open)
 			open, next = nil, block{}
@@ -121,7 +124,7 @@ func TestGoCompiles(t *testing.T) {
 			}
 		}
 		if fragments.Len() > 0 {
-			c.check(t, filepath.Base(page), "package p\n"+fragments.String())
+			c.check(t, pageName(page), "package p\n"+fragments.String())
 		}
 	}
 }
@@ -329,7 +332,7 @@ func TestIndexHasEveryPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, page := range pages(t)[1:] {
-		if name := filepath.Base(page); name != "README.md" && !bytes.Contains(index, []byte("]("+name+")")) {
+		if name := strings.TrimPrefix(pageName(page), "docs/"); !bytes.Contains(index, []byte("]("+name+")")) {
 			t.Errorf("docs/README.md does not have %s", name)
 		}
 	}

@@ -23,24 +23,24 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// metric is a row of docs/metrics.md. Labels is a sorted, comma-separated list.
+// metric is a row of docs/reference/metrics.md. Labels is a sorted, comma-separated list.
 type metric struct{ Type, Labels string }
 
-// TestMetricsPageMatchesCollector checks that docs/metrics.md lists exactly the metrics that a
+// TestMetricsPageMatchesCollector checks that docs/reference/metrics.md lists exactly the metrics that a
 // node with all services exports, with their types and labels.
 func TestMetricsPageMatchesCollector(t *testing.T) {
 	documented := documentedMetrics(t)
 	clustertest.Run(t, 3, allServices, func(k *clustertest.Kit) {
 		k.Settle()
 		if diff := cmp.Diff(documented, exportedMetrics(k.T, k.Node(1))); diff != "" {
-			k.T.Errorf("docs/metrics.md is out of date (-documented +exported):\n%s", diff)
+			k.T.Errorf("docs/reference/metrics.md is out of date (-documented +exported):\n%s", diff)
 		}
 	})
 }
 
 func documentedMetrics(t *testing.T) map[string]metric {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(root, "docs", "metrics.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs", "reference", "metrics.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -29,7 +29,7 @@ func TestSystemPageTests(t *testing.T) {
 			continue
 		}
 		ran++
-		t.Run(filepath.Base(page), func(t *testing.T) {
+		t.Run(pageName(page), func(t *testing.T) {
 			file, err := parser.ParseFile(c.fset, page, "package p\n"+text, parser.SkipObjectResolution)
 			if err != nil {
 				t.Fatal(err)

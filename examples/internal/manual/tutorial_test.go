@@ -30,7 +30,7 @@ func TestSystemTutorial(t *testing.T) {
 		t.Skip("there is no bash")
 	}
 	s := newSession(t)
-	for _, b := range blocks(t, filepath.Join(root, "docs", "tutorial.md")) {
+	for _, b := range blocks(t, filepath.Join(root, "docs", "start", "tutorial.md")) {
 		text := s.ports.Replace(b.text)
 		switch {
 		case b.file != "":

@@ -71,7 +71,7 @@ func (c *cluster) startTypedClient(name string, b build) (check func()) {
 	}
 }
 
-// safeToStop makes the checks that docs/upgrading.md prescribes between two steps.
+// safeToStop makes the checks that docs/operations/upgrading.md prescribes between two steps.
 func safeToStop(c *cluster) error {
 	for _, route := range []string{"/ready", "/safe-to-stop"} {
 		for node, address := range c.public {

@@ -171,9 +171,9 @@ func TestClocklessSource(t *testing.T) {
 	}
 }
 
-// TestArchitectureShowsTheTree compares the tree in docs/architecture.md with the packages.
+// TestArchitectureShowsTheTree compares the tree in docs/reference/architecture.md with the packages.
 func TestArchitectureShowsTheTree(t *testing.T) {
-	doc, err := os.ReadFile(filepath.Join(root(t), "docs", "architecture.md"))
+	doc, err := os.ReadFile(filepath.Join(root(t), "docs", "reference", "architecture.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -195,7 +195,7 @@ func TestArchitectureShowsTheTree(t *testing.T) {
 	}
 	slices.Sort(shown)
 	if slices.Sort(exist); !slices.Equal(shown, exist) {
-		t.Errorf("docs/architecture.md shows\n%v\nwant\n%v", shown, exist)
+		t.Errorf("docs/reference/architecture.md shows\n%v\nwant\n%v", shown, exist)
 	}
 }
 
@@ -296,9 +296,9 @@ func TestTopLevel(t *testing.T) {
 }
 
 // TestDependenciesHaveReasons compares the direct requirements of go.mod with
-// the lines of docs/dependencies.md.
+// the lines of docs/reference/architecture.md.
 func TestDependenciesHaveReasons(t *testing.T) {
-	doc, err := os.ReadFile(filepath.Join(root(t), "docs", "dependencies.md"))
+	doc, err := os.ReadFile(filepath.Join(root(t), "docs", "reference", "architecture.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -310,7 +310,7 @@ func TestDependenciesHaveReasons(t *testing.T) {
 	}
 	for _, mod := range strings.Fields(string(out)) {
 		if !bytes.Contains(doc, []byte("`"+mod+"`")) {
-			t.Errorf("docs/dependencies.md gives no reason for %s", mod)
+			t.Errorf("docs/reference/architecture.md gives no reason for %s", mod)
 		}
 	}
 }

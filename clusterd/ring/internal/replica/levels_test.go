@@ -18,9 +18,9 @@ var levels = []struct {
 	level Level
 }{{"One", One}, {"Two", Two}, {"Quorum", Quorum}, {"All", All}}
 
-// TestDocumentedLevelGuarantees plays what docs/ring.md says of each level, with as few copies as each asks for.
+// TestDocumentedLevelGuarantees plays what docs/building-blocks/ring.md says of each level, with as few copies as each asks for.
 func TestDocumentedLevelGuarantees(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join("..", "..", "..", "..", "docs", "ring.md"))
+	page, err := os.ReadFile(filepath.Join("..", "..", "..", "..", "docs", "building-blocks", "ring.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,7 +32,7 @@ type Import struct {
 type RowCounts struct{ Entities, Timers, Outbox, Calls, Keys, Feed, History, Erasures int }
 
 const usedSchemaAdvice = "choose another schema; or, if you do not need its entities, stop its nodes and truncate all its tables " +
-	"except migrations and projection_offsets (see docs/moving-to-postgres.md)"
+	"except migrations and projection_offsets (see docs/entities/postgres.md)"
 
 var errNotEmpty = errors.New("the schema is not empty; " + usedSchemaAdvice)
 
