@@ -1,0 +1,141 @@
+package pgstore
+
+import (
+	"cmp"
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// Defaults of [Config].
+const (
+	DefaultSchema = "pando"
+	DefaultShards = 256
+)
+
+//go:embed schema.sql
+var version1 string
+
+// migrations[i] leads from version i to version i+1. A released migration must never change.
+var migrations = []string{version1 + sinkTable}
+
+// Config names a schema, and describes it in case it has to be created.
+type Config struct {
+	Schema  string // empty means DefaultSchema
+	Cluster string // the name of the only cluster that may use the schema
+	Shards  int    // 0 means the stored number, or DefaultShards
+}
+
+var schemaName = regexp.MustCompile(`^[a-z_][a-z0-9_]{0,62}$`)
+
+func (c Config) validate() (err error) {
+	if c.Schema != "" && !schemaName.MatchString(c.Schema) {
+		err = fmt.Errorf("schema name %.80q: want 1 to 63 lower-case letters, digits or '_', and no digit first", c.Schema)
+	}
+	if c.Shards < 0 || c.Shards > slots.Count || c.Shards&(c.Shards-1) != 0 {
+		err = errors.Join(err, fmt.Errorf("%d shards: want a power of two up to %d", c.Shards, slots.Count))
+	}
+	return err
+}
+
+// SQL returns the statements that create the schema.
+func (c Config) SQL() (string, error) {
+	if err := c.validate(); err != nil {
+		return "", err
+	}
+	schema := cmp.Or(c.Schema, DefaultSchema)
+	return createSchema(schema) + ";\n\n" + qualify(strings.Join(migrations, "\n"), schema), nil
+}
+
+func createSchema(name string) string {
+	return "CREATE SCHEMA IF NOT EXISTS " + pgx.Identifier{name}.Sanitize()
+}
+
+// lockSchema takes the migration lock, and creates the schema if it is missing.
+func (db *DB) lockSchema(ctx context.Context, tx pgx.Tx) error {
+	_, err := tx.Exec(ctx, `SELECT set_config('idle_in_transaction_session_timeout', '10s', true), pg_advisory_xact_lock(hashtext('pando'), hashtext($1))`, db.schema)
+	if err != nil {
+		return fmt.Errorf("wait for the migration lock, which pandoctl copy-to-postgres also holds: %w", err)
+	}
+	var exists bool
+	err = tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1)`, db.schema).Scan(&exists)
+	if err == nil && !exists {
+		_, err = tx.Exec(ctx, createSchema(db.schema))
+	}
+	return err
+}
+
+// migrate needs the privilege to create objects only if some are missing.
+func (db *DB) migrate(ctx context.Context, tx pgx.Tx) error {
+	if err := db.lockSchema(ctx, tx); err != nil {
+		return err
+	}
+	var hasTables bool
+	var version int
+	err := tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname = $1 AND tablename = 'migrations')`, db.schema).Scan(&hasTables)
+	if hasTables {
+		err = tx.QueryRow(ctx, qualify(`SELECT greatest(max(version), 0) FROM pando.migrations`, db.schema)).Scan(&version)
+	}
+	if err != nil {
+		return err
+	}
+	if version > len(migrations) {
+		return fmt.Errorf("the schema has version %d, and this release supports versions up to %d; use a newer release", version, len(migrations))
+	}
+	for ; version < len(migrations); version++ {
+		if err := tx.Conn().PgConn().Exec(ctx, qualify(migrations[version], db.schema)).Close(); err != nil {
+			return fmt.Errorf("migrate to version %d: %w", version+1, err)
+		}
+	}
+	return nil
+}
+
+var createTable = regexp.MustCompile(`CREATE TABLE (pando\.\w+)`)
+
+// tables returns the qualified names of the tables that nodes write, except that of a [Sink].
+func (db *DB) tables() (tables []string) {
+	for _, match := range createTable.FindAllStringSubmatch(strings.Join(migrations, ""), -1) {
+		if match[1] != "pando.migrations" {
+			tables = append(tables, qualify(match[1], db.schema))
+		}
+	}
+	return tables
+}
+
+// checkPrivileges finds at the start what would otherwise fail the first timer or send.
+func (db *DB) checkPrivileges(ctx context.Context, tx pgx.Tx) error {
+	var missing string
+	err := tx.QueryRow(ctx, `SELECT coalesce(string_agg(p || ' on ' || t, ', '), '')
+		FROM unnest($1::text[]) t, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p WHERE NOT has_table_privilege(t, p)`, db.tables()).Scan(&missing)
+	if missing != "" {
+		return fmt.Errorf("%s: %s", privilegeAdvice, missing)
+	}
+	return err
+}
+
+// register gives an unused schema to the cluster, and refuses that of another.
+func (db *DB) register(ctx context.Context, tx pgx.Tx, cfg Config) error {
+	var name string
+	err := tx.QueryRow(ctx, qualify(`WITH created AS (
+			INSERT INTO pando.cluster (store_id, name, shards) SELECT $1::bigint, $2::text, $3::int WHERE NOT EXISTS (SELECT FROM pando.cluster) RETURNING *),
+		shards AS (INSERT INTO pando.shards (shard) SELECT generate_series(0, shards - 1) FROM created)
+		SELECT store_id, name, shards FROM created UNION ALL SELECT store_id, name, shards FROM pando.cluster`, db.schema),
+		NewToken(), cfg.Cluster, cmp.Or(cfg.Shards, DefaultShards)).Scan(&db.ID, &name, &db.Shards)
+	switch {
+	case err != nil:
+		return err
+	case name != cfg.Cluster:
+		return fmt.Errorf("the schema belongs to the cluster %q, not to %q; give each cluster its own schema, "+
+			"or, to rename a stopped cluster, update the column name in %s.cluster", name, cfg.Cluster, db.schema)
+	case cfg.Shards != 0 && cfg.Shards != db.Shards:
+		return fmt.Errorf("the schema has %d shards, not %d; their number cannot change", db.Shards, cfg.Shards)
+	}
+	return nil
+}
