@@ -175,8 +175,9 @@ func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
 	k.DecodeState, k.DecodeEvent = d.decodeState, d.eventValue
 	k.History, k.Events = d.history, slices.Collect(maps.Keys(d.events))
 	k.KeyTTL, k.ExpireAfter, k.Versions = d.keyTTL, d.expireAfter, []int{d.version}
+	k.Editors = map[int]typed.Editor{d.version: d.editor}
 	for _, r := range d.otherVersions {
-		k.Versions = append(k.Versions, r.version)
+		k.Versions, k.Editors[r.version] = append(k.Versions, r.version), r.editor
 	}
 	h.app.Kinds[d.stored], h.kinds = k, append(h.kinds, d)
 	return k, nil

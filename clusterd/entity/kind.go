@@ -28,6 +28,7 @@ type kindDecl struct {
 	version             int
 	keyTTL, expireAfter time.Duration
 	decodeState         func([]byte) (any, error)
+	editor              typed.Editor
 	otherVersions       []versionReader
 	methods             []*methodDecl
 	events              map[string]*eventDecl // by name and by alias
@@ -39,6 +40,7 @@ type kindDecl struct {
 type versionReader struct {
 	version int
 	read    any // a func([]byte, *S) (codec.Unknown, error)
+	editor  typed.Editor
 }
 
 // Define declares a kind. Its name is stored with the data and must never change. It consists of 1 to
@@ -53,7 +55,7 @@ func Define[S any](name string, opts ...KindOption) *Kind[S] {
 		opt(k.decl)
 	}
 	k.readers = map[int]func([]byte, *S) (codec.Unknown, error){k.decl.version: k.state.DecodeState}
-	k.decl.decodeState = k.decodeState
+	k.decl.decodeState, k.decl.editor = k.decodeState, k.state
 	var faults error
 	if t := reflect.TypeFor[S](); t.Kind() == reflect.Pointer { // every entity would start as nil
 		faults = fmt.Errorf("the state must not be a pointer: use Define[%v]", t.Elem())
@@ -99,7 +101,7 @@ func ReadVersion[Stored, S any](version int, convert func(from *Stored, to *S)) 
 		return unknown, err
 	}
 	return func(k *kindDecl) {
-		k.otherVersions, k.checks = append(k.otherVersions, versionReader{version, read}), append(k.checks, stored.Check)
+		k.otherVersions, k.checks = append(k.otherVersions, versionReader{version, read, stored}), append(k.checks, stored.Check)
 		if convert == nil {
 			k.checks = append(k.checks, func() error { return fmt.Errorf("ReadVersion(%d) needs a function", version) })
 		}

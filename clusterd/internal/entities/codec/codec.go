@@ -44,6 +44,7 @@ type format interface {
 	encode(v any, unknownFields []byte) ([]byte, error)
 	decode(data []byte, v any) error
 	decodeState(data []byte, v any) (Unknown, error)
+	decodeEdited(text []byte, v any) error
 	// canonical returns the bytes that a fingerprint hashes. Fingerprints are
 	// stored, so these bytes must never change.
 	canonical(v any) ([]byte, error)

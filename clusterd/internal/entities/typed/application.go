@@ -38,7 +38,7 @@ type Application struct {
 type Kind struct {
 	Name        string             // the stored name, with shardstate.TypedPrefix
 	Methods     map[string]*Method // by name and by alias
-	Versions    []int              // the state versions that this program reads
+	Versions    []int              // the state versions that this program reads; it writes the first
 	Events      []string           // the names and aliases of its events
 	KeyTTL      time.Duration      // 0 means the backend's default
 	ExpireAfter time.Duration      // 0 means never
@@ -50,6 +50,15 @@ type Kind struct {
 	// DecodeState and DecodeEvent return stored protobuf data for display. They may be nil.
 	DecodeState func(stored []byte) (any, error)
 	DecodeEvent func(*durablepb.FeedEntry) (any, error)
+	// Editors convert the states of each of the Versions for an operator.
+	Editors map[int]Editor
+}
+
+// Editor converts between the data of a state, without its version, and JSON.
+type Editor interface {
+	ToJSON(data []byte) ([]byte, error)
+	// FromJSON fails unless the text fits the state's type exactly.
+	FromJSON(text []byte) ([]byte, error)
 }
 
 // Method is a handler.
