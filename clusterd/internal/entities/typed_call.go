@@ -70,8 +70,8 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 
 // wellFormed reports whether an attempt can be deduplicated, and its receipt has a bounded size.
 func wellFormed(c *durablepb.Call) bool {
-	const maxFingerprint = 32
-	return c.Session != 0 && (c.Query || !c.FromTurn) && len(c.Fingerprint) <= maxFingerprint &&
+	const maxFingerprint, maxOptionalFields = 32, 1024
+	return c.Session != 0 && (c.Query || !c.FromTurn) && len(c.Fingerprint) <= maxFingerprint && len(c.OptionalFields) <= maxOptionalFields &&
 		(c.Key == "" || typed.CheckText("key", c.Key) == nil)
 }
 
@@ -141,7 +141,7 @@ func (x *turnExecutor) startQuery(a *activation, c *openCall) {
 }
 
 func (c *openCall) invocation() *durablepb.Invocation {
-	return &durablepb.Invocation{Request: c.latest.Request, Trace: c.header}
+	return &durablepb.Invocation{Request: c.latest.Request, Trace: c.header, OptionalFields: c.latest.OptionalFields}
 }
 
 func (c *openCall) keyedRequest(a *activation) keyedRequest {

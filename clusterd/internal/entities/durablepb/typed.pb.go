@@ -81,21 +81,22 @@ func (Outcome_Status) EnumDescriptor() ([]byte, []int) {
 
 // Call is one attempt to call a method of a typed entity.
 type Call struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Session       uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`   // random; a session has one open call at a time
-	Number        uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`      // counts the session's calls, so all lower ones are closed
-	Attempt       uint32                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`    // counts from 1
-	Expiry        int64                  `protobuf:"fixed64,4,opt,name=expiry,proto3" json:"expiry,omitempty"`     // in the shard's time; the same in all attempts
-	Deadline      int64                  `protobuf:"fixed64,5,opt,name=deadline,proto3" json:"deadline,omitempty"` // in the shard's time, by the caller's latest estimate
-	Method        string                 `protobuf:"bytes,6,opt,name=method,proto3" json:"method,omitempty"`
-	Request       []byte                 `protobuf:"bytes,7,opt,name=request,proto3" json:"request,omitempty"`
-	Key           string                 `protobuf:"bytes,8,opt,name=key,proto3" json:"key,omitempty"`                 // the idempotency key, if any
-	Fingerprint   []byte                 `protobuf:"bytes,9,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"` // of the request, if there is a key
-	Query         bool                   `protobuf:"varint,10,opt,name=query,proto3" json:"query,omitempty"`
-	FromTurn      bool                   `protobuf:"varint,11,opt,name=from_turn,json=fromTurn,proto3" json:"from_turn,omitempty"`        // the query comes from a handler
-	KeyHorizon    int64                  `protobuf:"fixed64,12,opt,name=key_horizon,json=keyHorizon,proto3" json:"key_horizon,omitempty"` // when the calling task stops retrying; the key's lifetime starts no earlier
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Session        uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`   // random; a session has one open call at a time
+	Number         uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`      // counts the session's calls, so all lower ones are closed
+	Attempt        uint32                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`    // counts from 1
+	Expiry         int64                  `protobuf:"fixed64,4,opt,name=expiry,proto3" json:"expiry,omitempty"`     // in the shard's time; the same in all attempts
+	Deadline       int64                  `protobuf:"fixed64,5,opt,name=deadline,proto3" json:"deadline,omitempty"` // in the shard's time, by the caller's latest estimate
+	Method         string                 `protobuf:"bytes,6,opt,name=method,proto3" json:"method,omitempty"`
+	Request        []byte                 `protobuf:"bytes,7,opt,name=request,proto3" json:"request,omitempty"`
+	Key            string                 `protobuf:"bytes,8,opt,name=key,proto3" json:"key,omitempty"`                 // the idempotency key, if any
+	Fingerprint    []byte                 `protobuf:"bytes,9,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"` // of the request, if there is a key
+	Query          bool                   `protobuf:"varint,10,opt,name=query,proto3" json:"query,omitempty"`
+	FromTurn       bool                   `protobuf:"varint,11,opt,name=from_turn,json=fromTurn,proto3" json:"from_turn,omitempty"`                        // the query comes from a handler
+	KeyHorizon     int64                  `protobuf:"fixed64,12,opt,name=key_horizon,json=keyHorizon,proto3" json:"key_horizon,omitempty"`                 // when the calling task stops retrying; the key's lifetime starts no earlier
+	OptionalFields []byte                 `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // a shape.Optional for the type of the request; older callers send none
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Call) Reset() {
@@ -210,6 +211,13 @@ func (x *Call) GetKeyHorizon() int64 {
 		return x.KeyHorizon
 	}
 	return 0
+}
+
+func (x *Call) GetOptionalFields() []byte {
+	if x != nil {
+		return x.OptionalFields
+	}
+	return nil
 }
 
 // Reply answers one attempt.
@@ -361,10 +369,11 @@ type Invocation struct {
 	Cancelled bool                   `protobuf:"varint,6,opt,name=cancelled,proto3" json:"cancelled,omitempty"` // the task is to stop
 	// A send names its sender and the method that handles a failure. A returning failure names the
 	// receiver and the method that failed.
-	Peer          *Target  `protobuf:"bytes,7,opt,name=peer,proto3" json:"peer,omitempty"`
-	Outcome       *Outcome `protobuf:"bytes,8,opt,name=outcome,proto3" json:"outcome,omitempty"` // of a task, or of a send that failed
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Peer           *Target  `protobuf:"bytes,7,opt,name=peer,proto3" json:"peer,omitempty"`
+	Outcome        *Outcome `protobuf:"bytes,8,opt,name=outcome,proto3" json:"outcome,omitempty"`                                            // of a task, or of a send that failed
+	OptionalFields []byte   `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // of a Call; never stored
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Invocation) Reset() {
@@ -449,6 +458,13 @@ func (x *Invocation) GetPeer() *Target {
 func (x *Invocation) GetOutcome() *Outcome {
 	if x != nil {
 		return x.Outcome
+	}
+	return nil
+}
+
+func (x *Invocation) GetOptionalFields() []byte {
+	if x != nil {
+		return x.OptionalFields
 	}
 	return nil
 }
@@ -946,7 +962,7 @@ var File_pando_durable_typed_proto protoreflect.FileDescriptor
 
 const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\"\xc0\x02\n" +
+	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\"\x82\x03\n" +
 	"\x04Call\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x18\n" +
@@ -961,7 +977,9 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	" \x01(\bR\x05query\x12\x1b\n" +
 	"\tfrom_turn\x18\v \x01(\bR\bfromTurn\x12\x1f\n" +
 	"\vkey_horizon\x18\f \x01(\x10R\n" +
-	"keyHorizon\"h\n" +
+	"keyHorizon\x12,\n" +
+	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01B\x12\n" +
+	"\x10_optional_fields\"h\n" +
 	"\x05Reply\x123\n" +
 	"\aoutcome\x18\x01 \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x10R\x04time\x12\x16\n" +
@@ -979,7 +997,7 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
 	"\x06FAILED\x10\x03\x12\v\n" +
 	"\aREFUSED\x10\x04\x12\v\n" +
-	"\aINVALID\x10\x05\"\x89\x03\n" +
+	"\aINVALID\x10\x05\"\xcb\x03\n" +
 	"\n" +
 	"Invocation\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\fR\arequest\x12=\n" +
@@ -989,11 +1007,13 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\btask_key\x18\x05 \x01(\tR\ataskKey\x12\x1c\n" +
 	"\tcancelled\x18\x06 \x01(\bR\tcancelled\x12,\n" +
 	"\x04peer\x18\a \x01(\v2\x18.pando.durable.v1.TargetR\x04peer\x123\n" +
-	"\aoutcome\x18\b \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x1a8\n" +
+	"\aoutcome\x18\b \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x12,\n" +
+	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01\x1a8\n" +
 	"\n" +
 	"TraceEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"D\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x12\n" +
+	"\x10_optional_fields\"D\n" +
 	"\x06Target\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x16\n" +
@@ -1090,6 +1110,8 @@ func file_pando_durable_typed_proto_init() {
 	if File_pando_durable_typed_proto != nil {
 		return
 	}
+	file_pando_durable_typed_proto_msgTypes[0].OneofWrappers = []any{}
+	file_pando_durable_typed_proto_msgTypes[3].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

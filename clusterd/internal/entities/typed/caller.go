@@ -74,6 +74,7 @@ type Request struct {
 	Data             []byte
 	Key              string
 	Fingerprint      []byte
+	OptionalFields   []byte
 	Query, FromTurn  bool
 }
 
@@ -150,6 +151,7 @@ func (s *session) next(r Request, previous *durablepb.Call, deadline int64) *dur
 	return &durablepb.Call{
 		Session: s.id, Number: s.number, Attempt: previous.GetAttempt() + 1, Expiry: cmp.Or(previous.GetExpiry(), deadline), Deadline: deadline,
 		Method: r.Method, Request: r.Data, Key: r.Key, Fingerprint: r.Fingerprint, Query: r.Query, FromTurn: r.FromTurn,
+		OptionalFields: r.OptionalFields,
 	}
 }
 
