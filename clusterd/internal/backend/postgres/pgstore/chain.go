@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 )
 
 // ReceiptLifetime is how long the database keeps the receipt of a transaction.
@@ -67,7 +69,7 @@ func (tx *transaction) runIn(ctx context.Context, c *Chain) error {
 // Sweep deletes some old receipts, expired idempotency keys and trimmed feed entries, and reports whether
 // there may be more. A key must have expired by its shard's stored time, which no later owner can be behind.
 func (db *DB) Sweep(ctx context.Context) (more bool, err error) {
-	tx := db.begin()
+	tx := db.beginAs(connpool.Read)
 	tx.queue(`WITH receipts AS (DELETE FROM pando.commits WHERE ctid = ANY (ARRAY(
 			SELECT ctid FROM pando.commits WHERE created < now() - $1::bigint * interval '1s' LIMIT 20000 FOR UPDATE SKIP LOCKED)) RETURNING 1),
 		keys AS (DELETE FROM pando.idempotency_keys WHERE ctid = ANY (ARRAY(

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 )
 
@@ -24,7 +25,7 @@ type ShardRow struct {
 func (db *DB) ReadShards(ctx context.Context, shards []int) (rows []ShardRow, err error) {
 	var r ShardRow
 	var uid int64
-	tx := db.beginRead()
+	tx := db.beginAs(connpool.Load)
 	tx.queue(`SELECT shard, token, run, tenure, address, uid, view, seq FROM pando.shards WHERE shard = ANY ($1::int[])`, shards).
 		each([]any{&r.Shard, &r.Token, &r.Run, &r.Tenure, &r.Node.Address, &uid, &r.View, &r.Seq}, func() {
 			r.Node.UID = uint64(uid)

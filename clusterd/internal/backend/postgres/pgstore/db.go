@@ -2,15 +2,14 @@ package pgstore
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"strings"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
@@ -21,38 +20,34 @@ type DB struct {
 	// Shards is the number of shards.
 	Shards int
 
+	conns    *connpool.Pool
 	pool     *pgxpool.Pool
 	schema   string
-	settings string // the statement that follows BEGIN
-	outer    pgx.Tx // of an [Import]; all transactions become part of it
+	settings string       // the statement that follows BEGIN
+	outer    *connpool.Tx // of an [Import]; all transactions become part of it
 }
-
-// transactionTimeout bounds a transaction, including the wait for a connection.
-const transactionTimeout = 15 * time.Second
 
 // settings apply to one transaction. Every frequent statement has one good plan, which uses indexes.
 // The planner must choose it even while a table is empty, because plans are cached.
-const settings = `SELECT set_config('lock_timeout', '1s', true), set_config('plan_cache_mode', 'force_generic_plan', true),
+const settings = `SELECT set_config('plan_cache_mode', 'force_generic_plan', true),
 	set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)`
 
 // transaction collects the statements of one round trip.
 type transaction struct {
 	db    *DB
+	class connpool.Class
 	batch pgx.Batch
 }
 
 // begin starts a transaction that writes.
-func (db *DB) begin() *transaction { return db.beginWith("BEGIN ISOLATION LEVEL READ COMMITTED") }
+func (db *DB) begin() *transaction { return db.beginAs(connpool.Write) }
 
-// beginRead starts a transaction that reads. READ WRITE makes it fail on a standby, whose data is stale.
-func (db *DB) beginRead() *transaction {
-	return db.beginWith("BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE")
-}
+// beginRead starts a read that no write waits for.
+func (db *DB) beginRead() *transaction { return db.beginAs(connpool.Read) }
 
-func (db *DB) beginWith(sql string) *transaction {
-	tx := &transaction{db: db}
-	tx.batch.Queue(sql)
-	tx.batch.Queue(db.settings)
+func (db *DB) beginAs(class connpool.Class) *transaction {
+	tx := &transaction{db: db, class: class}
+	tx.batch.Queue(settings)
 	return tx
 }
 
@@ -79,18 +74,11 @@ func (tx *transaction) run(ctx context.Context) error {
 	if tx.db.outer != nil {
 		return tx.runInImport(ctx)
 	}
-	ctx, cancel := context.WithTimeout(ctx, transactionTimeout)
-	defer cancel()
-	conn, err := tx.db.pool.Acquire(ctx)
-	if err != nil {
-		return fmt.Errorf("get a connection from the pool: %w", explain(err))
+	conns := tx.db.conns
+	if conns == nil {
+		conns = connpool.For(tx.db.pool)
 	}
-	defer conn.Release()
-	tx.batch.Queue("COMMIT")
-	if err = conn.SendBatch(ctx, &tx.batch).Close(); conn.Conn().PgConn().TxStatus() == 'E' {
-		_, _ = conn.Exec(ctx, "ROLLBACK") // if this fails, the pool closes the connection
-	}
-	return explain(err)
+	return explain(conns.Send(ctx, tx.class, &tx.batch))
 }
 
 func qualify(sql, schema string) string {

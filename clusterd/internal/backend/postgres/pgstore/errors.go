@@ -7,13 +7,14 @@ import (
 	"slices"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 )
 
 // ErrLostCommits means that the database lacks a transaction that it had acknowledged.
 var ErrLostCommits = errors.New("the database has lost acknowledged commits, as after a restore or an asynchronous failover")
 
 const (
-	readOnlyAdvice  = "the server is read-only; connect to the primary"
 	privilegeAdvice = "the database user lacks a privilege"
 	poolerAdvice    = "the connection pooler does not support prepared statements; add default_query_exec_mode=exec to the URL"
 )
@@ -22,7 +23,7 @@ const (
 var advice = map[string]string{
 	"28P01": "wrong user name or password",
 	"42501": privilegeAdvice,
-	"25006": readOnlyAdvice,
+	"25006": connpool.ErrReadOnly.Error(),
 	"26000": poolerAdvice,
 	"42P05": poolerAdvice,
 	"55P03": "another transaction holds a lock on Pando's tables",

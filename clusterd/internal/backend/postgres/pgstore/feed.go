@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -104,7 +105,7 @@ func (db *DB) loadFeeds(ctx context.Context, shards []int, states map[int]*shard
 	var last uint64
 	var data []byte
 	var trimmed int64
-	tx := db.beginRead()
+	tx := db.beginAs(connpool.Load)
 	tx.queue(`SELECT s, f.state, coalesce(f.trimmed, 0), greatest(0,
 			(SELECT number FROM pando.feed WHERE shard = s ORDER BY number DESC LIMIT 1),
 			(SELECT number FROM pando.history WHERE name <> '' AND shard = s ORDER BY number DESC LIMIT 1))

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
@@ -45,13 +46,14 @@ func BeginImport(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*Import, 
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	db.outer, err = pool.BeginTx(ctx, pgx.TxOptions{BeginQuery: `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '10s'; SET LOCAL statement_timeout = 0`})
+	db.conns.ReportBlocked() // a vanished node may hold the migration lock
+	db.outer, err = db.conns.Begin(ctx, connpool.Write, importPause)
 	if err != nil {
 		return nil, explain(err)
 	}
 	im := &Import{db: db}
 	register := func(ctx context.Context, tx pgx.Tx) error { return db.register(ctx, tx, cfg) }
-	for _, step := range []func(context.Context, pgx.Tx) error{db.checkServer, db.migrate, db.checkPrivileges, im.checkUnused, im.findOffsets, register, allowPauses} {
+	for _, step := range []func(context.Context, pgx.Tx) error{setImportTimeouts, db.checkServer, db.migrate, db.checkPrivileges, im.checkUnused, im.findOffsets, register, setImportTimeouts} {
 		if err := step(ctx, db.outer); err != nil {
 			im.Close()
 			return nil, fmt.Errorf("open schema %s: %w", db.schema, explain(err))
@@ -60,9 +62,13 @@ func BeginImport(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*Import, 
 	return im, nil
 }
 
-// allowPauses leaves time to read a large shard between two statements.
-func allowPauses(ctx context.Context, tx pgx.Tx) error {
-	_, err := tx.Exec(ctx, `SET LOCAL idle_in_transaction_session_timeout = '5min'`)
+// importPause leaves time to read a large shard between two statements.
+const importPause = 5 * time.Minute
+
+// setImportTimeouts overrides the server's timeouts, and those that a migration has set.
+func setImportTimeouts(ctx context.Context, tx pgx.Tx) error {
+	_, err := tx.Exec(ctx, fmt.Sprint(`SET LOCAL lock_timeout = '10s'; SET LOCAL statement_timeout = 0;
+		SET LOCAL idle_in_transaction_session_timeout = `, importPause.Milliseconds()))
 	return err
 }
 
@@ -183,18 +189,14 @@ func (im *Import) Commit(ctx context.Context) error {
 }
 
 // Close discards everything unless it was committed.
-func (im *Import) Close() {
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
-	defer cancel()
-	_ = im.db.outer.Rollback(ctx) // a failure closes the connection, which has the same effect
-}
+func (im *Import) Close() { im.db.outer.Close(nil) }
 
 // importTimeout bounds one round trip of an import.
 const importTimeout = 2 * time.Minute
 
-// runInImport sends the statements without their BEGIN.
+// runInImport sends the statements as part of the import's transaction.
 func (tx *transaction) runInImport(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, importTimeout)
 	defer cancel()
-	return explain(tx.db.outer.SendBatch(ctx, &pgx.Batch{QueuedQueries: tx.batch.QueuedQueries[1:]}).Close())
+	return explain(tx.db.outer.SendBatch(ctx, &tx.batch).Close())
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 )
 
 // Holder is the row that names the cluster that holds the schema.
@@ -16,7 +18,7 @@ type Holder struct {
 // Renew raises the counter if the cluster with this identity holds the schema. It takes the schema if
 // that was released, or if the counter equals abandoned. joined is the first view of the calling node.
 func (db *DB) Renew(ctx context.Context, chain *Chain, identity string, joined uint64, abandoned int64) (h Holder, err error) {
-	tx := db.begin()
+	tx := db.beginAs(connpool.Lease)
 	tx.queue(`SELECT FROM pando.cluster FOR UPDATE`) // so that the last statement reports what this renewal has done
 	tx.queue(`UPDATE pando.cluster SET holder = $1, counter = counter + 1,
 			tenure = CASE holder WHEN $1 THEN tenure ELSE $2 END, last_join = greatest(CASE holder WHEN $1 THEN last_join END, $3)
@@ -31,7 +33,7 @@ func (db *DB) Renew(ctx context.Context, chain *Chain, identity string, joined u
 // Release lets the next cluster take the schema immediately. The caller knows that no node of the view
 // will serve again. Release does nothing if a node that joined later has renewed the lease.
 func (db *DB) Release(ctx context.Context, tenure int64, view uint64) error {
-	tx := db.begin()
+	tx := db.beginAs(connpool.Lease)
 	tx.queue(`UPDATE pando.cluster SET holder = '', tenure = 0, counter = counter + 1 WHERE tenure = $1 AND last_join <= $2`, tenure, int64(view))
 	return tx.run(ctx)
 }

@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -25,7 +26,7 @@ func (db *DB) LoadShards(ctx context.Context, shards []int) (map[int]*shardstate
 	for _, shard := range shards {
 		loads[shard] = &shardLoad{Shard: durablepb.Shard{Ledger: new(durablepb.Ledger)}}
 	}
-	tx := db.beginRead()
+	tx := db.beginAs(connpool.Load)
 	tx.loadCounters(shards, loads)
 	tx.loadCalls(shards, loads)
 	tx.loadReceived(shards, loads)
@@ -106,7 +107,7 @@ func (db *DB) loadOutbox(ctx context.Context, shard int, l *shardLoad) error {
 	var data []byte
 	for more := l.hasSends; more; {
 		more = false
-		tx := db.beginRead()
+		tx := db.beginAs(connpool.Load)
 		tx.queue(`SELECT number, kind, id, method, since, data FROM (
 				SELECT *, sum(octet_length(data)) OVER (ORDER BY number ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS before
 				FROM pando.outbox WHERE shard = $1 AND number > $2 ORDER BY number LIMIT 5000) page

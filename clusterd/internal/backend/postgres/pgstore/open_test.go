@@ -1,13 +1,13 @@
 package pgstore
 
 import (
-	"fmt"
-	"strings"
+	"errors"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
@@ -22,10 +22,10 @@ func TestSystemStandbyIsNeitherOpenedNorRead(t *testing.T) {
 	must(pool.Exec(t.Context(), "CHECKPOINT"))
 	server.Restart(t)
 	pool.Reset()
-	if _, err := Open(t.Context(), pool, Config{}); !strings.Contains(fmt.Sprint(err), readOnlyAdvice) {
-		t.Errorf("Open: got %v, want %q", err, readOnlyAdvice)
+	if _, err := Open(t.Context(), pool, Config{}); !errors.Is(err, connpool.ErrReadOnly) {
+		t.Errorf("Open: got %v, want %q", err, connpool.ErrReadOnly)
 	}
-	if _, err := db.LoadEntities(t.Context(), []shardstate.Key{{}}); !strings.Contains(fmt.Sprint(err), "during recovery") {
+	if _, err := db.LoadEntities(t.Context(), []shardstate.Key{{}}); !errors.Is(err, connpool.ErrReadOnly) {
 		t.Errorf("LoadEntities: got %v, want a refusal", err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -27,7 +28,7 @@ func (db *DB) LoadEntities(ctx context.Context, keys []shardstate.Key) ([]*durab
 	var internal bool
 	var t durablepb.Timer
 	var run, seq int64 // signed, so that a damaged row does not fail the batch
-	tx := db.beginRead()
+	tx := db.beginAs(connpool.Load)
 	tx.queue(`SELECT i, `+stateColumns+from("pando.entities"), args...).each([]any{&i, &version, &data}, func() {
 		found[i] = &durablepb.Entity{Id: keys[i].ID, State: joinState(version, data)}
 	})
@@ -62,7 +63,7 @@ func (db *DB) LoadKeys(ctx context.Context, keys []IdempotencyKey) ([]*durablepb
 	var method string
 	var expiry int64
 	var fingerprint, outcome []byte
-	tx := db.beginRead()
+	tx := db.beginAs(connpool.Load)
 	tx.queue(`SELECT i, method, expiry, fingerprint, outcome FROM `+unnest+` r (i, kind, id, key),
 		LATERAL (SELECT * FROM pando.idempotency_keys WHERE kind = r.kind AND id = r.id AND key = r.key OFFSET 0) t`, args...).
 		each([]any{&i, &method, &expiry, &fingerprint, &outcome}, func() {
