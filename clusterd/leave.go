@@ -19,6 +19,9 @@ import (
 // concurrent [Node.Shutdown] cancels the hand-off without an error; the cluster then needs this
 // node's stores when it restarts.
 //
+// Before the hand-off, running attempts of tasks and jobs get half of Config.LeaveTimeout to finish, or
+// half of the time until the deadline of ctx if that is less. The node starts no new attempts.
+//
 // After the hand-off, the node spends up to half of the remaining Config.LeaveTimeout sending the
 // messages that are queued for other members.
 //

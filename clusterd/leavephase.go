@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/core"
 )
 
 // Phase is a step of a graceful leave in which the program can run hooks; see [Node.OnLeave].
@@ -95,18 +98,30 @@ type phaseDone struct{ phase Phase }
 // Meanwhile the node serves its cluster as before. Called by the loop.
 func (n *Node) enterPhase(p Phase) {
 	tasks, began := n.phases.begin(p), n.leaveBegan
-	if len(tasks) == 0 && p != HandedOver {
-		n.inbox.Put(phaseDone{p}, 0)
-		return
-	}
 	n.background.Go(func() {
 		ctx, cancel := n.haltContext()
 		defer cancel()
+		var services sync.WaitGroup
+		if p == BeforeLeave {
+			services.Go(func() { n.finishWork(ctx, began) })
+		}
 		if n.runTasks(ctx, p, tasks); p == HandedOver {
 			n.flushSendQueues(ctx, began)
 		}
+		services.Wait()
 		n.inbox.Put(phaseDone{p}, 0)
 	})
+}
+
+// finishWork gives the services half of the time that the leave may take to finish their work in progress.
+func (n *Node) finishWork(ctx context.Context, began time.Time) {
+	ctx, cancel := context.WithTimeout(ctx, n.handOffDeadline(began).Sub(began)/2)
+	defer cancel()
+	for _, a := range n.attached {
+		if s, ok := a.service.(core.Finisher); ok {
+			s.FinishWork(ctx)
+		}
+	}
 }
 
 // runTasks returns when all tasks have, or when their time is over.

@@ -1,6 +1,9 @@
 package core
 
-import "time"
+import (
+	"context"
+	"time"
+)
 
 // Loader is an attached service whose data a node needs before it is ready or runs entities.
 type Loader interface {
@@ -14,6 +17,13 @@ type Republisher interface {
 	// Republish is called once all services are installed. It returns the final value for the key that
 	// the service has published under its name, no longer than the first one.
 	Republish() string
+}
+
+// Finisher is an attached service with work in progress that a hand-off would interrupt.
+type Finisher interface {
+	// FinishWork is called once, on its own goroutine, when the node begins to stop gracefully. The node
+	// stays Up until it returns, which must be soon after ctx ends.
+	FinishWork(ctx context.Context)
 }
 
 // TimedLeaver is an attached service that needs to know how long its hand-off may take.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
@@ -15,12 +14,6 @@ import (
 
 // ViewActive implements [clusterd.Attached].
 func (d *Driver) ViewActive(v clusterd.ViewActive) {
-	var hosts []ownership.Host
-	for _, m := range v.Members {
-		if slices.Contains(m.Info.Meta, entities.PostgresMeta) {
-			hosts = append(hosts, ownership.Host{Node: m.Node, Leaving: m.Status != member.Up || v.Shutdown})
-		}
-	}
 	d.upgrading.Store(entities.VersionsDiffer(v.Members))
 	cluster := d.node.View()
 	d.update(func() {
@@ -30,7 +23,7 @@ func (d *Driver) ViewActive(v clusterd.ViewActive) {
 		if d.table.Self() != d.self() {
 			d.table = ownership.NewTable(d.self(), len(d.shards))
 		}
-		d.table.SetView(v.Number, hosts)
+		d.table.SetView(v.Number, hostsOf(v, d.table.Hosts()))
 	})
 	if d.cancel == nil {
 		d.start()
@@ -56,6 +49,9 @@ func (d *Driver) Receive(from member.Node, payload []byte) {
 
 // SendFailed does nothing, because reports are repeated.
 func (*Driver) SendFailed(member.Node, []byte, error) {}
+
+// FinishWork implements core.Finisher.
+func (d *Driver) FinishWork(ctx context.Context) { d.rt.Drain(ctx) }
 
 // Leaving implements [clusterd.Attached].
 func (d *Driver) Leaving() { d.update(func() { d.leaving = true }) }

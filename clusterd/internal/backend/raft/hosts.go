@@ -23,6 +23,7 @@ type membership struct {
 	present map[string]bool      // their addresses
 	foreign map[member.Node]bool // members whose stores belong to other data
 
+	shutdown  bool   // the whole cluster is stopping
 	protocol  uint32 // the newest protocol version that all members speak
 	finalized uint32 // the finalized protocol version
 }
@@ -67,7 +68,7 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 		dr.planner.Discard()
 	}
 	dr.storeProtocol(v.Finalized)
-	c.protocol, c.finalized = v.Protocol, v.Finalized
+	c.shutdown, c.protocol, c.finalized = v.Shutdown, v.Protocol, v.Finalized
 	dr.upgrading.Store(entities.VersionsDiffer(v.Members))
 	dr.publishAddresses()
 	dr.updateRoutes()

@@ -37,6 +37,9 @@ func (l *leave) lingers(now time.Time) bool {
 // leave. This node must be no primary, and each group with a replica here must be as planned. Such
 // a group has a majority without this node; before that it may not, since another member may have
 // just come. A node whose disk has stalled waits only if a group needs it for a majority.
+//
+// In a cluster shutdown nothing is handed over. The node waits until all hosts are leaving, because those
+// that are still finishing their work need its replicas and its entities.
 func (dr *Driver) reportDrained(now time.Time) {
 	l := &dr.leaving
 	if dr.groups.TakeArrived() {
@@ -46,7 +49,7 @@ func (dr *Driver) reportDrained(now time.Time) {
 		return
 	}
 	if dr.machine != nil && (!dr.diskStalled() || dr.neededForQuorum()) {
-		if _, others := dr.membership.Coordinator(); others && (dr.seenView < l.view || !dr.handedOver() || dr.awaitsHandlers(now) || l.lingers(now)) {
+		if _, others := dr.membership.Coordinator(); others && (dr.membership.shutdown || dr.seenView < l.view || !dr.handedOver() || dr.awaitsHandlers(now) || l.lingers(now)) {
 			return
 		}
 	}

@@ -24,7 +24,7 @@ func (dr *Driver) replan(now time.Time) {
 		dr.noPrimarySince = time.Time{}
 		dr.planner.Resign()
 	}
-	if dr.machine == nil || !dr.node.MayAct() {
+	if dr.machine == nil || !dr.node.MayAct() || dr.membership.shutdown {
 		dr.planner.Suspend()
 		return
 	}

@@ -29,6 +29,7 @@ type Node interface {
 var (
 	_ clusterd.Attached = (*Driver)(nil)
 	_ clusterd.Starting = (*Driver)(nil)
+	_ core.Finisher     = (*Driver)(nil)
 	_ core.TimedLeaver  = (*Driver)(nil)
 	_ core.Resuming     = (*Driver)(nil)
 )
@@ -99,6 +100,9 @@ func (dr *Driver) Receive(from member.Node, payload []byte) {
 
 // SendFailed needs no answer: what matters is sent again.
 func (dr *Driver) SendFailed(member.Node, []byte, error) {}
+
+// FinishWork implements core.Finisher.
+func (dr *Driver) FinishWork(ctx context.Context) { dr.rt.Drain(ctx) }
 
 // SetLeaveDeadline implements core.TimedLeaver.
 func (dr *Driver) SetLeaveDeadline(deadline time.Time) { dr.leaveDeadline = deadline }

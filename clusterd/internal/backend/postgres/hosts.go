@@ -1,0 +1,24 @@
+package postgres
+
+import (
+	"slices"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
+	"github.com/pando-go/pando/clusterd/internal/entities"
+)
+
+// hostsOf returns the hosts of a view, given those of the previous one. In a cluster shutdown, the hosts
+// keep their shards until the last one has finished its work, which may call entities on the others.
+func hostsOf(v clusterd.ViewActive, previous []ownership.Host) (hosts []ownership.Host) {
+	isHost := func(m clusterd.Member) bool { return slices.Contains(m.Info.Meta, entities.PostgresMeta) }
+	finishing := v.Shutdown && slices.ContainsFunc(v.Members, func(m clusterd.Member) bool { return isHost(m) && m.Status == member.Up })
+	for _, m := range v.Members {
+		if isHost(m) {
+			waits := finishing && m.Status == member.Leaving && slices.Contains(previous, ownership.Host{Node: m.Node})
+			hosts = append(hosts, ownership.Host{Node: m.Node, Leaving: m.Status != member.Up && !waits})
+		}
+	}
+	return hosts
+}
