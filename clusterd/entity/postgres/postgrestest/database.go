@@ -1,7 +1,6 @@
 package postgrestest
 
 import (
-	"context"
 	"crypto/rand"
 	"net/url"
 	"os"
@@ -9,14 +8,14 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/pando-go/pando/internal/pgtest"
 )
 
 // shared is the server that tests share under [Run].
 var shared struct {
 	sync.Mutex
 	enabled bool
-	server  *Server
+	server  *pgtest.Server
 }
 
 // Run runs a package's tests like m.Run, and lets all calls of [Database] share one server, which
@@ -25,7 +24,7 @@ func Run(m *testing.M) int {
 	shared.enabled = true
 	defer func() {
 		if shared.server != nil {
-			shared.server.remove()
+			shared.server.Remove()
 		}
 	}()
 	return m.Run()
@@ -43,11 +42,11 @@ func Database(t testing.TB) string {
 	}
 	u := parseURL(t, server)
 	name := "pando_test_" + strings.ToLower(rand.Text())
-	if err := execute(server, "CREATE DATABASE "+name); err != nil {
+	if _, err := pgtest.Execute(server, "CREATE DATABASE "+name); err != nil {
 		t.Fatalf("postgrestest: create a database: %v", err)
 	}
 	t.Cleanup(func() {
-		if err := execute(server, "DROP DATABASE "+name+" WITH (FORCE)"); err != nil {
+		if _, err := pgtest.Execute(server, "DROP DATABASE "+name+" WITH (FORCE)"); err != nil {
 			t.Errorf("postgrestest: drop database %s: %v", name, err)
 		}
 	})
@@ -55,12 +54,12 @@ func Database(t testing.TB) string {
 	return u.String()
 }
 
-func sharedServer(t testing.TB) *Server {
+func sharedServer(t testing.TB) *pgtest.Server {
 	t.Helper()
 	shared.Lock()
 	defer shared.Unlock()
 	if shared.server == nil {
-		shared.server = newServer(t, nil)
+		shared.server = pgtest.NewServer(t, nil)
 	}
 	return shared.server
 }
@@ -83,16 +82,4 @@ func redirect(u url.URL, address string) string {
 	q.Set("sslmode", "disable")
 	u.Host, u.RawQuery = address, q.Encode()
 	return u.String()
-}
-
-// execute runs a statement on a connection of its own.
-func execute(url, sql string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
-	defer cancel()
-	conn, err := pgconn.Connect(ctx, url)
-	if err != nil {
-		return err
-	}
-	defer conn.Close(ctx)
-	return conn.Exec(ctx, sql).Close()
 }

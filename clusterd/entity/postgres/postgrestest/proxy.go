@@ -3,7 +3,6 @@ package postgrestest
 import (
 	"bufio"
 	"context"
-	"encoding/binary"
 	"io"
 	"net"
 	"slices"
@@ -11,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"github.com/pando-go/pando/internal/pgtest"
 )
 
 // Proxy forwards connections to a database, without TLS, and injects network faults. Its methods may be
@@ -146,14 +147,14 @@ func (p *Proxy) serve(ctx context.Context, client net.Conn) {
 
 // forward copies requests until a connection fails or a commit is intercepted.
 func (p *Proxy) forward(client io.Reader, server io.Writer) (request []byte, fault func(*Commit)) {
-	startup, err := readMessage(client, 4)
+	startup, err := pgtest.ReadMessage(client, 4)
 	if err == nil {
 		_, err = server.Write(startup)
 	}
 	s := session{prepared: map[string]string{}}
 	for err == nil {
 		var msg []byte
-		if msg, err = readMessage(client, 5); err != nil {
+		if msg, err = pgtest.ReadMessage(client, 5); err != nil {
 			break
 		}
 		request = append(request, msg...)
@@ -182,16 +183,6 @@ func (p *Proxy) takeFault(statements string) func(*Commit) {
 		}
 	}
 	return nil
-}
-
-// readMessage reads a protocol message whose header has the given size and ends with the length.
-func readMessage(r io.Reader, header int) ([]byte, error) {
-	msg := make([]byte, header)
-	if _, err := io.ReadFull(r, msg); err != nil {
-		return nil, err
-	}
-	body, err := io.ReadAll(io.LimitReader(r, int64(binary.BigEndian.Uint32(msg[header-4:]))-4))
-	return append(msg, body...), err
 }
 
 // session follows the statements that a client executes.

@@ -1,93 +1,30 @@
 package postgrestest
 
 import (
-	"crypto/rand"
-	"fmt"
-	"os"
-	"path/filepath"
-	"syscall"
 	"testing"
+
+	"github.com/pando-go/pando/internal/pgtest"
 )
 
 // Server is a PostgreSQL server that belongs to one test. Its methods must not be called concurrently.
-type Server struct {
-	program  string
-	dir      string
-	password string
-	settings []string
-	port     int
-	process  *process
-}
+type Server struct{ server *pgtest.Server }
 
 // Start starts a server, which is removed when the test ends. Each setting has the form "name=value".
 // Unless "fsync=on" is among them, commits survive [Server.Crash] but do not wait for the disk.
 func Start(t testing.TB, settings ...string) *Server {
 	t.Helper()
-	s := newServer(t, settings)
-	t.Cleanup(s.remove)
-	return s
-}
-
-func newServer(t testing.TB, settings []string) *Server {
-	t.Helper()
-	s := &Server{
-		program:  find(t, "postgres", "/usr/lib/postgresql/*/bin"),
-		dir:      tempDir(t),
-		password: rand.Text(),
-		settings: append([]string{"fsync=off", "shared_buffers=32MB", "dynamic_shared_memory_type=mmap"}, settings...),
-	}
-	err := s.initialize()
-	if err == nil {
-		err = onFreePort(s.start)
-	}
-	if err != nil {
-		s.remove()
-		t.Fatalf("postgrestest: %v", err)
-	}
-	return s
+	return &Server{pgtest.Start(t, settings...)}
 }
 
 // URL returns the URL with which the superuser connects to the database "postgres".
-func (s *Server) URL() string {
-	return fmt.Sprintf("postgres://postgres:%s@127.0.0.1:%d/postgres?sslmode=disable", s.password, s.port)
-}
+func (s *Server) URL() string { return s.server.URL() }
 
 // Crash stops the server immediately, without a checkpoint.
-func (s *Server) Crash() { s.process.stop(syscall.SIGQUIT) }
+func (s *Server) Crash() { s.server.Crash() }
 
 // Restart crashes the server if it is running, and starts it at the same URL. It returns when
 // recovery is complete.
 func (s *Server) Restart(t testing.TB) {
 	t.Helper()
-	s.Crash()
-	if err := s.start(s.port); err != nil {
-		t.Fatalf("postgrestest: %v", err)
-	}
-}
-
-func (s *Server) initialize() error {
-	if err := os.WriteFile(filepath.Join(s.dir, "password"), []byte(s.password), 0o644); err != nil {
-		return err
-	}
-	initdb := command(s.dir, filepath.Join(filepath.Dir(s.program), "initdb"),
-		"--no-sync", "--no-locale", "--encoding=UTF8", "--auth=md5", "--username=postgres", "--pwfile=password", "data")
-	if out, err := initdb.CombinedOutput(); err != nil {
-		return fmt.Errorf("initdb: %w\n%s", err, out)
-	}
-	return nil
-}
-
-func (s *Server) start(port int) (err error) {
-	s.port = port
-	args := []string{"-D", "data", "-h", "127.0.0.1", "-p", fmt.Sprint(port), "-k", ""}
-	for _, setting := range s.settings {
-		args = append(args, "-c", setting)
-	}
-	s.process, err = launch(command(s.dir, s.program, args...), "ready to accept")
-	return err
-}
-
-func (s *Server) remove() {
-	s.Crash()
-	os.RemoveAll(s.dir)
+	s.server.Restart(t)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/internal/pgtest"
 )
 
 func TestSystemOnlyDeliveredCommitSurvivesCrash(t *testing.T) {
@@ -22,7 +23,7 @@ func TestSystemOnlyDeliveredCommitSurvivesCrash(t *testing.T) {
 		t.Cleanup(pool.Close)
 		return pool
 	}
-	if err := execute(server.URL(), "CREATE TABLE numbers (n int)"); err != nil {
+	if _, err := pgtest.Execute(server.URL(), "CREATE TABLE numbers (n int)"); err != nil {
 		t.Fatal(err)
 	}
 	proxy := NewProxy(t, server.URL())
