@@ -14,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgimport"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 )
 
 func postgresCommands() []command {
@@ -25,11 +26,34 @@ func postgresCommands() []command {
 		flags: []cli.Flag{
 			&cli.StringFlag{Name: "postgres", DefaultText: "$PANDO_POSTGRES", Usage: "`URL` of the database"},
 			&cli.StringFlag{Name: "cluster", Usage: "`name` of the cluster that will use the database, as in clusterd.Config"},
-			&cli.StringFlag{Name: "schema", Value: "pando", Usage: "`name` of the database schema, as in postgres.Config"},
+			schemaFlag(),
 			acceptLossFlag(),
 		},
 		run: copyToPostgres,
+	}, {
+		name:  "postgres-sql",
+		about: "print the SQL that creates or migrates the PostgreSQL schema",
+		details: "Use it if the database user of the nodes may not change the schema: pipe it into psql as the owner of the tables. " +
+			"It can be run repeatedly and while nodes serve, and does not prevent a rollback.",
+		flags: []cli.Flag{schemaFlag()},
+		run:   printPostgresSQL,
 	}}
+}
+
+func schemaFlag() cli.Flag {
+	return &cli.StringFlag{Name: "schema", Value: pgstore.DefaultSchema, Usage: "`name` of the database schema, as in postgres.Config"}
+}
+
+func printPostgresSQL(_ context.Context, c *call) error {
+	sql, err := pgstore.Config{Schema: c.flags.String("schema")}.SQL()
+	switch {
+	case err != nil:
+		return usagef("%s", err)
+	case c.output == "json":
+		return c.jsonEncoder().Encode(map[string]string{"sql": sql})
+	}
+	_, err = fmt.Fprint(c.out, sql)
+	return err
 }
 
 func copyToPostgres(ctx context.Context, c *call) error {

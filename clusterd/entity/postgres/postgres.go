@@ -58,7 +58,8 @@ type Config struct {
 // New is like the function [New], with these settings.
 func (c Config) New(pool *pgxpool.Pool) entity.Backend { return backend{c, pool} }
 
-// SQL returns the statements that create the schema, for databases in which nodes may not create tables.
+// SQL returns the statements that create or migrate the schema, for databases in which nodes may not do
+// that. They can be run repeatedly, and while nodes of this or the previous release serve.
 func (c Config) SQL() (string, error) {
 	sql, err := pgstore.Config{Schema: c.Schema}.SQL()
 	if err != nil {

@@ -75,6 +75,9 @@ func (d *Driver) claimAndLoad(ctx context.Context, chain *pgstore.Chain, claims 
 	if len(claimed) == 0 {
 		return nil, nil, err
 	}
+	if err := d.syncProtocol(ctx); err != nil {
+		return nil, nil, err
+	}
 	var shards []int
 	for _, row := range claimed {
 		shards = append(shards, row.Shard)

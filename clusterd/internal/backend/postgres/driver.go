@@ -61,6 +61,9 @@ type Driver struct {
 	started    atomic.Bool // every shard has had a primary
 	counters
 
+	upgradeNow  signal
+	schemaFault fault // set while the schema needs a migration that this node may not run
+
 	// mu guards the following fields, and all calls of entities.Shard. It is not held during I/O.
 	mu       sync.Mutex
 	identity string // of the cluster; empty while this node is no member
@@ -76,7 +79,7 @@ type Driver struct {
 func Install(n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Config) (err error) {
 	d := &Driver{
 		cfg: cfg, db: db, node: n, log: throttle.Logger(n.System().Log()), shards: make([]shard, db.Shards),
-		reconcileNow: newSignal(), renewNow: newSignal(), claimNow: newSignal(), writeNow: newSignal(),
+		reconcileNow: newSignal(), renewNow: newSignal(), claimNow: newSignal(), writeNow: newSignal(), upgradeNow: newSignal(),
 	}
 	d.entityLoads, d.keyLoads = newLoader(d, db.LoadEntities), newLoader(d, db.LoadKeys)
 	d.table = ownership.NewTable(d.self(), db.Shards)
@@ -89,8 +92,9 @@ func Install(n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Confi
 		return err
 	}
 	health.Register(n.System(), d.findings)
+	health.Register(n.System(), d.schemaFindings)
 	return errors.Join(
-		h.RequireProtocol(typed.Protocol),
+		h.RequireProtocol(db.Protocol()),
 		h.PublishMeta(entities.PostgresMeta.Key, entities.PostgresMeta.Value),
 		// Package durable compares this key too, so nodes with another backend or schema are refused.
 		h.Compare("durable.shards", fmt.Sprintf("%d in the PostgreSQL schema with store_id %d", db.Shards, db.ID)),
@@ -118,6 +122,7 @@ func (d *Driver) start() {
 	repeat(d.cfg.Lease/10, d.renewNow, d.renew)
 	repeat(claimInterval, d.claimNow, d.claimWanted)
 	repeat(d.cfg.Lease, nil, d.sweep)
+	repeat(d.cfg.Lease, d.upgradeNow, d.upgradeSchema)
 	for range d.cfg.Writers {
 		d.workers.Go(func() { d.write(ctx) })
 		d.workers.Go(func() { d.entityLoads.run(ctx) })

@@ -25,6 +25,9 @@ func (d *Driver) ViewActive(v clusterd.ViewActive) {
 		}
 		d.table.SetView(v.Number, hostsOf(v, d.table.Hosts()))
 	})
+	if v.Finalized > d.Protocol() {
+		d.upgradeNow.raise()
+	}
 	if d.cancel == nil {
 		d.start()
 	}

@@ -59,7 +59,7 @@ func Copy(ctx context.Context, cfg Config) (Report, error) {
 		return Report{}, err
 	}
 	defer pool.Close()
-	to, err := pgstore.BeginImport(ctx, pool, pgstore.Config{Schema: cfg.Schema, Cluster: cfg.Cluster, Shards: from.Count})
+	to, err := pgstore.BeginImport(ctx, pool, pgstore.Config{Schema: cfg.Schema, Cluster: cfg.Cluster, Shards: from.Count, Protocol: from.protocol})
 	if err != nil {
 		return Report{}, err
 	}

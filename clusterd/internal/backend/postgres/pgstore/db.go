@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"strings"
+	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -19,6 +20,8 @@ type DB struct {
 	ID int64
 	// Shards is the number of shards.
 	Shards int
+
+	finalized atomic.Bool // see [DB.Protocol]
 
 	conns    *connpool.Pool
 	pool     *pgxpool.Pool

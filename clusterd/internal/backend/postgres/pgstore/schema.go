@@ -11,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -20,17 +21,19 @@ const (
 	DefaultShards = 256
 )
 
+// version1 is released, and must never change.
+//
 //go:embed schema.sql
 var version1 string
-
-// migrations[i] leads from version i to version i+1. A released migration must never change.
-var migrations = []string{version1 + sinkTable}
 
 // Config names a schema, and describes it in case it has to be created.
 type Config struct {
 	Schema  string // empty means DefaultSchema
 	Cluster string // the name of the only cluster that may use the schema
 	Shards  int    // 0 means the stored number, or DefaultShards
+	// Protocol is the protocol version with which an unused schema starts. 0 means the newest one that
+	// the privileges of the database user allow.
+	Protocol uint32
 }
 
 var schemaName = regexp.MustCompile(`^[a-z_][a-z0-9_]{0,62}$`)
@@ -45,22 +48,23 @@ func (c Config) validate() (err error) {
 	return err
 }
 
-// SQL returns the statements that create the schema.
+// SQL returns the statements that create or migrate the schema.
 func (c Config) SQL() (string, error) {
 	if err := c.validate(); err != nil {
 		return "", err
 	}
-	schema := cmp.Or(c.Schema, DefaultSchema)
-	return createSchema(schema) + ";\n\n" + qualify(strings.Join(migrations, "\n"), schema), nil
+	return script(cmp.Or(c.Schema, DefaultSchema)), nil
 }
 
 func createSchema(name string) string {
 	return "CREATE SCHEMA IF NOT EXISTS " + pgx.Identifier{name}.Sanitize()
 }
 
+const takeMigrationLock = `SELECT set_config('idle_in_transaction_session_timeout', '10s', true), pg_advisory_xact_lock(hashtext('pando'), hashtext($1))`
+
 // lockSchema takes the migration lock, and creates the schema if it is missing.
 func (db *DB) lockSchema(ctx context.Context, tx pgx.Tx) error {
-	_, err := tx.Exec(ctx, `SELECT set_config('idle_in_transaction_session_timeout', '10s', true), pg_advisory_xact_lock(hashtext('pando'), hashtext($1))`, db.schema)
+	_, err := tx.Exec(ctx, takeMigrationLock, db.schema)
 	if err != nil {
 		return fmt.Errorf("wait for the migration lock, which pandoctl copy-to-postgres also holds: %w", err)
 	}
@@ -72,7 +76,7 @@ func (db *DB) lockSchema(ctx context.Context, tx pgx.Tx) error {
 	return err
 }
 
-// migrate needs the privilege to create objects only if some are missing.
+// migrate creates version 1 of the schema if that is missing, and refuses a version that is too new.
 func (db *DB) migrate(ctx context.Context, tx pgx.Tx) error {
 	if err := db.lockSchema(ctx, tx); err != nil {
 		return err
@@ -81,27 +85,25 @@ func (db *DB) migrate(ctx context.Context, tx pgx.Tx) error {
 	var version int
 	err := tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname = $1 AND tablename = 'migrations')`, db.schema).Scan(&hasTables)
 	if hasTables {
-		err = tx.QueryRow(ctx, qualify(`SELECT greatest(max(version), 0) FROM pando.migrations`, db.schema)).Scan(&version)
+		err = tx.QueryRow(ctx, qualify(readVersion, db.schema)).Scan(&version)
 	}
 	if err != nil {
 		return err
 	}
-	if version > len(migrations) {
-		return fmt.Errorf("the schema has version %d, and this release supports versions up to %d; use a newer release", version, len(migrations))
+	if version > 0 {
+		return db.adoptVersion(version)
 	}
-	for ; version < len(migrations); version++ {
-		if err := tx.Conn().PgConn().Exec(ctx, qualify(migrations[version], db.schema)).Close(); err != nil {
-			return fmt.Errorf("migrate to version %d: %w", version+1, err)
-		}
+	if _, err := tx.Exec(ctx, qualify(version1+sinkTable, db.schema)); err != nil {
+		return fmt.Errorf("create the tables: %w", err)
 	}
 	return nil
 }
 
 var createTable = regexp.MustCompile(`CREATE TABLE (pando\.\w+)`)
 
-// tables returns the qualified names of the tables that nodes write, except that of a [Sink].
+// tables returns the qualified names of the tables of version 1 that nodes write, except that of a [Sink].
 func (db *DB) tables() (tables []string) {
-	for _, match := range createTable.FindAllStringSubmatch(strings.Join(migrations, ""), -1) {
+	for _, match := range createTable.FindAllStringSubmatch(version1, -1) {
 		if match[1] != "pando.migrations" {
 			tables = append(tables, qualify(match[1], db.schema))
 		}
@@ -123,11 +125,12 @@ func (db *DB) checkPrivileges(ctx context.Context, tx pgx.Tx) error {
 // register gives an unused schema to the cluster, and refuses that of another.
 func (db *DB) register(ctx context.Context, tx pgx.Tx, cfg Config) error {
 	var name string
+	var unused bool
 	err := tx.QueryRow(ctx, qualify(`WITH created AS (
 			INSERT INTO pando.cluster (store_id, name, shards) SELECT $1::bigint, $2::text, $3::int WHERE NOT EXISTS (SELECT FROM pando.cluster) RETURNING *),
 		shards AS (INSERT INTO pando.shards (shard) SELECT generate_series(0, shards - 1) FROM created)
-		SELECT store_id, name, shards FROM created UNION ALL SELECT store_id, name, shards FROM pando.cluster`, db.schema),
-		NewToken(), cfg.Cluster, cmp.Or(cfg.Shards, DefaultShards)).Scan(&db.ID, &name, &db.Shards)
+		SELECT store_id, name, shards, true FROM created UNION ALL SELECT store_id, name, shards, false FROM pando.cluster`, db.schema),
+		NewToken(), cfg.Cluster, cmp.Or(cfg.Shards, DefaultShards)).Scan(&db.ID, &name, &db.Shards, &unused)
 	switch {
 	case err != nil:
 		return err
@@ -136,6 +139,35 @@ func (db *DB) register(ctx context.Context, tx pgx.Tx, cfg Config) error {
 			"or, to rename a stopped cluster, update the column name in %s.cluster", name, cfg.Cluster, db.schema)
 	case cfg.Shards != 0 && cfg.Shards != db.Shards:
 		return fmt.Errorf("the schema has %d shards, not %d; their number cannot change", db.Shards, cfg.Shards)
+	case unused || db.finalized.Load():
+		return db.complete(ctx, tx, cfg.Protocol)
 	}
 	return nil
+}
+
+// complete migrates a schema that no node of the previous release can be using, and records the protocol
+// version, which is as in [Config].
+func (db *DB) complete(ctx context.Context, tx pgx.Tx, protocol uint32) error {
+	var p progress
+	if err := tx.QueryRow(ctx, qualify(readProgress, db.schema), db.progressArgs()...).Scan(&p.missing, &p.denied, &p.mayAlter); err != nil {
+		return err
+	}
+	if err := p.check(db.schema); err != nil {
+		if max(protocol, db.Protocol()) < typed.Protocol4 {
+			return nil // the node works without the migration
+		}
+		return err
+	}
+	for _, i := range p.missing {
+		if _, err := tx.Exec(ctx, qualify(strings.Join(migration[i].statements(), ";"), db.schema)); err != nil {
+			return err
+		}
+	}
+	if cmp.Or(protocol, typed.Protocol4) <= db.Protocol() {
+		return nil
+	}
+	if _, err := tx.Exec(ctx, qualify(recordVersion, db.schema), latestVersion, ""); err != nil {
+		return err
+	}
+	return db.adoptVersion(latestVersion)
 }

@@ -1,0 +1,136 @@
+package pgstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+// An upgrade changes the schema twice. [DB.Migrate] adds tables and columns, which the previous release
+// ignores. [DB.Finalize] then records latestVersion in the table migrations, which that release refuses.
+// The record also stands for protocol version 4, so that version outlasts all nodes.
+const latestVersion = 2
+
+const (
+	readVersion   = `SELECT greatest(max(version), 0) FROM pando.migrations`
+	recordVersion = `INSERT INTO pando.migrations (version) SELECT $1::int FROM pando.cluster WHERE holder = $2 FOR SHARE ON CONFLICT DO NOTHING`
+)
+
+// ErrNotMigrated means that the schema lacks objects or grants that the database user may not add.
+var ErrNotMigrated = errors.New("the database user may not migrate the schema")
+
+// Protocol returns the newest protocol version that this node has seen finalized in the schema. It never
+// decreases. From version 4 on, the objects of migration.sql exist.
+func (db *DB) Protocol() uint32 {
+	if db.finalized.Load() {
+		return typed.Protocol4
+	}
+	return typed.Protocol
+}
+
+// adoptVersion takes note of the version in the table migrations.
+func (db *DB) adoptVersion(version int) error {
+	if version > latestVersion {
+		return fmt.Errorf("the schema has version %d, and this release supports versions up to %d; use a newer release", version, latestVersion)
+	}
+	if version == latestVersion {
+		db.finalized.Store(true)
+	}
+	return nil
+}
+
+// progress is how far the migration has come, from the point of view of the database user.
+type progress struct {
+	missing  []int32  // indexes into migration
+	denied   []string // privileges that the user lacks
+	mayAlter bool
+}
+
+const readProgress = `WITH steps AS (
+		SELECT s.*, c.oid FROM unnest($2::text[], $3::text[], $4::boolean[]) WITH ORDINALITY s (relation, col, is_table, n)
+		LEFT JOIN pg_class c ON c.relname = s.relation::name AND c.relnamespace = to_regnamespace(quote_ident($1)))
+	SELECT ARRAY(SELECT n::int - 1 FROM steps s WHERE oid IS NULL
+			OR col <> '' AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = s.oid AND attname = col::name) ORDER BY n),
+		ARRAY(SELECT p || ' on ' || relation FROM steps, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p WHERE is_table AND NOT has_table_privilege(oid, p)
+			UNION ALL SELECT 'INSERT on migrations' WHERE NOT has_table_privilege('pando.migrations', 'INSERT') AND (` + readVersion + `) < $5),
+		has_schema_privilege(relnamespace, 'CREATE') AND pg_has_role(relowner, 'USAGE')
+	FROM pg_class WHERE oid = to_regclass('pando.cluster')`
+
+// progressArgs returns the arguments of readProgress.
+func (db *DB) progressArgs() []any {
+	var relations, columns []string
+	var isTable []bool
+	for _, s := range migration {
+		relations, columns, isTable = append(relations, s.relation), append(columns, s.column), append(isTable, s.isTable)
+	}
+	return []any{db.schema, relations, columns, isTable, latestVersion}
+}
+
+// check returns ErrNotMigrated unless the user can complete the migration and use the result.
+func (p progress) check(schema string) error {
+	lacks := p.denied
+	if len(p.missing) > 0 && !p.mayAlter {
+		lacks = []string{"the tables and columns of this release"}
+	}
+	if len(lacks) == 0 {
+		return nil
+	}
+	return fmt.Errorf(`%w, and lacks %s; as the owner of the tables, run the SQL that "pandoctl postgres-sql -schema %s" prints`,
+		ErrNotMigrated, strings.Join(lacks, ", "), schema)
+}
+
+// Migrate adds the missing tables and columns while other nodes serve. Each step is a transaction that
+// locks one table, and fails unless it gets the lock quickly. The next call continues with that step.
+func (db *DB) Migrate(ctx context.Context) error {
+	var p progress
+	tx := db.begin()
+	tx.queue(readProgress, db.progressArgs()...).scan(&p.missing, &p.denied, &p.mayAlter)
+	if err := tx.run(ctx); err != nil {
+		return err
+	}
+	if err := p.check(db.schema); err != nil {
+		return err
+	}
+	for _, i := range p.missing {
+		tx := db.begin()
+		tx.queue(takeMigrationLock, db.schema)
+		tx.queue(`SELECT set_config('lock_timeout', $1, true)`, stepLockTimeout)
+		for _, sql := range migration[i].statements() {
+			tx.queue(sql)
+		}
+		if err := tx.run(ctx); err != nil {
+			return fmt.Errorf("migrate %s.%s: %w", db.schema, migration[i].relation, err)
+		}
+	}
+	return nil
+}
+
+// ReadProtocol updates [DB.Protocol], and returns the version in the schema. That is lower if the
+// database has lost the finalization.
+func (db *DB) ReadProtocol(ctx context.Context) (uint32, error) {
+	return db.runAndReadProtocol(ctx, db.begin())
+}
+
+// Finalize migrates the schema and records protocol version 4, if the cluster with this identity holds
+// the schema. A cluster that only waits for it must not lock out the one that serves.
+func (db *DB) Finalize(ctx context.Context, identity string) error {
+	if err := db.Migrate(ctx); err != nil {
+		return err
+	}
+	tx := db.begin()
+	tx.queue(recordVersion, latestVersion, identity)
+	_, err := db.runAndReadProtocol(ctx, tx)
+	return err
+}
+
+func (db *DB) runAndReadProtocol(ctx context.Context, tx *transaction) (uint32, error) {
+	var version int
+	tx.queue(readVersion).scan(&version)
+	if err := tx.run(ctx); err != nil || version < latestVersion {
+		return typed.Protocol, err
+	}
+	return typed.Protocol4, db.adoptVersion(version)
+}
