@@ -100,7 +100,7 @@ func Projections(ctx context.Context, via Caller) ([]ProjectionStatus, error) {
 	}
 	all := make([]ProjectionStatus, len(found))
 	for i, s := range found {
-		all[i] = ProjectionStatus(s)
+		all[i] = ProjectionStatus{s.Name, s.Behind, s.Lag, s.Building, s.Stopped, s.Dropped, s.Error}
 	}
 	return all, nil
 }

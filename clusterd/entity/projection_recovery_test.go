@@ -1,6 +1,9 @@
 package entity_test
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"log/slog"
 	"strings"
 	"sync/atomic"
@@ -8,6 +11,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 func TestDeduplicationByNumberSurvivesOutageAndRestore(t *testing.T) {
@@ -129,4 +134,69 @@ func TestStartingNodeNamesMissingEvents(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestEachBuildGivesStatesAHigherNumber(t *testing.T) {
+	j, r := newJournal(), new(recorder)
+	var highest atomic.Uint64
+	handlers := j.with(report.Handle(entity.OnState(j.kind, func(_ *entity.Attempt, e entity.Record[*account]) error {
+		if e.Number <= highest.Load() {
+			return nil
+		}
+		highest.Store(e.Number)
+		return r.add(fmt.Sprint(e.Value.Balance))
+	})))
+	onJournal(t, j.with(), func(s *shard, u *user) {
+		j.write(u, "ada")
+		s.restart(0, handlers...)
+		r.want(u, "1")
+		s.restart(0, handlers...) // the clock stands still, so only the stored number keeps the next one higher
+		j.write(u, "ada")
+		r.want(u, "1 2")
+		s.must(report.Drop(s.soon(), s))
+		j.write(u, "ada") // the feed does not record this change
+		s.must(report.Rebuild(s.soon(), s, entity.RebuildOptions{}))
+		r.want(u, "1 2 3")
+		equal(s, "status", u.reportStatus(), entity.ProjectionStatus{Name: "report"})
+	})
+}
+
+// afterClockWasAhead runs wrong with a clock that is a year ahead, and then right on the same data.
+func afterClockWasAhead(t *testing.T, handlers []entity.Handler, wrong, right func(*shard, *user)) {
+	state := shardstate.New(0, slots.Count)
+	onJournal(t, handlers, func(s *shard, u *user) {
+		s.restart(365*24*time.Hour, handlers...)
+		wrong(s, u)
+		advance(2 * time.Second)
+		s.must(state.Restore(shardstate.Marshal(s.state.Freeze().Message())))
+	})
+	onJournal(t, handlers, func(s *shard, u *user) { // virtual time starts over
+		s.stop()
+		s.start(state, handlers)
+		right(s, u)
+	})
+}
+
+func TestLagGrowsForEventsFromTheFuture(t *testing.T) {
+	j, r := newJournal(), new(recorder)
+	r.broken.Store(true)
+	afterClockWasAhead(t, j.with(report.Handle(r.events(j))), func(_ *shard, u *user) { j.write(u, "ada", "a", "bad") }, func(s *shard, u *user) {
+		advance(5 * time.Minute)
+		equal(s, "lag", u.reportStatus().Lag.Round(time.Minute), 5*time.Minute)
+		r.broken.Store(false)
+		j.write(u, "ada", "c")
+		r.want(u, "a bad c")
+		equal(s, "status", u.reportStatus(), entity.ProjectionStatus{Name: "report"})
+	})
+}
+
+func TestRebuildPausedInTheFutureIsReported(t *testing.T) {
+	j := newJournal()
+	afterClockWasAhead(t, j.with(report.Handle(new(recorder).states(j))), func(s *shard, _ *user) {
+		err := report.Rebuild(s.soon(), s, entity.RebuildOptions{Clear: func(context.Context) error { return errBroken }})
+		equal(s, "the rebuild has failed", errors.Is(err, errBroken), true)
+	}, func(_ *shard, u *user) {
+		advance(2 * time.Minute)
+		u.wantStopped("a rebuild has paused it")
+	})
 }

@@ -31,6 +31,7 @@ type feedRun struct {
 	view     *durablepb.FeedState // includes the changes that are not committed yet
 	dirty    bool                 // view has changes that are not proposed, other than Last
 	hasEpoch bool                 // this run has numbered an entry
+	reserved bool                 // a build has taken the number view.Last, and no entry has it yet
 	retrying bool                 // a call of flush is scheduled
 
 	// mu guards the following fields, and the progress of the workers.
@@ -61,7 +62,7 @@ func (f *feedRun) subscribe(name string, sources []string) {
 	c := shardstate.CursorOf(f.view, name)
 	if c == nil {
 		c = &durablepb.Cursor{Name: name}
-		beginBuild(c, rand.Uint64()|1, f.view.Last)
+		f.beginBuild(c, rand.Uint64()|1)
 		f.view.Cursors = append(f.view.Cursors, c)
 	}
 	if f.rt.backend.Upgrading() { // the other version may have more sources
@@ -87,9 +88,25 @@ func (f *feedRun) checkGeneration(c *durablepb.Cursor) {
 	c.Generation, f.dirty = generation, true
 }
 
-// beginBuild makes a cursor start over: with the histories and states, and then with the entries after last.
-func beginBuild(c *durablepb.Cursor, build, last uint64) {
-	c.Offset, c.Since = &durablepb.Offset{Build: build, Number: last, Backfill: new(durablepb.Backfill)}, time.Now().UnixNano()
+// beginBuild makes a cursor start over: with the histories and states, and then with the later entries.
+// The states get a new number, because they may have changed while no projection was subscribed.
+func (f *feedRun) beginBuild(c *durablepb.Cursor, build uint64) {
+	if slices.ContainsFunc(f.rt.host.Projections[c.Name].Sources, func(s string) bool { return shardstate.ParseSource(s).States }) {
+		f.nextNumber()
+		f.reserved = true
+	}
+	c.Offset = &durablepb.Offset{Build: build, Number: f.view.Last, Backfill: new(durablepb.Backfill)}
+	c.Since, c.Skips = time.Now().UnixNano(), nil
+}
+
+// nextNumber assigns a number. The first of a run begins an epoch.
+func (f *feedRun) nextNumber() uint64 {
+	if !f.hasEpoch {
+		shardstate.BeginEpoch(f.view, rand.Uint64()|1, time.Now())
+		f.hasEpoch, f.dirty = true, true
+	}
+	f.view.Last, f.reserved = f.view.Last+1, false
+	return f.view.Last
 }
 
 // prepare returns the entries of a turn and the space that they need in its command, or why the shard
@@ -124,6 +141,9 @@ func (f *feedRun) prepare(t *typed.Turn, ch *durablepb.Change) (entries []*durab
 	if size > 0 && (f.dirty || !f.hasEpoch || t.ErasesHistory) || t.EditCursors != nil {
 		size += f.viewSize()
 	}
+	if t.EditCursors != nil {
+		size += len(t.In.Request) // it may add a skip
+	}
 	if f.damage != nil && (size > 0 || len(t.Events) > 0) {
 		return nil, 0, f.damage
 	}
@@ -145,14 +165,9 @@ func (f *feedRun) add(t *typed.Turn, entries []*durablepb.FeedEntry, size int) {
 		change.Erasures = append(change.Erasures, &durablepb.Erasure{Kind: t.Kind.Name, Id: t.ID, Number: f.view.Last})
 		f.dirty = true // it may remove the entry with the highest number
 	}
-	if len(entries) > 0 && !f.hasEpoch {
-		shardstate.BeginEpoch(f.view, rand.Uint64()|1, time.Now())
-		f.hasEpoch, f.dirty = true, true
-	}
 	now := time.Now().Truncate(time.Microsecond).UnixNano() // the precision of every backend
 	for _, e := range entries {
-		f.view.Last++
-		e.Number, e.Time = f.view.Last, now
+		e.Number, e.Time = f.nextNumber(), now
 	}
 	change.Entries = append(change.Entries, entries...)
 	if t.EditCursors != nil {
@@ -191,16 +206,21 @@ func (f *feedRun) flush() {
 // proposeView adds the view to the pending command.
 func (f *feedRun) proposeView() {
 	shardstate.Trim(f.view)
-	f.change().State, f.dirty = proto.CloneOf(f.view), false
+	change := f.change()
+	if f.reserved { // replicas take the highest number from the entries
+		change.Entries, f.reserved = append(change.Entries, &durablepb.FeedEntry{Number: f.view.Last}), false
+	}
+	change.State, f.dirty = proto.CloneOf(f.view), false
 	f.updateWorkers()
 }
 
-// updateWorkers gives each proposed cursor a worker for its current build and mode.
+// updateWorkers gives each proposed cursor a worker for its current build and mode, and replaces the
+// workers that were cancelled.
 func (f *feedRun) updateWorkers() {
 	f.update(func() {
 		f.trimmed = f.view.Trimmed
 		for _, c := range f.view.Cursors {
-			if old := f.workers[c.Name]; old == nil || old.cursor.Mode != c.Mode || old.cursor.Offset.GetBuild() != c.Offset.GetBuild() {
+			if old := f.workers[c.Name]; old == nil || old.ctx.Err() != nil || old.cursor.Mode != c.Mode || old.cursor.Offset.GetBuild() != c.Offset.GetBuild() {
 				f.workers[c.Name] = startProjector(f, proto.CloneOf(c), old)
 			}
 		}

@@ -3,6 +3,7 @@ package entities
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -22,6 +23,22 @@ type feedPosition struct {
 type feedItem struct {
 	*durablepb.FeedEntry
 	end feedPosition // the position once it is handled
+	// covers is the number of an event. For a state, it is a number up to which the state includes all changes.
+	covers uint64
+}
+
+// name identifies the item. A state has the number of its oldest unhandled change, which stays the same
+// while the entity keeps changing.
+func (i feedItem) name() *durablepb.RecordName {
+	return &durablepb.RecordName{Kind: i.Kind, Id: i.Id, Event: i.Name, Number: min(i.Number, max(i.end.number, 1))}
+}
+
+// describeRecord returns a record's name for errors and alerts.
+func describeRecord(r *durablepb.RecordName) string {
+	if r.Event == "" {
+		return fmt.Sprintf("the state of %s %.80q, number %d", typed.DeclaredName(r.Kind), r.Id, r.Number)
+	}
+	return fmt.Sprintf("event %d, %s.%s of %.80q", r.Number, typed.DeclaredName(r.Kind), r.Event, r.Id)
 }
 
 // feedBatch is the next work of a projection in one shard.
@@ -30,16 +47,46 @@ type feedBatch struct {
 	end   feedPosition // the position once all items are handled
 }
 
-// readFeed returns the batch after a number, up to last.
-func readFeed(ctx context.Context, reader shardstate.FeedReader, p *typed.Projection, after, last uint64) (feedBatch, error) {
-	page, err := reader.Entries(ctx, after, last)
-	b := feedBatch{end: feedPosition{number: last}}
+// batchReader reads the records of one projection from a shard.
+type batchReader struct {
+	shardstate.FeedReader
+	projection *typed.Projection
+	cursor     *durablepb.Cursor
+	last       uint64 // the shard's highest committed number before the read
+}
+
+// read returns the batch after an offset.
+func (r batchReader) read(ctx context.Context, offset *durablepb.Offset) (feedBatch, error) {
+	switch {
+	case offset.Backfill != nil:
+		return r.readBackfill(ctx, offset)
+	case offset.Number < r.last:
+		return r.readFeed(ctx, offset.Number)
+	}
+	return feedBatch{end: feedPosition{number: offset.Number}}, nil
+}
+
+func (r batchReader) wants(e *durablepb.FeedEntry) bool {
+	return r.projection.Wants(e) && !shardstate.Skips(r.cursor, e)
+}
+
+func (r batchReader) item(e *durablepb.FeedEntry, end feedPosition) feedItem {
+	if e.Name == "" {
+		return feedItem{e, end, max(r.last, e.Number)}
+	}
+	return feedItem{e, end, e.Number}
+}
+
+// readFeed returns the batch after a number.
+func (r batchReader) readFeed(ctx context.Context, after uint64) (feedBatch, error) {
+	page, err := r.Entries(ctx, after, r.last)
+	b := feedBatch{end: feedPosition{number: r.last}}
 	if page.More {
 		b.end.number = page.Entries[len(page.Entries)-1].Number
 	}
 	marks := map[shardstate.Key]int{} // the index of an entity's last item, if that is a mark
 	for _, e := range page.Entries {
-		if !p.Wants(e) {
+		if !r.wants(e) {
 			continue
 		}
 		key := shardstate.Key{Kind: e.Kind, ID: e.Id}
@@ -50,15 +97,15 @@ func readFeed(ctx context.Context, reader shardstate.FeedReader, p *typed.Projec
 		if delete(marks, key); e.Name == "" {
 			marks[key] = len(b.items)
 		}
-		b.items = append(b.items, feedItem{e, feedPosition{number: e.Number}})
+		b.items = append(b.items, r.item(e, feedPosition{number: e.Number}))
 	}
 	return b, err
 }
 
-// readBackfill returns the next batch of a build that began at since.
-func readBackfill(ctx context.Context, reader shardstate.FeedReader, p *typed.Projection, offset *durablepb.Offset, since int64) (b feedBatch, err error) {
+// readBackfill returns the next batch of a build.
+func (r batchReader) readBackfill(ctx context.Context, offset *durablepb.Offset) (b feedBatch, err error) {
 	b.end.number = offset.Number
-	after := offset.Backfill
+	p, after := r.projection, offset.Backfill
 	i, found := slices.BinarySearch(p.Sources, after.Source)
 	if i == len(p.Sources) {
 		return b, nil
@@ -67,16 +114,16 @@ func readBackfill(ctx context.Context, reader shardstate.FeedReader, p *typed.Pr
 	}
 	var page shardstate.FeedPage
 	if source := shardstate.ParseSource(after.Source); source.States {
-		page, err = reader.States(ctx, source.Kind, after.Id)
+		page, err = r.States(ctx, source.Kind, after.Id)
 	} else {
-		page, err = reader.Histories(ctx, source.Kind, after, offset.Number)
+		page, err = r.Histories(ctx, source.Kind, after, offset.Number)
 	}
 	for _, e := range page.Entries {
-		if e.Name == "" {
-			e = &durablepb.FeedEntry{Number: offset.Number, Kind: e.Kind, Id: e.Id, Data: e.Data, Time: since}
+		if e.Name == "" { // a build has taken no number if an earlier program began it
+			e = &durablepb.FeedEntry{Number: max(offset.Number, 1), Kind: e.Kind, Id: e.Id, Data: e.Data, Time: r.cursor.Since}
 		}
-		if b.end.backfill = (&durablepb.Backfill{Source: after.Source, Id: e.Id, Number: e.Number}); p.Wants(e) {
-			b.items = append(b.items, feedItem{e, b.end})
+		if b.end.backfill = (&durablepb.Backfill{Source: after.Source, Id: e.Id, Number: e.Number}); r.wants(e) {
+			b.items = append(b.items, r.item(e, b.end))
 		}
 	}
 	switch {

@@ -46,6 +46,8 @@ func (rt *Runtime) initFeeds() {
 	addFeedMethod(rt, typed.ResetMethod, typed.Write, (*feedRun).reset)
 	addFeedMethod(rt, typed.ResumeMethod, typed.Write, (*feedRun).resume)
 	addFeedMethod(rt, typed.DropMethod, typed.Write, (*feedRun).drop)
+	addFeedMethod(rt, typed.SkipMethod, typed.Write, (*feedRun).skip)
+	addFeedMethod(rt, typed.RestartMethod, typed.Write, (*feedRun).retry)
 	health.Register(rt.sys, rt.feedFindings)
 }
 
@@ -165,7 +167,7 @@ func (f *feedRun) reset(t *typed.Turn, r *durablepb.ProjectionRequest) *durablep
 	t.EditCursors = func(feed *durablepb.FeedState) {
 		c := shardstate.CursorOf(feed, r.Name)
 		c.Mode = durablepb.Cursor_PAUSED
-		beginBuild(c, r.Build, feed.Last)
+		f.beginBuild(c, r.Build)
 	}
 	return typed.OK(nil)
 }

@@ -36,6 +36,7 @@ type projector struct {
 	shard      int
 	cursor     *durablepb.Cursor // as at the start
 	projection *typed.Projection // nil if the program lacks it
+	since      time.Time         // about when the build began
 	ctx        context.Context
 	cancel     context.CancelFunc
 	done       chan struct{} // closed when this worker and its predecessors have ended
@@ -44,11 +45,12 @@ type projector struct {
 	stored    *durablepb.Offset // the sink's offset, if ready; nil if it has none
 	batchSize int               // the most items in a transaction
 
-	// f.mu guards the following fields. Only the worker writes the first four.
+	// f.mu guards the following fields. Only the worker writes the first five.
 	offset  *durablepb.Offset // it is replaced, never modified
 	ready   bool              // the offset agrees with the sink, and no worker from before a rebuild is left
-	oldest  int64             // about the time of the oldest unhandled entry; 0 if none is known
+	oldest  time.Time         // about when the oldest unhandled entry was stored; zero if none is known
 	failure string            // why the last step has failed
+	failing *recordError      // the record that has caused the failure, or nil
 	confirm *time.Timer       // stores the offset; nil unless that is pending
 }
 
@@ -56,7 +58,7 @@ type projector struct {
 func startProjector(f *feedRun, c *durablepb.Cursor, previous *projector) *projector {
 	w := &projector{
 		f: f, rt: f.rt, shard: f.run.shard.index, cursor: c, projection: f.rt.host.Projections[c.Name], done: make(chan struct{}),
-		offset: cmp.Or(c.Offset, new(durablepb.Offset)), batchSize: shardstate.FeedPageEntries,
+		offset: cmp.Or(c.Offset, new(durablepb.Offset)), batchSize: shardstate.FeedPageEntries, since: pastTime(c.Since, time.Now()),
 	}
 	w.ctx, w.cancel = context.WithCancel(f.run.ctx)
 	if previous != nil {
@@ -86,7 +88,7 @@ func (w *projector) run() {
 			return
 		case err == nil:
 			backoff = 0
-			w.f.update(func() { w.failure = "" })
+			w.f.update(func() { w.failure, w.failing = "", nil })
 			continue
 		case w.offset != before: // the record that failed last time has succeeded
 			backoff = 0
@@ -105,9 +107,9 @@ func (w *projector) run() {
 func (w *projector) hasWork() bool {
 	behind := w.offset.Backfill != nil || w.offset.Number < w.f.state.Feed().Last
 	if !behind {
-		w.oldest = 0
-	} else if w.oldest == 0 {
-		w.oldest = time.Now().UnixNano()
+		w.oldest = time.Time{}
+	} else if w.oldest.IsZero() {
+		w.oldest = time.Now()
 	}
 	return !w.ready || behind && w.cursor.Mode == durablepb.Cursor_RUNNING
 }
@@ -115,12 +117,13 @@ func (w *projector) hasWork() bool {
 // fail records a failed step. A transaction may have committed nevertheless, so the sink is read again.
 func (w *projector) fail(err error) {
 	failure := typed.Failed(err).Text
+	failing, _ := errors.AsType[*recordError](err)
 	if errors.Is(err, errNotNow) || errors.Is(err, typed.ErrConflict) {
-		failure = w.failure
+		failure, failing = w.failure, w.failing
 	} else if failure != w.failure {
 		w.rt.log.Error("projection has stopped and will be retried", "projection", w.cursor.Name, "shard", w.shard, "error", failure)
 	}
-	w.f.update(func() { w.ready, w.failure = false, failure })
+	w.f.update(func() { w.ready, w.failure, w.failing = false, failure, failing })
 }
 
 // step handles one batch.
@@ -215,13 +218,8 @@ func (w *projector) resume(ctx context.Context) (err error) {
 	return nil
 }
 
-func (w *projector) read(ctx context.Context) (b feedBatch, err error) {
-	b.end.number = w.offset.Number
-	if reader, last := w.f.state.FeedReader(), w.f.state.Feed().Last; w.offset.Backfill != nil {
-		b, err = readBackfill(ctx, reader, w.projection, w.offset, w.cursor.Since)
-	} else if w.offset.Number < last {
-		b, err = readFeed(ctx, reader, w.projection, w.offset.Number, last)
-	}
+func (w *projector) read(ctx context.Context) (feedBatch, error) {
+	b, err := batchReader{w.f.state.FeedReader(), w.projection, w.cursor, w.f.state.Feed().Last}.read(ctx, w.offset)
 	if err != nil {
 		return b, fmt.Errorf("read the feed: %w", err)
 	}
@@ -232,11 +230,11 @@ func (w *projector) read(ctx context.Context) (b feedBatch, err error) {
 	}
 	switch {
 	case w.offset.Backfill != nil:
-		w.oldest = w.cursor.Since
+		w.oldest = w.since
 	case len(b.items) > 0:
-		w.oldest = b.items[0].Time
+		w.oldest = pastTime(b.items[0].Time, w.oldest)
 	default:
-		w.oldest = 0
+		w.oldest = time.Time{}
 	}
 	return b, nil
 }
@@ -248,7 +246,7 @@ func (w *projector) deliver(b feedBatch) error {
 		ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
 		err := w.handle(ctx, item.FeedEntry)
 		if cancel(); err != nil {
-			return err
+			return blame(item, err)
 		}
 		if w.advance(movedTo(w.offset, item.end)); time.Since(began) > projectionSlice {
 			return nil
@@ -287,8 +285,9 @@ func (w *projector) transact(ctx context.Context, b feedBatch) error {
 		next.Seen = w.f.state.Feed().Last
 	}
 	next.Epoch = shardstate.EpochOf(w.f.state.Feed(), next.Seen)
-	began := time.Now()
+	began, applied := time.Now(), false
 	err := w.projection.Sink.Commit(ctx, w.cursor.Name, w.shard, w.stored, next, func(tx context.Context) error {
+		applied = true
 		for _, item := range b.items {
 			if err := w.handle(tx, item.FeedEntry); err != nil {
 				return err
@@ -297,7 +296,9 @@ func (w *projector) transact(ctx context.Context, b feedBatch) error {
 		return nil
 	})
 	if err != nil {
-		w.batchSize = 1
+		if w.batchSize = 1; applied && len(b.items) == 1 {
+			return blame(b.items[0], err)
+		}
 		return err
 	}
 	w.stored, w.batchSize = next, min(2*w.batchSize, shardstate.FeedPageEntries)
@@ -321,13 +322,7 @@ func (w *projector) handle(ctx context.Context, e *durablepb.FeedEntry) (err err
 			err = fmt.Errorf("panic: %v", reason)
 		})
 	})
-	switch {
-	case err == nil:
-		return nil
-	case e.Name == "":
-		return fmt.Errorf("the state of %s %.80q: %w", kind, e.Id, err)
-	}
-	return fmt.Errorf("event %d, %s.%s of %.80q: %w", e.Number, kind, e.Name, e.Id, err)
+	return err
 }
 
 // advance publishes an offset, and has the shard store it soon.
@@ -349,7 +344,8 @@ func (w *projector) storeOffset() {
 		return
 	}
 	w.f.mu.Lock()
-	shardstate.CursorOf(w.f.view, w.cursor.Name).Offset, w.confirm = w.offset, nil
+	shardstate.SetOffset(shardstate.CursorOf(w.f.view, w.cursor.Name), w.offset)
+	w.confirm = nil
 	w.f.mu.Unlock()
 	w.f.dirty = true
 	w.f.flush()

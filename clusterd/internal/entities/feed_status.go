@@ -43,16 +43,32 @@ func (w *projector) status(feed *durablepb.FeedState) *durablepb.ProjectionStatu
 	if w.cursor.Mode == durablepb.Cursor_DROPPED {
 		return &durablepb.ProjectionStatus{Dropped: true}
 	}
-	s := &durablepb.ProjectionStatus{Behind: shardstate.CountAfter(feed, w.offset.Number), Building: w.offset.Backfill != nil, Error: w.failure}
-	if now := time.Now().UnixNano(); s.Building {
-		s.Lag = max(now-w.cursor.Since, 0)
-	} else if s.Behind > 0 {
-		s.Lag = max(now-cmp.Or(w.oldest, now), 0)
+	s := &durablepb.ProjectionStatus{
+		Behind: shardstate.CountAfter(feed, w.offset.Number), Error: w.failure,
+		Build: w.offset.Build, Building: w.offset.Backfill != nil, Paused: w.cursor.Mode == durablepb.Cursor_PAUSED,
 	}
-	if w.cursor.Mode == durablepb.Cursor_PAUSED && s.Lag > int64(maxRebuildPause) {
+	if w.failing != nil {
+		s.Failing = w.failing.record
+	}
+	if s.Building {
+		s.Lag = int64(time.Since(w.since))
+	} else if s.Behind > 0 && !w.oldest.IsZero() {
+		s.Lag = int64(time.Since(w.oldest))
+	}
+	if s.Paused && s.Lag > int64(maxRebuildPause) {
 		s.Error = cmp.Or(s.Error, pausedText)
 	}
 	return s
+}
+
+// pastTime converts a stored time to the monotonic clock. It returns fallback for a time in the future,
+// which a wrong clock has stored, and which would hide the lag until it is reached.
+func pastTime(stored int64, fallback time.Time) time.Time {
+	now := time.Now()
+	if age := now.Sub(time.Unix(0, stored)); age >= 0 {
+		return now.Add(-age)
+	}
+	return fallback
 }
 
 // eachStatus reports all projections but those that were both dropped and removed from the program.

@@ -70,7 +70,8 @@ func (Cursor_Mode) EnumDescriptor() ([]byte, []int) {
 	return file_pando_durable_feed_proto_rawDescGZIP(), []int{5, 0}
 }
 
-// FeedEntry is an event of a typed entity, or a mark that its state has changed.
+// FeedEntry is an event of a typed entity, or a mark that its state has changed. An entry with
+// nothing but a number reserves that number for a build.
 type FeedEntry struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"` // increases in commit order; by one within an epoch
@@ -434,13 +435,16 @@ func (x *Epoch) GetSkipped() uint64 {
 
 // Cursor is what a shard stores about one projection.
 type Cursor struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Mode          Cursor_Mode            `protobuf:"varint,2,opt,name=mode,proto3,enum=pando.durable.v1.Cursor_Mode" json:"mode,omitempty"`
-	Sources       []string               `protobuf:"bytes,3,rep,name=sources,proto3" json:"sources,omitempty"` // sorted; see shardstate.Source
-	Offset        *Offset                `protobuf:"bytes,4,opt,name=offset,proto3" json:"offset,omitempty"`
-	Since         int64                  `protobuf:"fixed64,5,opt,name=since,proto3" json:"since,omitempty"`          // when the build began
-	Generation    uint64                 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"` // of the store; it changes with each restore that the backend knows of
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Name       string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Mode       Cursor_Mode            `protobuf:"varint,2,opt,name=mode,proto3,enum=pando.durable.v1.Cursor_Mode" json:"mode,omitempty"`
+	Sources    []string               `protobuf:"bytes,3,rep,name=sources,proto3" json:"sources,omitempty"` // sorted; see shardstate.Source
+	Offset     *Offset                `protobuf:"bytes,4,opt,name=offset,proto3" json:"offset,omitempty"`
+	Since      int64                  `protobuf:"fixed64,5,opt,name=since,proto3" json:"since,omitempty"`          // when the build began
+	Generation uint64                 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"` // of the store; it changes with each restore that the backend knows of
+	// The projection does not get these records. For a state, that includes all lower numbers. The field
+	// needs protocol version 4.
+	Skips         []*RecordName `protobuf:"bytes,7,rep,name=skips,proto3" json:"skips,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -517,6 +521,82 @@ func (x *Cursor) GetGeneration() uint64 {
 	return 0
 }
 
+func (x *Cursor) GetSkips() []*RecordName {
+	if x != nil {
+		return x.Skips
+	}
+	return nil
+}
+
+// RecordName identifies an event or a state that a projection handles.
+type RecordName struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Id            string                 `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
+	Event         string                 `protobuf:"bytes,3,opt,name=event,proto3" json:"event,omitempty"` // empty for a state
+	Number        uint64                 `protobuf:"varint,4,opt,name=number,proto3" json:"number,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RecordName) Reset() {
+	*x = RecordName{}
+	mi := &file_pando_durable_feed_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RecordName) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RecordName) ProtoMessage() {}
+
+func (x *RecordName) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_feed_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RecordName.ProtoReflect.Descriptor instead.
+func (*RecordName) Descriptor() ([]byte, []int) {
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *RecordName) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *RecordName) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *RecordName) GetEvent() string {
+	if x != nil {
+		return x.Event
+	}
+	return ""
+}
+
+func (x *RecordName) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
 // Offset is how far a projection has come in one shard.
 type Offset struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -533,7 +613,7 @@ type Offset struct {
 
 func (x *Offset) Reset() {
 	*x = Offset{}
-	mi := &file_pando_durable_feed_proto_msgTypes[6]
+	mi := &file_pando_durable_feed_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -545,7 +625,7 @@ func (x *Offset) String() string {
 func (*Offset) ProtoMessage() {}
 
 func (x *Offset) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[6]
+	mi := &file_pando_durable_feed_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -558,7 +638,7 @@ func (x *Offset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Offset.ProtoReflect.Descriptor instead.
 func (*Offset) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{6}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Offset) GetBuild() uint64 {
@@ -615,7 +695,7 @@ type Backfill struct {
 
 func (x *Backfill) Reset() {
 	*x = Backfill{}
-	mi := &file_pando_durable_feed_proto_msgTypes[7]
+	mi := &file_pando_durable_feed_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -627,7 +707,7 @@ func (x *Backfill) String() string {
 func (*Backfill) ProtoMessage() {}
 
 func (x *Backfill) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[7]
+	mi := &file_pando_durable_feed_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -640,7 +720,7 @@ func (x *Backfill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
 func (*Backfill) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{7}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Backfill) GetSource() string {
@@ -676,7 +756,7 @@ type HistoryRequest struct {
 
 func (x *HistoryRequest) Reset() {
 	*x = HistoryRequest{}
-	mi := &file_pando_durable_feed_proto_msgTypes[8]
+	mi := &file_pando_durable_feed_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -688,7 +768,7 @@ func (x *HistoryRequest) String() string {
 func (*HistoryRequest) ProtoMessage() {}
 
 func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[8]
+	mi := &file_pando_durable_feed_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -701,7 +781,7 @@ func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryRequest.ProtoReflect.Descriptor instead.
 func (*HistoryRequest) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{8}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *HistoryRequest) GetKind() string {
@@ -736,7 +816,7 @@ type HistoryPage struct {
 
 func (x *HistoryPage) Reset() {
 	*x = HistoryPage{}
-	mi := &file_pando_durable_feed_proto_msgTypes[9]
+	mi := &file_pando_durable_feed_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -748,7 +828,7 @@ func (x *HistoryPage) String() string {
 func (*HistoryPage) ProtoMessage() {}
 
 func (x *HistoryPage) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[9]
+	mi := &file_pando_durable_feed_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -761,7 +841,7 @@ func (x *HistoryPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryPage.ProtoReflect.Descriptor instead.
 func (*HistoryPage) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{9}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *HistoryPage) GetEvents() []*FeedEntry {
@@ -785,13 +865,14 @@ type ProjectionRequest struct {
 	Build         uint64                 `protobuf:"fixed64,2,opt,name=build,proto3" json:"build,omitempty"`
 	Number        uint64                 `protobuf:"varint,3,opt,name=number,proto3" json:"number,omitempty"`                                    // to wait for; the shard lowers it to its highest number
 	AcceptPartial bool                   `protobuf:"varint,4,opt,name=accept_partial,json=acceptPartial,proto3" json:"accept_partial,omitempty"` // rebuild although histories may be incomplete
+	Skip          *RecordName            `protobuf:"bytes,5,opt,name=skip,proto3" json:"skip,omitempty"`                                         // without the name of the event
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ProjectionRequest) Reset() {
 	*x = ProjectionRequest{}
-	mi := &file_pando_durable_feed_proto_msgTypes[10]
+	mi := &file_pando_durable_feed_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -803,7 +884,7 @@ func (x *ProjectionRequest) String() string {
 func (*ProjectionRequest) ProtoMessage() {}
 
 func (x *ProjectionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[10]
+	mi := &file_pando_durable_feed_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -816,7 +897,7 @@ func (x *ProjectionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProjectionRequest.ProtoReflect.Descriptor instead.
 func (*ProjectionRequest) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{10}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ProjectionRequest) GetName() string {
@@ -847,6 +928,13 @@ func (x *ProjectionRequest) GetAcceptPartial() bool {
 	return false
 }
 
+func (x *ProjectionRequest) GetSkip() *RecordName {
+	if x != nil {
+		return x.Skip
+	}
+	return nil
+}
+
 // ProjectionProgress answers a request to wait for a projection.
 type ProjectionProgress struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -858,7 +946,7 @@ type ProjectionProgress struct {
 
 func (x *ProjectionProgress) Reset() {
 	*x = ProjectionProgress{}
-	mi := &file_pando_durable_feed_proto_msgTypes[11]
+	mi := &file_pando_durable_feed_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -870,7 +958,7 @@ func (x *ProjectionProgress) String() string {
 func (*ProjectionProgress) ProtoMessage() {}
 
 func (x *ProjectionProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[11]
+	mi := &file_pando_durable_feed_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -883,7 +971,7 @@ func (x *ProjectionProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProjectionProgress.ProtoReflect.Descriptor instead.
 func (*ProjectionProgress) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{11}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ProjectionProgress) GetNumber() uint64 {
@@ -902,19 +990,24 @@ func (x *ProjectionProgress) GetWaiting() string {
 
 // ProjectionStatus describes a projection in one shard.
 type ProjectionStatus struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Behind        uint64                 `protobuf:"varint,1,opt,name=behind,proto3" json:"behind,omitempty"` // entries
-	Lag           int64                  `protobuf:"varint,2,opt,name=lag,proto3" json:"lag,omitempty"`       // in nanoseconds
-	Building      bool                   `protobuf:"varint,3,opt,name=building,proto3" json:"building,omitempty"`
-	Dropped       bool                   `protobuf:"varint,4,opt,name=dropped,proto3" json:"dropped,omitempty"`
-	Error         string                 `protobuf:"bytes,5,opt,name=error,proto3" json:"error,omitempty"` // why it has stopped
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Behind   uint64                 `protobuf:"varint,1,opt,name=behind,proto3" json:"behind,omitempty"` // entries
+	Lag      int64                  `protobuf:"varint,2,opt,name=lag,proto3" json:"lag,omitempty"`       // in nanoseconds
+	Building bool                   `protobuf:"varint,3,opt,name=building,proto3" json:"building,omitempty"`
+	Dropped  bool                   `protobuf:"varint,4,opt,name=dropped,proto3" json:"dropped,omitempty"`
+	Error    string                 `protobuf:"bytes,5,opt,name=error,proto3" json:"error,omitempty"` // why it has stopped
+	// Nodes of protocol version 3 leave the following fields empty.
+	Build         uint64      `protobuf:"fixed64,6,opt,name=build,proto3" json:"build,omitempty"`
+	Paused        bool        `protobuf:"varint,7,opt,name=paused,proto3" json:"paused,omitempty"`
+	Failing       *RecordName `protobuf:"bytes,8,opt,name=failing,proto3" json:"failing,omitempty"`  // the record at which it has stopped, if one is the cause
+	Crashed       bool        `protobuf:"varint,9,opt,name=crashed,proto3" json:"crashed,omitempty"` // that record is not retried, because its process crashed each time
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ProjectionStatus) Reset() {
 	*x = ProjectionStatus{}
-	mi := &file_pando_durable_feed_proto_msgTypes[12]
+	mi := &file_pando_durable_feed_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -926,7 +1019,7 @@ func (x *ProjectionStatus) String() string {
 func (*ProjectionStatus) ProtoMessage() {}
 
 func (x *ProjectionStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[12]
+	mi := &file_pando_durable_feed_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -939,7 +1032,7 @@ func (x *ProjectionStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProjectionStatus.ProtoReflect.Descriptor instead.
 func (*ProjectionStatus) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{12}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ProjectionStatus) GetBehind() uint64 {
@@ -977,6 +1070,34 @@ func (x *ProjectionStatus) GetError() string {
 	return ""
 }
 
+func (x *ProjectionStatus) GetBuild() uint64 {
+	if x != nil {
+		return x.Build
+	}
+	return 0
+}
+
+func (x *ProjectionStatus) GetPaused() bool {
+	if x != nil {
+		return x.Paused
+	}
+	return false
+}
+
+func (x *ProjectionStatus) GetFailing() *RecordName {
+	if x != nil {
+		return x.Failing
+	}
+	return nil
+}
+
+func (x *ProjectionStatus) GetCrashed() bool {
+	if x != nil {
+		return x.Crashed
+	}
+	return false
+}
+
 var File_pando_durable_feed_proto protoreflect.FileDescriptor
 
 const file_pando_durable_feed_proto_rawDesc = "" +
@@ -1009,7 +1130,7 @@ const file_pando_durable_feed_proto_rawDesc = "" +
 	"\x05Epoch\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x14\n" +
 	"\x05first\x18\x02 \x01(\x04R\x05first\x12\x18\n" +
-	"\askipped\x18\x03 \x01(\x04R\askipped\"\xff\x01\n" +
+	"\askipped\x18\x03 \x01(\x04R\askipped\"\xb3\x02\n" +
 	"\x06Cursor\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x121\n" +
 	"\x04mode\x18\x02 \x01(\x0e2\x1d.pando.durable.v1.Cursor.ModeR\x04mode\x12\x18\n" +
@@ -1018,12 +1139,19 @@ const file_pando_durable_feed_proto_rawDesc = "" +
 	"\x05since\x18\x05 \x01(\x10R\x05since\x12\x1e\n" +
 	"\n" +
 	"generation\x18\x06 \x01(\x04R\n" +
-	"generation\",\n" +
+	"generation\x122\n" +
+	"\x05skips\x18\a \x03(\v2\x1c.pando.durable.v1.RecordNameR\x05skips\",\n" +
 	"\x04Mode\x12\v\n" +
 	"\aRUNNING\x10\x00\x12\n" +
 	"\n" +
 	"\x06PAUSED\x10\x01\x12\v\n" +
-	"\aDROPPED\x10\x02\"\xb2\x01\n" +
+	"\aDROPPED\x10\x02\"^\n" +
+	"\n" +
+	"RecordName\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\tR\x02id\x12\x14\n" +
+	"\x05event\x18\x03 \x01(\tR\x05event\x12\x16\n" +
+	"\x06number\x18\x04 \x01(\x04R\x06number\"\xb2\x01\n" +
 	"\x06Offset\x12\x14\n" +
 	"\x05build\x18\x01 \x01(\x06R\x05build\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x126\n" +
@@ -1041,21 +1169,26 @@ const file_pando_durable_feed_proto_rawDesc = "" +
 	"\fnewest_first\x18\x03 \x01(\bR\vnewestFirst\"V\n" +
 	"\vHistoryPage\x123\n" +
 	"\x06events\x18\x01 \x03(\v2\x1b.pando.durable.v1.FeedEntryR\x06events\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"|\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\"\xae\x01\n" +
 	"\x11ProjectionRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05build\x18\x02 \x01(\x06R\x05build\x12\x16\n" +
 	"\x06number\x18\x03 \x01(\x04R\x06number\x12%\n" +
-	"\x0eaccept_partial\x18\x04 \x01(\bR\racceptPartial\"F\n" +
+	"\x0eaccept_partial\x18\x04 \x01(\bR\racceptPartial\x120\n" +
+	"\x04skip\x18\x05 \x01(\v2\x1c.pando.durable.v1.RecordNameR\x04skip\"F\n" +
 	"\x12ProjectionProgress\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +
-	"\awaiting\x18\x02 \x01(\tR\awaiting\"\x88\x01\n" +
+	"\awaiting\x18\x02 \x01(\tR\awaiting\"\x88\x02\n" +
 	"\x10ProjectionStatus\x12\x16\n" +
 	"\x06behind\x18\x01 \x01(\x04R\x06behind\x12\x10\n" +
 	"\x03lag\x18\x02 \x01(\x03R\x03lag\x12\x1a\n" +
 	"\bbuilding\x18\x03 \x01(\bR\bbuilding\x12\x18\n" +
 	"\adropped\x18\x04 \x01(\bR\adropped\x12\x14\n" +
-	"\x05error\x18\x05 \x01(\tR\x05errorB@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
+	"\x05error\x18\x05 \x01(\tR\x05error\x12\x14\n" +
+	"\x05build\x18\x06 \x01(\x06R\x05build\x12\x16\n" +
+	"\x06paused\x18\a \x01(\bR\x06paused\x126\n" +
+	"\afailing\x18\b \x01(\v2\x1c.pando.durable.v1.RecordNameR\afailing\x12\x18\n" +
+	"\acrashed\x18\t \x01(\bR\acrashedB@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
 
 var (
 	file_pando_durable_feed_proto_rawDescOnce sync.Once
@@ -1070,7 +1203,7 @@ func file_pando_durable_feed_proto_rawDescGZIP() []byte {
 }
 
 var file_pando_durable_feed_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_pando_durable_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_pando_durable_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_pando_durable_feed_proto_goTypes = []any{
 	(Cursor_Mode)(0),           // 0: pando.durable.v1.Cursor.Mode
 	(*FeedEntry)(nil),          // 1: pando.durable.v1.FeedEntry
@@ -1079,29 +1212,33 @@ var file_pando_durable_feed_proto_goTypes = []any{
 	(*FeedState)(nil),          // 4: pando.durable.v1.FeedState
 	(*Epoch)(nil),              // 5: pando.durable.v1.Epoch
 	(*Cursor)(nil),             // 6: pando.durable.v1.Cursor
-	(*Offset)(nil),             // 7: pando.durable.v1.Offset
-	(*Backfill)(nil),           // 8: pando.durable.v1.Backfill
-	(*HistoryRequest)(nil),     // 9: pando.durable.v1.HistoryRequest
-	(*HistoryPage)(nil),        // 10: pando.durable.v1.HistoryPage
-	(*ProjectionRequest)(nil),  // 11: pando.durable.v1.ProjectionRequest
-	(*ProjectionProgress)(nil), // 12: pando.durable.v1.ProjectionProgress
-	(*ProjectionStatus)(nil),   // 13: pando.durable.v1.ProjectionStatus
+	(*RecordName)(nil),         // 7: pando.durable.v1.RecordName
+	(*Offset)(nil),             // 8: pando.durable.v1.Offset
+	(*Backfill)(nil),           // 9: pando.durable.v1.Backfill
+	(*HistoryRequest)(nil),     // 10: pando.durable.v1.HistoryRequest
+	(*HistoryPage)(nil),        // 11: pando.durable.v1.HistoryPage
+	(*ProjectionRequest)(nil),  // 12: pando.durable.v1.ProjectionRequest
+	(*ProjectionProgress)(nil), // 13: pando.durable.v1.ProjectionProgress
+	(*ProjectionStatus)(nil),   // 14: pando.durable.v1.ProjectionStatus
 }
 var file_pando_durable_feed_proto_depIdxs = []int32{
-	1, // 0: pando.durable.v1.FeedChange.entries:type_name -> pando.durable.v1.FeedEntry
-	3, // 1: pando.durable.v1.FeedChange.erasures:type_name -> pando.durable.v1.Erasure
-	4, // 2: pando.durable.v1.FeedChange.state:type_name -> pando.durable.v1.FeedState
-	5, // 3: pando.durable.v1.FeedState.epochs:type_name -> pando.durable.v1.Epoch
-	6, // 4: pando.durable.v1.FeedState.cursors:type_name -> pando.durable.v1.Cursor
-	0, // 5: pando.durable.v1.Cursor.mode:type_name -> pando.durable.v1.Cursor.Mode
-	7, // 6: pando.durable.v1.Cursor.offset:type_name -> pando.durable.v1.Offset
-	8, // 7: pando.durable.v1.Offset.backfill:type_name -> pando.durable.v1.Backfill
-	1, // 8: pando.durable.v1.HistoryPage.events:type_name -> pando.durable.v1.FeedEntry
-	9, // [9:9] is the sub-list for method output_type
-	9, // [9:9] is the sub-list for method input_type
-	9, // [9:9] is the sub-list for extension type_name
-	9, // [9:9] is the sub-list for extension extendee
-	0, // [0:9] is the sub-list for field type_name
+	1,  // 0: pando.durable.v1.FeedChange.entries:type_name -> pando.durable.v1.FeedEntry
+	3,  // 1: pando.durable.v1.FeedChange.erasures:type_name -> pando.durable.v1.Erasure
+	4,  // 2: pando.durable.v1.FeedChange.state:type_name -> pando.durable.v1.FeedState
+	5,  // 3: pando.durable.v1.FeedState.epochs:type_name -> pando.durable.v1.Epoch
+	6,  // 4: pando.durable.v1.FeedState.cursors:type_name -> pando.durable.v1.Cursor
+	0,  // 5: pando.durable.v1.Cursor.mode:type_name -> pando.durable.v1.Cursor.Mode
+	8,  // 6: pando.durable.v1.Cursor.offset:type_name -> pando.durable.v1.Offset
+	7,  // 7: pando.durable.v1.Cursor.skips:type_name -> pando.durable.v1.RecordName
+	9,  // 8: pando.durable.v1.Offset.backfill:type_name -> pando.durable.v1.Backfill
+	1,  // 9: pando.durable.v1.HistoryPage.events:type_name -> pando.durable.v1.FeedEntry
+	7,  // 10: pando.durable.v1.ProjectionRequest.skip:type_name -> pando.durable.v1.RecordName
+	7,  // 11: pando.durable.v1.ProjectionStatus.failing:type_name -> pando.durable.v1.RecordName
+	12, // [12:12] is the sub-list for method output_type
+	12, // [12:12] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_feed_proto_init() }
@@ -1115,7 +1252,7 @@ func file_pando_durable_feed_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_durable_feed_proto_rawDesc), len(file_pando_durable_feed_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   13,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -103,3 +103,24 @@ func CountAfter(feed *durablepb.FeedState, number uint64) uint64 {
 	}
 	return count
 }
+
+// maxSkips bounds the skips of a cursor. A record whose skip is displaced stops the projection again.
+const maxSkips = 128
+
+// AddSkip makes a cursor's projection skip a record.
+func AddSkip(c *durablepb.Cursor, record *durablepb.RecordName) {
+	c.Skips = append(c.Skips[max(len(c.Skips)+1-maxSkips, 0):], record)
+}
+
+// Skips reports whether a cursor's projection skips an entry.
+func Skips(c *durablepb.Cursor, e *durablepb.FeedEntry) bool {
+	return slices.ContainsFunc(c.Skips, func(s *durablepb.RecordName) bool {
+		return s.Kind == e.Kind && s.Id == e.Id && s.Event == e.Name && (e.Number == s.Number || e.Name == "" && e.Number < s.Number)
+	})
+}
+
+// SetOffset moves a cursor, and removes the skips that it has passed.
+func SetOffset(c *durablepb.Cursor, offset *durablepb.Offset) {
+	c.Offset = offset
+	c.Skips = slices.DeleteFunc(c.Skips, func(s *durablepb.RecordName) bool { return offset.Backfill == nil && s.Number <= offset.Number })
+}

@@ -46,13 +46,26 @@ type SinkOf[Tx context.Context] interface {
 // ErrConflict means that a transaction was rolled back because of a concurrent one.
 var ErrConflict = errors.New("the transaction conflicts with another")
 
-// ProjectionStatus describes a projection in several shards. entity.ProjectionStatus describes the fields.
+// ProjectionStatus describes a projection in several shards. entity.ProjectionStatus describes most fields.
 type ProjectionStatus struct {
 	Name                       string
 	Behind                     uint64
 	Lag                        time.Duration
 	Building, Stopped, Dropped int
 	Error                      string
+	// Paused counts the shards that wait for the start of a rebuild. They also count as building or stopped.
+	Paused int
+	// Failing holds at most one record per shard, sorted by kind and id.
+	Failing []FailingRecord
+}
+
+// FailingRecord is an event or a state at which a projection has stopped.
+type FailingRecord struct {
+	Kind, ID string // the kind's name is the declared one
+	Event    string // empty for a state
+	Number   uint64
+	Crashed  bool   // it is not retried, because its process crashed each time
+	Error    string // it may quote the record
 }
 
 // ProjectionTotals sums up the statuses of shards, by projection.
@@ -69,6 +82,14 @@ func (t ProjectionTotals) Add(name string, shard *durablepb.ProjectionStatus) {
 		s.Stopped++
 	case shard.Building:
 		s.Building++
+	}
+	if shard.Paused {
+		s.Paused++
+	}
+	if r := shard.Failing; r != nil {
+		record := FailingRecord{DeclaredName(r.Kind), r.Id, r.Event, r.Number, shard.Crashed, shard.Error}
+		i, _ := slices.BinarySearchFunc(s.Failing, record, func(a, b FailingRecord) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.ID, b.ID)) })
+		s.Failing = slices.Insert(s.Failing, i, record)
 	}
 	t[name] = s
 }

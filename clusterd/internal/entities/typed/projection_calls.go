@@ -26,6 +26,10 @@ const (
 	ResumeMethod = "resume"
 	// DropMethod drops a projection. Its result is empty unless the shard knows that projection.
 	DropMethod = "drop"
+	// SkipMethod skips the failing record.
+	SkipMethod = "skip-record"
+	// RestartMethod restarts a stopped worker. Its result is empty unless there was one.
+	RestartMethod = "restart-projection"
 )
 
 // AwaitTime is short enough for a caller's first attempt to get its reply.
@@ -33,9 +37,17 @@ const AwaitTime = minAttemptTimeout / 2
 
 // Projections returns the status of all projections in the whole cluster, sorted by name.
 func (c *Caller) Projections(ctx context.Context) (all []ProjectionStatus, failure *durablepb.Outcome) {
-	var mu sync.Mutex
 	totals := ProjectionTotals{}
-	failure = c.eachShard(ctx, func(ctx context.Context, shard string) *durablepb.Outcome {
+	if failure = c.eachStatus(ctx, func(_, name string, s *durablepb.ProjectionStatus) { totals.Add(name, s) }); failure != nil {
+		return nil, failure
+	}
+	return totals.Sorted(), nil
+}
+
+// eachStatus reports each projection of each shard, one at a time.
+func (c *Caller) eachStatus(ctx context.Context, report func(shard, name string, s *durablepb.ProjectionStatus)) (failure *durablepb.Outcome) {
+	var mu sync.Mutex
+	return c.eachShard(ctx, func(ctx context.Context, shard string) *durablepb.Outcome {
 		var page durablepb.Page
 		failure := c.queryShard(ctx, ProjectionsQuery, shard, new(durablepb.ProjectionRequest), &page)
 		mu.Lock()
@@ -45,14 +57,10 @@ func (c *Caller) Projections(ctx context.Context) (all []ProjectionStatus, failu
 			if err := proto.Unmarshal(e.State, &status); err != nil {
 				return Failed(err)
 			}
-			totals.Add(e.Id, &status)
+			report(shard, e.Id, &status)
 		}
 		return failure
 	})
-	if failure != nil {
-		return nil, failure
-	}
-	return totals.Sorted(), nil
 }
 
 // AwaitProjection waits until a projection has handled what the shard of an entity has committed so far.
@@ -87,10 +95,15 @@ func (c *Caller) ResetProjection(ctx context.Context, request *durablepb.Project
 		if _, failure := c.changeShard(ctx, ResetMethod, shard, request); failure != nil {
 			return failure
 		}
-		ctx, cancel := context.WithTimeout(ctx, MaxCallTime)
-		defer cancel()
-		return c.await(ctx, shard, proto.CloneOf(request))
+		return c.awaitPaused(ctx, shard, request)
 	})
+}
+
+// awaitPaused waits until the workers that preceded a paused build in one shard have stopped.
+func (c *Caller) awaitPaused(ctx context.Context, shard string, request *durablepb.ProjectionRequest) *durablepb.Outcome {
+	ctx, cancel := context.WithTimeout(ctx, MaxCallTime)
+	defer cancel()
+	return c.await(ctx, shard, proto.CloneOf(request))
 }
 
 // ResumeProjection lets the build of ResetProjection run.
@@ -100,6 +113,8 @@ func (c *Caller) ResumeProjection(ctx context.Context, request *durablepb.Projec
 		return failure
 	})
 }
+
+var errNoProjection = errors.New("there is no projection of this name")
 
 // DropProjection stops a projection in all shards, which then keep no more entries for it.
 func (c *Caller) DropProjection(ctx context.Context, name string) (failure *durablepb.Outcome) {
@@ -113,7 +128,7 @@ func (c *Caller) DropProjection(ctx context.Context, name string) (failure *dura
 		return failure
 	})
 	if failure == nil && !known.Load() {
-		return BadCall(errors.New("there is no projection of this name"))
+		return BadCall(errNoProjection)
 	}
 	return failure
 }
@@ -138,8 +153,8 @@ func (c *Caller) queryShard(ctx context.Context, query, id string, request, resu
 	return nil
 }
 
-// eachShard calls f with the id of each shard's entity, and returns the first failure. f must make a
-// call. The first shard goes alone, because its reply reveals the number of shards.
+// eachShard calls f with the id of each shard's entity, and returns the first failure. The first shard
+// goes alone, because a reply reveals the number of shards: f must make a call unless c has made one before.
 func (c *Caller) eachShard(ctx context.Context, f func(ctx context.Context, shard string) *durablepb.Outcome) *durablepb.Outcome {
 	const concurrency = 32
 	if failure := f(ctx, ShardEntity(0, 1)); failure != nil {
