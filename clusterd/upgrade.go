@@ -24,9 +24,9 @@ import (
 // data, survives a full restart.
 //
 // Call it on any one member. It returns nil once the cluster has agreed. It is idempotent, so a
-// program may call it at every start. During a rolling upgrade from version 2 it finalizes only
-// version 2, so call it again afterwards; [Node.Finalized] reports the result. Before this node has
-// joined, it does nothing and returns nil if the stored data has version 2 or later.
+// program may call it at every start. During a rolling upgrade it finalizes only the version of the
+// oldest release, so call it again afterwards; [Node.Finalized] reports the result. Before this node
+// has joined, it does nothing and returns nil if the stored data has version 2 or later.
 //
 // If some members support only version 1, it changes nothing and returns an error that names them.
 // It may also return [ErrNotMember], [ErrStopped] or the context's error. After a context error the

@@ -3,6 +3,7 @@ package clustertest_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -47,7 +48,7 @@ func TestFinalizeUpgrade(t *testing.T) {
 			k.T.Fatal(err)
 		}
 		k.Eventually("every node knows", func() bool {
-			return allFinalized(k, 3)
+			return allFinalized(k, member.Protocol)
 		})
 		for _, m := range k.Node(1).View().Members {
 			if len(m.Info.Meta) != 1 || m.Info.Meta[0] != (member.Pair{Key: "rack", Value: "7"}) {
@@ -59,11 +60,11 @@ func TestFinalizeUpgrade(t *testing.T) {
 		}
 
 		// A newcomer learns it, and an older node reads why it is not let in.
-		if i := k.Add(); k.Node(i).Finalized() != 3 {
-			k.T.Errorf("got version %d finalized at a newcomer, want 3", k.Node(i).Finalized())
+		if i := k.Add(); k.Node(i).Finalized() != member.Protocol {
+			k.T.Errorf("got version %d finalized at a newcomer, want the newest", k.Node(i).Finalized())
 		}
 		older[5] = true
-		if why := refusal(k, k.Begin()); !strings.Contains(why, "this node speaks 1, the cluster 3; its upgrade was finalized") {
+		if why := refusal(k, k.Begin()); !strings.Contains(why, fmt.Sprintf("this node speaks 1, the cluster %d; its upgrade was finalized", member.Protocol)) {
 			k.T.Errorf("got %q", why)
 		}
 	})
@@ -78,10 +79,10 @@ func TestFinalizeUpgradesByThemselves(t *testing.T) {
 		}
 	})
 	clustertest.Run(t, 1, cfg, func(k *clustertest.Kit) {
-		if got := k.Node(1).Finalized(); got != 3 {
-			k.T.Errorf("got version %d finalized in a new cluster, want 3", got)
+		if got := k.Node(1).Finalized(); got != member.Protocol {
+			k.T.Errorf("got version %d finalized in a new cluster, want the newest", got)
 		}
-		if why := refusal(k, k.Begin()); !strings.Contains(why, "this node speaks 1, the cluster 3; its upgrade was finalized") {
+		if why := refusal(k, k.Begin()); !strings.Contains(why, fmt.Sprintf("this node speaks 1, the cluster %d; its upgrade was finalized", member.Protocol)) {
 			k.T.Errorf("got %q", why)
 		}
 	})
@@ -96,7 +97,7 @@ func TestFinalizeUpgradesByThemselves(t *testing.T) {
 			older[i] = false
 			k.Restart(i)
 		}
-		k.Eventually("finalized at all", func() bool { return allFinalized(k, 3) })
+		k.Eventually("finalized at all", func() bool { return allFinalized(k, member.Protocol) })
 	})
 }
 
@@ -119,7 +120,7 @@ func TestStoredDataNeedsItsProtocol(t *testing.T) {
 	older[1] = true
 	clustertest.Run(t, 2, cfg, func(k *clustertest.Kit) {
 		k.Settle()
-		if why := refusal(k, k.Begin()); !strings.Contains(why, "this node speaks 2 to 3, the cluster 1") {
+		if why := refusal(k, k.Begin()); !strings.Contains(why, fmt.Sprintf("this node speaks 2 to %d, the cluster 1", member.Protocol)) {
 			k.T.Errorf("got %q", why)
 		}
 	})
@@ -129,7 +130,7 @@ func TestStoredDataNeedsItsProtocol(t *testing.T) {
 	_, err := clusterd.Start(ctx, clusterd.Config{
 		Name: "test", Listen: "127.0.0.1:0", FoundAlone: true, Services: []clusterd.Service{stored(9)},
 	})
-	if err == nil || !strings.Contains(err.Error(), "needs protocol version 9, and this release speaks versions up to 3") {
+	if err == nil || !strings.Contains(err.Error(), fmt.Sprintf("needs protocol version 9, and this release speaks versions up to %d", member.Protocol)) {
 		t.Errorf("got %v, want data of a newer release refused with both versions", err)
 	}
 }

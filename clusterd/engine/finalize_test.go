@@ -42,8 +42,8 @@ func TestFinalize(t *testing.T) {
 	p.must("b", Leave{})
 	p.must("b", Drained{})
 	p.wantUp(10*time.Second, "a", "c")
-	if spoken, finalized := p.protocol("a"); spoken != 3 || finalized != 1 {
-		t.Fatalf("got protocol %d, finalized %d among new members, want 3 and 1", spoken, finalized)
+	if spoken, finalized := p.protocol("a"); spoken != member.Protocol || finalized != 1 {
+		t.Fatalf("got protocol %d, finalized %d among new members, want the newest and 1", spoken, finalized)
 	}
 
 	// Until it is finalized an older node may come back.
@@ -55,7 +55,7 @@ func TestFinalize(t *testing.T) {
 	p.wantUp(10*time.Second, "a", "c")
 
 	p.must("c", Finalize{})
-	p.until(5*time.Second, "finalized", func() bool { _, f := p.protocol("a"); return f == 3 })
+	p.until(5*time.Second, "finalized", func() bool { _, f := p.protocol("a"); return f == member.Protocol })
 
 	// It outlives the member that asked for it, and holds for newcomers.
 	p.join("d", "a")
@@ -63,11 +63,11 @@ func TestFinalize(t *testing.T) {
 	p.must("c", Leave{})
 	p.must("c", Drained{})
 	p.wantUp(10*time.Second, "a", "d")
-	if _, finalized := p.protocol("d"); finalized != 3 {
-		t.Errorf("got version %d finalized at a newcomer, want 3", finalized)
+	if _, finalized := p.protocol("d"); finalized != member.Protocol {
+		t.Errorf("got version %d finalized at a newcomer, want the newest", finalized)
 	}
-	if s := p.get("d").Standing(); s.Finalized != 3 || s.Protocol != 3 {
-		t.Errorf("got %d to %d for joiners, want 3 to 3", s.Finalized, s.Protocol)
+	if s := p.get("d").Standing(); s.Finalized != member.Protocol || s.Protocol != member.Protocol {
+		t.Errorf("got %d to %d for joiners, want only the newest", s.Finalized, s.Protocol)
 	}
 }
 
@@ -81,8 +81,8 @@ func TestFinalizeOvertakesAnOlderJoiner(t *testing.T) {
 	p.join("d", "b")
 	p.until(10*time.Second, "d is out", func() bool { return p.get("d").removed })
 	p.wantUp(10*time.Second, "a", "b", "c")
-	if _, finalized := p.protocol("a"); finalized != 3 {
-		t.Errorf("got version %d finalized, want 3", finalized)
+	if _, finalized := p.protocol("a"); finalized != member.Protocol {
+		t.Errorf("got version %d finalized, want the newest", finalized)
 	}
 }
 

@@ -167,8 +167,8 @@ func TestFinalizedVersionIsStored(t *testing.T) {
 		}
 	})
 	clustertest.Run(t, 3, hosts(d, durable.Config{Shards: 8}), func(k *clustertest.Kit) {
-		if got := k.Node(3).Finalized(); got != 3 {
-			k.T.Errorf("got version %d finalized after a restart of all nodes, want 3", got)
+		if got := k.Node(3).Finalized(); got != 4 {
+			k.T.Errorf("got version %d finalized after a restart of all nodes, want 4", got)
 		}
 		bumps(k, 1, 20, 2)
 	})

@@ -28,7 +28,7 @@ const (
 
 const (
 	moduleRoot      = "../../.."
-	presentProtocol = 3 // the highest protocol version of the working tree
+	presentProtocol = 4 // the highest protocol version of the working tree
 )
 
 var (

@@ -27,7 +27,7 @@ func rollTimers(t *testing.T, from, to build) {
 }
 
 // TestSystemUpgradeTimersFromVersion1: FinalizeUpgrades takes a mixed cluster to version 2, and to
-// version 3 once the roll is complete. That refuses nodes of the release, but not its clients.
+// the present version once the roll is complete. That refuses nodes of the release, but not its clients.
 func TestSystemUpgradeTimersFromVersion1(t *testing.T) {
 	from, to := builds(t, release2)
 	t.Parallel()
@@ -44,17 +44,17 @@ func TestSystemUpgradeTimersFromVersion1(t *testing.T) {
 	c.client(to, "start", 1)
 
 	c.replace(1, to)
-	c.want = 3
+	c.want = to.protocol
 	c.replace(2, to)
 	c.client(from, "check", 2)
 
 	c.stop(0)
 	c.start(0, from)
-	c.refused(0, "needs protocol version 3, and this release speaks versions up to 2")
+	c.refused(0, fmt.Sprintf("needs protocol version %d, and this release speaks versions up to 2", to.protocol))
 	c.process[0].Ends(stopTime)
 	c.dir = t.TempDir()
 	c.start(0, from)
-	c.refused(0, "this node speaks 1 to 2, the cluster 3; its upgrade was finalized")
+	c.refused(0, fmt.Sprintf("this node speaks 1 to 2, the cluster %d; its upgrade was finalized", to.protocol))
 }
 
 // timersCluster runs the program in testdata/timers.

@@ -131,7 +131,7 @@ func (dr *Driver) newIdentity() *layout.Identity {
 	}
 	slices.Sort(ch.Nodes)
 	if cfg.Typed != nil {
-		ch.Protocol = typed.Protocol4
+		ch.Protocol = typed.Protocol // the minimum: see finalizeNewStore
 	}
 	return ch
 }

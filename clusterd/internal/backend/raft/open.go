@@ -156,11 +156,13 @@ func (dr *Driver) storeProtocol(version uint32) {
 // finalizeTimeout bounds one attempt of finalizeNewStore.
 const finalizeTimeout = 10 * time.Second
 
-// finalizeNewStore finalizes the protocol version that the store was created for. Later versions are
-// left to the operator. It runs periodically.
+// finalizeNewStore finalizes the newest protocol version that all members speak, as long as the minimum
+// that the store was created for is not finalized. Later upgrades are left to the operator. It runs
+// periodically.
 func (dr *Driver) finalizeNewStore() {
 	want := dr.bootstrap.identity.GetProtocol()
-	if dr.machine == nil || want <= dr.membership.finalized || want > dr.membership.protocol || dr.finalizing.Swap(true) {
+	finalized := max(dr.membership.finalized, dr.protocol.Load()) // after a full restart, the view may lag behind the store
+	if dr.machine == nil || want <= finalized || want > dr.membership.protocol || dr.finalizing.Swap(true) {
 		return
 	}
 	go func() { // it ends with the node at the latest
