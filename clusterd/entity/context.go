@@ -18,7 +18,8 @@ import (
 // The functions that take a Context to set a timer, send or start a task return no error. A mistake,
 // such as a request that cannot be encoded, fails the whole turn instead.
 type Context[S any] struct {
-	// Context is cancelled when the entity moves or its node stops, and at the deadline of a call.
+	// Context is cancelled when the entity moves or its node stops, and at the deadline of a call. Any
+	// other turn has the deadline of [Config.TurnTimeout].
 	context.Context
 	// ID is the entity's id.
 	ID string

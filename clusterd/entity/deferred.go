@@ -71,7 +71,7 @@ func (d deferred[Req, Res, S]) At(c *Context[S], name string, at time.Time, req 
 
 // After is like At, for a delay from now.
 func (d deferred[Req, Res, S]) After(c *Context[S], name string, delay time.Duration, req Req) {
-	d.At(c, name, time.Now().Add(delay), req)
+	d.At(c, name, c.current().turn.Now().Add(delay), req)
 }
 
 // Every is like At, but the timer fires once per period until it is cancelled. Ticks do not drift, and

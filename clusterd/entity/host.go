@@ -8,8 +8,10 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/entities/blame"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/remote/throttle"
@@ -50,6 +52,16 @@ type Config struct {
 	// MaxFeedBytes bounds the events that one shard of the embedded backend keeps for projections. An event
 	// counts as its value plus about 200 bytes. Zero: 512 MiB divided by the shards, and at least 2 MiB.
 	MaxFeedBytes int
+	// MaxCrashes is the number of crashes after which the work that was running in each of them is stopped.
+	// A task ends with [ErrUnknownOutcome], a timer or send is parked, and a projection stops. It must be at
+	// least 3. Zero: 5. Negative: no limit.
+	MaxCrashes int
+	// TurnTimeout is the deadline for the handler of a timer, a send or a task's outcome. A turn that misses
+	// it is discarded, and retried with twice the time. Zero: a minute. Negative: no deadline.
+	TurnTimeout time.Duration
+	// AbandonAfter is how long a handler or an attempt may ignore its deadline. It then counts as failed, and
+	// no longer occupies its entity or its slot. Zero: 10 s. Negative: it is never abandoned.
+	AbandonAfter time.Duration
 	// IgnoreMissingTypes lets the node become healthy although the cluster stores kinds, versions,
 	// methods or events that this program lacks. They are logged either way.
 	IgnoreMissingTypes bool
@@ -79,9 +91,13 @@ func (s *service) Install(n *clusterd.Node) error {
 	if s.backend == nil || s.cfg.MaxHandlers < 0 || s.cfg.MaxQueueBytes < 0 || s.cfg.MaxFeedBytes < 0 {
 		return errors.New("entity: Host needs a backend, and its limits must not be negative")
 	}
+	if s.cfg.MaxCrashes > 0 && s.cfg.MaxCrashes < blame.MinCrashes {
+		return fmt.Errorf("entity: MaxCrashes is %d; want at least %d, or a negative number for no limit", s.cfg.MaxCrashes, blame.MinCrashes)
+	}
 	h := &host{node: n, app: &typed.Application{
 		Kinds:       map[string]*typed.Kind{},
 		Projections: map[string]*typed.Projection{}, MaxFeedBytes: s.cfg.MaxFeedBytes,
+		MaxCrashes: s.cfg.MaxCrashes, TurnTimeout: s.cfg.TurnTimeout, AbandonAfter: s.cfg.AbandonAfter,
 		MaxHandlers: s.cfg.MaxHandlers, MaxQueueBytes: s.cfg.MaxQueueBytes, IgnoreMissingTypes: s.cfg.IgnoreMissingTypes,
 	}}
 	if n != nil {

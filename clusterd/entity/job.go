@@ -86,7 +86,7 @@ func (table jobTable) schedule(t *typed.Turn) *durablepb.Outcome {
 
 func (table jobTable) tick(c *Context[None], _ None) error {
 	switch t := c.current().turn; {
-	case table[c.ID] == nil && time.Since(t.Due) < removedJobGrace:
+	case table[c.ID] == nil && t.Now().Sub(t.Due) < removedJobGrace:
 		return errUnknownJob
 	case table[c.ID] == nil:
 		c.Delete()

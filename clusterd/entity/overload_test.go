@@ -3,12 +3,18 @@ package entity_test
 import (
 	"fmt"
 	"math"
+	"math/rand/v2"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 func TestBlockedHandlersDelayOnlyTheirEntities(t *testing.T) {
@@ -148,5 +154,98 @@ func TestSendsAndCallsTakeTurns(t *testing.T) {
 		}
 		close(gate)
 		s.wantNotes("ada", "send call send call")
+	})
+}
+
+// callAtRate starts n calls, one per interval, and counts them by the class of their errors.
+func callAtRate(n int, interval time.Duration, call func(i int) error) map[string]int {
+	var calls []chan error
+	for i := range n {
+		calls = append(calls, background(func() error { return call(i) }))
+		time.Sleep(interval)
+	}
+	classes := map[string]int{}
+	for _, done := range calls {
+		classes[classOf(<-done)]++
+	}
+	return classes
+}
+
+func TestOverloadCostsOnlyTheExcess(t *testing.T) {
+	const turnTime, capacity = 100 * time.Millisecond, 150
+	for _, load := range []float64{1.25, 2, 10} {
+		for _, deadline := range []time.Duration{500 * time.Millisecond, 2 * time.Second} {
+			onShard(t, func(s *shard) {
+				rnd, end := rand.New(rand.NewPCG(1, 0)), time.Now().Add(capacity*turnTime)
+				slow := script(func(c *turn) error {
+					time.Sleep(turnTime/2 + time.Duration(rnd.Int64N(int64(turnTime))))
+					c.State.Balance++
+					return nil
+				})
+				var served atomic.Int64 // while the load lasts
+				got := callAtRate(int(load*capacity), time.Duration(float64(turnTime)/load), func(int) error {
+					err := run.Call(s.within(deadline), s, "ada", slow)
+					if err == nil && time.Now().Before(end) {
+						served.Add(1)
+					}
+					return err
+				})
+				advance(time.Second)
+				s.Logf("load %v, deadline %v: served %d%% of the capacity; %v", load, deadline, 100*served.Load()/capacity, got)
+				if served.Load() < capacity*8/10 || got[unknown] > capacity/5 {
+					s.Error("want 80% of the capacity, and few unknown outcomes")
+				}
+			})
+		}
+	}
+}
+
+func TestBurstThatFitsItsDeadlinesIsServedInOrder(t *testing.T) {
+	onShard(t, func(s *shard) {
+		got := callAtRate(95, time.Millisecond, func(i int) error {
+			return run.Call(s.within(time.Second), s, "ada", script(func(c *turn) error {
+				time.Sleep(10 * time.Millisecond)
+				equal(s, "position", c.State.Balance, i)
+				c.State.Balance++
+				return nil
+			}))
+		})
+		equal(s, "successful calls", got[succeeded], 95)
+		equal(s, "refused attempts", s.rt.TypedStats().Refused, 0)
+	})
+}
+
+func TestConcurrentCallsWithLargeReplies(t *testing.T) {
+	const calls, size = 60, 256 << 10 // four times the space of one of 256 shards
+	kind := entity.Define[account]("document")
+	edit := entity.NewMethod[none, []byte](kind, "edit")
+	var runs atomic.Int64
+	handler := edit.Handle(func(c *turn, _ none) ([]byte, error) {
+		runs.Add(1)
+		c.State.Balance++
+		return make([]byte, size*3/4), nil
+	})
+	synctest.Test(t, func(t *testing.T) {
+		s := &shard{user: user{TB: t}, onDemand: *onDemand}
+		s.start(shardstate.New(0, slots.Count), []entity.Handler{handler}, func(b *backend) { b.shards = 256 })
+		defer s.stop()
+		s.pauseCommits()
+		time.AfterFunc(900*time.Millisecond, func() { s.set(func() { s.paused = false; s.commit() }) })
+		got := callAtRate(calls, 0, func(int) error { return errOf(edit.Call(s.within(10*time.Second), s, typed.ShardEntity(0, 1), none{})) })
+		if got[succeeded] != calls || runs.Load() > 2*calls || s.state.Usage().SessionBytes > 4<<20 {
+			t.Errorf("got %v after %d runs of the handler, with %d bytes of receipts", got, runs.Load(), s.state.Usage().SessionBytes)
+		}
+	})
+}
+
+func TestCallWhoseReplyIsForgottenDoesNotRunAgain(t *testing.T) {
+	onShard(t, func(s *shard) {
+		stalled := stall[*durablepb.Call](s, 1)
+		s.must(errOf(pad.Call(s.Context(), s, "ada", 100_000)))
+		s.attempt("bob", func(*durablepb.Call) {})
+		equal(s, "stored KiB of receipts", s.state.Usage().SessionBytes>>10, 0)
+		s.move()
+		(<-stalled).deliverLosingReply()
+		s.wantBalance("ada", 1)
 	})
 }

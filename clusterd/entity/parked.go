@@ -12,7 +12,8 @@ import (
 )
 
 // ParkedSend is a failed send without a fallback, or a fallback or task outcome whose handler has
-// failed. It is kept until it is retried or discarded.
+// failed. It may also be a send or a timer that has reached [Config.MaxCrashes]. It is kept until it is
+// retried or discarded.
 type ParkedSend struct {
 	FromKind, FromID string // the entity that sent it
 	Kind, ID, Method string // the handler that failed
@@ -43,8 +44,8 @@ func Parked(ctx context.Context, via Caller) iter.Seq2[ParkedSend, error] {
 	}
 }
 
-// Retry replaces the parked send with a new send to the same handler. It fails with [ErrPermanent] if
-// the send is no longer parked.
+// Retry replaces the parked send with a new send to the same handler, or resumes the timer. It fails with
+// [ErrPermanent] if the send is no longer parked.
 func (p ParkedSend) Retry(ctx context.Context, via Caller) error {
 	return p.remove(ctx, via, typed.RetryMethod)
 }

@@ -114,6 +114,7 @@ type backend struct {
 	db             *database // nil unless entities are loaded on demand
 	log            *slog.Logger
 	generation     uint64
+	shards         int // of the cluster, of which only the first runs; 0 means 1
 
 	mu        sync.Mutex
 	run       uint64
@@ -145,7 +146,7 @@ func (b *backend) InstallTyped(_ *clusterd.Node, app *typed.Application) (err er
 	if b.db != nil {
 		as = b.db
 	}
-	b.rt, err = entities.New(entities.Config{System: b.sys, Log: b.log, Typed: app, Shards: 1, Poke: func() {}, MaxWait: time.Minute, SteadyClock: true}, as)
+	b.rt, err = entities.New(entities.Config{System: b.sys, Log: b.log, Typed: app, Shards: max(b.shards, 1), Poke: func() {}, MaxWait: time.Minute, SteadyClock: true}, as)
 	if err == nil {
 		b.actor, err = b.rt.Spawn(0)
 	}

@@ -48,6 +48,7 @@ func RunAlone(cfg Config) (*Alone, error) {
 	if err := spawnShardActor(a.shard); err != nil {
 		return nil, err
 	}
+	a.rt.shards[0].Store(a.shard)
 	a.begin(shardstate.New(0, slots.Count))
 	return a, nil
 }
@@ -145,6 +146,7 @@ func (a *Alone) Emitted() []*durablepb.FeedEntry {
 
 // Stop ends all behaviors. Messages wait for [Alone.Restart].
 func (a *Alone) Stop() {
+	a.rt.process.renew()
 	a.rt.groups.SetPrimary(0, member.Node{}, a.run.Load(), nil)
 	a.shard.notify(func(n *updates) { n.changeRun(runChange{last: n.progress}) })
 }

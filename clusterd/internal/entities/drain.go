@@ -1,7 +1,78 @@
 package entities
 
-import "context"
+import (
+	"context"
+	"sync"
+	"time"
 
-// Drain is called once when the node begins to stop gracefully, before any shard is handed off. The node
-// keeps serving until it returns, which must be soon after ctx ends.
-func (rt *Runtime) Drain(ctx context.Context) {}
+	"github.com/pando-go/pando/clusterd/internal/entities/blame"
+)
+
+// handOverTimeout bounds the wait for the commits that record a graceful stop.
+const handOverTimeout = time.Second
+
+// Drain prepares a graceful stop, while the node still serves its shards. No attempt of a task begins
+// afterwards. It waits until ctx ends for the running attempts, and for the commit of their results.
+func (rt *Runtime) Drain(ctx context.Context) {
+	if await(ctx, rt.attempts.close()) != nil {
+		rt.log.Warn("task attempts did not finish before the node stopped, and will be repeated")
+	}
+	ctx, cancel := context.WithTimeout(rt.ctx, handOverTimeout)
+	defer cancel()
+	var commits []<-chan struct{}
+	for r := range rt.recoveries {
+		commits = append(commits, r.update((*blame.Tracker).HandOver))
+	}
+	for _, committed := range commits {
+		_ = await(ctx, committed) // at worst, the stop counts as one crash
+	}
+}
+
+// attemptGroup counts the attempts that a graceful stop waits for. It is safe for concurrent use.
+type attemptGroup struct {
+	mu      sync.Mutex
+	running int
+	drained chan struct{} // nil until close is called
+}
+
+// begin counts an attempt until done is called or its run ends. It returns false after close.
+func (g *attemptGroup) begin(run context.Context) (done func(), ok bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.drained != nil {
+		return nil, false
+	}
+	g.running++
+	stop := context.AfterFunc(run, g.end)
+	return func() {
+		if stop() {
+			g.end()
+		}
+	}, true
+}
+
+func (g *attemptGroup) end() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.running--; g.running == 0 && g.drained != nil {
+		close(g.drained)
+	}
+}
+
+// close returns a channel that is closed when all attempts have ended. It is idempotent.
+func (g *attemptGroup) close() <-chan struct{} {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.drained == nil {
+		if g.drained = make(chan struct{}); g.running == 0 {
+			close(g.drained)
+		}
+	}
+	return g.drained
+}
+
+func (g *attemptGroup) isClosed() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.drained != nil
+}

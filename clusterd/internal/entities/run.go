@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
@@ -28,9 +30,10 @@ const (
 // Its fields never change, so any goroutine may read them. Only the shard actor calls its methods, or the
 // holder of its [loan].
 type run struct {
-	rt    *Runtime
-	shard *shard
-	began time.Time
+	rt     *Runtime
+	shard  *shard
+	number uint64
+	began  time.Time
 	// ctx is cancelled as soon as the backend ends the run.
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -57,13 +60,14 @@ func newRun(s *shard, number uint64, state *shardstate.State) *run {
 		lastSent = 0
 	}
 	r := &run{
-		rt: rt, shard: s, began: time.Now(), state: state,
+		rt: rt, shard: s, number: number, began: time.Now(), state: state,
 		log: commitlog.New[heldCall](commitlog.Config{
 			Shard: s.index, Run: number, Backend: rt.backend, Encode: rt.store == nil, Budget: rt.budget, Ledger: state.Ledger(),
 		}),
 		timers: timerqueue.New(state, number),
 		outbox: outbox.New(outbox.Config{State: state, LastNumber: lastSent, Windows: rt.windows, Reachable: rt.canReach}),
 	}
+	r.timers.Wall = rt.caller.Wall
 	r.ctx, r.cancel = context.WithCancel(router.WithTerm(context.Background(), fmt.Sprintf("%012x", rt.backend.Generation()), term))
 	s.cancelAtEndOfRun(r.cancel)
 	return r
@@ -73,7 +77,32 @@ func newRun(s *shard, number uint64, state *shardstate.State) *run {
 func (r *run) ended() bool { return r.ctx.Err() != nil }
 
 // now returns the shard's time.
-func (r *run) now() int64 { return r.log.Receipts().Now(r.rt.caller.Now()) }
+func (r *run) now() int64 { return r.timeAt(time.Now()) }
+
+// timeAt is like now, for a caller that has just read the clock.
+func (r *run) timeAt(now time.Time) int64 {
+	return r.log.Receipts().Now(r.rt.caller.Wall(now).UnixNano(), now.Sub(r.began))
+}
+
+// inheritedTimer identifies a timer or task that an earlier run may have begun. Otherwise it returns 0.
+func (r *run) inheritedTimer(t *shardstate.Timer) workID {
+	if t.Run == r.number || t.Due > r.rt.caller.Now()-int64(time.Since(r.began)) {
+		return 0
+	}
+	return newWorkID(fmt.Sprint("timer ", t.Key, t.Name, t.Run, t.Seq))
+}
+
+// inheritedSend is like inheritedTimer. A send from the future has a wrong clock, and may be of any age.
+func (r *run) inheritedSend(from uint32, s *durablepb.Send) workID {
+	if age := time.Duration(r.rt.caller.Now() - s.Since); age <= time.Since(r.began) && age > -typed.ClockTolerance {
+		return 0
+	}
+	return sendID(from, s)
+}
+
+func sendID(from uint32, s *durablepb.Send) workID {
+	return newWorkID(fmt.Sprint("send ", from, s.Number))
+}
 
 // propose adds a write to the log, and applies it to the entity. After an error it has done neither.
 func (r *run) propose(e *entity, w commitlog.Write) error {

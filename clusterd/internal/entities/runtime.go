@@ -66,6 +66,9 @@ type Runtime struct {
 	windows          *outbox.Windows
 	undeliveredSends atomic.Int64
 	measurements     measurements
+	process          process
+	attempts         attemptGroup
+	abandoned        abandonedCalls
 	neededProtocol   atomic.Uint32 // see lacksProtocol
 
 	// The backend's goroutine owns the following fields.
@@ -84,6 +87,9 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	}
 	rt.ctx, rt.cancel = context.WithCancel(context.Background())
 	health.Register(rt.sys, rt.protocolFindings)
+	health.Register(rt.sys, rt.fatalWorkFindings)
+	health.Register(rt.sys, rt.abandoned.findings)
+	rt.process.init(rt.sys)
 	rt.host.init(cfg.Typed)
 	rt.initFeeds()
 	for name, k := range rt.host.Kinds { // order: into a map

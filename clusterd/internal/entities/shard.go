@@ -1,6 +1,7 @@
 package entities
 
 import (
+	"sync/atomic"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -23,6 +24,8 @@ type shard struct {
 	typedCalls typedQueue
 	// relay collects the answers to the shard's sends.
 	relay relay
+	// recovery belongs to the latest run. It is nil before the first.
+	recovery atomic.Pointer[recovery]
 	// watchdog knows the user code that occupies the actor.
 	watchdog watchdog
 	// live is the shard's part of the node's limit on live behaviors.

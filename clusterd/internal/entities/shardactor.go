@@ -175,6 +175,9 @@ func (sa *shardActor) runDueWork(c *actor.Context[any]) {
 	sa.wakeAt(c, fireDueTimers(sa.run, sa.turns, sa.behaviors))
 	sa.wakeAt(c, sa.courier.deliverDue())
 	sa.wakeAt(c, forgetReceipts(sa.run))
+	if sa.turns.clock.loaded {
+		sa.turns.clock.check()
+	}
 	sa.wakeAt(c, sa.turns.cache.maintain())
 }
 

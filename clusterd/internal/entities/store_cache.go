@@ -54,7 +54,7 @@ func (c *cache) close() {
 
 // activated starts to load an entity unless it is cached. c may be nil.
 func (c *cache) activated(a *activation) {
-	if c != nil && c.entries[a.key] == nil && a.key.Kind != typed.ShardKind {
+	if c != nil && c.entries[a.key] == nil && mayBeStored(a.key) {
 		a.loading = true
 		c.load(a)
 	}
@@ -91,13 +91,13 @@ func (c *cache) loaded(a *activation, e *durablepb.Entity) {
 
 // loadFailed turns away the work that its senders repeat. For any other work it tries again.
 func (c *cache) loadFailed(a *activation, err error) {
-	for _, call := range slices.Concat(a.calls, a.queries) {
+	for _, call := range slices.Concat(a.calls.waiting, a.queries) {
 		c.turns.reply(a, call, typed.Refused("cannot load the entity: %v", err))
 	}
 	for _, p := range a.packets {
 		c.turns.queue.release(p.call)
 	}
-	a.calls, a.queries, a.packets = nil, nil, nil
+	a.calls, a.queries, a.packets = callLine{}, nil, nil
 	if c.timers.awaited[a.key] || len(a.internal) > 0 || c.run.timers.HasFailures(a.key) {
 		c.turns.posted.after(retryDelay, func() { c.load(a) })
 	} else {
@@ -164,7 +164,7 @@ func (c *cache) evictExcess() {
 	for skipped := 0; skipped < maxSkipped && c.store.full() && c.bytes > c.store.CacheBytes()/c.store.shards.Load(); {
 		at := c.lru.Front()
 		e := at.Value.(*cacheEntry)
-		if c.turns.active[e.key] != nil || !c.timers.takeOver(c.run.state, e.key) {
+		if c.turns.active[e.key] != nil || !c.timers.takeOver(c.run.state, e.key, c.run.rt.caller.Now()) {
 			c.lru.MoveToBack(at)
 			skipped++
 			continue

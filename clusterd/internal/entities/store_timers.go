@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 const (
@@ -29,12 +30,12 @@ type timerPager struct {
 
 // takeOver makes the pager responsible for the timers of an entity that is about to be evicted. It
 // returns false if one of them might be behind the cursor and has not fired yet.
-func (p *timerPager) takeOver(state *shardstate.State, key shardstate.Key) bool {
+func (p *timerPager) takeOver(state *shardstate.State, key shardstate.Key, now int64) bool {
 	rec, next := state.Get(key), p.next
 	for i := range rec.TimerCount() {
 		if t := rec.Timers[i]; t.Due > p.horizon {
 			next = min(next, t.Due)
-		} else if !state.HasFired(t) || t.Due > time.Now().UnixNano() { // the clock may have been set back
+		} else if !state.HasFired(t) || t.Due > now { // the clock may have been set back
 			return false
 		}
 	}
@@ -59,13 +60,15 @@ func (p *timerPager) finishIfLoaded() {
 
 // pageTimers starts to read the next page, or returns the time for that.
 func (c *cache) pageTimers() time.Time {
-	p := &c.timers
+	p, now := &c.timers, c.run.rt.caller.Now()
+	if !p.reading && time.Duration(p.horizon-now) > typed.ClockTolerance { // the clock was set back
+		*p = timerPager{}
+	}
 	if p.reading || p.next == math.MaxInt64 || len(c.turns.starved) > 0 || c.run.log.Busy(Quorum) { // other code wakes the actor
 		return time.Time{}
 	}
-	now := time.Now().UnixNano()
 	if p.next > now {
-		return time.Unix(0, p.next)
+		return time.Unix(0, p.next).Add(-time.Duration(c.run.rt.caller.Skew.Load()))
 	}
 	if !c.run.shard.MayAct() {
 		return time.Now().Add(leasePollInterval)
@@ -95,7 +98,7 @@ func (c *cache) loadPage(page []TimerPosition, err error, now int64, more bool) 
 	p, next := &c.timers, int64(math.MaxInt64)
 	switch {
 	case err != nil:
-		next = time.Now().Add(retryDelay).UnixNano()
+		next = c.run.rt.caller.Now() + int64(retryDelay)
 	case more:
 		next = now
 	}

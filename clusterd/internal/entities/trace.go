@@ -54,7 +54,7 @@ func (c *Context) startSpan(ctx context.Context, name string, kind trace.SpanKin
 }
 
 // startTypedSpan starts the span of a typed handler or of a task's attempt.
-func (rt *Runtime) startTypedSpan(ctx context.Context, c userCall) (context.Context, trace.Span) {
+func (rt *Runtime) startTypedSpan(ctx context.Context, c *userCall) (context.Context, trace.Span) {
 	operation, kind := "handle ", typed.DeclaredName(c.key.Kind)
 	if c.isAttempt {
 		operation = "attempt "

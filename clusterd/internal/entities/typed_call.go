@@ -1,11 +1,11 @@
 package entities
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -24,7 +24,16 @@ type openCall struct {
 	method *typed.Method
 
 	storedKey *keyEntry // nil unless its idempotency key is in a Store
+
+	// The entity's callLine sets the following fields.
+	queuedAt int64
+	cost     time.Duration
 }
+
+func (c *openCall) timeLeft(now int64) time.Duration { return time.Duration(c.latest.Deadline - now) }
+
+// isUrgent reports whether the call deletes or repairs its entity, which must work however busy that is.
+func (c *openCall) isUrgent() bool { return c.method.Role == typed.Write && c.method.IsBuiltIn() }
 
 // acceptCall queues or refuses an attempt. One that repeats an open call takes over its place.
 func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
@@ -32,6 +41,11 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 		if x.queue.release(m); m.from != nil {
 			x.rt.answer(m.from, &durablepb.Reply{Outcome: typed.Errorf(durablepb.Outcome_INVALID, "malformed call")})
 		}
+		return
+	}
+	if attempt.Delivered {
+		x.queue.release(m)
+		x.run.log.Receipts().Delivered(attempt.Session, attempt.Number)
 		return
 	}
 	id := callID{attempt.Session, attempt.Number}
@@ -58,13 +72,14 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 		x.reply(a, c, outcome)
 	case attempt.Query && !a.loading && (attempt.FromTurn || x.run.timers.Overdue(a.rec, &m.arrival) == nil):
 		x.startQuery(a, c)
-	case full:
+	case full && !c.isUrgent():
 		x.reply(a, c, typed.Refused("too many calls are waiting for the entity"))
 	case attempt.Query:
 		a.queries.push(c)
-	default:
-		a.calls.push(c)
+	case a.calls.push(c, x.run.now(), !a.running):
 		x.cache.lookUpKey(a, c)
+	default:
+		x.replyTooLate(a, c)
 	}
 }
 
@@ -83,16 +98,28 @@ func repeats(next, previous *durablepb.Call) bool {
 
 var expiredOutcome = typed.Refused("the deadline passed before the entity could handle the call")
 
-// dropExpired refuses the entity's waiting calls whose deadline has passed.
-func (x *turnExecutor) dropExpired(a *activation, now int64) {
-	drop := func(c *openCall) bool {
-		if c.latest.Deadline > now {
+var overloadedOutcome = typed.Refused("the entity is overloaded, and cannot answer before the deadline")
+
+// shed refuses the entity's waiting calls that cannot finish in time.
+func (x *turnExecutor) shed(a *activation, now int64) {
+	for _, c := range a.calls.shed(now) {
+		x.replyTooLate(a, c)
+	}
+	a.queries = slices.DeleteFunc(a.queries, func(c *openCall) bool {
+		if c.timeLeft(now) > 0 {
 			return false
 		}
 		x.reply(a, c, expiredOutcome)
 		return true
+	})
+}
+
+func (x *turnExecutor) replyTooLate(a *activation, c *openCall) {
+	if c.timeLeft(x.run.log.Receipts().Time()) > 0 {
+		x.reply(a, c, overloadedOutcome)
+	} else {
+		x.reply(a, c, expiredOutcome)
 	}
-	a.calls, a.queries = slices.DeleteFunc(a.calls, drop), slices.DeleteFunc(a.queries, drop)
 }
 
 // knownOutcome returns the stored outcome of a call, or a refusal if the shard may have forgotten it.
@@ -131,12 +158,12 @@ func (x *turnExecutor) startQuery(a *activation, c *openCall) {
 	} else if !x.rt.host.handlers.reserve(class, 1) {
 		x.reply(a, c, handlersFull)
 	} else {
-		x.start(a, class, c.method, x.newTurn(a, c.invocation()), func(outcome *durablepb.Outcome) {
+		x.runner.start(&runningTurn{a: a, class: class, source: turnSource{method: c.method}, finish: func(outcome *durablepb.Outcome) {
 			if len(outcome.Result) > typed.MaxBytes {
 				outcome = typed.Errorf(durablepb.Outcome_FAILED, "the reply has %d bytes; the limit is %d", len(outcome.Result), typed.MaxBytes)
 			}
 			x.reply(a, c, outcome)
-		})
+		}}, x.newTurn(a, c.invocation()))
 	}
 }
 
@@ -150,10 +177,40 @@ func (c *openCall) keyedRequest(a *activation) keyedRequest {
 
 var keyExpired = &durablepb.Outcome{Code: typed.KeyExpiredCode, Text: "the task has outlived its idempotency key, which an earlier attempt may have used"}
 
-// taskKeyExpiry returns the time until which the key of a call from a task is certain to be kept. It is
-// the same in all attempts of the task, so it does not depend on anyone's clock being right.
-func (c *openCall) taskKeyExpiry() int64 {
-	return shardstate.Nanos(time.Unix(0, c.latest.KeyHorizon).Add(cmp.Or(c.kind.KeyTTL, defaultKeyTTL)))
+// receiptsFull tells the caller how much space its call needs, so that a retry need not run the handler.
+func receiptsFull(size int) *durablepb.Outcome {
+	outcome := refusal(commitlog.ErrSessionsFull)
+	outcome.ReceiptBytes = uint32(size)
+	return outcome
+}
+
+// reserveTurn takes a handler slot for a call, or returns why its handler must not run.
+func (x *turnExecutor) reserveTurn(a *activation, c *openCall) *durablepb.Outcome {
+	receipts, needed := x.run.log.Receipts(), int(c.latest.ReceiptBytes)
+	switch _, kept := x.clock.taskKeyExpiry(c); {
+	case kept <= receipts.Time():
+		return keyExpired
+	case needed > 0 && !receipts.SessionFits(c.latest.Session, needed):
+		return receiptsFull(needed)
+	case !a.calls.start(c, receipts.Time()):
+		return overloadedOutcome
+	case !x.rt.host.handlers.reserve(callWork, 1):
+		return handlersFull
+	}
+	return nil
+}
+
+// preempt interrupts a slow turn for an urgent call. It lets a first attempt have half of that call's time.
+func (x *turnExecutor) preempt(r *runningTurn) {
+	now := x.run.now()
+	i := slices.IndexFunc(r.a.calls.waiting, func(c *openCall) bool {
+		impatient := r.extended || r.expired() || time.Duration(now-c.queuedAt) >= c.timeLeft(now)
+		return c.isUrgent() && impatient && c.timeLeft(now) > 0 && !c.awaitsKey()
+	})
+	if i >= 0 && x.run.shard.MayAct() && x.runner.interrupt(r) {
+		x.startCall(r.a, r.a.calls.take(i))
+		x.next(r.a)
+	}
 }
 
 func (x *turnExecutor) startCall(a *activation, c *openCall) {
@@ -173,17 +230,13 @@ func (x *turnExecutor) startCall(a *activation, c *openCall) {
 		x.reply(a, c, x.conclude(a, c, t, outcome, ""))
 		return
 	}
-	if c.latest.KeyHorizon != 0 && c.taskKeyExpiry() <= x.run.log.Receipts().Time() {
-		x.reply(a, c, keyExpired)
+	if failure := x.reserveTurn(a, c); failure != nil {
+		x.reply(a, c, failure)
 		return
 	}
-	if !x.rt.host.handlers.reserve(callWork, 1) {
-		x.reply(a, c, handlersFull)
-		return
-	}
-	ctx, cancel := context.WithTimeout(t.Context, time.Duration(c.latest.Deadline-x.run.log.Receipts().Time()))
+	ctx, cancel := context.WithTimeout(t.Context, c.timeLeft(x.run.log.Receipts().Time()))
 	t.Context = ctx
-	x.start(a, callWork, c.method, t, func(outcome *durablepb.Outcome) {
+	x.runner.start(&runningTurn{a: a, class: callWork, source: turnSource{method: c.method, name: c.latest.Key}, finish: func(outcome *durablepb.Outcome) {
 		defer cancel()
 		switch {
 		case outcome.Status == durablepb.Outcome_OK:
@@ -194,7 +247,7 @@ func (x *turnExecutor) startCall(a *activation, c *openCall) {
 			x.logFailure(a.key, c.method.Name, "call", outcome)
 		}
 		x.reply(a, c, x.conclude(a, c, t, outcome, c.latest.Key))
-	})
+	}}, t)
 }
 
 func (x *turnExecutor) logFailure(key shardstate.Key, method, source string, outcome *durablepb.Outcome) {
@@ -226,7 +279,8 @@ func (x *turnExecutor) conclude(a *activation, c *openCall, t *typed.Turn, outco
 	}
 	if key != "" {
 		c.keyedRequest(a).addTo(r, &a.entity, x.run.now())
-		r.KeyExpiry = max(r.KeyExpiry, c.taskKeyExpiry())
+		keep, _ := x.clock.taskKeyExpiry(c)
+		r.KeyExpiry = max(r.KeyExpiry, keep)
 	}
 	if failure := x.commit(a, t, ch, r); failure != nil {
 		return x.conclude(a, c, t, failure, "")

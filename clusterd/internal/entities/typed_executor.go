@@ -1,6 +1,7 @@
 package entities
 
 import (
+	"slices"
 	"time"
 
 	"github.com/pando-go/pando/actor"
@@ -37,6 +38,10 @@ type turnExecutor struct {
 	cache *cache
 	// feed numbers the events and runs the projections.
 	feed *feedRun
+
+	runner   *turnRunner
+	recovery *recovery
+	clock    clockRepair
 }
 
 // activation is a typed entity that has work.
@@ -49,7 +54,7 @@ type activation struct {
 	postponed bool // a call of next is scheduled
 	settling  bool // the entity is in turnExecutor.settling
 
-	calls     fifo[*openCall]
+	calls     callLine
 	queries   fifo[*openCall] // that wait for an overdue timer
 	packets   []*packet       // at most one per sending shard
 	internal  fifo[internalTurn]
@@ -58,7 +63,13 @@ type activation struct {
 }
 
 func (a *activation) idle() bool {
-	return !a.loading && !a.running && !a.postponed && a.readers+len(a.calls)+len(a.queries)+len(a.packets)+len(a.internal) == 0
+	return !a.loading && !a.running && !a.postponed && a.readers+a.calls.len()+len(a.queries)+len(a.packets)+len(a.internal) == 0
+}
+
+// hasWaitingWork reports whether anything waits for the running turn. now is the wall clock.
+func (a *activation) hasWaitingWork(now int64) bool {
+	due := func(t *shardstate.Timer) bool { return t.Due <= now && !t.IsTask() }
+	return a.calls.len()+len(a.packets)+len(a.internal) > 0 || a.rec != nil && slices.ContainsFunc(a.rec.Timers, due)
 }
 
 // newTurnExecutor starts the run's projections, and initializes the entities that exist without a message.
@@ -68,10 +79,22 @@ func newTurnExecutor(r *run) *turnExecutor {
 		active: map[shardstate.Key]*activation{}, open: map[callID]*openCall{},
 		tasks: map[taskID]*taskRun{}, failedSends: map[sendSource]sendFailure{},
 	}
+	notes := newNotes(x)
+	x.recovery, x.clock = newRecovery(r, notes, x.posted), clockRepair{turns: x, notes: notes}
+	x.runner = newTurnRunner(x)
+	r.shard.recovery.Store(x.recovery)
+	if x.rt.host.hosted {
+		notes.load(func(stored *durablepb.Notes) {
+			x.recovery.takeOver(stored.Recovery)
+			x.clock.takeOver(stored.Clock)
+		})
+	}
 	for _, k := range x.rt.host.Kinds { // order: entities are independent
 		for _, id := range k.Always {
 			if x.rt.ShardOf(slots.Of(id)) == r.shard.index {
-				x.posted.post(func() { x.queueInternal(shardstate.Key{Kind: k.Name, ID: id}, internalTurn{method: k.Init}) })
+				x.posted.post(func() {
+					x.queueInternal(shardstate.Key{Kind: k.Name, ID: id}, internalTurn{do: func(t *typed.Turn) { k.Init.Run(t) }})
+				})
 			}
 		}
 	}
@@ -126,22 +149,21 @@ func (x *turnExecutor) pollLater() {
 	}
 }
 
-// poll drops the expired calls that wait, or blocked handlers could keep the node's queue full. It also
-// wakes the actor for resumeStarved, because other shards free their slots without notice.
+// poll refuses the waiting calls that cannot finish in time, or blocked handlers could keep the node's queue
+// full. It also wakes the actor for resumeStarved, because other shards free their slots without notice.
 func (x *turnExecutor) poll() {
 	x.polling = false
-	now, waiting, stale := x.run.now(), len(x.starved), map[*activation]bool{}
+	now, waiting := x.run.now(), map[*activation]bool{}
 	for _, c := range x.open { // order: into a set
-		a := x.active[c.key()]
-		if waiting += min(len(a.calls)+len(a.queries), 1); c.latest.Deadline <= now {
-			stale[a] = true
+		if a := x.active[c.key()]; a.calls.len()+len(a.queries) > 0 {
+			waiting[a] = true
 		}
 	}
-	for a := range stale { // order: entities are independent
-		x.dropExpired(a, now)
+	for a := range waiting { // order: entities are independent
+		x.shed(a, now)
 	}
 	x.publishQueues()
-	if waiting > 0 {
+	if len(waiting)+len(x.starved) > 0 {
 		x.pollLater()
 	}
 }
@@ -199,7 +221,7 @@ func (x *turnExecutor) next(a *activation) {
 			break
 		}
 	}
-	if len(a.calls)+len(a.queries) > 0 {
+	if a.calls.len()+len(a.queries) > 0 {
 		x.pollLater()
 	}
 	if a.idle() && !a.settling {
@@ -211,12 +233,12 @@ func (x *turnExecutor) next(a *activation) {
 // startOne starts or answers one item of an entity's work. It returns false if there is none.
 func (x *turnExecutor) startOne(a *activation) bool {
 	var m *timerqueue.Arrival
-	send := len(a.packets) > 0 && (a.sendsNext || len(a.calls) == 0)
+	send := len(a.packets) > 0 && (a.sendsNext || a.calls.len() == 0)
 	switch {
 	case send:
 		m = &a.packets[0].arrival
-	case len(a.calls) > 0:
-		m = &a.calls[0].arrival
+	case a.calls.len() > 0:
+		m = &a.calls.waiting[0].arrival
 	case len(a.queries) > 0: // last, or a stream of queries would let slow timers starve the calls
 		m = &a.queries[0].arrival
 	}
@@ -238,11 +260,11 @@ func (x *turnExecutor) startOne(a *activation) bool {
 	case send:
 		a.sendsNext = false
 		x.startSend(a)
-	case a.calls[0].awaitsKey():
+	case a.calls.waiting[0].awaitsKey():
 		return false
 	default:
 		a.sendsNext = true
-		x.startCall(a, a.calls.pop())
+		x.startCall(a, a.calls.take(0))
 	}
 	return true
 }
@@ -262,6 +284,7 @@ func (x *turnExecutor) endRun() {
 			x.queue.release(p.call)
 		}
 	}
+	x.runner.endRun()
 	x.cache.close()
 	x.posted.close()
 	x.active, x.open, x.settling, x.starved, x.tasks, x.cache = nil, nil, nil, nil, nil, nil
@@ -272,7 +295,7 @@ func (x *turnExecutor) endRun() {
 func (x *turnExecutor) publishQueues() {
 	queues := map[shardstate.Key]int{}
 	for key, a := range x.active { // order: into a map
-		if n := len(a.calls) + len(a.queries); n > 0 {
+		if n := a.calls.len() + len(a.queries); n > 0 {
 			queues[key] = n
 		}
 	}

@@ -11,8 +11,10 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/trace"
+	weighted "golang.org/x/sync/semaphore"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/blame"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -24,6 +26,12 @@ type typedHost struct {
 	hosted bool // the program has typed kinds
 	stats  map[*typed.Method]*methodCounters
 	pools  map[*typed.Method]*taskPool
+
+	// These are the application's settings, with their defaults. A duration that is switched off is forever.
+	turnTimeout, abandonAfter time.Duration
+	maxCrashes                int
+	// seats separates the suspects of all shards; see package blame.
+	seats *weighted.Weighted
 
 	handlers    budget        // that are running
 	queuedBytes budget        // of the calls and sends that wait or run
@@ -38,13 +46,25 @@ type typedHost struct {
 const (
 	defaultMaxHandlers   = 10_000
 	defaultMaxQueueBytes = 128 << 20
+	defaultMaxCrashes    = 5
+	defaultTurnTimeout   = time.Minute
+	defaultAbandonAfter  = 10 * time.Second
 )
+
+func durationSetting(d, byDefault time.Duration) time.Duration {
+	if d < 0 {
+		return forever
+	}
+	return cmp.Or(d, byDefault)
+}
 
 // init prepares the host. A node without typed kinds still answers their calls and returns their sends.
 func (h *typedHost) init(app *typed.Application) {
 	h.hosted, h.Application = app != nil, cmp.Or(app, &typed.Application{Kinds: map[string]*typed.Kind{}})
 	h.handlers.limit = int64(cmp.Or(h.MaxHandlers, defaultMaxHandlers))
 	h.queuedBytes.limit = int64(cmp.Or(h.MaxQueueBytes, defaultMaxQueueBytes))
+	h.turnTimeout, h.abandonAfter = durationSetting(h.TurnTimeout, defaultTurnTimeout), durationSetting(h.AbandonAfter, defaultAbandonAfter)
+	h.maxCrashes, h.seats = cmp.Or(h.MaxCrashes, defaultMaxCrashes), weighted.NewWeighted(blame.Seats)
 	h.stats, h.pools = map[*typed.Method]*methodCounters{}, map[*typed.Method]*taskPool{}
 	for _, k := range h.Kinds { // order: into maps
 		for _, m := range k.Methods {
@@ -55,6 +75,7 @@ func (h *typedHost) init(app *typed.Application) {
 		}
 	}
 	h.Kinds[typed.ShardKind] = newShardKind()
+	h.Kinds[typed.ShardKind].Versions = []int{notesVersion}
 	if h.hosted && !h.IgnoreMissingTypes {
 		h.notReady.Store(new("this node has not checked the stored entity types yet"))
 	}
@@ -89,11 +110,29 @@ type userCall struct {
 	isAttempt bool
 	hasCaller bool              // false for sends, timers and tasks
 	header    map[string]string // carries the trace
+	fate      fate
+}
+
+// name identifies the handler for operators.
+func (c *userCall) name() string {
+	if c.isAttempt {
+		return "task " + methodName(c.key, c.method.Name)
+	}
+	return methodName(c.key, c.method.Name)
+}
+
+func methodName(key shardstate.Key, method string) string {
+	return typed.DeclaredName(key.Kind) + "." + method
+}
+
+// describeWork names a task, timer or send for operators.
+func describeWork(class string, key shardstate.Key, method string) string {
+	return fmt.Sprintf("%s %s of %.80q", class, methodName(key, method), key.ID)
 }
 
 // observe calls f in a span, counts its outcome, and passes that to done. It also calls done if f
 // panics or ends the goroutine. f gets the header with which the trace continues, or nil.
-func (rt *Runtime) observe(ctx context.Context, c userCall, f func(context.Context, map[string]string) *durablepb.Outcome, done func(*durablepb.Outcome)) {
+func (rt *Runtime) observe(ctx context.Context, c *userCall, f func(context.Context, map[string]string) *durablepb.Outcome, done func(*durablepb.Outcome)) {
 	growStack()
 	kind, began := typed.DeclaredName(c.key.Kind), time.Now()
 	var span trace.Span
@@ -114,7 +153,7 @@ func (rt *Runtime) observe(ctx context.Context, c userCall, f func(context.Conte
 		done(outcome)
 	}()
 	run := func() *durablepb.Outcome { return f(ctx, header) }
-	guard(func() { outcome = rt.measurements.runTyped(&c, began, run) }, func(reason any) {
+	guard(func() { outcome = rt.measurements.runTyped(c, began, run) }, func(reason any) {
 		rt.log.Error("entity handler panicked", "kind", kind, "id", c.key.ID, "method", c.method.Name, "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
 		outcome = typed.Errorf(durablepb.Outcome_FAILED, "panic: %v", reason)
 	})

@@ -80,7 +80,11 @@ func (x *turnExecutor) startSend(a *activation) {
 	case unknown != nil || damaged != nil:
 		finish(typed.Failed(cmp.Or(unknown, damaged)))
 	case x.reserveHandler(a):
-		x.start(a, storedWork, method, t, finish)
+		r := &runningTurn{a: a, class: storedWork, source: turnSource{method: method, number: send.Number}, finish: finish}
+		if !method.IsBuiltIn() {
+			r.inherited = x.run.inheritedSend(d.Shard, send)
+		}
+		x.runner.start(r, t)
 	}
 }
 
@@ -95,6 +99,13 @@ func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.D
 			delete(x.failedSends, source)
 		}
 		return failure
+	}
+	if outcome.Code == fatalCode {
+		if t.ParkSend(send.Type, outcome); take() != nil {
+			return false
+		}
+		x.recovery.report(sendID(d.Shard, send), describeWork("send to", a.key, send.Type), t.ParkedID)
+		return true
 	}
 	if outcome.Status == durablepb.Outcome_OK {
 		t.Touch()

@@ -3,6 +3,7 @@ package entities
 import (
 	"cmp"
 	"context"
+	"errors"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -16,6 +17,9 @@ import (
 
 // The pause after a task's failed attempt doubles between these bounds.
 const minTaskBackoff, maxTaskBackoff = 200 * time.Millisecond, time.Minute
+
+// maxHungBackoff replaces maxTaskBackoff while several attempts of the task hang.
+const maxHungBackoff = time.Hour
 
 type taskID struct {
 	entity shardstate.Key
@@ -33,6 +37,12 @@ type taskRun struct {
 	in     *durablepb.Invocation
 	ctx    context.Context // ends with the run, or when the task is cancelled
 	cancel context.CancelFunc
+
+	recovery  *recovery
+	inherited workID    // see recovery.admit
+	began     time.Time // in this run
+	ended     atomic.Bool
+	hung      atomic.Int32 // the abandoned attempts that have not returned
 
 	// waiting is set between attempts. Whoever clears it owns the task and the following field.
 	waiting atomic.Bool
@@ -53,6 +63,7 @@ func (x *turnExecutor) startTask(a *activation, timer *shardstate.Timer) {
 	t, known := x.tasks[id]
 	if !known {
 		t = &taskRun{rt: x.rt, turns: weak.Make(x), id: id, method: method, task: cmp.Or(method.Task.ByID[a.key.ID], method.Task), in: in}
+		t.recovery, t.inherited, t.began = x.recovery, x.run.inheritedTimer(timer), time.Now()
 		t.ctx, t.cancel = context.WithCancel(x.run.ctx)
 		t.waiting.Store(true)
 		x.tasks[id] = t
@@ -71,7 +82,7 @@ func (t *taskRun) enqueue() { t.rt.host.pools[t.method].submit(t) }
 func (t *taskRun) endIfCancelled() bool {
 	cancelled := t.ctx.Err() != nil
 	if cancelled && t.waiting.Swap(false) {
-		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "the task was cancelled"))
+		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "the task was cancelled"), func() {})
 	}
 	return cancelled
 }
@@ -81,44 +92,103 @@ func (t *taskRun) attempt() {
 	if t.endIfCancelled() || !t.waiting.Swap(false) {
 		return
 	}
-	rt, task := t.rt, t.task
-	ctx, cancel := context.WithTimeout(t.ctx, task.AttemptTimeout)
-	defer cancel()
-	rt.observe(ctx, userCall{key: t.id.entity, method: t.method, isAttempt: true, header: t.in.Trace}, func(ctx context.Context, _ map[string]string) *durablepb.Outcome {
-		return task.Attempt(task.WithHorizon(ctx, t.in), rt.sys, t.id.entity.ID, t.in)
-	}, t.attempted)
+	ticket, err := t.recovery.admit(t.ctx, t.inherited)
+	if errors.Is(err, errFatal) {
+		t.recovery.report(t.inherited, describeWork("task", t.id.entity, t.method.Name), "")
+		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up, because %v", err), func() {})
+		return
+	}
+	if err == nil {
+		if done, ok := t.rt.attempts.begin(t.recovery.ctx); ok {
+			t.attempted(t.call(ticket), done)
+			return
+		}
+		ticket.end(false) // the node is stopping, and the next primary continues
+	}
+	t.waiting.Store(true)
+	t.endIfCancelled()
 }
 
-func (t *taskRun) attempted(outcome *durablepb.Outcome) {
-	left := time.Until(time.Unix(0, t.in.Since).Add(t.task.GiveUpAfter))
+// call returns the outcome of the task's function, or a failure soon after its timeout. A result that
+// arrives later still ends the task.
+func (t *taskRun) call(ticket *ticket) *durablepb.Outcome {
+	rt, task := t.rt, t.task
+	c := &userCall{key: t.id.entity, method: t.method, isAttempt: true, header: t.in.Trace}
+	if err := rt.abandoned.check(c.name, max(maxAbandoned, 10*min(task.MaxConcurrent, maxTasks))); err != nil {
+		ticket.end(false)
+		return typed.Failed(err)
+	}
+	ctx, cancel := context.WithTimeout(t.ctx, task.AttemptTimeout)
+	defer cancel()
+	result := make(chan *durablepb.Outcome, 1)
+	go rt.observe(ctx, c, func(ctx context.Context, _ map[string]string) *durablepb.Outcome {
+		return task.Attempt(task.WithHorizon(ctx, t.in), rt.sys, t.id.entity.ID, t.in)
+	}, func(outcome *durablepb.Outcome) {
+		final := endsTask(outcome)
+		if ticket.end(final); rt.abandoned.returned(&c.fate) {
+			result <- outcome
+		} else if t.hung.Add(-1); final {
+			t.end(outcome, func() {})
+		}
+	})
+	if limit := plus(task.AttemptTimeout, rt.host.abandonAfter); limit != forever {
+		defer time.AfterFunc(limit, func() {
+			if rt.abandoned.abandon(&c.fate, c.name()) {
+				t.hung.Add(1)
+				ticket.vacate()
+				result <- typed.Errorf(durablepb.Outcome_FAILED, "the attempt has ignored its timeout of %v", task.AttemptTimeout)
+			}
+		}).Stop()
+	}
+	return <-result
+}
+
+func endsTask(attempt *durablepb.Outcome) bool {
+	return attempt.Status != durablepb.Outcome_FAILED && attempt.Status != durablepb.Outcome_REFUSED
+}
+
+// attempted handles the outcome of an attempt, and calls done when nothing of it is left to commit.
+func (t *taskRun) attempted(outcome *durablepb.Outcome, done func()) {
+	age := max(time.Duration(t.rt.caller.Now()-t.in.Since), time.Since(t.began)) // Since may come from a wrong clock
+	left := t.task.GiveUpAfter - age
+	if outcome.Status == durablepb.Outcome_REFUSED { // the function has not run, and waits for another program
+		left = forever
+	}
 	switch {
-	case len(outcome.Result) > typed.MaxPayload:
-		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "the task's result has %d bytes; the limit is %d", len(outcome.Result), typed.MaxPayload))
-	case outcome.Status != durablepb.Outcome_FAILED:
-		t.end(outcome)
+	case endsTask(outcome):
+		t.end(outcome, done)
 	case left <= 0:
-		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up after %v: %s", t.task.GiveUpAfter, outcome.Text))
+		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up after %v: %s", t.task.GiveUpAfter, outcome.Text), done)
 	default:
+		done()
 		t.backoff = min(max(2*t.backoff, minTaskBackoff), maxTaskBackoff)
-		pause := min(t.backoff/2+rand.N(t.backoff/2), left)
+		delay := t.backoff
+		if hung := t.hung.Load(); hung > 1 { // each further attempt is likely to leak a goroutine
+			delay = min(maxTaskBackoff<<min(hung-2, 10), maxHungBackoff)
+		}
 		if t.waiting.Store(true); !t.endIfCancelled() {
 			t.rt.log.Warn("task attempt failed and will be retried", "kind", typed.DeclaredName(t.id.entity.Kind), "id", t.id.entity.ID, "method", t.method.Name, "error", outcome.Text)
-			time.AfterFunc(pause, t.enqueue)
+			time.AfterFunc(min(delay/2+rand.N(delay/2), left), t.enqueue)
 		}
 	}
 }
 
-// end marks the stored task as finished and sends its outcome. If the run ends first, the next primary
-// attempts the task again.
-func (t *taskRun) end(outcome *durablepb.Outcome) {
-	t.cancel()
-	finish := &typed.Method{Name: t.method.Name, Run: func(turn *typed.Turn) *durablepb.Outcome {
-		turn.FinishTask(t.id.timer, t.method.Name, t.in, outcome)
-		return typed.OK(nil)
-	}}
-	if x := t.turns.Value(); x != nil {
-		x.posted.post(func() { x.queueInternal(t.id.entity, internalTurn{finish, func() { delete(x.tasks, t.id) }}) })
+// end marks the stored task as finished and sends its outcome, unless it has one already. It then calls
+// committed. If the run ends first, the next primary attempts the task again.
+func (t *taskRun) end(outcome *durablepb.Outcome, committed func()) {
+	x := t.turns.Value()
+	if t.ended.Swap(true) || x == nil {
+		committed()
+		return
 	}
+	if t.cancel(); len(outcome.Result) > typed.MaxPayload {
+		outcome = typed.Errorf(durablepb.Outcome_UNKNOWN, "the task's result has %d bytes; the limit is %d", len(outcome.Result), typed.MaxPayload)
+	}
+	finish := func(turn *typed.Turn) {
+		turn.FinishTask(t.id.timer, t.method.Name, t.in, outcome)
+		turn.AfterCommit = []func(){committed}
+	}
+	x.posted.post(func() { x.queueInternal(t.id.entity, internalTurn{finish, func() { delete(x.tasks, t.id) }}) })
 }
 
 // taskPool bounds the concurrent attempts of one task type on a node. A waiting task has no goroutine.
@@ -141,7 +211,7 @@ func (p *taskPool) submit(t *taskRun) {
 
 func (p *taskPool) work() {
 	for t := p.take(); t != nil; t = p.take() {
-		onGoroutine(t.attempt)
+		t.attempt()
 	}
 }
 

@@ -19,7 +19,7 @@ func (x *turnExecutor) fire(timer *shardstate.Timer) {
 		x.startTask(a, timer)
 	}
 	x.next(a)
-	if !timer.IsTask() && time.Now().UnixNano() < timer.Due { // the clock was set back
+	if !timer.IsTask() && x.rt.caller.Now() < timer.Due { // the clock was set back
 		x.run.timers.RetryAll(time.Now())
 	}
 }
@@ -37,14 +37,23 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 	t := x.newTurn(a, in)
 	t.Due = time.Unix(0, timer.Due)
 	t.Fired(timer.Name, method.Name)
-	x.start(a, storedWork, method, t, func(outcome *durablepb.Outcome) {
-		switch outcome.Status {
-		case durablepb.Outcome_OK:
+	r := &runningTurn{a: a, class: storedWork, source: turnSource{method: method, name: timer.Name}}
+	if !method.IsBuiltIn() {
+		r.inherited = x.run.inheritedTimer(timer)
+	}
+	r.finish = func(outcome *durablepb.Outcome) {
+		switch {
+		case outcome.Code == fatalCode:
+			t.ParkTimer(timer.Name, method.Name, outcome)
+			if outcome = x.commit(a, t, t.Change(), nil); outcome == nil {
+				x.recovery.report(r.inherited, describeWork("timer", a.key, method.Name), t.ParkedID)
+			}
+		case outcome.Status == durablepb.Outcome_OK:
 			if len(t.Record.State) == 0 { // a timer does not postpone the expiry, but may have to begin it
 				t.Touch()
 			}
 			outcome = x.commit(a, t, t.Change(), nil)
-		case durablepb.Outcome_REJECTED:
+		case outcome.Status == durablepb.Outcome_REJECTED:
 			t.Effects = typed.Effects{}
 			t.Fired(timer.Name, method.Name)
 			outcome = x.commit(a, t, t.Change(), nil)
@@ -52,7 +61,8 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 		if outcome != nil {
 			x.retryTimer(timer, outcome)
 		}
-	})
+	}
+	x.runner.start(r, t)
 }
 
 // retryTimer schedules another attempt, with exponential backoff. Messages continue meanwhile.

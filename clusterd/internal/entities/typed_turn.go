@@ -2,7 +2,6 @@ package entities
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -18,7 +17,7 @@ const maxTasks = 100_000
 
 // newTurn prepares a turn on a copy of the entity, including its uncommitted changes.
 func (x *turnExecutor) newTurn(a *activation, in *durablepb.Invocation) *typed.Turn {
-	t := &typed.Turn{Context: x.run.ctx, System: x.rt.sys, Shard: x.run.state, Kind: a.typed, ID: a.key.ID, In: in}
+	t := &typed.Turn{Context: x.run.ctx, System: x.rt.sys, Clock: x.rt.caller, Shard: x.run.state, Kind: a.typed, ID: a.key.ID, In: in}
 	if a.rec != nil {
 		t.Record = *a.rec
 	}
@@ -36,37 +35,6 @@ func (x *turnExecutor) reserveHandler(a *activation) bool {
 	return ok
 }
 
-// start runs a handler on a new goroutine, and then calls finish on the actor. The caller has reserved
-// a handler slot of this class.
-func (x *turnExecutor) start(a *activation, class workClass, m *typed.Method, t *typed.Turn, finish func(*durablepb.Outcome)) {
-	query := m.Role == typed.Query
-	if query {
-		a.readers++
-	} else {
-		a.running = true
-	}
-	handle := func(ctx context.Context, header map[string]string) *durablepb.Outcome {
-		t.Context, t.Trace = ctx, header
-		outcome := m.Run(t)
-		if t.Err != nil {
-			return typed.Failed(t.Err)
-		}
-		return outcome
-	}
-	go x.rt.observe(t.Context, userCall{key: a.key, method: m, hasCaller: class != storedWork, header: t.In.Trace}, handle, func(outcome *durablepb.Outcome) {
-		x.rt.host.handlers.release(class, 1)
-		x.posted.post(func() {
-			if query {
-				a.readers--
-			} else {
-				a.running = false
-			}
-			finish(outcome)
-			x.next(a)
-		})
-	})
-}
-
 // commit proposes a turn's change, which may be nil, and a receipt, which may be nil too. It returns
 // nil, or why nothing was proposed.
 func (x *turnExecutor) commit(a *activation, t *typed.Turn, ch *durablepb.Change, r *durablepb.Receipt) (failure *durablepb.Outcome) {
@@ -77,6 +45,8 @@ func (x *turnExecutor) commit(a *activation, t *typed.Turn, ch *durablepb.Change
 		switch err := x.propose(a, t, ch, r); {
 		case errors.Is(err, ErrTooLarge):
 			return typed.Errorf(durablepb.Outcome_FAILED, "the turn stores more than %d bytes, including its reply", typed.MaxBytes)
+		case err != nil && r != nil && !x.run.log.Receipts().SessionFits(r.Session, shardstate.ReceiptSize(r)):
+			return receiptsFull(shardstate.ReceiptSize(r))
 		case err != nil:
 			return refusal(err)
 		}
@@ -124,6 +94,9 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 	}
 	x.feed.add(t, entries, size)
 	x.cache.keyProposed(a, r)
+	if t.PlansTick && r == nil {
+		x.clock.stamp()
+	}
 	return nil
 }
 
@@ -163,9 +136,10 @@ func (x *turnExecutor) stillParked(shardEntity *activation, c *durablepb.Confirm
 	return parked && shardEntity.pos.Seq() <= x.run.log.Applied()
 }
 
-// internalTurn is a turn that the runtime repeats until it is proposed.
+// internalTurn is a turn that the runtime repeats until it is proposed. It calls no user code, so it runs
+// on the shard actor and needs no handler slot.
 type internalTurn struct {
-	method   *typed.Method
+	do       func(*typed.Turn)
 	proposed func() // may be nil
 }
 
@@ -176,17 +150,12 @@ func (x *turnExecutor) queueInternal(key shardstate.Key, work internalTurn) {
 }
 
 func (x *turnExecutor) startInternal(a *activation) {
-	if !x.reserveHandler(a) {
-		return
-	}
 	work, t := a.internal.pop(), x.newTurn(a, new(durablepb.Invocation))
-	x.start(a, storedWork, work.method, t, func(outcome *durablepb.Outcome) {
-		if outcome.Status != durablepb.Outcome_OK || x.commit(a, t, t.Change(), nil) != nil {
-			x.posted.after(retryDelay, func() { x.queueInternal(a.key, work) })
-		} else if work.proposed != nil {
-			work.proposed()
-		}
-	})
+	if work.do(t); t.Err != nil || x.commit(a, t, t.Change(), nil) != nil {
+		x.posted.after(retryDelay, func() { x.queueInternal(a.key, work) })
+	} else if work.proposed != nil {
+		work.proposed()
+	}
 }
 
 // methodFor returns the method of a timer or a send, or why it cannot run here.

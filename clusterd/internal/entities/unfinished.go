@@ -37,6 +37,9 @@ func (rt *Runtime) visitUnfinished(handler func(inspect.Handler), queue func(ins
 		queue(inspect.Queue{Ref: rt.refOf(key), Messages: n})
 	}
 	for c, began := range running { // order: up to the caller
+		if c.fate.abandoned.Load() { // it blocks nothing
+			continue
+		}
 		h := inspect.Handler{Ref: rt.refOf(c.key), Method: c.method.Name, Seconds: time.Since(began).Seconds(), Marker: meter.Marker(c)}
 		if !c.isAttempt {
 			h.Queued = queued[c.key]

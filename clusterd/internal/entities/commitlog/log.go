@@ -115,6 +115,9 @@ func (l *Log[T]) Propose(p *Position, w Write) error {
 	if size+extra+CommandOverhead > MaxCommand {
 		return TooLargeError(size + extra)
 	}
+	if w.Receipt != nil {
+		l.proposeDelivered()
+	}
 	b := &l.batch
 	if last := b.lastChange(p); supersedes(w.Change, last) {
 		b.size -= proto.Size(last)
@@ -135,6 +138,17 @@ func (l *Log[T]) Propose(p *Position, w Write) error {
 		l.receipts.ledger.Add(w.Receipt)
 	}
 	return nil
+}
+
+// proposeDelivered adds the results of [Receipts.Delivered] to the batch, unless they have expired.
+func (l *Log[T]) proposeDelivered() {
+	for _, r := range l.receipts.delivered {
+		if l.receipts.Session(r.Session) == r {
+			l.Reserve(Async, proto.Size(r)+CommandOverhead)
+			l.batch.addReceipt(r, l.receipts.Time())
+		}
+	}
+	l.receipts.delivered = nil
 }
 
 // Reserve makes sure that there is a batch of at least this level, and counts size more bytes for it.

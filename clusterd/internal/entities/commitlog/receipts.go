@@ -2,6 +2,7 @@ package commitlog
 
 import (
 	"errors"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -27,16 +28,18 @@ var (
 type Receipts struct {
 	// ledger includes the uncommitted commands. Its Time is the latest result of Now.
 	ledger shardstate.Ledger
-	// clockOffset is how far the shard's time is ahead of the local clock.
-	clockOffset int64
+	// elapsed is the argument of the latest call of Now.
+	elapsed time.Duration
+	// delivered holds the receipts that have lost their reply here, but not in the committed ledger.
+	delivered []*durablepb.Receipt
 	// limit bounds the bytes of sessions, and separately those of keys.
 	limit int
 }
 
-// Now returns the shard's time. It runs at the rate of the local clock, and never goes back.
-func (r *Receipts) Now(local int64) int64 {
-	r.clockOffset = max(r.clockOffset, r.ledger.Time-local)
-	r.ledger.Time = local + r.clockOffset
+// Now returns the shard's time, given the wall clock and the steady time since the start of the run. It is
+// the wall clock unless that has gone back, and then continues at the rate of the steady one.
+func (r *Receipts) Now(wall int64, elapsed time.Duration) int64 {
+	r.ledger.Time, r.elapsed = max(wall, r.ledger.Time+int64(elapsed-r.elapsed)), elapsed
 	return r.ledger.Time
 }
 
@@ -59,15 +62,37 @@ func (r *Receipts) Key(entity shardstate.Key, key string) *durablepb.Receipt {
 
 // Check returns an error if there is no space for a receipt.
 func (r *Receipts) Check(entity shardstate.Key, receipt *durablepb.Receipt) error {
-	l, limit, size := &r.ledger, r.limit, shardstate.ReceiptSize(receipt)
-	if size > smallReceiptBytes {
-		limit -= limit / 8
-	}
-	switch growth := size - shardstate.ReceiptSize(l.Session(receipt.Session)); {
-	case receipt.Session != 0 && growth > 0 && l.SessionBytes+growth > limit:
+	switch size := shardstate.ReceiptSize(receipt); {
+	case receipt.Session != 0 && !r.SessionFits(receipt.Session, size):
 		return ErrSessionsFull
-	case receipt.Key != "" && (l.KeyBytes+size > limit || l.KeyBytesOf(entity) >= maxEntityKeyBytes):
+	case receipt.Key != "" && (r.ledger.KeyBytes+size > r.limitFor(size) || r.ledger.KeyBytesOf(entity) >= maxEntityKeyBytes):
 		return ErrKeysFull
 	}
 	return nil
+}
+
+// SessionFits reports whether a receipt of this size can replace that of a session.
+func (r *Receipts) SessionFits(session uint64, size int) bool {
+	growth := size - shardstate.ReceiptSize(r.ledger.Session(session))
+	return growth <= 0 || r.ledger.SessionBytes+growth <= r.limitFor(size)
+}
+
+func (r *Receipts) limitFor(size int) int {
+	if size > smallReceiptBytes {
+		return r.limit - r.limit/8
+	}
+	return r.limit
+}
+
+// deliveredOutcome answers the stray attempts of a call whose caller has its reply.
+var deliveredOutcome = &durablepb.Outcome{Text: "already answered"}
+
+// Delivered forgets the reply of a call, but not that the call has run. It costs no commit: the replicas
+// learn of it with the next receipt, which is before they need the space.
+func (r *Receipts) Delivered(session, number uint64) {
+	if old := r.ledger.Session(session); old != nil && old.Number == number && old.Outcome != deliveredOutcome {
+		receipt := &durablepb.Receipt{Outcome: deliveredOutcome, Session: session, Number: number, Expiry: old.Expiry}
+		r.ledger.Add(receipt)
+		r.delivered = append(r.delivered, receipt)
+	}
 }

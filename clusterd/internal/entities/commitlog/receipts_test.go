@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -43,7 +44,7 @@ func TestReceiptsCommitWithTheirChangesAndExpireOnReplicas(t *testing.T) {
 	l, backend := newLog[int](NewBudget(1))
 	for now := int64(1); now <= 200; now++ {
 		w := stateWrite(fmt.Sprint(now), rnd.IntN(batchBytes/2))
-		w.Receipt = &durablepb.Receipt{Session: uint64(now), Expiry: l.Receipts().Now(now) + rnd.Int64N(20)}
+		w.Receipt = &durablepb.Receipt{Session: uint64(now), Expiry: l.Receipts().Now(now, 0) + rnd.Int64N(20)}
 		if mustPropose(t, l, new(Position), w); now%10 == 0 {
 			l.ForgetReceipts()
 		}
@@ -63,8 +64,8 @@ func TestReceiptsCommitWithTheirChangesAndExpireOnReplicas(t *testing.T) {
 
 func TestShardTimeNeverGoesBack(t *testing.T) {
 	r := Receipts{ledger: shardstate.Ledger{Time: 100}}
-	for _, step := range []struct{ local, want int64 }{{40, 100}, {45, 105}, {10, 105}, {20, 115}} {
-		if got := r.Now(step.local); got != step.want {
+	for _, step := range []struct{ local, elapsed, want int64 }{{40, 0, 100}, {45, 5, 105}, {10, 5, 105}, {20, 15, 115}, {110, 15, 115}, {200, 16, 200}} {
+		if got := r.Now(step.local, time.Duration(step.elapsed)); got != step.want {
 			t.Errorf("Now(%d) = %d, want %d", step.local, got, step.want)
 		}
 	}

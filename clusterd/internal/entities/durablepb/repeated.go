@@ -11,3 +11,6 @@ func (*Call) SuppressDeadLetter() {}
 
 // SuppressDeadLetter implements actor.DeadLetterSuppression: a caller heeds only its latest attempt.
 func (*Reply) SuppressDeadLetter() {}
+
+// SuppressDeadLetter implements actor.DeadLetterSuppression: the process is expected to be gone.
+func (*Process) SuppressDeadLetter() {}

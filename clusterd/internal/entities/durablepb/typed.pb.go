@@ -81,20 +81,24 @@ func (Outcome_Status) EnumDescriptor() ([]byte, []int) {
 
 // Call is one attempt to call a method of a typed entity.
 type Call struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	Session        uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`   // random; a session has one open call at a time
-	Number         uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`      // counts the session's calls, so all lower ones are closed
-	Attempt        uint32                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`    // counts from 1
-	Expiry         int64                  `protobuf:"fixed64,4,opt,name=expiry,proto3" json:"expiry,omitempty"`     // in the shard's time; the same in all attempts
-	Deadline       int64                  `protobuf:"fixed64,5,opt,name=deadline,proto3" json:"deadline,omitempty"` // in the shard's time, by the caller's latest estimate
-	Method         string                 `protobuf:"bytes,6,opt,name=method,proto3" json:"method,omitempty"`
-	Request        []byte                 `protobuf:"bytes,7,opt,name=request,proto3" json:"request,omitempty"`
-	Key            string                 `protobuf:"bytes,8,opt,name=key,proto3" json:"key,omitempty"`                 // the idempotency key, if any
-	Fingerprint    []byte                 `protobuf:"bytes,9,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"` // of the request, if there is a key
-	Query          bool                   `protobuf:"varint,10,opt,name=query,proto3" json:"query,omitempty"`
-	FromTurn       bool                   `protobuf:"varint,11,opt,name=from_turn,json=fromTurn,proto3" json:"from_turn,omitempty"`                        // the query comes from a handler
-	KeyHorizon     int64                  `protobuf:"fixed64,12,opt,name=key_horizon,json=keyHorizon,proto3" json:"key_horizon,omitempty"`                 // when the calling task stops retrying; the key's lifetime starts no earlier
-	OptionalFields []byte                 `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // a shape.Optional for the type of the request; older callers send none
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Session     uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`   // random; a session has one open call at a time
+	Number      uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`      // counts the session's calls, so all lower ones are closed
+	Attempt     uint32                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`    // counts from 1
+	Expiry      int64                  `protobuf:"fixed64,4,opt,name=expiry,proto3" json:"expiry,omitempty"`     // in the shard's time; the same in all attempts
+	Deadline    int64                  `protobuf:"fixed64,5,opt,name=deadline,proto3" json:"deadline,omitempty"` // in the shard's time, by the caller's latest estimate
+	Method      string                 `protobuf:"bytes,6,opt,name=method,proto3" json:"method,omitempty"`
+	Request     []byte                 `protobuf:"bytes,7,opt,name=request,proto3" json:"request,omitempty"`
+	Key         string                 `protobuf:"bytes,8,opt,name=key,proto3" json:"key,omitempty"`                 // the idempotency key, if any
+	Fingerprint []byte                 `protobuf:"bytes,9,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"` // of the request, if there is a key
+	Query       bool                   `protobuf:"varint,10,opt,name=query,proto3" json:"query,omitempty"`
+	FromTurn    bool                   `protobuf:"varint,11,opt,name=from_turn,json=fromTurn,proto3" json:"from_turn,omitempty"`        // the query comes from a handler
+	KeyHorizon  int64                  `protobuf:"fixed64,12,opt,name=key_horizon,json=keyHorizon,proto3" json:"key_horizon,omitempty"` // when the calling task stops retrying; the key's lifetime starts no earlier
+	// Nodes of protocol version 3 ignore the following fields.
+	TaskStart      int64  `protobuf:"fixed64,13,opt,name=task_start,json=taskStart,proto3" json:"task_start,omitempty"`                    // when the calling task was started, if there is a key
+	ReceiptBytes   uint32 `protobuf:"varint,14,opt,name=receipt_bytes,json=receiptBytes,proto3" json:"receipt_bytes,omitempty"`            // from the Outcome of an earlier attempt
+	Delivered      bool   `protobuf:"varint,15,opt,name=delivered,proto3" json:"delivered,omitempty"`                                      // this is no attempt: it reports that the reply has arrived, and has no sender
+	OptionalFields []byte `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // a shape.Optional for the type of the request; older callers send none
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -213,6 +217,27 @@ func (x *Call) GetKeyHorizon() int64 {
 	return 0
 }
 
+func (x *Call) GetTaskStart() int64 {
+	if x != nil {
+		return x.TaskStart
+	}
+	return 0
+}
+
+func (x *Call) GetReceiptBytes() uint32 {
+	if x != nil {
+		return x.ReceiptBytes
+	}
+	return 0
+}
+
+func (x *Call) GetDelivered() bool {
+	if x != nil {
+		return x.Delivered
+	}
+	return false
+}
+
 func (x *Call) GetOptionalFields() []byte {
 	if x != nil {
 		return x.OptionalFields
@@ -288,7 +313,8 @@ type Outcome struct {
 	Result        []byte                 `protobuf:"bytes,2,opt,name=result,proto3" json:"result,omitempty"`
 	Code          string                 `protobuf:"bytes,3,opt,name=code,proto3" json:"code,omitempty"` // the name of the declared error
 	Text          string                 `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
-	Type          string                 `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"` // of the result of a KeyedAsk
+	Type          string                 `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"`                                      // of the result of a KeyedAsk
+	ReceiptBytes  uint32                 `protobuf:"varint,6,opt,name=receipt_bytes,json=receiptBytes,proto3" json:"receipt_bytes,omitempty"` // the space for lack of which the attempt was refused
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -358,6 +384,13 @@ func (x *Outcome) GetType() string {
 	return ""
 }
 
+func (x *Outcome) GetReceiptBytes() uint32 {
+	if x != nil {
+		return x.ReceiptBytes
+	}
+	return 0
+}
+
 // Invocation is the data of a typed entity's Timer or Send, whose type is the method's name.
 type Invocation struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
@@ -371,6 +404,7 @@ type Invocation struct {
 	// receiver and the method that failed.
 	Peer           *Target  `protobuf:"bytes,7,opt,name=peer,proto3" json:"peer,omitempty"`
 	Outcome        *Outcome `protobuf:"bytes,8,opt,name=outcome,proto3" json:"outcome,omitempty"`                                            // of a task, or of a send that failed
+	ParkedTimer    string   `protobuf:"bytes,9,opt,name=parked_timer,json=parkedTimer,proto3" json:"parked_timer,omitempty"`                 // the name of a parked timer, which was due at since; needs protocol version 4
 	OptionalFields []byte   `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // of a Call; never stored
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -460,6 +494,13 @@ func (x *Invocation) GetOutcome() *Outcome {
 		return x.Outcome
 	}
 	return nil
+}
+
+func (x *Invocation) GetParkedTimer() string {
+	if x != nil {
+		return x.ParkedTimer
+	}
+	return ""
 }
 
 func (x *Invocation) GetOptionalFields() []byte {
@@ -962,7 +1003,7 @@ var File_pando_durable_typed_proto protoreflect.FileDescriptor
 
 const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\"\x82\x03\n" +
+	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\"\xe4\x03\n" +
 	"\x04Call\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x18\n" +
@@ -977,19 +1018,24 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	" \x01(\bR\x05query\x12\x1b\n" +
 	"\tfrom_turn\x18\v \x01(\bR\bfromTurn\x12\x1f\n" +
 	"\vkey_horizon\x18\f \x01(\x10R\n" +
-	"keyHorizon\x12,\n" +
+	"keyHorizon\x12\x1d\n" +
+	"\n" +
+	"task_start\x18\r \x01(\x10R\ttaskStart\x12#\n" +
+	"\rreceipt_bytes\x18\x0e \x01(\rR\freceiptBytes\x12\x1c\n" +
+	"\tdelivered\x18\x0f \x01(\bR\tdelivered\x12,\n" +
 	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01B\x12\n" +
 	"\x10_optional_fields\"h\n" +
 	"\x05Reply\x123\n" +
 	"\aoutcome\x18\x01 \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x10R\x04time\x12\x16\n" +
-	"\x06shards\x18\x03 \x01(\rR\x06shards\"\xea\x01\n" +
+	"\x06shards\x18\x03 \x01(\rR\x06shards\"\x8f\x02\n" +
 	"\aOutcome\x128\n" +
 	"\x06status\x18\x01 \x01(\x0e2 .pando.durable.v1.Outcome.StatusR\x06status\x12\x16\n" +
 	"\x06result\x18\x02 \x01(\fR\x06result\x12\x12\n" +
 	"\x04code\x18\x03 \x01(\tR\x04code\x12\x12\n" +
 	"\x04text\x18\x04 \x01(\tR\x04text\x12\x12\n" +
-	"\x04type\x18\x05 \x01(\tR\x04type\"Q\n" +
+	"\x04type\x18\x05 \x01(\tR\x04type\x12#\n" +
+	"\rreceipt_bytes\x18\x06 \x01(\rR\freceiptBytes\"Q\n" +
 	"\x06Status\x12\v\n" +
 	"\aUNKNOWN\x10\x00\x12\x06\n" +
 	"\x02OK\x10\x01\x12\f\n" +
@@ -997,7 +1043,7 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
 	"\x06FAILED\x10\x03\x12\v\n" +
 	"\aREFUSED\x10\x04\x12\v\n" +
-	"\aINVALID\x10\x05\"\xcb\x03\n" +
+	"\aINVALID\x10\x05\"\xee\x03\n" +
 	"\n" +
 	"Invocation\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\fR\arequest\x12=\n" +
@@ -1007,7 +1053,8 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\btask_key\x18\x05 \x01(\tR\ataskKey\x12\x1c\n" +
 	"\tcancelled\x18\x06 \x01(\bR\tcancelled\x12,\n" +
 	"\x04peer\x18\a \x01(\v2\x18.pando.durable.v1.TargetR\x04peer\x123\n" +
-	"\aoutcome\x18\b \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x12,\n" +
+	"\aoutcome\x18\b \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x12!\n" +
+	"\fparked_timer\x18\t \x01(\tR\vparkedTimer\x12,\n" +
 	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01\x1a8\n" +
 	"\n" +
 	"TraceEntry\x12\x10\n" +

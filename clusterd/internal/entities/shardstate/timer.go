@@ -182,3 +182,10 @@ func Nanos(t time.Time) int64 {
 	}
 	return t.UnixNano()
 }
+
+// Timers returns the timers that have not fired, in no order.
+func (st *State) Timers() []*Timer {
+	st.mu.RLock()
+	defer st.mu.RUnlock()
+	return st.timers.All()
+}

@@ -16,6 +16,9 @@ const (
 
 // Queue schedules the timers of one shard during one run.
 type Queue struct {
+	// Wall converts a local time to the clock by which timers are due. They differ only in tests.
+	Wall func(time.Time) time.Time
+
 	state *shardstate.State
 	run   uint64
 	// lastNumber is the number of the newest timer that this run has set.
@@ -43,7 +46,7 @@ type failure struct {
 // New returns the queue of a run, for the timers in a shard's committed state.
 func New(state *shardstate.State, run uint64) *Queue {
 	state.RequeueFiring()
-	return &Queue{state: state, run: run, failures: map[shardstate.Key]map[string]failure{}}
+	return &Queue{Wall: func(t time.Time) time.Time { return t }, state: state, run: run, failures: map[shardstate.Key]map[string]failure{}}
 }
 
 // Number gives a new timer the identity that distinguishes it from earlier ones of the same name.
@@ -66,7 +69,7 @@ func (q *Queue) Due(now time.Time, withDeferred bool) (t *shardstate.Timer, next
 	r := &q.round
 	// Timers that were due before the retry precede it. The failed ones return to the front of the
 	// heap, and might take all the time until the next retry.
-	if !r.end.IsZero() && !now.Before(r.end) && !q.state.HasTimerBefore(r.end) {
+	if !r.end.IsZero() && !now.Before(r.end) && !q.state.HasTimerBefore(q.wallAt(r.end, now)) {
 		*r = round{}
 		q.state.RequeueFiring()
 	}
@@ -74,12 +77,17 @@ func (q *Queue) Due(now time.Time, withDeferred bool) (t *shardstate.Timer, next
 		t, r.deferred = r.deferred[0], r.deferred[1:]
 		return t, time.Time{}
 	}
-	t, next = q.state.PopDueTimer(now)
+	if t, next = q.state.PopDueTimer(q.Wall(now)); !next.IsZero() {
+		next = next.Add(now.Sub(q.Wall(now)))
+	}
 	if t == nil && !r.end.IsZero() && (next.IsZero() || r.end.Before(next)) {
 		next = r.end
 	}
 	return t, next
 }
+
+// wallAt returns what the wall clock shows at t, even if it was set after t was computed.
+func (q *Queue) wallAt(t, now time.Time) time.Time { return q.Wall(now).Add(t.Sub(now)) }
 
 // Defer takes back a due timer for which the caller has no capacity.
 func (q *Queue) Defer(t *shardstate.Timer) { q.round.deferred = append(q.round.deferred, t) }
@@ -161,7 +169,7 @@ func (q *Queue) Overdue(rec *shardstate.Record, m *Arrival) (first *shardstate.T
 	if q.Mark(m); rec.TimerCount() == 0 {
 		return nil
 	}
-	arrived, failed := m.Time.UnixNano(), q.failures[rec.Timers[0].Key]
+	arrived, failed := q.Wall(m.Time).UnixNano(), q.failures[rec.Timers[0].Key]
 	for _, t := range rec.Timers {
 		if t.Due > arrived || t.IsTask() || t.Run == q.run && t.Seq >= m.firstLater {
 			continue
@@ -186,11 +194,11 @@ func (q *Queue) First(rec *shardstate.Record, m *Arrival, now time.Time) (first 
 		}
 		now = m.Time
 	}
-	earliest, failed := now.UnixNano(), q.failures[rec.Timers[0].Key]
+	earliest, failed := q.Wall(now).UnixNano(), q.failures[rec.Timers[0].Key]
 	for _, t := range rec.Timers {
 		due := t.Due
 		if f, ok := failed[t.Name]; ok {
-			due = f.retryAt.UnixNano() // by its original time it would always precede the other timers
+			due = q.wallAt(f.retryAt, now).UnixNano() // by its original time it would always precede the other timers
 		} else if m != nil || t.IsTask() {
 			continue
 		}

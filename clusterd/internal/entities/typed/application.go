@@ -23,6 +23,8 @@ const Protocol4 = 4
 type Application struct {
 	Kinds                      map[string]*Kind // by stored name
 	MaxHandlers, MaxQueueBytes int
+	MaxCrashes                 int
+	TurnTimeout, AbandonAfter  time.Duration
 	IgnoreMissingTypes         bool
 	Projections                map[string]*Projection // by name
 	MaxFeedBytes               int
@@ -71,6 +73,9 @@ type Method struct {
 	Task *Task
 }
 
+// IsBuiltIn reports whether the method is Pando's own. Declared names cannot contain '$'.
+func (m *Method) IsBuiltIn() bool { return strings.HasPrefix(m.Name, "$") }
+
 // Role says how a method may be invoked.
 type Role uint8
 
@@ -91,10 +96,12 @@ type Task struct {
 	ByID map[string]*Task
 }
 
-// Methods that every kind has. Declared names cannot contain '$'.
+// Methods that every kind has.
 const (
 	DeleteMethod = "$delete"
 	expireMethod = "$expire"
+	// unparkTimerMethod resumes or removes a parked timer.
+	unparkTimerMethod = "$unpark-timer"
 	// unhandledMethod receives the failure of a send that has no fallback.
 	unhandledMethod = "$unhandled"
 )
@@ -119,6 +126,7 @@ func NewKind(storedName string) *Kind {
 	k.Add(newEraseHistoryMethod())
 	k.Add(&Method{Name: inspectQuery, Role: Query, Run: (*Turn).inspect})
 	k.Add(&Method{Name: expireMethod, Run: (*Turn).expire})
+	k.Add(&Method{Name: unparkTimerMethod, Run: (*Turn).unparkTimer})
 	k.Add(&Method{Name: unhandledMethod, Run: (*Turn).parkOriginal})
 	return k
 }

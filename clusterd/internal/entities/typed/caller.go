@@ -68,6 +68,9 @@ func CallerOf(sys *actor.System) *Caller {
 // Now returns the local time in nanoseconds since 1970.
 func (c *Caller) Now() int64 { return time.Now().UnixNano() + c.Skew.Load() }
 
+// Wall adds the skew to a reading of the clock.
+func (c *Caller) Wall(t time.Time) time.Time { return t.Add(time.Duration(c.Skew.Load())) }
+
 // Request describes a call. durablepb.Call describes the fields.
 type Request struct {
 	Kind, ID, Method string
@@ -96,11 +99,14 @@ func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
 		left := time.Until(end)
 		call := s.next(r, previous, c.shardTime(r.ID)+int64(left))
 		if r.Key != "" {
-			call.KeyHorizon, _ = ctx.Value(horizonKey{}).(int64)
+			task, _ := ctx.Value(horizonKey{}).(horizon)
+			call.TaskStart, call.KeyHorizon = task.start, task.end
 		}
+		call.ReceiptBytes = outcome.GetReceiptBytes()
 		var stopped bool
 		switch outcome, stopped = c.attempt(ctx, r, call, max(min(timeout, left), 1)); outcome.Status {
 		case durablepb.Outcome_OK, durablepb.Outcome_REJECTED, durablepb.Outcome_FAILED:
+			c.acknowledge(r, call, outcome)
 			return outcome
 		case durablepb.Outcome_INVALID:
 			stopped = previous == nil || r.Query
@@ -128,6 +134,14 @@ func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
 		return outcome
 	}
 	return Refused("%s", outcome.Text)
+}
+
+// acknowledge lets the shard forget a large reply. If the message is lost, the reply expires with the call.
+func (c *Caller) acknowledge(r Request, call *durablepb.Call, outcome *durablepb.Outcome) {
+	const large = 1 << 10
+	if !r.Query && len(outcome.Result)+len(outcome.Text) >= large {
+		actor.EntityRef[*durablepb.Call](c.sys, r.Kind, r.ID).Tell(&durablepb.Call{Session: call.Session, Number: call.Number, Delivered: true})
+	}
 }
 
 // sleep pauses between two attempts. It sleeps until end if less than margin would be left: an attempt

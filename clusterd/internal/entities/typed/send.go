@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -32,30 +31,41 @@ func (t *Turn) post(to *durablepb.Target, m proto.Message) {
 		t.Fail(fmt.Errorf("the sends of one turn exceed %d bytes", MaxBytes))
 		return
 	}
-	t.sends = append(t.sends, &durablepb.Send{Kind: to.GetKind(), Id: to.GetId(), Type: to.GetMethod(), Data: data, Since: time.Now().UnixNano()})
+	t.sends = append(t.sends, &durablepb.Send{Kind: to.GetKind(), Id: to.GetId(), Type: to.GetMethod(), Data: data, Since: t.Now().UnixNano()})
 }
 
 // Return replaces the effects of a send whose method has failed. The failure returns to the sender.
 // If the send was itself a failure or the outcome of a task, it is parked.
 func (t *Turn) Return(method string, failure *durablepb.Outcome) {
-	t.Effects = Effects{UsesReserve: true}
 	if t.In.Outcome != nil || t.In.Peer == nil {
-		t.ForgetTask()
-		t.park(t.self(method), t.In, failure)
+		t.ParkSend(method, failure)
 		return
 	}
+	t.Effects = Effects{UsesReserve: true}
 	t.post(t.In.Peer, &durablepb.Invocation{Request: t.In.Request, Trace: t.In.Trace, Peer: t.self(method), Outcome: failure})
+}
+
+// ParkSend replaces the effects of a send, a failure or an outcome, and parks it.
+func (t *Turn) ParkSend(method string, failure *durablepb.Outcome) {
+	t.Effects = Effects{UsesReserve: true}
+	t.ForgetTask()
+	from := t.self("")
+	if sender := t.In.Peer; sender != nil && t.In.Outcome == nil {
+		from = &durablepb.Target{Kind: sender.Kind, Id: sender.Id}
+	}
+	t.park(from, t.self(method), t.In, failure)
 }
 
 // parkOriginal handles a returning failure that has no fallback.
 func (t *Turn) parkOriginal() *durablepb.Outcome {
-	t.park(t.In.Peer, &durablepb.Invocation{Request: t.In.Request, Peer: t.self(unhandledMethod)}, t.In.Outcome)
+	t.park(t.self(""), t.In.Peer, &durablepb.Invocation{Request: t.In.Request, Peer: t.self(unhandledMethod)}, t.In.Outcome)
 	return OK(nil)
 }
 
-func (t *Turn) park(to *durablepb.Target, in *durablepb.Invocation, failure *durablepb.Outcome) {
-	t.Parked = &durablepb.Parked{From: t.self(""), To: to, Invocation: in, Error: failure.GetText(), Since: time.Now().UnixNano()}
-	t.post(&durablepb.Target{Id: fmt.Sprintf("%s%016x%08x", shardstate.ParkedPrefix, t.Parked.Since, rand.Uint32())}, t.Parked)
+func (t *Turn) park(from, to *durablepb.Target, in *durablepb.Invocation, failure *durablepb.Outcome) {
+	t.Parked = &durablepb.Parked{From: from, To: to, Invocation: in, Error: failure.GetText(), Since: t.Now().UnixNano()}
+	t.ParkedID = fmt.Sprintf("%s%016x%08x", shardstate.ParkedPrefix, t.Parked.Since, rand.Uint32())
+	t.post(&durablepb.Target{Id: t.ParkedID}, t.Parked)
 }
 
 // Unpark removes the parked send whose id is the request. With retry it makes a new send of it.
@@ -67,7 +77,11 @@ func (t *Turn) Unpark(retry bool) *durablepb.Outcome {
 	}
 	t.Unparked, t.UsesReserve = &durablepb.Confirmed{Id: key.ID, Number: found[0].Number}, true
 	var parked durablepb.Parked
-	if retry && !t.Fail(proto.Unmarshal(found[0].Data, &parked)) {
+	switch damaged := proto.Unmarshal(found[0].Data, &parked); {
+	case damaged == nil && parked.Invocation.GetParkedTimer() != "":
+		in := &durablepb.Invocation{ParkedTimer: parked.Invocation.ParkedTimer, Since: parked.Invocation.Since, Cancelled: !retry}
+		t.post(&durablepb.Target{Kind: parked.To.GetKind(), Id: parked.To.GetId(), Method: unparkTimerMethod}, in)
+	case retry && !t.Fail(damaged):
 		t.post(parked.To, parked.Invocation)
 	}
 	return OK(nil)

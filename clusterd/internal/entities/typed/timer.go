@@ -19,6 +19,7 @@ import (
 func (t *Turn) timer(name string) *durablepb.Timer { return t.timers.Get(&t.Record, name) }
 
 func (t *Turn) putTimer(name, method string, due time.Time, in *durablepb.Invocation) {
+	t.PlansTick = t.PlansTick || in.Schedule != nil
 	t.timers.Stage(&t.Record, &durablepb.Timer{Name: name, Due: shardstate.Nanos(due), Seq: 1, Type: method, Data: shardstate.Marshal(in)})
 }
 
@@ -41,7 +42,7 @@ func (t *Turn) SetTimer(name, method string, due time.Time, request []byte) {
 
 // Repeat sets or replaces a repeating timer. If its schedule is unchanged, so is its next tick.
 func (t *Turn) Repeat(name, method string, schedule *durablepb.Schedule, request []byte) {
-	now := time.Now()
+	now := t.Now()
 	due, err := NextTick(schedule, now, now)
 	if t.Fail(cmp.Or(err, t.checkTimer("", name, request))) {
 		return
@@ -51,7 +52,9 @@ func (t *Turn) Repeat(name, method string, schedule *durablepb.Schedule, request
 			if old.Type == method && bytes.Equal(in.Request, request) {
 				return
 			}
-			due = time.Unix(0, old.Due)
+			if in.ParkedTimer == "" {
+				due = time.Unix(0, old.Due)
+			}
 		}
 	}
 	t.putTimer(name, method, due, &durablepb.Invocation{Request: request, Schedule: schedule})
@@ -61,9 +64,64 @@ func (t *Turn) Repeat(name, method string, schedule *durablepb.Schedule, request
 func (t *Turn) Fired(name, method string) {
 	if t.In.Schedule == nil {
 		t.removeTimer(name)
-	} else if next, err := NextTick(t.In.Schedule, t.Due, time.Now()); !t.Fail(err) {
+	} else if next, err := NextTick(t.In.Schedule, t.Due, t.Now()); !t.Fail(err) {
 		t.putTimer(name, method, next, t.In)
 	}
+}
+
+// ClockTolerance is the largest difference between two clocks that needs no correction.
+const ClockTolerance = time.Minute
+
+// Misdated reports whether a repeating timer was planned by a clock that was ahead. It tolerates one missing
+// tick, because that clock has fired this tick early.
+func Misdated(timer *shardstate.Timer, now time.Time) bool {
+	in, _ := DecodeInvocation(timer.Msg.Data)
+	if in.Schedule == nil || timer.Due == never {
+		return false
+	}
+	limit := now.Add(ClockTolerance)
+	for range 2 {
+		var err error
+		if limit, err = NextTick(in.Schedule, limit, limit); err != nil {
+			return false
+		}
+	}
+	return timer.Due > shardstate.Nanos(limit)
+}
+
+// Reschedule plans the entity's misdated timers again.
+func (t *Turn) Reschedule() {
+	now := t.Now()
+	for _, timer := range t.Record.Timers {
+		if Misdated(timer, now) { // so its data and schedule are valid
+			in, _ := DecodeInvocation(timer.Msg.Data)
+			next, _ := NextTick(in.Schedule, now, now)
+			t.putTimer(timer.Name, timer.Msg.Type, next, in)
+		}
+	}
+}
+
+// ParkTimer replaces the effects of a timer that must not run. It is listed with the parked sends. It also
+// stays with its entity, where it can still be replaced or cancelled.
+func (t *Turn) ParkTimer(name, method string, failure *durablepb.Outcome) {
+	t.Effects = Effects{UsesReserve: true}
+	t.In.ParkedTimer, t.In.Since = name, t.Due.UnixNano()
+	t.putTimer(name, method, time.Unix(0, never), t.In)
+	t.park(t.self(""), t.self(method), t.In, failure)
+}
+
+// unparkTimer makes a parked timer due, or removes it, unless the entity has changed it meanwhile.
+func (t *Turn) unparkTimer() *durablepb.Outcome {
+	timer := t.timer(t.In.ParkedTimer)
+	switch in, _ := DecodeInvocation(timer.GetData()); {
+	case in.ParkedTimer == "" || in.Since != t.In.Since:
+	case t.In.Cancelled:
+		t.removeTimer(timer.Name)
+	default:
+		in.ParkedTimer, in.Since = "", 0
+		t.putTimer(timer.Name, timer.Type, time.Unix(0, t.In.Since), in)
+	}
+	return OK(nil)
 }
 
 // StartTask records a task, which runs once the turn is committed.
@@ -72,12 +130,12 @@ func (t *Turn) StartTask(name, method string, request []byte) {
 		t.Fail(fmt.Errorf("task %q is still running", name))
 	}
 	if !t.Fail(t.checkTimer(shardstate.TaskPrefix, name, request)) {
-		in := &durablepb.Invocation{Request: request, TaskKey: crand.Text(), Since: time.Now().UnixNano(), Trace: t.Trace}
+		in := &durablepb.Invocation{Request: request, TaskKey: crand.Text(), Since: t.Now().UnixNano(), Trace: t.Trace}
 		t.putTimer(shardstate.TaskPrefix+name, method, time.Time{}, in) // due by any clock
 	}
 }
 
-// never is the due time of a task that has finished, and whose outcome is on its way.
+// never is the due time of a parked timer, and of a finished task whose outcome is on its way.
 const never = math.MaxInt64
 
 // FinishTask sends a task's outcome to the entity. The task stays pending until [Turn.ForgetTask], or
@@ -125,7 +183,7 @@ const expiryTimer = "\x00expiry"
 // Touch postpones the entity's expiry. The timer is set a sixteenth later than necessary, so that
 // most turns need not write it.
 func (t *Turn) Touch() {
-	idle, now := t.Kind.ExpireAfter, time.Now()
+	idle, now := t.Kind.ExpireAfter, t.Now()
 	if idle == 0 || !t.hasState() {
 		return
 	}
@@ -144,7 +202,7 @@ func (t *Turn) expire() *durablepb.Outcome {
 	case version > t.Kind.Versions[0]:
 		return Refused("the stored state has version %d, whose expiry this node does not know", version)
 	case idle == 0:
-	case due.After(time.Now()):
+	case due.After(t.Now()):
 		t.putTimer(expiryTimer, expireMethod, due, t.In)
 	case slices.ContainsFunc(t.Record.Timers, (*shardstate.Timer).IsTask):
 		t.Touch()

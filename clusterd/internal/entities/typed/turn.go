@@ -28,6 +28,7 @@ const (
 type Turn struct {
 	Context context.Context
 	System  *actor.System
+	Clock   *Caller           // of that system
 	Shard   *shardstate.State // the committed state of the entity's shard
 	Kind    *Kind
 	ID      string
@@ -48,7 +49,10 @@ type Effects struct {
 	// Unparked is the parked send that the turn removes, or nil.
 	Unparked *durablepb.Confirmed
 	// Parked is the send that the turn parks, or nil.
-	Parked *durablepb.Parked
+	Parked   *durablepb.Parked
+	ParkedID string
+	// PlansTick means that the turn computes the next tick of a repeating timer.
+	PlansTick bool
 	// UsesReserve means that the turn's sends return outcomes, and may exceed the outbox limit.
 	UsesReserve bool
 	FeedEffects
@@ -59,6 +63,9 @@ type Effects struct {
 	sends     []*durablepb.Send
 	sendBytes int
 }
+
+// Now returns the time on the wall clock.
+func (t *Turn) Now() time.Time { return t.Clock.Wall(time.Now()) }
 
 // Fail records a mistake, and reports whether the turn has failed. err may be nil.
 func (t *Turn) Fail(err error) bool {

@@ -1,0 +1,89 @@
+package entities
+
+import (
+	"fmt"
+	"sync"
+	"sync/atomic"
+
+	"github.com/pando-go/pando/clusterd/internal/health"
+)
+
+// maxAbandoned is the usual bound on the abandoned calls of one handler on a node.
+const maxAbandoned = 10_000
+
+// fate decides whether one call of user code returns in time or is abandoned. The zero value is running.
+type fate struct {
+	decided   atomic.Bool
+	abandoned atomic.Bool
+	handler   string // set if it is abandoned
+}
+
+// abandonedCalls counts the goroutines that have ignored their deadline. Go cannot stop them, so the
+// runtime stops waiting for them, and bounds their number. It is safe for concurrent use.
+type abandonedCalls struct {
+	total atomic.Int64
+
+	mu        sync.Mutex
+	byHandler map[string]int
+}
+
+// abandon gives up a call of the named handler, unless it has returned. If the result is true, the caller
+// frees what the call holds.
+func (a *abandonedCalls) abandon(f *fate, handler string) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if f.decided.Swap(true) {
+		return false
+	}
+	if a.byHandler == nil {
+		a.byHandler = map[string]int{}
+	}
+	f.handler = handler
+	f.abandoned.Store(true)
+	a.byHandler[handler]++
+	a.total.Add(1)
+	return true
+}
+
+// returned must be called once when a call returns. The result is false if it was abandoned.
+func (a *abandonedCalls) returned(f *fate) (inTime bool) {
+	if !f.decided.Swap(true) {
+		return true
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.total.Add(-1)
+	if a.byHandler[f.handler]--; a.byHandler[f.handler] == 0 {
+		delete(a.byHandler, f.handler)
+	}
+	return false
+}
+
+// check returns an error if a handler must not be called, because limit of its calls are abandoned.
+func (a *abandonedCalls) check(handler func() string, limit int) error {
+	if a.total.Load() < int64(limit) {
+		return nil
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if n := a.byHandler[handler()]; n >= limit {
+		return fmt.Errorf("%d earlier calls of %s have ignored their deadline and are still running", n, handler())
+	}
+	return nil
+}
+
+func (a *abandonedCalls) findings() []health.Finding {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	var list []string
+	for handler, n := range a.byHandler { // order: firstFew sorts
+		list = append(list, fmt.Sprintf("%d of %s", n, handler))
+	}
+	if list == nil {
+		return nil
+	}
+	return []health.Finding{{
+		Condition: health.HandlersAbandoned, Text: "calls have ignored their deadline and are still running: " + firstFew(list),
+		Remedy: "make the handler pass its context to whatever it waits for, and deploy it; a restart of the node ends these calls",
+	}}
+}

@@ -1,0 +1,161 @@
+package entities
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+const (
+	// rescheduleDelay lets a node whose own clock is behind lose its shards before it changes their timers.
+	rescheduleDelay = 30 * time.Second
+	// reschedulePause is the time between two pages of timers.
+	reschedulePause = 500 * time.Millisecond
+)
+
+// clockRepair undoes the effects of a clock that was ahead. The shard's time never goes back, so its lead
+// over the wall clock grows whenever a clock is set back, here or by a move. The shard actor owns it.
+type clockRepair struct {
+	turns *turnExecutor
+	notes *notes
+
+	loaded  bool
+	record  *durablepb.ClockLead // nil without a lead; it is replaced, never modified
+	checked time.Time            // the last call of check
+	stamped int64                // the shard's time at the last call of stamp that had an effect
+	stop    context.CancelFunc   // ends the correction of the timers; it may be nil
+}
+
+// takeOver continues from the previous primary's record, which may be nil.
+func (c *clockRepair) takeOver(stored *durablepb.ClockLead) {
+	c.loaded, c.record, c.checked = true, stored, c.turns.run.began
+	c.startRescheduling()
+	c.check()
+}
+
+// check notices a change of the lead, and returns the lead.
+func (c *clockRepair) check() time.Duration {
+	x, now := c.turns, time.Now()
+	wall := x.rt.caller.Wall(now)
+	lead := time.Duration(x.run.timeAt(now) - wall.UnixNano())
+	switch growth := lead - time.Duration(c.record.GetLead()); {
+	case !c.loaded || growth.Abs() <= typed.ClockTolerance:
+	case growth > 0:
+		x.rt.log.Warn("stored times are ahead of this node's clock", "shard", x.run.shard.index, "by", lead.Round(time.Second))
+		c.store(&durablepb.ClockLead{Lead: int64(lead), Since: wall.Add(c.checked.Sub(now)).UnixNano()})
+	case lead > typed.ClockTolerance:
+		c.store(&durablepb.ClockLead{Lead: int64(lead), Since: c.record.Since, Rescheduled: c.record.Rescheduled})
+	default:
+		c.store(nil)
+	}
+	c.checked = now
+	return lead
+}
+
+func (c *clockRepair) store(record *durablepb.ClockLead) {
+	c.record = record
+	c.notes.update(func(n *durablepb.Notes) bool { n.Clock = record; return true })
+	c.startRescheduling()
+}
+
+// stamp adds the shard's time to the current batch, as evidence of the clock that has planned a tick.
+func (c *clockRepair) stamp() {
+	if now := c.turns.run.now(); time.Duration(now-c.stamped) > typed.ClockTolerance {
+		c.stamped = now
+		c.turns.run.log.ForgetReceipts()
+	}
+}
+
+// taskKeyExpiry converts the wall time at which the key of a task's call expires to the shard's time. The
+// key must be stored until keep. A key of an earlier attempt is certain to be stored until kept.
+//
+// A clock that was ahead has made the shard forget keys early. The lead therefore counts only for a task
+// that has started since, or an older one could take effect twice.
+func (c *clockRepair) taskKeyExpiry(call *openCall) (keep, kept int64) {
+	if call.latest.KeyHorizon == 0 { // the caller is no task
+		return 0, math.MaxInt64
+	}
+	expiry := time.Unix(0, call.latest.KeyHorizon).Add(cmp.Or(call.kind.KeyTTL, defaultKeyTTL))
+	lead, taskStart := c.check(), call.latest.TaskStart
+	recorded := time.Duration(c.record.GetLead())
+	keep = shardstate.Nanos(expiry.Add(max(lead, recorded)))
+	if taskStart >= c.record.GetSince() && taskStart <= c.turns.rt.caller.Now()+int64(typed.ClockTolerance) {
+		expiry = expiry.Add(recorded)
+	}
+	return keep, shardstate.Nanos(expiry)
+}
+
+func (c *clockRepair) startRescheduling() {
+	if c.stop != nil {
+		c.stop()
+	}
+	if record := c.record; record != nil && !record.Rescheduled {
+		var ctx context.Context
+		ctx, c.stop = context.WithCancel(c.turns.run.ctx)
+		go func() {
+			rescheduleTimers(ctx, c.turns)
+			c.turns.posted.post(func() {
+				if ctx.Err() == nil {
+					c.store(&durablepb.ClockLead{Lead: record.Lead, Since: record.Since, Rescheduled: true})
+				}
+			})
+		}()
+	}
+}
+
+// rescheduleTimers corrects the repeating timers of a shard, a page at a time. It returns when all
+// corrections are proposed, or ctx ends.
+func rescheduleTimers(ctx context.Context, x *turnExecutor) {
+	if pause(ctx, rescheduleDelay) != nil {
+		return
+	}
+	pending, done := 1, make(chan struct{}) // the actor owns pending
+	proposed := func() {
+		if pending--; pending == 0 {
+			close(done)
+		}
+	}
+	for page := range misdatedEntities(ctx, x.run) {
+		for _, key := range page {
+			x.posted.post(func() { pending++; x.queueInternal(key, internalTurn{(*typed.Turn).Reschedule, proposed}) })
+		}
+		if pause(ctx, reschedulePause) != nil {
+			return
+		}
+	}
+	x.posted.post(proposed)
+	_ = await(ctx, done) // the caller checks ctx
+}
+
+// misdatedEntities yields pages that include all entities whose next tick is too far away.
+func misdatedEntities(ctx context.Context, r *run) iter.Seq[[]shardstate.Key] {
+	now := r.rt.caller.Wall(time.Now())
+	if r.rt.store == nil {
+		var keys []shardstate.Key
+		for _, t := range r.state.Timers() {
+			if r.rt.isTyped(t.Key.Kind) && typed.Misdated(t, now) {
+				keys = append(keys, t.Key)
+			}
+		}
+		return slices.Chunk(keys, timerPageSize)
+	}
+	return func(yield func([]shardstate.Key) bool) {
+		for cursor := (TimerPosition{Due: now.UnixNano()}); cursor.Due < math.MaxInt64; {
+			var keys []shardstate.Key
+			page, err := r.rt.store.NextTimers(ctx, r.shard.index, cursor, timerPageSize) // repeated after an error
+			for _, cursor = range page {
+				keys = append(keys, cursor.Entity)
+			}
+			if !yield(keys) || err == nil && len(page) < timerPageSize {
+				return
+			}
+		}
+	}
+}

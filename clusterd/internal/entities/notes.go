@@ -1,0 +1,108 @@
+package entities
+
+import (
+	"strings"
+	"sync"
+	"weak"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+const notesSuffix, notesVersion = "}notes", 1
+
+// notes stores what a primary has to tell its successors. They are the state of an entity of
+// typed.ShardKind, so backends and backups need not know about them. It is safe for concurrent use.
+type notes struct {
+	shard *shard
+	key   shardstate.Key
+	// turns is weak, because a handler that has hung may keep the notes after the end of the run.
+	turns weak.Pointer[turnExecutor]
+
+	mu    sync.Mutex
+	value durablepb.Notes
+	// writing is closed when the write in progress is committed, and next when the following one is. Each
+	// is nil if there is no such write. Any number of changes share the next write.
+	writing, next chan struct{}
+}
+
+func newNotes(x *turnExecutor) *notes {
+	id := "{" + typed.ShardEntity(x.run.shard.index, x.rt.cfg.Shards) + notesSuffix
+	return &notes{shard: x.run.shard, key: shardstate.Key{Kind: typed.ShardKind, ID: id}, turns: weak.Make(x)}
+}
+
+// mayBeStored reports whether an entity can have a record.
+func mayBeStored(key shardstate.Key) bool {
+	return key.Kind != typed.ShardKind || strings.HasSuffix(key.ID, notesSuffix)
+}
+
+// load reads the stored notes, and passes them to done on the shard actor. Damaged notes count as none.
+func (n *notes) load(done func(*durablepb.Notes)) {
+	n.inTurn(func(t *typed.Turn) {
+		stored := new(durablepb.Notes)
+		if _, data := shardstate.SplitState(t.Record.State); proto.Unmarshal(data, stored) != nil {
+			stored.Reset()
+		}
+		n.update(func(v *durablepb.Notes) bool { proto.Merge(v, stored); return false })
+		done(stored)
+	})
+}
+
+// update calls change with exclusive access to the notes, and stores them if it returns true. The result is
+// closed when all changes so far are committed. It is nil if they already are.
+func (n *notes) update(change func(*durablepb.Notes) bool) <-chan struct{} {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if change(&n.value) && n.next == nil {
+		if n.next = make(chan struct{}); n.writing == nil {
+			n.inTurn(n.write)
+		}
+	}
+	if n.next != nil {
+		return n.next
+	}
+	return n.writing
+}
+
+// writable reports whether notes can be stored. If not, they last only for this run, because the work that
+// waits for them may be what frees the disk.
+func (n *notes) writable() bool {
+	capacity := n.shard.capacity()
+	return n.shard.rt.backend.Protocol() >= typed.Protocol4 && !capacity.Critical && !capacity.Unwritable
+}
+
+// write is repeated if the shard refuses the turn.
+func (n *notes) write(t *typed.Turn) {
+	writable := n.writable()
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.writing == nil {
+		n.writing, n.next = n.next, nil
+	}
+	t.UsesReserve, t.AfterCommit = true, []func(){n.committed}
+	switch data := shardstate.Marshal(&n.value); {
+	case !writable:
+	case len(data) == 0:
+		t.Delete()
+	default:
+		t.SetState(notesVersion, data)
+	}
+}
+
+func (n *notes) committed() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	close(n.writing)
+	if n.writing = nil; n.next != nil {
+		n.inTurn(n.write)
+	}
+}
+
+func (n *notes) inTurn(do func(*typed.Turn)) {
+	if x := n.turns.Value(); x != nil {
+		x.posted.post(func() { x.queueInternal(n.key, internalTurn{do: do}) })
+	}
+}

@@ -1,0 +1,254 @@
+package entities
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+	"weak"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+const (
+	// watchInterval is the time between two checks of the running turns.
+	watchInterval = time.Second
+	// extensionTTL is how long work keeps its doubled timeout without another attempt.
+	extensionTTL = time.Hour
+	// fatalCode marks the outcome of a turn that has not run, because it crashes its process.
+	fatalCode = "$fatal"
+)
+
+// turnRunner runs the handlers of one run, each on its own goroutine, and stops waiting for those that
+// take too long. The shard actor owns it.
+type turnRunner struct {
+	rt       *Runtime
+	posted   *workQueue
+	recovery *recovery
+	// next starts an entity's next turn, and preempt may interrupt a slow one.
+	next    func(*activation)
+	preempt func(*runningTurn)
+
+	running  map[*runningTurn]struct{}
+	watching bool // a call of watch is scheduled
+	// extensions holds the timeout for the next attempt of the work that has run out of time.
+	extensions map[turnSource]*time.Duration
+	// needed holds a sufficient timeout for the methods that have needed an extension, so that not every
+	// tick of a slow repeating timer runs out of time.
+	needed map[*typed.Method]time.Duration
+}
+
+func newTurnRunner(x *turnExecutor) *turnRunner {
+	return &turnRunner{
+		rt: x.rt, posted: x.posted, recovery: x.recovery, next: x.next, preempt: x.preempt,
+		running: map[*runningTurn]struct{}{}, extensions: map[turnSource]*time.Duration{}, needed: map[*typed.Method]time.Duration{},
+	}
+}
+
+// turnSource is the same for all attempts of one timer, send or call.
+type turnSource struct {
+	entity shardstate.Key
+	method *typed.Method
+	name   string // of the timer, or the call's idempotency key
+	number uint64 // of the send
+}
+
+// runningTurn is one call of a handler.
+type runningTurn struct {
+	a         *activation
+	class     workClass
+	source    turnSource
+	inherited workID // see recovery.admit
+	// finish gets the outcome on the shard actor. If that is a refusal, the handler may still be running,
+	// so finish must not use the turn.
+	finish func(*durablepb.Outcome)
+
+	// start sets the following fields.
+	call     userCall
+	began    time.Time
+	timeout  time.Duration
+	extended bool // an earlier attempt has run out of time
+	ctx      watchedContext
+	cancel   context.CancelFunc // nil unless the class is storedWork
+	ticket   atomic.Pointer[ticket]
+}
+
+func (r *runningTurn) isQuery() bool { return r.source.method.Role == typed.Query }
+
+func (r *runningTurn) expired() bool { return r.ctx.Context.Err() != nil }
+
+// watchedContext notes whether anyone has checked for its end.
+type watchedContext struct {
+	context.Context
+	heeded atomic.Bool
+}
+
+func (c *watchedContext) Done() <-chan struct{} { c.heeded.Store(true); return c.Context.Done() }
+func (c *watchedContext) Err() error            { c.heeded.Store(true); return c.Context.Err() }
+func (c *watchedContext) Deadline() (time.Time, bool) {
+	c.heeded.Store(true)
+	return c.Context.Deadline()
+}
+
+// start runs a turn. The caller has reserved a handler slot of its class.
+func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
+	r.source.entity, r.began, r.timeout = r.a.key, time.Now(), typed.MaxCallTime
+	r.call = userCall{key: r.a.key, method: r.source.method, hasCaller: r.class != storedWork, header: t.In.Trace}
+	if r.class == storedWork {
+		r.timeout = max(tr.rt.host.turnTimeout, tr.needed[r.source.method])
+	}
+	if extension := tr.extensions[r.source]; extension != nil {
+		r.timeout, r.extended = max(r.timeout, *extension), true
+		delete(tr.extensions, r.source)
+	}
+	switch {
+	case r.class != storedWork:
+	case r.timeout == forever:
+		t.Context, r.cancel = context.WithCancel(t.Context)
+	default:
+		t.Context, r.cancel = context.WithTimeout(t.Context, r.timeout)
+	}
+	if r.ctx.Context = t.Context; r.isQuery() {
+		r.a.readers++
+	} else {
+		r.a.running = true
+	}
+	tr.running[r] = struct{}{}
+	tr.watchLater()
+	go tr.handle(r, t)
+}
+
+// handle is the goroutine of a turn.
+func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
+	returned := func(outcome *durablepb.Outcome) { tr.returned(r, outcome) }
+	if err := tr.rt.abandoned.check(r.call.name, maxAbandoned); err != nil {
+		returned(refusal(err))
+		return
+	}
+	ticket, err := tr.recovery.admit(r.ctx.Context, r.inherited)
+	if err != nil {
+		outcome := refusal(err)
+		if errors.Is(err, errFatal) {
+			outcome.Status, outcome.Code = durablepb.Outcome_INVALID, fatalCode
+		}
+		returned(outcome)
+		return
+	}
+	r.ticket.Store(ticket)
+	tr.rt.observe(&r.ctx, &r.call, func(ctx context.Context, header map[string]string) *durablepb.Outcome {
+		t.Context, t.Trace = ctx, header
+		outcome := r.source.method.Run(t)
+		if t.Err != nil {
+			return typed.Failed(t.Err)
+		}
+		return outcome
+	}, returned)
+}
+
+// returned passes an outcome to the actor. After the deadline even a success is discarded if the handler
+// has looked at its context, because it may have cut its work short.
+func (tr *turnRunner) returned(r *runningTurn, outcome *durablepb.Outcome) {
+	took := time.Since(r.began)
+	late := r.class == storedWork && took >= r.timeout && (r.ctx.heeded.Load() || outcome.Status != durablepb.Outcome_OK)
+	r.ticket.Load().end(!late && outcome.Status == durablepb.Outcome_OK)
+	if !tr.rt.abandoned.returned(&r.call.fate) {
+		return
+	}
+	tr.rt.host.handlers.release(r.class, 1)
+	tr.posted.post(func() {
+		if late {
+			outcome = tr.timedOut(r)
+		} else if r.extended && outcome.Status == durablepb.Outcome_OK {
+			tr.needed[r.source.method] = 2 * took
+		}
+		tr.end(r, outcome)
+		tr.next(r.a)
+	})
+}
+
+func (tr *turnRunner) end(r *runningTurn, outcome *durablepb.Outcome) {
+	if delete(tr.running, r); r.isQuery() {
+		r.a.readers--
+	} else {
+		r.a.running = false
+	}
+	if r.finish(outcome); r.cancel != nil {
+		r.cancel()
+	}
+}
+
+// timedOut gives the next attempt of a turn twice the time, and returns the outcome of this one.
+func (tr *turnRunner) timedOut(r *runningTurn) *durablepb.Outcome {
+	if source, extension := r.source, new(plus(r.timeout, r.timeout)); !r.isQuery() {
+		tr.extensions[source] = extension
+		tr.posted.after(extensionTTL, func() {
+			if tr.extensions[source] == extension {
+				delete(tr.extensions, source)
+			}
+		})
+	}
+	return typed.Refused("the handler did not finish within %v", r.timeout)
+}
+
+func (tr *turnRunner) watchLater() {
+	if !tr.watching && tr.rt.host.abandonAfter != forever {
+		tr.watching = true
+		tr.posted.after(watchInterval, tr.watch)
+	}
+}
+
+// watch abandons the handlers that have ignored their deadline. Nobody repeats an expired call, so its
+// handler may continue until it is in the way.
+func (tr *turnRunner) watch() {
+	tr.watching = false
+	for r := range tr.running { // order: entities are independent
+		overdue := time.Since(r.began) >= plus(r.timeout, tr.rt.host.abandonAfter)
+		inTheWay := r.class == storedWork || r.isQuery() || r.a.hasWaitingWork(tr.rt.caller.Now()) || !tr.rt.host.handlers.available(r.class)
+		if overdue && inTheWay && tr.abandon(r) {
+			tr.end(r, tr.timedOut(r))
+			tr.next(r.a)
+		} else if !r.isQuery() && (r.class == storedWork || r.expired()) {
+			tr.preempt(r)
+		}
+	}
+	if len(tr.running) > 0 {
+		tr.watchLater()
+	}
+}
+
+// interrupt ends a turn without an effect, and reports whether it has. The caller starts the next turn.
+func (tr *turnRunner) interrupt(r *runningTurn) bool {
+	abandoned := tr.abandon(r)
+	if abandoned {
+		tr.end(r, typed.Refused("the handler was interrupted for a deletion or a repair"))
+	}
+	return abandoned
+}
+
+// abandon frees what a handler holds, unless it has returned. Any goroutine may call it.
+func (tr *turnRunner) abandon(r *runningTurn) bool {
+	abandoned := tr.rt.abandoned.abandon(&r.call.fate, r.call.name())
+	if abandoned {
+		tr.rt.host.handlers.release(r.class, 1)
+		r.ticket.Load().vacate()
+	}
+	return abandoned
+}
+
+// endRun abandons the handlers that ignore the end of the run.
+func (tr *turnRunner) endRun() {
+	for r := range tr.running { // order: turns are independent
+		// The pointers are weak, or the timer would keep the run's state in memory after the handler's return.
+		runner, turn := weak.Make(tr), weak.Make(r)
+		if tr.rt.host.abandonAfter != forever {
+			time.AfterFunc(tr.rt.host.abandonAfter, func() {
+				if tr, r := runner.Value(), turn.Value(); tr != nil && r != nil {
+					tr.abandon(r)
+				}
+			})
+		}
+	}
+	clear(tr.running)
+}
