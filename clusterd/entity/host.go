@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/entities/blame"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/remote/throttle"
 )
@@ -91,8 +91,8 @@ func (s *service) Install(n *clusterd.Node) error {
 	if s.backend == nil || s.cfg.MaxHandlers < 0 || s.cfg.MaxQueueBytes < 0 || s.cfg.MaxFeedBytes < 0 {
 		return errors.New("entity: Host needs a backend, and its limits must not be negative")
 	}
-	if s.cfg.MaxCrashes > 0 && s.cfg.MaxCrashes < blame.MinCrashes {
-		return fmt.Errorf("entity: MaxCrashes is %d; want at least %d, or a negative number for no limit", s.cfg.MaxCrashes, blame.MinCrashes)
+	if s.cfg.MaxCrashes > 0 && s.cfg.MaxCrashes < suspects.MinCrashes {
+		return fmt.Errorf("entity: MaxCrashes is %d; want at least %d, or a negative number for no limit", s.cfg.MaxCrashes, suspects.MinCrashes)
 	}
 	h := &host{node: n, app: &typed.Application{
 		Kinds:       map[string]*typed.Kind{},

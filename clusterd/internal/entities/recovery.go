@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/entities/blame"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
 	"github.com/pando-go/pando/clusterd/internal/health"
 )
 
@@ -35,7 +35,7 @@ func newWorkID(identity string) workID {
 	return workID(h.Sum64() | 1)
 }
 
-// recovery admits the work that a run has inherited, by the rules of package blame. It does not keep the run
+// recovery admits the work that a run has inherited, by the rules of package suspects. It does not keep the run
 // in memory, and is safe for concurrent use.
 type recovery struct {
 	rt     *Runtime
@@ -46,7 +46,7 @@ type recovery struct {
 	ready  chan struct{} // closed once the tracker is set
 
 	// The lock of the notes guards the following fields.
-	tracker *blame.Tracker
+	tracker *suspects.Tracker
 	tidying bool // a call of tidy is scheduled
 }
 
@@ -58,7 +58,7 @@ func newRecovery(r *run, n *notes, posted *workQueue) *recovery {
 func (r *recovery) takeOver(stored *durablepb.Recovery) {
 	begin := func(crashed bool) {
 		r.notes.update(func(*durablepb.Notes) bool {
-			r.tracker = blame.TakeOver(stored, crashed, r.rt.process.self(), r.rt.host.maxCrashes)
+			r.tracker = suspects.TakeOver(stored, crashed, r.rt.process.self(), r.rt.host.maxCrashes)
 			if stored != nil {
 				r.tidyLater()
 			}
@@ -73,12 +73,12 @@ func (r *recovery) takeOver(stored *durablepb.Recovery) {
 	go func() {
 		begin(!r.rt.process.isAlive(r.ctx, stored.Process))
 		// The answer must be stored, because that process may stop before the next primary asks.
-		r.update(func(t *blame.Tracker) bool { t.Announce(); return true })
+		r.update(func(t *suspects.Tracker) bool { t.Announce(); return true })
 	}()
 }
 
 // update calls change unless the record is still being loaded. See [notes.update].
-func (r *recovery) update(change func(*blame.Tracker) bool) (committed <-chan struct{}) {
+func (r *recovery) update(change func(*suspects.Tracker) bool) (committed <-chan struct{}) {
 	return r.notes.update(func(n *durablepb.Notes) bool {
 		if r.tracker == nil {
 			return false
@@ -125,7 +125,7 @@ func (r *recovery) enabled() bool {
 // careful reports whether inherited work is recorded piece by piece, so that it should not be batched.
 func (r *recovery) careful(ctx context.Context) (careful bool) {
 	if r.enabled() && await(ctx, r.ready) == nil {
-		r.update(func(t *blame.Tracker) bool { careful = t.Careful(); return false })
+		r.update(func(t *suspects.Tracker) bool { careful = t.Careful(); return false })
 	}
 	return careful
 }
@@ -139,8 +139,8 @@ func (r *recovery) admit(ctx context.Context, work workID) (*ticket, error) {
 	if err := await(ctx, r.ready); err != nil {
 		return nil, err
 	}
-	var plan blame.Plan
-	r.update(func(t *blame.Tracker) bool { plan = t.Plan(uint64(work), r.rt.caller.Now()); return false })
+	var plan suspects.Plan
+	r.update(func(t *suspects.Tracker) bool { plan = t.Plan(uint64(work), r.rt.caller.Now()); return false })
 	if plan.Guilty {
 		return nil, fmt.Errorf("%w (%d times)", errFatal, r.rt.host.maxCrashes)
 	}
@@ -149,7 +149,7 @@ func (r *recovery) admit(ctx context.Context, work workID) (*ticket, error) {
 		return nil, err
 	}
 	t := &ticket{recovery: r, work: work, seats: seats}
-	if err := await(ctx, r.update(func(t *blame.Tracker) bool { return t.Begin(uint64(work), r.rt.caller.Now()) })); err != nil {
+	if err := await(ctx, r.update(func(t *suspects.Tracker) bool { return t.Begin(uint64(work), r.rt.caller.Now()) })); err != nil {
 		t.end(false)
 		return nil, err
 	}
@@ -157,7 +157,7 @@ func (r *recovery) admit(ctx context.Context, work workID) (*ticket, error) {
 }
 
 // takeSeats waits as the plan requires, and returns the number of seats that it has taken.
-func (r *recovery) takeSeats(ctx context.Context, plan blame.Plan) (int64, error) {
+func (r *recovery) takeSeats(ctx context.Context, plan suspects.Plan) (int64, error) {
 	if err := pause(ctx, time.Until(r.began.Add(plan.Pause))); err != nil || plan.Seats == 0 {
 		return 0, err
 	}
@@ -176,12 +176,12 @@ func (r *recovery) takeSeats(ctx context.Context, plan blame.Plan) (int64, error
 // report tells the operator about work that admit has refused. parked is its id if it was parked.
 func (r *recovery) report(work workID, what, parked string) {
 	r.rt.log.Error("entity work was stopped because it crashes its process", "work", what)
-	r.update(func(t *blame.Tracker) bool { return t.Report(uint64(work), what, parked) })
+	r.update(func(t *suspects.Tracker) bool { return t.Report(uint64(work), what, parked) })
 }
 
 // forgive lets work run again that admit has refused.
 func (r *recovery) forgive(work workID) {
-	r.update(func(t *blame.Tracker) bool { return t.Forgive(uint64(work)) })
+	r.update(func(t *suspects.Tracker) bool { return t.Forgive(uint64(work)) })
 }
 
 // ticket is the permission for one attempt of inherited work. A nil ticket is valid, and does nothing.
@@ -204,7 +204,7 @@ func (t *ticket) end(finished bool) {
 	if t == nil {
 		return
 	}
-	committed := t.recovery.update(func(b *blame.Tracker) bool { return b.End(uint64(t.work), finished) })
+	committed := t.recovery.update(func(b *suspects.Tracker) bool { return b.End(uint64(t.work), finished) })
 	if t.seats > 0 {
 		go func() {
 			defer t.vacate()
@@ -217,7 +217,7 @@ func (t *ticket) end(finished bool) {
 func (rt *Runtime) fatalWorkFindings() (findings []health.Finding) {
 	var ended, parked []string
 	for r := range rt.recoveries {
-		r.update(func(t *blame.Tracker) bool {
+		r.update(func(t *suspects.Tracker) bool {
 			for _, s := range t.Record().GetSuspects() { // order: sorted below
 				if r.isParked(s.Parked) {
 					parked = append(parked, s.Report)

@@ -14,9 +14,9 @@ import (
 	weighted "golang.org/x/sync/semaphore"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/entities/blame"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
@@ -30,7 +30,7 @@ type typedHost struct {
 	// These are the application's settings, with their defaults. A duration that is switched off is forever.
 	turnTimeout, abandonAfter time.Duration
 	maxCrashes                int
-	// seats separates the suspects of all shards; see package blame.
+	// seats separates the suspects of all shards; see package suspects.
 	seats *weighted.Weighted
 
 	handlers    budget        // that are running
@@ -64,7 +64,7 @@ func (h *typedHost) init(app *typed.Application) {
 	h.handlers.limit = int64(cmp.Or(h.MaxHandlers, defaultMaxHandlers))
 	h.queuedBytes.limit = int64(cmp.Or(h.MaxQueueBytes, defaultMaxQueueBytes))
 	h.turnTimeout, h.abandonAfter = durationSetting(h.TurnTimeout, defaultTurnTimeout), durationSetting(h.AbandonAfter, defaultAbandonAfter)
-	h.maxCrashes, h.seats = cmp.Or(h.MaxCrashes, defaultMaxCrashes), weighted.NewWeighted(blame.Seats)
+	h.maxCrashes, h.seats = cmp.Or(h.MaxCrashes, defaultMaxCrashes), weighted.NewWeighted(suspects.Seats)
 	h.stats, h.pools = map[*typed.Method]*methodCounters{}, map[*typed.Method]*taskPool{}
 	for _, k := range h.Kinds { // order: into maps
 		for _, m := range k.Methods {

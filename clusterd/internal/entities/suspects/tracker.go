@@ -1,4 +1,4 @@
-package blame
+package suspects
 
 import (
 	"maps"

@@ -1,4 +1,4 @@
-// Package blame finds the task, timer, send or event that crashes its process.
+// Package suspects finds the task, timer, send or event that crashes its process.
 //
 // A crash leaves no evidence, so a primary must record what it is about to run. It records nothing for new
 // work, and more for inherited work after each crash:
@@ -10,4 +10,4 @@
 //
 // A lower limit of crashes omits the middle steps, and a higher one repeats the last. A move counts as a
 // crash only if the previous process is gone and has not stopped gracefully.
-package blame
+package suspects
