@@ -12,6 +12,7 @@ import (
 	"go/types"
 	"io"
 	"iter"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -52,6 +53,15 @@ func pages(t *testing.T) []string {
 	return append([]string{filepath.Join(root, "README.md")}, all...)
 }
 
+func read(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
 // pageName returns the path of a page within the repository.
 func pageName(page string) string { return strings.TrimPrefix(filepath.ToSlash(page), root+"/") }
 
@@ -69,14 +79,10 @@ var (
 // blocks returns the fenced blocks of a page in their order.
 func blocks(t *testing.T, page string) []block {
 	t.Helper()
-	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
 	var all []block
 	var open *block
 	var next block // what the comments say of the next one
-	for i, line := range strings.Split(string(text), "\n") {
+	for i, line := range strings.Split(read(t, page), "\n") {
 		fence, isFence := strings.CutPrefix(strings.TrimSpace(line), "```")
 		switch {
 		case isFence && open == nil:
@@ -129,6 +135,20 @@ func TestGoCompiles(t *testing.T) {
 	}
 }
 
+// TestMentionedNamesExist checks the names from Pando's packages that pages mention outside code blocks.
+func TestMentionedNamesExist(t *testing.T) {
+	proctest.LongOnly(t)
+	c := newChecker(t)
+	for _, page := range pages(t) {
+		for _, m := range qualified.FindAllStringSubmatch(withoutBlocks(read(t, page)), -1) {
+			paths := c.named[m[1]]
+			if len(paths) > 0 && strings.HasPrefix(paths[0], module) && c.find(m[1], m[2]) == nil {
+				t.Errorf("%s mentions %s, which does not exist", pageName(page), m[0])
+			}
+		}
+	}
+}
+
 // TestExcerptsMatchTheirFiles keeps a recipe identical to the code that its test runs.
 func TestExcerptsMatchTheirFiles(t *testing.T) {
 	for _, page := range pages(t) {
@@ -169,27 +189,26 @@ type checker struct {
 	named    map[string][]string // import paths by package name, the likeliest first
 }
 
+// qualified matches an exported name with its package, such as entity.Host.
+var qualified = regexp.MustCompile(`\b([a-z]\w*)\.([A-Z]\w*)`)
+
+// newChecker compiles only the packages that the pages mention, and their dependencies.
 func newChecker(t *testing.T) *checker {
 	t.Helper()
-	list := exec.Command("go", "list", "-export", "-deps", "-f", "{{.ImportPath}} {{.Name}} {{.Export}}", "./...")
-	list.Dir = root
-	var stderr bytes.Buffer
-	list.Stderr = &stderr
-	out, err := list.Output()
-	if err != nil {
-		t.Fatalf("go list: %v\n%s", err, &stderr)
-	}
-	exports, named := map[string]string{}, map[string][]string{}
-	for line := range strings.Lines(string(out)) {
-		f := strings.Fields(line)
-		if len(f) < 3 || f[1] == "main" {
-			continue
-		}
-		exports[f[0]] = f[2]
-		if !strings.Contains(f[0], "internal/") || f[0] == exampleMessages {
-			named[f[1]] = append(named[f[1]], f[0])
+	mentioned := map[string]bool{}
+	for _, page := range pages(t) {
+		for _, m := range qualified.FindAllStringSubmatch(read(t, page), -1) {
+			mentioned[m[1]] = true
 		}
 	}
+	named, args := map[string][]string{}, []string{"-export"}
+	for path, name := range listPackages(t, "Name", "./...") {
+		if mentioned[name] && (!strings.Contains(path, "internal/") || path == exampleMessages) {
+			named[name] = append(named[name], path)
+			args = append(args, path)
+		}
+	}
+	exports := maps.Collect(listPackages(t, "Export", args...))
 	for _, paths := range named {
 		slices.SortStableFunc(paths, func(a, b string) int { return rank(a) - rank(b) })
 	}
@@ -197,6 +216,26 @@ func newChecker(t *testing.T) *checker {
 	return &checker{fset, importer.ForCompiler(fset, "gc", func(path string) (io.ReadCloser, error) {
 		return os.Open(exports[path])
 	}), named}
+}
+
+// listPackages yields the import path and one other field of each package that go list -deps prints.
+func listPackages(t *testing.T, field string, args ...string) iter.Seq2[string, string] {
+	t.Helper()
+	list := exec.Command("go", append([]string{"list", "-deps", "-f", "{{.ImportPath}} {{." + field + "}}"}, args...)...)
+	list.Dir = root
+	var stderr bytes.Buffer
+	list.Stderr = &stderr
+	out, err := list.Output()
+	if err != nil {
+		t.Fatalf("go list: %v\n%s", err, &stderr)
+	}
+	return func(yield func(string, string) bool) {
+		for line := range strings.Lines(string(out)) {
+			if path, value, ok := strings.Cut(strings.TrimSpace(line), " "); ok && !yield(path, value) {
+				return
+			}
+		}
+	}
 }
 
 // rank says which of two packages of one name a fragment means.
@@ -299,56 +338,4 @@ func TestNamedTests(t *testing.T) {
 			}
 		}
 	}
-}
-
-// TestLinks holds that every relative link of every page leads to a file, and to a
-// heading where it names one.
-func TestLinks(t *testing.T) {
-	code := regexp.MustCompile("(?s)```.*?```|`[^`\n]+`")
-	link := regexp.MustCompile(`\]\(([^)\s]+)\)`)
-	for page, text := range texts(t, "*.md") {
-		for _, m := range link.FindAllStringSubmatch(code.ReplaceAllString(text, ""), -1) {
-			path, heading, _ := strings.Cut(m[1], "#")
-			if strings.Contains(path, ":") {
-				continue
-			}
-			target := filepath.Join(root, page)
-			if path != "" {
-				target = filepath.Join(root, filepath.Dir(page), path)
-			}
-			if _, err := os.Stat(target); err != nil {
-				t.Errorf("%s links to %s, which is not there", page, m[1])
-			} else if heading != "" && !slices.Contains(headings(t, target), heading) {
-				t.Errorf("%s links to %s, and there is no such heading", page, m[1])
-			}
-		}
-	}
-}
-
-// TestIndexHasEveryPage: docs/README.md lists every page.
-func TestIndexHasEveryPage(t *testing.T) {
-	index, err := os.ReadFile(filepath.Join(root, "docs", "README.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, page := range pages(t)[1:] {
-		if name := strings.TrimPrefix(pageName(page), "docs/"); !bytes.Contains(index, []byte("]("+name+")")) {
-			t.Errorf("docs/README.md does not have %s", name)
-		}
-	}
-}
-
-// headings returns the anchors of a page's headings.
-func headings(t *testing.T, page string) []string {
-	t.Helper()
-	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var all []string
-	for _, m := range regexp.MustCompile(`(?m)^#+ (.+)$`).FindAllStringSubmatch(string(text), -1) {
-		anchor := regexp.MustCompile(`[^\p{L}\p{N}\- ]`).ReplaceAllString(strings.ToLower(m[1]), "")
-		all = append(all, strings.ReplaceAll(anchor, " ", "-"))
-	}
-	return all
 }

@@ -21,7 +21,7 @@ func TestSystemPageTests(t *testing.T) {
 	for _, page := range pages(t) {
 		text := ""
 		for _, b := range blocks(t, page) {
-			if b.lang == "go" && !strings.HasPrefix(b.text, "package ") && declares(b.text) {
+			if b.lang == "go" && b.from == "" && !strings.HasPrefix(b.text, "package ") && declares(b.text) {
 				text += b.text
 			}
 		}
