@@ -265,6 +265,9 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 // assemble installs the services, then opens the port.
 func (n *Node) assemble(ln net.Listener) error {
 	for _, s := range n.cfg.Services {
+		if c, ok := s.(core.Commander); ok {
+			c.SetCommand(n.command)
+		}
 		if err := s.Install(n); err != nil {
 			return fmt.Errorf("clusterd: install %T: %w", s, err)
 		}

@@ -1,6 +1,10 @@
 // Package postgres is the backend of package entity that stores entities in PostgreSQL 13 or later.
 // Nodes need no disk and no stable name, data may be larger than memory, and SQL can read the states.
 //
+//	node, err := postgres.Start(ctx, os.Getenv("DATABASE_URL"), handlers...)
+//
+// With [Start], the database is the only configuration. [New] is for a cluster with seeds or discovery:
+//
 //	pool, err := pgxpool.New(ctx, os.Getenv("DATABASE_URL"))
 //	...
 //	cfg.Services = []clusterd.Service{entity.Host(postgres.New(pool), handlers...)}

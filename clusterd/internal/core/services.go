@@ -37,3 +37,12 @@ type Aborter interface {
 	// Abort is called instead of Stop if the node fails to start.
 	Abort()
 }
+
+// Commander is a service that decides when its node forms or gives up a cluster.
+type Commander interface {
+	// SetCommand is called before Install.
+	SetCommand(Command)
+}
+
+// Command passes an input to the core of a started node, and waits for the result. verb names it in errors.
+type Command func(ctx context.Context, verb string, in Input) error

@@ -3,12 +3,12 @@ package postgres
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 )
 
@@ -17,7 +17,7 @@ func (d *Driver) ViewActive(v clusterd.ViewActive) {
 	d.upgrading.Store(entities.VersionsDiffer(v.Members))
 	cluster := d.node.View()
 	d.update(func() {
-		if identity := fmt.Sprintf("%s/%d", cluster.ClusterID, cluster.Branch); identity != d.identity {
+		if identity := pgstore.Identity(cluster.ClusterID, cluster.Branch); identity != d.identity {
 			d.setCluster(identity, v.Number)
 		}
 		if d.table.Self() != d.self() {

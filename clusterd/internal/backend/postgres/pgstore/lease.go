@@ -9,6 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 )
 
+var errReplaced = errors.New("the schema was replaced with another one; restart all nodes to use it")
+
 // Holder is the row that names the cluster that holds the schema.
 type Holder struct {
 	Identity        string
@@ -25,7 +27,7 @@ func (db *DB) Renew(ctx context.Context, chain *Chain, identity string, joined u
 		WHERE store_id = $4 AND (holder IN ($1, '') OR counter = $5)`, identity, NewToken(), int64(joined), db.ID, abandoned)
 	tx.queue(`SELECT holder, tenure, counter FROM pando.cluster WHERE store_id = $1`, db.ID).scan(&h.Identity, &h.Tenure, &h.Counter)
 	if err = tx.runIn(ctx, chain); errors.Is(err, pgx.ErrNoRows) {
-		err = errors.New("the schema was replaced with another one; restart all nodes to use it")
+		err = errReplaced
 	}
 	return h, err
 }

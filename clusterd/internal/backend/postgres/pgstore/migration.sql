@@ -1,6 +1,5 @@
--- The nodes that use the database for discovery.
-CREATE TABLE IF NOT EXISTS pando.nodes (
-    address text PRIMARY KEY,
-    started timestamptz NOT NULL DEFAULT now(),
-    seen    timestamptz NOT NULL DEFAULT now()
-) WITH (fillfactor = 30);
+-- The secret of nodes that have no credentials of their own. Whoever reads it can join their cluster.
+CREATE TABLE IF NOT EXISTS pando.join_secret (
+    singleton boolean PRIMARY KEY DEFAULT true CHECK (singleton),
+    secret    text NOT NULL CHECK (length(secret) >= 32)
+);

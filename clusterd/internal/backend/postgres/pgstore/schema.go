@@ -36,11 +36,17 @@ type Config struct {
 	Protocol uint32
 }
 
-var schemaName = regexp.MustCompile(`^[a-z_][a-z0-9_]{0,62}$`)
+var (
+	schemaName  = regexp.MustCompile(`^[a-z_][a-z0-9_]{0,62}$`)
+	clusterName = regexp.MustCompile(`^[\w.-]{0,64}$`)
+)
 
 func (c Config) validate() (err error) {
 	if c.Schema != "" && !schemaName.MatchString(c.Schema) {
 		err = fmt.Errorf("schema name %.80q: want 1 to 63 lower-case letters, digits or '_', and no digit first", c.Schema)
+	}
+	if !clusterName.MatchString(c.Cluster) {
+		err = errors.Join(err, fmt.Errorf("cluster name %.80q: want 1 to 64 letters, digits, '-', '_' or '.'", c.Cluster))
 	}
 	if c.Shards < 0 || c.Shards > slots.Count || c.Shards&(c.Shards-1) != 0 {
 		err = errors.Join(err, fmt.Errorf("%d shards: want a power of two up to %d", c.Shards, slots.Count))

@@ -118,7 +118,7 @@ func TestSystemScriptMigratesForRestrictedRole(t *testing.T) {
 	wantErr(t, db.Finalize(t.Context(), "a"), nil)
 	openAt(t, app, Config{}, 4)
 
-	must(owner.Exec(t.Context(), `REVOKE DELETE ON pando.nodes FROM "my app"`))
+	must(owner.Exec(t.Context(), `REVOKE DELETE ON pando.join_secret FROM "my app"`))
 	_, err := Open(t.Context(), app, Config{})
 	wantErr(t, err, ErrNotMigrated)
 }

@@ -1,0 +1,111 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/formation"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
+)
+
+// Start starts a node that stores its entities in the database at url, and needs no other configuration.
+// All processes that call it with the same database form one cluster. They find each other through the
+// database, and connect with mutual TLS that is based on a secret there. If most or all of them are lost,
+// the remaining or new ones take over after about 15 seconds.
+//
+// Like [clusterd.Start], it returns before the node has joined, and ctx applies only to this call. Calls of
+// entities wait for the cluster. The connections to the database close when the node has stopped.
+//
+// The database guarantees one instance only of typed entities. In-memory entities and singletons of
+// package sharding can run twice while most nodes are cut off from both the database and the other nodes.
+func Start(ctx context.Context, url string, handlers ...entity.Handler) (*clusterd.Node, error) {
+	return NodeConfig{}.Start(ctx, url, handlers...)
+}
+
+// NodeConfig holds the settings of [Start]. All are optional.
+type NodeConfig struct {
+	// Cluster configures the node and its other services. Its defaults differ from those of clusterd.Start:
+	//
+	//   - Name is "pando".
+	//   - Listen is a free port on the interface that leads to the database, or on the first one if a local
+	//     proxy hides that. If Listen has only a port, the node advertises the same interface.
+	//   - A node with neither certificates nor join secrets uses the secret in the database. Unless Plaintext
+	//     is set, it also derives certificates from it.
+	//
+	// Expect, MinMembers, MinByRole and ReportIslands must be zero. However, a node with Seeds, Discovery or
+	// FoundAlone uses the database only to store entities, and then only the default of Name applies.
+	Cluster clusterd.Config
+	// Entities holds the limits of handlers and queues.
+	Entities entity.Config
+	// Backend holds the name of the schema and the size of the cache.
+	Backend Config
+	// Pool replaces the URL, which must then be empty. Use it to share connections with a [Sink], or for
+	// credentials that change. Close it after the node has stopped.
+	Pool *pgxpool.Pool
+}
+
+const defaultClusterName = "pando"
+
+// Start is like the function [Start], with these settings.
+func (c NodeConfig) Start(ctx context.Context, url string, handlers ...entity.Handler) (*clusterd.Node, error) {
+	switch {
+	case c.Pool != nil && url != "":
+		return nil, errors.New("postgres: got both a database URL and a pool; want one of them")
+	case c.Pool != nil:
+		return c.start(ctx, c.Pool, handlers)
+	}
+	pool, err := newPool(ctx, url)
+	if err != nil {
+		return nil, fmt.Errorf("postgres: %w", err)
+	}
+	node, err := c.start(ctx, pool, handlers)
+	go func() { // closing can take long if the server is silent
+		if node != nil {
+			<-node.Done()
+		}
+		pool.Close()
+	}()
+	return node, err
+}
+
+// newPool does not pass on the errors of pgx, which may quote a misplaced password.
+func newPool(ctx context.Context, url string) (*pgxpool.Pool, error) {
+	if url == "" {
+		return nil, errors.New("the database URL is empty")
+	}
+	pool, err := pgxpool.New(context.WithoutCancel(ctx), url)
+	if file, ok := errors.AsType[*fs.PathError](err); ok { // such as a certificate
+		return nil, file
+	} else if err != nil {
+		return nil, errors.New("malformed database URL; want postgres://user:password@host:port/database, with valid parameters, and with special characters percent-encoded")
+	}
+	return pool, nil
+}
+
+func (c NodeConfig) start(ctx context.Context, pool *pgxpool.Pool, handlers []entity.Handler) (*clusterd.Node, error) {
+	cfg := c.Cluster
+	cfg.Name = cmp.Or(cfg.Name, defaultClusterName)
+	cfg.Services = slices.Concat([]clusterd.Service{c.Entities.Host(c.Backend.New(pool), handlers...)}, cfg.Services)
+	if len(cfg.Seeds) > 0 || cfg.Discovery.Source != nil || cfg.FoundAlone {
+		return clusterd.Start(ctx, cfg)
+	}
+	ctx, cancel := context.WithTimeout(ctx, openTimeout)
+	defer cancel()
+	db, err := pgstore.Open(ctx, pool, pgstore.Config{Schema: c.Backend.Schema, Cluster: cfg.Name, Shards: c.Backend.Shards})
+	if err != nil {
+		return nil, fmt.Errorf("postgres: %w", err)
+	}
+	node, err := formation.Start(ctx, db, cmp.Or(c.Backend.lease, leaseDuration), cfg)
+	if err != nil {
+		return nil, fmt.Errorf("postgres: %w", err)
+	}
+	return node, nil
+}

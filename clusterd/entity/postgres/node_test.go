@@ -1,0 +1,282 @@
+package postgres_test
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/entity/postgres"
+	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
+	"github.com/pando-go/pando/clusterd/internal/harness"
+	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/internal/pgtest"
+)
+
+var defaultTiming = flag.Bool("default-timing", false, "run the tests of pods with the default timing and lease, to measure how long healing takes")
+
+// pods is a cluster whose nodes have neither seeds nor credentials.
+type pods struct {
+	*cluster
+	url      string // for new pods
+	cfg      postgres.NodeConfig
+	deposits int       // into one account of each shard
+	served   time.Time // when serve last returned
+}
+
+func newPods(t *testing.T, url string) *pods {
+	p := &pods{cluster: newCluster(t), url: url, served: time.Now(), cfg: postgres.NodeConfig{Backend: small}}
+	if !*defaultTiming {
+		p.cfg.Backend, p.cfg.Cluster.Timing = small.WithLease(3*time.Second), engine.Fast()
+	}
+	p.cfg.Cluster.Logger = slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+	return p
+}
+
+// create starts pods concurrently, at new addresses.
+func (p *pods) create(count int) []*node {
+	nodes := make([]*node, count)
+	p.concurrently(count, func(i int) error {
+		cfg, address, killed := p.cfg, fmt.Sprintf("n%d:1", p.started+i+1), make(chan struct{})
+		cfg.Cluster.Listen = address
+		cfg.Cluster.Harness = harness.Node{Listen: p.network.Listen, Dial: p.network.Dialer(address), Killed: killed}
+		n, err := cfg.Start(p.Context(), p.url, p.handlers...)
+		if err == nil {
+			nodes[i] = &node{Node: n, kill: sync.OnceFunc(func() { p.network.Kill(address); close(killed); <-n.Done() })}
+			p.Cleanup(nodes[i].kill)
+		}
+		return err
+	})
+	p.started += count
+	return nodes
+}
+
+func (p *pods) destroy(nodes ...*node) {
+	p.concurrently(len(nodes), func(i int) error { nodes[i].kill(); return nil })
+}
+
+// between applies a change of the network to all links between two groups.
+func between(a, b []*node, change func(a, b string)) {
+	for _, from := range a {
+		for _, to := range b {
+			change(from.System().Address(), to.System().Address())
+		}
+	}
+}
+
+// formOneCluster returns nil if exactly these nodes are the healthy members of a cluster.
+func formOneCluster(nodes []*node) (err error) {
+	for _, n := range nodes {
+		v := n.View()
+		err = errors.Join(err, n.Healthy(), differs("members", len(v.Members), len(nodes)), differs("cluster", v.ClusterID, nodes[0].View().ClusterID))
+	}
+	return err
+}
+
+// serve waits until the nodes are one cluster, and checks that no deposit was lost or repeated.
+func (p *pods) serve(event string, nodes ...*node) {
+	p.Helper()
+	p.eventually(func() error { return formOneCluster(nodes) })
+	ctx, cancel := context.WithTimeout(p.Context(), time.Minute)
+	defer cancel()
+	for _, n := range nodes {
+		p.deposits++
+		for shard := range shards {
+			got, err := add.Call(ctx, n, idIn(shard, "ada"), 1)
+			p.must(errors.Join(err, differs("balance", got, p.deposits)))
+		}
+	}
+	p.Logf("%s: serving after %.1f s", event, time.Since(p.served).Seconds())
+	p.served = time.Now()
+}
+
+func TestSystemURLAloneIsEnough(t *testing.T) {
+	t.Parallel()
+	p := newPods(t, postgrestest.Database(t))
+	var nodes []*node
+	for range longtest.Pick(1, 2) {
+		n, err := postgres.Start(t.Context(), p.url, program()...)
+		p.must(err)
+		defer n.Close()
+		p.must(lacks(n.System().Address(), "127.0.0.1:"))
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		p.must(note.Call(ctx, n, "bob", "before the node has joined"))
+		nodes = append(nodes, &node{Node: n})
+		p.serve("started", nodes...)
+	}
+}
+
+func TestSystemStartRefusesBadSettings(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	c, db := newCluster(t), newDatabase(t)
+	refused := func(cfg postgres.NodeConfig, url, want string) {
+		t.Helper()
+		c.must(lacks(errOf(cfg.Start(t.Context(), url)), want))
+	}
+	refused(postgres.NodeConfig{}, "", "URL is empty")
+	refused(postgres.NodeConfig{}, db.url+"&pool_max_conns=x", "malformed database URL")
+	refused(postgres.NodeConfig{Pool: db.Pool}, db.url, "both")
+	refused(postgres.NodeConfig{Cluster: clusterd.Config{Name: "my shop"}}, db.url, "1 to 64 letters")
+	refused(postgres.NodeConfig{Cluster: clusterd.Config{Listen: "7001"}}, db.url, "want host:port")
+	refused(postgres.NodeConfig{Cluster: clusterd.Config{MinMembers: 3}, Pool: db.Pool}, "", "MinMembers")
+	c.must(db.differs(`SELECT name || holder FROM pando.cluster`, "pando"))
+}
+
+func TestSystemPodsThatStartTogetherFormOneCluster(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	p := newPods(t, postgrestest.PgBouncer(t, postgrestest.Database(t)))
+	p.serve("five started together", p.create(5)...)
+}
+
+func TestSystemPodsAreReplaced(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	p := newPods(t, postgrestest.Database(t))
+	nodes := p.create(3)
+	p.serve("started", nodes...)
+	for _, lost := range []int{2, 3} {
+		p.destroy(nodes[:lost]...)
+		nodes = append(nodes[lost:], p.create(lost)...)
+		p.serve(fmt.Sprint(lost, " of 3 replaced"), nodes...)
+	}
+}
+
+// The survivor has missed the view that removed it.
+func TestSystemPodsSurviveLossOfMajorityInPartition(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	p := newPods(t, postgrestest.Database(t))
+	nodes := p.create(3)
+	p.serve("started", nodes...)
+	winners, losers := nodes[1:], nodes[:1]
+	between(winners, losers, p.network.Cut)
+	p.eventually(func() error {
+		if formOneCluster(losers) == nil { // an overloaded machine has let the lease expire
+			winners, losers = losers, winners
+		}
+		return errors.Join(formOneCluster(winners), differs("both sides are healthy", losers[0].Healthy() == nil, false))
+	})
+	p.serve("partition 2|1", winners...)
+	p.destroy(winners...)
+	p.serve("majority lost", losers...)
+}
+
+func TestSystemPodsServeInPartitionWithoutMajority(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	p := newPods(t, postgrestest.Database(t))
+	nodes := p.create(3)
+	p.serve("started", nodes...)
+	for i := range nodes {
+		between(nodes[:i], nodes[i:i+1], p.network.Cut)
+	}
+	var winner int
+	p.eventually(func() error {
+		winner = slices.IndexFunc(nodes, func(n *node) bool { return formOneCluster([]*node{n}) == nil })
+		return differs("a pod has taken over", winner >= 0, true)
+	})
+	p.serve("partition 1|1|1", nodes[winner])
+	p.must(differs("a second pod serves", errOf(get.Call(p.briefly(), nodes[(winner+1)%3], "bob", none{})) == nil, false))
+	between(nodes, nodes, p.network.Heal)
+	p.serve("partition healed", nodes...)
+}
+
+func TestSystemPodsReplaceMajorityWithoutDatabase(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	url := postgrestest.Database(t)
+	proxy := postgrestest.NewProxy(t, url)
+	p := newPods(t, proxy.URL())
+	majority := p.create(2)
+	p.url = url
+	minority := p.create(1)
+	all := slices.Concat(majority, minority)
+	p.serve("started", all...)
+	proxy.Block()
+	between(majority, minority, p.network.Cut)
+	p.serve("majority isolated", minority...)
+	between(majority, minority, p.network.Heal)
+	proxy.Unblock()
+	p.serve("majority reconnected", all...)
+}
+
+func TestSystemPodsKeepMembershipInOutage(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	proxy := postgrestest.NewProxy(t, postgrestest.Database(t))
+	p := newPods(t, proxy.URL())
+	n := p.create(1)[0]
+	p.serve("started", n)
+	before := n.Self().Node
+	proxy.Block()
+	p.eventually(func() error { return lacks(n.Healthy(), "database is unavailable") })
+	p.eventually(func() error { return differs("in-memory entities may run", n.MayAct(), true) })
+	proxy.Unblock()
+	p.serve("database returned", n)
+	p.must(differs("incarnation", n.Self().Node, before))
+}
+
+// The new primary has no secret, and names a dead cluster and its nodes.
+func TestSystemPodsSurviveFailoverThatLosesTheirTakeover(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	pair := pgtest.StartPair(t, pgtest.Asynchronous)
+	link := pgtest.NewLink(t, pair.Primary)
+	p := newPods(t, link.URL())
+	first := p.create(1)[0]
+	p.serve("started", first)
+	p.destroy(first)
+	pair.Primary.Query(t, `DELETE FROM pando.join_secret`)
+	pair.CatchUp()
+	pair.Replication.Refuse()
+	nodes := p.create(2)
+	p.eventually(func() error { return formOneCluster(nodes) })
+	pair.Failover()
+	link.Route(pair.Primary)
+	pair.Primary.Await(t, `EXISTS (SELECT FROM pando.join_secret)`)
+	p.serve("failed over", append(nodes, p.create(1)...)...)
+}
+
+func TestSystemPodsRefuseNodesWithoutSecret(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	for want, plaintext := range map[string]bool{"TLS": false, "secret": true} {
+		db := newDatabase(t)
+		p := newPods(t, db.url)
+		p.cfg.Cluster.Plaintext = plaintext
+		member := p.create(1)[0]
+		p.serve("started", member)
+		p.cfg.Cluster.Plaintext, p.cfg.Cluster.Seeds = true, []string{member.System().Address()}
+		stranger := p.create(1)[0]
+		p.eventually(func() error { return lacks(stranger.Healthy(), want) })
+		p.serve("stranger refused", member)
+		p.destroy(member, stranger)
+	}
+}
+
+func TestSystemPodsReportChangedSecret(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	db := newDatabase(t)
+	p := newPods(t, db.url)
+	p.cfg.Backend = small // a stall must not let the second pod take over
+	old := p.create(1)[0]
+	p.serve("started", old)
+	db.exec(`UPDATE pando.join_secret SET secret = gen_random_uuid()`)
+	next := p.create(1)[0]
+	p.eventually(func() error { return lacks(next.Healthy(), "certificate") })
+	p.eventually(func() error { return lacks(health.Findings(old.System()), "join secret") })
+	p.must(old.Close())
+	p.serve("restarted", next, p.create(1)[0])
+}

@@ -1,0 +1,19 @@
+// Package formation forms and heals a cluster whose only configuration is its database.
+//
+// The lease on the schema is the cluster's external lease, and the owners of the shards are its contact
+// points. Nodes with seeds write both too, so such a cluster can switch one node at a time. Each node reads
+// the lease ten times per lease period, and follows [ownership.Takeover]:
+//
+//   - A node that is no member tries to join the owners of the shards.
+//   - If the lease is released or abandoned, such a node draws a cluster ID and takes the lease for it. Only
+//     the node that succeeds forms a cluster, so there is no need to count nodes.
+//   - A member starts over if it has no quorum and the lease is abandoned, or if another cluster renews it.
+//
+// Views are still decided by a quorum of the members. Unlike with lease.Majority, they neither wait for the
+// database nor are recorded in it. An outage therefore leaves the membership alone, a failover cannot lose
+// a view, and a node that has missed views can take over. If a failover loses a takeover, the new cluster
+// takes the lease again, or starts over if another one was faster.
+//
+// The lease fences only typed entities. A quorum that reaches neither the database nor the nodes that
+// replace it keeps running its in-memory entities until it reaches the database again.
+package formation

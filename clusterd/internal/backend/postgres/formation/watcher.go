@@ -1,0 +1,192 @@
+package formation
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
+	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/seedjoin"
+)
+
+const (
+	queryTimeout = 4 * time.Second
+	maxContacts  = 16
+)
+
+// watcher reads the lease, and carries out the decisions of [ownership.Takeover].
+type watcher struct {
+	db      *pgstore.DB
+	lease   time.Duration
+	secret  string // empty if the node has its own credentials
+	mayForm bool
+
+	node    *clusterd.Node
+	log     *slog.Logger
+	command core.Command
+
+	takeover ownership.Takeover // owned by the goroutine that polls
+
+	lastErr       atomic.Pointer[error] // of the latest poll
+	secretChanged atomic.Bool
+}
+
+// Install implements [clusterd.Service].
+func (w *watcher) Install(n *clusterd.Node) error {
+	w.node, w.log = n, n.System().Log()
+	t := n.Timing()
+	// No node may have a quorum while the cluster replaces its leader.
+	w.takeover.Expiry = max(w.lease*3/2, t.Accuse+t.StableAfter+t.LeaseFor)
+	w.lastErr.Store(new(error))
+	health.Register(n.System(), w.findings)
+	return nil
+}
+
+// SetCommand implements [core.Commander].
+func (w *watcher) SetCommand(c core.Command) { w.command = c }
+
+// Discover implements discovery.Source, so that the node logs and reports the errors of poll. It returns no
+// addresses, because a stable list would let the node form a cluster without the lease.
+func (w *watcher) Discover(context.Context) ([]string, error) { return nil, *w.lastErr.Load() }
+
+// start starts the goroutines, which run until the node begins to leave or has stopped.
+func (w *watcher) start() {
+	ctx, cancel := context.WithCancel(context.Background())
+	var workers sync.WaitGroup
+	repeat := func(interval time.Duration, f func()) {
+		workers.Go(func() {
+			for ctx.Err() == nil {
+				f()
+				select {
+				case <-time.After(interval):
+				case <-ctx.Done():
+				case <-w.node.Done():
+					cancel()
+				}
+			}
+		})
+	}
+	repeat(w.lease/10, func() {
+		if err := w.poll(ctx); ctx.Err() == nil {
+			w.lastErr.Store(&err)
+		}
+	})
+	if w.secret != "" {
+		repeat(w.lease, func() { w.checkSecret(ctx) })
+	}
+	w.node.OnLeave(clusterd.BeforeLeave, "postgres", func(context.Context) error {
+		cancel()
+		workers.Wait()
+		return nil
+	})
+}
+
+func (w *watcher) poll(ctx context.Context) error {
+	limit := maxContacts
+	if w.node.MayAct() {
+		limit = 0
+	}
+	limited, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	holder, contacts, err := w.db.ReadHolder(limited, limit)
+	if err != nil {
+		w.takeover.Interrupt()
+		return fmt.Errorf("read the cluster's lease from the database: %w", err)
+	}
+	o := ownership.Observation{Quorum: w.node.MayAct(), Holder: holder.Identity, Counter: holder.Counter}
+	if v := w.node.View(); v.ClusterID != "" {
+		o.Cluster = pgstore.Identity(v.ClusterID, v.Branch)
+	}
+	action := w.observe(o)
+	if action == ownership.Abandon {
+		w.log.Warn("this node's cluster has lost the database lease; starting over", "cluster", o.Cluster, "holder", o.Holder)
+		_ = w.command(ctx, "start over", engine.Abandon{}) // fails if the membership has ended already
+		return nil
+	}
+	// This waits for a node that is between two incarnations, which must not take the lease yet.
+	if err := w.command(ctx, "set contact points", w.seeds(o, contacts)); err != nil {
+		return err
+	}
+	if action == ownership.Form && w.mayForm {
+		return w.form(ctx, holder.Counter)
+	}
+	return nil
+}
+
+// observe also explains a wait that would otherwise look like a fault of the network.
+func (w *watcher) observe(o ownership.Observation) ownership.Action {
+	t := &w.takeover
+	before := t.Unchanged()
+	action := t.Observe(time.Now(), o)
+	if overdue := t.Expiry / 4; !o.Quorum && before < overdue && t.Unchanged() >= overdue {
+		w.log.Warn("no node renews the database lease; a new cluster forms when it expires", "remaining", (t.Expiry - t.Unchanged()).Round(time.Second))
+	}
+	return action
+}
+
+// seeds returns the node's contact points. Clusters that meet would merge by age instead of by the lease, so
+// a member gets none of another cluster. An empty list would leave the previous one in effect.
+func (w *watcher) seeds(o ownership.Observation, contacts []string) seedjoin.Seeds {
+	self := w.node.System().Address()
+	contacts = slices.DeleteFunc(contacts, func(address string) bool { return address == self })
+	if len(contacts) == 0 || o.Cluster != "" && o.Cluster != o.Holder {
+		contacts = []string{self}
+	}
+	return seedjoin.Seeds{Addresses: contacts, Unsettled: true}
+}
+
+// form forms a cluster, unless another node has changed the lease first. If the reply of the database is
+// lost, the lease expires again.
+func (w *watcher) form(ctx context.Context, counter int64) error {
+	var id member.ClusterID // ordered by time
+	binary.BigEndian.PutUint64(id[:], uint64(time.Now().UnixMilli())<<16)
+	rand.Read(id[6:]) // never fails
+	identity := pgstore.Identity(id.String(), 0)
+
+	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), queryTimeout)
+	defer cancel()
+	holder, err := w.db.Renew(limited, new(pgstore.Chain), identity, 0, counter)
+	switch {
+	case err != nil:
+		w.takeover.Interrupt()
+		return fmt.Errorf("take the cluster's lease in the database: %w", err)
+	case holder.Identity != identity:
+		return nil
+	case ctx.Err() == nil:
+		if err = w.command(ctx, "form a cluster", engine.Bootstrap{ID: id}); !errors.Is(err, engine.ErrMember) {
+			return err
+		}
+	}
+	return w.db.Release(limited, holder.Tenure, 0) // the node is leaving, or has just joined a cluster
+}
+
+// checkSecret stores the join secret again if a failover has lost it. poll reports an outage.
+func (w *watcher) checkSecret(ctx context.Context) {
+	if stored, err := w.db.JoinSecret(ctx, w.secret); err == nil {
+		w.secretChanged.Store(stored != w.secret)
+	}
+}
+
+func (w *watcher) findings() []health.Finding {
+	if !w.secretChanged.Load() {
+		return nil
+	}
+	return []health.Finding{{
+		Condition: health.DatabaseDegraded,
+		Text:      "the join secret in the database has changed, so new nodes cannot connect to this one",
+		Remedy:    "restart all nodes that report this",
+	}}
+}
