@@ -42,12 +42,13 @@ func (s signature[Req, Res, S]) call(ctx context.Context, sys *actor.System, r t
 	if err != nil {
 		return res, err
 	}
-	if err := s.result.Decode(data, &res); err != nil {
+	res, failure := s.result.read(ctx, sys, data, nil)
+	if failure != nil {
 		status := durablepb.Outcome_UNKNOWN // every other class promises that nothing was changed
 		if r.Query {
 			status = durablepb.Outcome_FAILED
 		}
-		return *new(Res), errorOf(typed.Errorf(status, "the call succeeded, but its result cannot be decoded: %v", err), r.Kind, r.Method, r.ID, nil)
+		return res, errorOf(typed.Errorf(status, "the call succeeded, but its result cannot be decoded: %s", failure.Text), r.Kind, r.Method, r.ID, nil)
 	}
 	return res, nil
 }
@@ -59,6 +60,7 @@ func (s signature[Req, Res, S]) encodeCall(r *typed.Request, req Req, opts []Cal
 	if r.Data, err = s.request.Encode(&req); err != nil {
 		return fmt.Errorf("encode the request: %w", err)
 	}
+	r.OptionalFields = s.request.Optional()
 	var o callOptions
 	for _, opt := range opts {
 		opt(&o)

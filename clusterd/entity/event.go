@@ -7,8 +7,9 @@ import (
 	"iter"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/entities/codec"
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -17,24 +18,27 @@ import (
 // Events do not make up the state, which is stored as usual.
 type Event[E, S any] struct {
 	decl  *eventDecl
-	codec *codec.Codec[E]
+	codec *valueType[E]
 }
 
 // eventDecl is the part of an Event that does not depend on its types.
 type eventDecl struct {
 	methodDecl
-	decode func([]byte) (any, error)
+	decode func(context.Context, *actor.System, []byte) (any, error)
 }
 
 // NewEvent declares an event of a kind. Give the type of its value; S is inferred. Values are encoded
-// like states, and names follow the same rules: see [Define]. Fields may be added to E. For any other
-// change, declare a new event. Keep a declaration for as long as such events are stored.
+// like states, and names follow the same rules: see [Define]. Fields may be added to E, or removed: see
+// [DropFields]. For any other change, declare a new event.
+// Keep a declaration for as long as such events are stored.
 //
 // Events are stored under the name, and those stored under an alias are read as this event too. To
 // rename it, first roll out the new name as an alias, and then swap the two.
 func NewEvent[E, S any](k *Kind[S], name string, aliases ...string) Event[E, S] {
-	e := Event[E, S]{&eventDecl{methodDecl: methodDecl{kind: k.decl, name: name}}, codec.For[E]()}
-	e.decl.decode = func(data []byte) (any, error) { return e.decode(data) }
+	e := Event[E, S]{&eventDecl{methodDecl: methodDecl{kind: k.decl, name: name}}, declareType[E](k.decl, shape.Event, name, aliases...)}
+	e.decl.decode = func(ctx context.Context, sys *actor.System, data []byte) (any, error) {
+		return e.decode(ctx, sys, data)
+	}
 	if k.decl.events == nil {
 		k.decl.events = map[string]*eventDecl{}
 	}
@@ -77,9 +81,10 @@ func (e Event[E, S]) From(r Record[any]) (value E, ok bool) {
 	return value, ok
 }
 
-func (e Event[E, S]) decode(data []byte) (value E, err error) {
-	if err := e.codec.Decode(data, &value); err != nil {
-		return value, fmt.Errorf("decode the stored event: %w", err)
+func (e Event[E, S]) decode(ctx context.Context, sys *actor.System, data []byte) (E, error) {
+	value, failure := e.codec.read(ctx, sys, data, nil)
+	if failure != nil {
+		return value, errors.New(failure.Text)
 	}
 	return value, nil
 }
@@ -130,7 +135,7 @@ func (k *Kind[S]) History(ctx context.Context, via Caller, id string) iter.Seq2[
 	return func(yield func(Record[any], error) bool) {
 		failure := operate(ctx, via, k.decl.name, func(c *typed.Caller) *durablepb.Outcome {
 			return c.History(ctx, id, &durablepb.HistoryRequest{Kind: k.decl.stored}, func(e *durablepb.FeedEntry) bool {
-				r, err := k.decl.decodeEvent(e)
+				r, err := k.decl.decodeEvent(ctx, via.System(), e)
 				if err != nil {
 					err = errorOf(typed.Failed(err), k.decl.stored, typed.HistoryQuery, id, nil)
 				}
@@ -143,12 +148,12 @@ func (k *Kind[S]) History(ctx context.Context, via Caller, id string) iter.Seq2[
 	}
 }
 
-func (d *kindDecl) decodeEvent(e *durablepb.FeedEntry) (Record[any], error) {
+func (d *kindDecl) decodeEvent(ctx context.Context, sys *actor.System, e *durablepb.FeedEntry) (Record[any], error) {
 	event := d.events[e.Name]
 	if event == nil {
 		return recordOf[any](e, e.Name, nil), errUndeclaredEvent(e)
 	}
-	value, err := event.decode(e.Data)
+	value, err := event.decode(ctx, sys, e.Data)
 	if err != nil {
 		value = nil
 	}

@@ -63,7 +63,8 @@ type Config struct {
 	// no longer occupies its entity or its slot. Zero: 10 s. Negative: it is never abandoned.
 	AbandonAfter time.Duration
 	// IgnoreMissingTypes lets the node become healthy although the cluster stores kinds, versions,
-	// methods or events that this program lacks. They are logged either way.
+	// methods or events that this program lacks, or fields that it may have renamed. They are logged
+	// either way, and values with such fields are still refused: see [DropFields].
 	IgnoreMissingTypes bool
 }
 
@@ -191,9 +192,12 @@ func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
 	k.DecodeState, k.DecodeEvent = d.decodeState, d.eventValue
 	k.History, k.Events = d.history, slices.Collect(maps.Keys(d.events))
 	k.KeyTTL, k.ExpireAfter, k.Versions = d.keyTTL, d.expireAfter, []int{d.version}
-	k.Editors = map[int]typed.Editor{d.version: d.editor}
+	k.Editors = d.editors
 	for _, r := range d.otherVersions {
-		k.Versions, k.Editors[r.version] = append(k.Versions, r.version), r.editor
+		k.Versions = append(k.Versions, r.version)
+	}
+	for _, t := range d.types {
+		k.Subjects = append(k.Subjects, t.subject())
 	}
 	h.app.Kinds[d.stored], h.kinds = k, append(h.kinds, d)
 	return k, nil

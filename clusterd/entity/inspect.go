@@ -1,6 +1,7 @@
 package entity
 
 import (
+	"context"
 	"errors"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -9,7 +10,7 @@ import (
 // This file decodes stored data for operators, whose tools do not know its types.
 
 func (k *Kind[S]) decodeState(stored []byte) (any, error) {
-	l, failure := k.load(stored)
+	l, failure := k.load(context.Background(), nil, stored)
 	if failure != nil {
 		return nil, errors.New(failure.Text)
 	}
@@ -17,6 +18,6 @@ func (k *Kind[S]) decodeState(stored []byte) (any, error) {
 }
 
 func (d *kindDecl) eventValue(e *durablepb.FeedEntry) (any, error) {
-	record, err := d.decodeEvent(e)
+	record, err := d.decodeEvent(context.Background(), nil, e)
 	return record.Value, err
 }

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"iter"
 	"reflect"
+	"strconv"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/codec"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -18,8 +20,8 @@ import (
 // and takes no space until its state changes.
 type Kind[S any] struct {
 	decl    *kindDecl
-	state   *codec.Codec[S]
-	readers map[int]func([]byte, *S) (codec.Unknown, error) // by version
+	state   *valueType[S]
+	readers map[int]stateReader[S] // by version
 }
 
 // kindDecl is the part of a Kind that does not depend on its type.
@@ -28,19 +30,27 @@ type kindDecl struct {
 	version             int
 	keyTTL, expireAfter time.Duration
 	decodeState         func([]byte) (any, error)
-	editor              typed.Editor
-	otherVersions       []versionReader
+	editors             map[int]typed.Editor // by version
+	otherVersions       []otherVersion
+	drops               []codec.Drop
+	types               []typeDecl
 	methods             []*methodDecl
 	events              map[string]*eventDecl // by name and by alias
 	history             int                   // see typed.Kind.History
 	checks              []func() error        // of its types, run by Host
 }
 
-// versionReader reads one version of a state.
-type versionReader struct {
+// otherVersion is a use of ReadVersion.
+type otherVersion struct {
 	version int
-	read    any // a func([]byte, *S) (codec.Unknown, error)
-	editor  typed.Editor
+	declare any // a func() stateReader[S], to be called once the kind has all its options
+}
+
+// stateReader reads one version of a state.
+type stateReader[S any] struct {
+	typeDecl
+	// decode returns a function that completes the state, or nil if there is nothing to convert.
+	decode func(data []byte, state *S) (unknown *codec.Unknown, convert func(), err error)
 }
 
 // Define declares a kind. Its name is stored with the data and must never change. It consists of 1 to
@@ -48,37 +58,47 @@ type versionReader struct {
 //
 // A protobuf message is stored as protobuf, and any other S as JSON. [Host] refuses a type that JSON
 // would not restore exactly, such as a struct with unexported fields. Fields may be added at any time.
-// See [Version] for other changes.
+// See [DropFields] and [Version] for other changes.
 func Define[S any](name string, opts ...KindOption) *Kind[S] {
-	k := &Kind[S]{decl: &kindDecl{name: name, stored: shardstate.TypedPrefix + name, version: 1}, state: codec.For[S]()}
+	k := &Kind[S]{decl: &kindDecl{name: name, stored: shardstate.TypedPrefix + name, version: 1, editors: map[int]typed.Editor{}}}
 	for _, opt := range opts {
 		opt(k.decl)
 	}
-	k.readers = map[int]func([]byte, *S) (codec.Unknown, error){k.decl.version: k.state.DecodeState}
-	k.decl.decodeState, k.decl.editor = k.decodeState, k.state
+	k.state = declareState[S](k.decl, k.decl.version)
+	k.readers = map[int]stateReader[S]{k.decl.version: {k.state.typeDecl, func(data []byte, state *S) (*codec.Unknown, func(), error) {
+		unknown, err := k.state.DecodeState(data, state)
+		return unknown, nil, err
+	}}}
+	k.decl.decodeState = k.decodeState
 	var faults error
 	if t := reflect.TypeFor[S](); t.Kind() == reflect.Pointer { // every entity would start as nil
 		faults = fmt.Errorf("the state must not be a pointer: use Define[%v]", t.Elem())
 	}
 	for _, r := range k.decl.otherVersions {
-		switch read, ok := r.read.(func([]byte, *S) (codec.Unknown, error)); {
+		switch declare, ok := r.declare.(func() stateReader[S]); {
 		case !ok:
 			faults = errors.Join(faults, fmt.Errorf("ReadVersion(%d) must convert to %v", r.version, reflect.TypeFor[S]()))
-		case k.readers[r.version] != nil:
+		case k.readers[r.version].decode != nil:
 			faults = errors.Join(faults, fmt.Errorf("version %d is declared twice", r.version))
 		default:
-			k.readers[r.version] = read
+			k.readers[r.version] = declare()
 		}
 	}
-	k.decl.checks = append(k.decl.checks, k.state.Check, func() error { return faults })
+	k.decl.checks = append(k.decl.checks, func() error { return faults })
 	return k
+}
+
+func declareState[S any](k *kindDecl, version int) *valueType[S] {
+	t := declareType[S](k, shape.State, strconv.Itoa(version))
+	k.editors[version], k.checks = t, append(k.checks, t.Check)
+	return t
 }
 
 // KindOption is an option of [Define].
 type KindOption func(*kindDecl)
 
 // Version sets the version with which states are stored. The default is 1. Raise it when a field is
-// renamed, removed, or changes its type or meaning, and add [ReadVersion] for each version that may
+// renamed, or changes its type or meaning, and add [ReadVersion] for each version that may
 // still be stored.
 //
 // Roll out a new version in two steps. The first program keeps the old version and can read the new one.
@@ -89,19 +109,17 @@ func Version(version int) KindOption { return func(k *kindDecl) { k.version = ve
 
 // ReadVersion lets a kind read states of another version, whose type was Stored. A converted state is
 // stored with the kind's own [Version] when a turn next changes it. Stored must have all fields of that
-// version, including those that convert drops. Otherwise the state can be read but not changed.
+// version, except those of [DropFields]. A state in which any other is set can be read but not changed.
 func ReadVersion[Stored, S any](version int, convert func(from *Stored, to *S)) KindOption {
-	stored := codec.For[Stored]()
-	read := func(data []byte, state *S) (codec.Unknown, error) {
-		from := new(Stored)
-		unknown, err := stored.DecodeState(data, from)
-		if err == nil {
-			convert(from, state)
-		}
-		return unknown, err
-	}
 	return func(k *kindDecl) {
-		k.otherVersions, k.checks = append(k.otherVersions, versionReader{version, read, stored}), append(k.checks, stored.Check)
+		k.otherVersions = append(k.otherVersions, otherVersion{version, func() stateReader[S] {
+			stored := declareState[Stored](k, version)
+			return stateReader[S]{stored.typeDecl, func(data []byte, state *S) (*codec.Unknown, func(), error) {
+				from := new(Stored)
+				unknown, err := stored.DecodeState(data, from)
+				return unknown, func() { convert(from, state) }, err
+			}}
+		}})
 		if convert == nil {
 			k.checks = append(k.checks, func() error { return fmt.Errorf("ReadVersion(%d) needs a function", version) })
 		}
@@ -138,7 +156,7 @@ type Entry[S any] struct {
 func (k *Kind[S]) List(ctx context.Context, via Caller) iter.Seq2[Entry[S], error] {
 	return func(yield func(Entry[S], error) bool) {
 		err := scan(ctx, via, typed.ListQuery, k.decl.stored, func(_ string, e *durablepb.Entity) bool {
-			loaded, failure := k.load(e.State)
+			loaded, failure := k.load(ctx, via.System(), e.State)
 			if failure != nil {
 				return yield(Entry[S]{ID: e.Id}, errorOf(failure, k.decl.stored, typed.ListQuery, e.Id, nil))
 			}

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/pando-go/pando/clusterd/internal/entities/codec"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
@@ -26,22 +26,24 @@ func (d *methodDecl) String() string { return d.kind.name + "." + d.name }
 type signature[Req, Res, S any] struct {
 	decl    *methodDecl
 	kind    *Kind[S]
-	request *codec.Codec[Req]
-	result  *codec.Codec[Res]
+	request *valueType[Req]
+	result  *valueType[Res]
 }
 
 func declare[Req, Res, S any](k *Kind[S], name string, aliases []string) signature[Req, Res, S] {
-	s := signature[Req, Res, S]{kind: k, request: codec.For[Req](), result: codec.For[Res]()}
+	s := signature[Req, Res, S]{kind: k}
+	s.request = declareType[Req](k.decl, shape.Request, name, aliases...)
+	s.result = declareType[Res](k.decl, shape.Result, name, aliases...)
 	s.decl = &methodDecl{k.decl, name, aliases, []func() error{s.request.Check, s.result.Check}}
 	k.decl.methods = append(k.decl.methods, s.decl)
 	return s
 }
 
 // invoke calls f with a decoded request, and encodes its result.
-func (s signature[Req, Res, S]) invoke(request []byte, f func(Req) (Res, error)) *durablepb.Outcome {
-	var req Req
-	if err := s.request.Decode(request, &req); err != nil {
-		return typed.Failed(fmt.Errorf("decode the request: %w", err))
+func (s signature[Req, Res, S]) invoke(t *typed.Turn, f func(Req) (Res, error)) *durablepb.Outcome {
+	req, failure := s.request.read(t.Context, t.System, t.In.Request, t.In.OptionalFields)
+	if failure != nil {
+		return failure
 	}
 	res, err := f(req)
 	if err != nil {
@@ -58,7 +60,7 @@ func (s signature[Req, Res, S]) invoke(request []byte, f func(Req) (Res, error))
 func (s signature[Req, Res, S]) handler(role typed.Role, isNil bool, f func(*Context[S], Req) (Res, error)) Handler {
 	return Handler{decl: s.decl, role: role, isNil: isNil, run: func(t *typed.Turn, h *host) *durablepb.Outcome {
 		return s.kind.runTurn(t, h, func(c *Context[S]) *durablepb.Outcome {
-			return s.invoke(t.In.Request, func(req Req) (Res, error) { return f(c, req) })
+			return s.invoke(t, func(req Req) (Res, error) { return f(c, req) })
 		})
 	}}
 }
@@ -118,11 +120,11 @@ func NewQuery[Req, Res, S any](k *Kind[S], name string, aliases ...string) Query
 // Handle returns the query's handler, for [Host]. f gets a copy of the state, which is not stored.
 func (q Query[Req, Res, S]) Handle(f func(*S, Req) (Res, error)) Handler {
 	return Handler{decl: q.decl, role: typed.Query, isNil: f == nil, run: func(t *typed.Turn, _ *host) *durablepb.Outcome {
-		l, failure := q.kind.load(t.Record.State)
+		l, failure := q.kind.load(t.Context, t.System, t.Record.State)
 		if failure != nil {
 			return failure
 		}
-		return q.invoke(t.In.Request, func(req Req) (Res, error) { return f(l.state, req) })
+		return q.invoke(t, func(req Req) (Res, error) { return f(l.state, req) })
 	}}
 }
 

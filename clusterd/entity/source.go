@@ -21,8 +21,10 @@ import (
 // succeeds. Return nil to skip a record.
 type Source[C context.Context] struct {
 	sourceKey
-	handle func(C, *durablepb.FeedEntry) error // nil if the user's function is
+	handle entryHandler[C] // nil if the user's function is
 }
+
+type entryHandler[C context.Context] func(C, *actor.System, *durablepb.FeedEntry) error
 
 type sourceKey struct {
 	kind  *kindDecl
@@ -34,8 +36,8 @@ func OnEvent[C context.Context, E, S any](event Event[E, S], f func(C, Record[E]
 	if f == nil || event.decl == nil {
 		return Source[C]{}
 	}
-	return Source[C]{sourceKey{event.decl.kind, event.decl}, func(c C, e *durablepb.FeedEntry) error {
-		value, err := event.decode(e.Data)
+	return Source[C]{sourceKey{event.decl.kind, event.decl}, func(c C, sys *actor.System, e *durablepb.FeedEntry) error {
+		value, err := event.decode(c, sys, e.Data)
 		if err != nil {
 			return err
 		}
@@ -50,11 +52,11 @@ func OnState[C context.Context, S any](k *Kind[S], f func(C, Record[*S]) error) 
 	if f == nil || k == nil {
 		return Source[C]{}
 	}
-	return Source[C]{sourceKey{kind: k.decl}, func(c C, e *durablepb.FeedEntry) error {
+	return Source[C]{sourceKey{kind: k.decl}, func(c C, sys *actor.System, e *durablepb.FeedEntry) error {
 		if len(e.Data) == 0 {
 			return f(c, recordOf[*S](e, "", nil))
 		}
-		l, failure := k.load(e.Data)
+		l, failure := k.load(c, sys, e.Data)
 		if failure != nil {
 			return errors.New(failure.Text)
 		}
@@ -118,7 +120,7 @@ func project[C context.Context](p Projection, sink typed.Sink, sources []Source[
 			Sources: table.names(), Sink: sink,
 			Wants: func(e *durablepb.FeedEntry) bool { return table.handler(e) != nil },
 			Handle: func(ctx context.Context, sys *actor.System, build uint64, e *durablepb.FeedEntry) error {
-				return table.handler(e)(contextFor(ctx, sys, build, e), e)
+				return table.handler(e)(contextFor(ctx, sys, build, e), sys, e)
 			},
 		}
 		return nil
@@ -128,14 +130,14 @@ func project[C context.Context](p Projection, sink typed.Sink, sources []Source[
 // sourceTable finds the handlers of one projection.
 type sourceTable[C context.Context] struct {
 	kinds    map[shardstate.Source]*kindDecl
-	handlers map[sourceKey]func(C, *durablepb.FeedEntry) error
+	handlers map[sourceKey]entryHandler[C]
 }
 
 func newSourceTable[C context.Context](h *host, sources []Source[C]) (t sourceTable[C], err error) {
 	if len(sources) == 0 {
 		return t, errors.New("it has no sources")
 	}
-	t = sourceTable[C]{map[shardstate.Source]*kindDecl{}, map[sourceKey]func(C, *durablepb.FeedEntry) error{}}
+	t = sourceTable[C]{map[shardstate.Source]*kindDecl{}, map[sourceKey]entryHandler[C]{}}
 	for i, s := range sources {
 		switch {
 		case s.handle == nil:
@@ -161,14 +163,14 @@ func (t sourceTable[C]) names() (sorted []string) {
 
 // handler returns nil for an entry that the projection skips. It does not skip an undeclared event,
 // which may be one of its own under another name.
-func (t sourceTable[C]) handler(e *durablepb.FeedEntry) func(C, *durablepb.FeedEntry) error {
+func (t sourceTable[C]) handler(e *durablepb.FeedEntry) entryHandler[C] {
 	kind := t.kinds[shardstate.Source{Kind: e.Kind, States: e.Name == ""}]
 	if kind == nil {
 		return nil
 	}
 	event := kind.events[e.Name]
 	if event == nil && e.Name != "" {
-		return func(C, *durablepb.FeedEntry) error { return errUndeclaredEvent(e) }
+		return func(C, *actor.System, *durablepb.FeedEntry) error { return errUndeclaredEvent(e) }
 	}
 	return t.handlers[sourceKey{kind, event}]
 }

@@ -2,11 +2,15 @@ package entity
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/codec"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -16,27 +20,30 @@ type loaded[S any] struct {
 	state   *S
 	version int // 0 if nothing is stored
 	data    []byte
-	unknown codec.Unknown
+	unknown *codec.Unknown
 }
 
-// load decodes a stored state into a new value.
-func (k *Kind[S]) load(stored []byte) (l loaded[S], failure *durablepb.Outcome) {
+// load decodes a stored state into a new value. sys is nil if the value is only displayed.
+func (k *Kind[S]) load(ctx context.Context, sys *actor.System, stored []byte) (l loaded[S], failure *durablepb.Outcome) {
 	if l.state = new(S); len(stored) == 0 {
 		return l, nil
 	}
 	l.version, l.data = shardstate.SplitState(stored)
-	read := k.readers[l.version]
+	reader, ok := k.readers[l.version]
 	switch {
-	case read == nil && l.version > k.decl.version:
+	case !ok && l.version > k.decl.version:
 		return l, k.refuseNewer(l.version)
-	case read == nil:
+	case !ok:
 		return l, typed.Failed(fmt.Errorf("the stored state has version %d, for which the kind has no ReadVersion", l.version))
 	}
-	var err error
-	if l.unknown, err = read(l.data, l.state); err != nil {
+	unknown, convert, err := reader.decode(l.data, l.state)
+	if err != nil {
 		return l, typed.Failed(fmt.Errorf("decode the stored state: %w", err))
 	}
-	return l, nil
+	if l.unknown, failure = unknown, reader.admit(ctx, sys, unknown.Mismatch()); failure == nil && convert != nil {
+		convert()
+	}
+	return l, failure
 }
 
 func (k *Kind[S]) refuseNewer(version int) *durablepb.Outcome {
@@ -45,13 +52,13 @@ func (k *Kind[S]) refuseNewer(version int) *durablepb.Outcome {
 
 // runTurn calls a handler with the entity's state, and records any change of that state in the turn.
 func (k *Kind[S]) runTurn(t *typed.Turn, h *host, handle func(*Context[S]) *durablepb.Outcome) *durablepb.Outcome {
-	l, failure := k.load(t.Record.State)
+	l, failure := k.load(t.Context, t.System, t.Record.State)
 	if failure != nil {
 		return failure
 	}
 	before := l.data
-	if l.version != k.decl.version || l.unknown.Nested != "" {
-		before, _ = k.state.EncodeState(l.state, l.unknown) // after an error, any valid state counts as changed
+	if l.version != k.decl.version || l.unknown != nil {
+		before, _ = k.state.Encode(l.state) // after an error, any valid state counts as changed
 	}
 	c := &Context[S]{ID: t.ID, State: l.state, scope: scope{Context: t.Context, turn: t, host: h}}
 	c.Context = &c.scope
@@ -65,7 +72,7 @@ func (k *Kind[S]) runTurn(t *typed.Turn, h *host, handle func(*Context[S]) *dura
 		var err error
 		if c.State == nil {
 			return typed.Failed(errors.New("the handler set State to nil: call Delete instead"))
-		} else if after, err = k.state.EncodeState(c.State, l.unknown); err != nil {
+		} else if after, err = k.state.Encode(c.State); err != nil {
 			return typed.Failed(fmt.Errorf("encode the state: %w", err))
 		} else if bytes.Equal(before, after) {
 			return outcome
@@ -74,11 +81,36 @@ func (k *Kind[S]) runTurn(t *typed.Turn, h *host, handle func(*Context[S]) *dura
 	switch {
 	case l.version > k.decl.version:
 		return k.refuseNewer(l.version)
-	case l.version != k.decl.version && l.unknown.HasTopLevel(): // they may mean something else in this version
-		return typed.Refused("the stored state has fields that the type of ReadVersion(%d) lacks, and that this node would lose", l.version)
-	case l.unknown.Nested != "":
-		return typed.Refused("the stored state has the field %s, which this node does not know and would lose", l.unknown.Nested)
+	case l.unknown != nil && !t.Deleted():
+		if after, failure = k.keepUnknown(t.System, l, c.State, after); failure != nil {
+			return failure
+		}
 	}
 	t.SetState(k.decl.version, after)
 	return outcome
+}
+
+// keepUnknown returns the encoding of a changed state together with the unknown fields of the loaded one.
+// plain is its encoding without them.
+func (k *Kind[S]) keepUnknown(sys *actor.System, l loaded[S], state *S, plain []byte) ([]byte, *durablepb.Outcome) {
+	refuse := func(fields []*shape.Path, remedy string) *durablepb.Outcome {
+		s := k.readers[l.version].subject()
+		return fieldguard.Of(sys).Refuse(s, &shape.Problem{
+			Text:   fmt.Sprintf("a change of %v would lose the stored %s, which this program does not know", s, shape.Quote(fields)),
+			Remedy: remedy + ", or declare " + s.Declaration(fields),
+		})
+	}
+	if l.version != k.decl.version { // the fields may mean something else in this version
+		if lost := l.unknown.NonZero(); len(lost) > 0 {
+			return nil, refuse(lost, fmt.Sprintf("add each field to the type of ReadVersion(%d)", l.version))
+		}
+		return plain, nil
+	}
+	data, err := k.state.EncodeState(state, l.unknown)
+	if loss, ok := errors.AsType[*codec.LossError](err); ok {
+		return nil, refuse(loss.Fields, "deploy a program that has each field")
+	} else if err != nil {
+		return nil, typed.Failed(fmt.Errorf("encode the state: %w", err))
+	}
+	return data, nil
 }

@@ -94,17 +94,6 @@ func TestOlderProgramKeepsUnknownTopLevelField(t *testing.T) {
 	})
 }
 
-func TestOlderProgramReadsButDoesNotChangeUnknownNestedField(t *testing.T) {
-	onShard(t, func(s *shard) {
-		newer, older := newCell[[]wide](), newCell[[]narrow]()
-		s.must(newer.write(s, []wide{{2, 20}, {1, 10}}))
-		older.wantState(s, "[{2} {1}]")
-		s.must(older.write(s, []narrow{{2}, {1}}))
-		s.want(older.write(s, []narrow{{1}, {2}}), retryable, "would lose")
-		newer.wantState(s, "[{2 20} {1 10}]")
-	})
-}
-
 func TestNewVersionRollsOutInTwoSteps(t *testing.T) {
 	original := newCell[int]()
 	reader := newCell[int](entity.ReadVersion(2, func(from *narrow, to *int) { *to = from.A }))

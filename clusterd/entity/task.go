@@ -3,11 +3,9 @@ package entity
 import (
 	"context"
 	crand "crypto/rand"
-	"fmt"
 	"time"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/entities/codec"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -51,7 +49,8 @@ func (a *Attempt) System() *actor.System { return a.sys }
 // Handle returns the task's handler, for [Host].
 //
 // run is attempted until it succeeds or returns an error of [NewError]. The pause between attempts
-// doubles from 200 ms to a minute.
+// doubles from 200 ms to a minute. In the strings of its result, U+FFFD replaces what cannot be stored:
+// invalid UTF-8, and NUL in JSON.
 //
 // done then runs as a turn of the entity. Its error is nil, matches [ErrRejected] and the declared error,
 // or matches [ErrUnknownOutcome] if the task was cancelled or given up. If done fails as a send would,
@@ -60,20 +59,25 @@ func (k Task[Req, Res, S]) Handle(run func(*Attempt, Req) (Res, error), done fun
 	if done == nil {
 		done = func(_ *Context[S], _ Req, _ Res, err error) error { return err }
 	}
-	outcomes := signature[Req, None, S]{k.decl, k.kind, k.request, codec.For[None]()}
-	h := outcomes.handler(typed.Internal, run == nil, func(c *Context[S], req Req) (None, error) {
-		var res Res
-		outcome := c.current().turn.In.Outcome
-		failure := errorOf(outcome, k.decl.kind.stored, k.decl.name, c.ID, nil)
-		if failure == nil {
-			if err := k.result.Decode(outcome.Result, &res); err != nil {
-				return None{}, fmt.Errorf("decode the task's result: %w", err)
-			}
-		}
-		return None{}, done(c, req, res, failure)
-	})
-	h.task = k.task(run, opts)
-	return h
+	return Handler{decl: k.decl, role: typed.Internal, isNil: run == nil, task: k.task(run, opts), run: func(t *typed.Turn, h *host) *durablepb.Outcome {
+		return k.kind.runTurn(t, h, func(c *Context[S]) *durablepb.Outcome { return k.handleOutcome(t, c, done) })
+	}}
+}
+
+func (k Task[Req, Res, S]) handleOutcome(t *typed.Turn, c *Context[S], done func(*Context[S], Req, Res, error) error) *durablepb.Outcome {
+	var res Res
+	taskErr := errorOf(t.In.Outcome, k.decl.kind.stored, k.decl.name, c.ID, nil)
+	req, failure := k.request.read(t.Context, t.System, t.In.Request, nil)
+	if failure == nil && taskErr == nil {
+		res, failure = k.result.read(t.Context, t.System, t.In.Outcome.Result, nil)
+	}
+	if failure != nil {
+		return failure
+	}
+	if err := done(c, req, res, taskErr); err != nil {
+		return failureOf(err)
+	}
+	return typed.OK(nil)
 }
 
 // Fake returns a handler for tests. Given in addition to the task's own handler, it replaces that
@@ -88,18 +92,32 @@ func (k Task[Req, Res, S]) task(run func(*Attempt, Req) (Res, error), opts []Tas
 		opt(&options)
 	}
 	options.Attempt = func(ctx context.Context, sys *actor.System, id string, in *durablepb.Invocation) *durablepb.Outcome {
-		succeeded := false
-		outcome := k.invoke(in.Request, func(req Req) (Res, error) {
-			res, err := run(&Attempt{ctx, id, in.TaskKey, sys}, req)
-			succeeded = err == nil
-			return res, err
-		})
-		if succeeded && outcome.Status != durablepb.Outcome_OK { // another attempt would not make the result storable
-			outcome.Status = durablepb.Outcome_UNKNOWN
+		req, failure := k.request.read(ctx, sys, in.Request, nil)
+		if failure != nil {
+			return failure
 		}
-		return outcome
+		res, err := run(&Attempt{ctx, id, in.TaskKey, sys}, req)
+		if err != nil {
+			return failureOf(err)
+		}
+		return k.encodeResult(sys, id, &res)
 	}
 	return (*typed.Task)(&options)
+}
+
+// encodeResult repairs text that cannot be stored. Unlike a turn, a task cannot be undone, and another
+// attempt would repeat its side effects.
+func (k Task[Req, Res, S]) encodeResult(sys *actor.System, id string, res *Res) *durablepb.Outcome {
+	data, cause := k.result.Encode(res)
+	if cause == nil {
+		return typed.OK(data)
+	}
+	data, err := k.result.EncodeRepaired(res)
+	if err != nil {
+		return typed.Errorf(durablepb.Outcome_UNKNOWN, "encode the result: %v", err)
+	}
+	sys.Log().Warn("invalid text in a task's result was replaced", "kind", k.decl.kind.name, "id", id, "method", k.decl.name, "error", cause)
+	return typed.OK(data)
 }
 
 // TaskOption is an option of [Task.Handle] and [Job].
@@ -111,7 +129,8 @@ type taskOptions typed.Task
 func MaxConcurrent(n int) TaskOption { return func(o *taskOptions) { o.MaxConcurrent = n } }
 
 // AttemptTimeout sets the time after which an attempt's context is cancelled. The default is a minute,
-// or an hour for a [Job].
+// or an hour for a [Job]. An attempt that ignores this counts as failed after [Config.AbandonAfter], but its
+// late result still ends a task that has no outcome yet.
 func AttemptTimeout(d time.Duration) TaskOption { return func(o *taskOptions) { o.AttemptTimeout = d } }
 
 // GiveUpAfter sets the time from the task's start after which a failed attempt is not retried. The

@@ -30,7 +30,7 @@ func TestTaskEndsInOneOutcome(t *testing.T) {
 		"timeouts":                   {awaitCancel, false, unknown},
 		"panics":                     {func(*entity.Attempt) (string, error) { panic("oops") }, false, unknown},
 		"Goexit":                     {func(*entity.Attempt) (string, error) { runtime.Goexit(); return "", nil }, false, unknown},
-		"invalid result":             {func(*entity.Attempt) (string, error) { return "\xff", nil }, false, unknown},
+		"invalid text":               {func(*entity.Attempt) (string, error) { return "café"[:4], nil }, false, "caf\ufffd"},
 		"oversized result":           {func(*entity.Attempt) (string, error) { return strings.Repeat("x", 1<<20), nil }, false, unknown},
 		"cancelled in an attempt":    {awaitCancel, true, unknown},
 		"cancelled between attempts": {returnBroken, true, unknown},

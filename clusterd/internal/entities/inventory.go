@@ -123,8 +123,8 @@ func (rt *Runtime) typedNames(ctx context.Context, shard int, state *shardstate.
 		return rt.namesOf(ctx, shard)
 	}
 	names = map[string]bool{} // without typed kinds, a blocked behavior would delay the query
-	for _, n := range state.Names() {
-		names[formatName(n)] = true
+	for _, e := range nameEntries(state.Names()) {
+		names[e.ID] = true
 	}
 	return names, true
 }

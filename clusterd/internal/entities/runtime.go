@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
+	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -91,6 +92,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	health.Register(rt.sys, rt.abandoned.findings)
 	rt.process.init(rt.sys)
 	rt.host.init(cfg.Typed)
+	rt.host.fields = fieldguard.NewHost(rt.sys, backend, rt.host.Kinds)
 	rt.initFeeds()
 	for name, k := range rt.host.Kinds { // order: into a map
 		rt.typedKinds[name] = &Kind{Name: name, KeyTTL: k.KeyTTL}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -85,8 +86,8 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 
 // wellFormed reports whether an attempt can be deduplicated, and its receipt has a bounded size.
 func wellFormed(c *durablepb.Call) bool {
-	const maxFingerprint, maxOptionalFields = 32, 1024
-	return c.Session != 0 && (c.Query || !c.FromTurn) && len(c.Fingerprint) <= maxFingerprint && len(c.OptionalFields) <= maxOptionalFields &&
+	const maxFingerprint = 32
+	return c.Session != 0 && (c.Query || !c.FromTurn) && len(c.Fingerprint) <= maxFingerprint && len(c.OptionalFields) <= shape.MaxOptional &&
 		(c.Key == "" || typed.CheckText("key", c.Key) == nil)
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -38,6 +39,7 @@ type typedHost struct {
 	expired     atomic.Uint64 // calls that were dropped at their deadline
 	refused     atomic.Uint64 // attempts that were refused for any other reason
 
+	fields    *fieldguard.Host
 	checkOnce sync.Once
 	notReady  atomic.Pointer[string] // see Runtime.Waiting
 }
@@ -76,6 +78,7 @@ func (h *typedHost) init(app *typed.Application) {
 	}
 	h.Kinds[typed.ShardKind] = newShardKind()
 	h.Kinds[typed.ShardKind].Versions = []int{notesVersion}
+	h.Kinds[fieldguard.CatalogKind] = fieldguard.NewCatalogKind()
 	if h.hosted && !h.IgnoreMissingTypes {
 		h.notReady.Store(new("this node has not checked the stored entity types yet"))
 	}

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -48,12 +49,19 @@ func listNames(state *shardstate.State, _ string) []shardstate.Entry {
 func nameEntries(stored []shardstate.Name) (all []shardstate.Entry) {
 	names := map[string]bool{}
 	for _, n := range stored {
-		names[formatName(n)] = true
+		if !isBookkeeping(n.Kind) {
+			names[formatName(n)] = true
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(names)) {
 		all = append(all, shardstate.Entry{ID: name})
 	}
 	return all
+}
+
+// isBookkeeping reports whether a kind holds only the runtime's own records.
+func isBookkeeping(kind string) bool {
+	return kind == typed.ShardKind || kind == fieldguard.CatalogKind
 }
 
 // formatName returns the text of a name. Nodes compare these texts, so they must not change.
@@ -98,36 +106,54 @@ const (
 )
 
 // checkStoredNames keeps a starting node from being ready while any shard stores a name that the
-// program lacks. It asks the primaries, because a joining node has no data of its own.
+// program lacks, or a field that it may have renamed. It asks the primaries, because a joining node has
+// no data of its own.
 func (rt *Runtime) checkStoredNames() {
 	defer rt.host.notReady.Store(nil)
-	for missing := []string(nil); ; {
-		found, complete := rt.missingNames()
-		if complete || len(found) > 0 {
-			missing = found
+	for stored := map[string]bool{}; rt.ctx.Err() == nil; {
+		found, complete := rt.storedNames()
+		if complete { // otherwise the unavailable shards are checked when they return
+			clear(stored)
 		}
-		switch names := strings.Join(missing, ", "); {
-		case names != "":
-			rt.log.Error("stored entity types are missing from this program", "types", names)
-			if rt.host.IgnoreMissingTypes {
+		maps.Copy(stored, found)
+		missing := slices.DeleteFunc(slices.Sorted(maps.Keys(stored)), rt.host.declares)
+		renamed, recorded := rt.host.fields.Record(rt.ctx, fieldguard.Stored{
+			Has: func(n shardstate.Name) bool { return stored[formatName(n)] }, Complete: complete,
+		})
+		why := rt.reportStoredTypes(missing, renamed)
+		rt.host.notReady.Store(&why)
+		if why == "" && complete {
+			if recorded {
 				return
+			} else if rt.host.fields.AwaitProtocol(rt.ctx) {
+				continue
 			}
-			rt.host.notReady.Store(new("this program lacks stored entity types: " + names + "; declare them, or set entity.Config.IgnoreMissingTypes"))
-		case complete:
-			return
-		default: // the unavailable shards are checked when they return
-			rt.host.notReady.Store(nil)
 		}
 		select {
 		case <-time.After(namesRecheck):
 		case <-rt.ctx.Done():
-			return
 		}
 	}
 }
 
-// missingNames skips the shards that are unavailable: they may be waiting for this node to be ready.
-func (rt *Runtime) missingNames() (sorted []string, complete bool) {
+// reportStoredTypes logs the findings of a check, and returns why they keep the node from being ready, or "".
+func (rt *Runtime) reportStoredTypes(missing, renamed []string) string {
+	reasons := slices.Clone(renamed)
+	if len(renamed) > 0 {
+		rt.log.Error("stored entity type has lost and gained fields", "error", strings.Join(renamed, "; "))
+	}
+	if names := strings.Join(missing, ", "); names != "" {
+		rt.log.Error("stored entity types are missing from this program", "types", names)
+		reasons = append(reasons, "this program lacks stored entity types: "+names+"; declare them, or set entity.Config.IgnoreMissingTypes")
+	}
+	if rt.host.IgnoreMissingTypes {
+		return ""
+	}
+	return strings.Join(reasons, "; ")
+}
+
+// storedNames skips the shards that are unavailable: they may be waiting for this node to be ready.
+func (rt *Runtime) storedNames() (stored map[string]bool, complete bool) {
 	ctx, cancel := context.WithTimeout(rt.ctx, namesTimeout)
 	defer cancel()
 	var mu sync.Mutex
@@ -146,7 +172,7 @@ func (rt *Runtime) missingNames() (sorted []string, complete bool) {
 		})
 	}
 	workers.Wait()
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(stored)), rt.host.declares), answered == rt.cfg.Shards
+	return stored, answered == rt.cfg.Shards
 }
 
 func (rt *Runtime) namesOf(ctx context.Context, shard int) (names map[string]bool, ok bool) {

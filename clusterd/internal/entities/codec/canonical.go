@@ -8,7 +8,7 @@ import (
 
 // canonical returns v as JSON with sorted keys and without zero struct fields.
 func (f jsonFormat) canonical(v any) ([]byte, error) {
-	data, err := f.encode(v, nil)
+	data, err := f.encode(v)
 	if err != nil {
 		return nil, err
 	}

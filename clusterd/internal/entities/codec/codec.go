@@ -12,6 +12,8 @@ import (
 	"fmt"
 	"reflect"
 	"sync"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 )
 
 const fingerprintSize = 16
@@ -19,52 +21,64 @@ const fingerprintSize = 16
 // Codec encodes and decodes values of type T. It is safe for concurrent use.
 // If Check fails, every other method returns the same error.
 type Codec[T any] struct {
-	once   sync.Once
-	format format
-	err    error
+	drops []Drop
+
+	once     sync.Once
+	format   format
+	layout   layout
+	dropped  dropSet
+	optional shape.Optional
+	err      error
 }
 
-// Unknown describes the fields of a stored state that its Go type lacks,
-// usually because a newer version of the program wrote them.
-type Unknown struct {
-	// Nested is the path of an unknown field below the top level, or ""
-	// if there is none. Encoding the state again may lose that field.
-	Nested string
-
-	// fields holds the unknown top-level fields: protobuf records, or JSON
-	// object members separated by commas.
-	fields []byte
-}
-
-// HasTopLevel reports whether there are unknown top-level fields.
-func (u Unknown) HasTopLevel() bool { return len(u.fields) > 0 }
-
-// format is the encoding of one type T. In every method, v is a *T.
+// format is the encoding of one type T. In every method, v, from and to are a *T.
 type format interface {
-	encode(v any, unknownFields []byte) ([]byte, error)
-	decode(data []byte, v any) error
-	decodeState(data []byte, v any) (Unknown, error)
+	layout() layout
+	encode(v any) ([]byte, error)
+	// decode returns nil if data has no unknown fields. Only with keep can they be restored.
+	decode(data []byte, v any, drops dropSet, keep bool) (*Unknown, error)
+	// restore adds unknown fields to data, the encoding of v.
+	restore(data []byte, v any, u *Unknown) ([]byte, error)
+	repair(from, to any) error
 	decodeEdited(text []byte, v any) error
 	// canonical returns the bytes that a fingerprint hashes. Fingerprints are
 	// stored, so these bytes must never change.
 	canonical(v any) ([]byte, error)
 }
 
+func newFormat(t reflect.Type) (format, error) {
+	if isMessage(indirect(t)) {
+		return newProtoFormat(t)
+	}
+	return newJSONFormat(t)
+}
+
 // For returns a codec for T. It inspects T only on first use, so it may be
 // called before protobuf descriptors are initialized.
-func For[T any]() *Codec[T] { return new(Codec[T]) }
+func For[T any](drops ...Drop) *Codec[T] { return &Codec[T]{drops: drops} }
 
 // Check returns an error that names the offending field if values of T would
 // lose data when they are encoded and decoded.
 func (c *Codec[T]) Check() error {
 	c.once.Do(func() {
-		if t := reflect.TypeFor[T](); isMessage(indirect(t)) {
-			c.format, c.err = newProtoFormat(t)
-		} else {
-			c.format, c.err = newJSONFormat(t)
+		if c.format, c.err = newFormat(reflect.TypeFor[T]()); c.err == nil {
+			c.layout = c.format.layout()
+			c.dropped, c.optional = c.layout.apply(c.drops), c.layout.shape.Optional()
 		}
 	})
 	return c.err
+}
+
+// Shape returns the fields of T, or nil if Check fails.
+func (c *Codec[T]) Shape() shape.Shape {
+	_ = c.Check()
+	return c.layout.shape
+}
+
+// Optional returns the fields that Encode may omit, or nil if Check fails.
+func (c *Codec[T]) Optional() shape.Optional {
+	_ = c.Check()
+	return c.optional
 }
 
 // IsJSON reports whether values are encoded as JSON, rather than as protobuf.
@@ -72,35 +86,43 @@ func (*Codec[T]) IsJSON() bool { return !isMessage(indirect(reflect.TypeFor[T]()
 
 // Encode returns the deterministic encoding of *v, which is never nil. Cycles
 // are errors. In JSON, so are NaN, infinities, NUL and invalid UTF-8.
-func (c *Codec[T]) Encode(v *T) ([]byte, error) { return c.EncodeState(v, Unknown{}) }
+func (c *Codec[T]) Encode(v *T) ([]byte, error) { return c.EncodeState(v, nil) }
 
-// EncodeState is like Encode, but includes the unknown top-level fields that
-// DecodeState returned. The caller must check unknown.Nested itself.
-func (c *Codec[T]) EncodeState(v *T, unknown Unknown) ([]byte, error) {
+// EncodeState is like Encode, but includes the unknown fields that DecodeState
+// returned. It fails with a [*LossError] if it cannot tell where they belong.
+func (c *Codec[T]) EncodeState(v *T, unknown *Unknown) ([]byte, error) {
 	if err := c.Check(); err != nil {
 		return nil, err
 	}
-	data, err := c.format.encode(v, unknown.fields)
+	data, err := c.format.encode(v)
+	if err == nil && unknown != nil {
+		data, err = c.format.restore(data, v, unknown)
+	}
 	return data, c.wrap("encode", err)
 }
 
 // Decode replaces *v with the value in data and discards unknown fields. If T
 // is a pointer to a message, it allocates the message. It does not retain data.
 func (c *Codec[T]) Decode(data []byte, v *T) error {
-	if err := c.Check(); err != nil {
-		return err
-	}
-	*v = *new(T)
-	return c.wrap("decode", c.format.decode(data, v))
+	_, err := c.decode(data, v, false)
+	return err
 }
 
-// DecodeState is like Decode, but also returns the unknown fields.
-func (c *Codec[T]) DecodeState(data []byte, v *T) (Unknown, error) {
+// DecodeAndCompare is like Decode, but also returns the value's [Unknown.Mismatch].
+func (c *Codec[T]) DecodeAndCompare(data []byte, v *T) (*shape.Mismatch, error) {
+	unknown, err := c.decode(data, v, false)
+	return unknown.Mismatch(), err
+}
+
+// DecodeState is like Decode, but also returns the unknown fields, or nil.
+func (c *Codec[T]) DecodeState(data []byte, v *T) (*Unknown, error) { return c.decode(data, v, true) }
+
+func (c *Codec[T]) decode(data []byte, v *T, keep bool) (*Unknown, error) {
 	if err := c.Check(); err != nil {
-		return Unknown{}, err
+		return nil, err
 	}
 	*v = *new(T)
-	unknown, err := c.format.decodeState(data, v)
+	unknown, err := c.format.decode(data, v, c.dropped, keep)
 	return unknown, c.wrap("decode", err)
 }
 

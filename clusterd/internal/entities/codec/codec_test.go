@@ -11,9 +11,12 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/apipb"
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 )
 
 type state struct {
@@ -94,15 +97,56 @@ func TestEncodeRefuses(t *testing.T) {
 	}
 }
 
-var unknownTests = []struct{ stored, rewritten, nested string }{
+func TestEncodeRepaired(t *testing.T) {
+	v := state{Name: "caf\xc3 \x00 \\u0000", Raw: []byte("\"\xff\"")}
+	if got, want := string(must(For[state]().EncodeRepaired(&v))), "{\"Name\":\"caf\ufffd \ufffd \\\\u0000\",\"Raw\":\"\ufffd\"}"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	with := func(text string) *structpb.Struct {
+		list := structpb.NewListValue(&structpb.ListValue{Values: []*structpb.Value{structpb.NewStringValue(text)}})
+		return &structpb.Struct{Fields: map[string]*structpb.Value{text: list}}
+	}
+	c, m := For[structpb.Struct](), with("caf\xc3")
+	if got, want := must(c.EncodeRepaired(m)), must(c.Encode(with("caf\ufffd"))); !bytes.Equal(got, want) || !proto.Equal(m, with("caf\xc3")) {
+		t.Errorf("got %q from %v, want %q from an unchanged message", got, m, want)
+	}
+	_, err := For[float64]().EncodeRepaired(new(math.NaN()))
+	wantError(t, "NaN", err, "NaN")
+}
+
+func TestEditedJSONMustFitItsType(t *testing.T) {
+	for text, want := range map[string]string{
+		` {"Items": [{"A": 1}]} `: "",
+		`{"Items":[{"B":0}]}`:     `unknown field "Items.B"`,
+		`{"Pair":[1,2,3]}`:        "Pair[2:]",
+		`{"Name":"a","name":"b"}`: `duplicate field "Name"`,
+		`{"Name":1}`:              "Name",
+		`{"Name":"\ud83d"}`:       "UTF-8",
+		`{} {}`:                   "after top-level value",
+		`null`:                    "want an object",
+	} {
+		_, err := For[state]().FromJSON([]byte(text))
+		wantError(t, text, err, want)
+	}
+	c := For[apipb.Mixin]()
+	data := must(c.Encode(&apipb.Mixin{Name: "a"}))
+	if got := must(c.FromJSON(must(c.ToJSON(data)))); !bytes.Equal(got, data) {
+		t.Errorf("got %q, want %q", got, data)
+	}
+	_, err := c.FromJSON([]byte(`{"nme":"a"}`))
+	wantError(t, "protobuf", err, "nme")
+}
+
+var unknownTests = []struct{ stored, rewritten, nonZero string }{
 	{`{"n\u0061me":"a"}`, `{"Name":"a"}`, ""},
-	{`{"X":1e999}`, `{"X":1e999}`, ""},
-	{` { "X": [{"}":"\""}] , "Name": "a", "":null } `, `{"Name":"a","X": [{"}":"\""}],"":null}`, ""},
+	{`{"X":1e999}`, `{"X":1e999}`, `"X"`},
+	{` { "X": [{"}":"\""}] , "Name": "a", "":null } `, `{"Name":"a","X": [{"}":"\""}],"":null}`, `"X"`},
 	{`{"Raw":{"X":1}}`, `{"Raw":{"X":1}}`, ""},
-	{`{"Next":{"X":1},"Y":2}`, `{"Next":{},"Y":2}`, "Next.X"},
-	{`{"Items":[{"A":1},{"B":2}]}`, `{"Items":[{"A":1},{"A":0}]}`, "Items[1].B"},
-	{`{"Index":{"k":{"B":2}}}`, `{"Index":{"k":{"A":0}}}`, `Index["k"].B`},
-	{`{"Pair":[1,2,3]}`, `{"Pair":[1,2]}`, "Pair[2]"},
+	{`{"Next":{"X":1},"Y":2}`, `{"Next":{"X":1},"Y":2}`, `"Next.X", "Y"`},
+	{`{"Items":[{"A":1},{"B":2}]}`, `{"Items":[{"A":1},{"A":0,"B":2}]}`, `"Items.B"`},
+	{`{"Index":{"\"":{"B":2}}}`, `{"Index":{"\"":{"A":0,"B":2}}}`, `"Index.B"`},
+	{`{"Pair":[0,0,3]}`, `{"Pair":[0,0,3]}`, `"Pair[2:]"`},
+	{`{"X":{"A":0,"B":{"C":""}},"Set":{"a":{}}}`, `{"X":{"A":0,"B":{"C":""}},"Set":{"a":{}}}`, `"Set"`},
 	{`null`, `{}`, ""},
 }
 
@@ -115,8 +159,8 @@ func TestUnknownJSONFields(t *testing.T) {
 			t.Errorf("Decode(%s): got %v, %v, want %v", data, plain, err, v)
 		}
 		clear(data)
-		if got := must(c.EncodeState(&v, unknown)); string(got) != tt.rewritten || unknown.Nested != tt.nested {
-			t.Errorf("%s: got %s and %q, want %s and %q", tt.stored, got, unknown.Nested, tt.rewritten, tt.nested)
+		if got := must(c.EncodeState(&v, unknown)); string(got) != tt.rewritten || shape.Quote(unknown.NonZero()) != tt.nonZero {
+			t.Errorf("%s: got %s and %q, want %s and %q", tt.stored, got, unknown.NonZero(), tt.rewritten, tt.nonZero)
 		}
 	}
 }
@@ -132,15 +176,15 @@ func TestUnknownProtobufFields(t *testing.T) {
 	clear(data)
 	v = wrapperspb.Int64(5)
 	var got durationpb.Duration
-	if err := newer.Decode(must(older.EncodeState(&v, unknown)), &got); err != nil || got.Seconds != 5 || got.Nanos != 2 || unknown.Nested != "" {
-		t.Errorf("got %v, %v, %q, want 5 s and 2 ns", &got, err, unknown.Nested)
+	if err := newer.Decode(must(older.EncodeState(&v, unknown)), &got); err != nil || got.Seconds != 5 || got.Nanos != 2 {
+		t.Errorf("got %v, %v, want 5 s and 2 ns", &got, err)
 	}
 
 	tree := must(structpb.NewStruct(map[string]any{"k": []any{1}}))
 	tree.Fields["k"].GetListValue().Values[0].ProtoReflect().SetUnknown([]byte{15 << 3, 1})
 	unknown = must(For[structpb.Struct]().DecodeState(must(proto.Marshal(tree)), tree))
-	if want := "fields.list_value.values.15"; unknown.Nested != want {
-		t.Errorf("got %q, want %q", unknown.Nested, want)
+	if want := `"fields.list_value.values.15"`; shape.Quote(unknown.NonZero()) != want {
+		t.Errorf("got %q, want %q", unknown.NonZero(), want)
 	}
 }
 
@@ -192,7 +236,7 @@ func FuzzDecodeState(f *testing.F) {
 		// Whatever the strict decoder refuses must be reported as unknown.
 		strict := json.NewDecoder(bytes.NewReader(data))
 		strict.DisallowUnknownFields()
-		if u, err := plain.DecodeState(data, new(state)); err == nil && u.Nested == "" && u.fields == nil {
+		if u, err := plain.DecodeState(data, new(state)); err == nil && u == nil {
 			wantError(t, "strict decoder", strict.Decode(new(state)), "")
 		}
 	})

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 	"unicode/utf8"
 
 	"google.golang.org/protobuf/encoding/protojson"
@@ -53,9 +52,12 @@ func (f jsonFormat) decodeEdited(text []byte, v any) error {
 	case f.root.byName != nil && string(bytes.TrimSpace(text)) == "null":
 		return errors.New("got null, want an object")
 	}
-	s := scanner{data: text}
-	if path := s.value(f.root, false); path != "" {
-		return fmt.Errorf("unknown field %.200q", strings.TrimPrefix(path, "."))
+	c := collector{scanner: scanner{data: text}, Unknown: new(Unknown)}
+	switch c.value(f.root, nil, structID{}, nil); {
+	case c.firstUnknown != nil:
+		return fmt.Errorf("unknown field %q", c.firstUnknown)
+	case c.repeated != nil:
+		return fmt.Errorf("duplicate field %q", c.repeated)
 	}
 	return jsonb.CheckEscapes(text)
 }

@@ -6,7 +6,8 @@ import (
 	"errors"
 	"reflect"
 	"slices"
-	"strings"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 )
 
 // maxJSONDepth is the deepest nesting that encoding/json decodes. It encodes
@@ -23,7 +24,32 @@ func newJSONFormat(t reflect.Type) (format, error) {
 	return jsonFormat{root}, err
 }
 
-func (f jsonFormat) encode(v any, unknownFields []byte) ([]byte, error) {
+func (f jsonFormat) layout() (l layout) {
+	l.addSchema(f.root)
+	return l
+}
+
+// addSchema returns the position of the struct that a type holds, or 0.
+func (l *layout) addSchema(sc *schema) int {
+	var outer []*schema // a type such as "type T []T" has no end
+	for sc = sc.structure(); sc != nil && sc.elem != nil; sc = sc.elem.structure() {
+		if slices.Contains(outer, sc) {
+			return 0
+		}
+		outer = append(outer, sc)
+	}
+	if sc == nil {
+		return 0
+	}
+	return l.add(sc.id(), func() (s shape.Struct) {
+		for _, f := range sc.fields {
+			s.Fields = append(s.Fields, shape.Field{Key: shape.Key{Name: f.name}, Struct: l.addSchema(f.schema), Optional: f.optional})
+		}
+		return s
+	})
+}
+
+func (f jsonFormat) encode(v any) ([]byte, error) {
 	data, err := marshal(v)
 	if err != nil {
 		return nil, err
@@ -34,26 +60,32 @@ func (f jsonFormat) encode(v any, unknownFields []byte) ([]byte, error) {
 	if bytes.Count(data, []byte("{"))+bytes.Count(data, []byte("[")) > maxJSONDepth && !json.Valid(data) {
 		return nil, errTooDeep
 	}
-	switch {
-	case len(unknownFields) == 0:
-		return data, nil
-	case data[0] != '{':
-		return nil, errors.New("a nil state cannot keep its unknown fields")
-	case string(data) == "{}":
-		return slices.Concat([]byte("{"), unknownFields, []byte("}")), nil
-	}
-	return slices.Concat(data[:len(data)-1], []byte(","), unknownFields, []byte("}")), nil
+	return data, nil
 }
 
-func (jsonFormat) decode(data []byte, v any) error { return json.Unmarshal(data, v) }
-
-func (f jsonFormat) decodeState(data []byte, v any) (Unknown, error) {
-	if err := json.Unmarshal(data, v); err != nil {
-		return Unknown{}, err
+func (f jsonFormat) decode(data []byte, v any, drops dropSet, keep bool) (*Unknown, error) {
+	if err := json.Unmarshal(data, v); err != nil || f.root.structure() == nil {
+		return nil, err
 	}
-	s := scanner{data: data}
-	nested := s.value(f.root, true)
-	return Unknown{Nested: strings.TrimPrefix(nested, "."), fields: s.unknownFields}, nil
+	depth := (&scanner{data: data}).unknownDepth(f.root)
+	if depth == 0 {
+		return nil, nil
+	}
+	u := &Unknown{drops: drops, nested: depth > 1}
+	if keep {
+		u.tree = jsonTree(f.root, reflect.ValueOf(v).Elem(), u.nested)
+	}
+	c := collector{scanner: scanner{data: data}, Unknown: u}
+	c.value(f.root, u.tree, structID{}, nil)
+	return u, nil
+}
+
+func (f jsonFormat) restore(data []byte, v any, u *Unknown) ([]byte, error) {
+	tree := jsonTree(f.root, reflect.ValueOf(v).Elem(), u.nested)
+	if err := u.moveTo(tree); err != nil {
+		return nil, err
+	}
+	return (&scanner{data: data}).splice(make([]byte, 0, len(data)), tree)
 }
 
 // marshal is json.Marshal without HTML escaping, which would make some

@@ -3,6 +3,7 @@ package codec
 import (
 	"bytes"
 	"fmt"
+	"iter"
 	"math"
 	"reflect"
 	"slices"
@@ -10,6 +11,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 )
 
 // maxProtoDepth is the deepest nesting of messages that is encoded. It is half
@@ -34,7 +37,7 @@ func isMessage(t reflect.Type) bool {
 
 // protoFormat is the format of a protobuf message or a pointer to one.
 type protoFormat struct {
-	flat      bool // the message cannot contain other messages
+	desc      protoreflect.MessageDescriptor
 	recursive bool // messages can be nested to any depth
 }
 
@@ -43,9 +46,7 @@ func newProtoFormat(t reflect.Type) (format, error) {
 	if desc == nil || !has(t, protoMessage) && !t.Implements(protoMessage) {
 		return nil, refuse(t.String(), "it is not a generated protobuf message")
 	}
-	visited := make(map[protoreflect.FullName]bool)
-	recursive := isRecursive(desc, visited)
-	return protoFormat{flat: !recursive && len(visited) == 1, recursive: recursive}, nil
+	return protoFormat{desc, isRecursive(desc, map[protoreflect.FullName]bool{})}, nil
 }
 
 // isRecursive searches the message types under desc for a cycle. In visited, a
@@ -64,39 +65,86 @@ func isRecursive(desc protoreflect.MessageDescriptor, visited map[protoreflect.F
 	return desc.ExtensionRanges().Len() > 0 // an extension can have any type
 }
 
-func (f protoFormat) encode(v any, unknownFields []byte) ([]byte, error) {
+func (f protoFormat) layout() (l layout) {
+	l.addMessage(f.desc)
+	return l
+}
+
+// addMessage returns the position of a message, or 0 if desc is nil.
+func (l *layout) addMessage(desc protoreflect.MessageDescriptor) int {
+	if desc == nil {
+		return 0
+	}
+	return l.add(messageID(desc), func() (s shape.Struct) {
+		for fd := range fieldsOf(desc) {
+			s.Fields = append(s.Fields, shape.Field{Key: protoKey(fd), Struct: l.addMessage(messageOf(fd)), Optional: true})
+		}
+		const maxReserved = 100 // a longer range is kept for the future
+		for i := range desc.ReservedRanges().Len() {
+			r := desc.ReservedRanges().Get(i)
+			for number := r[0]; number < r[1] && r[1]-r[0] <= maxReserved; number++ {
+				s.Dropped = append(s.Dropped, shape.Key{Number: int32(number)})
+			}
+		}
+		return s
+	})
+}
+
+func (f protoFormat) encode(v any) ([]byte, error) {
 	m := message(v)
-	// On a cycle, Marshal would overflow the stack and crash the process.
+	if err := f.checkDepth(m); err != nil {
+		return nil, err
+	}
+	return proto.MarshalOptions{Deterministic: true}.MarshalAppend([]byte{}, m)
+}
+
+// checkDepth refuses a cycle, on which package proto would overflow the stack and crash the process.
+func (f protoFormat) checkDepth(m proto.Message) error {
 	if f.recursive && deeperThan(m.ProtoReflect(), maxProtoDepth) {
-		return nil, errTooDeep
+		return errTooDeep
 	}
-	// Unknown fields come first: the last member of a oneof wins, and an unknown
-	// member must not override the one that was just set.
-	return proto.MarshalOptions{Deterministic: true}.MarshalAppend(append([]byte{}, unknownFields...), m)
+	return nil
 }
 
-func (protoFormat) decode(data []byte, v any) error {
-	return proto.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(data, allocate(v))
+func (protoFormat) decode(data []byte, v any, drops dropSet, keep bool) (*Unknown, error) {
+	// Comparing sizes is much faster than searching the message by reflection.
+	m := allocate(v)
+	if err := (proto.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(data, m); err != nil {
+		return nil, err
+	}
+	known := proto.Size(m)
+	if known == len(data) {
+		return nil, nil
+	}
+	if err := proto.Unmarshal(data, m); err != nil {
+		return nil, err
+	}
+	u := &Unknown{drops: drops, nested: proto.Size(m) != known+len(m.ProtoReflect().GetUnknown())}
+	if keep {
+		u.tree = protoTree(m.ProtoReflect(), u.nested)
+	}
+	u.collectProto(m.ProtoReflect(), u.tree, nil)
+	return u, nil
 }
 
-func (f protoFormat) decodeState(data []byte, v any) (Unknown, error) {
-	m := allocate(v).ProtoReflect()
-	if err := proto.Unmarshal(data, m.Interface()); err != nil {
-		return Unknown{}, err
+func (protoFormat) restore(data []byte, v any, u *Unknown) ([]byte, error) {
+	m := message(v).ProtoReflect()
+	tree := protoTree(m, u.nested)
+	if err := u.moveTo(tree); err != nil {
+		return nil, err
+	} else if !tree.carries {
+		return data, nil
 	}
-	// The fields move out of the message so that they survive its replacement.
-	unknown := Unknown{fields: m.GetUnknown()}
-	m.SetUnknown(nil)
-	if !f.flat {
-		unknown.Nested = unknownPath(m)
-	}
-	return unknown, nil
+	restored := m.New()
+	proto.Merge(restored.Interface(), m.Interface())
+	err := restoreProto(restored, tree)
+	return restored.GetUnknown(), err
 }
 
 // canonical does not use the wire format, whose field order may differ between
 // versions of the protobuf module.
 func (f protoFormat) canonical(v any) ([]byte, error) {
-	if _, err := f.encode(v, nil); err != nil {
+	if _, err := f.encode(v); err != nil {
 		return nil, err
 	}
 	return appendCanonical(nil, protoreflect.ValueOfMessage(message(v).ProtoReflect())), nil
@@ -119,48 +167,43 @@ func allocate(v any) proto.Message {
 }
 
 func deeperThan(m protoreflect.Message, limit int) bool {
-	return limit == 0 || findChild(m, func(child protoreflect.Message) bool { return deeperThan(child, limit-1) }) != nil
-}
-
-// unknownPath returns the field names that lead to an unknown field of m,
-// followed by that field's number, or "" if there is no unknown field.
-func unknownPath(m protoreflect.Message) (path string) {
-	if raw := m.GetUnknown(); len(raw) > 0 {
-		number, _, _ := protowire.ConsumeTag(raw)
-		return fmt.Sprint(number)
+	if limit == 0 {
+		return true
 	}
-	fd := findChild(m, func(child protoreflect.Message) bool {
-		path = unknownPath(child)
-		return path != ""
-	})
-	if fd == nil {
-		return ""
-	}
-	return string(fd.Name()) + "." + path
-}
-
-// findChild returns a field of m that holds a matching message, or nil.
-func findChild(m protoreflect.Message, match func(protoreflect.Message) bool) protoreflect.FieldDescriptor {
-	for fd, v := range m.Range {
-		switch {
-		case fd.Message() == nil, fd.IsMap() && fd.MapValue().Message() == nil:
-		case fd.IsMap():
-			for _, elem := range v.Map().Range {
-				if match(elem.Message()) {
-					return fd
-				}
+	for fd := range m.Range {
+		for child := range messagesIn(m, fd, nil) {
+			if deeperThan(child, limit-1) {
+				return true
 			}
-		case fd.IsList():
-			for i := range v.List().Len() {
-				if match(v.List().Get(i).Message()) {
-					return fd
-				}
-			}
-		case match(v.Message()):
-			return fd
 		}
 	}
-	return nil
+	return false
+}
+
+func messageID(desc protoreflect.MessageDescriptor) structID {
+	return structID{message: string(desc.FullName())}
+}
+
+func protoKey(fd protoreflect.FieldDescriptor) shape.Key {
+	return shape.Key{Name: string(fd.Name()), Number: int32(fd.Number())}
+}
+
+func fieldsOf(desc protoreflect.MessageDescriptor) iter.Seq[protoreflect.FieldDescriptor] {
+	return func(yield func(protoreflect.FieldDescriptor) bool) {
+		for i := range desc.Fields().Len() {
+			if !yield(desc.Fields().Get(i)) {
+				return
+			}
+		}
+	}
+}
+
+// messageOf returns the type of the messages that a field holds, or nil.
+func messageOf(fd protoreflect.FieldDescriptor) protoreflect.MessageDescriptor {
+	if fd.IsMap() {
+		return fd.MapValue().Message()
+	}
+	return fd.Message()
 }
 
 // appendCanonical appends a length-prefixed form of value in which fields and

@@ -2,101 +2,92 @@ package codec
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
-	"fmt"
-	"reflect"
 )
 
-// scanner finds the parts of a JSON document that a schema has no place for.
-// It makes one pass and normally allocates nothing. It does not validate:
-// json.Unmarshal must have decoded the document into the schema's type.
+// scanner reads a JSON document, normally without allocating. It does not validate:
+// json.Unmarshal must have decoded the document into the type of any schema that it is given.
 type scanner struct {
-	data          []byte
-	pos           int
-	unknownFields []byte // unknown top-level members, separated by commas
+	data []byte
+	pos  int
 }
 
-// value consumes a value and returns the relative path of its first nested
-// unknown field, or "". A nil schema accepts anything.
-func (s *scanner) value(sc *schema, top bool) string {
-	if sc != nil && sc.typ.Kind() == reflect.Pointer {
-		sc = sc.elem
-	}
-	if sc != nil && sc.unmarshals {
-		sc = nil
-	}
-	switch s.peek() {
-	case '{':
-		return s.object(sc, top)
-	case '[':
-		return s.array(sc)
-	case '"':
-		s.quoted()
-	default:
-		for s.pos < len(s.data) && !isSeparator(s.data[s.pos]) && s.data[s.pos] != '}' && s.data[s.pos] != ']' {
-			s.pos++
+// unknownDepth consumes a value, and returns the level of its deepest unknown field, or 0 if it has none.
+func (s *scanner) unknownDepth(sc *schema) int {
+	deepest := -1 // below this level
+	visit := func(child *schema) {
+		if child == nil {
+			s.skip()
+			deepest = max(deepest, 0)
+		} else if depth := s.unknownDepth(child); depth > 0 {
+			deepest = max(deepest, depth)
 		}
 	}
-	return ""
+	switch sc = sc.structure(); {
+	case sc != nil && s.peek() == '[':
+		for i := range s.elements {
+			if sc.holds(i) {
+				visit(sc.elem)
+			} else {
+				visit(nil)
+			}
+		}
+	case sc != nil && s.peek() == '{':
+		for _, name := range s.members {
+			if f := sc.lookup(name); f != nil {
+				visit(f.schema)
+			} else {
+				visit(sc.elem) // nil unless it is a map
+			}
+		}
+	default:
+		s.skip()
+	}
+	return deepest + 1
 }
 
-func (s *scanner) object(sc *schema, top bool) (nested string) {
+// members consumes an object. It yields the offset and the name of each member, whose value the caller
+// must consume.
+func (s *scanner) members(yield func(start int, name []byte) bool) {
 	for s.pos++; s.peek() != '}'; {
-		nested = cmp.Or(nested, s.member(sc, top))
-		if nested != "" && !top {
-			sc = nil // one path is enough
+		if start := s.pos; !yield(start, unquote(s.quoted())) {
+			return
 		}
 	}
 	s.pos++
-	return nested
 }
 
-func (s *scanner) member(sc *schema, top bool) string {
-	start := s.pos
-	key := s.quoted()
-	if sc == nil {
-		return s.value(nil, false)
-	}
-	if sc.typ.Kind() == reflect.Map {
-		if path := s.value(sc.elem, false); path != "" {
-			return fmt.Sprintf("[%s]%s", key, path)
-		}
-		return ""
-	}
-	name := unquote(key)
-	if f := sc.lookup(name); f != nil {
-		if path := s.value(f.schema, false); path != "" {
-			return "." + f.name + path
-		}
-		return ""
-	}
-	s.value(nil, false)
-	if !top {
-		return "." + string(name)
-	}
-	if len(s.unknownFields) > 0 {
-		s.unknownFields = append(s.unknownFields, ',')
-	}
-	s.unknownFields = append(s.unknownFields, s.data[start:s.pos]...)
-	return ""
-}
-
-func (s *scanner) array(sc *schema) (nested string) {
+// elements is like members, for an array.
+func (s *scanner) elements(yield func(index int) bool) {
 	s.pos++
 	for i := 0; s.peek() != ']'; i++ {
-		if sc == nil || nested != "" {
-			s.value(nil, false)
-		} else if sc.typ.Kind() == reflect.Array && i >= sc.typ.Len() {
-			// The decoder drops the elements that do not fit into a Go array.
-			s.value(nil, false)
-			nested = fmt.Sprintf("[%d]", i)
-		} else if path := s.value(sc.elem, false); path != "" {
-			nested = fmt.Sprintf("[%d]%s", i, path)
+		if !yield(i) {
+			return
 		}
 	}
 	s.pos++
-	return nested
+}
+
+// skip consumes a value and returns it.
+func (s *scanner) skip() []byte {
+	s.peek()
+	for start, depth := s.pos, 0; ; {
+		switch s.peek() {
+		case '{', '[':
+			s.pos, depth = s.pos+1, depth+1
+		case '}', ']':
+			s.pos, depth = s.pos+1, depth-1
+		case '"':
+			s.quoted()
+		default:
+			for s.pos < len(s.data) && !isSeparator(s.data[s.pos]) && s.data[s.pos] != '}' && s.data[s.pos] != ']' {
+				s.pos++
+			}
+		}
+		if depth == 0 {
+			return s.data[start:s.pos]
+		}
+	}
 }
 
 // quoted consumes a string and returns it with its quotes.

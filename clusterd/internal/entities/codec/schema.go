@@ -22,12 +22,30 @@ type schema struct {
 
 // field is a struct field that appears in JSON.
 type field struct {
-	name   string // JSON name
-	path   string // Go path, for error messages
-	index  []int
-	quoted bool // has the "string" option
-	schema *schema
+	name     string // JSON name
+	path     string // Go path, for error messages
+	index    []int
+	quoted   bool // has the "string" option
+	optional bool // the encoder may omit it
+	schema   *schema
 }
+
+func (s *schema) id() structID { return structID{goType: s.typ} }
+
+// structure returns the schema behind a pointer, or nil if its values cannot have unknown fields.
+func (s *schema) structure() *schema {
+	if s.typ.Kind() == reflect.Pointer {
+		s = s.elem
+	}
+	scalar := func(s *schema) bool { return s.unmarshals || s.elem == nil && s.byName == nil }
+	if scalar(s) || s.elem != nil && scalar(s.elem) && s.typ.Kind() != reflect.Array {
+		return nil
+	}
+	return s
+}
+
+// holds reports whether a slice or an array has room for an index. The decoder drops other elements.
+func (s *schema) holds(index int) bool { return s.typ.Kind() != reflect.Array || index < s.typ.Len() }
 
 // lookup returns the field that encoding/json decodes name into, or nil.
 func (s *schema) lookup(name []byte) *field {
@@ -119,13 +137,19 @@ func (b schemaBuilder) addFields(s *schema, u usage, path string, index []int, o
 		case strings.ContainsFunc(name, invalidInName):
 			err = refuse(path, "%q is not a valid JSON field name", name)
 		case flattened:
+			first := len(s.fields)
 			err = b.addFields(s, usage{indirect(f.Type), u.addressable || pointer}, path, index, append(outer, u.typ))
+			for _, promoted := range s.fields[first:] {
+				promoted.optional = promoted.optional || pointer
+			}
 		default:
+			options := strings.Split(options, ",")
 			err = b.addField(s, usage{f.Type, u.addressable}, &field{
-				name:   cmp.Or(name, f.Name),
-				path:   path,
-				index:  index,
-				quoted: slices.Contains(strings.Split(options, ","), "string"),
+				name:     cmp.Or(name, f.Name),
+				path:     path,
+				index:    index,
+				quoted:   slices.Contains(options, "string"),
+				optional: slices.Contains(options, "omitempty") || slices.Contains(options, "omitzero"),
 			})
 		}
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
@@ -54,6 +55,8 @@ type Kind struct {
 	DecodeEvent func(*durablepb.FeedEntry) (any, error)
 	// Editors convert the states of each of the Versions for an operator.
 	Editors map[int]Editor
+	// Subjects are the types of its states, requests, results and events.
+	Subjects []*shape.Subject
 }
 
 // Editor converts between the data of a state, without its version, and JSON.

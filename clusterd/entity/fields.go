@@ -1,0 +1,94 @@
+package entity
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"sync"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/codec"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+// DropFields declares that fields were removed from T on purpose, and that their values may be lost. T is
+// a state, request, result or event of the kind, or a struct or message inside one. The declaration
+// applies wherever the kind uses the struct that had the field.
+//
+// A field is given by its JSON name or its protobuf number. The names of outer fields may precede it,
+// without indexes or map keys, as in "Items.Discount" or "items.7".
+//
+// A dropped field is removed from a state when a turn next changes that state, and is not taken for the
+// former name of a new field. Without the declaration, unknown fields of a state are kept, a change that
+// cannot keep them is refused, and so is a value whose type has both lost and gained a field.
+func DropFields[T any](fields ...string) KindOption {
+	return func(k *kindDecl) {
+		for _, field := range fields {
+			drop := codec.Drop{From: reflect.TypeFor[T](), Path: field}
+			k.drops, k.checks = append(k.drops, drop), append(k.checks, func() error { return k.checkDrop(drop) })
+		}
+	}
+}
+
+func (d *kindDecl) checkDrop(drop codec.Drop) error {
+	err := drop.Check()
+	if err == nil && !slices.ContainsFunc(d.types, func(t typeDecl) bool { return t.uses(drop) }) {
+		err = errors.New("the kind does not use that type, or only embeds it: name the outer struct")
+	}
+	if err != nil {
+		return fmt.Errorf("DropFields[%v](%q): %w", drop.From, drop.Path, err)
+	}
+	return nil
+}
+
+// valueType is the type of a state, a request, a result or an event.
+type valueType[T any] struct {
+	*codec.Codec[T]
+	typeDecl
+}
+
+// typeDecl is the part of a valueType that does not depend on its type.
+type typeDecl struct {
+	subject func() *shape.Subject // it must not be called before protobuf descriptors are initialized
+	uses    func(codec.Drop) bool
+}
+
+// declareType adds a type to a kind whose options have been applied.
+func declareType[T any](k *kindDecl, role shape.Role, name string, aliases ...string) *valueType[T] {
+	c := codec.For[T](k.drops...)
+	decl := typeDecl{uses: c.Uses, subject: sync.OnceValue(func() *shape.Subject {
+		return &shape.Subject{Kind: k.name, Role: role, Names: append([]string{name}, aliases...), Type: reflect.TypeFor[T]().String(), Shape: c.Shape()}
+	})}
+	k.types = append(k.types, decl)
+	return &valueType[T]{c, decl}
+}
+
+// read decodes a value, unless one of its fields may have been renamed. writer is nil except for the
+// request of a call.
+func (t *valueType[T]) read(ctx context.Context, sys *actor.System, data []byte, writer shape.Optional) (value T, failure *durablepb.Outcome) {
+	mismatch, err := t.DecodeAndCompare(data, &value)
+	if err != nil {
+		return *new(T), typed.Failed(fmt.Errorf("decode the %s: %w", t.subject().Role, err))
+	}
+	if mismatch != nil {
+		mismatch.Writer = writer
+	}
+	if failure = t.admit(ctx, sys, mismatch); failure != nil {
+		return *new(T), failure
+	}
+	return value, nil
+}
+
+// admit returns nil if a value with this mismatch, which may be nil, may be used. sys is nil if the value
+// is only displayed.
+func (t typeDecl) admit(ctx context.Context, sys *actor.System, mismatch *shape.Mismatch) *durablepb.Outcome {
+	if mismatch == nil || sys == nil {
+		return nil
+	}
+	return fieldguard.Of(sys).Check(ctx, t.subject(), mismatch)
+}

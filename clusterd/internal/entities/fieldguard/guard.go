@@ -1,0 +1,139 @@
+// Package fieldguard keeps a program from reading a renamed field as zero.
+//
+// Each starting host records the shapes of its types in a catalog, which is the state of a built-in
+// entity, and learns whether they conflict with those of earlier programs. Values carry no description
+// of their type. Only a value with an unknown field makes its reader consult the catalog, so other
+// values cost nothing, and do not depend on the catalog's shard.
+package fieldguard
+
+import (
+	"context"
+	"fmt"
+	"hash/maphash"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/remote/throttle"
+)
+
+// Guard checks the values that one node or client reads. It is safe for concurrent use.
+type Guard struct {
+	sys  *actor.System
+	log  *slog.Logger
+	host atomic.Pointer[Host] // nil in a client
+
+	mu       sync.Mutex
+	verdicts map[question]verdict
+	catalogs map[string]shape.Catalog // the latest that were read, by kind
+}
+
+// question stands for all values of a subject that differ from its type in the same way.
+type question struct {
+	subject  *shape.Subject
+	mismatch uint64
+}
+
+type verdict struct {
+	problem *shape.Problem // nil if the values may be read
+	expiry  time.Time
+}
+
+const (
+	verdictTTL  = 10 * time.Second
+	maxVerdicts = 1024
+)
+
+// registered ties a Guard to the lifetime of its system. It ignores messages.
+type registered struct {
+	inbox.Func
+	guard *Guard
+}
+
+// Of returns the system's guard.
+func Of(sys *actor.System) *Guard {
+	const id = "$entity.fields"
+	for registry := sys.Proto().ProcessRegistry; ; {
+		if p, ok := registry.GetLocal(id); ok {
+			return p.(registered).guard
+		}
+		g := &Guard{sys: sys, log: throttle.Logger(sys.Log()), verdicts: map[question]verdict{}, catalogs: map[string]shape.Catalog{}}
+		registry.Add(registered{func(*pa.PID, any) {}, g}, id)
+	}
+}
+
+// Check returns nil if a value may be read although it does not match its type, and otherwise a refusal.
+func (g *Guard) Check(ctx context.Context, s *shape.Subject, m *shape.Mismatch) *durablepb.Outcome {
+	h := g.host.Load()
+	isHost, complete := h != nil && h.subjects[s], len(m.Missing)+len(m.Omitted) == 0
+	if complete && !(isHost && s.Role == shape.State) { // a state may have kept the fields of two programs
+		return nil
+	}
+	q := question{s, hash(m)}
+	v, known, fresh := g.lookUp(q)
+	if !fresh {
+		catalog, err := g.read(ctx, s.Kind)
+		if err != nil && !complete && (isHost || ctx.Err() != nil) { // a client only warns: the nodes may be too old to answer
+			return typed.Refused("cannot check whether %v has renamed %s: %v", s, shape.Quote(m.Unknown), err)
+		}
+		v.problem = catalog.Judge(s, isHost, m)
+		g.remember(q, v.problem)
+		if c := m.Apparent(); !known && v.problem == nil && c.Exists() {
+			g.log.Warn("entity field may have been renamed, and reads as zero", "type", s.String(), "change", c.String())
+		}
+	}
+	switch {
+	case v.problem == nil:
+		return nil
+	case !isHost:
+		return typed.Refused("%v", v.problem)
+	}
+	refusal := g.Refuse(s, v.problem)
+	if m.Writer != nil && !h.backend.Upgrading() { // no other node would accept the call
+		refusal.Status = durablepb.Outcome_INVALID
+	}
+	return refusal
+}
+
+// Refuse reports a problem to the operator, and returns it as a refusal.
+func (g *Guard) Refuse(s *shape.Subject, p *shape.Problem) *durablepb.Outcome {
+	if h := g.host.Load(); h != nil && h.alerts.raise(s, p) {
+		g.log.Error("entity work is refused because of unknown fields", "error", p)
+	}
+	return typed.Refused("%v", p)
+}
+
+// lookUp reports an expired verdict as such to only one caller, so that the others need not wait.
+func (g *Guard) lookUp(q question) (v verdict, known, fresh bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	v, known = g.verdicts[q]
+	if fresh = time.Now().Before(v.expiry); known && !fresh {
+		g.verdicts[q] = verdict{v.problem, time.Now().Add(verdictTTL)}
+	}
+	return v, known, fresh
+}
+
+func (g *Guard) remember(q question, p *shape.Problem) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if len(g.verdicts) >= maxVerdicts {
+		clear(g.verdicts)
+	}
+	g.verdicts[q] = verdict{p, time.Now().Add(verdictTTL)}
+}
+
+var seed = maphash.MakeSeed()
+
+// hash covers everything on which the verdict about a mismatch depends.
+func hash(m *shape.Mismatch) uint64 {
+	return maphash.String(seed, fmt.Sprintf("%q %q %t", m.Unknown, m.Apparent().Gained, m.Writer == nil))
+}
