@@ -11,7 +11,7 @@ import (
 // Kind is a named actor type for remote spawn and sharding. M must be a proto.Message, an interface
 // that embeds it, or a type with a codec.
 type Kind[M any] struct {
-	// Name identifies the kind and must be the same on all nodes. It is 1 to 128 bytes long and
+	// Name identifies the kind and must be the same on all nodes. It is 1 to 128 bytes of UTF-8 and
 	// must not contain '/', '#' or '$'.
 	Name string
 	// New creates the behavior for the actor with the given id.

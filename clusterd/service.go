@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
@@ -87,14 +89,17 @@ const memberService = "member"
 // errStarted is returned by calls that belong into a service's Install.
 var errStarted = errors.New("clusterd: this method may be called only during Service.Install")
 
+// maxKindName is the limit in bytes that actor.Kind documents.
+const maxKindName = 128
+
 // Host announces to all members that this node hosts entities of kind. Call it during Install.
 func (h ServiceHandle) Host(kind string) error {
 	n := h.node
 	if n.started {
 		return errStarted
 	}
-	if !validName(kind) {
-		return fmt.Errorf("clusterd: kind %q: want 1 to 64 letters, digits, '-', '_' or '.'", kind)
+	if kind == "" || len(kind) > maxKindName || !utf8.ValidString(kind) || strings.ContainsAny(kind, "/#$") {
+		return fmt.Errorf("clusterd: kind %q: want 1 to %d bytes of UTF-8 without '/', '#' or '$'", kind, maxKindName)
 	}
 	if slices.Contains(n.kinds, kind) {
 		return fmt.Errorf("clusterd: kind %q is hosted twice", kind)
