@@ -21,7 +21,8 @@ type Starter[M any] interface {
 
 // Stopper is an optional interface of behaviors. Stopped is called after the last message, once the
 // actor's children have stopped. It is also called before a restart, while the children are still
-// running. cause is the failure, or nil for a requested stop.
+// running. cause is the failure, or nil for a requested stop. For an entity and its descendants, it
+// matches [ErrLeaseLost] if another node may already be running the entity.
 type Stopper[M any] interface {
 	// Stopped releases the behavior's resources. A panic in Stopped is recovered and logged.
 	Stopped(c *Context[M], cause error)

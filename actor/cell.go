@@ -193,7 +193,7 @@ func (c *cell[M]) callStopped(cause error) {
 	if !ok {
 		return
 	}
-	if err := safeCall(func() error { s.Stopped(&c.ctx, cause); return nil }); err != nil {
+	if err := safeCall(func() error { s.Stopped(&c.ctx, c.stopCause(cause)); return nil }); err != nil {
 		c.sys.log.Error("actor failed while stopping", "actor", c.sys.format(c.self()), "err", err)
 	}
 }

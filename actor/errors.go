@@ -21,6 +21,10 @@ var (
 	ErrMailboxFull = errors.New("actor: mailbox full")
 	// ErrNodeRemoved means that the actor's node was removed from the cluster.
 	ErrNodeRemoved = errors.New("actor: node was removed from the cluster")
+	// ErrLeaseLost is the cause that [Stopper] receives when an entity, or a descendant of one, stops
+	// on a node that has lost its lease or was removed from the cluster. A newer instance may already
+	// be running on another node, so the actor must release its resources without saving its state.
+	ErrLeaseLost = errors.New("actor: node lost its lease; the entity may be running on another node")
 	// ErrTimeout means that no reply arrived before the deadline.
 	ErrTimeout = errors.New("actor: no answer in time")
 	// ErrMessageType means that the actor does not accept messages of this type.

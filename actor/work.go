@@ -18,13 +18,13 @@ func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then fun
 	cell, ctx, gen := c.cell, c.Trace(), c.cell.gen
 	d := &cell.extra().pending
 	d.goroutines.Add(1)
-	counter := cell.workCounter()
-	if counter != nil {
-		counter.CountWork(1)
+	entity := cell.enclosingEntity()
+	if entity != nil {
+		entity.CountWork(1)
 	}
 	cell.sys.tasks.run(func() {
-		if counter != nil {
-			defer counter.CountWork(-1)
+		if entity != nil {
+			defer entity.CountWork(-1)
 		}
 		defer d.goroutines.Add(-1) // when the result is in the mailbox
 		var v T
@@ -34,23 +34,4 @@ func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then fun
 		}()
 		err = safeCall(func() (err error) { v, err = work(ctx); return err })
 	})
-}
-
-// workCounter is a mailbox that counts the running calls of [Go] by its actor and all descendants,
-// as that of an entity does.
-type workCounter interface{ CountWork(delta int32) }
-
-// workCounter returns the nearest such mailbox of this actor or an ancestor, or nil.
-func (c *core) workCounter() workCounter {
-	for ; c != nil; c = c.sys.coreOf(c.parent) {
-		if !c.hasDefaultMailbox() {
-			if counter, ok := c.custom.Mailbox.(workCounter); ok {
-				return counter
-			}
-		}
-		if c.parent == c.sys.guardian.self {
-			break
-		}
-	}
-	return nil
 }

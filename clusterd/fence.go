@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
 // fence tracks whether this node may act for its cluster. It follows the lease of rule L3, which a
@@ -13,6 +14,7 @@ import (
 type fence struct {
 	clock *clock
 	until atomic.Int64 // the lease's expiry, as a value of clock.elapsed; 0 = fenced
+	final atomic.Bool  // no other node will take over this node's work
 }
 
 // mayAct reports whether the node may act now. Any goroutine.
@@ -25,6 +27,18 @@ func (f *fence) set(l engine.Lease) {
 		return
 	}
 	f.until.Store(int64(l.Until.Sub(f.clock.start)))
+}
+
+// noteClusterEnd runs before set. In a cluster shutdown, and when the last member leaves, a node gives
+// up its lease while entities still run. Other members have drained and hold no lease when they leave.
+func (f *fence) noteClusterEnd(events []engine.Event) {
+	for _, e := range events {
+		view, _ := e.(engine.ViewActive)
+		removed, _ := e.(engine.SelfRemoved)
+		if (view.Shutdown || removed.Cause == member.CauseLeft.String()) && f.mayAct() {
+			f.final.Store(true)
+		}
+	}
 }
 
 // MayAct reports whether this node holds its lease, and may therefore run work that must be unique

@@ -194,6 +194,7 @@ func (n *Node) processReady(now time.Time) (removed bool) {
 	for {
 		rd := n.core.Ready()
 		n.wake = rd.Wake
+		n.fence.noteClusterEnd(rd.Events)
 		n.fence.set(n.core.Lease()) // before packets announce that the lease is given up
 		for _, p := range rd.Packets {
 			n.send(p)

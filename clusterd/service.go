@@ -217,6 +217,11 @@ func (h ServiceHandle) Poke(service string) { h.node.inbox.Put(tickRequest{servi
 // requested. It is safe for concurrent use.
 func (h ServiceHandle) Drained(service string) { h.node.inbox.Put(serviceDrained{service}, 0) }
 
+// MayBeReplaced reports whether other nodes may have taken over this node's work, in which case a
+// service must not save state when it stops. It is the opposite of [Node.MayAct], except that it stays
+// false in a cluster shutdown and when the last member leaves. It is safe for concurrent use.
+func (h ServiceHandle) MayBeReplaced() bool { return !h.node.MayAct() && !h.node.fence.final.Load() }
+
 // RequireMessageSize returns an error if Config.Transport limits messages to less than the given
 // size. A service calls it during Install so that it fails early instead of waiting forever for
 // messages that the transport drops.

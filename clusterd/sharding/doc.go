@@ -79,5 +79,6 @@
 // messages may overtake forwarded ones if the forwarding node leaves or is partitioned, or if the
 // slot moves again before they arrive. A handler that started under the lease may finish after the
 // lease has expired. The children of an entity do not pause when the lease expires, so fence their
-// writes too.
+// writes too. Stopped also runs without the lease, with the cause actor.ErrLeaseLost, and must not
+// save state then.
 package sharding

@@ -92,7 +92,9 @@ func (n *fakeNode) PublishMeta(key, value string) error {
 	return nil
 }
 func (n *fakeNode) MayAct() bool { return !n.fenced.Load() }
-func (n *fakeNode) Poke(string)  { n.do(func() { n.tick = time.Now() }) }
+
+func (n *fakeNode) MayBeReplaced() bool { return n.fenced.Load() }
+func (n *fakeNode) Poke(string)         { n.do(func() { n.tick = time.Now() }) }
 func (n *fakeNode) Self() clusterd.Member {
 	return clusterd.Member{Node: n.self, Status: n.status, Info: member.Info{Roles: n.roles, Kinds: n.kinds}}
 }

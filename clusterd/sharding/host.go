@@ -33,6 +33,7 @@ type node interface {
 	Post(to member.Node, service string, payload []byte)
 	Poke(service string)
 	Drained(service string)
+	MayBeReplaced() bool
 }
 
 // wrapNode combines n and its service handle.
@@ -121,7 +122,7 @@ func Ref[M any](n *clusterd.Node, k actor.Kind[M], id string) actor.Ref[M] {
 
 // Home returns the address of the node that hosts or would host the entity, as far as n knows. For
 // a durable kind, that is the primary of the entity's shard. It returns "" if no member hosts the
-// kind or sharding is not installed on n.
+// kind, if sharding is not installed on n, and for the typed kinds of package entity.
 func Home(n *clusterd.Node, kind, id string) string { return home(n, kind, id) }
 
 func home(n nodeState, kind, id string) string { return locate(n, kind, slots.Of(id)).Address }

@@ -50,7 +50,8 @@ func newService(n node) (*service, error) {
 	s.roles = map[string]string{}
 	var err error
 	s.tokens, err = router.NewTokens(router.TokensConfig{
-		System: n.System(), MayAct: n.MayAct, Poke: func() { n.Poke(serviceName) }, SlotsStopped: s.slotClosed,
+		System: n.System(), MayAct: n.MayAct, MayBeReplaced: n.MayBeReplaced,
+		Poke: func() { n.Poke(serviceName) }, SlotsStopped: s.slotClosed,
 	})
 	return s, err
 }

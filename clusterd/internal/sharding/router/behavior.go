@@ -124,7 +124,7 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	if b.user == nil && !b.entity.started { // else prepareRestart has failed, and Remember still applies
 		return
 	}
-	unused := b.restored && !b.entity.gotMessage && !b.entity.gotTerminated && cause == nil
+	unused := b.restored && !b.entity.gotMessage && !b.entity.gotTerminated && (cause == nil || cause == actor.ErrLeaseLost)
 	if b.entity.state == nil && (unused || b.entity.isMoving()) {
 		b.saveState(c)
 	}

@@ -38,7 +38,7 @@ func BenchmarkManyKinds(b *testing.B) {
 					b.Fatal(err)
 				}
 				defer sys.Close(b.Context())
-				t, err := NewTokens(TokensConfig{System: sys, MayAct: func() bool { return true }, Poke: func() {}, SlotsStopped: func(placement.Stopped) {}})
+				t, err := NewTokens(TokensConfig{System: sys, MayAct: func() bool { return true }, MayBeReplaced: func() bool { return false }, Poke: func() {}, SlotsStopped: func(placement.Stopped) {}})
 				if err != nil {
 					b.Fatal(err)
 				}

@@ -147,6 +147,7 @@ func (e *entity) passivateIfIdle(last uint32) {
 	defer q.unlock()
 	switch {
 	case !q.idleSince(last):
+	case e.mustPause(): // without the lease, Stopped could not save the state
 	case works:
 		e.owingSince = 0
 		q.lastUsed.Store(now)

@@ -55,6 +55,10 @@ func (e *entity) Postpone(msg any) bool {
 	return true
 }
 
+// MayBeReplaced is called by the actor and its descendants before their Stopped, which cannot wait
+// for the lease.
+func (e *entity) MayBeReplaced() bool { return e.tokens.cfg.MayBeReplaced() }
+
 // resume ends a pause.
 func (e *entity) resume() {
 	e.paused = false

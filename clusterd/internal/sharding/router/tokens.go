@@ -44,10 +44,11 @@ type Tokens struct {
 
 // TokensConfig is what Tokens need of their node.
 type TokensConfig struct {
-	System       *actor.System
-	MayAct       func() bool             // the node has its lease
-	Poke         func()                  // asks for a Tick soon
-	SlotsStopped func(placement.Stopped) // nothing runs in some slots any more; any goroutine
+	System        *actor.System
+	MayAct        func() bool             // the node has its lease
+	MayBeReplaced func() bool             // other nodes may be running its entities
+	Poke          func()                  // asks for a Tick soon
+	SlotsStopped  func(placement.Stopped) // nothing runs in some slots any more; any goroutine
 }
 
 // View is the part of the active view that Tokens need. It is immutable.
