@@ -131,7 +131,7 @@ func (r *recovery) careful(ctx context.Context) (careful bool) {
 }
 
 // admit waits until an attempt of inherited work may begin. The work is 0 if it is not inherited. ctx must
-// end with the run. The error matches errFatal, or is that of ctx.
+// end with the run. The error is errFatal, or that of ctx.
 func (r *recovery) admit(ctx context.Context, work workID) (*ticket, error) {
 	if work == 0 || !r.enabled() {
 		return nil, nil
@@ -142,7 +142,7 @@ func (r *recovery) admit(ctx context.Context, work workID) (*ticket, error) {
 	var plan suspects.Plan
 	r.update(func(t *suspects.Tracker) bool { plan = t.Plan(uint64(work), r.rt.caller.Now()); return false })
 	if plan.Guilty {
-		return nil, fmt.Errorf("%w (%d times)", errFatal, r.rt.host.maxCrashes)
+		return nil, errFatal
 	}
 	seats, err := r.takeSeats(ctx, plan)
 	if err != nil {

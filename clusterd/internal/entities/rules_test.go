@@ -132,7 +132,7 @@ func (s *scene) deliver(number uint64, text string) {
 var flag = shardstate.Key{Kind: shardstate.TypedPrefix + "flag", ID: "a"}
 
 func (s *scene) deliverToFlag(number uint64, method string) {
-	s.deliverSend(&durablepb.Send{Number: number, Kind: flag.Kind, Id: flag.ID, Type: method})
+	s.deliverSend(&durablepb.Send{Number: number, Kind: flag.Kind, Id: flag.ID, Type: method, Since: time.Now().UnixNano()})
 }
 
 func (s *scene) deliverSend(send *durablepb.Send) {
