@@ -31,6 +31,7 @@ const (
 )
 
 const (
+	year         = 365 * 24 * time.Hour
 	accountCount = 6
 	overdraft    = 60       // all accounts start at 0
 	closedID     = "closed" // rejects all credits
@@ -73,34 +74,40 @@ func dawdle(ctx context.Context, t transfer) {
 	}
 }
 
-var handlers = []entity.Handler{
-	debit.Handle(func(c *turn, t transfer) (string, error) {
-		if dawdle(c, t); c.State.Balance-t.Cents < -overdraft {
-			return "", errFunds
-		}
-		switch t.Via {
-		case byTimer:
-			forward.After(c, t.ID, time.Second, t)
-		case byTask:
-			approve.Start(c, t.ID, t)
-		default:
-			credit.SendOr(c, t.To, t, refund)
-		}
-		return t.ID, book(c, "debit", t, -t.Cents)
-	}),
-	forward.Handle(send),
-	approve.Handle(
-		func(a *entity.Attempt, t transfer) (entity.None, error) { dawdle(a, t); return entity.None{}, a.Err() },
-		func(c *turn, t transfer, _ entity.None, err error) error { return cmp.Or(err, send(c, t)) },
-	),
-	credit.Handle(func(c *turn, t transfer) error {
-		if dawdle(c, t); c.ID == closedID {
-			return errFunds
-		}
-		return book(c, "credit", t, t.Cents)
-	}),
-	refund.Handle(func(c *turn, f entity.FailedSend[transfer]) error {
-		return book(c, "credit", f.Request, f.Request.Cents)
-	}),
-	debited.Handle(func(a *account, id string) (int, error) { return a.Steps["debit "+id], nil }),
+var handlers = bankHandlers(dawdle)
+
+// bankHandlers returns handlers that call delay before their work.
+func bankHandlers(delay func(context.Context, transfer)) []entity.Handler {
+	return []entity.Handler{
+		debit.Handle(func(c *turn, t transfer) (string, error) {
+			if delay(c, t); c.State.Balance-t.Cents < -overdraft {
+				return "", errFunds
+			}
+			switch t.Via {
+			case byTimer:
+				forward.At(c, t.ID, time.Now().Add(time.Second), t) // After would keep the time of a wrong clock
+			case byTask:
+				approve.Start(c, t.ID, t)
+			default:
+				credit.SendOr(c, t.To, t, refund)
+			}
+			return t.ID, book(c, "debit", t, -t.Cents)
+		}),
+		forward.Handle(func(c *turn, t transfer) error { delay(c, t); return send(c, t) }),
+		approve.Handle(
+			func(a *entity.Attempt, t transfer) (entity.None, error) { delay(a, t); return entity.None{}, a.Err() },
+			func(c *turn, t transfer, _ entity.None, err error) error { delay(c, t); return cmp.Or(err, send(c, t)) },
+			entity.MaxConcurrent(4), entity.AttemptTimeout(2*time.Second), entity.GiveUpAfter(10*year),
+		),
+		credit.Handle(func(c *turn, t transfer) error {
+			if delay(c, t); c.ID == closedID {
+				return errFunds
+			}
+			return book(c, "credit", t, t.Cents)
+		}),
+		refund.Handle(func(c *turn, f entity.FailedSend[transfer]) error {
+			return book(c, "credit", f.Request, f.Request.Cents)
+		}),
+		debited.Handle(func(a *account, id string) (int, error) { return a.Steps["debit "+id], nil }),
+	}
 }

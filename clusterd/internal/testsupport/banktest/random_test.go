@@ -30,19 +30,20 @@ import (
 )
 
 var (
-	seeds = flag.Uint64("seeds", longtest.Pick[uint64](1, 40), "how many seeds TestRandomizedScenarios plays")
+	seeds = flag.Uint64("seeds", longtest.Pick[uint64](1, 24), "how many seeds TestRandomizedScenarios plays")
 	first = flag.Uint64("first", 1, "its first seed")
 )
 
 const nodes = 3
 
 // TestRandomizedScenarios makes transfers from nodes and a client, through kills, pauses, partitions,
-// stalled client connections, wrong clocks and moves.
+// stalled client connections, wrong clocks, moves, and one fault of the application. Afterwards all work
+// must complete within a bound.
 func TestRandomizedScenarios(t *testing.T) {
 	classes := map[error]int{}
 	for seed := *first; seed < *first+*seeds; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
-			s := &scenario{rnd: rand.New(rand.NewPCG(seed, 0)), outcomes: map[string]error{}}
+			s := &scenario{applicationFault: applicationFaults[seed%uint64(len(applicationFaults))], rnd: rand.New(rand.NewPCG(seed, 0)), outcomes: map[string]error{}}
 			clustertest.Run(t, nodes, s.configure, s.play)
 			for _, class := range s.outcomes {
 				classes[class]++
@@ -63,17 +64,23 @@ type scenario struct {
 	systems [nodes + 1]atomic.Pointer[actor.System]
 	stalled atomic.Pointer[stall]
 
+	applicationFault func(*scenario)
+	application
+
 	mu       sync.Mutex
 	outcomes map[string]error // by transfer: nil, or the class of its error
 }
 
 func (s *scenario) configure(i int) clusterd.Config {
 	backend := durable.Host(durable.Config{Store: &s.disks[i], Shards: 2}).(entity.Backend)
-	return clusterd.Config{Timing: engine.Fast(), Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{entity.Host(backend, handlers...), client.Gateway()}}
+	host := entity.Config{TurnTimeout: 2 * time.Second, AbandonAfter: time.Second}.Host(backend, s.program(i)...)
+	return clusterd.Config{Version: fmt.Sprint("canary=", i == s.canary), Timing: engine.Fast(), Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{host, client.Gateway()}}
 }
 
 func (s *scenario) play(k *clustertest.Kit) {
 	s.Kit = k
+	s.crashes, s.ended = make(chan int), make(chan struct{})
+	defer close(s.ended)
 	c := s.connect()
 	defer c.Close()
 	s.systems[0].Store(c.System())
@@ -81,6 +88,7 @@ func (s *scenario) play(k *clustertest.Kit) {
 		s.systems[i].Store(k.Node(i).System())
 		k.Eventually("the node is healthy", func() bool { return k.Node(i).Healthy() == nil })
 	}
+	s.must(startBeating.Call(k.T.Context(), k.Node(1), "heart", entity.None{}))
 	ctx, stop := context.WithCancel(k.T.Context())
 	var callers sync.WaitGroup
 	defer callers.Wait()
@@ -94,12 +102,19 @@ func (s *scenario) play(k *clustertest.Kit) {
 			}
 		})
 	}
-	for range 4 {
-		s.fault()
+	for _, step := range s.rnd.Perm(5) {
+		if step == 0 {
+			s.applicationFault(s)
+		} else {
+			s.fault()
+		}
+	}
+	for i := range s.systems {
+		typed.CallerOf(s.systems[i].Load()).Skew.Store(0)
 	}
 	stop()
 	callers.Wait()
-	k.Eventually("request ids, queues, sends and tasks are gone", s.idle)
+	s.checkProgress()
 	s.audit()
 }
 
@@ -142,7 +157,7 @@ func (s *scenario) transfer(rnd *rand.Rand, via entity.Caller, id string) {
 func (s *scenario) fault() {
 	i, length := 1+s.rnd.IntN(nodes), time.Duration(100+s.rnd.IntN(3500))*time.Millisecond
 	s.Slow(i, i%nodes+1, time.Duration(s.rnd.IntN(20))*time.Millisecond) // faults then find calls in flight
-	skew := []time.Duration{0, 2 * time.Second, time.Hour, 365 * 24 * time.Hour}[s.rnd.IntN(4)] * time.Duration(1-2*s.rnd.IntN(2))
+	skew := []time.Duration{0, 2 * time.Second, time.Hour, year}[s.rnd.IntN(4)] * time.Duration(1-2*s.rnd.IntN(2))
 	typed.CallerOf(s.systems[s.rnd.IntN(nodes+1)].Load()).Skew.Store(int64(skew))
 	time.Sleep(time.Duration(s.rnd.IntN(800)) * time.Millisecond)
 	switch s.rnd.IntN(6) {
@@ -150,8 +165,7 @@ func (s *scenario) fault() {
 		s.Kill(i)
 		s.disks[i].Crash()
 		time.Sleep(length)
-		s.Restart(i)
-		s.systems[i].Store(s.Node(i).System())
+		s.restart(i)
 	case 1:
 		s.Freeze(i)
 		time.Sleep(length)
@@ -169,6 +183,39 @@ func (s *scenario) fault() {
 		_ = durable.Transfer(ctx, s.Node(i), uint16(s.rnd.IntN(slots.Count)), s.Address(i)) // a move that fails is a fault too
 	}
 	s.Settle()
+}
+
+func (s *scenario) restart(i int) {
+	s.Restart(i)
+	s.systems[i].Store(s.Node(i).System())
+}
+
+func (s *scenario) must(err error) {
+	if s.T.Helper(); err != nil {
+		s.T.Fatal(err)
+	}
+}
+
+// checkProgress waits for all work after the last fault. A hung call holds its entity for a minute, and a
+// shard may need a minute and a half to correct its timers.
+func (s *scenario) checkProgress() {
+	const bound = 2 * time.Minute
+	began, beats := time.Now(), s.beats.Load()
+	for !s.idle() || s.beats.Load() < beats+2 {
+		if time.Since(began) > bound {
+			total, _ := s.books()
+			for i := 1; i <= nodes; i++ {
+				s.T.Logf("node %d: %+v", i, entities.Of(s.Node(i).System()).TypedStats().Usage)
+			}
+			s.T.Fatalf("%v after the last fault, the total is %d, and the repeating timer has fired %d times", bound, total, s.beats.Load()-beats)
+		}
+	}
+	for i := range accountCount {
+		_, err := debit.Call(s.T.Context(), s.Node(1), fmt.Sprint(i), transfer{Cents: 1<<30 + 1}, entity.Key("last"))
+		if !errors.Is(err, errFunds) {
+			s.T.Errorf("account %d does not handle a call: %v", i, err)
+		}
+	}
 }
 
 // stall delays one direction of the client's existing connections. New ones overtake them.

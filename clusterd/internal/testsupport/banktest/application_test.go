@@ -1,0 +1,178 @@
+package banktest
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// This file has the faults of the application that runs beside the bank.
+
+var applicationFaults = []func(*scenario){(*scenario).runFatalWork, (*scenario).rollBack, (*scenario).hang, (*scenario).overload}
+
+// application is what a scenario shares with its handlers.
+type application struct {
+	canary        int // the node that runs the newer program, or 0
+	hanging, slow atomic.Bool
+	delays, beats atomic.Int64
+	stoppedTasks  atomic.Int64
+	crashes       chan int // the nodes whose process is to die
+	ended         chan struct{}
+}
+
+type (
+	none           = entity.None
+	sideTurn       = entity.Context[none]
+	address        struct{ Visits int }
+	addressV2      struct{ Visits, Zip int }
+	profile[A any] struct{ Address A }
+)
+
+var (
+	sides        = entity.Define[none]("side")
+	startBeating = entity.NewCommand[none](sides, "start-beating")
+	beat         = entity.NewCommand[none](sides, "beat")
+	arm          = entity.NewCommand[int](sides, "arm")
+	fatalTurn    = entity.NewCommand[none](sides, "fatal-turn")
+	fatalTask    = entity.NewTask[bool, none](sides, "fatal-task") // with false, its outcome is fatal instead
+
+	profilesV2 = entity.Define[profile[addressV2]]("profile")
+	visit      = entity.NewCommand[none](entity.Define[profile[address]]("profile"), "visit")
+	visitV2    = entity.NewCommand[none](profilesV2, "visit")
+)
+
+var fatalWork = []func(*sideTurn){
+	func(c *sideTurn) { fatalTask.Start(c, "", true) },
+	func(c *sideTurn) { fatalTask.Start(c, "", false) },
+	func(c *sideTurn) { fatalTurn.At(c, "fatal", time.Time{}, none{}) },
+	func(c *sideTurn) { fatalTurn.Send(c, "victim", none{}) },
+}
+
+func (s *scenario) program(node int) []entity.Handler {
+	die := func(ctx context.Context) error {
+		select {
+		case s.crashes <- node:
+			<-ctx.Done()
+		case <-ctx.Done():
+		}
+		return ctx.Err()
+	}
+	visitor := visit.Handle(func(c *entity.Context[profile[address]], _ none) error { c.State.Address.Visits++; return nil })
+	if node == s.canary {
+		visitor = visitV2.Handle(func(c *entity.Context[profile[addressV2]], _ none) error { c.State.Address.Zip++; return nil })
+	}
+	return append(bankHandlers(s.delay), visitor,
+		startBeating.Handle(func(c *sideTurn, _ none) error { beat.Every(c, "beat", 3*time.Second, none{}); return nil }),
+		beat.Handle(func(*sideTurn, none) error { s.beats.Add(1); return nil }),
+		arm.Handle(func(c *sideTurn, i int) error { fatalWork[i](c); return nil }),
+		fatalTurn.Handle(func(c *sideTurn, _ none) error { return die(c) }),
+		fatalTask.Handle(func(a *entity.Attempt, fatal bool) (none, error) {
+			if fatal {
+				return none{}, die(a)
+			}
+			return none{}, nil
+		}, func(c *sideTurn, fatal bool, _ none, _ error) error {
+			if !fatal {
+				return die(c)
+			}
+			s.stoppedTasks.Add(1)
+			return nil
+		}),
+	)
+}
+
+func (a *application) delay(ctx context.Context, t transfer) {
+	switch {
+	case a.hanging.Load() && a.delays.Add(1)%3 == 0:
+		<-a.ended
+	case a.slow.Load():
+		time.Sleep(50 * time.Millisecond)
+	default:
+		dawdle(ctx, t)
+	}
+}
+
+// runFatalWork kills and restarts each process that runs one piece of work, until that is stopped.
+func (s *scenario) runFatalWork() {
+	const maxDeaths = 10 // a move during a crash can lose its count
+	s.must(arm.Call(s.T.Context(), caller{s.systems[0].Load()}, "hazard", s.rnd.IntN(len(fatalWork))))
+	for began, deaths := time.Now(), 0; deaths <= maxDeaths && time.Since(began) < 5*time.Minute; {
+		select {
+		case node := <-s.crashes:
+			deaths++
+			s.Kill(node)
+			s.disks[node].Crash()
+			time.Sleep(time.Duration(s.rnd.IntN(1500)) * time.Millisecond)
+			s.restart(node)
+			s.Settle()
+		case <-time.After(time.Second):
+			if s.stoppedTasks.Load() > 0 || s.discardFatalWork() {
+				s.T.Log("deaths:", deaths)
+				return
+			}
+		}
+	}
+	s.T.Fatal("the fatal work was not stopped")
+}
+
+// discardFatalWork reports whether there was any.
+func (s *scenario) discardFatalWork() bool {
+	for p, err := range entity.Parked(s.T.Context(), s.Node(1)) {
+		if s.must(err); p.Kind != "side" {
+			s.T.Fatalf("innocent work is parked: %+v", p)
+		}
+		s.must(p.Discard(s.T.Context(), s.Node(1)))
+		return true
+	}
+	return false
+}
+
+// hang makes some handlers and attempts ignore their context for good.
+func (s *scenario) hang() {
+	s.hanging.Store(true)
+	time.Sleep(2 * time.Second)
+	s.hanging.Store(false)
+}
+
+// overload offers the accounts several times their capacity.
+func (s *scenario) overload() {
+	s.slow.Store(true)
+	defer s.slow.Store(false)
+	var calls sync.WaitGroup
+	for i := range 300 {
+		rnd := rand.New(rand.NewPCG(s.rnd.Uint64(), 0))
+		calls.Go(func() { s.transfer(rnd, caller{s.systems[i%len(s.systems)].Load()}, fmt.Sprint("burst.", i)) })
+		time.Sleep(2 * time.Millisecond)
+	}
+	calls.Wait()
+}
+
+// rollBack lets one node store a new nested field, and then returns it to the older program.
+func (s *scenario) rollBack() {
+	const profiles = 4
+	node := 1 + s.rnd.IntN(nodes)
+	for _, s.canary = range []int{node, 0} {
+		_ = s.Node(node).Close() // a leave that fails is a fault too
+		s.restart(node)
+		s.Settle()
+		s.Eventually("the node is healthy", func() bool { return s.Node(node).Healthy() == nil })
+		for i := range profiles {
+			ctx, cancel := context.WithTimeout(s.T.Context(), time.Second)
+			_ = durable.Transfer(ctx, s.Node(node), slots.Of(fmt.Sprint(i)), s.Address(node)) // a wrong clock may prevent it
+			cancel()
+			s.must(visit.Call(s.T.Context(), s.Node(node), fmt.Sprint(i), none{}))
+		}
+	}
+	for e, err := range profilesV2.List(s.T.Context(), s.Node(node)) {
+		if s.must(err); e.State.Address.Visits+e.State.Address.Zip != 2 {
+			s.T.Errorf("after two visits, profile %s is %+v", e.ID, *e.State)
+		}
+	}
+}
