@@ -2,6 +2,7 @@ package pgtest
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -50,6 +51,13 @@ func (s *Server) Set(t testing.TB, name, value string) {
 	s.Query(t, "ALTER SYSTEM SET "+name+" = '"+value+"'")
 	s.Query(t, "SELECT pg_reload_conf()")
 	s.Await(t, "current_setting('"+name+"') = '"+value+"'")
+}
+
+// OrdinaryRole creates the role "app", whose only privilege is to create schemas, and returns its URL.
+func (s *Server) OrdinaryRole(t testing.TB) string {
+	t.Helper()
+	s.Query(t, "CREATE ROLE app LOGIN PASSWORD '"+s.password+"'; GRANT CREATE ON DATABASE postgres TO app")
+	return strings.Replace(s.URL(), "//postgres:", "//app:", 1)
 }
 
 func must(t testing.TB, err error) {

@@ -20,6 +20,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/internal/pgtest"
 )
 
 // A backend of the conformance suite returns the backend for each of two nodes.
@@ -33,6 +34,9 @@ var backends = map[string]func(*testing.T) func(node int) entity.Backend{
 	"postgres": func(t *testing.T) func(int) entity.Backend { return onEachNode(small.New(newDatabase(t).Pool)) },
 	"postgres without cache": func(t *testing.T) func(int) entity.Backend {
 		return onEachNode(postgres.Config{Shards: shards, Schema: "user", CacheBytes: 1}.New(newDatabase(t).Pool))
+	},
+	"ordinary role with one connection": func(t *testing.T) func(int) entity.Backend {
+		return onEachNode(small.New(connectWith(t, pgtest.Start(t).OrdinaryRole(t), 1).Pool))
 	},
 	"pgbouncer": func(t *testing.T) func(int) entity.Backend {
 		return onEachNode(small.New(connect(t, postgrestest.PgBouncer(t, postgrestest.Database(t))).Pool))

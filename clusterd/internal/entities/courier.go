@@ -29,7 +29,7 @@ func (c *courier) deliverDue() time.Time {
 	}
 	now := time.Now()
 	for _, confirmed := range confirmations {
-		if r.outbox.Confirm(confirmed, now) {
+		if r.state.InEpoch(confirmed.Epoch) && r.outbox.Confirm(confirmed, now) {
 			r.log.Confirm(confirmed)
 		}
 	}
@@ -57,7 +57,7 @@ func (c *courier) send(p outbox.Packet, now time.Time) {
 		c.rt.log.Warn("durable send is delayed", "kind", p.To.Kind, "id", p.To.ID, "error", errUnconfirmed)
 	}
 	if s := c.run.shard; c.rt.hasKind(p.To.Kind) {
-		s.relay.send(p.To, &durablepb.Delivery{Shard: uint32(s.index), Low: p.Low, Sends: p.Sends})
+		s.relay.send(p.To, &durablepb.Delivery{Shard: uint32(s.index), Low: p.Low, Sends: p.Sends, Epoch: c.run.state.Epoch()})
 	} else if p.Expired(now) {
 		c.abandon(p, ErrBadID, now)
 	}

@@ -28,7 +28,7 @@ func confirmTaken(r *run, e *entity, m *call, d *durablepb.Delivery) {
 	if n == 0 {
 		return
 	}
-	confirmed := &durablepb.Confirmed{Kind: e.key.Kind, Id: e.key.ID, Number: d.Sends[n-1].Number}
+	confirmed := &durablepb.Confirmed{Kind: e.key.Kind, Id: e.key.ID, Number: d.Sends[n-1].Number, Epoch: r.state.Epoch()}
 	if r.rt.cfg.without.committed {
 		r.rt.answer(m.from, confirmed)
 		return

@@ -68,7 +68,7 @@ func newRun(s *shard, number uint64, state *shardstate.State) *run {
 		outbox: outbox.New(outbox.Config{State: state, LastNumber: lastSent, Windows: rt.windows, Reachable: rt.canReach}),
 	}
 	r.timers.Wall = rt.caller.Wall
-	r.ctx, r.cancel = context.WithCancel(router.WithTerm(context.Background(), fmt.Sprintf("%012x", rt.backend.Generation()), term))
+	r.ctx, r.cancel = typed.WithEpoch(router.WithTerm(context.Background(), fmt.Sprintf("%012x", rt.backend.Generation()), term), rt.sys, state.Epoch())
 	s.cancelAtEndOfRun(r.cancel)
 	return r
 }

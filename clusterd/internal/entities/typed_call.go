@@ -63,6 +63,8 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 	x.open[id] = c
 	a.bytes += queueCost(m)
 	switch known := x.knownOutcome(c); {
+	case !x.run.state.InEpoch(attempt.Epoch):
+		x.reply(a, c, typed.Refused("the database server has restarted or failed over, and shards are reloading"))
 	case known != nil:
 		x.reply(a, c, known)
 	case c.method == nil || c.method.Role == typed.Internal || attempt.Query != (c.method.Role == typed.Query):
@@ -94,7 +96,7 @@ func wellFormed(c *durablepb.Call) bool {
 // repeats reports whether next is a later attempt that can take the place of previous.
 func repeats(next, previous *durablepb.Call) bool {
 	return next.Attempt > previous.Attempt && len(next.Request) == len(previous.Request) &&
-		next.Query == previous.Query && next.FromTurn == previous.FromTurn
+		next.Epoch == previous.Epoch && next.Query == previous.Query && next.FromTurn == previous.FromTurn
 }
 
 var expiredOutcome = typed.Refused("the deadline passed before the entity could handle the call")

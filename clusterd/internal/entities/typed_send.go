@@ -41,7 +41,7 @@ func (x *turnExecutor) acceptPacket(m *call, d *durablepb.Delivery) {
 		queued += p.cost
 		duplicate = duplicate || p.delivery.Shard == d.Shard
 	}
-	if m.from == nil || duplicate || queued >= maxEntityQueueBytes {
+	if m.from == nil || duplicate || !x.run.state.InEpoch(d.Epoch) || queued >= maxEntityQueueBytes {
 		x.queue.release(m)
 	} else {
 		a.packets = append(a.packets, &packet{m, d, queueCost(m)})

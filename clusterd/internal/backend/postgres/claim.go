@@ -3,6 +3,9 @@ package postgres
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -20,16 +23,30 @@ func (d *Driver) claimWanted(ctx context.Context) {
 	d.mu.Lock()
 	wanted := d.table.Wanted()
 	d.mu.Unlock()
+	maps.DeleteFunc(d.skipped, func(shard int, _ time.Time) bool { return !slices.Contains(wanted, shard) })
 	var err error
 	for shards := range slices.Chunk(wanted, claimBatch) {
 		if d.mayAct() && d.leaseFault.get() == nil {
 			err = cmp.Or(err, d.claim(ctx, shards))
 		}
 	}
+	err = cmp.Or(err, d.checkBlocked())
 	d.claimFault.set(err)
 	if d.noteError(ctx, "claim shards", err); err != nil {
 		pause(ctx, claimInterval, nil) // the reports of other nodes must not hasten the retry
 	}
+}
+
+var errClaimBlocked = errors.New("another transaction keeps its row in the table shards locked")
+
+// checkBlocked returns an error if claims have skipped a shard for half a lease.
+func (d *Driver) checkBlocked() error {
+	for _, shard := range slices.Sorted(maps.Keys(d.skipped)) {
+		if time.Since(d.skipped[shard]) > d.cfg.Lease/2 {
+			return fmt.Errorf("shard %d has no primary, because %w", shard, errClaimBlocked)
+		}
+	}
+	return nil
 }
 
 func (d *Driver) claim(ctx context.Context, shards []int) error {
@@ -64,14 +81,20 @@ func (d *Driver) claim(ctx context.Context, shards []int) error {
 	if d.checkChain(chain, err); err != nil || chain != d.chain {
 		return err
 	}
+	for _, row := range claims {
+		d.skipped[row.Shard] = cmp.Or(d.skipped[row.Shard], time.Now())
+	}
 	for _, row := range claimed {
+		delete(d.skipped, row.Shard)
 		err = cmp.Or(err, d.beginRun(row, states[row.Shard]))
 	}
 	return err
 }
 
 func (d *Driver) claimAndLoad(ctx context.Context, chain *pgstore.Chain, claims []pgstore.ShardRow) ([]pgstore.ShardRow, map[int]*shardstate.State, error) {
-	claimed, err := d.db.Claim(ctx, chain, claims)
+	limited, cancel := context.WithTimeout(ctx, d.cfg.leaseTimeout())
+	defer cancel()
+	claimed, err := d.db.Claim(limited, chain, claims)
 	if len(claimed) == 0 {
 		return nil, nil, err
 	}
@@ -82,6 +105,6 @@ func (d *Driver) claimAndLoad(ctx context.Context, chain *pgstore.Chain, claims 
 	for _, row := range claimed {
 		shards = append(shards, row.Shard)
 	}
-	states, err := d.db.LoadShards(ctx, shards)
+	states, err := d.db.LoadShards(ctx, chain.Epoch(), shards)
 	return claimed, states, err
 }

@@ -36,6 +36,13 @@ type Config struct {
 	Lease      time.Duration
 }
 
+// leaseTimeout bounds the transactions that lock the cluster's row. If one hangs, the lease lasts long
+// enough to try another connection, and for other nodes to terminate it.
+func (c Config) leaseTimeout() time.Duration { return c.Lease * 2 / 5 }
+
+// commitTimeout bounds the transactions that lock the rows of shards.
+func (c Config) commitTimeout() time.Duration { return c.Lease * 3 / 2 }
+
 // Driver is the backend of one node.
 type Driver struct {
 	cfg  Config
@@ -55,8 +62,9 @@ type Driver struct {
 
 	shards     []shard
 	leaseUntil atomic.Pointer[time.Time]
-	leaseFault fault // of the latest renewal
-	claimFault fault // of the latest attempt to claim shards
+	leaseFault fault             // of the latest renewal
+	claimFault fault             // of the latest attempt to claim shards
+	skipped    map[int]time.Time // since when claims skip each shard; owned by the goroutine that claims
 	upgrading  atomic.Bool
 	started    atomic.Bool // every shard has had a primary
 	counters
@@ -70,6 +78,7 @@ type Driver struct {
 	joined   uint64 // this node's first view in that cluster
 	table    *ownership.Table
 	lease    ownership.Lease
+	former   ownership.Predecessor // until this cluster holds the schema
 	chain    *pgstore.Chain
 	ready    []*run // that have commands and no commit in flight, oldest first
 	leaving  bool   // the node waits for Drained
@@ -78,7 +87,7 @@ type Driver struct {
 // Install attaches a new driver to a node.
 func Install(n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Config) (err error) {
 	d := &Driver{
-		cfg: cfg, db: db, node: n, log: throttle.Logger(n.System().Log()), shards: make([]shard, db.Shards),
+		cfg: cfg, db: db, node: n, log: throttle.Logger(n.System().Log()), shards: make([]shard, db.Shards), skipped: map[int]time.Time{},
 		reconcileNow: newSignal(), renewNow: newSignal(), claimNow: newSignal(), writeNow: newSignal(), upgradeNow: newSignal(),
 	}
 	d.entityLoads, d.keyLoads = newLoader(d, db.LoadEntities), newLoader(d, db.LoadKeys)

@@ -4,17 +4,31 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 )
 
-var errOtherCluster = errors.New("another cluster of the same name holds the schema")
+var (
+	errOtherCluster  = errors.New("another cluster of the same name holds the schema")
+	errFormerMembers = errors.New("the cluster has recovered without some members, whose lease on the schema may still be valid")
+)
+
+// sameCluster reports whether two identities differ at most in their branches.
+func sameCluster(a, b string) bool {
+	a, _, _ = strings.Cut(a, "/")
+	b, _, _ = strings.Cut(b, "/")
+	return a == b
+}
 
 // setCluster gives up everything that this node holds for its previous cluster. Callers hold the lock.
 func (d *Driver) setCluster(identity string, view uint64) {
 	d.dropShards()
+	if d.former = (ownership.Predecessor{}); sameCluster(identity, d.identity) {
+		d.former = d.table.Predecessor(d.lease.Tenure())
+	}
 	d.identity, d.joined, d.lease = identity, view, ownership.Lease{Duration: d.cfg.Lease}
 	d.leaseUntil.Store(new(time.Time))
 	d.renewNow.raise()
@@ -34,12 +48,16 @@ func (d *Driver) renew(ctx context.Context) {
 	}
 	began := time.Now()
 	identity, joined, chain, abandoned, finished := d.identity, d.joined, d.chain, d.lease.Abandoned(began), d.table.Finished()
+	former, succeeds := d.former, d.table.Succeeds(d.former)
 	d.mu.Unlock()
 	if identity == "" || finished || !d.node.MayAct() {
 		return
 	}
-	limited, cancel := context.WithTimeout(ctx, d.cfg.Lease*2/5) // leaves time for another connection
+	limited, cancel := context.WithTimeout(ctx, d.cfg.leaseTimeout())
 	defer cancel()
+	if succeeds {
+		d.noteError(ctx, "release the schema", d.db.Release(limited, former.Tenure, former.View))
+	}
 	holder, err := d.db.Renew(limited, chain, identity, joined, abandoned)
 	d.noteError(ctx, "renew the lease", err)
 	d.update(func() {
@@ -57,14 +75,22 @@ func (d *Driver) renew(ctx context.Context) {
 }
 
 func (d *Driver) refused(holder pgstore.Holder) {
+	d.lease.Refused(time.Now(), holder.Counter)
+	if sameCluster(holder.Identity, d.identity) {
+		if !errors.Is(d.leaseFault.get(), errFormerMembers) {
+			d.log.Info("waiting for former members to restart, or for their database lease to expire")
+		}
+		d.leaseFault.set(fmt.Errorf("%w; it continues when they have restarted, or after %v", errFormerMembers, d.cfg.Lease*3/2))
+		return
+	}
 	if !errors.Is(d.leaseFault.get(), errOtherCluster) {
 		d.log.Warn("waiting for another cluster to give up the database schema", "holder", holder.Identity)
 	}
-	d.lease.Refused(time.Now(), holder.Counter)
 	d.leaseFault.set(fmt.Errorf("%w; this one takes over %v after that one has stopped", errOtherCluster, d.cfg.Lease*3/2))
 }
 
 func (d *Driver) renewed(began time.Time, holder pgstore.Holder) {
+	d.former = ownership.Predecessor{}
 	if d.lease.Renewed(began, holder.Tenure) {
 		d.dropShards()
 	}
@@ -74,18 +100,20 @@ func (d *Driver) renewed(began time.Time, holder pgstore.Holder) {
 	}
 }
 
-// checkChain drops all shards if err shows that the database has lost commits on which they depend. It
-// reports whether err is of that kind. Callers hold the lock.
+// checkChain drops all shards if err shows that the database may have lost commits on which they depend.
+// It reports whether err is of that kind. Callers hold the lock.
 func (d *Driver) checkChain(chain *pgstore.Chain, err error) bool {
 	lost := errors.Is(err, pgstore.ErrLostCommits)
-	if lost && chain == d.chain {
+	broken := lost || errors.Is(err, pgstore.ErrNewEpoch)
+	if broken && chain == d.chain {
 		d.dropShards()
-		if !d.chainExpired() {
+		d.renewNow.raise()
+		if lost && !d.chainExpired() {
 			d.log.Error("database has lost acknowledged commits; reloading all entities")
 			d.lostCommitsAt.Store(new(time.Now()))
 		}
 	}
-	return lost
+	return broken
 }
 
 // chainExpired reports whether the receipts of the chain may have been deleted because of their age.

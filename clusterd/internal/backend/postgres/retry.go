@@ -50,7 +50,9 @@ func (r *retrier) try(ctx context.Context) bool {
 	if !d.isCurrent(p.run) {
 		return true
 	}
-	committed, err := d.db.Resolve(ctx, r.failed.receipt, p.fence(), r.nextToken)
+	limited, cancel := context.WithTimeout(ctx, d.cfg.commitTimeout())
+	defer cancel()
+	committed, err := d.db.Resolve(limited, r.failed.receipt, p.fence(), r.nextToken)
 	if d.noteError(ctx, "resolve a commit", err); err != nil {
 		return d.fail(p.run, err)
 	}

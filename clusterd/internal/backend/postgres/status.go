@@ -52,11 +52,15 @@ func (d *Driver) findings() (all []health.Finding) {
 	add := func(c *health.Condition, text, remedy string) {
 		all = append(all, health.Finding{Condition: c, Text: text, Remedy: remedy})
 	}
-	switch err, last, lost := d.leaseFault.get(), d.lastFailure.Load(), d.lostCommitsAt.Load(); {
+	switch err, claim, last, lost := d.leaseFault.get(), d.claimFault.get(), d.lastFailure.Load(), d.lostCommitsAt.Load(); {
 	case errors.Is(err, errOtherCluster):
 		add(health.DatabaseUnavailable, err.Error(), "if this lasts, stop the other cluster, or give all nodes the same seeds")
+	case errors.Is(err, errFormerMembers):
+		add(health.DatabaseUnavailable, err.Error(), "if this lasts, stop the nodes that the cluster has recovered without")
 	case err != nil:
 		add(health.DatabaseUnavailable, err.Error(), "check the server, the network and the size of the pool; the node recovers automatically")
+	case errors.Is(claim, errClaimBlocked):
+		add(health.DatabaseUnavailable, claim.Error(), "find the oldest transaction in pg_stat_activity, and end it with pg_terminate_backend")
 	case lost != nil && time.Since(*lost) < reportLossFor:
 		add(health.DatabaseDegraded, pgstore.ErrLostCommits.Error(), "check the writes made before "+lost.UTC().Format(time.RFC3339)+", and use synchronous replication")
 	case last != nil && time.Since(last.at) < reportErrorFor:

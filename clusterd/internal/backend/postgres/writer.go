@@ -93,7 +93,9 @@ func (d *Driver) commit(ctx context.Context, parts ...part) attempt {
 		batch.Add(p.fence(), p.state, p.commands)
 	}
 	a := attempt{began: time.Now(), receipt: parts[0].chain.Next()}
-	a.owned, a.err = d.db.Commit(ctx, a.receipt, &batch)
+	limited, cancel := context.WithTimeout(ctx, d.cfg.commitTimeout())
+	defer cancel()
+	a.owned, a.err = d.db.Commit(limited, a.receipt, &batch)
 	d.commitTimes.Add(time.Since(a.began))
 	d.noteError(ctx, "commit", a.err)
 	return a

@@ -400,7 +400,8 @@ type Delivery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
 	Low           uint64                 `protobuf:"varint,2,opt,name=low,proto3" json:"low,omitempty"`
-	Sends         []*Send                `protobuf:"bytes,3,rep,name=sends,proto3" json:"sends,omitempty"` // in order
+	Sends         []*Send                `protobuf:"bytes,3,rep,name=sends,proto3" json:"sends,omitempty"`   // in order
+	Epoch         int64                  `protobuf:"fixed64,4,opt,name=epoch,proto3" json:"epoch,omitempty"` // of the sender's database server, if any
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -456,12 +457,20 @@ func (x *Delivery) GetSends() []*Send {
 	return nil
 }
 
+func (x *Delivery) GetEpoch() int64 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
 // Confirmed acknowledges all sends to an entity up to a number.
 type Confirmed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
 	Id            string                 `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
 	Number        uint64                 `protobuf:"varint,3,opt,name=number,proto3" json:"number,omitempty"`
+	Epoch         int64                  `protobuf:"fixed64,4,opt,name=epoch,proto3" json:"epoch,omitempty"` // of the receiver's database server, if any; never stored
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -513,6 +522,13 @@ func (x *Confirmed) GetId() string {
 func (x *Confirmed) GetNumber() uint64 {
 	if x != nil {
 		return x.Number
+	}
+	return 0
+}
+
+func (x *Confirmed) GetEpoch() int64 {
+	if x != nil {
+		return x.Epoch
 	}
 	return 0
 }
@@ -2109,15 +2125,17 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x05Taken\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x10\n" +
-	"\x03low\x18\x03 \x01(\x04R\x03low\"`\n" +
+	"\x03low\x18\x03 \x01(\x04R\x03low\"v\n" +
 	"\bDelivery\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x10\n" +
 	"\x03low\x18\x02 \x01(\x04R\x03low\x12,\n" +
-	"\x05sends\x18\x03 \x03(\v2\x16.pando.durable.v1.SendR\x05sends\"G\n" +
+	"\x05sends\x18\x03 \x03(\v2\x16.pando.durable.v1.SendR\x05sends\x12\x14\n" +
+	"\x05epoch\x18\x04 \x01(\x10R\x05epoch\"]\n" +
 	"\tConfirmed\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x16\n" +
-	"\x06number\x18\x03 \x01(\x04R\x06number\"`\n" +
+	"\x06number\x18\x03 \x01(\x04R\x06number\x12\x14\n" +
+	"\x05epoch\x18\x04 \x01(\x10R\x05epoch\"`\n" +
 	"\x04List\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +

@@ -99,6 +99,7 @@ type Call struct {
 	ReceiptBytes   uint32 `protobuf:"varint,14,opt,name=receipt_bytes,json=receiptBytes,proto3" json:"receipt_bytes,omitempty"`            // from the Outcome of an earlier attempt
 	Delivered      bool   `protobuf:"varint,15,opt,name=delivered,proto3" json:"delivered,omitempty"`                                      // this is no attempt: it reports that the reply has arrived, and has no sender
 	OptionalFields []byte `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // a shape.Optional for the type of the request; older callers send none
+	Epoch          int64  `protobuf:"fixed64,30,opt,name=epoch,proto3" json:"epoch,omitempty"`                                             // of the database server of the calling handler's shard, if any
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -243,6 +244,13 @@ func (x *Call) GetOptionalFields() []byte {
 		return x.OptionalFields
 	}
 	return nil
+}
+
+func (x *Call) GetEpoch() int64 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
 }
 
 // Reply answers one attempt.
@@ -1003,7 +1011,7 @@ var File_pando_durable_typed_proto protoreflect.FileDescriptor
 
 const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\"\xe4\x03\n" +
+	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\"\xfa\x03\n" +
 	"\x04Call\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x18\n" +
@@ -1023,7 +1031,8 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"task_start\x18\r \x01(\x10R\ttaskStart\x12#\n" +
 	"\rreceipt_bytes\x18\x0e \x01(\rR\freceiptBytes\x12\x1c\n" +
 	"\tdelivered\x18\x0f \x01(\bR\tdelivered\x12,\n" +
-	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01B\x12\n" +
+	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01\x12\x14\n" +
+	"\x05epoch\x18\x1e \x01(\x10R\x05epochB\x12\n" +
 	"\x10_optional_fields\"h\n" +
 	"\x05Reply\x123\n" +
 	"\aoutcome\x18\x01 \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x12\x12\n" +

@@ -25,6 +25,7 @@ type State struct {
 	span  int    // how many slots it has
 
 	partial bool // see NewPartial
+	epoch   int64
 
 	mu       sync.RWMutex
 	run      uint64

@@ -103,6 +103,9 @@ func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
 			call.TaskStart, call.KeyHorizon = task.start, task.end
 		}
 		call.ReceiptBytes = outcome.GetReceiptBytes()
+		if call.Epoch = c.epochOf(ctx); ctx.Err() != nil {
+			break
+		}
 		var stopped bool
 		switch outcome, stopped = c.attempt(ctx, r, call, max(min(timeout, left), 1)); outcome.Status {
 		case durablepb.Outcome_OK, durablepb.Outcome_REJECTED, durablepb.Outcome_FAILED:

@@ -15,6 +15,7 @@ type Conn struct {
 	pooled *pgxpool.Conn
 	spare  *pgxpool.Pool // nil if the connection is from the application's pool
 	class  Class
+	epoch  int64
 }
 
 // Release rolls back an open transaction, and returns the connection. cause is the error that ended the

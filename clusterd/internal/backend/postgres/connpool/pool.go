@@ -23,8 +23,9 @@ type Pool struct {
 	spares  spares
 	blocked atomic.Bool // the next transaction first terminates the abandoned ones
 
-	mu    sync.Mutex
-	inUse map[*Conn]bool
+	mu     sync.Mutex
+	inUse  map[*Conn]bool
+	epochs []int64 // of the servers that were reached, in that order
 }
 
 // pools maps each *pgxpool.Pool to its weak.Pointer[Pool].

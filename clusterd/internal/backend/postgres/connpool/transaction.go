@@ -10,17 +10,18 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-// Timeout bounds [Pool.Send], the start of a [Tx], and each pause within [Pool.Transact].
+// Timeout bounds [Pool.Send], the BEGIN of a [Tx], and each pause within [Pool.Transact].
 const Timeout = 15 * time.Second
 
 const (
-	beginSQL = "BEGIN ISOLATION LEVEL READ COMMITTED"
+	beginSQL  = "BEGIN ISOLATION LEVEL READ COMMITTED"
+	serverSQL = `SELECT current_setting('transaction_read_only') = 'on', ` + EpochSQL
 	// settings fixes synchronous_commit even if it is on, because a reload could turn it off before the commit.
 	settings = `set_config('client_encoding', 'UTF8', true), set_config('client_min_messages', 'warning', true),
 		set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), true)`
-	batchSettingsSQL = `SELECT current_setting('transaction_read_only') = 'on', pg_advisory_xact_lock_shared(` + markerKey + `, $1::int),
+	batchSettingsSQL = serverSQL + `, pg_advisory_xact_lock_shared(` + markerKey + `, $1::int),
 		set_config('lock_timeout', least(1000, $1::int / 2 + 1)::text, true), ` + settings
-	interactiveSettingsSQL = `SELECT current_setting('transaction_read_only') = 'on', pg_advisory_xact_lock_shared(` + markerKey + `, %[1]d),
+	interactiveSettingsSQL = serverSQL + `, pg_advisory_xact_lock_shared(` + markerKey + `, %[1]d),
 		set_config('idle_in_transaction_session_timeout', '%[1]d', true), ` + settings
 )
 
@@ -40,7 +41,7 @@ func (p *Pool) Send(ctx context.Context, class Class, statements *pgx.Batch) (er
 	deadline, _ := ctx.Deadline()
 	var batch pgx.Batch
 	batch.Queue(beginSQL)
-	batch.Queue(batchSettingsSQL, deadline.Sub(began).Milliseconds()).QueryRow(checkWritable)
+	batch.Queue(batchSettingsSQL, deadline.Sub(began).Milliseconds()).QueryRow(c.checkServer)
 	batch.QueuedQueries = append(batch.QueuedQueries, statements.QueuedQueries...)
 	c.QueueCommit(&batch)
 	return c.SendBatch(ctx, &batch).Close()
@@ -50,7 +51,7 @@ func (p *Pool) Send(ctx context.Context, class Class, statements *pgx.Batch) (er
 // because it becomes part of a prepared statement.
 func (c *Conn) QueueBegin(batch *pgx.Batch, maxPause time.Duration) {
 	batch.Queue(beginSQL)
-	batch.Queue(fmt.Sprintf(interactiveSettingsSQL, maxPause.Milliseconds())).QueryRow(checkWritable)
+	batch.Queue(fmt.Sprintf(interactiveSettingsSQL, maxPause.Milliseconds())).QueryRow(c.checkServer)
 }
 
 // QueueCommit queues the COMMIT, whose errors include [ErrUnconfirmed] and [pgx.ErrTxCommitRollback].
@@ -66,12 +67,17 @@ func (c *Conn) QueueCommit(batch *pgx.Batch) {
 	}
 }
 
-func checkWritable(settings pgx.Row) error {
+// checkServer reads the result of a statement with the settings.
+func (c *Conn) checkServer(row pgx.Row) error {
 	var readOnly bool
-	if err := settings.Scan(&readOnly, nil, nil, nil, nil, nil); err != nil || !readOnly {
+	if err := row.Scan(&readOnly, &c.epoch, nil, nil, nil, nil, nil); err != nil {
 		return err
 	}
-	return ErrReadOnly
+	if readOnly {
+		return ErrReadOnly
+	}
+	c.pool.noteEpoch(c.epoch)
+	return nil
 }
 
 // confirm calls commit, which reads the reply to COMMIT. If the wait for a synchronous standby is

@@ -1,6 +1,7 @@
 package pgstore
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -12,13 +13,15 @@ import (
 // ReceiptLifetime is how long the database keeps the receipt of a transaction.
 const ReceiptLifetime = 2 * time.Minute
 
-// Chain detects that the database has lost transactions of this node. Each transaction checks the
-// receipts of the latest acknowledged ones, and inserts its own. After [ErrLostCommits], or if it was not
-// used for ReceiptLifetime, a chain must be replaced together with all cached data.
+// Chain detects that the database may have lost transactions. Each transaction checks the server's epoch
+// and the receipts of this node's latest acknowledged transactions, and inserts its own receipt. After
+// [ErrLostCommits] or [ErrNewEpoch], or if it was not used for ReceiptLifetime, a chain must be replaced
+// together with all cached data.
 //
 // The zero value is ready for use. It is safe for concurrent use.
 type Chain struct {
 	mu     sync.Mutex
+	epoch  int64 // of the first acknowledged transaction; see [connpool.EpochSQL]
 	lastID int64
 	heads  []int64 // the acknowledged receipts that no acknowledged transaction has checked
 }
@@ -41,30 +44,46 @@ func (c *Chain) Next() *Receipt {
 	return &Receipt{c, c.lastID, append([]int64{}, c.heads...)}
 }
 
-// intactSQL defines "intact", which has a row unless the chain is broken. $2 is Receipt.checks.
-const intactSQL = `WITH intact AS (SELECT FROM pando.commits WHERE id = ANY ($2::bigint[]) HAVING count(*) = cardinality($2::bigint[]))`
+// Epoch returns the chain's epoch, or 0 before its first transaction.
+func (c *Chain) Epoch() int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.epoch
+}
+
+// chainSQL defines "chain", whose only row has the arguments of Receipt.acknowledge. $2 is Receipt.checks.
+const chainSQL = `WITH chain AS (SELECT count(*) = cardinality($2::bigint[]) AS intact, ` + connpool.EpochSQL + ` AS epoch
+	FROM pando.commits WHERE id = ANY ($2::bigint[]))`
 
 // acknowledge records that the receipt's transaction was committed.
-func (r *Receipt) acknowledge(intact bool) error {
+func (r *Receipt) acknowledge(intact bool, epoch int64) error {
 	if !intact {
 		return ErrLostCommits
 	}
 	c := r.chain
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.epoch = cmp.Or(c.epoch, epoch); c.epoch != epoch {
+		return ErrNewEpoch
+	}
 	c.heads = append(slices.DeleteFunc(c.heads, func(id int64) bool { return slices.Contains(r.checks, id) }), r.id)
 	return nil
 }
 
 // runIn runs a transaction as part of a chain. Its statements take effect even if the chain is broken.
 func (tx *transaction) runIn(ctx context.Context, c *Chain) error {
-	r, intact := c.Next(), false
-	tx.queue(intactSQL+` INSERT INTO pando.commits (id) VALUES ($1) RETURNING EXISTS (SELECT FROM intact)`, r.id, r.checks).scan(&intact)
+	var intact bool
+	var epoch int64
+	r := c.Next()
+	tx.queue(chainSQL+`, receipt AS (INSERT INTO pando.commits (id) VALUES ($1)) SELECT * FROM chain`, r.id, r.checks).scan(&intact, &epoch)
 	if err := tx.run(ctx); err != nil {
 		return err
 	}
-	return r.acknowledge(intact)
+	return r.acknowledge(intact, epoch)
 }
+
+// readEpoch sets epoch to that of the server when the transaction runs.
+func (tx *transaction) readEpoch(epoch *int64) { tx.queue(`SELECT ` + connpool.EpochSQL).scan(epoch) }
 
 // Sweep deletes some old receipts, expired idempotency keys and trimmed feed entries, and reports whether
 // there may be more. A key must have expired by its shard's stored time, which no later owner can be behind.

@@ -58,6 +58,9 @@ func (db *DB) Claim(ctx context.Context, chain *Chain, rows []ShardRow) (claimed
 	if err := tx.runIn(ctx, chain); err != nil {
 		return nil, err
 	}
+	if len(claimed) < len(rows) {
+		db.conns.ReportBlocked()
+	}
 	return claimed, nil
 }
 
@@ -65,8 +68,8 @@ func (db *DB) Claim(ctx context.Context, chain *Chain, rows []ShardRow) (claimed
 var ErrFenced = errors.New("another node has claimed the shard")
 
 // Resolve finds out whether a commit that returned an error has taken effect for a shard. It first
-// replaces the token, which waits for that commit or shuts it out. After an error other than ErrFenced and
-// ErrLostCommits it may be repeated with the same arguments.
+// replaces the token, which waits for that commit or shuts it out. After an error other than ErrFenced,
+// ErrLostCommits and ErrNewEpoch it may be repeated with the same arguments.
 func (db *DB) Resolve(ctx context.Context, commit *Receipt, f Fence, newToken int64) (committed bool, err error) {
 	tx := db.begin()
 	tx.queue(`UPDATE pando.shards SET token = $3 WHERE shard = $1 AND token IN ($2, $3)`, f.Shard, f.Token, newToken)

@@ -1,6 +1,7 @@
 package pgstore
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -9,18 +10,29 @@ import (
 
 // Batch collects the writes of one transaction. The zero value is empty.
 //
-// All writes form one statement. The server has therefore received all data before it takes a lock, and
-// a node that stalls while sending blocks nobody. One statement must not change a row twice.
+// Each kind of write is one statement with a fixed text, so a connection prepares few statements however
+// the writes are combined. One statement must not change a row twice.
 type Batch struct {
 	fences table
 	rows   map[*write]*table
 }
 
-// write is one part of the statement.
+// write is one kind of statement. Those whose names begin with "put_" run last, so that the others see
+// only the rows of earlier commits. Otherwise they run in the order of their names.
 type write struct {
 	name    string // unique
 	columns string // of its rows, after the shard
 	sql     string // reads the rows of the shards whose fence holds from "r"
+}
+
+func (w *write) compare(other *write) int {
+	phase := func(w *write) int {
+		if strings.HasPrefix(w.name, "put_") {
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(phase(w)-phase(other), strings.Compare(w.name, other.name))
 }
 
 // deleteWhere returns the SQL of a write that deletes rows "t". OFFSET 0 forces one index lookup for each
@@ -42,29 +54,32 @@ func (b *Batch) add(w *write, values ...any) {
 }
 
 // Commit writes a batch that is not empty, and returns the shards whose fences held. The other shards are
-// unchanged. After ErrLostCommits all are unchanged. After any other error only [DB.Resolve] knows.
+// unchanged. After ErrLostCommits or ErrNewEpoch all are unchanged. After any other error only
+// [DB.Resolve] knows.
 func (db *DB) Commit(ctx context.Context, r *Receipt, b *Batch) (owned []int, err error) {
 	var intact bool
-	sql, args := b.statement(r)
+	var epoch int64
 	tx := db.begin()
-	tx.queue(sql, args...).scan(&intact, &owned)
+	sql, args := b.fenceStatement(r)
+	tx.queue(sql, args...).scan(&intact, &epoch, &owned)
+	for _, w := range slices.SortedFunc(maps.Keys(b.rows), (*write).compare) {
+		unnest, args := b.rows[w].unnest([]any{r.id})
+		tx.queue(`/* `+w.name+` */ WITH r AS (SELECT * FROM `+unnest+` r (shard, `+w.columns+`)
+			WHERE shard = ANY ((SELECT shards FROM pando.commits WHERE id = $1)::int[])) `+w.sql, args...)
+	}
 	if err := tx.run(ctx); err != nil {
 		return nil, err
 	}
-	return owned, r.acknowledge(intact)
+	return owned, r.acknowledge(intact, epoch)
 }
 
-// statement locks the shards' rows instead of updating them, because each version of a row slows down
-// later commits for as long as any older snapshot is open.
-func (b *Batch) statement(r *Receipt) (string, []any) {
-	unnest, args := b.fences.unnest([]any{r.id, r.checks})
-	sql := []string{intactSQL, `, owned AS MATERIALIZED (SELECT ARRAY(SELECT s.shard FROM intact, `, unnest, ` f (shard, token),
-		LATERAL (SELECT shard FROM pando.shards WHERE shard = f.shard AND token = f.token FOR SHARE) s) AS shards)`}
-	for _, w := range slices.SortedFunc(maps.Keys(b.rows), func(a, b *write) int { return strings.Compare(a.name, b.name) }) {
-		unnest, args = b.rows[w].unnest(args)
-		sql = append(sql, ",\n", w.name, ` AS (WITH r AS (SELECT * FROM `, unnest, ` r (shard, `, w.columns,
-			`) WHERE shard = ANY ((SELECT shards FROM owned)::int[])) `, w.sql, `)`)
-	}
-	sql = append(sql, "\nINSERT INTO pando.commits (id, shards) SELECT $1::bigint, shards FROM owned RETURNING EXISTS (SELECT FROM intact), shards")
-	return strings.Join(sql, ""), args
+// fenceStatement inserts the receipt, which lists the shards that may write. It locks their rows instead of
+// updating them, because each version of a row slows down later commits while any older snapshot is open.
+func (b *Batch) fenceStatement(r *Receipt) (string, []any) {
+	unnest, args := b.fences.unnest([]any{r.id, r.checks, r.chain.Epoch()})
+	return chainSQL + `, receipt AS (INSERT INTO pando.commits (id, shards) SELECT $1::bigint, ARRAY(
+			SELECT s.shard FROM ` + unnest + ` f (shard, token),
+				LATERAL (SELECT shard FROM pando.shards WHERE shard = f.shard AND token = f.token FOR SHARE) s
+			WHERE intact AND $3::bigint IN (0, epoch)) FROM chain RETURNING shards)
+		SELECT * FROM chain, receipt`, args
 }

@@ -14,6 +14,9 @@ import (
 // ErrLostCommits means that the database lacks a transaction that it had acknowledged.
 var ErrLostCommits = errors.New("the database has lost acknowledged commits, as after a restore or an asynchronous failover")
 
+// ErrNewEpoch means that a transaction has reached another server process than the earlier ones of its [Chain].
+var ErrNewEpoch = errors.New("the database server has restarted or failed over")
+
 const (
 	privilegeAdvice = "the database user lacks a privilege"
 	poolerAdvice    = "the connection pooler does not support prepared statements; add default_query_exec_mode=exec to the URL"

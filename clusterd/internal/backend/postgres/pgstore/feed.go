@@ -24,10 +24,10 @@ var (
 
 	putHistory = &write{"put_history", "kind, id, number, name, time, json_text, bytes", `INSERT INTO pando.history (shard, kind, id, number, name, time, json_text, bytes)
 		SELECT shard, kind, id, number, name, time, nullif(json_text, ''), bytes FROM r`}
-	// trimHistory does not see the rows that the same statement inserts.
+	// trimHistory does not see the rows that the same commit inserts.
 	trimHistory = &write{"trim_history", "kind, id, keep", `DELETE FROM pando.history WHERE ctid = ANY (ARRAY(SELECT found.ctid FROM r,
 		LATERAL (SELECT ctid FROM pando.history WHERE kind = r.kind AND id = r.id ORDER BY number DESC OFFSET r.keep LIMIT ` + maxDeleted + `) found))`}
-	// hideHistory leaves the rest of a long history to [DB.Sweep].
+	// hideHistory leaves the rest of a long history to [DB.Sweep]. It must run before trimHistory.
 	hideHistory = &write{"hide_history", "kind, id, keep", `INSERT INTO pando.erasures (kind, id, number) SELECT kind, id, number FROM r,
 		LATERAL (SELECT number FROM pando.history WHERE kind = r.kind AND id = r.id ORDER BY number DESC OFFSET r.keep + ` + maxDeleted + ` LIMIT 1) found
 		ON CONFLICT DO NOTHING`}

@@ -152,7 +152,7 @@ func TestSystemTakeoverAndResolveWaitForOpenCommit(t *testing.T) {
 	f := newFixture(t)
 	receipt, tx, token := f.chain.Next(), must(f.db.pool.Begin(t.Context())), NewToken()
 	defer tx.Rollback(context.Background())
-	sql, args := fullBatch(f.rows[0]).statement(receipt)
+	sql, args := fullBatch(f.rows[0]).fenceStatement(receipt)
 	must(tx.Exec(t.Context(), sql, args...))
 	f.want("claim", f.claim(f.read(0)), "[]")
 	_, err := f.db.Resolve(t.Context(), receipt, f.rows[0].Fence, token)
@@ -191,7 +191,7 @@ func TestSystemOneClusterHoldsSchema(t *testing.T) {
 
 func TestSystemCountersOutliveTheirRows(t *testing.T) {
 	f := newFixture(t)
-	load := func() *shardstate.State { return must(f.db.LoadShards(t.Context(), []int{0}))[0] }
+	load := func() *shardstate.State { return must(f.db.LoadShards(t.Context(), f.chain.Epoch(), []int{0}))[0] }
 	state, first := load(), fullCommand(0)
 	commit := func(cmd *durablepb.Command) {
 		var b Batch

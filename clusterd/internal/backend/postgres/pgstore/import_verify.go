@@ -32,7 +32,7 @@ func (db *DB) verifySnapshot(ctx context.Context, shard int, want *durablepb.Sha
 	if err := cmp.Or(err, expect(len(rows) == 1 && rows[0].Run == want.Run, "the shard's run")); err != nil {
 		return err
 	}
-	states, err := db.LoadShards(ctx, []int{shard})
+	states, err := db.LoadShards(ctx, 0, []int{shard})
 	if err != nil {
 		return err
 	}

@@ -20,8 +20,8 @@ type shardLoad struct {
 	hasSends bool
 }
 
-// LoadShards returns the partial states of shards that the caller has claimed.
-func (db *DB) LoadShards(ctx context.Context, shards []int) (map[int]*shardstate.State, error) {
+// LoadShards returns the partial states of shards that the caller has claimed in an epoch.
+func (db *DB) LoadShards(ctx context.Context, epoch int64, shards []int) (map[int]*shardstate.State, error) {
 	loads := map[int]*shardLoad{}
 	for _, shard := range shards {
 		loads[shard] = &shardLoad{Shard: durablepb.Shard{Ledger: new(durablepb.Ledger)}}
@@ -39,6 +39,7 @@ func (db *DB) LoadShards(ctx context.Context, shards []int) (map[int]*shardstate
 			return nil, err
 		}
 		states[shard] = shardstate.NewPartial(uint16(shard*span), span, &l.Shard, l.tasks)
+		states[shard].SetEpoch(epoch)
 	}
 	if err := db.loadFeeds(ctx, shards, states); err != nil {
 		return nil, err
