@@ -51,7 +51,8 @@ func TestSystemNothingThatFollowsFromLostCommitIsStored(t *testing.T) {
 	pair.CatchUp()
 	pair.Replication.Refuse()
 	current.link.Refuse()
-	promoted, called := make(chan none), make(chan none, 1)
+	promoted, called := make(chan none), make(chan none)
+	signalCalled := sync.OnceFunc(func() { close(called) })
 	c.do(stale.id("ada"), func(t *turn) {
 		t.State.Balance -= 30
 		add.Send(t, current.id("send"), 30)
@@ -61,7 +62,7 @@ func TestSystemNothingThatFollowsFromLostCommitIsStored(t *testing.T) {
 			defer cancel()
 			add.Call(ctx, stale, current.id("task"), 1)
 			<-ctx.Done()
-			called <- none{}
+			signalCalled()
 			return "", nil
 		}))
 	})
@@ -69,12 +70,12 @@ func TestSystemNothingThatFollowsFromLostCommitIsStored(t *testing.T) {
 	current.link.Route(pair.Primary)
 	c.add(current.id("ready"), 0, 0)
 	close(promoted)
-	c.do(current.id("read"), func(t *turn) {
-		ctx, cancel := context.WithTimeout(t, time.Second)
-		defer cancel()
-		seen, _ := get.Call(ctx, current, stale.id("ada"), none{})
-		t.State.Balance = seen.Balance
-	})
+	ctx, cancel := context.WithTimeout(c.Context(), time.Second)
+	defer cancel()
+	run.Call(ctx, c, current.id("read"), script(func(t *turn) (err error) {
+		*t.State, err = get.Read(t, stale.id("ada"), none{})
+		return err
+	}))
 	<-called
 	stale.link.Route(pair.Primary)
 	c.awaitAccount(stale.id("ada"), 0)
