@@ -18,9 +18,9 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/internal/pgtest"
 )
 
 // A backend of the conformance suite returns the backend for each of two nodes.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
-	"github.com/pando-go/pando/internal/pgtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 func TestSystemTextSurvivesOtherClientEncoding(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/harness"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
-	"github.com/pando-go/pando/internal/pgtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 var defaultTiming = flag.Bool("default-timing", false, "run the tests of pods with the default timing and lease, to measure how long healing takes")

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/pando-go/pando/internal/pgtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 // shared is the server that tests share under [Run].

@@ -3,7 +3,7 @@ package postgrestest
 import (
 	"testing"
 
-	"github.com/pando-go/pando/internal/pgtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 // PgBouncer starts PgBouncer in transaction mode in front of a database, until the test ends. It

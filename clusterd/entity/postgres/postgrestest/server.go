@@ -3,7 +3,7 @@ package postgrestest
 import (
 	"testing"
 
-	"github.com/pando-go/pando/internal/pgtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 // Server is a PostgreSQL server that belongs to one test. Its methods must not be called concurrently.

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
-	"github.com/pando-go/pando/internal/pgtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 func TestSystemOnlyDeliveredCommitSurvivesCrash(t *testing.T) {

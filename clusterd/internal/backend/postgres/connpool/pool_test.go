@@ -13,7 +13,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
-	"github.com/pando-go/pando/internal/pgtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 func must[T any](v T, err error) T {

@@ -1,14 +1,13 @@
 package pgtest
 
 import (
-	"os"
 	"testing"
+
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 func TestSystemFailoversLoseOnlyUnreplicatedCommits(t *testing.T) {
-	if os.Getenv("PANDO_TEST_LONG") == "" {
-		t.Skip("a long test: set PANDO_TEST_LONG=1")
-	}
+	longtest.Only(t)
 	pair := StartPair(t, Synchronous)
 	link := NewLink(t, pair.Primary)
 	pair.Primary.Query(t, "CREATE TABLE t AS SELECT 1 AS n")
