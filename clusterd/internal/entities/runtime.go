@@ -70,7 +70,7 @@ type Runtime struct {
 	process          process
 	attempts         attemptGroup
 	abandoned        abandonedCalls
-	neededProtocol   atomic.Uint32 // see lacksProtocol
+	neededProtocol   protocolNeeds // see lacksProtocol
 
 	// The backend's goroutine owns the following fields.
 	nextOverloadReport time.Time

@@ -146,7 +146,7 @@ func (x *turnExecutor) checkCall(c *openCall) *durablepb.Outcome {
 	case c.latest.Query:
 	case c.latest.Expiry > now+int64(2*typed.MaxCallTime): // its receipt would stay for too long
 		return typed.Refused("the caller's clock is ahead of the shard's")
-	case x.rt.lacksProtocol(typed.Protocol):
+	case x.rt.typedLacksProtocol(c.key(), typed.Protocol):
 		return refusal(errTypedNotFinalized)
 	}
 	return x.knownOutcome(c)

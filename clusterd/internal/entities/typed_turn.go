@@ -109,7 +109,7 @@ func (x *turnExecutor) checkLimits(a *activation, t *typed.Turn, ch *durablepb.C
 		maxSends += maxPending / 8
 	}
 	switch {
-	case x.rt.lacksProtocol(typed.Protocol):
+	case x.rt.typedLacksProtocol(a.key, typed.Protocol):
 		return errTypedNotFinalized
 	case len(ch.Sends) > 0 && t.Parked == nil && t.Unparked == nil && state.Unconfirmed()+len(ch.Sends) > maxSends:
 		return errors.New("the shard has too many undelivered or parked sends")

@@ -3,6 +3,7 @@ package typed
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -148,6 +149,9 @@ func newDeleteMethod() *Method {
 
 // Add adds a method under its name.
 func (k *Kind) Add(m *Method) { k.Methods[m.Name] = m }
+
+// IsJob reports whether an entity of the kind is a job of this program.
+func (k *Kind) IsJob(id string) bool { return slices.Contains(k.Always, id) }
 
 // DeclaredName returns the name under which a stored kind was declared.
 func DeclaredName(kind string) string { return strings.TrimPrefix(kind, shardstate.TypedPrefix) }
