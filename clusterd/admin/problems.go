@@ -80,6 +80,9 @@ func (o Overview) shardProblems() (all problemList) {
 	if n := withoutPrimary(o.Shards.Shards); n > 0 {
 		all.add(health.ShardsWithoutPrimary, "", fmt.Sprintf("%d durable shards have no primary, so their entities are unavailable", n), o.primaryRemedy())
 	}
+	if m := o.Cluster.Members; len(m) == 1 && m[0].Meta[health.DevelopmentKey] != "" {
+		return all
+	}
 	if s := o.referenceStore(); s.NodesMissing > 0 && !o.Cluster.ShuttingDown {
 		all.add(health.StoreNodesMissing, "", fmt.Sprintf("durable entities are stored on only %d of the %d nodes that their replication factor requires", s.Replicas-s.NodesMissing, s.Replicas),
 			o.Cluster.missingNodesRemedy())
@@ -158,8 +161,17 @@ func (r *Report) problems(o Overview) (all problemList) {
 	default:
 		all.add(health.NodeUnhealthy, r.Address, r.Reason, r.unhealthyRemedy())
 	}
-	return slices.Concat(all, r.storeProblems(o), r.Findings)
+	all = append(all, r.storeProblems(o)...)
+	for _, p := range r.Findings {
+		if p.isDamage() {
+			p.Remedy += "; " + o.damagedStoreRemedy(r.Address)
+		}
+		all = append(all, p)
+	}
+	return all
 }
+
+func (p Problem) isDamage() bool { return p.Code == health.StoreDamaged.Code }
 
 // inTransition reports whether the node is joining or leaving. It drains before its status changes.
 func (r *Report) inTransition() bool {

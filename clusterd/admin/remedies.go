@@ -76,6 +76,14 @@ func (o Overview) failedStoreRemedy(address string) string {
 	return "first save its store with pandoctl backup while it still runs, because a restart loses files that were deleted; then " + remedy
 }
 
+// damagedStoreRemedy returns the remedy for a store that may never open again.
+func (o Overview) damagedStoreRemedy(address string) string {
+	if o.replicatedWithout(address) {
+		return o.replacementRemedy(address)
+	}
+	return "leave it running, because it may not start again, and try to save its store with pandoctl backup; " + o.replacementRemedy(address)
+}
+
 // unusedStoreRemedy returns the remedy for a node that takes no part in durable shards.
 func (o Overview) unusedStoreRemedy(r *Report) string {
 	const restart = "restart it with its own directory"
@@ -141,7 +149,8 @@ func (o Overview) intactWithout(address string) map[string]Report {
 // storesIntact reports whether all of a node's stores work.
 func (r *Report) storesIntact() bool {
 	ring, store := cmp.Or(r.Ring, &Ring{}), cmp.Or(r.Store, &Store{})
-	return store.Fault == "" && len(store.FailedShards) == 0 && ring.StoreFault == "" && r.ReplicatedFault == ""
+	return store.Fault == "" && len(store.FailedShards) == 0 && ring.StoreFault == "" && r.ReplicatedFault == "" &&
+		!slices.ContainsFunc(r.Findings, Problem.isDamage)
 }
 
 // shardsHaveMajorityOn reports whether every shard has a primary, and a majority of its replicas on

@@ -29,6 +29,7 @@ func suggestsDiscarding(o Overview) bool {
 func TestEmptyDirectoryNeedsAMajorityElsewhere(t *testing.T) {
 	faults := map[string]func(*Report){
 		"failed store":     func(r *Report) { r.Store.Fault = "input/output error" },
+		"damaged store":    func(r *Report) { r.Findings = []Problem{{Code: "store_damaged"}} },
 		"unreadable shard": func(r *Report) { r.Store.FailedShards = []int{0} },
 		"store in use":     func(r *Report) { r.Store.Unused, r.Store.Fault = true, durable.ErrStoreInUse.Error() },
 		"foreign store":    func(r *Report) { r.Store.Unused, r.Store.Fault = true, durable.ErrForeignStore.Error() },

@@ -48,12 +48,15 @@ type machine struct {
 	server                    *http.Server
 }
 
-// faultyDisk is a volume that can also be slow or short of space.
+// faultyDisk is a volume that can also be slow, damaged or short of space.
 type faultyDisk struct {
 	volume
 	delay       atomic.Int64 // of each write, in ns
 	percentUsed atomic.Int64
+	findDamage  func(error)
 }
+
+func (d *faultyDisk) OnDamage(f func(error)) { d.findDamage = f }
 
 func (d *faultyDisk) Apply(ops []store.Op, sync bool) error {
 	time.Sleep(time.Duration(d.delay.Load()))

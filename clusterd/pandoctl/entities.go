@@ -54,9 +54,10 @@ func entityCommands() []command {
 		details: "A new release of the program must still declare all of them. Exits with 1 if a shard could not be read.",
 		run:     listTypes,
 	}, {
-		name:  "projections",
-		about: "show the status and lag of each projection",
-		run:   withToken(query("/projections", printProjections)),
+		name:    "projections",
+		about:   "show the status and lag of each projection",
+		details: "Exits with 1 if a projection has stopped. Errors are shown only with the token.",
+		run:     withToken(listProjections),
 	}, {
 		name: "drop-projection", args: "NAME", minArgs: 1, maxArgs: 1,
 		about:   "stop a projection and release the events that are kept for it",

@@ -146,20 +146,14 @@ func (s *shop) send(id, message string, times int) {
 	time.Sleep(time.Second)
 }
 
-// expect runs a command, and checks its exit code and that its output matches each pattern, or does not
-// match one that begins with "!".
+// expect runs a command, and checks its result with checkOutput.
 func (s *shop) expect(line string, wantCode int, patterns ...string) string {
 	s.T.Helper()
 	var out strings.Builder
 	code, errs := s.do(s.T.Context(), &out, strings.Split(line, " ")...)
 	text := out.String() + errs
-	if code != wantCode {
-		s.T.Errorf("%s: got exit code %d, want %d:\n%s", line, code, wantCode, text)
-	}
-	for _, p := range patterns {
-		if pattern, absent := strings.CutPrefix(p, "!"); regexp.MustCompile(pattern).MatchString(text) == absent {
-			s.T.Errorf("%s: want %q in:\n%.3000s", line, p, text)
-		}
+	if err := checkOutput(line, text, code, wantCode, patterns); err != nil {
+		s.T.Error(err)
 	}
 	return text
 }
@@ -307,8 +301,8 @@ func TestProjectionLagAndDrop(t *testing.T) {
 		s.expect("projections", 0, `sales +0 +0s +running`)
 		s.send("x", "poison", 3)
 		time.Sleep(5 * time.Second)
-		s.expect("projections", 0, `sales +3 +[56]\S*s +stopped: .*poison`)
-		s.expect("projections"+withoutToken, 0, "stopped", "!poison")
+		s.expect("projections", 1, `sales +3 +[56]\S*s +stopped: .*poison`)
+		s.expect("projections -o json"+withoutToken, 1, "stopped", "!poison")
 		s.expect("drop-projection sale -dry-run", 1, "no projection named")
 		s.expect("drop-projection sales -dry-run", 0, "backlog of 3")
 		s.expect("drop-projection sales", 0)

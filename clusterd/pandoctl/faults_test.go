@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/tls"
@@ -12,12 +13,14 @@ import (
 	"net/http"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
@@ -41,7 +44,7 @@ type fault struct {
 
 func TestFaultsAndRemedies(t *testing.T) {
 	longtest.OrRace(t)
-	for _, faults := range [][]fault{nodeFaults(), quorumFaults(), diskFaults(), ringFaults(), configurationFaults(), topologyFaults(), typedFaults(), sendFaults(), messageFaults()} {
+	for _, faults := range [][]fault{nodeFaults(), quorumFaults(), diskFaults(), damageFaults(), ringFaults(), configurationFaults(), topologyFaults(), typedFaults(), sendFaults(), messageFaults()} {
 		for _, f := range faults {
 			t.Run(f.name, func(t *testing.T) {
 				if f.setup.withRing || f.setup.configure != nil {
@@ -238,6 +241,26 @@ func diskFaults() []fault {
 	}}
 }
 
+func damageFaults() []fault {
+	damage := func(name string, setup drillSetup, disk func(*machine) *faultyDisk) fault {
+		return fault{
+			name: name + " is damaged", setup: setup,
+			inject:    func(d *drill) { disk(d.machines[3]).findDamage(errors.New("wrong checksum")) },
+			condition: health.StoreDamaged, exit: 1, text: "n3:1: wrong checksum", remedy: "start this node with an empty directory",
+			also: func(d *drill) {
+				d.expect("safe-to-stop n1:1", 1, "a store of n3:1 is faulty")
+				d.expect("safe-to-stop n3:1", 0, "it is safe")
+			},
+			follow: func(d *drill) { d.crash(3); d.machines[3] = new(machine); d.restart(3) },
+		}
+	}
+	return []fault{
+		damage("the store of entities", drillSetup{}, func(m *machine) *faultyDisk { return &m.durable }),
+		damage("the store of the ring", drillSetup{withRing: true}, func(m *machine) *faultyDisk { return &m.ring }),
+		damage("the store of replicated data", drillSetup{withRing: true}, func(m *machine) *faultyDisk { return &m.replicated }),
+	}
+}
+
 // truncateCommands damages the writes in a stopped node's Raft logs. Their checksums stay valid, since
 // the node would otherwise refuse to start.
 func truncateCommands(d *drill, node int) {
@@ -296,6 +319,18 @@ func configurationFaults() []fault {
 	limitMemory := func(bytes int64) func(*drill) {
 		return func(d *drill) { d.memoryLimit = bytes; d.restart(3) }
 	}
+	var jobRan atomic.Bool
+	deploy := func(d *drill, h entity.Handler) {
+		d.configure = func(_ *drill, _ int, cfg *clusterd.Config) {
+			cfg.Services[0] = entity.Host(cfg.Services[0].(entity.Backend), h)
+		}
+		for node := 1; node <= 3; node++ {
+			d.expect("safe-to-stop -wait 1m "+d.Address(node), 0, "it is safe")
+			d.stop(node)
+			d.restart(node)
+			d.Settle()
+		}
+	}
 	return []fault{{
 		name: "a call needs finalization",
 		inject: func(d *drill) {
@@ -306,6 +341,30 @@ func configurationFaults() []fault {
 		},
 		condition: health.NotFinalized, exit: 1, text: "protocol version 3 is not finalized", remedy: "run pandoctl finalize",
 		follow: func(d *drill) { d.must("finalize") },
+	}, {
+		name: "a typed call needs finalization",
+		inject: func(d *drill) {
+			deploy(d, blobHandler())
+			ctx, cancel := context.WithTimeout(d.T.Context(), 5*time.Second)
+			defer cancel()
+			if err := putBlob.Call(ctx, d.Node(1), "a", []byte("x")); err == nil {
+				d.T.Fatal("the call succeeded")
+			}
+		},
+		condition: health.NotFinalized, exit: 1, text: "calls to typed entities were refused", remedy: "run pandoctl finalize",
+		follow: func(d *drill) { d.must("finalize") },
+	}, {
+		name: "a job needs finalization",
+		inject: func(d *drill) {
+			deploy(d, entity.Job("report", "* * * * *", "UTC", func(*entity.Attempt, time.Time) error { jobRan.Store(true); return nil }))
+		},
+		condition: health.NotFinalized, exit: 1, text: "jobs, such as report, wait until protocol version 3 is finalized", remedy: "run pandoctl finalize",
+		also: func(d *drill) {
+			if _, text := d.output("status"); strings.Contains(text, "refused") {
+				d.T.Errorf("no call was refused, but status says:\n%s", text)
+			}
+		},
+		follow: func(d *drill) { d.must("finalize"); time.Sleep(time.Minute); d.Eventually("the job runs", jobRan.Load) },
 	}, {
 		name: "the memory limit is reached", inject: limitMemory(1),
 		condition: health.StoreMemoryFull, exit: 1, text: "n3:1: it has reached its memory limit", remedy: "raise durable.Config.MemoryLimit",

@@ -24,7 +24,7 @@ Commands:
 Run pandoctl help COMMAND for details. ADDRESS is a member's address as pandoctl status lists it.
 
 Exit codes: 0 success, 1 refused or failed, 2 usage error, 3 node unavailable.
-status and nodes also exit with 1 if they find a problem that needs an operator.
+status, nodes and projections also exit with 1 if they find a problem that needs an operator.
 
 Flags, before or after the command:
 {{.Metadata.flags}}`

@@ -6,7 +6,7 @@
 //	pandoctl leave 10.0.0.3:7001 -dry-run
 //
 // Exit codes: 0 success, 1 refused or failed, 2 usage error, 3 node unavailable.
-// status and nodes also exit with 1 if they find a problem that needs an operator.
+// status, nodes and projections also exit with 1 if they find a problem that needs an operator.
 package main
 
 import (

@@ -62,6 +62,7 @@ func (in installer) Install(n *clusterd.Node) error {
 		return storeformat.NodeError(err)
 	}
 	health.Register(n.System(), s.protocolFindings)
+	health.WatchStore(n.System(), cfg.Store)
 	return errors.Join(
 		s.reportIdentity(),
 		s.Node.ServiceHandle().Compare("ring.copies", strconv.Itoa(cfg.Replicas)),

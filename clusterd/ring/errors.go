@@ -35,7 +35,7 @@ var (
 	// ErrCopiedStore: the store is a copy of another one, or was moved to another disk, even right after a
 	// restore. Keep it. The other nodes can fill an empty store only if every range has a quorum without
 	// this node; otherwise see [Backup].
-	ErrCopiedStore = errors.New("ring: the store is a copy and may lack what the original got since: keep it, and use an empty one only if pandoctl status shows that the other nodes serve all ranges without this one; " +
+	ErrCopiedStore = errors.New("ring: the store is a copy and may lack what the original got since, or it has lost its last write to disk damage: keep it, and use an empty one only if pandoctl status shows that the other nodes serve all ranges without this one; " +
 		"else, also for a copy of a restored folder, run pandoctl restore NEW-FOLDER COPIES... on one node, on the disk where the folder stays, and start the others empty; to move the directory of a stopped node to another disk, use pandoctl relocate, or pandoctl adopt if it has already been moved")
 	// ErrRangesLost: add the copies of more nodes to the [Backup], or set its AcceptLoss.
 	ErrRangesLost = errors.New("ring: some ranges are in none of the copies")

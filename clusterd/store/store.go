@@ -50,6 +50,15 @@ type SpaceReporter interface {
 	Space() (Space, error)
 }
 
+// DamageReporter is a Store that reports corrupted or missing files. Its node logs the damage and
+// raises an alert.
+type DamageReporter interface {
+	Store
+	// OnDamage arranges for f to be called once, with the first damage that the store finds or has
+	// already found. It replaces an earlier f. Any goroutine may call f, which must not call the store.
+	OnDamage(f func(error))
+}
+
 // ReverseRanger is a Store that can also iterate in descending key order.
 type ReverseRanger interface {
 	Store

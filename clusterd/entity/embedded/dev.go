@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
 
@@ -22,7 +23,8 @@ const (
 // its Close method.
 //
 // The node listens on a free loopback port, finalizes upgrades automatically, and only logs stored
-// types that the program no longer has. For other settings or services, use clusterd.Start.
+// types that the program no longer has. Its admin service does not report the lack of replicas. For
+// other settings or services, use clusterd.Start.
 //
 // To grow into a cluster, pass dir to [Dir] on its first seed, and give the other nodes empty
 // directories. Do not use StartDev with that directory afterwards.
@@ -31,6 +33,7 @@ func StartDev(ctx context.Context, dir string, handlers ...entity.Handler) (*clu
 	entities := entity.Config{IgnoreMissingTypes: true}.Host(&directory{path: dir, expect: 1}, handlers...)
 	node, err := clusterd.Start(ctx, clusterd.Config{
 		Name: "dev", Listen: "127.0.0.1:0", FoundAlone: true, FinalizeUpgrades: true, Timing: engine.Fast(),
+		Meta:     map[string]string{health.DevelopmentKey: "true"},
 		Services: []clusterd.Service{pubsub.Host(), entities},
 	})
 	if err != nil {

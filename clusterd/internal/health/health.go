@@ -11,6 +11,10 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
+// DevelopmentKey marks the metadata of a node that is meant to run alone, so that its lack of replicas
+// is no problem.
+const DevelopmentKey = "pando-dev"
+
 // Finding is an occurrence of a condition on one node. Anyone who can reach the admin service can
 // read it, so it must not contain secrets or entity state.
 type Finding struct {

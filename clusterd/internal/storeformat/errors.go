@@ -30,10 +30,13 @@ func CopyError(copies []store.Store, i int, err error) error {
 	return fmt.Errorf("copy %s: %w", CopyName(copies, i), err)
 }
 
-// NodeError wraps an error of reading a node's own store with advice, if it matches [ErrDamaged].
+var errKeepDirectory = errors.New("keep this directory; start with an empty directory only if pandoctl status shows that the other nodes serve all data without this one, or else restore a backup")
+
+// NodeError wraps an error of reading a node's own store with advice, if it matches [ErrDamaged] and
+// does not have the advice yet.
 func NodeError(err error) error {
-	if errors.Is(err, ErrDamaged) {
-		return fmt.Errorf("%w: keep this directory; start with an empty directory only if pandoctl status shows that the other nodes serve all data without this one, or else restore a backup", err)
+	if errors.Is(err, ErrDamaged) && !errors.Is(err, errKeepDirectory) {
+		return fmt.Errorf("%w: %w", err, errKeepDirectory)
 	}
 	return err
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 )
 
 // Host returns a service for clusterd.Config.Services. The node stores shards and runs entities of
@@ -36,7 +38,7 @@ func (in *installer) InstallTyped(n *clusterd.Node, app *typed.Application) erro
 		return err
 	}
 	if err := in.install(n, app); err != nil {
-		return fmt.Errorf("durable: %w", err)
+		return fmt.Errorf("durable: %w", storeformat.NodeError(err))
 	}
 	return nil
 }
@@ -57,6 +59,7 @@ func (in *installer) install(n *clusterd.Node, app *typed.Application) error {
 	if err != nil {
 		return err
 	}
+	health.WatchStore(n.System(), cfg.Store)
 	return in.declareSettings(n, cfg, kinds)
 }
 

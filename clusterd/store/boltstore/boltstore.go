@@ -13,6 +13,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/internal/boltfile"
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
@@ -24,8 +25,8 @@ const fileName = storedir.MainFile
 // dataBucket holds the store's keys and values.
 var dataBucket = []byte(boltfile.DataBucket)
 
-// Store is a directory with one file. It implements store.Store, store.SpaceReporter and
-// store.ReverseRanger.
+// Store is a directory with one file. It implements store.Store, store.SpaceReporter,
+// store.DamageReporter and store.ReverseRanger.
 type Store struct {
 	dir        string
 	maxSize    int
@@ -33,6 +34,7 @@ type Store struct {
 	closeOnce  sync.Once
 	background sync.WaitGroup // the goroutines of a compaction
 	snapshots  sync.Map       // the open ones, as keys
+	alarm      storeformat.Alarm
 
 	writeMu       sync.Mutex // held to change the file; guards the next three fields
 	needsReopen   bool       // a write has failed
@@ -44,8 +46,9 @@ type Store struct {
 }
 
 var (
-	_ store.SpaceReporter = (*Store)(nil)
-	_ store.ReverseRanger = (*Store)(nil)
+	_ store.SpaceReporter  = (*Store)(nil)
+	_ store.DamageReporter = (*Store)(nil)
+	_ store.ReverseRanger  = (*Store)(nil)
 )
 
 // Option changes how a directory is opened.
@@ -77,11 +80,8 @@ func Open(dir string, opts ...Option) (*Store, error) {
 		return nil, fmt.Errorf("boltstore: %w", err)
 	}
 	f, err := openFile(s.path(), s.maxSize)
-	if errors.Is(err, errDamaged) {
-		err = fmt.Errorf("%w: keep this directory; start with an empty directory only if pandoctl status shows that the other nodes serve all data without this one, or else restore a backup", err)
-	}
 	if err != nil {
-		return nil, s.wrap(err)
+		return nil, s.wrap(storeformat.NodeError(err))
 	}
 	s.file = f
 	if err := os.RemoveAll(s.path() + compactSuffix); err != nil {
@@ -98,6 +98,17 @@ func CheckRestore(dir string) error { return storedir.CheckRestore(dir) }
 func (s *Store) path() string { return filepath.Join(s.dir, fileName) }
 
 func (s *Store) wrap(err error) error { return fmt.Errorf("boltstore: %s: %w", s.dir, err) }
+
+// OnDamage implements store.DamageReporter.
+func (s *Store) OnDamage(f func(error)) { s.alarm.Notify(f) }
+
+// observe raises the alarm if err is damage, and returns err.
+func (s *Store) observe(err error) error {
+	if errors.Is(err, storeformat.ErrDamaged) {
+		s.alarm.Observe(s.wrap(err))
+	}
+	return err
+}
 
 // Apply implements store.Store. Every batch is synced, because bbolt needs that to keep its
 // file consistent. Combine small batches for better throughput.
@@ -126,7 +137,7 @@ func (s *Store) commit(do func(*bolt.Tx) error) error {
 	if err == nil {
 		return nil
 	}
-	s.needsReopen = !isDiskFull(err)
+	s.needsReopen = !isDiskFull(s.observe(err))
 	if s.hasMeta(id) {
 		s.handleFailedSync(id)
 	}
@@ -208,7 +219,7 @@ func (s *Store) reopenIfNeeded() error {
 	}
 	f, err := openFile(s.path(), s.maxSize)
 	if err != nil {
-		return s.wrap(err)
+		return s.wrap(s.observe(err))
 	}
 	s.file, s.needsReopen = f, false
 	return nil
@@ -244,7 +255,7 @@ func (s *Store) view(f func(*bolt.DB) error) error {
 	if s.db == nil {
 		return berrors.ErrDatabaseNotOpen
 	}
-	return catchDamage(func() error { return f(s.db) })
+	return s.observe(catchDamage(func() error { return f(s.db) }))
 }
 
 func rangeOf(db *bolt.DB, from, to []byte, f func(key, value []byte) error) error {

@@ -292,3 +292,27 @@ func TestDeleteLongRange(t *testing.T) {
 		t.Errorf("got %d keys, want the first and the last", got)
 	}
 }
+
+func TestDamageOfAnOpenStoreIsReported(t *testing.T) {
+	dir := t.TempDir()
+	s := open(t, dir)
+	defer s.Close()
+	var reports []error
+	s.OnDamage(func(err error) { reports = append(reports, err) })
+	if err := s.Apply([]store.Op{store.Put([]byte("k"), []byte("v"))}, true); err != nil {
+		t.Fatal(err)
+	}
+	path, metas := filepath.Join(dir, "shards.db"), 2*os.Getpagesize()
+	file, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err == nil {
+		_, err = file.WriteAt(make([]byte, len(read(t, path))-metas), int64(metas))
+	}
+	if err := errors.Join(err, file.Close()); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		if err := s.Range(nil, nil, func(_, _ []byte) error { return nil }); err == nil || len(reports) != 1 {
+			t.Errorf("got %v and the reports %v, want an error and one report", err, reports)
+		}
+	}
+}

@@ -15,6 +15,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 	"github.com/pando-go/pando/clusterd/wholefile"
@@ -110,7 +111,7 @@ func (f *file) options(limit int) *bolt.Options {
 	}
 }
 
-var errDamaged = errors.New("the file is damaged")
+var errDamaged = fmt.Errorf("the file is %w", storeformat.ErrDamaged)
 
 // catchDamage calls f and returns a panic or memory fault as errDamaged: bbolt panics at a damaged
 // page.

@@ -27,7 +27,8 @@
 //
 // Every block has a checksum, which is verified when the block is read. Pebble takes a truncated
 // log or manifest for the result of a crash, so the store also counts its batches, and Open refuses
-// a directory from which some are missing.
+// a directory from which some are missing. An open store checks every five seconds that its files still
+// exist. [Store.OnDamage] reports what that check, a read or a compaction finds.
 //
 // # Concurrency
 //

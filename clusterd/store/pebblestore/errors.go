@@ -21,15 +21,29 @@ func isDamage(err error) bool {
 	return errors.Is(err, storeformat.ErrDamaged) || pebble.IsCorruptionError(err)
 }
 
-// wrap adds the directory to an error, and makes it match the sentinel error for its cause.
+// asDamage makes an error match storeformat.ErrDamaged, and removes Pebble's internal marker from it.
+func asDamage(err error) error {
+	if errors.Is(err, storeformat.ErrDamaged) {
+		return err
+	}
+	if info := pebble.ExtractDataCorruptionInfo(err); info != nil {
+		err = info.Details
+	}
+	return damagedf("%w", err)
+}
+
+// wrap adds the directory to an error, and makes it match the sentinel error for its cause. It
+// raises the alarm for damage.
 func (s *Store) wrap(err error) error {
 	switch {
 	case err == nil:
 		return nil
 	case storedir.IsFull(err):
 		err = fmt.Errorf("%w: %w", store.ErrFull, err)
-	case isDamage(err) && !errors.Is(err, storeformat.ErrDamaged):
-		err = damagedf("%w", err)
+	case isDamage(err):
+		err = asDamage(err)
 	}
-	return fmt.Errorf("pebblestore: %s: %w", s.dir, err)
+	err = fmt.Errorf("pebblestore: %s: %w", s.dir, err)
+	s.alarm.Observe(err)
+	return err
 }

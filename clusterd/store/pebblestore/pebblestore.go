@@ -17,8 +17,8 @@ import (
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 )
 
-// Store is an open directory. It implements store.Store, store.Copied, store.SpaceReporter and
-// store.ReverseRanger.
+// Store is an open directory. It implements store.Store, store.Copied, store.SpaceReporter,
+// store.DamageReporter and store.ReverseRanger.
 type Store struct {
 	dir       string
 	fs        vfs.FS // holds Pebble's files; tests replace it
@@ -29,6 +29,7 @@ type Store struct {
 	copied    atomic.Bool
 	closed    atomic.Bool
 	watchers  sync.WaitGroup
+	alarm     storeformat.Alarm
 
 	writeMu      sync.Mutex
 	lastBatch    uint64   // the number of the last batch that succeeded
@@ -41,9 +42,10 @@ type Store struct {
 }
 
 var (
-	_ store.Copied        = (*Store)(nil)
-	_ store.SpaceReporter = (*Store)(nil)
-	_ store.ReverseRanger = (*Store)(nil)
+	_ store.Copied         = (*Store)(nil)
+	_ store.SpaceReporter  = (*Store)(nil)
+	_ store.DamageReporter = (*Store)(nil)
+	_ store.ReverseRanger  = (*Store)(nil)
 )
 
 // Option configures [Open].

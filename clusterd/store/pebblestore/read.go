@@ -25,6 +25,7 @@ func (s *Store) scan(keys span, reverse bool, f func(key, value []byte) error) (
 	if err != nil {
 		return s.wrap(err)
 	}
+	s.alarm.Observe(stopped) // f may have found a record with a wrong checksum
 	return stopped
 }
 

@@ -149,7 +149,8 @@ func (s *Store) dropSession() {
 	}
 	s.setSession(nil)
 	if err := se.close(); isDamage(err) {
-		s.damage = storeformat.NodeError(damagedf("%w", err))
+		s.reportDamage(err)
+		s.damage = storeformat.NodeError(asDamage(err))
 	}
 }
 

@@ -31,7 +31,7 @@ type session struct {
 func (s *Store) openSession(writable bool) (*session, error) {
 	g := newGuard(s.fs, s.marker, &s.reserve)
 	changed := make(chan struct{}, 1)
-	options := pebbleOptions(g, s.cacheSize, func() {
+	options := pebbleOptions(g, s.cacheSize, s.reportDamage, func() {
 		select {
 		case changed <- struct{}{}:
 		default:
@@ -48,11 +48,12 @@ func (s *Store) openSession(writable bool) (*session, error) {
 	if writable {
 		se.background.Go(func() { se.monitor(changed) })
 		se.background.Go(se.reclaim)
+		se.background.Go(func() { s.watchFiles(se) })
 	}
 	return se, nil
 }
 
-func pebbleOptions(g *guard, cacheSize int64, tablesChanged func()) *pebble.Options {
+func pebbleOptions(g *guard, cacheSize int64, damaged func(error), tablesChanged func()) *pebble.Options {
 	unit := g.reserve.unit
 	o := &pebble.Options{
 		FS:     g,
@@ -72,7 +73,7 @@ func pebbleOptions(g *guard, cacheSize int64, tablesChanged func()) *pebble.Opti
 			FlushEnd:       func(pebble.FlushInfo) { tablesChanged() },
 			CompactionEnd:  func(pebble.CompactionInfo) { tablesChanged() },
 			TableDeleted:   func(pebble.TableDeleteInfo) { tablesChanged() },
-			DataCorruption: func(pebble.DataCorruptionInfo) {}, // the reader receives an error
+			DataCorruption: func(info pebble.DataCorruptionInfo) { damaged(info.Details) },
 			BackgroundError: func(err error) {
 				if !errors.Is(err, errCompactionAborted) && !errors.Is(err, pebble.ErrCancelledCompaction) {
 					g.fail(err)

@@ -39,6 +39,7 @@ type snapshot struct {
 func (s *Store) Snapshot() (store.Snapshot, error) {
 	snap := &snapshot{store: s}
 	err := s.read(func(se *session) error {
+		s.checkFiles(se) // a deleted file that is still open can be backed up
 		snap.session, snap.view, snap.written = se, se.db.NewSnapshot(), se.written.Load()
 		se.snapshots.Store(snap, nil)
 		return nil

@@ -55,7 +55,7 @@ func (dr *Driver) checkRecovery(now time.Time) {
 			dr.log.Warn("majority restored from backup; using the newest replica; later writes are lost", "shards", r.fromCopies)
 		}
 	case r.logged.IsZero():
-		dr.log.Warn("local store is a copy; its replicas are recovering from the other nodes", "replicas", left)
+		dr.log.Warn("local store is a copy, or has lost its last write to disk damage; its replicas are recovering from the other nodes", "replicas", left)
 		r.logged = now
 	case now.Sub(r.logged) >= reminderInterval:
 		dr.log.Error("replicas in a copied store cannot recover; start the other nodes, or restore a backup", "replicas", left)
