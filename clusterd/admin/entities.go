@@ -29,8 +29,6 @@ func (h *Handler) routeInspection() {
 	h.routeCommand("/retry", "id=ID: sends a parked send again", h.unpark(typed.RetryMethod, "is sent again"), "id")
 	h.routeCommand("/discard", "id=ID: deletes a parked send", h.unpark(typed.DiscardMethod, "is deleted, and will never be handled"), "id")
 	h.routeQuery("/types", "the state versions, methods and message types that stored entities use", h.storedTypes, "scope")
-	h.routeQuery("/projections", "the status and lag of each projection", h.projections)
-	h.routeCommand("/drop-projection", "name=NAME: stops a projection and releases the events that are kept for it", h.dropProjection, "name")
 	h.routeQuery("/history", "recent events, and each member's CPU, memory and calls in the last ten minutes", h.history, "scope")
 	h.routeLocal("GET /debug/pprof/{name...}", "a runtime profile, such as profile (CPU), heap or goroutine; requires the token", limit(h.streams, h.profile))
 }
@@ -57,7 +55,8 @@ func (h *Handler) entityHost(r *http.Request) string {
 		if _, hosted := h.hostedKind(name); !hosted {
 			suits = func(k Kind) bool { return k.Kind == name || k.Kind == shardstate.TypedPrefix+name }
 		}
-	case "/retry", "/discard", "/projections", "/drop-projection":
+	case "/state", "/replace-state", "/cancel", "/delete", "/retry", "/discard",
+		"/projections", "/drop-projection", "/resume-projection", "/skip-event", "/rebuild-projection", "/start-rebuild":
 		if !typedStats(h.node).Hosted {
 			suits = func(k Kind) bool { return shardstate.IsTyped(k.Kind) }
 		}
@@ -132,7 +131,7 @@ func (h *Handler) lookup(r *http.Request) (any, error) {
 	}
 	kind, hosted := h.hostedKind(name)
 	if !hosted {
-		return nil, h.unknownKind(r.Context(), name)
+		return nil, unknownKind(name, h.clusterKinds(r.Context()))
 	}
 	switch home, _ := router.Of(h.node.System()).Home(kind, slots.Of(id)); {
 	case home.Address == h.node.Self().Address:
@@ -165,12 +164,17 @@ func (h *Handler) lookupHere(ctx context.Context, key shardstate.Key, withConten
 	return e
 }
 
-func (h *Handler) unknownKind(ctx context.Context, name string) error {
+// clusterKinds returns the sorted, stored names of the kinds that the members host.
+func (h *Handler) clusterKinds(ctx context.Context) []string {
 	names := map[string]bool{}
 	for _, report := range h.reports(ctx) {
 		for _, k := range report.Kinds {
 			names[k.Kind] = true
 		}
 	}
-	return refuse(http.StatusNotFound, "unknown kind %.130q: the members host [%s]", name, strings.Join(slices.Sorted(maps.Keys(names)), " "))
+	return slices.Sorted(maps.Keys(names))
+}
+
+func unknownKind(name string, hosted []string) error {
+	return refuse(http.StatusNotFound, "unknown kind %.130q: the members host [%s]", name, strings.Join(hosted, " "))
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"maps"
 	"net/http"
@@ -97,6 +98,8 @@ func (h *Handler) routes() {
 	h.routeCommand("/loglevel", "level=debug, info, warn or error", h.logLevel, "level")
 	h.routeLocal("POST /backup", "a backup of this node's store; store=NAME selects one of several", limit(h.inflight, h.backup))
 	h.routeInspection()
+	h.routeRepairs()
+	h.routeProjections()
 	h.routeMetrics()
 	h.routePage()
 }
@@ -105,7 +108,19 @@ func (h *Handler) routes() {
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("X-Content-Type-Options", "nosniff") // names are users' text, never a page
 	w.Header().Set("Cache-Control", "no-store")
-	r.Body = http.MaxBytesReader(w, r.Body, maxBody)
+	if r.Method != http.MethodPost || r.URL.Path != "/replace-state" {
+		h.serveForm(w, r, maxBody)
+	} else if err := h.checkToken(r); err != nil { // a large form is kept in memory only for an operator
+		_, _ = io.CopyN(io.Discard, r.Body, maxStateBody) // a client that is still sending could miss the response
+		respond(w, nil, err)
+	} else {
+		h.serveForm(w, r, maxStateBody)
+	}
+}
+
+// serveForm parses a request whose body has at most maxBytes, and routes it.
+func (h *Handler) serveForm(w http.ResponseWriter, r *http.Request, maxBytes int64) {
+	r.Body = http.MaxBytesReader(w, r.Body, maxBytes)
 	if err := r.ParseForm(); err != nil { // half a form could be another command
 		respond(w, nil, refuse(http.StatusBadRequest, "cannot parse the form: %s", err))
 		return
@@ -172,37 +187,51 @@ func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (stri
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 		defer cancel()
-		if err := do(ctx); errors.Is(err, context.DeadlineExceeded) {
+		name := strings.TrimPrefix(path, "/")
+		log := h.node.System().Log().With("command", name, "from", r.RemoteAddr, "effect", text) // never throttled
+		if err = do(ctx); err != nil {
+			log.Warn("admin command did not complete", "error", err)
+		}
+		if errors.Is(err, context.DeadlineExceeded) {
 			return nil, fmt.Errorf("the command did not finish within %v and may still take effect: %w", commandTimeout, err)
 		} else if err != nil {
 			return nil, err
 		}
-		h.log.Info("admin command", "command", strings.TrimPrefix(path, "/"), "from", r.RemoteAddr, "effect", text)
-		h.timeline.logCommand(strings.TrimPrefix(path, "/"), text)
+		log.Info("admin command")
+		h.timeline.logCommand(name, text)
 		return Effect{Text: text}, nil
 	})
 }
 
 // authorize lets nobody pass without the token, checks the arguments, and reads whether it is a dry run.
 func (h *Handler) authorize(r *http.Request, args ...string) (dry bool, err error) {
-	if h.cfg.Token == "" {
-		return false, refuse(http.StatusForbidden, "%s does not accept commands: its program does not set admin.Config.Token, which the sample servers read from $PANDO_TOKEN", h.node.System().Address())
-	}
-	if subtle.ConstantTimeCompare([]byte(bearerToken(r)), []byte(h.cfg.Token)) != 1 {
-		h.log.Warn("admin command refused: invalid token", "from", r.RemoteAddr)
-		return false, refuse(http.StatusUnauthorized, "commands require this node's token: Authorization: Bearer TOKEN")
+	if err := h.checkToken(r); err != nil {
+		return false, err
 	}
 	if err := checkArguments(r.Form, slices.Concat(args, []string{"at", "dry-run"})); err != nil {
 		return false, err
 	}
-	switch v := r.FormValue("dry-run"); v {
-	case "", "false":
-		return false, nil
-	case "true":
-		return true, nil
-	default:
-		return false, refuse(http.StatusBadRequest, "dry-run=%q: want true or false", v)
+	return boolArgument(r, "dry-run")
+}
+
+// boolArgument returns an argument that is false by default.
+func boolArgument(r *http.Request, name string) (bool, error) {
+	v := r.FormValue(name)
+	if v != "" && v != "true" && v != "false" {
+		return false, refuse(http.StatusBadRequest, "%s=%.40q: want true or false", name, v)
 	}
+	return v == "true", nil
+}
+
+func (h *Handler) checkToken(r *http.Request) error {
+	if h.cfg.Token == "" {
+		return refuse(http.StatusForbidden, "%s does not accept commands: its program does not set admin.Config.Token, which the sample servers read from $PANDO_TOKEN", h.node.System().Address())
+	}
+	if subtle.ConstantTimeCompare([]byte(bearerToken(r)), []byte(h.cfg.Token)) != 1 {
+		h.log.Warn("admin command refused: invalid token", "from", r.RemoteAddr)
+		return refuse(http.StatusUnauthorized, "commands require this node's token: Authorization: Bearer TOKEN")
+	}
+	return nil
 }
 
 // bearerToken returns the token of a request. The scheme is case-insensitive (RFC 9110, section 11.1),

@@ -65,10 +65,13 @@ func logText(e Event) string {
 	return ""
 }
 
-// logCommand records an operator's command. It omits the details of parked sends, which need the token.
+// logCommand records an operator's command. It omits the details that need the token.
 func (t *timeline) logCommand(name, effect string) {
-	if name == "retry" || name == "discard" {
+	switch name {
+	case "retry", "discard":
 		effect = "one or more parked sends"
+	case "cancel", "delete", "replace-state", "skip-event":
+		effect = "one or more entities, which this node's log names"
 	}
 	t.log(name + ": " + effect)
 }

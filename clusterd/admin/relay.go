@@ -74,7 +74,7 @@ func (h *Handler) relayCommand(ctx context.Context, at string, command relayedRe
 		return a, err
 	}
 	a, err := h.roundTrip(ctx, at, command)
-	if err != nil {
+	if err != nil && statusOf(err) != http.StatusRequestEntityTooLarge {
 		err = fmt.Errorf("%w; the command was sent, and may still take effect", err)
 	}
 	return a, err
@@ -90,6 +90,9 @@ func (h *Handler) roundTrip(ctx context.Context, at string, request relayedReque
 	m, err := h.findMember(ctx, at)
 	if err = errors.Join(invalid, err); err != nil {
 		return a, err
+	}
+	if len(question) > maxRelayedBytes {
+		return a, refuse(http.StatusRequestEntityTooLarge, "the request is too large to relay: send it directly to the admin address of %s", at)
 	}
 	timeout := relayTimeout
 	if !m.Reachable { // it may still answer this node

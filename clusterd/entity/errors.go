@@ -97,10 +97,4 @@ func failureOf(err error) *durablepb.Outcome {
 	return outcome
 }
 
-func checkName(name string) error {
-	const allowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_."
-	if name == "" || len(name) > 48 || strings.TrimLeft(name, allowed) != "" {
-		return fmt.Errorf("name %.60q: want 1 to 48 letters, digits, '-', '_' or '.'", name)
-	}
-	return nil
-}
+func checkName(name string) error { return typed.CheckName(name) }

@@ -32,6 +32,8 @@ func commands() []command {
 		inspectCommands(),
 		safeToStopCommands(),
 		entityCommands(),
+		repairCommands(),
+		projectionCommands(),
 		operateCommands(),
 		backupCommands(),
 		directoryCommands(),

@@ -54,16 +54,6 @@ func entityCommands() []command {
 		details: "A new release of the program must still declare all of them. Exits with 1 if a shard could not be read.",
 		run:     listTypes,
 	}, {
-		name:    "projections",
-		about:   "show the status and lag of each projection",
-		details: "Exits with 1 if a projection has stopped. Errors are shown only with the token.",
-		run:     withToken(listProjections),
-	}, {
-		name: "drop-projection", args: "NAME", minArgs: 1, maxArgs: 1,
-		about:   "stop a projection and release the events that are kept for it",
-		details: "The data that the projection has written elsewhere is not deleted.",
-		run:     post("/drop-projection", "name"),
-	}, {
 		name:  "history",
 		about: "show recent events, and each node's CPU and memory",
 		run:   query("/history", printHistory),

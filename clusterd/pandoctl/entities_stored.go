@@ -103,20 +103,3 @@ func printTypes(w io.Writer, s inspect.StoredTypes) {
 	}
 	printGaps(w, s.Missing, s.Coverage)
 }
-
-func listProjections(ctx context.Context, c *call) error {
-	all, err := fetchAndPrint(ctx, c, "/projections", nil, printProjections)
-	for _, p := range all.Projections {
-		if p.Status == "stopped" {
-			err = errors.Join(err, fmt.Errorf("the projection %s has stopped", p.Name))
-		}
-	}
-	return err
-}
-
-func printProjections(w io.Writer, all inspect.Projections) {
-	row(w, "PROJECTION", "BEHIND", "LAG", "STATUS")
-	for _, p := range all.Projections {
-		row(w, p.Name, p.Behind, formatSeconds(p.Lag), strings.TrimSuffix(p.Status+": "+p.Error, ": "))
-	}
-}

@@ -352,6 +352,7 @@ func configurationFaults() []fault {
 			}
 		},
 		condition: health.NotFinalized, exit: 1, text: "calls to typed entities were refused", remedy: "run pandoctl finalize",
+		also:   func(d *drill) { d.expect("delete blob a", 1, "no stored state") },
 		follow: func(d *drill) { d.must("finalize") },
 	}, {
 		name: "a job needs finalization",

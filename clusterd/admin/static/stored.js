@@ -24,7 +24,7 @@ export function loadParked(command) {
 }
 
 export function loadProjections(command) {
-  const kinds = { stopped: "bad", building: "busy", dropped: "busy" };
+  const kinds = { stopped: "bad", paused: "bad", building: "busy", dropped: "busy" };
   return load("projections", ({ projections }) => [
     table(["Name", "Status", "#Events behind", "#Lag", ""], projections.map((p) =>
       [p.name, badge(p.status, kinds[p.status]), p.behind.toLocaleString("en"), p.lag_seconds ? duration(p.lag_seconds) : "none",

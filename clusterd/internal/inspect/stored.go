@@ -28,10 +28,25 @@ type Projections struct {
 // Projection is the progress of a projection in all shards.
 type Projection struct {
 	Name   string  `json:"name"`
-	Status string  `json:"status"` // "running", "building", "stopped" or "dropped"
+	Status string  `json:"status"` // "running", "building", "paused", "stopped" or "dropped"
 	Behind uint64  `json:"behind"` // events
 	Lag    float64 `json:"lag_seconds"`
 	Error  string  `json:"error,omitempty"` // only with the token
+	// Failing holds at most one record per shard, and at most MaxFailing in all.
+	Failing []FailingRecord `json:"failing,omitempty"`
+}
+
+// MaxFailing is the number of failing records that a response has for one projection.
+const MaxFailing = 100
+
+// FailingRecord is an event or a state at which a projection has stopped.
+type FailingRecord struct {
+	Kind    string `json:"kind"`
+	ID      string `json:"id"`
+	Event   string `json:"event,omitempty"` // empty for a state
+	Number  uint64 `json:"number"`
+	Crashed bool   `json:"crashed,omitempty"` // it is not retried until an operator resumes the projection
+	Error   string `json:"error,omitempty"`   // only with the token
 }
 
 // MaxParked is the number of parked sends in one response.

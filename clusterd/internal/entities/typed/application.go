@@ -132,14 +132,16 @@ func NewKind(storedName string) *Kind {
 	k.Add(&Method{Name: expireMethod, Run: (*Turn).expire})
 	k.Add(&Method{Name: unparkTimerMethod, Run: (*Turn).unparkTimer})
 	k.Add(&Method{Name: unhandledMethod, Run: (*Turn).parkOriginal})
+	k.addRepairMethods()
 	return k
 }
 
-// UnhostedKind stands in for a kind that the program lacks. Its entities can only be deleted.
+// UnhostedKind stands in for a kind that the program lacks. Its entities can only be deleted or repaired.
 func UnhostedKind(storedName string) *Kind {
 	k := &Kind{Name: storedName, Unhosted: true, Methods: map[string]*Method{}}
 	k.Add(newDeleteMethod())
 	k.Add(newEraseHistoryMethod())
+	k.addRepairMethods()
 	return k
 }
 
@@ -191,6 +193,15 @@ func BadCall(err error) *durablepb.Outcome {
 // Refused returns the outcome of an attempt that may be repeated.
 func Refused(format string, args ...any) *durablepb.Outcome {
 	return Errorf(durablepb.Outcome_REFUSED, format, args...)
+}
+
+// CheckName returns an error unless a program may declare this name.
+func CheckName(name string) error {
+	const allowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_."
+	if name == "" || len(name) > 48 || strings.TrimLeft(name, allowed) != "" {
+		return fmt.Errorf("name %.60q: want 1 to 48 letters, digits, '-', '_' or '.'", name)
+	}
+	return nil
 }
 
 // CheckText returns an error unless an id, a key or the name of a timer can be stored.

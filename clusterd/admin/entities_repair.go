@@ -1,0 +1,130 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/inspect"
+)
+
+// maxStateBody bounds the form of /replace-state, in which a byte of the state can take three.
+const maxStateBody = 3*inspect.MaxEditableBytes + maxBody
+
+func (h *Handler) routeRepairs() {
+	h.routeQuery("/state", "kind=NAME, id=ID: a typed entity's whole state, with its version and revision; requires the token", h.editableState, "kind", "id")
+	h.routeCommand("/replace-state", "kind=NAME, id=ID, version=N, revision=TEXT, state=JSON: replaces a state if it still has this revision", h.replaceState, "kind", "id", "version", "revision", "state")
+	h.routeCommand("/cancel", "kind=NAME, id=ID, name=NAME: removes a timer or cancels a task", h.cancelWork, "kind", "id", "name")
+	h.routeCommand("/delete", "kind=NAME, id=ID: deletes a typed entity's state and timers", h.deleteEntity, "kind", "id")
+}
+
+func (h *Handler) editableState(r *http.Request) (any, error) {
+	key, err := h.typedEntity(r)
+	if err := cmp.Or(h.requireToken(r), err); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), inspectTimeout)
+	defer cancel()
+	state, failure := typed.CallerOf(h.node.System()).EditableState(ctx, key)
+	return state, h.repairError(r.Context(), key, failure)
+}
+
+func (h *Handler) replaceState(r *http.Request) (string, effect, error) {
+	version, err := strconv.Atoi(r.FormValue("version"))
+	if err != nil || !r.Form.Has("revision") || !r.Form.Has("state") {
+		return "", nil, refuse(http.StatusBadRequest, "want state=JSON, with version=N and revision=TEXT as returned by GET /state")
+	}
+	return h.repair(r, typed.Repair{Revision: r.FormValue("revision"), Version: version, State: []byte(r.FormValue("state"))})
+}
+
+func (h *Handler) cancelWork(r *http.Request) (string, effect, error) {
+	if err := typed.CheckText("name", r.FormValue("name")); err != nil {
+		return "", nil, refuse(http.StatusBadRequest, "%s", err)
+	}
+	return h.repair(r, typed.Repair{Cancel: r.FormValue("name")})
+}
+
+func (h *Handler) deleteEntity(r *http.Request) (string, effect, error) {
+	return h.repair(r, typed.Repair{Delete: true})
+}
+
+// repair has the entity check a repair and describe it. The effect repeats the check in its turn.
+func (h *Handler) repair(r *http.Request, repair typed.Repair) (string, effect, error) {
+	key, err := h.typedEntity(r)
+	if err != nil {
+		return "", nil, err
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), inspectTimeout)
+	defer cancel()
+	caller := typed.CallerOf(h.node.System())
+	preview := caller.PreviewRepair(ctx, key, repair)
+	apply := func(ctx context.Context) error { return h.repairError(ctx, key, caller.Repair(ctx, key, repair)) }
+	return fmt.Sprintf("%s: %s", entityName(key), preview.Result), apply, h.repairError(r.Context(), key, preview)
+}
+
+// typedEntity returns the entity that a request names. The program need not host its kind any more.
+func (h *Handler) typedEntity(r *http.Request) (shardstate.Key, error) {
+	kind := typed.DeclaredName(r.FormValue("kind"))
+	key := shardstate.Key{Kind: shardstate.TypedPrefix + kind, ID: r.FormValue("id")}
+	switch err := cmp.Or(typed.CheckName(kind), typed.CheckText("id", key.ID)); {
+	case err != nil:
+		return key, refuse(http.StatusBadRequest, "want the kind and id of a typed entity: %s", err)
+	case key.Kind == typed.ShardKind:
+		return key, refuse(http.StatusBadRequest, "the kind %s is internal", kind)
+	case !typedStats(h.node).Hosted:
+		return key, refuse(http.StatusNotFound, "only typed entities can be repaired, and no node that hosts them was found")
+	}
+	return key, nil
+}
+
+func entityName(key shardstate.Key) string { return typed.DeclaredName(key.Kind) + "/" + key.ID }
+
+// repairError explains the outcome of a call to an entity, which may be nil.
+func (h *Handler) repairError(ctx context.Context, key shardstate.Key, outcome *durablepb.Outcome) error {
+	if outcome == nil || outcome.Status == durablepb.Outcome_OK {
+		return nil
+	}
+	if outcome.Code == typed.NoEntityCode {
+		if err := h.checkTypedKind(ctx, key.Kind); err != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("%s: %w", entityName(key), outcomeError(outcome))
+}
+
+// checkTypedKind returns an error unless a member hosts a typed kind.
+func (h *Handler) checkTypedKind(ctx context.Context, kind string) error {
+	switch name, hosted := typed.DeclaredName(kind), h.clusterKinds(ctx); {
+	case slices.Contains(hosted, kind):
+		return nil
+	case slices.Contains(hosted, name):
+		return refuse(http.StatusBadRequest, "%s is not a kind of package entity: only typed entities can be repaired", name)
+	default:
+		return unknownKind(name, hosted)
+	}
+}
+
+// outcomeError converts the failure of a built-in method to an error with an HTTP status.
+func outcomeError(failure *durablepb.Outcome) error {
+	switch {
+	case failure.Status == durablepb.Outcome_UNKNOWN:
+		return fmt.Errorf("%s: %w", failure.Text, context.DeadlineExceeded)
+	case failure.Code == typed.NoEntityCode:
+		return refuse(http.StatusNotFound, "%s", failure.Text)
+	case failure.Code == typed.BadCallCode:
+		return refuse(http.StatusBadRequest, "%s", failure.Text)
+	case strings.HasPrefix(failure.Text, "the entity's node has no such handler"): // earlier releases send no code
+		return refuse(http.StatusBadGateway, "its node runs a release without this command: upgrade that node first")
+	case failure.Status == durablepb.Outcome_REFUSED:
+		return refuse(http.StatusServiceUnavailable, "%s; check pandoctl status", failure.Text)
+	}
+	return errors.New(failure.Text)
+}

@@ -1,0 +1,201 @@
+package typed
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/inspect"
+)
+
+// Methods of every kind with which an operator repairs an entity. They run no handler, and store only
+// what a handler could, so they need no protocol version of their own.
+const (
+	stateQuery   = "$state"
+	repairMethod = "$repair"
+	// previewQuery runs the same code as repairMethod. The effects of a query are discarded.
+	previewQuery = "$preview"
+)
+
+// Codes with which a repair is rejected, in addition to [BadCallCode].
+const (
+	// NoEntityCode means that the entity stores nothing that the repair could apply to.
+	NoEntityCode = "$no-entity"
+	// ConflictCode means that the entity is not as the operator expects.
+	ConflictCode = "$conflict"
+)
+
+// Repair is an operator's change of one entity. Exactly one of Cancel, Delete and Revision is set.
+type Repair struct {
+	// Cancel is the name of a timer or task.
+	Cancel string `json:"cancel,omitempty"`
+	// Delete removes the state and the timers.
+	Delete bool `json:"delete,omitempty"`
+	// Revision identifies the stored state that State replaces.
+	Revision string `json:"revision,omitempty"`
+	// State is JSON for the type of the given Version.
+	State   []byte `json:"-"`
+	Version int    `json:"version,omitempty"`
+}
+
+// EditableState returns an entity's state as JSON. It does not wait for a running turn.
+func (c *Caller) EditableState(ctx context.Context, key shardstate.Key) (s inspect.EditableState, failure *durablepb.Outcome) {
+	outcome := c.Call(ctx, Request{Kind: key.Kind, ID: key.ID, Method: stateQuery, Query: true, FromTurn: true})
+	if outcome.Status != durablepb.Outcome_OK {
+		return s, outcome
+	}
+	header, state, err := splitHeader[inspect.StateHeader](outcome.Result)
+	if err != nil {
+		return s, Failed(err)
+	}
+	return inspect.EditableState{StateHeader: header, State: string(state)}, nil
+}
+
+// PreviewRepair checks a repair without waiting for a running turn. The result describes its effect.
+func (c *Caller) PreviewRepair(ctx context.Context, key shardstate.Key, r Repair) *durablepb.Outcome {
+	return c.Call(ctx, Request{Kind: key.Kind, ID: key.ID, Method: previewQuery, Data: joinHeader(r, r.State), Query: true, FromTurn: true})
+}
+
+// Repair checks and applies a repair in one turn.
+func (c *Caller) Repair(ctx context.Context, key shardstate.Key, r Repair) *durablepb.Outcome {
+	return c.Call(ctx, Request{Kind: key.Kind, ID: key.ID, Method: repairMethod, Data: joinHeader(r, r.State)})
+}
+
+// joinHeader returns a line of JSON followed by a state. Quoting could make the state too large for a call.
+func joinHeader[H Repair | inspect.StateHeader](header H, state []byte) []byte {
+	line, _ := json.Marshal(header) // it cannot fail for these types
+	return append(append(line, '\n'), state...)
+}
+
+func splitHeader[H Repair | inspect.StateHeader](data []byte) (header H, state []byte, err error) {
+	line, state, _ := bytes.Cut(data, []byte("\n"))
+	err = json.Unmarshal(line, &header)
+	return header, state, err
+}
+
+func (k *Kind) addRepairMethods() {
+	k.Add(&Method{Name: stateQuery, Role: Query, Run: (*Turn).editableState})
+	k.Add(&Method{Name: previewQuery, Role: Query, Run: (*Turn).repair})
+	k.Add(&Method{Name: repairMethod, Role: Write, Run: (*Turn).repair})
+}
+
+// reject returns the outcome for an operator's mistake, which does not count as a failed handler.
+func reject(code, format string, args ...any) *durablepb.Outcome {
+	outcome := Errorf(durablepb.Outcome_REJECTED, format, args...)
+	outcome.Code = code
+	return outcome
+}
+
+func (t *Turn) editableState() *durablepb.Outcome {
+	if len(t.Record.State) == 0 {
+		return reject(NoEntityCode, "the entity has no stored state")
+	}
+	version, text := shardstate.SplitState(t.Record.State)
+	header := inspect.StateHeader{Kind: DeclaredName(t.Kind.Name), ID: t.ID, Version: version, Revision: t.revision()}
+	var err error
+	if editor := t.Kind.Editors[version]; editor != nil {
+		text, err = editor.ToJSON(text)
+	}
+	if err == nil && !json.Valid(text) {
+		err = errors.New("it is damaged, or the program does not declare its version")
+	}
+	result := joinHeader(header, text)
+	if err == nil && len(result) > MaxBytes {
+		err = fmt.Errorf("it would take %d bytes; the limit is %d", len(result), MaxBytes)
+	}
+	if err != nil {
+		header.Error = Failed(err).Text
+		result = joinHeader(header, nil)
+	}
+	return OK(result)
+}
+
+func (t *Turn) revision() string {
+	h := sha256.New()
+	fmt.Fprintf(h, "%s\x00%s\x00", t.Kind.Name, t.ID)
+	h.Write(t.Record.State)
+	return hex.EncodeToString(h.Sum(nil)[:16])
+}
+
+func (t *Turn) repair() *durablepb.Outcome {
+	r, state, err := splitHeader[Repair](t.In.Request)
+	switch r.State = state; {
+	case err != nil:
+		return BadCall(err)
+	case len(t.Record.State)+len(t.Record.Timers) == 0:
+		return reject(NoEntityCode, "the entity has no stored state, timers or tasks")
+	case t.Kind.IsJob(t.ID) && t.timer(shardstate.TaskPrefix+r.Cancel) == nil:
+		return reject(ConflictCode, "only an unfinished run of a job can be cancelled; its schedule is part of the program")
+	case r.Cancel != "":
+		return t.cancelWork(r.Cancel)
+	case r.Delete:
+		return t.deleteEntity()
+	}
+	return t.replaceState(r)
+}
+
+func (t *Turn) cancelWork(name string) *durablepb.Outcome {
+	var effects [][]byte
+	if t.timer(name) != nil {
+		effects = append(effects, fmt.Appendf(nil, "the timer %q is removed", name))
+	}
+	switch task := t.timer(shardstate.TaskPrefix + name); {
+	case task != nil && task.Due != never:
+		effects = append(effects, fmt.Appendf(nil, "the task %q is cancelled; its outcome is unknown unless a running attempt still completes", name))
+	case len(effects) > 0:
+	case task != nil:
+		return reject(ConflictCode, "the task %q has finished, and its outcome is waiting to be handled", name)
+	case t.timer(expiryTimer) != nil && name == expiryTimer[1:]:
+		return reject(ConflictCode, "the expiry cannot be cancelled: it follows from the kind's option ExpireAfter")
+	default:
+		return reject(ConflictCode, "the entity has no timer or task named %q: pandoctl entity lists them", name)
+	}
+	t.Cancel(name)
+	return OK(bytes.Join(effects, []byte(", and ")))
+}
+
+func (t *Turn) deleteEntity() *durablepb.Outcome {
+	tasks := 0
+	for _, timer := range t.Record.Timers {
+		if timer.IsTask() {
+			tasks++
+		}
+	}
+	_, state := shardstate.SplitState(t.Record.State)
+	text := fmt.Appendf(nil, "the state (%d bytes) and %d timers are deleted", len(state), len(t.Record.Timers)-tasks)
+	if tasks > 0 {
+		text = fmt.Appendf(text, "; %d unfinished tasks continue, and their outcomes may create the entity again", tasks)
+	}
+	t.Delete()
+	return OK(text)
+}
+
+func (t *Turn) replaceState(r Repair) *durablepb.Outcome {
+	version, old := shardstate.SplitState(t.Record.State)
+	editor := t.Kind.Editors[r.Version]
+	switch {
+	case r.Revision != t.revision():
+		return reject(ConflictCode, "the state has changed since it was read: run pandoctl state again, and repeat the edit")
+	case editor == nil:
+		return reject(BadCallCode, "the program on the entity's node has no type for version %d of the state; it has the versions %v", r.Version, t.Kind.Versions)
+	case max(version, r.Version) > t.Kind.Versions[0]:
+		return reject(ConflictCode, "the entity's node writes version %d, so it cannot replace or store version %d: upgrade it first", t.Kind.Versions[0], max(version, r.Version))
+	}
+	data, err := editor.FromJSON(r.State)
+	switch {
+	case err != nil:
+		return reject(BadCallCode, "the new state does not fit the stored type: %v", err)
+	case len(data) > MaxBytes:
+		return reject(BadCallCode, "the new state has %d bytes when it is encoded; the limit is %d", len(data), MaxBytes)
+	case r.Version == version && bytes.Equal(data, old):
+		return OK([]byte("nothing is changed, because the new state equals the stored one"))
+	}
+	t.SetState(r.Version, data)
+	return OK(fmt.Appendf(nil, "the state with revision %s (%d bytes) is replaced by %d bytes of version %d", r.Revision, len(old), len(data), r.Version))
+}
