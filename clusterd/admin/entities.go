@@ -23,7 +23,7 @@ const inspectTimeout = 8 * time.Second
 
 func (h *Handler) routeInspection() {
 	h.routeQuery("/entities", "the busiest, slowest and stuck entities, the deepest queues, and calls by method", h.activity, "scope")
-	h.routeQuery("/stacks", "stuck handlers with their stacks; requires the token", h.stacks, "scope")
+	h.routeQuery("/stacks", "stuck and abandoned handlers with their stacks; requires the token", h.stacks, "scope")
 	h.routeQuery("/entity", "kind=NAME, id=ID: one entity's node and queue; contents=true adds its data and requires the token", h.lookup, "kind", "id", "contents", "scope")
 	h.routeQuery("/parked", "the oldest parked sends; kind=NAME or id=ID selects some; requires the token", h.parked, "kind", "id", "scope")
 	h.routeCommand("/retry", "id=ID: sends a parked send again", h.unpark(typed.RetryMethod, "is sent again"), "id")
@@ -99,10 +99,12 @@ func (h *Handler) stacks(r *http.Request) (any, error) {
 	}
 	a, err := h.gatherActivity(r, inspectTimeout, func() inspect.Activity {
 		b := backlogOf(h.node)
-		meter.AddStacks(b.Stuck)
+		all, stuck := slices.Concat(b.Stuck, b.Abandoned), len(b.Stuck)
+		meter.AddStacks(all)
+		b.Stuck, b.Abandoned = all[:stuck], all[stuck:]
 		return inspect.Activity{Backlog: b}
 	})
-	return inspect.Stacks{Stuck: a.Stuck, StuckCount: a.StuckCount, Missing: a.Missing}, err
+	return inspect.Stacks{Stuck: a.Stuck, StuckCount: a.StuckCount, Abandoned: a.Abandoned, Missing: a.Missing}, err
 }
 
 func (h *Handler) gatherActivity(r *http.Request, timeout time.Duration, local func() inspect.Activity) (inspect.Activity, error) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
@@ -57,7 +58,12 @@ func stuckFinding(b inspect.Backlog) health.Finding {
 	for _, h := range b.Stuck {
 		texts = append(texts, h.Describe())
 	}
-	remedy := "run pandoctl stuck to see what the handler waits for; if it cannot return, restart the node gracefully"
+	remedy := "run pandoctl stuck to see what the handler waits for"
+	if slices.ContainsFunc(b.Stuck, func(h inspect.Handler) bool { return shardstate.IsTyped(h.Kind) }) {
+		remedy += "; by default a typed entity continues after the handler's deadline, but timers, sends and tasks are retried, also after a restart: " +
+			"fix the cause, or look at pandoctl entity KIND ID and use pandoctl cancel, replace-state or delete"
+	}
+	remedy += "; if a call cannot return, restart the node gracefully"
 	if i := slices.IndexFunc(b.Stuck, func(h inspect.Handler) bool { return h.Shard != nil }); i >= 0 {
 		remedy += fmt.Sprintf("; meanwhile, pandoctl move %d ADDRESS frees the shard's other entities", *b.Stuck[i].Shard)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,7 +27,7 @@ func entityCommands() []command {
 	}, {
 		name:    "stuck",
 		about:   "list the handlers that have run for 10 seconds, with their stacks",
-		details: "Stacks are shown only with the token. Taking them briefly pauses each node that has a stuck handler.",
+		details: "Also lists the oldest abandoned handlers, which have ignored their deadline and no longer block anything. Stacks are shown only with the token. Taking them briefly pauses each node that has a stuck handler.",
 		run:     withToken(stuck),
 	}, {
 		name: "entity", args: "KIND ID", minArgs: 2, maxArgs: 2,
@@ -35,17 +36,17 @@ func entityCommands() []command {
 		run:     withToken(lookUpEntity),
 	}, {
 		name: "parked", args: "[KIND]", maxArgs: 1,
-		about:   "list the failed sends that wait to be retried or discarded",
+		about:   "list the sends, timers and outcomes that wait to be retried or discarded",
 		details: "Lists the oldest 100 sends, or those to one KIND. Requires the token.",
 		run:     withToken(query("/parked", printParked, "kind")),
 	}, {
 		name: "retry", args: "ID|all [KIND]", minArgs: 1, maxArgs: 2,
-		about:   "send a parked send again",
+		about:   "resume a parked send, timer or outcome",
 		details: "With all, retries each parked send once, or each to one KIND. A send that fails again is parked under a new ID.",
 		run:     withToken(unpark("retry")),
 	}, {
 		name: "discard", args: "ID|all [KIND]", minArgs: 1, maxArgs: 2,
-		about:   "delete a parked send",
+		about:   "delete a parked send, timer or outcome",
 		details: "With all, deletes each parked send, or each to one KIND. This cannot be undone, so run it with -dry-run first.",
 		run:     withToken(unpark("discard")),
 	}, {
@@ -137,9 +138,12 @@ func printStuck(w io.Writer, s inspect.Stacks) {
 	if rest := s.StuckCount - len(s.Stuck); rest > 0 {
 		row(w, fmt.Sprintf("and %d more", rest))
 	}
-	if len(s.Stuck) == 0 {
+	for _, h := range s.Abandoned {
+		printHandler(w, h)
+	}
+	if all := slices.Concat(s.Stuck, s.Abandoned); len(all) == 0 {
 		row(w, "no handler is stuck")
-	} else if s.Stuck[0].Stack == "" {
+	} else if all[0].Stack == "" {
 		row(w, "to see the stacks, set $PANDO_TOKEN or use -token-file")
 	}
 	printGaps(w, s.Missing, inspect.Coverage{})

@@ -50,7 +50,11 @@ func printContents(w io.Writer, c *inspect.Contents) {
 		printIndented(w, indentJSON(c.State.String()))
 	}
 	printSection(w, c.Timers, "TIMER\tMETHOD\tDUE\tREPEATS", func(t inspect.Timer) {
-		row(w, t.Name, t.Method, formatTime(t.Due), t.Repeats)
+		due := formatTime(t.Due)
+		if t.Parked {
+			due += " (parked)"
+		}
+		row(w, t.Name, t.Method, due, t.Repeats)
 	})
 	printSection(w, c.Tasks, "TASK\tMETHOD\tSTATUS\tSTARTED", func(t inspect.Task) { row(w, t.Name, t.Method, t.Status, formatTime(t.Started)) })
 	printSection(w, c.History, "EVENT\tTIME\tTYPE\tDATA", func(e inspect.Event) { row(w, e.Number, formatTime(e.Time), e.Type, e.Data) })

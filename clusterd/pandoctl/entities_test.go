@@ -90,6 +90,8 @@ func (s *shop) setOrder(c *entity.Context[wrapperspb.StringValue], message strin
 	switch message {
 	case "charge":
 		shopCharge.Start(c, "card", 1)
+	case "hang later":
+		shopSet.After(c, "hang", 0, "hang")
 	case "send":
 		shopSet.Send(c, "receiver", "refuse")
 	}

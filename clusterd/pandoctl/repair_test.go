@@ -24,6 +24,10 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/embedded"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/inspect"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -349,4 +353,35 @@ func TestReplacementLosesToARunningTurn(t *testing.T) {
 		s.expect("replace-state order x "+path, 1, "has changed")
 		s.expect("state order x", 0, "slow")
 	})
+}
+
+func TestRepairsInterruptAStuckTimer(t *testing.T) {
+	runShop(t, func(s *shop) {
+		s.send("x", "hang later", 1)
+		s.send("y", "hang later", 1)
+		time.Sleep(11 * time.Second)
+		s.expect("status", 1, "order/x has been in set .* -> .*pandoctl cancel, replace-state or delete")
+		s.expect("replace-state order x "+edit(s.T, s.expect("state order x", 0), "hang later", "edited"), 0)
+		s.expect("cancel order x hang", 0)
+		s.expect("delete order y", 0)
+		s.expect("entity order x", 0, `STATE.*\n  "edited"`, "!hang +set")
+		s.expect("status", 0, "ignored their deadline")
+		s.expect("stuck", 0, `order/x .*\(abandoned\)\n(  .*\n)+.*setOrder`)
+		must(s.T, shopSet.Call(s.T.Context(), s.Node(2), "x", "works"))
+		s.expect("entities", 0, "!pando.shard")
+	})
+}
+
+func TestParkedTimerIsShown(t *testing.T) {
+	due := time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)
+	turn := typed.Turn{Clock: new(typed.Caller), Kind: typed.NewKind("typed:order"), ID: "x", In: new(durablepb.Invocation), Due: due}
+	turn.ParkTimer("remind", "set", nil)
+	parked := turn.Change().Timers[0]
+	timer := &shardstate.Timer{Key: shardstate.Key{Kind: turn.Kind.Name}, Name: parked.Name, Due: parked.Due, Msg: shardstate.Message{Data: parked.Data}}
+	var contents inspect.Contents
+	typed.DescribeTimers(&contents, []*shardstate.Timer{timer})
+	var out strings.Builder
+	if printContents(&out, &contents); !strings.Contains(out.String(), "2030-01-02T03:04:05Z (parked)") {
+		t.Errorf("got %q, want a parked timer", &out)
+	}
 }

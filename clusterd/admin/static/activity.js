@@ -47,7 +47,7 @@ export class Activity {
 
 export function handler(h) {
   const facts = [h.seconds >= 1 ? `running for ${duration(h.seconds)}` : "running", h.method && `in ${h.method}`,
-    `${count(h.queued, "message")} waiting`, h.shard !== undefined && `blocks shard ${h.shard}`, `on ${h.node}`];
+    h.abandoned ? "abandoned" : `${count(h.queued, "message")} waiting`, h.shard !== undefined && `blocks shard ${h.shard}`, `on ${h.node}`];
   return element("div", { class: "handler" }, entityLink(h), element("span", {}, facts.filter(Boolean).join(" · ")),
     h.stack ? element("pre", { tabindex: 0 }, h.stack) : null);
 }

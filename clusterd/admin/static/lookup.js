@@ -51,7 +51,7 @@ function contents({ state, timers, tasks, history, notes = [] }) {
     element("div", { class: "contents" },
       state && part("State", element("pre", { tabindex: 0 }, valueText({ ...state, text: indent(state.text) }))),
       element("div", {},
-        timers && part("Timers", table(["Name", "Method", "Due", "Repeats"], timers.map((t) => [t.name, t.method, moment(t.due), t.repeats]))),
+        timers && part("Timers", table(["Name", "Method", "Due", "Repeats"], timers.map((t) => [t.name, t.method, t.parked ? "parked" : moment(t.due), t.repeats]))),
         tasks && part("Tasks", table(["Name", "Method", "Status", "Started"], tasks.map((t) => [t.name, t.method, t.status, t.started && moment(t.started)]))),
         history && part("History", table(["#No.", "Time", "Event", "Data"],
           history.toReversed().map((v) => [v.number, v.time && moment(v.time), v.type, element("code", {}, valueText(v.data))]))))),

@@ -18,8 +18,8 @@ func (rt *Runtime) Backlog() (b inspect.Backlog) {
 	return b
 }
 
-// visitUnfinished visits the running handlers and the queues. MaxHandlers, MaxQueueBytes and the number
-// of shards bound their number.
+// visitUnfinished visits the running handlers and the queues. MaxHandlers, MaxQueueBytes, maxAbandoned and
+// the number of shards bound their number.
 func (rt *Runtime) visitUnfinished(handler func(inspect.Handler), queue func(inspect.Queue)) {
 	ms := &rt.measurements
 	ms.mu.Lock()
@@ -37,15 +37,13 @@ func (rt *Runtime) visitUnfinished(handler func(inspect.Handler), queue func(ins
 		queue(inspect.Queue{Ref: rt.refOf(key), Messages: n})
 	}
 	for c, began := range running { // order: up to the caller
-		if c.fate.abandoned.Load() { // it blocks nothing
-			continue
-		}
 		h := inspect.Handler{Ref: rt.refOf(c.key), Method: c.method.Name, Seconds: time.Since(began).Seconds(), Marker: meter.Marker(c)}
-		if !c.isAttempt {
-			h.Queued = queued[c.key]
-			handler(h)
-		} else if time.Since(began)-inspect.StuckAfter >= c.attemptTimeout() { // it ignores its context
+		if h.Abandoned = c.fate.abandoned.Load(); c.isAttempt {
 			h.Method += " (task)"
+		} else if !h.Abandoned {
+			h.Queued = queued[c.key]
+		}
+		if !c.isAttempt || h.Abandoned || time.Since(began)-inspect.StuckAfter >= c.attemptTimeout() {
 			handler(h)
 		}
 	}

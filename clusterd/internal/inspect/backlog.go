@@ -34,6 +34,8 @@ type Handler struct {
 	Queued  int     `json:"queued"`           // messages that wait behind it
 	Shard   *int    `json:"shard,omitempty"`  // the durable shard that it blocks
 	Stack   string  `json:"stack,omitempty"`
+	// Abandoned means that the runtime no longer waits for the handler, which therefore blocks nothing.
+	Abandoned bool `json:"abandoned,omitempty"`
 	// Marker identifies the handler's goroutine on its own node. See package meter.
 	Marker string `json:"-"`
 }
@@ -43,6 +45,9 @@ func (h Handler) Describe() string {
 	text := h.Name() + " is running " + cmp.Or(h.Method, "a handler")
 	if h.Seconds >= 1 {
 		text = fmt.Sprintf("%s has been in %s for %v", h.Name(), cmp.Or(h.Method, "one handler"), time.Duration(h.Seconds)*time.Second)
+	}
+	if h.Abandoned {
+		return text + " (abandoned)"
 	}
 	if h.Shard != nil {
 		text += fmt.Sprintf(" and blocks shard %d", *h.Shard)
@@ -54,6 +59,7 @@ func (h Handler) Describe() string {
 type Stacks struct {
 	Stuck      []Handler `json:"stuck"`
 	StuckCount int       `json:"stuck_count"`
+	Abandoned  []Handler `json:"abandoned,omitempty"`
 	Missing    []Missing `json:"missing,omitempty"`
 }
 
@@ -78,14 +84,17 @@ func (q Queue) Describe() string {
 type Backlog struct {
 	Stuck      []Handler `json:"stuck"` // longest first
 	StuckCount int       `json:"stuck_count"`
-	Queues     []Queue   `json:"queues"` // deepest first
-	Queued     int       `json:"queued"` // messages in all queues
-	Parked     int       `json:"parked"` // parked sends
+	Abandoned  []Handler `json:"abandoned,omitempty"` // longest first
+	Queues     []Queue   `json:"queues"`              // deepest first
+	Queued     int       `json:"queued"`              // messages in all queues
+	Parked     int       `json:"parked"`              // parked sends
 }
 
-// AddHandler adds a running handler if it is stuck.
+// AddHandler adds a running handler if it is abandoned or stuck.
 func (b *Backlog) AddHandler(h Handler) {
-	if h.Seconds >= StuckAfter.Seconds() {
+	if h.Abandoned {
+		b.Abandoned = rank(b.Abandoned, h)
+	} else if h.Seconds >= StuckAfter.Seconds() {
 		b.StuckCount++
 		b.Stuck = rank(b.Stuck, h)
 	}
@@ -102,6 +111,7 @@ func (b *Backlog) AddQueue(q Queue) {
 // Merge adds another backlog.
 func (b *Backlog) Merge(other Backlog) {
 	b.Stuck, b.Queues = rank(b.Stuck, other.Stuck...), rank(b.Queues, other.Queues...)
+	b.Abandoned = rank(b.Abandoned, other.Abandoned...)
 	b.StuckCount += other.StuckCount
 	b.Queued += other.Queued
 	b.Parked += other.Parked

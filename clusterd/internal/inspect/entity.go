@@ -66,6 +66,7 @@ type Timer struct {
 	Method  string    `json:"method"`
 	Due     time.Time `json:"due"`
 	Repeats string    `json:"repeats,omitempty"`
+	Parked  bool      `json:"parked,omitempty"` // it was due, and waits for an operator
 }
 
 // Task is a task whose outcome has not been handled yet.

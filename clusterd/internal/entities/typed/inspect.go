@@ -84,6 +84,9 @@ func DescribeTimers(c *inspect.Contents, stored []*shardstate.Timer) {
 			continue
 		}
 		timer := inspect.Timer{Name: strings.TrimPrefix(t.PublicName(), "\x00"), Method: t.Msg.Type, Due: time.Unix(0, t.Due).UTC()}
+		if in.ParkedTimer != "" {
+			timer.Parked, timer.Due = true, time.Unix(0, in.Since).UTC()
+		}
 		if s := in.Schedule; s != nil {
 			timer.Repeats = cmp.Or(strings.TrimSpace(s.Cron+" "+s.Zone), "every "+time.Duration(s.Period).String())
 		}

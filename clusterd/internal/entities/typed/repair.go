@@ -142,7 +142,9 @@ func (t *Turn) repair() *durablepb.Outcome {
 
 func (t *Turn) cancelWork(name string) *durablepb.Outcome {
 	var effects [][]byte
-	if t.timer(name) != nil {
+	if timer := t.timer(name); timer.GetDue() == never {
+		effects = append(effects, fmt.Appendf(nil, "the timer %q is removed; if pandoctl parked lists it, discard it there too", name))
+	} else if timer != nil {
 		effects = append(effects, fmt.Appendf(nil, "the timer %q is removed", name))
 	}
 	switch task := t.timer(shardstate.TaskPrefix + name); {
