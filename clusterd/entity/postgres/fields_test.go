@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/entity/postgres"
 )
 
 // deployAddress replaces the cluster with a node whose state contains an A, and returns its only command.
@@ -14,7 +13,7 @@ func deployAddress[A any](c *cluster, db *database, opts ...entity.KindOption) e
 	if len(c.nodes) > 0 {
 		c.leave(c.nodes[0])
 	}
-	_, err := c.launch(postgres.New(db.Pool, small))
+	_, err := c.launch(small.New(db.Pool))
 	c.must(err)
 	return move
 }
