@@ -39,6 +39,7 @@ type cluster struct {
 	testing.TB
 	name     string
 	timing   engine.Timing
+	host     entity.Config
 	handlers []entity.Handler
 	network  *memnet.Network
 	nodes    []*node // that are running
@@ -63,7 +64,7 @@ func (c *cluster) launch(backend entity.Backend) (*node, error) {
 	cfg := clusterd.Config{
 		Name: c.name, Listen: address, Plaintext: true, FoundAlone: len(c.nodes) == 0, Timing: c.timing,
 		Logger:   slog.New(slog.NewTextHandler(c.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
-		Services: []clusterd.Service{entity.Host(backend, c.handlers...)},
+		Services: []clusterd.Service{c.host.Host(backend, c.handlers...)},
 		Harness:  harness.Node{Listen: c.network.Listen, Dial: c.network.Dialer(address), Killed: killed},
 	}
 	for _, n := range c.nodes {

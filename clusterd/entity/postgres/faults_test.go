@@ -276,3 +276,49 @@ func TestSystemCallsOutlastJoinsLeavesAndCrashes(t *testing.T) {
 	c.leave(third)
 	stop()
 }
+
+func TestSystemFatalTaskEndsAsUnknown(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	c, db := newCluster(t), newDatabase(t)
+	attempts, outcomes := make(chan none), make(chan error, 1)
+	c.host.MaxCrashes = 3
+	start := startFatal.Handle(func(t *turn, _ none) error { fatal.Start(t, "", none{}); return nil })
+	c.handlers = append(c.handlers, start, fatal.Handle(func(a *entity.Attempt, _ none) (none, error) {
+		select {
+		case attempts <- none{}:
+		case <-a.Done():
+		}
+		return none{}, await(a, nil)
+	}, func(_ *turn, _, _ none, err error) error {
+		select {
+		case outcomes <- err:
+		default:
+		}
+		return nil
+	}))
+	c.start(small.New(db.Pool))
+	c.must(startFatal.Call(c.Context(), c, "ada", none{}))
+	for crashes := 0; crashes <= c.host.MaxCrashes; crashes++ {
+		select {
+		case <-attempts:
+			c.nodes[0].kill()
+			db.exec(`UPDATE pando.cluster SET holder = ''`) // spares the next cluster the wait
+			c.start(small.New(db.Pool))
+		case err := <-outcomes:
+			c.wantError(err, entity.ErrUnknownOutcome)
+			c.must(differs("crashes", crashes, c.host.MaxCrashes))
+			c.eventually(func() error { return lacks(health.Findings(c.System()), `task doomed.fatal of "ada"`) })
+			return
+		case <-time.After(2 * time.Minute):
+			t.Fatalf("after %d crashes the task neither runs nor ends", crashes)
+		}
+	}
+	t.Fatal("the task was attempted again after the limit")
+}
+
+var (
+	doomed     = entity.Define[account]("doomed")
+	startFatal = entity.NewCommand[none](doomed, "start")
+	fatal      = entity.NewTask[none, none](doomed, "fatal")
+)
