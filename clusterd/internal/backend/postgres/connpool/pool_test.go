@@ -55,11 +55,22 @@ func TestSystemPool(t *testing.T) {
 	server := pgtest.Start(t)
 	t.Run("terminates without a privilege", func(t *testing.T) { terminatesWithoutPrivilege(t, server) }) // before the superuser's pools can
 	for name, test := range map[string]func(*testing.T, *pgtest.Server){
+		"sets the encoding":              setsEncoding,
 		"stays within the limit":         staysWithinLimit,
 		"replaces a stuck slot":          replacesStuckSlot,
 		"interrupts silent transactions": interruptsSilentTransactions,
 	} {
 		t.Run(name, func(t *testing.T) { t.Parallel(); test(t, server) })
+	}
+}
+
+func setsEncoding(t *testing.T, server *pgtest.Server) {
+	var length int
+	err := open(t, server.URL()+"&client_encoding=LATIN1").Transact(t.Context(), Write, func(tx pgx.Tx) error {
+		return tx.QueryRow(t.Context(), "SELECT length('é' || $1)", "é").Scan(&length)
+	})
+	if length != 2 {
+		t.Errorf("got %d characters, %v; want 2", length, err)
 	}
 }
 
