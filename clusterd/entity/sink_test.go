@@ -1,8 +1,10 @@
 package entity_test
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,10 +16,13 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// memorySink is a sink for one shard. Like a database, it may commit after its caller has given up.
+// memorySink is a sink for one projection. Like a database, it may commit after its caller has given up.
 type memorySink struct {
 	recorder
-	offset *durablepb.Offset
+	offsets                   [sinkShards]*durablepb.Offset
+	connections, transactions int
+	// constraint, if not nil, checks the results of a transaction at its commit.
+	constraint func(context.Context, []string) error
 	// fault, if not nil, is called under the lock. It delays a commit, and may lose its reply.
 	fault func() (delay time.Duration, lost error)
 }
@@ -28,7 +33,7 @@ type memoryTx struct {
 }
 
 func (*memorySink) Check() error                              { return nil }
-func (*memorySink) Pool() (any, int)                          { return nil, 400 }
+func (m *memorySink) Pool() (any, int)                        { return nil, cmp.Or(m.connections, 400) }
 func (*memorySink) Transaction(ctx context.Context) *memoryTx { return ctx.(*memoryTx) }
 
 func (m *memorySink) set(f func()) {
@@ -37,15 +42,33 @@ func (m *memorySink) set(f func()) {
 	f()
 }
 
-func (m *memorySink) Offset(context.Context, string, int) (offset *durablepb.Offset, _ error) {
-	m.set(func() { offset = m.offset })
-	return offset, nil
+func (m *memorySink) Offsets(_ context.Context, _ string, shards []int) (map[int]typed.StoredOffset, error) {
+	found := map[int]typed.StoredOffset{}
+	for _, shard := range shards {
+		m.set(func() { found[shard] = typed.StoredOffset{Offset: m.offsets[shard]} })
+	}
+	return found, nil
 }
 
-func (m *memorySink) Commit(ctx context.Context, _ string, _ int, from, to *durablepb.Offset, apply func(context.Context) error) (err error) {
-	tx := &memoryTx{Context: ctx}
-	if err := apply(tx); err != nil {
-		return err
+// isStale must be called with the lock held.
+func (m *memorySink) isStale(c typed.OffsetChange) bool {
+	stored := m.offsets[c.Shard]
+	return stored.GetBuild() != c.From.GetBuild() || stored.GetCommits() != c.From.GetCommits()
+}
+
+func (m *memorySink) Commit(ctx context.Context, _ string, changes []typed.OffsetChange) (err error) {
+	m.set(func() { m.transactions, changes = m.transactions+1, slices.DeleteFunc(changes, m.isStale) })
+	tx := new(memoryTx)
+	for _, c := range changes {
+		tx.Context = c.Context
+		if err := cmp.Or(c.Apply(tx), ctx.Err()); err != nil {
+			return err
+		}
+	}
+	if m.constraint != nil {
+		if err := m.constraint(ctx, tx.texts); err != nil {
+			return err
+		}
 	}
 	var delay time.Duration
 	m.set(func() {
@@ -55,11 +78,14 @@ func (m *memorySink) Commit(ctx context.Context, _ string, _ int, from, to *dura
 	})
 	time.Sleep(delay)
 	m.set(func() {
-		if m.offset.GetBuild() != from.GetBuild() || m.offset.GetCommits() != from.GetCommits() {
+		if slices.ContainsFunc(changes, m.isStale) {
 			err = typed.ErrConflict
 			return
 		}
-		m.offset, m.texts = to, append(m.texts, tx.texts...)
+		for _, c := range changes {
+			m.offsets[c.Shard] = c.To
+		}
+		m.texts = append(m.texts, tx.texts...)
 	})
 	return err
 }
@@ -171,11 +197,12 @@ func TestSinkBehindTheFeedStops(t *testing.T) {
 	onJournal(t, sink.project(j), func(s *shard, u *user) {
 		j.write(u, "ada", "a")
 		sink.want(u, "a")
-		old, _ := sink.Offset(s.Context(), "report", 0)
+		var old *durablepb.Offset
+		sink.set(func() { old = sink.offsets[0] })
 		j.write(u, "ada", "b")
 		advance(2 * time.Second)
 		for _, offset := range []*durablepb.Offset{old, nil} {
-			sink.set(func() { sink.offset, sink.texts = offset, nil })
+			sink.set(func() { sink.offsets[0], sink.texts = offset, nil })
 			j.write(u, "ada", "c")
 			advance(time.Minute)
 			u.wantStopped("older than the oldest event")
@@ -194,7 +221,7 @@ func TestSinkThatLosesOffsetOfNewBuildStops(t *testing.T) {
 				s.must(report.Rebuild(s.soon(), s, entity.RebuildOptions{Clear: sink.clear}))
 			}
 			sink.want(u, "a b")
-			sink.set(func() { sink.offset = nil })
+			sink.set(func() { sink.offsets[0] = nil })
 			s.move() // before the shard's periodic update of the offset
 			advance(time.Minute)
 			equal(s, "results", sink.String(), "a b")

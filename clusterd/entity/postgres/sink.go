@@ -12,7 +12,8 @@ import (
 )
 
 // Tx is the context and the transaction of a projection's handler. Its methods are those of pgx.Tx,
-// without the ones that would end it. It is valid until the handler returns.
+// without the ones that would end it. It is valid until the handler returns. Each call waits for a round
+// trip; see [Queue].
 //
 // The isolation level is READ COMMITTED. The server ends a transaction that is idle for 15 seconds.
 type Tx interface {
@@ -26,6 +27,22 @@ type Tx interface {
 	Begin(ctx context.Context) (pgx.Tx, error)
 }
 
+// Queue is like tx.Exec, but does not wait for the database. The statements that the handlers of many
+// records have queued are sent in one round trip: with the commit, or before the next use of a method of
+// [Tx]. Use it for each statement whose result the handler does not need.
+//
+// If a queued statement fails, the projection stops at its record as if the handler had failed. sql must be
+// a single statement, whose tables exist. The arguments are encoded later, so they must not be modified.
+//
+// Queue calls tx.Exec once the transaction has had a savepoint, and if tx is a test's own implementation.
+func Queue(tx Tx, sql string, args ...any) error {
+	if queuing := pgstore.QueuingTxOf(tx); queuing != nil {
+		return queuing.Queue(tx, sql, args...)
+	}
+	_, err := tx.Exec(tx, sql, args...)
+	return err
+}
+
 // Sink returns the destination for [entity.ProjectInto]. The entities may have any backend. Offsets are
 // stored in the table pando.projection_offsets, which is created if it is missing.
 //
@@ -37,6 +54,6 @@ func (c Config) Sink(pool *pgxpool.Pool) entity.Sink[Tx] {
 	return sink{pgstore.NewSink(pool, c.Schema)}
 }
 
-type sink struct{ pgstore.Sink }
+type sink struct{ *pgstore.Sink }
 
 func (sink) Transaction(ctx context.Context) Tx { return ctx.(pgstore.SinkTx) }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"golang.org/x/sync/errgroup"
 
-	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 )
@@ -18,11 +18,9 @@ import (
 // them all, and then a rebuild. The peer inserts the same rows on one connection, in one transaction.
 func BenchmarkProjection(b *testing.B) {
 	const events, ids = 20_000, 2000
-	const insert = `INSERT INTO pages (id, text) VALUES ($1, $2)`
 	db := connect(b, postgrestest.Start(b, "fsync=on").URL()+"&pool_max_conns=16")
 	c := newSinkCluster(db, db.Pool)
-	c.handlers[1] = entity.ProjectInto(postgres.Sink(db.Pool), pages,
-		entity.OnEvent(wrote, func(tx postgres.Tx, r entity.Record[string]) error { return errOf(tx.Exec(tx, insert, r.ID, r.Value)) }))
+	c.handlers[1] = projectPages(db.Pool, execPage)
 	c.start(postgres.New(db.Pool))
 	c.wantPages(db, "")
 	ctx, total := context.Background(), 0
@@ -43,10 +41,43 @@ func BenchmarkProjection(b *testing.B) {
 		rate("sql/s", total, func() {
 			c.must(pgx.BeginFunc(ctx, db, func(tx pgx.Tx) (err error) {
 				for i := 0; i < total && err == nil; i++ {
-					_, err = tx.Exec(ctx, insert, strconv.Itoa(i), "text")
+					_, err = tx.Exec(ctx, insertPage, strconv.Itoa(i), "text")
 				}
 				return err
 			}))
+		})
+	}
+}
+
+// BenchmarkDistantProjection writes at a fixed rate for ten seconds. The entities and the projection share
+// four connections with a round trip of 10 ms. It reports how long the projection then needs to catch up.
+func BenchmarkDistantProjection(b *testing.B) {
+	for _, load := range []struct {
+		handler   string
+		perSecond int
+	}{{"exec", 40}, {"exec", 120}, {"queue", 450}, {"queue", 2000}} {
+		b.Run(fmt.Sprint(load.handler, "/", load.perSecond), func(b *testing.B) {
+			db := connect(b, postgrestest.Start(b, "fsync=on").URL())
+			c, pool, events := newSinkCluster(db, db.Pool), newDistantPool(db), 10*load.perSecond
+			c.handlers[1] = projectPages(pool.Pool, pageHandlers[load.handler])
+			c.start(postgres.New(pool.Pool))
+			c.wantPages(db, "")
+			pool.latency.Store(int64(10 * time.Millisecond))
+			for b.Loop() {
+				db.exec(`TRUNCATE pages`)
+				var calls errgroup.Group
+				began := time.Now()
+				for i := range events {
+					time.Sleep(time.Until(began.Add(time.Duration(i) * time.Second / time.Duration(load.perSecond))))
+					calls.Go(func() error { return write.Call(b.Context(), c, strconv.Itoa(i%2000), []string{"text"}) })
+				}
+				c.must(calls.Wait())
+				written := time.Now()
+				c.awaitPageCount(db, events)
+				b.ReportMetric(float64(events)/written.Sub(began).Seconds(), "written/s")
+				b.ReportMetric(float64(events)/time.Since(began).Seconds(), "projected/s")
+				b.ReportMetric(time.Since(written).Seconds(), "s-behind")
+			}
 		})
 	}
 }

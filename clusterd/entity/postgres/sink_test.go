@@ -42,7 +42,7 @@ func (c *cluster) wantPages(db *database, want string) {
 	ctx, cancel := context.WithTimeout(c.Context(), time.Minute)
 	defer cancel()
 	c.must(pages.WaitAll(ctx, c))
-	c.must(db.differs(`SELECT coalesce(string_agg(text, ' ' ORDER BY n), '') FROM pages`, want))
+	c.must(db.differs(pageTexts, want))
 }
 
 func (c *cluster) rebuildPages(db *database) {
@@ -221,12 +221,15 @@ func TestSystemSinkComparesOffsets(t *testing.T) {
 	c, db := newCluster(t), newDatabase(t)
 	c.must(errors.Join(lacks(postgres.Sink(nil).Check(), "pool is nil"), lacks(postgres.Config{Schema: "a;b"}.Sink(db.Pool).Check(), "schema name")))
 	sink := postgres.Config{Schema: "user"}.Sink(db.Pool)
-	c.concurrently(4, func(shard int) error { return errOf(sink.Offset(t.Context(), "p", shard)) })
+	c.concurrently(4, func(shard int) error { return errOf(sink.Offsets(t.Context(), "p", []int{shard})) })
 	commit := func(from, to *durablepb.Offset, sql string) error {
-		return sink.Commit(t.Context(), "p", 0, from, to, func(ctx context.Context) error {
+		omitted := typed.ErrConflict
+		err := sink.Commit(t.Context(), "p", []typed.OffsetChange{{From: from, To: to, Context: t.Context(), Apply: func(ctx context.Context) error {
 			_, _ = sink.Transaction(ctx).Exec(ctx, sql) // as a careless handler would
+			omitted = nil
 			return nil
-		})
+		}}})
+		return errors.Join(err, omitted)
 	}
 	first, second := &durablepb.Offset{Build: 1<<63 + 1, Commits: 1}, &durablepb.Offset{Build: 1<<63 + 1, Commits: 2}
 	c.must(commit(nil, first, "SELECT"))
@@ -236,6 +239,7 @@ func TestSystemSinkComparesOffsets(t *testing.T) {
 		c.wantError(commit(stale, first, "SELECT"), typed.ErrConflict)
 	}
 	db.exec(`UPDATE "user".projection_offsets SET commits = 0`)
-	c.must(lacks(errOf(sink.Offset(t.Context(), "p", 0)), "damaged"))
+	stored, err := sink.Offsets(t.Context(), "p", []int{0})
+	c.must(errors.Join(err, lacks(stored[0].Damage, "damaged")))
 	c.start(postgres.Config{Schema: "user", Shards: shards}.New(db.Pool)) // the backend can move into that schema
 }

@@ -26,6 +26,9 @@ type feedRun struct {
 	state  *shardstate.State
 	damage error // see shardstate.State.FeedDamage
 
+	recovery  *recovery
+	inherited *durablepb.FeedState // as the previous run has left it
+
 	// The actor owns the following fields.
 
 	view     *durablepb.FeedState // includes the changes that are not committed yet
@@ -45,6 +48,7 @@ type feedRun struct {
 // newFeedRun subscribes the program's projections before the run's first turn.
 func newFeedRun(r *run, posted *workQueue) *feedRun {
 	f := &feedRun{run: r, rt: r.rt, posted: posted, state: r.state, view: proto.CloneOf(r.state.Feed()), workers: map[string]*projector{}}
+	f.recovery, f.inherited = r.shard.recovery.Load(), r.state.Feed()
 	f.trimmed, f.damage = f.view.Trimmed, f.state.FeedDamage()
 	for _, name := range slices.Sorted(maps.Keys(f.rt.host.Projections)) {
 		f.subscribe(name, f.rt.host.Projections[name].Sources)
@@ -96,13 +100,13 @@ func (f *feedRun) beginBuild(c *durablepb.Cursor, build uint64) {
 		f.reserved = true
 	}
 	c.Offset = &durablepb.Offset{Build: build, Number: f.view.Last, Backfill: new(durablepb.Backfill)}
-	c.Since, c.Skips = time.Now().UnixNano(), nil
+	c.Since, c.Skips = f.rt.caller.Now(), nil
 }
 
 // nextNumber assigns a number. The first of a run begins an epoch.
 func (f *feedRun) nextNumber() uint64 {
 	if !f.hasEpoch {
-		shardstate.BeginEpoch(f.view, rand.Uint64()|1, time.Now())
+		shardstate.BeginEpoch(f.view, rand.Uint64()|1, f.rt.caller.Wall(time.Now()))
 		f.hasEpoch, f.dirty = true, true
 	}
 	f.view.Last, f.reserved = f.view.Last+1, false
@@ -165,7 +169,7 @@ func (f *feedRun) add(t *typed.Turn, entries []*durablepb.FeedEntry, size int) {
 		change.Erasures = append(change.Erasures, &durablepb.Erasure{Kind: t.Kind.Name, Id: t.ID, Number: f.view.Last})
 		f.dirty = true // it may remove the entry with the highest number
 	}
-	now := time.Now().Truncate(time.Microsecond).UnixNano() // the precision of every backend
+	now := f.rt.caller.Wall(time.Now()).Truncate(time.Microsecond).UnixNano() // the precision of every backend
 	for _, e := range entries {
 		e.Number, e.Time = f.nextNumber(), now
 	}

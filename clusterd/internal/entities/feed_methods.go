@@ -17,19 +17,10 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// feedHost is what the feeds of all shards of a node share.
-type feedHost struct {
-	runs     []atomic.Pointer[feedRun] // by shard; nil while this node does not serve it
-	slots    map[string][]semaphore    // by projection; they bound the shards that it handles at a time
-	maxBytes int                       // of one shard's feed
-}
-
 const (
 	// By default the feeds may take this much of all shards together, or minFeedBytes of each.
 	totalFeedBytes = 512 << 20
 	minFeedBytes   = 2 << 20
-	// projectionConcurrency is the number of slots of a projection without a sink.
-	projectionConcurrency = 32
 	// feedQueryTimeout bounds the built-in methods that concern the feed.
 	feedQueryTimeout = 10 * time.Second
 )
@@ -37,7 +28,7 @@ const (
 // initFeeds prepares the node's feeds, and adds their methods to typed.ShardKind.
 func (rt *Runtime) initFeeds() {
 	rt.feeds = feedHost{
-		runs: make([]atomic.Pointer[feedRun], rt.cfg.Shards), slots: projectionSlots(rt.host.Projections),
+		runs: make([]atomic.Pointer[feedRun], rt.cfg.Shards), projections: newProjectionHosts(rt),
 		maxBytes: cmp.Or(rt.host.MaxFeedBytes, max(totalFeedBytes/rt.cfg.Shards, minFeedBytes)),
 	}
 	addFeedMethod(rt, typed.HistoryQuery, typed.Query, (*feedRun).history)
@@ -49,27 +40,6 @@ func (rt *Runtime) initFeeds() {
 	addFeedMethod(rt, typed.SkipMethod, typed.Write, (*feedRun).skip)
 	addFeedMethod(rt, typed.RestartMethod, typed.Write, (*feedRun).retry)
 	health.Register(rt.sys, rt.feedFindings)
-}
-
-// semaphore holds one value for each slot that is in use.
-type semaphore chan struct{}
-
-// projectionSlots returns the semaphores that each projection takes for a step, in order. Blocked
-// projections leave half of a pool to the backend and the application, and one does not starve the others.
-func projectionSlots(projections map[string]*typed.Projection) map[string][]semaphore {
-	all, byPool := map[string][]semaphore{}, map[any]semaphore{}
-	for name, p := range projections { // order: into maps
-		if p.Sink == nil {
-			all[name] = []semaphore{make(semaphore, projectionConcurrency)}
-			continue
-		}
-		pool, connections := p.Sink.Pool()
-		if byPool[pool] == nil {
-			byPool[pool] = make(semaphore, max(connections/2, 1))
-		}
-		all[name] = []semaphore{make(semaphore, max(connections/4, 1)), byPool[pool]}
-	}
-	return all
 }
 
 // addFeedMethod adds a method whose handler finds all acknowledged changes in the committed feed.

@@ -6,9 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"runtime/debug"
 	"slices"
 	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -20,8 +21,11 @@ const (
 	projectionTimeout = time.Minute
 	// projectionSlice is the time after which a projection without a sink lets another shard have its slot.
 	projectionSlice = time.Second
-	// transactionTarget is the duration for which the transactions of a sink are sized.
-	transactionTarget = 5 * time.Second
+	// lateResultWait is how long a worker without a sink first waits for an abandoned handler. It is long,
+	// because a handler that is merely slow would otherwise write after those of later records.
+	lateResultWait = time.Hour
+	// maxConflictBackoff bounds the pause after a conflict in a sink.
+	maxConflictBackoff = 2 * time.Second
 	// confirmDelay lets many entries share the command that stores an offset.
 	confirmDelay = time.Second
 	// The pause after a failure doubles between these bounds.
@@ -29,21 +33,26 @@ const (
 )
 
 // projector is the worker of one projection in one shard. It runs on the shard's primary, so projections
-// are spread and moved with the shards. It ends with the run, or when its cursor gets another build or mode.
+// are spread and moved with the shards. It ends with the run, when its cursor gets another build or mode,
+// or when an operator restarts it.
 type projector struct {
 	f          *feedRun
 	rt         *Runtime
 	shard      int
 	cursor     *durablepb.Cursor // as at the start
 	projection *typed.Projection // nil if the program lacks it
-	since      time.Time         // about when the build began
+	shared     projectionHost
+	since      time.Time // about when the build began
 	ctx        context.Context
 	cancel     context.CancelFunc
 	done       chan struct{} // closed when this worker and its predecessors have ended
 
 	// The worker's goroutine owns the following fields.
 	stored    *durablepb.Offset // the sink's offset, if ready; nil if it has none
-	batchSize int               // the most items in a transaction
+	pacer     sinkPacer
+	patience  time.Duration // how long to wait for the next abandoned handler
+	acquitted int           // inherited batches that have succeeded
+	conflicts time.Time     // since when conflicts have prevented progress, or zero
 
 	// f.mu guards the following fields. Only the worker writes the first five.
 	offset  *durablepb.Offset // it is replaced, never modified
@@ -58,7 +67,8 @@ type projector struct {
 func startProjector(f *feedRun, c *durablepb.Cursor, previous *projector) *projector {
 	w := &projector{
 		f: f, rt: f.rt, shard: f.run.shard.index, cursor: c, projection: f.rt.host.Projections[c.Name], done: make(chan struct{}),
-		offset: cmp.Or(c.Offset, new(durablepb.Offset)), batchSize: shardstate.FeedPageEntries, since: pastTime(c.Since, time.Now()),
+		offset: cmp.Or(c.Offset, new(durablepb.Offset)), since: f.rt.pastTime(c.Since, time.Now()),
+		shared: f.rt.feeds.projections[c.Name], pacer: sinkPacer{size: shardstate.FeedPageEntries},
 	}
 	w.ctx, w.cancel = context.WithCancel(f.run.ctx)
 	if previous != nil {
@@ -83,24 +93,46 @@ func (w *projector) run() {
 	for backoff := time.Duration(0); w.f.waitFor(w.ctx, w.hasWork) == nil; {
 		before := w.offset
 		err := w.step()
-		switch {
-		case w.ctx.Err() != nil:
+		if abandoned, ok := errors.AsType[abandonedError](err); ok && w.ctx.Err() == nil {
+			err = w.awaitAbandoned(abandoned.call, err)
+		}
+		if w.ctx.Err() != nil {
 			return
-		case err == nil:
-			backoff = 0
+		}
+		if err == nil || w.offset != before { // the record that failed last time has succeeded
+			backoff, w.patience, w.conflicts = 0, 0, time.Time{}
 			w.f.update(func() { w.failure, w.failing = "", nil })
+		}
+		if err == nil {
 			continue
-		case w.offset != before: // the record that failed last time has succeeded
-			backoff = 0
 		}
 		w.fail(err)
-		backoff = min(max(2*backoff, minProjectionBackoff), maxProjectionBackoff)
-		select {
-		case <-time.After(backoff/2 + rand.N(backoff/2)):
-		case <-w.ctx.Done():
+		if backoff = min(max(2*backoff, minProjectionBackoff), maxProjectionBackoff); errors.Is(err, typed.ErrConflict) {
+			backoff = min(backoff, maxConflictBackoff)
+		}
+		if pause(w.ctx, backoff/2+rand.N(backoff/2)) != nil {
 			return
 		}
 	}
+}
+
+// awaitAbandoned reports the failure of a step whose call is still running, and waits for that call without
+// a slot. Without a sink, its late result counts. The wait doubles, so that any slow handler completes.
+func (w *projector) awaitAbandoned(call *projectionCall, failure error) error {
+	w.fail(failure)
+	if w.patience = max(plus(w.patience, w.patience), hangInterval); w.shared.writer == nil {
+		w.patience = max(w.patience, lateResultWait)
+	}
+	ctx, cancel := context.WithTimeout(w.ctx, w.patience)
+	defer cancel()
+	if await(ctx, call.done) != nil || w.shared.writer != nil {
+		return failure
+	}
+	if call.err != nil {
+		return &recordError{w.failing.record, w.failing.covers, w.failing.end, call.err}
+	}
+	w.advance(movedTo(w.offset, w.failing.end))
+	return nil
 }
 
 // hasWork reports whether there is a step to take, and notes since when. Callers hold the lock.
@@ -115,10 +147,16 @@ func (w *projector) hasWork() bool {
 }
 
 // fail records a failed step. A transaction may have committed nevertheless, so the sink is read again.
+// Conflicts are reported only if they last.
 func (w *projector) fail(err error) {
 	failure := typed.Failed(err).Text
 	failing, _ := errors.AsType[*recordError](err)
-	if errors.Is(err, errNotNow) || errors.Is(err, typed.ErrConflict) {
+	if !errors.Is(err, typed.ErrConflict) {
+		w.conflicts = time.Time{}
+	} else if w.conflicts.IsZero() {
+		w.conflicts = time.Now()
+	}
+	if errors.Is(err, errNotNow) || errors.Is(err, shardstate.ErrStaleReader) || time.Since(w.conflicts) < projectionTimeout {
 		failure, failing = w.failure, w.failing
 	} else if failure != w.failure {
 		w.rt.log.Error("projection has stopped and will be retried", "projection", w.cursor.Name, "shard", w.shard, "error", failure)
@@ -137,88 +175,52 @@ func (w *projector) step() error {
 	case w.projection == nil:
 		return errUnhostedProjection
 	}
-	for _, slots := range w.rt.feeds.slots[w.cursor.Name] {
-		select {
-		case slots <- struct{}{}:
-			defer func() { <-slots }()
-		case <-w.ctx.Done():
-			return w.ctx.Err()
-		}
+	slot := heldSlot{of: w.shared.slots}
+	if err := slot.acquire(w.ctx); err != nil {
+		return err
 	}
+	defer slot.release()
 	if !w.rt.backend.MayServe(w.shard) {
 		return errNotNow
 	}
-	ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
-	defer cancel()
-	if err := w.resume(ctx); err != nil || w.cursor.Mode != durablepb.Cursor_RUNNING {
+	if err := w.resume(); err != nil || w.cursor.Mode != durablepb.Cursor_RUNNING {
 		return err
 	}
-	b, err := w.read(ctx)
+	b, err := w.read()
+	if err != nil {
+		return err
+	}
+	ticket, err := w.admit(&b, &slot)
 	switch {
 	case err != nil:
-		return err
-	case w.projection.Sink == nil:
-		return w.deliver(b)
-	case len(b.items) > 0:
-		if err := w.establishOffset(ctx); err != nil {
-			return err
-		}
+	case w.shared.writer == nil:
+		err = w.deliver(b)
+	default:
+		err = w.commit(b)
 	}
-	return w.commit(ctx, b)
-}
-
-// establishOffset returns once the sink has an offset of this build and the shard has committed that fact.
-// No handler may run earlier, because a sink that has lost its offset would be taken for an unused one.
-func (w *projector) establishOffset(ctx context.Context) error {
-	established := func() bool {
-		known := shardstate.CursorOf(w.f.state.Feed(), w.cursor.Name).GetOffset()
-		return known.GetBuild() == w.offset.Build && known.GetCommits() > 0
-	}
-	if w.offset.Commits == 0 {
-		if err := w.transact(ctx, feedBatch{end: feedPosition{w.offset.Number, w.offset.Backfill}}); err != nil {
-			return err
-		}
-	}
-	if established() {
-		return nil
-	}
-	w.f.posted.post(w.storeOffset)
-	if err := w.f.waitFor(ctx, established); err != nil {
-		return fmt.Errorf("store the offset in the shard: %w", err)
-	}
-	return nil
+	w.settle(ticket, err)
+	return err
 }
 
 var errUnhostedProjection = errors.New("this program has no handlers for it; add them, or drop the projection")
 
-// resume compares the offset with the sink's, unless the worker is ready. A paused build replaces the
-// offset of any other, so that a former primary cannot commit after the results are cleared.
-func (w *projector) resume(ctx context.Context) (err error) {
+// resume makes the worker ready.
+func (w *projector) resume() error {
 	if w.ready {
 		return nil
 	}
-	offset := w.offset
-	if sink := w.projection.Sink; sink != nil {
-		if w.stored, err = sink.Offset(ctx, w.cursor.Name, w.shard); err != nil {
+	if w.shared.writer != nil {
+		if err := w.resumeSink(); err != nil {
 			return err
 		}
-		if w.cursor.Mode == durablepb.Cursor_RUNNING {
-			offset, err = resumeAt(w.f.state.Feed(), offset, w.stored)
-		} else if w.stored.GetBuild() != offset.Build {
-			err = sink.Commit(ctx, w.cursor.Name, w.shard, w.stored, offset, func(context.Context) error { return nil })
-		}
-		if err != nil {
-			return err
-		}
-	}
-	if offset != w.offset {
-		w.advance(offset)
 	}
 	w.f.update(func() { w.ready = true })
 	return nil
 }
 
-func (w *projector) read(ctx context.Context) (feedBatch, error) {
+func (w *projector) read() (feedBatch, error) {
+	ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
+	defer cancel()
 	b, err := batchReader{w.f.state.FeedReader(), w.projection, w.cursor, w.f.state.Feed().Last}.read(ctx, w.offset)
 	if err != nil {
 		return b, fmt.Errorf("read the feed: %w", err)
@@ -232,7 +234,7 @@ func (w *projector) read(ctx context.Context) (feedBatch, error) {
 	case w.offset.Backfill != nil:
 		w.oldest = w.since
 	case len(b.items) > 0:
-		w.oldest = pastTime(b.items[0].Time, w.oldest)
+		w.oldest = w.rt.pastTime(b.items[0].Time, w.oldest)
 	default:
 		w.oldest = time.Time{}
 	}
@@ -243,10 +245,9 @@ func (w *projector) read(ctx context.Context) (feedBatch, error) {
 func (w *projector) deliver(b feedBatch) error {
 	began := time.Now()
 	for _, item := range b.items {
-		ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
-		err := w.handle(ctx, item.FeedEntry)
-		if cancel(); err != nil {
-			return blame(item, err)
+		call, build := newProjectionCall(w.rt, w.cursor.Name), w.offset.Build
+		if err := call.run(w.ctx, projectionTimeout, func(ctx context.Context) error { return call.handle(ctx, build, &item) }); err != nil {
+			return item.failed(err)
 		}
 		if w.advance(movedTo(w.offset, item.end)); time.Since(began) > projectionSlice {
 			return nil
@@ -263,68 +264,6 @@ func (w *projector) pass(b feedBatch) {
 	}
 }
 
-// commit handles a batch with a sink.
-func (w *projector) commit(ctx context.Context, b feedBatch) error {
-	if len(b.items) == 0 && w.offset.Backfill == nil {
-		w.pass(b)
-		return nil
-	}
-	return w.transact(ctx, b)
-}
-
-// transact handles a batch in one transaction of the sink. After a failure the transactions start small,
-// so that everything before a failing entry commits.
-func (w *projector) transact(ctx context.Context, b feedBatch) error {
-	b.limit(w.batchSize)
-	next := movedTo(w.offset, b.end)
-	next.Commits, next.Seen = next.Commits+1, max(next.Seen, next.Number)
-	if slices.ContainsFunc(b.items, func(item feedItem) bool { return item.Name == "" }) { // a state may be newer than its mark
-		if err := w.f.sync(ctx); err != nil {
-			return err
-		}
-		next.Seen = w.f.state.Feed().Last
-	}
-	next.Epoch = shardstate.EpochOf(w.f.state.Feed(), next.Seen)
-	began, applied := time.Now(), false
-	err := w.projection.Sink.Commit(ctx, w.cursor.Name, w.shard, w.stored, next, func(tx context.Context) error {
-		applied = true
-		for _, item := range b.items {
-			if err := w.handle(tx, item.FeedEntry); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		if w.batchSize = 1; applied && len(b.items) == 1 {
-			return blame(b.items[0], err)
-		}
-		return err
-	}
-	w.stored, w.batchSize = next, min(2*w.batchSize, shardstate.FeedPageEntries)
-	if took := time.Since(began); took > 0 && len(b.items) > 0 {
-		fitting := int64(len(b.items)) * int64(transactionTarget) / int64(took)
-		w.batchSize = int(min(int64(w.batchSize), max(fitting, 1)))
-	}
-	w.advance(next)
-	return nil
-}
-
-// handle calls the projection's handler.
-func (w *projector) handle(ctx context.Context, e *durablepb.FeedEntry) (err error) {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	kind := typed.DeclaredName(e.Kind)
-	onGoroutine(func() {
-		guard(func() { err = w.projection.Handle(ctx, w.rt.sys, w.offset.Build, e) }, func(reason any) {
-			w.rt.log.Error("projection handler panicked", "projection", w.cursor.Name, "kind", kind, "id", e.Id, "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
-			err = fmt.Errorf("panic: %v", reason)
-		})
-	})
-	return err
-}
-
 // advance publishes an offset, and has the shard store it soon.
 func (w *projector) advance(offset *durablepb.Offset) {
 	urgent := w.f.state.FeedBytes() >= w.rt.feeds.maxBytes/4
@@ -336,6 +275,25 @@ func (w *projector) advance(offset *durablepb.Offset) {
 			w.confirm.Reset(0)
 		}
 	})
+}
+
+func (w *projector) committedOffset() *durablepb.Offset {
+	return shardstate.CursorOf(w.f.state.Feed(), w.cursor.Name).GetOffset()
+}
+
+// commitOffset returns once the shard has committed the offset.
+func (w *projector) commitOffset() error {
+	committed := func() bool { return proto.Equal(w.committedOffset(), w.offset) }
+	if committed() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
+	defer cancel()
+	w.f.posted.post(w.storeOffset)
+	if err := w.f.waitFor(ctx, committed); err != nil {
+		return fmt.Errorf("store the offset in the shard: %w", err)
+	}
+	return nil
 }
 
 // storeOffset proposes the offset. Only the actor calls it.

@@ -12,11 +12,13 @@ import (
 // recordError is a failure that one record has caused. An operator may skip that record.
 type recordError struct {
 	record *durablepb.RecordName
-	covers uint64 // see feedItem
+	covers uint64       // see feedItem
+	end    feedPosition // see feedItem
 	cause  error
 }
 
-func blame(item feedItem, cause error) error { return &recordError{item.name(), item.covers, cause} }
+// failed blames the item for an error.
+func (i feedItem) failed(cause error) error { return &recordError{i.name(), i.covers, i.end, cause} }
 
 func (e *recordError) Error() string { return describeRecord(e.record) + ": " + e.cause.Error() }
 func (e *recordError) Unwrap() error { return e.cause }
@@ -43,6 +45,7 @@ func (f *feedRun) skip(t *typed.Turn, r *durablepb.ProjectionRequest) *durablepb
 		}
 	}
 	t.AfterCommit = append(t.AfterCommit, func() {
+		w.forgive(failing)
 		f.rt.log.Warn("projection skips a record at an operator's request", "projection", r.Name, "shard", w.shard, "record", describeRecord(record))
 	})
 	return typed.OK(nil)
@@ -52,9 +55,11 @@ func (f *feedRun) retry(t *typed.Turn, r *durablepb.ProjectionRequest) *durablep
 	if failure := f.checkHosted(r.Name); failure != nil {
 		return failure
 	}
-	if w, _ := f.stoppedWorker(r.Name); w == nil {
+	w, failing := f.stoppedWorker(r.Name)
+	if w == nil {
 		return typed.OK(nil)
 	}
+	w.forgive(failing)
 	t.EditCursors = func(feed *durablepb.FeedState) { f.restartWorker(shardstate.CursorOf(feed, r.Name)) }
 	return typed.OK([]byte(r.Name))
 }

@@ -2,6 +2,7 @@ package entities
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"time"
 
@@ -48,7 +49,7 @@ func (w *projector) status(feed *durablepb.FeedState) *durablepb.ProjectionStatu
 		Build: w.offset.Build, Building: w.offset.Backfill != nil, Paused: w.cursor.Mode == durablepb.Cursor_PAUSED,
 	}
 	if w.failing != nil {
-		s.Failing = w.failing.record
+		s.Failing, s.Crashed = w.failing.record, errors.Is(w.failing, errFatal)
 	}
 	if s.Building {
 		s.Lag = int64(time.Since(w.since))
@@ -63,9 +64,9 @@ func (w *projector) status(feed *durablepb.FeedState) *durablepb.ProjectionStatu
 
 // pastTime converts a stored time to the monotonic clock. It returns fallback for a time in the future,
 // which a wrong clock has stored, and which would hide the lag until it is reached.
-func pastTime(stored int64, fallback time.Time) time.Time {
+func (rt *Runtime) pastTime(stored int64, fallback time.Time) time.Time {
 	now := time.Now()
-	if age := now.Sub(time.Unix(0, stored)); age >= 0 {
+	if age := rt.caller.Wall(now).Sub(time.Unix(0, stored)); age >= 0 {
 		return now.Add(-age)
 	}
 	return fallback
@@ -119,6 +120,11 @@ func (rt *Runtime) feedFindings() (all []health.Finding) {
 	}
 	stats := rt.FeedStats()
 	for _, p := range stats.Projections {
+		if fatal := fatalRecords(p); fatal != nil {
+			add(health.WorkFatal, "find the cause in the last output of the crashed processes, deploy a fix, and run pandoctl resume-projection "+p.Name+"; or skip the record with pandoctl skip-event",
+				"projection %s has stopped at records that crashed their process each time they were handled: %s", p.Name, firstFew(fatal))
+			p.Stopped -= len(fatal)
+		}
 		switch {
 		case p.Stopped > 0 && rt.host.Projections[p.Name] == nil:
 			add(health.ProjectionStopped, "add its handlers to the program, or drop it", "events are kept for projection %s, which this program lacks", p.Name)
@@ -134,4 +140,13 @@ func (rt *Runtime) feedFindings() (all []health.Finding) {
 		add(health.FeedFull, "repair or drop that projection", "%d of this node's shards refuse new events until projection %s catches up", stats.FullShards, stats.Slowest)
 	}
 	return all
+}
+
+func fatalRecords(p typed.ProjectionStatus) (names []string) {
+	for _, r := range p.Failing {
+		if r.Crashed {
+			names = append(names, describeRecord(&durablepb.RecordName{Kind: r.Kind, Id: r.ID, Event: r.Event, Number: r.Number}))
+		}
+	}
+	return names
 }

@@ -2,6 +2,7 @@ package shardstate
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -21,6 +22,9 @@ type FeedReader interface {
 	// bytes of their ids.
 	States(ctx context.Context, kind, afterID string) (FeedPage, error)
 }
+
+// ErrStaleReader means that the store may have lost commits since the reader's run began. That run will end.
+var ErrStaleReader = errors.New("the database has restarted or failed over")
 
 // The limits of a [FeedPage]. Its first entry may have any size.
 const (

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -17,7 +18,7 @@ type Projection struct {
 	Sources []string // sorted; see shardstate.Source
 	// Wants reports whether an entry must be passed to Handle.
 	Wants func(*durablepb.FeedEntry) bool
-	// Handle handles an entry. With a sink, ctx is the one that Sink.Commit has passed to apply.
+	// Handle handles an entry. With a sink, ctx is the one that Sink.Commit has passed to Apply.
 	Handle func(ctx context.Context, sys *actor.System, build uint64, e *durablepb.FeedEntry) error
 	// Sink is nil if delivery is at least once.
 	Sink Sink
@@ -29,22 +30,44 @@ type Sink interface {
 	Check() error
 	// Pool describes the sink's connection pool. Sinks that share one return equal identities.
 	Pool() (identity any, connections int)
-	// Offset returns a stored offset, or nil.
-	Offset(ctx context.Context, projection string, shard int) (*durablepb.Offset, error)
-	// Commit replaces the offset from, which may be nil, and calls apply in the same transaction. It
-	// returns [ErrConflict] if the stored offset has another build or count of commits.
-	Commit(ctx context.Context, projection string, shard int, from, to *durablepb.Offset, apply func(tx context.Context) error) error
+	// Offsets returns the offsets that are durably stored for some shards.
+	Offsets(ctx context.Context, projection string, shards []int) (map[int]StoredOffset, error)
+	// Commit makes the changes in one transaction, in order. It omits one, without calling its Apply, if
+	// the stored offset is being changed or has another build or count of commits than From. It frees its
+	// connection when ctx ends, even if Apply has not returned, and when Apply panics.
+	Commit(ctx context.Context, projection string, changes []OffsetChange) error
+}
+
+// StoredOffset is a sink's offset for one shard. Both fields are nil if it has none.
+type StoredOffset struct {
+	Offset *durablepb.Offset
+	Damage error // why it is unreadable
+}
+
+// OffsetChange replaces the offset of one shard, and writes the results of the records in between.
+type OffsetChange struct {
+	Shard int
+	// StoreEpoch is the shardstate.State.Epoch in which the records were read.
+	StoreEpoch int64
+	From, To   *durablepb.Offset // From may be nil
+	// Context is the parent of the context that Apply gets.
+	Context context.Context
+	Apply   func(tx context.Context) error
 }
 
 // SinkOf is a sink whose transactions have the type Tx.
 type SinkOf[Tx context.Context] interface {
 	Sink
-	// Transaction converts the argument of apply.
+	// Transaction converts the argument of OffsetChange.Apply.
 	Transaction(context.Context) Tx
 }
 
-// ErrConflict means that a transaction was rolled back because of a concurrent one.
-var ErrConflict = errors.New("the transaction conflicts with another")
+var (
+	// ErrConflict means that no record has made a transaction fail, and that its offsets must be read again.
+	ErrConflict = errors.New("the transaction conflicts with another")
+	// ErrDeadlock is a conflict that smaller transactions make less likely.
+	ErrDeadlock = fmt.Errorf("%w: deadlock", ErrConflict)
+)
 
 // ProjectionStatus describes a projection in several shards. entity.ProjectionStatus describes most fields.
 type ProjectionStatus struct {

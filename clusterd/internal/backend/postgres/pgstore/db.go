@@ -26,7 +26,8 @@ type DB struct {
 	conns    *connpool.Pool
 	pool     *pgxpool.Pool
 	schema   string
-	settings string       // the statement that follows BEGIN
+	settings string // the statement that follows BEGIN
+	pages    pageReaders
 	outer    *connpool.Tx // of an [Import]; all transactions become part of it
 }
 

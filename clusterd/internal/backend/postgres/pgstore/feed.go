@@ -118,7 +118,7 @@ func (db *DB) loadFeeds(ctx context.Context, shards []int, states map[int]*shard
 				damage = fmt.Errorf("the row of shard %d in the table feeds is damaged; delete the row, restart the shard's node, and rebuild all projections", shard)
 			}
 			feed.Last = max(feed.Last, last)
-			states[shard].UseExternalFeed(feed, feedReader{db, shard}, damage)
+			states[shard].UseExternalFeed(feed, feedReader{db, shard, states[shard].Epoch()}, damage)
 		})
 	return tx.run(ctx)
 }

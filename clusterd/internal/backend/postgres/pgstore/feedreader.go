@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"sync"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/batcher"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -14,6 +16,7 @@ import (
 type feedReader struct {
 	db    *DB
 	shard int
+	epoch int64 // in which the shard was loaded; 0 if any will do
 }
 
 // pageSQL returns a query for one more of the ordered rows than fits into a page. version is NULL unless
@@ -38,51 +41,85 @@ var (
 	oldestFirstSQL = pageSQL(historyRows("$2")+`id = $2 AND number > $3`, "number")
 	newestFirstSQL = pageSQL(historyRows("$2")+`id = $2 AND number <= $3`, "number DESC")
 	historiesSQL   = pageSQL(historyRows("h.id")+`shard >= 0 AND shard = $2 AND (id, number) > ($3, $4) AND number <= $5`, "id, number")
+	statesSQL      = pageSQL(`SELECT 0 AS number, kind, id, '' AS name, 0 AS time, version, json_text, bytes FROM pando.entities
+		WHERE shard >= 0 AND shard = $1 AND kind = $2 AND id > $3`, "id")
 )
 
 func (r feedReader) Entries(ctx context.Context, after, upTo uint64) (shardstate.FeedPage, error) {
-	return r.page(ctx, entriesSQL, r.shard, bigint(after), bigint(upTo))
+	return r.page(ctx, &r.db.pages.projections, entriesSQL, r.shard, bigint(after), bigint(upTo))
 }
 
 func (r feedReader) History(ctx context.Context, id string, request *durablepb.HistoryRequest) (shardstate.FeedPage, error) {
 	if request.NewestFirst {
-		return r.page(ctx, newestFirstSQL, typed.DeclaredName(request.Kind), id, bigint(request.After-1)) // 0 wraps around
+		return r.page(ctx, &r.db.pages.histories, newestFirstSQL, typed.DeclaredName(request.Kind), id, bigint(request.After-1)) // 0 wraps around
 	}
-	return r.page(ctx, oldestFirstSQL, typed.DeclaredName(request.Kind), id, bigint(request.After))
+	return r.page(ctx, &r.db.pages.histories, oldestFirstSQL, typed.DeclaredName(request.Kind), id, bigint(request.After))
 }
 
 func (r feedReader) Histories(ctx context.Context, kind string, after *durablepb.Backfill, upTo uint64) (shardstate.FeedPage, error) {
-	return r.page(ctx, historiesSQL, typed.DeclaredName(kind), r.shard, after.Id, bigint(after.Number), bigint(upTo))
+	return r.page(ctx, &r.db.pages.projections, historiesSQL, typed.DeclaredName(kind), r.shard, after.Id, bigint(after.Number), bigint(upTo))
 }
 
-func (r feedReader) States(ctx context.Context, kind, afterID string) (page shardstate.FeedPage, _ error) {
-	found, err := r.db.List(ctx, r.shard, kind, afterID)
-	if err != nil {
-		return page, err
-	}
-	for _, e := range found.Entities {
-		if !page.Add(&durablepb.FeedEntry{Kind: kind, Id: e.Id, Data: e.State}) {
-			return page, nil
-		}
-	}
-	page.More = found.More
-	return page, nil
+func (r feedReader) States(ctx context.Context, kind, afterID string) (shardstate.FeedPage, error) {
+	return r.page(ctx, &r.db.pages.projections, statesSQL, r.shard, typed.DeclaredName(kind), afterID)
 }
 
 func bigint(n uint64) int64 { return int64(min(n, math.MaxInt64)) }
 
-func (r feedReader) page(ctx context.Context, sql string, args ...any) (page shardstate.FeedPage, _ error) {
-	var e durablepb.FeedEntry
-	var version *int
-	tx := r.db.beginRead()
-	tx.queue(sql, args...).each([]any{&e.Number, &e.Kind, &e.Id, &e.Name, &e.Time, &e.Json, &version, &e.Data}, func() {
-		if version != nil {
-			e.Data = joinState(*version, e.Data)
-		}
-		page.Add(&durablepb.FeedEntry{Number: e.Number, Kind: storedKind(e.Kind), Id: e.Id, Name: e.Name, Time: e.Time, Json: e.Json, Data: e.Data}) // a full page stays full
+// maxPagesPerRead bounds the size of one round trip's results.
+const maxPagesPerRead = 32
+
+// pageReaders combine the reads of all shards. Callers that read histories cannot delay projections,
+// because each has a queue and a quarter of the connections. The zero value is ready for use.
+type pageReaders struct{ projections, histories pageReader }
+
+type pageReader struct {
+	once sync.Once
+	batcher.Batcher[pageQuery, shardstate.FeedPage]
+}
+
+type pageQuery struct {
+	sql   string
+	args  []any
+	epoch int64
+}
+
+type pageRequest = batcher.Request[pageQuery, shardstate.FeedPage]
+
+func (r feedReader) page(ctx context.Context, via *pageReader, sql string, args ...any) (shardstate.FeedPage, error) {
+	via.once.Do(func() {
+		via.Workers, via.Fit, via.Serve = max(r.db.conns.Size()/4, 1), func([]pageRequest) int { return maxPagesPerRead }, r.db.readPages
 	})
-	if err := tx.run(ctx); err != nil {
-		return shardstate.FeedPage{}, err
+	if r.db.outer != nil { // the import's connection must not be in use after a return
+		ctx = context.WithoutCancel(ctx)
 	}
-	return page, nil
+	return via.Do(ctx, pageQuery{sql, args, r.epoch})
+}
+
+func (db *DB) readPages(ctx context.Context, requests []pageRequest) {
+	var e durablepb.FeedEntry
+	var number, epoch int64 // signed, so that a damaged row does not fail the other pages
+	var version *int
+	pages := make([]shardstate.FeedPage, len(requests))
+	tx := db.beginRead()
+	tx.readEpoch(&epoch)
+	for i, r := range requests {
+		tx.queue(r.In.sql, r.In.args...).each([]any{&number, &e.Kind, &e.Id, &e.Name, &e.Time, &e.Json, &version, &e.Data}, func() {
+			if version != nil {
+				e.Data = joinState(*version, e.Data)
+			}
+			pages[i].Add(&durablepb.FeedEntry{Number: uint64(number), Kind: storedKind(e.Kind), Id: e.Id, Name: e.Name, Time: e.Time, Json: e.Json, Data: e.Data}) // a full page stays full
+		})
+	}
+	err := tx.run(ctx)
+	for i, r := range requests {
+		switch {
+		case err != nil:
+			r.Fail(err)
+		case r.In.epoch != 0 && r.In.epoch != epoch:
+			r.Fail(shardstate.ErrStaleReader)
+		default:
+			r.Reply(pages[i], nil)
+		}
+	}
 }

@@ -1,0 +1,79 @@
+package entities
+
+import (
+	"context"
+	"fmt"
+	"runtime/debug"
+	"sync/atomic"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+// projectionCall runs the application's code for a projection: one handler, or one transaction of a sink.
+type projectionCall struct {
+	rt      *Runtime
+	name    string
+	current atomic.Pointer[feedItem] // whose handler is running or has failed
+	done    chan struct{}
+	err     error // set before done is closed
+}
+
+// abandonedError means that a call has ignored its deadline.
+type abandonedError struct{ call *projectionCall }
+
+func (abandonedError) Error() string {
+	return "the handler has ignored its deadline, and is still running"
+}
+
+func newProjectionCall(rt *Runtime, name string) *projectionCall {
+	return &projectionCall{rt: rt, name: name, done: make(chan struct{})}
+}
+
+// run calls f on another goroutine, and abandons it some time after the timeout. It waits that long even
+// if ctx ends, because a rebuild must not clear the results while a handler is writing.
+func (c *projectionCall) run(ctx context.Context, timeout time.Duration, f func(context.Context) error) error {
+	handler := func() string { return "projection " + c.name }
+	if err := c.rt.abandoned.check(handler, maxAbandoned); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	var outcome fate
+	go func() {
+		defer close(c.done)
+		defer c.rt.abandoned.returned(&outcome)
+		guard(func() { c.err = f(ctx) }, c.panicked)
+	}()
+	select {
+	case <-c.done:
+	case <-time.After(plus(timeout, c.rt.host.abandonAfter)):
+		if c.rt.abandoned.abandon(&outcome, handler()) {
+			return abandonedError{c}
+		}
+		<-c.done
+	}
+	return c.err
+}
+
+// handle calls the handler of an item. Only the argument of run calls it.
+func (c *projectionCall) handle(ctx context.Context, build uint64, item *feedItem) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	c.current.Store(item)
+	err := c.rt.host.Projections[c.name].Handle(ctx, c.rt.sys, build, item.FeedEntry)
+	if err == nil {
+		c.current.Store(nil)
+	}
+	return err
+}
+
+func (c *projectionCall) panicked(reason any) {
+	var kind, id string
+	if item := c.current.Load(); item != nil {
+		kind, id = typed.DeclaredName(item.Kind), item.Id
+	}
+	c.rt.log.Error("projection handler panicked", "projection", c.name, "kind", kind, "id", id, "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
+	c.err = fmt.Errorf("panic: %v", reason)
+}
