@@ -13,8 +13,8 @@ import (
 	"github.com/urfave/cli/v3"
 
 	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgimport"
-	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 )
 
 func postgresCommands() []command {
@@ -41,11 +41,11 @@ func postgresCommands() []command {
 }
 
 func schemaFlag() cli.Flag {
-	return &cli.StringFlag{Name: "schema", Value: pgstore.DefaultSchema, Usage: "`name` of the database schema, as in postgres.Config"}
+	return &cli.StringFlag{Name: "schema", Value: "pando", Usage: "`name` of the database schema, as in postgres.Config"}
 }
 
 func printPostgresSQL(_ context.Context, c *call) error {
-	sql, err := pgstore.Config{Schema: c.flags.String("schema")}.SQL()
+	sql, err := postgres.Config{Schema: c.flags.String("schema")}.SQL()
 	switch {
 	case err != nil:
 		return usagef("%s", err)

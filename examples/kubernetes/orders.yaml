@@ -1,16 +1,7 @@
 # The shop of examples/orders with its entities in PostgreSQL. The pods have no disks and no stable names.
 # Build the image and create the secret orders first: see examples/orders/README.md.
+# The pods find and authenticate each other through the database.
 #
-# The pods find each other through the DNS records of this Service.
-apiVersion: v1
-kind: Service
-metadata: {name: orders-nodes}
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true # pods must find each other before they can become ready
-  selector: {app: orders}
-  ports: [{name: cluster, port: 7101, targetPort: cluster}]
----
 # Routes requests to pods that are ready.
 apiVersion: v1
 kind: Service
@@ -25,7 +16,7 @@ metadata: {name: orders}
 spec:
   podSelector: {matchLabels: {app: orders}}
   ingress:
-  - from: [{podSelector: {matchLabels: {app: orders}}}] # this traffic is not encrypted
+  - from: [{podSelector: {matchLabels: {app: orders}}}]
     ports: [{port: cluster}]
   - ports: [{port: http}, {port: probes}] # add "from" to admit only your clients and Prometheus
 ---
@@ -40,7 +31,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {name: orders}
 spec:
-  replicas: 3 # change -expect with it
+  replicas: 3
   strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
   minReadySeconds: 5
   selector: {matchLabels: {app: orders}}
@@ -51,7 +42,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 30 # a node leaves within 10 s, including -drain
-      securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
+      securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
       topologySpreadConstraints: # one failure should not take most of the pods
       - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: orders}}}
       - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: orders}}}
@@ -60,17 +51,14 @@ spec:
         image: registry.example/orders:1
         command: [/bin/orders]
         args:
+        - -single
         - -listen=$(POD_IP):7101 # with IPv6, put the address in brackets
-        - -discovery=dns:orders-nodes.$(POD_NAMESPACE).svc.cluster.local:7101
-        - -expect=3
-        - -secrets=/secrets/join
         - -http=0.0.0.0:8081
         - -admin=127.0.0.1:7080 # for kubectl exec and port-forward
         - -probes=0.0.0.0:7081
         - -drain=4s
         env:
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-        - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
         - {name: ORDERS_POSTGRES, valueFrom: {secretKeyRef: {name: orders, key: postgres}}}
         - {name: PANDO_TOKEN, valueFrom: {secretKeyRef: {name: orders, key: token}}}
         - {name: GOMEMLIMIT, value: 900MiB} # about 90% of the memory limit
@@ -83,6 +71,3 @@ spec:
         readinessProbe: {httpGet: {path: /ready, port: probes}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2}
         resources: {requests: {cpu: 500m, memory: 1Gi}, limits: {memory: 1Gi}}
         securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
-        volumeMounts: [{name: secrets, mountPath: /secrets, readOnly: true}]
-      volumes:
-      - {name: secrets, secret: {secretName: orders, defaultMode: 0440, items: [{key: join, path: join}]}}

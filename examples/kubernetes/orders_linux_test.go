@@ -18,36 +18,31 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// readOrders returns the pod of orders.yaml, and the DNS name of its headless Service.
-func readOrders(t *testing.T) (pod core.PodSpec, dnsName string) {
+// readOrders returns the pod of orders.yaml.
+func readOrders(t *testing.T) core.PodSpec {
 	var deployment apps.Deployment
 	for _, d := range documents(t, "orders.yaml") {
-		var s core.Service
 		d.decode(t, map[string]any{
-			"v1 Service":                         &s,
+			"v1 Service":                         new(core.Service),
 			"apps/v1 Deployment":                 &deployment,
 			"networking.k8s.io/v1 NetworkPolicy": new(networking.NetworkPolicy),
 			"policy/v1 PodDisruptionBudget":      new(policy.PodDisruptionBudget),
 		}[d.sort()])
-		if s.Spec.ClusterIP == core.ClusterIPNone && s.Spec.PublishNotReadyAddresses {
-			dnsName = s.Name + "." + namespace + ".svc.cluster.local"
-		}
 	}
-	return deployment.Spec.Template.Spec, dnsName
+	return deployment.Spec.Template.Spec
 }
 
 // The pods start together, one is replaced as in a rolling update, and then all stop.
 func TestSystemOrdersDeployment(t *testing.T) {
 	proctest.Skip(t)
-	pod, dnsName := readOrders(t)
+	pod := readOrders(t)
 	c := pod.Containers[0]
 	c.Env[slices.IndexFunc(c.Env, func(v core.EnvVar) bool { return v.Name == "ORDERS_POSTGRES" })].Value = postgrestest.Database(t)
-	s := newPodSet(t, c, func(int) string { return dnsName })
+	s := newPodSet(t, c, nil)
 	start := func(pods ...int) {
 		for _, i := range pods {
 			s.start(i, byte(101+i))
 		}
-		s.updateDNS()
 		s.await(c.LivenessProbe.HTTPGet, pods...)
 		s.await(c.ReadinessProbe.HTTPGet, pods...)
 	}

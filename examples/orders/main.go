@@ -38,7 +38,7 @@ func run(args []string) error {
 	var cfg nodeConfig
 	f := flag.NewFlagSet("orders", flag.ExitOnError)
 	f.Usage = func() {
-		fmt.Fprintln(f.Output(), "orders runs a cluster of three nodes, or a single node if -seeds or -discovery is set.")
+		fmt.Fprintln(f.Output(), "orders runs a cluster of three nodes, or a single node if -single, -seeds or -discovery is set.")
 		f.PrintDefaults()
 	}
 	f.StringVar(&cfg.cluster.Listen, "listen", "127.0.0.1:7001", "cluster `address`; further nodes use consecutive ports")
@@ -49,6 +49,7 @@ func run(args []string) error {
 	f.StringVar(&cfg.admin.ProbeAddress, "probes", "", "second `address` for the health probes and metrics of a single node")
 	f.DurationVar(&cfg.admin.Drain, "drain", 0, "how long a single node keeps serving after SIGTERM, while it is not ready")
 	f.StringVar(&cfg.cluster.JoinSecretFile, "secrets", "", "`file` with the join secret; lets a single node listen beyond loopback, without encryption")
+	single := f.Bool("single", false, "run a single node; with -postgres it needs no -seeds, and finds the others through the database")
 	var seeds seedflag.Seeds
 	seeds.Flags(f)
 	untilEOF := f.Bool("until-eof", false, "stop when standard input is closed")
@@ -66,13 +67,15 @@ func run(args []string) error {
 		return fmt.Errorf("unexpected argument %q", f.Arg(0))
 	case cfg.dir != "" && cfg.postgres != "":
 		return errors.New("-dir cannot be combined with -postgres or $" + postgresEnv)
-	case !forSingleNode(f):
+	case !*single && !forSingleNode(f):
 		return launch(ctx, cfg)
 	case cfg.dir == "" && cfg.postgres == "":
 		return errors.New("a single node needs -dir or -postgres")
 	}
-	if err := seeds.Resolve(); err != nil {
-		return err
+	if cfg.postgres == "" || hasSeeds(f) {
+		if err := seeds.Resolve(); err != nil {
+			return err
+		}
 	}
 	c := &cfg.cluster
 	c.Seeds, c.Symmetric, c.Discovery, c.Expect = seeds.Seeds, seeds.Symmetric, seeds.Discovery, seeds.Expect
@@ -84,9 +87,17 @@ func run(args []string) error {
 // forSingleNode reports whether there is a setting that launch does not support.
 func forSingleNode(f *flag.FlagSet) (single bool) {
 	f.Visit(func(set *flag.Flag) {
-		single = single || !slices.Contains([]string{"listen", "http", "admin", "dir", "postgres", "until-eof"}, set.Name)
+		single = single || !slices.Contains([]string{"listen", "http", "admin", "dir", "postgres", "until-eof", "single"}, set.Name)
 	})
-	return single || os.Getenv("PANDO_DISCOVERY") != ""
+	return single || hasSeeds(f)
+}
+
+// hasSeeds reports whether the command says how to find the other nodes.
+func hasSeeds(f *flag.FlagSet) (has bool) {
+	f.Visit(func(set *flag.Flag) {
+		has = has || slices.Contains([]string{"seeds", "symmetric", "discovery", "expect"}, set.Name)
+	})
+	return has || os.Getenv("PANDO_DISCOVERY") != ""
 }
 
 // launch runs three nodes, each in its own process, until Ctrl-C or the end of ctx.

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jackc/pgx/v5/pgxpool"
-
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/client"
@@ -30,6 +28,18 @@ func handlers(bank Bank) []entity.Handler {
 	return slices.Concat(walletHandlers(), orderHandlers(bank), customerHandlers(), reportHandlers())
 }
 
+// startNode needs seeds only for the embedded backend. Without them, nodes find each other through the database.
+func startNode(ctx context.Context, cfg nodeConfig) (*clusterd.Node, error) {
+	cluster, all := cfg.cluster, handlers(flakyBank{})
+	cluster.Name = "orders"
+	if cfg.postgres != "" {
+		cluster.Services = []clusterd.Service{client.Gateway()}
+		return postgres.NodeConfig{Cluster: cluster}.Start(ctx, cfg.postgres, all...)
+	}
+	cluster.Services = []clusterd.Service{entity.Host(embedded.Dir(cfg.dir), all...), client.Gateway()}
+	return clusterd.Start(ctx, cluster)
+}
+
 // runNode runs one node and its HTTP server until Ctrl-C or the end of ctx.
 func runNode(ctx context.Context, cfg nodeConfig) error {
 	listener, err := net.Listen("tcp", cfg.httpAddress)
@@ -38,18 +48,7 @@ func runNode(ctx context.Context, cfg nodeConfig) error {
 	}
 	defer listener.Close()
 
-	var backend entity.Backend = embedded.Dir(cfg.dir)
-	if cfg.postgres != "" {
-		pool, err := pgxpool.New(ctx, cfg.postgres)
-		if err != nil {
-			return err
-		}
-		defer pool.Close()
-		backend = postgres.New(pool)
-	}
-	cfg.cluster.Name = "orders"
-	cfg.cluster.Services = []clusterd.Service{entity.Host(backend, handlers(flakyBank{})...), client.Gateway()}
-	node, err := clusterd.Start(ctx, cfg.cluster)
+	node, err := startNode(ctx, cfg)
 	if err != nil {
 		return err
 	}
