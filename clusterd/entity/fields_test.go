@@ -280,6 +280,24 @@ func TestOmittedFieldIsNoRename(t *testing.T) {
 	})
 }
 
+func TestFieldMovedBehindNilPointerIsRefused(t *testing.T) {
+	type before struct {
+		A, B  int
+		Inner *narrow
+	}
+	type after struct {
+		A     int
+		Inner *wide
+	}
+	onShard(t, func(s *shard) {
+		old, moved := newTill(before{B: 500}), newTill(after{})
+		s.deployTypes(old.handlers, "")
+		s.must(old.store.Call(s.soon(), s, "a", "timer"))
+		s.deployTypes(moved.handlers, `lost "B" and gained "Inner.B"`)
+		moved.wantSeen(s, "[]")
+	})
+}
+
 func TestRenumberedProtobufFieldIsRefused(t *testing.T) {
 	type after = descriptorpb.ServiceOptions // it lacks the field 1
 	old := entity.NewCommand[none](entity.Define[wrapperspb.Int64Value]("till"), "set")

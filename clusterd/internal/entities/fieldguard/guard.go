@@ -74,7 +74,7 @@ func Of(sys *actor.System) *Guard {
 func (g *Guard) Check(ctx context.Context, s *shape.Subject, m *shape.Mismatch) *durablepb.Outcome {
 	h := g.host.Load()
 	isHost, complete := h != nil && h.subjects[s], len(m.Missing)+len(m.Omitted) == 0
-	if complete && !(isHost && s.Role == shape.State) { // a state may have kept the fields of two programs
+	if complete && (!isHost || m.Writer != nil) { // in a stored value, the new field may be zero or behind nil
 		return nil
 	}
 	q := question{s, hash(m)}
