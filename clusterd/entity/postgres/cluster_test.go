@@ -44,6 +44,8 @@ type cluster struct {
 	network  *memnet.Network
 	nodes    []*node // that are running
 	started  int
+
+	leaveTimeout time.Duration // 0 means the default
 }
 
 type node struct {
@@ -62,7 +64,7 @@ func (c *cluster) launch(backend entity.Backend) (*node, error) {
 	c.started++
 	address, killed := fmt.Sprintf("n%d:1", c.started), make(chan struct{})
 	cfg := clusterd.Config{
-		Name: c.name, Listen: address, Plaintext: true, FoundAlone: len(c.nodes) == 0, Timing: c.timing,
+		Name: c.name, Listen: address, Plaintext: true, FoundAlone: len(c.nodes) == 0, Timing: c.timing, LeaveTimeout: c.leaveTimeout,
 		Logger:   slog.New(slog.NewTextHandler(c.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
 		Services: []clusterd.Service{c.host.Host(backend, c.handlers...)},
 		Harness:  harness.Node{Listen: c.network.Listen, Dial: c.network.Dialer(address), Killed: killed},

@@ -31,6 +31,8 @@ type Config struct {
 	Typed *typed.Application
 	// Poke asks the node to call Sweep on the runtime's router soon.
 	Poke func()
+	// TypesChecked is told after each check whether the program lacks stored types. It may be nil.
+	TypesChecked func(missing bool)
 
 	Shards, MaxLive int
 	MaxLivePerNode  int // 0 means no limit

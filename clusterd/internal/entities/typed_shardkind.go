@@ -110,17 +110,22 @@ const (
 // no data of its own.
 func (rt *Runtime) checkStoredNames() {
 	defer rt.host.notReady.Store(nil)
+	passed := false // names that appear after that belong to a newer program, which must not get every shard
 	for stored := map[string]bool{}; rt.ctx.Err() == nil; {
 		found, complete := rt.storedNames()
 		if complete { // otherwise the unavailable shards are checked when they return
 			clear(stored)
 		}
 		maps.Copy(stored, found)
-		missing := slices.DeleteFunc(slices.Sorted(maps.Keys(stored)), rt.host.declares)
+		missing := slices.DeleteFunc(slices.Sorted(maps.Keys(stored)), func(name string) bool { return passed || rt.host.declares(name) })
+		passed = passed || complete && len(missing) == 0
 		renamed, recorded := rt.host.fields.Record(rt.ctx, fieldguard.Stored{
 			Has: func(n shardstate.Name) bool { return stored[formatName(n)] }, Complete: complete,
 		})
 		why := rt.reportStoredTypes(missing, renamed)
+		if report := rt.cfg.TypesChecked; report != nil {
+			report(why != "")
+		}
 		rt.host.notReady.Store(&why)
 		if why == "" && complete {
 			if recorded {

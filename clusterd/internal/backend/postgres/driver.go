@@ -14,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/backend/fitness/monitor"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities"
@@ -50,6 +51,8 @@ type Driver struct {
 	node *clusterd.Node
 	rt   *entities.Runtime
 	log  *slog.Logger
+
+	fitness *monitor.Monitor
 
 	cancel  context.CancelFunc // nil until the first view; owned by the node's goroutine
 	workers sync.WaitGroup
@@ -94,8 +97,12 @@ func Install(n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Confi
 	d.table = ownership.NewTable(d.self(), db.Shards)
 	d.setCluster("", 0)
 	h := n.ServiceHandle()
+	if d.fitness, err = monitor.Install(n, app, isHost); err != nil {
+		return err
+	}
 	d.rt, err = entities.New(entities.Config{
 		System: n.System(), Log: d.log, Typed: app, Poke: func() { h.Poke(serviceName) }, Shards: db.Shards, MaxWait: maxWait,
+		TypesChecked: d.fitness.TypesChecked,
 	}, d)
 	if err != nil {
 		return err

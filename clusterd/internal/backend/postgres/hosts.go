@@ -12,7 +12,6 @@ import (
 // hostsOf returns the hosts of a view, given those of the previous one. In a cluster shutdown, the hosts
 // keep their shards until the last one has finished its work, which may call entities on the others.
 func hostsOf(v clusterd.ViewActive, previous []ownership.Host) (hosts []ownership.Host) {
-	isHost := func(m clusterd.Member) bool { return slices.Contains(m.Info.Meta, entities.PostgresMeta) }
 	finishing := v.Shutdown && slices.ContainsFunc(v.Members, func(m clusterd.Member) bool { return isHost(m) && m.Status == member.Up })
 	for _, m := range v.Members {
 		if isHost(m) {
@@ -22,3 +21,5 @@ func hostsOf(v clusterd.ViewActive, previous []ownership.Host) (hosts []ownershi
 	}
 	return hosts
 }
+
+func isHost(m clusterd.Member) bool { return slices.Contains(m.Info.Meta, entities.PostgresMeta) }

@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/backend/fitness"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
 const (
 	reconcileInterval = 100 * time.Millisecond
 	reportInterval    = time.Second
+	primariesTimeout  = 10 * time.Second
 
 	// A node that has handed over its shards forwards the messages that were on their way to it, until
 	// none has come for lingerQuiet, and for maxLinger at most.
@@ -25,6 +27,7 @@ type reconciler struct {
 	*Driver
 	routes                    []route // as the router has them
 	nextPeriodic              time.Time
+	checkTypesBy              time.Time
 	finishedAt, lastMessageAt time.Time
 }
 
@@ -54,11 +57,13 @@ func (c *reconciler) reconcile(context.Context) {
 		r := c.routes[shard]
 		c.rt.Router().SetPrimary(shard, r.to, r.run, r.home)
 	}
+	c.checkTypes(now)
 }
 
 func (c *reconciler) endRuns() {
 	leased := c.holdsLease()
-	c.table.SetUnavailable(!leased && c.leaseFault.get() != nil)
+	unfit := c.fitness.Stance(c.table.Self(), c.table.Candidates()) != fitness.Serve
+	c.table.SetUnavailable(unfit || !leased && c.leaseFault.get() != nil)
 	for r := range c.runs {
 		if c.table.Planned(r.shard) != c.table.Self() {
 			r.closing.Store(true)
@@ -100,10 +105,21 @@ func (c *reconciler) updateRoutes() (changed []int) {
 		s.reachable.Store(run != 0)
 		complete = complete && run != 0
 	}
-	if complete && !c.started.Swap(true) {
-		c.rt.CheckStoredNames()
+	if complete {
+		c.started.Store(true)
 	}
 	return changed
+}
+
+// checkTypes starts the check of the stored types once the primaries can answer. A joining node takes no
+// shards before that, so it does not wait long for a shard that nobody can claim.
+func (c *reconciler) checkTypes(now time.Time) {
+	if c.checkTypesBy.IsZero() || !c.holdsLease() {
+		c.checkTypesBy = now.Add(primariesTimeout)
+	}
+	if c.started.Load() || now.After(c.checkTypesBy) {
+		c.rt.CheckStoredNames()
+	}
 }
 
 // reportDrained lets a leaving node continue once it has handed over its shards.

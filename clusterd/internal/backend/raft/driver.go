@@ -11,6 +11,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/backend/fitness/monitor"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
@@ -29,6 +30,8 @@ type Config struct {
 	entities.Config
 	Node   Node
 	Timing engine.Timing
+	// Fitness is nil if the node is not a host.
+	Fitness *monitor.Monitor
 
 	Host             bool // this node stores shards; otherwise it only routes messages
 	Store            store.Store
@@ -310,6 +313,7 @@ func (dr *Driver) tick(now time.Time) {
 	if !now.Before(dr.nextPeriodic) {
 		dr.nextPeriodic = now.Add(dr.cfg.Timing.Retry)
 		dr.bootstrapStep(now)
+		dr.applyFitness(now)
 		dr.finalizeNewStore()
 		dr.checkRecovery(now)
 		dr.publishLag()

@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // A store's id stays the same over restarts, which its member's UID and perhaps its
@@ -57,7 +58,7 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 			continue
 		}
 		h := planner.Host{ID: id, Node: m.Node, Zone: m.Info.Zone, Leaving: m.Status == member.Leaving, Standby: isStandby(m), UpNumber: m.UpNumber, Version: m.Info.Version}
-		h.Recovers = m.Info.Protocol > 1
+		h.Recovers, h.KnowsFitness = m.Info.Protocol > 1, m.Info.Protocol >= typed.Protocol4
 		c.Hosts = append(c.Hosts, h)
 	}
 	dr.refuseDuplicates()
@@ -98,6 +99,11 @@ func idOf(m clusterd.Member) (uint64, bool) {
 		}
 	}
 	return 0, false
+}
+
+func isHost(m clusterd.Member) bool {
+	_, ok := idOf(m)
+	return ok
 }
 
 // standbyKey is in the metadata of a host that is never a primary.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/backend/fitness/monitor"
 	"github.com/pando-go/pando/clusterd/internal/core"
 )
 
@@ -34,11 +35,19 @@ var (
 	_ core.Resuming     = (*Driver)(nil)
 )
 
-// Install attaches a new driver to a node. It sets cfg.Node, cfg.Timing and cfg.Poke.
+// Install attaches a new driver to a node. It sets cfg.Node, cfg.Timing, cfg.Poke, cfg.Fitness and
+// cfg.TypesChecked.
 func Install(n *clusterd.Node, cfg Config) error {
 	handle := n.ServiceHandle()
 	cfg.Node, cfg.Timing = clusterNode{handle, n}, n.Timing()
 	cfg.Poke = func() { handle.Poke(ServiceName) }
+	if cfg.Host {
+		fitness, err := monitor.Install(n, cfg.Typed, isHost)
+		if err != nil {
+			return err
+		}
+		cfg.Fitness, cfg.TypesChecked = fitness, fitness.TypesChecked
+	}
 	dr, err := New(cfg)
 	if err != nil {
 		return err

@@ -2,6 +2,7 @@ package raft
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -66,6 +67,8 @@ func (dr *Driver) handleTransfer(now time.Time, in transferRequest) error {
 		case h.Node.Address != in.to || h.Leaving || !ok:
 		case h.Standby:
 			return ErrStandby
+		case slices.Contains(dr.membership.Unfit, h.ID):
+			return fmt.Errorf("%w while it lacks stored types or its clock is wrong", ErrStandby)
 		case row.Index > 0 && !slices.Contains(row.Replicas, h.ID) && !slices.Contains(row.Learners, h.ID):
 			return ErrNoReplica // the planner would ignore it
 		case coordinator.ID == dr.self:

@@ -19,7 +19,7 @@ type Report struct {
 	Seq uint64 `json:"seq"`
 	// Runs holds the run of each shard that the host serves, or 0 while it is claiming the shard.
 	Runs map[int]uint64 `json:"runs"`
-	// Unavailable means that the host cannot renew its lease, and wants no shards.
+	// Unavailable means that the host wants no shards, because it cannot renew its lease or is not fit.
 	Unavailable bool `json:"unavailable,omitempty"`
 	// Finished means that the host is leaving, and will never serve a shard again.
 	Finished bool `json:"finished,omitempty"`
@@ -55,8 +55,14 @@ func (t *Table) Self() member.Node { return t.self }
 // Hosts returns the hosts of the view. The caller must not modify them.
 func (t *Table) Hosts() []Host { return t.hosts }
 
-// SetView adopts an active view. All nodes must list its hosts in the same order.
+// SetView adopts an active view. All nodes must list its hosts in the same order. A host that joins
+// later than this node counts as unavailable until it reports, so that no run ends for one that is not fit.
 func (t *Table) SetView(number uint64, hosts []Host) {
+	for _, h := range hosts {
+		if _, reported := t.reports[h.Node]; !reported && t.isHost(t.self) && !t.isHost(h.Node) {
+			t.reports[h.Node] = Report{Unavailable: true}
+		}
+	}
 	t.view, t.hosts, t.changed = number, hosts, true
 	maps.DeleteFunc(t.reports, func(n member.Node, _ Report) bool { return !t.isHost(n) })
 	t.plan()
@@ -176,12 +182,14 @@ func (t *Table) reportOf(n member.Node) Report {
 	return t.reports[n]
 }
 
-func (t *Table) plan() {
-	var candidates []member.Node
+func (t *Table) plan() { t.planned = place(len(t.planned), t.Candidates()) }
+
+// Candidates returns the hosts that want shards.
+func (t *Table) Candidates() (candidates []member.Node) {
 	for _, h := range t.hosts {
 		if !h.Leaving && !t.reportOf(h.Node).Unavailable {
 			candidates = append(candidates, h.Node)
 		}
 	}
-	t.planned = place(len(t.planned), candidates)
+	return candidates
 }

@@ -37,6 +37,7 @@ type Machine struct {
 	writeCommitsAt  time.Time // when deferred commit indexes are stored; zero: there are none
 	logBytesRead    int       // read from Config.Log since the last Ready
 	memoryFull      bool      // see Memory
+	reluctance      Reluctance
 	plan            plan
 	activeSnapshots int // snapshots that this node is sending
 	diskSpace
@@ -100,6 +101,9 @@ func (m *Machine) Step(now time.Time, in Input) error {
 		return nil
 	case Memory:
 		m.handleMemory(in)
+		return nil
+	case Reluctance:
+		m.reluctance = in
 		return nil
 	case Hosts:
 		m.handleHosts(in)

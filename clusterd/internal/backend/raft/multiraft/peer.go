@@ -176,7 +176,7 @@ func (m *Machine) flushPeer(p *peer) {
 	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.buildBeat(p.id, p.heartbeats), Echoes: p.echoes,
 		PlanView: m.plan.newestSeen.view, PlanNumber: m.plan.newestSeen.number,
 		Full: m.disk >= diskFull, Critical: m.disk >= diskCritical, Unwritable: m.disk == diskUnwritable,
-		SupportsRecovery: true, Standby: m.cfg.Standby, MemoryFull: m.memoryFull}
+		SupportsRecovery: true, Standby: m.announcesStandby(), MemoryFull: m.memoryFull}
 	if pkt.Beat != nil && !p.needsEcho && !m.without.quietCommit {
 		pkt.Beat.Stamp = 0
 	}

@@ -11,7 +11,7 @@ func (g *group) isPrimary() bool { return g.established && !g.m.cfg.Standby }
 
 // standbyDelay is how much longer than others this node waits before it campaigns.
 func (m *Machine) standbyDelay() time.Duration {
-	if !m.cfg.Standby {
+	if !m.cfg.Standby && !m.reluctance.Yield {
 		return 0
 	}
 	return 2 * m.cfg.Timing.Jitter

@@ -126,6 +126,8 @@ func (g *group) pickTransferee() uint64 {
 		return self // in a new term
 	case g.m.cfg.Standby, g.fullerThanQuorum(g.m.disk):
 		return g.mostUpToDateTransferee()
+	case g.m.reluctance.Yield:
+		return g.yieldTransferee()
 	case row == nil:
 		return 0
 	}

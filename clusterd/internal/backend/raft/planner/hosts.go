@@ -19,6 +19,8 @@ type Host struct {
 	Recovers bool   // it answers replicas that recover, unlike the first release
 	UpNumber uint64 // the order in which members became Up
 	Version  string // of its program
+
+	KnowsFitness bool // as the coordinator, it avoids unfit hosts, unlike earlier releases
 }
 
 // HostSet holds the hosts of a view.
@@ -27,6 +29,8 @@ type HostSet struct {
 	Hosts []Host
 	// ByID also contains former members, for as long as their stores have replicas.
 	ByID map[uint64]Host
+	// Unfit lists the hosts that are planned like standbys for the time being: see package fitness.
+	Unfit []uint64
 }
 
 // Coordinator is the one host that forms the store and plans: of those that stay, the one with

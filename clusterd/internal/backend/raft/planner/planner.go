@@ -185,7 +185,7 @@ func (p *Planner) candidates(now time.Time, s Situation) (among planInput, able 
 	avoided := p.disks.avoided(now, s.IDs())
 	among.unhealthy, among.standby = map[slots.Node]bool{}, map[slots.Node]bool{}
 	for id, h := range s.ByID { // order: a set
-		if h.Standby {
+		if h.Standby || slices.Contains(s.Unfit, id) {
 			among.standby[nodeOf(id)] = true
 		}
 	}
@@ -196,7 +196,7 @@ func (p *Planner) candidates(now time.Time, s Situation) (among planInput, able 
 		}
 		n := nodeOf(h.ID)
 		delete(p.goneSince, h.ID)
-		present[n], able[n] = true, !h.Standby && !avoided[h.ID]
+		present[n], able[n] = true, !among.standby[n] && !avoided[h.ID]
 		if avoided[h.ID] {
 			among.unhealthy[n] = true
 		} else {
