@@ -10,8 +10,6 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgxpool"
-
-	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 func TestConnectErrorIsOneLine(t *testing.T) {
@@ -26,8 +24,8 @@ func TestConnectErrorIsOneLine(t *testing.T) {
 	defer pool.Close()
 	_, openErr := Open(t.Context(), pool, Config{})
 	_, importErr := BeginImport(t.Context(), pool, Config{})
-	_, readErr := NewSink(pool, "").Offset(t.Context(), "p", 0)
-	commitErr := NewSink(pool, "").Commit(t.Context(), "p", 0, nil, new(durablepb.Offset), nil)
+	_, readErr := NewSink(pool, "").Offsets(t.Context(), "p", []int{0})
+	commitErr := NewSink(pool, "").Commit(t.Context(), "p", nil)
 	const want = "cannot connect to [::1]:5432 or 127.0.0.1:5432: connection refused"
 	for _, err := range []error{openErr, importErr, readErr, commitErr} {
 		if !errors.Is(err, refused) || !strings.HasSuffix(err.Error(), want) || strings.Contains(err.Error(), "\n") {
