@@ -1,6 +1,7 @@
 package entity_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -212,5 +213,21 @@ func TestDrainCommitsRunningAttemptsAndBeginsNoOthers(t *testing.T) {
 		s.restart(0, program()...)
 		advance(time.Second)
 		s.wantNotes("ada", "done done")
+	})
+}
+
+func TestSuspectedTimerPrecedesSuspectedTasks(t *testing.T) {
+	handlers := program(entity.AttemptTimeout(time.Hour))
+	onShardWith(t, entity.Config{}, handlers, func(s *shard) {
+		s.do("bob", func(c *turn) { work.Start(c, "", slowTask(50*time.Minute)) })
+		s.do("ada", func(c *turn) {
+			run.After(c, "close", 0, script(func(c *turn) error { return cmp.Or(takeTime(c, 20*time.Second), addNote(c, "close")) }))
+		})
+		for range 4 {
+			advance(8 * time.Second)
+			s.restart(0, handlers...)
+		}
+		s.must(note.Call(s.Context(), s, "ada", "bid"))
+		s.wantNotes("ada", "close bid")
 	})
 }

@@ -172,9 +172,9 @@ func callAtRate(n int, interval time.Duration, call func(i int) error) map[strin
 }
 
 func TestOverloadCostsOnlyTheExcess(t *testing.T) {
-	const turnTime, capacity = 100 * time.Millisecond, 150
+	const turnTime, capacity = 50 * time.Millisecond, 150
 	for _, load := range []float64{1.25, 2, 10} {
-		for _, deadline := range []time.Duration{500 * time.Millisecond, 2 * time.Second} {
+		for _, deadline := range []time.Duration{250 * time.Millisecond, 1500 * time.Millisecond} {
 			onShard(t, func(s *shard) {
 				rnd, end := rand.New(rand.NewPCG(1, 0)), time.Now().Add(capacity*turnTime)
 				slow := script(func(c *turn) error {
@@ -201,18 +201,22 @@ func TestOverloadCostsOnlyTheExcess(t *testing.T) {
 }
 
 func TestBurstThatFitsItsDeadlinesIsServedInOrder(t *testing.T) {
-	onShard(t, func(s *shard) {
-		got := callAtRate(95, time.Millisecond, func(i int) error {
-			return run.Call(s.within(time.Second), s, "ada", script(func(c *turn) error {
-				time.Sleep(10 * time.Millisecond)
-				equal(s, "position", c.State.Balance, i)
-				c.State.Balance++
-				return nil
-			}))
+	for slowTurns, deadline := range map[int]time.Duration{0: time.Second, 4: 5 * time.Second} {
+		onShard(t, func(s *shard) {
+			got := callAtRate(95, time.Millisecond, func(i int) error {
+				return run.Call(s.within(deadline), s, "ada", script(func(c *turn) error {
+					if time.Sleep(10 * time.Millisecond); i < slowTurns {
+						time.Sleep(300 * time.Millisecond)
+					}
+					equal(s, "position", c.State.Balance, i)
+					c.State.Balance++
+					return nil
+				}))
+			})
+			equal(s, "successful calls", got[succeeded], 95)
+			equal(s, "refused attempts", s.rt.TypedStats().Refused, 0)
 		})
-		equal(s, "successful calls", got[succeeded], 95)
-		equal(s, "refused attempts", s.rt.TypedStats().Refused, 0)
-	})
+	}
 }
 
 func TestConcurrentCallsWithLargeReplies(t *testing.T) {

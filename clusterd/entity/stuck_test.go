@@ -48,7 +48,7 @@ func TestTaskThatAlwaysHangsEnds(t *testing.T) {
 		s.do("ada", func(c *turn) { c.Cancel("task") })
 		advance(75 * time.Second)
 		s.wantNotes("ada", unknown)
-		advance(24 * time.Hour)
+		advance(24*time.Hour + 5*time.Minute)
 		if s.wantNotes("bob", unknown); count.Load() > 60 {
 			s.Errorf("the task has leaked %d goroutines", count.Load())
 		}
@@ -167,5 +167,27 @@ func TestHungHandlerOfEndedRunFreesItsSlot(t *testing.T) {
 		s.want(run.Call(s.soon(), s, "ada", waitFor(gate)), unknown, "")
 		s.move()
 		s.must(s.add("bob", 1))
+	})
+}
+
+func TestLastAttemptMayFinishLate(t *testing.T) {
+	for err, want := range map[error]string{nil: "done", errBroken: unknown} {
+		onShardWith(t, entity.Config{}, program(entity.AttemptTimeout(time.Hour), entity.GiveUpAfter(time.Hour)), func(s *shard) {
+			task := attempts(func(*entity.Attempt) (string, error) { time.Sleep(90 * time.Minute); return "done", err })
+			s.do("ada", func(c *turn) { work.Start(c, "", task) })
+			advance(90 * time.Minute)
+			s.wantNotes("ada", want)
+		})
+	}
+}
+
+func TestOnlyCallThatCancelsInterruptsSlowTimer(t *testing.T) {
+	onShard(t, func(s *shard) {
+		s.do("ada", func(c *turn) { run.After(c, "stuck", 0, script(func(c *turn) error { <-c.Done(); return nil })) })
+		advance(40 * time.Minute)
+		s.want(errOf(add.Call(s.within(5*time.Second), s, "ada", 10)), unknown, "")
+		s.must(run.Call(s.within(5*time.Second), s, "ada", script(func(c *turn) error { c.State.Balance++; c.Cancel("stuck"); return nil })))
+		s.wantBalance("ada", 1)
+		equal(s, "timers", s.state.TimerCount(), 0)
 	})
 }

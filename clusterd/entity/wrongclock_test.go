@@ -114,3 +114,16 @@ func TestTaskFromTheFutureIsGivenUp(t *testing.T) {
 		s.wantBalance("bob", 1)
 	})
 }
+
+func TestClockThatWasBehindRepeatsNoTick(t *testing.T) {
+	onShard(t, func(s *shard) {
+		s.do("ada", func(c *turn) { add.Cron(c, "tick", "0 3 * * *", "UTC", 1) })
+		advance(5 * time.Hour)
+		s.setClock(-72 * time.Hour)
+		advance(time.Minute)
+		s.setClock(0)
+		s.wantBalance("ada", 1)
+		advance(22 * time.Hour)
+		s.wantBalance("ada", 2)
+	})
+}

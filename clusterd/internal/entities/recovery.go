@@ -21,6 +21,10 @@ const (
 	tidyInterval = 30 * time.Second
 	// maxCourtesy is how long work that has no crash of its own waits for an isolated suspect.
 	maxCourtesy = 10 * time.Second
+	// turnLead shortens the pause of a suspected turn.
+	turnLead = 3 * time.Second
+	// abandonedIsolation is how long an abandoned suspect keeps its seats, since it may still crash.
+	abandonedIsolation = 5 * time.Minute
 )
 
 // errFatal means that work must not run again.
@@ -133,6 +137,15 @@ func (r *recovery) careful(ctx context.Context) (careful bool) {
 // admit waits until an attempt of inherited work may begin. The work is 0 if it is not inherited. ctx must
 // end with the run. The error is errFatal, or that of ctx.
 func (r *recovery) admit(ctx context.Context, work workID) (*ticket, error) {
+	return r.admitEarly(ctx, work, 0)
+}
+
+// admitTurn is like admit. A turn holds up its entity, so it asks for its seats before the tasks do.
+func (r *recovery) admitTurn(ctx context.Context, work workID) (*ticket, error) {
+	return r.admitEarly(ctx, work, turnLead)
+}
+
+func (r *recovery) admitEarly(ctx context.Context, work workID, lead time.Duration) (*ticket, error) {
 	if work == 0 || !r.enabled() {
 		return nil, nil
 	}
@@ -144,6 +157,7 @@ func (r *recovery) admit(ctx context.Context, work workID) (*ticket, error) {
 	if plan.Guilty {
 		return nil, errFatal
 	}
+	plan.Pause -= lead
 	seats, err := r.takeSeats(ctx, plan)
 	if err != nil {
 		return nil, err
@@ -192,12 +206,18 @@ type ticket struct {
 	vacated  sync.Once
 }
 
-// vacate lets other suspects run, although the attempt has not returned.
+// vacate lets other suspects run after some time, even if the attempt does not return.
 func (t *ticket) vacate() {
-	if t != nil {
-		t.vacated.Do(func() { t.recovery.rt.host.seats.Release(t.seats) })
+	switch {
+	case t == nil:
+	case t.seats > 1:
+		time.AfterFunc(abandonedIsolation, t.release)
+	default: // it has no crash of its own
+		t.release()
 	}
 }
+
+func (t *ticket) release() { t.vacated.Do(func() { t.recovery.rt.host.seats.Release(t.seats) }) }
 
 // end must be called once, when the attempt has returned. finished means that no other will follow.
 func (t *ticket) end(finished bool) {
@@ -207,7 +227,7 @@ func (t *ticket) end(finished bool) {
 	committed := t.recovery.update(func(b *suspects.Tracker) bool { return b.End(uint64(t.work), finished) })
 	if t.seats > 0 {
 		go func() {
-			defer t.vacate()
+			defer t.release()
 			_ = await(t.recovery.ctx, committed) // a move is no crash
 		}()
 	}

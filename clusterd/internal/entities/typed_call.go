@@ -26,6 +26,10 @@ type openCall struct {
 
 	storedKey *keyEntry // nil unless its idempotency key is in a Store
 
+	// tried is set by findCancellations, and cancels is the turn whose timer the trial has removed.
+	tried   bool
+	cancels *runningTurn
+
 	// The entity's callLine sets the following fields.
 	queuedAt int64
 	cost     time.Duration
@@ -201,19 +205,6 @@ func (x *turnExecutor) reserveTurn(a *activation, c *openCall) *durablepb.Outcom
 		return handlersFull
 	}
 	return nil
-}
-
-// preempt interrupts a slow turn for an urgent call. It lets a first attempt have half of that call's time.
-func (x *turnExecutor) preempt(r *runningTurn) {
-	now := x.run.now()
-	i := slices.IndexFunc(r.a.calls.waiting, func(c *openCall) bool {
-		impatient := r.extended || r.expired() || time.Duration(now-c.queuedAt) >= c.timeLeft(now)
-		return c.isUrgent() && impatient && c.timeLeft(now) > 0 && !c.awaitsKey()
-	})
-	if i >= 0 && x.run.shard.MayAct() && x.runner.interrupt(r) {
-		x.startCall(r.a, r.a.calls.take(i))
-		x.next(r.a)
-	}
 }
 
 func (x *turnExecutor) startCall(a *activation, c *openCall) {

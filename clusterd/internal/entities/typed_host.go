@@ -11,7 +11,7 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/trace"
-	weighted "golang.org/x/sync/semaphore"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -32,7 +32,7 @@ type typedHost struct {
 	turnTimeout, abandonAfter time.Duration
 	maxCrashes                int
 	// seats separates the suspects of all shards; see package suspects.
-	seats *weighted.Weighted
+	seats *semaphore.Weighted
 
 	handlers    budget        // that are running
 	queuedBytes budget        // of the calls and sends that wait or run
@@ -66,7 +66,7 @@ func (h *typedHost) init(app *typed.Application) {
 	h.handlers.limit = int64(cmp.Or(h.MaxHandlers, defaultMaxHandlers))
 	h.queuedBytes.limit = int64(cmp.Or(h.MaxQueueBytes, defaultMaxQueueBytes))
 	h.turnTimeout, h.abandonAfter = durationSetting(h.TurnTimeout, defaultTurnTimeout), durationSetting(h.AbandonAfter, defaultAbandonAfter)
-	h.maxCrashes, h.seats = cmp.Or(h.MaxCrashes, defaultMaxCrashes), weighted.NewWeighted(suspects.Seats)
+	h.maxCrashes, h.seats = cmp.Or(h.MaxCrashes, defaultMaxCrashes), semaphore.NewWeighted(suspects.Seats)
 	h.stats, h.pools = map[*typed.Method]*methodCounters{}, map[*typed.Method]*taskPool{}
 	for _, k := range h.Kinds { // order: into maps
 		for _, m := range k.Methods {

@@ -61,23 +61,26 @@ type runningTurn struct {
 	class     workClass
 	source    turnSource
 	inherited workID // see recovery.admit
+	trial     bool   // the turn will not be committed
 	// finish gets the outcome on the shard actor. If that is a refusal, the handler may still be running,
 	// so finish must not use the turn.
 	finish func(*durablepb.Outcome)
 
 	// start sets the following fields.
-	call     userCall
-	began    time.Time
+	call userCall
+	// began is the age of the run when the handler was called. It is forever while it waits for admission.
+	began    atomic.Int64
 	timeout  time.Duration
 	extended bool // an earlier attempt has run out of time
-	ctx      watchedContext
+	ctx      context.Context
+	watched  watchedContext     // for the handler
 	cancel   context.CancelFunc // nil unless the class is storedWork
 	ticket   atomic.Pointer[ticket]
 }
 
-func (r *runningTurn) isQuery() bool { return r.source.method.Role == typed.Query }
+func (r *runningTurn) readsOnly() bool { return r.trial || r.source.method.Role == typed.Query }
 
-func (r *runningTurn) expired() bool { return r.ctx.Context.Err() != nil }
+func (r *runningTurn) expired() bool { return r.ctx.Err() != nil }
 
 // watchedContext notes whether anyone has checked for its end.
 type watchedContext struct {
@@ -94,23 +97,18 @@ func (c *watchedContext) Deadline() (time.Time, bool) {
 
 // start runs a turn. The caller has reserved a handler slot of its class.
 func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
-	r.source.entity, r.began, r.timeout = r.a.key, time.Now(), typed.MaxCallTime
+	r.source.entity, r.timeout = r.a.key, typed.MaxCallTime
+	r.began.Store(int64(forever))
 	r.call = userCall{key: r.a.key, method: r.source.method, hasCaller: r.class != storedWork, header: t.In.Trace}
 	if r.class == storedWork {
 		r.timeout = max(tr.rt.host.turnTimeout, tr.needed[r.source.method])
+		t.Context, r.cancel = context.WithCancel(t.Context)
 	}
 	if extension := tr.extensions[r.source]; extension != nil {
 		r.timeout, r.extended = max(r.timeout, *extension), true
 		delete(tr.extensions, r.source)
 	}
-	switch {
-	case r.class != storedWork:
-	case r.timeout == forever:
-		t.Context, r.cancel = context.WithCancel(t.Context)
-	default:
-		t.Context, r.cancel = context.WithTimeout(t.Context, r.timeout)
-	}
-	if r.ctx.Context = t.Context; r.isQuery() {
+	if r.ctx = t.Context; r.readsOnly() {
 		r.a.readers++
 	} else {
 		r.a.running = true
@@ -127,7 +125,7 @@ func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 		returned(refusal(err))
 		return
 	}
-	ticket, err := tr.recovery.admit(r.ctx.Context, r.inherited)
+	ticket, err := tr.recovery.admitTurn(r.ctx, r.inherited)
 	if err != nil {
 		outcome := refusal(err)
 		if errors.Is(err, errFatal) {
@@ -137,7 +135,13 @@ func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 		return
 	}
 	r.ticket.Store(ticket)
-	tr.rt.observe(&r.ctx, &r.call, func(ctx context.Context, header map[string]string) *durablepb.Outcome {
+	r.began.Store(int64(time.Since(tr.recovery.began)))
+	if r.watched.Context = r.ctx; r.class == storedWork && r.timeout != forever {
+		ctx, cancel := context.WithTimeout(r.ctx, r.timeout)
+		defer cancel()
+		r.watched.Context = ctx
+	}
+	tr.rt.observe(&r.watched, &r.call, func(ctx context.Context, header map[string]string) *durablepb.Outcome {
 		t.Context, t.Trace = ctx, header
 		outcome := r.source.method.Run(t)
 		if t.Err != nil {
@@ -147,11 +151,16 @@ func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 	}, returned)
 }
 
+// elapsed returns how long a handler has run. It is negative if the handler has not been called.
+func (tr *turnRunner) elapsed(r *runningTurn) time.Duration {
+	return time.Since(tr.recovery.began) - time.Duration(r.began.Load())
+}
+
 // returned passes an outcome to the actor. After the deadline even a success is discarded if the handler
 // has looked at its context, because it may have cut its work short.
 func (tr *turnRunner) returned(r *runningTurn, outcome *durablepb.Outcome) {
-	took := time.Since(r.began)
-	late := r.class == storedWork && took >= r.timeout && (r.ctx.heeded.Load() || outcome.Status != durablepb.Outcome_OK)
+	took := tr.elapsed(r)
+	late := r.class == storedWork && took >= r.timeout && (r.watched.heeded.Load() || outcome.Status != durablepb.Outcome_OK)
 	r.ticket.Load().end(!late && outcome.Status == durablepb.Outcome_OK)
 	if !tr.rt.abandoned.returned(&r.call.fate) {
 		return
@@ -169,7 +178,7 @@ func (tr *turnRunner) returned(r *runningTurn, outcome *durablepb.Outcome) {
 }
 
 func (tr *turnRunner) end(r *runningTurn, outcome *durablepb.Outcome) {
-	if delete(tr.running, r); r.isQuery() {
+	if delete(tr.running, r); r.readsOnly() {
 		r.a.readers--
 	} else {
 		r.a.running = false
@@ -181,7 +190,7 @@ func (tr *turnRunner) end(r *runningTurn, outcome *durablepb.Outcome) {
 
 // timedOut gives the next attempt of a turn twice the time, and returns the outcome of this one.
 func (tr *turnRunner) timedOut(r *runningTurn) *durablepb.Outcome {
-	if source, extension := r.source, new(plus(r.timeout, r.timeout)); !r.isQuery() {
+	if source, extension := r.source, new(plus(r.timeout, r.timeout)); !r.readsOnly() {
 		tr.extensions[source] = extension
 		tr.posted.after(extensionTTL, func() {
 			if tr.extensions[source] == extension {
@@ -204,12 +213,12 @@ func (tr *turnRunner) watchLater() {
 func (tr *turnRunner) watch() {
 	tr.watching = false
 	for r := range tr.running { // order: entities are independent
-		overdue := time.Since(r.began) >= plus(r.timeout, tr.rt.host.abandonAfter)
-		inTheWay := r.class == storedWork || r.isQuery() || r.a.hasWaitingWork(tr.rt.caller.Now()) || !tr.rt.host.handlers.available(r.class)
+		overdue := tr.elapsed(r) >= plus(r.timeout, tr.rt.host.abandonAfter)
+		inTheWay := r.class == storedWork || r.readsOnly() || r.a.hasWaitingWork(tr.rt.caller.Now()) || !tr.rt.host.handlers.available(r.class)
 		if overdue && inTheWay && tr.abandon(r) {
 			tr.end(r, tr.timedOut(r))
 			tr.next(r.a)
-		} else if !r.isQuery() && (r.class == storedWork || r.expired()) {
+		} else if !r.readsOnly() && (r.class == storedWork || r.expired()) {
 			tr.preempt(r)
 		}
 	}
@@ -222,7 +231,7 @@ func (tr *turnRunner) watch() {
 func (tr *turnRunner) interrupt(r *runningTurn) bool {
 	abandoned := tr.abandon(r)
 	if abandoned {
-		tr.end(r, typed.Refused("the handler was interrupted for a deletion or a repair"))
+		tr.end(r, typed.Refused("the handler was interrupted by a cancellation, a deletion or a repair"))
 	}
 	return abandoned
 }

@@ -42,7 +42,8 @@ type taskRun struct {
 	inherited workID    // see recovery.admit
 	began     time.Time // in this run
 	ended     atomic.Bool
-	hung      atomic.Int32 // the abandoned attempts that have not returned
+	hung      atomic.Int32                      // the abandoned attempts that have not returned
+	givenUp   atomic.Pointer[durablepb.Outcome] // set once no further attempt begins
 
 	// waiting is set between attempts. Whoever clears it owns the task and the following field.
 	waiting atomic.Bool
@@ -127,8 +128,10 @@ func (t *taskRun) call(ticket *ticket) *durablepb.Outcome {
 		final := endsTask(outcome)
 		if ticket.end(final); rt.abandoned.returned(&c.fate) {
 			result <- outcome
-		} else if t.hung.Add(-1); final {
+		} else if last := t.hung.Add(-1) == 0; final {
 			t.end(outcome, func() {})
+		} else if givenUp := t.givenUp.Load(); last && givenUp != nil {
+			t.end(givenUp, func() {})
 		}
 	})
 	if limit := plus(task.AttemptTimeout, rt.host.abandonAfter); limit != forever {
@@ -158,7 +161,7 @@ func (t *taskRun) attempted(outcome *durablepb.Outcome, done func()) {
 	case endsTask(outcome):
 		t.end(outcome, done)
 	case left <= 0:
-		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up after %v: %s", t.task.GiveUpAfter, outcome.Text), done)
+		t.giveUp(typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up after %v: %s", t.task.GiveUpAfter, outcome.Text), done)
 	default:
 		done()
 		t.backoff = min(max(2*t.backoff, minTaskBackoff), maxTaskBackoff)
@@ -170,6 +173,20 @@ func (t *taskRun) attempted(outcome *durablepb.Outcome, done func()) {
 			t.rt.log.Warn("task attempt failed and will be retried", "kind", typed.DeclaredName(t.id.entity.Kind), "id", t.id.entity.ID, "method", t.method.Name, "error", outcome.Text)
 			time.AfterFunc(min(delay/2+rand.N(delay/2), left), t.enqueue)
 		}
+	}
+}
+
+// giveUp ends the task. It first waits for its abandoned attempts, for four more times their timeout: they
+// may only be slow, and the next run of a job should not overlap with them.
+func (t *taskRun) giveUp(outcome *durablepb.Outcome, done func()) {
+	const timeouts = 4
+	if t.givenUp.Store(outcome); t.hung.Load() == 0 {
+		t.end(outcome, done)
+		return
+	}
+	done()
+	if t.waiting.Store(true); !t.endIfCancelled() {
+		time.AfterFunc(timeouts*t.task.AttemptTimeout, func() { t.end(outcome, func() {}) })
 	}
 }
 

@@ -31,11 +31,17 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 		x.retryTimer(timer, typed.Failed(err))
 		return
 	}
+	t := x.newTurn(a, in)
+	t.Due = time.Unix(0, timer.Due)
+	if t.RestoreTick(timer.Name, method.Name) {
+		if failure := x.commit(a, t, t.Change(), nil); failure != nil {
+			x.retryTimer(timer, failure)
+		}
+		return
+	}
 	if !x.reserveHandler(a) {
 		return
 	}
-	t := x.newTurn(a, in)
-	t.Due = time.Unix(0, timer.Due)
 	t.Fired(timer.Name, method.Name)
 	r := &runningTurn{a: a, class: storedWork, source: turnSource{method: method, name: timer.Name}}
 	if !method.IsBuiltIn() {

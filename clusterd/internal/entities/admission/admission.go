@@ -12,6 +12,9 @@ import "time"
 // overloadMemory is how long a refusal keeps the margin in force.
 const overloadMemory = time.Second
 
+// weight is the number of turns that an average spans.
+const weight = 8
+
 // Control is the admission state of one entity. Times are readings of any steady clock. The zero value
 // admits all calls.
 type Control struct {
@@ -32,14 +35,17 @@ type cost struct {
 
 // add limits the effect of a single slow turn.
 func (c cost) add(d time.Duration) cost {
-	const weight = 8
 	switch c.samples {
 	case 0:
 		return cost{d, 1}
 	case 1:
 		return cost{min(c.mean, d), 2}
 	}
-	return cost{c.mean + (min(d, weight*c.mean+time.Millisecond)-c.mean)/weight, 2}
+	n := time.Duration(weight)
+	if d < c.mean/weight { // the turns have become much faster
+		n = 2
+	}
+	return cost{c.mean + (min(d, weight*c.mean+time.Millisecond)-c.mean)/n, min(c.samples+1, weight)}
 }
 
 // Started records the start of a call's turn. waited is how long the call has been queued.
@@ -55,26 +61,31 @@ func (c *Control) Started(method string, now, waited time.Duration, othersWait b
 	}
 }
 
-// Cost estimates by how much a call delays those behind it. It is 0 if that is not known.
-func (c *Control) Cost(method string) time.Duration {
-	if cost := c.costs[method]; cost.samples > 1 {
-		return cost.mean
+// Cost estimates by how much a call delays those behind it. An error is multiplied by the length of the
+// queue, so it is 0 until there are enough samples.
+func (c *Control) Cost(method string) time.Duration { return c.costs[method].estimate(weight) }
+
+func (c *Control) ownCost(method string) time.Duration { return c.costs[method].estimate(2) }
+
+func (c cost) estimate(minSamples int) time.Duration {
+	if c.samples < minSamples {
+		return 0
 	}
-	return 0
+	return c.mean
 }
 
 // Admit reports whether a new call should join the queue. ahead is the cost of the calls in the queue, and
 // left is the time until the call's deadline.
 func (c *Control) Admit(method string, now, ahead, left time.Duration) bool {
 	if now < c.overloadedUntil {
-		ahead = 2*ahead + c.Cost(method)/2
+		ahead = 2*ahead + c.ownCost(method)/2
 	}
 	return c.Keep(method, now, ahead, left)
 }
 
 // Keep is like Admit, for a call that is in the queue.
 func (c *Control) Keep(method string, now, ahead, left time.Duration) bool {
-	fits := left > 0 && ahead+c.Cost(method) <= left
+	fits := left > 0 && ahead+c.ownCost(method) <= left
 	if !fits {
 		c.overloadedUntil = now + overloadMemory
 	}

@@ -413,6 +413,7 @@ type Invocation struct {
 	Peer           *Target  `protobuf:"bytes,7,opt,name=peer,proto3" json:"peer,omitempty"`
 	Outcome        *Outcome `protobuf:"bytes,8,opt,name=outcome,proto3" json:"outcome,omitempty"`                                            // of a task, or of a send that failed
 	ParkedTimer    string   `protobuf:"bytes,9,opt,name=parked_timer,json=parkedTimer,proto3" json:"parked_timer,omitempty"`                 // the name of a parked timer, which was due at since; needs protocol version 4
+	Displaced      int64    `protobuf:"fixed64,10,opt,name=displaced,proto3" json:"displaced,omitempty"`                                     // the tick that was planned before the clock went back
 	OptionalFields []byte   `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // of a Call; never stored
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -509,6 +510,13 @@ func (x *Invocation) GetParkedTimer() string {
 		return x.ParkedTimer
 	}
 	return ""
+}
+
+func (x *Invocation) GetDisplaced() int64 {
+	if x != nil {
+		return x.Displaced
+	}
+	return 0
 }
 
 func (x *Invocation) GetOptionalFields() []byte {
@@ -1052,7 +1060,7 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
 	"\x06FAILED\x10\x03\x12\v\n" +
 	"\aREFUSED\x10\x04\x12\v\n" +
-	"\aINVALID\x10\x05\"\xee\x03\n" +
+	"\aINVALID\x10\x05\"\x8c\x04\n" +
 	"\n" +
 	"Invocation\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\fR\arequest\x12=\n" +
@@ -1063,7 +1071,9 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\tcancelled\x18\x06 \x01(\bR\tcancelled\x12,\n" +
 	"\x04peer\x18\a \x01(\v2\x18.pando.durable.v1.TargetR\x04peer\x123\n" +
 	"\aoutcome\x18\b \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x12!\n" +
-	"\fparked_timer\x18\t \x01(\tR\vparkedTimer\x12,\n" +
+	"\fparked_timer\x18\t \x01(\tR\vparkedTimer\x12\x1c\n" +
+	"\tdisplaced\x18\n" +
+	" \x01(\x10R\tdisplaced\x12,\n" +
 	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01\x1a8\n" +
 	"\n" +
 	"TraceEntry\x12\x10\n" +

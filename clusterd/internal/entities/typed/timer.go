@@ -72,21 +72,22 @@ func (t *Turn) Fired(name, method string) {
 // ClockTolerance is the largest difference between two clocks that needs no correction.
 const ClockTolerance = time.Minute
 
-// Misdated reports whether a repeating timer was planned by a clock that was ahead. It tolerates one missing
-// tick, because that clock has fired this tick early.
+// Misdated reports whether a repeating timer was planned by a clock that was ahead of now.
 func Misdated(timer *shardstate.Timer, now time.Time) bool {
 	in, _ := DecodeInvocation(timer.Msg.Data)
-	if in.Schedule == nil || timer.Due == never {
-		return false
-	}
+	return in.Schedule != nil && timer.Due != never && tooDistant(in.Schedule, timer.Due, now)
+}
+
+// tooDistant tolerates one missing tick, because a clock that was ahead has fired this tick early.
+func tooDistant(s *durablepb.Schedule, tick int64, now time.Time) bool {
 	limit := now.Add(ClockTolerance)
 	for range 2 {
 		var err error
-		if limit, err = NextTick(in.Schedule, limit, limit); err != nil {
+		if limit, err = NextTick(s, limit, limit); err != nil {
 			return false
 		}
 	}
-	return timer.Due > shardstate.Nanos(limit)
+	return tick > shardstate.Nanos(limit)
 }
 
 // Reschedule plans the entity's misdated timers again.
@@ -96,9 +97,24 @@ func (t *Turn) Reschedule() {
 		if Misdated(timer, now) { // so its data and schedule are valid
 			in, _ := DecodeInvocation(timer.Msg.Data)
 			next, _ := NextTick(in.Schedule, now, now)
+			in.Displaced = timer.Due
 			t.putTimer(timer.Name, timer.Msg.Type, next, in)
 		}
 	}
+}
+
+// RestoreTick undoes Reschedule for the timer that has caused this turn, if the clock has returned to the
+// displaced tick. It was behind then, and the timer must not fire. RestoreTick reports whether that is so.
+func (t *Turn) RestoreTick(name, method string) bool {
+	tick, now := t.In.Displaced, t.Now()
+	if tick == 0 || t.In.Schedule == nil || tooDistant(t.In.Schedule, tick, now) {
+		return false
+	}
+	if t.In.Displaced = 0; now.Sub(t.Due) <= ClockTolerance { // the time has passed without a jump
+		return false
+	}
+	t.putTimer(name, method, time.Unix(0, tick), t.In)
+	return true
 }
 
 // ParkTimer replaces the effects of a timer that must not run. It is listed with the parked sends. It also
@@ -172,9 +188,12 @@ func (t *Turn) Cancel(name string) {
 	}
 }
 
+// HasTimer reports whether the entity has a timer of this stored name.
+func (t *Turn) HasTimer(name string) bool { return t.timer(name) != nil }
+
 // Pending reports whether the entity has a timer or an unfinished task of this name.
 func (t *Turn) Pending(name string) bool {
-	return t.timer(name) != nil || t.timer(shardstate.TaskPrefix+name) != nil
+	return t.HasTimer(name) || t.HasTimer(shardstate.TaskPrefix+name)
 }
 
 // expiryTimer is the name of the timer that deletes an idle entity.
