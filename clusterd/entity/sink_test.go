@@ -18,6 +18,7 @@ import (
 
 // memorySink is a sink for one projection. Like a database, it may commit after its caller has given up.
 type memorySink struct {
+	typed.SingleShardSink // not used
 	recorder
 	offsets                   [sinkShards]*durablepb.Offset
 	connections, transactions int
@@ -56,7 +57,7 @@ func (m *memorySink) isStale(c typed.OffsetChange) bool {
 	return stored.GetBuild() != c.From.GetBuild() || stored.GetCommits() != c.From.GetCommits()
 }
 
-func (m *memorySink) Commit(ctx context.Context, _ string, changes []typed.OffsetChange) (err error) {
+func (m *memorySink) CommitAll(ctx context.Context, _ string, changes []typed.OffsetChange) (err error) {
 	m.set(func() { m.transactions, changes = m.transactions+1, slices.DeleteFunc(changes, m.isStale) })
 	tx := new(memoryTx)
 	for _, c := range changes {

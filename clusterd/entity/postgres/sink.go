@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/jackc/pgx/v5"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // Tx is the context and the transaction of a projection's handler. Its methods are those of pgx.Tx,
@@ -57,3 +60,19 @@ func (c Config) Sink(pool *pgxpool.Pool) entity.Sink[Tx] {
 type sink struct{ *pgstore.Sink }
 
 func (sink) Transaction(ctx context.Context) Tx { return ctx.(pgstore.SinkTx) }
+
+// Offset implements [typed.SingleShardSink].
+func (s sink) Offset(ctx context.Context, projection string, shard int) (*durablepb.Offset, error) {
+	stored, err := s.Offsets(ctx, projection, []int{shard})
+	return stored[shard].Offset, cmp.Or(err, stored[shard].Damage)
+}
+
+// Commit implements [typed.SingleShardSink].
+func (s sink) Commit(ctx context.Context, projection string, shard int, from, to *durablepb.Offset, apply func(context.Context) error) error {
+	omitted := typed.ErrConflict
+	err := s.CommitAll(ctx, projection, []typed.OffsetChange{{Shard: shard, From: from, To: to, Context: ctx, Apply: func(tx context.Context) error {
+		omitted = nil
+		return apply(tx)
+	}}})
+	return cmp.Or(err, omitted)
+}

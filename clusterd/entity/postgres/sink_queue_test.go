@@ -39,7 +39,7 @@ func (s bareSink) change(shard int, f func(postgres.Tx) error) typed.OffsetChang
 }
 
 func (s bareSink) commit(changes ...typed.OffsetChange) error {
-	return s.sink.Commit(s.Context(), "p", changes)
+	return s.sink.CommitAll(s.Context(), "p", changes)
 }
 
 func queueText(text string) func(postgres.Tx) error {
@@ -149,7 +149,7 @@ func TestSystemHungHandlerLosesItsConnectionAndLocks(t *testing.T) {
 	})
 	ctx, expire := context.WithCancel(t.Context())
 	defer expire()
-	go func() { result <- s.sink.Commit(ctx, "p", []typed.OffsetChange{hung}) }()
+	go func() { result <- s.sink.CommitAll(ctx, "p", []typed.OffsetChange{hung}) }()
 	<-entered
 	s.must(s.commit(s.change(0, queueText("overlap")), s.change(1, queueText("b"))))
 	expire()

@@ -224,7 +224,7 @@ func TestSystemSinkComparesOffsets(t *testing.T) {
 	c.concurrently(4, func(shard int) error { return errOf(sink.Offsets(t.Context(), "p", []int{shard})) })
 	commit := func(from, to *durablepb.Offset, sql string) error {
 		omitted := typed.ErrConflict
-		err := sink.Commit(t.Context(), "p", []typed.OffsetChange{{From: from, To: to, Context: t.Context(), Apply: func(ctx context.Context) error {
+		err := sink.CommitAll(t.Context(), "p", []typed.OffsetChange{{From: from, To: to, Context: t.Context(), Apply: func(ctx context.Context) error {
 			_, _ = sink.Transaction(ctx).Exec(ctx, sql) // as a careless handler would
 			omitted = nil
 			return nil
@@ -242,4 +242,18 @@ func TestSystemSinkComparesOffsets(t *testing.T) {
 	stored, err := sink.Offsets(t.Context(), "p", []int{0})
 	c.must(errors.Join(err, lacks(stored[0].Damage, "damaged")))
 	c.start(postgres.Config{Schema: "user", Shards: shards}.New(db.Pool)) // the backend can move into that schema
+}
+
+func TestSystemSinkCommitsOffsetOfOneShard(t *testing.T) {
+	t.Parallel()
+	sink := postgres.Sink(newDatabase(t).Pool)
+	for commits, want := range []error{nil, typed.ErrConflict} {
+		if offset, err := sink.Offset(t.Context(), "p", 3); err != nil || offset.GetCommits() != uint64(commits) {
+			t.Fatalf("got offset %v, %v after %d commits", offset, err, commits)
+		}
+		err := sink.Commit(t.Context(), "p", 3, nil, &durablepb.Offset{Commits: 1}, func(context.Context) error { return nil })
+		if !errors.Is(err, want) {
+			t.Errorf("got %v, want %v", err, want)
+		}
+	}
 }

@@ -199,7 +199,7 @@ func (t *sharedTransaction) run(ctx context.Context, sink typed.Sink, timeout ti
 		changes[i] = r.In.OffsetChange
 		changes[i].Context, changes[i].Apply = part, func(tx context.Context) error { return t.apply(tx, i, began) }
 	}
-	err := t.call.run(ctx, timeout, func(ctx context.Context) error { return sink.Commit(ctx, t.call.name, changes) })
+	err := t.call.run(ctx, timeout, func(ctx context.Context) error { return sink.CommitAll(ctx, t.call.name, changes) })
 	t.took = time.Since(began)
 	t.timedOut = t.took >= timeout
 	return err

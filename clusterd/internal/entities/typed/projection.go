@@ -18,7 +18,7 @@ type Projection struct {
 	Sources []string // sorted; see shardstate.Source
 	// Wants reports whether an entry must be passed to Handle.
 	Wants func(*durablepb.FeedEntry) bool
-	// Handle handles an entry. With a sink, ctx is the one that Sink.Commit has passed to Apply.
+	// Handle handles an entry. With a sink, ctx is the one that Sink.CommitAll has passed to Apply.
 	Handle func(ctx context.Context, sys *actor.System, build uint64, e *durablepb.FeedEntry) error
 	// Sink is nil if delivery is at least once.
 	Sink Sink
@@ -32,10 +32,10 @@ type Sink interface {
 	Pool() (identity any, connections int)
 	// Offsets returns the offsets that are durably stored for some shards.
 	Offsets(ctx context.Context, projection string, shards []int) (map[int]StoredOffset, error)
-	// Commit makes the changes in one transaction, in order. It omits one, without calling its Apply, if
+	// CommitAll makes the changes in one transaction, in order. It omits one, without calling its Apply, if
 	// the stored offset is being changed or has another build or count of commits than From. It frees its
 	// connection when ctx ends, even if Apply has not returned, and when Apply panics.
-	Commit(ctx context.Context, projection string, changes []OffsetChange) error
+	CommitAll(ctx context.Context, projection string, changes []OffsetChange) error
 }
 
 // StoredOffset is a sink's offset for one shard. Both fields are nil if it has none.
@@ -60,6 +60,15 @@ type SinkOf[Tx context.Context] interface {
 	Sink
 	// Transaction converts the argument of OffsetChange.Apply.
 	Transaction(context.Context) Tx
+	SingleShardSink
+}
+
+// SingleShardSink has the released methods of entity.Sink that the runtime does not use.
+type SingleShardSink interface {
+	// Offset returns a stored offset, or nil.
+	Offset(ctx context.Context, projection string, shard int) (*durablepb.Offset, error)
+	// Commit is like CommitAll for one change. It returns [ErrConflict] if that is omitted.
+	Commit(ctx context.Context, projection string, shard int, from, to *durablepb.Offset, apply func(tx context.Context) error) error
 }
 
 var (

@@ -25,7 +25,7 @@ func TestConnectErrorIsOneLine(t *testing.T) {
 	_, openErr := Open(t.Context(), pool, Config{})
 	_, importErr := BeginImport(t.Context(), pool, Config{})
 	_, readErr := NewSink(pool, "").Offsets(t.Context(), "p", []int{0})
-	commitErr := NewSink(pool, "").Commit(t.Context(), "p", nil)
+	commitErr := NewSink(pool, "").CommitAll(t.Context(), "p", nil)
 	const want = "cannot connect to [::1]:5432 or 127.0.0.1:5432: connection refused"
 	for _, err := range []error{openErr, importErr, readErr, commitErr} {
 		if !errors.Is(err, refused) || !strings.HasSuffix(err.Error(), want) || strings.Contains(err.Error(), "\n") {

@@ -100,8 +100,8 @@ func (s *Sink) createTable(ctx context.Context) error {
 	return nil
 }
 
-// Commit implements [typed.Sink]. It takes two round trips, in addition to those that handlers wait for.
-func (s *Sink) Commit(ctx context.Context, projection string, changes []typed.OffsetChange) error {
+// CommitAll implements [typed.Sink]. It takes two round trips, in addition to those that handlers wait for.
+func (s *Sink) CommitAll(ctx context.Context, projection string, changes []typed.OffsetChange) error {
 	conn, err := s.db.conns.Acquire(ctx, connpool.Sink)
 	if err != nil {
 		return explain(err)

@@ -11,7 +11,7 @@ import (
 // maxQueuedStatements bounds the statements that wait for one round trip.
 const maxQueuedStatements = 1024
 
-// SinkTx is the context that [Sink.Commit] passes on. It is also a pgx.Tx.
+// SinkTx is the context that [Sink.CommitAll] passes on. It is also a pgx.Tx.
 type SinkTx struct {
 	context.Context
 	*QueuingTx
