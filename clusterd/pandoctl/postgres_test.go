@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -77,6 +78,7 @@ func TestSystemCopyToPostgresAndResume(t *testing.T) {
 	s := newMovingShop(t)
 	s.stop()
 	s.pandoctl(copyArgs(s.dirs), 0, "is complete", "6 states, 1 timers, 1 tasks")
+	s.awaitSQL(`EXISTS (SELECT FROM pando.migrations WHERE version = 2)`) // the source has protocol version 4
 	s.resume()
 }
 
@@ -189,6 +191,22 @@ func (s *movingShop) copyBackup(saved string) {
 }
 
 // The source is an empty directory, so none of these commands gets as far as connecting.
+func TestSystemPostgresSQLRunsInPsql(t *testing.T) {
+	longtest.Only(t)
+	s := &movingShop{T: t, url: postgrestest.Database(t)}
+	sql, err := postgres.Config{Schema: "shop"}.SQL()
+	s.must(err)
+	s.pandoctl([]string{"postgres-sql", "-schema", "shop"}, 0, sql)
+	s.pandoctl([]string{"postgres-sql", "-schema", "a;b"}, 2, "schema name")
+	psql := exec.Command("psql", "--no-psqlrc", "-v", "ON_ERROR_STOP=1", s.url)
+	psql.Stdin = strings.NewReader(sql + sql + "TABLE shop.entities; TABLE shop.join_secret;")
+	if out, err := psql.CombinedOutput(); errors.Is(err, exec.ErrNotFound) {
+		t.Skip(err)
+	} else if err != nil {
+		t.Fatalf("psql: %v\n%s", err, out)
+	}
+}
+
 func TestCopyToPostgresRejectsArgumentsWithoutPrintingPasswords(t *testing.T) {
 	s, empty := &movingShop{T: t}, []string{t.TempDir()}
 	s.pandoctl(copyArgs(empty), 2, "$PANDO_POSTGRES")

@@ -150,6 +150,9 @@ func TestSystemPodsAreReplaced(t *testing.T) {
 		nodes = append(nodes[lost:], p.create(lost)...)
 		p.serve(fmt.Sprint(lost, " of 3 replaced"), nodes...)
 	}
+	p.destroy(nodes[1:]...)
+	p.started -= 2
+	p.serve("2 of 3 restarted at their addresses", append(nodes[:1], p.create(2)...)...)
 }
 
 // The survivor has missed the view that removed it.
