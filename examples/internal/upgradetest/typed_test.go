@@ -1,6 +1,9 @@
 package upgradetest
 
 import (
+	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -9,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
@@ -16,36 +20,102 @@ import (
 // TestSystemUpgradeTyped rolls typed entities forward and back on both backends, while a client of each
 // build calls them. No call may fail. After each step, the clients check that every call, timer, send,
 // task and event has taken effect exactly once: see testdata/typed.
-func TestSystemUpgradeTyped(t *testing.T) {
-	fromEach(t, releasesWith(typedProgram), func(t *testing.T, from, to build) {
-		t.Run("embedded", func(t *testing.T) {
-			t.Parallel()
-			dir := t.TempDir()
-			rollTyped(t, from, to, func(node int) string { return "-dir=" + filepath.Join(dir, fmt.Sprint(node)) })
-		})
-		t.Run("postgres", func(t *testing.T) {
-			t.Parallel()
-			url := postgrestest.Database(t)
-			rollTyped(t, from, to, func(int) string { return "-postgres=" + url })
-		})
-	})
-}
+func TestSystemUpgradeTyped(t *testing.T) { onEachBackend(t, rollTyped) }
 
-func rollTyped(t *testing.T, from, to build, backendFlag func(node int) string) {
-	c := newCluster(t, "typed", func(c *cluster, node int) []string {
-		return []string{"-admin", c.public[node], backendFlag(node)}
-	}, safeToStop)
+func rollTyped(c *typedCluster, from, to build) {
 	c.form(from)
 	checkReleased, checkPresent := c.startTypedClient("released", from), c.startTypedClient("present", to)
 	checkReleased()
 	checkPresent()
+
+	// The released nodes serve all shards beside a node that lacks the stored types.
+	c.stop(2)
+	c.lackTypes = true
+	c.start(2, to)
+	c.process[2].Says(settleTime, "stored entity types are missing from this program")
+	checkReleased()
+	checkPresent()
+	c.lackTypes = false
+
 	for _, b := range []build{to, from} {
-		for node := range nodes {
+		for _, node := range []int{2, 0, 1} {
 			c.replace(node, b)
 			checkReleased()
 			checkPresent()
 		}
 	}
+}
+
+// TestSystemUpgradeTypedFinalize forms a cluster with one released node. It keeps that node's protocol version
+// until an operator finalizes, which refuses the release's nodes, but not its clients.
+func TestSystemUpgradeTypedFinalize(t *testing.T) { onEachBackend(t, finalizeTyped) }
+
+func finalizeTyped(c *typedCluster, from, to build) {
+	c.start(2, from)
+	proctest.Eventually(c.t, settleTime, func() error { // a PostgreSQL schema has the version of its creator
+		_, err := c.ask(2, http.MethodGet, "/cluster")
+		return err
+	})
+	c.start(0, to)
+	c.start(1, to)
+	c.settle()
+	check := c.startTypedClient("released", from)
+	check()
+	c.replace(2, to)
+	check()
+	c.settle()
+
+	if _, err := c.ask(0, http.MethodPost, "/finalize"); err != nil {
+		c.t.Fatal(err)
+	}
+	c.finalized = to.protocol
+	c.settle()
+	check()
+	c.stop(2)
+	c.start(2, from)
+	c.refused(2, "newer release")
+}
+
+const adminToken = "token-of-the-upgrade-test"
+
+// typedCluster runs the program in testdata/typed.
+type typedCluster struct {
+	*cluster
+	finalized int  // the version with which the cluster counts as settled
+	lackTypes bool // the flag -lack-types of the node that starts next
+}
+
+func onEachBackend(t *testing.T, test func(c *typedCluster, from, to build)) {
+	fromEach(t, releasesWith(typedProgram), func(t *testing.T, from, to build) {
+		run := func(t *testing.T, backendFlag func(node int) string) {
+			c := &typedCluster{finalized: from.protocol}
+			c.cluster = newCluster(t, "typed", func(_ *cluster, node int) []string {
+				return []string{"-admin", c.public[node], "-token", adminToken, fmt.Sprint("-lack-types=", c.lackTypes), backendFlag(node)}
+			}, func(*cluster) error { return errors.Join(safeToStop(c.cluster), c.checkFinalized()) })
+			test(c, from, to)
+		}
+		t.Run("embedded", func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			run(t, func(node int) string { return "-dir=" + filepath.Join(dir, fmt.Sprint(node)) })
+		})
+		t.Run("postgres", func(t *testing.T) {
+			t.Parallel()
+			url := postgrestest.Database(t)
+			run(t, func(int) string { return "-postgres=" + url })
+		})
+	})
+}
+
+func (c *typedCluster) checkFinalized() error {
+	for node := range nodes {
+		var status admin.Cluster
+		body, err := c.ask(node, http.MethodGet, "/cluster")
+		if err = cmp.Or(err, json.Unmarshal(body, &status)); err != nil || int(status.FinalizedProtocol) != c.finalized {
+			return fmt.Errorf("node %d: got finalized version %d, %v; want %d", node, status.FinalizedProtocol, err, c.finalized)
+		}
+	}
+	return nil
 }
 
 // startTypedClient starts a load. The result makes the client check the effects of all its calls so far.
@@ -74,16 +144,30 @@ func (c *cluster) startTypedClient(name string, b build) (check func()) {
 // safeToStop makes the checks that docs/operations/upgrading.md prescribes between two steps.
 func safeToStop(c *cluster) error {
 	for _, route := range []string{"/ready", "/safe-to-stop"} {
-		for node, address := range c.public {
-			response, err := (&http.Client{Timeout: replyTime}).Get("http://" + address + route)
-			if err != nil {
+		for node := range nodes {
+			if _, err := c.ask(node, http.MethodGet, route); err != nil {
 				return err
-			}
-			body, _ := io.ReadAll(response.Body) // only for the message
-			if response.Body.Close(); response.StatusCode != http.StatusOK {
-				return fmt.Errorf("node %d: %s: %s: %s", node, route, response.Status, strings.TrimSpace(string(body)))
 			}
 		}
 	}
 	return nil
+}
+
+// ask returns the reply of a node's admin service.
+func (c *cluster) ask(node int, method, route string) ([]byte, error) {
+	request, err := http.NewRequest(method, "http://"+c.public[node]+route, nil)
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Authorization", "Bearer "+adminToken)
+	response, err := (&http.Client{Timeout: replyTime}).Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("node %d: %s: %s: %s", node, route, response.Status, strings.TrimSpace(string(body)))
+	}
+	return body, err
 }

@@ -132,7 +132,12 @@ func runNode(args []string) {
 	dir := flag.String("dir", "", "directory of the embedded backend")
 	url := flag.String("postgres", "", "URL of the database, instead of -dir")
 	untilEOF := flag.Bool("until-eof", false, "exit when the input ends")
+	token := flag.String("token", "", "token of the admin service")
+	lackTypes := flag.Bool("lack-types", false, "host none of the stored kinds")
 	must(flag.CommandLine.Parse(args))
+	if *lackTypes {
+		handlers = []entity.Handler{entity.NewCommand[int](entity.Define[follower]("other"), "ignore").Handle(func(*entity.Context[follower], int) error { return nil })}
+	}
 	if *untilEOF {
 		go func() {
 			_, _ = io.Copy(io.Discard, os.Stdin)
@@ -146,7 +151,7 @@ func runNode(args []string) {
 		Services: []clusterd.Service{entity.Host(openBackend(*dir, *url), handlers...), client.Gateway()},
 	})
 	must(err)
-	_, err = admin.Serve(node, *adminAddress, admin.Config{})
+	_, err = admin.Serve(node, *adminAddress, admin.Config{Token: *token})
 	must(err)
 	must(node.Run(ctx))
 }
