@@ -170,6 +170,7 @@ func (w *workshop) testMistakes() {
 		{cents, `"Cents": "500"`, 1, "string .*Cents"},
 		{cents, `"Cents": 5.5`, 1, "5.5 .*Cents"},
 		{cents, `"Cents": 9223372036854775808`, 1, "9223372036854775808 .*Cents"},
+		{cents, cents + "," + cents, 1, "duplicate field"},
 		{cents, cents + ",", 2, "line 7: invalid character ','"},
 		{`"version": 1`, `"version": 2`, 1, `no type for version 2 .*\[1\]`},
 		{`"state"`, `"stat"`, 2, `unknown field "stat"`},

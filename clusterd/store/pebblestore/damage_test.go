@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 func TestDamageOfAnOpenStoreIsReported(t *testing.T) {
@@ -49,7 +50,8 @@ func TestDamageOfAnOpenStoreIsReported(t *testing.T) {
 			}
 			s, found := open(t, t.TempDir()), make(chan error, 10)
 			s.OnDamage(func(err error) { found <- err })
-			applyBatches(t, s, 1, 1)
+			// Pebble would read a table with deletions in the background.
+			must(t, s.Apply([]store.Op{store.Put(key(1), noise(1, 1000))}, true))
 			must(t, s.session.db.Flush())
 			paths, err := filepath.Glob(filepath.Join(s.pebbleDir(), c.files))
 			must(t, err)
@@ -76,6 +78,7 @@ func TestDamageOfAnOpenStoreIsReported(t *testing.T) {
 }
 
 func TestCompactionsAreNotDamage(t *testing.T) {
+	longtest.OrRace(t)
 	s := open(t, t.TempDir(), smallTables)
 	s.OnDamage(func(err error) { t.Error(err) })
 	se := s.session
