@@ -41,6 +41,8 @@ func (d *Driver) storeProtocol(ctx context.Context, want uint32) error {
 	if err != nil || stored >= want || identity == "" {
 		return err
 	}
+	ctx, cancel := context.WithTimeout(ctx, d.cfg.leaseTimeout())
+	defer cancel()
 	return d.db.Finalize(ctx, identity)
 }
 

@@ -56,13 +56,15 @@ func (s step) statements() []string {
 }
 
 // copyGrants returns a statement that gives each role those of the privileges on a table that it has on
-// the table cluster. Nodes and backups then keep working, whichever role migrates the schema.
+// the table cluster. Nodes and backups then keep working, whichever role migrates the schema. Read-only
+// roles get them only by name, and only while the table is empty, so that a secret stays revoked.
 func copyGrants(table, privileges string) string {
 	return fmt.Sprintf(`DO $$ DECLARE g record; BEGIN
     FOR g IN SELECT a.* FROM pg_class c, aclexplode(coalesce(c.relacl, acldefault('r', c.relowner))) a
-        WHERE c.oid = 'pando.cluster'::regclass AND a.privilege_type = ANY ('{%s}')
+        WHERE c.oid = 'pando.cluster'::regclass AND a.privilege_type = ANY ('{%[1]s}')
+            AND (has_table_privilege(a.grantee, c.oid, 'UPDATE') OR a.grantee <> 0 AND NOT EXISTS (SELECT FROM pando.%[2]s))
     LOOP
-        EXECUTE format('GRANT %%s ON pando.%s TO %%s', g.privilege_type, CASE g.grantee WHEN 0 THEN 'PUBLIC' ELSE g.grantee::regrole::text END);
+        EXECUTE format('GRANT %%s ON pando.%[2]s TO %%s', g.privilege_type, CASE g.grantee WHEN 0 THEN 'PUBLIC' ELSE g.grantee::regrole::text END);
     END LOOP;
 END $$`, privileges, table)
 }

@@ -118,6 +118,13 @@ func TestSystemScriptMigratesForRestrictedRole(t *testing.T) {
 	wantErr(t, db.Finalize(t.Context(), "a"), nil)
 	openAt(t, app, Config{}, 4)
 
+	must(owner.Exec(t.Context(), `CREATE ROLE reports; GRANT SELECT ON pando.cluster TO reports, PUBLIC;
+		INSERT INTO pando.join_secret (secret) VALUES (repeat('x', 32));`+must(Config{}.SQL())))
+	var readable bool
+	if err := owner.QueryRow(t.Context(), `SELECT has_table_privilege('reports', 'pando.join_secret', 'SELECT')`).Scan(&readable); err != nil || readable {
+		t.Errorf("a read-only role was granted an existing secret: %v, %v", readable, err)
+	}
+
 	must(owner.Exec(t.Context(), `REVOKE DELETE ON pando.join_secret FROM "my app"`))
 	_, err := Open(t.Context(), app, Config{})
 	wantErr(t, err, ErrNotMigrated)
