@@ -71,10 +71,11 @@ func declareType[T any](k *kindDecl, role shape.Role, name string, aliases ...st
 // read decodes a value, unless one of its fields may have been renamed. writer is nil except for the
 // request of a call.
 func (t *valueType[T]) read(ctx context.Context, sys *actor.System, data []byte, writer shape.Optional) (value T, failure *durablepb.Outcome) {
-	mismatch, err := t.DecodeAndCompare(data, &value)
+	unknown, err := t.DecodeAndCompare(data, &value)
 	if err != nil {
 		return *new(T), typed.Failed(fmt.Errorf("decode the %s: %w", t.subject().Role, err))
 	}
+	mismatch := unknown.Mismatch()
 	if mismatch != nil {
 		mismatch.Writer = writer
 	}

@@ -335,6 +335,13 @@ func TestOnlyDoubtfulValuesNeedRecordedFields(t *testing.T) {
 	})
 }
 
+func TestReplyWithAddedFieldNeedsNoRecordedFields(t *testing.T) {
+	onShardWith(t, entity.Config{}, newTill(inBoth{Amount: 7}).handlers, func(s *shard) {
+		s.set(func() { s.intercept = func(m message) bool { return m.kind == fieldguard.CatalogKind } })
+		s.must(errOf(newTill(inCents{}).price.Call(s.soon(), s, "a", none{})))
+	})
+}
+
 // renameWarnings collects log lines about renamed fields.
 type renameWarnings struct{ registry[string] }
 

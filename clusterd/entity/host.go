@@ -62,8 +62,8 @@ type Config struct {
 	// AbandonAfter is how long a handler or an attempt may ignore its deadline. It then counts as failed, and
 	// no longer occupies its entity or its slot. Zero: 10 s. Negative: it is never abandoned.
 	AbandonAfter time.Duration
-	// IgnoreMissingTypes lets the node become healthy although the cluster stores kinds, versions,
-	// methods or events that this program lacks, or fields that it may have renamed. They are logged
+	// IgnoreMissingTypes lets the node become healthy and serve shards although the cluster stores kinds,
+	// versions, methods or events that this program lacks, or fields that it may have renamed. They are logged
 	// either way, and values with such fields are still refused: see [DropFields].
 	IgnoreMissingTypes bool
 }

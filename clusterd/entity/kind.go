@@ -50,7 +50,7 @@ type otherVersion struct {
 type stateReader[S any] struct {
 	typeDecl
 	// decode returns a function that completes the state, or nil if there is nothing to convert.
-	decode func(data []byte, state *S) (unknown *codec.Unknown, convert func(), err error)
+	decode func(data []byte, state *S, writable bool) (unknown *codec.Unknown, convert func(), err error)
 }
 
 // Define declares a kind. Its name is stored with the data and must never change. It consists of 1 to
@@ -65,8 +65,12 @@ func Define[S any](name string, opts ...KindOption) *Kind[S] {
 		opt(k.decl)
 	}
 	k.state = declareState[S](k.decl, k.decl.version)
-	k.readers = map[int]stateReader[S]{k.decl.version: {k.state.typeDecl, func(data []byte, state *S) (*codec.Unknown, func(), error) {
-		unknown, err := k.state.DecodeState(data, state)
+	k.readers = map[int]stateReader[S]{k.decl.version: {k.state.typeDecl, func(data []byte, state *S, writable bool) (*codec.Unknown, func(), error) {
+		decode := k.state.DecodeAndCompare
+		if writable {
+			decode = k.state.DecodeState
+		}
+		unknown, err := decode(data, state)
 		return unknown, nil, err
 	}}}
 	k.decl.decodeState = k.decodeState
@@ -114,9 +118,9 @@ func ReadVersion[Stored, S any](version int, convert func(from *Stored, to *S)) 
 	return func(k *kindDecl) {
 		k.otherVersions = append(k.otherVersions, otherVersion{version, func() stateReader[S] {
 			stored := declareState[Stored](k, version)
-			return stateReader[S]{stored.typeDecl, func(data []byte, state *S) (*codec.Unknown, func(), error) {
+			return stateReader[S]{stored.typeDecl, func(data []byte, state *S, _ bool) (*codec.Unknown, func(), error) {
 				from := new(Stored)
-				unknown, err := stored.DecodeState(data, from)
+				unknown, err := stored.DecodeAndCompare(data, from)
 				return unknown, func() { convert(from, state) }, err
 			}}
 		}})

@@ -24,7 +24,12 @@ type loaded[S any] struct {
 }
 
 // load decodes a stored state into a new value. sys is nil if the value is only displayed.
-func (k *Kind[S]) load(ctx context.Context, sys *actor.System, stored []byte) (l loaded[S], failure *durablepb.Outcome) {
+func (k *Kind[S]) load(ctx context.Context, sys *actor.System, stored []byte) (loaded[S], *durablepb.Outcome) {
+	return k.decode(ctx, sys, stored, false)
+}
+
+// decode is like load. Only a writable state can be encoded again with its unknown fields.
+func (k *Kind[S]) decode(ctx context.Context, sys *actor.System, stored []byte, writable bool) (l loaded[S], failure *durablepb.Outcome) {
 	if l.state = new(S); len(stored) == 0 {
 		return l, nil
 	}
@@ -36,7 +41,7 @@ func (k *Kind[S]) load(ctx context.Context, sys *actor.System, stored []byte) (l
 	case !ok:
 		return l, typed.Failed(fmt.Errorf("the stored state has version %d, for which the kind has no ReadVersion", l.version))
 	}
-	unknown, convert, err := reader.decode(l.data, l.state)
+	unknown, convert, err := reader.decode(l.data, l.state, writable)
 	if err != nil {
 		return l, typed.Failed(fmt.Errorf("decode the stored state: %w", err))
 	}
@@ -52,7 +57,7 @@ func (k *Kind[S]) refuseNewer(version int) *durablepb.Outcome {
 
 // runTurn calls a handler with the entity's state, and records any change of that state in the turn.
 func (k *Kind[S]) runTurn(t *typed.Turn, h *host, handle func(*Context[S]) *durablepb.Outcome) *durablepb.Outcome {
-	l, failure := k.load(t.Context, t.System, t.Record.State)
+	l, failure := k.decode(t.Context, t.System, t.Record.State, true)
 	if failure != nil {
 		return failure
 	}

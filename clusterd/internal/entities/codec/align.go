@@ -10,8 +10,8 @@ import (
 // in both trees. The evidence is, in this order:
 //
 //  1. the address of a protobuf message;
-//  2. the name of a field, or the key in a map;
-//  3. in a slice, the same content, the same ID, or the same position and first field;
+//  2. the name of a field, or the key in a map, unless the ID differs;
+//  3. in a slice, the same content, the same ID, or the same position and labels;
 //  4. for a struct that has left its place, the same content or ID in a new place.
 //
 // A part without a match was removed, unless a new part resembles it. align returns the nodes of
@@ -26,6 +26,7 @@ func align(before, after *node) (doubtful []*node) {
 	a.descend(after)
 	a.matchMoved(func(n *node) uint64 { return n.sum })
 	a.matchMoved((*node).idSum)
+	a.matchUnidentified()
 	a.doubtDisplaced()
 	a.doubtRemoved()
 	for _, n := range a.before {
@@ -39,6 +40,7 @@ func align(before, after *node) (doubtful []*node) {
 type aligner struct {
 	before, after []*node // parents first
 	doubts        map[*node]bool
+	anchored      map[*node]bool // see anchorByLabels
 }
 
 func pair(before, after *node) { before.match, after.match = after, before }
@@ -68,10 +70,28 @@ func (a *aligner) descend(n *node) {
 		a.matchElements(n.match.children, n.children)
 	}
 	for _, child := range n.children {
-		if old := n.match.child(child.key); old != nil && old.unmatched() && child.unmatched() && old.kind == child.kind {
+		if old := child.predecessor(); old != nil && old.idSum() == child.idSum() {
 			pair(old, child)
 		}
 		a.descend(child)
+	}
+}
+
+// predecessor returns the node that had n's field or key before the change, if neither is matched.
+func (n *node) predecessor() *node {
+	if old := n.parent.match.child(n.key); old != nil && old.unmatched() && n.unmatched() && old.kind == n.kind {
+		return old
+	}
+	return nil
+}
+
+// matchUnidentified matches the records that have stayed in their place, and gained or lost their ID.
+func (a *aligner) matchUnidentified() {
+	for _, n := range a.after[1:] {
+		if old := n.predecessor(); old != nil && (old.idSum() == 0 || n.idSum() == 0) {
+			pair(old, n)
+			a.descend(n)
+		}
 	}
 }
 
@@ -100,8 +120,10 @@ func (a *aligner) matchElements(before, after []*node) {
 		matchTwins(group, candidates[t])
 	}
 	matchUnique(before, after, (*node).idSum, func(_, _ *node) bool { return true })
-	matchUnique(before, after, firstField, func(old, n *node) bool {
-		return old.index == n.index || len(before)-old.index == len(after)-n.index
+	matchUnique(before, after, firstLabel, func(old, n *node) bool {
+		fromStart, fromEnd := old.index == n.index, len(before)-old.index == len(after)-n.index
+		labeled := slices.ContainsFunc(old.children, (*node).isLabel)
+		return keepsLabels(old, n) && (fromStart && fromEnd || labeled && (fromStart || fromEnd))
 	})
 	// Elements that differ only in unknown fields are told apart by nothing but their order.
 	kept := slices.DeleteFunc(slices.Clone(before), (*node).unmatched)
@@ -115,15 +137,24 @@ func (a *aligner) matchElements(before, after []*node) {
 	}
 }
 
-// firstField identifies an element that has no ID. An inner slice or map has only its index.
-func firstField(n *node) uint64 {
+// firstLabel identifies an element that has no ID. Its first field stands in for a label, and an inner
+// slice or map has only its index.
+func firstLabel(n *node) uint64 {
 	switch {
 	case n.kind != record:
 		return uint64(n.index) + 1
 	case len(n.children) == 0 || n.idSum() != 0:
 		return 0
 	}
-	return n.children[0].sum
+	return n.children[max(slices.IndexFunc(n.children, (*node).isLabel), 0)].sum
+}
+
+// keepsLabels reports whether the labels of a record, and of the records in its fields, are unchanged.
+func keepsLabels(old, n *node) bool {
+	if old.kind != record || n.kind != record {
+		return !old.isLabel() || old.sum == n.sum
+	}
+	return slices.EqualFunc(old.children, n.children, keepsLabels)
 }
 
 // matchTwins matches elements with the same content in order. If their number has changed, it prefers
@@ -177,27 +208,62 @@ func mayMove(old, n *node) bool {
 	return from == nil || to == nil || from.matched() || from.id != to.id
 }
 
-// doubtDisplaced finds the records whose content has left them and appeared elsewhere, as in a swap.
-// Counters often take each other's values, so numbers alone are evidence only if they were exchanged.
+// doubtDisplaced finds the values that have left one record and appeared in another, where one of the two
+// is matched only by its place. The record may have moved, as when it is archived or swapped.
 func (a *aligner) doubtDisplaced() {
-	changed := func(n *node) bool {
-		return n.kind == record && n.sum != 0 && (n.unmatched() || n.match.sum != n.sum && !n.matchedByAddress())
-	}
-	appeared := map[trait]*node{}
+	added, overwritten := map[trait]*node{}, map[trait]*node{}
+	a.anchorByLabels()
 	for _, n := range a.after {
-		if changed(n) {
-			appeared[trait{n.id, n.sum}] = n
+		for _, field := range a.unexplainedFields(n) {
+			if t := (trait{n.id, field.placed(field.sum)}); n.matched() {
+				overwritten[t] = n
+			} else {
+				added[t] = n
+			}
 		}
 	}
 	for _, old := range a.before {
-		n := appeared[trait{old.id, old.sum}]
-		if n == nil || !changed(old) || !mayMove(old, n) || n.matched() && n.match.unknownSum == old.unknownSum {
-			continue
-		}
-		if old.hasText || old.unmatched() || n.matched() && n.match.sum == old.match.sum {
-			a.doubts[old] = true
+		for _, field := range a.unexplainedFields(old) {
+			t := trait{old.id, field.placed(field.sum)}
+			if n := added[t]; n != nil && old.matched() && mayMove(old, n) {
+				a.doubts[old] = true
+			}
+			// Counters often take each other's values, so a number is no evidence by itself.
+			n := overwritten[t]
+			if n != nil && n.match.unknownSum != old.unknownSum && mayMove(old, n) &&
+				(field.hasText || field.isLabel() || old.unmatched() || n.sum == old.sum && n.match.sum == old.match.sum) {
+				a.doubts[old], a.doubts[n.match] = true, true
+			}
 		}
 	}
+}
+
+// anchorByLabels marks the records that have kept their labels, the first of which no other record has.
+func (a *aligner) anchorByLabels() {
+	uses := map[trait]int{}
+	for _, n := range slices.Concat(a.before, a.after) {
+		uses[trait{n.id, firstLabel(n)}]++
+	}
+	a.anchored = map[*node]bool{}
+	for _, n := range a.before {
+		if n.matched() && slices.ContainsFunc(n.children, (*node).isLabel) && uses[trait{n.id, firstLabel(n)}] == 2 && keepsLabels(n, n.match) {
+			a.anchored[n], a.anchored[n.match] = true, true
+		}
+	}
+}
+
+// unexplainedFields returns the fields of a record that are set and that its match does not share,
+// unless more than a field name or a map key identifies the record.
+func (a *aligner) unexplainedFields(n *node) (fields []*node) {
+	if n.kind != record || a.anchored[n] || n.matched() && (n.matchedByAddress() || n.idSum() != 0 && n.idSum() == n.match.idSum() || n.parent != nil && n.parent.kind == list) {
+		return nil
+	}
+	for i, field := range n.children {
+		if field.sum != 0 && (n.unmatched() || n.match.children[i].sum != field.sum) {
+			fields = append(fields, field)
+		}
+	}
+	return fields
 }
 
 // doubtRemoved finds the records without a match of which a new record may be a changed copy.

@@ -58,6 +58,12 @@ func TestUnknownFieldsFollowTheirStructs(t *testing.T) {
 		"moved over a struct":    {two, func(c *cart) { c.A, c.L = c.L[1], nil }, lost + "L.X"},
 		"edited and moved by ID": {`{L:[{ID:1,X:1},{ID:2}]}`, func(c *cart) { c.L[0].N++; slices.Reverse(c.L) }, `{L:[{ID:2},{N:1,ID:1,X:1}]}`},
 		"replaced by ID":         {`{L:[{K:a,ID:1,X:1}]}`, func(c *cart) { c.L[0].ID++ }, `{L:[{K:a,ID:2}]}`},
+		"archived by ID":         {`{A:{ID:1,X:1}}`, func(c *cart) { c.A.N++; c.L, c.A = []item{c.A}, item{ID: 2} }, `{L:[{N:1,ID:1,X:1}],A:{ID:2}}`},
+		"promoted by ID":         {`{L:[{ID:2,X:2}],A:{ID:1,X:1}}`, func(c *cart) { c.A, c.L = c.L[0], nil; c.A.N++ }, `{A:{N:1,ID:2,X:2}}`},
+		"ID assigned":            {`{A:{X:1}}`, func(c *cart) { c.A.ID++ }, `{A:{ID:1,X:1}}`},
+		"archived":               {`{A:{K:a,X:1}}`, func(c *cart) { c.A.N++; c.L, c.A = []item{c.A}, item{K: "b"} }, lost + "A.X"},
+		"archived number":        {`{A:{N:1,X:1}}`, func(c *cart) { c.L, c.A = []item{c.A}, item{N: 2} }, lost + "A.X"},
+		"promoted":               {`{L:[{K:b}],A:{K:a,X:1}}`, func(c *cart) { c.A, c.L = c.L[0], nil; c.A.N++ }, lost + "A.X"},
 		"zero in doubt":          {`{L:[{K:a,X:0}]}`, func(c *cart) { c.L[0].K = "b" }, `{L:[{K:b}]}`},
 		"twin edited":            {twins, func(c *cart) { c.L[0].N++ }, `{L:[{K:a,N:1,X:1},{K:a,X:2}]}`},
 		"twin removed":           {twins, func(c *cart) { c.L = c.L[1:] }, lost + "L.X"},
@@ -74,6 +80,28 @@ func TestUnknownFieldsFollowTheirStructs(t *testing.T) {
 	got := rewrite(quote(`{L:[{K:a,X:1}],A:{X:1,Y:1},X:1}`), func(c *cart) { c.L[0].K = "b" }, Drop{reflect.TypeFor[cart](), "L.X"})
 	if want := quote(`{L:[{K:b}],A:{Y:1},X:1}`); got != want {
 		t.Errorf("dropped: got %s, want %s", got, want)
+	}
+}
+
+func TestEditedElementKeepsItsNames(t *testing.T) {
+	type line struct {
+		Qty, UserID int    `json:",omitzero"`
+		SKU, To     string `json:",omitzero"`
+	}
+	const lost = `cannot keep the unknown fields "X"`
+	for _, tt := range []struct {
+		stored string
+		change func(*[]line)
+		want   string
+	}{
+		{`[{"Qty":1,"SKU":"a","X":1}]`, func(l *[]line) { (*l)[0].Qty++ }, `[{"Qty":2,"SKU":"a","X":1}]`},
+		{`[{"Qty":1,"SKU":"a","X":1},{"Qty":2,"SKU":"b","X":2}]`, func(l *[]line) { *l = []line{{Qty: 1, SKU: "b"}} }, `[{"Qty":1,"SKU":"b","X":2}]`},
+		{`[{"SKU":"a","To":"ann","X":1}]`, func(l *[]line) { (*l)[0].To = "bob" }, lost},
+		{`[{"UserID":1,"SKU":"a","X":1}]`, func(l *[]line) { (*l)[0].UserID++ }, lost},
+	} {
+		if got := rewrite(tt.stored, tt.change); got != tt.want {
+			t.Errorf("%s: got %s, want %s", tt.stored, got, tt.want)
+		}
 	}
 }
 

@@ -108,10 +108,9 @@ func (c *Codec[T]) Decode(data []byte, v *T) error {
 	return err
 }
 
-// DecodeAndCompare is like Decode, but also returns the value's [Unknown.Mismatch].
-func (c *Codec[T]) DecodeAndCompare(data []byte, v *T) (*shape.Mismatch, error) {
-	unknown, err := c.decode(data, v, false)
-	return unknown.Mismatch(), err
+// DecodeAndCompare is like DecodeState but cheaper. Its result must not be passed to EncodeState.
+func (c *Codec[T]) DecodeAndCompare(data []byte, v *T) (*Unknown, error) {
+	return c.decode(data, v, false)
 }
 
 // DecodeState is like Decode, but also returns the unknown fields, or nil.

@@ -3,6 +3,7 @@ package codec
 import (
 	"hash/maphash"
 	"reflect"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -117,6 +118,13 @@ func (n *node) idSum() uint64 {
 		}
 	}
 	return 0
+}
+
+// isLabel reports whether a field is set, and is a string or has a name such as UserID.
+func (n *node) isLabel() bool {
+	return n.kind == leaf && n.sum != 0 && (n.hasText || slices.ContainsFunc([]string{"ID", "Id", "_id"}, func(suffix string) bool {
+		return strings.HasSuffix(n.key, suffix)
+	}))
 }
 
 // reset forgets the matches in a tree, and computes its unknownSums.

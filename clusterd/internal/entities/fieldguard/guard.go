@@ -81,11 +81,15 @@ func (g *Guard) Check(ctx context.Context, s *shape.Subject, m *shape.Mismatch) 
 	v, known, fresh := g.lookUp(q)
 	if !fresh {
 		catalog, err := g.read(ctx, s.Kind)
-		if err != nil && !complete && (isHost || ctx.Err() != nil) { // a client only warns: the nodes may be too old to answer
+		// Without the catalog, a client only warns, because the nodes may be too old to answer. So does
+		// the reader of a reply that lacks only optional fields, because its call has taken effect.
+		isReply := s.Role == shape.Result && !(isHost && h.taskResults[s])
+		if err != nil && !complete && (isHost || ctx.Err() != nil) && (!isReply || len(m.Missing) > 0) {
 			return typed.Refused("cannot check whether %v has renamed %s: %v", s, shape.Quote(m.Unknown), err)
 		}
-		v.problem = catalog.Judge(s, isHost, m)
-		g.remember(q, v.problem)
+		if v.problem = catalog.Judge(s, isHost, m); ctx.Err() == nil {
+			g.remember(q, v.problem)
+		}
 		if c := m.Apparent(); !known && v.problem == nil && c.Exists() {
 			g.log.Warn("entity field may have been renamed, and reads as zero", "type", s.String(), "change", c.String())
 		}
@@ -135,5 +139,5 @@ var seed = maphash.MakeSeed()
 
 // hash covers everything on which the verdict about a mismatch depends.
 func hash(m *shape.Mismatch) uint64 {
-	return maphash.String(seed, fmt.Sprintf("%q %q %t", m.Unknown, m.Apparent().Gained, m.Writer == nil))
+	return maphash.String(seed, fmt.Sprintf("%q %q %t %t", m.Unknown, m.Apparent().Gained, m.Writer == nil, len(m.Omitted) == 0))
 }

@@ -22,10 +22,11 @@ type Backend interface {
 
 // Host records the types of a node's program. One goroutine at a time may call its methods.
 type Host struct {
-	guard    *Guard
-	backend  Backend
-	subjects map[*shape.Subject]bool
-	alerts   alerts
+	guard       *Guard
+	backend     Backend
+	subjects    map[*shape.Subject]bool
+	taskResults map[*shape.Subject]bool // the results that are stored
+	alerts      alerts
 
 	pending  []*pendingKind
 	deferred bool // the latest call of Record came before protocol 4
@@ -41,11 +42,11 @@ type pendingKind struct {
 
 // NewHost makes the system's guard that of a host. It must be called while the node installs its services.
 func NewHost(sys *actor.System, backend Backend, kinds map[string]*typed.Kind) *Host {
-	h := &Host{guard: Of(sys), backend: backend, subjects: map[*shape.Subject]bool{}}
+	h := &Host{guard: Of(sys), backend: backend, subjects: map[*shape.Subject]bool{}, taskResults: map[*shape.Subject]bool{}}
 	h.alerts.latest = map[*shape.Subject]verdict{}
 	for _, k := range kinds { // order: kinds are independent
 		for _, s := range k.Subjects {
-			h.subjects[s] = true
+			h.subjects[s], h.taskResults[s] = true, s.Role == shape.Result && k.Methods[s.Names[0]].Task != nil
 		}
 		if slices.ContainsFunc(k.Subjects, func(s *shape.Subject) bool { return !s.Shape.Empty() }) {
 			h.pending = append(h.pending, &pendingKind{Kind: k})
