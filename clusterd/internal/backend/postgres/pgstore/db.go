@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -23,17 +22,15 @@ type DB struct {
 
 	finalized atomic.Bool // see [DB.Protocol]
 
-	conns    *connpool.Pool
-	pool     *pgxpool.Pool
-	schema   string
-	settings string // the statement that follows BEGIN
-	pages    pageReaders
-	outer    *connpool.Tx // of an [Import]; all transactions become part of it
+	conns  *connpool.Pool
+	schema string
+	pages  pageReaders
+	outer  *connpool.Tx // of an [Import]; all transactions become part of it
 }
 
-// settings apply to one transaction. Every frequent statement has one good plan, which uses indexes.
+// plannerSettings apply to one transaction. Every frequent statement has one good plan, which uses indexes.
 // The planner must choose it even while a table is empty, because plans are cached.
-const settings = `SELECT set_config('plan_cache_mode', 'force_generic_plan', true),
+const plannerSettings = `SELECT set_config('plan_cache_mode', 'force_generic_plan', true),
 	set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)`
 
 // transaction collects the statements of one round trip.
@@ -51,7 +48,7 @@ func (db *DB) beginRead() *transaction { return db.beginAs(connpool.Read) }
 
 func (db *DB) beginAs(class connpool.Class) *transaction {
 	tx := &transaction{db: db, class: class}
-	tx.batch.Queue(settings)
+	tx.batch.Queue(plannerSettings)
 	return tx
 }
 
@@ -78,11 +75,7 @@ func (tx *transaction) run(ctx context.Context) error {
 	if tx.db.outer != nil {
 		return tx.runInImport(ctx)
 	}
-	conns := tx.db.conns
-	if conns == nil {
-		conns = connpool.For(tx.db.pool)
-	}
-	return explain(conns.Send(ctx, tx.class, &tx.batch))
+	return explain(tx.db.conns.Send(ctx, tx.class, &tx.batch))
 }
 
 func qualify(sql, schema string) string {

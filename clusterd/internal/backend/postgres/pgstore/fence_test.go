@@ -24,6 +24,7 @@ func TestMain(m *testing.M) { os.Exit(postgrestest.Run(m)) }
 // fixture is a schema whose two shards the cluster "a" has claimed.
 type fixture struct {
 	*testing.T
+	pool   *pgxpool.Pool
 	db     *DB
 	chain  *Chain
 	holder Holder
@@ -44,7 +45,8 @@ func newPool(t *testing.T) *pgxpool.Pool {
 }
 
 func newFixture(t *testing.T) *fixture {
-	f := &fixture{T: t, db: must(Open(t.Context(), newPool(t), Config{Shards: 2})), chain: new(Chain)}
+	pool := newPool(t)
+	f := &fixture{T: t, pool: pool, db: must(Open(t.Context(), pool, Config{Shards: 2})), chain: new(Chain)}
 	f.holder = f.renew("a", 1, -1)
 	f.rows = append(f.claim(f.read(0)), f.claim(f.read(1))...)
 	return f
@@ -73,7 +75,7 @@ func (f *fixture) want(what string, got any, want string) {
 }
 
 func (f *fixture) query(sql string) string {
-	return must(pgx.CollectOneRow(must(f.db.pool.Query(f.Context(), "SELECT ("+sql+")::text")), pgx.RowTo[string]))
+	return must(pgx.CollectOneRow(must(f.pool.Query(f.Context(), "SELECT ("+sql+")::text")), pgx.RowTo[string]))
 }
 
 func (f *fixture) wantRows(count string, tables ...string) {
@@ -143,14 +145,14 @@ func TestSystemDeposedOwnerCannotTakeShardBack(t *testing.T) {
 
 func TestSystemReissuedRunDoesNotMatch(t *testing.T) {
 	f := newFixture(t)
-	must(f.db.pool.Exec(t.Context(), "UPDATE pando.shards SET token = 0")) // a failover has lost the claim
+	must(f.pool.Exec(t.Context(), "UPDATE pando.shards SET token = 0")) // a failover has lost the claim
 	f.want("run", f.claim(f.read(0))[0].Run, fmt.Sprint(f.rows[0].Run))
 	f.want("owned shards", must(f.db.Commit(t.Context(), f.chain.Next(), fullBatch(f.rows[0]))), "[]")
 }
 
 func TestSystemTakeoverAndResolveWaitForOpenCommit(t *testing.T) {
 	f := newFixture(t)
-	receipt, tx, token := f.chain.Next(), must(f.db.pool.Begin(t.Context())), NewToken()
+	receipt, tx, token := f.chain.Next(), must(f.pool.Begin(t.Context())), NewToken()
 	defer tx.Rollback(context.Background())
 	sql, args := fullBatch(f.rows[0]).fenceStatement(receipt)
 	must(tx.Exec(t.Context(), sql, args...))
@@ -172,7 +174,7 @@ func TestSystemRepeatedResolveKnowsWhichShardsCommitted(t *testing.T) {
 
 func TestSystemNothingCommitsOnLostCommit(t *testing.T) {
 	f := newFixture(t)
-	must(f.db.pool.Exec(t.Context(), "DELETE FROM pando.commits WHERE id = $1", f.chain.lastID))
+	must(f.pool.Exec(t.Context(), "DELETE FROM pando.commits WHERE id = $1", f.chain.lastID))
 	_, err := f.db.Commit(t.Context(), f.chain.Next(), fullBatch(f.rows...))
 	f.want("lost commits", errors.Is(err, ErrLostCommits), "true")
 	f.wantRows("0", dataTables...)
@@ -206,7 +208,7 @@ func TestSystemCountersOutliveTheirRows(t *testing.T) {
 		Run: 1, Seq: 2, Changes: []*durablepb.Change{{Kind: kind, Id: id, Delete: true, Taken: &durablepb.Taken{Number: 9, Low: 8}}},
 		Confirmed: []*durablepb.Confirmed{{Kind: kind, Id: id, Number: 7}}, Ledger: &durablepb.LedgerChange{Time: 20, Forget: 20},
 	})
-	must(f.db.pool.Exec(t.Context(), "UPDATE pando.commits SET created = created - interval '1h' WHERE id <> $1", f.chain.lastID))
+	must(f.pool.Exec(t.Context(), "UPDATE pando.commits SET created = created - interval '1h' WHERE id <> $1", f.chain.lastID))
 	must(f.db.Sweep(t.Context()))
 	f.wantRows("0", "entities", "timers", "outbox", "calls", "idempotency_keys")
 	f.wantRows("1", "received", "commits")
