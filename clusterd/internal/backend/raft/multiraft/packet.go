@@ -24,7 +24,7 @@ func (m *Machine) handlePacket(in Receive) error {
 	}
 	m.plan.newestSeen = m.plan.newestSeen.max(planVersion{pkt.PlanView, pkt.PlanNumber})
 	if p, err := m.ensurePeer(in.From); err == nil {
-		p.supportsRecovery, p.standby = pkt.SupportsRecovery, pkt.Standby
+		p.supportsRecovery, p.standby, p.reluctant = pkt.SupportsRecovery, pkt.Standby && !pkt.Reluctant, pkt.Reluctant
 		p.legacy = !p.supportsRecovery
 	}
 	var faults []error

@@ -35,6 +35,7 @@ type peer struct {
 	expressItems []queuedItem // for the next express packet
 
 	standby          bool
+	reluctant        bool
 	supportsRecovery bool      // it answers Recovery requests
 	legacy           bool      // it is known to run an earlier release, which does not
 	recoveryBoot     uint64    // the Boot of its last Recovery request
@@ -176,7 +177,7 @@ func (m *Machine) flushPeer(p *peer) {
 	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.buildBeat(p.id, p.heartbeats), Echoes: p.echoes,
 		PlanView: m.plan.newestSeen.view, PlanNumber: m.plan.newestSeen.number,
 		Full: m.disk >= diskFull, Critical: m.disk >= diskCritical, Unwritable: m.disk == diskUnwritable,
-		SupportsRecovery: true, Standby: m.announcesStandby(), MemoryFull: m.memoryFull}
+		SupportsRecovery: true, Standby: m.cfg.Standby || m.isReluctant(), Reluctant: m.isReluctant(), MemoryFull: m.memoryFull}
 	if pkt.Beat != nil && !p.needsEcho && !m.without.quietCommit {
 		pkt.Beat.Stamp = 0
 	}

@@ -152,10 +152,13 @@ func (g *group) pickTransferee() uint64 {
 }
 
 // canLead reports whether another member is an active voter that has caught up, has room and is
-// no standby.
+// no standby. A reluctant member counts only as a last resort.
 func (g *group) canLead(id uint64) bool {
 	mem := g.member(id)
 	if mem == nil || mem.peer == nil || mem.peer.standby || mem.learner || g.pausedForDisk(id, false) {
+		return false
+	}
+	if mem.peer.reluctant && !g.needsLastResort() {
 		return false
 	}
 	return g.caughtUp(id, g.transferTimeout(id)) && g.m.now.Sub(mem.lastAckAt) < 3*g.m.cfg.Timing.Heartbeat
