@@ -14,6 +14,9 @@ import (
 // default LeaveTimeout for Terminate.
 const drainTimeout = 2 * time.Second
 
+// activations numbers the activations of this process.
+var activations atomic.Uint64
+
 // activation is one instance of a grain, in the program's actor system. It applies the fence in two
 // places: as the first middleware for messages, and between the mailbox and the actor for
 // continuations and restarts, which bypass middleware.
@@ -31,7 +34,7 @@ type activation struct {
 
 // activate spawns a grain. onStopped is called on the grain's goroutine after its last handler.
 func activate(system *pa.ActorSystem, f *fence, props *pa.Props, id *cluster.ClusterIdentity, onStopped func(*pa.PID)) (*activation, error) {
-	name := actorName(id, system.ProcessRegistry.NextId())
+	name := actorName(id, activations.Add(1))
 	a := &activation{system: system, fence: f, pid: system.NewLocalPID(name), onStopped: onStopped, done: make(chan struct{})}
 	wrap := func(m pa.Mailbox) pa.Mailbox { a.Mailbox = m; return a }
 	if _, err := system.Root.SpawnNamed(intercept(cluster.WithClusterIdentity(props, id), wrap, a.middleware), name); err != nil {

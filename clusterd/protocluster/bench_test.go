@@ -1,8 +1,9 @@
 package protocluster
 
 import (
-	"net"
+	"encoding/json"
 	"net/http"
+	"net/http/httptest"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -13,7 +14,6 @@ import (
 	"github.com/asynkron/protoactor-go/cluster"
 	"github.com/asynkron/protoactor-go/cluster/clusterproviders/automanaged"
 	"github.com/asynkron/protoactor-go/cluster/identitylookup/disthash"
-	"github.com/labstack/echo"
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/pando-go/pando/clusterd"
@@ -76,28 +76,29 @@ func startPando(b *testing.B, kind *cluster.Kind) (members []*cluster.Cluster) {
 	return members
 }
 
-// startAutomanaged supplies the provider's HTTP servers, because its own would bind all interfaces.
+// pollingOnly is the automanaged provider without its HTTP server, which would bind all interfaces.
+type pollingOnly struct {
+	*automanaged.AutoManagedProvider
+}
+
+func (p pollingOnly) StartMember(c *cluster.Cluster) error { return p.StartClient(c) }
+
 func startAutomanaged(b *testing.B, kind *cluster.Kind) (members []*cluster.Cluster) {
-	var listeners []net.Listener
+	var servers []*httptest.Server
 	var hosts []string
 	for range 3 {
-		ln, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			b.Fatal(err)
-		}
-		listeners, hosts = append(listeners, ln), append(hosts, ln.Addr().String())
+		server := httptest.NewUnstartedServer(nil)
+		servers, hosts = append(servers, server), append(hosts, server.Listener.Addr().String())
 	}
-	for _, ln := range listeners {
-		server, httpPort := echo.New(), ln.Addr().(*net.TCPAddr).Port
-		server.Listener, server.HideBanner, server.HidePort = ln, true, true
-		p := automanaged.NewWithTesting(time.Second, httpPort, server, hosts...)
+	for _, server := range servers {
+		p := pollingOnly{automanaged.NewWithConfig(time.Second, 0, hosts...)}
 		c := newCluster(p, disthash.New(), kind)
-		server.GET("/_health", func(e echo.Context) error {
-			host, port, _ := c.ActorSystem.GetHostPort()
-			return e.JSON(http.StatusOK, automanaged.NewNode(c.Config.Name, c.ActorSystem.ID, host, port, httpPort, c.GetClusterKinds()))
-		})
 		c.StartMember()
-		b.Cleanup(func() { p.Shutdown(false); c.Shutdown(false) })
+		host, port, _ := c.ActorSystem.GetHostPort()
+		self := automanaged.NewNode(c.Config.Name, c.ActorSystem.ID, host, port, 0, c.GetClusterKinds())
+		server.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { json.NewEncoder(w).Encode(self) })
+		server.Start()
+		b.Cleanup(func() { p.DeregisterMember(); c.Shutdown(false); server.Close() })
 		members = append(members, c)
 	}
 	return members

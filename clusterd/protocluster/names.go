@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/asynkron/protoactor-go/cluster"
@@ -44,10 +45,10 @@ func ownerID(identity string) string {
 
 func hash(s string) string { return fmt.Sprintf("%s%x", hashPrefix, sha256.Sum256([]byte(s))) }
 
-// actorName returns the name of a grain's actor. serial begins with its only '$'. The name includes
-// the kind, so that a stale PID cannot reach a different grain in a restarted process.
-func actorName(id *cluster.ClusterIdentity, serial string) string {
-	return url.QueryEscape(id.GetKind()) + "/" + id.GetIdentity() + serial
+// actorName returns the name of a grain's actor. It includes the kind, so that a stale PID cannot
+// reach a different grain in a restarted process.
+func actorName(id *cluster.ClusterIdentity, serial uint64) string {
+	return url.QueryEscape(id.GetKind()) + "/" + id.GetIdentity() + "$" + strconv.FormatUint(serial, 36)
 }
 
 // parseActorName is the inverse of actorName.
