@@ -25,7 +25,7 @@ var onDemand = flag.Bool("ondemand", false, "make the tests of one shard load th
 
 // needWholeState matches the tests of the embedded backend's limits for keys, and those that read its states
 // through the feed. A database has its own feed.
-const needWholeState = "KeyRepeatsResults|AtKeyLimit|KeyFromTask|NewProjectionBegins|StateFeed|ForgottenProjection|LeavesNewSources|EachBuildGivesStates|SkippedStateReturns"
+const needWholeState = "KeyRepeatsResults|AtKeyLimit|KeyFromTask|NewProjectionBegins|StateFeed|ForgottenProjection|LeavesNewSources|EachBuildGivesStates|SkippedStateReturns|RenamedFieldWaits/state"
 
 func TestSystemShardTestsPassWithEntitiesLoadedOnDemand(t *testing.T) {
 	longtest.Only(t)

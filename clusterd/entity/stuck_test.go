@@ -148,16 +148,17 @@ func TestDeleteInterruptsHungTimers(t *testing.T) {
 }
 
 func TestHungCallIsAbandonedOnlyForOtherWork(t *testing.T) {
-	onShard(t, func(s *shard) {
-		gate := make(chan none)
-		s.begin("ada", waitFor(gate))
-		s.begin("bob", waitFor(gate))
-		advance(5 * time.Minute)
-		s.must(errOf(add.Call(s.within(3*time.Second), s, "ada", 10)))
-		close(gate)
-		s.wantBalance("ada", 10)
-		s.wantBalance("bob", 1)
-	})
+	for otherWork, want := range map[bool]int{false: 1, true: 10} {
+		onShard(t, func(s *shard) {
+			gate := make(chan none)
+			s.begin("ada", waitFor(gate))
+			if advance(5 * time.Minute); otherWork {
+				s.must(errOf(add.Call(s.within(3*time.Second), s, "ada", 10)))
+			}
+			close(gate)
+			s.wantBalance("ada", want)
+		})
+	}
 }
 
 func TestHungHandlerOfEndedRunFreesItsSlot(t *testing.T) {
