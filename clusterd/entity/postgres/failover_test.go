@@ -110,7 +110,7 @@ func TestSystemLostConfirmationDoesNotDeleteSend(t *testing.T) {
 	c.must(differs("total", restored.Query(t, totalBalance), "0"))
 }
 
-// A context that was detached from its handler, or is used for another cluster, is not tied to a server.
+// A context that outlives its handler's run, or is used for another cluster, is not tied to a server.
 func TestSystemHandlerContextWorksElsewhere(t *testing.T) {
 	longtest.Only(t)
 	t.Parallel()
@@ -126,6 +126,7 @@ func TestSystemHandlerContextWorksElsewhere(t *testing.T) {
 	})
 	c.awaitAccount("ada", 0, "done")
 	server.Restart(t)
+	c.add("ada", 1, 1) // the run has ended
 	c.must(errOf(add.Call(*detached.Load(), c, "ada", 1)))
 	c.must(differs("a loss is reported", lacks(health.Findings(n.System()), "lost") == nil, false))
 }

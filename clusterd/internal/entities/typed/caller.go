@@ -91,6 +91,7 @@ func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
 	if deadline, ok := ctx.Deadline(); ok && deadline.Before(end) {
 		end = deadline
 	}
+	epoch := c.epochOf(ctx) // read once, or a call that is refused as stale would succeed when its run ends
 	s := c.acquire()
 	defer c.release(s)
 	var previous *durablepb.Call // nil unless an attempt is unanswered
@@ -102,10 +103,7 @@ func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
 			task, _ := ctx.Value(horizonKey{}).(horizon)
 			call.TaskStart, call.KeyHorizon = task.start, task.end
 		}
-		call.ReceiptBytes = outcome.GetReceiptBytes()
-		if call.Epoch = c.epochOf(ctx); ctx.Err() != nil {
-			break
-		}
+		call.ReceiptBytes, call.Epoch = outcome.GetReceiptBytes(), epoch
 		var stopped bool
 		switch outcome, stopped = c.attempt(ctx, r, call, max(min(timeout, left), 1)); outcome.Status {
 		case durablepb.Outcome_OK, durablepb.Outcome_REJECTED, durablepb.Outcome_FAILED:

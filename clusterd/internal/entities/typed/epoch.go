@@ -11,7 +11,8 @@ import (
 type epochKey struct{ sys *actor.System }
 
 // WithEpoch is like [context.WithCancel]. The calls that sys makes with the context carry the epoch of a
-// shard's state. Cancelling removes it, so that a context which was detached from a handler stays usable.
+// shard's state. Cancelling removes it from later calls, so that a context which was detached from a
+// handler stays usable.
 func WithEpoch(ctx context.Context, sys *actor.System, epoch int64) (context.Context, context.CancelFunc) {
 	current := new(atomic.Int64)
 	current.Store(epoch)
