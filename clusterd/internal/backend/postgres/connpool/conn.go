@@ -3,6 +3,7 @@ package connpool
 import (
 	"context"
 	"crypto/tls"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -16,12 +17,19 @@ type Conn struct {
 	spare  *pgxpool.Pool // nil if the connection is from the application's pool
 	class  Class
 	epoch  int64
+
+	released bool
 }
 
 // Release rolls back an open transaction, and returns the connection. cause is the error that ended the
-// transaction, or nil. Release does nothing after Release or Abort.
+// transaction, or nil. Only the first call has an effect.
 func (c *Conn) Release(cause error) {
-	if !c.pool.forget(c) {
+	if c.released {
+		return
+	}
+	c.released = true
+	if !c.pool.forget(c) { // aborted
+		c.discard()
 		return
 	}
 	defer c.freeSlot()
@@ -42,19 +50,29 @@ func (c *Conn) Release(cause error) {
 		c.pooled.Release()
 		return
 	}
-	// The pool would keep the slot until the server has closed its side.
+	c.discard()
+	c.pooled.Hijack() // the pool would keep the slot until the server has closed its side
+}
+
+// discard closes a connection that is no longer in use, without waiting for the server.
+func (c *Conn) discard() {
 	if hook := c.pool.app.Config().BeforeClose; hook != nil {
 		hook(c.Conn)
 	}
+	if c.IsClosed() {
+		go c.closeAfterCancel()
+		return
+	}
 	c.closeSocket()
-	_ = c.pooled.Hijack().Close(context.Background())
+	_ = c.Close(context.Background())
 }
 
-// Abort closes the connection and frees its slot, while another goroutine may still be using it. It does
-// nothing after Release or Abort.
+// Abort interrupts the connection and frees its slot, while another goroutine may still be using it. That
+// goroutine must still call Release. Abort does nothing after Release or Abort.
 func (c *Conn) Abort() {
 	if c.pool.forget(c) {
-		c.closeSocket()
+		_ = c.PgConn().Conn().SetDeadline(time.Now()) // makes pgx cancel a running statement
+		go c.closeAfterCancel()
 		c.pooled.Hijack()
 		c.pool.ReportBlocked()
 		c.freeSlot()
@@ -66,6 +84,16 @@ func (c *Conn) freeSlot() {
 		c.pool.spares.release(c.spare)
 	}
 	c.pool.gate.leave(c.class)
+}
+
+// closeAfterCancel gives pgx some time to cancel an interrupted statement. PgBouncer drops the cancel
+// request of a client that has disconnected, so the statement would run on and keep its locks.
+func (c *Conn) closeAfterCancel() {
+	select {
+	case <-c.PgConn().CleanupDone():
+	case <-time.After(c.pool.cancelTimeout):
+	}
+	c.closeSocket()
 }
 
 // closeSocket does not block. Any goroutine may call it.

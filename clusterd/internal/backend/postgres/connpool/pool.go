@@ -23,6 +23,8 @@ type Pool struct {
 	spares  spares
 	blocked atomic.Bool // the next transaction first terminates the abandoned ones
 
+	cancelTimeout time.Duration // see [Conn.closeAfterCancel]
+
 	mu     sync.Mutex
 	inUse  map[*Conn]bool
 	epochs []int64 // of the servers that were reached, in that order
@@ -33,7 +35,7 @@ var pools sync.Map
 
 // For returns the same Pool for all users of app, so that they share its connections by class.
 func For(app *pgxpool.Pool) *Pool {
-	p := &Pool{app: app, gate: gate{size: int(app.Stat().MaxConns())}, spares: spares{app: app}, inUse: map[*Conn]bool{}}
+	p := &Pool{app: app, gate: gate{size: int(app.Stat().MaxConns())}, spares: spares{app: app}, cancelTimeout: time.Second, inUse: map[*Conn]bool{}}
 	for ref := weak.Make(p); ; {
 		stored, found := pools.LoadOrStore(app, ref)
 		if !found {

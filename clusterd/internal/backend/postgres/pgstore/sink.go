@@ -106,6 +106,7 @@ func (s *Sink) CommitAll(ctx context.Context, projection string, changes []typed
 	if err != nil {
 		return explain(err)
 	}
+	defer conn.Release(nil)
 	defer conn.Abort()                         // if a handler panics
 	defer context.AfterFunc(ctx, conn.Abort)() // if it hangs
 	err = s.transact(ctx, conn, projection, changes)
