@@ -60,13 +60,15 @@ func (d *Driver) checkRead(entity shardstate.Key) error {
 }
 
 func (d *Driver) NextTimers(ctx context.Context, shard int, after entities.TimerPosition, limit int) ([]entities.TimerPosition, error) {
-	page, err := d.db.NextTimers(ctx, shard, after, limit)
+	page, err := d.db.NextTimers(ctx, d.epoch.Load(), shard, after, limit)
 	d.noteError(ctx, "read timers", err)
 	return page, err
 }
 
 func (d *Driver) List(ctx context.Context, shard int, kind, after string) (*durablepb.Page, error) {
-	return d.db.List(ctx, shard, kind, after)
+	return d.db.List(ctx, d.epoch.Load(), shard, kind, after)
 }
 
-func (d *Driver) Names(ctx context.Context) ([]shardstate.Name, error) { return d.db.Names(ctx) }
+func (d *Driver) Names(ctx context.Context) ([]shardstate.Name, error) {
+	return d.db.Names(ctx, d.epoch.Load())
+}

@@ -60,6 +60,7 @@ type Driver struct {
 	reconcileNow, renewNow, claimNow, writeNow signal
 	recovery                                   sync.Mutex // lets failing shards use only one connection
 
+	epoch       atomic.Int64 // of all current runs, which share a chain
 	entityLoads loader[shardstate.Key, *durablepb.Entity]
 	keyLoads    loader[pgstore.IdempotencyKey, *durablepb.Receipt]
 

@@ -16,7 +16,7 @@ var errTooManyLoads = errors.New("too many reads are waiting for the database")
 // loader combines the reads that queue up during one query into the next.
 type loader[K, V any] struct {
 	d     *Driver
-	query func(context.Context, []K) ([]V, error)
+	query func(context.Context, int64, []K) ([]V, error)
 	queue chan load[K, V]
 }
 
@@ -25,7 +25,7 @@ type load[K, V any] struct {
 	done func(V, error)
 }
 
-func newLoader[K, V any](d *Driver, query func(context.Context, []K) ([]V, error)) loader[K, V] {
+func newLoader[K, V any](d *Driver, query func(context.Context, int64, []K) ([]V, error)) loader[K, V] {
 	return loader[K, V]{d, query, make(chan load[K, V], maxQueuedLoads)}
 }
 
@@ -71,7 +71,7 @@ func (l loader[K, V]) read(ctx context.Context, batch []load[K, V]) {
 	for i, load := range batch {
 		keys[i] = load.key
 	}
-	values, err := l.query(ctx, keys)
+	values, err := l.query(ctx, l.d.epoch.Load(), keys)
 	l.d.loadTimes.Add(time.Since(began))
 	if l.d.noteError(ctx, "load", err); err != nil {
 		values = make([]V, len(batch))

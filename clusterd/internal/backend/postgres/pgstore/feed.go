@@ -100,12 +100,12 @@ func (b *Batch) addHistory(shard int, key shardstate.Key, h historyChange) {
 
 // loadFeeds connects new states with their feeds. The counter follows from the newest rows, so that a
 // commit need not update it. Whatever may delete those rows also stores it.
-func (db *DB) loadFeeds(ctx context.Context, shards []int, states map[int]*shardstate.State) error {
+func (db *DB) loadFeeds(ctx context.Context, epoch int64, shards []int, states map[int]*shardstate.State) error {
 	var shard int
 	var last uint64
 	var data []byte
 	var trimmed int64
-	tx := db.beginAs(connpool.Load)
+	tx := db.beginAs(connpool.Load).inEpoch(epoch)
 	tx.queue(`SELECT s, f.state, coalesce(f.trimmed, 0), greatest(0,
 			(SELECT number FROM pando.feed WHERE shard = s ORDER BY number DESC LIMIT 1),
 			(SELECT number FROM pando.history WHERE name <> '' AND shard = s ORDER BY number DESC LIMIT 1))
@@ -118,7 +118,7 @@ func (db *DB) loadFeeds(ctx context.Context, shards []int, states map[int]*shard
 				damage = fmt.Errorf("the row of shard %d in the table feeds is damaged; delete the row, restart the shard's node, and rebuild all projections", shard)
 			}
 			feed.Last = max(feed.Last, last)
-			states[shard].UseExternalFeed(feed, feedReader{db, shard, states[shard].Epoch()}, damage)
+			states[shard].UseExternalFeed(feed, feedReader{db, shard, epoch}, damage)
 		})
 	return tx.run(ctx)
 }

@@ -157,13 +157,13 @@ func (db *DB) verifyShardColumns(ctx context.Context, shard int, want *durablepb
 }
 
 // verifyByKey loads the wanted records in chunks, and compares each.
-func verifyByKey[M proto.Message, K any](ctx context.Context, want []M, key func(M) K, load func(context.Context, []K) ([]M, error), compare func(got, want M) error) error {
+func verifyByKey[M proto.Message, K any](ctx context.Context, want []M, key func(M) K, load func(context.Context, int64, []K) ([]M, error), compare func(got, want M) error) error {
 	for len(want) > 0 {
 		var keys []K
 		for i, size := 0, 0; i < len(want) && size < chunkBytes; i++ {
 			keys, size = append(keys, key(want[i])), size+chunkCost(want[i])
 		}
-		got, err := load(ctx, keys)
+		got, err := load(ctx, 0, keys)
 		for i := 0; err == nil && i < len(keys); i++ {
 			err = compare(got[i], want[i])
 		}

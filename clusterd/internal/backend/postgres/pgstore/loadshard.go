@@ -26,7 +26,7 @@ func (db *DB) LoadShards(ctx context.Context, epoch int64, shards []int) (map[in
 	for _, shard := range shards {
 		loads[shard] = &shardLoad{Shard: durablepb.Shard{Ledger: new(durablepb.Ledger)}}
 	}
-	tx := db.beginAs(connpool.Load)
+	tx := db.beginAs(connpool.Load).inEpoch(epoch)
 	tx.loadCounters(shards, loads)
 	tx.loadCalls(shards, loads)
 	tx.loadReceived(shards, loads)
@@ -35,13 +35,13 @@ func (db *DB) LoadShards(ctx context.Context, epoch int64, shards []int) (map[in
 	}
 	states, span := map[int]*shardstate.State{}, slots.Count/db.Shards
 	for shard, l := range loads {
-		if err := db.loadOutbox(ctx, shard, l); err != nil {
+		if err := db.loadOutbox(ctx, epoch, shard, l); err != nil {
 			return nil, err
 		}
 		states[shard] = shardstate.NewPartial(uint16(shard*span), span, &l.Shard, l.tasks)
 		states[shard].SetEpoch(epoch)
 	}
-	if err := db.loadFeeds(ctx, shards, states); err != nil {
+	if err := db.loadFeeds(ctx, epoch, shards, states); err != nil {
 		return nil, err
 	}
 	return states, nil
@@ -102,13 +102,13 @@ func (tx *transaction) loadReceived(shards []int, loads map[int]*shardLoad) {
 }
 
 // loadOutbox reads pages of at most 5,000 sends and about 4 MiB.
-func (db *DB) loadOutbox(ctx context.Context, shard int, l *shardLoad) error {
+func (db *DB) loadOutbox(ctx context.Context, epoch int64, shard int, l *shardLoad) error {
 	var number, since int64
 	var kind, id, method string
 	var data []byte
 	for more := l.hasSends; more; {
 		more = false
-		tx := db.beginAs(connpool.Load)
+		tx := db.beginAs(connpool.Load).inEpoch(epoch)
 		tx.queue(`SELECT number, kind, id, method, since, data FROM (
 				SELECT *, sum(octet_length(data)) OVER (ORDER BY number ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS before
 				FROM pando.outbox WHERE shard = $1 AND number > $2 ORDER BY number LIMIT 5000) page

@@ -25,7 +25,7 @@ func TestSystemStandbyIsNeitherOpenedNorRead(t *testing.T) {
 	if _, err := Open(t.Context(), pool, Config{}); !errors.Is(err, connpool.ErrReadOnly) {
 		t.Errorf("Open: got %v, want %q", err, connpool.ErrReadOnly)
 	}
-	if _, err := db.LoadEntities(t.Context(), []shardstate.Key{{}}); !errors.Is(err, connpool.ErrReadOnly) {
+	if _, err := db.LoadEntities(t.Context(), 0, []shardstate.Key{{}}); !errors.Is(err, connpool.ErrReadOnly) {
 		t.Errorf("LoadEntities: got %v, want a refusal", err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 // LoadEntities returns the state and timers for each of one or more keys, or nil if there are none.
 // Nobody may be changing these entities.
-func (db *DB) LoadEntities(ctx context.Context, keys []shardstate.Key) ([]*durablepb.Entity, error) {
+func (db *DB) LoadEntities(ctx context.Context, epoch int64, keys []shardstate.Key) ([]*durablepb.Entity, error) {
 	var wanted table
 	for i, k := range keys {
 		wanted.add(i, typed.DeclaredName(k.Kind), k.ID)
@@ -28,7 +28,7 @@ func (db *DB) LoadEntities(ctx context.Context, keys []shardstate.Key) ([]*durab
 	var internal bool
 	var t durablepb.Timer
 	var run, seq int64 // signed, so that a damaged row does not fail the batch
-	tx := db.beginAs(connpool.Load)
+	tx := db.beginAs(connpool.Load).inEpoch(epoch)
 	tx.queue(`SELECT i, `+stateColumns+from("pando.entities"), args...).each([]any{&i, &version, &data}, func() {
 		found[i] = &durablepb.Entity{Id: keys[i].ID, State: joinState(version, data)}
 	})
@@ -52,7 +52,7 @@ type IdempotencyKey struct {
 }
 
 // LoadKeys returns the receipt for each of one or more keys, or nil if there is none.
-func (db *DB) LoadKeys(ctx context.Context, keys []IdempotencyKey) ([]*durablepb.Receipt, error) {
+func (db *DB) LoadKeys(ctx context.Context, epoch int64, keys []IdempotencyKey) ([]*durablepb.Receipt, error) {
 	var wanted table
 	for i, k := range keys {
 		wanted.add(i, typed.DeclaredName(k.Entity.Kind), k.Entity.ID, k.Key)
@@ -63,7 +63,7 @@ func (db *DB) LoadKeys(ctx context.Context, keys []IdempotencyKey) ([]*durablepb
 	var method string
 	var expiry int64
 	var fingerprint, outcome []byte
-	tx := db.beginAs(connpool.Load)
+	tx := db.beginAs(connpool.Load).inEpoch(epoch)
 	tx.queue(`SELECT i, method, expiry, fingerprint, outcome FROM `+unnest+` r (i, kind, id, key),
 		LATERAL (SELECT * FROM pando.idempotency_keys WHERE kind = r.kind AND id = r.id AND key = r.key OFFSET 0) t`, args...).
 		each([]any{&i, &method, &expiry, &fingerprint, &outcome}, func() {
@@ -74,9 +74,9 @@ func (db *DB) LoadKeys(ctx context.Context, keys []IdempotencyKey) ([]*durablepb
 }
 
 // NextTimers implements part of [entities.Store].
-func (db *DB) NextTimers(ctx context.Context, shard int, after entities.TimerPosition, limit int) (page []entities.TimerPosition, err error) {
+func (db *DB) NextTimers(ctx context.Context, epoch int64, shard int, after entities.TimerPosition, limit int) (page []entities.TimerPosition, err error) {
 	var at entities.TimerPosition
-	tx := db.beginRead()
+	tx := db.beginRead().inEpoch(epoch)
 	tx.queue(`SELECT due, kind, id FROM pando.timers WHERE shard >= 0 AND shard = $1 AND (due, kind, id) > ($2, $3, $4) ORDER BY due, kind, id LIMIT $5`,
 		shard, after.Due, typed.DeclaredName(after.Entity.Kind), after.Entity.ID, limit).
 		each([]any{&at.Due, &at.Entity.Kind, &at.Entity.ID}, func() {
@@ -90,12 +90,12 @@ func (db *DB) NextTimers(ctx context.Context, shard int, after entities.TimerPos
 }
 
 // List implements part of [entities.Store]. A page has one entity, or up to 500 within 256 KiB.
-func (db *DB) List(ctx context.Context, shard int, kind, after string) (*durablepb.Page, error) {
+func (db *DB) List(ctx context.Context, epoch int64, shard int, kind, after string) (*durablepb.Page, error) {
 	page := new(durablepb.Page)
 	var id string
 	var version int
 	var data []byte
-	tx := db.beginRead()
+	tx := db.beginRead().inEpoch(epoch)
 	tx.queue(`SELECT id, more, `+stateColumns+` FROM (
 			SELECT id, version, json_text, bytes, row_number() OVER w AS n, lead(id) OVER w IS NOT NULL AS more,
 				sum(octet_length(id) + coalesce(octet_length(json_text), octet_length(bytes), 0)) OVER w AS total
@@ -116,10 +116,10 @@ const distinctSQL = `WITH RECURSIVE found AS (
 	SELECT * FROM found`
 
 // Names implements part of [entities.Store].
-func (db *DB) Names(ctx context.Context) (names []shardstate.Name, err error) {
+func (db *DB) Names(ctx context.Context, epoch int64) (names []shardstate.Name, err error) {
 	var kind, method, event string
 	var version int
-	tx := db.beginRead()
+	tx := db.beginRead().inEpoch(epoch)
 	tx.queue(fmt.Sprintf(distinctSQL, "version", "pando.entities", "version > 0")).each([]any{&version, &kind}, func() {
 		names = append(names, shardstate.Name{Kind: storedKind(kind), Version: version})
 	})

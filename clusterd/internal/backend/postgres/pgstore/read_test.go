@@ -1,0 +1,31 @@
+package pgstore
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+)
+
+func TestSystemLoadsFailInAnotherEpoch(t *testing.T) {
+	t.Parallel()
+	f, ctx := newFixture(t), t.Context()
+	errOf := func(_ any, err error) error { return err }
+	for epoch, want := range map[int64]error{f.chain.Epoch(): nil, f.chain.Epoch() + 1: ErrNewEpoch} {
+		for name, err := range map[string]error{
+			"entities": errOf(f.db.LoadEntities(ctx, epoch, []shardstate.Key{{}})),
+			"keys":     errOf(f.db.LoadKeys(ctx, epoch, []IdempotencyKey{{}})),
+			"timers":   errOf(f.db.NextTimers(ctx, epoch, 0, entities.TimerPosition{}, 1)),
+			"list":     errOf(f.db.List(ctx, epoch, 0, storedKind("k"), "")),
+			"names":    errOf(f.db.Names(ctx, epoch)),
+			"shards":   errOf(f.db.LoadShards(ctx, epoch, []int{0})),
+			"outbox":   f.db.loadOutbox(ctx, epoch, 0, &shardLoad{hasSends: true}),
+			"feeds":    f.db.loadFeeds(ctx, epoch, nil, nil),
+		} {
+			if !errors.Is(err, want) {
+				t.Errorf("%s: got %v, want %v", name, err, want)
+			}
+		}
+	}
+}
