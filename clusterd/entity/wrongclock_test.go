@@ -127,3 +127,17 @@ func TestClockThatWasBehindRepeatsNoTick(t *testing.T) {
 		s.wantBalance("ada", 2)
 	})
 }
+
+func TestTimerThatWaitedWhileClockWentBackStillFires(t *testing.T) {
+	onShard(t, func(s *shard) {
+		gate := make(chan none)
+		s.do("ada", func(c *turn) { add.After(c, "later", 5*time.Second, 10) })
+		done := s.begin("ada", waitFor(gate))
+		s.setClock(10 * time.Second)
+		s.setClock(0)
+		close(gate)
+		s.must(<-done)
+		advance(5 * time.Second)
+		equal(s, "timers left", s.state.TimerCount(), 0)
+	})
+}

@@ -53,6 +53,8 @@ type activation struct {
 	readers   int  // queries in progress
 	postponed bool // a call of next is scheduled
 	settling  bool // the entity is in turnExecutor.settling
+	// latestFired is the highest due time among the timers that were passed to fire.
+	latestFired int64
 
 	calls     callLine
 	queries   fifo[*openCall] // that wait for an overdue timer
@@ -242,10 +244,7 @@ func (x *turnExecutor) startOne(a *activation) bool {
 	case len(a.queries) > 0: // last, or a stream of queries would let slow timers starve the calls
 		m = &a.queries[0].arrival
 	}
-	var timer *shardstate.Timer
-	if a.rec.TimerCount() > 0 { // most turns need not read the clock
-		timer = x.run.timers.First(a.rec, m, time.Now())
-	}
+	timer := x.firstTimer(a, m)
 	switch {
 	case m == nil && timer == nil && len(a.internal) == 0:
 		return false

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
@@ -18,10 +19,21 @@ func (x *turnExecutor) fire(timer *shardstate.Timer) {
 	if timer.IsTask() && x.rt.isArmed(&a.entity, timer) {
 		x.startTask(a, timer)
 	}
+	a.latestFired = max(a.latestFired, timer.Due)
 	x.next(a)
-	if !timer.IsTask() && x.rt.caller.Now() < timer.Due { // the clock was set back
-		x.run.timers.RetryAll(time.Now())
+}
+
+// firstTimer returns the entity's timer that precedes a message, or nil. See timerqueue.Queue.First.
+func (x *turnExecutor) firstTimer(a *activation, m *timerqueue.Arrival) *shardstate.Timer {
+	if a.rec.TimerCount() == 0 { // most turns need not read the clock
+		return nil
 	}
+	now := time.Now()
+	if x.rt.caller.Wall(now).UnixNano() < a.latestFired { // the clock was set back, so it must fire again
+		a.latestFired = 0
+		x.run.timers.RetryAll(now)
+	}
+	return x.run.timers.First(a.rec, m, now)
 }
 
 func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {

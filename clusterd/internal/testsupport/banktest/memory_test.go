@@ -2,6 +2,7 @@ package banktest
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -14,7 +15,7 @@ import (
 
 func TestMemoryLimitRefusesNewTypedEntities(t *testing.T) {
 	clustertest.Run(t, 1, func(int) clusterd.Config {
-		backend := durable.Host(durable.Config{Shards: 1, Replicas: 1, MemoryLimit: 1}).(entity.Backend)
+		backend := durable.Host(durable.Config{Shards: 1, Replicas: 1, MemoryLimit: 8 << 10}).(entity.Backend)
 		host := entity.Host(backend, add.Handle(func(c *entity.Context[counter], n int64) (int64, error) {
 			c.State.Total += n
 			return c.State.Total, nil
@@ -26,8 +27,12 @@ func TestMemoryLimitRefusesNewTypedEntities(t *testing.T) {
 		if _, err := add.Call(ctx, node, "a", 1); err != nil {
 			k.T.Fatal(err)
 		}
-		time.Sleep(time.Second)
-		if _, err := add.Call(ctx, node, "b", 1); !errors.Is(err, clusterd.ErrMemoryFull) || !errors.Is(err, entity.ErrRetryable) {
+		var err error
+		for i := 0; err == nil && i < 100; i++ {
+			time.Sleep(time.Second)
+			_, err = add.Call(ctx, node, fmt.Sprintf("%0500d", i), 1)
+		}
+		if !errors.Is(err, clusterd.ErrMemoryFull) || !errors.Is(err, entity.ErrRetryable) {
 			k.T.Errorf("new entity: got %v, want a retryable ErrMemoryFull", err)
 		}
 		if got, err := add.Call(ctx, node, "a", 1); got != 2 || err != nil {

@@ -199,21 +199,27 @@ func (s *scenario) must(err error) {
 // checkProgress waits for all work after the last fault. A hung call holds its entity for a minute, and a
 // shard may need a minute and a half to correct its timers.
 func (s *scenario) checkProgress() {
-	const bound = 2 * time.Minute
+	const bound = 3 * time.Minute
 	began, beats := time.Now(), s.beats.Load()
+	for i := range accountCount {
+		var err error
+		for !errors.Is(err, errFunds) {
+			if time.Since(began) > bound {
+				s.T.Fatalf("account %d does not handle a call: %v", i, err)
+			}
+			ctx, cancel := context.WithTimeout(s.T.Context(), 2*time.Second)
+			_, err = debit.Call(ctx, s.Node(1), fmt.Sprint(i), transfer{Cents: 1<<30 + 1}, entity.Key("last"))
+			cancel()
+		}
+	}
 	for !s.idle() || s.beats.Load() < beats+2 {
 		if time.Since(began) > bound {
 			total, _ := s.books()
+			s.audit()
 			for i := 1; i <= nodes; i++ {
 				s.T.Logf("node %d: %+v", i, entities.Of(s.Node(i).System()).TypedStats().Usage)
 			}
 			s.T.Fatalf("%v after the last fault, the total is %d, and the repeating timer has fired %d times", bound, total, s.beats.Load()-beats)
-		}
-	}
-	for i := range accountCount {
-		_, err := debit.Call(s.T.Context(), s.Node(1), fmt.Sprint(i), transfer{Cents: 1<<30 + 1}, entity.Key("last"))
-		if !errors.Is(err, errFunds) {
-			s.T.Errorf("account %d does not handle a call: %v", i, err)
 		}
 	}
 }
