@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/health/damage"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -44,7 +44,7 @@ func StoredIn(s store.Store) Option { return storedIn{s} }
 type storedIn struct{ store.Store }
 
 func (s storedIn) install(t *tables.Tables) error {
-	health.WatchStore(t.Node.System(), s.Store)
+	damage.Watch(t.Node.System(), s.Store)
 	if err := t.UseStore(s.Store); err != nil {
 		return err
 	}

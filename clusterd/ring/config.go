@@ -11,6 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/health/damage"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 	"github.com/pando-go/pando/clusterd/store"
@@ -62,7 +63,7 @@ func (in installer) Install(n *clusterd.Node) error {
 		return storeformat.NodeError(err)
 	}
 	health.Register(n.System(), s.protocolFindings)
-	health.WatchStore(n.System(), cfg.Store)
+	damage.Watch(n.System(), cfg.Store)
 	return errors.Join(
 		s.reportIdentity(),
 		s.Node.ServiceHandle().Compare("ring.copies", strconv.Itoa(cfg.Replicas)),

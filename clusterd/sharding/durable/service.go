@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/health/damage"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 )
 
@@ -59,7 +59,7 @@ func (in *installer) install(n *clusterd.Node, app *typed.Application) error {
 	if err != nil {
 		return err
 	}
-	health.WatchStore(n.System(), cfg.Store)
+	damage.Watch(n.System(), cfg.Store)
 	return in.declareSettings(n, cfg, kinds)
 }
 

@@ -89,6 +89,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/store/boltstore", Imports: []string{"clusterd/internal/storeformat", "clusterd/store", "clusterd/wholefile"}},
 		{Dir: "clusterd/internal/sharding", Imports: []string{"actor", "mailbox", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/sharding", Imports: []string{"actor", "mailbox", "clusterd", "clusterd/slots", "clusterd/engine", "remote/throttle"}},
+		{Dir: "clusterd/internal/health/damage", Imports: []string{"actor", "clusterd/internal/health", "clusterd/store"}},
 		{Dir: "clusterd/internal/entities/durablepb"},
 		{Dir: "clusterd/internal/entities/nocopy", Pure: true},
 		{Dir: "clusterd/internal/entities/jsonb"},
