@@ -10,6 +10,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
 )
 
@@ -229,5 +232,19 @@ func TestSuspectedTimerPrecedesSuspectedTasks(t *testing.T) {
 		}
 		s.must(note.Call(s.Context(), s, "ada", "bid"))
 		s.wantNotes("ada", "close bid")
+	})
+}
+
+func TestSecondRepeatWaitsForCrashedNode(t *testing.T) {
+	onShard(t, func(s *shard) {
+		var began atomic.Int64
+		task := attempts(func(a *entity.Attempt) (string, error) { began.Add(1); return "", takeTime(a, time.Minute) })
+		s.do("ada", func(c *turn) { work.Start(c, "", task) })
+		notes := shardstate.Marshal(&durablepb.Notes{Recovery: &durablepb.Recovery{Process: &durablepb.Process{Address: "crashed:1"}}})
+		s.plant(&durablepb.Change{Kind: typed.ShardKind, Id: "{" + typed.ShardEntity(0, 1) + "}notes", Replace: true, State: append([]byte{1}, notes...)})
+		advance(4 * time.Second)
+		equal(s, "attempts during the pause", began.Load(), 1)
+		advance(time.Second)
+		equal(s, "attempts after it", began.Load(), 2)
 	})
 }

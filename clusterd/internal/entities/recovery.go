@@ -22,7 +22,9 @@ const (
 	// maxCourtesy is how long work that has no crash of its own waits for an isolated suspect.
 	maxCourtesy = 10 * time.Second
 	// turnLead shortens the pause of a suspected turn.
-	turnLead = 3 * time.Second
+	turnLead = time.Second
+	// rejoinPause lets a node that has crashed rejoin before the same work can crash another one.
+	rejoinPause = 5 * time.Second
 	// abandonedIsolation is how long an abandoned suspect keeps its seats, since it may still crash.
 	abandonedIsolation = 5 * time.Minute
 )
@@ -47,7 +49,8 @@ type recovery struct {
 	began  time.Time
 	notes  *notes
 	posted *workQueue
-	ready  chan struct{} // closed once the tracker is set
+	ready  chan struct{} // closed once the tracker and moved are set
+	moved  bool          // another node was repeating work
 
 	// The lock of the notes guards the following fields.
 	tracker *suspects.Tracker
@@ -60,6 +63,7 @@ func newRecovery(r *run, n *notes, posted *workQueue) *recovery {
 
 // takeOver continues from the previous primary's record, which may be nil.
 func (r *recovery) takeOver(stored *durablepb.Recovery) {
+	r.moved = stored.GetProcess() != nil && stored.Process.Address != r.rt.sys.Address()
 	begin := func(crashed bool) {
 		r.notes.update(func(*durablepb.Notes) bool {
 			r.tracker = suspects.TakeOver(stored, crashed, r.rt.process.self(), r.rt.host.maxCrashes)
@@ -156,6 +160,9 @@ func (r *recovery) admitEarly(ctx context.Context, work workID, lead time.Durati
 	r.update(func(t *suspects.Tracker) bool { plan = t.Plan(uint64(work), r.rt.caller.Now()); return false })
 	if plan.Guilty {
 		return nil, errFatal
+	}
+	if r.moved && plan.Seats > 0 {
+		plan.Pause = max(plan.Pause, rejoinPause)
 	}
 	plan.Pause -= lead
 	seats, err := r.takeSeats(ctx, plan)

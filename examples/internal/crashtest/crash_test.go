@@ -66,9 +66,10 @@ func testFatalTask(t *testing.T, pandoctl, postgresURL string) {
 	status := awaitStatus(1, `members 3(?s:.*)crashed its process.*video.*`+culprit)
 	t.Logf("%d deaths in %v\n%s", deaths.Load(), time.Since(began).Round(time.Second), status)
 
-	const defaultMaxCrashes = 5
-	if n := deaths.Load(); n < 3 || n > defaultMaxCrashes {
-		t.Errorf("the task killed %d processes, want 3 to %d", n, defaultMaxCrashes)
+	// Five crashes are counted. An attempt that outlives a move of its shard adds one that is not.
+	const maxDeaths = 2 * 5
+	if n := deaths.Load(); n < 3 || n > maxDeaths {
+		t.Errorf("the task killed %d processes, want 3 to %d", n, maxDeaths)
 	}
 }
 
