@@ -221,7 +221,7 @@ func TestRefusals(t *testing.T) {
 	}{
 		{"cluster name", name, WrongName, []string{`"test"`, `"other"`}},
 		{"versions", func(c *Config) { member1(c); c.Versions = Versions{Protocol + 1, Protocol + 2} }, WrongVersion,
-			[]string{"this node speaks 4 to 5, the cluster 1 to 3", "upgrade all members first"}},
+			[]string{"this node speaks 5 to 6, the cluster 1 to 4", "upgrade all members first"}},
 		{"settings", set(Setting{Key: "downing", Value: "down-all"}, Setting{Key: "zeal", Value: "9"}), WrongSettings,
 			[]string{`downing is "down-all" here and "keep-majority"`, `slots is not set here and "16384"`, `zeal is "9" here and not set`}},
 	}
