@@ -135,7 +135,7 @@ func TestStoredTimerFindsRenamedMethod(t *testing.T) {
 
 // missingTypes runs the check of a starting node.
 func (s *shard) missingTypes() string {
-	s.rt.ReportUnknownStored()
+	s.rt.CheckStoredNames()
 	advance(time.Minute)
 	return s.rt.Waiting()
 }
