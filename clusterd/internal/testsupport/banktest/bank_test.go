@@ -74,8 +74,6 @@ func dawdle(ctx context.Context, t transfer) {
 	}
 }
 
-var handlers = bankHandlers(dawdle)
-
 // bankHandlers returns handlers that call delay before their work.
 func bankHandlers(delay func(context.Context, transfer)) []entity.Handler {
 	return []entity.Handler{
