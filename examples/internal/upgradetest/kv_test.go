@@ -83,7 +83,7 @@ func TestSystemUpgradeFinalized(t *testing.T) {
 	flags := c.flags
 	c.flags = func(c *cluster, node int) []string { return []string{"-clients", c.public[node]} }
 	c.start(2, from)
-	c.refused(2, "the cluster 3; its upgrade was finalized, so start this node with a newer release")
+	c.refused(2, "the cluster 4; its upgrade was finalized, so start this node with a newer release")
 	c.process[2].Kill()
 	c.flags = flags
 	c.start(2, to)
