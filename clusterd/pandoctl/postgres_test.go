@@ -187,11 +187,10 @@ func (s *movingShop) copyBackup(saved string) {
 		s.exec(toggle)
 	}
 	s.exec(`INSERT INTO other.entities (kind, id, shard, version) VALUES ('till', 'stray', 0, 1)`)
-	var rows int
-	s.must(s.pool.QueryRow(s.Context(), `SELECT count(*) FROM other.entities`).Scan(&rows))
-	s.pandoctl(args, 1, "not empty", fmt.Sprintf("rows {Entities:%d ", rows), fmt.Sprintf("want {Entities:%d ", rows-1))
+	s.pandoctl(args, 1, "not empty", "Entities:7")
 }
 
+// The source is an empty directory, so none of these commands gets as far as connecting.
 func TestSystemPostgresSQLRunsInPsql(t *testing.T) {
 	longtest.Only(t)
 	s := &movingShop{T: t, url: postgrestest.Database(t)}
@@ -208,7 +207,6 @@ func TestSystemPostgresSQLRunsInPsql(t *testing.T) {
 	}
 }
 
-// The source is an empty directory, so none of these commands gets as far as connecting.
 func TestCopyToPostgresRejectsArgumentsWithoutPrintingPasswords(t *testing.T) {
 	s, empty := &movingShop{T: t}, []string{t.TempDir()}
 	s.pandoctl(copyArgs(empty), 2, "$PANDO_POSTGRES")

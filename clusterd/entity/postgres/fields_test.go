@@ -26,7 +26,9 @@ func TestFieldsSurviveRollbackAndRenameIsReported(t *testing.T) {
 	const address = "SELECT state->'Address' FROM pando.entities WHERE kind = 'user'"
 	c, db := newCluster(t), newDatabase(t)
 	c.must(deployAddress[newer](c, db).Call(t.Context(), c, "ada", newer{"a", "1"}))
-	c.eventually(func() error { return db.differs("SELECT id FROM pando.entities WHERE kind = 'pando.fields'", "user") })
+	c.eventually(func() error {
+		return db.differs("SELECT id FROM pando.bookkeeping WHERE kind = 'pando.fields'", "user")
+	})
 	c.must(deployAddress[older](c, db).Call(t.Context(), c, "ada", older{"b"}))
 	c.must(db.differs(address, `{"Zip": "1", "City": "b"}`))
 

@@ -75,7 +75,7 @@ func TestSystemMemoryIsIndependentOfData(t *testing.T) {
 	for _, count := range []int{all / 10, all} {
 		db.fill(filled, count, 1000)
 		db.exec(`INSERT INTO pando.timers SELECT kind, id, false, 'wake', shard, CASE id::int % $4 WHEN 0 THEN 1 ELSE $1 + id::bigint END, 0, 1, 'add', $2
-			FROM pando.entities WHERE CASE kind WHEN 'account' THEN id::int >= $3 END`, time.Now().Add(24*time.Hour).UnixNano(), addOne, filled, dueEvery)
+			FROM pando.entities WHERE id::int >= $3`, time.Now().Add(24*time.Hour).UnixNano(), addOne, filled, dueEvery)
 		filled = count
 		t.Run(fmt.Sprint(count), func(t *testing.T) {
 			c, before, began := newCluster(t), liveHeap(), time.Now()

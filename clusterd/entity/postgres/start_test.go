@@ -110,5 +110,5 @@ func TestSystemDamagedStateFailsOnlyItsEntity(t *testing.T) {
 		c.wantError(errOf(add.Call(c.Context(), c, id, 1)), entity.ErrPermanent)
 	}
 	c.add(idIn(0, "c"), 1, 1)
-	c.must(errors.Join(accounts.Delete(c.Context(), c, idIn(0, "a")), db.differs(`SELECT count(*) FROM pando.entities WHERE kind = 'account'`, "2")))
+	c.must(errors.Join(accounts.Delete(c.Context(), c, idIn(0, "a")), db.differs(`SELECT count(*) FROM pando.entities`, "2")))
 }

@@ -30,7 +30,7 @@ func (ms *measurements) init(rt *Runtime) {
 	}
 	for name, k := range rt.host.Kinds { // order: into a map
 		for _, m := range k.Methods {
-			if builtInQuery := m.Role == typed.Query && m.IsBuiltIn(); !isBookkeeping(name) && !builtInQuery {
+			if builtInQuery := m.Role == typed.Query && m.IsBuiltIn(); !IsBookkeeping(name) && !builtInQuery {
 				ms.methods[m] = rt.groups.Meter.Kind(name).Method(m.Name)
 			}
 		}

@@ -49,7 +49,7 @@ func listNames(state *shardstate.State, _ string) []shardstate.Entry {
 func nameEntries(stored []shardstate.Name) (all []shardstate.Entry) {
 	names := map[string]bool{}
 	for _, n := range stored {
-		if !isBookkeeping(n.Kind) {
+		if !IsBookkeeping(n.Kind) {
 			names[formatName(n)] = true
 		}
 	}
@@ -59,8 +59,8 @@ func nameEntries(stored []shardstate.Name) (all []shardstate.Entry) {
 	return all
 }
 
-// isBookkeeping reports whether a kind holds only the runtime's own records.
-func isBookkeeping(kind string) bool {
+// IsBookkeeping reports whether a kind holds only the runtime's own records.
+func IsBookkeeping(kind string) bool {
 	return kind == typed.ShardKind || kind == fieldguard.CatalogKind
 }
 

@@ -6,9 +6,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // Report counts what was copied and verified, and what was left behind.
@@ -67,15 +65,12 @@ func isParked(m *durablepb.Send) bool { return shardstate.Key{Kind: m.Kind, ID: 
 // count adds a shard. total has the rows of all shards so far.
 func (r *Report) count(s *durablepb.Shard, total pgstore.RowCounts) {
 	for _, kind := range s.Kinds {
-		if kind.Name != fieldguard.CatalogKind && kind.Name != typed.ShardKind { // these are not the application's
-			r.States += countFunc(kind.Entities, func(e *durablepb.Entity) bool { return len(e.State) > 0 })
-		}
 		for _, e := range kind.Entities {
 			r.Tasks += countFunc(e.Timers, func(t *durablepb.Timer) bool { return strings.HasPrefix(t.Name, shardstate.TaskPrefix) })
 		}
 	}
 	r.Parked += countFunc(s.Sends, isParked)
-	r.Timers, r.Sends = total.Timers-r.Tasks, total.Outbox-r.Parked
+	r.States, r.Timers, r.Sends = total.Entities, total.Timers-r.Tasks, total.Outbox-r.Parked
 	r.Keys, r.RequestIDs, r.History, r.Feed = total.Keys, total.Calls, total.History, total.Feed
 	for _, cursor := range s.FeedState.GetCursors() {
 		if i, found := slices.BinarySearch(r.Projections, cursor.Name); !found && cursor.Mode != durablepb.Cursor_DROPPED {

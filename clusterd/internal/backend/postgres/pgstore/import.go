@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
@@ -151,7 +152,7 @@ func (im *Import) explainMismatch(err error) error {
 func (c *RowCounts) add(s *durablepb.Shard) {
 	for _, kind := range s.Kinds {
 		for _, e := range kind.Entities {
-			if c.Timers += len(e.Timers); len(e.State) > 0 {
+			if c.Timers += len(e.Timers); len(e.State) > 0 && !entities.IsBookkeeping(kind.Name) {
 				c.Entities++
 			}
 		}

@@ -51,7 +51,7 @@ func columnChanges(t *testing.T, tx pgx.Tx) (changes []string) {
 	var table, column, sqlType string
 	must(pgx.ForEachRow(must(tx.Query(t.Context(), `SELECT table_name::text, column_name::text, data_type::text FROM information_schema.columns
 		WHERE table_schema = 'pando' AND is_generated = 'NEVER' AND (table_name <> 'shards' OR column_name = 'run')
-			AND table_name NOT IN ('migrations', 'cluster', 'commits', 'erasures', 'projection_offsets', 'join_secret') ORDER BY 1, 2`)),
+			AND table_name NOT IN ('migrations', 'cluster', 'commits', 'erasures', 'projection_offsets', 'join_secret', 'bookkeeping') ORDER BY 1, 2`)),
 		[]any{&table, &column, &sqlType}, func() error {
 			if byType[sqlType] == nil {
 				return fmt.Errorf("cannot change %s.%s of type %s", table, column, sqlType)

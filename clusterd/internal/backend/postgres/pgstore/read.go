@@ -3,6 +3,7 @@ package pgstore
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities"
@@ -32,6 +33,11 @@ func (db *DB) LoadEntities(ctx context.Context, epoch int64, keys []shardstate.K
 	tx.queue(`SELECT i, `+stateColumns+from("pando.entities"), args...).each([]any{&i, &version, &data}, func() {
 		found[i] = &durablepb.Entity{Id: keys[i].ID, State: joinState(version, data)}
 	})
+	if db.Protocol() >= typed.Protocol4 && slices.ContainsFunc(keys, func(k shardstate.Key) bool { return entities.IsBookkeeping(k.Kind) }) {
+		tx.queue(`SELECT i, state`+from("pando.bookkeeping"), args...).each([]any{&i, &data}, func() {
+			found[i] = &durablepb.Entity{Id: keys[i].ID, State: data}
+		})
+	}
 	tx.queue(`SELECT i, internal, name, due, run, seq, method, data`+from("pando.timers"), args...).
 		each([]any{&i, &internal, &t.Name, &t.Due, &run, &seq, &t.Type, &data}, func() {
 			if found[i] == nil {

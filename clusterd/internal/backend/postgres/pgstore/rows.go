@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -26,6 +27,10 @@ var (
 		SELECT shard, kind, id, version, nullif(json_text, ''), bytes FROM r
 		ON CONFLICT (kind, id) DO UPDATE SET version = excluded.version, json_text = excluded.json_text, bytes = excluded.bytes`}
 	deleteEntity = &write{"delete_entity", "kind, id", deleteWhere("pando.entities", `(t.kind, t.id) = (r.kind, r.id)`)}
+
+	putBookkeeping = &write{"put_bookkeeping", "kind, id, state", `INSERT INTO pando.bookkeeping (kind, id, state) SELECT kind, id, state FROM r
+		ON CONFLICT (kind, id) DO UPDATE SET state = excluded.state`}
+	deleteBookkeeping = &write{"delete_bookkeeping", "kind, id", deleteWhere("pando.bookkeeping", `(t.kind, t.id) = (r.kind, r.id)`)}
 
 	putTimer = &write{"put_timer", "kind, id, internal, name, due, run, seq, method, data",
 		`INSERT INTO pando.timers (shard, kind, id, internal, name, due, run, seq, method, data) SELECT * FROM r
@@ -61,6 +66,10 @@ func (b *Batch) addEntity(shard int, key shardstate.Key, before, after *shardsta
 	kind := typed.DeclaredName(key.Kind)
 	switch {
 	case string(before.State) == string(after.State):
+	case entities.IsBookkeeping(key.Kind) && len(after.State) == 0:
+		b.add(deleteBookkeeping, shard, kind, key.ID)
+	case entities.IsBookkeeping(key.Kind):
+		b.add(putBookkeeping, shard, kind, key.ID, after.State)
 	case len(after.State) == 0:
 		b.add(deleteEntity, shard, kind, key.ID)
 	default:
