@@ -31,7 +31,7 @@ type Config struct {
 	Typed *typed.Application
 	// Poke asks the node to call Sweep on the runtime's router soon.
 	Poke func()
-	// TypesChecked is told after each check whether the program lacks stored types. It may be nil.
+	// TypesChecked, if not nil, is called with the result of each check for missing stored types.
 	TypesChecked func(missing bool)
 
 	Shards, MaxLive int
