@@ -2,10 +2,12 @@ package store
 
 import (
 	"bytes"
+	"errors"
 	"math"
 	"slices"
-	"strings"
 	"sync"
+
+	"github.com/tidwall/btree"
 )
 
 // Memory is a Store in memory, whose data is lost when the process exits. The zero
@@ -22,23 +24,12 @@ type Memory struct {
 	// with ErrFull, unless it deletes as much. Zero means no limit. Set it before the first call.
 	Limit int
 
-	mu      sync.RWMutex
-	copied  bool
-	buckets []*bucket // sorted by prefix
-	bytes   int
-	undo    []undoRecord // what was changed since the last sync
+	mu     sync.RWMutex
+	copied bool
+	pairs  btree.Map[string, []byte]
+	bytes  int
+	undo   []undoRecord // what was changed since the last sync
 }
-
-// bucket holds the pairs whose keys share a prefix. Appending keys, as a log does, is then cheap
-// however many other keys there are.
-type bucket struct {
-	prefix string
-	keys   []string // sorted
-	values map[string][]byte
-}
-
-// prefixLen is how many bytes of a key select its bucket. A shorter key has a bucket of its own.
-const prefixLen = 5
 
 // undoRecord is what a key was before a change.
 type undoRecord struct {
@@ -50,6 +41,7 @@ type undoRecord struct {
 var (
 	_ Copied        = (*Memory)(nil)
 	_ SpaceReporter = (*Memory)(nil)
+	_ Viewer        = (*Memory)(nil)
 )
 
 // Apply implements Store.
@@ -64,10 +56,10 @@ func (m *Memory) Apply(ops []Op, sync bool) error {
 	before, kept := m.bytes, len(m.undo)
 	for _, op := range ops {
 		if op.To == nil {
-			m.set(string(op.Key), op.Value)
+			m.undo = append(m.undo, m.change(string(op.Key), op.Value, true))
 			continue
 		}
-		m.deleteRange(string(op.Key), string(op.To), len(op.To) == 0)
+		m.deleteRange(string(op.Key), string(op.To))
 	}
 	if m.Limit > 0 && m.bytes > max(m.Limit, before) {
 		m.revert(kept)
@@ -89,105 +81,64 @@ func (m *Memory) Space() (Space, error) {
 	return Space{Used: int64(m.bytes), Free: int64(max(0, m.Limit-m.bytes))}, nil
 }
 
-// set changes one key and remembers what it was. Callers hold the lock.
-func (m *Memory) set(key string, value []byte) {
-	b := m.ensureBucket(key)
-	old, existed := b.values[key]
-	m.undo = append(m.undo, undoRecord{key, old, existed})
-	m.put(b, key, value, true)
-}
-
-func (m *Memory) put(b *bucket, key string, value []byte, exists bool) {
-	if old, existed := b.values[key]; existed {
-		m.bytes -= len(key) + len(old)
-		if !exists {
-			at, _ := slices.BinarySearch(b.keys, key)
-			b.keys = slices.Delete(b.keys, at, at+1)
-			delete(b.values, key)
-		}
-	} else if exists {
-		at, _ := slices.BinarySearch(b.keys, key)
-		b.keys = slices.Insert(b.keys, at, key)
-	}
+// change sets or deletes a key, and returns what it was. Callers hold the lock.
+func (m *Memory) change(key string, value []byte, exists bool) undoRecord {
+	old := undoRecord{key: key}
 	if exists {
-		b.values[key] = value
+		old.value, old.existed = m.pairs.Set(key, value)
 		m.bytes += len(key) + len(value)
+	} else {
+		old.value, old.existed = m.pairs.Delete(key)
 	}
-}
-
-// ensureBucket returns the bucket of a key, and creates it if needed. Callers hold the lock.
-func (m *Memory) ensureBucket(key string) *bucket {
-	at, exists := m.bucketIndex(key)
-	if !exists {
-		prefix := key[:min(len(key), prefixLen)]
-		m.buckets = slices.Insert(m.buckets, at, &bucket{prefix: prefix, values: map[string][]byte{}})
+	if old.existed {
+		m.bytes -= len(key) + len(old.value)
 	}
-	return m.buckets[at]
+	return old
 }
 
-// bucketIndex returns the index of a key's bucket, or where to insert it.
-func (m *Memory) bucketIndex(key string) (at int, exists bool) {
-	prefix := key[:min(len(key), prefixLen)]
-	return slices.BinarySearchFunc(m.buckets, prefix, func(s *bucket, p string) int { return strings.Compare(s.prefix, p) })
-}
-
-// deleteRange deletes a range of keys, records them for undo, and removes empty buckets. Callers
-// hold the lock.
-func (m *Memory) deleteRange(from, to string, unbounded bool) {
-	m.eachBucket(from, to, unbounded, func(b *bucket, at, end int) {
-		for _, k := range b.keys[at:end] {
-			old := b.values[k]
-			m.undo = append(m.undo, undoRecord{k, old, true})
-			m.bytes -= len(k) + len(old)
-			delete(b.values, k)
+// deleteRange deletes a range of keys, and records them for undo. An empty to means no upper bound.
+// Callers hold the lock.
+func (m *Memory) deleteRange(from, to string) {
+	first := len(m.undo)
+	m.pairs.Ascend(from, func(key string, value []byte) bool {
+		if to != "" && key >= to {
+			return false
 		}
-		b.keys = slices.Delete(b.keys, at, end)
+		m.undo = append(m.undo, undoRecord{key, value, true})
+		return true
 	})
-	first, _ := m.bucketIndex(from)
-	end := first
-	for end < len(m.buckets) && (unbounded || m.buckets[end].prefix < to) {
-		end++
-	}
-	kept := slices.DeleteFunc(m.buckets[first:end], func(b *bucket) bool { return len(b.keys) == 0 })
-	m.buckets = slices.Delete(m.buckets, first+len(kept), end)
-}
-
-// eachBucket calls f for each bucket with keys in the range, which are b.keys[at:end]. Callers hold
-// the lock.
-func (m *Memory) eachBucket(from, to string, unbounded bool, f func(b *bucket, at, end int)) {
-	first, _ := m.bucketIndex(from) // all keys of earlier buckets are smaller
-	for _, b := range m.buckets[first:] {
-		if !unbounded && b.prefix >= to {
-			break
-		}
-		at, _ := slices.BinarySearch(b.keys, from)
-		end := len(b.keys)
-		if !unbounded {
-			end, _ = slices.BinarySearch(b.keys, to)
-		}
-		if at < end {
-			f(b, at, end)
-		}
+	for _, u := range m.undo[first:] {
+		m.change(u.key, nil, false)
 	}
 }
 
 // Range implements Store.
 func (m *Memory) Range(from, to []byte, f func(key, value []byte) error) error {
-	m.mu.RLock()
-	var list []string
-	var values [][]byte
-	m.eachBucket(string(from), string(to), to == nil, func(b *bucket, at, end int) {
-		for _, k := range b.keys[at:end] {
-			list, values = append(list, k), append(values, b.values[k])
-		}
-	})
-	m.mu.RUnlock()
-	for i, k := range list {
-		if err := f([]byte(k), values[i]); err != nil {
-			return err
-		}
+	if rest, ok := bytes.CutPrefix(to, from); !ok || string(rest) != "\x00" {
+		return m.view().Range(from, to, f)
 	}
-	return nil
+	// A point read avoids the view, after which writes must copy the nodes that they change.
+	m.mu.RLock()
+	value, ok := m.pairs.Get(string(from))
+	m.mu.RUnlock()
+	if !ok {
+		return nil
+	}
+	return f(bytes.Clone(from), value)
+}
+
+// ViewOf implements [Viewer].
+func (m *Memory) ViewOf(s Store) (View, error) {
+	if s != m {
+		return nil, errors.ErrUnsupported
+	}
+	return m.view(), nil
+}
+
+func (m *Memory) view() memoryView {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return memoryView{m.pairs.Copy()}
 }
 
 // Close implements Store. The data is kept, so that m can be used again.
@@ -203,7 +154,7 @@ func (m *Memory) Crash() {
 // revert undoes the changes in m.undo[to:]. Callers hold the lock.
 func (m *Memory) revert(to int) {
 	for _, u := range slices.Backward(m.undo[to:]) {
-		m.put(m.ensureBucket(u.key), u.key, u.value, u.existed)
+		m.change(u.key, u.value, u.existed)
 	}
 	m.undo = m.undo[:to]
 }
@@ -239,3 +190,40 @@ func (m *Memory) Size() int {
 	defer m.mu.RUnlock()
 	return m.bytes
 }
+
+// memoryView is a copy-on-write copy of a Memory's tree.
+type memoryView struct{ pairs *btree.Map[string, []byte] }
+
+// Range implements View.
+func (v memoryView) Range(from, to []byte, f func(key, value []byte) error) (err error) {
+	v.pairs.Ascend(string(from), func(key string, value []byte) bool {
+		if to != nil && key >= string(to) {
+			return false
+		}
+		err = f([]byte(key), value)
+		return err == nil
+	})
+	return err
+}
+
+// RangeBack implements View.
+func (v memoryView) RangeBack(from, to []byte, f func(key, value []byte) error) (err error) {
+	visit := func(key string, value []byte) bool {
+		if key < string(from) {
+			return false
+		}
+		if to == nil || key < string(to) {
+			err = f([]byte(key), value)
+		}
+		return err == nil
+	}
+	if to == nil {
+		v.pairs.Reverse(visit)
+	} else {
+		v.pairs.Descend(string(to), visit)
+	}
+	return err
+}
+
+// Close implements View.
+func (memoryView) Close() error { return nil }

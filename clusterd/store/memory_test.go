@@ -1,6 +1,8 @@
 package store_test
 
 import (
+	"fmt"
+	"io"
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/store"
@@ -29,5 +31,22 @@ func TestMemoryCrash(t *testing.T) {
 	_ = m.Range(nil, nil, func(k, v []byte) error { got += string(k) + "=" + string(v); return nil })
 	if want := "a=1"; got != want || m.Size() != 2 {
 		t.Errorf("got %q of %d bytes, want %q", got, m.Size(), want)
+	}
+}
+
+func TestMemoryReadsOnlyWhatIsVisited(t *testing.T) {
+	m := new(store.Memory)
+	for i := range 10_000 {
+		if err := m.Apply([]store.Op{store.Put(fmt.Appendf(nil, "%05d", i), nil)}, true); err != nil {
+			t.Fatal(err)
+		}
+	}
+	stop := func(_, _ []byte) error { return io.EOF }
+	allocs := testing.AllocsPerRun(10, func() {
+		_ = m.Range(nil, nil, stop)
+		_ = store.RangeBack(m, nil, nil, stop)
+	})
+	if allocs > 10 {
+		t.Errorf("reading the first and the last pair: got %v allocations, want at most 10", allocs)
 	}
 }

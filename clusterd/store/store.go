@@ -18,7 +18,8 @@ type Store interface {
 	Apply(ops []Op, sync bool) error
 	// Range calls f for each pair with from ≤ key < to, in order, until f returns
 	// an error, which it returns. A nil to means no upper bound. It sees whole batches
-	// only. Key and value are valid during the call, and must not be modified.
+	// only. Key and value are valid during the call, and must not be modified. The range from key to
+	// key+"\x00" is a point read; these are frequent, so a store should make them cheap.
 	Range(from, to []byte, f func(key, value []byte) error) error
 	// Close releases the store's resources. It is called once, after all other calls.
 	Close() error
@@ -66,11 +67,14 @@ type ReverseRanger interface {
 	RangeBack(from, to []byte, f func(key, value []byte) error) error
 }
 
-// RangeBack is like Range, in descending key order. Unless s is a [ReverseRanger], it reads the range
-// twice: once whole, and then in parts.
+// RangeBack is like Range, in descending key order. Unless s is a [ReverseRanger] or a [Memory], it
+// reads the range twice: once whole, and then in parts.
 func RangeBack(s Store, from, to []byte, f func(key, value []byte) error) error {
 	if r, ok := s.(ReverseRanger); ok {
 		return r.RangeBack(from, to, f)
+	}
+	if m, ok := s.(*Memory); ok {
+		return m.view().RangeBack(from, to, f)
 	}
 	const part = 1 << 18 // bytes that are remembered at a time, and one pair more
 	var parts [][]byte   // the first key of each

@@ -18,7 +18,7 @@ import (
 )
 
 // Store is an open directory. It implements store.Store, store.Copied, store.SpaceReporter,
-// store.DamageReporter and store.ReverseRanger.
+// store.DamageReporter, store.ReverseRanger and store.Viewer.
 type Store struct {
 	dir       string
 	fs        vfs.FS // holds Pebble's files; tests replace it
@@ -46,6 +46,7 @@ var (
 	_ store.SpaceReporter  = (*Store)(nil)
 	_ store.DamageReporter = (*Store)(nil)
 	_ store.ReverseRanger  = (*Store)(nil)
+	_ store.Viewer         = (*Store)(nil)
 )
 
 // Option configures [Open].

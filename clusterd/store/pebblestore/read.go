@@ -22,10 +22,15 @@ func (s *Store) scan(keys span, reverse bool, f func(key, value []byte) error) (
 		stopped, err = se.scan(se.db, keys, reverse, f)
 		return err
 	})
+	return s.scanResult(stopped, err)
+}
+
+// scanResult combines the results of session.scan.
+func (s *Store) scanResult(stopped, err error) error {
 	if err != nil {
 		return s.wrap(err)
 	}
-	s.alarm.Observe(stopped) // f may have found a record with a wrong checksum
+	s.alarm.Observe(stopped) // the caller may have found a record with a wrong checksum
 	return stopped
 }
 

@@ -20,7 +20,7 @@ type session struct {
 	guard      *guard
 	writable   bool
 	background sync.WaitGroup
-	snapshots  sync.Map // the open *snapshot values, as keys
+	views      sync.Map // the open *view values, as keys
 
 	written   atomic.Int64 // the total size of the session's batches
 	sublevels atomic.Int32 // the depth of level 0, which grows when compactions fall behind
@@ -124,7 +124,7 @@ func (se *session) lastBatch(atLeast uint64) (uint64, error) {
 func (se *session) close() error {
 	se.guard.stop()
 	se.background.Wait()
-	se.endSnapshots(0, errSnapshotAborted)
+	se.endViews(0, errViewAborted)
 	err := se.db.Close()
 	se.guard.removeOrphans()
 	return cmp.Or(se.guard.err(), err)

@@ -2,31 +2,16 @@ package pebblestore
 
 import (
 	"bytes"
-	"fmt"
 	"io"
-	"os"
-	"sync"
-
-	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/internal/boltfile"
 )
 
-var (
-	errSnapshotAborted = fmt.Errorf("snapshot aborted because the store was closed or a write failed: %w", os.ErrClosed)
-	errSnapshotEvicted = fmt.Errorf("%w for the writes made during the backup", store.ErrFull)
-)
-
+// snapshot writes a view as a backup file.
 type snapshot struct {
-	store   *Store
-	session *session
-	size    int64
-	written int64 // session.written when the snapshot was taken
-
-	mu    sync.Mutex // held while view is read, but not while the caller's writer runs
-	view  *pebble.Snapshot
-	ended error // the reason why view is closed
+	view *view
+	size int64
 }
 
 // Snapshot returns a point-in-time view for a backup. It reads the whole store once to compute the
@@ -37,18 +22,17 @@ type snapshot struct {
 // store.ErrFull if writes need that space, and with os.ErrClosed if the store is closed or recovers
 // from a failed write.
 func (s *Store) Snapshot() (store.Snapshot, error) {
-	snap := &snapshot{store: s}
+	snap := new(snapshot)
 	err := s.read(func(se *session) error {
 		s.checkFiles(se) // a deleted file that is still open can be backed up
-		snap.session, snap.view, snap.written = se, se.db.NewSnapshot(), se.written.Load()
-		se.snapshots.Store(snap, nil)
+		snap.view = s.newView(se)
 		return nil
 	})
 	if err != nil {
 		return nil, s.wrap(err)
 	}
 	if snap.size, err = boltfile.Size(snap.scan); err != nil {
-		snap.end(err)
+		snap.view.end(err)
 		return nil, err
 	}
 	return snap, nil
@@ -61,16 +45,14 @@ func (s *snapshot) Size() int64 { return s.size }
 func (s *snapshot) WriteTo(w io.Writer) (int64, error) { return boltfile.Write(w, s.scan, s.size) }
 
 // Close implements store.Snapshot.
-func (s *snapshot) Close() error {
-	s.end(os.ErrClosed)
-	return nil
-}
+func (s *snapshot) Close() error { return s.view.Close() }
 
+// scan reads in chunks, so that a slow f cannot keep the store from ending the view.
 func (s *snapshot) scan(f func(key, value []byte) error) error {
 	for from := []byte(nil); ; {
 		pairs, err := s.readChunk(from)
 		if err != nil || len(pairs) == 0 {
-			return s.store.wrap(err)
+			return err
 		}
 		for _, p := range pairs {
 			if err := f(p.Key, p.Value); err != nil {
@@ -83,41 +65,16 @@ func (s *snapshot) scan(f func(key, value []byte) error) error {
 
 func (s *snapshot) readChunk(from []byte) (pairs []store.Op, err error) {
 	const chunkSize = 256 << 10
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.ended != nil {
-		return nil, s.ended
-	}
 	size := 0
-	_, err = s.session.scan(s.view, dataSpan(from, nil), false, func(key, value []byte) error {
+	err = s.view.Range(from, nil, func(key, value []byte) error {
 		pairs = append(pairs, store.Put(bytes.Clone(key), bytes.Clone(value)))
 		if size += len(key) + len(value) + opOverhead; size >= chunkSize {
 			return errStop
 		}
 		return nil
 	})
-	if err == errSessionFailed {
-		err = errSnapshotAborted
+	if err == errStop {
+		err = nil
 	}
 	return pairs, err
-}
-
-func (s *snapshot) end(reason error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.ended == nil {
-		s.ended = reason
-		_ = s.view.Close() // it cannot fail
-		s.session.snapshots.Delete(s)
-		s.session.reclaimed.Store(false)
-	}
-}
-
-// endSnapshots ends the snapshots since which at least minWritten bytes were written.
-func (se *session) endSnapshots(minWritten int64, reason error) {
-	for key := range se.snapshots.Range {
-		if s := key.(*snapshot); se.written.Load()-s.written >= minWritten {
-			s.end(reason)
-		}
-	}
 }

@@ -46,7 +46,7 @@ func (s *Store) admit(ops []store.Op, size int64) error {
 		return nil
 	}
 	if s.session != nil {
-		s.session.endSnapshots(s.reserve.unit, errSnapshotEvicted)
+		s.session.endViews(s.reserve.unit, errViewEvicted)
 	}
 	if size <= smallBatch && left >= target-2*s.reserve.floor() || left >= s.reserve.floor() && s.session != nil && s.session.shrinks(ops) {
 		return nil

@@ -30,6 +30,7 @@ func Run(t *testing.T, open Open) {
 	t.Run("again", func(t *testing.T) { testAgain(t, open) })
 	t.Run("model", func(t *testing.T) { testModel(t, open) })
 	t.Run("stop", func(t *testing.T) { testStop(t, open) })
+	t.Run("view", func(t *testing.T) { testView(t, open) })
 }
 
 func apply(t *testing.T, s store.Store, ops ...store.Op) {
@@ -189,5 +190,33 @@ func testStop(t *testing.T, open Open) {
 	err := s.Range(nil, nil, func(_, _ []byte) error { calls++; return enough })
 	if !errors.Is(err, enough) || calls != 1 {
 		t.Errorf("got %v after %d calls, want the callback's error after 1", err, calls)
+	}
+}
+
+// wrapper inherits the methods of a store.
+type wrapper struct{ store.Viewer }
+
+func testView(t *testing.T, open Open) {
+	s, _ := open(t)
+	defer closed(t, s)
+	apply(t, s, put("a=1"), put("b=2"), put("c=3"))
+	v, err := store.OpenView(s)
+	if errors.Is(err, errors.ErrUnsupported) {
+		return // views are optional
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	apply(t, s, put("a=new"), store.DeleteRange([]byte("b"), nil), put("d=4"))
+	want(t, "the view", dumpBy(t, "", "", v.Range), "a=1 b=2 c=3 ")
+	want(t, "the view backward", dumpBy(t, "a", "c", v.RangeBack), "b=2 a=1 ")
+	want(t, "a deleted key", dumpBy(t, "b", "b\x00", v.Range), "b=2 ")
+	want(t, "a later key", dumpBy(t, "d", "d\x00", v.Range), "")
+	want(t, "the store", dump(t, s, "", ""), "a=new d=4 ")
+	if err := errors.Join(v.Close(), v.Close()); err != nil {
+		t.Error(err)
+	}
+	if _, err := store.OpenView(wrapper{s.(store.Viewer)}); !errors.Is(err, errors.ErrUnsupported) {
+		t.Errorf("view of a wrapper: got %v, want errors.ErrUnsupported", err)
 	}
 }
