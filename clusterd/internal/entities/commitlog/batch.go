@@ -61,7 +61,7 @@ func supersedes(ch, last *durablepb.Change) bool { return onlyState(ch) && onlyS
 // onlyState reports whether a change is a new state and nothing else. One that sends or takes a message
 // must keep its place among the changes of other entities.
 func onlyState(ch *durablepb.Change) bool {
-	return ch.GetReplace() && ch.Taken == nil && len(ch.Timers)+len(ch.Sends) == 0
+	return ch.GetReplace() && ch.Taken == nil && len(ch.Timers)+len(ch.Sends)+len(ch.Maps) == 0
 }
 
 // onlyEvents reports whether a change adds events and does nothing else.

@@ -117,12 +117,13 @@ type Change struct {
 	Events  []*Event               `protobuf:"bytes,6,rep,name=events,proto3" json:"events,omitempty"`
 	// A snapshot that is too large for one command comes in parts, the first one
 	// marked. With the last part it replaces the oldest events; folds says how many.
-	Part          []byte   `protobuf:"bytes,7,opt,name=part,proto3" json:"part,omitempty"`
-	First         bool     `protobuf:"varint,8,opt,name=first,proto3" json:"first,omitempty"`
-	Folds         uint32   `protobuf:"varint,9,opt,name=folds,proto3" json:"folds,omitempty"`   // 0: more parts follow
-	Timers        []*Timer `protobuf:"bytes,10,rep,name=timers,proto3" json:"timers,omitempty"` // set, or cancelled
-	Sends         []*Send  `protobuf:"bytes,11,rep,name=sends,proto3" json:"sends,omitempty"`   // to other entities
-	Taken         *Taken   `protobuf:"bytes,12,opt,name=taken,proto3" json:"taken,omitempty"`   // the message was sent by another entity
+	Part          []byte       `protobuf:"bytes,7,opt,name=part,proto3" json:"part,omitempty"`
+	First         bool         `protobuf:"varint,8,opt,name=first,proto3" json:"first,omitempty"`
+	Folds         uint32       `protobuf:"varint,9,opt,name=folds,proto3" json:"folds,omitempty"`   // 0: more parts follow
+	Timers        []*Timer     `protobuf:"bytes,10,rep,name=timers,proto3" json:"timers,omitempty"` // set, or cancelled
+	Sends         []*Send      `protobuf:"bytes,11,rep,name=sends,proto3" json:"sends,omitempty"`   // to other entities
+	Taken         *Taken       `protobuf:"bytes,12,opt,name=taken,proto3" json:"taken,omitempty"`   // the message was sent by another entity
+	Maps          []*MapChange `protobuf:"bytes,90,rep,name=maps,proto3" json:"maps,omitempty"`     // by name
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -237,6 +238,13 @@ func (x *Change) GetSends() []*Send {
 func (x *Change) GetTaken() *Taken {
 	if x != nil {
 		return x.Taken
+	}
+	return nil
+}
+
+func (x *Change) GetMaps() []*MapChange {
+	if x != nil {
+		return x.Maps
 	}
 	return nil
 }
@@ -1038,6 +1046,7 @@ type Entity struct {
 	Events        []*Event               `protobuf:"bytes,3,rep,name=events,proto3" json:"events,omitempty"`
 	Staged        [][]byte               `protobuf:"bytes,4,rep,name=staged,proto3" json:"staged,omitempty"` // parts of a snapshot whose last one is to come
 	Timers        []*Timer               `protobuf:"bytes,5,rep,name=timers,proto3" json:"timers,omitempty"` // by name
+	Maps          []*MapInfo             `protobuf:"bytes,90,rep,name=maps,proto3" json:"maps,omitempty"`    // by name
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1103,6 +1112,13 @@ func (x *Entity) GetStaged() [][]byte {
 func (x *Entity) GetTimers() []*Timer {
 	if x != nil {
 		return x.Timers
+	}
+	return nil
+}
+
+func (x *Entity) GetMaps() []*MapInfo {
+	if x != nil {
+		return x.Maps
 	}
 	return nil
 }
@@ -2092,14 +2108,14 @@ var File_pando_durable_durable_proto protoreflect.FileDescriptor
 
 const file_pando_durable_durable_proto_rawDesc = "" +
 	"\n" +
-	"\x1bpando/durable/durable.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/feed.proto\x1a\x19pando/durable/typed.proto\"\x86\x02\n" +
+	"\x1bpando/durable/durable.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/feed.proto\x1a\x18pando/durable/maps.proto\x1a\x19pando/durable/typed.proto\"\x86\x02\n" +
 	"\aCommand\x12\x10\n" +
 	"\x03run\x18\x01 \x01(\x04R\x03run\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x122\n" +
 	"\achanges\x18\x03 \x03(\v2\x18.pando.durable.v1.ChangeR\achanges\x129\n" +
 	"\tconfirmed\x18\x04 \x03(\v2\x1b.pando.durable.v1.ConfirmedR\tconfirmed\x126\n" +
 	"\x06ledger\x18\x05 \x01(\v2\x1e.pando.durable.v1.LedgerChangeR\x06ledger\x120\n" +
-	"\x04feed\x18\x06 \x01(\v2\x1c.pando.durable.v1.FeedChangeR\x04feed\"\xf3\x02\n" +
+	"\x04feed\x18\x06 \x01(\v2\x1c.pando.durable.v1.FeedChangeR\x04feed\"\xa4\x03\n" +
 	"\x06Change\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x16\n" +
@@ -2113,7 +2129,8 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x06timers\x18\n" +
 	" \x03(\v2\x17.pando.durable.v1.TimerR\x06timers\x12,\n" +
 	"\x05sends\x18\v \x03(\v2\x16.pando.durable.v1.SendR\x05sends\x12-\n" +
-	"\x05taken\x18\f \x01(\v2\x17.pando.durable.v1.TakenR\x05taken\"\x96\x01\n" +
+	"\x05taken\x18\f \x01(\v2\x17.pando.durable.v1.TakenR\x05taken\x12/\n" +
+	"\x04maps\x18Z \x03(\v2\x1b.pando.durable.v1.MapChangeR\x04maps\"\x96\x01\n" +
 	"\x04Send\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x0e\n" +
@@ -2174,13 +2191,14 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	" \x03(\v2\x1b.pando.durable.v1.FeedEntryR\ahistory\"P\n" +
 	"\x04Kind\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x124\n" +
-	"\bentities\x18\x02 \x03(\v2\x18.pando.durable.v1.EntityR\bentities\"\xb7\x01\n" +
+	"\bentities\x18\x02 \x03(\v2\x18.pando.durable.v1.EntityR\bentities\"\xe6\x01\n" +
 	"\x06Entity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x19\n" +
 	"\x05state\x18\x02 \x01(\fH\x00R\x05state\x88\x01\x01\x12/\n" +
 	"\x06events\x18\x03 \x03(\v2\x17.pando.durable.v1.EventR\x06events\x12\x16\n" +
 	"\x06staged\x18\x04 \x03(\fR\x06staged\x12/\n" +
-	"\x06timers\x18\x05 \x03(\v2\x17.pando.durable.v1.TimerR\x06timersB\b\n" +
+	"\x06timers\x18\x05 \x03(\v2\x17.pando.durable.v1.TimerR\x06timers\x12-\n" +
+	"\x04maps\x18Z \x03(\v2\x19.pando.durable.v1.MapInfoR\x04mapsB\b\n" +
 	"\x06_state\"\\\n" +
 	"\x04Hard\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\x04R\x05group\x12\x12\n" +
@@ -2293,9 +2311,11 @@ var file_pando_durable_durable_proto_goTypes = []any{
 	(*Foreign)(nil),      // 26: pando.durable.v1.Foreign
 	(*LedgerChange)(nil), // 27: pando.durable.v1.LedgerChange
 	(*FeedChange)(nil),   // 28: pando.durable.v1.FeedChange
-	(*Ledger)(nil),       // 29: pando.durable.v1.Ledger
-	(*FeedState)(nil),    // 30: pando.durable.v1.FeedState
-	(*FeedEntry)(nil),    // 31: pando.durable.v1.FeedEntry
+	(*MapChange)(nil),    // 29: pando.durable.v1.MapChange
+	(*Ledger)(nil),       // 30: pando.durable.v1.Ledger
+	(*FeedState)(nil),    // 31: pando.durable.v1.FeedState
+	(*FeedEntry)(nil),    // 32: pando.durable.v1.FeedEntry
+	(*MapInfo)(nil),      // 33: pando.durable.v1.MapInfo
 }
 var file_pando_durable_durable_proto_depIdxs = []int32{
 	1,  // 0: pando.durable.v1.Command.changes:type_name -> pando.durable.v1.Change
@@ -2306,37 +2326,39 @@ var file_pando_durable_durable_proto_depIdxs = []int32{
 	9,  // 5: pando.durable.v1.Change.timers:type_name -> pando.durable.v1.Timer
 	2,  // 6: pando.durable.v1.Change.sends:type_name -> pando.durable.v1.Send
 	3,  // 7: pando.durable.v1.Change.taken:type_name -> pando.durable.v1.Taken
-	2,  // 8: pando.durable.v1.Delivery.sends:type_name -> pando.durable.v1.Send
-	13, // 9: pando.durable.v1.Page.entities:type_name -> pando.durable.v1.Entity
-	5,  // 10: pando.durable.v1.Received.last:type_name -> pando.durable.v1.Confirmed
-	12, // 11: pando.durable.v1.Shard.kinds:type_name -> pando.durable.v1.Kind
-	2,  // 12: pando.durable.v1.Shard.sends:type_name -> pando.durable.v1.Send
-	8,  // 13: pando.durable.v1.Shard.received:type_name -> pando.durable.v1.Received
-	29, // 14: pando.durable.v1.Shard.ledger:type_name -> pando.durable.v1.Ledger
-	30, // 15: pando.durable.v1.Shard.feed_state:type_name -> pando.durable.v1.FeedState
-	31, // 16: pando.durable.v1.Shard.feed:type_name -> pando.durable.v1.FeedEntry
-	31, // 17: pando.durable.v1.Shard.history:type_name -> pando.durable.v1.FeedEntry
-	13, // 18: pando.durable.v1.Kind.entities:type_name -> pando.durable.v1.Entity
-	10, // 19: pando.durable.v1.Entity.events:type_name -> pando.durable.v1.Event
-	9,  // 20: pando.durable.v1.Entity.timers:type_name -> pando.durable.v1.Timer
-	19, // 21: pando.durable.v1.Packet.census:type_name -> pando.durable.v1.Census
-	19, // 22: pando.durable.v1.Packet.answer:type_name -> pando.durable.v1.Census
-	16, // 23: pando.durable.v1.Packet.charter:type_name -> pando.durable.v1.Charter
-	20, // 24: pando.durable.v1.Packet.rows:type_name -> pando.durable.v1.Rows
-	22, // 25: pando.durable.v1.Packet.plan:type_name -> pando.durable.v1.Plan
-	24, // 26: pando.durable.v1.Packet.move:type_name -> pando.durable.v1.Move
-	26, // 27: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
-	25, // 28: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
-	18, // 29: pando.durable.v1.Packet.express:type_name -> pando.durable.v1.Express
-	16, // 30: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
-	21, // 31: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
-	21, // 32: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
-	23, // 33: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
-	34, // [34:34] is the sub-list for method output_type
-	34, // [34:34] is the sub-list for method input_type
-	34, // [34:34] is the sub-list for extension type_name
-	34, // [34:34] is the sub-list for extension extendee
-	0,  // [0:34] is the sub-list for field type_name
+	29, // 8: pando.durable.v1.Change.maps:type_name -> pando.durable.v1.MapChange
+	2,  // 9: pando.durable.v1.Delivery.sends:type_name -> pando.durable.v1.Send
+	13, // 10: pando.durable.v1.Page.entities:type_name -> pando.durable.v1.Entity
+	5,  // 11: pando.durable.v1.Received.last:type_name -> pando.durable.v1.Confirmed
+	12, // 12: pando.durable.v1.Shard.kinds:type_name -> pando.durable.v1.Kind
+	2,  // 13: pando.durable.v1.Shard.sends:type_name -> pando.durable.v1.Send
+	8,  // 14: pando.durable.v1.Shard.received:type_name -> pando.durable.v1.Received
+	30, // 15: pando.durable.v1.Shard.ledger:type_name -> pando.durable.v1.Ledger
+	31, // 16: pando.durable.v1.Shard.feed_state:type_name -> pando.durable.v1.FeedState
+	32, // 17: pando.durable.v1.Shard.feed:type_name -> pando.durable.v1.FeedEntry
+	32, // 18: pando.durable.v1.Shard.history:type_name -> pando.durable.v1.FeedEntry
+	13, // 19: pando.durable.v1.Kind.entities:type_name -> pando.durable.v1.Entity
+	10, // 20: pando.durable.v1.Entity.events:type_name -> pando.durable.v1.Event
+	9,  // 21: pando.durable.v1.Entity.timers:type_name -> pando.durable.v1.Timer
+	33, // 22: pando.durable.v1.Entity.maps:type_name -> pando.durable.v1.MapInfo
+	19, // 23: pando.durable.v1.Packet.census:type_name -> pando.durable.v1.Census
+	19, // 24: pando.durable.v1.Packet.answer:type_name -> pando.durable.v1.Census
+	16, // 25: pando.durable.v1.Packet.charter:type_name -> pando.durable.v1.Charter
+	20, // 26: pando.durable.v1.Packet.rows:type_name -> pando.durable.v1.Rows
+	22, // 27: pando.durable.v1.Packet.plan:type_name -> pando.durable.v1.Plan
+	24, // 28: pando.durable.v1.Packet.move:type_name -> pando.durable.v1.Move
+	26, // 29: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
+	25, // 30: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
+	18, // 31: pando.durable.v1.Packet.express:type_name -> pando.durable.v1.Express
+	16, // 32: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
+	21, // 33: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
+	21, // 34: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
+	23, // 35: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
+	36, // [36:36] is the sub-list for method output_type
+	36, // [36:36] is the sub-list for method input_type
+	36, // [36:36] is the sub-list for extension type_name
+	36, // [36:36] is the sub-list for extension extendee
+	0,  // [0:36] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_durable_proto_init() }
@@ -2345,6 +2367,7 @@ func file_pando_durable_durable_proto_init() {
 		return
 	}
 	file_pando_durable_feed_proto_init()
+	file_pando_durable_maps_proto_init()
 	file_pando_durable_typed_proto_init()
 	file_pando_durable_durable_proto_msgTypes[13].OneofWrappers = []any{}
 	file_pando_durable_durable_proto_msgTypes[17].OneofWrappers = []any{

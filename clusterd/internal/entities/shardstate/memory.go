@@ -4,6 +4,7 @@ package shardstate
 const (
 	recordOverhead = 192 // the Record, its map entry, and the rounding of small allocations
 	eventOverhead  = 48  // the Message in Record.Events
+	mapOverhead    = 160 // the MapInfo in Record.Maps
 )
 
 // overhead returns the heap that a record occupies beyond its Size. r may be nil.
@@ -11,7 +12,7 @@ func (r *Record) overhead() int {
 	if r == nil {
 		return 0
 	}
-	return recordOverhead + eventOverhead*len(r.Events)
+	return recordOverhead + eventOverhead*len(r.Events) + mapOverhead*len(r.Maps)
 }
 
 // HeapBytes estimates the heap that the state occupies.

@@ -17,7 +17,7 @@ func (st *State) Partial() bool { return st.partial }
 
 // Load adds a stored entity to a partial state that does not hold it.
 func (st *State) Load(k Key, e *durablepb.Entity) {
-	st.putCached(k, &durablepb.Change{Kind: k.Kind, Id: k.ID, Replace: e.GetState() != nil, State: e.GetState(), Timers: e.GetTimers()})
+	st.putCached(k, &durablepb.Change{Kind: k.Kind, Id: k.ID, Replace: e.GetState() != nil, State: e.GetState(), Timers: e.GetTimers(), Maps: addMaps(e.GetMaps())})
 }
 
 // Evict removes an entity from a partial state, but not from its shard.

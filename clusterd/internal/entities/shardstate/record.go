@@ -22,6 +22,8 @@ type Record struct {
 	EventBytes int       // of the events
 	staged     [][]byte  // the parts so far of the snapshot that is on its way
 	Timers     []*Timer  // by name
+
+	Maps []*durablepb.MapInfo // by name; their items are only in the store
 }
 
 // Message is an event as it is stored.
@@ -46,7 +48,7 @@ func (r *Record) ApplyInPlace(ch *durablepb.Change) *Record {
 	switch {
 	case ch.GetDelete():
 		return nil
-	case !ch.GetReplace() && len(ch.GetEvents())+len(ch.GetPart())+len(ch.GetTimers()) == 0:
+	case !ch.GetReplace() && len(ch.GetEvents())+len(ch.GetPart())+len(ch.GetTimers())+len(ch.GetMaps()) == 0:
 		return r // it has only sent or taken a message
 	}
 	next := r
@@ -54,7 +56,7 @@ func (r *Record) ApplyInPlace(ch *durablepb.Change) *Record {
 		next = &Record{}
 	}
 	if ch.GetReplace() {
-		*next = Record{State: ch.GetState(), Timers: next.Timers}
+		*next = Record{State: ch.GetState(), Timers: next.Timers, Maps: next.Maps}
 		if next.State == nil {
 			next.State = []byte{}
 		}
@@ -73,9 +75,10 @@ func (r *Record) ApplyInPlace(ch *durablepb.Change) *Record {
 	next.stage(ch)
 	if len(ch.GetTimers()) > 0 {
 		next.applyTimers(Key{ch.GetKind(), ch.GetId()}, ch.GetTimers())
-		if next.State == nil && len(next.Events)+len(next.staged)+len(next.Timers) == 0 {
-			return nil // its last timer was all of it
-		}
+	}
+	next.Maps = ApplyMaps(next.Maps, ch.GetMaps())
+	if next.State == nil && len(next.Events)+len(next.staged)+len(next.Timers)+len(next.Maps) == 0 {
+		return nil // it consisted only of timers or maps
 	}
 	return next
 }
@@ -138,7 +141,7 @@ func (r *Record) Size(k Key) int {
 func (r *Record) Grows(ch *durablepb.Change) bool {
 	set := func(t *durablepb.Timer) bool { return t.GetSeq() != 0 }
 	switch {
-	case len(ch.GetSends()) > 0 || len(ch.GetEvents()) > 0 || slices.ContainsFunc(ch.GetTimers(), set):
+	case len(ch.GetSends()) > 0 || len(ch.GetEvents()) > 0 || slices.ContainsFunc(ch.GetTimers(), set) || slices.ContainsFunc(ch.GetMaps(), putsItems):
 		return true
 	case ch.GetReplace() && !ch.GetDelete():
 		return r == nil || len(ch.GetState()) > len(r.State)+r.EventBytes
@@ -172,7 +175,7 @@ func (r *Record) Clone() *Record {
 	if r == nil {
 		return nil
 	}
-	return &Record{State: r.State, Events: slices.Clip(r.Events), EventBytes: r.EventBytes, staged: slices.Clip(r.staged), Timers: r.Timers}
+	return &Record{State: r.State, Events: slices.Clip(r.Events), EventBytes: r.EventBytes, staged: slices.Clip(r.staged), Timers: r.Timers, Maps: r.Maps}
 }
 
 func Decode(ev Message) (proto.Message, error) {

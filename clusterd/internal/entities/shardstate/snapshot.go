@@ -54,7 +54,7 @@ func (f *Frozen) Message() *durablepb.Shard {
 	for _, k := range f.kinds {
 		kind := &durablepb.Kind{Name: k.name}
 		for i, id := range k.ids {
-			e := &durablepb.Entity{Id: id, State: k.records[i].State, Staged: k.records[i].staged}
+			e := &durablepb.Entity{Id: id, State: k.records[i].State, Staged: k.records[i].staged, Maps: k.records[i].Maps}
 			for _, ev := range k.records[i].Events {
 				e.Events = append(e.Events, &durablepb.Event{Type: ev.Type, Data: ev.Data})
 			}
@@ -99,9 +99,9 @@ func (st *State) PutAll(k *durablepb.Kind) error {
 		if at := int(slots.Of(e.GetId())) - int(st.first); at < 0 || at >= st.span {
 			return fmt.Errorf("shard: %w: %q", errForeignEntity, e.GetId())
 		}
-		bare := e.State == nil && len(e.GetEvents())+len(e.GetStaged())+len(e.GetTimers()) > 0
+		bare := e.State == nil && len(e.GetEvents())+len(e.GetStaged())+len(e.GetTimers())+len(e.GetMaps()) > 0
 		st.put(Key{k.GetName(), e.GetId()}, &durablepb.Change{
-			Kind: k.GetName(), Id: e.GetId(),
+			Kind: k.GetName(), Id: e.GetId(), Maps: addMaps(e.GetMaps()),
 			Replace: !bare, State: e.GetState(), Events: e.GetEvents(), Part: bytes.Join(e.GetStaged(), nil), Timers: e.GetTimers(),
 		})
 	}

@@ -41,9 +41,10 @@ func SplitState(state []byte) (version int, data []byte) {
 	return int(v), state[n:]
 }
 
-// Name is a version of a typed kind's state, an event, or a method that a timer, a task or a send refers to.
+// Name is a version of a typed kind's state, an event, a map, or a method that a timer, a task or a send refers to.
 type Name struct {
 	Kind, Method, Event string
+	Map                 string
 	Version             int
 }
 
@@ -64,6 +65,9 @@ func (st *State) countTyped(kind string, before, after *Record, ch *durablepb.Ch
 		}
 		if version, _ := SplitState(r.State); version != 0 {
 			st.names.add(Name{Kind: kind, Version: version}, n)
+		}
+		for _, m := range r.Maps {
+			st.names.add(Name{Kind: kind, Map: m.Name}, n)
 		}
 		if len(ch.Timers) == 0 && !ch.Delete {
 			return
