@@ -23,7 +23,7 @@ type health struct {
 
 // publishDiskStats is called by the disk's goroutine.
 func (dr *Driver) publishDiskStats(in storewriter.Stats) {
-	g := dr.meter.read(in)
+	g := dr.meter.read(in, dr.snapshots.Borrowed())
 	if was := dr.diskStats.Swap(&g); was == nil || !was.sameCondition(g) {
 		dr.put(g)
 	}
@@ -62,7 +62,7 @@ func (g diskStats) forGroups() multiraft.Room {
 // reach the disk before what is admitted now.
 func (dr *Driver) spaceForPackets() (free, keep int64) {
 	if stats := dr.diskStats.Load(); stats != nil && stats.reserve > 0 {
-		return max(stats.space.Free-int64(dr.snapshots.bytes), 1), min(stats.reserve/4, commitlog.BudgetBytes)
+		return max(stats.space.Free-dr.snapshots.Writing(), 1), min(stats.reserve/4, commitlog.BudgetBytes)
 	}
 	return 0, 0
 }
@@ -78,8 +78,7 @@ func (dr *Driver) manageSpace(now time.Time) {
 		largest = max(largest, dr.locals[i].size)
 	}
 	dr.meter.largestShard.Store(int64(largest))
-	dr.meter.borrowed.Add(-int64(dr.snapshots.ended[1]))
-	dr.snapshots.ended = [2]int{0, dr.snapshots.ended[0]}
+	dr.snapshots.Tick()
 	if stats.fullness == full {
 		free, _ := dr.spaceForPackets()
 		dr.input(now, multiraft.Shrink{Budget: uint64(free / 2)})

@@ -53,16 +53,15 @@ const (
 type meter struct {
 	last diskStats // owned by the writer's goroutine
 
-	// The loop sets these, in bytes.
+	// largestShard is the size of the largest legacy replica in bytes. The loop sets it.
 	largestShard atomic.Int64
-	borrowed     atomic.Int64 // by snapshots whose predecessors may not be deleted yet
 }
 
 // read classifies the disk, with hysteresis, so that a value at a limit does not flap. A nearly
 // full disk stays so until it has half as much room again, and a slow one until it is twice as
 // fast. Space that snapshots have borrowed does not make a disk full.
-func (m *meter) read(in storewriter.Stats) diskStats {
-	space, largestShard, borrowed := in.Space, m.largestShard.Load(), m.borrowed.Load()
+func (m *meter) read(in storewriter.Stats, borrowed int64) diskStats {
+	space, largestShard := in.Space, m.largestShard.Load()
 	g := diskStats{space: space, writeLatency: in.Latency}
 	if in.SpaceKnown {
 		total := space.Used + min(space.Free, 1<<60)

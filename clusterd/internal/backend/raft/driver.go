@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/backend/fitness/monitor"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities"
@@ -103,7 +104,7 @@ type Driver struct {
 	layout     layout.Layout
 	hold       outputHold
 	pause      pause
-	snapshots  snapshotQueue
+	snapshots  legacy.Snapshots
 	membership membership
 	bootstrap  bootstrap
 	recovery   recovery
@@ -163,7 +164,7 @@ type localShard struct {
 	// memory is the estimated memory that replica needs, in bytes.
 	memory int64
 	// incoming is the snapshot that is being received, or nil.
-	incoming *layout.IncomingSnapshot
+	incoming *legacy.IncomingSnapshot
 }
 
 // New reads the store, and creates the driver and its runtime. The driver starts with the node's
@@ -180,6 +181,7 @@ func New(cfg Config) (*Driver, error) {
 		membership: newMembership(),
 		pause:      newPause(cfg.Timing.LeaseFor),
 	}
+	dr.snapshots.Host = legacyHost{dr}
 	var err error
 	if dr.rt, err = entities.New(cfg.Config, dr); err != nil {
 		return nil, err
@@ -235,7 +237,7 @@ func (dr *Driver) loop() {
 		dr.drainReady(now)
 		dr.checkPause(now)
 		dr.publishLeases()
-		dr.startSnapshots(now)
+		dr.snapshots.Start(now)
 		due = timer.After(dr.nextWake().Sub(now))
 	}
 }
@@ -257,7 +259,7 @@ func (dr *Driver) step(now time.Time, item any) {
 		dr.input(now, multiraft.Persisted{Batch: in.batch})
 	case diskStats:
 		dr.handleDiskStats(now, in)
-	case snapshotWritten:
+	case multiraft.SnapshotReady:
 		dr.handleSnapshotWritten(now, in)
 	case identityWritten:
 		in.answer()
@@ -351,7 +353,7 @@ func (dr *Driver) stop(ctx context.Context, started bool) error {
 	close(dr.quit)
 	if started {
 		<-dr.ended
-		dr.snapshots.encoding.Wait()
+		dr.snapshots.Wait()
 	}
 	for i := range dr.ends {
 		dr.ends[i].Store(0)

@@ -128,8 +128,8 @@ func TestOneSnapshotOfAnIndex(t *testing.T) {
 		Installs:  []multiraft.Install{{SnapshotMeta: meta}},
 		Snapshots: []multiraft.SnapshotRequest{{Index: 5}}, // asked for before it came
 	})
-	dr.startSnapshots(time.Now())
-	dr.snapshots.encoding.Wait()
+	dr.snapshots.Start(time.Now())
+	dr.snapshots.Wait()
 	dr.writeAll()
 	if got, err := dr.readSnapshotPart(multiraft.SnapshotRead{Index: 10, Max: 100}); err != nil || !bytes.Equal(got, data) {
 		t.Errorf("the snapshot that others are sent is now %x, %v, want %x", got, err, data)

@@ -26,13 +26,6 @@ type (
 	}
 	// batchWritten tells that a batch of the groups is durable.
 	batchWritten struct{ batch uint64 }
-	// snapshotWritten is a snapshot that is durable.
-	snapshotWritten struct {
-		shard      uint32
-		index      uint64 // 0: it has failed
-		size       uint64
-		stateBytes int
-	}
 	// identityWritten tells that an identity is durable.
 	identityWritten struct{ answer func() }
 	// dataGivenUp tells that an operator has given up the data here.

@@ -58,10 +58,10 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 		dr.changeRole(r)
 	}
 	for _, r := range rd.Snapshots {
-		dr.queueSnapshot(r)
+		dr.snapshots.Request(r)
 	}
 	for _, shard := range rd.AwaitedSnapshots {
-		dr.snapshots.expedite(shard)
+		dr.snapshots.Expedite(shard)
 	}
 	for _, r := range rd.Reads {
 		dr.handleSnapshotRead(now, r)
@@ -93,19 +93,10 @@ func (dr *Driver) write(rd multiraft.Ready) {
 			dr.preload(int(w.Shard), w.Part)
 		}
 	}
-	dr.snapshots.noteLogged(ops)
+	dr.snapshots.NoteLogged(ops)
 	dr.hold.writing++
 	batch := rd.Batch
 	dr.disk.Put(storewriter.Job{Ops: ops, Sync: rd.Sync, GroupOf: layout.ShardOfKey, Done: func() { dr.put(batchWritten{batch}) }})
-}
-
-// preload decodes a part of a snapshot that is about to be stored.
-func (dr *Driver) preload(shard int, p *multiraft.StagedPart) {
-	l := &dr.locals[shard]
-	if p.Offset == 0 {
-		l.incoming = layout.NewIncomingSnapshot(p.Index, shardstate.New(dr.firstSlot(shard), dr.span()))
-	}
-	l.incoming.Add(p)
 }
 
 // handleInstall replaces a shard's state by a snapshot that is durable here.
@@ -230,28 +221,6 @@ const levelBits = 2
 // restarts than that take the numbers of the next term.
 const restartBits = 20
 
-// handleSnapshotRead gives the machine a piece of a snapshot.
-func (dr *Driver) handleSnapshotRead(now time.Time, r multiraft.SnapshotRead) {
-	data, err := dr.readSnapshotPart(r)
-	if err != nil {
-		dr.log.Warn("snapshot cannot be read", "shard", r.Shard, "error", err)
-		data = nil
-	}
-	dr.input(now, multiraft.SnapshotPart{Shard: r.Shard, Index: r.Index, To: r.To, Offset: r.Offset, Data: data})
-}
-
-// readSnapshotPart reads from the store. The snapshot need not be the current one: a newer one may have been
-// taken during its transfer.
-func (dr *Driver) readSnapshotPart(r multiraft.SnapshotRead) (data []byte, err error) {
-	for _, from := range []byte{layout.TakenHere, layout.Received} {
-		data, err = layout.ReadSnapshot(dr.cfg.Store, r.Shard, from, r.Index, r.Offset, r.Max)
-		if err != nil || len(data) > 0 {
-			break
-		}
-	}
-	return data, err
-}
-
 // ReadLog implements [multiraft.LogReader].
 func (dr *Driver) ReadLog(shard uint32, first, last uint64) []multiraft.Entry {
 	entries, err := layout.ReadEntries(dr.cfg.Store, shard, first, last)
@@ -259,12 +228,6 @@ func (dr *Driver) ReadLog(shard uint32, first, last uint64) []multiraft.Entry {
 		dr.log.Warn("log entries cannot be read; sending a snapshot instead", "shard", shard, "error", err)
 	}
 	return entries
-}
-
-// dropSnapshots deletes snapshots that nobody needs.
-func (dr *Driver) dropSnapshots(d multiraft.SnapshotDrop) {
-	ops := layout.DropParts(nil, d.Shard, d.Index, dr.layout.Current[d.Shard])
-	dr.disk.Put(storewriter.Job{Ops: ops, Frees: ops})
 }
 
 // reportFailure reports a replica that was stopped.

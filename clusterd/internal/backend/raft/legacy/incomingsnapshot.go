@@ -1,4 +1,4 @@
-package layout
+package legacy
 
 import (
 	"math"
@@ -16,7 +16,7 @@ import (
 // seconds for a million entities, in which no shard of the node would renew its lease. On another
 // goroutine the replica would count as up to date, and get the lead, before it has a state.
 //
-// It only saves time: whatever it cannot make out is left to [LoadState].
+// It only saves time: whatever it cannot make out is left to [layout.LoadState].
 type IncomingSnapshot struct {
 	Index   uint64
 	data    []byte // all parts so far

@@ -1,0 +1,88 @@
+package raft
+
+import (
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// This file connects package legacy to the driver.
+
+// legacyHost implements [legacy.Host].
+type legacyHost struct{ dr *Driver }
+
+func (h legacyHost) FullState(shard uint32) *shardstate.State  { return h.dr.State(int(shard)) }
+func (h legacyHost) Write(j storewriter.Job)                   { h.dr.disk.Put(j) }
+func (h legacyHost) SnapshotWritten(r multiraft.SnapshotReady) { h.dr.put(r) }
+
+func (h legacyHost) Replica(shard uint32) legacy.Replica {
+	l := &h.dr.locals[shard]
+	return legacy.Replica{Bytes: int64(l.size), Applied: l.applied, Stored: h.dr.layout.Current[shard].Index}
+}
+
+func (h legacyHost) Disk() legacy.Disk {
+	s := h.dr.diskStats.Load()
+	if s == nil {
+		return legacy.Disk{}
+	}
+	return legacy.Disk{Space: s.space, Reserve: s.reserve, Short: s.pressure > 0 || s.fullness != hasSpace, Full: s.fullness == full}
+}
+
+func (dr *Driver) handleSnapshotWritten(now time.Time, in multiraft.SnapshotReady) {
+	dr.snapshots.Finish(now, in)
+	dr.input(now, in)
+}
+
+// preload decodes a part of a snapshot that is about to be stored.
+func (dr *Driver) preload(shard int, p *multiraft.StagedPart) {
+	l := &dr.locals[shard]
+	if p.Offset == 0 {
+		l.incoming = legacy.NewIncomingSnapshot(p.Index, shardstate.New(dr.firstSlot(shard), dr.span()))
+	}
+	l.incoming.Add(p)
+}
+
+// handleSnapshotRead gives the machine a piece of a snapshot.
+func (dr *Driver) handleSnapshotRead(now time.Time, r multiraft.SnapshotRead) {
+	data, err := dr.readSnapshotPart(r)
+	if err != nil {
+		dr.log.Warn("snapshot cannot be read", "shard", r.Shard, "error", err)
+		data = nil
+	}
+	dr.input(now, multiraft.SnapshotPart{Shard: r.Shard, Index: r.Index, To: r.To, Offset: r.Offset, Data: data})
+}
+
+// readSnapshotPart reads from the store. The snapshot need not be the current one: a newer one may have been
+// taken during its transfer.
+func (dr *Driver) readSnapshotPart(r multiraft.SnapshotRead) (data []byte, err error) {
+	for _, from := range []byte{layout.TakenHere, layout.Received} {
+		data, err = layout.ReadSnapshot(dr.cfg.Store, r.Shard, from, r.Index, r.Offset, r.Max)
+		if err != nil || len(data) > 0 {
+			break
+		}
+	}
+	return data, err
+}
+
+// dropSnapshots deletes snapshots that nobody needs.
+func (dr *Driver) dropSnapshots(d multiraft.SnapshotDrop) {
+	ops := layout.DropParts(nil, d.Shard, d.Index, dr.layout.Current[d.Shard])
+	dr.disk.Put(storewriter.Job{Ops: ops, Frees: ops})
+}
+
+// dropOrphanedParts deletes what the last process left of unfinished and replaced snapshots. On a
+// full disk that is the room which the next snapshot needs.
+func (dr *Driver) dropOrphanedParts() {
+	var ops []store.Op
+	for _, st := range dr.stored {
+		ops = layout.DropParts(ops, st.Shard, 0, dr.layout.Current[st.Shard])
+	}
+	if len(ops) > 0 {
+		dr.disk.Put(storewriter.Job{Ops: ops, Frees: ops})
+	}
+}
