@@ -11,6 +11,7 @@ const (
 	Unchecked            // the host has just started
 	MissingTypes         // its program does not understand everything that is stored
 	Skewed               // its clock is far from the majority's
+	Unreadable           // its store is damaged, or reads of it fail
 )
 
 // Message is a probe or its reply. Times are wall clock readings, in nanoseconds since 1970.

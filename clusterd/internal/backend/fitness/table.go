@@ -28,6 +28,8 @@ const (
 type Table struct {
 	// Types is the result of this host's check of the stored types: Unchecked, Fit or MissingTypes.
 	Types Verdict
+	// Unreadable is set while this host cannot rely on reads of its store.
+	Unreadable bool
 
 	self         member.Node
 	hosts        map[member.Node]*hostState
@@ -63,6 +65,8 @@ func (t *Table) Peers() []member.Node { return t.peers }
 // Verdict returns this host's verdict.
 func (t *Table) Verdict() Verdict {
 	switch {
+	case t.Unreadable:
+		return Unreadable
 	case t.skewed:
 		return Skewed
 	case t.Types == Fit && !t.clockChecked:
@@ -95,8 +99,8 @@ func (t *Table) Stance(host member.Node, candidates []member.Node) Stance {
 	preferred := func(other member.Node) bool {
 		switch v := t.verdictOf(other); own {
 		case Unchecked:
-			return v != Skewed && t.isOlder(other, host)
-		case Skewed:
+			return v != Skewed && v != Unreadable && t.isOlder(other, host)
+		case Skewed, Unreadable:
 			return v == Fit || v == Unchecked
 		default:
 			return v == Fit

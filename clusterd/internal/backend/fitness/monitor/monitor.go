@@ -58,6 +58,17 @@ func (m *Monitor) TypesChecked(missing bool) {
 	m.node.ServiceHandle().Poke(serviceName)
 }
 
+// SetUnreadable records whether reads of this host's store fail. The next probe announces it. It is safe
+// for concurrent use, and m may be nil.
+func (m *Monitor) SetUnreadable(unreadable bool) {
+	if m == nil {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.table.Unreadable = unreadable
+}
+
 // Stance is like [fitness.Table.Stance], and is safe for concurrent use. A nil monitor lets all hosts serve.
 func (m *Monitor) Stance(host member.Node, candidates []member.Node) fitness.Stance {
 	if m == nil {
