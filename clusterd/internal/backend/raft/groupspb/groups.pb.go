@@ -189,6 +189,7 @@ type Beat struct {
 	Groups        []uint64               `protobuf:"varint,4,rep,packed,name=groups,proto3" json:"groups,omitempty"`
 	Terms         []uint64               `protobuf:"varint,5,rep,packed,name=terms,proto3" json:"terms,omitempty"`
 	Commits       []uint64               `protobuf:"varint,6,rep,packed,name=commits,proto3" json:"commits,omitempty"` // min(what the receiver has, what is committed)
+	Lags          []uint64               `protobuf:"varint,60,rep,packed,name=lags,proto3" json:"lags,omitempty"`      // how far below that index the log is still needed; empty if all are 0
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -261,6 +262,13 @@ func (x *Beat) GetTerms() []uint64 {
 func (x *Beat) GetCommits() []uint64 {
 	if x != nil {
 		return x.Commits
+	}
+	return nil
+}
+
+func (x *Beat) GetLags() []uint64 {
+	if x != nil {
+		return x.Lags
 	}
 	return nil
 }
@@ -339,6 +347,8 @@ type Item struct {
 	Recovery      *Recovery              `protobuf:"bytes,8,opt,name=recovery,proto3" json:"recovery,omitempty"`
 	RecoveryReply *RecoveryReply         `protobuf:"bytes,9,opt,name=recovery_reply,json=recoveryReply,proto3" json:"recovery_reply,omitempty"`
 	ShrinkRequest *ShrinkRequest         `protobuf:"bytes,10,opt,name=shrink_request,json=shrinkRequest,proto3" json:"shrink_request,omitempty"`
+	Stream        *Stream                `protobuf:"bytes,60,opt,name=stream,proto3" json:"stream,omitempty"`
+	StreamAck     *StreamAck             `protobuf:"bytes,61,opt,name=stream_ack,json=streamAck,proto3" json:"stream_ack,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -439,6 +449,20 @@ func (x *Item) GetRecoveryReply() *RecoveryReply {
 func (x *Item) GetShrinkRequest() *ShrinkRequest {
 	if x != nil {
 		return x.ShrinkRequest
+	}
+	return nil
+}
+
+func (x *Item) GetStream() *Stream {
+	if x != nil {
+		return x.Stream
+	}
+	return nil
+}
+
+func (x *Item) GetStreamAck() *StreamAck {
+	if x != nil {
+		return x.StreamAck
 	}
 	return nil
 }
@@ -621,6 +645,253 @@ func (x *Got) GetAgain() bool {
 	return false
 }
 
+// Stream is a message from the sender of a shard on rows: an offer, a part or the end.
+type Stream struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`   // of the leader that sends it
+	Id            uint64                 `protobuf:"varint,2,opt,name=id,proto3" json:"id,omitempty"`       // greater for each stream of a term
+	Acked         uint64                 `protobuf:"varint,3,opt,name=acked,proto3" json:"acked,omitempty"` // the number of parts that the sender no longer has
+	Offer         *Offer                 `protobuf:"bytes,4,opt,name=offer,proto3" json:"offer,omitempty"`
+	Part          uint64                 `protobuf:"varint,5,opt,name=part,proto3" json:"part,omitempty"` // the number of this part, from 1
+	Data          []byte                 `protobuf:"bytes,6,opt,name=data,proto3" json:"data,omitempty"`
+	Last          bool                   `protobuf:"varint,7,opt,name=last,proto3" json:"last,omitempty"`
+	End           bool                   `protobuf:"varint,8,opt,name=end,proto3" json:"end,omitempty"` // the sender has closed the view
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Stream) Reset() {
+	*x = Stream{}
+	mi := &file_pando_groups_groups_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Stream) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Stream) ProtoMessage() {}
+
+func (x *Stream) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_groups_groups_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Stream.ProtoReflect.Descriptor instead.
+func (*Stream) Descriptor() ([]byte, []int) {
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Stream) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *Stream) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Stream) GetAcked() uint64 {
+	if x != nil {
+		return x.Acked
+	}
+	return 0
+}
+
+func (x *Stream) GetOffer() *Offer {
+	if x != nil {
+		return x.Offer
+	}
+	return nil
+}
+
+func (x *Stream) GetPart() uint64 {
+	if x != nil {
+		return x.Part
+	}
+	return 0
+}
+
+func (x *Stream) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
+}
+
+func (x *Stream) GetLast() bool {
+	if x != nil {
+		return x.Last
+	}
+	return false
+}
+
+func (x *Stream) GetEnd() bool {
+	if x != nil {
+		return x.End
+	}
+	return false
+}
+
+// Offer describes the view that a stream carries.
+type Offer struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"` // of the last entry in the view
+	IndexTerm     uint64                 `protobuf:"varint,2,opt,name=index_term,json=indexTerm,proto3" json:"index_term,omitempty"`
+	Voters        []uint64               `protobuf:"varint,3,rep,packed,name=voters,proto3" json:"voters,omitempty"`
+	Learners      []uint64               `protobuf:"varint,4,rep,packed,name=learners,proto3" json:"learners,omitempty"`
+	Size          uint64                 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"` // an estimate, in bytes
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Offer) Reset() {
+	*x = Offer{}
+	mi := &file_pando_groups_groups_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Offer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Offer) ProtoMessage() {}
+
+func (x *Offer) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_groups_groups_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Offer.ProtoReflect.Descriptor instead.
+func (*Offer) Descriptor() ([]byte, []int) {
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Offer) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *Offer) GetIndexTerm() uint64 {
+	if x != nil {
+		return x.IndexTerm
+	}
+	return 0
+}
+
+func (x *Offer) GetVoters() []uint64 {
+	if x != nil {
+		return x.Voters
+	}
+	return nil
+}
+
+func (x *Offer) GetLearners() []uint64 {
+	if x != nil {
+		return x.Learners
+	}
+	return nil
+}
+
+func (x *Offer) GetSize() uint64 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+// StreamAck replies to an offer, and acknowledges durable parts.
+type StreamAck struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
+	Id            uint64                 `protobuf:"varint,2,opt,name=id,proto3" json:"id,omitempty"`
+	Parts         uint64                 `protobuf:"varint,3,opt,name=parts,proto3" json:"parts,omitempty"`     // how many the receiver has stored
+	Refused       bool                   `protobuf:"varint,4,opt,name=refused,proto3" json:"refused,omitempty"` // the receiver has no space, or has lost or rejected a part
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StreamAck) Reset() {
+	*x = StreamAck{}
+	mi := &file_pando_groups_groups_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StreamAck) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StreamAck) ProtoMessage() {}
+
+func (x *StreamAck) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_groups_groups_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StreamAck.ProtoReflect.Descriptor instead.
+func (*StreamAck) Descriptor() ([]byte, []int) {
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *StreamAck) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *StreamAck) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *StreamAck) GetParts() uint64 {
+	if x != nil {
+		return x.Parts
+	}
+	return 0
+}
+
+func (x *StreamAck) GetRefused() bool {
+	if x != nil {
+		return x.Refused
+	}
+	return false
+}
+
 // ShrinkRequest asks the leader for a snapshot that would free space on the sender's full disk.
 type ShrinkRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -631,7 +902,7 @@ type ShrinkRequest struct {
 
 func (x *ShrinkRequest) Reset() {
 	*x = ShrinkRequest{}
-	mi := &file_pando_groups_groups_proto_msgTypes[6]
+	mi := &file_pando_groups_groups_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -643,7 +914,7 @@ func (x *ShrinkRequest) String() string {
 func (*ShrinkRequest) ProtoMessage() {}
 
 func (x *ShrinkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[6]
+	mi := &file_pando_groups_groups_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -656,7 +927,7 @@ func (x *ShrinkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ShrinkRequest.ProtoReflect.Descriptor instead.
 func (*ShrinkRequest) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{6}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ShrinkRequest) GetMaxSize() uint64 {
@@ -677,7 +948,7 @@ type Gone struct {
 
 func (x *Gone) Reset() {
 	*x = Gone{}
-	mi := &file_pando_groups_groups_proto_msgTypes[7]
+	mi := &file_pando_groups_groups_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -689,7 +960,7 @@ func (x *Gone) String() string {
 func (*Gone) ProtoMessage() {}
 
 func (x *Gone) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[7]
+	mi := &file_pando_groups_groups_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -702,7 +973,7 @@ func (x *Gone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gone.ProtoReflect.Descriptor instead.
 func (*Gone) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{7}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Gone) GetTerm() uint64 {
@@ -722,7 +993,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_pando_groups_groups_proto_msgTypes[8]
+	mi := &file_pando_groups_groups_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -734,7 +1005,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[8]
+	mi := &file_pando_groups_groups_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -747,7 +1018,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{8}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Ask) GetTerm() uint64 {
@@ -770,7 +1041,7 @@ type Recovery struct {
 
 func (x *Recovery) Reset() {
 	*x = Recovery{}
-	mi := &file_pando_groups_groups_proto_msgTypes[9]
+	mi := &file_pando_groups_groups_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -782,7 +1053,7 @@ func (x *Recovery) String() string {
 func (*Recovery) ProtoMessage() {}
 
 func (x *Recovery) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[9]
+	mi := &file_pando_groups_groups_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -795,7 +1066,7 @@ func (x *Recovery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recovery.ProtoReflect.Descriptor instead.
 func (*Recovery) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{9}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Recovery) GetBoot() uint64 {
@@ -845,7 +1116,7 @@ type RecoveryReply struct {
 
 func (x *RecoveryReply) Reset() {
 	*x = RecoveryReply{}
-	mi := &file_pando_groups_groups_proto_msgTypes[10]
+	mi := &file_pando_groups_groups_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -857,7 +1128,7 @@ func (x *RecoveryReply) String() string {
 func (*RecoveryReply) ProtoMessage() {}
 
 func (x *RecoveryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[10]
+	mi := &file_pando_groups_groups_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -870,7 +1141,7 @@ func (x *RecoveryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveryReply.ProtoReflect.Descriptor instead.
 func (*RecoveryReply) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{10}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *RecoveryReply) GetBoot() uint64 {
@@ -968,18 +1239,19 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\aexpress\x18\r \x01(\bR\aexpress\x12\x1f\n" +
 	"\vmemory_full\x18\x0e \x01(\bR\n" +
 	"memoryFull\x12\x1c\n" +
-	"\treluctant\x18\x0f \x01(\bR\treluctant\"\x90\x01\n" +
+	"\treluctant\x18\x0f \x01(\bR\treluctant\"\xa4\x01\n" +
 	"\x04Beat\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x16\n" +
 	"\x06shards\x18\x03 \x03(\rR\x06shards\x12\x16\n" +
 	"\x06groups\x18\x04 \x03(\x04R\x06groups\x12\x14\n" +
 	"\x05terms\x18\x05 \x03(\x04R\x05terms\x12\x18\n" +
-	"\acommits\x18\x06 \x03(\x04R\acommits\"H\n" +
+	"\acommits\x18\x06 \x03(\x04R\acommits\x12\x12\n" +
+	"\x04lags\x18< \x03(\x04R\x04lags\"H\n" +
 	"\x04Echo\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x16\n" +
-	"\x06shards\x18\x03 \x03(\rR\x06shards\"\xb1\x03\n" +
+	"\x06shards\x18\x03 \x03(\rR\x06shards\"\x9d\x04\n" +
 	"\x04Item\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\x04R\x05group\x12\x12\n" +
@@ -991,7 +1263,10 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\brecovery\x18\b \x01(\v2\x19.pando.groups.v1.RecoveryR\brecovery\x12E\n" +
 	"\x0erecovery_reply\x18\t \x01(\v2\x1e.pando.groups.v1.RecoveryReplyR\rrecoveryReply\x12E\n" +
 	"\x0eshrink_request\x18\n" +
-	" \x01(\v2\x1e.pando.groups.v1.ShrinkRequestR\rshrinkRequest\"\xdb\x01\n" +
+	" \x01(\v2\x1e.pando.groups.v1.ShrinkRequestR\rshrinkRequest\x12/\n" +
+	"\x06stream\x18< \x01(\v2\x17.pando.groups.v1.StreamR\x06stream\x129\n" +
+	"\n" +
+	"stream_ack\x18= \x01(\v2\x1a.pando.groups.v1.StreamAckR\tstreamAck\"\xdb\x01\n" +
 	"\x04Part\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x1d\n" +
@@ -1007,7 +1282,28 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x16\n" +
 	"\x06offset\x18\x03 \x01(\x04R\x06offset\x12\x14\n" +
-	"\x05again\x18\x04 \x01(\bR\x05again\"*\n" +
+	"\x05again\x18\x04 \x01(\bR\x05again\"\xbe\x01\n" +
+	"\x06Stream\x12\x12\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\x04R\x02id\x12\x14\n" +
+	"\x05acked\x18\x03 \x01(\x04R\x05acked\x12,\n" +
+	"\x05offer\x18\x04 \x01(\v2\x16.pando.groups.v1.OfferR\x05offer\x12\x12\n" +
+	"\x04part\x18\x05 \x01(\x04R\x04part\x12\x12\n" +
+	"\x04data\x18\x06 \x01(\fR\x04data\x12\x12\n" +
+	"\x04last\x18\a \x01(\bR\x04last\x12\x10\n" +
+	"\x03end\x18\b \x01(\bR\x03end\"\x84\x01\n" +
+	"\x05Offer\x12\x14\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x1d\n" +
+	"\n" +
+	"index_term\x18\x02 \x01(\x04R\tindexTerm\x12\x16\n" +
+	"\x06voters\x18\x03 \x03(\x04R\x06voters\x12\x1a\n" +
+	"\blearners\x18\x04 \x03(\x04R\blearners\x12\x12\n" +
+	"\x04size\x18\x05 \x01(\x04R\x04size\"_\n" +
+	"\tStreamAck\x12\x12\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\x04R\x02id\x12\x14\n" +
+	"\x05parts\x18\x03 \x01(\x04R\x05parts\x12\x18\n" +
+	"\arefused\x18\x04 \x01(\bR\arefused\"*\n" +
 	"\rShrinkRequest\x12\x19\n" +
 	"\bmax_size\x18\x01 \x01(\x04R\amaxSize\"\x1a\n" +
 	"\x04Gone\x12\x12\n" +
@@ -1047,7 +1343,7 @@ func file_pando_groups_groups_proto_rawDescGZIP() []byte {
 	return file_pando_groups_groups_proto_rawDescData
 }
 
-var file_pando_groups_groups_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_pando_groups_groups_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_pando_groups_groups_proto_goTypes = []any{
 	(*Packet)(nil),        // 0: pando.groups.v1.Packet
 	(*Beat)(nil),          // 1: pando.groups.v1.Beat
@@ -1055,11 +1351,14 @@ var file_pando_groups_groups_proto_goTypes = []any{
 	(*Item)(nil),          // 3: pando.groups.v1.Item
 	(*Part)(nil),          // 4: pando.groups.v1.Part
 	(*Got)(nil),           // 5: pando.groups.v1.Got
-	(*ShrinkRequest)(nil), // 6: pando.groups.v1.ShrinkRequest
-	(*Gone)(nil),          // 7: pando.groups.v1.Gone
-	(*Ask)(nil),           // 8: pando.groups.v1.Ask
-	(*Recovery)(nil),      // 9: pando.groups.v1.Recovery
-	(*RecoveryReply)(nil), // 10: pando.groups.v1.RecoveryReply
+	(*Stream)(nil),        // 6: pando.groups.v1.Stream
+	(*Offer)(nil),         // 7: pando.groups.v1.Offer
+	(*StreamAck)(nil),     // 8: pando.groups.v1.StreamAck
+	(*ShrinkRequest)(nil), // 9: pando.groups.v1.ShrinkRequest
+	(*Gone)(nil),          // 10: pando.groups.v1.Gone
+	(*Ask)(nil),           // 11: pando.groups.v1.Ask
+	(*Recovery)(nil),      // 12: pando.groups.v1.Recovery
+	(*RecoveryReply)(nil), // 13: pando.groups.v1.RecoveryReply
 }
 var file_pando_groups_groups_proto_depIdxs = []int32{
 	1,  // 0: pando.groups.v1.Packet.beat:type_name -> pando.groups.v1.Beat
@@ -1067,16 +1366,19 @@ var file_pando_groups_groups_proto_depIdxs = []int32{
 	3,  // 2: pando.groups.v1.Packet.items:type_name -> pando.groups.v1.Item
 	4,  // 3: pando.groups.v1.Item.part:type_name -> pando.groups.v1.Part
 	5,  // 4: pando.groups.v1.Item.got:type_name -> pando.groups.v1.Got
-	7,  // 5: pando.groups.v1.Item.gone:type_name -> pando.groups.v1.Gone
-	8,  // 6: pando.groups.v1.Item.ask:type_name -> pando.groups.v1.Ask
-	9,  // 7: pando.groups.v1.Item.recovery:type_name -> pando.groups.v1.Recovery
-	10, // 8: pando.groups.v1.Item.recovery_reply:type_name -> pando.groups.v1.RecoveryReply
-	6,  // 9: pando.groups.v1.Item.shrink_request:type_name -> pando.groups.v1.ShrinkRequest
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	10, // 5: pando.groups.v1.Item.gone:type_name -> pando.groups.v1.Gone
+	11, // 6: pando.groups.v1.Item.ask:type_name -> pando.groups.v1.Ask
+	12, // 7: pando.groups.v1.Item.recovery:type_name -> pando.groups.v1.Recovery
+	13, // 8: pando.groups.v1.Item.recovery_reply:type_name -> pando.groups.v1.RecoveryReply
+	9,  // 9: pando.groups.v1.Item.shrink_request:type_name -> pando.groups.v1.ShrinkRequest
+	6,  // 10: pando.groups.v1.Item.stream:type_name -> pando.groups.v1.Stream
+	8,  // 11: pando.groups.v1.Item.stream_ack:type_name -> pando.groups.v1.StreamAck
+	7,  // 12: pando.groups.v1.Stream.offer:type_name -> pando.groups.v1.Offer
+	13, // [13:13] is the sub-list for method output_type
+	13, // [13:13] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_pando_groups_groups_proto_init() }
@@ -1090,7 +1392,7 @@ func file_pando_groups_groups_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_groups_groups_proto_rawDesc), len(file_pando_groups_groups_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   11,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -40,7 +40,12 @@ func (g *group) write(w Write) {
 func (g *group) handleStorageAppend(msg *raftpb.Message, sync bool) {
 	var w Write
 	if s := msg.GetSnapshot(); s != nil && !raft.IsEmptySnap(s) {
-		meta := g.snapshotReceiver.meta // stepSnapshot has just passed it to the library
+		meta := g.stepped
+		if meta.Rows {
+			g.forgetStream()
+		} else {
+			g.discardStream()
+		}
 		w.Install = &meta
 		g.lastIndex, g.installingIndex = meta.Index, meta.Index
 		sync = true

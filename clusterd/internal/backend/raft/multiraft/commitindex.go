@@ -124,7 +124,7 @@ func (g *group) catchUpCandidate(msg *raftpb.Message) {
 	if term, err := g.storage.Term(msg.GetCommit()); err == nil && !g.recovering {
 		resp.Index, resp.LogTerm = msg.Commit, new(term)
 		resp.Entries, _ = g.storage.Entries(msg.GetCommit()+1, g.applied+1, uint64(g.m.cfg.Limits.MessageBytes))
-		if !g.loadEvicted(resp) {
+		if _, ok := g.loadEvicted(resp); !ok {
 			resp.Entries = nil
 		}
 	}

@@ -14,6 +14,8 @@ import (
 type compaction struct {
 	// snapshotRequested is set from the request for a snapshot until that is durable or has failed.
 	snapshotRequested bool
+	// snapshotInBatch is set while a Write.Taken or Write.Checkpoint is not yet durable.
+	snapshotInBatch bool
 	// snapshotRetryAt is the earliest time for the next request after a snapshot has failed.
 	snapshotRetryAt time.Time
 	// logBytes is the size of the applied entries after the snapshot, evicted or not. logBytesRetained
@@ -39,7 +41,7 @@ func (g *group) maybeCompact() {
 		g.recountLog()
 	}
 	needed := long && !g.m.cfg.Volatile && g.m.pressure == 0 || g.snapshotFreesSpace() || awaited
-	if needed && !g.snapshotRequested && !g.m.now.Before(g.snapshotRetryAt) &&
+	if needed && !g.held && !g.snapshotRequested && !g.m.now.Before(g.snapshotRetryAt) &&
 		g.applied > max(g.storage.snap.Index, g.installingIndex) {
 		g.snapshotRequested, g.storage.snapshotWanted = true, false
 		g.m.out.Snapshots = append(g.m.out.Snapshots, SnapshotRequest{Shard: g.shard, Index: g.applied})
@@ -108,7 +110,9 @@ func (m *Machine) handleResized(in Resized) error {
 	if g.stateBytes, g.stateBytesStale = in.Bytes, false; g.snapStateBytes < 0 {
 		g.snapStateBytes = in.Bytes
 	}
-	if g.snapshotFreesSpace() || m.cfg.Volatile && g.logIsLong() {
+	if g.onRows {
+		g.maybeCheckpoint()
+	} else if g.snapshotFreesSpace() || m.cfg.Volatile && g.logIsLong() {
 		m.markDirty(g)
 	}
 	return nil
@@ -117,7 +121,7 @@ func (m *Machine) handleResized(in Resized) error {
 // handleSnapshotReady stores the metadata of the shell's snapshot and compacts the stored log.
 func (m *Machine) handleSnapshotReady(in SnapshotReady) error {
 	g, err := m.group(in.Shard)
-	if err != nil {
+	if err != nil || g.onRows {
 		return err
 	}
 	g.snapshotRequested = false
@@ -141,7 +145,7 @@ func (m *Machine) handleSnapshotReady(in SnapshotReady) error {
 	meta := SnapshotMeta{Index: in.Index, Term: term, Voters: c.voters, Learners: c.learners, Size: in.Size}
 	base := g.compactIndex(in.Index, int(in.Size))
 	g.snapStateBytes = in.StateBytes
-	g.snapshotRequested = true // the log keeps its length until the write is durable
+	g.snapshotRequested, g.snapshotInBatch = true, true // the log keeps its length until the write is durable
 	g.write(Write{Taken: &meta, Compact: g.firstStoredIndex(base, in.Index)})
 	m.nextBatch.sync = true
 	m.nextBatch.afterWrites = append(m.nextBatch.afterWrites,
@@ -232,7 +236,7 @@ func (mem *member) updateMatch(match, last uint64, now time.Time) {
 // completeSnapshot switches to a local snapshot that has become durable. The entries applied since
 // its request may already call for the next one.
 func (g *group) completeSnapshot(meta SnapshotMeta, base uint64) {
-	g.snapshotRequested = false
+	g.snapshotRequested, g.snapshotInBatch = false, false
 	if g.rn == nil || meta.Index <= g.storage.snap.Index {
 		return
 	}

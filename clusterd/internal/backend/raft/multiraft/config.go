@@ -85,7 +85,8 @@ type Limits struct {
 	ApplyBytes int
 	// LogBytes bounds the log after the newest snapshot, including each entry's overhead. The machine
 	// asks for a new snapshot when the log exceeds both this and about the last snapshot's size. Default 4
-	// MiB over all Shards, for each at least 1 KiB and at most 64 KiB.
+	// MiB over all Shards, for each at least 1 KiB and at most 64 KiB. On rows, this much log makes a
+	// checkpoint due.
 	LogBytes int
 	// KeepEntries is how many entries before the newest snapshot stay in the
 	// log, so that a replica that was away for a moment resyncs by delta. They take
@@ -101,9 +102,9 @@ type Limits struct {
 	// cannot delay heartbeats for long. The last message may exceed it. Default 16 MiB.
 	ReadBytes int
 	// PartBytes is the size of a snapshot's parts and Window how many of them
-	// are under way. Defaults 64 KiB, 4.
+	// are under way. Defaults 64 KiB, 4. The shell chooses the size of a view's parts.
 	PartBytes, Window int
-	// Transfers bounds the snapshots that this node sends at one time, over all
+	// Transfers bounds the snapshots and views that this node sends at one time, over all
 	// shards. Default 2.
 	Transfers int
 	// PacketBytes is about how large a packet grows before a second one is

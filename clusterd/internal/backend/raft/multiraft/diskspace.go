@@ -1,6 +1,7 @@
 package multiraft
 
 import (
+	"slices"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -71,6 +72,15 @@ func (m *Machine) HasReserve(shard uint32) bool { return m.diskQuorum(shard, dis
 // Writable is like HasRoom, for disks that accept at least deletions. If it is false, a command and
 // all reads after it would wait until there is room.
 func (m *Machine) Writable(shard uint32) bool { return m.diskQuorum(shard, diskUnwritable) }
+
+// AllHaveRoom reports whether no responsive member of a shard has a full disk. It is valid only at
+// the primary.
+func (m *Machine) AllHaveRoom(shard uint32) bool {
+	g, err := m.group(shard)
+	return err == nil && !slices.ContainsFunc(g.members, func(mem member) bool {
+		return mem.disk(m) != diskOK && (mem.peer == nil || m.now.Sub(mem.peer.heardAt) < m.cfg.Timing.Lease)
+	})
+}
 
 func (m *Machine) diskQuorum(shard uint32, bad diskState) bool {
 	g, err := m.group(shard)
@@ -161,21 +171,27 @@ func isCatchUp(msg *raftpb.Message) bool {
 // admitWrite reports whether the entries or the snapshot part of an item fit on the disk. Leaders may
 // send more before they learn that it is full. New entries are admitted at least one message at a time.
 func (g *group) admitWrite(item *groupspb.Item, msg *raftpb.Message, in Receive) bool {
-	if in.Free == 0 || len(msg.GetEntries()) == 0 && item.Part == nil {
+	if in.Free == 0 || len(msg.GetEntries()) == 0 && item.Part == nil && item.Stream.GetPart() == 0 {
 		return true
 	}
-	size, waiting := int64(len(item.Raft)+len(item.Part.GetData())), g.m.unwritten+g.m.nextBatch.received
+	size, waiting := int64(len(item.Raft)+len(item.Part.GetData())+len(item.Stream.GetData())), g.m.unwritten+g.m.nextBatch.received
 	fits := waiting == 0 || waiting+size <= in.Free/4
 	switch {
-	case item.Part != nil && item.Part.Size <= g.storedBytes() && item.Part.Size-item.Part.Offset <= uint64(in.Free)/2:
-		// It frees more than it takes.
-	case item.Part != nil || isCatchUp(msg):
+	case item.Part != nil && g.freesSpace(item.Part.Size, item.Part.Size-item.Part.Offset, in):
+	case item.Stream != nil && g.incoming != nil && g.freesSpace(g.incoming.meta.Size, g.incoming.missingBytes(), in):
+	case item.Part != nil || item.Stream != nil || isCatchUp(msg):
 		fits = fits && waiting+size <= in.Free-in.KeepFree
 	}
 	if fits {
 		g.m.nextBatch.received += size
 	}
 	return fits
+}
+
+// freesSpace reports whether an incoming state is smaller than the replica, and its missing bytes fit
+// easily. It may then use the disk's reserve.
+func (g *group) freesSpace(size, missing uint64, in Receive) bool {
+	return size <= g.storedBytes() && missing <= uint64(in.Free)/2
 }
 
 // storedBytes is about the space that the replica takes.
@@ -226,6 +242,10 @@ func (g *group) handleShrinkRequest(from, maxSize uint64) {
 	}
 	encoding := max(0, int(snap.Size)-g.snapStateBytes)
 	switch {
+	case g.onRows:
+		if g.applied > mem.match && g.rowBytes() <= maxSize {
+			g.queueStream(from, true)
+		}
 	case snap.Index > mem.match && snap.Index >= g.storage.minSnapIndex && snap.Size <= maxSize:
 		g.sendSnapshot(from, true)
 	case g.applied > max(mem.match, snap.Index) && uint64(max(g.stateBytes, 0)+encoding) <= maxSize:
@@ -234,8 +254,8 @@ func (g *group) handleShrinkRequest(from, maxSize uint64) {
 	g.m.markDirty(g)
 }
 
-// snapshotPaused reports whether the receiver has no disk space or no memory for a snapshot.
-func (g *group) snapshotPaused(s *outgoingSnapshot) bool {
-	return g.member(s.to).awaitsMemory() ||
-		g.pausedForDisk(s.to, true) && (!s.shrinks || g.m.findPeer(s.to).disk == diskUnwritable)
+// lacksRoomForState reports whether a member has no disk space or no memory for a snapshot or a view.
+func (g *group) lacksRoomForState(to uint64, shrinks bool) bool {
+	return g.member(to).awaitsMemory() ||
+		g.pausedForDisk(to, true) && (!shrinks || g.m.findPeer(to).disk == diskUnwritable)
 }

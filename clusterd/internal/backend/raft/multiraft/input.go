@@ -100,7 +100,7 @@ type SnapshotReady struct {
 }
 
 // Resized reports the size of a shard's state after an Install or Apply. It lets a shard's storage
-// shrink after deletions, and is optional unless Room.Pressure is used.
+// shrink after deletions, and is optional unless Room.Pressure or rows are used.
 type Resized struct {
 	Shard uint32
 	Bytes int
@@ -156,6 +156,35 @@ type SnapshotPart struct {
 	Data []byte
 }
 
+// Converted reports that a shard's state is staged as rows. The replica takes no more snapshots. Its
+// next Write.Checkpoint switches the storage to rows, and a SnapshotDrop releases the old snapshots.
+type Converted struct{ Shard uint32 }
+
+// Checkpoint asks for a Write.Checkpoint of a shard on rows, as soon as none is held or in flight.
+type Checkpoint struct{ Shard uint32 }
+
+// Hold postpones a shard's checkpoints and snapshot requests, or ends that. An Install ends it too.
+type Hold struct {
+	Shard       uint32
+	Checkpoints bool
+}
+
+// ViewPart answers a ReadView.
+type ViewPart struct {
+	Shard uint32
+	ID    uint64
+	// Data is the next part of the view. The machine keeps it.
+	Data []byte
+	// Last is set if no part follows.
+	Last bool
+	// Failed is set if the view could not be opened or read. The transfer starts again later.
+	Failed bool
+}
+
+// StageFailed reports that a Write.Stage had invalid data, and aborts that transfer. The shell must
+// send it before it reports the write's batch.
+type StageFailed struct{ Shard uint32 }
+
 // Transfer asks the primary to hand the shard to another voter, as before a
 // node leaves. Refused with ErrNotPrimary; success shows as a Role.
 type Transfer struct {
@@ -182,6 +211,11 @@ func (Receive) input()       {}
 func (Persisted) input()     {}
 func (SnapshotReady) input() {}
 func (SnapshotPart) input()  {}
+func (Converted) input()     {}
+func (Checkpoint) input()    {}
+func (Hold) input()          {}
+func (ViewPart) input()      {}
+func (StageFailed) input()   {}
 func (Resized) input()       {}
 func (Hosts) input()         {}
 func (KnownTerm) input()     {}
@@ -202,18 +236,24 @@ type Stored struct {
 	// that was destroyed, of which Group, Term and Vote remain.
 	Snapshot SnapshotMeta
 	// Entries is the log in order, as far as it was written and not compacted.
-	// It begins at or before the entry that follows the snapshot.
+	// It begins at or before the entry that follows the snapshot. Entries up to a checkpoint are
+	// ignored, and need not be loaded.
 	Entries []Entry
 }
 
-// SnapshotMeta describes a snapshot.
+// SnapshotMeta describes a snapshot, a checkpoint or a view.
 type SnapshotMeta struct {
 	// Index and Term are those of the last entry in it.
 	Index, Term uint64
 	// Voters and Learners are the group's configuration at Index.
 	Voters, Learners []uint64
-	// Size is its length in bytes; 0 for the empty state of a new group.
+	// Size is its length in bytes; 0 for the empty state of a new group. For rows it is an
+	// estimate from Resized.
 	Size uint64
+	// Rows is set if the state is stored as rows.
+	Rows bool
+	// Retained summarizes the stored log up to a checkpoint. The shell stores it without reading it.
+	Retained []byte
 }
 
 // Kind distinguishes commands from configuration changes.

@@ -13,6 +13,8 @@ import (
 type leaderState struct {
 	// electedStamp is when this node became leader. Replies to earlier heartbeats do not count.
 	electedStamp int64
+	// floorAtElection is how much of the log a member is assumed to have until it replies.
+	floorAtElection uint64
 	// termStartIndex is the index of the first entry of this term, or 0 until that is appended.
 	termStartIndex uint64
 	// members holds the voters and learners of group.conf, sorted by id.
@@ -124,7 +126,7 @@ func (g *group) member(id uint64) *member {
 }
 
 func (g *group) becomeLeader() {
-	g.leaderState = leaderState{electedStamp: g.m.stamp()}
+	g.leaderState = leaderState{electedStamp: g.m.stamp(), floorAtElection: max(g.floor, g.storage.base.Index)}
 	at, _ := slices.BinarySearchFunc(g.m.leading, g, byShard)
 	g.m.leading = slices.Insert(g.m.leading, at, g)
 	g.syncProgress()
@@ -147,6 +149,7 @@ func (g *group) stopLeading() {
 		}
 	}
 	g.endSnapshotSends()
+	g.endStreams()
 	g.markLeaseDirty()
 	wait := g.m.cfg.Timing.Jitter // if no other leader appears by then, this log is the newest
 	if g.leaseReleased {
@@ -204,6 +207,8 @@ func (g *group) advanceLeader() {
 	g.reconcileConf()
 	g.advanceTransfer()
 	g.advanceSnapshotSends()
+	g.advanceStreams()
+	g.advanceFloor()
 }
 
 // quorumIndex is the highest index that a majority of voters has durably.

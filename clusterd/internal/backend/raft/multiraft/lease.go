@@ -41,6 +41,8 @@ type electionState struct {
 type groupHeartbeat struct {
 	shard               uint32
 	group, term, commit uint64
+	// lag is how far the leader's retention floor is below commit.
+	lag uint64
 }
 
 // bcastHeartbeats queues the heartbeats of all groups led here.
@@ -69,7 +71,11 @@ func (g *group) heartbeatFor(id uint64) (groupHeartbeat, bool) {
 	if mem == nil {
 		return groupHeartbeat{}, false
 	}
-	return groupHeartbeat{shard: g.shard, group: g.id, term: g.term, commit: min(mem.match, g.commit)}, true
+	hb := groupHeartbeat{shard: g.shard, group: g.id, term: g.term, commit: min(mem.match, g.commit)}
+	if g.onRows {
+		hb.lag = hb.commit - min(g.floor, hb.commit)
+	}
+	return hb, true
 }
 
 // handleHeartbeat handles one group's heartbeat and reports whether to acknowledge it.
@@ -95,6 +101,7 @@ func (m *Machine) handleHeartbeat(from uint64, hb groupHeartbeat) bool {
 		}
 	}
 	g.recordLeaderContact()
+	g.adoptFloor(hb.commit - min(hb.lag, hb.commit))
 	return true
 }
 

@@ -15,7 +15,8 @@ import (
 // LogReader reads entries back from a node's storage.
 type LogReader interface {
 	// ReadLog returns a shard's stored entries from first to last, inclusive, and the machine keeps
-	// them. It returns fewer if some were deleted or cannot be read.
+	// them. It returns fewer if some were deleted or cannot be read, and should stop after the first
+	// entry before the result outgrows a packet.
 	ReadLog(shard uint32, first, last uint64) []Entry
 }
 
@@ -34,10 +35,13 @@ func isStub(e *raftpb.Entry) bool { return e.GetType() == stubType }
 // applied entry stays: the library would take stubs at the end of the durable log for small entries,
 // and add more to their message.
 func (g *group) evictApplied() {
-	if cfg := &g.m.cfg; cfg.Log != nil && !cfg.Volatile {
+	if cfg := &g.m.cfg; g.m.evictsEntries() {
 		g.storage.evict(g.applied, cfg.Limits.CacheBytes/cfg.Shards)
 	}
 }
+
+// evictsEntries reports whether entries can be read back from the storage.
+func (m *Machine) evictsEntries() bool { return m.cfg.Log != nil && !m.cfg.Volatile }
 
 // evict removes the oldest entries before an index from memory, if they exceed limit bytes.
 func (st *storage) evict(before uint64, limit int) {
@@ -64,26 +68,35 @@ func (st *storage) stubs(lo, hi uint64) []*raftpb.Entry {
 	return stubs
 }
 
-// loadEvicted replaces the stubs in a message by stored entries. If it returns false the message must
-// be dropped, and the library retries after a heartbeat. If the entries are unreadable, that retry
-// sends a snapshot.
-func (g *group) loadEvicted(msg *raftpb.Message) bool {
-	stubs := msg.GetEntries()
-	if len(stubs) == 0 || !isStub(stubs[0]) {
-		return true
+// loadEvicted replaces the stubs at the start of a message by stored entries. The library could only
+// estimate their size, so the message ends with what one read returns, and rest continues it.
+//
+// If ok is false the message must be dropped, and the library retries after a heartbeat. If the
+// entries are unreadable, that retry sends a snapshot.
+func (g *group) loadEvicted(msg *raftpb.Message) (rest *raftpb.Message, ok bool) {
+	entries, stubs := msg.GetEntries(), 0
+	for stubs < len(entries) && isStub(entries[stubs]) {
+		stubs++
+	}
+	if stubs == 0 {
+		return nil, true
 	}
 	if g.m.logBytesRead >= g.m.cfg.Limits.ReadBytes {
-		return false
+		return nil, false
 	}
-	first := stubs[0].GetIndex()
-	stored := g.m.cfg.Log.ReadLog(g.shard, first, stubs[len(stubs)-1].GetIndex())
-	for i, stub := range stubs {
+	stored := g.m.cfg.Log.ReadLog(g.shard, entries[0].GetIndex(), entries[stubs-1].GetIndex())
+	n := min(max(len(stored), 1), stubs)
+	for i, stub := range entries[:n] {
 		if i >= len(stored) || stored[i].Index != stub.GetIndex() || stored[i].Term != stub.GetTerm() {
 			g.storage.lastUnreadable = max(g.storage.lastUnreadable, stub.GetIndex())
-			return false
+			return nil, false
 		}
-		stubs[i] = toRaft(stored[i])
-		g.m.logBytesRead += entrySize(stubs[i])
+		entries[i] = toRaft(stored[i])
+		g.m.logBytesRead += entrySize(entries[i])
 	}
-	return true
+	if msg.Entries = entries[:n]; n < len(entries) {
+		rest = &raftpb.Message{Type: msg.Type, From: msg.From, To: msg.To, Term: msg.Term, Commit: msg.Commit,
+			Index: entries[n-1].Index, LogTerm: entries[n-1].Term, Entries: entries[n:]}
+	}
+	return rest, true
 }

@@ -24,6 +24,7 @@ type Machine struct {
 	dirtyBuf        []*group // the previous dirty list, for reuse
 	timers          pqueue.Queue[*group]
 	snapshotRetries []*group // those whose snapshot could not be taken
+	dueCheckpoints  []*group // those whose checkpoint waits for a batch
 	dirtyLeases     []*group // those whose lease or room may have changed
 	peers           []*peer  // by id
 
@@ -32,6 +33,7 @@ type Machine struct {
 	lastBatch       uint64
 	writeTime       time.Duration // of the newest durable batch, with its wait for earlier ones
 	out             Ready
+	readyNumber     uint64 // of out, from 1
 
 	nextHeartbeatAt time.Time
 	writeCommitsAt  time.Time // when deferred commit indexes are stored; zero: there are none
@@ -39,7 +41,8 @@ type Machine struct {
 	memoryFull      bool      // see Memory
 	reluctance      Reluctance
 	plan            plan
-	activeSnapshots int // snapshots that this node is sending
+	activeSnapshots int // snapshots and views that this node is sending
+	streams
 	diskSpace
 	hostList
 
@@ -61,6 +64,8 @@ func New(cfg Config, stored []Stored) (*Machine, error) {
 		cfg:    cfg,
 		rng:    rand.New(rand.NewPCG(cfg.Seed, cfg.Self)),
 		groups: make([]*group, cfg.Shards),
+
+		readyNumber: 1,
 	}
 	m.plan.rows = make([]*PlanRow, cfg.Shards)
 	for _, s := range stored {
@@ -115,6 +120,16 @@ func (m *Machine) Step(now time.Time, in Input) error {
 		return nil
 	case SnapshotPart:
 		return m.handleSnapshotPart(in)
+	case Converted:
+		return m.handleConverted(in)
+	case Checkpoint:
+		return m.handleCheckpoint(in)
+	case Hold:
+		return m.handleHold(in)
+	case ViewPart:
+		return m.handleViewPart(in)
+	case StageFailed:
+		return m.handleStageFailed(in)
 	case Transfer:
 		return m.handleTransfer(in)
 	case Abandon:
@@ -164,6 +179,7 @@ func (m *Machine) Tick(now time.Time) {
 		m.setTimer(g, g.deadline)
 	}
 	m.retrySnapshots()
+	m.expireStreams()
 	m.flushCommits()
 	m.writeDeferredCommits()
 	if !m.nextHeartbeatAt.After(m.now) {
@@ -195,6 +211,9 @@ func (m *Machine) Ready() Ready {
 		}
 		m.closeBatch()
 	}
+	m.writeCheckpoints()
+	m.startStreams()
+	m.readyNumber++
 	m.nextBatch.received = 0 // what is left of it was ignored
 	m.logBytesRead = 0
 	m.flushPeers()
@@ -266,6 +285,12 @@ func (m *Machine) nextWake() time.Time {
 	for _, g := range m.snapshotRetries {
 		earliest(g.snapshotRetryAt)
 	}
+	for _, g := range m.dueCheckpoints {
+		earliest(g.checkpointAt)
+	}
+	for _, g := range m.receiving {
+		earliest(g.incoming.expiresAt)
+	}
 	return at
 }
 
@@ -296,6 +321,7 @@ func (m *Machine) handleCreate(in Create) error {
 			return ErrExists
 		}
 		s.Term, s.Vote = max(1, old.term), old.vote
+		old.discardStream()
 		m.timers.Remove(old)
 	}
 	s.Snapshot = SnapshotMeta{Index: 1, Term: 1, Voters: members}

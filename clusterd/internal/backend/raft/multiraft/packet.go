@@ -72,7 +72,7 @@ func (m *Machine) handleBeat(from uint64, b *groupspb.Beat) error {
 // echoOf returns the Echo for the heartbeats that handle accepts, nil if there are none.
 func (m *Machine) echoOf(from uint64, b *groupspb.Beat, handle func(from uint64, hb groupHeartbeat) bool) (_ *groupspb.Echo, err error) {
 	n := len(b.GetShards())
-	if n == 0 || n > m.cfg.Shards || len(b.Groups) != n || len(b.Terms) != n || len(b.Commits) != n {
+	if n == 0 || n > m.cfg.Shards || len(b.Groups) != n || len(b.Terms) != n || len(b.Commits) != n || len(b.Lags) != 0 && len(b.Lags) != n {
 		return nil, ErrPacket
 	}
 	echo := &groupspb.Echo{Boot: b.Boot, Stamp: b.Stamp, Shards: make([]uint32, 0, n)}
@@ -84,7 +84,11 @@ func (m *Machine) echoOf(from uint64, b *groupspb.Beat, handle func(from uint64,
 		if b.Terms[i] == 0 {
 			return nil, ErrPacket
 		}
-		if handle(from, groupHeartbeat{shard, b.Groups[i], b.Terms[i], b.Commits[i]}) {
+		hb := groupHeartbeat{shard: shard, group: b.Groups[i], term: b.Terms[i], commit: b.Commits[i]}
+		if len(b.Lags) > 0 {
+			hb.lag = b.Lags[i]
+		}
+		if handle(from, hb) {
 			echo.Shards = append(echo.Shards, encodeShardDelta(shard, prev))
 			prev = int(shard)
 		}
@@ -142,7 +146,7 @@ func (m *Machine) handleItem(in Receive, item *groupspb.Item) error {
 		}
 	}
 	g := m.groups[item.Shard]
-	if g == nil && (msg != nil && msg.GetType() == raftpb.MsgApp || item.Part != nil || item.Recovery != nil) {
+	if g == nil && (msg != nil && msg.GetType() == raftpb.MsgApp || item.Part != nil || item.Stream.GetOffer() != nil || item.Recovery != nil) {
 		g = m.openBlank(item.Shard, item.Group)
 	}
 	if g == nil {
@@ -163,6 +167,10 @@ func (m *Machine) handleItem(in Receive, item *groupspb.Item) error {
 		return g.handlePart(from, item.Part)
 	case item.Got != nil:
 		return g.handlePartAck(from, item.Got)
+	case item.Stream != nil:
+		return g.handleStream(in, item.Stream)
+	case item.StreamAck != nil:
+		return g.handleStreamAck(from, item.StreamAck)
 	case item.ShrinkRequest != nil:
 		g.handleShrinkRequest(from, item.ShrinkRequest.MaxSize)
 		return nil

@@ -113,11 +113,14 @@ func (g *group) send(msg *raftpb.Message) {
 		if len(msg.GetEntries()) > 0 && (g.pausedForDisk(msg.GetTo(), isCatchUp(msg)) || g.dedupAppend(msg)) || g.maybeDelayCommit(msg) {
 			return // as if it was lost: the library retries after each heartbeat
 		}
-		if !g.loadEvicted(msg) {
-			return
-		}
 	}
-	g.enqueue(msg.GetTo(), queuedItem{new(groupspb.Item), msg, proto.Size(msg)})
+	for msg != nil {
+		rest, ok := g.loadEvicted(msg)
+		if ok {
+			g.enqueue(msg.GetTo(), queuedItem{new(groupspb.Item), msg, proto.Size(msg)})
+		}
+		msg = rest
+	}
 }
 
 // dedupAppend reports whether the same entries are already in flight, and otherwise records them.
@@ -208,7 +211,12 @@ func (m *Machine) buildBeat(to uint64, groups []*group) *groupspb.Beat {
 		b.Shards = append(b.Shards, encodeShardDelta(hb.shard, prev))
 		b.Groups = append(b.Groups, hb.group)
 		b.Terms = append(b.Terms, hb.term)
-		b.Commits = append(b.Commits, hb.commit)
+		if hb.lag > 0 && b.Lags == nil {
+			b.Lags = make([]uint64, len(b.Commits), n)
+		}
+		if b.Commits = append(b.Commits, hb.commit); b.Lags != nil {
+			b.Lags = append(b.Lags, hb.lag)
+		}
 		prev = int(hb.shard)
 	}
 	if prev < 0 {

@@ -67,6 +67,10 @@ type group struct {
 	snapshotSender
 	compaction
 	snapshotReceiver
+	checkpointer
+	retention
+	streamSender
+	streamReceiver
 }
 
 // conf is a group's configuration and the index of the entry that made it.
@@ -85,6 +89,7 @@ func (m *Machine) openGroup(s Stored) (*group, error) {
 	g := &group{m: m, shard: s.Shard, id: s.Group}
 	g.recovering = m.cfg.Copied && !m.without.recovery
 	g.stateBytes, g.snapStateBytes = -1, -1
+	g.onRows = s.Snapshot.Rows
 	m.groups[s.Shard] = g
 	var err error
 	if g.storage, err = loadStorage(s); err != nil {
@@ -155,6 +160,7 @@ func (g *group) failOnPanic(f func()) {
 // fail stops the replica until the next start.
 func (g *group) fail(err error) {
 	g.stopLeading()
+	g.discardStream()
 	g.rn, g.state, g.lead = nil, raft.StateFollower, 0
 	g.m.timers.Remove(g)
 	g.publishRoleAndRow()
@@ -191,7 +197,11 @@ func (g *group) drainReady() {
 		g.advanceLeader()
 		g.markLeaseDirty()
 	}
-	g.maybeCompact()
+	if g.onRows {
+		g.maybeCheckpoint()
+	} else {
+		g.maybeCompact()
+	}
 	g.evictApplied()
 	g.publishRoleAndRow()
 }
@@ -237,6 +247,7 @@ func (g *group) setSoftState(lead uint64, state raft.StateType) {
 // handleStorageApply hands committed entries to the shell. They count as applied at once, since the
 // shell applies them in order.
 func (g *group) handleStorageApply(msg *raftpb.Message) {
+	g.noteApplying()
 	for _, e := range msg.GetEntries() {
 		g.applied = e.GetIndex()
 		g.logBytes += entrySize(e)

@@ -20,7 +20,9 @@ type storage struct {
 	// base is the entry before the first one of the log. Only its index and term are set.
 	// Invariant: base.Index <= snap.Index, unless the storage is volatile.
 	base Entry
-	// evicted describes the entries after base that are only on disk. All of them are applied.
+	// retained describes the entries from base to the last checkpoint, which are only on disk.
+	retained []termRun
+	// evicted describes the entries after the retained ones that are only on disk. All of them are applied.
 	evicted []evictedEntry
 	// log holds the entries after the evicted ones, without gaps.
 	log []*raftpb.Entry
@@ -43,14 +45,19 @@ type storage struct {
 func loadStorage(s Stored) (*storage, error) {
 	st := &storage{snap: s.Snapshot, base: Entry{Index: s.Snapshot.Index, Term: s.Snapshot.Term}}
 	entries := s.Entries
-	if len(entries) > 0 && entries[0].Index <= s.Snapshot.Index {
+	if s.Snapshot.Rows {
+		st.retain(decodeRetained(s.Snapshot))
+		for len(entries) > 0 && entries[0].Index <= s.Snapshot.Index {
+			entries = entries[1:]
+		}
+	} else if len(entries) > 0 && entries[0].Index <= s.Snapshot.Index {
 		st.base, entries = Entry{Index: entries[0].Index, Term: entries[0].Term}, entries[1:]
 	}
 	if term := max(s.Term, s.Snapshot.Term); term != 0 {
 		st.hardState = &raftpb.HardState{Term: new(term), Vote: new(s.Vote), Commit: new(max(s.Commit, s.Snapshot.Index))}
 	}
-	for prev, i := st.base, 0; i < len(entries); i++ {
-		e := entries[i]
+	prev := Entry{Index: st.lastIndex(), Term: st.termAt(st.lastIndex())}
+	for _, e := range entries {
 		if e.Index != prev.Index+1 || e.Term < prev.Term {
 			return nil, fmt.Errorf("%w: stored entry %d of term %d cannot follow entry %d of term %d", ErrBroken, e.Index, e.Term, prev.Index, prev.Term)
 		}
@@ -79,7 +86,7 @@ func fromRaft(e *raftpb.Entry) Entry {
 func (st *storage) lastIndex() uint64 { return st.firstCached() + uint64(len(st.log)) - 1 }
 
 // firstCached is the index of log[0].
-func (st *storage) firstCached() uint64 { return st.base.Index + uint64(len(st.evicted)) + 1 }
+func (st *storage) firstCached() uint64 { return st.lastRetained() + uint64(len(st.evicted)) + 1 }
 
 func (st *storage) push(e *raftpb.Entry) {
 	st.log = append(st.log, e)
@@ -132,7 +139,10 @@ func (st *storage) advanceSnapshot(meta SnapshotMeta) {
 
 // bytesBetween returns the size of the log's entries after one index, up to and including another.
 func (st *storage) bytesBetween(after, upTo uint64) (size int) {
-	for i := max(after, st.base.Index) + 1; i <= upTo; i++ {
+	for _, r := range st.retained {
+		size += max(r.bytesUpTo(upTo)-r.bytesUpTo(after), 0)
+	}
+	for i := max(after, st.lastRetained()) + 1; i <= upTo; i++ {
 		size += entryStorageOverhead + st.dataSizeAt(i)
 	}
 	return size
@@ -140,30 +150,38 @@ func (st *storage) bytesBetween(after, upTo uint64) (size int) {
 
 // dataSizeAt returns the size of the data of an entry that is in the log.
 func (st *storage) dataSizeAt(i uint64) int {
+	if i <= st.lastRetained() {
+		return max(st.bytesBetween(i-1, i)-entryStorageOverhead, 0)
+	}
 	if i < st.firstCached() {
-		return st.evicted[i-st.base.Index-1].dataSize
+		return st.evicted[i-st.lastRetained()-1].dataSize
 	}
 	return len(st.log[i-st.firstCached()].GetData())
 }
 
-// termAt returns the term of an entry that is in the log.
+// termAt returns the term of base, or of an entry that is in the log.
 func (st *storage) termAt(i uint64) uint64 {
-	if i < st.firstCached() {
-		return st.evicted[i-st.base.Index-1].term
+	switch {
+	case i == st.base.Index:
+		return st.base.Term
+	case i <= st.lastRetained():
+		return st.runOf(i).term
+	case i < st.firstCached():
+		return st.evicted[i-st.lastRetained()-1].term
 	}
 	return st.log[i-st.firstCached()].GetTerm()
 }
 
-// compact drops the entries up to index, which stays as base.
+// compact drops the entries up to index, which stays as base. That must include all retained entries.
 func (st *storage) compact(index uint64) {
 	if index <= st.base.Index {
 		return
 	}
-	base, n := Entry{Index: index, Term: st.termAt(index)}, int(index-st.base.Index)
+	base, n := Entry{Index: index, Term: st.termAt(index)}, int(index-st.lastRetained())
 	st.bytesBeforeSnap -= st.bytesBetween(st.base.Index, min(index, st.snap.Index))
 	st.cachedBytes -= st.bytesBetween(st.firstCached()-1, index)
 	evicted := min(n, len(st.evicted))
-	st.base = base
+	st.base, st.retained = base, nil
 	st.evicted = append([]evictedEntry(nil), st.evicted[evicted:]...)
 	st.log = append([]*raftpb.Entry(nil), st.log[n-evicted:]...)
 }
@@ -207,8 +225,6 @@ const entryWireOverhead = 16
 
 func (st *storage) Term(i uint64) (uint64, error) {
 	switch {
-	case i == st.base.Index:
-		return st.base.Term, nil
 	case i < st.base.Index:
 		return 0, raft.ErrCompacted
 	case i > st.lastIndex():
@@ -220,9 +236,10 @@ func (st *storage) Term(i uint64) (uint64, error) {
 func (st *storage) LastIndex() (uint64, error)  { return st.lastIndex(), nil }
 func (st *storage) FirstIndex() (uint64, error) { return st.base.Index + 1, nil }
 
-// Snapshot describes the newest snapshot; its data travels in parts of its own.
+// Snapshot describes the newest snapshot; its data travels in parts of its own. In place of a
+// checkpoint, the receiver gets a view that is at least as new.
 func (st *storage) Snapshot() (*raftpb.Snapshot, error) {
-	if !st.canSendSnapshot() {
+	if !st.snap.Rows && !st.canSendSnapshot() {
 		st.snapshotWanted = true
 		return nil, raft.ErrSnapshotTemporarilyUnavailable
 	}

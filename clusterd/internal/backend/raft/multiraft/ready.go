@@ -41,6 +41,9 @@ type Ready struct {
 	AwaitedSnapshots []uint32
 	// Reads ask for parts of snapshots that were taken.
 	Reads []SnapshotRead
+	// Views are the requests of outgoing transfers of rows. The shell handles them in order, after
+	// the Applies.
+	Views []ViewRequest
 	// Drops name snapshots that nobody needs any more.
 	Drops []SnapshotDrop
 	// Rows are what changed in the slot table, to be gossiped.
@@ -64,12 +67,20 @@ type Write struct {
 	// Part adds a piece to the staged snapshot Part.Index; a part at offset 0,
 	// or of another index, begins anew.
 	Part *StagedPart
+	// Unstage deletes the staged rows. It precedes a Destroy, the Install of a snapshot, and the rows
+	// of another transfer. A restart must delete them too.
+	Unstage bool
+	// Stage adds the next part of a view to the staged rows.
+	Stage *StagedRows
 	// Install makes the staged snapshot (or the empty state, if Size is 0) the
-	// only one and deletes the whole log.
+	// only one and deletes the whole log. If Install.Rows is set, it does so with the staged rows.
 	Install *SnapshotMeta
 	// Taken makes a snapshot that SnapshotReady reported the one to start from:
 	// it stores the description that the shell does not know.
 	Taken *SnapshotMeta
+	// Checkpoint stores the rows that have changed since the last checkpoint, and their description. It
+	// covers the Applies of earlier Readies, and none of this one. A shard has at most one in flight.
+	Checkpoint *SnapshotMeta
 	// Term, Vote and Commit are the hard state, if Hard is set.
 	Term, Vote, Commit uint64
 	Hard               bool
@@ -85,6 +96,32 @@ type StagedPart struct {
 	Index, Offset uint64
 	Data          []byte
 }
+
+// StagedRows is a [ViewPart] at its receiver.
+type StagedRows struct {
+	Data []byte
+	Last bool
+}
+
+// ViewRequest asks the shell to open, read or close a view: a fixed state of a shard on rows.
+type ViewRequest struct {
+	Shard uint32
+	// ID identifies the view among all views of the machine.
+	ID uint64
+	Op ViewOp
+}
+
+// ViewOp is the operation of a [ViewRequest].
+type ViewOp uint8
+
+const (
+	// OpenView opens a view that includes the Applies of this Ready. It is not answered.
+	OpenView ViewOp = iota + 1
+	// ReadView asks for the next part, and is answered by ViewPart. A view has one read at a time.
+	ReadView
+	// CloseView releases the view. A read in progress need not be answered.
+	CloseView
+)
 
 // Packet is for one other node.
 type Packet struct {

@@ -106,6 +106,7 @@ func (g *group) handleGone(_ uint64, in *groupspb.Gone) error {
 // in the time that its disk has lost.
 func (g *group) destroy() {
 	g.stopLeading()
+	g.discardStream()
 	g.m.timers.Remove(g)
 	term, vote := g.termAndVote()
 	g.write(Write{Destroy: true, Hard: true, Term: term, Vote: vote})

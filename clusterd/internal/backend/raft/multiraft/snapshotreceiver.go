@@ -27,7 +27,12 @@ type snapshotReceiver struct {
 	// installingIndex is the newest snapshot whose installation was handed to the shell. An older
 	// local snapshot must not be written after it.
 	installingIndex uint64
+	// stepped is the snapshot or view that was last passed to the library.
+	stepped SnapshotMeta
 }
+
+// installing reports whether a Write.Install is not yet durable.
+func (g *group) installing() bool { return g.installingIndex > g.applied }
 
 // handlePart stores the next part.
 func (g *group) handlePart(from uint64, p *groupspb.Part) error {
@@ -83,10 +88,14 @@ func (g *group) isStaging(from uint64, p *groupspb.Part) bool {
 }
 
 func (g *group) validPart(p *groupspb.Part, meta SnapshotMeta) bool {
-	return p.Term > 0 && p.Index > 0 && p.IndexTerm > 0 && p.IndexTerm <= p.Term && p.Index <= math.MaxUint64/2 &&
-		p.Term <= math.MaxUint64/2 && p.Size <= math.MaxInt64 &&
-		p.Offset <= p.Size && uint64(len(p.Data)) <= p.Size-p.Offset &&
-		(len(p.Data) > 0 || p.Size == 0) && validMembers(meta.Voters) &&
+	return g.validSnapshot(p.Term, meta) && p.Offset <= p.Size && uint64(len(p.Data)) <= p.Size-p.Offset &&
+		(len(p.Data) > 0 || p.Size == 0)
+}
+
+// validSnapshot checks the description of a snapshot or view that the leader of a term has sent.
+func (g *group) validSnapshot(term uint64, meta SnapshotMeta) bool {
+	return meta.Index > 0 && meta.Term > 0 && meta.Term <= term && meta.Index <= math.MaxUint64/2 &&
+		term <= math.MaxUint64/2 && meta.Size <= math.MaxInt64 && validMembers(meta.Voters) &&
 		(len(meta.Learners) == 0 || validMembers(meta.Learners)) && disjoint(meta.Voters, meta.Learners) &&
 		(slices.Contains(meta.Voters, g.m.cfg.Self) || slices.Contains(meta.Learners, g.m.cfg.Self))
 }
@@ -115,6 +124,7 @@ func (g *group) sendPartAck(to uint64, p *groupspb.Part, offset uint64, again bo
 // stepSnapshot passes the snapshot to the library. Its installation is written at once: a part of
 // another snapshot may come before the next Ready, and would replace the staged one.
 func (g *group) stepSnapshot(from, term uint64, meta SnapshotMeta) {
+	g.stepped = meta
 	g.step(&raftpb.Message{
 		Type: raftpb.MsgSnap.Enum(), From: new(from), To: new(g.m.cfg.Self), Term: new(term), Snapshot: toSnapshot(meta),
 	})
@@ -127,6 +137,7 @@ func (g *group) completeInstall(meta SnapshotMeta) {
 	g.applied = meta.Index
 	g.droppedBelow = meta.Index
 	g.logBytes, g.logBytesRetained, g.stateBytes, g.snapStateBytes = 0, 0, -1, -1
+	g.onRows, g.held, g.checkpointForced = meta.Rows, false, false
 	g.restoreConf(meta)
 	g.resetSnapshotSource()
 	if g.deadline.IsZero() { // a blank replica has no timer, and its leader may have removed it meanwhile

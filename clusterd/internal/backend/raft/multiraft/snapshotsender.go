@@ -50,7 +50,9 @@ func (g *group) startSnapshotSend(msg *raftpb.Message) {
 	if !g.isLeader() {
 		return // only a leader ends sends: this one would count against Limits.Transfers for ever
 	}
-	if s := g.snapshotTo(msg.GetTo()); s == nil || !s.shrinks {
+	if g.onRows {
+		g.queueStream(msg.GetTo(), false)
+	} else if s := g.snapshotTo(msg.GetTo()); s == nil || !s.shrinks {
 		g.sendSnapshot(msg.GetTo(), false)
 	}
 }
@@ -70,7 +72,7 @@ func (g *group) readSnapshotParts() {
 			s.active = true
 			g.m.activeSnapshots++
 		}
-		for s.active && !g.snapshotPaused(s) && s.acked <= s.meta.Size &&
+		for s.active && !g.lacksRoomForState(s.to, s.shrinks) && s.acked <= s.meta.Size &&
 			(s.next < s.meta.Size && s.next < s.acked+uint64(l.Window*l.PartBytes) || !s.firstRequested) {
 			s.firstRequested = true
 			if s.meta.Size == 0 {
@@ -160,7 +162,7 @@ func (g *group) advanceSnapshotSends() {
 		switch {
 		case mem == nil, mem.match >= s.meta.Index && mem.state != tracker.StateSnapshot:
 			g.endSnapshotSend(s.to) // it was removed, or has the snapshot from another primary
-		case g.snapshotPaused(s), stalled && s.shrinks: // it asks again if it has room
+		case g.lacksRoomForState(s.to, s.shrinks), stalled && s.shrinks: // it asks again if it has room
 			g.endSnapshotSend(s.to)
 			g.rn.ReportSnapshot(s.to, raft.SnapshotFailure)
 			g.m.markDirty(g)
