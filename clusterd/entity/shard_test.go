@@ -142,12 +142,11 @@ func (b *backend) set(f func()) {
 }
 
 func (b *backend) InstallTyped(_ *clusterd.Node, app *typed.Application) (err error) {
-	var as entities.Backend = b
+	cfg := entities.Config{System: b.sys, Log: b.log, Typed: app, Shards: max(b.shards, 1), Poke: func() {}, MaxWait: time.Minute, SteadyClock: true}
 	if b.db != nil {
-		as = b.db
+		cfg.CacheBytes, cfg.MaxOutboxBytes, cfg.KeyTTL = 1, 64<<20, 24*time.Hour
 	}
-	b.rt, err = entities.New(entities.Config{System: b.sys, Log: b.log, Typed: app, Shards: max(b.shards, 1), Poke: func() {}, MaxWait: time.Minute, SteadyClock: true}, as)
-	if err == nil {
+	if b.rt, err = entities.New(cfg, b); err == nil {
 		b.actor, err = b.rt.Spawn(0)
 	}
 	return err
@@ -188,7 +187,7 @@ func (b *backend) beginRun() {
 	b.set(func() {
 		b.actor.EndRun(b.progress)
 		b.run, b.progress, b.pending, b.paused = b.run+1, entities.Progress{}, nil, false
-		b.actor.BeginRun(b.run, b.runState())
+		b.actor.BeginRun(b.run, b.runState(), b.runStore())
 	})
 	b.rt.Router().SetPrimary(0, member.Node{Address: b.sys.Address(), UID: b.sys.UID()}, b.run, path{b.actor, b})
 }

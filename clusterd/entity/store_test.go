@@ -5,6 +5,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -38,6 +40,7 @@ func TestSystemShardTestsPassWithEntitiesLoadedOnDemand(t *testing.T) {
 // every entity as early as it may. The backend's lock guards the fields.
 type database struct {
 	*backend
+	legacy.Store
 	partial *shardstate.State
 	loadErr error
 	delay   time.Duration // between reading and replying
@@ -65,16 +68,14 @@ func (b *backend) runState() *shardstate.State {
 	return b.db.partial
 }
 
-func (*database) CacheBytes() int64                    { return 1 }
-func (*database) CheckWrite(int, shardstate.Key) error { return nil }
-func (*database) Status() entities.StoreStatus         { return entities.StoreStatus{} }
+func (b *backend) runStore() entities.Store {
+	if b.db == nil {
+		return legacy.Store{State: b.state}
+	}
+	return b.db
+}
 
 func (d *database) Names(context.Context) ([]shardstate.Name, error) { return d.state.Names(), nil }
-
-func (d *database) Propose(p entities.Proposal) {
-	p.Data = shardstate.Marshal(p.Command)
-	d.backend.Propose(p)
-}
 
 func reply[T any](d *database, read T, done func(T, error)) {
 	d.set(func() {
@@ -99,32 +100,22 @@ func (d *database) LoadKey(entity shardstate.Key, key string, done func(*durable
 	reply(d, ledger.Key(entity, key), done)
 }
 
-func (d *database) NextTimers(_ context.Context, _ int, after entities.TimerPosition, limit int) (page []entities.TimerPosition, _ error) {
+func (d *database) NextTimers(_ context.Context, r entities.TimerRange) (entities.TimerPage, error) {
+	var page []entities.TimerPosition
 	compare := func(a, b entities.TimerPosition) int {
 		return cmp.Or(cmp.Compare(a.Due, b.Due), cmp.Compare(a.Entity.Kind, b.Entity.Kind), cmp.Compare(a.Entity.ID, b.Entity.ID))
 	}
 	for _, k := range d.state.Freeze().Message().Kinds {
 		for _, e := range k.Entities {
 			for _, t := range e.Timers {
-				if at := (entities.TimerPosition{Due: t.Due, Entity: shardstate.Key{Kind: k.Name, ID: e.Id}}); compare(at, after) > 0 {
+				if at := (entities.TimerPosition{Due: t.Due, Entity: shardstate.Key{Kind: k.Name, ID: e.Id}}); compare(at, r.After) > 0 {
 					page = append(page, at)
 				}
 			}
 		}
 	}
 	slices.SortFunc(page, compare)
-	return page[:min(len(page), limit)], nil
-}
-
-func (d *database) List(_ context.Context, _ int, kind, after string) (*durablepb.Page, error) {
-	page, bytes := new(durablepb.Page), 0
-	for _, e := range d.state.List(kind) {
-		if e.ID > after && len(e.State) > 0 && !page.More {
-			bytes += len(e.State)
-			page.Entities, page.More = append(page.Entities, &durablepb.Entity{Id: e.ID, State: e.State}), bytes > 64<<10
-		}
-	}
-	return page, nil
+	return entities.TimerPage{Positions: page[:min(len(page), r.Limit)], End: math.MaxInt64}, nil
 }
 
 func TestUncommittedEntityIsNotEvicted(t *testing.T) {

@@ -70,7 +70,7 @@ func (*Alone) Waiting() string               { return "" }
 func (a *Alone) begin(state *shardstate.State) {
 	run := a.run.Add(1)
 	a.state.Store(state)
-	a.shard.BeginRun(run, state)
+	a.shard.BeginRun(run, state, aloneStore{state})
 	a.rt.groups.SetPrimary(0, member.Node{Address: a.rt.sys.Address(), UID: a.rt.sys.UID()}, run, a.shard)
 }
 

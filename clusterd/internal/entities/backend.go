@@ -37,9 +37,9 @@ type Backend interface {
 // not block.
 type Shard interface {
 	router.Home
-	// BeginRun starts a run. Its number exceeds that of all earlier runs on any node, and state
-	// contains everything that they have committed.
-	BeginRun(run uint64, state *shardstate.State)
+	// BeginRun starts a run. Its number exceeds that of all earlier runs on any node, and state and store
+	// together contain everything that they have committed.
+	BeginRun(run uint64, state *shardstate.State, store Store)
 	// Accepted reports that the backend has accepted another command. Unlike Advance, it wakes the
 	// shard only if something waits for that.
 	Accepted(Progress)

@@ -59,7 +59,8 @@ func newManualShard(t *testing.T) *shardActor {
 
 func newManualActor(rt *Runtime) *shardActor {
 	sa := &shardActor{shard: newShard(rt, 0)}
-	sa.beginRun(1, shardstate.New(0, slots.Count))
+	state := shardstate.New(0, slots.Count)
+	sa.beginRun(1, state, aloneStore{state})
 	return sa
 }
 

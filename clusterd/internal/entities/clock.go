@@ -137,23 +137,25 @@ func rescheduleTimers(ctx context.Context, x *turnExecutor) {
 // misdatedEntities yields pages that include all entities whose next tick is too far away.
 func misdatedEntities(ctx context.Context, r *run) iter.Seq[[]shardstate.Key] {
 	now := r.rt.caller.Wall(time.Now())
-	if r.rt.store == nil {
-		var keys []shardstate.Key
+	return func(yield func([]shardstate.Key) bool) {
+		var inMemory []shardstate.Key // the store may omit these
 		for _, t := range r.state.Timers() {
 			if r.rt.isTyped(t.Key.Kind) && typed.Misdated(t, now) {
-				keys = append(keys, t.Key)
+				inMemory = append(inMemory, t.Key)
 			}
 		}
-		return slices.Chunk(keys, timerPageSize)
-	}
-	return func(yield func([]shardstate.Key) bool) {
+		for keys := range slices.Chunk(inMemory, timerPageSize) {
+			if !yield(keys) {
+				return
+			}
+		}
 		for cursor := (TimerPosition{Due: now.UnixNano()}); cursor.Due < math.MaxInt64; {
 			var keys []shardstate.Key
-			page, err := r.rt.store.NextTimers(ctx, r.shard.index, cursor, timerPageSize) // repeated after an error
-			for _, cursor = range page {
+			page, err := r.store.NextTimers(ctx, TimerRange{After: cursor, Until: math.MaxInt64, Limit: timerPageSize}) // repeated after an error
+			for _, cursor = range page.Positions {
 				keys = append(keys, cursor.Entity)
 			}
-			if !yield(keys) || err == nil && len(page) < timerPageSize {
+			if !yield(keys) || err == nil && len(keys) < timerPageSize {
 				return
 			}
 		}

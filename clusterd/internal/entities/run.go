@@ -20,7 +20,7 @@ const (
 	retryDelay = time.Second
 	// leasePollInterval is the time between two checks for a missing lease.
 	leasePollInterval = 100 * time.Millisecond
-	// maxPending bounds the timers of a shard, and separately its unconfirmed sends.
+	// maxPending bounds the timers that a shard keeps in memory, and separately its unconfirmed sends.
 	maxPending = 1 << 20
 )
 
@@ -39,6 +39,9 @@ type run struct {
 	cancel context.CancelFunc
 	// state is the shard's committed state. Only the backend applies commands to it.
 	state *shardstate.State
+	// store has the typed entities, which the cache loads into state.
+	store  Store
+	traits Traits
 
 	log    *commitlog.Log[heldCall]
 	timers *timerqueue.Queue
@@ -51,7 +54,7 @@ type heldCall struct {
 	outputs []output
 }
 
-func newRun(s *shard, number uint64, state *shardstate.State) *run {
+func newRun(s *shard, number uint64, state *shardstate.State, store Store) *run {
 	rt, term, lastSent := s.rt, number, state.LastSent()
 	if rt.cfg.without.term {
 		term = 1
@@ -59,16 +62,19 @@ func newRun(s *shard, number uint64, state *shardstate.State) *run {
 	if rt.cfg.without.counter {
 		lastSent = 0
 	}
+	_, isDatabase := rt.backend.(Database)
 	r := &run{
-		rt: rt, shard: s, number: number, began: time.Now(), state: state,
+		rt: rt, shard: s, number: number, began: time.Now(), state: state, store: store, traits: store.Traits(),
 		log: commitlog.New[heldCall](commitlog.Config{
-			Shard: s.index, Run: number, Backend: rt.backend, Encode: rt.store == nil, Budget: rt.budget, Ledger: state.Ledger(),
+			Shard: s.index, Run: number, Backend: rt.backend, Encode: !isDatabase, Budget: rt.budget, Ledger: state.Ledger(),
 		}),
 		timers: timerqueue.New(state, number),
 		outbox: outbox.New(outbox.Config{State: state, LastNumber: lastSent, Windows: rt.windows, Reachable: rt.canReach}),
 	}
 	r.timers.Wall = rt.caller.Wall
 	r.ctx, r.cancel = typed.WithEpoch(router.WithTerm(context.Background(), fmt.Sprintf("%012x", rt.backend.Generation()), term), rt.sys, state.Epoch())
+	s.current.Store(r)
+	context.AfterFunc(r.ctx, func() { s.current.CompareAndSwap(r, nil) })
 	s.cancelAtEndOfRun(r.cancel)
 	return r
 }

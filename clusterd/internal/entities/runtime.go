@@ -1,6 +1,7 @@
 package entities
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,7 +23,7 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Config configures a [Runtime]. It has no defaults; durable.Config describes the limits.
+// Config configures a [Runtime]. durable.Config describes the limits.
 type Config struct {
 	System *actor.System
 	Log    *slog.Logger
@@ -37,6 +38,14 @@ type Config struct {
 	Shards, MaxLive int
 	MaxLivePerNode  int // 0 means no limit
 	Idle, MaxWait   time.Duration
+
+	// CacheBytes bounds the loaded typed entities of all shards together. Zero: 64 MiB.
+	CacheBytes int64
+	// MaxOutboxBytes bounds the undelivered and parked sends of all shards together. Zero: no limit, for a
+	// backend that counts them in its [Capacity].
+	MaxOutboxBytes int64
+	// KeyTTL is the lifetime of idempotency keys for the typed kinds that set none. Zero: an hour.
+	KeyTTL time.Duration
 
 	// SteadyClock promises that nobody sets the clock, so a distant timer needs only one alarm.
 	SteadyClock bool
@@ -54,7 +63,7 @@ type Runtime struct {
 	log        *slog.Logger
 	kinds      map[string]*Kind
 	backend    Backend
-	store      *storeHost // nil unless the backend is a Store
+	caches     cacheBudget
 	groups     *router.Groups
 	caller     *typed.Caller
 	host       typedHost
@@ -86,20 +95,20 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 		caller: typed.CallerOf(cfg.System), typedKinds: map[string]*Kind{},
 		shards: make([]atomic.Pointer[shard], cfg.Shards), reportedUnknown: map[shardstate.StoredType]bool{},
 		budget: commitlog.NewBudget(cfg.Shards), windows: outbox.NewWindows(cfg.Shards, time.Now()),
-		live: liveLimits{perShard: int64(cfg.MaxLive), perNode: int64(cfg.MaxLivePerNode)},
+		caches: cacheBudget{limit: cmp.Or(cfg.CacheBytes, defaultCacheBytes), pages: make(chan struct{}, maxTimerPages)},
+		live:   liveLimits{perShard: int64(cfg.MaxLive), perNode: int64(cfg.MaxLivePerNode)},
 	}
 	rt.ctx, rt.cancel = context.WithCancel(context.Background())
 	health.Register(rt.sys, rt.protocolFindings)
 	health.Register(rt.sys, rt.fatalWorkFindings)
 	health.Register(rt.sys, rt.abandoned.findings)
 	rt.process.init(rt.sys)
-	rt.host.init(cfg.Typed)
+	rt.host.init(cfg.Typed, newShardKind(rt))
 	rt.host.fields = fieldguard.NewHost(rt.sys, backend, rt.host.Kinds)
 	rt.initFeeds()
 	for name, k := range rt.host.Kinds { // order: into a map
-		rt.typedKinds[name] = &Kind{Name: name, KeyTTL: k.KeyTTL}
+		rt.typedKinds[name] = &Kind{Name: name, KeyTTL: cmp.Or(k.KeyTTL, cfg.KeyTTL)}
 	}
-	rt.initStore()
 	var err error
 	rt.groups, err = router.NewGroups(router.GroupsConfig{
 		System: rt.sys, Shards: cfg.Shards, Wait: cfg.MaxWait,
@@ -144,7 +153,7 @@ func (rt *Runtime) Monitor(now time.Time) {
 				s.watchdog.loan.evacuate()
 			}
 		}
-		if s.live.exceeded() || rt.store.full() { // an idle shard would not notice that others need its share
+		if s.live.exceeded() || rt.caches.full() { // an idle shard would not notice that others need its share
 			s.wake()
 		}
 	}
@@ -169,6 +178,9 @@ func (rt *Runtime) Stop() {
 
 // Shards returns the number of shards.
 func (rt *Runtime) Shards() int { return rt.cfg.Shards }
+
+// CachedBytes returns how much of [Config.CacheBytes] is in use.
+func (rt *Runtime) CachedBytes() int64 { return rt.caches.bytes.Load() }
 
 // ShardOf returns the shard that contains a slot.
 func (rt *Runtime) ShardOf(slot uint16) int { return int(slot) / (slots.Count / rt.cfg.Shards) }

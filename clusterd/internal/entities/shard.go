@@ -24,6 +24,8 @@ type shard struct {
 	typedCalls typedQueue
 	// relay collects the answers to the shard's sends.
 	relay relay
+	// current is the run in progress, or nil.
+	current atomic.Pointer[run]
 	// recovery belongs to the latest run. It is nil before the first.
 	recovery atomic.Pointer[recovery]
 	// watchdog knows the user code that occupies the actor.

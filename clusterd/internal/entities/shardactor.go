@@ -105,7 +105,7 @@ func (sa *shardActor) applyUpdates() {
 	u := sa.shard.read()
 	for _, change := range u.runChanges {
 		if change.run != 0 {
-			sa.beginRun(change.run, change.state)
+			sa.beginRun(change.run, change.state, change.store)
 		} else if sa.run != nil {
 			sa.endRun(change.last)
 		}
@@ -115,8 +115,8 @@ func (sa *shardActor) applyUpdates() {
 	}
 }
 
-func (sa *shardActor) beginRun(number uint64, state *shardstate.State) {
-	sa.run = newRun(sa.shard, number, state)
+func (sa *shardActor) beginRun(number uint64, state *shardstate.State, store Store) {
+	sa.run = newRun(sa.shard, number, state, store)
 	sa.courier = &courier{run: sa.run, rt: sa.shard.rt}
 	sa.turns = newTurnExecutor(sa.run)
 	sa.behaviors = newBehaviorExecutor(sa.run, standIn{sa.run, sa.turns, sa.courier})

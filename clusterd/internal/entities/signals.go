@@ -51,12 +51,13 @@ type updates struct {
 type runChange struct {
 	run   uint64            // the run that starts, or 0 if one ends
 	state *shardstate.State // the state at the start
+	store Store             // of the run that starts
 	last  Progress          // the progress at the end
 }
 
 // BeginRun implements [Shard].
-func (s *signals) BeginRun(run uint64, state *shardstate.State) {
-	s.changeRun(runChange{run: run, state: state})
+func (s *signals) BeginRun(run uint64, state *shardstate.State, store Store) {
+	s.changeRun(runChange{run: run, state: state, store: store})
 }
 
 // EndRun implements [Shard].

@@ -48,6 +48,7 @@ func (s standIn) serveOnce() bool {
 	fireDueTimers(s.run, s.turns, nil)
 	s.courier.deliverDue()
 	forgetReceipts(s.run)
+	s.turns.cache.maintain()
 	s.run.log.Submit()
 	return true
 }

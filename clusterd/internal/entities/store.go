@@ -1,60 +1,43 @@
 package entities
 
 import (
-	"cmp"
 	"context"
-	"sync/atomic"
-	"time"
 
-	"google.golang.org/protobuf/proto"
-
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sharding/router"
-	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Store is implemented by a [Backend] that keeps entities in a database, and begins each run with a
-// partial state. It serves only typed kinds. Every read sees all commands that were applied before it
-// began. Any goroutine may call the methods; only those with a context may block.
+// Store reads the typed entities of one shard during one run. Every read sees all commands that were applied
+// before it began, and a read that fails returns an error, never an empty result. The runtime ignores results
+// that arrive after the end of the run.
+//
+// Any goroutine may call the methods; only those with a context may block. A callback is called once, on any
+// goroutine. Events and listings come from the state's [shardstate.FeedReader].
 type Store interface {
-	// CacheBytes returns the limit for the loaded entities of all shards together.
-	CacheBytes() int64
+	// Traits is called once, at the start of the run.
+	Traits() Traits
 	// CheckWrite returns an error if a change of an entity is unlikely to be committed now.
-	CheckWrite(shard int, entity shardstate.Key) error
-	// LoadEntity calls done with an entity's state and timers, or with nil if it has neither.
+	CheckWrite(entity shardstate.Key) error
+	// LoadEntity calls done with what the run's state lacks of an entity, or with nil if there is nothing.
 	LoadEntity(entity shardstate.Key, done func(*durablepb.Entity, error))
-	// LoadKey calls done with the receipt of an idempotency key, or with nil. It may have expired.
+	// LoadKey calls done with the latest receipt of an idempotency key, or with nil. It may have expired.
 	LoadKey(entity shardstate.Key, key string, done func(*durablepb.Receipt, error))
-	// NextTimers returns the first positions of a shard's timers and tasks that follow after.
-	NextTimers(ctx context.Context, shard int, after TimerPosition, limit int) ([]TimerPosition, error)
-	// List returns the next states of a kind in a shard, sorted by id.
-	List(ctx context.Context, shard int, kind, after string) (*durablepb.Page, error)
-	// Names returns the names that the states, timers, tasks and events of all shards use.
+	// NextTimers returns the first timers and tasks of a range. It may omit those that the run's state
+	// always holds.
+	NextTimers(ctx context.Context, r TimerRange) (TimerPage, error)
+	// Items returns a page of a map's items.
+	Items(ctx context.Context, r shardstate.ItemRange) ([]*durablepb.Item, error)
+	// Names returns the stored names that the run's state does not list. They may include those of other shards.
 	Names(ctx context.Context) ([]shardstate.Name, error)
-	// Status describes the store for operators.
-	Status() StoreStatus
 }
 
-// PostgresMeta is in the metadata of the members whose [Store] is PostgreSQL.
-var PostgresMeta = member.Pair{Key: "entities.external", Value: "PostgreSQL"}
-
-// StoreStatus is one node's view of a [Store].
-type StoreStatus struct {
-	Name             string // of the database system
-	Available        bool
-	Shards           []ShardOwner
-	Commits, Loads   router.Durations // of transactions
-	Failures, Fenced uint64           // failed operations, and runs that another claim has ended
-	CachedBytes      int64            // set by the runtime
-}
-
-// ShardOwner holds the addresses of the node that serves a shard and of the one that should, or "".
-type ShardOwner struct {
-	Primary, Planned string
-	Run              uint64
+// Traits describes how a shard is stored. Shards are converted one by one, so it holds for one run.
+type Traits struct {
+	// Maps means that the store can hold the items of maps.
+	Maps bool
+	// Capped means that the whole shard is in memory, so its idempotency keys, timers, histories and feed
+	// have limits.
+	Capped bool
 }
 
 // TimerPosition orders the timers of a shard by due time, and then by entity.
@@ -63,91 +46,17 @@ type TimerPosition struct {
 	Entity shardstate.Key
 }
 
-// storeKeyTTL replaces defaultKeyTTL, because keys in a Store take no memory.
-const storeKeyTTL = 24 * time.Hour
-
-// storeHost is what the shards of a node share when the backend is a Store.
-type storeHost struct {
-	Store
-	bytes  atomic.Int64  // of all caches
-	outbox atomic.Int64  // the bytes of all outboxes
-	shards atomic.Int64  // that have a run
-	pages  chan struct{} // holds a token for each page of due timers that is being loaded
+// TimerRange selects up to Limit positions that follow After and are due by Until. The two bounds keep a scan
+// away from the tombstones of fired and cancelled timers. A store without tombstones may ignore Until.
+type TimerRange struct {
+	After TimerPosition
+	Until int64
+	Limit int
 }
 
-// initStore prepares the runtime for loading on demand, if the backend needs that.
-func (rt *Runtime) initStore() {
-	store, ok := rt.backend.(Store)
-	if !ok {
-		return
-	}
-	rt.store = &storeHost{Store: store, pages: make(chan struct{}, maxTimerPages)}
-	for _, k := range rt.typedKinds { // order: independent
-		k.KeyTTL = cmp.Or(k.KeyTTL, storeKeyTTL)
-	}
-	k := rt.host.Kinds[typed.ShardKind]
-	k.Add(rt.storeQuery(typed.ListQuery, func(t *typed.Turn, shard int, r *durablepb.List) (*durablepb.Page, error) {
-		return store.List(t.Context, shard, r.Kind, r.After)
-	}))
-	k.Add(rt.storeQuery(typed.NamesQuery, rt.store.listNames))
-}
-
-// storeQuery is like pagedQuery, for pages that come from the store.
-func (rt *Runtime) storeQuery(name string, read func(t *typed.Turn, shard int, r *durablepb.List) (*durablepb.Page, error)) *typed.Method {
-	return &typed.Method{Name: name, Role: typed.Query, Run: func(t *typed.Turn) *durablepb.Outcome {
-		var request durablepb.List
-		if err := proto.Unmarshal(t.In.Request, &request); err != nil {
-			return typed.Failed(err)
-		}
-		page, err := read(t, rt.ShardOf(slots.Of(t.ID)), &request)
-		if err != nil {
-			return refusal(err)
-		}
-		return typed.OK(shardstate.Marshal(page))
-	}}
-}
-
-// listNames lists the names in a shard's memory. The first shard adds those of the whole store.
-func (h *storeHost) listNames(t *typed.Turn, shard int, r *durablepb.List) (_ *durablepb.Page, err error) {
-	var stored []shardstate.Name
-	if shard == 0 {
-		if stored, err = h.Names(t.Context); err != nil {
-			return nil, err
-		}
-	}
-	l := listing{all: nameEntries(append(stored, t.Shard.Names()...))}
-	return l.page(r.After), nil
-}
-
-// CachedEntities returns how many entities of a kind are in this node's memory.
-func (rt *Runtime) CachedEntities(kind string) (total int) {
-	for shard := range rt.cfg.Shards {
-		if state := rt.backend.State(shard); state != nil {
-			total += state.Total(kind)
-		}
-	}
-	return total
-}
-
-// StoreStatus returns false unless the backend is a [Store]. rt may be nil.
-func (rt *Runtime) StoreStatus() (s StoreStatus, ok bool) {
-	if rt == nil || rt.store == nil {
-		return s, false
-	}
-	s = rt.store.Status()
-	s.CachedBytes = rt.store.bytes.Load()
-	return s, true
-}
-
-// Refuser returns a home for shards that no node can serve. It refuses calls immediately, so that their
-// callers know that they had no effect.
-func (rt *Runtime) Refuser() router.Home { return refuser{rt} }
-
-type refuser struct{ rt *Runtime }
-
-func (refuser) MayAct() bool                  { return true }
-func (refuser) HasRoom(string, any, int) bool { return true }
-
-func (r refuser) Take(kind, id string, msg any, _ time.Time) {
-	r.rt.undeliverable(kind, id, msg, ErrNoPrimary)
+// TimerPage is the beginning of a [TimerRange].
+type TimerPage struct {
+	Positions []TimerPosition
+	// End is at least Until. A page that is shorter than Limit has every position that is due by End.
+	End int64
 }

@@ -4,6 +4,7 @@ import (
 	"container/list"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -11,18 +12,30 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// cache decides which entities a partial state holds during one run. An entity with work or uncommitted
-// changes is active and is never evicted, so the store has the latest record of every other one.
-//
-// An executor without a [Store] has a nil cache. The shard actor owns it.
+const defaultCacheBytes = 64 << 20
+
+// cacheBudget is what the caches of a node share. It is safe for concurrent use.
+type cacheBudget struct {
+	limit  int64
+	bytes  atomic.Int64  // of all caches
+	outbox atomic.Int64  // the bytes of all outboxes
+	shards atomic.Int64  // that have a run
+	pages  chan struct{} // holds a token for each page of due timers that is being loaded
+}
+
+func (b *cacheBudget) full() bool { return b.bytes.Load() > b.limit }
+
+// cache decides which typed entities the shard's state holds during one run. An entity with work or
+// uncommitted changes is active and is never evicted, so the store has the latest record of every other one.
+// The shard actor owns it.
 type cache struct {
 	turns   *turnExecutor
 	run     *run
-	store   *storeHost
-	entries map[shardstate.Key]*list.Element // includes entities that are known to have no record
-	lru     list.List                        // of *cacheEntry, the least recently used first
+	budget  *cacheBudget
+	entries map[shardstate.Key]*cacheEntry // includes entities that are known to have no record; nil once closed
+	lru     list.List                      // of *cacheEntry, the least recently used first
 	bytes   int64
-	outbox  int64 // its part of storeHost.outbox
+	outbox  int64 // its part of cacheBudget.outbox
 	timers  timerPager
 	keys    keyTable
 }
@@ -30,38 +43,38 @@ type cache struct {
 type cacheEntry struct {
 	key   shardstate.Key
 	bytes int64
+	place *list.Element
 }
 
 // cacheEntryOverhead is the heap of a cacheEntry, its list element and its map entry.
 const cacheEntryOverhead = 208
 
 func newCache(x *turnExecutor) *cache {
-	if x.rt.store == nil {
-		return nil
-	}
-	x.rt.store.shards.Add(1)
-	return &cache{turns: x, run: x.run, store: x.rt.store, entries: map[shardstate.Key]*list.Element{}, keys: keyTable{entries: map[keyID]*keyEntry{}}}
+	x.rt.caches.shards.Add(1)
+	return &cache{turns: x, run: x.run, budget: &x.rt.caches, entries: map[shardstate.Key]*cacheEntry{}, keys: keyTable{entries: map[keyID]*keyEntry{}}}
 }
 
-// close frees the cache at the end of its run. c may be nil.
+// close frees the cache at the end of its run. It is idempotent.
 func (c *cache) close() {
-	if c != nil {
-		c.store.shards.Add(-1)
-		c.store.bytes.Add(-c.bytes)
+	if c.entries != nil {
+		c.budget.shards.Add(-1)
+		c.budget.bytes.Add(-c.bytes)
 		c.countOutbox(0)
+		c.entries = nil
+		c.lru.Init()
 	}
 }
 
-// activated starts to load an entity unless it is cached. c may be nil.
+// activated starts to load an entity unless it is cached.
 func (c *cache) activated(a *activation) {
-	if c != nil && c.entries[a.key] == nil && mayBeStored(a.key) {
+	if a.cached = c.entries[a.key]; a.cached == nil && mayBeStored(a.key) {
 		a.loading = true
 		c.load(a)
 	}
 }
 
 func (c *cache) load(a *activation) {
-	c.store.LoadEntity(a.key, func(e *durablepb.Entity, err error) {
+	c.run.store.LoadEntity(a.key, func(e *durablepb.Entity, err error) {
 		c.turns.posted.post(func() {
 			if err != nil {
 				c.loadFailed(a, err)
@@ -77,7 +90,8 @@ func (c *cache) loaded(a *activation, e *durablepb.Entity) {
 		c.run.state.Load(a.key, e)
 	}
 	a.rec, a.loading = c.run.state.Get(a.key).Clone(), false
-	c.entries[a.key] = c.lru.PushBack(&cacheEntry{key: a.key})
+	a.cached = &cacheEntry{key: a.key}
+	a.cached.place, c.entries[a.key] = c.lru.PushBack(a.cached), a.cached
 	c.touch(a)
 	c.timers.settle(a.key)
 	a.queries = slices.DeleteFunc(a.queries, func(q *openCall) bool {
@@ -105,63 +119,54 @@ func (c *cache) loadFailed(a *activation, err error) {
 	}
 }
 
-// touch records an entity's use and its current size. c may be nil.
+// touch records an entity's use and its current size.
 func (c *cache) touch(a *activation) {
-	if c == nil {
-		return
-	}
-	if at := c.entries[a.key]; at != nil {
-		c.lru.MoveToBack(at)
-		c.resize(at.Value.(*cacheEntry), int64(cacheEntryOverhead+len(a.key.Kind)+len(a.key.ID)+a.rec.HeapBytes(a.key)))
+	if e := a.cached; e != nil {
+		c.lru.MoveToBack(e.place)
+		c.resize(e, int64(cacheEntryOverhead+len(a.key.Kind)+len(a.key.ID)+a.rec.HeapBytes(a.key)))
 	}
 }
 
 func (c *cache) resize(e *cacheEntry, bytes int64) {
-	c.bytes += bytes - e.bytes
-	c.store.bytes.Add(bytes - e.bytes)
-	e.bytes = bytes
+	if growth := bytes - e.bytes; growth != 0 { // reads do not write to the counter that all shards share
+		e.bytes, c.bytes = bytes, c.bytes+growth
+		c.budget.bytes.Add(growth)
+	}
 }
 
 // maintain is called whenever the shard actor has done some work, and returns when to call it again.
-// c may be nil.
-func (c *cache) maintain() (next time.Time) {
-	if c != nil {
-		c.keys.releaseApplied(c.run.log.Applied())
-		c.countOutbox(int64(c.run.state.OutboxBytes()))
-		c.evictExcess()
-		next = c.pageTimers()
+func (c *cache) maintain() time.Time {
+	if c.entries == nil { // a standIn has seen the end of the run
+		return time.Time{}
 	}
-	return next
+	c.keys.releaseApplied(c.run.log.Applied())
+	c.countOutbox(int64(c.run.state.OutboxBytes()))
+	c.evictExcess()
+	return c.pageTimers()
 }
 
 func (c *cache) countOutbox(bytes int64) {
 	if bytes != c.outbox {
-		c.store.outbox.Add(bytes - c.outbox)
+		c.budget.outbox.Add(bytes - c.outbox)
 		c.outbox = bytes
 	}
 }
 
 // checkWrite returns an error if the store cannot take a change now. Sends cannot be evicted, so they have a
-// limit of their own. Turns that handle sends are exempt, or outboxes could block each other. c may be nil.
+// limit of their own. Turns that handle sends are exempt, or outboxes could block each other.
 func (c *cache) checkWrite(a *activation, t *typed.Turn, ch *durablepb.Change) error {
-	if c == nil {
-		return nil
-	}
-	const minOutboxLimit = 64 << 20
-	limit, limited := max(c.store.CacheBytes(), minOutboxLimit), len(ch.Sends) > 0 && ch.Taken == nil && !t.UsesReserve
-	if limited && c.store.outbox.Load() > limit && c.outbox > limit/c.store.shards.Load() {
+	limit := c.run.rt.cfg.MaxOutboxBytes
+	limited := limit > 0 && len(ch.Sends) > 0 && ch.Taken == nil && !t.UsesReserve
+	if limited && c.budget.outbox.Load() > limit && c.outbox > limit/c.budget.shards.Load() {
 		return errors.New("the undelivered or parked sends of the entity's node take too much memory")
 	}
-	return c.store.CheckWrite(c.run.shard.index, a.key)
+	return c.run.store.CheckWrite(a.key)
 }
-
-// full reports whether the caches of the node exceed their limit. h may be nil.
-func (h *storeHost) full() bool { return h != nil && h.bytes.Load() > h.CacheBytes() }
 
 // evictExcess evicts entities while the node's caches are full and this one exceeds its equal share.
 func (c *cache) evictExcess() {
 	const maxSkipped = 32 // bounds the work when most entities are in use
-	for skipped := 0; skipped < maxSkipped && c.store.full() && c.bytes > c.store.CacheBytes()/c.store.shards.Load(); {
+	for skipped := 0; skipped < maxSkipped && c.budget.full() && c.bytes > c.budget.limit/c.budget.shards.Load(); {
 		at := c.lru.Front()
 		e := at.Value.(*cacheEntry)
 		if c.turns.active[e.key] != nil || !c.timers.takeOver(c.run.state, e.key, c.run.rt.caller.Now()) {
@@ -169,7 +174,9 @@ func (c *cache) evictExcess() {
 			skipped++
 			continue
 		}
-		c.run.state.Evict(e.key)
+		if c.run.state.Partial() {
+			c.run.state.Evict(e.key)
+		}
 		c.resize(e, 0)
 		c.lru.Remove(at)
 		delete(c.entries, e.key)

@@ -6,7 +6,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// keyTable holds the idempotency keys of a [Store] that open calls or uncommitted receipts use. The store
+// keyTable holds the idempotency keys that open calls or uncommitted receipts use. The store
 // has the latest receipt of every other key.
 type keyTable struct {
 	entries     map[keyID]*keyEntry
@@ -31,9 +31,9 @@ type proposedKey struct {
 	seq uint64
 }
 
-// lookUpKey starts to load the idempotency key of a call, if it has one. c may be nil.
+// lookUpKey starts to load the idempotency key of a call, if it has one.
 func (c *cache) lookUpKey(a *activation, call *openCall) {
-	if c == nil || call.latest.Key == "" {
+	if call.latest.Key == "" {
 		return
 	}
 	id := keyID{a.key, call.latest.Key}
@@ -41,7 +41,7 @@ func (c *cache) lookUpKey(a *activation, call *openCall) {
 	if e == nil || e.err != nil {
 		e = &keyEntry{id: id, loading: true}
 		c.keys.entries[id] = e
-		c.store.LoadKey(id.entity, id.key, func(r *durablepb.Receipt, err error) {
+		c.run.store.LoadKey(id.entity, id.key, func(r *durablepb.Receipt, err error) {
 			c.turns.posted.post(func() {
 				e.receipt, e.err, e.loading = r, err, false
 				if a := c.turns.active[id.entity]; a != nil {
@@ -60,7 +60,6 @@ func (c *openCall) awaitsKey() bool { return c.storedKey != nil && c.storedKey.l
 func (x *turnExecutor) receiptForKey(a *activation, c *openCall) (r *durablepb.Receipt, failure *durablepb.Outcome) {
 	switch e := c.storedKey; {
 	case e == nil:
-		return x.run.log.Receipts().Key(a.key, c.latest.Key), nil
 	case e.err != nil:
 		return nil, typed.Refused("cannot look up the idempotency key: %v", e.err)
 	case e.receipt.GetKeyExpiry() > x.run.now():
@@ -69,11 +68,8 @@ func (x *turnExecutor) receiptForKey(a *activation, c *openCall) (r *durablepb.R
 	return nil, nil
 }
 
-// keyProposed keeps the key of a receipt until the newest command is applied. c and r may be nil.
+// keyProposed keeps the key of a receipt until the newest command is applied. r may be nil.
 func (c *cache) keyProposed(a *activation, r *durablepb.Receipt) {
-	if c == nil {
-		return
-	}
 	if e := c.keys.entries[keyID{a.key, r.GetKey()}]; e != nil {
 		e.receipt = r
 		e.users++
@@ -81,7 +77,7 @@ func (c *cache) keyProposed(a *activation, r *durablepb.Receipt) {
 	}
 }
 
-// callClosed releases a call's key. c may be nil.
+// callClosed releases a call's key.
 func (c *cache) callClosed(call *openCall) {
 	if call.storedKey != nil {
 		c.keys.release(call.storedKey)

@@ -11,18 +11,22 @@ import (
 const (
 	maxTimerPages = 4   // that a node loads concurrently
 	timerPageSize = 128 // positions
+
+	// A scan ends this long after now. The time doubles with each scan that finds nothing.
+	minLookahead, maxLookahead = time.Second, time.Minute
 )
 
 // timerPager loads the entities whose timers or tasks are due. It fires nothing itself: a loaded
-// entity's timers are in the state's heap, like those of any other backend.
+// entity's timers are in the state's heap, like those of a durable behavior.
 //
 // Every stored timer belongs to a cached entity, has fired in this run, or follows cursor and is due no
 // earlier than next. The zero value reads from the beginning, immediately.
 type timerPager struct {
-	cursor  TimerPosition // the last one that was loaded
-	horizon int64         // the cursor does not pass it, even with the page that is being read
-	next    int64
-	reading bool
+	cursor    TimerPosition // everything up to it was loaded
+	horizon   int64         // the cursor does not pass it, even with the page that is being read
+	next      int64
+	lookahead time.Duration // of the last scan, if that was empty
+	reading   bool
 	// awaited holds the entities of the current page that are still loading. done is closed after the last.
 	awaited map[shardstate.Key]bool
 	done    chan struct{}
@@ -74,16 +78,16 @@ func (c *cache) pageTimers() time.Time {
 		return time.Now().Add(leasePollInterval)
 	}
 	p.reading, p.done, p.horizon, p.next = true, make(chan struct{}), max(p.horizon, now), math.MaxInt64
-	ctx, cursor, done := c.run.ctx, p.cursor, p.done
+	p.lookahead = min(max(2*p.lookahead, minLookahead), maxLookahead)
+	ctx, done, scan := c.run.ctx, p.done, TimerRange{After: p.cursor, Until: now + int64(p.lookahead), Limit: timerPageSize}
 	go func() { // it ends with the run
-		c.store.pages <- struct{}{}
-		defer func() { <-c.store.pages }()
-		limit := timerPageSize
-		if c.store.bytes.Load()/2 > c.store.CacheBytes() { // entities are loaded faster than they are handled
-			limit = 1
+		c.budget.pages <- struct{}{}
+		defer func() { <-c.budget.pages }()
+		if c.budget.bytes.Load()/2 > c.budget.limit { // entities are loaded faster than they are handled
+			scan.Limit = 1
 		}
-		page, err := c.store.NextTimers(ctx, c.run.shard.index, cursor, limit)
-		c.turns.posted.post(func() { c.loadPage(page, err, now, len(page) == limit) })
+		page, err := c.run.store.NextTimers(ctx, scan)
+		c.turns.posted.post(func() { c.loadPage(page, err, now, len(page.Positions) == scan.Limit) })
 		select {
 		case <-done:
 		case <-ctx.Done():
@@ -94,8 +98,8 @@ func (c *cache) pageTimers() time.Time {
 }
 
 // loadPage activates the entities of a page whose timers were due at the given time.
-func (c *cache) loadPage(page []TimerPosition, err error, now int64, more bool) {
-	p, next := &c.timers, int64(math.MaxInt64)
+func (c *cache) loadPage(page TimerPage, err error, now int64, more bool) {
+	p, next := &c.timers, page.End
 	switch {
 	case err != nil:
 		next = c.run.rt.caller.Now() + int64(retryDelay)
@@ -103,8 +107,8 @@ func (c *cache) loadPage(page []TimerPosition, err error, now int64, more bool) 
 		next = now
 	}
 	p.awaited = map[shardstate.Key]bool{}
-	for _, at := range page {
-		if at.Due > now {
+	for _, at := range page.Positions {
+		if p.lookahead = 0; at.Due > now {
 			next = at.Due
 			break
 		}
@@ -113,6 +117,9 @@ func (c *cache) loadPage(page []TimerPosition, err error, now int64, more bool) 
 		if c.turns.next(a); a.loading {
 			p.awaited[a.key] = true
 		}
+	}
+	if err == nil && next > now && p.cursor.Due < now { // no later scan needs to cross the empty range
+		p.cursor = TimerPosition{Due: now}
 	}
 	p.next = min(p.next, next)
 	p.finishIfLoaded()

@@ -34,7 +34,7 @@ type turnExecutor struct {
 	tasks map[taskID]*taskRun
 	// failedSends holds the attempts of the sends that are failing.
 	failedSends map[sendSource]sendFailure
-	// cache is nil unless entities are loaded on demand.
+	// cache loads and evicts the entities.
 	cache *cache
 	// feed numbers the events and runs the projections.
 	feed *feedRun
@@ -48,11 +48,12 @@ type turnExecutor struct {
 type activation struct {
 	entity
 	typed     *typed.Kind
-	loading   bool // the record has not arrived from the store yet
-	running   bool // a turn that may change the entity is in progress
-	readers   int  // queries in progress
-	postponed bool // a call of next is scheduled
-	settling  bool // the entity is in turnExecutor.settling
+	cached    *cacheEntry // nil while it is loading, or if it cannot be stored
+	loading   bool        // the record has not arrived from the store yet
+	running   bool        // a turn that may change the entity is in progress
+	readers   int         // queries in progress
+	postponed bool        // a call of next is scheduled
+	settling  bool        // the entity is in turnExecutor.settling
 	// latestFired is the highest due time among the timers that were passed to fire.
 	latestFired int64
 
@@ -286,7 +287,7 @@ func (x *turnExecutor) endRun() {
 	x.runner.endRun()
 	x.cache.close()
 	x.posted.close()
-	x.active, x.open, x.settling, x.starved, x.tasks, x.cache = nil, nil, nil, nil, nil, nil
+	x.active, x.open, x.settling, x.starved, x.tasks = nil, nil, nil, nil, nil
 	x.queue.depths.Store(nil)
 }
 

@@ -61,7 +61,7 @@ func durationSetting(d, byDefault time.Duration) time.Duration {
 }
 
 // init prepares the host. A node without typed kinds still answers their calls and returns their sends.
-func (h *typedHost) init(app *typed.Application) {
+func (h *typedHost) init(app *typed.Application, shardKind *typed.Kind) {
 	h.hosted, h.Application = app != nil, cmp.Or(app, &typed.Application{Kinds: map[string]*typed.Kind{}})
 	h.handlers.limit = int64(cmp.Or(h.MaxHandlers, defaultMaxHandlers))
 	h.queuedBytes.limit = int64(cmp.Or(h.MaxQueueBytes, defaultMaxQueueBytes))
@@ -76,8 +76,7 @@ func (h *typedHost) init(app *typed.Application) {
 			}
 		}
 	}
-	h.Kinds[typed.ShardKind] = newShardKind()
-	h.Kinds[typed.ShardKind].Versions = []int{notesVersion}
+	h.Kinds[typed.ShardKind] = shardKind
 	h.Kinds[fieldguard.CatalogKind] = fieldguard.NewCatalogKind()
 	if h.hosted && !h.IgnoreMissingTypes {
 		h.notReady.Store(new("this node has not checked the stored entity types yet"))

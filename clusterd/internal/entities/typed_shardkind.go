@@ -1,6 +1,7 @@
 package entities
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -15,35 +16,62 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // newShardKind returns the handlers of typed.ShardKind.
-func newShardKind() *typed.Kind {
+func newShardKind(rt *Runtime) *typed.Kind {
 	k := typed.NewKind(typed.ShardKind)
-	k.Add(pagedQuery(typed.ListQuery, func(state *shardstate.State, kind string) []shardstate.Entry {
-		return slices.DeleteFunc(state.List(kind), func(e shardstate.Entry) bool { return len(e.State) == 0 })
-	}))
-	k.Add(pagedQuery(typed.ParkedQuery, func(state *shardstate.State, _ string) []shardstate.Entry { return state.Parked() }))
-	k.Add(pagedQuery(typed.NamesQuery, listNames))
+	k.Versions = []int{notesVersion}
+	k.Add(pagedQuery(typed.ListQuery, listStates))
+	k.Add(pagedQuery(typed.ParkedQuery, listParked))
+	k.Add(pagedQuery(typed.NamesQuery, rt.listNames))
 	k.Add(&typed.Method{Name: typed.RetryMethod, Role: typed.Write, Run: func(t *typed.Turn) *durablepb.Outcome { return t.Unpark(true) }})
 	k.Add(&typed.Method{Name: typed.DiscardMethod, Role: typed.Write, Run: func(t *typed.Turn) *durablepb.Outcome { return t.Unpark(false) }})
 	return k
 }
 
-// pagedQuery returns a query that answers a List with a Page of the sorted entries.
-func pagedQuery(name string, entries func(state *shardstate.State, kind string) []shardstate.Entry) *typed.Method {
+// pagedQuery returns a query that answers a List with a Page.
+func pagedQuery(name string, read func(*typed.Turn, *durablepb.List) (*durablepb.Page, error)) *typed.Method {
 	return &typed.Method{Name: name, Role: typed.Query, Run: func(t *typed.Turn) *durablepb.Outcome {
 		var request durablepb.List
 		if err := proto.Unmarshal(t.In.Request, &request); err != nil {
 			return typed.Failed(err)
 		}
-		l := listing{all: entries(t.Shard, request.Kind)}
-		return typed.OK(shardstate.Marshal(l.page(request.After)))
+		page, err := read(t, &request)
+		if err != nil {
+			return refusal(err)
+		}
+		return typed.OK(shardstate.Marshal(page))
 	}}
 }
 
-func listNames(state *shardstate.State, _ string) []shardstate.Entry {
-	return nameEntries(state.Names())
+func listStates(t *typed.Turn, r *durablepb.List) (*durablepb.Page, error) {
+	// A malformed name would fail the reads that share its round trip.
+	if err := cmp.Or(typed.CheckText("kind", r.Kind), typed.CheckText("entity id", cmp.Or(r.After, "-"))); err != nil {
+		return nil, err
+	}
+	states, err := t.Shard.FeedReader().States(t.Context, r.Kind, r.After)
+	page := &durablepb.Page{More: states.More}
+	for _, e := range states.Entries {
+		page.Entities = append(page.Entities, &durablepb.Entity{Id: e.Id, State: e.Data})
+	}
+	return page, err
+}
+
+func listParked(t *typed.Turn, r *durablepb.List) (*durablepb.Page, error) {
+	l := listing{all: t.Shard.Parked()}
+	return l.page(r.After), nil
+}
+
+func (rt *Runtime) listNames(t *typed.Turn, r *durablepb.List) (*durablepb.Page, error) {
+	run := rt.shards[rt.ShardOf(slots.Of(t.ID))].Load().current.Load()
+	if run == nil {
+		return nil, ErrNoPrimary
+	}
+	stored, err := run.store.Names(t.Context)
+	l := listing{all: nameEntries(append(stored, run.state.Names()...))}
+	return l.page(r.After), err
 }
 
 func nameEntries(stored []shardstate.Name) (all []shardstate.Entry) {

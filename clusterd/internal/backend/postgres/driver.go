@@ -103,7 +103,7 @@ func Install(n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Confi
 	}
 	d.rt, err = entities.New(entities.Config{
 		System: n.System(), Log: d.log, Typed: app, Poke: func() { h.Poke(serviceName) }, Shards: db.Shards, MaxWait: maxWait,
-		TypesChecked: d.fitness.TypesChecked,
+		TypesChecked: d.fitness.TypesChecked, CacheBytes: cfg.CacheBytes, MaxOutboxBytes: max(cfg.CacheBytes, minOutboxBytes), KeyTTL: keyTTL,
 	}, d)
 	if err != nil {
 		return err

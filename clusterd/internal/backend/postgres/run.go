@@ -48,7 +48,7 @@ func (d *Driver) beginRun(row pgstore.ShardRow, state *shardstate.State) (err er
 	}
 	s.lastRun = row.Run
 	d.epoch.Store(state.Epoch())
-	s.actor.BeginRun(row.Run, state)
+	s.actor.BeginRun(row.Run, state, shardStore{d, row.Shard})
 	s.run.Store(&run{shard: row.Shard, number: row.Run, state: state, chain: d.chain, token: row.Token})
 	s.actor.Advance(entities.Progress{}) // the actor may have looked before it could serve
 	d.table.Serve(row.Shard, row.Run)

@@ -69,7 +69,7 @@ func (d *Driver) findings() (all []health.Finding) {
 	return all
 }
 
-// Status implements [entities.Store].
+// Status implements [entities.Database].
 func (d *Driver) Status() entities.StoreStatus {
 	s := entities.StoreStatus{
 		Name: entities.PostgresMeta.Value, Available: d.holdsLease() && d.leaseFault.get() == nil,

@@ -64,7 +64,7 @@ type recordedChange struct {
 
 func (*recordingShard) MayAct() bool              { return false }
 func (*recordingShard) Advance(entities.Progress) {}
-func (s *recordingShard) BeginRun(run uint64, _ *shardstate.State) {
+func (s *recordingShard) BeginRun(run uint64, _ *shardstate.State, _ entities.Store) {
 	s.changes = append(s.changes, recordedChange{run: run})
 }
 func (s *recordingShard) EndRun(last entities.Progress) {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 )
@@ -71,7 +72,7 @@ func (dr *Driver) beginRun(shard int) {
 	delete(dr.unhealthy, shard)
 	run := max(l.role.Term<<restartBits, l.lastRun+1, state.LastRun()+1) // the replicas skip the commands of a lower one
 	l.run, l.lastRun, l.progress = run, run, entities.Progress{}
-	l.runner.BeginRun(run, state)
+	l.runner.BeginRun(run, state, legacy.Store{State: state})
 	dr.leaseChanged = append(dr.leaseChanged, shard)
 	dr.noRoute[shard].Store(false)
 	dr.groups.SetPrimary(shard, dr.memberOf(dr.self), l.role.Term, l.runner) // buffered messages resume with the lease

@@ -95,24 +95,6 @@ func (db *DB) NextTimers(ctx context.Context, epoch int64, shard int, after enti
 	return page, nil
 }
 
-// List implements part of [entities.Store]. A page has one entity, or up to 500 within 256 KiB.
-func (db *DB) List(ctx context.Context, epoch int64, shard int, kind, after string) (*durablepb.Page, error) {
-	page := new(durablepb.Page)
-	var id string
-	var version int
-	var data []byte
-	tx := db.beginRead().inEpoch(epoch)
-	tx.queue(`SELECT id, more, `+stateColumns+` FROM (
-			SELECT id, version, json_text, bytes, row_number() OVER w AS n, lead(id) OVER w IS NOT NULL AS more,
-				sum(octet_length(id) + coalesce(octet_length(json_text), octet_length(bytes), 0)) OVER w AS total
-			FROM pando.entities WHERE shard >= 0 AND shard = $1 AND kind = $2 AND id > $3 WINDOW w AS (ORDER BY id) ORDER BY id LIMIT 500) page
-		WHERE n = 1 OR total <= 256 << 10 ORDER BY id`, shard, typed.DeclaredName(kind), after).
-		each([]any{&id, &page.More, &version, &data}, func() {
-			page.Entities = append(page.Entities, &durablepb.Entity{Id: id, State: joinState(version, data)})
-		})
-	return page, tx.run(ctx)
-}
-
 // distinctSQL lists the distinct pairs of a column and the kind, with one index lookup for each. Its
 // arguments are the column, the table and the predicate of the index.
 const distinctSQL = `WITH RECURSIVE found AS (

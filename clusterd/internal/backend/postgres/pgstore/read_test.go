@@ -17,7 +17,6 @@ func TestSystemLoadsFailInAnotherEpoch(t *testing.T) {
 			"entities": errOf(f.db.LoadEntities(ctx, epoch, []shardstate.Key{{}})),
 			"keys":     errOf(f.db.LoadKeys(ctx, epoch, []IdempotencyKey{{}})),
 			"timers":   errOf(f.db.NextTimers(ctx, epoch, 0, entities.TimerPosition{}, 1)),
-			"list":     errOf(f.db.List(ctx, epoch, 0, storedKind("k"), "")),
 			"names":    errOf(f.db.Names(ctx, epoch)),
 			"shards":   errOf(f.db.LoadShards(ctx, epoch, []int{0})),
 			"outbox":   f.db.loadOutbox(ctx, epoch, 0, &shardLoad{hasSends: true}),

@@ -1,0 +1,69 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
+	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+const (
+	keyTTL         = 24 * time.Hour // for the kinds that set none
+	minOutboxBytes = 64 << 20       // that a node's sends may take, however small its cache is
+)
+
+// shardStore implements [entities.Store].
+type shardStore struct {
+	d     *Driver
+	shard int
+}
+
+func (shardStore) Traits() entities.Traits { return entities.Traits{} }
+
+func (s shardStore) CheckWrite(entity shardstate.Key) error {
+	shard := &s.d.shards[s.shard]
+	err := cmp.Or(s.d.leaseFault.get(), shard.quarantine.Load().check(entity))
+	if r := shard.run.Load(); err == nil && r != nil {
+		return r.fault.get()
+	}
+	return err
+}
+
+func (s shardStore) LoadEntity(entity shardstate.Key, done func(*durablepb.Entity, error)) {
+	s.d.entityLoads.add(entity, done, s.checkRead(entity))
+}
+
+func (s shardStore) LoadKey(entity shardstate.Key, key string, done func(*durablepb.Receipt, error)) {
+	s.d.keyLoads.add(pgstore.IdempotencyKey{Entity: entity, Key: key}, done, s.checkRead(entity))
+}
+
+// checkRead fails quickly in an outage, and keeps a malformed name from failing a whole batch.
+func (s shardStore) checkRead(entity shardstate.Key) error {
+	return cmp.Or(s.d.leaseFault.get(), typed.CheckText("kind", entity.Kind), typed.CheckText("entity id", entity.ID))
+}
+
+// NextTimers ignores the upper bound, so that an idle shard need not poll the database.
+func (s shardStore) NextTimers(ctx context.Context, r entities.TimerRange) (entities.TimerPage, error) {
+	positions, err := s.d.db.NextTimers(ctx, s.d.epoch.Load(), s.shard, r.After, r.Limit)
+	s.d.noteError(ctx, "read timers", err)
+	return entities.TimerPage{Positions: positions, End: math.MaxInt64}, err
+}
+
+func (shardStore) Items(context.Context, shardstate.ItemRange) ([]*durablepb.Item, error) {
+	return nil, errors.ErrUnsupported
+}
+
+// Names returns the names of the whole database for the first shard, and none for the others.
+func (s shardStore) Names(ctx context.Context) ([]shardstate.Name, error) {
+	if s.shard != 0 {
+		return nil, nil
+	}
+	return s.d.db.Names(ctx, s.d.epoch.Load())
+}
