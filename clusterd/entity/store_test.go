@@ -124,7 +124,7 @@ func TestUncommittedEntityIsNotEvicted(t *testing.T) {
 		first, second := background(func() error { return s.add("ada", 1) }), background(func() error { return s.add("ada", 1) })
 		s.resumeCommits()
 		s.must(cmp.Or(<-first, <-second))
-		equal(s, "cached entities", s.db.partial.Total("typed:account"), 0)
+		equal(s, "cached entities", s.db.partial.Cached("typed:account"), 0)
 		s.wantBalance("ada", 2)
 	})
 }

@@ -50,7 +50,7 @@ func (rt *Runtime) StoreStatus() (s StoreStatus, ok bool) {
 func (rt *Runtime) CachedEntities(kind string) (total int) {
 	for shard := range rt.cfg.Shards {
 		if state := rt.backend.State(shard); state != nil {
-			total += state.Total(kind)
+			total += state.Cached(kind)
 		}
 	}
 	return total

@@ -60,6 +60,7 @@ func (c *cache) close() {
 		c.budget.shards.Add(-1)
 		c.budget.bytes.Add(-c.bytes)
 		c.countOutbox(0)
+		c.run.state.EndCache()
 		c.entries = nil
 		c.lru.Init()
 	}
@@ -86,9 +87,7 @@ func (c *cache) load(a *activation) {
 }
 
 func (c *cache) loaded(a *activation, e *durablepb.Entity) {
-	if e != nil {
-		c.run.state.Load(a.key, e)
-	}
+	c.run.state.Load(a.key, e)
 	a.rec, a.loading = c.run.state.Get(a.key).Clone(), false
 	a.cached = &cacheEntry{key: a.key}
 	a.cached.place, c.entries[a.key] = c.lru.PushBack(a.cached), a.cached
@@ -174,9 +173,7 @@ func (c *cache) evictExcess() {
 			skipped++
 			continue
 		}
-		if c.run.state.Partial() {
-			c.run.state.Evict(e.key)
-		}
+		c.run.state.Evict(e.key)
 		c.resize(e, 0)
 		c.lru.Remove(at)
 		delete(c.entries, e.key)

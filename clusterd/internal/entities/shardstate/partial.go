@@ -15,22 +15,6 @@ func NewPartial(first uint16, span int, metadata *durablepb.Shard, tasks int) *S
 // Partial reports whether the state was created by [NewPartial].
 func (st *State) Partial() bool { return st.partial }
 
-// Load adds a stored entity to a partial state that does not hold it.
-func (st *State) Load(k Key, e *durablepb.Entity) {
-	st.putCached(k, &durablepb.Change{Kind: k.Kind, Id: k.ID, Replace: e.GetState() != nil, State: e.GetState(), Timers: e.GetTimers(), Maps: addMaps(e.GetMaps())})
-}
-
-// Evict removes an entity from a partial state, but not from its shard.
-func (st *State) Evict(k Key) { st.putCached(k, &durablepb.Change{Delete: true}) }
-
-func (st *State) putCached(k Key, ch *durablepb.Change) {
-	st.mu.Lock()
-	defer st.mu.Unlock()
-	tasks := st.tasks
-	st.put(k, ch)
-	st.tasks = tasks
-}
-
 // HasFired reports whether [State.PopDueTimer] has returned a timer of a committed record.
 func (st *State) HasFired(t *Timer) bool {
 	st.mu.RLock()

@@ -25,12 +25,14 @@ type State struct {
 	span  int    // how many slots it has
 
 	partial bool // see NewPartial
+	inRows  bool // it is partial, and belongs to a replica of the embedded backend
 	epoch   int64
 
 	mu       sync.RWMutex
 	run      uint64
 	seq      uint64
 	kinds    map[string]*table
+	cache    cache
 	bytes    int // what the entities take
 	overhead int // the sum of Record.overhead
 	timers   pqueue.Queue[*Timer]
@@ -98,6 +100,10 @@ func (st *State) put(k Key, ch *durablepb.Change) {
 		return // not of this shard: no primary of ours proposes that
 	}
 	st.applySends(k, ch)
+	if st.partial && IsTyped(k.Kind) {
+		st.putCached(k, ch)
+		return
+	}
 	t := st.kinds[k.Kind]
 	if t == nil {
 		t = &table{slots: make([]map[string]*Record, st.span)}
@@ -134,6 +140,9 @@ func (st *State) put(k Key, ch *durablepb.Change) {
 func (st *State) Get(k Key) *Record {
 	st.mu.RLock()
 	defer st.mu.RUnlock()
+	if st.partial && IsTyped(k.Kind) {
+		return st.cache.records[k]
+	}
 	t := st.kinds[k.Kind]
 	if t == nil {
 		return nil
