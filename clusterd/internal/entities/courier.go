@@ -14,10 +14,16 @@ import (
 
 var errUnconfirmed = errors.New("not confirmed for a minute: check that all nodes host the kind, and see the log of the receiver's primary")
 
+// maxConfirmDelay is how long the confirmation of a durable receiver waits for another commit of the shard.
+// Losing it costs only a duplicate, which that receiver recognizes.
+const maxConfirmDelay = time.Second
+
 // courier transmits the packets of a run's outbox, and commits their confirmations.
 type courier struct {
 	run *run
 	rt  *Runtime
+	// confirmBy is when the log's deferred confirmations get a command of their own.
+	confirmBy time.Time
 }
 
 // deliverDue handles the answers so far, transmits what is due, and returns when to call it again.
@@ -30,13 +36,28 @@ func (c *courier) deliverDue() time.Time {
 	now := time.Now()
 	for _, confirmed := range confirmations {
 		if r.state.InEpoch(confirmed.Epoch) && r.outbox.Confirm(confirmed, now) {
-			r.log.Confirm(confirmed)
+			if !r.log.HasDeferred() {
+				c.confirmBy = now.Add(maxConfirmDelay)
+			}
+			r.log.ConfirmLater(confirmed)
 		}
 	}
 	for _, result := range results {
 		c.asked(result.packet, result.err, now)
 	}
-	for {
+	if !now.Before(c.confirmBy) {
+		r.log.ConfirmDeferred()
+	}
+	next := c.transmitDue(now)
+	if r.log.HasDeferred() && (next.IsZero() || next.After(c.confirmBy)) {
+		return c.confirmBy
+	}
+	return next
+}
+
+// transmitDue returns when the next packet is due, or the zero time.
+func (c *courier) transmitDue(now time.Time) time.Time {
+	for r := c.run; ; {
 		if next := r.outbox.Next(now); next.IsZero() || next.After(now) {
 			return next
 		}

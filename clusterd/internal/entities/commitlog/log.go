@@ -43,6 +43,9 @@ type Log[T any] struct {
 	// gathering is set between a Flush that returns true and Gathered.
 	gathering bool
 
+	// deferred holds the confirmations that wait for a command.
+	deferred []*durablepb.Confirmed
+
 	load     load
 	held     heldOutputs[T]
 	receipts Receipts
@@ -181,6 +184,26 @@ func (l *Log[T]) Confirm(c *durablepb.Confirmed) {
 	l.batch.Confirmed = append(l.batch.Confirmed, c)
 }
 
+// ConfirmLater is like Confirm, but waits for the next command that has space, or for ConfirmDeferred.
+func (l *Log[T]) ConfirmLater(c *durablepb.Confirmed) {
+	const maxDeferred = 32
+	if l.deferred = append(l.deferred, c); len(l.deferred) >= maxDeferred {
+		l.ConfirmDeferred()
+	}
+}
+
+// HasDeferred reports whether a confirmation waits for a command.
+func (l *Log[T]) HasDeferred() bool { return len(l.deferred) > 0 }
+
+// ConfirmDeferred proposes the confirmations that wait for a command.
+func (l *Log[T]) ConfirmDeferred() {
+	deferred := l.deferred
+	l.deferred = nil
+	for _, c := range deferred {
+		l.Confirm(c)
+	}
+}
+
 // ForgetReceipts proposes to forget the receipts that have expired by [Receipts.Time].
 func (l *Log[T]) ForgetReceipts() {
 	if l.batch.GetLedger() != nil { // a command forgets before it adds
@@ -219,6 +242,9 @@ func (l *Log[T]) Submit() {
 	}
 	b := l.batch
 	l.batch = batch{}
+	if b.size < MaxCommand/2 {
+		b.Confirmed, l.deferred = append(b.Confirmed, l.deferred...), nil
+	}
 	if l.gatherFor = max(l.gatherFor-1, 0); b.writes > 1 {
 		l.gatherFor = GatherCommands
 	}
