@@ -73,7 +73,7 @@ func TestTaskKeyIsStoredAndDiffersForEachStart(t *testing.T) {
 func TestTaskIsPendingUntilItsOutcomeIsHandled(t *testing.T) {
 	onShard(t, func(s *shard) {
 		var charges atomic.Int32
-		pay := attempts(func(*entity.Attempt) (string, error) { charges.Add(1); return "paid", nil })
+		pay := taskScripts.add(taskScript{countAttempts(&charges), failOnce()}) // so the outcome becomes a send
 		stall[*durablepb.Delivery](s, 1)
 		for range 2 {
 			s.do("ada", func(c *turn) {

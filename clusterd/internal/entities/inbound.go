@@ -10,11 +10,16 @@ import (
 
 // untakenSends returns the sends of a packet without the duplicates at its start.
 func untakenSends(r *run, e *entity, d *durablepb.Delivery) []*durablepb.Send {
-	last := max(r.state.LastTaken(d.Shard, e.key), e.taken[d.Shard])
+	last := lastTaken(r, e, d.Shard)
 	if e.rec == nil && r.rt.cfg.without.memory {
 		last = 0
 	}
 	return d.Sends[sort.Search(len(d.Sends), func(i int) bool { return d.Sends[i].Number > last }):]
+}
+
+// lastTaken returns the number of the last send from a shard that an entity has taken, committed or not.
+func lastTaken(r *run, e *entity, from uint32) uint64 {
+	return max(r.state.LastTaken(from, e.key), e.taken[from])
 }
 
 // takenMark returns the part of a change that marks a send of a packet as taken.

@@ -69,10 +69,13 @@ func (x *turnExecutor) startTask(a *activation, timer *shardstate.Timer) {
 		t.waiting.Store(true)
 		x.tasks[id] = t
 	}
-	if in.Cancelled || damaged != nil {
+	switch {
+	case in.Outcome != nil:
+		t.end(in.Outcome, func() {})
+	case in.Cancelled || damaged != nil:
 		t.cancel()
 		t.endIfCancelled()
-	} else if !known {
+	case !known:
 		t.enqueue()
 	}
 }
@@ -190,8 +193,8 @@ func (t *taskRun) giveUp(outcome *durablepb.Outcome, done func()) {
 	}
 }
 
-// end marks the stored task as finished and sends its outcome, unless it has one already. It then calls
-// committed. If the run ends first, the next primary attempts the task again.
+// end passes an outcome to the entity, unless the task has one already. It then calls committed, which must
+// be idempotent. If the run ends first, the next primary attempts the task again.
 func (t *taskRun) end(outcome *durablepb.Outcome, committed func()) {
 	x := t.turns.Value()
 	if t.ended.Swap(true) || x == nil {
@@ -201,11 +204,8 @@ func (t *taskRun) end(outcome *durablepb.Outcome, committed func()) {
 	if t.cancel(); len(outcome.Result) > typed.MaxPayload {
 		outcome = typed.Errorf(durablepb.Outcome_UNKNOWN, "the task's result has %d bytes; the limit is %d", len(outcome.Result), typed.MaxPayload)
 	}
-	finish := func(turn *typed.Turn) {
-		turn.FinishTask(t.id.timer, t.method.Name, t.in, outcome)
-		turn.AfterCommit = []func(){committed}
-	}
-	x.posted.post(func() { x.queueInternal(t.id.entity, internalTurn{finish, func() { delete(x.tasks, t.id) }}) })
+	e := &taskEnd{turns: x, task: t, outcome: outcome, since: time.Now(), committed: committed}
+	x.posted.post(e.queue)
 }
 
 // taskPool bounds the concurrent attempts of one task type on a node. A waiting task has no goroutine.

@@ -141,6 +141,8 @@ func (x *turnExecutor) stillParked(shardEntity *activation, c *durablepb.Confirm
 type internalTurn struct {
 	do       func(*typed.Turn)
 	proposed func() // may be nil
+	// instead, unless it is nil, may start another turn in place of this one. It reports whether it has.
+	instead func(*activation) bool
 }
 
 func (x *turnExecutor) queueInternal(key shardstate.Key, work internalTurn) {
@@ -150,7 +152,11 @@ func (x *turnExecutor) queueInternal(key shardstate.Key, work internalTurn) {
 }
 
 func (x *turnExecutor) startInternal(a *activation) {
-	work, t := a.internal.pop(), x.newTurn(a, new(durablepb.Invocation))
+	work := a.internal.pop()
+	if work.instead != nil && work.instead(a) {
+		return
+	}
+	t := x.newTurn(a, new(durablepb.Invocation))
 	if work.do(t); t.Err != nil || x.commit(a, t, t.Change(), nil) != nil {
 		x.posted.after(retryDelay, func() { x.queueInternal(a.key, work) })
 	} else if work.proposed != nil {

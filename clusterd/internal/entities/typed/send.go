@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -32,6 +33,13 @@ func (t *Turn) post(to *durablepb.Target, m proto.Message) {
 		return
 	}
 	t.sends = append(t.sends, &durablepb.Send{Kind: to.GetKind(), Id: to.GetId(), Type: to.GetMethod(), Data: data, Since: t.Now().UnixNano()})
+}
+
+// BackdateSends makes the turn's sends appear older by d.
+func (t *Turn) BackdateSends(d time.Duration) {
+	for _, s := range t.sends {
+		s.Since -= int64(d)
+	}
 }
 
 // Return replaces the effects of a send whose method has failed. The failure returns to the sender.

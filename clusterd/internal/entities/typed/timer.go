@@ -3,7 +3,6 @@ package typed
 import (
 	"bytes"
 	"cmp"
-	crand "crypto/rand"
 	"fmt"
 	"math"
 	"slices"
@@ -140,40 +139,8 @@ func (t *Turn) unparkTimer() *durablepb.Outcome {
 	return OK(nil)
 }
 
-// StartTask records a task, which runs once the turn is committed.
-func (t *Turn) StartTask(name, method string, request []byte) {
-	if t.timer(shardstate.TaskPrefix+name) != nil {
-		t.Fail(fmt.Errorf("task %q is still running", name))
-	}
-	if !t.Fail(t.checkTimer(shardstate.TaskPrefix, name, request)) {
-		in := &durablepb.Invocation{Request: request, TaskKey: crand.Text(), Since: t.Now().UnixNano(), Trace: t.Trace}
-		t.putTimer(shardstate.TaskPrefix+name, method, time.Time{}, in) // due by any clock
-	}
-}
-
 // never is the due time of a parked timer, and of a finished task whose outcome is on its way.
 const never = math.MaxInt64
-
-// FinishTask sends a task's outcome to the entity. The task stays pending until [Turn.ForgetTask], or
-// a handler that has not seen the outcome yet might start it again.
-func (t *Turn) FinishTask(timer, method string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
-	t.putTimer(timer, method, time.Unix(0, never), &durablepb.Invocation{TaskKey: task.TaskKey})
-	t.UsesReserve = true
-	t.post(t.self(method), &durablepb.Invocation{Request: task.Request, Trace: task.Trace, TaskKey: task.TaskKey, Outcome: outcome})
-}
-
-// ForgetTask removes the finished task whose outcome has caused this turn, if any.
-func (t *Turn) ForgetTask() {
-	if t.In.Outcome == nil || t.In.Peer != nil {
-		return
-	}
-	finished := shardstate.Marshal(&durablepb.Invocation{TaskKey: t.In.TaskKey})
-	for _, stored := range t.Record.Timers {
-		if stored.Due == never && stored.IsTask() && bytes.Equal(stored.Msg.Data, finished) {
-			t.removeTimer(stored.Name)
-		}
-	}
-}
 
 // Cancel removes the named timer, and asks the named task to stop.
 func (t *Turn) Cancel(name string) {

@@ -1,0 +1,63 @@
+package typed
+
+import (
+	"bytes"
+	crand "crypto/rand"
+	"fmt"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+)
+
+// StartTask records a task, which runs once the turn is committed.
+func (t *Turn) StartTask(name, method string, request []byte) {
+	if t.timer(shardstate.TaskPrefix+name) != nil {
+		t.Fail(fmt.Errorf("task %q is still running", name))
+	}
+	if !t.Fail(t.checkTimer(shardstate.TaskPrefix, name, request)) {
+		in := &durablepb.Invocation{Request: request, TaskKey: crand.Text(), Since: t.Now().UnixNano(), Trace: t.Trace}
+		t.putTimer(shardstate.TaskPrefix+name, method, time.Time{}, in) // due by any clock
+	}
+}
+
+// ConcludeTask removes a task, and makes its outcome the request of this turn.
+func (t *Turn) ConcludeTask(timer string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
+	t.removeTimer(timer)
+	t.In = outcomeOf(task, outcome)
+}
+
+func outcomeOf(task *durablepb.Invocation, outcome *durablepb.Outcome) *durablepb.Invocation {
+	return &durablepb.Invocation{Request: task.Request, Trace: task.Trace, TaskKey: task.TaskKey, Outcome: outcome}
+}
+
+// SaveOutcome stores an outcome with its task, so that the next primary ends the task without an attempt.
+// A node of protocol version 3 ignores it, and repeats the task.
+func (t *Turn) SaveOutcome(timer, method string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
+	ended := proto.CloneOf(task)
+	ended.Outcome, t.UsesReserve = outcome, true
+	t.putTimer(timer, method, time.Time{}, ended)
+}
+
+// FinishTask sends a task's outcome to the entity. The task stays pending until [Turn.ForgetTask], or
+// a handler that has not seen the outcome yet might start it again.
+func (t *Turn) FinishTask(timer, method string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
+	t.putTimer(timer, method, time.Unix(0, never), &durablepb.Invocation{TaskKey: task.TaskKey})
+	t.UsesReserve = true
+	t.post(t.self(method), outcomeOf(task, outcome))
+}
+
+// ForgetTask removes the finished task whose outcome has caused this turn, if any.
+func (t *Turn) ForgetTask() {
+	if t.In.Outcome == nil || t.In.Peer != nil {
+		return
+	}
+	finished := shardstate.Marshal(&durablepb.Invocation{TaskKey: t.In.TaskKey})
+	for _, stored := range t.Record.Timers {
+		if stored.Due == never && stored.IsTask() && bytes.Equal(stored.Msg.Data, finished) {
+			t.removeTimer(stored.Name)
+		}
+	}
+}
