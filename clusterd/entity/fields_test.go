@@ -124,7 +124,7 @@ type till[V any] struct {
 	price    entity.Query[none, V, V]
 	handlers []entity.Handler
 	project  entity.Handler
-	stuck    bool // tasks fail
+	stuck    bool // tasks and the handlers of their outcomes fail
 	seen     registry[int64]
 }
 
@@ -154,7 +154,12 @@ func newTill[V any](value V, opts ...entity.KindOption) *till[V] {
 			return none{}, see(v)
 		}, nil, entity.GiveUpAfter(time.Minute)),
 		quote.Handle(func(*entity.Attempt, none) (V, error) { return value, nil },
-			func(_ *entity.Context[V], _ none, v V, _ error) error { return see(v) }),
+			func(_ *entity.Context[V], _ none, v V, _ error) error {
+				if p.stuck { // so the outcome is stored
+					return errors.New("not now")
+				}
+				return see(v)
+			}),
 		p.store.Handle(func(c *entity.Context[V], way string) error {
 			map[string]func(){
 				"state":    func() { *c.State = value },

@@ -72,6 +72,7 @@ func TestRejectionSurvivesLostConfirmationAndStalledDelivery(t *testing.T) {
 		delivery.deliver()
 		s.wantNotes("ada", "bob:rejected")
 		s.wantBalance("bob", 9)
+		advance(time.Second)
 		equal(s, "unconfirmed sends", s.state.Unconfirmed(), 0)
 	})
 }
@@ -102,6 +103,7 @@ func TestParkedSendIsRetriedOrDiscardedOnce(t *testing.T) {
 		p := parked[0]
 		equal(s, "parked send", fmt.Sprintf("%s/%s %s/%s %s(%s) %s", p.FromKind, p.FromID, p.Kind, p.ID, p.Method, p.Request, p.Error),
 			"account/ada account/bob add(-5) insufficient_funds: 5 missing")
+		advance(time.Second)
 		equal(s, "sends that count toward the limit", s.state.Unconfirmed(), 2)
 
 		s.pauseCommits()
