@@ -26,22 +26,35 @@ type callOptions struct {
 
 // Key gives a call an idempotency key of 1 to 512 bytes. For the kind's [KeyTTL], a call to the same
 // entity with the same key returns the first call's result or rejection without running again, even
-// if the entity was deleted. Use it for requests that your own callers may repeat.
+// if the entity was deleted. Use it for requests that your own callers may repeat. Each subject of an
+// [Identity] has its own keys.
 //
-// Using a key for another method or request fails with [ErrBadCall]. A field with its zero value
+// Using a key for another method or request fails with [ErrKeyReused]. A field with its zero value
 // equals a missing one. While the entity or its shard has too many keys, new ones are refused.
 func Key(key string) CallOption { return func(o *callOptions) { o.key, o.hasKey = key, true } }
 
 // call completes r, makes the call and decodes its result.
 func (s signature[Req, Res, S]) call(ctx context.Context, sys *actor.System, r typed.Request, req Req, opts []CallOption) (res Res, err error) {
-	r.Kind, r.Method = s.decl.kind.stored, s.decl.name
-	if err := s.encodeCall(&r, req, opts); err != nil {
-		return res, errorOf(typed.BadCall(err), r.Kind, r.Method, r.ID, nil)
+	if err := s.prepare(ctx, &r, req, opts); err != nil {
+		return res, err
 	}
 	data, err := call(ctx, sys, r)
 	if err != nil {
 		return res, err
 	}
+	return s.decodeResult(ctx, sys, r, data)
+}
+
+// prepare completes r.
+func (s signature[Req, Res, S]) prepare(ctx context.Context, r *typed.Request, req Req, opts []CallOption) error {
+	r.Kind, r.Method, r.Identity = s.decl.kind.stored, s.decl.name, typed.IdentityOf(ctx)
+	if err := s.encodeCall(r, req, opts); err != nil {
+		return errorOf(typed.BadCall(err), r.Kind, r.Method, r.ID, nil)
+	}
+	return nil
+}
+
+func (s signature[Req, Res, S]) decodeResult(ctx context.Context, sys *actor.System, r typed.Request, data []byte) (Res, error) {
 	res, failure := s.result.read(ctx, sys, data, nil)
 	if failure != nil {
 		status := durablepb.Outcome_UNKNOWN // every other class promises that nothing was changed
@@ -75,13 +88,21 @@ func (s signature[Req, Res, S]) encodeCall(r *typed.Request, req Req, opts []Cal
 
 var errInTurn = errors.New("a handler must not make calls, because it may run twice: use Send, Read or a task")
 
-func call(ctx context.Context, sys *actor.System, r typed.Request) ([]byte, error) {
+// checkCall returns nil if a call to r's entity may be made with ctx.
+func checkCall(ctx context.Context, r typed.Request) (failure *durablepb.Outcome) {
 	err := cmp.Or(checkName(typed.DeclaredName(r.Kind)), typed.CheckText("entity id", r.ID))
 	if !r.FromTurn && ctx.Value(turnKey{}) != nil {
 		err = errInTurn
 	}
 	if err != nil {
-		return nil, errorOf(typed.BadCall(err), r.Kind, r.Method, r.ID, nil)
+		return typed.BadCall(err)
+	}
+	return nil
+}
+
+func call(ctx context.Context, sys *actor.System, r typed.Request) ([]byte, error) {
+	if failure := checkCall(ctx, r); failure != nil {
+		return nil, errorOf(failure, r.Kind, r.Method, r.ID, nil)
 	}
 	outcome := typed.CallerOf(sys).Call(ctx, r)
 	return outcome.Result, errorOf(outcome, r.Kind, r.Method, r.ID, contextCause(ctx, outcome))

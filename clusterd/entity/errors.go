@@ -27,10 +27,19 @@ var (
 	ErrUnknownOutcome = sentinel.Match(sentinel.ErrUnknownOutcome, errors.New("entity: outcome unknown"))
 )
 
-// ErrBadCall means that a call's id, key or request is not allowed, or that its [Key] was used for a
-// different request. These usually come from the application's own clients. Such an error also matches
-// [ErrPermanent].
+// ErrBadCall means that a call's id, key, identity, cursor or request is not allowed, or that its [Key]
+// was used for a different request. These usually come from the application's own clients. Such an error
+// also matches [ErrPermanent].
 var ErrBadCall = errors.New("entity: bad call")
+
+// ErrKeyReused means that a call's [Key] was used for a different request. Such an error also matches
+// [ErrBadCall] and [ErrPermanent].
+var ErrKeyReused = errors.New("entity: idempotency key reused")
+
+// ErrGap means that the event of a [Cursor] is not in the entity's history: it was dropped or erased, or
+// lost in a restore. Later events may be missing too, so discard what was derived from the history, and
+// start again with the empty cursor. Such an error also matches [ErrPermanent].
+var ErrGap = errors.New("entity: gap in the history")
 
 // NewError declares an error with which handlers and tasks reject a request. Errors with the same name
 // match each other with errors.Is, on any node or client. A handler may wrap the error to add details,
@@ -82,7 +91,8 @@ func (e *outcomeError) Is(target error) bool {
 	code := e.outcome.GetCode()
 	return errors.Is(e.class(), target) || errors.Is(e.cause, target) ||
 		target == declaredError(code) || target == sentinel.ErrDiskFull && code == typed.DiskFullCode ||
-		target == ErrBadCall && code == typed.BadCallCode ||
+		target == ErrBadCall && code == typed.BadCallCode || target == ErrGap && code == typed.GapCode ||
+		target == ErrKeyReused && code == typed.BadCallCode && e.outcome.Text == typed.ErrKeyReused.Error() ||
 		target == sentinel.ErrMemoryFull && code == typed.MemoryFullCode
 }
 

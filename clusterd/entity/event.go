@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
+	"reflect"
 	"time"
 
 	"github.com/pando-go/pando/actor"
@@ -24,6 +24,7 @@ type Event[E, S any] struct {
 // eventDecl is the part of an Event that does not depend on its types.
 type eventDecl struct {
 	methodDecl
+	typ    reflect.Type
 	decode func(context.Context, *actor.System, []byte) (any, error)
 }
 
@@ -35,7 +36,7 @@ type eventDecl struct {
 // Events are stored under the name, and those stored under an alias are read as this event too. To
 // rename it, first roll out the new name as an alias, and then swap the two.
 func NewEvent[E, S any](k *Kind[S], name string, aliases ...string) Event[E, S] {
-	e := Event[E, S]{&eventDecl{methodDecl: methodDecl{kind: k.decl, name: name}}, declareType[E](k.decl, shape.Event, name, aliases...)}
+	e := Event[E, S]{&eventDecl{methodDecl: methodDecl{kind: k.decl, name: name, aliases: aliases}, typ: reflect.TypeFor[E]()}, declareType[E](k.decl, shape.Event, name, aliases...)}
 	e.decl.decode = func(ctx context.Context, sys *actor.System, data []byte) (any, error) {
 		return e.decode(ctx, sys, data)
 	}
@@ -125,29 +126,6 @@ func KeepHistory(n int) KindOption {
 // It needs the PostgreSQL backend.
 func KeepFullHistory() KindOption { return func(k *kindDecl) { k.history = shardstate.KeepAll } }
 
-// History yields the events that an entity has kept, oldest first, including those of every write that
-// was acknowledged before the call. Each value has the type of its event; see [Event.From]. A long
-// history is read in pages, so events that are removed meanwhile may be missing.
-//
-// If an event is not declared or cannot be decoded, History yields a record without a value together with
-// an error, and continues. Any other error comes with the zero record, and ends the sequence.
-func (k *Kind[S]) History(ctx context.Context, via Caller, id string) iter.Seq2[Record[any], error] {
-	return func(yield func(Record[any], error) bool) {
-		failure := operate(ctx, via, k.decl.name, func(c *typed.Caller) *durablepb.Outcome {
-			return c.History(ctx, id, &durablepb.HistoryRequest{Kind: k.decl.stored}, func(e *durablepb.FeedEntry) bool {
-				r, err := k.decl.decodeEvent(ctx, via.System(), e)
-				if err != nil {
-					err = errorOf(typed.Failed(err), k.decl.stored, typed.HistoryQuery, id, nil)
-				}
-				return yield(r, err)
-			})
-		})
-		if failure != nil {
-			yield(Record[any]{}, errorOf(failure, k.decl.stored, typed.HistoryQuery, id, contextCause(ctx, failure)))
-		}
-	}
-}
-
 func (d *kindDecl) decodeEvent(ctx context.Context, sys *actor.System, e *durablepb.FeedEntry) (Record[any], error) {
 	event := d.events[e.Name]
 	if event == nil {
@@ -161,6 +139,9 @@ func (d *kindDecl) decodeEvent(ctx context.Context, sys *actor.System, e *durabl
 }
 
 func errUndeclaredEvent(e *durablepb.FeedEntry) error {
+	if e.Name == "" {
+		return errors.New("an event is withheld, because the entity's node does not declare it")
+	}
 	return fmt.Errorf("this program declares no event with the name or alias %q", e.Name)
 }
 

@@ -27,10 +27,11 @@ type Handler struct {
 	role  typed.Role
 	isNil bool                                        // the user's function is nil
 	run   func(*typed.Turn, *host) *durablepb.Outcome // nil in a fake task
+	views bool                                        // the query gets a View
 	task  *typed.Task
 	job   *job // if set, nothing else is
 
-	project func(*host) error // adds a projection; if set, nothing else is
+	attach func(*host) error // adds a projection or a guard once the methods are bound; if set, nothing else is
 }
 
 // Host returns a service for clusterd.Config.Services that stores and runs entities. All hosts need the
@@ -66,6 +67,9 @@ type Config struct {
 	// versions, methods or events that this program lacks, or fields that it may have renamed. They are logged
 	// either way, and values with such fields are still refused: see [DropFields].
 	IgnoreMissingTypes bool
+	// MaxHeldReads bounds the calls of [Query.Watch], [Query.Wait] and [Kind.Follow] that wait for the
+	// entities of this node. Each counts once more for every 4 KiB of its request and identity. Zero: 100,000.
+	MaxHeldReads int
 }
 
 // Host is like the function [Host], with these settings.
@@ -89,7 +93,7 @@ type host struct {
 
 // Install implements clusterd.Service.
 func (s *service) Install(n *clusterd.Node) error {
-	if s.backend == nil || s.cfg.MaxHandlers < 0 || s.cfg.MaxQueueBytes < 0 || s.cfg.MaxFeedBytes < 0 {
+	if s.backend == nil || s.cfg.MaxHandlers < 0 || s.cfg.MaxQueueBytes < 0 || s.cfg.MaxFeedBytes < 0 || s.cfg.MaxHeldReads < 0 {
 		return errors.New("entity: Host needs a backend, and its limits must not be negative")
 	}
 	if s.cfg.MaxCrashes > 0 && s.cfg.MaxCrashes < suspects.MinCrashes {
@@ -97,7 +101,7 @@ func (s *service) Install(n *clusterd.Node) error {
 	}
 	h := &host{node: n, app: &typed.Application{
 		Kinds:       map[string]*typed.Kind{},
-		Projections: map[string]*typed.Projection{}, MaxFeedBytes: s.cfg.MaxFeedBytes,
+		Projections: map[string]*typed.Projection{}, MaxFeedBytes: s.cfg.MaxFeedBytes, MaxHeldReads: s.cfg.MaxHeldReads,
 		MaxCrashes: s.cfg.MaxCrashes, TurnTimeout: s.cfg.TurnTimeout, AbandonAfter: s.cfg.AbandonAfter,
 		MaxHandlers: s.cfg.MaxHandlers, MaxQueueBytes: s.cfg.MaxQueueBytes, IgnoreMissingTypes: s.cfg.IgnoreMissingTypes,
 	}}
@@ -113,14 +117,14 @@ func (s *service) Install(n *clusterd.Node) error {
 // bindAll fills the application, and reports all mistakes together.
 func (h *host) bindAll(handlers []Handler) error {
 	var faults []error
-	var fakes, projections []Handler
+	var fakes, attachments []Handler
 	table := jobTable{}
 	for _, handler := range handlers {
 		switch {
 		case handler.job != nil:
 			faults = append(faults, table.add(handler.job))
-		case handler.project != nil:
-			projections = append(projections, handler)
+		case handler.attach != nil:
+			attachments = append(attachments, handler)
 		case handler.decl == nil:
 			faults = append(faults, errors.New("a handler is the zero Handler"))
 		case handler.isNil:
@@ -143,8 +147,8 @@ func (h *host) bindAll(handlers []Handler) error {
 			faults = append(faults, fmt.Errorf("%v: a fake needs the task's own handler too", fake.decl))
 		}
 	}
-	for _, p := range projections {
-		faults = append(faults, p.project(h))
+	for _, handler := range attachments {
+		faults = append(faults, handler.attach(h))
 	}
 	for _, decl := range h.kinds {
 		faults = append(faults, h.checkKind(decl))
@@ -165,7 +169,7 @@ func (h *host) bind(handler Handler) error {
 	if err != nil {
 		return err
 	}
-	m := &typed.Method{Name: d.name, Role: handler.role, Run: func(t *typed.Turn) *durablepb.Outcome { return handler.run(t, h) }}
+	m := &typed.Method{Name: d.name, Role: handler.role, SeesIdentity: handler.views, Run: func(t *typed.Turn) *durablepb.Outcome { return handler.run(t, h) }}
 	if handler.task != nil {
 		m.Task, err = new(*handler.task), checkTask(handler.task)
 	}

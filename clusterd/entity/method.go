@@ -128,13 +128,23 @@ func (q Query[Req, Res, S]) Handle(f func(*S, Req) (Res, error)) Handler {
 	}}
 }
 
+// HandleView is like [Query.Handle], for a query that needs more than the state: the entity's id or maps,
+// or the caller's [Identity].
+func (q Query[Req, Res, S]) HandleView(f func(*View[S], Req) (Res, error)) Handler {
+	return Handler{decl: q.decl, role: typed.Query, isNil: f == nil, views: true, run: func(t *typed.Turn, _ *host) *durablepb.Outcome {
+		return q.kind.runView(t, func(v *View[S]) *durablepb.Outcome {
+			return q.invoke(t, func(req Req) (Res, error) { return f(v, req) })
+		})
+	}}
+}
+
 // Call is like [Method.Call], but never returns [ErrUnknownOutcome]. Handlers must use [Query.Read] instead.
 func (q Query[Req, Res, S]) Call(ctx context.Context, via Caller, id string, req Req) (Res, error) {
 	return q.call(ctx, via.System(), typed.Request{ID: id, Query: true}, req, nil)
 }
 
 // Read runs the query from a handler. It waits for no handler or timer, so it cannot deadlock. The other
-// entity may change again before this turn commits.
+// entity may change again before this turn commits. The query gets the turn's [Identity].
 func (q Query[Req, Res, S]) Read(c Turn, id string, req Req) (Res, error) {
 	return q.call(c, c.current().turn.System, typed.Request{ID: id, Query: true, FromTurn: true}, req, nil)
 }

@@ -95,7 +95,7 @@ type Sink[Tx context.Context] interface{ typed.SinkOf[Tx] }
 // exactly once. Several records may share a transaction. It works with any [Backend].
 func ProjectInto[Tx context.Context](sink Sink[Tx], p Projection, sources ...Source[Tx]) Handler {
 	if sink == nil {
-		return Handler{project: func(*host) error { return fmt.Errorf("projection %s: the sink is nil", p.name) }}
+		return Handler{attach: func(*host) error { return fmt.Errorf("projection %s: the sink is nil", p.name) }}
 	}
 	return project(p, sink, sources, func(ctx context.Context, _ *actor.System, _ uint64, _ *durablepb.FeedEntry) Tx {
 		return sink.Transaction(ctx)
@@ -105,7 +105,7 @@ func ProjectInto[Tx context.Context](sink Sink[Tx], p Projection, sources ...Sou
 // project returns a handler that adds a projection to a host whose kinds are bound.
 func project[C context.Context](p Projection, sink typed.Sink, sources []Source[C], contextFor func(context.Context, *actor.System, uint64, *durablepb.FeedEntry) C) Handler {
 	sources = slices.Clone(sources)
-	return Handler{project: func(h *host) error {
+	return Handler{attach: func(h *host) error {
 		table, err := newSourceTable(h, sources)
 		if err = errors.Join(checkName(p.name), err); sink != nil {
 			err = errors.Join(err, sink.Check())

@@ -47,7 +47,7 @@ func answerFromKey(r *run, e *entity, m *call) bool {
 			return false
 		}
 	case !keyedRequestOf(ask).repeats(stored):
-		out.fail = &actor.Failure{Code: "durable.key-reused", Text: "durable: " + errKeyReused.Error()}
+		out.fail = &actor.Failure{Code: "durable.key-reused", Text: "durable: " + typed.ErrKeyReused.Error()}
 	default:
 		out.answer, out.fail = decodeReply(stored.Outcome)
 	}

@@ -67,6 +67,9 @@ func (f *feedRun) history(t *typed.Turn, r *durablepb.HistoryRequest) *durablepb
 	if err := cmp.Or(typed.CheckText("kind", r.Kind), typed.CheckText("entity id", t.ID)); err != nil {
 		return typed.BadCall(err)
 	}
+	if failure := f.rt.host.kind(r.Kind).CheckUnguardedHistory(r); failure != nil {
+		return failure
+	}
 	page, err := f.state.FeedReader().History(t.Context, t.ID, r)
 	if err != nil {
 		return typed.Refused("read the history: %v", err)

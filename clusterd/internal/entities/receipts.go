@@ -3,7 +3,6 @@ package entities
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -16,8 +15,6 @@ const (
 	// forgetDelay lets many expired receipts share one command.
 	forgetDelay = 10 * time.Second
 )
-
-var errKeyReused = errors.New("the idempotency key was already used for a different request")
 
 // keyedRequest is a request with an idempotency key, in either API.
 type keyedRequest struct {

@@ -1,6 +1,8 @@
 package entities
 
 import (
+	"slices"
+
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -33,10 +35,12 @@ type proposedKey struct {
 
 // lookUpKey starts to load the idempotency key of a call, if it has one.
 func (c *cache) lookUpKey(a *activation, call *openCall) {
-	if call.latest.Key == "" {
-		return
+	for _, key := range call.keys {
+		call.storedKeys = append(call.storedKeys, c.useKey(keyID{a.key, key}))
 	}
-	id := keyID{a.key, call.latest.Key}
+}
+
+func (c *cache) useKey(id keyID) *keyEntry {
 	e := c.keys.entries[id]
 	if e == nil || e.err != nil {
 		e = &keyEntry{id: id, loading: true}
@@ -51,15 +55,16 @@ func (c *cache) lookUpKey(a *activation, call *openCall) {
 		})
 	}
 	e.users++
-	call.storedKey = e
+	return e
 }
 
-func (c *openCall) awaitsKey() bool { return c.storedKey != nil && c.storedKey.loading }
+func (c *openCall) awaitsKey() bool {
+	return slices.ContainsFunc(c.storedKeys, func(e *keyEntry) bool { return e.loading })
+}
 
 // receiptForKey returns the receipt of an earlier call with the same idempotency key, or nil.
-func (x *turnExecutor) receiptForKey(a *activation, c *openCall) (r *durablepb.Receipt, failure *durablepb.Outcome) {
-	switch e := c.storedKey; {
-	case e == nil:
+func (x *turnExecutor) receiptForKey(e *keyEntry) (r *durablepb.Receipt, failure *durablepb.Outcome) {
+	switch {
 	case e.err != nil:
 		return nil, typed.Refused("cannot look up the idempotency key: %v", e.err)
 	case e.receipt.GetKeyExpiry() > x.run.now():
@@ -79,8 +84,8 @@ func (c *cache) keyProposed(a *activation, r *durablepb.Receipt) {
 
 // callClosed releases a call's key.
 func (c *cache) callClosed(call *openCall) {
-	if call.storedKey != nil {
-		c.keys.release(call.storedKey)
+	for _, e := range call.storedKeys {
+		c.keys.release(e)
 	}
 }
 

@@ -1,9 +1,14 @@
 package entities
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -24,7 +29,8 @@ type openCall struct {
 	latest *durablepb.Call // the newest attempt, which gets the reply
 	method *typed.Method
 
-	storedKey *keyEntry // nil unless its idempotency key is in a Store
+	keys       []string    // see typed.StoredKeys
+	storedKeys []*keyEntry // the lookups of those keys
 
 	// tried is set by findCancellations, and cancels is the turn whose timer the trial has removed.
 	tried   bool
@@ -62,7 +68,7 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 	}
 	a := x.activate(m.key())
 	defer x.next(a)
-	c := &openCall{call: m, latest: attempt, method: a.typed.Methods[attempt.Method]}
+	c := &openCall{call: m, latest: attempt, method: a.typed.Methods[attempt.MethodName()], keys: typed.StoredKeys(attempt.Identity().GetSubject(), attempt.Key)}
 	full := a.bytes >= maxEntityQueueBytes
 	x.open[id] = c
 	a.bytes += queueCost(m)
@@ -71,12 +77,12 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 		x.reply(a, c, typed.Refused("the database server has restarted or failed over, and shards are reloading"))
 	case known != nil:
 		x.reply(a, c, known)
+	case attempt.Extension != nil && x.rt.typedLacksProtocol(a.key, typed.Protocol4):
+		x.reply(a, c, typed.NotFinalized)
 	case c.method == nil || c.method.Role == typed.Internal || attempt.Query != (c.method.Role == typed.Query):
-		outcome := typed.Errorf(durablepb.Outcome_INVALID, "%v", errNoMethod(a.typed, attempt.Method))
-		if x.rt.backend.Upgrading() {
-			outcome.Status = durablepb.Outcome_REFUSED
-		}
-		x.reply(a, c, outcome)
+		x.reply(a, c, unsupported(x.rt.backend, errNoMethod(a.typed, attempt.MethodName())))
+	case !a.typed.Callable(c.method):
+		x.reply(a, c, unsupported(x.rt.backend, errUnlisted))
 	case attempt.Query && !a.loading && (attempt.FromTurn || x.run.timers.Overdue(a.rec, &m.arrival) == nil):
 		x.startQuery(a, c)
 	case full && !c.isUrgent():
@@ -90,17 +96,28 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 	}
 }
 
+var errUnlisted = errors.New("the kind has guards, and no Allow lists this method")
+
+// unsupported returns the outcome of a call that only another version of the program could accept.
+func unsupported(b Backend, err error) *durablepb.Outcome {
+	if b.Upgrading() {
+		return typed.Refused("%v", err)
+	}
+	return typed.Errorf(durablepb.Outcome_INVALID, "%v", err)
+}
+
 // wellFormed reports whether an attempt can be deduplicated, and its receipt has a bounded size.
 func wellFormed(c *durablepb.Call) bool {
 	const maxFingerprint = 32
 	return c.Session != 0 && (c.Query || !c.FromTurn) && len(c.Fingerprint) <= maxFingerprint && len(c.OptionalFields) <= shape.MaxOptional &&
-		(c.Key == "" || typed.CheckText("key", c.Key) == nil)
+		(c.Key == "" || typed.CheckText("key", c.Key) == nil) && typed.CheckIdentity(c.Identity()) == nil
 }
 
 // repeats reports whether next is a later attempt that can take the place of previous.
 func repeats(next, previous *durablepb.Call) bool {
 	return next.Attempt > previous.Attempt && len(next.Request) == len(previous.Request) &&
-		next.Epoch == previous.Epoch && next.Query == previous.Query && next.FromTurn == previous.FromTurn
+		next.Epoch == previous.Epoch && next.Query == previous.Query && next.FromTurn == previous.FromTurn &&
+		proto.Equal(next.Identity(), previous.Identity())
 }
 
 var expiredOutcome = typed.Refused("the deadline passed before the entity could handle the call")
@@ -165,21 +182,55 @@ func (x *turnExecutor) startQuery(a *activation, c *openCall) {
 	} else if !x.rt.host.handlers.reserve(class, 1) {
 		x.reply(a, c, handlersFull)
 	} else {
-		x.runner.start(&runningTurn{a: a, class: class, source: turnSource{method: c.method}, finish: func(outcome *durablepb.Outcome) {
+		run := c.method.RunCall
+		if c.method.Name == typed.EventsQuery {
+			run = x.history.handler(x.feed)
+		}
+		x.runner.start(&runningTurn{a: a, class: class, source: turnSource{method: c.method}, run: run, finish: func(outcome *durablepb.Outcome) {
 			if len(outcome.Result) > typed.MaxBytes {
 				outcome = typed.Errorf(durablepb.Outcome_FAILED, "the reply has %d bytes; the limit is %d", len(outcome.Result), typed.MaxBytes)
 			}
 			x.reply(a, c, outcome)
-		}}, x.newTurn(a, c.invocation()))
+		}}, x.newCallTurn(a, c))
 	}
 }
 
-func (c *openCall) invocation() *durablepb.Invocation {
-	return &durablepb.Invocation{Request: c.latest.Request, Trace: c.header, OptionalFields: c.latest.OptionalFields}
+// newCallTurn prepares the turn of a call. The identity is only in its context, so it is never stored.
+func (x *turnExecutor) newCallTurn(a *activation, c *openCall) *typed.Turn {
+	t := x.newTurn(a, &durablepb.Invocation{Request: c.latest.Request, Trace: c.header, OptionalFields: c.latest.OptionalFields})
+	if who := c.latest.Identity(); who != nil {
+		t.Context = typed.WithIdentity(t.Context, who)
+	}
+	return t
+}
+
+// ownKey returns the name under which the call stores its idempotency key, or "".
+func (c *openCall) ownKey() string {
+	if len(c.keys) == 0 {
+		return ""
+	}
+	return c.keys[0]
 }
 
 func (c *openCall) keyedRequest(a *activation) keyedRequest {
-	return keyedRequest{key: c.latest.Key, method: c.method.Name, fingerprint: c.latest.Fingerprint, methods: a.typed.Methods}
+	return keyedRequest{key: c.ownKey(), method: c.method.Name, fingerprint: c.latest.Fingerprint, methods: a.typed.Methods}
+}
+
+// replayOf returns the outcome that a call's idempotency key has stored, or nil if the key is new. A receipt
+// without the caller's subject counts only for the same request, or anonymous callers could block any key.
+func (x *turnExecutor) replayOf(a *activation, c *openCall) (replay, failure *durablepb.Outcome) {
+	for i, e := range c.storedKeys {
+		switch r, failure := x.receiptForKey(e); {
+		case failure != nil:
+			return nil, failure
+		case r == nil:
+		case c.keyedRequest(a).repeats(r):
+			return r.Outcome, nil
+		case i == 0:
+			return typed.BadCall(typed.ErrKeyReused), nil
+		}
+	}
+	return nil, nil
 }
 
 var keyExpired = &durablepb.Outcome{Code: typed.KeyExpiredCode, Text: "the task has outlived its idempotency key, which an earlier attempt may have used"}
@@ -192,10 +243,10 @@ func receiptsFull(size int) *durablepb.Outcome {
 }
 
 // reserveTurn takes a handler slot for a call, or returns why its handler must not run.
-func (x *turnExecutor) reserveTurn(a *activation, c *openCall) *durablepb.Outcome {
+func (x *turnExecutor) reserveTurn(a *activation, c *openCall, isReplay bool) *durablepb.Outcome {
 	receipts, needed := x.run.log.Receipts(), int(c.latest.ReceiptBytes)
 	switch _, kept := x.clock.taskKeyExpiry(c); {
-	case kept <= receipts.Time():
+	case kept <= receipts.Time() && !isReplay:
 		return keyExpired
 	case needed > 0 && !receipts.SessionFits(c.latest.Session, needed):
 		return receiptsFull(needed)
@@ -212,27 +263,26 @@ func (x *turnExecutor) startCall(a *activation, c *openCall) {
 		x.reply(a, c, outcome)
 		return
 	}
-	t := x.newTurn(a, c.invocation())
-	if r, failure := x.receiptForKey(a, c); failure != nil {
-		x.reply(a, c, failure)
-		return
-	} else if r != nil {
-		outcome := r.Outcome
-		if !c.keyedRequest(a).repeats(r) {
-			outcome = typed.BadCall(errKeyReused)
-		}
-		x.reply(a, c, x.conclude(a, c, t, outcome, ""))
+	t := x.newCallTurn(a, c)
+	replay, failure := x.replayOf(a, c)
+	if replay != nil && c.method.Guard == nil {
+		x.reply(a, c, x.conclude(a, c, t, replay, ""))
 		return
 	}
-	if failure := x.reserveTurn(a, c); failure != nil {
+	if failure == nil {
+		failure = x.reserveTurn(a, c, replay != nil)
+	}
+	if failure != nil {
 		x.reply(a, c, failure)
 		return
 	}
 	ctx, cancel := context.WithTimeout(t.Context, c.timeLeft(x.run.log.Receipts().Time()))
 	t.Context = ctx
-	x.runner.start(&runningTurn{a: a, class: callWork, source: turnSource{method: c.method, name: c.latest.Key}, finish: func(outcome *durablepb.Outcome) {
+	steps := &callSteps{method: c.method, replay: replay}
+	x.runner.start(&runningTurn{a: a, class: callWork, source: turnSource{method: c.method, name: c.ownKey()}, run: steps.run, finish: func(outcome *durablepb.Outcome) {
 		defer cancel()
 		switch {
+		case outcome == replay:
 		case outcome.Status == durablepb.Outcome_OK:
 			t.Touch()
 		case outcome.Status == durablepb.Outcome_FAILED && ctx.Err() != nil:
@@ -240,8 +290,28 @@ func (x *turnExecutor) startCall(a *activation, c *openCall) {
 		case outcome.Status == durablepb.Outcome_FAILED:
 			x.logFailure(a.key, c.method.Name, "call", outcome)
 		}
-		x.reply(a, c, x.conclude(a, c, t, outcome, c.latest.Key))
+		var key string
+		if steps.handled.Load() {
+			key = c.ownKey()
+		}
+		x.reply(a, c, x.conclude(a, c, t, outcome, key))
 	}}, t)
+}
+
+// callSteps runs a call's guard, and then either replays its idempotency key or runs its handler.
+type callSteps struct {
+	method *typed.Method
+	replay *durablepb.Outcome // nil if the key is new
+	// handled is set once the handler is called. Only the handler's outcome is stored under the key.
+	handled atomic.Bool
+}
+
+func (s *callSteps) run(t *typed.Turn) *durablepb.Outcome {
+	if outcome := cmp.Or(s.method.Denial(t), s.replay); outcome != nil {
+		return outcome
+	}
+	s.handled.Store(true)
+	return s.method.Run(t)
 }
 
 func (x *turnExecutor) logFailure(key shardstate.Key, method, source string, outcome *durablepb.Outcome) {

@@ -38,6 +38,9 @@ type turnExecutor struct {
 	cache *cache
 	// feed numbers the events and runs the projections.
 	feed *feedRun
+	// held holds the reads that wait for a change, and history reads pages of events for queries.
+	held    *heldReads
+	history historyPages
 
 	runner   *turnRunner
 	recovery *recovery
@@ -80,8 +83,9 @@ func newTurnExecutor(r *run) *turnExecutor {
 	x := &turnExecutor{
 		run: r, rt: r.rt, queue: &r.shard.typedCalls, posted: newWorkQueue(&r.shard.signals),
 		active: map[shardstate.Key]*activation{}, open: map[callID]*openCall{},
-		tasks: map[taskID]*taskRun{}, failedSends: map[sendSource]sendFailure{},
+		tasks: map[taskID]*taskRun{}, failedSends: map[sendSource]sendFailure{}, held: &heldReads{run: r},
 	}
+	x.queue.held.Store(x.held)
 	notes := newNotes(x)
 	x.recovery, x.clock = newRecovery(r, notes, x.posted), clockRepair{turns: x, notes: notes}
 	x.runner = newTurnRunner(x)
@@ -276,8 +280,11 @@ func (x *turnExecutor) postpone(a *activation, delay time.Duration) {
 
 // endRun discards the unfinished turns without waiting for them. Their callers retry. It is idempotent.
 func (x *turnExecutor) endRun() {
+	const moving = "the entity is moving to another node"
+	x.queue.held.Store(nil)
+	x.held.Close(typed.Refused(moving))
 	for _, c := range x.open { // order: callers are independent
-		x.queue.refuse(c.call, "the entity is moving to another node")
+		x.queue.refuse(c.call, moving)
 	}
 	for _, a := range x.active { // order: a sum
 		for _, p := range a.packets {

@@ -36,6 +36,7 @@ type typedHost struct {
 
 	handlers    budget        // that are running
 	queuedBytes budget        // of the calls and sends that wait or run
+	heldReads   atomic.Int64  // see Application.MaxHeldReads
 	expired     atomic.Uint64 // calls that were dropped at their deadline
 	refused     atomic.Uint64 // attempts that were refused for any other reason
 

@@ -30,10 +30,10 @@ func (x *turnExecutor) findCancellations(timer *runningTurn) {
 		if c.tried || c.isUrgent() || !x.rt.host.handlers.reserve(callWork, 1) {
 			continue
 		}
-		t := x.newTurn(timer.a, c.invocation())
+		t := x.newCallTurn(timer.a, c)
 		ctx, cancel := context.WithTimeout(t.Context, c.timeLeft(x.run.now()))
 		t.Context, c.tried = ctx, true
-		x.runner.start(&runningTurn{a: timer.a, class: callWork, source: turnSource{method: c.method}, trial: true, finish: func(outcome *durablepb.Outcome) {
+		x.runner.start(&runningTurn{a: timer.a, class: callWork, source: turnSource{method: c.method}, trial: true, run: c.method.RunCall, finish: func(outcome *durablepb.Outcome) {
 			if cancel(); outcome.Status == durablepb.Outcome_OK && (t.Deleted() || !t.HasTimer(timer.source.name)) {
 				c.cancels = timer
 			}

@@ -4,6 +4,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -15,6 +17,8 @@ type typedQueue struct {
 	rt *Runtime
 	// depths shows operators the number of calls that wait for each entity. It may be nil.
 	depths atomic.Pointer[map[shardstate.Key]int]
+	// held takes the held reads. It is nil between runs.
+	held atomic.Pointer[heldReads]
 
 	mu       sync.Mutex
 	incoming fifo[*call]
@@ -23,8 +27,11 @@ type typedQueue struct {
 
 const nodeStopped = "the entity's node has stopped"
 
-// push queues a message, or refuses it and returns false.
+// push queues a message. It returns false if it has refused the message, or passed it on as a held read.
 func (q *typedQueue) push(m *call) bool {
+	if q.held.Load().take(m) {
+		return false
+	}
 	if !q.rt.host.queuedBytes.reserve(classOf(m), queueCost(m)) {
 		q.rt.refuseAttempt(m.msg, m.from, "too many calls are waiting on the entity's node")
 		return false
@@ -84,5 +91,5 @@ func queueCost(m *call) int {
 	}
 	const overhead = 1 << 10
 	c, _ := m.msg.(*durablepb.Call)
-	return overhead + len(c.GetRequest())
+	return overhead + len(c.GetRequest()) + proto.Size(c.Identity())
 }

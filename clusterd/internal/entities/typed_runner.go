@@ -62,6 +62,8 @@ type runningTurn struct {
 	source    turnSource
 	inherited workID // see recovery.admit
 	trial     bool   // the turn will not be committed
+	// run replaces the Run of the method, unless it is nil.
+	run func(*typed.Turn) *durablepb.Outcome
 	// finish gets the outcome on the shard actor. If that is a refusal, the handler may still be running,
 	// so finish must not use the turn.
 	finish func(*durablepb.Outcome)
@@ -99,6 +101,9 @@ func (c *watchedContext) Deadline() (time.Time, bool) {
 func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
 	r.source.entity, r.timeout = r.a.key, typed.MaxCallTime
 	r.began.Store(int64(forever))
+	if r.run == nil {
+		r.run = r.source.method.Run
+	}
 	r.call = userCall{key: r.a.key, method: r.source.method, hasCaller: r.class != storedWork, header: t.In.Trace}
 	if r.class == storedWork {
 		r.timeout = max(tr.rt.host.turnTimeout, tr.needed[r.source.method])
@@ -143,7 +148,7 @@ func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 	}
 	tr.rt.observe(&r.watched, &r.call, func(ctx context.Context, header map[string]string) *durablepb.Outcome {
 		t.Context, t.Trace = ctx, header
-		outcome := r.source.method.Run(t)
+		outcome := r.run(t)
 		if t.Err != nil {
 			return typed.Failed(t.Err)
 		}

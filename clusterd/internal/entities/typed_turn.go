@@ -93,6 +93,7 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 		return err
 	}
 	x.feed.add(t, entries, size)
+	x.held.Changed(a.key)
 	x.cache.keyProposed(a, r)
 	if t.PlansTick && r == nil {
 		x.clock.stamp()

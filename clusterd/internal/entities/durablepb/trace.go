@@ -8,7 +8,7 @@ import (
 // TraceTarget is called by package actor to name the spans of a call. It removes the prefix that
 // marks a kind as typed.
 func (x *Call) TraceTarget(kind string) (service, method string) {
-	return kind[strings.IndexByte(kind, ':')+1:], x.GetMethod()
+	return kind[strings.IndexByte(kind, ':')+1:], x.MethodName()
 }
 
 // TraceFailure is called by package actor to mark the span of a failed call.

@@ -76,7 +76,7 @@ func (x Outcome_Status) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Outcome_Status.Descriptor instead.
 func (Outcome_Status) EnumDescriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{2, 0}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{7, 0}
 }
 
 // Call is one attempt to call a method of a typed entity.
@@ -95,11 +95,12 @@ type Call struct {
 	FromTurn    bool                   `protobuf:"varint,11,opt,name=from_turn,json=fromTurn,proto3" json:"from_turn,omitempty"`        // the query comes from a handler
 	KeyHorizon  int64                  `protobuf:"fixed64,12,opt,name=key_horizon,json=keyHorizon,proto3" json:"key_horizon,omitempty"` // when the calling task stops retrying; the key's lifetime starts no earlier
 	// Nodes of protocol version 3 ignore the following fields.
-	TaskStart      int64  `protobuf:"fixed64,13,opt,name=task_start,json=taskStart,proto3" json:"task_start,omitempty"`                    // when the calling task was started, if there is a key
-	ReceiptBytes   uint32 `protobuf:"varint,14,opt,name=receipt_bytes,json=receiptBytes,proto3" json:"receipt_bytes,omitempty"`            // from the Outcome of an earlier attempt
-	Delivered      bool   `protobuf:"varint,15,opt,name=delivered,proto3" json:"delivered,omitempty"`                                      // this is no attempt: it reports that the reply has arrived, and has no sender
-	OptionalFields []byte `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // a shape.Optional for the type of the request; older callers send none
-	Epoch          int64  `protobuf:"fixed64,30,opt,name=epoch,proto3" json:"epoch,omitempty"`                                             // of the database server of the calling handler's shard, if any
+	TaskStart      int64      `protobuf:"fixed64,13,opt,name=task_start,json=taskStart,proto3" json:"task_start,omitempty"`                    // when the calling task was started, if there is a key
+	ReceiptBytes   uint32     `protobuf:"varint,14,opt,name=receipt_bytes,json=receiptBytes,proto3" json:"receipt_bytes,omitempty"`            // from the Outcome of an earlier attempt
+	Delivered      bool       `protobuf:"varint,15,opt,name=delivered,proto3" json:"delivered,omitempty"`                                      // this is no attempt: it reports that the reply has arrived, and has no sender
+	OptionalFields []byte     `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // a shape.Optional for the type of the request; older callers send none
+	Epoch          int64      `protobuf:"fixed64,30,opt,name=epoch,proto3" json:"epoch,omitempty"`                                             // of the database server of the calling handler's shard, if any
+	Extension      *Extension `protobuf:"bytes,80,opt,name=extension,proto3" json:"extension,omitempty"`                                       // if set, method is "$protocol-4", which older nodes refuse
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -253,19 +254,309 @@ func (x *Call) GetEpoch() int64 {
 	return 0
 }
 
+func (x *Call) GetExtension() *Extension {
+	if x != nil {
+		return x.Extension
+	}
+	return nil
+}
+
+// Extension is the part of a Call that needs protocol version 4, and must not be ignored.
+type Extension struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Method        string                 `protobuf:"bytes,1,opt,name=method,proto3" json:"method,omitempty"`
+	Identity      *Identity              `protobuf:"bytes,2,opt,name=identity,proto3" json:"identity,omitempty"` // not set if the caller is anonymous
+	Hold          *Hold                  `protobuf:"bytes,3,opt,name=hold,proto3" json:"hold,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Extension) Reset() {
+	*x = Extension{}
+	mi := &file_pando_durable_typed_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Extension) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Extension) ProtoMessage() {}
+
+func (x *Extension) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_typed_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Extension.ProtoReflect.Descriptor instead.
+func (*Extension) Descriptor() ([]byte, []int) {
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Extension) GetMethod() string {
+	if x != nil {
+		return x.Method
+	}
+	return ""
+}
+
+func (x *Extension) GetIdentity() *Identity {
+	if x != nil {
+		return x.Identity
+	}
+	return nil
+}
+
+func (x *Extension) GetHold() *Hold {
+	if x != nil {
+		return x.Hold
+	}
+	return nil
+}
+
+// Identity is the user on whose behalf a call is made. It is never stored.
+type Identity struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Subject       string                 `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
+	Claims        map[string]string      `protobuf:"bytes,2,rep,name=claims,proto3" json:"claims,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Identity) Reset() {
+	*x = Identity{}
+	mi := &file_pando_durable_typed_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Identity) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Identity) ProtoMessage() {}
+
+func (x *Identity) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_typed_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Identity.ProtoReflect.Descriptor instead.
+func (*Identity) Descriptor() ([]byte, []int) {
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Identity) GetSubject() string {
+	if x != nil {
+		return x.Subject
+	}
+	return ""
+}
+
+func (x *Identity) GetClaims() map[string]string {
+	if x != nil {
+		return x.Claims
+	}
+	return nil
+}
+
+// Hold lets a shard delay the reply to a query until its result changes.
+type Hold struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Digest        []byte                 `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`     // of the result that the caller has, if any
+	Version       uint64                 `protobuf:"fixed64,2,opt,name=version,proto3" json:"version,omitempty"` // of the entity, at which the query is known to have that result; 0 if unknown
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Hold) Reset() {
+	*x = Hold{}
+	mi := &file_pando_durable_typed_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Hold) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Hold) ProtoMessage() {}
+
+func (x *Hold) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_typed_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Hold.ProtoReflect.Descriptor instead.
+func (*Hold) Descriptor() ([]byte, []int) {
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Hold) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
+func (x *Hold) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+// EventPosition identifies an event in the history of an entity.
+type EventPosition struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Checksum      uint64                 `protobuf:"fixed64,2,opt,name=checksum,proto3" json:"checksum,omitempty"` // unless 0, the history must still have the event
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EventPosition) Reset() {
+	*x = EventPosition{}
+	mi := &file_pando_durable_typed_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EventPosition) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EventPosition) ProtoMessage() {}
+
+func (x *EventPosition) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_typed_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EventPosition.ProtoReflect.Descriptor instead.
+func (*EventPosition) Descriptor() ([]byte, []int) {
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *EventPosition) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *EventPosition) GetChecksum() uint64 {
+	if x != nil {
+		return x.Checksum
+	}
+	return 0
+}
+
+// EventPage holds the events that follow an EventPosition and that the caller may see.
+type EventPage struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Events        []*FeedEntry           `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"` // one without a name is withheld, because its guard is unknown
+	End           *EventPosition         `protobuf:"bytes,2,opt,name=end,proto3" json:"end,omitempty"`       // the last event of the page, even if it is hidden
+	More          bool                   `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EventPage) Reset() {
+	*x = EventPage{}
+	mi := &file_pando_durable_typed_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EventPage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EventPage) ProtoMessage() {}
+
+func (x *EventPage) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_typed_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EventPage.ProtoReflect.Descriptor instead.
+func (*EventPage) Descriptor() ([]byte, []int) {
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *EventPage) GetEvents() []*FeedEntry {
+	if x != nil {
+		return x.Events
+	}
+	return nil
+}
+
+func (x *EventPage) GetEnd() *EventPosition {
+	if x != nil {
+		return x.End
+	}
+	return nil
+}
+
+func (x *EventPage) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
 // Reply answers one attempt.
 type Reply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Outcome       *Outcome               `protobuf:"bytes,1,opt,name=outcome,proto3" json:"outcome,omitempty"`
-	Time          int64                  `protobuf:"fixed64,2,opt,name=time,proto3" json:"time,omitempty"`    // the shard's time
-	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"` // the number of shards; 0 if the attempt did not reach its shard
+	Time          int64                  `protobuf:"fixed64,2,opt,name=time,proto3" json:"time,omitempty"`           // the shard's time
+	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`        // the number of shards; 0 if the attempt did not reach its shard
+	Version       uint64                 `protobuf:"fixed64,80,opt,name=version,proto3" json:"version,omitempty"`    // for the next Hold
+	Unchanged     bool                   `protobuf:"varint,81,opt,name=unchanged,proto3" json:"unchanged,omitempty"` // a held read has ended without a new result
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Reply) Reset() {
 	*x = Reply{}
-	mi := &file_pando_durable_typed_proto_msgTypes[1]
+	mi := &file_pando_durable_typed_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -277,7 +568,7 @@ func (x *Reply) String() string {
 func (*Reply) ProtoMessage() {}
 
 func (x *Reply) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[1]
+	mi := &file_pando_durable_typed_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -290,7 +581,7 @@ func (x *Reply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reply.ProtoReflect.Descriptor instead.
 func (*Reply) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{1}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Reply) GetOutcome() *Outcome {
@@ -314,6 +605,20 @@ func (x *Reply) GetShards() uint32 {
 	return 0
 }
 
+func (x *Reply) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Reply) GetUnchanged() bool {
+	if x != nil {
+		return x.Unchanged
+	}
+	return false
+}
+
 // Outcome is how a call, a send or a task ended.
 type Outcome struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -329,7 +634,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_pando_durable_typed_proto_msgTypes[2]
+	mi := &file_pando_durable_typed_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -341,7 +646,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[2]
+	mi := &file_pando_durable_typed_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -354,7 +659,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{2}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Outcome) GetStatus() Outcome_Status {
@@ -421,7 +726,7 @@ type Invocation struct {
 
 func (x *Invocation) Reset() {
 	*x = Invocation{}
-	mi := &file_pando_durable_typed_proto_msgTypes[3]
+	mi := &file_pando_durable_typed_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -433,7 +738,7 @@ func (x *Invocation) String() string {
 func (*Invocation) ProtoMessage() {}
 
 func (x *Invocation) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[3]
+	mi := &file_pando_durable_typed_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -446,7 +751,7 @@ func (x *Invocation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invocation.ProtoReflect.Descriptor instead.
 func (*Invocation) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{3}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Invocation) GetRequest() []byte {
@@ -537,7 +842,7 @@ type Target struct {
 
 func (x *Target) Reset() {
 	*x = Target{}
-	mi := &file_pando_durable_typed_proto_msgTypes[4]
+	mi := &file_pando_durable_typed_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -549,7 +854,7 @@ func (x *Target) String() string {
 func (*Target) ProtoMessage() {}
 
 func (x *Target) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[4]
+	mi := &file_pando_durable_typed_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -562,7 +867,7 @@ func (x *Target) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Target.ProtoReflect.Descriptor instead.
 func (*Target) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{4}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Target) GetKind() string {
@@ -597,7 +902,7 @@ type Schedule struct {
 
 func (x *Schedule) Reset() {
 	*x = Schedule{}
-	mi := &file_pando_durable_typed_proto_msgTypes[5]
+	mi := &file_pando_durable_typed_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -609,7 +914,7 @@ func (x *Schedule) String() string {
 func (*Schedule) ProtoMessage() {}
 
 func (x *Schedule) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[5]
+	mi := &file_pando_durable_typed_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -622,7 +927,7 @@ func (x *Schedule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Schedule.ProtoReflect.Descriptor instead.
 func (*Schedule) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{5}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Schedule) GetPeriod() int64 {
@@ -660,7 +965,7 @@ type Parked struct {
 
 func (x *Parked) Reset() {
 	*x = Parked{}
-	mi := &file_pando_durable_typed_proto_msgTypes[6]
+	mi := &file_pando_durable_typed_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -672,7 +977,7 @@ func (x *Parked) String() string {
 func (*Parked) ProtoMessage() {}
 
 func (x *Parked) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[6]
+	mi := &file_pando_durable_typed_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -685,7 +990,7 @@ func (x *Parked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Parked.ProtoReflect.Descriptor instead.
 func (*Parked) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{6}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Parked) GetFrom() *Target {
@@ -740,7 +1045,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_pando_durable_typed_proto_msgTypes[7]
+	mi := &file_pando_durable_typed_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -752,7 +1057,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[7]
+	mi := &file_pando_durable_typed_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -765,7 +1070,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{7}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Receipt) GetOutcome() *Outcome {
@@ -836,7 +1141,7 @@ type LedgerChange struct {
 
 func (x *LedgerChange) Reset() {
 	*x = LedgerChange{}
-	mi := &file_pando_durable_typed_proto_msgTypes[8]
+	mi := &file_pando_durable_typed_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -848,7 +1153,7 @@ func (x *LedgerChange) String() string {
 func (*LedgerChange) ProtoMessage() {}
 
 func (x *LedgerChange) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[8]
+	mi := &file_pando_durable_typed_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -861,7 +1166,7 @@ func (x *LedgerChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerChange.ProtoReflect.Descriptor instead.
 func (*LedgerChange) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{8}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *LedgerChange) GetTime() int64 {
@@ -898,7 +1203,7 @@ type Ledger struct {
 
 func (x *Ledger) Reset() {
 	*x = Ledger{}
-	mi := &file_pando_durable_typed_proto_msgTypes[9]
+	mi := &file_pando_durable_typed_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -910,7 +1215,7 @@ func (x *Ledger) String() string {
 func (*Ledger) ProtoMessage() {}
 
 func (x *Ledger) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[9]
+	mi := &file_pando_durable_typed_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -923,7 +1228,7 @@ func (x *Ledger) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ledger.ProtoReflect.Descriptor instead.
 func (*Ledger) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{9}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Ledger) GetTime() int64 {
@@ -966,7 +1271,7 @@ type KeyedAsk struct {
 
 func (x *KeyedAsk) Reset() {
 	*x = KeyedAsk{}
-	mi := &file_pando_durable_typed_proto_msgTypes[10]
+	mi := &file_pando_durable_typed_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -978,7 +1283,7 @@ func (x *KeyedAsk) String() string {
 func (*KeyedAsk) ProtoMessage() {}
 
 func (x *KeyedAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[10]
+	mi := &file_pando_durable_typed_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -991,7 +1296,7 @@ func (x *KeyedAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyedAsk.ProtoReflect.Descriptor instead.
 func (*KeyedAsk) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{10}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *KeyedAsk) GetKey() string {
@@ -1019,7 +1324,7 @@ var File_pando_durable_typed_proto protoreflect.FileDescriptor
 
 const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\"\xfa\x03\n" +
+	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/feed.proto\"\xb5\x04\n" +
 	"\x04Call\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x18\n" +
@@ -1040,12 +1345,35 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\rreceipt_bytes\x18\x0e \x01(\rR\freceiptBytes\x12\x1c\n" +
 	"\tdelivered\x18\x0f \x01(\bR\tdelivered\x12,\n" +
 	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01\x12\x14\n" +
-	"\x05epoch\x18\x1e \x01(\x10R\x05epochB\x12\n" +
-	"\x10_optional_fields\"h\n" +
+	"\x05epoch\x18\x1e \x01(\x10R\x05epoch\x129\n" +
+	"\textension\x18P \x01(\v2\x1b.pando.durable.v1.ExtensionR\textensionB\x12\n" +
+	"\x10_optional_fields\"\x87\x01\n" +
+	"\tExtension\x12\x16\n" +
+	"\x06method\x18\x01 \x01(\tR\x06method\x126\n" +
+	"\bidentity\x18\x02 \x01(\v2\x1a.pando.durable.v1.IdentityR\bidentity\x12*\n" +
+	"\x04hold\x18\x03 \x01(\v2\x16.pando.durable.v1.HoldR\x04hold\"\x9f\x01\n" +
+	"\bIdentity\x12\x18\n" +
+	"\asubject\x18\x01 \x01(\tR\asubject\x12>\n" +
+	"\x06claims\x18\x02 \x03(\v2&.pando.durable.v1.Identity.ClaimsEntryR\x06claims\x1a9\n" +
+	"\vClaimsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"8\n" +
+	"\x04Hold\x12\x16\n" +
+	"\x06digest\x18\x01 \x01(\fR\x06digest\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x06R\aversion\"C\n" +
+	"\rEventPosition\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x1a\n" +
+	"\bchecksum\x18\x02 \x01(\x06R\bchecksum\"\x87\x01\n" +
+	"\tEventPage\x123\n" +
+	"\x06events\x18\x01 \x03(\v2\x1b.pando.durable.v1.FeedEntryR\x06events\x121\n" +
+	"\x03end\x18\x02 \x01(\v2\x1f.pando.durable.v1.EventPositionR\x03end\x12\x12\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\xa0\x01\n" +
 	"\x05Reply\x123\n" +
 	"\aoutcome\x18\x01 \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x10R\x04time\x12\x16\n" +
-	"\x06shards\x18\x03 \x01(\rR\x06shards\"\x8f\x02\n" +
+	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x18\n" +
+	"\aversion\x18P \x01(\x06R\aversion\x12\x1c\n" +
+	"\tunchanged\x18Q \x01(\bR\tunchanged\"\x8f\x02\n" +
 	"\aOutcome\x128\n" +
 	"\x06status\x18\x01 \x01(\x0e2 .pando.durable.v1.Outcome.StatusR\x06status\x12\x16\n" +
 	"\x06result\x18\x02 \x01(\fR\x06result\x12\x12\n" +
@@ -1133,42 +1461,55 @@ func file_pando_durable_typed_proto_rawDescGZIP() []byte {
 }
 
 var file_pando_durable_typed_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_pando_durable_typed_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_pando_durable_typed_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
 var file_pando_durable_typed_proto_goTypes = []any{
-	(Outcome_Status)(0),  // 0: pando.durable.v1.Outcome.Status
-	(*Call)(nil),         // 1: pando.durable.v1.Call
-	(*Reply)(nil),        // 2: pando.durable.v1.Reply
-	(*Outcome)(nil),      // 3: pando.durable.v1.Outcome
-	(*Invocation)(nil),   // 4: pando.durable.v1.Invocation
-	(*Target)(nil),       // 5: pando.durable.v1.Target
-	(*Schedule)(nil),     // 6: pando.durable.v1.Schedule
-	(*Parked)(nil),       // 7: pando.durable.v1.Parked
-	(*Receipt)(nil),      // 8: pando.durable.v1.Receipt
-	(*LedgerChange)(nil), // 9: pando.durable.v1.LedgerChange
-	(*Ledger)(nil),       // 10: pando.durable.v1.Ledger
-	(*KeyedAsk)(nil),     // 11: pando.durable.v1.KeyedAsk
-	nil,                  // 12: pando.durable.v1.Invocation.TraceEntry
+	(Outcome_Status)(0),   // 0: pando.durable.v1.Outcome.Status
+	(*Call)(nil),          // 1: pando.durable.v1.Call
+	(*Extension)(nil),     // 2: pando.durable.v1.Extension
+	(*Identity)(nil),      // 3: pando.durable.v1.Identity
+	(*Hold)(nil),          // 4: pando.durable.v1.Hold
+	(*EventPosition)(nil), // 5: pando.durable.v1.EventPosition
+	(*EventPage)(nil),     // 6: pando.durable.v1.EventPage
+	(*Reply)(nil),         // 7: pando.durable.v1.Reply
+	(*Outcome)(nil),       // 8: pando.durable.v1.Outcome
+	(*Invocation)(nil),    // 9: pando.durable.v1.Invocation
+	(*Target)(nil),        // 10: pando.durable.v1.Target
+	(*Schedule)(nil),      // 11: pando.durable.v1.Schedule
+	(*Parked)(nil),        // 12: pando.durable.v1.Parked
+	(*Receipt)(nil),       // 13: pando.durable.v1.Receipt
+	(*LedgerChange)(nil),  // 14: pando.durable.v1.LedgerChange
+	(*Ledger)(nil),        // 15: pando.durable.v1.Ledger
+	(*KeyedAsk)(nil),      // 16: pando.durable.v1.KeyedAsk
+	nil,                   // 17: pando.durable.v1.Identity.ClaimsEntry
+	nil,                   // 18: pando.durable.v1.Invocation.TraceEntry
+	(*FeedEntry)(nil),     // 19: pando.durable.v1.FeedEntry
 }
 var file_pando_durable_typed_proto_depIdxs = []int32{
-	3,  // 0: pando.durable.v1.Reply.outcome:type_name -> pando.durable.v1.Outcome
-	0,  // 1: pando.durable.v1.Outcome.status:type_name -> pando.durable.v1.Outcome.Status
-	12, // 2: pando.durable.v1.Invocation.trace:type_name -> pando.durable.v1.Invocation.TraceEntry
-	6,  // 3: pando.durable.v1.Invocation.schedule:type_name -> pando.durable.v1.Schedule
-	5,  // 4: pando.durable.v1.Invocation.peer:type_name -> pando.durable.v1.Target
-	3,  // 5: pando.durable.v1.Invocation.outcome:type_name -> pando.durable.v1.Outcome
-	5,  // 6: pando.durable.v1.Parked.from:type_name -> pando.durable.v1.Target
-	5,  // 7: pando.durable.v1.Parked.to:type_name -> pando.durable.v1.Target
-	4,  // 8: pando.durable.v1.Parked.invocation:type_name -> pando.durable.v1.Invocation
-	3,  // 9: pando.durable.v1.Receipt.outcome:type_name -> pando.durable.v1.Outcome
-	5,  // 10: pando.durable.v1.Receipt.target:type_name -> pando.durable.v1.Target
-	8,  // 11: pando.durable.v1.LedgerChange.receipts:type_name -> pando.durable.v1.Receipt
-	8,  // 12: pando.durable.v1.Ledger.sessions:type_name -> pando.durable.v1.Receipt
-	8,  // 13: pando.durable.v1.Ledger.keys:type_name -> pando.durable.v1.Receipt
-	14, // [14:14] is the sub-list for method output_type
-	14, // [14:14] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	2,  // 0: pando.durable.v1.Call.extension:type_name -> pando.durable.v1.Extension
+	3,  // 1: pando.durable.v1.Extension.identity:type_name -> pando.durable.v1.Identity
+	4,  // 2: pando.durable.v1.Extension.hold:type_name -> pando.durable.v1.Hold
+	17, // 3: pando.durable.v1.Identity.claims:type_name -> pando.durable.v1.Identity.ClaimsEntry
+	19, // 4: pando.durable.v1.EventPage.events:type_name -> pando.durable.v1.FeedEntry
+	5,  // 5: pando.durable.v1.EventPage.end:type_name -> pando.durable.v1.EventPosition
+	8,  // 6: pando.durable.v1.Reply.outcome:type_name -> pando.durable.v1.Outcome
+	0,  // 7: pando.durable.v1.Outcome.status:type_name -> pando.durable.v1.Outcome.Status
+	18, // 8: pando.durable.v1.Invocation.trace:type_name -> pando.durable.v1.Invocation.TraceEntry
+	11, // 9: pando.durable.v1.Invocation.schedule:type_name -> pando.durable.v1.Schedule
+	10, // 10: pando.durable.v1.Invocation.peer:type_name -> pando.durable.v1.Target
+	8,  // 11: pando.durable.v1.Invocation.outcome:type_name -> pando.durable.v1.Outcome
+	10, // 12: pando.durable.v1.Parked.from:type_name -> pando.durable.v1.Target
+	10, // 13: pando.durable.v1.Parked.to:type_name -> pando.durable.v1.Target
+	9,  // 14: pando.durable.v1.Parked.invocation:type_name -> pando.durable.v1.Invocation
+	8,  // 15: pando.durable.v1.Receipt.outcome:type_name -> pando.durable.v1.Outcome
+	10, // 16: pando.durable.v1.Receipt.target:type_name -> pando.durable.v1.Target
+	13, // 17: pando.durable.v1.LedgerChange.receipts:type_name -> pando.durable.v1.Receipt
+	13, // 18: pando.durable.v1.Ledger.sessions:type_name -> pando.durable.v1.Receipt
+	13, // 19: pando.durable.v1.Ledger.keys:type_name -> pando.durable.v1.Receipt
+	20, // [20:20] is the sub-list for method output_type
+	20, // [20:20] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_typed_proto_init() }
@@ -1176,15 +1517,16 @@ func file_pando_durable_typed_proto_init() {
 	if File_pando_durable_typed_proto != nil {
 		return
 	}
+	file_pando_durable_feed_proto_init()
 	file_pando_durable_typed_proto_msgTypes[0].OneofWrappers = []any{}
-	file_pando_durable_typed_proto_msgTypes[3].OneofWrappers = []any{}
+	file_pando_durable_typed_proto_msgTypes[8].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_durable_typed_proto_rawDesc), len(file_pando_durable_typed_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   12,
+			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2,6 +2,7 @@ package typed
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,6 +26,7 @@ const Protocol4 = 4
 type Application struct {
 	Kinds                      map[string]*Kind // by stored name
 	MaxHandlers, MaxQueueBytes int
+	MaxHeldReads               int
 	MaxCrashes                 int
 	TurnTimeout, AbandonAfter  time.Duration
 	IgnoreMissingTypes         bool
@@ -48,6 +50,9 @@ type Kind struct {
 	ExpireAfter time.Duration      // 0 means never
 	History     int                // the events that each entity keeps, or shardstate.KeepAll
 	Unhosted    bool               // the program lacks this kind
+	// Guarded means that only methods with a guard accept calls, and only the events of EventGuards are visible.
+	Guarded     bool
+	EventGuards []EventGuard
 	// Init runs for each of the ids in Always whenever its shard gets a primary.
 	Init   *Method
 	Always []string
@@ -73,6 +78,10 @@ type Method struct {
 	Role Role
 	// Run handles a turn. Its effects are discarded unless the outcome is OK.
 	Run func(*Turn) *durablepb.Outcome
+	// Guard, if not nil, runs before each call.
+	Guard Guard
+	// SeesIdentity means that the outcome of a query may depend on its caller's identity.
+	SeesIdentity bool
 	// Task is set if the method is a task. Run then handles the task's outcome.
 	Task *Task
 }
@@ -129,6 +138,7 @@ func NewKind(storedName string) *Kind {
 	k.Add(newDeleteMethod())
 	k.Add(newEraseHistoryMethod())
 	k.Add(&Method{Name: inspectQuery, Role: Query, Run: (*Turn).inspect})
+	k.Add(&Method{Name: EventsQuery, Role: Query}) // the runtime calls Turn.ReadEvents
 	k.Add(&Method{Name: expireMethod, Run: (*Turn).expire})
 	k.Add(&Method{Name: unparkTimerMethod, Run: (*Turn).unparkTimer})
 	k.Add(&Method{Name: unhandledMethod, Run: (*Turn).parkOriginal})
@@ -182,6 +192,10 @@ func Failed(err error) *durablepb.Outcome { return Errorf(durablepb.Outcome_FAIL
 
 // BadCallCode marks a failure that the arguments of a call have caused.
 const BadCallCode = "$bad-call"
+
+// ErrKeyReused is the cause of a [BadCall]. Earlier releases need that code, so callers recognize it by its
+// text, which must not change.
+var ErrKeyReused = errors.New("the idempotency key was already used for a different request")
 
 // BadCall returns such a failure.
 func BadCall(err error) *durablepb.Outcome {

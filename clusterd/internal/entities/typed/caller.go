@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -45,6 +46,8 @@ type Caller struct {
 // session, and a slow call keeps no other from being forgotten.
 type session struct{ id, number uint64 }
 
+func newSession() *session { return &session{id: rand.Uint64() | 1} }
+
 // maxIdleSessions bounds what a burst of concurrent calls leaves behind.
 const maxIdleSessions = 1 << 14
 
@@ -79,13 +82,32 @@ type Request struct {
 	Fingerprint      []byte
 	OptionalFields   []byte
 	Query, FromTurn  bool
+	Identity         *durablepb.Identity // nil if the caller is anonymous
+	// NeedsProtocol4 has the call refused until that version is finalized, as an identity does.
+	NeedsProtocol4 bool
 }
+
+func (r Request) check() error {
+	if len(r.Data) > MaxBytes {
+		return fmt.Errorf("the request has %d bytes; the limit is %d", len(r.Data), MaxBytes)
+	}
+	return CheckIdentity(r.Identity)
+}
+
+// NotFinalized refuses a call that needs [Protocol4].
+var NotFinalized = Refused("identities, cursors and live reads need a finalized upgrade: run pandoctl finalize once all nodes have this release")
 
 // Call makes attempts until one has a final outcome, ctx ends, or MaxCallTime has passed. The call
 // takes effect at most once. It has no effect unless the outcome is OK or UNKNOWN.
 func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
-	if len(r.Data) > MaxBytes {
-		return BadCall(fmt.Errorf("the request has %d bytes; the limit is %d", len(r.Data), MaxBytes))
+	outcome := c.retry(ctx, r)
+	notifyObserver(ctx, r, outcome)
+	return outcome
+}
+
+func (c *Caller) retry(ctx context.Context, r Request) *durablepb.Outcome {
+	if err := r.check(); err != nil {
+		return BadCall(err)
 	}
 	end := time.Now().Add(MaxCallTime)
 	if deadline, ok := ctx.Deadline(); ok && deadline.Before(end) {
@@ -104,8 +126,8 @@ func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
 			call.TaskStart, call.KeyHorizon = task.start, task.end
 		}
 		call.ReceiptBytes, call.Epoch = outcome.GetReceiptBytes(), epoch
-		var stopped bool
-		switch outcome, stopped = c.attempt(ctx, r, call, max(min(timeout, left), 1)); outcome.Status {
+		reply, stopped := c.attempt(ctx, r, call, max(min(timeout, left), 1))
+		switch outcome = reply.Outcome; outcome.Status {
 		case durablepb.Outcome_OK, durablepb.Outcome_REJECTED, durablepb.Outcome_FAILED:
 			c.acknowledge(r, call, outcome)
 			return outcome
@@ -163,21 +185,40 @@ func (s *session) next(r Request, previous *durablepb.Call, deadline int64) *dur
 	if previous == nil {
 		s.number++
 	}
-	return &durablepb.Call{
+	call := &durablepb.Call{
 		Session: s.id, Number: s.number, Attempt: previous.GetAttempt() + 1, Expiry: cmp.Or(previous.GetExpiry(), deadline), Deadline: deadline,
 		Method: r.Method, Request: r.Data, Key: r.Key, Fingerprint: r.Fingerprint, Query: r.Query, FromTurn: r.FromTurn,
 		OptionalFields: r.OptionalFields,
 	}
+	if r.Identity != nil || r.NeedsProtocol4 {
+		call.Method, call.Extension = durablepb.ExtendedMethod, &durablepb.Extension{Method: r.Method, Identity: r.Identity}
+	}
+	return call
 }
 
 // attempt sends a call once. stopped reports that the local system can send no more.
-func (c *Caller) attempt(ctx context.Context, r Request, call *durablepb.Call, timeout time.Duration) (outcome *durablepb.Outcome, stopped bool) {
+func (c *Caller) attempt(ctx context.Context, r Request, call *durablepb.Call, timeout time.Duration) (reply *durablepb.Reply, stopped bool) {
 	sentAt := c.Now()
 	reply, err := actor.Ask[*durablepb.Reply](ctx, actor.EntityRef[*durablepb.Call](c.sys, r.Kind, r.ID).With(call).Within(timeout))
+	if err != nil || reply.GetOutcome() == nil {
+		outcome, stopped := unanswered(err)
+		return &durablepb.Reply{Outcome: outcome}, stopped
+	}
+	c.adjustClock(r.ID, reply, sentAt)
+	if call.Extension != nil && lacksExtensions(reply.Outcome) {
+		return &durablepb.Reply{Outcome: NotFinalized}, false
+	}
+	return reply, false
+}
+
+// lacksExtensions reports whether an outcome is how protocol version 3 refuses a call with an extension.
+func lacksExtensions(o *durablepb.Outcome) bool {
+	return (o.Status == durablepb.Outcome_INVALID || o.Status == durablepb.Outcome_REFUSED) && strings.HasSuffix(o.Text, "."+durablepb.ExtendedMethod)
+}
+
+// unanswered returns the outcome of an attempt without a reply.
+func unanswered(err error) (outcome *durablepb.Outcome, stopped bool) {
 	switch {
-	case err == nil && reply.GetOutcome() != nil:
-		c.adjustClock(r.ID, reply, sentAt)
-		return reply.Outcome, false
 	case errors.Is(err, actor.ErrAnswerLost):
 	case errors.Is(err, actor.ErrClosed):
 		return Refused("this node or client has stopped"), true
@@ -199,7 +240,7 @@ func (c *Caller) acquire() *session {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.idle) == 0 {
-		return &session{id: rand.Uint64() | 1}
+		return newSession()
 	}
 	s := c.idle[len(c.idle)-1]
 	c.idle = c.idle[:len(c.idle)-1]

@@ -1,0 +1,41 @@
+package entity
+
+import (
+	"context"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+// View is what a guard or a query sees of an entity. It cannot change the entity, or call others. It is
+// valid until the function that has received it returns, and must not be used concurrently.
+type View[S any] struct {
+	// Context has the caller's [Identity]. It is cancelled when the entity moves or its node stops.
+	context.Context
+	// ID is the entity's id.
+	ID string
+	// State is a copy of the entity's state, which is not stored.
+	State *S
+
+	scope scope
+}
+
+// runView calls f with a view of the turn's entity.
+func (k *Kind[S]) runView(t *typed.Turn, f func(*View[S]) *durablepb.Outcome) *durablepb.Outcome {
+	l, failure := k.load(t.Context, t.System, t.Record.State)
+	if failure != nil {
+		return failure
+	}
+	v := &View[S]{ID: t.ID, State: l.state, scope: scope{Context: t.Context, turn: t}}
+	v.Context = &v.scope
+	defer v.scope.ended.Store(true)
+	return f(v)
+}
+
+// reading is like Context.current. It has another name, because a View must not be a Turn.
+func (v *View[S]) reading() *scope {
+	if v.scope.turn == nil || v.scope.ended.Load() {
+		panic("entity: View used outside its guard or query")
+	}
+	return &v.scope
+}

@@ -1,0 +1,67 @@
+package entities
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/heldread"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+const (
+	defaultMaxHeldReads = 100_000
+	// heldReadUnit is the size of request and identity for which a held read counts once more.
+	heldReadUnit = 4 << 10
+	// evaluationTimeout ends an evaluation for which no caller waits any longer.
+	evaluationTimeout = 2 * heldread.MaxHold
+)
+
+// heldReads connects the held reads of one run to their callers and to the entities. The reads bypass the
+// shard actor, which sees only their evaluations, as ordinary queries. It is safe for concurrent use.
+type heldReads struct {
+	heldread.Table
+	run *run
+}
+
+// take holds or refuses a message if it is a valid held read, and reports whether it was. The executor
+// treats any other held read as an ordinary query. h may be nil.
+func (h *heldReads) take(m *call) bool {
+	attempt, _ := m.msg.(*durablepb.Call)
+	hold := attempt.GetExtension().GetHold()
+	if h == nil || hold == nil || m.from == nil || !attempt.Query || !wellFormed(attempt) ||
+		!h.run.state.InEpoch(attempt.Epoch) || h.run.rt.backend.Protocol() < typed.Protocol4 {
+		return false
+	}
+	rt, from, cost := h.run.rt, m.from, int64(1+proto.Size(attempt)/heldReadUnit)
+	if limit := int64(cmp.Or(rt.host.MaxHeldReads, defaultMaxHeldReads)); rt.host.heldReads.Add(cost)-cost >= limit {
+		rt.host.heldReads.Add(-cost)
+		rt.log.Warn("too many live reads of entities", "limit", limit)
+		rt.refuseAttempt(attempt, from, "too many live reads are waiting on the entity's node")
+		return true
+	}
+	h.Hold(h.queryOf(m, attempt), heldread.Read{Version: hold.Version, Digest: hold.Digest, Reply: func(reply *durablepb.Reply) {
+		rt.host.heldReads.Add(-cost)
+		rt.answer(from, reply)
+	}})
+	return true
+}
+
+func (h *heldReads) queryOf(m *call, attempt *durablepb.Call) heldread.Query {
+	rt, key := h.run.rt, m.key()
+	r := typed.Request{Kind: key.Kind, ID: key.ID, Method: attempt.MethodName(), Data: attempt.Request, OptionalFields: attempt.OptionalFields, Query: true}
+	if method := rt.host.kind(key.Kind).Methods[r.Method]; method == nil || method.SeesIdentity {
+		r.Identity = attempt.Identity() // otherwise it cannot affect the outcome, and all callers share one
+	}
+	inputs, _ := proto.MarshalOptions{Deterministic: true}.Marshal(&durablepb.Call{ // the attempt has valid text
+		Request: r.Data, OptionalFields: r.OptionalFields, Extension: &durablepb.Extension{Method: r.Method, Identity: r.Identity},
+	})
+	return heldread.Query{Entity: key, Key: sha256.Sum256(inputs), Evaluate: func() *durablepb.Outcome {
+		ctx, cancel := context.WithTimeout(h.run.ctx, evaluationTimeout)
+		defer cancel()
+		return rt.caller.Call(ctx, r)
+	}}
+}
