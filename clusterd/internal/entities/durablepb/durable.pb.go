@@ -23,13 +23,15 @@ const (
 
 // Command is an entry of a shard's log: the changes of one batch of messages.
 type Command struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Run           uint64                 `protobuf:"varint,1,opt,name=run,proto3" json:"run,omitempty"` // the term of the primary that ran the entities
-	Seq           uint64                 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"` // counts the commands of a run from 1, without a gap
-	Changes       []*Change              `protobuf:"bytes,3,rep,name=changes,proto3" json:"changes,omitempty"`
-	Confirmed     []*Confirmed           `protobuf:"bytes,4,rep,name=confirmed,proto3" json:"confirmed,omitempty"` // sends that their receivers have handled
-	Ledger        *LedgerChange          `protobuf:"bytes,5,opt,name=ledger,proto3" json:"ledger,omitempty"`
-	Feed          *FeedChange            `protobuf:"bytes,6,opt,name=feed,proto3" json:"feed,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Run       uint64                 `protobuf:"varint,1,opt,name=run,proto3" json:"run,omitempty"` // the term of the primary that ran the entities
+	Seq       uint64                 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"` // counts the commands of a run from 1, without a gap
+	Changes   []*Change              `protobuf:"bytes,3,rep,name=changes,proto3" json:"changes,omitempty"`
+	Confirmed []*Confirmed           `protobuf:"bytes,4,rep,name=confirmed,proto3" json:"confirmed,omitempty"` // sends that their receivers have handled
+	Ledger    *LedgerChange          `protobuf:"bytes,5,opt,name=ledger,proto3" json:"ledger,omitempty"`
+	Feed      *FeedChange            `protobuf:"bytes,6,opt,name=feed,proto3" json:"feed,omitempty"`
+	// The shard is stored as rows from this entry on. It has no other field, and needs protocol version 4.
+	Convert       bool `protobuf:"varint,7,opt,name=convert,proto3" json:"convert,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -106,6 +108,13 @@ func (x *Command) GetFeed() *FeedChange {
 	return nil
 }
 
+func (x *Command) GetConvert() bool {
+	if x != nil {
+		return x.Convert
+	}
+	return false
+}
+
 // Change is the new state of one entity, or what is added to it.
 type Change struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -123,6 +132,7 @@ type Change struct {
 	Timers        []*Timer     `protobuf:"bytes,10,rep,name=timers,proto3" json:"timers,omitempty"` // set, or cancelled
 	Sends         []*Send      `protobuf:"bytes,11,rep,name=sends,proto3" json:"sends,omitempty"`   // to other entities
 	Taken         *Taken       `protobuf:"bytes,12,opt,name=taken,proto3" json:"taken,omitempty"`   // the message was sent by another entity
+	Prior         *Prior       `protobuf:"bytes,13,opt,name=prior,proto3" json:"prior,omitempty"`   // of a typed entity, in a shard that is stored as rows
 	Maps          []*MapChange `protobuf:"bytes,90,rep,name=maps,proto3" json:"maps,omitempty"`     // by name
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -238,6 +248,13 @@ func (x *Change) GetSends() []*Send {
 func (x *Change) GetTaken() *Taken {
 	if x != nil {
 		return x.Taken
+	}
+	return nil
+}
+
+func (x *Change) GetPrior() *Prior {
+	if x != nil {
+		return x.Prior
 	}
 	return nil
 }
@@ -987,6 +1004,67 @@ func (x *Shard) GetHistory() []*FeedEntry {
 	return nil
 }
 
+// Meta is the row that describes a whole shard.
+type Meta struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Resident      *Shard                 `protobuf:"bytes,1,opt,name=resident,proto3" json:"resident,omitempty"` // without what has rows of its own
+	Totals        *Totals                `protobuf:"bytes,2,opt,name=totals,proto3" json:"totals,omitempty"`
+	NextEvent     uint64                 `protobuf:"varint,3,opt,name=next_event,json=nextEvent,proto3" json:"next_event,omitempty"` // above the ordinals of all events of event-sourced entities so far
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Meta) Reset() {
+	*x = Meta{}
+	mi := &file_pando_durable_durable_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Meta) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Meta) ProtoMessage() {}
+
+func (x *Meta) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_durable_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Meta.ProtoReflect.Descriptor instead.
+func (*Meta) Descriptor() ([]byte, []int) {
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Meta) GetResident() *Shard {
+	if x != nil {
+		return x.Resident
+	}
+	return nil
+}
+
+func (x *Meta) GetTotals() *Totals {
+	if x != nil {
+		return x.Totals
+	}
+	return nil
+}
+
+func (x *Meta) GetNextEvent() uint64 {
+	if x != nil {
+		return x.NextEvent
+	}
+	return 0
+}
+
 type Kind struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -997,7 +1075,7 @@ type Kind struct {
 
 func (x *Kind) Reset() {
 	*x = Kind{}
-	mi := &file_pando_durable_durable_proto_msgTypes[12]
+	mi := &file_pando_durable_durable_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1009,7 +1087,7 @@ func (x *Kind) String() string {
 func (*Kind) ProtoMessage() {}
 
 func (x *Kind) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[12]
+	mi := &file_pando_durable_durable_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1022,7 +1100,7 @@ func (x *Kind) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Kind.ProtoReflect.Descriptor instead.
 func (*Kind) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{12}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Kind) GetName() string {
@@ -1044,16 +1122,17 @@ type Entity struct {
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	State         []byte                 `protobuf:"bytes,2,opt,name=state,proto3,oneof" json:"state,omitempty"` // not set: it has none, and goes with its last timer
 	Events        []*Event               `protobuf:"bytes,3,rep,name=events,proto3" json:"events,omitempty"`
-	Staged        [][]byte               `protobuf:"bytes,4,rep,name=staged,proto3" json:"staged,omitempty"` // parts of a snapshot whose last one is to come
-	Timers        []*Timer               `protobuf:"bytes,5,rep,name=timers,proto3" json:"timers,omitempty"` // by name
-	Maps          []*MapInfo             `protobuf:"bytes,90,rep,name=maps,proto3" json:"maps,omitempty"`    // by name
+	Staged        [][]byte               `protobuf:"bytes,4,rep,name=staged,proto3" json:"staged,omitempty"`   // parts of a snapshot whose last one is to come
+	Timers        []*Timer               `protobuf:"bytes,5,rep,name=timers,proto3" json:"timers,omitempty"`   // by name
+	History       *History               `protobuf:"bytes,7,opt,name=history,proto3" json:"history,omitempty"` // only when it is loaded from rows; it may outlive the rest
+	Maps          []*MapInfo             `protobuf:"bytes,90,rep,name=maps,proto3" json:"maps,omitempty"`      // by name
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Entity) Reset() {
 	*x = Entity{}
-	mi := &file_pando_durable_durable_proto_msgTypes[13]
+	mi := &file_pando_durable_durable_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1065,7 +1144,7 @@ func (x *Entity) String() string {
 func (*Entity) ProtoMessage() {}
 
 func (x *Entity) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[13]
+	mi := &file_pando_durable_durable_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1078,7 +1157,7 @@ func (x *Entity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entity.ProtoReflect.Descriptor instead.
 func (*Entity) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{13}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Entity) GetId() string {
@@ -1116,6 +1195,13 @@ func (x *Entity) GetTimers() []*Timer {
 	return nil
 }
 
+func (x *Entity) GetHistory() *History {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
 func (x *Entity) GetMaps() []*MapInfo {
 	if x != nil {
 		return x.Maps
@@ -1136,7 +1222,7 @@ type Hard struct {
 
 func (x *Hard) Reset() {
 	*x = Hard{}
-	mi := &file_pando_durable_durable_proto_msgTypes[14]
+	mi := &file_pando_durable_durable_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1148,7 +1234,7 @@ func (x *Hard) String() string {
 func (*Hard) ProtoMessage() {}
 
 func (x *Hard) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[14]
+	mi := &file_pando_durable_durable_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1161,7 +1247,7 @@ func (x *Hard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hard.ProtoReflect.Descriptor instead.
 func (*Hard) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{14}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Hard) GetGroup() uint64 {
@@ -1200,14 +1286,15 @@ type Snapshot struct {
 	Voters        []uint64               `protobuf:"fixed64,3,rep,packed,name=voters,proto3" json:"voters,omitempty"`
 	Learners      []uint64               `protobuf:"fixed64,4,rep,packed,name=learners,proto3" json:"learners,omitempty"`
 	Size          uint64                 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"`
-	Taken         bool                   `protobuf:"varint,6,opt,name=taken,proto3" json:"taken,omitempty"` // this node took it; else it came from another node
+	Taken         bool                   `protobuf:"varint,6,opt,name=taken,proto3" json:"taken,omitempty"`           // this node took it; else it came from another node
+	Generation    uint64                 `protobuf:"varint,7,opt,name=generation,proto3" json:"generation,omitempty"` // of the shard's rows; 0 if it is stored as one snapshot
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_pando_durable_durable_proto_msgTypes[15]
+	mi := &file_pando_durable_durable_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1219,7 +1306,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[15]
+	mi := &file_pando_durable_durable_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1232,7 +1319,7 @@ func (x *Snapshot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Snapshot.ProtoReflect.Descriptor instead.
 func (*Snapshot) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{15}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Snapshot) GetIndex() uint64 {
@@ -1277,6 +1364,13 @@ func (x *Snapshot) GetTaken() bool {
 	return false
 }
 
+func (x *Snapshot) GetGeneration() uint64 {
+	if x != nil {
+		return x.Generation
+	}
+	return 0
+}
+
 // Charter is the store identity. All nodes agree on it at bootstrap and keep it for ever.
 type Charter struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1294,7 +1388,7 @@ type Charter struct {
 
 func (x *Charter) Reset() {
 	*x = Charter{}
-	mi := &file_pando_durable_durable_proto_msgTypes[16]
+	mi := &file_pando_durable_durable_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1306,7 +1400,7 @@ func (x *Charter) String() string {
 func (*Charter) ProtoMessage() {}
 
 func (x *Charter) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[16]
+	mi := &file_pando_durable_durable_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1319,7 +1413,7 @@ func (x *Charter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Charter.ProtoReflect.Descriptor instead.
 func (*Charter) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{16}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Charter) GetId() uint64 {
@@ -1401,7 +1495,7 @@ type Packet struct {
 
 func (x *Packet) Reset() {
 	*x = Packet{}
-	mi := &file_pando_durable_durable_proto_msgTypes[17]
+	mi := &file_pando_durable_durable_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1413,7 +1507,7 @@ func (x *Packet) String() string {
 func (*Packet) ProtoMessage() {}
 
 func (x *Packet) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[17]
+	mi := &file_pando_durable_durable_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1426,7 +1520,7 @@ func (x *Packet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Packet.ProtoReflect.Descriptor instead.
 func (*Packet) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{17}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Packet) GetView() uint64 {
@@ -1593,7 +1687,7 @@ type Express struct {
 
 func (x *Express) Reset() {
 	*x = Express{}
-	mi := &file_pando_durable_durable_proto_msgTypes[18]
+	mi := &file_pando_durable_durable_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1605,7 +1699,7 @@ func (x *Express) String() string {
 func (*Express) ProtoMessage() {}
 
 func (x *Express) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[18]
+	mi := &file_pando_durable_durable_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1618,7 +1712,7 @@ func (x *Express) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Express.ProtoReflect.Descriptor instead.
 func (*Express) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{18}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Express) GetFrom() uint64 {
@@ -1647,7 +1741,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_pando_durable_durable_proto_msgTypes[19]
+	mi := &file_pando_durable_durable_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1659,7 +1753,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[19]
+	mi := &file_pando_durable_durable_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1672,7 +1766,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{19}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Census) GetCharter() *Charter {
@@ -1706,7 +1800,7 @@ type Rows struct {
 
 func (x *Rows) Reset() {
 	*x = Rows{}
-	mi := &file_pando_durable_durable_proto_msgTypes[20]
+	mi := &file_pando_durable_durable_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1718,7 +1812,7 @@ func (x *Rows) String() string {
 func (*Rows) ProtoMessage() {}
 
 func (x *Rows) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[20]
+	mi := &file_pando_durable_durable_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1731,7 +1825,7 @@ func (x *Rows) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rows.ProtoReflect.Descriptor instead.
 func (*Rows) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{20}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Rows) GetRows() []*Row {
@@ -1763,7 +1857,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_pando_durable_durable_proto_msgTypes[21]
+	mi := &file_pando_durable_durable_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1775,7 +1869,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[21]
+	mi := &file_pando_durable_durable_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1788,7 +1882,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{21}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Row) GetShard() uint32 {
@@ -1851,7 +1945,7 @@ type Plan struct {
 
 func (x *Plan) Reset() {
 	*x = Plan{}
-	mi := &file_pando_durable_durable_proto_msgTypes[22]
+	mi := &file_pando_durable_durable_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1863,7 +1957,7 @@ func (x *Plan) String() string {
 func (*Plan) ProtoMessage() {}
 
 func (x *Plan) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[22]
+	mi := &file_pando_durable_durable_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1876,7 +1970,7 @@ func (x *Plan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Plan.ProtoReflect.Descriptor instead.
 func (*Plan) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{22}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Plan) GetNumber() uint64 {
@@ -1911,7 +2005,7 @@ type PlanRow struct {
 
 func (x *PlanRow) Reset() {
 	*x = PlanRow{}
-	mi := &file_pando_durable_durable_proto_msgTypes[23]
+	mi := &file_pando_durable_durable_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1923,7 +2017,7 @@ func (x *PlanRow) String() string {
 func (*PlanRow) ProtoMessage() {}
 
 func (x *PlanRow) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[23]
+	mi := &file_pando_durable_durable_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1936,7 +2030,7 @@ func (x *PlanRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanRow.ProtoReflect.Descriptor instead.
 func (*PlanRow) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{23}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *PlanRow) GetShard() uint32 {
@@ -1971,7 +2065,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_pando_durable_durable_proto_msgTypes[24]
+	mi := &file_pando_durable_durable_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1983,7 +2077,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[24]
+	mi := &file_pando_durable_durable_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1996,7 +2090,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{24}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Move) GetShard() uint32 {
@@ -2025,7 +2119,7 @@ type Health struct {
 
 func (x *Health) Reset() {
 	*x = Health{}
-	mi := &file_pando_durable_durable_proto_msgTypes[25]
+	mi := &file_pando_durable_durable_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2037,7 +2131,7 @@ func (x *Health) String() string {
 func (*Health) ProtoMessage() {}
 
 func (x *Health) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[25]
+	mi := &file_pando_durable_durable_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2050,7 +2144,7 @@ func (x *Health) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Health.ProtoReflect.Descriptor instead.
 func (*Health) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{25}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Health) GetFull() bool {
@@ -2076,7 +2170,7 @@ type Foreign struct {
 
 func (x *Foreign) Reset() {
 	*x = Foreign{}
-	mi := &file_pando_durable_durable_proto_msgTypes[26]
+	mi := &file_pando_durable_durable_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2088,7 +2182,7 @@ func (x *Foreign) String() string {
 func (*Foreign) ProtoMessage() {}
 
 func (x *Foreign) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[26]
+	mi := &file_pando_durable_durable_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2101,21 +2195,22 @@ func (x *Foreign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Foreign.ProtoReflect.Descriptor instead.
 func (*Foreign) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{26}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{27}
 }
 
 var File_pando_durable_durable_proto protoreflect.FileDescriptor
 
 const file_pando_durable_durable_proto_rawDesc = "" +
 	"\n" +
-	"\x1bpando/durable/durable.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/feed.proto\x1a\x18pando/durable/maps.proto\x1a\x19pando/durable/typed.proto\"\x86\x02\n" +
+	"\x1bpando/durable/durable.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/feed.proto\x1a\x18pando/durable/maps.proto\x1a\x18pando/durable/rows.proto\x1a\x19pando/durable/typed.proto\"\xa0\x02\n" +
 	"\aCommand\x12\x10\n" +
 	"\x03run\x18\x01 \x01(\x04R\x03run\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x122\n" +
 	"\achanges\x18\x03 \x03(\v2\x18.pando.durable.v1.ChangeR\achanges\x129\n" +
 	"\tconfirmed\x18\x04 \x03(\v2\x1b.pando.durable.v1.ConfirmedR\tconfirmed\x126\n" +
 	"\x06ledger\x18\x05 \x01(\v2\x1e.pando.durable.v1.LedgerChangeR\x06ledger\x120\n" +
-	"\x04feed\x18\x06 \x01(\v2\x1c.pando.durable.v1.FeedChangeR\x04feed\"\xa4\x03\n" +
+	"\x04feed\x18\x06 \x01(\v2\x1c.pando.durable.v1.FeedChangeR\x04feed\x12\x18\n" +
+	"\aconvert\x18\a \x01(\bR\aconvert\"\xd3\x03\n" +
 	"\x06Change\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x16\n" +
@@ -2129,7 +2224,8 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x06timers\x18\n" +
 	" \x03(\v2\x17.pando.durable.v1.TimerR\x06timers\x12,\n" +
 	"\x05sends\x18\v \x03(\v2\x16.pando.durable.v1.SendR\x05sends\x12-\n" +
-	"\x05taken\x18\f \x01(\v2\x17.pando.durable.v1.TakenR\x05taken\x12/\n" +
+	"\x05taken\x18\f \x01(\v2\x17.pando.durable.v1.TakenR\x05taken\x12-\n" +
+	"\x05prior\x18\r \x01(\v2\x17.pando.durable.v1.PriorR\x05prior\x12/\n" +
 	"\x04maps\x18Z \x03(\v2\x1b.pando.durable.v1.MapChangeR\x04maps\"\x96\x01\n" +
 	"\x04Send\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x12\n" +
@@ -2188,30 +2284,39 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"feed_state\x18\b \x01(\v2\x1b.pando.durable.v1.FeedStateR\tfeedState\x12/\n" +
 	"\x04feed\x18\t \x03(\v2\x1b.pando.durable.v1.FeedEntryR\x04feed\x125\n" +
 	"\ahistory\x18\n" +
-	" \x03(\v2\x1b.pando.durable.v1.FeedEntryR\ahistory\"P\n" +
+	" \x03(\v2\x1b.pando.durable.v1.FeedEntryR\ahistory\"\x8c\x01\n" +
+	"\x04Meta\x123\n" +
+	"\bresident\x18\x01 \x01(\v2\x17.pando.durable.v1.ShardR\bresident\x120\n" +
+	"\x06totals\x18\x02 \x01(\v2\x18.pando.durable.v1.TotalsR\x06totals\x12\x1d\n" +
+	"\n" +
+	"next_event\x18\x03 \x01(\x04R\tnextEvent\"P\n" +
 	"\x04Kind\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x124\n" +
-	"\bentities\x18\x02 \x03(\v2\x18.pando.durable.v1.EntityR\bentities\"\xe6\x01\n" +
+	"\bentities\x18\x02 \x03(\v2\x18.pando.durable.v1.EntityR\bentities\"\x9b\x02\n" +
 	"\x06Entity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x19\n" +
 	"\x05state\x18\x02 \x01(\fH\x00R\x05state\x88\x01\x01\x12/\n" +
 	"\x06events\x18\x03 \x03(\v2\x17.pando.durable.v1.EventR\x06events\x12\x16\n" +
 	"\x06staged\x18\x04 \x03(\fR\x06staged\x12/\n" +
-	"\x06timers\x18\x05 \x03(\v2\x17.pando.durable.v1.TimerR\x06timers\x12-\n" +
+	"\x06timers\x18\x05 \x03(\v2\x17.pando.durable.v1.TimerR\x06timers\x123\n" +
+	"\ahistory\x18\a \x01(\v2\x19.pando.durable.v1.HistoryR\ahistory\x12-\n" +
 	"\x04maps\x18Z \x03(\v2\x19.pando.durable.v1.MapInfoR\x04mapsB\b\n" +
 	"\x06_state\"\\\n" +
 	"\x04Hard\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\x04R\x05group\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04vote\x18\x03 \x01(\x04R\x04vote\x12\x16\n" +
-	"\x06commit\x18\x04 \x01(\x04R\x06commit\"\x92\x01\n" +
+	"\x06commit\x18\x04 \x01(\x04R\x06commit\"\xb2\x01\n" +
 	"\bSnapshot\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x16\n" +
 	"\x06voters\x18\x03 \x03(\x06R\x06voters\x12\x1a\n" +
 	"\blearners\x18\x04 \x03(\x06R\blearners\x12\x12\n" +
 	"\x04size\x18\x05 \x01(\x04R\x04size\x12\x14\n" +
-	"\x05taken\x18\x06 \x01(\bR\x05taken\"\xc6\x01\n" +
+	"\x05taken\x18\x06 \x01(\bR\x05taken\x12\x1e\n" +
+	"\n" +
+	"generation\x18\a \x01(\x04R\n" +
+	"generation\"\xc6\x01\n" +
 	"\aCharter\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
 	"\x04view\x18\x02 \x01(\x04R\x04view\x12\x16\n" +
@@ -2280,7 +2385,7 @@ func file_pando_durable_durable_proto_rawDescGZIP() []byte {
 	return file_pando_durable_durable_proto_rawDescData
 }
 
-var file_pando_durable_durable_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
+var file_pando_durable_durable_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
 var file_pando_durable_durable_proto_goTypes = []any{
 	(*Command)(nil),      // 0: pando.durable.v1.Command
 	(*Change)(nil),       // 1: pando.durable.v1.Change
@@ -2294,71 +2399,79 @@ var file_pando_durable_durable_proto_goTypes = []any{
 	(*Timer)(nil),        // 9: pando.durable.v1.Timer
 	(*Event)(nil),        // 10: pando.durable.v1.Event
 	(*Shard)(nil),        // 11: pando.durable.v1.Shard
-	(*Kind)(nil),         // 12: pando.durable.v1.Kind
-	(*Entity)(nil),       // 13: pando.durable.v1.Entity
-	(*Hard)(nil),         // 14: pando.durable.v1.Hard
-	(*Snapshot)(nil),     // 15: pando.durable.v1.Snapshot
-	(*Charter)(nil),      // 16: pando.durable.v1.Charter
-	(*Packet)(nil),       // 17: pando.durable.v1.Packet
-	(*Express)(nil),      // 18: pando.durable.v1.Express
-	(*Census)(nil),       // 19: pando.durable.v1.Census
-	(*Rows)(nil),         // 20: pando.durable.v1.Rows
-	(*Row)(nil),          // 21: pando.durable.v1.Row
-	(*Plan)(nil),         // 22: pando.durable.v1.Plan
-	(*PlanRow)(nil),      // 23: pando.durable.v1.PlanRow
-	(*Move)(nil),         // 24: pando.durable.v1.Move
-	(*Health)(nil),       // 25: pando.durable.v1.Health
-	(*Foreign)(nil),      // 26: pando.durable.v1.Foreign
-	(*LedgerChange)(nil), // 27: pando.durable.v1.LedgerChange
-	(*FeedChange)(nil),   // 28: pando.durable.v1.FeedChange
-	(*MapChange)(nil),    // 29: pando.durable.v1.MapChange
-	(*Ledger)(nil),       // 30: pando.durable.v1.Ledger
-	(*FeedState)(nil),    // 31: pando.durable.v1.FeedState
-	(*FeedEntry)(nil),    // 32: pando.durable.v1.FeedEntry
-	(*MapInfo)(nil),      // 33: pando.durable.v1.MapInfo
+	(*Meta)(nil),         // 12: pando.durable.v1.Meta
+	(*Kind)(nil),         // 13: pando.durable.v1.Kind
+	(*Entity)(nil),       // 14: pando.durable.v1.Entity
+	(*Hard)(nil),         // 15: pando.durable.v1.Hard
+	(*Snapshot)(nil),     // 16: pando.durable.v1.Snapshot
+	(*Charter)(nil),      // 17: pando.durable.v1.Charter
+	(*Packet)(nil),       // 18: pando.durable.v1.Packet
+	(*Express)(nil),      // 19: pando.durable.v1.Express
+	(*Census)(nil),       // 20: pando.durable.v1.Census
+	(*Rows)(nil),         // 21: pando.durable.v1.Rows
+	(*Row)(nil),          // 22: pando.durable.v1.Row
+	(*Plan)(nil),         // 23: pando.durable.v1.Plan
+	(*PlanRow)(nil),      // 24: pando.durable.v1.PlanRow
+	(*Move)(nil),         // 25: pando.durable.v1.Move
+	(*Health)(nil),       // 26: pando.durable.v1.Health
+	(*Foreign)(nil),      // 27: pando.durable.v1.Foreign
+	(*LedgerChange)(nil), // 28: pando.durable.v1.LedgerChange
+	(*FeedChange)(nil),   // 29: pando.durable.v1.FeedChange
+	(*Prior)(nil),        // 30: pando.durable.v1.Prior
+	(*MapChange)(nil),    // 31: pando.durable.v1.MapChange
+	(*Ledger)(nil),       // 32: pando.durable.v1.Ledger
+	(*FeedState)(nil),    // 33: pando.durable.v1.FeedState
+	(*FeedEntry)(nil),    // 34: pando.durable.v1.FeedEntry
+	(*Totals)(nil),       // 35: pando.durable.v1.Totals
+	(*History)(nil),      // 36: pando.durable.v1.History
+	(*MapInfo)(nil),      // 37: pando.durable.v1.MapInfo
 }
 var file_pando_durable_durable_proto_depIdxs = []int32{
 	1,  // 0: pando.durable.v1.Command.changes:type_name -> pando.durable.v1.Change
 	5,  // 1: pando.durable.v1.Command.confirmed:type_name -> pando.durable.v1.Confirmed
-	27, // 2: pando.durable.v1.Command.ledger:type_name -> pando.durable.v1.LedgerChange
-	28, // 3: pando.durable.v1.Command.feed:type_name -> pando.durable.v1.FeedChange
+	28, // 2: pando.durable.v1.Command.ledger:type_name -> pando.durable.v1.LedgerChange
+	29, // 3: pando.durable.v1.Command.feed:type_name -> pando.durable.v1.FeedChange
 	10, // 4: pando.durable.v1.Change.events:type_name -> pando.durable.v1.Event
 	9,  // 5: pando.durable.v1.Change.timers:type_name -> pando.durable.v1.Timer
 	2,  // 6: pando.durable.v1.Change.sends:type_name -> pando.durable.v1.Send
 	3,  // 7: pando.durable.v1.Change.taken:type_name -> pando.durable.v1.Taken
-	29, // 8: pando.durable.v1.Change.maps:type_name -> pando.durable.v1.MapChange
-	2,  // 9: pando.durable.v1.Delivery.sends:type_name -> pando.durable.v1.Send
-	13, // 10: pando.durable.v1.Page.entities:type_name -> pando.durable.v1.Entity
-	5,  // 11: pando.durable.v1.Received.last:type_name -> pando.durable.v1.Confirmed
-	12, // 12: pando.durable.v1.Shard.kinds:type_name -> pando.durable.v1.Kind
-	2,  // 13: pando.durable.v1.Shard.sends:type_name -> pando.durable.v1.Send
-	8,  // 14: pando.durable.v1.Shard.received:type_name -> pando.durable.v1.Received
-	30, // 15: pando.durable.v1.Shard.ledger:type_name -> pando.durable.v1.Ledger
-	31, // 16: pando.durable.v1.Shard.feed_state:type_name -> pando.durable.v1.FeedState
-	32, // 17: pando.durable.v1.Shard.feed:type_name -> pando.durable.v1.FeedEntry
-	32, // 18: pando.durable.v1.Shard.history:type_name -> pando.durable.v1.FeedEntry
-	13, // 19: pando.durable.v1.Kind.entities:type_name -> pando.durable.v1.Entity
-	10, // 20: pando.durable.v1.Entity.events:type_name -> pando.durable.v1.Event
-	9,  // 21: pando.durable.v1.Entity.timers:type_name -> pando.durable.v1.Timer
-	33, // 22: pando.durable.v1.Entity.maps:type_name -> pando.durable.v1.MapInfo
-	19, // 23: pando.durable.v1.Packet.census:type_name -> pando.durable.v1.Census
-	19, // 24: pando.durable.v1.Packet.answer:type_name -> pando.durable.v1.Census
-	16, // 25: pando.durable.v1.Packet.charter:type_name -> pando.durable.v1.Charter
-	20, // 26: pando.durable.v1.Packet.rows:type_name -> pando.durable.v1.Rows
-	22, // 27: pando.durable.v1.Packet.plan:type_name -> pando.durable.v1.Plan
-	24, // 28: pando.durable.v1.Packet.move:type_name -> pando.durable.v1.Move
-	26, // 29: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
-	25, // 30: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
-	18, // 31: pando.durable.v1.Packet.express:type_name -> pando.durable.v1.Express
-	16, // 32: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
-	21, // 33: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
-	21, // 34: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
-	23, // 35: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
-	36, // [36:36] is the sub-list for method output_type
-	36, // [36:36] is the sub-list for method input_type
-	36, // [36:36] is the sub-list for extension type_name
-	36, // [36:36] is the sub-list for extension extendee
-	0,  // [0:36] is the sub-list for field type_name
+	30, // 8: pando.durable.v1.Change.prior:type_name -> pando.durable.v1.Prior
+	31, // 9: pando.durable.v1.Change.maps:type_name -> pando.durable.v1.MapChange
+	2,  // 10: pando.durable.v1.Delivery.sends:type_name -> pando.durable.v1.Send
+	14, // 11: pando.durable.v1.Page.entities:type_name -> pando.durable.v1.Entity
+	5,  // 12: pando.durable.v1.Received.last:type_name -> pando.durable.v1.Confirmed
+	13, // 13: pando.durable.v1.Shard.kinds:type_name -> pando.durable.v1.Kind
+	2,  // 14: pando.durable.v1.Shard.sends:type_name -> pando.durable.v1.Send
+	8,  // 15: pando.durable.v1.Shard.received:type_name -> pando.durable.v1.Received
+	32, // 16: pando.durable.v1.Shard.ledger:type_name -> pando.durable.v1.Ledger
+	33, // 17: pando.durable.v1.Shard.feed_state:type_name -> pando.durable.v1.FeedState
+	34, // 18: pando.durable.v1.Shard.feed:type_name -> pando.durable.v1.FeedEntry
+	34, // 19: pando.durable.v1.Shard.history:type_name -> pando.durable.v1.FeedEntry
+	11, // 20: pando.durable.v1.Meta.resident:type_name -> pando.durable.v1.Shard
+	35, // 21: pando.durable.v1.Meta.totals:type_name -> pando.durable.v1.Totals
+	14, // 22: pando.durable.v1.Kind.entities:type_name -> pando.durable.v1.Entity
+	10, // 23: pando.durable.v1.Entity.events:type_name -> pando.durable.v1.Event
+	9,  // 24: pando.durable.v1.Entity.timers:type_name -> pando.durable.v1.Timer
+	36, // 25: pando.durable.v1.Entity.history:type_name -> pando.durable.v1.History
+	37, // 26: pando.durable.v1.Entity.maps:type_name -> pando.durable.v1.MapInfo
+	20, // 27: pando.durable.v1.Packet.census:type_name -> pando.durable.v1.Census
+	20, // 28: pando.durable.v1.Packet.answer:type_name -> pando.durable.v1.Census
+	17, // 29: pando.durable.v1.Packet.charter:type_name -> pando.durable.v1.Charter
+	21, // 30: pando.durable.v1.Packet.rows:type_name -> pando.durable.v1.Rows
+	23, // 31: pando.durable.v1.Packet.plan:type_name -> pando.durable.v1.Plan
+	25, // 32: pando.durable.v1.Packet.move:type_name -> pando.durable.v1.Move
+	27, // 33: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
+	26, // 34: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
+	19, // 35: pando.durable.v1.Packet.express:type_name -> pando.durable.v1.Express
+	17, // 36: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
+	22, // 37: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
+	22, // 38: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
+	24, // 39: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
+	40, // [40:40] is the sub-list for method output_type
+	40, // [40:40] is the sub-list for method input_type
+	40, // [40:40] is the sub-list for extension type_name
+	40, // [40:40] is the sub-list for extension extendee
+	0,  // [0:40] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_durable_proto_init() }
@@ -2368,9 +2481,10 @@ func file_pando_durable_durable_proto_init() {
 	}
 	file_pando_durable_feed_proto_init()
 	file_pando_durable_maps_proto_init()
+	file_pando_durable_rows_proto_init()
 	file_pando_durable_typed_proto_init()
-	file_pando_durable_durable_proto_msgTypes[13].OneofWrappers = []any{}
-	file_pando_durable_durable_proto_msgTypes[17].OneofWrappers = []any{
+	file_pando_durable_durable_proto_msgTypes[14].OneofWrappers = []any{}
+	file_pando_durable_durable_proto_msgTypes[18].OneofWrappers = []any{
 		(*Packet_Census)(nil),
 		(*Packet_Answer)(nil),
 		(*Packet_Charter)(nil),
@@ -2387,7 +2501,7 @@ func file_pando_durable_durable_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_durable_durable_proto_rawDesc), len(file_pando_durable_durable_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   27,
+			NumMessages:   28,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

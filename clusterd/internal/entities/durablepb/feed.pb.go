@@ -186,7 +186,8 @@ type FeedChange struct {
 	Entries  []*FeedEntry           `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
 	Erasures []*Erasure             `protobuf:"bytes,2,rep,name=erasures,proto3" json:"erasures,omitempty"`
 	// If set, it replaces the shard's FeedState, and the feed is trimmed. Erasures always come with it.
-	State         *FeedState `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
+	State         *FeedState       `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
+	Histories     []*HistoryChange `protobuf:"bytes,7,rep,name=histories,proto3" json:"histories,omitempty"` // in a shard that is stored as rows
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -238,6 +239,13 @@ func (x *FeedChange) GetErasures() []*Erasure {
 func (x *FeedChange) GetState() *FeedState {
 	if x != nil {
 		return x.State
+	}
+	return nil
+}
+
+func (x *FeedChange) GetHistories() []*HistoryChange {
+	if x != nil {
+		return x.Histories
 	}
 	return nil
 }
@@ -1102,7 +1110,7 @@ var File_pando_durable_feed_proto protoreflect.FileDescriptor
 
 const file_pando_durable_feed_proto_rawDesc = "" +
 	"\n" +
-	"\x18pando/durable/feed.proto\x12\x10pando.durable.v1\"\xc9\x01\n" +
+	"\x18pando/durable/feed.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/rows.proto\"\xc9\x01\n" +
 	"\tFeedEntry\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x0e\n" +
@@ -1112,12 +1120,13 @@ const file_pando_durable_feed_proto_rawDesc = "" +
 	"\x04json\x18\x06 \x01(\bR\x04json\x12\x12\n" +
 	"\x04time\x18\a \x01(\x10R\x04time\x12\x1c\n" +
 	"\tprojected\x18\b \x01(\bR\tprojected\x12\x12\n" +
-	"\x04keep\x18\t \x01(\x12R\x04keep\"\xad\x01\n" +
+	"\x04keep\x18\t \x01(\x12R\x04keep\"\xec\x01\n" +
 	"\n" +
 	"FeedChange\x125\n" +
 	"\aentries\x18\x01 \x03(\v2\x1b.pando.durable.v1.FeedEntryR\aentries\x125\n" +
 	"\berasures\x18\x02 \x03(\v2\x19.pando.durable.v1.ErasureR\berasures\x121\n" +
-	"\x05state\x18\x03 \x01(\v2\x1b.pando.durable.v1.FeedStateR\x05state\"E\n" +
+	"\x05state\x18\x03 \x01(\v2\x1b.pando.durable.v1.FeedStateR\x05state\x12=\n" +
+	"\thistories\x18\a \x03(\v2\x1f.pando.durable.v1.HistoryChangeR\thistories\"E\n" +
 	"\aErasure\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x16\n" +
@@ -1220,25 +1229,27 @@ var file_pando_durable_feed_proto_goTypes = []any{
 	(*ProjectionRequest)(nil),  // 12: pando.durable.v1.ProjectionRequest
 	(*ProjectionProgress)(nil), // 13: pando.durable.v1.ProjectionProgress
 	(*ProjectionStatus)(nil),   // 14: pando.durable.v1.ProjectionStatus
+	(*HistoryChange)(nil),      // 15: pando.durable.v1.HistoryChange
 }
 var file_pando_durable_feed_proto_depIdxs = []int32{
 	1,  // 0: pando.durable.v1.FeedChange.entries:type_name -> pando.durable.v1.FeedEntry
 	3,  // 1: pando.durable.v1.FeedChange.erasures:type_name -> pando.durable.v1.Erasure
 	4,  // 2: pando.durable.v1.FeedChange.state:type_name -> pando.durable.v1.FeedState
-	5,  // 3: pando.durable.v1.FeedState.epochs:type_name -> pando.durable.v1.Epoch
-	6,  // 4: pando.durable.v1.FeedState.cursors:type_name -> pando.durable.v1.Cursor
-	0,  // 5: pando.durable.v1.Cursor.mode:type_name -> pando.durable.v1.Cursor.Mode
-	8,  // 6: pando.durable.v1.Cursor.offset:type_name -> pando.durable.v1.Offset
-	7,  // 7: pando.durable.v1.Cursor.skips:type_name -> pando.durable.v1.RecordName
-	9,  // 8: pando.durable.v1.Offset.backfill:type_name -> pando.durable.v1.Backfill
-	1,  // 9: pando.durable.v1.HistoryPage.events:type_name -> pando.durable.v1.FeedEntry
-	7,  // 10: pando.durable.v1.ProjectionRequest.skip:type_name -> pando.durable.v1.RecordName
-	7,  // 11: pando.durable.v1.ProjectionStatus.failing:type_name -> pando.durable.v1.RecordName
-	12, // [12:12] is the sub-list for method output_type
-	12, // [12:12] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	15, // 3: pando.durable.v1.FeedChange.histories:type_name -> pando.durable.v1.HistoryChange
+	5,  // 4: pando.durable.v1.FeedState.epochs:type_name -> pando.durable.v1.Epoch
+	6,  // 5: pando.durable.v1.FeedState.cursors:type_name -> pando.durable.v1.Cursor
+	0,  // 6: pando.durable.v1.Cursor.mode:type_name -> pando.durable.v1.Cursor.Mode
+	8,  // 7: pando.durable.v1.Cursor.offset:type_name -> pando.durable.v1.Offset
+	7,  // 8: pando.durable.v1.Cursor.skips:type_name -> pando.durable.v1.RecordName
+	9,  // 9: pando.durable.v1.Offset.backfill:type_name -> pando.durable.v1.Backfill
+	1,  // 10: pando.durable.v1.HistoryPage.events:type_name -> pando.durable.v1.FeedEntry
+	7,  // 11: pando.durable.v1.ProjectionRequest.skip:type_name -> pando.durable.v1.RecordName
+	7,  // 12: pando.durable.v1.ProjectionStatus.failing:type_name -> pando.durable.v1.RecordName
+	13, // [13:13] is the sub-list for method output_type
+	13, // [13:13] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_feed_proto_init() }
@@ -1246,6 +1257,7 @@ func file_pando_durable_feed_proto_init() {
 	if File_pando_durable_feed_proto != nil {
 		return
 	}
+	file_pando_durable_rows_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -54,10 +54,13 @@ func (f *feed) current() *durablepb.FeedState {
 	return &durablepb.FeedState{Last: f.last, Trimmed: f.state.GetTrimmed(), Epochs: f.state.GetEpochs(), Cursors: f.state.GetCursors()}
 }
 
-// FeedBytes returns the size of the entries that wait in memory for a projection.
+// FeedBytes returns the size of the entries that wait for a projection, unless they are in a database.
 func (st *State) FeedBytes() int {
 	st.mu.RLock()
 	defer st.mu.RUnlock()
+	if st.inRows {
+		return int(st.rows.feed.bytes)
+	}
 	return st.feed.bytes
 }
 

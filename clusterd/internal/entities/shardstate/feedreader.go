@@ -58,6 +58,13 @@ func (st *State) FeedReader() FeedReader {
 	return memoryReader{st}
 }
 
+// SetFeedReader sets the reader of a state in rows, which needs one before its first command.
+func (st *State) SetFeedReader(r FeedReader) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
+	st.feed.external = r
+}
+
 // memoryReader reads a feed that is part of the state.
 type memoryReader struct{ st *State }
 

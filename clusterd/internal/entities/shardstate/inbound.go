@@ -7,18 +7,43 @@ type inbound struct {
 	low         uint64         // everything below it was taken, or was for others
 	last        map[Key]uint64 // by receiver: the last number that was taken, if not below low
 	sizeAtPrune int            // len(last) after the last pruning
+	shard       uint32
+	journal     Journal // may be nil
+}
+
+// inboundFrom creates the inbound of a shard if there is none. Callers hold the lock.
+func (st *State) inboundFrom(shard uint32) *inbound {
+	if st.in[shard] == nil {
+		st.in[shard] = &inbound{last: map[Key]uint64{}, shard: shard, journal: st.journal}
+	}
+	return st.in[shard]
+}
+
+func (in *inbound) raiseLast(k Key, number uint64) {
+	if in.last[k] = max(in.last[k], number); in.journal != nil {
+		in.journal.Received(in.shard, k, in.last[k])
+	}
+}
+
+func (in *inbound) raiseLow(low uint64) {
+	if low > in.low && in.journal != nil {
+		in.journal.ReceivedLow(in.shard, low)
+	}
+	in.low = max(in.low, low)
 }
 
 // take notes a number. It cleans early, since there is an inbound for each pair of shards.
 func (in *inbound) take(k Key, t *durablepb.Taken) {
-	in.last[k] = max(in.last[k], t.GetNumber())
-	if in.low = max(in.low, t.GetLow()); len(in.last) < 2*in.sizeAtPrune+4 {
+	in.raiseLast(k, t.GetNumber())
+	if in.raiseLow(t.GetLow()); len(in.last) < 2*in.sizeAtPrune+4 {
 		return
 	}
 	kept := map[Key]uint64{}    // a map that was large once stays slow to walk
 	for k, n := range in.last { // order: each is for itself
 		if n >= in.low {
 			kept[k] = n
+		} else if in.journal != nil {
+			in.journal.Received(in.shard, k, 0)
 		}
 	}
 	in.last, in.sizeAtPrune = kept, len(kept)

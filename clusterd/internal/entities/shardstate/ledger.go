@@ -16,7 +16,7 @@ type Ledger struct {
 	Time int64
 	// Floor is the latest expiry of any call that was forgotten. Calls up to it must not run.
 	Floor int64
-	// NextExpiry is no later than the expiry of any receipt. It is 0 if there are none.
+	// NextExpiry is no later than the expiry of any receipt or bucket. It is 0 if there are none.
 	NextExpiry int64
 	// SessionBytes and KeyBytes are the approximate sizes of the two kinds of receipt.
 	SessionBytes, KeyBytes int
@@ -25,6 +25,9 @@ type Ledger struct {
 	keys           map[entityKey]*durablepb.Receipt
 	entityKeyBytes map[Key]int
 	externalKeys   bool // idempotency keys are kept in a database instead
+	bucketed       bool // those of typed entities are kept in rows instead
+	buckets        keyBuckets
+	journal        Journal // may be nil
 }
 
 type entityKey struct {
@@ -48,6 +51,9 @@ func (l *Ledger) Session(id uint64) *durablepb.Receipt { return l.sessions[id] }
 func (l *Ledger) Key(entity Key, key string) *durablepb.Receipt {
 	return l.keys[entityKey{entity, key}]
 }
+
+// Holds reports whether the ledger keeps the idempotency keys of a kind in memory.
+func (l *Ledger) Holds(kind string) bool { return !l.externalKeys && !(l.bucketed && IsTyped(kind)) }
 
 // KeyBytesOf returns an entity's part of KeyBytes.
 func (l *Ledger) KeyBytesOf(entity Key) int { return l.entityKeyBytes[entity] }
@@ -80,18 +86,44 @@ func (l *Ledger) addSession(r *durablepb.Receipt) {
 		l.sessions = map[uint64]*durablepb.Receipt{}
 	}
 	l.SessionBytes += ReceiptSize(r) - ReceiptSize(l.sessions[r.Session])
-	l.sessions[r.Session] = r
+	if l.sessions[r.Session] = r; l.journal != nil {
+		l.journal.Session(r.Session, r)
+	}
 	l.noteExpiry(r.Expiry)
 }
 
 func (l *Ledger) addKey(r *durablepb.Receipt) {
+	k := entityKey{Key{r.Target.GetKind(), r.Target.GetId()}, r.Key}
+	if !l.Holds(k.entity.Kind) {
+		l.addToBucket(k.entity, r)
+		return
+	}
 	if l.keys == nil {
 		l.keys, l.entityKeyBytes = map[entityKey]*durablepb.Receipt{}, map[Key]int{}
 	}
-	k := entityKey{Key{r.Target.GetKind(), r.Target.GetId()}, r.Key}
 	l.countKey(k.entity, ReceiptSize(r)-ReceiptSize(l.keys[k]))
-	l.keys[k] = r
+	if l.keys[k] = r; l.journal != nil {
+		l.journal.ResidentKey(k.entity, k.key, r)
+	}
 	l.noteExpiry(r.KeyExpiry)
+}
+
+func (l *Ledger) addToBucket(entity Key, r *durablepb.Receipt) {
+	if r.KeyExpiry <= l.Time { // its bucket may have been dropped
+		return
+	}
+	bucket := bucketOf(r.KeyExpiry, l.Time)
+	l.buckets.add(bucket, int64(ReceiptSize(r)))
+	if l.noteExpiry(bucket); l.journal != nil {
+		l.journal.BucketKey(bucket, entity, r)
+	}
+}
+
+func (l *Ledger) useBuckets(stored []*durablepb.Segment) {
+	for _, b := range stored {
+		l.buckets.add(int64(b.End), b.Bytes)
+		l.noteExpiry(int64(b.End))
+	}
 }
 
 func (l *Ledger) countKey(entity Key, bytes int) {
@@ -112,7 +144,9 @@ func (l *Ledger) forget(now int64) {
 		}
 		l.Floor = max(l.Floor, r.Expiry)
 		l.SessionBytes -= ReceiptSize(r)
-		delete(l.sessions, id)
+		if delete(l.sessions, id); l.journal != nil {
+			l.journal.Session(id, nil)
+		}
 	}
 	for k, r := range l.keys { // order: sums and extremes
 		if r.KeyExpiry > now {
@@ -120,10 +154,15 @@ func (l *Ledger) forget(now int64) {
 			continue
 		}
 		l.countKey(k.entity, -ReceiptSize(r))
-		delete(l.keys, k)
+		if delete(l.keys, k); l.journal != nil {
+			l.journal.ResidentKey(k.entity, k.key, nil)
+		}
 	}
 	if l.NextExpiry == 0 { // maps never shrink
 		l.sessions, l.keys, l.entityKeyBytes = nil, nil, nil
+	}
+	if l.buckets.expire(min(now, l.Time), l.journal); len(l.buckets.ends) > 0 {
+		l.noteExpiry(l.buckets.ends[0])
 	}
 }
 
@@ -135,23 +174,25 @@ func (l *Ledger) message() *durablepb.Ledger {
 	return &durablepb.Ledger{Time: l.Time, Floor: l.Floor, Sessions: slices.Collect(maps.Values(l.sessions)), Keys: slices.Collect(maps.Values(l.keys))}
 }
 
-func ledgerOf(m *durablepb.Ledger) Ledger {
-	l := Ledger{Time: m.GetTime(), Floor: m.GetFloor()}
+// restore fills an empty ledger.
+func (l *Ledger) restore(m *durablepb.Ledger) {
+	l.Time, l.Floor = m.GetTime(), m.GetFloor()
 	for _, r := range m.GetSessions() {
 		l.addSession(r)
 	}
 	for _, r := range m.GetKeys() {
 		l.addKey(r)
 	}
-	return l
 }
 
 // Ledger returns a copy of the committed ledger.
 func (st *State) Ledger() Ledger {
 	st.mu.RLock()
-	m := st.ledger.message()
+	m, buckets := st.ledger.message(), st.ledger.buckets.message()
 	st.mu.RUnlock()
-	l := ledgerOf(m)
-	l.externalKeys = st.partial
+	var l Ledger
+	l.restore(m)
+	l.useBuckets(buckets)
+	l.externalKeys, l.bucketed = st.partial && !st.inRows, st.inRows
 	return l
 }

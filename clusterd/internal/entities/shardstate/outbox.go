@@ -19,6 +19,7 @@ type outbox struct {
 	tracking     bool                      // a shard actor runs, and takes newReceivers
 	names        nameCounts                // of typed sends
 	parked       int                       // how many of the sends are parked
+	journal      Journal                   // may be nil
 }
 
 func newOutbox() outbox {
@@ -30,7 +31,9 @@ func (o *outbox) add(s *durablepb.Send) {
 	o.sent = max(o.sent, s.GetNumber())
 	o.queues[k] = append(o.queues[k], s)
 	o.count++
-	o.countSend(s, 1)
+	if o.countSend(s, 1); o.journal != nil {
+		o.journal.Send(s)
+	}
 	if k.Durable() {
 		o.order = append(o.order, s.GetNumber())
 	}
@@ -47,7 +50,9 @@ func (o *outbox) confirm(k Key, number uint64) (freed int) {
 			o.confirmed[line[0].GetNumber()] = struct{}{}
 		}
 		o.count--
-		o.countSend(line[0], -1)
+		if o.countSend(line[0], -1); o.journal != nil {
+			o.journal.DropSend(line[0])
+		}
 		freed += SendSize(line[0])
 		line[0] = nil
 		line = line[1:]
@@ -91,10 +96,7 @@ func (st *State) applySends(k Key, ch *durablepb.Change) {
 		st.bytes += SendSize(s)
 	}
 	if t := ch.GetTaken(); t != nil {
-		if st.in[t.GetShard()] == nil {
-			st.in[t.GetShard()] = &inbound{last: map[Key]uint64{}}
-		}
-		st.in[t.GetShard()].take(k, t)
+		st.inboundFrom(t.GetShard()).take(k, t)
 	}
 }
 

@@ -48,7 +48,7 @@ func (r *Record) ApplyInPlace(ch *durablepb.Change) *Record {
 	switch {
 	case ch.GetDelete():
 		return nil
-	case !ch.GetReplace() && len(ch.GetEvents())+len(ch.GetPart())+len(ch.GetTimers())+len(ch.GetMaps()) == 0:
+	case !ChangesRecord(ch):
 		return r // it has only sent or taken a message
 	}
 	next := r
@@ -101,6 +101,9 @@ func (r *Record) stage(ch *durablepb.Change) {
 	}
 	r.State, r.Events, r.staged = assemble(r.staged), slices.Clone(r.Events[n:]), nil
 }
+
+// Staged returns the parts of an incomplete snapshot.
+func (r *Record) Staged() [][]byte { return r.staged }
 
 // assemble makes one snapshot of its parts. On the primary they were cut from one, which then
 // is not copied.

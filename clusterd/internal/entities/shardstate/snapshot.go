@@ -89,7 +89,7 @@ func (st *State) Restore(data []byte) error {
 	st.timers, st.firing, st.out, st.in = fresh.timers, fresh.firing, fresh.out, fresh.in
 	st.ledger, st.names, st.tasks = fresh.ledger, fresh.names, fresh.tasks
 	st.feed = fresh.feed
-	st.unknown, st.hostedKinds, st.overhead = fresh.unknown, 0, fresh.overhead
+	st.unknown, st.overhead = fresh.unknown, fresh.overhead
 	return nil
 }
 
@@ -134,14 +134,15 @@ func (st *State) RestoreMetadata(in *durablepb.Shard) {
 		st.out.add(s)
 		st.bytes += SendSize(s)
 	}
-	st.out.sent, st.ledger = in.GetSent(), ledgerOf(in.GetLedger())
+	st.out.sent = in.GetSent()
+	st.ledger.restore(in.GetLedger())
 	st.bytes += st.feed.restore(in)
 	for _, m := range in.GetReceived() {
-		from := &inbound{low: m.GetLow(), last: map[Key]uint64{}}
+		from := st.inboundFrom(m.GetShard())
+		from.raiseLow(m.GetLow())
 		for _, l := range m.GetLast() {
-			from.last[Key{l.GetKind(), l.GetId()}] = l.GetNumber()
+			from.raiseLast(Key{l.GetKind(), l.GetId()}, l.GetNumber())
 		}
-		st.in[m.GetShard()] = from
 	}
 }
 

@@ -45,8 +45,11 @@ type State struct {
 	names  nameCounts // of typed states and timers
 	tasks  int        // the timers that stand for tasks
 
-	unknown     unknownTypes
-	hostedKinds int // how many of kinds the driver has found in the program
+	// Both are nil unless inRows is set.
+	rows    *totals
+	journal Journal
+
+	unknown unknownTypes
 }
 
 // table has the entities of one kind in a shard.
@@ -72,13 +75,7 @@ func (st *State) Apply(data []byte) (run, seq uint64, ok bool, err error) {
 func (st *State) Commit(cmd *durablepb.Command) (ok bool) {
 	st.mu.Lock()
 	defer st.mu.Unlock()
-	switch {
-	case cmd.GetRun() > st.run:
-		ok = cmd.GetSeq() == 1
-	case cmd.GetRun() == st.run:
-		ok = cmd.GetSeq() == st.seq+1
-	}
-	if !ok {
+	if !st.isNext(cmd) {
 		return false
 	}
 	st.run, st.seq = cmd.GetRun(), cmd.GetSeq()
@@ -86,11 +83,25 @@ func (st *State) Commit(cmd *durablepb.Command) (ok bool) {
 		st.put(Key{ch.GetKind(), ch.GetId()}, ch)
 	}
 	st.ledger.Apply(cmd.GetLedger())
+	if st.inRows && cmd.Feed != nil {
+		st.rows.changeFeed(cmd.Feed, st.feed.state.GetTrimmed())
+	}
 	st.bytes += st.feed.apply(cmd.GetFeed())
 	for _, m := range cmd.GetConfirmed() {
 		st.bytes -= st.out.confirm(Key{m.GetKind(), m.GetId()}, m.GetNumber())
 	}
 	return true
+}
+
+// IsNext reports whether a command would count.
+func (st *State) IsNext(cmd *durablepb.Command) bool {
+	st.mu.RLock()
+	defer st.mu.RUnlock()
+	return st.isNext(cmd)
+}
+
+func (st *State) isNext(cmd *durablepb.Command) bool {
+	return cmd.GetRun() > st.run && cmd.GetSeq() == 1 || cmd.GetRun() == st.run && cmd.GetSeq() == st.seq+1
 }
 
 // put changes one entity. Callers hold the lock.
@@ -101,7 +112,9 @@ func (st *State) put(k Key, ch *durablepb.Change) {
 	}
 	st.applySends(k, ch)
 	if st.partial && IsTyped(k.Kind) {
-		st.putCached(k, ch)
+		if st.putCached(k, ch); st.inRows && ChangesRecord(ch) {
+			st.rows.changeEntity(k, ch)
+		}
 		return
 	}
 	t := st.kinds[k.Kind]
@@ -116,6 +129,10 @@ func (st *State) put(k Key, ch *durablepb.Change) {
 		st.countTyped(k.Kind, before, next, ch)
 	} else {
 		st.unknown.noteChange(ch, next)
+	}
+	if st.inRows && ChangesRecord(ch) {
+		st.rows.residentTimers += next.TimerCount() - before.TimerCount()
+		st.journal.Record(ch, before, next)
 	}
 	st.updateTimers(before, next, ch.GetTimers())
 	st.bytes += next.Size(k) - before.Size(k)
@@ -183,6 +200,9 @@ func (st *State) Size() int {
 func (st *State) Total(kind string) int {
 	st.mu.RLock()
 	defer st.mu.RUnlock()
+	if st.inRows && IsTyped(kind) {
+		return st.rows.entities[Name{Kind: kind}]
+	}
 	if t := st.kinds[kind]; t != nil {
 		return t.count
 	}

@@ -97,18 +97,20 @@ func (st *State) TakeUnknownTypes() (found map[StoredType]bool) {
 	return found
 }
 
-// UnhostedKinds returns the kinds that have entities here and are not hosted. Only the goroutine
-// that applies commands may call it, always with the same predicate.
+// UnhostedKinds returns the kinds that have entities here and are not hosted.
 func (st *State) UnhostedKinds(hosted func(kind string) bool) (names []string) {
-	if len(st.kinds) == st.hostedKinds {
-		return nil
-	}
-	st.hostedKinds = 0
+	st.mu.RLock()
+	defer st.mu.RUnlock()
 	for name, t := range st.kinds { // order: up to the caller
-		if hosted(name) {
-			st.hostedKinds++
-		} else if t.count > 0 {
+		if t.count > 0 && !hosted(name) {
 			names = append(names, name)
+		}
+	}
+	if st.inRows {
+		for name := range st.rows.entities { // order: up to the caller
+			if !hosted(name.Kind) {
+				names = append(names, name.Kind)
+			}
 		}
 	}
 	return names

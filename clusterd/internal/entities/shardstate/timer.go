@@ -136,6 +136,9 @@ func (st *State) removeTimer(t *Timer) {
 func (st *State) TimerCount() int {
 	st.mu.RLock()
 	defer st.mu.RUnlock()
+	if st.inRows {
+		return st.rows.timers + st.rows.residentTimers
+	}
 	return st.timers.Len() + len(st.firing)
 }
 

@@ -99,6 +99,9 @@ func (st *State) Names() (names []Name) {
 	for _, counts := range []nameCounts{st.names, st.out.names, st.feed.names} {
 		names = slices.AppendSeq(names, maps.Keys(counts))
 	}
+	if st.inRows {
+		names = slices.AppendSeq(slices.AppendSeq(names, maps.Keys(st.rows.names)), maps.Keys(st.rows.feed.newest))
+	}
 	return names
 }
 
@@ -112,7 +115,11 @@ type Usage struct {
 func (st *State) Usage() Usage {
 	st.mu.RLock()
 	defer st.mu.RUnlock()
-	return Usage{st.tasks, st.out.parked, st.ledger.SessionBytes, st.ledger.KeyBytes}
+	u := Usage{st.tasks, st.out.parked, st.ledger.SessionBytes, st.ledger.KeyBytes + int(st.ledger.buckets.total)}
+	if st.inRows {
+		u.Tasks = st.rows.tasks
+	}
+	return u
 }
 
 // Parked returns the parked sends, sorted by id. The state of each entry is a Parked message.
