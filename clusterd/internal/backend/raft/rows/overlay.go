@@ -1,0 +1,143 @@
+package rows
+
+import (
+	"github.com/tidwall/btree"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+)
+
+// rowTree holds rows in memory. A nil value is a deletion. Values are never modified.
+type rowTree = btree.Map[key, []byte]
+
+const (
+	treeDegree  = 8  // small nodes are cheap to copy when a write follows a read
+	rowOverhead = 80 // the heap of a row in a tree, without its key and value
+)
+
+// layer is a set of changed rows.
+type layer struct {
+	rows  *rowTree
+	bytes int
+}
+
+func newLayer() *layer { return &layer{rows: btree.NewMap[key, []byte](treeDegree)} }
+
+func (l *layer) set(k key, value []byte) {
+	if old, replaced := l.rows.Set(k, value); replaced {
+		l.bytes += len(value) - len(old)
+	} else {
+		l.bytes += rowOverhead + len(k) + len(value)
+	}
+}
+
+// forget removes the change of a row, and returns its value or nil.
+func (l *layer) forget(k key) []byte {
+	old, found := l.rows.Delete(k)
+	if found {
+		l.bytes -= rowOverhead + len(k) + len(old)
+	}
+	return old
+}
+
+func (l *layer) forgetSpan(s span) {
+	var keys []key
+	l.rows.Ascend(s.from, func(k key, _ []byte) bool {
+		if k < s.to {
+			keys = append(keys, k)
+		}
+		return k < s.to
+	})
+	for _, k := range keys {
+		l.forget(k)
+	}
+}
+
+// overlay holds the rows that have changed since the last checkpoint that was written. It is not safe
+// for concurrent use.
+type overlay struct {
+	active   *layer
+	frozen   *layer // the rows of the newest checkpoint until it is written, or nil; never modified
+	complete bool   // no rows lie below the overlay, so deletions need no record
+}
+
+func (o *overlay) put(k key, value []byte) {
+	if value == nil {
+		value = []byte{}
+	}
+	o.active.set(k, value)
+}
+
+func (o *overlay) putMessage(k key, m proto.Message) { o.put(k, shardstate.Marshal(m)) }
+
+func (o *overlay) remove(k key) {
+	if o.complete {
+		o.active.forget(k)
+	} else {
+		o.active.set(k, nil)
+	}
+}
+
+// removeUnique removes a row whose key is written only once. If that was after the last checkpoint, the
+// store sees neither the row nor a tombstone.
+func (o *overlay) removeUnique(k key) {
+	if o.active.forget(k) == nil {
+		o.remove(k)
+	}
+}
+
+// removeNumbered removes the rows from ≤ number < to under a prefix. Their keys must never be used again.
+func (o *overlay) removeNumbered(prefix key, from, to uint64) {
+	if to > from && to-from > maxPointDeletions {
+		o.discard(span{from: prefix.number(from), to: prefix.number(to)})
+		return
+	}
+	for n := from; n < to; n++ {
+		o.removeUnique(prefix.number(n))
+	}
+}
+
+// discard adds a span to the garbage list. Its keys must never be used again.
+func (o *overlay) discard(s span) {
+	if o.active.forgetSpan(s); o.complete {
+		return
+	}
+	if adjacent := o.active.forget(garbageTable + s.from); adjacent != nil {
+		s.from = key(adjacent)
+	}
+	o.put(garbageTable+s.to, []byte(s.from))
+}
+
+// freeze moves the active rows to the frozen layer, and returns that.
+func (o *overlay) freeze() *layer {
+	all := o.active
+	if o.frozen != nil {
+		all = &layer{o.frozen.rows.Copy(), o.frozen.bytes}
+		o.active.rows.Scan(func(k key, value []byte) bool {
+			if all.set(k, value); k.table() == garbageTable {
+				all.forgetSpan(garbageSpan(k, value))
+			}
+			return true
+		})
+	}
+	o.active, o.frozen = newLayer(), all
+	return all
+}
+
+// over returns the current rows on top of a source. Later changes of the overlay do not affect the result.
+func (o *overlay) over(below source) source {
+	if o.frozen != nil {
+		below = stacked{o.frozen.rows.Copy(), below}
+	}
+	if o.active.rows.Len() > 0 {
+		below = stacked{o.active.rows.Copy(), below}
+	}
+	return below
+}
+
+func (o *overlay) size() int {
+	if o.frozen == nil {
+		return o.active.bytes
+	}
+	return o.active.bytes + o.frozen.bytes
+}
