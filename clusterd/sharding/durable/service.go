@@ -11,7 +11,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/health/damage"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 )
 
@@ -59,7 +58,6 @@ func (in *installer) install(n *clusterd.Node, app *typed.Application) error {
 	if err != nil {
 		return err
 	}
-	damage.Watch(n.System(), cfg.Store)
 	return in.declareSettings(n, cfg, kinds)
 }
 

@@ -20,7 +20,8 @@ type Status struct {
 	Waiting string
 	// Fault is [ErrForeignStore], [ErrStoreInUse], the reason why the shards cannot start, or nil.
 	Fault error
-	// StoreFault is the error of the latest write to the store, or nil if it succeeded.
+	// StoreFault is the error of the latest write to the store, or else of a read in the last two
+	// minutes. It is nil if those succeeded.
 	StoreFault error
 	// Space is the store's used and free space, zero if the store does not report it.
 	Space store.Space
@@ -60,6 +61,9 @@ type Status struct {
 	// or contradicts its group's. The other nodes can fill an empty store only if they hold a
 	// majority of every shard's replicas; pandoctl status checks that.
 	Failed []int
+	// Unconverted is how many local replicas are still to be converted to the storage format of protocol
+	// version 4. It is 0 until that version is finalized.
+	Unconverted int
 }
 
 // StatusOf returns a node's status.
@@ -74,6 +78,6 @@ func StatusOf(n *clusterd.Node) (Status, error) {
 		Space: s.Space, Full: s.Full, NearlyFull: s.NearlyFull, WriteTime: s.WriteTime, SlowWrites: s.SlowWrites,
 		MemoryNeeded: s.MemoryNeeded, MemoryFull: s.MemoryFull,
 		Lag: s.Lag, Behind: s.Behind, Replicas: s.Replicas, NodesMissing: s.NodesMissing, Recovering: s.Recovering, Failed: s.Failed,
-		Undelivered: counts.Undelivered, DroppedAsks: counts.DroppedAsks, Refused: counts.Refused,
+		Undelivered: counts.Undelivered, DroppedAsks: counts.DroppedAsks, Refused: counts.Refused, Unconverted: s.Conversion.Left,
 	}, nil
 }

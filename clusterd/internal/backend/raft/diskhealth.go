@@ -13,8 +13,8 @@ import (
 // Each host reports to the coordinator when its disk is full or slow. Its primaries then move to
 // healthier replicas, and come back once the disk has been healthy for a while.
 
-// health is the condition of the local disk, and what was last reported about it.
-type health struct {
+// diskHealth is the condition of the local disk, and what was last reported about it.
+type diskHealth struct {
 	local      diskStats
 	reported   planner.DiskProblem // to the coordinator
 	reportedTo uint64

@@ -43,7 +43,8 @@ const (
 
 // A disk is nearly full, or full, when its free space is below both this fraction (one in n) and
 // these bytes plus room for two snapshots of the largest shard. A snapshot takes space before it
-// frees any.
+// frees any. A large disk is nearly full with a tenth left, because a backlog can fill a few gigabytes
+// before an operator reacts.
 const (
 	nearlyFullPart, nearlyFullBytes = 5, 4 << 30
 	fullPart, fullBytes             = 10, 256 << 20
@@ -79,7 +80,7 @@ func (m *meter) read(in storewriter.Stats, borrowed int64) diskStats {
 		switch {
 		case below(g.reserve, m.last.fullness == full):
 			g.fullness = full
-		case below(min(total/nearlyFullPart, nearlyFullBytes+2*largestShard), m.last.fullness == nearlyFull):
+		case below(max(min(total/nearlyFullPart, nearlyFullBytes+2*largestShard), total/fullPart), m.last.fullness == nearlyFull):
 			g.fullness = nearlyFull
 		}
 	}

@@ -16,9 +16,12 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/health/damage"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
@@ -62,6 +65,13 @@ type Driver struct {
 	// quit is closed to stop the loop, which then closes ended.
 	quit, ended chan struct{}
 	locals      []localShard
+	// access serves the runtime's reads of rows, and damage collects the failures of all reads.
+	access rowAccess
+	damage readFaults
+	// garbage wakes the janitor. Only the loop sends on it.
+	garbage chan struct{}
+	// background has the other goroutines that use the store. They end when quit is closed.
+	background sync.WaitGroup
 
 	// Any goroutine may read these.
 	leases
@@ -99,17 +109,25 @@ type Driver struct {
 	nextRowBroadcast time.Time
 	// startupDeadline is when to stop waiting for the first primaries.
 	startupDeadline time.Time
+	// nextReclaim is when to checkpoint the shards that have deleted rows.
+	nextReclaim time.Time
+	// queuedProtocol is the newest protocol version that was passed to the disk.
+	queuedProtocol uint32
+	// converts is set once legacy shards may be converted to rows.
+	converts bool
 
 	runs
 	layout     layout.Layout
 	hold       outputHold
 	pause      pause
 	snapshots  legacy.Snapshots
+	converter  *legacy.Converter
+	overlays   overlays
 	membership membership
 	bootstrap  bootstrap
 	recovery   recovery
 	planner    *planner.Planner
-	health     health
+	health     diskHealth
 	leaving    leave
 }
 
@@ -133,10 +151,12 @@ type published struct {
 	status           Status            // under mu
 }
 
-// localShard is the driver's state for one shard. The loop owns all fields but the first.
+// localShard is the driver's state for one shard. The loop owns all fields but the first two.
 type localShard struct {
-	// replica is the committed state, or nil if this node has no replica.
+	// replica is the committed state, or nil if this node has no replica. With rows, it is the resident part.
 	replica atomic.Pointer[shardstate.State]
+	// rows is nil unless the replica is stored as rows.
+	rows atomic.Pointer[rows.Shard]
 	// runner is the runtime's side of the shard. It is nil until this node first becomes the primary.
 	runner entities.Shard
 	// role is the latest role that the machine has reported.
@@ -159,7 +179,7 @@ type localShard struct {
 	row multiraft.Row
 	// applied is the log index of the newest command or snapshot in replica.
 	applied uint64
-	// size is the approximate size of replica in bytes.
+	// size is the approximate size of the whole shard in bytes.
 	size int
 	// memory is the estimated memory that replica needs, in bytes.
 	memory int64
@@ -178,10 +198,16 @@ func New(cfg Config) (*Driver, error) {
 		leases:     leases{base: time.Now(), ends: make([]atomic.Int64, n), disks: make([]shardDisks, n), memoryFull: make([]atomic.Bool, n)},
 		published:  published{noRoute: make([]atomic.Bool, n), rows: make([]multiraft.Row, n), lost: make([]time.Time, n), routes: make([]uint64, n), failovers: make([]failover, n), plannedPrimaries: make([]uint64, n)},
 		runs:       runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
+		damage:     readFaults{log: cfg.Log, damage: damage.Watch(cfg.System, cfg.Store)},
+		garbage:    make(chan struct{}, 1),
+		overlays:   overlays{bytes: make([]int, n), held: map[uint32]bool{}},
 		membership: newMembership(),
 		pause:      newPause(cfg.Timing.LeaseFor),
 	}
-	dr.snapshots.Host = legacyHost{dr}
+	_, volatile := cfg.Store.(store.Volatile)
+	dr.access = rowAccess{points: newReadPool(), scans: newReadPool(), faults: &dr.damage, overlays: &dr.overlays, volatile: volatile}
+	dr.snapshots.Host, dr.converter = legacyHost{dr}, legacy.NewConverter(legacyHost{dr})
+	health.Register(dr.sys, func() []health.Finding { return dr.Status().Conversion.findings() })
 	var err error
 	if dr.rt, err = entities.New(cfg.Config, dr); err != nil {
 		return nil, err
@@ -208,7 +234,12 @@ func (dr *Driver) Runtime() *entities.Runtime { return dr.rt }
 func (dr *Driver) start() {
 	if dr.cfg.Host {
 		dr.disk.Start()
-		dr.dropOrphanedParts()
+		dr.dropLeftovers()
+		j := janitor{shards: uint32(len(dr.locals)), rowsOf: dr.rowsOf, disk: dr.disk, faults: &dr.damage, garbage: dr.garbage, quit: dr.quit}
+		dr.background.Go(j.sweep)
+		if !dr.access.volatile {
+			dr.background.Go(j.scrub)
+		}
 	}
 	go dr.loop()
 }
@@ -255,8 +286,9 @@ func (dr *Driver) step(now time.Time, item any) {
 	case entities.Proposal:
 		dr.handleProposal(now, in)
 	case batchWritten:
-		dr.hold.writing--
-		dr.input(now, multiraft.Persisted{Batch: in.batch})
+		dr.handleBatchWritten(now, in)
+	case legacy.Staged:
+		dr.handleStaged(now, in)
 	case diskStats:
 		dr.handleDiskStats(now, in)
 	case multiraft.SnapshotReady:
@@ -266,6 +298,8 @@ func (dr *Driver) step(now time.Time, item any) {
 	case dataGivenUp:
 		dr.bootstrap.giveUp(in)
 	case protocolWritten:
+		dr.allowConversion(in.protocol)
+		dr.advanceConversion(now) // first, so that a new store serves no typed call in the legacy format
 		dr.protocol.Store(max(dr.protocol.Load(), in.protocol))
 	case cutRequest:
 		dr.handleCut(now, in)
@@ -322,6 +356,8 @@ func (dr *Driver) tick(now time.Time) {
 		dr.rebroadcastIfDue(now)
 		dr.reportHealth(now)
 		dr.manageSpace(now)
+		dr.maintainRows(now)
+		dr.advanceConversion(now)
 		dr.rt.Monitor(now)
 		if dr.startupDone.Load() { // until then the logs may still delete what the snapshots contain
 			dr.rt.ReportUnknownStored()
@@ -358,11 +394,25 @@ func (dr *Driver) stop(ctx context.Context, started bool) error {
 	for i := range dr.ends {
 		dr.ends[i].Store(0)
 		dr.endRun(i)
+		dr.closeRows(uint32(i))
 	}
-	if dr.disk != nil {
-		return dr.disk.Stop(ctx)
+	if dr.disk == nil {
+		return nil
 	}
-	return nil
+	stopped := make(chan error, 1)
+	go func() { // the store must stay open until its readers are done
+		dr.access.points.close()
+		dr.access.scans.close()
+		dr.converter.Wait()
+		dr.background.Wait()
+		stopped <- dr.disk.Stop(ctx)
+	}()
+	select {
+	case err := <-stopped:
+		return err
+	case <-ctx.Done():
+		return fmt.Errorf("a read or write hangs: %w", ctx.Err())
+	}
 }
 
 // diskFault is called by the disk's goroutine.

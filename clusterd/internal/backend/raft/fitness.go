@@ -15,6 +15,7 @@ import (
 
 // applyFitness passes the stances of the hosts to the planner and the groups. It runs periodically.
 func (dr *Driver) applyFitness(now time.Time) {
+	dr.cfg.Fitness.SetUnreadable(dr.damage.faulty())
 	c := &dr.membership
 	var candidates []member.Node
 	for _, h := range c.Hosts {

@@ -25,7 +25,10 @@ type (
 		payload []byte
 	}
 	// batchWritten tells that a batch of the groups is durable.
-	batchWritten struct{ batch uint64 }
+	batchWritten struct {
+		batch       uint64
+		checkpoints []checkpoint
+	}
 	// identityWritten tells that an identity is durable.
 	identityWritten struct{ answer func() }
 	// dataGivenUp tells that an operator has given up the data here.

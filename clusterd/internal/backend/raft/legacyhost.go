@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
@@ -8,7 +9,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
-	"github.com/pando-go/pando/clusterd/store"
 )
 
 // This file connects package legacy to the driver.
@@ -16,7 +16,14 @@ import (
 // legacyHost implements [legacy.Host].
 type legacyHost struct{ dr *Driver }
 
-func (h legacyHost) FullState(shard uint32) *shardstate.State  { return h.dr.State(int(shard)) }
+func (h legacyHost) FullState(shard uint32) *shardstate.State {
+	if state := h.dr.State(int(shard)); state != nil && !state.InRows() {
+		return state
+	}
+	return nil
+}
+
+func (h legacyHost) RowsStaged(s legacy.Staged)                { h.dr.put(s) }
 func (h legacyHost) Write(j storewriter.Job)                   { h.dr.disk.Put(j) }
 func (h legacyHost) SnapshotWritten(r multiraft.SnapshotReady) { h.dr.put(r) }
 
@@ -35,6 +42,9 @@ func (h legacyHost) Disk() legacy.Disk {
 
 func (dr *Driver) handleSnapshotWritten(now time.Time, in multiraft.SnapshotReady) {
 	dr.snapshots.Finish(now, in)
+	if dr.rowsOf(in.Shard) != nil {
+		in.Index = 0 // it must not replace a checkpoint
+	}
 	dr.input(now, in)
 }
 
@@ -75,14 +85,22 @@ func (dr *Driver) dropSnapshots(d multiraft.SnapshotDrop) {
 	dr.disk.Put(storewriter.Job{Ops: ops, Frees: ops})
 }
 
-// dropOrphanedParts deletes what the last process left of unfinished and replaced snapshots. On a
-// full disk that is the room which the next snapshot needs.
-func (dr *Driver) dropOrphanedParts() {
-	var ops []store.Op
-	for _, st := range dr.stored {
-		ops = layout.DropParts(ops, st.Shard, 0, dr.layout.Current[st.Shard])
+func (dr *Driver) installLegacy(in multiraft.Install) error {
+	l := &dr.locals[in.Shard]
+	st := shardstate.New(dr.firstSlot(int(in.Shard)), dr.span())
+	if built := l.incoming.Finish(in.SnapshotMeta); built != nil {
+		st = built
+	} else if in.Size > 0 {
+		holds := dr.layout.Current[in.Shard]
+		if holds.Index != in.Index {
+			return fmt.Errorf("snapshot %d is not stored", in.Index)
+		}
+		if err := layout.LoadState(st, dr.cfg.Store, in.Shard, holds, in.Size); err != nil {
+			return err
+		}
 	}
-	if len(ops) > 0 {
-		dr.disk.Put(storewriter.Job{Ops: ops, Frees: ops})
-	}
+	dr.dropReplica(in.Shard)
+	l.advance(in.Index)
+	l.replica.Store(st)
+	return nil
 }

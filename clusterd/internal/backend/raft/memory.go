@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
-	"github.com/pando-go/pando/clusterd/store"
 )
 
 // memoryFactor is how many bytes of memory a node needs per byte of heap that its states occupy. As
@@ -26,7 +25,7 @@ type memoryUse struct {
 // setReplicaMemory records the heap that a shard's state occupies, which is 0 without a replica.
 func (dr *Driver) setReplicaMemory(shard uint32, heapBytes int) {
 	factor := int64(memoryFactor)
-	if _, volatile := dr.cfg.Store.(store.Volatile); volatile {
+	if dr.access.volatile {
 		factor = volatileMemoryFactor
 	}
 	l, needed := &dr.locals[shard], factor*int64(heapBytes)

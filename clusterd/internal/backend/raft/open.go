@@ -10,7 +10,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -35,6 +37,8 @@ func (dr *Driver) open() error {
 		return fmt.Errorf("the store has %d shards and Config.Shards is %d: they cannot be changed", ch.GetShards(), dr.cfg.Shards)
 	}
 	dr.protocol.Store(protocol)
+	dr.queuedProtocol = protocol
+	dr.allowConversion(protocol)
 	if c, ok := s.(store.Copied); ok {
 		dr.recovery.copied = c.Copied()
 	}
@@ -54,6 +58,23 @@ func (dr *Driver) loadSnapshot(st multiraft.Stored) error {
 		return nil // it was destroyed
 	}
 	return dr.install(multiraft.Install{Shard: st.Shard, SnapshotMeta: st.Snapshot})
+}
+
+// dropLeftovers deletes what the last process left of unfinished and replaced snapshots, transfers and
+// conversions. On a full disk that is the space which the next attempt needs.
+func (dr *Driver) dropLeftovers() {
+	var ops []store.Op
+	for _, st := range dr.stored {
+		ops = layout.DropParts(ops, st.Shard, 0, dr.layout.Current[st.Shard])
+	}
+	if dr.Protocol() >= typed.Protocol4 {
+		for shard := range uint32(len(dr.locals)) {
+			ops = append(ops, rows.DropOtherGenerations(shard, dr.layout.Current[shard].Generation)...)
+		}
+	}
+	if len(ops) > 0 {
+		dr.disk.Put(storewriter.Job{Ops: ops, Frees: ops})
+	}
 }
 
 // announce tells the cluster about this node's store.
@@ -86,10 +107,9 @@ func (dr *Driver) startShards(now time.Time) {
 // openMachine starts the groups of what is stored.
 func (dr *Driver) openMachine(now time.Time, ch *layout.Identity) error {
 	t := dr.cfg.Timing
-	_, volatile := dr.cfg.Store.(store.Volatile)
 	m, err := multiraft.New(multiraft.Config{
 		Self: dr.self, Boot: dr.sys.UID(), Shards: dr.cfg.Shards, Seed: layout.RandomID(),
-		Standby: dr.cfg.Standby, Copied: dr.recovery.copied, Volatile: volatile, Log: dr,
+		Standby: dr.cfg.Standby, Copied: dr.recovery.copied, Volatile: dr.access.volatile, Log: dr,
 		Timing: multiraft.Timing{
 			Heartbeat: t.Heartbeat, Lease: t.LeaseFor, LeaseOfOthers: t.LeaseOfOthers, Drift: t.Drift, ElectionTimeout: t.Accuse,
 		},
@@ -131,8 +151,7 @@ func (dr *Driver) stopShards() {
 		l := &dr.locals[shard]
 		dr.endRun(shard)
 		dr.ends[shard].Store(0)
-		l.replica.Store(nil)
-		dr.setReplicaMemory(uint32(shard), 0)
+		dr.dropReplica(uint32(shard))
 		l.role, l.incoming = multiraft.RoleChange{}, nil
 	}
 	clear(dr.lead)
@@ -143,9 +162,10 @@ func (dr *Driver) stopShards() {
 // storeProtocol writes a finalized version to the store. Records of new kinds may be written once it is
 // on the disk, which sh.protocol shows.
 func (dr *Driver) storeProtocol(version uint32) {
-	if !dr.cfg.Host || version <= dr.protocol.Load() {
+	if !dr.cfg.Host || version <= dr.queuedProtocol {
 		return
 	}
+	dr.queuedProtocol = version
 	dr.disk.Put(storewriter.Job{
 		Ops:  []store.Op{layout.ProtocolOp(version)},
 		Sync: true,

@@ -2,13 +2,16 @@ package raft
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -83,8 +86,19 @@ func (dr *Driver) write(rd multiraft.Ready) {
 	if rd.Batch == 0 {
 		return
 	}
-	ops := make([]store.Op, 0, len(rd.Writes))
+	ops, written := make([]store.Op, 0, len(rd.Writes)), batchWritten{batch: rd.Batch}
 	for _, w := range rd.Writes {
+		if slices.ContainsFunc(w.Entries, isConversion) {
+			dr.storeProtocol(typed.Protocol4) // this node may not have seen the finalized view yet
+		}
+		if w.Checkpoint != nil {
+			if c, ok := dr.takeCheckpoint(&w); ok {
+				ops, written.checkpoints = append(ops, c.Ops...), append(written.checkpoints, c)
+			}
+		}
+		if w.Destroy || w.Install != nil {
+			dr.closeRows(w.Shard)
+		}
 		ops = dr.layout.Ops(ops, w)
 		if w.Destroy {
 			dr.locals[w.Shard].incoming, dr.locals[w.Shard].size = nil, 0
@@ -95,8 +109,15 @@ func (dr *Driver) write(rd multiraft.Ready) {
 	}
 	dr.snapshots.NoteLogged(ops)
 	dr.hold.writing++
-	batch := rd.Batch
-	dr.disk.Put(storewriter.Job{Ops: ops, Sync: rd.Sync, GroupOf: layout.ShardOfKey, Done: func() { dr.put(batchWritten{batch}) }})
+	dr.disk.Put(storewriter.Job{Ops: ops, Sync: rd.Sync, GroupOf: layout.ShardOfKey, Done: func() { dr.put(written) }})
+}
+
+func (dr *Driver) handleBatchWritten(now time.Time, in batchWritten) {
+	dr.hold.writing--
+	for _, c := range in.checkpoints {
+		dr.completeCheckpoint(now, c)
+	}
+	dr.input(now, multiraft.Persisted{Batch: in.batch})
 }
 
 // handleInstall replaces a shard's state by a snapshot that is durable here.
@@ -106,41 +127,6 @@ func (dr *Driver) handleInstall(now time.Time, in multiraft.Install) {
 		return
 	}
 	dr.reportSize(now, in.Shard)
-}
-
-// reportSize lets the groups know how large a shard is.
-func (dr *Driver) reportSize(now time.Time, shard uint32) {
-	if st := dr.locals[shard].replica.Load(); st != nil {
-		dr.locals[shard].size = st.Size()
-		dr.setReplicaMemory(shard, st.HeapBytes())
-		dr.input(now, multiraft.Resized{Shard: shard, Bytes: dr.locals[shard].size})
-	}
-}
-
-// stopReplica stops a replica that could not apply an entry or a snapshot.
-func (dr *Driver) stopReplica(now time.Time, shard uint32, err error) {
-	dr.locals[shard].replica.Store(nil)
-	dr.setReplicaMemory(shard, 0)
-	dr.input(now, multiraft.Broken{Shard: shard, Err: err})
-}
-
-func (dr *Driver) install(in multiraft.Install) error {
-	l := &dr.locals[in.Shard]
-	st := shardstate.New(dr.firstSlot(int(in.Shard)), dr.span())
-	if built := l.incoming.Finish(in.SnapshotMeta); built != nil {
-		st = built
-	} else if in.Size > 0 {
-		holds := dr.layout.Current[in.Shard]
-		if holds.Index != in.Index {
-			return fmt.Errorf("snapshot %d is not stored", in.Index)
-		}
-		if err := layout.LoadState(st, dr.cfg.Store, in.Shard, holds, in.Size); err != nil {
-			return err
-		}
-	}
-	l.advance(in.Index)
-	l.replica.Store(st)
-	return nil
 }
 
 // advance notes how far the state is. A snapshot that has nothing newer is of no more use.
@@ -153,20 +139,24 @@ func (l *localShard) advance(index uint64) {
 // apply carries out a committed command.
 func (dr *Driver) apply(now time.Time, a multiraft.Apply) {
 	l := &dr.locals[a.Shard]
-	st := l.replica.Load()
-	if st == nil {
+	if l.replica.Load() == nil {
 		return // given up
 	}
 	l.advance(a.Index)
-	run, seq, ok, err := l.run, a.ID>>levelBits, false, error(nil)
-	if own := l.takeOwnCommand(seq); own != nil {
-		ok = st.Commit(own)
-	} else if run, seq, ok, err = st.Apply(a.Data); err != nil {
-		dr.stopReplica(now, a.Shard, err)
-		return
+	cmd := l.takeOwnCommand(a.ID >> levelBits)
+	if cmd == nil {
+		cmd = new(durablepb.Command)
+		if err := nocopy.Unmarshal(a.Data, cmd, len(a.Data)); err != nil {
+			dr.stopReplica(now, a.Shard, fmt.Errorf("command: %w", err))
+			return
+		}
 	}
-	if ok && run == l.run {
-		l.progress.Applied = seq
+	if cmd.Convert {
+		dr.convert(now, a.Shard)
+	} else if ok, err := l.commit(cmd); err != nil {
+		dr.stopReplica(now, a.Shard, err)
+	} else if ok && cmd.Run == l.run {
+		l.progress.Applied = cmd.Seq
 		l.runner.Advance(l.progress)
 		if l.closing && l.drained() {
 			dr.endRun(int(a.Shard))
@@ -197,6 +187,13 @@ func (dr *Driver) handleProposal(now time.Time, p entities.Proposal) {
 	if dr.pause.Paused() {
 		dr.pause.held = append(dr.pause.held, p)
 		return
+	}
+	if l.rows.Load() != nil {
+		if err := rows.Check(p.Command); err != nil { // it would stop every replica
+			dr.log.Error("invalid command was not proposed", "shard", p.Shard, "error", err)
+			dr.closeRun(now, p.Shard)
+			return
+		}
 	}
 	if dr.diskStalled() {
 		dr.closeRun(now, p.Shard)

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 )
@@ -24,8 +23,7 @@ func (dr *Driver) changeRole(r multiraft.RoleChange) {
 	was := l.role
 	l.role = r
 	if r.Role == multiraft.None {
-		l.replica.Store(nil)
-		dr.setReplicaMemory(r.Shard, 0)
+		dr.dropReplica(r.Shard)
 	}
 	if was.Role == multiraft.Primary && (r.Role != multiraft.Primary || r.Term != was.Term) {
 		delete(dr.lead, shard)
@@ -61,6 +59,10 @@ func (dr *Driver) beginRun(shard int) {
 	if l.role.Role != multiraft.Primary || l.run != 0 || l.unacked > 0 || state == nil {
 		return
 	}
+	if dr.mayConvert(uint32(shard)) {
+		dr.proposeConversion(time.Now(), shard)
+		return
+	}
 	if l.runner == nil {
 		h, err := dr.rt.Spawn(shard)
 		if err != nil {
@@ -72,7 +74,7 @@ func (dr *Driver) beginRun(shard int) {
 	delete(dr.unhealthy, shard)
 	run := max(l.role.Term<<restartBits, l.lastRun+1, state.LastRun()+1) // the replicas skip the commands of a lower one
 	l.run, l.lastRun, l.progress = run, run, entities.Progress{}
-	l.runner.BeginRun(run, state, legacy.Store{State: state})
+	l.runner.BeginRun(run, state, dr.storeOf(shard))
 	dr.leaseChanged = append(dr.leaseChanged, shard)
 	dr.noRoute[shard].Store(false)
 	dr.groups.SetPrimary(shard, dr.memberOf(dr.self), l.role.Term, l.runner) // buffered messages resume with the lease

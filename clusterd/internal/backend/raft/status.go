@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"cmp"
 	"maps"
 	"time"
 
@@ -24,6 +25,7 @@ type Status struct {
 	NodesMissing          int
 	Recovering            int
 	Failed                []int
+	Conversion            ConversionProgress
 }
 
 // Status returns the current status. It may be called from any goroutine.
@@ -32,6 +34,7 @@ func (dr *Driver) Status() Status {
 	defer dr.mu.Unlock()
 	st := dr.status
 	st.Behind = maps.Clone(st.Behind)
+	st.StoreFault = cmp.Or(st.StoreFault, dr.damage.recentError())
 	if dr.cfg.Host {
 		st.Replicas = dr.cfg.Replicas
 	}

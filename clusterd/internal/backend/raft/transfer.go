@@ -68,7 +68,7 @@ func (dr *Driver) handleTransfer(now time.Time, in transferRequest) error {
 		case h.Standby:
 			return ErrStandby
 		case slices.Contains(dr.membership.Unfit, h.ID):
-			return fmt.Errorf("%w while it lacks stored types or its clock is wrong", ErrStandby)
+			return fmt.Errorf("%w while it lacks stored types, its clock is wrong or its store is unreadable", ErrStandby)
 		case row.Index > 0 && !slices.Contains(row.Replicas, h.ID) && !slices.Contains(row.Learners, h.ID):
 			return ErrNoReplica // the planner would ignore it
 		case coordinator.ID == dr.self:

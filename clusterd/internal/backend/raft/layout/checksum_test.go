@@ -27,7 +27,7 @@ func TestFlippedBitsAreDetected(t *testing.T) {
 	if err := writeShard(&m, 3, 77, meta, state); err != nil {
 		t.Fatal(err)
 	}
-	l := Layout{Current: map[uint32]SnapshotID{3: {5, Received}}}
+	l := Layout{Current: map[uint32]SnapshotID{3: {Index: 5, From: Received}}}
 	ops := l.Ops(nil, multiraft.Write{Shard: 3, Group: 77, Entries: []multiraft.Entry{{Index: 6, Term: 1, Data: command(1, 2, "a", "2")}}})
 	if err := m.Apply(append(ops, store.Put(keyIdentity, storeformat.Marshal(keyIdentity, &Identity{Id: 9, Nodes: []uint64{7, 8}}))), true); err != nil {
 		t.Fatal(err)

@@ -39,7 +39,7 @@ func (f FrozenShard) ops(group uint64) []store.Op {
 	// Index 0 would mean that the store has no replica.
 	meta := multiraft.SnapshotMeta{Index: max(f.Index, 1), Term: f.Term, Voters: []uint64{exportNode}, Size: uint64(len(state))}
 	l := Layout{Current: map[uint32]SnapshotID{}}
-	return l.Ops(PutParts(nil, f.Shard, SnapshotID{meta.Index, Received}, 0, state, false), multiraft.Write{
+	return l.Ops(PutParts(nil, f.Shard, SnapshotID{Index: meta.Index, From: Received}, 0, state, false), multiraft.Write{
 		Shard: f.Shard, Group: group, Install: &meta, Hard: true, Term: meta.Term, Commit: meta.Index,
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
@@ -17,9 +18,10 @@ import (
 //	m charter               the identity of the cluster's store
 //	m protocol…             the version that all this needs; none is 1
 //	h SHARD                 group, term, vote, commit
-//	s SHARD                 which snapshot is current
+//	s SHARD                 which snapshot or checkpoint is current
 //	e SHARD INDEX           an entry of the log
 //	p SHARD FROM INDEX OFF  a piece of a snapshot, taken here (t) or received (r)
+//	u, v SHARD GENERATION…  rows: see package rows
 //
 // Numbers are big-endian, so that their order is that of the keys. Values that can be
 // large, or are more than a number, have a checksum.
@@ -80,10 +82,12 @@ func PartsOf(shard uint32, from byte, index uint64) (first, end []byte) {
 
 func ShardOfKey(k []byte) uint32 { return binary.BigEndian.Uint32(k[1:]) }
 
-// SnapshotID names a snapshot of a shard.
+// SnapshotID names a snapshot or checkpoint of a shard.
 type SnapshotID struct {
 	Index uint64
-	From  byte
+	// From is set for a legacy snapshot, and Generation for a checkpoint of rows.
+	From       byte
+	Generation uint64
 }
 
 // DropParts deletes the pieces of all snapshots of a shard with an index below
@@ -107,34 +111,62 @@ func DropParts(ops []store.Op, shard uint32, limit uint64, keep SnapshotID) []st
 // Layout turns the groups' writes into operations of the store. It knows each shard's current
 // snapshot. The driver owns it.
 type Layout struct {
-	Current  map[uint32]SnapshotID
+	Current map[uint32]SnapshotID
+	// Staged has, by shard, the generation of rows that the next Write.Install makes current.
+	Staged   map[uint32]uint64
 	DiskFull bool
 
 	// lastIndex is, by shard, an upper bound on the index of the last stored entry. A shard is missing
 	// until its first append.
 	lastIndex map[uint32]uint64
+	// compacted is, by shard, the index below which the log was deleted since the start.
+	compacted map[uint32]uint64
+	// lastGeneration is the highest generation that any shard has used, or 0 if there are no rows.
+	lastGeneration uint64
 }
 
+// NewGeneration returns a generation that no shard has used since the store was opened.
+func (l *Layout) NewGeneration() uint64 {
+	l.lastGeneration++
+	return l.lastGeneration
+}
+
+// Ops appends the operations of a write, except for the rows of a checkpoint. Those must be in the
+// generation of l.Current.
 func (l *Layout) Ops(ops []store.Op, w multiraft.Write) []store.Op {
 	shard := w.Shard
+	if w.Destroy || w.Install != nil {
+		delete(l.compacted, shard)
+	}
 	if w.Destroy {
 		delete(l.Current, shard)
 		ops = append(DropParts(ops, shard, 0, SnapshotID{}),
 			store.Delete(shardKey(tagSnapshot, shard)), dropEntries(shard, 0))
+		if l.lastGeneration > 0 {
+			ops = append(ops, rows.DropShard(shard)...)
+		}
 	}
 	if p := w.Part; p != nil {
 		if p.Offset == 0 {
 			ops = l.stage(ops, shard)
 		}
-		ops = PutParts(ops, shard, SnapshotID{p.Index, Received}, p.Offset, p.Data, l.DiskFull)
+		ops = PutParts(ops, shard, SnapshotID{Index: p.Index, From: Received}, p.Offset, p.Data, l.DiskFull)
 	}
 	if w.Install != nil {
 		ops = append(ops, dropEntries(shard, 0))
-		ops = l.setCurrent(ops, shard, w.Install, Received)
+		id := SnapshotID{From: Received}
+		if w.Install.Rows {
+			id = SnapshotID{Generation: l.Staged[shard]}
+			ops = append(ops, rows.DropOtherGenerations(shard, id.Generation)...)
+		}
+		ops = l.setCurrent(ops, shard, w.Install, id)
 		ops = DropParts(ops, shard, 0, l.Current[shard])
 	}
 	if w.Taken != nil {
-		ops = l.setCurrent(ops, shard, w.Taken, TakenHere)
+		ops = l.setCurrent(ops, shard, w.Taken, SnapshotID{From: TakenHere})
+	}
+	if w.Checkpoint != nil {
+		ops = l.setCurrent(ops, shard, w.Checkpoint, l.Current[shard])
 	}
 	if w.Hard {
 		k := shardKey(tagHard, shard)
@@ -145,10 +177,21 @@ func (l *Layout) Ops(ops []store.Op, w multiraft.Write) []store.Op {
 	if len(w.Entries) > 0 {
 		ops = l.appendEntries(ops, shard, w.Entries)
 	}
-	if w.Compact > 0 {
-		ops = append(ops, store.DeleteRange(entryKey(shard, 0), entryKey(shard, w.Compact)))
+	if w.Compact > l.compacted[shard] {
+		ops = append(ops, l.compact(shard, w.Compact))
 	}
 	return ops
+}
+
+// compact deletes the log below an index. Its ranges are disjoint, because overlapping range deletions
+// are costly in a log-structured store.
+func (l *Layout) compact(shard uint32, index uint64) store.Op {
+	if l.compacted == nil {
+		l.compacted = map[uint32]uint64{}
+	}
+	from := l.compacted[shard]
+	l.compacted[shard] = index
+	return store.DeleteRange(entryKey(shard, from), entryKey(shard, index))
 }
 
 // appendEntries replaces the log from the first entry's index on. It omits the deletion if there is
@@ -179,11 +222,13 @@ func (l *Layout) stage(ops []store.Op, shard uint32) []store.Op {
 	return append(ops, store.DeleteRange(first, end))
 }
 
-func (l *Layout) setCurrent(ops []store.Op, shard uint32, m *multiraft.SnapshotMeta, from byte) []store.Op {
-	l.Current[shard] = SnapshotID{m.Index, from}
+func (l *Layout) setCurrent(ops []store.Op, shard uint32, m *multiraft.SnapshotMeta, id SnapshotID) []store.Op {
+	id.Index = m.Index
+	l.Current[shard] = id
 	k := shardKey(tagSnapshot, shard)
 	return append(ops, store.Put(k, storeformat.Marshal(k, &durablepb.Snapshot{
-		Index: m.Index, Term: m.Term, Voters: m.Voters, Learners: m.Learners, Size: m.Size, Taken: from == TakenHere,
+		Index: m.Index, Term: m.Term, Voters: m.Voters, Learners: m.Learners, Size: m.Size, Taken: id.From == TakenHere,
+		Generation: id.Generation,
 	})))
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
@@ -46,7 +47,7 @@ func load(s store.Store) (*Contents, error) {
 	if err := storeformat.Durable.Check(s); err != nil {
 		return nil, err
 	}
-	l := &Contents{Layout: Layout{Current: map[uint32]SnapshotID{}}}
+	l := &Contents{Layout: Layout{Current: map[uint32]SnapshotID{}, Staged: map[uint32]uint64{}}}
 	at := map[uint32]int{}
 	of := func(k []byte) (*multiraft.Stored, error) {
 		if len(k) < 5 {
@@ -62,7 +63,7 @@ func load(s store.Store) (*Contents, error) {
 	}
 	err := s.Range(nil, []byte{tagPart}, func(k, v []byte) error { return l.read(k, v, of) })
 	if err == nil {
-		err = s.Range([]byte{tagPart + 1}, nil, func(k, v []byte) error { return l.read(k, v, of) })
+		err = s.Range([]byte{tagPart + 1}, []byte{rows.FirstTag}, func(k, v []byte) error { return l.read(k, v, of) })
 	}
 	if err != nil {
 		return nil, fmt.Errorf("store: %w", storeformat.NodeError(err))
@@ -94,11 +95,16 @@ func (l *Contents) read(k, v []byte, of func([]byte) (*multiraft.Stored, error))
 		var m durablepb.Snapshot
 		err = storeformat.Unmarshal(k, v, &m)
 		s.Snapshot = multiraft.SnapshotMeta{Index: m.GetIndex(), Term: m.GetTerm(), Voters: m.GetVoters(), Learners: m.GetLearners(), Size: m.GetSize()}
-		from := byte(Received)
-		if m.GetTaken() {
-			from = TakenHere
+		id := SnapshotID{Index: m.GetIndex(), Generation: m.GetGeneration()}
+		switch {
+		case id.Generation != 0:
+			s.Snapshot.Rows, l.Layout.lastGeneration = true, max(l.Layout.lastGeneration, id.Generation)
+		case m.GetTaken():
+			id.From = TakenHere
+		default:
+			id.From = Received
 		}
-		l.Layout.Current[s.Shard] = SnapshotID{m.GetIndex(), from}
+		l.Layout.Current[s.Shard] = id
 	case tagEntry:
 		var e multiraft.Entry
 		e, err = parseEntry(k, v)

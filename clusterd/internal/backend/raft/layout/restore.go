@@ -185,7 +185,7 @@ func (c *storedShard) covers(voters []uint64) bool {
 func writeShard(s store.Store, shard uint32, group uint64, meta multiraft.SnapshotMeta, state []byte) error {
 	l := Layout{Current: map[uint32]SnapshotID{}}
 	for at := 0; at < len(state); at += restoreBatchBytes {
-		ops := PutParts(nil, shard, SnapshotID{meta.Index, Received}, uint64(at), state[at:min(at+restoreBatchBytes, len(state))], false)
+		ops := PutParts(nil, shard, SnapshotID{Index: meta.Index, From: Received}, uint64(at), state[at:min(at+restoreBatchBytes, len(state))], false)
 		if err := s.Apply(ops, false); err != nil {
 			return err
 		}

@@ -1,0 +1,97 @@
+package raft
+
+import (
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
+)
+
+// A checkpoint writes a shard's overlay in the batch that records its index and truncates its log. The
+// machine decides when one is due by the length of the log. This file adds the other reasons for and against.
+
+// checkpoint is the part of a batch that holds the rows of one shard.
+type checkpoint struct {
+	shard uint32
+	*rows.Batch
+}
+
+// takeCheckpoint returns the rows for a write that has a checkpoint. If the replica cannot provide them,
+// for example because it has just failed, the previous checkpoint and the whole log must stay.
+func (dr *Driver) takeCheckpoint(w *multiraft.Write) (c checkpoint, ok bool) {
+	if s := dr.rowsOf(w.Shard); s != nil {
+		if batch := s.Checkpoint(); batch != nil {
+			dr.layout.Current[w.Shard] = layout.SnapshotID{Generation: s.Generation()}
+			return checkpoint{w.Shard, batch}, true
+		}
+	}
+	w.Checkpoint, w.Compact = nil, 0
+	return c, false
+}
+
+// completeCheckpoint releases rows that are durable.
+func (dr *Driver) completeCheckpoint(now time.Time, c checkpoint) {
+	c.Done()
+	dr.measureOverlay(now, c.shard)
+	if dr.converter.End(c.shard) {
+		dr.nextPeriodic = now // it is the next shard's turn
+	}
+}
+
+func (dr *Driver) measureOverlay(now time.Time, shard uint32) {
+	if s := dr.rowsOf(shard); s != nil && dr.overlays.set(shard, s.OverlayBytes()) {
+		dr.input(now, multiraft.Checkpoint{Shard: shard})
+	}
+}
+
+// openView returns a view of a replica's applied state, or nil if the replica is not in rows.
+func (dr *Driver) openView(shard uint32) *rows.View {
+	s := dr.rowsOf(shard)
+	if s == nil {
+		return nil
+	}
+	view := s.View()
+	dr.updateHold(time.Now(), shard)
+	return view
+}
+
+// updateHold tells the machine whether a replica in rows can write checkpoints.
+func (dr *Driver) updateHold(now time.Time, shard uint32) {
+	held := !dr.rowsOf(shard).CanCheckpoint()
+	if held == dr.overlays.held[shard] {
+		return
+	}
+	if dr.overlays.held[shard] = true; !held {
+		delete(dr.overlays.held, shard)
+	}
+	dr.input(now, multiraft.Hold{Shard: shard, Checkpoints: held})
+	dr.measureOverlay(now, shard)
+}
+
+// reclaimInterval is how long deleted rows wait for a checkpoint at most, unless space is short.
+const reclaimInterval = 10 * time.Second
+
+// maintainRows resumes checkpoints after views have closed, and reclaims the space of deleted rows. It runs
+// periodically.
+func (dr *Driver) maintainRows(now time.Time) {
+	reclaim := dr.health.local.fullness != hasSpace || !now.Before(dr.nextReclaim)
+	if reclaim {
+		dr.nextReclaim = now.Add(reclaimInterval)
+	}
+	for shard := range uint32(len(dr.locals)) {
+		s := dr.rowsOf(shard)
+		if s == nil {
+			continue
+		}
+		if dr.overlays.held[shard] {
+			dr.updateHold(now, shard)
+		}
+		if reclaim && s.FreedBytes() > 0 {
+			dr.input(now, multiraft.Checkpoint{Shard: shard})
+		}
+		if s.HasGarbage() && len(dr.garbage) == 0 {
+			dr.garbage <- struct{}{}
+		}
+	}
+}

@@ -1,0 +1,124 @@
+package raft
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/health"
+)
+
+// Once protocol 4 is finalized, each legacy shard is converted to rows:
+//
+//  1. Its primary ends the run, and proposes legacy.ConvertCommand instead of beginning the next.
+//  2. A replica that applies the command freezes its state, and applies later commands to an overlay over
+//     it. The primary begins a new run.
+//  3. The replica writes the frozen state into an unused generation.
+//  4. Its first checkpoint makes that generation current.
+//
+// Until step 4 the old snapshot and the log stay, so a replica that restarts repeats steps 2 and 3.
+
+// mayConvert reports whether this primary should convert a shard before it runs it again.
+func (dr *Driver) mayConvert(shard uint32) bool {
+	return dr.converts && dr.rowsOf(shard) == nil && dr.machine.AllHaveRoom(shard) && dr.converter.Admit(shard)
+}
+
+// allowConversion enables conversion if a stored protocol version permits it.
+func (dr *Driver) allowConversion(protocol uint32) {
+	// Rows would mistake a durable kind whose name has the prefix of typed kinds for one of those.
+	dr.converts = os.Getenv("PANDO_ROWS") != "" && protocol >= typed.Protocol4 && !slices.ContainsFunc(slices.Sorted(maps.Keys(dr.cfg.Kinds)), shardstate.IsTyped)
+}
+
+// advanceConversion ends the runs of the next shards to convert, and publishes the progress. It runs
+// periodically.
+func (dr *Driver) advanceConversion(now time.Time) {
+	if !dr.converts || dr.machine == nil {
+		return
+	}
+	var p ConversionProgress
+	for shard := range uint32(len(dr.locals)) {
+		l := &dr.locals[shard]
+		if l.replica.Load() == nil {
+			continue
+		}
+		if p.Replicas++; l.rows.Load() != nil && !dr.converter.Active(shard) {
+			continue
+		}
+		p.Left, p.BytesLeft = p.Left+1, p.BytesLeft+int64(l.size)
+		switch serving := l.run != 0 && !l.closing; {
+		case l.rows.Load() != nil:
+		case serving && !dr.pause.Paused() && dr.mayConvert(shard):
+			dr.closeRun(now, int(shard))
+		case serving || l.role.Role != multiraft.Primary:
+			dr.converter.End(shard) // it may have been admitted earlier
+		}
+	}
+	dr.setStatus(func(s *Status) {
+		if was := s.Conversion; was.BytesLeft == 0 && p.BytesLeft > 0 {
+			dr.log.Info("converting replicas to rows", "replicas", p.Left, "bytes", p.BytesLeft)
+		} else if was.BytesLeft > 0 && p.BytesLeft == 0 {
+			dr.log.Info("replicas are converted to rows")
+		}
+		s.Conversion = p
+	})
+}
+
+// proposeConversion is step 1. The next run begins with the acknowledgement.
+func (dr *Driver) proposeConversion(now time.Time, shard int) {
+	if dr.machine.Step(now, multiraft.Propose{Shard: uint32(shard), Level: multiraft.Quorum, Data: legacy.ConvertCommand}) != nil {
+		dr.unhealthy[shard] = struct{}{} // retryRuns tries again
+		return
+	}
+	delete(dr.unhealthy, shard)
+	dr.locals[shard].unacked++
+}
+
+func isConversion(e multiraft.Entry) bool { return bytes.Equal(e.Data, legacy.ConvertCommand) }
+
+// convert is step 2, and starts step 3.
+func (dr *Driver) convert(now time.Time, shard uint32) {
+	if dr.rowsOf(shard) != nil {
+		return
+	}
+	s, conversion := rows.Convert(dr.rowsConfig(shard, dr.layout.NewGeneration()), dr.State(int(shard)))
+	dr.setRows(shard, s)
+	dr.updateHold(now, shard)
+	dr.reportSize(now, shard)
+	dr.converter.Stage(legacy.Staged{Shard: shard, Rows: s, Conversion: conversion})
+}
+
+// handleStaged starts step 4, unless the replica was removed or replaced in the meantime.
+func (dr *Driver) handleStaged(now time.Time, in legacy.Staged) {
+	if dr.rowsOf(in.Shard) != in.Rows || !dr.converter.Active(in.Shard) {
+		return
+	}
+	in.Finish()
+	dr.input(now, multiraft.Converted{Shard: in.Shard})
+	dr.updateHold(now, in.Shard)
+}
+
+// ConversionProgress counts a node's replicas, and those that are still to be converted.
+type ConversionProgress struct {
+	Replicas, Left int
+	BytesLeft      int64
+}
+
+// findings ignores empty replicas, which every new store converts.
+func (p ConversionProgress) findings() []health.Finding {
+	if p.BytesLeft == 0 {
+		return nil
+	}
+	return []health.Finding{{
+		Condition: health.StoreConverting,
+		Text:      fmt.Sprintf("it has converted %d of %d replicas to the new storage format; %d MB are left", p.Replicas-p.Left, p.Replicas, (p.BytesLeft-1)>>20+1),
+		Remedy:    "wait; if there is no progress, free disk space on the nodes that have the least",
+	}}
+}

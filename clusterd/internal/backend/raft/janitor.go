@@ -1,0 +1,100 @@
+package raft
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
+)
+
+// The scrubber reads 1 MiB per second, and begins at most one pass per day.
+const (
+	scrubBytes      = 256 << 10
+	scrubPause      = 250 * time.Millisecond
+	firstScrubDelay = time.Minute
+	scrubInterval   = 24 * time.Hour
+)
+
+// sweepInterval is the least time between two searches for garbage, so that a busy feed is deleted in a
+// few large ranges.
+const sweepInterval = time.Second
+
+// janitor does the background work on stored rows: it deletes garbage, and looks for damage in rows that
+// nobody reads.
+type janitor struct {
+	shards uint32
+	rowsOf func(shard uint32) *rows.Shard
+	disk   *storewriter.Writer
+	faults *readFaults
+	// garbage signals that a shard has garbage.
+	garbage <-chan struct{}
+	quit    <-chan struct{}
+}
+
+// sweep deletes garbage until the driver stops. The shards take turns, one batch at a time.
+func (j janitor) sweep() {
+	for await(j.quit, j.garbage) {
+		for more := true; more; {
+			more = false
+			for shard := range j.shards {
+				more = j.sweepBatch(shard) || more
+			}
+		}
+		await(j.quit, time.After(sweepInterval))
+	}
+}
+
+// sweepBatch deletes some of a shard's garbage, and reports whether it should be called again.
+func (j janitor) sweepBatch(shard uint32) (more bool) {
+	s := j.rowsOf(shard)
+	if s == nil || !s.HasGarbage() {
+		return false
+	}
+	batch, err := s.Sweep()
+	if j.faults.Report(shard, err); batch == nil {
+		return false
+	}
+	if len(batch.Ops) > 0 {
+		written := make(chan struct{})
+		j.disk.Put(storewriter.Job{Ops: batch.Ops, Frees: batch.Ops, Done: func() { close(written) }})
+		if !await(j.quit, written) {
+			return false
+		}
+	}
+	batch.Done()
+	return s.HasGarbage()
+}
+
+// scrub verifies all rows periodically, until the driver stops. It begins at a random shard, because the
+// node may restart more often than it completes a pass.
+func (j janitor) scrub() {
+	first := rand.N(j.shards)
+	for due := time.After(firstScrubDelay); await(j.quit, due); {
+		due = time.After(scrubInterval)
+		for i := range j.shards {
+			j.scrubShard((first + i) % j.shards)
+		}
+	}
+}
+
+func (j janitor) scrubShard(shard uint32) {
+	var after []byte
+	for s := j.rowsOf(shard); s != nil && await(j.quit, time.After(scrubPause)); {
+		var err error
+		if after, err = s.Scrub(after, scrubBytes); err != nil || after == nil {
+			j.faults.Report(shard, err)
+			return
+		}
+	}
+}
+
+// await receives from a channel. It returns false if quit is closed first.
+func await[T any](quit <-chan struct{}, c <-chan T) bool {
+	select {
+	case <-c:
+		return true
+	case <-quit:
+		return false
+	}
+}

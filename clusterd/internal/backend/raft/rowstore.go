@@ -1,0 +1,124 @@
+package raft
+
+import (
+	"context"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
+	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+)
+
+// rowStore gives the runtime access to the rows of one replica. It runs the reads in the node's pools and
+// reports their failures.
+type rowStore struct {
+	*rowAccess
+	shard uint32
+	rows  *rows.Shard
+}
+
+var (
+	_ entities.Store        = rowStore{}
+	_ shardstate.FeedReader = rowStore{}
+)
+
+// rowAccess is what the row stores of a node share.
+type rowAccess struct {
+	// Point reads have their own pool, so that calls do not wait behind scans.
+	points, scans *readPool
+	faults        *readFaults
+	overlays      *overlays
+	volatile      bool
+}
+
+// Traits implements [entities.Store].
+func (s rowStore) Traits() entities.Traits { return entities.Traits{Maps: true, Capped: s.volatile} }
+
+// CheckWrite implements [entities.Store].
+func (s rowStore) CheckWrite(shardstate.Key) error {
+	if s.overlays.full() {
+		return errCheckpointsBehind
+	}
+	return nil
+}
+
+// LoadEntity implements [entities.Store].
+func (s rowStore) LoadEntity(entity shardstate.Key, done func(*durablepb.Entity, error)) {
+	startRead(s, s.points, func() (*durablepb.Entity, error) { return s.rows.LoadEntity(entity) }, done)
+}
+
+// LoadKey implements [entities.Store].
+func (s rowStore) LoadKey(entity shardstate.Key, key string, done func(*durablepb.Receipt, error)) {
+	startRead(s, s.points, func() (*durablepb.Receipt, error) { return s.rows.LoadKey(entity, key) }, done)
+}
+
+// NextTimers implements [entities.Store].
+func (s rowStore) NextTimers(ctx context.Context, r entities.TimerRange) (entities.TimerPage, error) {
+	return awaitRead(ctx, s, s.scans, func() (entities.TimerPage, error) { return s.rows.NextTimers(r) })
+}
+
+// Names implements [entities.Store]. The resident state has them all.
+func (rowStore) Names(context.Context) ([]shardstate.Name, error) { return nil, nil }
+
+// Items implements [entities.Store].
+func (s rowStore) Items(ctx context.Context, r shardstate.ItemRange) ([]*durablepb.Item, error) {
+	pool := s.scans
+	if r.Single() {
+		pool = s.points
+	}
+	return awaitRead(ctx, s, pool, func() ([]*durablepb.Item, error) { return s.rows.Items(r) })
+}
+
+// Entries implements [shardstate.FeedReader].
+func (s rowStore) Entries(ctx context.Context, after, upTo uint64) (shardstate.FeedPage, error) {
+	return awaitRead(ctx, s, s.scans, func() (shardstate.FeedPage, error) { return s.rows.Entries(ctx, after, upTo) })
+}
+
+// History implements [shardstate.FeedReader].
+func (s rowStore) History(ctx context.Context, id string, r *durablepb.HistoryRequest) (shardstate.FeedPage, error) {
+	return awaitRead(ctx, s, s.scans, func() (shardstate.FeedPage, error) { return s.rows.History(ctx, id, r) })
+}
+
+// Histories implements [shardstate.FeedReader].
+func (s rowStore) Histories(ctx context.Context, kind string, after *durablepb.Backfill, upTo uint64) (shardstate.FeedPage, error) {
+	return awaitRead(ctx, s, s.scans, func() (shardstate.FeedPage, error) { return s.rows.Histories(ctx, kind, after, upTo) })
+}
+
+// States implements [shardstate.FeedReader].
+func (s rowStore) States(ctx context.Context, kind, afterID string) (shardstate.FeedPage, error) {
+	return awaitRead(ctx, s, s.scans, func() (shardstate.FeedPage, error) { return s.rows.States(ctx, kind, afterID) })
+}
+
+// startRead runs a read in a pool, and passes its result to done.
+func startRead[T any](s rowStore, pool *readPool, read func() (T, error), done func(T, error)) {
+	queued := pool.submit(func() {
+		value, err := read()
+		s.faults.Report(s.shard, err)
+		done(value, err)
+	})
+	if !queued {
+		var none T
+		done(none, rows.ErrClosed)
+	}
+}
+
+// awaitRead is like startRead, but waits for the result. A read whose caller has given up is skipped.
+func awaitRead[T any](ctx context.Context, s rowStore, pool *readPool, read func() (T, error)) (T, error) {
+	var none, value T
+	finished := make(chan error, 1)
+	startRead(s, pool, func() (T, error) {
+		if err := ctx.Err(); err != nil {
+			return none, err
+		}
+		return read()
+	}, func(v T, err error) {
+		value = v
+		finished <- err
+	})
+	select {
+	case err := <-finished:
+		return value, err
+	case <-ctx.Done():
+		return none, ctx.Err()
+	}
+}
