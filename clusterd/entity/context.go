@@ -60,7 +60,7 @@ func (c *Context[S]) current() *scope {
 	return &c.scope
 }
 
-// Delete removes the entity's state and all its timers when the turn commits. The turn's sends still
+// Delete removes the entity's state, maps and timers when the turn commits. The turn's sends still
 // leave. Unfinished tasks continue, and their outcomes arrive at an entity with the zero state.
 func (c *Context[S]) Delete() { c.current().turn.Delete() }
 

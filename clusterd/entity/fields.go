@@ -17,8 +17,8 @@ import (
 )
 
 // DropFields declares that fields were removed from T on purpose, and that their values may be lost. T is
-// a state, request, result or event of the kind, or a struct or message inside one. The declaration
-// applies wherever the kind uses the struct that had the field.
+// a state, request, result, event or map value of the kind, or a struct or message inside one. The
+// declaration applies wherever the kind uses the struct that had the field.
 //
 // A field is given by its JSON name or its protobuf number. The names of outer fields may precede it,
 // without indexes or map keys, as in "Items.Discount" or "items.7".
@@ -46,7 +46,7 @@ func (d *kindDecl) checkDrop(drop codec.Drop) error {
 	return nil
 }
 
-// valueType is the type of a state, a request, a result or an event.
+// valueType is the type of a state, a request, a result, an event or the values of a map.
 type valueType[T any] struct {
 	*codec.Codec[T]
 	typeDecl
@@ -83,6 +83,41 @@ func (t *valueType[T]) read(ctx context.Context, sys *actor.System, data []byte,
 		return *new(T), failure
 	}
 	return value, nil
+}
+
+// replace encodes a value together with the unknown fields of the stored one, which may be empty.
+func (t *valueType[T]) replace(turn *typed.Turn, stored []byte, value *T) ([]byte, *durablepb.Outcome) {
+	if len(stored) == 0 {
+		return t.encode(turn.System, value, nil)
+	}
+	unknown, err := t.DecodeState(stored, new(T))
+	if err != nil {
+		return nil, typed.Failed(fmt.Errorf("the stored value can only be deleted: %w", err))
+	}
+	if failure := t.admit(turn.Context, turn.System, unknown.Mismatch()); failure != nil {
+		return nil, failure
+	}
+	return t.encode(turn.System, value, unknown)
+}
+
+// encode encodes a value together with unknown fields, which may be nil.
+func (t *valueType[T]) encode(sys *actor.System, value *T, unknown *codec.Unknown) ([]byte, *durablepb.Outcome) {
+	data, err := t.EncodeState(value, unknown)
+	if loss, ok := errors.AsType[*codec.LossError](err); ok {
+		return nil, t.refuseLoss(sys, loss.Fields, "deploy a program that has each field")
+	} else if err != nil {
+		return nil, typed.Failed(err)
+	}
+	return data, nil
+}
+
+// refuseLoss refuses a change that would lose unknown fields, and alerts the operator.
+func (t typeDecl) refuseLoss(sys *actor.System, fields []*shape.Path, remedy string) *durablepb.Outcome {
+	s := t.subject()
+	return fieldguard.Of(sys).Refuse(s, &shape.Problem{
+		Text:   fmt.Sprintf("a change of %v would lose the stored %s, which this program does not know", s, shape.Quote(fields)),
+		Remedy: remedy + ", or declare " + s.Declaration(fields),
+	})
 }
 
 // admit returns nil if a value with this mismatch, which may be nil, may be used. sys is nil if the value

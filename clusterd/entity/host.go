@@ -31,7 +31,7 @@ type Handler struct {
 	task  *typed.Task
 	job   *job // if set, nothing else is
 
-	attach func(*host) error // adds a projection or a guard once the methods are bound; if set, nothing else is
+	attach func(*host) error // adds a projection, a guard or an index once the methods are bound
 }
 
 // Host returns a service for clusterd.Config.Services that stores and runs entities. All hosts need the
@@ -64,7 +64,7 @@ type Config struct {
 	// no longer occupies its entity or its slot. Zero: 10 s. Negative: it is never abandoned.
 	AbandonAfter time.Duration
 	// IgnoreMissingTypes lets the node become healthy and serve shards although the cluster stores kinds,
-	// versions, methods or events that this program lacks, or fields that it may have renamed. They are logged
+	// versions, methods, events or maps that this program lacks, or fields that it may have renamed. They are logged
 	// either way, and values with such fields are still refused: see [DropFields].
 	IgnoreMissingTypes bool
 	// MaxHeldReads bounds the calls of [Query.Watch], [Query.Wait] and [Kind.Follow] that wait for the
@@ -120,11 +120,13 @@ func (h *host) bindAll(handlers []Handler) error {
 	var fakes, attachments []Handler
 	table := jobTable{}
 	for _, handler := range handlers {
+		if handler.attach != nil {
+			attachments = append(attachments, handler)
+		}
 		switch {
 		case handler.job != nil:
 			faults = append(faults, table.add(handler.job))
-		case handler.attach != nil:
-			attachments = append(attachments, handler)
+		case handler.attach != nil && handler.decl == nil:
 		case handler.decl == nil:
 			faults = append(faults, errors.New("a handler is the zero Handler"))
 		case handler.isNil:
@@ -196,7 +198,7 @@ func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
 	k.DecodeState, k.DecodeEvent = d.decodeState, d.eventValue
 	k.History, k.Events = d.history, slices.Collect(maps.Keys(d.events))
 	k.KeyTTL, k.ExpireAfter, k.Versions = d.keyTTL, d.expireAfter, []int{d.version}
-	k.Editors = d.editors
+	k.Editors, k.Maps = d.editors, d.maps
 	for _, r := range d.otherVersions {
 		k.Versions = append(k.Versions, r.version)
 	}
@@ -211,8 +213,8 @@ func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
 const reservedPrefix = "pando."
 
 func (h *host) checkKind(d *kindDecl) error {
-	err := errors.Join(checkName(d.name), runChecks(d.checks))
-	if strings.HasPrefix(d.name, reservedPrefix) && d != jobs.decl {
+	err := errors.Join(checkName(d.name), runChecks(d.checks), finishIndexes(h, d))
+	if strings.HasPrefix(d.name, reservedPrefix) && d != jobs.decl && !d.builtIn {
 		err = errors.Join(err, fmt.Errorf("names that begin with %q are reserved", reservedPrefix))
 	}
 	if versions := h.app.Kinds[d.stored].Versions; slices.Min(versions) < 1 || slices.Max(versions) > math.MaxInt32 {

@@ -36,8 +36,11 @@ type kindDecl struct {
 	types               []typeDecl
 	methods             []*methodDecl
 	events              map[string]*eventDecl // by name and by alias
-	history             int                   // see typed.Kind.History
-	checks              []func() error        // of its types, run by Host
+	maps                map[string]*typed.Map // by name
+	indexes             []indexDecl
+	builtIn             bool           // its name may have the reserved prefix
+	history             int            // see typed.Kind.History
+	checks              []func() error // of its types, run by Host
 }
 
 // otherVersion is a use of ReadVersion.
@@ -60,7 +63,7 @@ type stateReader[S any] struct {
 // would not restore exactly, such as a struct with unexported fields. Fields may be added at any time.
 // See [DropFields] and [Version] for other changes.
 func Define[S any](name string, opts ...KindOption) *Kind[S] {
-	k := &Kind[S]{decl: &kindDecl{name: name, stored: shardstate.TypedPrefix + name, version: 1, editors: map[int]typed.Editor{}}}
+	k := &Kind[S]{decl: &kindDecl{name: name, stored: shardstate.TypedPrefix + name, version: 1, editors: map[int]typed.Editor{}, maps: map[string]*typed.Map{}}}
 	for _, opt := range opts {
 		opt(k.decl)
 	}
@@ -139,7 +142,7 @@ func KeyTTL(d time.Duration) KindOption { return func(k *kindDecl) { k.keyTTL = 
 // expire. Entities that were stored without this option begin to expire with their next use.
 func ExpireAfter(d time.Duration) KindOption { return func(k *kindDecl) { k.expireAfter = d } }
 
-// Delete removes an entity's state and timers, as [Context.Delete] does. It runs no handler, so it works
+// Delete removes an entity's state, maps and timers, as [Context.Delete] does. It runs no handler, so it works
 // even if the state cannot be decoded, or the nodes no longer host the kind.
 func (k *Kind[S]) Delete(ctx context.Context, via Caller, id string) error {
 	_, err := call(ctx, via.System(), typed.Request{Kind: k.decl.stored, ID: id, Method: typed.DeleteMethod})

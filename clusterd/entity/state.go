@@ -9,8 +9,6 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/codec"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
-	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -98,24 +96,11 @@ func (k *Kind[S]) runTurn(t *typed.Turn, h *host, handle func(*Context[S]) *dura
 // keepUnknown returns the encoding of a changed state together with the unknown fields of the loaded one.
 // plain is its encoding without them.
 func (k *Kind[S]) keepUnknown(sys *actor.System, l loaded[S], state *S, plain []byte) ([]byte, *durablepb.Outcome) {
-	refuse := func(fields []*shape.Path, remedy string) *durablepb.Outcome {
-		s := k.readers[l.version].subject()
-		return fieldguard.Of(sys).Refuse(s, &shape.Problem{
-			Text:   fmt.Sprintf("a change of %v would lose the stored %s, which this program does not know", s, shape.Quote(fields)),
-			Remedy: remedy + ", or declare " + s.Declaration(fields),
-		})
+	if l.version == k.decl.version {
+		return k.state.encode(sys, state, l.unknown)
 	}
-	if l.version != k.decl.version { // the fields may mean something else in this version
-		if lost := l.unknown.NonZero(); len(lost) > 0 {
-			return nil, refuse(lost, fmt.Sprintf("add each field to the type of ReadVersion(%d)", l.version))
-		}
-		return plain, nil
+	if lost := l.unknown.NonZero(); len(lost) > 0 { // the fields may mean something else in this version
+		return nil, k.readers[l.version].refuseLoss(sys, lost, fmt.Sprintf("add each field to the type of ReadVersion(%d)", l.version))
 	}
-	data, err := k.state.EncodeState(state, l.unknown)
-	if loss, ok := errors.AsType[*codec.LossError](err); ok {
-		return nil, refuse(loss.Fields, "deploy a program that has each field")
-	} else if err != nil {
-		return nil, typed.Failed(fmt.Errorf("encode the state: %w", err))
-	}
-	return data, nil
+	return plain, nil
 }

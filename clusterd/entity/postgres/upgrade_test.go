@@ -13,11 +13,11 @@ func TestSystemNodeMigratesSchemaAndRestoresLostFinalization(t *testing.T) {
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	c.must(errOf(pgstore.Open(t.Context(), db.Pool, pgstore.Config{Cluster: c.name, Shards: shards, Protocol: 3})))
-	const downgrade = `DROP TABLE pando.join_secret, pando.bookkeeping; DELETE FROM pando.migrations WHERE version > 1`
+	const downgrade = `DROP TABLE pando.join_secret, pando.bookkeeping, pando.maps, pando.items, pando.dropped_maps; DELETE FROM pando.migrations WHERE version > 1`
 	awaitMigrated := func(version string) {
 		t.Helper()
 		c.eventually(func() error {
-			return db.differs(`SELECT max(version) FROM pando.migrations WHERE to_regclass('pando.bookkeeping') IS NOT NULL`, version)
+			return db.differs(`SELECT max(version) FROM pando.migrations WHERE to_regclass('pando.dropped_maps') IS NOT NULL`, version)
 		})
 	}
 	db.exec(downgrade)

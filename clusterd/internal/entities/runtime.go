@@ -68,6 +68,7 @@ type Runtime struct {
 	caller     *typed.Caller
 	host       typedHost
 	feeds      feedHost
+	indexes    *indexHost
 	typedKinds map[string]*Kind // the options of typed kinds that shared code reads
 	ctx        context.Context  // cancelled by Stop
 	cancel     context.CancelFunc
@@ -106,6 +107,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	rt.host.init(cfg.Typed, newShardKind(rt))
 	rt.host.fields = fieldguard.NewHost(rt.sys, backend, rt.host.Kinds)
 	rt.initFeeds()
+	rt.indexes = newIndexHost(rt)
 	for name, k := range rt.host.Kinds { // order: into a map
 		rt.typedKinds[name] = &Kind{Name: name, KeyTTL: cmp.Or(k.KeyTTL, cfg.KeyTTL)}
 	}

@@ -44,7 +44,9 @@ type openCall struct {
 func (c *openCall) timeLeft(now int64) time.Duration { return time.Duration(c.latest.Deadline - now) }
 
 // isUrgent reports whether the call deletes or repairs its entity, which must work however busy that is.
-func (c *openCall) isUrgent() bool { return c.method.Role == typed.Write && c.method.IsBuiltIn() }
+func (c *openCall) isUrgent() bool {
+	return c.method.Role == typed.Write && c.method.IsBuiltIn() && c.method.Name != typed.ReindexMethod
+}
 
 // acceptCall queues or refuses an attempt. One that repeats an open call takes over its place.
 func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -44,6 +45,7 @@ type turnExecutor struct {
 
 	runner   *turnRunner
 	recovery *recovery
+	indexer  *indexer
 	clock    clockRepair
 }
 
@@ -59,6 +61,7 @@ type activation struct {
 	settling  bool        // the entity is in turnExecutor.settling
 	// latestFired is the highest due time among the timers that were passed to fire.
 	latestFired int64
+	items       items.Journal
 
 	calls     callLine
 	queries   fifo[*openCall] // that wait for an overdue timer
@@ -88,12 +91,14 @@ func newTurnExecutor(r *run) *turnExecutor {
 	x.queue.held.Store(x.held)
 	notes := newNotes(x)
 	x.recovery, x.clock = newRecovery(r, notes, x.posted), clockRepair{turns: x, notes: notes}
+	x.indexer = newIndexer(r, notes)
 	x.runner = newTurnRunner(x)
 	r.shard.recovery.Store(x.recovery)
 	if x.rt.host.hosted {
 		notes.load(func(stored *durablepb.Notes) {
 			x.recovery.takeOver(stored.Recovery)
 			x.clock.takeOver(stored.Clock)
+			x.indexer.takeOver(stored.Indexes)
 		})
 	}
 	for _, k := range x.rt.host.Kinds { // order: entities are independent

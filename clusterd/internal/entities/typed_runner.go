@@ -8,6 +8,7 @@ import (
 	"weak"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -27,6 +28,8 @@ type turnRunner struct {
 	rt       *Runtime
 	posted   *workQueue
 	recovery *recovery
+	indexer  *indexer
+	run      *run
 	// next starts an entity's next turn, and preempt may interrupt a slow one.
 	next    func(*activation)
 	preempt func(*runningTurn)
@@ -42,7 +45,7 @@ type turnRunner struct {
 
 func newTurnRunner(x *turnExecutor) *turnRunner {
 	return &turnRunner{
-		rt: x.rt, posted: x.posted, recovery: x.recovery, next: x.next, preempt: x.preempt,
+		rt: x.rt, posted: x.posted, recovery: x.recovery, indexer: x.indexer, run: x.run, next: x.next, preempt: x.preempt,
 		running: map[*runningTurn]struct{}{}, extensions: map[turnSource]*time.Duration{}, needed: map[*typed.Method]time.Duration{},
 	}
 }
@@ -78,6 +81,7 @@ type runningTurn struct {
 	watched  watchedContext     // for the handler
 	cancel   context.CancelFunc // nil unless the class is storedWork
 	ticket   atomic.Pointer[ticket]
+	items    *items.Snapshot // nil if the entity has no maps
 }
 
 func (r *runningTurn) readsOnly() bool { return r.trial || r.source.method.Role == typed.Query }
@@ -118,6 +122,10 @@ func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
 	} else {
 		r.a.running = true
 	}
+	if len(t.Record.Maps) > 0 {
+		r.items = r.a.items.Open(itemStore{tr.run}, tr.run.log.Applied())
+		t.Items = r.items
+	}
 	tr.running[r] = struct{}{}
 	tr.watchLater()
 	go tr.handle(r, t)
@@ -126,7 +134,11 @@ func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
 // handle is the goroutine of a turn.
 func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 	returned := func(outcome *durablepb.Outcome) { tr.returned(r, outcome) }
-	if err := tr.rt.abandoned.check(r.call.name, maxAbandoned); err != nil {
+	err := tr.rt.abandoned.check(r.call.name, maxAbandoned)
+	if err == nil && !r.readsOnly() {
+		err = tr.indexer.awaitStart(r.ctx)
+	}
+	if err != nil {
 		returned(refusal(err))
 		return
 	}
@@ -148,11 +160,7 @@ func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 	}
 	tr.rt.observe(&r.watched, &r.call, func(ctx context.Context, header map[string]string) *durablepb.Outcome {
 		t.Context, t.Trace = ctx, header
-		outcome := r.run(t)
-		if t.Err != nil {
-			return typed.Failed(t.Err)
-		}
-		return outcome
+		return t.Run(r.run)
 	}, returned)
 }
 
@@ -187,6 +195,9 @@ func (tr *turnRunner) end(r *runningTurn, outcome *durablepb.Outcome) {
 		r.a.readers--
 	} else {
 		r.a.running = false
+	}
+	if r.items != nil {
+		r.a.items.Close(r.items)
 	}
 	if r.finish(outcome); r.cancel != nil {
 		r.cancel()

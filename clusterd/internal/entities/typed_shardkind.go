@@ -99,6 +99,8 @@ func formatName(n shardstate.Name) string {
 		return typed.DeclaredName(n.Kind) + " method " + n.Method
 	case n.Event != "":
 		return typed.DeclaredName(n.Kind) + " event " + n.Event
+	case n.Map != "":
+		return typed.DeclaredName(n.Kind) + " map " + n.Map
 	}
 	return typed.DeclaredName(n.Kind) + " version " + strconv.Itoa(n.Version)
 }
@@ -108,10 +110,14 @@ func (h *typedHost) declares(text string) bool {
 	kind, rest, _ := strings.Cut(text, " ")
 	k := h.Kinds[shardstate.TypedPrefix+kind]
 	switch class, name, _ := strings.Cut(rest, " "); {
+	case typed.IsIndexData(shardstate.Name{Kind: kind, Map: name}):
+		return true
 	case k == nil:
 		return false
 	case class == "method":
 		return k.Methods[name] != nil
+	case class == "map":
+		return k.Maps[name] != nil
 	case class == "event":
 		return slices.Contains(k.Events, name)
 	default:

@@ -67,7 +67,7 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 				x.recovery.report(r.inherited, describeWork("timer", a.key, method.Name), t.ParkedID)
 			}
 		case outcome.Status == durablepb.Outcome_OK:
-			if len(t.Record.State) == 0 { // a timer does not postpone the expiry, but may have to begin it
+			if len(t.Record.State)+len(t.Record.Maps) == 0 { // a timer does not postpone the expiry, but may have to begin it
 				t.Touch()
 			}
 			outcome = x.commit(a, t, t.Change(), nil)

@@ -18,6 +18,7 @@ const maxTasks = 100_000
 // newTurn prepares a turn on a copy of the entity, including its uncommitted changes.
 func (x *turnExecutor) newTurn(a *activation, in *durablepb.Invocation) *typed.Turn {
 	t := &typed.Turn{Context: x.run.ctx, System: x.rt.sys, Clock: x.rt.caller, Shard: x.run.state, Kind: a.typed, ID: a.key.ID, In: in}
+	t.Indexer, t.MayStoreMaps = x.indexer, itemStore{x.run}.writable()
 	if a.rec != nil {
 		t.Record = *a.rec
 	}
@@ -77,7 +78,7 @@ func refusal(err error) *durablepb.Outcome {
 }
 
 func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Change, r *durablepb.Receipt) error {
-	if err := cmp.Or(x.cache.checkWrite(a, t, ch), x.checkLimits(a, t, ch)); err != nil {
+	if err := cmp.Or(x.cache.checkWrite(a, t, ch), x.checkLimits(a, t, ch), itemStore{x.run}.checkWrite(a.key, t, ch)); err != nil {
 		return err
 	}
 	for _, timer := range ch.Timers {
@@ -91,6 +92,9 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 	}
 	if err := x.run.propose(&a.entity, commitlog.Write{Level: Quorum, Change: ch, Receipt: r, Unparked: t.Unparked, FeedBytes: size}); err != nil {
 		return err
+	}
+	if len(ch.Maps) > 0 {
+		a.items.Add(t.Maps(), ch.Maps, a.pos.Seq(), x.run.log.Applied())
 	}
 	x.feed.add(t, entries, size)
 	x.held.Changed(a.key)
@@ -128,7 +132,7 @@ func (x *turnExecutor) checkLimits(a *activation, t *typed.Turn, ch *durablepb.C
 	}
 	// An outcome or a failure replaces a stored task or send, and exists only in memory until it is stored.
 	capacity := x.run.shard.capacity()
-	return capacity.check(a.rec, ch, t.UsesReserve && !capacity.Critical)
+	return capacity.check(a.rec, ch, t.UsesReserve && (!capacity.Critical || t.Deleted()))
 }
 
 // stillParked reports whether a send is certain to be parked. A turn sees only the committed outbox.

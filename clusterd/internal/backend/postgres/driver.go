@@ -63,6 +63,7 @@ type Driver struct {
 	epoch       atomic.Int64 // of all current runs, which share a chain
 	entityLoads loader[shardstate.Key, *durablepb.Entity]
 	keyLoads    loader[pgstore.IdempotencyKey, *durablepb.Receipt]
+	itemLoads   loader[shardstate.ItemRange, []*durablepb.Item]
 
 	shards     []shard
 	leaseUntil atomic.Pointer[time.Time]
@@ -94,7 +95,7 @@ func Install(n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Confi
 		cfg: cfg, db: db, node: n, log: throttle.Logger(n.System().Log()), shards: make([]shard, db.Shards), skipped: map[int]time.Time{},
 		reconcileNow: newSignal(), renewNow: newSignal(), claimNow: newSignal(), writeNow: newSignal(), upgradeNow: newSignal(),
 	}
-	d.entityLoads, d.keyLoads = newLoader(d, db.LoadEntities), newLoader(d, db.LoadKeys)
+	d.entityLoads, d.keyLoads, d.itemLoads = newLoader(d, db.LoadEntities), newLoader(d, db.LoadKeys), newLoader(d, db.LoadItems)
 	d.table = ownership.NewTable(d.self(), db.Shards)
 	d.setCluster("", 0)
 	h := n.ServiceHandle()
@@ -144,6 +145,7 @@ func (d *Driver) start() {
 		d.workers.Go(func() { d.write(ctx) })
 		d.workers.Go(func() { d.entityLoads.run(ctx) })
 		d.workers.Go(func() { d.keyLoads.run(ctx) })
+		d.workers.Go(func() { d.itemLoads.run(ctx) })
 	}
 }
 

@@ -42,6 +42,19 @@ func (l loader[K, V]) add(key K, done func(V, error), err error) {
 	done(*new(V), err)
 }
 
+// await queues a read, and waits for its result.
+func (l loader[K, V]) await(ctx context.Context, key K) (V, error) {
+	var value V
+	done := make(chan error, 1)
+	l.add(key, func(v V, err error) { value = v; done <- err }, nil)
+	select {
+	case err := <-done:
+		return value, err
+	case <-ctx.Done():
+		return *new(V), ctx.Err()
+	}
+}
+
 func (l loader[K, V]) run(ctx context.Context) {
 	for {
 		select {

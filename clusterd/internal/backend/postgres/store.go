@@ -3,7 +3,6 @@ package postgres
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math"
 	"time"
 
@@ -25,7 +24,7 @@ type shardStore struct {
 	shard int
 }
 
-func (shardStore) Traits() entities.Traits { return entities.Traits{} }
+func (shardStore) Traits() entities.Traits { return entities.Traits{Maps: true} }
 
 func (s shardStore) CheckWrite(entity shardstate.Key) error {
 	shard := &s.d.shards[s.shard]
@@ -56,8 +55,16 @@ func (s shardStore) NextTimers(ctx context.Context, r entities.TimerRange) (enti
 	return entities.TimerPage{Positions: positions, End: math.MaxInt64}, err
 }
 
-func (shardStore) Items(context.Context, shardstate.ItemRange) ([]*durablepb.Item, error) {
-	return nil, errors.ErrUnsupported
+func (s shardStore) Items(ctx context.Context, r shardstate.ItemRange) ([]*durablepb.Item, error) {
+	if err := s.d.leaseFault.get(); err != nil {
+		return nil, err
+	}
+	if r.Single() {
+		return s.d.itemLoads.await(ctx, r)
+	}
+	page, err := s.d.db.Items(ctx, s.d.epoch.Load(), r)
+	s.d.noteError(ctx, "read items", err)
+	return page, err
 }
 
 // Names returns the names of the whole database for the first shard, and none for the others.

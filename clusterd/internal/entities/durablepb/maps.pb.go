@@ -21,14 +21,67 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type IndexProgress_Phase int32
+
+const (
+	IndexProgress_BUILDING   IndexProgress_Phase = 0
+	IndexProgress_BUILT      IndexProgress_Phase = 1 // the groups have received the entries of this shard
+	IndexProgress_READY      IndexProgress_Phase = 2 // and those of all other shards
+	IndexProgress_UNDECLARED IndexProgress_Phase = 3 // a program without the index has served the shard
+)
+
+// Enum value maps for IndexProgress_Phase.
+var (
+	IndexProgress_Phase_name = map[int32]string{
+		0: "BUILDING",
+		1: "BUILT",
+		2: "READY",
+		3: "UNDECLARED",
+	}
+	IndexProgress_Phase_value = map[string]int32{
+		"BUILDING":   0,
+		"BUILT":      1,
+		"READY":      2,
+		"UNDECLARED": 3,
+	}
+)
+
+func (x IndexProgress_Phase) Enum() *IndexProgress_Phase {
+	p := new(IndexProgress_Phase)
+	*p = x
+	return p
+}
+
+func (x IndexProgress_Phase) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (IndexProgress_Phase) Descriptor() protoreflect.EnumDescriptor {
+	return file_pando_durable_maps_proto_enumTypes[0].Descriptor()
+}
+
+func (IndexProgress_Phase) Type() protoreflect.EnumType {
+	return &file_pando_durable_maps_proto_enumTypes[0]
+}
+
+func (x IndexProgress_Phase) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use IndexProgress_Phase.Descriptor instead.
+func (IndexProgress_Phase) EnumDescriptor() ([]byte, []int) {
+	return file_pando_durable_maps_proto_rawDescGZIP(), []int{5, 0}
+}
+
 // MapInfo describes one ordered map of an entity. An empty map is not stored.
 type MapInfo struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Id            []byte                 `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`                           // 16 random bytes; a map gets a new id whenever it has been empty
-	Count         int64                  `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`                    // of its items
-	Bytes         int64                  `protobuf:"varint,4,opt,name=bytes,proto3" json:"bytes,omitempty"`                    // of their keys and values
-	IntKeys       bool                   `protobuf:"varint,5,opt,name=int_keys,json=intKeys,proto3" json:"int_keys,omitempty"` // the keys are integers, not strings
+	Id            []byte                 `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`                                   // 16 random bytes; a map gets a new id whenever it has been empty
+	Count         int64                  `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`                            // of its items
+	Bytes         int64                  `protobuf:"varint,4,opt,name=bytes,proto3" json:"bytes,omitempty"`                            // of their keys and values
+	IntKeys       bool                   `protobuf:"varint,5,opt,name=int_keys,json=intKeys,proto3" json:"int_keys,omitempty"`         // the keys are integers, not strings
+	HighestKey    []byte                 `protobuf:"bytes,6,opt,name=highest_key,json=highestKey,proto3" json:"highest_key,omitempty"` // an upper bound of the keys, so that appending needs no read
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -96,6 +149,13 @@ func (x *MapInfo) GetIntKeys() bool {
 		return x.IntKeys
 	}
 	return false
+}
+
+func (x *MapInfo) GetHighestKey() []byte {
+	if x != nil {
+		return x.HighestKey
+	}
+	return nil
 }
 
 // Item is one entry of a map. Items are ordered by the bytes of their keys.
@@ -220,17 +280,194 @@ func (x *MapChange) GetDropped() *MapInfo {
 	return nil
 }
 
+// IndexEntries is what an entity has last sent to its indexes.
+type IndexEntries struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Entries       []*IndexEntry          `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IndexEntries) Reset() {
+	*x = IndexEntries{}
+	mi := &file_pando_durable_maps_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IndexEntries) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IndexEntries) ProtoMessage() {}
+
+func (x *IndexEntries) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_maps_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IndexEntries.ProtoReflect.Descriptor instead.
+func (*IndexEntries) Descriptor() ([]byte, []int) {
+	return file_pando_durable_maps_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *IndexEntries) GetEntries() []*IndexEntry {
+	if x != nil {
+		return x.Entries
+	}
+	return nil
+}
+
+// IndexEntry is an entity's place in one index.
+type IndexEntry struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Index         string                 `protobuf:"bytes,1,opt,name=index,proto3" json:"index,omitempty"` // the kind of the index's groups
+	Group         string                 `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"` // empty if the entity is not listed
+	Key           []byte                 `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"`
+	Digest        []byte                 `protobuf:"bytes,4,opt,name=digest,proto3" json:"digest,omitempty"` // of the value
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IndexEntry) Reset() {
+	*x = IndexEntry{}
+	mi := &file_pando_durable_maps_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IndexEntry) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IndexEntry) ProtoMessage() {}
+
+func (x *IndexEntry) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_maps_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IndexEntry.ProtoReflect.Descriptor instead.
+func (*IndexEntry) Descriptor() ([]byte, []int) {
+	return file_pando_durable_maps_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *IndexEntry) GetIndex() string {
+	if x != nil {
+		return x.Index
+	}
+	return ""
+}
+
+func (x *IndexEntry) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *IndexEntry) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *IndexEntry) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
+// IndexProgress is how far the entities of one shard are reflected in an index.
+type IndexProgress struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Phase         IndexProgress_Phase    `protobuf:"varint,1,opt,name=phase,proto3,enum=pando.durable.v1.IndexProgress_Phase" json:"phase,omitempty"`
+	Kind          string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`   // of the listed entities
+	After         string                 `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"` // the last id that was visited in this phase
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IndexProgress) Reset() {
+	*x = IndexProgress{}
+	mi := &file_pando_durable_maps_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IndexProgress) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IndexProgress) ProtoMessage() {}
+
+func (x *IndexProgress) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_maps_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IndexProgress.ProtoReflect.Descriptor instead.
+func (*IndexProgress) Descriptor() ([]byte, []int) {
+	return file_pando_durable_maps_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *IndexProgress) GetPhase() IndexProgress_Phase {
+	if x != nil {
+		return x.Phase
+	}
+	return IndexProgress_BUILDING
+}
+
+func (x *IndexProgress) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *IndexProgress) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
 var File_pando_durable_maps_proto protoreflect.FileDescriptor
 
 const file_pando_durable_maps_proto_rawDesc = "" +
 	"\n" +
-	"\x18pando/durable/maps.proto\x12\x10pando.durable.v1\"t\n" +
+	"\x18pando/durable/maps.proto\x12\x10pando.durable.v1\"\x95\x01\n" +
 	"\aMapInfo\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\fR\x02id\x12\x14\n" +
 	"\x05count\x18\x03 \x01(\x03R\x05count\x12\x14\n" +
 	"\x05bytes\x18\x04 \x01(\x03R\x05bytes\x12\x19\n" +
-	"\bint_keys\x18\x05 \x01(\bR\aintKeys\"H\n" +
+	"\bint_keys\x18\x05 \x01(\bR\aintKeys\x12\x1f\n" +
+	"\vhighest_key\x18\x06 \x01(\fR\n" +
+	"highestKey\"H\n" +
 	"\x04Item\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\fR\x05value\x12\x18\n" +
@@ -238,7 +475,25 @@ const file_pando_durable_maps_proto_rawDesc = "" +
 	"\tMapChange\x12+\n" +
 	"\x03map\x18\x01 \x01(\v2\x19.pando.durable.v1.MapInfoR\x03map\x12,\n" +
 	"\x05items\x18\x02 \x03(\v2\x16.pando.durable.v1.ItemR\x05items\x123\n" +
-	"\adropped\x18\x03 \x01(\v2\x19.pando.durable.v1.MapInfoR\adroppedB@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
+	"\adropped\x18\x03 \x01(\v2\x19.pando.durable.v1.MapInfoR\adropped\"F\n" +
+	"\fIndexEntries\x126\n" +
+	"\aentries\x18\x01 \x03(\v2\x1c.pando.durable.v1.IndexEntryR\aentries\"b\n" +
+	"\n" +
+	"IndexEntry\x12\x14\n" +
+	"\x05index\x18\x01 \x01(\tR\x05index\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05group\x12\x10\n" +
+	"\x03key\x18\x03 \x01(\fR\x03key\x12\x16\n" +
+	"\x06digest\x18\x04 \x01(\fR\x06digest\"\xb3\x01\n" +
+	"\rIndexProgress\x12;\n" +
+	"\x05phase\x18\x01 \x01(\x0e2%.pando.durable.v1.IndexProgress.PhaseR\x05phase\x12\x12\n" +
+	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
+	"\x05after\x18\x03 \x01(\tR\x05after\";\n" +
+	"\x05Phase\x12\f\n" +
+	"\bBUILDING\x10\x00\x12\t\n" +
+	"\x05BUILT\x10\x01\x12\t\n" +
+	"\x05READY\x10\x02\x12\x0e\n" +
+	"\n" +
+	"UNDECLARED\x10\x03B@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
 
 var (
 	file_pando_durable_maps_proto_rawDescOnce sync.Once
@@ -252,21 +507,28 @@ func file_pando_durable_maps_proto_rawDescGZIP() []byte {
 	return file_pando_durable_maps_proto_rawDescData
 }
 
-var file_pando_durable_maps_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_pando_durable_maps_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_pando_durable_maps_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_pando_durable_maps_proto_goTypes = []any{
-	(*MapInfo)(nil),   // 0: pando.durable.v1.MapInfo
-	(*Item)(nil),      // 1: pando.durable.v1.Item
-	(*MapChange)(nil), // 2: pando.durable.v1.MapChange
+	(IndexProgress_Phase)(0), // 0: pando.durable.v1.IndexProgress.Phase
+	(*MapInfo)(nil),          // 1: pando.durable.v1.MapInfo
+	(*Item)(nil),             // 2: pando.durable.v1.Item
+	(*MapChange)(nil),        // 3: pando.durable.v1.MapChange
+	(*IndexEntries)(nil),     // 4: pando.durable.v1.IndexEntries
+	(*IndexEntry)(nil),       // 5: pando.durable.v1.IndexEntry
+	(*IndexProgress)(nil),    // 6: pando.durable.v1.IndexProgress
 }
 var file_pando_durable_maps_proto_depIdxs = []int32{
-	0, // 0: pando.durable.v1.MapChange.map:type_name -> pando.durable.v1.MapInfo
-	1, // 1: pando.durable.v1.MapChange.items:type_name -> pando.durable.v1.Item
-	0, // 2: pando.durable.v1.MapChange.dropped:type_name -> pando.durable.v1.MapInfo
-	3, // [3:3] is the sub-list for method output_type
-	3, // [3:3] is the sub-list for method input_type
-	3, // [3:3] is the sub-list for extension type_name
-	3, // [3:3] is the sub-list for extension extendee
-	0, // [0:3] is the sub-list for field type_name
+	1, // 0: pando.durable.v1.MapChange.map:type_name -> pando.durable.v1.MapInfo
+	2, // 1: pando.durable.v1.MapChange.items:type_name -> pando.durable.v1.Item
+	1, // 2: pando.durable.v1.MapChange.dropped:type_name -> pando.durable.v1.MapInfo
+	5, // 3: pando.durable.v1.IndexEntries.entries:type_name -> pando.durable.v1.IndexEntry
+	0, // 4: pando.durable.v1.IndexProgress.phase:type_name -> pando.durable.v1.IndexProgress.Phase
+	5, // [5:5] is the sub-list for method output_type
+	5, // [5:5] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_maps_proto_init() }
@@ -279,13 +541,14 @@ func file_pando_durable_maps_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_durable_maps_proto_rawDesc), len(file_pando_durable_maps_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   3,
+			NumEnums:      1,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
 		GoTypes:           file_pando_durable_maps_proto_goTypes,
 		DependencyIndexes: file_pando_durable_maps_proto_depIdxs,
+		EnumInfos:         file_pando_durable_maps_proto_enumTypes,
 		MessageInfos:      file_pando_durable_maps_proto_msgTypes,
 	}.Build()
 	File_pando_durable_maps_proto = out.File

@@ -21,11 +21,12 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Notes is what the primary of a shard stores for its successors. A healthy shard has none.
+// Notes is what the primary of a shard stores for its successors. A healthy shard without indexes has none.
 type Notes struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Recovery      *Recovery              `protobuf:"bytes,1,opt,name=recovery,proto3" json:"recovery,omitempty"`
-	Clock         *ClockLead             `protobuf:"bytes,2,opt,name=clock,proto3" json:"clock,omitempty"`
+	state         protoimpl.MessageState    `protogen:"open.v1"`
+	Recovery      *Recovery                 `protobuf:"bytes,1,opt,name=recovery,proto3" json:"recovery,omitempty"`
+	Clock         *ClockLead                `protobuf:"bytes,2,opt,name=clock,proto3" json:"clock,omitempty"`
+	Indexes       map[string]*IndexProgress `protobuf:"bytes,90,rep,name=indexes,proto3" json:"indexes,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // by the kind of the index's groups
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -70,6 +71,13 @@ func (x *Notes) GetRecovery() *Recovery {
 func (x *Notes) GetClock() *ClockLead {
 	if x != nil {
 		return x.Clock
+	}
+	return nil
+}
+
+func (x *Notes) GetIndexes() map[string]*IndexProgress {
+	if x != nil {
+		return x.Indexes
 	}
 	return nil
 }
@@ -330,10 +338,14 @@ var File_pando_durable_notes_proto protoreflect.FileDescriptor
 
 const file_pando_durable_notes_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/durable/notes.proto\x12\x10pando.durable.v1\"r\n" +
+	"\x19pando/durable/notes.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/maps.proto\"\x8f\x02\n" +
 	"\x05Notes\x126\n" +
 	"\brecovery\x18\x01 \x01(\v2\x1a.pando.durable.v1.RecoveryR\brecovery\x121\n" +
-	"\x05clock\x18\x02 \x01(\v2\x1b.pando.durable.v1.ClockLeadR\x05clock\"\xf7\x01\n" +
+	"\x05clock\x18\x02 \x01(\v2\x1b.pando.durable.v1.ClockLeadR\x05clock\x12>\n" +
+	"\aindexes\x18Z \x03(\v2$.pando.durable.v1.Notes.IndexesEntryR\aindexes\x1a[\n" +
+	"\fIndexesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x125\n" +
+	"\x05value\x18\x02 \x01(\v2\x1f.pando.durable.v1.IndexProgressR\x05value:\x028\x01\"\xf7\x01\n" +
 	"\bRecovery\x123\n" +
 	"\aprocess\x18\x01 \x01(\v2\x19.pando.durable.v1.ProcessR\aprocess\x12\x18\n" +
 	"\acareful\x18\x02 \x01(\bR\acareful\x12D\n" +
@@ -367,26 +379,30 @@ func file_pando_durable_notes_proto_rawDescGZIP() []byte {
 	return file_pando_durable_notes_proto_rawDescData
 }
 
-var file_pando_durable_notes_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_pando_durable_notes_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
 var file_pando_durable_notes_proto_goTypes = []any{
-	(*Notes)(nil),     // 0: pando.durable.v1.Notes
-	(*Recovery)(nil),  // 1: pando.durable.v1.Recovery
-	(*Process)(nil),   // 2: pando.durable.v1.Process
-	(*Suspect)(nil),   // 3: pando.durable.v1.Suspect
-	(*ClockLead)(nil), // 4: pando.durable.v1.ClockLead
-	nil,               // 5: pando.durable.v1.Recovery.SuspectsEntry
+	(*Notes)(nil),         // 0: pando.durable.v1.Notes
+	(*Recovery)(nil),      // 1: pando.durable.v1.Recovery
+	(*Process)(nil),       // 2: pando.durable.v1.Process
+	(*Suspect)(nil),       // 3: pando.durable.v1.Suspect
+	(*ClockLead)(nil),     // 4: pando.durable.v1.ClockLead
+	nil,                   // 5: pando.durable.v1.Notes.IndexesEntry
+	nil,                   // 6: pando.durable.v1.Recovery.SuspectsEntry
+	(*IndexProgress)(nil), // 7: pando.durable.v1.IndexProgress
 }
 var file_pando_durable_notes_proto_depIdxs = []int32{
 	1, // 0: pando.durable.v1.Notes.recovery:type_name -> pando.durable.v1.Recovery
 	4, // 1: pando.durable.v1.Notes.clock:type_name -> pando.durable.v1.ClockLead
-	2, // 2: pando.durable.v1.Recovery.process:type_name -> pando.durable.v1.Process
-	5, // 3: pando.durable.v1.Recovery.suspects:type_name -> pando.durable.v1.Recovery.SuspectsEntry
-	3, // 4: pando.durable.v1.Recovery.SuspectsEntry.value:type_name -> pando.durable.v1.Suspect
-	5, // [5:5] is the sub-list for method output_type
-	5, // [5:5] is the sub-list for method input_type
-	5, // [5:5] is the sub-list for extension type_name
-	5, // [5:5] is the sub-list for extension extendee
-	0, // [0:5] is the sub-list for field type_name
+	5, // 2: pando.durable.v1.Notes.indexes:type_name -> pando.durable.v1.Notes.IndexesEntry
+	2, // 3: pando.durable.v1.Recovery.process:type_name -> pando.durable.v1.Process
+	6, // 4: pando.durable.v1.Recovery.suspects:type_name -> pando.durable.v1.Recovery.SuspectsEntry
+	7, // 5: pando.durable.v1.Notes.IndexesEntry.value:type_name -> pando.durable.v1.IndexProgress
+	3, // 6: pando.durable.v1.Recovery.SuspectsEntry.value:type_name -> pando.durable.v1.Suspect
+	7, // [7:7] is the sub-list for method output_type
+	7, // [7:7] is the sub-list for method input_type
+	7, // [7:7] is the sub-list for extension type_name
+	7, // [7:7] is the sub-list for extension extendee
+	0, // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_notes_proto_init() }
@@ -394,13 +410,14 @@ func file_pando_durable_notes_proto_init() {
 	if File_pando_durable_notes_proto != nil {
 		return
 	}
+	file_pando_durable_maps_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_durable_notes_proto_rawDesc), len(file_pando_durable_notes_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   6,
+			NumMessages:   7,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -138,6 +138,8 @@ func (k *pendingKind) storedNames(s *shape.Subject) (all []shardstate.Name) {
 			n.Version, _ = strconv.Atoi(name)
 		case s.Role == shape.Event:
 			n.Event = name
+		case s.Role == shape.Map:
+			n.Map = name
 		case s.Role == shape.Request || k.Methods[name].Task != nil:
 			n.Method = name
 		default:

@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// Subject is a use of a Go type by a kind: as a version of its state, or as a request, result or event.
+// Subject is a use of a Go type by a kind: as a version of its state, or as a request, result, event or item.
 type Subject struct {
 	Kind  string   // the declared name
 	Role  Role     // with a name, it is the subject's key in a Catalog
-	Names []string // the version, or the name and the aliases of the method or event
+	Names []string // the version, or the name and the aliases of the method, event or map
 	Type  string   // the Go type, for messages
 	Shape Shape
 }
@@ -23,6 +23,7 @@ const (
 	Request Role = "request"
 	Result  Role = "result"
 	Event   Role = "event"
+	Map     Role = "map"
 )
 
 // String returns text such as "account request pay".

@@ -61,7 +61,9 @@ type Kind struct {
 	DecodeEvent func(*durablepb.FeedEntry) (any, error)
 	// Editors convert the states of each of the Versions for an operator.
 	Editors map[int]Editor
-	// Subjects are the types of its states, requests, results and events.
+	Maps    map[string]*Map // by name
+	Indexes []*Index
+	// Subjects are the types of its states, requests, results, events and items.
 	Subjects []*shape.Subject
 }
 
@@ -143,6 +145,7 @@ func NewKind(storedName string) *Kind {
 	k.Add(&Method{Name: unparkTimerMethod, Run: (*Turn).unparkTimer})
 	k.Add(&Method{Name: unhandledMethod, Run: (*Turn).parkOriginal})
 	k.addRepairMethods()
+	k.addIndexMethods()
 	return k
 }
 
@@ -152,6 +155,7 @@ func UnhostedKind(storedName string) *Kind {
 	k.Add(newDeleteMethod())
 	k.Add(newEraseHistoryMethod())
 	k.addRepairMethods()
+	k.addIndexMethods()
 	return k
 }
 

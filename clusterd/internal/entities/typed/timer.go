@@ -170,7 +170,7 @@ const expiryTimer = "\x00expiry"
 // most turns need not write it.
 func (t *Turn) Touch() {
 	idle, now := t.Kind.ExpireAfter, t.Now()
-	if idle == 0 || !t.hasState() {
+	if idle == 0 || t.passive || !t.hasData() {
 		return
 	}
 	usedUntil := now.Add(idle / 16)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
@@ -37,6 +38,11 @@ type Turn struct {
 	Due     time.Time             // the planned time, if a timer has fired
 	Trace   map[string]string     // passed on to sends and tasks
 
+	Items   items.Store // has the items of Record.Maps; nil in a turn that runs on the shard actor
+	Indexer Indexer
+	// MayStoreMaps is false until the shard has been upgraded.
+	MayStoreMaps bool
+
 	Effects
 }
 
@@ -62,6 +68,10 @@ type Effects struct {
 	timers    shardstate.TimerChanges // a timer that is set has Seq 1 until the runtime numbers it
 	sends     []*durablepb.Send
 	sendBytes int
+	maps      *items.Draft // nil until it is needed
+	passive   bool         // the turn does not postpone the entity's expiry
+
+	usesAfterFailure int // of its maps
 }
 
 // Now returns the time on the wall clock.
@@ -75,12 +85,45 @@ func (t *Turn) Fail(err error) bool {
 	return t.Err != nil
 }
 
+// aborted is a failure that keeps its class.
+type aborted struct{ outcome *durablepb.Outcome }
+
+func (a aborted) Error() string { return a.outcome.Text }
+
+// Abort is like Fail, for a failure that may be retryable.
+func (t *Turn) Abort(failure *durablepb.Outcome) { t.Fail(aborted{failure}) }
+
+// Run calls a handler, and updates the entity's indexes if it succeeds. A recorded failure replaces the
+// handler's outcome. An abort also replaces its panic, which a missing item may have caused.
+func (t *Turn) Run(handler func(*Turn) *durablepb.Outcome) (outcome *durablepb.Outcome) {
+	defer func() {
+		if a, ok := t.Err.(aborted); ok {
+			_ = recover()
+			outcome = a.outcome
+		} else if t.Err != nil {
+			outcome = Failed(t.Err)
+		}
+	}()
+	if outcome = handler(t); outcome.Status == durablepb.Outcome_OK && t.Err == nil {
+		updateIndexes(t)
+	}
+	return outcome
+}
+
+// Maps returns the entity's maps as the turn has left them so far.
+func (t *Turn) Maps() *items.Draft {
+	if t.maps == nil {
+		t.maps = items.NewDraft(&t.Record, t.Items)
+	}
+	return t.maps
+}
+
 // SetState replaces the entity's state.
 func (t *Turn) SetState(version int, data []byte) {
 	t.state = append(binary.AppendUvarint(make([]byte, 0, 1+len(data)), uint64(version)), data...)
 }
 
-// Delete removes the entity's state and timers at the end of the turn. Its tasks continue.
+// Delete removes the entity's state, maps and timers at the end of the turn. Its tasks continue.
 func (t *Turn) Delete() { t.deleted = true }
 
 // Deleted reports whether Delete was called.
@@ -93,18 +136,25 @@ func (t *Turn) Change() *durablepb.Change {
 	if t.deleted {
 		t.timers.RemoveFunc(&t.Record, func(name string) bool { return !strings.HasPrefix(name, shardstate.TaskPrefix) })
 		ch.Replace, ch.State = len(t.Record.State) > 0, nil
+		t.Maps().ClearAll()
+	}
+	if t.maps != nil {
+		ch.Maps = t.maps.Changes()
 	}
 	ch.Timers = t.timers.List()
-	if existed := t.Record.State != nil || len(t.Record.Timers) > 0; existed && !t.hasState() && t.timers.Count(&t.Record) == 0 {
+	if existed := t.Record.State != nil || len(t.Record.Timers)+len(t.Record.Maps) > 0; existed && !t.hasData() && t.timers.Count(&t.Record) == 0 {
 		ch.Delete, ch.Replace, ch.Timers = true, false, nil
 	}
-	if !ch.Delete && !ch.Replace && len(ch.Timers)+len(ch.Sends) == 0 && t.Unparked == nil && !t.changesFeed() {
+	if !ch.Delete && !ch.Replace && len(ch.Timers)+len(ch.Sends)+len(ch.Maps) == 0 && t.Unparked == nil && !t.changesFeed() {
 		return nil
 	}
 	return ch
 }
 
-func (t *Turn) hasState() bool { return !t.deleted && len(t.state)+len(t.Record.State) > 0 }
+// hasData reports whether the entity has a state or items after the turn.
+func (t *Turn) hasData() bool {
+	return !t.deleted && (len(t.state)+len(t.Record.State) > 0 || !t.Maps().Empty())
+}
 
 func checkPayload(request []byte) error {
 	if len(request) > MaxPayload {

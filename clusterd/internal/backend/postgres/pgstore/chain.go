@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // ReceiptLifetime is how long the database keeps the receipt of a transaction.
@@ -100,8 +101,9 @@ func (tx *transaction) inEpoch(epoch int64) *transaction {
 	return tx
 }
 
-// Sweep deletes some old receipts, expired idempotency keys and trimmed feed entries, and reports whether
-// there may be more. A key must have expired by its shard's stored time, which no later owner can be behind.
+// Sweep deletes some old receipts, expired idempotency keys, trimmed feed entries and dropped items, and
+// reports whether there may be more. A key must have expired by its shard's stored time, which no later
+// owner can be behind.
 func (db *DB) Sweep(ctx context.Context) (more bool, err error) {
 	tx := db.beginAs(connpool.Read)
 	tx.queue(`WITH receipts AS (DELETE FROM pando.commits WHERE ctid = ANY (ARRAY(
@@ -113,6 +115,18 @@ func (db *DB) Sweep(ctx context.Context) (more bool, err error) {
 		SELECT (SELECT count(*) FROM receipts) = 20000 OR (SELECT count(*) FROM keys) = 5000`,
 		int64(ReceiptLifetime/time.Second), floorMark).scan(&more)
 	tx.sweepFeeds(&more)
+	if db.Protocol() >= typed.Protocol4 {
+		tx.sweepMaps(&more)
+	}
 	err = tx.run(ctx)
 	return more && err == nil, err
+}
+
+// sweep deletes some rows of a table that meet a condition on a row "b" of bounds. It sets more if there
+// may be others.
+func (tx *transaction) sweep(more *bool, table, bounds, condition string) {
+	var full bool
+	tx.queue(`WITH deleted AS (DELETE FROM `+table+` WHERE ctid = ANY (ARRAY(SELECT found.ctid FROM `+bounds+` b,
+			LATERAL (SELECT ctid FROM `+table+` WHERE `+condition+` FOR UPDATE SKIP LOCKED) found LIMIT `+maxDeleted+`)) RETURNING 1)
+		SELECT count(*) = `+maxDeleted+` FROM deleted`).each([]any{&full}, func() { *more = *more || full })
 }

@@ -125,13 +125,7 @@ func (db *DB) loadFeeds(ctx context.Context, epoch int64, shards []int, states m
 
 // sweepFeeds deletes some trimmed entries and erased events, and sets more if there may be others.
 func (tx *transaction) sweepFeeds(more *bool) {
-	sweep := func(table, bounds, condition string) {
-		var full bool
-		tx.queue(`WITH deleted AS (DELETE FROM `+table+` WHERE ctid = ANY (ARRAY(SELECT found.ctid FROM `+bounds+` b,
-				LATERAL (SELECT ctid FROM `+table+` WHERE `+condition+` FOR UPDATE SKIP LOCKED) found LIMIT `+maxDeleted+`)) RETURNING 1)
-			SELECT count(*) = `+maxDeleted+` FROM deleted`).each([]any{&full}, func() { *more = *more || full })
-	}
-	sweep("pando.feed", "pando.feeds", `shard = b.shard AND number <= b.trimmed`)
-	sweep("pando.history", "pando.erasures", `kind = b.kind AND id = b.id AND number <= b.number`)
+	tx.sweep(more, "pando.feed", "pando.feeds", `shard = b.shard AND number <= b.trimmed`)
+	tx.sweep(more, "pando.history", "pando.erasures", `kind = b.kind AND id = b.id AND number <= b.number`)
 	tx.queue(`DELETE FROM pando.erasures b WHERE NOT EXISTS (SELECT FROM pando.history WHERE kind = b.kind AND id = b.id AND number <= b.number OFFSET 0)`)
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -12,7 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// LoadEntities returns the state and timers for each of one or more keys, or nil if there are none.
+// LoadEntities returns the state, timers and maps for each of one or more keys, or nil if there are none.
 // Nobody may be changing these entities.
 func (db *DB) LoadEntities(ctx context.Context, epoch int64, keys []shardstate.Key) ([]*durablepb.Entity, error) {
 	var wanted table
@@ -24,6 +26,12 @@ func (db *DB) LoadEntities(ctx context.Context, epoch int64, keys []shardstate.K
 		return ` FROM ` + unnest + ` r (i, kind, id), LATERAL (SELECT * FROM ` + table + ` WHERE kind = r.kind AND id = r.id OFFSET 0) t`
 	}
 	found := make([]*durablepb.Entity, len(keys))
+	entity := func(i int) *durablepb.Entity {
+		if found[i] == nil {
+			found[i] = &durablepb.Entity{Id: keys[i].ID}
+		}
+		return found[i]
+	}
 	var i, version int
 	var data []byte
 	var internal bool
@@ -31,23 +39,27 @@ func (db *DB) LoadEntities(ctx context.Context, epoch int64, keys []shardstate.K
 	var run, seq int64 // signed, so that a damaged row does not fail the batch
 	tx := db.beginAs(connpool.Load).inEpoch(epoch)
 	tx.queue(`SELECT i, `+stateColumns+from("pando.entities"), args...).each([]any{&i, &version, &data}, func() {
-		found[i] = &durablepb.Entity{Id: keys[i].ID, State: joinState(version, data)}
+		entity(i).State = joinState(version, data)
 	})
 	if db.Protocol() >= typed.Protocol4 && slices.ContainsFunc(keys, func(k shardstate.Key) bool { return entities.IsBookkeeping(k.Kind) }) {
 		tx.queue(`SELECT i, state`+from("pando.bookkeeping"), args...).each([]any{&i, &data}, func() {
-			found[i] = &durablepb.Entity{Id: keys[i].ID, State: data}
+			entity(i).State = data
 		})
 	}
 	tx.queue(`SELECT i, internal, name, due, run, seq, method, data`+from("pando.timers"), args...).
 		each([]any{&i, &internal, &t.Name, &t.Due, &run, &seq, &t.Type, &data}, func() {
-			if found[i] == nil {
-				found[i] = &durablepb.Entity{Id: keys[i].ID}
-			}
 			if internal {
 				t.Name = internalPrefix + t.Name
 			}
-			found[i].Timers = append(found[i].Timers, &durablepb.Timer{Name: t.Name, Due: t.Due, Run: uint64(run), Seq: uint64(seq), Type: t.Type, Data: data})
+			entity(i).Timers = append(entity(i).Timers, &durablepb.Timer{Name: t.Name, Due: t.Due, Run: uint64(run), Seq: uint64(seq), Type: t.Type, Data: data})
 		})
+	if db.Protocol() >= typed.Protocol4 {
+		var m durablepb.MapInfo
+		tx.queue(`SELECT i, name, map_id, count, size, int_keys, highest_key`+from("pando.maps")+` ORDER BY name`, args...).
+			each([]any{&i, &m.Name, &m.Id, &m.Count, &m.Bytes, &m.IntKeys, &m.HighestKey}, func() {
+				entity(i).Maps = append(entity(i).Maps, proto.CloneOf(&m))
+			})
+	}
 	return found, tx.run(ctx)
 }
 
@@ -105,7 +117,7 @@ const distinctSQL = `WITH RECURSIVE found AS (
 
 // Names implements part of [entities.Store].
 func (db *DB) Names(ctx context.Context, epoch int64) (names []shardstate.Name, err error) {
-	var kind, method, event string
+	var kind, method, event, mapName string
 	var version int
 	tx := db.beginRead().inEpoch(epoch)
 	tx.queue(fmt.Sprintf(distinctSQL, "version", "pando.entities", "version > 0")).each([]any{&version, &kind}, func() {
@@ -117,6 +129,11 @@ func (db *DB) Names(ctx context.Context, epoch int64) (names []shardstate.Name, 
 	for _, table := range []string{"pando.feed", "pando.history"} {
 		tx.queue(fmt.Sprintf(distinctSQL, "name", table, "length(name) > 0")).each([]any{&event, &kind}, func() {
 			names = append(names, shardstate.Name{Kind: storedKind(kind), Event: event})
+		})
+	}
+	if db.Protocol() >= typed.Protocol4 {
+		tx.queue(fmt.Sprintf(distinctSQL, "name", "pando.maps", "length(name) > 0")).each([]any{&mapName, &kind}, func() {
+			names = append(names, shardstate.Name{Kind: storedKind(kind), Map: mapName})
 		})
 	}
 	err = tx.run(ctx)

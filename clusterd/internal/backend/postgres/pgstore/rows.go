@@ -15,6 +15,7 @@ import (
 func (b *Batch) Add(f Fence, state *shardstate.State, commands []*durablepb.Command) {
 	b.fences.add(f.Shard, f.Token)
 	b.addEntities(f.Shard, state, commands)
+	b.addItems(f.Shard, commands)
 	b.addSends(f.Shard, state, commands)
 	b.addReceived(f.Shard, state, commands)
 	b.addCalls(f.Shard, state, commands)
@@ -77,6 +78,7 @@ func (b *Batch) addEntity(shard int, key shardstate.Key, before, after *shardsta
 		text, data := splitJSON(data)
 		b.add(putEntity, shard, kind, key.ID, version, text, data)
 	}
+	b.addMaps(shard, key, before, after)
 	for _, t := range before.Timers {
 		if _, kept := after.Timer(t.Name); !kept {
 			name, internal := strings.CutPrefix(t.Name, internalPrefix)

@@ -1,0 +1,118 @@
+package entity
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+// Index lists the entities of a kind in sorted groups, such as the open tickets of each tenant. It is
+// eventually consistent: a turn that changes its entity's entry, or deletes the entity, updates the index
+// with a send. Each group is one entity, which bounds the rate of its updates.
+type Index[V, S any] struct {
+	// List returns a page of the group with the given id, like [Map.Page]. Its keys are opaque text for
+	// [Span].After, where "" means the first page. An entry whose order changes between two pages may be
+	// missed or repeated. List is refused with [ErrRetryable] until a new index has all existing entities.
+	List Query[Span[string], []Item[string, V], None]
+
+	name    string
+	kind    *Kind[S]
+	entries Map[string, V, None]
+}
+
+// NewIndex declares an index of a kind. Give the type of the listed values; S is inferred. The name and V
+// follow the rules of [NewMap], except that V must be stored as JSON.
+//
+// Once all nodes declare a new index, the existing entities are added in the background. The entries of an
+// index that no node declares are deleted after an hour.
+func NewIndex[V, S any](k *Kind[S], name string) Index[V, S] {
+	groups := Define[None](typed.GroupsKind(k.decl.name, name))
+	groups.decl.builtIn = true
+	x := Index[V, S]{
+		List: NewQuery[Span[string], []Item[string, V]](groups, "list"),
+		name: name, kind: k, entries: NewMap[string, V](groups, typed.GroupMap),
+	}
+	k.decl.indexes = append(k.decl.indexes, indexDecl{name, x.List.decl})
+	return x
+}
+
+// indexDecl is the part of an Index that does not depend on its types.
+type indexDecl struct {
+	name string
+	list *methodDecl
+}
+
+// Handle returns the index's handler, for [Host]. f computes an entity's entry from a copy of its state,
+// whenever that changes. An entity is not listed if its group is "", or if it has no stored state.
+//
+// A group is named like an entity. Its entries are sorted by the first 250 bytes of their order, and then
+// by id. If f panics or returns an entry that cannot be stored, the turn fails.
+//
+// f must depend only on its arguments. If you change f, give the index a new name, or it keeps the former
+// entries of the entities that do not change.
+func (x Index[V, S]) Handle(f func(id string, state *S) (group, order string, value V)) Handler {
+	handler := x.List.HandleView(x.list)
+	handler.isNil = f == nil
+	handler.attach = func(h *host) error {
+		k, err := h.kind(x.kind.decl)
+		if err == nil {
+			k.Indexes = append(k.Indexes, &typed.Index{Groups: x.entries.kind.stored, Entry: x.entry(f)})
+		}
+		return err
+	}
+	return handler
+}
+
+// Allow returns a guard of List, for [Host]. The view's ID is the group. If the listed kind has any guard,
+// List admits nobody without one. See [Kind.Allow].
+func (x Index[V, S]) Allow(guard func(*View[None]) error) Handler {
+	return x.List.kind.Allow(guard, x.List)
+}
+
+func (x Index[V, S]) list(v *View[None], span Span[string]) ([]Item[string, V], error) {
+	t := v.reading().turn
+	if err := t.Indexer.CheckReady(t.Kind.Name); err != nil {
+		t.Abort(typed.Refused("%v", err))
+	}
+	if span.After != nil && *span.After == "" {
+		span.After = nil
+	}
+	return x.entries.Page(v, span), nil
+}
+
+// entry adapts the function of Handle to stored data.
+func (x Index[V, S]) entry(f func(string, *S) (string, string, V)) func(*typed.Turn, []byte) (string, string, []byte) {
+	return func(t *typed.Turn, stored []byte) (string, string, []byte) {
+		l, failure := x.kind.load(t.Context, t.System, stored)
+		if failure != nil {
+			t.Abort(failure)
+			return "", "", nil
+		}
+		group, order, value := f(t.ID, l.state)
+		data, err := x.entries.value.Encode(&value)
+		if err != nil && group != "" {
+			t.Fail(fmt.Errorf("index %s: %w", x.name, err))
+		}
+		return group, order, data
+	}
+}
+
+// finishIndexes closes the indexes of a guarded kind, and reports the mistakes in their declarations.
+func finishIndexes(h *host, k *kindDecl) (faults error) {
+	for i, x := range k.indexes {
+		err := checkName(x.name)
+		if slices.ContainsFunc(k.indexes[:i], func(other indexDecl) bool { return other.name == x.name }) {
+			err = errors.New("it is declared twice")
+		} else if h.method(x.list) == nil {
+			err = errors.New("it has no handler")
+		} else if h.app.Kinds[k.stored].Guarded {
+			h.app.Kinds[x.list.kind.stored].Guarded = true
+		}
+		if err != nil {
+			faults = errors.Join(faults, fmt.Errorf("index %.60s: %w", x.name, err))
+		}
+	}
+	return faults
+}

@@ -1,0 +1,160 @@
+package entity
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/items"
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+// MapKey is the type of a [Map]'s keys. Strings are ordered by their bytes, and have at most 1,024 bytes of
+// UTF-8 without NUL.
+type MapKey interface{ ~string | ~int64 }
+
+// Map is an ordered map of any size, of which each entity of a kind has its own. Unlike a map in the state,
+// it is read and written item by item. Its changes commit with their turn, and it is deleted with its entity.
+//
+// A turn sees its own writes, and a query sees the state and the items of one moment. Values are copies:
+// call Put to store a change.
+//
+// The methods may wait for the backend, and return no errors. If one fails, the maps appear empty for the
+// rest of the turn, which fails whatever its handler returns. A failed read, as during a move, is retried.
+type Map[K MapKey, V, S any] struct {
+	kind  *kindDecl
+	decl  *typed.Map
+	value *valueType[V]
+}
+
+// Reader is a *[Context] or a *[View] of a kind whose state is an S.
+type Reader[S any] interface{ turnOf(*S) *typed.Turn }
+
+func (c *Context[S]) turnOf(*S) *typed.Turn { return c.current().turn }
+func (v *View[S]) turnOf(*S) *typed.Turn    { return v.reading().turn }
+
+// Span selects a page of a [Map] or an [Index]. Every Span is valid, so it may come from an untrusted caller.
+type Span[K MapKey] struct {
+	// After is the last key of the previous page, which need not exist any more. Nil: the first page.
+	After *K
+	// Limit is the highest number of items, from 1 to 1,000. Any other value means 1,000.
+	Limit int
+	// Reverse lists the items from the highest key to the lowest.
+	Reverse bool
+}
+
+// Item is a key with its value.
+type Item[K MapKey, V any] struct {
+	Key   K
+	Value V
+}
+
+// NewMap declares a map of a kind. Give the types of the keys and the values; S is inferred. The name is
+// stored with the data. It and V follow the rules of [Define], and an encoded value has at most 1 MiB.
+//
+// V may gain fields, and lose those of [DropFields]. Any other change of K or V needs a map with a new name.
+func NewMap[K MapKey, V, S any](k *Kind[S], name string) Map[K, V, S] {
+	value := declareType[V](k.decl, shape.Map, name)
+	decl := &typed.Map{Name: name, IntKeys: reflect.TypeFor[K]().Kind() == reflect.Int64, Editor: value}
+	fault := checkName(name)
+	if k.decl.maps[name] != nil {
+		fault = errors.New("it is declared twice")
+	}
+	k.decl.maps[name] = decl
+	k.decl.checks = append(k.decl.checks, func() error {
+		if err := errors.Join(fault, value.Check()); err != nil {
+			return fmt.Errorf("map %.60s: %w", name, err)
+		}
+		return nil
+	})
+	return Map[K, V, S]{k.decl, decl, value}
+}
+
+// Len returns the number of items, in constant time.
+func (m Map[K, V, S]) Len(r Reader[S]) int { return m.decl.Len(m.turn(r)) }
+
+// Get returns the value of a key, and whether there is one.
+func (m Map[K, V, S]) Get(r Reader[S], key K) (value V, found bool) {
+	t := m.turn(r)
+	if item := m.decl.Get(t, m.encodeKey(key)); item != nil {
+		return m.decodeValue(t, item)
+	}
+	return value, false
+}
+
+// Page returns the items of a span. A page also ends at 1 MiB, so only an empty one means that there are no
+// more items. It is never nil.
+func (m Map[K, V, S]) Page(r Reader[S], span Span[K]) []Item[K, V] {
+	t, encoded := m.turn(r), items.Span{Limit: span.Limit, Reverse: span.Reverse}
+	if span.After != nil {
+		encoded.After = m.encodeKey(*span.After)
+	}
+	stored := m.decl.Page(t, encoded)
+	page := make([]Item[K, V], len(stored))
+	for i, item := range stored {
+		var ok bool
+		if page[i].Value, ok = m.decodeValue(t, item); !ok {
+			return page[:0]
+		}
+		m.decodeKey(item.Key, &page[i].Key)
+	}
+	return page
+}
+
+// Put adds or replaces an item. It keeps the fields of the replaced value that V lacks, which a newer
+// program may have written. Everything that one turn stores must fit into 3 MiB.
+func (m Map[K, V, S]) Put(c *Context[S], key K, value V) {
+	t, item := m.turn(c), &durablepb.Item{Key: m.encodeKey(key)}
+	var failure *durablepb.Outcome
+	if item.Value, failure = m.value.replace(t, m.decl.Get(t, item.Key).GetValue(), &value); failure != nil {
+		m.abort(t, item, failure)
+	}
+	m.decl.Write(t, item)
+}
+
+// Delete removes an item, if it exists. It works even if the value cannot be decoded.
+func (m Map[K, V, S]) Delete(c *Context[S], key K) {
+	m.decl.Write(m.turn(c), &durablepb.Item{Key: m.encodeKey(key), Deleted: true})
+}
+
+// Clear removes all items, in constant time. Their space is reclaimed in the background.
+func (m Map[K, V, S]) Clear(c *Context[S]) { m.turn(c).Maps().Clear(m.decl.Name) }
+
+// turn also checks what the compiler cannot, because kinds may share the type of their state.
+func (m Map[K, V, S]) turn(r Reader[S]) *typed.Turn {
+	t := r.turnOf(nil)
+	if t.Kind.Name != m.kind.stored {
+		t.Fail(fmt.Errorf("the map %s belongs to the kind %s", m.decl.Name, m.kind.name))
+	}
+	return t
+}
+
+// encodeKey never returns nil.
+func (m Map[K, V, S]) encodeKey(key K) []byte {
+	if m.decl.IntKeys {
+		return items.IntKey(reflect.ValueOf(key).Int())
+	}
+	return []byte(reflect.ValueOf(key).String())
+}
+
+func (m Map[K, V, S]) decodeKey(data []byte, key *K) {
+	if v := reflect.ValueOf(key).Elem(); m.decl.IntKeys {
+		v.SetInt(items.IntOf(data))
+	} else {
+		v.SetString(string(data))
+	}
+}
+
+func (m Map[K, V, S]) decodeValue(t *typed.Turn, item *durablepb.Item) (V, bool) {
+	value, failure := m.value.read(t.Context, t.System, item.Value, nil)
+	if failure != nil {
+		m.abort(t, item, failure)
+	}
+	return value, failure == nil
+}
+
+func (m Map[K, V, S]) abort(t *typed.Turn, item *durablepb.Item, failure *durablepb.Outcome) {
+	t.Abort(typed.Errorf(failure.Status, "%s: %s", m.decl.Describe(item.Key), failure.Text))
+}

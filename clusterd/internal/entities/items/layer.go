@@ -1,0 +1,125 @@
+package items
+
+import (
+	"bytes"
+	"context"
+	"iter"
+
+	"github.com/tidwall/btree"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+)
+
+// Store reads committed items. A read sees all commands that were applied before it began.
+type Store interface {
+	Items(context.Context, shardstate.ItemRange) ([]*durablepb.Item, error)
+}
+
+// layer holds items and deletions by their address. The zero value is empty.
+type layer struct {
+	btree.Map[string, *durablepb.Item]
+}
+
+func address(mapID, key []byte) string { return string(mapID) + string(key) }
+
+// heapBytes estimates the memory of an item in a layer.
+func heapBytes(item *durablepb.Item) int { return 160 + len(item.Key) + shardstate.ItemSize(item) }
+
+// scan yields the entries in a range, in its direction and without regard to its limits.
+func (l *layer) scan(r shardstate.ItemRange) iter.Seq[*durablepb.Item] {
+	from, to := address(r.Map, r.From), address(r.Map, r.To)
+	if r.To == nil {
+		to = address(r.Map, aboveAllKeys)
+	}
+	return func(yield func(*durablepb.Item) bool) {
+		if r.Reverse {
+			l.Descend(to, func(at string, item *durablepb.Item) bool { return at == to || at >= from && yield(item) })
+		} else {
+			l.Ascend(from, func(at string, item *durablepb.Item) bool { return at < to && yield(item) })
+		}
+	}
+}
+
+// pageBuilder collects one page.
+type pageBuilder struct {
+	shardstate.ItemRange
+	items []*durablepb.Item
+	size  int
+}
+
+func (p *pageBuilder) full() bool { return p.Full(len(p.items), p.size) }
+
+func (p *pageBuilder) add(item *durablepb.Item) {
+	if !item.Deleted && !p.full() {
+		p.items, p.size = append(p.items, item), p.size+shardstate.ItemSize(item)
+	}
+}
+
+// merge adds the items of two layers, until the page is full.
+func (p *pageBuilder) merge(upper iter.Seq[*durablepb.Item], lower []*durablepb.Item) {
+	for item := range upper {
+		for ; len(lower) > 0 && !p.precedes(item, lower[0]); lower = lower[1:] {
+			if p.precedes(lower[0], item) {
+				p.add(lower[0])
+			}
+		}
+		if p.add(item); p.full() {
+			return
+		}
+	}
+	for _, item := range lower {
+		p.add(item)
+	}
+}
+
+func (p *pageBuilder) precedes(a, b *durablepb.Item) bool {
+	if p.Reverse {
+		a, b = b, a
+	}
+	return bytes.Compare(a.Key, b.Key) < 0
+}
+
+// readThrough returns a page of the store as a layer modifies it. It scans each part of the layer only
+// after it has read that part of the store. A nil store is empty.
+func readThrough(ctx context.Context, scan func(shardstate.ItemRange) iter.Seq[*durablepb.Item], store Store, r shardstate.ItemRange) ([]*durablepb.Item, error) {
+	page := pageBuilder{ItemRange: r}
+	if r.Single() {
+		for range scan(r) {
+			store = nil
+		}
+	}
+	for more := true; more && !page.full(); r.Limit = max(r.Limit, min(2*r.Limit, MaxPageItems)) { // many items may be hidden
+		var lower []*durablepb.Item
+		if store != nil && (r.To == nil || bytes.Compare(r.From, r.To) < 0) {
+			var err error
+			if lower, err = store.Items(ctx, r); err != nil {
+				return nil, err
+			}
+		}
+		covered := r
+		if more = r.Full(len(lower), sizeOf(lower)); more {
+			covered, r = split(r, lower[len(lower)-1].Key)
+		}
+		page.merge(scan(covered), lower)
+	}
+	return page.items, nil
+}
+
+// split divides a range after a key, in its direction.
+func split(r shardstate.ItemRange, key []byte) (head, rest shardstate.ItemRange) {
+	if head, rest = r, r; r.Reverse {
+		head.From, rest.To = key, append([]byte{}, key...) // never nil
+	} else {
+		head.To = shardstate.KeyAfter(key)
+		rest.From = head.To
+	}
+	return head, rest
+}
+
+func sizeOf(list []*durablepb.Item) (size int) {
+	for _, item := range list {
+		size += shardstate.ItemSize(item)
+	}
+	return size
+}
