@@ -25,6 +25,7 @@ type Config struct {
 	// memory.
 	Store store.Store
 	// Cache is how many bytes of recently used entries stay in memory with a Store. Zero: 64 MiB.
+	// Entries above 256 KiB are not cached.
 	Cache int
 	// Replicas is the replication factor, from 1 to 7. A ring with fewer nodes stores each key on all of
 	// them. It must be the same on all nodes and must never change. No zone holds more than Replicas/zones

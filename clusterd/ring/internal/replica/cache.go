@@ -31,6 +31,10 @@ const (
 	stampBytes   = 80
 )
 
+// maxCachedEntry keeps a pass over a few large entries from filling the cache. The store caches them too,
+// and reading one from there costs little compared with sending it.
+const maxCachedEntry = 256 << 10
+
 func (c *cache) put(pos string, e *ringpb.Entry) {
 	size := 2*len(pos) + len(e.Value) + rowBytes + stampBytes*len(e.History)
 	for _, t := range e.Tombstones {
@@ -42,7 +46,7 @@ func (c *cache) put(pos string, e *ringpb.Entry) {
 			size += len(w.Value) + versionBytes
 		}
 	}
-	if size > c.limit/8 {
+	if size > min(c.limit/8, maxCachedEntry) {
 		c.drop(pos)
 		return
 	}

@@ -59,14 +59,22 @@ func (m *Machine) planMutation(r *keyRange, e *ringpb.Entry) (changes []Record, 
 		}
 		changes = append(changes, Record{Position: PositionOf(header), Entry: header, old: old})
 	}
-	now := time.Unix(0, min(m.wall(), writeTime(e))) // one clock that is ahead must not expire cells
-	rewritten := 0
+	// All rows are loaded before any is merged, because the task starts again after each read.
+	first, rewritten := len(changes), 0
 	for _, part := range e.Rows {
 		pos := Position(e.Table, e.Partition, part.Key)
 		old := r.rows.get(pos)
-		if m.mustLoad() {
-			continue // only to request the other rows in the same read
+		if rewritten += ValueBytes(old); rewritten > maxRewritten && !m.mustLoad() {
+			return nil, errRewritesTooMuch
 		}
+		changes = append(changes, Record{Position: pos, old: old})
+	}
+	if m.mustLoad() {
+		return nil, nil
+	}
+	now := time.Unix(0, min(m.wall(), writeTime(e))) // one clock that is ahead must not expire cells
+	for i, part := range e.Rows {
+		old := changes[first+i].old
 		like := &ringpb.Entry{Table: e.Table, Partition: e.Partition, Key: part.Key, Time: writeTime(e), Node: e.Node}
 		row := decodeRow(part.Value)
 		if old != nil {
@@ -76,10 +84,7 @@ func (m *Machine) planMutation(r *keyRange, e *ringpb.Entry) (changes []Record, 
 		if len(merged.Value) > MaxValue && grows(old, merged) {
 			return nil, fmt.Errorf("the row %.20q would have %d bytes, the limit is %d", part.Key, len(merged.Value), MaxValue)
 		}
-		if rewritten += ValueBytes(old); rewritten > maxRewritten {
-			return nil, errRewritesTooMuch
-		}
-		changes = append(changes, Record{Position: pos, Entry: merged, old: old})
+		changes[first+i].Entry = merged
 	}
 	return slices.DeleteFunc(changes, func(rec Record) bool { return sumOf(rec.old) == sumOf(rec.Entry) }), nil
 }
