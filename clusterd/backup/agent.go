@@ -28,5 +28,6 @@ func StartAgent(node *clusterd.Node, stores map[string]func() (store.Snapshot, e
 }
 
 // Stream writes a backup of the whole cluster to w, for [Save] to read. It writes at least every 30
-// seconds, so the reader can use an idle timeout. If the backup fails, Save gets the same error.
+// seconds, so the reader can use an idle timeout. If the backup fails, Save gets the same error. The
+// nodes abandon the backup if a write to w blocks for more than ten minutes.
 func (a *Agent) Stream(ctx context.Context, w io.Writer) error { return a.agent.Write(ctx, w) }

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 )
@@ -35,7 +35,7 @@ type Set struct {
 // Open opens and verifies backup files, or the directories of stopped nodes, without changing them.
 // Replicated data is restored node by node, so its set has exactly one path.
 //
-// If progress is not nil, it is called while the ranges of a ring are verified.
+// If progress is not nil, it is called while the shards of entities or the ranges of a ring are verified.
 func Open(ctx context.Context, paths []string, progress func(done, all int)) (*Set, error) {
 	s := new(Set)
 	err := s.openFiles(paths)
@@ -47,7 +47,7 @@ func Open(ctx context.Context, paths []string, progress func(done, all int)) (*S
 	case s.service == Replicated:
 		err = s.planReplicated()
 	default:
-		err = s.planDurable()
+		err = s.planDurable(ctx, progress)
 	}
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
@@ -95,11 +95,11 @@ func serviceOf(s store.Store) Service {
 	return Durable
 }
 
-func (s *Set) planDurable() error {
-	uncertain, err := durable.UncertainShards(s.files)
+func (s *Set) planDurable(ctx context.Context, progress func(done, all int)) error {
+	uncertain, err := layout.Verify(ctx, s.files, progress)
 	s.addLoss("the last changes may be missing: %d shards have backups from too few nodes", uncertain)
 	s.fill = func(ctx context.Context, into []store.Store, progress func(done, all int)) error {
-		return durable.Restore(ctx, into, s.files, progress)
+		return layout.Restore(ctx, into, s.files, progress)
 	}
 	return err
 }

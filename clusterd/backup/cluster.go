@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/datadir"
@@ -162,6 +163,9 @@ func (c *Cluster) restoreStore(ctx context.Context, s *savedStore, union *tables
 		defer o.Progress(1, 1)
 		return fillStores(dirs[:1], o.Engine, func(into []store.Store) error { return union.Store(into[0]) })
 	}
+	if s.Kind == kindEntities {
+		return restoreEntities(ctx, c.paths(s), dirs, o)
+	}
 	if s.Kind.merged() {
 		set, err := Open(ctx, c.paths(s), nil)
 		if err != nil {
@@ -184,6 +188,16 @@ func (c *Cluster) restoreStore(ctx context.Context, s *savedStore, union *tables
 		o.Progress(i+1, len(s.Files))
 	}
 	return nil
+}
+
+// restoreEntities omits the pass in which [Open] verifies the files, because the restore checks what it reads.
+func restoreEntities(ctx context.Context, paths, dirs []string, o Options) error {
+	var set Set
+	defer set.Close()
+	if err := set.openFiles(paths); err != nil {
+		return invalidError{err}
+	}
+	return fillStores(dirs, o.Engine, func(into []store.Store) error { return layout.Restore(ctx, into, set.files, o.Progress) })
 }
 
 // opaqueFile is the name under which a snapshot in the program's own format is restored.

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -9,6 +10,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
 	"github.com/pando-go/pando/clusterd/store"
@@ -121,23 +123,29 @@ func (d *download) saveShare(into store.Store, part clusterbackup.Part) error {
 	if _, err := d.nextPart("the entities", part.Node); err != nil {
 		return err
 	}
-	const batchSize = 8 << 20
+	const batchSize, pairOverhead = 8 << 20, 128
 	var ops []store.Op
 	for size := 0; ; {
 		key, value, err := clusterbackup.ReadPair(&d.in)
 		if err == io.EOF {
-			return into.Apply(ops, true)
+			return applySorted(into, ops)
 		}
 		if err != nil {
 			return err
 		}
-		if ops, size = append(ops, store.Put(key, value)), size+len(key)+len(value); size >= batchSize {
-			if err := into.Apply(ops, true); err != nil {
+		if ops, size = append(ops, store.Put(key, value)), size+len(key)+len(value)+pairOverhead; size >= batchSize {
+			if err := applySorted(into, ops); err != nil {
 				return err
 			}
 			ops, size = nil, 0
 		}
 	}
+}
+
+// applySorted writes pairs in key order, for which boltstore fills its pages.
+func applySorted(into store.Store, puts []store.Op) error {
+	slices.SortStableFunc(puts, func(a, b store.Op) int { return bytes.Compare(a.Key, b.Key) })
+	return into.Apply(puts, true)
 }
 
 func (d *download) saveStore(part clusterbackup.Part, name string) error {

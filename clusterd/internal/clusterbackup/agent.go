@@ -26,7 +26,7 @@ const (
 	externalKey = "entities.external"
 )
 
-// maxSessions limits concurrent backups, each of which keeps old states in memory.
+// maxSessions limits concurrent backups, each of which keeps old states.
 const maxSessions = 4
 
 // Config configures an [Agent].

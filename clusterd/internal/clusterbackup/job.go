@@ -7,6 +7,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -22,13 +23,14 @@ const (
 	closeTimeout   = time.Second
 	startTimeout   = 30 * time.Second // for all attempts at a cut
 	stallTimeout   = time.Hour        // for a snapshot that produces no data
+	readerTimeout  = 10 * time.Minute // for a reader that accepts no data
 )
 
 // job coordinates one backup.
 type job struct {
 	agent   *Agent
 	session uint64
-	out     io.Writer
+	out     *watchedWriter
 	attempt uint64          // the latest attempt at a cut
 	opened  map[string]bool // the nodes that have a session
 	tasks   sync.WaitGroup
@@ -60,7 +62,7 @@ func (a *Agent) Preview(ctx context.Context) (Plan, error) {
 // newJob returns a job with its context, and a function that releases its resources on all nodes.
 func (a *Agent) newJob(ctx context.Context, w io.Writer) (_ context.Context, _ *job, finish func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	j := &job{agent: a, session: rand.Uint64(), out: w, opened: map[string]bool{}}
+	j := &job{agent: a, session: rand.Uint64(), out: &watchedWriter{to: w}, opened: map[string]bool{}}
 	return ctx, j, func() { cancel(); j.tasks.Wait() }
 }
 
@@ -134,12 +136,28 @@ func (j *job) holdSession(ctx context.Context, node string) {
 	for {
 		select {
 		case <-time.After(sessionTimeout / 4):
-			_, _ = j.ask(ctx, node, request{Op: opRenew}, openTimeout)
+			if !j.out.stalled.Load() {
+				_, _ = j.ask(ctx, node, request{Op: opRenew}, openTimeout)
+			}
 		case <-ctx.Done():
 			_, _ = j.ask(context.WithoutCancel(ctx), node, request{Op: opClose}, closeTimeout)
 			return
 		}
 	}
+}
+
+// watchedWriter notes when a write blocks. The sessions then expire, because their views keep
+// overwritten data on the disks, or new data in memory.
+type watchedWriter struct {
+	to      io.Writer
+	stalled atomic.Bool
+}
+
+// Write implements io.Writer.
+func (w *watchedWriter) Write(b []byte) (int, error) {
+	defer w.stalled.Store(false)
+	defer time.AfterFunc(readerTimeout, func() { w.stalled.Store(true) }).Stop()
+	return w.to.Write(b)
 }
 
 var errNoAgent = errors.New("it runs no admin service or backup agent")

@@ -82,12 +82,21 @@ func (s *session) cut(req cut.Request) (frame, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if req.Round == cut.Pause && reply.Refusal == "" {
-		clear(s.frozen) // the earlier attempts have failed
+		s.releaseFrozen() // the earlier attempts have failed
 	}
 	if frozen != nil {
 		s.frozen[req.Attempt] = frozen
+		context.AfterFunc(s.ctx, frozen.Release)
 	}
 	return encodeValue(cutReply{reply, frozen}), err
+}
+
+// releaseFrozen discards the shares that are not being read. Callers hold mu.
+func (s *session) releaseFrozen() {
+	for _, frozen := range s.frozen {
+		frozen.Release()
+	}
+	clear(s.frozen)
 }
 
 // read returns the next frame of the current part. Between parts, it first starts write.
@@ -118,18 +127,14 @@ func (s *session) read(write func(partWriter) error) (frame, error) {
 func (s *session) writeShare(w partWriter, attempt uint64) error {
 	s.mu.Lock()
 	frozen := s.frozen[attempt]
-	clear(s.frozen)
+	delete(s.frozen, attempt)
+	s.releaseFrozen()
 	s.mu.Unlock()
 	if frozen == nil {
 		return errNoSession
 	}
 	return w.writePart(Header{Size: frozen.Bytes}, func(w io.Writer) error {
-		for key, value := range frozen.Pairs {
-			if err := writePair(w, key, value); err != nil {
-				return err
-			}
-		}
-		return nil
+		return frozen.Export(func(key, value []byte) error { return writePair(w, key, value) })
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 
 	bolt "go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
@@ -156,6 +157,7 @@ func (s *Snapshot) Close() error { return s.release() }
 type Copy struct {
 	db     *bolt.DB
 	copied bool
+	mapped atomic.Int64 // the bytes read since the pages were last released
 }
 
 var _ store.Store = (*Copy)(nil)
@@ -211,7 +213,17 @@ func (c *Copy) Apply([]store.Op, bool) error {
 
 // Range implements store.Store.
 func (c *Copy) Range(from, to []byte, f func(key, value []byte) error) error {
-	return catchDamage(func() error { return rangeOf(c.db, from, to, f) })
+	const maxMapped = 16 << 20
+	if c.mapped.Load() > maxMapped { // otherwise the whole file ends up in the process's resident memory
+		c.mapped.Store(0)
+		releasePages(c.db)
+	}
+	return catchDamage(func() error {
+		return rangeOf(c.db, from, to, func(key, value []byte) error {
+			c.mapped.Add(int64(len(key) + len(value)))
+			return f(key, value)
+		})
+	})
 }
 
 // Close implements store.Store.

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"sync/atomic"
 	"syscall"
 
@@ -214,6 +215,9 @@ func batchTx(ops []store.Op) func(*bolt.Tx) error {
 // applyOps returns the bytes of the values that ops put, less those that they delete.
 func applyOps(tx *bolt.Tx, ops []store.Op) (growth int, err error) {
 	b := tx.Bucket(dataBucket)
+	if isBulkLoad(ops) {
+		b.FillPercent = 0.9 // by default, sequential keys leave all pages half empty
+	}
 	for _, op := range ops {
 		n, err := applyOp(b, op)
 		if err != nil {
@@ -222,6 +226,13 @@ func applyOps(tx *bolt.Tx, ops []store.Op) (growth int, err error) {
 		growth += n
 	}
 	return growth, nil
+}
+
+// isBulkLoad reports whether a batch consists of many puts in key order, as in a backup or a transfer.
+func isBulkLoad(ops []store.Op) bool {
+	const minPuts = 256
+	return len(ops) >= minPuts && !slices.ContainsFunc(ops, func(op store.Op) bool { return op.To != nil }) &&
+		slices.IsSortedFunc(ops, func(a, b store.Op) int { return bytes.Compare(a.Key, b.Key) })
 }
 
 func applyOp(b *bolt.Bucket, op store.Op) (growth int, err error) {

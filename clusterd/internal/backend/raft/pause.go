@@ -8,6 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/clusterbackup/cut"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // pause holds back this node's proposals while a backup captures all shards. See package cut.
@@ -46,6 +47,9 @@ func (dr *Driver) HostedShards() int {
 func (dr *Driver) Cut(ctx context.Context, req cut.Request) (cut.Reply, *cut.Frozen, error) {
 	done := make(chan cutResult, 1)
 	dr.put(cutRequest{req, done})
+	if req.Round == cut.Freeze { // its reply is immediate, and the caller must release the share
+		ctx = context.WithoutCancel(ctx)
+	}
 	select {
 	case r := <-done:
 		return r.reply, r.frozen, nil
@@ -101,20 +105,27 @@ func (dr *Driver) positions(now time.Time) (list []cut.Position) {
 	return list
 }
 
-// freeze captures shards in parallel, because all writes of this node wait for it.
+// freeze opens views of the shards in rows. It captures the others in parallel, because all writes of
+// this node wait for it.
 func (dr *Driver) freeze(positions []cut.Position) *cut.Frozen {
 	id := dr.bootstrap.identity
 	f := &cut.Frozen{Store: id.GetId(), Protocol: max(dr.protocol.Load(), dr.membership.finalized)}
 	shards := make([]layout.FrozenShard, len(positions))
 	var freezing sync.WaitGroup
 	for i, p := range positions {
-		l := &dr.locals[p.Shard]
+		l, view := &dr.locals[p.Shard], dr.openView(uint32(p.Shard))
+		shards[i] = layout.FrozenShard{Shard: uint32(p.Shard), Term: l.role.Term, Index: l.applied, Rows: view}
+		if view != nil {
+			f.Bytes, f.Protocol = f.Bytes+view.Bytes(), max(f.Protocol, typed.Protocol4)
+			continue
+		}
 		f.Bytes += int64(l.size)
-		freezing.Go(func() {
-			shards[i] = layout.FrozenShard{Shard: uint32(p.Shard), Term: l.role.Term, Index: l.applied, State: l.replica.Load().Freeze()}
-		})
+		freezing.Go(func() { shards[i].State = l.replica.Load().Freeze() })
 	}
 	freezing.Wait()
-	f.Pairs, f.Paused = layout.Export(id, f.Protocol, shards), time.Since(dr.pause.since)
+	share := &backupShare{identity: id, protocol: f.Protocol, faults: &dr.damage, shards: shards}
+	released, release := context.WithCancel(context.Background())
+	dr.background.Go(func() { share.closeAfter(released, dr.quit) })
+	f.Export, f.Release, f.Paused = share.export, release, time.Since(dr.pause.since)
 	return f
 }

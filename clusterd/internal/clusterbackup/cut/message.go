@@ -1,7 +1,6 @@
 package cut
 
 import (
-	"iter"
 	"time"
 )
 
@@ -46,8 +45,10 @@ type Frozen struct {
 	Bytes    int64         // their approximate size
 	Paused   time.Duration // how long the host held back proposals
 
-	// Pairs yields the states as the keys and values of a store. It can be used once.
-	Pairs iter.Seq2[[]byte, []byte] `json:"-"`
+	// Export calls put with the states as the keys and values of a store. It can be used once.
+	Export func(put func(key, value []byte) error) error `json:"-"`
+	// Release must be called when the share is no longer needed. Any goroutine may call it, also repeatedly.
+	Release func() `json:"-"`
 }
 
 // PauseLimit returns the longest pause in a cluster whose leases last for the given time. It exceeds

@@ -59,7 +59,7 @@ func Copy(ctx context.Context, cfg Config) (Report, error) {
 		return Report{}, err
 	}
 	defer pool.Close()
-	to, err := pgstore.BeginImport(ctx, pool, pgstore.Config{Schema: cfg.Schema, Cluster: cfg.Cluster, Shards: from.Count, Protocol: from.protocol})
+	to, err := pgstore.BeginImport(ctx, pool, pgstore.Config{Schema: cfg.Schema, Cluster: cfg.Cluster, Shards: from.Count, Protocol: from.Protocol})
 	if err != nil {
 		return Report{}, err
 	}
@@ -80,22 +80,11 @@ func copyShards(ctx context.Context, from source, to *pgstore.Import, progress f
 		MissingOffsets: map[string]int{}, LeftKinds: map[string]int{}, LeftStores: from.others,
 	}
 	for shard := range from.Count {
-		s, err := from.Read(shard)
-		if err != nil {
-			return r, fmt.Errorf("read shard %d: %w", shard, err)
-		}
-		r.removeUntyped(s)
-		if err := to.Shard(ctx, shard, s); err != nil {
+		c := shardCopy{to: to, report: &r, shard: shard}
+		if err := c.run(ctx, from); err != nil {
 			return r, err
 		}
-		missing, err := to.MissingOffsets(ctx, shard, s.FeedState)
-		if err != nil {
-			return r, err
-		}
-		for _, name := range missing {
-			r.MissingOffsets[name]++
-		}
-		if r.count(s, to.Rows); progress != nil {
+		if r.setTotals(to.Rows); progress != nil {
 			progress(shard+1, from.Count)
 		}
 	}

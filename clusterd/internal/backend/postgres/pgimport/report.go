@@ -18,6 +18,7 @@ type Report struct {
 	UncertainShards int `json:"uncertain_shards,omitempty"`
 
 	States      int      `json:"states"`
+	Items       int      `json:"map_items"`
 	Timers      int      `json:"timers"`
 	Tasks       int      `json:"tasks"`
 	Sends       int      `json:"sends"`
@@ -62,16 +63,23 @@ func (r *Report) removeUntyped(s *durablepb.Shard) {
 
 func isParked(m *durablepb.Send) bool { return shardstate.Key{Kind: m.Kind, ID: m.Id}.IsParked() }
 
-// count adds a shard. total has the rows of all shards so far.
-func (r *Report) count(s *durablepb.Shard, total pgstore.RowCounts) {
-	for _, kind := range s.Kinds {
+func (r *Report) countTasks(kinds []*durablepb.Kind) {
+	for _, kind := range kinds {
 		for _, e := range kind.Entities {
 			r.Tasks += countFunc(e.Timers, func(t *durablepb.Timer) bool { return strings.HasPrefix(t.Name, shardstate.TaskPrefix) })
 		}
 	}
-	r.Parked += countFunc(s.Sends, isParked)
-	r.States, r.Timers, r.Sends = total.Entities, total.Timers-r.Tasks, total.Outbox-r.Parked
+}
+
+// setTotals takes the rows of all shards so far, which include the tasks and parked sends.
+func (r *Report) setTotals(total pgstore.RowCounts) {
+	r.States, r.Items, r.Timers, r.Sends = total.Entities, total.Items, total.Timers-r.Tasks, total.Outbox-r.Parked
 	r.Keys, r.RequestIDs, r.History, r.Feed = total.Keys, total.Calls, total.History, total.Feed
+}
+
+func (r *Report) countResident(s *durablepb.Shard) {
+	r.countTasks(s.Kinds)
+	r.Parked += countFunc(s.Sends, isParked)
 	for _, cursor := range s.FeedState.GetCursors() {
 		if i, found := slices.BinarySearch(r.Projections, cursor.Name); !found && cursor.Mode != durablepb.Cursor_DROPPED {
 			r.Projections = slices.Insert(r.Projections, i, cursor.Name)

@@ -20,8 +20,6 @@ type source struct {
 	layout.Shards
 	stores []store.Store
 	others []string // the stores of other services
-
-	protocol uint32 // the newest version that one of the stores has finalized
 }
 
 func (s *source) open(ctx context.Context, paths []string) (err error) {
@@ -43,17 +41,8 @@ func (s *source) open(ctx context.Context, paths []string) (err error) {
 	if len(s.stores) == 0 {
 		return errors.New("the sources have no store with entities")
 	}
-	if s.Shards, err = layout.OpenShards(s.stores); err != nil {
-		return err
-	}
-	for _, opened := range s.stores {
-		version, err := layout.ProtocolOf(opened)
-		if err != nil {
-			return err
-		}
-		s.protocol = max(s.protocol, version)
-	}
-	return nil
+	s.Shards, err = layout.OpenShards(ctx, s.stores)
+	return err
 }
 
 // addNode adds a backup file, or all stores in or below a directory.

@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // Import fills an unused schema in one transaction, so nodes see all of its data or none. It holds the
@@ -21,17 +22,37 @@ type Import struct {
 	// Repeated is true if the schema is registered but has never served, as after an earlier import. Then
 	// nothing is written, and the data is only compared.
 	Repeated bool
-	// Rows counts what was passed to Shard.
+	// Rows counts what was passed to Shard and Add.
 	Rows RowCounts
 
-	db *DB
+	db       *DB
+	protocol uint32
 	// These describe the table of a [Sink], which may belong to another user.
 	hasOffsets, mayReadOffsets bool
 }
 
 // RowCounts has the number of rows of the tables that hold an application's data. An import writes no
-// erasures.
-type RowCounts struct{ Entities, Timers, Outbox, Calls, Keys, Feed, History, Erasures int }
+// erasures or dropped maps.
+type RowCounts struct{ Entities, Timers, Outbox, Calls, Keys, Feed, History, Erasures, Maps, Items, DroppedMaps int }
+
+// Part is a portion of the data that a shard loads on demand. Its feed, histories and items are
+// consecutive.
+type Part struct {
+	Kinds         []*durablepb.Kind
+	Keys          []*durablepb.Receipt
+	Feed, History []*durablepb.FeedEntry
+	Maps          []MapItems
+}
+
+// MapItems holds items of one map, in key order.
+type MapItems struct {
+	ID    []byte
+	Items []*durablepb.Item
+}
+
+func partOf(s *durablepb.Shard) Part {
+	return Part{Kinds: s.Kinds, Keys: s.Ledger.GetKeys(), Feed: s.Feed, History: s.History}
+}
 
 const usedSchemaAdvice = "choose another schema; or, if you do not need its entities, stop its nodes and truncate all its tables " +
 	"except migrations and projection_offsets (see docs/entities/postgres.md)"
@@ -52,7 +73,7 @@ func BeginImport(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*Import, 
 	if err != nil {
 		return nil, explain(err)
 	}
-	im := &Import{db: db}
+	im := &Import{db: db, protocol: cfg.Protocol}
 	register := func(ctx context.Context, tx pgx.Tx) error { return db.register(ctx, tx, cfg) }
 	for _, step := range []func(context.Context, pgx.Tx) error{setImportTimeouts, db.checkServer, db.migrate, db.checkPrivileges, im.checkUnused, im.findOffsets, register, setImportTimeouts} {
 		if err := step(ctx, db.outer); err != nil {
@@ -102,13 +123,25 @@ func (im *Import) checkEmpty(ctx context.Context, tx pgx.Tx) error {
 // Shard stores a snapshot that has only typed entities, and reads it back as a node would. It may reorder
 // the snapshot's lists.
 func (im *Import) Shard(ctx context.Context, shard int, s *durablepb.Shard) error {
-	im.Rows.add(s)
+	im.Rows.add(partOf(s))
+	im.Rows.Outbox += len(s.Sends)
+	im.Rows.Calls += len(s.Ledger.GetSessions())
+	return copyData(ctx, im, shard, s, im.db.writeSnapshot, im.db.verifySnapshot)
+}
+
+// Add is like [Import.Shard] for further data of a shard that has been passed to it.
+func (im *Import) Add(ctx context.Context, shard int, p Part) error {
+	im.Rows.add(p)
+	return copyData(ctx, im, shard, p, im.db.writePart, im.db.verifyPart)
+}
+
+func copyData[T any](ctx context.Context, im *Import, shard int, data T, write, verify func(context.Context, int, T) error) error {
 	if !im.Repeated {
-		if err := im.db.writeSnapshot(ctx, shard, s); err != nil {
+		if err := write(ctx, shard, data); err != nil {
 			return fmt.Errorf("write shard %d: %w", shard, err)
 		}
 	}
-	if err := im.db.verifySnapshot(ctx, shard, s); err != nil {
+	if err := verify(ctx, shard, data); err != nil {
 		return im.explainMismatch(fmt.Errorf("verify shard %d: %w", shard, err))
 	}
 	return nil
@@ -149,22 +182,24 @@ func (im *Import) explainMismatch(err error) error {
 	return err
 }
 
-func (c *RowCounts) add(s *durablepb.Shard) {
-	for _, kind := range s.Kinds {
+func (c *RowCounts) add(p Part) {
+	for _, kind := range p.Kinds {
 		for _, e := range kind.Entities {
+			c.Maps += len(e.Maps)
 			if c.Timers += len(e.Timers); len(e.State) > 0 && !entities.IsBookkeeping(kind.Name) {
 				c.Entities++
 			}
 		}
 	}
-	c.Outbox += len(s.Sends)
-	c.Calls += len(s.Ledger.GetSessions())
-	c.Keys += len(s.Ledger.GetKeys())
-	c.Feed += len(s.Feed)
-	c.History += len(s.History)
+	for _, m := range p.Maps {
+		c.Items += len(m.Items)
+	}
+	c.Keys += len(p.Keys)
+	c.Feed += len(p.Feed)
+	c.History += len(p.History)
 }
 
-// VerifyCounts checks that the tables have no rows beyond those that Shard has verified.
+// VerifyCounts checks that the tables have no rows beyond those that have been verified.
 func (im *Import) VerifyCounts(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Minute)
 	defer cancel()
@@ -176,6 +211,10 @@ func (im *Import) VerifyCounts(ctx context.Context) error {
 		(SELECT count(*) FROM pando.outbox), (SELECT count(*) FROM pando.calls), (SELECT count(*) FROM pando.idempotency_keys),
 		(SELECT count(*) FROM pando.feed), (SELECT count(*) FROM pando.history), (SELECT count(*) FROM pando.erasures)`, im.db.schema)).
 		Scan(&got.Entities, &got.Timers, &got.Outbox, &got.Calls, &got.Keys, &got.Feed, &got.History, &got.Erasures)
+	if err == nil && im.protocol >= typed.Protocol4 {
+		err = im.db.outer.QueryRow(ctx, qualify(`SELECT (SELECT count(*) FROM pando.maps), (SELECT count(*) FROM pando.items),
+			(SELECT count(*) FROM pando.dropped_maps)`, im.db.schema)).Scan(&got.Maps, &got.Items, &got.DroppedMaps)
+	}
 	if err == nil && got != im.Rows {
 		return im.explainMismatch(fmt.Errorf("%w: it has the rows %+v, want %+v", errMismatch, got, im.Rows))
 	}

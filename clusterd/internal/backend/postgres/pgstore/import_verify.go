@@ -36,14 +36,18 @@ func (db *DB) verifySnapshot(ctx context.Context, shard int, want *durablepb.Sha
 	if err != nil {
 		return err
 	}
-	got := states[shard]
+	return cmp.Or(verifyMetadata(states[shard], want), db.verifyPart(ctx, shard, partOf(want)))
+}
+
+func (db *DB) verifyPart(ctx context.Context, shard int, want Part) error {
+	feed := feedReader{db: db, shard: shard}
 	return cmp.Or(
-		verifyMetadata(got, want),
 		db.verifyEntities(ctx, want.Kinds),
-		db.verifyKeys(ctx, want.Ledger.GetKeys()),
+		db.verifyKeys(ctx, want.Keys),
 		db.verifyShardColumns(ctx, shard, want),
-		verifyFeed(ctx, got.FeedReader(), want.Feed),
-		verifyHistories(ctx, got.FeedReader(), want.History),
+		verifyFeed(ctx, feed, want.Feed),
+		verifyHistories(ctx, feed, want.History),
+		db.verifyItems(ctx, want.Maps),
 	)
 }
 
@@ -101,7 +105,8 @@ func (db *DB) verifyEntities(ctx context.Context, kinds []*durablepb.Kind) error
 	for _, kind := range kinds {
 		key := func(e *durablepb.Entity) shardstate.Key { return shardstate.Key{Kind: kind.Name, ID: e.Id} }
 		err := verifyByKey(ctx, kind.Entities, key, db.LoadEntities, func(got, want *durablepb.Entity) error {
-			if bytes.Equal(got.GetState(), want.State) && sameSet(got.GetTimers(), want.Timers, (*durablepb.Timer).GetName) {
+			if bytes.Equal(got.GetState(), want.State) && sameSet(got.GetTimers(), want.Timers, (*durablepb.Timer).GetName) &&
+				sameSet(got.GetMaps(), want.Maps, (*durablepb.MapInfo).GetName) {
 				return nil
 			}
 			return fmt.Errorf("%w in %s %q", errMismatch, typed.DeclaredName(kind.Name), want.Id)
@@ -123,16 +128,34 @@ func (db *DB) verifyKeys(ctx context.Context, keys []*durablepb.Receipt) error {
 	})
 }
 
+func (db *DB) verifyItems(ctx context.Context, all []MapItems) error {
+	var keys []shardstate.ItemRange
+	var want []*durablepb.Item
+	for _, m := range all {
+		for _, item := range m.Items {
+			keys, want = append(keys, shardstate.ItemRange{Map: m.ID, From: item.Key}), append(want, item)
+		}
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	pages, err := db.LoadItems(ctx, 0, keys)
+	same := func(page []*durablepb.Item, w *durablepb.Item) bool {
+		return len(page) == 1 && bytes.Equal(page[0].Value, w.Value)
+	}
+	return cmp.Or(err, expect(slices.EqualFunc(pages, want, same), "the items of a map"))
+}
+
 // verifyShardColumns checks the shard of the rows that were loaded by entity. A row in the wrong shard
 // loads correctly, but the state is not listed, or the timer does not fire.
-func (db *DB) verifyShardColumns(ctx context.Context, shard int, want *durablepb.Shard) error {
+func (db *DB) verifyShardColumns(ctx context.Context, shard int, want Part) error {
 	keys := map[shardstate.Key]bool{}
 	for _, kind := range want.Kinds {
 		for _, e := range kind.Entities {
 			keys[shardstate.Key{Kind: kind.Name, ID: e.Id}] = true
 		}
 	}
-	for _, r := range want.Ledger.GetKeys() {
+	for _, r := range want.Keys {
 		keys[shardstate.Key{Kind: r.Target.Kind, ID: r.Target.Id}] = true
 	}
 	const keysPerQuery = 4096
@@ -193,8 +216,8 @@ func verifyHistories(ctx context.Context, r shardstate.FeedReader, want []*durab
 func verifyPages(what string, want []*durablepb.FeedEntry, pageFrom func(first *durablepb.FeedEntry) (shardstate.FeedPage, error)) error {
 	for len(want) > 0 {
 		page, err := pageFrom(want[0])
-		n := min(len(page.Entries), len(want))
-		if err := cmp.Or(err, expect(n > 0 && slices.EqualFunc(page.Entries, want[:n], sameEntry), what)); err != nil {
+		n := min(len(page.Entries), len(want)) // the page may extend into the next part
+		if err := cmp.Or(err, expect(n > 0 && slices.EqualFunc(page.Entries[:n], want[:n], sameEntry), what)); err != nil {
 			return err
 		}
 		want = want[n:]

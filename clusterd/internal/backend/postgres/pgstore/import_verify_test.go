@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // fullSnapshot has a value for every column that an import writes.
@@ -20,6 +21,7 @@ func fullSnapshot() *durablepb.Shard {
 		Kinds: []*durablepb.Kind{{Name: kind, Entities: []*durablepb.Entity{
 			{Id: "json", State: joinState(2, []byte("{}"))},
 			{Id: "binary", State: joinState(2, data)},
+			{Id: "mapped", Maps: []*durablepb.MapInfo{{Name: "m", Id: importedMap, Count: 3, Bytes: 9, HighestKey: []byte("b")}}},
 			{Id: "stateless", Timers: []*durablepb.Timer{{Name: "t", Due: 50, Run: 2, Seq: 4, Type: "m", Data: data}}},
 		}}},
 		Sent:  9,
@@ -44,6 +46,12 @@ func fullSnapshot() *durablepb.Shard {
 	}
 }
 
+var importedMap = []byte("0123456789abcdef")
+
+func importedItems() Part {
+	return Part{Maps: []MapItems{{importedMap, []*durablepb.Item{{}, {Key: []byte("a"), Value: []byte("{}")}, {Key: []byte("b"), Value: []byte("data")}}}}}
+}
+
 // columnChanges returns statements that each change one column of the imported data. It reads the
 // catalog, so that a new column is covered too.
 func columnChanges(t *testing.T, tx pgx.Tx) (changes []string) {
@@ -51,7 +59,7 @@ func columnChanges(t *testing.T, tx pgx.Tx) (changes []string) {
 	var table, column, sqlType string
 	must(pgx.ForEachRow(must(tx.Query(t.Context(), `SELECT table_name::text, column_name::text, data_type::text FROM information_schema.columns
 		WHERE table_schema = 'pando' AND is_generated = 'NEVER' AND (table_name <> 'shards' OR column_name = 'run')
-			AND table_name NOT IN ('migrations', 'cluster', 'commits', 'erasures', 'projection_offsets', 'join_secret', 'bookkeeping') ORDER BY 1, 2`)),
+			AND table_name NOT IN ('migrations', 'cluster', 'commits', 'erasures', 'projection_offsets', 'join_secret', 'bookkeeping', 'dropped_maps') ORDER BY 1, 2`)),
 		[]any{&table, &column, &sqlType}, func() error {
 			if byType[sqlType] == nil {
 				return fmt.Errorf("cannot change %s.%s of type %s", table, column, sqlType)
@@ -69,12 +77,14 @@ func columnChanges(t *testing.T, tx pgx.Tx) (changes []string) {
 
 func TestSystemImportVerifiesEveryColumn(t *testing.T) {
 	ctx := t.Context()
-	im := must(BeginImport(ctx, newPool(t), Config{Shards: 1}))
+	im := must(BeginImport(ctx, newPool(t), Config{Shards: 1, Protocol: typed.Protocol4}))
 	defer im.Close()
-	if err := im.Shard(ctx, 0, fullSnapshot()); err != nil {
+	if err := cmp.Or(im.Shard(ctx, 0, fullSnapshot()), im.Add(ctx, 0, importedItems())); err != nil {
 		t.Fatal(err)
 	}
-	verify := func() error { return cmp.Or(im.db.verifySnapshot(ctx, 0, fullSnapshot()), im.VerifyCounts(ctx)) }
+	verify := func() error {
+		return cmp.Or(im.db.verifySnapshot(ctx, 0, fullSnapshot()), im.db.verifyPart(ctx, 0, importedItems()), im.VerifyCounts(ctx))
+	}
 	tx := im.db.outer
 	must(tx.Exec(ctx, `SAVEPOINT intact`))
 	for _, change := range append(columnChanges(t, tx),
@@ -88,6 +98,8 @@ func TestSystemImportVerifiesEveryColumn(t *testing.T) {
 		`UPDATE pando.marks SET value = value + 1 WHERE name = 'sent'`,
 		`UPDATE pando.marks SET value = value - 1 WHERE name = 'sent'`,
 		`UPDATE pando.marks SET value = value - 1 WHERE name = 'floor'`,
+		`INSERT INTO pando.dropped_maps SELECT map_id FROM pando.maps`,
+		`INSERT INTO pando.items SELECT map_id, 'stray', '1' FROM pando.maps`,
 		`INSERT INTO pando.erasures VALUES ('k', 'binary', 100)`,
 	) {
 		must(tx.Exec(ctx, change))

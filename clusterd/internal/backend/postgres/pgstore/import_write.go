@@ -29,10 +29,22 @@ var putRun = &write{"put_run", "run", `UPDATE pando.shards s SET run = r.run FRO
 func (db *DB) writeSnapshot(ctx context.Context, shard int, s *durablepb.Shard) error {
 	w := &snapshotWriter{db: db, shard: shard}
 	w.batch.add(putRun, shard, s.Run) // timers are identified by their runs, so those must not repeat
-	w.writeEntities(ctx, s.Kinds)
+	w.batch.addFeed(shard, []*durablepb.Command{{Feed: &durablepb.FeedChange{State: s.FeedState}}})
 	w.writeSends(ctx, s)
 	w.writeLedger(ctx, s.Ledger)
-	w.writeFeed(ctx, s)
+	return w.finish(ctx, partOf(s))
+}
+
+func (db *DB) writePart(ctx context.Context, shard int, p Part) error {
+	return (&snapshotWriter{db: db, shard: shard}).finish(ctx, p)
+}
+
+// finish writes a part, and whatever is in the batch already.
+func (w *snapshotWriter) finish(ctx context.Context, p Part) error {
+	w.writeEntities(ctx, p.Kinds)
+	w.writeKeys(ctx, p.Keys)
+	w.writeFeed(ctx, p)
+	w.writeItems(ctx, p.Maps)
 	w.flush(ctx)
 	return w.err
 }
@@ -57,6 +69,9 @@ func (w *snapshotWriter) writeEntities(ctx context.Context, kinds []*durablepb.K
 	for _, kind := range kinds {
 		for _, e := range kind.Entities {
 			change := &durablepb.Change{Kind: kind.Name, Id: e.Id, Replace: true, State: e.State, Timers: e.Timers}
+			for _, m := range e.Maps {
+				change.Maps = append(change.Maps, &durablepb.MapChange{Map: m})
+			}
 			w.batch.addEntities(w.shard, empty, []*durablepb.Command{{Changes: []*durablepb.Change{change}}})
 			w.added(ctx, e)
 		}
@@ -88,20 +103,31 @@ func (w *snapshotWriter) writeLedger(ctx context.Context, l *durablepb.Ledger) {
 		w.batch.add(putCall, w.shard, r.Session, r.Number, l.Time, r.Expiry, shardstate.Marshal(r.Outcome))
 		w.added(ctx, r)
 	}
-	for _, r := range l.GetKeys() {
+}
+
+func (w *snapshotWriter) writeKeys(ctx context.Context, keys []*durablepb.Receipt) {
+	for _, r := range keys {
 		w.batch.addKeys(w.shard, []*durablepb.Command{{Ledger: &durablepb.LedgerChange{Receipts: []*durablepb.Receipt{r}}}})
 		w.added(ctx, r)
 	}
 }
 
-func (w *snapshotWriter) writeFeed(ctx context.Context, s *durablepb.Shard) {
-	w.batch.addFeed(w.shard, []*durablepb.Command{{Feed: &durablepb.FeedChange{State: s.FeedState}}})
-	for _, e := range s.Feed {
+func (w *snapshotWriter) writeFeed(ctx context.Context, p Part) {
+	for _, e := range p.Feed {
 		w.batch.add(putFeedEntry, w.shard, e.Number, typed.DeclaredName(e.Kind), e.Id, e.Name, e.Time, e.Data)
 		w.added(ctx, e)
 	}
-	for _, e := range s.History {
+	for _, e := range p.History {
 		w.batch.addHistory(w.shard, shardstate.Key{Kind: e.Kind, ID: e.Id}, historyChange{added: []*durablepb.FeedEntry{e}})
 		w.added(ctx, e)
+	}
+}
+
+func (w *snapshotWriter) writeItems(ctx context.Context, all []MapItems) {
+	for _, m := range all {
+		for _, item := range m.Items {
+			w.batch.addItem(w.shard, m.ID, item)
+			w.added(ctx, item)
+		}
 	}
 }

@@ -1,9 +1,10 @@
 package layout
 
 import (
-	"iter"
+	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
@@ -13,43 +14,97 @@ import (
 type FrozenShard struct {
 	Shard       uint32
 	Term, Index uint64
-	State       *shardstate.Frozen
+	// Rows is set if the shard is in rows, and State otherwise.
+	Rows  *rows.View
+	State *shardstate.Frozen
 }
 
-// exportNode is the id of the imaginary node that is the only voter of all exported shards.
-const exportNode = 1
-
-// Export yields the keys and values of a store that holds the shards. The exports of all shards
-// together form one complete backup for [Restore]. The sequence can be used once, because it releases
-// each state after encoding it.
-func Export(id *Identity, protocol uint32, shards []FrozenShard) iter.Seq2[[]byte, []byte] {
-	head := []store.Op{ProtocolOp(protocol), store.Put(keyNode, nodeID(exportNode)), IdentityOp(id)}
-	group := GroupID(id)
-	return func(yield func(key, value []byte) bool) {
-		more := yieldPuts(head, yield)
-		for i := 0; more && i < len(shards); i++ {
-			more = yieldPuts(shards[i].ops(group), yield)
-			shards[i].State = nil
-		}
+// Close releases the shard's view. Any goroutine may call it, also repeatedly.
+func (f *FrozenShard) Close() {
+	if f.Rows != nil {
+		f.Rows.Close()
 	}
 }
 
-func (f FrozenShard) ops(group uint64) []store.Op {
-	state := storeformat.Marshal(nil, f.State.Message())
+const (
+	exportNode       = 1 // the id of the imaginary node that is the only voter of all exported shards
+	exportGeneration = 1
+	exportBatchBytes = 1 << 20
+)
+
+// batchFunc receives consecutive batches for a new store.
+type batchFunc func([]store.Op) error
+
+// ExportHead calls put with the keys and values that identify a backup. Together with the exports of all
+// shards they form a complete backup for [Restore].
+func ExportHead(id *Identity, protocol uint32, put func(key, value []byte) error) error {
+	return pairwise(put)(putsOf([]store.Op{ProtocolOp(protocol), store.Put(keyNode, nodeID(exportNode)), IdentityOp(id)}))
+}
+
+// Export calls put with the keys and values of a store that holds the shard.
+func (f *FrozenShard) Export(id *Identity, put func(key, value []byte) error) error {
+	return f.encode(GroupID(id), []uint64{exportNode}, pairwise(put))
+}
+
+func pairwise(put func(key, value []byte) error) batchFunc {
+	return func(ops []store.Op) (err error) {
+		for i := 0; err == nil && i < len(ops); i++ {
+			err = put(ops[i].Key, ops[i].Value)
+		}
+		return err
+	}
+}
+
+// encode emits a replica without a log, in the shard's current format.
+func (f *FrozenShard) encode(group uint64, voters []uint64, emit batchFunc) (err error) {
 	// Index 0 would mean that the store has no replica.
-	meta := multiraft.SnapshotMeta{Index: max(f.Index, 1), Term: f.Term, Voters: []uint64{exportNode}, Size: uint64(len(state))}
-	l := Layout{Current: map[uint32]SnapshotID{}}
-	return l.Ops(PutParts(nil, f.Shard, SnapshotID{Index: meta.Index, From: Received}, 0, state, false), multiraft.Write{
-		Shard: f.Shard, Group: group, Install: &meta, Hard: true, Term: meta.Term, Commit: meta.Index,
-	})
+	meta := multiraft.SnapshotMeta{Index: max(f.Index, 1), Term: f.Term, Voters: voters, Rows: f.Rows != nil}
+	if meta.Rows {
+		meta.Size, err = f.encodeRows(emit)
+	} else {
+		meta.Size, err = f.encodeState(SnapshotID{Index: meta.Index, From: Received}, emit)
+	}
+	if err != nil {
+		return err
+	}
+	return emit(installOps(f.Shard, group, meta))
 }
 
-// yieldPuts skips deletions, which a new store does not need.
-func yieldPuts(ops []store.Op, yield func(key, value []byte) bool) bool {
-	for _, op := range ops {
-		if op.To == nil && !yield(op.Key, op.Value) {
-			return false
+func (f *FrozenShard) encodeRows(emit batchFunc) (size uint64, _ error) {
+	stager := rows.NewStager(rows.Config{Shard: f.Shard, Generation: exportGeneration})
+	for !stager.Position().Done {
+		part, _, err := f.Rows.Read(stager.Position(), exportBatchBytes)
+		if err != nil {
+			return 0, err
+		}
+		ops, err := stager.Add(part)
+		if err != nil {
+			return 0, err
+		}
+		if err := emit(ops); err != nil {
+			return 0, err
 		}
 	}
-	return true
+	return stager.Position().Bytes, nil
+}
+
+func (f *FrozenShard) encodeState(id SnapshotID, emit batchFunc) (size uint64, _ error) {
+	for part := range slices.Chunk(storeformat.Marshal(nil, f.State.Message()), exportBatchBytes) {
+		if err := emit(PutParts(nil, f.Shard, id, size, part, false)); err != nil {
+			return 0, err
+		}
+		size += uint64(len(part))
+	}
+	return size, nil
+}
+
+// installOps makes the encoded data of a shard its replica.
+func installOps(shard uint32, group uint64, meta multiraft.SnapshotMeta) []store.Op {
+	l := Layout{Current: map[uint32]SnapshotID{}, Staged: map[uint32]uint64{shard: exportGeneration}}
+	return putsOf(l.Ops(nil, multiraft.Write{Shard: shard, Group: group, Install: &meta, Hard: true, Term: meta.Term, Commit: meta.Index}))
+}
+
+// putsOf removes the deletions, which a new store does not need.
+func putsOf(ops []store.Op) []store.Op {
+	return slices.DeleteFunc(ops, func(op store.Op) bool { return op.To != nil })
 }

@@ -71,3 +71,8 @@ func TestUncertainBesideAnOpenChange(t *testing.T) {
 		})
 	}
 }
+
+// writeShard writes a replica that has a snapshot and no log.
+func writeShard(s store.Store, shard uint32, group uint64, meta multiraft.SnapshotMeta, state []byte) error {
+	return writeNow(s, PutParts(installOps(shard, group, meta), shard, SnapshotID{Index: meta.Index, From: Received}, 0, state, false)...)
+}
