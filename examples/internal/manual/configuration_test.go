@@ -35,7 +35,7 @@ func TestConfigurationNamesEveryField(t *testing.T) {
 	for name, file := range map[string]string{
 		"clusterd.Config": "clusterd/config.go", "durable.Config": "clusterd/sharding/durable/config.go", "remote.Config": "remote/config.go",
 		"admin.Config": "clusterd/admin/config.go", "ring.Config": "clusterd/ring/config.go", "entity.Config": "clusterd/entity/host.go",
-		"postgres.Config": "clusterd/entity/postgres/postgres.go",
+		"postgres.Config": "clusterd/entity/postgres/postgres.go", "entityhttp.Config": "clusterd/entity/entityhttp/config.go",
 	} {
 		_, section, found := strings.Cut(string(text), "\n## "+name+"\n")
 		if !found {

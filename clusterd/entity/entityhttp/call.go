@@ -1,0 +1,90 @@
+package entityhttp
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync/atomic"
+
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+const keyHeader = "Idempotency-Key"
+
+// Call returns a route for POST, PUT, PATCH or DELETE that responds with the result of f and with
+// status, which is 200 to 299. The header Idempotency-Key, if present, becomes an [entity.Key].
+//
+// f is usually a method's Call. A function of your own, such as one that starts work and waits for its
+// outcome, must pass on the context and the options. Its types follow the rules of [entity.Define].
+func Call[Req, Res any](pattern string, status int, f func(ctx context.Context, via entity.Caller, id string, req Req, opts ...entity.CallOption) (Res, error)) Route {
+	return Route{pattern, writeMethods, callRoute[Req, Res]{status, f}.bind}
+}
+
+// Command is like [Call] for a command, and responds with 204 No Content.
+func Command[Req, S any](pattern string, c entity.Command[Req, S]) Route {
+	return Call(pattern, http.StatusNoContent, func(ctx context.Context, via entity.Caller, id string, req Req, opts ...entity.CallOption) (entity.None, error) {
+		return entity.None{}, c.Call(ctx, via, id, req, opts...)
+	})
+}
+
+type callRoute[Req, Res any] struct {
+	status int
+	f      func(context.Context, entity.Caller, string, Req, ...entity.CallOption) (Res, error)
+}
+
+func (c callRoute[Req, Res]) bind(h *handler, p pattern) (endpoint, error) {
+	if c.f == nil || c.status < 200 || c.status > 299 {
+		return nil, errors.New("want a function, and a status from 200 to 299")
+	}
+	s, err := newSignature[Req, Res](h.document.schemas, p, c.status)
+	if err != nil {
+		return nil, err
+	}
+	h.document.addCall(s)
+	return func(w http.ResponseWriter, r *http.Request) error {
+		var req Req
+		ctx, id, err := h.accept(w, r, s, &req)
+		if err != nil {
+			return err
+		}
+		opts, err := callOptions(r)
+		if err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(ctx, h.timeout)
+		defer cancel()
+		res, err := c.call(ctx, h.via, id, req, opts)
+		if err != nil {
+			return err
+		}
+		return s.write(w, res)
+	}, nil
+}
+
+// call runs the function. ErrRetryable promises that nothing was changed, which is not true of the whole
+// request if the function has made another call before.
+func (c callRoute[Req, Res]) call(ctx context.Context, via entity.Caller, id string, req Req, opts []entity.CallOption) (Res, error) {
+	var changed atomic.Bool
+	ctx = typed.WithObserver(ctx, func(r typed.Request, o *durablepb.Outcome) {
+		if !r.Query && (o.Status == durablepb.Outcome_OK || o.Status == durablepb.Outcome_UNKNOWN) {
+			changed.Store(true)
+		}
+	})
+	res, err := c.f(ctx, via, id, req, opts...)
+	if changed.Load() && errors.Is(err, entity.ErrRetryable) {
+		err = entity.ErrUnknownOutcome
+	}
+	return res, err
+}
+
+func callOptions(r *http.Request) ([]entity.CallOption, error) {
+	switch keys := r.Header.Values(keyHeader); {
+	case len(keys) == 0:
+		return nil, nil
+	case len(keys) == 1 && typed.CheckText(keyHeader, keys[0]) == nil:
+		return []entity.CallOption{entity.Key(keys[0])}, nil
+	}
+	return nil, newProblem(http.StatusBadRequest, "invalid_key", "the Idempotency-Key must be one value with 1 to 512 bytes of UTF-8")
+}

@@ -1,0 +1,108 @@
+package entityhttp
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+// class is the response to the errors that match err. Their own text is not sent, because it may name
+// nodes and Go types.
+type class struct {
+	err          error
+	status       int
+	code, detail string
+}
+
+const unknownOutcomeDetail = "the request may have taken effect; repeat it only with the same Idempotency-Key"
+
+// classes is ordered from specific to general.
+var classes = []class{
+	{entity.ErrRejected, http.StatusConflict, "rejected", ""},
+	{entity.ErrKeyReused, http.StatusUnprocessableEntity, "key_reused", "the Idempotency-Key was used for a different request"},
+	{entity.ErrBadCall, http.StatusBadRequest, "invalid_request", "the request or the user's identity is too large, or has a value that cannot be stored"},
+	{entity.ErrPermanent, http.StatusInternalServerError, "internal", ""},
+	{entity.ErrUnknownOutcome, http.StatusGatewayTimeout, "unknown_outcome", unknownOutcomeDetail},
+	{entity.ErrRetryable, http.StatusServiceUnavailable, "unavailable", "nothing was changed; try again later"},
+	{context.DeadlineExceeded, http.StatusGatewayTimeout, "unknown_outcome", unknownOutcomeDetail},
+	{context.Canceled, http.StatusGatewayTimeout, "unknown_outcome", unknownOutcomeDetail},
+}
+
+// identifyError is an error of Config.Identify.
+type identifyError struct{ error }
+
+func (e identifyError) Unwrap() error { return e.error }
+
+// classifier turns errors into problems.
+type classifier struct {
+	own, standard []class
+	log           *slog.Logger
+}
+
+func newClassifier(statuses map[error]int, log *slog.Logger) classifier {
+	c := classifier{standard: slices.Clone(classes), log: log}
+	for _, err := range byPrecedence(statuses) {
+		if i := slices.IndexFunc(classes, func(c class) bool { return c.err == err }); i >= 0 {
+			c.standard[i].status = statuses[err]
+		} else {
+			c.own = append(c.own, class{err, statuses[err], "rejected", fmt.Sprint(err)})
+		}
+	}
+	return c
+}
+
+func byPrecedence(statuses map[error]int) []error {
+	return slices.SortedFunc(maps.Keys(statuses), func(a, b error) int {
+		return cmp.Or(cmp.Compare(statuses[a], statuses[b]), cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)))
+	})
+}
+
+func (c classifier) classify(r *http.Request, err error) *problem {
+	if p, ok := errors.AsType[*problem](err); ok {
+		return p
+	}
+	outcome := typed.OutcomeOf(err)
+	rejected := outcome.GetStatus() == durablepb.Outcome_REJECTED
+	found := c.find(err, rejected)
+	if rejected {
+		return newProblem(found.status, outcome.Code, outcome.Text)
+	}
+	if found.err == entity.ErrPermanent {
+		c.log.Error("HTTP request failed", "route", r.Pattern, "error", err)
+	}
+	return newProblem(found.status, found.code, found.detail)
+}
+
+func (c classifier) find(err error, rejected bool) class {
+	if found, ok := match(c.own, err); ok {
+		return found
+	}
+	found, ok := match(c.standard, err)
+	switch _, identifying := errors.AsType[identifyError](err); {
+	case identifying && (!ok || rejected || errors.Is(err, entity.ErrBadCall)):
+		found = class{status: http.StatusUnauthorized, code: "unauthenticated"}
+	case rejected: // a declared error that no entity returned does not match its class
+		found, _ = match(c.standard, entity.ErrRejected)
+	case !ok:
+		found, _ = match(c.standard, entity.ErrPermanent)
+	}
+	return found
+}
+
+func match(classes []class, err error) (class, bool) {
+	for _, c := range classes {
+		if errors.Is(err, c.err) {
+			return c, true
+		}
+	}
+	return class{}, false
+}

@@ -1,0 +1,78 @@
+package entityhttp
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/remote/throttle"
+)
+
+// Config configures a handler. Only Identify is required.
+type Config struct {
+	// Identify authenticates a request, and returns its user and the id of the entity, which is usually
+	// r.PathValue("id"). The zero identity is anonymous. An id with braces is refused, because they would
+	// choose its shard. Identify is called concurrently, and must not read the body.
+	//
+	// An error has status 401, unless it is in Status or reports that a call to an entity has failed.
+	Identify func(r *http.Request) (who entity.Identity, id string, err error)
+	// Status assigns statuses to errors, which are matched with errors.Is. A status is 400 to 599, or 202
+	// for work that continues. Any other rejection has status 409. An error of your own takes precedence
+	// over a class such as [entity.ErrRejected]; after that, the lowest status does.
+	Status map[error]int
+	// Timeout is the deadline for a call or query, and separately for Identify. The default is 30 s.
+	Timeout time.Duration
+	// MaxStreams limits the handler's open streams. The default is 10,000.
+	MaxStreams int
+	// MaxStreamsPerSubject limits the open streams of one user who is not anonymous. The default is 100.
+	MaxStreamsPerSubject int
+	// TrustedOrigins lists the other origins from which browsers may write, as in "https://app.example.com".
+	TrustedOrigins []string
+}
+
+// Handler returns a handler that serves the routes through via. Its error lists all mistakes in the
+// configuration and the routes.
+func (c Config) Handler(via entity.Caller, routes ...Route) (http.Handler, error) {
+	if via == nil {
+		return nil, errors.New("entityhttp: Handler needs a node, a client or a test kit")
+	}
+	h := &handler{
+		via:      via,
+		identify: c.Identify,
+		timeout:  cmp.Or(c.Timeout, 30*time.Second),
+		errors:   newClassifier(c.Status, throttle.Logger(via.System().Log())),
+		streams:  newStreamSet(cmp.Or(c.MaxStreams, 10_000), cmp.Or(c.MaxStreamsPerSubject, 100)),
+		document: newDocument(via.System().Name(), c.Status),
+	}
+	faults := c.validate()
+	for _, origin := range c.TrustedOrigins {
+		faults = append(faults, h.origins.AddTrustedOrigin(origin))
+	}
+	for _, route := range routes {
+		if err := h.add(route); err != nil {
+			faults = append(faults, fmt.Errorf("route %q: %w", route.pattern, err))
+		}
+	}
+	if err := errors.Join(faults...); err != nil {
+		return nil, fmt.Errorf("entityhttp: %w", err)
+	}
+	return h, nil
+}
+
+func (c Config) validate() (faults []error) {
+	if c.Identify == nil {
+		faults = append(faults, errors.New("Config.Identify is required"))
+	}
+	if c.Timeout < 0 || c.MaxStreams < 0 || c.MaxStreamsPerSubject < 0 {
+		faults = append(faults, errors.New("Config.Timeout, MaxStreams and MaxStreamsPerSubject must not be negative"))
+	}
+	for _, err := range byPrecedence(c.Status) {
+		if status := c.Status[err]; err == nil || status != http.StatusAccepted && (status < 400 || status > 599) {
+			faults = append(faults, fmt.Errorf("Config.Status maps %v to %d; want an error, and 202 or 400 to 599", err, status))
+		}
+	}
+	return faults
+}

@@ -1,0 +1,189 @@
+package apijson
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"strconv"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/codec"
+	"github.com/pando-go/pando/clusterd/internal/entities/jsonb"
+)
+
+// checker finds the first part of a document that does not fit a type. The syntax has been verified, so
+// reading cannot fail.
+type checker struct {
+	data   []byte
+	tokens *json.Decoder
+}
+
+func newChecker(data []byte) checker {
+	c := checker{data, json.NewDecoder(bytes.NewReader(data))}
+	c.tokens.UseNumber()
+	return c
+}
+
+func (c checker) next() json.Token {
+	token, _ := c.tokens.Token()
+	return token
+}
+
+func (c checker) value(t codec.JSONType, quoted bool) *Error {
+	nullable := isNullable(t)
+	if t = indirect(t); isLeaf(t) {
+		var raw json.RawMessage
+		_ = c.tokens.Decode(&raw)
+		if nullable && string(raw) == "null" {
+			return nil
+		}
+		return checkLeaf(t, raw, quoted)
+	}
+	isObject := t.Go.Kind() == reflect.Struct || t.Go.Kind() == reflect.Map
+	switch token := c.next(); {
+	case token == nil && nullable:
+		return nil
+	case isObject && token == json.Delim('{'):
+		return c.object(t)
+	case isObject:
+		return errorf("must be an object")
+	case token == json.Delim('['):
+		return c.array(t)
+	}
+	return errorf("must be an array")
+}
+
+func (c checker) array(t codec.JSONType) *Error {
+	n := 0
+	for ; c.tokens.More(); n++ {
+		if err := c.value(t.Elem(), false); err != nil {
+			return err.in(strconv.Itoa(n))
+		}
+	}
+	if t.Go.Kind() == reflect.Array && n != t.Go.Len() {
+		return errorf("must have %d elements", t.Go.Len())
+	}
+	c.next()
+	return nil
+}
+
+func (c checker) object(t codec.JSONType) *Error {
+	seen := map[string]bool{}
+	for c.tokens.More() {
+		start := c.tokens.InputOffset()
+		name := c.next().(string)
+		if err := checkText(c.data[start:c.tokens.InputOffset()]); err != nil {
+			return err.in(name)
+		}
+		f, err := member(t, name)
+		if err != nil {
+			return err
+		}
+		if seen[f.Name] {
+			return repeated(name)
+		}
+		seen[f.Name] = true
+		if err := c.value(f.Type, isQuoted(f)); err != nil {
+			return err.in(name)
+		}
+	}
+	c.next()
+	return nil
+}
+
+// member returns the field of a struct, or the entry of a map, into which name is decoded.
+func member(t codec.JSONType, name string) (codec.JSONField, *Error) {
+	if t.Go.Kind() == reflect.Map {
+		return codec.JSONField{Name: name, Type: t.Elem()}, checkKey(t.Go.Key(), name)
+	}
+	if f, ok := t.Field(name); ok {
+		return f, nil
+	}
+	var known []string
+	for _, f := range t.Fields() {
+		known = append(known, f.Name)
+	}
+	return codec.JSONField{}, unknown(name, known)
+}
+
+func checkKey(t reflect.Type, name string) *Error {
+	if t == reflect.TypeFor[string]() {
+		return nil
+	}
+	set := reflect.New(reflect.MapOf(t, reflect.TypeFor[bool]()))
+	if json.Unmarshal(fmt.Appendf(nil, "{%s:true}", quote(name)), set.Interface()) != nil {
+		return errorf("is not a valid key").in(name)
+	}
+	return nil
+}
+
+func checkLeaf(t codec.JSONType, raw []byte, quoted bool) *Error {
+	if err := checkText(raw); err != nil {
+		return err
+	}
+	if quoted {
+		var inner string
+		if json.Unmarshal(raw, &inner) != nil || !json.Valid([]byte(inner)) || checkLeaf(t, []byte(inner), false) != nil {
+			return errorf("must be a string that contains %s", expectation(t))
+		}
+		return nil
+	}
+	value := reflect.New(t.Go).Interface()
+	err := json.Unmarshal(raw, value)
+	if at, ok := value.(*time.Time); ok && err == nil {
+		_, err = at.MarshalJSON() // an offset such as +24:00 can be read but not written
+	}
+	_, wrongType := errors.AsType[*json.UnmarshalTypeError](err)
+	ownRules := t.Custom && t.Go != timeType
+	switch {
+	case ownRules && err != nil && !wrongType:
+		return errorf("is not valid: %.200s", err)
+	case ownRules && err == nil && !t.IsText():
+		return nil
+	case err != nil, raw[0] == 'n', raw[0] == '[': // encoding/json ignores null, and takes an array for []byte
+		return errorf("must be %s", expectation(t))
+	}
+	return nil
+}
+
+func checkText(raw []byte) *Error {
+	switch err := jsonb.CheckEscapes(raw); {
+	case errors.Is(err, jsonb.ErrNUL):
+		return errorf("must not contain the NUL character")
+	case err != nil:
+		return errorf("must not contain half of a surrogate pair")
+	}
+	return nil
+}
+
+// expectation describes the values of a leaf.
+func expectation(t codec.JSONType) string {
+	switch zero := reflect.Zero(t.Go); {
+	case t.Go == timeType:
+		return "a time such as 2006-01-02T15:04:05Z"
+	case t.IsText():
+		return "a string"
+	case t.Custom:
+		return "of a different type"
+	case zero.CanInt():
+		limit := int64(math.MaxInt64) >> (64 - t.Go.Bits())
+		return fmt.Sprintf("an integer from %d to %d, in plain digits", -limit-1, limit)
+	case zero.CanUint():
+		return fmt.Sprintf("an integer from 0 to %d, in plain digits", uint64(math.MaxUint64)>>(64-t.Go.Bits()))
+	case zero.CanFloat(), t.Go == numberType:
+		return "a number"
+	case zero.Kind() == reflect.Bool:
+		return "true or false"
+	case zero.Kind() == reflect.Slice:
+		return "a string in base64"
+	}
+	return "a string"
+}
+
+func quote(text string) []byte {
+	data, _ := json.Marshal(text) // a string cannot fail
+	return data
+}

@@ -1,0 +1,128 @@
+// Package apijson converts between the types of entities and the JSON of an HTTP API, and describes them
+// in JSON Schema. Unlike stored values, its input is untrusted: it refuses what encoding/json would
+// silently drop or alter, and its errors name JSON fields instead of Go types.
+package apijson
+
+import (
+	"bytes"
+	"encoding/json"
+	"reflect"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/codec"
+)
+
+var (
+	timeType   = reflect.TypeFor[time.Time]()
+	numberType = reflect.TypeFor[json.Number]()
+)
+
+// Type is the type of a request, a result or an event. It is safe for concurrent use.
+type Type struct {
+	json    codec.JSONType
+	message protoreflect.MessageDescriptor // nil unless the type is a protobuf message
+}
+
+// For returns an error unless entities support t.
+func For(t reflect.Type) (Type, error) {
+	structure, message, err := codec.Describe(t)
+	return Type{structure, message}, err
+}
+
+// IsEmpty reports whether the type is a struct or message without fields.
+func (t Type) IsEmpty() bool {
+	if t.message != nil {
+		return t.message.Fields().Len() == 0
+	}
+	s := indirect(t.json)
+	return s.Go.Kind() == reflect.Struct && !s.Custom && len(s.Fields()) == 0
+}
+
+// Decode stores a request body in v, which points to a zero value of the type.
+func (t Type) Decode(body []byte, v any) *Error {
+	body = bytes.TrimPrefix(body, []byte("\ufeff"))
+	if t.IsEmpty() && len(bytes.TrimSpace(body)) == 0 {
+		body = []byte("{}")
+	}
+	if err := checkSyntax(body); err != nil {
+		return err
+	}
+	if t.message != nil {
+		if err := protojson.Unmarshal(body, messageAt(reflect.ValueOf(v))); err != nil {
+			return errorf("is not valid: %.200s", strings.TrimSpace(strings.TrimPrefix(err.Error(), "proto:")))
+		}
+		return nil
+	}
+	if err := newChecker(body).value(indirect(t.json), false); err != nil { // handlers never get a nil request
+		return err
+	}
+	if json.Unmarshal(body, v) != nil {
+		return errorf("is not valid")
+	}
+	return nil
+}
+
+// Encode returns a value of the type as one line of JSON. A nil slice or map is encoded as an empty one,
+// except inside another value.
+func (t Type) Encode(value any) ([]byte, error) {
+	v := reflect.New(reflect.TypeOf(value)) // marshalers may have pointer receivers
+	v.Elem().Set(reflect.ValueOf(value))
+	switch {
+	case t.message != nil:
+		data, err := protojson.MarshalOptions{EmitDefaultValues: true}.Marshal(messageAt(v))
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(json.RawMessage(data)) // protojson varies its white space
+	case t.json.Custom:
+	case v.Elem().Kind() == reflect.Slice && v.Elem().IsNil():
+		v.Elem().Set(reflect.MakeSlice(t.json.Go, 0, 0))
+	case v.Elem().Kind() == reflect.Map && v.Elem().IsNil():
+		v.Elem().Set(reflect.MakeMap(t.json.Go))
+	}
+	return json.Marshal(v.Interface())
+}
+
+// messageAt returns the message behind a *M or a **M, and allocates it if necessary.
+func messageAt(v reflect.Value) proto.Message {
+	if v.Elem().Kind() == reflect.Pointer {
+		if v = v.Elem(); v.IsNil() {
+			v.Set(reflect.New(v.Type().Elem()))
+		}
+	}
+	return v.Interface().(proto.Message)
+}
+
+func indirect(t codec.JSONType) codec.JSONType {
+	if t.Go.Kind() == reflect.Pointer {
+		return t.Elem()
+	}
+	return t
+}
+
+// isLeaf reports whether a type, which is not a pointer, has no visible fields or elements.
+func isLeaf(t codec.JSONType) bool {
+	switch t.Go.Kind() {
+	case reflect.Struct, reflect.Map, reflect.Array:
+		return t.Custom
+	case reflect.Slice:
+		return t.Custom || t.Go.Elem().Kind() == reflect.Uint8 && !t.Elem().Custom
+	}
+	return true
+}
+
+func isNullable(t codec.JSONType) bool {
+	kind := t.Go.Kind()
+	return !t.Custom && (kind == reflect.Pointer || kind == reflect.Slice || kind == reflect.Map)
+}
+
+// isQuoted reports whether the field has the "string" option, and a type to which it applies.
+func isQuoted(f codec.JSONField) bool {
+	t := indirect(f.Type)
+	return f.Quoted && !t.Custom && isLeaf(t) && t.Go.Kind() != reflect.Slice
+}

@@ -1,0 +1,87 @@
+package entityhttp
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/google/jsonschema-go/jsonschema"
+)
+
+// OpenAPI returns a route for GET that describes the handler's other routes in OpenAPI 3.1. It is public:
+// Config.Identify is not called. A type with its own JSON marshaler has an unconstrained schema.
+func OpenAPI(pattern string) Route { return Route{pattern, readMethods, bindOpenAPI} }
+
+func bindOpenAPI(h *handler, _ pattern) (endpoint, error) {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		root := h.document.root
+		if prefix := strippedPrefix(r); prefix != "" {
+			root.Servers = []server{{prefix}}
+		}
+		body, err := json.MarshalIndent(root, "", "  ")
+		if err == nil {
+			respond(w, http.StatusOK, jsonType, body)
+		}
+		return err
+	}, nil
+}
+
+// strippedPrefix returns what http.StripPrefix has removed from the request's path.
+func strippedPrefix(r *http.Request) string {
+	if original, err := url.ParseRequestURI(r.RequestURI); err == nil {
+		if prefix, ok := strings.CutSuffix(original.EscapedPath(), r.URL.EscapedPath()); ok {
+			return prefix
+		}
+	}
+	return ""
+}
+
+// The objects of OpenAPI 3.1, with the fields that this package uses.
+type (
+	openAPI struct {
+		OpenAPI    string                           `json:"openapi"`
+		Info       info                             `json:"info"`
+		Servers    []server                         `json:"servers,omitempty"`
+		Paths      map[string]map[string]*operation `json:"paths"`
+		Components components                       `json:"components"`
+	}
+	info struct {
+		Title   string `json:"title"`
+		Version string `json:"version"`
+	}
+	server struct {
+		URL string `json:"url"`
+	}
+	components struct {
+		Schemas map[string]*jsonschema.Schema `json:"schemas"`
+	}
+	operation struct {
+		Description string              `json:"description,omitempty"`
+		Parameters  []parameter         `json:"parameters,omitempty"`
+		RequestBody *requestBody        `json:"requestBody,omitempty"`
+		Responses   map[string]response `json:"responses"`
+	}
+	parameter struct {
+		Name        string             `json:"name"`
+		In          string             `json:"in"`
+		Description string             `json:"description,omitempty"`
+		Required    bool               `json:"required,omitempty"`
+		Schema      *jsonschema.Schema `json:"schema,omitempty"`
+		Content     content            `json:"content,omitempty"`
+	}
+	requestBody struct {
+		Required bool    `json:"required"`
+		Content  content `json:"content"`
+	}
+	response struct {
+		Description string  `json:"description"`
+		Content     content `json:"content,omitempty"`
+	}
+	content   map[string]mediaType
+	mediaType struct {
+		Schema *jsonschema.Schema `json:"schema,omitempty"`
+		// DataSchema describes the data of a stream's messages, for which version 3.1 has no field.
+		DataSchema *jsonschema.Schema `json:"x-data-schema,omitempty"`
+	}
+)

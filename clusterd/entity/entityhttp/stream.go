@@ -1,0 +1,125 @@
+package entityhttp
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+)
+
+const (
+	streamType = "text/event-stream"
+
+	// openDelay is how long a stream withholds its status, in case the entity's first answer is an error.
+	openDelay         = 2 * time.Second
+	heartbeatInterval = 15 * time.Second
+	maxStreamTime     = 5 * time.Minute
+	// A client has stalled if it does not accept stallBytes within stallTimeout.
+	stallTimeout, stallBytes = 10 * time.Second, 16 << 10
+)
+
+// stream writes server-sent events to one client. It is safe for concurrent use.
+type stream struct {
+	headersOnly bool
+	cancel      context.CancelFunc // stops the producer of the events
+
+	// lock is held during writes. Unlike a mutex, a channel lets virtual time pass meanwhile.
+	lock          chan struct{}
+	w             http.ResponseWriter
+	control       *http.ResponseController
+	heartbeat     *time.Timer
+	opened, ended bool
+}
+
+func newStream(w http.ResponseWriter, r *http.Request, cancel context.CancelFunc) *stream {
+	return &stream{headersOnly: r.Method == http.MethodHead, cancel: cancel, lock: make(chan struct{}, 1), w: w, control: http.NewResponseController(w)}
+}
+
+func (s *stream) acquire() (release func()) {
+	s.lock <- struct{}{}
+	return func() { <-s.lock }
+}
+
+// keepAlive starts the heartbeats, the first of which opens the stream if nothing else has.
+func (s *stream) keepAlive() {
+	defer s.acquire()()
+	s.heartbeat = time.AfterFunc(openDelay, func() { s.send(":\n\n") })
+}
+
+// open sends the status and the headers, unless they have been sent.
+func (s *stream) open() { s.send("") }
+
+// send opens the stream and writes to it. If that fails, it cancels the producer.
+func (s *stream) send(format string, args ...any) {
+	defer s.acquire()()
+	s.write(fmt.Appendf(nil, format, args...))
+}
+
+// fail ends the stream with a problem. An EventSource gives up after any status other than 200, so a
+// temporary problem is always sent as an event.
+func (s *stream) fail(p *problem) {
+	defer s.acquire()()
+	if s.opened || p.isTemporary() {
+		s.write(fmt.Appendf(nil, "event: problem\nretry: 5000\ndata: %s\n\n", p.encode()))
+		return
+	}
+	p.write(s.w)
+	s.ended = true
+}
+
+// close ends the use of the ResponseWriter. A stream that has not failed is opened first, so that its
+// client reconnects.
+func (s *stream) close() {
+	defer s.acquire()()
+	if s.write(nil); !s.ended {
+		s.setDeadline(time.Now().Add(stallTimeout)) // for the end of the response
+	}
+	if s.ended = true; s.heartbeat != nil {
+		s.heartbeat.Stop()
+	}
+}
+
+func (s *stream) write(text []byte) {
+	if s.ended || s.opened && len(text) == 0 {
+		return
+	}
+	if !s.opened {
+		s.w.Header().Set("Content-Type", streamType)
+		s.w.Header().Set("X-Accel-Buffering", "no") // for nginx
+		s.opened, text = true, append([]byte("retry: 1000\n\n"), text...)
+	}
+	if s.ended = s.flush(text) != nil || s.headersOnly; s.ended {
+		s.cancel()
+	} else if s.heartbeat != nil {
+		s.heartbeat.Reset(heartbeatInterval)
+	}
+}
+
+func (s *stream) flush(text []byte) error {
+	for part := range slices.Chunk(text, stallBytes) {
+		s.setDeadline(time.Now().Add(stallTimeout))
+		if _, err := s.w.Write(part); err != nil {
+			return err
+		}
+	}
+	if err := s.control.Flush(); err != nil {
+		return err
+	}
+	s.setDeadline(time.Time{}) // in HTTP/2, a deadline also ends an idle stream
+	return nil
+}
+
+// setDeadline does nothing for a writer without deadlines, such as a test's recorder.
+func (s *stream) setDeadline(t time.Time) { _ = s.control.SetWriteDeadline(t) }
+
+// canFlush reports whether a ResponseController can flush w. Trying it would send the status.
+func canFlush(w http.ResponseWriter) bool {
+	switch w := w.(type) {
+	case http.Flusher, interface{ FlushError() error }:
+		return true
+	case interface{ Unwrap() http.ResponseWriter }:
+		return canFlush(w.Unwrap())
+	}
+	return false
+}
