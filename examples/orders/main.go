@@ -12,17 +12,12 @@ import (
 	"flag"
 	"fmt"
 	"log/slog"
-	"net"
 	"os"
-	"path/filepath"
 	"slices"
-	"strings"
-	"time"
 
-	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/examples/internal/endpoint"
 	"github.com/pando-go/pando/examples/internal/launcher"
 	"github.com/pando-go/pando/examples/internal/seedflag"
+	"github.com/pando-go/pando/examples/internal/threenodes"
 )
 
 const postgresEnv = "ORDERS_POSTGRES"
@@ -68,7 +63,8 @@ func run(args []string) error {
 	case cfg.dir != "" && cfg.postgres != "":
 		return errors.New("-dir cannot be combined with -postgres or $" + postgresEnv)
 	case !*single && !forSingleNode(f):
-		return launch(ctx, cfg)
+		addresses := map[string]string{"listen": cfg.cluster.Listen, "http": cfg.httpAddress, "admin": cfg.adminAddress}
+		return threenodes.Run(ctx, threenodes.Config{Addresses: addresses, Dir: cfg.dir, Postgres: cfg.postgres, PostgresEnv: postgresEnv})
 	case cfg.dir == "" && cfg.postgres == "":
 		return errors.New("a single node needs -dir or -postgres")
 	}
@@ -84,7 +80,7 @@ func run(args []string) error {
 	return runNode(ctx, cfg)
 }
 
-// forSingleNode reports whether there is a setting that launch does not support.
+// forSingleNode reports whether there is a setting that package threenodes does not support.
 func forSingleNode(f *flag.FlagSet) (single bool) {
 	f.Visit(func(set *flag.Flag) {
 		single = single || !slices.Contains([]string{"listen", "http", "admin", "dir", "postgres", "until-eof", "single"}, set.Name)
@@ -98,58 +94,4 @@ func hasSeeds(f *flag.FlagSet) (has bool) {
 		has = has || slices.Contains([]string{"seeds", "symmetric", "discovery", "expect"}, set.Name)
 	})
 	return has || os.Getenv("PANDO_DISCOVERY") != ""
-}
-
-// launch runs three nodes, each in its own process, until Ctrl-C or the end of ctx.
-func launch(ctx context.Context, first nodeConfig) (err error) {
-	seeds, listenErr := threeAddresses("listen", first.cluster.Listen)
-	web, httpErr := threeAddresses("http", first.httpAddress)
-	admins, adminErr := threeAddresses("admin", first.adminAddress)
-	envErr := os.Setenv(postgresEnv, first.postgres) // arguments are printed, and the URL may have a password
-	if err := errors.Join(listenErr, httpErr, adminErr, envErr); err != nil {
-		return err
-	}
-	if first.dir == "" && first.postgres == "" {
-		if first.dir, err = os.MkdirTemp("", "pando-orders-"); err != nil {
-			return err
-		}
-		defer os.RemoveAll(first.dir)
-	}
-	say := func(format string, args ...any) { fmt.Printf(format+"\n", args...) }
-	var nodes []launcher.Node
-	for i := range seeds {
-		name := fmt.Sprint("node", i+1)
-		args := []string{"-until-eof", "-listen", seeds[i], "-http", web[i], "-admin", admins[i], "-seeds", strings.Join(seeds, ",")}
-		if first.dir != "" {
-			args = append(args, "-dir", filepath.Join(first.dir, name))
-		}
-		nodes = append(nodes, launcher.Node{Name: name, Args: args, Line: func(line string) { say("%s: %s", name, line) }})
-	}
-	ctx, again, release := clusterd.UntilSignal(ctx)
-	defer release()
-	return launcher.Run(ctx, again, nodes, 30*time.Second, say, func(_ context.Context, children []*launcher.Child) {
-		for _, c := range children {
-			say("%s is process %d", c.Name, c.PID())
-		}
-	})
-}
-
-// threeAddresses returns consecutive addresses, after checking that they are free.
-func threeAddresses(flagName, first string) (all []string, _ error) {
-	if err := endpoint.Check(flagName, first); err != nil {
-		return nil, err
-	}
-	for i := range 3 {
-		address, err := endpoint.Next(flagName, first, i)
-		if err != nil {
-			return nil, err
-		}
-		listener, err := net.Listen("tcp", address)
-		if err != nil {
-			return nil, endpoint.ListenError(flagName, address, err)
-		}
-		listener.Close()
-		all = append(all, address)
-	}
-	return all, nil
 }
