@@ -29,6 +29,7 @@ func TestSystemTutorial(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip("there is no bash")
 	}
+	proctest.Need(t, "curl", "curl")
 	s := newSession(t)
 	for _, b := range blocks(t, filepath.Join(root, "docs", "start", "tutorial.md")) {
 		text := s.ports.Replace(b.text)
@@ -60,10 +61,10 @@ type session struct {
 
 func newSession(t *testing.T) *session {
 	t.Helper()
-	free := proctest.Ports(t, 3)
+	free, web := proctest.Ports(t, 3), proctest.Ports(t, 3)
 	var others []string
 	for i, address := range free {
-		others = append(others, fmt.Sprintf("127.0.0.1:%d", 7001+i), address)
+		others = append(others, fmt.Sprintf("127.0.0.1:%d", 7001+i), address, fmt.Sprintf("127.0.0.1:%d", 8081+i), web[i])
 	}
 	s := &session{t: t, dir: t.TempDir(), ports: strings.NewReplacer(others...), out: new(proctest.Output)}
 	shell := exec.Command("bash")
