@@ -29,6 +29,9 @@ func RestoreInRows(first uint16, span int, meta *durablepb.Meta, j Journal) (*St
 func (st *State) useRows(t *totals) {
 	st.partial, st.inRows, st.ledger.bucketed = true, true, true
 	st.rows, st.journal, st.ledger.journal, st.out.journal = t, t.journal, t.journal, t.journal
+	for _, in := range st.in { // order: independent
+		in.journal = t.journal
+	}
 }
 
 // InRows reports whether the state belongs to a replica that is stored as rows.
