@@ -20,7 +20,8 @@ var (
 	errStop = errors.New("stop")
 )
 
-func damaged(k key, reason error) error { return fmt.Errorf("row %.80q: %w", k, reason) }
+// damaged names only the table, because keys contain users' data and the error is shown in alerts.
+func damaged(k key, reason error) error { return fmt.Errorf("row of table %x: %w", k.table(), reason) }
 
 func ignoreStop(err error) error {
 	if errors.Is(err, errStop) {

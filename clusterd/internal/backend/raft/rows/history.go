@@ -20,13 +20,13 @@ func loadBounds(rows source, entity shardstate.Key) (bounds *durablepb.History, 
 	return bounds, err
 }
 
-// nextHistories returns the first few histories whose bounds are in a span.
-func nextHistories(rows source, keys span) (list []history, err error) {
+// nextHistories returns the first few histories whose bounds are in a span, and removes them from the span.
+func nextHistories(rows source, keys *span) (list []history, err error) {
 	const limit = 64
-	err = rows.scan(keys, func(k key, value []byte) error {
+	err = rows.scan(*keys, func(k key, value []byte) error {
 		p := k.parse()
 		h := history{rows, p.entity(), new(durablepb.History)}
-		list = append(list, h)
+		list, keys.from = append(list, h), k.next()
 		return cmp.Or(p.err(), unmarshal(k, value, h.bounds), stopIf(len(list) == limit))
 	})
 	return list, ignoreStop(err)

@@ -175,7 +175,7 @@ func (r reader) Histories(ctx context.Context, kind string, after *durablepb.Bac
 	return r.page(ctx, func(rows source, _ shardstate.Contents, page *shardstate.FeedPage) error {
 		keys := span{from: boundsTable.text(kind).text(after.Id), to: boundsTable.text(kind).end()}
 		for ctx.Err() == nil {
-			histories, err := nextHistories(rows, keys)
+			histories, err := nextHistories(rows, &keys)
 			if err != nil || len(histories) == 0 {
 				return err
 			}
@@ -187,7 +187,6 @@ func (r reader) Histories(ctx context.Context, kind string, after *durablepb.Bac
 				if err := h.read(page, handled, upTo, false); err != nil {
 					return err
 				}
-				keys.from = boundsTable.entity(h.entity).next()
 			}
 		}
 		return ctx.Err()

@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -92,11 +93,11 @@ func Open(cfg Config) (*Shard, error) {
 func restore(cfg Config, resident *residentDecoder) (*Shard, error) {
 	s := newShard(cfg)
 	meta, err := resident.finish()
-	if err == nil {
-		s.state, err = shardstate.RestoreInRows(cfg.FirstSlot, cfg.Slots, meta, &s.encoder)
-	}
 	if err != nil {
 		return nil, fmt.Errorf("read shard %d: %w", cfg.Shard, err)
+	}
+	if s.state, err = shardstate.RestoreInRows(cfg.FirstSlot, cfg.Slots, meta, &s.encoder); err != nil {
+		return nil, fmt.Errorf("read shard %d: %w: %w", cfg.Shard, storeformat.ErrDamaged, err)
 	}
 	s.encoder.firstEvent, s.encoder.nextEvent = resident.firstEvent, meta.NextEvent
 	s.state.SetFeedReader(s)
