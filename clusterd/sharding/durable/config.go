@@ -47,9 +47,6 @@ type Config struct {
 	// more than an equal share passivate entities, but each keeps its most recently used one. Entities
 	// that always run do not count. Zero: 65536, or no limit if MaxLive is set.
 	MaxLivePerNode int
-	// CacheBytes limits the typed entities that this node keeps in memory. The others are read from Store
-	// on demand. Zero: 64 MiB.
-	CacheBytes int64
 	// MemoryLimit is the memory in bytes that this node's replicas may need. When Status.MemoryNeeded
 	// reaches it, messages that would grow one of its shards fail with [ErrMemoryFull], whichever node
 	// is the primary, and the node receives no new replicas. It does not cover the store's caches or the
@@ -112,8 +109,8 @@ func (c *Config) validate() error {
 	if c.MaxLive < 1 || c.Idle < 0 || c.MaxWait < 0 || c.Rebuild < 0 {
 		fault("MaxLive, Rebuild, Idle and MaxWait must not be negative")
 	}
-	if c.MaxLivePerNode < 0 || c.MemoryLimit < 0 || c.CacheBytes < 0 {
-		fault("CacheBytes, MaxLivePerNode and MemoryLimit must not be negative")
+	if c.MaxLivePerNode < 0 || c.MemoryLimit < 0 {
+		fault("MaxLivePerNode and MemoryLimit must not be negative")
 	}
 	return errors.Join(faults...)
 }
@@ -122,6 +119,5 @@ func (c Config) forRuntime(sys *actor.System, kinds map[string]*entities.Kind) e
 	return entities.Config{
 		System: sys, Log: throttle.Logger(sys.Log()), Kinds: kinds,
 		Shards: c.Shards, MaxLive: c.MaxLive, MaxLivePerNode: c.MaxLivePerNode, Idle: c.Idle, MaxWait: c.MaxWait,
-		CacheBytes: c.CacheBytes,
 	}
 }

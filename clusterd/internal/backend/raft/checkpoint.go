@@ -58,7 +58,10 @@ func (dr *Driver) openView(shard uint32) *rows.View {
 
 // updateHold tells the machine whether a replica in rows can write checkpoints.
 func (dr *Driver) updateHold(now time.Time, shard uint32) {
-	held := !dr.rowsOf(shard).CanCheckpoint()
+	dr.setHold(now, shard, !dr.rowsOf(shard).CanCheckpoint())
+}
+
+func (dr *Driver) setHold(now time.Time, shard uint32, held bool) {
 	if held == dr.overlays.held[shard] {
 		return
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
-	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
@@ -19,9 +18,10 @@ import (
 // Once protocol 4 is finalized, each legacy shard is converted to rows:
 //
 //  1. Its primary ends the run, and proposes legacy.ConvertCommand instead of beginning the next.
-//  2. A replica that applies the command freezes its state, and applies later commands to an overlay over
-//     it. The primary begins a new run.
-//  3. The replica writes the frozen state into an unused generation.
+//  2. A replica that applies the command freezes its state, and converts it to rows in memory. That happens
+//     off the loop, where a large shard would delay the heartbeats of all others.
+//  3. The replica writes those rows into an unused generation. Meanwhile it applies later commands to an
+//     overlay over them, and the primary begins a new run.
 //  4. Its first checkpoint makes that generation current.
 //
 // Until step 4 the old snapshot and the log stay, so a replica that restarts repeats steps 2 and 3.
@@ -54,7 +54,7 @@ func (dr *Driver) advanceConversion(now time.Time) {
 		}
 		p.Left, p.BytesLeft = p.Left+1, p.BytesLeft+int64(l.size)
 		switch serving := l.run != 0 && !l.closing; {
-		case l.rows.Load() != nil:
+		case l.rows.Load() != nil || l.frozen.Load():
 		case serving && !dr.pause.Paused() && dr.mayConvert(shard):
 			dr.closeRun(now, int(shard))
 		case serving || l.role.Role != multiraft.Primary:
@@ -71,7 +71,7 @@ func (dr *Driver) advanceConversion(now time.Time) {
 	})
 }
 
-// proposeConversion is step 1. The next run begins with the acknowledgement.
+// proposeConversion is step 1.
 func (dr *Driver) proposeConversion(now time.Time, shard int) {
 	if dr.machine.Step(now, multiraft.Propose{Shard: uint32(shard), Level: multiraft.Quorum, Data: legacy.ConvertCommand}) != nil {
 		dr.unhealthy[shard] = struct{}{} // retryRuns tries again
@@ -83,16 +83,28 @@ func (dr *Driver) proposeConversion(now time.Time, shard int) {
 
 func isConversion(e multiraft.Entry) bool { return bytes.Equal(e.Data, legacy.ConvertCommand) }
 
-// convert is step 2, and starts step 3.
+// convert starts steps 2 and 3.
 func (dr *Driver) convert(now time.Time, shard uint32) {
 	if dr.rowsOf(shard) != nil {
 		return
 	}
-	s, conversion := rows.Convert(dr.rowsConfig(shard, dr.layout.NewGeneration()), dr.State(int(shard)))
-	dr.setRows(shard, s)
-	dr.updateHold(now, shard)
-	dr.reportSize(now, shard)
-	dr.converter.Stage(legacy.Staged{Shard: shard, Rows: s, Conversion: conversion})
+	dr.locals[shard].frozen.Store(true)
+	dr.setHold(now, shard, true)
+	dr.converter.Convert(dr.rowsConfig(shard, dr.layout.NewGeneration()), dr.State(int(shard)))
+}
+
+// handleBuilt ends step 2, unless the replica was removed or replaced in the meantime.
+func (dr *Driver) handleBuilt(now time.Time, in legacy.Built) {
+	if dr.State(int(in.Shard)) != in.From || !dr.converter.Active(in.Shard) {
+		return
+	}
+	deferred := dr.locals[in.Shard].deferred
+	dr.setRows(in.Shard, in.Rows)
+	for _, a := range deferred {
+		dr.apply(now, a)
+	}
+	dr.reportSize(now, in.Shard)
+	dr.beginRun(int(in.Shard))
 }
 
 // handleStaged starts step 4, unless the replica was removed or replaced in the meantime.

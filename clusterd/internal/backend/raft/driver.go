@@ -151,12 +151,15 @@ type published struct {
 	status           Status            // under mu
 }
 
-// localShard is the driver's state for one shard. The loop owns all fields but the first two.
+// localShard is the driver's state for one shard. The loop owns the fields that are not atomic.
 type localShard struct {
 	// replica is the committed state, or nil if this node has no replica. With rows, it is the resident part.
 	replica atomic.Pointer[shardstate.State]
 	// rows is nil unless the replica is stored as rows.
 	rows atomic.Pointer[rows.Shard]
+	// frozen is set while replica is converted to rows in memory. Committed commands wait in deferred.
+	frozen   atomic.Bool
+	deferred []multiraft.Apply
 	// runner is the runtime's side of the shard. It is nil until this node first becomes the primary.
 	runner entities.Shard
 	// role is the latest role that the machine has reported.
@@ -287,6 +290,8 @@ func (dr *Driver) step(now time.Time, item any) {
 		dr.handleProposal(now, in)
 	case batchWritten:
 		dr.handleBatchWritten(now, in)
+	case legacy.Built:
+		dr.handleBuilt(now, in)
 	case legacy.Staged:
 		dr.handleStaged(now, in)
 	case diskStats:

@@ -17,12 +17,13 @@ import (
 type legacyHost struct{ dr *Driver }
 
 func (h legacyHost) FullState(shard uint32) *shardstate.State {
-	if state := h.dr.State(int(shard)); state != nil && !state.InRows() {
+	if state := h.dr.State(int(shard)); state != nil && !state.InRows() && !h.dr.locals[shard].frozen.Load() {
 		return state
 	}
 	return nil
 }
 
+func (h legacyHost) RowsBuilt(b legacy.Built)                  { h.dr.put(b) }
 func (h legacyHost) RowsStaged(s legacy.Staged)                { h.dr.put(s) }
 func (h legacyHost) Write(j storewriter.Job)                   { h.dr.disk.Put(j) }
 func (h legacyHost) SnapshotWritten(r multiraft.SnapshotReady) { h.dr.put(r) }
@@ -42,8 +43,8 @@ func (h legacyHost) Disk() legacy.Disk {
 
 func (dr *Driver) handleSnapshotWritten(now time.Time, in multiraft.SnapshotReady) {
 	dr.snapshots.Finish(now, in)
-	if dr.rowsOf(in.Shard) != nil {
-		in.Index = 0 // it must not replace a checkpoint
+	if (legacyHost{dr}).FullState(in.Shard) == nil {
+		in.Index = 0 // it must not replace the checkpoint of a conversion
 	}
 	dr.input(now, in)
 }
@@ -99,8 +100,7 @@ func (dr *Driver) installLegacy(in multiraft.Install) error {
 			return err
 		}
 	}
-	dr.dropReplica(in.Shard)
 	l.advance(in.Index)
-	l.replica.Store(st)
+	l.replace(st, nil)
 	return nil
 }

@@ -142,6 +142,10 @@ func (dr *Driver) apply(now time.Time, a multiraft.Apply) {
 	if l.replica.Load() == nil {
 		return // given up
 	}
+	if l.frozen.Load() {
+		l.deferred = append(l.deferred, a)
+		return
+	}
 	l.advance(a.Index)
 	cmd := l.takeOwnCommand(a.ID >> levelBits)
 	if cmd == nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
 // This file manages the committed state of the node's replicas. A replica is stored as rows or, until it is
@@ -28,12 +29,17 @@ func (dr *Driver) storeOf(shard int) entities.Store {
 	return legacy.Store{State: dr.State(shard)}
 }
 
-// setRows replaces a shard's replica.
+// setRows replaces a shard's replica. If that was in rows too, it must be closed.
 func (dr *Driver) setRows(shard uint32, s *rows.Shard) {
-	dr.closeRows(shard)
 	s.State().SetFeedReader(rowStore{&dr.access, shard, s})
-	dr.locals[shard].rows.Store(s)
-	dr.locals[shard].replica.Store(s.State())
+	dr.locals[shard].replace(s.State(), s)
+}
+
+func (l *localShard) replace(state *shardstate.State, s *rows.Shard) {
+	l.rows.Store(s)
+	l.replica.Store(state)
+	l.frozen.Store(false)
+	l.deferred = nil
 }
 
 // closeRows ends all work on a replica's rows. It must precede their deletion, or a read could find an
@@ -49,8 +55,7 @@ func (dr *Driver) closeRows(shard uint32) {
 // dropReplica removes a replica from memory.
 func (dr *Driver) dropReplica(shard uint32) {
 	dr.closeRows(shard)
-	dr.locals[shard].replica.Store(nil)
-	dr.locals[shard].rows.Store(nil)
+	dr.locals[shard].replace(nil, nil)
 	dr.overlays.set(shard, 0)
 	dr.setReplicaMemory(shard, 0)
 }
@@ -63,6 +68,7 @@ func (dr *Driver) stopReplica(now time.Time, shard uint32, err error) {
 
 // install loads a replica from its current checkpoint or snapshot.
 func (dr *Driver) install(in multiraft.Install) error {
+	dr.closeRows(in.Shard)
 	if !in.Rows {
 		return dr.installLegacy(in)
 	}

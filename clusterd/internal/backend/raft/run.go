@@ -56,7 +56,7 @@ func (dr *Driver) setLost(shard int, since time.Time) {
 func (dr *Driver) beginRun(shard int) {
 	l := &dr.locals[shard]
 	state := l.replica.Load()
-	if l.role.Role != multiraft.Primary || l.run != 0 || l.unacked > 0 || state == nil {
+	if l.role.Role != multiraft.Primary || l.run != 0 || l.unacked > 0 || state == nil || l.frozen.Load() {
 		return
 	}
 	if dr.mayConvert(uint32(shard)) {

@@ -25,7 +25,14 @@ const (
 // ConvertCommand is the log entry at which every replica of a shard changes to rows.
 var ConvertCommand = shardstate.Marshal(&durablepb.Command{Convert: true})
 
-// Staged reports that the rows of a conversion are written. The shard's next checkpoint completes it.
+// Built reports that a frozen state was converted to rows in memory, which can apply commands and serve.
+type Built struct {
+	Shard uint32
+	From  *shardstate.State
+	Rows  *rows.Shard
+}
+
+// Staged reports that those rows are written. The shard's next checkpoint completes the conversion.
 type Staged struct {
 	Shard uint32
 	Rows  *rows.Shard
@@ -73,20 +80,23 @@ func (c *Converter) Active(shard uint32) bool {
 	return ok
 }
 
-// Stage writes the rows of a replica that has applied [ConvertCommand], and then calls [Host.RowsStaged].
-func (c *Converter) Stage(s Staged) {
+// Convert converts a replica that has applied [ConvertCommand], and reports [Built] and then [Staged].
+// The state must not change any more.
+func (c *Converter) Convert(cfg rows.Config, state *shardstate.State) {
 	ctx, cancel := context.WithCancel(context.Background())
-	bytes := c.host.Replica(s.Shard).Bytes
-	c.activate(s.Shard, conversion{bytes, cancel})
+	bytes := int64(state.Size())
+	c.activate(cfg.Shard, conversion{bytes, cancel})
 	c.staging.Go(func() {
-		for !c.tryStage(ctx, s, bytes) {
+		replica, frozen := rows.Convert(cfg, state)
+		c.host.RowsBuilt(Built{cfg.Shard, state, replica})
+		for !c.tryStage(ctx, cfg, frozen, bytes) {
 			select {
 			case <-time.After(spaceRetryPause):
 			case <-ctx.Done():
 				return
 			}
 		}
-		c.host.RowsStaged(s)
+		c.host.RowsStaged(Staged{cfg.Shard, replica, frozen})
 	})
 }
 
@@ -112,7 +122,7 @@ func (c *Converter) activate(shard uint32, next conversion) {
 
 // tryStage writes all rows of a shard, or deletes those that it has written: a part of them would only
 // take the space that the logs and other shards need.
-func (c *Converter) tryStage(ctx context.Context, s Staged, bytes int64) bool {
+func (c *Converter) tryStage(ctx context.Context, cfg rows.Config, frozen *rows.Conversion, bytes int64) bool {
 	if bytes > stagingBatchBytes {
 		select {
 		case c.turn <- struct{}{}:
@@ -127,10 +137,10 @@ func (c *Converter) tryStage(ctx context.Context, s Staged, bytes int64) bool {
 	}
 	for more := true; more; {
 		var ops []store.Op
-		if ops, more = s.Next(stagingBatchBytes); !c.write(ctx, ops) || !c.host.Disk().hasFree(disk.margin()) {
-			drop := rows.DropGeneration(s.Shard, s.Rows.Generation())
+		if ops, more = frozen.Next(stagingBatchBytes); !c.write(ctx, ops) || !c.host.Disk().hasFree(disk.margin()) {
+			drop := rows.DropGeneration(cfg.Shard, cfg.Generation)
 			c.host.Write(storewriter.Job{Ops: drop, Frees: drop})
-			s.Rewind()
+			frozen.Rewind()
 			return false
 		}
 	}

@@ -16,6 +16,7 @@ type Host interface {
 	Write(storewriter.Job)
 	// SnapshotWritten receives the result of each request, which it must pass to [Snapshots.Finish].
 	SnapshotWritten(multiraft.SnapshotReady)
+	RowsBuilt(Built)
 	RowsStaged(Staged)
 }
 

@@ -34,6 +34,7 @@ func newTestHost(t *testing.T) *testHost {
 
 func (h *testHost) FullState(uint32) *shardstate.State        { return h.state }
 func (h *testHost) Replica(uint32) Replica                    { return Replica{Bytes: int64(h.size)} }
+func (h *testHost) RowsBuilt(Built)                           {}
 func (h *testHost) RowsStaged(Staged)                         {}
 func (h *testHost) Disk() Disk                                { return h.disk }
 func (h *testHost) Write(j storewriter.Job)                   { h.writer.Put(j) }
