@@ -109,6 +109,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/backend/raft/groupspb"},
 		{Dir: "clusterd/internal/backend/raft/multiraft", Imports: []string{"clusterd/internal/pqueue", "clusterd/internal/backend/raft/groupspb", "clusterd/internal/entities/nocopy"}, Pure: true},
 		{Dir: "clusterd/internal/backend/raft/planner", Imports: []string{"clusterd/engine/member", "clusterd/slots", "clusterd/internal/backend/raft/multiraft"}, Pure: true},
+		{Dir: "clusterd/internal/backend/raft/rows", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/nocopy", "clusterd/internal/entities/shardstate", "clusterd/internal/storeformat", "clusterd/store"}, Clockless: true},
 		{Dir: "clusterd/internal/backend/raft", Imports: []string{"actor", "clusterd"}},
 		{Dir: "clusterd/internal/backend/postgres/ownership", Imports: []string{"clusterd/engine/member"}, Pure: true},
 		{Dir: "clusterd/internal/backend/postgres/connpool"},
@@ -144,6 +145,7 @@ func Importers() map[string][]string {
 		internal + "entities/durablepb":        {internal + "sharding/router"},
 		internal + "backend/raft":              {"clusterd/sharding/durable"},
 		internal + "backend/raft/layout":       {internal + "backend/postgres/pgimport"},
+		internal + "backend/raft/rows":         {internal + "backend/postgres/pgimport", "clusterd/entity/entitytest"},
 		internal + "backend/postgres":          {"clusterd/entity/postgres"},
 		internal + "backend/postgres/pgimport": {"clusterd/pandoctl"},
 	}
