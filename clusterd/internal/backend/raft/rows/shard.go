@@ -26,7 +26,7 @@ type Config struct {
 }
 
 func (c Config) stored() storedRows {
-	return storedRows{generation{c.Shard, c.Generation}, reversible{c.Store}}
+	return newStoredRows(generation{c.Shard, c.Generation}, c.Store)
 }
 
 // Shard is one replica's state. Any goroutine may call its methods, but commands and checkpoints must
@@ -225,7 +225,7 @@ func (s *Shard) View() *View {
 	if s.onStore {
 		// A checkpoint in flight may or may not be in the store. The overlay hides the difference.
 		if fixed, err := store.OpenView(s.cfg.Store); err == nil {
-			base, v.release = storedRows{s.stored.generation, fixed}, func() { _ = fixed.Close() }
+			base, v.release = storedRows{generation: s.stored.generation, pairs: fixed}, func() { _ = fixed.Close() }
 		} else {
 			s.pins++
 			v.release, v.pinned = s.unpin, true
