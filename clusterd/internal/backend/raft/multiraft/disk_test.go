@@ -1,6 +1,7 @@
 package multiraft
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,6 +15,10 @@ type disk struct {
 	logReads      int // calls of ReadLog
 	failReadEvery int // every so many of them fail; 0: none
 	hardWrites    int // writes of a hard state
+	readEntries   int // the most entries that ReadLog returns; 0: no limit
+
+	frozen      map[uint32]*frozenState        // by shard: the newest checkpoint in flight
+	checkpoints map[*SnapshotMeta]*frozenState // all of those
 }
 
 type diskShard struct {
@@ -25,11 +30,16 @@ type diskShard struct {
 	staged             []byte
 	stagedIndex        uint64
 
+	rows, stagedRows []byte
+	stagedAll        bool
+
 	image     SnapshotMeta // what a volatile log was shortened to, as if it had been written
 	imageData []byte
 }
 
-func newDisk() *disk { return &disk{shards: map[uint32]*diskShard{}} }
+func newDisk() *disk {
+	return &disk{shards: map[uint32]*diskShard{}, frozen: map[uint32]*frozenState{}, checkpoints: map[*SnapshotMeta]*frozenState{}}
+}
 
 // clone is a copy of the disk as it is now.
 func (d *disk) clone() *disk {
@@ -88,7 +98,7 @@ func (d *disk) apply(writes []Write) error {
 		if w.Hard {
 			d.hardWrites++
 		}
-		if err := d.shard(w.Shard).apply(w); err != nil {
+		if err := cmp.Or(d.applyRows(w), d.shard(w.Shard).apply(w)); err != nil {
 			return fmt.Errorf("shard %d: %w", w.Shard, err)
 		}
 	}
@@ -109,7 +119,7 @@ func (s *diskShard) apply(w Write) error {
 		}
 		s.staged = append(s.staged, p.Data...)
 	}
-	if m := w.Install; m != nil {
+	if m := w.Install; m != nil && !m.Rows {
 		if m.Size > 0 && (s.stagedIndex != m.Index || uint64(len(s.staged)) != m.Size) {
 			return fmt.Errorf("installs snapshot %d of %d bytes over staged %d of %d", m.Index, m.Size, s.stagedIndex, len(s.staged))
 		}
@@ -169,7 +179,7 @@ func (d *disk) stored() []Stored {
 	var out []Stored
 	for _, n := range slices.Sorted(maps.Keys(d.shards)) {
 		s := d.shards[n]
-		if s.group == 0 {
+		if s.stagedRows, s.stagedAll = nil, false; s.group == 0 {
 			continue
 		}
 		if s.image.Index > s.snap.Index {
@@ -187,6 +197,9 @@ func (d *disk) ReadLog(shard uint32, first, last uint64) []Entry {
 	d.logReads++
 	if d.failReadEvery > 0 && d.logReads%d.failReadEvery == 0 {
 		return nil
+	}
+	if d.readEntries > 0 {
+		last = min(last, first+uint64(d.readEntries)-1)
 	}
 	return slices.DeleteFunc(slices.Clone(d.shard(shard).log), func(e Entry) bool { return e.Index < first || e.Index > last })
 }

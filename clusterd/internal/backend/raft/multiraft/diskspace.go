@@ -53,7 +53,7 @@ func (r Room) state() diskState {
 
 func (m *Machine) handleRoom(in Room) {
 	for _, g := range m.groups {
-		if g != nil && in.Pressure > m.pressure {
+		if g != nil && (in.Pressure > m.pressure || g.onRows && in.state() > m.disk) {
 			m.markDirty(g)
 		}
 	}

@@ -69,10 +69,16 @@ func FuzzMessage(f *testing.F) {
 	f.Add(uint32(1), uint8(0), uint64(9), uint64(4), uint64(2), uint64(7), uint8(3), []byte{})
 	f.Add(uint32(1), uint8(2), uint64(9), uint64(4), uint64(2), uint64(7), uint8(0), []byte{})
 	f.Add(uint32(2), uint8(8), uint64(3), uint64(40), uint64(2), uint64(10), uint8(1), []byte("0123456789"))
+	f.Add(uint32(2), uint8(12), uint64(3), uint64(40), uint64(2), uint64(10), uint8(5), []byte("40"))
 	f.Fuzz(func(t *testing.T, shard uint32, kind uint8, term, index, logTerm, commit uint64, n uint8, data []byte) {
 		item := &groupspb.Item{Shard: shard, Group: 1}
 		pkt := &groupspb.Packet{From: 2, To: 1, Items: []*groupspb.Item{item}}
-		switch kind % 12 {
+		switch kind % 14 {
+		case 12:
+			item.Stream = &groupspb.Stream{Term: term, Id: 1, Offer: &groupspb.Offer{Index: index, IndexTerm: logTerm, Voters: []uint64{1, 2}, Size: commit}}
+			pkt.Items = append(pkt.Items, &groupspb.Item{Shard: shard, Group: 1, Stream: &groupspb.Stream{Term: term, Id: 1, Part: uint64(n / 4), Data: data, Last: n%2 == 1, End: n%4 == 2}})
+		case 13:
+			item.StreamAck = &groupspb.StreamAck{Term: term, Id: index, Parts: commit, Refused: n%2 == 0}
 		case 7:
 			pkt.Beat = &groupspb.Beat{Boot: 2, Stamp: int64(index), Shards: []uint32{shard}, Groups: []uint64{1}, Terms: []uint64{term}, Commits: []uint64{commit}}
 		case 8:
@@ -86,7 +92,7 @@ func FuzzMessage(f *testing.F) {
 		default:
 			types := []raftpb.MessageType{raftpb.MsgApp, raftpb.MsgAppResp, raftpb.MsgVote, raftpb.MsgVoteResp, raftpb.MsgPreVote, raftpb.MsgPreVoteResp, raftpb.MsgTimeoutNow}
 			msg := &raftpb.Message{
-				Type: types[kind%12].Enum(), From: new(uint64(2)), To: new(uint64(1)), Term: new(term), Index: new(index),
+				Type: types[kind%14].Enum(), From: new(uint64(2)), To: new(uint64(1)), Term: new(term), Index: new(index),
 				LogTerm: new(logTerm), Commit: new(commit), Reject: new(n%3 == 1), RejectHint: new(commit),
 			}
 			for i := range uint64(n % 4) {

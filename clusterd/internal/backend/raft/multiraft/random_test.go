@@ -22,6 +22,7 @@ var (
 	firstFlag   = flag.Uint64("first", 1, "the first of these seeds")
 	oldFlag     = flag.Bool("rewinds", false, "disks go back in each story, not in three of ten")
 	standbyFlag = flag.Bool("standbys", false, "standbys are in each run, not in some")
+	rowsFlag    = flag.Bool("rows", false, "shards are converted to rows in each run, not in some")
 	harshFlag   = flag.Bool("harsh", false, "busy shells, sudden crashes and replays are in each run, not in some")
 )
 
@@ -109,6 +110,22 @@ func TestStandbySeeds(t *testing.T) {
 	}
 }
 
+func TestRowSeeds(t *testing.T) {
+	race.SkipPure(t)
+	defer func(old bool) { *rowsFlag = old }(*rowsFlag)
+	*rowsFlag = true
+	views := 0
+	for seed := range uint64(longtest.Pick(3, 12)) {
+		w := randomRun(seed+1, rules{})
+		if views += w.stats.views; w.err != nil {
+			t.Errorf("%v (repeat with -run TestRandom -rows -seed=%d)", w.err, seed+1)
+		}
+	}
+	if views == 0 {
+		t.Error("no view was installed")
+	}
+}
+
 // TestSeedRepeats: a seed is the whole run. The Raft library has a source of
 // randomness of its own, which must not matter.
 func TestSeedRepeats(t *testing.T) {
@@ -134,6 +151,7 @@ func (s *simStats) add(o simStats) {
 	s.plans += o.plans
 	s.transfers += o.transfers
 	s.installs += o.installs
+	s.views += o.views
 	s.recovery = max(s.recovery, o.recovery)
 }
 
@@ -511,6 +529,7 @@ func (w *world) mayCount(shard uint32, id uint64) bool {
 // peace heals everything, lets a last plan come true, and checks that it does.
 func (w *world) peace() {
 	w.tracef("peace")
+	w.rowFaults = false
 	w.loss, w.slow, w.sudden, w.replays, w.moving = 0, 0, false, false, false
 	clear(w.cut)
 	w.calm()
@@ -586,6 +605,9 @@ func (g *group) debug() string {
 	}
 	for _, s := range g.outgoingSnapshots {
 		fmt.Fprintf(&b, "\n      ships %+v", *s)
+	}
+	for _, s := range g.outgoingStreams {
+		fmt.Fprintf(&b, "\n      streams %+v", *s)
 	}
 	return b.String()
 }

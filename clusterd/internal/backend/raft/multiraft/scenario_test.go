@@ -74,7 +74,7 @@ func (tr *testCluster) begin(id uint64, off rules, copied bool) {
 		if _, err := m.openGroup(s); err != nil {
 			tr.t.Fatal(err)
 		}
-		n.state[s.Shard] = decodeState(n.disk.shards[s.Shard].snapshots[s.Snapshot.Index])
+		n.state[s.Shard] = n.disk.shards[s.Shard].load(s.Snapshot)
 	}
 	n.m, n.inbox = m, nil
 	m.Tick(tr.now)

@@ -51,10 +51,15 @@ type world struct {
 
 	cacheBytes, readBytes int // see Limits
 	failReadEvery         int // see disk
+
+	onRows      bool   // shards are converted to rows
+	rowFaults   bool   // views cannot be read or staged now and then
+	rowScale    int    // the reported size of a state on rows, per byte of a list
+	conversions uint64 // proposed so far
 }
 
 type simStats struct {
-	events, packets, acked, unknown, reads, crashes, wipes, rewinds, plans, transfers, installs int
+	events, packets, acked, unknown, reads, crashes, wipes, rewinds, plans, transfers, installs, views int
 
 	recovery time.Duration // the longest until a shard was written after the last fault
 }
@@ -81,7 +86,8 @@ type simNode struct {
 	plan    Plan
 	copied  bool                 // the disk went back, and is not yet filled again
 	leases  map[uint32]time.Time // as a shell knows them
-	backup  *disk                // see keepMoving
+	rows    rowShell
+	backup  *disk // see keepMoving
 }
 
 // state is the state of one shard at one node: a list per key.
@@ -100,6 +106,9 @@ func (s *state) encode(node uint64) []byte {
 	for i := range simKeys {
 		k := simKeys[(uint64(i)+node)%uint64(len(simKeys))]
 		fmt.Fprintf(&b, "%s=%s\n", k, s.lists[k])
+	}
+	if s.converted() {
+		fmt.Fprintf(&b, "convert=%s\n", s.lists["convert"])
 	}
 	return []byte(b.String())
 }
@@ -187,6 +196,10 @@ func newWorld(seed uint64, off rules) *world {
 		}
 		w.moving = seed%2 == 0
 	}
+	if *rowsFlag || seed >= swarm.FirstSeed && seed%41 < 20 && !off.deferCommit {
+		w.onRows, w.rowFaults, w.rowScale = true, true, []int{0, 10, 1000}[w.rng.IntN(3)]
+		w.convertShards()
+	}
 	w.check.init()
 	w.shards = 1 << w.rng.IntN(3)
 	for range 3 + w.rng.IntN(5) {
@@ -261,6 +274,9 @@ func (n *simNode) start() {
 	n.boot, n.life, n.queue = w.check.boots, n.life+1, nil
 	stored := n.disk.stored()
 	n.disk.failReadEvery = w.failReadEvery
+	if n.rows = (rowShell{}); w.onRows {
+		n.disk.readEntries = n.at
+	}
 	m, err := New(w.config(n), nil)
 	if err != nil {
 		w.failf("new: %v", err)
@@ -276,7 +292,8 @@ func (n *simNode) start() {
 	n.m, n.states, n.leases = m, map[uint32]*state{}, map[uint32]time.Time{}
 	for _, s := range stored {
 		if s.Snapshot.Index > 0 {
-			n.states[s.Shard] = decodeState(n.disk.shards[s.Shard].snapshots[s.Snapshot.Index])
+			n.states[s.Shard] = n.disk.shards[s.Shard].load(s.Snapshot)
+			w.checkState(n, s.Shard, s.Snapshot.Index)
 		}
 	}
 	m.Tick(n.clock())
@@ -381,7 +398,7 @@ func (n *simNode) poll() {
 		rd := n.m.Ready()
 		n.out(rd)
 		if rd.Batch == 0 {
-			if len(rd.Reads) == 0 && len(rd.Snapshots) == 0 {
+			if len(rd.Reads) == 0 && len(rd.Snapshots) == 0 && !(w.onRows && len(rd.Applies) > 0) {
 				n.checkLeases()
 				n.wake(rd.Wake)
 				return
@@ -421,6 +438,12 @@ func (n *simNode) out(rd Ready) {
 	}
 	for _, in := range rd.Installs {
 		w.stats.installs++
+		if in.Rows {
+			w.stats.views++
+			n.states[in.Shard] = n.disk.shard(in.Shard).load(in.SnapshotMeta)
+			w.checkState(n, in.Shard, in.Index)
+			continue
+		}
 		data := n.disk.shard(in.Shard).snapshots[in.Index]
 		if in.Index == 1 {
 			data = nil
@@ -432,6 +455,9 @@ func (n *simNode) out(rd Ready) {
 		if got := n.states[in.Shard].index; got > in.Index {
 			w.failf("n%d installs snapshot %d of shard %d with state %d", n.at, in.Index, in.Shard, got)
 		}
+	}
+	if err := n.disk.freezeCheckpoints(rd, n.states); err != nil {
+		w.failf("n%d: %v", n.at, err)
 	}
 	for _, a := range rd.Applies {
 		w.applied(n, a)
@@ -456,6 +482,7 @@ func (n *simNode) out(rd Ready) {
 		w.failf("n%d shard %d: %v", n.at, f.Shard, f.Err)
 	}
 	n.snapshots(rd)
+	n.handleRows(rd)
 	if w.moving {
 		n.disturbChange(rd)
 	}
@@ -477,6 +504,10 @@ func (n *simNode) snapshots(rd Ready) {
 			n.do(life, func() {
 				s := n.states[q.Shard]
 				if s == nil || n.m.groups[q.Shard] == nil {
+					return
+				}
+				if s.converted() {
+					_ = n.step(SnapshotReady{Shard: q.Shard})
 					return
 				}
 				index := max(s.index, q.Index)

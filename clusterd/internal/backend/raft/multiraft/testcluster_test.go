@@ -1,6 +1,7 @@
 package multiraft
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 	"time"
@@ -25,6 +26,8 @@ type testCluster struct {
 	late []uint64
 	// slowSnapshots: those that were taken are reported by reportSnapshots alone.
 	slowSnapshots bool
+	// editPart, if set, sees each part of a view before it is reported.
+	editPart func(*ViewPart)
 	// quick leaves the disks out.
 	quick bool
 	// endless: messages may go to and fro for ever; settle gives up.
@@ -44,6 +47,7 @@ type testNode struct {
 	disk  *disk
 	state map[uint32]*state
 	all   Ready // what it handed out, but packets and writes
+	rows  rowShell
 	inbox []Receive
 	late  []uint64 // batches that were not reported yet
 	taken []SnapshotReady
@@ -128,7 +132,7 @@ func (tr *testCluster) ready(n *testNode) bool {
 	busy := len(rd.Packets) > 0 || rd.Batch != 0
 	if rd.Batch != 0 {
 		if !tr.quick {
-			if err := n.disk.apply(rd.Writes); err != nil {
+			if err := cmp.Or(n.disk.freezeCheckpoints(rd, n.state), n.disk.apply(rd.Writes)); err != nil {
 				tr.t.Fatalf("node %d: %v", n.id, err)
 			}
 		}
@@ -141,10 +145,10 @@ func (tr *testCluster) ready(n *testNode) bool {
 	}
 	for _, in := range rd.Installs {
 		data := n.disk.shard(in.Shard).snapshots[in.Index]
-		if uint64(len(data)) != in.Size {
+		if !in.Rows && uint64(len(data)) != in.Size {
 			tr.t.Errorf("node %d installs snapshot %d with %d bytes, it has %d", n.id, in.Index, in.Size, len(data))
 		}
-		n.state[in.Shard] = decodeState(data)
+		n.state[in.Shard] = n.disk.shard(in.Shard).load(in.SnapshotMeta)
 	}
 	for _, a := range rd.Applies {
 		n.state[a.Shard].apply(a.Index, a.Data)
@@ -162,6 +166,12 @@ func (tr *testCluster) ready(n *testNode) bool {
 		data := n.disk.shard(r.Shard).snapshots[r.Index][r.Offset:]
 		tr.step(n.id, SnapshotPart{Shard: r.Shard, Index: r.Index, To: r.To, Offset: r.Offset, Data: data[:min(len(data), r.Max)]})
 		busy = true
+	}
+	for _, part := range n.rows.handleViews(rd, n.state) {
+		if busy = true; tr.editPart != nil {
+			tr.editPart(&part)
+		}
+		tr.step(n.id, part)
 	}
 	n.all.Applies = append(n.all.Applies, rd.Applies...)
 	n.all.Installs = append(n.all.Installs, rd.Installs...)

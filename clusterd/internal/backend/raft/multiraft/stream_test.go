@@ -1,0 +1,153 @@
+package multiraft
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+)
+
+// halfTransferred returns a cluster with a slow link to node 4, which has staged a part of a view.
+func halfTransferred(t *testing.T) *testCluster {
+	tr := rowCluster(t, 2000)
+	tr.writeMany(400)
+	tr.delay = func(_, to uint64) time.Duration { return time.Duration(to/4) * 100 * time.Millisecond }
+	tr.plan(1, 1, 2, 3, 4)
+	for i := 0; len(tr.node(4).disk.shard(0).stagedRows) == 0; i++ {
+		if tr.run(time.Millisecond); i == 100 {
+			t.Fatal("no part was staged")
+		}
+	}
+	return tr
+}
+
+// wantNoTransfer checks that no view is open and no rows are staged.
+func (tr *testCluster) wantNoTransfer() {
+	tr.t.Helper()
+	for _, n := range tr.nodes {
+		if staged := n.disk.shard(0).stagedRows; len(n.m.Transfers())+len(n.rows.views)+len(staged)+n.m.activeSnapshots != 0 {
+			tr.t.Errorf("node %d has transfers %v, %d views and %d staged bytes", n.id, n.m.Transfers(), len(n.rows.views), len(staged))
+		}
+	}
+}
+
+func TestTransferOfRowsSurvivesFaults(t *testing.T) {
+	for name, c := range map[string]struct {
+		fault func(*testCluster)
+		views int
+	}{
+		"more writes than the state": {func(tr *testCluster) { tr.writeMany(100) }, 1},
+		"short partition":            {func(tr *testCluster) { tr.drop = cutOff(4) }, 1},
+		"lost packets": {func(tr *testCluster) {
+			rng := rand.New(rand.NewPCG(1, 2))
+			tr.drop = func(from, to uint64) bool { return max(from, to) == 4 && rng.IntN(3) == 0 }
+		}, 1},
+		"lost reply to the installation": {func(tr *testCluster) {
+			tr.drop = func(from, _ uint64) bool { return from == 4 && tr.node(4).disk.shard(0).snap.Rows }
+		}, 1},
+		"receiver restarts": {func(tr *testCluster) { tr.restart(4, rules{}) }, 2},
+		"new primary":       {func(tr *testCluster) { tr.step(1, Transfer{To: 2}) }, 2},
+		"invalid part":      {func(tr *testCluster) { tr.step(4, StageFailed{}) }, 2},
+		"failed read": {func(tr *testCluster) {
+			tr.editPart = func(p *ViewPart) { p.Failed, tr.editPart = true, nil }
+		}, 2},
+		"read that never ends": {func(tr *testCluster) {
+			tr.editPart = func(p *ViewPart) { p.ID, tr.editPart = 0, nil }
+		}, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tr := halfTransferred(t)
+			c.fault(tr)
+			tr.run(5 * time.Second)
+			tr.drop = nil
+			tr.run(40 * time.Second)
+			tr.wantCaughtUp(4, 1)
+			tr.wantNoTransfer()
+			tr.wantShortLogs()
+			if got := tr.node(1).rows.opened + tr.node(2).rows.opened; got != c.views {
+				t.Errorf("%d views were opened, want %d", got, c.views)
+			}
+		})
+	}
+}
+
+func TestTransferReportsProgressAndHoldsOneWindow(t *testing.T) {
+	tr := halfTransferred(t)
+	want := TransferProgress{Peer: 4, Bytes: uint64(len(tr.node(4).disk.shard(0).stagedRows)), Size: 2000}
+	if got := tr.node(1).m.Transfers(); len(got) != 1 || got[0] != want {
+		t.Errorf("the sender reports %v, want %v", got, want)
+	}
+	want.Peer, want.Incoming = 1, true
+	if got := tr.node(4).m.Transfers(); len(got) != 1 || got[0] != want {
+		t.Errorf("the receiver reports %v, want %v", got, want)
+	}
+	tr.late = []uint64{4}
+	tr.run(5 * time.Second)
+	if m := tr.node(1).m; len(m.groups[0].streamTo(4).unacked) != m.cfg.Limits.Window {
+		t.Errorf("the sender holds %d parts for a slow disk, want %d", len(m.groups[0].streamTo(4).unacked), m.cfg.Limits.Window)
+	}
+}
+
+func TestAbandonedTransferIsReleased(t *testing.T) {
+	for name, abandon := range map[string]func(*testCluster){
+		"partition": func(tr *testCluster) { tr.drop = cutOff(4); tr.run(40 * time.Second) },
+		"new plan":  func(tr *testCluster) { tr.plan(2, 1, 2, 3) },
+		"full disk": func(tr *testCluster) { tr.step(4, Room{Full: true}) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			tr := halfTransferred(t)
+			abandon(tr)
+			tr.writeMany(100)
+			tr.run(2 * time.Second)
+			tr.wantNoTransfer()
+			tr.wantShortLogs()
+		})
+	}
+}
+
+func TestViewThatDoesNotFitIsNotRead(t *testing.T) {
+	tr := rowCluster(t, 1<<20)
+	tr.writeMany(20)
+	tr.node(4).free, tr.editPart = 1<<19, func(*ViewPart) { t.Error("a part was read") }
+	tr.plan(1, 1, 2, 3, 4)
+	tr.run(10 * time.Second)
+	tr.node(4).free, tr.editPart = 1<<21, nil
+	tr.run(5 * time.Second)
+	tr.wantCaughtUp(4, 1)
+}
+
+func TestFullFollowerGetsSmallerRows(t *testing.T) {
+	tr := rowCluster(t, 1<<20)
+	tr.step(3, Room{Full: true})
+	tr.run(time.Second)
+	tr.writeMany(1)
+	tr.step(1, Resized{Bytes: 100})
+	tr.step(3, Shrink{Budget: 1000})
+	tr.run(time.Second)
+	tr.wantCaughtUp(3, 1)
+	tr.wantNoTransfer()
+}
+
+func TestReplicaWithSnapshotsReceivesRows(t *testing.T) {
+	tr := leftBehind(t)
+	tr.step(1, Converted{})
+	tr.run(10 * time.Second)
+	tr.drop, tr.node(3).all.Installs = nil, nil
+	tr.run(2 * time.Second)
+	tr.writeMany(30)
+	tr.run(time.Second)
+	tr.wantCaughtUp(3, 1)
+	if s := tr.node(3).disk.shard(0); !s.snap.Rows || s.snap.Index <= tr.node(3).all.Installs[0].Index {
+		t.Errorf("node 3 stores %+v, want a checkpoint after the view", s.snap)
+	}
+}
+
+func TestAllHaveRoomIgnoresSilentMembers(t *testing.T) {
+	tr := rowCluster(t, 0)
+	tr.step(3, Room{Full: true})
+	for _, want := range []bool{false, true} {
+		if tr.run(3 * time.Second); tr.node(1).m.AllHaveRoom(0) != want {
+			t.Errorf("AllHaveRoom is not %v", want)
+		}
+		tr.drop = cutOff(3)
+	}
+}
