@@ -81,7 +81,7 @@ func (d *disk) mirror(m *Machine, states map[uint32]*state, queue []Ready) {
 		if b.Index > max(s.snap.Index, s.image.Index) {
 			c := g.confAt(g.applied)
 			s.imageData = states[g.shard].encode(m.cfg.Self)
-			s.image = SnapshotMeta{Index: g.applied, Voters: c.voters, Learners: c.learners, Size: uint64(len(s.imageData))}
+			s.image = SnapshotMeta{Index: g.applied, Voters: c.voters, Learners: c.learners, Size: uint64(len(s.imageData)), Rows: states[g.shard].converted()}
 			s.image.Term, _ = g.storage.Term(g.applied)
 		}
 		if b.Index > 0 && b.Index < max(s.snap.Index, s.image.Index) {
@@ -183,7 +183,7 @@ func (d *disk) stored() []Stored {
 			continue
 		}
 		if s.image.Index > s.snap.Index {
-			s.snap = s.image
+			s.snap, s.rows = s.image, s.imageData
 			s.snapshots[s.snap.Index] = s.imageData
 		}
 		out = append(out, Stored{Shard: n, Group: s.group, Term: s.term, Vote: s.vote, Commit: s.commit,

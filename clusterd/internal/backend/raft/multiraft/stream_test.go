@@ -24,7 +24,7 @@ func halfTransferred(t *testing.T) *testCluster {
 func (tr *testCluster) wantNoTransfer() {
 	tr.t.Helper()
 	for _, n := range tr.nodes {
-		if staged := n.disk.shard(0).stagedRows; len(n.m.Transfers())+len(n.rows.views)+len(staged)+n.m.activeSnapshots != 0 {
+		if staged := n.disk.shard(0).stagedRows; n.m.Transfers().Replicas+len(n.m.receiving)+len(n.rows.views)+len(staged)+n.m.activeSnapshots != 0 {
 			tr.t.Errorf("node %d has transfers %v, %d views and %d staged bytes", n.id, n.m.Transfers(), len(n.rows.views), len(staged))
 		}
 	}
@@ -72,13 +72,9 @@ func TestTransferOfRowsSurvivesFaults(t *testing.T) {
 
 func TestTransferReportsProgressAndHoldsOneWindow(t *testing.T) {
 	tr := halfTransferred(t)
-	want := TransferProgress{Peer: 4, Bytes: uint64(len(tr.node(4).disk.shard(0).stagedRows)), Size: 2000}
-	if got := tr.node(1).m.Transfers(); len(got) != 1 || got[0] != want {
+	want := TransferProgress{Replicas: 1, BytesLeft: 2000 - uint64(len(tr.node(4).disk.shard(0).stagedRows))}
+	if got := tr.node(1).m.Transfers(); got != want {
 		t.Errorf("the sender reports %v, want %v", got, want)
-	}
-	want.Peer, want.Incoming = 1, true
-	if got := tr.node(4).m.Transfers(); len(got) != 1 || got[0] != want {
-		t.Errorf("the receiver reports %v, want %v", got, want)
 	}
 	tr.late = []uint64{4}
 	tr.run(5 * time.Second)

@@ -1,6 +1,7 @@
 package multiraft
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -218,27 +219,21 @@ func (g *group) endStreams() {
 	}
 }
 
-// TransferProgress describes a shard on rows that this node sends or receives.
+// TransferProgress describes the rows that a node has to send to others.
 type TransferProgress struct {
-	Shard uint32
-	// Peer is the other node.
-	Peer uint64
-	// Incoming is set if this node is the receiver.
-	Incoming bool
-	// Bytes is how much the receiver has stored. Size is an estimate of the total, and at least Bytes.
-	Bytes, Size uint64
+	// Replicas counts the transfers, including those that wait their turn.
+	Replicas int
+	// BytesLeft estimates what their receivers have not stored yet.
+	BytesLeft uint64
 }
 
-// Transfers lists the outgoing transfers, including those that wait their turn, and then the incoming ones.
-func (m *Machine) Transfers() (list []TransferProgress) {
+// Transfers returns the progress of this node's outgoing transfers of rows.
+func (m *Machine) Transfers() (p TransferProgress) {
 	for _, g := range m.leading {
 		for _, s := range g.outgoingStreams {
-			list = append(list, TransferProgress{Shard: g.shard, Peer: s.to, Bytes: s.ackedBytes, Size: max(g.rowBytes(), s.ackedBytes)})
+			size := cmp.Or(s.meta.Size, g.rowBytes())
+			p.Replicas, p.BytesLeft = p.Replicas+1, p.BytesLeft+size-min(s.ackedBytes, size)
 		}
 	}
-	for _, g := range m.receiving {
-		s := g.incoming
-		list = append(list, TransferProgress{Shard: g.shard, Peer: s.from, Incoming: true, Bytes: s.storedBytes, Size: max(s.meta.Size, s.storedBytes)})
-	}
-	return list
+	return p
 }
