@@ -123,6 +123,8 @@ type Driver struct {
 	snapshots  legacy.Snapshots
 	converter  *legacy.Converter
 	overlays   overlays
+	sender     rowSender
+	receiver   rowReceiver
 	membership membership
 	bootstrap  bootstrap
 	recovery   recovery
@@ -210,6 +212,9 @@ func New(cfg Config) (*Driver, error) {
 	_, volatile := cfg.Store.(store.Volatile)
 	dr.access = rowAccess{points: newReadPool(), scans: newReadPool(), faults: &dr.damage, overlays: &dr.overlays, volatile: volatile}
 	dr.snapshots.Host, dr.converter = legacyHost{dr}, legacy.NewConverter(legacyHost{dr})
+	dr.sender = rowSender{open: dr.openView, deliver: func(p multiraft.ViewPart) { dr.put(p) }, faults: &dr.damage, goroutines: &dr.background, reads: map[uint64]chan struct{}{}}
+	dr.receiver = rowReceiver{layout: &dr.layout, config: dr.rowsConfig, staging: map[uint32]*stagedReplica{}}
+	health.Register(dr.sys, func() []health.Finding { return transferFindings(dr.Status().Transfers) })
 	health.Register(dr.sys, func() []health.Finding { return dr.Status().Conversion.findings() })
 	var err error
 	if dr.rt, err = entities.New(cfg.Config, dr); err != nil {
@@ -298,6 +303,8 @@ func (dr *Driver) step(now time.Time, item any) {
 		dr.handleDiskStats(now, in)
 	case multiraft.SnapshotReady:
 		dr.handleSnapshotWritten(now, in)
+	case multiraft.ViewPart:
+		dr.input(now, in)
 	case identityWritten:
 		in.answer()
 	case dataGivenUp:
@@ -396,6 +403,7 @@ func (dr *Driver) stop(ctx context.Context, started bool) error {
 		<-dr.ended
 		dr.snapshots.Wait()
 	}
+	dr.sender.closeAll()
 	for i := range dr.ends {
 		dr.ends[i].Store(0)
 		dr.endRun(i)

@@ -154,6 +154,8 @@ func (dr *Driver) stopShards() {
 		dr.dropReplica(uint32(shard))
 		l.role, l.incoming = multiraft.RoleChange{}, nil
 	}
+	dr.sender.closeAll()
+	clear(dr.receiver.staging)
 	clear(dr.lead)
 	clear(dr.unhealthy)
 	dr.machine = nil

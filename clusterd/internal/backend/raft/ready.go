@@ -26,7 +26,7 @@ func (dr *Driver) drainReady(now time.Time) {
 		dr.wake = rd.Wake
 		dr.handleReady(now, rd)
 		if rd.Batch == 0 && len(rd.Packets)+len(rd.Installs)+len(rd.Applies)+len(rd.Roles)+len(rd.Acks)+
-			len(rd.Snapshots)+len(rd.Reads)+len(rd.Drops)+len(rd.Rows)+len(rd.Recoveries)+len(rd.Failures) == 0 {
+			len(rd.Snapshots)+len(rd.Reads)+len(rd.Views)+len(rd.Drops)+len(rd.Rows)+len(rd.Recoveries)+len(rd.Failures) == 0 {
 			return
 		}
 	}
@@ -69,6 +69,9 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 	for _, r := range rd.Reads {
 		dr.handleSnapshotRead(now, r)
 	}
+	for _, r := range rd.Views {
+		dr.sender.handle(r)
+	}
 	for _, d := range rd.Drops {
 		dr.dropSnapshots(d)
 	}
@@ -87,9 +90,17 @@ func (dr *Driver) write(rd multiraft.Ready) {
 		return
 	}
 	ops, written := make([]store.Op, 0, len(rd.Writes)), batchWritten{batch: rd.Batch}
+	var frees []store.Op
 	for _, w := range rd.Writes {
-		if slices.ContainsFunc(w.Entries, isConversion) {
+		if w.Stage != nil || slices.ContainsFunc(w.Entries, isConversion) {
 			dr.storeProtocol(typed.Protocol4) // this node may not have seen the finalized view yet
+		}
+		if w.Unstage {
+			drop := dr.receiver.discard(w.Shard)
+			ops, frees = append(ops, drop...), append(frees, drop...)
+		}
+		if w.Stage != nil {
+			ops = append(ops, dr.stageRows(w)...)
 		}
 		if w.Checkpoint != nil {
 			if c, ok := dr.takeCheckpoint(&w); ok {
@@ -102,6 +113,7 @@ func (dr *Driver) write(rd multiraft.Ready) {
 		ops = dr.layout.Ops(ops, w)
 		if w.Destroy {
 			dr.locals[w.Shard].incoming, dr.locals[w.Shard].size = nil, 0
+			dr.receiver.take(w.Shard) // its installation may not have been reported
 		}
 		if w.Part != nil {
 			dr.preload(int(w.Shard), w.Part)
@@ -109,7 +121,16 @@ func (dr *Driver) write(rd multiraft.Ready) {
 	}
 	dr.snapshots.NoteLogged(ops)
 	dr.hold.writing++
-	dr.disk.Put(storewriter.Job{Ops: ops, Sync: rd.Sync, GroupOf: layout.ShardOfKey, Done: func() { dr.put(written) }})
+	dr.disk.Put(storewriter.Job{Ops: ops, Sync: rd.Sync, Frees: frees, GroupOf: layout.ShardOfKey, Done: func() { dr.put(written) }})
+}
+
+func (dr *Driver) stageRows(w multiraft.Write) []store.Op {
+	ops, err := dr.receiver.stage(w.Shard, w.Stage)
+	if err != nil {
+		dr.log.Warn("received rows are invalid; the transfer starts again", "shard", w.Shard, "error", err)
+		dr.input(time.Now(), multiraft.StageFailed{Shard: w.Shard})
+	}
+	return ops
 }
 
 func (dr *Driver) handleBatchWritten(now time.Time, in batchWritten) {

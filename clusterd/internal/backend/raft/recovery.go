@@ -75,7 +75,10 @@ func (dr *Driver) publishLag() {
 			behind[h.Node.Address] = n
 		}
 	}
-	dr.setStatus(func(s *Status) { s.Lag, s.Behind, s.NodesMissing = lag, behind, max(dr.cfg.Replicas-len(hosts), 0) })
+	dr.setStatus(func(s *Status) {
+		s.Lag, s.Behind, s.NodesMissing = lag, behind, max(dr.cfg.Replicas-len(hosts), 0)
+		s.Transfers = dr.machine.Transfers()
+	})
 }
 
 // adopt runs on the disk's goroutine.

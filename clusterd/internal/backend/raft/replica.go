@@ -67,14 +67,16 @@ func (dr *Driver) stopReplica(now time.Time, shard uint32, err error) {
 }
 
 // install loads a replica from its current checkpoint or snapshot.
-func (dr *Driver) install(in multiraft.Install) error {
+func (dr *Driver) install(in multiraft.Install) (err error) {
 	dr.closeRows(in.Shard)
 	if !in.Rows {
 		return dr.installLegacy(in)
 	}
-	s, err := rows.Open(dr.rowsConfig(in.Shard, dr.layout.Current[in.Shard].Generation))
-	if err != nil {
-		return err
+	s := dr.receiver.take(in.Shard)
+	if s == nil {
+		if s, err = rows.Open(dr.rowsConfig(in.Shard, dr.layout.Current[in.Shard].Generation)); err != nil {
+			return err
+		}
 	}
 	dr.locals[in.Shard].advance(in.Index)
 	dr.setRows(in.Shard, s)

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -26,6 +27,7 @@ type Status struct {
 	Recovering            int
 	Failed                []int
 	Conversion            ConversionProgress
+	Transfers             multiraft.TransferProgress
 }
 
 // Status returns the current status. It may be called from any goroutine.
