@@ -1288,6 +1288,7 @@ type Snapshot struct {
 	Size          uint64                 `protobuf:"varint,5,opt,name=size,proto3" json:"size,omitempty"`
 	Taken         bool                   `protobuf:"varint,6,opt,name=taken,proto3" json:"taken,omitempty"`           // this node took it; else it came from another node
 	Generation    uint64                 `protobuf:"varint,7,opt,name=generation,proto3" json:"generation,omitempty"` // of the shard's rows; 0 if it is stored as one snapshot
+	Retained      []byte                 `protobuf:"bytes,60,opt,name=retained,proto3" json:"retained,omitempty"`     // summarizes the log that is kept before a checkpoint
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1369,6 +1370,13 @@ func (x *Snapshot) GetGeneration() uint64 {
 		return x.Generation
 	}
 	return 0
+}
+
+func (x *Snapshot) GetRetained() []byte {
+	if x != nil {
+		return x.Retained
+	}
+	return nil
 }
 
 // Charter is the store identity. All nodes agree on it at bootstrap and keep it for ever.
@@ -2306,7 +2314,7 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x05group\x18\x01 \x01(\x04R\x05group\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04vote\x18\x03 \x01(\x04R\x04vote\x12\x16\n" +
-	"\x06commit\x18\x04 \x01(\x04R\x06commit\"\xb2\x01\n" +
+	"\x06commit\x18\x04 \x01(\x04R\x06commit\"\xce\x01\n" +
 	"\bSnapshot\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x16\n" +
@@ -2316,7 +2324,8 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x05taken\x18\x06 \x01(\bR\x05taken\x12\x1e\n" +
 	"\n" +
 	"generation\x18\a \x01(\x04R\n" +
-	"generation\"\xc6\x01\n" +
+	"generation\x12\x1a\n" +
+	"\bretained\x18< \x01(\fR\bretained\"\xc6\x01\n" +
 	"\aCharter\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
 	"\x04view\x18\x02 \x01(\x04R\x04view\x12\x16\n" +

@@ -62,3 +62,42 @@ func TestReadEntriesStopsAtDamage(t *testing.T) {
 		}
 	}
 }
+
+func TestReadEntriesIsBoundedInBytes(t *testing.T) {
+	var s store.Memory
+	w := appendOf(1, 5)
+	w.Entries[2].Data = make([]byte, 2*maxReadBytes)
+	if err := s.Apply(new(Layout).Ops(nil, w), true); err != nil {
+		t.Fatal(err)
+	}
+	for first, want := range map[uint64]int{1: 2, 3: 1, 4: 2} {
+		if got, err := ReadEntries(&s, 0, first, 5); len(got) != want || err != nil {
+			t.Errorf("entries from %d: got %d, %v, want %d", first, len(got), err, want)
+		}
+	}
+}
+
+func TestLoadSkipsTheRetainedLog(t *testing.T) {
+	var s store.Memory
+	l := Layout{Current: map[uint32]SnapshotID{1: {Generation: 1}}}
+	ops := []store.Op{store.Put(keyNode, nodeID(1))}
+	for shard := range uint32(3) {
+		w := appendOf(1, 9)
+		if w.Shard = shard; shard == 1 {
+			w.Checkpoint = &multiraft.SnapshotMeta{Index: 7, Term: 1, Rows: true, Retained: []byte("summary")}
+		}
+		ops = l.Ops(ops, w)
+	}
+	if err := s.Apply(ops, true); err != nil {
+		t.Fatal(err)
+	}
+	c, err := load(&s)
+	if err != nil || len(c.Stored) != 3 {
+		t.Fatalf("got %+v, %v, want three shards", c, err)
+	}
+	for _, st := range c.Stored {
+		if len(st.Entries) != []int{9, 2, 9}[st.Shard] || st.Shard == 1 && string(st.Snapshot.Retained) != "summary" {
+			t.Errorf("shard %d has %d entries and %+v", st.Shard, len(st.Entries), st.Snapshot)
+		}
+	}
+}

@@ -228,7 +228,7 @@ func (l *Layout) setCurrent(ops []store.Op, shard uint32, m *multiraft.SnapshotM
 	k := shardKey(tagSnapshot, shard)
 	return append(ops, store.Put(k, storeformat.Marshal(k, &durablepb.Snapshot{
 		Index: m.Index, Term: m.Term, Voters: m.Voters, Learners: m.Learners, Size: m.Size, Taken: id.From == TakenHere,
-		Generation: id.Generation,
+		Generation: id.Generation, Retained: m.Retained,
 	})))
 }
 

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
@@ -42,7 +44,7 @@ func writeNow(s store.Store, ops ...store.Op) error {
 	return nil
 }
 
-// load reads a store.
+// load reads a store, except for states and the entries that are retained before a checkpoint.
 func load(s store.Store) (*Contents, error) {
 	if err := storeformat.Durable.Check(s); err != nil {
 		return nil, err
@@ -61,10 +63,22 @@ func load(s store.Store) (*Contents, error) {
 		l.Stored = append(l.Stored, multiraft.Stored{Shard: shard})
 		return &l.Stored[at[shard]], nil
 	}
-	err := s.Range(nil, []byte{tagPart}, func(k, v []byte) error { return l.read(k, v, of) })
-	if err == nil {
-		err = s.Range([]byte{tagPart + 1}, []byte{rows.FirstTag}, func(k, v []byte) error { return l.read(k, v, of) })
+	var err error
+	readRange := func(from, to []byte) {
+		if err == nil {
+			err = s.Range(from, to, func(k, v []byte) error { return l.read(k, v, of) })
+		}
 	}
+	readRange([]byte{tagEntry + 1}, []byte{tagPart})
+	readRange([]byte{tagPart + 1}, []byte{rows.FirstTag})
+	var from []byte
+	for _, shard := range slices.Sorted(maps.Keys(l.Layout.Current)) {
+		if checkpoint := l.Layout.Current[shard]; checkpoint.Generation != 0 {
+			readRange(from, entryKey(shard, 0))
+			from = entryKey(shard, checkpoint.Index+1)
+		}
+	}
+	readRange(from, []byte{tagEntry + 1})
 	if err != nil {
 		return nil, fmt.Errorf("store: %w", storeformat.NodeError(err))
 	}
@@ -94,7 +108,7 @@ func (l *Contents) read(k, v []byte, of func([]byte) (*multiraft.Stored, error))
 	case tagSnapshot:
 		var m durablepb.Snapshot
 		err = storeformat.Unmarshal(k, v, &m)
-		s.Snapshot = multiraft.SnapshotMeta{Index: m.GetIndex(), Term: m.GetTerm(), Voters: m.GetVoters(), Learners: m.GetLearners(), Size: m.GetSize()}
+		s.Snapshot = multiraft.SnapshotMeta{Index: m.GetIndex(), Term: m.GetTerm(), Voters: m.GetVoters(), Learners: m.GetLearners(), Size: m.GetSize(), Retained: m.GetRetained()}
 		id := SnapshotID{Index: m.GetIndex(), Generation: m.GetGeneration()}
 		switch {
 		case id.Generation != 0:
@@ -118,10 +132,14 @@ func (l *Contents) read(k, v []byte, of func([]byte) (*multiraft.Stored, error))
 	return nil
 }
 
-// ReadEntries returns a shard's stored entries from first to last, inclusive. With an error it returns
-// those before the unreadable one.
+// ReadEntries returns a shard's stored entries from first to last, inclusive, or as many as fit in
+// maxReadBytes but at least one. With an error it returns those before the unreadable one.
 func ReadEntries(s store.Store, shard uint32, first, last uint64) (entries []multiraft.Entry, err error) {
+	size := 0
 	err = s.Range(entryKey(shard, first), entryKey(shard, last+1), func(k, v []byte) error {
+		if size += len(v); size > maxReadBytes && len(entries) > 0 {
+			return errReadEnough
+		}
 		e, err := parseEntry(k, v)
 		if err != nil {
 			return fmt.Errorf("record %q: %w", k, err)
@@ -129,8 +147,16 @@ func ReadEntries(s store.Store, shard uint32, first, last uint64) (entries []mul
 		entries = append(entries, e)
 		return nil
 	})
+	if errors.Is(err, errReadEnough) {
+		return entries, nil
+	}
 	return entries, err
 }
+
+// maxReadBytes keeps the result of ReadEntries within one packet.
+const maxReadBytes = 1 << 20
+
+var errReadEnough = errors.New("read enough entries")
 
 // LoadState replaces a shard's state with a stored snapshot.
 func LoadState(st *shardstate.State, s store.Store, shard uint32, id SnapshotID, size uint64) error {
