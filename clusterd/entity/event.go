@@ -123,7 +123,8 @@ func KeepHistory(n int) KindOption {
 }
 
 // KeepFullHistory is like [KeepHistory] without a limit, and [ExpireAfter] does not erase the history.
-// It needs the PostgreSQL backend.
+// It needs a backend with a store. In an upgraded embedded cluster, turns that emit are refused as
+// retryable until the upgrade is finalized and their shard is converted.
 func KeepFullHistory() KindOption { return func(k *kindDecl) { k.history = shardstate.KeepAll } }
 
 func (d *kindDecl) decodeEvent(ctx context.Context, sys *actor.System, e *durablepb.FeedEntry) (Record[any], error) {

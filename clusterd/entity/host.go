@@ -51,8 +51,14 @@ type Config struct {
 	// 1 KiB. One entity may have 8 MiB of calls and 8 MiB of sends. Zero: 128 MiB.
 	MaxQueueBytes int
 	// MaxFeedBytes bounds the events that one shard of the embedded backend keeps for projections. An event
-	// counts as its value plus about 200 bytes. Zero: 512 MiB divided by the shards, and at least 2 MiB.
+	// counts as its value plus about 200 bytes. Zero: no limit but the disk. For a shard that is kept in memory,
+	// on a node without a store or before an upgrade is finalized, zero means 512 MiB divided by the shards, and
+	// at least 2 MiB.
 	MaxFeedBytes int
+	// CacheBytes bounds the entities that this node keeps in memory, and refuses nothing: the others are loaded
+	// on demand. An entity counts as its state and timers plus about 450 bytes. Entities that have work stay in
+	// memory regardless. Zero: 64 MiB on the embedded backend, and postgres.Config.CacheBytes on PostgreSQL.
+	CacheBytes int64
 	// MaxCrashes is the number of crashes after which the work that was running in each of them is stopped.
 	// A task ends with [ErrUnknownOutcome], a timer or send is parked, and a projection stops. It must be at
 	// least 3. Zero: 5. Negative: no limit.
@@ -93,7 +99,7 @@ type host struct {
 
 // Install implements clusterd.Service.
 func (s *service) Install(n *clusterd.Node) error {
-	if s.backend == nil || s.cfg.MaxHandlers < 0 || s.cfg.MaxQueueBytes < 0 || s.cfg.MaxFeedBytes < 0 || s.cfg.MaxHeldReads < 0 {
+	if s.backend == nil || s.cfg.MaxHandlers < 0 || s.cfg.MaxQueueBytes < 0 || s.cfg.MaxFeedBytes < 0 || s.cfg.CacheBytes < 0 || s.cfg.MaxHeldReads < 0 {
 		return errors.New("entity: Host needs a backend, and its limits must not be negative")
 	}
 	if s.cfg.MaxCrashes > 0 && s.cfg.MaxCrashes < suspects.MinCrashes {
@@ -101,7 +107,7 @@ func (s *service) Install(n *clusterd.Node) error {
 	}
 	h := &host{node: n, app: &typed.Application{
 		Kinds:       map[string]*typed.Kind{},
-		Projections: map[string]*typed.Projection{}, MaxFeedBytes: s.cfg.MaxFeedBytes, MaxHeldReads: s.cfg.MaxHeldReads,
+		Projections: map[string]*typed.Projection{}, MaxFeedBytes: s.cfg.MaxFeedBytes, CacheBytes: s.cfg.CacheBytes, MaxHeldReads: s.cfg.MaxHeldReads,
 		MaxCrashes: s.cfg.MaxCrashes, TurnTimeout: s.cfg.TurnTimeout, AbandonAfter: s.cfg.AbandonAfter,
 		MaxHandlers: s.cfg.MaxHandlers, MaxQueueBytes: s.cfg.MaxQueueBytes, IgnoreMissingTypes: s.cfg.IgnoreMissingTypes,
 	}}

@@ -9,8 +9,17 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
+// wantKeysRemoved checks that expired keys take no space. Rows keep them for up to another lifetime.
+func (s *shard) wantKeysRemoved(lifetime time.Duration) {
+	if s.Helper(); s.db != nil {
+		advance(lifetime)
+		equal(s, "usage of the rows", s.db.State().Usage(), shardstate.Usage{})
+	}
+	equal(s, "usage", s.state.Usage(), shardstate.Usage{})
+}
+
 func TestKeyRepeatsResultsAndRejections(t *testing.T) {
-	onShard(t, func(s *shard) {
+	onBothForms(t, func(s *shard) {
 		s.want(s.add("ada", -1, entity.Key("out")), rejected, "")
 		s.must(s.add("ada", 5, entity.Key("in")))
 		s.must(s.add("bob", 7, entity.Key("in")))
@@ -26,7 +35,8 @@ func TestKeyRepeatsResultsAndRejections(t *testing.T) {
 		s.wantBalance("ada", 0)
 
 		advance(2 * time.Minute)
-		equal(s, "usage", s.state.Usage(), shardstate.Usage{})
+		s.want(run.Call(s.Context(), s, "ada", failWith(errBroken), entity.Key("in")), permanent, "broken") // the key has expired
+		s.wantKeysRemoved(time.Hour)
 		s.must(s.add("ada", 6, entity.Key("in")))
 	})
 }
@@ -65,7 +75,7 @@ func TestKeySurvivesNewFieldAndNewMethodName(t *testing.T) {
 }
 
 func TestEntityAtKeyLimitRefusesOnlyItsNewKeys(t *testing.T) {
-	onShard(t, func(s *shard) {
+	onUnconvertedShard(t, program(), func(s *shard) {
 		s.must(s.add("ada", 1, entity.Key("old")))
 		s.must(errOf(pad.Call(s.Context(), s, "ada", 2<<20, entity.Key("large"))))
 		s.want(errOf(add.Call(s.soon(), s, "ada", 1, entity.Key("new"))), retryable, "too many idempotency keys")
@@ -83,7 +93,7 @@ func TestKeyFromTaskLastsAsLongAsItsRetries(t *testing.T) {
 		"retried after the key is gone":   {72 * time.Hour, unknown},
 	} {
 		t.Run(name, func(t *testing.T) {
-			onShard(t, func(s *shard) {
+			onBothForms(t, func(s *shard) {
 				began := time.Now()
 				s.do("ada", func(t *turn) {
 					work.Start(t, "pay", attempts(func(a *entity.Attempt) (string, error) {
@@ -100,7 +110,7 @@ func TestKeyFromTaskLastsAsLongAsItsRetries(t *testing.T) {
 				s.wantBalance("bob", 5)
 				s.wantNotes("ada", c.outcome)
 				advance(6 * time.Hour)
-				equal(s, "usage", s.state.Usage(), shardstate.Usage{})
+				s.wantKeysRemoved(25 * time.Hour)
 			})
 		})
 	}

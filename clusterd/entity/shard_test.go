@@ -9,11 +9,14 @@ import (
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/backend/memory"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -27,15 +30,23 @@ import (
 type shard struct {
 	user
 	*backend
-	cfg      entity.Config
-	onDemand bool // see database
+	cfg         entity.Config
+	limits      entities.Config // those that a backend sets
+	unconverted bool            // the shard is not in rows
 }
 
 func onShard(t *testing.T, test func(*shard)) { onShardWith(t, entity.Config{}, program(), test) }
 
 func onShardWith(t *testing.T, cfg entity.Config, handlers []entity.Handler, test func(*shard)) {
+	if *evicting {
+		cfg.CacheBytes = 1
+	}
+	(&shard{cfg: cfg, unconverted: *unconverted}).runTest(t, handlers, test)
+}
+
+func (s *shard) runTest(t *testing.T, handlers []entity.Handler, test func(*shard)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &shard{user: user{TB: t}, cfg: cfg, onDemand: *onDemand}
+		s.TB = t
 		s.start(shardstate.New(0, slots.Count), handlers)
 		defer s.stop()
 		test(s)
@@ -50,10 +61,10 @@ func (s *shard) start(state *shardstate.State, handlers []entity.Handler, prepar
 func (s *shard) install(state *shardstate.State, handlers []entity.Handler, prepare ...func(*backend)) {
 	sys, err := actor.NewSystem(actor.Config{Name: "test", UID: 1, Small: true, Dispatcher: pa.NewDefaultDispatcher(100), Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
-	s.backend = &backend{sys: sys, log: sys.Log(), state: state, run: state.LastRun()}
+	s.backend = &backend{sys: sys, log: sys.Log(), state: state, run: state.LastRun(), runtime: s.limits}
 	s.Caller = s.backend
-	if s.onDemand {
-		s.db = &database{backend: s.backend}
+	if !s.unconverted {
+		s.db = &database{Replica: memory.Convert(state), backend: s.backend}
 	}
 	for _, f := range prepare {
 		f(s.backend)
@@ -73,7 +84,13 @@ func (s *shard) restart(downtime time.Duration, handlers ...entity.Handler) {
 	advance(downtime)
 	state := shardstate.New(0, slots.Count)
 	s.must(state.Restore(shardstate.Marshal(s.state.Freeze().Message())))
-	s.start(state, handlers)
+	db := s.db
+	s.start(state, handlers, func(b *backend) {
+		if db != nil {
+			s.must(db.Restart())
+			b.db = &database{Replica: db.Replica, backend: b}
+		}
+	})
 }
 
 // plant stores a change that no handler could make.
@@ -81,7 +98,8 @@ func (s *shard) plant(ch *durablepb.Change) {
 	advance(0)
 	s.set(func() {
 		s.run++
-		s.state.Commit(&durablepb.Command{Run: s.run, Seq: 1, Changes: []*durablepb.Change{ch}})
+		ch.Prior = s.state.Get(shardstate.Key{Kind: ch.Kind, ID: ch.Id}).Prior(ch)
+		s.apply(shardstate.Marshal(&durablepb.Command{Run: s.run, Seq: 1, Changes: []*durablepb.Change{ch}}))
 	})
 	s.move()
 }
@@ -110,8 +128,9 @@ type backend struct {
 	sys            *actor.System
 	rt             *entities.Runtime
 	actor          entities.Shard
-	state          *shardstate.State
-	db             *database // nil unless entities are loaded on demand
+	runtime        entities.Config
+	state          *shardstate.State // everything but the items of maps; the runtime uses it only without db
+	db             *database         // nil unless the shard is in rows
 	log            *slog.Logger
 	generation     uint64
 	shards         int // of the cluster, of which only the first runs; 0 means 1
@@ -143,9 +162,7 @@ func (b *backend) set(f func()) {
 
 func (b *backend) InstallTyped(_ *clusterd.Node, app *typed.Application) (err error) {
 	cfg := entities.Config{System: b.sys, Log: b.log, Typed: app, Shards: max(b.shards, 1), Poke: func() {}, MaxWait: time.Minute, SteadyClock: true}
-	if b.db != nil {
-		cfg.CacheBytes, cfg.MaxOutboxBytes, cfg.KeyTTL = 1, 64<<20, 24*time.Hour
-	}
+	cfg.MaxOutboxBytes, cfg.KeyTTL = b.runtime.MaxOutboxBytes, b.runtime.KeyTTL
 	if b.rt, err = entities.New(cfg, b); err == nil {
 		b.actor, err = b.rt.Spawn(0)
 	}
@@ -163,18 +180,26 @@ func (b *backend) Propose(p entities.Proposal) {
 
 func (b *backend) commit() {
 	for ; !b.paused && len(b.pending) > 0; b.pending = b.pending[1:] {
-		_, seq, ok, err := b.state.Apply(b.pending[0])
-		if ok && b.db != nil {
-			_, _, ok, err = b.db.partial.Apply(b.pending[0])
-		}
-		if !ok || err != nil || len(b.pending[0]) > commitlog.MaxCommand {
-			panic("the runtime has proposed an invalid command")
-		}
+		seq := b.apply(b.pending[0])
 		b.progress.Applied, b.progress.Quorum = seq, seq
 	}
 	if !b.silent {
 		b.actor.Advance(b.progress)
 	}
+}
+
+// apply commits a command to the full state and to the rows, whose counters must agree with it.
+func (b *backend) apply(data []byte) (seq uint64) {
+	cmd := new(durablepb.Command)
+	if proto.Unmarshal(data, cmd) != nil || len(data) > commitlog.MaxCommand || !b.state.Commit(cmd) || b.db != nil && !b.db.Commit(cmd) {
+		panic("the runtime has proposed an invalid command")
+	}
+	for _, ch := range cmd.Changes {
+		if b.db != nil && (b.db.State().Total(ch.Kind) != b.state.Total(ch.Kind) || b.db.State().TimerCount() != b.state.TimerCount()) {
+			panic("a command describes the wrong prior rows")
+		}
+	}
+	return cmd.Seq
 }
 
 func (b *backend) pauseCommits()  { advance(0); b.set(func() { b.paused = true }) }
@@ -187,7 +212,11 @@ func (b *backend) beginRun() {
 	b.set(func() {
 		b.actor.EndRun(b.progress)
 		b.run, b.progress, b.pending, b.paused = b.run+1, entities.Progress{}, nil, false
-		b.actor.BeginRun(b.run, b.runState(), b.runStore())
+		if b.db != nil {
+			b.actor.BeginRun(b.run, b.db.State(), b.db)
+		} else {
+			b.actor.BeginRun(b.run, b.state, legacy.Store{State: b.state})
+		}
 	})
 	b.rt.Router().SetPrimary(0, member.Node{Address: b.sys.Address(), UID: b.sys.UID()}, b.run, path{b.actor, b})
 }

@@ -5,117 +5,97 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"math"
 	"os"
 	"os/exec"
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
+	"github.com/pando-go/pando/clusterd/internal/backend/memory"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
-	"github.com/pando-go/pando/clusterd/slots"
 )
 
-var onDemand = flag.Bool("ondemand", false, "make the tests of one shard load their entities on demand")
+var (
+	evicting    = flag.Bool("evicting", false, "make the tests of one shard evict every entity as early as they may")
+	unconverted = flag.Bool("unconverted", false, "run the tests of one shard on the full state of protocol 3")
+)
 
-// needWholeState matches the tests of the embedded backend's limits for keys, and those that read its states
-// through the feed. A database has its own feed.
-const needWholeState = "KeyRepeatsResults|AtKeyLimit|KeyFromTask|NewProjectionBegins|StateFeed|ForgottenProjection|LeavesNewSources|EachBuildGivesStates|SkippedStateReturns|RenamedFieldWaits/state"
-
-func TestSystemShardTestsPassWithEntitiesLoadedOnDemand(t *testing.T) {
+func TestSystemShardTestsPassOnOtherStores(t *testing.T) {
 	longtest.Only(t)
-	if out, err := exec.CommandContext(t.Context(), os.Args[0], "-ondemand", "-test.skip", "^TestSystem|"+needWholeState).CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
+	for _, args := range [][]string{
+		{"-evicting", "-test.skip=^TestSystem"},
+		{"-unconverted", "-test.skip=^TestSystem|Map|Index|Limit", "-test.run=Key|Timer|Tick|History|Feed|List"},
+	} {
+		if out, err := exec.CommandContext(t.Context(), os.Args[0], args...).CombinedOutput(); err != nil {
+			t.Errorf("%s: %v\n%s", args[0], err, out)
+		}
 	}
 }
 
-// database makes a backend an entities.Store, whose tables are the backend's whole state. Its cache evicts
-// every entity as early as it may. The backend's lock guards the fields.
+// database is a store of rows with faults. The backend's lock guards the fields.
 type database struct {
-	*backend
-	legacy.Store
-	partial *shardstate.State
+	*memory.Replica
+	backend *backend
 	loadErr error
 	delay   time.Duration // between reading and replying
+	// Unless scans is nil, NextTimers heeds both bounds of a range, and records it there.
+	scans []entities.TimerRange
 }
 
+// onDatabase runs a test with the settings of PostgreSQL, and a cache that evicts every entity.
 func onDatabase(t *testing.T, test func(*shard)) {
-	synctest.Test(t, func(t *testing.T) {
-		s := &shard{user: user{TB: t}, onDemand: true}
-		s.start(shardstate.New(0, slots.Count), program())
-		defer s.stop()
-		test(s)
-	})
+	s := &shard{cfg: entity.Config{CacheBytes: 1}, limits: entities.Config{MaxOutboxBytes: 64 << 20, KeyTTL: 24 * time.Hour}}
+	s.runTest(t, program(), test)
 }
 
-// runState returns the state with which a run begins.
-func (b *backend) runState() *shardstate.State {
-	if b.db == nil {
-		return b.state
-	}
-	metadata := b.state.Freeze().Message()
-	if metadata.Ledger != nil {
-		metadata.Ledger.Keys = nil
-	}
-	b.db.partial = shardstate.NewPartial(0, slots.Count, metadata, b.state.Usage().Tasks)
-	return b.db.partial
+// onUnconvertedShard runs a test on the full state of protocol 3.
+func onUnconvertedShard(t *testing.T, handlers []entity.Handler, test func(*shard)) {
+	(&shard{unconverted: true}).runTest(t, handlers, test)
 }
 
-func (b *backend) runStore() entities.Store {
-	if b.db == nil {
-		return legacy.Store{State: b.state}
-	}
-	return b.db
+func onBothForms(t *testing.T, test func(*shard)) {
+	t.Run("rows", func(t *testing.T) { onShard(t, test) })
+	t.Run("unconverted", func(t *testing.T) { onUnconvertedShard(t, program(), test) })
 }
 
-func (d *database) Names(context.Context) ([]shardstate.Name, error) { return d.state.Names(), nil }
+// convert changes the shard to rows, and begins a new run.
+func (b *backend) convert() {
+	advance(0)
+	b.set(func() { b.db = &database{Replica: memory.Convert(b.state), backend: b} })
+	b.move()
+}
 
-func reply[T any](d *database, read T, done func(T, error)) {
-	d.set(func() {
-		err := d.loadErr
-		time.AfterFunc(d.delay, func() { done(read, err) })
-	})
+func withFaults[T any](d *database, done func(T, error)) func(T, error) {
+	return func(read T, err error) {
+		d.backend.set(func() {
+			err = cmp.Or(err, d.loadErr)
+			time.AfterFunc(d.delay, func() { done(read, err) })
+		})
+	}
 }
 
 func (d *database) LoadEntity(key shardstate.Key, done func(*durablepb.Entity, error)) {
-	var e *durablepb.Entity
-	if rec := d.state.Get(key); rec != nil {
-		e = &durablepb.Entity{State: rec.State}
-		for _, t := range rec.Timers {
-			e.Timers = append(e.Timers, &durablepb.Timer{Name: t.Name, Due: t.Due, Run: t.Run, Seq: t.Seq, Type: t.Msg.Type, Data: t.Msg.Data})
-		}
-	}
-	reply(d, e, done)
+	d.Replica.LoadEntity(key, withFaults(d, done))
 }
 
 func (d *database) LoadKey(entity shardstate.Key, key string, done func(*durablepb.Receipt, error)) {
-	ledger := d.state.Ledger()
-	reply(d, ledger.Key(entity, key), done)
+	d.Replica.LoadKey(entity, key, withFaults(d, done))
 }
 
-func (d *database) NextTimers(_ context.Context, r entities.TimerRange) (entities.TimerPage, error) {
-	var page []entities.TimerPosition
-	compare := func(a, b entities.TimerPosition) int {
-		return cmp.Or(cmp.Compare(a.Due, b.Due), cmp.Compare(a.Entity.Kind, b.Entity.Kind), cmp.Compare(a.Entity.ID, b.Entity.ID))
-	}
-	for _, k := range d.state.Freeze().Message().Kinds {
-		for _, e := range k.Entities {
-			for _, t := range e.Timers {
-				if at := (entities.TimerPosition{Due: t.Due, Entity: shardstate.Key{Kind: k.Name, ID: e.Id}}); compare(at, r.After) > 0 {
-					page = append(page, at)
-				}
-			}
+func (d *database) NextTimers(ctx context.Context, r entities.TimerRange) (entities.TimerPage, error) {
+	page, err := d.Replica.NextTimers(ctx, r)
+	d.backend.set(func() {
+		if d.scans != nil {
+			page.Positions = slices.DeleteFunc(page.Positions, func(p entities.TimerPosition) bool { return p.Due > r.Until })
+			d.scans, page.End = append(d.scans, r), r.Until
 		}
-	}
-	slices.SortFunc(page, compare)
-	return entities.TimerPage{Positions: page[:min(len(page), r.Limit)], End: math.MaxInt64}, nil
+	})
+	return page, err
 }
 
 func TestUncommittedEntityIsNotEvicted(t *testing.T) {
@@ -124,7 +104,7 @@ func TestUncommittedEntityIsNotEvicted(t *testing.T) {
 		first, second := background(func() error { return s.add("ada", 1) }), background(func() error { return s.add("ada", 1) })
 		s.resumeCommits()
 		s.must(cmp.Or(<-first, <-second))
-		equal(s, "cached entities", s.db.partial.Cached("typed:account"), 0)
+		equal(s, "cached entities", s.db.State().Cached("typed:account"), 0)
 		s.wantBalance("ada", 2)
 	})
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/pando-go/pando/actor/actortest"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/backend/memory"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/pubsub"
@@ -84,7 +85,7 @@ func (b backend) InstallTyped(_ *clusterd.Node, app *typed.Application) (err err
 		defer k.mu.Unlock()
 		k.published[topic] = append(k.published[topic], message)
 	}
-	k.store, err = entities.RunAlone(entities.Config{System: k.sys, Log: throttle.Logger(k.sys.Log()), Typed: app, MaxWait: time.Minute, SteadyClock: true})
+	k.store, err = entities.RunAlone(entities.Config{System: k.sys, Log: throttle.Logger(k.sys.Log()), Typed: app, MaxWait: time.Minute, SteadyClock: true}, memory.New())
 	return err
 }
 

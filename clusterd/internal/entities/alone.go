@@ -11,7 +11,6 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // Alone is a [Backend] for tests. It has one shard, and commits each command immediately, in memory.
@@ -19,7 +18,7 @@ type Alone struct {
 	rt      *Runtime
 	shard   *shard
 	run     atomic.Uint64
-	state   atomic.Pointer[shardstate.State]
+	replica Replica
 	propose func(Proposal) // apply, unless a test delays commits
 
 	commits, crashBefore, crashAfter atomic.Int64
@@ -29,16 +28,27 @@ type Alone struct {
 	emitted []*durablepb.FeedEntry
 }
 
+// Replica holds the only shard of an [Alone]. It is safe for concurrent use.
+type Replica interface {
+	Store
+	// State returns the committed state, which Restart replaces.
+	State() *shardstate.State
+	// Commit applies a command, unless it is out of sequence.
+	Commit(*durablepb.Command) (ok bool)
+	// Restart discards everything that is not stored.
+	Restart() error
+}
+
 // Sent is a committed message of [Context.Send].
 type Sent struct {
 	Kind, ID string
 	Message  proto.Message
 }
 
-// RunAlone starts a runtime on an empty Alone.
-func RunAlone(cfg Config) (*Alone, error) {
+// RunAlone starts a runtime on an empty replica.
+func RunAlone(cfg Config, replica Replica) (*Alone, error) {
 	cfg.Shards, cfg.Poke, cfg.requirePortable = 1, func() {}, true
-	a := new(Alone)
+	a := &Alone{replica: replica}
 	a.propose = a.apply
 	var err error
 	if a.rt, err = New(cfg, a); err != nil {
@@ -49,14 +59,14 @@ func RunAlone(cfg Config) (*Alone, error) {
 		return nil, err
 	}
 	a.rt.shards[0].Store(a.shard)
-	a.begin(shardstate.New(0, slots.Count))
+	a.begin()
 	return a, nil
 }
 
 // These methods implement [Backend].
 
 func (a *Alone) Propose(p Proposal)          { a.propose(p) }
-func (a *Alone) State(int) *shardstate.State { return a.state.Load() }
+func (a *Alone) State(int) *shardstate.State { return a.replica.State() }
 func (*Alone) MayServe(int) bool             { return true }
 func (*Alone) Capacity(int) Capacity         { return Capacity{} }
 func (*Alone) FreeSpace() (int64, bool)      { return 0, false }
@@ -66,11 +76,10 @@ func (*Alone) Generation() uint64            { return 0 }
 func (*Alone) Upgrading() bool               { return false }
 func (*Alone) Waiting() string               { return "" }
 
-// begin starts a run with a state.
-func (a *Alone) begin(state *shardstate.State) {
+// begin starts a run.
+func (a *Alone) begin() {
 	run := a.run.Add(1)
-	a.state.Store(state)
-	a.shard.BeginRun(run, state, aloneStore{state})
+	a.shard.BeginRun(run, a.replica.State(), a.replica)
 	a.rt.groups.SetPrimary(0, member.Node{Address: a.rt.sys.Address(), UID: a.rt.sys.UID()}, run, a.shard)
 }
 
@@ -83,7 +92,7 @@ func (a *Alone) apply(p Proposal) {
 		a.crash(p)
 		return
 	}
-	if !a.State(0).Commit(p.Command) {
+	if !a.replica.Commit(p.Command) {
 		return
 	}
 	a.record(p.Command)
@@ -99,7 +108,7 @@ func (a *Alone) apply(p Proposal) {
 func (a *Alone) crash(p Proposal) {
 	a.shard.notify(func(n *updates) { n.progress.Accepted = p.Command.GetSeq() })
 	if err := a.Restart(); err != nil {
-		panic(err) // the state cannot read its own snapshot
+		panic(err) // the replica cannot read what it has stored
 	}
 }
 
@@ -154,12 +163,11 @@ func (a *Alone) Stop() {
 // Restart ends all behaviors and continues with what is stored, as after a crash of all
 // nodes. Messages that wait are handled afterwards.
 func (a *Alone) Restart() error {
-	state := shardstate.New(0, slots.Count)
-	if err := state.Restore(shardstate.Marshal(a.State(0).Freeze().Message())); err != nil {
+	a.Stop()
+	if err := a.replica.Restart(); err != nil {
 		return fmt.Errorf("durable: restart: %w", err)
 	}
-	a.Stop()
-	a.begin(state)
+	a.begin()
 	return nil
 }
 

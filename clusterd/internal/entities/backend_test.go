@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // manualBackend commits nothing by itself: the test takes the proposals and reports their progress.
@@ -50,7 +48,7 @@ func newManualShard(t *testing.T) *shardActor {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { sys.Close(context.Background()) })
-	rt, err := New(testConfig(sys), new(manualBackend))
+	rt, err := New(testConfig(sys), &manualBackend{Alone: Alone{replica: new(wholeReplica)}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,8 +57,8 @@ func newManualShard(t *testing.T) *shardActor {
 
 func newManualActor(rt *Runtime) *shardActor {
 	sa := &shardActor{shard: newShard(rt, 0)}
-	state := shardstate.New(0, slots.Count)
-	sa.beginRun(1, state, aloneStore{state})
+	replica := newWholeReplica()
+	sa.beginRun(1, replica.State(), replica)
 	return sa
 }
 

@@ -1,9 +1,12 @@
 package entities
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -115,9 +118,13 @@ func (f *feedRun) nextNumber() uint64 {
 
 // prepare returns the entries of a turn and the space that they need in its command, or why the shard
 // cannot take them now.
-func (f *feedRun) prepare(t *typed.Turn, ch *durablepb.Change) (entries []*durablepb.FeedEntry, size int, err error) {
+func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (entries []*durablepb.FeedEntry, size int, err error) {
 	grows := false // a deletion is never refused
 	if len(t.Events) > 0 {
+		if t.Kind.History == shardstate.KeepAll && f.run.traits.Capped {
+			f.rt.typedLacksProtocol(a.key, typed.Protocol4) // tells the operator if finalizing is what is missing
+			return nil, 0, errHistoryCapped
+		}
 		grows = shardstate.Subscribed(f.view, shardstate.Source{Kind: ch.Kind})
 		for _, e := range t.Events {
 			if e.Projected = grows; grows || e.Keep != 0 || f.rt.host.CommitAllEvents {
@@ -133,7 +140,7 @@ func (f *feedRun) prepare(t *typed.Turn, ch *durablepb.Change) (entries []*durab
 		entries = append(entries, &durablepb.FeedEntry{Kind: ch.Kind, Id: ch.Id, Projected: true})
 		grows = grows || len(ch.State) > 0
 	}
-	if grows && f.state.FeedBytes() >= f.rt.feeds.maxBytes {
+	if grows && f.full() {
 		return nil, 0, fmt.Errorf("the shard's event feed is full until projection %q catches up or is dropped", shardstate.Slowest(f.state.Feed()).GetName())
 	}
 	for _, e := range entries {
@@ -141,6 +148,9 @@ func (f *feedRun) prepare(t *typed.Turn, ch *durablepb.Change) (entries []*durab
 	}
 	if t.ErasesHistory {
 		size += commitlog.CommandOverhead + len(ch.Kind) + len(ch.Id)
+	}
+	if f.tracksHistory(a) {
+		size += shardstate.HistoryChangeSize(a.key, a.cached.history, t.ErasesHistory, entries)
 	}
 	if size > 0 && (f.dirty || !f.hasEpoch || t.ErasesHistory) || t.EditCursors != nil {
 		size += f.viewSize()
@@ -154,13 +164,28 @@ func (f *feedRun) prepare(t *typed.Turn, ch *durablepb.Change) (entries []*durab
 	return entries, size, nil
 }
 
+var errHistoryCapped = errors.New("KeepFullHistory needs a finalized upgrade and a converted shard: see pandoctl status")
+
+// tracksHistory reports whether commands must carry the bounds of an entity's history.
+func (f *feedRun) tracksHistory(a *activation) bool { return f.state.InRows() && a.cached != nil }
+
+// maxBytes returns the limit of the feed. Any goroutine may call it.
+func (f *feedRun) maxBytes() int {
+	if f.run.traits.Capped {
+		return cmp.Or(f.rt.host.MaxFeedBytes, max(totalFeedBytes/f.rt.cfg.Shards, minFeedBytes))
+	}
+	return cmp.Or(f.rt.host.MaxFeedBytes, math.MaxInt)
+}
+
+func (f *feedRun) full() bool { return f.state.FeedBytes() >= f.maxBytes() }
+
 // viewSize bounds the encoded size of the view after one more turn.
 func (f *feedRun) viewSize() int { return proto.Size(f.view) + 4*commitlog.CommandOverhead }
 
 // add adds the results of prepare to the command that has just taken the turn's change. Entries get their
 // numbers here, so number order is commit order however long a handler has taken. They are kept apart
 // from the changes, so that the states of a busy entity still supersede each other.
-func (f *feedRun) add(t *typed.Turn, entries []*durablepb.FeedEntry, size int) {
+func (f *feedRun) add(a *activation, t *typed.Turn, entries []*durablepb.FeedEntry, size int) {
 	if size == 0 {
 		return
 	}
@@ -174,6 +199,9 @@ func (f *feedRun) add(t *typed.Turn, entries []*durablepb.FeedEntry, size int) {
 		e.Number, e.Time = f.nextNumber(), now
 	}
 	change.Entries = append(change.Entries, entries...)
+	if f.tracksHistory(a) {
+		a.cached.history = shardstate.ChangeHistory(change, a.key, a.cached.history, t.ErasesHistory, entries)
+	}
 	if t.EditCursors != nil {
 		t.EditCursors(f.view)
 		f.dirty = true

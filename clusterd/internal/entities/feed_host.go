@@ -9,7 +9,6 @@ import (
 type feedHost struct {
 	runs        []atomic.Pointer[feedRun] // by shard; nil while this node does not serve it
 	projections map[string]projectionHost
-	maxBytes    int // of one shard's feed
 }
 
 // projectionHost is what the workers of one projection share.

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// By default the feeds may take this much of all shards together, or minFeedBytes of each.
+	// By default the feeds of capped shards may take this much together, or minFeedBytes each.
 	totalFeedBytes = 512 << 20
 	minFeedBytes   = 2 << 20
 	// feedQueryTimeout bounds the built-in methods that concern the feed.
@@ -29,7 +29,6 @@ const (
 func (rt *Runtime) initFeeds() {
 	rt.feeds = feedHost{
 		runs: make([]atomic.Pointer[feedRun], rt.cfg.Shards), projections: newProjectionHosts(rt),
-		maxBytes: cmp.Or(rt.host.MaxFeedBytes, max(totalFeedBytes/rt.cfg.Shards, minFeedBytes)),
 	}
 	addFeedMethod(rt, typed.HistoryQuery, typed.Query, (*feedRun).history)
 	addFeedMethod(rt, typed.ProjectionsQuery, typed.Query, (*feedRun).listProjections)

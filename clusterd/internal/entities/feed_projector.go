@@ -266,7 +266,7 @@ func (w *projector) pass(b feedBatch) {
 
 // advance publishes an offset, and has the shard store it soon.
 func (w *projector) advance(offset *durablepb.Offset) {
-	urgent := w.f.state.FeedBytes() >= w.rt.feeds.maxBytes/4
+	urgent := w.f.state.FeedBytes() >= w.f.maxBytes()/4
 	w.f.update(func() {
 		if w.offset = offset; w.confirm == nil {
 			w.confirm = time.AfterFunc(confirmDelay, func() { w.f.posted.post(w.storeOffset) })

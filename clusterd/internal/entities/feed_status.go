@@ -87,7 +87,7 @@ func (f *feedRun) eachStatus(report func(name string, status *durablepb.Projecti
 // FeedStats describes the feeds of the shards that a node serves.
 type FeedStats struct {
 	Projections []typed.ProjectionStatus // sorted by name
-	Bytes       int                      // of the entries in memory
+	Bytes       int                      // of the waiting entries, unless they are in a database
 	FullShards  int
 	Slowest     string // the slowest projection of some full shard
 }
@@ -104,8 +104,7 @@ func (rt *Runtime) FeedStats() (s FeedStats) {
 			continue
 		}
 		f.eachStatus(totals.Add)
-		bytes := f.state.FeedBytes()
-		if s.Bytes += bytes; bytes >= rt.feeds.maxBytes {
+		if s.Bytes += f.state.FeedBytes(); f.full() {
 			s.FullShards, s.Slowest = s.FullShards+1, shardstate.Slowest(f.state.Feed()).GetName()
 		}
 	}

@@ -202,7 +202,8 @@ var ruleTests = []struct {
 			s.Fatal(err)
 		}
 		s.alone.Stop()
-		s.alone.begin(old)
+		s.alone.replica.(*wholeReplica).state.Store(old)
+		s.alone.begin()
 		s.tell("author", "send 2")
 		return unless(s.text("reader") == "2", "sent 2 after a restore, the reader has %q", s.text("reader"))
 	}},
@@ -297,7 +298,7 @@ func play(t *testing.T, without rules, scenario func(*scene) string) (fault stri
 		}})
 		cfg.without, cfg.Typed = without, &typed.Application{Kinds: map[string]*typed.Kind{flag.Kind: flags}}
 		var err error
-		if s.alone, err = RunAlone(cfg); err != nil {
+		if s.alone, err = RunAlone(cfg, newWholeReplica()); err != nil {
 			k.Fatal(err)
 		}
 		s.alone.propose = s.propose

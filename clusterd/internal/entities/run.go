@@ -63,13 +63,17 @@ func newRun(s *shard, number uint64, state *shardstate.State, store Store) *run 
 		lastSent = 0
 	}
 	_, isDatabase := rt.backend.(Database)
+	traits := store.Traits()
 	r := &run{
-		rt: rt, shard: s, number: number, began: time.Now(), state: state, store: store, traits: store.Traits(),
+		rt: rt, shard: s, number: number, began: time.Now(), state: state, store: store, traits: traits,
 		log: commitlog.New[heldCall](commitlog.Config{
 			Shard: s.index, Run: number, Backend: rt.backend, Encode: !isDatabase, Budget: rt.budget, Ledger: state.Ledger(),
 		}),
 		timers: timerqueue.New(state, number),
 		outbox: outbox.New(outbox.Config{State: state, LastNumber: lastSent, Windows: rt.windows, Reachable: rt.canReach}),
+	}
+	if traits.Capped && traits.Keys != nil {
+		_ = traits.Keys(r.log.Receipts().CapStoredKeys()) // keys that cannot be read do not count toward the limits
 	}
 	r.timers.Wall = rt.caller.Wall
 	r.ctx, r.cancel = typed.WithEpoch(router.WithTerm(context.Background(), fmt.Sprintf("%012x", rt.backend.Generation()), term), rt.sys, state.Epoch())
@@ -119,6 +123,9 @@ func (r *run) propose(e *entity, w commitlog.Write) error {
 	}
 	for _, s := range w.Change.Sends { // number order is commit order, however long a handler has taken
 		s.Number = r.sendNumber()
+	}
+	if r.state.InRows() && shardstate.IsTyped(e.key.Kind) {
+		w.Change.Prior = e.rec.Prior(w.Change)
 	}
 	if err := r.log.Propose(&e.pos, w); err != nil {
 		return logError(err)

@@ -39,7 +39,8 @@ type Config struct {
 	MaxLivePerNode  int // 0 means no limit
 	Idle, MaxWait   time.Duration
 
-	// CacheBytes bounds the loaded typed entities of all shards together. Zero: 64 MiB.
+	// CacheBytes bounds the loaded typed entities of all shards together, unless Typed has a bound.
+	// Zero: 64 MiB.
 	CacheBytes int64
 	// MaxOutboxBytes bounds the undelivered and parked sends of all shards together. Zero: no limit, for a
 	// backend that counts them in its [Capacity].
@@ -96,7 +97,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 		caller: typed.CallerOf(cfg.System), typedKinds: map[string]*Kind{},
 		shards: make([]atomic.Pointer[shard], cfg.Shards), reportedUnknown: map[shardstate.StoredType]bool{},
 		budget: commitlog.NewBudget(cfg.Shards), windows: outbox.NewWindows(cfg.Shards, time.Now()),
-		caches: cacheBudget{limit: cmp.Or(cfg.CacheBytes, defaultCacheBytes), pages: make(chan struct{}, maxTimerPages)},
+		caches: cacheBudget{pages: make(chan struct{}, maxTimerPages)},
 		live:   liveLimits{perShard: int64(cfg.MaxLive), perNode: int64(cfg.MaxLivePerNode)},
 	}
 	rt.ctx, rt.cancel = context.WithCancel(context.Background())
@@ -105,6 +106,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	health.Register(rt.sys, rt.abandoned.findings)
 	rt.process.init(rt.sys)
 	rt.host.init(cfg.Typed, newShardKind(rt))
+	rt.caches.limit = cmp.Or(rt.host.CacheBytes, cfg.CacheBytes, defaultCacheBytes)
 	rt.host.fields = fieldguard.NewHost(rt.sys, backend, rt.host.Kinds)
 	rt.initFeeds()
 	rt.indexes = newIndexHost(rt)

@@ -38,6 +38,9 @@ type Traits struct {
 	// Capped means that the whole shard is in memory, so its idempotency keys, timers, histories and feed
 	// have limits.
 	Capped bool
+	// Keys lists the idempotency keys of typed entities. It is needed only if the shard is capped and in rows,
+	// and must then not block.
+	Keys func(func(*durablepb.Receipt)) error
 }
 
 // These types are part of the contract with a store.

@@ -44,10 +44,20 @@ type cacheEntry struct {
 	key   shardstate.Key
 	bytes int64
 	place *list.Element
+	// history includes the uncommitted events. It is nil if it is empty, or the shard is not in rows.
+	history *durablepb.History
 }
 
 // cacheEntryOverhead is the heap of a cacheEntry, its list element and its map entry.
-const cacheEntryOverhead = 208
+const cacheEntryOverhead = 224
+
+func historyHeap(h *durablepb.History) int {
+	const messageBytes = 96
+	if h == nil {
+		return 0
+	}
+	return messageBytes * (1 + len(h.Events))
+}
 
 func newCache(x *turnExecutor) *cache {
 	x.rt.caches.shards.Add(1)
@@ -89,7 +99,7 @@ func (c *cache) load(a *activation) {
 func (c *cache) loaded(a *activation, e *durablepb.Entity) {
 	c.run.state.Load(a.key, e)
 	a.rec, a.loading = c.run.state.Get(a.key).Clone(), false
-	a.cached = &cacheEntry{key: a.key}
+	a.cached = &cacheEntry{key: a.key, history: e.GetHistory()}
 	a.cached.place, c.entries[a.key] = c.lru.PushBack(a.cached), a.cached
 	c.touch(a)
 	c.timers.settle(a.key)
@@ -122,7 +132,7 @@ func (c *cache) loadFailed(a *activation, err error) {
 func (c *cache) touch(a *activation) {
 	if e := a.cached; e != nil {
 		c.lru.MoveToBack(e.place)
-		c.resize(e, int64(cacheEntryOverhead+len(a.key.Kind)+len(a.key.ID)+a.rec.HeapBytes(a.key)))
+		c.resize(e, int64(cacheEntryOverhead+len(a.key.Kind)+len(a.key.ID)+a.rec.HeapBytes(a.key)+historyHeap(e.history)))
 	}
 }
 

@@ -33,7 +33,7 @@ func TestWallClockIsSet(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		var rang []int64
 		kind := newKind("note", Quorum, func(string) Behavior[*wrapperspb.Int64Value] { return &note{rang: &rang} })
-		a, err := RunAlone(testConfig(k.System(), kind))
+		a, err := RunAlone(testConfig(k.System(), kind), newWholeReplica())
 		if err != nil {
 			k.Fatal(err)
 		}

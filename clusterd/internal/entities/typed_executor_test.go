@@ -41,7 +41,8 @@ func TestEndedRunIsFreedDespiteRetriesAndHungTasks(t *testing.T) {
 		}}
 		cfg := testConfig(k.System())
 		cfg.Typed = &typed.Application{Kinds: map[string]*typed.Kind{kind.Name: kind}}
-		a, err := RunAlone(cfg)
+		replica := newWholeReplica()
+		a, err := RunAlone(cfg, replica)
 		if err != nil {
 			k.Fatal(err)
 		}
@@ -50,7 +51,7 @@ func TestEndedRunIsFreedDespiteRetriesAndHungTasks(t *testing.T) {
 		}
 		a.Stop()
 		k.Settle()
-		state := weak.Make(a.state.Swap(nil))
+		state := weak.Make(replica.state.Swap(nil))
 		if runtime.GC(); state.Value() != nil {
 			k.Error("the state of the ended run is still in memory")
 		}

@@ -86,7 +86,7 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 			x.run.timers.Number(timer)
 		}
 	}
-	entries, size, err := x.feed.prepare(t, ch)
+	entries, size, err := x.feed.prepare(a, t, ch)
 	if err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 	if len(ch.Maps) > 0 {
 		a.items.Add(t.Maps(), ch.Maps, a.pos.Seq(), x.run.log.Applied())
 	}
-	x.feed.add(t, entries, size)
+	x.feed.add(a, t, entries, size)
 	x.held.Changed(a.key)
 	x.cache.keyProposed(a, r)
 	if t.PlansTick && r == nil {
@@ -124,7 +124,7 @@ func (x *turnExecutor) checkLimits(a *activation, t *typed.Turn, ch *durablepb.C
 	for _, timer := range ch.Timers {
 		switch _, exists := a.rec.Timer(timer.Name); {
 		case exists:
-		case state.TimerCount() >= maxPending:
+		case x.run.traits.Capped && state.TimerCount() >= maxPending:
 			return errors.New("the shard has too many timers")
 		case strings.HasPrefix(timer.Name, shardstate.TaskPrefix) && state.Usage().Tasks >= maxTasks:
 			return errors.New("the shard has too many unfinished tasks")

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/backend/memory"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
@@ -30,7 +31,7 @@ func RunAlone(sys *actor.System, kinds ...AnyKind) (*Alone, error) {
 	if err != nil {
 		return nil, err
 	}
-	backend, err := entities.RunAlone(Config{}.withDefaults().forRuntime(sys, byName))
+	backend, err := entities.RunAlone(Config{}.withDefaults().forRuntime(sys, byName), memory.New())
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // Host returns a service for clusterd.Config.Services. The node stores shards and runs entities of
@@ -33,7 +34,8 @@ func (in *installer) Install(n *clusterd.Node) error { return in.InstallTyped(n,
 
 // InstallTyped implements [typed.Installer].
 func (in *installer) InstallTyped(n *clusterd.Node, app *typed.Application) error {
-	if err := app.RequireBoundedHistories(); err != nil {
+	_, volatile := in.cfg.withDefaults().Store.(store.Volatile)
+	if err := app.RequireBoundedHistories(); volatile && err != nil {
 		return err
 	}
 	if err := in.install(n, app); err != nil {

@@ -32,7 +32,9 @@ type rowAccess struct {
 }
 
 // Traits implements [entities.Store].
-func (s rowStore) Traits() entities.Traits { return entities.Traits{Maps: true, Capped: s.volatile} }
+func (s rowStore) Traits() entities.Traits {
+	return entities.Traits{Maps: true, Capped: s.volatile, Keys: s.rows.Keys}
+}
 
 // CheckWrite implements [entities.Store].
 func (s rowStore) CheckWrite(shardstate.Key) error {

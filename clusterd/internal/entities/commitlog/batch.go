@@ -34,7 +34,7 @@ func (b *batch) lastChange(p *Position) *durablepb.Change {
 func (b *batch) addChange(p *Position, ch *durablepb.Change) (superseded bool) {
 	switch last := b.lastChange(p); {
 	case supersedes(ch, last):
-		b.Changes[p.index] = ch
+		b.Changes[p.index], ch.Prior = ch, last.Prior // replicas never see the state in between
 		return true
 	case onlyEvents(ch) && onlyEvents(last):
 		last.Events = append(last.Events, ch.Events...)

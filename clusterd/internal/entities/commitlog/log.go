@@ -138,7 +138,7 @@ func (l *Log[T]) Propose(p *Position, w Write) error {
 	}
 	if w.Receipt != nil {
 		b.addReceipt(w.Receipt, l.receipts.Time())
-		l.receipts.ledger.Add(w.Receipt)
+		l.receipts.add(w.Receipt)
 	}
 	return nil
 }
@@ -211,7 +211,7 @@ func (l *Log[T]) ForgetReceipts() {
 	}
 	l.Reserve(Async, CommandOverhead)
 	l.batch.Ledger = &durablepb.LedgerChange{Time: l.receipts.Time(), Forget: l.receipts.Time()}
-	l.receipts.ledger.Apply(l.batch.Ledger)
+	l.receipts.forget(l.batch.Ledger)
 }
 
 // GatherCommands is the number of commands that are gathered after one that several writes have shared.

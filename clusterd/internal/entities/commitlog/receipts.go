@@ -1,7 +1,9 @@
 package commitlog
 
 import (
+	"cmp"
 	"errors"
+	"math"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -28,6 +30,8 @@ var (
 type Receipts struct {
 	// ledger includes the uncommitted commands. Its Time is the latest result of Now.
 	ledger shardstate.Ledger
+	// stored counts the keys that are not in ledger. It is nil if they have no limits.
+	stored *shardstate.Ledger
 	// elapsed is the argument of the latest call of Now.
 	elapsed time.Duration
 	// delivered holds the receipts that have lost their reply here, but not in the committed ledger.
@@ -50,12 +54,41 @@ func (r *Receipts) Time() int64 { return r.ledger.Time }
 func (r *Receipts) Floor() int64 { return r.ledger.Floor }
 
 // NextExpiry returns a time no later than the expiry of any receipt, or 0 if there are none.
-func (r *Receipts) NextExpiry() int64 { return r.ledger.NextExpiry }
+func (r *Receipts) NextExpiry() int64 {
+	if r.stored != nil && r.stored.NextExpiry != 0 {
+		return min(r.stored.NextExpiry, cmp.Or(r.ledger.NextExpiry, math.MaxInt64))
+	}
+	return r.ledger.NextExpiry
+}
+
+// CapStoredKeys applies the limits of the ledger's keys to those in the store too. The caller passes the
+// committed ones to count.
+func (r *Receipts) CapStoredKeys() (count func(*durablepb.Receipt)) {
+	r.stored = new(shardstate.Ledger)
+	return r.countStored
+}
+
+func (r *Receipts) countStored(k *durablepb.Receipt) {
+	if r.stored != nil && k.KeyExpiry > r.Time() && !r.ledger.Holds(k.Target.GetKind()) {
+		r.stored.Add(&durablepb.Receipt{Key: k.Key, Target: k.Target, KeyExpiry: k.KeyExpiry, Outcome: k.Outcome})
+	}
+}
+
+func (r *Receipts) add(receipt *durablepb.Receipt) {
+	r.ledger.Add(receipt)
+	r.countStored(receipt)
+}
+
+func (r *Receipts) forget(ch *durablepb.LedgerChange) {
+	if r.ledger.Apply(ch); r.stored != nil {
+		r.stored.Apply(ch)
+	}
+}
 
 // Session returns the receipt of a session's newest call, or nil.
 func (r *Receipts) Session(id uint64) *durablepb.Receipt { return r.ledger.Session(id) }
 
-// Key returns the receipt for an entity's idempotency key, or nil.
+// Key returns the receipt for an idempotency key that the ledger holds, or nil.
 func (r *Receipts) Key(entity shardstate.Key, key string) *durablepb.Receipt {
 	return r.ledger.Key(entity, key)
 }
@@ -65,10 +98,18 @@ func (r *Receipts) Check(entity shardstate.Key, receipt *durablepb.Receipt) erro
 	switch size := shardstate.ReceiptSize(receipt); {
 	case receipt.Session != 0 && !r.SessionFits(receipt.Session, size):
 		return ErrSessionsFull
-	case receipt.Key != "" && (r.ledger.KeyBytes+size > r.limitFor(size) || r.ledger.KeyBytesOf(entity) >= maxEntityKeyBytes):
+	case receipt.Key != "" && !r.keyFits(entity, size):
 		return ErrKeysFull
 	}
 	return nil
+}
+
+func (r *Receipts) keyFits(entity shardstate.Key, size int) bool {
+	keys := r.stored
+	if r.ledger.Holds(entity.Kind) {
+		keys = &r.ledger
+	}
+	return keys == nil || keys.KeyBytes+size <= r.limitFor(size) && keys.KeyBytesOf(entity) < maxEntityKeyBytes
 }
 
 // SessionFits reports whether a receipt of this size can replace that of a session.

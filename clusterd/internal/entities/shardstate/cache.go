@@ -49,6 +49,13 @@ func (st *State) Cached(kind string) int {
 	return st.cache.counts[kind]
 }
 
+// TimersInMemory returns the number of timers without those of entities that are not loaded.
+func (st *State) TimersInMemory() int {
+	st.mu.RLock()
+	defer st.mu.RUnlock()
+	return st.timers.Len() + len(st.firing)
+}
+
 // putCached applies a committed change of a typed entity to a partial state. Callers hold the lock.
 func (st *State) putCached(k Key, ch *durablepb.Change) {
 	if before, loaded := st.cache.records[k]; loaded || !st.inRows {

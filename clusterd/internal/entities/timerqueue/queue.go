@@ -60,7 +60,7 @@ func Armed(rec *shardstate.Record, t *shardstate.Timer) bool {
 
 // Idle reports whether there is no timer and no pending retry, so that Due need not be called.
 func (q *Queue) Idle() bool {
-	return q.round.end.IsZero() && len(q.round.deferred) == 0 && q.state.TimerCount() == 0
+	return q.round.end.IsZero() && len(q.round.deferred) == 0 && q.state.TimersInMemory() == 0
 }
 
 // Due hands out the next due timer. If there is none, it returns when to call it again, or the zero

@@ -32,6 +32,7 @@ type Application struct {
 	IgnoreMissingTypes         bool
 	Projections                map[string]*Projection // by name
 	MaxFeedBytes               int
+	CacheBytes                 int64
 	// CommitAllEvents puts events into commands even if nothing stores them, for a test kit.
 	CommitAllEvents bool
 	// Intercept, if not nil, receives the publications of turns instead of package pubsub.

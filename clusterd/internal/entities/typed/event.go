@@ -58,7 +58,7 @@ func (app *Application) RequireBoundedHistories() error {
 	}
 	for _, k := range app.Kinds { // order: any one will do
 		if k.History == shardstate.KeepAll {
-			return fmt.Errorf("entity: kind %s: the embedded backend keeps histories in memory: use KeepHistory with a limit, or the PostgreSQL backend", DeclaredName(k.Name))
+			return fmt.Errorf("entity: kind %s: a node without a store keeps histories in memory: give it a store, or use KeepHistory with a limit", DeclaredName(k.Name))
 		}
 	}
 	return nil

@@ -106,6 +106,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/entities", Imports: []string{"actor", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/internal/backend/fitness", Imports: []string{"clusterd/engine/member"}, Pure: true},
 		{Dir: "clusterd/internal/backend/fitness/monitor", Imports: []string{"clusterd"}},
+		{Dir: "clusterd/internal/backend/memory", Imports: []string{"clusterd"}},
 		{Dir: "clusterd/internal/backend/raft/groupspb"},
 		{Dir: "clusterd/internal/backend/raft/multiraft", Imports: []string{"clusterd/internal/pqueue", "clusterd/internal/backend/raft/groupspb", "clusterd/internal/entities/nocopy"}, Pure: true},
 		{Dir: "clusterd/internal/backend/raft/planner", Imports: []string{"clusterd/engine/member", "clusterd/slots", "clusterd/internal/backend/raft/multiraft"}, Pure: true},
@@ -145,7 +146,7 @@ func Importers() map[string][]string {
 		internal + "entities/durablepb":        {internal + "sharding/router"},
 		internal + "backend/raft":              {"clusterd/sharding/durable"},
 		internal + "backend/raft/layout":       {internal + "backend/postgres/pgimport"},
-		internal + "backend/raft/rows":         {internal + "backend/postgres/pgimport", "clusterd/entity/entitytest"},
+		internal + "backend/raft/rows":         {internal + "backend/postgres/pgimport", internal + "backend/memory"},
 		internal + "backend/postgres":          {"clusterd/entity/postgres"},
 		internal + "backend/postgres/pgimport": {"clusterd/pandoctl"},
 	}
