@@ -143,9 +143,10 @@ func (h *host) bindAll(handlers []Handler) error {
 			faults = append(faults, h.bind(handler))
 		}
 	}
-	for _, handler := range table.handlers() {
+	for _, handler := range append(table.handlers(), limitHandlers()...) {
 		faults = append(faults, h.bind(handler))
 	}
+	h.app.Kinds[typed.LimitKind].Subjects = nil // no program can change its fields, so they need no record
 	k := h.app.Kinds[jobs.decl.stored]
 	k.Init, k.Always = &typed.Method{Name: "schedule", Run: table.schedule}, slices.Collect(maps.Keys(table))
 	for _, fake := range fakes {
@@ -179,7 +180,7 @@ func (h *host) bind(handler Handler) error {
 	}
 	m := &typed.Method{Name: d.name, Role: handler.role, SeesIdentity: handler.views, Run: func(t *typed.Turn) *durablepb.Outcome { return handler.run(t, h) }}
 	if handler.task != nil {
-		m.Task, err = new(*handler.task), checkTask(handler.task)
+		m.Task, err = new(*handler.task), checkTask(d, handler.task)
 	}
 	for _, name := range append([]string{d.name}, d.aliases...) {
 		if k.Methods[name] != nil {
@@ -218,9 +219,12 @@ func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
 // reservedPrefix begins the names of Pando's own kinds.
 const reservedPrefix = "pando."
 
+// builtIn is the option of those kinds.
+func builtIn(k *kindDecl) { k.builtIn = true }
+
 func (h *host) checkKind(d *kindDecl) error {
 	err := errors.Join(checkName(d.name), runChecks(d.checks), finishIndexes(h, d))
-	if strings.HasPrefix(d.name, reservedPrefix) && d != jobs.decl && !d.builtIn {
+	if strings.HasPrefix(d.name, reservedPrefix) && !d.builtIn {
 		err = errors.Join(err, fmt.Errorf("names that begin with %q are reserved", reservedPrefix))
 	}
 	if versions := h.app.Kinds[d.stored].Versions; slices.Min(versions) < 1 || slices.Max(versions) > math.MaxInt32 {
@@ -240,11 +244,11 @@ func (h *host) checkKind(d *kindDecl) error {
 	return nil
 }
 
-func checkTask(t *typed.Task) error {
+func checkTask(d *methodDecl, t *typed.Task) error {
 	if t.MaxConcurrent < 1 || t.AttemptTimeout <= 0 || t.GiveUpAfter < 0 {
 		return errors.New("MaxConcurrent and AttemptTimeout must be positive, and GiveUpAfter must not be negative")
 	}
-	return nil
+	return checkLimit(d, t)
 }
 
 func runChecks(checks []func() error) (err error) {

@@ -31,7 +31,7 @@ type job struct {
 // Each job is an entity of one built-in kind, with a cron timer that starts a task. The stored names
 // are the same for all jobs, so adding or removing a job is not a change of stored types.
 var (
-	jobs    = Define[None](reservedPrefix + "job")
+	jobs    = Define[None](reservedPrefix+"job", builtIn)
 	jobTick = NewCommand[None](jobs, "tick")
 	jobRun  = NewTask[time.Time, None](jobs, "run")
 )
@@ -52,7 +52,7 @@ func (table jobTable) add(j *job) error {
 	case j.run == nil:
 		err = errors.New("its function is nil")
 	}
-	if err = cmp.Or(checkName(j.name), err, checkTask(j.task())); err != nil {
+	if err = cmp.Or(checkName(j.name), err, checkTask(jobRun.decl, j.task())); err != nil {
 		return fmt.Errorf("job %s: %w", j.name, err)
 	}
 	table[j.name] = j

@@ -124,7 +124,10 @@ func rescheduleTimers(ctx context.Context, x *turnExecutor) {
 	}
 	for page := range misdatedEntities(ctx, x.run) {
 		for _, key := range page {
-			x.posted.post(func() { pending++; x.queueInternal(key, internalTurn{do: (*typed.Turn).Reschedule, proposed: proposed}) })
+			x.posted.post(func() {
+				pending++
+				x.queueInternal(key, internalTurn{do: (*typed.Turn).Reschedule, proposed: proposed})
+			})
 		}
 		if pause(ctx, reschedulePause) != nil {
 			return

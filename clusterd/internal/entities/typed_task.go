@@ -72,6 +72,10 @@ func (x *turnExecutor) startTask(a *activation, timer *shardstate.Timer) {
 	switch {
 	case in.Outcome != nil:
 		t.end(in.Outcome, func() {})
+	case in.AwaitsPermit && in.Cancelled:
+		t.end(typed.Refused("the task was cancelled while it waited for a permit"), func() {})
+	case in.AwaitsPermit:
+		t.end(typed.Refused("gave up waiting for a permit"), func() {})
 	case in.Cancelled || damaged != nil:
 		t.cancel()
 		t.endIfCancelled()

@@ -720,6 +720,8 @@ type Invocation struct {
 	ParkedTimer    string   `protobuf:"bytes,9,opt,name=parked_timer,json=parkedTimer,proto3" json:"parked_timer,omitempty"`                 // the name of a parked timer, which was due at since; needs protocol version 4
 	Displaced      int64    `protobuf:"fixed64,10,opt,name=displaced,proto3" json:"displaced,omitempty"`                                     // the tick that was planned before the clock went back
 	OptionalFields []byte   `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // of a Call; never stored
+	LimitId        string   `protobuf:"bytes,100,opt,name=limit_id,json=limitId,proto3" json:"limit_id,omitempty"`                           // the entity that limits the task; needs protocol version 4
+	AwaitsPermit   bool     `protobuf:"varint,101,opt,name=awaits_permit,json=awaitsPermit,proto3" json:"awaits_permit,omitempty"`           // the task must not run; it is due when it is given up
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -829,6 +831,20 @@ func (x *Invocation) GetOptionalFields() []byte {
 		return x.OptionalFields
 	}
 	return nil
+}
+
+func (x *Invocation) GetLimitId() string {
+	if x != nil {
+		return x.LimitId
+	}
+	return ""
+}
+
+func (x *Invocation) GetAwaitsPermit() bool {
+	if x != nil {
+		return x.AwaitsPermit
+	}
+	return false
 }
 
 type Target struct {
@@ -1388,7 +1404,7 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
 	"\x06FAILED\x10\x03\x12\v\n" +
 	"\aREFUSED\x10\x04\x12\v\n" +
-	"\aINVALID\x10\x05\"\x8c\x04\n" +
+	"\aINVALID\x10\x05\"\xcc\x04\n" +
 	"\n" +
 	"Invocation\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\fR\arequest\x12=\n" +
@@ -1402,7 +1418,9 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\fparked_timer\x18\t \x01(\tR\vparkedTimer\x12\x1c\n" +
 	"\tdisplaced\x18\n" +
 	" \x01(\x10R\tdisplaced\x12,\n" +
-	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01\x1a8\n" +
+	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01\x12\x19\n" +
+	"\blimit_id\x18d \x01(\tR\alimitId\x12#\n" +
+	"\rawaits_permit\x18e \x01(\bR\fawaitsPermit\x1a8\n" +
 	"\n" +
 	"TraceEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +

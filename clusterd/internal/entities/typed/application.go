@@ -108,6 +108,7 @@ type Task struct {
 	Attempt                     func(ctx context.Context, sys *actor.System, id string, in *durablepb.Invocation) *durablepb.Outcome
 	MaxConcurrent               int
 	AttemptTimeout, GiveUpAfter time.Duration
+	Limit                       *Limit // may be nil
 	// ByID replaces the function and the times for some entities.
 	ByID map[string]*Task
 }
@@ -145,6 +146,7 @@ func NewKind(storedName string) *Kind {
 	k.Add(&Method{Name: expireMethod, Run: (*Turn).expire})
 	k.Add(&Method{Name: unparkTimerMethod, Run: (*Turn).unparkTimer})
 	k.Add(&Method{Name: unhandledMethod, Run: (*Turn).parkOriginal})
+	k.Add(&Method{Name: grantMethod, Run: (*Turn).granted})
 	k.addRepairMethods()
 	k.addIndexMethods()
 	return k
@@ -155,6 +157,7 @@ func UnhostedKind(storedName string) *Kind {
 	k := &Kind{Name: storedName, Unhosted: true, Methods: map[string]*Method{}}
 	k.Add(newDeleteMethod())
 	k.Add(newEraseHistoryMethod())
+	k.Add(&Method{Name: grantMethod, Run: (*Turn).granted})
 	k.addRepairMethods()
 	k.addIndexMethods()
 	return k

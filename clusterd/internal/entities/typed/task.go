@@ -12,20 +12,26 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
-// StartTask records a task, which runs once the turn is committed.
+// StartTask records a task, which runs once the turn is committed and it has any permit that it needs.
 func (t *Turn) StartTask(name, method string, request []byte) {
 	if t.timer(shardstate.TaskPrefix+name) != nil {
 		t.Fail(fmt.Errorf("task %q is still running", name))
 	}
 	if !t.Fail(t.checkTimer(shardstate.TaskPrefix, name, request)) {
 		in := &durablepb.Invocation{Request: request, TaskKey: crand.Text(), Since: t.Now().UnixNano(), Trace: t.Trace}
-		t.putTimer(shardstate.TaskPrefix+name, method, time.Time{}, in) // due by any clock
+		var due time.Time // by any clock
+		if task := t.Kind.LimitedTask(method); task != nil {
+			t.requestPermit(name, task.Limit, in)
+			due = time.Unix(0, min(shardstate.Nanos(t.Now().Add(task.GiveUpAfter)), never-1))
+		}
+		t.putTimer(shardstate.TaskPrefix+name, method, due, in)
 	}
 }
 
 // ConcludeTask removes a task, and makes its outcome the request of this turn.
 func (t *Turn) ConcludeTask(timer string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
 	t.removeTimer(timer)
+	t.releasePermit(task)
 	t.In = outcomeOf(task, outcome)
 }
 
@@ -46,6 +52,7 @@ func (t *Turn) SaveOutcome(timer, method string, task *durablepb.Invocation, out
 func (t *Turn) FinishTask(timer, method string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
 	t.putTimer(timer, method, time.Unix(0, never), &durablepb.Invocation{TaskKey: task.TaskKey})
 	t.UsesReserve = true
+	t.releasePermit(task)
 	t.post(t.self(method), outcomeOf(task, outcome))
 }
 

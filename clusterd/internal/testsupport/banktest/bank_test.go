@@ -3,6 +3,7 @@ package banktest
 import (
 	"cmp"
 	"context"
+	"strconv"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
@@ -96,6 +97,7 @@ func bankHandlers(delay func(context.Context, transfer)) []entity.Handler {
 			func(a *entity.Attempt, t transfer) (entity.None, error) { delay(a, t); return entity.None{}, a.Err() },
 			func(c *turn, t transfer, _ entity.None, err error) error { delay(c, t); return cmp.Or(err, send(c, t)) },
 			entity.MaxConcurrent(4), entity.AttemptTimeout(2*time.Second), entity.GiveUpAfter(10*year),
+			approve.Limit(3, func(_ string, t transfer) string { return strconv.Itoa(t.Cents % 2) }),
 		),
 		credit.Handle(func(c *turn, t transfer) error {
 			if delay(c, t); c.ID == closedID {

@@ -115,6 +115,7 @@ func (s *scenario) play(k *clustertest.Kit) {
 	stop()
 	callers.Wait()
 	s.checkProgress()
+	s.checkPermits()
 	s.audit()
 }
 

@@ -1,0 +1,111 @@
+package entity
+
+import (
+	"errors"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+// Limit returns an option for this task's [Task.Handle] that lets at most n tasks with the same key run in
+// the whole cluster. key gets the id of the task's entity and its request, in the turn that starts it. A
+// constant key limits all tasks of this type.
+//
+// The other tasks wait in their order of arrival. A task keeps its permit through retries and moves until it
+// has an outcome, so its own attempts may still overlap. Waiting counts toward [GiveUpAfter]. A task that is
+// cancelled or given up while it waits ends with [ErrRetryable].
+func (k Task[Req, Res, S]) Limit(n int, key func(id string, req Req) string) TaskOption {
+	limit := &typed.Limit{Kind: k.decl.kind.stored, Method: k.decl.name, N: n}
+	if key != nil {
+		limit.Key = func(t *typed.Turn, request []byte) string {
+			req, failure := k.request.read(t.Context, t.System, request, nil)
+			if failure != nil {
+				t.Abort(failure)
+				return ""
+			}
+			return key(t.ID, req)
+		}
+	}
+	return func(o *taskOptions) { o.Limit = limit }
+}
+
+func checkLimit(d *methodDecl, t *typed.Task) error {
+	switch l := t.Limit; {
+	case l == nil:
+	case l.Kind != d.kind.stored || l.Method != d.name:
+		return errors.New("its Limit belongs to another task")
+	case l.N < 1 || l.Key == nil:
+		return errors.New("its Limit needs a positive number and a function")
+	case t.GiveUpAfter == 0:
+		return errors.New("a task with a Limit needs a positive GiveUpAfter, which includes the wait for its permit")
+	}
+	return nil
+}
+
+// semaphore is the state of one key of a limit. Tasks get increasing positions, and those up to Admitted
+// have a permit. The entity exists only while it has tasks.
+type semaphore struct {
+	Running        int
+	Admitted, Last int64
+}
+
+var (
+	semaphores    = Define[semaphore](typed.DeclaredName(typed.LimitKind), builtIn)
+	acquirePermit = NewCommand[typed.PermitRequest](semaphores, typed.AcquireMethod)
+	releasePermit = NewCommand[typed.PermitRequest](semaphores, typed.ReleaseMethod)
+	waitingTasks  = NewMap[int64, typed.PermitRequest](semaphores, "waiting")
+	taskPositions = NewMap[string, int64](semaphores, "positions") // by task key
+)
+
+// limitHandlers are part of every program, so that waiting tasks continue if a deployment removes their limit.
+func limitHandlers() []Handler {
+	return []Handler{acquirePermit.Handle(acquire), releasePermit.Handle(release)}
+}
+
+func acquire(c *Context[semaphore], r typed.PermitRequest) error {
+	c.State.Last++
+	taskPositions.Put(c, r.TaskKey, c.State.Last)
+	waitingTasks.Put(c, c.State.Last, r)
+	grantPermits(c)
+	return nil
+}
+
+func release(c *Context[semaphore], r typed.PermitRequest) error {
+	switch position, ok := taskPositions.Get(c, r.TaskKey); {
+	case !ok: // an operator has deleted the semaphore
+		return nil
+	case position <= c.State.Admitted:
+		c.State.Running--
+	default:
+		waitingTasks.Delete(c, position)
+	}
+	if taskPositions.Delete(c, r.TaskKey); taskPositions.Len(c) == 0 {
+		c.Delete()
+	} else {
+		grantPermits(c)
+	}
+	return nil
+}
+
+// grantPermits admits the first waiting tasks. A limit that was raised by a lot takes a few turns to fill.
+func grantPermits(c *Context[semaphore]) {
+	const maxGrants = 100
+	for range min(maxGrants, waitingTasks.Len(c)) {
+		first := waitingTasks.Page(c, Span[int64]{After: new(c.State.Admitted), Limit: 1})
+		if len(first) == 0 || c.State.Running >= currentLimit(c.current().host.app, first[0].Value) {
+			return
+		}
+		c.State.Running, c.State.Admitted = c.State.Running+1, first[0].Key
+		waitingTasks.Delete(c, first[0].Key)
+		c.current().turn.Grant(first[0].Value)
+	}
+}
+
+// currentLimit prefers this program's limit to the one with which a task was started.
+func currentLimit(app *typed.Application, r typed.PermitRequest) int {
+	if k := app.Kinds[r.Kind]; k != nil {
+		if task := k.LimitedTask(r.Method); task != nil {
+			return task.Limit.N
+		}
+	}
+	return r.Limit
+}
