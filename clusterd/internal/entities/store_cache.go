@@ -20,6 +20,7 @@ type cacheBudget struct {
 	bytes  atomic.Int64  // of all caches
 	outbox atomic.Int64  // the bytes of all outboxes
 	shards atomic.Int64  // that have a run
+	loads  atomic.Uint64 // of entities, since the start
 	pages  chan struct{} // holds a token for each page of due timers that is being loaded
 }
 
@@ -85,6 +86,7 @@ func (c *cache) activated(a *activation) {
 }
 
 func (c *cache) load(a *activation) {
+	c.budget.loads.Add(1)
 	c.run.store.LoadEntity(a.key, func(e *durablepb.Entity, err error) {
 		c.turns.posted.post(func() {
 			if err != nil {
@@ -102,7 +104,7 @@ func (c *cache) loaded(a *activation, e *durablepb.Entity) {
 	a.cached = &cacheEntry{key: a.key, history: e.GetHistory()}
 	a.cached.place, c.entries[a.key] = c.lru.PushBack(a.cached), a.cached
 	c.touch(a)
-	c.timers.settle(a.key)
+	c.timers.settle(a.key, a.cached.bytes)
 	a.queries = slices.DeleteFunc(a.queries, func(q *openCall) bool {
 		if q.latest.FromTurn { // it waits for no timer
 			c.turns.startQuery(a, q)

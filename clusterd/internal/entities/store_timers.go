@@ -9,8 +9,10 @@ import (
 )
 
 const (
-	maxTimerPages = 4   // that a node loads concurrently
-	timerPageSize = 128 // positions
+	maxTimerPages  = 4       // that a node loads concurrently
+	timerPageSize  = 128     // the most positions in a page
+	firstTimerPage = 8       // positions, while the size of their entities is unknown
+	timerPageBytes = 4 << 20 // of the entities that a page should load
 
 	// A scan ends this long after now. The time doubles with each scan that finds nothing.
 	minLookahead, maxLookahead = time.Second, time.Minute
@@ -27,6 +29,9 @@ type timerPager struct {
 	next      int64
 	lookahead time.Duration // of the last scan, if that was empty
 	reading   bool
+	// The last page had this many due positions, and loaded this many bytes.
+	due         int
+	loadedBytes int64
 	// awaited holds the entities of the current page that are still loading. done is closed after the last.
 	awaited map[shardstate.Key]bool
 	done    chan struct{}
@@ -48,9 +53,10 @@ func (p *timerPager) takeOver(state *shardstate.State, key shardstate.Key, now i
 }
 
 // settle records that an entity is loaded.
-func (p *timerPager) settle(key shardstate.Key) {
+func (p *timerPager) settle(key shardstate.Key, bytes int64) {
 	if p.awaited[key] {
 		delete(p.awaited, key)
+		p.loadedBytes += bytes
 		p.finishIfLoaded()
 	}
 }
@@ -60,6 +66,15 @@ func (p *timerPager) finishIfLoaded() {
 		close(p.done)
 		p.reading, p.awaited = false, nil
 	}
+}
+
+// nextPageSize lets pages grow while many timers are due, unless their entities are large.
+func (p *timerPager) nextPageSize() int {
+	size := min(max(4*p.due, firstTimerPage), timerPageSize)
+	if p.loadedBytes > 0 {
+		size = min(size, int(int64(p.due)*timerPageBytes/p.loadedBytes))
+	}
+	return max(size, 1)
 }
 
 // pageTimers starts to read the next page, or returns the time for that.
@@ -79,7 +94,8 @@ func (c *cache) pageTimers() time.Time {
 	}
 	p.reading, p.done, p.horizon, p.next = true, make(chan struct{}), max(p.horizon, now), math.MaxInt64
 	p.lookahead = min(max(2*p.lookahead, minLookahead), maxLookahead)
-	ctx, done, scan := c.run.ctx, p.done, TimerRange{After: p.cursor, Until: now + int64(p.lookahead), Limit: timerPageSize}
+	ctx, done, scan := c.run.ctx, p.done, TimerRange{After: p.cursor, Until: now + int64(p.lookahead), Limit: p.nextPageSize()}
+	p.due, p.loadedBytes = 0, 0
 	go func() { // it ends with the run
 		c.budget.pages <- struct{}{}
 		defer func() { <-c.budget.pages }()
@@ -112,7 +128,7 @@ func (c *cache) loadPage(page TimerPage, err error, now int64, more bool) {
 			next = at.Due
 			break
 		}
-		p.cursor = at
+		p.cursor, p.due = at, p.due+1
 		a := c.turns.activate(at.Entity)
 		if c.turns.next(a); a.loading {
 			p.awaited[a.key] = true
