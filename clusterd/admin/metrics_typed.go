@@ -43,6 +43,8 @@ func (c collector) typedEntities(to metricSink) {
 	counter(to, "entity_calls_refused", "Attempts of calls that were refused for any other reason.", s.Refused)
 	gauge(to, "entity_handlers_running", "Handlers of typed entities that are running.", s.Handlers)
 	gauge(to, "entity_queued_bytes", "Bytes of the calls and sends that wait or run.", s.QueuedBytes)
+	gauge(to, "entity_cached_bytes", "Bytes of the typed entities in the cache.", s.CachedBytes)
+	counter(to, "entity_loads", "Loads of typed entities that were not in the cache.", s.Loads)
 	gauge(to, "entity_tasks", "Unfinished tasks in the shards whose primary is this node.", s.Tasks)
 	gauge(to, "entity_sends_parked", "Parked sends in the shards whose primary is this node.", s.Parked)
 	gauge(to, "entity_request_id_bytes", "Bytes of request ids in the shards whose primary is this node.", s.SessionBytes)

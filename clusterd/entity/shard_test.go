@@ -61,7 +61,7 @@ func (s *shard) start(state *shardstate.State, handlers []entity.Handler, prepar
 func (s *shard) install(state *shardstate.State, handlers []entity.Handler, prepare ...func(*backend)) {
 	sys, err := actor.NewSystem(actor.Config{Name: "test", UID: 1, Small: true, Dispatcher: pa.NewDefaultDispatcher(100), Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
-	s.backend = &backend{sys: sys, log: sys.Log(), state: state, run: state.LastRun(), runtime: s.limits}
+	s.backend = &backend{sys: sys, log: sys.Log(), state: state, run: state.LastRun(), runtime: s.limits, shards: s.limits.Shards}
 	s.Caller = s.backend
 	if !s.unconverted {
 		s.db = &database{Replica: memory.Convert(state), backend: s.backend}

@@ -41,7 +41,7 @@ func (rt *Runtime) StoreStatus() (s StoreStatus, ok bool) {
 	db, ok := rt.backend.(Database)
 	if ok {
 		s = db.Status()
-		s.CachedBytes = rt.CachedBytes()
+		s.CachedBytes = rt.caches.bytes.Load()
 	}
 	return s, ok
 }

@@ -183,9 +183,6 @@ func (rt *Runtime) Stop() {
 // Shards returns the number of shards.
 func (rt *Runtime) Shards() int { return rt.cfg.Shards }
 
-// CachedBytes returns how much of [Config.CacheBytes] is in use.
-func (rt *Runtime) CachedBytes() int64 { return rt.caches.bytes.Load() }
-
 // ShardOf returns the shard that contains a slot.
 func (rt *Runtime) ShardOf(slot uint16) int { return int(slot) / (slots.Count / rt.cfg.Shards) }
 
