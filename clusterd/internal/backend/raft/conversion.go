@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"time"
 
@@ -34,7 +33,7 @@ func (dr *Driver) mayConvert(shard uint32) bool {
 // allowConversion enables conversion if a stored protocol version permits it.
 func (dr *Driver) allowConversion(protocol uint32) {
 	// Rows would mistake a durable kind whose name has the prefix of typed kinds for one of those.
-	dr.converts = os.Getenv("PANDO_ROWS") != "" && protocol >= typed.Protocol4 && !slices.ContainsFunc(slices.Sorted(maps.Keys(dr.cfg.Kinds)), shardstate.IsTyped)
+	dr.converts = protocol >= typed.Protocol4 && !slices.ContainsFunc(slices.Sorted(maps.Keys(dr.cfg.Kinds)), shardstate.IsTyped)
 }
 
 // advanceConversion ends the runs of the next shards to convert, and publishes the progress. It runs
@@ -79,6 +78,7 @@ func (dr *Driver) proposeConversion(now time.Time, shard int) {
 	}
 	delete(dr.unhealthy, shard)
 	dr.locals[shard].unacked++
+	dr.locals[shard].conversionProposed = true
 }
 
 func isConversion(e multiraft.Entry) bool { return bytes.Equal(e.Data, legacy.ConvertCommand) }

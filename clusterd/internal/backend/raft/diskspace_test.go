@@ -64,3 +64,11 @@ func TestSnapshotKeepsItsRoom(t *testing.T) {
 		t.Errorf("after the snapshot: got %d bytes, want all that is free", free)
 	}
 }
+
+func TestLargeDiskWarnsEarly(t *testing.T) {
+	for free, want := range map[int64]fullness{110 << 30: hasSpace, 90 << 30: nearlyFull, 1 << 30: nearlyFull, 100 << 20: full} {
+		if got := new(meter).read(storewriter.Stats{Space: store.Space{Used: 1<<40 - free, Free: free}, SpaceKnown: true}, 0); got.fullness != want {
+			t.Errorf("with %d MiB of 1 TiB free: got fullness %d, want %d", free>>20, got.fullness, want)
+		}
+	}
+}

@@ -159,6 +159,9 @@ type localShard struct {
 	replica atomic.Pointer[shardstate.State]
 	// rows is nil unless the replica is stored as rows.
 	rows atomic.Pointer[rows.Shard]
+	// conversionProposed is set until the replica is in rows or the term ends. No run may begin meanwhile,
+	// even if the entry is acknowledged: on a full disk that happens before it is applied.
+	conversionProposed bool
 	// frozen is set while replica is converted to rows in memory. Committed commands wait in deferred.
 	frozen   atomic.Bool
 	deferred []multiraft.Apply

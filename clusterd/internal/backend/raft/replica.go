@@ -39,7 +39,7 @@ func (l *localShard) replace(state *shardstate.State, s *rows.Shard) {
 	l.rows.Store(s)
 	l.replica.Store(state)
 	l.frozen.Store(false)
-	l.deferred = nil
+	l.deferred, l.conversionProposed = nil, false
 }
 
 // closeRows ends all work on a replica's rows. It must precede their deletion, or a read could find an

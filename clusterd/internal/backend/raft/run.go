@@ -27,6 +27,7 @@ func (dr *Driver) changeRole(r multiraft.RoleChange) {
 	}
 	if was.Role == multiraft.Primary && (r.Role != multiraft.Primary || r.Term != was.Term) {
 		delete(dr.lead, shard)
+		l.conversionProposed = false
 		dr.ends[shard].Store(0)
 		dr.endRun(shard)
 		delete(dr.unhealthy, shard)
@@ -56,7 +57,7 @@ func (dr *Driver) setLost(shard int, since time.Time) {
 func (dr *Driver) beginRun(shard int) {
 	l := &dr.locals[shard]
 	state := l.replica.Load()
-	if l.role.Role != multiraft.Primary || l.run != 0 || l.unacked > 0 || state == nil || l.frozen.Load() {
+	if l.role.Role != multiraft.Primary || l.run != 0 || l.unacked > 0 || state == nil || l.conversionProposed || l.frozen.Load() {
 		return
 	}
 	if dr.mayConvert(uint32(shard)) {

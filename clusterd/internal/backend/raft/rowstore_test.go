@@ -1,0 +1,132 @@
+package raft
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+func TestReadsAreBoundedAndCancellable(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pool, s := newReadPool(), rowStore{rowAccess: &rowAccess{faults: new(readFaults)}}
+		var started, finished atomic.Int32
+		disk := make(chan struct{})
+		read := func() (int, error) { started.Add(1); <-disk; return 1, nil }
+		for range 100 {
+			startRead(s, pool, read, func(int, error) { finished.Add(1) })
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if _, err := awaitRead(ctx, s, pool, read); !errors.Is(err, context.DeadlineExceeded) || started.Load() != readWorkers {
+			t.Errorf("got %v and %d concurrent reads, want a timeout and %d", err, started.Load(), readWorkers)
+		}
+		close(disk)
+		pool.close()
+		if started.Load() != 100 || finished.Load() != 100 {
+			t.Errorf("got %d reads and %d results, want 100 of each", started.Load(), finished.Load())
+		}
+		if _, err := awaitRead(t.Context(), s, pool, read); !errors.Is(err, rows.ErrClosed) {
+			t.Errorf("got %v from a closed pool, want ErrClosed", err)
+		}
+	})
+}
+
+// newRowDriver returns a manual driver with an empty replica in rows.
+func newRowDriver(t *testing.T, s store.Store) *Driver {
+	dr := newManualDriver(t, s)
+	dr.setRows(0, rows.New(dr.rowsConfig(0, dr.layout.NewGeneration())))
+	return dr
+}
+
+func TestFullOverlaysRefuseWritesUntilCheckpointIsWritten(t *testing.T) {
+	dr := newRowDriver(t, struct{ store.Store }{new(store.Memory)}) // without views
+	dr.overlays.total.Store(maxOverlayBytes - 1000)                 // of other shards
+	check := func(when string, want error) {
+		t.Helper()
+		if got := dr.storeOf(0).CheckWrite(shardstate.Key{}); got != want {
+			t.Errorf("%s: got %v, want %v", when, got, want)
+		}
+	}
+	check("below the bound", nil)
+	view := dr.openView(0)
+	dr.handleReady(dr.base, multiraft.Ready{Applies: []multiraft.Apply{{Index: 2, Data: command(1, 1, "a", strings.Repeat("x", 1000))}}})
+	check("while a view postpones the checkpoint", nil)
+	view.Close()
+	dr.maintainRows(dr.base)
+	dr.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Checkpoint: &multiraft.SnapshotMeta{Index: 2, Rows: true}}}})
+	check("during the checkpoint", errCheckpointsBehind)
+	dr.writeAll()
+	dr.step(dr.base, dr.inbox.Take()[0])
+	check("after the checkpoint", nil)
+}
+
+func TestFailedReplicaKeepsItsLog(t *testing.T) {
+	s := new(store.Memory)
+	dr := newRowDriver(t, s)
+	dr.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Entries: []multiraft.Entry{{Index: 2}}}}})
+	dr.stopReplica(dr.base, 0, errors.New("broken"))
+	dr.write(multiraft.Ready{Batch: 2, Writes: []multiraft.Write{{Checkpoint: &multiraft.SnapshotMeta{Index: 2, Rows: true}, Compact: 3}}})
+	dr.writeAll()
+	if got, err := layout.Open(s); err != nil || got.Stored[0].Snapshot.Index != 0 || len(got.Stored[0].Entries) != 1 {
+		t.Errorf("got %+v, %v, want the entry and no checkpoint", got, err)
+	}
+}
+
+func TestReadOfRemovedReplicaFails(t *testing.T) {
+	dr := newRowDriver(t, new(store.Memory))
+	s := dr.storeOf(0)
+	dr.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Destroy: true}}})
+	var got error
+	s.LoadEntity(shardstate.Key{Kind: "typed:k", ID: "a"}, func(_ *durablepb.Entity, err error) { got = err })
+	if dr.access.points.close(); !errors.Is(got, rows.ErrClosed) || dr.damage.faulty() {
+		t.Errorf("got %v and faulty %t, want ErrClosed and an intact store", got, dr.damage.faulty())
+	}
+}
+
+// An earlier release would skip the entry as a command out of sequence, and misread all later ones.
+func TestProtocolIsStoredBeforeConversionEntry(t *testing.T) {
+	s := new(store.Memory)
+	dr := newManualDriver(t, s)
+	dr.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Entries: []multiraft.Entry{{Index: 2, Data: legacy.ConvertCommand}}}}})
+	dr.storeProtocol(typed.Protocol) // from an older view
+	dr.disk.WriteNext()
+	if got, err := layout.ProtocolOf(s); got != typed.Protocol4 {
+		t.Errorf("got version %d, %v, want 4", got, err)
+	}
+}
+
+// A primary whose own disk is full acknowledges an entry before it applies it. The commands of a legacy run
+// would then follow the conversion in the log.
+func TestNoRunBeginsBeforeConversionIsApplied(t *testing.T) {
+	dr, runner := newManualDriver(t, new(store.Memory)), new(recordingShard)
+	m, err := multiraft.New(multiraft.Config{Self: dr.self, Boot: 1, Shards: 1}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dr.machine, dr.converts, dr.locals[0].runner = m, true, runner
+	dr.input(dr.base, multiraft.Create{Group: 1, Members: []uint64{dr.self}})
+	for i := 0; i < 10 && dr.locals[0].unacked == 0; i++ {
+		dr.writeAll()
+		for _, item := range dr.inbox.Take() {
+			dr.step(dr.base, item)
+		}
+		dr.drainReady(dr.base)
+	}
+	dr.input(dr.base, multiraft.Room{Full: true, Unwritable: true})
+	if dr.handleAck(multiraft.Ack{Result: multiraft.Done}); dr.locals[0].unacked != 0 || len(runner.changes) > 0 {
+		t.Errorf("got %d open proposals and the runs %v, want none", dr.locals[0].unacked, runner.changes)
+	}
+}
