@@ -234,9 +234,15 @@ func TestCopiesAvoidFullDisks(t *testing.T) {
 // smallDisk is the size of a disk, in notes of noteSize.
 const smallDisk, noteSize = 200, 10_000
 
-// withSmallDisks runs three nodes, of which the first few have a small disk.
+// withSmallDisks runs three nodes, of which the first few have a small disk. The long run covers both
+// storage formats.
 func withSmallDisks(t *testing.T, few, shards int, f func(*clustertest.Kit)) {
-	d := new(disks)
+	for _, legacy := range longtest.Pick([]bool{false}, []bool{false, true}) {
+		t.Run(fmt.Sprint("legacy=", legacy), func(t *testing.T) { runOnSmallDisks(t, &disks{legacy: legacy}, few, shards, f) })
+	}
+}
+
+func runOnSmallDisks(t *testing.T, d *disks, few, shards int, f func(*clustertest.Kit)) {
 	for i := 1; i <= few; i++ {
 		d.of(i).Limit = smallDisk * noteSize
 	}
@@ -291,7 +297,7 @@ func TestUpdatesDoNotFillTheDisks(t *testing.T) {
 // TestUpdatesLeaveRoomForDeletions: the only shard is too large for a second snapshot, so its log grows.
 func TestUpdatesLeaveRoomForDeletions(t *testing.T) {
 	for _, few := range []int{2, 3} {
-		withSmallDisks(t, few, 1, func(k *clustertest.Kit) {
+		runOnSmallDisks(t, &disks{legacy: true}, few, 1, func(k *clustertest.Kit) {
 			const n = smallDisk * 6 / 10
 			mustSetNotes(k, n, "a")
 			if done, err := setNotes(k, n, "b"); !errors.Is(err, durable.ErrDiskFull) {
@@ -331,7 +337,7 @@ func TestOneFullDiskGetsRoomAgain(t *testing.T) {
 }
 
 func TestRestartFreesAnUnfinishedSnapshot(t *testing.T) {
-	d := new(disks)
+	d := &disks{legacy: true}
 	clustertest.Run(t, 1, notes(d, durable.Config{Shards: 1, Replicas: 1}), func(k *clustertest.Kit) {
 		text := strings.Repeat("x", 100_000) // enough for a snapshot
 		if err := keep(k, 1, "stays", text); err != nil {

@@ -27,7 +27,7 @@ func TestRandomOldCopies(t *testing.T) {
 	longtest.OrRace(t)
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			rng, d := rand.New(rand.NewPCG(seed, 0)), new(disks)
+			rng, d := rand.New(rand.NewPCG(seed, 0)), &disks{legacy: seed%4 == 1}
 			cfg := durable.Config{Shards: 16, Expect: 3, Replicas: []int{1, 2, 3, 3, 3}[rng.IntN(5)]}
 			clustertest.Run(t, 3, hosts(d, cfg), func(k *clustertest.Kit) {
 				settled(k, cfg.Replicas, 1, 2, 3)
@@ -122,7 +122,7 @@ func TestRandomFullDisks(t *testing.T) {
 	longtest.OrRace(t)
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			rng, d := rand.New(rand.NewPCG(seed, 0)), new(disks)
+			rng, d := rand.New(rand.NewPCG(seed, 0)), &disks{legacy: seed%4 == 1}
 			nodes, shards := 3+rng.IntN(2), 4<<rng.IntN(4)
 			for i := 1; i <= nodes; i++ {
 				d.of(i).Limit = []int{2, 2, 3, 8}[rng.IntN(4)] << 20
