@@ -12,6 +12,8 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+
+	"github.com/pando-go/pando/examples/durablebench/internal/workload"
 )
 
 // compare runs each load on all systems in interleaved rounds, and prints a Markdown table.
@@ -26,30 +28,61 @@ func compare(ctx context.Context, o *options, out io.Writer) error {
 			return err
 		}
 		defer s.stop()
-		if _, err := s.fill(ctx); err != nil {
-			return err
+		if systems = append(systems, s); !sp.isApplication() {
+			if _, err := s.fill(ctx); err != nil {
+				return err
+			}
 		}
-		systems = append(systems, s)
 	}
-	fmt.Fprintf(out, "%d entities of %d bytes, medians of %d × %v.\n\n", o.entities, o.size, o.rounds, o.duration)
+	if o.systems[0].isApplication() {
+		fmt.Fprintf(out, "%d counters", o.entities)
+	} else {
+		fmt.Fprintf(out, "%d entities of %d bytes", o.entities, o.size)
+	}
+	fmt.Fprintf(out, ", medians of %d × %v.\n\n", o.rounds, o.duration)
 	fmt.Fprintln(out, "| load | system | ops/s [lowest–highest] | ratio | p50 ms | p99 ms | max ms | server CPU µs | caller CPU µs | disk bytes | flushes | failed |")
 	fmt.Fprintln(out, "|---|---|"+strings.Repeat("---:|", 10))
 	for _, l := range o.loads {
-		results := make([][]result, len(systems))
-		for round := range o.rounds {
-			for turn := range systems {
-				i := (turn + round) % len(systems)
-				results[i] = append(results[i], systems[i].measure(ctx, l))
-				if err := cmp.Or(ctx.Err(), systems[i].checkServers()); err != nil {
-					return err
-				}
-			}
+		able := slices.DeleteFunc(slices.Clone(systems), func(s *system) bool { return !workload.Supports(s.spec.name, l.op) })
+		if err := compareLoad(ctx, o, l, able, out); err != nil {
+			return err
 		}
-		for i, s := range systems {
-			printRow(out, l, s.spec, results[i], results[0])
+	}
+	for _, s := range systems {
+		if p, ok := s.client.(*pando); ok && o.restart && s.spec.store != "memory" {
+			fmt.Fprintf(out, "\n%s\n  %s\n", s.spec, s.footprint())
+			if err := p.measureRestart(ctx, out); err != nil {
+				return err
+			}
+			s.kill()
 		}
 	}
 	return nil
+}
+
+func compareLoad(ctx context.Context, o *options, l load, systems []*system, out io.Writer) error {
+	results := make([][]result, len(systems))
+	for round := range o.warmup + o.rounds {
+		for turn := range systems {
+			i := (turn + round) % len(systems)
+			r, err := takeTurn(ctx, systems[i], l)
+			if err := cmp.Or(ctx.Err(), systems[i].checkServers(), err); err != nil {
+				return fmt.Errorf("%s, %v: %w", systems[i].spec, l, err)
+			}
+			results[i] = append(results[i], r)
+		}
+	}
+	for i, s := range systems {
+		printRow(out, l, s.spec, results[i][o.warmup:], results[0][o.warmup:])
+	}
+	return nil
+}
+
+func takeTurn(ctx context.Context, s *system, l load) (result, error) {
+	if s.spec.isApplication() {
+		return measureApplication(ctx, s, l)
+	}
+	return s.measure(ctx, l), nil
 }
 
 // printRow prints medians over the rounds, except for the maximum latency and the total of failures.

@@ -1,5 +1,5 @@
-// Durablebench measures durable entities under evenly spread load. It compares them with other stores
-// that keep three replicas, and starts and stops all servers itself. It runs only on Linux.
+// Durablebench compares Pando with stores that keep three replicas, and with libraries for durable work.
+// It starts and stops all servers itself, and runs only on Linux.
 //
 // Run it with -h for the flags. README.md describes the method.
 package main

@@ -45,14 +45,11 @@ func measureGrowth(ctx context.Context, o *options, out io.Writer) error {
 	time.Sleep(time.Second)
 	fmt.Fprintf(out, "idle: %.1f %% of a core per node\n", (s.usage().serverCPU-before.serverCPU)*100/3)
 
-	s.kill()
-	began := time.Now()
-	if err := p.startNodes(ctx, 1, 0, 1, 2); err != nil {
+	if err := p.measureRestart(ctx, out); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "restart after killing all nodes: %.1f s, %.1f s of CPU\n  %s\n", time.Since(began).Seconds(), s.usage().serverCPU, s.footprint())
 
-	before, began = s.usage(), time.Now()
+	before, began := s.usage(), time.Now()
 	if err := p.startNodes(ctx, 0.74, 3); err != nil {
 		return err
 	}
@@ -61,6 +58,17 @@ func measureGrowth(ctx context.Context, o *options, out io.Writer) error {
 		return err
 	}
 	return p.verify(ctx, out)
+}
+
+// measureRestart kills all nodes, and starts them again.
+func (p *pando) measureRestart(ctx context.Context, out io.Writer) error {
+	p.kill()
+	began := time.Now()
+	if err := p.startNodes(ctx, 1, 0, 1, 2); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "restart after killing all nodes: %.1f s, %.1f s of CPU\n  %s\n", time.Since(began).Seconds(), p.usage().serverCPU, p.footprint())
+	return nil
 }
 
 // verify reads all entities. The counters of durable entities must include every acknowledged write.

@@ -30,12 +30,12 @@ var shareOfWrites = map[string]float64{"write": 1, "mixed": 0.1, "read": 0}
 
 func (l load) String() string { return fmt.Sprintf("%s/%d", l.op, l.callers) }
 
-func parseLoads(list string) (loads []load, err error) {
+func parseLoads(list string, ops []string) (loads []load, err error) {
 	for text := range strings.SplitSeq(list, ",") {
 		op, number, _ := strings.Cut(text, "/")
 		callers, _ := strconv.Atoi(number)
-		if _, ok := shareOfWrites[op]; !ok || callers < 1 || callers > maxCallers {
-			return nil, cli.Usagef("invalid load %q: want write, read or mixed, a slash, and 1 to %d", text, maxCallers)
+		if !slices.Contains(ops, op) || callers < 1 || callers > maxCallers {
+			return nil, cli.Usagef("invalid load %q: want one of %s, a slash, and 1 to %d", text, strings.Join(ops, ", "), maxCallers)
 		}
 		loads = append(loads, load{op, callers})
 	}
@@ -69,7 +69,7 @@ func (s *system) newState() []byte {
 // fill writes each entity once.
 func (s *system) fill(ctx context.Context) (result, error) {
 	callers := maxCallers
-	if s.spec.name == "pando" {
+	if s.spec.hasEntities() {
 		callers *= 8 // to save time; this client ignores the number of the caller
 	}
 	filling, abort := context.WithCancelCause(ctx)
@@ -100,11 +100,7 @@ func (s *system) eachEntity(ctx context.Context) func() (int, bool) {
 
 // measure runs a load on entities that are chosen uniformly.
 func (s *system) measure(ctx context.Context, l load) result {
-	if p, ok := s.client.(*pando); ok && s.profiles != "" {
-		var profiling sync.WaitGroup
-		profiling.Go(func() { p.saveProfiles(ctx, l) })
-		defer profiling.Wait()
-	}
+	defer s.profile(ctx, l)()
 	end := sync.OnceValue(func() time.Time { return time.Now().Add(s.duration) })
 	writes := shareOfWrites[l.op]
 	next := func() (int, bool) { return rand.IntN(s.entities), time.Now().Before(end()) }
@@ -145,9 +141,15 @@ func (s *system) drive(ctx context.Context, callers int, next func() (int, bool)
 	}
 	s.awaitCallers(ctx, &wg)
 	took, after := time.Since(began), s.usage()
-	all := slices.Concat(latencies...)
+	r := summarize(slices.Concat(latencies...), took, before, after)
+	r.failed = int(failed.Load())
+	return r
+}
+
+// summarize returns the result for the latencies of all successful operations.
+func summarize(all []time.Duration, took time.Duration, before, after usage) result {
 	if len(all) == 0 {
-		return result{failed: int(failed.Load())}
+		return result{}
 	}
 	slices.Sort(all)
 	n := float64(len(all))
@@ -156,7 +158,7 @@ func (s *system) drive(ctx context.Context, callers int, next func() (int, bool)
 		rate: n / took.Seconds(), p50: quantile(0.5), p99: quantile(0.99), worst: quantile(1),
 		serverCPU: (after.serverCPU - before.serverCPU) * 1e6 / n, callerCPU: (after.callerCPU - before.callerCPU) * 1e6 / n,
 		diskBytes: (after.diskBytes - before.diskBytes) / n, flushes: (after.flushes - before.flushes) / n,
-		done: len(all), failed: int(failed.Load()),
+		done: len(all),
 	}
 }
 

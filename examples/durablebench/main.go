@@ -35,6 +35,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 		}
 		return runNode(ctx, sp, args[2], args[3], args[4], strings.Split(args[5], ","))
 	}
+	if len(args) == 3 && args[0] == appCommand {
+		return runApplication(ctx, args[1], args[2])
+	}
 	o, err := parseOptions(args, stderr)
 	if err != nil {
 		return err

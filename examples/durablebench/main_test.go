@@ -18,7 +18,7 @@ import (
 
 // TestMain lets the test binary act as a server, since the benchmark starts its own executable.
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && os.Args[1] == nodeCommand {
+	if len(os.Args) > 1 && (os.Args[1] == nodeCommand || os.Args[1] == appCommand) {
 		main()
 	}
 	m.Run()
@@ -40,6 +40,7 @@ func TestInvalidArgumentsAreUsageErrors(t *testing.T) {
 	for _, args := range []string{
 		"pando", "-n 0", "-size 7", "-size 1000000", "-d 0", "-rounds -1", "-loads write/0", "-loads write/513", "-loads scan/1",
 		"-system mongo", "-system pando,shard=4", "-system pando,shards=x", "-system pando,store=tape", "-system etcd,shards=4",
+		"-system app -system etcd", "-system app -loads write/1", "-loads flow/1", "-system app,nodes=2", "-system app,store=bolt", "-warmup -1",
 		"-growth -system etcd", "-growth -system pando -system ring", "-growth -system pando,store=memory",
 	} {
 		if _, err := runSmall(t.Context(), t, args); cli.Report("", err, io.Discard) != 2 {
@@ -71,6 +72,13 @@ func TestSystemCompareSkipsMissingPeers(t *testing.T) {
 	rows := regexp.MustCompile(`(?m)^\| (write|read)/4 \| pando \| [1-9].* \| 0 \|$`)
 	if err != nil || len(rows.FindAllString(out, -1)) != 2 {
 		t.Errorf("got error %v and this output, want two rows without failures:\n%s", err, out)
+	}
+}
+
+func TestSystemApplicationRunsItsLoads(t *testing.T) {
+	out, err := runSmall(t.Context(), t, "-system app,shards=4")
+	if rows := strings.Count(out, "| app,shards=4 |"); err != nil || rows != strings.Count(applicationLoads, "/") {
+		t.Errorf("got error %v and this output, want a row for each load:\n%s", err, out)
 	}
 }
 

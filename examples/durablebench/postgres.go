@@ -23,14 +23,16 @@ var statements = map[string]string{
 
 func startPostgres(ctx context.Context, s *system) (client, error) {
 	addresses := s.takeAddresses(3)
-	if err := launchPostgres(s, addresses); err != nil {
+	err := launchPostgres(s, addresses, "--enable_seqscan=off", "--wal_retrieve_retry_interval=100", "--synchronous_standby_names=ANY 1 (*)",
+		"--primary_conninfo=user=bench host=127.0.0.1 port="+portOf(addresses[0]))
+	if err != nil {
 		return nil, err
 	}
 	pool := make(postgres, 64)
 	for range cap(pool) {
 		var conn *pgconn.PgConn
 		err := s.await(ctx, func() (err error) {
-			conn, err = pgconn.Connect(ctx, "postgres://bench@"+addresses[0]+"/postgres?sslmode=disable")
+			conn, err = pgconn.Connect(ctx, postgresURL(addresses[0]))
 			return err
 		})
 		if err == nil {
@@ -49,7 +51,12 @@ func startPostgres(ctx context.Context, s *system) (client, error) {
 	return pool, nil
 }
 
-func launchPostgres(s *system, addresses []string) error {
+func postgresURL(address string) string {
+	return "postgres://bench@" + address + "/postgres?sslmode=disable"
+}
+
+// launchPostgres starts a primary at the first address, and a standby at each other.
+func launchPostgres(s *system, addresses []string, settings ...string) error {
 	s.killBy = syscall.SIGQUIT // which stops its children too
 	if os.Getuid() == 0 {      // PostgreSQL refuses to run as root
 		const nobody = 65534
@@ -58,21 +65,18 @@ func launchPostgres(s *system, addresses []string) error {
 			return err
 		}
 	}
-	for _, step := range [][]string{
-		{"initdb", "--no-sync", "--no-locale", "-A", "trust", "-U", "bench", s.dataDir(0)},
-		{"cp", "-a", s.dataDir(0), s.dataDir(1)},
-		{"touch", filepath.Join(s.dataDir(1), "standby.signal")},
-		{"cp", "-a", s.dataDir(1), s.dataDir(2)},
-	} {
+	steps := [][]string{{"initdb", "--no-sync", "--no-locale", "-E", "UTF8", "-A", "trust", "-U", "bench", s.dataDir(0)}}
+	for i := 1; i < len(addresses); i++ {
+		steps = append(steps, []string{"cp", "-a", s.dataDir(0), s.dataDir(i)}, []string{"touch", filepath.Join(s.dataDir(i), "standby.signal")})
+	}
+	for _, step := range steps {
 		if out, err := s.command(step[0], step[1:]...).CombinedOutput(); err != nil {
 			return fmt.Errorf("%s: %w %s", step[0], err, out)
 		}
 	}
 	for i, address := range addresses {
-		err := s.launch("postgres", "-D", s.dataDir(i), "-h", "127.0.0.1", "-p", portOf(address), "-k", "",
-			"--shared_buffers=512MB", "--enable_seqscan=off", "--wal_retrieve_retry_interval=100", "--synchronous_standby_names=ANY 1 (*)",
-			"--primary_conninfo=user=bench host=127.0.0.1 port="+portOf(addresses[0]))
-		if err != nil {
+		args := []string{"-D", s.dataDir(i), "-h", "127.0.0.1", "-p", portOf(address), "-k", "", "--shared_buffers=512MB"}
+		if err := s.launch("postgres", append(args, settings...)...); err != nil {
 			return err
 		}
 	}
