@@ -254,7 +254,7 @@ groups:
     for: 1m
     labels: {severity: critical, code: store_failing}
     annotations:
-      summary: "Writes to the store of durable entities fail."
+      summary: "Reads or writes of the store of durable entities fail."
       description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
   - alert: PandoStoreFull
     expr: pando_problems{code="store_full"} > 0 or (pando_store_full > 0 unless on (job, instance) pando_build_info)
@@ -269,6 +269,13 @@ groups:
     labels: {severity: warning, code: store_free_bytes}
     annotations:
       summary: "The disk of durable entities is nearly full."
+      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+  - alert: PandoStoreConverting
+    expr: pando_problems{code="store_converting"} > 0
+    for: 60m
+    labels: {severity: warning, code: store_converting}
+    annotations:
+      summary: "A node is still converting its replicas to a new storage format."
       description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
   - alert: PandoStoreSlowWrite
     expr: pando_problems{code="store_slow_write"} > 0 or (pando_store_slow_write_seconds > 0 unless on (job, instance) pando_build_info)

@@ -165,7 +165,7 @@ func (c collector) store(to metricSink) {
 	gauge(to, "store_used_bytes", "Bytes used by the durable entity store.", s.Space.Used)
 	gauge(to, "store_free_bytes", "Bytes still available to the durable entity store.", s.Space.Free)
 	gauge(to, "store_full", "1 while the durable entity store is full and accepts no writes except deletions.", boolInt(s.Full))
-	gauge(to, "store_failing", "1 while writes to the durable entity store fail.", boolInt(s.StoreFault != nil))
+	gauge(to, "store_failing", "1 while reads or writes of the durable entity store fail.", boolInt(s.StoreFault != nil))
 	gauge(to, "store_write_seconds", "Recent write latency of the durable entity store, including the sync.", s.WriteTime.Seconds())
 	gauge(to, "store_slow_write_seconds", "Write latency of the durable entity store if it is unusually high, otherwise 0.", s.SlowWrites.Seconds())
 	gauge(to, "store_lag_changes", "Largest number of changes by which a replica trails a primary on this node.", s.Lag)

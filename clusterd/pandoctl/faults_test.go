@@ -226,6 +226,15 @@ func diskFaults() []fault {
 		also:   func(d *drill) { d.expect("nodes", 1, `n3:1 [ \d]+its disk is full`) },
 		follow: fill(40),
 	}, {
+		name: "the conversion to rows waits for space",
+		inject: func(d *drill) {
+			fill(92)(d)
+			time.Sleep(3 * time.Second)
+			d.check(d.Node(1).FinalizeUpgrade(d.T.Context()))
+		},
+		condition: health.StoreConverting, exit: 1, text: "n1:1: it has converted 0 of 4 replicas", remedy: "free disk space",
+		follow: fill(40),
+	}, {
 		name: "a disk is slow", inject: delay(400 * time.Millisecond),
 		condition: health.StoreSlow, exit: 1, text: "n3:1: a write to its disk takes", remedy: "check the disk",
 		follow: delay(0),

@@ -162,7 +162,8 @@ type localShard struct {
 	// conversionProposed is set until the replica is in rows or the term ends. No run may begin meanwhile,
 	// even if the entry is acknowledged: on a full disk that happens before it is applied.
 	conversionProposed bool
-	// frozen is set while replica is converted to rows in memory. Committed commands wait in deferred.
+	// frozen is set while replica is about to be replaced with rows. Committed commands wait in deferred:
+	// a conversion then applies them, and a transfer includes them.
 	frozen   atomic.Bool
 	deferred []multiraft.Apply
 	// runner is the runtime's side of the shard. It is nil until this node first becomes the primary.

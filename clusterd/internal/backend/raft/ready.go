@@ -110,6 +110,9 @@ func (dr *Driver) write(rd multiraft.Ready) {
 		if w.Destroy || w.Install != nil {
 			dr.closeRows(w.Shard)
 		}
+		if w.Install != nil && w.Install.Rows {
+			dr.locals[w.Shard].frozen.Store(true) // the rest of its log must not start a conversion
+		}
 		ops = dr.layout.Ops(ops, w)
 		if w.Destroy {
 			dr.locals[w.Shard].incoming, dr.locals[w.Shard].size = nil, 0
@@ -247,6 +250,7 @@ const restartBits = 20
 func (dr *Driver) ReadLog(shard uint32, first, last uint64) []multiraft.Entry {
 	entries, err := layout.ReadEntries(dr.cfg.Store, shard, first, last)
 	if err != nil {
+		dr.damage.Report(shard, err)
 		dr.log.Warn("log entries cannot be read; sending a snapshot instead", "shard", shard, "error", err)
 	}
 	return entries

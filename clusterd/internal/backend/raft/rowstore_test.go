@@ -130,3 +130,17 @@ func TestNoRunBeginsBeforeConversionIsApplied(t *testing.T) {
 		t.Errorf("got %d open proposals and the runs %v, want none", dr.locals[0].unacked, runner.changes)
 	}
 }
+
+// Its rows would be written after the installation has deleted all other generations, and stay on the disk.
+func TestReplicaThatIsBeingReplacedIsNotConverted(t *testing.T) {
+	dr := newManualDriver(t, new(store.Memory))
+	dr.handleReady(dr.base, multiraft.Ready{Installs: []multiraft.Install{{}}})
+	dr.handleReady(dr.base, multiraft.Ready{
+		Batch:   1,
+		Writes:  []multiraft.Write{{Install: &multiraft.SnapshotMeta{Index: 9, Rows: true}}},
+		Applies: []multiraft.Apply{{Index: 2, Data: legacy.ConvertCommand}},
+	})
+	if dr.converter.End(0) {
+		t.Error("the old replica is being converted")
+	}
+}
