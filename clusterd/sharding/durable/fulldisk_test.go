@@ -237,7 +237,7 @@ const smallDisk, noteSize = 200, 10_000
 // withSmallDisks runs three nodes, of which the first few have a small disk. The long run covers both
 // storage formats.
 func withSmallDisks(t *testing.T, few, shards int, f func(*clustertest.Kit)) {
-	for _, legacy := range longtest.Pick([]bool{false}, []bool{false, true}) {
+	for _, legacy := range []bool{false, true}[:longtest.Pick(1, 2)] {
 		t.Run(fmt.Sprint("legacy=", legacy), func(t *testing.T) { runOnSmallDisks(t, &disks{legacy: legacy}, few, shards, f) })
 	}
 }
