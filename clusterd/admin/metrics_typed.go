@@ -45,6 +45,7 @@ func (c collector) typedEntities(to metricSink) {
 	gauge(to, "entity_queued_bytes", "Bytes of the calls and sends that wait or run.", s.QueuedBytes)
 	gauge(to, "entity_cached_bytes", "Bytes of the typed entities in the cache.", s.CachedBytes)
 	counter(to, "entity_loads", "Loads of typed entities that were not in the cache.", s.Loads)
+	gauge(to, "entity_held_reads", "Reads of watchers and followers that wait for a change.", s.HeldReads)
 	gauge(to, "entity_tasks", "Unfinished tasks in the shards whose primary is this node.", s.Tasks)
 	gauge(to, "entity_sends_parked", "Parked sends in the shards whose primary is this node.", s.Parked)
 	gauge(to, "entity_request_id_bytes", "Bytes of request ids in the shards whose primary is this node.", s.SessionBytes)

@@ -42,6 +42,11 @@
 // A turn may also emit an [Event]. Events form the entity's [Kind.History], and a [Projection] derives
 // read models from events and states, for queries across entities.
 //
+// # Users and live reads
+//
+// [WithIdentity] attaches a user to calls, and the guards of [Kind.Allow] authorize them. [Query.Watch],
+// [Query.Wait] and [Kind.Follow] report the changes of an entity as they commit.
+//
 // # Errors
 //
 // Every error of a call matches exactly one of [ErrRejected], [ErrPermanent], [ErrRetryable] and

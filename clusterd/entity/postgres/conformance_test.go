@@ -60,6 +60,8 @@ var scenarios = map[string]func(*cluster) (afterRestart func(*cluster)){
 	"sends arrive once and in order": orderedSends,
 	"failed sends return or park":    failedSends,
 	"tasks outlive their entity":     tasks,
+	"guards precede scoped keys":     guardedKeys,
+	"live reads resume":              liveReads,
 	"listing spans pages":            listing,
 	"histories are bounded":          boundedHistories,
 	"histories can be erased":        erasedHistories,
@@ -75,6 +77,7 @@ func TestSystemConformance(t *testing.T) {
 			t.Parallel()
 			backend, c := open(t), newCluster(t)
 			c.handlers = append(c.handlers, diaryProgram()...)
+			c.handlers = append(c.handlers, forumProgram()...)
 			as := func(t *testing.T) *cluster { sub := *c; sub.TB = t; return &sub }
 			first, later := c.start(backend(0)), map[string]func(*cluster){}
 			for name, begin := range scenarios {

@@ -65,6 +65,7 @@ type TypedStats struct {
 	Hosted                bool          // the program has typed kinds
 	Methods               []MethodStats // sorted by kind and method
 	Handlers, QueuedBytes int64         // now
+	HeldReads             int64         // now, in the units of their limit
 	Expired, Refused      uint64        // attempts of calls, since the start
 	CachedBytes           int64         // now
 	Loads                 uint64        // of entities into the cache, since the start
@@ -76,6 +77,7 @@ func (rt *Runtime) TypedStats() TypedStats {
 	h := &rt.host
 	s := TypedStats{Hosted: h.hosted, Handlers: h.handlers.total(), QueuedBytes: h.queuedBytes.total(), Expired: h.expired.Load(), Refused: h.refused.Load()}
 	s.CachedBytes, s.Loads = rt.caches.bytes.Load(), rt.caches.loads.Load()
+	s.HeldReads = h.heldReads.Load()
 	for m, c := range h.stats { // order: sorted below
 		s.Methods = append(s.Methods, MethodStats{c.kind, m.Name, m.Task != nil, c.turns.load(), c.attempts.load()})
 	}

@@ -39,7 +39,7 @@ const (
 )
 
 var (
-	accounts = entity.Define[account]("account", entity.KeyTTL(5*time.Second))
+	accounts = entity.Define[account]("account", entity.KeyTTL(5*time.Second), entity.KeepHistory(10_000))
 	debit    = entity.NewMethod[transfer, string](accounts, "debit")
 	forward  = entity.NewCommand[transfer](accounts, "forward")
 	approve  = entity.NewTask[transfer, entity.None](accounts, "approve")
@@ -57,6 +57,7 @@ func book(c *turn, step string, t transfer, cents int) error {
 	}
 	c.State.Steps[step+" "+t.ID]++
 	c.State.Balance += cents
+	booked.Emit(c, c.State.bookings())
 	return nil
 }
 
@@ -92,6 +93,7 @@ func bankHandlers(delay func(context.Context, transfer)) []entity.Handler {
 			}
 			return t.ID, book(c, "debit", t, -t.Cents)
 		}),
+		bookingsHandler(),
 		forward.Handle(func(c *turn, t transfer) error { delay(c, t); return send(c, t) }),
 		approve.Handle(
 			func(a *entity.Attempt, t transfer) (entity.None, error) { delay(a, t); return entity.None{}, a.Err() },

@@ -89,6 +89,7 @@ func (s *scenario) play(k *clustertest.Kit) {
 		k.Eventually("the node is healthy", func() bool { return k.Node(i).Healthy() == nil })
 	}
 	s.must(startBeating.Call(k.T.Context(), k.Node(1), "heart", entity.None{}))
+	defer s.startLiveReaders()()
 	ctx, stop := context.WithCancel(k.T.Context())
 	var callers sync.WaitGroup
 	defer callers.Wait()
