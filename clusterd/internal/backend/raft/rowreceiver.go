@@ -39,6 +39,9 @@ func (r *rowReceiver) stage(shard uint32, part *multiraft.StagedRows) ([]store.O
 
 // discard returns the operations that delete the rows of an aborted transfer.
 func (r *rowReceiver) discard(shard uint32) []store.Op {
+	if r.staging[shard] == nil {
+		return nil // layout.Staged may name the current generation
+	}
 	delete(r.staging, shard)
 	return rows.DropGeneration(shard, r.layout.Staged[shard])
 }
