@@ -23,6 +23,7 @@ const patience = 5 * time.Minute
 func TestSystemFatalTaskIsContained(t *testing.T) {
 	proctest.LongOnly(t)
 	pandoctl := proctest.Build(t, "clusterd/pandoctl")
+	t.Parallel()
 	t.Run("embedded", func(t *testing.T) {
 		t.Parallel()
 		testFatalTask(t, pandoctl, "")
@@ -109,17 +110,21 @@ func supervise(t *testing.T, n node, deaths *atomic.Int64) {
 
 func awaitResponse(t *testing.T, target, want string) {
 	t.Helper()
-	client := http.Client{Timeout: 10 * time.Second}
 	proctest.Eventually(t, patience, func() error {
-		resp, err := client.Get("http://" + target)
-		if err != nil {
-			return err
-		}
-		defer resp.Body.Close()
-		if got, err := io.ReadAll(resp.Body); string(got) != want {
+		if got, err := get(target, 10*time.Second); got != want {
 			time.Sleep(500 * time.Millisecond)
 			return fmt.Errorf("%s: got %q, %v; want %q", target, got, err, want)
 		}
 		return nil
 	})
+}
+
+func get(target string, timeout time.Duration) (string, error) {
+	resp, err := (&http.Client{Timeout: timeout}).Get("http://" + target)
+	if err != nil {
+		return "", err
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	return string(body), err
 }

@@ -35,8 +35,15 @@ const (
 )
 
 func TestMain(m *testing.M) {
-	if text := os.Getenv(nodeVariable); text != "" {
-		var n node
+	runIfSet[node](nodeVariable)
+	runIfSet[storageNode](storageNodeVariable)
+	m.Run()
+}
+
+// runIfSet runs the node that an environment variable describes, and then exits.
+func runIfSet[N interface{ run(context.Context) error }](variable string) {
+	if text := os.Getenv(variable); text != "" {
+		var n N
 		if err := json.Unmarshal([]byte(text), &n); err != nil {
 			log.Fatal(err)
 		}
@@ -46,7 +53,6 @@ func TestMain(m *testing.M) {
 		}()
 		log.Fatal(n.run(context.Background()))
 	}
-	m.Run()
 }
 
 // The state of a video is the outcome of its task.
