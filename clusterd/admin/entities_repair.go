@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -23,7 +24,9 @@ func (h *Handler) routeRepairs() {
 	h.routeQuery("/state", "kind=NAME, id=ID: a typed entity's whole state, with its version and revision; requires the token", h.editableState, "kind", "id")
 	h.routeCommand("/replace-state", "kind=NAME, id=ID, version=N, revision=TEXT, state=JSON: replaces a state if it still has this revision", h.replaceState, "kind", "id", "version", "revision", "state")
 	h.routeCommand("/cancel", "kind=NAME, id=ID, name=NAME: removes a timer or cancels a task", h.cancelWork, "kind", "id", "name")
-	h.routeCommand("/delete", "kind=NAME, id=ID: deletes a typed entity's state and timers", h.deleteEntity, "kind", "id")
+	h.routeCommand("/delete", "kind=NAME, id=ID: deletes a typed entity's state, maps and timers", h.deleteEntity, "kind", "id")
+	h.routeCommand("/delete-item", "kind=NAME, id=ID, map=NAME, key=KEY: deletes one item of a typed entity's map", h.deleteItem, "kind", "id", "map", "key")
+	h.routeCommand("/clear-map", "kind=NAME, id=ID, map=NAME: deletes all items of a typed entity's map", h.clearMap, "kind", "id", "map")
 }
 
 func (h *Handler) editableState(r *http.Request) (any, error) {
@@ -54,6 +57,23 @@ func (h *Handler) cancelWork(r *http.Request) (string, effect, error) {
 
 func (h *Handler) deleteEntity(r *http.Request) (string, effect, error) {
 	return h.repair(r, typed.Repair{Delete: true})
+}
+
+func (h *Handler) deleteItem(r *http.Request) (string, effect, error) {
+	key := r.FormValue("key")
+	if !r.Form.Has("key") || !utf8.ValidString(key) {
+		return "", nil, refuse(http.StatusBadRequest, "want key=KEY, in UTF-8")
+	}
+	return h.repairMap(r, &key)
+}
+
+func (h *Handler) clearMap(r *http.Request) (string, effect, error) { return h.repairMap(r, nil) }
+
+func (h *Handler) repairMap(r *http.Request, key *string) (string, effect, error) {
+	if err := typed.CheckName(r.FormValue("map")); err != nil {
+		return "", nil, refuse(http.StatusBadRequest, "map %s", err)
+	}
+	return h.repair(r, typed.Repair{Map: r.FormValue("map"), Key: key})
 }
 
 // repair has the entity check a repair and describe it. The effect repeats the check in its turn.

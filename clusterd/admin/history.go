@@ -70,7 +70,7 @@ func (t *timeline) logCommand(name, effect string) {
 	switch name {
 	case "retry", "discard":
 		effect = "one or more parked sends"
-	case "cancel", "delete", "replace-state", "skip-event":
+	case "cancel", "delete", "delete-item", "clear-map", "replace-state", "skip-event":
 		effect = "one or more entities, which this node's log names"
 	}
 	t.log(name + ": " + effect)

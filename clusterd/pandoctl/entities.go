@@ -31,7 +31,7 @@ func entityCommands() []command {
 		run:     withToken(stuck),
 	}, {
 		name: "entity", args: "KIND ID", minArgs: 2, maxArgs: 2,
-		about:   "show an entity's node, state, timers, tasks and history",
+		about:   "show an entity's node, state, maps, timers, tasks and history",
 		details: "Does not start the entity, and works while it is stuck. Without the token it shows only the node and the queue. Put -- before an ID that begins with a dash.",
 		run:     withToken(lookUpEntity),
 	}, {

@@ -57,6 +57,12 @@ func printContents(w io.Writer, c *inspect.Contents) {
 		row(w, t.Name, t.Method, due, t.Repeats)
 	})
 	printSection(w, c.Tasks, "TASK\tMETHOD\tSTATUS\tSTARTED", func(t inspect.Task) { row(w, t.Name, t.Method, t.Status, formatTime(t.Started)) })
+	printSection(w, c.Maps, "MAP\tITEMS\tBYTES", func(m inspect.Map) { row(w, m.Name, m.Count, m.Bytes) })
+	printSection(w, c.Maps, "MAP\tKEY\tVALUE", func(m inspect.Map) {
+		for _, item := range m.Items {
+			row(w, m.Name, item.Key, item.Value)
+		}
+	})
 	printSection(w, c.History, "EVENT\tTIME\tTYPE\tDATA", func(e inspect.Event) { row(w, e.Number, formatTime(e.Time), e.Type, e.Data) })
 	for _, note := range c.Notes {
 		row(w, note)

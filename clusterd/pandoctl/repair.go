@@ -31,10 +31,20 @@ func repairCommands() []command {
 		run: replaceState,
 	}, {
 		name: "delete", args: "KIND ID", minArgs: 2, maxArgs: 2,
-		about: "delete a typed entity's state and timers",
+		about: "delete a typed entity's state, maps and timers",
 		details: "Works even if the state cannot be decoded, or the program no longer has the kind. The history is kept, and unfinished tasks continue, so cancel them first. " +
 			"This cannot be undone, so run it with -dry-run first.",
 		run: post("/delete", "kind", "id"),
+	}, {
+		name: "delete-item", args: "KIND ID MAP KEY", minArgs: 4, maxArgs: 4,
+		about:   "delete one item of a typed entity's map",
+		details: "Works even if the value cannot be decoded. No handler runs. Put -- before a key that begins with a dash.",
+		run:     post("/delete-item", "kind", "id", "map", "key"),
+	}, {
+		name: "clear-map", args: "KIND ID MAP", minArgs: 3, maxArgs: 3,
+		about:   "delete all items of a typed entity's map",
+		details: "Works even if the program no longer has the map. This cannot be undone, so run it with -dry-run first.",
+		run:     post("/clear-map", "kind", "id", "map"),
 	}}
 }
 

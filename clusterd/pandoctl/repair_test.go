@@ -154,6 +154,7 @@ func testRepairs(t *testing.T, backend func() entity.Backend) {
 	w.testSkip()
 	w.testRebuild()
 	w.testChangedProgram()
+	w.testMaps()
 }
 
 func (w *workshop) testMistakes() {

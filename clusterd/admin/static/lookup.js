@@ -45,7 +45,7 @@ function details(e) {
   ];
 }
 
-function contents({ state, timers, tasks, history, notes = [] }) {
+function contents({ state, timers, tasks, maps = [], history, notes = [] }) {
   const part = (title, body) => element("div", {}, element("h3", {}, title), body);
   return [
     element("div", { class: "contents" },
@@ -53,6 +53,8 @@ function contents({ state, timers, tasks, history, notes = [] }) {
       element("div", {},
         timers && part("Timers", table(["Name", "Method", "Due", "Repeats"], timers.map((t) => [t.name, t.method, t.parked ? "parked" : moment(t.due), t.repeats]))),
         tasks && part("Tasks", table(["Name", "Method", "Status", "Started"], tasks.map((t) => [t.name, t.method, t.status, t.started && moment(t.started)]))),
+        ...maps.map(({ name, count, items = [] }) => part(`Map ${name} (${count.toLocaleString("en")})`,
+          table(["Key", "Value"], items.map((item) => [item.key, element("code", {}, valueText(item.value))])))),
         history && part("History", table(["#No.", "Time", "Event", "Data"],
           history.toReversed().map((v) => [v.number, v.time && moment(v.time), v.type, element("code", {}, valueText(v.data))]))))),
     ...notes.map((note) => hint(note, "sentence")),

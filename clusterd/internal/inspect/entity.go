@@ -13,9 +13,10 @@ import (
 // Limits of what is shown of one entity.
 const (
 	MaxStateBytes   = 64 << 10
-	MaxPayloadBytes = 2 << 10 // of an event or a request
+	MaxPayloadBytes = 2 << 10 // of an event, an item or a request
 	MaxTimers       = 100     // and as many tasks
 	MaxHistory      = 50
+	MaxItems        = 20 // of all maps together, but at least one of each
 )
 
 // Entity is the response to GET /entity.
@@ -39,6 +40,7 @@ type Contents struct {
 	Version int     `json:"version,omitempty"` // of a typed entity's stored state
 	Timers  []Timer `json:"timers,omitempty"`  // earliest first
 	Tasks   []Task  `json:"tasks,omitempty"`
+	Maps    []Map   `json:"maps,omitempty"`
 	History []Event `json:"history,omitempty"` // the newest events, oldest first
 	// Notes explain what is absent or incomplete.
 	Notes []string `json:"notes,omitempty"`
@@ -75,6 +77,20 @@ type Task struct {
 	Method  string    `json:"method"`
 	Status  string    `json:"status"` // "running", "cancelled" or "finished"
 	Started time.Time `json:"started,omitzero"`
+}
+
+// Map is an ordered map that is not empty.
+type Map struct {
+	Name  string `json:"name"`
+	Count int64  `json:"count"`
+	Bytes int64  `json:"bytes"`
+	Items []Item `json:"items,omitempty"` // those with the highest keys, in ascending order
+}
+
+// Item is an item of a map.
+type Item struct {
+	Key   string `json:"key"`
+	Value Value  `json:"value"`
 }
 
 // Event is an event in an entity's history.

@@ -90,7 +90,8 @@ type StoredTypes struct {
 // StoredType is a name that stored data refers to, and that the program must therefore keep.
 type StoredType struct {
 	Kind string `json:"kind"`
-	// Name is "version N" or "method NAME" for a typed kind, and "state" or "message NAME" otherwise.
+	// Name is "version N", "method NAME", "event NAME" or "map NAME" for a typed kind, and
+	// "state" or "message NAME" otherwise.
 	Name string `json:"name"`
 	// UnknownOn lists the nodes that serve such data, but whose program lacks the name.
 	UnknownOn []string `json:"unknown_on,omitempty"`

@@ -65,6 +65,7 @@ func (t *Turn) inspect() *durablepb.Outcome {
 		c.State = new(inspect.Encoded(stored, inspect.MaxStateBytes))
 	}
 	DescribeTimers(&c, t.Record.Timers)
+	describeMaps(&c, t)
 	data, err := json.Marshal(c)
 	if err != nil {
 		return Failed(err)

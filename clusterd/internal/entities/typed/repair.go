@@ -31,12 +31,15 @@ const (
 	ConflictCode = "$conflict"
 )
 
-// Repair is an operator's change of one entity. Exactly one of Cancel, Delete and Revision is set.
+// Repair is an operator's change of one entity. Exactly one of Cancel, Delete, Map and Revision is set.
 type Repair struct {
 	// Cancel is the name of a timer or task.
 	Cancel string `json:"cancel,omitempty"`
-	// Delete removes the state and the timers.
+	// Delete removes the state, the maps and the timers.
 	Delete bool `json:"delete,omitempty"`
+	// Map names a map whose item with the given Key is deleted. Without a Key, all its items are.
+	Map string  `json:"map,omitempty"`
+	Key *string `json:"key,omitempty"`
 	// Revision identifies the stored state that State replaces.
 	Revision string `json:"revision,omitempty"`
 	// State is JSON for the type of the given Version.
@@ -128,10 +131,14 @@ func (t *Turn) repair() *durablepb.Outcome {
 	switch r.State = state; {
 	case err != nil:
 		return BadCall(err)
-	case len(t.Record.State)+len(t.Record.Timers) == 0:
+	case len(t.Record.State)+len(t.Record.Timers)+len(t.Record.Maps) == 0:
 		return reject(NoEntityCode, "the entity has no stored state, timers or tasks")
 	case t.Kind.IsJob(t.ID) && t.timer(shardstate.TaskPrefix+r.Cancel) == nil:
 		return reject(ConflictCode, "only an unfinished run of a job can be cancelled; its schedule is part of the program")
+	case IsGroupsKind(t.Kind.Name) && !t.Kind.Unhosted:
+		return reject(ConflictCode, "this is a group of an index: repair the listed entities instead")
+	case r.Map != "":
+		return repairMap(t, r.Map, r.Key)
 	case r.Cancel != "":
 		return t.cancelWork(r.Cancel)
 	case r.Delete:
@@ -171,6 +178,9 @@ func (t *Turn) deleteEntity() *durablepb.Outcome {
 	}
 	_, state := shardstate.SplitState(t.Record.State)
 	text := fmt.Appendf(nil, "the state (%d bytes) and %d timers are deleted", len(state), len(t.Record.Timers)-tasks)
+	for _, m := range applicationMaps(t) {
+		text = fmt.Appendf(text, "; so are the %d items of the map %s", m.Count, m.Name)
+	}
 	if tasks > 0 {
 		text = fmt.Appendf(text, "; %d unfinished tasks continue, and their outcomes may create the entity again", tasks)
 	}
