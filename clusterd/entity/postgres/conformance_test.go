@@ -63,6 +63,11 @@ var scenarios = map[string]func(*cluster) (afterRestart func(*cluster)){
 	"guards precede scoped keys":     guardedKeys,
 	"live reads resume":              liveReads,
 	"listing spans pages":            listing,
+	"maps are ordered by bytes":      orderedMaps,
+	"map pages are bounded":          mapPages,
+	"dropped items do not return":    droppedMaps,
+	"map queries see one moment":     concurrentItems,
+	"indexes follow their entities":  indexes,
 	"histories are bounded":          boundedHistories,
 	"histories can be erased":        erasedHistories,
 	"projections resume and rebuild": projections,
@@ -78,6 +83,7 @@ func TestSystemConformance(t *testing.T) {
 			backend, c := open(t), newCluster(t)
 			c.handlers = append(c.handlers, diaryProgram()...)
 			c.handlers = append(c.handlers, forumProgram()...)
+			c.handlers = append(c.handlers, pileProgram()...)
 			as := func(t *testing.T) *cluster { sub := *c; sub.TB = t; return &sub }
 			first, later := c.start(backend(0)), map[string]func(*cluster){}
 			for name, begin := range scenarios {

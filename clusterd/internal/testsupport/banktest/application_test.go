@@ -68,7 +68,7 @@ func (s *scenario) program(node int) []entity.Handler {
 	if node == s.canary {
 		visitor = visitV2.Handle(func(c *entity.Context[profile[addressV2]], _ none) error { c.State.Address.Zip++; return nil })
 	}
-	return append(bankHandlers(s.delay), visitor,
+	return append(append(bankHandlers(s.delay), mapHandlers()...), visitor,
 		startBeating.Handle(func(c *sideTurn, _ none) error { beat.Every(c, "beat", 3*time.Second, none{}); return nil }),
 		beat.Handle(func(*sideTurn, none) error { s.beats.Add(1); return nil }),
 		arm.Handle(func(c *sideTurn, i int) error { fatalWork[i](c); return nil }),

@@ -58,6 +58,7 @@ func book(c *turn, step string, t transfer, cents int) error {
 	c.State.Steps[step+" "+t.ID]++
 	c.State.Balance += cents
 	booked.Emit(c, c.State.bookings())
+	addToStatement(c, t.ID+" "+step, cents)
 	return nil
 }
 

@@ -118,6 +118,7 @@ func (s *scenario) play(k *clustertest.Kit) {
 	s.checkProgress()
 	s.checkPermits()
 	s.audit()
+	s.auditMaps()
 }
 
 type caller struct{ sys *actor.System }
@@ -149,6 +150,9 @@ func (s *scenario) transfer(rnd *rand.Rand, via entity.Caller, id string) {
 		if n, err := debited.Call(ctx, via, from, id); err == nil && n != 1 {
 			s.T.Errorf("transfer %s: a query after its reply finds %d debits", id, n)
 		}
+	}
+	if t.Cents%4 == 0 {
+		s.checkStatement(ctx, via, t)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -16,6 +16,8 @@ func TestSystemLoadsFailInAnotherEpoch(t *testing.T) {
 		for name, err := range map[string]error{
 			"entities": errOf(f.db.LoadEntities(ctx, epoch, []shardstate.Key{{}})),
 			"keys":     errOf(f.db.LoadKeys(ctx, epoch, []IdempotencyKey{{}})),
+			"items":    errOf(f.db.LoadItems(ctx, epoch, []shardstate.ItemRange{{}})),
+			"pages":    errOf(f.db.Items(ctx, epoch, shardstate.ItemRange{})),
 			"timers":   errOf(f.db.NextTimers(ctx, epoch, 0, entities.TimerPosition{}, 1)),
 			"names":    errOf(f.db.Names(ctx, epoch)),
 			"shards":   errOf(f.db.LoadShards(ctx, epoch, []int{0})),
