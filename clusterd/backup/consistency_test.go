@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
@@ -71,7 +72,10 @@ func (b takenBackup) check(t *testing.T) {
 	want(t, err, nil)
 	dir := t.TempDir()
 	want(t, saved.Restore(t.Context(), []string{dir}, backup.Options{}), nil)
-	data := loadStore(t, datadir.Bolt, dir)
+	b.checkStore(t, loadStore(t, datadir.Bolt, dir))
+}
+
+func (b takenBackup) checkStore(t *testing.T, data store.Store) {
 	runCluster(t, 1, func(int) clusterd.Config { return nodeWith(bank(data)) }, nil, func(c cluster) {
 		read := func(prefix string) (values []int, sum int) {
 			for i := range accountCount {
