@@ -40,6 +40,7 @@ type cluster struct {
 	engine   datadir.Engine
 	typed    *typedApp // nil for a program without the features of protocol version 3
 	upgraded bool      // whether the cluster reads recorded data, as opposed to writing it
+	converts bool      // whether it finalizes the upgrade as soon as it can
 	backups  map[int]map[string]func() (admin.Copy, error)
 }
 
@@ -66,7 +67,7 @@ func (c *cluster) config(node int) clusterd.Config {
 	if c.typed != nil {
 		entities = entity.Host(embedded.New(cfg, append(kinds, keyedNotes)...), c.typed.handlers()...)
 	}
-	return clusterd.Config{Seeds: []string{"n1:1"}, Services: []clusterd.Service{
+	return clusterd.Config{Seeds: []string{"n1:1"}, FinalizeUpgrades: c.converts, Services: []clusterd.Service{
 		entities,
 		ring.Host(ring.Config{Store: open("ring")}),
 		replicated.Host(replicated.StoredIn(open("replicated")), highScores),

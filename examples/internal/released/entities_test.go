@@ -164,11 +164,13 @@ func (c *cluster) checkTimersAndSends(group string, due bool) {
 func (c *cluster) checkEntitiesAcceptWrites(finalized bool) {
 	want := "abz"
 	if !finalized {
+		want = "z"
+	}
+	if !finalized && !c.converts {
 		if _, err := c.ask(notes, "new", "to-journal z"); !errors.Is(err, durable.ErrNotFinalized) {
 			c.T.Errorf("send: got %v, want ErrNotFinalized", err)
 		}
 		c.finalize()
-		want = "z"
 	}
 	for _, group := range entityGroups {
 		c.execute(notes, group+"sends", "to-journal z")

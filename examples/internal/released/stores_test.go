@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/backup"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store/datadir"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // Virtual time starts at midnight on 1 January 2000, when the release writes its data.
@@ -139,12 +141,28 @@ func (c *cluster) writeAll(finalized bool) {
 // protocolOf has the highest protocol version of each release with recorded stores.
 var protocolOf = map[string]int{"4e52676e": 2, "cdf0e026": 3}
 
-// checkAll runs a cluster on the data of the release after which the test is named.
+// checkAll runs a cluster on the data of the release after which the test is named. Another cluster runs
+// on a copy, and finalizes the upgrade.
 func checkAll(t *testing.T, c *cluster, finalized bool) {
+	converting := &cluster{dir: t.TempDir(), engine: c.engine, converts: true}
+	if c.typed != nil {
+		converting.typed = newTypedApp(true)
+	}
+	release := path.Base(t.Name())
+	t.Run("converted", func(t *testing.T) {
+		proctest.LongOnly(t)
+		must(t, os.CopyFS(converting.dir, os.DirFS(c.dir)))
+		adoptStores(t, converting.dir)
+		converting.check(t, release, finalized)
+	})
+	c.check(t, release, finalized)
+}
+
+func (c *cluster) check(t *testing.T, release string, finalized bool) {
 	c.upgraded = true
 	protocol := 1
 	if finalized {
-		protocol = protocolOf[path.Base(t.Name())]
+		protocol = protocolOf[release]
 	}
 	c.run(t, func() {
 		time.Sleep(time.Until(upgradeTime))
@@ -165,9 +183,12 @@ func checkAll(t *testing.T, c *cluster, finalized bool) {
 			}
 			c.checkRing(due)
 			c.checkReplicated()
+			if c.converts && !due {
+				c.restartConverted()
+			}
 			time.Sleep(time.Until(dueTime.Add(5 * time.Second)))
 		}
-		if got := c.Node(1).Finalized(); int(got) > protocol {
+		if got := c.Node(1).Finalized(); int(got) > protocol && !c.converts {
 			c.T.Errorf("opening the stores has finalized version %d, which prevents a rollback", got)
 		}
 		c.checkEntitiesAcceptWrites(finalized)
@@ -181,4 +202,20 @@ func checkAll(t *testing.T, c *cluster, finalized bool) {
 func (c *cluster) finalize() {
 	must(c.T, c.Node(1).FinalizeUpgrade(c.T.Context()))
 	time.Sleep(5 * time.Second) // until all stores have recorded it
+}
+
+// restartConverted checks that all replicas are in rows, and makes the nodes read them from their stores.
+func (c *cluster) restartConverted() {
+	for node := 1; node <= nodeCount; node++ {
+		if s, err := durable.StatusOf(c.Node(node)); err != nil || s.Unconverted > 0 || c.Node(node).Finalized() < 4 {
+			c.T.Fatalf("node %d: got %d unconverted replicas at version %d, %v", node, s.Unconverted, c.Node(node).Finalized(), err)
+		}
+	}
+	for node := 1; node <= nodeCount; node++ {
+		c.Kill(node)
+	}
+	for node := 1; node <= nodeCount; node++ {
+		c.Restart(node)
+	}
+	c.startNodes()
 }
