@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/native"
 )
 
-// writeOrSplit writes a mutation. If that is too large for the ring, it writes the halves one after
+// writeOrSplit writes a mutation. If that is too large for the ring, it writes its parts one after
 // the other, so that only one part at a time takes memory, and reports that it has split it.
 func (s *server) writeOrSplit(ctx context.Context, m mutation, level native.Level) (split bool, err error) {
 	err = s.store.write(ctx, m, level)
@@ -19,8 +19,8 @@ func (s *server) writeOrSplit(ctx context.Context, m mutation, level native.Leve
 		return false, err
 	}
 	begun := mayHaveApplied(err)
-	for _, half := range m.halves() {
-		if _, err := s.writeOrSplit(ctx, half, level); begun && !mayHaveApplied(err) {
+	for _, part := range m.parts() {
+		if _, err := s.writeOrSplit(ctx, part, level); begun && !mayHaveApplied(err) {
 			return true, partialWriteError(level, err)
 		} else if err != nil {
 			return true, err
@@ -36,12 +36,19 @@ func (m mutation) needsSplit(err error) bool {
 	return errors.Is(err, ring.ErrMutationTooLarge) && len(m.Rows) > 1 && len(m.Deletions) == 0
 }
 
-// halves divides the rows of a mutation by key.
-func (m mutation) halves() [2]mutation {
-	parts := [2]mutation{m, m}
-	parts[0].Rows, parts[1].Rows = map[string]*wide.Row{}, map[string]*wide.Row{}
+// parts divides the rows of a mutation by key. If the stored rows are what is too large, their size is
+// unknown, and every refused attempt reads 16 MiB of them. Such a mutation gets many small parts.
+func (m mutation) parts() []mutation {
+	count := 2
+	if m.Validate() == nil {
+		count = min(len(m.Rows), 64)
+	}
+	parts := slices.Repeat([]mutation{m}, count)
+	for i := range parts {
+		parts[i].Rows = map[string]*wide.Row{}
+	}
 	for i, key := range slices.Sorted(maps.Keys(m.Rows)) {
-		parts[2*i/len(m.Rows)].Rows[key] = m.Rows[key]
+		parts[count*i/len(m.Rows)].Rows[key] = m.Rows[key]
 	}
 	return parts
 }
