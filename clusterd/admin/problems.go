@@ -195,7 +195,7 @@ func (r *Report) storeProblems(o Overview) (all problemList) {
 		condition    *health.Condition
 		text, remedy string
 	}{
-		{ring.StoreFault != "", health.RingStoreFailing, "the ring cannot write to its disk: " + ring.StoreFault, "free disk space or repair the disk; if that does not help: " + replace},
+		{ring.StoreFault != "" && !slices.ContainsFunc(r.Findings, Problem.isDamage), health.RingStoreFailing, "the ring cannot write to or read from its disk: " + ring.StoreFault, "free disk space or repair the disk; if that does not help: " + replace},
 		{ring.DiskFull && ring.StoreFault == "", health.RingStoreFailing, "the ring's disk is full", "delete keys, add a node, or enlarge the disk"},
 		{r.ReplicatedFault != "", health.ReplicatedStoreFailing, "changes to replicated data are in memory only: " + r.ReplicatedFault, "free disk space or repair the disk, and keep the node running meanwhile"},
 		{store.Unused, health.StoreUnused, "its store is not used: " + store.Fault, unused},

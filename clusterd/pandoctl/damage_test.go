@@ -49,8 +49,8 @@ func newBlobDisk(t *testing.T) *blobDisk {
 	return d
 }
 
-func (d *blobDisk) open() {
-	data, err := pebblestore.Open(d.dir, pebblestore.CacheSize(0))
+func (d *blobDisk) open(opts ...pebblestore.Option) {
+	data, err := pebblestore.Open(d.dir, append(opts, pebblestore.CacheSize(0))...)
 	must(d.T, err)
 	d.Cleanup(func() { _ = data.Close() })
 	d.data = data

@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/background"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 )
 
@@ -93,7 +94,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 	s.store, s.machine = conf.Self, replica.New(conf)
 	if cfg.Store != nil {
 		if err := loadStore(cfg.Store, s.machine.Load); err != nil {
-			return nil, fmt.Errorf("ring: cannot load store: %w", err)
+			return nil, fmt.Errorf("ring: cannot load store: %w", storeformat.NodeError(err))
 		}
 	}
 	return s, nil
