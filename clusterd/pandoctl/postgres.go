@@ -106,7 +106,7 @@ func describeCopy(r pgimport.Report) (lines []string) {
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	add("verified %d shards:", r.Shards)
 	add("  %d states, %d timers, %d tasks, %d sends, %d parked sends", r.States, r.Timers, r.Tasks, r.Sends, r.Parked)
-	add("  %d idempotency keys, %d request IDs", r.Keys, r.RequestIDs)
+	add("  %d idempotency keys, %d request IDs, %d map items", r.Keys, r.RequestIDs, r.Items)
 	add("  %d events in histories, %d records waiting for projections", r.History, r.Feed)
 	if len(r.Projections) > 0 {
 		add("  projection offsets: %s", strings.Join(r.Projections, ", "))
