@@ -145,7 +145,7 @@ func Importers() map[string][]string {
 		internal + "entities":                  {internal + "backend", "clusterd/entity", "clusterd/sharding/durable", "clusterd/admin"},
 		internal + "entities/durablepb":        {internal + "sharding/router"},
 		internal + "backend/raft":              {"clusterd/sharding/durable"},
-		internal + "backend/raft/layout":       {internal + "backend/postgres/pgimport"},
+		internal + "backend/raft/layout":       {"clusterd/backup", internal + "backend/postgres/pgimport"},
 		internal + "backend/raft/rows":         {internal + "backend/postgres/pgimport", internal + "backend/memory"},
 		internal + "backend/postgres":          {"clusterd/entity/postgres"},
 		internal + "backend/postgres/pgimport": {"clusterd/pandoctl"},
