@@ -55,7 +55,7 @@ func (d *document) addCall(s signature) {
 
 func (d *document) addQuery(s signature) {
 	result := d.schemas.Result(s.result)
-	op := d.add(s, content{jsonType: {Schema: result}, streamType: {DataSchema: result}})
+	op := d.add(s, content{jsonType: {Schema: result}, streamType: {Schema: streamEvent(result)}})
 	op.Description = "With `Accept: text/event-stream`, streams the result whenever it changes."
 }
 
@@ -72,7 +72,7 @@ func (d *document) addEvents(s signature, types map[string]apijson.Type) {
 			},
 		})
 	}
-	op := d.add(s, content{streamType: {DataSchema: messages}})
+	op := d.add(s, content{streamType: {Schema: streamEvent(messages)}})
 	op.Description = "Streams the entity's events. After an event named `gap`, it continues with the oldest retained one."
 	op.Parameters = append(op.Parameters, parameter{
 		Name: cursorHeader, In: "header", Schema: &jsonschema.Schema{Type: "string"},
@@ -99,6 +99,14 @@ func (d *document) add(s signature, success content) *operation {
 	}
 	d.root.Paths[s.path][strings.ToLower(s.method)] = op
 	return op
+}
+
+// streamEvent returns the schema of one server-sent event. Only events without a name carry data of the route.
+func streamEvent(data *jsonschema.Schema) *jsonschema.Schema {
+	return &jsonschema.Schema{Type: "object", AnyOf: []*jsonschema.Schema{
+		{Properties: map[string]*jsonschema.Schema{"data": {Type: "string", ContentMediaType: jsonType, ContentSchema: data}}},
+		{Properties: map[string]*jsonschema.Schema{"event": {Enum: []any{"gap", "problem"}}}, Required: []string{"event"}},
+	}}
 }
 
 // shortText returns the schema of an id or a key.

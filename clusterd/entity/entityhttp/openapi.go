@@ -81,7 +81,5 @@ type (
 	content   map[string]mediaType
 	mediaType struct {
 		Schema *jsonschema.Schema `json:"schema,omitempty"`
-		// DataSchema describes the data of a stream's messages, for which version 3.1 has no field.
-		DataSchema *jsonschema.Schema `json:"x-data-schema,omitempty"`
 	}
 )
