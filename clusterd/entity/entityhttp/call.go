@@ -3,6 +3,7 @@ package entityhttp
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"sync/atomic"
 
@@ -74,7 +75,7 @@ func (c callRoute[Req, Res]) call(ctx context.Context, via entity.Caller, id str
 	})
 	res, err := c.f(ctx, via, id, req, opts...)
 	if changed.Load() && errors.Is(err, entity.ErrRetryable) {
-		err = entity.ErrUnknownOutcome
+		err = fmt.Errorf("%w: after a write: %v", entity.ErrUnknownOutcome, err)
 	}
 	return res, err
 }

@@ -42,7 +42,7 @@ type identifyError struct{ error }
 
 func (e identifyError) Unwrap() error { return e.error }
 
-// classifier turns errors into problems.
+// classifier turns errors into problems, and logs the causes that it withholds from clients.
 type classifier struct {
 	own, standard []class
 	log           *slog.Logger
@@ -76,8 +76,11 @@ func (c classifier) classify(r *http.Request, err error) *problem {
 	if rejected {
 		return newProblem(found.status, outcome.Code, outcome.Text)
 	}
-	if found.err == entity.ErrPermanent {
+	switch {
+	case found.code == "internal":
 		c.log.Error("HTTP request failed", "route", r.Pattern, "error", err)
+	case found.status >= 500 && r.Context().Err() == nil:
+		c.log.Warn("HTTP request could not be completed", "route", r.Pattern, "status", found.status, "error", err)
 	}
 	return newProblem(found.status, found.code, found.detail)
 }
