@@ -1,0 +1,112 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/entity/entitytest"
+	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
+	"github.com/pando-go/pando/examples/internal/proctest"
+)
+
+const (
+	asMain   = "PANDO_DURABLECHAT_TEST_MAIN"
+	patience = 2 * time.Minute
+)
+
+func TestMain(m *testing.M) {
+	if os.Getenv(asMain) != "" {
+		main()
+	}
+	os.Unsetenv(postgresEnv)
+	m.Run()
+}
+
+func check(t testing.TB, err error) {
+	if t.Helper(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestRoomKeepsMoreLinesThanItsHistory(t *testing.T) {
+	entitytest.Run(t, handlers(), func(k *entitytest.Kit) {
+		for i := range 150 {
+			_, err := Say.Call(k.Context(), k, "general", Message{"ada", fmt.Sprint("line ", i+1)})
+			check(k, err)
+		}
+		page, err := Read.Call(k.Context(), k, "general", entity.Span[int64]{After: new(int64(3)), Reverse: true})
+		if len(page) != 2 || page[0].Value.Text != "line 2" || page[1].Value.Text != "line 1" {
+			k.Errorf("got %v, %v; want lines 2 and 1", page, err)
+		}
+	})
+}
+
+func TestRoomsAreListedByActivity(t *testing.T) {
+	entitytest.RunWithCrashes(t, handlers, func(k *entitytest.Kit) {
+		for _, room := range []string{"a", "b", "a"} {
+			_, err := Say.Call(k.Context(), k, room, Message{"ada", "hello"})
+			check(k, err)
+			k.Advance(time.Minute)
+		}
+		if _, err := Say.Call(k.Context(), k, "c", Message{"ada", " "}); err == nil {
+			k.Error("a blank line was accepted")
+		}
+		rooms, err := RoomList.List.Call(k.Context(), k, allRooms, entity.Span[string]{Reverse: true})
+		if len(rooms) != 2 || rooms[0].Value.Lines != 2 || rooms[1].Value.Name != "b" {
+			k.Errorf("got %v, %v; want a with two lines, and b", rooms, err)
+		}
+	})
+}
+
+func TestSystemOneCommandStartsThreeNodes(t *testing.T) {
+	proctest.Skip(t)
+	t.Run("embedded", func(t *testing.T) { testCommand(t) })
+	t.Run("postgres", func(t *testing.T) {
+		proctest.LongOnly(t)
+		testCommand(t, "-postgres", postgrestest.Database(t))
+	})
+}
+
+func testCommand(t *testing.T, flags ...string) {
+	listen, web := proctest.ConsecutivePorts(t, 3), proctest.ConsecutivePorts(t, 3)
+	cmd := exec.Command(os.Args[0], append(flags, "-until-eof", "-listen", listen[0], "-http", web[0])...)
+	cmd.Env = append(os.Environ(), asMain+"=1", "TMPDIR="+t.TempDir())
+	stdin, err := cmd.StdinPipe()
+	check(t, err)
+	p := proctest.StartCommand(t, cmd)
+	await(t, "GET", web[0]+"/", "", "Durable chat")
+	await(t, "POST", web[0]+"/api/rooms/general/lines", `{"User":"ada","Text":"hello"}`, `"Number":1`)
+	await(t, "GET", web[1]+"/api/rooms/general/lines", "", "hello")
+	await(t, "GET", web[2]+"/api/rooms", "", `"Name":"general"`)
+	check(t, stdin.Close())
+	if code := p.Ends(patience); code != 0 {
+		t.Errorf("got exit code %d, want 0", code)
+	}
+}
+
+// await repeats a request until its response contains want.
+func await(t *testing.T, method, url, body, want string) {
+	t.Helper()
+	proctest.Eventually(t, patience, func() error {
+		r, err := http.NewRequest(method, "http://"+url, strings.NewReader(body))
+		check(t, err)
+		r.Header.Set("Idempotency-Key", "1")
+		response, err := (&http.Client{Timeout: patience}).Do(r)
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		got, err := io.ReadAll(response.Body)
+		if !strings.Contains(string(got), want) {
+			return fmt.Errorf("%s %s: got %s %s, want %q", method, url, response.Status, got, want)
+		}
+		return err
+	})
+}
