@@ -43,6 +43,7 @@ func (c *projectionCall) run(ctx context.Context, timeout time.Duration, f func(
 	go func() {
 		defer close(c.done)
 		defer c.rt.abandoned.returned(&outcome)
+		growStack()
 		guard(func() { c.err = f(ctx) }, c.panicked)
 	}()
 	select {
