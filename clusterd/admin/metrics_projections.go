@@ -9,6 +9,6 @@ func projectionMetrics(to metricSink, s entities.FeedStats) {
 		gauge(to, "entity_projection_behind", "Events and state changes after the offsets of a projection.", p.Behind, "projection", p.Name)
 		gauge(to, "entity_projection_stopped_shards", "Shards in which a projection is failing or was dropped.", p.Stopped+p.Dropped, "projection", p.Name)
 	}
-	gauge(to, "entity_feed_bytes", "Bytes of the events that wait in memory for a projection.", s.Bytes)
+	gauge(to, "entity_feed_bytes", "Bytes of the events that wait for a projection.", s.Bytes)
 	gauge(to, "entity_feed_full_shards", "Shards that refuse events because their feed is full.", s.FullShards)
 }

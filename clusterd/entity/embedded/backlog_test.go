@@ -109,7 +109,7 @@ func TestStoppedProjectionCatchesUp(t *testing.T) {
 	repaired.Store(true)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
-	if err := ledger.Wait(ctx, node, "order-1"); err != nil || handled.Load() != int64(events) {
+	if err := ledger.WaitAll(ctx, node); err != nil || handled.Load() != int64(events) {
 		t.Fatalf("got %d events in order, %v; want %d", handled.Load(), err, events)
 	}
 	const writeBuffers = 150e6 // the store keeps their files

@@ -70,3 +70,21 @@ func TestShardTimeNeverGoesBack(t *testing.T) {
 		}
 	}
 }
+
+func TestCappedKeysInRowsCountUntilTheyExpire(t *testing.T) {
+	l := New[int](Config{Budget: NewBudget(1), Ledger: shardstate.NewInRows(0, 1, nil).Ledger()})
+	r, entity := l.Receipts(), shardstate.Key{Kind: "typed:k", ID: "a"}
+	large := &durablepb.Receipt{
+		Key: "k", KeyExpiry: 100, Target: &durablepb.Target{Kind: entity.Kind, Id: entity.ID},
+		Outcome: &durablepb.Outcome{Result: make([]byte, maxEntityKeyBytes)},
+	}
+	r.CapStoredKeys()(large)
+	if err := r.Check(entity, large); err != ErrKeysFull || r.NextExpiry() != large.KeyExpiry {
+		t.Errorf("got %v until %d, want ErrKeysFull until the key expires", err, r.NextExpiry())
+	}
+	r.Now(large.KeyExpiry, 0)
+	l.ForgetReceipts()
+	if err := r.Check(entity, large); err != nil || r.NextExpiry() != 0 {
+		t.Errorf("after the expiry: got %v, and the next expiry %d", err, r.NextExpiry())
+	}
+}
