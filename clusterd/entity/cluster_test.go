@@ -33,6 +33,9 @@ type cluster struct {
 }
 
 func onCluster(t *testing.T, nodes int, cfg func(int) clusterd.Config, test func(*cluster)) {
+	if *evicting || *unconverted {
+		t.Skip("the flag does not affect clusters")
+	}
 	clustertest.Run(t, nodes, cfg, func(k *clustertest.Kit) {
 		c := &cluster{user{k.T, k.Node(1)}, k}
 		for i := range nodes {

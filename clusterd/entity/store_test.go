@@ -29,7 +29,7 @@ func TestSystemShardTestsPassOnOtherStores(t *testing.T) {
 	longtest.Only(t)
 	for _, args := range [][]string{
 		{"-evicting", "-test.skip=^TestSystem"},
-		{"-unconverted", "-test.skip=^TestSystem|Map|Index|Limit", "-test.run=Key|Timer|Tick|History|Feed|List"},
+		{"-unconverted", "-test.skip=^TestSystem|Map|Index|Limit|OnlyBoundedHistory", "-test.run=Key|Timer|Tick|History|Feed|List"},
 	} {
 		if out, err := exec.CommandContext(t.Context(), os.Args[0], args...).CombinedOutput(); err != nil {
 			t.Errorf("%s: %v\n%s", args[0], err, out)
