@@ -104,7 +104,7 @@ func (c *cache) loaded(a *activation, e *durablepb.Entity) {
 	a.cached = &cacheEntry{key: a.key, history: e.GetHistory()}
 	a.cached.place, c.entries[a.key] = c.lru.PushBack(a.cached), a.cached
 	c.touch(a)
-	c.timers.settle(a.key, a.cached.bytes)
+	c.timers.loaded(a.key, a.cached.bytes)
 	a.queries = slices.DeleteFunc(a.queries, func(q *openCall) bool {
 		if q.latest.FromTurn { // it waits for no timer
 			c.turns.startQuery(a, q)
@@ -123,7 +123,7 @@ func (c *cache) loadFailed(a *activation, err error) {
 		c.turns.queue.release(p.call)
 	}
 	a.calls, a.queries, a.packets = callLine{}, nil, nil
-	if c.timers.awaited[a.key] || len(a.internal) > 0 || c.run.timers.HasFailures(a.key) {
+	if c.timers.loadFailed(a.key) || len(a.internal) > 0 || c.run.timers.HasFailures(a.key) {
 		c.turns.posted.after(retryDelay, func() { c.load(a) })
 	} else {
 		delete(c.turns.active, a.key)

@@ -21,8 +21,8 @@ const (
 // timerPager loads the entities whose timers or tasks are due. It fires nothing itself: a loaded
 // entity's timers are in the state's heap, like those of a durable behavior.
 //
-// Every stored timer belongs to a cached entity, has fired in this run, or follows cursor and is due no
-// earlier than next. The zero value reads from the beginning, immediately.
+// Every stored timer belongs to a cached or loading entity, has fired in this run, or follows cursor and is
+// due no earlier than next. The zero value reads from the beginning, immediately.
 type timerPager struct {
 	cursor    TimerPosition // everything up to it was loaded
 	horizon   int64         // the cursor does not pass it, even with the page that is being read
@@ -35,6 +35,8 @@ type timerPager struct {
 	// awaited holds the entities of the current page that are still loading. done is closed after the last.
 	awaited map[shardstate.Key]bool
 	done    chan struct{}
+	// unreadable holds the entities of earlier pages whose loads are being retried.
+	unreadable map[shardstate.Key]bool
 }
 
 // takeOver makes the pager responsible for the timers of an entity that is about to be evicted. It
@@ -52,7 +54,25 @@ func (p *timerPager) takeOver(state *shardstate.State, key shardstate.Key, now i
 	return true
 }
 
-// settle records that an entity is loaded.
+func (p *timerPager) loaded(key shardstate.Key, bytes int64) {
+	delete(p.unreadable, key)
+	p.settle(key, bytes)
+}
+
+// loadFailed reports whether the load must be retried because a timer is due. The pager continues past a
+// few such entities, so that a damaged one does not stop the timers of its shard.
+func (p *timerPager) loadFailed(key shardstate.Key) (retry bool) {
+	if p.awaited[key] && len(p.unreadable) < timerPageSize {
+		if p.unreadable == nil {
+			p.unreadable = map[shardstate.Key]bool{}
+		}
+		p.unreadable[key] = true
+		p.settle(key, 0)
+	}
+	return p.awaited[key] || p.unreadable[key]
+}
+
+// settle stops waiting for an entity.
 func (p *timerPager) settle(key shardstate.Key, bytes int64) {
 	if p.awaited[key] {
 		delete(p.awaited, key)
