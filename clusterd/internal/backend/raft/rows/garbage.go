@@ -57,6 +57,9 @@ func scanLive(rows source, s span, f rowFunc) error {
 // the stored checkpoint still needs.
 type sweeper struct {
 	stored storedRows
+	// unconfirmed reports whether a row belongs to a checkpoint that is not done. The store may show such a
+	// row, and lose it again if its sync fails.
+	unconfirmed func(key) bool
 
 	mu     sync.Mutex
 	added  bool // the list may have grown since the current pass began
@@ -103,6 +106,9 @@ func (w *sweeper) deletions(cursor key) (ops []store.Op, next key, err error) {
 	}
 	rows, size := 0, 0
 	for _, g := range garbage {
+		if w.unconfirmed(garbageTable + g.to) { // its checkpoint starts another pass
+			continue
+		}
 		var points []store.Op
 		from, to := w.stored.bounds(g)
 		err := w.stored.pairs.Range(from, to, func(storeKey, value []byte) error {

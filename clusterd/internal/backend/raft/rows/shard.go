@@ -43,9 +43,9 @@ type Shard struct {
 	mu      sync.Mutex // acquired before the lock of state
 	overlay overlay
 	encoder encoder
-	base    source // what lies below the overlay
-	onStore bool   // base is the store
-	pins    int    // open views that need the store to stay as it is
+	base    source  // what lies below the overlay
+	onStore bool    // base is the store
+	pins    []*View // open views that need the store to stay as it is
 	freed   int64
 }
 
@@ -69,7 +69,7 @@ func New(cfg Config) *Shard {
 // newShard returns a shard without a state.
 func newShard(cfg Config) *Shard {
 	s := &Shard{cfg: cfg, base: noRows{}, overlay: overlay{active: newLayer(), complete: cfg.Store == nil}}
-	s.reader, s.sweeper.stored = reader{s}, cfg.stored()
+	s.reader, s.sweeper.stored, s.sweeper.unconfirmed = reader{s}, cfg.stored(), s.inCheckpoint
 	s.encoder = encoder{rows: &s.overlay, firstEvent: map[shardstate.Key]uint64{}}
 	if cfg.Store != nil {
 		s.base, s.onStore = cfg.stored(), true
@@ -178,7 +178,7 @@ func (s *Shard) CanCheckpoint() bool {
 	return s.canCheckpoint()
 }
 
-func (s *Shard) canCheckpoint() bool { return s.onStore && s.pins == 0 && !s.closed.Load() }
+func (s *Shard) canCheckpoint() bool { return s.onStore && len(s.pins) == 0 && !s.closed.Load() }
 
 // Checkpoint returns the batch that brings the store up to the last command, or nil unless
 // [Shard.CanCheckpoint]. It includes earlier checkpoints that are not done, so those may be abandoned, but
@@ -210,6 +210,16 @@ func (s *Shard) Checkpoint() *Batch {
 	}}
 }
 
+// inCheckpoint reports whether a checkpoint that is not done changes a row.
+func (s *Shard) inCheckpoint(k key) (found bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if frozen := s.overlay.frozen; frozen != nil {
+		_, found = frozen.rows.Get(k)
+	}
+	return found
+}
+
 // meta encodes the meta row. Every command changes it, so it is not kept in the overlay.
 func (s *Shard) meta() []byte {
 	meta := s.state.Meta()
@@ -227,8 +237,8 @@ func (s *Shard) View() *View {
 		if fixed, err := store.OpenView(s.cfg.Store); err == nil {
 			base, v.release = storedRows{generation: s.stored.generation, pairs: fixed}, func() { _ = fixed.Close() }
 		} else {
-			s.pins++
-			v.release, v.pinned = s.unpin, true
+			s.pins = append(s.pins, v)
+			v.release, v.pinned = func() { s.unpin(v) }, true
 		}
 	}
 	meta := newLayer()
@@ -239,10 +249,20 @@ func (s *Shard) View() *View {
 	return v
 }
 
-func (s *Shard) unpin() {
+func (s *Shard) unpin(v *View) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pins--
+	s.pins = slices.DeleteFunc(s.pins, func(open *View) bool { return open == v })
+}
+
+// EvictViews ends the views that prevent checkpoints. Their reads fail with [store.ErrFull].
+func (s *Shard) EvictViews() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, v := range s.pins {
+		v.evicted.Store(true)
+	}
+	s.pins = nil
 }
 
 // Scrub verifies about maxBytes of the stored rows. after is nil, or the result of the previous call. next

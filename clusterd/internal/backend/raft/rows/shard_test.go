@@ -261,3 +261,21 @@ func BenchmarkWrite(b *testing.B) {
 		}
 	}
 }
+
+// Pebble shows a batch before its sync, which may still fail. A sweep may overtake the next attempt.
+func TestSweepIgnoresGarbageOfUnconfirmedCheckpoint(t *testing.T) {
+	r, s := storedReplica(t, 0)
+	r.commit(func() { r.w.events(someEntity, false, 2*maxPointDeletions, shardstate.KeepAll) })
+	r.checkpoint()
+	r.commit(func() { r.w.events(someEntity, true, 0, 0) })
+	checkpoint := r.Checkpoint()
+	check(t, s.Apply(checkpoint.Ops, false))
+	for _, confirmed := range []bool{false, true} {
+		sweep, err := r.Sweep()
+		if check(t, err); len(sweep.Ops) > 0 != confirmed {
+			t.Errorf("confirmed %t: got %d deletions", confirmed, len(sweep.Ops))
+		}
+		sweep.Done()
+		checkpoint.Done()
+	}
+}

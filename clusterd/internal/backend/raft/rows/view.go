@@ -17,6 +17,7 @@ type View struct {
 	pinned  bool // it is valid only until the shard is closed
 	release func()
 	closed  atomic.Bool
+	evicted atomic.Bool
 }
 
 // Bytes estimates the size of all parts.
@@ -26,15 +27,15 @@ func (v *View) Bytes() int64 { return v.bytes }
 // row that reaches maxBytes. Read may fail with an error of [store.View] if the store has ended the view.
 func (v *View) Read(at Position, maxBytes int) (part []byte, next Position, err error) {
 	shard, next := v.shard.cfg.Shard, at
-	if !v.lost() {
+	if v.lost() == nil {
 		err = scanLive(v.rows, span{from: max(key(at.After).next(), metaTable), to: endOfTables}, func(k key, value []byte) error {
 			part = protowire.AppendBytes(protowire.AppendString(part, string(k)), value)
 			next.After, next.Rows = string(k), next.Rows+1
 			return stopIf(len(part) >= maxBytes)
 		})
 	}
-	if v.lost() {
-		return nil, at, ErrClosed
+	if err := v.lost(); err != nil {
+		return nil, at, err
 	}
 	if ignoreStop(err) != nil {
 		return nil, at, fmt.Errorf("read shard %d: %w", shard, err)
@@ -44,7 +45,16 @@ func (v *View) Read(at Position, maxBytes int) (part []byte, next Position, err 
 	return append(part, next.trailer(shard)...), next, nil
 }
 
-func (v *View) lost() bool { return v.closed.Load() || v.pinned && v.shard.closed.Load() }
+// lost returns why the view's rows may have changed, or nil.
+func (v *View) lost() error {
+	switch {
+	case v.closed.Load(), v.pinned && v.shard.closed.Load():
+		return ErrClosed
+	case v.evicted.Load():
+		return errEvicted
+	}
+	return nil
+}
 
 // Walk passes the contents of the view to a visitor.
 func (v *View) Walk(ctx context.Context, visit Visitor) error {
