@@ -68,8 +68,29 @@ func (dr *Driver) setHold(now time.Time, shard uint32, held bool) {
 	if dr.overlays.held[shard] = true; !held {
 		delete(dr.overlays.held, shard)
 	}
+	dr.overlays.logged[shard] = 0
 	dr.input(now, multiraft.Hold{Shard: shard, Checkpoints: held})
 	dr.measureOverlay(now, shard)
+}
+
+// evictViews ends the views that postpone checkpoints, while the disk still has space for those. The logs
+// of their shards are not truncated, so even overwrites would fill it.
+func (dr *Driver) evictViews() {
+	var logged int64
+	for shard := range dr.overlays.held { // order: a sum
+		if !dr.converter.Active(shard) {
+			logged += dr.overlays.logged[shard]
+		}
+	}
+	disk := dr.diskStats.Load()
+	if disk == nil || disk.reserve == 0 || logged <= max(disk.space.Free-disk.reserve, disk.reserve/4) {
+		return
+	}
+	for shard := range dr.overlays.held { // order: the shards are independent
+		if s := dr.rowsOf(shard); s != nil {
+			s.EvictViews()
+		}
+	}
 }
 
 // reclaimInterval is how long deleted rows wait for a checkpoint at most, unless space is short.
@@ -78,6 +99,7 @@ const reclaimInterval = 10 * time.Second
 // maintainRows resumes checkpoints after views have closed, and reclaims the space of deleted rows. It runs
 // periodically.
 func (dr *Driver) maintainRows(now time.Time) {
+	dr.evictViews()
 	reclaim := dr.health.local.fullness != hasSpace || !now.Before(dr.nextReclaim)
 	if reclaim {
 		dr.nextReclaim = now.Add(reclaimInterval)

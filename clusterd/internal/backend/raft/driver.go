@@ -209,7 +209,7 @@ func New(cfg Config) (*Driver, error) {
 		runs:       runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
 		damage:     readFaults{log: cfg.Log, damage: damage.Watch(cfg.System, cfg.Store)},
 		garbage:    make(chan struct{}, 1),
-		overlays:   overlays{bytes: make([]int, n), held: map[uint32]bool{}},
+		overlays:   overlays{bytes: make([]int, n), held: map[uint32]bool{}, logged: make([]int64, n)},
 		membership: newMembership(),
 		pause:      newPause(cfg.Timing.LeaseFor),
 	}

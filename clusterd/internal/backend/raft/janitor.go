@@ -6,6 +6,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // The scrubber reads 1 MiB per second, and begins at most one pass per day.
@@ -55,15 +56,23 @@ func (j janitor) sweepBatch(shard uint32) (more bool) {
 	if j.faults.Report(shard, err); batch == nil {
 		return false
 	}
-	if len(batch.Ops) > 0 {
-		written := make(chan struct{})
-		j.disk.Put(storewriter.Job{Ops: batch.Ops, Frees: batch.Ops, Done: func() { close(written) }})
-		if !await(j.quit, written) {
-			return false
-		}
+	if len(batch.Ops) > 0 && !j.write(batch.Ops) {
+		return false
 	}
 	batch.Done()
 	return s.HasGarbage()
+}
+
+// write reports whether deletions are certain to be applied. It does not wait behind a batch that does not
+// fit, because that may need the space of further sweeps.
+func (j janitor) write(deletions []store.Op) (ok bool) {
+	written := make(chan bool, 1)
+	j.disk.Put(storewriter.Job{Ops: deletions, Frees: deletions, Done: func() { written <- true }, Dropped: func() { written <- false }})
+	select {
+	case ok = <-written:
+	case <-j.quit:
+	}
+	return ok
 }
 
 // scrub verifies all rows periodically, until the driver stops. It begins at a random shard, because the

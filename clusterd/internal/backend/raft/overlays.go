@@ -19,6 +19,8 @@ type overlays struct {
 	// held has the shards that cannot write a checkpoint, because of a view or their conversion. They are
 	// exempt from the bound, which would otherwise stop all shards for the length of a backup.
 	held map[uint32]bool
+	// logged has, by shard, the bytes of the commands that were applied since its hold began or ended.
+	logged []int64
 }
 
 // set records the size of a shard's overlay, and reports whether it should be checkpointed early.

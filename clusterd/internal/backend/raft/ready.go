@@ -171,6 +171,7 @@ func (dr *Driver) apply(now time.Time, a multiraft.Apply) {
 		return
 	}
 	l.advance(a.Index)
+	dr.overlays.logged[a.Shard] += int64(len(a.Data))
 	cmd := l.takeOwnCommand(a.ID >> levelBits)
 	if cmd == nil {
 		cmd = new(durablepb.Command)
