@@ -27,7 +27,15 @@ import (
 
 // mayConvert reports whether this primary should convert a shard before it runs it again.
 func (dr *Driver) mayConvert(shard uint32) bool {
-	return dr.converts && dr.rowsOf(shard) == nil && dr.machine.AllHaveRoom(shard) && dr.converter.Admit(shard)
+	if !dr.converts || dr.rowsOf(shard) != nil || !dr.machine.AllHaveRoom(shard) || !dr.converter.Admit(shard) {
+		return false
+	}
+	l, app := &dr.locals[shard], dr.cfg.Typed
+	l.reservedKind = l.replica.Load().ReservedKind(func(kind string) bool { return app != nil && app.Kinds[kind] != nil })
+	if l.reservedKind != "" {
+		dr.converter.End(shard)
+	}
+	return l.reservedKind == ""
 }
 
 // allowConversion enables conversion if a stored protocol version permits it.
@@ -52,6 +60,7 @@ func (dr *Driver) advanceConversion(now time.Time) {
 			continue
 		}
 		p.Left, p.BytesLeft = p.Left+1, p.BytesLeft+int64(l.size)
+		p.ReservedKind = max(p.ReservedKind, l.reservedKind)
 		switch serving := l.run != 0 && !l.closing; {
 		case l.rows.Load() != nil || l.frozen.Load():
 		case serving && !dr.pause.Paused() && dr.mayConvert(shard):
@@ -121,6 +130,8 @@ func (dr *Driver) handleStaged(now time.Time, in legacy.Staged) {
 type ConversionProgress struct {
 	Replicas, Left int
 	BytesLeft      int64
+	// ReservedKind is a stored durable kind whose name prevents the conversion of a shard, or "".
+	ReservedKind string
 }
 
 // findings ignores empty replicas, which every new store converts.
@@ -128,9 +139,14 @@ func (p ConversionProgress) findings() []health.Finding {
 	if p.BytesLeft == 0 {
 		return nil
 	}
-	return []health.Finding{{
+	f := health.Finding{
 		Condition: health.StoreConverting,
 		Text:      fmt.Sprintf("it has converted %d of %d replicas to the new storage format; %d MB are left", p.Replicas-p.Left, p.Replicas, (p.BytesLeft-1)>>20+1),
 		Remedy:    "wait; if there is no progress, free disk space on the nodes that have the least",
-	}}
+	}
+	if p.ReservedKind != "" {
+		f.Text += fmt.Sprintf("; the stored durable kind %q has a reserved prefix", p.ReservedKind)
+		f.Remedy = "host that kind again, copy the entities that you need to another kind, delete them all, and remove the kind"
+	}
+	return []health.Finding{f}
 }

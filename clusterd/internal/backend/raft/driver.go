@@ -162,6 +162,8 @@ type localShard struct {
 	// conversionProposed is set until the replica is in rows or the term ends. No run may begin meanwhile,
 	// even if the entry is acknowledged: on a full disk that happens before it is applied.
 	conversionProposed bool
+	// reservedKind is the kind that prevented the last attempt to convert the shard, or "".
+	reservedKind string
 	// frozen is set while replica is about to be replaced with rows. Committed commands wait in deferred:
 	// a conversion then applies them, and a transfer includes them.
 	frozen   atomic.Bool
