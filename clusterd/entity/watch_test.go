@@ -310,3 +310,52 @@ func TestWatchersDoNotDelayExpiry(t *testing.T) {
 		f.wantEnd(u, entity.ErrGap)
 	})
 }
+
+func TestChangesOfItemsReachWatchersAndGuards(t *testing.T) {
+	j := newJournal()
+	roles, role := entity.NewMap[string, string](j.kind, "roles"), entity.NewQuery[none, string](j.kind, "role")
+	roleOf := func(v *entity.View[account], _ none) (string, error) {
+		if name, ok := roles.Get(v, entity.IdentityOf(v).Subject); ok {
+			return name, nil
+		}
+		return "", errDenied
+	}
+	size := entity.NewQuery[none, int](j.kind, "size")
+	entitytest.Run(t, j.with(
+		role.HandleView(roleOf), size.HandleView(func(v *entity.View[account], _ none) (int, error) { return roles.Len(v), nil }),
+		j.kind.Allow(admitAll, j.run, role), j.kind.Allow(func(v *entity.View[account]) error { return errOf(roleOf(v, none{})) }, size),
+	), func(k *entitytest.Kit) {
+		u := &user{k, k}
+		u.must(j.try(u, clubID, func(t *turn) { roles.Put(t, "ada", "guest") }))
+		names, sizes := consume(role.Watch(u.as("ada"), u, clubID, none{})), consume(size.Watch(u.as("ada"), u, clubID, none{}))
+		u.must(j.try(u, clubID, func(t *turn) { roles.Put(t, "ada", "admin") }))
+		names.want(k, "guest admin")
+		u.must(j.try(u, clubID, func(t *turn) { roles.Delete(t, "ada") }))
+		sizes.want(k, "1")
+		sizes.wantEnd(k, errDenied)
+	})
+}
+
+func TestManyLargeResultsDoNotOverflowSendQueue(t *testing.T) {
+	c, text := newClub(), strings.Repeat("x", 64<<10)
+	onCluster(t, 2, func(int) clusterd.Config {
+		cfg := hostOn(new(store.Memory), c.guarded())
+		cfg.Transport.QueueBytes = 5 << 20
+		return cfg
+	}, func(nodes *cluster) {
+		primary := nodes.primaryOf(clubID)
+		u := &user{nodes.T, nodes.Node(3 - primary)}
+		var followers []*consumer
+		for range 100 {
+			followers = append(followers, c.follow(u, "ada", ""))
+		}
+		nodes.Slow(primary, 3-primary, 10*time.Millisecond)
+		advance(time.Second)
+		c.write(u, clubID, text)
+		advance(3 * time.Second)
+		equal(u, "dropped messages", nodes.Node(primary).TransportStats().Overflow, 0)
+		for _, f := range followers {
+			f.want(u, text)
+		}
+	})
+}

@@ -5,8 +5,10 @@ import (
 	"context"
 	"crypto/sha256"
 
+	pa "github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/heldread"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -45,9 +47,32 @@ func (h *heldReads) take(m *call) bool {
 	}
 	h.Hold(h.queryOf(m, attempt), heldread.Read{Version: hold.Version, Digest: hold.Digest, Reply: func(reply *durablepb.Reply) {
 		rt.host.heldReads.Add(-cost)
-		rt.answer(from, reply)
+		h.reply(from, reply)
 	}})
 	return true
+}
+
+// sendQueue is package remote's process for the actors of another node.
+type sendQueue interface {
+	actor.Sender
+	NearlyFull() bool
+}
+
+// reply refuses a read instead of filling the send queue to its caller's node, because one change can
+// answer thousands of reads. Results go through SendWait, whose quota is not that of calls and replication.
+func (h *heldReads) reply(to *pa.PID, reply *durablepb.Reply) {
+	rt := h.run.rt
+	process, _ := rt.sys.Proto().ProcessRegistry.Get(to)
+	queue, isRemote := process.(sendQueue)
+	if !isRemote || len(reply.Outcome.Result) == 0 {
+		rt.answer(to, reply)
+		return
+	}
+	noWait, cancel := context.WithCancel(context.Background())
+	cancel()
+	if queue.NearlyFull() || queue.SendWait(noWait, to, reply) != nil {
+		rt.answer(to, &durablepb.Reply{Outcome: typed.Refused("the result does not fit into the send queue to the reader")})
+	}
 }
 
 func (h *heldReads) queryOf(m *call, attempt *durablepb.Call) heldread.Query {
