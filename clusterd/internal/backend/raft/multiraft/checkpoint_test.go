@@ -3,6 +3,7 @@ package multiraft
 import (
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 )
@@ -116,6 +117,43 @@ func TestAbsentMemberCatchesUpFromRetainedLog(t *testing.T) {
 			tr.wantCaughtUp(3, 0)
 			tr.wantShortLogs()
 		})
+	}
+}
+
+func TestCatchingUpTakesBoundedMemory(t *testing.T) {
+	const window, commandBytes = 10 << 10, 2 << 10
+	for _, slowDisk := range []bool{false, true} {
+		tr := rowCluster(t, 1<<20)
+		for _, n := range tr.nodes {
+			n.m.cfg.Limits.CatchUpBytes, n.disk.readEntries = window, 1
+		}
+		tr.drop = cutOff(3)
+		for range 50 {
+			tr.write(1, 0, Quorum, strings.Repeat("x", commandBytes))
+		}
+		tr.run(time.Second)
+		tr.drop, tr.delay = nil, func(_, to uint64) time.Duration { return time.Duration(to/3) * time.Second }
+		if slowDisk {
+			tr.node(1).m.cfg.Limits.CatchUpBytes = 1 << 20 // as if many leaders were sending
+		}
+		most := 0
+		for range 1200 {
+			if tr.run(time.Millisecond); slowDisk {
+				most = max(most, int(tr.node(3).m.unwritten))
+				tr.synced(tr.node(3))
+				tr.late = []uint64{3}
+				continue
+			}
+			onLink := 0
+			for _, p := range tr.slow {
+				onLink += len(p.in.Data)
+			}
+			most = max(most, onLink)
+		}
+		if limit := 2 * (window + commandBytes); most == 0 || most > limit {
+			t.Errorf("slow disk %v: %d bytes were waiting, want 1 to %d", slowDisk, most, limit)
+		}
+		tr.wantCaughtUp(3, 0)
 	}
 }
 

@@ -101,6 +101,9 @@ type Limits struct {
 	// ReadBytes bounds what one Ready reads from Config.Log, over all shards, so that a returning node
 	// cannot delay heartbeats for long. The last message may exceed it. Default 16 MiB.
 	ReadBytes int
+	// CatchUpBytes bounds the retained entries that are sent to one node per answered heartbeat, over
+	// all shards. A node accepts none while twice as much waits for its disk. Default 8 MiB.
+	CatchUpBytes int
 	// PartBytes is the size of a snapshot's parts and Window how many of them
 	// are under way. Defaults 64 KiB, 4. The shell chooses the size of a view's parts.
 	PartBytes, Window int
@@ -143,6 +146,7 @@ func (cfg Config) withDefaults() (Config, error) {
 	orDefault(&l.LagBytes, 4<<20)
 	orDefault(&l.CacheBytes, 16<<20)
 	orDefault(&l.ReadBytes, 16<<20)
+	orDefault(&l.CatchUpBytes, 8<<20)
 	orDefault(&l.PartBytes, 64<<10)
 	orDefault(&l.Window, 4)
 	orDefault(&l.Transfers, 2)
@@ -168,7 +172,7 @@ func (cfg Config) validate() error {
 	check(t.Lease >= 3*t.Heartbeat, "Lease %v is shorter than three times Heartbeat %v", t.Lease, t.Heartbeat)
 	check(t.ElectionTimeout >= t.Guard(), "ElectionTimeout %v is shorter than the guard %v", t.ElectionTimeout, t.Guard())
 	for _, n := range []int{l.OpenBytes, l.Open, l.CommandBytes, l.MessageBytes, l.Inflight, l.ApplyBytes,
-		l.LogBytes, l.KeepEntries, l.LagBytes, l.CacheBytes, l.ReadBytes, l.PartBytes, l.Window, l.Transfers, l.PacketBytes, l.Peers} {
+		l.LogBytes, l.KeepEntries, l.LagBytes, l.CacheBytes, l.ReadBytes, l.CatchUpBytes, l.PartBytes, l.Window, l.Transfers, l.PacketBytes, l.Peers} {
 		check(n > 0, "a limit is negative")
 	}
 	return errors.Join(faults...)

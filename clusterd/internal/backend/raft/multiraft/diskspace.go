@@ -171,12 +171,16 @@ func isCatchUp(msg *raftpb.Message) bool {
 // admitWrite reports whether the entries or the snapshot part of an item fit on the disk. Leaders may
 // send more before they learn that it is full. New entries are admitted at least one message at a time.
 func (g *group) admitWrite(item *groupspb.Item, msg *raftpb.Message, in Receive) bool {
-	if in.Free == 0 || len(msg.GetEntries()) == 0 && item.Part == nil && item.Stream.GetPart() == 0 {
+	if len(msg.GetEntries()) == 0 && item.Part == nil && item.Stream.GetPart() == 0 {
 		return true
 	}
 	size, waiting := int64(len(item.Raft)+len(item.Part.GetData())+len(item.Stream.GetData())), g.m.unwritten+g.m.nextBatch.received
 	fits := waiting == 0 || waiting+size <= in.Free/4
 	switch {
+	case g.onRows && waiting >= 2*int64(g.m.cfg.Limits.CatchUpBytes) && isCatchUp(msg):
+		fits = false
+	case in.Free == 0:
+		fits = true
 	case item.Part != nil && g.freesSpace(item.Part.Size, item.Part.Size-item.Part.Offset, in):
 	case item.Stream != nil && g.incoming != nil && g.freesSpace(g.incoming.meta.Size, g.incoming.missingBytes(), in):
 	case item.Part != nil || item.Stream != nil || isCatchUp(msg):

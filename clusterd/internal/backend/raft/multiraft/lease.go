@@ -160,6 +160,9 @@ func (g *group) handleHeartbeatResp(from uint64, stamp int64) {
 	if stamp >= mem.ackedStamp {
 		mem.ackedStamp, mem.rtt = stamp, time.Duration(g.m.stamp()-stamp)
 	}
+	if w := g.catchUpWindow(from); w != nil {
+		w.acknowledge(stamp)
+	}
 	if mem.mayHaveLost(g, stamp) {
 		g.stepHeartbeatResp(from)
 	}

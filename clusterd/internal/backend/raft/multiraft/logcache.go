@@ -81,7 +81,8 @@ func (g *group) loadEvicted(msg *raftpb.Message) (rest *raftpb.Message, ok bool)
 	if stubs == 0 {
 		return nil, true
 	}
-	if g.m.logBytesRead >= g.m.cfg.Limits.ReadBytes {
+	window := g.catchUpWindow(msg.GetTo())
+	if l := g.m.cfg.Limits; g.m.logBytesRead >= l.ReadBytes || window != nil && window.bytes >= l.CatchUpBytes {
 		return nil, false
 	}
 	stored := g.m.cfg.Log.ReadLog(g.shard, entries[0].GetIndex(), entries[stubs-1].GetIndex())
@@ -93,6 +94,9 @@ func (g *group) loadEvicted(msg *raftpb.Message) (rest *raftpb.Message, ok bool)
 		}
 		entries[i] = toRaft(stored[i])
 		g.m.logBytesRead += entrySize(entries[i])
+		if window != nil {
+			window.add(entrySize(entries[i]), g.m.stamp())
+		}
 	}
 	if msg.Entries = entries[:n]; n < len(entries) {
 		rest = &raftpb.Message{Type: msg.Type, From: msg.From, To: msg.To, Term: msg.Term, Commit: msg.Commit,

@@ -23,6 +23,7 @@ type peer struct {
 	echoes     []*groupspb.Echo // answers to its heartbeats
 	items      []queuedItem
 	bytes      int // of the items
+	catchUp    catchUpWindow
 	inUse      bool
 	disk       diskState
 	memoryFull bool

@@ -263,7 +263,7 @@ func (w *world) config(n *simNode) Config {
 		Self: n.id, Boot: n.boot, Copied: n.copied, Standby: n.standby(), Volatile: w.prompt, Shards: w.shards, Seed: w.rng.Uint64(), Log: n.disk,
 		Timing: Timing{Heartbeat: w.beatLen, Lease: 400 * time.Millisecond, ElectionTimeout: 500 * time.Millisecond, Jitter: w.spread, TransferTimeout: 150 * time.Millisecond},
 		Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: w.lag, KeepEntries: 8, PartBytes: 64, Window: 2, Transfers: 2, MessageBytes: 200, Inflight: 4, ApplyBytes: 300, Open: 32,
-			CacheBytes: w.cacheBytes, ReadBytes: w.readBytes},
+			CacheBytes: w.cacheBytes, ReadBytes: w.readBytes, CatchUpBytes: 50 * entryStorageOverhead},
 	}
 }
 
