@@ -19,7 +19,8 @@ import (
 
 // TestSystemUpgradeTyped rolls typed entities forward and back on both backends, while a client of each
 // build calls them. No call may fail. After each step, the clients check that every call, timer, send,
-// task and event has taken effect exactly once: see testdata/typed.
+// task and event has taken effect exactly once: see testdata/typed. The embedded backend then rolls
+// forward again, finalizes and converts its store.
 func TestSystemUpgradeTyped(t *testing.T) { onEachBackend(t, rollTyped) }
 
 func rollTyped(c *typedCluster, from, to build) {
@@ -37,13 +38,30 @@ func rollTyped(c *typedCluster, from, to build) {
 	checkPresent()
 	c.lackTypes = false
 
-	for _, b := range []build{to, from} {
+	roll := func(b build) {
 		for _, node := range []int{2, 0, 1} {
 			c.replace(node, b)
 			checkReleased()
 			checkPresent()
 		}
 	}
+	roll(to)
+	roll(from)
+	if !c.embedded {
+		return
+	}
+	roll(to)
+	c.finalize(to)
+	for _, p := range c.process {
+		p.Says(settleTime, "replicas are converted to rows")
+	}
+	checkReleased()
+	checkPresent()
+	c.process[2].Kill()
+	c.start(2, to)
+	c.settle()
+	checkReleased()
+	checkPresent()
 }
 
 // TestSystemUpgradeTypedFinalize forms a cluster with one released node. It keeps that node's protocol version
@@ -65,11 +83,7 @@ func finalizeTyped(c *typedCluster, from, to build) {
 	check()
 	c.settle()
 
-	if _, err := c.ask(0, http.MethodPost, "/finalize"); err != nil {
-		c.t.Fatal(err)
-	}
-	c.finalized = to.protocol
-	c.settle()
+	c.finalize(to)
 	check()
 	c.stop(2)
 	c.start(2, from)
@@ -81,14 +95,15 @@ const adminToken = "token-of-the-upgrade-test"
 // typedCluster runs the program in testdata/typed.
 type typedCluster struct {
 	*cluster
+	embedded  bool
 	finalized int  // the version with which the cluster counts as settled
 	lackTypes bool // the flag -lack-types of the node that starts next
 }
 
 func onEachBackend(t *testing.T, test func(c *typedCluster, from, to build)) {
 	fromEach(t, releasesWith(typedProgram), func(t *testing.T, from, to build) {
-		run := func(t *testing.T, backendFlag func(node int) string) {
-			c := &typedCluster{finalized: from.protocol}
+		run := func(t *testing.T, embedded bool, backendFlag func(node int) string) {
+			c := &typedCluster{embedded: embedded, finalized: from.protocol}
 			c.cluster = newCluster(t, "typed", func(_ *cluster, node int) []string {
 				return []string{"-admin", c.public[node], "-token", adminToken, fmt.Sprint("-lack-types=", c.lackTypes), backendFlag(node)}
 			}, func(*cluster) error { return errors.Join(safeToStop(c.cluster), c.checkFinalized()) })
@@ -97,14 +112,23 @@ func onEachBackend(t *testing.T, test func(c *typedCluster, from, to build)) {
 		t.Run("embedded", func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
-			run(t, func(node int) string { return "-dir=" + filepath.Join(dir, fmt.Sprint(node)) })
+			run(t, true, func(node int) string { return "-dir=" + filepath.Join(dir, fmt.Sprint(node)) })
 		})
 		t.Run("postgres", func(t *testing.T) {
 			t.Parallel()
 			url := postgrestest.Database(t)
-			run(t, func(int) string { return "-postgres=" + url })
+			run(t, false, func(int) string { return "-postgres=" + url })
 		})
 	})
+}
+
+func (c *typedCluster) finalize(b build) {
+	c.t.Helper()
+	if _, err := c.ask(0, http.MethodPost, "/finalize"); err != nil {
+		c.t.Fatal(err)
+	}
+	c.finalized = b.protocol
+	c.settle()
 }
 
 func (c *typedCluster) checkFinalized() error {
