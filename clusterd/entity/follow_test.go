@@ -151,3 +151,19 @@ func TestOverdueTimerRevokesAccessBeforeHistoryIsRead(t *testing.T) {
 		equal(u, "history", summarize(c.kind.History(u.as("ada"), u, clubID)), rejected)
 	})
 }
+
+func TestFollowersWithManyIdentitiesKeepUpWithWrites(t *testing.T) {
+	onClub(t, func(_ *shard, u *user, c *club) {
+		var followers []*consumer
+		for _, subject := range numbers(200) {
+			followers = append(followers, c.follow(u, subject, ""))
+		}
+		advance(time.Second)
+		for _, text := range numbers(10) {
+			c.write(u, clubID, text)
+		}
+		for _, f := range followers {
+			f.want(u, strings.Join(numbers(10), " "))
+		}
+	})
+}
