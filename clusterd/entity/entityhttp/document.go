@@ -46,7 +46,8 @@ func (d *document) addCall(s signature) {
 	op := d.add(s, success)
 	op.Parameters = append(op.Parameters, parameter{
 		Name: keyHeader, In: "header", Schema: shortText(""),
-		Description: "A repeated request with the same key returns the first one's outcome, and has no further effect.",
+		Description: "A repeated request with the same key returns the first one's outcome, and has no further effect. " +
+			"A different request with that key fails with the code `key_reused`.",
 	})
 	if !s.body.IsEmpty() {
 		op.RequestBody = &requestBody{true, content{jsonType: {Schema: d.schemas.Request(s.body)}}}
