@@ -27,12 +27,15 @@ func TestRandomOldCopies(t *testing.T) {
 	longtest.OrRace(t)
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			rng, d := rand.New(rand.NewPCG(seed, 0)), &disks{legacy: seed%4 == 1}
+			rng, d := rand.New(rand.NewPCG(seed, 0)), &disks{legacy: seed%2 == 1}
 			cfg := durable.Config{Shards: 16, Expect: 3, Replicas: []int{1, 2, 3, 3, 3}[rng.IntN(5)]}
 			clustertest.Run(t, 3, hosts(d, cfg), func(k *clustertest.Kit) {
 				settled(k, cfg.Replicas, 1, 2, 3)
 				bumps(k, 1, oldCounters, 1)
 				nodes, old := growAndCopy(k, rng, d)
+				if seed%4 == 1 { // the copies are then from before the conversion
+					finalize(k)
+				}
 				settled(k, cfg.Replicas, nodes...)
 				for range rng.IntN(2) * 12 { // the terms grow
 					k.Kill(2)
@@ -53,6 +56,11 @@ func TestRandomOldCopies(t *testing.T) {
 			})
 		})
 	}
+}
+
+// finalize starts the conversion of legacy shards, unless the flag -legacy is set.
+func finalize(k *clustertest.Kit) {
+	k.Eventually("the upgrade is finalized", func() bool { return *legacyFlag || k.Node(1).FinalizeUpgrade(k.T.Context()) == nil })
 }
 
 // growAndCopy adds nodes over slow links, and copies some disks meanwhile. Older nodes are copied
@@ -122,7 +130,7 @@ func TestRandomFullDisks(t *testing.T) {
 	longtest.OrRace(t)
 	for seed := *firstFlag; seed < *firstFlag+*seedsFlag; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			rng, d := rand.New(rand.NewPCG(seed, 0)), &disks{legacy: seed%4 == 1}
+			rng, d := rand.New(rand.NewPCG(seed, 0)), &disks{legacy: seed%2 == 1}
 			nodes, shards := 3+rng.IntN(2), 4<<rng.IntN(4)
 			for i := 1; i <= nodes; i++ {
 				d.of(i).Limit = []int{2, 2, 3, 8}[rng.IntN(4)] << 20
@@ -135,7 +143,10 @@ func TestRandomFullDisks(t *testing.T) {
 			clustertest.Run(t, nodes, config, func(k *clustertest.Kit) {
 				time.Sleep(5 * time.Second)
 				book := &notebook{k: k, acked: make([]*string, 400+rng.IntN(600))}
-				for range 5 {
+				for round := range uint64(5) {
+					if round == (seed/2+1)%7 && shards >= 16 { // the rows of a larger shard may not fit into the reserve
+						finalize(k)
+					}
 					victim := rng.IntN(2 * nodes)
 					crashes := 1 < victim && victim <= nodes
 					if crashes {
@@ -150,7 +161,7 @@ func TestRandomFullDisks(t *testing.T) {
 				defer func() {
 					for i := 1; i <= nodes; i++ {
 						s, _ := durable.StatusOf(k.Node(i))
-						k.T.Logf("%d shards, node %d: %+v, full %v, fault %v", shards, i, s.Space, s.Full, s.StoreFault)
+						k.T.Logf("%d shards, node %d: %+v, full %v, fault %v, %d unconverted", shards, i, s.Space, s.Full, s.StoreFault, s.Unconverted)
 					}
 				}()
 				book.checkAndDelete()
