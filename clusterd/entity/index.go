@@ -66,7 +66,7 @@ func (x Index[V, S]) Handle(f func(id string, state *S) (group, order string, va
 }
 
 // Allow returns a guard of List, for [Host]. The view's ID is the group. If the listed kind has any guard,
-// List admits nobody without one. See [Kind.Allow].
+// its indexes must have one too. See [Kind.Allow].
 func (x Index[V, S]) Allow(guard func(*View[None]) error) Handler {
 	return x.List.kind.Allow(guard, x.List)
 }
@@ -99,7 +99,7 @@ func (x Index[V, S]) entry(f func(string, *S) (string, string, V)) func(*typed.T
 	}
 }
 
-// finishIndexes closes the indexes of a guarded kind, and reports the mistakes in their declarations.
+// finishIndexes reports the mistakes in the declarations of a kind's indexes.
 func finishIndexes(h *host, k *kindDecl) (faults error) {
 	for i, x := range k.indexes {
 		err := checkName(x.name)
@@ -107,8 +107,8 @@ func finishIndexes(h *host, k *kindDecl) (faults error) {
 			err = errors.New("it is declared twice")
 		} else if h.method(x.list) == nil {
 			err = errors.New("it has no handler")
-		} else if h.app.Kinds[k.stored].Guarded {
-			h.app.Kinds[x.list.kind.stored].Guarded = true
+		} else if h.app.Kinds[k.stored].Guarded && h.method(x.list).Guard == nil {
+			err = errors.New("the kind has guards, so the index needs one too: add the handler of its Allow")
 		}
 		if err != nil {
 			faults = errors.Join(faults, fmt.Errorf("index %.60s: %w", x.name, err))

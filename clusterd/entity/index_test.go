@@ -2,6 +2,7 @@ package entity_test
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -118,6 +119,34 @@ func TestIndexSortsByOrderAndThenByID(t *testing.T) {
 	})
 }
 
+func TestIndexSortsBinaryOrders(t *testing.T) {
+	b := newBoard(nil, "")
+	b.index = entity.NewIndex[string](b.kind, "by-length")
+	byLength := b.index.Handle(func(id string, c *card) (string, string, string) {
+		return "g", string(binary.BigEndian.AppendUint16(nil, uint16(len(c.Label)))), id
+	})
+	entitytest.Run(t, append(b.handlers, byLength), func(k *entitytest.Kit) {
+		b.user = &user{k, k}
+		for i, length := range []int{1, 127, 128, 255, 256} {
+			b.set(fmt.Sprint(9-i), card{Label: strings.Repeat("x", length)})
+		}
+		b.wantList("g", "9 8 7 6 5")
+	})
+}
+
+func TestIndexBackfillRestoresADeletedGroup(t *testing.T) {
+	onShard(t, func(s *shard) {
+		b := deployBoard(s, "all")
+		b.set("a", card{Group: "g"})
+		b.wantList("g", "a")
+		deployBoard(s, "")
+		group := shardstate.Key{Kind: "typed:pando.index.card.all", ID: "g"}
+		outcome := typed.CallerOf(s.System()).Repair(s.soon(), group, typed.Repair{Delete: true})
+		equal(s, "repair: "+outcome.Text, outcome.Status, durablepb.Outcome_OK)
+		deployBoard(s, "all").wantList("g", "a")
+	})
+}
+
 func TestIndexSendsOnlyValidChanges(t *testing.T) {
 	onShard(t, func(s *shard) {
 		b := deployBoard(s, "all")
@@ -207,8 +236,7 @@ func TestIndexOfGuardedKindNeedsItsOwnGuard(t *testing.T) {
 	onShard(t, func(s *shard) {
 		b := newBoard(&s.user, "all")
 		guarded := append(b.handlers, b.kind.Allow(func(*entity.View[card]) error { return nil }, b.write))
-		s.restart(0, guarded...)
-		b.wantRefusal(permanent, "Allow")
+		s.wantPart("error", fmt.Sprint(entity.Host(new(backend), guarded...).Install(nil)), "index all: the kind has guards")
 		s.restart(0, append([]entity.Handler{b.index.Allow(func(v *entity.View[none]) error { return map[string]error{"g": errFunds}[v.ID] })}, guarded...)...)
 		b.wantRefusal(rejected, "")
 		seen := background(func() error {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"google.golang.org/protobuf/proto"
 
@@ -90,6 +91,9 @@ func reindex(t *Turn) *durablepb.Outcome {
 		i, wanted = len(wanted), append(wanted, unlisted(index))
 	}
 	syncEntries(t, wanted)
+	if !slices.ContainsFunc(t.sends, func(s *durablepb.Send) bool { return s.Kind == index }) {
+		sendEntry(t, nil, wanted[i]) // an operator may have deleted the group while the index was undeclared
+	}
 	return OK([]byte(wanted[i].Group))
 }
 
@@ -145,14 +149,14 @@ func (x *Index) entryFor(t *Turn, state []byte) indexEntry {
 }
 
 // entryKey returns text that sorts by order, and then by id. A space separates them, so the order's bytes
-// up to '!' are escaped.
+// up to '!' are escaped. Each byte becomes one character, because an order need not be UTF-8.
 func entryKey(order, id string) (key []byte) {
 	const maxOrderBytes = 250
-	for _, b := range []byte(strings.ToValidUTF8(order[:min(len(order), maxOrderBytes)], "~")) {
+	for _, b := range []byte(order[:min(len(order), maxOrderBytes)]) {
 		if b <= '!' {
 			key, b = append(key, '!'), b+'0'
 		}
-		key = append(key, b)
+		key = utf8.AppendRune(key, rune(b))
 	}
 	return append(append(key, ' '), id...)
 }
