@@ -38,17 +38,17 @@ func (v *View[S]) turnOf(*S) *typed.Turn    { return v.reading().turn }
 // Span selects a page of a [Map] or an [Index]. Every Span is valid, so it may come from an untrusted caller.
 type Span[K MapKey] struct {
 	// After is the last key of the previous page, which need not exist any more. Nil: the first page.
-	After *K
+	After *K `json:"after"`
 	// Limit is the highest number of items, from 1 to 1,000. Any other value means 1,000.
-	Limit int
+	Limit int `json:"limit"`
 	// Reverse lists the items from the highest key to the lowest.
-	Reverse bool
+	Reverse bool `json:"reverse"`
 }
 
 // Item is a key with its value.
 type Item[K MapKey, V any] struct {
-	Key   K
-	Value V
+	Key   K `json:"key"`
+	Value V `json:"value"`
 }
 
 // NewMap declares a map of a kind. Give the types of the keys and the values; S is inferred. The name is

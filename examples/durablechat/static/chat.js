@@ -37,7 +37,7 @@ function renderRoom({ Name, Lines }) {
 }
 
 function showRooms(items) {
-  const rooms = items.map((item) => item.Value);
+  const rooms = items.map((item) => item.value);
   if (!rooms.some((r) => r.Name === room)) rooms.push({ Name: room, Lines: "" });
   rooms.sort((a, b) => a.Name.localeCompare(b.Name)); // so that links do not move under the pointer
   const focused = document.activeElement.href;
@@ -61,7 +61,7 @@ async function showEarlier() {
   const first = firstNumber();
   const items = await request(`${roomURL}/lines?reverse=true&after=${first}&limit=100`);
   if (first !== firstNumber()) return; // after a second click or a gap
-  changeLines((lines) => lines.prepend(...items.reverse().map((item) => renderLine(item.Value))));
+  changeLines((lines) => lines.prepend(...items.reverse().map((item) => renderLine(item.value))));
 }
 
 function showUnsent(write) {
