@@ -70,18 +70,22 @@ func (e eventsRoute[S]) bind(h *handler, p pattern) (endpoint, error) {
 }
 
 func (e eventsRoute[S]) follow(ctx context.Context, via entity.Caller, id string, after entity.Cursor, out *stream) error {
+	var gap bool
 	// An answer without events yields nothing, but shows that the guards have admitted the user.
 	ctx = typed.WithObserver(ctx, func(_ typed.Request, o *durablepb.Outcome) {
-		if o.Status == durablepb.Outcome_OK {
-			out.open()
+		if o.Status != durablepb.Outcome_OK {
+			return
+		}
+		if out.open(); gap {
+			out.send("event: gap\nid:\ndata: {}\n\n") // the empty ID makes the client forget its cursor
+			gap = false
 		}
 	})
-	for ; ; after = "" {
+	for ; ; after, gap = "", true {
 		err := e.followUntilGap(ctx, via, id, after, out)
 		if malformed := after != "" && errors.Is(err, entity.ErrBadCall); !malformed && !errors.Is(err, entity.ErrGap) {
 			return err
 		}
-		out.send("event: gap\nid:\ndata: {}\n\n") // the empty ID makes the client forget its cursor
 	}
 }
 

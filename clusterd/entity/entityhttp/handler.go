@@ -100,9 +100,10 @@ func (h *handler) serveStream(w http.ResponseWriter, r *http.Request, s signatur
 	lifetime, cancel := context.WithTimeout(r.Context(), maxStreamTime-rand.N(maxStreamTime/10)) // spreads reconnections
 	defer cancel()
 	defer context.AfterFunc(h.streams.untilShutdown(r), cancel)()
+	r = r.WithContext(lifetime)
 	out := newStream(w, r, cancel)
 	defer out.close()
-	ctx, id, err := h.accept(w, r.WithContext(lifetime), s, req)
+	ctx, id, err := h.accept(w, r, s, req)
 	if err == nil {
 		err = h.streams.admit(entity.IdentityOf(ctx).Subject, func() error {
 			out.keepAlive()

@@ -22,7 +22,8 @@ const (
 // stream writes server-sent events to one client. It is safe for concurrent use.
 type stream struct {
 	headersOnly bool
-	cancel      context.CancelFunc // stops the producer of the events
+	lifetime    context.Context
+	cancel      context.CancelFunc // ends the lifetime, which stops the producer of the events
 
 	// lock is held during writes. Unlike a mutex, a channel lets virtual time pass meanwhile.
 	lock          chan struct{}
@@ -33,7 +34,7 @@ type stream struct {
 }
 
 func newStream(w http.ResponseWriter, r *http.Request, cancel context.CancelFunc) *stream {
-	return &stream{headersOnly: r.Method == http.MethodHead, cancel: cancel, lock: make(chan struct{}, 1), w: w, control: http.NewResponseController(w)}
+	return &stream{headersOnly: r.Method == http.MethodHead, lifetime: r.Context(), cancel: cancel, lock: make(chan struct{}, 1), w: w, control: http.NewResponseController(w)}
 }
 
 func (s *stream) acquire() (release func()) {
@@ -100,6 +101,9 @@ func (s *stream) flush(text []byte) error {
 	for part := range slices.Chunk(text, stallBytes) {
 		s.setDeadline(time.Now().Add(stallTimeout))
 		if _, err := s.w.Write(part); err != nil {
+			return err
+		}
+		if err := s.lifetime.Err(); err != nil { // the client discards an incomplete message
 			return err
 		}
 	}

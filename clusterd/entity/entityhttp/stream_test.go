@@ -136,6 +136,7 @@ func TestDenialEndsAStream(t *testing.T) {
 		s.post("two")
 		r.want("event: problem\nretry: 5000\n"+`data: {"title":"Forbidden"`, cleanEnd)
 		s.want(403, "banned", "GET "+path, "", acceptStream, "User: bob")
+		s.want(403, "banned", "GET "+path, "", acceptStream, "User: bob", "Last-Event-ID: malformed")
 		s.want(401, "unauthenticated", "GET "+path, "", acceptStream, "User: nobody")
 		s.want(400, "is unknown", "GET "+path+"?x=1", "", acceptStream)
 	})
@@ -191,6 +192,22 @@ func TestSlowClientIsKept(t *testing.T) {
 			check(s, err)
 		}
 		r.want("last")
+	})
+}
+
+func TestSlowClientDoesNotDelayShutdown(t *testing.T) {
+	run(t, entityhttp.Config{}, func(s site) {
+		s.post(strings.Repeat("x", 200<<10))
+		r, done := s.open("/boards/b/events"), make(chan struct{})
+		go func() {
+			defer close(done)
+			for err := error(nil); err == nil; time.Sleep(2 * time.Second) {
+				_, err = io.CopyN(io.Discard, r.body, 10<<10)
+			}
+		}()
+		s.Advance(time.Second)
+		wantDuration(s, 0, 10*time.Second, func() { check(s, r.server.Shutdown(s.Context())) })
+		<-done
 	})
 }
 
