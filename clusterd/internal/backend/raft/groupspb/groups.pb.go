@@ -40,6 +40,7 @@ type Packet struct {
 	Express          bool                   `protobuf:"varint,13,opt,name=express,proto3" json:"express,omitempty"`                                          // it may overtake others, and has only from, to and one Beat, one Echo or votes
 	MemoryFull       bool                   `protobuf:"varint,14,opt,name=memory_full,json=memoryFull,proto3" json:"memory_full,omitempty"`                  // the sender has reached its memory limit
 	Reluctant        bool                   `protobuf:"varint,15,opt,name=reluctant,proto3" json:"reluctant,omitempty"`                                      // standby is set only for earlier releases: the sender is a primary of last resort
+	Spare            uint64                 `protobuf:"varint,60,opt,name=spare,proto3" json:"spare,omitempty"`                                              // the bytes that the sender's disk has for catching up; 0 if unknown
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -177,6 +178,13 @@ func (x *Packet) GetReluctant() bool {
 		return x.Reluctant
 	}
 	return false
+}
+
+func (x *Packet) GetSpare() uint64 {
+	if x != nil {
+		return x.Spare
+	}
+	return 0
 }
 
 // Beat is the heartbeat of every group that the sender leads and in which the
@@ -1218,7 +1226,7 @@ var File_pando_groups_groups_proto protoreflect.FileDescriptor
 
 const file_pando_groups_groups_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xe1\x03\n" +
+	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xf7\x03\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12)\n" +
@@ -1239,7 +1247,8 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\aexpress\x18\r \x01(\bR\aexpress\x12\x1f\n" +
 	"\vmemory_full\x18\x0e \x01(\bR\n" +
 	"memoryFull\x12\x1c\n" +
-	"\treluctant\x18\x0f \x01(\bR\treluctant\"\xa4\x01\n" +
+	"\treluctant\x18\x0f \x01(\bR\treluctant\x12\x14\n" +
+	"\x05spare\x18< \x01(\x04R\x05spare\"\xa4\x01\n" +
 	"\x04Beat\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x16\n" +

@@ -24,6 +24,7 @@ import (
 type diskSpace struct {
 	disk       diskState
 	pressure   uint8     // see Room.Pressure
+	spare      uint64    // the bytes that catching up may use, as of the last Receive; 0 if unknown
 	unwritten  int64     // received bytes in the batches under way
 	nextShrink int       // the shard whose turn it is to ask for a smaller snapshot
 	lastPartAt time.Time // when a part of any snapshot was last stored
@@ -73,12 +74,13 @@ func (m *Machine) HasReserve(shard uint32) bool { return m.diskQuorum(shard, dis
 // all reads after it would wait until there is room.
 func (m *Machine) Writable(shard uint32) bool { return m.diskQuorum(shard, diskUnwritable) }
 
-// AllHaveRoom reports whether no responsive member of a shard has a full disk. It is valid only at
-// the primary.
+// AllHaveRoom reports whether no responsive member of a shard has a full disk, and the followers have
+// space for twice its state. It is valid only at the primary.
 func (m *Machine) AllHaveRoom(shard uint32) bool {
 	g, err := m.group(shard)
 	return err == nil && !slices.ContainsFunc(g.members, func(mem member) bool {
-		return mem.disk(m) != diskOK && (mem.peer == nil || m.now.Sub(mem.peer.heardAt) < m.cfg.Timing.Lease)
+		short := mem.disk(m) != diskOK || mem.lacksSpace(2*g.rowBytes())
+		return short && (mem.peer == nil || m.now.Sub(mem.peer.heardAt) < m.cfg.Timing.Lease)
 	})
 }
 
@@ -104,6 +106,7 @@ func (g *group) healthyVoters(bad diskState, activeAt time.Time) (majority, prim
 		case mem.learner:
 		case mem.disk(g.m) >= bad, mem.stranded():
 			unhealthy++
+		case bad < diskUnwritable && g.mayNotCatchUp(mem):
 		case bad == diskCritical && mem.doubtful(g.m): // not worth the risk to another's reserve
 		case mem.id == g.m.cfg.Self, g.m.now.Sub(maxTime(mem.lastAckAt, activeAt)) < g.m.cfg.Timing.Lease:
 			healthy++
@@ -111,6 +114,18 @@ func (g *group) healthyVoters(bad diskState, activeAt time.Time) (majority, prim
 		}
 	}
 	return unhealthy == 0 || healthy > len(g.conf.voters)/2, primary
+}
+
+// mayNotCatchUp reports whether a member is behind, and may have no space for an append or a copy of the
+// state. It drops those, so its disk never becomes full. If the group counted on it and paused a full
+// member instead, it could commit nothing, not even deletions.
+func (g *group) mayNotCatchUp(mem *member) bool {
+	return mem.state != tracker.StateReplicate && mem.lacksSpace(g.rowBytes()+uint64(g.m.cfg.Limits.MessageBytes))
+}
+
+// lacksSpace reports whether another node has announced fewer spare bytes.
+func (mem *member) lacksSpace(bytes uint64) bool {
+	return mem.peer != nil && mem.peer.spare != 0 && mem.peer.spare < bytes
 }
 
 // stranded reports whether a member has fallen behind on a critical disk, where it may never catch up.

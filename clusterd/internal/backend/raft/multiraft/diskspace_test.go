@@ -222,3 +222,32 @@ func TestCriticalDiskCatchesUpOnlyIfNeeded(t *testing.T) {
 		tr.drop = cutOff(2)
 	}
 }
+
+// Node 3 is not full, but what it has missed does not fit. So the group cannot do without node 2.
+func TestFullDiskIsNotPausedForMemberThatCannotCatchUp(t *testing.T) {
+	for name, size := range map[string]int{"from the log": 1 << 20, "from a view": 5000} {
+		tr := rowCluster(t, size)
+		tr.drop = cutOff(3)
+		tr.write(1, 0, Quorum, strings.Repeat("x", 10_000))
+		tr.run(5 * time.Second)
+		tr.writeMany(20)
+		tr.drop, tr.node(3).free = nil, 2000
+		tr.step(2, Room{Full: true})
+		tr.run(5 * time.Second)
+		acks := len(tr.node(1).all.Acks)
+		tr.write(1, 0, Quorum, "deletion")
+		if tr.run(time.Second); len(tr.node(1).all.Acks) == acks || tr.node(1).m.HasRoom(0) {
+			t.Errorf("%s: got %d acknowledgements and room %t, want 1 and no room", name, len(tr.node(1).all.Acks)-acks, tr.node(1).m.HasRoom(0))
+		}
+	}
+}
+
+func TestConversionNeedsSpaceOnFollowers(t *testing.T) {
+	tr := rowCluster(t, 1<<20)
+	for _, free := range []int64{1 << 20, 3 << 20} {
+		tr.node(3).free = free
+		if tr.run(time.Second); tr.node(1).m.AllHaveRoom(0) != (free > 2<<20) {
+			t.Errorf("with %d bytes free: got room %t for a state of 1 MiB", free, free <= 2<<20)
+		}
+	}
+}

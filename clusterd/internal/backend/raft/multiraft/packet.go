@@ -19,6 +19,9 @@ func (m *Machine) handlePacket(in Receive) error {
 	if pkt.From != in.From || pkt.To != m.cfg.Self || !validID(in.From) || in.From == m.cfg.Self {
 		return ErrPacket
 	}
+	if m.spare = 0; in.Free > 0 {
+		m.spare = uint64(max(in.Free-in.KeepFree, 1))
+	}
 	if pkt.Express {
 		return m.handleExpress(in, &pkt)
 	}
@@ -38,7 +41,7 @@ func (m *Machine) handlePacket(in Receive) error {
 		if p.disk != disk || p.memoryFull != pkt.MemoryFull {
 			m.markLeasesDirty()
 		}
-		p.disk, p.memoryFull, p.heardAt = disk, pkt.MemoryFull, m.now
+		p.disk, p.spare, p.memoryFull, p.heardAt = disk, pkt.Spare, pkt.MemoryFull, m.now
 	}
 	if pkt.Beat != nil {
 		note(m.handleBeat(in.From, pkt.Beat))

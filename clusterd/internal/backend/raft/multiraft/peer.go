@@ -26,6 +26,7 @@ type peer struct {
 	catchUp    catchUpWindow
 	inUse      bool
 	disk       diskState
+	spare      uint64 // see diskSpace.spare
 	memoryFull bool
 	heardAt    time.Time // when its last packet came, express ones aside
 
@@ -180,7 +181,7 @@ func (m *Machine) flushPeers() {
 func (m *Machine) flushPeer(p *peer) {
 	pkt := &groupspb.Packet{From: m.cfg.Self, To: p.id, Beat: m.buildBeat(p.id, p.heartbeats), Echoes: p.echoes,
 		PlanView: m.plan.newestSeen.view, PlanNumber: m.plan.newestSeen.number,
-		Full: m.disk >= diskFull, Critical: m.disk >= diskCritical, Unwritable: m.disk == diskUnwritable,
+		Full: m.disk >= diskFull, Critical: m.disk >= diskCritical, Unwritable: m.disk == diskUnwritable, Spare: m.spare,
 		SupportsRecovery: true, Standby: m.cfg.Standby || m.isReluctant(), Reluctant: m.isReluctant(), MemoryFull: m.memoryFull}
 	if pkt.Beat != nil && !p.needsEcho && !m.without.quietCommit {
 		pkt.Beat.Stamp = 0
