@@ -1009,7 +1009,8 @@ type Meta struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Resident      *Shard                 `protobuf:"bytes,1,opt,name=resident,proto3" json:"resident,omitempty"` // without what has rows of its own
 	Totals        *Totals                `protobuf:"bytes,2,opt,name=totals,proto3" json:"totals,omitempty"`
-	NextEvent     uint64                 `protobuf:"varint,3,opt,name=next_event,json=nextEvent,proto3" json:"next_event,omitempty"` // above the ordinals of all events of event-sourced entities so far
+	NextEvent     uint64                 `protobuf:"varint,3,opt,name=next_event,json=nextEvent,proto3" json:"next_event,omitempty"`        // above the ordinals of all events of event-sourced entities so far
+	RowCounts     []int64                `protobuf:"varint,4,rep,packed,name=row_counts,json=rowCounts,proto3" json:"row_counts,omitempty"` // of the live rows, by table
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1063,6 +1064,13 @@ func (x *Meta) GetNextEvent() uint64 {
 		return x.NextEvent
 	}
 	return 0
+}
+
+func (x *Meta) GetRowCounts() []int64 {
+	if x != nil {
+		return x.RowCounts
+	}
+	return nil
 }
 
 type Kind struct {
@@ -2292,12 +2300,14 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"feed_state\x18\b \x01(\v2\x1b.pando.durable.v1.FeedStateR\tfeedState\x12/\n" +
 	"\x04feed\x18\t \x03(\v2\x1b.pando.durable.v1.FeedEntryR\x04feed\x125\n" +
 	"\ahistory\x18\n" +
-	" \x03(\v2\x1b.pando.durable.v1.FeedEntryR\ahistory\"\x8c\x01\n" +
+	" \x03(\v2\x1b.pando.durable.v1.FeedEntryR\ahistory\"\xab\x01\n" +
 	"\x04Meta\x123\n" +
 	"\bresident\x18\x01 \x01(\v2\x17.pando.durable.v1.ShardR\bresident\x120\n" +
 	"\x06totals\x18\x02 \x01(\v2\x18.pando.durable.v1.TotalsR\x06totals\x12\x1d\n" +
 	"\n" +
-	"next_event\x18\x03 \x01(\x04R\tnextEvent\"P\n" +
+	"next_event\x18\x03 \x01(\x04R\tnextEvent\x12\x1d\n" +
+	"\n" +
+	"row_counts\x18\x04 \x03(\x03R\trowCounts\"P\n" +
 	"\x04Kind\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x124\n" +
 	"\bentities\x18\x02 \x03(\v2\x18.pando.durable.v1.EntityR\bentities\"\x9b\x02\n" +

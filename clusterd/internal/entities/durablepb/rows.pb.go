@@ -624,6 +624,7 @@ type Segment struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	End           uint64                 `protobuf:"varint,1,opt,name=end,proto3" json:"end,omitempty"`
 	Bytes         int64                  `protobuf:"varint,2,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	MinEntries    int64                  `protobuf:"varint,3,opt,name=min_entries,json=minEntries,proto3" json:"min_entries,omitempty"` // of a feed; exact unless the segment is partly trimmed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -668,6 +669,13 @@ func (x *Segment) GetEnd() uint64 {
 func (x *Segment) GetBytes() int64 {
 	if x != nil {
 		return x.Bytes
+	}
+	return 0
+}
+
+func (x *Segment) GetMinEntries() int64 {
+	if x != nil {
+		return x.MinEntries
 	}
 	return 0
 }
@@ -726,10 +734,12 @@ const file_pando_durable_rows_proto_rawDesc = "" +
 	"\x05event\x18\x03 \x01(\tR\x05event\x12\x10\n" +
 	"\x03map\x18\x04 \x01(\tR\x03map\x12\x18\n" +
 	"\aversion\x18\x05 \x01(\x03R\aversion\x12\x14\n" +
-	"\x05value\x18\x06 \x01(\x04R\x05value\"1\n" +
+	"\x05value\x18\x06 \x01(\x04R\x05value\"R\n" +
 	"\aSegment\x12\x10\n" +
 	"\x03end\x18\x01 \x01(\x04R\x03end\x12\x14\n" +
-	"\x05bytes\x18\x02 \x01(\x03R\x05bytesB@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
+	"\x05bytes\x18\x02 \x01(\x03R\x05bytes\x12\x1f\n" +
+	"\vmin_entries\x18\x03 \x01(\x03R\n" +
+	"minEntriesB@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
 
 var (
 	file_pando_durable_rows_proto_rawDescOnce sync.Once

@@ -32,7 +32,7 @@ func (f *feedTotals) add(e *durablepb.FeedEntry, j Journal) {
 		f.newest[Name{Kind: e.Kind, Event: e.Name}] = e.Number
 	}
 	size := int64(EntrySize(e))
-	f.segments, f.bytes = append(f.segments, &durablepb.Segment{End: e.Number, Bytes: size}), f.bytes+size
+	f.segments, f.bytes = append(f.segments, &durablepb.Segment{End: e.Number, Bytes: size, MinEntries: 1}), f.bytes+size
 	if len(f.segments) > maxFeedSegments {
 		f.mergeSmallestPair()
 	}
@@ -45,7 +45,8 @@ func (f *feedTotals) mergeSmallestPair() {
 			at, smallest = i, size
 		}
 	}
-	f.segments = slices.Replace(f.segments, at, at+2, &durablepb.Segment{End: f.segments[at+1].End, Bytes: smallest})
+	a, b := f.segments[at], f.segments[at+1]
+	f.segments = slices.Replace(f.segments, at, at+2, &durablepb.Segment{End: b.End, Bytes: smallest, MinEntries: a.MinEntries + b.MinEntries})
 }
 
 // trim removes the entries with after < number ≤ upTo.
@@ -55,7 +56,11 @@ func (f *feedTotals) trim(after, upTo uint64, j Journal) {
 	}
 	j.TrimFeed(after, upTo)
 	for len(f.segments) > 0 && f.segments[0].End <= upTo {
-		f.segments, f.bytes = f.segments[1:], f.bytes-f.segments[0].Bytes
+		after, f.segments, f.bytes = f.segments[0].End, f.segments[1:], f.bytes-f.segments[0].Bytes
+	}
+	if len(f.segments) > 0 { // numbers have gaps, so it may have lost fewer entries
+		s := f.segments[0]
+		f.segments[0] = &durablepb.Segment{End: s.End, Bytes: s.Bytes, MinEntries: max(s.MinEntries-int64(upTo-after), 1)}
 	}
 	maps.DeleteFunc(f.newest, func(_ Name, number uint64) bool { return number <= upTo })
 }

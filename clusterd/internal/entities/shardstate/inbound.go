@@ -20,8 +20,11 @@ func (st *State) inboundFrom(shard uint32) *inbound {
 }
 
 func (in *inbound) raiseLast(k Key, number uint64) {
-	if in.last[k] = max(in.last[k], number); in.journal != nil {
-		in.journal.Received(in.shard, k, in.last[k])
+	if number <= in.last[k] {
+		return
+	}
+	if in.last[k] = number; in.journal != nil {
+		in.journal.Received(in.shard, k, number)
 	}
 }
 

@@ -64,6 +64,28 @@ func (st *State) Meta() *durablepb.Meta {
 	return meta
 }
 
+// RowCounts has the numbers of rows that a [Journal] cannot derive from the changes that it receives.
+type RowCounts struct {
+	Sessions, Keys, Sends, Received int // resident rows
+	MinFeed                         int // a lower bound of the feed's entries
+}
+
+// RowCounts describes a state in rows.
+func (st *State) RowCounts() RowCounts {
+	st.mu.RLock()
+	defer st.mu.RUnlock()
+	c := RowCounts{Sessions: len(st.ledger.sessions), Keys: len(st.ledger.keys), Sends: st.out.count}
+	for _, in := range st.in { // order: a sum
+		if c.Received += len(in.last); in.low > 0 {
+			c.Received++
+		}
+	}
+	for _, s := range st.rows.feed.segments {
+		c.MinFeed += int(s.MinEntries)
+	}
+	return c
+}
+
 // Contents tells a reader which rows to look for.
 type Contents struct {
 	Directories, Timers, Histories bool    // some typed entity has one
