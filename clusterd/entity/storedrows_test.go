@@ -66,6 +66,33 @@ func TestDamagedRowOfOnlyReplicaFailsOnlyItsEntity(t *testing.T) {
 	})
 }
 
+func TestScrubberFindsLostRow(t *testing.T) {
+	newDiskCluster(1).run(t, func(c *diskCluster) {
+		c.writeBulk(2)
+		c.must(c.disks[0].Apply([]store.Op{store.Delete(c.disks[0].pairs(coldTag)[0].Key)}, true))
+		advance(time.Minute + time.Second)
+		equal(c, "the loss is reported", strings.Contains(c.finding(1, health.StoreDamaged), "a row is missing"), true)
+	})
+}
+
+func TestHangingReadIsServedByAnotherReplica(t *testing.T) {
+	newDiskCluster(3).run(t, func(c *diskCluster) {
+		c.lead(1)
+		c.writeBulk(2)
+		c.lead(3)
+		repaired := make(chan struct{})
+		defer close(repaired)
+		c.disks[2].onRead.Store(new(func(key, _ []byte) error {
+			if key[0] == coldTag {
+				<-repaired
+			}
+			return nil
+		}))
+		c.must(errOf(get.Call(c.within(20*time.Second), c, "bulk0", none{})))
+		equal(c, "the fault is reported", c.status(3).StoreFault != nil, true)
+	})
+}
+
 func TestReadErrorIsReportedUntilItHasPassed(t *testing.T) {
 	newDiskCluster(1).run(t, func(c *diskCluster) {
 		c.writeBulk(1)

@@ -144,7 +144,7 @@ func TestRandomFullDisks(t *testing.T) {
 				time.Sleep(5 * time.Second)
 				book := &notebook{k: k, acked: make([]*string, 400+rng.IntN(600))}
 				for round := range uint64(5) {
-					if round == (seed/2+1)%7 && shards >= 16 { // the rows of a larger shard may not fit into the reserve
+					if round == (seed/2+1)%7 {
 						finalize(k)
 					}
 					victim := rng.IntN(2 * nodes)

@@ -35,6 +35,7 @@ func (dr *Driver) completeCheckpoint(now time.Time, c checkpoint) {
 	c.Done()
 	dr.measureOverlay(now, c.shard)
 	if dr.converter.End(c.shard) {
+		dr.reportSize(now, c.shard)
 		dr.nextPeriodic = now // it is the next shard's turn
 	}
 }
@@ -51,9 +52,37 @@ func (dr *Driver) openView(shard uint32) *rows.View {
 	if s == nil {
 		return nil
 	}
-	view := s.View()
-	dr.updateHold(time.Now(), shard)
+	view, now := s.View(), time.Now()
+	dr.views.add(now, view)
+	dr.updateHold(now, shard)
 	return view
+}
+
+// scrubRequest asks the loop for a view, because the machine must know if that prevents checkpoints.
+type scrubRequest struct {
+	shard uint32
+	view  chan<- *rows.View
+}
+
+// viewForScrub returns a view or nil. It must not be called on the loop.
+func (dr *Driver) viewForScrub(shard uint32) *rows.View {
+	reply := make(chan *rows.View)
+	dr.put(scrubRequest{shard, reply})
+	select {
+	case view := <-reply:
+		return view
+	case <-dr.ended:
+		return nil
+	}
+}
+
+// handleScrubRequest skips a replica that is being converted, replaced or read through a pinned view.
+func (dr *Driver) handleScrubRequest(in scrubRequest) {
+	var view *rows.View
+	if s := dr.rowsOf(in.shard); s != nil && s.CanCheckpoint() {
+		view = dr.openView(in.shard)
+	}
+	in.view <- view
 }
 
 // updateHold tells the machine whether a replica in rows can write checkpoints.
@@ -73,9 +102,12 @@ func (dr *Driver) setHold(now time.Time, shard uint32, held bool) {
 	dr.measureOverlay(now, shard)
 }
 
-// evictViews ends the views that postpone checkpoints, while the disk still has space for those. The logs
-// of their shards are not truncated, so even overwrites would fill it.
+// evictViews ends the views that postpone checkpoints, at the bound of their overlays or while the disk still
+// has space for those. The logs of their shards are not truncated, so even overwrites would fill it.
 func (dr *Driver) evictViews() {
+	if dr.overlays.heldFull() {
+		dr.views.evict(errViewFillsMemory)
+	}
 	var logged int64
 	for shard := range dr.overlays.held { // order: a sum
 		if !dr.converter.Active(shard) {
@@ -83,22 +115,19 @@ func (dr *Driver) evictViews() {
 		}
 	}
 	disk := dr.diskStats.Load()
-	if disk == nil || disk.reserve == 0 || logged <= max(disk.space.Free-disk.reserve, disk.reserve/4) {
-		return
-	}
-	for shard := range dr.overlays.held { // order: the shards are independent
-		if s := dr.rowsOf(shard); s != nil {
-			s.EvictViews()
-		}
+	if disk != nil && disk.reserve > 0 && logged > max(disk.space.Free-disk.reserve, disk.reserve/4) {
+		dr.views.evict(errViewFillsDisk)
 	}
 }
 
 // reclaimInterval is how long deleted rows wait for a checkpoint at most, unless space is short.
 const reclaimInterval = 10 * time.Second
 
-// maintainRows resumes checkpoints after views have closed, and reclaims the space of deleted rows. It runs
-// periodically.
+// maintainRows enforces the limits of reads and views, resumes checkpoints after views have ended, and reclaims
+// the space of deleted rows. It runs periodically.
 func (dr *Driver) maintainRows(now time.Time) {
+	dr.access.reportHangs(now)
+	dr.views.expire(now)
 	dr.evictViews()
 	reclaim := dr.health.local.fullness != hasSpace || !now.Before(dr.nextReclaim)
 	if reclaim {
@@ -111,6 +140,7 @@ func (dr *Driver) maintainRows(now time.Time) {
 		}
 		if dr.overlays.held[shard] {
 			dr.updateHold(now, shard)
+			dr.measureOverlay(now, shard) // a conversion empties it before each attempt
 		}
 		if reclaim && s.FreedBytes() > 0 {
 			dr.input(now, multiraft.Checkpoint{Shard: shard})

@@ -24,6 +24,9 @@ type diskHealth struct {
 // publishDiskStats is called by the disk's goroutine.
 func (dr *Driver) publishDiskStats(in storewriter.Stats) {
 	g := dr.meter.read(in, dr.snapshots.Borrowed())
+	if dr.converter.Growth() >= maxHeldBytes { // the disk cannot take those rows, so they must stop growing
+		g.fullness = full
+	}
 	if was := dr.diskStats.Swap(&g); was == nil || !was.sameCondition(g) {
 		dr.put(g)
 	}

@@ -123,6 +123,7 @@ type Driver struct {
 	snapshots  legacy.Snapshots
 	converter  *legacy.Converter
 	overlays   overlays
+	views      openViews
 	sender     rowSender
 	receiver   rowReceiver
 	membership membership
@@ -211,7 +212,7 @@ func New(cfg Config) (*Driver, error) {
 		runs:       runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
 		damage:     readFaults{log: cfg.Log, damage: damage.Watch(cfg.System, cfg.Store)},
 		garbage:    make(chan struct{}, 1),
-		overlays:   overlays{bytes: make([]int, n), held: map[uint32]bool{}, logged: make([]int64, n)},
+		overlays:   overlays{bytes: make([]int, n), held: map[uint32]bool{}, heldBytes: make([]int, n), logged: make([]int64, n)},
 		membership: newMembership(),
 		pause:      newPause(cfg.Timing.LeaseFor),
 	}
@@ -249,7 +250,7 @@ func (dr *Driver) start() {
 	if dr.cfg.Host {
 		dr.disk.Start()
 		dr.dropLeftovers()
-		j := janitor{shards: uint32(len(dr.locals)), rowsOf: dr.rowsOf, disk: dr.disk, faults: &dr.damage, garbage: dr.garbage, quit: dr.quit}
+		j := janitor{shards: uint32(len(dr.locals)), rowsOf: dr.rowsOf, viewOf: dr.viewForScrub, disk: dr.disk, faults: &dr.damage, garbage: dr.garbage, quit: dr.quit}
 		dr.background.Go(j.sweep)
 		if !dr.access.volatile {
 			dr.background.Go(j.scrub)
@@ -319,6 +320,8 @@ func (dr *Driver) step(now time.Time, item any) {
 		dr.allowConversion(in.protocol)
 		dr.advanceConversion(now) // first, so that a new store serves no typed call in the legacy format
 		dr.protocol.Store(max(dr.protocol.Load(), in.protocol))
+	case scrubRequest:
+		dr.handleScrubRequest(in)
 	case cutRequest:
 		dr.handleCut(now, in)
 	case transferRequest:

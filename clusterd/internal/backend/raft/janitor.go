@@ -9,10 +9,12 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// The scrubber reads 1 MiB per second, and begins at most one pass per day.
+// The scrubber reads a shard at 32 MiB per second, so that its view is brief. It then rests, for an average
+// of 1 MiB per second. It begins at most one pass per day.
 const (
 	scrubBytes      = 256 << 10
-	scrubPause      = 250 * time.Millisecond
+	scrubPause      = 8 * time.Millisecond   // between two parts
+	scrubRest       = 250 * time.Millisecond // after a shard, for each of its parts
 	firstScrubDelay = time.Minute
 	scrubInterval   = 24 * time.Hour
 )
@@ -26,6 +28,7 @@ const sweepInterval = time.Second
 type janitor struct {
 	shards uint32
 	rowsOf func(shard uint32) *rows.Shard
+	viewOf func(shard uint32) *rows.View
 	disk   *storewriter.Writer
 	faults *readFaults
 	// garbage signals that a shard has garbage.
@@ -82,20 +85,32 @@ func (j janitor) scrub() {
 	for due := time.After(firstScrubDelay); await(j.quit, due); {
 		due = time.After(scrubInterval)
 		for i := range j.shards {
-			j.scrubShard((first + i) % j.shards)
+			parts := j.scrubShard((first + i) % j.shards)
+			if !await(j.quit, time.After(time.Duration(parts)*scrubRest)) {
+				return
+			}
 		}
 	}
 }
 
-func (j janitor) scrubShard(shard uint32) {
-	var after []byte
-	for s := j.rowsOf(shard); s != nil && await(j.quit, time.After(scrubPause)); {
-		var err error
-		if after, err = s.Scrub(after, scrubBytes); err != nil || after == nil {
-			j.faults.Report(shard, err)
-			return
-		}
+// scrubShard reads a view, because only the rows of one moment can be compared with their counts.
+func (j janitor) scrubShard(shard uint32) (parts int) {
+	if j.rowsOf(shard) == nil {
+		return 0
 	}
+	view := j.viewOf(shard)
+	if view == nil {
+		return 0
+	}
+	defer view.Close()
+	var at rows.Position
+	for more := true; more; parts++ {
+		var err error
+		_, at, err = view.Read(at, scrubBytes)
+		j.faults.Report(shard, err)
+		more = err == nil && !at.Done && await(j.quit, time.After(scrubPause))
+	}
+	return parts
 }
 
 // await receives from a channel. It returns false if quit is closed first.

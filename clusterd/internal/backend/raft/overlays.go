@@ -10,24 +10,33 @@ import (
 // their checkpoints are in the same queue.
 const maxOverlayBytes = 64 << 20
 
+// maxHeldBytes bounds the overlays that cannot be checkpointed, over all shards of a node. At the bound, the
+// views that hold them are aborted, and their primaries refuse writes.
+const maxHeldBytes = 256 << 20
+
 var errCheckpointsBehind = errors.New("the disk cannot keep up with the writes")
 
 // overlays accounts for the rows that are applied but not checkpointed yet. The loop owns it.
 type overlays struct {
 	bytes []int // by shard; 0 while it is held
 	total atomic.Int64
-	// held has the shards that cannot write a checkpoint, because of a view or their conversion. They are
-	// exempt from the bound, which would otherwise stop all shards for the length of a backup.
-	held map[uint32]bool
+	// held has the shards that cannot write a checkpoint, because of a view or their conversion. They have
+	// their own bound, because the other would stop all shards for the length of a backup.
+	held      map[uint32]bool
+	heldBytes []int // by shard; 0 unless it is held
+	heldTotal atomic.Int64
 	// logged has, by shard, the bytes of the commands that were applied since its hold began or ended.
 	logged []int64
 }
 
 // set records the size of a shard's overlay, and reports whether it should be checkpointed early.
 func (o *overlays) set(shard uint32, bytes int) (urgent bool) {
+	held := 0
 	if o.held[shard] {
-		bytes = 0
+		held, bytes = bytes, 0
 	}
+	o.heldTotal.Add(int64(held - o.heldBytes[shard]))
+	o.heldBytes[shard] = held
 	total := o.total.Add(int64(bytes - o.bytes[shard]))
 	o.bytes[shard] = bytes
 	// Overlays that are not urgent thus take at most three quarters of the bound.
@@ -36,3 +45,6 @@ func (o *overlays) set(shard uint32, bytes int) (urgent bool) {
 
 // full reports whether the bound is reached. Any goroutine may call it.
 func (o *overlays) full() bool { return o.total.Load() >= maxOverlayBytes }
+
+// heldFull is like full, for the held shards.
+func (o *overlays) heldFull() bool { return o.heldTotal.Load() >= maxHeldBytes }

@@ -18,6 +18,8 @@ import (
 // readFaultDuration is how long a store counts as faulty after a read error that is not damage.
 const readFaultDuration = 2 * time.Minute
 
+var errReadHangs = errors.New("the store does not respond")
+
 // readFaults collects the failed reads of the store. Damage lasts until the node stops, but other errors
 // may pass. It is safe for concurrent use.
 type readFaults struct {
@@ -43,7 +45,14 @@ func (f *readFaults) Report(shard uint32, err error) {
 	}
 	if err = fmt.Errorf("shard %d: %w", shard, err); errors.Is(err, storeformat.ErrDamaged) {
 		f.damage.Report(err)
-	} else if previous := f.latest.Swap(&readFault{err, time.Now()}); !previous.recent() {
+	} else {
+		f.record(err)
+	}
+}
+
+// record notes a fault that may pass.
+func (f *readFaults) record(err error) {
+	if previous := f.latest.Swap(&readFault{err, time.Now()}); !previous.recent() {
 		f.log.Error("the store cannot be read; other nodes take over its shards", "error", err)
 	}
 }

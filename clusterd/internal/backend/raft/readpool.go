@@ -1,6 +1,10 @@
 package raft
 
-import "sync"
+import (
+	"slices"
+	"sync"
+	"time"
+)
 
 // readWorkers is the number of concurrent reads in one pool.
 const readWorkers = 8
@@ -16,6 +20,7 @@ type readPool struct {
 	queue         []func()
 	workers, idle int
 	closed        bool
+	started       [readWorkers]time.Time // of each worker's read; zero while it is idle
 }
 
 func newReadPool() *readPool {
@@ -33,23 +38,25 @@ func (p *readPool) submit(read func()) bool {
 	}
 	p.queue = append(p.queue, read)
 	if len(p.queue) > p.idle && p.workers < readWorkers {
+		worker := p.workers
 		p.workers++
-		p.running.Go(p.work)
+		p.running.Go(func() { p.work(worker) })
 	}
 	p.queued.Signal()
 	return true
 }
 
-func (p *readPool) work() {
-	for read := p.next(); read != nil; read = p.next() {
+func (p *readPool) work(worker int) {
+	for read := p.next(worker); read != nil; read = p.next(worker) {
 		read()
 	}
 }
 
 // next waits for a read. It returns nil once the pool is closed and its queue is empty.
-func (p *readPool) next() (read func()) {
+func (p *readPool) next(worker int) (read func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.started[worker] = time.Time{}
 	for len(p.queue) == 0 {
 		if p.closed {
 			return nil
@@ -59,7 +66,15 @@ func (p *readPool) next() (read func()) {
 		p.idle--
 	}
 	read, p.queue[0], p.queue = p.queue[0], nil, p.queue[1:]
+	p.started[worker] = time.Now()
 	return read
+}
+
+// busySince reports whether a read that began before a time is still running.
+func (p *readPool) busySince(t time.Time) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.ContainsFunc(p.started[:], func(at time.Time) bool { return !at.IsZero() && at.Before(t) })
 }
 
 // close refuses new reads, and waits for the queued ones.

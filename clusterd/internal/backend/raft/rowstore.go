@@ -2,11 +2,13 @@ package raft
 
 import (
 	"context"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
 )
 
 // rowStore gives the runtime access to the rows of one replica. It runs the reads in the node's pools and
@@ -31,6 +33,14 @@ type rowAccess struct {
 	volatile      bool
 }
 
+// reportHangs treats a read that does not return like one that has failed. It runs periodically.
+func (a *rowAccess) reportHangs(now time.Time) {
+	const scanTimeout = time.Minute // a scan may cross many deleted rows
+	if a.points.busySince(now.Add(-storewriter.HangTimeout)) || a.scans.busySince(now.Add(-scanTimeout)) {
+		a.faults.record(errReadHangs)
+	}
+}
+
 // Traits implements [entities.Store].
 func (s rowStore) Traits() entities.Traits {
 	return entities.Traits{Maps: true, Capped: s.volatile, Keys: s.rows.Keys}
@@ -38,7 +48,7 @@ func (s rowStore) Traits() entities.Traits {
 
 // CheckWrite implements [entities.Store].
 func (s rowStore) CheckWrite(shardstate.Key) error {
-	if s.overlays.full() {
+	if s.overlays.full() || s.overlays.heldFull() && !s.rows.CanCheckpoint() {
 		return errCheckpointsBehind
 	}
 	return nil

@@ -144,3 +144,23 @@ func TestReplicaThatIsBeingReplacedIsNotConverted(t *testing.T) {
 		t.Error("the old replica is being converted")
 	}
 }
+
+func TestHangingReadIsFault(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dr, disk := newRowDriver(t, new(store.Memory)), make(chan struct{})
+		defer dr.access.points.close()
+		check := func(after time.Duration, want bool) {
+			t.Helper()
+			time.Sleep(after)
+			if dr.maintainRows(time.Now()); dr.damage.faulty() != want {
+				t.Errorf("after another %v: got %v, want faulty %t", after, dr.Status().StoreFault, want)
+			}
+		}
+		dr.access.points.submit(func() { <-disk })
+		check(9*time.Second, false)
+		check(2*time.Second, true)
+		check(time.Hour, true)
+		close(disk)
+		check(readFaultDuration, false)
+	})
+}

@@ -3,6 +3,7 @@ package legacy
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
@@ -49,6 +50,7 @@ type Converter struct {
 	// turn holds a token while a shard that needs several batches is written.
 	turn    chan struct{}
 	staging sync.WaitGroup
+	growth  atomic.Int64
 }
 
 type conversion struct {
@@ -89,16 +91,25 @@ func (c *Converter) Convert(cfg rows.Config, state *shardstate.State) {
 	c.staging.Go(func() {
 		replica, frozen := rows.Convert(cfg, state)
 		c.host.RowsBuilt(Built{cfg.Shard, state, replica})
+		var growth int64
+		defer func() { c.growth.Add(-growth) }()
 		for !c.tryStage(ctx, cfg, frozen, bytes) {
 			select {
 			case <-time.After(spaceRetryPause):
 			case <-ctx.Done():
 				return
 			}
+			more := int64(frozen.Restart())
+			c.growth.Add(more)
+			growth, bytes = growth+more, replica.Bytes()
 		}
 		c.host.RowsStaged(Staged{cfg.Shard, replica, frozen})
 	})
 }
+
+// Growth returns by how many bytes of memory the shards have grown that wait for disk space. Any goroutine
+// may call it.
+func (c *Converter) Growth() int64 { return c.growth.Load() }
 
 // End ends a shard's conversion, complete or not, and reports whether it was active.
 func (c *Converter) End(shard uint32) bool {
@@ -140,7 +151,6 @@ func (c *Converter) tryStage(ctx context.Context, cfg rows.Config, frozen *rows.
 		if ops, more = frozen.Next(stagingBatchBytes); !c.write(ctx, ops) || !c.host.Disk().hasFree(disk.margin()) {
 			drop := rows.DropGeneration(cfg.Shard, cfg.Generation)
 			c.host.Write(storewriter.Job{Ops: drop, Frees: drop})
-			frozen.Rewind()
 			return false
 		}
 	}

@@ -1,18 +1,15 @@
 package rows
 
 import (
-	"sync/atomic"
-
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// Conversion writes the rows of a full state to a generation.
+// Conversion writes the rows of a full state to a generation. One goroutine at a time may use it.
 type Conversion struct {
 	shard *Shard
-	rows  *rowTree
-	total int
-	done  atomic.Int64
+	all   *layer // lies below the shard's overlay
+	done  int    // how many rows Next has returned
 }
 
 // Convert returns a shard with the contents of a full state, whose encoded states it shares. The shard is
@@ -24,33 +21,48 @@ func Convert(cfg Config, full *shardstate.State) (*Shard, *Conversion) {
 		return s, nil
 	}
 	s.overlay.put(metaTable, s.meta())
-	rows := s.overlay.active.rows
-	s.overlay.active, s.base, s.onStore = newLayer(), stacked{rows, noRows{}}, false
-	return s, &Conversion{shard: s, rows: rows, total: rows.Len()}
+	c := &Conversion{shard: s, all: s.overlay.active}
+	s.overlay.active, s.base, s.onStore = newLayer(), stacked{c.all.rows.Copy(), noRows{}}, false
+	return s, c
 }
 
-// Next returns the operations for about maxBytes of rows. Together they store the shard as it was when it
-// was converted. One goroutine at a time may call Next, Rewind and Finish.
+// Next returns the operations for about maxBytes of rows. Together they store the shard as it was at
+// [Convert] or the last Restart.
 func (c *Conversion) Next(maxBytes int) (ops []store.Op, more bool) {
-	done := int(c.done.Load())
-	for ; done < c.total && (maxBytes > 0 || ops == nil); done++ {
-		k, value, _ := c.rows.GetAt(done)
+	for ; c.done < c.all.rows.Len() && (maxBytes > 0 || ops == nil); c.done++ {
+		k, value, _ := c.all.rows.GetAt(c.done)
 		ops, maxBytes = append(ops, c.shard.stored.write(k, value)), maxBytes-prefixSize-len(k)-len(value)
 	}
-	c.done.Store(int64(done))
-	return ops, done < c.total
+	return ops, c.done < c.all.rows.Len()
 }
 
-// Rewind makes Next start again with the first row.
-func (c *Conversion) Rewind() { c.done.Store(0) }
-
-// Progress returns how many rows Next has returned, and how many there are. Any goroutine may call it.
-func (c *Conversion) Progress() (done, total int) { return int(c.done.Load()), c.total }
+// Restart merges the overlay into the converted rows, and makes Next begin again. So deletions can make a
+// shard fit on the disk. The caller must delete the rows that it has written. Restart returns by how many
+// bytes the memory of the converted rows has grown.
+func (c *Conversion) Restart() (growth int) {
+	s, before := c.shard, c.all.bytes
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.overlay.put(metaTable, s.meta())
+	s.overlay.active.rows.Scan(func(k key, value []byte) bool {
+		switch {
+		case value == nil:
+			c.all.forget(k)
+		case k.table() == garbageTable:
+			c.all.forgetSpan(garbageSpan(k, value))
+		default:
+			c.all.set(k, value)
+		}
+		return true
+	})
+	s.overlay.active, s.base, c.done = newLayer(), stacked{c.all.rows.Copy(), noRows{}}, 0
+	return c.all.bytes - before
+}
 
 // Finish reports that all operations are written. The shard then reads from the store, and can checkpoint.
 func (c *Conversion) Finish() {
 	s := c.shard
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.base, s.onStore, c.rows = s.stored, true, nil
+	s.base, s.onStore, c.all = s.stored, true, nil
 }

@@ -23,7 +23,10 @@
 //     Sweep can delete them at any time after the checkpoint. Spans do not overlap.
 //   - A [View] holds the rows of one moment, without the garbage.
 //   - A wrong checksum is an error that matches [storeformat.ErrDamaged]. So is a missing meta row, chunk,
-//     typed timer or event of a history. The store itself must notice the loss of any other whole row.
+//     typed timer or event of a history.
+//   - The meta row counts the live rows of each table, except for typed idempotency keys. [Open] verifies the
+//     counts of the resident tables, and a view those of all. A single read cannot, so it takes a lost row
+//     for an absent one.
 //
 // # Format
 //

@@ -19,6 +19,8 @@ type encoder struct {
 	firstEvent map[shardstate.Key]uint64
 	// nextEvent exceeds all ordinals so far. A record without events continues there, above its garbage.
 	nextEvent uint64
+	// counts is up to date only for the tables that rowCounts.with does not set.
+	counts rowCounts
 }
 
 func (e *encoder) Session(id uint64, r *durablepb.Receipt) { e.receipt(sessionTable.number(id), r) }
@@ -64,6 +66,8 @@ func (e *encoder) Received(shard uint32, receiver shardstate.Key, number uint64)
 func (e *encoder) Record(ch *durablepb.Change, before, after *shardstate.Record) {
 	var absent shardstate.Record
 	before, after = cmp.Or(before, &absent), cmp.Or(after, &absent)
+	e.counts.addRecord(before, -1)
+	e.counts.addRecord(after, 1)
 	entity := shardstate.Key{Kind: ch.Kind, ID: ch.Id}
 	prefix := recordTable.entity(entity)
 	folded := len(after.Events) < len(before.Events)+len(ch.Events)
@@ -155,11 +159,17 @@ func (e *encoder) events(entity shardstate.Key, prefix key, stored int, added []
 func (e *encoder) Entity(ch *durablepb.Change, directory *durablepb.Directory) {
 	entity := shardstate.Key{Kind: ch.Kind, ID: ch.Id}
 	prefix := entityTable.entity(entity)
-	if ch.Delete {
-		e.rows.remove(prefix + statePart)
+	if hadState := ch.Prior.GetHasState(); ch.Delete {
+		if e.rows.remove(prefix + statePart); hadState {
+			e.counts.add(entityTable, -1)
+		}
 	} else if ch.Replace {
-		e.rows.put(prefix+statePart, ch.State)
+		if e.rows.put(prefix+statePart, ch.State); !hadState {
+			e.counts.add(entityTable, 1)
+		}
 	}
+	e.counts.addDirectory(ch.Prior.GetDirectory(), -1)
+	e.counts.addDirectory(directory, 1)
 	switch directory {
 	case ch.Prior.GetDirectory():
 	case nil:
@@ -204,6 +214,8 @@ func (e *encoder) TrimFeed(after, upTo uint64) {
 func (e *encoder) History(ch *durablepb.HistoryChange, added []*durablepb.FeedEntry) {
 	entity := shardstate.Key{Kind: ch.Kind, ID: ch.Id}
 	prefix := historyTable.entity(entity)
+	e.counts.addHistory(ch.Before, -1)
+	e.counts.addHistory(ch.After, 1)
 	if ch.After == nil {
 		e.rows.remove(boundsTable.entity(entity))
 		e.rows.removeNumbered(prefix, ch.Before.GetFirst(), ch.Before.GetNext())

@@ -7,7 +7,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/store"
 )
 
 // ErrClosed means that a shard or a view was closed before a read had ended. It is no sign of damage.
@@ -16,7 +15,6 @@ var ErrClosed = errors.New("the shard's rows were closed")
 var (
 	errMalformed = fmt.Errorf("%w: it is malformed", storeformat.ErrDamaged)
 	errMissing   = fmt.Errorf("%w: a row is missing", storeformat.ErrDamaged)
-	errEvicted   = fmt.Errorf("%w for the writes made during the backup or transfer", store.ErrFull)
 
 	// errStop ends a scan early.
 	errStop = errors.New("stop")

@@ -62,6 +62,7 @@ type replica struct {
 	durable  int      // how many of those commands the store has
 
 	conversion *Conversion
+	restarts   int      // how many more attempts of the conversion fail
 	pending    []func() // the remaining stages of a checkpoint
 	swept      *Batch   // not written yet
 	transfer   *transfer
@@ -75,7 +76,7 @@ type transfer struct {
 }
 
 func newReplica(t testing.TB, seed uint64, oldCommands int, open func() (store.Store, error)) *replica {
-	r := &replica{t: t, w: newWorkload(seed), open: open, at: Config{Shard: 7, Generation: 1, FirstSlot: slot, Slots: 1}}
+	r := &replica{t: t, w: newWorkload(seed), open: open, restarts: oldCommands / 4, at: Config{Shard: 7, Generation: 1, FirstSlot: slot, Slots: 1}}
 	for range oldCommands {
 		r.w.command(r.w.random)
 	}
@@ -121,7 +122,14 @@ func (r *replica) closeShard() {
 
 func (r *replica) crash() { r.stop(); r.start() }
 
-func (r *replica) compare() { compare(r.t, r.Shard, r.w) }
+func (r *replica) compare() {
+	compare(r.t, r.Shard, r.w)
+	end, err := readView(r.Shard)
+	check(r.t, err)
+	if end.counts.set(feedTable, r.state.RowCounts().MinFeed); end.counts != r.counts() { // a surplus would hide a loss
+		r.t.Fatalf("found %v rows, but counted %v", end.counts, r.counts())
+	}
+}
 
 func (r *replica) write(ops []store.Op, sync bool) {
 	if r.at.Store != nil && len(ops) > 0 {
@@ -171,6 +179,11 @@ func (r *replica) step() {
 
 func (r *replica) advanceCheckpoint() {
 	switch {
+	case r.conversion != nil && r.restarts > 0:
+		ops, _ := r.conversion.Next(4 << 10)
+		r.write(append(ops, DropGeneration(r.at.Shard, r.at.Generation)...), false)
+		r.conversion.Restart()
+		r.restarts--
 	case r.conversion != nil:
 		ops, more := r.conversion.Next(4 << 10)
 		if r.write(ops, false); !more {

@@ -15,6 +15,7 @@ type residentDecoder struct {
 	meta       *durablepb.Meta // its Resident grows with each row
 	firstEvent map[shardstate.Key]uint64
 	nextChunk  key // the row that must follow, or ""
+	counts     rowCounts
 }
 
 func (d *residentDecoder) add(k key, value []byte) error {
@@ -24,6 +25,7 @@ func (d *residentDecoder) add(k key, value []byte) error {
 	if d.nextChunk != "" && k != d.nextChunk {
 		return damaged(d.nextChunk, errMissing)
 	}
+	d.counts.add(k.table(), 1)
 	switch out := d.meta.Resident; k.table() {
 	case sessionTable:
 		return appendRow(&out.Ledger.Sessions, k, value)
@@ -43,7 +45,7 @@ func (d *residentDecoder) finish() (*durablepb.Meta, error) {
 	if d.meta == nil || d.nextChunk != "" {
 		return nil, damaged(cmp.Or(d.nextChunk, metaTable), errMissing)
 	}
-	return d.meta, nil
+	return d.meta, d.counts.verify(storedCounts(d.meta), endOfResident)
 }
 
 func (d *residentDecoder) addMeta(k key, value []byte) error {

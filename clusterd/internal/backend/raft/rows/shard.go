@@ -30,7 +30,7 @@ func (c Config) stored() storedRows {
 }
 
 // Shard is one replica's state. Any goroutine may call its methods, but commands and checkpoints must
-// come from one at a time. Only the reads, Sweep and Scrub wait for the store.
+// come from one at a time. Only the reads and Sweep wait for the store.
 type Shard struct {
 	reader
 	sweeper
@@ -99,7 +99,7 @@ func restore(cfg Config, resident *residentDecoder) (*Shard, error) {
 	if s.state, err = shardstate.RestoreInRows(cfg.FirstSlot, cfg.Slots, meta, &s.encoder); err != nil {
 		return nil, fmt.Errorf("read shard %d: %w: %w", cfg.Shard, storeformat.ErrDamaged, err)
 	}
-	s.encoder.firstEvent, s.encoder.nextEvent = resident.firstEvent, meta.NextEvent
+	s.encoder.firstEvent, s.encoder.nextEvent, s.encoder.counts = resident.firstEvent, meta.NextEvent, storedCounts(meta)
 	s.state.SetFeedReader(s)
 	return s, nil
 }
@@ -222,16 +222,18 @@ func (s *Shard) inCheckpoint(k key) (found bool) {
 
 // meta encodes the meta row. Every command changes it, so it is not kept in the overlay.
 func (s *Shard) meta() []byte {
-	meta := s.state.Meta()
-	meta.NextEvent = s.encoder.nextEvent
+	meta, counts := s.state.Meta(), s.counts()
+	meta.NextEvent, meta.RowCounts = s.encoder.nextEvent, counts[:]
 	return shardstate.Marshal(meta)
 }
+
+func (s *Shard) counts() rowCounts { return s.encoder.counts.with(s.state.RowCounts()) }
 
 // View returns the shard as of its last command. It copies no rows. The caller must close it.
 func (s *Shard) View() *View {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	v, base := &View{shard: s, bytes: s.Bytes(), release: func() {}}, s.base
+	v, base := &View{shard: s, bytes: s.Bytes(), counts: s.counts(), release: func() {}}, s.base
 	if s.onStore {
 		// A checkpoint in flight may or may not be in the store. The overlay hides the difference.
 		if fixed, err := store.OpenView(s.cfg.Store); err == nil {
@@ -253,32 +255,6 @@ func (s *Shard) unpin(v *View) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.pins = slices.DeleteFunc(s.pins, func(open *View) bool { return open == v })
-}
-
-// EvictViews ends the views that prevent checkpoints. Their reads fail with [store.ErrFull].
-func (s *Shard) EvictViews() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, v := range s.pins {
-		v.evicted.Store(true)
-	}
-	s.pins = nil
-}
-
-// Scrub verifies about maxBytes of the stored rows. after is nil, or the result of the previous call. next
-// is nil after the last row.
-func (s *Shard) Scrub(after []byte, maxBytes int) (next []byte, err error) {
-	if s.cfg.Store == nil {
-		return nil, nil
-	}
-	err = s.stored.scan(span{from: key(after).next(), to: endOfTables}, func(k key, value []byte) error {
-		if maxBytes -= prefixSize + len(k) + len(value); maxBytes > 0 {
-			return nil
-		}
-		next = []byte(k)
-		return errStop
-	})
-	return next, s.readError(err)
 }
 
 // Close makes current and later reads fail. Call it before the deletion of the generation can begin.

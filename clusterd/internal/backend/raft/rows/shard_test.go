@@ -119,12 +119,7 @@ func TestReadFailsIfItsGenerationIsDeleted(t *testing.T) {
 	}
 }
 
-func scrub(s *Shard) (err error) {
-	for at, more := []byte(nil), true; more; more = at != nil && err == nil {
-		at, err = s.Scrub(at, 500)
-	}
-	return err
-}
+func scrub(s *Shard) error { _, err := readView(s); return err }
 
 func TestDamageIsNeverAbsence(t *testing.T) {
 	r, s := storedReplica(t, 25)

@@ -17,12 +17,18 @@ type Position struct {
 	Rows, Bytes uint64 // so far
 	Sum         uint32 // the checksum of those bytes
 	Done        bool   // no part follows
+	counts      rowCounts
 }
 
 // trailerSize is the size of what ends each part: Done, Rows and a checksum.
 const trailerSize = 1 + 8 + checksumSize
 
 var errBadPart = fmt.Errorf("%w: a part of the shard's rows is corrupted or out of order", storeformat.ErrDamaged)
+
+func (p *Position) addRow(k key) {
+	p.After, p.Rows = string(k), p.Rows+1
+	p.counts.add(k.table(), 1)
+}
 
 func (p *Position) addBytes(rows []byte) {
 	p.Bytes, p.Sum = p.Bytes+uint64(len(rows)), crc32.Update(p.Sum, castagnoli, rows)
@@ -59,7 +65,7 @@ func (r *partReader) read(part []byte, f rowFunc) error {
 		if k <= key(next.After) || k < metaTable || k >= endOfTables {
 			return errBadPart
 		}
-		next.After, next.Rows = string(k), next.Rows+1
+		next.addRow(k)
 		return nil
 	})
 	if err != nil || !bytes.Equal(trailer, next.trailer(r.shard)) {
