@@ -59,7 +59,7 @@ func ancestry(spans tracetest.SpanStubs, name string) (names []string) {
 		}
 	}
 	for ; span.Name != ""; span = byID[span.Parent.SpanID()] {
-		names = append(names, span.InstrumentationLibrary.Name+": "+span.Name)
+		names = append(names, span.InstrumentationScope.Name+": "+span.Name)
 	}
 	return names
 }
