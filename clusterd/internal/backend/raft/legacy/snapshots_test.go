@@ -62,7 +62,7 @@ func finishSnapshot(t *testing.T, h *testHost) multiraft.SnapshotReady {
 	}
 	told := h.takeResults()
 	if len(told) != 1 {
-		t.Fatalf("the shell is told %v, want one result", told)
+		t.Fatalf("got %v, want one result", told)
 	}
 	return told[0]
 }
