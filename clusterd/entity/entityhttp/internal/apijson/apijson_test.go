@@ -10,6 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/jsonschema-go/jsonschema"
+	"google.golang.org/protobuf/encoding/prototext"
+	"google.golang.org/protobuf/reflect/protodesc"
 	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -103,6 +105,40 @@ func TestRoundTrip(t *testing.T) {
 	roundTrip[*descriptorpb.FieldDescriptorProto](t, `{"number":3,"label":"LABEL_REPEATED","typeName":"7"}`, "number=3&label=LABEL_REPEATED&typeName=7")
 }
 
+func TestRecursionThroughUnnamedTypes(t *testing.T) {
+	type Node struct{ Edges []struct{ *Node } }
+	type link *struct{ Next link }
+	roundTrip[Node](t, `{"Edges":[{"Edges":[{"Edges":null}]}]}`, `edges=[{"Edges":[{"Edges" : null}]}]`)
+	roundTrip[link](t, `{"Next":{"Next":null}}`, `next={}`)
+	if validator(t, (*Schemas).Request, typeOf[Node](t))([]byte(`{"Edges":[{"Edges":[{"Edges":1}]}]}`)) == nil {
+		t.Error("the schema does not constrain nested values")
+	}
+}
+
+type cents int64
+
+func (c *cents) UnmarshalJSON(data []byte) error { return json.Unmarshal(data, (*int64)(c)) }
+
+func TestQuotedFieldWithUnmarshaler(t *testing.T) {
+	type price struct {
+		Amount cents `json:",string"`
+	}
+	roundTrip[price](t, `{"Amount":"12"}`, "amount=12")
+}
+
+func TestParametersThatDifferInCase(t *testing.T) {
+	var source descriptorpb.FileDescriptorProto
+	check(t, prototext.Unmarshal([]byte(`name: "login.proto" message_type { name: "Login"
+		field { name: "user_name" number: 1 type: TYPE_STRING }
+		field { name: "username" number: 2 type: TYPE_STRING } }`), &source))
+	file, err := protodesc.NewFile(&source, nil)
+	check(t, err)
+	got, failure := NewSchemas().Parameters(Type{message: file.Messages().Get(0)}).toJSON("username=ada")
+	if want := `{"username":"ada"}`; string(got) != want {
+		t.Errorf("got %s, %v; want %s", got, failure, want)
+	}
+}
+
 func TestNilResultIsEmpty(t *testing.T) {
 	list, _ := typeOf[[]item](t).Encode([]item(nil))
 	set, _ := typeOf[map[string]bool](t).Encode(map[string]bool(nil))
@@ -126,12 +162,14 @@ var badBodies = []struct {
 	{`{"Big":null}`, "#/Big", "must be an integer", true},
 	{`{"Parent":{"Paid":"yes"}}`, "#/Parent/Paid", "true or false", true},
 	{`{"Stock":{"x":1}}`, "#/Stock/x", "not a valid key", false},
+	{`{"Stock":{"1":1,"01":2}}`, "#/Stock/01", "more than once", false},
 	{`{"Stock":{"1":-1}}`, "#/Stock/1", "from 0 to 255", true},
 	{`{"Labels":{"a/b ~":1}}`, "#/Labels/a~1b%20~0", "must be a string", true},
 	{`{"Labels":{"\u0000":""}}`, "#/Labels/%00", "NUL", false},
 	{`{"Position":[1,2,3]}`, "#/Position", "must have 2 elements", true},
 	{`{"Photo":[1]}`, "#/Photo", "base64", true},
 	{`{"Serial":12}`, "#/Serial", "a string that contains an integer", true},
+	{`{"Serial":" 12"}`, "#/Serial", "a string that contains an integer", false},
 	{`{"At":"yesterday"}`, "#/At", "a time such as", false},
 	{`{"Address":1}`, "#/Address", "must be a string", true},
 	{`{"Address":"x"}`, "#/Address", "unable to parse IP", false},
@@ -172,6 +210,24 @@ func TestLimits(t *testing.T) {
 		if at != nil || beyond == nil {
 			t.Errorf("got %v at %d and %v beyond, want only the second to fail", at, limit, beyond)
 		}
+	}
+}
+
+func TestDecodedSizeIsBounded(t *testing.T) {
+	type large struct{ Data [12 << 20]byte }
+	type request struct {
+		Values   []large
+		Pointers []*large
+		ByName   map[string]large
+	}
+	typ := typeOf[request](t)
+	for _, body := range []string{`{"Values":[{},{},{}]}`, `{"Pointers":[{},{},{}]}`, `{"ByName":{"a":{},"b":{},"c":{}}}`} {
+		if err := typ.Decode([]byte(body), new(request)); err == nil || !strings.Contains(err.Error(), "32 MiB") {
+			t.Errorf("%s: got %v, want an error that names the limit", body, err)
+		}
+	}
+	if err := typ.Decode([]byte(`{"Pointers":[{},{},null, null]}`), new(request)); err != nil {
+		t.Errorf("got %v within the limit", err)
 	}
 }
 

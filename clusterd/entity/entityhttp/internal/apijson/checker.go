@@ -8,44 +8,63 @@ import (
 	"math"
 	"reflect"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/codec"
 	"github.com/pando-go/pando/clusterd/internal/entities/jsonb"
 )
 
+// maxDecodedBytes bounds the memory for elements and the targets of pointers, whose size depends on their
+// type and not on their text.
+const maxDecodedBytes = 32 << 20
+
 // checker finds the first part of a document that does not fit a type. The syntax has been verified, so
 // reading cannot fail.
 type checker struct {
-	data   []byte
-	tokens *json.Decoder
+	data    []byte
+	tokens  *json.Decoder
+	decoded uint64 // bytes that decoding will allocate for the values read so far
 }
 
-func newChecker(data []byte) checker {
-	c := checker{data, json.NewDecoder(bytes.NewReader(data))}
+func newChecker(data []byte) *checker {
+	c := &checker{data: data, tokens: json.NewDecoder(bytes.NewReader(data))}
 	c.tokens.UseNumber()
 	return c
 }
 
-func (c checker) next() json.Token {
+func (c *checker) next() json.Token {
 	token, _ := c.tokens.Token()
 	return token
 }
 
-func (c checker) value(t codec.JSONType, quoted bool) *Error {
-	nullable := isNullable(t)
-	if t = indirect(t); isLeaf(t) {
+// document checks the whole document. Handlers never get a nil pointer, so null does not stand for one.
+func (c *checker) document(t codec.JSONType) *Error {
+	if err := c.value(indirect(t), false); err != nil {
+		return err
+	}
+	if c.decoded > maxDecodedBytes {
+		return errorf("has too many elements: they need more than %d MiB of memory", maxDecodedBytes>>20)
+	}
+	return nil
+}
+
+func (c *checker) value(t codec.JSONType, quoted bool) *Error {
+	if isNullable(t) && bytes.TrimLeft(c.data[c.tokens.InputOffset():], " \t\r\n:,")[0] == 'n' {
+		c.next()
+		return nil
+	}
+	if t.Go.Kind() == reflect.Pointer {
+		t = t.Elem()
+		c.decoded += uint64(t.Go.Size())
+	}
+	if isLeaf(t) {
 		var raw json.RawMessage
 		_ = c.tokens.Decode(&raw)
-		if nullable && string(raw) == "null" {
-			return nil
-		}
 		return checkLeaf(t, raw, quoted)
 	}
 	isObject := t.Go.Kind() == reflect.Struct || t.Go.Kind() == reflect.Map
 	switch token := c.next(); {
-	case token == nil && nullable:
-		return nil
 	case isObject && token == json.Delim('{'):
 		return c.object(t)
 	case isObject:
@@ -56,7 +75,7 @@ func (c checker) value(t codec.JSONType, quoted bool) *Error {
 	return errorf("must be an array")
 }
 
-func (c checker) array(t codec.JSONType) *Error {
+func (c *checker) array(t codec.JSONType) *Error {
 	n := 0
 	for ; c.tokens.More(); n++ {
 		if err := c.value(t.Elem(), false); err != nil {
@@ -66,11 +85,14 @@ func (c checker) array(t codec.JSONType) *Error {
 	if t.Go.Kind() == reflect.Array && n != t.Go.Len() {
 		return errorf("must have %d elements", t.Go.Len())
 	}
+	if t.Go.Kind() == reflect.Slice {
+		c.decoded += uint64(n) * uint64(t.Go.Elem().Size())
+	}
 	c.next()
 	return nil
 }
 
-func (c checker) object(t codec.JSONType) *Error {
+func (c *checker) object(t codec.JSONType) *Error {
 	seen := map[string]bool{}
 	for c.tokens.More() {
 		start := c.tokens.InputOffset()
@@ -86,6 +108,9 @@ func (c checker) object(t codec.JSONType) *Error {
 			return repeated(name)
 		}
 		seen[f.Name] = true
+		if t.Go.Kind() == reflect.Map {
+			c.decoded += uint64(t.Go.Key().Size() + t.Go.Elem().Size())
+		}
 		if err := c.value(f.Type, isQuoted(f)); err != nil {
 			return err.in(name)
 		}
@@ -94,10 +119,12 @@ func (c checker) object(t codec.JSONType) *Error {
 	return nil
 }
 
-// member returns the field of a struct, or the entry of a map, into which name is decoded.
+// member returns the field of a struct, or the entry of a map, into which name is decoded. Its Name is
+// the same for all spellings of name.
 func member(t codec.JSONType, name string) (codec.JSONField, *Error) {
 	if t.Go.Kind() == reflect.Map {
-		return codec.JSONField{Name: name, Type: t.Elem()}, checkKey(t.Go.Key(), name)
+		key, err := canonicalKey(t.Go.Key(), name)
+		return codec.JSONField{Name: key, Type: t.Elem()}, err
 	}
 	if f, ok := t.Field(name); ok {
 		return f, nil
@@ -109,15 +136,18 @@ func member(t codec.JSONType, name string) (codec.JSONField, *Error) {
 	return codec.JSONField{}, unknown(name, known)
 }
 
-func checkKey(t reflect.Type, name string) *Error {
+// canonicalKey returns the same text for all names that stand for one key of type t, such as "1" and "01".
+func canonicalKey(t reflect.Type, name string) (string, *Error) {
 	if t == reflect.TypeFor[string]() {
-		return nil
+		return name, nil
 	}
-	set := reflect.New(reflect.MapOf(t, reflect.TypeFor[bool]()))
-	if json.Unmarshal(fmt.Appendf(nil, "{%s:true}", quote(name)), set.Interface()) != nil {
-		return errorf("is not a valid key").in(name)
+	set := reflect.New(reflect.MapOf(t, reflect.TypeFor[bool]())).Interface()
+	if json.Unmarshal(fmt.Appendf(nil, "{%s:true}", quote(name)), set) == nil {
+		if encoded, err := json.Marshal(set); err == nil {
+			return string(encoded), nil
+		}
 	}
-	return nil
+	return "", errorf("is not a valid key").in(name)
 }
 
 func checkLeaf(t codec.JSONType, raw []byte, quoted bool) *Error {
@@ -125,11 +155,7 @@ func checkLeaf(t codec.JSONType, raw []byte, quoted bool) *Error {
 		return err
 	}
 	if quoted {
-		var inner string
-		if json.Unmarshal(raw, &inner) != nil || !json.Valid([]byte(inner)) || checkLeaf(t, []byte(inner), false) != nil {
-			return errorf("must be a string that contains %s", expectation(t))
-		}
-		return nil
+		return checkQuoted(t, raw)
 	}
 	value := reflect.New(t.Go).Interface()
 	err := json.Unmarshal(raw, value)
@@ -145,6 +171,21 @@ func checkLeaf(t codec.JSONType, raw []byte, quoted bool) *Error {
 		return nil
 	case err != nil, raw[0] == 'n', raw[0] == '[': // encoding/json ignores null, and takes an array for []byte
 		return errorf("must be %s", expectation(t))
+	}
+	return nil
+}
+
+// checkQuoted checks the value of a field with the "string" option.
+func checkQuoted(t codec.JSONType, raw []byte) *Error {
+	var inner string
+	isJSON := json.Unmarshal(raw, &inner) == nil && json.Valid([]byte(inner)) && inner == strings.TrimSpace(inner)
+	switch {
+	case t.Custom && isJSON:
+		return checkLeaf(t, []byte(inner), false)
+	case t.Custom:
+		return errorf("must be a string that contains JSON")
+	case !isJSON || checkLeaf(t, []byte(inner), false) != nil:
+		return errorf("must be a string that contains %s", expectation(t))
 	}
 	return nil
 }

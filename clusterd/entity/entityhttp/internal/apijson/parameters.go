@@ -109,7 +109,11 @@ func (p Parameters) toJSON(query string) ([]byte, *Error) {
 	return fmt.Appendf(nil, "{%s}", bytes.Join(members, []byte(","))), nil
 }
 
+// find prefers an exact match, because the fields of a protobuf message may differ only in case.
 func (p Parameters) find(name string) (Parameter, *Error) {
+	if i := slices.IndexFunc(p.List, func(p Parameter) bool { return p.Name == name }); i >= 0 {
+		return p.List[i], nil
+	}
 	var known []string
 	for _, parameter := range p.List {
 		if strings.EqualFold(parameter.Name, name) {

@@ -1,8 +1,10 @@
 package apijson
 
 import (
+	"cmp"
 	"reflect"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -19,13 +21,13 @@ const RefPrefix = "#/components/schemas/"
 // It leaves only scalars to jsonschema.ForType, which refuses recursive types and integer keys, and
 // differs from encoding/json for byte slices, nil maps, marshalers and the "string" option.
 type Schemas struct {
-	// Definitions holds the schemas of named types, to which other schemas refer.
+	// Definitions holds the schemas of named and recursive types, to which other schemas refer.
 	Definitions map[string]*jsonschema.Schema
 
 	names map[definition]string
 }
 
-// definition identifies a named type in one direction.
+// definition identifies a type in one direction.
 type definition struct {
 	goType  reflect.Type // nil for a protobuf message
 	name    string
@@ -42,7 +44,7 @@ func (s *Schemas) Request(t Type) *jsonschema.Schema {
 	if t.message != nil {
 		return messageSchemas{s, true}.message(t.message)
 	}
-	return goSchemas{s, true}.nullable(indirect(t.json))
+	return goSchemas{all: s, request: true}.nullable(indirect(t.json))
 }
 
 // Result describes what [Type.Encode] returns. It allows further fields, which a later program may add.
@@ -51,9 +53,9 @@ func (s *Schemas) Result(t Type) *jsonschema.Schema {
 	case t.message != nil:
 		return messageSchemas{s, false}.message(t.message)
 	case t.json.Go.Kind() == reflect.Pointer:
-		return goSchemas{s, false}.nullable(t.json)
+		return goSchemas{all: s}.nullable(t.json)
 	}
-	return goSchemas{s, false}.value(t.json)
+	return goSchemas{all: s}.value(t.json)
 }
 
 // nameSeparators matches package paths, and the characters that OpenAPI does not allow in a name.
@@ -114,6 +116,7 @@ func addProperty(object *jsonschema.Schema, name string, s *jsonschema.Schema) {
 type goSchemas struct {
 	all     *Schemas
 	request bool
+	inlined []reflect.Type // the unnamed types that enclose this value within its definition
 }
 
 func (g goSchemas) nullable(t codec.JSONType) *jsonschema.Schema {
@@ -123,14 +126,18 @@ func (g goSchemas) nullable(t codec.JSONType) *jsonschema.Schema {
 	return g.value(t)
 }
 
+// value describes an unnamed type in place, unless it contains itself, as it can through an embedded field.
 func (g goSchemas) value(t codec.JSONType) *jsonschema.Schema {
+	d := definition{t.Go, cmp.Or(t.Go.Name(), "Unnamed"), g.request}
 	switch {
 	case isLeaf(t):
 		return g.leaf(t)
-	case t.Go.Name() == "":
+	case t.Go.Name() == "" && !slices.Contains(g.inlined, t.Go) && g.all.names[d] == "":
+		g.inlined = append(g.inlined, t.Go)
 		return g.container(t)
 	}
-	return g.all.refer(definition{t.Go, t.Go.Name(), g.request}, func() *jsonschema.Schema { return g.container(t) })
+	g.inlined = nil
+	return g.all.refer(d, func() *jsonschema.Schema { return g.container(t) })
 }
 
 func (g goSchemas) container(t codec.JSONType) *jsonschema.Schema {
@@ -145,7 +152,7 @@ func (g goSchemas) container(t codec.JSONType) *jsonschema.Schema {
 	object := newObject(g.request)
 	for _, f := range t.Fields() {
 		property := g.nullable(f.Type)
-		if isQuoted(f) {
+		if isQuoted(f) && (g.request || !indirect(f.Type).Custom) { // a marshaler ignores the option
 			*withoutNull(property) = jsonschema.Schema{Type: "string"}
 		}
 		addProperty(object, f.Name, property)

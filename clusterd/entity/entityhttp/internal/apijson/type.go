@@ -58,7 +58,7 @@ func (t Type) Decode(body []byte, v any) *Error {
 		}
 		return nil
 	}
-	if err := newChecker(body).value(indirect(t.json), false); err != nil { // handlers never get a nil request
+	if err := newChecker(body).document(t.json); err != nil {
 		return err
 	}
 	if json.Unmarshal(body, v) != nil {
@@ -123,6 +123,9 @@ func isNullable(t codec.JSONType) bool {
 
 // isQuoted reports whether the field has the "string" option, and a type to which it applies.
 func isQuoted(f codec.JSONField) bool {
-	t := indirect(f.Type)
-	return f.Quoted && !t.Custom && isLeaf(t) && t.Go.Kind() != reflect.Slice
+	switch indirect(f.Type).Go.Kind() {
+	case reflect.Struct, reflect.Map, reflect.Array, reflect.Slice:
+		return false
+	}
+	return f.Quoted
 }
