@@ -19,6 +19,7 @@ type document struct {
 	root     openAPI
 	schemas  *apijson.Schemas
 	failures map[string]response // those of every route
+	patterns map[string]pattern  // the first one of each shape
 }
 
 func newDocument(title string, statuses map[error]int) *document {
@@ -35,7 +36,7 @@ func newDocument(title string, statuses map[error]int) *document {
 		failures["202"] = response{"The work has not finished yet.", details}
 	}
 	root := openAPI{OpenAPI: "3.1.0", Info: info{title, "1"}, Paths: map[string]map[string]*operation{}, Components: components{schemas.Definitions}}
-	return &document{root, schemas, failures}
+	return &document{root, schemas, failures, map[string]pattern{}}
 }
 
 func (d *document) addCall(s signature) {
@@ -85,7 +86,8 @@ func (d *document) add(s signature, success content) *operation {
 	op, status := &operation{Responses: maps.Clone(d.failures)}, strconv.Itoa(s.status)
 	maps.Copy(success, d.failures[status].Content)
 	op.Responses[status] = response{http.StatusText(s.status), success}
-	for _, name := range s.wildcards {
+	first := d.firstLike(s.pattern)
+	for _, name := range first.wildcards {
 		op.Parameters = append(op.Parameters, parameter{Name: name, In: "path", Required: true, Schema: shortText(`^[^{}\x00]+$`)})
 	}
 	for _, p := range s.parameters.List {
@@ -95,11 +97,21 @@ func (d *document) add(s signature, success content) *operation {
 		}
 		op.Parameters = append(op.Parameters, described)
 	}
-	if d.root.Paths[s.path] == nil {
-		d.root.Paths[s.path] = map[string]*operation{}
+	if d.root.Paths[first.path] == nil {
+		d.root.Paths[first.path] = map[string]*operation{}
 	}
-	d.root.Paths[s.path][strings.ToLower(s.method)] = op
+	d.root.Paths[first.path][strings.ToLower(s.method)] = op
 	return op
+}
+
+// firstLike returns the first pattern with the shape of p. OpenAPI forbids paths that differ only in the
+// names of their wildcards.
+func (d *document) firstLike(p pattern) pattern {
+	shape := p.shape()
+	if _, ok := d.patterns[shape]; !ok {
+		d.patterns[shape] = p
+	}
+	return d.patterns[shape]
 }
 
 // streamEvent returns the schema of one server-sent event. Only events without a name carry data of the route.

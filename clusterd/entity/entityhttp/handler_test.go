@@ -164,3 +164,12 @@ func TestOpenAPI(t *testing.T) {
 		}
 	})
 }
+
+func TestOpenAPIMergesEquivalentPaths(t *testing.T) {
+	run(t, entityhttp.Config{}, func(s site) {
+		got := s.want(200, `"/bans/{first}"`, "GET /openapi.json", "").Body.String()
+		if strings.Contains(got, "second") || strings.Count(got, `"name": "first"`) != 2 {
+			s.Errorf("got %s, want both operations with the wildcard of the first", got)
+		}
+	}, entityhttp.Command("PUT /bans/{first}", ban), entityhttp.Command("PATCH /bans/{second}", ban))
+}

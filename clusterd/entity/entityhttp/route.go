@@ -46,3 +46,12 @@ func parsePattern(text string, methods []string) (pattern, error) {
 }
 
 func (p pattern) hasBody() bool { return p.method != http.MethodGet && p.method != http.MethodDelete }
+
+// shape returns the path without the names of its wildcards.
+func (p pattern) shape() string {
+	path := p.path
+	for _, name := range p.wildcards {
+		path = strings.Replace(path, "{"+name+"}", "{}", 1)
+	}
+	return path
+}
