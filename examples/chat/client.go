@@ -31,13 +31,10 @@ const (
 // errRefused wraps a node's permanent refusal of this user; retrying does not help.
 var errRefused = errors.New("refused")
 
-// frame is any frame from a server: the union of all that have a type, and of a
-// line, which has none.
+// frame holds the fields that are read from any frame of a server. A line has no type.
 type frame struct {
 	lineFrame
 	Type   string   `json:"type"`
-	Code   string   `json:"code"`
-	Node   string   `json:"node"`
 	Home   string   `json:"home"`
 	Epoch  string   `json:"epoch"`
 	Users  []string `json:"users"`

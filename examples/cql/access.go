@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"log/slog"
-	"net"
 	"sync"
 	"time"
 
@@ -20,13 +19,8 @@ type access struct {
 
 // check reads the files, so that a mistake is reported at startup.
 func (a *access) check() error {
-	if (a.cert == "") != (a.key == "") {
-		return cli.Usagef("-client-tls-cert and -client-tls-key must be used together")
-	}
-	if a.cert != "" {
-		if _, err := endpoint.LoadPair(a.cert, a.key); err != nil {
-			return cli.Usagef("-client-tls-cert, -client-tls-key: %s", err)
-		}
+	if err := endpoint.CheckTLS(a.cert, a.key); err != nil {
+		return err
 	}
 	if a.users == "" {
 		return nil
@@ -35,14 +29,6 @@ func (a *access) check() error {
 		return cli.Usagef("-users: %s", err)
 	}
 	return nil
-}
-
-// listener wraps l in TLS if there is a certificate.
-func (a *access) listener(l net.Listener, log *slog.Logger) net.Listener {
-	if a.cert == "" {
-		return l
-	}
-	return endpoint.TLS(l, a.cert, a.key, log)
 }
 
 // users authenticates against a file, which it reads again at each login.

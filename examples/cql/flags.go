@@ -19,13 +19,6 @@ func clientFlags(f *flag.FlagSet, a *access, l *limits) {
 }
 
 // forwardedFlags returns the client flags that were set in f.
-func forwardedFlags(f *flag.FlagSet) (args []string) {
-	of := cli.Flags("", "", nil)
-	clientFlags(of, new(access), new(limits))
-	f.Visit(func(given *flag.Flag) {
-		if of.Lookup(given.Name) != nil {
-			args = append(args, "-"+given.Name+"="+given.Value.String())
-		}
-	})
-	return args
+func forwardedFlags(f *flag.FlagSet) []string {
+	return cli.Forward(f, func(f *flag.FlagSet) { clientFlags(f, new(access), new(limits)) })
 }

@@ -11,7 +11,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
@@ -113,12 +112,7 @@ func nodeAddresses(first string) (all []string) {
 
 // launch runs the nodes until ctx ends or all have exited. Closing again kills them.
 func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, listen, clients []string, out io.Writer) error {
-	var mu sync.Mutex // lines come from many goroutines
-	tell := func(format string, args ...any) {
-		mu.Lock()
-		defer mu.Unlock()
-		fmt.Fprintf(out, format+"\n", args...)
-	}
+	tell := launcher.SayTo(out)
 	if line := unservedWarning(cfg.dir, clients); line != "" {
 		tell("%s", line)
 	}

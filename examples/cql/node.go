@@ -124,7 +124,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 		s.users = &users{file: cfg.access.users, log: throttle.Logger(log)}
 		s.users.reload() // the file may break before the first login
 	}
-	stop := s.serve(cfg.access.listener(listener, log))
+	stop := s.serve(endpoint.TLS(listener, cfg.access.cert, cfg.access.key, log))
 	defer stop()
 	log.Info("serving clients", "address", listener.Addr().String())
 

@@ -7,7 +7,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
-	"log/slog"
 	"net"
 	"os"
 
@@ -26,16 +25,11 @@ type access struct {
 
 // resolve reads the files, so that mistakes are reported at startup.
 func (a *access) resolve() error {
-	switch {
-	case (a.cert == "") != (a.key == ""):
-		return cli.Usagef("-client-tls-cert and -client-tls-key must be used together")
-	case a.password != "" && a.passwordFile != "":
+	if a.password != "" && a.passwordFile != "" {
 		return cli.Usagef("-requirepass and -requirepass-file are mutually exclusive")
 	}
-	if a.cert != "" {
-		if _, err := endpoint.LoadPair(a.cert, a.key); err != nil {
-			return cli.Usagef("-client-tls-cert, -client-tls-key: %s", err)
-		}
+	if err := endpoint.CheckTLS(a.cert, a.key); err != nil {
+		return err
 	}
 	if a.passwordFile == "" {
 		return nil
@@ -45,14 +39,6 @@ func (a *access) resolve() error {
 		return cli.Usagef("-requirepass-file: %s", err)
 	}
 	return nil
-}
-
-// listener wraps l in TLS if a certificate is set.
-func (a *access) listener(l net.Listener, log *slog.Logger) net.Listener {
-	if a.cert == "" {
-		return l
-	}
-	return endpoint.TLS(l, a.cert, a.key, log)
 }
 
 // Authentication errors, in Redis's words.

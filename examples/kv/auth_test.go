@@ -7,7 +7,6 @@ import (
 	"encoding/pem"
 	"io"
 	"net"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -63,29 +62,9 @@ func TestPassword(t *testing.T) {
 	})
 }
 
-// certificate writes one for 127.0.0.1 and its key.
-func certificate(t *testing.T) (cert, key string) {
-	t.Helper()
-	s := httptest.NewTLSServer(nil) // has one
-	defer s.Close()
-	private, err := x509.MarshalPKCS8PrivateKey(s.TLS.Certificates[0].PrivateKey)
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir := t.TempDir()
-	write := func(name, kind string, der []byte) string {
-		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return path
-	}
-	return write("cert.pem", "CERTIFICATE", s.Certificate().Raw), write("key.pem", "PRIVATE KEY", private)
-}
-
 // redis-cli takes a certificate for its own authority only if it has signed itself.
 func TestCommandForACertificateOfAnAuthority(t *testing.T) {
-	cert, key := certificate(t)
+	cert, key := proctest.Certificate(t)
 	as := credentials{access: access{cert: cert, key: key}}
 	if got, want := as.redisCLIFlags(), " --tls --cacert "+cert; got != want {
 		t.Errorf("signed by itself: got %q, want %q", got, want)
@@ -123,7 +102,7 @@ func TestSystemSecureClients(t *testing.T) {
 	proctest.LongOnly(t)
 	proctest.Skip(t)
 	t.Parallel()
-	cert, key := certificate(t)
+	cert, key := proctest.Certificate(t)
 	dir := t.TempDir()
 	password := filepath.Join(dir, "password")
 	if err := os.WriteFile(password, []byte("secret words\r\n"), 0o600); err != nil {

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
@@ -82,7 +81,7 @@ func launchMain(args []string, out, errs io.Writer) error {
 	defer stop()
 	ctx, again, release := clusterd.UntilSignal(ctx)
 	defer release()
-	return launch(ctx, again, cfg, listen, clients, &lineWriter{w: out})
+	return launch(ctx, again, cfg, listen, clients, out)
 }
 
 // unservedWarnings describes the data in dir that the launcher's nodes will not serve.
@@ -147,35 +146,20 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 
 // launch runs the nodes until ctx ends or all of them have; again kills what is left.
 func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, listen, clients []string, out io.Writer) error {
-	program, err := os.Executable()
-	if err != nil {
-		return fmt.Errorf("find this program: %w", err)
-	}
-	tell := func(format string, args ...any) { say(out, format, args...) }
+	tell := launcher.SayTo(out)
 	for _, line := range unservedWarnings(cfg.dir, clients) {
 		tell("%s", line)
 	}
-	var children []*launcher.Child
-	defer func() { launcher.Stop(again, children, stopTimeout, tell) }()
-	for i := range listen {
-		name := clients[i]
-		c, err := launcher.Start(program, nodeArgs(cfg, listen, listen[i], name), "node "+name, func(line string) { tell("%s | %s", name, line) })
-		if err != nil {
-			return fmt.Errorf("start %s: %w", clients[i], err)
+	var nodes []launcher.Node
+	for i, name := range clients {
+		nodes = append(nodes, launcher.Node{Name: "node " + name, Args: nodeArgs(cfg, listen, listen[i], name), Line: func(line string) { tell("%s | %s", name, line) }})
+	}
+	return launcher.Run(ctx, again, nodes, stopTimeout, tell, func(ctx context.Context, children []*launcher.Child) {
+		for _, c := range children {
+			tell("%s is process %d", c.Name, c.PID())
 		}
-		children = append(children, c)
-		tell("%s is process %d", c.Name, c.PID())
-	}
-	watch, stop := context.WithCancel(ctx)
-	var wg sync.WaitGroup
-	defer wg.Wait()
-	defer stop()
-	wg.Go(func() { welcome(watch, &cfg.credentials, clients, out) })
-	if err := launcher.Watch(ctx, children, tell); err != nil {
-		return err
-	}
-	tell("stopping all nodes; press Ctrl-C again to kill them")
-	return nil
+		welcome(ctx, &cfg.credentials, clients, tell)
+	})
 }
 
 // nodeArgs is the command line of one node, after the program's name.
@@ -203,7 +187,7 @@ func nodeArgs(cfg launchConfig, all []string, listen, clients string) []string {
 }
 
 // welcome waits until all nodes serve all slots, and says how to use them.
-func welcome(ctx context.Context, creds *credentials, clients []string, out io.Writer) {
+func welcome(ctx context.Context, creds *credentials, clients []string, tell launcher.Say) {
 	for _, address := range clients {
 		for !clusterReady(ctx, creds, address, len(clients)) {
 			select {
@@ -215,7 +199,7 @@ func welcome(ctx context.Context, creds *credentials, clients []string, out io.W
 	}
 	host, port, _ := net.SplitHostPort(clients[0])
 	flags := creds.redisCLIFlags()
-	say(out, "all %d nodes are up and serve all 16384 slots. Try:\n\n  redis-cli -c -h %s -p %s%s\n  redis-cli --cluster check %s%s\n\nCtrl-C stops all.",
+	tell("all %d nodes are up and serve all 16384 slots. Try:\n\n  redis-cli -c -h %s -p %s%s\n  redis-cli --cluster check %s%s\n\nCtrl-C stops all.",
 		len(clients), host, port, flags, clients[0], flags)
 }
 
@@ -232,18 +216,5 @@ func clusterReady(ctx context.Context, creds *credentials, address string, n int
 
 // stopTimeout bounds the stop of one child, which leaves within leaveTimeout.
 const stopTimeout = leaveTimeout + 5*time.Second
-
-// lineWriter writes lines one at a time, from any goroutine.
-type lineWriter struct {
-	mu sync.Mutex
-	w  io.Writer
-}
-
-// Write writes one line or several.
-func (l *lineWriter) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.w.Write(b)
-}
 
 func say(w io.Writer, format string, args ...any) { fmt.Fprintf(w, format+"\n", args...) }

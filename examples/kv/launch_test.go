@@ -68,7 +68,7 @@ func TestSystemLauncher(t *testing.T) {
 func TestSystemSecureLauncher(t *testing.T) {
 	proctest.Skip(t)
 	t.Parallel()
-	cert, key := certificate(t)
+	cert, key := proctest.Certificate(t)
 	both := rows(t, 2)
 	p := start(t, "-listen", both[0][0], "-clients", both[1][0], "-requirepass", "secret", "-maxclients", "50", "-client-tls-cert", cert, "-client-tls-key", key)
 	p.Says(upTime, "all 3 nodes are up", "--tls --cacert "+cert+" --askpass")

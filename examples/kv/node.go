@@ -314,7 +314,7 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 	joins, cancel := context.WithTimeout(ctx, clientWait)
 	adminflag.AwaitHealthy(joins, node)
 	cancel()
-	stop := s.serve(cfg.access.listener(listener, log))
+	stop := s.serve(endpoint.TLS(listener, cfg.access.cert, cfg.access.key, log))
 	defer stop()
 	var joining sync.WaitGroup
 	joining.Go(func() { // ends with ctx or the node

@@ -30,7 +30,7 @@ type store struct {
 	t                      *testing.T
 	binary                 string
 	listen, clients, admin []string
-	nodes                  []*exec.Cmd
+	nodes                  []*proctest.Process
 }
 
 // startStore starts three nodes; there are addresses for six.
@@ -55,20 +55,13 @@ func (s *store) start() {
 func (s *store) launch(node *exec.Cmd) {
 	s.t.Helper()
 	node.Env = append(os.Environ(), "PANDO_TOKEN="+adminToken)
-	if err := node.Start(); err != nil {
-		s.t.Fatal(err)
-	}
-	s.nodes = append(s.nodes, node)
-	s.t.Cleanup(func() {
-		_ = node.Process.Kill() // it may have ended
-		_ = node.Wait()
-	})
+	s.nodes = append(s.nodes, proctest.StartCommand(s.t, node))
 }
 
 func (s *store) ready() {
 	s.t.Helper()
 	for i := range s.nodes {
-		eventually(s.t, pageTime, func() error {
+		proctest.Eventually(s.t, pageTime, func() error {
 			resp, err := http.Get("http://" + s.admin[i] + "/ready")
 			if err == nil {
 				defer resp.Body.Close()
@@ -122,7 +115,7 @@ func (p *page) text(selector string) (text string) {
 // says waits until an element shows a text.
 func (p *page) says(selector, want string) {
 	p.t.Helper()
-	eventually(p.t, pageTime, func() error {
+	proctest.Eventually(p.t, pageTime, func() error {
 		if got := p.text(selector); !strings.Contains(got, want) {
 			return fmt.Errorf("%s: got %q, want %q", selector, got, want)
 		}
@@ -175,9 +168,7 @@ func TestSystemAdminPage(t *testing.T) {
 	p.picture("three-nodes-dark")
 	p.run(scheme("light"))
 
-	if err := nodes.nodes[2].Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
+	nodes.nodes[2].Kill()
 	p.says("[data-testid=log]", "is unreachable")
 	p.pause(600 * time.Millisecond) // it is removed after a second or more
 	p.picture("kill")

@@ -12,6 +12,8 @@ import (
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
+
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // browser starts Chromium without what it would do on its own. It skips the
@@ -69,7 +71,7 @@ func open(t *testing.T, browser context.Context, address, room, user string) *pa
 	p := &page{t, ctx}
 	query := url.Values{"room": {room}, "user": {user}}
 	p.run(chromedp.EmulateViewport(1440, 860), chromedp.Navigate("http://"+address+"/?"+query.Encode()))
-	eventually(t, upTime, func() error {
+	proctest.Eventually(t, upTime, func() error {
 		if got := p.attribute("[data-testid=connection]", "state"); got != "open" {
 			return fmt.Errorf("%s's connection is %q, want open", user, got)
 		}
@@ -118,7 +120,7 @@ func (p *page) node() string { return p.attribute("[data-testid=connection]", "p
 // shows waits until the page shows exactly these lines.
 func (p *page) shows(within time.Duration, want ...string) {
 	p.t.Helper()
-	eventually(p.t, within, func() error {
+	proctest.Eventually(p.t, within, func() error {
 		if got := p.lines(); !slices.Equal(got, want) {
 			return fmt.Errorf("got lines %q, want %q", got, want)
 		}

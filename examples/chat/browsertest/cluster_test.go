@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"os/exec"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -17,14 +16,13 @@ import (
 const (
 	root   = "../../.." // of the repository
 	upTime = time.Minute
-	poll   = 50 * time.Millisecond
 )
 
 // cluster is three processes of the chat command.
 type cluster struct {
 	t            *testing.T
 	listen, http []string
-	nodes        []*exec.Cmd
+	nodes        []*proctest.Process
 }
 
 // startCluster starts three nodes and waits until they agree.
@@ -34,21 +32,9 @@ func startCluster(t *testing.T, listen, pages []string) *cluster {
 	c := &cluster{t: t, listen: listen, http: pages}
 	for i := range c.listen {
 		node := exec.Command(program, "node", "-listen", c.listen[i], "-http", c.http[i], "-seeds", c.listen[0]+","+c.listen[1])
-		var log strings.Builder
-		node.Stderr = &log
-		if err := node.Start(); err != nil {
-			t.Fatal(err)
-		}
-		c.nodes = append(c.nodes, node)
-		t.Cleanup(func() {
-			_ = node.Process.Kill() // it may have ended
-			_ = node.Wait()
-			if t.Failed() {
-				t.Logf("output of %s:\n%s", c.listen[i], &log)
-			}
-		})
+		c.nodes = append(c.nodes, proctest.StartCommand(t, node))
 	}
-	eventually(t, upTime, func() error {
+	proctest.Eventually(t, upTime, func() error {
 		for _, page := range c.http {
 			if got, err := members(page); err != nil || len(got) != len(c.listen) {
 				return fmt.Errorf("%s: got members %v, %v", page, got, err)
@@ -66,16 +52,13 @@ func (c *cluster) kill(address string) {
 	if i < 0 {
 		c.t.Fatalf("no node has the address %q", address)
 	}
-	if err := c.nodes[i].Process.Kill(); err != nil {
-		c.t.Fatal(err)
-	}
-	_ = c.nodes[i].Wait() // killed is what it says
+	c.nodes[i].Kill()
 }
 
 // roomOn finds a room that node i hosts, once it hosts any.
 func (c *cluster) roomOn(i int) (room string) {
 	c.t.Helper()
-	eventually(c.t, upTime, func() error {
+	proctest.Eventually(c.t, upTime, func() error {
 		answer, err := http.Get("http://" + c.http[0] + "/slots")
 		if err != nil {
 			return err
@@ -129,19 +112,4 @@ func members(page string) ([]string, error) {
 		}
 	}
 	return up, nil
-}
-
-func eventually(t *testing.T, within time.Duration, ok func() error) {
-	t.Helper()
-	end := time.Now().Add(within)
-	for {
-		err := ok()
-		if err == nil {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatalf("after %v: %v", within, err)
-		}
-		time.Sleep(poll)
-	}
 }

@@ -107,7 +107,7 @@ func (c *chatter) evaluate(script string) {
 
 func (c *chatter) waitFor(condition string) {
 	c.t.Helper()
-	eventually(c.t, backTime, func() error {
+	proctest.Eventually(c.t, backTime, func() error {
 		var ok bool
 		if err := chromedp.Run(c.ctx, chromedp.Evaluate("Boolean("+condition+")", &ok)); !ok { // it fails during navigation
 			return fmt.Errorf("waiting for %s (error: %v)", condition, err)
@@ -118,7 +118,7 @@ func (c *chatter) waitFor(condition string) {
 
 func (c *chatter) waitUntilSent() {
 	c.t.Helper()
-	eventually(c.t, backTime, func() error {
+	proctest.Eventually(c.t, backTime, func() error {
 		var n int
 		if c.run(chromedp.Evaluate(`document.querySelectorAll("#unsent article").length`, &n)); n > 0 {
 			return fmt.Errorf("%d lines of %s are not acknowledged", n, c.user)
@@ -159,7 +159,7 @@ func agree(a, b *chatter) (lines []string) {
 	a.t.Helper()
 	a.waitUntilSent()
 	b.waitUntilSent()
-	eventually(a.t, backTime, func() error {
+	proctest.Eventually(a.t, backTime, func() error {
 		lines = a.lines()
 		for _, c := range []*chatter{a, b} {
 			own := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return !strings.HasPrefix(line, c.user+": ") })

@@ -60,7 +60,7 @@ func talkAndCrash(t *testing.T, nodes *cluster, ada, grace *page) {
 	said = append(said, "Grace: I am")
 	ada.shows(left(), said...)
 	grace.shows(left(), said...)
-	eventually(t, left(), func() error {
+	proctest.Eventually(t, left(), func() error {
 		for _, p := range []*page{ada, grace} {
 			got, err := members(p.node())
 			if err != nil {
@@ -134,7 +134,7 @@ func TestSystemPicture(t *testing.T) {
 		}
 	}
 	ada := people["Ada"]
-	eventually(t, upTime, func() error { // the lobby has heard of all rooms
+	proctest.Eventually(t, upTime, func() error { // the lobby has heard of all rooms
 		var rooms int
 		ada.run(chromedp.Evaluate(`document.querySelectorAll("[data-testid=rooms] small").length`, &rooms))
 		if rooms != 3 {

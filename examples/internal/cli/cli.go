@@ -82,3 +82,15 @@ func Parse(f *flag.FlagSet, args []string, positive ...string) error {
 	}
 	return nil
 }
+
+// Forward returns the arguments that repeat the flags set in f, limited to those that define adds.
+func Forward(f *flag.FlagSet, define func(*flag.FlagSet)) (args []string) {
+	var forwarded flag.FlagSet
+	define(&forwarded)
+	f.Visit(func(given *flag.Flag) {
+		if forwarded.Lookup(given.Name) != nil {
+			args = append(args, "-"+given.Name+"="+given.Value.String())
+		}
+	})
+	return args
+}

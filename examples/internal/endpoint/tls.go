@@ -9,13 +9,31 @@ import (
 	"os"
 	"sync/atomic"
 
+	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/remote/textfile"
 	"github.com/pando-go/pando/remote/throttle"
 )
 
+// CheckTLS verifies the values of -client-tls-cert and -client-tls-key, which may both be empty.
+func CheckTLS(cert, key string) error {
+	switch {
+	case cert == "" && key == "":
+		return nil
+	case cert == "" || key == "":
+		return cli.Usagef("-client-tls-cert and -client-tls-key must be used together")
+	}
+	if _, err := LoadPair(cert, key); err != nil {
+		return cli.Usagef("-client-tls-cert, -client-tls-key: %s", err)
+	}
+	return nil
+}
+
 // TLS wraps a listener in TLS. Each handshake reloads the files, which may have been renewed. If
-// that fails, it uses the previous certificate.
+// that fails, it uses the previous certificate. If cert is empty, it returns l.
 func TLS(l net.Listener, cert, key string, log *slog.Logger) net.Listener {
+	if cert == "" {
+		return l
+	}
 	log = throttle.Logger(log)
 	var last atomic.Pointer[tls.Certificate]
 	if pair, err := LoadPair(cert, key); err == nil { // the files may break before the first client

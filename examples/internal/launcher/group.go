@@ -6,9 +6,6 @@ import (
 	"time"
 )
 
-// Say prints a line of the launcher.
-type Say func(format string, args ...any)
-
 // Watch reports each child that exits. It returns nil when ctx ends, and an error when no child is
 // left. [Stop] must follow.
 func Watch(ctx context.Context, children []*Child, say Say) error {

@@ -13,10 +13,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-const (
-	upTime = 40 * time.Second
-	poll   = 50 * time.Millisecond
-)
+const upTime = 40 * time.Second
 
 // cluster is processes of the kv command.
 type cluster struct {
@@ -24,20 +21,14 @@ type cluster struct {
 	program         string
 	listen, clients []string
 	flags           []string
-	nodes           []*node // by number; nil = not running
-}
-
-type node struct {
-	cmd  *exec.Cmd
-	done chan struct{}
-	log  strings.Builder // read once done is closed
+	nodes           []*proctest.Process // by number; nil = not running
 }
 
 // newCluster finds addresses for n nodes. The first two are the seeds.
 func newCluster(t *testing.T, n int, level string, flags ...string) *cluster {
 	t.Helper()
 	all := proctest.Ports(t, 2*n)
-	c := &cluster{t: t, program: proctest.Build(t, "examples/kv"), flags: append(flags, "-level", level), nodes: make([]*node, n), listen: all[:n], clients: all[n:]}
+	c := &cluster{t: t, program: proctest.Build(t, "examples/kv"), flags: append(flags, "-level", level), nodes: make([]*proctest.Process, n), listen: all[:n], clients: all[n:]}
 	return c
 }
 
@@ -45,44 +36,25 @@ func newCluster(t *testing.T, n int, level string, flags ...string) *cluster {
 func (c *cluster) start(nodes ...int) {
 	c.t.Helper()
 	for _, i := range nodes {
-		n := &node{done: make(chan struct{})}
-		n.cmd = exec.Command(c.program, append([]string{"node", "-listen", c.listen[i], "-clients", c.clients[i],
+		cmd := exec.Command(c.program, append([]string{"node", "-listen", c.listen[i], "-clients", c.clients[i],
 			"-seeds", strings.Join(c.listen[:2], ",")}, c.flags...)...)
-		n.cmd.Stderr = &n.log
-		if err := n.cmd.Start(); err != nil {
-			c.t.Fatal(err)
-		}
-		go func() { defer close(n.done); _ = n.cmd.Wait() }()
-		c.nodes[i] = n
-		c.t.Cleanup(func() {
-			_ = n.cmd.Process.Kill() // it may have ended
-			<-n.done
-			if c.t.Failed() {
-				c.t.Logf("output of node %d:\n%s", i, n.log.String())
-			}
-		})
+		c.nodes[i] = proctest.StartCommand(c.t, cmd)
 	}
 }
 
 // kill is SIGKILL.
 func (c *cluster) kill(i int) {
-	_ = c.nodes[i].cmd.Process.Kill()
-	<-c.nodes[i].done
+	c.nodes[i].Kill()
 	c.nodes[i] = nil
 }
 
 // stop is SIGTERM, and waits for the end.
 func (c *cluster) stop(i int) {
 	c.t.Helper()
-	if err := c.nodes[i].cmd.Process.Signal(syscall.SIGTERM); err != nil {
+	if err := c.nodes[i].Cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		c.t.Fatal(err)
 	}
-	select {
-	case <-c.nodes[i].done:
-	case <-time.After(2 * upTime):
-		c.t.Fatalf("node %d has not stopped", i)
-	}
-	if code := c.nodes[i].cmd.ProcessState.ExitCode(); code != 0 {
+	if code := c.nodes[i].Ends(2 * upTime); code != 0 {
 		c.t.Fatalf("node %d: got exit code %d after SIGTERM, want 0", i, code)
 	}
 	c.nodes[i] = nil
@@ -92,7 +64,7 @@ func (c *cluster) stop(i int) {
 // slots.
 func (c *cluster) settled(nodes ...int) {
 	c.t.Helper()
-	eventually(c.t, upTime, func() error {
+	proctest.Eventually(c.t, upTime, func() error {
 		for _, i := range nodes {
 			info, err := clusterInfo(c.clients[i])
 			if err != nil {
@@ -125,20 +97,4 @@ func clusterInfo(address string) (string, error) {
 		text.WriteString(in.Text() + "\n")
 	}
 	return text.String(), nil
-}
-
-// eventually waits until ok returns nil.
-func eventually(t *testing.T, within time.Duration, ok func() error) {
-	t.Helper()
-	end := time.Now().Add(within)
-	for {
-		err := ok()
-		if err == nil {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatalf("after %v: %v", within, err)
-		}
-		time.Sleep(poll)
-	}
 }

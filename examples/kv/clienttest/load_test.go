@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // store is what the tests need of a client library.
@@ -109,7 +111,7 @@ func (l *load) progress(within time.Duration) {
 			before[k.name] = n
 		}
 	}
-	eventually(l.t, within, func() error {
+	proctest.Eventually(l.t, within, func() error {
 		for _, k := range l.keys {
 			n, err := l.read(k.name)
 			if err != nil || n < before[k.name]+2 {

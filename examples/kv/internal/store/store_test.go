@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/examples/kv/internal/kvtest"
 	"github.com/pando-go/pando/examples/kv/internal/resp"
 	"github.com/pando-go/pando/examples/kv/internal/resp/resptest"
 	"github.com/pando-go/pando/examples/kv/internal/store"
@@ -20,15 +21,8 @@ import (
 // do runs one command, its words split at spaces, and returns the reply.
 func do(s *store.Store, at int64, command string) string {
 	var w resp.Writer
-	s.Do(at, words(command), &w)
+	s.Do(at, kvtest.Words(command), &w)
 	return string(w.Buf)
-}
-
-func words(command string) (list [][]byte) {
-	for _, w := range strings.Fields(command) {
-		list = append(list, []byte(w))
-	}
-	return list
 }
 
 func TestExpiry(t *testing.T) {
@@ -148,7 +142,7 @@ func TestScan(t *testing.T) {
 				base, log := primary.Snapshot(), []func(*store.Store){}
 				run := func(command string) {
 					var w resp.Writer
-					if change := primary.Do(now, words(command), &w); change != nil {
+					if change := primary.Do(now, kvtest.Words(command), &w); change != nil {
 						at := now
 						log = append(log, func(s *store.Store) { s.Do(at, change, new(resp.Writer)) })
 					}
@@ -314,7 +308,7 @@ func TestReplayedChangesReproduceState(t *testing.T) {
 			}
 			command := randomCommand(r)
 			var w, ignored resp.Writer
-			change := primary.Do(now, words(command), &w)
+			change := primary.Do(now, kvtest.Words(command), &w)
 			if change == nil {
 				continue
 			}
@@ -348,12 +342,12 @@ func TestChangesForTheRelease(t *testing.T) {
 	} {
 		s := store.New(1)
 		do(s, 1, "set some x")
-		if got := string(bytes.Join(s.Do(1, words(c.command), new(resp.Writer)), []byte(" "))); got != c.change {
+		if got := string(bytes.Join(s.Do(1, kvtest.Words(c.command), new(resp.Writer)), []byte(" "))); got != c.change {
 			t.Errorf("%s: got change %q, want %q", c.command, got, c.change)
 		}
 	}
 	s := store.New(1)
-	s.Replay(1, words("incrbyfloat k 1e-9999"))
+	s.Replay(1, kvtest.Words("incrbyfloat k 1e-9999"))
 	if got := do(s, 1, "get k"); got != "$1\r\n0\r\n" {
 		t.Errorf("got %q, want what the first release made of it", got)
 	}
