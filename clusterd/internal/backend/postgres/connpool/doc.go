@@ -1,6 +1,6 @@
 // Package connpool runs Pando's transactions on connections of the application's pool.
 //
-//	err := connpool.For(pool).Send(ctx, connpool.Write, &batch)
+//	epoch, err := connpool.For(pool).Send(ctx, connpool.Write, &batch)
 //
 // It borrows connections instead of opening a second pool, so the application's limit, hooks and
 // credentials apply. Settings last for one transaction, so they neither affect the application's queries

@@ -34,7 +34,8 @@ func (p *Pool) send(class Class, timeout time.Duration, sql string, args ...any)
 	defer cancel()
 	var batch pgx.Batch
 	batch.Queue(sql, args...)
-	return p.Send(ctx, class, &batch)
+	_, err := p.Send(ctx, class, &batch)
+	return err
 }
 
 // eventually gives up long before pgxpool gives up an attempt to connect.

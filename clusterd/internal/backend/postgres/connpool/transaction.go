@@ -19,39 +19,45 @@ const (
 	// settings fixes synchronous_commit even if it is on, because a reload could turn it off before the commit.
 	settings = `set_config('client_encoding', 'UTF8', true), set_config('client_min_messages', 'warning', true),
 		set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), true)`
+	// PlannerSettings are expressions that make the rest of a transaction use indexes. Every frequent
+	// statement has one good plan, which must be chosen even while a table is empty, because plans are cached.
+	PlannerSettings = `set_config('plan_cache_mode', 'force_generic_plan', true),
+		set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)`
 	batchSettingsSQL = serverSQL + `, pg_advisory_xact_lock_shared(` + markerKey + `, $1::int),
-		set_config('lock_timeout', least(1000, $1::int / 2 + 1)::text, true), ` + settings
+		set_config('lock_timeout', least(1000, $1::int / 2 + 1)::text, true), ` + settings + `, ` + PlannerSettings
 	interactiveSettingsSQL = serverSQL + `, pg_advisory_xact_lock_shared(` + markerKey + `, %[1]d),
 		set_config('idle_in_transaction_session_timeout', '%[1]d', true), ` + settings
 )
 
-// Send runs a batch as one READ COMMITTED transaction in one round trip. It waits at most a second for
-// each lock. After an error the transaction may have been committed, or may still be.
+// Send runs a batch as one READ COMMITTED transaction in one round trip, with the [PlannerSettings]. It waits
+// at most a second for each lock. After an error the transaction may have been committed, or may still be.
+// The epoch is that of the server, or 0 if it has not answered.
 //
 // The statements are prepared before the encoding is set, so only their arguments may have non-ASCII text.
-func (p *Pool) Send(ctx context.Context, class Class, statements *pgx.Batch) (err error) {
+func (p *Pool) Send(ctx context.Context, class Class, statements *pgx.Batch) (epoch int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
 	began := time.Now()
 	c, err := p.Acquire(ctx, class)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer func() { c.Release(err) }()
 	deadline, _ := ctx.Deadline()
 	var batch pgx.Batch
 	batch.Queue(beginSQL)
-	batch.Queue(batchSettingsSQL, deadline.Sub(began).Milliseconds()).QueryRow(c.checkServer)
+	batch.Queue(batchSettingsSQL, deadline.Sub(began).Milliseconds()).Query(c.checkServer)
 	batch.QueuedQueries = append(batch.QueuedQueries, statements.QueuedQueries...)
 	c.QueueCommit(&batch)
-	return c.SendBatch(ctx, &batch).Close()
+	err = c.SendBatch(ctx, &batch).Close()
+	return c.epoch, err
 }
 
 // QueueBegin queues the start of a transaction like that of [Pool.Begin]. maxPause should be a constant,
 // because it becomes part of a prepared statement.
 func (c *Conn) QueueBegin(batch *pgx.Batch, maxPause time.Duration) {
 	batch.Queue(beginSQL)
-	batch.Queue(fmt.Sprintf(interactiveSettingsSQL, maxPause.Milliseconds())).QueryRow(c.checkServer)
+	batch.Queue(fmt.Sprintf(interactiveSettingsSQL, maxPause.Milliseconds())).Query(c.checkServer)
 }
 
 // QueueCommit queues the COMMIT, whose errors include [ErrUnconfirmed] and [pgx.ErrTxCommitRollback].
@@ -68,9 +74,13 @@ func (c *Conn) QueueCommit(batch *pgx.Batch) {
 }
 
 // checkServer reads the result of a statement with the settings.
-func (c *Conn) checkServer(row pgx.Row) error {
-	var readOnly bool
-	if err := row.Scan(&readOnly, &c.epoch, nil, nil, nil, nil, nil); err != nil {
+func (c *Conn) checkServer(rows pgx.Rows) error {
+	readOnly, err := pgx.CollectOneRow(rows, func(row pgx.CollectableRow) (readOnly bool, err error) {
+		ignored := make([]any, len(row.RawValues())-2)
+		err = row.Scan(append([]any{&readOnly, &c.epoch}, ignored...)...)
+		return readOnly, err
+	})
+	if err != nil {
 		return err
 	}
 	if readOnly {

@@ -7,8 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -85,19 +83,10 @@ func (tx *transaction) runIn(ctx context.Context, c *Chain) error {
 	return r.acknowledge(intact, epoch)
 }
 
-// readEpoch sets epoch to that of the server when the transaction runs.
-func (tx *transaction) readEpoch(epoch *int64) { tx.queue(`SELECT ` + connpool.EpochSQL).scan(epoch) }
-
 // inEpoch makes a read fail with [ErrNewEpoch] on a server with another epoch, such as a former primary
 // that still answers. The epoch 0 accepts any server.
 func (tx *transaction) inEpoch(epoch int64) *transaction {
-	tx.queue(`SELECT ` + connpool.EpochSQL).QueryRow(func(row pgx.Row) error {
-		var actual int64
-		if err := row.Scan(&actual); err != nil || epoch == 0 || epoch == actual {
-			return err
-		}
-		return ErrNewEpoch
-	})
+	tx.wantEpoch = epoch
 	return tx
 }
 

@@ -2,6 +2,7 @@ package pgstore
 
 import (
 	"context"
+	"errors"
 	"math"
 	"math/rand/v2"
 	"strings"
@@ -28,16 +29,13 @@ type DB struct {
 	outer  *connpool.Tx // of an [Import]; all transactions become part of it
 }
 
-// plannerSettings apply to one transaction. Every frequent statement has one good plan, which uses indexes.
-// The planner must choose it even while a table is empty, because plans are cached.
-const plannerSettings = `SELECT set_config('plan_cache_mode', 'force_generic_plan', true),
-	set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)`
-
 // transaction collects the statements of one round trip.
 type transaction struct {
 	db    *DB
 	class connpool.Class
 	batch pgx.Batch
+	// epoch is that of the server once the transaction has run. See inEpoch for wantEpoch.
+	epoch, wantEpoch int64
 }
 
 // begin starts a transaction that writes.
@@ -47,9 +45,7 @@ func (db *DB) begin() *transaction { return db.beginAs(connpool.Write) }
 func (db *DB) beginRead() *transaction { return db.beginAs(connpool.Read) }
 
 func (db *DB) beginAs(class connpool.Class) *transaction {
-	tx := &transaction{db: db, class: class}
-	tx.batch.Queue(plannerSettings)
-	return tx
+	return &transaction{db: db, class: class}
 }
 
 // query is a statement in a transaction.
@@ -71,11 +67,16 @@ func (q query) each(into []any, f func()) {
 }
 
 // run sends the transaction. After an error it may have been committed, or may still be.
-func (tx *transaction) run(ctx context.Context) error {
+func (tx *transaction) run(ctx context.Context) (err error) {
 	if tx.db.outer != nil {
-		return tx.runInImport(ctx)
+		err = tx.runInImport(ctx)
+	} else {
+		tx.epoch, err = tx.db.conns.Send(ctx, tx.class, &tx.batch)
 	}
-	return explain(tx.db.conns.Send(ctx, tx.class, &tx.batch))
+	if tx.wantEpoch != 0 && tx.epoch != 0 && tx.epoch != tx.wantEpoch && !errors.Is(err, connpool.ErrReadOnly) {
+		return ErrNewEpoch
+	}
+	return explain(err)
 }
 
 func qualify(sql, schema string) string {

@@ -98,11 +98,10 @@ func (r feedReader) page(ctx context.Context, via *pageReader, sql string, args 
 
 func (db *DB) readPages(ctx context.Context, requests []pageRequest) {
 	var e durablepb.FeedEntry
-	var number, epoch int64 // signed, so that a damaged row does not fail the other pages
+	var number int64 // signed, so that a damaged row does not fail the other pages
 	var version *int
 	pages := make([]shardstate.FeedPage, len(requests))
 	tx := db.beginRead()
-	tx.readEpoch(&epoch)
 	for i, r := range requests {
 		tx.queue(r.In.sql, r.In.args...).each([]any{&number, &e.Kind, &e.Id, &e.Name, &e.Time, &e.Json, &version, &e.Data}, func() {
 			if version != nil {
@@ -116,7 +115,7 @@ func (db *DB) readPages(ctx context.Context, requests []pageRequest) {
 		switch {
 		case err != nil:
 			r.Fail(err)
-		case r.In.epoch != 0 && r.In.epoch != epoch:
+		case r.In.epoch != 0 && r.In.epoch != tx.epoch:
 			r.Fail(shardstate.ErrStaleReader)
 		default:
 			r.Reply(pages[i], nil)

@@ -10,10 +10,9 @@ import (
 func TestSystemFeedIsReadOnlyInTheEpochOfItsRun(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	var epoch int64
 	tx := f.db.beginRead()
-	tx.readEpoch(&epoch)
 	f.want("error", tx.run(t.Context()), "<nil>")
+	epoch := tx.epoch
 	reader := must(f.db.LoadShards(t.Context(), epoch, []int{0}))[0].FeedReader().(feedReader)
 	f.want("the reader has the epoch", reader.epoch == epoch, "true")
 	must(reader.Entries(t.Context(), 0, 1))

@@ -238,5 +238,9 @@ const importTimeout = 2 * time.Minute
 func (tx *transaction) runInImport(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, importTimeout)
 	defer cancel()
-	return explain(tx.db.outer.SendBatch(ctx, &tx.batch).Close())
+	var batch pgx.Batch
+	batch.Queue(`SELECT ` + connpool.PlannerSettings)
+	tx.queue(`SELECT ` + connpool.EpochSQL).scan(&tx.epoch)
+	batch.QueuedQueries = append(batch.QueuedQueries, tx.batch.QueuedQueries...)
+	return tx.db.outer.SendBatch(ctx, &batch).Close()
 }

@@ -43,15 +43,15 @@ func (t *table) add(values ...any) {
 }
 
 // unnest appends the columns to a statement's arguments, and returns the SQL that yields the rows. The
-// table must not be empty.
+// table must not be empty. In a FROM clause, the server would first copy each array into a tuple store.
 func (t table) unnest(args []any) (string, []any) {
 	params := make([]string, len(t))
 	for i, c := range t {
 		sqlType, array := c.array()
 		args = append(args, array)
-		params[i] = "$" + strconv.Itoa(len(args)) + "::" + sqlType
+		params[i] = "unnest($" + strconv.Itoa(len(args)) + "::" + sqlType + ")"
 	}
-	return "unnest(" + strings.Join(params, ", ") + ")", args
+	return "(SELECT " + strings.Join(params, ", ") + ")", args
 }
 
 func (c column) array() (sqlType string, array any) {
