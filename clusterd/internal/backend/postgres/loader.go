@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"errors"
+	"runtime"
 	"time"
 )
 
@@ -61,6 +62,7 @@ func (l loader[K, V]) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case first := <-l.queue:
+			runtime.Gosched() // shard actors that are about to load then share the query
 			l.read(ctx, l.gather(first))
 		}
 	}

@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"context"
+	"runtime"
 	"slices"
 	"time"
 
@@ -57,6 +58,7 @@ func (d *Driver) write(ctx context.Context) {
 			return
 		case <-d.writeNow:
 		}
+		runtime.Gosched() // shard actors that are about to propose then share the transaction
 		parts := d.takeReady()
 		if len(parts) == 0 {
 			continue
