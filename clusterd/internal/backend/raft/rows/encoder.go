@@ -170,10 +170,12 @@ func (e *encoder) Entity(ch *durablepb.Change, directory *durablepb.Directory) {
 	}
 	e.counts.addDirectory(ch.Prior.GetDirectory(), -1)
 	e.counts.addDirectory(directory, 1)
-	switch directory {
-	case ch.Prior.GetDirectory():
-	case nil:
+	switch before := ch.Prior.GetDirectory(); {
+	case directory == before:
+	case directory == nil:
 		e.rows.remove(prefix + directoryPart)
+	case before == nil:
+		e.rows.create(prefix+directoryPart, shardstate.Marshal(directory))
 	default:
 		e.rows.putMessage(prefix+directoryPart, directory)
 	}
@@ -182,8 +184,8 @@ func (e *encoder) Entity(ch *durablepb.Change, directory *durablepb.Directory) {
 		e.rows.remove(dueTable.time(t.Due).entity(entity) + key(t.Name))
 	}
 	for _, t := range shardstate.SetTimers(ch) {
-		e.rows.putMessage(prefix+timerPart+key(t.Name), t)
-		e.rows.put(dueTable.time(t.Due).entity(entity)+key(t.Name), nil)
+		e.rows.create(prefix+timerPart+key(t.Name), shardstate.Marshal(t))
+		e.rows.create(dueTable.time(t.Due).entity(entity)+key(t.Name), nil)
 	}
 	for _, m := range ch.Maps {
 		e.items(m)

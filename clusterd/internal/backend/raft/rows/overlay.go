@@ -19,9 +19,13 @@ const (
 type layer struct {
 	rows  *rowTree
 	bytes int
+	// created has keys of rows that hide no row below the layer, so their deletion needs no record.
+	created map[key]bool
 }
 
-func newLayer() *layer { return &layer{rows: btree.NewMap[key, []byte](treeDegree)} }
+func newLayer() *layer {
+	return &layer{rows: btree.NewMap[key, []byte](treeDegree), created: map[key]bool{}}
+}
 
 func (l *layer) set(k key, value []byte) {
 	if old, replaced := l.rows.Set(k, value); replaced {
@@ -70,16 +74,25 @@ func (o *overlay) put(k key, value []byte) {
 
 func (o *overlay) putMessage(k key, m proto.Message) { o.put(k, shardstate.Marshal(m)) }
 
+// create puts a row that does not exist. If it is removed before the next checkpoint, as those of a quick
+// task are, the store sees neither the row nor a tombstone.
+func (o *overlay) create(k key, value []byte) {
+	before := o.active.rows.Len()
+	if o.put(k, value); o.active.rows.Len() > before && !o.complete { // otherwise it replaces a deletion
+		o.active.created[k] = true
+	}
+}
+
 func (o *overlay) remove(k key) {
-	if o.complete {
+	if o.complete || o.active.created[k] {
+		delete(o.active.created, k)
 		o.active.forget(k)
 	} else {
 		o.active.set(k, nil)
 	}
 }
 
-// removeUnique removes a row whose key is written only once. If that was after the last checkpoint, the
-// store sees neither the row nor a tombstone.
+// removeUnique removes a row whose key is written only once, and treats it like one from create.
 func (o *overlay) removeUnique(k key) {
 	if o.active.forget(k) == nil {
 		o.remove(k)
@@ -112,7 +125,7 @@ func (o *overlay) discard(s span) {
 func (o *overlay) freeze() *layer {
 	all := o.active
 	if o.frozen != nil {
-		all = &layer{o.frozen.rows.Copy(), o.frozen.bytes}
+		all = &layer{rows: o.frozen.rows.Copy(), bytes: o.frozen.bytes}
 		o.active.rows.Scan(func(k key, value []byte) bool {
 			if all.set(k, value); k.table() == garbageTable {
 				all.forgetSpan(garbageSpan(k, value))

@@ -61,6 +61,26 @@ func TestApplyAndCheckpointReadNothing(t *testing.T) {
 	compareTotals(t, follower.State(), r.w.full)
 }
 
+func TestOnlyStoredTimersLeaveTombstones(t *testing.T) {
+	r, _ := storedReplica(t, 0)
+	set := func(seq uint64) { // 0 cancels the timer
+		r.commit(func() {
+			r.w.add(someEntity, &durablepb.Change{Timers: []*durablepb.Timer{{Name: "timer", Type: "tick", Due: 1, Run: 1, Seq: seq}}})
+		})
+	}
+	set(1)
+	set(2)
+	if set(0); r.OverlayBytes() != 0 {
+		t.Errorf("got an overlay of %d bytes, want 0", r.OverlayBytes())
+	}
+	set(3)
+	r.checkpoint()
+	set(4)
+	set(0)
+	r.checkpoint()
+	r.compare()
+}
+
 func TestCommandWithoutAdditionsHasNoEffect(t *testing.T) {
 	r, _ := storedReplica(t, 10)
 	for _, cmd := range []*durablepb.Command{
