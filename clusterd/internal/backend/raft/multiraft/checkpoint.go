@@ -95,11 +95,27 @@ func (g *group) appliedByShell() uint64 {
 	return g.applied
 }
 
-// writeCheckpoints adds the due checkpoints to the Ready under construction, if that is synced or one
-// of them has waited long enough.
+// checkpointsAreReady reports whether the Ready under construction should take the due checkpoints.
+//
+// Each batch that truncates a log makes Pebble sort all of its recent range deletions again. So a node with
+// many shards first gathers the checkpoints of several, for up to half of the time that they may wait.
+func (m *Machine) checkpointsAreReady() bool {
+	const shareOfShards = 16
+	missing, by := m.cfg.Shards/shareOfShards*m.checkpointBytes(), m.now
+	if m.out.Sync {
+		by = by.Add(m.cfg.Timing.Heartbeat / 2)
+	}
+	for _, g := range m.dueCheckpoints {
+		if missing -= g.logBytes; !g.checkpointAt.After(by) {
+			return true
+		}
+	}
+	return m.out.Sync && (missing <= 0 || m.pressure > 0)
+}
+
+// writeCheckpoints adds the due checkpoints to the Ready under construction, if they are ready.
 func (m *Machine) writeCheckpoints() {
-	overdue := func(g *group) bool { return !g.checkpointAt.After(m.now) }
-	if !m.out.Sync && !slices.ContainsFunc(m.dueCheckpoints, overdue) {
+	if !m.checkpointsAreReady() {
 		return
 	}
 	m.dueCheckpoints = slices.DeleteFunc(m.dueCheckpoints, func(g *group) bool {

@@ -67,6 +67,35 @@ func TestCheckpointsShareTheSyncsOfTheLog(t *testing.T) {
 	tr.wantShortLogs()
 }
 
+func TestNodeWithManyShardsGathersCheckpoints(t *testing.T) {
+	const limit = 100
+	now := time.Unix(1, 0)
+	for name, c := range map[string]struct {
+		logs     []int
+		waited   time.Duration
+		unsynced bool
+		want     bool
+	}{
+		"few shards":             {logs: []int{limit, limit, limit}},
+		"enough shards":          {logs: []int{limit, limit, limit, limit}, want: true},
+		"one long log":           {logs: []int{4 * limit}, want: true},
+		"no sync":                {logs: []int{4 * limit}, waited: time.Second / 2, unsynced: true},
+		"half of the wait":       {logs: []int{limit}, waited: time.Second / 2, want: true},
+		"overdue without a sync": {logs: []int{limit}, waited: time.Second, unsynced: true, want: true},
+	} {
+		m := &Machine{cfg: Config{Shards: 64, Timing: Timing{Heartbeat: time.Second}, Limits: Limits{LogBytes: limit}}}
+		m.now, m.out.Sync = now.Add(c.waited), !c.unsynced
+		for _, bytes := range c.logs {
+			g := new(group)
+			g.logBytes, g.checkpointAt = bytes, now.Add(time.Second)
+			m.dueCheckpoints = append(m.dueCheckpoints, g)
+		}
+		if got := m.checkpointsAreReady(); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
 func TestCheckpointIsHeldAndForced(t *testing.T) {
 	tr := rowCluster(t, 1<<20)
 	n := tr.node(1)
