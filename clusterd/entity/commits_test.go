@@ -119,3 +119,27 @@ func TestOutcomeFollowsEarlierSendsAndTimers(t *testing.T) {
 		s.wantNotes("bob", "timer done")
 	})
 }
+
+func TestOutcomesDoNotStarveCalls(t *testing.T) {
+	onShard(t, func(s *shard) {
+		end := time.Now().Add(3 * time.Second)
+		s.do("ada", func(c *turn) {
+			for _, name := range []string{"a", "b"} { // each task ends while the other's outcome is handled
+				var again int
+				again = taskScripts.add(taskScript{returnPaid, func(c *turn) error {
+					if time.Now().Before(end) {
+						work.Start(c, name, again)
+					}
+					return takeTime(c, 50*time.Millisecond)
+				}})
+				work.Start(c, name, again)
+			}
+		})
+		advance(125 * time.Millisecond)
+		called := background(func() error { return s.add("ada", 1) })
+		advance(time.Second)
+		equal(s, "calls answered while the tasks repeat", len(called), 1)
+		advance(time.Minute)
+		s.must(<-called)
+	})
+}

@@ -16,7 +16,7 @@ type output struct {
 	answer    any
 	fail      error // replaces answer
 	then      func()
-	by        *entity    // the entity that has asked for then
+	by        *entity    // the entity that has asked for then; nil if that is the runtime's own code
 	writeSpan trace.Span // if set, the output only ends this span
 }
 
@@ -24,8 +24,10 @@ func (o *output) emit(s *shard) {
 	switch {
 	case o.writeSpan != nil:
 		o.endTrace(nil)
-	case o.then != nil:
+	case o.by != nil:
 		runCallback(s, o.by, o.then)
+	case o.then != nil:
+		o.then()
 	case o.fail != nil:
 		s.rt.refuse(o.to, o.fail)
 	default:

@@ -61,17 +61,20 @@ func (e *taskEnd) startHandler(a *activation) bool {
 	return true
 }
 
-// wouldOvertake reports whether a due timer, or a send of the entity's own shard, has to be handled first.
+// wouldOvertake reports whether a call, a send or a due timer has to be handled first. Internal turns precede
+// all of those, so tasks that restart each other would otherwise starve them.
 func (e *taskEnd) wouldOvertake(a *activation) bool {
 	r := e.turns.run
 	sends, _, _ := r.state.NextSends(a.key, lastTaken(r, &a.entity, uint32(r.shard.index)), 1, 0)
-	return len(sends) > 0 || e.turns.firstTimer(a, nil) != nil
+	return a.calls.len()+len(a.packets)+len(sends) > 0 || e.turns.firstTimer(a, nil) != nil
 }
 
 func (e *taskEnd) commit(a *activation, t *typed.Turn) (proposed bool) {
 	t.Touch()
-	t.AfterCommit = append(t.AfterCommit, e.committed)
-	return e.turns.commit(a, t, t.Change(), nil) == nil
+	if proposed = e.turns.commit(a, t, t.Change(), nil) == nil; proposed {
+		e.turns.run.hold(&a.entity, Quorum, nil, 0, []output{{then: e.committed}})
+	}
+	return proposed
 }
 
 // save stores the outcome with the task while its handler is still running. That handler's turn removes or
