@@ -297,3 +297,17 @@ func TestMapsAndIndexesWaitForFinalizedUpgrade(t *testing.T) {
 		b.wantList("g", "a")
 	})
 }
+
+func TestIndexBackfillDoesNotWaitForDeferredConfirmations(t *testing.T) {
+	onShard(t, func(s *shard) {
+		const cards = shardstate.FeedPageEntries + 1
+		b := deployBoard(s, "")
+		for i := range cards {
+			b.set(fmt.Sprint(i), card{Group: "g"})
+		}
+		b = deployBoard(s, "all")
+		advance(500 * time.Millisecond)
+		got, err := b.list(b.soon(), "g", entity.Span[string]{})
+		equal(s, "listed cards", fmt.Sprint(len(got), err), fmt.Sprint(cards, nil))
+	})
+}

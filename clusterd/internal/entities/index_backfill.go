@@ -28,15 +28,16 @@ const (
 // A program without an index does not maintain it. Its indexer records that before any entity changes,
 // so the shard is visited again if the index returns, as after a rollback.
 type indexer struct {
-	run   *run
-	host  *indexHost
-	notes *notes
+	run    *run
+	host   *indexHost
+	notes  *notes
+	posted *workQueue
 	// started is closed once the notes are loaded, and the undeclared indexes are recorded as such.
 	started chan struct{}
 }
 
-func newIndexer(r *run, n *notes) *indexer {
-	return &indexer{run: r, host: r.rt.indexes, notes: n, started: make(chan struct{})}
+func newIndexer(r *run, n *notes, posted *workQueue) *indexer {
+	return &indexer{run: r, host: r.rt.indexes, notes: n, posted: posted, started: make(chan struct{})}
 }
 
 // takeOver is called once the notes are loaded. Its goroutines end with the run.
@@ -194,6 +195,9 @@ func (x *indexer) awaitDelivery(index string, groups []string) bool {
 			first, _, _ := x.run.state.NextSends(shardstate.Key{Kind: index, ID: group}, 0, 1, 0)
 			return len(first) == 0 || first[0].Number > last
 		})
+		if len(groups) > 0 { // an idle shard has no command that would carry their confirmations
+			x.posted.post(x.run.log.ConfirmDeferred)
+		}
 		return len(groups) == 0
 	})
 }

@@ -91,7 +91,7 @@ func newTurnExecutor(r *run) *turnExecutor {
 	x.queue.held.Store(x.held)
 	notes := newNotes(x)
 	x.recovery, x.clock = newRecovery(r, notes, x.posted), clockRepair{turns: x, notes: notes}
-	x.indexer = newIndexer(r, notes)
+	x.indexer = newIndexer(r, notes, x.posted)
 	x.runner = newTurnRunner(x)
 	r.shard.recovery.Store(x.recovery)
 	if x.rt.host.hosted {
