@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/entitytest"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
@@ -173,4 +174,19 @@ func TestHostRefusesInvalidLimit(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
+}
+
+func TestDeletingSemaphoreFreesPermitOfDamagedTask(t *testing.T) {
+	onShardWith(t, entity.Config{}, limited(1), func(s *shard) {
+		s.startEach("a1", attempts(returnBroken))
+		s.plant(&durablepb.Change{Kind: "typed:account", Id: "a1", Timers: []*durablepb.Timer{{Name: shardstate.TaskPrefix + "job", Seq: 1, Type: "work", Data: []byte{0xff}}}})
+		advance(time.Minute)
+		s.wantParked(1)
+		semaphore := shardstate.Key{Kind: typed.LimitKind, ID: "account/work/a"}
+		outcome := typed.CallerOf(s.System()).Repair(s.soon(), semaphore, typed.Repair{Delete: true})
+		equal(s, "repair: "+outcome.Text, outcome.Status, durablepb.Outcome_OK)
+		s.startEach("a2", attempts(returnPaid))
+		s.wantNotes("a2", "paid")
+		s.wantNoPermits()
+	})
 }
