@@ -12,9 +12,6 @@ func NewPartial(first uint16, span int, metadata *durablepb.Shard, tasks int) *S
 	return st
 }
 
-// Partial reports whether the state was created by [NewPartial].
-func (st *State) Partial() bool { return st.partial }
-
 // HasFired reports whether [State.PopDueTimer] has returned a timer of a committed record.
 func (st *State) HasFired(t *Timer) bool {
 	st.mu.RLock()
