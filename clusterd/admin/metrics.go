@@ -136,7 +136,7 @@ func (c collector) membership(to metricSink) {
 
 func (c collector) entities(to metricSink) {
 	for _, k := range kindsOf(c.node) {
-		gauge(to, "entities", "Entities that this node runs.", k.Entities, "kind", k.Kind)
+		gauge(to, "entities", "Entities that this node serves.", k.Entities, "kind", k.Kind)
 		if !k.Durable {
 			gauge(to, "slots", "Slots of entities that this node holds.", k.Slots, "kind", k.Kind)
 		}

@@ -12,8 +12,8 @@ import (
 
 // The classes of errors. Test for them with errors.Is.
 var (
-	// ErrRejected means that the handler returned an error of [NewError], which the error matches too.
-	// Nothing was changed.
+	// ErrRejected means that the handler or a guard returned an error of [NewError], which the error
+	// matches too. Nothing was changed.
 	ErrRejected = errors.New("entity: rejected")
 	// ErrPermanent means that the call is invalid, or that its handler panicked or returned an undeclared
 	// error. Nothing was changed, and Pando does not retry.

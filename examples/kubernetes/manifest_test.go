@@ -167,7 +167,7 @@ func TestWritesAreRefusedBeforeTheMemoryLimit(t *testing.T) {
 		must(t, n.Set(settings[name]))
 		return int64(n)
 	}
-	const overhead = 400 << 20 // see docs/operations/storage.md
+	const overhead = 400 << 20 // see docs/operations/storage.md; the sample uses no entity cache
 	needed, soft, hard := size("-maxmemory")+size("-maxmemory-clients")+overhead, size("GOMEMLIMIT"), c.Resources.Limits.Memory().Value()
 	if needed > soft || soft > hard*9/10 {
 		t.Errorf("the flags allow %d bytes, GOMEMLIMIT %d, and the container %d", needed, soft, hard)

@@ -1,5 +1,5 @@
 // Package embedded is the backend of package entity that needs no database server. The nodes
-// replicate the entities among themselves with Raft, and keep their states in memory and on disk.
+// replicate the entities among themselves with Raft, store them on disk, and cache those in use.
 //
 // In a cluster of three or more nodes, give each node its own directory:
 //

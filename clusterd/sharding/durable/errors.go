@@ -51,7 +51,7 @@ var (
 	// ErrNotInstalled means that the node has neither [Host] nor [Proxy] in clusterd.Config.Services.
 	ErrNotInstalled = router.WithReason(router.ErrNotInstalled, errors.New("durable: not installed on this node: add durable.Host or Proxy to Services"))
 	// ErrStandby means that the node cannot be a primary: it has Config.Standby set, lacks stored types,
-	// or has a wrong clock.
+	// has a wrong clock, or cannot read its store.
 	ErrStandby = raft.ErrStandby
 	// ErrNoReplica means that the node has no replica of the shard.
 	ErrNoReplica = raft.ErrNoReplica
