@@ -36,20 +36,11 @@ type Caller struct {
 	Skew atomic.Int64
 
 	mu   sync.Mutex
-	idle []*session
+	idle sessionPool
 	// offsets holds, by shard, how far its time is ahead of the local clock. It is empty before the
 	// first reply.
 	offsets []int64
 }
-
-// session numbers calls, of which it has one open at a time. A shard therefore remembers one call per
-// session, and a slow call keeps no other from being forgotten.
-type session struct{ id, number uint64 }
-
-func newSession() *session { return &session{id: rand.Uint64() | 1} }
-
-// maxIdleSessions bounds what a burst of concurrent calls leaves behind.
-const maxIdleSessions = 1 << 14
 
 // registered ties a Caller to the lifetime of its system. It ignores messages.
 type registered struct {
@@ -114,8 +105,8 @@ func (c *Caller) retry(ctx context.Context, r Request) *durablepb.Outcome {
 		end = deadline
 	}
 	epoch := c.epochOf(ctx) // read once, or a call that is refused as stale would succeed when its run ends
-	s := c.acquire()
-	defer c.release(s)
+	s := c.acquire(r.ID)
+	defer c.release(r.ID, s)
 	var previous *durablepb.Call // nil unless an attempt is unanswered
 	var outcome *durablepb.Outcome
 	for timeout, pause := minAttemptTimeout, minPause; ctx.Err() == nil && time.Now().Before(end); pause = min(2*pause, maxPause) {
@@ -236,23 +227,16 @@ func isUnknownKind(err error) bool {
 	return ok && f.Code == "durable.bad-id"
 }
 
-func (c *Caller) acquire() *session {
+func (c *Caller) acquire(id string) *session {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.idle) == 0 {
-		return newSession()
-	}
-	s := c.idle[len(c.idle)-1]
-	c.idle = c.idle[:len(c.idle)-1]
-	return s
+	return c.idle.get(shardOf(id, len(c.offsets)))
 }
 
-func (c *Caller) release(s *session) {
+func (c *Caller) release(id string, s *session) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.idle) < maxIdleSessions {
-		c.idle = append(c.idle, s)
-	}
+	c.idle.put(shardOf(id, len(c.offsets)), s)
 }
 
 func shardOf(id string, shards int) int { return int(slots.Of(id)) * shards / slots.Count }
