@@ -65,6 +65,12 @@ func compareLoad(ctx context.Context, o *options, l load, systems []*system, out
 	for round := range o.warmup + o.rounds {
 		for turn := range systems {
 			i := (turn + round) % len(systems)
+			if s := systems[i]; o.restart && s.spec.isPando() && l == o.loads[0] && round == o.warmup {
+				log.Printf("%s after the fill and the warm-up: %s", s.spec, s.footprint())
+				if err := s.resetPeak(); err != nil {
+					log.Printf("the peak memory will include the fill: %v", err)
+				}
+			}
 			r, err := takeTurn(ctx, systems[i], l)
 			if err := cmp.Or(ctx.Err(), systems[i].checkServers(), err); err != nil {
 				return fmt.Errorf("%s, %v: %w", systems[i].spec, l, err)

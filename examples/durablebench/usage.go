@@ -69,3 +69,8 @@ func (s *system) footprint() string {
 	return fmt.Sprintf("first node: %.0f MB anonymous RSS (%.1f × the data), %.0f MB mapped, %.0f MB peak RSS, %d MB on disk",
 		megabytes("RssAnon:"), megabytes("RssAnon:")*1e6/float64(s.entities*s.size), megabytes("RssFile:"), megabytes("VmHWM:"), disk/1e6)
 }
+
+// resetPeak makes the peak RSS in later footprints count from now.
+func (s *system) resetPeak() error {
+	return os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", s.servers[0].Process.Pid), []byte("5"), 0)
+}
