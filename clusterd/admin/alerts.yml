@@ -149,7 +149,7 @@ groups:
     for: 0m
     labels: {severity: critical, code: entity_fields_unknown}
     annotations:
-      summary: "Entities refuse work because another version of the program has added or renamed a field."
+      summary: "Entities refuse work because another version of the program has changed a stored type."
       description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
   - alert: PandoEntityQueueDeep
     expr: pando_problems{code="entity_queue_deep"} > 0

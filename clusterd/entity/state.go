@@ -9,6 +9,8 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/codec"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -35,7 +37,7 @@ func (k *Kind[S]) decode(ctx context.Context, sys *actor.System, stored []byte, 
 	reader, ok := k.readers[l.version]
 	switch {
 	case !ok && l.version > k.decl.version:
-		return l, k.refuseNewer(l.version)
+		return l, k.refuseNewer(sys, l.version)
 	case !ok:
 		return l, typed.Failed(fmt.Errorf("the stored state has version %d, for which the kind has no ReadVersion", l.version))
 	}
@@ -49,8 +51,16 @@ func (k *Kind[S]) decode(ctx context.Context, sys *actor.System, stored []byte, 
 	return l, failure
 }
 
-func (k *Kind[S]) refuseNewer(version int) *durablepb.Outcome {
-	return typed.Refused("the stored state has version %d, and this node writes version %d", version, k.decl.version)
+// refuseNewer also alerts the operator, unless sys is nil or an upgraded node may take over the entity.
+func (k *Kind[S]) refuseNewer(sys *actor.System, version int) *durablepb.Outcome {
+	text := fmt.Sprintf("the stored state has version %d, and this node writes version %d", version, k.decl.version)
+	if sys == nil || !fieldguard.Of(sys).HostsOneVersion() {
+		return typed.Refused("%s", text)
+	}
+	return fieldguard.Of(sys).Refuse(k.state.subject(), &shape.Problem{
+		Text:   fmt.Sprintf("kind %s: %s", k.decl.name, text),
+		Remedy: fmt.Sprintf("deploy the program that writes version %d, or declare this type as entity.Version(%d) with a ReadVersion for each stored version", version, version+1),
+	})
 }
 
 // runTurn calls a handler with the entity's state, and records any change of that state in the turn.
@@ -83,7 +93,7 @@ func (k *Kind[S]) runTurn(t *typed.Turn, h *host, handle func(*Context[S]) *dura
 	}
 	switch {
 	case l.version > k.decl.version:
-		return k.refuseNewer(l.version)
+		return k.refuseNewer(t.System, l.version)
 	case l.unknown != nil && !t.Deleted():
 		if after, failure = k.keepUnknown(t.System, l, c.State, after); failure != nil {
 			return failure

@@ -111,6 +111,20 @@ func TestNewVersionRollsOutInTwoSteps(t *testing.T) {
 	})
 }
 
+func TestRollbackAcrossVersionsRaisesAlert(t *testing.T) {
+	readNew := entity.ReadVersion(2, func(from *narrow, to *int) { *to = from.A })
+	onShard(t, func(s *shard) {
+		s.must(newCell[narrow](entity.Version(2)).write(s, narrow{2}))
+		s.want(newCell[int](readNew).write(s, 3), retryable, "version 2")
+		s.wantFieldAlert("entity.Version(3)")
+
+		remedy := newCell[int](entity.Version(3), readNew)
+		remedy.wantState(s, "2")
+		s.must(remedy.write(s, 3))
+		s.wantFieldAlert("")
+	})
+}
+
 func TestUnknownFieldsDoNotLeakIntoAnotherVersion(t *testing.T) {
 	type changed struct{ B string }
 	onShard(t, func(s *shard) {

@@ -115,6 +115,12 @@ func (g *Guard) Refuse(s *shape.Subject, p *shape.Problem) *durablepb.Outcome {
 	return typed.Refused("%v", p)
 }
 
+// HostsOneVersion reports whether this node hosts entities, and all nodes have the same Config.Version.
+func (g *Guard) HostsOneVersion() bool {
+	h := g.host.Load()
+	return h != nil && !h.backend.Upgrading()
+}
+
 // lookUp reports an expired verdict as such to only one caller, so that the others need not wait.
 func (g *Guard) lookUp(q question) (v verdict, known, fresh bool) {
 	g.mu.Lock()
