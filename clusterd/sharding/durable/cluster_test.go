@@ -48,11 +48,12 @@ func (d *disks) lose(i int) {
 	delete(d.m, i)
 }
 
-// hosts configures nodes that host counters and journals.
-func hosts(d *disks, cfg durable.Config) func(int) clusterd.Config {
+// hosts configures nodes that host counters, journals and any further kinds.
+func hosts(d *disks, cfg durable.Config, kinds ...durable.AnyKind) func(int) clusterd.Config {
+	kinds = append([]durable.AnyKind{Counter, Journal}, kinds...)
 	return func(i int) clusterd.Config {
 		cfg.Store = d.of(i)
-		return clusterd.Config{Timing: engine.Fast(), FinalizeUpgrades: d.inRows(), Services: []clusterd.Service{durable.Host(cfg, Counter, Journal)}}
+		return clusterd.Config{Timing: engine.Fast(), FinalizeUpgrades: d.inRows(), Services: []clusterd.Service{durable.Host(cfg, kinds...)}}
 	}
 }
 

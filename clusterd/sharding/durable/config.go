@@ -34,8 +34,8 @@ type Config struct {
 	// nodes with empty stores bootstrap a second, empty store if no node with the data is among them.
 	// Zero: Replicas.
 	Expect int
-	// Rebuild is how long a missing host keeps its replicas before they are rebuilt on other hosts.
-	// Zero: 15 s.
+	// Rebuild is how long a host that has left or crashed keeps its replicas before they are rebuilt on
+	// other hosts. A restart that takes less time moves no replica. Zero: 15 s.
 	Rebuild time.Duration
 	// Idle is how long an entity may go without a message before it is passivated. Its state is kept.
 	// Zero: 2 minutes.

@@ -33,9 +33,10 @@ func TestShardsShrinkWithTheCluster(t *testing.T) {
 		settled(k, 3, 1, 2, 3)
 		bumps(k, 1, 20, 1)
 		leave(k, 3)
-		settled(k, 2, 1, 2) // what waits for all replicas does not wait for node 3
+		wantVoters(k, 1, 3)
 		bumps(k, 1, 20, 2)
 		leave(k, 2)
+		wantVoters(k, 1, 1)
 		bumps(k, 1, 20, 3)
 		k.Restart(2)
 		k.Restart(3)
@@ -145,7 +146,9 @@ func TestLeaveWhileOwnReplicaIsFilling(t *testing.T) {
 	}, func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
 		bumps(k, 1, 20, 1)
-		leave(k, 3)
+		leave(k, 3, 2) // the shards shrink to node 1
+		k.Restart(2)
+		settled(k, 2, 1, 2)
 		bumps(k, 1, 20, 2)
 		slow.Store(true)
 		k.Restart(3)

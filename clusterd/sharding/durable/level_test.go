@@ -15,11 +15,17 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
+// counterAtAll returns a kind at level All. Where it is hosted, every leave hands off its replicas.
+func counterAtAll() durable.Kind[*wrapperspb.Int64Value] {
+	kind := Counter
+	kind.Name, kind.Level = "everywhere", durable.All
+	return kind
+}
+
 // TestHandOffWhileAllWaits: a member is away, a change at All waits for it, and the shard is
 // to get another primary. What needs a majority only goes on.
 func TestHandOffWhileAllWaits(t *testing.T) {
-	everywhere := Counter
-	everywhere.Name, everywhere.Level = "everywhere", durable.All
+	everywhere := counterAtAll()
 	d := new(disks)
 	clustertest.Run(t, 3, func(i int) clusterd.Config {
 		cfg := durable.Config{Shards: 1, Store: d.of(i)}

@@ -97,7 +97,7 @@ func slowWrites(d *disks, n int) *atomic.Int64 {
 func TestLeaveIsNotLateByAnEarlierOne(t *testing.T) {
 	d := new(disks)
 	takes := slowWrites(d, 5)
-	clustertest.Run(t, 5, hosts(d, durable.Config{Shards: 8, Rebuild: time.Hour}), func(k *clustertest.Kit) {
+	clustertest.Run(t, 5, hosts(d, durable.Config{Shards: 8, Rebuild: time.Hour}, counterAtAll()), func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3, 4, 5)
 		k.Kill(1)
 		k.SettleAmong(2, 3, 4, 5)
@@ -170,11 +170,11 @@ func TestPlanStandsWhileOthersComeAndGo(t *testing.T) {
 // for good, and only other hosts than the coordinator have seen it go. It votes no more, or what
 // is at All would wait forever.
 func TestNewCoordinatorLearnsOfDepartedHosts(t *testing.T) {
-	for _, name := range []string{"its own disk was replaced", "another host has left"} {
+	for name, kinds := range map[string][]durable.AnyKind{"its own disk was replaced": nil, "another host has left": {counterAtAll()}} {
 		t.Run(name, func(t *testing.T) {
 			d, voters := new(disks), 4
 			clustertest.Run(t, 4, func(i int) clusterd.Config {
-				cfg := hosts(d, durable.Config{Shards: 4, Replicas: 5, Expect: 4})(i)
+				cfg := hosts(d, durable.Config{Shards: 4, Replicas: 5, Expect: 4}, kinds...)(i)
 				cfg.Seeds = []string{"n1:1", "n2:1"}
 				return cfg
 			}, func(k *clustertest.Kit) {
@@ -201,7 +201,7 @@ func TestNewCoordinatorLearnsOfDepartedHosts(t *testing.T) {
 func TestStaleLeaveDoesNotShrinkAGroup(t *testing.T) {
 	d := new(disks)
 	clustertest.Run(t, 5, func(i int) clusterd.Config {
-		cfg := hosts(d, durable.Config{Shards: 4, Replicas: 5, Expect: 5})(i)
+		cfg := hosts(d, durable.Config{Shards: 4, Replicas: 5, Expect: 5}, counterAtAll())(i)
 		cfg.Seeds = []string{"n1:1", "n2:1"}
 		return cfg
 	}, func(k *clustertest.Kit) {

@@ -115,6 +115,8 @@ type Driver struct {
 	queuedProtocol uint32
 	// converts is set once legacy shards may be converted to rows.
 	converts bool
+	// replacesLeavers is set by replaceLeavers.
+	replacesLeavers bool
 
 	runs
 	layout     layout.Layout
@@ -228,7 +230,10 @@ func New(cfg Config) (*Driver, error) {
 		return nil, err
 	}
 	dr.groups = dr.rt.Router()
-	dr.planner = planner.New(planner.Config{Replicas: cfg.Replicas, Rebuild: cfg.Rebuild, Leave: cfg.Timing.Leave, Sets: dr.rt.NumberedShards()})
+	dr.planner = planner.New(planner.Config{Replicas: cfg.Replicas, Rebuild: cfg.Rebuild, Sets: dr.rt.NumberedShards()})
+	if cfg.Host && (volatile || usesLevelAll(cfg.Kinds)) {
+		dr.replaceLeavers()
+	}
 	dr.sys.HandlePrefix(groupPrefix, inlet{dr.receiveGroupPacket})
 	if !cfg.Host {
 		return dr, nil

@@ -59,6 +59,7 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 		}
 		h := planner.Host{ID: id, Node: m.Node, Zone: m.Info.Zone, Leaving: m.Status == member.Leaving, Standby: isStandby(m), UpNumber: m.UpNumber, Version: m.Info.Version}
 		h.Recovers, h.KnowsFitness = m.Info.Protocol > 1, m.Info.Protocol >= typed.Protocol4
+		h.LeaveTime = max(dr.cfg.Timing.Leave, m.Info.Leaving-member.RoundLeaving(1)) // it was rounded up by at most one step
 		c.Hosts = append(c.Hosts, h)
 	}
 	dr.refuseDuplicates()

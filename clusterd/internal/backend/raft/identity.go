@@ -141,7 +141,7 @@ func (dr *Driver) newIdentity() *layout.Identity {
 func (dr *Driver) handleIdentityReply(from member.Node, view uint64, answer *durablepb.Census) {
 	if f := &dr.bootstrap; f.round != nil && view == dr.membership.view {
 		f.round.Record(from, answer.GetCharter())
-		dr.planner.RecordAnswer(answer.GetOrder(), answer.GetDeparted())
+		dr.planner.RecordAnswer(answer.GetOrder(), answer.GetDeparted(), answer.GetReplaced())
 		dr.nextPeriodic = time.Time{}
 	}
 }
@@ -181,7 +181,8 @@ func (dr *Driver) replyIdentity(to member.Node) {
 	if dr.dropIfGivenUp() || to.Address == dr.address { // bootstrapStep looks at its own
 		return
 	}
-	answer := &durablepb.Census{Charter: dr.bootstrap.identity, Order: dr.seenOrder, Departed: dr.situation().Departed()}
+	answer := &durablepb.Census{Charter: dr.bootstrap.identity, Order: dr.seenOrder}
+	answer.Departed, answer.Replaced = dr.situation().Departed()
 	dr.sendControl(to, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: answer}})
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 )
 
 // leave is how far this node is on its way out.
@@ -97,4 +98,20 @@ func (dr *Driver) handedOver() bool {
 		}
 	}
 	return true
+}
+
+// replaceLeavers tells all planners not to wait for hosts that leave. Other nodes learn of it with this
+// node's rows. They do not pass it on, so it ends with the processes that needed it or heard of it.
+func (dr *Driver) replaceLeavers() {
+	dr.replacesLeavers = true
+	dr.planner.ReplaceLeavers()
+}
+
+func usesLevelAll(kinds map[string]*entities.Kind) bool {
+	for _, k := range kinds { // order: any match
+		if k.Level == entities.All {
+			return true
+		}
+	}
+	return false
 }

@@ -234,6 +234,9 @@ func (dr *Driver) handleProposal(now time.Time, p entities.Proposal) {
 		dr.closeRun(now, p.Shard)
 		return
 	}
+	if p.Level == entities.All {
+		dr.replaceLeavers()
+	}
 	l.unacked++
 	l.own = append(l.own, p.Command)
 	l.progress.Accepted = seq

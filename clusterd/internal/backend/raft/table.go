@@ -50,6 +50,9 @@ func (dr *Driver) mergeRows(rows []multiraft.Row, own bool) {
 }
 
 func (dr *Driver) handleRows(now time.Time, from member.Node, in *durablepb.Rows) {
+	if in.GetReplaceLeavers() {
+		dr.planner.ReplaceLeavers()
+	}
 	for _, r := range in.GetNewer() {
 		dr.input(now, multiraft.KnownTerm{Shard: r.GetShard(), Term: r.GetEpoch()})
 	}
@@ -110,7 +113,7 @@ func (dr *Driver) forgetRows(id uint64) {
 
 // broadcastRows makes rows known to all members.
 func (dr *Driver) broadcastRows(rows []multiraft.Row) {
-	out := &durablepb.Rows{}
+	out := &durablepb.Rows{ReplaceLeavers: dr.replacesLeavers}
 	for _, r := range rows {
 		out.Rows = append(out.Rows, &durablepb.Row{
 			Shard: r.Shard, Epoch: r.Epoch, Index: r.Index, Replicas: r.Replicas, Learners: r.Learners,

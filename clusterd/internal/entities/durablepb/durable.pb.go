@@ -1751,6 +1751,7 @@ type Census struct {
 	Charter       *Charter               `protobuf:"bytes,1,opt,name=charter,proto3" json:"charter,omitempty"`
 	Order         uint64                 `protobuf:"varint,2,opt,name=order,proto3" json:"order,omitempty"`               // of the newest plan that the host has been told
 	Departed      []uint64               `protobuf:"fixed64,3,rep,packed,name=departed,proto3" json:"departed,omitempty"` // stores with replicas that the host has seen leave, or be replaced
+	Replaced      []uint64               `protobuf:"fixed64,4,rep,packed,name=replaced,proto3" json:"replaced,omitempty"` // those of the departed stores at whose address it has seen another store
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1806,12 +1807,20 @@ func (x *Census) GetDeparted() []uint64 {
 	return nil
 }
 
+func (x *Census) GetReplaced() []uint64 {
+	if x != nil {
+		return x.Replaced
+	}
+	return nil
+}
+
 type Rows struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Rows          []*Row                 `protobuf:"bytes,1,rep,name=rows,proto3" json:"rows,omitempty"`
-	Newer         []*Row                 `protobuf:"bytes,2,rep,name=newer,proto3" json:"newer,omitempty"` // answers rows that were out of date, with shard and epoch only
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Rows           []*Row                 `protobuf:"bytes,1,rep,name=rows,proto3" json:"rows,omitempty"`
+	Newer          []*Row                 `protobuf:"bytes,2,rep,name=newer,proto3" json:"newer,omitempty"`                                          // answers rows that were out of date, with shard and epoch only
+	ReplaceLeavers bool                   `protobuf:"varint,3,opt,name=replace_leavers,json=replaceLeavers,proto3" json:"replace_leavers,omitempty"` // the sender's store is volatile, or it writes at level All
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Rows) Reset() {
@@ -1856,6 +1865,13 @@ func (x *Rows) GetNewer() []*Row {
 		return x.Newer
 	}
 	return nil
+}
+
+func (x *Rows) GetReplaceLeavers() bool {
+	if x != nil {
+		return x.ReplaceLeavers
+	}
+	return false
 }
 
 type Row struct {
@@ -2360,14 +2376,16 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x04body\"5\n" +
 	"\aExpress\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x06R\x04from\x12\x16\n" +
-	"\x06packet\x18\x02 \x01(\fR\x06packet\"o\n" +
+	"\x06packet\x18\x02 \x01(\fR\x06packet\"\x8b\x01\n" +
 	"\x06Census\x123\n" +
 	"\acharter\x18\x01 \x01(\v2\x19.pando.durable.v1.CharterR\acharter\x12\x14\n" +
 	"\x05order\x18\x02 \x01(\x04R\x05order\x12\x1a\n" +
-	"\bdeparted\x18\x03 \x03(\x06R\bdeparted\"^\n" +
+	"\bdeparted\x18\x03 \x03(\x06R\bdeparted\x12\x1a\n" +
+	"\breplaced\x18\x04 \x03(\x06R\breplaced\"\x87\x01\n" +
 	"\x04Rows\x12)\n" +
 	"\x04rows\x18\x01 \x03(\v2\x15.pando.durable.v1.RowR\x04rows\x12+\n" +
-	"\x05newer\x18\x02 \x03(\v2\x15.pando.durable.v1.RowR\x05newer\"\xb1\x01\n" +
+	"\x05newer\x18\x02 \x03(\v2\x15.pando.durable.v1.RowR\x05newer\x12'\n" +
+	"\x0freplace_leavers\x18\x03 \x01(\bR\x0ereplaceLeavers\"\xb1\x01\n" +
 	"\x03Row\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x14\n" +

@@ -5,9 +5,12 @@
 // zones, with the least movement. A plan is only a proposal: each Raft group follows it through
 // configuration changes that its own quorum accepts. A stale or wrong plan costs work, never data.
 //
-// A missing host keeps its place for a while, because most return, unless it returns with an empty
-// disk. A crashed host keeps its place until another host can take it: a group never shrinks because
-// of a crash. Before a host leaves gracefully, its groups shrink until a majority of each remains,
-// down to one replica, since they could not be changed afterwards. The leave waits for new replicas
-// to fill during a third of its time. After that, the complete replicas continue without them.
+// A host that leaves or crashes keeps its place for a while, because most return, unless it returns
+// with an empty disk. After that it keeps its place until another host has a complete replica.
+//
+// A leave moves only primaries, unless some group could not continue without the host. Then the leave is
+// a hand-off, which waits for new replicas during a third of its time. After that, such groups shrink
+// until a majority of each remains, down to one replica, since they could not be changed afterwards.
+// After [Planner.ReplaceLeavers], every leave is a hand-off, and groups also drop a host that has left
+// and stays away. A group never shrinks because of a crash alone.
 package planner

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"slices"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -20,7 +21,8 @@ type Host struct {
 	UpNumber uint64 // the order in which members became Up
 	Version  string // of its program
 
-	KnowsFitness bool // as the coordinator, it avoids unfit hosts, unlike earlier releases
+	LeaveTime    time.Duration // how long it may take to leave
+	KnowsFitness bool          // as the coordinator, it avoids unfit hosts, unlike earlier releases
 }
 
 // HostSet holds the hosts of a view.

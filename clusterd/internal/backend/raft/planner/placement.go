@@ -13,23 +13,23 @@ import (
 
 // planInput is what a plan is made for.
 type planInput struct {
-	members      []slots.Member // that may get replicas, by id
-	absent       []slots.Node   // that may keep what they have where nobody can take it, by id
-	leaving      bool           // a host is on its way out
-	leaveOverdue bool           // it has used a third of its time: new copies are not waited for any more
-	unseen       bool           // a member was gone before this node could see its zone
+	members []slots.Member // that may get replicas, by id
+	absent  []slots.Node   // that may keep what they have where nobody can take it, in order of preference
+	urgent  []slots.Node   // hosts that leave or have left, and whose shards cannot wait for new replicas
+	handOff bool           // see leave.handOff
+	unseen  bool           // a member was gone before this node could see its zone
 
 	complete  [][]slots.Node      // the copies that are whole, by shard
 	healthy   []slots.Node        // hosts that are there and whose disks are well
 	unhealthy map[slots.Node]bool // those whose disks are full or slow
-	missing   []slots.Node        // members that are gone, and keep their place for Config.Rebuild
+	missing   []slots.Node        // members that are leaving or gone, and keep their place for Config.Rebuild
 
 	standby map[slots.Node]bool
 }
 
 func (c planInput) equal(o planInput) bool {
 	return slices.Equal(c.members, o.members) && slices.Equal(c.absent, o.absent) &&
-		c.leaving == o.leaving && c.leaveOverdue == o.leaveOverdue && c.lacksZone() == o.lacksZone()
+		c.handOff == o.handOff && c.lacksZone() == o.lacksZone()
 }
 
 // assign returns who is to hold each shard: what was planned before, as long as the
@@ -49,10 +49,7 @@ func (p *Planner) assign(copies int, current [][]slots.Node, known []bool, among
 		units = slots.Planner{Copies: copies}.PlanSets(current, among.members, p.cfg.Sets...)
 	}
 	for i := range units {
-		if among.leaveOverdue {
-			units[i] = among.staying(units[i], among.complete[i])
-		}
-		units[i] = among.keepAbsent(units[i], current[i], among.complete[i], copies)
+		units[i] = among.keepAbsent(units[i], among.complete[i], copies)
 	}
 	if p.units != nil || !slices.Contains(known, false) {
 		p.units, p.input = units, among
@@ -106,20 +103,6 @@ func (c planInput) fillsAbsent(units [][]slots.Node) bool {
 		}
 	}
 	return false
-}
-
-// staying are the members that have a whole copy now, the planned primary first if it is
-// one of them, or the planned unit if none has.
-func (c planInput) staying(unit, whole []slots.Node) (stay []slots.Node) {
-	for _, n := range slices.Concat(unit, whole) {
-		if c.isMember(n) && slices.Contains(whole, n) && !slices.Contains(stay, n) {
-			stay = append(stay, n)
-		}
-	}
-	if len(stay) == 0 {
-		return unit
-	}
-	return stay
 }
 
 // avoidUnfitHosts moves planned new replicas away from hosts that are missing, or whose disk is full
@@ -231,16 +214,16 @@ func substitute(hosts, unit, whole []slots.Node, copies map[slots.Node]int) (bes
 	return best
 }
 
-// keepAbsent leaves replicas with absent hosts while a shard has too few others. While a host leaves, the
-// absent ones must be fewer than those that stay, who are then a majority without it. Only complete
-// copies are kept, or the leaving host would wait for one to fill.
-func (c planInput) keepAbsent(unit, current, whole []slots.Node, copies int) []slots.Node {
-	room := copies - len(unit)
-	if c.leaving {
-		room, current = min(room, len(unit)-1), whole
+// keepAbsent leaves replicas with absent hosts while a shard has too few others. During a hand-off, the
+// absent ones must be fewer than those that stay, which are then a majority. Only complete replicas are
+// kept, or the leaving host would wait for one to fill.
+func (c planInput) keepAbsent(unit, complete []slots.Node, replicas int) []slots.Node {
+	room := replicas - len(unit)
+	if c.handOff {
+		room = min(room, len(unit)-1)
 	}
-	for _, n := range current {
-		if room > 0 && slices.Contains(c.absent, n) && slices.Contains(whole, n) {
+	for _, n := range c.absent {
+		if room > 0 && slices.Contains(complete, n) {
 			unit = append(unit, n)
 			room--
 		}

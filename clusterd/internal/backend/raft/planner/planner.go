@@ -14,7 +14,6 @@ import (
 type Config struct {
 	Replicas int           // the replication factor
 	Rebuild  time.Duration // how long a missing host keeps its replicas
-	Leave    time.Duration // how long a host may take to leave
 	Sets     [][]int       // sets of shards that must each be spread evenly
 }
 
@@ -36,19 +35,21 @@ type Planner struct {
 	units [][]slots.Node
 	input planInput
 
-	goneSince    map[uint64]time.Time // when each missing host was first missed
-	leavingSince time.Time            // since when some host has been leaving, or zero
-	mixedSince   time.Time            // since when the hosts have differed in version, or zero
-	pins         map[int]uint64       // the primaries that an operator chose, by shard
-	disks        diskTable
+	goneSince  map[uint64]time.Time // when each missing host was first missed
+	mixedSince time.Time            // since when the hosts have differed in version, or zero
+	pins       map[int]uint64       // the primaries that an operator chose, by shard
+	disks      diskTable
 	// departed holds the stores that other hosts have seen leave or be replaced, possibly before this
-	// node started.
-	departed map[uint64]bool
+	// node started. replaced holds only the latter.
+	departed, replaced map[uint64]bool
+
+	leave          leave
+	replaceLeavers bool // see ReplaceLeavers
 }
 
 // New returns a planner that has not planned yet.
 func New(cfg Config) *Planner {
-	return &Planner{cfg: cfg, disks: diskTable{}, departed: map[uint64]bool{}}
+	return &Planner{cfg: cfg, disks: diskTable{}, departed: map[uint64]bool{}, replaced: map[uint64]bool{}}
 }
 
 // Next computes the plan, and reports whether it must be sent to the hosts now.
@@ -74,7 +75,7 @@ func (p *Planner) Next(now time.Time, s Situation) (plan multiraft.Plan, due boo
 
 // Resign is called while another node is the coordinator. This one will not see the end of a leave
 // or an upgrade.
-func (p *Planner) Resign() { p.leavingSince, p.mixedSince, p.units = time.Time{}, time.Time{}, nil }
+func (p *Planner) Resign() { p.leave, p.mixedSince, p.units = leave{}, time.Time{}, nil }
 
 // Suspend is called while this node may miss views, and with them the return of a host.
 func (p *Planner) Suspend() { p.goneSince, p.units = nil, nil }
@@ -83,10 +84,13 @@ func (p *Planner) Suspend() { p.goneSince, p.units = nil, nil }
 func (p *Planner) Discard() { p.units = nil }
 
 // RecordAnswer notes what a host has reported at the start of a view.
-func (p *Planner) RecordAnswer(order uint64, departed []uint64) {
+func (p *Planner) RecordAnswer(order uint64, departed, replaced []uint64) {
 	p.maxReportedOrder = max(p.maxReportedOrder, order)
 	for _, id := range departed {
 		p.departed[id] = true
+	}
+	for _, id := range replaced {
+		p.replaced[id] = true
 	}
 }
 
@@ -121,13 +125,12 @@ func (p *Planner) Pin(shard int, to uint64) {
 // Config.Rebuild would start over with each new coordinator.
 func (p *Planner) NoteHosts(now time.Time, before, after []Host) {
 	clear(p.departed) // the hosts report them again in each view
+	clear(p.replaced)
 	for _, h := range before {
 		p.missingSince(now, h.ID)
 	}
 	for _, h := range after {
-		if !h.Leaving {
-			delete(p.goneSince, h.ID)
-		}
+		delete(p.goneSince, h.ID)
 	}
 }
 
@@ -144,13 +147,13 @@ func (p *Planner) missingSince(now time.Time, id uint64) time.Time {
 
 // plan computes the plan from where the shards are, for those whose row is known.
 func (p *Planner) plan(now time.Time, s Situation) []multiraft.PlanRow {
-	current, whole, known := s.current, s.complete, s.known
+	current, known := s.current, s.known
 	among, able := p.candidates(now, s)
-	among.complete, among.leaveOverdue = whole, p.leaveOverdue(now, among.leaving, p.cfg.Leave)
 	units := p.assign(p.cfg.Replicas, current, known, among)
 	if p.units == nil && now.Sub(s.NoPrimarySince) < rebalanceGrace {
 		among.keepInPlace(units, current)
 	}
+	units = among.postponeCopies(units, current, p.cfg.Replicas)
 	units = among.ensurePrimaryCandidate(among.avoidUnfitHosts(units), p.cfg.Replicas, able)
 	newest, leads := p.newestVersionHosts(now, s), map[slots.Node]int{}
 	for _, u := range units {
@@ -181,7 +184,7 @@ func (p *Planner) plan(now time.Time, s Situation) []multiraft.PlanRow {
 // candidates are the hosts that a plan may use, and which of them are there and may
 // be primaries.
 func (p *Planner) candidates(now time.Time, s Situation) (among planInput, able map[slots.Node]bool) {
-	present, able := map[slots.Node]bool{}, map[slots.Node]bool{}
+	among.complete, able = s.complete, map[slots.Node]bool{}
 	avoided := p.disks.avoided(now, s.IDs())
 	among.unhealthy, among.standby = map[slots.Node]bool{}, map[slots.Node]bool{}
 	for id, h := range s.ByID { // order: a set
@@ -190,13 +193,12 @@ func (p *Planner) candidates(now time.Time, s Situation) (among planInput, able 
 		}
 	}
 	for _, h := range s.Hosts {
+		delete(p.goneSince, h.ID)
 		if h.Leaving {
-			among.leaving = true
 			continue
 		}
 		n := nodeOf(h.ID)
-		delete(p.goneSince, h.ID)
-		present[n], able[n] = true, !among.standby[n] && !avoided[h.ID]
+		able[n] = !among.standby[n] && !avoided[h.ID]
 		if avoided[h.ID] {
 			among.unhealthy[n] = true
 		} else {
@@ -204,43 +206,51 @@ func (p *Planner) candidates(now time.Time, s Situation) (among planInput, able 
 		}
 		among.members = append(among.members, slots.Member{Node: n, Zone: h.Zone})
 	}
-	current := s.current
-	if p.units != nil {
-		current = p.units // whom the plan has left out already is not missed
-	}
-	for n := range holders(current) { // order: sorted below
-		if present[n] {
-			continue
-		}
-		id := idOfNode(n)
-		since := p.missingSince(now, id)
-		long, left := now.Sub(since) >= p.cfg.Rebuild, s.ByID[id].Leaving || p.departed[id]
-		switch {
-		case long && left, s.Replaced(id): // it is not expected back
-		case long || left || among.leaving: // a host that leaves cannot wait for others to come back
-			among.absent = append(among.absent, n)
-		default:
-			h, seen := s.ByID[id]
-			among.members = append(among.members, slots.Member{Node: n, Zone: h.Zone})
-			among.missing = append(among.missing, n)
-			among.unseen = among.unseen || !seen
-		}
-	}
-	slices.Sort(among.absent)
+	p.leave = p.leave.advance(now, s, able, p.replaceLeavers)
+	among.handOff = p.leave.handOff
+	p.addAwayHosts(now, s, &among)
 	slices.SortFunc(among.members, func(a, b slots.Member) int { return cmp.Compare(a.Node, b.Node) })
 	return among, able
 }
 
-// leaveOverdue tells whether a host has been on its way out for a third of the time it has.
-func (p *Planner) leaveOverdue(now time.Time, leaving bool, limit time.Duration) bool {
-	if !leaving {
-		p.leavingSince = time.Time{}
-		return false
+// addAwayHosts adds the hosts that have replicas, and are leaving or gone. Leaving hosts come first, since
+// their replicas are the newer ones.
+func (p *Planner) addAwayHosts(now time.Time, s Situation, among *planInput) {
+	away := holders(slices.Concat(p.units, s.current))
+	for _, h := range s.Hosts {
+		n := nodeOf(h.ID)
+		if h.Leaving && away[n] {
+			among.addAway(n, s, among.handOff)
+			if !p.leave.awaitsCopies {
+				among.urgent = append(among.urgent, n)
+			}
+		}
+		delete(away, n)
 	}
-	if p.leavingSince.IsZero() {
-		p.leavingSince = now
+	for _, n := range slices.Sorted(maps.Keys(away)) {
+		id := idOfNode(n)
+		long := now.Sub(p.missingSince(now, id)) >= p.cfg.Rebuild
+		dismissed := p.replaceLeavers && (s.ByID[id].Leaving || p.departed[id])
+		switch {
+		case s.Replaced(id), p.replaced[id]: // it cannot return
+		case long && dismissed: // writes at All wait until it is removed
+			among.urgent = append(among.urgent, n)
+		default: // a hand-off cannot wait for other hosts to return
+			among.addAway(n, s, long || dismissed || among.handOff)
+		}
 	}
-	return now.Sub(p.leavingSince) >= limit/3
+}
+
+// addAway adds a host that keeps its place or, if replace is set, keeps it only until another host takes it.
+func (c *planInput) addAway(n slots.Node, s Situation, replace bool) {
+	if replace {
+		c.absent = append(c.absent, n)
+		return
+	}
+	h, seen := s.ByID[idOfNode(n)]
+	c.members = append(c.members, slots.Member{Node: n, Zone: h.Zone})
+	c.missing = append(c.missing, n)
+	c.unseen = c.unseen || !seen
 }
 
 // primaryOf is a planned unit's primary: the operator's choice, or the planner's if

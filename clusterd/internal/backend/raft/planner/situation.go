@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -46,13 +47,16 @@ func (s *Situation) Locate(rows []multiraft.Row, initial func(shard int) []uint6
 	}
 }
 
-// Departed lists the stores with replicas that this node has seen leave or be replaced.
-func (s Situation) Departed() (ids []uint64) {
-	for n := range holders(s.current) { // order: a set
-		if id := idOfNode(n); s.ByID[id].Leaving || s.Replaced(id) {
-			ids = append(ids, id)
+// Departed lists the stores with replicas that this node has seen leave or be replaced, and separately
+// those that were replaced.
+func (s Situation) Departed() (departed, replaced []uint64) {
+	for _, n := range slices.Sorted(maps.Keys(holders(s.current))) {
+		switch id := idOfNode(n); {
+		case s.Replaced(id):
+			departed, replaced = append(departed, id), append(replaced, id)
+		case s.ByID[id].Leaving:
+			departed = append(departed, id)
 		}
 	}
-	slices.Sort(ids)
-	return ids
+	return departed, replaced
 }
