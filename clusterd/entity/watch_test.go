@@ -290,7 +290,7 @@ func TestHeldReadsHaveTheirOwnLimit(t *testing.T) {
 		consume(c.count.Watch(u.within(time.Second), u, clubID, none{}))
 		stats := s.rt.TypedStats()
 		equal(u, "held reads, handlers and queued bytes", fmt.Sprint(stats.HeldReads, stats.Handlers, stats.QueuedBytes), "2 0 0")
-		u.want(errOf(c.count.Wait(u.soon(), u, clubID, none{}, func(int) bool { return true })), retryable, "too many live reads")
+		u.want(errOf(c.count.Wait(u.soon(), u, clubID, none{}, func(int) bool { return false })), retryable, "too many live reads")
 		c.wantCount(u, 0)
 		late := c.watch(u, "bob")
 		advance(5 * time.Second)

@@ -19,7 +19,7 @@
 //
 // # Streams
 //
-// A stream stays open through outages, with a heartbeat every 15 seconds. It closes if its client
+// A stream stays open through outages of up to 15 seconds, and sends heartbeats. It closes if its client
 // accepts no data for ten seconds, when the [net/http.Server] shuts down, and within five minutes, so
 // that the client reconnects and is identified again. An error in an open stream is sent as an event
 // named "problem".

@@ -107,7 +107,7 @@ func (h *handler) serveStream(w http.ResponseWriter, r *http.Request, s signatur
 	if err == nil {
 		err = h.streams.admit(entity.IdentityOf(ctx).Subject, func() error {
 			out.keepAlive()
-			return produce(ctx, id, out)
+			return produce(typed.WithPatience(ctx, maxOutage), id, out)
 		})
 	}
 	if err != nil && lifetime.Err() == nil {

@@ -147,7 +147,9 @@ func TestStreamOutlastsAnOutage(t *testing.T) {
 		go s.Crash(100 * time.Second)
 		time.Sleep(time.Second)
 		s.want(503, "unavailable", "GET /boards/b", "")
-		s.open(path).want(heartbeat, heartbeat, heartbeat, heartbeat, heartbeat, "data:", heartbeat)
+		s.open(path).want(`"status":503`, cleanEnd)
+		time.Sleep(45 * time.Second) // less than 15 s of the outage remain
+		s.open(path).want(heartbeat, "data:", heartbeat)
 	})
 }
 

@@ -4,7 +4,12 @@ import (
 	"context"
 	"net/http"
 	"sync"
+	"time"
 )
+
+// maxOutage is how long a stream's reads may fail. It then ends, so that its client knows that it is not
+// current, and can try another server.
+const maxOutage = 15 * time.Second
 
 // streamSet limits the open streams of a handler, and ends them at shutdown.
 type streamSet struct {

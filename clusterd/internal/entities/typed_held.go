@@ -39,17 +39,35 @@ func (h *heldReads) take(m *call) bool {
 		return false
 	}
 	rt, from, cost := h.run.rt, m.from, int64(1+proto.Size(attempt)/heldReadUnit)
-	if limit := int64(cmp.Or(rt.host.MaxHeldReads, defaultMaxHeldReads)); rt.host.heldReads.Add(cost)-cost >= limit {
+	limit, reserve := int64(cmp.Or(rt.host.MaxHeldReads, defaultMaxHeldReads)), int64(0)
+	if len(hold.Digest) == 0 { // any result is new to this read, so it does not wait for a change
+		reserve = limit/8 + 1
+	}
+	if rt.host.heldReads.Add(cost)-cost-reserve >= limit {
 		rt.host.heldReads.Add(-cost)
 		rt.log.Warn("too many live reads of entities", "limit", limit)
-		rt.refuseAttempt(attempt, from, "too many live reads are waiting on the entity's node")
+		rt.host.refused.Add(1)
+		rt.answer(from, &durablepb.Reply{Outcome: heldReadsFull})
 		return true
 	}
 	h.Hold(h.queryOf(m, attempt), heldread.Read{Version: hold.Version, Digest: hold.Digest, Reply: func(reply *durablepb.Reply) {
 		rt.host.heldReads.Add(-cost)
-		h.reply(from, reply)
+		h.reply(from, limitResult(reply, hold.MaxBytes))
 	}})
 	return true
+}
+
+var (
+	heldReadsFull  = &durablepb.Outcome{Status: durablepb.Outcome_REFUSED, Code: typed.HeldReadsFullCode, Text: "too many live reads are waiting on the entity's node"}
+	resultWithheld = typed.Refused("the result is larger than the reader has allowed")
+)
+
+// limitResult replaces a result with its size if that exceeds a limit other than 0.
+func limitResult(reply *durablepb.Reply, limit uint32) *durablepb.Reply {
+	if size := uint32(len(reply.Outcome.Result)); limit > 0 && size > limit {
+		return &durablepb.Reply{Outcome: resultWithheld, ResultBytes: size}
+	}
+	return reply
 }
 
 // sendQueue is package remote's process for the actors of another node.

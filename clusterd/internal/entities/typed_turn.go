@@ -39,7 +39,8 @@ func (x *turnExecutor) reserveHandler(a *activation) bool {
 // commit proposes a turn's change, which may be nil, and a receipt, which may be nil too. It returns
 // nil, or why nothing was proposed.
 func (x *turnExecutor) commit(a *activation, t *typed.Turn, ch *durablepb.Change, r *durablepb.Receipt) (failure *durablepb.Outcome) {
-	if ch == nil && r != nil {
+	changed := ch != nil // no query can see a receipt
+	if !changed && r != nil {
 		ch = a.emptyChange()
 	}
 	if ch != nil {
@@ -51,6 +52,9 @@ func (x *turnExecutor) commit(a *activation, t *typed.Turn, ch *durablepb.Change
 		case err != nil:
 			return refusal(err)
 		}
+	}
+	if changed {
+		x.held.Changed(a.key)
 	}
 	var out []output
 	for _, f := range t.AfterCommit {
@@ -97,7 +101,6 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 		a.items.Add(t.Maps(), ch.Maps, a.pos.Seq(), x.run.log.Applied())
 	}
 	x.feed.add(a, t, entries, size)
-	x.held.Changed(a.key)
 	x.cache.keyProposed(a, r)
 	if t.PlansTick && r == nil {
 		x.clock.stamp()

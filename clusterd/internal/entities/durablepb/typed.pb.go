@@ -378,8 +378,9 @@ func (x *Identity) GetClaims() map[string]string {
 // Hold lets a shard delay the reply to a query until its result changes.
 type Hold struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Digest        []byte                 `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`     // of the result that the caller has, if any
-	Version       uint64                 `protobuf:"fixed64,2,opt,name=version,proto3" json:"version,omitempty"` // of the entity, at which the query is known to have that result; 0 if unknown
+	Digest        []byte                 `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`                      // of the result that the caller has, if any
+	Version       uint64                 `protobuf:"fixed64,2,opt,name=version,proto3" json:"version,omitempty"`                  // of the entity, at which the query is known to have that result; 0 if unknown
+	MaxBytes      uint32                 `protobuf:"varint,3,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"` // unless 0, a larger result is refused with its size; older nodes ignore this
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -424,6 +425,13 @@ func (x *Hold) GetDigest() []byte {
 func (x *Hold) GetVersion() uint64 {
 	if x != nil {
 		return x.Version
+	}
+	return 0
+}
+
+func (x *Hold) GetMaxBytes() uint32 {
+	if x != nil {
+		return x.MaxBytes
 	}
 	return 0
 }
@@ -546,10 +554,11 @@ func (x *EventPage) GetMore() bool {
 type Reply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Outcome       *Outcome               `protobuf:"bytes,1,opt,name=outcome,proto3" json:"outcome,omitempty"`
-	Time          int64                  `protobuf:"fixed64,2,opt,name=time,proto3" json:"time,omitempty"`           // the shard's time
-	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`        // the number of shards; 0 if the attempt did not reach its shard
-	Version       uint64                 `protobuf:"fixed64,80,opt,name=version,proto3" json:"version,omitempty"`    // for the next Hold
-	Unchanged     bool                   `protobuf:"varint,81,opt,name=unchanged,proto3" json:"unchanged,omitempty"` // a held read has ended without a new result
+	Time          int64                  `protobuf:"fixed64,2,opt,name=time,proto3" json:"time,omitempty"`                                  // the shard's time
+	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`                               // the number of shards; 0 if the attempt did not reach its shard
+	Version       uint64                 `protobuf:"fixed64,80,opt,name=version,proto3" json:"version,omitempty"`                           // for the next Hold
+	Unchanged     bool                   `protobuf:"varint,81,opt,name=unchanged,proto3" json:"unchanged,omitempty"`                        // a held read has ended without a new result
+	ResultBytes   uint32                 `protobuf:"varint,82,opt,name=result_bytes,json=resultBytes,proto3" json:"result_bytes,omitempty"` // the size of a result that exceeds Hold.max_bytes
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -617,6 +626,13 @@ func (x *Reply) GetUnchanged() bool {
 		return x.Unchanged
 	}
 	return false
+}
+
+func (x *Reply) GetResultBytes() uint32 {
+	if x != nil {
+		return x.ResultBytes
+	}
+	return 0
 }
 
 // Outcome is how a call, a send or a task ended.
@@ -1373,23 +1389,25 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\x06claims\x18\x02 \x03(\v2&.pando.durable.v1.Identity.ClaimsEntryR\x06claims\x1a9\n" +
 	"\vClaimsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"8\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"U\n" +
 	"\x04Hold\x12\x16\n" +
 	"\x06digest\x18\x01 \x01(\fR\x06digest\x12\x18\n" +
-	"\aversion\x18\x02 \x01(\x06R\aversion\"C\n" +
+	"\aversion\x18\x02 \x01(\x06R\aversion\x12\x1b\n" +
+	"\tmax_bytes\x18\x03 \x01(\rR\bmaxBytes\"C\n" +
 	"\rEventPosition\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x1a\n" +
 	"\bchecksum\x18\x02 \x01(\x06R\bchecksum\"\x87\x01\n" +
 	"\tEventPage\x123\n" +
 	"\x06events\x18\x01 \x03(\v2\x1b.pando.durable.v1.FeedEntryR\x06events\x121\n" +
 	"\x03end\x18\x02 \x01(\v2\x1f.pando.durable.v1.EventPositionR\x03end\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04more\"\xa0\x01\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\xc3\x01\n" +
 	"\x05Reply\x123\n" +
 	"\aoutcome\x18\x01 \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x10R\x04time\x12\x16\n" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x18\n" +
 	"\aversion\x18P \x01(\x06R\aversion\x12\x1c\n" +
-	"\tunchanged\x18Q \x01(\bR\tunchanged\"\x8f\x02\n" +
+	"\tunchanged\x18Q \x01(\bR\tunchanged\x12!\n" +
+	"\fresult_bytes\x18R \x01(\rR\vresultBytes\"\x8f\x02\n" +
 	"\aOutcome\x128\n" +
 	"\x06status\x18\x01 \x01(\x0e2 .pando.durable.v1.Outcome.StatusR\x06status\x12\x16\n" +
 	"\x06result\x18\x02 \x01(\fR\x06result\x12\x12\n" +

@@ -31,7 +31,8 @@ const (
 
 // Caller makes the calls of one actor system. It is safe for concurrent use.
 type Caller struct {
-	sys *actor.System
+	sys    *actor.System
+	window *window
 	// Skew is added to the system's clock, as a caller and as a primary. Tests set it.
 	Skew atomic.Int64
 
@@ -55,7 +56,7 @@ func CallerOf(sys *actor.System) *Caller {
 		if p, ok := registry.GetLocal(id); ok {
 			return p.(registered).caller
 		}
-		registry.Add(registered{func(*pa.PID, any) {}, &Caller{sys: sys}}, id)
+		registry.Add(registered{func(*pa.PID, any) {}, &Caller{sys: sys, window: newWindow()}}, id)
 	}
 }
 
@@ -91,7 +92,7 @@ var NotFinalized = Refused("identities, cursors and live reads need a finalized 
 // Call makes attempts until one has a final outcome, ctx ends, or MaxCallTime has passed. The call
 // takes effect at most once. It has no effect unless the outcome is OK or UNKNOWN.
 func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
-	outcome := c.retry(ctx, r)
+	outcome := admitResult(ctx, r, c.retry(ctx, r))
 	notifyObserver(ctx, r, outcome)
 	return outcome
 }
@@ -207,10 +208,16 @@ func lacksExtensions(o *durablepb.Outcome) bool {
 	return (o.Status == durablepb.Outcome_INVALID || o.Status == durablepb.Outcome_REFUSED) && strings.HasSuffix(o.Text, "."+durablepb.ExtendedMethod)
 }
 
+// answerLostCode marks an attempt whose reply was dropped on its way.
+const answerLostCode = "$answer-lost"
+
 // unanswered returns the outcome of an attempt without a reply.
 func unanswered(err error) (outcome *durablepb.Outcome, stopped bool) {
 	switch {
 	case errors.Is(err, actor.ErrAnswerLost):
+		outcome = Errorf(durablepb.Outcome_UNKNOWN, "%v", err)
+		outcome.Code = answerLostCode
+		return outcome, false
 	case errors.Is(err, actor.ErrClosed):
 		return Refused("this node or client has stopped"), true
 	case errors.Is(err, actor.ErrNoActor), errors.Is(err, actor.ErrNotPortable):

@@ -10,8 +10,15 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/heldread"
 )
 
-// heldTimeout is how long a caller waits for the reply to a held read.
-const heldTimeout = heldread.MaxHold + 2*time.Second
+const (
+	// heldTimeout is how long a caller waits for the reply to a held read.
+	heldTimeout = heldread.MaxHold + 2*time.Second
+	// lostResultBytes is the assumed size of a result that a full send queue has dropped. Nodes of earlier
+	// releases send results of any size.
+	lostResultBytes = 256 << 10
+	// HeldReadsFullCode marks the refusal of a node that holds as many reads as it may.
+	HeldReadsFullCode = "$held-reads-full"
+)
 
 var emptyDigest = heldread.Digest(nil)
 
@@ -35,6 +42,13 @@ type poller struct {
 	// version and digest describe the latest result; see durablepb.Hold.
 	version uint64
 	digest  []byte
+	// slow is set while the shard answers probes, but not held reads.
+	slow bool
+
+	// Each call of next resets the following fields.
+	epoch  int64
+	outage outage
+	polled time.Time // when the reader last asked for the current result
 }
 
 func (c *Caller) newPoller(r Request) *poller {
@@ -48,18 +62,26 @@ func (p *poller) next(ctx context.Context) (outcome *durablepb.Outcome) {
 	if err := p.request.check(); err != nil {
 		return BadCall(err)
 	}
+	p.caller.window.join()
+	defer p.caller.window.leave()
+	p.epoch, p.outage, p.polled = p.caller.epochOf(ctx), newOutage(ctx), time.Now()
 	var refusal *durablepb.Outcome // of the latest read
-	for epoch, pause := p.caller.epochOf(ctx), minPause; ctx.Err() == nil; {
-		reply, stopped := p.read(ctx, epoch)
+	for pause := minPause; ctx.Err() == nil; {
+		reply, final := p.read(ctx, refusal)
 		switch status := reply.Outcome.Status; {
 		case status == durablepb.Outcome_OK:
-			if refusal, pause = nil, minPause; p.accept(reply) {
-				return reply.Outcome
+			if p.accept(reply) {
+				return admitResult(ctx, p.request, reply.Outcome)
 			}
-		case status != durablepb.Outcome_REFUSED || stopped:
+			refusal, pause = nil, minPause
+		case status != durablepb.Outcome_REFUSED || final:
 			return reply.Outcome
 		default:
+			p.outage.begin(time.Now())
 			sleep(ctx, pause/2+rand.N(pause/2), 0, time.Now().Add(pause))
+			if p.outage.tooLong() {
+				return reply.Outcome
+			}
 			refusal, pause = reply.Outcome, min(2*pause, maxPause)
 		}
 	}
@@ -69,16 +91,97 @@ func (p *poller) next(ctx context.Context) (outcome *durablepb.Outcome) {
 	return Refused("%v", ctx.Err())
 }
 
-// read makes one held read. If that gets no reply, it makes an ordinary query, whose shorter attempts find
-// a new primary sooner, and which waits for a slow handler.
-func (p *poller) read(ctx context.Context, epoch int64) (reply *durablepb.Reply, stopped bool) {
-	c := p.caller
+// read makes one held read, and fetches its result if that is large. refusal is that of the previous
+// read, or nil. final reports that a refusal must not be retried.
+func (p *poller) read(ctx context.Context, refusal *durablepb.Outcome) (reply *durablepb.Reply, final bool) {
+	_ = passGate(ctx, 0)
+	hold := &durablepb.Hold{MaxBytes: uint32(p.caller.window.allowance())}
+	if refusal.GetCode() == HeldReadsFullCode && time.Since(p.polled) >= heldread.MaxHold {
+		p.polled = time.Now() // a read without a digest does not wait, so a full node accepts it
+	} else {
+		hold.Version, hold.Digest = p.version, p.digest
+	}
+	reply, final = p.send(ctx, hold)
+	if reply.Outcome.Code == answerLostCode {
+		reply.ResultBytes = lostResultBytes
+	}
+	for reply.ResultBytes > 0 {
+		reply, final = p.fetch(ctx, int(min(reply.ResultBytes, MaxBytes)))
+	}
+	switch {
+	case reply.Outcome.Code == answerLostCode:
+		reply.Outcome = Refused("%s", reply.Outcome.Text)
+	case reply.Outcome.Status == durablepb.Outcome_UNKNOWN:
+		reply = p.afterSilence(ctx)
+	}
+	return reply, final
+}
+
+// fetch reads the current result once the reader has memory for it, and the window has room.
+func (p *poller) fetch(ctx context.Context, size int) (reply *durablepb.Reply, final bool) {
+	if err := passGate(ctx, size); err != nil {
+		return &durablepb.Reply{Outcome: Refused("%v", err)}, true
+	}
+	waiting, cancel := p.outage.limit(ctx)
+	defer cancel()
+	limit, err := p.caller.window.reserve(waiting, size)
+	if err != nil {
+		return &durablepb.Reply{Outcome: Refused("too many live reads are fetching large results")}, true
+	}
+	defer p.caller.window.release(limit)
+	for {
+		reply, final = p.send(ctx, &durablepb.Hold{MaxBytes: uint32(limit)})
+		if !reply.Unchanged { // otherwise its evaluation is still queued
+			return reply, final
+		}
+	}
+}
+
+// send makes one attempt, and notes whether the shard serves the reader.
+func (p *poller) send(ctx context.Context, hold *durablepb.Hold) (reply *durablepb.Reply, stopped bool) {
+	c, sentAt := p.caller, time.Now()
 	call := newSession().next(p.request, nil, c.shardTime(p.request.ID)+int64(heldTimeout))
-	call.Epoch, call.Extension.Hold = epoch, &durablepb.Hold{Version: p.version, Digest: p.digest}
-	if reply, stopped = c.attempt(ctx, p.request, call, heldTimeout); reply.Outcome.Status == durablepb.Outcome_UNKNOWN {
-		reply = &durablepb.Reply{Outcome: c.retry(ctx, p.request)}
+	call.Epoch, call.Extension.Hold = p.epoch, hold
+	reply, stopped = c.attempt(ctx, p.request, call, heldTimeout)
+	switch status := reply.Outcome.Status; {
+	case status == durablepb.Outcome_UNKNOWN:
+		p.outage.begin(sentAt)
+		p.version = 0 // only an evaluation can show that the outage is over
+	case status != durablepb.Outcome_OK:
+		p.version = 0
+	case reply.Version != 0:
+		p.slow = false
+		if hold.Digest != nil {
+			p.outage.end()
+		}
 	}
 	return reply, stopped
+}
+
+// afterSilence follows a held read that got no reply. The short attempts of a probe find a new primary
+// sooner than another held read would. If the shard answers probes but not the read, the handler is slow,
+// and an ordinary query waits for it.
+func (p *poller) afterSilence(ctx context.Context) *durablepb.Reply {
+	probing, cancel := p.outage.limit(ctx)
+	defer cancel()
+	if outcome := p.caller.retry(probing, probeOf(p.request)); outcome.Status == durablepb.Outcome_REFUSED {
+		return &durablepb.Reply{Outcome: outcome}
+	}
+	if !p.slow {
+		p.slow = true
+		return &durablepb.Reply{Outcome: OK(nil), Unchanged: true}
+	}
+	outcome := p.caller.retry(ctx, p.request)
+	if outcome.Status == durablepb.Outcome_OK {
+		p.outage.end()
+	}
+	return &durablepb.Reply{Outcome: outcome}
+}
+
+// probeOf returns a query for the same entity that runs no user code and has no result. Its position is
+// malformed, so the primary answers that it is invalid, in every release that has live reads.
+func probeOf(r Request) Request {
+	return Request{Kind: r.Kind, ID: r.ID, Method: EventsQuery, Data: []byte{0}, Query: true, NeedsProtocol4: true}
 }
 
 // accept records a successful reply, and reports whether it has a new result.
