@@ -16,6 +16,10 @@ import (
 // A node needs [Host], or durable.Proxy if it stores no entities.
 type Caller interface{ System() *actor.System }
 
+type systemCaller struct{ sys *actor.System }
+
+func (c systemCaller) System() *actor.System { return c.sys }
+
 // CallOption is an option of a call.
 type CallOption func(*callOptions)
 
@@ -34,7 +38,12 @@ type callOptions struct {
 func Key(key string) CallOption { return func(o *callOptions) { o.key, o.hasKey = key, true } }
 
 // call completes r, makes the call and decodes its result.
-func (s signature[Req, Res, S]) call(ctx context.Context, sys *actor.System, r typed.Request, req Req, opts []CallOption) (res Res, err error) {
+func (s signature[Req, Res, S]) call(ctx context.Context, via Caller, r typed.Request, req Req, opts []CallOption) (res Res, err error) {
+	if probe, ok := via.(*typed.Probe); ok {
+		s.decl.describeTo(probe)
+		return res, nil
+	}
+	sys := via.System()
 	if err := s.prepare(ctx, &r, req, opts); err != nil {
 		return res, err
 	}

@@ -20,13 +20,20 @@ func outcomeBehind(err error) *durablepb.Outcome {
 	return nil
 }
 
-func eventTypes(kind any) (types map[string]reflect.Type, hasHistory bool) {
+func eventTypes(kind any) (name string, types map[string]reflect.Type, hasHistory bool) {
 	decl := kind.(interface{ declaration() *kindDecl }).declaration()
 	types = map[string]reflect.Type{}
 	for _, e := range decl.events { // order: fills a map
 		types[e.name] = e.typ
 	}
-	return types, decl.history != 0
+	return decl.stored, types, decl.history != 0
 }
 
 func (k *Kind[S]) declaration() *kindDecl { return k.decl }
+
+// describeTo fills in a probe. d is nil for a method that is not declared.
+func (d *methodDecl) describeTo(p *typed.Probe) {
+	if d != nil {
+		p.Kind, p.Method = d.kind.stored, d.name
+	}
+}

@@ -92,7 +92,7 @@ func (e *outcomeError) Is(target error) bool {
 	return errors.Is(e.class(), target) || errors.Is(e.cause, target) ||
 		target == declaredError(code) || target == sentinel.ErrDiskFull && code == typed.DiskFullCode ||
 		target == ErrBadCall && code == typed.BadCallCode || target == ErrGap && code == typed.GapCode ||
-		target == ErrKeyReused && code == typed.BadCallCode && e.outcome.Text == typed.ErrKeyReused.Error() ||
+		target == ErrKeyReused && typed.IsKeyReused(e.outcome) ||
 		target == sentinel.ErrMemoryFull && code == typed.MemoryFullCode
 }
 

@@ -94,6 +94,25 @@ func TestCursorWithoutItsEventIsGap(t *testing.T) {
 	})
 }
 
+func TestBurstThatOverflowsANewHistoryEndsFollow(t *testing.T) {
+	for _, size := range []struct{ keep, burst int }{{5, 4}, {5, 8}, {300, 299}, {300, 301}} {
+		c := newClub(entity.KeepHistory(size.keep))
+		onJournal(t, c.guarded(), func(_ *shard, u *user) {
+			f, texts := c.follow(u, "ada", ""), numbers(size.burst)
+			f.want(u, "")
+			c.write(u, clubID, texts...)
+			kept := strings.Join(texts[max(size.burst-size.keep, 0):], " ")
+			f.want(u, kept)
+			if size.burst > size.keep {
+				f.wantEnd(u, entity.ErrGap)
+				return
+			}
+			c.write(u, clubID, "next")
+			f.want(u, kept+" next")
+		})
+	}
+}
+
 func TestMalformedCursorIsBadCall(t *testing.T) {
 	onClub(t, func(_ *shard, u *user, c *club) {
 		for _, text := range []string{"1", strings.Repeat("A", 22), strings.Repeat("\n", 22), strings.Repeat("é", 11), strings.Repeat("B", 1<<20)} {

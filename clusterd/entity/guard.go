@@ -3,7 +3,6 @@ package entity
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -101,7 +100,7 @@ func (h *host) bindGuard(d *kindDecl, guard typed.Guard, ops []operation) error 
 
 func (op operation) hasGuard(k *typed.Kind) bool {
 	if op.isEvent {
-		return slices.ContainsFunc(k.EventGuards, func(g typed.EventGuard) bool { return slices.Contains(g.Events, op.decl.name) })
+		return k.HasEventGuard(op.decl.name)
 	}
 	m := k.Methods[op.decl.name]
 	return m != nil && m.Guard != nil

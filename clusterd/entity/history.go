@@ -2,10 +2,7 @@ package entity
 
 import (
 	"context"
-	"encoding/base64"
-	"encoding/binary"
 	"errors"
-	"fmt"
 	"iter"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -16,31 +13,13 @@ import (
 // in URLs and HTTP headers. The empty cursor precedes the oldest event that the entity still keeps.
 type Cursor string
 
-// cursorBytes is the size of an event's number and checksum.
-const cursorBytes = 16
-
 // Cursor returns the cursor with which [Kind.Follow] and [Kind.HistoryAfter] continue after this event.
 // It is empty for the zero Record.
 func (r Record[V]) Cursor() Cursor {
 	if r.Number == 0 {
 		return ""
 	}
-	p := typed.PositionOf(r.ID, r.Number, r.Time.UnixNano())
-	data := binary.BigEndian.AppendUint64(make([]byte, 0, cursorBytes), p.Number)
-	return Cursor(base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint64(data, p.Checksum)))
-}
-
-func (c Cursor) position() (*durablepb.EventPosition, error) {
-	p := new(durablepb.EventPosition)
-	if len(c) == base64.RawURLEncoding.EncodedLen(cursorBytes) {
-		if data, err := base64.RawURLEncoding.DecodeString(string(c)); err == nil && len(data) == cursorBytes {
-			p.Number, p.Checksum = binary.BigEndian.Uint64(data), binary.BigEndian.Uint64(data[8:])
-		}
-	}
-	if c != "" && (p.Number == 0 || p.Checksum == 0) {
-		return nil, fmt.Errorf("the cursor %.40q is malformed", c)
-	}
-	return p, nil
+	return Cursor(typed.FormatCursor(typed.PositionOf(r.ID, r.Number, r.Time.UnixNano())))
 }
 
 // History yields the events that an entity has kept, oldest first, including those of every write that
@@ -64,7 +43,8 @@ func (k *Kind[S]) HistoryAfter(ctx context.Context, via Caller, id string, after
 
 // Follow is like [Kind.HistoryAfter], and then waits for further events. It yields each committed event
 // once, in order, and continues through moves, crashes and overload. A slow loop delays nobody else, but
-// gets [ErrGap] once the entity no longer keeps the last event that it has read.
+// gets [ErrGap] once the entity no longer keeps the last event that it has read. If it finds the history
+// empty and then full, the first events may have been dropped, so it gets ErrGap after the retained ones.
 //
 // Any error ends the sequence: also a denial, an event that is not declared or cannot be decoded, and
 // [ErrRetryable] once ctx has ended or via has stopped.
@@ -83,11 +63,11 @@ func (d *kindDecl) recordsAfter(ctx context.Context, via Caller, id string, afte
 		if d.history == 0 {
 			return typed.Failed(errors.New("the kind keeps no history: define it with KeepHistory or KeepFullHistory"))
 		}
-		position, err := after.position()
+		position, err := typed.ParseCursor(string(after))
 		if err != nil {
 			return typed.BadCall(err)
 		}
-		return c.Events(ctx, typed.EventRange{Kind: d.stored, ID: id, After: position, Follow: follow}, yield)
+		return c.Events(ctx, typed.EventRange{Kind: d.stored, ID: id, After: position, Keep: d.history, Follow: follow}, yield)
 	})
 }
 

@@ -86,7 +86,7 @@ func (m Method[Req, Res, S]) Handle(f func(*Context[S], Req) (Res, error)) Handl
 // failures, moves and overload until ctx ends, for a minute at most, and takes effect at most once.
 // The package documentation describes its errors. Handlers must use Send instead.
 func (m Method[Req, Res, S]) Call(ctx context.Context, via Caller, id string, req Req, opts ...CallOption) (Res, error) {
-	return m.call(ctx, via.System(), typed.Request{ID: id}, req, opts)
+	return m.call(ctx, via, typed.Request{ID: id}, req, opts)
 }
 
 // Command is a [Method] without a result.
@@ -104,7 +104,7 @@ func (m Command[Req, S]) Handle(f func(*Context[S], Req) error) Handler {
 
 // Call is like [Method.Call].
 func (m Command[Req, S]) Call(ctx context.Context, via Caller, id string, req Req, opts ...CallOption) error {
-	_, err := m.call(ctx, via.System(), typed.Request{ID: id}, req, opts)
+	_, err := m.call(ctx, via, typed.Request{ID: id}, req, opts)
 	return err
 }
 
@@ -140,11 +140,11 @@ func (q Query[Req, Res, S]) HandleView(f func(*View[S], Req) (Res, error)) Handl
 
 // Call is like [Method.Call], but never returns [ErrUnknownOutcome]. Handlers must use [Query.Read] instead.
 func (q Query[Req, Res, S]) Call(ctx context.Context, via Caller, id string, req Req) (Res, error) {
-	return q.call(ctx, via.System(), typed.Request{ID: id, Query: true}, req, nil)
+	return q.call(ctx, via, typed.Request{ID: id, Query: true}, req, nil)
 }
 
 // Read runs the query from a handler. It waits for no handler or timer, so it cannot deadlock. The other
 // entity may change again before this turn commits. The query gets the turn's [Identity].
 func (q Query[Req, Res, S]) Read(c Turn, id string, req Req) (Res, error) {
-	return q.call(c, c.current().turn.System, typed.Request{ID: id, Query: true, FromTurn: true}, req, nil)
+	return q.call(c, systemCaller{c.current().turn.System}, typed.Request{ID: id, Query: true, FromTurn: true}, req, nil)
 }

@@ -13,7 +13,7 @@ import (
 var static embed.FS
 
 func routes(via entity.Caller) (http.Handler, error) {
-	api, err := entityhttp.Config{Identify: identify}.Handler(via,
+	api, err := entityhttp.Config{Identify: identify, PathFields: true}.Handler(via,
 		entityhttp.Query("GET /api/rooms", RoomList.List),
 		entityhttp.Call("POST /api/rooms/{id}/lines", http.StatusCreated, Say.Call),
 		entityhttp.Query("GET /api/rooms/{id}/lines", Read),

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"reflect"
 	"sync/atomic"
 
 	"github.com/pando-go/pando/clusterd/entity"
@@ -19,29 +20,39 @@ const keyHeader = "Idempotency-Key"
 //
 // f is usually a method's Call. A function of your own, such as one that starts work and waits for its
 // outcome, must pass on the context and the options. Its types follow the rules of [entity.Define].
+//
+// The key covers all writes of such a function. Its keyed writes to one entity run one at a time, and a
+// repeated request must make them in the same order and with the same values, or it fails with status 422.
 func Call[Req, Res any](pattern string, status int, f func(ctx context.Context, via entity.Caller, id string, req Req, opts ...entity.CallOption) (Res, error)) Route {
-	return Route{pattern, writeMethods, callRoute[Req, Res]{status, f}.bind}
+	return Route{pattern, writeMethods, callRoute[Req, Res]{status, f, isMethodCall(reflect.ValueOf(f))}.bind}
 }
 
 // Command is like [Call] for a command, and responds with 204 No Content.
 func Command[Req, S any](pattern string, c entity.Command[Req, S]) Route {
-	return Call(pattern, http.StatusNoContent, func(ctx context.Context, via entity.Caller, id string, req Req, opts ...entity.CallOption) (entity.None, error) {
+	f := func(ctx context.Context, via entity.Caller, id string, req Req, opts ...entity.CallOption) (entity.None, error) {
 		return entity.None{}, c.Call(ctx, via, id, req, opts...)
-	})
+	}
+	return Route{pattern, writeMethods, callRoute[Req, entity.None]{http.StatusNoContent, f, true}.bind}
 }
 
 type callRoute[Req, Res any] struct {
 	status int
 	f      func(context.Context, entity.Caller, string, Req, ...entity.CallOption) (Res, error)
+	direct bool // f only calls a method or command, and runs no code of the application
 }
 
 func (c callRoute[Req, Res]) bind(h *handler, p pattern) (endpoint, error) {
 	if c.f == nil || c.status < 200 || c.status > 299 {
 		return nil, errors.New("want a function, and a status from 200 to 299")
 	}
-	s, err := newSignature[Req, Res](h.document.schemas, p, c.status)
+	s, err := newSignature[Req, Res](h, p, c.status)
 	if err != nil {
 		return nil, err
+	}
+	if c.direct {
+		var probe typed.Probe
+		_, _ = c.f(context.Background(), &probe, "", *new(Req))
+		h.checkAllowed(p, probe)
 	}
 	h.document.addCall(s)
 	return func(w http.ResponseWriter, r *http.Request) error {
@@ -53,6 +64,9 @@ func (c callRoute[Req, Res]) bind(h *handler, p pattern) (endpoint, error) {
 		opts, err := callOptions(r)
 		if err != nil {
 			return err
+		}
+		if len(opts) > 0 && !c.direct {
+			ctx = typed.WithKeySequences(ctx, r.Header.Get(keyHeader))
 		}
 		ctx, cancel := context.WithTimeout(ctx, h.timeout)
 		defer cancel()

@@ -3,12 +3,16 @@ package entityhttp
 import (
 	"cmp"
 	"context"
+	"database/sql/driver"
 	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
+	"net"
 	"net/http"
+	"net/url"
 	"slices"
+	"syscall"
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -91,6 +95,8 @@ func (c classifier) find(err error, rejected bool) class {
 	}
 	found, ok := match(c.standard, err)
 	switch _, identifying := errors.AsType[identifyError](err); {
+	case identifying && !ok && !rejected && isNetworkError(err):
+		found, _ = match(c.standard, entity.ErrRetryable)
 	case identifying && (!ok || rejected || errors.Is(err, entity.ErrBadCall)):
 		found = class{status: http.StatusUnauthorized, code: "unauthenticated"}
 	case rejected: // a declared error that no entity returned does not match its class
@@ -99,6 +105,23 @@ func (c classifier) find(err error, rejected bool) class {
 		found, _ = match(c.standard, entity.ErrPermanent)
 	}
 	return found
+}
+
+// isNetworkError reports whether a connection has failed. Errors about malformed addresses and missing
+// files implement net.Error too, and a bad credential can cause them.
+func isNetworkError(err error) bool {
+	cause, _ := errors.AsType[net.Error](err)
+	switch cause := cause.(type) {
+	case nil:
+		return errors.Is(err, driver.ErrBadConn)
+	case *net.AddrError, *net.ParseError:
+		return false
+	case *url.Error:
+		return cause.Op != "parse"
+	case syscall.Errno:
+		return cause == syscall.ECONNREFUSED || cause == syscall.ECONNRESET || cause == syscall.EPIPE || cause.Timeout()
+	}
+	return true
 }
 
 func match(classes []class, err error) (class, bool) {

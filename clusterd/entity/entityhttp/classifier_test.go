@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"net/http/httptest"
 	"strings"
 	"testing"
@@ -24,6 +25,8 @@ func TestWithheldCausesAreLogged(t *testing.T) {
 		{t.Context(), entity.ErrRetryable, true},
 		{t.Context(), entity.ErrUnknownOutcome, true},
 		{t.Context(), entity.ErrKeyReused, false},
+		{t.Context(), identifyError{&net.DNSError{}}, true},
+		{t.Context(), identifyError{io.EOF}, false},
 		{disconnected, entity.ErrUnknownOutcome, false},
 	} {
 		var log strings.Builder

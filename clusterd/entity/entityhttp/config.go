@@ -17,7 +17,8 @@ type Config struct {
 	// r.PathValue("id"). The zero identity is anonymous. An id with braces is refused, because they would
 	// choose its shard. Identify is called concurrently, and must not read the body.
 	//
-	// An error has status 401, unless it is in Status or reports that a call to an entity has failed.
+	// An error has status 401, unless it is in Status or reports that a call to an entity has failed. A
+	// network error has status 503. Wrap [entity.ErrRetryable] to report any other outage.
 	Identify func(r *http.Request) (who entity.Identity, id string, err error)
 	// Status assigns statuses to errors, which are matched with errors.Is. A status is 400 to 599, or 202
 	// for work that continues. Any other rejection has status 409. An error of your own takes precedence
@@ -29,6 +30,15 @@ type Config struct {
 	MaxStreams int
 	// MaxStreamsPerSubject limits the open streams of one user who is not anonymous. The default is 100.
 	MaxStreamsPerSubject int
+	// MaxStreamTime is the longest life of a stream, and so bounds how long a user keeps reading once
+	// Identify would refuse them. Each stream closes up to a tenth earlier. The default is five minutes.
+	MaxStreamTime time.Duration
+	// PathFields makes each wildcard other than {id} fill the request's field with that JSON name, ignoring
+	// case, '_' and '-'. {value} fills a request that is not a struct. The field must not be an array or an
+	// object. A value that does not parse, or that the body or a parameter contradicts, has status 400.
+	//
+	// By default, wildcards reach only Identify, and Handler logs a warning if one has a field's name.
+	PathFields bool
 	// TrustedOrigins lists the other origins from which browsers may write, as in "https://app.example.com".
 	TrustedOrigins []string
 }
@@ -40,12 +50,14 @@ func (c Config) Handler(via entity.Caller, routes ...Route) (http.Handler, error
 		return nil, errors.New("entityhttp: Handler needs a node, a client or a test kit")
 	}
 	h := &handler{
-		via:      via,
-		identify: c.Identify,
-		timeout:  cmp.Or(c.Timeout, 30*time.Second),
-		errors:   newClassifier(c.Status, throttle.Logger(via.System().Log())),
-		streams:  newStreamSet(cmp.Or(c.MaxStreams, 10_000), cmp.Or(c.MaxStreamsPerSubject, 100)),
-		document: newDocument(via.System().Name(), c.Status),
+		via:           via,
+		identify:      c.Identify,
+		timeout:       cmp.Or(c.Timeout, 30*time.Second),
+		maxStreamTime: cmp.Or(c.MaxStreamTime, 5*time.Minute),
+		pathFields:    c.PathFields,
+		errors:        newClassifier(c.Status, throttle.Logger(via.System().Log())),
+		streams:       newStreamSet(cmp.Or(c.MaxStreams, 10_000), cmp.Or(c.MaxStreamsPerSubject, 100)),
+		document:      newDocument(via.System().Name(), c.Status),
 	}
 	faults := c.validate()
 	for _, origin := range c.TrustedOrigins {
@@ -66,8 +78,8 @@ func (c Config) validate() (faults []error) {
 	if c.Identify == nil {
 		faults = append(faults, errors.New("Config.Identify is required"))
 	}
-	if c.Timeout < 0 || c.MaxStreams < 0 || c.MaxStreamsPerSubject < 0 {
-		faults = append(faults, errors.New("Config.Timeout, MaxStreams and MaxStreamsPerSubject must not be negative"))
+	if c.Timeout < 0 || c.MaxStreamTime < 0 || c.MaxStreams < 0 || c.MaxStreamsPerSubject < 0 {
+		faults = append(faults, errors.New("Config.Timeout, MaxStreamTime, MaxStreams and MaxStreamsPerSubject must not be negative"))
 	}
 	for _, err := range byPrecedence(c.Status) {
 		if status := c.Status[err]; err == nil || status != http.StatusAccepted && (status < 400 || status > 599) {

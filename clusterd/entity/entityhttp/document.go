@@ -4,6 +4,7 @@ import (
 	"maps"
 	"net/http"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"github.com/pando-go/pando/clusterd/entity/entityhttp/internal/apijson"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // document collects the routes of a handler into an OpenAPI document. It does not change once the
@@ -20,12 +22,14 @@ type document struct {
 	schemas  *apijson.Schemas
 	failures map[string]response // those of every route
 	patterns map[string]pattern  // the first one of each shape
+	ids      map[string]bool     // of the operations
 }
 
 func newDocument(title string, statuses map[error]int) *document {
 	schemas := apijson.NewSchemas()
 	problemJSON, _ := apijson.For(reflect.TypeFor[problem]()) // the type is supported
 	details := content{problemType: {Schema: schemas.Result(problemJSON)}}
+	schemas.Definitions["Problem"].Properties["code"] = codeSchema(statuses)
 	failures := map[string]response{
 		"4XX": {"The request was invalid or was rejected.", details},
 		"503": {"The service is unavailable. Nothing was changed.", details},
@@ -36,7 +40,22 @@ func newDocument(title string, statuses map[error]int) *document {
 		failures["202"] = response{"The work has not finished yet.", details}
 	}
 	root := openAPI{OpenAPI: "3.1.0", Info: info{title, "1"}, Paths: map[string]map[string]*operation{}, Components: components{schemas.Definitions}}
-	return &document{root, schemas, failures, map[string]pattern{}}
+	return &document{root, schemas, failures, map[string]pattern{}, map[string]bool{}}
+}
+
+// codeSchema lists the known codes of problems. It is open, because a handler may return any declared error.
+func codeSchema(statuses map[error]int) *jsonschema.Schema {
+	codes := slices.Clone(standardCodes)
+	for _, err := range byPrecedence(statuses) {
+		if code := typed.OutcomeOf(err).GetCode(); code != "" && !slices.Contains(codes, code) {
+			codes = append(codes, code)
+		}
+	}
+	known := &jsonschema.Schema{Type: "string"}
+	for _, code := range codes {
+		known.Enum = append(known.Enum, code)
+	}
+	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{known, {Type: "string", Description: "Another error of the application."}}}
 }
 
 func (d *document) addCall(s signature) {
@@ -51,14 +70,15 @@ func (d *document) addCall(s signature) {
 			"A different request with that key fails with the code `key_reused`.",
 	})
 	if !s.body.IsEmpty() {
-		op.RequestBody = &requestBody{true, content{jsonType: {Schema: d.schemas.Request(s.body)}}}
+		op.RequestBody = &requestBody{!s.path.CoversRequest(), content{jsonType: {Schema: d.schemas.Request(s.body)}}}
 	}
 }
 
+// addQuery describes the stream only in words. Given a second media type, generated clients would return
+// the union of both schemas.
 func (d *document) addQuery(s signature) {
-	result := d.schemas.Result(s.result)
-	op := d.add(s, content{jsonType: {Schema: result}, streamType: {Schema: streamEvent(result)}})
-	op.Description = "With `Accept: text/event-stream`, streams the result whenever it changes."
+	op := d.add(s, content{jsonType: {Schema: d.schemas.Result(s.result)}})
+	op.Description = "With `Accept: text/event-stream`, streams the result whenever it changes, as the data of server-sent events."
 }
 
 func (d *document) addEvents(s signature, types map[string]apijson.Type) {
@@ -75,22 +95,26 @@ func (d *document) addEvents(s signature, types map[string]apijson.Type) {
 		})
 	}
 	op := d.add(s, content{streamType: {Schema: streamEvent(messages)}})
-	op.Description = "Streams the entity's events. After an event named `gap`, it continues with the oldest retained one."
+	op.Description = "Streams the entity's events after a cursor. Without one, and after an event named `gap`, " +
+		"it begins with the oldest retained event, or with the next new one if `after` is `now`."
 	op.Parameters = append(op.Parameters, parameter{
 		Name: cursorHeader, In: "header", Schema: &jsonschema.Schema{Type: "string"},
-		Description: "The ID of the last message received. It takes precedence over `after`.",
+		Description: "The ID of the last message received. It takes precedence over `lastEventId`, and that over `after`.",
 	})
 }
 
 func (d *document) add(s signature, success content) *operation {
-	op, status := &operation{Responses: maps.Clone(d.failures)}, strconv.Itoa(s.status)
+	op, status := &operation{ID: d.newOperationID(s.pattern), Responses: maps.Clone(d.failures)}, strconv.Itoa(s.status)
 	maps.Copy(success, d.failures[status].Content)
 	op.Responses[status] = response{http.StatusText(s.status), success}
 	first := d.firstLike(s.pattern)
-	for _, name := range first.wildcards {
-		op.Parameters = append(op.Parameters, parameter{Name: name, In: "path", Required: true, Schema: shortText(`^[^{}\x00]+$`)})
+	for i, own := range s.wildcards[:min(len(s.wildcards), len(first.wildcards))] { // a malformed pattern may have more
+		op.Parameters = append(op.Parameters, parameter{Name: first.wildcards[i], In: "path", Required: true, Schema: s.wildcardSchema(own)})
 	}
 	for _, p := range s.parameters.List {
+		if s.path.Has(p.Name) {
+			continue
+		}
 		described := parameter{Name: p.Name, In: "query", Required: p.Required, Schema: p.Schema}
 		if p.JSON {
 			described.Schema, described.Content = nil, content{jsonType: {Schema: p.Schema}}
@@ -102,6 +126,30 @@ func (d *document) add(s signature, success content) *operation {
 	}
 	d.root.Paths[first.path][strings.ToLower(s.method)] = op
 	return op
+}
+
+var wordPattern = regexp.MustCompile(`[A-Za-z0-9]+`)
+
+func (d *document) newOperationID(p pattern) string {
+	base := strings.ToLower(p.method)
+	for _, word := range wordPattern.FindAllString(strings.ReplaceAll(p.path, "{", "by "), -1) {
+		base += strings.ToUpper(word[:1]) + word[1:]
+	}
+	id := base
+	for n := 2; d.ids[id]; n++ {
+		id = base + strconv.Itoa(n)
+	}
+	d.ids[id] = true
+	return id
+}
+
+func (s signature) wildcardSchema(name string) *jsonschema.Schema {
+	for _, f := range s.path.List {
+		if f.Wildcard == name {
+			return f.Schema
+		}
+	}
+	return shortText(`^[^{}\x00]+$`)
 }
 
 // firstLike returns the first pattern with the shape of p. OpenAPI forbids paths that differ only in the
@@ -118,7 +166,7 @@ func (d *document) firstLike(p pattern) pattern {
 func streamEvent(data *jsonschema.Schema) *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "object", AnyOf: []*jsonschema.Schema{
 		{Properties: map[string]*jsonschema.Schema{"data": {Type: "string", ContentMediaType: jsonType, ContentSchema: data}}},
-		{Properties: map[string]*jsonschema.Schema{"event": {Enum: []any{"gap", "problem"}}}, Required: []string{"event"}},
+		{Properties: map[string]*jsonschema.Schema{"event": {Enum: []any{"gap", "position", "problem"}}}, Required: []string{"event"}},
 	}}
 }
 

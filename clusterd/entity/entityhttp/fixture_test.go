@@ -11,7 +11,6 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/entityhttp"
-	"github.com/pando-go/pando/clusterd/entity/entitytest"
 )
 
 type board struct {
@@ -32,8 +31,21 @@ var (
 	count  = entity.NewQuery[offset, int](boards, "count")
 	posted = entity.NewEvent[note](boards, "posted")
 
+	emitAll = entity.NewCommand[[]string](boards, "emit")
+	audited = entity.NewEvent[note](boards, "audited") // no Allow lists it
+
+	// This kind has a guard that lists nothing.
+	closedKind    = entity.Define[board]("closed", entity.KeepHistory(1))
+	closedMethod  = entity.NewMethod[note, int](closedKind, "method")
+	closedCommand = entity.NewCommand[string](closedKind, "command")
+	closedQuery   = entity.NewQuery[offset, int](closedKind, "query")
+	_             = entity.NewEvent[note](closedKind, "event")
+
 	errBanned, errEmpty = entity.NewError("banned"), entity.NewError("empty")
 )
+
+// hidden makes emitAll emit an event that nobody may see.
+const hidden = "secret"
 
 func handlers() []entity.Handler {
 	return []entity.Handler{
@@ -50,12 +62,27 @@ func handlers() []entity.Handler {
 		}),
 		ban.Handle(func(c *entity.Context[board], user string) error { c.State.Banned = user; return nil }),
 		count.Handle(func(b *board, o offset) (int, error) { return b.Notes + o.Plus, nil }),
+		emitAll.Handle(func(c *entity.Context[board], texts []string) error {
+			for _, text := range texts {
+				if text == hidden {
+					audited.Emit(c, note{text})
+				} else {
+					posted.Emit(c, note{text})
+				}
+			}
+			return nil
+		}),
 		boards.Allow(func(v *entity.View[board]) error {
 			if entity.IdentityOf(v).Subject == v.State.Banned {
 				return errBanned
 			}
 			return nil
-		}, post, ban, count, posted),
+		}, post, ban, count, emitAll, posted),
+
+		closedKind.Allow(func(*entity.View[board]) error { return nil }),
+		closedMethod.Handle(func(*entity.Context[board], note) (int, error) { return 0, nil }),
+		closedCommand.Handle(func(*entity.Context[board], string) error { return nil }),
+		closedQuery.Handle(func(*board, offset) (int, error) { return 0, nil }),
 	}
 }
 
@@ -69,19 +96,25 @@ func identify(r *http.Request) (entity.Identity, string, error) {
 
 // site is a handler under test.
 type site struct {
-	*entitytest.Kit
+	Kit
 	http.Handler
 }
 
-// run completes cfg, and serves the board's routes and the extra ones.
+// run is like runOn, both in the test kit and behind a client.
 func run(t *testing.T, cfg entityhttp.Config, test func(site), extra ...entityhttp.Route) {
+	t.Run("kit", func(t *testing.T) { runOn(t, inTestKit, cfg, test, extra...) })
+	t.Run("client", func(t *testing.T) { runOn(t, behindClient, cfg, test, extra...) })
+}
+
+// runOn completes cfg, and serves the board's routes and the extra ones.
+func runOn(t *testing.T, deploy deployment, cfg entityhttp.Config, test func(site), extra ...entityhttp.Route) {
 	if cfg.Identify == nil {
 		cfg.Identify = identify
 	}
 	if cfg.Status == nil {
 		cfg.Status = map[error]int{errBanned: http.StatusForbidden}
 	}
-	entitytest.Run(t, handlers(), func(k *entitytest.Kit) {
+	deploy(t, func(k Kit) {
 		h, err := cfg.Handler(k, append(extra,
 			entityhttp.OpenAPI("GET /openapi.json"),
 			entityhttp.Call("POST /boards/{id}", http.StatusCreated, post.Call),
@@ -129,4 +162,10 @@ func (s site) post(texts ...string) {
 	for _, text := range texts {
 		s.want(201, "", "POST /boards/b", fmt.Sprintf(`{"text":%q}`, text))
 	}
+}
+
+// emit adds events to the board b in one turn.
+func (s site) emit(texts ...string) {
+	s.Helper()
+	check(s, emitAll.Call(entity.WithIdentity(s.Context(), entity.Identity{Subject: "ada"}), s, "b", texts))
 }

@@ -15,14 +15,16 @@ import (
 
 // handler dispatches requests, and holds what its routes share.
 type handler struct {
-	via      entity.Caller
-	identify func(*http.Request) (entity.Identity, string, error)
-	timeout  time.Duration
-	errors   classifier
-	streams  *streamSet
-	document *document
-	origins  http.CrossOriginProtection
-	mux      http.ServeMux
+	via           entity.Caller
+	identify      func(*http.Request) (entity.Identity, string, error)
+	timeout       time.Duration
+	maxStreamTime time.Duration
+	pathFields    bool
+	errors        classifier
+	streams       *streamSet
+	document      *document
+	origins       http.CrossOriginProtection
+	mux           http.ServeMux
 }
 
 // endpoint serves a route. If it returns an error, it has written nothing.
@@ -97,7 +99,7 @@ func (h *handler) serveStream(w http.ResponseWriter, r *http.Request, s signatur
 	if !canFlush(w) {
 		return errors.New("cannot stream, because a middleware's ResponseWriter has neither Unwrap nor Flush")
 	}
-	lifetime, cancel := context.WithTimeout(r.Context(), maxStreamTime-rand.N(maxStreamTime/10)) // spreads reconnections
+	lifetime, cancel := context.WithTimeout(r.Context(), h.maxStreamTime-rand.N(h.maxStreamTime/10+1)) // spreads reconnections
 	defer cancel()
 	defer context.AfterFunc(h.streams.untilShutdown(r), cancel)()
 	r = r.WithContext(lifetime)

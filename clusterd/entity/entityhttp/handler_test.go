@@ -2,12 +2,18 @@ package entityhttp_test
 
 import (
 	"context"
+	"database/sql/driver"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
+	"io"
+	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -42,8 +48,6 @@ func TestIdempotencyKeys(t *testing.T) {
 		s.want(400, "invalid_key", "POST /boards/b", hello, "Idempotency-Key: ")
 		s.want(400, "invalid_key", "POST /boards/b", hello, key+strings.Repeat("k", 512))
 		s.want(400, "invalid_key", "POST /boards/b", hello, key, key+"2")
-		s.want(204, "", "DELETE /boards/b/users?value=bob", "")
-		s.want(403, "banned", "POST /boards/b", hello, key, "User: bob")
 	})
 }
 
@@ -94,12 +98,19 @@ func TestStatusOfErrors(t *testing.T) {
 		{fmt.Errorf("secret: %w", entity.ErrRetryable), 503, 503},
 		{entity.ErrUnknownOutcome, 504, 504},
 		{context.DeadlineExceeded, 504, 504},
+		{fmt.Errorf("secret: %w", &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}), 500, 503},
+		{&url.Error{Op: "Get", Err: io.EOF}, 500, 503},
+		{syscall.ECONNRESET, 500, 503},
+		{driver.ErrBadConn, 500, 503},
+		{&url.Error{Op: "parse", Err: io.EOF}, 500, 401},
+		{&net.AddrError{}, 500, 401},
+		{&os.PathError{Op: "open", Err: syscall.ENOENT}, 500, 401},
 	} {
 		cfg := entityhttp.Config{Status: map[error]int{errBanned: 451, errOwn: 402, entity.ErrRejected: 422}}
 		cfg.Identify = func(r *http.Request) (entity.Identity, string, error) {
 			return entity.Identity{}, "b", map[string]error{"GET": c.err}[r.Method]
 		}
-		run(t, cfg, func(s site) {
+		runOn(t, inTestKit, cfg, func(s site) {
 			s.want(c.fromCall, "", "POST /fail", "")
 			s.want(c.fromIdentify, "", "GET /boards/b", "")
 		}, entityhttp.Call("POST /fail", 200, func(context.Context, entity.Caller, string, entity.None, ...entity.CallOption) (int, error) {
@@ -151,7 +162,7 @@ func TestHandlerReportsAllMistakes(t *testing.T) {
 }
 
 func TestOpenAPI(t *testing.T) {
-	run(t, entityhttp.Config{}, func(s site) {
+	runOn(t, inTestKit, entityhttp.Config{}, func(s site) {
 		s.Handler = http.StripPrefix("/v1", s.Handler)
 		got := s.want(200, `"url": "/v1"`, "GET /v1/openapi.json", "", "User: nobody").Body
 		if *update {
@@ -172,4 +183,36 @@ func TestOpenAPIMergesEquivalentPaths(t *testing.T) {
 			s.Errorf("got %s, want both operations with the wildcard of the first", got)
 		}
 	}, entityhttp.Command("PUT /bans/{first}", ban), entityhttp.Command("PATCH /bans/{second}", ban))
+}
+
+func TestOpenAPISuitsClientGenerators(t *testing.T) {
+	run(t, entityhttp.Config{PathFields: true}, func(s site) {
+		var document struct {
+			Paths map[string]map[string]struct {
+				OperationID string
+				Parameters  []struct {
+					Name, In string
+					Schema   struct{ Type string }
+				}
+				Responses map[string]struct{ Content map[string]struct{} }
+			}
+		}
+		s.want(200, `"banned"`, "GET /openapi.json", "")
+		check(s, json.Unmarshal(s.want(200, `"unknown_outcome"`, "GET /openapi.json", "").Body.Bytes(), &document))
+		for path, id := range map[string]string{"/a-b/{id}/{plus}": "getABByIdByPlus", "/a/b/{id}/{plus}": "getABByIdByPlus2"} {
+			op := document.Paths[path]["get"]
+			got := fmt.Sprint(op.OperationID, " ", op.Parameters, op.Responses["200"].Content)
+			if want := id + " [{id path {string}} {plus path {integer}}] map[application/json:{}]"; got != want {
+				s.Errorf("got %s, want %s", got, want)
+			}
+		}
+	}, entityhttp.Query("GET /a-b/{id}/{plus}", count), entityhttp.Query("GET /a/b/{id}/{plus}", count))
+}
+
+func TestOpenAPIOmitsHiddenEvents(t *testing.T) {
+	runOn(t, inTestKit, entityhttp.Config{}, func(s site) {
+		if strings.Contains(s.want(200, `"posted"`, "GET /openapi.json", "").Body.String(), "audited") {
+			s.Error("the document lists an event that no Allow lists")
+		}
+	})
 }

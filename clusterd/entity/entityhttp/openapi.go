@@ -11,6 +11,9 @@ import (
 
 // OpenAPI returns a route for GET that describes the handler's other routes in OpenAPI 3.1. It is public:
 // Config.Identify is not called. A type with its own JSON marshaler has an unconstrained schema.
+//
+// An operation's ID comes from its pattern: "GET /tickets/{id}/events" is "getTicketsByIdEvents". Events
+// that no [entity.Kind.Allow] lists are omitted, provided that this process hosts their kind.
 func OpenAPI(pattern string) Route { return Route{pattern, readMethods, bindOpenAPI} }
 
 func bindOpenAPI(h *handler, _ pattern) (endpoint, error) {
@@ -57,6 +60,7 @@ type (
 		Schemas map[string]*jsonschema.Schema `json:"schemas"`
 	}
 	operation struct {
+		ID          string              `json:"operationId"`
 		Description string              `json:"description,omitempty"`
 		Parameters  []parameter         `json:"parameters,omitempty"`
 		RequestBody *requestBody        `json:"requestBody,omitempty"`

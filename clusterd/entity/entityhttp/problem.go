@@ -9,6 +9,12 @@ import (
 
 const problemType = "application/problem+json"
 
+// standardCodes are the codes of all problems other than declared errors.
+var standardCodes = []string{
+	"cross_origin", "internal", "invalid_id", "invalid_key", "invalid_request", "key_reused", "no_route", "rejected",
+	"too_large", "too_many_streams", "unauthenticated", "unavailable", "unknown_outcome",
+}
+
 // problem is an error as a client sees it (RFC 9457). Its type is the default, "about:blank", whose
 // title is the name of the status.
 type problem struct {
@@ -39,7 +45,7 @@ func invalidRequest(err *apijson.Error) *problem {
 func (p *problem) Error() string { return p.Detail }
 
 func (p *problem) isTemporary() bool {
-	return p.Status == http.StatusTooManyRequests || p.Status == http.StatusServiceUnavailable || p.Status == http.StatusGatewayTimeout
+	return p.Status == http.StatusTooManyRequests || p.Status >= http.StatusInternalServerError
 }
 
 func (p *problem) encode() []byte {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // Query returns a route for GET that responds with the query's result. If the request prefers
@@ -19,10 +20,13 @@ func Query[Req, Res, S any](pattern string, q entity.Query[Req, Res, S]) Route {
 type queryRoute[Req, Res, S any] struct{ query entity.Query[Req, Res, S] }
 
 func (q queryRoute[Req, Res, S]) bind(h *handler, p pattern) (endpoint, error) {
-	s, err := newSignature[Req, Res](h.document.schemas, p, http.StatusOK)
+	s, err := newSignature[Req, Res](h, p, http.StatusOK)
 	if err != nil {
 		return nil, err
 	}
+	var probe typed.Probe
+	_, _ = q.query.Call(context.Background(), &probe, "", *new(Req))
+	h.checkAllowed(p, probe)
 	h.document.addQuery(s)
 	return func(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Add("Vary", "Accept")

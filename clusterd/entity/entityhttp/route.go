@@ -23,6 +23,7 @@ var (
 
 // pattern is a route's method, and its path in the syntax of OpenAPI.
 type pattern struct {
+	text         string // as it was given
 	method, path string
 	wildcards    []string
 }
@@ -36,7 +37,7 @@ func parsePattern(text string, methods []string) (pattern, error) {
 	if len(words) == 0 || !slices.Contains(methods, words[0]) {
 		return pattern{}, fmt.Errorf("the pattern must begin with %s", strings.Join(methods, " or "))
 	}
-	p := pattern{method: words[0], path: "/" + strings.NewReplacer("{$}", "", "...}", "}").Replace(path)}
+	p := pattern{text: text, method: words[0], path: "/" + strings.NewReplacer("{$}", "", "...}", "}").Replace(path)}
 	for segment := range strings.SplitSeq(p.path, "/") {
 		if strings.HasPrefix(segment, "{") {
 			p.wildcards = append(p.wildcards, strings.Trim(segment, "{}"))

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"reflect"
+	"slices"
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/entityhttp/internal/apijson"
@@ -14,6 +15,8 @@ import (
 const (
 	maxBodyBytes = 1 << 20
 	jsonType     = "application/json"
+	// tokenParameter is meant for Identify (RFC 6750, section 2.3).
+	tokenParameter = "access_token"
 )
 
 // signature reads the requests of a route, and writes its results.
@@ -21,21 +24,36 @@ type signature struct {
 	pattern
 	body       apijson.Type       // of entity.None unless the method has a body
 	parameters apijson.Parameters // of entity.None if it has
+	path       apijson.PathFields
 	result     apijson.Type
 	status     int
 }
 
-func newSignature[Req, Res any](schemas *apijson.Schemas, p pattern, status int) (signature, error) {
+func newSignature[Req, Res any](h *handler, p pattern, status int) (signature, error) {
 	request, requestErr := apijson.For(reflect.TypeFor[Req]())
 	result, resultErr := apijson.For(reflect.TypeFor[Res]())
 	none, noneErr := apijson.For(reflect.TypeFor[entity.None]())
 	if err := errors.Join(requestErr, resultErr, noneErr); err != nil {
 		return signature{}, err
 	}
+	body, inURL := none, request
 	if p.hasBody() {
-		return signature{p, request, schemas.Parameters(none), result, status}, nil
+		body, inURL = request, none
 	}
-	return signature{p, none, schemas.Parameters(request), result, status}, nil
+	path, err := h.pathFieldsOf(p, request)
+	return signature{p, body, h.document.schemas.Parameters(inURL), path, result, status}, err
+}
+
+// pathFieldsOf returns the fields of a request that the wildcards of p fill.
+func (h *handler) pathFieldsOf(p pattern, request apijson.Type) (apijson.PathFields, error) {
+	fields := apijson.NewPathFields(request, slices.DeleteFunc(slices.Clone(p.wildcards), func(name string) bool { return name == "id" }))
+	if h.pathFields {
+		return fields, fields.Check()
+	}
+	for _, f := range fields.List {
+		h.via.System().Log().Warn("HTTP route ignores a wildcard that has the name of a field", "route", p.text, "wildcard", f.Wildcard, "hint", "set entityhttp.Config.PathFields")
+	}
+	return apijson.PathFields{}, nil
 }
 
 // read decodes a request into the value that req points to. It decodes both the URL and the body, so
@@ -45,17 +63,38 @@ func (s signature) read(w http.ResponseWriter, r *http.Request, req any) error {
 	if s.hasBody() {
 		fromURL, fromBody = fromBody, fromURL
 	}
-	if err := s.parameters.Decode(r.URL.RawQuery, fromURL); err != nil {
+	query, invalid := s.query(r)
+	if invalid != nil {
+		return invalidRequest(invalid)
+	}
+	if err := s.parameters.Decode(query, fromURL); err != nil {
 		return invalidRequest(err)
 	}
 	body, err := readBody(w, r)
 	if err != nil {
 		return err
 	}
+	if s.hasBody() {
+		if body, invalid = s.path.FillBody(r.PathValue, body); invalid != nil {
+			return invalidRequest(invalid)
+		}
+	}
 	if err := s.body.Decode(body, fromBody); err != nil {
 		return invalidRequest(err)
 	}
 	return nil
+}
+
+// query returns the query string as the request's type expects it.
+func (s signature) query(r *http.Request) (string, *apijson.Error) {
+	query := s.parameters.Ignore(r.URL.RawQuery, tokenParameter)
+	if s.method == http.MethodGet {
+		query = s.parameters.Ignore(query, cursorParameter)
+	}
+	if s.hasBody() {
+		return query, nil
+	}
+	return s.path.FillQuery(r.PathValue, query)
 }
 
 func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {

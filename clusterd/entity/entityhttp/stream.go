@@ -1,6 +1,7 @@
 package entityhttp
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -14,12 +15,14 @@ const (
 	// openDelay is how long a stream withholds its status, in case the entity's first answer is an error.
 	openDelay         = 2 * time.Second
 	heartbeatInterval = 15 * time.Second
-	maxStreamTime     = 5 * time.Minute
 	// A client has stalled if it does not accept stallBytes within stallTimeout.
 	stallTimeout, stallBytes = 10 * time.Second, 16 << 10
 )
 
 // stream writes server-sent events to one client. It is safe for concurrent use.
+//
+// Some client libraries report a message at every blank line, and adopt an ID as soon as they have read it.
+// So only messages with data end with a blank line, and the ID is their last field.
 type stream struct {
 	headersOnly bool
 	lifetime    context.Context
@@ -30,6 +33,7 @@ type stream struct {
 	w             http.ResponseWriter
 	control       *http.ResponseController
 	heartbeat     *time.Timer
+	deferred      string // see sendLater
 	opened, ended bool
 }
 
@@ -45,16 +49,35 @@ func (s *stream) acquire() (release func()) {
 // keepAlive starts the heartbeats, the first of which opens the stream if nothing else has.
 func (s *stream) keepAlive() {
 	defer s.acquire()()
-	s.heartbeat = time.AfterFunc(openDelay, func() { s.send(":\n\n") })
+	s.heartbeat = time.AfterFunc(openDelay, func() {
+		defer s.acquire()()
+		s.write([]byte(cmp.Or(s.takeDeferred(), ":\n")))
+	})
 }
 
 // open sends the status and the headers, unless they have been sent.
-func (s *stream) open() { s.send("") }
+func (s *stream) open() {
+	defer s.acquire()()
+	s.write(nil)
+}
 
 // send opens the stream and writes to it. If that fails, it cancels the producer.
 func (s *stream) send(format string, args ...any) {
 	defer s.acquire()()
+	s.deferred = ""
 	s.write(fmt.Appendf(nil, format, args...))
+}
+
+// sendLater sends a message in place of the next heartbeat, or at the end of the stream. Any later message
+// supersedes it.
+func (s *stream) sendLater(format string, args ...any) {
+	defer s.acquire()()
+	s.deferred = fmt.Sprintf(format, args...)
+}
+
+func (s *stream) takeDeferred() (message string) {
+	message, s.deferred = s.deferred, ""
+	return message
 }
 
 // fail ends the stream with a problem. An EventSource gives up after any status other than 200, so a
@@ -62,7 +85,7 @@ func (s *stream) send(format string, args ...any) {
 func (s *stream) fail(p *problem) {
 	defer s.acquire()()
 	if s.opened || p.isTemporary() {
-		s.write(fmt.Appendf(nil, "event: problem\nretry: 5000\ndata: %s\n\n", p.encode()))
+		s.write(fmt.Appendf(nil, "%sevent: problem\nretry: 5000\ndata: %s\n\n", s.takeDeferred(), p.encode()))
 		return
 	}
 	p.write(s.w)
@@ -73,7 +96,8 @@ func (s *stream) fail(p *problem) {
 // client reconnects.
 func (s *stream) close() {
 	defer s.acquire()()
-	if s.write(nil); !s.ended {
+	s.write([]byte(s.takeDeferred()))
+	if !s.ended {
 		s.setDeadline(time.Now().Add(stallTimeout)) // for the end of the response
 	}
 	if s.ended = true; s.heartbeat != nil {
@@ -88,7 +112,7 @@ func (s *stream) write(text []byte) {
 	if !s.opened {
 		s.w.Header().Set("Content-Type", streamType)
 		s.w.Header().Set("X-Accel-Buffering", "no") // for nginx
-		s.opened, text = true, append([]byte("retry: 1000\n\n"), text...)
+		s.opened, text = true, append([]byte("retry: 1000\n"), text...)
 	}
 	if s.ended = s.flush(text) != nil || s.headersOnly; s.ended {
 		s.cancel()
@@ -98,12 +122,15 @@ func (s *stream) write(text []byte) {
 }
 
 func (s *stream) flush(text []byte) error {
+	left := len(text)
 	for part := range slices.Chunk(text, stallBytes) {
 		s.setDeadline(time.Now().Add(stallTimeout))
 		if _, err := s.w.Write(part); err != nil {
 			return err
 		}
-		if err := s.lifetime.Err(); err != nil { // the client discards an incomplete message
+		left -= len(part)
+		// The client discards an incomplete message, but may keep its ID if only the blank line is missing.
+		if err := s.lifetime.Err(); err != nil && left != 1 {
 			return err
 		}
 	}

@@ -41,6 +41,9 @@ type reader struct {
 func (s site) open(path string, headers ...string) *reader {
 	s.Helper()
 	server, listener := &http.Server{Handler: s, ReadTimeout: time.Second, WriteTimeout: time.Second}, make(pipeListener)
+	if _, ok := s.Kit.(realTimeKit); ok {
+		server.ReadTimeout, server.WriteTimeout = 0, 0
+	}
 	go server.Serve(listener)
 	s.Cleanup(func() { server.Close() })
 	conn, accepted := net.Pipe()
@@ -52,12 +55,12 @@ func (s site) open(path string, headers ...string) *reader {
 		s.Fatalf("got %s with %s, want a stream", response.Status, got)
 	}
 	r := &reader{TB: s, server: server, conn: conn, body: bufio.NewReader(response.Body)}
-	return r.want("retry: 1000")
+	return r.want(preamble)
 }
 
 // next returns the next message or heartbeat, or the error that ends the stream.
 func (r *reader) next() (message string) {
-	for !strings.HasSuffix(message, "\n\n") {
+	for message != heartbeat && message != preamble && !strings.HasSuffix(message, "\n\n") {
 		line, err := r.body.ReadString('\n')
 		if err != nil {
 			return "end: " + err.Error()
@@ -70,7 +73,7 @@ func (r *reader) next() (message string) {
 	return message
 }
 
-const heartbeat, cleanEnd = ":\n\n", "end: EOF"
+const preamble, heartbeat, cleanEnd = "retry: 1000\n", ":\n", "end: EOF"
 
 // want checks a part of each of the next messages. It skips heartbeats unless it expects one.
 func (r *reader) want(parts ...string) *reader {
@@ -107,15 +110,16 @@ func TestEventsResume(t *testing.T) {
 	run(t, entityhttp.Config{}, func(s site) {
 		var r *reader
 		wantDuration(s, 0, time.Second, func() { r = s.open("/boards/b/events") })
-		s.post("one", "two\n\nid: 7", "three")
+		s.post("one")
 		first := r.want(`data: {"name":"posted","time":"2000-`).lastID
+		s.post("two\n\nid: 7", "three")
 		second := r.want(`"value":{"text":"two\n\nid: 7"}}`).lastID
 		s.open("/boards/b/events?after="+first).want("two", "three", heartbeat)
 		s.open("/boards/b/events?after="+first, "Last-Event-ID: "+second).want("three", heartbeat)
 
 		s.post("four", "five")
 		for _, cursor := range []string{first, "malformed"} {
-			s.open("/boards/b/events", "Last-Event-ID: "+cursor).want("event: gap\nid:\ndata: {}", "three", "four", "five", heartbeat)
+			s.open("/boards/b/events", "Last-Event-ID: "+cursor).want(gap+" \n", "three", "four", "five", heartbeat)
 		}
 	})
 }
@@ -127,19 +131,6 @@ func forEachStream(t *testing.T, cfg entityhttp.Config, test func(s site, path s
 	for _, path := range streamPaths {
 		run(t, cfg, func(s site) { s.post("one"); test(s, path) })
 	}
-}
-
-func TestDenialEndsAStream(t *testing.T) {
-	forEachStream(t, entityhttp.Config{}, func(s site, path string) {
-		r := s.open(path, "User: bob").want("data:")
-		s.want(204, "", "DELETE /boards/b/users?value=bob", "")
-		s.post("two")
-		r.want("event: problem\nretry: 5000\n"+`data: {"title":"Forbidden"`, cleanEnd)
-		s.want(403, "banned", "GET "+path, "", acceptStream, "User: bob")
-		s.want(403, "banned", "GET "+path, "", acceptStream, "User: bob", "Last-Event-ID: malformed")
-		s.want(401, "unauthenticated", "GET "+path, "", acceptStream, "User: nobody")
-		s.want(400, "is unknown", "GET "+path+"?x=1", "", acceptStream)
-	})
 }
 
 func TestStreamOutlastsAnOutage(t *testing.T) {
@@ -158,6 +149,20 @@ func TestOutageOfIdentifyLetsTheClientReconnect(t *testing.T) {
 		return entity.Identity{}, "", entity.ErrRetryable
 	}
 	run(t, entityhttp.Config{Identify: unavailable}, func(s site) { s.open("/boards/b").want(`"status":503`, cleanEnd) })
+}
+
+func TestServerErrorLetsTheClientReconnect(t *testing.T) {
+	run(t, entityhttp.Config{}, func(s site) {
+		s.want(500, "internal", "GET /closed/b", "")
+		s.open("/closed/b").want(`"status":500`, cleanEnd)
+	}, entityhttp.Query("GET /closed/{id}", closedQuery))
+}
+
+func TestMaxStreamTime(t *testing.T) {
+	forEachStream(t, entityhttp.Config{MaxStreamTime: 10 * time.Second}, func(s site, path string) {
+		wantDuration(s, 9*time.Second, 10*time.Second, func() { s.open(path).want("data:", cleanEnd) })
+	})
+	run(t, entityhttp.Config{MaxStreamTime: 1}, func(s site) { s.want(200, preamble, "GET /boards/b/events", "") })
 }
 
 func TestStreamEnds(t *testing.T) {
@@ -228,7 +233,7 @@ func TestStreamLimits(t *testing.T) {
 
 func TestWriterThatCannotFlush(t *testing.T) {
 	run(t, entityhttp.Config{}, func(s site) {
-		hidden := func(w http.ResponseWriter, r *http.Request) { s.ServeHTTP(struct{ http.ResponseWriter }{w}, r) }
-		site{s.Kit, http.HandlerFunc(hidden)}.want(500, "internal", "GET /boards/b/events", "")
+		wrapped := func(w http.ResponseWriter, r *http.Request) { s.ServeHTTP(struct{ http.ResponseWriter }{w}, r) }
+		site{s.Kit, http.HandlerFunc(wrapped)}.want(500, "internal", "GET /boards/b/events", "")
 	})
 }

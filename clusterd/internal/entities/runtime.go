@@ -122,6 +122,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 		return nil, err
 	}
 	rt.measurements.init(rt)
+	rt.caller.Hosted.Store(cfg.Typed)
 	rt.sys.Proto().ProcessRegistry.Add(registered{func(string, any) {}, rt}, runtimeID)
 	return rt, newLister(rt)
 }

@@ -21,25 +21,29 @@ type historyPages struct{ reads singleflight.Group }
 func (h *historyPages) handler(feed *feedRun) func(*typed.Turn) *durablepb.Outcome {
 	last, command := feed.view.Last, feed.proposed
 	return func(t *typed.Turn) *durablepb.Outcome {
-		return t.ReadEvents(func(after uint64) (shardstate.FeedPage, error) {
-			page, err := h.read(t, feed, command, after)
+		forward := func(after uint64) (shardstate.FeedPage, error) {
+			page, err := h.read(t, feed, command, &durablepb.HistoryRequest{Kind: t.Kind.Name, After: after})
 			if i := slices.IndexFunc(page.Entries, func(e *durablepb.FeedEntry) bool { return e.Number > last }); i >= 0 {
-				page.Entries, page.More = page.Entries[:i], false
+				// The later events may have displaced the oldest ones, which a reader detects by counting all.
+				page.Entries, page.More = page.Entries[:i], after == 0 && i > 0
 			}
 			return page, err
+		}
+		return t.ReadEvents(forward, func() (shardstate.FeedPage, error) {
+			return h.read(t, feed, command, &durablepb.HistoryRequest{Kind: t.Kind.Name, After: last + 1, NewestFirst: true})
 		})
 	}
 }
 
 // read returns a page that reflects a command which has been proposed.
-func (h *historyPages) read(t *typed.Turn, feed *feedRun, command, after uint64) (shardstate.FeedPage, error) {
-	page, err, _ := h.reads.Do(fmt.Sprintln(command, after, t.Kind.Name, t.ID), func() (any, error) {
+func (h *historyPages) read(t *typed.Turn, feed *feedRun, command uint64, r *durablepb.HistoryRequest) (shardstate.FeedPage, error) {
+	page, err, _ := h.reads.Do(fmt.Sprintln(command, r.After, r.NewestFirst, r.Kind, t.ID), func() (any, error) {
 		ctx, cancel := context.WithTimeout(t.Context, feedQueryTimeout)
 		defer cancel()
 		if err := feed.sync(ctx); err != nil {
 			return shardstate.FeedPage{}, err
 		}
-		return feed.state.FeedReader().History(ctx, t.ID, &durablepb.HistoryRequest{Kind: t.Kind.Name, After: after})
+		return feed.state.FeedReader().History(ctx, t.ID, r)
 	})
 	return page.(shardstate.FeedPage), err
 }

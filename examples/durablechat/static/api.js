@@ -33,28 +33,27 @@ export async function send({ url, body, key, expires }) {
 
 // subscribe reads a stream while the page is visible. Over HTTP/1.1, all tabs share six connections.
 export function subscribe(path, { onData, onGap, onState }) {
-  let source, cursor;
+  let source;
+  let cursor = "";
   function connect() {
     source?.close();
     if (document.hidden) return;
     const url = new URL(path, location);
-    if (cursor) url.searchParams.set("after", cursor);
+    url.searchParams.set("lastEventId", cursor);
     source = new EventSource(url);
-    source.onopen = () => onState?.("open");
-    source.onmessage = (event) => {
-      cursor = event.lastEventId;
-      onData(JSON.parse(event.data));
-    };
-    source.addEventListener("gap", () => {
-      cursor = "";
-      onGap();
-    });
+    for (const type of ["message", "gap", "position"]) source.addEventListener(type, receive);
     source.onerror = () => {
       // The browser reconnects by itself, except after a status such as a proxy's 502.
       const refused = source.readyState === EventSource.CLOSED;
       if (refused) setTimeout(connect, 3 * retryDelay);
       onState?.(refused ? "refused" : "connecting");
     };
+  }
+  function receive({ type, data, lastEventId }) {
+    cursor = lastEventId;
+    if (type === "message") onData(JSON.parse(data));
+    if (type === "gap") onGap();
+    onState?.("open"); // only a message shows that the entity has answered
   }
   document.addEventListener("visibilitychange", connect);
   onState?.("connecting");

@@ -441,6 +441,7 @@ type EventPosition struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
 	Checksum      uint64                 `protobuf:"fixed64,2,opt,name=checksum,proto3" json:"checksum,omitempty"` // unless 0, the history must still have the event
+	Newest        bool                   `protobuf:"varint,3,opt,name=newest,proto3" json:"newest,omitempty"`      // asks only for the end of the history; an earlier release sends its first page instead
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -489,12 +490,20 @@ func (x *EventPosition) GetChecksum() uint64 {
 	return 0
 }
 
+func (x *EventPosition) GetNewest() bool {
+	if x != nil {
+		return x.Newest
+	}
+	return false
+}
+
 // EventPage holds the events that follow an EventPosition and that the caller may see.
 type EventPage struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Events        []*FeedEntry           `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"` // one without a name is withheld, because its guard is unknown
 	End           *EventPosition         `protobuf:"bytes,2,opt,name=end,proto3" json:"end,omitempty"`       // the last event of the page, even if it is hidden
 	More          bool                   `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`
+	Hidden        uint32                 `protobuf:"varint,4,opt,name=hidden,proto3" json:"hidden,omitempty"` // the number of events that were left out; an earlier release sends 0
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -548,6 +557,13 @@ func (x *EventPage) GetMore() bool {
 		return x.More
 	}
 	return false
+}
+
+func (x *EventPage) GetHidden() uint32 {
+	if x != nil {
+		return x.Hidden
+	}
+	return 0
 }
 
 // Reply answers one attempt.
@@ -1393,14 +1409,16 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\x04Hold\x12\x16\n" +
 	"\x06digest\x18\x01 \x01(\fR\x06digest\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x06R\aversion\x12\x1b\n" +
-	"\tmax_bytes\x18\x03 \x01(\rR\bmaxBytes\"C\n" +
+	"\tmax_bytes\x18\x03 \x01(\rR\bmaxBytes\"[\n" +
 	"\rEventPosition\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x1a\n" +
-	"\bchecksum\x18\x02 \x01(\x06R\bchecksum\"\x87\x01\n" +
+	"\bchecksum\x18\x02 \x01(\x06R\bchecksum\x12\x16\n" +
+	"\x06newest\x18\x03 \x01(\bR\x06newest\"\x9f\x01\n" +
 	"\tEventPage\x123\n" +
 	"\x06events\x18\x01 \x03(\v2\x1b.pando.durable.v1.FeedEntryR\x06events\x121\n" +
 	"\x03end\x18\x02 \x01(\v2\x1f.pando.durable.v1.EventPositionR\x03end\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04more\"\xc3\x01\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\x12\x16\n" +
+	"\x06hidden\x18\x04 \x01(\rR\x06hidden\"\xc3\x01\n" +
 	"\x05Reply\x123\n" +
 	"\aoutcome\x18\x01 \x01(\v2\x19.pando.durable.v1.OutcomeR\aoutcome\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x10R\x04time\x12\x16\n" +

@@ -205,6 +205,11 @@ const BadCallCode = "$bad-call"
 // text, which must not change.
 var ErrKeyReused = errors.New("the idempotency key was already used for a different request")
 
+// IsKeyReused reports whether [ErrKeyReused] has caused an outcome.
+func IsKeyReused(o *durablepb.Outcome) bool {
+	return o.GetCode() == BadCallCode && o.Text == ErrKeyReused.Error()
+}
+
 // BadCall returns such a failure.
 func BadCall(err error) *durablepb.Outcome {
 	outcome := Failed(err)

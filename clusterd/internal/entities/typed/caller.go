@@ -35,6 +35,8 @@ type Caller struct {
 	window *window
 	// Skew is added to the system's clock, as a caller and as a primary. Tests set it.
 	Skew atomic.Int64
+	// Hosted is the application that the system hosts, or nil.
+	Hosted atomic.Pointer[Application]
 
 	mu   sync.Mutex
 	idle sessionPool
@@ -92,7 +94,13 @@ var NotFinalized = Refused("identities, cursors and live reads need a finalized 
 // Call makes attempts until one has a final outcome, ctx ends, or MaxCallTime has passed. The call
 // takes effect at most once. It has no effect unless the outcome is OK or UNKNOWN.
 func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
-	outcome := admitResult(ctx, r, c.retry(ctx, r))
+	var outcome *durablepb.Outcome
+	if keys := keySequenceOf(ctx, r); keys != nil {
+		outcome = keys.call(ctx, c, r)
+	} else {
+		outcome = c.retry(ctx, r)
+	}
+	outcome = admitResult(ctx, r, outcome)
 	notifyObserver(ctx, r, outcome)
 	return outcome
 }

@@ -3,6 +3,7 @@ package typed
 import (
 	"reflect"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
@@ -11,6 +12,21 @@ var (
 	// OutcomeOf returns the outcome behind the error of a call, or behind a declared error. It returns
 	// nil for any other error.
 	OutcomeOf func(error) *durablepb.Outcome
-	// EventTypes returns the types of an *entity.Kind's events by name, and whether it keeps a history.
-	EventTypes func(kind any) (types map[string]reflect.Type, hasHistory bool)
+	// EventTypes returns the stored name of an *entity.Kind, the types of its events by name, and whether
+	// it keeps a history.
+	EventTypes func(kind any) (name string, types map[string]reflect.Type, hasHistory bool)
 )
+
+// Probe is an entity.Caller for the Call of a method, command or query, which then only fills it in.
+type Probe struct{ Kind, Method string }
+
+// System implements entity.Caller.
+func (*Probe) System() *actor.System { return nil }
+
+// GuardedKind returns a kind by its stored name if this system hosts it with guards, and otherwise nil.
+func (c *Caller) GuardedKind(name string) *Kind {
+	if app := c.Hosted.Load(); app != nil && app.Kinds[name] != nil && app.Kinds[name].Guarded {
+		return app.Kinds[name]
+	}
+	return nil
+}

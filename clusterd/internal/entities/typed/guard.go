@@ -2,6 +2,7 @@ package typed
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
@@ -18,6 +19,11 @@ type EventGuard struct {
 
 // Callable reports whether a method accepts calls, as opposed to only timers and sends.
 func (k *Kind) Callable(m *Method) bool { return !k.Guarded || m.Guard != nil || m.IsBuiltIn() }
+
+// HasEventGuard reports whether any guard lists an event.
+func (k *Kind) HasEventGuard(event string) bool {
+	return slices.ContainsFunc(k.EventGuards, func(g EventGuard) bool { return slices.Contains(g.Events, event) })
+}
 
 // Denial runs the method's guard, if it has one.
 func (m *Method) Denial(t *Turn) *durablepb.Outcome {

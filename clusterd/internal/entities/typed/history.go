@@ -1,9 +1,6 @@
 package typed
 
 import (
-	"context"
-	"fmt"
-	"hash/fnv"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -23,14 +20,6 @@ const (
 	GuardedCode = "$guarded"
 )
 
-// PositionOf returns the position of an event. After a restore or a failover another event may get the
-// same number, but hardly in the same microsecond.
-func PositionOf(id string, number uint64, time int64) *durablepb.EventPosition {
-	h := fnv.New64a()
-	fmt.Fprint(h, number, time, " ", id)
-	return &durablepb.EventPosition{Number: number, Checksum: max(h.Sum64(), 1)}
-}
-
 // CheckUnguardedHistory returns nil if a [HistoryQuery] may be answered. Only the inspector, which is for
 // operators, reads the newest events first.
 func (k *Kind) CheckUnguardedHistory(r *durablepb.HistoryRequest) (failure *durablepb.Outcome) {
@@ -43,8 +32,9 @@ func (k *Kind) CheckUnguardedHistory(r *durablepb.HistoryRequest) (failure *dura
 // HistoryReader returns the committed events of one entity that follow a number.
 type HistoryReader func(after uint64) (shardstate.FeedPage, error)
 
-// ReadEvents answers an [EventsQuery]. The result is empty if no event follows the position.
-func (t *Turn) ReadEvents(read HistoryReader) (failure *durablepb.Outcome) {
+// ReadEvents answers an [EventsQuery]. The result is empty if no event follows the position. newest
+// returns a page that begins with the entity's newest event.
+func (t *Turn) ReadEvents(read HistoryReader, newest func() (shardstate.FeedPage, error)) (failure *durablepb.Outcome) {
 	after := new(durablepb.EventPosition)
 	if err := proto.Unmarshal(t.In.Request, after); err != nil {
 		return BadCall(err)
@@ -54,6 +44,9 @@ func (t *Turn) ReadEvents(read HistoryReader) (failure *durablepb.Outcome) {
 		if visible, failure = t.visibleEvents(); failure != nil {
 			return failure
 		}
+	}
+	if after.Newest {
+		return endOfHistory(newest)
 	}
 	stored, failure := read.following(after)
 	if failure != nil {
@@ -66,12 +59,26 @@ func (t *Turn) ReadEvents(read HistoryReader) (failure *durablepb.Outcome) {
 			page.Events = append(page.Events, e)
 		case !slices.Contains(t.Kind.Events, e.Name): // its guard is unknown, so it is neither shown nor skipped
 			page.Events = append(page.Events, &durablepb.FeedEntry{Id: e.Id, Number: e.Number, Time: e.Time})
+		default:
+			page.Hidden++
 		}
 		if i == len(stored.Entries)-1 {
 			page.End = PositionOf(e.Id, e.Number, e.Time)
 		}
 	}
 	return OK(shardstate.Marshal(page))
+}
+
+func endOfHistory(newest func() (shardstate.FeedPage, error)) *durablepb.Outcome {
+	stored, err := newest()
+	switch {
+	case err != nil:
+		return Refused("read the history: %v", err)
+	case len(stored.Entries) == 0:
+		return OK(nil)
+	}
+	e := stored.Entries[0]
+	return OK(shardstate.Marshal(&durablepb.EventPage{End: PositionOf(e.Id, e.Number, e.Time)}))
 }
 
 // following returns the events after a position. A history loses its oldest events first, so none is
@@ -110,68 +117,4 @@ func (read HistoryReader) page(after uint64) (_ shardstate.FeedPage, failure *du
 		return page, Refused("read the history: %v", err)
 	}
 	return page, nil
-}
-
-// EventRange selects events of one entity.
-type EventRange struct {
-	Kind, ID string
-	After    *durablepb.EventPosition // nil precedes all events
-	// Follow includes future events.
-	Follow bool
-	// SkipGaps continues after events that were removed between two pages.
-	SkipGaps bool
-}
-
-// Events reads the events that the identity of ctx may see, until yield returns false. It returns the
-// failure that has ended the sequence, or nil.
-func (c *Caller) Events(ctx context.Context, r EventRange, yield func(*durablepb.FeedEntry) bool) (failure *durablepb.Outcome) {
-	p := c.newPoller(Request{Kind: r.Kind, ID: r.ID, Method: EventsQuery, Identity: IdentityOf(ctx)})
-	for {
-		var outcome *durablepb.Outcome
-		if p.request.Data = shardstate.Marshal(r.After); r.Follow {
-			outcome = p.next(ctx)
-		} else {
-			outcome = c.Call(ctx, p.request)
-		}
-		var page durablepb.EventPage
-		if outcome.Status != durablepb.Outcome_OK {
-			return outcome
-		} else if err := proto.Unmarshal(outcome.Result, &page); err != nil {
-			return Failed(err)
-		}
-		for _, e := range page.Events {
-			if !yield(e) {
-				return nil
-			}
-		}
-		if page.End != nil {
-			if r.After = page.End; r.SkipGaps {
-				r.After.Checksum = 0
-			}
-		}
-		switch {
-		case page.More:
-			p.version, p.digest = 0, nil
-		case r.Follow:
-			p.digest = emptyDigest // at this version, nothing follows the new position
-		default:
-			return nil
-		}
-	}
-}
-
-// VisibleHistory is like [Caller.Events] for a whole history, and skips gaps. It needs no [Protocol4]
-// unless there are guards or an identity.
-func (c *Caller) VisibleHistory(ctx context.Context, kind, id string, yield func(*durablepb.FeedEntry) bool) (failure *durablepb.Outcome) {
-	after := new(durablepb.EventPosition)
-	if IdentityOf(ctx) == nil {
-		failure = c.History(ctx, id, &durablepb.HistoryRequest{Kind: kind}, func(e *durablepb.FeedEntry) bool {
-			after.Number = e.Number
-			return yield(e)
-		})
-		if failure.GetCode() != GuardedCode {
-			return failure
-		}
-	}
-	return c.Events(ctx, EventRange{Kind: kind, ID: id, After: after, SkipGaps: true}, yield)
 }

@@ -61,6 +61,19 @@ func (s *Schemas) parameter(name string, schema *jsonschema.Schema) Parameter {
 	return p
 }
 
+// Ignore removes a parameter from a query string, unless the request has a field of that name.
+func (p Parameters) Ignore(query, name string) string {
+	if !strings.Contains(query, name) {
+		return query
+	}
+	values, malformed := url.ParseQuery(query)
+	if _, unknown := p.find(name); malformed != nil || unknown == nil {
+		return query
+	}
+	values.Del(name)
+	return values.Encode()
+}
+
 // Decode is like [Type.Decode] for a URL's query string.
 func (p Parameters) Decode(query string, v any) *Error {
 	document, err := p.toJSON(query)

@@ -24,6 +24,7 @@ var (
 
 // Type is the type of a request, a result or an event. It is safe for concurrent use.
 type Type struct {
+	goType  reflect.Type
 	json    codec.JSONType
 	message protoreflect.MessageDescriptor // nil unless the type is a protobuf message
 }
@@ -31,7 +32,7 @@ type Type struct {
 // For returns an error unless entities support t.
 func For(t reflect.Type) (Type, error) {
 	structure, message, err := codec.Describe(t)
-	return Type{structure, message}, err
+	return Type{t, structure, message}, err
 }
 
 // IsEmpty reports whether the type is a struct or message without fields.
