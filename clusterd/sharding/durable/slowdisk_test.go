@@ -8,8 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -252,6 +255,66 @@ func TestLeaveWithSlowDisks(t *testing.T) {
 				over.Store(true)
 				writers.Wait()
 				slow.Store(false)
+			})
+		})
+	}
+}
+
+// coldStore is slow to read the keys with one first byte, as if they had left the page cache.
+type coldStore struct {
+	store.Store
+	tag   byte
+	cold  *atomic.Bool
+	reads *atomic.Int64
+}
+
+const coldReadTime = 300 * time.Millisecond
+
+func (s coldStore) Range(from, to []byte, f func(k, v []byte) error) error {
+	if s.cold.Load() && len(from) > 0 && from[0] == s.tag {
+		s.reads.Add(1)
+		time.Sleep(coldReadTime)
+	}
+	return s.Store.Range(from, to, f)
+}
+
+func TestCatchUpDoesNotDelayOtherWrites(t *testing.T) {
+	for name, c := range map[string]struct {
+		tag    byte
+		legacy bool
+		missed int // notes
+	}{
+		"from the log":           {'e', false, 30},
+		"from a legacy snapshot": {'p', true, 150},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d, cold, reads := new(disks), new(atomic.Bool), new(atomic.Int64)
+			clustertest.Run(t, 3, func(i int) clusterd.Config {
+				cfg := durable.Config{Shards: 2, Store: coldStore{d.of(i), c.tag, cold, reads}}
+				if i == 2 {
+					cfg.Store = d.of(i)
+				}
+				return clusterd.Config{Timing: engine.Fast(), FinalizeUpgrades: !c.legacy, Services: []clusterd.Service{durable.Host(cfg, Note)}}
+			}, func(k *clustertest.Kit) {
+				settled(k, 3, 1, 2, 3)
+				time.Sleep(3 * time.Second)
+				mustSetNotes(k, 60, "a")
+				mustLeave(k, 2)
+				mustSetNotes(k, c.missed, "b")
+				cold.Store(true)
+				k.Restart(2)
+				k.Eventually("node 2 has the last note", func() bool {
+					start := time.Now()
+					if mustSetNotes(k, 4, ""); time.Since(start) >= coldReadTime/2 {
+						k.T.Fatalf("four writes took %v of virtual time", time.Since(start))
+					}
+					var last wrapperspb.StringValue
+					_, err := durable.Peek(k.Node(2), "note", fmt.Sprint(c.missed-1), &last)
+					return err == nil && strings.HasPrefix(last.Value, "b")
+				})
+				if reads.Load() == 0 {
+					k.T.Error("catching up read nothing from a store")
+				}
 			})
 		})
 	}

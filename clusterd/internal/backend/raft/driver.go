@@ -65,7 +65,7 @@ type Driver struct {
 	// quit is closed to stop the loop, which then closes ended.
 	quit, ended chan struct{}
 	locals      []localShard
-	// access serves the runtime's reads of rows, and damage collects the failures of all reads.
+	// access serves reads of rows and logs, and damage collects the failures of all reads.
 	access rowAccess
 	damage readFaults
 	// garbage wakes the janitor. Only the loop sends on it.
@@ -115,6 +115,8 @@ type Driver struct {
 	queuedProtocol uint32
 	// converts is set once legacy shards may be converted to rows.
 	converts bool
+	// snapshotReads are the requested parts of legacy snapshots. The first one is being read.
+	snapshotReads []multiraft.SnapshotRead
 	// replacesLeavers is set by replaceLeavers.
 	replacesLeavers bool
 
@@ -317,6 +319,10 @@ func (dr *Driver) step(now time.Time, item any) {
 		dr.handleSnapshotWritten(now, in)
 	case multiraft.ViewPart:
 		dr.input(now, in)
+	case multiraft.LogEntries:
+		dr.input(now, in)
+	case multiraft.SnapshotPart:
+		dr.handleSnapshotPart(now, in)
 	case identityWritten:
 		in.answer()
 	case dataGivenUp:

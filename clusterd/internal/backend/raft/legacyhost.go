@@ -2,6 +2,7 @@ package raft
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
@@ -58,14 +59,34 @@ func (dr *Driver) preload(shard int, p *multiraft.StagedPart) {
 	l.incoming.Add(p)
 }
 
-// handleSnapshotRead gives the machine a piece of a snapshot.
-func (dr *Driver) handleSnapshotRead(now time.Time, r multiraft.SnapshotRead) {
-	data, err := dr.readSnapshotPart(r)
-	if err != nil {
-		dr.log.Warn("snapshot cannot be read", "shard", r.Shard, "error", err)
-		data = nil
+// queueSnapshotRead reads a part off the loop. Parts are read one at a time, because they must be sent in order.
+func (dr *Driver) queueSnapshotRead(r multiraft.SnapshotRead) {
+	if slices.Contains(dr.snapshotReads, r) {
+		return // the machine repeats its requests while the disk is slow
 	}
-	dr.input(now, multiraft.SnapshotPart{Shard: r.Shard, Index: r.Index, To: r.To, Offset: r.Offset, Data: data})
+	dr.snapshotReads = append(dr.snapshotReads, r)
+	if len(dr.snapshotReads) == 1 {
+		dr.startSnapshotRead(r)
+	}
+}
+
+func (dr *Driver) startSnapshotRead(r multiraft.SnapshotRead) {
+	dr.access.scans.submit(func() {
+		data, err := dr.readSnapshotPart(r)
+		if err != nil {
+			dr.log.Warn("snapshot cannot be read", "shard", r.Shard, "error", err)
+			data = nil
+		}
+		dr.put(multiraft.SnapshotPart{Shard: r.Shard, Index: r.Index, To: r.To, Offset: r.Offset, Data: data})
+	})
+}
+
+func (dr *Driver) handleSnapshotPart(now time.Time, in multiraft.SnapshotPart) {
+	dr.input(now, in)
+	dr.snapshotReads = dr.snapshotReads[1:]
+	if len(dr.snapshotReads) > 0 {
+		dr.startSnapshotRead(dr.snapshotReads[0])
+	}
 }
 
 // readSnapshotPart reads from the store. The snapshot need not be the current one: a newer one may have been

@@ -109,7 +109,7 @@ func (dr *Driver) openMachine(now time.Time, ch *layout.Identity) error {
 	t := dr.cfg.Timing
 	m, err := multiraft.New(multiraft.Config{
 		Self: dr.self, Boot: dr.sys.UID(), Shards: dr.cfg.Shards, Seed: layout.RandomID(),
-		Standby: dr.cfg.Standby, Copied: dr.recovery.copied, Volatile: dr.access.volatile, Log: dr,
+		Standby: dr.cfg.Standby, Copied: dr.recovery.copied, Volatile: dr.access.volatile,
 		Timing: multiraft.Timing{
 			Heartbeat: t.Heartbeat, Lease: t.LeaseFor, LeaseOfOthers: t.LeaseOfOthers, Drift: t.Drift, ElectionTimeout: t.Accuse,
 		},

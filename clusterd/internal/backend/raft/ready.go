@@ -67,7 +67,10 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 		dr.snapshots.Expedite(shard)
 	}
 	for _, r := range rd.Reads {
-		dr.handleSnapshotRead(now, r)
+		dr.queueSnapshotRead(r)
+	}
+	for _, r := range rd.LogReads {
+		dr.access.scans.submit(func() { dr.readLog(r) })
 	}
 	for _, r := range rd.Views {
 		dr.sender.handle(r)
@@ -250,14 +253,14 @@ const levelBits = 2
 // restarts than that take the numbers of the next term.
 const restartBits = 20
 
-// ReadLog implements [multiraft.LogReader].
-func (dr *Driver) ReadLog(shard uint32, first, last uint64) []multiraft.Entry {
-	entries, err := layout.ReadEntries(dr.cfg.Store, shard, first, last)
+// readLog passes stored entries to the loop. It must not run on the loop.
+func (dr *Driver) readLog(r multiraft.LogRead) {
+	entries, err := layout.ReadEntries(dr.cfg.Store, r.Shard, r.First, r.Last)
 	if err != nil {
-		dr.damage.Report(shard, err)
-		dr.log.Warn("log entries cannot be read; sending a snapshot instead", "shard", shard, "error", err)
+		dr.damage.Report(r.Shard, err)
+		dr.log.Warn("log entries cannot be read; sending a snapshot instead", "shard", r.Shard, "error", err)
 	}
-	return entries
+	dr.put(multiraft.LogEntries{ID: r.ID, Entries: entries})
 }
 
 // reportFailure reports a replica that was stopped.

@@ -124,9 +124,6 @@ func (g *group) catchUpCandidate(msg *raftpb.Message) {
 	if term, err := g.storage.Term(msg.GetCommit()); err == nil && !g.recovering {
 		resp.Index, resp.LogTerm = msg.Commit, new(term)
 		resp.Entries, _ = g.storage.Entries(msg.GetCommit()+1, g.applied+1, uint64(g.m.cfg.Limits.MessageBytes))
-		if _, ok := g.loadEvicted(resp); !ok {
-			resp.Entries = nil
-		}
 	}
 	g.send(resp)
 }

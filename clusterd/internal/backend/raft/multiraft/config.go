@@ -27,9 +27,6 @@ type Config struct {
 	// Volatile means that the storage does not outlive this node, so no log or vote is written. A
 	// snapshot is written once another node needs it.
 	Volatile bool
-	// Log reads back the entries that were evicted from memory. The machine calls it from Step and
-	// Ready. If it is nil, or the storage is volatile, whole logs stay in memory.
-	Log LogReader
 	// Seed seeds the jitter of elections.
 	Seed uint64
 	// Standby: this node votes and keeps data, and is never a primary.
@@ -98,9 +95,8 @@ type Limits struct {
 	// CacheBytes bounds the applied entries in memory, over all shards. Each shard has an equal share,
 	// and always keeps its last applied entry. Default 16 MiB.
 	CacheBytes int
-	// ReadBytes bounds what one Ready reads from Config.Log, over all shards, so that a returning node
-	// cannot delay heartbeats for long. The last message may exceed it. Default 16 MiB.
-	ReadBytes int
+	// Reads bounds the LogReads in progress, over all shards. Default 4.
+	Reads int
 	// CatchUpBytes bounds the retained entries that are sent to one node per answered heartbeat, over
 	// all shards. A node accepts none while twice as much waits for its disk. Default 8 MiB.
 	CatchUpBytes int
@@ -145,7 +141,7 @@ func (cfg Config) withDefaults() (Config, error) {
 	orDefault(&l.KeepEntries, 1024)
 	orDefault(&l.LagBytes, 4<<20)
 	orDefault(&l.CacheBytes, 16<<20)
-	orDefault(&l.ReadBytes, 16<<20)
+	orDefault(&l.Reads, 4)
 	orDefault(&l.CatchUpBytes, 8<<20)
 	orDefault(&l.PartBytes, 64<<10)
 	orDefault(&l.Window, 4)
@@ -172,7 +168,7 @@ func (cfg Config) validate() error {
 	check(t.Lease >= 3*t.Heartbeat, "Lease %v is shorter than three times Heartbeat %v", t.Lease, t.Heartbeat)
 	check(t.ElectionTimeout >= t.Guard(), "ElectionTimeout %v is shorter than the guard %v", t.ElectionTimeout, t.Guard())
 	for _, n := range []int{l.OpenBytes, l.Open, l.CommandBytes, l.MessageBytes, l.Inflight, l.ApplyBytes,
-		l.LogBytes, l.KeepEntries, l.LagBytes, l.CacheBytes, l.ReadBytes, l.CatchUpBytes, l.PartBytes, l.Window, l.Transfers, l.PacketBytes, l.Peers} {
+		l.LogBytes, l.KeepEntries, l.LagBytes, l.CacheBytes, l.Reads, l.CatchUpBytes, l.PartBytes, l.Window, l.Transfers, l.PacketBytes, l.Peers} {
 		check(n > 0, "a limit is negative")
 	}
 	return errors.Join(faults...)

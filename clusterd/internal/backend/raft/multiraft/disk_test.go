@@ -12,10 +12,10 @@ import (
 type disk struct {
 	shards map[uint32]*diskShard
 
-	logReads      int // calls of ReadLog
+	logReads      int // calls of readLog
 	failReadEvery int // every so many of them fail; 0: none
 	hardWrites    int // writes of a hard state
-	readEntries   int // the most entries that ReadLog returns; 0: no limit
+	readEntries   int // the most entries that readLog returns; 0: no limit
 
 	frozen      map[uint32]*frozenState        // by shard: the newest checkpoint in flight
 	checkpoints map[*SnapshotMeta]*frozenState // all of those
@@ -192,14 +192,14 @@ func (d *disk) stored() []Stored {
 	return out
 }
 
-// ReadLog implements LogReader.
-func (d *disk) ReadLog(shard uint32, first, last uint64) []Entry {
+func (d *disk) readLog(r LogRead) LogEntries {
 	d.logReads++
 	if d.failReadEvery > 0 && d.logReads%d.failReadEvery == 0 {
-		return nil
+		return LogEntries{ID: r.ID}
 	}
 	if d.readEntries > 0 {
-		last = min(last, first+uint64(d.readEntries)-1)
+		r.Last = min(r.Last, r.First+uint64(d.readEntries)-1)
 	}
-	return slices.DeleteFunc(slices.Clone(d.shard(shard).log), func(e Entry) bool { return e.Index < first || e.Index > last })
+	outside := func(e Entry) bool { return e.Index < r.First || e.Index > r.Last }
+	return LogEntries{ID: r.ID, Entries: slices.DeleteFunc(slices.Clone(d.shard(r.Shard).log), outside)}
 }

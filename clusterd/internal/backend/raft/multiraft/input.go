@@ -169,6 +169,14 @@ type Hold struct {
 	Checkpoints bool
 }
 
+// LogEntries answers a [LogRead].
+type LogEntries struct {
+	ID uint64
+	// Entries are fewer than requested if some were deleted or cannot be read. Unless there is only one,
+	// they should fit in a packet. The machine keeps them.
+	Entries []Entry
+}
+
 // ViewPart answers a ReadView.
 type ViewPart struct {
 	Shard uint32
@@ -214,6 +222,7 @@ func (SnapshotPart) input()  {}
 func (Converted) input()     {}
 func (Checkpoint) input()    {}
 func (Hold) input()          {}
+func (LogEntries) input()    {}
 func (ViewPart) input()      {}
 func (StageFailed) input()   {}
 func (Resized) input()       {}

@@ -12,14 +12,6 @@ import (
 // For an evicted entry the Raft library gets a stub. The entry is read back only when a message with
 // the stub is really sent: the library also builds many appends that send drops.
 
-// LogReader reads entries back from a node's storage.
-type LogReader interface {
-	// ReadLog returns a shard's stored entries from first to last, inclusive, and the machine keeps
-	// them. It returns fewer if some were deleted or cannot be read, and should stop after the first
-	// entry before the result outgrows a packet.
-	ReadLog(shard uint32, first, last uint64) []Entry
-}
-
 // evictedEntry is what stays in memory of an evicted entry.
 type evictedEntry struct {
 	term     uint64
@@ -41,7 +33,7 @@ func (g *group) evictApplied() {
 }
 
 // evictsEntries reports whether entries can be read back from the storage.
-func (m *Machine) evictsEntries() bool { return m.cfg.Log != nil && !m.cfg.Volatile }
+func (m *Machine) evictsEntries() bool { return !m.cfg.Volatile }
 
 // evict removes the oldest entries before an index from memory, if they exceed limit bytes.
 func (st *storage) evict(before uint64, limit int) {
@@ -66,41 +58,4 @@ func (st *storage) stubs(lo, hi uint64) []*raftpb.Entry {
 		stubs = append(stubs, &raftpb.Entry{Index: new(i), Term: new(st.termAt(i)), Type: stubType.Enum()})
 	}
 	return stubs
-}
-
-// loadEvicted replaces the stubs at the start of a message by stored entries. The library could only
-// estimate their size, so the message ends with what one read returns, and rest continues it.
-//
-// If ok is false the message must be dropped, and the library retries after a heartbeat. If the
-// entries are unreadable, that retry sends a snapshot.
-func (g *group) loadEvicted(msg *raftpb.Message) (rest *raftpb.Message, ok bool) {
-	entries, stubs := msg.GetEntries(), 0
-	for stubs < len(entries) && isStub(entries[stubs]) {
-		stubs++
-	}
-	if stubs == 0 {
-		return nil, true
-	}
-	window := g.catchUpWindow(msg.GetTo())
-	if l := g.m.cfg.Limits; g.m.logBytesRead >= l.ReadBytes || window != nil && window.bytes >= l.CatchUpBytes {
-		return nil, false
-	}
-	stored := g.m.cfg.Log.ReadLog(g.shard, entries[0].GetIndex(), entries[stubs-1].GetIndex())
-	n := min(max(len(stored), 1), stubs)
-	for i, stub := range entries[:n] {
-		if i >= len(stored) || stored[i].Index != stub.GetIndex() || stored[i].Term != stub.GetTerm() {
-			g.storage.lastUnreadable = max(g.storage.lastUnreadable, stub.GetIndex())
-			return nil, false
-		}
-		entries[i] = toRaft(stored[i])
-		g.m.logBytesRead += entrySize(entries[i])
-		if window != nil {
-			window.add(entrySize(entries[i]), g.m.stamp())
-		}
-	}
-	if msg.Entries = entries[:n]; n < len(entries) {
-		rest = &raftpb.Message{Type: msg.Type, From: msg.From, To: msg.To, Term: msg.Term, Commit: msg.Commit,
-			Index: entries[n-1].Index, LogTerm: entries[n-1].Term, Entries: entries[n:]}
-	}
-	return rest, true
 }

@@ -9,8 +9,8 @@ import (
 const testCacheBytes = 40 * entryStorageOverhead
 
 // laggingCluster returns four shards whose replicas on node 3 are cut off and lack evicted entries.
-func laggingCluster(t *testing.T, readBytes int) *testCluster {
-	tr := newTestCluster(t, 3, Config{Shards: 4, Limits: Limits{CacheBytes: testCacheBytes, ReadBytes: readBytes, MessageBytes: 500}})
+func laggingCluster(t *testing.T, reads int) *testCluster {
+	tr := newTestCluster(t, 3, Config{Shards: 4, Limits: Limits{CacheBytes: testCacheBytes, Reads: reads, MessageBytes: 500}})
 	for shard := range uint32(4) {
 		tr.create(shard, 1, 2, 3)
 	}
@@ -39,15 +39,15 @@ func TestLogsInMemoryAreBoundedPerNode(t *testing.T) {
 
 func TestLaggingReplicaCatchesUpAfterEviction(t *testing.T) {
 	for _, c := range []struct {
-		name                                string
-		readBytes, failReadEvery, snapshots int
+		name                            string
+		reads, failReadEvery, snapshots int
 	}{
 		{name: "from the stored log"},
-		{name: "with one read per Ready", readBytes: 1},
+		{name: "with one read at a time", reads: 1},
 		{name: "from snapshots if the log is unreadable", failReadEvery: 1, snapshots: 4},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			tr := laggingCluster(t, c.readBytes)
+			tr := laggingCluster(t, c.reads)
 			primary, lagging := tr.node(1), tr.node(3)
 			tr.drop, primary.disk.failReadEvery, lagging.all.Installs = nil, c.failReadEvery, nil
 			tr.run(10 * time.Second)

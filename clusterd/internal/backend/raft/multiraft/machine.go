@@ -37,12 +37,12 @@ type Machine struct {
 
 	nextHeartbeatAt time.Time
 	writeCommitsAt  time.Time // when deferred commit indexes are stored; zero: there are none
-	logBytesRead    int       // read from Config.Log since the last Ready
 	memoryFull      bool      // see Memory
 	reluctance      Reluctance
 	plan            plan
 	activeSnapshots int // snapshots and views that this node is sending
 	streams
+	logReads
 	diskSpace
 	hostList
 
@@ -126,6 +126,8 @@ func (m *Machine) Step(now time.Time, in Input) error {
 		return m.handleCheckpoint(in)
 	case Hold:
 		return m.handleHold(in)
+	case LogEntries:
+		return m.handleLogEntries(in)
 	case ViewPart:
 		return m.handleViewPart(in)
 	case StageFailed:
@@ -213,9 +215,9 @@ func (m *Machine) Ready() Ready {
 	}
 	m.writeCheckpoints()
 	m.startStreams()
+	m.startLogReads()
 	m.readyNumber++
 	m.nextBatch.received = 0 // what is left of it was ignored
-	m.logBytesRead = 0
 	m.flushPeers()
 	for _, g := range m.dirtyLeases {
 		g.leaseDirty = false

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
@@ -116,13 +114,7 @@ func (g *group) send(msg *raftpb.Message) {
 			return // as if it was lost: the library retries after each heartbeat
 		}
 	}
-	for msg != nil {
-		rest, ok := g.loadEvicted(msg)
-		if ok {
-			g.enqueue(msg.GetTo(), queuedItem{new(groupspb.Item), msg, proto.Size(msg)})
-		}
-		msg = rest
-	}
+	g.sendLoaded(msg)
 }
 
 // dedupAppend reports whether the same entries are already in flight, and otherwise records them.

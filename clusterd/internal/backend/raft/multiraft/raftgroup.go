@@ -57,6 +57,8 @@ type group struct {
 	dirty bool
 	// leaseDirty is set while the group is in m.dirtyLeases.
 	leaseDirty bool
+	// sendQueues holds the messages that wait for stored entries, in at most one queue per receiver.
+	sendQueues []*sendQueue
 
 	// Each embedded struct holds the state of one part of the protocol, and is declared with it.
 	timer

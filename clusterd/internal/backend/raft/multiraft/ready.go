@@ -41,6 +41,8 @@ type Ready struct {
 	AwaitedSnapshots []uint32
 	// Reads ask for parts of snapshots that were taken.
 	Reads []SnapshotRead
+	// LogReads ask for entries that are no longer in memory. Each must be answered, in any order.
+	LogReads []LogRead
 	// Views are the requests of outgoing transfers of rows. The shell handles them in order, after
 	// the Applies.
 	Views []ViewRequest
@@ -101,6 +103,13 @@ type StagedPart struct {
 type StagedRows struct {
 	Data []byte
 	Last bool
+}
+
+// LogRead asks for a shard's stored entries from First to Last, inclusive. It is answered by [LogEntries].
+type LogRead struct {
+	Shard       uint32
+	ID          uint64
+	First, Last uint64
 }
 
 // ViewRequest asks the shell to open, read or close a view: a fixed state of a shard on rows.

@@ -61,6 +61,10 @@ func (g *group) retainAfter(index uint64) uint64 {
 	if lagging := g.minLaggingMatch(); lagging >= st.base.Index {
 		retainWithin(lagging, g.retentionBytes()+g.m.cfg.Limits.LagBytes)
 	}
+	for _, q := range g.sendQueues { // the library counts these entries as sent
+		l := g.m.cfg.Limits
+		retainWithin(q.messages[0].GetIndex(), g.retentionBytes()+l.LagBytes+l.Inflight*l.MessageBytes)
+	}
 	for _, s := range g.outgoingSnapshots {
 		after = min(after, s.meta.Index)
 	}

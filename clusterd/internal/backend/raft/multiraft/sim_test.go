@@ -49,8 +49,8 @@ type world struct {
 	standby bool          // every other node is a standby
 	moving  bool          // plans come often, and faults hit the moment of a configuration change
 
-	cacheBytes, readBytes int // see Limits
-	failReadEvery         int // see disk
+	cacheBytes, reads int // see Limits
+	failReadEvery     int // see disk
 
 	onRows      bool   // shards are converted to rows
 	rowFaults   bool   // views cannot be read or staged now and then
@@ -188,7 +188,7 @@ func newWorld(seed uint64, off rules) *world {
 	w.standby = *standbyFlag || seed%29 >= 24
 	w.cacheBytes = int(seed%31) * entryStorageOverhead / 2
 	if seed%37 >= 9 && seed%37 < 20 && !off.deferCommit { // see recordedRules
-		w.readBytes, w.failReadEvery = 1, 7
+		w.reads, w.failReadEvery = 1, 7
 	}
 	if seed >= swarm.FirstSeed { // each trait is in about half of these runs
 		for _, trait := range []*bool{&w.lazy, &w.tight, &w.barred, &w.fickle, &w.prompt, &w.busy, &w.sudden, &w.replays, &w.standby} {
@@ -260,10 +260,10 @@ func (n *simNode) clock() time.Time {
 
 func (w *world) config(n *simNode) Config {
 	return Config{
-		Self: n.id, Boot: n.boot, Copied: n.copied, Standby: n.standby(), Volatile: w.prompt, Shards: w.shards, Seed: w.rng.Uint64(), Log: n.disk,
+		Self: n.id, Boot: n.boot, Copied: n.copied, Standby: n.standby(), Volatile: w.prompt, Shards: w.shards, Seed: w.rng.Uint64(),
 		Timing: Timing{Heartbeat: w.beatLen, Lease: 400 * time.Millisecond, ElectionTimeout: 500 * time.Millisecond, Jitter: w.spread, TransferTimeout: 150 * time.Millisecond},
 		Limits: Limits{LogBytes: 20 * entryStorageOverhead, LagBytes: w.lag, KeepEntries: 8, PartBytes: 64, Window: 2, Transfers: 2, MessageBytes: 200, Inflight: 4, ApplyBytes: 300, Open: 32,
-			CacheBytes: w.cacheBytes, ReadBytes: w.readBytes, CatchUpBytes: 50 * entryStorageOverhead},
+			CacheBytes: w.cacheBytes, Reads: w.reads, CatchUpBytes: 50 * entryStorageOverhead},
 	}
 }
 
@@ -519,6 +519,12 @@ func (n *simNode) snapshots(rd Ready) {
 				n.disk.shard(q.Shard).snapshots[index] = data
 				_ = n.step(SnapshotReady{Shard: q.Shard, Index: index, Size: uint64(len(data)), StateBytes: max(0, n.m.groups[q.Shard].stateBytes)})
 			})
+		})
+	}
+	for _, r := range rd.LogReads {
+		life := n.life
+		w.after(w.upTo(2*time.Millisecond), func() {
+			n.do(life, func() { _ = n.step(n.disk.readLog(r)) })
 		})
 	}
 	for _, r := range rd.Reads {

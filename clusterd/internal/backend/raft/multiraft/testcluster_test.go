@@ -61,7 +61,6 @@ func newTestCluster(t testing.TB, n int, cfg Config) *testCluster {
 		cfg := cfg
 		cfg.Self, cfg.Boot, cfg.Seed = id+1, id+1, id
 		d := newDisk()
-		cfg.Log = d
 		m, err := New(cfg, nil)
 		if err != nil {
 			t.Fatal(err)
@@ -160,6 +159,10 @@ func (tr *testCluster) ready(n *testNode) bool {
 	}
 	if len(n.taken) > 0 && !tr.slowSnapshots {
 		tr.reportSnapshots(n)
+		busy = true
+	}
+	for _, r := range rd.LogReads {
+		tr.step(n.id, n.disk.readLog(r))
 		busy = true
 	}
 	for _, r := range rd.Reads {
