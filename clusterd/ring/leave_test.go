@@ -252,3 +252,37 @@ func TestLeaveLogsBlockingMembers(t *testing.T) {
 		}
 	}
 }
+
+// TestRestartsWithSlowCopiesKeepAllReplicas: copying a node's ranges takes longer than a leave or Config.Rebuild.
+func TestRestartsWithSlowCopiesKeepAllReplicas(t *testing.T) {
+	longtest.OrRace(t)
+	stores := []*slowStore{{}, {}, {}, {}}
+	setReadDelay := func(d time.Duration) {
+		for _, s := range stores[:3] {
+			s.readDelay.Store(int64(d))
+		}
+	}
+	run(t, 4, func(i int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Expect: 4, Store: stores[i-1]})}}
+	}, func(k kit) {
+		time.Sleep(10 * time.Second)
+		k.keepsKeys(func() {
+			time.Sleep(time.Second)
+			setReadDelay(500 * time.Millisecond)
+			before, _ := ring.StatusOf(k.Node(4))
+			k.closeAll(4)
+			k.Restart(4)
+			time.Sleep(3 * time.Second)
+			if st, err := ring.StatusOf(k.Node(4)); err != nil || st.Ranges != before.Ranges || st.Entries != before.Entries || st.Filling+st.Missing > 0 {
+				k.T.Errorf("after a restart: got %+v, %v, want %+v", st, err, before)
+			}
+			k.closeAll(4)
+			k.Eventually("the rebuild begins", func() bool { st, _ := ring.StatusOf(k.Node(1)); return st.Filling > 0 })
+			k.Restart(4)
+			k.Settle()
+			k.Kill(3)
+			time.Sleep(5 * time.Second)
+			setReadDelay(0)
+		})
+	})
+}
