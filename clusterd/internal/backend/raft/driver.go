@@ -388,6 +388,7 @@ func (dr *Driver) tick(now time.Time) {
 		dr.rebroadcastIfDue(now)
 		dr.reportHealth(now)
 		dr.manageSpace(now)
+		dr.dropRemoved(dr.health.local.fullness == full)
 		dr.maintainRows(now)
 		dr.advanceConversion(now)
 		dr.rt.Monitor(now)

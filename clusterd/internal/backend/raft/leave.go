@@ -55,6 +55,9 @@ func (dr *Driver) reportDrained(now time.Time) {
 		}
 	}
 	l.reported = true
+	if n := len(dr.layout.Removed()); n > 0 {
+		dr.log.Warn("shards continue with too few replicas, and cannot restart without the remaining nodes; to stop a whole cluster, use pandoctl shutdown", "shards", n)
+	}
 	dr.node.Drained(ServiceName)
 }
 
@@ -66,20 +69,26 @@ func (dr *Driver) awaitsHandlers(now time.Time) bool {
 
 // neededForQuorum tells whether a group with a replica here has no majority among the hosts that stay.
 func (dr *Driver) neededForQuorum() bool {
-	dr.mu.Lock()
-	defer dr.mu.Unlock()
-	for i, row := range dr.rows {
-		stay := 0
-		for _, h := range dr.membership.Hosts {
-			if !h.Leaving && h.ID != dr.self && slices.Contains(row.Replicas, h.ID) {
-				stay++
-			}
-		}
-		if dr.locals[i].role.Role != multiraft.None && stay <= len(row.Replicas)/2 {
+	for i := range dr.locals {
+		row, stay := dr.otherVoters(uint32(i))
+		if dr.locals[i].role.Role != multiraft.None && len(stay) <= len(row.Replicas)/2 {
 			return true
 		}
 	}
 	return false
+}
+
+// otherVoters returns a shard's row, and its voters on other hosts that stay.
+func (dr *Driver) otherVoters(shard uint32) (row multiraft.Row, voters []uint64) {
+	dr.mu.Lock()
+	defer dr.mu.Unlock()
+	row = dr.rows[shard]
+	for _, h := range dr.membership.Hosts {
+		if !h.Leaving && h.ID != dr.self && slices.Contains(row.Replicas, h.ID) {
+			voters = append(voters, h.ID)
+		}
+	}
+	return row, voters
 }
 
 func (dr *Driver) handedOver() bool {

@@ -78,6 +78,9 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 	for _, d := range rd.Drops {
 		dr.dropSnapshots(d)
 	}
+	if rd.NeedsSpace {
+		dr.dropRemoved(true)
+	}
 	dr.mergeRows(rd.Rows, true)
 	for _, r := range rd.Recoveries {
 		dr.handleRecovery(r)
@@ -115,6 +118,9 @@ func (dr *Driver) write(rd multiraft.Ready) {
 		}
 		if w.Install != nil && w.Install.Rows {
 			dr.locals[w.Shard].frozen.Store(true) // the rest of its log must not start a conversion
+		}
+		if w.Destroy && !dr.keepsRemoved(w.Shard, false) {
+			w.RemovedAt = 0
 		}
 		ops = dr.layout.Ops(ops, w)
 		if w.Destroy {

@@ -1224,6 +1224,7 @@ type Hard struct {
 	Term          uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
 	Vote          uint64                 `protobuf:"varint,3,opt,name=vote,proto3" json:"vote,omitempty"`
 	Commit        uint64                 `protobuf:"varint,4,opt,name=commit,proto3" json:"commit,omitempty"`
+	Removed       bool                   `protobuf:"varint,5,opt,name=removed,proto3" json:"removed,omitempty"` // the replica has left its group, and its data is kept only for a restore
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1284,6 +1285,13 @@ func (x *Hard) GetCommit() uint64 {
 		return x.Commit
 	}
 	return 0
+}
+
+func (x *Hard) GetRemoved() bool {
+	if x != nil {
+		return x.Removed
+	}
+	return false
 }
 
 // Snapshot describes the stored snapshot of a shard.
@@ -2335,12 +2343,13 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x06timers\x18\x05 \x03(\v2\x17.pando.durable.v1.TimerR\x06timers\x123\n" +
 	"\ahistory\x18\a \x01(\v2\x19.pando.durable.v1.HistoryR\ahistory\x12-\n" +
 	"\x04maps\x18Z \x03(\v2\x19.pando.durable.v1.MapInfoR\x04mapsB\b\n" +
-	"\x06_state\"\\\n" +
+	"\x06_state\"v\n" +
 	"\x04Hard\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\x04R\x05group\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04vote\x18\x03 \x01(\x04R\x04vote\x12\x16\n" +
-	"\x06commit\x18\x04 \x01(\x04R\x06commit\"\xce\x01\n" +
+	"\x06commit\x18\x04 \x01(\x04R\x06commit\x12\x18\n" +
+	"\aremoved\x18\x05 \x01(\bR\aremoved\"\xce\x01\n" +
 	"\bSnapshot\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x16\n" +

@@ -17,7 +17,7 @@ import (
 //	m node                  this store's id in its groups
 //	m charter               the identity of the cluster's store
 //	m protocol…             the version that all this needs; none is 1
-//	h SHARD                 group, term, vote, commit
+//	h SHARD                 group, term, vote, commit, and whether the replica was removed
 //	s SHARD                 which snapshot or checkpoint is current
 //	e SHARD INDEX           an entry of the log
 //	p SHARD FROM INDEX OFF  a piece of a snapshot, taken here (t) or received (r)
@@ -121,6 +121,8 @@ type Layout struct {
 	lastIndex map[uint32]uint64
 	// compacted is, by shard, the index below which the log was deleted since the start.
 	compacted map[uint32]uint64
+	// removed has the stored hard state of each removed replica. Current still names its snapshot.
+	removed map[uint32]*durablepb.Hard
 	// lastGeneration is the highest generation that any shard has used, or 0 if there are no rows.
 	lastGeneration uint64
 }
@@ -139,12 +141,7 @@ func (l *Layout) Ops(ops []store.Op, w multiraft.Write) []store.Op {
 		delete(l.compacted, shard)
 	}
 	if w.Destroy {
-		delete(l.Current, shard)
-		ops = append(DropParts(ops, shard, 0, SnapshotID{}),
-			store.Delete(shardKey(tagSnapshot, shard)), dropEntries(shard, 0))
-		if l.lastGeneration > 0 {
-			ops = append(ops, rows.DropShard(shard)...)
-		}
+		ops = l.destroy(ops, w)
 	}
 	if p := w.Part; p != nil {
 		if p.Offset == 0 {
@@ -153,7 +150,7 @@ func (l *Layout) Ops(ops []store.Op, w multiraft.Write) []store.Op {
 		ops = PutParts(ops, shard, SnapshotID{Index: p.Index, From: Received}, p.Offset, p.Data, l.DiskFull)
 	}
 	if w.Install != nil {
-		ops = append(ops, dropEntries(shard, 0))
+		ops = append(l.DropRemoved(ops, shard), dropEntries(shard, 0))
 		id := SnapshotID{From: Received}
 		if w.Install.Rows {
 			id = SnapshotID{Generation: l.Staged[shard]}
@@ -169,10 +166,7 @@ func (l *Layout) Ops(ops []store.Op, w multiraft.Write) []store.Op {
 		ops = l.setCurrent(ops, shard, w.Checkpoint, l.Current[shard])
 	}
 	if w.Hard {
-		k := shardKey(tagHard, shard)
-		ops = append(ops, store.Put(k, storeformat.Marshal(k, &durablepb.Hard{
-			Group: w.Group, Term: w.Term, Vote: w.Vote, Commit: w.Commit,
-		})))
+		ops = append(ops, l.putHardState(w))
 	}
 	if len(w.Entries) > 0 {
 		ops = l.appendEntries(ops, shard, w.Entries)

@@ -82,6 +82,7 @@ func load(s store.Store) (*Contents, error) {
 	if err != nil {
 		return nil, fmt.Errorf("store: %w", storeformat.NodeError(err))
 	}
+	l.hideRemoved()
 	return l, nil
 }
 
@@ -105,6 +106,9 @@ func (l *Contents) read(k, v []byte, of func([]byte) (*multiraft.Stored, error))
 		var h durablepb.Hard
 		err = storeformat.Unmarshal(k, v, &h)
 		s.Group, s.Term, s.Vote, s.Commit = h.GetGroup(), h.GetTerm(), h.GetVote(), h.GetCommit()
+		if h.GetRemoved() {
+			l.Layout.markRemoved(s.Shard, &h)
+		}
 	case tagSnapshot:
 		var m durablepb.Snapshot
 		err = storeformat.Unmarshal(k, v, &m)

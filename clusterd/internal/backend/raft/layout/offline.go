@@ -118,7 +118,7 @@ func newestOf(copies []store.Store, shard uint32) (*newestShard, error) {
 	best := &newestShard{copies: copies, nodes: map[string]bool{}}
 	for i, s := range copies {
 		c, err := readShard(s, shard)
-		if c != nil {
+		if c != nil && !c.removed {
 			err = s.Range(keyNode, append(bytes.Clone(keyNode), 0), func(_, id []byte) error { best.nodes[string(id)] = true; return nil })
 		}
 		if err != nil {

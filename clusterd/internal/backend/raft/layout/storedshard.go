@@ -20,6 +20,7 @@ type storedShard struct {
 	stored      multiraft.Stored // with only the entries after the snapshot
 	snapshot    SnapshotID
 	term, index uint64 // of the log's last entry
+	removed     bool   // it has left its group
 }
 
 // readShard returns nil if the store has no replica.
@@ -35,6 +36,7 @@ func readShard(s store.Store, shard uint32) (*storedShard, error) {
 		}
 	}
 	c.snapshot, c.term, c.index = l.Layout.Current[shard], c.stored.Snapshot.Term, c.stored.Snapshot.Index
+	c.removed = l.Layout.removed[shard] != nil
 	// The log before a checkpoint may be as large as the shard.
 	if err := s.Range(entryKey(shard, c.index+1), shardKey(tagEntry, shard+1), read); err != nil || c.index == 0 {
 		return nil, err

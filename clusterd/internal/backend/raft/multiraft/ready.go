@@ -46,6 +46,8 @@ type Ready struct {
 	// Views are the requests of outgoing transfers of rows. The shell handles them in order, after
 	// the Applies.
 	Views []ViewRequest
+	// NeedsSpace is set if a transfer was refused because it does not fit on the disk.
+	NeedsSpace bool
 	// Drops name snapshots that nobody needs any more.
 	Drops []SnapshotDrop
 	// Rows are what changed in the slot table, to be gossiped.
@@ -66,6 +68,9 @@ type Write struct {
 	// Destroy deletes snapshots, staged parts and log; Group and the hard state
 	// stay: a node that is added again must remember how it voted.
 	Destroy bool
+	// RemovedAt is the stored commit index of a replica that is destroyed only because it has left its
+	// group, and otherwise 0. The shell may keep such data, but must not load it again.
+	RemovedAt uint64
 	// Part adds a piece to the staged snapshot Part.Index; a part at offset 0,
 	// or of another index, begins anew.
 	Part *StagedPart

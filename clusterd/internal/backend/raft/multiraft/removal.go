@@ -97,19 +97,19 @@ func (g *group) handleGone(_ uint64, in *groupspb.Gone) error {
 	if g.rn == nil {
 		return ErrBroken
 	}
-	g.destroy()
+	g.destroy(g.writtenHardState.commit)
 	return nil
 }
 
 // destroy deletes the replica but for its term and vote, and leaves a blank
 // one, which the group may fill again. A recovery goes on: the node may have been a member again
-// in the time that its disk has lost.
-func (g *group) destroy() {
+// in the time that its disk has lost. For removedAt, see Write.RemovedAt.
+func (g *group) destroy(removedAt uint64) {
 	g.stopLeading()
 	g.discardStream()
 	g.m.timers.Remove(g)
 	term, vote := g.termAndVote()
-	g.write(Write{Destroy: true, Hard: true, Term: term, Vote: vote})
+	g.write(Write{Destroy: true, RemovedAt: removedAt, Hard: true, Term: term, Vote: vote})
 	g.m.nextBatch.sync = true
 	g.rn, g.state, g.lead = nil, 0, 0
 	g.publishRoleAndRow()

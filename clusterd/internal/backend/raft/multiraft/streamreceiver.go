@@ -68,6 +68,7 @@ func (g *group) handleOffer(in Receive, msg *groupspb.Stream) error {
 	case !g.newestStream.less(id), msg.Acked > 0:
 		g.ackStream(in.From, id, 0, true)
 	case !g.hasRoomForView(meta.Size, in):
+		g.m.out.NeedsSpace = true
 		g.discardStream()
 		g.ackStream(in.From, id, 0, true)
 	default:

@@ -1,0 +1,83 @@
+package layout
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// A replica that was removed from its group can stay in the store, with a mark in its hard state. A node
+// loads it as a blank replica, so only a restore reads its data. Earlier releases ignore the mark, and find
+// a replica that has not been told of its removal. For them it keeps its commit index: with a lower one,
+// it could act on an old configuration.
+
+// Removed returns the shards of which the store has a removed replica.
+func (l *Layout) Removed() []uint32 { return slices.Sorted(maps.Keys(l.removed)) }
+
+// DropRemoved deletes a shard's removed replica, if there is one. It spares a transfer in progress.
+func (l *Layout) DropRemoved(ops []store.Op, shard uint32) []store.Op {
+	hard, id := l.removed[shard], l.Current[shard]
+	if hard == nil {
+		return ops
+	}
+	delete(l.removed, shard)
+	delete(l.Current, shard)
+	if id.Generation != 0 {
+		ops = append(ops, rows.DropGeneration(shard, id.Generation)...)
+	} else {
+		ops = append(ops, store.DeleteRange(PartsOf(shard, id.From, id.Index)))
+	}
+	return append(ops, store.Delete(shardKey(tagSnapshot, shard)), dropEntries(shard, 0),
+		l.putHardState(multiraft.Write{Shard: shard, Group: hard.Group, Term: hard.Term, Vote: hard.Vote}))
+}
+
+// destroy deletes all data of a shard, except for the current state and the log of a removed replica.
+func (l *Layout) destroy(ops []store.Op, w multiraft.Write) []store.Op {
+	if w.RemovedAt != 0 {
+		l.markRemoved(w.Shard, &durablepb.Hard{Commit: w.RemovedAt})
+	} else {
+		delete(l.removed, w.Shard)
+		delete(l.Current, w.Shard)
+		ops = append(ops, store.Delete(shardKey(tagSnapshot, w.Shard)), dropEntries(w.Shard, 0))
+	}
+	keep := l.Current[w.Shard]
+	switch {
+	case keep.Generation != 0:
+		ops = append(ops, rows.DropOtherGenerations(w.Shard, keep.Generation)...)
+	case l.lastGeneration > 0:
+		ops = append(ops, rows.DropShard(w.Shard)...)
+	}
+	return DropParts(ops, w.Shard, 0, keep)
+}
+
+func (l *Layout) markRemoved(shard uint32, hard *durablepb.Hard) {
+	if l.removed == nil {
+		l.removed = map[uint32]*durablepb.Hard{}
+	}
+	l.removed[shard] = hard
+}
+
+// putHardState preserves the mark and the commit index of a removed replica.
+func (l *Layout) putHardState(w multiraft.Write) store.Op {
+	hard := &durablepb.Hard{Group: w.Group, Term: w.Term, Vote: w.Vote, Commit: w.Commit}
+	if old := l.removed[w.Shard]; old != nil {
+		hard.Removed, hard.Commit = true, old.Commit
+		l.removed[w.Shard] = hard
+	}
+	k := shardKey(tagHard, w.Shard)
+	return store.Put(k, storeformat.Marshal(k, hard))
+}
+
+// hideRemoved makes the removed replicas blank.
+func (l *Contents) hideRemoved() {
+	for i, s := range l.Stored {
+		if l.Layout.removed[s.Shard] != nil {
+			l.Stored[i] = multiraft.Stored{Shard: s.Shard, Group: s.Group, Term: s.Term, Vote: s.Vote}
+		}
+	}
+}

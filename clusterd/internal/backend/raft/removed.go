@@ -1,0 +1,38 @@
+package raft
+
+import (
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+// A group that shrinks removes replicas that nothing has replaced. Their data stays on the disk, for a
+// restore after the loss of the remaining replicas. It is deleted when the shard has all its replicas on
+// other hosts, when a new replica is installed here, or when a running node needs the space.
+
+// keepsRemoved reports whether a removed replica should stay on the disk. One whose shard has no primary
+// may be the last copy, so it does not yield its space.
+func (dr *Driver) keepsRemoved(shard uint32, needsSpace bool) bool {
+	row, voters := dr.otherVoters(shard)
+	yields := needsSpace && slices.Contains(voters, row.Primary) && !dr.leaving.requested
+	return len(voters) < dr.cfg.Replicas && !yields && !dr.access.volatile
+}
+
+// dropRemoved deletes the removed replicas that should not stay. It runs periodically, and when a transfer
+// does not fit on the disk.
+func (dr *Driver) dropRemoved(needsSpace bool) {
+	if dr.machine == nil {
+		return // the table may describe other data
+	}
+	var ops []store.Op
+	for _, shard := range dr.layout.Removed() {
+		if !dr.keepsRemoved(shard, needsSpace) {
+			ops = dr.layout.DropRemoved(ops, shard)
+		}
+	}
+	if len(ops) > 0 {
+		dr.disk.Put(storewriter.Job{Ops: ops, Sync: true, GroupOf: layout.ShardOfKey})
+	}
+}
