@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/seedjoin"
 	"github.com/pando-go/pando/seedjoin/discovery"
 )
@@ -23,6 +24,14 @@ func (l *discoveryWatcher) errorText() string {
 		return (*err).Error()
 	}
 	return ""
+}
+
+// reword replaces a note about seeds on a node whose user has configured none.
+func (n *Node) reword(note core.Note) core.Note {
+	if source, ok := n.cfg.Discovery.Source.(core.SeedlessSource); ok && note.NoSeed {
+		return core.Note{Text: source.ExplainWait()}
+	}
+	return note
 }
 
 // checkDiscovery reports what is wrong with Discovery and Expect.

@@ -115,11 +115,19 @@ func (n *Node) handlePacket(p packet) {
 	}
 	in, err := wire.Decode(p.from, p.payload)
 	if err == nil {
-		err = n.stepCore(in)
+		err = n.screen(in)
 	}
 	if err != nil {
 		n.log.Debug("control packet refused", "from", p.from, "error", err)
 	}
+}
+
+// screen passes a packet to the core, unless the gatekeeper holds it back.
+func (n *Node) screen(p *core.Packet) error {
+	if p.Process != 0 && n.gatekeeper != nil && !n.gatekeeper.Screen(p) {
+		return nil
+	}
+	return n.stepCore(p)
 }
 
 func (n *Node) handleSendFailed(f sendFailed) {
@@ -227,6 +235,9 @@ func (n *Node) processReady(now time.Time) (removed bool) {
 const maxEncodeBuf = 1 << 10
 
 func (n *Node) send(p *core.Packet) {
+	if p.Join != nil && n.gatekeeper != nil {
+		p.Process = n.gatekeeper.Process()
+	}
 	payload, err := wire.Append(n.encodeBuf[:0], p)
 	if err != nil {
 		n.log.Error("cannot encode control packet", "to", p.To, "error", err)
@@ -262,6 +273,7 @@ func (n *Node) recordNote(now time.Time, note core.Note) {
 		n.log.Warn("refused", "by", note.By, "why", note.Text)
 		return
 	}
+	note = n.reword(note)
 	n.log.Warn("waiting", "for", note.By, "why", note.Text)
 }
 

@@ -100,6 +100,7 @@ type installed struct {
 	serviceSettings []seedjoin.Setting // compared with those of joining nodes
 	serviceMeta     map[string]string  // the pairs of Meta that services published
 	attached        []*attachment
+	gatekeeper      core.Gatekeeper // nil if no service is one
 	discovery       discoveryWatcher
 	leaseWorker     *leaseWorker // nil = no lease outside the cluster
 }
@@ -399,7 +400,7 @@ func (n *Node) whyNotUp(cause error) error {
 	if n.note.Refused {
 		return &RefusedError{By: n.note.By, Reason: n.note.Text}
 	}
-	why := n.note.String()
+	why := n.reword(n.note).String()
 	if fault := n.discovery.errorText(); fault != "" {
 		why = strings.TrimPrefix(why+"; "+fault, "; ")
 	}

@@ -177,6 +177,10 @@ func (h ServiceHandle) Attach(name string, s Attached) error {
 	if h.Attachment(name) != nil {
 		return fmt.Errorf("clusterd: service %q is attached twice", name)
 	}
+	if g, ok := s.(core.Gatekeeper); ok {
+		n.gatekeeper = g
+		g.SetCommand(n.command)
+	}
 	n.attached = append(n.attached, &attachment{name: name, service: s})
 	return nil
 }

@@ -71,7 +71,8 @@ type Config struct {
 	AbandonAfter time.Duration
 	// IgnoreMissingTypes lets the node become healthy and serve shards although the cluster stores kinds,
 	// versions, methods, events or maps that this program lacks, or fields that it may have renamed. They are logged
-	// either way, and values with such fields are still refused: see [DropFields].
+	// either way, and values with such fields are still refused: see [DropFields]. On PostgreSQL, it also admits a
+	// program that shares no kind with the running hosts.
 	IgnoreMissingTypes bool
 	// MaxHeldReads bounds the calls of [Query.Watch], [Query.Wait] and [Kind.Follow] that wait for the
 	// entities of this node. Each counts once more for every 4 KiB of its request and identity. Zero: 100,000.
@@ -117,6 +118,7 @@ func (s *service) Install(n *clusterd.Node) error {
 	if err := h.bindAll(s.handlers); err != nil {
 		return fmt.Errorf("entity: %w", err)
 	}
+	h.app.NoHandlers = len(s.handlers) == 0
 	return s.backend.InstallTyped(n, h.app)
 }
 
@@ -213,6 +215,9 @@ func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
 		k.Subjects = append(k.Subjects, t.subject())
 	}
 	h.app.Kinds[d.stored], h.kinds = k, append(h.kinds, d)
+	if !d.builtIn {
+		h.app.UserKinds = append(h.app.UserKinds, d.stored)
+	}
 	return k, nil
 }
 

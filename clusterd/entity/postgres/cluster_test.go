@@ -59,15 +59,18 @@ func newCluster(t testing.TB) *cluster {
 
 func (c *cluster) System() *actor.System { return c.nodes[0].System() }
 
-// launch starts a node with a new address. It forms a new cluster if no other node is running.
+// launch starts a node with a new address. It forms a new cluster if no other node is running. With a
+// nil backend, the node has no entities.
 func (c *cluster) launch(backend entity.Backend) (*node, error) {
 	c.started++
 	address, killed := fmt.Sprintf("n%d:1", c.started), make(chan struct{})
 	cfg := clusterd.Config{
 		Name: c.name, Listen: address, Plaintext: true, FoundAlone: len(c.nodes) == 0, Timing: c.timing, LeaveTimeout: c.leaveTimeout,
-		Logger:   slog.New(slog.NewTextHandler(c.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
-		Services: []clusterd.Service{c.host.Host(backend, c.handlers...)},
-		Harness:  harness.Node{Listen: c.network.Listen, Dial: c.network.Dialer(address), Killed: killed},
+		Logger:  slog.New(slog.NewTextHandler(c.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
+		Harness: harness.Node{Listen: c.network.Listen, Dial: c.network.Dialer(address), Killed: killed},
+	}
+	if backend != nil {
+		cfg.Services = []clusterd.Service{c.host.Host(backend, c.handlers...)}
 	}
 	for _, n := range c.nodes {
 		cfg.Seeds = append(cfg.Seeds, n.System().Address())

@@ -30,12 +30,12 @@ func (c *cluster) awaitAvoided(n *node) {
 func TestSystemNodeWithMissingTypesServesOnlyAsLastResort(t *testing.T) {
 	t.Parallel()
 	backend, c := small.New(newDatabase(t).Pool), newCluster(t)
+	c.handlers = append(program(), couponProgram()...)
 	complete := c.start(backend)
 	c.add("ada", 1, 1)
 	before := fmt.Sprint(complete.status().Shards)
 
-	redeem := entity.NewCommand[none](entity.Define[account]("coupon"), "redeem")
-	c.handlers = []entity.Handler{redeem.Handle(func(*turn, none) error { return nil })}
+	c.handlers = couponProgram()
 	lacking, err := c.launch(backend)
 	c.must(err)
 	c.eventually(func() error { return lacks(lacking.Healthy(), "account version 1") })

@@ -17,15 +17,16 @@ import (
 )
 
 // Start starts a node that stores its entities in the database at url, and needs no other configuration.
-// All processes that call it with the same database form one cluster. They find each other through the
-// database, and connect with mutual TLS that is based on a secret there. If most or all of them are lost,
-// the remaining or new ones take over after about 15 seconds.
+// All processes that call it with the same database form one cluster, and must be able to connect to each
+// other in both directions. They find each other through the database, and use mutual TLS that is based on a
+// secret there. If most or all of them are lost, the remaining or new ones take over after about 15 seconds.
 //
 // Like [clusterd.Start], it returns before the node has joined, and ctx applies only to this call. Calls of
 // entities wait for the cluster. The connections to the database close when the node has stopped.
 //
 // The database guarantees one instance only of typed entities. In-memory entities and singletons of
-// package sharding can run twice while most nodes are cut off from both the database and the other nodes.
+// package sharding can run twice while most nodes are cut off from the database, and the others are
+// partitioned from them or have just started.
 func Start(ctx context.Context, url string, handlers ...entity.Handler) (*clusterd.Node, error) {
 	return NodeConfig{}.Start(ctx, url, handlers...)
 }
@@ -103,7 +104,7 @@ func (c NodeConfig) start(ctx context.Context, pool *pgxpool.Pool, handlers []en
 	if err != nil {
 		return nil, fmt.Errorf("postgres: %w", err)
 	}
-	node, err := formation.Start(ctx, db, cmp.Or(c.Backend.lease, leaseDuration), cfg)
+	node, err := formation.Start(ctx, db, cmp.Or(c.Backend.lease, leaseDuration), len(handlers) > 0, cfg)
 	if err != nil {
 		return nil, fmt.Errorf("postgres: %w", err)
 	}

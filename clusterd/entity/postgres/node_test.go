@@ -41,6 +41,13 @@ func newPods(t *testing.T, url string) *pods {
 	return p
 }
 
+// newSteadyPods has the default timing and lease, for tests in which a stall must not cause a takeover.
+func newSteadyPods(t *testing.T, url string) *pods {
+	p := newPods(t, url)
+	p.cfg.Backend, p.cfg.Cluster.Timing = small, engine.Lan()
+	return p
+}
+
 // create starts pods concurrently, at new addresses.
 func (p *pods) create(count int) []*node {
 	nodes := make([]*node, count)
@@ -268,12 +275,25 @@ func TestSystemPodsRefuseNodesWithoutSecret(t *testing.T) {
 	}
 }
 
+func TestSystemPodThatCannotConnectNamesBothAddresses(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	p := newSteadyPods(t, postgrestest.Database(t))
+	first := p.create(1)[0]
+	p.serve("started", first)
+	p.cfg.Cluster.Advertise = "behind-nat:1"
+	second := p.create(1)[0]
+	p.eventually(func() error {
+		err := second.Healthy()
+		return errors.Join(lacks(err, "the cluster at n1:1 holds this database"), lacks(err, "both directions"), lacks(err, "advertises behind-nat:1"))
+	})
+}
+
 func TestSystemPodsReportChangedSecret(t *testing.T) {
 	longtest.Only(t)
 	t.Parallel()
 	db := newDatabase(t)
-	p := newPods(t, db.url)
-	p.cfg.Backend = small // a stall must not let the second pod take over
+	p := newSteadyPods(t, db.url)
 	old := p.create(1)[0]
 	p.serve("started", old)
 	db.exec(`UPDATE pando.join_secret SET secret = gen_random_uuid()`)

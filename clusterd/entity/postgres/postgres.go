@@ -3,7 +3,8 @@
 //
 //	node, err := postgres.Start(ctx, os.Getenv("DATABASE_URL"), handlers...)
 //
-// With [Start], the database is the only configuration. [New] is for a cluster with seeds or discovery:
+// With [Start], the database is the only configuration of nodes that can connect to each other. [New] is for
+// a cluster with seeds or discovery:
 //
 //	pool, err := pgxpool.New(ctx, os.Getenv("DATABASE_URL"))
 //	...
@@ -15,6 +16,16 @@
 //
 // Nodes cache entities, so other programs must not change the tables while a cluster runs. A cluster
 // with this backend cannot host kinds of package durable.
+//
+// # Admission
+//
+// A node shares shards with a cluster only after it and a member have each read a fresh write of the other,
+// which rules out copies and logical subscribers. Nodes of releases without this check are trusted.
+//
+// A node without handlers only makes calls, and never serves shards. A node that joins running hosts, and
+// shares none of their kinds and none that was stored when it started, stays unready and neither serves nor
+// calls until it stops. [entity.Config.IgnoreMissingTypes] overrides that. Jobs do not count as kinds, and
+// hosts that have only jobs accept any program.
 //
 // # Concurrency
 //
@@ -109,7 +120,7 @@ func (b backend) install(n *clusterd.Node, app *typed.Application) error {
 	} else if err != nil {
 		return err
 	}
-	return postgres.Install(n, db, app, postgres.Config{
+	return postgres.Install(ctx, n, db, app, postgres.Config{
 		CacheBytes: cmp.Or(c.CacheBytes, defaultCacheBytes), Writers: cmp.Or(c.Writers, defaultWriters), Lease: cmp.Or(c.lease, leaseDuration),
 	})
 }

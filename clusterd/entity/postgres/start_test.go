@@ -57,10 +57,13 @@ func TestSystemNodeWithOtherStoreCannotJoin(t *testing.T) {
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	c.start(small.New(db.Pool))
-	for _, other := range []entity.Backend{postgres.Config{Shards: shards, Schema: "other"}.New(db.Pool), embedded.New(durable.Config{Shards: shards})} {
+	for want, other := range map[string]entity.Backend{
+		otherDatabase:              postgres.Config{Shards: shards, Schema: "other"}.New(db.Pool),
+		"in the PostgreSQL schema": embedded.New(durable.Config{Shards: shards}),
+	} {
 		n, err := c.launch(other)
 		c.must(err)
-		c.eventually(func() error { return lacks(n.Healthy(), "in the PostgreSQL schema") })
+		c.eventually(func() error { return lacks(n.Healthy(), want) })
 		n.kill()
 	}
 }
@@ -72,7 +75,7 @@ func TestSystemStartingNodeNamesMissingTypes(t *testing.T) {
 	first := c.start(small.New(db.Pool))
 	c.do("ada", func(t *turn) { t.State.Balance++; note.After(t, "later", time.Hour, "") })
 	c.leave(first)
-	c.handlers = nil
+	c.handlers = couponProgram()
 	n, err := c.launch(postgres.New(db.Pool))
 	c.must(err)
 	c.eventually(func() error { return lacks(n.Healthy(), "account method note, account version 1") })

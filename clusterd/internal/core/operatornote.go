@@ -14,6 +14,7 @@ type Note struct {
 	Refused  bool   // the cluster refused this node: surfaces as clusterd.RefusedError
 	Alarm    bool   // an operator must act
 	Routine  bool   // nothing is wrong and nobody waits
+	NoSeed   bool   // the node waits because no seed leads to a cluster
 	By       string // address; of several, joined by ", "
 	Text     string
 	dedupKey string // identifies repeats whose text may vary; "" = the whole note does
@@ -32,7 +33,7 @@ func (n Note) String() string {
 func noteFor(e seedjoin.Event) (Note, bool) {
 	switch e := e.(type) {
 	case seedjoin.Waiting:
-		return Note{By: strings.Join(e.For, ", "), Text: e.Why}, true
+		return Note{By: strings.Join(e.For, ", "), Text: e.Why, NoSeed: strings.Contains(e.Why, "seed") || strings.HasPrefix(e.Why, "discovery")}, true
 	case seedjoin.Refused:
 		return Note{Refused: true, By: e.By, Text: e.Text}, true
 	case seedjoin.DataConflict:

@@ -19,6 +19,7 @@ type Packet struct {
 	From, To member.Node
 	Engine   *engine.Message
 	Join     *seedjoin.Message
+	Process  uint64 // with Join: see [Gatekeeper]; 0 if the sender has none
 }
 
 // SendFailed tells that a packet to To certainly or probably did not arrive.

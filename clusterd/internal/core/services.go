@@ -44,5 +44,23 @@ type Commander interface {
 	SetCommand(Command)
 }
 
+// Gatekeeper is an attached service that decides which other nodes with a gatekeeper may exchange join
+// messages with its node. Its SetCommand is called when it is attached.
+type Gatekeeper interface {
+	Commander
+	// Process returns the number that identifies this node in its join messages. It is constant, and not 0.
+	Process() uint64
+	// Screen is called on the node's goroutine, and reports whether a packet may pass. The gatekeeper may keep
+	// any other packet, and deliver it later as a command.
+	Screen(*Packet) (pass bool)
+}
+
+// SeedlessSource is a discovery source whose users configure no seeds, so that advice on seeds would
+// mislead them.
+type SeedlessSource interface {
+	// ExplainWait returns why the node has found no cluster. It is safe for concurrent use.
+	ExplainWait() string
+}
+
 // Command passes an input to the core of a started node, and waits for the result. verb names it in errors.
 type Command func(ctx context.Context, verb string, in Input) error

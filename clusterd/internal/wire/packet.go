@@ -18,6 +18,7 @@ import (
 type header struct {
 	To       member.Node
 	Identity member.Identity // with engine messages
+	Process  uint64          // with join messages
 }
 
 // bodies maps the protobuf name of each body to a value of its Go type.
@@ -93,7 +94,7 @@ func appendPacket(dst []byte, p *core.Packet) ([]byte, error) {
 	case p.Engine != nil && p.Join == nil:
 		h.Identity, body = p.Engine.Identity, reflect.Indirect(reflect.ValueOf(p.Engine.Body))
 	case p.Join != nil && p.Engine == nil:
-		body = addressable(reflect.ValueOf(p.Join.Body))
+		h.Process, body = p.Process, addressable(reflect.ValueOf(p.Join.Body))
 	default:
 		return dst, fmt.Errorf("%w: not exactly one body", ErrMalformed)
 	}
@@ -163,5 +164,5 @@ func decodePacket(from member.Node, payload []byte) (*core.Packet, error) {
 		return &core.Packet{From: from, To: h.To, Engine: &engine.Message{From: from, To: h.To, Identity: h.Identity, Body: b}}, nil
 	}
 	b := body.Elem().Interface().(seedjoin.Body)
-	return &core.Packet{From: from, To: h.To, Join: &seedjoin.Message{From: from, To: h.To, Body: b}}, nil
+	return &core.Packet{From: from, To: h.To, Process: h.Process, Join: &seedjoin.Message{From: from, To: h.To, Body: b}}, nil
 }

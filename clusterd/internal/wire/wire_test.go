@@ -165,7 +165,7 @@ func (f filler) packets() []*core.Packet {
 		v := reflect.New(reflect.TypeOf(body)).Elem()
 		f.fill(v)
 		m := &seedjoin.Message{From: f.node(), To: f.node(), Body: v.Interface().(seedjoin.Body)}
-		ps = append(ps, &core.Packet{From: m.From, To: m.To, Join: m})
+		ps = append(ps, &core.Packet{From: m.From, To: m.To, Join: m, Process: m.From.UID})
 	}
 	return ps
 }

@@ -8,8 +8,8 @@ import (
 // The exported methods in this file implement [entities.Backend].
 var _ entities.Database = (*Driver)(nil)
 
-// mayAct reports whether the node holds both its membership lease and that of the schema.
-func (d *Driver) mayAct() bool { return d.node.MayAct() && d.holdsLease() }
+// mayAct reports whether the node is an admitted host, and holds both its membership lease and that of the schema.
+func (d *Driver) mayAct() bool { return d.mayHost() && d.node.MayAct() && d.holdsLease() }
 
 func (d *Driver) MayServe(shard int) bool {
 	r := d.shards[shard].run.Load()

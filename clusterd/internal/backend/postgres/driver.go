@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/fitness/monitor"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission/gatekeeper"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities"
@@ -52,6 +53,7 @@ type Driver struct {
 	rt   *entities.Runtime
 	log  *slog.Logger
 
+	gate    *gatekeeper.Gatekeeper
 	fitness *monitor.Monitor
 
 	cancel  context.CancelFunc // nil until the first view; owned by the node's goroutine
@@ -79,8 +81,9 @@ type Driver struct {
 
 	// mu guards the following fields, and all calls of entities.Shard. It is not held during I/O.
 	mu       sync.Mutex
-	identity string // of the cluster; empty while this node is no member
-	joined   uint64 // this node's first view in that cluster
+	identity string            // of the cluster; empty while this node is no member
+	joined   uint64            // this node's first view in that cluster
+	members  []clusterd.Member // of the latest view
 	table    *ownership.Table
 	lease    ownership.Lease
 	former   ownership.Predecessor // until this cluster holds the schema
@@ -89,8 +92,8 @@ type Driver struct {
 	leaving  bool   // the node waits for Drained
 }
 
-// Install attaches a new driver to a node.
-func Install(n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Config) (err error) {
+// Install attaches a new driver to a node. ctx applies only to this call.
+func Install(ctx context.Context, n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Config) (err error) {
 	d := &Driver{
 		cfg: cfg, db: db, node: n, log: throttle.Logger(n.System().Log()), shards: make([]shard, db.Shards), skipped: map[int]time.Time{},
 		reconcileNow: newSignal(), renewNow: newSignal(), claimNow: newSignal(), writeNow: newSignal(), upgradeNow: newSignal(),
@@ -99,7 +102,10 @@ func Install(n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Confi
 	d.table = ownership.NewTable(d.self(), db.Shards)
 	d.setCluster("", 0)
 	h := n.ServiceHandle()
-	if d.fitness, err = monitor.Install(n, app, isHost); err != nil {
+	if err := d.installGatekeeper(ctx, app); err != nil {
+		return err
+	}
+	if d.fitness, err = monitor.Install(n, app, func(m clusterd.Member) bool { return isHost(m) && !isCaller(m) }); err != nil {
 		return err
 	}
 	d.rt, err = entities.New(entities.Config{

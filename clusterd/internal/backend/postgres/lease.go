@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 )
@@ -49,8 +50,9 @@ func (d *Driver) renew(ctx context.Context) {
 	began := time.Now()
 	identity, joined, chain, abandoned, finished := d.identity, d.joined, d.chain, d.lease.Abandoned(began), d.table.Finished()
 	former, succeeds := d.former, d.table.Succeeds(d.former)
+	role, hostless := d.gate.Role(), d.table.Hostless()
 	d.mu.Unlock()
-	if identity == "" || finished || !d.node.MayAct() {
+	if identity == "" || role == admission.Pending || finished || !d.node.MayAct() {
 		return
 	}
 	limited, cancel := context.WithTimeout(ctx, d.cfg.leaseTimeout())
@@ -58,7 +60,14 @@ func (d *Driver) renew(ctx context.Context) {
 	if succeeds {
 		d.noteError(ctx, "release the schema", d.db.Release(limited, former.Tenure, former.View))
 	}
-	holder, err := d.db.Renew(limited, chain, identity, joined, abandoned)
+	var holder pgstore.Holder
+	var err error
+	if role == admission.Host {
+		holder, err = d.db.Renew(limited, chain, identity, joined, abandoned)
+	} else {
+		holder, err = d.db.RenewVacancy(limited, pgstore.Vacancy{Identity: identity, Address: d.self().Address, Hostless: hostless, Abandoned: abandoned})
+		holder.Identity = holder.Cluster(identity)
+	}
 	d.noteError(ctx, "renew the lease", err)
 	d.update(func() {
 		switch {

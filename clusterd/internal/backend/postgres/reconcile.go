@@ -7,6 +7,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/fitness"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
@@ -46,6 +47,7 @@ func (c *reconciler) reconcile(context.Context) {
 	if periodic {
 		c.nextPeriodic = now.Add(reportInterval)
 		c.rt.Monitor(now)
+		c.compareVersions()
 	}
 	if periodic || c.table.Changed() {
 		c.broadcast()
@@ -61,9 +63,12 @@ func (c *reconciler) reconcile(context.Context) {
 }
 
 func (c *reconciler) endRuns() {
-	leased := c.holdsLease()
+	leased, role := c.holdsLease(), c.gate.Role()
+	if role == admission.Caller || role == admission.OtherProgram {
+		c.table.SetPassive()
+	}
 	unfit := c.fitness.Stance(c.table.Self(), c.table.Candidates()) != fitness.Serve
-	c.table.SetUnavailable(unfit || !leased && c.leaseFault.get() != nil)
+	c.table.SetUnavailable(role != admission.Host || unfit || !leased && c.leaseFault.get() != nil)
 	for r := range c.runs {
 		if c.table.Planned(r.shard) != c.table.Self() {
 			r.closing.Store(true)
@@ -90,7 +95,7 @@ func (c *reconciler) updateRoutes() (changed []int) {
 	for shard := range c.shards {
 		s, next := &c.shards[shard], route{to: c.table.Planned(shard)}
 		switch r := s.run.Load(); {
-		case next.to == member.Node{}:
+		case next.to == member.Node{} || !c.mayCall():
 			next = route{to: c.table.Self(), home: c.rt.Refuser()}
 		case next.to != c.table.Self():
 		case r == nil || r.closing.Load():
@@ -117,7 +122,7 @@ func (c *reconciler) checkTypes(now time.Time) {
 	if c.checkTypesBy.IsZero() || !c.holdsLease() {
 		c.checkTypesBy = now.Add(primariesTimeout)
 	}
-	if c.started.Load() || now.After(c.checkTypesBy) {
+	if c.mayHost() && (c.started.Load() || now.After(c.checkTypesBy)) {
 		c.rt.CheckStoredNames()
 	}
 }

@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
@@ -14,7 +15,6 @@ import (
 
 // ViewActive implements [clusterd.Attached].
 func (d *Driver) ViewActive(v clusterd.ViewActive) {
-	d.upgrading.Store(entities.VersionsDiffer(v.Members))
 	cluster := d.node.View()
 	d.update(func() {
 		if identity := pgstore.Identity(cluster.ClusterID, cluster.Branch); identity != d.identity {
@@ -24,6 +24,8 @@ func (d *Driver) ViewActive(v clusterd.ViewActive) {
 			d.table = ownership.NewTable(d.self(), len(d.shards))
 		}
 		d.table.SetView(v.Number, hostsOf(v, d.table.Hosts()))
+		d.members = v.Members
+		d.compareVersions()
 	})
 	if v.Finalized > d.Protocol() {
 		d.upgradeNow.raise()
@@ -31,6 +33,12 @@ func (d *Driver) ViewActive(v clusterd.ViewActive) {
 	if d.cancel == nil {
 		d.start()
 	}
+}
+
+// compareVersions ignores the members that never run entities. Callers hold the lock.
+func (d *Driver) compareVersions() {
+	passive := func(m clusterd.Member) bool { return isCaller(m) || d.table.IsPassive(m.Node) }
+	d.upgrading.Store(entities.VersionsDiffer(slices.DeleteFunc(slices.Clone(d.members), passive)))
 }
 
 // update calls change with the lock, and has its consequences carried out.

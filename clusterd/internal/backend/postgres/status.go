@@ -40,8 +40,12 @@ func (d *Driver) noteError(ctx context.Context, operation string, err error) {
 // Waiting implements clusterd.Starting and [entities.Backend]. A short outage does not make a node unready.
 func (d *Driver) Waiting() string {
 	switch {
+	case !d.mayCall():
+		return d.gate.Waiting()
 	case !d.holdsLease():
 		return cmp.Or(d.leaseFault.get(), errors.New("this node has no lease on the database schema yet")).Error()
+	case !d.mayHost(): // its calls wait for hosts
+		return ""
 	case !d.started.Load():
 		return cmp.Or(d.claimFault.get(), errors.New("this node has just started, and some shards have no primary yet")).Error()
 	}

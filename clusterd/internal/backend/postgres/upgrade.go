@@ -11,6 +11,9 @@ import (
 // upgradeSchema migrates the schema, and stores the protocol version that the cluster has finalized. It
 // runs periodically and after a finalization. Until it succeeds, the node serves with the stored version.
 func (d *Driver) upgradeSchema(ctx context.Context) {
+	if !d.mayCall() {
+		return
+	}
 	err := d.db.Migrate(ctx)
 	if errors.Is(err, pgstore.ErrNotMigrated) {
 		if d.schemaFault.get() == nil {

@@ -33,6 +33,10 @@ type Application struct {
 	Projections                map[string]*Projection // by name
 	MaxFeedBytes               int
 	CacheBytes                 int64
+	// UserKinds holds the stored names of the kinds that are not built in.
+	UserKinds []string
+	// NoHandlers is set if the program has no handler, job or projection of its own.
+	NoHandlers bool
 	// CommitAllEvents puts events into commands even if nothing stores them, for a test kit.
 	CommitAllEvents bool
 	// Intercept, if not nil, receives the publications of turns instead of package pubsub.

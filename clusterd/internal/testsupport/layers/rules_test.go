@@ -113,6 +113,8 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/backend/raft/rows", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/nocopy", "clusterd/internal/entities/shardstate", "clusterd/internal/storeformat", "clusterd/store"}, Clockless: true},
 		{Dir: "clusterd/internal/backend/raft", Imports: []string{"actor", "clusterd"}},
 		{Dir: "clusterd/internal/backend/postgres/ownership", Imports: []string{"clusterd/engine/member"}, Pure: true},
+		{Dir: "clusterd/internal/backend/postgres/admission", Imports: []string{"clusterd/engine/member"}, Pure: true},
+		{Dir: "clusterd/internal/backend/postgres/admission/gatekeeper", Imports: []string{"clusterd"}},
 		{Dir: "clusterd/internal/backend/postgres/connpool"},
 		{Dir: "clusterd/internal/backend/postgres/formation", Imports: []string{"clusterd", "remote", "seedjoin"}},
 		{Dir: "clusterd/internal/backend/postgres/pgstore", Imports: []string{"clusterd/internal/backend/postgres/connpool", "clusterd/internal/backend/postgres/ownership", "clusterd/internal/entities", "clusterd/slots"}},

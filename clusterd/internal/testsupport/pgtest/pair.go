@@ -83,3 +83,10 @@ func (s *Server) Demote(t testing.TB) {
 	must(t, os.WriteFile(filepath.Join(s.dir, "data", "standby.signal"), nil, 0o644))
 	s.Restart(t)
 }
+
+// Dump restores the output of pg_dump, with the given options, into the database at url.
+func (s *Server) Dump(t testing.TB, url string, options ...string) {
+	t.Helper()
+	must(t, s.runTool("pg_dump", append(options, "--no-sync", "--format=custom", "--file=dump", "--dbname="+s.URL())...))
+	must(t, s.runTool("pg_restore", "--no-owner", "--exit-on-error", "--dbname="+url, "dump"))
+}

@@ -30,6 +30,9 @@ type Packet struct {
 	To    *Node                  `protobuf:"bytes,1,opt,name=to,proto3" json:"to,omitempty"`
 	// With engine messages: the sender's cluster.
 	Identity *Identity `protobuf:"bytes,2,opt,name=identity,proto3" json:"identity,omitempty"`
+	// With join messages, if the sender checks that its peers share its database: a random number that
+	// identifies its process.
+	Process uint64 `protobuf:"fixed64,3,opt,name=process,proto3" json:"process,omitempty"`
 	// Types that are valid to be assigned to Body:
 	//
 	//	*Packet_Heartbeat
@@ -110,6 +113,13 @@ func (x *Packet) GetIdentity() *Identity {
 		return x.Identity
 	}
 	return nil
+}
+
+func (x *Packet) GetProcess() uint64 {
+	if x != nil {
+		return x.Process
+	}
+	return 0
 }
 
 func (x *Packet) GetBody() isPacket_Body {
@@ -4040,10 +4050,11 @@ var File_pando_clusterd_control_proto protoreflect.FileDescriptor
 
 const file_pando_clusterd_control_proto_rawDesc = "" +
 	"\n" +
-	"\x1cpando/clusterd/control.proto\x12\x11pando.clusterd.v1\"\xea\r\n" +
+	"\x1cpando/clusterd/control.proto\x12\x11pando.clusterd.v1\"\x84\x0e\n" +
 	"\x06Packet\x12'\n" +
 	"\x02to\x18\x01 \x01(\v2\x17.pando.clusterd.v1.NodeR\x02to\x127\n" +
-	"\bidentity\x18\x02 \x01(\v2\x1b.pando.clusterd.v1.IdentityR\bidentity\x12<\n" +
+	"\bidentity\x18\x02 \x01(\v2\x1b.pando.clusterd.v1.IdentityR\bidentity\x12\x18\n" +
+	"\aprocess\x18\x03 \x01(\x06R\aprocess\x12<\n" +
 	"\theartbeat\x18\n" +
 	" \x01(\v2\x1c.pando.clusterd.v1.HeartbeatH\x00R\theartbeat\x123\n" +
 	"\x06digest\x18\v \x01(\v2\x19.pando.clusterd.v1.DigestH\x00R\x06digest\x126\n" +

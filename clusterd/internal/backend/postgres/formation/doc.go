@@ -4,10 +4,13 @@
 // points. Nodes with seeds write both too, so such a cluster can switch one node at a time. Each node reads
 // the lease ten times per lease period, and follows [ownership.Takeover]:
 //
-//   - A node that is no member tries to join the owners of the shards.
+//   - A node that is no member tries to join the owners of the shards, once it has seen the lease change.
+//     A node on a copy of the database thus never dials the original's nodes, whatever their release is.
 //   - If the lease is released or abandoned, such a node draws a cluster ID and takes the lease for it. Only
 //     the node that succeeds forms a cluster, so there is no need to count nodes.
 //   - A member starts over if it has no quorum and the lease is abandoned, or if another cluster renews it.
+//   - Nodes without handlers keep their cluster findable, but leave the lease vacant. A node with handlers
+//     that fails to join them takes it.
 //
 // Views are still decided by a quorum of the members. Unlike with lease.Majority, they neither wait for the
 // database nor are recorded in it. An outage therefore leaves the membership alone, a failover cannot lose

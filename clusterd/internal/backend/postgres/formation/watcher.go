@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -41,6 +42,7 @@ type watcher struct {
 	takeover ownership.Takeover // owned by the goroutine that polls
 
 	lastErr       atomic.Pointer[error] // of the latest poll
+	waitReason    atomic.Pointer[string]
 	secretChanged atomic.Bool
 }
 
@@ -51,6 +53,7 @@ func (w *watcher) Install(n *clusterd.Node) error {
 	// No node may have a quorum while the cluster replaces its leader.
 	w.takeover.Expiry = max(w.lease*3/2, t.Accuse+t.StableAfter+t.LeaseFor)
 	w.lastErr.Store(new(error))
+	w.waitReason.Store(new(w.describeWait(nil)))
 	health.Register(n.System(), w.findings)
 	return nil
 }
@@ -62,16 +65,30 @@ func (w *watcher) SetCommand(c core.Command) { w.command = c }
 // addresses, because a stable list would let the node form a cluster without the lease.
 func (w *watcher) Discover(context.Context) ([]string, error) { return nil, *w.lastErr.Load() }
 
+// ExplainWait implements [core.SeedlessSource].
+func (w *watcher) ExplainWait() string { return *w.waitReason.Load() }
+
+func (w *watcher) describeWait(contacts []string) string {
+	switch {
+	case len(contacts) > 0:
+		return fmt.Sprintf("the cluster at %s holds this database, and has not admitted this node; nodes must be able to connect to each other "+
+			"in both directions, and this node advertises %s (see Cluster.Listen and Cluster.Advertise)", strings.Join(contacts, ", "), w.node.System().Address())
+	case w.mayForm:
+		return "no running cluster is known to hold this database; this node forms one once the lease is free"
+	}
+	return "no running cluster is known to hold this database, and this node cannot form one because it is non-voting"
+}
+
 // start starts the goroutines, which run until the node begins to leave or has stopped.
 func (w *watcher) start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	var workers sync.WaitGroup
-	repeat := func(interval time.Duration, f func()) {
+	repeat := func(interval func() time.Duration, f func()) {
 		workers.Go(func() {
 			for ctx.Err() == nil {
 				f()
 				select {
-				case <-time.After(interval):
+				case <-time.After(interval()):
 				case <-ctx.Done():
 				case <-w.node.Done():
 					cancel()
@@ -79,19 +96,27 @@ func (w *watcher) start() {
 			}
 		})
 	}
-	repeat(w.lease/10, func() {
+	repeat(w.pollInterval, func() {
 		if err := w.poll(ctx); ctx.Err() == nil {
 			w.lastErr.Store(&err)
 		}
 	})
 	if w.secret != "" {
-		repeat(w.lease, func() { w.checkSecret(ctx) })
+		repeat(func() time.Duration { return w.lease }, func() { w.checkSecret(ctx) })
 	}
 	w.node.OnLeave(clusterd.BeforeLeave, "postgres", func(context.Context) error {
 		cancel()
 		workers.Wait()
 		return nil
 	})
+}
+
+// pollInterval is shorter while a new node waits for the renewal that lets it join.
+func (w *watcher) pollInterval() time.Duration {
+	if w.takeover.Live() || *w.lastErr.Load() != nil {
+		return w.lease / 10
+	}
+	return w.lease / 50
 }
 
 func (w *watcher) poll(ctx context.Context) error {
@@ -106,11 +131,16 @@ func (w *watcher) poll(ctx context.Context) error {
 		w.takeover.Interrupt()
 		return fmt.Errorf("read the cluster's lease from the database: %w", err)
 	}
-	o := ownership.Observation{Quorum: w.node.MayAct(), Holder: holder.Identity, Counter: holder.Counter}
+	o := ownership.Observation{Quorum: w.node.MayAct(), Vacant: holder.Vacant(), Counter: holder.Counter}
 	if v := w.node.View(); v.ClusterID != "" {
 		o.Cluster = pgstore.Identity(v.ClusterID, v.Branch)
 	}
+	o.Holder = holder.Cluster(o.Cluster)
 	action := w.observe(o)
+	if !w.takeover.Live() {
+		contacts = nil
+	}
+	w.waitReason.Store(new(w.describeWait(contacts)))
 	if action == ownership.Abandon {
 		w.log.Warn("this node's cluster has lost the database lease; starting over", "cluster", o.Cluster, "holder", o.Holder)
 		_ = w.command(ctx, "start over", engine.Abandon{}) // fails if the membership has ended already

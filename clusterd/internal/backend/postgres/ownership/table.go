@@ -19,8 +19,11 @@ type Report struct {
 	Seq uint64 `json:"seq"`
 	// Runs holds the run of each shard that the host serves, or 0 while it is claiming the shard.
 	Runs map[int]uint64 `json:"runs"`
-	// Unavailable means that the host wants no shards, because it cannot renew its lease or is not fit.
+	// Unavailable means that the host wants no shards, because it cannot renew its lease, is not fit, or is
+	// not admitted as a host.
 	Unavailable bool `json:"unavailable,omitempty"`
+	// Passive means that the node never serves a shard, because it has no handlers or runs another program.
+	Passive bool `json:"passive,omitempty"`
 	// Finished means that the host is leaving, and will never serve a shard again.
 	Finished bool `json:"finished,omitempty"`
 }
@@ -74,6 +77,24 @@ func (t *Table) SetUnavailable(unavailable bool) {
 		t.own.Unavailable, t.changed = unavailable, true
 		t.plan()
 	}
+}
+
+// SetPassive sets [Report.Passive].
+func (t *Table) SetPassive() {
+	if !t.own.Passive {
+		t.own.Passive, t.changed = true, true
+	}
+}
+
+// IsPassive reports whether a node is known to be passive.
+func (t *Table) IsPassive(n member.Node) bool { return t.reportOf(n).Passive }
+
+// Hostless returns the number of the view if all its hosts are passive, and otherwise 0.
+func (t *Table) Hostless() uint64 {
+	if slices.ContainsFunc(t.hosts, func(h Host) bool { return !t.IsPassive(h.Node) }) {
+		return 0
+	}
+	return t.view
 }
 
 // Receive takes another host's report, which may be late or repeated.

@@ -8,9 +8,14 @@ type Takeover struct {
 	// Expiry is how long the lease must stay unchanged to count as abandoned. It must be at least the wait
 	// of [Lease.Abandoned].
 	Expiry time.Duration
+	// Hosts is set if the node has handlers. It then replaces a cluster without hosts that it has failed to
+	// reach for a third of Expiry.
+	Hosts bool
 
 	last          Observation
 	lastAt, since time.Time // when last was made, and when its lease was first seen; zero if there is none
+	vacantSince   time.Time // since when the lease is vacant and the node has no quorum
+	live          bool
 }
 
 // Observation is the state of a node and of the lease at one time.
@@ -18,6 +23,7 @@ type Observation struct {
 	Cluster string // the identity of the node's cluster; empty if it is no member
 	Quorum  bool   // the node holds its membership lease
 	Holder  string // the identity of the cluster that holds the schema; empty if that was released
+	Vacant  bool   // the holder has no hosts
 	Counter int64
 }
 
@@ -38,8 +44,12 @@ func (t *Takeover) Observe(now time.Time, o Observation) Action {
 	if !continuous || o.Counter != last.Counter {
 		t.since = now
 	}
+	if !continuous || !last.Vacant || last.Quorum {
+		t.vacantSince = now
+	}
+	t.live = t.live || !t.lastAt.IsZero() && o.Counter != last.Counter
 	t.last, t.lastAt = o, now
-	free := o.Holder == "" || t.Unchanged() >= t.Expiry
+	free := o.Holder == "" || t.Unchanged() >= t.Expiry || t.Hosts && o.Vacant && now.Sub(t.vacantSince) >= t.Expiry/3
 	// Another holder must be seen to renew, because a failover can bring back the row of a dead cluster.
 	replaced := continuous && !free && o.Counter > last.Counter && o.Cluster == last.Cluster && o.Cluster != o.Holder
 	switch {
@@ -50,6 +60,10 @@ func (t *Takeover) Observe(now time.Time, o Observation) Action {
 	}
 	return Stay
 }
+
+// Live reports whether the lease was ever seen to change. Until then the database may be a copy, whose
+// contact points lead to the cluster of the original.
+func (t *Takeover) Live() bool { return t.live }
 
 // Interrupt records that the database was unavailable. The holder may not have been able to renew either,
 // so the wait starts again.

@@ -17,6 +17,9 @@ func TestTakeover(t *testing.T) {
 	}{
 		{"released schema", Observation{}, ".", Form},
 		{"live holder", Observation{Holder: "a"}, "....+...+...", Stay},
+		{"live holder without hosts", Observation{Holder: "a", Vacant: true}, ".++", Form},
+		{"member of a holder without hosts", Observation{Cluster: "a", Quorum: true, Holder: "a", Vacant: true}, ".++++", Stay},
+		{"minority beside a majority without hosts", Observation{Cluster: "a", Holder: "a", Vacant: true}, ".++", Abandon},
 		{"dead holder", Observation{Holder: "a"}, "..+......", Form},
 		{"another node was faster", Observation{Holder: "a"}, "......h.....", Stay},
 		{"outage", Observation{Holder: "a"}, ".....x.......", Form},
@@ -29,7 +32,7 @@ func TestTakeover(t *testing.T) {
 		{"quorum whose takeover was lost", Observation{Cluster: "a", Quorum: true, Holder: "a"}, ".h-.........", Stay},
 		{"quorum on a new branch", Observation{Cluster: "a", Quorum: true, Holder: "a"}, ".b.........", Stay},
 	} {
-		takeover, o := Takeover{Expiry: 6 * time.Second}, tt.o
+		takeover, o := Takeover{Expiry: 6 * time.Second, Hosts: true}, tt.o
 		for second, event := range tt.script {
 			switch event {
 			case '+':

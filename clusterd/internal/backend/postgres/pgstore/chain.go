@@ -83,6 +83,16 @@ func (tx *transaction) runIn(ctx context.Context, c *Chain) error {
 	return r.acknowledge(intact, epoch)
 }
 
+// ExchangeReceipts commits a new receipt outside any chain, and returns which of the sought ones exist.
+func (db *DB) ExchangeReceipts(ctx context.Context, sought []int64) (written int64, found []int64, err error) {
+	written = NewToken()
+	tx := db.begin()
+	tx.queue(`WITH receipt AS (INSERT INTO pando.commits (id) VALUES ($1))
+		SELECT ARRAY(SELECT id FROM pando.commits WHERE id = ANY ($2::bigint[]))`, written, sought).scan(&found)
+	err = tx.run(ctx)
+	return written, found, err
+}
+
 // inEpoch makes a read fail with [ErrNewEpoch] on a server with another epoch, such as a former primary
 // that still answers. The epoch 0 accepts any server.
 func (tx *transaction) inEpoch(epoch int64) *transaction {

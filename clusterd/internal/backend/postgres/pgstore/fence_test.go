@@ -191,6 +191,25 @@ func TestSystemOneClusterHoldsSchema(t *testing.T) {
 	f.want("claim of the former holder", f.claim(f.read(0)), "[]")
 }
 
+func TestSystemVacancyYieldsToHosts(t *testing.T) {
+	f := newFixture(t)
+	vacate := func(identity string, hostless uint64, abandoned int64) Holder {
+		return must(f.db.RenewVacancy(t.Context(), Vacancy{identity, identity + ":1", hostless, abandoned}))
+	}
+	held := fmt.Sprint(f.renew("a", 3, -1))
+	f.want("row while the view has hosts", vacate("a", 0, -1), held)
+	f.want("row after a view that missed a host", vacate("a", 2, -1), held)
+	f.want("row after a view of another cluster", vacate("b", 4, -1), held)
+
+	vacant := vacate("a", 4, -1)
+	f.want("cluster of the vacant row", fmt.Sprint(vacant.Vacant(), " ", vacant.Cluster("a")), "true a")
+	f.want("row after a request of another cluster", vacate("b", 4, -1), fmt.Sprint(vacant))
+	f.want("cluster after the counter stood still", vacate("b", 4, vacant.Counter).Cluster("b"), "b")
+	_, contacts, err := f.db.ReadHolder(t.Context(), 2)
+	f.want("contact points", must(contacts, err), "[b:1]")
+	f.want("holder after a renewal by any host", f.renew("c", 1, -1).Identity, "c")
+}
+
 func TestSystemCountersOutliveTheirRows(t *testing.T) {
 	f := newFixture(t)
 	load := func() *shardstate.State { return must(f.db.LoadShards(t.Context(), f.chain.Epoch(), []int{0}))[0] }

@@ -15,11 +15,11 @@ import (
 func Identity(clusterID string, branch uint64) string { return fmt.Sprintf("%s/%d", clusterID, branch) }
 
 // ReadHolder returns the cluster that holds the schema, and the addresses of up to limit nodes that have
-// claimed shards for it. Those with the newest claims come first.
+// claimed shards for it. Those with the newest claims come first. A vacant schema has one address.
 func (db *DB) ReadHolder(ctx context.Context, limit int) (h Holder, addresses []string, err error) {
 	tx := db.beginAs(connpool.Lease)
 	tx.queue(`SELECT holder, tenure, counter, ARRAY(
-			SELECT address FROM pando.shards s WHERE s.tenure = c.tenure AND c.holder <> '' GROUP BY address ORDER BY max(view) DESC, address LIMIT $2)
+			SELECT address FROM pando.shards s WHERE s.tenure = c.tenure AND c.tenure <> 0 GROUP BY address ORDER BY max(view) DESC, address LIMIT $2)
 		FROM pando.cluster c WHERE store_id = $1`, db.ID, limit).scan(&h.Identity, &h.Tenure, &h.Counter, &addresses)
 	if err = tx.run(ctx); errors.Is(err, pgx.ErrNoRows) {
 		err = errReplaced
