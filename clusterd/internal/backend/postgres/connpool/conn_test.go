@@ -21,6 +21,7 @@ func TestSystemConn(t *testing.T) {
 	server := pgtest.Start(t)
 	t.Run("survives a long transfer", func(t *testing.T) { survivesLongTransfer(t, server) })
 	t.Run("calls the hook after an abort", func(t *testing.T) { callsHookAfterAbort(t, server) })
+	t.Run("confirms only traced commits", func(t *testing.T) { confirmsOnlyTracedCommits(t, server) })
 	t.Run("cancels through a pooler", func(t *testing.T) { cancelsThroughPooler(t, server) })
 }
 

@@ -55,6 +55,9 @@ func (p *Pool) Size() int { return p.gate.size }
 // Acquire waits for a connection, for transactions that [Pool.Send] and [Pool.Transact] cannot express. The
 // caller must use [Conn.QueueBegin] and [Conn.QueueCommit], and release the connection.
 func (p *Pool) Acquire(ctx context.Context, class Class) (*Conn, error) {
+	if err := checkDriver(); err != nil {
+		return nil, err
+	}
 	if err := p.gate.enter(ctx, class); err != nil {
 		return nil, fmt.Errorf("wait for a free connection in the pool: %w", err)
 	}

@@ -1,13 +1,11 @@
 package connpool
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgproto3"
 )
 
 // Timeout bounds [Pool.Send], the BEGIN of a [Tx], and each pause within [Pool.Transact].
@@ -88,23 +86,6 @@ func (c *Conn) checkServer(rows pgx.Rows) error {
 	}
 	c.pool.noteEpoch(c.epoch)
 	return nil
-}
-
-// confirm calls commit, which reads the reply to COMMIT. If the wait for a synchronous standby is
-// cancelled, the server reports success with a warning. pgx passes warnings only to a hook that cannot be
-// added to an open connection, so confirm looks for one in the protocol trace.
-func (c *Conn) confirm(commit func() error) error {
-	var trace bytes.Buffer
-	frontend := c.PgConn().Frontend()
-	frontend.Trace(&trace, pgproto3.TracerOptions{SuppressTimestamps: true})
-	err := commit()
-	if !c.IsClosed() { // otherwise a goroutine of pgx owns the frontend
-		frontend.Untrace()
-	}
-	if err == nil && bytes.Contains(trace.Bytes(), []byte("NoticeResponse")) {
-		return ErrUnconfirmed
-	}
-	return err
 }
 
 // Transact runs f in a READ COMMITTED transaction, which it commits if f returns nil. Only ctx bounds the
