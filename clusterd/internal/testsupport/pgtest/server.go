@@ -57,6 +57,14 @@ func (s *Server) urlAt(address string) string {
 	return fmt.Sprintf("postgres://postgres:%s@%s/postgres?sslmode=disable", s.password, address)
 }
 
+// Log returns what the server has logged since its latest start.
+func (s *Server) Log(t testing.TB) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(s.dir, "log"))
+	must(t, err)
+	return string(text)
+}
+
 // Crash stops the server immediately, without a checkpoint.
 func (s *Server) Crash() { s.process.stop(syscall.SIGQUIT) }
 

@@ -27,21 +27,6 @@ func (db *DB) ReadHolder(ctx context.Context, limit int) (h Holder, addresses []
 	return h, addresses, err
 }
 
-// JoinSecret returns the stored join secret. If there is none, it stores the proposed one.
-func (db *DB) JoinSecret(ctx context.Context, proposed string) (secret string, err error) {
-	const read = `SELECT coalesce((SELECT secret FROM pando.join_secret), '')`
-	tx := db.begin()
-	tx.queue(read).scan(&secret)
-	if err := tx.run(ctx); err != nil || secret != "" {
-		return secret, err
-	}
-	tx = db.begin()
-	tx.queue(`INSERT INTO pando.join_secret (secret) VALUES ($1) ON CONFLICT DO NOTHING`, proposed)
-	tx.queue(read).scan(&secret)
-	err = tx.run(ctx)
-	return secret, err
-}
-
 // LocalAddress returns this end of a connection to the database, and the client port that the server sees.
 // The port is 0 if the server was reached through a Unix socket.
 func (db *DB) LocalAddress(ctx context.Context) (local net.Addr, clientPort int, err error) {
