@@ -31,7 +31,7 @@ type job struct {
 // Each job is an entity of one built-in kind, with a cron timer that starts a task. The stored names
 // are the same for all jobs, so adding or removing a job is not a change of stored types.
 var (
-	jobs    = Define[None](reservedPrefix+"job", builtIn)
+	jobs    = Define[None](typed.DeclaredName(typed.JobKind), builtIn)
 	jobTick = NewCommand[None](jobs, "tick")
 	jobRun  = NewTask[time.Time, None](jobs, "run")
 )

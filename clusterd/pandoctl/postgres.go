@@ -22,7 +22,7 @@ func postgresCommands() []command {
 		name: "copy-to-postgres", args: "SOURCE...", minArgs: 1, maxArgs: math.MaxInt,
 		about: "copy the typed entities of a stopped cluster into PostgreSQL; safe to rerun",
 		details: "The sources are the directories of all nodes, or one cluster backup. They are not changed. " +
-			"The data is written and verified in one transaction, into a schema that no cluster has used. -dry-run does the same and rolls it back.",
+			"The data is written and verified in one transaction, into a schema that has no entities and no running cluster. -dry-run does the same and rolls it back.",
 		flags: []cli.Flag{
 			&cli.StringFlag{Name: "postgres", DefaultText: "$PANDO_POSTGRES", Usage: "`URL` of the database"},
 			&cli.StringFlag{Name: "cluster", Usage: "`name` of the cluster that will use the database, as in clusterd.Config"},

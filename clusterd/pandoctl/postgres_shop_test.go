@@ -149,10 +149,10 @@ func (s *movingShop) awaitSQL(condition string) {
 	})
 }
 
-func (s *movingShop) start(backend entity.Backend, moved bool) *clusterd.Node {
+func (s *movingShop) start(backend entity.Backend, moved bool, more ...entity.Handler) *clusterd.Node {
 	cfg := clusterd.Config{
 		Name: "shop", Listen: "127.0.0.1:0", FoundAlone: len(s.nodes) == 0, FinalizeUpgrades: true, Logger: slog.New(slog.DiscardHandler),
-		Services: []clusterd.Service{entity.Config{IgnoreMissingTypes: !moved}.Host(backend, shopHandlers(s.pool, moved)...)},
+		Services: []clusterd.Service{entity.Config{IgnoreMissingTypes: !moved}.Host(backend, append(shopHandlers(s.pool, moved), more...)...)},
 	}
 	if !cfg.FoundAlone {
 		cfg.Seeds = []string{s.nodes[0].System().Address()}
@@ -219,8 +219,8 @@ func (s *movingShop) trade() {
 }
 
 // resume checks that all work of trade continues on PostgreSQL, and that none is repeated.
-func (s *movingShop) resume() {
-	ctx, n := s.Context(), s.start(postgres.New(s.pool), true)
+func (s *movingShop) resume(more ...entity.Handler) {
+	ctx, n := s.Context(), s.start(postgres.New(s.pool), true, more...)
 	s.await("a healthy node", func() bool { return n.Healthy() == nil })
 	s.sell(10, 10, entity.Key("first"))
 	s.sell(100, 1110)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgimport"
@@ -103,7 +104,7 @@ func TestSystemCopyToPostgres(t *testing.T) {
 	s.pandoctl(copyArgs(s.dirs), 0, "was already complete", "6 states, 1 timers, 1 tasks", "1 parked", "1 idempotency keys",
 		"403 events", "offsets: takings", "left behind: kind turnstile of package durable, with 1 entities")
 	s.copyBackup(saved)
-	s.copyAfterEarlyStart()
+	s.copyAfterMistakes()
 	if after := s.checksums(); !maps.Equal(after, before) {
 		t.Errorf("the sources have changed from %v to %v", before, after)
 	}
@@ -114,24 +115,47 @@ func TestSystemCopyToPostgres(t *testing.T) {
 	s.pandoctl(copyArgs(s.dirs), 1, "not empty")
 }
 
-// copyAfterEarlyStart follows the manual after a node has run on an empty schema.
-func (s *movingShop) copyAfterEarlyStart() {
+func TestSystemCopyToPostgresAfterEarlyStart(t *testing.T) {
+	longtest.Only(t)
+	s := newMovingShop(t)
+	s.stop()
+	// The new program has more shards, and stores a job and the offsets of a new projection by itself.
+	audit := entity.NewProjection("audit")
+	added := []entity.Handler{
+		entity.Job("inventory", "0 0 1 1 *", "UTC", func(*entity.Attempt, time.Time) error { return nil }),
+		entity.ProjectInto(postgres.Sink(s.pool), audit, entity.OnEvent(tillSold, func(postgres.Tx, entity.Record[int]) error { return nil })),
+	}
+	early := s.start(postgres.Config{Shards: 8}.New(s.pool), true, added...)
+	s.awaitSQL(`count(*) = 1 FROM pando.timers`)
+	s.awaitSQL(`count(*) = 8 FROM pando.projection_offsets WHERE projection = 'audit'`)
+	s.awaitSQL(`count(*) = 8 FROM pando.feeds`)
+	s.pandoctl(copyArgs(s.dirs), 1, `in use by the cluster "shop"`)
+	s.must(early.Close())
+	s.nodes = nil
+
+	s.pandoctl(copyArgs(s.dirs, "-dry-run"), 0, "would do")
+	s.awaitSQL(`shards = 8 FROM pando.cluster`)
+	s.pandoctl(copyArgs(s.dirs), 0, "is complete", "6 states, 1 timers, 1 tasks")
+	s.pandoctl(copyArgs(s.dirs), 0, "was already complete")
+	s.resume(added...)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	s.must(audit.WaitAll(ctx, s.nodes[0]))
+}
+
+// copyAfterMistakes follows the manual to correct a cluster's name, and to empty a schema.
+func (s *movingShop) copyAfterMistakes() {
+	s.pandoctl(copyArgs(s.dirs, "-schema", "typo", "-cluster", "shpo"), 0, "is complete", "lacks the sink offsets of projection takings")
+	s.pandoctl(copyArgs(s.dirs, "-schema", "typo"), 1, "update the column name in typo.cluster")
+	s.exec(`UPDATE typo.cluster SET name = 'shop'`)
+	s.pandoctl(copyArgs(s.dirs, "-schema", "typo"), 0, "was already complete")
+
 	page, err := os.ReadFile("../../docs/entities/postgres.md")
 	s.must(err)
-	truncate := string(regexp.MustCompile(`TRUNCATE [^;]+`).Find(page))
-	s.exec(truncate)
-	n := s.start(postgres.Config{Shards: 4}.New(s.pool), true)
-	s.await("a healthy node", func() bool { return n.Healthy() == nil })
-	s.stop()
-	s.pandoctl(copyArgs(s.dirs), 1, "except migrations and projection_offsets")
-	s.pandoctl(copyArgs(s.dirs, "-schema", "unused", "-dry-run"), 0, "lacks the sink offsets of projection takings")
-	s.exec(truncate)
-	s.pandoctl(copyArgs(s.dirs, "-cluster", "shpo"), 0, "is complete")
-	s.pandoctl(copyArgs(s.dirs), 1, "update the column name in pando.cluster")
-	s.exec(`UPDATE pando.cluster SET name = 'shop'`)
+	s.exec(string(regexp.MustCompile(`TRUNCATE [^;]+`).Find(page)))
 	report, err := pgimport.Copy(s.Context(), pgimport.Config{Sources: s.dirs, URL: s.url, Cluster: "shop"})
-	if err != nil || len(report.MissingOffsets) > 0 {
-		s.Fatalf("got the missing offsets %v and the error %v, want neither", report.MissingOffsets, err)
+	if err != nil || report.AlreadyCopied || len(report.MissingOffsets) > 0 {
+		s.Fatalf("got %+v, %v; want a new copy that lacks no offsets", report, err)
 	}
 }
 

@@ -127,6 +127,9 @@ const (
 	unhandledMethod = "$unhandled"
 )
 
+// JobKind is a built-in kind with one entity per scheduled job.
+const JobKind = shardstate.TypedPrefix + "pando.job"
+
 // ShardKind is a built-in kind with one entity per shard, whose methods concern the whole shard.
 const ShardKind = shardstate.TypedPrefix + "pando.shard"
 

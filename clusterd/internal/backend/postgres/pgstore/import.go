@@ -1,7 +1,6 @@
 package pgstore
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,19 +15,22 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// Import fills an unused schema in one transaction, so nodes see all of its data or none. It holds the
+// Import fills a schema in one transaction, so nodes see all of its data or none. It holds the
 // migration lock, for which starting nodes wait. It is not safe for concurrent use.
 type Import struct {
-	// Repeated is true if the schema is registered but has never served, as after an earlier import. Then
+	// Repeated is true if the schema has data but has never served, as after an earlier import. Then
 	// nothing is written, and the data is only compared.
 	Repeated bool
 	// Rows counts what was passed to Shard and Add.
 	Rows RowCounts
 
 	db       *DB
+	cluster  string
 	protocol uint32
+	// discardedBuilds are the builds of projections that the schema had before, and that the source lacks.
+	discardedBuilds map[int64]bool
 	// These describe the table of a [Sink], which may belong to another user.
-	hasOffsets, mayReadOffsets bool
+	hasOffsets, mayReadOffsets, mayDeleteOffsets bool
 }
 
 // RowCounts has the number of rows of the tables that hold an application's data. An import writes no
@@ -54,13 +56,8 @@ func partOf(s *durablepb.Shard) Part {
 	return Part{Kinds: s.Kinds, Keys: s.Ledger.GetKeys(), Feed: s.Feed, History: s.History}
 }
 
-const usedSchemaAdvice = "choose another schema; or, if you do not need its entities, stop its nodes and truncate all its tables " +
-	"except migrations and projection_offsets (see docs/entities/postgres.md)"
-
-var errNotEmpty = errors.New("the schema is not empty; " + usedSchemaAdvice)
-
-// BeginImport creates the schema if it is missing. Only the offsets of a [Sink] may be in it already. The
-// caller must close the import.
+// BeginImport creates the schema if it is missing. An existing schema must have no running cluster, and no
+// data of an application unless that is from the same import. The caller must close the import.
 func BeginImport(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*Import, error) {
 	db, err := newDB(pool, cfg)
 	if err != nil {
@@ -73,9 +70,9 @@ func BeginImport(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*Import, 
 	if err != nil {
 		return nil, explain(err)
 	}
-	im := &Import{db: db, protocol: cfg.Protocol}
+	im := &Import{db: db, cluster: cfg.Cluster, protocol: cfg.Protocol, discardedBuilds: map[int64]bool{}}
 	register := func(ctx context.Context, tx pgx.Tx) error { return db.register(ctx, tx, cfg) }
-	for _, step := range []func(context.Context, pgx.Tx) error{setImportTimeouts, db.checkServer, db.migrate, db.checkPrivileges, im.checkUnused, im.findOffsets, register, setImportTimeouts} {
+	for _, step := range []func(context.Context, pgx.Tx) error{setImportTimeouts, db.checkServer, db.migrate, db.checkPrivileges, im.prepareTarget, im.findOffsets, register, setImportTimeouts} {
 		if err := step(ctx, db.outer); err != nil {
 			im.Close()
 			return nil, fmt.Errorf("open schema %s: %w", db.schema, explain(err))
@@ -94,38 +91,15 @@ func setImportTimeouts(ctx context.Context, tx pgx.Tx) error {
 	return err
 }
 
-func (im *Import) checkUnused(ctx context.Context, tx pgx.Tx) error {
-	var name, holder string
-	var renewals int64
-	err := tx.QueryRow(ctx, qualify(`SELECT name, holder, counter FROM pando.cluster`, im.db.schema)).Scan(&name, &holder, &renewals)
-	switch {
-	case errors.Is(err, pgx.ErrNoRows):
-		return im.checkEmpty(ctx, tx)
-	case holder != "":
-		return fmt.Errorf("it is in use by the cluster %q, or was until that crashed; %s", name, usedSchemaAdvice)
-	case renewals > 0:
-		return fmt.Errorf("the cluster %q has used it: %w", name, errNotEmpty)
-	}
-	im.Repeated = true
-	return err
-}
-
-func (im *Import) checkEmpty(ctx context.Context, tx pgx.Tx) error {
-	for _, table := range im.db.tables() {
-		var hasRows bool
-		if err := tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM `+table+`)`).Scan(&hasRows); err != nil || hasRows {
-			return cmp.Or(err, fmt.Errorf("%s has rows: %w", table, errNotEmpty))
-		}
-	}
-	return nil
-}
-
 // Shard stores a snapshot that has only typed entities, and reads it back as a node would. It may reorder
 // the snapshot's lists.
 func (im *Import) Shard(ctx context.Context, shard int, s *durablepb.Shard) error {
 	im.Rows.add(partOf(s))
 	im.Rows.Outbox += len(s.Sends)
 	im.Rows.Calls += len(s.Ledger.GetSessions())
+	for _, c := range s.FeedState.GetCursors() {
+		delete(im.discardedBuilds, int64(c.Offset.GetBuild()))
+	}
 	return copyData(ctx, im, shard, s, im.db.writeSnapshot, im.db.verifySnapshot)
 }
 
@@ -171,8 +145,8 @@ func (im *Import) MissingOffsets(ctx context.Context, shard int, feed *durablepb
 }
 
 func (im *Import) findOffsets(ctx context.Context, tx pgx.Tx) error {
-	return tx.QueryRow(ctx, `SELECT t IS NOT NULL, has_table_privilege(t, 'SELECT') IS TRUE FROM to_regclass($1) t`,
-		qualify("pando.projection_offsets", im.db.schema)).Scan(&im.hasOffsets, &im.mayReadOffsets)
+	return tx.QueryRow(ctx, `SELECT t IS NOT NULL, has_table_privilege(t, 'SELECT') IS TRUE, has_table_privilege(t, 'DELETE') IS TRUE FROM to_regclass($1) t`,
+		qualify("pando.projection_offsets", im.db.schema)).Scan(&im.hasOffsets, &im.mayReadOffsets, &im.mayDeleteOffsets)
 }
 
 func (im *Import) explainMismatch(err error) error {
