@@ -19,7 +19,7 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 	dry, err := h.authorize(r, "store")
 	var begin func() (Copy, error)
 	if err == nil {
-		begin, err = h.cfg.store(r.FormValue("store"))
+		begin, err = h.store(r.FormValue("store"))
 	}
 	if err != nil {
 		respond(w, nil, err)
@@ -49,7 +49,11 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 
 // store returns the function that starts a backup. With several stores there is no default, since one
 // could be mistaken for all.
-func (c *Config) store(name string) (func() (Copy, error), error) {
+func (h *Handler) store(name string) (func() (Copy, error), error) {
+	c := h.cfg
+	if c.Backup == nil {
+		c.Backup = clusterbackup.EntitySnapshot(h.node)
+	}
 	switch {
 	case c.Stores[name] != nil:
 		return c.Stores[name], nil

@@ -21,6 +21,8 @@ type catalog struct {
 	*manifest
 	plan   clusterbackup.Plan
 	failed []failedPart
+	// shareEngine is the first engine that a host of the entities has reported with its share.
+	shareEngine datadir.Engine
 }
 
 type failedPart struct {
@@ -52,7 +54,7 @@ func classify(path string, h clusterbackup.Header) (kind, error) {
 }
 
 func (c *catalog) addEntities(file savedFile) {
-	c.Stores = append(c.Stores, &savedStore{Kind: kindEntities, Files: []savedFile{file}})
+	c.Stores = append(c.Stores, &savedStore{Kind: kindEntities, Engine: c.shareEngine, Files: []savedFile{file}})
 }
 
 func (c *catalog) addFile(k kind, name string, engine datadir.Engine, file savedFile) {
@@ -86,7 +88,7 @@ func (c *catalog) register(s *savedStore, name string, engine datadir.Engine) {
 			dir = fmt.Sprint(s.Kind, "-", n)
 		}
 	}
-	s.Name, s.Dir, s.Engine = name, dir, cmp.Or(engine, datadir.Bolt)
+	s.Name, s.Dir, s.Engine = name, dir, cmp.Or(engine, s.Engine, datadir.Bolt)
 }
 
 func (c *catalog) finish() error {

@@ -120,9 +120,11 @@ func (d *download) saveEntities(ctx context.Context) error {
 }
 
 func (d *download) saveShare(into store.Store, part clusterbackup.Part) error {
-	if _, err := d.nextPart("the entities", part.Node); err != nil {
+	h, err := d.nextPart("the entities", part.Node)
+	if err != nil {
 		return err
 	}
+	d.catalog.shareEngine = cmp.Or(d.catalog.shareEngine, datadir.Engine(h.Engine))
 	const batchSize, pairOverhead = 8 << 20, 128
 	var ops []store.Op
 	for size := 0; ; {

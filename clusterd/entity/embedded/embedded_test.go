@@ -1,6 +1,7 @@
 package embedded_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -191,9 +192,51 @@ func TestEmptyPathIsRefused(t *testing.T) {
 	}
 }
 
+const token = "0123456789abcdef"
+
+// download returns the response to a command of the admin service.
+func download(t *testing.T, handler http.Handler, path string) *bytes.Buffer {
+	t.Helper()
+	request := httptest.NewRequest(http.MethodPost, "http://127.0.0.1"+path, nil)
+	request.Header.Set("Authorization", "Bearer "+token)
+	response := httptest.NewRecorder()
+	handler.ServeHTTP(response, request)
+	if response.Code != http.StatusOK {
+		t.Fatalf("%s: status %d: %s", path, response.Code, response.Body)
+	}
+	return response.Body
+}
+
+func TestBackupsNeedNoRegisteredStore(t *testing.T) {
+	for _, engine := range []datadir.Engine{datadir.Pebble, datadir.Bolt} {
+		t.Run(string(engine), func(t *testing.T) {
+			t.Parallel()
+			startOn := func(dir string) *clusterd.Node {
+				data, err := engine.Open(dir) // refuses the other engine
+				check(t, err)
+				return start(t, embedded.New(durable.Config{Store: data, Expect: 1, Shards: 1}))
+			}
+			ctx, restored, file := t.Context(), t.TempDir(), filepath.Join(t.TempDir(), "backup.db")
+			node := startOn(t.TempDir())
+			increment(t, node, 1)
+			handler, err := admin.New(node, admin.Config{Token: token})
+			check(t, err)
+
+			saved, err := backup.Save(ctx, download(t, handler, "/backup-cluster"), t.TempDir(), backup.SaveOptions{})
+			check(t, err)
+			check(t, saved.Restore(ctx, []string{restored}, backup.Options{}))
+			increment(t, startOn(restored), 2)
+
+			check(t, os.WriteFile(file, download(t, handler, "/backup").Bytes(), 0o600))
+			set, err := backup.Open(ctx, []string{file}, nil) // verifies the file
+			check(t, err)
+			check(t, set.Close())
+		})
+	}
+}
+
 func TestBackupThroughAdmin(t *testing.T) {
 	longtest.OrRace(t)
-	const token = "0123456789abcdef"
 	dir, restored, file := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "backup.db")
 	check(t, startDev(t, dir).Close())
 	data := embedded.Dir(dir)
@@ -202,15 +245,7 @@ func TestBackupThroughAdmin(t *testing.T) {
 
 	handler, err := admin.New(node, admin.Config{Token: token, Backup: data.Snapshot})
 	check(t, err)
-	request := httptest.NewRequest(http.MethodPost, "http://127.0.0.1/backup", nil)
-	request.Header.Set("Authorization", "Bearer "+token)
-	response := httptest.NewRecorder()
-	handler.ServeHTTP(response, request)
-	body := response.Body.Bytes()
-	if response.Code != http.StatusOK {
-		t.Fatalf("backup: status %d: %s", response.Code, body)
-	}
-	check(t, os.WriteFile(file, body, 0o600))
+	check(t, os.WriteFile(file, download(t, handler, "/backup").Bytes(), 0o600))
 
 	set, err := backup.Open(t.Context(), []string{file}, nil)
 	check(t, err)

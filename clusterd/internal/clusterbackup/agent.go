@@ -44,7 +44,30 @@ type Config struct {
 // shardHost is the service of durable entities.
 type shardHost interface {
 	HostedShards() int
+	HostedStore() store.Store
 	Cut(context.Context, cut.Request) (cut.Reply, *cut.Frozen, error)
+}
+
+// shardHostOf returns nil unless the node hosts durable shards.
+func shardHostOf(node *clusterd.Node) shardHost {
+	if host, ok := node.ServiceHandle().Attachment(durableKey).(shardHost); ok && host.HostedShards() > 0 {
+		return host
+	}
+	return nil
+}
+
+// EntitySnapshot returns the snapshot function of the store that holds a node's entities, or nil if there
+// is none.
+func EntitySnapshot(node *clusterd.Node) func() (store.Snapshot, error) {
+	type snapshotter interface {
+		Snapshot() (store.Snapshot, error)
+	}
+	if host := shardHostOf(node); host != nil {
+		if s, ok := host.HostedStore().(snapshotter); ok {
+			return s.Snapshot
+		}
+	}
+	return nil
 }
 
 // Agent serves one node's data to the coordinators of backups, and can coordinate backups itself.
@@ -101,10 +124,7 @@ type cutReply struct {
 // Start starts an agent, which stops with its node.
 func Start(node *clusterd.Node, cfg Config) (*Agent, error) {
 	cfg.Stores = maps.Clone(cfg.Stores)
-	a := &Agent{node: node, cfg: cfg, sessions: map[uint64]*session{}}
-	if host, ok := node.ServiceHandle().Attachment(durableKey).(shardHost); ok && host.HostedShards() > 0 {
-		a.shards = host
-	}
+	a := &Agent{node: node, cfg: cfg, shards: shardHostOf(node), sessions: map[uint64]*session{}}
 	if _, err := actor.Spawn(node.System(), cfg.Name, actor.Func(a.receive)); err != nil {
 		return nil, err
 	}

@@ -133,7 +133,8 @@ func (s *session) writeShare(w partWriter, attempt uint64) error {
 	if frozen == nil {
 		return errNoSession
 	}
-	return w.writePart(Header{Size: frozen.Bytes}, func(w io.Writer) error {
+	h := Header{Size: frozen.Bytes, Engine: storeformat.EngineOf(s.agent.shards.HostedStore())}
+	return w.writePart(h, func(w io.Writer) error {
 		return frozen.Export(func(key, value []byte) error { return writePair(w, key, value) })
 	})
 }

@@ -3,8 +3,12 @@ package pebblestore
 import (
 	"bytes"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 )
+
+// engineMarker is an alias, so that embedding it exports no field.
+type engineMarker = storeformat.PebbleMarker
 
 // Engine returns "pebble". A cluster backup records it, so that a restore uses the same engine.
 func (s *snapshot) Engine() string { return string(storedir.Pebble) }

@@ -20,6 +20,8 @@ import (
 // Store is an open directory. It implements store.Store, store.Copied, store.SpaceReporter,
 // store.DamageReporter, store.ReverseRanger and store.Viewer.
 type Store struct {
+	engineMarker
+
 	dir       string
 	fs        vfs.FS // holds Pebble's files; tests replace it
 	cacheSize int64

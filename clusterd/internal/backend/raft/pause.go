@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/clusterbackup/cut"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // pause holds back this node's proposals while a backup captures all shards. See package cut.
@@ -41,6 +42,9 @@ func (dr *Driver) HostedShards() int {
 	}
 	return dr.cfg.Shards
 }
+
+// HostedStore returns the store of a host, for backups.
+func (dr *Driver) HostedStore() store.Store { return dr.cfg.Store }
 
 // Cut handles a request of a backup's coordinator, and returns the states after a successful Freeze. If
 // a pause is aborted before its reply, Cut waits for ctx. It may be called from any goroutine.
