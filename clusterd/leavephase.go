@@ -124,9 +124,12 @@ func (n *Node) finishWork(ctx context.Context, began time.Time) {
 	}
 }
 
+// hookTimeout returns how long the hooks of one phase may run.
+func (n *Node) hookTimeout() time.Duration { return n.cfg.LeaveTimeout / 2 }
+
 // runTasks returns when all tasks have, or when their time is over.
 func (n *Node) runTasks(ctx context.Context, p Phase, tasks []*leaveTask) {
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.LeaveTimeout/2)
+	ctx, cancel := context.WithTimeout(ctx, n.hookTimeout())
 	defer cancel()
 	type outcome struct {
 		task *leaveTask

@@ -21,6 +21,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/leavehook"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/remote/throttle"
 	"github.com/pando-go/pando/seedjoin"
@@ -242,6 +243,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 		return nil, fmt.Errorf("clusterd: %w", err)
 	}
 	n.sys.Proto().Extensions.Register(extension{n})
+	leavehook.SetTimeout(n.sys, n.hookTimeout())
 	if err := n.assemble(ln); err != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 		defer cancel()

@@ -249,6 +249,13 @@ groups:
     annotations:
       summary: "The directory of a node belongs to another node or cluster."
       description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+  - alert: PandoStoreInMemory
+    expr: pando_problems{code="store_in_memory"} > 0
+    for: 10m
+    labels: {severity: warning, code: store_in_memory}
+    annotations:
+      summary: "A node has no store, so it keeps typed entities in memory only."
+      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
   - alert: PandoStoreFailing
     expr: pando_problems{code="store_failing"} > 0 or (pando_store_failing > 0 unless on (job, instance) pando_build_info)
     for: 1m

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/leavehook"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -33,11 +34,12 @@ type Config struct {
 	// LogLevel is the level of the program's logger, which the loglevel command changes. If it is
 	// nil, that command is unavailable.
 	LogLevel *slog.LevelVar
-	// Backup takes a snapshot of the node's store, for the commands backup-cluster and backup:
+	// Backup takes a snapshot of the node's store, for the commands backup-cluster and backup-node:
 	//
 	//	Backup: data.Snapshot // data is a datadir.Store
 	//
-	// If it is nil, a cluster backup includes only the node's durable entities.
+	// If it is nil, backups include only the node's typed and durable entities. For backup-node, their
+	// store must then have the Snapshot method of a datadir.Store, as that of embedded.Dir does.
 	Backup func() (Copy, error)
 	// Stores replaces Backup in a program with several stores, such as one for durable entities and
 	// one for the ring. A cluster backup restores each into the subdirectory with its name.
@@ -47,9 +49,10 @@ type Config struct {
 	// is done, which takes at most a second.
 	Ready func(ctx context.Context) error
 	// Drain is how long a leaving node keeps working while GET /ready responds with 503, so that
-	// load balancers can switch to other nodes first. It must be longer than they take to notice,
-	// and shorter than half of clusterd.Config.LeaveTimeout. Close the load-balanced servers in the
-	// clusterd.HandedOver phase. The default is 0.
+	// load balancers can switch to other nodes first. It must be longer than they take to notice.
+	// The drain ends after half of clusterd.Config.LeaveTimeout at the latest, and the service logs a
+	// warning when it starts unless Drain is shorter than that. Close the load-balanced servers in
+	// the clusterd.HandedOver phase. The default is 0.
 	Drain time.Duration
 }
 
@@ -77,6 +80,9 @@ func (c *Config) validate() error {
 func (c *Config) drain(node *clusterd.Node) {
 	if c.Drain == 0 {
 		return
+	}
+	if limit := leavehook.Timeout(node.System()); c.Drain >= limit {
+		node.System().Log().Warn("drain will be cut short; set LeaveTimeout to more than twice Drain", "drain", c.Drain, "limit", limit)
 	}
 	node.OnLeave(clusterd.BeforeLeave, "drain", func(ctx context.Context) error {
 		select {

@@ -73,7 +73,7 @@ func (o Overview) failedStoreRemedy(address string) string {
 	if o.replicatedWithout(address) {
 		return remedy
 	}
-	return "first save its store with pandoctl backup while it still runs, because a restart loses files that were deleted; then " + remedy
+	return "first save its store with pandoctl backup-node while it still runs, because a restart loses files that were deleted; then " + remedy
 }
 
 // damagedStoreRemedy returns the remedy for a store that may never open again.

@@ -37,11 +37,28 @@ func backupCommands() []command {
 		flags: []cli.Flag{engineFlag(), acceptLossFlag()},
 		run:   restore,
 	}, {
-		name: "backup", args: "FILE [STORE]", minArgs: 1, maxArgs: 2, oneNode: true,
+		name: "backup-node", args: "FILE [STORE]", minArgs: 1, maxArgs: 2, oneNode: true,
 		about:   "back up one store of the queried node; STORE selects one of several",
-		details: "The files of different nodes are from different moments. Prefer backup-cluster, unless the cluster has no quorum or runs an earlier release.",
+		details: nodeBackupAdvice,
 		run:     saveBackup,
+	}, {
+		name: "backup", args: "FILE [STORE]", minArgs: 1, maxArgs: 2, oneNode: true,
+		about:   "deprecated name of backup-node; see also backup-cluster",
+		details: nodeBackupAdvice,
+		run:     saveBackupAndWarn,
 	}}
+}
+
+const nodeBackupAdvice = "The files of different nodes are from different moments, so restoring them may lose or repeat sends between entities. " +
+	"Prefer backup-cluster, unless the cluster has no quorum or runs an earlier release."
+
+// saveBackupAndWarn warns on standard error, because scripts read the standard output.
+func saveBackupAndWarn(ctx context.Context, c *call) error {
+	if err := saveBackup(ctx, c); err != nil {
+		return err
+	}
+	fmt.Fprintln(c.errs, "warning: backup copies only one node, and is now named backup-node.", nodeBackupAdvice)
+	return nil
 }
 
 func backUpCluster(ctx context.Context, c *call) error {
@@ -55,7 +72,7 @@ func backUpCluster(ctx context.Context, c *call) error {
 	case errors.Is(err, backup.ErrIncomplete):
 		return fmt.Errorf("%w\nno backup was saved: repair the missing nodes, or continue with -accept-loss", err)
 	case errors.Is(err, backup.ErrOldRelease), errors.Is(err, backup.ErrUnavailable):
-		return fmt.Errorf("%w\nno backup was saved; pandoctl backup can still copy each node separately", err)
+		return fmt.Errorf("%w\nno backup was saved; pandoctl backup-node can still copy each node separately", err)
 	default:
 		return fmt.Errorf("%w\nno backup was saved", err)
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 type shopMessage = *wrapperspb.StringValue
@@ -102,7 +103,7 @@ func (s *shop) services() []clusterd.Service {
 	wallets := durable.NewKind("wallet", func(string) durable.Behavior[shopMessage] { return &shopWallet{shop: s} })
 	return []clusterd.Service{
 		sharding.Host(actor.NewKind("cart", func(string) actor.Behavior[shopMessage] { return &shopCart{shop: s} })),
-		entity.Host(embedded.New(durable.Config{Shards: 4, Replicas: 2, Expect: 2}, wallets),
+		entity.Host(embedded.New(durable.Config{Store: new(store.Memory), Shards: 4, Replicas: 2, Expect: 2}, wallets),
 			shopSet.Handle(s.setOrder),
 			shopCharge.Handle(
 				func(a *entity.Attempt, _ int) (int, error) { <-a.Done(); return 0, a.Err() },

@@ -255,7 +255,7 @@ func TestNoFiguresOfANodeThatDoesNotAnswer(t *testing.T) {
 
 // Programs read what any command prints.
 func TestEachCommandAsJSON(t *testing.T) {
-	args := map[string]string{"leave": "n3:1", "drain": "n3:1", "down": "n3:1", "loglevel": "debug", "backup": "copy.db", "backup-cluster": "monday", "move": "0 n2:1", "restore": "folder file"}
+	args := map[string]string{"leave": "n3:1", "drain": "n3:1", "down": "n3:1", "loglevel": "debug", "backup": "copy.db", "backup-node": "copy.db", "backup-cluster": "monday", "move": "0 n2:1", "restore": "folder file"}
 	refused := []string{"entity", "retry", "discard", "drop-projection", "profile", "move", "restore", "verify-backup", "migrate", "relocate", "adopt", "copy-to-postgres", "topics", "tables", "recover", "yield"} // in this cluster
 	refused = append(refused, "cancel", "state", "replace-state", "delete", "delete-item", "clear-map", "resume-projection", "skip-event", "rebuild-projection")
 	run(t, func(c *terminal) {

@@ -31,7 +31,8 @@ import (
 // durable in that store, and so takes the place of durable.Host.
 //
 // The node closes cfg.Store when it stops. If clusterd.Start fails, the caller must close it.
-// Without a store, the node keeps its replicas in memory only.
+// Without a store, the node keeps its replicas in memory only, logs a warning, and reports the problem
+// store_in_memory. In tests, pass a [store.Memory].
 func New(cfg durable.Config, kinds ...durable.AnyKind) entity.Backend {
 	return durable.Host(cfg, kinds...).(entity.Backend)
 }
@@ -39,8 +40,8 @@ func New(cfg durable.Config, kinds ...durable.AnyKind) entity.Backend {
 // Directory is a backend that manages its own store.
 type Directory interface {
 	entity.Backend
-	// Snapshot starts a backup, and fails unless the node is running. The method can be used as
-	// admin.Config.Backup.
+	// Snapshot starts a backup, and fails unless the node is running. The admin service needs it only
+	// in admin.Config.Stores, if the node has further stores.
 	Snapshot() (store.Snapshot, error)
 }
 

@@ -71,6 +71,7 @@ var (
 	StoreReplicasFailed    = define("store_replicas_failed", Critical, 0, "A node cannot read some of its replicas.")
 	StoreDamaged           = define("store_damaged", Critical, 0, "A node has found damaged or missing files in its directory.")
 	StoreUnused            = define("store_unused", Critical, time.Minute, "The directory of a node belongs to another node or cluster.")
+	StoreInMemory          = define("store_in_memory", Warning, 10*time.Minute, "A node has no store, so it keeps typed entities in memory only.")
 	StoreFailing           = define("store_failing", Critical, time.Minute, "Reads or writes of the store of durable entities fail.")
 	StoreFull              = define("store_full", Critical, time.Minute, "The disk of durable entities is full.")
 	StoreNearlyFull        = define("store_free_bytes", Warning, 5*time.Minute, "The disk of durable entities is nearly full.")

@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -41,7 +42,23 @@ func (in *installer) InstallTyped(n *clusterd.Node, app *typed.Application) erro
 	if err := in.install(n, app); err != nil {
 		return fmt.Errorf("durable: %w", storeformat.NodeError(err))
 	}
+	if app != nil && in.host && in.cfg.Store == nil {
+		reportMissingStore(n)
+	}
 	return nil
+}
+
+// reportMissingStore warns that typed entities reach no disk. Programs that have only durable behaviors
+// get no warning, because replication in memory is one of their intended uses.
+func reportMissingStore(n *clusterd.Node) {
+	n.System().Log().Warn("embedded backend has no store; entities are kept in memory only")
+	health.Register(n.System(), func() []health.Finding {
+		return []health.Finding{{
+			Condition: health.StoreInMemory,
+			Text:      "it has no store, so its replicas of the entities are lost when it stops",
+			Remedy:    "use embedded.Dir or set durable.Config.Store, and restart one node at a time once pandoctl safe-to-stop agrees",
+		}}
+	})
 }
 
 func (in *installer) install(n *clusterd.Node, app *typed.Application) error {

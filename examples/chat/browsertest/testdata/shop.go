@@ -24,6 +24,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/embedded"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // work is a message that takes this long to handle.
@@ -57,7 +58,7 @@ var (
 )
 
 func orderService() clusterd.Service {
-	return entity.Host(embedded.New(durable.Config{Shards: 8, Expect: 3}, wallets),
+	return entity.Host(embedded.New(durable.Config{Store: new(store.Memory), Shards: 8, Expect: 3}, wallets),
 		place.Handle(func(c *entity.Context[order], item string) error {
 			*c.State = order{Customer: 1<<53 + 1, Items: []string{item}}
 			placed.Emit(c, item)
