@@ -17,7 +17,8 @@ import (
 )
 
 const joinAbout = `join fills three nodes with durable entities, starts a fourth one, and prints how long
-automatic rebalancing takes, both when that node joins and when it leaves again.
+automatic rebalancing takes, both when that node joins and when it leaves again. The second time
+includes the 15 s for which the others wait for its return.
 
 Example:
   measure join -n 56000

@@ -112,8 +112,12 @@ func (dr *Driver) handedOver() bool {
 // replaceLeavers tells all planners not to wait for hosts that leave. Other nodes learn of it with this
 // node's rows. They do not pass it on, so it ends with the processes that needed it or heard of it.
 func (dr *Driver) replaceLeavers() {
+	if dr.replacesLeavers {
+		return
+	}
 	dr.replacesLeavers = true
 	dr.planner.ReplaceLeavers()
+	dr.nextRowBroadcast, dr.nextPeriodic = time.Time{}, time.Time{} // a write may already wait for a host that has left
 }
 
 func usesLevelAll(kinds map[string]*entities.Kind) bool {

@@ -50,8 +50,9 @@ func (dr *Driver) mergeRows(rows []multiraft.Row, own bool) {
 }
 
 func (dr *Driver) handleRows(now time.Time, from member.Node, in *durablepb.Rows) {
-	if in.GetReplaceLeavers() {
+	if in.GetReplaceLeavers() && !dr.planner.ReplacesLeavers() {
 		dr.planner.ReplaceLeavers()
+		dr.nextPeriodic = now
 	}
 	for _, r := range in.GetNewer() {
 		dr.input(now, multiraft.KnownTerm{Shard: r.GetShard(), Term: r.GetEpoch()})

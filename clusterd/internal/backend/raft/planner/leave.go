@@ -21,6 +21,9 @@ type leave struct {
 // their nodes, and for writes that need every replica.
 func (p *Planner) ReplaceLeavers() { p.replaceLeavers = true }
 
+// ReplacesLeavers reports whether [Planner.ReplaceLeavers] was called.
+func (p *Planner) ReplacesLeavers() bool { return p.replaceLeavers }
+
 // advance returns the state of the leave now. able has a key for each host that stays, and is true for
 // those that may be primaries.
 func (l leave) advance(now time.Time, s Situation, able map[slots.Node]bool, replace bool) leave {
