@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -367,9 +368,21 @@ func (r *replicated) wait(slot uint16, want int, limit time.Duration) int {
 		return sure
 	}
 	if waitLevel(want) == durable.All {
-		return row.Voters - 1
+		return r.runningReplicas(row)
 	}
 	return row.Voters / 2
+}
+
+// runningReplicas counts a shard's replicas on members, without the primary. A write at All may have
+// succeeded only because the shard has dropped the others.
+func (r *replicated) runningReplicas(row durable.Row) int {
+	holders := 0
+	for _, m := range r.node.View().Members {
+		if m.Address == row.Primary || slices.Contains(row.Replicas, m.Address) {
+			holders++
+		}
+	}
+	return max(min(holders, row.Voters)-1, 0)
 }
 
 // failover makes this node the primary of all that it keeps a replica of. The
