@@ -34,10 +34,13 @@ func TestRollMovesNothingTwice(t *testing.T) {
 			time.Sleep(20 * time.Second)
 		}
 		replace(1)
-		moves := watchPrimaries(k.T, k.Node(4))
+		before, moves := tableOf(k, 4), watchPrimaries(k.T, k.Node(4))
 		replace(2)
 		replace(3)
 		for shard, route := range moves() {
+			if route[0] == k.Address(2) && !holdsReplica(k, before[shard], 1) {
+				route = route[1:] // when node 2 left, only old nodes had this shard
+			}
 			toOld := slices.Contains(route[1:], k.Address(4)) || slices.Equal(route, []string{k.Address(2), k.Address(3)})
 			if len(route) > 2 || toOld {
 				k.T.Errorf("shard %d moved in vain while versions were mixed: %q", shard, route)
