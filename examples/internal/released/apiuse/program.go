@@ -2,220 +2,245 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"go/constant"
 	"go/format"
 	"go/types"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-// private matches the paths of packages that programs outside the module do not import.
-var private = regexp.MustCompile(`(^|/)(internal|examples|cmd|testdata|vendor)(/|$)`)
-
-// writer writes the functions of the program.
-type writer struct {
-	bytes.Buffer
-	commit  string            // makes type names unique among the programs of several releases
-	names   map[string]string // by import path
-	objects int
-	hidden  bool // the last type written cannot be named from outside
+// program is a set of checks. Each is a self-contained statement, so one that several releases share
+// appears once.
+type program struct {
+	checks map[check]bool
+	names  map[string]string // of the imports, by path
 }
 
-// program returns a program that uses all exported names of the packages.
-func program(list []*types.Package, commit string) ([]byte, error) {
-	w := &writer{commit: commit, names: map[string]string{}}
-	for _, p := range list {
-		name := w.qualify(p)
-		for _, n := range p.Scope().Names() {
-			if o := p.Scope().Lookup(n); o.Exported() {
-				w.object(o, name+"."+n)
+type check struct {
+	subject
+	statement string
+}
+
+// subject is an exported name of a package.
+type subject struct {
+	name       string // such as "lib.Box[T]"
+	typeParams string // such as "[T any]"
+}
+
+func newProgram() *program { return &program{checks: map[check]bool{}, names: map[string]string{}} }
+
+// add adds the checks for the public packages of one release.
+func (p *program) add(public ...*types.Package) {
+	for _, pkg := range public {
+		p.importName(pkg) // before a dependency can take the name
+	}
+	for _, pkg := range public {
+		for _, name := range pkg.Scope().Names() {
+			if o := pkg.Scope().Lookup(name); o.Exported() {
+				p.addObject(o)
 			}
 		}
 	}
-	var imports []string
-	for path, name := range w.names {
-		if bytes.Contains(w.Bytes(), []byte(name+".")) {
-			imports = append(imports, fmt.Sprintf("%s %q\n", name, path))
+}
+
+// source returns a file with one function for each list of type parameters. The functions never run.
+func (p *program) source(packageName string) ([]byte, error) {
+	functions := map[string][]string{}
+	for _, c := range slices.SortedFunc(maps.Keys(p.checks), func(a, b check) int {
+		return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.statement, b.statement))
+	}) {
+		functions[c.typeParams] = append(functions[c.typeParams], c.statement)
+	}
+	var imports, body bytes.Buffer
+	for _, typeParams := range slices.Sorted(maps.Keys(functions)) {
+		fmt.Fprintf(&body, "\nfunc _%s() {\n%s\n}\n", typeParams, strings.Join(functions[typeParams], "\n"))
+	}
+	for _, path := range slices.Sorted(maps.Keys(p.names)) {
+		if regexp.MustCompile(`\b` + p.names[path] + `\.`).Match(body.Bytes()) {
+			fmt.Fprintf(&imports, "%s %q\n", p.names[path], path)
 		}
 	}
-	slices.SortFunc(imports, func(a, b string) int { return strings.Compare(a[strings.Index(a, " "):], b[strings.Index(b, " "):]) })
-	return format.Source(fmt.Appendf(nil, `// Code generated from the exported names of release %s by apiuse. DO NOT EDIT.
+	return format.Source(fmt.Appendf(nil, `// Code generated from the exported names of all releases by examples/internal/released/record. DO NOT EDIT.
 
-//lint:file-ignore SA1019 programs of the release use what is deprecated since
+//lint:file-ignore SA1019 programs of a release use names that were deprecated later
 
-package released
+package %s
 
 import (
 %s)
-
-%s`, commit, strings.Join(imports, ""), w.Bytes()))
+%s`, packageName, &imports, &body))
 }
 
-func (w *writer) printf(text string, args ...any) { fmt.Fprintf(w, text, args...) }
-
-func (w *writer) qualify(p *types.Package) string {
-	if private.MatchString(p.Path()) {
-		w.hidden = true
-	}
-	if w.names[p.Path()] == "" {
-		w.names[p.Path()] = fmt.Sprintf("p%d", len(w.names))
-	}
-	return w.names[p.Path()]
-}
-
-var unexported = regexp.MustCompile(`\bp\d+\.[a-z_]`)
-
-// text returns how a type is written in another package, "" if it cannot be.
-func (w *writer) text(t types.Type) string {
-	w.hidden = false
-	if s := types.TypeString(t, w.qualify); !w.hidden && !unexported.MatchString(s) {
-		return s
-	}
-	return ""
-}
-
-// object writes a use of a package's name.
-func (w *writer) object(o types.Object, name string) {
-	w.objects++
+func (p *program) addObject(o types.Object) {
+	s := p.subjectOf(o)
 	switch o := o.(type) {
 	case *types.Const:
-		w.constant(o, name)
+		p.addConstant(s, o)
 	case *types.Var:
-		w.printf("func _() {\n")
-		w.assign(o.Type(), name)
-		w.printf("}\n")
+		p.addValue(s, o.Type(), s.name)
 	case *types.Func:
-		s := o.Signature()
-		declared, used := w.params(s.TypeParams())
-		w.printf("func _%s() {\n", declared)
-		w.assign(plain(s), name+used)
-		w.printf("}\n")
+		p.addValue(s, funcType(o), s.name)
 	case *types.TypeName:
-		w.typeName(o, name)
+		if i, ok := o.Type().Underlying().(*types.Interface); ok {
+			p.addInterface(s, i)
+		} else {
+			p.addType(s, o.Type())
+		}
 	}
 }
 
-func (w *writer) constant(o *types.Const, name string) {
-	w.printf("func _() {\n")
+func (p *program) subjectOf(o types.Object) subject {
+	name := p.importName(o.Pkg()) + "." + o.Name()
+	var params *types.TypeParamList
+	switch o.(type) {
+	case *types.Func, *types.TypeName:
+		params = o.Type().(interface{ TypeParams() *types.TypeParamList }).TypeParams()
+	}
+	if params.Len() == 0 {
+		return subject{name: name}
+	}
+	var used, declared []string
+	for param := range params.TypeParams() {
+		used = append(used, param.Obj().Name())
+		declared = append(declared, param.Obj().Name()+" "+p.text(param.Constraint()))
+	}
+	return subject{name + "[" + strings.Join(used, ", ") + "]", "[" + strings.Join(declared, ", ") + "]"}
+}
+
+func (p *program) addConstant(s subject, o *types.Const) {
 	if b, ok := o.Type().(*types.Basic); ok && b.Info()&types.IsUntyped != 0 {
-		w.printf("const _ = %s\n", name)
+		p.addf(s, "const _ = %s", s.name)
 	} else {
-		w.assign(o.Type(), name)
+		p.addValue(s, o.Type(), s.name)
 	}
 	if o.Val().Kind() == constant.String {
-		w.printf("_ = %s + \"\"\n", name)
+		p.addf(s, `_ = %s + ""`, s.name)
 	}
-	w.printf("}\n")
 }
 
-// assign writes that a value has a type.
-func (w *writer) assign(t types.Type, value string) {
-	if s := w.text(t); s != "" {
-		w.printf("{ var v %s = %s; _ = v }\n", s, value)
+// addInterface checks that an interface keeps its methods. If programs can implement it, it must not
+// gain any either.
+func (p *program) addInterface(s subject, i *types.Interface) {
+	if !i.IsMethodSet() {
+		p.addConstraint(s, i)
 		return
 	}
-	w.printf("_ = %s\n", value)
-}
-
-// params returns type parameters as they are declared and as they are used.
-func (w *writer) params(l *types.TypeParamList) (declared, used string) {
-	if l.Len() == 0 {
-		return "", ""
-	}
-	var d, u []string
-	for p := range l.TypeParams() {
-		d = append(d, p.Obj().Name()+" "+w.text(p.Constraint()))
-		u = append(u, p.Obj().Name())
-	}
-	return "[" + strings.Join(d, ", ") + "]", "[" + strings.Join(u, ", ") + "]"
-}
-
-// plain is the signature of a function or method as a value.
-func plain(s *types.Signature) *types.Signature {
-	return types.NewSignatureType(nil, nil, nil, s.Params(), unmarked(s.Results()), s.Variadic())
-}
-
-// unmarked takes the names away that the compiler gives to results without one.
-func unmarked(results *types.Tuple) *types.Tuple {
-	var list []*types.Var
-	for v := range results.Variables() {
-		if !strings.HasPrefix(v.Name(), "#") {
-			return results
+	p.addf(s, "var _ *%s", s.name)
+	var methods []string
+	for m := range i.Methods() {
+		if !m.Exported() {
+			continue
 		}
-		list = append(list, types.NewParam(v.Pos(), v.Pkg(), "", v.Type()))
+		p.addValue(s, funcType(m), fmt.Sprintf("(*new(%s)).%s", s.name, m.Name()))
+		if signature, ok := strings.CutPrefix(p.text(funcType(m)), "func"); ok {
+			methods = append(methods, m.Name()+signature)
+		}
 	}
-	return types.NewTuple(list...)
+	if len(methods) == i.NumMethods() {
+		p.addf(s, "var _ %s = *new(interface{ %s })", s.name, strings.Join(methods, "; "))
+	}
 }
 
-func (w *writer) typeName(o *types.TypeName, name string) {
-	t := types.Unalias(o.Type())
-	var list *types.TypeParamList
-	if n, ok := t.(*types.Named); ok && n.Obj() == o {
-		list = n.TypeParams()
+// addConstraint checks that a constraint still admits all its types.
+func (p *program) addConstraint(s subject, i *types.Interface) {
+	p.addf(s, "{ type generic[_ %s] struct{}; type _[Admitted %s] generic[Admitted] }", s.name, p.text(i))
+}
+
+// noLongerComparable are the types that only release 0c22e17 could compare. The next release gave them
+// fields that cannot be compared.
+var noLongerComparable = []string{"boltstore.Store", "discovery.Config", "engine.Standing", "seedjoin.Stand", "seedjoin.Standing"}
+
+func (p *program) addType(s subject, t types.Type) {
+	if fields, ok := t.Underlying().(*types.Struct); ok {
+		p.addFields(s, fields)
+	} else if underlying := p.text(t.Underlying()); underlying != "" {
+		p.addf(s, "_ = %s((%s)(*new(%[1]s)))", s.name, underlying)
+	} else {
+		p.addf(s, "var _ *%s", s.name)
 	}
-	declared, used := w.params(list)
-	if i, ok := t.Underlying().(*types.Interface); ok {
-		w.callee(i, name, declared, used)
-		return
-	}
-	w.printf("func _%s(x *%s%s) {\n_ = x\n", declared, name, used)
-	if s, ok := t.Underlying().(*types.Struct); ok {
-		w.fields(s, name+used)
-	} else if s := w.text(t.Underlying()); s != "" {
-		w.printf("{ var v %s = (%s)(*x); _ = %s%s(v) }\n", s, s, name, used)
-	}
-	if types.Comparable(t) {
-		w.printf("var _ map[%s%s]bool\n", name, used)
+	if types.Comparable(t) && !slices.Contains(noLongerComparable, s.name) {
+		p.addf(s, "var _ map[%s]bool", s.name)
 	}
 	for m := range types.NewMethodSet(t).Methods() { // these must keep their value receivers
 		if m.Obj().Exported() {
-			w.printf("_ = %s%s.%s\n", name, used, m.Obj().Name())
+			p.addf(s, "_ = %s.%s", s.name, m.Obj().Name())
 		}
 	}
 	for m := range types.NewMethodSet(types.NewPointer(t)).Methods() {
 		if f := m.Obj().(*types.Func); f.Exported() {
-			w.assign(plain(f.Signature()), "x."+f.Name())
+			p.addValue(s, funcType(f), fmt.Sprintf("new(%s).%s", s.name, f.Name()))
 		}
 	}
-	w.printf("}\n")
 }
 
-// fields writes that a struct can be read field by field and written as a literal.
-func (w *writer) fields(s *types.Struct, name string) {
-	var set []string
-	for f := range s.Fields() {
+// addFields checks that each field can be read, and set in a literal, which a promoted field cannot.
+func (p *program) addFields(s subject, fields *types.Struct) {
+	p.addf(s, "_ = %s{}", s.name)
+	for f := range fields.Fields() {
 		if f.Exported() {
-			w.assign(f.Type(), "x."+f.Name())
-			set = append(set, f.Name()+": x."+f.Name())
+			p.addValue(s, f.Type(), fmt.Sprintf("%s{%s: new(%[1]s).%[2]s}.%[2]s", s.name, f.Name()))
 		}
 	}
-	w.printf("_ = %s{%s}\n", name, strings.Join(set, ", "))
 }
 
-// callee writes that an interface has its methods, and that it has no others where a
-// program may implement it.
-func (w *writer) callee(i *types.Interface, name, declared, used string) {
-	w.printf("func _%s(x %s%s) {\n_ = x\n", declared, name, used)
-	open := i.IsMethodSet()
-	for m := range i.Methods() {
-		if m.Exported() {
-			w.assign(plain(m.Signature()), "x."+m.Name())
+// addValue checks that an expression has a type, or only that it compiles if programs cannot name the type.
+func (p *program) addValue(s subject, t types.Type, expression string) {
+	if text := p.text(t); text != "" {
+		p.addf(s, "var _ %s = %s", text, expression)
+	} else {
+		p.addf(s, "_ = %s", expression)
+	}
+}
+
+func (p *program) addf(s subject, statement string, args ...any) {
+	p.checks[check{s, fmt.Sprintf(statement, args...)}] = true
+}
+
+var unexported = regexp.MustCompile(`\w\.[a-z_]`)
+
+// text returns how a type is written in another module, or "" if it cannot be.
+func (p *program) text(t types.Type) string {
+	hidden := false
+	text := types.TypeString(t, func(pkg *types.Package) string {
+		if private.MatchString(pkg.Path()) {
+			hidden = true
+			return ""
 		}
-		open = open && m.Exported()
+		return p.importName(pkg)
+	})
+	if hidden || unexported.MatchString(text) {
+		return ""
 	}
-	w.printf("}\n")
-	if !open {
-		return
-	}
-	own, methods := fmt.Sprintf("impl%dOf%s", w.objects, w.commit), ""
-	for m := range i.Methods() {
-		s := w.text(plain(m.Signature()))
-		if s == "" {
-			return
+	return text
+}
+
+// importName returns the name of a package, with a number if an earlier package has the same name.
+func (p *program) importName(pkg *types.Package) string {
+	if p.names[pkg.Path()] == "" {
+		name, taken := pkg.Name(), slices.Collect(maps.Values(p.names))
+		for n := 2; slices.Contains(taken, name); n++ {
+			name = fmt.Sprint(pkg.Name(), n)
 		}
-		methods += fmt.Sprintf("func (%s%s) %s%s { panic(0) }\n", own, used, m.Name(), strings.TrimPrefix(s, "func"))
+		p.names[pkg.Path()] = name
 	}
-	w.printf("type %s%s struct{}\n%sfunc _%s() { var _ %s%s = %s%s{} }\n", own, declared, methods, declared, name, used, own, used)
+	return p.names[pkg.Path()]
+}
+
+// funcType returns the type of a function or method value, without the names of its parameters, which
+// may differ between releases.
+func funcType(f *types.Func) *types.Signature {
+	s := f.Signature()
+	return types.NewSignatureType(nil, nil, nil, unnamed(s.Params()), unnamed(s.Results()), s.Variadic())
+}
+
+func unnamed(params *types.Tuple) *types.Tuple {
+	var list []*types.Var
+	for v := range params.Variables() {
+		list = append(list, types.NewParam(v.Pos(), v.Pkg(), "", v.Type()))
+	}
+	return types.NewTuple(list...)
 }

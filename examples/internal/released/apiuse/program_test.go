@@ -22,6 +22,8 @@ type Store interface{ Put(key string) error }
 
 type Box[T any] struct{ Value T }
 
+type Key interface{ ~string | ~int64 }
+
 type Level uint8
 
 func (l Level) String() string { return "" }
@@ -40,14 +42,7 @@ func Map[T, U any](b Box[T], f func(T) U) Box[U] { return Box[U]{} }
 // TestProgram: the program compiles against the package that it was made from, also when
 // that has grown or a type stands behind an alias, and not when something is missing.
 func TestProgram(t *testing.T) {
-	lib, err := check("example.com/lib", library, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	src, err := program([]*types.Package{lib}, "abc123")
-	if err != nil {
-		t.Fatal(err)
-	}
+	src := generate(t, library)
 	for _, c := range []struct {
 		name, old, new string
 		compiles       bool
@@ -64,31 +59,57 @@ func TestProgram(t *testing.T) {
 		{"a stricter type parameter", "Box[T any] struct{ Value T }", "Box[T comparable] struct{ Value T }", false},
 		{"a struct that is no longer comparable", "deep bool", "deep []bool", false},
 		{"a pointer receiver", "(l Level)", "(l *Level)", false},
+		{"a wider constraint", "~string | ~int64", "~string | ~int64 | ~int", true},
+		{"a narrower constraint", "~string | ~int64", "string | ~int64", false},
+		{"a promoted field", "type Config struct {\n	Size int", "type inner struct{ Size int }\n\ntype Config struct {\n	inner", false},
+		{"a missing method of an interface", "Put(key string) error", "", false},
 		{"a missing error", "var ErrGone error", "", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			later, err := check("example.com/lib", strings.Replace(library, c.old, c.new, 1), nil)
+			later, err := typeCheck("example.com/lib", strings.Replace(library, c.old, c.new, 1), nil)
 			if err != nil && c.compiles {
 				t.Fatal(err)
 			}
-			if _, err := check("program", string(src), later); (err == nil) != c.compiles {
+			if _, err := typeCheck("program", src, later); (err == nil) != c.compiles {
 				t.Errorf("got %v, want it to compile: %t", err, c.compiles)
 			}
 		})
 	}
 }
 
-// check type-checks a package that may import one other.
-func check(path, src string, other *types.Package) (*types.Package, error) {
+func TestProgramHasEachCheckOfAllReleasesOnce(t *testing.T) {
+	const older, newer = "var Older int\n", "var Newer int\n"
+	got := generate(t, library+older, strings.Replace(library, "key string", "name string", 1)+newer)
+	if want := generate(t, library+older+newer); got != want || !strings.Contains(got, "lib.Older") {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+// generate returns the program for the releases of one package.
+func generate(t *testing.T, releases ...string) string {
+	t.Helper()
+	p := newProgram()
+	for _, release := range releases {
+		lib, err := typeCheck("example.com/lib", release, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.add(lib)
+	}
+	src, err := p.source("program")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(src)
+}
+
+// typeCheck type-checks a package that may import one other.
+func typeCheck(path, src string, other *types.Package) (*types.Package, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, path+".go", src, parser.SkipObjectResolution)
 	if err != nil {
 		return nil, err
 	}
-	cfg := types.Config{Importer: only{other}}
+	cfg := types.Config{Importer: importer(func(string) *types.Package { return other })}
 	return cfg.Check(path, fset, []*ast.File{file}, nil)
 }
-
-type only struct{ p *types.Package }
-
-func (o only) Import(string) (*types.Package, error) { return o.p, nil }
