@@ -1,6 +1,6 @@
-// Package released tests that this version keeps the promises of every release. For each released
-// commit, api_COMMIT_test.go uses all exported names, and testdata/COMMIT holds what the release
-// produced. Every release has:
+// Package released tests that this version keeps the promises of every release. api_test.go uses all
+// names that any release has exported, and clusterd/protocluster/released_test.go does the same for that
+// module. testdata/COMMIT holds what a release produced. Every release has:
 //
 //	flags.txt           the commands, flags and defaults of the programs
 //	frames.txt          every protobuf message, with all fields set
@@ -24,6 +24,15 @@
 //	cluster-backup.zip  a backup of that whole cluster
 //	postgres.sql        the same typed entities in PostgreSQL, with a projection into a table
 //
+// Releases since 92301c92 also have:
+//
+//	durablechat-routes.txt  the routes of that sample, in the formats of package entityhttp
+//	types.json              a file of entitytest.CheckTypes
+//
+// Their finalized stores are in rows, and their backup.zip has typed entities. All their typed data also
+// has maps, an index, held and awaited permits, the idempotency keys of users, a full history with its
+// cursors, and the fields of the types.
+//
 // The stored data of 0c22e17 is tested in examples/kv, and the routes of the chat in examples/chat.
 //
 // Except for the samples, data is written and read in virtual time, so the date has no effect on timers
@@ -32,14 +41,15 @@
 // # Adding a release
 //
 // Add the commit to protocolOf, its new programs to commands, and its new routes to adminRequests or
-// typedRequests. Then run the following, with PostgreSQL installed and pg_dump in PATH:
+// typedRequests. Make typedApp store each new kind of data, and check that only for the releases that have
+// it, as with hasShelves. Then run the following, with PostgreSQL installed and pg_dump in PATH:
 //
 //	examples/internal/released/record COMMIT
 //
-// The script copies this package into a temporary clone of the commit and runs it there, so the
-// release's own code writes the files. Further arguments go to go test, so -run selects files. The
-// tests must compile against that commit: to record an older release again, use the script in a
-// checkout of the release that followed it.
+// The script generates the API checks from the sources of all releases. It then copies this package into a
+// temporary clone of the commit and runs it there, so the release's own code writes the files. Further
+// arguments go to go test, so -run selects files. The tests must compile against that commit: to record an
+// older release again, use the script in a checkout of the release that followed it.
 //
 // Never edit a recorded file to make a test pass: the failure means that users of that release
 // would break.

@@ -17,7 +17,7 @@ const pandoctl = "clusterd/pandoctl"
 var commands = []string{
 	pandoctl, "clusterd/sim/cmd/pandosim",
 	"examples/chat", "examples/chat join", "examples/chat node",
-	"examples/cql", "examples/cql node",
+	"examples/cql", "examples/cql node", "examples/durablechat",
 	"examples/kv", "examples/kv backup", "examples/kv node", "examples/kv restore", "examples/kv/bench",
 	"examples/measure daemons", "examples/measure failover", "examples/measure gossiptable", "examples/measure handover",
 	"examples/measure heartbeats", "examples/measure join", "examples/measure shards", "examples/measure simday",

@@ -52,6 +52,9 @@ func forEachRelease(t *testing.T, name string, record func(*testing.T) []byte, c
 	}
 }
 
+// releaseOf returns the release that a subtest of forEachRelease checks.
+func releaseOf(t *testing.T) string { return filepath.Base(t.Name()) }
+
 // forEachArchive is forEachRelease for a directory that is kept as a zip file.
 func forEachArchive(t *testing.T, name string, record, check func(t *testing.T, dir string)) {
 	forEachRelease(t, name, func(t *testing.T) []byte {

@@ -29,7 +29,7 @@ var dumpNoise = regexp.MustCompile(`(?m)^(--.*|\\.*|)\n`)
 
 func recordPostgres(t *testing.T) (dump []byte) {
 	url := newDatabase(t, "CREATE TABLE label_log (position serial, id text, label text)")
-	runOnPostgres(t, url, newTypedApp(false), func(c *cluster, _ *pgxpool.Pool) {
+	runOnPostgres(t, url, recordingApp(), func(c *cluster, _ *pgxpool.Pool) {
 		c.startNodes()
 		c.writeProjected()
 		for _, group := range entityGroups {
@@ -41,7 +41,10 @@ func recordPostgres(t *testing.T) (dump []byte) {
 }
 
 func checkPostgres(t *testing.T, dump []byte) {
-	runOnPostgres(t, newDatabase(t, string(dump)), newTypedApp(true), func(c *cluster, pool *pgxpool.Pool) {
+	if app := upgradedApp(releaseOf(t)); app.hasShelves {
+		runOnPostgres(t, newDatabase(t, string(dump)), app, func(c *cluster, _ *pgxpool.Pool) { c.checkRenameIsRefused() })
+	}
+	runOnPostgres(t, newDatabase(t, string(dump)), upgradedApp(releaseOf(t)), func(c *cluster, pool *pgxpool.Pool) {
 		c.startNodes()
 		c.checkTyped(false)
 		time.Sleep(time.Until(dueTime.Add(5 * time.Second)))

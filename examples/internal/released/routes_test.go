@@ -1,6 +1,7 @@
 package released
 
 import (
+	"bufio"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -30,13 +31,20 @@ var adminRequests = []string{
 	"GET /safe-to-stop?member=n2:1&wait=1s", "POST /backup-cluster?dry-run=true", "GET /debug/pprof/goroutine",
 }
 
-// typedRequests are for a node with typed entities. PARKED stands for the ID of a parked send.
+// typedRequests are for a node with typed entities. PARKED stands for the ID of a parked send, REVISION
+// for the revision of a state, and FAILING for the record at which the projection has stopped.
 var typedRequests = []string{
 	"GET /metrics", "GET /node", "GET /entities?scope=node", "GET /stacks?scope=node", "GET /types?scope=node", "GET /history?scope=node",
 	"GET /entity?kind=page&id=timers&contents=true", "GET /entity?kind=page&id=task&contents=true",
 	"GET /entity?kind=label&id=label&contents=true", "GET /entity?kind=page&id=sends-pending&scope=node",
 	"GET /parked?kind=page&scope=node", "GET /parked?id=PARKED", "GET /projections",
 	"POST /retry?dry-run=true&id=PARKED", "POST /discard?dry-run=true&id=PARKED", "POST /drop-projection?dry-run=true&name=audit",
+	"GET /entity?kind=shelf&id=items&contents=true", "GET /entity?kind=shelf&id=loansa&contents=true", "GET /state?kind=page&id=city",
+	"POST /replace-state?dry-run=true&kind=page&id=city&version=2&revision=REVISION&state={}",
+	"POST /cancel?dry-run=true&kind=page&id=timers&name=a", "POST /delete?dry-run=true&kind=page&id=city",
+	"POST /delete-item?dry-run=true&kind=shelf&id=items&map=numbered&key=2", "POST /clear-map?dry-run=true&kind=shelf&id=items&map=named",
+	"POST /resume-projection?dry-run=true&name=audit", "POST /skip-event?dry-run=true&name=audit&kind=label&id=label&number=FAILING",
+	"POST /rebuild-projection?name=audit&accept-partial-history=true", "POST /start-rebuild?dry-run=true&name=audit",
 }
 
 // TestAdminRoutes checks that each response still has the properties that it had in a release. Each
@@ -48,7 +56,7 @@ func TestAdminRoutes(t *testing.T) { checkProperties(t, "routes.txt", describeRo
 // It has one node, so that the responses do not depend on where the entities run.
 func TestTypedAdminRoutes(t *testing.T) {
 	var lines []string
-	c := &cluster{dir: t.TempDir(), engine: datadir.Bolt, typed: newTypedApp(false)}
+	c := &cluster{dir: t.TempDir(), engine: datadir.Bolt, typed: recordingApp()}
 	c.run(t, func() {
 		send := c.startAdmin(c.Add())
 		c.finalize()
@@ -57,8 +65,17 @@ func TestTypedAdminRoutes(t *testing.T) {
 		time.Sleep(30 * time.Second) // until the blocked handler counts as stuck
 		var parked struct{ Sends [1]struct{ ID string } }
 		must(c.T, json.Unmarshal(send("GET /parked").Body.Bytes(), &parked))
+		var state struct{ Revision string }
+		must(c.T, json.Unmarshal(send("GET /state?kind=page&id=city").Body.Bytes(), &state))
+		var status struct {
+			Projections [1]struct {
+				Failing [1]struct{ Number json.Number }
+			}
+		}
+		must(c.T, json.Unmarshal(send("GET /projections").Body.Bytes(), &status))
+		values := strings.NewReplacer("PARKED", parked.Sends[0].ID, "REVISION", state.Revision, "FAILING", status.Projections[0].Failing[0].Number.String())
 		lines = describeRequests(c.T, typedRequests, func(request string) *httptest.ResponseRecorder {
-			return send(strings.ReplaceAll(request, "PARKED", parked.Sends[0].ID))
+			return send(values.Replace(request))
 		})
 	})
 	checkProperties(t, "typed-routes.txt", lines)
@@ -82,7 +99,6 @@ var (
 	metricType  = regexp.MustCompile(`(?m)^# TYPE pando_.*`)
 	metricLine  = regexp.MustCompile(`(?m)^(pando_\w+)\{(.*)\}`)
 	metricLabel = regexp.MustCompile(`(\w+)="`)
-	eventData   = regexp.MustCompile(`(?m)^data: (.*)`)
 )
 
 func describeRoutes(t *testing.T) (lines []string) {
@@ -123,17 +139,16 @@ func describeRequests(t *testing.T, requests []string, send func(string) *httpte
 
 // describeResponse lists the status, media type, JSON keys and metrics of a response.
 func describeResponse(t *testing.T, response *http.Response) []string {
+	mediaType, _, _ := strings.Cut(response.Header.Get("Content-Type"), ";")
+	properties := []string{fmt.Sprint(response.StatusCode, " ", mediaType)}
+	if mediaType == "text/event-stream" {
+		return append(properties, describeFirstEvent(t, response.Body)...)
+	}
 	content, err := io.ReadAll(response.Body)
 	must(t, err)
-	mediaType, _, _ := strings.Cut(response.Header.Get("Content-Type"), ";")
-	body, properties := string(content), []string{fmt.Sprint(response.StatusCode, " ", mediaType)}
-	switch mediaType {
-	case "application/json":
+	switch body := string(content); mediaType {
+	case "application/json", "application/problem+json":
 		properties = append(properties, describeJSON(t, "", content)...)
-	case "text/event-stream":
-		if first := eventData.FindStringSubmatch(body); first != nil {
-			properties = append(properties, describeJSON(t, "", []byte(first[1]))...)
-		}
 	case "text/plain":
 		properties = append(properties, metricType.FindAllString(body, -1)...)
 		for _, metric := range metricLine.FindAllStringSubmatch(body, -1) {
@@ -145,8 +160,21 @@ func describeResponse(t *testing.T, response *http.Response) []string {
 	return properties
 }
 
+// describeFirstEvent describes the data of a stream's first event, without waiting for the stream to end.
+func describeFirstEvent(t *testing.T, stream io.Reader) []string {
+	for lines := bufio.NewScanner(stream); lines.Scan(); {
+		if data, ok := strings.CutPrefix(lines.Text(), "data: "); ok {
+			return describeJSON(t, "", []byte(data))
+		}
+	}
+	return nil
+}
+
 // describeJSON lists the path and type of every scalar in a JSON value.
 func describeJSON(t *testing.T, path string, value json.RawMessage) (scalars []string) {
+	if len(value) == 0 { // the response to HEAD
+		return nil
+	}
 	switch value[0] {
 	case '{':
 		var object map[string]json.RawMessage

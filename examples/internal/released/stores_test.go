@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"path"
 	"path/filepath"
 	"testing"
 	"time"
@@ -42,7 +41,7 @@ func TestTypedStores(t *testing.T) {
 	for _, engine := range []datadir.Engine{datadir.Pebble, datadir.Bolt} {
 		t.Run(string(engine), func(t *testing.T) {
 			forEachArchive(t, "typed-"+string(engine)+".zip", func(t *testing.T, dir string) {
-				c := &cluster{dir: dir, engine: engine, typed: newTypedApp(false)}
+				c := &cluster{dir: dir, engine: engine, typed: recordingApp()}
 				c.run(t, func() { c.writeAll(true) })
 				// Reopening makes Pebble flush its log, so one node has its data in tables.
 				stores, err := datadir.OpenAll(filepath.Join(dir, "1"), storeNames...)
@@ -50,7 +49,7 @@ func TestTypedStores(t *testing.T) {
 				must(t, stores.Close())
 			}, func(t *testing.T, dir string) {
 				adoptStores(t, dir)
-				checkAll(t, &cluster{dir: dir, engine: engine, typed: newTypedApp(true)}, true)
+				checkAll(t, &cluster{dir: dir, engine: engine, typed: upgradedApp(releaseOf(t))}, true)
 			})
 		})
 	}
@@ -62,12 +61,12 @@ func TestClusterBackup(t *testing.T) {
 		saved, err := backup.OpenCluster(t.Context(), filepath.Join(dir, "backup"), nil)
 		must(t, err)
 		must(t, saved.Restore(t.Context(), []string{filepath.Join(dir, "1")}, backup.Options{}))
-		checkAll(t, &cluster{dir: dir, engine: datadir.Pebble, typed: newTypedApp(true)}, true)
+		checkAll(t, &cluster{dir: dir, engine: datadir.Pebble, typed: upgradedApp(releaseOf(t))}, true)
 	})
 }
 
 func recordClusterBackup(t *testing.T, dir string) {
-	c := &cluster{dir: t.TempDir(), engine: datadir.Pebble, typed: newTypedApp(false)}
+	c := &cluster{dir: t.TempDir(), engine: datadir.Pebble, typed: recordingApp()}
 	c.run(t, func() {
 		c.writeAll(true)
 		c.startAdmin(2)
@@ -91,12 +90,16 @@ func TestSystemBackup(t *testing.T) {
 			}
 			run(t, build(t, pandoctl), append([]string{"restore", filepath.Join(restored, "1", name)}, files...)...)
 		}
-		checkAll(t, &cluster{dir: restored, engine: datadir.Bolt}, true)
+		c := &cluster{dir: restored, engine: datadir.Bolt}
+		if release := releaseOf(t); protocolOf[release] >= 4 { // earlier backups have no typed entities
+			c.typed = upgradedApp(release)
+		}
+		checkAll(t, c, true)
 	})
 }
 
 func recordBackups(t *testing.T, dir string) {
-	c := &cluster{dir: t.TempDir(), engine: datadir.Bolt}
+	c := &cluster{dir: t.TempDir(), engine: datadir.Pebble, typed: recordingApp()}
 	c.run(t, func() {
 		c.writeAll(true)
 		for node := 1; node <= nodeCount; node++ {
@@ -139,23 +142,40 @@ func (c *cluster) writeAll(finalized bool) {
 }
 
 // protocolOf has the highest protocol version of each release with recorded stores.
-var protocolOf = map[string]int{"4e52676e": 2, "cdf0e026": 3}
+var protocolOf = map[string]int{"4e52676e": 2, "cdf0e026": 3, "92301c92": 4}
 
 // checkAll runs a cluster on the data of the release after which the test is named. Another cluster runs
-// on a copy, and finalizes the upgrade.
+// on a copy and finalizes the upgrade, and a third has a program with a renamed field.
 func checkAll(t *testing.T, c *cluster, finalized bool) {
-	converting := &cluster{dir: t.TempDir(), engine: c.engine, converts: true}
-	if c.typed != nil {
-		converting.typed = newTypedApp(true)
-	}
-	release := path.Base(t.Name())
+	release := releaseOf(t)
 	t.Run("converted", func(t *testing.T) {
 		proctest.LongOnly(t)
-		must(t, os.CopyFS(converting.dir, os.DirFS(c.dir)))
-		adoptStores(t, converting.dir)
+		converting := c.clone(t, release)
+		converting.converts = true
 		converting.check(t, release, finalized)
 	})
+	if c.typed != nil && c.typed.hasShelves {
+		t.Run("renamed", func(t *testing.T) {
+			proctest.LongOnly(t)
+			renaming := c.clone(t, release)
+			renaming.run(t, func() {
+				time.Sleep(time.Until(upgradeTime))
+				renaming.checkRenameIsRefused()
+			})
+		})
+	}
 	c.check(t, release, finalized)
+}
+
+// clone returns a cluster with a copy of the stores. Neither cluster has run yet.
+func (c *cluster) clone(t *testing.T, release string) *cluster {
+	clone := &cluster{dir: t.TempDir(), engine: c.engine}
+	if c.typed != nil {
+		clone.typed = upgradedApp(release)
+	}
+	must(t, os.CopyFS(clone.dir, os.DirFS(c.dir)))
+	adoptStores(t, clone.dir)
+	return clone
 }
 
 func (c *cluster) check(t *testing.T, release string, finalized bool) {

@@ -20,6 +20,7 @@ func (c *cluster) writeProjected() {
 }
 
 func (c *cluster) writeTyped(group string) {
+	c.writeShelves(group)
 	c.script(group+"city", "add zürich", `add "<&>"`)
 	c.script(group+"deleted", "add a", "at-downtime b")
 	c.script(group+"deleted", "delete")
@@ -80,6 +81,9 @@ func (c *cluster) checkTyped(due bool) {
 		c.wantPage(group+"task-attempts", "a")
 		c.wantLabel(group+"label", "b", "a")
 		c.callWithKeys(group)
+		if c.typed.hasShelves {
+			c.checkShelves(group, due)
+		}
 	}
 	c.wantPage("job", "12:30AM")
 	c.wantProjected("a", "b")
@@ -105,6 +109,9 @@ func (c *cluster) checkTypedAcceptsWrites() {
 		c.setLabel(group+"label", "c", "b")
 		c.wantLabel(group+"label", "c", "b")
 		c.saveDraft(group+"draft", "new")
+		if c.typed.hasShelves {
+			c.checkShelvesAcceptWrites(group)
+		}
 	}
 	c.wantProjected("a", "b", "c")
 }

@@ -1,6 +1,7 @@
 package released
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,14 +15,14 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// ordersRequest is a request to the sample orders.
-type ordersRequest struct {
+// sampleRequest is an HTTP request to a sample.
+type sampleRequest struct {
 	route, body string
 	status      int
 }
 
 // ordersRequests use every route of the sample. The card "offline" keeps an order open.
-var ordersRequests = []ordersRequest{
+var ordersRequests = []sampleRequest{
 	{"POST /wallets/ada/deposit", "500", http.StatusOK},
 	{"POST /wallets/ada/transfer", `{"To": "bob", "Cents": 200}`, http.StatusOK},
 	{"POST /wallets/ada/freeze", "true", http.StatusOK},
@@ -37,25 +38,48 @@ var ordersRequests = []ordersRequest{
 	{"GET /reports/no.date", "", http.StatusBadRequest}, // unlike a 404, this shows that the route exists
 }
 
-// TestSystemOrdersRoutes is like TestAdminRoutes for the sample orders. It uses PostgreSQL, with which
-// one node is enough.
+// listRooms reads an index, which lags behind the writes.
+const listRooms = "GET /api/rooms"
+
+// durableChatRequests use every route of the sample, and thereby the formats of package entityhttp.
+var durableChatRequests = []sampleRequest{
+	{"GET /", "", http.StatusOK},
+	{"POST /api/rooms/general/lines", `{"User": "ada", "Text": "Hello"}`, http.StatusCreated},
+	{"POST /api/rooms/rejected/lines", `{"User": "ada"}`, http.StatusConflict},
+	{"POST /api/rooms/malformed/lines", "{", http.StatusBadRequest},
+	{"GET /api/rooms/general/lines?after=2&limit=10&reverse=true", "", http.StatusOK},
+	{"GET /api/rooms/general/events", "", http.StatusOK},
+	{listRooms, "", http.StatusOK},
+	{"HEAD /api/openapi.json", "", http.StatusOK}, // package entityhttp tests the document
+}
+
 func TestSystemOrdersRoutes(t *testing.T) {
 	longOnly(t)
-	url, program, ports := postgrestest.Database(t), build(t, "examples/orders"), proctest.Ports(t, 3)
-	proctest.StartCommand(t, exec.Command(program, "-postgres", url, "-listen", ports[0], "-seeds", ports[0], "-http", ports[1], "-admin", ports[2])).
-		Says(time.Minute, "serving http://")
+	ports := proctest.Ports(t, 3)
+	checkSampleRoutes(t, "orders", ordersRequests, ports, "-admin", ports[2])
+}
+
+func TestSystemDurableChatRoutes(t *testing.T) {
+	longOnly(t)
+	checkSampleRoutes(t, "durablechat", durableChatRequests, proctest.Ports(t, 2))
+}
+
+// checkSampleRoutes is like TestAdminRoutes for a sample. It uses PostgreSQL, with which one node is enough.
+func checkSampleRoutes(t *testing.T, name string, requests []sampleRequest, ports []string, flags ...string) {
+	flags = append(flags, "-postgres", postgrestest.Database(t), "-listen", ports[0], "-seeds", ports[0], "-http", ports[1])
+	proctest.StartCommand(t, exec.Command(build(t, "examples/"+name), flags...)).Says(time.Minute, "serving http://")
 	var lines []string
-	for _, r := range ordersRequests {
+	for _, r := range requests {
 		for _, property := range r.describe(t, ports[1]) {
 			lines = append(lines, r.route+"|"+property+"\n")
 		}
 	}
 	slices.Sort(lines)
-	checkProperties(t, "orders-routes.txt", slices.Compact(lines))
+	checkProperties(t, name+"-routes.txt", slices.Compact(lines))
 }
 
 // describe retries until the response has the expected status, since the node may still be starting.
-func (r ordersRequest) describe(t *testing.T, address string) (properties []string) {
+func (r sampleRequest) describe(t *testing.T, address string) (properties []string) {
 	method, target, _ := strings.Cut(r.route, " ")
 	proctest.Eventually(t, time.Minute, func() error {
 		request, err := http.NewRequest(method, "http://"+address+target, strings.NewReader(r.body))
@@ -69,6 +93,9 @@ func (r ordersRequest) describe(t *testing.T, address string) (properties []stri
 			return fmt.Errorf("%s: got %s %q, want %d", r.route, response.Status, body, r.status)
 		}
 		properties = describeResponse(t, response)
+		if r.route == listRooms && len(properties) == 1 {
+			return errors.New("the index of rooms is still empty")
+		}
 		return nil
 	})
 	return properties

@@ -1,0 +1,46 @@
+package released
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/entity/entitytest"
+)
+
+// TestTypesFile checks that a release's file for entitytest.CheckTypes still accepts the same program, and
+// still reveals a renamed field.
+func TestTypesFile(t *testing.T) {
+	forEachRelease(t, "types.json", func(t *testing.T) []byte {
+		file := filepath.Join(t.TempDir(), "types.json")
+		checkTypes(t, recordingApp(), file) // reports that it has written the file
+		recorded, err := os.ReadFile(file)
+		must(t, err)
+		return recorded
+	}, func(t *testing.T, recorded []byte) {
+		for _, renamed := range []bool{false, true} {
+			app, file := upgradedApp(releaseOf(t)), filepath.Join(t.TempDir(), "types.json")
+			app.renamesField = renamed
+			must(t, os.WriteFile(file, recorded, 0o600))
+			if got := checkTypes(t, app, file); renamed && !strings.Contains(got, "Cents") || !renamed && got != "" {
+				t.Errorf("field renamed: %t; got the failure %q", renamed, got)
+			}
+		}
+	})
+}
+
+// checkTypes returns the failure that entitytest.CheckTypes reports, if any.
+func checkTypes(t *testing.T, app *typedApp, file string) string {
+	recorder := &failureRecorder{TB: t}
+	entitytest.CheckTypes(recorder, app.handlers(), file)
+	return recorder.text
+}
+
+type failureRecorder struct {
+	testing.TB
+	text string
+}
+
+func (r *failureRecorder) Errorf(format string, args ...any) { r.text += fmt.Sprintf(format, args...) }
