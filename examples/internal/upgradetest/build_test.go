@@ -35,25 +35,34 @@ var (
 	release1 = newRelease("0c22e1734d4bc2459763dc55d9edfb493e1432f0", 1, chatProgram, kvProgram)
 	release2 = newRelease("4e52676e4aecebaceccefdf75ad6bd50901c8885", 2, chatProgram, cqlProgram, kvProgram, timersProgram)
 	release3 = newRelease("cdf0e0267785a60fb7f39a001f602f7886b1c7eb", 3, chatProgram, cqlProgram, kvProgram, timersProgram, typedProgram)
+	release4 = newRelease("92301c92b2a5b0ea6ab204c76dfc9f54132c22d2", 4, chatProgram, cqlProgram, kvProgram, timersProgram, typedProgram)
 
 	// releases are all releases, oldest first.
-	releases = []release{release1, release2, release3}
+	releases = []release{release1, release2, release3, release4}
 )
 
 // release is a released commit.
 type release struct {
 	commit   string
+	protocol int // the highest protocol version that it supports
 	programs []string
 	build    func() (build, error)
 }
 
 func newRelease(commit string, protocol int, programs ...string) release {
-	return release{commit, programs, sync.OnceValues(func() (build, error) { return buildRelease(commit, protocol, programs) })}
+	return release{commit, protocol, programs, sync.OnceValues(func() (build, error) { return buildRelease(commit, protocol, programs) })}
 }
 
 // releasesWith returns the releases that have a program.
 func releasesWith(program string) []release {
 	return slices.DeleteFunc(slices.Clone(releases), func(r release) bool { return !slices.Contains(r.programs, program) })
+}
+
+// oldestAndNewest returns the first and the last release that have a program, so that its tests do not
+// take longer with each release.
+func oldestAndNewest(program string) []release {
+	all := releasesWith(program)
+	return slices.Delete(all, 1, max(1, len(all)-1))
 }
 
 // fromEach runs a test in parallel for each of some releases.
@@ -132,7 +141,7 @@ func buildRelease(commit string, protocol int, programs []string) (build, error)
 	if err != nil {
 		return build{}, fmt.Errorf("%w: run git fetch --unshallow, or git fetch origin %s: %w", errNoHistory, commit, err)
 	}
-	args, files := buildArgs(version, programs), testdataFiles(programs)
+	args, files := buildArgs(version, programs), testdataFiles(programs, protocol)
 	key, err := buildKey(args, files)
 	if err != nil {
 		return build{}, err
@@ -163,11 +172,14 @@ func buildArgs(version string, programs []string) []string {
 	return append([]string{"-buildvcs=false", "-ldflags=-s -X github.com/pando-go/pando/examples/internal/version.linked=" + version}, programs...)
 }
 
-// testdataFiles returns the sources of the programs in testdata, each of which is one file.
-func testdataFiles(programs []string) (files []string) {
+// testdataFiles returns the sources of the programs in testdata that compile against a release.
+func testdataFiles(programs []string, protocol int) (files []string) {
 	for _, program := range programs {
 		if strings.Contains(program, "/testdata/") {
 			files = append(files, filepath.Join(program, "main.go"))
+		}
+		if program == typedProgram && protocol >= 4 {
+			files = append(files, filepath.Join(program, "protocol4.go"))
 		}
 	}
 	return files

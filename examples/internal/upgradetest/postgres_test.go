@@ -26,8 +26,7 @@ import (
 // TestSystemUpgradePostgresSchema upgrades the sample orders, whose role may not change the schema. Its
 // nodes also switch from seeds to the database. TestSystemUpgradeTyped covers nodes that migrate themselves.
 func TestSystemUpgradePostgresSchema(t *testing.T) {
-	from, _ := builds(t, newRelease(release3.commit, 3, "./examples/orders"))
-	released, present := from.program("orders"), proctest.Build(t, "examples/orders")
+	released, present := buildOrders(t, release3)
 	t.Parallel()
 	s := newShop(t)
 	founder := s.start(released, "-seeds=SELF").ready()
@@ -58,6 +57,34 @@ func TestSystemUpgradePostgresSchema(t *testing.T) {
 	for range wallets {
 		s.check(last.deposit())
 	}
+}
+
+// TestSystemUpgradePostgresStart rolls the sample orders forward and back. Its nodes have only the URL of
+// the database, through which they find each other and share the secret of their certificates.
+func TestSystemUpgradePostgresStart(t *testing.T) {
+	released, present := buildOrders(t, release4)
+	t.Parallel()
+	s := newShop(t)
+	running := s.start(released, "-secrets=").ready()
+	for _, program := range []string{present, released} {
+		stopLoad := running.startLoad()
+		next := s.start(program, "-secrets=").ready()
+		next.await(next.admin+"/cluster", running.listen)
+		stopLoad()
+		stopLoad = next.startLoad()
+		running.stop()
+		stopLoad()
+		for range wallets {
+			s.check(next.deposit())
+		}
+		running = next
+	}
+}
+
+// buildOrders returns the executables of the sample orders.
+func buildOrders(t *testing.T, r release) (released, present string) {
+	from, _ := builds(t, newRelease(r.commit, r.protocol, "./examples/orders"))
+	return from.program("orders"), proctest.Build(t, "examples/orders")
 }
 
 const (

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,9 +20,9 @@ import (
 
 // TestSystemUpgradeTyped rolls typed entities forward and back on both backends, while a client of each
 // build calls them. No call may fail. After each step, the clients check that every call, timer, send,
-// task and event has taken effect exactly once: see testdata/typed. The embedded backend then rolls
-// forward again, finalizes and converts its store.
-func TestSystemUpgradeTyped(t *testing.T) { onEachBackend(t, rollTyped) }
+// task and event has taken effect exactly once: see testdata/typed. If the release has no rows, the
+// embedded backend then rolls forward again, finalizes and converts its store.
+func TestSystemUpgradeTyped(t *testing.T) { onEachBackend(t, releasesWith(typedProgram), rollTyped) }
 
 func rollTyped(c *typedCluster, from, to build) {
 	c.form(from)
@@ -47,7 +48,7 @@ func rollTyped(c *typedCluster, from, to build) {
 	}
 	roll(to)
 	roll(from)
-	if !c.embedded {
+	if !c.embedded || c.protocol4 {
 		return
 	}
 	roll(to)
@@ -66,7 +67,10 @@ func rollTyped(c *typedCluster, from, to build) {
 
 // TestSystemUpgradeTypedFinalize forms a cluster with one released node. It keeps that node's protocol version
 // until an operator finalizes, which refuses the release's nodes, but not its clients.
-func TestSystemUpgradeTypedFinalize(t *testing.T) { onEachBackend(t, finalizeTyped) }
+func TestSystemUpgradeTypedFinalize(t *testing.T) {
+	older := slices.DeleteFunc(releasesWith(typedProgram), func(r release) bool { return r.protocol == presentProtocol })
+	onEachBackend(t, older, finalizeTyped)
+}
 
 func finalizeTyped(c *typedCluster, from, to build) {
 	c.start(2, from)
@@ -96,16 +100,17 @@ const adminToken = "token-of-the-upgrade-test"
 type typedCluster struct {
 	*cluster
 	embedded  bool
+	protocol4 bool // the flag -protocol4 of all nodes and clients
 	finalized int  // the version with which the cluster counts as settled
 	lackTypes bool // the flag -lack-types of the node that starts next
 }
 
-func onEachBackend(t *testing.T, test func(c *typedCluster, from, to build)) {
-	fromEach(t, releasesWith(typedProgram), func(t *testing.T, from, to build) {
+func onEachBackend(t *testing.T, releases []release, test func(c *typedCluster, from, to build)) {
+	fromEach(t, releases, func(t *testing.T, from, to build) {
 		run := func(t *testing.T, embedded bool, backendFlag func(node int) string) {
-			c := &typedCluster{embedded: embedded, finalized: from.protocol}
+			c := &typedCluster{embedded: embedded, protocol4: from.protocol >= 4, finalized: from.protocol}
 			c.cluster = newCluster(t, "typed", func(_ *cluster, node int) []string {
-				return []string{"-admin", c.public[node], "-token", adminToken, fmt.Sprint("-lack-types=", c.lackTypes), backendFlag(node)}
+				return []string{"-admin", c.public[node], "-token", adminToken, fmt.Sprint("-lack-types=", c.lackTypes), fmt.Sprint("-protocol4=", c.protocol4), backendFlag(node)}
 			}, func(*cluster) error { return errors.Join(safeToStop(c.cluster), c.checkFinalized()) })
 			test(c, from, to)
 		}
@@ -143,8 +148,8 @@ func (c *typedCluster) checkFinalized() error {
 }
 
 // startTypedClient starts a load. The result makes the client check the effects of all its calls so far.
-func (c *cluster) startTypedClient(name string, b build) (check func()) {
-	cmd := exec.Command(b.program("typed"), append([]string{"client", name}, c.listen...)...)
+func (c *typedCluster) startTypedClient(name string, b build) (check func()) {
+	cmd := exec.Command(b.program("typed"), append([]string{"client", fmt.Sprint("-protocol4=", c.protocol4), name}, c.listen...)...)
 	requests, err := cmd.StdinPipe()
 	if err != nil {
 		c.t.Fatal(err)

@@ -1,7 +1,7 @@
 // Typed keeps typed entities busy. The tests build it against the releases and against the present version.
 //
-//	typed node FLAGS              runs a node
-//	typed client NAME ADDRESS...  calls entities until its input ends
+//	typed node FLAGS                    runs a node
+//	typed client FLAGS NAME ADDRESS...  calls entities until its input ends
 //
 // For each line of input, the client checks the effects of all its calls and prints their number. It
 // exits if a call or a check fails.
@@ -117,11 +117,20 @@ var handlers = []entity.Handler{
 	}),
 }
 
+// protocol4 is set by protocol4.go, which is omitted for releases that lack its API.
+var protocol4 struct {
+	handlers []entity.Handler
+	start    func(via entity.Caller, id string) (step func())
+}
+
+var useProtocol4 = flag.Bool("protocol4", false, "also use maps, indexes, task limits, identities and live reads")
+
 func main() {
 	if os.Args[1] == "node" {
 		runNode(os.Args[2:])
 	} else {
-		runClient(os.Args[2], os.Args[3:])
+		must(flag.CommandLine.Parse(os.Args[2:]))
+		runClient(flag.Arg(0), flag.Args()[1:])
 	}
 }
 
@@ -135,6 +144,9 @@ func runNode(args []string) {
 	token := flag.String("token", "", "token of the admin service")
 	lackTypes := flag.Bool("lack-types", false, "host none of the stored kinds")
 	must(flag.CommandLine.Parse(args))
+	if *useProtocol4 {
+		handlers = append(handlers, protocol4.handlers...)
+	}
 	if *lackTypes {
 		handlers = []entity.Handler{entity.NewCommand[int](entity.Define[follower]("other"), "ignore").Handle(func(*entity.Context[follower], int) error { return nil })}
 	}
@@ -176,6 +188,9 @@ func runClient(name string, addresses []string) {
 	for i := range workers {
 		all = append(all, &worker{via: c, id: fmt.Sprint(name, i)})
 	}
+	if *useProtocol4 {
+		all[0].afterCall = protocol4.start(c, name)
+	}
 	for input := bufio.NewScanner(os.Stdin); ; {
 		var running sync.WaitGroup
 		stop := make(chan struct{})
@@ -204,12 +219,17 @@ type worker struct {
 	id    string
 	calls int
 	keys  []int // a call with an idempotency key from before each check
+
+	afterCall func() // may be nil
 }
 
 func (w *worker) callUntil(stop <-chan struct{}) {
 	for {
 		w.calls++
 		w.call(w.calls)
+		if w.afterCall != nil {
+			w.afterCall()
+		}
 		if w.calls%maxBacklog == 0 {
 			must(projection.Wait(context.Background(), w.via, w.id))
 		}
