@@ -288,7 +288,7 @@ func (s *selection) startPosition(srv *server, r *request) (*cqlpb.Position, err
 	}
 	n, err := s.rowLimit(r)
 	at.Left = uint32(n)
-	at.Sorted = srv.finalized() // until then, a node of the previous release may serve the next page
+	at.Sorted = srv.finalized() // until then, a node of release 4e52676e may serve the next page
 	return at, err
 }
 

@@ -27,7 +27,7 @@ type storedRow struct {
 type mutation struct {
 	ring.Mutation
 	table  *table
-	legacy bool // it is written as the previous release does: see writeLegacy
+	legacy bool // it is written as release 4e52676e does: see writeLegacy
 }
 
 func rowMutation(t *table, at primaryKey, r *wide.Row, legacy bool) mutation {

@@ -16,7 +16,7 @@ import (
 	"github.com/pando-go/pando/examples/cql/internal/value"
 )
 
-// Until an upgrade is finalized, nodes write rows in the legacy way, which the previous release
+// Until an upgrade is finalized, nodes write rows in the legacy way, which release 4e52676e
 // understands: one row at a time, with the ring's Put and Delete. Reads understand both ways.
 
 // wideProtocol is the version of the cluster's protocol that ring.Apply needs.
@@ -39,8 +39,8 @@ func (s *server) finalize(ctx context.Context) error {
 	return nil
 }
 
-// finalizeIfNew finalizes a cluster that has never had a keyspace and has no member of the previous
-// release. Such a cluster has no data to roll back with.
+// finalizeIfNew finalizes a cluster that has never had a keyspace and has no member of release
+// 4e52676e. Such a cluster has no data to roll back with.
 func (s *server) finalizeIfNew(ctx context.Context) error {
 	for range keyspaces.At(s.node).All() {
 		return nil
@@ -92,7 +92,7 @@ func writeLegacy(ctx context.Context, to ring.TableAt[*wide.Row], m mutation, le
 	return to.Put(ctx, key, &wide.Row{Cells: r.Cells, Deleted: r.Deleted}, options...)
 }
 
-// keyLiteral returns the encoding of a literal in a table's primary key. The previous release encoded
+// keyLiteral returns the encoding of a literal in a table's primary key. Release 4e52676e encoded
 // the double NaN differently from drivers, and its tables may have rows under that key.
 func (t *table) keyLiteral(typ value.Type, b []byte) []byte {
 	if typ.Kind == value.Double.Kind && !t.stored.GetFinalized() && math.IsNaN(math.Float64frombits(binary.BigEndian.Uint64(b))) {
