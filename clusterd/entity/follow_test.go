@@ -113,6 +113,21 @@ func TestBurstThatOverflowsANewHistoryEndsFollow(t *testing.T) {
 	}
 }
 
+func TestOverflowDuringTheFirstReadEndsFollow(t *testing.T) {
+	c := newClub(entity.KeepHistory(3))
+	slow := func(*entity.View[account]) error { time.Sleep(time.Second / 2); return nil }
+	onJournal(t, append(c.unguarded(), c.kind.Allow(admitAll, c.run), c.kind.Allow(slow, c.wrote)), func(_ *shard, u *user) {
+		f := c.follow(u, "ada", "")
+		advance(2 * time.Second)
+		c.write(u, clubID, "a", "b")
+		advance(time.Second / 4)
+		c.write(u, clubID, "c", "d") // the read that has begun gets only b
+		advance(3 * time.Second)
+		f.want(u, "b c d")
+		f.wantEnd(u, entity.ErrGap)
+	})
+}
+
 func TestMalformedCursorIsBadCall(t *testing.T) {
 	onClub(t, func(_ *shard, u *user, c *club) {
 		for _, text := range []string{"1", strings.Repeat("A", 22), strings.Repeat("\n", 22), strings.Repeat("é", 11), strings.Repeat("B", 1<<20)} {

@@ -1,7 +1,10 @@
 package entityhttp_test
 
 import (
+	"context"
+	"net/http/httptest"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -19,6 +22,35 @@ func TestEveryMessageHasDataBeforeItsID(t *testing.T) {
 			s.Errorf("got %q, want it to match %s", got, framing)
 		}
 	})
+}
+
+// endingWriter ends its request at the first write.
+type endingWriter struct {
+	*httptest.ResponseRecorder
+	end context.CancelFunc
+}
+
+func (w endingWriter) Write(text []byte) (int, error) {
+	w.end()
+	return w.ResponseRecorder.Write(text)
+}
+
+func TestStreamDoesNotEndBetweenAnIDAndItsBlankLine(t *testing.T) {
+	streamOf := func(textBytes int) (body string) {
+		runOn(t, inTestKit, entityhttp.Config{}, func(s site) {
+			s.post(strings.Repeat("x", textBytes))
+			ctx, cancel := context.WithCancel(s.Context())
+			defer cancel()
+			w := endingWriter{httptest.NewRecorder(), cancel}
+			s.ServeHTTP(w, httptest.NewRequestWithContext(ctx, "GET", "/boards/b/events", nil))
+			body = w.Body.String()
+		})
+		return body
+	}
+	const size = 16<<10 + 1 // one byte more than a write
+	if got := len(streamOf(1 + size - len(streamOf(1)))); got != size {
+		t.Errorf("got %d bytes, want all %d", got, size)
+	}
 }
 
 func TestParametersOfStreamLibraries(t *testing.T) {

@@ -45,7 +45,7 @@ func ExampleConfig_Handler() {
 	anyone := func(r *http.Request) (entity.Identity, string, error) {
 		return entity.Identity{}, r.PathValue("id"), nil
 	}
-	api, err := entityhttp.Config{Identify: anyone}.Handler(node,
+	api, err := entityhttp.Config{Identify: anyone, PathFields: true}.Handler(node,
 		entityhttp.Call("POST /accounts/{id}/deposits", http.StatusCreated, deposit.Call))
 	if err != nil {
 		log.Fatal(err)
