@@ -31,7 +31,7 @@ type Config struct {
 	// MaxStreamsPerSubject limits the open streams of one user who is not anonymous. The default is 100.
 	MaxStreamsPerSubject int
 	// MaxStreamTime is the longest life of a stream, and so bounds how long a user keeps reading once
-	// Identify would refuse them. Each stream closes up to a tenth earlier. The default is five minutes.
+	// Identify would refuse them. Each stream closes up to a tenth earlier. The default is 5 min.
 	MaxStreamTime time.Duration
 	// PathFields makes each wildcard other than {id} fill the request's field with that JSON name, ignoring
 	// case, '_' and '-'. {value} fills a request that is not a struct. The field must not be an array or an
