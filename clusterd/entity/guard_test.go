@@ -437,3 +437,13 @@ func (c *club) wantNewFeaturesRefused(u *user) {
 	equal(u, "Follow", summarize(c.kind.Follow(u.soon(), u, clubID, "")), retryable)
 	c.wantHistory(u, clubID, "hi")
 }
+
+func TestNodeWithoutTheKindWithholdsItsHistory(t *testing.T) {
+	onClub(t, func(s *shard, u *user, c *club) {
+		c.write(u, clubID, "secret")
+		s.restart(0, program()...)
+		history := consume(c.kind.History(u.Context(), u, clubID))
+		history.want(u, "")
+		history.wantEnd(u, entity.ErrPermanent)
+	})
+}

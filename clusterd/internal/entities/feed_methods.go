@@ -66,7 +66,11 @@ func (f *feedRun) history(t *typed.Turn, r *durablepb.HistoryRequest) *durablepb
 	if err := cmp.Or(typed.CheckText("kind", r.Kind), typed.CheckText("entity id", t.ID)); err != nil {
 		return typed.BadCall(err)
 	}
-	if failure := f.rt.host.kind(r.Kind).CheckUnguardedHistory(r); failure != nil {
+	kind := f.rt.host.kind(r.Kind)
+	if kind.Unhosted && !r.NewestFirst { // its guards are unknown; only operators read the newest first
+		return unsupported(f.rt.backend, errNoMethod(kind, typed.HistoryQuery))
+	}
+	if failure := kind.CheckUnguardedHistory(r); failure != nil {
 		return failure
 	}
 	page, err := f.state.FeedReader().History(t.Context, t.ID, r)
