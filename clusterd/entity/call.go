@@ -87,11 +87,11 @@ func (s signature[Req, Res, S]) encodeCall(r *typed.Request, req Req, opts []Cal
 	for _, opt := range opts {
 		opt(&o)
 	}
-	if !o.hasKey {
+	if !o.hasKey || len(r.Data) > typed.MaxBytes { // the caller refuses such a request
 		return nil
 	}
 	r.Key = o.key
-	r.Fingerprint, err = s.request.Fingerprint(&req)
+	r.Fingerprint, err = s.request.Fingerprint(&req, r.Data)
 	return cmp.Or(err, typed.CheckText("idempotency key", o.key))
 }
 

@@ -43,7 +43,7 @@ type format interface {
 	decodeEdited(text []byte, v any) error
 	// canonical returns the bytes that a fingerprint hashes. Fingerprints are
 	// stored, so these bytes must never change.
-	canonical(v any) ([]byte, error)
+	canonical(v any, encoded []byte) ([]byte, error)
 }
 
 func newFormat(t reflect.Type) (format, error) {
@@ -129,11 +129,12 @@ func (c *Codec[T]) decode(data []byte, v *T, keep bool) (*Unknown, error) {
 // fields are reordered or fields with zero values are added, at any depth.
 // Empty slices and maps count as zero. Slice elements, map entries, non-nil
 // pointers and explicitly present protobuf fields always affect the hash.
-func (c *Codec[T]) Fingerprint(v *T) ([]byte, error) {
+// encoded is what Encode has returned for v.
+func (c *Codec[T]) Fingerprint(v *T, encoded []byte) ([]byte, error) {
 	if err := c.Check(); err != nil {
 		return nil, err
 	}
-	data, err := c.format.canonical(v)
+	data, err := c.format.canonical(v, encoded)
 	if err != nil {
 		return nil, c.wrap("fingerprint", err)
 	}

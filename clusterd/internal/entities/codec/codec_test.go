@@ -188,7 +188,10 @@ func TestUnknownProtobufFields(t *testing.T) {
 	}
 }
 
-func fingerprint[T any](v T) []byte { return must(For[T]().Fingerprint(&v)) }
+func fingerprint[T any](v T) []byte {
+	c := For[T]()
+	return must(c.Fingerprint(&v, must(c.Encode(&v))))
+}
 
 // Fingerprints are stored, so this test fixes the exact bytes that are hashed.
 func TestFingerprint(t *testing.T) {
@@ -256,7 +259,7 @@ func checkRewrite[T any](t *testing.T, c *Codec[T], data []byte) {
 	if got := must(c.EncodeState(&second, must(c.DecodeState(want, &second)))); !bytes.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if !bytes.Equal(must(c.Fingerprint(&first)), must(c.Fingerprint(&second))) {
+	if !bytes.Equal(fingerprint(first), fingerprint(second)) {
 		t.Errorf("rewriting %q changed its fingerprint", data)
 	}
 }

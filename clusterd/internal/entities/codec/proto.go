@@ -143,10 +143,7 @@ func (protoFormat) restore(data []byte, v any, u *Unknown) ([]byte, error) {
 
 // canonical does not use the wire format, whose field order may differ between
 // versions of the protobuf module.
-func (f protoFormat) canonical(v any) ([]byte, error) {
-	if _, err := f.encode(v); err != nil {
-		return nil, err
-	}
+func (protoFormat) canonical(v any, _ []byte) ([]byte, error) {
 	return appendCanonical(nil, protoreflect.ValueOfMessage(message(v).ProtoReflect())), nil
 }
 
