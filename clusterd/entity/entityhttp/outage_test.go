@@ -1,11 +1,13 @@
 package entityhttp_test
 
 import (
+	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -97,6 +99,36 @@ func TestSlowQueryIsNoOutage(t *testing.T) {
 	})}, func(k *entitytest.Kit) {
 		if got := wholeStream(k, k, entityhttp.Query("GET /{id}", slow)); !strings.Contains(got, "data: 7") || strings.Contains(got, "problem") {
 			k.Errorf("got %q, want the result and no problem", got)
+		}
+	})
+}
+
+func TestCrowdOfStreamsGetsResultsOrProblems(t *testing.T) {
+	page := entity.NewQuery[int, string](entity.Define[int]("report"), "page")
+	entitytest.Run(t, []entity.Handler{page.Handle(func(*int, int) (string, error) {
+		time.Sleep(1900 * time.Millisecond) // 64 run at a time, so the whole crowd needs 20 s
+		return strings.Repeat("x", 8<<10), nil
+	})}, func(k *entitytest.Kit) {
+		h, err := entityhttp.Config{Identify: identify, MaxStreamsPerSubject: 1000, MaxStreamTime: 30 * time.Second}.Handler(k, entityhttp.Query("GET /{id}", page))
+		check(k, err)
+		var streams sync.WaitGroup
+		var served, refused atomic.Int64
+		for i := range 700 {
+			streams.Go(func() {
+				w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, fmt.Sprint("/b?value=", i), nil)
+				r.Header.Set("Accept", "text/event-stream")
+				h.ServeHTTP(w, r)
+				if strings.Contains(w.Body.String(), "xxx") {
+					served.Add(1)
+				} else if strings.Contains(w.Body.String(), `"status":503`) {
+					refused.Add(1)
+				}
+			})
+		}
+		streams.Wait()
+		time.Sleep(10 * time.Second) // for the last evaluations
+		if served.Load() < 200 || refused.Load() == 0 || served.Load()+refused.Load() != 700 {
+			k.Errorf("%d of 700 streams got a result and %d a problem, want one or the other, and many results", served.Load(), refused.Load())
 		}
 	})
 }

@@ -50,7 +50,7 @@ func (h *heldReads) take(m *call) bool {
 		rt.answer(from, &durablepb.Reply{Outcome: heldReadsFull})
 		return true
 	}
-	h.Hold(h.queryOf(m, attempt), heldread.Read{Version: hold.Version, Digest: hold.Digest, Reply: func(reply *durablepb.Reply) {
+	h.Hold(h.queryOf(m, attempt), heldread.Read{Version: hold.Version, Digest: hold.Digest, Reserved: hold.Reserved, Reply: func(reply *durablepb.Reply) {
 		rt.host.heldReads.Add(-cost)
 		h.reply(from, limitResult(reply, hold.MaxBytes))
 	}})

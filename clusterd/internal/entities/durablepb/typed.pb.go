@@ -381,6 +381,7 @@ type Hold struct {
 	Digest        []byte                 `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`                      // of the result that the caller has, if any
 	Version       uint64                 `protobuf:"fixed64,2,opt,name=version,proto3" json:"version,omitempty"`                  // of the entity, at which the query is known to have that result; 0 if unknown
 	MaxBytes      uint32                 `protobuf:"varint,3,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"` // unless 0, a larger result is refused with its size; older nodes ignore this
+	Reserved      bool                   `protobuf:"varint,4,opt,name=reserved,proto3" json:"reserved,omitempty"`                 // the caller holds memory for the result, so its evaluation goes first
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -434,6 +435,13 @@ func (x *Hold) GetMaxBytes() uint32 {
 		return x.MaxBytes
 	}
 	return 0
+}
+
+func (x *Hold) GetReserved() bool {
+	if x != nil {
+		return x.Reserved
+	}
+	return false
 }
 
 // EventPosition identifies an event in the history of an entity.
@@ -1405,11 +1413,12 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\x06claims\x18\x02 \x03(\v2&.pando.durable.v1.Identity.ClaimsEntryR\x06claims\x1a9\n" +
 	"\vClaimsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"U\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"q\n" +
 	"\x04Hold\x12\x16\n" +
 	"\x06digest\x18\x01 \x01(\fR\x06digest\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x06R\aversion\x12\x1b\n" +
-	"\tmax_bytes\x18\x03 \x01(\rR\bmaxBytes\"[\n" +
+	"\tmax_bytes\x18\x03 \x01(\rR\bmaxBytes\x12\x1a\n" +
+	"\breserved\x18\x04 \x01(\bR\breserved\"[\n" +
 	"\rEventPosition\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x1a\n" +
 	"\bchecksum\x18\x02 \x01(\x06R\bchecksum\x12\x16\n" +

@@ -2,6 +2,7 @@ package heldread
 
 import (
 	"crypto/sha256"
+	"slices"
 	"time"
 )
 
@@ -11,6 +12,7 @@ type entity struct {
 	groups  map[[sha256.Size]byte]*group
 	waiting []*group // that have current reads
 	due     []*group // that wait for a worker, oldest first
+	urgent  []*group // like due, with reserved reads, which have been through that queue once
 
 	workers int
 	timer   *time.Timer
@@ -59,6 +61,8 @@ func (e *entity) add(g *group, r Read) {
 func (e *entity) update(g *group) {
 	switch {
 	case g.busy:
+	case slices.ContainsFunc(g.stale, func(r Read) bool { return r.Reserved }):
+		g.busy, e.urgent = true, append(e.urgent, g)
 	case len(g.stale) > 0:
 		g.busy, e.due = true, append(e.due, g)
 	case len(g.current) == 0:
@@ -74,11 +78,17 @@ func (e *entity) changed() {
 	e.version, e.waiting = e.version+1, nil
 }
 
+func (e *entity) hasDue() bool { return len(e.urgent)+len(e.due) > 0 }
+
 // begin takes the stale reads of the next group that is due. It returns nil if there is none.
 func (e *entity) begin() *evaluation {
-	for len(e.due) > 0 {
-		g := e.due[0]
-		e.due[0], e.due = nil, e.due[1:]
+	for e.hasDue() {
+		queue := &e.due
+		if len(e.urgent) > 0 {
+			queue = &e.urgent
+		}
+		g := (*queue)[0]
+		(*queue)[0], *queue = nil, (*queue)[1:]
 		ev := &evaluation{g, g.stale, e.version, e.ticks}
 		if g.stale = nil; len(ev.reads) > 0 {
 			return ev

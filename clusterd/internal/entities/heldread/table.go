@@ -37,10 +37,11 @@ type Query struct {
 	Evaluate func() *durablepb.Outcome
 }
 
-// Read is one caller's request. durablepb.Hold describes Version and Digest.
+// Read is one caller's request. durablepb.Hold describes Version, Digest and Reserved.
 type Read struct {
-	Version uint64
-	Digest  []byte
+	Version  uint64
+	Digest   []byte
+	Reserved bool
 	// Reply must not block, or modify its argument.
 	Reply func(*durablepb.Reply)
 }
@@ -135,7 +136,7 @@ func release(reads []Read) {
 
 // startWorker starts at most one worker, which starts the next. The caller holds the lock.
 func (t *Table) startWorker(e *entity) {
-	if len(e.due) > 0 && e.workers < maxEvaluations {
+	if e.hasDue() && e.workers < maxEvaluations {
 		e.workers++
 		go t.work(e)
 	}

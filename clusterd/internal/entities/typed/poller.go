@@ -48,7 +48,7 @@ type poller struct {
 	// Each call of next resets the following fields.
 	epoch  int64
 	outage outage
-	polled time.Time // when the reader last asked for the current result
+	polled time.Time // when next was called, or last polled a full node
 }
 
 func (c *Caller) newPoller(r Request) *poller {
@@ -113,6 +113,11 @@ func (p *poller) read(ctx context.Context, refusal *durablepb.Outcome) (reply *d
 		reply.Outcome = Refused("%s", reply.Outcome.Text)
 	case reply.Outcome.Status == durablepb.Outcome_UNKNOWN:
 		reply = p.afterSilence(ctx)
+	case reply.Unchanged && hold.Digest == nil && !p.slow: // the reader still waits for its first evaluation
+		p.outage.begin(p.polled)
+		if p.outage.tooLong() {
+			return &durablepb.Reply{Outcome: Refused("too many live reads of the entity wait for their queries")}, true
+		}
 	}
 	return reply, final
 }
@@ -130,7 +135,7 @@ func (p *poller) fetch(ctx context.Context, size int) (reply *durablepb.Reply, f
 	}
 	defer p.caller.window.release(limit)
 	for {
-		reply, final = p.send(ctx, &durablepb.Hold{MaxBytes: uint32(limit)})
+		reply, final = p.send(ctx, &durablepb.Hold{MaxBytes: uint32(limit), Reserved: true})
 		if !reply.Unchanged { // otherwise its evaluation is still queued
 			return reply, final
 		}
