@@ -26,10 +26,13 @@ import (
 // A dropped field is removed from a state when a turn next changes that state, and is not taken for the
 // former name of a new field. Without the declaration, unknown fields of a state are kept, a change that
 // cannot keep them is refused, and so is a value whose type has both lost and gained a field.
+//
+// Package entityhttp ignores a dropped JSON name in every request with that struct.
 func DropFields[T any](fields ...string) KindOption {
 	return func(k *kindDecl) {
 		for _, field := range fields {
 			drop := codec.Drop{From: reflect.TypeFor[T](), Path: field}
+			codec.Declare(drop)
 			k.drops, k.checks = append(k.drops, drop), append(k.checks, func() error { return k.checkDrop(drop) })
 		}
 	}

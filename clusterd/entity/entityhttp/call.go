@@ -50,6 +50,7 @@ func (c callRoute[Req, Res]) bind(h *handler, p pattern) (endpoint, error) {
 		return nil, err
 	}
 	if c.direct {
+		s.body = s.body.Within(typed.MaxBytes) // another function may split its request
 		var probe typed.Probe
 		_, _ = c.f(context.Background(), &probe, "", *new(Req))
 		h.checkAllowed(p, probe)
@@ -74,7 +75,7 @@ func (c callRoute[Req, Res]) bind(h *handler, p pattern) (endpoint, error) {
 		if err != nil {
 			return err
 		}
-		return s.write(w, res)
+		return s.write(w, r, res)
 	}, nil
 }
 

@@ -56,6 +56,7 @@ func (c Config) Handler(via entity.Caller, routes ...Route) (http.Handler, error
 		maxStreamTime: cmp.Or(c.MaxStreamTime, 5*time.Minute),
 		pathFields:    c.PathFields,
 		errors:        newClassifier(c.Status, throttle.Logger(via.System().Log())),
+		memory:        newMemory(poolBytes()),
 		streams:       newStreamSet(cmp.Or(c.MaxStreams, 10_000), cmp.Or(c.MaxStreamsPerSubject, 100)),
 		document:      newDocument(via.System().Name(), c.Status),
 	}

@@ -25,6 +25,11 @@
 // [Config.MaxStreamTime], so that the client reconnects and is identified again. An error in an open
 // stream, or with status 429 or 5xx, is sent as an event named "problem".
 //
+// # Memory
+//
+// A handler limits the memory that its large requests and results hold together. The excess waits for a few
+// seconds and then gets status 503, and slow clients are disconnected while others wait for their memory.
+//
 // Authentication, CORS headers, rate limits and timeouts for slow uploads are left to the application
 // and its server. See docs/entities/http.md.
 package entityhttp

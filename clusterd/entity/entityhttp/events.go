@@ -106,6 +106,9 @@ func (e eventsRoute[S]) followUntilGap(ctx context.Context, via entity.Caller, i
 		if err != nil {
 			return err
 		}
+		if err := accountOf(ctx).reserveMessage(ctx, data); err != nil {
+			return err
+		}
 		out.sendEvent(data, record.Cursor())
 	}
 	return nil

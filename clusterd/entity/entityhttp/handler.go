@@ -21,6 +21,7 @@ type handler struct {
 	maxStreamTime time.Duration
 	pathFields    bool
 	errors        classifier
+	memory        memory
 	streams       *streamSet
 	document      *document
 	origins       http.CrossOriginProtection
@@ -39,6 +40,7 @@ func (h *handler) add(route Route) error {
 	if err != nil {
 		return err
 	}
+	serve = h.memory.limit(serve)
 	return register(&h.mux, route.pattern, func(w http.ResponseWriter, r *http.Request) {
 		if err := serve(w, r); err != nil {
 			h.errors.classify(r, err).write(w)
@@ -91,7 +93,7 @@ func (h *handler) accept(w http.ResponseWriter, r *http.Request, s signature, re
 	case typed.CheckText("id", id) != nil || strings.ContainsAny(id, "{}"):
 		return nil, "", newProblem(http.StatusBadRequest, "invalid_id", "the entity's ID must be 1 to 512 bytes of UTF-8, without braces or NUL")
 	}
-	return entity.WithIdentity(r.Context(), who), id, s.read(w, r, req)
+	return accountOf(ctx).withGate(entity.WithIdentity(r.Context(), who), s.result), id, s.read(w, r, req)
 }
 
 // serveStream lets produce send events until its context ends.
@@ -103,6 +105,7 @@ func (h *handler) serveStream(w http.ResponseWriter, r *http.Request, s signatur
 	defer cancel()
 	defer context.AfterFunc(h.streams.untilShutdown(r), cancel)()
 	r = r.WithContext(lifetime)
+	accountOf(lifetime).beginStream(cancel)
 	out := newStream(w, r, cancel)
 	defer out.close()
 	ctx, id, err := h.accept(w, r, s, req)

@@ -49,7 +49,7 @@ func (q queryRoute[Req, Res, S]) get(h *handler, s signature, w http.ResponseWri
 	if err != nil {
 		return err
 	}
-	return s.write(w, res)
+	return s.write(w, r, res)
 }
 
 func (q queryRoute[Req, Res, S]) watch(h *handler, s signature, w http.ResponseWriter, r *http.Request) error {
@@ -61,6 +61,9 @@ func (q queryRoute[Req, Res, S]) watch(h *handler, s signature, w http.ResponseW
 			}
 			data, err := s.result.Encode(res)
 			if err != nil {
+				return err
+			}
+			if err := accountOf(ctx).reserveMessage(ctx, data); err != nil {
 				return err
 			}
 			out.send("data: %s\n\n", data)

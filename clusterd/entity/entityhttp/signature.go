@@ -3,7 +3,6 @@ package entityhttp
 import (
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"reflect"
 	"slices"
@@ -63,16 +62,19 @@ func (s signature) read(w http.ResponseWriter, r *http.Request, req any) error {
 	if s.hasBody() {
 		fromURL, fromBody = fromBody, fromURL
 	}
+	body, err := readBody(w, r)
+	if err != nil {
+		return err
+	}
+	if err := accountOf(r.Context()).reserveRequest(r.Context(), s.parameters.Cost(r.URL.RawQuery)+s.body.Cost(body)); err != nil {
+		return err
+	}
 	query, invalid := s.query(r)
 	if invalid != nil {
 		return invalidRequest(invalid)
 	}
 	if err := s.parameters.Decode(query, fromURL); err != nil {
 		return invalidRequest(err)
-	}
-	body, err := readBody(w, r)
-	if err != nil {
-		return err
 	}
 	if s.hasBody() {
 		if body, invalid = s.path.FillBody(r.PathValue, body); invalid != nil {
@@ -104,21 +106,21 @@ func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	case encoding != "" && encoding != "identity":
 		return nil, newProblem(http.StatusBadRequest, "invalid_request", "the body must not have a Content-Encoding")
 	}
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBodyBytes))
+	body, err := accountOf(r.Context()).readBody(w, r, http.MaxBytesReader(w, r.Body, maxBodyBytes))
 	if tooLarge, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return nil, newProblem(http.StatusRequestEntityTooLarge, "too_large", fmt.Sprintf("the body has more than %d bytes", tooLarge.Limit))
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, errNoMemory) {
 		return nil, newProblem(http.StatusBadRequest, "invalid_request", "the body is incomplete")
 	}
-	return body, nil
+	return body, err
 }
 
 func (s signature) hasResult() bool {
 	return s.status != http.StatusNoContent && s.status != http.StatusResetContent
 }
 
-func (s signature) write(w http.ResponseWriter, result any) error {
+func (s signature) write(w http.ResponseWriter, r *http.Request, result any) error {
 	if !s.hasResult() {
 		w.WriteHeader(s.status)
 		return nil
@@ -126,6 +128,9 @@ func (s signature) write(w http.ResponseWriter, result any) error {
 	body, err := s.result.Encode(result)
 	if err != nil {
 		return fmt.Errorf("encode the result: %w", err)
+	}
+	if err := accountOf(r.Context()).reserveResponse(w, r, body); err != nil {
+		return err
 	}
 	respond(w, s.status, jsonType, body)
 	return nil

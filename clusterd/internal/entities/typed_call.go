@@ -188,6 +188,10 @@ func (x *turnExecutor) startQuery(a *activation, c *openCall) {
 		if c.method.Name == typed.EventsQuery {
 			run = x.history.handler(x.feed)
 		}
+		decodes := c.method.Name != typed.EventsQuery || a.typed.Guarded
+		if decodes && class == callWork && a.rec != nil && len(a.rec.State) >= largeStateBytes {
+			run = x.rt.host.largeQueries.limit(run)
+		}
 		x.runner.start(&runningTurn{a: a, class: class, source: turnSource{method: c.method}, run: run, finish: func(outcome *durablepb.Outcome) {
 			if len(outcome.Result) > typed.MaxBytes {
 				outcome = typed.Errorf(durablepb.Outcome_FAILED, "the reply has %d bytes; the limit is %d", len(outcome.Result), typed.MaxBytes)

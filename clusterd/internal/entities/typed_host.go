@@ -32,7 +32,8 @@ type typedHost struct {
 	turnTimeout, abandonAfter time.Duration
 	maxCrashes                int
 	// seats separates the suspects of all shards; see package suspects.
-	seats *semaphore.Weighted
+	seats        *semaphore.Weighted
+	largeQueries largeQueries
 
 	handlers    budget        // that are running
 	queuedBytes budget        // of the calls and sends that wait or run
@@ -68,6 +69,7 @@ func (h *typedHost) init(app *typed.Application, shardKind *typed.Kind) {
 	h.queuedBytes.limit = int64(cmp.Or(h.MaxQueueBytes, defaultMaxQueueBytes))
 	h.turnTimeout, h.abandonAfter = durationSetting(h.TurnTimeout, defaultTurnTimeout), durationSetting(h.AbandonAfter, defaultAbandonAfter)
 	h.maxCrashes, h.seats = cmp.Or(h.MaxCrashes, defaultMaxCrashes), semaphore.NewWeighted(suspects.Seats)
+	h.largeQueries = newLargeQueries()
 	h.stats, h.pools = map[*typed.Method]*methodCounters{}, map[*typed.Method]*taskPool{}
 	for _, k := range h.Kinds { // order: into maps
 		for _, m := range k.Methods {

@@ -4,6 +4,8 @@ import (
 	"reflect"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 )
 
 // Describe returns the descriptor of t if it is encoded as protobuf, and otherwise its structure in
@@ -39,7 +41,10 @@ type JSONField struct {
 // IsText reports whether a custom type is always a JSON string.
 func (t JSONType) IsText() bool { return t.Custom && !has(t.Go, jsonUnmarshaler) }
 
-// Elem returns the element of a pointer, slice, array or map that is not custom.
+// HasElem reports whether the type is a pointer, slice, array or map that does not encode itself.
+func (t JSONType) HasElem() bool { return t.schema.elem != nil }
+
+// Elem returns the element of a type that has one.
 func (t JSONType) Elem() JSONType { return t.schema.elem.describe() }
 
 // Fields returns the fields of a struct, including promoted ones.
@@ -56,6 +61,11 @@ func (t JSONType) Field(name string) (JSONField, bool) {
 		return f.describe(), true
 	}
 	return JSONField{}, false
+}
+
+// Dropped reports whether a drop that was passed to [Declare] removes this name from a struct.
+func (t JSONType) Dropped(name string) bool {
+	return declared.has(t.schema.id(), shape.Key{Name: name})
 }
 
 func (s *schema) describe() JSONType { return JSONType{s.typ, s.marshals || s.unmarshals, s} }

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"sync"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 )
@@ -90,3 +91,32 @@ func (l *layout) apply(drops []Drop) dropSet {
 }
 
 func (s dropSet) has(id structID, key shape.Key) bool { return slices.ContainsFunc(s[id], key.Is) }
+
+// declared holds the drops of all kinds, for code that knows a type but not its kind.
+var declared = dropRegistry{pending: map[Drop]bool{}, resolved: dropSet{}}
+
+// dropRegistry resolves drops on first use, when protobuf descriptors are initialized.
+type dropRegistry struct {
+	mu       sync.Mutex
+	pending  map[Drop]bool
+	resolved dropSet
+}
+
+// Declare records a drop for [JSONType.Dropped].
+func Declare(d Drop) {
+	declared.mu.Lock()
+	defer declared.mu.Unlock()
+	declared.pending[d] = true
+}
+
+func (r *dropRegistry) has(id structID, key shape.Key) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for d := range r.pending { // order: into a set
+		if from, field, err := d.resolve(); err == nil && !r.resolved.has(from, field) {
+			r.resolved[from] = append(r.resolved[from], field)
+		}
+	}
+	clear(r.pending)
+	return r.resolved.has(id, key)
+}

@@ -22,13 +22,15 @@ const maxDecodedBytes = 32 << 20
 // checker finds the first part of a document that does not fit a type. The syntax has been verified, so
 // reading cannot fail.
 type checker struct {
-	data    []byte
-	tokens  *json.Decoder
-	decoded uint64 // bytes that decoding will allocate for the values read so far
+	data     []byte
+	tokens   *json.Decoder
+	decoded  uint64 // bytes that decoding will allocate for the values read so far
+	encoded  int64  // a lower bound for their size in a call
+	minBytes map[reflect.Type]int64
 }
 
 func newChecker(data []byte) *checker {
-	c := &checker{data: data, tokens: json.NewDecoder(bytes.NewReader(data))}
+	c := &checker{data: data, tokens: json.NewDecoder(bytes.NewReader(data)), minBytes: map[reflect.Type]int64{}}
 	c.tokens.UseNumber()
 	return c
 }
@@ -39,14 +41,27 @@ func (c *checker) next() json.Token {
 }
 
 // document checks the whole document. Handlers never get a nil pointer, so null does not stand for one.
-func (c *checker) document(t codec.JSONType) *Error {
+// maxEncoded is 0 if there is no limit.
+func (c *checker) document(t codec.JSONType, maxEncoded int64) *Error {
 	if err := c.value(indirect(t), false); err != nil {
 		return err
 	}
 	if c.decoded > maxDecodedBytes {
 		return errorf("has too many elements: they need more than %d MiB of memory", maxDecodedBytes>>20)
 	}
+	if maxEncoded > 0 && c.encoded > maxEncoded {
+		return errorf("has too many elements: with the fields that it omits, it has more than %d bytes", maxEncoded)
+	}
 	return nil
+}
+
+// allocate counts n elements or pointer targets.
+func (c *checker) allocate(t codec.JSONType, n int) {
+	if _, ok := c.minBytes[t.Go]; !ok {
+		c.minBytes[t.Go] = minBytes(t)
+	}
+	c.decoded += uint64(n) * uint64(t.Go.Size())
+	c.encoded += int64(n) * c.minBytes[t.Go]
 }
 
 func (c *checker) value(t codec.JSONType, quoted bool) *Error {
@@ -56,7 +71,7 @@ func (c *checker) value(t codec.JSONType, quoted bool) *Error {
 	}
 	if t.Go.Kind() == reflect.Pointer {
 		t = t.Elem()
-		c.decoded += uint64(t.Go.Size())
+		c.allocate(t, 1)
 	}
 	if isLeaf(t) {
 		var raw json.RawMessage
@@ -86,7 +101,7 @@ func (c *checker) array(t codec.JSONType) *Error {
 		return errorf("must have %d elements", t.Go.Len())
 	}
 	if t.Go.Kind() == reflect.Slice {
-		c.decoded += uint64(n) * uint64(t.Go.Elem().Size())
+		c.allocate(t.Elem(), n)
 	}
 	c.next()
 	return nil
@@ -101,6 +116,10 @@ func (c *checker) object(t codec.JSONType) *Error {
 			return err.in(name)
 		}
 		f, err := member(t, name)
+		if err != nil && t.Dropped(name) {
+			_ = c.tokens.Decode(new(json.RawMessage))
+			continue
+		}
 		if err != nil {
 			return err
 		}
@@ -109,14 +128,26 @@ func (c *checker) object(t codec.JSONType) *Error {
 		}
 		seen[f.Name] = true
 		if t.Go.Kind() == reflect.Map {
-			c.decoded += uint64(t.Go.Key().Size() + t.Go.Elem().Size())
+			c.decoded += uint64(t.Go.Key().Size())
+			c.allocate(f.Type, 1)
 		}
-		if err := c.value(f.Type, isQuoted(f)); err != nil {
+		if err := c.field(f); err != nil {
 			return err.in(name)
 		}
 	}
 	c.next()
 	return nil
+}
+
+var zeroReporter = reflect.TypeFor[interface{ IsZero() bool }]()
+
+func (c *checker) field(f codec.JSONField) *Error {
+	before := c.encoded
+	err := c.value(f.Type, isQuoted(f))
+	if f.Optional && reflect.PointerTo(indirect(f.Type).Go).Implements(zeroReporter) {
+		c.encoded = before // the encoder may omit the field, whatever it holds
+	}
+	return err
 }
 
 // member returns the field of a struct, or the entry of a map, into which name is decoded. Its Name is

@@ -101,6 +101,8 @@ func (p Parameters) toJSON(query string) ([]byte, *Error) {
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		parameter, err := p.find(name)
 		switch {
+		case err != nil && !p.whole && p.request.message == nil && indirect(p.request.json).Dropped(name):
+			continue
 		case err != nil:
 			return nil, err
 		case seen[parameter.Name] || len(values[name]) > 1 && !parameter.repeats:

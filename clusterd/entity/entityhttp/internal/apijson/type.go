@@ -27,12 +27,25 @@ type Type struct {
 	goType  reflect.Type
 	json    codec.JSONType
 	message protoreflect.MessageDescriptor // nil unless the type is a protobuf message
+	weights weights
+	// maxEncoded is set by Within.
+	maxEncoded int64
 }
 
 // For returns an error unless entities support t.
 func For(t reflect.Type) (Type, error) {
 	structure, message, err := codec.Describe(t)
-	return Type{t, structure, message}, err
+	if err != nil {
+		return Type{}, err
+	}
+	return Type{goType: t, json: structure, message: message, weights: weigh(structure, message)}, nil
+}
+
+// Within returns a type that refuses a body without decoding it if its value is certain to be encoded in
+// more than limit bytes.
+func (t Type) Within(limit int64) Type {
+	t.maxEncoded = limit
+	return t
 }
 
 // IsEmpty reports whether the type is a struct or message without fields.
@@ -59,7 +72,7 @@ func (t Type) Decode(body []byte, v any) *Error {
 		}
 		return nil
 	}
-	if err := newChecker(body).document(t.json); err != nil {
+	if err := newChecker(body).document(t.json, t.maxEncoded); err != nil {
 		return err
 	}
 	if json.Unmarshal(body, v) != nil {
