@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/bank"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -68,7 +69,7 @@ func (s *scenario) program(node int) []entity.Handler {
 	if node == s.canary {
 		visitor = visitV2.Handle(func(c *entity.Context[profile[addressV2]], _ none) error { c.State.Address.Zip++; return nil })
 	}
-	return append(append(bankHandlers(s.delay), mapHandlers()...), visitor,
+	return append(shortKeyBank.Handlers(bank.Hooks{BeforeWork: s.delay, BeforeView: dawdle}), visitor,
 		startBeating.Handle(func(c *sideTurn, _ none) error { beat.Every(c, "beat", 3*time.Second, none{}); return nil }),
 		beat.Handle(func(*sideTurn, none) error { s.beats.Add(1); return nil }),
 		arm.Handle(func(c *sideTurn, i int) error { fatalWork[i](c); return nil }),
@@ -88,7 +89,7 @@ func (s *scenario) program(node int) []entity.Handler {
 	)
 }
 
-func (a *application) delay(ctx context.Context, t transfer) {
+func (a *application) delay(ctx context.Context, t bank.Transfer) {
 	switch {
 	case a.hanging.Load() && a.delays.Add(1)%3 == 0:
 		<-a.ended
@@ -96,6 +97,16 @@ func (a *application) delay(ctx context.Context, t transfer) {
 		time.Sleep(50 * time.Millisecond)
 	default:
 		dawdle(ctx, t)
+	}
+}
+
+// dawdle makes some handlers slow.
+func dawdle(ctx context.Context, t bank.Transfer) {
+	if t.Cents%16 == 0 {
+		select {
+		case <-ctx.Done():
+		case <-time.After(time.Duration(t.Cents) * 25 * time.Millisecond):
+		}
 	}
 }
 

@@ -1,8 +1,8 @@
 package banktest
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"log/slog"
@@ -22,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/bank"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -30,28 +31,40 @@ import (
 )
 
 var (
-	seeds = flag.Uint64("seeds", longtest.Pick[uint64](1, 24), "how many seeds TestRandomizedScenarios plays")
-	first = flag.Uint64("first", 1, "its first seed")
+	seeds = flag.Uint64("seeds", 0, "how many seeds each randomized test plays; 0 selects the test's default")
+	first = flag.Uint64("first", 1, "the first seed")
 )
 
-const nodes = 3
+// forSeeds runs a subtest for each seed.
+func forSeeds(t *testing.T, defaultCount uint64, test func(t *testing.T, seed uint64)) {
+	for i := range cmp.Or(*seeds, defaultCount) {
+		t.Run(fmt.Sprint("seed=", *first+i), func(t *testing.T) { test(t, *first+i) })
+	}
+}
+
+const (
+	nodes        = 3
+	accountCount = 6
+	year         = 365 * 24 * time.Hour
+)
+
+// shortKeyBank forgets idempotency keys soon, so that a test sees their memory being freed.
+var shortKeyBank = bank.NewProgram(entity.KeyTTL(5*time.Second), entity.KeepHistory(10_000))
 
 // TestRandomizedScenarios makes transfers from nodes and a client, through kills, pauses, partitions,
 // stalled client connections, wrong clocks, moves, and one fault of the application. Afterwards all work
 // must complete within a bound.
 func TestRandomizedScenarios(t *testing.T) {
-	classes := map[error]int{}
-	for seed := *first; seed < *first+*seeds; seed++ {
-		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
-			s := &scenario{applicationFault: applicationFaults[seed%uint64(len(applicationFaults))], rnd: rand.New(rand.NewPCG(seed, 0)), outcomes: map[string]error{}}
-			clustertest.Run(t, nodes, s.configure, s.play)
-			for _, class := range s.outcomes {
-				classes[class]++
-			}
-		})
-	}
-	t.Log("calls by outcome:", classes)
-	if classes[nil] == 0 {
+	outcomes := map[bank.Outcome]int{}
+	forSeeds(t, longtest.Pick[uint64](1, 24), func(t *testing.T, seed uint64) {
+		s := &scenario{applicationFault: applicationFaults[seed%uint64(len(applicationFaults))], rnd: rand.New(rand.NewPCG(seed, 0))}
+		clustertest.Run(t, nodes, s.configure, s.play)
+		for outcome, n := range s.books.Outcomes() {
+			outcomes[outcome] += n
+		}
+	})
+	t.Log("calls by outcome:", outcomes)
+	if outcomes[bank.Succeeded] == 0 {
 		t.Error("no call has succeeded")
 	}
 }
@@ -59,6 +72,7 @@ func TestRandomizedScenarios(t *testing.T) {
 type scenario struct {
 	*clustertest.Kit
 	rnd   *rand.Rand
+	books *bank.Books
 	disks [nodes + 1]store.Memory
 	// systems holds the client at 0, and then the current process of each node.
 	systems [nodes + 1]atomic.Pointer[actor.System]
@@ -66,9 +80,6 @@ type scenario struct {
 
 	applicationFault func(*scenario)
 	application
-
-	mu       sync.Mutex
-	outcomes map[string]error // by transfer: nil, or the class of its error
 }
 
 func (s *scenario) configure(i int) clusterd.Config {
@@ -78,7 +89,7 @@ func (s *scenario) configure(i int) clusterd.Config {
 }
 
 func (s *scenario) play(k *clustertest.Kit) {
-	s.Kit = k
+	s.Kit, s.books = k, bank.NewBooks(k.T, shortKeyBank)
 	s.crashes, s.ended = make(chan int), make(chan struct{})
 	defer close(s.ended)
 	c := s.connect()
@@ -89,7 +100,7 @@ func (s *scenario) play(k *clustertest.Kit) {
 		k.Eventually("the node is healthy", func() bool { return k.Node(i).Healthy() == nil })
 	}
 	s.must(startBeating.Call(k.T.Context(), k.Node(1), "heart", entity.None{}))
-	defer s.startLiveReaders()()
+	defer s.books.StartReaders(len(s.systems), func(i int) entity.Caller { return caller{s.systems[i].Load()} })()
 	ctx, stop := context.WithCancel(k.T.Context())
 	var callers sync.WaitGroup
 	defer callers.Wait()
@@ -116,9 +127,7 @@ func (s *scenario) play(k *clustertest.Kit) {
 	stop()
 	callers.Wait()
 	s.checkProgress()
-	s.checkPermits()
-	s.audit()
-	s.auditMaps()
+	s.books.Audit(k.Node(1))
 }
 
 type caller struct{ sys *actor.System }
@@ -126,37 +135,9 @@ type caller struct{ sys *actor.System }
 func (c caller) System() *actor.System { return c.sys }
 
 func (s *scenario) transfer(rnd *rand.Rand, via entity.Caller, id string) {
-	from, t := fmt.Sprint(rnd.IntN(accountCount)), transfer{id, fmt.Sprint(rnd.IntN(accountCount)), 1 + rnd.IntN(50), route(rnd.IntN(int(routes)))}
-	if rnd.IntN(8) == 0 {
-		t.To = closedID
-	}
-	var opts []entity.CallOption
-	if rnd.IntN(4) == 0 {
-		opts = append(opts, entity.Key(id))
-	}
 	ctx, cancel := context.WithTimeout(s.T.Context(), time.Duration(200+rnd.IntN(6000))*time.Millisecond)
 	defer cancel()
-	reply, err := debit.Call(ctx, via, from, t, opts...)
-	var class error
-	for _, c := range []error{errFunds, entity.ErrRetryable, entity.ErrUnknownOutcome} {
-		if errors.Is(err, c) {
-			class = c
-		}
-	}
-	if class == nil && (err != nil || reply != id) {
-		s.T.Errorf("transfer %s: got %q, %v", id, reply, err)
-	}
-	if err == nil && rnd.IntN(4) == 0 {
-		if n, err := debited.Call(ctx, via, from, id); err == nil && n != 1 {
-			s.T.Errorf("transfer %s: a query after its reply finds %d debits", id, n)
-		}
-	}
-	if t.Cents%4 == 0 {
-		s.checkStatement(ctx, via, t)
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.outcomes[id] = class
+	s.books.Transfer(ctx, shortKeyBank.Teller(via), rnd, id, accountCount, bank.ByTask)
 }
 
 // fault injects one fault, and ends it.
@@ -208,24 +189,24 @@ func (s *scenario) checkProgress() {
 	const bound = 3 * time.Minute
 	began, beats := time.Now(), s.beats.Load()
 	for i := range accountCount {
-		var err error
-		for !errors.Is(err, errFunds) {
+		tooMuch := bank.Request{Action: bank.Debit, Account: fmt.Sprint(i), Transfer: bank.Transfer{ID: "last", Cents: 1<<30 + 1}, Keyed: true}
+		var res bank.Response
+		for res.Outcome != bank.Rejected {
 			if time.Since(began) > bound {
-				s.T.Fatalf("account %d does not handle a call: %v", i, err)
+				s.T.Fatalf("account %d does not handle a call: %+v", i, res)
 			}
 			ctx, cancel := context.WithTimeout(s.T.Context(), 2*time.Second)
-			_, err = debit.Call(ctx, s.Node(1), fmt.Sprint(i), transfer{Cents: 1<<30 + 1}, entity.Key("last"))
+			res = shortKeyBank.Teller(s.Node(1))(ctx, tooMuch)
 			cancel()
 		}
 	}
 	for !s.idle() || s.beats.Load() < beats+2 {
 		if time.Since(began) > bound {
-			total, _ := s.books()
-			s.audit()
 			for i := 1; i <= nodes; i++ {
 				s.T.Logf("node %d: %+v", i, entities.Of(s.Node(i).System()).TypedStats().Usage)
 			}
-			s.T.Fatalf("%v after the last fault, the total is %d, and the repeating timer has fired %d times", bound, total, s.beats.Load()-beats)
+			s.T.Errorf("%v after the last fault, work remains; the repeating timer has fired %d times", bound, s.beats.Load()-beats)
+			return
 		}
 	}
 }
@@ -284,33 +265,5 @@ func (s *scenario) idle() bool {
 			return false
 		}
 	}
-	total, _ := s.books()
-	return total == 0 // otherwise money is in transit, or lost
-}
-
-func (s *scenario) books() (total int, steps map[string]int) {
-	steps = map[string]int{}
-	for e, err := range accounts.List(s.T.Context(), s.Node(1)) {
-		if err != nil {
-			s.T.Fatal(err)
-		}
-		if total += e.State.Balance; e.State.Balance < -overdraft {
-			s.T.Errorf("account %s is overdrawn to %d", e.ID, e.State.Balance)
-		}
-		for step, n := range e.State.Steps {
-			steps[step] += n
-		}
-	}
-	return total, steps
-}
-
-func (s *scenario) audit() {
-	_, steps := s.books()
-	for id, class := range s.outcomes {
-		debits, credits := steps["debit "+id], steps["credit "+id]
-		allowed := debits == 0 && class != nil || debits == 1 && (class == nil || class == entity.ErrUnknownOutcome)
-		if !allowed || credits != debits {
-			s.T.Errorf("transfer %s returned %v, and has %d debits and %d credits", id, class, debits, credits)
-		}
-	}
+	return s.books.Settled(s.Node(1)) == nil
 }

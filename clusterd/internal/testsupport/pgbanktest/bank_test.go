@@ -12,16 +12,21 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
-	"github.com/pando-go/pando/examples/internal/proctest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/bank"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 var rounds = flag.Int("rounds", 1, "how often TestSystemBank injects each fault")
 
 func TestSystemBank(t *testing.T) {
-	proctest.LongOnly(t)
-	proctest.Skip(t)
-	b := newBank(t)
+	longtest.Only(t)
+	if testing.Short() {
+		t.Skip("starts real processes")
+	}
+	b := newCluster(t)
+	defer b.books.StartReaders(accountCount/2, func(int) entity.Caller { return b.client })()
 	for range *rounds {
 		b.survive("cut commits", b.cutCommits)
 		b.survive("killed nodes", b.killNodes)
@@ -32,7 +37,7 @@ func TestSystemBank(t *testing.T) {
 }
 
 // survive injects a fault under load, and then audits the bank.
-func (b *bank) survive(name string, fault func()) {
+func (b *cluster) survive(name string, fault func()) {
 	began, stop := time.Now(), b.startLoad()
 	defer stop()
 	b.awaitProgress()
@@ -41,8 +46,8 @@ func (b *bank) survive(name string, fault func()) {
 	b.routeTo(b.nodes...)
 	b.awaitProgress()
 	stop()
-	calls := b.audit()
-	b.Logf("%s: %v; so far %d reads, and transfers %v", name, time.Since(began).Round(time.Second), b.books.reads.Load(), calls)
+	b.books.AuditSQL(b.client, b.server)
+	b.Logf("%s: %v; so far %d reads, and transfers %v", name, time.Since(began).Round(time.Second), b.reads.Load(), b.books.Outcomes())
 }
 
 // Parts of the statements that store a call, a delivered send, and a projection's results.
@@ -50,7 +55,7 @@ const callSQL, sendSQL, projectionSQL = "put_call", "put_received", "INTO sums"
 
 // holdCommit waits until a node commits a statement, and holds that back. The node never gets a reply.
 // The caller may deliver the commit, and must then cut the connection.
-func (b *bank) holdCommit(n *node, statement string) (_ *postgrestest.Commit, cut func()) {
+func (b *cluster) holdCommit(n *node, statement string) (_ *postgrestest.Commit, cut func()) {
 	b.Helper()
 	held, done := make(chan *postgrestest.Commit, 1), make(chan struct{})
 	n.proxy.CutCommit(statement, func(c *postgrestest.Commit) {
@@ -69,13 +74,13 @@ func (b *bank) holdCommit(n *node, statement string) (_ *postgrestest.Commit, cu
 	return <-held, func() { close(done) }
 }
 
-func (b *bank) awaitTakeover(from *node) {
+func (b *cluster) awaitTakeover(from *node) {
 	b.Helper()
 	b.awaitSQL(`NOT EXISTS (SELECT FROM pando.shards WHERE address = $1)`, from.address)
 }
 
 // deliverFenced delivers a commit, and checks that the database ran it without writing to any shard.
-func (b *bank) deliverFenced(commit *postgrestest.Commit) {
+func (b *cluster) deliverFenced(commit *postgrestest.Commit) {
 	b.Helper()
 	before := time.Now()
 	commit.Deliver()
@@ -83,7 +88,7 @@ func (b *bank) deliverFenced(commit *postgrestest.Commit) {
 }
 
 // cutCommits loses commits, loses their replies, and delivers one after its node has repeated it.
-func (b *bank) cutCommits() {
+func (b *cluster) cutCommits() {
 	for _, statement := range []string{callSQL, sendSQL, projectionSQL} {
 		for _, fault := range []func(*postgrestest.Commit){(*postgrestest.Commit).Disconnect, (*postgrestest.Commit).Deliver} {
 			commit, cut := b.holdCommit(b.busiest(), statement)
@@ -100,14 +105,14 @@ func (b *bank) cutCommits() {
 }
 
 // killNodes kills owners between a commit and its reply, and replaces them at new addresses.
-func (b *bank) killNodes() {
+func (b *cluster) killNodes() {
 	for _, statement := range []string{callSQL, projectionSQL} {
 		victim := b.busiest()
 		commit, cut := b.holdCommit(victim, statement)
 		commit.Deliver()
-		victim.Kill()
+		victim.kill()
 		cut()
-		if state := victim.Cmd.ProcessState; state.Exited() {
+		if state := victim.cmd.ProcessState; state.Exited() {
 			b.Fatalf("the node had stopped before it was killed: %v", state)
 		}
 		b.nodes = b.without(victim)
@@ -120,10 +125,10 @@ func (b *bank) killNodes() {
 
 // pauseOwner freezes a node until others have changed all its accounts. Its last commit arrives only
 // then, and it wakes up with reads of its outdated cache waiting in its sockets.
-func (b *bank) pauseOwner() {
+func (b *cluster) pauseOwner() {
 	victim := b.busiest()
 	commit, cut := b.holdCommit(victim, callSQL)
-	b.must(victim.Cmd.Process.Signal(syscall.SIGSTOP))
+	b.must(victim.cmd.Process.Signal(syscall.SIGSTOP))
 	b.routeTo(b.without(victim)...)
 	b.awaitTakeover(victim)
 	b.awaitProgress()
@@ -141,10 +146,10 @@ func (b *bank) pauseOwner() {
 		}
 		return nil
 	})
-	b.must(victim.Cmd.Process.Signal(syscall.SIGCONT))
+	b.must(victim.cmd.Process.Signal(syscall.SIGCONT))
 }
 
-func (b *bank) crashDatabase() {
+func (b *cluster) crashDatabase() {
 	commit, cut := b.holdCommit(b.busiest(), callSQL)
 	commit.Deliver()
 	b.server.Crash()
@@ -158,10 +163,10 @@ func (b *bank) crashDatabase() {
 
 // runSecondCluster lets another cluster take the schema while the first still has its quorum and its
 // caches, and then hands the schema back.
-func (b *bank) runSecondCluster() {
+func (b *cluster) runSecondCluster() {
 	const waiting = "waiting for another cluster"
 	second := b.start(nil)
-	second.Says(patience, waiting)
+	b.awaitLog(second, waiting)
 	b.wantNoTransfer(second)
 
 	commit, cut := b.holdCommit(b.busiest(), callSQL)
@@ -178,22 +183,22 @@ func (b *bank) runSecondCluster() {
 	}
 	for _, n := range b.nodes {
 		n.proxy.Unblock()
-		n.Says(patience, waiting)
+		b.awaitLog(n, waiting)
 	}
 	b.wantNoTransfer(b.nodes[0])
 
-	b.must(second.Cmd.Process.Signal(syscall.SIGTERM))
-	if code := second.Ends(patience); code != 0 {
+	b.must(second.cmd.Process.Signal(syscall.SIGTERM))
+	if code := b.awaitExit(second); code != 0 {
 		b.Errorf("the second cluster has stopped with exit code %d", code)
 	}
 	b.awaitTakeover(second)
 	b.readAll(b.Context(), b.nodes...)
 }
 
-func (b *bank) wantNoTransfer(n *node) {
+func (b *cluster) wantNoTransfer(n *node) {
 	b.Helper()
-	req := request{Account: "0", Payment: &payment{b.books.serial.Add(1), 1, "1"}}
-	if b.call(b.Context(), n, req).Outcome == succeeded {
+	free := bank.Transfer{ID: b.nextID(), To: "1"} // no lack of funds can prevent it
+	if b.books.Call(b.Context(), n.call, bank.Request{Action: bank.Debit, Account: "0", Transfer: free}).Outcome == bank.Succeeded {
 		b.Errorf("%s has made a transfer without the database schema", n.address)
 	}
 }
