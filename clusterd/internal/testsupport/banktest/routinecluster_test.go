@@ -1,0 +1,214 @@
+package banktest
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/bank"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+)
+
+var nodeLogs = flag.Bool("logs", false, "print the logs of the nodes in TestRoutine")
+
+// The defaults of durable.Config and clusterd.Config.
+const (
+	replicas     = 3
+	rebuildAfter = 15 * time.Second
+	leaveTimeout = 10 * time.Second
+)
+
+const (
+	routineShards   = 8
+	routineAccounts = 50 // enough for every shard to have some
+	callTimeout     = 30 * time.Second
+)
+
+var routineBank = bank.NewProgram(entity.KeepFullHistory())
+
+// routine is the cluster of TestRoutine, and its operator.
+type routine struct {
+	*clustertest.Kit
+	rnd          *rand.Rand
+	initialNodes int
+	books        *bank.Books
+	disks        diskSet
+	admins       map[int]*admin.Handler
+	running      []int
+
+	// The load reads these from other goroutines.
+	serving  atomic.Pointer[[]entity.Caller] // the running nodes, or the last one that ran
+	shutDown atomic.Bool                     // calls may fail
+}
+
+func (r *routine) configure(i int) clusterd.Config {
+	backend := embedded.New(durable.Config{Store: r.disks.of(i), Shards: routineShards, Expect: r.initialNodes})
+	handlers := append(routineBank.Handlers(bank.Hooks{}), blobHandler())
+	cfg := clusterd.Config{
+		Seeds: []string{}, FoundAlone: len(r.running) == 0,
+		Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{entity.Host(backend, handlers...)},
+	}
+	for _, seed := range r.running {
+		cfg.Seeds = append(cfg.Seeds, r.Address(seed))
+	}
+	if *nodeLogs {
+		cfg.Logger = slog.New(slog.NewTextHandler(r.T.Output(), nil))
+	}
+	return cfg
+}
+
+func (r *routine) form(k *clustertest.Kit) {
+	r.Kit, r.books, r.admins, r.disks.t = k, bank.NewBooks(k.T, routineBank), map[int]*admin.Handler{}, k.T
+	for range r.initialNodes {
+		r.add()
+	}
+	r.awaitHealthy()
+	r.awaitReplicas()
+	r.storeBallast()
+}
+
+func (r *routine) add() {
+	r.logf("add node %d", r.Len()+1)
+	r.disks.add()
+	r.enlist(r.Add())
+}
+
+func (r *routine) start(i int) {
+	r.logf("start node %d", i)
+	r.Restart(i)
+	r.enlist(i)
+}
+
+// stop does what SIGTERM does.
+func (r *routine) stop(i int) {
+	r.logf("stop node %d", i)
+	r.delist(i)
+	r.disks.of(i).guardReplicas()
+	began := time.Now()
+	if err := r.Node(i).Close(); err != nil && !r.shutDown.Load() {
+		r.fatalf("node %d has not left gracefully: %v", i, err)
+	}
+	if took := time.Since(began); took > leaveTimeout+longestRead {
+		r.fatalf("node %d took %v to stop", i, took)
+	}
+}
+
+func (r *routine) crash(i int) {
+	r.logf("crash node %d", i)
+	r.delist(i)
+	r.Kill(i)
+}
+
+func (r *routine) enlist(i int) {
+	handler, err := admin.New(r.Node(i), admin.Config{})
+	if err != nil {
+		r.fatalf("node %d: %v", i, err)
+	}
+	r.admins[i] = handler
+	r.setRunning(append(r.running, i))
+}
+
+func (r *routine) delist(i int) {
+	r.setRunning(slices.DeleteFunc(r.running, func(other int) bool { return other == i }))
+}
+
+func (r *routine) setRunning(running []int) {
+	r.running = running
+	var serving []entity.Caller
+	for _, i := range running {
+		serving = append(serving, r.Node(i))
+	}
+	if len(serving) > 0 {
+		r.serving.Store(&serving)
+	}
+}
+
+// caller spreads numbered callers over the running nodes.
+func (r *routine) caller(n int) entity.Caller {
+	serving := *r.serving.Load()
+	return serving[n%len(serving)]
+}
+
+func (r *routine) startLoad() (stop func()) {
+	var stopped atomic.Bool
+	var callers sync.WaitGroup
+	for n := range minNodes {
+		rnd := rand.New(rand.NewPCG(r.rnd.Uint64(), 0))
+		callers.Go(func() {
+			for i := 0; !stopped.Load() && !r.T.Failed(); i++ {
+				r.books.Transfer(r.T.Context(), r.teller(n+i), rnd, fmt.Sprint(n, ".", i), routineAccounts, bank.ByCall)
+				time.Sleep(time.Duration(rnd.IntN(3000)) * time.Millisecond)
+			}
+		})
+	}
+	return func() { stopped.Store(true); callers.Wait() }
+}
+
+// teller calls through a running node, and fails the test if nothing excuses an error.
+func (r *routine) teller(n int) bank.Teller {
+	return func(ctx context.Context, req bank.Request) bank.Response {
+		ctx, cancel := context.WithTimeout(ctx, callTimeout)
+		defer cancel()
+		via, wasShutDown := r.caller(n), r.shutDown.Load()
+		res := routineBank.Teller(via)(ctx, req)
+		if !res.Handled() && !wasShutDown && !r.shutDown.Load() && slices.Contains(*r.serving.Load(), via) {
+			r.T.Errorf("%s %+v through %s: %s", timestamp(), req, via.System().Address(), res.Error)
+		}
+		return res
+	}
+}
+
+func (r *routine) awaitSafeToStop(i int) {
+	r.T.Helper()
+	res := httptest.NewRecorder()
+	r.admins[i].ServeHTTP(res, httptest.NewRequest("GET", "/safe-to-stop?wait=5m", nil))
+	if res.Code != http.StatusOK {
+		r.fatalf("safe-to-stop: %s", res.Body)
+	}
+}
+
+func (r *routine) awaitHealthy() {
+	r.T.Helper()
+	r.Settle()
+	for _, i := range r.running {
+		r.await(fmt.Sprintf("node %d is healthy", i), func() bool { return r.Node(i).Healthy() == nil })
+	}
+}
+
+func (r *routine) await(what string, ok func() bool) {
+	r.T.Helper()
+	for began := time.Now(); !ok(); time.Sleep(100 * time.Millisecond) {
+		if time.Since(began) > 5*time.Minute {
+			r.fatalf("not in time: %s", what)
+		}
+	}
+}
+
+func (r *routine) logf(format string, args ...any) {
+	r.T.Helper()
+	r.T.Log(timestamp(), fmt.Sprintf(format, args...))
+}
+
+func (r *routine) fatalf(format string, args ...any) {
+	r.T.Helper()
+	r.logf(format, args...)
+	for _, row := range r.shardTable() {
+		r.T.Logf("%+v", row)
+	}
+	r.T.FailNow()
+}
+
+func timestamp() string { return time.Now().Format("04:05.000") }
