@@ -13,7 +13,7 @@ type Behavior[M any] interface {
 }
 
 // Starter is an optional interface of behaviors. Started is called before the first message, and
-// again after each restart.
+// again after each restart. It precedes Stopped even if the actor is stopped during its spawn.
 type Starter[M any] interface {
 	// Started prepares the behavior. An error fails the actor.
 	Started(c *Context[M]) error

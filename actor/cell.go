@@ -203,7 +203,7 @@ func (c *cell[M]) stopsWithoutUserCode() bool {
 	return !ok && c.stash == nil
 }
 
-func (c *cell[M]) release() { c.new = nil }
+func (c *cell[M]) release() { c.new, c.behavior = nil, nil }
 
 func (c *cell[M]) incarnate() (err error) {
 	c.behavior, err = construct(c.new)

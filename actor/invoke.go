@@ -136,10 +136,15 @@ func (c *core) Receive(env *pa.MessageEnvelope) {
 func (c *core) InvokeSystemMessage(msg any) {
 	switch m := msg.(type) {
 	case *pa.Started:
-		if !c.started && c.phase == running {
+		if c.awaitsStart() {
 			c.handleStarted()
 		}
 	case *pa.Stop:
+		if m == abortMessage && c.awaitsStart() {
+			c.h.release() // so that it receives neither Started nor Stopped
+		} else {
+			c.startBefore(m)
+		}
 		c.beginStop(m == supervisorStopMessage)
 	case *pa.Restart:
 		c.beginRestart()
@@ -154,8 +159,10 @@ func (c *core) InvokeSystemMessage(msg any) {
 			c.x.watchers.Remove(m.Watcher)
 		}
 	case *pa.Terminated:
+		c.startBefore(m)
 		c.handleTerminated(m)
 	case *pa.Failure:
+		c.startBefore(m)
 		c.handleChildFailure(m)
 	case failureBatchEnd:
 		if c.x != nil {

@@ -19,6 +19,25 @@ func (c *core) handleStarted() {
 	c.finishStart()
 }
 
+// awaitsStart reports whether the actor's first behavior has yet to receive Started.
+func (c *core) awaitsStart() bool { return !c.started && !c.failed && c.phase == running }
+
+// startBefore delivers Started if a system message has overtaken it, which is possible because an
+// actor is registered before Started is queued. If Started panics, msg is queued again.
+func (c *core) startBefore(msg pa.SystemMessage) {
+	if !c.awaitsStart() {
+		return
+	}
+	returned := false
+	defer func() {
+		if !returned {
+			c.postSystem(msg)
+		}
+	}()
+	c.handleStarted()
+	returned = true
+}
+
 // finishStart begins the time that a restarted actor has run without failing, unless that has begun.
 func (c *core) finishStart() {
 	if !c.failed && c.sup != nil && c.sup.starting {

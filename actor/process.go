@@ -64,6 +64,7 @@ var (
 	restartingMessage     = &pa.Restarting{}
 	stopMessage           = &pa.Stop{}
 	supervisorStopMessage = &pa.Stop{} // the actor stops because of its failure
+	abortMessage          = &pa.Stop{} // the actor's spawn has failed
 	restartMessage        = &pa.Restart{}
 	suspendMessage        = &pa.SuspendMailbox{}
 	resumeMessage         = &pa.ResumeMailbox{}

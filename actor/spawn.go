@@ -169,7 +169,9 @@ func (c *core) launch(s *System, id string, parent *pa.PID, h handler, p *spawnC
 	if err == nil && (starts || !c.hasDefaultMailbox() || !c.unfiltered) {
 		c.postSystem(startedMessage)
 	}
-	if err != nil || top && s.closed.Load() { // spawned while Close was listing
+	if err != nil && starts {
+		c.postSystem(abortMessage)
+	} else if err != nil || top && s.closed.Load() { // spawned while Close was listing
 		c.postSystem(stopMessage)
 	}
 	if c.hasDefaultMailbox() {
@@ -188,8 +190,8 @@ func (c *core) makeMailbox(dispatcher pa.Dispatcher) (err error) {
 	return nil
 }
 
-// runOnInit calls what WithOnInit was given. It may have told others of the actor, so one
-// that fails here ends like any other.
+// runOnInit calls what WithOnInit was given. Those functions may have published the actor's
+// address, so an actor that fails here must still terminate and notify its watchers.
 func (c *core) runOnInit() (err error) {
 	defer recoverInto(&err)
 	for _, init := range c.config.inits {
