@@ -27,15 +27,16 @@ type activation struct {
 	system    *pa.ActorSystem
 	fence     *fence
 	pid       *pa.PID
+	callers   callers
 	onStopped func(*pa.PID)
 	stopping  atomic.Bool
 	done      chan struct{} // closed after the last handler has returned
 }
 
 // activate spawns a grain. onStopped is called on the grain's goroutine after its last handler.
-func activate(system *pa.ActorSystem, f *fence, props *pa.Props, id *cluster.ClusterIdentity, onStopped func(*pa.PID)) (*activation, error) {
-	name := actorName(id, activations.Add(1))
-	a := &activation{system: system, fence: f, pid: system.NewLocalPID(name), onStopped: onStopped, done: make(chan struct{})}
+func activate(t *topology, f *fence, props *pa.Props, id *cluster.ClusterIdentity, onStopped func(*pa.PID)) (*activation, error) {
+	system, name := t.cluster.ActorSystem, actorName(id, activations.Add(1))
+	a := &activation{system: system, fence: f, pid: system.NewLocalPID(name), callers: callers{topology: t}, onStopped: onStopped, done: make(chan struct{})}
 	wrap := func(m pa.Mailbox) pa.Mailbox { a.Mailbox = m; return a }
 	if _, err := system.Root.SpawnNamed(intercept(cluster.WithClusterIdentity(props, id), wrap, a.middleware), name); err != nil {
 		return nil, err
@@ -83,8 +84,12 @@ func (a *activation) InvokeUserMessage(msg any) {
 // InvokeSystemMessage fences the system messages that run the program's code without middleware.
 // protoactor-go would run them even after the actor has stopped.
 func (a *activation) InvokeSystemMessage(msg any) {
-	switch msg.(type) {
-	case *pa.Watch, *pa.Unwatch, *pa.Stop, *pa.Terminated:
+	switch m := msg.(type) {
+	case *pa.Watch:
+		if !a.stopping.Load() && a.callers.add(m.Watcher) {
+			return
+		}
+	case *pa.Unwatch, *pa.Stop, *pa.Terminated:
 	case *pa.Restart:
 		if a.stopping.Load() || !a.pass() {
 			return
@@ -145,4 +150,5 @@ func (a *activation) finish() {
 	close(a.done)
 	a.PostSystemMessage(&pa.ResumeMailbox{}) // a failure may have suspended it, with messages to refuse
 	a.onStopped(a.pid)
+	a.callers.notify(a.pid)
 }

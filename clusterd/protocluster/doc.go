@@ -5,8 +5,18 @@
 //	lookup := provider.Lookup()
 //	config := cluster.Configure("shop", provider, lookup, remoteConfig, cluster.WithKinds(kinds...))
 //	cluster.New(system, config).StartMember()
+//	go func() {
+//		<-provider.Node().Done()
+//		if err := provider.Node().Err(); err != nil {
+//			log.Fatal(err)
+//		}
+//	}()
 //
-// It is a separate module, so that other users of Pando do not depend on gRPC.
+// The exit is necessary because a removed member cannot rejoin until its process restarts. By default,
+// a member is removed if it pauses for more than about 4 s. Set [clusterd.Config.Timing] to engine.Wan()
+// on all nodes to tolerate longer pauses, at the price of a slower failover.
+//
+// This package is a separate module, so that other users of Pando do not depend on gRPC.
 //
 // # Guarantees
 //
@@ -29,5 +39,6 @@
 // Grain calls still use protoactor-go's gRPC transport and retries, so they can apply twice, and
 // Pando's TLS does not cover them. A grain's state does not move with it. A handler that started
 // under the lease may finish after it has expired, and a grain's children and goroutines do not
-// pause. A removed member cannot rejoin until its process restarts; see [Provider.Node].
+// pause. A grain's actor is named Kind/identity$n instead of partition-activator/identity$n; use
+// cluster.GetClusterIdentity to read its identity.
 package protocluster

@@ -11,6 +11,9 @@ import (
 // has returned it, which can be after the grain has stopped.
 const secondEvictionDelay = time.Second
 
+// evictorName is the same in all releases, so that grains recognize each node's evictor.
+const evictorName = "protocluster-evictor"
+
 // evictor is a process that watches grains, and evicts their PIDs from the cache when they stop or
 // their connection fails. cluster.Cluster.RequestFuture would otherwise use a stale PID forever.
 type evictor struct {
@@ -20,13 +23,17 @@ type evictor struct {
 
 func newEvictor(c *cluster.Cluster) *evictor {
 	e := &evictor{cluster: c}
-	e.self, _ = c.ActorSystem.ProcessRegistry.Add(e, "protocluster-evictor")
+	e.self, _ = c.ActorSystem.ProcessRegistry.Add(e, evictorName)
 	return e
 }
 
 func (e *evictor) watch(grain *pa.PID) {
-	process, _ := e.cluster.ActorSystem.ProcessRegistry.Get(grain) // or dead letters, which reply with Terminated
-	process.SendSystemMessage(grain, &pa.Watch{Watcher: e.self})
+	sendSystemMessage(e.cluster.ActorSystem, grain, &pa.Watch{Watcher: e.self})
+}
+
+func sendSystemMessage(system *pa.ActorSystem, to *pa.PID, msg pa.SystemMessage) {
+	process, _ := system.ProcessRegistry.Get(to) // or dead letters, which answer a Watch with Terminated
+	process.SendSystemMessage(to, msg)
 }
 
 // SendSystemMessage handles the termination of a grain.

@@ -22,7 +22,8 @@ import (
 // ignore the kit's faults, which is the worst case: a stale grain stays reachable.
 type world struct {
 	*clustertest.Kit
-	clusters sync.Map // gRPC address to *cluster.Cluster
+	clusters  sync.Map // gRPC address to *cluster.Cluster
+	contacted sync.Map // the gRPC addresses to which a message was sent
 }
 
 // role describes one process of a world.
@@ -54,6 +55,7 @@ func (w *world) configure(i int, r role) clusterd.Config {
 	registry := c.ActorSystem.ProcessRegistry
 	registry.Address = grpcAddress(i)
 	registry.RegisterAddressResolver(func(pid *pa.PID) (pa.Process, bool) {
+		w.contacted.Store(pid.Address, true)
 		return w.at(pid.Address).ActorSystem.ProcessRegistry.GetLocal(pid.Id)
 	})
 	c.IdentityLookup = p.Lookup()

@@ -112,3 +112,50 @@ func TestTopicKeepsItsSubscribers(t *testing.T) {
 		w.Eventually("both subscribers have the message", func() bool { return received.Load() == 1 && l.count(called) == 1 })
 	})
 }
+
+// protoactor-go dials a departed process for ten seconds, and its Shutdown waits for that.
+func TestStoppingGrainDoesNotContactDepartedCallers(t *testing.T) {
+	kinds := []*cluster.Kind{probeKind("probe", ignore)}
+	runWorld(t, 5, func(i int) role { return role{kinds: kinds, client: i >= 4} }, func(w *world) {
+		id := w.identityOn(1, "probe")
+		var grain *pa.PID
+		for caller := 2; caller <= 5; caller++ {
+			grain = w.call(caller, "probe", id, "call")
+		}
+		w.Kill(3)
+		w.Kill(5)
+		w.Settle()
+		w.contacted.Clear()
+		w.cluster(1).ActorSystem.Root.Poison(grain)
+		time.Sleep(time.Second)
+		for _, departed := range []int{3, 5} {
+			if _, ok := w.contacted.Load(grpcAddress(departed)); ok {
+				t.Errorf("node %d was contacted after its removal", departed)
+			}
+		}
+		for _, present := range []int{2, 4} {
+			if _, ok := w.cluster(present).PidCache.Get(id, "probe"); ok {
+				t.Errorf("node %d still caches the stopped grain", present)
+			}
+		}
+	})
+}
+
+func TestRejoinedClientForgetsGrainsThatStoppedMeanwhile(t *testing.T) {
+	kinds := []*cluster.Kind{probeKind("probe", ignore)}
+	runWorld(t, 3, func(i int) role { return role{kinds: kinds, client: i == 3} }, func(w *world) {
+		w.call(3, "probe", "a", "call")
+		uid := w.Node(3).Self().Node.UID
+		w.Split([]int{1, 2}, []int{3})
+		time.Sleep(15 * time.Second)
+		w.call(1, "probe", "a", "passivate")
+		time.Sleep(time.Second)
+		w.HealAll()
+		w.Eventually("the client rejoins", func() bool { return w.Node(3).Self().Node.UID != uid })
+		w.Settle()
+		w.Eventually("the client has evicted the grain", func() bool {
+			_, cached := w.cluster(3).PidCache.Get("a", "probe")
+			return !cached
+		})
+	})
+}

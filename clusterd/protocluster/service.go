@@ -50,9 +50,10 @@ func (s *service) nodeConfig(cfg clusterd.Config, client bool) clusterd.Config {
 	}
 	if client {
 		cfg.NonVoting = true
+		own = append(own, announcement{clientKey, s.cluster.ActorSystem})
 	} else {
 		cfg.StopWhenRemoved = true
-		own = append(own, announcement{s.cluster.ActorSystem})
+		own = append(own, announcement{serviceName, s.cluster.ActorSystem})
 		kinds := map[string]*cluster.Kind{cluster.TopicActorKind: topicKind(s)}
 		maps.Copy(kinds, s.cluster.Config.Kinds)
 		for _, name := range slices.Sorted(maps.Keys(kinds)) {

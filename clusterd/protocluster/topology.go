@@ -1,6 +1,7 @@
 package protocluster
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -24,8 +25,9 @@ type topology struct {
 
 // roster is an immutable list of the members that host grains.
 type roster struct {
-	members cluster.Members
-	kinds   map[string]bool // the entity kinds of their owners; nil until this node has joined
+	members   cluster.Members
+	kinds     map[string]bool // the entity kinds of their owners; nil until this node has joined
+	addresses map[string]bool // the gRPC addresses of all nodes, including clients and joining nodes
 }
 
 func newTopology(c *cluster.Cluster) *topology {
@@ -36,6 +38,7 @@ func newTopology(c *cluster.Cluster) *topology {
 
 // follow updates the member list until n stops. The program's subscribers run on this goroutine.
 func (t *topology) follow(n *clusterd.Node) {
+	var joinedAs member.Node
 	for range n.Events(context.Background()) {
 		members, self := n.View().Members, n.Self().Node
 		if !slices.ContainsFunc(members, func(m clusterd.Member) bool { return m.Node == self && isListed(m) }) {
@@ -48,7 +51,13 @@ func (t *topology) follow(n *clusterd.Node) {
 		}
 		if last.kinds == nil {
 			close(t.published)
+		} else if self != joinedAs {
+			// Grains did not report their termination to this client while it was removed.
+			for _, m := range next.members {
+				t.cluster.PidCache.RemoveByMember(m)
+			}
 		}
+		joinedAs = self
 	}
 }
 
@@ -66,6 +75,9 @@ func (t *topology) lacks(kind string) bool {
 	return kinds != nil && !kinds[kind]
 }
 
+// includes reports whether a node of the cluster has announced a gRPC address.
+func (t *topology) includes(address string) bool { return t.current.Load().addresses[address] }
+
 // broadcast is like MemberList.BroadcastEvent, but does not race with updates of the list.
 func (t *topology) broadcast(event proto.Message) {
 	for _, m := range t.current.Load().members {
@@ -74,9 +86,12 @@ func (t *topology) broadcast(event proto.Message) {
 }
 
 func newRoster(members []clusterd.Member) *roster {
-	r := &roster{kinds: map[string]bool{}}
+	r := &roster{kinds: map[string]bool{}, addresses: map[string]bool{}}
 	for _, m := range members {
-		entry := parseAnnouncement(m.Info)
+		entry := parseAnnouncement(m.Info, serviceName)
+		if node := cmp.Or(entry, parseAnnouncement(m.Info, clientKey)); node != nil && m.Status < member.Down {
+			r.addresses[node.Address()] = true
+		}
 		if entry == nil || !isListed(m) {
 			continue
 		}
@@ -95,17 +110,27 @@ func newRoster(members []clusterd.Member) *roster {
 // member that was omitted once.
 func isListed(m clusterd.Member) bool { return m.Status >= member.Up && m.Status < member.Down }
 
-// announcement is the service that publishes a member's gRPC address and system ID.
-type announcement struct{ system *pa.ActorSystem }
+// clientKey is the key of a client's announcement. Nodes that announce under serviceName are members.
+const clientKey = "protoclient"
+
+// announcement is the service that publishes a node's gRPC address and system ID.
+type announcement struct {
+	key    string
+	system *pa.ActorSystem
+}
 
 // Install is called by clusterd.Start.
 func (a announcement) Install(n *clusterd.Node) error {
-	return n.ServiceHandle().PublishMeta(serviceName, a.system.Address()+" "+a.system.ID)
+	err := n.ServiceHandle().PublishMeta(a.key, a.system.Address()+" "+a.system.ID)
+	if a.key == clientKey {
+		return nil // a client whose own Meta leaves no space works without an announcement
+	}
+	return err
 }
 
-// parseAnnouncement returns nil for clients, and for nodes that do not use this package.
-func parseAnnouncement(info member.Info) *cluster.Member {
-	i := slices.IndexFunc(info.Meta, func(p member.Pair) bool { return p.Key == serviceName })
+// parseAnnouncement returns nil if the node has no announcement under key.
+func parseAnnouncement(info member.Info, key string) *cluster.Member {
+	i := slices.IndexFunc(info.Meta, func(p member.Pair) bool { return p.Key == key })
 	if i < 0 {
 		return nil
 	}
