@@ -18,7 +18,18 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        command: >-
+          ${{ fromJSON(github.event_name == 'schedule' && '["search 3600"]' || '[
+            "run formatting tidy generated lint",
+            "run tests legacy",
+            "run upgrades",
+            "run race",
+            "run protoactor purego modules"
+          ]') }}
     container:
       image: golang:1.26-bookworm # .ci/run installs Debian packages
       options: --init --shm-size=1g --privileged # some tests create network namespaces
@@ -29,15 +40,15 @@ jobs:
           persist-credentials: false
       - name: Let the container's user own the checkout
         run: chown -R "$(id -u)" .
-      - name: Quick checks
-        if: github.event_name == 'pull_request'
-        run: .ci/run quick
-      - name: All checks
-        if: github.event_name == 'push' || github.event_name == 'workflow_dispatch'
-        run: .ci/run
-      - name: Search for new failures
-        if: github.event_name == 'schedule'
-        run: .ci/run tools search 60
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /go/pkg/mod
+            ~/.cache/go-build
+            ~/.cache/staticcheck
+          key: ${{ matrix.command }}-${{ hashFiles('**/go.sum') }}
+      - run: .ci/run tools
+      - run: .ci/${{ matrix.command }}
 
   vulnerabilities:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
