@@ -39,6 +39,18 @@ func TestStopRisks(t *testing.T) {
 	}
 }
 
+func TestCallerDoesNotReplaceLastHost(t *testing.T) {
+	o := Overview{
+		Cluster: Cluster{Members: []Member{{Address: "host"}, {Address: "caller", Meta: map[string]string{"entities.caller": "true"}}}},
+		Nodes:   []Report{{Address: "host", Database: &Database{Available: true}}, {Address: "caller", Database: &Database{Available: true}}},
+	}
+	for address, want := range map[string]int{"host": 1, "caller": 0} {
+		if got := o.dataRisks(address); len(got) != want {
+			t.Errorf("%s: got the risks %q, want %d", address, got, want)
+		}
+	}
+}
+
 func TestSafeToStopArguments(t *testing.T) {
 	run(t, 1, nil, func(r *rig) {
 		for query, want := range map[string]int{"": 409, "wait=3s": 409, "wait=3": 400, "wait=-1s": 400, "wait=1h": 400, "node=n1:1": 400, "member=": 400, "member=n9:1": 404} {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/entities"
 )
 
 // StopCheck is the response to GET /safe-to-stop if the member can be stopped. Otherwise the response
@@ -108,8 +110,8 @@ func (o Overview) dataRisks(address string) (risks []string) {
 		risks = append(risks, "the other members are not known to hold a majority of the replicas of every ring range")
 		risks = append(risks, o.ringProblems().texts()...)
 	}
-	if own.usesDatabase() && !slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.Address != address && n.usesDatabase() }) {
-		risks = append(risks, "no other member can use the database")
+	if o.servesFromDatabase(own) && !slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.Address != address && o.servesFromDatabase(n) }) {
+		risks = append(risks, "no other member can use the database to serve shards")
 	}
 	if own.ReplicatedFault != "" && len(intact) == 0 {
 		risks = append(risks, "no member is known to have saved the replicated data")
@@ -120,7 +122,11 @@ func (o Overview) dataRisks(address string) (risks []string) {
 	return append(risks, o.describeUnusableReplicas(address)...)
 }
 
-func (r *Report) usesDatabase() bool { return r.Database != nil && r.Database.Available }
+// servesFromDatabase reports whether a member has handlers and can use the database.
+func (o Overview) servesFromDatabase(r Report) bool {
+	m, _ := o.Cluster.member(r.Address)
+	return r.Database != nil && r.Database.Available && m.Meta[entities.CallerMeta.Key] != entities.CallerMeta.Value
+}
 
 // describeUnusableReplicas explains why the replicas of some other members do not count.
 func (o Overview) describeUnusableReplicas(address string) (all []string) {

@@ -17,6 +17,10 @@ type Database interface {
 // PostgresMeta is in the metadata of the members whose [Database] is PostgreSQL.
 var PostgresMeta = member.Pair{Key: "entities.external", Value: "PostgreSQL"}
 
+// CallerMeta is in the metadata of those members without handlers, if it has room. They count as hosts that
+// want no shards, so that all releases send them their reports.
+var CallerMeta = member.Pair{Key: "entities.caller", Value: "true"}
+
 // StoreStatus is one node's view of a [Database].
 type StoreStatus struct {
 	Name             string // of the database system
