@@ -95,5 +95,23 @@ func (n *Node) info() member.Info {
 			n.log.Warn("cannot announce this node's data sets because Meta is full", "bytes", size, "limit", metaLimit)
 		}
 	}
+	if n.gatekeeper != nil {
+		for _, p := range n.gatekeeper.OptionalMeta() {
+			cfg.Meta = n.withOptionalPair(cfg.Meta, p)
+		}
+	}
 	return cfg.info(n.kinds)
+}
+
+// withOptionalPair adds a pair to a copy of meta if it fits. Nodes of all releases enforce the limit on each
+// other, so no pair can be exempt from it.
+func (n *Node) withOptionalPair(meta map[string]string, p member.Pair) map[string]string {
+	const versionBytes = 3 // the most that [member.Info.Pairs] adds
+	with := map[string]string{p.Key: p.Value}
+	maps.Copy(with, meta)
+	if size := metaSize(with) + versionBytes; size > metaLimit {
+		n.log.Warn("cannot announce this node's database role because Meta is full", "key", p.Key, "bytes", size, "limit", metaLimit)
+		return meta
+	}
+	return with
 }

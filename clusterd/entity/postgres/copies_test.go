@@ -79,6 +79,7 @@ func TestSystemCopyOfDatabaseFormsItsOwnCluster(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			pair := pgtest.StartPair(t, pgtest.Asynchronous)
 			original, p := connect(t, pair.Primary.URL()), newPods(t, pair.Primary.URL())
+			p.cfg.Cluster.Services = inMemoryKind()
 			production := p.create(2)
 			p.serve("started", production...)
 

@@ -25,8 +25,7 @@ import (
 // entities wait for the cluster. The connections to the database close when the node has stopped.
 //
 // The database guarantees one instance only of typed entities. In-memory entities and singletons of
-// package sharding can run twice while most nodes are cut off from the database, and the others are
-// partitioned from them or have just started.
+// package sharding can run twice while most nodes are cut off from both the database and the other nodes.
 func Start(ctx context.Context, url string, handlers ...entity.Handler) (*clusterd.Node, error) {
 	return NodeConfig{}.Start(ctx, url, handlers...)
 }

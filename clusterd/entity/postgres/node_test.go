@@ -7,18 +7,22 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/harness"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
+	"github.com/pando-go/pando/clusterd/sharding"
 )
 
 var defaultTiming = flag.Bool("default-timing", false, "run the tests of pods with the default timing and lease, to measure how long healing takes")
@@ -219,6 +223,68 @@ func TestSystemPodsReplaceMajorityWithoutDatabase(t *testing.T) {
 	between(majority, minority, p.network.Heal)
 	proxy.Unblock()
 	p.serve("majority reconnected", all...)
+}
+
+// inMemoryKind hosts a kind whose entities never start.
+func inMemoryKind() []clusterd.Service {
+	return []clusterd.Service{sharding.Host(actor.NewKind("session", func(string) actor.Behavior[error] { return nil }))}
+}
+
+func TestSystemNewPodBesideClusterWithoutDatabase(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	start := func(t *testing.T, services []clusterd.Service) (p *pods, proxy *postgrestest.Proxy, old, next *node) {
+		t.Parallel()
+		url := postgrestest.Database(t)
+		proxy = postgrestest.NewProxy(t, url)
+		p = newSteadyPods(t, proxy.URL())
+		p.cfg.Cluster.Services = services
+		old = p.create(1)[0]
+		p.serve("started", old)
+		proxy.Block()
+		p.url = url
+		return p, proxy, old, p.create(1)[0]
+	}
+	awaitWaiting := func(p *pods, n *node) {
+		p.eventually(func() error {
+			p.must(differs("a second cluster runs", n.MayAct(), false))
+			return lacks(n.Healthy(), "stop the nodes of that cluster")
+		})
+	}
+	t.Run("joins when the database returns", func(t *testing.T) {
+		p, proxy, old, next := start(t, inMemoryKind())
+		before := old.View().ClusterID
+		awaitWaiting(p, next)
+		proxy.Unblock()
+		p.serve("database returned", old, next)
+		p.must(differs("cluster", next.View().ClusterID, before))
+	})
+	t.Run("takes over when the cluster stops", func(t *testing.T) {
+		p, _, old, next := start(t, inMemoryKind())
+		awaitWaiting(p, next)
+		p.destroy(old)
+		p.serve("old pod stopped", next)
+	})
+	t.Run("takes over if all entities are typed", func(t *testing.T) {
+		p, _, _, next := start(t, nil)
+		p.serve("beside the old pod", next)
+	})
+}
+
+func TestSystemPodsStartWithFullMeta(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	p := newSteadyPods(t, postgrestest.Database(t))
+	const reserved = len("entities.external"+"PostgreSQL") + 3 // with the protocol versions
+	full := map[string]string{"k": strings.Repeat("x", member.MaxMeta-reserved-len("k"))}
+	p.cfg.Cluster.Meta = full
+	host := p.create(1)[0]
+	p.serve("started", host)
+	p.cfg.Cluster.Meta = nil
+	second := p.create(1)[0]
+	p.cfg.Cluster.Meta, p.cfg.Cluster.NonVoting = full, true
+	p.serve("joined", host, second, p.createWith())
+	p.must(second.Describe(t.Context(), clusterd.Description{Meta: full}))
 }
 
 func TestSystemPodsKeepMembershipInOutage(t *testing.T) {

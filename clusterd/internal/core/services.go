@@ -3,6 +3,8 @@ package core
 import (
 	"context"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
 // Loader is an attached service whose data a node needs before it is ready or runs entities.
@@ -50,6 +52,8 @@ type Gatekeeper interface {
 	Commander
 	// Process returns the number that identifies this node in its join messages. It is constant, and not 0.
 	Process() uint64
+	// OptionalMeta returns constant pairs that the node publishes as far as its Meta has room for them.
+	OptionalMeta() []member.Pair
 	// Screen is called on the node's goroutine, and reports whether a packet may pass. The gatekeeper may keep
 	// any other packet, and deliver it later as a command.
 	Screen(*Packet) (pass bool)

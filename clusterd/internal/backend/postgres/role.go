@@ -8,30 +8,25 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission/gatekeeper"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// callerMeta is in the metadata of the members without handlers. They count as hosts that want no shards,
-// so that all releases send them their reports.
-var callerMeta = member.Pair{Key: "entities.caller", Value: "true"}
-
-func isCaller(m clusterd.Member) bool { return slices.Contains(m.Info.Meta, callerMeta) }
+func isCaller(m clusterd.Member) bool { return slices.Contains(m.Info.Meta, entities.CallerMeta) }
 
 // installGatekeeper attaches the service that decides this node's role.
 func (d *Driver) installGatekeeper(ctx context.Context, app *typed.Application) (err error) {
 	role := admission.Pending
+	var meta []member.Pair
 	switch {
 	case app.NoHandlers:
-		role = admission.Caller
-		if err := d.node.ServiceHandle().PublishMeta(callerMeta.Key, callerMeta.Value); err != nil {
-			return err
-		}
+		role, meta = admission.Caller, []member.Pair{entities.CallerMeta}
 	case app.IgnoreMissingTypes || d.mayStoreAny(ctx, app.UserKinds):
 		role = admission.Host
 	}
 	d.gate, err = gatekeeper.Install(d.node, gatekeeper.Config{
-		DB: d.db, Roster: admission.NewRoster(role, app.UserKinds), Log: d.log,
+		DB: d.db, Roster: admission.NewRoster(role, app.UserKinds), Log: d.log, Available: d.available, Meta: meta,
 		Admitted: func() {
 			d.renewNow.raise()
 			d.reconcileNow.raise()

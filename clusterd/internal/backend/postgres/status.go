@@ -73,10 +73,12 @@ func (d *Driver) findings() (all []health.Finding) {
 	return all
 }
 
+func (d *Driver) available() bool { return d.holdsLease() && d.leaseFault.get() == nil }
+
 // Status implements [entities.Database].
 func (d *Driver) Status() entities.StoreStatus {
 	s := entities.StoreStatus{
-		Name: entities.PostgresMeta.Value, Available: d.holdsLease() && d.leaseFault.get() == nil,
+		Name: entities.PostgresMeta.Value, Available: d.available(),
 		Commits: d.commitTimes.Durations(), Loads: d.loadTimes.Durations(), Failures: d.failures.Load(), Fenced: d.fenced.Load(),
 	}
 	d.mu.Lock()

@@ -5,9 +5,11 @@
 // the lease ten times per lease period, and follows [ownership.Takeover]:
 //
 //   - A node that is no member tries to join the owners of the shards, once it has seen the lease change.
-//     A node on a copy of the database thus never dials the original's nodes, whatever their release is.
+//     A node on a copy of the database thus never joins the original's nodes, whatever their release is.
 //   - If the lease is released or abandoned, such a node draws a cluster ID and takes the lease for it. Only
 //     the node that succeeds forms a cluster, so there is no need to count nodes.
+//   - It waits with that while an owner replies that its cluster still runs in-memory entities without the
+//     database. It cannot join that cluster either, because they cannot prove that they share a database.
 //   - A member starts over if it has no quorum and the lease is abandoned, or if another cluster renews it.
 //   - Nodes without handlers keep their cluster findable, but leave the lease vacant. A node with handlers
 //     that fails to join them takes it.

@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission/gatekeeper"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/core"
@@ -36,10 +37,13 @@ type watcher struct {
 	mayForm bool
 
 	node    *clusterd.Node
+	gate    *gatekeeper.Gatekeeper
 	log     *slog.Logger
 	command core.Command
 
-	takeover ownership.Takeover // owned by the goroutine that polls
+	// The goroutine that polls owns these fields.
+	takeover ownership.Takeover
+	stranded string // the address of the node that delays a takeover, or ""
 
 	lastErr       atomic.Pointer[error] // of the latest poll
 	waitReason    atomic.Pointer[string]
@@ -48,7 +52,7 @@ type watcher struct {
 
 // Install implements [clusterd.Service].
 func (w *watcher) Install(n *clusterd.Node) error {
-	w.node, w.log = n, n.System().Log()
+	w.node, w.gate, w.log = n, gatekeeper.Of(n), n.System().Log()
 	t := n.Timing()
 	// No node may have a quorum while the cluster replaces its leader.
 	w.takeover.Expiry = max(w.lease*3/2, t.Accuse+t.StableAfter+t.LeaseFor)
@@ -70,6 +74,9 @@ func (w *watcher) ExplainWait() string { return *w.waitReason.Load() }
 
 func (w *watcher) describeWait(contacts []string) string {
 	switch {
+	case w.stranded != "":
+		return fmt.Sprintf("the cluster at %s is running but cannot use its database, and a takeover would run its in-memory entities and "+
+			"singletons twice; restore its access to the database, or stop the nodes of that cluster", w.stranded)
 	case len(contacts) > 0:
 		return fmt.Sprintf("the cluster at %s holds this database, and has not admitted this node; nodes must be able to connect to each other "+
 			"in both directions, and this node advertises %s (see Cluster.Listen and Cluster.Advertise)", strings.Join(contacts, ", "), w.node.System().Address())
@@ -137,6 +144,7 @@ func (w *watcher) poll(ctx context.Context) error {
 	}
 	o.Holder = holder.Cluster(o.Cluster)
 	action := w.observe(o)
+	w.checkStranded(action, contacts)
 	if !w.takeover.Live() {
 		contacts = nil
 	}
@@ -150,7 +158,7 @@ func (w *watcher) poll(ctx context.Context) error {
 	if err := w.command(ctx, "set contact points", w.seeds(o, contacts)); err != nil {
 		return err
 	}
-	if action == ownership.Form && w.mayForm {
+	if action == ownership.Form && w.mayForm && w.stranded == "" {
 		return w.form(ctx, holder.Counter)
 	}
 	return nil
@@ -161,10 +169,29 @@ func (w *watcher) observe(o ownership.Observation) ownership.Action {
 	t := &w.takeover
 	before := t.Unchanged()
 	action := t.Observe(time.Now(), o)
-	if overdue := t.Expiry / 4; !o.Quorum && before < overdue && t.Unchanged() >= overdue {
+	if overdue := w.overdue(); !o.Quorum && before < overdue && t.Unchanged() >= overdue {
 		w.log.Warn("no node renews the database lease; a new cluster forms when it expires", "remaining", (t.Expiry - t.Unchanged()).Round(time.Second))
 	}
 	return action
+}
+
+// overdue is the time without a renewal after which the holder of the lease is in doubt.
+func (w *watcher) overdue() time.Duration { return w.takeover.Expiry / 4 }
+
+// checkStranded finds out whether the holder of an overdue lease is still running. It asks before the lease
+// expires, so that crashed nodes cause no further delay. A reply counts for as long as a renewal would.
+func (w *watcher) checkStranded(action ownership.Action, contacts []string) {
+	if w.takeover.Unchanged() >= w.overdue() {
+		w.gate.Inquire(contacts)
+	}
+	var stranded string
+	if action == ownership.Form && len(contacts) > 0 { // a released lease has no contacts
+		stranded = w.gate.Stranded(w.takeover.Expiry)
+	}
+	if stranded != "" && w.stranded == "" {
+		w.log.Warn("waiting for a running cluster to reach its database or to stop", "peer", stranded)
+	}
+	w.stranded = stranded
 }
 
 // seeds returns the node's contact points. Clusters that meet would merge by age instead of by the lease, so

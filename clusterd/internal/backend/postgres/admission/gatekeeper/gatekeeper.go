@@ -8,7 +8,6 @@ package gatekeeper
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"log/slog"
 	"slices"
 	"strconv"
@@ -36,6 +35,10 @@ type Config struct {
 	Log    *slog.Logger
 	// Admitted is called on the node's goroutine when the role is no longer pending. It must not block.
 	Admitted func()
+	// Available reports whether the node's renewals of the lease succeed. It must not block.
+	Available func() bool
+	// Meta is published with the process number, if the node's metadata has room.
+	Meta []member.Pair
 }
 
 // Gatekeeper is the attached service of one node. Role and Waiting are safe for concurrent use.
@@ -49,6 +52,9 @@ type Gatekeeper struct {
 	role    atomic.Uint32
 	refusal atomic.Pointer[string] // of the latest proof that has failed
 
+	inMemoryKinds bool                          // a member hosts kinds of package sharding; owned by the node's goroutine
+	stranded      atomic.Pointer[strandedReply] // the latest one
+
 	queue  chan step          // a full queue drops steps, whose proofs are repeated
 	cancel context.CancelFunc // nil until the first step; owned by the node's goroutine
 	worker sync.WaitGroup
@@ -56,19 +62,23 @@ type Gatekeeper struct {
 
 var _ core.Gatekeeper = (*Gatekeeper)(nil)
 
-// message travels as JSON, and has either a proof or a status.
+// message travels as JSON, and has the process and one other field.
 type message struct {
-	Process uint64            `json:"process"`
-	Proof   *admission.Proof  `json:"proof,omitempty"`
-	Status  *admission.Status `json:"status,omitempty"`
+	Process  uint64            `json:"process"`
+	Proof    *admission.Proof  `json:"proof,omitempty"`
+	Status   *admission.Status `json:"status,omitempty"`
+	Inquiry  bool              `json:"inquiry,omitempty"`
+	Stranded bool              `json:"stranded,omitempty"`
 }
 
 // Install attaches a gatekeeper to a node.
 func Install(n *clusterd.Node, cfg Config) (*Gatekeeper, error) {
 	g := &Gatekeeper{cfg: cfg, node: n, process: uint64(pgstore.NewToken()), queue: make(chan step, maxSteps)}
-	h := n.ServiceHandle()
-	return g, errors.Join(h.PublishMeta(processKey, strconv.FormatUint(g.process, 16)), h.Attach(serviceName, g))
+	return g, n.ServiceHandle().Attach(serviceName, g)
 }
+
+// Of returns the gatekeeper of a node, which must have one.
+func Of(n *clusterd.Node) *Gatekeeper { return n.ServiceHandle().Attachment(serviceName).(*Gatekeeper) }
 
 // Role returns the node's role.
 func (g *Gatekeeper) Role() admission.Role { return admission.Role(g.role.Load()) }
@@ -93,6 +103,11 @@ func (g *Gatekeeper) SetCommand(c core.Command) { g.command = c }
 // Process implements [core.Gatekeeper].
 func (g *Gatekeeper) Process() uint64 { return g.process }
 
+// OptionalMeta implements [core.Gatekeeper].
+func (g *Gatekeeper) OptionalMeta() []member.Pair {
+	return append(slices.Clip(g.cfg.Meta), member.Pair{Key: processKey, Value: strconv.FormatUint(g.process, 16)})
+}
+
 // Screen implements [core.Gatekeeper].
 func (g *Gatekeeper) Screen(p *core.Packet) (pass bool) {
 	if p.Process == g.process || g.peers.screen(p) {
@@ -104,18 +119,22 @@ func (g *Gatekeeper) Screen(p *core.Packet) (pass bool) {
 
 // ViewActive implements [clusterd.Attached].
 func (g *Gatekeeper) ViewActive(v clusterd.ViewActive) {
+	g.inMemoryKinds = slices.ContainsFunc(v.Members, func(m clusterd.Member) bool { return len(m.Info.Kinds) > 0 })
+	self := member.Node{Address: g.node.System().Address(), UID: g.node.System().UID()}
 	var members []admission.Peer
 	for _, m := range (clusterd.Snapshot{Members: v.Members}).ByAge() {
-		if process, ok := processOf(m); ok {
+		if m.Node == self {
+			members = append(members, admission.Peer{Node: self, Process: g.process})
+		} else if process, ok := processOf(m); ok {
 			members = append(members, admission.Peer{Node: m.Node, Process: process})
 			g.peers.noteMember(process)
 		}
 	}
-	g.cfg.Roster.SetView(member.Node{Address: g.node.System().Address(), UID: g.node.System().UID()}, v.Number, members)
+	g.cfg.Roster.SetView(self, v.Number, members)
 	g.decide()
 }
 
-// processOf returns false for a member without this backend, or of an earlier release.
+// processOf returns false for a member without this backend, of an earlier release, or with full metadata.
 func processOf(m clusterd.Member) (process uint64, ok bool) {
 	i := slices.IndexFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == processKey })
 	if i < 0 {
@@ -130,6 +149,10 @@ func (g *Gatekeeper) Receive(from member.Node, payload []byte) {
 	var m message
 	switch err := json.Unmarshal(payload, &m); {
 	case err != nil:
+	case m.Inquiry:
+		g.answerInquiry(from)
+	case m.Stranded:
+		g.stranded.Store(&strandedReply{from.Address, time.Now()})
 	case m.Proof != nil:
 		g.peers.noteProof(m.Process)
 		g.enqueue(step{admission.Peer{Node: from, Process: m.Process}, *m.Proof})
@@ -198,6 +221,6 @@ func (g *Gatekeeper) postStatus(to member.Node) {
 
 func (g *Gatekeeper) post(to member.Node, m message) {
 	m.Process = g.process
-	payload, _ := json.Marshal(m) // it has only numbers and strings
+	payload, _ := json.Marshal(m) // it has only numbers, booleans and strings
 	g.node.ServiceHandle().Post(to, serviceName, payload)
 }
