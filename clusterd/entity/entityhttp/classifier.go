@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/pando-go/pando/clusterd/entity"
@@ -95,7 +96,7 @@ func (c classifier) find(err error, rejected bool) class {
 	}
 	found, ok := match(c.standard, err)
 	switch _, identifying := errors.AsType[identifyError](err); {
-	case identifying && !ok && !rejected && isNetworkError(err):
+	case identifying && !ok && !rejected && (isNetworkError(err) || isDatabaseOutage(err)):
 		found, _ = match(c.standard, entity.ErrRetryable)
 	case identifying && (!ok || rejected || errors.Is(err, entity.ErrBadCall)):
 		found = class{status: http.StatusUnauthorized, code: "unauthenticated"}
@@ -122,6 +123,21 @@ func isNetworkError(err error) bool {
 		return cause == syscall.ECONNREFUSED || cause == syscall.ECONNRESET || cause == syscall.EPIPE || cause.Timeout()
 	}
 	return true
+}
+
+// sqlStateError is an error from an SQL server, as drivers such as pgx report it.
+type sqlStateError interface {
+	error
+	SQLState() string
+}
+
+// isDatabaseOutage reports whether an SQL server has refused or ended a connection, as during its restart.
+func isDatabaseOutage(err error) bool {
+	const connectionException, insufficientResources, operatorIntervention = "08", "53", "57"
+	cause, ok := errors.AsType[sqlStateError](err)
+	return ok && slices.ContainsFunc([]string{connectionException, insufficientResources, operatorIntervention}, func(class string) bool {
+		return strings.HasPrefix(cause.SQLState(), class)
+	})
 }
 
 func match(classes []class, err error) (class, bool) {

@@ -18,7 +18,8 @@ type Config struct {
 	// choose its shard. Identify is called concurrently, and must not read the body.
 	//
 	// An error has status 401, unless it is in Status or reports that a call to an entity has failed. A
-	// network error has status 503. Wrap [entity.ErrRetryable] to report any other outage.
+	// network error, or one with an SQLSTATE of class 08, 53 or 57, has status 503. Wrap
+	// [entity.ErrRetryable] to report any other outage.
 	Identify func(r *http.Request) (who entity.Identity, id string, err error)
 	// Status assigns statuses to errors, which are matched with errors.Is. A status is 400 to 599, or 202
 	// for work that continues. Any other rejection has status 409. An error of your own takes precedence

@@ -32,7 +32,8 @@ const (
 // The stream resumes after the cursor in the header Last-Event-ID, or else in the parameter "lastEventId" or
 // "after". Without one it begins with the oldest retained event, or with the next new one if "after" is
 // "now". If events after the cursor may have been dropped, the stream sends an event named "gap", and
-// continues as it would without a cursor.
+// continues as it would without a cursor. The cursor of an empty history does not detect events that were
+// both emitted and erased after it.
 //
 // An event named "position" only carries a cursor. It replaces a heartbeat, or ends the stream, if the
 // history is empty or ends with hidden events. If "after" is "now", or "lastEventId" is present, the stream

@@ -82,6 +82,11 @@ func TestCrossOriginWrites(t *testing.T) {
 	})
 }
 
+type sqlError string
+
+func (e sqlError) Error() string    { return "secret" }
+func (e sqlError) SQLState() string { return string(e) }
+
 func TestStatusOfErrors(t *testing.T) {
 	errOwn := errors.New("own")
 	for _, c := range []struct {
@@ -102,6 +107,9 @@ func TestStatusOfErrors(t *testing.T) {
 		{&url.Error{Op: "Get", Err: io.EOF}, 500, 503},
 		{syscall.ECONNRESET, 500, 503},
 		{driver.ErrBadConn, 500, 503},
+		{sqlError("57P03"), 500, 503}, // the server is starting
+		{sqlError("53300"), 500, 503}, // too many connections
+		{sqlError("22P02"), 500, 401}, // a malformed token
 		{&url.Error{Op: "parse", Err: io.EOF}, 500, 401},
 		{&net.AddrError{}, 500, 401},
 		{&os.PathError{Op: "open", Err: syscall.ENOENT}, 500, 401},
