@@ -60,7 +60,7 @@ func (h *Handler) store(name string) (func() (Copy, error), error) {
 	case len(c.Stores) > 0:
 		return nil, refuse(http.StatusBadRequest, "name one store of this node at a time: %s", abbreviate(slices.Sorted(maps.Keys(c.Stores))))
 	case c.Backup == nil:
-		return nil, refuse(http.StatusNotFound, "this node has no store to back up: its program does not set admin.Config.Backup")
+		return nil, refuse(http.StatusNotFound, "this node has no store to back up: its entities have none with snapshots, and its program does not set admin.Config.Backup")
 	case name != "":
 		return nil, refuse(http.StatusBadRequest, "this node has a single unnamed store: omit %q", name)
 	}

@@ -40,6 +40,9 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 		text = self + " is the last member: the cluster stops with it, and only stored data is kept"
 	default:
 		text = fmt.Sprintf("%s hands off %s, leaves the cluster and stops", self, describeHandOff(h.node))
+		if holdsReplicas(h.node) {
+			text += "; its replicas of durable shards may be rebuilt only afterwards, so keep its directory until status reports none missing"
+		}
 		if part := ringOf(h.node); part != nil && part.Ranges > 0 {
 			text += fmt.Sprintf("; its %d ring ranges are handed off only if they are in memory, so keep its directory until status reports no missing replicas", part.Ranges)
 		}
@@ -53,6 +56,11 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 		})
 		return nil
 	}, h.needQuorum() // without one it would hand over nothing, and stay a member that is missed
+}
+
+func holdsReplicas(n *clusterd.Node) bool {
+	self := n.Self().Address
+	return slices.ContainsFunc(durableRows(n), func(row durable.Row) bool { return row.Primary == self || slices.Contains(row.Replicas, self) })
 }
 
 // describeHandOff tells what a node would hand over.

@@ -46,7 +46,7 @@ func (o Overview) primaryRemedy() string {
 	case o.Cluster.NoQuorum:
 		return "restore the quorum first"
 	case slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.Database != nil }):
-		return "nodes take them automatically once they can use the database and crashed members have been removed"
+		return "nodes with handlers take them automatically once they can use the database and crashed members have been removed"
 	case waits >= 0 && !slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.Store != nil && n.Store.Ready }):
 		return "the shards have not started yet: " + o.Nodes[waits].Store.WaitingFor
 	}

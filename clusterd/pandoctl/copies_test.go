@@ -197,6 +197,7 @@ func TestWarningOfCopiesThatAreBeingFilled(t *testing.T) {
 	}, nil, func(c *terminal) {
 		time.Sleep(30 * time.Second)
 		c.says(false, "catching up", "leave -dry-run n1:1")
+		c.says(true, "keep its directory until status reports none missing", "leave -dry-run n1:1")
 		c.Kill(2)
 		time.Sleep(10 * time.Second)
 		c.Kill(3) // it may know more than the old copy, which waits for it

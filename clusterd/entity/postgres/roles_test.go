@@ -66,6 +66,7 @@ func TestSystemProgramWithoutCommonKindMayServe(t *testing.T) {
 		other, err := c.launch(backend)
 		c.must(err)
 		c.eventually(func() error { return lacks(other.Healthy(), "account version 1") })
+		c.must(lacks(other.Healthy(), "Backend.Schema"))
 		c.handlers = program()
 		c.start(backend)
 		c.awaitAvoided(other)

@@ -184,6 +184,9 @@ func (rt *Runtime) reportStoredTypes(missing, renamed []string) string {
 	if names := strings.Join(missing, ", "); names != "" {
 		rt.log.Error("stored entity types are missing from this program", "types", names)
 		reasons = append(reasons, "this program lacks stored entity types: "+names+"; declare them, or set entity.Config.IgnoreMissingTypes")
+		if _, isDatabase := rt.backend.(Database); isDatabase {
+			reasons = append(reasons, "if they belong to another program, give each program its own schema with Backend.Schema")
+		}
 	}
 	if rt.host.IgnoreMissingTypes {
 		return ""
