@@ -39,6 +39,9 @@ type behavior[M any] struct {
 
 // Started makes the user's behavior. After a restart that is a fresh one.
 func (b *behavior[M]) Started(c *actor.Context[M]) error {
+	if b.entity.stopping {
+		return nil // a stop has overtaken the start, which may have been waiting for the lease
+	}
 	if b.entity.failed {
 		if err := b.entity.prepareRestart(); err != nil {
 			return err

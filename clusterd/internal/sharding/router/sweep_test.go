@@ -204,6 +204,30 @@ func TestLeaseEndsBeforeTheFirstTurn(t *testing.T) {
 	})
 }
 
+func TestStopDoesNotStartEntityWithoutLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAlone(t, Options{}, 0)
+		Host(a.Tokens, actor.NewKind("late", func(string) actor.Behavior[int] {
+			t.Error("the entity has started without a lease")
+			return new(counter)
+		}), Options{})
+		spawn := a.kinds["late"].spawn
+		a.kinds["late"].spawn = func(e *entity) error {
+			a.fenced.Store(true)
+			return spawn(e)
+		}
+		a.Apply(placement.Run{Kind: "late", Slots: slots.All()})
+		actor.EntityRef[int](a.sys, "late", "x").Tell(1)
+		time.Sleep(time.Second)
+		if got := a.kinds["late"].entities.Load(); got != 1 {
+			t.Fatalf("%d entities were spawned, want 1", got)
+		}
+		if err := a.sys.Close(t.Context()); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
 // TestOrderWhenASlotPassesThrough: a slot comes here and moves on while a message of this node is
 // still on its way by the first home. The next one does not overtake it.
 func TestOrderWhenASlotPassesThrough(t *testing.T) {
