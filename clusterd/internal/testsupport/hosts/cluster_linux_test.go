@@ -199,6 +199,7 @@ func TestSystemHosts(t *testing.T) {
 	g.hosts[3].stop(syscall.SIGSTOP)
 	g.logf("removed after %v", g.agree(1, 2, 4, 5))
 	time.Sleep(20 * time.Second)
+	resumed := sinceBoot()
 	g.hosts[3].stop(syscall.SIGCONT)
 	g.logf("together after %v", g.agree(1, 2, 3, 4, 5))
 	if got := g.hosts[3].state().UID; got == uid {
@@ -210,5 +211,20 @@ func TestSystemHosts(t *testing.T) {
 	g.hosts[2].stop(syscall.SIGTERM)
 	g.logf("left after %v", g.agree(1, 3, 4, 5))
 	g.served()
+	g.forgetInterrupted(3, resumed)
 	g.check()
+}
+
+// forgetInterrupted drops one report of each copy that ran on a host before its pause: the first one
+// after the pause. SIGSTOP may arrive between the check of the lease and the handler's reading of the clock.
+func (g *testCluster) forgetInterrupted(host int, resumed int64) {
+	h := g.hosts[host]
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	ranBefore := map[string]bool{}
+	h.begins = slices.DeleteFunc(h.begins, func(r report) bool {
+		interrupted := r.At >= resumed && ranBefore[r.Copy]
+		ranBefore[r.Copy] = r.At < resumed
+		return interrupted
+	})
 }
