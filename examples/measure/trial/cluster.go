@@ -188,6 +188,9 @@ func (c *Cluster) settled(rows []durable.Row) bool {
 		}
 		leads[r.Primary]++
 		for _, a := range append(r.Replicas, r.Primary) {
+			if !up[a] {
+				return false // a node that has left keeps its replicas until they are rebuilt
+			}
 			copies[a]++
 		}
 	}
