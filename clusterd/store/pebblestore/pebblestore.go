@@ -20,6 +20,7 @@ import (
 // Store is an open directory. It implements store.Store, store.Copied, store.SpaceReporter,
 // store.DamageReporter, store.ReverseRanger and store.Viewer.
 type Store struct {
+	//lint:ignore U1000 storeformat.EngineOf calls its unexported method.
 	engineMarker
 
 	dir       string
