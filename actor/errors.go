@@ -9,32 +9,39 @@ import (
 // These errors report why a delivery, an ask or a spawn failed. Use errors.Is on the errors of Ask,
 // Send and Spawn, and on DeadLetter.Reason.
 var (
-	// ErrNoActor means that no actor with the given id exists at the address.
+	// ErrNoActor means that no actor with the given id exists at the address, or that no member hosts
+	// the entity's kind. A retry is safe.
 	ErrNoActor = errors.New("actor: no such actor")
 	// ErrStopped means that the actor stopped before it received the message, or that the system is
-	// closed.
+	// closed. A retry is safe, unless the caller's system was closed during the ask: then the outcome
+	// is unknown.
 	ErrStopped = errors.New("actor: stopped")
-	// ErrClosed means that the system was closed before the ask began, so nothing was sent. It
-	// matches ErrStopped.
+	// ErrClosed means that the system was closed before the ask began, so nothing was sent. It matches
+	// ErrStopped. A retry on another node is safe.
 	ErrClosed = fmt.Errorf("%w: the system is closed", ErrStopped)
-	// ErrMailboxFull means that a bounded mailbox, or the send queue to another node, was full.
+	// ErrMailboxFull means that a bounded mailbox, or the send queue to another node, was full. A retry
+	// after a delay is safe.
 	ErrMailboxFull = errors.New("actor: mailbox full")
-	// ErrNodeRemoved means that the actor's node was removed from the cluster.
+	// ErrNodeRemoved means that the actor's node was removed from the cluster, or has restarted. The
+	// message may have been handled, so retry only if it is idempotent.
 	ErrNodeRemoved = errors.New("actor: node was removed from the cluster")
 	// ErrLeaseLost is the cause that [Stopper] receives when an entity, or a descendant of one, stops
 	// on a node that has lost its lease or was removed from the cluster. A newer instance may already
 	// be running on another node, so the actor must release its resources without saving its state.
 	ErrLeaseLost = errors.New("actor: node lost its lease; the entity may be running on another node")
-	// ErrTimeout means that no reply arrived before the deadline.
+	// ErrTimeout means that no reply arrived before the deadline. The message may have been handled, so
+	// retry only if it is idempotent.
 	ErrTimeout = errors.New("actor: no answer in time")
-	// ErrMessageType means that the actor does not accept messages of this type.
+	// ErrMessageType means that the actor does not accept messages of this type. A retry fails again.
 	ErrMessageType = errors.New("actor: message of a type that the actor does not accept")
-	// ErrNoAsker means that no ask is waiting for the reply.
+	// ErrNoAsker means that no ask is waiting for the reply, because the ask has ended or already has
+	// one.
 	ErrNoAsker = errors.New("actor: nobody waits for this answer")
-	// ErrNotPortable means that the message cannot be sent to another node.
+	// ErrNotPortable means that the message cannot be sent to another node, because it has no codec or
+	// is too large. A retry fails again.
 	ErrNotPortable = errors.New("actor: message cannot be sent to another node")
-	// ErrAnswerLost means that the actor handled the message, but its reply could not be delivered.
-	// The returned error also matches the underlying cause.
+	// ErrAnswerLost means that the actor handled the message, but its reply could not be delivered. The
+	// returned error also matches the underlying cause. A retry would handle the message twice.
 	ErrAnswerLost = errors.New("actor: handled, but the answer cannot be delivered")
 	// ErrNameTaken means that an actor or kind with this name already exists.
 	ErrNameTaken = errors.New("actor: name is taken")
@@ -42,11 +49,13 @@ var (
 	ErrBadName = errors.New("actor: bad name")
 	// ErrBadRef means that a string is not a valid ref for this cluster.
 	ErrBadRef = errors.New("actor: bad ref")
-	// ErrUnknownKind means that the kind is not registered on the node that should start the actor.
+	// ErrUnknownKind means that the kind is not registered on the node that should start the actor. A
+	// retry fails again.
 	ErrUnknownKind = errors.New("actor: kind is not registered")
-	// ErrNotExposed means that the actor's node does not expose its name to other nodes.
+	// ErrNotExposed means that the actor's node does not expose its name to other nodes. Add the name
+	// to Expose in the configuration of that node.
 	ErrNotExposed = errors.New("actor: not exposed to other nodes")
-	// ErrStashFull means that the actor's stash has reached its limit.
+	// ErrStashFull means that the actor's stash has reached its limit of 1,000 messages.
 	ErrStashFull = errors.New("actor: stash is full")
 )
 
@@ -72,7 +81,7 @@ func (e *AskError) Error() string { return fmt.Sprintf("ask %s: %v", e.Ref, e.Er
 // Unwrap returns Err.
 func (e *AskError) Unwrap() error { return e.Err }
 
-// AnswerTypeError reports a reply of an unexpected type.
+// AnswerTypeError reports a reply of an unexpected type. The message was handled.
 type AnswerTypeError struct {
 	Ref  string // the actor that was asked
 	Got  string // the Go type of the reply
@@ -85,7 +94,8 @@ func (e *AnswerTypeError) Error() string {
 }
 
 // Failure is the error that Ask returns when the behavior returned an error, panicked, or called
-// [Context.Fail]. It is also delivered to callers on other nodes.
+// [Context.Fail]. It is also delivered to callers on other nodes. Whether a retry is safe depends
+// on the actor.
 type Failure struct {
 	// Code is a machine-readable code. It is "panic" after a panic, and otherwise empty unless the
 	// behavior set one.

@@ -46,8 +46,9 @@ type Config struct {
 	// Among the seeds that reach a majority, the one with the lowest address forms it. The value
 	// must be the same on every node.
 	Symmetric bool
-	// Discovery looks up the seeds in a file, DNS or Kubernetes, instead of Seeds. Any discovered
-	// node may form the cluster, as with Symmetric. Discovery requires Expect.
+	// Discovery looks up the seeds in a file, DNS or Kubernetes, instead of Seeds. Any discovered node
+	// may form the cluster, as with Symmetric. Discovery requires Expect, and both should be the same
+	// on all nodes.
 	Discovery discovery.Config
 	// Expect is the number of contact points that Discovery returns when all of them are running,
 	// from 1 to 64. No cluster forms until a majority of that number has replied. If Expect is too
@@ -56,16 +57,20 @@ type Config struct {
 	// FoundAlone lets this node form a cluster without contacting a majority of the seeds. That can
 	// create a second cluster, so use it with Seeds only as a last resort.
 	FoundAlone bool
-	// Roles select which kinds this node hosts. Zone names the node's failure domain; the replicas
-	// of durable entities are spread across zones. Version is the application's version. While
-	// hosts run different versions, entities are preferably placed on the version of the member
-	// that joined last.
+	// Roles select which kinds this node hosts. Zone names the node's failure domain; the replicas of
+	// shards and ring tables are spread across zones. Version is the application's version. While hosts
+	// run different versions, entities are preferably placed on the version of the member that joined
+	// last.
+	//
+	// The empty string counts as a zone. Introducing zones one node at a time moves a lot of data:
+	// with three replicas, the first node in a second or third zone receives a replica of everything.
 	Roles   []string
 	Zone    string
 	Version string
-	// Meta holds key-value pairs that are published to all members, up to 1 KiB in total. If it
-	// uses the entire limit, the node cannot announce its protocol version; see
-	// [Node.FinalizeUpgrade]. [Node.Describe] changes Meta, Roles, Zone and Version at run time.
+	// Meta holds key-value pairs that are published to all members, up to 1 KiB in total. If it uses
+	// the entire limit, the node cannot announce its protocol version; see [Node.FinalizeUpgrade].
+	// [Node.Describe] changes Meta, Roles, Zone and Version at run time, but not the kinds that the
+	// node hosts.
 	Meta map[string]string
 	// NonVoting excludes this node from the quorum, so any number of such nodes can fail at the
 	// same time. A non-voting node hosts entities and receives messages like any other, but never
@@ -73,8 +78,9 @@ type Config struct {
 	// least one other member votes.
 	NonVoting bool
 	// TLS encrypts the connections between nodes and authenticates their addresses with mutual TLS.
-	// TLSFiles does the same with files, which may be replaced while the node runs. See the fields
-	// of the same names in [remote.Config], and docs/operations/security.md.
+	// TLSFiles does the same with files, which may be replaced while the node runs. Either all nodes
+	// use TLS or none does. See the fields of the same names in [remote.Config], and
+	// docs/operations/security.md.
 	TLS      *tls.Config
 	TLSFiles remote.TLSFiles
 	// JoinSecrets admit only peers that know one of them; this node authenticates with the first.
@@ -82,7 +88,7 @@ type Config struct {
 	// remote.Config.Secrets.
 	JoinSecrets    []string
 	JoinSecretFile string
-	// Plaintext must be true to listen beyond loopback without TLS.
+	// Plaintext must be true to listen beyond loopback without TLS. It should be the same on all nodes.
 	Plaintext bool
 	// Expose lists the actors that other nodes may reach by name, such as "billing" or "worker/*".
 	// Entities and actors with generated names need no entry. By default no named actor is exposed.
@@ -108,9 +114,9 @@ type Config struct {
 	// upgrade adds or removes. A joining node is still refused if the member that admits it has a
 	// different value.
 	OptionalSettings []string
-	// ReportIslands disables the automatic merging of separate clusters with the same name. The
-	// node only publishes [SeparateClusterDetected], and an operator resolves the split with
-	// [Node.Yield].
+	// ReportIslands disables the automatic merging of separate clusters with the same name. The node
+	// only publishes [SeparateClusterDetected], and an operator resolves the split with [Node.Yield].
+	// It should be the same on all nodes.
 	//
 	// By default the younger cluster dissolves once a majority of its members has reached the older
 	// one. Its nodes join the older cluster and lose their in-memory state. Clusters that hold
@@ -128,7 +134,9 @@ type Config struct {
 	// MinByRole is like MinMembers, but sets a minimum for each listed role.
 	MinByRole map[string]int
 	// Timing holds the intervals and timeouts of the membership protocol. Use one of the presets
-	// [engine.Fast], [engine.Lan] (the default) or [engine.Wan].
+	// [engine.Fast], [engine.Lan] (the default) or [engine.Wan]. A faster preset removes a crashed node
+	// sooner, and is more likely to mistake a busy machine for a dead one. A node whose timing differs
+	// from its cluster's is refused.
 	Timing engine.Timing
 	// NextTiming and NextDowning are the values that Timing and Downing will have after the next
 	// rolling restart. A node that sets them is compatible with both the old and the new values;

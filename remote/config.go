@@ -83,11 +83,13 @@ type Config struct {
 	// agree on this setting. Default false.
 	DisableBusyPoll bool
 
-	// MaxMessage is the maximum size of an encoded message, in bytes. Default 4 MiB.
+	// MaxMessage is the maximum size of an encoded message or reply, in bytes. Split larger data into
+	// parts. Services that store data need at least the default. Default 4 MiB.
 	MaxMessage int
 	// QueueBytes limits the encoded bytes of queued and unacknowledged user messages for one peer.
 	// Failure replies to asks may exceed the limit by one eighth. The internal messages of services
-	// have a separate quota of the same size. Default 16 MiB.
+	// have a separate quota of the same size. Messages beyond the limit are dropped, and one that
+	// exceeds it alone, with its headers, fails with [ErrTooLarge]. Default 16 MiB.
 	QueueBytes int
 	// ControlMessages and ControlBytes limit the number and total size of the control messages
 	// queued for one peer. A single message may exceed ControlBytes. Default 512 and 1 MiB.

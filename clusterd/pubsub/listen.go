@@ -10,7 +10,8 @@ import (
 )
 
 // ErrSlowReader means that the reader of [Topic.Listen] fell behind by 65,536 messages or 16 MiB,
-// and its subscription has ended. The reader receives the buffered messages before this error.
+// and its subscription has ended. The reader receives the buffered messages before this error. Call
+// Listen again, and then reload the current state.
 var ErrSlowReader = topics.ErrSlowReader
 
 // Listen subscribes to the topic and returns a single-use iterator over its messages.

@@ -21,7 +21,8 @@ var (
 	// ErrTooLarge means that a key exceeds 1 KiB, or that a value exceeds 1 MiB before or after
 	// merging.
 	ErrTooLarge = gossipstore.ErrTooLarge
-	// ErrDecode means that the key's value cannot be decoded as the map's type.
+	// ErrDecode means that the key's value cannot be decoded as the map's type. Use one type on all
+	// nodes, or overwrite the key.
 	ErrDecode = errors.New("replicated: cannot decode value")
 )
 

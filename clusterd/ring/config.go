@@ -20,7 +20,7 @@ import (
 // Config configures a node's part in the ring. The zero value suits three or more nodes that keep their
 // data in memory.
 type Config struct {
-	// Store holds this node's data and serves its reads; boltstore.Open makes one in a directory of its
+	// Store holds this node's data and serves its reads; datadir.Open makes one in a directory of its
 	// own. The node closes it when it stops; if Start fails, the caller must. Nil: all data is in
 	// memory.
 	Store store.Store
@@ -37,7 +37,8 @@ type Config struct {
 	// Deprecated: Use Replicas.
 	Copies int
 	// Expect is the number of nodes required to form a new ring. They are not healthy until then, so a
-	// rolling upgrade that adds the ring must not wait for the first ones. Zero: Replicas.
+	// rolling upgrade that adds the ring must not wait for the first ones. It should be the same on all
+	// nodes. Zero: Replicas.
 	Expect int
 	// Rebuild is how long a node may be absent before its replicas are rebuilt on other nodes. The wait
 	// ends early if a second node leaves. It should exceed the time between the first and the last start

@@ -142,7 +142,7 @@ func DeleteRange(from, to []byte) Op {
 }
 
 var (
-	// ErrFull is matched by an error of Apply if there is no space for the batch.
+	// ErrFull is matched by an error of Apply if there is no space for the batch. Deletions still work.
 	ErrFull = sentinel.Match(sentinel.ErrDiskFull, errors.New("store: no room"))
 	// ErrLocked is matched by the error from opening a store that another
 	// process has open.

@@ -3,7 +3,7 @@ package reliable
 import "errors"
 
 var (
-	// ErrFull is returned by TrySend while Config.Buffer messages are unconfirmed.
+	// ErrFull is returned by TrySend while Config.Buffer messages are unconfirmed. Send waits instead.
 	ErrFull = errors.New("reliable: as many messages are unconfirmed as the buffer holds")
 	// ErrClosed means that the producer or its actor system has been closed.
 	ErrClosed = errors.New("reliable: the producer is closed")

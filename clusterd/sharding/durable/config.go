@@ -13,7 +13,8 @@ import (
 )
 
 // Config holds the settings that all durable kinds of a node share. The zero value suits three or
-// more nodes that keep their data in memory only. Shards and Replicas must be the same on all nodes.
+// more nodes that keep their data in memory only. Shards and Replicas must be the same on all
+// nodes, and Expect should be. Idle, MaxLive and MaxLivePerNode have no effect on typed entities.
 type Config struct {
 	// Store holds this node's replicas; see package store for the implementations. The node closes
 	// it when it stops. If Start fails, the caller must close it. Nil: in memory, so a restarted node

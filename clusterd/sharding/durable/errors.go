@@ -25,7 +25,8 @@ var (
 	// ErrNoPrimary means that the shard had no primary for Config.MaxWait, for example because no
 	// quorum of its replicas is reachable. It matches ErrNotDone.
 	ErrNoPrimary = entities.ErrNoPrimary
-	// ErrFull means that too many messages are waiting for the shard. It matches ErrNotDone.
+	// ErrFull means that too many messages are waiting for the shard, for example more than
+	// Kind.MaxQueue. It matches ErrNotDone.
 	ErrFull = entities.ErrFull
 	// ErrDiskFull means that the disks of the shard's replicas are full. Reads and deletions still
 	// work. It matches ErrNotDone and clusterd.ErrDiskFull.
@@ -39,7 +40,7 @@ var (
 	// ErrTooLarge means that the changes of one message exceed 3 MiB. It matches ErrNotDone.
 	ErrTooLarge = entities.ErrTooLarge
 	// ErrBadID means that the id is not 1 to 512 bytes of UTF-8, or that the shard's primary does not
-	// host the kind. It matches ErrNotDone.
+	// host the kind; all hosts need the same kinds. It matches ErrNotDone.
 	ErrBadID = entities.ErrBadID
 	// ErrNotFinalized means that the cluster can still be rolled back to a release that could not read
 	// what the call would store. See clusterd.Node.FinalizeUpgrade. It matches ErrNotDone.
@@ -58,7 +59,8 @@ var (
 	// ErrNotEmpty means that a target store of [Restore] is not empty.
 	ErrNotEmpty = layout.ErrNotEmpty
 	// ErrForeignStore is logged, and reported in [Status], when this node's store belongs to another
-	// cluster's data. The node neither uses nor changes the store.
+	// cluster's data. The node neither uses nor changes the store. Keep the directory, because this
+	// cluster has none of its data.
 	ErrForeignStore = layout.ErrForeignStore
 	// ErrStoreInUse is reported in [Status] while another member has the same store id as this node,
 	// which then hosts no shards. Either the store is a copy of that member's, or this node has returned
