@@ -46,13 +46,13 @@ func (c collector) database(to metricSink) {
 	}
 	gauge(to, "database_available", "1 while this node can renew its lease in the database.", boolInt(s.Available))
 	gauge(to, "database_cached_bytes", "Bytes of the entities that this node has cached.", s.CachedBytes)
-	histogram(to, "database_commit_seconds", "Duration of the transactions that commit turns.", s.Commits)
-	histogram(to, "database_load_seconds", "Duration of the transactions that load entities or idempotency keys.", s.Loads)
+	histogram(to, "database_commit_seconds", "Duration of the transactions that commit turns, including the wait for a connection.", s.Commits)
+	histogram(to, "database_load_seconds", "Duration of the transactions that load entities or idempotency keys, including the wait for a connection.", s.Loads)
 	counter(to, "database_failures", "Database operations that have failed.", s.Failures)
 	counter(to, "database_fenced_commits", "Commits that were refused because their shard had been claimed again.", s.Fenced)
 	shardsWithoutPrimary(to, databaseShards(s))
 }
 
 func shardsWithoutPrimary(to metricSink, shards []Shard) {
-	gauge(to, "store_shards_without_primary", "Shards in the cluster that have no primary, so their entities are unavailable.", withoutPrimary(shards))
+	gauge(to, "store_shards_without_primary", "Shards in the cluster that have no primary, so their entities are unavailable. Cluster-wide.", withoutPrimary(shards))
 }

@@ -64,7 +64,7 @@ func (c collector) peers(to metricSink) {
 		counter(to, "peer_received_messages", "Messages received from a peer.", p.Received, "peer", p.Address)
 		counter(to, "peer_connects", "Connections to a peer, reconnects included.", p.Connects, "peer", p.Address)
 		for reason, n := range p.Dropped {
-			counter(to, "peer_dropped_messages", "Messages for a peer that became dead letters here.", n, "peer", p.Address, "reason", reason)
+			counter(to, "peer_dropped_messages", "Messages for a peer that became dead letters here. The reason is full, node_removed, not_portable or other.", n, "peer", p.Address, "reason", reason)
 		}
 	}
 	queues(to, clients)
@@ -72,7 +72,7 @@ func (c collector) peers(to metricSink) {
 
 func queues(to metricSink, p Peer) {
 	gauge(to, "peer_queued_bytes", "Bytes of messages to a peer that are unsent or unacknowledged.", p.Queued, "peer", p.Address)
-	gauge(to, "peer_ack_latency_seconds", "Recent acknowledgement latency of the slowest lane to a peer.", p.AckLatency, "peer", p.Address)
+	gauge(to, "peer_ack_latency_seconds", "Recent acknowledgement latency of the slowest lane to a peer. Under steady traffic, acknowledgements are delayed by up to 40 ms.", p.AckLatency, "peer", p.Address)
 }
 
 // metricSink receives the metrics of one scrape.
@@ -124,21 +124,21 @@ func (c collector) membership(to metricSink) {
 		byStatus[m.Status.String()]++
 	}
 	for status, n := range byStatus {
-		gauge(to, "members", "Members of the cluster as this node sees them.", n, "status", status)
+		gauge(to, "members", "Members of the cluster as this node sees them. Cluster-wide.", n, "status", status)
 	}
 	gauge(to, "node_unhealthy", "1 while this node should receive no work, for example because it is not Up, has no lease or is leaving.", boolInt(c.node.Healthy() != nil))
-	gauge(to, "members_unreachable", "Members that this node considers unreachable.", len(unreachable(view.Members)))
+	gauge(to, "members_unreachable", "Members that this node considers unreachable. Cluster-wide.", len(unreachable(view.Members)))
 	gauge(to, "view_pending", "1 while a new membership view is pending.", boolInt(!view.Converged))
 	for reason, n := range deadLettersByReason(c.node.System().DeadLetters()) {
-		counter(to, "dead_letters", "Messages that could not be delivered.", n, "reason", reason)
+		counter(to, "dead_letters", "Messages that could not be delivered. The reason is no_actor, stopped, mailbox_full, node_removed, message_type, not_portable, no_asker, not_exposed or other.", n, "reason", reason)
 	}
 }
 
 func (c collector) entities(to metricSink) {
 	for _, k := range kindsOf(c.node) {
-		gauge(to, "entities", "Entities that this node serves.", k.Entities, "kind", k.Kind)
+		gauge(to, "entities", "Running in-memory entities, and the stored entities of the shards whose primary is this node. On PostgreSQL, only cached entities count.", k.Entities, "kind", k.Kind)
 		if !k.Durable {
-			gauge(to, "slots", "Slots of entities that this node holds.", k.Slots, "kind", k.Kind)
+			gauge(to, "slots", "Slots of an in-memory kind that this node holds.", k.Slots, "kind", k.Kind)
 		}
 	}
 	for _, t := range append(sharding.Timings(c.node), durable.Timings(c.node)...) {
@@ -150,7 +150,7 @@ func (c collector) entities(to metricSink) {
 	counter(to, "entity_messages_forwarded", "Entity messages forwarded to another node.", s.Forwarded)
 	counter(to, "entity_messages_expired", "Entity messages that expired in a buffer.", s.Expired)
 	d, _ := durable.StatusOf(c.node) // zero without durable entities
-	counter(to, "entity_asks_dropped", "Asks that entities skipped because their timeout had passed.", s.DroppedAsks+d.DroppedAsks)
+	counter(to, "entity_asks_dropped", "Asks that DropExpiredAsks skipped because their timeout had passed.", s.DroppedAsks+d.DroppedAsks)
 	counter(to, "entity_messages_refused", "Messages that were refused because the queue of an entity or shard was full.", s.Refused+d.Refused)
 	counter(to, "slots_moved", "Slots that this node has handed off.", s.Moved)
 	counter(to, "entities_passivated", "Idle entities that were stopped.", s.Passivated)
@@ -169,24 +169,24 @@ func (c collector) store(to metricSink) {
 	gauge(to, "store_write_seconds", "Recent write latency of the durable entity store, including the sync.", s.WriteTime.Seconds())
 	gauge(to, "store_slow_write_seconds", "Write latency of the durable entity store if it is unusually high, otherwise 0.", s.SlowWrites.Seconds())
 	gauge(to, "store_lag_changes", "Largest number of changes by which a replica trails a primary on this node.", s.Lag)
-	gauge(to, "store_memory_needed_bytes", "Estimated memory that the durable replicas of this node need.", s.MemoryNeeded)
+	gauge(to, "store_memory_needed_bytes", "Estimated memory that the resident data of this node needs.", s.MemoryNeeded)
 	gauge(to, "store_memory_full", "1 while this node is at its memory limit for durable state.", boolInt(s.MemoryFull))
 	shards := durableShards(c.node)
 	shardsWithoutPrimary(to, shards)
-	gauge(to, "store_copies_missing", "Shard replicas in the cluster that are missing or catching up.", missingCopies(shards))
-	gauge(to, "store_nodes_missing", "Additional hosts that durable shards need to reach their replication factor.", s.NodesMissing)
-	gauge(to, "store_replicas_recovering", "Replicas on this node that are catching up.", s.Recovering)
+	gauge(to, "store_copies_missing", "Shard replicas in the cluster that are missing or catching up. Cluster-wide.", missingCopies(shards))
+	gauge(to, "store_nodes_missing", "Additional hosts that durable shards need to reach their replication factor. Cluster-wide.", s.NodesMissing)
+	gauge(to, "store_replicas_recovering", "Replicas on this node that are catching up because its store is a copy.", s.Recovering)
 	gauge(to, "store_replicas_failed", "Replicas on this node that have failed.", len(s.Failed))
 }
 
 // tables tells of what the services beside entities keep.
 func (c collector) tables(to metricSink) {
 	if s, err := pubsub.StatsOf(c.node); err == nil {
-		gauge(to, "topics", "Topics in the cluster that have subscribers.", s.Topics)
-		gauge(to, "topic_subscriptions", "Subscriptions to all topics in the cluster.", s.Subscriptions)
+		gauge(to, "topics", "Topics in the cluster that have subscribers. Cluster-wide.", s.Topics)
+		gauge(to, "topic_subscriptions", "Subscriptions to all topics in the cluster. Cluster-wide.", s.Subscriptions)
 	}
 	if s, err := replicated.StatsOf(c.node); err == nil {
-		gauge(to, "replicated_keys", "Keys of replicated data and subscriptions, including tombstones.", s.Keys)
+		gauge(to, "replicated_keys", "Keys of replicated data and subscriptions, including tombstones. Cluster-wide.", s.Keys)
 		gauge(to, "replicated_bytes", "Bytes of memory that replicated data and subscriptions use on each node.", s.Bytes)
 		gauge(to, "replicated_store_failing", "1 while replicated data cannot be written to its disk.", boolInt(s.StoreFault != ""))
 	}
@@ -194,7 +194,7 @@ func (c collector) tables(to metricSink) {
 		gauge(to, "ring_ranges", "Ring ranges, out of 512, that have a replica on this node.", s.Ranges)
 		gauge(to, "ring_ranges_filling", "Ring ranges that this node is still copying from other nodes.", s.Filling)
 		gauge(to, "ring_copies_missing", "Range replicas in the cluster that are missing or being created. Each is reported by one node.", s.Missing)
-		gauge(to, "ring_nodes_missing", "Additional nodes that the ring needs to reach its replication factor.", s.NodesMissing)
+		gauge(to, "ring_nodes_missing", "Additional nodes that the ring needs to reach its replication factor. Cluster-wide.", s.NodesMissing)
 		gauge(to, "ring_entries", "Ring keys on this node, including tombstones.", s.Entries)
 		gauge(to, "ring_store_failing", "1 while the disk of the ring is full or cannot be written.", boolInt(s.DiskFull || s.StoreFault != ""))
 	}

@@ -18,16 +18,16 @@ func meteredKinds(n *clusterd.Node) []*meter.Kind {
 // handlers reports the calls and queues of plain, durable and typed entities alike.
 func (c collector) handlers(to metricSink) {
 	for _, k := range meteredKinds(c.node) {
-		counter(to, "entity_restarts", "Behaviors that were restarted after an error or a panic.", k.Restarts.Load(), "kind", k.Name)
+		counter(to, "entity_restarts", "Behaviors that were restarted after an error or a panic. Typed entities never restart.", k.Restarts.Load(), "kind", k.Name)
 		for _, m := range k.Methods() {
-			total, labels := m.Total(), []string{"kind", k.Name, "method", m.Name}
+			total := m.Total()
 			if total.Calls+total.Failed == 0 && strings.HasPrefix(m.Name, "$") { // most kinds never use their built-in methods
 				continue
 			}
-			counter(to, "entity_handler_calls", "Finished calls of a handler. Estimated above 1,000 per second.", total.Calls, labels...)
-			counter(to, "entity_handler_seconds", "Time spent in those calls.", total.Seconds, labels...)
-			counter(to, "entity_handler_failures", "Calls of a handler that panicked or failed.", total.Failed, labels...)
-			counter(to, "entity_handler_rejections", "Calls that a durable or typed handler declined with an error.", total.Rejected, labels...)
+			counter(to, "entity_handler_calls", "Finished calls of a handler. Estimated above 1,000 per second.", total.Calls, "kind", k.Name, "method", m.Name)
+			counter(to, "entity_handler_seconds", "Time spent in the finished calls of a handler.", total.Seconds, "kind", k.Name, "method", m.Name)
+			counter(to, "entity_handler_failures", "Calls of a handler that panicked or failed.", total.Failed, "kind", k.Name, "method", m.Name)
+			counter(to, "entity_handler_rejections", "Calls that a durable or typed handler declined with an error.", total.Rejected, "kind", k.Name, "method", m.Name)
 		}
 	}
 	b, deepest := backlogOf(c.node), 0
