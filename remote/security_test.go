@@ -68,7 +68,7 @@ func (l *logged) String() string {
 // log makes a node log into l, from Info on.
 func (l *logged) config(c *Config) { c.Logger = slog.New(slog.NewTextHandler(l, nil)) }
 
-// TestUnauthorizedPeersAreRefused: docs/operations/security.md has this table for operators.
+// TestUnauthorizedPeersAreRefused: docs/operations/troubleshooting.md has this table for operators.
 func TestUnauthorizedPeersAreRefused(t *testing.T) {
 	ca, other := newAuthority(t), newAuthority(t)
 	secured := func(a *authority, hosts ...string) func(*Config) {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -13,7 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/health"
 )
 
-var update = flag.Bool("update", false, "rewrite alerts.yml and its table in the manual")
+var update = flag.Bool("update", false, "rewrite alerts.yml")
 
 // earlierExpressions detect conditions on nodes of release 4e52676e, which lack pando_problems.
 var earlierExpressions = map[*health.Condition]string{
@@ -89,29 +88,21 @@ const alertFormat = `  - alert: %s
 `
 
 func TestAlertRules(t *testing.T) {
-	rules, table := alertsHeader, ""
+	want := alertsHeader
 	for _, r := range alertRules() {
-		rules += fmt.Sprintf(alertFormat, r.name(), r.expr, r.AlertAfter.Minutes(), r.Severity, r.Code, r.Summary, r.description)
-		table += fmt.Sprintf("| `%s` | %s | %.0f min | %s |\n", r.name(), r.Severity, r.AlertAfter.Minutes(), r.Summary)
+		want += fmt.Sprintf(alertFormat, r.name(), r.expr, r.AlertAfter.Minutes(), r.Severity, r.Code, r.Summary, r.description)
 	}
-	checkGenerated(t, "alerts.yml", "(?s).+", rules)
-	checkGenerated(t, "../../docs/operations/alerts.md", "(?m)(^\\| `Pando.*\n)+", table)
-}
-
-// checkGenerated compares the part of a file that matches pattern with want, or updates it.
-func checkGenerated(t *testing.T, file, pattern, want string) {
-	t.Helper()
-	text, err := os.ReadFile(file)
+	if *update {
+		if err := os.WriteFile("alerts.yml", []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	got, err := os.ReadFile("alerts.yml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	part := regexp.MustCompile(pattern)
-	if *update {
-		if err := os.WriteFile(file, part.ReplaceAllLiteral(text, []byte(want)), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	} else if string(part.Find(text)) != want {
-		t.Errorf("%s is out of date: run this test with -update", file)
+	if string(got) != want {
+		t.Error("alerts.yml is stale; run: go test ./clusterd/admin -run TestAlertRules -update")
 	}
 }
 

@@ -40,7 +40,7 @@ func TestSystemAdminReportsDatabase(t *testing.T) {
 	shows("/overview", "PostgreSQL", "typed:account")
 	shows("/metrics", "pando_database_available 1", "pando_store_shards_without_primary 0")
 
-	page, err := os.ReadFile("../../../docs/entities/postgres.md")
+	page, err := os.ReadFile("../../../docs/reference/metrics.md")
 	c.must(err)
 	metrics := func(pattern, text string) string {
 		var all []string

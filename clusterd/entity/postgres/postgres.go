@@ -52,7 +52,7 @@ import (
 // hold all its connections for seconds. Close the pool after the node has stopped.
 func New(pool *pgxpool.Pool) entity.Backend { return Config{}.New(pool) }
 
-// Config holds the settings of the backend.
+// Config holds the settings of the backend. Schema and Shards must be the same on all nodes.
 type Config struct {
 	// Schema is the schema that holds the tables. It belongs to one cluster name, and consists of
 	// lower-case letters, digits and '_'. Empty: "pando".
@@ -61,10 +61,12 @@ type Config struct {
 	// power of two, and cannot change later. Zero: the number in the schema, or 256 for a new one.
 	Shards int
 	// CacheBytes bounds the states and timers in this node's memory. Entities that have work or
-	// uncommitted changes may exceed it. Zero: 256 MiB.
+	// uncommitted changes may exceed it. For the cache, entity.Config.CacheBytes takes precedence. This
+	// value also limits undelivered sends; see docs/reference/limits.md. Zero: 256 MiB.
 	CacheBytes int64
 	// Writers is the number of transactions with which this node commits concurrently. Each carries the
-	// changes of many entities. Zero: 2.
+	// changes of many entities. It is also the number of concurrent loads. More can lower the latency
+	// if the database is far away. Zero: 2.
 	Writers int
 
 	lease time.Duration // tests shorten it

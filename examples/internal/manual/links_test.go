@@ -10,9 +10,28 @@ import (
 	"testing"
 )
 
-// forwarded lists the former paths of pages that users may still follow, for example from the error
-// messages of a released program.
-var forwarded = []string{"docs/moving-to-postgres.md", "docs/postgres.md"}
+// shipped lists the paths that each release prints, or names in its alert rules, manifests and
+// other files that users copy. Go comments are omitted, because their module contains its own manual.
+//
+//	git grep -E '\.md\b' COMMIT -- ':!*.md' ':!*_test.go'
+var shipped = map[string][]string{
+	"0c22e17":  nil,
+	"4e52676e": {"docs/operating.md", "docs/partitions.md", "docs/security.md"},
+	"cdf0e026": {
+		"docs/alerts.md", "docs/kubernetes.md", "docs/moving-to-postgres.md", "docs/partitions.md",
+		"examples/README.md", "examples/orders/README.md",
+	},
+	"92301c92": {
+		"docs/entities/postgres.md", "docs/operations/alerts.md", "docs/operations/kubernetes.md", "docs/operations/partitions.md",
+		"docs/reference/architecture.md#versions-of-protoactor-go", "examples/README.md", "examples/orders/README.md",
+	},
+}
+
+// forwarded lists the former paths of pages, which now hold only a link.
+var forwarded = []string{
+	"docs/alerts.md", "docs/kubernetes.md", "docs/moving-to-postgres.md", "docs/operating.md",
+	"docs/partitions.md", "docs/postgres.md", "docs/security.md",
+}
 
 var (
 	fencedBlock = regexp.MustCompile("(?s)```.*?```")
@@ -57,6 +76,16 @@ func TestSourcesNameExistingPages(t *testing.T) {
 	}
 }
 
+func TestReleasedPathsKeepWorking(t *testing.T) {
+	for release, targets := range shipped {
+		for _, target := range targets {
+			if err := exists(t, target); err != nil {
+				t.Errorf("release %s names %s: %v", release, target, err)
+			}
+		}
+	}
+}
+
 func TestFormerPathsForward(t *testing.T) {
 	for _, page := range forwarded {
 		if text := read(t, filepath.Join(root, page)); !link.MatchString(text) || heading.MatchString(text) {
@@ -79,20 +108,27 @@ func TestIndexHasEveryPage(t *testing.T) {
 	}
 }
 
-// resolve checks a path within the repository, which may have an anchor.
+// resolve is like exists, but rejects the former paths of pages.
 func resolve(t *testing.T, target string) error {
 	t.Helper()
-	path, anchor, _ := strings.Cut(target, "#")
+	path, _, _ := strings.Cut(target, "#")
 	if slices.Contains(forwarded, filepath.ToSlash(path)) {
 		return fmt.Errorf("%s only forwards to another page", path)
 	}
+	return exists(t, target)
+}
+
+// exists checks a path within the repository, which may have an anchor.
+func exists(t *testing.T, target string) error {
+	t.Helper()
+	path, anchor, _ := strings.Cut(target, "#")
 	path = filepath.Join(root, path)
 	if _, err := os.Stat(path); err != nil || anchor == "" {
 		return err
 	}
 	matches := 0
 	for _, m := range heading.FindAllStringSubmatch(withoutBlocks(read(t, path)), -1) {
-		if strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-") == anchor {
+		if anchorOf(m[1]) == anchor {
 			matches++
 		}
 	}
@@ -100,6 +136,10 @@ func resolve(t *testing.T, target string) error {
 		return fmt.Errorf("%d headings have this anchor, want 1", matches)
 	}
 	return nil
+}
+
+func anchorOf(title string) string {
+	return strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(title), ""), " ", "-")
 }
 
 func withoutBlocks(text string) string { return fencedBlock.ReplaceAllString(text, "") }

@@ -26,14 +26,15 @@ import (
 // metric is a row of docs/reference/metrics.md. Labels is a sorted, comma-separated list.
 type metric struct{ Type, Labels string }
 
-// TestMetricsPageMatchesCollector checks that docs/reference/metrics.md lists exactly the metrics that a
-// node with all services exports, with their types and labels.
+// TestMetricsPageMatchesCollector checks that docs/reference/metrics.md lists exactly the metrics
+// that a node with all services exports, with their types and labels. It finds a function with
+// metrics that no marker on the page names. Package postgres checks the metrics of its database.
 func TestMetricsPageMatchesCollector(t *testing.T) {
 	documented := documentedMetrics(t)
 	clustertest.Run(t, 3, allServices, func(k *clustertest.Kit) {
 		k.Settle()
 		if diff := cmp.Diff(documented, exportedMetrics(k.T, k.Node(1))); diff != "" {
-			k.T.Errorf("docs/reference/metrics.md is out of date (-documented +exported):\n%s", diff)
+			k.T.Errorf("name each function that exports metrics in a marker of docs/reference/metrics.md, and run: %s\n(-documented +exported):\n%s", updateCommand, diff)
 		}
 	})
 }
@@ -47,6 +48,9 @@ func documentedMetrics(t *testing.T) map[string]metric {
 	row := regexp.MustCompile("(?m)^\\| `(pando_\\w+)` \\| (\\w+) \\|([^|]*)\\|")
 	all := map[string]metric{}
 	for _, m := range row.FindAllStringSubmatch(string(text), -1) {
+		if strings.HasPrefix(m[1], "pando_database_") {
+			continue
+		}
 		all[m[1]] = metric{Type: m[2], Labels: strings.TrimSpace(strings.ReplaceAll(m[3], "`", ""))}
 	}
 	return all
