@@ -41,19 +41,14 @@ func checkLimit(d *methodDecl, t *typed.Task) error {
 	return nil
 }
 
-// semaphore is the state of one key of a limit. Tasks get increasing positions, and those up to Admitted
-// have a permit. The entity exists only while it has tasks.
-type semaphore struct {
-	Running        int
-	Admitted, Last int64
-}
+type semaphore = typed.Semaphore
 
 var (
-	semaphores    = Define[semaphore](typed.DeclaredName(typed.LimitKind), builtIn)
-	acquirePermit = NewCommand[typed.PermitRequest](semaphores, typed.AcquireMethod)
-	releasePermit = NewCommand[typed.PermitRequest](semaphores, typed.ReleaseMethod)
-	waitingTasks  = NewMap[int64, typed.PermitRequest](semaphores, "waiting")
-	taskPositions = NewMap[string, int64](semaphores, "positions") // by task key
+	semaphores     = Define[semaphore](typed.DeclaredName(typed.LimitKind), builtIn)
+	acquirePermit  = NewCommand[typed.PermitRequest](semaphores, typed.AcquireMethod)
+	releasePermit  = NewCommand[typed.PermitRequest](semaphores, typed.ReleaseMethod)
+	permitRequests = NewMap[int64, typed.PermitRequest](semaphores, typed.RequestsMap)
+	taskPositions  = NewMap[string, int64](semaphores, typed.PositionsMap)
 )
 
 // limitHandlers are part of every program, so that waiting tasks continue if a deployment removes their limit.
@@ -64,21 +59,22 @@ func limitHandlers() []Handler {
 func acquire(c *Context[semaphore], r typed.PermitRequest) error {
 	c.State.Last++
 	taskPositions.Put(c, r.TaskKey, c.State.Last)
-	waitingTasks.Put(c, c.State.Last, r)
+	permitRequests.Put(c, c.State.Last, r)
 	grantPermits(c)
 	return nil
 }
 
 func release(c *Context[semaphore], r typed.PermitRequest) error {
-	switch position, ok := taskPositions.Get(c, r.TaskKey); {
-	case !ok: // an operator has deleted the semaphore
+	position, ok := taskPositions.Get(c, r.TaskKey)
+	if !ok { // an operator has deleted the semaphore
 		return nil
-	case position <= c.State.Admitted:
-		c.State.Running--
-	default:
-		waitingTasks.Delete(c, position)
 	}
-	if taskPositions.Delete(c, r.TaskKey); taskPositions.Len(c) == 0 {
+	if position <= c.State.Admitted {
+		c.State.Running--
+	}
+	permitRequests.Delete(c, position)
+	taskPositions.Delete(c, r.TaskKey)
+	if taskPositions.Len(c) == 0 {
 		c.Delete()
 	} else {
 		grantPermits(c)
@@ -89,13 +85,12 @@ func release(c *Context[semaphore], r typed.PermitRequest) error {
 // grantPermits admits the first waiting tasks. A limit that was raised by a lot takes a few turns to fill.
 func grantPermits(c *Context[semaphore]) {
 	const maxGrants = 100
-	for range min(maxGrants, waitingTasks.Len(c)) {
-		first := waitingTasks.Page(c, Span[int64]{After: new(c.State.Admitted), Limit: 1})
+	for range min(maxGrants, taskPositions.Len(c)-c.State.Running) {
+		first := permitRequests.Page(c, Span[int64]{After: new(c.State.Admitted), Limit: 1})
 		if len(first) == 0 || c.State.Running >= currentLimit(c.current().host.app, first[0].Value) {
 			return
 		}
 		c.State.Running, c.State.Admitted = c.State.Running+1, first[0].Key
-		waitingTasks.Delete(c, first[0].Key)
 		c.current().turn.Grant(first[0].Value)
 	}
 }
