@@ -24,7 +24,7 @@ func (c *Context) Send(to actor.Addressable, msg proto.Message) error {
 		return ErrNotFinalized
 	case msg == nil:
 		return fmt.Errorf("durable: send to %s/%s: no message", k.Kind, k.ID)
-	case c.run.state.Unconfirmed()+len(c.sends) >= maxPending:
+	case c.run.state.Unconfirmed()+len(c.sends) >= c.run.rt.capOf(maxSends):
 		c.fault = ErrFull
 		return ErrFull
 	}

@@ -62,7 +62,7 @@ var errTimers = fmt.Errorf("%w: an entity has at most %d timers", ErrFull, shard
 // shard.
 func (c *Context) checkTimerLimits(name string) error {
 	rec := c.entity.rec
-	if _, old := rec.Timer(name); !old && c.run.state.TimersInMemory() >= maxPending {
+	if _, old := rec.Timer(name); !old && c.run.state.TimersInMemory() >= c.run.rt.capOf(maxTimers) {
 		return ErrFull
 	}
 	if !c.timers.Fits(rec, name) {

@@ -20,8 +20,6 @@ const (
 	retryDelay = time.Second
 	// leasePollInterval is the time between two checks for a missing lease.
 	leasePollInterval = 100 * time.Millisecond
-	// maxPending bounds the timers that a shard keeps in memory, and separately its unconfirmed sends.
-	maxPending = 1 << 20
 )
 
 // run is what both executors share during one unbroken period in which this node serves a shard. It

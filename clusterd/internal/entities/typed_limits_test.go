@@ -14,9 +14,9 @@ func TestFullOutboxHasReserveForReturningFailures(t *testing.T) {
 	s := newManualShard(t).turns
 	a := s.activate(shardstate.Key{Kind: "typed:k", ID: "a"})
 	turn := s.newTurn(a, &durablepb.Invocation{Peer: new(durablepb.Target)})
-	sends := make([]*durablepb.Send, maxPending+maxPending/8+1)
+	sends := make([]*durablepb.Send, maxSends+maxSends/8+1)
 	fits := func(n int) bool { return s.checkLimits(a, turn, &durablepb.Change{Sends: sends[:n]}) == nil }
-	if !fits(maxPending) || fits(maxPending+1) {
+	if !fits(maxSends) || fits(maxSends+1) {
 		t.Error("ordinary sends are not bounded by the outbox limit")
 	}
 	if turn.Return("method", typed.Failed(ErrTooLarge)); !fits(len(sends)-1) || fits(len(sends)) {
@@ -43,7 +43,7 @@ func TestUnfinishedTasksAreBoundedPerShard(t *testing.T) {
 func TestTimersAreBoundedOnlyInCappedShards(t *testing.T) {
 	for _, capped := range []bool{true, false} {
 		s := newManualShard(t).turns
-		meta := &durablepb.Meta{Resident: new(durablepb.Shard), Totals: &durablepb.Totals{Timers: maxPending}}
+		meta := &durablepb.Meta{Resident: new(durablepb.Shard), Totals: &durablepb.Totals{Timers: maxTimers}}
 		state, err := shardstate.RestoreInRows(0, slots.Count, meta, nil) // none of its timers is cached
 		if err != nil {
 			t.Fatal(err)

@@ -12,9 +12,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// maxTasks bounds the unfinished tasks of one shard.
-const maxTasks = 100_000
-
 // newTurn prepares a turn on a copy of the entity, including its uncommitted changes.
 func (x *turnExecutor) newTurn(a *activation, in *durablepb.Invocation) *typed.Turn {
 	t := &typed.Turn{Context: x.run.ctx, System: x.rt.sys, Clock: x.rt.caller, Shard: x.run.state, Kind: a.typed, ID: a.key.ID, In: in}
@@ -112,14 +109,14 @@ var errTypedNotFinalized = errors.New("typed entities need a finalized upgrade: 
 
 // checkLimits returns an error if the shard cannot take a change now.
 func (x *turnExecutor) checkLimits(a *activation, t *typed.Turn, ch *durablepb.Change) error {
-	state, maxSends := x.run.state, maxPending
+	state, sendCap := x.run.state, x.rt.capOf(maxSends)
 	if t.UsesReserve {
-		maxSends += maxPending / 8
+		sendCap += sendCap / 8
 	}
 	switch {
 	case x.rt.typedLacksProtocol(a.key, typed.Protocol):
 		return errTypedNotFinalized
-	case len(ch.Sends) > 0 && t.Parked == nil && t.Unparked == nil && state.Unconfirmed()+len(ch.Sends) > maxSends:
+	case len(ch.Sends) > 0 && t.Parked == nil && t.Unparked == nil && state.Unconfirmed()+len(ch.Sends) > sendCap:
 		return errors.New("the shard has too many undelivered or parked sends")
 	case t.Unparked != nil && !x.stillParked(a, t.Unparked):
 		return errors.New("another change of the parked sends is being committed")
@@ -127,9 +124,9 @@ func (x *turnExecutor) checkLimits(a *activation, t *typed.Turn, ch *durablepb.C
 	for _, timer := range ch.Timers {
 		switch _, exists := a.rec.Timer(timer.Name); {
 		case exists:
-		case x.run.traits.Capped && state.TimerCount() >= maxPending:
+		case x.run.traits.Capped && state.TimerCount() >= x.rt.capOf(maxTimers):
 			return errors.New("the shard has too many timers")
-		case strings.HasPrefix(timer.Name, shardstate.TaskPrefix) && state.Usage().Tasks >= maxTasks:
+		case strings.HasPrefix(timer.Name, shardstate.TaskPrefix) && state.Usage().Tasks >= x.rt.capOf(maxTasks):
 			return errors.New("the shard has too many unfinished tasks")
 		}
 	}

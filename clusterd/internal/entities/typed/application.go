@@ -37,6 +37,8 @@ type Application struct {
 	UserKinds []string
 	// NoHandlers is set if the program has no handler, job or projection of its own.
 	NoHandlers bool
+	// ShardCap, if not 0, replaces the caps on the tasks, sends and timers of a shard, for a test.
+	ShardCap int
 	// CommitAllEvents puts events into commands even if nothing stores them, for a test kit.
 	CommitAllEvents bool
 	// Intercept, if not nil, receives the publications of turns instead of package pubsub.

@@ -33,6 +33,7 @@ func Layers() []Layer {
 	return []Layer{
 		{Dir: "clusterd/internal/testsupport", Support: true},
 		{Dir: "clusterd/internal/testsupport/bank", Imports: []string{"clusterd/entity", "clusterd/internal/entities/typed", "clusterd/internal/testsupport/pgtest"}, Support: true},
+		{Dir: "clusterd/internal/testsupport/smallcaps", Imports: []string{"clusterd", "clusterd/internal/entities/typed"}, Support: true},
 		{Dir: "remote/textfile"},
 		{Dir: "remote/throttle"},
 		{Dir: "remote/rawsocket", Imports: []string{"remote/internal/tcppair"}},
@@ -148,7 +149,7 @@ func Importers() map[string][]string {
 	return map[string][]string{
 		internal + "entities":                  {internal + "backend", "clusterd/entity", "clusterd/sharding/durable", "clusterd/admin"},
 		internal + "entities/durablepb":        {internal + "sharding/router"},
-		internal + "entities/typed":            {internal + "testsupport/bank"},
+		internal + "entities/typed":            {internal + "testsupport/bank", internal + "testsupport/smallcaps"},
 		internal + "backend/raft":              {"clusterd/sharding/durable"},
 		internal + "backend/raft/layout":       {"clusterd/backup", internal + "backend/postgres/pgimport"},
 		internal + "backend/raft/rows":         {internal + "backend/postgres/pgimport", internal + "backend/memory"},
