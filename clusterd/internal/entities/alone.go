@@ -155,7 +155,7 @@ func (a *Alone) Emitted() []*durablepb.FeedEntry {
 
 // Stop ends all behaviors. Messages wait for [Alone.Restart].
 func (a *Alone) Stop() {
-	a.rt.process.renew()
+	a.rt.process.Renew()
 	a.rt.groups.SetPrimary(0, member.Node{}, a.run.Load(), nil)
 	a.shard.notify(func(n *updates) { n.changeRun(runChange{last: n.progress}) })
 }

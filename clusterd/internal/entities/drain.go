@@ -4,8 +4,6 @@ import (
 	"context"
 	"sync"
 	"time"
-
-	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
 )
 
 // handOverTimeout bounds the wait for the commits that record a graceful stop.
@@ -21,7 +19,7 @@ func (rt *Runtime) Drain(ctx context.Context) {
 	defer cancel()
 	var commits []<-chan struct{}
 	for r := range rt.recoveries {
-		commits = append(commits, r.update((*suspects.Tracker).HandOver))
+		commits = append(commits, r.HandOver())
 	}
 	for _, committed := range commits {
 		_ = await(ctx, committed) // at worst, the stop counts as one crash

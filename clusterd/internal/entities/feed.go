@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -29,7 +30,7 @@ type feedRun struct {
 	state  *shardstate.State
 	damage error // see shardstate.State.FeedDamage
 
-	recovery  *recovery
+	recovery  *contain.Recovery
 	inherited *durablepb.FeedState // as the previous run has left it
 
 	// The actor owns the following fields.

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
@@ -30,29 +31,28 @@ func newProjectionCall(rt *Runtime, name string) *projectionCall {
 	return &projectionCall{rt: rt, name: name, done: make(chan struct{})}
 }
 
+// HandlerName identifies the projection for operators.
+func (c *projectionCall) HandlerName() string { return "projection " + c.name }
+
 // run calls f on another goroutine, and abandons it some time after the timeout. It waits that long even
 // if ctx ends, because a rebuild must not clear the results while a handler is writing.
 func (c *projectionCall) run(ctx context.Context, timeout time.Duration, f func(context.Context) error) error {
-	handler := func() string { return "projection " + c.name }
-	if err := c.rt.abandoned.check(handler, maxAbandoned); err != nil {
+	var call contain.Call
+	call.Init(c.rt.containment, c)
+	if err := call.Begin(ctx, contain.Work{}); err != nil { // the projector has admitted its batch
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	var outcome fate
 	go func() {
 		defer close(c.done)
-		defer c.rt.abandoned.returned(&outcome)
+		defer call.Returned(false)
 		growStack()
 		guard(func() { c.err = f(ctx) }, c.panicked)
 	}()
-	select {
-	case <-c.done:
-	case <-time.After(plus(timeout, c.rt.host.abandonAfter)):
-		if c.rt.abandoned.abandon(&outcome, handler()) {
-			return abandonedError{c}
-		}
-		<-c.done
+	inTime := call.Await(c.done, plus(timeout, c.rt.host.abandonAfter))
+	if !inTime {
+		return abandonedError{c}
 	}
 	return c.err
 }

@@ -190,7 +190,7 @@ func (w *projector) step() error {
 	if err != nil {
 		return err
 	}
-	ticket, err := w.admit(&b, &slot)
+	admitted, err := w.admit(&b, &slot)
 	switch {
 	case err != nil:
 	case w.shared.writer == nil:
@@ -198,7 +198,7 @@ func (w *projector) step() error {
 	default:
 		err = w.commit(b)
 	}
-	w.settle(ticket, err)
+	w.settle(admitted, err)
 	return err
 }
 

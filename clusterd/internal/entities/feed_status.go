@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -49,7 +50,7 @@ func (w *projector) status(feed *durablepb.FeedState) *durablepb.ProjectionStatu
 		Build: w.offset.Build, Building: w.offset.Backfill != nil, Paused: w.cursor.Mode == durablepb.Cursor_PAUSED,
 	}
 	if w.failing != nil {
-		s.Failing, s.Crashed = w.failing.record, errors.Is(w.failing, errFatal)
+		s.Failing, s.Crashed = w.failing.record, errors.Is(w.failing, contain.ErrFatal)
 	}
 	if s.Building {
 		s.Lag = int64(time.Since(w.since))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -93,23 +94,23 @@ func (r *run) timeAt(now time.Time) int64 {
 }
 
 // inheritedTimer identifies a timer or task that an earlier run may have begun. Otherwise it returns 0.
-func (r *run) inheritedTimer(t *shardstate.Timer) workID {
+func (r *run) inheritedTimer(t *shardstate.Timer) contain.WorkID {
 	if t.Run == r.number || t.Due > r.rt.caller.Now()-int64(time.Since(r.began)) {
 		return 0
 	}
-	return newWorkID(fmt.Sprint("timer ", t.Key, t.Name, t.Run, t.Seq))
+	return contain.NewWorkID(fmt.Sprint("timer ", t.Key, t.Name, t.Run, t.Seq))
 }
 
 // inheritedSend is like inheritedTimer. A send from the future has a wrong clock, and may be of any age.
-func (r *run) inheritedSend(from uint32, s *durablepb.Send) workID {
+func (r *run) inheritedSend(from uint32, s *durablepb.Send) contain.WorkID {
 	if age := time.Duration(r.rt.caller.Now() - s.Since); age <= time.Since(r.began) && age > -typed.ClockTolerance {
 		return 0
 	}
 	return sendID(from, s)
 }
 
-func sendID(from uint32, s *durablepb.Send) workID {
-	return newWorkID(fmt.Sprint("send ", from, s.Number))
+func sendID(from uint32, s *durablepb.Send) contain.WorkID {
+	return contain.NewWorkID(fmt.Sprint("send ", from, s.Number))
 }
 
 // propose adds a write to the log, and applies it to the entity. After an error it has done neither.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -80,9 +81,9 @@ type Runtime struct {
 	windows          *outbox.Windows
 	undeliveredSends atomic.Int64
 	measurements     measurements
-	process          process
+	process          *contain.Process
 	attempts         attemptGroup
-	abandoned        abandonedCalls
+	containment      *contain.Node
 	neededProtocol   protocolNeeds // see lacksProtocol
 
 	// The backend's goroutine owns the following fields.
@@ -102,10 +103,8 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	}
 	rt.ctx, rt.cancel = context.WithCancel(context.Background())
 	health.Register(rt.sys, rt.protocolFindings)
-	health.Register(rt.sys, rt.fatalWorkFindings)
-	health.Register(rt.sys, rt.abandoned.findings)
-	rt.process.init(rt.sys)
 	rt.host.init(cfg.Typed, newShardKind(rt))
+	rt.initContainment()
 	rt.caches.limit = cmp.Or(rt.host.CacheBytes, cfg.CacheBytes, defaultCacheBytes)
 	rt.host.fields = fieldguard.NewHost(rt.sys, backend, rt.host.Kinds)
 	rt.initFeeds()

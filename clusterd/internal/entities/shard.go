@@ -7,6 +7,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
@@ -27,7 +28,7 @@ type shard struct {
 	// current is the run in progress, or nil.
 	current atomic.Pointer[run]
 	// recovery belongs to the latest run. It is nil before the first.
-	recovery atomic.Pointer[recovery]
+	recovery atomic.Pointer[contain.Recovery]
 	// watchdog knows the user code that occupies the actor.
 	watchdog watchdog
 	// live is the shard's part of the node's limit on live behaviors.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -44,7 +45,7 @@ type turnExecutor struct {
 	history historyPages
 
 	runner   *turnRunner
-	recovery *recovery
+	recovery *contain.Recovery
 	indexer  *indexer
 	clock    clockRepair
 }
@@ -96,7 +97,7 @@ func newTurnExecutor(r *run) *turnExecutor {
 	r.shard.recovery.Store(x.recovery)
 	if x.rt.host.hosted {
 		notes.load(func(stored *durablepb.Notes) {
-			x.recovery.takeOver(stored.Recovery)
+			x.recovery.TakeOver(stored.Recovery)
 			x.clock.takeOver(stored.Clock)
 			x.indexer.takeOver(stored.Indexes)
 		})

@@ -11,13 +11,12 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/trace"
-	"golang.org/x/sync/semaphore"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
@@ -31,8 +30,7 @@ type typedHost struct {
 	// These are the application's settings, with their defaults. A duration that is switched off is forever.
 	turnTimeout, abandonAfter time.Duration
 	maxCrashes                int
-	// seats separates the suspects of all shards; see package suspects.
-	seats        *semaphore.Weighted
+
 	largeQueries largeQueries
 
 	handlers    budget        // that are running
@@ -68,7 +66,7 @@ func (h *typedHost) init(app *typed.Application, shardKind *typed.Kind) {
 	h.handlers.limit = int64(cmp.Or(h.MaxHandlers, defaultMaxHandlers))
 	h.queuedBytes.limit = int64(cmp.Or(h.MaxQueueBytes, defaultMaxQueueBytes))
 	h.turnTimeout, h.abandonAfter = durationSetting(h.TurnTimeout, defaultTurnTimeout), durationSetting(h.AbandonAfter, defaultAbandonAfter)
-	h.maxCrashes, h.seats = cmp.Or(h.MaxCrashes, defaultMaxCrashes), semaphore.NewWeighted(suspects.Seats)
+	h.maxCrashes = cmp.Or(h.MaxCrashes, defaultMaxCrashes)
 	h.largeQueries = newLargeQueries()
 	h.stats, h.pools = map[*typed.Method]*methodCounters{}, map[*typed.Method]*taskPool{}
 	for _, k := range h.Kinds { // order: into maps
@@ -110,16 +108,16 @@ func (rt *Runtime) refuseAttempt(msg any, from *pa.PID, reason string) {
 
 // userCall is one call of a handler, or one attempt of a task.
 type userCall struct {
+	contain.Call
 	key       shardstate.Key
 	method    *typed.Method
 	isAttempt bool
 	hasCaller bool              // false for sends, timers and tasks
 	header    map[string]string // carries the trace
-	fate      fate
 }
 
-// name identifies the handler for operators.
-func (c *userCall) name() string {
+// HandlerName identifies the handler for operators.
+func (c *userCall) HandlerName() string {
 	if c.isAttempt {
 		return "task " + methodName(c.key, c.method.Name)
 	}

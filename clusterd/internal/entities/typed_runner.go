@@ -7,6 +7,7 @@ import (
 	"time"
 	"weak"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -27,7 +28,7 @@ const (
 type turnRunner struct {
 	rt       *Runtime
 	posted   *workQueue
-	recovery *recovery
+	recovery *contain.Recovery
 	indexer  *indexer
 	run      *run
 	// next starts an entity's next turn, and preempt may interrupt a slow one.
@@ -63,8 +64,8 @@ type runningTurn struct {
 	a         *activation
 	class     workClass
 	source    turnSource
-	inherited workID // see recovery.admit
-	trial     bool   // the turn will not be committed
+	inherited contain.WorkID // see contain.Work
+	trial     bool           // the turn will not be committed
 	// run replaces the Run of the method, unless it is nil.
 	run func(*typed.Turn) *durablepb.Outcome
 	// finish gets the outcome on the shard actor. If that is a refusal, the handler may still be running,
@@ -80,8 +81,7 @@ type runningTurn struct {
 	ctx      context.Context
 	watched  watchedContext     // for the handler
 	cancel   context.CancelFunc // nil unless the class is storedWork
-	ticket   atomic.Pointer[ticket]
-	items    *items.Snapshot // nil if the entity has no maps
+	items    *items.Snapshot    // nil if the entity has no maps
 }
 
 func (r *runningTurn) readsOnly() bool { return r.trial || r.source.method.Role == typed.Query }
@@ -109,6 +109,7 @@ func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
 		r.run = r.source.method.Run
 	}
 	r.call = userCall{key: r.a.key, method: r.source.method, hasCaller: r.class != storedWork, header: t.In.Trace}
+	r.call.Init(tr.rt.containment, &r.call)
 	if r.class == storedWork {
 		r.timeout = max(tr.rt.host.turnTimeout, tr.needed[r.source.method])
 		t.Context, r.cancel = context.WithCancel(t.Context)
@@ -134,25 +135,22 @@ func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
 // handle is the goroutine of a turn.
 func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 	returned := func(outcome *durablepb.Outcome) { tr.returned(r, outcome) }
-	err := tr.rt.abandoned.check(r.call.name, maxAbandoned)
-	if err == nil && !r.readsOnly() {
+	var err error
+	if !r.readsOnly() {
 		err = tr.indexer.awaitStart(r.ctx)
 	}
-	if err != nil {
-		returned(refusal(err))
-		return
+	if err == nil {
+		err = r.call.Begin(r.ctx, contain.Work{Inherited: r.inherited, Recovery: tr.recovery, Turn: true})
 	}
-	ticket, err := tr.recovery.admitTurn(r.ctx, r.inherited)
 	if err != nil {
 		outcome := refusal(err)
-		if errors.Is(err, errFatal) {
+		if errors.Is(err, contain.ErrFatal) {
 			outcome.Status, outcome.Code = durablepb.Outcome_INVALID, fatalCode
 		}
 		returned(outcome)
 		return
 	}
-	r.ticket.Store(ticket)
-	r.began.Store(int64(time.Since(tr.recovery.began)))
+	r.began.Store(int64(time.Since(tr.run.began)))
 	if r.watched.Context = r.ctx; r.class == storedWork && r.timeout != forever {
 		ctx, cancel := context.WithTimeout(r.ctx, r.timeout)
 		defer cancel()
@@ -166,7 +164,7 @@ func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 
 // elapsed returns how long a handler has run. It is negative if the handler has not been called.
 func (tr *turnRunner) elapsed(r *runningTurn) time.Duration {
-	return time.Since(tr.recovery.began) - time.Duration(r.began.Load())
+	return time.Since(tr.run.began) - time.Duration(r.began.Load())
 }
 
 // returned passes an outcome to the actor. After the deadline even a success is discarded if the handler
@@ -174,8 +172,8 @@ func (tr *turnRunner) elapsed(r *runningTurn) time.Duration {
 func (tr *turnRunner) returned(r *runningTurn, outcome *durablepb.Outcome) {
 	took := tr.elapsed(r)
 	late := r.class == storedWork && took >= r.timeout && (r.watched.heeded.Load() || outcome.Status != durablepb.Outcome_OK)
-	r.ticket.Load().end(!late && outcome.Status == durablepb.Outcome_OK)
-	if !tr.rt.abandoned.returned(&r.call.fate) {
+	inTime := r.call.Returned(!late && outcome.Status == durablepb.Outcome_OK)
+	if !inTime {
 		return
 	}
 	tr.rt.host.handlers.release(r.class, 1)
@@ -254,10 +252,9 @@ func (tr *turnRunner) interrupt(r *runningTurn) bool {
 
 // abandon frees what a handler holds, unless it has returned. Any goroutine may call it.
 func (tr *turnRunner) abandon(r *runningTurn) bool {
-	abandoned := tr.rt.abandoned.abandon(&r.call.fate, r.call.name())
+	abandoned := r.call.Abandon()
 	if abandoned {
 		tr.rt.host.handlers.release(r.class, 1)
-		r.ticket.Load().vacate()
 	}
 	return abandoned
 }

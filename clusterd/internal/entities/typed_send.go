@@ -104,7 +104,7 @@ func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.D
 		if t.ParkSend(send.Type, outcome); take() != nil {
 			return false
 		}
-		x.recovery.report(sendID(d.Shard, send), describeWork("send to", a.key, send.Type), t.ParkedID)
+		x.recovery.Report(sendID(d.Shard, send), describeWork("send to", a.key, send.Type), t.ParkedID)
 		return true
 	}
 	if outcome.Status == durablepb.Outcome_OK {

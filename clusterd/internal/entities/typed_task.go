@@ -10,6 +10,7 @@ import (
 	"time"
 	"weak"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -35,12 +36,13 @@ type taskRun struct {
 	method *typed.Method
 	task   *typed.Task
 	in     *durablepb.Invocation
+	runCtx context.Context // ends with the run
 	ctx    context.Context // ends with the run, or when the task is cancelled
 	cancel context.CancelFunc
 
-	recovery  *recovery
-	inherited workID    // see recovery.admit
-	began     time.Time // in this run
+	recovery  *contain.Recovery
+	inherited contain.WorkID // see contain.Work
+	began     time.Time      // in this run
 	ended     atomic.Bool
 	hung      atomic.Int32                      // the abandoned attempts that have not returned
 	givenUp   atomic.Pointer[durablepb.Outcome] // set once no further attempt begins
@@ -65,6 +67,7 @@ func (x *turnExecutor) startTask(a *activation, timer *shardstate.Timer) {
 	if !known {
 		t = &taskRun{rt: x.rt, turns: weak.Make(x), id: id, method: method, task: cmp.Or(method.Task.ByID[a.key.ID], method.Task), in: in}
 		t.recovery, t.inherited, t.began = x.recovery, x.run.inheritedTimer(timer), time.Now()
+		t.runCtx = x.run.ctx
 		t.ctx, t.cancel = context.WithCancel(x.run.ctx)
 		t.waiting.Store(true)
 		x.tasks[id] = t
@@ -100,18 +103,24 @@ func (t *taskRun) attempt() {
 	if t.endIfCancelled() || !t.waiting.Swap(false) {
 		return
 	}
-	ticket, err := t.recovery.admit(t.ctx, t.inherited)
-	if errors.Is(err, errFatal) {
-		t.recovery.report(t.inherited, describeWork("task", t.id.entity, t.method.Name), "")
+	c := &userCall{key: t.id.entity, method: t.method, isAttempt: true, header: t.in.Trace}
+	c.Init(t.rt.containment, c)
+	err := c.Begin(t.ctx, contain.Work{Inherited: t.inherited, Recovery: t.recovery, MaxAbandoned: 10 * min(t.task.MaxConcurrent, maxTasks)})
+	if errors.Is(err, contain.ErrFatal) {
+		t.recovery.Report(t.inherited, describeWork("task", t.id.entity, t.method.Name), "")
 		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up, because %v", err), func() {})
 		return
 	}
+	if errors.Is(err, contain.ErrHung) {
+		t.attempted(typed.Failed(err), func() {})
+		return
+	}
 	if err == nil {
-		if done, ok := t.rt.attempts.begin(t.recovery.ctx); ok {
-			t.attempted(t.call(ticket), done)
+		if done, ok := t.rt.attempts.begin(t.runCtx); ok {
+			t.attempted(t.call(c), done)
 			return
 		}
-		ticket.end(false) // the node is stopping, and the next primary continues
+		c.Returned(false) // the node is stopping, and the next primary continues
 	}
 	t.waiting.Store(true)
 	t.endIfCancelled()
@@ -119,38 +128,32 @@ func (t *taskRun) attempt() {
 
 // call returns the outcome of the task's function, or a failure soon after its timeout. A result that
 // arrives later still ends the task.
-func (t *taskRun) call(ticket *ticket) *durablepb.Outcome {
+func (t *taskRun) call(c *userCall) *durablepb.Outcome {
 	rt, task := t.rt, t.task
-	c := &userCall{key: t.id.entity, method: t.method, isAttempt: true, header: t.in.Trace}
-	if err := rt.abandoned.check(c.name, max(maxAbandoned, 10*min(task.MaxConcurrent, maxTasks))); err != nil {
-		ticket.end(false)
-		return typed.Failed(err)
-	}
 	ctx, cancel := context.WithTimeout(t.ctx, task.AttemptTimeout)
 	defer cancel()
-	result := make(chan *durablepb.Outcome, 1)
+	var result *durablepb.Outcome
+	done := make(chan struct{})
 	go rt.observe(ctx, c, func(ctx context.Context, _ map[string]string) *durablepb.Outcome {
 		return task.Attempt(task.WithHorizon(ctx, t.in), rt.sys, t.id.entity.ID, t.in)
 	}, func(outcome *durablepb.Outcome) {
 		final := endsTask(outcome)
-		if ticket.end(final); rt.abandoned.returned(&c.fate) {
-			result <- outcome
+		inTime := c.Returned(final)
+		if inTime {
+			result = outcome
+			close(done)
 		} else if last := t.hung.Add(-1) == 0; final {
 			t.end(outcome, func() {})
 		} else if givenUp := t.givenUp.Load(); last && givenUp != nil {
 			t.end(givenUp, func() {})
 		}
 	})
-	if limit := plus(task.AttemptTimeout, rt.host.abandonAfter); limit != forever {
-		defer time.AfterFunc(limit, func() {
-			if rt.abandoned.abandon(&c.fate, c.name()) {
-				t.hung.Add(1)
-				ticket.vacate()
-				result <- typed.Errorf(durablepb.Outcome_FAILED, "the attempt has ignored its timeout of %v", task.AttemptTimeout)
-			}
-		}).Stop()
+	inTime := c.Await(done, plus(task.AttemptTimeout, rt.host.abandonAfter))
+	if !inTime {
+		t.hung.Add(1)
+		return typed.Errorf(durablepb.Outcome_FAILED, "the attempt has ignored its timeout of %v", task.AttemptTimeout)
 	}
-	return <-result
+	return result
 }
 
 func endsTask(attempt *durablepb.Outcome) bool {

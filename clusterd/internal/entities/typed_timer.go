@@ -64,7 +64,7 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 		case outcome.Code == fatalCode:
 			t.ParkTimer(timer.Name, method.Name, outcome)
 			if outcome = x.commit(a, t, t.Change(), nil); outcome == nil {
-				x.recovery.report(r.inherited, describeWork("timer", a.key, method.Name), t.ParkedID)
+				x.recovery.Report(r.inherited, describeWork("timer", a.key, method.Name), t.ParkedID)
 			}
 		case outcome.Status == durablepb.Outcome_OK:
 			if len(t.Record.State)+len(t.Record.Maps) == 0 { // a timer does not postpone the expiry, but may have to begin it

@@ -18,7 +18,7 @@ func (rt *Runtime) Backlog() (b inspect.Backlog) {
 	return b
 }
 
-// visitUnfinished visits the running handlers and the queues. MaxHandlers, MaxQueueBytes, maxAbandoned and
+// visitUnfinished visits the running handlers and the queues. MaxHandlers, MaxQueueBytes, package contain and
 // the number of shards bound their number.
 func (rt *Runtime) visitUnfinished(handler func(inspect.Handler), queue func(inspect.Queue)) {
 	ms := &rt.measurements
@@ -38,7 +38,8 @@ func (rt *Runtime) visitUnfinished(handler func(inspect.Handler), queue func(ins
 	}
 	for c, began := range running { // order: up to the caller
 		h := inspect.Handler{Ref: rt.refOf(c.key), Method: c.method.Name, Seconds: time.Since(began).Seconds(), Marker: meter.Marker(c)}
-		if h.Abandoned = c.fate.abandoned.Load(); c.isAttempt {
+		h.Abandoned = c.Abandoned()
+		if c.isAttempt {
 			h.Method += " (task)"
 		} else if !h.Abandoned {
 			h.Queued = queued[c.key]

@@ -1,4 +1,4 @@
-package entities
+package contain
 
 import (
 	"context"
@@ -19,32 +19,35 @@ const (
 	processTimeout = 2 * time.Second
 )
 
-// process tells a crash from a move. The membership cannot: a shard gets a new primary well before the
+// Process tells a crash from a move. The membership cannot: a shard gets a new primary well before the
 // previous one is removed.
-type process struct {
+type Process struct {
 	sys *actor.System
 	id  atomic.Uint64
 }
 
-func (p *process) init(sys *actor.System) {
-	p.sys = sys
-	p.renew()
+// NewProcess makes an actor system answer probes. It must be called before the system has traffic.
+func NewProcess(sys *actor.System) *Process {
+	p := &Process{sys: sys}
+	p.Renew()
 	sys.HandlePrefix(processID, router.ProcessFunc(func(_ string, msg any) {
 		if _, _, from := pa.UnwrapEnvelope(msg); from != nil {
-			sys.Proto().Root.Send(from, p.self())
+			sys.Proto().Root.Send(from, p.Self())
 		}
 	}))
+	return p
 }
 
-// renew makes this a different process.
-func (p *process) renew() { p.id.Store(rand.Uint64()) }
+// Renew makes this a different process.
+func (p *Process) Renew() { p.id.Store(rand.Uint64()) }
 
-func (p *process) self() *durablepb.Process {
+// Self identifies this process.
+func (p *Process) Self() *durablepb.Process {
 	return &durablepb.Process{Address: p.sys.Address(), Id: p.id.Load()}
 }
 
-// isAlive reports whether a process still runs.
-func (p *process) isAlive(ctx context.Context, other *durablepb.Process) bool {
+// IsAlive reports whether a process still runs.
+func (p *Process) IsAlive(ctx context.Context, other *durablepb.Process) bool {
 	if other.Address == p.sys.Address() {
 		return other.Id == p.id.Load()
 	}

@@ -1,11 +1,9 @@
-package entities
+package contain
 
 import (
 	"fmt"
 	"sync"
 	"sync/atomic"
-
-	"github.com/pando-go/pando/clusterd/internal/health"
 )
 
 // maxAbandoned is the usual bound on the abandoned calls of one handler on a node.
@@ -60,30 +58,14 @@ func (a *abandonedCalls) returned(f *fate) (inTime bool) {
 }
 
 // check returns an error if a handler must not be called, because limit of its calls are abandoned.
-func (a *abandonedCalls) check(handler func() string, limit int) error {
+func (a *abandonedCalls) check(h Handler, limit int) error {
 	if a.total.Load() < int64(limit) {
 		return nil
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if n := a.byHandler[handler()]; n >= limit {
-		return fmt.Errorf("%d earlier calls of %s have ignored their deadline and are still running", n, handler())
+	if n := a.byHandler[h.HandlerName()]; n >= limit {
+		return fmt.Errorf("%d earlier calls of %s %w", n, h.HandlerName(), ErrHung)
 	}
 	return nil
-}
-
-func (a *abandonedCalls) findings() []health.Finding {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	var list []string
-	for handler, n := range a.byHandler { // order: firstFew sorts
-		list = append(list, fmt.Sprintf("%d of %s", n, handler))
-	}
-	if list == nil {
-		return nil
-	}
-	return []health.Finding{{
-		Condition: health.HandlersAbandoned, Text: "calls have ignored their deadline and are still running: " + firstFew(list),
-		Remedy: "make the handler pass its context to whatever it waits for, and deploy it; a restart of the node ends these calls",
-	}}
 }

@@ -1,0 +1,105 @@
+package contain
+
+import (
+	"context"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
+)
+
+const (
+	// maxCourtesy is how long work that has no crash of its own waits for an isolated suspect.
+	maxCourtesy = 10 * time.Second
+	// turnLead shortens the pause of a suspected turn.
+	turnLead = time.Second
+	// rejoinPause lets a node that has crashed rejoin before the same work can crash another one.
+	rejoinPause = 5 * time.Second
+)
+
+// Waiting reports whether a piece of work is waiting for admission.
+func (r *Recovery) Waiting(work WorkID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.waiting[work] > 0
+}
+
+func (r *Recovery) countWaiting(work WorkID, delta int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.waiting[work] += delta
+	if r.waiting[work] == 0 {
+		delete(r.waiting, work)
+	}
+}
+
+// admit waits until an attempt may begin. If the work is 0, r may be nil.
+func (r *Recovery) admit(ctx context.Context, work WorkID, turn bool) (*ticket, error) {
+	if work == 0 || !r.Enabled() {
+		return nil, nil
+	}
+	r.countWaiting(work, 1)
+	defer r.countWaiting(work, -1)
+	if err := await(ctx, r.ready); err != nil {
+		return nil, err
+	}
+	var plan suspects.Plan
+	r.update(func(t *suspects.Tracker) bool { plan = t.Plan(uint64(work), r.node.cfg.Now()); return false })
+	if plan.Guilty {
+		return nil, ErrFatal
+	}
+	if r.moved && plan.Seats > 0 {
+		plan.Pause = max(plan.Pause, rejoinPause)
+	}
+	if turn {
+		plan.Pause -= turnLead
+	}
+	seats, err := r.takeSeats(ctx, plan)
+	if err != nil {
+		return nil, err
+	}
+	t := &ticket{recovery: r, work: work, seats: seats}
+	if err := await(ctx, r.update(func(t *suspects.Tracker) bool { return t.Begin(uint64(work), r.node.cfg.Now()) })); err != nil {
+		t.end(false)
+		return nil, err
+	}
+	return t, nil
+}
+
+// takeSeats waits as the plan requires, and returns the number of seats that it has taken.
+func (r *Recovery) takeSeats(ctx context.Context, plan suspects.Plan) (int64, error) {
+	if err := pause(ctx, time.Until(r.began.Add(plan.Pause))); err != nil || plan.Seats == 0 {
+		return 0, err
+	}
+	patience := ctx
+	if plan.Seats == 1 {
+		var cancel context.CancelFunc
+		patience, cancel = context.WithTimeout(ctx, maxCourtesy)
+		defer cancel()
+	}
+	if r.node.seats.Acquire(patience, plan.Seats) != nil {
+		return 0, ctx.Err()
+	}
+	return plan.Seats, nil
+}
+
+// await waits until done is closed or ctx ends. A nil channel counts as closed.
+func await(ctx context.Context, done <-chan struct{}) error {
+	if done != nil {
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
+	}
+	return ctx.Err()
+}
+
+// pause waits until d has passed or ctx ends.
+func pause(ctx context.Context, d time.Duration) error {
+	if d > 0 {
+		select {
+		case <-time.After(d):
+		case <-ctx.Done():
+		}
+	}
+	return ctx.Err()
+}
