@@ -34,7 +34,7 @@ type callOptions struct {
 // [Identity] has its own keys.
 //
 // Using a key for another method or request fails with [ErrKeyReused]. A field with its zero value
-// equals a missing one. While the entity or its shard has too many keys, new ones are refused.
+// equals a missing one. Only a shard that is kept in memory limits the number of keys.
 func Key(key string) CallOption { return func(o *callOptions) { o.key, o.hasKey = key, true } }
 
 // call completes r, makes the call and decodes its result.

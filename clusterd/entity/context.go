@@ -65,8 +65,8 @@ func (c *Context[S]) current() *scope {
 func (c *Context[S]) Delete() { c.current().turn.Delete() }
 
 // Cancel removes the timer of this name and cancels the task of this name, if they exist. A cancelled
-// task still has an outcome: its result if the running attempt completes, and otherwise
-// [ErrUnknownOutcome].
+// task still has an outcome: its result if the running attempt completes, [ErrRetryable] if it was
+// waiting for its permit, and otherwise [ErrUnknownOutcome].
 func (c *Context[S]) Cancel(name string) { c.current().turn.Cancel(name) }
 
 // Pending reports whether the entity has a timer or an unfinished task of this name. A task is

@@ -60,8 +60,8 @@ type stateReader[S any] struct {
 // 48 letters, digits, '-', '_' or '.', and does not begin with "pando.".
 //
 // A protobuf message is stored as protobuf, and any other S as JSON. [Host] refuses a type that JSON
-// would not restore exactly, such as a struct with unexported fields. Fields may be added at any time.
-// See [DropFields] and [Version] for other changes.
+// would not restore exactly, such as a struct with unexported fields. Fields may be added, but after a
+// removal or a rollback that counts as a rename: see [DropFields], and [Version] for other changes.
 func Define[S any](name string, opts ...KindOption) *Kind[S] {
 	k := &Kind[S]{decl: &kindDecl{name: name, stored: shardstate.TypedPrefix + name, version: 1, editors: map[int]typed.Editor{}, maps: map[string]*typed.Map{}}}
 	for _, opt := range opts {

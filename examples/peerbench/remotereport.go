@@ -134,16 +134,21 @@ func (r remoteReport) latencies() string {
 	if len(asks) == 0 {
 		return ""
 	}
-	percentile := func(head string, value func(result) float64) string {
-		return grid(head, asks, r.peers, remoteLine.heading, func(l remoteLine, p peer) string {
+	percentile := func(head string, lines []remoteLine, value func(result) float64) string {
+		return grid(head, lines, r.peers, remoteLine.heading, func(l remoteLine, p peer) string {
 			if s := r.series(l, p).spread(value); s.n > 0 {
 				return number(s.median)
 			}
 			return "–"
 		}).String()
 	}
-	return percentile("p50 latency, µs", func(m result) float64 { return m.P50 }) + "\n" +
-		percentile("p99 latency, µs", func(m result) float64 { return m.P99 })
+	p99 := percentile("p99 latency, µs", asks, func(m result) float64 { return m.P99 })
+	// The first table already has the median of sequential asks.
+	concurrent := slices.DeleteFunc(asks, func(l remoteLine) bool { return l.asks == 1 })
+	if len(concurrent) == 0 {
+		return p99
+	}
+	return percentile("p50 latency, µs", concurrent, func(m result) float64 { return m.P50 }) + "\n" + p99
 }
 
 // costs are the tables of allocations and CPU, sender + receiver.
