@@ -63,7 +63,9 @@ func (d deferred[Req, Res, S]) send(c Turn, id string, req Req, fallback string)
 //
 // A timer that is due gets one attempt before any message that arrives later. Success or a rejection
 // ends it. After any other error it is retried, with a pause that doubles from a second to a minute,
-// while other messages continue.
+// while other messages continue. The same holds if the attempt misses [Config.TurnTimeout], or its shard
+// is full. A later call can therefore overtake a timer that is slow or fails: if that matters, store the
+// deadline in the state, and check it in the call's handler.
 func (d deferred[Req, Res, S]) At(c *Context[S], name string, at time.Time, req Req) {
 	t, data := d.encodeOwn(c, req)
 	t.SetTimer(name, d.decl.name, at, data)

@@ -16,6 +16,7 @@ import (
 // Each run is a [Task]: it happens at least once, and is retried if it fails. Runs that were missed
 // while the cluster was down are merged into one. A run is skipped if the previous one has not finished,
 // unless that has been running for five times its AttemptTimeout.
+// A new schedule or zone applies after any run that is already due.
 // A job that is removed from the program is forgotten a day after its next run was due.
 func Job(name, schedule, zone string, run func(a *Attempt, planned time.Time) error, opts ...TaskOption) Handler {
 	return Handler{job: &job{name, &durablepb.Schedule{Cron: schedule, Zone: zone}, run, opts}}

@@ -183,3 +183,47 @@ func TestJobFollowsChangesOfProgram(t *testing.T) {
 		equal(s, "stored bytes", s.state.Size(), 0)
 	})
 }
+
+func TestEditedJobKeepsItsDueRun(t *testing.T) {
+	for _, c := range []struct {
+		schedule, zone string
+		downtime       time.Duration
+		want           string
+	}{
+		{"5 0 1,15 * *", "UTC", 6 * time.Minute, "[01T00:05 15T00:05]"},
+		{"5 0 1,15 * *", "UTC", 15 * 24 * time.Hour, "[01T00:05]"},
+		{"5 0 1 * *", "Europe/Paris", 6 * time.Minute, "[01T00:05]"},
+		{"5 0 15 * *", "UTC", 4 * time.Minute, "[15T00:05]"},
+	} {
+		var planned registry[string]
+		report := func(_ *entity.Attempt, at time.Time) error { planned.add(at.UTC().Format("02T15:04")); return nil }
+		onShardWith(t, entity.Config{}, []entity.Handler{entity.Job("report", "5 0 1 * *", "UTC", report)}, func(s *shard) {
+			s.restart(c.downtime, entity.Job("report", c.schedule, c.zone, report))
+			advance(15 * 24 * time.Hour)
+			equal(s, fmt.Sprint("runs of ", c), fmt.Sprint(planned.all), c.want)
+		})
+	}
+}
+
+func TestDueTickPrecedesCallThatChangesItsSchedule(t *testing.T) {
+	onShard(t, func(s *shard) {
+		s.do("ada", func(c *turn) { note.Every(c, "tick", time.Hour, "hourly") })
+		s.restart(90*time.Minute, program()...)
+		s.do("ada", func(c *turn) { note.Every(c, "tick", 24*time.Hour, "daily") })
+		advance(25 * time.Hour)
+		s.wantNotes("ada", "hourly daily")
+	})
+}
+
+func TestLateCallOvertakesOnlyTimerThatMissesItsDeadline(t *testing.T) {
+	for timeout, want := range map[time.Duration]string{0: "bid close", 2 * time.Minute: "close bid", -1: "close bid"} {
+		onShardWith(t, entity.Config{TurnTimeout: timeout}, program(), func(s *shard) {
+			closeAuction := script(func(c *turn) error { time.Sleep(80 * time.Second); return addNote(c, "close") })
+			s.do("ada", func(c *turn) { run.After(c, "close", 0, closeAuction) })
+			advance(40 * time.Second)
+			s.must(note.Call(s.Context(), s, "ada", "bid"))
+			advance(5 * time.Minute)
+			s.wantNotes("ada", want)
+		})
+	}
+}

@@ -39,7 +39,8 @@ func (t *Turn) SetTimer(name, method string, due time.Time, request []byte) {
 	}
 }
 
-// Repeat sets or replaces a repeating timer. If its schedule is unchanged, so is its next tick.
+// Repeat sets or replaces a repeating timer. If its schedule is unchanged, so is its next tick. A job also
+// keeps a tick that is due, because its schedule is set before its timer has had an attempt.
 func (t *Turn) Repeat(name, method string, schedule *durablepb.Schedule, request []byte) {
 	now := t.Now()
 	due, err := NextTick(schedule, now, now)
@@ -54,6 +55,8 @@ func (t *Turn) Repeat(name, method string, schedule *durablepb.Schedule, request
 			if in.ParkedTimer == "" {
 				due = time.Unix(0, old.Due)
 			}
+		} else if t.Kind.IsJob(t.ID) && old.Due <= shardstate.Nanos(now) {
+			due = time.Unix(0, old.Due)
 		}
 	}
 	t.putTimer(name, method, due, &durablepb.Invocation{Request: request, Schedule: schedule})
