@@ -22,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/smallcaps"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -33,6 +34,7 @@ type shard struct {
 	cfg         entity.Config
 	limits      entities.Config // those that a backend sets
 	unconverted bool            // the shard is not in rows
+	shardCap    int             // replaces the caps, unless it is 0
 }
 
 func onShard(t *testing.T, test func(*shard)) { onShardWith(t, entity.Config{}, program(), test) }
@@ -69,7 +71,7 @@ func (s *shard) install(state *shardstate.State, handlers []entity.Handler, prep
 	for _, f := range prepare {
 		f(s.backend)
 	}
-	s.must(s.cfg.Host(s.backend, handlers...).Install(nil))
+	s.must(s.cfg.Host(smallcaps.Backend{Installer: s.backend, Cap: s.shardCap}, handlers...).Install(nil))
 }
 
 func (s *shard) stop() {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -141,7 +142,20 @@ func (x *behaviorExecutor) handle(m *call) (finished bool) {
 
 // derive returns an internal call to the same entity, which is made on behalf of m.
 func (m *call) derive(msg any) *call {
-	return &call{kind: m.kind, id: m.id, msg: msg, arrival: m.arrival}
+	return &call{kind: m.kind, id: m.id, msg: msg, arrival: m.arrival, origin: m.origin}
+}
+
+// ownOrigin corrects the origin that a timer or a start has got from the message which it precedes.
+func (m *call) ownOrigin() caps.Origin {
+	switch m.msg.(type) {
+	case timerFired:
+		return caps.Origin{Source: caps.Stored}
+	case startEntity:
+		if m.origin.Source == caps.OwnSend { // the send depends on the start, but is not removed by it
+			return caps.Origin{Source: caps.ForeignSend, Backlog: m.origin.Backlog}
+		}
+	}
+	return m.origin
 }
 
 // entity returns the entity that a message is for, and creates its behavior if necessary.
@@ -164,6 +178,7 @@ func (x *behaviorExecutor) invoke(e *liveEntity, m *call) {
 		return
 	}
 	c := &Context{run: x.run, entity: e, from: m.from, level: m.kind.Level, parts: e.parts, full: x.run.shard.capacity().growthError() != nil}
+	c.origin, c.uncommitted = m.ownOrigin(), x.run.uncommitted.Sum()
 	defer x.live.updateLRU(e)
 	ch, err := x.invoker.receive(c, m, func(err error) { x.undo(c, m, err) })
 	if x.run.ended() { // it may have given up, even without an error

@@ -21,6 +21,7 @@ type incomingSend struct {
 func (x *behaviorExecutor) handleDelivery(m *call, d *durablepb.Delivery) (finished bool) {
 	var slice timeSlice
 	e := x.entity(m)
+	m.origin = x.run.originOf(d)
 	for i, s := range untakenSends(x.run, &e.entity, d) {
 		if i > 0 && x.run.log.Full(m.kind.Level) { // the packet was admitted as one message
 			break

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -116,7 +117,7 @@ func (x *behaviorExecutor) startQueued() (next time.Time) {
 
 // start starts an always-running entity, and reports whether that is done.
 func (x *behaviorExecutor) start(k shardstate.Key) bool {
-	m := &call{kind: x.rt.kinds[k.Kind], id: k.ID, msg: startEntity{}}
+	m := &call{kind: x.rt.kinds[k.Kind], id: k.ID, msg: startEntity{}, origin: caps.Origin{Source: caps.Stored}}
 	if !x.entity(m).alwaysRuns() {
 		return true // deleted meanwhile
 	}

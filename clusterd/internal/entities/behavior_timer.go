@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -23,7 +24,7 @@ func (x *behaviorExecutor) fire(t *shardstate.Timer, now time.Time) {
 	case !timers.Ready(t, now):
 		timers.RetryAll(time.Now())
 	default:
-		m := &call{kind: k, id: t.Key.ID, msg: timerFired{t}}
+		m := &call{kind: k, id: t.Key.ID, msg: timerFired{t}, origin: caps.Origin{Source: caps.Stored}}
 		if e := x.entity(m); x.rt.isArmed(&e.entity, t) {
 			if x.handle(m); e.fault != nil {
 				timers.Suspend(t.Key)

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
@@ -38,6 +39,8 @@ type Context struct {
 	fault        error            // which undoes the message, whatever the behavior returns
 	askedForRoom bool             // the behavior has called CheckSpace, and decides by itself
 	trace        context.Context  // of the message; nil if it is of no trace
+	origin       caps.Origin
+	uncommitted  caps.Counts // of the run, which the goroutine of a behavior must not read
 }
 
 // ID is the entity's id.

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
@@ -24,7 +25,7 @@ func (c *Context) Send(to actor.Addressable, msg proto.Message) error {
 		return ErrNotFinalized
 	case msg == nil:
 		return fmt.Errorf("durable: send to %s/%s: no message", k.Kind, k.ID)
-	case c.run.state.Unconfirmed()+len(c.sends) >= c.run.rt.capOf(maxSends):
+	case !c.fitsCaps(caps.Counts{Sends: len(c.sends) + 1}):
 		c.fault = ErrFull
 		return ErrFull
 	}

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
@@ -62,7 +63,7 @@ var errTimers = fmt.Errorf("%w: an entity has at most %d timers", ErrFull, shard
 // shard.
 func (c *Context) checkTimerLimits(name string) error {
 	rec := c.entity.rec
-	if _, old := rec.Timer(name); !old && c.run.state.TimersInMemory() >= c.run.rt.capOf(maxTimers) {
+	if _, old := rec.Timer(name); !old && !c.timers.Changed(name) && !c.fitsCaps(caps.Counts{Timers: c.timers.Growth() + 1}) {
 		return ErrFull
 	}
 	if !c.timers.Fits(rec, name) {

@@ -78,7 +78,7 @@ func (c *courier) send(p outbox.Packet, now time.Time) {
 		c.rt.log.Warn("durable send is delayed", "kind", p.To.Kind, "id", p.To.ID, "error", errUnconfirmed)
 	}
 	if s := c.run.shard; c.rt.hasKind(p.To.Kind) {
-		s.relay.send(p.To, &durablepb.Delivery{Shard: uint32(s.index), Low: p.Low, Sends: p.Sends, Epoch: c.run.state.Epoch()})
+		s.relay.send(p.To, &durablepb.Delivery{Shard: uint32(s.index), Low: p.Low, Sends: p.Sends, Epoch: c.run.state.Epoch(), Backlog: uint32(c.run.state.Unconfirmed())})
 	} else if p.Expired(now) {
 		c.abandon(p, ErrBadID, now)
 	}

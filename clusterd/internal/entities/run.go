@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -45,6 +46,8 @@ type run struct {
 	log    *commitlog.Log[heldCall]
 	timers *timerqueue.Queue
 	outbox *outbox.Outbox
+	// uncommitted is what the log adds to the counts of state.
+	uncommitted *caps.Uncommitted
 }
 
 // heldCall is a handled message whose outputs wait for a commit.
@@ -68,7 +71,7 @@ func newRun(s *shard, number uint64, state *shardstate.State, store Store) *run 
 		log: commitlog.New[heldCall](commitlog.Config{
 			Shard: s.index, Run: number, Backend: rt.backend, Encode: !isDatabase, Budget: rt.budget, Ledger: state.Ledger(),
 		}),
-		timers: timerqueue.New(state, number),
+		timers: timerqueue.New(state, number), uncommitted: new(caps.Uncommitted),
 		outbox: outbox.New(outbox.Config{State: state, LastNumber: lastSent, Windows: rt.windows, Reachable: rt.canReach}),
 	}
 	if traits.Capped && traits.Keys != nil {
@@ -129,6 +132,7 @@ func (r *run) propose(e *entity, w commitlog.Write) error {
 	if err := r.log.Propose(&e.pos, w); err != nil {
 		return logError(err)
 	}
+	r.uncommitted.Add(e.pos.Seq(), growthOf(e.rec, w.Change))
 	e.apply(w.Change)
 	r.timers.Changed(w.Change)
 	return nil
@@ -166,7 +170,10 @@ func (r *run) flush() {
 }
 
 // advance records the backend's progress, and emits the outputs that have waited for it.
-func (r *run) advance(p Progress) { r.log.Advance(p, r.release) }
+func (r *run) advance(p Progress) {
+	r.log.Advance(p, r.release)
+	r.uncommitted.Applied(r.log.Applied())
+}
 
 func (r *run) release(h heldCall) {
 	for i := range h.outputs {

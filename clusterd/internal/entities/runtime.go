@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
@@ -65,6 +66,7 @@ type Runtime struct {
 	log        *slog.Logger
 	kinds      map[string]*Kind
 	backend    Backend
+	caps       caps.Caps
 	caches     cacheBudget
 	groups     *router.Groups
 	caller     *typed.Caller
@@ -105,6 +107,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	health.Register(rt.sys, rt.protocolFindings)
 	rt.host.init(cfg.Typed, newShardKind(rt))
 	rt.initContainment()
+	rt.caps = caps.New(rt.host.ShardCap)
 	rt.caches.limit = cmp.Or(rt.host.CacheBytes, cfg.CacheBytes, defaultCacheBytes)
 	rt.host.fields = fieldguard.NewHost(rt.sys, backend, rt.host.Kinds)
 	rt.initFeeds()

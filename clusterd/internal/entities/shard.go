@@ -7,6 +7,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
@@ -45,7 +46,8 @@ type call struct {
 	from    *pa.PID // the caller, or nil
 	header  map[string]string
 	arrival timerqueue.Arrival
-	waits   bool // the callQueue counts it as waiting
+	origin  caps.Origin // for a behavior
+	waits   bool        // the callQueue counts it as waiting
 }
 
 func (m *call) key() shardstate.Key { return shardstate.Key{Kind: m.kind.Name, ID: m.id} }

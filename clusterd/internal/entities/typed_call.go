@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shape"
@@ -204,6 +205,7 @@ func (x *turnExecutor) startQuery(a *activation, c *openCall) {
 // newCallTurn prepares the turn of a call. The identity is only in its context, so it is never stored.
 func (x *turnExecutor) newCallTurn(a *activation, c *openCall) *typed.Turn {
 	t := x.newTurn(a, &durablepb.Invocation{Request: c.latest.Request, Trace: c.header, OptionalFields: c.latest.OptionalFields})
+	t.Origin.Source = caps.Call
 	if who := c.latest.Identity(); who != nil {
 		t.Context = typed.WithIdentity(t.Context, who)
 	}

@@ -4,25 +4,12 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/slots"
 )
-
-func TestFullOutboxHasReserveForReturningFailures(t *testing.T) {
-	s := newManualShard(t).turns
-	a := s.activate(shardstate.Key{Kind: "typed:k", ID: "a"})
-	turn := s.newTurn(a, &durablepb.Invocation{Peer: new(durablepb.Target)})
-	sends := make([]*durablepb.Send, maxSends+maxSends/8+1)
-	fits := func(n int) bool { return s.checkLimits(a, turn, &durablepb.Change{Sends: sends[:n]}) == nil }
-	if !fits(maxSends) || fits(maxSends+1) {
-		t.Error("ordinary sends are not bounded by the outbox limit")
-	}
-	if turn.Return("method", typed.Failed(ErrTooLarge)); !fits(len(sends)-1) || fits(len(sends)) {
-		t.Error("returning failures are not bounded by the reserve")
-	}
-}
 
 func TestUnfinishedTasksAreBoundedPerShard(t *testing.T) {
 	s := newManualShard(t).turns
@@ -30,10 +17,10 @@ func TestUnfinishedTasksAreBoundedPerShard(t *testing.T) {
 	for i := range shardstate.MaxTimers {
 		tasks = append(tasks, &durablepb.Timer{Name: shardstate.TaskPrefix + strconv.Itoa(1000+i), Seq: 1})
 	}
-	for i := 0; i*len(tasks) <= maxTasks; i++ {
+	for i := 0; i*len(tasks) <= caps.MaxTasks; i++ {
 		ch := &durablepb.Change{Kind: "typed:k", Id: strconv.Itoa(i), Timers: tasks}
 		err := s.checkLimits(s.activate(shardstate.Key{Kind: ch.Kind, ID: ch.Id}), new(typed.Turn), ch)
-		if full := i*len(tasks) == maxTasks; (err != nil) != full {
+		if full := i*len(tasks) == caps.MaxTasks; (err != nil) != full {
 			t.Fatalf("with %d tasks: got %v", i*len(tasks), err)
 		}
 		s.run.state.Commit(&durablepb.Command{Run: 1, Seq: uint64(i + 1), Changes: []*durablepb.Change{ch}})
@@ -43,7 +30,7 @@ func TestUnfinishedTasksAreBoundedPerShard(t *testing.T) {
 func TestTimersAreBoundedOnlyInCappedShards(t *testing.T) {
 	for _, capped := range []bool{true, false} {
 		s := newManualShard(t).turns
-		meta := &durablepb.Meta{Resident: new(durablepb.Shard), Totals: &durablepb.Totals{Timers: maxTimers}}
+		meta := &durablepb.Meta{Resident: new(durablepb.Shard), Totals: &durablepb.Totals{Timers: caps.MaxTimers}}
 		state, err := shardstate.RestoreInRows(0, slots.Count, meta, nil) // none of its timers is cached
 		if err != nil {
 			t.Fatal(err)

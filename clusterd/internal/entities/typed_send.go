@@ -68,6 +68,7 @@ func (x *turnExecutor) startSend(a *activation) {
 	send := sends[0]
 	in, damaged := typed.DecodeInvocation(send.Data)
 	t := x.newTurn(a, in)
+	t.Origin = x.run.originOf(d)
 	t.ForgetTask()
 	finish := func(outcome *durablepb.Outcome) {
 		if !x.concludeSend(a, t, d, send, outcome) || len(sends) == 1 {

@@ -10,6 +10,7 @@ import (
 	"time"
 	"weak"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -105,7 +106,7 @@ func (t *taskRun) attempt() {
 	}
 	c := &userCall{key: t.id.entity, method: t.method, isAttempt: true, header: t.in.Trace}
 	c.Init(t.rt.containment, c)
-	err := c.Begin(t.ctx, contain.Work{Inherited: t.inherited, Recovery: t.recovery, MaxAbandoned: 10 * min(t.task.MaxConcurrent, maxTasks)})
+	err := c.Begin(t.ctx, contain.Work{Inherited: t.inherited, Recovery: t.recovery, MaxAbandoned: 10 * min(t.task.MaxConcurrent, caps.MaxTasks)})
 	if errors.Is(err, contain.ErrFatal) {
 		t.recovery.Report(t.inherited, describeWork("task", t.id.entity, t.method.Name), "")
 		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up, because %v", err), func() {})

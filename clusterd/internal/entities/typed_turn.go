@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -15,7 +16,7 @@ import (
 // newTurn prepares a turn on a copy of the entity, including its uncommitted changes.
 func (x *turnExecutor) newTurn(a *activation, in *durablepb.Invocation) *typed.Turn {
 	t := &typed.Turn{Context: x.run.ctx, System: x.rt.sys, Clock: x.rt.caller, Shard: x.run.state, Kind: a.typed, ID: a.key.ID, In: in}
-	t.Indexer, t.MayStoreMaps = x.indexer, itemStore{x.run}.writable()
+	t.Origin.Source, t.Indexer, t.MayStoreMaps = caps.Stored, x.indexer, itemStore{x.run}.writable()
 	if a.rec != nil {
 		t.Record = *a.rec
 	}
@@ -109,26 +110,14 @@ var errTypedNotFinalized = errors.New("typed entities need a finalized upgrade: 
 
 // checkLimits returns an error if the shard cannot take a change now.
 func (x *turnExecutor) checkLimits(a *activation, t *typed.Turn, ch *durablepb.Change) error {
-	state, sendCap := x.run.state, x.rt.capOf(maxSends)
-	if t.UsesReserve {
-		sendCap += sendCap / 8
-	}
 	switch {
 	case x.rt.typedLacksProtocol(a.key, typed.Protocol):
 		return errTypedNotFinalized
-	case len(ch.Sends) > 0 && t.Parked == nil && t.Unparked == nil && state.Unconfirmed()+len(ch.Sends) > sendCap:
-		return errors.New("the shard has too many undelivered or parked sends")
 	case t.Unparked != nil && !x.stillParked(a, t.Unparked):
 		return errors.New("another change of the parked sends is being committed")
 	}
-	for _, timer := range ch.Timers {
-		switch _, exists := a.rec.Timer(timer.Name); {
-		case exists:
-		case x.run.traits.Capped && state.TimerCount() >= x.rt.capOf(maxTimers):
-			return errors.New("the shard has too many timers")
-		case strings.HasPrefix(timer.Name, shardstate.TaskPrefix) && state.Usage().Tasks >= x.rt.capOf(maxTasks):
-			return errors.New("the shard has too many unfinished tasks")
-		}
+	if err := x.run.checkCaps(&a.entity, t, ch); err != nil {
+		return err
 	}
 	// An outcome or a failure replaces a stored task or send, and exists only in memory until it is stored.
 	capacity := x.run.shard.capacity()

@@ -425,8 +425,9 @@ type Delivery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
 	Low           uint64                 `protobuf:"varint,2,opt,name=low,proto3" json:"low,omitempty"`
-	Sends         []*Send                `protobuf:"bytes,3,rep,name=sends,proto3" json:"sends,omitempty"`   // in order
-	Epoch         int64                  `protobuf:"fixed64,4,opt,name=epoch,proto3" json:"epoch,omitempty"` // of the sender's database server, if any
+	Sends         []*Send                `protobuf:"bytes,3,rep,name=sends,proto3" json:"sends,omitempty"`      // in order
+	Epoch         int64                  `protobuf:"fixed64,4,opt,name=epoch,proto3" json:"epoch,omitempty"`    // of the sender's database server, if any
+	Backlog       uint32                 `protobuf:"varint,5,opt,name=backlog,proto3" json:"backlog,omitempty"` // the number of the shard's unconfirmed sends; 0 from earlier releases
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -485,6 +486,13 @@ func (x *Delivery) GetSends() []*Send {
 func (x *Delivery) GetEpoch() int64 {
 	if x != nil {
 		return x.Epoch
+	}
+	return 0
+}
+
+func (x *Delivery) GetBacklog() uint32 {
+	if x != nil {
+		return x.Backlog
 	}
 	return 0
 }
@@ -2278,12 +2286,13 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x05Taken\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x10\n" +
-	"\x03low\x18\x03 \x01(\x04R\x03low\"v\n" +
+	"\x03low\x18\x03 \x01(\x04R\x03low\"\x90\x01\n" +
 	"\bDelivery\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x10\n" +
 	"\x03low\x18\x02 \x01(\x04R\x03low\x12,\n" +
 	"\x05sends\x18\x03 \x03(\v2\x16.pando.durable.v1.SendR\x05sends\x12\x14\n" +
-	"\x05epoch\x18\x04 \x01(\x10R\x05epoch\"]\n" +
+	"\x05epoch\x18\x04 \x01(\x10R\x05epoch\x12\x18\n" +
+	"\abacklog\x18\x05 \x01(\rR\abacklog\"]\n" +
 	"\tConfirmed\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x16\n" +

@@ -66,6 +66,9 @@ func (c *TimerChanges) Changed(name string) bool { return c.index(name) >= 0 }
 // Count returns the number of timers that the turn leaves, without successors.
 func (c *TimerChanges) Count(r *Record) int { return r.TimerCount() - r.successorCount() + c.growth }
 
+// Growth returns the effect of the changes on Count.
+func (c *TimerChanges) Growth() int { return c.growth }
+
 // Fits reports whether the turn can set the named timer without exceeding [MaxTimers].
 func (c *TimerChanges) Fits(r *Record, name string) bool {
 	return r.TimerCount()+c.growth < MaxTimers || c.Get(r, name) != nil || c.Count(r) < MaxTimers

@@ -92,6 +92,18 @@ func (o *outbox) countSend(s *durablepb.Send, n int) {
 	}
 }
 
+// CountSends returns the number of unconfirmed sends to the typed methods that match.
+func (st *State) CountSends(matches func(Name) bool) (sum int) {
+	st.mu.RLock()
+	defer st.mu.RUnlock()
+	for name, n := range st.out.names { // order: a sum
+		if matches(name) {
+			sum += n
+		}
+	}
+	return sum
+}
+
 // Names returns the names that the shard's typed records use, in no order and possibly repeated.
 func (st *State) Names() (names []Name) {
 	st.mu.RLock()

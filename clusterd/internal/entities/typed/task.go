@@ -56,6 +56,9 @@ func (t *Turn) FinishTask(timer, method string, task *durablepb.Invocation, outc
 	t.post(t.self(method), outcomeOf(task, outcome))
 }
 
+// IsFinished reports whether the due time of a task is the one that [Turn.FinishTask] sets.
+func IsFinished(due int64) bool { return due == never }
+
 // ForgetTask removes the finished task whose outcome has caused this turn, if any.
 func (t *Turn) ForgetTask() {
 	if t.In.Outcome == nil || t.In.Peer != nil {

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -35,8 +36,9 @@ type Turn struct {
 	ID      string
 	Record  shardstate.Record     // the entity before the turn; it must not be modified
 	In      *durablepb.Invocation // the request
-	Due     time.Time             // the planned time, if a timer has fired
-	Trace   map[string]string     // passed on to sends and tasks
+	Origin  caps.Origin
+	Due     time.Time         // the planned time, if a timer has fired
+	Trace   map[string]string // passed on to sends and tasks
 
 	Items   items.Store // has the items of Record.Maps; nil in a turn that runs on the shard actor
 	Indexer Indexer
@@ -59,7 +61,8 @@ type Effects struct {
 	ParkedID string
 	// PlansTick means that the turn computes the next tick of a repeating timer.
 	PlansTick bool
-	// UsesReserve means that the turn's sends return outcomes, and may exceed the outbox limit.
+	// UsesReserve means that the turn's sends conclude earlier work, and may use the reserves of the outbox
+	// and the disk.
 	UsesReserve bool
 	FeedEffects
 
