@@ -2,6 +2,7 @@ package entity
 
 import (
 	"errors"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -11,8 +12,12 @@ import (
 // constant key limits all tasks of this type.
 //
 // The other tasks wait in their order of arrival. A task keeps its permit through retries and moves until it
-// has an outcome, so its own attempts may still overlap. Waiting counts toward [GiveUpAfter]. A task that is
-// cancelled or given up while it waits ends with [ErrRetryable].
+// has an outcome, so its own attempts may still overlap. It gets and returns its permit even while a handler of
+// its entity hangs. If its stored record is damaged or lost, the permit returns once other tasks have waited for
+// about a minute.
+//
+// Waiting counts toward [GiveUpAfter], also while the cluster is down. A task that is cancelled or given up while
+// it waits ends with [ErrRetryable].
 func (k Task[Req, Res, S]) Limit(n int, key func(id string, req Req) string) TaskOption {
 	limit := &typed.Limit{Kind: k.decl.kind.stored, Method: k.decl.name, N: n}
 	if key != nil {
@@ -57,6 +62,9 @@ func limitHandlers() []Handler {
 }
 
 func acquire(c *Context[semaphore], r typed.PermitRequest) error {
+	if _, repeated := taskPositions.Get(c, r.TaskKey); repeated {
+		return nil
+	}
 	c.State.Last++
 	taskPositions.Put(c, r.TaskKey, c.State.Last)
 	permitRequests.Put(c, c.State.Last, r)
@@ -65,8 +73,12 @@ func acquire(c *Context[semaphore], r typed.PermitRequest) error {
 }
 
 func release(c *Context[semaphore], r typed.PermitRequest) error {
+	if r.TaskKey == "" {
+		remindHolders(c)
+		return nil
+	}
 	position, ok := taskPositions.Get(c, r.TaskKey)
-	if !ok { // an operator has deleted the semaphore
+	if !ok { // the release was repeated, or an operator has deleted the semaphore
 		return nil
 	}
 	if position <= c.State.Admitted {
@@ -85,14 +97,49 @@ func release(c *Context[semaphore], r typed.PermitRequest) error {
 // grantPermits admits the first waiting tasks. A limit that was raised by a lot takes a few turns to fill.
 func grantPermits(c *Context[semaphore]) {
 	const maxGrants = 100
-	for range min(maxGrants, taskPositions.Len(c)-c.State.Running) {
+	for range min(maxGrants, countWaiting(c)) {
 		first := permitRequests.Page(c, Span[int64]{After: new(c.State.Admitted), Limit: 1})
 		if len(first) == 0 || c.State.Running >= currentLimit(c.current().host.app, first[0].Value) {
-			return
+			break
 		}
 		c.State.Running, c.State.Admitted = c.State.Running+1, first[0].Key
 		c.current().turn.Grant(first[0].Value)
 	}
+	if countWaiting(c) > 0 && !c.Pending(reminderTimer) {
+		releasePermit.Every(c, reminderTimer, time.Minute, typed.PermitRequest{})
+	}
+}
+
+func countWaiting(c *Context[semaphore]) int { return taskPositions.Len(c) - c.State.Running }
+
+// reminderTimer runs remindHolders while tasks wait. Its message is a release without a task, which earlier
+// releases of Pando accept and ignore.
+const reminderTimer = "remind"
+
+// remindHolders repeats the oldest grants. That starts a task whose grant is stuck, and recovers the permit of
+// a task that is gone, whatever has happened to its release.
+func remindHolders(c *Context[semaphore]) {
+	for _, holder := range permitRequests.Page(c, Span[int64]{Limit: c.State.Running}) {
+		switch {
+		case holder.Key > c.State.Admitted:
+		case isLeftOver(c, holder.Value):
+			permitRequests.Delete(c, holder.Key)
+		default:
+			c.current().turn.Remind(holder.Value)
+		}
+	}
+	if countWaiting(c) == 0 {
+		c.Cancel(reminderTimer)
+	}
+}
+
+// isLeftOver reports whether a request has outlived its release: see [typed.RequestsMap].
+func isLeftOver(c *Context[semaphore], r typed.PermitRequest) bool {
+	if permitRequests.Len(c) <= taskPositions.Len(c) { // this usually saves a read for each holder
+		return false
+	}
+	_, holds := taskPositions.Get(c, r.TaskKey)
+	return !holds
 }
 
 // currentLimit prefers this program's limit to the one with which a task was started.

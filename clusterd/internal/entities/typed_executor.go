@@ -192,7 +192,11 @@ func (x *turnExecutor) accept(m *call) {
 	case *durablepb.Call:
 		x.acceptCall(m, msg)
 	case *durablepb.Delivery:
-		x.acceptPacket(m, msg)
+		if isReminder(msg) {
+			x.acceptReminder(m, msg)
+		} else {
+			x.acceptPacket(m, msg)
+		}
 	default:
 		x.queue.release(m)
 		x.rt.sys.DeadLetter(entityPID(m.kind.Name, m.id), m.from, m.msg, actor.ErrMessageType)

@@ -7,7 +7,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// maxOutcomeDelay is how long a handler may keep a task's outcome from being stored.
+// maxOutcomeDelay is how long a handler may keep a task's outcome from being stored, and its permit from
+// being released.
 const maxOutcomeDelay = 250 * time.Millisecond
 
 // taskEnd passes the outcome of a task to its entity. The shard actor owns it.
@@ -22,16 +23,28 @@ type taskEnd struct {
 	since   time.Time
 	// committed is called, possibly twice, when the outcome can no longer be lost.
 	committed func()
-	handled   bool // the turn of startHandler has ended
+
+	overdue *time.Timer // calls save
+	// handling and handled mean that the turn of startHandler is running, and has ended.
+	handling, handled bool
+	// proposed means that the outcome was handled or sent.
+	proposed bool
 }
 
-func (e *taskEnd) queue() { e.turns.queueInternal(e.task.id.entity, e.work()) }
+func (e *taskEnd) queue() {
+	e.overdue = time.AfterFunc(maxOutcomeDelay-time.Since(e.since), func() { e.turns.posted.post(e.save) })
+	e.turns.queueInternal(e.task.id.entity, e.work())
+}
 
 func (e *taskEnd) work() internalTurn {
-	return internalTurn{instead: e.startHandler, do: e.send, proposed: e.forget}
+	return internalTurn{instead: func(a *activation) bool { return e.proposed || e.startHandler(a) }, do: e.send, proposed: e.forget}
 }
 
-func (e *taskEnd) forget() { delete(e.turns.tasks, e.task.id) }
+func (e *taskEnd) forget() {
+	e.proposed = true
+	e.overdue.Stop()
+	delete(e.turns.tasks, e.task.id)
+}
 
 func (e *taskEnd) send(t *typed.Turn) {
 	t.FinishTask(e.task.id.timer, e.task.method.Name, e.task.in, e.outcome)
@@ -49,10 +62,10 @@ func (e *taskEnd) startHandler(a *activation) bool {
 	}
 	t := x.newTurn(a, nil)
 	t.ConcludeTask(task.id.timer, task.in, e.outcome)
-	slow := time.AfterFunc(left, func() { x.posted.post(func() { e.save(a) }) })
+	e.handling = true
 	x.runner.start(&runningTurn{a: a, class: storedWork, source: turnSource{method: task.method}, finish: func(result *durablepb.Outcome) {
-		slow.Stop()
-		if e.handled = true; result.Status == durablepb.Outcome_OK && e.commit(a, t) {
+		e.handling, e.handled = false, true
+		if result.Status == durablepb.Outcome_OK && e.commit(a, t) {
 			e.forget()
 		} else {
 			a.internal.push(e.work())
@@ -77,16 +90,28 @@ func (e *taskEnd) commit(a *activation, t *typed.Turn) (proposed bool) {
 	return proposed
 }
 
-// save stores the outcome with the task while its handler is still running. That handler's turn removes or
-// replaces the task, so it does not depend on this change.
-func (e *taskEnd) save(a *activation) {
-	if e.handled {
+// save stores the outcome without waiting for the entity's running turn: see typed.Turn.MergeTasks. If that turn
+// is the outcome's own, it will remove or replace the task, so the outcome is stored with the task and not sent.
+func (e *taskEnd) save() {
+	x := e.turns
+	if e.proposed {
 		return
 	}
-	t := e.turns.newTurn(a, new(durablepb.Invocation))
-	t.SaveOutcome(e.task.id.timer, e.task.method.Name, e.task.in, e.outcome)
-	t.AfterCommit = []func(){e.committed}
-	if !e.turns.run.shard.MayAct() || e.turns.commit(a, t, t.Change(), nil) != nil {
-		e.turns.posted.after(retryDelay, func() { e.save(a) })
+	a := x.active[e.task.id.entity]
+	if a == nil || !a.running && !a.postponed || !x.run.shard.MayAct() { // another turn may still get ahead of the queued one
+		x.posted.after(retryDelay, e.save)
+		return
+	}
+	t := x.newTurn(a, new(durablepb.Invocation))
+	if e.handling {
+		t.SaveOutcome(e.task.id.timer, e.task.method.Name, e.task.in, e.outcome)
+		t.AfterCommit = []func(){e.committed}
+	} else {
+		e.send(t)
+	}
+	if t.Err != nil || x.commit(a, t, t.Change(), nil) != nil {
+		x.posted.after(retryDelay, e.save)
+	} else if !e.handling {
+		e.forget()
 	}
 }

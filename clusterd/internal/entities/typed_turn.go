@@ -58,6 +58,9 @@ func (x *turnExecutor) commit(a *activation, t *typed.Turn, ch *durablepb.Change
 	for _, f := range t.AfterCommit {
 		out = append(out, output{then: f, by: &a.entity})
 	}
+	if a.key.Kind == typed.LimitKind && len(ch.GetSends())+len(t.Reminders) > 0 {
+		out = append(out, output{then: func() { x.remindLater(append(t.Reminders, ch.GetSends()...)) }})
+	}
 	if p := t.Parked; p != nil {
 		x.rt.log.Error("entity send failed and was parked", "kind", typed.DeclaredName(p.To.GetKind()), "id", p.To.GetId(), "method", p.To.GetMethod(), "error", p.Error)
 	}
@@ -80,6 +83,7 @@ func refusal(err error) *durablepb.Outcome {
 }
 
 func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Change, r *durablepb.Receipt) error {
+	t.MergeTasks(ch, a.rec)
 	if err := cmp.Or(x.cache.checkWrite(a, t, ch), x.checkLimits(a, t, ch), itemStore{x.run}.checkWrite(a.key, t, ch)); err != nil {
 		return err
 	}
@@ -135,7 +139,7 @@ func (x *turnExecutor) stillParked(shardEntity *activation, c *durablepb.Confirm
 type internalTurn struct {
 	do       func(*typed.Turn)
 	proposed func() // may be nil
-	// instead, unless it is nil, may start another turn in place of this one. It reports whether it has.
+	// instead, unless it is nil, may do something else in place of this turn. It reports whether it has.
 	instead func(*activation) bool
 }
 

@@ -141,6 +141,12 @@ func (o *Outbox) Confirm(c *durablepb.Confirmed, now time.Time) bool {
 	return true
 }
 
+// IsConfirmed reports whether the receiver of a committed send has confirmed it.
+func (o *Outbox) IsConfirmed(s *durablepb.Send) bool {
+	r := o.receivers[shardstate.Key{Kind: s.Kind, ID: s.Id}]
+	return r == nil || s.Number <= r.confirmed
+}
+
 // Awaits reports whether a packet is from this outbox, and its first send is unconfirmed.
 func (o *Outbox) Awaits(p Packet) bool {
 	return o.receivers[p.To] == p.receiver && p.Sends[0].GetNumber() > p.receiver.confirmed

@@ -155,7 +155,7 @@ func NewKind(storedName string) *Kind {
 	k.Add(&Method{Name: expireMethod, Run: (*Turn).expire})
 	k.Add(&Method{Name: unparkTimerMethod, Run: (*Turn).unparkTimer})
 	k.Add(&Method{Name: unhandledMethod, Run: (*Turn).parkOriginal})
-	k.Add(&Method{Name: grantMethod, Run: (*Turn).granted})
+	k.Add(&Method{Name: GrantMethod, Run: (*Turn).Granted})
 	k.addRepairMethods()
 	k.addIndexMethods()
 	return k
@@ -166,7 +166,7 @@ func UnhostedKind(storedName string) *Kind {
 	k := &Kind{Name: storedName, Unhosted: true, Methods: map[string]*Method{}}
 	k.Add(newDeleteMethod())
 	k.Add(newEraseHistoryMethod())
-	k.Add(&Method{Name: grantMethod, Run: (*Turn).granted})
+	k.Add(&Method{Name: GrantMethod, Run: (*Turn).Granted})
 	k.addRepairMethods()
 	k.addIndexMethods()
 	return k

@@ -12,14 +12,14 @@ import (
 )
 
 // LimitKind is a built-in kind whose entities grant permits to limited tasks. Its methods take a
-// [PermitRequest]. A task sends one acquire when it starts and one release when it ends, with or without
-// a permit. Sends keep their order, so no permit is left behind.
+// [PermitRequest]. A task sends an acquire when it starts and a release when it ends, with or without a
+// permit. Both may be repeated, and so may a grant: see [Turn.Granted].
 const (
 	LimitKind     = shardstate.TypedPrefix + "pando.limit"
 	AcquireMethod = "acquire"
 	ReleaseMethod = "release"
-	// grantMethod is a method of every kind.
-	grantMethod = "$grant"
+	// GrantMethod is a method of every kind.
+	GrantMethod = "$grant"
 )
 
 // Limit bounds the running tasks of one type that have the same key, in the whole cluster.
@@ -48,35 +48,59 @@ func (t *Turn) requestPermit(name string, limit *Limit, task *durablepb.Invocati
 		key = fmt.Sprintf("%x", sha256.Sum256([]byte(key)))
 	}
 	task.LimitId, task.AwaitsPermit = prefix+key, true
-	t.postPermit(LimitKind, task.LimitId, AcquireMethod, PermitRequest{task.TaskKey, limit.Kind, t.ID, limit.Method, name, limit.N})
+	t.postPermit(task.LimitId, AcquireMethod, PermitRequest{task.TaskKey, limit.Kind, t.ID, limit.Method, name, limit.N})
 }
 
 // releasePermit gives up a task's permit, or its place in the queue.
 func (t *Turn) releasePermit(task *durablepb.Invocation) {
 	if task.LimitId != "" {
-		t.postPermit(LimitKind, task.LimitId, ReleaseMethod, PermitRequest{TaskKey: task.TaskKey})
+		t.postPermit(task.LimitId, ReleaseMethod, PermitRequest{TaskKey: task.TaskKey})
 	}
 }
 
-// Grant lets a waiting task run.
+func (t *Turn) postPermit(limitID, method string, r PermitRequest) {
+	t.post(&durablepb.Target{Kind: LimitKind, Id: limitID, Method: method}, &durablepb.Invocation{Request: r.encode()})
+}
+
+func (r PermitRequest) encode() []byte {
+	data, _ := json.Marshal(r) // it cannot fail for this type
+	return data
+}
+
+// Grant lets a waiting task run. The turn is one of its limit.
 func (t *Turn) Grant(r PermitRequest) {
 	t.UsesReserve = true
-	t.postPermit(r.Kind, r.ID, grantMethod, r)
+	t.post(&durablepb.Target{Kind: r.Kind, Id: r.ID, Method: GrantMethod}, t.grantOf(r))
 }
 
-func (t *Turn) postPermit(kind, id, method string, r PermitRequest) {
-	request, _ := json.Marshal(r) // it cannot fail for this type
-	t.post(&durablepb.Target{Kind: kind, Id: id, Method: method}, &durablepb.Invocation{Request: request})
+// Remind repeats a grant after the commit, without storing it.
+func (t *Turn) Remind(r PermitRequest) {
+	t.Reminders = append(t.Reminders, &durablepb.Send{Kind: r.Kind, Id: r.ID, Type: GrantMethod, Data: shardstate.Marshal(t.grantOf(r))})
 }
 
-// granted makes a waiting task due, unless it has been cancelled or has ended.
-func (t *Turn) granted() *durablepb.Outcome {
-	var r PermitRequest
-	if err := json.Unmarshal(t.In.Request, &r); err != nil {
+func (t *Turn) grantOf(r PermitRequest) *durablepb.Invocation {
+	return &durablepb.Invocation{Request: r.encode(), LimitId: t.ID}
+}
+
+// DecodeGrant returns the request that a grant answers.
+func DecodeGrant(grant *durablepb.Invocation) (r PermitRequest, err error) {
+	err = json.Unmarshal(grant.Request, &r)
+	return r, err
+}
+
+// Granted handles a grant, however late or often it arrives. A waiting task becomes due. If the task has ended
+// or its record is damaged, the permit is returned.
+func (t *Turn) Granted() *durablepb.Outcome {
+	r, err := DecodeGrant(t.In)
+	if err != nil {
 		return Failed(err)
 	}
 	timer := t.timer(shardstate.TaskPrefix + r.Name)
-	if task, _ := DecodeInvocation(timer.GetData()); task.AwaitsPermit && task.TaskKey == r.TaskKey && !task.Cancelled {
+	switch task, _ := DecodeInvocation(timer.GetData()); {
+	case task.TaskKey != r.TaskKey || timer.GetDue() == never:
+		t.UsesReserve = true
+		t.releasePermit(&durablepb.Invocation{TaskKey: r.TaskKey, LimitId: t.In.LimitId})
+	case task.AwaitsPermit && !task.Cancelled:
 		task.AwaitsPermit = false
 		t.putTimer(timer.Name, timer.Type, time.Time{}, task)
 	}

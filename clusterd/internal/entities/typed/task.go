@@ -40,11 +40,12 @@ func outcomeOf(task *durablepb.Invocation, outcome *durablepb.Outcome) *durablep
 }
 
 // SaveOutcome stores an outcome with its task, so that the next primary ends the task without an attempt.
-// A node of protocol version 3 ignores it, and repeats the task.
+// It also releases the task's permit. A node of protocol version 3, which has no permits, repeats the task.
 func (t *Turn) SaveOutcome(timer, method string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
 	ended := proto.CloneOf(task)
 	ended.Outcome, t.UsesReserve = outcome, true
 	t.putTimer(timer, method, time.Time{}, ended)
+	t.releasePermit(task)
 }
 
 // FinishTask sends a task's outcome to the entity. The task stays pending until [Turn.ForgetTask], or
@@ -68,6 +69,29 @@ func (t *Turn) ForgetTask() {
 	for _, stored := range t.Record.Timers {
 		if stored.Due == never && stored.IsTask() && bytes.Equal(stored.Msg.Data, finished) {
 			t.removeTimer(stored.Name)
+		}
+	}
+}
+
+// MergeTasks corrects the turn's change for the tasks that have got a permit or an outcome while the turn ran.
+// current is the entity with those changes. Of the turn's update of such a task, only a cancellation remains.
+func (t *Turn) MergeTasks(ch *durablepb.Change, current *shardstate.Record) {
+	for _, staged := range ch.Timers {
+		seen, _ := t.Record.Timer(staged.Name)
+		latest, _ := current.Timer(staged.Name)
+		if seen == nil || latest == nil || seen == latest || staged.Seq == 0 {
+			continue
+		}
+		before, _ := DecodeInvocation(seen.Msg.Data)
+		after, _ := DecodeInvocation(staged.Data)
+		if after.TaskKey != before.TaskKey { // the turn has handled the outcome, and reused the name
+			continue
+		}
+		staged.Due, staged.Data = latest.Due, latest.Msg.Data
+		if after.Cancelled && latest.Due != never {
+			task, _ := DecodeInvocation(latest.Msg.Data)
+			task.Cancelled = true
+			staged.Data = shardstate.Marshal(task)
 		}
 	}
 }

@@ -59,6 +59,8 @@ type Effects struct {
 	// Parked is the send that the turn parks, or nil.
 	Parked   *durablepb.Parked
 	ParkedID string
+	// Reminders holds the grants that the turn repeats.
+	Reminders []*durablepb.Send
 	// PlansTick means that the turn computes the next tick of a repeating timer.
 	PlansTick bool
 	// UsesReserve means that the turn's sends conclude earlier work, and may use the reserves of the outbox
