@@ -102,7 +102,7 @@ func (c *Context) After(d time.Duration, name string, msg proto.Message) error {
 //
 // At returns [ErrNotFinalized] before the cluster is finalized, and an error if msg cannot be stored.
 // It returns [ErrFull] if the entity has 1000 timers or its shard has a million, and the current
-// message then fails.
+// message then fails. The messages of timers and sends may use a reserve above the shard's limit.
 func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	return c.turn().At(t, name, msg)
 }
@@ -132,5 +132,6 @@ func (c *Context) Cancel(name string) { c.turn().Cancel(name) }
 //
 // Send returns [ErrNotFinalized] before the cluster is finalized. It returns an error if msg cannot be
 // stored, or if to is the zero Ref, an actor of a client or an entity of an unknown kind. It returns
-// [ErrFull] if the shard has a million undelivered sends, and the current message then fails.
+// [ErrFull] if the shard has a million undelivered sends, and the current message then fails. The
+// messages of timers and sends may use a reserve above that limit.
 func (c *Context) Send(to actor.Addressable, msg proto.Message) error { return c.turn().Send(to, msg) }
