@@ -87,7 +87,7 @@ func TestRemoteFlags(t *testing.T) {
 }
 
 func TestRemoteReport(t *testing.T) {
-	o, err := parse(strings.Fields("-only remotetell,remoteask -peers pando-tls,hollywood,tcp -runs 2"), io.Discard)
+	o, err := parse(strings.Fields("-only remotetell,remoteask,remoteask64 -peers pando-tls,hollywood,tcp -runs 2"), io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,12 +109,14 @@ func TestRemoteReport(t *testing.T) {
 	put("remoteask", oursTLS, 60, 40)
 	put("remoteask", "hollywood", 120, 100)
 	put("remoteask", bareTCP, 20, 10)
+	put("remoteask64", ours, 300, 500)
 	text := remoteReport{report{o.bench, got}, o.remote}.String()
 	for _, want := range []string{
 		"| one-way, 64 bytes, k/s ↑ | **1,100** [1,000–1,200] | 550 [500–600] | 275 [250–300] | 4,000, 1 of 2 failed |",
 		"| one-way, 64 bytes | 2.00 [2.00–2.00] | 4.00 [4.00–4.00] | 0.25 | ≥ 3 × best peer, ≤ 0.3 allocations beyond the message, TLS within 1.5 × | **not met**: TLS 2.00 |",
 		"| ask, 64 bytes, 1 in flight | 1.00 [1.00–1.00] | 2.25 [2.00–2.50] | 0.29 [0.25–0.33] | ≥ 1.3 × best peer, ≤ 2 × bare TCP, TLS within 1.5 × | **not met**: bare TCP × 3.43 |",
-		"| ask, 64 bytes, 1 in flight | 50.0 | 50.0 | 110 | 15.0 |",
+		"| ask, 64 bytes, 1 in flight, p50, µs ↓ | **50.0** [40.0–60.0] |",
+		"---: |\n| ask, 64 bytes, 64 in flight | 400 |", // the first row of the p50 table
 		"| ask, 64 bytes, 1 in flight | 100 | 100 | 220 | 30.0 |",
 		"| one-way, 64 bytes | 0.10 + 2.10 |",
 		"| one-way, 64 bytes | 0.50 + 0.70 |",
