@@ -144,6 +144,13 @@ groups:
     annotations:
       summary: "A task, timer or send was stopped because its process crashed each time it ran."
       description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+  - alert: PandoEntityWorkOverdue
+    expr: pando_problems{code="entity_work_overdue"} > 0
+    for: 0m
+    labels: {severity: warning, code: entity_work_overdue}
+    annotations:
+      summary: "A timer, task, job, send or index backfill has been failing or waiting for ten minutes."
+      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
   - alert: PandoEntityFieldsUnknown
     expr: pando_problems{code="entity_fields_unknown"} > 0
     for: 0m

@@ -22,8 +22,8 @@ import (
 const inspectTimeout = 8 * time.Second
 
 func (h *Handler) routeInspection() {
-	h.routeQuery("/entities", "the busiest, slowest and stuck entities, the deepest queues, and calls by method", h.activity, "scope")
-	h.routeQuery("/stacks", "stuck and abandoned handlers with their stacks; requires the token", h.stacks, "scope")
+	h.routeQuery("/entities", "the busiest, slowest and stuck entities, the deepest queues, calls by method, and overdue work, which is listed only with the token", h.activity, "scope")
+	h.routeQuery("/stacks", "stuck and abandoned handlers with their stacks, and overdue work; requires the token", h.stacks, "scope")
 	h.routeQuery("/entity", "kind=NAME, id=ID: one entity's node and queue; contents=true adds its data and requires the token", h.lookup, "kind", "id", "contents", "scope")
 	h.routeQuery("/parked", "the oldest parked sends; kind=NAME or id=ID selects some; requires the token", h.parked, "kind", "id", "scope")
 	h.routeCommand("/retry", "id=ID: sends a parked send again", h.unpark(typed.RetryMethod, "is sent again"), "id")
@@ -44,6 +44,11 @@ func (h *Handler) requireToken(r *http.Request) error {
 		return refuse(http.StatusUnauthorized, "%s require this node's token: Authorization: Bearer TOKEN", what)
 	}
 	return err
+}
+
+// hasToken reports whether a query that needs no token may include users' data.
+func (h *Handler) hasToken(r *http.Request) bool {
+	return bearerToken(r) != "" && h.requireToken(r) == nil
 }
 
 // entityHost returns a member that can answer a request about entities if this node cannot, and
@@ -88,7 +93,10 @@ func (h *Handler) activity(r *http.Request) (any, error) {
 		if local := router.Of(h.node.System()); local != nil {
 			a = local.Meter.Activity()
 		}
-		a.Backlog = backlogOf(h.node)
+		a.Backlog, a.Overdue = backlogOf(h.node), overdueOf(h.node)
+		if !h.hasToken(r) {
+			a.Overdue.Oldest = nil
+		}
 		return a
 	})
 }
@@ -102,16 +110,17 @@ func (h *Handler) stacks(r *http.Request) (any, error) {
 		all, stuck := slices.Concat(b.Stuck, b.Abandoned), len(b.Stuck)
 		meter.AddStacks(all)
 		b.Stuck, b.Abandoned = all[:stuck], all[stuck:]
-		return inspect.Activity{Backlog: b}
+		return inspect.Activity{Backlog: b, Overdue: overdueOf(h.node)}
 	})
-	return inspect.Stacks{Stuck: a.Stuck, StuckCount: a.StuckCount, Abandoned: a.Abandoned, Missing: a.Missing}, err
+	return inspect.Stacks{Stuck: a.Stuck, StuckCount: a.StuckCount, Abandoned: a.Abandoned, Overdue: a.Overdue, Missing: a.Missing}, err
 }
 
 func (h *Handler) gatherActivity(r *http.Request, timeout time.Duration, local func() inspect.Activity) (inspect.Activity, error) {
 	parts, missing, err := gather(h, r, timeout, local)
-	all := inspect.Activity{Missing: missing}
+	all := inspect.Activity{Overdue: new(inspect.Overdue), Missing: missing}
 	for _, part := range parts {
 		all.Merge(part)
+		all.Overdue.Merge(part.Overdue)
 	}
 	return all, err
 }

@@ -25,6 +25,14 @@ func backlogOf(n *clusterd.Node) (b inspect.Backlog) {
 	return b
 }
 
+// overdueOf returns the overdue work of a node. The result is never nil.
+func overdueOf(n *clusterd.Node) *inspect.Overdue {
+	if rt := entities.Of(n.System()); rt != nil {
+		return new(rt.Overdue())
+	}
+	return new(inspect.Overdue)
+}
+
 const (
 	// deepQueue is the length from which a queue is a problem. A typed entity's holds at most 8192 calls.
 	deepQueue = 5000

@@ -25,7 +25,7 @@ func (h *Handler) routeProjections() {
 
 // projections includes the errors only for a request with the token, because they may quote events.
 func (h *Handler) projections(r *http.Request) (any, error) {
-	withErrors := bearerToken(r) != "" && h.requireToken(r) == nil
+	withErrors := h.hasToken(r)
 	statuses, err := h.projectionStatuses(r.Context())
 	all := inspect.Projections{Projections: []inspect.Projection{}}
 	for _, s := range statuses {

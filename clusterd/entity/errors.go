@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -55,6 +56,30 @@ type declaredError string
 
 func (e declaredError) Error() string { return string(e) }
 
+// RetryAfter returns an error that makes a [Task] or a [Job] pause for d before its next attempt, as the
+// Retry-After header of an HTTP response asks. The error wraps err, has its text, and may be wrapped itself.
+// It is never nil: the attempt has failed even if err is nil.
+//
+// The pause replaces the usual backoff once, and lasts at least 200 ms. If d is not positive, the usual
+// backoff applies. RetryAfter never extends [GiveUpAfter]: if that time comes first, the task is given up
+// then, without another attempt. During the pause the task can be cancelled, and keeps the permit of its
+// [Task.Limit]. The pause is not stored, so a restart or a move of the entity cuts it short.
+//
+// An error of [NewError] still rejects the task. Turns and projections ignore d.
+func RetryAfter(d time.Duration, err error) error {
+	if err == nil {
+		err = fmt.Errorf("retry after %v", d)
+	}
+	return &retryError{err, d}
+}
+
+type retryError struct {
+	error
+	after time.Duration
+}
+
+func (e *retryError) Unwrap() error { return e.error }
+
 // outcomeError is the error of a call, a send or a task. It matches a declared error without wrapping
 // it, so a handler that returns it does not reject its own call by accident.
 type outcomeError struct {
@@ -104,6 +129,15 @@ func failureOf(err error) *durablepb.Outcome {
 	}
 	outcome := typed.Errorf(durablepb.Outcome_REJECTED, "%v", err)
 	outcome.Code = string(declared)
+	return outcome
+}
+
+// attemptFailure is like failureOf, and includes the pause that a task has requested.
+func attemptFailure(err error) *durablepb.Outcome {
+	outcome := failureOf(err)
+	if retry, ok := errors.AsType[*retryError](err); ok && outcome.Status == durablepb.Outcome_FAILED {
+		outcome.RetryAfter = int64(retry.after)
+	}
 	return outcome
 }
 

@@ -249,3 +249,39 @@ func ExampleProjection() {
 	fmt.Println(index.Load("parcel-77"))
 	// Output: order-1 true
 }
+
+// A task waits as long as a rate-limited service asks.
+func ExampleRetryAfter() {
+	type Letter struct{}
+	var (
+		letters = entity.Define[Letter]("letter")
+		post    = entity.NewCommand[string](letters, "post")
+		deliver = entity.NewTask[string, entity.None](letters, "deliver")
+	)
+	reopens := sync.OnceValue(func() time.Time { return time.Now().Add(500 * time.Millisecond) })
+	attempts := make(chan string, 2)
+	node := startExampleNode( // see embedded.StartDev
+		post.Handle(func(c *entity.Context[Letter], text string) error {
+			deliver.Start(c, "delivery", text)
+			return nil
+		}),
+		deliver.Handle(func(_ *entity.Attempt, text string) (entity.None, error) {
+			if now := time.Now(); now.Before(reopens()) { // a real service sends a Retry-After header
+				attempts <- "too many requests"
+				return entity.None{}, entity.RetryAfter(reopens().Sub(now), errors.New("status 429"))
+			}
+			attempts <- "delivered " + text
+			return entity.None{}, nil
+		}, nil),
+	)
+	defer node.Close()
+
+	if err := post.Call(context.Background(), node, "l1", "hello"); err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(<-attempts)
+	fmt.Println(<-attempts)
+	// Output:
+	// too many requests
+	// delivered hello
+}

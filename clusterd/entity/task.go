@@ -49,8 +49,8 @@ func (a *Attempt) System() *actor.System { return a.sys }
 // Handle returns the task's handler, for [Host].
 //
 // run is attempted until it succeeds or returns an error of [NewError]. The pause between attempts
-// doubles from 200 ms to a minute. In the strings of its result, U+FFFD replaces what cannot be stored:
-// invalid UTF-8, and NUL in JSON.
+// doubles from 200 ms to a minute, unless the error comes from [RetryAfter]. In the strings of its result,
+// U+FFFD replaces what cannot be stored: invalid UTF-8, and NUL in JSON.
 //
 // done then runs as a turn of the entity. Its error is nil, matches [ErrRejected] and the declared error,
 // or matches [ErrUnknownOutcome] if the task was cancelled or given up; see also [Task.Limit]. If done fails
@@ -98,7 +98,7 @@ func (k Task[Req, Res, S]) task(run func(*Attempt, Req) (Res, error), opts []Tas
 		}
 		res, err := run(&Attempt{ctx, id, in.TaskKey, sys}, req)
 		if err != nil {
-			return failureOf(err)
+			return attemptFailure(err)
 		}
 		return k.encodeResult(sys, id, &res)
 	}

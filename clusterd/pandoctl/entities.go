@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -26,8 +25,8 @@ func entityCommands() []command {
 		run:     query("/entities", printMethods),
 	}, {
 		name:    "stuck",
-		about:   "list the handlers that have run for 10 seconds, with their stacks",
-		details: "Also lists the oldest abandoned handlers, which have ignored their deadline and no longer block anything. Stacks are shown only with the token. Taking them briefly pauses each node that has a stuck handler.",
+		about:   "list stuck handlers with their stacks, and overdue work with its reasons",
+		details: "A handler is stuck after 10 seconds. Abandoned handlers have ignored their deadline and no longer block anything. A timer, task, job, send or backfill is overdue once it has failed or waited for 10 minutes. Each list has the oldest 20. Stacks and overdue work are shown only with the token. Taking stacks briefly pauses each node that has a stuck handler.",
 		run:     withToken(stuck),
 	}, {
 		name: "entity", args: "KIND ID", minArgs: 2, maxArgs: 2,
@@ -122,31 +121,6 @@ func printMethods(w io.Writer, a inspect.Activity) {
 		row(w, m.Kind, m.Method, m.Calls, fmt.Sprintf("%.2f", m.Rate), m.Rejected, m.Failed, formatSeconds(m.Mean), formatSeconds(m.P99), formatSeconds(m.Max))
 	}
 	printGaps(w, a.Missing, inspect.Coverage{})
-}
-
-func stuck(ctx context.Context, c *call) error {
-	if c.token == "" {
-		return query("/entities", printStuck)(ctx, c)
-	}
-	return query("/stacks", printStuck)(ctx, c)
-}
-
-func printStuck(w io.Writer, s inspect.Stacks) {
-	for _, h := range s.Stuck {
-		printHandler(w, h)
-	}
-	if rest := s.StuckCount - len(s.Stuck); rest > 0 {
-		row(w, fmt.Sprintf("and %d more", rest))
-	}
-	for _, h := range s.Abandoned {
-		printHandler(w, h)
-	}
-	if all := slices.Concat(s.Stuck, s.Abandoned); len(all) == 0 {
-		row(w, "no handler is stuck")
-	} else if all[0].Stack == "" {
-		row(w, "to see the stacks, set $PANDO_TOKEN or use -token-file")
-	}
-	printGaps(w, s.Missing, inspect.Coverage{})
 }
 
 func printHandler(w io.Writer, h inspect.Handler) {

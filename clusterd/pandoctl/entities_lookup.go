@@ -49,14 +49,14 @@ func printContents(w io.Writer, c *inspect.Contents) {
 		row(w, heading)
 		printIndented(w, indentJSON(c.State.String()))
 	}
-	printSection(w, c.Timers, "TIMER\tMETHOD\tDUE\tREPEATS", func(t inspect.Timer) {
+	printSection(w, c.Timers, "TIMER\tMETHOD\tDUE\tREPEATS\tREASON", func(t inspect.Timer) {
 		due := formatTime(t.Due)
 		if t.Parked {
 			due += " (parked)"
 		}
-		row(w, t.Name, t.Method, due, t.Repeats)
+		row(w, t.Name, t.Method, due, t.Repeats, t.Reason)
 	})
-	printSection(w, c.Tasks, "TASK\tMETHOD\tSTATUS\tSTARTED", func(t inspect.Task) { row(w, t.Name, t.Method, t.Status, formatTime(t.Started)) })
+	printSection(w, c.Tasks, "TASK\tMETHOD\tSTATUS\tSTARTED\tREASON", func(t inspect.Task) { row(w, t.Name, t.Method, t.Status, formatTime(t.Started), t.Reason) })
 	printSection(w, c.Maps, "MAP\tITEMS\tBYTES", func(m inspect.Map) { row(w, m.Name, m.Count, m.Bytes) })
 	printSection(w, c.Maps, "MAP\tKEY\tVALUE", func(m inspect.Map) {
 		for _, item := range m.Items {

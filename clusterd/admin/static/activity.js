@@ -1,7 +1,8 @@
-// The live part of the entity view: stuck handlers, rankings, and calls by method.
+// The live part of the entity view: stuck handlers, overdue work, rankings, and calls by method.
 import { $, count, duration, element, hint, replace, short, table } from "./dom.js";
 import { query, session } from "./api.js";
 import { entityLink, gaps, kindName } from "./names.js";
+import { drawOverdue } from "./overdue.js";
 
 const shown = 8; // rows of each ranking
 
@@ -19,6 +20,7 @@ export class Activity {
     if (a.error) return;
     this.latest = a;
     this.drawStuck();
+    drawOverdue(a.overdue);
     ranking("busiest", a.busiest, (e) => e.calls_per_second, (n) => rate(n) + "/s", (e) => `${duration(e.mean_seconds)} per call`, "No recent calls.");
     ranking("slowest", a.slowest, (e) => e.seconds, duration, (e) => e.method.split(".").pop(), "No recent calls.");
     ranking("queues", a.queues, (e) => e.messages, (n) => n.toLocaleString("en"),

@@ -3,6 +3,7 @@ import { $, element, hint, moment, replace, table } from "./dom.js";
 import { query, session } from "./api.js";
 import { handler } from "./activity.js";
 import { entityHash, indent, kindName, valueText } from "./names.js";
+import { reason } from "./overdue.js";
 
 export class Lookup {
   constructor() {
@@ -45,14 +46,16 @@ function details(e) {
   ];
 }
 
+const due = (t) => element("div", {}, t.parked ? "parked" : moment(t.due), t.reason && reason(t.reason));
+
 function contents({ state, timers, tasks, maps = [], history, notes = [] }) {
   const part = (title, body) => element("div", {}, element("h3", {}, title), body);
   return [
     element("div", { class: "contents" },
       state && part("State", element("pre", { tabindex: 0 }, valueText({ ...state, text: indent(state.text) }))),
       element("div", {},
-        timers && part("Timers", table(["Name", "Method", "Due", "Repeats"], timers.map((t) => [t.name, t.method, t.parked ? "parked" : moment(t.due), t.repeats]))),
-        tasks && part("Tasks", table(["Name", "Method", "Status", "Started"], tasks.map((t) => [t.name, t.method, t.status, t.started && moment(t.started)]))),
+        timers && part("Timers", table(["Name", "Method", "Due", "Repeats"], timers.map((t) => [t.name, t.method, due(t), t.repeats]))),
+        tasks && part("Tasks", table(["Name", "Method", "Status", "Started"], tasks.map((t) => [t.name, t.method, t.reason ? reason(t.reason) : t.status, t.started && moment(t.started)]))),
         ...maps.map(({ name, count, items = [] }) => part(`Map ${name} (${count.toLocaleString("en")})`,
           table(["Key", "Value"], items.map((item) => [item.key, element("code", {}, valueText(item.value))])))),
         history && part("History", table(["#No.", "Time", "Event", "Data"],

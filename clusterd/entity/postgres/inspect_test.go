@@ -1,11 +1,15 @@
 package postgres_test
 
 import (
+	"errors"
 	"net/http/httptest"
 	"testing"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
@@ -41,6 +45,32 @@ func TestSystemInspectionLoadsEntities(t *testing.T) {
 			r.Header.Set("Authorization", "Bearer "+token)
 			handler.ServeHTTP(w, r)
 			return lacks(w.Body.String(), query.want)
+		})
+	}
+}
+
+// The second node learns from the database that tasks fail or wait.
+func TestSystemLookupExplainsDelayedTasks(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	runs := entity.Define[int]("run")
+	begin, draft := entity.NewCommand[none](runs, "begin"), entity.NewTask[none, none](runs, "draft")
+	c, db := newCluster(t), newDatabase(t)
+	c.handlers = append(c.handlers,
+		begin.Handle(func(c *entity.Context[int], _ none) error { draft.Start(c, "text", none{}); return nil }),
+		draft.Handle(func(*entity.Attempt, none) (none, error) {
+			return none{}, entity.RetryAfter(time.Hour, errors.New("quota exceeded"))
+		}, nil, draft.Limit(1, func(string, none) string { return "acme" })))
+	first := c.start(small.New(db.Pool))
+	c.must(begin.Call(t.Context(), first, "{t}holder", none{}))
+	c.must(begin.Call(t.Context(), first, "{t}waiter", none{}))
+	c.leave(first)
+
+	rt := entities.Of(c.start(small.New(db.Pool)).System())
+	for id, want := range map[string]string{"{t}holder": " min: quota exceeded", "{t}waiter": "run/draft/acme, held by task text of run/{t}holder"} {
+		c.eventually(func() error {
+			e, _ := rt.Lookup(t.Context(), shardstate.Key{Kind: "typed:run", ID: id}, true)
+			return lacks(e.Contents.Tasks, want)
 		})
 	}
 }

@@ -237,8 +237,12 @@ func (x *behaviorExecutor) store(c *Context, m *call, ch *durablepb.Change) (seq
 // dead letter.
 func (x *behaviorExecutor) reject(m *call, err error) {
 	x.run.shard.calls.release(m)
-	switch m.msg.(type) {
-	case startEntity, timerFired, incomingSend: // it comes again
+	switch msg := m.msg.(type) {
+	case startEntity: // it comes again, as do timers and sends
+	case timerFired:
+		x.run.noteFailedTimer(msg.Timer, err.Error(), 0)
+	case incomingSend:
+		x.run.noteFailedSend(m.key(), msg.taken.Shard, msg.Send, err.Error())
 	default:
 		if m.from == nil {
 			x.rt.sys.DeadLetter(receiverPID(m.key(), x.rt.sys), nil, m.msg, err)

@@ -37,6 +37,7 @@ func (x *behaviorExecutor) handleDelivery(m *call, d *durablepb.Delivery) (finis
 			break
 		}
 	}
+	x.run.acknowledge(&e.entity, m, d, false)
 	confirmTaken(x.run, &e.entity, m, d)
 	return true
 }
@@ -45,6 +46,7 @@ func (x *behaviorExecutor) handleDelivery(m *call, d *durablepb.Delivery) (finis
 // its type is unknown or its entity has too many timers, it is repeated until it expires. Any other
 // is taken as a dead letter, so that it does not block the next ones.
 func (x *behaviorExecutor) sendFailed(c *Context, p incomingSend, err error) {
+	x.run.noteFailedSend(c.entity.key, p.taken.Shard, p.Send, err.Error())
 	again := transient(err)
 	if errors.Is(err, errUnreadable) || errors.Is(err, errTimers) {
 		if again = !outbox.Expired(p.Send, x.run.began, time.Now()); again {

@@ -19,6 +19,7 @@ func (x *behaviorExecutor) fire(t *shardstate.Timer, now time.Time) {
 	switch k, timers := x.rt.kinds[t.Key.Kind], x.run.timers; {
 	case k == nil: // a later primary may host it
 		x.rt.log.Warn("durable timer failed", "kind", t.Key.Kind, "id", t.Key.ID, "timer", t.PublicName(), "error", errNoKind(t.Key.Kind))
+		x.run.noteUnhandled(t, x.run.timerAge(t), errNoKind(t.Key.Kind))
 	case x.run.log.Busy(k.Level):
 		timers.Defer(t)
 	case !timers.Ready(t, now):
@@ -41,8 +42,10 @@ func (x *behaviorExecutor) timerFailed(c *Context, t timerFired, err error) {
 	end := &durablepb.Change{Kind: t.Key.Kind, Id: t.Key.ID, Timers: e.rec.EndTimer(t.Name)}
 	switch {
 	case transient(err) || errors.Is(err, errUnreadable):
+		x.run.noteFailedTimer(t.Timer, err.Error(), timerqueue.MinDelay)
 		timers.Retry(t.Timer, timerqueue.MinDelay, now)
 	case e.kind.RetryTimers || x.run.propose(&e.entity, commitlog.Write{Level: c.level, Change: end}) != nil:
+		x.run.noteFailedTimer(t.Timer, err.Error(), timers.Backoff(t.Timer))
 		timers.Retry(t.Timer, timers.Backoff(t.Timer), now)
 	default:
 		retried = false

@@ -3,16 +3,20 @@ package entities
 import (
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
-var errUnconfirmed = errors.New("not confirmed for a minute: check that all nodes host the kind, and see the log of the receiver's primary")
+const unconfirmedAdvice = "check that all nodes host the kind, and see the log of the receiver's primary"
+
+var errUnconfirmed = errors.New("not confirmed for a minute: " + unconfirmedAdvice)
 
 // maxConfirmDelay is how long the confirmation of a durable receiver waits for another commit of the shard.
 // Losing it costs only a duplicate, which that receiver recognizes.
@@ -35,6 +39,9 @@ func (c *courier) deliverDue() time.Time {
 	}
 	now := time.Now()
 	for _, confirmed := range confirmations {
+		if r.state.InEpoch(confirmed.Epoch) { // see run.acknowledge for one without a number
+			c.forgetDelay(shardstate.Key{Kind: confirmed.Kind, ID: confirmed.Id})
+		}
 		if r.state.InEpoch(confirmed.Epoch) && r.outbox.Confirm(confirmed, now) {
 			if !r.log.HasDeferred() {
 				c.confirmBy = now.Add(maxConfirmDelay)
@@ -76,6 +83,7 @@ func (c *courier) transmitDue(now time.Time) time.Time {
 func (c *courier) send(p outbox.Packet, now time.Time) {
 	if p.Delayed(now) {
 		c.rt.log.Warn("durable send is delayed", "kind", p.To.Kind, "id", p.To.ID, "error", errUnconfirmed)
+		c.run.delays.Wait(c.delayKey(p.To), delays.Wait{Method: p.Sends[0].Type, For: "a confirmation: " + unconfirmedAdvice, Age: outbox.DelayedAfter}, now)
 	}
 	if s := c.run.shard; c.rt.hasKind(p.To.Kind) {
 		s.relay.send(p.To, &durablepb.Delivery{Shard: uint32(s.index), Low: p.Low, Sends: p.Sends, Epoch: c.run.state.Epoch(), Backlog: uint32(c.run.state.Unconfirmed())})
@@ -106,6 +114,7 @@ func (c *courier) asked(p outbox.Packet, err error, now time.Time) {
 	case c.run.shard.MayAct() && (c.isPermanent(p.To, err) || p.Expired(now)): // to a removed node, all others look removed
 		c.abandon(p, err, now)
 	default:
+		c.run.delays.Fail(c.delayKey(p.To), delays.Failure{Method: p.Sends[0].Type, Error: err.Error()}, now)
 		if p.Delayed(now) {
 			c.rt.log.Warn("durable send is delayed", "to", describeReceiver(p.To, c.rt.sys), "error", err)
 		}
@@ -126,6 +135,18 @@ func (c *courier) abandon(p outbox.Packet, reason error, now time.Time) {
 func (c *courier) settle(p outbox.Packet, result outbox.Result, now time.Time) {
 	if confirmed := c.run.outbox.Settle(p, result, now); confirmed != nil {
 		c.run.log.Confirm(confirmed)
+		c.forgetDelay(p.To)
+	}
+}
+
+// delayKey differs from inboundKey, because the sender and the receiver may share a ledger.
+func (c *courier) delayKey(to shardstate.Key) delays.Key {
+	return delays.Key{Entity: to, Class: delays.Send, Name: "in the outbox of shard " + strconv.Itoa(c.run.shard.index)}
+}
+
+func (c *courier) forgetDelay(to shardstate.Key) {
+	if !c.run.delays.Empty() {
+		c.run.delays.Forget(c.delayKey(to))
 	}
 }
 

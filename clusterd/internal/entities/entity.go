@@ -1,6 +1,8 @@
 package entities
 
 import (
+	"time"
+
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -15,6 +17,8 @@ type entity struct {
 	pos  commitlog.Position
 	// taken holds, by sending shard, the number of the last send that a proposed change has taken.
 	taken map[uint32]uint64
+	// tookAt is when the entity last took a send.
+	tookAt time.Time
 }
 
 // apply applies a proposed change.
@@ -24,7 +28,7 @@ func (e *entity) apply(ch *durablepb.Change) {
 		if e.taken == nil {
 			e.taken = map[uint32]uint64{}
 		}
-		e.taken[t.Shard] = t.Number
+		e.taken[t.Shard], e.tookAt = t.Number, time.Now()
 	}
 }
 

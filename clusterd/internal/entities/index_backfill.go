@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -111,10 +112,16 @@ func (x *indexer) build(index, kind string) {
 	if p == nil || p.Phase == durablepb.IndexProgress_UNDECLARED {
 		p = &durablepb.IndexProgress{Kind: kind}
 	}
+	x.run.delays.Wait(x.delayKey(index), delays.Wait{For: "the shard to accept indexes, which needs a finalized upgrade and a writable store"}, time.Now())
 	// The first commit follows those of all turns that could not maintain the index yet.
-	if !pollUntil(ctx, itemStore{x.run}.writable) || !x.await(x.record(index, p)) || !x.host.awaitAllShards(ctx, index, indexDeclared) {
+	if !pollUntil(ctx, itemStore{x.run}.writable) || !x.await(x.record(index, p)) {
 		return
 	}
+	x.run.delays.Wait(x.delayKey(index), delays.Wait{For: "all nodes to declare the index"}, time.Now())
+	if !x.host.awaitAllShards(ctx, index, indexDeclared) {
+		return
+	}
+	x.run.delays.Forget(x.delayKey(index))
 	if !x.Built(index) && x.visitAll(index) {
 		x.record(index, &durablepb.IndexProgress{Phase: durablepb.IndexProgress_BUILT, Kind: kind})
 	}
@@ -147,15 +154,21 @@ func (x *indexer) visitAll(index string) bool {
 			})
 			if err != nil && ctx.Err() == nil {
 				x.run.rt.log.Warn("index backfill is delayed", "index", typed.DeclaredName(index), "shard", x.run.shard.index, "error", err)
+				x.run.delays.Fail(x.delayKey(index), delays.Failure{Error: err.Error()}, time.Now())
 			}
 			return err == nil
 		})
+		x.run.delays.Forget(x.delayKey(index))
 		if !visited || len(ids) == 0 || !x.awaitDelivery(index, groups) {
 			return ctx.Err() == nil
 		}
 		p.After = ids[len(ids)-1]
 		x.record(index, p)
 	}
+}
+
+func (x *indexer) delayKey(index string) delays.Key {
+	return delays.Key{Entity: shardstate.Key{Kind: index}, Class: delays.Backfill, Name: fmt.Sprint("of shard ", x.run.shard.index)}
 }
 
 func (x *indexer) nextIDs(p *durablepb.IndexProgress) (ids []string, err error) {

@@ -3,7 +3,10 @@ package entities
 import (
 	"context"
 	"errors"
+	"slices"
+	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
@@ -39,7 +42,45 @@ func (rt *Runtime) Lookup(ctx context.Context, key shardstate.Key, withContents 
 	} else if withContents {
 		e.Contents = rt.behaviorContents(ctx, shard, key)
 	}
+	if withContents {
+		rt.explainDelays(e.Contents, shard, key)
+	}
 	return e, true
+}
+
+// explainDelays adds the reasons for which an entity's work is delayed to its contents. Work without a row
+// of its own gets a note.
+func (rt *Runtime) explainDelays(c *inspect.Contents, shard int, key shardstate.Key) {
+	var others inspect.Overdue
+	now := time.Now()
+	explain := func(d *delays.Delay) {
+		if d.Entity != key {
+			return
+		}
+		timer := slices.IndexFunc(c.Timers, func(t inspect.Timer) bool { return t.Name == d.Label() })
+		task := slices.IndexFunc(c.Tasks, func(t inspect.Task) bool { return t.Name == d.Name && t.Status == "running" })
+		switch {
+		case timer >= 0 && d.Class == delays.Timer:
+			c.Timers[timer].Reason = d.Reason(now)
+		case task >= 0 && d.Waiting && d.Class == delays.Task:
+			c.Tasks[task].Status, c.Tasks[task].Reason = "waiting", d.Reason(now)
+		case task >= 0 && !d.Waiting && (d.Class == delays.Task || d.Class == delays.Job):
+			c.Tasks[task].Status, c.Tasks[task].Reason = "retrying", d.Reason(now)
+		default:
+			rt.addWork(&others, d, now)
+		}
+	}
+	for s := range rt.spawnedShards {
+		if r := s.current.Load(); r != nil && s.index == shard {
+			r.delays.Visit(now, explain)
+		}
+	}
+	for _, w := range others.Oldest {
+		c.Notef("%s: %s", w.Describe(), w.Reason)
+	}
+	for _, pool := range rt.host.pools { // order: a task is in one pool
+		pool.explainQueued(key, c.Tasks)
+	}
 }
 
 // behaviorContents reads the committed record of a durable behavior.

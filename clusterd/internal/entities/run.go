@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
+	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -48,6 +49,8 @@ type run struct {
 	outbox *outbox.Outbox
 	// uncommitted is what the log adds to the counts of state.
 	uncommitted *caps.Uncommitted
+	// delays knows why work fails or waits. Any goroutine may use it.
+	delays *delays.Ledger
 }
 
 // heldCall is a handled message whose outputs wait for a commit.
@@ -72,6 +75,7 @@ func newRun(s *shard, number uint64, state *shardstate.State, store Store) *run 
 			Shard: s.index, Run: number, Backend: rt.backend, Encode: !isDatabase, Budget: rt.budget, Ledger: state.Ledger(),
 		}),
 		timers: timerqueue.New(state, number), uncommitted: new(caps.Uncommitted),
+		delays: new(delays.Ledger),
 		outbox: outbox.New(outbox.Config{State: state, LastNumber: lastSent, Windows: rt.windows, Reachable: rt.canReach}),
 	}
 	if traits.Capped && traits.Keys != nil {
@@ -133,6 +137,7 @@ func (r *run) propose(e *entity, w commitlog.Write) error {
 		return logError(err)
 	}
 	r.uncommitted.Add(e.pos.Seq(), growthOf(e.rec, w.Change))
+	r.forgetDelays(e, w.Change)
 	e.apply(w.Change)
 	r.timers.Changed(w.Change)
 	return nil

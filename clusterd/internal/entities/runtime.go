@@ -104,6 +104,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 		live:   liveLimits{perShard: int64(cfg.MaxLive), perNode: int64(cfg.MaxLivePerNode)},
 	}
 	rt.ctx, rt.cancel = context.WithCancel(context.Background())
+	health.Register(rt.sys, rt.overdueFindings)
 	health.Register(rt.sys, rt.protocolFindings)
 	rt.host.init(cfg.Typed, newShardKind(rt))
 	rt.initContainment()

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -100,6 +101,7 @@ func (c *cache) load(a *activation) {
 
 func (c *cache) loaded(a *activation, e *durablepb.Entity) {
 	c.run.state.Load(a.key, e)
+	c.run.delays.Forget(delays.Key{Entity: a.key, Class: delays.Load})
 	a.rec, a.loading = c.run.state.Get(a.key).Clone(), false
 	a.cached = &cacheEntry{key: a.key, history: e.GetHistory()}
 	a.cached.place, c.entries[a.key] = c.lru.PushBack(a.cached), a.cached
@@ -123,9 +125,12 @@ func (c *cache) loadFailed(a *activation, err error) {
 		c.turns.queue.release(p.call)
 	}
 	a.calls, a.queries, a.packets = callLine{}, nil, nil
+	key := delays.Key{Entity: a.key, Class: delays.Load}
 	if c.timers.loadFailed(a.key) || len(a.internal) > 0 || c.run.timers.HasFailures(a.key) {
+		c.run.delays.Fail(key, delays.Failure{Error: err.Error(), Pause: retryDelay}, time.Now())
 		c.turns.posted.after(retryDelay, func() { c.load(a) })
 	} else {
+		c.run.delays.Forget(key)
 		delete(c.turns.active, a.key)
 	}
 }

@@ -68,8 +68,9 @@ type activation struct {
 	queries   fifo[*openCall] // that wait for an overdue timer
 	packets   []*packet       // at most one per sending shard
 	internal  fifo[internalTurn]
-	bytes     int  // of the open calls
-	sendsNext bool // sends and calls take turns
+	bytes     int          // of the open calls
+	lastSend  *runningTurn // the latest turn that was started for a send
+	sendsNext bool         // sends and calls take turns
 }
 
 func (a *activation) idle() bool {

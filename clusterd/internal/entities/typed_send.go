@@ -36,6 +36,8 @@ type sendFailure struct {
 // sender repeats whatever is not confirmed.
 func (x *turnExecutor) acceptPacket(m *call, d *durablepb.Delivery) {
 	a := x.activate(m.key())
+	_, handling := x.runner.running[a.lastSend]
+	x.run.acknowledge(&a.entity, m, d, a.postponed || handling && x.runner.elapsed(a.lastSend) >= 0)
 	queued, duplicate := 0, false
 	for _, p := range a.packets {
 		queued += p.cost
@@ -71,7 +73,11 @@ func (x *turnExecutor) startSend(a *activation) {
 	t.Origin = x.run.originOf(d)
 	t.ForgetTask()
 	finish := func(outcome *durablepb.Outcome) {
-		if !x.concludeSend(a, t, d, send, outcome) || len(sends) == 1 {
+		failure := x.concludeSend(a, t, d, send, outcome)
+		if failure != nil {
+			x.run.noteFailedSend(a.key, d.Shard, send, failure.Text)
+		}
+		if failure != nil || len(sends) == 1 {
 			x.closePacket(a)
 		}
 	}
@@ -85,13 +91,14 @@ func (x *turnExecutor) startSend(a *activation) {
 		if !method.IsBuiltIn() {
 			r.inherited = x.run.inheritedSend(d.Shard, send)
 		}
+		a.lastSend = r
 		x.runner.start(r, t)
 	}
 }
 
 // concludeSend proposes a send's change or returns its failure, and marks the send as taken in the
-// same command. It returns false if the sender has to repeat it.
-func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.Delivery, send *durablepb.Send, outcome *durablepb.Outcome) bool {
+// same command. It returns nil, or why the sender has to repeat it.
+func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.Delivery, send *durablepb.Send, outcome *durablepb.Outcome) *durablepb.Outcome {
 	source := sendSource{a.key, d.Shard}
 	take := func() (failure *durablepb.Outcome) {
 		ch := cmp.Or(t.Change(), a.emptyChange())
@@ -102,22 +109,24 @@ func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.D
 		return failure
 	}
 	if outcome.Code == fatalCode {
-		if t.ParkSend(send.Type, outcome); take() != nil {
-			return false
+		t.ParkSend(send.Type, outcome)
+		failure := take()
+		if failure != nil {
+			return failure
 		}
 		x.recovery.Report(sendID(d.Shard, send), describeWork("send to", a.key, send.Type), t.ParkedID)
-		return true
+		return nil
 	}
 	if outcome.Status == durablepb.Outcome_OK {
 		t.Touch()
 		if outcome = take(); outcome == nil {
-			return true
+			return nil
 		}
 	}
 	switch outcome.Status {
 	case durablepb.Outcome_REFUSED:
 		x.rt.log.Warn("durable send is delayed", "kind", typed.DeclaredName(a.key.Kind), "id", a.key.ID, "error", outcome.Text)
-		return false
+		return outcome
 	case durablepb.Outcome_FAILED:
 		x.logFailure(a.key, send.Type, "send", outcome)
 		failure := sendFailure{send.Number, 1}
@@ -125,9 +134,9 @@ func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.D
 			failure.attempts += earlier.attempts
 		}
 		if x.failedSends[source] = failure; failure.attempts < maxSendAttempts {
-			return false
+			return outcome
 		}
 	}
 	t.Return(send.Type, outcome)
-	return take() == nil
+	return take()
 }

@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
-	"sync"
 	"sync/atomic"
 	"time"
 	"weak"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
+	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -23,6 +23,9 @@ const minTaskBackoff, maxTaskBackoff = 200 * time.Millisecond, time.Minute
 // maxHungBackoff replaces maxTaskBackoff while several attempts of the task hang.
 const maxHungBackoff = time.Hour
 
+// failedJobTTL is how long a job that was given up is reported, unless it runs again.
+const failedJobTTL = 24 * time.Hour
+
 type taskID struct {
 	entity shardstate.Key
 	timer  string
@@ -30,7 +33,8 @@ type taskID struct {
 
 // taskRun is a task on the primary of its entity.
 type taskRun struct {
-	rt *Runtime
+	rt     *Runtime
+	delays *delays.Ledger
 	// turns is weak, because a task can wait in its pool or hang long after the run has ended.
 	turns  weak.Pointer[turnExecutor]
 	id     taskID
@@ -59,14 +63,16 @@ func (x *turnExecutor) startTask(a *activation, timer *shardstate.Timer) {
 	id, method := taskID{a.key, timer.Name}, a.typed.Methods[timer.Msg.Type]
 	if method == nil || method.Task == nil {
 		if !in.Cancelled { // a later primary may know it
-			x.logFailure(a.key, timer.Msg.Type, "task", typed.Failed(errNoMethod(a.typed, timer.Msg.Type)))
+			err := errNoMethod(a.typed, timer.Msg.Type)
+			x.logFailure(a.key, timer.Msg.Type, "task", typed.Failed(err))
+			x.run.noteUnhandled(timer, x.rt.ageOf(in.Since), err)
 			return
 		}
 		method = &typed.Method{Name: timer.Msg.Type, Task: new(typed.Task)}
 	}
 	t, known := x.tasks[id]
 	if !known {
-		t = &taskRun{rt: x.rt, turns: weak.Make(x), id: id, method: method, task: cmp.Or(method.Task.ByID[a.key.ID], method.Task), in: in}
+		t = &taskRun{rt: x.rt, delays: x.run.delays, turns: weak.Make(x), id: id, method: method, task: cmp.Or(method.Task.ByID[a.key.ID], method.Task), in: in}
 		t.recovery, t.inherited, t.began = x.recovery, x.run.inheritedTimer(timer), time.Now()
 		t.runCtx = x.run.ctx
 		t.ctx, t.cancel = context.WithCancel(x.run.ctx)
@@ -106,19 +112,23 @@ func (t *taskRun) attempt() {
 	}
 	c := &userCall{key: t.id.entity, method: t.method, isAttempt: true, header: t.in.Trace}
 	c.Init(t.rt.containment, c)
+	admitted := noteAdmission(t.delays, t.delayKey(), t.method.Name, t.inherited)
 	err := c.Begin(t.ctx, contain.Work{Inherited: t.inherited, Recovery: t.recovery, MaxAbandoned: 10 * min(t.task.MaxConcurrent, caps.MaxTasks)})
+	admitted()
 	if errors.Is(err, contain.ErrFatal) {
 		t.recovery.Report(t.inherited, describeWork("task", t.id.entity, t.method.Name), "")
 		t.end(typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up, because %v", err), func() {})
 		return
 	}
 	if errors.Is(err, contain.ErrHung) {
-		t.attempted(typed.Failed(err), func() {})
+		t.attempted(typed.Failed(err), 0, func() {})
 		return
 	}
 	if err == nil {
 		if done, ok := t.rt.attempts.begin(t.runCtx); ok {
-			t.attempted(t.call(c), done)
+			began := time.Now()
+			outcome := t.call(c)
+			t.attempted(outcome, time.Since(began), done)
 			return
 		}
 		c.Returned(false) // the node is stopping, and the next primary continues
@@ -162,9 +172,9 @@ func endsTask(attempt *durablepb.Outcome) bool {
 }
 
 // attempted handles the outcome of an attempt, and calls done when nothing of it is left to commit.
-func (t *taskRun) attempted(outcome *durablepb.Outcome, done func()) {
-	age := max(time.Duration(t.rt.caller.Now()-t.in.Since), time.Since(t.began)) // Since may come from a wrong clock
-	left := t.task.GiveUpAfter - age
+func (t *taskRun) attempted(outcome *durablepb.Outcome, took time.Duration, done func()) {
+	t.rt.host.pools[t.method].attempted(outcome)
+	left := t.task.GiveUpAfter - t.age()
 	if outcome.Status == durablepb.Outcome_REFUSED { // the function has not run, and waits for another program
 		left = forever
 	}
@@ -172,25 +182,87 @@ func (t *taskRun) attempted(outcome *durablepb.Outcome, done func()) {
 	case endsTask(outcome):
 		t.end(outcome, done)
 	case left <= 0:
-		t.giveUp(typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up after %v: %s", t.task.GiveUpAfter, outcome.Text), done)
+		t.giveUp(outcome, done)
 	default:
 		done()
-		t.backoff = min(max(2*t.backoff, minTaskBackoff), maxTaskBackoff)
-		delay := t.backoff
-		if hung := t.hung.Load(); hung > 1 { // each further attempt is likely to leak a goroutine
-			delay = min(maxTaskBackoff<<min(hung-2, 10), maxHungBackoff)
+		t.retry(outcome, took, left)
+	}
+}
+
+// age returns the time since the task was started, whose record may come from a wrong clock.
+func (t *taskRun) age() time.Duration { return max(t.rt.ageOf(t.in.Since), time.Since(t.began)) }
+
+// retry schedules what follows a failed attempt. left is the time until the task is given up.
+func (t *taskRun) retry(failure *durablepb.Outcome, took, left time.Duration) {
+	requested := time.Duration(failure.RetryAfter)
+	pause, next := min(t.nextPause(requested), left), t.enqueue
+	f := delays.Failure{Method: t.method.Name, Error: failure.Text, Age: t.age(), Took: took, Pause: pause, Requested: requested > 0}
+	if requested > left {
+		f.Pause, f.Error = requested, "GiveUpAfter ends the task before then: "+f.Error
+		next = func() {
+			owned := t.waiting.Swap(false)
+			if owned {
+				t.giveUp(failure, func() {})
+			}
 		}
-		if t.waiting.Store(true); !t.endIfCancelled() {
-			t.rt.log.Warn("task attempt failed and will be retried", "kind", typed.DeclaredName(t.id.entity.Kind), "id", t.id.entity.ID, "method", t.method.Name, "error", outcome.Text)
-			time.AfterFunc(min(delay/2+rand.N(delay/2), left), t.enqueue)
-		}
+	}
+	t.delays.Fail(t.delayKey(), f, time.Now())
+	if t.ended.Load() { // by the late result of an earlier attempt
+		t.delays.Forget(t.delayKey())
+	}
+	t.waiting.Store(true)
+	cancelled := t.endIfCancelled()
+	if !cancelled {
+		t.rt.log.Warn("task attempt failed and will be retried", "kind", typed.DeclaredName(t.id.entity.Kind), "id", t.id.entity.ID, "method", t.method.Name, "error", failure.Text)
+		t.after(pause, next)
+	}
+}
+
+// nextPause advances the backoff, and returns the time until the next attempt.
+func (t *taskRun) nextPause(requested time.Duration) time.Duration {
+	t.backoff = min(max(2*t.backoff, minTaskBackoff), maxTaskBackoff)
+	delay := t.backoff
+	if hung := t.hung.Load(); hung > 1 { // each further attempt is likely to leak a goroutine
+		delay = min(maxTaskBackoff<<min(hung-2, 10), maxHungBackoff)
+	} else if requested > 0 {
+		return max(requested, minTaskBackoff)
+	}
+	return max(requested, delay/2+rand.N(delay/2))
+}
+
+// after calls f after a pause. It takes a long pause in steps, so that a task that has ended or moved does
+// not stay in memory.
+func (t *taskRun) after(pause time.Duration, f func()) {
+	if pause <= maxTaskBackoff {
+		time.AfterFunc(pause, f)
+	} else if t.ctx.Err() == nil {
+		time.AfterFunc(maxTaskBackoff, func() { t.after(pause-maxTaskBackoff, f) })
+	}
+}
+
+// delayKey returns the task's key in the ledger. The runs of a job share one, which outlives each of them.
+func (t *taskRun) delayKey() delays.Key {
+	key := timerKey(t.id.entity, t.id.timer)
+	if key.Entity.Kind == typed.JobKind {
+		key.Class = delays.Job
+	}
+	return key
+}
+
+// noteEnd updates the ledger. No handler sees the outcome of a job, so one that was given up stays there.
+func (t *taskRun) noteEnd(outcome *durablepb.Outcome) {
+	if key := t.delayKey(); key.Class == delays.Job && outcome == t.givenUp.Load() {
+		t.delays.Wait(key, delays.Wait{For: "its next run to succeed; the last one " + outcome.Text, Age: t.age(), TTL: failedJobTTL}, time.Now())
+	} else {
+		t.delays.Forget(key)
 	}
 }
 
 // giveUp ends the task. It first waits for its abandoned attempts, for four more times their timeout: they
 // may only be slow, and the next run of a job should not overlap with them.
-func (t *taskRun) giveUp(outcome *durablepb.Outcome, done func()) {
+func (t *taskRun) giveUp(failure *durablepb.Outcome, done func()) {
 	const timeouts = 4
+	outcome := typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up after %v: %s", t.task.GiveUpAfter, failure.Text)
 	if t.givenUp.Store(outcome); t.hung.Load() == 0 {
 		t.end(outcome, done)
 		return
@@ -209,43 +281,10 @@ func (t *taskRun) end(outcome *durablepb.Outcome, committed func()) {
 		committed()
 		return
 	}
+	t.noteEnd(outcome)
 	if t.cancel(); len(outcome.Result) > typed.MaxPayload {
 		outcome = typed.Errorf(durablepb.Outcome_UNKNOWN, "the task's result has %d bytes; the limit is %d", len(outcome.Result), typed.MaxPayload)
 	}
 	e := &taskEnd{turns: x, task: t, outcome: outcome, since: time.Now(), committed: committed}
 	x.posted.post(e.queue)
-}
-
-// taskPool bounds the concurrent attempts of one task type on a node. A waiting task has no goroutine.
-type taskPool struct {
-	limit int
-
-	mu      sync.Mutex
-	workers int
-	queue   fifo[*taskRun]
-}
-
-func (p *taskPool) submit(t *taskRun) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.queue.push(t); p.workers < p.limit {
-		p.workers++
-		go p.work()
-	}
-}
-
-func (p *taskPool) work() {
-	for t := p.take(); t != nil; t = p.take() {
-		t.attempt()
-	}
-}
-
-// take returns the next task, or nil if the worker is to exit.
-func (p *taskPool) take() *taskRun {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if len(p.queue) == 0 {
-		p.workers--
-	}
-	return p.queue.pop()
 }

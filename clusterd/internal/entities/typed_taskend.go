@@ -3,6 +3,7 @@ package entities
 import (
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -37,12 +38,19 @@ func (e *taskEnd) queue() {
 }
 
 func (e *taskEnd) work() internalTurn {
-	return internalTurn{instead: func(a *activation) bool { return e.proposed || e.startHandler(a) }, do: e.send, proposed: e.forget}
+	return internalTurn{instead: func(a *activation) bool { return e.proposed || e.startHandler(a) }, do: e.send, proposed: e.forget, key: e.delayKey()}
+}
+
+func (e *taskEnd) delayKey() delays.Key {
+	key := e.task.delayKey()
+	key.Class = delays.Outcome
+	return key
 }
 
 func (e *taskEnd) forget() {
 	e.proposed = true
 	e.overdue.Stop()
+	e.turns.run.delays.Forget(e.delayKey())
 	delete(e.turns.tasks, e.task.id)
 }
 

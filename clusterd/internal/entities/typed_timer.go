@@ -59,7 +59,9 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 	if !method.IsBuiltIn() {
 		r.inherited = x.run.inheritedTimer(timer)
 	}
+	attempted := noteAdmission(x.run.delays, timerKey(a.key, timer.Name), method.Name, r.inherited)
 	r.finish = func(outcome *durablepb.Outcome) {
+		attempted()
 		switch {
 		case outcome.Code == fatalCode:
 			t.ParkTimer(timer.Name, method.Name, outcome)
@@ -87,6 +89,7 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 func (x *turnExecutor) retryTimer(timer *shardstate.Timer, outcome *durablepb.Outcome) {
 	x.logFailure(timer.Key, timer.Msg.Type, "timer", outcome)
 	delay := x.run.timers.Backoff(timer)
+	x.run.noteFailedTimer(timer, outcome.Text, delay)
 	x.run.timers.Failed(timer, delay, time.Now())
 	x.posted.after(delay, func() { x.next(x.activate(timer.Key)) })
 }

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
+	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -50,6 +52,9 @@ func (x *turnExecutor) commit(a *activation, t *typed.Turn, ch *durablepb.Change
 		case err != nil:
 			return refusal(err)
 		}
+	}
+	if a.key.Kind == typed.LimitKind {
+		x.noteLimit(a)
 	}
 	if changed {
 		x.held.Changed(a.key)
@@ -138,7 +143,8 @@ func (x *turnExecutor) stillParked(shardEntity *activation, c *durablepb.Confirm
 // on the shard actor and needs no handler slot.
 type internalTurn struct {
 	do       func(*typed.Turn)
-	proposed func() // may be nil
+	proposed func()     // may be nil
+	key      delays.Key // under which a failure is reported; may be zero
 	// instead, unless it is nil, may do something else in place of this turn. It reports whether it has.
 	instead func(*activation) bool
 }
@@ -155,9 +161,21 @@ func (x *turnExecutor) startInternal(a *activation) {
 		return
 	}
 	t := x.newTurn(a, new(durablepb.Invocation))
-	if work.do(t); t.Err != nil || x.commit(a, t, t.Change(), nil) != nil {
+	work.do(t)
+	var failure *durablepb.Outcome
+	if t.Err != nil {
+		failure = typed.Failed(t.Err)
+	} else {
+		failure = x.commit(a, t, t.Change(), nil)
+	}
+	key := cmp.Or(work.key, delays.Key{Entity: a.key, Class: delays.Update})
+	if failure != nil {
+		x.run.delays.Fail(key, delays.Failure{Error: failure.Text, Pause: retryDelay}, time.Now())
 		x.posted.after(retryDelay, func() { x.queueInternal(a.key, work) })
-	} else if work.proposed != nil {
+		return
+	}
+	x.run.delays.Forget(key)
+	if work.proposed != nil {
 		work.proposed()
 	}
 }

@@ -13,7 +13,8 @@ type Activity struct {
 	Backlog
 	Busiest []Busy    `json:"busiest"`
 	Slowest []Slow    `json:"slowest"`
-	Methods []Method  `json:"methods"` // sorted by kind and method
+	Methods []Method  `json:"methods"`           // sorted by kind and method
+	Overdue *Overdue  `json:"overdue,omitempty"` // nil from a node of an earlier release
 	Missing []Missing `json:"missing,omitempty"`
 }
 

@@ -69,14 +69,17 @@ type Timer struct {
 	Due     time.Time `json:"due"`
 	Repeats string    `json:"repeats,omitempty"`
 	Parked  bool      `json:"parked,omitempty"` // it was due, and waits for an operator
+	Reason  string    `json:"reason,omitempty"` // why it is delayed
 }
 
 // Task is a task whose outcome has not been handled yet.
 type Task struct {
 	Name    string    `json:"name"`
 	Method  string    `json:"method"`
-	Status  string    `json:"status"` // "running", "cancelled" or "finished"
+	Status  string    `json:"status"` // "running", "retrying", "waiting", "cancelled" or "finished"
 	Started time.Time `json:"started,omitzero"`
+	Reason  string    `json:"reason,omitempty"` // why it is retrying or waiting
+	Limit   string    `json:"limit,omitempty"`  // the ID of the entity of kind pando.limit whose permit it awaits
 }
 
 // Map is an ordered map that is not empty.

@@ -668,6 +668,7 @@ type Outcome struct {
 	Text          string                 `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
 	Type          string                 `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"`                                      // of the result of a KeyedAsk
 	ReceiptBytes  uint32                 `protobuf:"varint,6,opt,name=receipt_bytes,json=receiptBytes,proto3" json:"receipt_bytes,omitempty"` // the space for lack of which the attempt was refused
+	RetryAfter    int64                  `protobuf:"varint,7,opt,name=retry_after,json=retryAfter,proto3" json:"retry_after,omitempty"`       // the pause in ns that a task's failed attempt requests; never stored or sent
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -740,6 +741,13 @@ func (x *Outcome) GetType() string {
 func (x *Outcome) GetReceiptBytes() uint32 {
 	if x != nil {
 		return x.ReceiptBytes
+	}
+	return 0
+}
+
+func (x *Outcome) GetRetryAfter() int64 {
+	if x != nil {
+		return x.RetryAfter
 	}
 	return 0
 }
@@ -1434,14 +1442,16 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x18\n" +
 	"\aversion\x18P \x01(\x06R\aversion\x12\x1c\n" +
 	"\tunchanged\x18Q \x01(\bR\tunchanged\x12!\n" +
-	"\fresult_bytes\x18R \x01(\rR\vresultBytes\"\x8f\x02\n" +
+	"\fresult_bytes\x18R \x01(\rR\vresultBytes\"\xb0\x02\n" +
 	"\aOutcome\x128\n" +
 	"\x06status\x18\x01 \x01(\x0e2 .pando.durable.v1.Outcome.StatusR\x06status\x12\x16\n" +
 	"\x06result\x18\x02 \x01(\fR\x06result\x12\x12\n" +
 	"\x04code\x18\x03 \x01(\tR\x04code\x12\x12\n" +
 	"\x04text\x18\x04 \x01(\tR\x04text\x12\x12\n" +
 	"\x04type\x18\x05 \x01(\tR\x04type\x12#\n" +
-	"\rreceipt_bytes\x18\x06 \x01(\rR\freceiptBytes\"Q\n" +
+	"\rreceipt_bytes\x18\x06 \x01(\rR\freceiptBytes\x12\x1f\n" +
+	"\vretry_after\x18\a \x01(\x03R\n" +
+	"retryAfter\"Q\n" +
 	"\x06Status\x12\v\n" +
 	"\aUNKNOWN\x10\x00\x12\x06\n" +
 	"\x02OK\x10\x01\x12\f\n" +

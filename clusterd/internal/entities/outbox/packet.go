@@ -35,7 +35,8 @@ const (
 )
 
 const (
-	delayedAfter = time.Minute
+	// DelayedAfter is how long attempts must fail for a packet to be delayed.
+	DelayedAfter = time.Minute
 	// A send expires after a day, but only if this primary has tried for an hour. All nodes may have
 	// been down for a weekend.
 	expireAfter  = 24 * time.Hour
@@ -45,9 +46,9 @@ const (
 // Delayed reports whether attempts to deliver the packet have been failing for a minute.
 func (p Packet) Delayed(now time.Time) bool {
 	if p.To.Durable() {
-		return now.Sub(p.receiver.silentSince) >= delayedAfter
+		return now.Sub(p.receiver.silentSince) >= DelayedAfter
 	}
-	return min(age(p.Sends[0], now), now.Sub(p.receiver.began)) >= delayedAfter
+	return min(age(p.Sends[0], now), now.Sub(p.receiver.began)) >= DelayedAfter
 }
 
 // Expired reports whether the packet's first send may be given up.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -19,16 +20,60 @@ const inspectQuery = "$inspect"
 
 // Inspect returns the contents of an entity. Failures become notes.
 func (c *Caller) Inspect(ctx context.Context, k *Kind, id string) *inspect.Contents {
+	contents := c.readContents(ctx, k.Name, id)
+	c.addHistory(ctx, contents, k, id)
+	c.addHolders(ctx, contents.Tasks)
+	return contents
+}
+
+func (c *Caller) readContents(ctx context.Context, kind, id string) *inspect.Contents {
 	contents := new(inspect.Contents)
 	// FromTurn keeps the query from waiting for an overdue timer, whose handler may be stuck.
-	outcome := c.Call(ctx, Request{Kind: k.Name, ID: id, Method: inspectQuery, Query: true, FromTurn: true})
+	outcome := c.Call(ctx, Request{Kind: kind, ID: id, Method: inspectQuery, Query: true, FromTurn: true})
 	if outcome.Status != durablepb.Outcome_OK {
 		contents.Failf("cannot read the entity: %s", outcome.Text)
 	} else if err := json.Unmarshal(outcome.Result, contents); err != nil {
 		contents.Failf("cannot read the entity: %v", err)
 	}
-	c.addHistory(ctx, contents, k, id)
 	return contents
+}
+
+// heldBy begins the note in which a limit's entity names its holders.
+const heldBy = "held by "
+
+// addHolders names the holders of the limits for which tasks wait, as far as they can be read promptly.
+func (c *Caller) addHolders(ctx context.Context, tasks []inspect.Task) {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	limits := map[string]*inspect.Contents{}
+	for i, task := range tasks {
+		if task.Limit == "" {
+			continue
+		}
+		if limits[task.Limit] == nil {
+			limits[task.Limit] = c.readContents(ctx, LimitKind, task.Limit)
+		}
+		for _, note := range limits[task.Limit].Notes {
+			if strings.HasPrefix(note, heldBy) {
+				tasks[i].Reason += ", " + note
+			}
+		}
+	}
+}
+
+// describeHolders notes the oldest holders of the limit that is the turn's entity.
+func describeHolders(c *inspect.Contents, t *Turn) {
+	var names []string
+	limit, _ := QueueOf(&t.Record)
+	for _, h := range readHolders(t, limit) {
+		names = append(names, fmt.Sprintf("task %s of %s/%s", h.Name, DeclaredName(h.Kind), h.ID))
+	}
+	if rest := limit.Running - len(names); rest > 0 {
+		names = append(names, fmt.Sprintf("%d not listed", rest))
+	}
+	if len(names) > 0 {
+		c.Notef("%s%s", heldBy, strings.Join(names, ", "))
+	}
 }
 
 func (c *Caller) addHistory(ctx context.Context, to *inspect.Contents, k *Kind, id string) {
@@ -66,6 +111,9 @@ func (t *Turn) inspect() *durablepb.Outcome {
 	}
 	DescribeTimers(&c, t.Record.Timers)
 	describeMaps(&c, t)
+	if t.Kind.Name == LimitKind {
+		describeHolders(&c, t)
+	}
 	data, err := json.Marshal(c)
 	if err != nil {
 		return Failed(err)
@@ -107,6 +155,8 @@ func describeTask(t *shardstate.Timer, in *durablepb.Invocation) inspect.Task {
 		task.Status = "finished"
 	case in.Cancelled:
 		task.Status = "cancelled"
+	case in.AwaitsPermit:
+		task.Status, task.Limit, task.Reason = "waiting", in.LimitId, "waiting for a permit of the limit "+in.LimitId
 	}
 	if in.Since != 0 {
 		task.Started = time.Unix(0, in.Since).UTC()

@@ -26,35 +26,32 @@ const (
 	RequestsMap = "waiting"
 )
 
-// LimitStatus describes one key of a limit.
-type LimitStatus struct {
-	Semaphore
-	// Waiting is the number of tasks that await a permit.
-	Waiting int
-	// Holders lists some of the tasks that hold a permit, oldest first.
-	Holders []PermitRequest
+// QueueOf returns the state in a limit's record, which may be nil, and the number of tasks that await a
+// permit. Both are zero if the state is damaged.
+func QueueOf(rec *shardstate.Record) (s Semaphore, waiting int) {
+	if rec == nil {
+		return Semaphore{}, 0
+	}
+	_, state := shardstate.SplitState(rec.State)
+	if err := json.Unmarshal(state, &s); err != nil {
+		return Semaphore{}, 0
+	}
+	return s, int(rec.Map(PositionsMap).GetCount()) - s.Running
 }
 
-// ReadLimit describes the turn's entity, which is of [LimitKind]. It makes one read for each of up to
-// maxHolders holders. After an error the turn has failed.
-func ReadLimit(t *Turn, maxHolders int) (s LimitStatus) {
-	_, state := shardstate.SplitState(t.Record.State)
-	if len(state) == 0 || t.Fail(json.Unmarshal(state, &s.Semaphore)) {
-		return s
-	}
+// readHolders returns the oldest tasks that hold a permit of the turn's entity, whose state is s. It makes one
+// read for each. After an error the turn has failed.
+func readHolders(t *Turn, s Semaphore) (holders []PermitRequest) {
+	const maxHolders = 5
 	positions, requests := &Map{Name: PositionsMap}, &Map{Name: RequestsMap, IntKeys: true}
-	s.Waiting = positions.Len(t) - s.Running
-	if maxHolders == 0 {
-		return s
-	}
 	for _, item := range requests.Page(t, items.Span{Limit: maxHolders}) {
 		var r PermitRequest
 		if items.IntOf(item.Key) > s.Admitted || t.Fail(json.Unmarshal(item.Value, &r)) {
 			break
 		}
 		if positions.Get(t, []byte(r.TaskKey)) != nil {
-			s.Holders = append(s.Holders, r)
+			holders = append(holders, r)
 		}
 	}
-	return s
+	return holders
 }
