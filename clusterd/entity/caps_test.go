@@ -154,18 +154,28 @@ func TestJobRunsInFullShard(t *testing.T) {
 	})
 }
 
+// A loop of sends fills the outbox as far as it may, with sends that each need two updates of an index.
 func TestFullOutboxUpdatesIndex(t *testing.T) {
 	b := newBoard(nil, "cards")
 	onSmallShard(t, append(program(), b.handlers...), func(s *shard) {
 		b.user = &s.user
-		s.do("ada", func(c *turn) {
-			for i := range smallCap {
-				b.write.Send(c, "a", card{Group: fmt.Sprint(i)})
+		b.set("a", card{Group: "0"})
+		var loop int
+		loop = script(func(c *turn) error {
+			c.State.Balance++
+			b.write.Send(c, "a", card{Group: fmt.Sprint(c.State.Balance)})
+			if c.State.Balance < 100 {
+				run.Send(c, c.ID, loop)
 			}
+			return nil
 		})
+		s.set(func() { s.intercept = func(m message) bool { return m.id == "a" } })
+		s.must(run.Call(s.Context(), s, "ada", loop))
 		advance(time.Minute)
-		b.wantList("8", "")
-		b.wantList("9", "a")
+		s.set(func() { s.intercept = nil })
+		advance(time.Hour)
+		b.wantList("99", "")
+		b.wantList("100", "a")
 	})
 }
 

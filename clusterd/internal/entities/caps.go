@@ -1,6 +1,7 @@
 package entities
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
@@ -17,6 +18,9 @@ func (r *run) checkCaps(e *entity, t *typed.Turn, ch *durablepb.Change) error {
 		return nil
 	}
 	turn := caps.Turn{Origin: t.Origin, Growth: growthOf(e.rec, ch), CleansUp: t.UsesReserve}
+	if t.Origin.Source == caps.OwnSend && !slices.ContainsFunc(ch.Sends, runsUserCode) { // index updates and permits
+		turn.CleansUp = true
+	}
 	if !r.traits.Capped || e.key.Kind == typed.LimitKind { // the tasks that wait for a limit may fill the timers
 		turn.Growth.Timers = 0
 	}
@@ -28,6 +32,10 @@ func (r *run) checkCaps(e *entity, t *typed.Turn, ch *durablepb.Change) error {
 		held.Finished = r.state.CountSends(r.rt.isTask)
 	}
 	return r.rt.caps.Check(held, turn)
+}
+
+func runsUserCode(s *durablepb.Send) bool {
+	return s.Kind != typed.LimitKind && !typed.IsGroupsKind(s.Kind)
 }
 
 func (rt *Runtime) isTask(name shardstate.Name) bool {

@@ -12,7 +12,7 @@ const (
 const (
 	// steps is the number of steps in the reserve for sends.
 	steps = 8
-	// ownSendSteps leaves the last steps for the ends of tasks, and for exchanges with other shards.
+	// ownSendSteps leaves the last steps for turns that clean up, and for exchanges with other shards.
 	ownSendSteps = 6
 )
 
@@ -56,7 +56,7 @@ type Turn struct {
 	Origin
 	// Growth is negative for what the turn removes. It does not include the send that the turn handles.
 	Growth Counts
-	// CleansUp means that the turn's sends conclude earlier work, as an outcome or a deletion does.
+	// CleansUp means that the turn's sends conclude earlier work, and do not multiply.
 	CleansUp bool
 }
 
@@ -102,6 +102,8 @@ func (c Caps) sendLimit(t Turn) int {
 	switch l := c.sends; {
 	case t.Source == ForeignSend:
 		return min(max(int(t.Backlog), l.plus(1))+l.step, l.plus(steps))
+	case t.Source == OwnSend && t.CleansUp:
+		return l.plus(ownSendSteps + 1)
 	case t.Source == OwnSend:
 		return l.plus(ownSendSteps)
 	case t.Source == Stored && t.CleansUp:

@@ -21,6 +21,7 @@ func TestLimitsOfEachSource(t *testing.T) {
 		"sends of a timer":      {Turn{stored, sends, false}, Counts{Sends: MaxSends + step - 2}, ErrSends},
 		"end of a task":         {Turn{stored, sends, true}, Counts{Sends: 2*MaxSends - 2}, ErrSends},
 		"own send":              {Turn{own, sends, false}, Counts{Sends: MaxSends + 6*step - 2}, ErrSends},
+		"index updates":         {Turn{own, sends, true}, Counts{Sends: MaxSends + 7*step - 2}, ErrSends},
 		"unknown backlog":       {Turn{Origin{ForeignSend, 0}, sends, false}, Counts{Sends: MaxSends + 2*step - 2}, ErrSends},
 		"full sender":           {Turn{Origin{ForeignSend, MaxSends + 3*step}, sends, false}, Counts{Sends: MaxSends + 4*step - 2}, ErrSends},
 		"overfull sender":       {Turn{Origin{ForeignSend, 9 * MaxSends}, sends, false}, Counts{Sends: 2*MaxSends - 2}, ErrSends},
