@@ -21,7 +21,7 @@ func (l *callLine) push(c *openCall, now int64, idle bool) bool {
 	if first := idle && l.len() == 0; !first && !c.isUrgent() && !l.control.Admit(c.method.Name, time.Duration(now), l.cost, c.timeLeft(now)) {
 		return false
 	}
-	c.queuedAt, c.cost = now, l.control.Cost(c.method.Name)
+	c.queuedAt, c.cost = now, l.control.Cost(c.method.Name, time.Duration(now))
 	l.cost += c.cost
 	l.waiting.push(c)
 	return true
@@ -46,6 +46,13 @@ func (l *callLine) start(c *openCall, now int64) bool {
 	return true
 }
 
+// finish records the end of the turn that start has allowed. Most turns need not read the clock.
+func (l *callLine) finish(now func() int64) {
+	if l.control.Measuring() {
+		l.control.Finished(time.Duration(now()))
+	}
+}
+
 // shed removes and returns the calls that can no longer finish in time.
 func (l *callLine) shed(now int64) (hopeless []*openCall) {
 	l.cost = 0
@@ -55,7 +62,7 @@ func (l *callLine) shed(now int64) (hopeless []*openCall) {
 			hopeless = append(hopeless, c)
 			return true
 		}
-		c.cost = l.control.Cost(c.method.Name)
+		c.cost = l.control.Cost(c.method.Name, time.Duration(now))
 		l.cost += c.cost
 		return false
 	})

@@ -19,6 +19,8 @@ const (
 	watchInterval = time.Second
 	// extensionTTL is how long work keeps its doubled timeout without another attempt.
 	extensionTTL = time.Hour
+	// neededTTL is how long a method keeps a longer timeout without using it. It covers a daily timer.
+	neededTTL = 26 * time.Hour
 	// fatalCode marks the outcome of a turn that has not run, because it crashes its process.
 	fatalCode = "$fatal"
 )
@@ -41,14 +43,28 @@ type turnRunner struct {
 	extensions map[turnSource]*time.Duration
 	// needed holds a sufficient timeout for the methods that have needed an extension, so that not every
 	// tick of a slow repeating timer runs out of time.
-	needed map[*typed.Method]time.Duration
+	needed map[*typed.Method]neededTimeout
 }
 
 func newTurnRunner(x *turnExecutor) *turnRunner {
 	return &turnRunner{
 		rt: x.rt, posted: x.posted, recovery: x.recovery, indexer: x.indexer, run: x.run, next: x.next, preempt: x.preempt,
-		running: map[*runningTurn]struct{}{}, extensions: map[turnSource]*time.Duration{}, needed: map[*typed.Method]time.Duration{},
+		running: map[*runningTurn]struct{}{}, extensions: map[turnSource]*time.Duration{}, needed: map[*typed.Method]neededTimeout{},
 	}
+}
+
+// neededTimeout is a timeout that a method has needed.
+type neededTimeout struct {
+	timeout time.Duration
+	used    time.Time
+}
+
+// current returns the timeout, or 0 if it has expired.
+func (n neededTimeout) current() time.Duration {
+	if n.timeout == 0 || time.Since(n.used) >= neededTTL {
+		return 0
+	}
+	return n.timeout
 }
 
 // turnSource is the same for all attempts of one timer, send or call.
@@ -111,7 +127,7 @@ func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
 	r.call = userCall{key: r.a.key, method: r.source.method, hasCaller: r.class != storedWork, header: t.In.Trace}
 	r.call.Init(tr.rt.containment, &r.call)
 	if r.class == storedWork {
-		r.timeout = max(tr.rt.host.turnTimeout, tr.needed[r.source.method])
+		r.timeout = max(tr.rt.host.turnTimeout, tr.needed[r.source.method].current())
 		t.Context, r.cancel = context.WithCancel(t.Context)
 	}
 	if extension := tr.extensions[r.source]; extension != nil {
@@ -180,24 +196,39 @@ func (tr *turnRunner) returned(r *runningTurn, outcome *durablepb.Outcome) {
 	tr.posted.post(func() {
 		if late {
 			outcome = tr.timedOut(r)
-		} else if r.extended && outcome.Status == durablepb.Outcome_OK {
-			tr.needed[r.source.method] = 2 * took
+		} else if outcome.Status == durablepb.Outcome_OK {
+			tr.succeeded(r, took)
 		}
 		tr.end(r, outcome)
 		tr.next(r.a)
 	})
 }
 
+// succeeded keeps a longer timeout for a method while its turns use a good part of it.
+func (tr *turnRunner) succeeded(r *runningTurn, took time.Duration) {
+	switch needed := tr.needed[r.source.method].current(); {
+	case r.extended:
+		tr.needed[r.source.method] = neededTimeout{2 * took, time.Now()}
+	case needed > 0 && took >= needed/4:
+		tr.needed[r.source.method] = neededTimeout{needed, time.Now()}
+	}
+}
+
 func (tr *turnRunner) end(r *runningTurn, outcome *durablepb.Outcome) {
-	if delete(tr.running, r); r.readsOnly() {
+	delete(tr.running, r)
+	if r.readsOnly() {
 		r.a.readers--
 	} else {
 		r.a.running = false
+		if r.class == callWork {
+			r.a.calls.finish(tr.run.now)
+		}
 	}
 	if r.items != nil {
 		r.a.items.Close(r.items)
 	}
-	if r.finish(outcome); r.cancel != nil {
+	r.finish(outcome)
+	if r.cancel != nil {
 		r.cancel()
 	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// maxCourtesy is how long work that has no crash of its own waits for an isolated suspect.
+	// maxCourtesy is how long all bystanders of a run together wait for suspects.
 	maxCourtesy = 10 * time.Second
 	// turnLead shortens the pause of a suspected turn.
 	turnLead = time.Second
@@ -47,39 +47,36 @@ func (r *Recovery) admit(ctx context.Context, work WorkID, turn bool) (*ticket, 
 	if plan.Guilty {
 		return nil, ErrFatal
 	}
-	if r.moved && plan.Seats > 0 {
+	if r.moved && plan.Isolation != suspects.None {
 		plan.Pause = max(plan.Pause, rejoinPause)
 	}
 	if turn {
 		plan.Pause -= turnLead
 	}
-	seats, err := r.takeSeats(ctx, plan)
+	seats, err := r.takeSeats(ctx, plan, turn)
 	if err != nil {
 		return nil, err
 	}
-	t := &ticket{recovery: r, work: work, seats: seats}
+	t := &ticket{recovery: r, work: work, seats: seats, probation: plan.Probation, ended: make(chan struct{})}
 	if err := await(ctx, r.update(func(t *suspects.Tracker) bool { return t.Begin(uint64(work), r.node.cfg.Now()) })); err != nil {
 		t.end(false)
 		return nil, err
+	}
+	if plan.Isolation != suspects.None {
+		go t.watch()
 	}
 	return t, nil
 }
 
 // takeSeats waits as the plan requires, and returns the number of seats that it has taken.
-func (r *Recovery) takeSeats(ctx context.Context, plan suspects.Plan) (int64, error) {
-	if err := pause(ctx, time.Until(r.began.Add(plan.Pause))); err != nil || plan.Seats == 0 {
+func (r *Recovery) takeSeats(ctx context.Context, plan suspects.Plan, turn bool) (int64, error) {
+	if err := pause(ctx, time.Until(r.began.Add(plan.Pause))); err != nil || plan.Isolation == suspects.None {
 		return 0, err
 	}
-	patience := ctx
-	if plan.Seats == 1 {
-		var cancel context.CancelFunc
-		patience, cancel = context.WithTimeout(ctx, maxCourtesy)
-		defer cancel()
+	if plan.Isolation == suspects.Bystander {
+		return r.node.seats.takeOrSkip(ctx, r.courtesyEnd), nil
 	}
-	if r.node.seats.Acquire(patience, plan.Seats) != nil {
-		return 0, ctx.Err()
-	}
-	return plan.Seats, nil
+	return r.node.seats.take(ctx, plan.Isolation, turn)
 }
 
 // await waits until done is closed or ctx ends. A nil channel counts as closed.

@@ -16,7 +16,8 @@
 //   - A call either returns in time or is abandoned, never both. Whoever learns which frees what it holds.
 //   - An abandoned call is counted until it returns.
 //   - Inherited work is recorded, and the record is committed, before the work runs.
-//   - Seats are released exactly once. An attempt that returns keeps them until its end is committed.
+//   - Seats are released exactly once. An attempt keeps them until its end or its acquittal is committed.
+//   - Work without a crash of its own waits for suspects during at most one short period per run.
 //   - Work that is not inherited never waits, and costs no commit, timer or allocation.
 //
 // All types are safe for concurrent use. None keeps an ended run in memory.

@@ -5,10 +5,7 @@ import (
 	"log/slog"
 	"maps"
 
-	"golang.org/x/sync/semaphore"
-
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
 )
 
 // Config configures a [Node].
@@ -32,13 +29,13 @@ type Processes interface {
 // Node holds what the shards of one process share.
 type Node struct {
 	cfg       Config
-	seats     *semaphore.Weighted // separates the suspects of all shards
+	seats     *seats
 	abandoned abandonedCalls
 }
 
 // NewNode returns a node on which nothing runs yet.
 func NewNode(cfg Config) *Node {
-	return &Node{cfg: cfg, seats: semaphore.NewWeighted(suspects.Seats)}
+	return &Node{cfg: cfg, seats: newSeats()}
 }
 
 // Abandoned returns the number of abandoned calls that are still running, by the name of their handler.

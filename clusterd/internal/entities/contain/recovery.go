@@ -33,6 +33,8 @@ type Recovery struct {
 	began time.Time
 	ready chan struct{} // closed once the tracker and moved are set
 	moved bool          // another node was repeating work
+	// courtesyEnd returns the time after which no bystander waits. Its first call starts that period.
+	courtesyEnd func() time.Time
 
 	// Shard.Update guards the following fields.
 	tracker *suspects.Tracker
@@ -45,7 +47,10 @@ type Recovery struct {
 // NewRecovery returns the recovery of a run that begins now and ends with ctx. Inherited work waits for
 // [Recovery.TakeOver].
 func (n *Node) NewRecovery(ctx context.Context, s Shard) *Recovery {
-	return &Recovery{node: n, shard: s, ctx: ctx, began: time.Now(), ready: make(chan struct{}), waiting: map[WorkID]int{}}
+	return &Recovery{
+		node: n, shard: s, ctx: ctx, began: time.Now(), ready: make(chan struct{}), waiting: map[WorkID]int{},
+		courtesyEnd: sync.OnceValue(func() time.Time { return time.Now().Add(maxCourtesy) }),
+	}
 }
 
 // TakeOver continues from the previous primary's record, which may be nil.
@@ -99,7 +104,8 @@ func (r *Recovery) tidyLater() {
 func (r *Recovery) tidy() {
 	r.shard.Update(func(n *durablepb.Notes) bool {
 		r.tidying = false
-		changed, before := r.tracker.Tidy(r.node.cfg.Now(), r.shard.IsParked), n.Recovery
+		isWaiting := func(id uint64) bool { return r.Waiting(WorkID(id)) }
+		changed, before := r.tracker.Tidy(r.node.cfg.Now(), isWaiting, r.shard.IsParked), n.Recovery
 		n.Recovery = r.tracker.Record()
 		if n.Recovery != nil {
 			r.tidyLater()

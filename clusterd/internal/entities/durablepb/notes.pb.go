@@ -199,11 +199,12 @@ func (x *Process) GetId() uint64 {
 // Suspect is a task, timer, send or event that may have crashed a process.
 type Suspect struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Running       uint32                 `protobuf:"varint,1,opt,name=running,proto3" json:"running,omitempty"` // the number of its attempts that have not returned
-	Crashes       uint32                 `protobuf:"varint,2,opt,name=crashes,proto3" json:"crashes,omitempty"` // during which it was recorded as running
-	Used          int64                  `protobuf:"fixed64,3,opt,name=used,proto3" json:"used,omitempty"`      // when it was last due
-	Report        string                 `protobuf:"bytes,4,opt,name=report,proto3" json:"report,omitempty"`    // for the operator, once it has been stopped
-	Parked        string                 `protobuf:"bytes,5,opt,name=parked,proto3" json:"parked,omitempty"`    // the id under which it is parked, if it is
+	Running       uint32                 `protobuf:"varint,1,opt,name=running,proto3" json:"running,omitempty"`   // the number of its attempts that have not returned
+	Crashes       uint32                 `protobuf:"varint,2,opt,name=crashes,proto3" json:"crashes,omitempty"`   // during which it was recorded as running
+	Used          int64                  `protobuf:"fixed64,3,opt,name=used,proto3" json:"used,omitempty"`        // when it was last due
+	Report        string                 `protobuf:"bytes,4,opt,name=report,proto3" json:"report,omitempty"`      // for the operator, once it has been stopped
+	Parked        string                 `protobuf:"bytes,5,opt,name=parked,proto3" json:"parked,omitempty"`      // the id under which it is parked, if it is
+	Survived      int64                  `protobuf:"varint,6,opt,name=survived,proto3" json:"survived,omitempty"` // the longest time that an attempt has run, in nanoseconds; 0 if that is unknown
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -271,6 +272,13 @@ func (x *Suspect) GetParked() string {
 		return x.Parked
 	}
 	return ""
+}
+
+func (x *Suspect) GetSurvived() int64 {
+	if x != nil {
+		return x.Survived
+	}
+	return 0
 }
 
 // ClockLead records that a clock was set back, so that the shard's time is ahead of the wall clock.
@@ -355,13 +363,14 @@ const file_pando_durable_notes_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\v2\x19.pando.durable.v1.SuspectR\x05value:\x028\x01\"3\n" +
 	"\aProcess\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x0e\n" +
-	"\x02id\x18\x02 \x01(\x06R\x02id\"\x81\x01\n" +
+	"\x02id\x18\x02 \x01(\x06R\x02id\"\x9d\x01\n" +
 	"\aSuspect\x12\x18\n" +
 	"\arunning\x18\x01 \x01(\rR\arunning\x12\x18\n" +
 	"\acrashes\x18\x02 \x01(\rR\acrashes\x12\x12\n" +
 	"\x04used\x18\x03 \x01(\x10R\x04used\x12\x16\n" +
 	"\x06report\x18\x04 \x01(\tR\x06report\x12\x16\n" +
-	"\x06parked\x18\x05 \x01(\tR\x06parked\"W\n" +
+	"\x06parked\x18\x05 \x01(\tR\x06parked\x12\x1a\n" +
+	"\bsurvived\x18\x06 \x01(\x03R\bsurvived\"W\n" +
 	"\tClockLead\x12\x12\n" +
 	"\x04lead\x18\x01 \x01(\x03R\x04lead\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x10R\x05since\x12 \n" +

@@ -4,10 +4,25 @@
 // work, and more for inherited work after each crash:
 //
 //   - After the first, it stores only that it is repeating work, with one commit for the whole shard.
-//   - After the second, it stores each piece of work as a suspect before that runs.
-//   - After the third, a node runs at most ten suspects at a time, so that most innocent ones finish.
-//   - After the fourth, a node runs one suspect at a time. A further crash is blamed on that suspect.
+//   - After the second, it stores each piece of work as a suspect before that runs, and how long it survives.
+//   - After the third, a node tries the suspects in groups.
+//   - After the fourth, a node tries one suspect at a time. A further crash is blamed on that suspect.
 //
 // A lower limit of crashes omits the middle steps, and a higher one repeats the last. A move counts as a
 // crash only if the previous process is gone and has not stopped gracefully.
+//
+// # Suspicion expires
+//
+// A culprit is expected to crash its process after about the same time in each attempt. So the time that a
+// suspect has survived determines both parts of its trial:
+//
+//   - The pause. The process first runs for somewhat longer than that without the suspect. A crash that
+//     recurs for another reason then does not count against it.
+//   - The probation. A suspect that runs for twice that time is acquitted, and frees its seats. It stays
+//     recorded, so a culprit that was acquitted by mistake gets a longer probation next time.
+//
+// A suspect is also forgotten when it finishes, when its attempts keep returning, or when it is no longer due.
+//
+// The limit of crashes takes precedence over the delay. Two crashes must single out one of n suspects, which
+// takes on the order of √n probations each.
 package suspects

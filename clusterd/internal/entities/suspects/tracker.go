@@ -1,7 +1,6 @@
 package suspects
 
 import (
-	"maps"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -12,16 +11,14 @@ const (
 	unattributed = 2
 	// MinCrashes is the lowest limit of crashes.
 	MinCrashes = unattributed + 1
-	// Seats is the capacity of a node for running suspects.
-	Seats = 1_000_000
-	// Retention is how long a suspect is remembered after it was last due, unless it is parked.
-	Retention = time.Hour
 
-	groupSize = 10
+	// Work that is neither running, waiting nor parked is remembered for these times after it was last due.
+	// A suspect may be queued behind long tasks, and stopped work is kept only for the operator.
+	suspectRetention, reportRetention = 24 * time.Hour, time.Hour
+	// minRetryTime is how long a suspect's attempts must keep returning before it is forgotten.
+	minRetryTime = 10 * time.Minute
 	// maxSuspects keeps the record well below the size of a command.
 	maxSuspects = 20_000
-	// The pause before a suspect runs again doubles between these bounds.
-	minPause, maxPause = 5 * time.Second, 320 * time.Second
 )
 
 // Tracker maintains a shard's record during one run. The methods that return changed report whether the
@@ -30,6 +27,8 @@ type Tracker struct {
 	limit    int
 	self     *durablepb.Process // nil after HandOver
 	suspects map[uint64]*durablepb.Suspect
+	// retrying holds the time at which a suspect first returned without finishing.
+	retrying map[uint64]int64
 	careful  bool
 	// active means that the record announces repeated work.
 	active  bool
@@ -39,9 +38,9 @@ type Tracker struct {
 // TakeOver returns the tracker of a new primary. The stored record may be nil.
 // crashed reports whether the process in the record is gone.
 func TakeOver(stored *durablepb.Recovery, crashed bool, self *durablepb.Process, limit int) *Tracker {
-	t := &Tracker{limit: limit, self: self, careful: crashed || stored.GetCareful(), suspects: map[uint64]*durablepb.Suspect{}}
+	t := &Tracker{limit: limit, self: self, careful: crashed || stored.GetCareful(), suspects: map[uint64]*durablepb.Suspect{}, retrying: map[uint64]int64{}}
 	for id, s := range stored.GetSuspects() { // order: into a map
-		next := &durablepb.Suspect{Crashes: s.GetCrashes(), Used: s.GetUsed(), Report: s.GetReport(), Parked: s.GetParked()}
+		next := &durablepb.Suspect{Crashes: s.GetCrashes(), Survived: s.GetSurvived(), Used: s.GetUsed(), Report: s.GetReport(), Parked: s.GetParked()}
 		if crashed && s.GetRunning() > 0 {
 			next.Crashes++
 		}
@@ -63,37 +62,6 @@ func (t *Tracker) Record() *durablepb.Recovery {
 	return nil
 }
 
-// Plan says how a piece of inherited work may run.
-type Plan struct {
-	// Guilty means that it must not run.
-	Guilty bool
-	// Pause is the time from the start of the run before which it must not begin.
-	Pause time.Duration
-	// Seats is how many of the node's seats it needs.
-	Seats int64
-}
-
-// Plan returns the conditions for work that is due.
-func (t *Tracker) Plan(id uint64, now int64) (p Plan) {
-	s := t.suspects[id]
-	crashes := int(s.GetCrashes())
-	if crashes > 0 {
-		s.Used, p.Pause = now, min(minPause<<min(crashes-1, 10), maxPause)
-	}
-	switch left := t.limit - unattributed - crashes; {
-	case left <= 0:
-		return Plan{Guilty: true}
-	case !t.records(id):
-	case left == 1 || crashes > 1:
-		p.Seats = Seats
-	case crashes == 1:
-		p.Seats = Seats / groupSize
-	default:
-		p.Seats = 1
-	}
-	return p
-}
-
 func (t *Tracker) records(id uint64) bool {
 	return t.suspects[id] != nil || t.careful && len(t.suspects) < maxSuspects
 }
@@ -107,26 +75,54 @@ func (t *Tracker) Announce() { t.active = true }
 // Begin records an attempt. It must not run before the record is committed.
 func (t *Tracker) Begin(id uint64, now int64) (changed bool) {
 	changed, t.active = !t.active, true
-	if t.running++; !t.records(id) {
+	t.running++
+	if !t.records(id) {
 		return changed
 	}
 	if t.suspects[id] == nil {
-		t.suspects[id] = &durablepb.Suspect{Used: now}
+		t.suspects[id] = &durablepb.Suspect{Used: now, Survived: 1}
 	}
 	t.suspects[id].Running++
 	return true
 }
 
+// Survived records that an attempt has run for some time.
+func (t *Tracker) Survived(id uint64, d time.Duration) (changed bool) {
+	s := t.suspects[id]
+	if s.GetSurvived() == 0 || s.Survived >= int64(d) { // a crash that was not timed may have taken longer
+		return false
+	}
+	s.Survived = int64(d)
+	return true
+}
+
+// Acquit records that an attempt has outlived its probation. As after [Tracker.End], it must keep its seats
+// until the record is committed.
+func (t *Tracker) Acquit(id uint64) (changed bool) {
+	s := t.suspects[id]
+	if s.GetCrashes() == 0 {
+		return false
+	}
+	s.Crashes = 0
+	return true
+}
+
 // End records that an attempt has returned. Work that has finished is no longer a suspect. The attempt must
 // keep its seats until the record is committed, or the next suspect's crash would be blamed on it.
-func (t *Tracker) End(id uint64, finished bool) (changed bool) {
+func (t *Tracker) End(id uint64, finished bool, now int64) (changed bool) {
 	t.running--
 	s := t.suspects[id]
 	if s.GetRunning() == 0 {
 		return false
 	}
-	if s.Running--; finished || s.Running+s.Crashes == 0 {
-		delete(t.suspects, id)
+	s.Running--
+	if _, ok := t.retrying[id]; !ok {
+		t.retrying[id] = now
+	}
+	// A slow turn runs out of time repeatedly before it reaches the point at which it has crashed.
+	keepsReturning := time.Duration(now-t.retrying[id]).Abs() >= minRetryTime+4*time.Duration(s.Survived)
+	if finished || s.Running == 0 && (s.Crashes == 0 || keepsReturning) {
+		t.Forgive(id)
 	}
 	return true
 }
@@ -140,10 +136,11 @@ func (t *Tracker) Report(id uint64, text, parked string) (changed bool) {
 	return s != nil
 }
 
-// Forgive lets guilty work run again.
+// Forgive forgets a suspect, so that even guilty work may run again.
 func (t *Tracker) Forgive(id uint64) (changed bool) {
 	changed = t.suspects[id] != nil
 	delete(t.suspects, id)
+	delete(t.retrying, id)
 	return changed
 }
 
@@ -154,11 +151,17 @@ func (t *Tracker) HandOver() (changed bool) {
 }
 
 // Tidy removes what is no longer needed.
-func (t *Tracker) Tidy(now int64, isParked func(id string) bool) (changed bool) {
+func (t *Tracker) Tidy(now int64, isWaiting func(id uint64) bool, isParked func(id string) bool) (changed bool) {
 	suspects, active := len(t.suspects), t.active
 	t.active = t.running > 0
-	maps.DeleteFunc(t.suspects, func(_ uint64, s *durablepb.Suspect) bool {
-		return s.Running == 0 && time.Duration(now-s.Used).Abs() >= Retention && !isParked(s.Parked)
-	})
+	for id, s := range t.suspects { // order: suspects are independent
+		retention := suspectRetention
+		if s.Report != "" {
+			retention = reportRetention
+		}
+		if s.Running == 0 && time.Duration(now-s.Used).Abs() >= retention && !isWaiting(id) && !isParked(s.Parked) {
+			t.Forgive(id)
+		}
+	}
 	return len(t.suspects) != suspects || t.active != active
 }

@@ -45,16 +45,16 @@ func (s *simulation) run(previousGone bool) (gone, crashed bool) {
 		case running && s.fatal[id]:
 			return true, true
 		case running:
-			store(t.End(id, true))
+			store(t.End(id, true, 0))
 			free, s.pending = free+taken, slices.Delete(s.pending, i, i+1)
 		case plan.Guilty:
 			s.blamed[id], s.pending = true, slices.Delete(s.pending, i, i+1)
-		case plan.Seats <= free:
-			seats[id], free = plan.Seats, free-plan.Seats
+		case plan.Isolation.Seats(0) <= free:
+			seats[id], free = plan.Isolation.Seats(0), free-plan.Isolation.Seats(0)
 			store(t.Begin(id, 0))
 		}
 	}
-	store(t.Tidy(int64(Retention), func(string) bool { return false }))
+	store(t.Tidy(int64(suspectRetention), func(uint64) bool { return false }, func(string) bool { return false }))
 	return false, false
 }
 
