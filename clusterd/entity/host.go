@@ -60,7 +60,8 @@ type Config struct {
 	// memory regardless. Zero: 64 MiB on the embedded backend, and postgres.Config.CacheBytes on PostgreSQL.
 	CacheBytes int64
 	// MaxCrashes is the number of crashes after which the work that was running in each of them is stopped.
-	// A task ends with [ErrUnknownOutcome], a timer or send is parked, and a projection stops. It must be at
+	// A task ends with [ErrUnknownOutcome], a timer or send is parked, and a projection stops. Work that runs
+	// twice as long as it did before those crashes is no longer suspected. The limit must be at
 	// least 3. Zero: 5. Negative: no limit.
 	MaxCrashes int
 	// TurnTimeout is the deadline for the handler of a timer, a send or a task's outcome. A turn that misses
