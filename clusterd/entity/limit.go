@@ -105,7 +105,7 @@ func grantPermits(c *Context[semaphore]) {
 		c.State.Running, c.State.Admitted = c.State.Running+1, first[0].Key
 		c.current().turn.Grant(first[0].Value)
 	}
-	if countWaiting(c) > 0 && !c.Pending(reminderTimer) {
+	if countWaiting(c) > 0 && !c.Pending(reminderTimer) && !c.current().host.app.NoReminderTimer {
 		releasePermit.Every(c, reminderTimer, time.Minute, typed.PermitRequest{})
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/entity/entitytest"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -182,4 +183,17 @@ func countRunning(attempts []atomic.Pointer[entity.Attempt]) (n int) {
 		}
 	}
 	return n
+}
+
+func TestWaitingForPermitAddsNoCrashPointsToKit(t *testing.T) {
+	runs := 0
+	entitytest.RunWithCrashes(t, func() []entity.Handler { runs++; return limited(1, entity.AttemptTimeout(48*time.Hour)) }, func(k *entitytest.Kit) {
+		if runs > 100 {
+			k.Fatal("the number of commits grows with the time that a task waits")
+		}
+		u := &user{k, k}
+		u.startEach("a1 a2", slowTask(3*time.Hour))
+		k.Advance(72 * time.Hour)
+		u.wantNotes("a2", "done")
+	})
 }

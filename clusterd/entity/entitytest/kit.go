@@ -79,7 +79,7 @@ type backend struct{ k *Kit }
 
 func (b backend) InstallTyped(_ *clusterd.Node, app *typed.Application) (err error) {
 	k := b.k
-	app.CommitAllEvents = true
+	app.CommitAllEvents, app.NoReminderTimer = true, true
 	app.Intercept = func(topic string, message any) {
 		k.mu.Lock()
 		defer k.mu.Unlock()

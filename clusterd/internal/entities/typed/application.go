@@ -41,6 +41,9 @@ type Application struct {
 	ShardCap int
 	// CommitAllEvents puts events into commands even if nothing stores them, for a test kit.
 	CommitAllEvents bool
+	// NoReminderTimer keeps limits from committing a tick every minute, for a test kit. It loses no records, and
+	// may repeat a test for each commit.
+	NoReminderTimer bool
 	// Intercept, if not nil, receives the publications of turns instead of package pubsub.
 	Intercept func(topic string, message any)
 	// StartFailed, if not nil, is called if the node fails to start after the application was installed.
