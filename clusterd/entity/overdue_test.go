@@ -128,6 +128,7 @@ func TestWorkIsOverdueUntilItsCauseIsFixed(t *testing.T) {
 func TestHealthyWorkIsNeverOverdue(t *testing.T) {
 	const six = "a1 a2 a3 a4 a5 a6"
 	long := entity.AttemptTimeout(time.Hour)
+	longTurn := script(func(*turn) error { time.Sleep(20 * time.Minute); return nil })
 	// failOnce returns a task whose first attempt in each account fails, and whose second takes d.
 	failOnce := func(err error, d time.Duration) int {
 		var failed [10]atomic.Bool
@@ -149,9 +150,13 @@ func TestHealthyWorkIsNeverOverdue(t *testing.T) {
 		"pool that advances":           {program(entity.MaxConcurrent(1), entity.AttemptTimeout(5*time.Minute)), func(s *shard) { s.startEach(six, failOnce(errBroken, 4*time.Minute)) }},
 		"pool with long attempts":      {program(entity.MaxConcurrent(1), long), func(s *shard) { s.startEach("a1 a2", slowTask(14*time.Minute)) }},
 		"removed job":                  {new(outage).job("1 0 * * *"), func(s *shard) { s.restart(0, program()...) }},
+		"long turn of a timer after a restart": {program(), func(s *shard) {
+			s.do("ada", func(c *turn) { run.After(c, "renew", time.Second, longTurn) })
+			s.restart(time.Minute, program()...)
+		}},
 		"long turn of a send": {program(), func(s *shard) {
 			s.do("ada", func(c *turn) {
-				run.Send(c, "bob", script(func(*turn) error { time.Sleep(20 * time.Minute); return nil }))
+				run.Send(c, "bob", longTurn)
 			})
 		}},
 		"sends that advance": {program(), func(s *shard) {
@@ -221,9 +226,9 @@ func TestTaskWithoutHandlerIsOverdue(t *testing.T) {
 
 func TestLookupExplainsDelayedWork(t *testing.T) {
 	onShardWith(t, entity.Config{}, limited(1), func(s *shard) {
-		quota := entity.RetryAfter(40*time.Second, fmt.Errorf("%d quota exceeded", 429))
+		quota := entity.RetryAfter(40*time.Second, errors.New("429 quota exceeded"))
 		s.startEach("a1 a2", attempts(func(*entity.Attempt) (string, error) { return "", quota }))
-		s.do("ada", func(c *turn) { run.After(c, "renew", 0, failWith(fmt.Errorf("%s", strings.Repeat("x", 1<<20)))) })
+		s.do("ada", func(c *turn) { run.After(c, "renew", 0, failWith(errors.New(strings.Repeat("x", 1<<20)))) })
 		advance(8 * 40 * time.Second)
 		s.wantLookup("a1", `"status":"retrying".*"retrying, 9 attempts, next in 40 s: 429 quota exceeded"`)
 		s.wantLookup("a2", `"status":"waiting".*waiting for a permit of the limit account/work/a, held by task job of account/a1"`)

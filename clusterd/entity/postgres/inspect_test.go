@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
@@ -73,4 +74,20 @@ func TestSystemLookupExplainsDelayedTasks(t *testing.T) {
 			return lacks(e.Contents.Tasks, want)
 		})
 	}
+}
+
+// The timer is an hour late, so it is overdue after failing for 30 seconds.
+func TestSystemFailingTimerIsOverdue(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	c := newCluster(t)
+	n := c.start(small.New(newDatabase(t).Pool))
+	c.do("ada", func(t *turn) {
+		run.At(t, "renew", time.Now().Add(-time.Hour), script(func(*turn) error { return errors.New("a bug") }))
+	})
+	time.Sleep(30 * time.Second)
+	c.eventually(func() error { return lacks(health.Findings(n.System()), "1 timer") })
+	c.must(lacks(entities.Of(n.System()).Overdue(), "a bug"))
+	c.do("ada", func(t *turn) { t.Cancel("renew") })
+	c.must(differs("overdue work", entities.Of(n.System()).Overdue().Count, 0))
 }

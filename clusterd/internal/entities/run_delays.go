@@ -51,11 +51,12 @@ func (r *run) noteUnhandled(t *shardstate.Timer, age time.Duration, cause error)
 }
 
 // noteAdmission records, until end is called, that package contain may hold back work of an earlier run.
-func noteAdmission(l *delays.Ledger, key delays.Key, method string, inherited contain.WorkID) (end func()) {
+func noteAdmission(l *delays.Ledger, key delays.Key, inherited contain.WorkID, w delays.Wait) (end func()) {
 	if inherited == 0 || l.Has(key) {
 		return func() {}
 	}
-	l.Wait(key, delays.Wait{Method: method, For: "its first attempt on this node, which separates work that may have crashed a process"}, time.Now())
+	w.For = "its first attempt on this node, which separates work that may have crashed a process"
+	l.Wait(key, w, time.Now())
 	return func() { l.Forget(key) }
 }
 

@@ -112,7 +112,7 @@ func (t *taskRun) attempt() {
 	}
 	c := &userCall{key: t.id.entity, method: t.method, isAttempt: true, header: t.in.Trace}
 	c.Init(t.rt.containment, c)
-	admitted := noteAdmission(t.delays, t.delayKey(), t.method.Name, t.inherited)
+	admitted := noteAdmission(t.delays, t.delayKey(), t.inherited, delays.Wait{Method: t.method.Name})
 	err := c.Begin(t.ctx, contain.Work{Inherited: t.inherited, Recovery: t.recovery, MaxAbandoned: 10 * min(t.task.MaxConcurrent, caps.MaxTasks)})
 	admitted()
 	if errors.Is(err, contain.ErrFatal) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
@@ -59,7 +60,7 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 	if !method.IsBuiltIn() {
 		r.inherited = x.run.inheritedTimer(timer)
 	}
-	attempted := noteAdmission(x.run.delays, timerKey(a.key, timer.Name), method.Name, r.inherited)
+	attempted := noteAdmission(x.run.delays, timerKey(a.key, timer.Name), r.inherited, delays.Wait{Method: method.Name, Patience: x.rt.host.turnTimeout})
 	r.finish = func(outcome *durablepb.Outcome) {
 		attempted()
 		switch {
