@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/admin"
-	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
 
@@ -35,7 +34,7 @@ func (c *client) relayForOverdue(ctx context.Context) (url.Values, error) {
 		return nil, err
 	}
 	o, err := c.overview(ctx)
-	if i := slices.IndexFunc(o.Problems, func(p admin.Problem) bool { return p.Code == health.WorkOverdue.Code }); i >= 0 {
+	if i := slices.IndexFunc(o.Problems, func(p admin.Problem) bool { return p.Code == "entity_work_overdue" }); i >= 0 {
 		return url.Values{"at": {o.Problems[i].Member}}, nil
 	}
 	return nil, err
