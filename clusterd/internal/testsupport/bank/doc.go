@@ -4,6 +4,9 @@
 // maps and an index. A test makes its calls through [Books], injects its own faults, and ends with
 // [Books.Audit]. No handler checks for duplicates, so the audit finds every lost or repeated step.
 //
+// A test of progress also hosts [Provider.Handlers]. Each [Payout] is a workflow whose steps call a system that
+// can have outages. That test ends with [Provider.Settled].
+//
 // # Concurrency
 //
 // Any goroutine may make calls. The audits, and the function that finishes the readers, must run on the

@@ -12,16 +12,35 @@ import (
 
 const minNodes, maxNodes = 3, 5
 
-// operations are what operators do to a healthy cluster. Each ends with minNodes to maxNodes running nodes.
-var operations = []struct {
+// operation begins and ends with a healthy cluster of minNodes to maxNodes running nodes.
+type operation struct {
 	name string
 	run  func(*routine)
-}{
+}
+
+// operations are what happens to a cluster in every seed.
+var operations = []operation{
 	{"rolling restart", (*routine).rollingRestart},
 	{"long reboot", (*routine).longReboot},
 	{"scale", (*routine).scale},
 	{"shrink and return", (*routine).shrinkAndReturn},
 	{"stop all in turn", (*routine).stopAllInTurn},
+	{"burst of workflows", (*routine).burst},
+	{"short outage", (*routine).shortOutage},
+	{"repeated crashes", (*routine).repeatedCrashes},
+}
+
+// variant adds operations of more than ten minutes, which cost too much CPU time to play in every seed.
+type variant struct {
+	extra        []operation
+	endsInOutage bool // after the final checks
+}
+
+var variants = [...]variant{
+	{endsInOutage: true},
+	{extra: []operation{{"long outage", (*routine).longOutage}}},
+	{},
+	{extra: []operation{{"long tasks", (*routine).longTasks}}},
 }
 
 // finalChecks run after the last operation, when the load has stopped.
@@ -29,32 +48,50 @@ var finalChecks = []func(*routine){
 	(*routine).awaitReplicas,
 	(*routine).checkBallast,
 	func(r *routine) { r.books.Audit(r.caller(0)) },
+	func(r *routine) { r.must(r.payoutsSettled()) },
+	(*routine).awaitJob,
+	(*routine).awaitNoProblems,
 }
 
 // TestRoutine runs the bank through each operation, in a seeded order and with the default timeouts. A node
 // stops sooner than its replicas can be copied. Besides the final checks, these rules must hold:
 //
-//   - No call fails, unless its own node or the whole cluster is stopping.
+//   - No call fails, unless its own node or the whole cluster is stopping. Only debits may also fail, while
+//     workflows fill small caps.
 //   - After safe-to-stop has agreed and the node has returned, any one crash leaves every shard available.
 //     Shards that had to shrink first get time to refill.
 //   - A node that stops deletes a replica only if three other nodes have a complete one.
 //   - A node that returns catches up from the log, unless it was away for long enough to be replaced.
 //   - LeaveTimeout bounds a stop.
+//   - Workflows finish soon, also after crashes and outages, and with every cap at ten, as in the even seeds.
+//   - Status names the work that an outage has delayed for ten minutes, and reports nothing about healthy work.
 func TestRoutine(t *testing.T) {
-	forSeeds(t, longtest.Pick[uint64](3, 12), func(t *testing.T, seed uint64) {
-		r := &routine{rnd: rand.New(rand.NewPCG(seed, 0)), initialNodes: minNodes + int(seed%(maxNodes-minNodes+1))}
-		clustertest.Run(t, 0, r.configure, r.play)
+	forSeeds(t, longtest.Pick[uint64](2, 8), func(t *testing.T, seed uint64) {
+		r := &routine{rnd: rand.New(rand.NewPCG(seed, 0)), initialNodes: minNodes + int((seed-1)%(maxNodes-minNodes+1))}
+		if seed%2 == 0 {
+			r.shardCap = smallCap
+		}
+		const n = uint64(len(variants))
+		v := variants[(seed+seed/n)%n] // each gets both even and odd seeds
+		clustertest.Run(t, 0, r.configure, func(k *clustertest.Kit) {
+			r.form(k)
+			r.play(slices.Concat(operations, v.extra))
+			if v.endsInOutage {
+				r.logf("outage until the end")
+				r.lastingOutage()
+			}
+		})
 	})
 }
 
-func (r *routine) play(k *clustertest.Kit) {
-	r.form(k)
+func (r *routine) play(operations []operation) {
 	defer r.books.StartReaders(minNodes, r.caller)()
 	stopLoad := r.startLoad()
 	defer stopLoad()
 	for _, i := range r.rnd.Perm(len(operations)) {
 		r.logf("%s, with nodes %v", operations[i].name, r.running)
 		operations[i].run(r)
+		r.mayBeFull.Store(false)
 	}
 	stopLoad()
 	for _, check := range finalChecks {

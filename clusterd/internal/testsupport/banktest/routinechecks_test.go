@@ -55,11 +55,16 @@ func (r *routine) checkCrash() {
 		}
 	}
 	if crash {
-		r.crash(victim)
-		r.checkAvailable()
-		r.start(victim)
-		r.awaitHealthy()
+		r.crashAndRestart(victim)
 	}
+}
+
+func (r *routine) crashAndRestart(i int) {
+	r.T.Helper()
+	r.crash(i)
+	r.checkAvailable()
+	r.start(i)
+	r.awaitHealthy()
 }
 
 // checkAvailable writes to every shard.

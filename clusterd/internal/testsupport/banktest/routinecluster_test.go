@@ -19,6 +19,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/bank"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/smallcaps"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
@@ -35,6 +36,7 @@ const (
 	routineShards   = 8
 	routineAccounts = 50 // enough for every shard to have some
 	callTimeout     = 30 * time.Second
+	adminToken      = "the-token-of-the-routine-test"
 )
 
 var routineBank = bank.NewProgram(entity.KeepFullHistory())
@@ -44,19 +46,29 @@ type routine struct {
 	*clustertest.Kit
 	rnd          *rand.Rand
 	initialNodes int
+	shardCap     int // replaces each cap of a shard, unless it is 0
+	busyShard    int // has most payouts
+	payouts      int // counts their IDs
+	provider     *bank.Provider
 	books        *bank.Books
 	disks        diskSet
 	admins       map[int]*admin.Handler
 	running      []int
 
 	// The load reads these from other goroutines.
-	serving  atomic.Pointer[[]entity.Caller] // the running nodes, or the last one that ran
-	shutDown atomic.Bool                     // calls may fail
+	serving   atomic.Pointer[[]entity.Caller] // the running nodes, or the last one that ran
+	shutDown  atomic.Bool                     // calls may fail
+	reduced   atomic.Bool                     // calls are rare
+	mayBeFull atomic.Bool                     // payouts may fill a shard, so debits may fail
 }
 
 func (r *routine) configure(i int) clusterd.Config {
-	backend := embedded.New(durable.Config{Store: r.disks.of(i), Shards: routineShards, Expect: r.initialNodes})
+	backend := smallcaps.Backend{
+		Installer: embedded.New(durable.Config{Store: r.disks.of(i), Shards: routineShards, Expect: r.initialNodes}),
+		Cap:       r.shardCap,
+	}
 	handlers := append(routineBank.Handlers(bank.Hooks{}), blobHandler())
+	handlers = append(handlers, r.provider.Handlers()...)
 	cfg := clusterd.Config{
 		Seeds: []string{}, FoundAlone: len(r.running) == 0,
 		Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{entity.Host(backend, handlers...)},
@@ -72,6 +84,7 @@ func (r *routine) configure(i int) clusterd.Config {
 
 func (r *routine) form(k *clustertest.Kit) {
 	r.Kit, r.books, r.admins, r.disks.t = k, bank.NewBooks(k.T, routineBank), map[int]*admin.Handler{}, k.T
+	r.provider, r.busyShard = bank.NewProvider(k.T), r.rnd.IntN(routineShards)
 	for range r.initialNodes {
 		r.add()
 	}
@@ -113,7 +126,7 @@ func (r *routine) crash(i int) {
 }
 
 func (r *routine) enlist(i int) {
-	handler, err := admin.New(r.Node(i), admin.Config{})
+	handler, err := admin.New(r.Node(i), admin.Config{Token: adminToken})
 	if err != nil {
 		r.fatalf("node %d: %v", i, err)
 	}
@@ -151,10 +164,19 @@ func (r *routine) startLoad() (stop func()) {
 			for i := 0; !stopped.Load() && !r.T.Failed(); i++ {
 				r.books.Transfer(r.T.Context(), r.teller(n+i), rnd, fmt.Sprint(n, ".", i), routineAccounts, bank.ByCall)
 				time.Sleep(time.Duration(rnd.IntN(3000)) * time.Millisecond)
+				for pause := 0; pause < 30 && r.reduced.Load(); pause++ {
+					time.Sleep(time.Second)
+				}
 			}
 		})
 	}
 	return func() { stopped.Store(true); callers.Wait() }
+}
+
+// reduceLoad saves CPU time during a long wait.
+func (r *routine) reduceLoad() (restore func()) {
+	r.reduced.Store(true)
+	return func() { r.reduced.Store(false) }
 }
 
 // teller calls through a running node, and fails the test if nothing excuses an error.
@@ -162,9 +184,10 @@ func (r *routine) teller(n int) bank.Teller {
 	return func(ctx context.Context, req bank.Request) bank.Response {
 		ctx, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
-		via, wasShutDown := r.caller(n), r.shutDown.Load()
+		excused := func() bool { return r.shutDown.Load() || req.Action == bank.Debit && r.mayBeFull.Load() }
+		via, wasExcused := r.caller(n), excused()
 		res := routineBank.Teller(via)(ctx, req)
-		if !res.Handled() && !wasShutDown && !r.shutDown.Load() && slices.Contains(*r.serving.Load(), via) {
+		if !res.Handled() && !wasExcused && !excused() && slices.Contains(*r.serving.Load(), via) {
 			r.T.Errorf("%s %+v through %s: %s", timestamp(), req, via.System().Address(), res.Error)
 		}
 		return res
@@ -173,11 +196,19 @@ func (r *routine) teller(n int) bank.Teller {
 
 func (r *routine) awaitSafeToStop(i int) {
 	r.T.Helper()
-	res := httptest.NewRecorder()
-	r.admins[i].ServeHTTP(res, httptest.NewRequest("GET", "/safe-to-stop?wait=5m", nil))
+	r.get(i, "/safe-to-stop?wait=5m")
+}
+
+// get makes a request to a node's admin service, which must succeed.
+func (r *routine) get(i int, target string) (body []byte) {
+	r.T.Helper()
+	req, res := httptest.NewRequest("GET", target, nil), httptest.NewRecorder()
+	req.Header.Set("Authorization", "Bearer "+adminToken)
+	r.admins[i].ServeHTTP(res, req)
 	if res.Code != http.StatusOK {
-		r.fatalf("safe-to-stop: %s", res.Body)
+		r.fatalf("GET %s: %s", target, res.Body)
 	}
+	return res.Body.Bytes()
 }
 
 func (r *routine) awaitHealthy() {
@@ -197,6 +228,25 @@ func (r *routine) await(what string, ok func() bool) {
 	}
 }
 
+// eventually waits until an expensive check succeeds.
+func (r *routine) eventually(limit time.Duration, check func() error) {
+	r.T.Helper()
+	began := time.Now()
+	for err := check(); err != nil; err = check() {
+		if time.Since(began) >= limit {
+			r.fatalf("after %v: %v\nproblems: %+v", limit, err, r.problems())
+		}
+		time.Sleep(limit / 40)
+	}
+}
+
+func (r *routine) must(err error) {
+	r.T.Helper()
+	if err != nil {
+		r.fatalf("%v", err)
+	}
+}
+
 func (r *routine) logf(format string, args ...any) {
 	r.T.Helper()
 	r.T.Log(timestamp(), fmt.Sprintf(format, args...))
@@ -211,4 +261,4 @@ func (r *routine) fatalf(format string, args ...any) {
 	r.T.FailNow()
 }
 
-func timestamp() string { return time.Now().Format("04:05.000") }
+func timestamp() string { return time.Now().Format("15:04:05.000") }

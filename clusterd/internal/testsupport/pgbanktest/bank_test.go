@@ -47,6 +47,7 @@ func (b *cluster) survive(name string, fault func()) {
 	b.awaitProgress()
 	stop()
 	b.books.AuditSQL(b.client, b.server)
+	b.awaitHealthy()
 	b.Logf("%s: %v; so far %d reads, and transfers %v", name, time.Since(began).Round(time.Second), b.reads.Load(), b.books.Outcomes())
 }
 

@@ -5,6 +5,7 @@ package pgbanktest
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -88,7 +89,7 @@ func (t teller) call(req bank.Request) bank.Response {
 	if req.Account != "" {
 		return program.Teller(t.node)(ctx, req)
 	}
-	if err := t.node.Healthy(); err != nil {
+	if err := errors.Join(t.node.Healthy(), bank.NoFindings(t.node)); err != nil {
 		return bank.Response{Outcome: bank.Refused, Error: err.Error()}
 	}
 	return bank.Response{Outcome: bank.Succeeded}
