@@ -203,8 +203,8 @@ func slowdowns(t *testing.T, maxInterval time.Duration) (ratios []float64) {
 	}
 	slices.Sort(ratios)
 	t.Logf("work was stopped in %d of %d programs; the others have the ratios %.2f", seeds-len(ratios), seeds, ratios)
-	if len(ratios) < seeds/2 {
-		t.Fatal("want most programs to complete")
+	if seeds-len(ratios) > 1+seeds/20 {
+		t.Fatal("want nearly all programs to complete")
 	}
 	return ratios
 }

@@ -16,9 +16,9 @@
 // A culprit is expected to crash its process after about the same time in each attempt. So the time that a
 // suspect has survived determines both parts of its trial:
 //
-//   - The pause. The process first runs for somewhat longer than that without the suspect. A crash that
+//   - The pause. The process first outlives its predecessor without the suspect. A crash that
 //     recurs for another reason then does not count against it.
-//   - The probation. A suspect that runs for twice that time is acquitted, and frees its seats. It stays
+//   - The probation. A suspect that runs for twice as long as before is acquitted, and frees its seats. It stays
 //     recorded, so a culprit that was acquitted by mistake gets a longer probation next time.
 //
 // A suspect is also forgotten when it finishes, when its attempts keep returning, or when it is no longer due.

@@ -62,7 +62,12 @@ func (t *Tracker) Plan(id uint64, now int64) (p Plan) {
 	crashes, survived := int(s.GetCrashes()), time.Duration(s.GetSurvived())
 	if crashes > 0 {
 		backoff := min(minBackoff<<min(crashes-1, 10), maxBackoff)
-		s.Used, p.Pause = now, min(max(backoff, survived+survived/2), maxPause)
+		// The pause outlasts the previous process, whose lifetime may have included a pause too.
+		lifetime := survived
+		if crashes > 1 {
+			lifetime += survived * 3 / 2
+		}
+		s.Used, p.Pause = now, min(max(backoff, lifetime*3/2), maxPause)
 		if survived > 0 {
 			p.Probation = max(2*survived, minProbation)
 		}

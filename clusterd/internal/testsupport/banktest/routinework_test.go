@@ -80,13 +80,14 @@ func (r *routine) burst() {
 }
 
 // repeatedCrashes makes healthy tasks suspects. Three crashes may at most double their time. After a fourth,
-// package suspects starts them one by one, each with a probation of up to twice the time between two crashes.
+// package suspects pauses for up to four times the gap between two crashes. It then starts them one by one, each
+// with a probation of up to twice that gap.
 func (r *routine) repeatedCrashes() {
 	const tasks, takes = smallCap, 45 * time.Second
 	crashes, limit := 3+r.rnd.IntN(2), 2*takes
 	longestGap := r.interruptTasks(tasks, takes, crashes)
 	if crashes > 3 {
-		limit += (tasks - 1) * 2 * longestGap
+		limit += (4 + (tasks-1)*2) * longestGap
 	}
 	defer r.reduceLoad()()
 	began := time.Now()
