@@ -121,9 +121,10 @@ func TestBeginningAndEndAreCommittedFirst(t *testing.T) {
 func TestAbandonedSuspectFreesItsSeatsOnce(t *testing.T) {
 	for survived, want := range map[time.Duration]time.Duration{0: abandonedIsolation, 6 * time.Second: 12 * time.Second} {
 		onShard(t, 2, 2, survived, func(s *shard) {
-			c := s.begin(Work{Inherited: 1}, 10*time.Second)
+			pause := max(10*time.Second, survived*15/4)
+			c := s.begin(Work{Inherited: 1}, pause)
 			c.Abandon()
-			s.begin(Work{Inherited: 2}, 10*time.Second+want).Returned(true)
+			s.begin(Work{Inherited: 2}, pause+want).Returned(true)
 			c.Returned(false) // a second release would panic
 		})
 	}
