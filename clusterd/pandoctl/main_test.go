@@ -290,3 +290,11 @@ func TestInterrupt(t *testing.T) {
 		<-c.Node(3).Done()
 	})
 }
+
+func TestSanitize(t *testing.T) {
+	for text, want := range map[string]string{"a\u202eb\u2066": "a�b�", "\x1b\x7f\u009b": "���", "café 日本": "café 日本"} {
+		if got := sanitize(text); got != want {
+			t.Errorf("sanitize(%q) = %q, want %q", text, got, want)
+		}
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
+	"unicode"
 
 	"github.com/pando-go/pando/clusterd/admin"
 )
@@ -71,10 +72,10 @@ func row(w io.Writer, cells ...any) {
 	fmt.Fprintln(w, strings.Join(line, "\t")) // without its empty cells, the row would end their columns
 }
 
-// sanitize replaces control characters, so that untrusted text cannot control the terminal.
+// sanitize replaces control characters, so that untrusted text cannot control the terminal or reorder a line.
 func sanitize(s string) string {
 	return strings.Map(func(r rune) rune {
-		if r < ' ' || r >= 0x7f && r < 0xa0 {
+		if unicode.In(r, unicode.Cc, unicode.Bidi_Control) {
 			return '�'
 		}
 		return r
