@@ -20,7 +20,7 @@ func (x *turnExecutor) noteLimit(a *activation) {
 		x.run.delays.Forget(key)
 		return
 	}
-	w := delays.Wait{Position: s.Admitted, For: "permits for " + countOf(waiting, "task") + "; a lookup names the holders"}
+	w := delays.Wait{Position: s.Admitted, For: "permits for " + countOf(waiting, "task") + "; pandoctl entity pando.limit ID lists the holders"}
 	kind, rest, _ := strings.Cut(a.key.ID, "/")
 	method, _, _ := strings.Cut(rest, "/")
 	if task := x.rt.host.kind(shardstate.TypedPrefix + kind).LimitedTask(method); task != nil {
