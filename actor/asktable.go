@@ -237,7 +237,8 @@ func (a *askTable) close() {
 	for i := range a.shards {
 		sh := &a.shards[i]
 		sh.mu.Lock()
-		if sh.closed = true; sh.timer != nil {
+		sh.closed = true
+		if sh.timer != nil {
 			sh.timer.Stop()
 		}
 		sh.mu.Unlock()

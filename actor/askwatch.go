@@ -43,7 +43,8 @@ func (a *askTable) unwatch(asker, who *pa.PID) {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	if w := sh.watchers; w != nil {
-		if w.byCorrelation[corr] = slices.DeleteFunc(w.byCorrelation[corr], who.Equal); len(w.byCorrelation[corr]) == 0 {
+		w.byCorrelation[corr] = slices.DeleteFunc(w.byCorrelation[corr], who.Equal)
+		if len(w.byCorrelation[corr]) == 0 {
 			delete(w.byCorrelation, corr)
 		}
 	}

@@ -154,7 +154,8 @@ func (c *cell[M]) start() {
 func (c *cell[M]) replayDeferred() {
 	for c.x != nil && len(c.x.deferredGone) > 0 && c.canReceive() {
 		g := *c.x.deferredGone[0]
-		if c.x.deferredGone = c.x.deferredGone[1:]; g.PID != nil {
+		c.x.deferredGone = c.x.deferredGone[1:]
+		if g.PID != nil {
 			c.x.dropDeferredGone(c.sys.watchKey(g.PID))
 			c.callTerminated(g)
 		}

@@ -216,7 +216,8 @@ func recursionDepth() int {
 	n := 1
 	for more {
 		var f runtime.Frame
-		if f, more = frames.Next(); f.Function == caller.Function {
+		f, more = frames.Next()
+		if f.Function == caller.Function {
 			n++
 		}
 	}

@@ -165,7 +165,8 @@ func (c *core) resume() {
 
 // clearFailure also resumes the children that escalated their failures.
 func (c *core) clearFailure() {
-	if c.failed = false; c.x != nil {
+	c.failed = false
+	if c.x != nil {
 		pending := c.x.escalated
 		c.x.cause, c.x.escalated = nil, nil
 		c.sys.sendAll(pending, resumeMessage)

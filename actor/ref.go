@@ -124,7 +124,8 @@ type Envelope struct {
 // context costs more than the ask itself. If d is zero or negative, the timeout has already
 // expired.
 func (e Envelope) Within(d time.Duration) Envelope {
-	if e.timeout = d; d <= 0 {
+	e.timeout = d
+	if d <= 0 {
 		e.timeout = -1
 	}
 	return e

@@ -49,12 +49,14 @@ func (s *stash) next() (delivery, bool) {
 	if s == nil {
 		return delivery{}, false
 	}
-	if s.currentSeq = 0; len(s.replay) == 0 {
+	s.currentSeq = 0
+	if len(s.replay) == 0 {
 		return delivery{}, false
 	}
 	t := s.replay[0]
 	s.currentSeq, s.replay[0] = t.seq, delivery{}
-	if s.replay = s.replay[1:]; len(s.replay) == 0 {
+	s.replay = s.replay[1:]
+	if len(s.replay) == 0 {
 		s.replay = nil
 	}
 	return t, true

@@ -73,10 +73,12 @@ func (c *core) addStopWaiter(t *stopWaiter) {
 		close(t.done)
 		return
 	}
-	if t.next, c.stopWaiters = c.stopWaiters, t; t.next == nil {
+	t.next, c.stopWaiters = c.stopWaiters, t
+	if t.next == nil {
 		return
 	}
-	if t.untilPrune = t.next.untilPrune - 1; t.untilPrune >= 0 {
+	t.untilPrune = t.next.untilPrune - 1
+	if t.untilPrune >= 0 {
 		return
 	}
 	t.untilPrune = 0
@@ -96,7 +98,8 @@ func (c *core) addStopWaiter(t *stopWaiter) {
 func (c *core) stopIsDue(own int) bool {
 	orders := 0
 	for t := c.stopWaiters; t != nil; t = t.next {
-		if orders++; t.ctx.Err() != nil {
+		orders++
+		if t.ctx.Err() != nil {
 			return true
 		}
 	}

@@ -112,7 +112,8 @@ func newSystem(ps *pa.ActorSystem, cfg Config, owned bool) (*System, error) {
 	if _, ok := ps.ProcessRegistry.Add(s.guardian, guardianID); !ok {
 		return nil, errors.New("actor: this protoactor system has already been adopted")
 	}
-	if s.dispatcher = cfg.Dispatcher; s.dispatcher == nil {
+	s.dispatcher = cfg.Dispatcher
+	if s.dispatcher == nil {
 		s.ownPool = mailbox.NewPool(0, 0)
 		s.dispatcher = s.ownPool
 	}

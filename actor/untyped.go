@@ -57,7 +57,8 @@ func (s *System) spawnUntyped(id string, parent *pa.PID, producer pa.ProducerWit
 func (c *untypedCell) incarnate() (err error) {
 	defer recoverInto(&err)
 	c.inner = nil
-	if c.inner = c.producer(c.sys.proto); c.inner == nil {
+	c.inner = c.producer(c.sys.proto)
+	if c.inner == nil {
 		return errNilActor
 	}
 	return nil

@@ -105,7 +105,8 @@ func (n *Node) enterPhase(p Phase) {
 		if p == BeforeLeave {
 			services.Go(func() { n.finishWork(ctx, began) })
 		}
-		if n.runTasks(ctx, p, tasks); p == HandedOver {
+		n.runTasks(ctx, p, tasks)
+		if p == HandedOver {
 			n.flushSendQueues(ctx, began)
 		}
 		services.Wait()

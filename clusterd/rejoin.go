@@ -161,7 +161,8 @@ func (n *Node) replaceCore(c *core.Core) {
 // repeatedly does not keep its cluster busy. It returns errLeaving as soon as Leave is called.
 func (n *Node) backOff(ctx context.Context) error {
 	wait := time.Duration(0)
-	if n.rejoinAttempts++; n.rejoinAttempts > 1 {
+	n.rejoinAttempts++
+	if n.rejoinAttempts > 1 {
 		d := min(minRejoinBackoff<<min(n.rejoinAttempts-2, 10), maxRejoinBackoff)
 		wait = d/2 + time.Duration(n.rng.Int64N(int64(d/2)))
 	}

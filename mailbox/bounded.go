@@ -95,7 +95,8 @@ func (b *Box) postOrRefuse(msg any) {
 func (b *Box) evictOldest() (oldest any, ok bool) {
 	l := b.wiring.limit
 	for l.policy == DropOldest && b.user.n > l.exempt.n {
-		if oldest = b.user.pop(b.wiring.chunks); !isExempt(oldest) {
+		oldest = b.user.pop(b.wiring.chunks)
+		if !isExempt(oldest) {
 			l.used--
 			return oldest, true
 		}

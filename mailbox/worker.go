@@ -122,7 +122,8 @@ func (w *worker) publishLoad() {
 func (w *worker) pop() (r runner, blocked bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.turns++; w.turns%turnsPerSample == 0 {
+	w.turns++
+	if w.turns%turnsPerSample == 0 {
 		w.sampleTurns(time.Now())
 	}
 	switch {

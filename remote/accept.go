@@ -181,7 +181,8 @@ func (r *Remote) handleHello(t *handshake, conn *silenceTimeoutConn, hello *remo
 // the reader that it replaces.
 func (r *Remote) attachInbound(c *inbound, address string) (before *inbound, err error) {
 	for err = errForgotten; err == errForgotten; {
-		if c.p = r.ensurePeer(address); c.p == nil {
+		c.p = r.ensurePeer(address)
+		if c.p == nil {
 			return nil, deny(CodeBusy, "too many addresses")
 		}
 		if c.p.knownUIDStillAnswers(c.uid) {
@@ -275,7 +276,8 @@ func (r *Remote) sendWelcome(t *handshake, c *inbound, h *remotepb.Hello, versio
 	}
 	c.SetDeadline(time.Time{})
 	t.Conn.(*silenceTimeoutConn).timeout = r.cfg.SilenceTimeout
-	if c.frames.Limit(wire.MaxFrame(0)); c.lane == remotepb.Lane_LANE_CONTROL {
+	c.frames.Limit(wire.MaxFrame(0))
+	if c.lane == remotepb.Lane_LANE_CONTROL {
 		c.frames.Limit(wire.MaxFrame(r.cfg.MaxMessage))
 	}
 	r.count.accepted.Add(1)

@@ -14,8 +14,11 @@ const singlesUntilNotBusy = 8
 func (c *inbound) updateBusy(busy bool) {
 	if busy {
 		c.singleBatches = 0
-	} else if c.singleBatches++; c.singleBatches < singlesUntilNotBusy && c.p.busy.Load() {
-		return
+	} else {
+		c.singleBatches++
+		if c.singleBatches < singlesUntilNotBusy && c.p.busy.Load() {
+			return
+		}
 	}
 	if c.p.busy.Load() != busy { // a load costs less than a store
 		c.p.busy.Store(busy)

@@ -59,7 +59,8 @@ func (p *tlsPair) leaf() *x509.Certificate {
 func certificatesOf(text []byte) (list []*x509.Certificate) {
 	for {
 		var block *pem.Block
-		if block, text = pem.Decode(text); block == nil {
+		block, text = pem.Decode(text)
+		if block == nil {
 			return list
 		}
 		if cert, err := x509.ParseCertificate(block.Bytes); err == nil && block.Type == "CERTIFICATE" {

@@ -77,7 +77,8 @@ func (p *packer) shouldPack(b *batch) bool { return p != nil && b.len() >= p.min
 // appendFrame appends the frame of b, compressed if that makes it a tenth shorter.
 func (p *packer) appendFrame(bufs net.Buffers, b *batch, stats *laneCounters) net.Buffers {
 	if p.shouldPack(b) {
-		if p.skip--; p.skip < 0 {
+		p.skip--
+		if p.skip < 0 {
 			if packed := p.pack(b); len(packed) < b.len()-b.len()/10 {
 				stats.packedFrom.Add(uint64(b.len()))
 				stats.packedTo.Add(uint64(len(packed)))

@@ -102,7 +102,8 @@ func (r *Remote) releaseConn(conn net.Conn) {
 		r.counted--
 	}
 	if carrier != nil {
-		if r.perTunnel[carrier]--; r.perTunnel[carrier] == 0 {
+		r.perTunnel[carrier]--
+		if r.perTunnel[carrier] == 0 {
 			delete(r.perTunnel, carrier)
 		}
 	}

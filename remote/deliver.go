@@ -96,7 +96,8 @@ func (c *inbound) resolve(h *wire.Head, d *destination) {
 	}
 	known := c.resolvedName(h.To.Ref)
 	if !known.staysExposed {
-		if d.refused = c.r.checkExposed(d.to); d.refused != nil {
+		d.refused = c.r.checkExposed(d.to)
+		if d.refused != nil {
 			return
 		}
 	}

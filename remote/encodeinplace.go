@@ -42,7 +42,8 @@ func (q *userQueue) sendInPlace(to string, m flat.Message) (wake, ok bool) {
 	}
 	b := q.appendCachedHead(ofActors, m.Size, size)
 	end := len(b.buf) + m.Size
-	if b.buf = m.Append(b.buf); len(b.buf) != end { // somebody changes it meanwhile
+	b.buf = m.Append(b.buf)
+	if len(b.buf) != end { // somebody changes it meanwhile
 		b.buf = b.buf[:end-size]
 		b.count--
 		b.cost[ofActors] -= size

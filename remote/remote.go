@@ -353,7 +353,8 @@ func (r *Remote) Removed(n Node) {
 	}
 	r.ensurePeerUpTo(math.MaxInt, n.Address) // also at MaxPeers: it becomes a tombstone
 	for _, p := range r.peersAt(n.Address) {
-		if p.remove(n.UID); p.address != n.Address {
+		p.remove(n.UID)
+		if p.address != n.Address {
 			r.sys.IncarnationRemoved(p.address, n.UID)
 		}
 	}

@@ -99,7 +99,8 @@ func (p *peer) restoreFromTombstone() {
 // setUID notes a newer incarnation. The first may be that of a tombstone that has expired. p.mu is held.
 func (p *peer) setUID(uid uint64) {
 	first := p.uid == 0
-	if p.uid = uid; first && !p.forgotten {
+	p.uid = uid
+	if first && !p.forgotten {
 		p.r.mu.Lock()
 		defer p.r.mu.Unlock()
 		p.restoreFromTombstone()

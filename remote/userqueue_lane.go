@@ -126,7 +126,8 @@ func (q *userQueue) takeOpen() *batch {
 
 // markSent notes that the next frame of the window goes out. q.mu is held.
 func (q *userQueue) markSent(b *batch) {
-	if b.tries++; b.tries > 1 {
+	b.tries++
+	if b.tries > 1 {
 		q.l.p.r.count.resent.Add(uint64(b.count))
 	}
 	q.window.sent++

@@ -56,7 +56,8 @@ func (p *peer) addWatching(key watchKey, pid *pa.PID, uid uint64) (gone bool, er
 	if p.forgotten {
 		return false, errForgotten
 	}
-	if uid = cmp.Or(uid, p.uid); uid != 0 && uid <= p.removedUID {
+	uid = cmp.Or(uid, p.uid)
+	if uid != 0 && uid <= p.removedUID {
 		return true, nil
 	}
 	if w, ok := p.watching[key]; ok {

@@ -67,7 +67,8 @@ func (e *entities) start(path string) (name string, err error) {
 	if id == "" || len(id) > maxID || !utf8.ValidString(id) {
 		return "", fmt.Errorf("%w: an entity id must be 1 to %d bytes of UTF-8", actor.ErrBadName, maxID)
 	}
-	if name = "$entity/" + url.PathEscape(path); len(name) > maxID {
+	name = "$entity/" + url.PathEscape(path)
+	if len(name) > maxID {
 		name = fmt.Sprintf("$entity/%x", sha256.Sum256([]byte(path)))
 	}
 	_, err = e.sys.SpawnKind(kind, id, name)

@@ -26,7 +26,8 @@ func (l *connections) trackState(c net.Conn, state http.ConnState) {
 	defer l.mu.Unlock()
 	switch state {
 	case http.StateNew:
-		if l.open = append(l.open, connection{Conn: c}); len(l.open) <= maxConns {
+		l.open = append(l.open, connection{Conn: c})
+		if len(l.open) <= maxConns {
 			return
 		}
 		oldest := l.evict()

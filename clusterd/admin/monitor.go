@@ -110,7 +110,8 @@ func (m *monitor) logProblems(log *slog.Logger) {
 		current := map[key]int{}
 		for _, p := range m.overview().Problems {
 			k := key{p.Code, p.Member}
-			if current[k] = previous[k] + 1; p.Urgent && current[k] == 2 {
+			current[k] = previous[k] + 1
+			if p.Urgent && current[k] == 2 {
 				log.Warn("problem persists; run pandoctl status", "code", p.Code, "member", p.Member, "problem", p.Text)
 			}
 		}

@@ -84,7 +84,8 @@ func (c *catalog) register(s *savedStore, name string, engine datadir.Engine) {
 	}
 	dir := filepath.Clean(name)
 	for n := 1; !filepath.IsLocal(dir) || c.find(func(o *savedStore) bool { return strings.EqualFold(o.Dir, dir) }) != nil; n++ {
-		if dir = string(s.Kind); n > 1 {
+		dir = string(s.Kind)
+		if n > 1 {
 			dir = fmt.Sprint(s.Kind, "-", n)
 		}
 	}

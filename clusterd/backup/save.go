@@ -135,7 +135,8 @@ func (d *download) saveShare(into store.Store, part clusterbackup.Part) error {
 		if err != nil {
 			return err
 		}
-		if ops, size = append(ops, store.Put(key, value)), size+len(key)+len(value)+pairOverhead; size >= batchSize {
+		ops, size = append(ops, store.Put(key, value)), size+len(key)+len(value)+pairOverhead
+		if size >= batchSize {
 			if err := applySorted(into, ops); err != nil {
 				return err
 			}

@@ -90,7 +90,8 @@ func (c *Client) failOver(why error) {
 	}
 	next := others[rand.IntN(len(others))]
 	c.useGateway(next)
-	if c.failures++; c.failures&(c.failures-1) == 0 {
+	c.failures++
+	if c.failures&(c.failures-1) == 0 {
 		c.log.Warn("gateway is not responding; trying another", "gateway", before, "next", next, "reason", why, "times", c.failures)
 	}
 }
@@ -122,7 +123,8 @@ func (c *Client) sendPing(ctx context.Context) error {
 	c.updateCandidates(answer)
 	c.lastGateway.Store(at)
 	c.canConfirm.Store(answer.CanConfirm)
-	if c.fallbacks = answer.Nodes; !answer.Lost {
+	c.fallbacks = answer.Nodes
+	if !answer.Lost {
 		c.subs.handleReply(hello, answer.Refused)
 	}
 	if answer.stays() {

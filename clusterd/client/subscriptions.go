@@ -110,7 +110,8 @@ func (l *subscriptions) drop(actor, topic string) (result []<-chan error) {
 func (l *subscriptions) setWanted(w *subscriptionState, wanted bool) <-chan error {
 	result := make(chan error, 1)
 	w.wanted, w.refused, w.waiters = wanted, nil, append(w.waiters, result)
-	if l.reconcile(w); len(l.pending) > 0 {
+	l.reconcile(w)
+	if len(l.pending) > 0 {
 		l.wake()
 	}
 	return result
@@ -181,7 +182,8 @@ func (l *subscriptions) nextPing() ping {
 		if len(g.Add)+len(g.Drop) == maxChanges {
 			break
 		}
-		if w.inflight = true; w.wanted {
+		w.inflight = true
+		if w.wanted {
 			g.Add = append(g.Add, w.subscription)
 		} else {
 			g.Drop = append(g.Drop, w.subscription)

@@ -65,7 +65,8 @@ func (c Config) validated() (Config, error) {
 	if c.Rand == nil {
 		faults = append(faults, errors.New("engine: Rand is required"))
 	}
-	if c.Info = c.Info.Canonical(); c.Info.Protocol == 0 {
+	c.Info = c.Info.Canonical()
+	if c.Info.Protocol == 0 {
 		c.Info.SetProtocol(member.Protocol)
 	}
 	if c.Info.Finalized > c.Info.Speaks() {
@@ -79,7 +80,8 @@ func (c Config) validated() (Config, error) {
 	if c.MinMembers < 0 || c.Fanout < 0 {
 		faults = append(faults, errors.New("engine: MinMembers and Fanout must not be negative"))
 	}
-	if c.MaxMessage = cmp.Or(c.MaxMessage, gossip.MaxFacts); c.MaxMessage < 1<<10 {
+	c.MaxMessage = cmp.Or(c.MaxMessage, gossip.MaxFacts)
+	if c.MaxMessage < 1<<10 {
 		faults = append(faults, fmt.Errorf("engine: MaxMessage is %d, want at least 1 KiB", c.MaxMessage))
 	}
 	c.minimums = proposal.Minimums{{Count: max(1, c.MinMembers)}}

@@ -46,7 +46,8 @@ func (e *Engine) onPage(from member.Node, id member.Identity, p *Page) error {
 	if err != nil {
 		return wrapMalformed(err)
 	}
-	if a.source = from; added {
+	a.source = from
+	if added {
 		a.retries = 0
 	}
 	if view := a.Complete(); view != nil {
@@ -113,7 +114,8 @@ func (e *Engine) retryPages() {
 	if a == nil || e.now.Before(a.retryAt) {
 		return
 	}
-	if a.retries++; a.retries > maxPageRetries {
+	a.retries++
+	if a.retries > maxPageRetries {
 		e.partialView = nil
 		return
 	}

@@ -197,7 +197,8 @@ func (e *Engine) publishMembers(was, is *eventState) {
 		e.rosterCache.view = nil // refreshPeers has missed some changes and must rebuild
 	}
 	former := e.oldestRecordChanges()
-	if e.rosterCache.changesApplied, e.published.recordChanges = 0, e.published.recordChanges[:0]; cap(e.published.recordChanges) > 64 {
+	e.rosterCache.changesApplied, e.published.recordChanges = 0, e.published.recordChanges[:0]
+	if cap(e.published.recordChanges) > 64 {
 		e.published.recordChanges = nil // free the large buffer from the join
 	}
 	var later []Event

@@ -30,7 +30,8 @@ func (k *Kind[S]) load(ctx context.Context, sys *actor.System, stored []byte) (l
 
 // decode is like load. Only a writable state can be encoded again with its unknown fields.
 func (k *Kind[S]) decode(ctx context.Context, sys *actor.System, stored []byte, writable bool) (l loaded[S], failure *durablepb.Outcome) {
-	if l.state = new(S); len(stored) == 0 {
+	l.state = new(S)
+	if len(stored) == 0 {
 		return l, nil
 	}
 	l.version, l.data = shardstate.SplitState(stored)

@@ -88,7 +88,8 @@ func renew(ctx context.Context, s Store, owner string, ttl time.Duration, note s
 		// The pause counts from when the last call began, as the lease does.
 		pause, cancel := context.WithDeadline(ctx, began.Add(ttl/3))
 		<-pause.Done()
-		if cancel(); ctx.Err() != nil {
+		cancel()
+		if ctx.Err() != nil {
 			return nil
 		}
 		began = time.Now()

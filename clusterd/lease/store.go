@@ -111,7 +111,8 @@ func (s *registerStore) Acquire(ctx context.Context, owner string, ttl time.Dura
 		}
 	}
 	next, err := s.swap(ctx, owner, old, func(r *Record) {
-		if r.TTL = ttl; r.Owner != owner {
+		r.TTL = ttl
+		if r.Owner != owner {
 			r.Owner, r.Number = owner, r.Number+1
 		}
 	})

@@ -79,7 +79,8 @@ func (p *program) invoke(ctx context.Context, c command, parsed *cli.Command) er
 		return usagef("usage: pandoctl %s %s", c.name, c.args)
 	}
 	for i, arg := range args {
-		if args[i] = strings.TrimPrefix(arg, literalMark); arg == "" {
+		args[i] = strings.TrimPrefix(arg, literalMark)
+		if arg == "" {
 			return usagef("argument %d of %s is empty", i+1, c.name)
 		}
 	}

@@ -65,7 +65,8 @@ func unparkAll(ctx context.Context, c *call, verb string) error {
 		if _, err = c.fetchJSON(ctx, http.MethodPost, "/"+verb, url.Values{"id": {page.Sends[0].ID}}, new(admin.Effect)); err != nil {
 			break
 		}
-		if done, page.Sends = done+1, page.Sends[1:]; len(page.Sends) == 0 && done < total {
+		done, page.Sends = done+1, page.Sends[1:]
+		if len(page.Sends) == 0 && done < total {
 			fmt.Fprintf(c.errs, "%d of %d\n", done, total)
 			page, err = fetchParked(ctx, c)
 		}

@@ -138,7 +138,8 @@ func (h *mediator) unsubscribe(ref string, who *pa.PID, topic string) error {
 	}
 	defer h.decoders.Delete(decoderKey{topic, who.Id})
 	rows := known.topicDeletes(ref, topic)
-	if delete(known.groups, topic); len(known.groups) == 0 {
+	delete(known.groups, topic)
+	if len(known.groups) == 0 {
 		delete(h.subscribers, ref)
 	}
 	return h.write(rows...)
@@ -202,7 +203,8 @@ func (h *mediator) handleChange(old, new *gossipstore.Entry) {
 		before := len(t.all)
 		t.change(s, ref.PID(), new != nil, h.sys.Address())
 		h.total += len(t.all) - before
-		if t.refs[s.ref] += len(t.all) - before; t.refs[s.ref] == 0 {
+		t.refs[s.ref] += len(t.all) - before
+		if t.refs[s.ref] == 0 {
 			delete(t.refs, s.ref)
 		}
 	}
@@ -233,7 +235,8 @@ func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 	case who.Address == self:
 		g.local.Delete(who.Id)
 	default:
-		if g.remote[who.Address]--; g.remote[who.Address] == 0 {
+		g.remote[who.Address]--
+		if g.remote[who.Address] == 0 {
 			delete(g.remote, who.Address)
 		}
 	}
@@ -350,7 +353,8 @@ func (h *mediator) pick(hops, group, name string, reachable map[string]bool) *pa
 			break
 		}
 		if reachable[address] {
-			if total += n; rand.IntN(total) < n {
+			total += n
+			if rand.IntN(total) < n {
 				node = address
 			}
 		}

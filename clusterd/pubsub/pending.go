@@ -64,7 +64,8 @@ func (h *mediator) publishJoining(name string, m any) {
 // Loaded implements tables.LoadObserver.
 func (h *mediator) Loaded(uid uint64, complete bool) {
 	h.pending.release(uid, func(p publication) {
-		if h.forward(p); !complete {
+		h.forward(p)
+		if !complete {
 			h.deadLetter(p.topic, p.message, errNoSubscriptions)
 		}
 	})

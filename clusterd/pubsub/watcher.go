@@ -54,7 +54,8 @@ func (g *watcher) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {
 	case watch:
 		ref := actor.RefOf[any](c.System(), m.who)
-		if c.Watch(ref); inbox.ProcessOf(c.System().Proto(), m.who) != m.process { // the watch may be on a successor with the same name
+		c.Watch(ref)
+		if inbox.ProcessOf(c.System().Proto(), m.who) != m.process { // the watch may be on a successor with the same name
 			return g.handleStopped(c, ref.String(), m.who)
 		}
 	case addRouter:
@@ -92,7 +93,8 @@ func (g *watcher) removeRouter(router string) {
 		return
 	}
 	delete(g.routers, router)
-	if delete(g.topics[f.topic], f); len(g.topics[f.topic]) == 0 {
+	delete(g.topics[f.topic], f)
+	if len(g.topics[f.topic]) == 0 {
 		delete(g.topics, f.topic)
 		g.mediator.routed.Delete(f.topic)
 	}

@@ -41,7 +41,8 @@ func (a CounterAt) withSum(adds bool) CounterAt {
 	if a.sum != nil || a.tables == nil {
 		return a
 	}
-	if a.sum, _ = tables.LookupView[*sum](a.tables, a.table); a.sum != nil {
+	a.sum, _ = tables.LookupView[*sum](a.tables, a.table)
+	if a.sum != nil {
 		return a
 	}
 	counted := false
@@ -116,12 +117,14 @@ func decodePart(e *gossipstore.Entry) (p part) {
 		}
 		key := string(b[begin : begin+int(length)])
 		b = b[begin+int(length):]
-		if n, size = binary.Varint(b); size <= 0 {
+		n, size = binary.Varint(b)
+		if size <= 0 {
 			break
 		}
 		b = b[size:]
 		var time int64
-		if time, size = binary.Varint(b); size <= 0 {
+		time, size = binary.Varint(b)
+		if size <= 0 {
 			break
 		}
 		if p.takenOver == nil {

@@ -72,7 +72,8 @@ func (qs *queues) addCalls(id queueID, n int) *queue {
 		q = &queue{Weighted: semaphore.NewWeighted(id.size)}
 		qs.byID[id] = q
 	}
-	if q.calls += n; q.calls == 0 {
+	q.calls += n
+	if q.calls == 0 {
 		delete(qs.byID, id)
 	}
 	return q

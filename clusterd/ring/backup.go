@@ -122,7 +122,8 @@ func (b *Backup) Restore(ctx context.Context, into []store.Store, progress func(
 			return err
 		}
 		reached(rec.Position)
-		if page, size = append(page, rec), size+len(rec.Position)+proto.Size(rec.Entry); size >= restoreBytes {
+		page, size = append(page, rec), size+len(rec.Position)+proto.Size(rec.Entry)
+		if size >= restoreBytes {
 			if err := writePage(into, machines, page); err != nil {
 				return err
 			}
@@ -215,7 +216,8 @@ func (b *Backup) merged() iter.Seq2[replica.Record, error] {
 				}
 				first = min(first, heads[i].Position)
 			}
-			if pos = first; pos == replica.LastPosition {
+			pos = first
+			if pos == replica.LastPosition {
 				return
 			}
 			clear(entries)

@@ -58,7 +58,8 @@ func (b *batch) writeTo(s store.Store) error {
 		return applyInParts(s, b.records)
 	}
 	err := apply(s, b.records)
-	if b.noRoom = errors.Is(err, store.ErrFull); b.noRoom {
+	b.noRoom = errors.Is(err, store.ErrFull)
+	if b.noRoom {
 		return nil
 	}
 	return err

@@ -68,7 +68,8 @@ var errStopScan = errors.New("scan stopped")
 func (r *diskReader) Range(from, to string, back bool, f func(pos string, e *ringpb.Entry) bool) error {
 	rows := 0
 	visit := func(key, value []byte) error {
-		if rows++; rows%rowsPerTimeout == 0 {
+		rows++
+		if rows%rowsPerTimeout == 0 {
 			r.monitor.begin()
 		}
 		for _, rec := range entriesOf(key, value) {

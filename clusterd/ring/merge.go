@@ -65,7 +65,8 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 		if !errors.Is(err, replica.ErrConflict) {
 			return err
 		}
-		if after = max(after, res.DeletedAt); !tried {
+		after = max(after, res.DeletedAt)
+		if !tried {
 			tried = true
 			done, err := t.service.admit(ctx, queueOfKey(conflictingWrites, req), 1)
 			if err != nil {
@@ -111,7 +112,8 @@ func (t Table[M]) mergedWith(held, key *ringpb.Entry, value M, own *ringpb.Versi
 		if err != nil {
 			return nil, err
 		}
-		if older = versions; len(older) > 0 {
+		older = versions
+		if len(older) > 0 {
 			value = t.merge(old, value)
 		}
 		merged.DeletedAt = held.Siblings.DeletedAt

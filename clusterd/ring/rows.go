@@ -167,7 +167,8 @@ func (t TableAt[M]) rows(ctx context.Context, list *ringpb.Read, maxTotal int, l
 		sc, err := newScanner(t.service, proto.CloneOf(list), maxTotal, levels)
 		for n := 0; err == nil && !sc.done(); {
 			for row, err := range t.nextRows(ctx, sc) {
-				if n++; !yield(row, err) || err != nil || n == maxTotal {
+				n++
+				if !yield(row, err) || err != nil || n == maxTotal {
 					return
 				}
 			}

@@ -40,7 +40,8 @@ func newScanner(s *service, q *ringpb.Read, want int, levels []Level) (*scanner,
 	if len(levels) > 0 {
 		level = levels[len(levels)-1]
 	}
-	if q.Limit = maxRows; want > 0 {
+	q.Limit = maxRows
+	if want > 0 {
 		q.Limit = uint32(min(want, maxRows))
 	}
 	return &scanner{service: s, level: replica.Level(level), rest: q}, level.check(false)

@@ -109,7 +109,8 @@ func (s *Sim) boot(n *node, former core.RejoinState) error {
 	if s.cfg.Without.Has(rules.Growing) {
 		n.self.UID = s.rng.Uint64() | 1
 	}
-	if n.seeds = slices.Clone(s.seeds); n.ownSeeds != nil {
+	n.seeds = slices.Clone(s.seeds)
+	if n.ownSeeds != nil {
 		n.seeds = slices.Clone(n.ownSeeds)
 	}
 	info := infoWith(n.data)
@@ -281,8 +282,11 @@ func (s *Sim) tick(n *node, e *event) {
 	s.processReady(n)
 	if !n.running() || n.due > s.now {
 		n.ticks = 0
-	} else if n.ticks++; n.ticks > maxTicksAtOnce {
-		s.fail("wake", "%s asks again and again for a Tick at the same moment", name(n.id))
+	} else {
+		n.ticks++
+		if n.ticks > maxTicksAtOnce {
+			s.fail("wake", "%s asks again and again for a Tick at the same moment", name(n.id))
+		}
 	}
 }
 

@@ -311,7 +311,8 @@ func (g *generator) toggleSlow() {
 }
 
 func (g *generator) varyLinks() {
-	if g.badLinks = !g.badLinks; g.badLinks {
+	g.badLinks = !g.badLinks
+	if g.badLinks {
 		g.write("links 1ms to %dms loss 0.%02d duplicate 0.05 reorder 0.2", 2+g.rng.IntN(200), g.rng.IntN(40))
 		return
 	}

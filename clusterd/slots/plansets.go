@@ -116,7 +116,8 @@ func (s *setBalancer) swapPrimaries(chain func(k, from, to int) []int, heavy, li
 	for k, take := range s.weights {
 		var back []int
 		if take > 0 {
-			if back = chain(k, light, heavy); back == nil {
+			back = chain(k, light, heavy)
+			if back == nil {
 				continue
 			}
 		}
@@ -128,7 +129,8 @@ func (s *setBalancer) swapPrimaries(chain func(k, from, to int) []int, heavy, li
 			if forth == nil {
 				continue
 			}
-			if s.shiftAlongChain(heavy, light, forth); back != nil {
+			s.shiftAlongChain(heavy, light, forth)
+			if back != nil {
 				s.shiftAlongChain(light, heavy, back)
 			}
 			s.load[heavy] -= give - take

@@ -214,7 +214,8 @@ func (s *Set) readRanges(b []byte) bool {
 func (s *Set) First(n int) *Set {
 	out := new(Set)
 	for slot := range s.Slots() {
-		if n--; n < 0 {
+		n--
+		if n < 0 {
 			break
 		}
 		out.Add(slot)

@@ -75,7 +75,8 @@ func checkEmpty(dir string) error {
 func CommitDir(staging, dir string) error { return commitDir(staging, dir, SyncDir) }
 
 func commitDir(staging, dir string, syncDir func(string) error) error {
-	if dir = filepath.Clean(dir); filepath.Dir(staging) != dir {
+	dir = filepath.Clean(dir)
+	if filepath.Dir(staging) != dir {
 		if err := syncDir(staging); err != nil {
 			return err
 		}

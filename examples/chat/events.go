@@ -120,7 +120,8 @@ func (o *stream) write(s string) {
 		return
 	}
 	_ = o.control.SetWriteDeadline(time.Now().Add(streamWriteTimeout)) // a recorder in tests has none
-	if _, o.err = o.w.Write([]byte(s)); o.err == nil {
+	_, o.err = o.w.Write([]byte(s))
+	if o.err == nil {
 		o.err = o.control.Flush()
 	}
 }

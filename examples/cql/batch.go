@@ -129,7 +129,8 @@ func (s *server) apply(ctx context.Context, whole *request, changes []*change, w
 		whole.warn("the batch was not atomic: it writes more than 3 MiB to a partition, or changes more than 16 MiB of its rows, so it was applied in parts")
 	}
 	if fault := (*native.Error)(nil); errors.As(err, &fault) && fault.Code == native.CodeWriteTimeout {
-		if fault.WriteType = "BATCH"; unlogged {
+		fault.WriteType = "BATCH"
+		if unlogged {
 			fault.WriteType = "UNLOGGED_BATCH"
 		}
 	}

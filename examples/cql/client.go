@@ -189,7 +189,8 @@ func (c *client) handshake(stream int16, request any, err error) error {
 			break
 		}
 		c.started = true
-		if response = (native.Ready{}); !c.authenticated {
+		response = (native.Ready{})
+		if !c.authenticated {
 			response = native.Authenticate("org.apache.cassandra.auth.PasswordAuthenticator")
 		}
 	case native.AuthResponse:
@@ -197,7 +198,8 @@ func (c *client) handshake(stream int16, request any, err error) error {
 			response = &native.Error{Code: native.CodeProtocol, Text: "Unexpected message AUTH_RESPONSE, expecting STARTUP or OPTIONS"}
 			break
 		}
-		if c.authenticated = c.srv.users.authenticate(r); c.authenticated {
+		c.authenticated = c.srv.users.authenticate(r)
+		if c.authenticated {
 			response = native.AuthSuccess{}
 			break
 		}
@@ -205,7 +207,8 @@ func (c *client) handshake(stream int16, request any, err error) error {
 		time.Sleep(authFailureDelay) // slows down guessing; the connection serves nothing else yet
 		response = &native.Error{Code: native.CodeBadCredentials, Text: "Provided username and/or password are incorrect"}
 	default:
-		if response = (&native.Error{Code: native.CodeProtocol, Text: "Unexpected message, expecting STARTUP, OPTIONS or AUTH_RESPONSE"}); err != nil {
+		response = (&native.Error{Code: native.CodeProtocol, Text: "Unexpected message, expecting STARTUP, OPTIONS or AUTH_RESPONSE"})
+		if err != nil {
 			response = c.errorResponse(err)
 		}
 	}

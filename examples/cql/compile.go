@@ -215,7 +215,8 @@ func (c *compiler) operand(t *table, name string, typ value.Type, term syntax.Te
 	if err != nil {
 		return o, native.Invalidf("%s: %s", name, err)
 	}
-	if o.literal = b; slices.ContainsFunc(t.columns[:t.keyColumns()], func(key column) bool { return key.name == name }) {
+	o.literal = b
+	if slices.ContainsFunc(t.columns[:t.keyColumns()], func(key column) bool { return key.name == name }) {
 		o.literal = t.keyLiteral(typ, b)
 	}
 	return o, nil

@@ -131,7 +131,8 @@ func outputOf(t *table, col syntax.Selector) (out output, err error) {
 		return out, native.Invalidf("Cannot use selection function %s on PRIMARY KEY part %s", col.Function, col.Column)
 	}
 	out.Name = col.Function + "(" + out.Name + ")"
-	if out.Type = value.Int; col.Function == "writetime" {
+	out.Type = value.Int
+	if col.Function == "writetime" {
 		out.Type = value.Bigint
 	}
 	out.of = func(rec *record, now time.Time) []byte {
@@ -252,7 +253,8 @@ func applyLimit(at, next *cqlpb.Position, n int) *cqlpb.Position {
 	if next == nil || at.Left == 0 {
 		return next
 	}
-	if next.Left = at.Left - uint32(n); next.Left == 0 {
+	next.Left = at.Left - uint32(n)
+	if next.Left == 0 {
 		return nil
 	}
 	return next
@@ -335,7 +337,8 @@ func (s *selection) reader(srv *server, r *request, sorted bool) (*reader, error
 	if rd.keys, err = s.where.keys.keysIn(s.table, r, clusteringKey); err != nil {
 		return nil, err
 	}
-	if slices.Sort(rd.keys); s.reverse {
+	slices.Sort(rd.keys)
+	if s.reverse {
 		slices.Reverse(rd.keys)
 	}
 	if !s.table.clustered {
@@ -430,7 +433,8 @@ func (rd *reader) byKeysOfPartition(ctx context.Context, at *cqlpb.Position, wan
 	var rows []storedRow
 	done := 0 // keys
 	for i, in := range reads {
-		if rows = append(rows, found[i]...); more[i] {
+		rows = append(rows, found[i]...)
+		if more[i] {
 			done += slices.Index(in.keys, rows[len(rows)-1].key) + 1
 			break
 		}

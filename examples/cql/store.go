@@ -168,7 +168,8 @@ func collect(rows iter.Seq2[ring.Row[*wide.Row], error], limit int) (all []store
 			return nil, false, err
 		}
 		all = append(all, storedRow{primaryKey{row.Partition, row.Key}, row.Value})
-		if held += sizeOf(row.Value); held > pageBytes || len(all) == limit {
+		held += sizeOf(row.Value)
+		if held > pageBytes || len(all) == limit {
 			return all, true, nil
 		}
 	}

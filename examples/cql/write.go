@@ -79,13 +79,15 @@ func (c *compiler) changeOf(n syntax.Name, u syntax.Using) (*change, error) {
 	ch := &change{table: t}
 	if u.Timestamp != nil {
 		o, err := c.operand(t, "[timestamp]", value.Bigint, *u.Timestamp)
-		if ch.timestamp = &o; err != nil {
+		ch.timestamp = &o
+		if err != nil {
 			return nil, err
 		}
 	}
 	if u.TTL != nil {
 		o, err := c.operand(t, "[ttl]", value.Int, *u.TTL)
-		if ch.ttl = &o; err != nil {
+		ch.ttl = &o
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -150,7 +152,8 @@ func (c *compiler) equals(ch *change, at int, term syntax.Term) error {
 		ch.key = &o
 		return err
 	}
-	if ch.partition = o; o.marker > 0 {
+	ch.partition = o
+	if o.marker > 0 {
 		c.key = []int{o.marker - 1}
 	}
 	return err

@@ -71,7 +71,8 @@ func measureApplication(ctx context.Context, s *system, l load) (result, error) 
 	text, err := s.get(ctx, 0, "/run/"+l.String())
 	after := s.usage()
 	var r workload.Result
-	if awaitProfiles(); err == nil {
+	awaitProfiles()
+	if err == nil {
 		err = json.Unmarshal(text, &r)
 	}
 	if err == nil {

@@ -28,7 +28,8 @@ func compare(ctx context.Context, o *options, out io.Writer) error {
 			return err
 		}
 		defer s.stop()
-		if systems = append(systems, s); !sp.isApplication() {
+		systems = append(systems, s)
+		if !sp.isApplication() {
 			if _, err := s.fill(ctx); err != nil {
 				return err
 			}

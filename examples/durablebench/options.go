@@ -101,7 +101,8 @@ func parseOptions(args []string, stderr io.Writer) (*options, error) {
 	}
 	ops := slices.Sorted(maps.Keys(shareOfWrites))
 	if o.systems[0].isApplication() {
-		if ops = workload.Loads; *loads == storeLoads {
+		ops = workload.Loads
+		if *loads == storeLoads {
 			*loads = applicationLoads
 		}
 	}
@@ -148,15 +149,18 @@ func parseSpec(text string) (spec, error) {
 func (sp *spec) set(key, value string) (err error) {
 	switch {
 	case key == "store" && sp.isPando():
-		if sp.store = value; stores[value] == nil {
+		sp.store = value
+		if stores[value] == nil {
 			err = fmt.Errorf("unknown store %q", value)
 		}
 	case key == "store" && sp.name == "app":
-		if sp.store = value; value != "pebble" && value != "postgres" {
+		sp.store = value
+		if value != "pebble" && value != "postgres" {
 			err = fmt.Errorf("unknown store %q", value)
 		}
 	case key == "nodes" && sp.name == "app":
-		if sp.nodes, _ = strconv.Atoi(value); sp.nodes != 1 && sp.nodes != 3 {
+		sp.nodes, _ = strconv.Atoi(value)
+		if sp.nodes != 1 && sp.nodes != 3 {
 			err = fmt.Errorf("got %q, want 1 or 3", value)
 		}
 	case key == "connections" && (sp.name == "dbos" || sp.name == "river"):
@@ -168,7 +172,8 @@ func (sp *spec) set(key, value string) (err error) {
 	case key == "memorylimit" && sp.name == "pando":
 		err = sp.memoryLimit.Set(value)
 	case key == "sync" && sp.name == "nats":
-		if sp.sync = value; value != "always" {
+		sp.sync = value
+		if value != "always" {
 			_, err = time.ParseDuration(value)
 		}
 	default:

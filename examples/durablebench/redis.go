@@ -63,7 +63,8 @@ func (c redisConn) call(items int, format string, args ...any) (last []byte, err
 		if err != nil || line[0] == '-' {
 			return nil, cmp.Or(err, errors.New(string(line)))
 		}
-		if last = bytes.TrimSpace(line[1:]); line[0] == '$' && last[0] != '-' {
+		last = bytes.TrimSpace(line[1:])
+		if line[0] == '$' && last[0] != '-' {
 			n, _ := strconv.Atoi(string(last))
 			last = make([]byte, n, n+2)
 			if _, err := io.ReadFull(c.in, last[:n+2]); err != nil {

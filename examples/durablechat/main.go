@@ -46,7 +46,8 @@ func run() error {
 	if *untilEOF {
 		ctx = launcher.UntilEOF(ctx, os.Stdin)
 	}
-	switch *database = cmp.Or(*database, os.Getenv(postgresEnv)); {
+	*database = cmp.Or(*database, os.Getenv(postgresEnv))
+	switch {
 	case flag.NArg() > 0:
 		return cli.Usagef("unexpected argument %q", flag.Arg(0))
 	case *dir != "" && *database != "", *seeds != "" && *dir == "" && *database == "":

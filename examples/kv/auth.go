@@ -57,8 +57,11 @@ func (c *client) checkUnauthenticated(args [][]byte) (fault string) {
 	v := c.srv.serverCommands.find(args[0])
 	if v == nil {
 		fault = check(store.Lookup(args[0]), args)
-	} else if fault = v.check(args); v.noAuth() {
-		return fault
+	} else {
+		fault = v.check(args)
+		if v.noAuth() {
+			return fault
+		}
 	}
 	if fault == "" {
 		return errNoAuth

@@ -116,7 +116,8 @@ func (c *channels) add(kind int, name string, l *subscriber) {
 func (c *channels) remove(kind int, name string, l *subscriber) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if delete(c.subscribers[kind][name], l); len(c.subscribers[kind][name]) == 0 {
+	delete(c.subscribers[kind][name], l)
+	if len(c.subscribers[kind][name]) == 0 {
 		delete(c.subscribers[kind], name)
 	}
 }

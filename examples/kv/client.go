@@ -69,7 +69,8 @@ func (c *client) readLoop(in *resp.Reader) error {
 func (c *client) serve(commands [][][]byte) {
 	c.w.Buf = c.w.Buf[:0]
 	for _, args := range commands {
-		if c.do(args, len(commands) == 1); c.closing {
+		c.do(args, len(commands) == 1)
+		if c.closing {
 			break
 		}
 		if len(c.w.Buf) > chunkBytes {
@@ -127,7 +128,8 @@ func (c *client) do(args [][]byte, alone bool) {
 		}
 	}
 	if v := c.srv.serverCommands.find(args[0]); v != nil && (c.tx == nil || v.flags&immediate != 0) {
-		if c.runPipeline(); !c.closing {
+		c.runPipeline()
+		if !c.closing {
 			v.call(c, args)
 		}
 		return
@@ -148,7 +150,8 @@ func (c *client) do(args [][]byte, alone bool) {
 	slot, fault := c.route(cmd, args)
 	switch {
 	case fault == errCrossSlot && c.srv.proxy && cmd.Flags&store.Movable == 0 && scatters(cmd.Name):
-		if c.runPipeline(); !c.closing {
+		c.runPipeline()
+		if !c.closing {
 			c.scatter(cmd, args)
 		}
 	case fault != "":
@@ -159,7 +162,8 @@ func (c *client) do(args [][]byte, alone bool) {
 		c.recordWrite(slot, cmd)
 	default:
 		if c.pipeline.full(args) {
-			if c.runPipeline(); c.closing {
+			c.runPipeline()
+			if c.closing {
 				return
 			}
 		}

@@ -258,7 +258,8 @@ func (c *client) getKeysInSlot(args [][]byte) {
 			break
 		}
 		keys = append(keys, page[1:]...)
-		if cursor = string(page[0]); cursor == "0" {
+		cursor = string(page[0])
+		if cursor == "0" {
 			break
 		}
 	}

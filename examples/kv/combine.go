@@ -52,7 +52,8 @@ func combines(cmd *store.Command, args [][]byte) bool {
 // run runs one command. The next reply of the batch that it returns is the command's.
 func (c *combiner) run(to backend, slot uint16, args [][]byte, resp3 bool) batch {
 	c.mu.Lock()
-	if c.contended = max(c.contended-1, 0); c.running > 0 {
+	c.contended = max(c.contended-1, 0)
+	if c.running > 0 {
 		c.contended = contendedFor
 	}
 	if b := c.open; b != nil && b.msg.Resp3 == resp3 && len(b.msg.Lengths) < maxCombined {
@@ -66,7 +67,8 @@ func (c *combiner) run(to backend, slot uint16, args [][]byte, resp3 bool) batch
 	b.answered.Add(1)
 	defer b.answered.Done()
 	b.add(args)
-	if c.running++; c.contended > 0 {
+	c.running++
+	if c.contended > 0 {
 		c.gather(b)
 	}
 	c.mu.Unlock()

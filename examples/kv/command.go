@@ -228,7 +228,8 @@ func (c *client) hello(args [][]byte) {
 		switch option := strings.ToLower(string(args[i])); {
 		case option == "setname" && i+1 < len(args):
 			i++
-			if name = string(args[i]); !isName(name) {
+			name = string(args[i])
+			if !isName(name) {
 				c.w.Error(errName)
 				return
 			}

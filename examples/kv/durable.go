@@ -264,7 +264,8 @@ func (r *replicated) keys(slot uint16, epoch uint64, ask bool) (n int64, known b
 		return 0, false
 	}
 	b := &batch{slot: slot, msg: &kvpb.Batch{Words: [][]byte{[]byte("@count")}, Lengths: []uint32{1}}}
-	if b.run(r); b.fault != "" {
+	b.run(r)
+	if b.fault != "" {
 		return 0, false
 	}
 	stats := r.local[slot].Load()

@@ -112,7 +112,8 @@ func scanOptions(args [][]byte) (count int, options []string, fault string) {
 			if !ok {
 				return 0, nil, errInteger
 			}
-			if count = int(min(n, maxScan)); n < 1 {
+			count = int(min(n, maxScan))
+			if n < 1 {
 				return 0, nil, errSyntax
 			}
 		case "match", "type":
@@ -150,7 +151,8 @@ func (c *client) scanFrom(cursor uint64, count int, options []string) (next uint
 			return 0, nil, string(bytes.TrimSpace(reply[1:]))
 		}
 		found = append(found, list[1:]...)
-		if left, _ = strconv.ParseUint(string(list[0]), 10, 64); left > 0 {
+		left, _ = strconv.ParseUint(string(list[0]), 10, 64)
+		if left > 0 {
 			return left<<slotBits | uint64(f.slot), found, ""
 		}
 		count -= max(len(list)-1, int(min(f.keys, int64(count))), 1)

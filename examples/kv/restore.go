@@ -72,7 +72,8 @@ func verifyClusterBackup(ctx context.Context, paths []string, log io.Writer) err
 // foldersOf splits a list at its commas. A name may have blanks within it.
 func foldersOf(list string) (folders []string) {
 	for name := range strings.SplitSeq(list, ",") {
-		if name = strings.TrimSpace(name); name != "" {
+		name = strings.TrimSpace(name)
+		if name != "" {
 			folders = append(folders, name)
 		}
 	}
@@ -91,7 +92,8 @@ func restore(ctx context.Context, set *backup.Set, dirs []string, out, log io.Wr
 	}
 	p := newProgress(log, "restored %d of %d shards", 0)
 	err := set.Restore(ctx, dirs, backup.Options{AcceptLoss: true, Progress: func(done, all int) {
-		if p.all = all; done < all {
+		p.all = all
+		if done < all {
 			p.at(done)
 		} else {
 			p.done()

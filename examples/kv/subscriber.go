@@ -56,7 +56,8 @@ func (l *subscriber) put(n message) {
 	if l.closed {
 		return
 	}
-	if l.bytes += messageOverhead + len(n.text) + len(n.channel) + len(n.name); l.bytes > subscriberBufferLimit {
+	l.bytes += messageOverhead + len(n.text) + len(n.channel) + len(n.name)
+	if l.bytes > subscriberBufferLimit {
 		l.stop()
 		l.overflow()
 		_ = l.conn.Close() // its own goroutine sees that and ends

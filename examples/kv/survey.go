@@ -54,7 +54,8 @@ const surveyRetryPause = 10 * time.Millisecond
 // clientWait, since the slots may be moving.
 func (s *server) surveyAll(m *kvpb.Survey) (all []*kvpb.Surveyed, fault string) {
 	for end := time.Now().Add(clientWait); ; time.Sleep(surveyRetryPause) {
-		if all, fault = s.surveyOnce(m); fault == "" || !time.Now().Before(end) {
+		all, fault = s.surveyOnce(m)
+		if fault == "" || !time.Now().Before(end) {
 			return all, fault
 		}
 	}

@@ -49,7 +49,8 @@ func (c *client) queue(args [][]byte) {
 		}
 	} else {
 		cmd := store.Lookup(args[0])
-		if fault = check(cmd, args); fault == "" {
+		fault = check(cmd, args)
+		if fault == "" {
 			_, fault = c.route(cmd, args)
 		}
 	}

@@ -245,7 +245,8 @@ func (o *spread) collect(ctx context.Context, node *clusterd.Node, name string, 
 		for i, at := range seen {
 			took[i] = max(took[i], time.Unix(0, at).Sub(began[i]))
 		}
-		if nodes++; nodes == o.nodes-1 {
+		nodes++
+		if nodes == o.nodes-1 {
 			return took, nil
 		}
 	}
@@ -269,7 +270,8 @@ func (o *spread) watch(ctx context.Context, text string) error {
 	sets, seen := make([]int64, o.n), 0
 	for ch := range spreadChanges.At(node).Changes(ctx) {
 		sets[ch.Value] = time.Now().UnixNano()
-		if seen++; seen == o.n {
+		seen++
+		if seen == o.n {
 			break
 		}
 	}
@@ -299,7 +301,8 @@ func (o *spread) watch(ctx context.Context, text string) error {
 func (w *watcher) copy(ctx context.Context, node *clusterd.Node) error {
 	has := 0
 	for range spreadEntries.At(node).Changes(ctx) {
-		if has++; has == w.Copies {
+		has++
+		if has == w.Copies {
 			break
 		}
 	}

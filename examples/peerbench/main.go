@@ -174,7 +174,8 @@ func find[T any](what, wanted string, list []T, name func(T) string) (none T, _ 
 func pick[T any](flag, text string, list []T, name func(T) string) ([]T, error) {
 	want := map[string]bool{}
 	for _, n := range strings.Split(text, ",") {
-		if n = strings.TrimSpace(n); n != "" {
+		n = strings.TrimSpace(n)
+		if n != "" {
 			want[n] = true
 		}
 	}

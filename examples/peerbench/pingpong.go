@@ -10,7 +10,8 @@ func pingPong(ctx context.Context, rt Runtime, p plan) (result, error) {
 	done := make(chan struct{}, 1)
 	left := 0 // owned by the first actor while a batch is under way
 	first, err := rt.Bounce(func() bool {
-		if left--; left >= 0 {
+		left--
+		if left >= 0 {
 			return true
 		}
 		done <- struct{}{}

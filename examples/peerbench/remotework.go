@@ -182,7 +182,8 @@ func (d remoteRun) stream(limit time.Duration, tell remoteTell, loads []benchpb.
 		if err := tellBatch(tell, loads); err != nil {
 			return 0, err
 		}
-		if sent++; sent-counted == maxBatchesInFlight {
+		sent++
+		if sent-counted == maxBatchesInFlight {
 			if err := d.awaitBatch(); err != nil {
 				return 0, err
 			}

@@ -86,7 +86,8 @@ func (c *conn) SetWriteDeadline(t time.Time) error {
 	h := c.out
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.writeDeadline.until = t; h.size == window {
+	h.writeDeadline.until = t
+	if h.size == window {
 		h.changed.Broadcast()
 	}
 	return nil

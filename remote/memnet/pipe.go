@@ -90,7 +90,8 @@ func (h *pipe) read(p []byte) (int, error) {
 func (h *pipe) consume(p []byte) int {
 	s := &h.segments[0]
 	n := copy(p, s.buf[s.from:])
-	if s.from += n; s.from == len(s.buf) {
+	s.from += n
+	if s.from == len(s.buf) {
 		h.spare, s.buf = s.buf[:0], nil
 		if len(h.segments) == 1 {
 			h.segments = h.segments[:0] // the next write allocates nothing

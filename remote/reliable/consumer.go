@@ -276,7 +276,8 @@ func (b *consumer[M]) stayActiveWhileHolding(c *actor.Context[any]) {
 // logRefused logs the 1st, 2nd, 4th … letter that was refused: whoever sends them must
 // not fill the log.
 func (b *consumer[M]) logRefused(c *actor.Context[any], producer string, reason error) {
-	if b.refused++; b.refused&(b.refused-1) == 0 {
+	b.refused++
+	if b.refused&(b.refused-1) == 0 {
 		c.Log().Warn("reliable consumer rejected a message", "producer", clip(producer), "reason", reason, "count", b.refused)
 	}
 }

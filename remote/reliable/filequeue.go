@@ -199,7 +199,8 @@ func (q *FileQueue) rewrite(s State) error {
 		data = appendRecord(data, queueMessage, s.Confirmed+uint64(i)+1, m)
 	}
 	err := wholefile.Write(q.Path, data, 0o600)
-	if q.needsRewrite = err != nil; q.needsRewrite {
+	q.needsRewrite = err != nil
+	if q.needsRewrite {
 		return err
 	}
 	q.end = int64(len(data))

@@ -43,7 +43,8 @@ func readAddresses(r io.Reader) (list []string, err error) {
 	}
 	for line := range strings.Lines(textfile.Decode(text)) {
 		line, _, _ = strings.Cut(line, "#")
-		if line = strings.TrimSpace(line); line != "" {
+		line = strings.TrimSpace(line)
+		if line != "" {
 			list = append(list, line)
 		}
 	}

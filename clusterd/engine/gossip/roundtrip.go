@@ -43,7 +43,8 @@ func (p *rttEstimator) observe(now time.Time, h sentShare, report Report, resent
 	if !h.leaf && report != Begun {
 		return
 	}
-	if p.retransmitted++; !resent {
+	p.retransmitted++
+	if !resent {
 		p.retransmitted = 0
 	} else if p.retransmitted < retransmitThreshold {
 		return
@@ -56,7 +57,8 @@ func (p *rttEstimator) observe(now time.Time, h sentShare, report Report, resent
 
 // addReclaimed remembers a share whose answer may still come.
 func (p *rttEstimator) addReclaimed(h sentShare) {
-	if p.reclaimed = append(p.reclaimed, h); len(p.reclaimed) > maxReclaimed {
+	p.reclaimed = append(p.reclaimed, h)
+	if len(p.reclaimed) > maxReclaimed {
 		p.reclaimed = p.reclaimed[1:]
 	}
 }

@@ -76,8 +76,10 @@ func (t *Table) Seq() uint64 { return t.log.seq }
 // nil, and the current one. They differ if the table changed.
 func (t *Table) MergeRecord(r *member.Record) (old, now *member.Record) {
 	former := uint64(0)
-	if old = t.Record(r.Address); old != nil {
-		if r = member.Merge(old, r); r == old {
+	old = t.Record(r.Address)
+	if old != nil {
+		r = member.Merge(old, r)
+		if r == old {
 			return old, old
 		}
 		former = old.Hash()
@@ -92,7 +94,8 @@ func (t *Table) MergeRecord(r *member.Record) (old, now *member.Record) {
 // the current one. They differ if the table changed.
 func (t *Table) MergeRow(r *reach.Row) (old, now *reach.Row) {
 	former := uint64(0)
-	if old = t.Row(r.Observer.Address); old != nil {
+	old = t.Row(r.Observer.Address)
+	if old != nil {
 		if reach.Merge(old, r) == old {
 			return old, old
 		}

@@ -236,7 +236,8 @@ func (t *Tree[K, P]) Lost(now time.Time, n member.Node) {
 		if c.node != n {
 			continue
 		}
-		if t.setDeadline(c, now, 0); len(c.share) > 0 {
+		t.setDeadline(c, now, 0)
+		if len(c.share) > 0 {
 			c.tries = maxTries + 1 // do not retry an unreachable node
 		}
 	}
@@ -363,7 +364,8 @@ func (t *Tree[K, P]) countFitting(part []member.Node) int {
 	}
 	bytes := 0
 	for i, n := range part[1:] {
-		if bytes += len(n.Address) + nodeSize; bytes > t.cfg.MaxShare {
+		bytes += len(n.Address) + nodeSize
+		if bytes > t.cfg.MaxShare {
 			return i + 1
 		}
 	}

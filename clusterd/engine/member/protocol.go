@@ -70,7 +70,8 @@ func (i *Info) SetProtocol(protocol uint32) bool {
 	for _, p := range i.Meta {
 		size += len(p.Key) + len(p.Value)
 	}
-	if i.Protocol = 1; size < MaxMeta {
+	i.Protocol = 1
+	if size < MaxMeta {
 		i.Protocol = protocol
 	}
 	return i.Speaks() == protocol

@@ -77,7 +77,8 @@ func (s signature) read(w http.ResponseWriter, r *http.Request, req any) error {
 		return invalidRequest(err)
 	}
 	if s.hasBody() {
-		if body, invalid = s.path.FillBody(r.PathValue, body); invalid != nil {
+		body, invalid = s.path.FillBody(r.PathValue, body)
+		if invalid != nil {
 			return invalidRequest(invalid)
 		}
 	}

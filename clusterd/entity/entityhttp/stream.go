@@ -100,7 +100,8 @@ func (s *stream) close() {
 	if !s.ended {
 		s.setDeadline(time.Now().Add(stallTimeout)) // for the end of the response
 	}
-	if s.ended = true; s.heartbeat != nil {
+	s.ended = true
+	if s.heartbeat != nil {
 		s.heartbeat.Stop()
 	}
 }
@@ -114,7 +115,8 @@ func (s *stream) write(text []byte) {
 		s.w.Header().Set("X-Accel-Buffering", "no") // for nginx
 		s.opened, text = true, append([]byte("retry: 1000\n"), text...)
 	}
-	if s.ended = s.flush(text) != nil || s.headersOnly; s.ended {
+	s.ended = s.flush(text) != nil || s.headersOnly
+	if s.ended {
 		s.cancel()
 	} else if s.heartbeat != nil {
 		s.heartbeat.Reset(heartbeatInterval)

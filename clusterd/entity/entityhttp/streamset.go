@@ -52,7 +52,8 @@ func (s *streamSet) remove(subject string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.open--
-	if s.bySubject[subject]--; s.bySubject[subject] == 0 {
+	s.bySubject[subject]--
+	if s.bySubject[subject] == 0 {
 		delete(s.bySubject, subject)
 	}
 }

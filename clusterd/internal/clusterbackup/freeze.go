@@ -36,7 +36,8 @@ func (j *job) freeze(ctx context.Context, r *roster) error {
 		}
 		select {
 		case reply := <-replies:
-			if c.Step(time.Now(), reply.host, reply.Reply); reply.Frozen != nil {
+			c.Step(time.Now(), reply.host, reply.Reply)
+			if reply.Frozen != nil {
 				shares = append(shares, reply)
 			}
 		case <-time.After(time.Until(rd.Wake)):

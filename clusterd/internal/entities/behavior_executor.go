@@ -279,7 +279,8 @@ func (x *behaviorExecutor) undo(c *Context, m *call, err error) {
 	}
 	if m.from != nil {
 		own := uint64(0)
-		if c.out = []output{{to: m.from, fail: err}}; c.refused && !errors.Is(err, errUnreadable) {
+		c.out = []output{{to: m.from, fail: err}}
+		if c.refused && !errors.Is(err, errUnreadable) {
 			if own, err = x.store(c, m, nil); err != nil { // an idempotency key keeps a rejection too
 				c.out = []output{{to: m.from, fail: err}}
 			}

@@ -43,7 +43,8 @@ func answerFromKey(r *run, e *entity, m *call) bool {
 	case invalid != nil:
 		out.fail = fmt.Errorf("%w: %w", ErrNotDone, invalid)
 	case stored == nil:
-		if out.fail = logError(r.log.Receipts().Check(e.key, &durablepb.Receipt{Key: ask.Key})); out.fail == nil {
+		out.fail = logError(r.log.Receipts().Check(e.key, &durablepb.Receipt{Key: ask.Key}))
+		if out.fail == nil {
 			return false
 		}
 	case !keyedRequestOf(ask).repeats(stored):

@@ -56,7 +56,8 @@ func (s *liveSet) len() int { return len(s.byKey) }
 func (s *liveSet) use(key shardstate.Key, now time.Time) *liveEntity {
 	e := s.byKey[key]
 	if e != nil {
-		if e.usedAt = now; e.lruElement != nil {
+		e.usedAt = now
+		if e.lruElement != nil {
 			s.lru.MoveToBack(e.lruElement)
 		}
 	}

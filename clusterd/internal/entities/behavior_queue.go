@@ -94,7 +94,8 @@ func (q *callQueue) pop() *call {
 	}
 	m := q.calls[0]
 	q.calls[0] = nil
-	if q.calls = q.calls[1:]; len(q.calls) == 0 {
+	q.calls = q.calls[1:]
+	if len(q.calls) == 0 {
 		q.calls = nil // frees the array of a burst
 	}
 	return m

@@ -49,7 +49,8 @@ func (x *behaviorExecutor) sendFailed(c *Context, p incomingSend, err error) {
 	x.run.noteFailedSend(c.entity.key, p.taken.Shard, p.Send, err.Error())
 	again := transient(err)
 	if errors.Is(err, errUnreadable) || errors.Is(err, errTimers) {
-		if again = !outbox.Expired(p.Send, x.run.began, time.Now()); again {
+		again = !outbox.Expired(p.Send, x.run.began, time.Now())
+		if again {
 			x.rt.log.Warn("durable send is delayed", "kind", c.Kind(), "id", c.ID(), "error", err)
 		}
 	}
@@ -78,12 +79,14 @@ func (x *behaviorExecutor) queueStartAfterSend(e *liveEntity, t *durablepb.Taken
 		b.pausedUntil = now.Add(outbox.MinBackoff) // when the outbox sends it again
 	}
 	again := now.Sub(b.sendFailedAt) < retryDelay
-	if b.sendFailedAt = now; !again || !e.alwaysRuns() {
+	b.sendFailedAt = now
+	if !again || !e.alwaysRuns() {
 		x.queueStart(e)
 		return
 	}
 	w := &x.starts
-	if w.failed = append(w.failed, e.key); w.retryAt.IsZero() {
+	w.failed = append(w.failed, e.key)
+	if w.retryAt.IsZero() {
 		w.retryAt = now.Add(retryDelay)
 		x.run.shard.wake()
 	}

@@ -147,7 +147,8 @@ func (p *parts) next(ch *durablepb.Change) {
 		return
 	}
 	ch.Part = p.rest[:n]
-	if p.rest = p.rest[n:]; len(p.rest) == 0 {
+	p.rest = p.rest[n:]
+	if len(p.rest) == 0 {
 		ch.Folds, *p = uint32(p.folds), parts{} // even an empty rest would keep the snapshot
 	}
 }
@@ -176,7 +177,8 @@ func snapshotOf(b Sourced, limit int) (state []byte, size int, err error) {
 		return nil, 0, errors.New("durable: Snapshot returned nil")
 	}
 	name := m.ProtoReflect().Descriptor().FullName() + "\x00"
-	if size = len(name) + proto.Size(m); size > limit {
+	size = len(name) + proto.Size(m)
+	if size > limit {
 		return nil, size, nil
 	}
 	state, err = proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(append(make([]byte, 0, size), name...), m)

@@ -27,7 +27,8 @@ func (x *behaviorExecutor) fire(t *shardstate.Timer, now time.Time) {
 	default:
 		m := &call{kind: k, id: t.Key.ID, msg: timerFired{t}, origin: caps.Origin{Source: caps.Stored}}
 		if e := x.entity(m); x.rt.isArmed(&e.entity, t) {
-			if x.handle(m); e.fault != nil {
+			x.handle(m)
+			if e.fault != nil {
 				timers.Suspend(t.Key)
 			}
 		}

@@ -118,7 +118,8 @@ func rescheduleTimers(ctx context.Context, x *turnExecutor) {
 	}
 	pending, done := 1, make(chan struct{}) // the actor owns pending
 	proposed := func() {
-		if pending--; pending == 0 {
+		pending--
+		if pending == 0 {
 			close(done)
 		}
 	}

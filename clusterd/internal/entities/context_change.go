@@ -30,7 +30,8 @@ func (c *Context) change() (*durablepb.Change, error) {
 func (c *Context) changeState() (*durablepb.Change, error) {
 	e := c.entity
 	if c.deleted {
-		if c.parts = (parts{}); e.rec == nil {
+		c.parts = (parts{})
+		if e.rec == nil {
 			return nil, nil
 		}
 		return &durablepb.Change{Kind: c.Kind(), Id: c.ID(), Delete: true}, nil

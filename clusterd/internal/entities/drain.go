@@ -52,7 +52,8 @@ func (g *attemptGroup) begin(run context.Context) (done func(), ok bool) {
 func (g *attemptGroup) end() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.running--; g.running == 0 && g.drained != nil {
+	g.running--
+	if g.running == 0 && g.drained != nil {
 		close(g.drained)
 	}
 }
@@ -62,7 +63,8 @@ func (g *attemptGroup) close() <-chan struct{} {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.drained == nil {
-		if g.drained = make(chan struct{}); g.running == 0 {
+		g.drained = make(chan struct{})
+		if g.running == 0 {
 			close(g.drained)
 		}
 	}

@@ -128,7 +128,8 @@ func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (e
 		}
 		grows = shardstate.Subscribed(f.view, shardstate.Source{Kind: ch.Kind})
 		for _, e := range t.Events {
-			if e.Projected = grows; grows || e.Keep != 0 || f.rt.host.CommitAllEvents {
+			e.Projected = grows
+			if grows || e.Keep != 0 || f.rt.host.CommitAllEvents {
 				entries = append(entries, e)
 			}
 		}
@@ -271,7 +272,8 @@ func (f *feedRun) advance(seq uint64) {
 func (f *feedRun) update(change func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if change(); f.changed != nil {
+	change()
+	if f.changed != nil {
 		close(f.changed)
 		f.changed = nil
 	}

@@ -94,7 +94,8 @@ func (r batchReader) readFeed(ctx context.Context, after uint64) (feedBatch, err
 			b.items[i].FeedEntry = e // it keeps its position, so that no offset passes an unhandled change
 			continue
 		}
-		if delete(marks, key); e.Name == "" {
+		delete(marks, key)
+		if e.Name == "" {
 			marks[key] = len(b.items)
 		}
 		b.items = append(b.items, r.item(e, feedPosition{number: e.Number}))
@@ -122,7 +123,8 @@ func (r batchReader) readBackfill(ctx context.Context, offset *durablepb.Offset)
 		if e.Name == "" { // a build has taken no number if an earlier program began it
 			e = &durablepb.FeedEntry{Number: max(offset.Number, 1), Kind: e.Kind, Id: e.Id, Data: e.Data, Time: r.cursor.Since}
 		}
-		if b.end.backfill = (&durablepb.Backfill{Source: after.Source, Id: e.Id, Number: e.Number}); r.wants(e) {
+		b.end.backfill = (&durablepb.Backfill{Source: after.Source, Id: e.Id, Number: e.Number})
+		if r.wants(e) {
 			b.items = append(b.items, r.item(e, b.end))
 		}
 	}

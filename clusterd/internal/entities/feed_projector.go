@@ -107,7 +107,8 @@ func (w *projector) run() {
 			continue
 		}
 		w.fail(err)
-		if backoff = min(max(2*backoff, minProjectionBackoff), maxProjectionBackoff); errors.Is(err, typed.ErrConflict) {
+		backoff = min(max(2*backoff, minProjectionBackoff), maxProjectionBackoff)
+		if errors.Is(err, typed.ErrConflict) {
 			backoff = min(backoff, maxConflictBackoff)
 		}
 		if pause(w.ctx, backoff/2+rand.N(backoff/2)) != nil {
@@ -120,7 +121,8 @@ func (w *projector) run() {
 // a slot. Without a sink, its late result counts. The wait doubles, so that any slow handler completes.
 func (w *projector) awaitAbandoned(call *projectionCall, failure error) error {
 	w.fail(failure)
-	if w.patience = max(plus(w.patience, w.patience), hangInterval); w.shared.writer == nil {
+	w.patience = max(plus(w.patience, w.patience), hangInterval)
+	if w.shared.writer == nil {
 		w.patience = max(w.patience, lateResultWait)
 	}
 	ctx, cancel := context.WithTimeout(w.ctx, w.patience)
@@ -249,7 +251,8 @@ func (w *projector) deliver(b feedBatch) error {
 		if err := call.run(w.ctx, projectionTimeout, func(ctx context.Context) error { return call.handle(ctx, build, &item) }); err != nil {
 			return item.failed(err)
 		}
-		if w.advance(movedTo(w.offset, item.end)); time.Since(began) > projectionSlice {
+		w.advance(movedTo(w.offset, item.end))
+		if time.Since(began) > projectionSlice {
 			return nil
 		}
 	}
@@ -268,7 +271,8 @@ func (w *projector) pass(b feedBatch) {
 func (w *projector) advance(offset *durablepb.Offset) {
 	urgent := w.f.state.FeedBytes() >= w.f.maxBytes()/4
 	w.f.update(func() {
-		if w.offset = offset; w.confirm == nil {
+		w.offset = offset
+		if w.confirm == nil {
 			w.confirm = time.AfterFunc(confirmDelay, func() { w.f.posted.post(w.storeOffset) })
 		}
 		if urgent && w.confirm.Stop() {

@@ -99,7 +99,8 @@ func (s *sinkWriter) fit(waiting []commitRequest) int {
 		left = min(left, s.ceiling)
 	}
 	for i, r := range waiting {
-		if left -= len(r.In.items); left < 0 || r.In.alone {
+		left -= len(r.In.items)
+		if left < 0 || r.In.alone {
 			return i
 		}
 	}

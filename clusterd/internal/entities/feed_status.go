@@ -105,7 +105,8 @@ func (rt *Runtime) FeedStats() (s FeedStats) {
 			continue
 		}
 		f.eachStatus(totals.Add)
-		if s.Bytes += f.state.FeedBytes(); f.full() {
+		s.Bytes += f.state.FeedBytes()
+		if f.full() {
 			s.FullShards, s.Slowest = s.FullShards+1, shardstate.Slowest(f.state.Feed()).GetName()
 		}
 	}

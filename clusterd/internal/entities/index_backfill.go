@@ -227,7 +227,8 @@ func (x *indexer) record(index string, p *durablepb.IndexProgress) <-chan struct
 		if n.Indexes == nil {
 			n.Indexes = map[string]*durablepb.IndexProgress{}
 		}
-		if n.Indexes[index] = proto.CloneOf(p); p == nil {
+		n.Indexes[index] = proto.CloneOf(p)
+		if p == nil {
 			delete(n.Indexes, index)
 		}
 		return true

@@ -44,7 +44,8 @@ func (rt *Runtime) ParkedSends(kind, id string) (all inspect.ParkedSends) {
 			if kind != "" && typed.DeclaredName(kind) != typed.DeclaredName(p.To.GetKind()) {
 				continue
 			}
-			if part.Total++; part.Total <= inspect.MaxParked {
+			part.Total++
+			if part.Total <= inspect.MaxParked {
 				part.Sends = append(part.Sends, inspect.ParkedSend{
 					ID: strings.TrimPrefix(entry.ID, shardstate.ParkedPrefix), Shard: shard,
 					From: inspect.Ref{Kind: p.From.GetKind(), ID: p.From.GetId()},

@@ -96,7 +96,8 @@ func (r *reader) next(ctx context.Context) (*durablepb.Page, error) {
 				if n := len(page.GetEntities()); n > 0 {
 					r.request.After = page.GetEntities()[n-1].GetId()
 				}
-				if r.request.Listing = page.GetListing(); !page.GetMore() {
+				r.request.Listing = page.GetListing()
+				if !page.GetMore() {
 					r.open = ""
 				}
 				return page, nil
@@ -211,7 +212,8 @@ func (l *lister) page(ask listCall, now time.Time) (*durablepb.Page, error) {
 	}
 	at.used = now
 	page := at.page(ask.GetAfter())
-	if page.Listing = id; !page.GetMore() {
+	page.Listing = id
+	if !page.GetMore() {
 		delete(l.listings, id)
 	}
 	return page, nil

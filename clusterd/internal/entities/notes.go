@@ -57,7 +57,8 @@ func (n *notes) update(change func(*durablepb.Notes) bool) <-chan struct{} {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if change(&n.value) && n.next == nil {
-		if n.next = make(chan struct{}); n.writing == nil {
+		n.next = make(chan struct{})
+		if n.writing == nil {
 			n.inTurn(n.write)
 		}
 	}
@@ -96,7 +97,8 @@ func (n *notes) committed() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	close(n.writing)
-	if n.writing = nil; n.next != nil {
+	n.writing = nil
+	if n.next != nil {
 		n.inTurn(n.write)
 	}
 }

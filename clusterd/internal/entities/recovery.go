@@ -80,7 +80,8 @@ func (rt *Runtime) recoveries(yield func(*contain.Recovery) bool) {
 // firstFew sorts a list, and returns a text of bounded length for it.
 func firstFew(list []string) string {
 	const few = 5
-	if slices.Sort(list); len(list) > few {
+	slices.Sort(list)
+	if len(list) > few {
 		return fmt.Sprintf("%s and %d more", strings.Join(list[:few], ", "), len(list)-few)
 	}
 	return strings.Join(list, ", ")

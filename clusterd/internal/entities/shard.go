@@ -72,7 +72,8 @@ func (s *shard) Take(kind, id string, msg any, since time.Time) {
 	_, m, from := pa.UnwrapEnvelope(msg)
 	c := &call{kind: s.rt.kinds[kind], id: id, msg: m, from: from, arrival: timerqueue.Arrival{Time: since}, header: headerOf(msg)}
 	if s.rt.isTyped(kind) {
-		if c.kind = s.rt.typedKind(kind); s.typedCalls.push(c) {
+		c.kind = s.rt.typedKind(kind)
+		if s.typedCalls.push(c) {
 			s.wake()
 		}
 	} else if signal, ok := s.calls.push(c); !ok {

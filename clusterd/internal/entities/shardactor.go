@@ -45,7 +45,8 @@ func spawnShardActor(s *shard) (err error) {
 func (sa *shardActor) Receive(c *actor.Context[any], signal any) error {
 	switch signal.(type) {
 	case wake:
-		if sa.applyUpdates(); sa.run == nil {
+		sa.applyUpdates()
+		if sa.run == nil {
 			sa.turnAway()
 		}
 	case callsWaiting:

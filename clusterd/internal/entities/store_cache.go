@@ -80,7 +80,8 @@ func (c *cache) close() {
 
 // activated starts to load an entity unless it is cached.
 func (c *cache) activated(a *activation) {
-	if a.cached = c.entries[a.key]; a.cached == nil && mayBeStored(a.key) {
+	a.cached = c.entries[a.key]
+	if a.cached == nil && mayBeStored(a.key) {
 		a.loading = true
 		c.load(a)
 	}

@@ -96,7 +96,8 @@ func (t *keyTable) releaseApplied(applied uint64) {
 }
 
 func (t *keyTable) release(e *keyEntry) {
-	if e.users--; e.users == 0 && t.entries[e.id] == e {
+	e.users--
+	if e.users == 0 && t.entries[e.id] == e {
 		delete(t.entries, e.id)
 	}
 }

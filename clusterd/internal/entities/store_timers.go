@@ -144,13 +144,15 @@ func (c *cache) loadPage(page TimerPage, err error, now int64, more bool) {
 	}
 	p.awaited = map[shardstate.Key]bool{}
 	for _, at := range page.Positions {
-		if p.lookahead = 0; at.Due > now {
+		p.lookahead = 0
+		if at.Due > now {
 			next = at.Due
 			break
 		}
 		p.cursor, p.due = at, p.due+1
 		a := c.turns.activate(at.Entity)
-		if c.turns.next(a); a.loading {
+		c.turns.next(a)
+		if a.loading {
 			p.awaited[a.key] = true
 		}
 	}

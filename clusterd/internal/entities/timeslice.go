@@ -16,7 +16,8 @@ const (
 
 // next reports whether the slice has room for another item. The first item always fits.
 func (s *timeSlice) next() bool {
-	if s.items++; s.items == 1 {
+	s.items++
+	if s.items == 1 {
 		s.began = time.Now()
 		return true
 	}

@@ -52,7 +52,8 @@ func (c *openCall) isUrgent() bool {
 // acceptCall queues or refuses an attempt. One that repeats an open call takes over its place.
 func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 	if !wellFormed(attempt) {
-		if x.queue.release(m); m.from != nil {
+		x.queue.release(m)
+		if m.from != nil {
 			x.rt.answer(m.from, &durablepb.Reply{Outcome: typed.Errorf(durablepb.Outcome_INVALID, "malformed call")})
 		}
 		return
@@ -64,7 +65,8 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 	}
 	id := callID{attempt.Session, attempt.Number}
 	if c := x.open[id]; c != nil || m.from == nil {
-		if x.queue.release(m); m.from != nil && repeats(attempt, c.latest) {
+		x.queue.release(m)
+		if m.from != nil && repeats(attempt, c.latest) {
 			c.latest, c.msg, c.from = attempt, attempt, m.from
 		}
 		return

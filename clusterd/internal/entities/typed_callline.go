@@ -30,7 +30,8 @@ func (l *callLine) push(c *openCall, now int64, idle bool) bool {
 // take removes the call at an index.
 func (l *callLine) take(i int) *openCall {
 	c := l.waiting[i]
-	if l.cost -= c.cost; i == 0 {
+	l.cost -= c.cost
+	if i == 0 {
 		return l.waiting.pop()
 	}
 	l.waiting = slices.Delete(l.waiting, i, i+1)

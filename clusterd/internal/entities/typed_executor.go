@@ -222,7 +222,8 @@ func (x *turnExecutor) retire() {
 		if a.idle() && !(x.run.log.Settled(&a.pos) && x.run.log.Reached(&a.pos, Quorum)) {
 			return
 		}
-		if x.settling.pop().settling = false; a.idle() {
+		x.settling.pop().settling = false
+		if a.idle() {
 			delete(x.active, a.key)
 			x.cache.touch(a)
 		}

@@ -34,7 +34,8 @@ func (x *turnExecutor) findCancellations(timer *runningTurn) {
 		ctx, cancel := context.WithTimeout(t.Context, c.timeLeft(x.run.now()))
 		t.Context, c.tried = ctx, true
 		x.runner.start(&runningTurn{a: timer.a, class: callWork, source: turnSource{method: c.method}, trial: true, run: c.method.RunCall, finish: func(outcome *durablepb.Outcome) {
-			if cancel(); outcome.Status == durablepb.Outcome_OK && (t.Deleted() || !t.HasTimer(timer.source.name)) {
+			cancel()
+			if outcome.Status == durablepb.Outcome_OK && (t.Deleted() || !t.HasTimer(timer.source.name)) {
 				c.cancels = timer
 			}
 		}}, t)

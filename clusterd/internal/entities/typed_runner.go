@@ -134,7 +134,8 @@ func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
 		r.timeout, r.extended = max(r.timeout, *extension), true
 		delete(tr.extensions, r.source)
 	}
-	if r.ctx = t.Context; r.readsOnly() {
+	r.ctx = t.Context
+	if r.readsOnly() {
 		r.a.readers++
 	} else {
 		r.a.running = true
@@ -167,7 +168,8 @@ func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 		return
 	}
 	r.began.Store(int64(time.Since(tr.run.began)))
-	if r.watched.Context = r.ctx; r.class == storedWork && r.timeout != forever {
+	r.watched.Context = r.ctx
+	if r.class == storedWork && r.timeout != forever {
 		ctx, cancel := context.WithTimeout(r.ctx, r.timeout)
 		defer cancel()
 		r.watched.Context = ctx

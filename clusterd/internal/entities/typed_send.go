@@ -119,7 +119,8 @@ func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.D
 	}
 	if outcome.Status == durablepb.Outcome_OK {
 		t.Touch()
-		if outcome = take(); outcome == nil {
+		outcome = take()
+		if outcome == nil {
 			return nil
 		}
 	}
@@ -133,7 +134,8 @@ func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.D
 		if earlier := x.failedSends[source]; earlier.number == send.Number {
 			failure.attempts += earlier.attempts
 		}
-		if x.failedSends[source] = failure; failure.attempts < maxSendAttempts {
+		x.failedSends[source] = failure
+		if failure.attempts < maxSendAttempts {
 			return outcome
 		}
 	}

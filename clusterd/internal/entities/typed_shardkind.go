@@ -206,7 +206,8 @@ func (rt *Runtime) storedNames() (stored map[string]bool, complete bool) {
 			for shard := first; shard < rt.cfg.Shards; shard += namesConcurrency {
 				names, ok := rt.namesOf(ctx, shard)
 				mu.Lock()
-				if maps.Copy(stored, names); ok {
+				maps.Copy(stored, names)
+				if ok {
 					answered++
 				}
 				mu.Unlock()

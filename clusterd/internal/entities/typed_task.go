@@ -263,12 +263,14 @@ func (t *taskRun) noteEnd(outcome *durablepb.Outcome) {
 func (t *taskRun) giveUp(failure *durablepb.Outcome, done func()) {
 	const timeouts = 4
 	outcome := typed.Errorf(durablepb.Outcome_UNKNOWN, "gave up after %v: %s", t.task.GiveUpAfter, failure.Text)
-	if t.givenUp.Store(outcome); t.hung.Load() == 0 {
+	t.givenUp.Store(outcome)
+	if t.hung.Load() == 0 {
 		t.end(outcome, done)
 		return
 	}
 	done()
-	if t.waiting.Store(true); !t.endIfCancelled() {
+	t.waiting.Store(true)
+	if !t.endIfCancelled() {
 		time.AfterFunc(timeouts*t.task.AttemptTimeout, func() { t.end(outcome, func() {}) })
 	}
 }
@@ -282,7 +284,8 @@ func (t *taskRun) end(outcome *durablepb.Outcome, committed func()) {
 		return
 	}
 	t.noteEnd(outcome)
-	if t.cancel(); len(outcome.Result) > typed.MaxPayload {
+	t.cancel()
+	if len(outcome.Result) > typed.MaxPayload {
 		outcome = typed.Errorf(durablepb.Outcome_UNKNOWN, "the task's result has %d bytes; the limit is %d", len(outcome.Result), typed.MaxPayload)
 	}
 	e := &taskEnd{turns: x, task: t, outcome: outcome, since: time.Now(), committed: committed}

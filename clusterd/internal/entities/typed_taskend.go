@@ -92,7 +92,8 @@ func (e *taskEnd) wouldOvertake(a *activation) bool {
 
 func (e *taskEnd) commit(a *activation, t *typed.Turn) (proposed bool) {
 	t.Touch()
-	if proposed = e.turns.commit(a, t, t.Change(), nil) == nil; proposed {
+	proposed = e.turns.commit(a, t, t.Change(), nil) == nil
+	if proposed {
 		e.turns.run.hold(&a.entity, Quorum, nil, 0, []output{{then: e.committed}})
 	}
 	return proposed

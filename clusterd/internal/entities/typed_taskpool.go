@@ -32,7 +32,8 @@ func (p *taskPool) submit(t *taskRun) {
 	if len(p.queue) == 0 {
 		p.advanced = time.Now()
 	}
-	if p.queue.push(t); p.workers < p.limit {
+	p.queue.push(t)
+	if p.workers < p.limit {
 		p.workers++
 		go p.work()
 	}

@@ -66,7 +66,8 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 		switch {
 		case outcome.Code == fatalCode:
 			t.ParkTimer(timer.Name, method.Name, outcome)
-			if outcome = x.commit(a, t, t.Change(), nil); outcome == nil {
+			outcome = x.commit(a, t, t.Change(), nil)
+			if outcome == nil {
 				x.recovery.Report(r.inherited, describeWork("timer", a.key, method.Name), t.ParkedID)
 			}
 		case outcome.Status == durablepb.Outcome_OK:

@@ -66,7 +66,8 @@ func (s *shard) visitBehaviors(handler func(inspect.Handler), queue func(inspect
 	if c := s.watchdog.running.Load(); c != nil {
 		h := inspect.Handler{Ref: s.rt.refOf(c.entity.key), Queued: queued, Marker: meter.Marker(c)}
 		if w := s.watchdog.blocking.Load(); w != nil && w.code == c {
-			if h.Seconds = time.Since(w.since).Seconds(); s.peek().serving {
+			h.Seconds = time.Since(w.since).Seconds()
+			if s.peek().serving {
 				h.Shard = new(s.index)
 			}
 		}
@@ -82,7 +83,8 @@ func (q *callQueue) depth() (n int, receiver shardstate.Key) {
 	receiver, counts := q.newest, map[shardstate.Key]int{}
 	for i := 0; i < len(q.calls); i += 1 + len(q.calls)/samples {
 		key := shardstate.Key{Kind: q.calls[i].kind.Name, ID: q.calls[i].id}
-		if counts[key]++; counts[key] > counts[receiver] {
+		counts[key]++
+		if counts[key] > counts[receiver] {
 			receiver = key
 		}
 	}

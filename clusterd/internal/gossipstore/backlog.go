@@ -80,7 +80,8 @@ func (b *backlog) answered(now time.Time, ticket uint64) {
 	for _, p := range b.pushes[:n] {
 		b.bytes -= p.size
 	}
-	if b.pushes = b.pushes[n:]; n > 0 && len(b.pushes) > 0 {
+	b.pushes = b.pushes[n:]
+	if n > 0 && len(b.pushes) > 0 {
 		b.allow(now, b.pushes[0].size)
 	}
 }

@@ -116,7 +116,8 @@ func (t *hashTree) count(e *Entry, n int) {
 	if t.owned == nil {
 		t.owned = map[string]int{}
 	}
-	if t.owned[e.Table] += n; t.owned[e.Table] == 0 {
+	t.owned[e.Table] += n
+	if t.owned[e.Table] == 0 {
 		delete(t.owned, e.Table)
 	}
 }

@@ -233,7 +233,8 @@ func (m *Machine) discardState() bool {
 		*u = Unstored{Reset: true, Rows: map[Name]*Entry{}}
 	}
 	for _, w := range m.push.waits.Scan { // what this node had from others is gone too
-		if w.batch, w.acks, w.flushes = 0, map[uint64]bool{}, nil; w.lastPull != 0 {
+		w.batch, w.acks, w.flushes = 0, map[uint64]bool{}, nil
+		if w.lastPull != 0 {
 			m.push.cancelPulls(w) // answers on their way leave out what it had
 		}
 	}

@@ -47,7 +47,8 @@ func (m *Machine) tickPull() {
 		if m.now.Before(p.due) {
 			return
 		}
-		if p.tries++; p.tries < m.maxTries(p) && m.view.index(p.peer) >= 0 {
+		p.tries++
+		if p.tries < m.maxTries(p) && m.view.index(p.peer) >= 0 {
 			p.todo, p.inflight = append(p.todo, p.inflight...), nil
 			m.sendPull()
 			return
@@ -61,7 +62,8 @@ func (m *Machine) tickPull() {
 		return
 	}
 	if r := m.roundNow(); r != m.round {
-		if m.round = r; m.shortRounds() { // a comparison may outlast a short round, and no distance must be left out
+		m.round = r
+		if m.shortRounds() { // a comparison may outlast a short round, and no distance must be left out
 			r, m.marks.rounds = m.marks.rounds, m.marks.rounds+1
 		}
 		m.beginPull(m.partner(r))
@@ -244,7 +246,8 @@ func (m *Machine) handlePullReply(from member.Node, msg *spreadpb.Packet, a *spr
 	p.replies++
 	m.join.progress = max(m.join.progress, p.replies)
 	m.applyPullReply(a)
-	if p.tries = 0; len(p.todo) > 0 {
+	p.tries = 0
+	if len(p.todo) > 0 {
 		m.sendPull()
 		return
 	}
@@ -279,7 +282,8 @@ func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.PullReply) (gave bo
 			m.history.origin, m.history.mergedAt = origin, max(msg.Time, m.clock.read(m.now))
 		}
 		m.bootstrappedAt = a.BootstrappedAt // for GCGrace after that others may bring theirs, and tombstones stay
-		if m.clock.observe(m.now, msg.Time); m.restored != nil {
+		m.clock.observe(m.now, msg.Time)
+		if m.restored != nil {
 			m.clock.adopt(m.now, msg.Time)
 			m.observe(m.restored.Time)
 		}

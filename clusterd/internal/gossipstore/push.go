@@ -161,7 +161,8 @@ func (m *Machine) sendBatch() {
 		p.keys, p.queued = nil, map[uint64]bool{}
 		return
 	}
-	if p.nextBatchAt = m.now.Add(batchEvery); m.congested() {
+	p.nextBatchAt = m.now.Add(batchEvery)
+	if m.congested() {
 		return
 	}
 	p.number++
@@ -185,7 +186,8 @@ func (m *Machine) sendBatch() {
 			w.batch = p.number
 		}
 	}
-	if p.keys = p.keys[n:]; len(p.keys) == 0 {
+	p.keys = p.keys[n:]
+	if len(p.keys) == 0 {
 		p.keys = nil
 	}
 	p.tree.Begin(m.now, batchID{m.cfg.Self, p.number}, list, others, m.cfg.Rand)

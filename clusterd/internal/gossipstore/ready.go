@@ -57,7 +57,8 @@ type Keys struct {
 const maxNamedKeys = 10
 
 func (k *Keys) add(e *Entry) {
-	if k.Count++; k.Count <= maxNamedKeys {
+	k.Count++
+	if k.Count <= maxNamedKeys {
 		k.First = append(k.First, Name{e.Table, e.Key})
 	}
 }

@@ -35,7 +35,8 @@ func (m *Machine) Write(now time.Time, changes ...Write) error {
 		case w.Merged && m.mergeTooLarge(w):
 			return fmt.Errorf("%w: the value of %q in table %q would exceed %d bytes after merging", ErrTooLarge, w.Key, w.Table, MaxValue)
 		}
-		if size += len(w.Key) + len(w.Value) + overhead; size > m.cfg.MaxBytes && !m.deletesExisting(w) {
+		size += len(w.Key) + len(w.Value) + overhead
+		if size > m.cfg.MaxBytes && !m.deletesExisting(w) {
 			return fmt.Errorf("%w: %d bytes, the limit is %d", ErrFull, m.tree.bytes, m.cfg.MaxBytes)
 		}
 	}
@@ -183,7 +184,8 @@ func (m *Machine) merge(e *Entry) bool {
 // keeps the greater of two values with one stamp, so a smaller merged value needs a newer stamp. A
 // pushed entry must not have this effect: it may be a late duplicate of a write that all have merged.
 func (m *Machine) mergePulled(e *Entry) {
-	if m.merge(e); !e.Merged || e.Deleted {
+	m.merge(e)
+	if !e.Merged || e.Deleted {
 		return
 	}
 	if held := m.tree.get(e.keyHash, e.Table, e.Key); held != nil && !held.Deleted && held.Stamp == e.Stamp && held.Payload() < e.Payload() {
@@ -202,7 +204,8 @@ func (m *Machine) mergeLive(e *Entry) bool {
 	if e.Owned && !m.view.hasUID(e.Stamp.Node) && !m.cfg.off.owner {
 		return false
 	}
-	if e = m.resolve(old, e); e == old {
+	e = m.resolve(old, e)
+	if e == old {
 		return false
 	}
 	m.replace(old, e)

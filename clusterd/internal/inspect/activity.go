@@ -127,7 +127,8 @@ func (c *Counts) Add(other Counts) {
 func (c *Counts) quantile(q float64) float64 {
 	left := q * float64(c.Calls)
 	for i, n := range c.Buckets[:len(c.Buckets)-1] {
-		if left -= float64(n); left <= 0 {
+		left -= float64(n)
+		if left <= 0 {
 			return min(math.Ldexp(1e-6, i), c.Max)
 		}
 	}

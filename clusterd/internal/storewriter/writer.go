@@ -118,7 +118,8 @@ func (w *Writer) nextBatch() []Job {
 	defer w.mu.Unlock()
 	n := batchLen(w.queue)
 	batch := w.queue[:n:n]
-	if w.queue = w.queue[n:]; len(w.queue) == 0 {
+	w.queue = w.queue[n:]
+	if len(w.queue) == 0 {
 		w.queue = nil
 	}
 	return batch
@@ -132,7 +133,8 @@ func (w *Writer) write(batch []Job) bool {
 	if !Retry(w.quit, func() bool {
 		var err error
 		if batch, err = w.attempt(batch); errors.Is(err, store.ErrFull) {
-			if pieces = split(batch); len(pieces) > 1 {
+			pieces = split(batch)
+			if len(pieces) > 1 {
 				return true
 			}
 			w.meter.full = true

@@ -97,7 +97,8 @@ func fieldOf(fd protoreflect.FieldDescriptor, t reflect.Type) *field {
 type budget int
 
 func (b *budget) spend() error {
-	if *b--; *b < 0 {
+	*b--
+	if *b < 0 {
 		return fmt.Errorf("%w: more than %d messages in a packet", ErrTooLarge, maxMessages)
 	}
 	return nil
@@ -192,7 +193,8 @@ func (f *field) appendNumber(dst []byte, v reflect.Value) []byte {
 // the varint is longer.
 func patchLength(dst []byte, begin int) []byte {
 	length := uint64(len(dst) - begin)
-	if dst[begin-1] = byte(length); length < 0x80 {
+	dst[begin-1] = byte(length)
+	if length < 0x80 {
 		return dst
 	}
 	return slices.Replace(dst, begin-1, begin, protowire.AppendVarint(nil, length)...)

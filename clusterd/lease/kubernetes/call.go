@@ -98,7 +98,8 @@ func (r *Register) tryTwice(ctx context.Context, method, name string, body, into
 		}
 	case <-time.After(time.Until(end) / 2):
 		tries.Go(try)
-		if o = <-outcomes; o.unanswered() {
+		o = <-outcomes
+		if o.unanswered() {
 			o = <-outcomes
 		}
 	}

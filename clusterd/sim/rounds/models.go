@@ -44,7 +44,8 @@ func hopByHop(w *world) {
 				}
 			}
 			rest[p.from] = slices.Concat(rest[p.from], p.share)
-			if tried[p.from][p.to]++; tried[p.from][p.to] < tries {
+			tried[p.from][p.to]++
+			if tried[p.from][p.to] < tries {
 				rest[p.from] = append(rest[p.from], p.to)
 			}
 		}

@@ -32,7 +32,8 @@ func (r *replayLog) add(ops []store.Op) {
 	for _, op := range ops {
 		r.bytes += len(op.Key) + len(op.Value) + len(op.To)
 	}
-	if r.ops = append(r.ops, ops...); r.bytes > maxReplayBytes {
+	r.ops = append(r.ops, ops...)
+	if r.bytes > maxReplayBytes {
 		r.ops, r.incomplete = nil, true
 	}
 }
@@ -91,7 +92,8 @@ func (s *Store) copyTo(next *file) error {
 		n := 0
 		err := s.Range(from, nil, func(k, v []byte) error {
 			ops = append(ops, store.Put(bytes.Clone(k), bytes.Clone(v)))
-			if n += len(k) + len(v); n >= compactChunkSize {
+			n += len(k) + len(v)
+			if n >= compactChunkSize {
 				return errChunkFull
 			}
 			return nil

@@ -94,7 +94,8 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 		if s.aborted() == nil { // else b may have pages that were reused
 			n, err = s.writeUnlocked(w, b)
 		}
-		if ended = s.aborted(); ended != nil { // after an error bbolt no longer uses tx
+		ended = s.aborted()
+		if ended != nil { // after an error bbolt no longer uses tx
 			return n, ended
 		}
 		return n, err

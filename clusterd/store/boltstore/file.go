@@ -175,7 +175,8 @@ func (f *file) update(do func(*bolt.Tx) error) (id uint64, err error) {
 			return do(tx)
 		})
 	})
-	if f.metasSynced, f.metas = err == nil, nil; !f.metasSynced {
+	f.metasSynced, f.metas = err == nil, nil
+	if !f.metasSynced {
 		f.metas, _ = f.readMetas() // syncMetas tries again
 	}
 	return id, err

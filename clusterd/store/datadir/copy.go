@@ -52,7 +52,8 @@ func copyPairs(ctx context.Context, from, to store.Store) error {
 	size := 0
 	err := from.Range(nil, nil, func(key, value []byte) error {
 		ops = append(ops, store.Put(bytes.Clone(key), bytes.Clone(value)))
-		if size += len(key) + len(value); size < batchSize {
+		size += len(key) + len(value)
+		if size < batchSize {
 			return ctx.Err()
 		}
 		batch := ops

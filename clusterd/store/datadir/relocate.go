@@ -128,7 +128,8 @@ func (m *move) lock(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if m.retired = kind == storedir.Moved; !m.retired {
+	m.retired = kind == storedir.Moved
+	if !m.retired {
 		if m.content, err = digestOfOriginal(ctx, m.from); err != nil {
 			return err
 		}

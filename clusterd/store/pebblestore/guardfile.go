@@ -87,7 +87,8 @@ var zeroPage [4096]byte
 func (f *logFile) Write(p []byte) (int, error) {
 	const page = int64(len(zeroPage))
 	n, err := f.guardedFile.Write(p)
-	if f.offset += int64(n); f.offset > f.size && int64(n) < 4*page {
+	f.offset += int64(n)
+	if f.offset > f.size && int64(n) < 4*page {
 		end := f.offset + f.guard.reserve.unit/64
 		for f.size = f.offset; f.size < end; f.size += page - f.size%page {
 			_, _ = f.WriteAt(zeroPage[f.size%page:], f.size)

@@ -87,7 +87,8 @@ func (se *session) scan(r pebble.Reader, keys span, reverse bool, f func(key, va
 		if err != nil {
 			return nil, err
 		}
-		if stopped = f(it.Key()[1:], nonNil(value)); stopped != nil {
+		stopped = f(it.Key()[1:], nonNil(value))
+		if stopped != nil {
 			return stopped, nil
 		}
 	}

@@ -81,7 +81,8 @@ func (s *Store) ensureWritable() error {
 // session and its snapshots undisturbed.
 func (s *Store) probe() error {
 	g := newGuard(s.fs, s.marker, &s.reserve) // it collects the errors
-	if _ = g.MkdirAll(s.pebbleDir(), 0); g.err() != nil {
+	_ = g.MkdirAll(s.pebbleDir(), 0)
+	if g.err() != nil {
 		return g.err()
 	}
 	s.reserve.open(filepath.Join(s.pebbleDir(), reserveFile))

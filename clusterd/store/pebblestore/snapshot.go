@@ -68,7 +68,8 @@ func (s *snapshot) readChunk(from []byte) (pairs []store.Op, err error) {
 	size := 0
 	err = s.view.Range(from, nil, func(key, value []byte) error {
 		pairs = append(pairs, store.Put(bytes.Clone(key), bytes.Clone(value)))
-		if size += len(key) + len(value) + opOverhead; size >= chunkSize {
+		size += len(key) + len(value) + opOverhead
+		if size >= chunkSize {
 			return errStop
 		}
 		return nil

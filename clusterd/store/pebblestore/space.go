@@ -69,7 +69,8 @@ func (se *session) shrinks(ops []store.Op) bool {
 		}
 		// Data that cannot be read counts as not deleted.
 		_, _ = se.scan(se.db, spanOf(op), false, func(key, value []byte) error {
-			if growth -= len(key) + len(value); growth <= 0 {
+			growth -= len(key) + len(value)
+			if growth <= 0 {
 				return errStop
 			}
 			return nil
@@ -155,7 +156,8 @@ func (se *session) compactAll(ctx context.Context) bool {
 		// started continues in the background.
 		step, cancel := context.WithTimeout(ctx, reclaimInterval)
 		err := se.db.Compact(step, bounds[i], bounds[min(i+tablesPerStep, last)], false)
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			ok = false
 			sleep(ctx, reclaimInterval)
 		}

@@ -117,7 +117,8 @@ func (s *Service) Attach(ctx context.Context, node *clusterd.Node, cfg admin.Con
 
 // Close stops the service.
 func (s *Service) Close() {
-	if s.endProgress(); s.server != nil {
+	s.endProgress()
+	if s.server != nil {
 		s.server.Close()
 	}
 }

@@ -36,7 +36,8 @@ func (s *Seeds) Flags(f *flag.FlagSet) {
 
 // Resolve applies the parsed flags. It falls back on the environment if they name no seeds.
 func (s *Seeds) Resolve() error {
-	if s.Seeds = endpoint.Split(s.seeds); len(s.Seeds) > 0 {
+	s.Seeds = endpoint.Split(s.seeds)
+	if len(s.Seeds) > 0 {
 		if s.source != "" || s.Expect != 0 {
 			return cli.Usagef("-seeds cannot be combined with -discovery or -expect")
 		}

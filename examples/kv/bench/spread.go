@@ -96,7 +96,8 @@ func assignKeys(nodes string, n int) (all []*primary, _ error) {
 		if p == nil {
 			return nil, fmt.Errorf("no node serves slot %d", slots.Of(key))
 		}
-		if p.keys = append(p.keys, []byte(key)); len(p.keys) == 1 {
+		p.keys = append(p.keys, []byte(key))
+		if len(p.keys) == 1 {
 			all = append(all, p)
 		}
 	}

@@ -152,7 +152,8 @@ func (l *clients) work(ctx context.Context, c *cluster, from *clusterd.Node, w, 
 			continue
 		}
 		l.asks.Add(1)
-		if sums[i]++; sum != sums[i] {
+		sums[i]++
+		if sum != sums[i] {
 			l.wrong.Add(1)
 			sums[i] = sum
 		}

@@ -21,7 +21,8 @@ type Decoder struct {
 func NewDecoder(typ protoreflect.MessageType) *Decoder {
 	d := &Decoder{typ: typ}
 	if info, ok := generated(typ.New().Interface()); ok {
-		if d.flat = TypeOf(info.GoReflectType.Elem(), info.Desc); d.flat != nil {
+		d.flat = TypeOf(info.GoReflectType.Elem(), info.Desc)
+		if d.flat != nil {
 			d.slab = newSlab(info.GoReflectType)
 		}
 	}

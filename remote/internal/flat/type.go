@@ -91,7 +91,8 @@ func TypeOf(t reflect.Type, d protoreflect.MessageDescriptor) *Type {
 			if n < 1 || n > maxNumber || at[n].kind != kindNone {
 				return nil
 			}
-			if at[n] = fieldOf(sf, d.Fields().ByNumber(n)); at[n].kind == kindNone {
+			at[n] = fieldOf(sf, d.Fields().ByNumber(n))
+			if at[n].kind == kindNone {
 				return nil
 			}
 		}

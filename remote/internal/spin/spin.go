@@ -88,7 +88,8 @@ func (c *spinner) Read(b []byte) (n int, err error) {
 	if n == 0 && err == nil {
 		n, err = c.socket.Read(b)
 	}
-	if c.streak = min(c.streak+1, minStreak); time.Since(start) >= limit {
+	c.streak = min(c.streak+1, minStreak)
+	if time.Since(start) >= limit {
 		c.streak = 0
 	}
 	return n, err

@@ -100,7 +100,8 @@ func (c *Conn) readBuffered(b []byte) (n, grant int, err error) {
 	if c.in.Len() == 0 && c.in.Cap() > dataBytes {
 		c.in = bytes.Buffer{}
 	}
-	if c.consumed += n; c.consumed >= window/2 {
+	c.consumed += n
+	if c.consumed >= window/2 {
 		grant, c.consumed = c.consumed, 0
 	}
 	return n, grant, nil
@@ -192,7 +193,8 @@ func (c *Conn) setDeadline(d *deadline, at time.Time) error {
 	if d.timer != nil {
 		d.timer.Stop()
 	}
-	if d.at = at; !at.IsZero() {
+	d.at = at
+	if !at.IsZero() {
 		d.timer = time.AfterFunc(time.Until(at), c.wake)
 	}
 	c.changed.Broadcast()

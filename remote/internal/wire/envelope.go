@@ -302,13 +302,15 @@ func (l headPrefix) match(batch []byte, at int) (from, to int) {
 	if size < len(l) || end > len(batch) || string(batch[at:at+len(l)]) != string(l) {
 		return 0, 0
 	}
-	if at += len(l); at == end {
+	at += len(l)
+	if at == end {
 		return end, end
 	}
 	if batch[at] != envelopePayload<<3|byte(protowire.BytesType) {
 		return 0, 0
 	}
-	if size, at = length(batch[:end], at+1); size < 0 || at+size != end {
+	size, at = length(batch[:end], at+1)
+	if size < 0 || at+size != end {
 		return 0, 0
 	}
 	return at, end
@@ -341,7 +343,8 @@ func (h *Head) parse(b []byte, names int, prefix *headPrefix) (payload span, _ e
 		switch {
 		case f.typ == protowire.BytesType && f.num == envelopePayload:
 			payload = span{from: uint32(end - len(f.b)), to: uint32(end)}
-			if *prefix = b[:at]; end < len(b) {
+			*prefix = b[:at]
+			if end < len(b) {
 				*prefix = nil
 			}
 		case f.typ == protowire.BytesType:

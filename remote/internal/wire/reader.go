@@ -113,7 +113,8 @@ func (r *Reader) fill(n int) error {
 	k, err := r.r.Read(r.buf[r.to:])
 	r.to += k
 	r.full = r.to == len(r.buf)
-	if r.sparseReads++; k > len(r.buf)/8 {
+	r.sparseReads++
+	if k > len(r.buf)/8 {
 		r.sparseReads = 0
 	}
 	if k > 0 {

@@ -125,7 +125,8 @@ func (s *Source) listAll(ctx context.Context, client *http.Client, base *url.URL
 				others = item.portNames()
 			}
 		}
-		if next = page.Metadata.Continue; next != "" {
+		next = page.Metadata.Continue
+		if next != "" {
 			continue
 		}
 		if len(list) == 0 && others != nil {

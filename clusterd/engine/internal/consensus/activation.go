@@ -90,7 +90,8 @@ func (c *Consensus) poll(missing []member.Node) {
 			continue
 		}
 		c.node.Send(n, &message.Poll{View: c.views.Decided.Number, Nodes: missing})
-		if asked++; asked == pollHelpers {
+		asked++
+		if asked == pollHelpers {
 			return
 		}
 	}

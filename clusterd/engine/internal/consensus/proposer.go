@@ -46,8 +46,11 @@ func (c *Consensus) Drive() (again bool) {
 	}
 	if v := l.ballot.Proposal; v != nil && v.Number > c.views.Decided.Number {
 		c.driveProposal()
-	} else if c.maybeActivate(); c.Leads() {
-		c.propose()
+	} else {
+		c.maybeActivate()
+		if c.Leads() {
+			c.propose()
+		}
 	}
 	return c.takeDriveDue()
 }
@@ -117,7 +120,8 @@ func (c *Consensus) campaign() {
 	if c.cfg.External != nil {
 		counter = max(counter, c.cfg.External.MinCounter())
 	}
-	if counter++; counter == 0 {
+	counter++
+	if counter == 0 {
 		return // terms are used up: only a forged one can bring that about
 	}
 	l.stepDown(time.Time{})

@@ -120,7 +120,8 @@ func (d *Detector) setWatched(l *Link, watched bool) {
 	if watched && !l.watched {
 		l.Since, l.counterMovedAt = d.now, d.AwakeTime()
 	}
-	if l.watched = watched; !watched && !l.Suspected {
+	l.watched = watched
+	if !watched && !l.Suspected {
 		l.detector = nil
 		return
 	}

@@ -94,7 +94,8 @@ func (h *Holder) sendClaim(now time.Time, stamp int64, c Claim) {
 // Release gives up what the node holds, or may yet be granted, and reports whether it held
 // anything. It holds nothing from now on, whether or not the release arrives.
 func (h *Holder) Release() (held bool) {
-	if held = !h.expiresAt.IsZero(); held || h.unanswered {
+	held = !h.expiresAt.IsZero()
+	if held || h.unanswered {
 		h.claims = append(h.claims, Claim{Owner: h.owner, Release: true})
 	}
 	h.expiresAt, h.pending, h.unanswered = time.Time{}, Claim{}, false

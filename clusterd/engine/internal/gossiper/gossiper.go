@@ -123,7 +123,8 @@ const randomDigestEvery = 64
 func (g *Gossiper) round() {
 	now := g.now()
 	g.nextRoundAt = now.Add(g.cfg.Interval)
-	if g.idleDigest = g.table.Digest(); g.cfg.Peers.NumPresent() == 0 {
+	g.idleDigest = g.table.Digest()
+	if g.cfg.Peers.NumPresent() == 0 {
 		return
 	}
 	g.Announce(gossip.Facts{})

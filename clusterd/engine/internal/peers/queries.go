@@ -109,8 +109,11 @@ func (t *Table) samplePeer() member.Node {
 		var drawn member.Node
 		if i < len(v.Members) {
 			drawn = v.Members[i].Node
-		} else if drawn = t.Facts.RecordAt(i - len(v.Members)).Node; v.Find(drawn) != nil {
-			continue
+		} else {
+			drawn = t.Facts.RecordAt(i - len(v.Members)).Node
+			if v.Find(drawn) != nil {
+				continue
+			}
 		}
 		if n, present := t.roster().At(drawn.Address); n == drawn && present && n != t.Self {
 			return n

@@ -43,14 +43,16 @@ func (d *draft) admit() {
 		if votes && room == 0 {
 			continue
 		}
-		if size += len(r.Address) + r.Own.Info.Size(); size > 4*d.MaxMessage && d.changed {
+		size += len(r.Address) + r.Own.Info.Size()
+		if size > 4*d.MaxMessage && d.changed {
 			break // the rest has its turn in the next view
 		}
 		if !d.versions.add(&r.Own.Info) {
 			continue // it speaks too old a version for what somebody here needs, or the reverse
 		}
 		m := member.Entry{Node: r.Node, Status: member.Up, UpNumber: d.next.NextUp, Info: r.Own.Info}
-		if m.Info.Voteless = !votes; votes {
+		m.Info.Voteless = !votes
+		if votes {
 			room--
 		}
 		d.next.Members = append(d.next.Members, m)

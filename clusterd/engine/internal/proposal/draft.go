@@ -116,7 +116,8 @@ func (d *draft) build() {
 	if !d.converged || len(d.next.Members) < len(d.View.Members) {
 		return
 	}
-	if d.nonVotingAllowed = d.allowsNonVoting(); d.keepsOwnVote() {
+	d.nonVotingAllowed = d.allowsNonVoting()
+	if d.keepsOwnVote() {
 		return
 	}
 	if !d.reassignVotes() {
@@ -165,7 +166,8 @@ func (d *draft) lowWatermark() uint64 {
 	}
 	slices.SortFunc(due, func(a, b member.Tombstone) int { return cmp.Compare(a.View, b.View) })
 	for _, t := range due {
-		if size += len(t.Address); size > d.MaxMessage {
+		size += len(t.Address)
+		if size > d.MaxMessage {
 			return t.View
 		}
 	}

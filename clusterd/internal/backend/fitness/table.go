@@ -49,7 +49,8 @@ func (t *Table) SetHosts(self member.Node, hosts []Host) {
 	previous := t.hosts
 	t.self, t.hosts, t.peers = self, make(map[member.Node]*hostState, len(hosts)), nil
 	for _, h := range hosts {
-		if t.hosts[h.Node] = previous[h.Node]; previous[h.Node] == nil {
+		t.hosts[h.Node] = previous[h.Node]
+		if previous[h.Node] == nil {
 			t.hosts[h.Node] = &hostState{Host: h, verdict: Unchecked}
 		}
 		if h.Node != self && !h.Legacy {

@@ -46,7 +46,8 @@ func (r *Replica) Commit(cmd *durablepb.Command) bool {
 	defer r.mu.Unlock()
 	shard := r.rows.Load()
 	ok, err := shard.Commit(cmd)
-	if must(err); shard.OverlayBytes() >= checkpointBytes {
+	must(err)
+	if shard.OverlayBytes() >= checkpointBytes {
 		r.checkpoint(shard)
 	}
 	return ok

@@ -32,7 +32,8 @@ func (d *Driver) claimWanted(ctx context.Context) {
 	}
 	err = cmp.Or(err, d.checkBlocked())
 	d.claimFault.set(err)
-	if d.noteError(ctx, "claim shards", err); err != nil {
+	d.noteError(ctx, "claim shards", err)
+	if err != nil {
 		pause(ctx, claimInterval, nil) // the reports of other nodes must not hasten the retry
 	}
 }
@@ -78,7 +79,8 @@ func (d *Driver) claim(ctx context.Context, shards []int) error {
 	for _, row := range claims {
 		table.Drop(row.Shard)
 	}
-	if d.checkChain(chain, err); err != nil || chain != d.chain {
+	d.checkChain(chain, err)
+	if err != nil || chain != d.chain {
 		return err
 	}
 	for _, row := range claims {

@@ -27,7 +27,8 @@ func sameCluster(a, b string) bool {
 // setCluster gives up everything that this node holds for its previous cluster. Callers hold the lock.
 func (d *Driver) setCluster(identity string, view uint64) {
 	d.dropShards()
-	if d.former = (ownership.Predecessor{}); sameCluster(identity, d.identity) {
+	d.former = (ownership.Predecessor{})
+	if sameCluster(identity, d.identity) {
 		d.former = d.table.Predecessor(d.lease.Tenure())
 	}
 	d.identity, d.joined, d.lease = identity, view, ownership.Lease{Duration: d.cfg.Lease}

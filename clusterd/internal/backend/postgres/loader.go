@@ -88,7 +88,8 @@ func (l loader[K, V]) read(ctx context.Context, batch []load[K, V]) {
 	}
 	values, err := l.query(ctx, l.d.epoch.Load(), keys)
 	l.d.loadTimes.Add(time.Since(began))
-	if l.d.noteError(ctx, "load", err); err != nil {
+	l.d.noteError(ctx, "load", err)
+	if err != nil {
 		values = make([]V, len(batch))
 	}
 	for i, load := range batch {

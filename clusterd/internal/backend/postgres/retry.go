@@ -18,7 +18,8 @@ func (d *Driver) fail(r *run, err error) bool {
 	r.fault.set(fmt.Errorf("the shard cannot commit to the database: %w", err))
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.checkChain(r.chain, err); errors.Is(err, pgstore.ErrFenced) && d.isCurrent(r) {
+	d.checkChain(r.chain, err)
+	if errors.Is(err, pgstore.ErrFenced) && d.isCurrent(r) {
 		d.log.Warn("database refused a commit because the shard was claimed again", "shard", r.shard)
 		d.fenced.Add(1)
 		d.endRun(r)
@@ -53,7 +54,8 @@ func (r *retrier) try(ctx context.Context) bool {
 	limited, cancel := context.WithTimeout(ctx, d.cfg.commitTimeout())
 	defer cancel()
 	committed, err := d.db.Resolve(limited, r.failed.receipt, p.fence(), r.nextToken)
-	if d.noteError(ctx, "resolve a commit", err); err != nil {
+	d.noteError(ctx, "resolve a commit", err)
+	if err != nil {
 		return d.fail(p.run, err)
 	}
 	p.token, r.nextToken = r.nextToken, pgstore.NewToken()
@@ -63,7 +65,8 @@ func (r *retrier) try(ctx context.Context) bool {
 	case time.Since(r.failed.began) > pgstore.ReceiptLifetime/2: // the receipt may have been deleted
 		d.update(func() { d.endRun(p.run) })
 	default:
-		if r.failed = d.commit(ctx, p); !pgstore.IsRejection(r.failed.err) {
+		r.failed = d.commit(ctx, p)
+		if !pgstore.IsRejection(r.failed.err) {
 			return d.conclude(p, r.failed)
 		}
 		d.update(func() {

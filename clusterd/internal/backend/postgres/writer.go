@@ -131,7 +131,8 @@ func (d *Driver) apply(p part) {
 	seq := p.commands[len(p.commands)-1].Seq
 	p.progress.Applied, p.progress.Quorum, p.progress.All, p.busy = seq, seq, seq, false
 	d.shards[p.shard].actor.Advance(p.progress)
-	if d.schedule(p.run); p.closing.Load() {
+	d.schedule(p.run)
+	if p.closing.Load() {
 		d.reconcileNow.raise()
 	}
 }

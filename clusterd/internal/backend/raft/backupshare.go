@@ -39,7 +39,8 @@ func (s *backupShare) export(put func(key, value []byte) error) error {
 			s.faults.Report(f.Shard, err)
 			return err
 		}
-		if f.Close(); !s.closed {
+		f.Close()
+		if !s.closed {
 			s.shards = slices.Delete(s.shards, 0, 1)
 		}
 	}

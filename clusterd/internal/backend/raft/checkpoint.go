@@ -94,7 +94,8 @@ func (dr *Driver) setHold(now time.Time, shard uint32, held bool) {
 	if held == dr.overlays.held[shard] {
 		return
 	}
-	if dr.overlays.held[shard] = true; !held {
+	dr.overlays.held[shard] = true
+	if !held {
 		delete(dr.overlays.held, shard)
 	}
 	dr.overlays.logged[shard] = 0

@@ -56,7 +56,8 @@ func (dr *Driver) advanceConversion(now time.Time) {
 		if l.replica.Load() == nil {
 			continue
 		}
-		if p.Replicas++; l.rows.Load() != nil && !dr.converter.Active(shard) {
+		p.Replicas++
+		if l.rows.Load() != nil && !dr.converter.Active(shard) {
 			continue
 		}
 		p.Left, p.BytesLeft = p.Left+1, p.BytesLeft+int64(l.size)

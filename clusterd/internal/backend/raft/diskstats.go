@@ -84,7 +84,8 @@ func (m *meter) read(in storewriter.Stats, borrowed int64) diskStats {
 			g.fullness = nearlyFull
 		}
 	}
-	if g.refuses = in.Full; in.Full {
+	g.refuses = in.Full
+	if in.Full {
 		g.fullness = full
 	}
 	if planner.IsSlow(g.writeLatency, m.last.slow > 0) {

@@ -27,7 +27,8 @@ func (dr *Driver) refuseDuplicates() {
 	c.Hosts = slices.DeleteFunc(c.Hosts, func(h planner.Host) bool { return elder[h.ID].Node != h.Node })
 	e, ok := elder[dr.self]
 	duplicate := ok && e.Node.Address != dr.address
-	if dr.duplicate = duplicate; duplicate {
+	dr.duplicate = duplicate
+	if duplicate {
 		c.Hosts = slices.DeleteFunc(c.Hosts, func(h planner.Host) bool { return h.ID == dr.self })
 	}
 	switch was := errors.Is(dr.status.Fault, ErrStoreInUse); {

@@ -194,7 +194,8 @@ func (dr *Driver) GivenUp(keepsData func(service, id string) error) {
 // giveUp records a call of GivenUp. It also gives up an identity that is only held, which may be
 // open on other nodes.
 func (f *bootstrap) giveUp(in dataGivenUp) {
-	if f.givenUp = f.identity != nil || f.writing; !f.givenUp {
+	f.givenUp = f.identity != nil || f.writing
+	if !f.givenUp {
 		f.keepsData = in.keepsData
 	}
 }

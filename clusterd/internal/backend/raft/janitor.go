@@ -56,7 +56,8 @@ func (j janitor) sweepBatch(shard uint32) (more bool) {
 		return false
 	}
 	batch, err := s.Sweep()
-	if j.faults.Report(shard, err); batch == nil {
+	j.faults.Report(shard, err)
+	if batch == nil {
 		return false
 	}
 	if len(batch.Ops) > 0 && !j.write(batch.Ops) {

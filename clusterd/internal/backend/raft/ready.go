@@ -50,7 +50,8 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 	}
 	dr.write(rd)
 	for i, a := range rd.Applies {
-		if dr.apply(now, a); i+1 == len(rd.Applies) || rd.Applies[i+1].Shard != a.Shard {
+		dr.apply(now, a)
+		if i+1 == len(rd.Applies) || rd.Applies[i+1].Shard != a.Shard {
 			dr.reportSize(now, a.Shard)
 		}
 	}
@@ -164,7 +165,8 @@ func (dr *Driver) handleInstall(now time.Time, in multiraft.Install) {
 
 // advance notes how far the state is. A snapshot that has nothing newer is of no more use.
 func (l *localShard) advance(index uint64) {
-	if l.applied = index; l.incoming != nil && l.incoming.Index <= index {
+	l.applied = index
+	if l.incoming != nil && l.incoming.Index <= index {
 		l.incoming = nil
 	}
 }

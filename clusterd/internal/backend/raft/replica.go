@@ -101,8 +101,11 @@ func (dr *Driver) reportSize(now time.Time, shard uint32) {
 	heap := state.HeapBytes()
 	if s := l.rows.Load(); s == nil {
 		l.size = state.Size()
-	} else if l.size = int(s.Bytes()); dr.access.volatile || dr.converter.Active(shard) {
-		heap = max(heap, l.size)
+	} else {
+		l.size = int(s.Bytes())
+		if dr.access.volatile || dr.converter.Active(shard) {
+			heap = max(heap, l.size)
+		}
 	}
 	dr.setReplicaMemory(shard, heap)
 	dr.input(now, multiraft.Resized{Shard: shard, Bytes: l.size})

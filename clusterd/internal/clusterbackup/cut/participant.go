@@ -86,7 +86,8 @@ func (p *Participant) checkUnchanged(req Request, serving []Position) (refusal s
 }
 
 func (p *Participant) end(attempt uint64) {
-	if p.ended = attempt; p.attempt == attempt {
+	p.ended = attempt
+	if p.attempt == attempt {
 		p.attempt, p.deadline, p.draining = 0, time.Time{}, false
 	}
 }

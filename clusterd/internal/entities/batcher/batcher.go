@@ -54,7 +54,8 @@ func (b *Batcher[In, Out]) Do(ctx context.Context, in In) (out Out, err error) {
 	defer cancel()
 	r := Request[In, Out]{ctx, in, make(chan result[Out], 1)}
 	b.mu.Lock()
-	if b.waiting = append(b.waiting, r); b.running < b.Workers {
+	b.waiting = append(b.waiting, r)
+	if b.running < b.Workers {
 		b.running++
 		go b.work()
 	}

@@ -21,7 +21,8 @@ type collector struct {
 
 // value consumes the value of the field at a path, in the struct owner. n is the value's node, or nil.
 func (c *collector) value(sc *schema, n *node, owner structID, path *shape.Path) {
-	switch sc = sc.structure(); {
+	sc = sc.structure()
+	switch {
 	case sc != nil && c.peek() == '[':
 		for i := range c.elements {
 			if sc.holds(i) {
@@ -99,7 +100,8 @@ func (s *scanner) zero(outermost bool) bool {
 	}
 	zero := outermost
 	for range s.members {
-		if zero = s.zero(false); !zero {
+		zero = s.zero(false)
+		if !zero {
 			break
 		}
 	}
@@ -108,7 +110,8 @@ func (s *scanner) zero(outermost bool) bool {
 
 // jsonTree returns the tree of a value, or only its root.
 func jsonTree(sc *schema, v reflect.Value, nested bool) *node {
-	if sc = sc.structure(); sc == nil || v.Kind() == reflect.Pointer && v.IsNil() {
+	sc = sc.structure()
+	if sc == nil || v.Kind() == reflect.Pointer && v.IsNil() {
 		return jsonLeaf(v)
 	}
 	v = reflect.Indirect(v)
@@ -182,7 +185,8 @@ func (s *scanner) splice(out []byte, n *node) (_ []byte, err error) {
 		return append(out, s.skip()...), nil
 	}
 	end := byte('}')
-	if out = append(out, s.peek()); n.kind == list {
+	out = append(out, s.peek())
+	if n.kind == list {
 		end = ']'
 		for i := range s.elements {
 			if out, err = s.splice(separate(out), n.element(i)); err != nil {

@@ -23,7 +23,8 @@ func (s *scanner) unknownDepth(sc *schema) int {
 			deepest = max(deepest, depth)
 		}
 	}
-	switch sc = sc.structure(); {
+	sc = sc.structure()
+	switch {
 	case sc != nil && s.peek() == '[':
 		for i := range s.elements {
 			if sc.holds(i) {

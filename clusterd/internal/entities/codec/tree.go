@@ -136,7 +136,8 @@ func (n *node) reset() {
 		}
 	}
 	for _, child := range n.children {
-		if child.reset(); child.unknownSum != 0 {
+		child.reset()
+		if child.unknownSum != 0 {
 			n.unknownSum += child.placed(child.unknownSum)
 		}
 	}

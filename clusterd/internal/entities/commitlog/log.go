@@ -187,7 +187,8 @@ func (l *Log[T]) Confirm(c *durablepb.Confirmed) {
 // ConfirmLater is like Confirm, but waits for the next command that has space, or for ConfirmDeferred.
 func (l *Log[T]) ConfirmLater(c *durablepb.Confirmed) {
 	const maxDeferred = 32
-	if l.deferred = append(l.deferred, c); len(l.deferred) >= maxDeferred {
+	l.deferred = append(l.deferred, c)
+	if len(l.deferred) >= maxDeferred {
 		l.ConfirmDeferred()
 	}
 }
@@ -245,7 +246,8 @@ func (l *Log[T]) Submit() {
 	if b.size < MaxCommand/2 {
 		b.Confirmed, l.deferred = append(b.Confirmed, l.deferred...), nil
 	}
-	if l.gatherFor = max(l.gatherFor-1, 0); b.writes > 1 {
+	l.gatherFor = max(l.gatherFor-1, 0)
+	if b.writes > 1 {
 		l.gatherFor = GatherCommands
 	}
 	p := Proposal{Shard: l.shard, Level: b.level, Command: b.Command, Size: b.size}

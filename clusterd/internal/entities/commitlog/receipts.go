@@ -80,7 +80,8 @@ func (r *Receipts) add(receipt *durablepb.Receipt) {
 }
 
 func (r *Receipts) forget(ch *durablepb.LedgerChange) {
-	if r.ledger.Apply(ch); r.stored != nil {
+	r.ledger.Apply(ch)
+	if r.stored != nil {
 		r.stored.Apply(ch)
 	}
 }

@@ -51,7 +51,8 @@ func (a *abandonedCalls) returned(f *fate) (inTime bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.total.Add(-1)
-	if a.byHandler[f.handler]--; a.byHandler[f.handler] == 0 {
+	a.byHandler[f.handler]--
+	if a.byHandler[f.handler] == 0 {
 		delete(a.byHandler, f.handler)
 	}
 	return false

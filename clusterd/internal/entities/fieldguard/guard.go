@@ -87,7 +87,8 @@ func (g *Guard) Check(ctx context.Context, s *shape.Subject, m *shape.Mismatch) 
 		if err != nil && !complete && (isHost || ctx.Err() != nil) && (!isReply || len(m.Missing) > 0) {
 			return typed.Refused("cannot check whether %v has renamed %s: %v", s, shape.Quote(m.Unknown), err)
 		}
-		if v.problem = catalog.Judge(s, isHost, m); ctx.Err() == nil {
+		v.problem = catalog.Judge(s, isHost, m)
+		if ctx.Err() == nil {
 			g.remember(q, v.problem)
 		}
 		if c := m.Apparent(); !known && v.problem == nil && c.Exists() {
@@ -126,7 +127,8 @@ func (g *Guard) lookUp(q question) (v verdict, known, fresh bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	v, known = g.verdicts[q]
-	if fresh = time.Now().Before(v.expiry); known && !fresh {
+	fresh = time.Now().Before(v.expiry)
+	if known && !fresh {
 		g.verdicts[q] = verdict{v.problem, time.Now().Add(verdictTTL)}
 	}
 	return v, known, fresh

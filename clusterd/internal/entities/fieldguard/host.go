@@ -66,7 +66,8 @@ type Stored struct {
 // Record records the program's types, and describes the possible renames in those that are in use. It
 // must be called again unless it reports that it is done.
 func (h *Host) Record(ctx context.Context, stored Stored) (conflicts []string, done bool) {
-	if h.deferred = !h.mayRecord(); h.deferred {
+	h.deferred = !h.mayRecord()
+	if h.deferred {
 		return nil, len(h.pending) == 0
 	}
 	var calls sync.WaitGroup

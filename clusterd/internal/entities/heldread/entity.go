@@ -52,8 +52,11 @@ func (e *entity) add(g *group, r Read) {
 	if r.Version != e.version {
 		g.stale = append(g.stale, r)
 		e.update(g)
-	} else if g.current = append(g.current, r); len(g.current) == 1 {
-		e.waiting = append(e.waiting, g)
+	} else {
+		g.current = append(g.current, r)
+		if len(g.current) == 1 {
+			e.waiting = append(e.waiting, g)
+		}
 	}
 }
 
@@ -90,7 +93,8 @@ func (e *entity) begin() *evaluation {
 		g := (*queue)[0]
 		(*queue)[0], *queue = nil, (*queue)[1:]
 		ev := &evaluation{g, g.stale, e.version, e.ticks}
-		if g.stale = nil; len(ev.reads) > 0 {
+		g.stale = nil
+		if len(ev.reads) > 0 {
 			return ev
 		}
 		e.end(ev)

@@ -113,7 +113,8 @@ func (t *Table) entity(key shardstate.Key) *entity {
 func (t *Table) tick(key shardstate.Key, e *entity) {
 	t.mu.Lock()
 	reads := e.takeAll()
-	if e.ticks++; e.ticks%refreshTicks == 0 {
+	e.ticks++
+	if e.ticks%refreshTicks == 0 {
 		e.changed()
 	}
 	if len(reads)+e.workers == 0 || t.refusal != nil {

@@ -64,7 +64,8 @@ func (p *pageBuilder) merge(upper iter.Seq[*durablepb.Item], lower []*durablepb.
 				p.add(lower[0])
 			}
 		}
-		if p.add(item); p.full() {
+		p.add(item)
+		if p.full() {
 			return
 		}
 	}
@@ -98,7 +99,8 @@ func readThrough(ctx context.Context, scan func(shardstate.ItemRange) iter.Seq[*
 			}
 		}
 		covered := r
-		if more = r.Full(len(lower), sizeOf(lower)); more {
+		more = r.Full(len(lower), sizeOf(lower))
+		if more {
 			covered, r = split(r, lower[len(lower)-1].Key)
 		}
 		page.merge(scan(covered), lower)
@@ -108,7 +110,8 @@ func readThrough(ctx context.Context, scan func(shardstate.ItemRange) iter.Seq[*
 
 // split divides a range after a key, in its direction.
 func split(r shardstate.ItemRange, key []byte) (head, rest shardstate.ItemRange) {
-	if head, rest = r, r; r.Reverse {
+	head, rest = r, r
+	if r.Reverse {
 		head.From, rest.To = key, append([]byte{}, key...) // never nil
 	} else {
 		head.To = shardstate.KeyAfter(key)

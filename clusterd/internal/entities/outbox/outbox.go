@@ -238,7 +238,8 @@ func (o *Outbox) backOff(r *receiver, now time.Time) {
 	if !r.key.Durable() {
 		limit = maxVolatileBackoff
 	}
-	if r.backoff = min(max(2*r.backoff, MinBackoff), limit); r.backoff >= maxBackoff {
+	r.backoff = min(max(2*r.backoff, MinBackoff), limit)
+	if r.backoff >= maxBackoff {
 		next = probes
 	}
 	o.schedule(r, next, now.Add(r.backoff))

@@ -153,7 +153,8 @@ func list(paths []*Path, format func(*Path) string) string {
 		texts = append(texts, format(p))
 	}
 	slices.Sort(texts)
-	if texts = slices.Compact(texts); len(texts) > maxListed {
+	texts = slices.Compact(texts)
+	if len(texts) > maxListed {
 		texts = append(texts[:maxListed], "...")
 	}
 	return strings.Join(texts, ", ")

@@ -72,7 +72,8 @@ func (f *feed) apply(ch *durablepb.FeedChange) (growth int) {
 	if n := len(ch.Entries); n > 0 {
 		f.last = ch.Entries[n-1].Number
 	}
-	if f.state = cmp.Or(ch.State, f.state); f.external != nil {
+	f.state = cmp.Or(ch.State, f.state)
+	if f.external != nil {
 		return 0
 	}
 	for _, e := range ch.Entries {
@@ -108,7 +109,8 @@ func (f *feed) remember(e *durablepb.FeedEntry) (growth int) {
 	key := Key{e.Kind, e.Id}
 	f.countName(e, 1)
 	history := append(f.histories[key], e)
-	if f.histories[key] = history; e.Keep > 0 && int64(len(history)) > e.Keep {
+	f.histories[key] = history
+	if e.Keep > 0 && int64(len(history)) > e.Keep {
 		return EntrySize(e) - f.forget(key, len(history)-int(e.Keep))
 	}
 	return EntrySize(e)
@@ -130,7 +132,8 @@ func (f *feed) dropOldest(entries []*durablepb.FeedEntry, n int) (rest []*durabl
 		freed += EntrySize(e)
 		f.countName(e, -1)
 	}
-	if clear(entries[:n]); n == len(entries) {
+	clear(entries[:n])
+	if n == len(entries) {
 		return nil, freed
 	}
 	return entries[n:], freed

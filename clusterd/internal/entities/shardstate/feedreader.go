@@ -42,7 +42,8 @@ type FeedPage struct {
 // Add appends an entry. If the page is full, it sets More instead and returns false.
 func (p *FeedPage) Add(e *durablepb.FeedEntry) bool {
 	p.bytes += EntrySize(e)
-	if p.More = len(p.Entries) == FeedPageEntries || len(p.Entries) > 0 && p.bytes > FeedPageBytes; !p.More {
+	p.More = len(p.Entries) == FeedPageEntries || len(p.Entries) > 0 && p.bytes > FeedPageBytes
+	if !p.More {
 		p.Entries = append(p.Entries, e)
 	}
 	return !p.More

@@ -28,7 +28,8 @@ func newFeedTotals(m *durablepb.Totals) feedTotals {
 }
 
 func (f *feedTotals) add(e *durablepb.FeedEntry, j Journal) {
-	if j.FeedEntry(e); e.Name != "" {
+	j.FeedEntry(e)
+	if e.Name != "" {
 		f.newest[Name{Kind: e.Kind, Event: e.Name}] = e.Number
 	}
 	size := int64(EntrySize(e))

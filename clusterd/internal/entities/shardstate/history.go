@@ -16,7 +16,8 @@ func ChangeHistory(command *durablepb.FeedChange, k Key, h *durablepb.History, e
 	if erases {
 		after = nil
 	}
-	if after = extendHistory(after, entries); after == h {
+	after = extendHistory(after, entries)
+	if after == h {
 		return h
 	}
 	for _, ch := range command.Histories {

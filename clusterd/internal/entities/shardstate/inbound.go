@@ -23,7 +23,8 @@ func (in *inbound) raiseLast(k Key, number uint64) {
 	if number <= in.last[k] {
 		return
 	}
-	if in.last[k] = number; in.journal != nil {
+	in.last[k] = number
+	if in.journal != nil {
 		in.journal.Received(in.shard, k, number)
 	}
 }
@@ -38,7 +39,8 @@ func (in *inbound) raiseLow(low uint64) {
 // take notes a number. It cleans early, since there is an inbound for each pair of shards.
 func (in *inbound) take(k Key, t *durablepb.Taken) {
 	in.raiseLast(k, t.GetNumber())
-	if in.raiseLow(t.GetLow()); len(in.last) < 2*in.sizeAtPrune+4 {
+	in.raiseLow(t.GetLow())
+	if len(in.last) < 2*in.sizeAtPrune+4 {
 		return
 	}
 	kept := map[Key]uint64{}    // a map that was large once stays slow to walk

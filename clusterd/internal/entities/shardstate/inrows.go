@@ -76,7 +76,8 @@ func (st *State) RowCounts() RowCounts {
 	defer st.mu.RUnlock()
 	c := RowCounts{Sessions: len(st.ledger.sessions), Keys: len(st.ledger.keys), Sends: st.out.count}
 	for _, in := range st.in { // order: a sum
-		if c.Received += len(in.last); in.low > 0 {
+		c.Received += len(in.last)
+		if in.low > 0 {
 			c.Received++
 		}
 	}

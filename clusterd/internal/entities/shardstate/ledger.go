@@ -86,7 +86,8 @@ func (l *Ledger) addSession(r *durablepb.Receipt) {
 		l.sessions = map[uint64]*durablepb.Receipt{}
 	}
 	l.SessionBytes += ReceiptSize(r) - ReceiptSize(l.sessions[r.Session])
-	if l.sessions[r.Session] = r; l.journal != nil {
+	l.sessions[r.Session] = r
+	if l.journal != nil {
 		l.journal.Session(r.Session, r)
 	}
 	l.noteExpiry(r.Expiry)
@@ -102,7 +103,8 @@ func (l *Ledger) addKey(r *durablepb.Receipt) {
 		l.keys, l.entityKeyBytes = map[entityKey]*durablepb.Receipt{}, map[Key]int{}
 	}
 	l.countKey(k.entity, ReceiptSize(r)-ReceiptSize(l.keys[k]))
-	if l.keys[k] = r; l.journal != nil {
+	l.keys[k] = r
+	if l.journal != nil {
 		l.journal.ResidentKey(k.entity, k.key, r)
 	}
 	l.noteExpiry(r.KeyExpiry)
@@ -114,7 +116,8 @@ func (l *Ledger) addToBucket(entity Key, r *durablepb.Receipt) {
 	}
 	bucket := bucketOf(r.KeyExpiry, l.Time)
 	l.buckets.add(bucket, int64(ReceiptSize(r)))
-	if l.noteExpiry(bucket); l.journal != nil {
+	l.noteExpiry(bucket)
+	if l.journal != nil {
 		l.journal.BucketKey(bucket, entity, r)
 	}
 }
@@ -128,7 +131,8 @@ func (l *Ledger) useBuckets(stored []*durablepb.Segment) {
 
 func (l *Ledger) countKey(entity Key, bytes int) {
 	l.KeyBytes += bytes
-	if l.entityKeyBytes[entity] += bytes; l.entityKeyBytes[entity] == 0 {
+	l.entityKeyBytes[entity] += bytes
+	if l.entityKeyBytes[entity] == 0 {
 		delete(l.entityKeyBytes, entity)
 	}
 }
@@ -144,7 +148,8 @@ func (l *Ledger) forget(now int64) {
 		}
 		l.Floor = max(l.Floor, r.Expiry)
 		l.SessionBytes -= ReceiptSize(r)
-		if delete(l.sessions, id); l.journal != nil {
+		delete(l.sessions, id)
+		if l.journal != nil {
 			l.journal.Session(id, nil)
 		}
 	}
@@ -154,14 +159,16 @@ func (l *Ledger) forget(now int64) {
 			continue
 		}
 		l.countKey(k.entity, -ReceiptSize(r))
-		if delete(l.keys, k); l.journal != nil {
+		delete(l.keys, k)
+		if l.journal != nil {
 			l.journal.ResidentKey(k.entity, k.key, nil)
 		}
 	}
 	if l.NextExpiry == 0 { // maps never shrink
 		l.sessions, l.keys, l.entityKeyBytes = nil, nil, nil
 	}
-	if l.buckets.expire(min(now, l.Time), l.journal); len(l.buckets.ends) > 0 {
+	l.buckets.expire(min(now, l.Time), l.journal)
+	if len(l.buckets.ends) > 0 {
 		l.noteExpiry(l.buckets.ends[0])
 	}
 }

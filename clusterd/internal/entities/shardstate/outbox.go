@@ -31,7 +31,8 @@ func (o *outbox) add(s *durablepb.Send) {
 	o.sent = max(o.sent, s.GetNumber())
 	o.queues[k] = append(o.queues[k], s)
 	o.count++
-	if o.countSend(s, 1); o.journal != nil {
+	o.countSend(s, 1)
+	if o.journal != nil {
 		o.journal.Send(s)
 	}
 	if k.Durable() {
@@ -50,14 +51,16 @@ func (o *outbox) confirm(k Key, number uint64) (freed int) {
 			o.confirmed[line[0].GetNumber()] = struct{}{}
 		}
 		o.count--
-		if o.countSend(line[0], -1); o.journal != nil {
+		o.countSend(line[0], -1)
+		if o.journal != nil {
 			o.journal.DropSend(line[0])
 		}
 		freed += SendSize(line[0])
 		line[0] = nil
 		line = line[1:]
 	}
-	if o.queues[k] = line; len(line) == 0 {
+	o.queues[k] = line
+	if len(line) == 0 {
 		delete(o.queues, k)
 	}
 	for len(o.order) > 0 && o.forget(o.order[0]) {
@@ -133,7 +136,8 @@ func (st *State) NextSends(k Key, after uint64, maxSends, maxBytes int) (list []
 		if s.GetNumber() <= after {
 			continue
 		}
-		if size += SendSize(s); len(list) >= maxSends || len(list) > 0 && size > maxBytes {
+		size += SendSize(s)
+		if len(list) >= maxSends || len(list) > 0 && size > maxBytes {
 			break
 		}
 		list = append(list, s)

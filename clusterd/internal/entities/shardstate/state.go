@@ -112,7 +112,8 @@ func (st *State) put(k Key, ch *durablepb.Change) {
 	}
 	st.applySends(k, ch)
 	if st.partial && IsTyped(k.Kind) {
-		if st.putCached(k, ch); st.inRows && ChangesRecord(ch) {
+		st.putCached(k, ch)
+		if st.inRows && ChangesRecord(ch) {
 			st.rows.changeEntity(k, ch)
 		}
 		return

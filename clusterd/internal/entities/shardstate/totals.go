@@ -59,7 +59,8 @@ func (t *totals) changeEntity(k Key, ch *durablepb.Change) {
 		if hasState {
 			t.countState(k, int(ch.Prior.Version), ch.Prior.StateBytes, -1)
 		}
-		if hasState = !ch.Delete; hasState {
+		hasState = !ch.Delete
+		if hasState {
 			version, _ := SplitState(ch.State)
 			t.countState(k, version, int64(len(ch.State)), 1)
 		}
@@ -92,14 +93,16 @@ func (t *totals) changeDirectory(k Key, ch *durablepb.Change) (after *durablepb.
 }
 
 func (t *totals) countState(k Key, version int, size int64, n int) {
-	if t.bytes += int64(n) * (rowCost + int64(len(k.ID)) + size); version != 0 {
+	t.bytes += int64(n) * (rowCost + int64(len(k.ID)) + size)
+	if version != 0 {
 		t.names.add(Name{Kind: k.Kind, Version: version}, n)
 	}
 }
 
 func (t *totals) countTimer(k Key, name, method string, size int64, n int) {
 	t.bytes, t.timers = t.bytes+int64(n)*size, t.timers+n
-	if t.names.add(Name{Kind: k.Kind, Method: method}, n); strings.HasPrefix(name, TaskPrefix) {
+	t.names.add(Name{Kind: k.Kind, Method: method}, n)
+	if strings.HasPrefix(name, TaskPrefix) {
 		t.tasks += n
 	}
 }

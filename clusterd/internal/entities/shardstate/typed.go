@@ -52,7 +52,8 @@ type Name struct {
 type nameCounts map[Name]int
 
 func (c nameCounts) add(name Name, n int) {
-	if c[name] += n; c[name] == 0 {
+	c[name] += n
+	if c[name] == 0 {
 		delete(c, name)
 	}
 }
@@ -73,7 +74,8 @@ func (st *State) countTyped(kind string, before, after *Record, ch *durablepb.Ch
 			return
 		}
 		for _, t := range r.Timers {
-			if st.names.add(Name{Kind: kind, Method: t.Msg.Type}, n); t.IsTask() {
+			st.names.add(Name{Kind: kind, Method: t.Msg.Type}, n)
+			if t.IsTask() {
 				st.tasks += n
 			}
 		}

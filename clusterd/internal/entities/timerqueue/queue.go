@@ -77,7 +77,8 @@ func (q *Queue) Due(now time.Time, withDeferred bool) (t *shardstate.Timer, next
 		t, r.deferred = r.deferred[0], r.deferred[1:]
 		return t, time.Time{}
 	}
-	if t, next = q.state.PopDueTimer(q.Wall(now)); !next.IsZero() {
+	t, next = q.state.PopDueTimer(q.Wall(now))
+	if !next.IsZero() {
 		next = next.Add(now.Sub(q.Wall(now)))
 	}
 	if t == nil && !r.end.IsZero() && (next.IsZero() || r.end.Before(next)) {
@@ -166,7 +167,8 @@ func (q *Queue) Mark(m *Arrival) {
 // Overdue marks a message, and returns the earliest timer of a record that was due when the message
 // arrived and has had no attempt, or nil. It ignores tasks.
 func (q *Queue) Overdue(rec *shardstate.Record, m *Arrival) (first *shardstate.Timer) {
-	if q.Mark(m); rec.TimerCount() == 0 {
+	q.Mark(m)
+	if rec.TimerCount() == 0 {
 		return nil
 	}
 	arrived, failed := q.Wall(m.Time).UnixNano(), q.failures[rec.Timers[0].Key]

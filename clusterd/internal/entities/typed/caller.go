@@ -127,7 +127,8 @@ func (c *Caller) retry(ctx context.Context, r Request) *durablepb.Outcome {
 		}
 		call.ReceiptBytes, call.Epoch = outcome.GetReceiptBytes(), epoch
 		reply, stopped := c.attempt(ctx, r, call, max(min(timeout, left), 1))
-		switch outcome = reply.Outcome; outcome.Status {
+		outcome = reply.Outcome
+		switch outcome.Status {
 		case durablepb.Outcome_OK, durablepb.Outcome_REJECTED, durablepb.Outcome_FAILED:
 			c.acknowledge(r, call, outcome)
 			return outcome

@@ -36,7 +36,8 @@ func (e *FeedEffects) changesFeed() bool {
 // Emit adds an event.
 func (t *Turn) Emit(name string, data []byte, isJSON bool) {
 	e := &durablepb.FeedEntry{Kind: t.Kind.Name, Id: t.ID, Name: name, Data: data, Json: isJSON, Keep: int64(t.Kind.History)}
-	switch t.eventBytes += shardstate.EntrySize(e); {
+	t.eventBytes += shardstate.EntrySize(e)
+	switch {
 	case len(data) > MaxPayload:
 		t.Fail(fmt.Errorf("the event %s has %d bytes; the limit is %d", name, len(data), MaxPayload))
 	case t.eventBytes > MaxBytes:
@@ -77,7 +78,8 @@ func (c *Caller) History(ctx context.Context, id string, request *durablepb.Hist
 			return failure
 		}
 		for _, e := range page.Events {
-			if request.After = e.Number; !yield(e) {
+			request.After = e.Number
+			if !yield(e) {
 				return nil
 			}
 		}

@@ -178,7 +178,8 @@ func syncEntries(t *Turn, wanted []indexEntry) {
 			old = sent[i]
 			sent = slices.Delete(sent, i, i+1)
 		}
-		if sendEntry(t, old, e); e.Group != "" {
+		sendEntry(t, old, e)
+		if e.Group != "" {
 			sent = append(sent, e.IndexEntry)
 		}
 	}

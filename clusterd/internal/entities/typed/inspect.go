@@ -101,7 +101,8 @@ func (k *Kind) formatEvent(e *durablepb.FeedEntry) inspect.Value {
 func (t *Turn) inspect() *durablepb.Outcome {
 	var c inspect.Contents
 	version, stored := shardstate.SplitState(t.Record.State)
-	if c.Version = version; len(t.Record.State) == 0 {
+	c.Version = version
+	if len(t.Record.State) == 0 {
 		c.Notef("the entity has no stored state")
 	} else if !json.Valid(stored) && t.Kind.DecodeState != nil { // JSON is shown as stored, with unknown fields
 		c.SetState(func() (any, error) { return t.Kind.DecodeState(t.Record.State) })

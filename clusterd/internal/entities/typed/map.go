@@ -89,7 +89,8 @@ func (m *Map) usable(t *Turn) bool {
 	if t.Err == nil {
 		return true
 	}
-	if t.usesAfterFailure++; t.usesAfterFailure > maxUsesAfterFailure {
+	t.usesAfterFailure++
+	if t.usesAfterFailure > maxUsesAfterFailure {
 		panic(t.Err)
 	}
 	return false

@@ -191,7 +191,8 @@ func probeOf(r Request) Request {
 
 // accept records a successful reply, and reports whether it has a new result.
 func (p *poller) accept(reply *durablepb.Reply) bool {
-	if p.version = reply.Version; reply.Unchanged {
+	p.version = reply.Version
+	if reply.Unchanged {
 		return false
 	}
 	previous := p.digest

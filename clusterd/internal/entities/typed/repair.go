@@ -128,7 +128,8 @@ func (t *Turn) revision() string {
 
 func (t *Turn) repair() *durablepb.Outcome {
 	r, state, err := splitHeader[Repair](t.In.Request)
-	switch r.State = state; {
+	r.State = state
+	switch {
 	case err != nil:
 		return BadCall(err)
 	case len(t.Record.State)+len(t.Record.Timers)+len(t.Record.Maps) == 0:

@@ -37,7 +37,8 @@ func (c *Caller) Scan(ctx context.Context, query, kind string, yield func(shard 
 			return failure
 		}
 		for _, e := range page.Entities {
-			if request.After = e.Id; !yield(id, e) {
+			request.After = e.Id
+			if !yield(id, e) {
 				return nil
 			}
 		}

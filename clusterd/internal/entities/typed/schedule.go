@@ -77,7 +77,8 @@ func nextInZone(s cron.SpecSchedule, now time.Time) (first time.Time) {
 		if !next.IsZero() && (end.IsZero() || next.Before(until)) && (first.IsZero() || next.Before(first)) {
 			first = next
 		}
-		if t = end; end.IsZero() || next.IsZero() {
+		t = end
+		if end.IsZero() || next.IsZero() {
 			break
 		}
 	}

@@ -28,7 +28,8 @@ func (t *Turn) self(method string) *durablepb.Target {
 
 func (t *Turn) post(to *durablepb.Target, m proto.Message) {
 	data := shardstate.Marshal(m)
-	if t.sendBytes += len(data); t.sendBytes > MaxBytes {
+	t.sendBytes += len(data)
+	if t.sendBytes > MaxBytes {
 		t.Fail(fmt.Errorf("the sends of one turn exceed %d bytes", MaxBytes))
 		return
 	}

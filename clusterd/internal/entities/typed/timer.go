@@ -112,7 +112,8 @@ func (t *Turn) RestoreTick(name, method string) bool {
 	if tick == 0 || t.In.Schedule == nil || tooDistant(t.In.Schedule, tick, now) {
 		return false
 	}
-	if t.In.Displaced = 0; now.Sub(t.Due) <= ClockTolerance { // the time has passed without a jump
+	t.In.Displaced = 0
+	if now.Sub(t.Due) <= ClockTolerance { // the time has passed without a jump
 		return false
 	}
 	t.putTimer(name, method, time.Unix(0, tick), t.In)

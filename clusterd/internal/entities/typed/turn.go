@@ -109,7 +109,8 @@ func (t *Turn) Run(handler func(*Turn) *durablepb.Outcome) (outcome *durablepb.O
 			outcome = Failed(t.Err)
 		}
 	}()
-	if outcome = handler(t); outcome.Status == durablepb.Outcome_OK && t.Err == nil {
+	outcome = handler(t)
+	if outcome.Status == durablepb.Outcome_OK && t.Err == nil {
 		updateIndexes(t)
 	}
 	return outcome

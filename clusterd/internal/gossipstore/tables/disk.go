@@ -188,7 +188,8 @@ func (d *disk) hurry() {
 func (d *disk) confirm() {
 	t, replies := d.tables, false
 	t.do(func(now time.Time, m *gossipstore.Machine) { m.Stored(now) })
-	if t.Read(func(*gossipstore.Machine) { replies = len(t.packets) > 0 }); replies {
+	t.Read(func(*gossipstore.Machine) { replies = len(t.packets) > 0 })
+	if replies {
 		t.Inbox.Poke()
 	}
 }

@@ -348,7 +348,8 @@ func (t *Tables) turn() (wait time.Duration, keepRunning bool) {
 	t.do(func(now time.Time, m *gossipstore.Machine) { m.Tick(now) })
 	wait = t.send()
 	t.checkLoaded()
-	if t.maybeFinishLeave(); !t.leavingSince.IsZero() { // a node that compares with nobody has no other reason to look again
+	t.maybeFinishLeave()
+	if !t.leavingSince.IsZero() { // a node that compares with nobody has no other reason to look again
 		wait = min(wait, settleGrace/10)
 	}
 	return wait, true

@@ -52,7 +52,8 @@ func (t *Tables) Watch(table string, w *Watcher) (cancel func()) {
 		list := t.watchers[table]
 		last := len(list) - 1 // gets its place, since thousands may end at once
 		list[w.index], list[last].index = list[last], w.index
-		if t.watchers[table] = slices.Delete(list, last, last+1); last == 0 {
+		t.watchers[table] = slices.Delete(list, last, last+1)
+		if last == 0 {
 			delete(t.watchers, table)
 		}
 	}

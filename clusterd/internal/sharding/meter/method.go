@@ -61,7 +61,8 @@ func (c Call) End(id string) {
 	if now >= m.secondEnds {
 		m.secondEnds, m.inSecond = now+time.Second, 0
 	}
-	if m.inSecond++; m.inSecond >= exactPerSecond && !m.sampling.Load() {
+	m.inSecond++
+	if m.inSecond >= exactPerSecond && !m.sampling.Load() {
 		m.sampling.Store(true)
 		time.AfterFunc(m.secondEnds-now, func() { m.sampling.Store(false) })
 	}

@@ -189,7 +189,8 @@ func (c *coordinator) issueTokens(m *Machine, kind string, free *slots.Set, targ
 	for _, r := range target {
 		s := new(slots.Set)
 		s.AddRange(r.First, r.Last)
-		if s.Intersect(free); s.Empty() {
+		s.Intersect(free)
+		if s.Empty() {
 			continue
 		}
 		p := c.peer(r.Node)

@@ -58,7 +58,8 @@ func reassignUnnumbered(plan, now [][]slots.Node, numbered *slots.Set, from, to 
 		if where[0] != from || numbered.Has(uint16(slot)) {
 			continue
 		}
-		if best = slot; len(now[slot]) > 0 && now[slot][0] == to {
+		best = slot
+		if len(now[slot]) > 0 && now[slot][0] == to {
 			break
 		}
 	}

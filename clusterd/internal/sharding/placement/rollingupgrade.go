@@ -53,7 +53,8 @@ func pinSlots(now, plan [][]slots.Node, hosts []slots.Member, newest map[slots.N
 	}
 	orphaned = make([]bool, len(now))
 	for slot, from := range now {
-		if orphaned[slot] = len(from) == 0 || !isHost[from[0]]; orphaned[slot] {
+		orphaned[slot] = len(from) == 0 || !isHost[from[0]]
+		if orphaned[slot] {
 			continue
 		}
 		_, there := newest[from[0]]

@@ -21,7 +21,8 @@ func (t *retryTimer) backOff(now time.Time, retry time.Duration) {
 
 // retrySoon resets the interval and schedules a retry, unless an earlier one is pending.
 func (t *retryTimer) retrySoon(now time.Time, retry time.Duration) {
-	if t.interval = retry; !t.at.After(now) || t.at.After(now.Add(retry)) {
+	t.interval = retry
+	if !t.at.After(now) || t.at.After(now.Add(retry)) {
 		t.at = now.Add(retry)
 	}
 }

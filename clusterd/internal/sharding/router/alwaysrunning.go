@@ -63,7 +63,8 @@ func (t *Tokens) scheduleRestart(q *queue) {
 	if s == nil {
 		return
 	}
-	if s.backoff = min(max(2*s.backoff, minBackoff), maxBackoff); now.Sub(s.startedAt) >= backoffResetAfter {
+	s.backoff = min(max(2*s.backoff, minBackoff), maxBackoff)
+	if now.Sub(s.startedAt) >= backoffResetAfter {
 		s.backoff = minBackoff
 	}
 	s.restartAt = now.Add(s.backoff)

@@ -69,7 +69,8 @@ func (e *entity) isDetached() bool { return e.queue.entity != e }
 
 // detachItself handles a detachSignal.
 func (e *entity) detachItself() {
-	if e.queue.lock(); e.mayDetach() {
+	e.queue.lock()
+	if e.mayDetach() {
 		e.tokens.detach(e)
 	} else {
 		e.queue.unlock()
@@ -187,7 +188,8 @@ func (t *Tokens) stepDetached(q *queue) bool {
 	if t.View().Find(node) != nil {
 		return false
 	}
-	if q.stopAwaitingDetached(); stateless {
+	q.stopAwaitingDetached()
+	if stateless {
 		q.unlock()
 		t.log.Warn("entity did not stop before its node left; restarting it without state", "kind", q.slot.kind, "id", q.id, "from", node.Address)
 		q.lock()

@@ -130,7 +130,8 @@ func (t *Tokens) requeue(q *queue, unhandled []any) {
 			list = append(list, bufferedMessage{msg: msg, to: to, route: rt, arrivedAt: now})
 		}
 	}
-	if t.addBuffered(q.slot, len(list)); q.entity.has(moving) {
+	t.addBuffered(q.slot, len(list))
+	if q.entity.has(moving) {
 		t.addRequeued(q.slot, int32(len(list)))
 	}
 	for _, h := range q.inbound {

@@ -27,7 +27,8 @@ func (r *Router) Lookup(ctx context.Context, kind, id string, withContents bool)
 	sh.RLock()
 	if s := sh.slots[k]; s != nil && s.queues[id] != nil {
 		q := s.queues[id]
-		if found.Queued = q.depth(); q.state > starting {
+		found.Queued = q.depth()
+		if q.state > starting {
 			e = q.entity
 		}
 	}

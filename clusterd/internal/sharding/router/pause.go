@@ -81,7 +81,8 @@ func (e *entity) replayOne() {
 	}
 	msg := e.unhandled[0]
 	e.unhandled[0] = nil
-	if e.unhandled = e.unhandled[1:]; len(e.unhandled) == 0 {
+	e.unhandled = e.unhandled[1:]
+	if len(e.unhandled) == 0 {
 		e.unhandled = nil
 	}
 	e.handle(msg)

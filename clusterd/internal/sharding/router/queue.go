@@ -104,7 +104,8 @@ func (r *Router) setPending(q *queue, pending bool) {
 			r.poke()
 		}
 	default:
-		if delete(s.pending, q); len(s.pending) == 0 {
+		delete(s.pending, q)
+		if len(s.pending) == 0 {
 			s.pending = nil
 		}
 		r.pending.Add(-1)
@@ -259,7 +260,8 @@ func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 			h.to.hops = min(h.to.hops, 1)
 		}
 		h.to.hops = min(h.to.hops, maxHops-1)
-		if urgent = urgent || time.Since(h.arrivedAt) >= limit-2*sweepInterval; urgent {
+		urgent = urgent || time.Since(h.arrivedAt) >= limit-2*sweepInterval
+		if urgent {
 			r.forward(o, rt, h.to, h.msg)
 		} else if !r.forwardIfRoom(o, rt, h.to, h.msg) {
 			break
@@ -267,7 +269,8 @@ func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 		list[0] = bufferedMessage{} // the array may stay
 	}
 	q.lock()
-	if r.addBuffered(q.slot, len(list)-taken); len(list) == 0 {
+	r.addBuffered(q.slot, len(list)-taken)
+	if len(list) == 0 {
 		return true
 	}
 	*from = append(list, *from...)
@@ -312,7 +315,8 @@ func (r *Router) Sweep(now time.Time) time.Time {
 		return time.Time{}
 	}
 	if r.loadingEnded() || !now.Before(r.sweepAt) {
-		if r.sweepAt = now.Add(sweepInterval); r.Backlogged() {
+		r.sweepAt = now.Add(sweepInterval)
+		if r.Backlogged() {
 			r.sweepAt = now.Add(roomPoll)
 		}
 		r.runInBackground(&r.sweeping, func() {

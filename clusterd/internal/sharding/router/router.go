@@ -134,7 +134,8 @@ func (r *Router) key(kind string, slot uint16) key {
 // queueKey tells where messages for an entity wait: in which slot and queue. Those for a
 // shard have one queue, as they have one home.
 func (r *Router) queueKey(t target) (k key, queue string) {
-	if k = r.key(t.kind, slots.Of(t.id)); k.kind != groupPrefix {
+	k = r.key(t.kind, slots.Of(t.id))
+	if k.kind != groupPrefix {
 		queue = t.id
 	}
 	return k, queue
@@ -256,7 +257,8 @@ func (r *Router) nextHop(o owner, rt *route, t target, msg any) (*pa.PID, any) {
 			r.sys.SetAskTarget(env.Sender, rt.node)
 		}
 	}
-	if t.hops++; t.admitted {
+	t.hops++
+	if t.admitted {
 		t.hops = max(t.hops, 2) // see forwardedQueueFactor
 	}
 	t.epoch = rt.epoch

@@ -51,7 +51,8 @@ func (t *Tokens) CheckReleases(now time.Time) (stalled []placement.Stalled, next
 		if s.release != r {
 			return true
 		}
-		if r.stalled = r.stalled || now.Sub(r.closedAt) >= stalledAfter; !r.stalled {
+		r.stalled = r.stalled || now.Sub(r.closedAt) >= stalledAfter
+		if !r.stalled {
 			interval = closingCheckInterval
 			return false
 		}
@@ -110,7 +111,8 @@ func (s *slot) isReopened() bool { return s.release != nil && s.state == here }
 // stragglerStopped closes a reopened slot after its last straggler, and reports whether it did.
 // Callers hold the lock.
 func (s *slot) stragglerStopped() bool {
-	if s.release.stragglers--; s.release.stragglers > 0 {
+	s.release.stragglers--
+	if s.release.stragglers > 0 {
 		return false
 	}
 	s.beginClosing(time.Now())

@@ -22,7 +22,8 @@ func (d Durations) Histogram() (count uint64, sum float64, upTo map[float64]uint
 	upTo = make(map[float64]uint64, durationBuckets-1)
 	bound := time.Microsecond
 	for i, n := range d.buckets {
-		if count += n; i < durationBuckets-1 {
+		count += n
+		if i < durationBuckets-1 {
 			upTo[bound.Seconds()] = count
 		}
 		bound *= 4

@@ -44,7 +44,8 @@ func (s *QueueSample) KeepsGrowing(previous QueueSample) bool {
 	}
 	perSecond := float64(s.Calls-previous.Calls) / s.At.Sub(previous.At).Seconds()
 	growing := s.Queued > max(previous.Queued, 2*previous.loggedQueued) && float64(s.Queued) > perSecond
-	if s.loggedQueued = previous.loggedQueued; growing {
+	s.loggedQueued = previous.loggedQueued
+	if growing {
 		s.loggedQueued = s.Queued
 	}
 	return growing
@@ -109,7 +110,8 @@ func (t *Tokens) sampleEntities(now time.Time) (samples map[*entity]sample, queu
 			}
 			s := sample{QueueSample: QueueSample{At: now, Queued: q.depth()}, callSeenAt: now}
 			queued += s.Queued
-			if s.Calls, s.inCall = q.entity.activity.sample(); s.inCall || s.Queued >= minLoggedQueue {
+			s.Calls, s.inCall = q.entity.activity.sample()
+			if s.inCall || s.Queued >= minLoggedQueue {
 				samples[q.entity] = s
 			}
 		}

@@ -203,7 +203,8 @@ func (m *Machine) endPull(r *keyRange) {
 func (m *Machine) finishPull(r *keyRange) {
 	pl := r.pull
 	m.endPull(r)
-	if r.overflowed, r.pullPaused = pl.overflowed, pl.overflowed; pl.overflowed {
+	r.overflowed, r.pullPaused = pl.overflowed, pl.overflowed
+	if pl.overflowed {
 		return
 	}
 	if pl.handOff {

@@ -31,7 +31,8 @@ func (b *Backup) Merge(pos string, entries []*ringpb.Entry) (merged *ringpb.Entr
 	var watermark, proven int64
 	for _, m := range b.stores {
 		s := m.rangeOf(pos).state
-		if watermark = max(watermark, s.LowWatermark); !s.Damaged {
+		watermark = max(watermark, s.LowWatermark)
+		if !s.Damaged {
 			proven = max(proven, s.LowWatermark)
 		}
 	}

@@ -128,7 +128,8 @@ func (m *Machine) emitWhenDurable(p *ringpb.Packet) {
 	case m.isDurable(batch):
 		m.emit(p)
 	case !m.stalled:
-		if b.held = append(b.held, heldPacket{p, batch}); p.GetWriteReply() == nil {
+		b.held = append(b.held, heldPacket{p, batch})
+		if p.GetWriteReply() == nil {
 			b.bytes += proto.Size(p)
 		}
 	}

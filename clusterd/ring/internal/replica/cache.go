@@ -50,7 +50,8 @@ func (c *cache) put(pos string, e *ringpb.Entry) {
 		c.drop(pos)
 		return
 	}
-	if c.size += size; c.young == nil {
+	c.size += size
+	if c.young == nil {
 		c.young = map[string]*ringpb.Entry{}
 	}
 	c.young[strings.Clone(pos)] = e

@@ -29,7 +29,8 @@ func (m *Machine) setDamaged(r *keyRange) {
 
 // repairDamage begins to repair what was found to be damaged.
 func (m *Machine) repairDamage() {
-	if m.noteDamage(); m.disk == nil || m.diskDown() {
+	m.noteDamage()
+	if m.disk == nil || m.diskDown() {
 		return
 	}
 	slices.Sort(m.disk.damaged)
@@ -150,7 +151,8 @@ func (m *Machine) sourcesOf(r *keyRange) (stores []string, need int) {
 	if i < 0 {
 		return stores, need
 	}
-	if stores = slices.Delete(stores, i, i+1); r.state.Damaged {
+	stores = slices.Delete(stores, i, i+1)
+	if r.state.Damaged {
 		return stores, min(need, len(stores))
 	}
 	return stores, need - 1 // it takes no more writes of that epoch

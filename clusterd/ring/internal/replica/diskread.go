@@ -63,7 +63,8 @@ func (res *DiskResult) addPage(d Disk, q query) (err error) {
 	p, bytes := page{query: q}, 0
 	for pos, e := range q.selectFrom(intact) {
 		isExtra := len(p.rows) >= q.expect.rows || bytes >= q.expect.bytes
-		if p.rows, bytes = append(p.rows, row{pos, e}), bytes+proto.Size(e); !isExtra {
+		p.rows, bytes = append(p.rows, row{pos, e}), bytes+proto.Size(e)
+		if !isExtra {
 			continue
 		}
 		if q.back {

@@ -77,7 +77,8 @@ func (m *Machine) planFetch(r *keyRange) (q *ringpb.Fetch, leaf int, resume stri
 			have.Stamps, have.Times = append(have.Stamps, supersedesBefore(e)), append(have.Times, writeTime(e))
 		}
 		q.Leaves = append(q.Leaves, have)
-		if resume = string(have.To); resume != "" {
+		resume = string(have.To)
+		if resume != "" {
 			break
 		}
 	}
@@ -179,7 +180,8 @@ func (m *Machine) mergeFetched(r *keyRange, f *ringpb.FetchReply) {
 	if whole {
 		purged = r.purgedRows(f)
 	}
-	if r.readForMerge(f.Entries...); m.mustLoad() {
+	r.readForMerge(f.Entries...)
+	if m.mustLoad() {
 		return
 	}
 	before := r.sum
@@ -202,7 +204,8 @@ func (m *Machine) mergeFetched(r *keyRange, f *ringpb.FetchReply) {
 		rest := pl.inflight[f.Leaves] // it did not fit
 		pl.nextLeaf, pl.pos = int(rest.Leaf), string(rest.From)
 	}
-	if pl.until = ""; f.Leaves == 0 && len(f.Entries) > 0 && r.sum == before {
+	pl.until = ""
+	if f.Leaves == 0 && len(f.Entries) > 0 && r.sum == before {
 		// All was refused, so the same question would get the same answer. One that ends behind these entries fits.
 		pl.until = PositionOf(f.Entries[len(f.Entries)-1]) + "\x00"
 	}

@@ -94,7 +94,8 @@ func (co *coordinator) endTransfer(p *ringpb.Packet) {
 		return
 	}
 	w.bytes, w.latency = w.bytes-w.inflight[i].size, co.now.Sub(w.inflight[i].sentAt)
-	if w.inflight = slices.Delete(w.inflight, i, i+1); i == 0 && len(w.inflight) > 0 {
+	w.inflight = slices.Delete(w.inflight, i, i+1)
+	if i == 0 && len(w.inflight) > 0 {
 		w.lostAt = co.now.Add(w.inflight[0].timeout)
 	}
 	co.resumeWaiting(w)
@@ -105,7 +106,8 @@ func (co *coordinator) endTransfer(p *ringpb.Packet) {
 func (co *coordinator) resumeWaiting(w *window) {
 	for len(w.waiting) > 0 && co.hasRoom(w) {
 		op := co.ops[w.waiting[0]]
-		if w.waiting = w.waiting[1:]; op != nil && op.Deadline.Sub(co.now) > 2*w.latency {
+		w.waiting = w.waiting[1:]
+		if op != nil && op.Deadline.Sub(co.now) > 2*w.latency {
 			co.sendTransfers(op)
 		}
 	}
@@ -125,7 +127,8 @@ func (co *coordinator) tickWindows() {
 				co.sendTransfers(op)
 			}
 		}
-		if co.resumeWaiting(w); len(w.inflight) == 0 && co.now.Sub(w.lostAt) > keepIdle {
+		co.resumeWaiting(w)
+		if len(w.inflight) == 0 && co.now.Sub(w.lostAt) > keepIdle {
 			delete(co.windows, store)
 		}
 	}

@@ -50,12 +50,14 @@ func (m *Machine) applyHint(r *keyRange, e *ringpb.Entry) error {
 		}
 		m.setAll(r, changes)
 	default:
-		if r.readForMerge(e); m.mustLoad() {
+		r.readForMerge(e)
+		if m.mustLoad() {
 			return nil
 		}
 		m.merge(r, e)
 	}
-	if r.handedOffEpoch, r.handOffAcks = 0, nil; r.isScanning(scanClear) {
+	r.handedOffEpoch, r.handOffAcks = 0, nil
+	if r.isScanning(scanClear) {
 		r.scan = nil
 	}
 	return nil

@@ -113,7 +113,8 @@ func (r *keyRange) count(pos string, e *ringpb.Entry, sign int) {
 		r.tombstones += sign
 	}
 	if sign > 0 {
-		if r.notePurgeDue(e); r.isScanning(scanPurge) {
+		r.notePurgeDue(e)
+		if r.isScanning(scanPurge) {
 			r.scan.scanned.notePurgeDue(e)
 		}
 	}

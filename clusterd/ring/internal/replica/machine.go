@@ -335,7 +335,8 @@ func (m *Machine) beginRound() {
 // Ready returns and clears the pending output.
 func (m *Machine) Ready() Ready {
 	records := m.startWrite()
-	if m.deliverLocal(); len(records) == 0 { // tasks may have waited for a new batch
+	m.deliverLocal()
+	if len(records) == 0 { // tasks may have waited for a new batch
 		records = m.startWrite()
 	}
 	m.finishHints()

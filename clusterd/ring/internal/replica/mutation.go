@@ -64,7 +64,8 @@ func (m *Machine) planMutation(r *keyRange, e *ringpb.Entry) (changes []Record, 
 	for _, part := range e.Rows {
 		pos := Position(e.Table, e.Partition, part.Key)
 		old := r.rows.get(pos)
-		if rewritten += ValueBytes(old); rewritten > maxRewritten && !m.mustLoad() {
+		rewritten += ValueBytes(old)
+		if rewritten > maxRewritten && !m.mustLoad() {
 			return nil, errRewritesTooMuch
 		}
 		changes = append(changes, Record{Position: pos, old: old})

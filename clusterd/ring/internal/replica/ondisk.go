@@ -86,7 +86,8 @@ func (d *onDisk) accept(s *readSet, res DiskResult) {
 		if s.lookups == nil {
 			s.lookups = map[string]*ringpb.Entry{}
 		}
-		if s.lookups[p.from] = nil; len(p.rows) > 0 {
+		s.lookups[p.from] = nil
+		if len(p.rows) > 0 {
 			s.lookups[p.from] = p.rows[0].entry
 		}
 	}

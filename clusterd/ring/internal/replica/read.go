@@ -156,7 +156,8 @@ func (co *coordinator) resolveRead(op *operation) {
 	if !done && co.needsFullCopy(op) {
 		best, done = co.agreedRows(op, best)
 	}
-	if op.repairing = !done; done {
+	op.repairing = !done
+	if done {
 		co.finishOp(op, co.result(op, best, next))
 	}
 }

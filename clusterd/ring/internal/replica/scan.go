@@ -89,7 +89,8 @@ func (m *Machine) continueScan(room int) int {
 			p.scanned.notePurgeDue(e)
 		}
 	}
-	if p.next = next; next == LastPosition {
+	p.next = next
+	if next == LastPosition {
 		m.scans = m.scans[1:]
 		m.finishScan(r, p)
 	}

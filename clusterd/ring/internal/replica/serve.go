@@ -48,7 +48,8 @@ func (m *Machine) handleWrite(r *keyRange, p *ringpb.Packet, w *ringpb.Write) er
 	takes := writeTime(e) > r.state.ClosedUpTo || m.cfg.off.closed
 	covers := e.Deleted && held.GetSiblings() != nil && held.Time > e.Time
 	before := held
-	if takes = takes && !r.tooManySiblings(held, e); takes {
+	takes = takes && !r.tooManySiblings(held, e)
+	if takes {
 		held = m.mergeAt(r, pos, held, e)
 	}
 	out := &ringpb.WriteReply{Refused: !takes, Clock: m.clock}
@@ -93,7 +94,8 @@ func (m *Machine) handleReadRepair(r *keyRange, p *ringpb.Packet, d *ringpb.Read
 	if !r.allValid(d.Entries) {
 		return ErrMalformed
 	}
-	if r.readForMerge(d.Entries...); m.mustLoad() {
+	r.readForMerge(d.Entries...)
+	if m.mustLoad() {
 		return nil
 	}
 	for _, e := range d.Entries {
@@ -174,7 +176,8 @@ func (l *listing) fill(entries iter.Seq2[string, *ringpb.Entry]) {
 	for pos, e := range entries {
 		size := l.size + proto.Size(e)
 		if len(l.Entries) >= int(l.q.Limit) || l.size >= maxReplyBytes || l.q.MaxBytes > 0 && size > int(l.q.MaxBytes) {
-			if l.Next = []byte(pos); l.q.Reverse {
+			l.Next = []byte(pos)
+			if l.q.Reverse {
 				l.Next = []byte(last)
 			}
 			return

@@ -101,11 +101,13 @@ func (m *Machine) continueSweep(room int) int {
 	case deletion == nil:
 		s.current = span{}
 	case m.serves(s.r): // otherwise rows may be stale, and a new stamp would lift them above the low watermark
-		if room = m.sweepPage(s, deletion, room); !s.current.empty() {
+		room = m.sweepPage(s, deletion, room)
+		if !s.current.empty() {
 			return room
 		}
 	}
-	if m.sweeps = m.sweeps[1:]; s.current.empty() && s.next.empty() {
+	m.sweeps = m.sweeps[1:]
+	if s.current.empty() && s.next.empty() {
 		delete(s.r.sweeps, s.pos)
 	} else {
 		m.waitingSweeps = append(m.waitingSweeps, s)
@@ -127,7 +129,8 @@ func (m *Machine) sweepPage(s *sweep, deletion *ringpb.Entry, room int) int {
 			m.lastRecord().swept = true
 		}
 	}
-	if s.current.from = next; next == LastPosition {
+	s.current.from = next
+	if next == LastPosition {
 		s.current = span{}
 	}
 	return left

@@ -80,7 +80,8 @@ func (m *Machine) startTask(t *task) (err error) {
 		list = &q.blocked
 	}
 	if t.request != nil {
-		if t.size = proto.Size(t.request) + 2*rowBytes; q.bytes+t.size > maxWaitingBytes {
+		t.size = proto.Size(t.request) + 2*rowBytes
+		if q.bytes+t.size > maxWaitingBytes {
 			return nil
 		}
 	}
@@ -105,7 +106,8 @@ func (m *Machine) startSeries(active *bool, step func() (more bool)) {
 		if m.mustLoad() {
 			return
 		}
-		if *active = false; more {
+		*active = false
+		if more {
 			m.startSeries(active, step)
 		}
 	})
@@ -119,7 +121,8 @@ func (m *Machine) mayStartTask() bool {
 
 // attempt runs a task once. The task is finished unless t.reads.missing has spans afterwards.
 func (m *Machine) attempt(t *task) (err error) {
-	if m.repairDamage(); m.disk != nil {
+	m.repairDamage()
+	if m.disk != nil {
 		m.disk.begin(&t.reads)
 		defer m.disk.end()
 	}

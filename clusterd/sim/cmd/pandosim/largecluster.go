@@ -95,7 +95,8 @@ func (l *meter) size(p *core.Packet) int {
 	if err != nil {
 		return 0
 	}
-	if l.scratch = b; len(b) > l.largestSize {
+	l.scratch = b
+	if len(b) > l.largestSize {
 		l.largestSize, l.largestType = len(b), "of the join machine"
 		if p.Engine != nil {
 			l.largestType = fmt.Sprintf("%T", p.Engine.Body)

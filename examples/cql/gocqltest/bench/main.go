@@ -205,7 +205,8 @@ func (c *cluster) measure(l load) (r result) {
 			mu.Lock()
 			defer mu.Unlock()
 			r.times = append(r.times, own.times...)
-			if r.failed += own.failed; own.err != nil {
+			r.failed += own.failed
+			if own.err != nil {
 				r.err = own.err
 			}
 		})

@@ -83,7 +83,8 @@ func (b *body) capacity(n, encoded, decoded int) int {
 	if b.reserve != nil && !b.bad {
 		b.refused = b.reserve(n * decoded)
 	}
-	if b.bad = b.bad || b.refused != nil; b.bad {
+	b.bad = b.bad || b.refused != nil
+	if b.bad {
 		return 0
 	}
 	return n

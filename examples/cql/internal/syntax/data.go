@@ -40,7 +40,8 @@ func (p *parser) using() (u Using) {
 			p.expect("timestamp")
 		}
 		t := p.term()
-		if *to = &t; !p.accept("and") {
+		*to = &t
+		if !p.accept("and") {
 			return u
 		}
 	}
@@ -79,7 +80,8 @@ func (p *parser) assigned() Term {
 	case "null", "true", "false", "nan", "infinity":
 		return p.term()
 	}
-	if p.advance(); !p.is("(") {
+	p.advance()
+	if !p.is("(") {
 		p.unsupported("a change that depends on the value")
 	}
 	return p.call(before.text, maxCallDepth)
@@ -94,7 +96,8 @@ func (p *parser) delete() Statement {
 		}
 	}
 	p.expect("from")
-	if s.Table = p.table(); p.accept("using") {
+	s.Table = p.table()
+	if p.accept("using") {
 		p.expect("timestamp")
 		s.Using.Timestamp = new(p.term())
 	}
@@ -141,7 +144,8 @@ func (p *parser) relation() (r Relation) {
 	if p.is("(") {
 		p.unsupported("a multi-column condition")
 	}
-	if r.Column = p.name("a column's name"); r.Column == "token" && p.accept("(") {
+	r.Column = p.name("a column's name")
+	if r.Column == "token" && p.accept("(") {
 		r.Token, r.Column = true, p.name("a column's name")
 		if p.is(",") {
 			p.unsupported("a token of several columns")
@@ -224,7 +228,8 @@ func (p *parser) selector() (s Selector) {
 func (p *parser) function(s *Selector) {
 	switch s.Function {
 	case "count":
-		if s.Column = ""; !p.accept("*") && !(p.token.term == Integer && p.advance().text == "1") {
+		s.Column = ""
+		if !p.accept("*") && !(p.token.term == Integer && p.advance().text == "1") {
 			p.unsupported("count of a column")
 		}
 	case "writetime", "ttl", "token":

@@ -60,7 +60,8 @@ func (p *parser) stop(err error) { panic(bailout{err}) }
 
 func (p *parser) advance() token {
 	before := p.token
-	if p.tokens++; p.tokens > MaxTokens {
+	p.tokens++
+	if p.tokens > MaxTokens {
 		p.unsupported(fmt.Sprintf("a statement of more than %d words", MaxTokens))
 	}
 	if p.tokens%tokensPerStep == 0 {
@@ -206,7 +207,8 @@ func (p *parser) termWithin(depth int) Term {
 	case t.kind != word:
 		p.fail("a value")
 	}
-	switch p.advance(); t.text {
+	p.advance()
+	switch t.text {
 	case "null":
 		return Term{Kind: Null}
 	case "true", "false":
@@ -233,7 +235,8 @@ func (p *parser) call(name string, depth int) Term {
 // bindMarker reads ? and :name.
 func (p *parser) bindMarker() Term {
 	t := Term{Kind: BindMarker, Index: p.markers}
-	if p.markers++; p.markers > MaxBindMarkers {
+	p.markers++
+	if p.markers > MaxBindMarkers {
 		p.unsupported(fmt.Sprintf("more than %d values", MaxBindMarkers))
 	}
 	if p.advance().text == ":" {

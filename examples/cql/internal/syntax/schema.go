@@ -154,7 +154,8 @@ func (p *parser) tableOption(s *CreateTable) {
 func (p *parser) order() (all []Order) {
 	p.list(func() {
 		o := Order{Column: p.name("a column's name")}
-		if o.Descending = p.accept("desc"); !o.Descending {
+		o.Descending = p.accept("desc")
+		if !o.Descending {
 			p.accept("asc")
 		}
 		all = append(all, o)
@@ -174,7 +175,8 @@ func (p *parser) describe() Statement {
 		p.accept("types"), p.accept("functions"), p.accept("aggregates"):
 		s.What = what.text
 	case p.accept("keyspace"):
-		if s.What = "keyspace"; p.token.kind == word || p.token.kind == quoted {
+		s.What = "keyspace"
+		if p.token.kind == word || p.token.kind == quoted {
 			s.Name.Keyspace = p.name("a keyspace's name")
 		}
 	case p.accept("table"), p.accept("columnfamily"):

@@ -95,7 +95,8 @@ func (t Type) Elements(b []byte) (all [][]byte, err error) {
 			return nil, short
 		}
 		size := int(int32(binary.BigEndian.Uint32(b)))
-		if b = b[4:]; size < 0 || size > len(b) {
+		b = b[4:]
+		if size < 0 || size > len(b) {
 			return nil, errors.New("a value in the list has the wrong size")
 		}
 		if err := t.Of[0].Check(b[:size]); err != nil {

@@ -63,7 +63,8 @@ var handlers = []entity.Handler{
 		func(_ *entity.Attempt, n int64) (int64, error) { return step(n) },
 		func(c *entity.Context[progress], _, value int64, err error) error {
 			c.State.Value = value
-			if c.State.Steps++; c.State.Steps < steps {
+			c.State.Steps++
+			if c.State.Steps < steps {
 				stepTask.Start(c, "step", value)
 			} else {
 				entity.Publish(c, finished, *c.State)

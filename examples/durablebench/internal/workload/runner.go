@@ -49,7 +49,8 @@ type Result struct {
 func Open(ctx context.Context, cfg Config) (*Runner, error) {
 	a, err := apps[cfg.System](ctx, cfg)
 	r := &Runner{cfg: cfg, app: a, want: map[string]int64{}}
-	if r.timers.runner = r; err == nil && cfg.Node == 0 {
+	r.timers.runner = r
+	if err == nil && cfg.Node == 0 {
 		err = r.transfer(ctx, "first", "second")
 	}
 	return r, err
@@ -57,7 +58,8 @@ func Open(ctx context.Context, cfg Config) (*Runner, error) {
 
 // Prepare does the part of a load that is not measured.
 func (r *Runner) Prepare(ctx context.Context, load string, callers int) error {
-	if r.keyed = nil; load == "timers" {
+	r.keyed = nil
+	if load == "timers" {
 		return r.timers.prepare(ctx, callers)
 	}
 	return nil
@@ -113,7 +115,8 @@ func (r *Runner) add(ctx context.Context, counter, key string) error {
 	reply, err := r.app.(adder).add(ctx, counter, key)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.want[counter]++; key != "" && len(r.keyed) < repeatedKeys {
+	r.want[counter]++
+	if key != "" && len(r.keyed) < repeatedKeys {
 		r.keyed = append(r.keyed, keyedCall{counter, key, reply})
 	}
 	return err

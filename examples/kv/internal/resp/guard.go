@@ -158,7 +158,8 @@ func (s *scanner) wordDone() {
 }
 
 func (s *scanner) step(c byte) error {
-	if s.size++; s.size > s.limit {
+	s.size++
+	if s.size > s.limit {
 		return ErrCommand
 	}
 	switch s.at {

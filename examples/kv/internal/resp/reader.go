@@ -35,7 +35,8 @@ func (r *Reader) Read() (commands [][][]byte, err error) {
 		}
 		r.makeRoom()
 		n, err := r.from.Read(r.buf[r.end:])
-		if r.end += n; n == 0 && err != nil {
+		r.end += n
+		if n == 0 && err != nil {
 			return nil, err
 		}
 	}

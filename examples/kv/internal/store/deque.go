@@ -95,7 +95,8 @@ func (d *deque) remove(front bool, b []byte, limit int64) (removed int64) {
 		}
 	}
 	for to := i; i != first; { // move the others inwards, over the gaps
-		if i -= step; !bytes.Equal(d.at(i), b) {
+		i -= step
+		if !bytes.Equal(d.at(i), b) {
 			to -= step
 			d.set(to, d.at(i))
 		}

@@ -130,7 +130,8 @@ func (d *dict[V]) drop(key []byte) bool {
 	}
 	delete(d.index, string(key))
 	d.list[i] = entry[V]{number: -d.list[i].number}
-	if d.tombstones++; d.tombstones > len(d.list)/2 {
+	d.tombstones++
+	if d.tombstones > len(d.list)/2 {
 		d.compact()
 	}
 	return true

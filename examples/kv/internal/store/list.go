@@ -255,7 +255,8 @@ func (c *call) posOptions() (o posOptions, ok bool) {
 				c.fail("ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list")
 				return o, false
 			}
-			if o.rank = n; n == math.MinInt64 { // which has no positive counterpart
+			o.rank = n
+			if n == math.MinInt64 { // which has no positive counterpart
 				o.rank = -1
 			}
 		case is(word, "COUNT"):

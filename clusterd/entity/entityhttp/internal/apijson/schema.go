@@ -83,7 +83,8 @@ func (s *Schemas) refer(d definition, build func() *jsonschema.Schema) *jsonsche
 
 // resolve returns the definition of a schema's values other than null.
 func (s *Schemas) resolve(schema *jsonschema.Schema) *jsonschema.Schema {
-	if schema = withoutNull(schema); schema.Ref != "" {
+	schema = withoutNull(schema)
+	if schema.Ref != "" {
 		return s.Definitions[strings.TrimPrefix(schema.Ref, RefPrefix)]
 	}
 	return schema

@@ -46,10 +46,12 @@ func checkLimits(data []byte) *Error {
 		case c == '}' || c == ']':
 			depth--
 		case c == '{' || c == '[':
-			if depth++; depth > maxDepth {
+			depth++
+			if depth > maxDepth {
 				return errorf("is nested more than %d levels deep", maxDepth)
 			}
-			if containers++; containers > maxContainers {
+			containers++
+			if containers > maxContainers {
 				return errorf("has more than %d objects and arrays", maxContainers)
 			}
 		}

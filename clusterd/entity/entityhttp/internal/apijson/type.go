@@ -105,7 +105,8 @@ func (t Type) Encode(value any) ([]byte, error) {
 // messageAt returns the message behind a *M or a **M, and allocates it if necessary.
 func messageAt(v reflect.Value) proto.Message {
 	if v.Elem().Kind() == reflect.Pointer {
-		if v = v.Elem(); v.IsNil() {
+		v = v.Elem()
+		if v.IsNil() {
 			v.Set(reflect.New(v.Type().Elem()))
 		}
 	}

@@ -52,7 +52,8 @@ func Install(n *clusterd.Node, app *typed.Application, isHost func(clusterd.Memb
 func (m *Monitor) TypesChecked(missing bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.table.Types = fitness.Fit; missing {
+	m.table.Types = fitness.Fit
+	if missing {
 		m.table.Types = fitness.MissingTypes
 	}
 	m.node.ServiceHandle().Poke(serviceName)

@@ -92,7 +92,8 @@ func (p *Pool) tryAcquire(ctx context.Context, c *Conn) (err error) {
 	}
 	if ctx.Err() == nil || c.class == Lease {
 		lostPing := before.IdleConns() > 0
-		if p.spares.noteTimeout(lostPing); lostPing {
+		p.spares.noteTimeout(lostPing)
+		if lostPing {
 			p.replaceConnections()
 		}
 	}

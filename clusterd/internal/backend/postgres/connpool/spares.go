@@ -83,7 +83,8 @@ func (s *spares) acquire(ctx context.Context) (*pgxpool.Pool, *pgxpool.Conn, err
 	c, err := spare.Acquire(ctx)
 	if err != nil {
 		spare.Close() // cancels the attempt
-		if s.release(spare); isTimeout(err) {
+		s.release(spare)
+		if isTimeout(err) {
 			err = nil
 		}
 		return nil, nil, err
@@ -123,7 +124,8 @@ func (s *spares) release(spare *pgxpool.Pool) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.inUse--; keep {
+	s.inUse--
+	if keep {
 		s.idle = append(s.idle, idleSpare{spare, time.AfterFunc(spareIdleTime, spare.Close)})
 	}
 }

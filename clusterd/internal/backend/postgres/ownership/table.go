@@ -103,7 +103,8 @@ func (t *Table) Receive(from member.Node, r Report) {
 	if r.Seq <= old.Seq {
 		return
 	}
-	if t.reports[from] = r; r.Unavailable != old.Unavailable {
+	t.reports[from] = r
+	if r.Unavailable != old.Unavailable {
 		t.plan()
 	}
 }

@@ -84,7 +84,8 @@ func copyShards(ctx context.Context, from source, to *pgstore.Import, progress f
 		if err := c.run(ctx, from); err != nil {
 			return r, err
 		}
-		if r.setTotals(to.Rows); progress != nil {
+		r.setTotals(to.Rows)
+		if progress != nil {
 			progress(shard+1, from.Count)
 		}
 	}

@@ -68,7 +68,8 @@ func (c *shardCopy) copyResident(ctx context.Context, s *durablepb.Shard) error 
 // collect appends a row to a list of the current part.
 func collect[M proto.Message](ctx context.Context, c *shardCopy, list *[]M, row M) error {
 	*list = append(*list, row)
-	if c.bytes += proto.Size(row) + rowOverhead; c.bytes < partBytes {
+	c.bytes += proto.Size(row) + rowOverhead
+	if c.bytes < partBytes {
 		return nil
 	}
 	return c.flush(ctx)

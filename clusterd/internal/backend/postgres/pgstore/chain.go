@@ -64,7 +64,8 @@ func (r *Receipt) acknowledge(intact bool, epoch int64) error {
 	c := r.chain
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.epoch = cmp.Or(c.epoch, epoch); c.epoch != epoch {
+	c.epoch = cmp.Or(c.epoch, epoch)
+	if c.epoch != epoch {
 		return ErrNewEpoch
 	}
 	c.heads = append(slices.DeleteFunc(c.heads, func(id int64) bool { return slices.Contains(r.checks, id) }), r.id)

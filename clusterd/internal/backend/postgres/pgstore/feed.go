@@ -41,7 +41,8 @@ type historyChange struct {
 }
 
 func (h historyChange) add(e *durablepb.FeedEntry) historyChange {
-	if h.added = append(h.added, e); e.Keep < 0 {
+	h.added = append(h.added, e)
+	if e.Keep < 0 {
 		return h
 	}
 	h.added = h.added[max(int64(len(h.added))-e.Keep, 0):]

@@ -160,7 +160,8 @@ func (c *RowCounts) add(p Part) {
 	for _, kind := range p.Kinds {
 		for _, e := range kind.Entities {
 			c.Maps += len(e.Maps)
-			if c.Timers += len(e.Timers); len(e.State) > 0 && !entities.IsBookkeeping(kind.Name) {
+			c.Timers += len(e.Timers)
+			if len(e.State) > 0 && !entities.IsBookkeeping(kind.Name) {
 				c.Entities++
 			}
 		}

@@ -51,7 +51,8 @@ func (w *snapshotWriter) finish(ctx context.Context, p Part) error {
 
 // added notes that the batch has the rows of m, and writes it if it is full.
 func (w *snapshotWriter) added(ctx context.Context, m proto.Message) {
-	if w.bytes += chunkCost(m); w.bytes >= chunkBytes {
+	w.bytes += chunkCost(m)
+	if w.bytes >= chunkBytes {
 		w.flush(ctx)
 	}
 }

@@ -48,14 +48,16 @@ func (t *QueuingTx) Queue(ctx context.Context, sql string, args ...any) error {
 		_, err := t.Exec(ctx, sql, args...)
 		return err
 	}
-	if t.queued.Queue(sql, args...); t.queued.Len() < maxQueuedStatements {
+	t.queued.Queue(sql, args...)
+	if t.queued.Len() < maxQueuedStatements {
 		return nil
 	}
 	return t.flush(ctx)
 }
 
 func (t *QueuingTx) flush(ctx context.Context) error {
-	if t.interactive = true; t.err == nil && t.queued.Len() > 0 {
+	t.interactive = true
+	if t.err == nil && t.queued.Len() > 0 {
 		if err := t.Tx.SendBatch(ctx, &t.queued).Close(); err != nil {
 			t.err = fmt.Errorf("a queued statement has failed: %w", err)
 		}
@@ -118,7 +120,8 @@ var sinkTxOptions = pgx.TxOptions{CommitQuery: "SELECT"}
 
 // invalidate keeps a handler that has retained the transaction from using the released connection.
 func (t *QueuingTx) invalidate(ctx context.Context) {
-	if t.err = pgx.ErrTxClosed; t.savepoints {
+	t.err = pgx.ErrTxClosed
+	if t.savepoints {
 		_ = t.Tx.Commit(ctx) // commits nothing; see sinkTxOptions
 	}
 }

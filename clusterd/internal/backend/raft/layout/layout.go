@@ -95,7 +95,8 @@ type SnapshotID struct {
 func DropParts(ops []store.Op, shard uint32, limit uint64, keep SnapshotID) []store.Op {
 	for _, from := range []byte{TakenHere, Received} {
 		first, end := partKey(shard, from, 0, 0), shardKey(tagPart, shard)
-		if end = append(end, from+1); limit != 0 {
+		end = append(end, from+1)
+		if limit != 0 {
 			end = partKey(shard, from, limit, 0)
 		}
 		if keep.From != from || limit != 0 && keep.Index >= limit {

@@ -141,7 +141,8 @@ func (l *Contents) read(k, v []byte, of func([]byte) (*multiraft.Stored, error))
 func ReadEntries(s store.Store, shard uint32, first, last uint64) (entries []multiraft.Entry, err error) {
 	size := 0
 	err = s.Range(entryKey(shard, first), entryKey(shard, last+1), func(k, v []byte) error {
-		if size += len(v); size > maxReadBytes && len(entries) > 0 {
+		size += len(v)
+		if size > maxReadBytes && len(entries) > 0 {
 			return errReadEnough
 		}
 		e, err := parseEntry(k, v)

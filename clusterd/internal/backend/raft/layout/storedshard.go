@@ -112,7 +112,8 @@ func (r *replayer) load(c *storedShard) (err error) {
 		r.rows, err = rows.Open(r.cfg)
 		return err
 	}
-	if r.full = shardstate.New(r.cfg.FirstSlot, r.cfg.Slots); meta.Size == 0 {
+	r.full = shardstate.New(r.cfg.FirstSlot, r.cfg.Slots)
+	if meta.Size == 0 {
 		return nil
 	}
 	return LoadState(r.full, c.from, r.cfg.Shard, c.snapshot, meta.Size)

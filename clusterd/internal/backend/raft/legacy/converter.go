@@ -148,7 +148,8 @@ func (c *Converter) tryStage(ctx context.Context, cfg rows.Config, frozen *rows.
 	}
 	for more := true; more; {
 		var ops []store.Op
-		if ops, more = frozen.Next(stagingBatchBytes); !c.write(ctx, ops) || !c.host.Disk().hasFree(disk.margin()) {
+		ops, more = frozen.Next(stagingBatchBytes)
+		if !c.write(ctx, ops) || !c.host.Disk().hasFree(disk.margin()) {
 			drop := rows.DropGeneration(cfg.Shard, cfg.Generation)
 			c.host.Write(storewriter.Job{Ops: drop, Frees: drop})
 			return false

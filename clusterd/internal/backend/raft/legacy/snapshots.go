@@ -76,7 +76,8 @@ func (q *Snapshots) NoteLogged(ops []store.Op) {
 		logged += int64(len(op.Key) + len(op.Value))
 	}
 	q.rate.repay(logged)
-	if q.credit += logged; len(q.waiting) == 0 {
+	q.credit += logged
+	if len(q.waiting) == 0 {
 		q.credit = 0
 	}
 }
@@ -149,7 +150,8 @@ func (q *Snapshots) snapshot(r waitingSnapshot) {
 // Finish accounts for a result that [Host.SnapshotWritten] has received.
 func (q *Snapshots) Finish(now time.Time, result multiraft.SnapshotReady) {
 	q.ended[0] += result.StateBytes
-	if q.bytes -= result.StateBytes; result.Index == 0 {
+	q.bytes -= result.StateBytes
+	if result.Index == 0 {
 		q.retryAt = now.Add(snapshotRetryPause)
 	}
 }

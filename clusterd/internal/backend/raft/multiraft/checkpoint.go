@@ -106,7 +106,8 @@ func (m *Machine) checkpointsAreReady() bool {
 		by = by.Add(m.cfg.Timing.Heartbeat / 2)
 	}
 	for _, g := range m.dueCheckpoints {
-		if missing -= g.logBytes; !g.checkpointAt.After(by) {
+		missing -= g.logBytes
+		if !g.checkpointAt.After(by) {
 			return true
 		}
 	}
@@ -164,7 +165,8 @@ func (g *group) rowBytes() uint64 {
 
 // completeCheckpoint shortens the log in memory, once a checkpoint is durable.
 func (g *group) completeCheckpoint(meta SnapshotMeta, retained retainedLog) {
-	if g.snapshotInBatch = false; g.rn == nil {
+	g.snapshotInBatch = false
+	if g.rn == nil {
 		return
 	}
 	st, first := g.storage, !g.storage.snap.Rows

@@ -107,7 +107,8 @@ func (m *Machine) handleResized(in Resized) error {
 	if err != nil {
 		return err
 	}
-	if g.stateBytes, g.stateBytesStale = in.Bytes, false; g.snapStateBytes < 0 {
+	g.stateBytes, g.stateBytesStale = in.Bytes, false
+	if g.snapStateBytes < 0 {
 		g.snapStateBytes = in.Bytes
 	}
 	if g.onRows {
@@ -228,7 +229,8 @@ func (mem *member) updateMatch(match, last uint64, now time.Time) {
 	case match > mem.match || mem.stalledSince.IsZero():
 		mem.stalledSince = now
 	}
-	if mem.match = match; match >= mem.roundTarget {
+	mem.match = match
+	if match >= mem.roundTarget {
 		mem.roundTarget, mem.roundStart, mem.prevRoundStart = last, now, mem.roundStart
 	}
 }

@@ -137,7 +137,8 @@ func (g *group) checkQuorum() {
 	if firstLeaseEnd := g.m.start.Add(time.Duration(g.electedStamp - 1)).Add(t.Lease); firstLeaseEnd.After(due) {
 		due = firstLeaseEnd
 	}
-	if due = due.Add(t.Jitter); due.After(g.m.now) && !g.isIsolatedStandby() {
+	due = due.Add(t.Jitter)
+	if due.After(g.m.now) && !g.isIsolatedStandby() {
 		g.deadline = due
 		return
 	}

@@ -34,7 +34,8 @@ func encodePacket(pkt *groupspb.Packet, items []queuedItem) []byte {
 	const framing = 12 // two tags and two lengths, at most
 	size := proto.Size(pkt)
 	for _, q := range items {
-		if size += framing + proto.Size(q.item); q.msg != nil {
+		size += framing + proto.Size(q.item)
+		if q.msg != nil {
 			size += q.size
 		}
 	}
@@ -44,7 +45,8 @@ func encodePacket(pkt *groupspb.Packet, items []queuedItem) []byte {
 		if q.msg != nil {
 			size += protowire.SizeTag(raftField) + protowire.SizeBytes(q.size)
 		}
-		if b = appendMessage(nocopy.AppendFieldHeader(b, itemsField, size), q.item); q.msg != nil {
+		b = appendMessage(nocopy.AppendFieldHeader(b, itemsField, size), q.item)
+		if q.msg != nil {
 			b = appendMessage(nocopy.AppendFieldHeader(b, raftField, q.size), q.msg)
 		}
 	}

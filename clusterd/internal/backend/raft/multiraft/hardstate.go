@@ -45,7 +45,8 @@ func (g *group) fillWrite(w *Write, msg *raftpb.Message, synced bool) {
 		w.Entries = make([]Entry, n)
 	}
 	for i, e := range msg.GetEntries() {
-		if w.Entries[i] = fromRaft(e); w.Entries[i].Kind == Change {
+		w.Entries[i] = fromRaft(e)
+		if w.Entries[i].Kind == Change {
 			g.lastConfIndex = e.GetIndex()
 		}
 	}

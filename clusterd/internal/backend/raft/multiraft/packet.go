@@ -19,7 +19,8 @@ func (m *Machine) handlePacket(in Receive) error {
 	if pkt.From != in.From || pkt.To != m.cfg.Self || !validID(in.From) || in.From == m.cfg.Self {
 		return ErrPacket
 	}
-	if m.spare = 0; in.Free > 0 {
+	m.spare = 0
+	if in.Free > 0 {
 		m.spare = uint64(max(in.Free-in.KeepFree, 1))
 	}
 	if pkt.Express {

@@ -208,7 +208,8 @@ func (m *Machine) buildBeat(to uint64, groups []*group) *groupspb.Beat {
 		if hb.lag > 0 && b.Lags == nil {
 			b.Lags = make([]uint64, len(b.Commits), n)
 		}
-		if b.Commits = append(b.Commits, hb.commit); b.Lags != nil {
+		b.Commits = append(b.Commits, hb.commit)
+		if b.Lags != nil {
 			b.Lags = append(b.Lags, hb.lag)
 		}
 		prev = int(hb.shard)

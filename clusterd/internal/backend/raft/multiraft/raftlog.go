@@ -213,7 +213,8 @@ func (st *storage) Entries(lo, hi, maxSize uint64) ([]*raftpb.Entry, error) {
 // entry always fits.
 func (st *storage) limitRange(lo, hi, maxSize uint64) uint64 {
 	for i, size := lo, uint64(0); i < hi; i++ {
-		if size += uint64(st.dataSizeAt(i)) + entryWireOverhead; i > lo && size > maxSize {
+		size += uint64(st.dataSizeAt(i)) + entryWireOverhead
+		if i > lo && size > maxSize {
 			return i
 		}
 	}

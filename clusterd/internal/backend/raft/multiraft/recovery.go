@@ -232,7 +232,8 @@ func (s Stored) Voters() (newest, committed []uint64) {
 	newest, committed = s.Snapshot.Voters, s.Snapshot.Voters
 	for _, e := range s.Entries {
 		if e.Kind == Change && e.Index > s.Snapshot.Index {
-			if newest = votersAfter(newest, toRaft(e)); e.Index <= s.Commit {
+			newest = votersAfter(newest, toRaft(e))
+			if e.Index <= s.Commit {
 				committed = newest
 			}
 		}
@@ -246,7 +247,8 @@ func (g *group) votersInLog() (newest, former []uint64) {
 	newest = g.conf.voters
 	for _, e := range g.storage.log {
 		if e.GetIndex() > g.conf.index && e.GetType() == raftpb.EntryConfChangeV2 {
-			if newest, former = votersAfter(newest, e), newest; e.GetIndex() <= g.commit {
+			newest, former = votersAfter(newest, e), newest
+			if e.GetIndex() <= g.commit {
 				former = nil
 			}
 		}
@@ -306,7 +308,8 @@ func (g *group) replied() []uint64 { return slices.Sorted(maps.Keys(g.recoveryRe
 func (g *group) mostUpToDateReply(ids []uint64) *groupspb.RecoveryReply {
 	end := g.lastPosition()
 	best := &groupspb.RecoveryReply{LastTerm: end.term, LastIndex: end.index, Recovering: true}
-	if best.Voters, best.FormerVoters = g.votersInLog(); isCopyOfNonVoter(g.m.cfg.Self, best) {
+	best.Voters, best.FormerVoters = g.votersInLog()
+	if isCopyOfNonVoter(g.m.cfg.Self, best) {
 		best = new(groupspb.RecoveryReply)
 	}
 	for _, id := range ids {

@@ -43,7 +43,8 @@ func (g *group) adoptFloor(floor uint64) {
 	if floor <= g.floor {
 		return
 	}
-	if g.floor = floor; g.onRows && g.storage.bytesBeforeSnap >= g.m.checkpointBytes() {
+	g.floor = floor
+	if g.onRows && g.storage.bytesBeforeSnap >= g.m.checkpointBytes() {
 		g.m.markDirty(g)
 	}
 }

@@ -22,7 +22,8 @@ func (g *group) Before(o *group) bool {
 
 // setTimer moves a group's entry in the heap; the zero time removes it.
 func (m *Machine) setTimer(g *group, at time.Time) {
-	if g.timer.at = at; at.IsZero() {
+	g.timer.at = at
+	if at.IsZero() {
 		m.timers.Remove(g)
 		return
 	}

@@ -74,7 +74,8 @@ func (h diskTable) avoided(now time.Time, ids []uint64) map[uint64]bool {
 		a := h.problemOf(now, id)
 		usual := latencies[(len(latencies)-1)/2]
 		worse := w.staysSlow(now, a.Slow, usual) || a.Full && 2*fullOnes < len(ids)
-		if out[id] = w.shouldAvoid(now, worse); !out[id] && a == (DiskProblem{}) && now.Sub(w.since) > healthRetention {
+		out[id] = w.shouldAvoid(now, worse)
+		if !out[id] && a == (DiskProblem{}) && now.Sub(w.since) > healthRetention {
 			delete(h, id)
 		}
 	}

@@ -31,7 +31,8 @@ func (s *Situation) Locate(rows []multiraft.Row, initial func(shard int) []uint6
 	s.current, s.complete, s.known = make([][]slots.Node, len(rows)), make([][]slots.Node, len(rows)), make([]bool, len(rows))
 	for i, r := range rows {
 		var ids []uint64
-		if s.known[i] = r.Index > 0; s.known[i] {
+		s.known[i] = r.Index > 0
+		if s.known[i] {
 			ids = slices.DeleteFunc(slices.Clone(r.Replicas), func(id uint64) bool { return id == r.Primary })
 			if r.Primary != 0 {
 				ids = slices.Insert(ids, 0, r.Primary)

@@ -17,7 +17,8 @@ type Conversion struct {
 // generation must have no rows. The conversion is nil if there is no store.
 func Convert(cfg Config, full *shardstate.State) (*Shard, *Conversion) {
 	s := New(cfg)
-	if s.state.Import(full); cfg.Store == nil {
+	s.state.Import(full)
+	if cfg.Store == nil {
 		return s, nil
 	}
 	s.overlay.put(metaTable, s.meta())

@@ -89,10 +89,12 @@ func (d *Decoder) visitKey(r *durablepb.Receipt) error {
 // flush visits what was being assembled from several rows.
 func (d *Decoder) flush() error {
 	resident, entity := d.resident, d.entity
-	switch d.resident, d.entity = nil, nil; {
+	d.resident, d.entity = nil, nil
+	switch {
 	case resident != nil:
 		meta, err := resident.finish()
-		if d.now = meta.GetResident().GetLedger().GetTime(); err != nil || d.visit.Resident == nil {
+		d.now = meta.GetResident().GetLedger().GetTime()
+		if err != nil || d.visit.Resident == nil {
 			return err
 		}
 		return d.visit.Resident(meta.Resident)

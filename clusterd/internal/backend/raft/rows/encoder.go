@@ -129,7 +129,8 @@ func chunkAt(parts [][]byte, offset int) (chunk []byte) {
 	for _, part := range parts {
 		skipped := min(offset, len(part))
 		part, offset = part[skipped:], offset-skipped
-		if part = part[:min(len(part), chunkSize-len(chunk))]; len(chunk) == 0 {
+		part = part[:min(len(part), chunkSize-len(chunk))]
+		if len(chunk) == 0 {
 			chunk = slices.Clip(part)
 		} else {
 			chunk = append(chunk, part...)
@@ -151,7 +152,8 @@ func (e *encoder) events(entity shardstate.Key, prefix key, stored int, added []
 	}
 	e.nextEvent = max(e.nextEvent, next)
 	e.rows.removeNumbered(prefix, first, next-uint64(keep))
-	if e.firstEvent[entity] = next - uint64(keep); keep == 0 {
+	e.firstEvent[entity] = next - uint64(keep)
+	if keep == 0 {
 		delete(e.firstEvent, entity)
 	}
 }
@@ -160,11 +162,13 @@ func (e *encoder) Entity(ch *durablepb.Change, directory *durablepb.Directory) {
 	entity := shardstate.Key{Kind: ch.Kind, ID: ch.Id}
 	prefix := entityTable.entity(entity)
 	if hadState := ch.Prior.GetHasState(); ch.Delete {
-		if e.rows.remove(prefix + statePart); hadState {
+		e.rows.remove(prefix + statePart)
+		if hadState {
 			e.counts.add(entityTable, -1)
 		}
 	} else if ch.Replace {
-		if e.rows.put(prefix+statePart, ch.State); !hadState {
+		e.rows.put(prefix+statePart, ch.State)
+		if !hadState {
 			e.counts.add(entityTable, 1)
 		}
 	}

@@ -25,7 +25,8 @@ func garbageSpan(k key, value []byte) span { return span{from: key(value), to: k
 // garbageAfter returns up to sweepSpans spans of garbage that end after a key.
 func garbageAfter(rows source, after key) (spans []span, err error) {
 	err = rows.scan(span{from: garbageTable + after.next(), to: garbageTable.end()}, func(k key, value []byte) error {
-		if spans = append(spans, garbageSpan(k, value)); len(spans) == sweepSpans {
+		spans = append(spans, garbageSpan(k, value))
+		if len(spans) == sweepSpans {
 			return errStop
 		}
 		return nil
@@ -116,7 +117,8 @@ func (w *sweeper) deletions(cursor key) (ops []store.Op, next key, err error) {
 				to = bytes.Clone(storeKey)
 				return errStop
 			}
-			if rows, size = rows+1, size+len(value); len(points) <= maxPointDeletions {
+			rows, size = rows+1, size+len(value)
+			if len(points) <= maxPointDeletions {
 				points = append(points, store.Delete(bytes.Clone(storeKey)))
 			}
 			return nil

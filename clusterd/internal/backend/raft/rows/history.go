@@ -57,10 +57,12 @@ func (h history) scan(from, count uint64, reverse bool, f func(*durablepb.FeedEn
 	var gap bool
 	err := h.rows.scan(span{h.key(from), h.key(from + count), reverse}, func(k key, value []byte) error {
 		want := from + seen
-		if seen++; reverse {
+		seen++
+		if reverse {
 			want = from + count - seen
 		}
-		if gap = k != h.key(want); gap {
+		gap = k != h.key(want)
+		if gap {
 			return errStop // the store would raise an alert for errMissing, but a checkpoint may be the cause
 		}
 		return each(f)(k, value)

@@ -78,7 +78,8 @@ func (o *overlay) putMessage(k key, m proto.Message) { o.put(k, shardstate.Marsh
 // task are, the store sees neither the row nor a tombstone.
 func (o *overlay) create(k key, value []byte) {
 	before := o.active.rows.Len()
-	if o.put(k, value); o.active.rows.Len() > before && !o.complete { // otherwise it replaces a deletion
+	o.put(k, value)
+	if o.active.rows.Len() > before && !o.complete { // otherwise it replaces a deletion
 		o.active.created[k] = true
 	}
 }
@@ -112,7 +113,8 @@ func (o *overlay) removeNumbered(prefix key, from, to uint64) {
 
 // discard adds a span to the garbage list. Its keys must never be used again.
 func (o *overlay) discard(s span) {
-	if o.active.forgetSpan(s); o.complete {
+	o.active.forgetSpan(s)
+	if o.complete {
 		return
 	}
 	if adjacent := o.active.forget(garbageTable + s.from); adjacent != nil {
@@ -127,7 +129,8 @@ func (o *overlay) freeze() *layer {
 	if o.frozen != nil {
 		all = &layer{rows: o.frozen.rows.Copy(), bytes: o.frozen.bytes}
 		o.active.rows.Scan(func(k key, value []byte) bool {
-			if all.set(k, value); k.table() == garbageTable {
+			all.set(k, value)
+			if k.table() == garbageTable {
 				all.forgetSpan(garbageSpan(k, value))
 			}
 			return true

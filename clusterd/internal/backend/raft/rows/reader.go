@@ -75,7 +75,8 @@ func (r reader) Keys(f func(*durablepb.Receipt)) error {
 func (r reader) NextTimers(want shardstate.TimerRange) (page shardstate.TimerPage, err error) {
 	keys := span{from: dueTable.time(want.After.Due).entity(want.After.Entity).end(), to: dueTable.time(want.Until).end()}
 	err = r.shard.read(func(rows source, contents shardstate.Contents) error {
-		if page.End = want.Until; !contents.Timers {
+		page.End = want.Until
+		if !contents.Timers {
 			page.End = math.MaxInt64
 			return nil
 		}
@@ -195,7 +196,8 @@ func (r reader) Histories(ctx context.Context, kind string, after *durablepb.Bac
 
 func (r reader) page(ctx context.Context, fill func(source, shardstate.Contents, *shardstate.FeedPage) error) (page shardstate.FeedPage, err error) {
 	err = r.shard.read(func(rows source, contents shardstate.Contents) error {
-		if page = (shardstate.FeedPage{}); ctx.Err() != nil {
+		page = (shardstate.FeedPage{})
+		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 		return fill(rows, contents, &page)

@@ -124,7 +124,8 @@ func (d *residentDecoder) addChunk(whole *[]byte, p *keyParser, chunk []byte) er
 	if *whole == nil {
 		*whole = []byte{} // an empty state differs from none
 	}
-	if *whole, d.nextChunk = append(*whole, chunk...), ""; len(chunk) == chunkSize {
+	*whole, d.nextChunk = append(*whole, chunk...), ""
+	if len(chunk) == chunkSize {
 		d.nextChunk = prefix.number(index + 1)
 	}
 	return p.err()

@@ -245,7 +245,8 @@ func (s *Shard) View() *View {
 	}
 	meta := newLayer()
 	meta.set(metaTable, s.meta())
-	if v.rows = (stacked{meta.rows, s.overlay.over(base)}); s.closed.Load() {
+	v.rows = (stacked{meta.rows, s.overlay.over(base)})
+	if s.closed.Load() {
 		v.pinned = true // the rows may be deleted already
 	}
 	return v

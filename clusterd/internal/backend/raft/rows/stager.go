@@ -24,7 +24,8 @@ func NewStager(cfg Config) *Stager {
 func (s *Stager) Add(part []byte) (ops []store.Op, err error) {
 	target := s.cfg.stored()
 	err = s.read(part, func(k key, value []byte) error {
-		if ops = append(ops, target.write(k, value)); k < endOfResident {
+		ops = append(ops, target.write(k, value))
+		if k < endOfResident {
 			return s.resident.add(k, value)
 		}
 		return nil

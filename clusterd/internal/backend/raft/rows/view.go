@@ -39,7 +39,8 @@ func (v *View) Read(at Position, maxBytes int) (part []byte, next Position, err 
 	if err := v.Err(); err != nil {
 		return nil, at, err
 	}
-	if next.Done = err == nil; next.Done {
+	next.Done = err == nil
+	if next.Done {
 		err = next.counts.verify(v.counts, endOfTables)
 	}
 	if ignoreStop(err) != nil {
