@@ -50,7 +50,7 @@ func (s *backupShare) export(put func(key, value []byte) error) error {
 	return putErr
 }
 
-// closeAfter closes the views once released is done or quit is closed. When it returns, the share no
+// closeAfter closes the row snapshots once released is done or quit is closed. When it returns, the share no
 // longer reads the store.
 func (s *backupShare) closeAfter(released context.Context, quit <-chan struct{}) {
 	select {

@@ -46,43 +46,43 @@ func (dr *Driver) measureOverlay(now time.Time, shard uint32) {
 	}
 }
 
-// openView returns a view of a replica's applied state, or nil if the replica is not in rows.
-func (dr *Driver) openView(shard uint32) *rows.View {
+// snapshotRows returns a snapshot of a replica's applied state, or nil if the replica is not in rows.
+func (dr *Driver) snapshotRows(shard uint32) *rows.Snapshot {
 	s := dr.rowsOf(shard)
 	if s == nil {
 		return nil
 	}
-	view, now := s.View(), time.Now()
-	dr.views.add(now, view)
+	snapshot, now := s.Snapshot(), time.Now()
+	dr.rowSnapshots.add(now, snapshot)
 	dr.updateHold(now, shard)
-	return view
+	return snapshot
 }
 
-// scrubRequest asks the loop for a view, because the machine must know if that prevents checkpoints.
+// scrubRequest asks the loop for a snapshot, because the machine must know if that prevents checkpoints.
 type scrubRequest struct {
-	shard uint32
-	view  chan<- *rows.View
+	shard    uint32
+	snapshot chan<- *rows.Snapshot
 }
 
-// viewForScrub returns a view or nil. It must not be called on the loop.
-func (dr *Driver) viewForScrub(shard uint32) *rows.View {
-	reply := make(chan *rows.View)
+// snapshotForScrub returns a snapshot or nil. It must not be called on the loop.
+func (dr *Driver) snapshotForScrub(shard uint32) *rows.Snapshot {
+	reply := make(chan *rows.Snapshot)
 	dr.put(scrubRequest{shard, reply})
 	select {
-	case view := <-reply:
-		return view
+	case snapshot := <-reply:
+		return snapshot
 	case <-dr.ended:
 		return nil
 	}
 }
 
-// handleScrubRequest skips a replica that is being converted, replaced or read through a pinned view.
+// handleScrubRequest skips a replica that is being converted, replaced or read through a pinned snapshot.
 func (dr *Driver) handleScrubRequest(in scrubRequest) {
-	var view *rows.View
+	var snapshot *rows.Snapshot
 	if s := dr.rowsOf(in.shard); s != nil && s.CanCheckpoint() {
-		view = dr.openView(in.shard)
+		snapshot = dr.snapshotRows(in.shard)
 	}
-	in.view <- view
+	in.snapshot <- snapshot
 }
 
 // updateHold tells the machine whether a replica in rows can write checkpoints.
@@ -103,11 +103,11 @@ func (dr *Driver) setHold(now time.Time, shard uint32, held bool) {
 	dr.measureOverlay(now, shard)
 }
 
-// evictViews ends the views that postpone checkpoints, at the bound of their overlays or while the disk still
+// evictRowSnapshots ends the snapshots that postpone checkpoints, at the bound of their overlays or while the disk still
 // has space for those. The logs of their shards are not truncated, so even overwrites would fill it.
-func (dr *Driver) evictViews() {
+func (dr *Driver) evictRowSnapshots() {
 	if dr.overlays.heldFull() {
-		dr.views.evict(errViewFillsMemory)
+		dr.rowSnapshots.evict(errSnapshotFillsMemory)
 	}
 	var logged int64
 	for shard := range dr.overlays.held { // order: a sum
@@ -117,19 +117,19 @@ func (dr *Driver) evictViews() {
 	}
 	disk := dr.diskStats.Load()
 	if disk != nil && disk.reserve > 0 && logged > max(disk.space.Free-disk.reserve, disk.reserve/4) {
-		dr.views.evict(errViewFillsDisk)
+		dr.rowSnapshots.evict(errSnapshotFillsDisk)
 	}
 }
 
 // reclaimInterval is how long deleted rows wait for a checkpoint at most, unless space is short.
 const reclaimInterval = 10 * time.Second
 
-// maintainRows enforces the limits of reads and views, resumes checkpoints after views have ended, and reclaims
+// maintainRows enforces the limits of reads and snapshots, resumes checkpoints after snapshots have ended, and reclaims
 // the space of deleted rows. It runs periodically.
 func (dr *Driver) maintainRows(now time.Time) {
 	dr.access.reportHangs(now)
-	dr.views.expire(now)
-	dr.evictViews()
+	dr.rowSnapshots.expire(now)
+	dr.evictRowSnapshots()
 	reclaim := dr.health.local.fullness != hasSpace || !now.Before(dr.nextReclaim)
 	if reclaim {
 		dr.nextReclaim = now.Add(reclaimInterval)

@@ -23,7 +23,7 @@ type diskHealth struct {
 
 // publishDiskStats is called by the disk's goroutine.
 func (dr *Driver) publishDiskStats(in storewriter.Stats) {
-	g := dr.meter.read(in, dr.snapshots.Borrowed())
+	g := dr.meter.read(in, dr.legacySnapshots.Borrowed())
 	if dr.converter.Growth() >= maxHeldBytes { // the disk cannot take those rows, so they must stop growing
 		g.fullness = full
 	}
@@ -65,7 +65,7 @@ func (g diskStats) forGroups() multiraft.Room {
 // reach the disk before what is admitted now.
 func (dr *Driver) spaceForPackets() (free, keep int64) {
 	if stats := dr.diskStats.Load(); stats != nil && stats.reserve > 0 {
-		return max(stats.space.Free-dr.snapshots.Writing(), 1), min(stats.reserve/4, commitlog.BudgetBytes)
+		return max(stats.space.Free-dr.legacySnapshots.Writing(), 1), min(stats.reserve/4, commitlog.BudgetBytes)
 	}
 	return 0, 0
 }
@@ -81,7 +81,7 @@ func (dr *Driver) manageSpace(now time.Time) {
 		largest = max(largest, dr.locals[i].size)
 	}
 	dr.meter.largestShard.Store(int64(largest))
-	dr.snapshots.Tick()
+	dr.legacySnapshots.Tick()
 	if stats.fullness == full {
 		free, _ := dr.spaceForPackets()
 		dr.input(now, multiraft.Shrink{Budget: uint64(free / 2)})

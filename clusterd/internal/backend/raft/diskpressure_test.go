@@ -54,27 +54,27 @@ func TestSweepsContinueBehindWriteThatDoesNotFit(t *testing.T) {
 	})
 }
 
-func TestViewEndsBeforeItsLogFillsDisk(t *testing.T) {
+func TestRowSnapshotEndsBeforeItsLogFillsDisk(t *testing.T) {
 	dr := newRowDriver(t, struct{ store.Store }{new(store.Memory)}) // without views
 	dr.diskStats.Store(&diskStats{space: store.Space{Used: 1, Free: 4000}, reserve: 1000})
 	overwrite := func(seq uint64) {
 		dr.handleReady(dr.base, multiraft.Ready{Applies: []multiraft.Apply{{Index: seq, Data: command(1, seq, "a", strings.Repeat("x", 2000))}}})
 		dr.maintainRows(dr.base)
 	}
-	view := dr.openView(0)
+	view := dr.snapshotRows(0)
 	overwrite(1)
-	if _, _, err := view.Read(rows.Position{}, viewPartBytes); err != nil {
+	if _, _, err := view.Read(rows.Position{}, streamPartBytes); err != nil {
 		t.Fatalf("got %v while the disk has space", err)
 	}
 	overwrite(2)
-	if _, _, err := view.Read(rows.Position{}, viewPartBytes); !errors.Is(err, store.ErrFull) || !dr.rowsOf(0).CanCheckpoint() {
+	if _, _, err := view.Read(rows.Position{}, streamPartBytes); !errors.Is(err, store.ErrFull) || !dr.rowsOf(0).CanCheckpoint() {
 		t.Fatalf("got %v, want ErrFull and checkpoints", err)
 	}
-	next := dr.openView(0)
+	next := dr.snapshotRows(0)
 	defer next.Close()
 	view.Close()
 	overwrite(3)
-	if part, _, err := next.Read(rows.Position{}, viewPartBytes); !bytes.Contains(part, []byte("xxx")) || dr.rowsOf(0).CanCheckpoint() {
+	if part, _, err := next.Read(rows.Position{}, streamPartBytes); !bytes.Contains(part, []byte("xxx")) || dr.rowsOf(0).CanCheckpoint() {
 		t.Errorf("got %d bytes and %v from the next view, want the state and no checkpoints", len(part), err)
 	}
 }

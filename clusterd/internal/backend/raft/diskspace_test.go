@@ -52,8 +52,8 @@ func TestSnapshotKeepsItsRoom(t *testing.T) {
 		Applies:   []multiraft.Apply{{Index: 10, Data: command(1, 1, "a", strings.Repeat("x", 10<<20))}},
 		Snapshots: []multiraft.SnapshotRequest{{Index: 10}},
 	})
-	dr.snapshots.Start(dr.base)
-	dr.snapshots.Wait()
+	dr.legacySnapshots.Start(dr.base)
+	dr.legacySnapshots.Wait()
 	dr.diskStats.Store(&diskStats{space: store.Space{Used: 1, Free: 15 << 20}, reserve: 1})
 	if free, _ := dr.spaceForPackets(); free > 5<<20 {
 		t.Errorf("leaders may send %d bytes beside a snapshot of 10 MiB, want at most 5 MiB", free)

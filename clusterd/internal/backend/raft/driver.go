@@ -105,8 +105,8 @@ type Driver struct {
 	stallRecheck time.Time
 	// nextPeriodic is when the periodic work in tick is due.
 	nextPeriodic time.Time
-	// nextRowBroadcast is when this node repeats the rows of the shards that it leads.
-	nextRowBroadcast time.Time
+	// nextRouteBroadcast is when this node repeats the rows of the shards that it leads.
+	nextRouteBroadcast time.Time
 	// startupDeadline is when to stop waiting for the first primaries.
 	startupDeadline time.Time
 	// nextReclaim is when to checkpoint the shards that have deleted rows.
@@ -121,21 +121,21 @@ type Driver struct {
 	replacesLeavers bool
 
 	runs
-	layout     layout.Layout
-	hold       outputHold
-	pause      pause
-	snapshots  legacy.Snapshots
-	converter  *legacy.Converter
-	overlays   overlays
-	views      openViews
-	sender     rowSender
-	receiver   rowReceiver
-	membership membership
-	bootstrap  bootstrap
-	recovery   recovery
-	planner    *planner.Planner
-	health     diskHealth
-	leaving    leave
+	layout          layout.Layout
+	hold            outputHold
+	pause           pause
+	legacySnapshots legacy.Snapshots
+	converter       *legacy.Converter
+	overlays        overlays
+	rowSnapshots    rowSnapshots
+	sender          rowSender
+	receiver        rowReceiver
+	membership      membership
+	bootstrap       bootstrap
+	recovery        recovery
+	planner         *planner.Planner
+	health          diskHealth
+	leaving         leave
 }
 
 // published is the state that other goroutines read.
@@ -149,7 +149,7 @@ type published struct {
 	noRoute     []atomic.Bool             // by shard: no member is known to be its primary
 
 	mu               sync.Mutex
-	rows             []multiraft.Row   // by shard; under mu
+	rows             []multiraft.Route // by shard; under mu
 	lost             []time.Time       // by shard: since when this node is its last known primary, and leads it no more; under mu
 	routes           []uint64          // by shard: the other store that its messages go to, 0 = none; under mu
 	failovers        []failover        // by shard: the latest; under mu
@@ -192,7 +192,7 @@ type localShard struct {
 	// planned lists the stores that should have a replica, according to the newest plan.
 	planned []uint64
 	// row is the row that this node last published for the shard.
-	row multiraft.Row
+	row multiraft.Route
 	// applied is the log index of the newest command or snapshot in replica.
 	applied uint64
 	// size is the approximate size of the whole shard in bytes.
@@ -212,7 +212,7 @@ func New(cfg Config) (*Driver, error) {
 		inbox: inbox.New(), quit: make(chan struct{}), ended: make(chan struct{}),
 		locals:     make([]localShard, n),
 		leases:     leases{base: time.Now(), ends: make([]atomic.Int64, n), disks: make([]shardDisks, n), memoryFull: make([]atomic.Bool, n)},
-		published:  published{noRoute: make([]atomic.Bool, n), rows: make([]multiraft.Row, n), lost: make([]time.Time, n), routes: make([]uint64, n), failovers: make([]failover, n), plannedPrimaries: make([]uint64, n)},
+		published:  published{noRoute: make([]atomic.Bool, n), rows: make([]multiraft.Route, n), lost: make([]time.Time, n), routes: make([]uint64, n), failovers: make([]failover, n), plannedPrimaries: make([]uint64, n)},
 		runs:       runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
 		damage:     readFaults{log: cfg.Log, damage: damage.Watch(cfg.System, cfg.Store)},
 		garbage:    make(chan struct{}, 1),
@@ -222,8 +222,8 @@ func New(cfg Config) (*Driver, error) {
 	}
 	_, volatile := cfg.Store.(store.Volatile)
 	dr.access = rowAccess{points: newReadPool(), scans: newReadPool(), faults: &dr.damage, overlays: &dr.overlays, volatile: volatile}
-	dr.snapshots.Host, dr.converter = legacyHost{dr}, legacy.NewConverter(legacyHost{dr})
-	dr.sender = rowSender{open: dr.openView, deliver: func(p multiraft.ViewPart) { dr.put(p) }, faults: &dr.damage, goroutines: &dr.background, reads: map[uint64]chan struct{}{}}
+	dr.legacySnapshots.Host, dr.converter = legacyHost{dr}, legacy.NewConverter(legacyHost{dr})
+	dr.sender = rowSender{open: dr.snapshotRows, deliver: func(p multiraft.StreamPart) { dr.put(p) }, faults: &dr.damage, goroutines: &dr.background, reads: map[uint64]chan struct{}{}}
 	dr.receiver = rowReceiver{layout: &dr.layout, config: dr.rowsConfig, staging: map[uint32]*stagedReplica{}}
 	health.Register(dr.sys, func() []health.Finding { return transferFindings(dr.Status().Transfers) })
 	health.Register(dr.sys, func() []health.Finding { return dr.Status().Conversion.findings() })
@@ -257,7 +257,7 @@ func (dr *Driver) start() {
 	if dr.cfg.Host {
 		dr.disk.Start()
 		dr.dropLeftovers()
-		j := janitor{shards: uint32(len(dr.locals)), rowsOf: dr.rowsOf, viewOf: dr.viewForScrub, disk: dr.disk, faults: &dr.damage, garbage: dr.garbage, quit: dr.quit}
+		j := janitor{shards: uint32(len(dr.locals)), rowsOf: dr.rowsOf, snapshotOf: dr.snapshotForScrub, disk: dr.disk, faults: &dr.damage, garbage: dr.garbage, quit: dr.quit}
 		dr.background.Go(j.sweep)
 		if !dr.access.volatile {
 			dr.background.Go(j.scrub)
@@ -290,7 +290,7 @@ func (dr *Driver) loop() {
 		dr.drainReady(now)
 		dr.checkPause(now)
 		dr.publishLeases()
-		dr.snapshots.Start(now)
+		dr.legacySnapshots.Start(now)
 		due = timer.After(dr.nextWake().Sub(now))
 	}
 }
@@ -317,7 +317,7 @@ func (dr *Driver) step(now time.Time, item any) {
 		dr.handleDiskStats(now, in)
 	case multiraft.SnapshotReady:
 		dr.handleSnapshotWritten(now, in)
-	case multiraft.ViewPart:
+	case multiraft.StreamPart:
 		dr.input(now, in)
 	case multiraft.LogEntries:
 		dr.input(now, in)
@@ -342,7 +342,7 @@ func (dr *Driver) step(now time.Time, item any) {
 		dr.nextPeriodic = now
 	case removed:
 		dr.leaving, dr.seenView = leave{}, 0
-		dr.forgetRows(0) // the next cluster may be another one, with other data
+		dr.forgetRoutes(0) // the next cluster may be another one, with other data
 		dr.membership.ForgetLeaves()
 	}
 }
@@ -422,7 +422,7 @@ func (dr *Driver) stop(ctx context.Context, started bool) error {
 	close(dr.quit)
 	if started {
 		<-dr.ended
-		dr.snapshots.Wait()
+		dr.legacySnapshots.Wait()
 	}
 	dr.sender.closeAll()
 	for i := range dr.ends {

@@ -128,8 +128,8 @@ func TestOneSnapshotOfAnIndex(t *testing.T) {
 		Installs:  []multiraft.Install{{SnapshotMeta: meta}},
 		Snapshots: []multiraft.SnapshotRequest{{Index: 5}}, // asked for before it came
 	})
-	dr.snapshots.Start(time.Now())
-	dr.snapshots.Wait()
+	dr.legacySnapshots.Start(time.Now())
+	dr.legacySnapshots.Wait()
 	dr.writeAll()
 	if got, err := dr.readSnapshotPart(multiraft.SnapshotRead{Index: 10, Max: 100}); err != nil || !bytes.Equal(got, data) {
 		t.Errorf("the snapshot that others are sent is now %x, %v, want %x", got, err, data)
@@ -201,7 +201,7 @@ func TestLeaseEndsWithTheOrderToTakeOver(t *testing.T) {
 	if !dr.machine.CanServe(0, now) {
 		t.Fatal("no primary")
 	}
-	dr.input(now, multiraft.Plan{View: 1, Rows: []multiraft.PlanRow{{Members: []uint64{dr.self, other}, Primary: other}}})
+	dr.input(now, multiraft.Plan{View: 1, Shards: []multiraft.Placement{{Members: []uint64{dr.self, other}, Primary: other}}})
 	dr.ends[0].Store(int64(time.Hour))
 	dr.membership.ByID, dr.membership.present = map[uint64]planner.Host{other: {Node: member.Node{Address: "a:1"}}}, map[string]bool{"a:1": true}
 	var serves []bool
@@ -281,7 +281,7 @@ func TestTransferEndsWithItsContext(t *testing.T) {
 func TestTransferToANodeWithoutReplica(t *testing.T) {
 	dr := newManualDriver(t, new(store.Memory))
 	dr.membership.Hosts = []planner.Host{{ID: dr.self, Node: member.Node{Address: "a:1"}}, {ID: 7, Node: member.Node{Address: "b:1"}}}
-	dr.rows[0] = multiraft.Row{Index: 1, Primary: dr.self, Replicas: []uint64{dr.self}}
+	dr.rows[0] = multiraft.Route{Index: 1, Primary: dr.self, Replicas: []uint64{dr.self}}
 	if err := dr.handleTransfer(dr.base, transferRequest{to: "b:1"}); !errors.Is(err, ErrNoReplica) {
 		t.Errorf("got %v, want ErrNoReplica", err)
 	}

@@ -38,7 +38,7 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 	c := &dr.membership
 	if dr.status.Fault == layout.ErrForeignStore { // also under the UID of a rejoin, or it might be the coordinator
 		c.foreign[member.Node{Address: dr.address, UID: dr.sys.UID()}] = true
-		dr.nextRowBroadcast = now.Add(rowBroadcastInterval) // a joiner of the first release panics if it receives this before its view
+		dr.nextRouteBroadcast = now.Add(routeBroadcastInterval) // a joiner of the first release panics if it receives this before its view
 	}
 	known := map[member.Node]bool{}
 	for _, m := range c.members {
@@ -76,7 +76,7 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 	dr.updateRoutes()
 	dr.bootstrap.reset()
 	if fresh {
-		dr.broadcastOwnRows()
+		dr.broadcastOwnRoutes()
 	}
 	dr.nextPeriodic = now
 }

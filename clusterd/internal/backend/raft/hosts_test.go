@@ -24,7 +24,7 @@ func TestStoresThatAreGoneAreForgotten(t *testing.T) {
 				m := clusterd.Member{Node: member.Node{Address: address(id), UID: id}, Status: member.Up}
 				m.Info.Meta = []member.Pair{{Key: ServiceName, Value: planner.FormatID(id)}}
 				dr.handleView(now, viewChanged{clusterd.ViewActive{Members: []clusterd.Member{m}}, id})
-				dr.rows[0] = multiraft.Row{Epoch: id, Index: id, Primary: id, Replicas: []uint64{1, id}}
+				dr.rows[0] = multiraft.Route{Epoch: id, Index: id, Primary: id, Replicas: []uint64{1, id}}
 			}
 			for what, got := range map[string]int{
 				"hosts": len(dr.membership.ByID), "addresses": len(dr.addresses),

@@ -218,7 +218,7 @@ func (dr *Driver) becomeForeign(by member.Node) {
 	}
 	dr.setStatus(func(s *Status) { s.Fault, s.Founded = layout.ErrForeignStore, false })
 	dr.stopShards()
-	dr.forgetRows(0)
+	dr.forgetRoutes(0)
 	dr.mu.Lock()
 	clear(dr.plannedPrimaries)
 	dr.mu.Unlock()

@@ -25,16 +25,16 @@ func TestForeignStoreIsNotRead(t *testing.T) {
 	}
 }
 
-// TestRowsOfForeignStoreAreForgotten: a node with other data has led shards of its own
+// TestRoutesOfForeignStoreAreForgotten: a node with other data has led shards of its own
 // until it was found out, in higher epochs than this cluster has.
-func TestRowsOfForeignStoreAreForgotten(t *testing.T) {
+func TestRoutesOfForeignStoreAreForgotten(t *testing.T) {
 	dr := newManualDriver(t, new(store.Memory))
 	b := planner.Host{ID: 7, Node: member.Node{Address: "b:1", UID: 2}}
 	dr.membership = membership{HostSet: planner.HostSet{Hosts: []planner.Host{b}, ByID: map[uint64]planner.Host{7: b}}, foreign: map[member.Node]bool{}}
 	dr.lead[0] = struct{}{}
 	dr.locals[0].role, dr.locals[0].run = multiraft.RoleChange{Role: multiraft.Primary, Term: 3, Primary: dr.self}, 1
-	dr.mergeRows([]multiraft.Row{{Epoch: 3, Index: 1, Primary: dr.self}}, true)
-	dr.mergeRows([]multiraft.Row{{Epoch: 9, Index: 1, Primary: b.ID}}, false)
+	dr.mergeRoutes([]multiraft.Route{{Epoch: 3, Index: 1, Primary: dr.self}}, true)
+	dr.mergeRoutes([]multiraft.Route{{Epoch: 9, Index: 1, Primary: b.ID}}, false)
 	dr.handleControl(dr.base, controlPacket{b.Node, shardstate.Marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
 	if got := dr.rows[0].Primary; got != dr.self || dr.groups.Primary(0) != dr.address {
 		t.Errorf("primary %d, messages go to %q, want this node", got, dr.groups.Primary(0))

@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// The scrubber reads a shard at 32 MiB per second, so that its view is brief. It then rests, for an average
+// The scrubber reads a shard at 32 MiB per second, so that its snapshot is brief. It then rests, for an average
 // of 1 MiB per second. It begins at most one pass per day.
 const (
 	scrubBytes      = 256 << 10
@@ -26,11 +26,11 @@ const sweepInterval = time.Second
 // janitor does the background work on stored rows: it deletes garbage, and looks for damage in rows that
 // nobody reads.
 type janitor struct {
-	shards uint32
-	rowsOf func(shard uint32) *rows.Shard
-	viewOf func(shard uint32) *rows.View
-	disk   *storewriter.Writer
-	faults *readFaults
+	shards     uint32
+	rowsOf     func(shard uint32) *rows.Shard
+	snapshotOf func(shard uint32) *rows.Snapshot
+	disk       *storewriter.Writer
+	faults     *readFaults
 	// garbage signals that a shard has garbage.
 	garbage <-chan struct{}
 	quit    <-chan struct{}
@@ -94,20 +94,20 @@ func (j janitor) scrub() {
 	}
 }
 
-// scrubShard reads a view, because only the rows of one moment can be compared with their counts.
+// scrubShard reads a snapshot, because only the rows of one moment can be compared with their counts.
 func (j janitor) scrubShard(shard uint32) (parts int) {
 	if j.rowsOf(shard) == nil {
 		return 0
 	}
-	view := j.viewOf(shard)
-	if view == nil {
+	snapshot := j.snapshotOf(shard)
+	if snapshot == nil {
 		return 0
 	}
-	defer view.Close()
+	defer snapshot.Close()
 	var at rows.Position
 	for more := true; more; parts++ {
 		var err error
-		_, at, err = view.Read(at, scrubBytes)
+		_, at, err = snapshot.Read(at, scrubBytes)
 		j.faults.Report(shard, err)
 		more = err == nil && !at.Done && await(j.quit, time.After(scrubPause))
 	}

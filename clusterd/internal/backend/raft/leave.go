@@ -79,7 +79,7 @@ func (dr *Driver) neededForQuorum() bool {
 }
 
 // otherVoters returns a shard's row, and its voters on other hosts that stay.
-func (dr *Driver) otherVoters(shard uint32) (row multiraft.Row, voters []uint64) {
+func (dr *Driver) otherVoters(shard uint32) (row multiraft.Route, voters []uint64) {
 	dr.mu.Lock()
 	defer dr.mu.Unlock()
 	row = dr.rows[shard]
@@ -117,7 +117,7 @@ func (dr *Driver) replaceLeavers() {
 	}
 	dr.replacesLeavers = true
 	dr.planner.ReplaceLeavers()
-	dr.nextRowBroadcast, dr.nextPeriodic = time.Time{}, time.Time{} // a write may already wait for a host that has left
+	dr.nextRouteBroadcast, dr.nextPeriodic = time.Time{}, time.Time{} // a write may already wait for a host that has left
 }
 
 func usesLevelAll(kinds map[string]*entities.Kind) bool {

@@ -8,12 +8,12 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
-// TestLeaverWaitsForItsRow: a coordinator that has just started knows no row of a shard without a
+// TestLeaverWaitsForItsPlacement: a coordinator that has just started knows no row of a shard without a
 // primary, and plans nothing for it. What was planned before does not let a node leave: the group
 // has lost another member, and needs it for a majority.
-func TestLeaverWaitsForItsRow(t *testing.T) {
+func TestLeaverWaitsForItsPlacement(t *testing.T) {
 	dr := &Driver{self: 3, locals: make([]localShard, 2)}
-	dr.locals[0].role.Role, dr.rows = multiraft.Replica, []multiraft.Row{{Replicas: []uint64{1, 2, 3}}, {}}
+	dr.locals[0].role.Role, dr.rows = multiraft.Replica, []multiraft.Route{{Replicas: []uint64{1, 2, 3}}, {}}
 	mine, other := &durablepb.PlanRow{Members: []uint64{1, 2, 3}}, &durablepb.PlanRow{Shard: 1, Members: []uint64{2, 4, 5}}
 	dr.handlePlan(time.Now(), 1, &durablepb.Plan{Rows: []*durablepb.PlanRow{mine, other}})
 	dr.handlePlan(time.Now(), 2, &durablepb.Plan{Rows: []*durablepb.PlanRow{other}})

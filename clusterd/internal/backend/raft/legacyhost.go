@@ -43,7 +43,7 @@ func (h legacyHost) Disk() legacy.Disk {
 }
 
 func (dr *Driver) handleSnapshotWritten(now time.Time, in multiraft.SnapshotReady) {
-	dr.snapshots.Finish(now, in)
+	dr.legacySnapshots.Finish(now, in)
 	if (legacyHost{dr}).FullState(in.Shard) == nil {
 		in.Index = 0 // it must not replace the checkpoint of a conversion
 	}

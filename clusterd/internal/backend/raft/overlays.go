@@ -11,7 +11,7 @@ import (
 const maxOverlayBytes = 64 << 20
 
 // maxHeldBytes bounds the overlays that cannot be checkpointed, over all shards of a node. At the bound, the
-// views that hold them are aborted, and their primaries refuse writes.
+// snapshots that hold them are aborted, and their primaries refuse writes.
 const maxHeldBytes = 256 << 20
 
 var errCheckpointsBehind = errors.New("the disk cannot keep up with the writes")
@@ -20,7 +20,7 @@ var errCheckpointsBehind = errors.New("the disk cannot keep up with the writes")
 type overlays struct {
 	bytes []int // by shard; 0 while it is held
 	total atomic.Int64
-	// held has the shards that cannot write a checkpoint, because of a view or their conversion. They have
+	// held has the shards that cannot write a checkpoint, because of a snapshot or their conversion. They have
 	// their own bound, because the other would stop all shards for the length of a backup.
 	held      map[uint32]bool
 	heldBytes []int // by shard; 0 unless it is held

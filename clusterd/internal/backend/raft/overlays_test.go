@@ -28,14 +28,14 @@ func setStates(t *testing.T, dr *Driver, n int, exist bool) {
 	dr.reportSize(time.Now(), 0)
 }
 
-func TestViewEndsAtOverlayBound(t *testing.T) {
+func TestRowSnapshotEndsAtOverlayBound(t *testing.T) {
 	dr := newRowDriver(t, struct{ store.Store }{new(store.Memory)}) // without views
-	view := dr.openView(0)
-	defer view.Close()
+	snapshot := dr.snapshotRows(0)
+	defer snapshot.Close()
 	for _, mib := range []int{250, 260} {
 		setStates(t, dr, mib, true)
 		dr.maintainRows(time.Now())
-		_, _, err := view.Read(rows.Position{}, viewPartBytes)
+		_, _, err := snapshot.Read(rows.Position{}, streamPartBytes)
 		dr.damage.Report(0, err)
 		if ended := mib > 256; (err != nil) != ended || dr.overlays.held[0] == ended || dr.damage.faulty() {
 			t.Errorf("at %d MiB: got %v, held %t and faulty %t", mib, err, dr.overlays.held[0], dr.damage.faulty())
@@ -43,20 +43,20 @@ func TestViewEndsAtOverlayBound(t *testing.T) {
 	}
 }
 
-func TestViewEndsAtDeadline(t *testing.T) {
+func TestRowSnapshotEndsAtDeadline(t *testing.T) {
 	for _, s := range []store.Store{new(store.Memory), struct{ store.Store }{new(store.Memory)}} {
 		dr := newRowDriver(t, s)
-		view := dr.openView(0)
+		snapshot := dr.snapshotRows(0)
 		for i, want := range []error{nil, context.DeadlineExceeded} {
 			dr.maintainRows(time.Now().Add(time.Duration(23+2*i) * time.Hour))
-			if _, _, err := view.Read(rows.Position{}, viewPartBytes); !errors.Is(err, want) {
+			if _, _, err := snapshot.Read(rows.Position{}, streamPartBytes); !errors.Is(err, want) {
 				t.Errorf("%T: got %v, want %v", s, err, want)
 			}
 		}
 		if dr.overlays.held[0] {
-			t.Error("the expired view still prevents checkpoints")
+			t.Error("the expired snapshot still prevents checkpoints")
 		}
-		view.Close()
+		snapshot.Close()
 	}
 }
 

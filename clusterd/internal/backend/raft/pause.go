@@ -109,7 +109,7 @@ func (dr *Driver) positions(now time.Time) (list []cut.Position) {
 	return list
 }
 
-// freeze opens views of the shards in rows. It captures the others in parallel, because all writes of
+// freeze opens row snapshots of the shards in rows. It captures the others in parallel, because all writes of
 // this node wait for it.
 func (dr *Driver) freeze(positions []cut.Position) *cut.Frozen {
 	id := dr.bootstrap.identity
@@ -117,10 +117,10 @@ func (dr *Driver) freeze(positions []cut.Position) *cut.Frozen {
 	shards := make([]layout.FrozenShard, len(positions))
 	var freezing sync.WaitGroup
 	for i, p := range positions {
-		l, view := &dr.locals[p.Shard], dr.openView(uint32(p.Shard))
-		shards[i] = layout.FrozenShard{Shard: uint32(p.Shard), Term: l.role.Term, Index: l.applied, Rows: view}
-		if view != nil {
-			f.Bytes, f.Protocol = f.Bytes+view.Bytes(), max(f.Protocol, typed.Protocol4)
+		l, snapshot := &dr.locals[p.Shard], dr.snapshotRows(uint32(p.Shard))
+		shards[i] = layout.FrozenShard{Shard: uint32(p.Shard), Term: l.role.Term, Index: l.applied, Rows: snapshot}
+		if snapshot != nil {
+			f.Bytes, f.Protocol = f.Bytes+snapshot.Bytes(), max(f.Protocol, typed.Protocol4)
 			continue
 		}
 		f.Bytes += int64(l.size)

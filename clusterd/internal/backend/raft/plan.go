@@ -13,8 +13,8 @@ import (
 // This file connects the planner to the cluster: it supplies the input, sends the plans, and passes
 // received plans to the groups.
 
-// planRows is the maximum number of rows in one packet.
-const planRows = 512
+// placementsPerPacket is the maximum number of placements in one packet.
+const placementsPerPacket = 512
 
 // replan sends a plan if this node is the coordinator and one is due. It runs periodically.
 func (dr *Driver) replan(now time.Time) {
@@ -48,7 +48,7 @@ func (dr *Driver) situation() planner.Situation {
 
 // broadcastPlan sends a plan to all hosts.
 func (dr *Driver) broadcastPlan(now time.Time, plan multiraft.Plan) {
-	for chunk := range slices.Chunk(plan.Rows, planRows) {
+	for chunk := range slices.Chunk(plan.Shards, placementsPerPacket) {
 		out := &durablepb.Plan{Number: plan.Number, Order: plan.View}
 		for _, r := range chunk {
 			out.Rows = append(out.Rows, &durablepb.PlanRow{Shard: r.Shard, Members: r.Members, Primary: r.Primary})
@@ -72,7 +72,7 @@ func (dr *Driver) handlePlan(now time.Time, view uint64, in *durablepb.Plan) {
 		}
 	}
 	for _, r := range in.GetRows() {
-		out.Rows = append(out.Rows, multiraft.PlanRow{Shard: r.GetShard(), Members: r.GetMembers(), Primary: r.GetPrimary()})
+		out.Shards = append(out.Shards, multiraft.Placement{Shard: r.GetShard(), Members: r.GetMembers(), Primary: r.GetPrimary()})
 	}
 	dr.input(now, out)
 	if out.View < dr.seenOrder {
@@ -85,13 +85,13 @@ func (dr *Driver) handlePlan(now time.Time, view uint64, in *durablepb.Plan) {
 	}
 	dr.seenView, dr.seenOrder = view, out.View
 	dr.mu.Lock()
-	for _, r := range out.Rows {
+	for _, r := range out.Shards {
 		if int(r.Shard) < len(dr.plannedPrimaries) {
 			dr.plannedPrimaries[r.Shard] = r.Primary
 		}
 	}
 	dr.mu.Unlock()
-	for _, r := range out.Rows {
+	for _, r := range out.Shards {
 		if int(r.Shard) < len(dr.locals) {
 			dr.locals[r.Shard].planned = r.Members
 		}

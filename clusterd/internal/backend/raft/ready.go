@@ -26,7 +26,7 @@ func (dr *Driver) drainReady(now time.Time) {
 		dr.wake = rd.Wake
 		dr.handleReady(now, rd)
 		if rd.Batch == 0 && len(rd.Packets)+len(rd.Installs)+len(rd.Applies)+len(rd.Roles)+len(rd.Acks)+
-			len(rd.Snapshots)+len(rd.Reads)+len(rd.Views)+len(rd.Drops)+len(rd.Rows)+len(rd.Recoveries)+len(rd.Failures) == 0 {
+			len(rd.Snapshots)+len(rd.Reads)+len(rd.Streams)+len(rd.Drops)+len(rd.Routes)+len(rd.Recoveries)+len(rd.Failures) == 0 {
 			return
 		}
 	}
@@ -62,10 +62,10 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 		dr.changeRole(r)
 	}
 	for _, r := range rd.Snapshots {
-		dr.snapshots.Request(r)
+		dr.legacySnapshots.Request(r)
 	}
 	for _, shard := range rd.AwaitedSnapshots {
-		dr.snapshots.Expedite(shard)
+		dr.legacySnapshots.Expedite(shard)
 	}
 	for _, r := range rd.Reads {
 		dr.queueSnapshotRead(r)
@@ -73,7 +73,7 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 	for _, r := range rd.LogReads {
 		dr.access.scans.submit(func() { dr.readLog(r) })
 	}
-	for _, r := range rd.Views {
+	for _, r := range rd.Streams {
 		dr.sender.handle(r)
 	}
 	for _, d := range rd.Drops {
@@ -82,7 +82,7 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 	if rd.NeedsSpace {
 		dr.dropRemoved(true)
 	}
-	dr.mergeRows(rd.Rows, true)
+	dr.mergeRoutes(rd.Routes, true)
 	for _, r := range rd.Recoveries {
 		dr.handleRecovery(r)
 	}
@@ -132,7 +132,7 @@ func (dr *Driver) write(rd multiraft.Ready) {
 			dr.preload(int(w.Shard), w.Part)
 		}
 	}
-	dr.snapshots.NoteLogged(ops)
+	dr.legacySnapshots.NoteLogged(ops)
 	dr.hold.writing++
 	dr.disk.Put(storewriter.Job{Ops: ops, Sync: rd.Sync, Frees: frees, GroupOf: layout.ShardOfKey, Done: func() { dr.put(written) }})
 }

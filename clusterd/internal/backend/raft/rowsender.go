@@ -9,55 +9,55 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/health"
 )
 
-// viewPartBytes is the size of the parts of a transfer. One row may exceed it.
-const viewPartBytes = 256 << 10
+// streamPartBytes is the size of the parts of a transfer. One row may exceed it.
+const streamPartBytes = 256 << 10
 
-// rowSender reads views of replicas for the machine, which sends them to other nodes. The loop owns it.
-// Each view is read on its own goroutine, and the machine bounds their number.
+// rowSender reads snapshots of replicas for the machine, which sends them to other nodes. The loop owns it.
+// Each snapshot is read on its own goroutine, and the machine bounds their number.
 type rowSender struct {
 	// open returns nil if the replica has stopped.
-	open func(shard uint32) *rows.View
+	open func(shard uint32) *rows.Snapshot
 	// deliver passes a part to the loop.
-	deliver    func(multiraft.ViewPart)
+	deliver    func(multiraft.StreamPart)
 	faults     *readFaults
 	goroutines *sync.WaitGroup
 
-	// reads has the read requests of each open view. Closing the channel closes the view.
+	// reads has the read requests of each open snapshot. Closing the channel closes the snapshot.
 	reads map[uint64]chan struct{}
 }
 
-func (s *rowSender) handle(r multiraft.ViewRequest) {
+func (s *rowSender) handle(r multiraft.StreamRequest) {
 	reads, isOpen := s.reads[r.ID]
 	switch {
-	case r.Op == multiraft.OpenView:
-		if view := s.open(r.Shard); view != nil {
-			reads = make(chan struct{}, 1) // a view has one read at a time
+	case r.Op == multiraft.OpenStream:
+		if snapshot := s.open(r.Shard); snapshot != nil {
+			reads = make(chan struct{}, 1) // a snapshot has one read at a time
 			s.reads[r.ID] = reads
-			s.goroutines.Go(func() { s.serve(r, view, reads) })
+			s.goroutines.Go(func() { s.serve(r, snapshot, reads) })
 		}
 	case !isOpen: // the transfer has ended with its replica
-	case r.Op == multiraft.ReadView:
+	case r.Op == multiraft.ReadStream:
 		reads <- struct{}{}
-	case r.Op == multiraft.CloseView:
+	case r.Op == multiraft.CloseStream:
 		close(reads)
 		delete(s.reads, r.ID)
 	}
 }
 
-func (s *rowSender) serve(r multiraft.ViewRequest, view *rows.View, reads <-chan struct{}) {
-	defer view.Close()
+func (s *rowSender) serve(r multiraft.StreamRequest, snapshot *rows.Snapshot, reads <-chan struct{}) {
+	defer snapshot.Close()
 	var at rows.Position
 	for range reads {
-		data, next, err := view.Read(at, viewPartBytes)
+		data, next, err := snapshot.Read(at, streamPartBytes)
 		s.faults.Report(r.Shard, err)
-		s.deliver(multiraft.ViewPart{Shard: r.Shard, ID: r.ID, Data: data, Last: next.Done, Failed: err != nil})
+		s.deliver(multiraft.StreamPart{Shard: r.Shard, ID: r.ID, Data: data, Last: next.Done, Failed: err != nil})
 		at = next
 	}
 }
 
 // closeAll is called when the machine has stopped.
 func (s *rowSender) closeAll() {
-	for _, reads := range s.reads { // order: the views are independent
+	for _, reads := range s.reads { // order: the snapshots are independent
 		close(reads)
 	}
 	clear(s.reads)

@@ -61,10 +61,10 @@ func TestFullOverlaysRefuseWritesUntilCheckpointIsWritten(t *testing.T) {
 		}
 	}
 	check("below the bound", nil)
-	view := dr.openView(0)
+	snapshot := dr.snapshotRows(0)
 	dr.handleReady(dr.base, multiraft.Ready{Applies: []multiraft.Apply{{Index: 2, Data: command(1, 1, "a", strings.Repeat("x", 1000))}}})
-	check("while a view postpones the checkpoint", nil)
-	view.Close()
+	check("while a snapshot postpones the checkpoint", nil)
+	snapshot.Close()
 	dr.maintainRows(dr.base)
 	dr.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Checkpoint: &multiraft.SnapshotMeta{Index: 2, Rows: true}}}})
 	check("during the checkpoint", errCheckpointsBehind)
@@ -101,7 +101,7 @@ func TestProtocolIsStoredBeforeConversionEntry(t *testing.T) {
 	s := new(store.Memory)
 	dr := newManualDriver(t, s)
 	dr.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Entries: []multiraft.Entry{{Index: 2, Data: legacy.ConvertCommand}}}}})
-	dr.storeProtocol(typed.Protocol) // from an older view
+	dr.storeProtocol(typed.Protocol) // from an older snapshot
 	dr.disk.WriteNext()
 	if got, err := layout.ProtocolOf(s); got != typed.Protocol4 {
 		t.Errorf("got version %d, %v, want 4", got, err)

@@ -16,17 +16,17 @@ import (
 // holds, and in one epoch the one of the later configuration. It is only a hint:
 // a message that went by an old row is sent on, and a primary is one by its lease alone.
 
-// rowBroadcastInterval is after how long a primary tells its rows again.
-const rowBroadcastInterval = 2 * time.Second
+// routeBroadcastInterval is after how long a primary tells its rows again.
+const routeBroadcastInterval = 2 * time.Second
 
 // newer reports whether a row replaces another one.
-func newer(a, b multiraft.Row) bool {
+func newer(a, b multiraft.Route) bool {
 	return a.Epoch > b.Epoch || a.Epoch == b.Epoch && (a.Index > b.Index || a.Index == b.Index && b.Primary == 0 && a.Primary != 0)
 }
 
-// mergeRows merges rows into the table, and broadcasts the changed ones if they are this node's own.
-func (dr *Driver) mergeRows(rows []multiraft.Row, own bool) {
-	var changed []multiraft.Row
+// mergeRoutes merges rows into the table, and broadcasts the changed ones if they are this node's own.
+func (dr *Driver) mergeRoutes(rows []multiraft.Route, own bool) {
+	var changed []multiraft.Route
 	dr.mu.Lock()
 	for _, r := range rows {
 		if own {
@@ -45,11 +45,11 @@ func (dr *Driver) mergeRows(rows []multiraft.Row, own bool) {
 		dr.updateRoute(int(r.Shard))
 	}
 	if own && len(changed) > 0 {
-		dr.broadcastRows(changed)
+		dr.broadcastRoutes(changed)
 	}
 }
 
-func (dr *Driver) handleRows(now time.Time, from member.Node, in *durablepb.Rows) {
+func (dr *Driver) handleRoutes(now time.Time, from member.Node, in *durablepb.Rows) {
 	if in.GetReplaceLeavers() && !dr.planner.ReplacesLeavers() {
 		dr.planner.ReplaceLeavers()
 		dr.nextPeriodic = now
@@ -57,24 +57,24 @@ func (dr *Driver) handleRows(now time.Time, from member.Node, in *durablepb.Rows
 	for _, r := range in.GetNewer() {
 		dr.input(now, multiraft.KnownTerm{Shard: r.GetShard(), Term: r.GetEpoch()})
 	}
-	rows := make([]multiraft.Row, 0, len(in.GetRows()))
+	rows := make([]multiraft.Route, 0, len(in.GetRows()))
 	for _, r := range in.GetRows() {
 		if len(r.GetReplicas())+len(r.GetLearners()) > 64 {
 			continue
 		}
-		row := multiraft.Row{Shard: r.GetShard(), Epoch: r.GetEpoch(), Index: r.GetIndex(), Replicas: r.GetReplicas(), Learners: r.GetLearners()}
+		row := multiraft.Route{Shard: r.GetShard(), Epoch: r.GetEpoch(), Index: r.GetIndex(), Replicas: r.GetReplicas(), Learners: r.GetLearners()}
 		if !r.GetVacant() {
 			row.Primary = r.GetPrimary()
 		}
 		rows = append(rows, row)
 	}
-	dr.mergeRows(rows, false)
-	dr.answerStaleRows(from, rows)
+	dr.mergeRoutes(rows, false)
+	dr.answerStaleRoutes(from, rows)
 }
 
-// answerStaleRows tells a primary of newer epochs in the table. If its shard was restored from old
+// answerStaleRoutes tells a primary of newer epochs in the table. If its shard was restored from old
 // copies, it must get past these, or its rows would never count here.
-func (dr *Driver) answerStaleRows(to member.Node, rows []multiraft.Row) {
+func (dr *Driver) answerStaleRoutes(to member.Node, rows []multiraft.Route) {
 	var list []*durablepb.Row
 	dr.mu.Lock()
 	for _, r := range rows {
@@ -88,11 +88,11 @@ func (dr *Driver) answerStaleRows(to member.Node, rows []multiraft.Row) {
 	}
 }
 
-// forgetRows drops the rows whose primary is a store that is foreign; 0 is all. Their epochs
+// forgetRoutes drops the rows whose primary is a store that is foreign; 0 is all. Their epochs
 // are those of other groups, and may be higher than what this cluster's have for long.
-func (dr *Driver) forgetRows(id uint64) {
+func (dr *Driver) forgetRoutes(id uint64) {
 	for shard := range dr.locals {
-		l, row := &dr.locals[shard], multiraft.Row{}
+		l, row := &dr.locals[shard], multiraft.Route{}
 		if _, leads := dr.lead[shard]; leads {
 			row = l.row
 		}
@@ -112,8 +112,8 @@ func (dr *Driver) forgetRows(id uint64) {
 	}
 }
 
-// broadcastRows makes rows known to all members.
-func (dr *Driver) broadcastRows(rows []multiraft.Row) {
+// broadcastRoutes makes rows known to all members.
+func (dr *Driver) broadcastRoutes(rows []multiraft.Route) {
 	out := &durablepb.Rows{ReplaceLeavers: dr.replacesLeavers}
 	for _, r := range rows {
 		out.Rows = append(out.Rows, &durablepb.Row{
@@ -129,18 +129,18 @@ func (dr *Driver) broadcastRows(rows []multiraft.Row) {
 // rebroadcastIfDue tells this node's own rows again from time to time, since those who missed
 // them have nobody else to ask.
 func (dr *Driver) rebroadcastIfDue(now time.Time) {
-	if now.Before(dr.nextRowBroadcast) {
+	if now.Before(dr.nextRouteBroadcast) {
 		return
 	}
-	dr.nextRowBroadcast = now.Add(rowBroadcastInterval)
-	dr.broadcastOwnRows()
+	dr.nextRouteBroadcast = now.Add(routeBroadcastInterval)
+	dr.broadcastOwnRoutes()
 	if dr.status.Fault == layout.ErrForeignStore {
 		dr.broadcastForeign()
 	}
 }
 
-func (dr *Driver) broadcastOwnRows() {
-	var own []multiraft.Row
+func (dr *Driver) broadcastOwnRoutes() {
+	var own []multiraft.Route
 	dr.mu.Lock()
 	for shard, r := range dr.rows {
 		if _, leads := dr.lead[shard]; leads || dr.cfg.Standby && r.Index > 0 && r.Epoch == dr.locals[shard].row.Epoch {
@@ -149,7 +149,7 @@ func (dr *Driver) broadcastOwnRows() {
 	}
 	dr.mu.Unlock()
 	if len(own) > 0 {
-		dr.broadcastRows(own)
+		dr.broadcastRoutes(own)
 	}
 }
 

@@ -81,7 +81,7 @@ func (dr *Driver) handleControl(now time.Time, in controlPacket) {
 			dr.acceptIdentity(now, in.from, b.Charter)
 		} // else the newer view's coordinator may count on what is held here
 	case *durablepb.Packet_Rows:
-		dr.handleRows(now, in.from, b.Rows)
+		dr.handleRoutes(now, in.from, b.Rows)
 	case *durablepb.Packet_Plan:
 		dr.handlePlan(now, p.GetView(), b.Plan)
 	case *durablepb.Packet_Move:
@@ -97,7 +97,7 @@ func (dr *Driver) handleControl(now time.Time, in controlPacket) {
 		dr.membership.foreign[in.from] = true
 		for _, h := range dr.membership.Hosts {
 			if h.Node == in.from {
-				dr.forgetRows(h.ID)
+				dr.forgetRoutes(h.ID)
 			}
 		}
 		dr.membership.Hosts = slices.DeleteFunc(dr.membership.Hosts, func(h planner.Host) bool { return h.Node == in.from })

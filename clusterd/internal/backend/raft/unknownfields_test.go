@@ -64,7 +64,7 @@ func TestLaterFieldsAreSkipped(t *testing.T) {
 // plannedPrimary returns the planner's choice for a shard on stores 7, 8 and 9 that 7 leads.
 func plannedPrimary(dr *Driver) uint64 {
 	s := planner.Situation{HostSet: planner.HostSet{Hosts: []planner.Host{{ID: 7}, {ID: 8}, {ID: 9}}}}
-	s.Locate([]multiraft.Row{{Index: 1, Primary: 7, Replicas: []uint64{7, 8, 9}}}, nil)
+	s.Locate([]multiraft.Route{{Index: 1, Primary: 7, Replicas: []uint64{7, 8, 9}}}, nil)
 	plan, _ := dr.planner.Next(dr.base, s)
-	return plan.Rows[0].Primary
+	return plan.Shards[0].Primary
 }

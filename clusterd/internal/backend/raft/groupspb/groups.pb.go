@@ -663,7 +663,7 @@ type Stream struct {
 	Part          uint64                 `protobuf:"varint,5,opt,name=part,proto3" json:"part,omitempty"` // the number of this part, from 1
 	Data          []byte                 `protobuf:"bytes,6,opt,name=data,proto3" json:"data,omitempty"`
 	Last          bool                   `protobuf:"varint,7,opt,name=last,proto3" json:"last,omitempty"`
-	End           bool                   `protobuf:"varint,8,opt,name=end,proto3" json:"end,omitempty"` // the sender has closed the view
+	End           bool                   `protobuf:"varint,8,opt,name=end,proto3" json:"end,omitempty"` // the sender has closed the snapshot
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -754,10 +754,10 @@ func (x *Stream) GetEnd() bool {
 	return false
 }
 
-// Offer describes the view that a stream carries.
+// Offer describes the snapshot that a stream carries.
 type Offer struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"` // of the last entry in the view
+	Index         uint64                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"` // of the last entry in the snapshot
 	IndexTerm     uint64                 `protobuf:"varint,2,opt,name=index_term,json=indexTerm,proto3" json:"index_term,omitempty"`
 	Voters        []uint64               `protobuf:"varint,3,rep,packed,name=voters,proto3" json:"voters,omitempty"`
 	Learners      []uint64               `protobuf:"varint,4,rep,packed,name=learners,proto3" json:"learners,omitempty"`

@@ -15,11 +15,11 @@ type FrozenShard struct {
 	Shard       uint32
 	Term, Index uint64
 	// Rows is set if the shard is in rows, and State otherwise.
-	Rows  *rows.View
+	Rows  *rows.Snapshot
 	State *shardstate.Frozen
 }
 
-// Close releases the shard's view. Any goroutine may call it, also repeatedly.
+// Close releases the shard's row snapshot. Any goroutine may call it, also repeatedly.
 func (f *FrozenShard) Close() {
 	if f.Rows != nil {
 		f.Rows.Close()

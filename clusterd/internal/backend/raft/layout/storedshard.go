@@ -91,7 +91,7 @@ func (c *storedShard) replay(shards uint32) (*FrozenShard, error) {
 	}
 	f := &FrozenShard{Shard: shard, Term: c.term, Index: c.index}
 	if r.rows != nil {
-		f.Rows = r.rows.View()
+		f.Rows = r.rows.Snapshot()
 	} else {
 		f.State = r.full.Freeze()
 	}

@@ -21,7 +21,7 @@ type check struct {
 	ops       []*op
 	lastAcked map[uint32]Ack
 	written   map[uint32]time.Time // when a write was acknowledged last
-	conf      map[uint32]Row       // newest configuration applied at any primary
+	conf      map[uint32]Route     // newest configuration applied at any primary
 }
 
 // op is one operation of a client.
@@ -38,7 +38,7 @@ type op struct {
 
 func (c *check) init() {
 	c.log, c.leaders = map[[2]uint64]string{}, map[[2]uint64]uint64{}
-	c.open, c.lastAcked, c.conf = map[uint64]*op{}, map[uint32]Ack{}, map[uint32]Row{}
+	c.open, c.lastAcked, c.conf = map[uint64]*op{}, map[uint32]Ack{}, map[uint32]Route{}
 	c.written = map[uint32]time.Time{}
 }
 
@@ -182,7 +182,7 @@ func (w *world) checkHolders(shard uint32) {
 		}
 		g, c := n.m.groups[shard], w.conf[shard]
 		if !g.blank() && g.conf.index > c.Index && g.isPrimary() || c.Epoch > 0 && g.conf.index > c.Index {
-			w.conf[shard] = Row{Epoch: g.term, Index: g.conf.index, Replicas: g.conf.voters}
+			w.conf[shard] = Route{Epoch: g.term, Index: g.conf.index, Replicas: g.conf.voters}
 		}
 	}
 	a, ok := w.lastAcked[shard]

@@ -31,7 +31,7 @@ func (tr *testCluster) writeMany(n int) {
 	}
 }
 
-// wantCaughtUp checks that a node has the primary's state, and how many views it has installed.
+// wantCaughtUp checks that a node has the primary's state, and how many row snapshots it has installed.
 func (tr *testCluster) wantCaughtUp(id uint64, installs int) {
 	tr.t.Helper()
 	n := tr.node(id)

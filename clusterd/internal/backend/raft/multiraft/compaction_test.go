@@ -212,7 +212,7 @@ func TestNewMemberCostsOneSnapshot(t *testing.T) {
 		primary, taken := tr.node(1), 0
 		tr.slowSnapshots, primary.m.without = true, off
 		for _, n := range tr.nodes {
-			tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Members: []uint64{1, 2, 3}, Primary: 1}}})
+			tr.step(n.id, Plan{View: 1, Shards: []Placement{{Members: []uint64{1, 2, 3}, Primary: 1}}})
 		}
 		for range 4 {
 			tr.run(time.Second)

@@ -101,9 +101,9 @@ type Limits struct {
 	// all shards. A node accepts none while twice as much waits for its disk. Default 8 MiB.
 	CatchUpBytes int
 	// PartBytes is the size of a snapshot's parts and Window how many of them
-	// are under way. Defaults 64 KiB, 4. The shell chooses the size of a view's parts.
+	// are under way. Defaults 64 KiB, 4. The shell chooses the size of a row snapshot's parts.
 	PartBytes, Window int
-	// Transfers bounds the snapshots and views that this node sends at one time, over all
+	// Transfers bounds the snapshots of either format that this node sends at one time, over all
 	// shards. Default 2.
 	Transfers int
 	// PacketBytes is about how large a packet grows before a second one is

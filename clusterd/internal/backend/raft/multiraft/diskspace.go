@@ -273,7 +273,7 @@ func (g *group) handleShrinkRequest(from, maxSize uint64) {
 	g.m.markDirty(g)
 }
 
-// lacksRoomForState reports whether a member has no disk space or no memory for a snapshot or a view.
+// lacksRoomForState reports whether a member has no disk space or no memory for a snapshot of either format.
 func (g *group) lacksRoomForState(to uint64, shrinks bool) bool {
 	return g.member(to).awaitsMemory() ||
 		g.pausedForDisk(to, true) && (!shrinks || g.m.findPeer(to).disk == diskUnwritable)

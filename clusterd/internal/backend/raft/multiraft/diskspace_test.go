@@ -136,7 +136,7 @@ func TestNoTransferWithoutVotes(t *testing.T) {
 	}
 	tr.run(time.Second)
 	for _, n := range tr.nodes {
-		tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 2}}})
+		tr.step(n.id, Plan{View: 1, Shards: []Placement{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 2}}})
 	}
 	tr.run(10 * time.Second)
 	tr.wantPrimary(0, 1)
@@ -225,7 +225,7 @@ func TestCriticalDiskCatchesUpOnlyIfNeeded(t *testing.T) {
 
 // Node 3 is not full, but what it has missed does not fit. So the group cannot do without node 2.
 func TestFullDiskIsNotPausedForMemberThatCannotCatchUp(t *testing.T) {
-	for name, size := range map[string]int{"from the log": 1 << 20, "from a view": 5000} {
+	for name, size := range map[string]int{"from the log": 1 << 20, "from a stream": 5000} {
 		tr := rowCluster(t, size)
 		tr.drop = cutOff(3)
 		tr.write(1, 0, Quorum, strings.Repeat("x", 10_000))

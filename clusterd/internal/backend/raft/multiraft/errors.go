@@ -5,7 +5,7 @@ import "errors"
 // Errors of [Machine.Step]. The machine is then unchanged.
 var (
 	// ErrNotPrimary: this node does not lead the shard, or not yet or no longer
-	// with a lease. Nothing was appended; the newest row tells who may lead.
+	// with a lease. Nothing was appended; the newest route tells who may lead.
 	ErrNotPrimary = errors.New("multiraft: not the shard's primary")
 	// ErrMoving: the primary is handing the shard over. Nothing was appended;
 	// try again at the new primary in a moment.

@@ -47,7 +47,7 @@ func FuzzReceive(f *testing.F) {
 	capture()
 	tr.step(2, Transfer{Shard: 1, To: 1})
 	capture()
-	tr.step(2, Plan{View: 1, Rows: []PlanRow{{Shard: 2, Members: []uint64{1, 2, 3}}}})
+	tr.step(2, Plan{View: 1, Shards: []Placement{{Shard: 2, Members: []uint64{1, 2, 3}}}})
 	capture()
 	f.Add([]byte{})
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -135,7 +135,7 @@ func FuzzStep(f *testing.F) {
 			case 1:
 				in = Create{Shard: shard, Group: arg % 3, Members: []uint64{arg % 4, who}}
 			case 2:
-				in = Plan{View: arg / 16, Number: id, Rows: []PlanRow{{Shard: shard, Members: []uint64{arg%3 + 1, arg / 64}, Primary: arg / 64}}}
+				in = Plan{View: arg / 16, Number: id, Shards: []Placement{{Shard: shard, Members: []uint64{arg%3 + 1, arg / 64}, Primary: arg / 64}}}
 			case 3:
 				in = Transfer{Shard: shard, To: arg % 4}
 			case 4:

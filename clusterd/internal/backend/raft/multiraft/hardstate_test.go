@@ -36,7 +36,7 @@ func TestConfChangeCommitIsStored(t *testing.T) {
 	tr := newTestCluster(t, 2, Config{Shards: 1})
 	tr.create(0, 1, 2)
 	tr.run(time.Second)
-	tr.step(1, Plan{View: 1, Number: 1, Rows: []PlanRow{{Members: []uint64{1}}}})
+	tr.step(1, Plan{View: 1, Number: 1, Shards: []Placement{{Members: []uint64{1}}}})
 	tr.run(time.Second)
 	g := tr.node(1).m.groups[0]
 	if got := tr.node(1).disk.shard(0).commit; len(g.conf.voters) != 1 || got < g.conf.index {
@@ -77,7 +77,7 @@ func TestConfChangeCommitIsNotDeferred(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2)
 	tr.write(1, 0, Quorum, "x")
-	tr.step(1, Plan{View: 1, Number: 1, Rows: []PlanRow{{Members: []uint64{1, 2, 3}}}})
+	tr.step(1, Plan{View: 1, Number: 1, Shards: []Placement{{Members: []uint64{1, 2, 3}}}})
 	tr.run(600 * time.Millisecond)
 	for _, n := range tr.nodes {
 		if _, committed := n.disk.stored()[0].Voters(); len(committed) != 3 {

@@ -25,16 +25,15 @@ type Create struct {
 type Plan struct {
 	// View and Number order plans: one that is older than the last is ignored.
 	View, Number uint64
-	// Rows are the shards that the plan speaks of; others keep what an earlier
-	// plan said of them.
-	Rows []PlanRow
+	// Shards may omit shards, which then keep their placement from an earlier plan.
+	Shards []Placement
 	// Lost are members whose disks are known to be gone for good. Optional: a group that
 	// replaces one of them then never depends on the new member for its majority.
 	Lost []uint64
 }
 
-// PlanRow is the desired placement of one shard.
-type PlanRow struct {
+// Placement is the desired placement of one shard.
+type Placement struct {
 	Shard uint32
 	// Members are the wanted replicas, not empty.
 	Members []uint64
@@ -177,15 +176,15 @@ type LogEntries struct {
 	Entries []Entry
 }
 
-// ViewPart answers a ReadView.
-type ViewPart struct {
+// StreamPart answers a ReadStream.
+type StreamPart struct {
 	Shard uint32
 	ID    uint64
-	// Data is the next part of the view. The machine keeps it.
+	// Data is the next part of the row snapshot. The machine keeps it.
 	Data []byte
 	// Last is set if no part follows.
 	Last bool
-	// Failed is set if the view could not be opened or read. The transfer starts again later.
+	// Failed is set if the row snapshot could not be opened or read. The transfer starts again later.
 	Failed bool
 }
 
@@ -223,7 +222,7 @@ func (Converted) input()     {}
 func (Checkpoint) input()    {}
 func (Hold) input()          {}
 func (LogEntries) input()    {}
-func (ViewPart) input()      {}
+func (StreamPart) input()    {}
 func (StageFailed) input()   {}
 func (Resized) input()       {}
 func (Hosts) input()         {}
@@ -250,7 +249,7 @@ type Stored struct {
 	Entries []Entry
 }
 
-// SnapshotMeta describes a snapshot, a checkpoint or a view.
+// SnapshotMeta describes a checkpoint, or a snapshot of either format.
 type SnapshotMeta struct {
 	// Index and Term are those of the last entry in it.
 	Index, Term uint64

@@ -7,7 +7,7 @@ import "fmt"
 type raftPanic string
 
 // discardLogger is the logger of every group. It keeps only the library's panics: all else is
-// visible as roles, rows and failures.
+// visible as roles, routes and failures.
 type discardLogger struct{}
 
 func (discardLogger) Debug(...any)            {}

@@ -40,7 +40,7 @@ type Machine struct {
 	memoryFull      bool      // see Memory
 	reluctance      Reluctance
 	plan            plan
-	activeSnapshots int // snapshots and views that this node is sending
+	activeSnapshots int // snapshots of either format that this node is sending
 	streams
 	logReads
 	diskSpace
@@ -67,7 +67,7 @@ func New(cfg Config, stored []Stored) (*Machine, error) {
 
 		readyNumber: 1,
 	}
-	m.plan.rows = make([]*PlanRow, cfg.Shards)
+	m.plan.shards = make([]*Placement, cfg.Shards)
 	for _, s := range stored {
 		if int(s.Shard) >= cfg.Shards {
 			return nil, ErrShard
@@ -128,8 +128,8 @@ func (m *Machine) Step(now time.Time, in Input) error {
 		return m.handleHold(in)
 	case LogEntries:
 		return m.handleLogEntries(in)
-	case ViewPart:
-		return m.handleViewPart(in)
+	case StreamPart:
+		return m.handleStreamPart(in)
 	case StageFailed:
 		return m.handleStageFailed(in)
 	case Transfer:

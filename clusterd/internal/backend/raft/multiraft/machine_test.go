@@ -37,7 +37,7 @@ func (s *single) settle() {
 		s.rd.Applies = append(s.rd.Applies, rd.Applies...)
 		s.rd.Acks = append(s.rd.Acks, rd.Acks...)
 		s.rd.Roles = append(s.rd.Roles, rd.Roles...)
-		s.rd.Rows = append(s.rd.Rows, rd.Rows...)
+		s.rd.Routes = append(s.rd.Routes, rd.Routes...)
 		if rd.Batch == 0 {
 			return
 		}

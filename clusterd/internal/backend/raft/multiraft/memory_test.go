@@ -34,7 +34,7 @@ func TestNewReplicaWaitsForMemory(t *testing.T) {
 	tr.create(0, 1, 2)
 	tr.write(1, 0, Quorum, "x")
 	tr.step(3, Memory{Full: true})
-	tr.step(1, Plan{View: 1, Number: 1, Rows: []PlanRow{{Members: []uint64{1, 2, 3}}}})
+	tr.step(1, Plan{View: 1, Number: 1, Shards: []Placement{{Members: []uint64{1, 2, 3}}}})
 	tr.run(5 * time.Second)
 	m := tr.node(1).m
 	if got := len(tr.node(3).all.Installs); got != 0 || !m.HasMemory(0) {

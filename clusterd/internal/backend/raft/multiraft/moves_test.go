@@ -27,7 +27,7 @@ func testMoveOfAReplica(t *testing.T, volatile bool) {
 		t.Errorf("a log was written: %v, want %v", written, !volatile)
 	}
 	for _, n := range tr.nodes {
-		tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{2, 3, 4}, Primary: 4}}})
+		tr.step(n.id, Plan{View: 1, Shards: []Placement{{Shard: 0, Members: []uint64{2, 3, 4}, Primary: 4}}})
 	}
 	tr.settle()
 	tr.run(2 * time.Second)
@@ -43,7 +43,7 @@ func testMoveOfAReplica(t *testing.T, volatile bool) {
 	}
 	// And back again: in a later term, as it was removed in an earlier one.
 	for _, n := range tr.nodes {
-		tr.step(n.id, Plan{View: 2, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 1}}})
+		tr.step(n.id, Plan{View: 2, Shards: []Placement{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 1}}})
 	}
 	tr.run(3 * time.Second)
 	tr.wantPrimary(0, 1)
@@ -59,7 +59,7 @@ func TestLeavingPrimaryWaitsForPlannedSuccessor(t *testing.T) {
 	}
 	tr.run(2 * time.Second)
 	for _, n := range tr.nodes {
-		tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{2, 3, 4}, Primary: 4}}})
+		tr.step(n.id, Plan{View: 1, Shards: []Placement{{Shard: 0, Members: []uint64{2, 3, 4}, Primary: 4}}})
 	}
 	tr.run(5 * time.Second)
 	tr.wantPrimary(0, 4)
@@ -79,7 +79,7 @@ func TestLeavingPrimarySkipsUnreachableSuccessor(t *testing.T) {
 	tr.create(0, 1, 2, 3)
 	tr.drop = cutOff(4)
 	for _, n := range tr.nodes[:3] {
-		tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{2, 3, 4}, Primary: 4}}})
+		tr.step(n.id, Plan{View: 1, Shards: []Placement{{Shard: 0, Members: []uint64{2, 3, 4}, Primary: 4}}})
 	}
 	tr.run(2*tr.node(1).m.cfg.Timing.ElectionTimeout + time.Second)
 	if roles := tr.node(1).all.Roles; roles[len(roles)-1].Role == Primary {
@@ -132,7 +132,7 @@ func TestSnapshotResumes(t *testing.T) {
 		return false
 	}
 	for _, n := range tr.nodes {
-		tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2, 3, 4}}}})
+		tr.step(n.id, Plan{View: 1, Shards: []Placement{{Shard: 0, Members: []uint64{1, 2, 3, 4}}}})
 	}
 	last := uint64(0)
 	for range 400 {
@@ -274,7 +274,7 @@ func TestDeadSnapshotReceiverReleasesLog(t *testing.T) {
 		t.Errorf("the log is kept for %+v, which is gone", got)
 	}
 	for _, n := range tr.nodes {
-		tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2, 4}}}})
+		tr.step(n.id, Plan{View: 1, Shards: []Placement{{Shard: 0, Members: []uint64{1, 2, 4}}}})
 	}
 	tr.run(10 * time.Second)
 	if got := tr.node(1).m.groups[0].conf.voters; !slices.Equal(got, []uint64{1, 2, 4}) {
@@ -298,7 +298,7 @@ func TestSnapshotSendsAreBounded(t *testing.T) {
 		for i := range 30 {
 			tr.write(1, shard, Quorum, strings.Repeat("v", i+1))
 		}
-		plan.Rows = append(plan.Rows, PlanRow{Shard: shard, Members: []uint64{1, 2}})
+		plan.Shards = append(plan.Shards, Placement{Shard: shard, Members: []uint64{1, 2}})
 	}
 	for _, n := range tr.nodes {
 		tr.step(n.id, plan)
@@ -341,13 +341,13 @@ func TestSnapshotSendsAreBounded(t *testing.T) {
 func TestOldPlanIsNotFollowed(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1, 2, 3)
-	tr.step(2, Plan{View: 2, Number: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 3}}})
-	tr.step(3, Plan{View: 2, Number: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 3}}})
+	tr.step(2, Plan{View: 2, Number: 1, Shards: []Placement{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 3}}})
+	tr.step(3, Plan{View: 2, Number: 1, Shards: []Placement{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 3}}})
 	tr.run(time.Second) // the packets of 2 and 3 say that there is a newer plan
-	tr.step(1, Plan{View: 1, Number: 7, Rows: []PlanRow{{Shard: 0, Members: []uint64{2, 3}, Primary: 2}}})
+	tr.step(1, Plan{View: 1, Number: 7, Shards: []Placement{{Shard: 0, Members: []uint64{2, 3}, Primary: 2}}})
 	tr.run(3 * time.Second)
 	tr.wantPrimary(0, 1)
-	tr.step(1, Plan{View: 2, Number: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 3}}})
+	tr.step(1, Plan{View: 2, Number: 1, Shards: []Placement{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 3}}})
 	tr.run(time.Second)
 	tr.wantPrimary(0, 3)
 }
@@ -361,7 +361,7 @@ func TestRemovalKeepsQuorumAfterRecentFailure(t *testing.T) {
 	tr.wantPrimary(0, 3)
 	tr.drop = cutOff(2)
 	for _, id := range []uint64{1, 3} {
-		tr.step(id, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{3}, Primary: 3}}})
+		tr.step(id, Plan{View: 1, Shards: []Placement{{Shard: 0, Members: []uint64{3}, Primary: 3}}})
 	}
 	tr.run(5 * time.Second)
 	tr.wantPrimary(0, 3)
@@ -394,7 +394,7 @@ func TestGroupSurvivesLossOfReplacementVoter(t *testing.T) {
 	tr.run(5 * time.Second)
 	promoted := func() bool { return slices.Contains(tr.node(1).m.groups[0].conf.voters, 4) }
 	tr.drop = func(from, to uint64) bool { return cutOff(3)(from, to) || promoted() && cutOff(4)(from, to) }
-	tr.step(1, Plan{View: 1, Rows: []PlanRow{{Members: []uint64{1, 2, 4}}}, Lost: []uint64{3}})
+	tr.step(1, Plan{View: 1, Shards: []Placement{{Members: []uint64{1, 2, 4}}}, Lost: []uint64{3}})
 	tr.run(10 * time.Second)
 	if !promoted() || tr.primary(0) == 0 {
 		t.Errorf("got the primary %d and the voters %v, want a primary and 1, 2, 4", tr.primary(0), tr.node(1).m.groups[0].conf.voters)
@@ -422,7 +422,7 @@ func TestTransferOverASlowLink(t *testing.T) {
 			tr.run(2 * time.Second)
 			before, _ := tr.node(1).m.Lease(0)
 			for _, n := range tr.nodes {
-				tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 2}}})
+				tr.step(n.id, Plan{View: 1, Shards: []Placement{{Shard: 0, Members: []uint64{1, 2, 3}, Primary: 2}}})
 			}
 			tr.run(10 * time.Second)
 			tr.wantPrimary(0, 2)
@@ -527,7 +527,7 @@ func TestMoveUnderAHeavyLoad(t *testing.T) {
 			tr.drop = cutOff(c.lost...)
 			tr.delay = func(from, _ uint64) time.Duration { return time.Duration(from/4) * behind }
 			for _, n := range tr.nodes {
-				tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Members: c.plan, Primary: c.primary}}})
+				tr.step(n.id, Plan{View: 1, Shards: []Placement{{Members: c.plan, Primary: c.primary}}})
 			}
 			for range steps {
 				for i := range uint64(maxCaughtUpLag) {

@@ -12,9 +12,9 @@ import (
 // would transfer a shard back and forth.
 type plan struct {
 	version, newestSeen planVersion
-	receivedAt          time.Time  // of version
-	rows                []*PlanRow // by shard
-	lost                []uint64   // see Plan.Lost
+	receivedAt          time.Time    // of version
+	shards              []*Placement // by shard
+	lost                []uint64     // see Plan.Lost
 }
 
 // planVersion orders plans.
@@ -46,11 +46,11 @@ func (m *Machine) handlePlan(in Plan) error {
 	if v.less(m.plan.version) {
 		return nil
 	}
-	for _, row := range in.Rows {
-		if int(row.Shard) >= m.cfg.Shards {
+	for _, planned := range in.Shards {
+		if int(planned.Shard) >= m.cfg.Shards {
 			return ErrShard
 		}
-		if !validMembers(sorted(row.Members)) || row.Primary != 0 && !slices.Contains(row.Members, row.Primary) {
+		if !validMembers(sorted(planned.Members)) || planned.Primary != 0 && !slices.Contains(planned.Members, planned.Primary) {
 			return ErrMember
 		}
 	}
@@ -58,29 +58,29 @@ func (m *Machine) handlePlan(in Plan) error {
 		m.plan.receivedAt = m.now
 	}
 	m.plan.version, m.plan.newestSeen, m.plan.lost = v, m.plan.newestSeen.max(v), slices.Clone(in.Lost)
-	for _, row := range in.Rows {
-		m.plan.rows[row.Shard] = &PlanRow{Shard: row.Shard, Members: sorted(row.Members), Primary: row.Primary}
-		if g := m.groups[row.Shard]; g != nil && g.rn != nil && g.isLeader() {
+	for _, planned := range in.Shards {
+		m.plan.shards[planned.Shard] = &Placement{Shard: planned.Shard, Members: sorted(planned.Members), Primary: planned.Primary}
+		if g := m.groups[planned.Shard]; g != nil && g.rn != nil && g.isLeader() {
 			m.markDirty(g)
 		}
 	}
 	return nil
 }
 
-// planRow returns the plan's row for the group; nil if there is none or the plan is out of date.
-func (g *group) planRow() *PlanRow {
+// placement returns the plan's entry for the group; nil if there is none or the plan is out of date.
+func (g *group) placement() *Placement {
 	p := &g.m.plan
 	if p.version.less(p.newestSeen) {
 		return nil
 	}
-	return p.rows[g.shard]
+	return p.shards[g.shard]
 }
 
 // matchesPlan reports whether the configuration and the primary are as planned.
 func (g *group) matchesPlan() bool {
-	row := g.planRow()
-	return row == nil || len(g.conf.learners) == 0 && slices.Equal(g.conf.voters, row.Members) &&
-		(row.Primary == 0 || row.Primary == g.m.cfg.Self)
+	planned := g.placement()
+	return planned == nil || len(g.conf.learners) == 0 && slices.Equal(g.conf.voters, planned.Members) &&
+		(planned.Primary == 0 || planned.Primary == g.m.cfg.Self)
 }
 
 // hasLeaderWork reports whether each heartbeat response has to run advanceLeader.
@@ -106,9 +106,9 @@ func (g *group) reconcileConf() {
 }
 
 func (g *group) nextConfChange() (raftpb.ConfChangeType, uint64) {
-	row := g.planRow()
+	planned := g.placement()
 	for _, id := range g.conf.learners {
-		if !slices.Contains(row.Members, id) {
+		if !slices.Contains(planned.Members, id) {
 			return raftpb.ConfChangeRemoveNode, id
 		}
 		if !g.caughtUp(id, g.m.cfg.Timing.ElectionTimeout) {
@@ -121,8 +121,8 @@ func (g *group) nextConfChange() (raftpb.ConfChangeType, uint64) {
 			return raftpb.ConfChangeAddNode, id
 		}
 	}
-	missing := minus(row.Members, g.conf.voters)
-	for _, id := range minus(g.conf.voters, row.Members) {
+	missing := minus(planned.Members, g.conf.voters)
+	for _, id := range minus(g.conf.voters, planned.Members) {
 		if id != g.m.cfg.Self && !g.neededByStandby(id) && (len(missing) == 0 || g.canRemoveEarly(id)) &&
 			g.prepareConfChange(minus(g.conf.voters, []uint64{id})) {
 			return raftpb.ConfChangeRemoveNode, id
@@ -135,7 +135,7 @@ func (g *group) nextConfChange() (raftpb.ConfChangeType, uint64) {
 // up: it is inactive, the group has enough voters without it, and it raises the quorum.
 func (g *group) canRemoveEarly(id uint64) bool {
 	n := len(g.conf.voters)
-	return !g.recentlyActive(id, true) && n > len(g.planRow().Members) && n%2 == 0
+	return !g.recentlyActive(id, true) && n > len(g.placement().Members) && n%2 == 0
 }
 
 // lostVoter returns a voter with a lost disk to remove before a learner is promoted, or 0. Adding
@@ -146,7 +146,7 @@ func (g *group) lostVoter() uint64 {
 	if len(g.conf.voters)%2 == 0 {
 		return 0
 	}
-	for _, id := range minus(g.conf.voters, g.planRow().Members) {
+	for _, id := range minus(g.conf.voters, g.placement().Members) {
 		if slices.Contains(g.m.plan.lost, id) && id != g.m.cfg.Self && !g.recentlyActive(id, true) {
 			return id
 		}
@@ -205,7 +205,7 @@ func (g *group) prepareConfChange(voters []uint64) (ready bool) {
 
 // quorumActive reports whether a majority of the given voters has answered recently.
 func (g *group) quorumActive(voters []uint64) bool {
-	active, trusted := 0, g.planRow().Members
+	active, trusted := 0, g.placement().Members
 	if len(trusted) < len(voters) && len(voters) < len(g.conf.voters) {
 		trusted = nil // the plan may list a dead member, and has a majority only as a whole
 	}

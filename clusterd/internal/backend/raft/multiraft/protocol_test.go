@@ -27,9 +27,9 @@ func TestCreatedGroupServesAtOnce(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 8})
 	tr.create(5, 2, 1, 3)
 	tr.wantPrimary(5, 2)
-	row := tr.node(2).all.Rows[len(tr.node(2).all.Rows)-1]
-	if row.Shard != 5 || row.Primary != 2 || !slices.Equal(row.Replicas, []uint64{1, 2, 3}) {
-		t.Errorf("row %+v, want shard 5 with primary 2 of 1 2 3", row)
+	route := tr.node(2).all.Routes[len(tr.node(2).all.Routes)-1]
+	if route.Shard != 5 || route.Primary != 2 || !slices.Equal(route.Replicas, []uint64{1, 2, 3}) {
+		t.Errorf("route %+v, want shard 5 with primary 2 of 1 2 3", route)
 	}
 	tr.write(2, 5, Quorum, "x")
 	tr.run(time.Second)
@@ -153,7 +153,7 @@ func TestAllFollowsTheConfiguration(t *testing.T) {
 		t.Fatalf("a Quorum proposal behind an open one at All: %+v, want done", a)
 	}
 	for _, n := range tr.nodes {
-		tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2}}}})
+		tr.step(n.id, Plan{View: 1, Shards: []Placement{{Shard: 0, Members: []uint64{1, 2}}}})
 	}
 	tr.run(time.Second)
 	if a := tr.node(1).acks(1); len(a) != 1 || a[0].Result != Done {
@@ -268,7 +268,7 @@ func TestTransferToANewVoter(t *testing.T) {
 	for to := uint64(4); to <= 9; to++ {
 		seen := len(tr.node(from).all.Roles)
 		for _, n := range tr.nodes {
-			tr.step(n.id, Plan{View: to, Rows: []PlanRow{{Shard: 0, Members: []uint64{to - 2, to - 1, to}, Primary: to}}})
+			tr.step(n.id, Plan{View: to, Shards: []Placement{{Shard: 0, Members: []uint64{to - 2, to - 1, to}, Primary: to}}})
 		}
 		tr.run(3 * time.Second)
 		tr.wantPrimary(0, to)

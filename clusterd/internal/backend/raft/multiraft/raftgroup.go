@@ -51,8 +51,8 @@ type group struct {
 	confHistory []conf
 	// role is the role that was last reported in Ready.Roles.
 	role RoleChange
-	// row is the row that was last reported in Ready.Rows.
-	row Row
+	// route is the route that was last reported in Ready.Routes.
+	route Route
 	// dirty is set while the group waits in m.dirty for the next Ready.
 	dirty bool
 	// leaseDirty is set while the group is in m.dirtyLeases.
@@ -165,7 +165,7 @@ func (g *group) fail(err error) {
 	g.discardStream()
 	g.rn, g.state, g.lead = nil, raft.StateFollower, 0
 	g.m.timers.Remove(g)
-	g.publishRoleAndRow()
+	g.publishRoleAndRoute()
 	g.m.out.Failures = append(g.m.out.Failures, Failure{Shard: g.shard, Err: err})
 }
 
@@ -205,7 +205,7 @@ func (g *group) drainReady() {
 		g.maybeCompact()
 	}
 	g.evictApplied()
-	g.publishRoleAndRow()
+	g.publishRoleAndRoute()
 }
 
 func (g *group) handleReady(rd raft.Ready) {
@@ -286,8 +286,8 @@ func (g *group) applyConfChange(e *raftpb.Entry) {
 
 func sorted(ids []uint64) []uint64 { return slices.Sorted(slices.Values(ids)) }
 
-// publishRoleAndRow reports a changed role and, at the leader, a changed row.
-func (g *group) publishRoleAndRow() {
+// publishRoleAndRoute reports a changed role and, at the leader, a changed route.
+func (g *group) publishRoleAndRoute() {
 	now := RoleChange{Shard: g.shard, Term: g.term, Primary: g.lead, Role: g.currentRole()}
 	if now != g.role && (now.Role != None || g.role.Role != None) {
 		g.role = now
@@ -296,13 +296,13 @@ func (g *group) publishRoleAndRow() {
 	if !g.established {
 		return
 	}
-	if r := g.row; r.Epoch != g.term || r.Index != g.conf.index {
-		g.row = Row{Shard: g.shard, Epoch: g.term, Index: g.conf.index, Primary: g.m.cfg.Self,
+	if r := g.route; r.Epoch != g.term || r.Index != g.conf.index {
+		g.route = Route{Shard: g.shard, Epoch: g.term, Index: g.conf.index, Primary: g.m.cfg.Self,
 			Replicas: slices.Clone(g.conf.voters), Learners: slices.Clone(g.conf.learners)}
 		if !g.isPrimary() {
-			g.row.Primary = 0
+			g.route.Primary = 0
 		}
-		g.m.out.Rows = append(g.m.out.Rows, g.row)
+		g.m.out.Routes = append(g.m.out.Routes, g.route)
 	}
 }
 

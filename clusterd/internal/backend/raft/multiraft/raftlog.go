@@ -238,7 +238,7 @@ func (st *storage) LastIndex() (uint64, error)  { return st.lastIndex(), nil }
 func (st *storage) FirstIndex() (uint64, error) { return st.base.Index + 1, nil }
 
 // Snapshot describes the newest snapshot; its data travels in parts of its own. In place of a
-// checkpoint, the receiver gets a view that is at least as new.
+// checkpoint, the receiver gets a row snapshot that is at least as new.
 func (st *storage) Snapshot() (*raftpb.Snapshot, error) {
 	if !st.snap.Rows && !st.canSendSnapshot() {
 		st.snapshotWanted = true

@@ -114,15 +114,15 @@ func TestRowSeeds(t *testing.T) {
 	race.SkipPure(t)
 	defer func(old bool) { *rowsFlag = old }(*rowsFlag)
 	*rowsFlag = true
-	views := 0
+	streams := 0
 	for seed := range uint64(longtest.Pick(3, 12)) {
 		w := randomRun(seed+1, rules{})
-		if views += w.stats.views; w.err != nil {
+		if streams += w.stats.streams; w.err != nil {
 			t.Errorf("%v (repeat with -run TestRandom -rows -seed=%d)", w.err, seed+1)
 		}
 	}
-	if views == 0 {
-		t.Error("no view was installed")
+	if streams == 0 {
+		t.Error("no stream was installed")
 	}
 }
 
@@ -151,7 +151,7 @@ func (s *simStats) add(o simStats) {
 	s.plans += o.plans
 	s.transfers += o.transfers
 	s.installs += o.installs
-	s.views += o.views
+	s.streams += o.streams
 	s.recovery = max(s.recovery, o.recovery)
 }
 
@@ -397,17 +397,17 @@ func (w *world) split() {
 func (w *world) replan(replicas int) {
 	w.view++
 	w.stats.plans++
-	w.rows = nil
+	w.placements = nil
 	for shard := range uint32(w.shards) {
-		row := PlanRow{Shard: shard, Members: w.someIDs(replicas)}
+		planned := Placement{Shard: shard, Members: w.someIDs(replicas)}
 		if w.rng.IntN(4) > 0 {
-			able := w.withoutStandbys(row.Members)
-			row.Primary = able[w.rng.IntN(len(able))]
+			able := w.withoutStandbys(planned.Members)
+			planned.Primary = able[w.rng.IntN(len(able))]
 		}
-		w.rows = append(w.rows, row)
+		w.placements = append(w.placements, planned)
 	}
 	p := w.plan()
-	w.tracef("plan %v", w.rows)
+	w.tracef("plan %v", w.placements)
 	for _, n := range w.nodes {
 		if w.rng.IntN(5) > 0 {
 			n.learn(p)
@@ -417,7 +417,7 @@ func (w *world) replan(replicas int) {
 
 // plan is the newest one. Every other one knows whose disks were lost.
 func (w *world) plan() Plan {
-	p := Plan{View: w.view, Number: 1, Rows: w.rows}
+	p := Plan{View: w.view, Number: 1, Shards: w.placements}
 	if w.view%2 == 0 {
 		p.Lost = slices.Sorted(maps.Keys(w.ghosts))
 	}
@@ -566,8 +566,8 @@ func (w *world) unsettled() string {
 		if w.waitsForLost(shard) {
 			continue
 		}
-		row := w.rows[shard]
-		want := sorted(row.Members)
+		planned := w.placements[shard]
+		want := sorted(planned.Members)
 		var primary *simNode
 		for _, n := range w.nodes {
 			g := n.m.groups[shard]
@@ -585,8 +585,8 @@ func (w *world) unsettled() string {
 			return fmt.Sprintf("shard %d: no primary", shard)
 		}
 		g := primary.m.groups[shard]
-		if row.Primary != 0 && primary.id != row.Primary {
-			return fmt.Sprintf("shard %d: primary %d, want %d", shard, primary.id, row.Primary)
+		if planned.Primary != 0 && primary.id != planned.Primary {
+			return fmt.Sprintf("shard %d: primary %d, want %d", shard, primary.id, planned.Primary)
 		}
 		if !slices.Equal(g.conf.voters, want) || len(g.conf.learners) > 0 {
 			return fmt.Sprintf("shard %d: voters %v learners %v, want %v", shard, g.conf.voters, g.conf.learners, want)

@@ -43,15 +43,15 @@ type Ready struct {
 	Reads []SnapshotRead
 	// LogReads ask for entries that are no longer in memory. Each must be answered, in any order.
 	LogReads []LogRead
-	// Views are the requests of outgoing transfers of rows. The shell handles them in order, after
+	// Streams are the requests of outgoing transfers of rows. The shell handles them in order, after
 	// the Applies.
-	Views []ViewRequest
+	Streams []StreamRequest
 	// NeedsSpace is set if a transfer was refused because it does not fit on the disk.
 	NeedsSpace bool
 	// Drops name snapshots that nobody needs any more.
 	Drops []SnapshotDrop
-	// Rows are what changed in the slot table, to be gossiped.
-	Rows []Row
+	// Routes are the changed routes of the groups that this node leads. The shell broadcasts them.
+	Routes []Route
 	// Recoveries are replicas that take part again, after [Config.Copied].
 	Recoveries []Recovery
 	// Failures are replicas that had to be stopped, to be shown to an operator.
@@ -77,7 +77,7 @@ type Write struct {
 	// Unstage deletes the staged rows. It precedes a Destroy, the Install of a snapshot, and the rows
 	// of another transfer. A restart must delete them too.
 	Unstage bool
-	// Stage adds the next part of a view to the staged rows.
+	// Stage adds the next part of a row snapshot to the staged rows.
 	Stage *StagedRows
 	// Install makes the staged snapshot (or the empty state, if Size is 0) the
 	// only one and deletes the whole log. If Install.Rows is set, it does so with the staged rows.
@@ -104,7 +104,7 @@ type StagedPart struct {
 	Data          []byte
 }
 
-// StagedRows is a [ViewPart] at its receiver.
+// StagedRows is a [StreamPart] at its receiver.
 type StagedRows struct {
 	Data []byte
 	Last bool
@@ -117,24 +117,24 @@ type LogRead struct {
 	First, Last uint64
 }
 
-// ViewRequest asks the shell to open, read or close a view: a fixed state of a shard on rows.
-type ViewRequest struct {
+// StreamRequest asks the shell to open, read or close the row snapshot that a stream carries.
+type StreamRequest struct {
 	Shard uint32
-	// ID identifies the view among all views of the machine.
+	// ID identifies the stream among all streams of the machine.
 	ID uint64
-	Op ViewOp
+	Op StreamOp
 }
 
-// ViewOp is the operation of a [ViewRequest].
-type ViewOp uint8
+// StreamOp is the operation of a [StreamRequest].
+type StreamOp uint8
 
 const (
-	// OpenView opens a view that includes the Applies of this Ready. It is not answered.
-	OpenView ViewOp = iota + 1
-	// ReadView asks for the next part, and is answered by ViewPart. A view has one read at a time.
-	ReadView
-	// CloseView releases the view. A read in progress need not be answered.
-	CloseView
+	// OpenStream opens a row snapshot that includes the Applies of this Ready. It is not answered.
+	OpenStream StreamOp = iota + 1
+	// ReadStream asks for the next part, and is answered by StreamPart. A row snapshot has one read at a time.
+	ReadStream
+	// CloseStream releases the row snapshot. A read in progress need not be answered.
+	CloseStream
 )
 
 // Packet is for one other node.
@@ -218,9 +218,8 @@ type SnapshotDrop struct {
 	Index uint64
 }
 
-// Row is the state of one shard for the slot table; of two rows the one with
-// the higher epoch holds, and in one epoch the one with the higher Index.
-type Row struct {
+// Route says where a shard is. Routes are ordered by Epoch, and then by Index.
+type Route struct {
 	Shard uint32
 	// Epoch is the Raft term.
 	Epoch uint64

@@ -329,7 +329,7 @@ func (g *group) mostUpToDateReply(ids []uint64) *groupspb.RecoveryReply {
 // members, and all peers.
 func (g *group) possibleMembers() []uint64 {
 	ids := slices.Clone(g.conf.learners)
-	if w := g.planRow(); w != nil {
+	if w := g.placement(); w != nil {
 		ids = append(ids, w.Members...)
 	}
 	for _, p := range g.m.peers {

@@ -198,7 +198,7 @@ func TestStoredVoters(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
 	tr.create(0, 1)
 	for id := range uint64(3) {
-		tr.step(id+1, Plan{View: 1, Number: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 2, 3}}}})
+		tr.step(id+1, Plan{View: 1, Number: 1, Shards: []Placement{{Shard: 0, Members: []uint64{1, 2, 3}}}})
 	}
 	tr.run(3 * time.Second)
 	s := tr.node(1).disk.stored()[0]
@@ -357,7 +357,7 @@ func TestRestoredReplicaReportsItsRemoval(t *testing.T) {
 	tr.create(0, 1, 2)
 	tr.run(time.Second)
 	tr.write(1, 0, Quorum, "x")
-	tr.step(1, Plan{View: 1, Rows: []PlanRow{{Members: []uint64{1}}}})
+	tr.step(1, Plan{View: 1, Shards: []Placement{{Members: []uint64{1}}}})
 	tr.deliver(2, tr.hold(1)[2])
 	uncommitted := tr.node(1).disk.clone()
 	tr.late = []uint64{1}

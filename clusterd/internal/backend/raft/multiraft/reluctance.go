@@ -27,8 +27,8 @@ func (g *group) needsLastResort() bool {
 // yieldTransferee returns the member that takes over from a yielding leader, or 0. It does not wait for a
 // plan, because a coordinator of an earlier release never learns that this node yields.
 func (g *group) yieldTransferee() uint64 {
-	if row := g.planRow(); row != nil && g.canLead(row.Primary) {
-		return row.Primary
+	if planned := g.placement(); planned != nil && g.canLead(planned.Primary) {
+		return planned.Primary
 	}
 	return g.mostUpToDateTransferee()
 }

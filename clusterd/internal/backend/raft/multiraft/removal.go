@@ -55,11 +55,11 @@ func (g *group) maybeSendGone(to uint64) bool {
 // asks the planned members and the voters that it knows.
 func (g *group) askIfRemoved() {
 	ids := g.conf.voters
-	if row := g.planRow(); row != nil {
-		if slices.Contains(row.Members, g.m.cfg.Self) {
+	if planned := g.placement(); planned != nil {
+		if slices.Contains(planned.Members, g.m.cfg.Self) {
 			return
 		}
-		ids = slices.Compact(sorted(append(slices.Clone(ids), row.Members...)))
+		ids = slices.Compact(sorted(append(slices.Clone(ids), planned.Members...)))
 	}
 	for _, id := range ids {
 		g.sendItem(id, &groupspb.Item{Ask: &groupspb.Ask{Term: g.term}}, 0)
@@ -112,7 +112,7 @@ func (g *group) destroy(removedAt uint64) {
 	g.write(Write{Destroy: true, RemovedAt: removedAt, Hard: true, Term: term, Vote: vote})
 	g.m.nextBatch.sync = true
 	g.rn, g.state, g.lead = nil, 0, 0
-	g.publishRoleAndRow()
+	g.publishRoleAndRoute()
 	if _, err := g.m.openGroup(Stored{Shard: g.shard, Group: g.id, Term: term, Vote: vote}); err != nil {
 		panic(err) // an empty replica cannot fail to open
 	}

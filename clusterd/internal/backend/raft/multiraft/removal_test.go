@@ -15,7 +15,7 @@ import (
 func (tr *testCluster) plan(view uint64, members ...uint64) {
 	tr.t.Helper()
 	for _, n := range tr.nodes {
-		tr.step(n.id, Plan{View: view, Rows: []PlanRow{{Members: members}}})
+		tr.step(n.id, Plan{View: view, Shards: []Placement{{Members: members}}})
 	}
 }
 

@@ -11,14 +11,14 @@ import (
 // convertCommand converts a shard to rows at each replica that applies it.
 const convertCommand = "convert=1"
 
-// viewPartBytes is the size of the parts of a simulated view.
-const viewPartBytes = 64
+// streamPartBytes is the size of the parts of a simulated row snapshot.
+const streamPartBytes = 64
 
 // rowShell is the part of a shell that handles rows. It is lost in a crash.
 type rowShell struct {
-	// views holds the unread bytes of each open view.
-	views map[uint64][]byte
-	// opened counts the views.
+	// row snapshots holds the unread bytes of each open row snapshot.
+	streams map[uint64][]byte
+	// opened counts the row snapshots.
 	opened int
 }
 
@@ -55,7 +55,7 @@ func (d *disk) applyRows(w Write) error {
 		s.stagedRows, s.stagedAll = slices.Concat(s.stagedRows, w.Stage.Data), w.Stage.Last
 	case w.Install != nil && w.Install.Rows:
 		if !s.stagedAll {
-			return fmt.Errorf("view %d is installed without its last part", w.Install.Index)
+			return fmt.Errorf("stream %d is installed without its last part", w.Install.Index)
 		}
 		s.snap, s.log, s.rows, s.stagedRows, s.stagedAll = *w.Install, nil, s.stagedRows, nil, false
 		s.snapshots = map[uint64][]byte{}
@@ -82,21 +82,21 @@ func (s *diskShard) load(meta SnapshotMeta) *state {
 	return decodeState(s.snapshots[meta.Index])
 }
 
-// handleViews opens and closes views, and returns the parts that were requested.
-func (sh *rowShell) handleViews(rd Ready, states map[uint32]*state) (parts []ViewPart) {
-	for _, r := range rd.Views {
-		switch data := sh.views[r.ID]; r.Op {
-		case OpenView:
-			if sh.opened++; sh.views == nil {
-				sh.views = map[uint64][]byte{}
+// handleStreams opens and closes row snapshots, and returns the parts that were requested.
+func (sh *rowShell) handleStreams(rd Ready, states map[uint32]*state) (parts []StreamPart) {
+	for _, r := range rd.Streams {
+		switch data := sh.streams[r.ID]; r.Op {
+		case OpenStream:
+			if sh.opened++; sh.streams == nil {
+				sh.streams = map[uint64][]byte{}
 			}
-			sh.views[r.ID] = states[r.Shard].encode(r.ID)
-		case ReadView:
-			n := min(len(data), viewPartBytes)
-			sh.views[r.ID] = data[n:]
-			parts = append(parts, ViewPart{Shard: r.Shard, ID: r.ID, Data: data[:n], Last: n == len(data)})
-		case CloseView:
-			delete(sh.views, r.ID)
+			sh.streams[r.ID] = states[r.Shard].encode(r.ID)
+		case ReadStream:
+			n := min(len(data), streamPartBytes)
+			sh.streams[r.ID] = data[n:]
+			parts = append(parts, StreamPart{Shard: r.Shard, ID: r.ID, Data: data[:n], Last: n == len(data)})
+		case CloseStream:
+			delete(sh.streams, r.ID)
 		}
 	}
 	return parts
@@ -122,7 +122,7 @@ func (w *world) convertShards() {
 	})
 }
 
-// holdFor postpones a shard's checkpoints for a while, as a conversion or a view does.
+// holdFor postpones a shard's checkpoints for a while, as a conversion or a row snapshot does.
 func (n *simNode) holdFor(shard uint32, d time.Duration) {
 	life, s := n.life, n.states[shard]
 	_ = n.step(Hold{Shard: shard, Checkpoints: true})
@@ -156,12 +156,12 @@ func (n *simNode) handleRows(rd Ready) {
 			_ = n.step(StageFailed{Shard: wr.Shard})
 		}
 	}
-	for _, part := range n.rows.handleViews(rd, n.states) {
+	for _, part := range n.rows.handleStreams(rd, n.states) {
 		part.Failed = w.rowFaults && !w.mild && w.rng.IntN(200) == 0
 		w.after(w.upTo(2*time.Millisecond), func() { n.do(life, func() { _ = n.step(part) }) })
 	}
-	if len(n.rows.views) > n.m.cfg.Limits.Transfers {
-		w.failf("n%d has %d open views", n.at, len(n.rows.views))
+	if len(n.rows.streams) > n.m.cfg.Limits.Transfers {
+		w.failf("n%d has %d open streams", n.at, len(n.rows.streams))
 	}
 }
 

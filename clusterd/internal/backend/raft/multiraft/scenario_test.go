@@ -211,7 +211,7 @@ func TestAckNeedsOldAndNewMajority(t *testing.T) {
 		tr.drop = cutOff(3)
 		tr.step(1, Propose{Shard: 0, ID: 1, Level: Quorum, Data: []byte("a=x")})
 		write := tr.hold(1)[2]
-		tr.step(1, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{1, 3}}}})
+		tr.step(1, Plan{View: 1, Shards: []Placement{{Shard: 0, Members: []uint64{1, 3}}}})
 		removal := tr.hold(1)[2]
 		tr.deliver(2, write)
 		tr.deliver(1, tr.hold(2)[1])

@@ -16,20 +16,20 @@ import (
 // nodes crash with what they had not made durable, are stopped, lose their
 // disks; clocks run at different rates. Invariants are checked after each event.
 type world struct {
-	rng     *rand.Rand
-	now     time.Time
-	events  eventHeap
-	seq     int
-	nodes   []*simNode
-	ghosts  map[uint64]*disk // disks that were lost, for the count of data holders
-	cut     map[[2]int]bool  // from, to
-	loss    float64
-	slow    float64 // share of packets that take very long
-	shards  int
-	nextID  uint64
-	view    uint64
-	rows    []PlanRow
-	without rules
+	rng        *rand.Rand
+	now        time.Time
+	events     eventHeap
+	seq        int
+	nodes      []*simNode
+	ghosts     map[uint64]*disk // disks that were lost, for the count of data holders
+	cut        map[[2]int]bool  // from, to
+	loss       float64
+	slow       float64 // share of packets that take very long
+	shards     int
+	nextID     uint64
+	view       uint64
+	placements []Placement
+	without    rules
 	check
 	log     []string
 	err     error
@@ -44,7 +44,7 @@ type world struct {
 	fickle  bool          // states are said to shrink now and then
 	prompt  bool          // logs are durable at once, and not written
 	busy    bool          // shells take several inputs before they ask for a Ready
-	sudden  bool          // primaries crash in the moment in which their row changes
+	sudden  bool          // primaries crash in the moment in which their route changes
 	replays bool          // some packets come once more, many terms later
 	standby bool          // every other node is a standby
 	moving  bool          // plans come often, and faults hit the moment of a configuration change
@@ -53,13 +53,13 @@ type world struct {
 	failReadEvery     int // see disk
 
 	onRows      bool   // shards are converted to rows
-	rowFaults   bool   // views cannot be read or staged now and then
+	rowFaults   bool   // row snapshots cannot be read or staged now and then
 	rowScale    int    // the reported size of a state on rows, per byte of a list
 	conversions uint64 // proposed so far
 }
 
 type simStats struct {
-	events, packets, acked, unknown, reads, crashes, wipes, rewinds, plans, transfers, installs, views int
+	events, packets, acked, unknown, reads, crashes, wipes, rewinds, plans, transfers, installs, streams int
 
 	recovery time.Duration // the longest until a shard was written after the last fault
 }
@@ -439,7 +439,7 @@ func (n *simNode) out(rd Ready) {
 	for _, in := range rd.Installs {
 		w.stats.installs++
 		if in.Rows {
-			w.stats.views++
+			w.stats.streams++
 			n.states[in.Shard] = n.disk.shard(in.Shard).load(in.SnapshotMeta)
 			w.checkState(n, in.Shard, in.Index)
 			continue
@@ -486,7 +486,7 @@ func (n *simNode) out(rd Ready) {
 	if w.moving {
 		n.disturbChange(rd)
 	}
-	if life := n.life; w.sudden && !w.mild && len(rd.Rows) > 0 && w.rng.IntN(8) == 0 {
+	if life := n.life; w.sudden && !w.mild && len(rd.Routes) > 0 && w.rng.IntN(8) == 0 {
 		w.after(0, func() {
 			if n.life == life {
 				n.crash()

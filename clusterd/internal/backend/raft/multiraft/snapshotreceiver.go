@@ -27,7 +27,7 @@ type snapshotReceiver struct {
 	// installingIndex is the newest snapshot whose installation was handed to the shell. An older
 	// local snapshot must not be written after it.
 	installingIndex uint64
-	// stepped is the snapshot or view that was last passed to the library.
+	// stepped is the snapshot of either format that was last passed to the library.
 	stepped SnapshotMeta
 }
 
@@ -92,7 +92,7 @@ func (g *group) validPart(p *groupspb.Part, meta SnapshotMeta) bool {
 		(len(p.Data) > 0 || p.Size == 0)
 }
 
-// validSnapshot checks the description of a snapshot or view that the leader of a term has sent.
+// validSnapshot checks the description of a snapshot of either format that the leader of a term has sent.
 func (g *group) validSnapshot(term uint64, meta SnapshotMeta) bool {
 	return meta.Index > 0 && meta.Term > 0 && meta.Term <= term && meta.Index <= math.MaxUint64/2 &&
 		term <= math.MaxUint64/2 && meta.Size <= math.MaxInt64 && validMembers(meta.Voters) &&

@@ -136,7 +136,7 @@ func TestStandbyKeepsTheOnlyCandidate(t *testing.T) {
 	tr.step(1, Room{Full: true, Unwritable: true})
 	tr.run(time.Second)
 	for _, n := range tr.nodes {
-		tr.step(n.id, Plan{View: 1, Rows: []PlanRow{{Shard: 0, Members: []uint64{2, 3, 4, 5}, Primary: 2}}})
+		tr.step(n.id, Plan{View: 1, Shards: []Placement{{Shard: 0, Members: []uint64{2, 3, 4, 5}, Primary: 2}}})
 	}
 	tr.run(5 * time.Second)
 	tr.step(1, Room{})

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// halfTransferred returns a cluster with a slow link to node 4, which has staged a part of a view.
+// halfTransferred returns a cluster with a slow link to node 4, which has staged a part of a row snapshot.
 func halfTransferred(t *testing.T) *testCluster {
 	tr := rowCluster(t, 2000)
 	tr.writeMany(400)
@@ -20,20 +20,20 @@ func halfTransferred(t *testing.T) *testCluster {
 	return tr
 }
 
-// wantNoTransfer checks that no view is open and no rows are staged.
+// wantNoTransfer checks that no row snapshot is open and no rows are staged.
 func (tr *testCluster) wantNoTransfer() {
 	tr.t.Helper()
 	for _, n := range tr.nodes {
-		if staged := n.disk.shard(0).stagedRows; n.m.Transfers().Replicas+len(n.m.receiving)+len(n.rows.views)+len(staged)+n.m.activeSnapshots != 0 {
-			tr.t.Errorf("node %d has transfers %v, %d views and %d staged bytes", n.id, n.m.Transfers(), len(n.rows.views), len(staged))
+		if staged := n.disk.shard(0).stagedRows; n.m.Transfers().Replicas+len(n.m.receiving)+len(n.rows.streams)+len(staged)+n.m.activeSnapshots != 0 {
+			tr.t.Errorf("node %d has transfers %v, %d streams and %d staged bytes", n.id, n.m.Transfers(), len(n.rows.streams), len(staged))
 		}
 	}
 }
 
 func TestTransferOfRowsSurvivesFaults(t *testing.T) {
 	for name, c := range map[string]struct {
-		fault func(*testCluster)
-		views int
+		fault   func(*testCluster)
+		streams int
 	}{
 		"more writes than the state": {func(tr *testCluster) { tr.writeMany(100) }, 1},
 		"short partition":            {func(tr *testCluster) { tr.drop = cutOff(4) }, 1},
@@ -48,10 +48,10 @@ func TestTransferOfRowsSurvivesFaults(t *testing.T) {
 		"new primary":       {func(tr *testCluster) { tr.step(1, Transfer{To: 2}) }, 2},
 		"invalid part":      {func(tr *testCluster) { tr.step(4, StageFailed{}) }, 2},
 		"failed read": {func(tr *testCluster) {
-			tr.editPart = func(p *ViewPart) { p.Failed, tr.editPart = true, nil }
+			tr.editPart = func(p *StreamPart) { p.Failed, tr.editPart = true, nil }
 		}, 2},
 		"read that never ends": {func(tr *testCluster) {
-			tr.editPart = func(p *ViewPart) { p.ID, tr.editPart = 0, nil }
+			tr.editPart = func(p *StreamPart) { p.ID, tr.editPart = 0, nil }
 		}, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -63,8 +63,8 @@ func TestTransferOfRowsSurvivesFaults(t *testing.T) {
 			tr.wantCaughtUp(4, 1)
 			tr.wantNoTransfer()
 			tr.wantShortLogs()
-			if got := tr.node(1).rows.opened + tr.node(2).rows.opened; got != c.views {
-				t.Errorf("%d views were opened, want %d", got, c.views)
+			if got := tr.node(1).rows.opened + tr.node(2).rows.opened; got != c.streams {
+				t.Errorf("%d streams were opened, want %d", got, c.streams)
 			}
 		})
 	}
@@ -100,10 +100,10 @@ func TestAbandonedTransferIsReleased(t *testing.T) {
 	}
 }
 
-func TestViewThatDoesNotFitIsNotRead(t *testing.T) {
+func TestRowSnapshotThatDoesNotFitIsNotRead(t *testing.T) {
 	tr := rowCluster(t, 1<<20)
 	tr.writeMany(20)
-	tr.node(4).free, tr.editPart = 1<<19, func(*ViewPart) { t.Error("a part was read") }
+	tr.node(4).free, tr.editPart = 1<<19, func(*StreamPart) { t.Error("a part was read") }
 	tr.plan(1, 1, 2, 3, 4)
 	tr.run(10 * time.Second)
 	tr.node(4).free, tr.editPart = 1<<21, nil
@@ -133,7 +133,7 @@ func TestReplicaWithSnapshotsReceivesRows(t *testing.T) {
 	tr.run(time.Second)
 	tr.wantCaughtUp(3, 1)
 	if s := tr.node(3).disk.shard(0); !s.snap.Rows || s.snap.Index <= tr.node(3).all.Installs[0].Index {
-		t.Errorf("node 3 stores %+v, want a checkpoint after the view", s.snap)
+		t.Errorf("node 3 stores %+v, want a checkpoint after the stream", s.snap)
 	}
 }
 

@@ -7,8 +7,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
-// streamReceiver stages the parts of a view next to the replica's state, which stays valid meanwhile.
-// When the last part is durable, the library is given the view as a snapshot, and one write installs it.
+// streamReceiver stages the parts of a row snapshot next to the replica's state, which stays valid meanwhile.
+// When the last part is durable, the library is given its description, and one write installs it.
 type streamReceiver struct {
 	// incoming is the stream that is being staged, or nil.
 	// Invariant: it is not nil exactly while the group is in Machine.receiving.
@@ -34,7 +34,7 @@ type incomingStream struct {
 	expiresAt time.Time
 }
 
-// handleStream handles a message from the sender of a view.
+// handleStream handles a message from the sender of a row snapshot.
 func (g *group) handleStream(in Receive, msg *groupspb.Stream) error {
 	id, s := streamID{msg.Term, msg.Id}, g.incoming
 	switch current := s != nil && s.streamID == id && s.from == in.From; {
@@ -67,7 +67,7 @@ func (g *group) handleOffer(in Receive, msg *groupspb.Stream) error {
 		g.stepSnapshot(in.From, msg.Term, meta) // the library replies with what it has
 	case !g.newestStream.less(id), msg.Acked > 0:
 		g.ackStream(in.From, id, 0, true)
-	case !g.hasRoomForView(meta.Size, in):
+	case !g.hasRoomForStream(meta.Size, in):
 		g.m.out.NeedsSpace = true
 		g.discardStream()
 		g.ackStream(in.From, id, 0, true)
@@ -80,8 +80,8 @@ func (g *group) handleOffer(in Receive, msg *groupspb.Stream) error {
 	return nil
 }
 
-// hasRoomForView reports whether a view fits on the disk together with the others that are arriving.
-func (g *group) hasRoomForView(size uint64, in Receive) bool {
+// hasRoomForStream reports whether a row snapshot fits on the disk together with the others that are arriving.
+func (g *group) hasRoomForStream(size uint64, in Receive) bool {
 	free := in.Free - in.KeepFree
 	for _, other := range g.m.receiving {
 		if other != g {
@@ -106,7 +106,7 @@ func (g *group) stagePart(msg *groupspb.Stream) {
 	g.m.markDirty(g)
 }
 
-// completeStagedPart acknowledges a durable part, and installs the view after the last one.
+// completeStagedPart acknowledges a durable part, and installs the row snapshot after the last one.
 func (g *group) completeStagedPart(s *incomingStream, size int) {
 	if g.incoming != s {
 		return

@@ -12,7 +12,7 @@ import (
 )
 
 // streamSender sends a shard on rows to the members that cannot catch up from the log. The shell
-// opens a view of the applied state and reads it once, in order. The machine keeps each part until
+// opens a row snapshot of the applied state and reads it once, in order. The machine keeps each part until
 // the receiver has stored it.
 type streamSender struct {
 	// outgoingStreams holds at most one stream per member. It is empty unless the replica leads.
@@ -31,13 +31,13 @@ type streams struct {
 	receiving []*group
 }
 
-// outgoingStream is one view on its way to one member.
+// outgoingStream is one row snapshot on its way to one member.
 type outgoingStream struct {
 	g  *group
 	to uint64
 	// shrinks is set if the receiver asked for the stream, to free space.
 	shrinks bool
-	// id and meta describe the view. They are zero until the stream starts.
+	// id and meta describe the row snapshot. They are zero until the stream starts.
 	id   uint64
 	meta SnapshotMeta
 
@@ -79,7 +79,7 @@ func (g *group) queueStream(to uint64, shrinks bool) {
 	g.outgoingStreams, g.m.waitingStreams = append(g.outgoingStreams, s), append(g.m.waitingStreams, s)
 }
 
-// startStreams opens the views of waiting streams. It runs when Ready.Applies is complete.
+// startStreams opens the row snapshots of waiting streams. It runs when Ready.Applies is complete.
 func (m *Machine) startStreams() {
 	m.waitingStreams = slices.DeleteFunc(m.waitingStreams, func(s *outgoingStream) bool {
 		if m.activeSnapshots >= m.cfg.Limits.Transfers || m.now.Before(s.g.streamRetryAt) {
@@ -88,14 +88,14 @@ func (m *Machine) startStreams() {
 		m.activeSnapshots++
 		m.lastStreamID++
 		s.id, s.meta, s.progressAt = m.lastStreamID, s.g.describeRows(s.g.applied), m.now
-		s.request(OpenView)
+		s.request(OpenStream)
 		s.sendOffer()
 		return true
 	})
 }
 
-func (s *outgoingStream) request(op ViewOp) {
-	s.g.m.out.Views = append(s.g.m.out.Views, ViewRequest{Shard: s.g.shard, ID: s.id, Op: op})
+func (s *outgoingStream) request(op StreamOp) {
+	s.g.m.out.Streams = append(s.g.m.out.Streams, StreamRequest{Shard: s.g.shard, ID: s.id, Op: op})
 }
 
 func (s *outgoingStream) send(msg *groupspb.Stream) {
@@ -103,7 +103,7 @@ func (s *outgoingStream) send(msg *groupspb.Stream) {
 	s.g.sendItem(s.to, &groupspb.Item{Stream: msg}, len(msg.Data))
 }
 
-// sendOffer describes the view. The receiver replies with how much of it it has.
+// sendOffer describes the row snapshot. The receiver replies with how much of it it has.
 func (s *outgoingStream) sendOffer() {
 	s.send(&groupspb.Stream{Offer: &groupspb.Offer{
 		Index: s.meta.Index, IndexTerm: s.meta.Term, Voters: s.meta.Voters, Learners: s.meta.Learners, Size: s.meta.Size,
@@ -118,12 +118,12 @@ func (s *outgoingStream) sendPart(i int) {
 func (s *outgoingStream) maybeRead() {
 	if s.accepted && !s.reading && !s.readAll && len(s.unacked) < s.g.m.cfg.Limits.Window {
 		s.reading = true
-		s.request(ReadView)
+		s.request(ReadStream)
 	}
 }
 
-// handleViewPart sends what the shell has read.
-func (m *Machine) handleViewPart(in ViewPart) error {
+// handleStreamPart sends what the shell has read.
+func (m *Machine) handleStreamPart(in StreamPart) error {
 	g, err := m.group(in.Shard)
 	if err != nil {
 		return err
@@ -168,7 +168,7 @@ func (g *group) advanceStreams() {
 }
 
 // advance ends a stream that has succeeded or failed, and repeats what was lost. A stream succeeds only
-// when the receiver acknowledges the view's index, so a lost reply does not cost a second transfer.
+// when the receiver acknowledges the row snapshot's index, so a lost reply does not cost a second transfer.
 func (s *outgoingStream) advance() {
 	g, now, t := s.g, s.g.m.now, s.g.m.cfg.Timing
 	switch mem := g.member(s.to); {
@@ -202,13 +202,13 @@ func (s *outgoingStream) finish(status raft.SnapshotStatus) {
 	s.g.m.markDirty(s.g)
 }
 
-// end releases the view and the log, and lets the receiver delete what it has not installed.
+// end releases the row snapshot and the log, and lets the receiver delete what it has not installed.
 func (s *outgoingStream) end() {
 	g, is := s.g, func(o *outgoingStream) bool { return o == s }
 	g.outgoingStreams, g.m.waitingStreams = slices.DeleteFunc(g.outgoingStreams, is), slices.DeleteFunc(g.m.waitingStreams, is)
 	if s.started() {
 		g.m.activeSnapshots--
-		s.request(CloseView)
+		s.request(CloseStream)
 		s.send(&groupspb.Stream{End: true})
 	}
 }

@@ -26,8 +26,8 @@ type testCluster struct {
 	late []uint64
 	// slowSnapshots: those that were taken are reported by reportSnapshots alone.
 	slowSnapshots bool
-	// editPart, if set, sees each part of a view before it is reported.
-	editPart func(*ViewPart)
+	// editPart, if set, sees each part of a row snapshot before it is reported.
+	editPart func(*StreamPart)
 	// quick leaves the disks out.
 	quick bool
 	// endless: messages may go to and fro for ever; settle gives up.
@@ -170,7 +170,7 @@ func (tr *testCluster) ready(n *testNode) bool {
 		tr.step(n.id, SnapshotPart{Shard: r.Shard, Index: r.Index, To: r.To, Offset: r.Offset, Data: data[:min(len(data), r.Max)]})
 		busy = true
 	}
-	for _, part := range n.rows.handleViews(rd, n.state) {
+	for _, part := range n.rows.handleStreams(rd, n.state) {
 		if busy = true; tr.editPart != nil {
 			tr.editPart(&part)
 		}
@@ -181,7 +181,7 @@ func (tr *testCluster) ready(n *testNode) bool {
 	n.all.Acks = append(n.all.Acks, rd.Acks...)
 	n.all.Roles = append(n.all.Roles, rd.Roles...)
 	n.all.AwaitedSnapshots = append(n.all.AwaitedSnapshots, rd.AwaitedSnapshots...)
-	n.all.Rows = append(n.all.Rows, rd.Rows...)
+	n.all.Routes = append(n.all.Routes, rd.Routes...)
 	n.all.Failures = append(n.all.Failures, rd.Failures...)
 	return busy
 }

@@ -116,7 +116,7 @@ func (g *group) advanceTransfer() {
 // primary. A leader that is leaving the group waits a while for it, since its replica is often new
 // and the shard would otherwise move twice. After that any planned member will do.
 func (g *group) pickTransferee() uint64 {
-	row, self := g.planRow(), g.m.cfg.Self
+	planned, self := g.placement(), g.m.cfg.Self
 	switch {
 	case g.blockedByDisk():
 		return g.mostUpToDateTransferee()
@@ -128,22 +128,22 @@ func (g *group) pickTransferee() uint64 {
 		return g.mostUpToDateTransferee()
 	case g.m.reluctance.Yield:
 		return g.yieldTransferee()
-	case row == nil:
+	case planned == nil:
 		return 0
 	}
-	if row.Primary == self || row.Primary == 0 && slices.Contains(row.Members, self) {
+	if planned.Primary == self || planned.Primary == 0 && slices.Contains(planned.Members, self) {
 		return 0
 	}
-	if row.Primary != 0 {
-		if g.canLead(row.Primary) {
-			return row.Primary
+	if planned.Primary != 0 {
+		if g.canLead(planned.Primary) {
+			return planned.Primary
 		}
 		recentPlan := g.m.now.Sub(g.m.plan.receivedAt) < 2*g.m.cfg.Timing.ElectionTimeout
-		if recentPlan || slices.Contains(row.Members, self) {
+		if recentPlan || slices.Contains(planned.Members, self) {
 			return 0
 		}
 	}
-	for _, id := range row.Members {
+	for _, id := range planned.Members {
 		if g.canLead(id) {
 			return id
 		}

@@ -30,7 +30,7 @@ type Planner struct {
 	// maxReportedOrder is the highest order that any host has reported.
 	maxReportedOrder uint64
 
-	// units is the assignment that was made for input with all rows known, or nil. It is kept while
+	// units is the assignment that was made for input with all routes known, or nil. It is kept while
 	// the input stays the same: planning from half-finished moves would redirect replicas in transit.
 	units [][]slots.Node
 	input planInput
@@ -54,8 +54,8 @@ func New(cfg Config) *Planner {
 
 // Next computes the plan, and reports whether it must be sent to the hosts now.
 func (p *Planner) Next(now time.Time, s Situation) (plan multiraft.Plan, due bool) {
-	rows := p.plan(now, s)
-	same := slices.EqualFunc(rows, p.sent.Rows, func(a, b multiraft.PlanRow) bool {
+	placements := p.plan(now, s)
+	same := slices.EqualFunc(placements, p.sent.Shards, func(a, b multiraft.Placement) bool {
 		return a.Shard == b.Shard && a.Primary == b.Primary && slices.Equal(a.Members, b.Members)
 	})
 	if same && p.view == s.View && now.Sub(p.sentAt) < planResendInterval {
@@ -69,7 +69,7 @@ func (p *Planner) Next(now time.Time, s Situation) (plan multiraft.Plan, due boo
 	if !same {
 		p.sent.Number++
 	}
-	p.sent.Rows, p.sentAt = rows, now
+	p.sent.Shards, p.sentAt = placements, now
 	return p.sent, true
 }
 
@@ -145,8 +145,8 @@ func (p *Planner) missingSince(now time.Time, id uint64) time.Time {
 	return p.goneSince[id]
 }
 
-// plan computes the plan from where the shards are, for those whose row is known.
-func (p *Planner) plan(now time.Time, s Situation) []multiraft.PlanRow {
+// plan computes the plan from where the shards are, for those whose route is known.
+func (p *Planner) plan(now time.Time, s Situation) []multiraft.Placement {
 	current, known := s.current, s.known
 	among, able := p.candidates(now, s)
 	units := p.assign(p.cfg.Replicas, current, known, among)
@@ -161,24 +161,24 @@ func (p *Planner) plan(now time.Time, s Situation) []multiraft.PlanRow {
 			leads[u[0]]++
 		}
 	}
-	var rows []multiraft.PlanRow
+	var placements []multiraft.Placement
 	for shard, u := range units {
 		if !known[shard] || len(u) == 0 {
 			continue
 		}
-		row := multiraft.PlanRow{Shard: uint32(shard)}
+		planned := multiraft.Placement{Shard: uint32(shard)}
 		if n := primaryInRoll(shard, current[shard], u, able, newest); n != "" && p.pins[shard] == 0 {
-			row.Primary = idOfNode(n)
+			planned.Primary = idOfNode(n)
 		} else {
-			row.Primary = p.primaryOf(shard, u, able, leads)
+			planned.Primary = p.primaryOf(shard, u, able, leads)
 		}
 		for _, n := range u {
-			row.Members = append(row.Members, idOfNode(n))
+			planned.Members = append(planned.Members, idOfNode(n))
 		}
-		slices.Sort(row.Members)
-		rows = append(rows, row)
+		slices.Sort(planned.Members)
+		placements = append(placements, planned)
 	}
-	return rows
+	return placements
 }
 
 // candidates are the hosts that a plan may use, and which of them are there and may

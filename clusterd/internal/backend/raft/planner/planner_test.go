@@ -54,7 +54,7 @@ func TestPlanStandsWhileItIsCarriedOut(t *testing.T) {
 	var young Planner
 	known[5] = false
 	if young.assign(3, current, known, members(4)); young.units != nil {
-		t.Error("a plan made without knowing all rows stands, want it made again")
+		t.Error("a plan made without knowing all routes stands, want it made again")
 	}
 }
 
@@ -79,7 +79,7 @@ func situationOf(view uint64, replicas []uint64, hosts ...uint64) Situation {
 		s.ByID[id] = Host{ID: id, Node: member.Node{Address: fmt.Sprintf("host%d:1", id)}}
 		s.Hosts = append(s.Hosts, s.ByID[id])
 	}
-	s.Locate([]multiraft.Row{{Index: 1, Primary: replicas[0], Replicas: replicas}}, nil)
+	s.Locate([]multiraft.Route{{Index: 1, Primary: replicas[0], Replicas: replicas}}, nil)
 	return s
 }
 
@@ -98,7 +98,7 @@ func TestMissingHostIsReplacedAfterRebuild(t *testing.T) {
 		{15 * time.Second, true, 2, []uint64{1, 2, 4}},
 	} {
 		got, due := p.Next(start.Add(want.after), situationOf(5, []uint64{1, 2, 3}, 1, 2, 4))
-		if due != want.due || got.View != 41 || got.Number != want.number || !slices.Equal(got.Rows[0].Members, want.members) {
+		if due != want.due || got.View != 41 || got.Number != want.number || !slices.Equal(got.Shards[0].Members, want.members) {
 			t.Errorf("got %+v, due %t; want %+v in order 41", got, due, want)
 		}
 	}

@@ -22,14 +22,14 @@ type Situation struct {
 	// Locate sets these fields, which are indexed by shard.
 	current  [][]slots.Node // the stores with a replica, the primary first
 	complete [][]slots.Node // those that are not still being filled
-	known    []bool         // the shard's primary has reported its row
+	known    []bool         // the shard's primary has reported its route
 }
 
-// Locate records where the shards are. A shard without a known row is assumed to be on its initial
+// Locate records where the shards are. A shard without a known route is assumed to be on its initial
 // stores.
-func (s *Situation) Locate(rows []multiraft.Row, initial func(shard int) []uint64) {
-	s.current, s.complete, s.known = make([][]slots.Node, len(rows)), make([][]slots.Node, len(rows)), make([]bool, len(rows))
-	for i, r := range rows {
+func (s *Situation) Locate(routes []multiraft.Route, initial func(shard int) []uint64) {
+	s.current, s.complete, s.known = make([][]slots.Node, len(routes)), make([][]slots.Node, len(routes)), make([]bool, len(routes))
+	for i, r := range routes {
 		var ids []uint64
 		s.known[i] = r.Index > 0
 		if s.known[i] {

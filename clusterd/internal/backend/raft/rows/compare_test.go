@@ -98,7 +98,7 @@ func compare(t testing.TB, s *Shard, w *workload) {
 	compareItems(t, s, w)
 }
 
-// readAll collects a shard through its state and its reads, without a view.
+// readAll collects a shard through its state and its reads, without a snapshot.
 func readAll(t testing.TB, s *Shard) inventory {
 	in, resident := inventory{}, s.State().Freeze().Message()
 	in.addShard(resident)

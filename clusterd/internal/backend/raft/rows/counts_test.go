@@ -9,12 +9,12 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// readView reads a whole view without decoding it, as transfers, backups and the scrubber do.
-func readView(s *Shard) (at Position, err error) {
-	view := s.View()
-	defer view.Close()
+// readSnapshot reads a whole snapshot without decoding it, as transfers, backups and the scrubber do.
+func readSnapshot(s *Shard) (at Position, err error) {
+	snapshot := s.Snapshot()
+	defer snapshot.Close()
 	for !at.Done && err == nil {
-		_, at, err = view.Read(at, 4<<10)
+		_, at, err = snapshot.Read(at, 4<<10)
 	}
 	return at, err
 }
@@ -36,8 +36,8 @@ func TestLostRowIsDamage(t *testing.T) {
 		k := key(row.Key[prefixSize:])
 		tables[k.table()] = true
 		r.write([]store.Op{store.Delete(row.Key)}, true)
-		_, err := readView(r.Shard)
-		if wantError(t, fmt.Sprintf("view without row %q", k), err, storeformat.ErrDamaged); k < endOfResident {
+		_, err := readSnapshot(r.Shard)
+		if wantError(t, fmt.Sprintf("snapshot without row %q", k), err, storeformat.ErrDamaged); k < endOfResident {
 			_, err = Open(r.at)
 			wantError(t, fmt.Sprintf("start without row %q", k), err, storeformat.ErrDamaged)
 		}

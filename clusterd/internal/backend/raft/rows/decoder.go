@@ -25,7 +25,7 @@ type Visitor struct {
 	Item func(mapID []byte, item *durablepb.Item) error
 }
 
-// Decoder verifies the parts of a view and passes their contents to a [Visitor]. It keeps only the resident
+// Decoder verifies the parts of a snapshot and passes their contents to a [Visitor]. It keeps only the resident
 // rows or one entity in memory.
 type Decoder struct {
 	partReader

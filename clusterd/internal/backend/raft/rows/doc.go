@@ -21,11 +21,11 @@
 //     batch is written, so the read sees every command that was applied before it.
 //   - A bulk deletion only adds a span of keys to the garbage list. Those keys are never used again, so
 //     Sweep can delete them at any time after the checkpoint. Spans do not overlap.
-//   - A [View] holds the rows of one moment, without the garbage.
+//   - A [Snapshot] holds the rows of one moment, without the garbage.
 //   - A wrong checksum is an error that matches [storeformat.ErrDamaged]. So is a missing meta row, chunk,
 //     typed timer or event of a history.
 //   - The meta row counts the live rows of each table, except for typed idempotency keys. [Open] verifies the
-//     counts of the resident tables, and a view those of all. A single read cannot, so it takes a lost row
+//     counts of the resident tables, and a snapshot those of all. A single read cannot, so it takes a lost row
 //     for an absent one.
 //
 // # Format
@@ -66,7 +66,7 @@
 //	45 history     kind, id, ordinal        FeedEntry
 //	46 item        map (16 bytes), key      the value
 //
-// Transfers and backups carry a view as a sequence of parts. A part holds rows in key order: the key from
+// Transfers and backups carry a snapshot as a sequence of parts. A part holds rows in key order: the key from
 // its table on, and the value without its checksum, each after its length as a uvarint. It ends with a byte
 // that is 1 in the last part, the number of rows so far, and a CRC-32C that covers all rows so far, the shard
 // and those two fields.

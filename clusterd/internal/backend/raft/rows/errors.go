@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 )
 
-// ErrClosed means that a shard or a view was closed before a read had ended. It is no sign of damage.
+// ErrClosed means that a shard or a snapshot was closed before a read had ended. It is no sign of damage.
 var ErrClosed = errors.New("the shard's rows were closed")
 
 var (

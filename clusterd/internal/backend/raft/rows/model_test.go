@@ -69,10 +69,10 @@ type replica struct {
 }
 
 type transfer struct {
-	view   *View
-	index  int
-	want   inventory
-	stager *Stager
+	snapshot *Snapshot
+	index    int
+	want     inventory
+	stager   *Stager
 }
 
 func newReplica(t testing.TB, seed uint64, oldCommands int, open func() (store.Store, error)) *replica {
@@ -115,7 +115,7 @@ func (r *replica) stop() {
 
 func (r *replica) closeShard() {
 	if r.Close(); r.transfer != nil {
-		r.transfer.view.Close()
+		r.transfer.snapshot.Close()
 	}
 	r.conversion, r.pending, r.swept, r.transfer = nil, nil, nil, nil
 }
@@ -124,7 +124,7 @@ func (r *replica) crash() { r.stop(); r.start() }
 
 func (r *replica) compare() {
 	compare(r.t, r.Shard, r.w)
-	end, err := readView(r.Shard)
+	end, err := readSnapshot(r.Shard)
 	check(r.t, err)
 	if end.counts.set(feedTable, r.state.RowCounts().MinFeed); end.counts != r.counts() { // a surplus would hide a loss
 		r.t.Fatalf("found %v rows, but counted %v", end.counts, r.counts())
@@ -211,14 +211,14 @@ func (r *replica) advanceSweep() {
 	check(r.t, err)
 }
 
-// advanceTransfer copies a view into the next generation, which then replaces the current one.
+// advanceTransfer copies a snapshot into the next generation, which then replaces the current one.
 func (r *replica) advanceTransfer() {
 	target, x := r.at, r.transfer
 	if target.Generation++; x == nil {
-		r.transfer = &transfer{r.View(), len(r.log), r.w.inventory(), NewStager(target)}
+		r.transfer = &transfer{r.Snapshot(), len(r.log), r.w.inventory(), NewStager(target)}
 		return
 	}
-	part, next, err := x.view.Read(x.stager.Position(), 1+r.w.IntN(int(x.view.Bytes())+1))
+	part, next, err := x.snapshot.Read(x.stager.Position(), 1+r.w.IntN(int(x.snapshot.Bytes())+1))
 	check(r.t, err)
 	ops, err := x.stager.Add(part)
 	check(r.t, err)
@@ -226,7 +226,7 @@ func (r *replica) advanceTransfer() {
 		return
 	}
 	got := inventory{}
-	check(r.t, x.view.Walk(r.t.Context(), got.visitor()))
+	check(r.t, x.snapshot.Walk(r.t.Context(), got.visitor()))
 	if got.mustEqual(r.t, x.want); r.at.Store == nil {
 		r.transfer = nil
 		return

@@ -43,9 +43,9 @@ type Shard struct {
 	mu      sync.Mutex // acquired before the lock of state
 	overlay overlay
 	encoder encoder
-	base    source  // what lies below the overlay
-	onStore bool    // base is the store
-	pins    []*View // open views that need the store to stay as it is
+	base    source      // what lies below the overlay
+	onStore bool        // base is the store
+	pins    []*Snapshot // open snapshots that need the store to stay as it is
 	freed   int64
 }
 
@@ -171,7 +171,7 @@ func (s *Shard) FreedBytes() int64 {
 	return s.freed
 }
 
-// CanCheckpoint is false during a conversion, and while a view is open that the store cannot keep fixed.
+// CanCheckpoint is false during a conversion, and while a snapshot is open that the store cannot keep fixed.
 func (s *Shard) CanCheckpoint() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -229,33 +229,33 @@ func (s *Shard) meta() []byte {
 
 func (s *Shard) counts() rowCounts { return s.encoder.counts.with(s.state.RowCounts()) }
 
-// View returns the shard as of its last command. It copies no rows. The caller must close it.
-func (s *Shard) View() *View {
+// Snapshot returns the shard as of its last command. It copies no rows. The caller must close it.
+func (s *Shard) Snapshot() *Snapshot {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	v, base := &View{shard: s, bytes: s.Bytes(), counts: s.counts(), release: func() {}}, s.base
+	snap, base := &Snapshot{shard: s, bytes: s.Bytes(), counts: s.counts(), release: func() {}}, s.base
 	if s.onStore {
 		// A checkpoint in flight may or may not be in the store. The overlay hides the difference.
 		if fixed, err := store.OpenView(s.cfg.Store); err == nil {
-			base, v.release = storedRows{generation: s.stored.generation, pairs: fixed}, func() { _ = fixed.Close() }
+			base, snap.release = storedRows{generation: s.stored.generation, pairs: fixed}, func() { _ = fixed.Close() }
 		} else {
-			s.pins = append(s.pins, v)
-			v.release, v.pinned = func() { s.unpin(v) }, true
+			s.pins = append(s.pins, snap)
+			snap.release, snap.pinned = func() { s.unpin(snap) }, true
 		}
 	}
 	meta := newLayer()
 	meta.set(metaTable, s.meta())
-	v.rows = (stacked{meta.rows, s.overlay.over(base)})
+	snap.rows = (stacked{meta.rows, s.overlay.over(base)})
 	if s.closed.Load() {
-		v.pinned = true // the rows may be deleted already
+		snap.pinned = true // the rows may be deleted already
 	}
-	return v
+	return snap
 }
 
-func (s *Shard) unpin(v *View) {
+func (s *Shard) unpin(snap *Snapshot) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pins = slices.DeleteFunc(s.pins, func(open *View) bool { return open == v })
+	s.pins = slices.DeleteFunc(s.pins, func(open *Snapshot) bool { return open == snap })
 }
 
 // Close makes current and later reads fail. Call it before the deletion of the generation can begin.

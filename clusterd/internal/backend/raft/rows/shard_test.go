@@ -130,8 +130,8 @@ func TestConcurrentReadsSeeAppliedCommands(t *testing.T) {
 
 func TestReadFailsIfItsGenerationIsDeleted(t *testing.T) {
 	for name, read := range map[string]func(r *replica) error{
-		"entity": func(r *replica) error { _, err := r.LoadEntity(someEntity); return err },
-		"view":   func(r *replica) error { _, _, err := r.View().Read(Position{}, math.MaxInt); return err },
+		"entity":   func(r *replica) error { _, err := r.LoadEntity(someEntity); return err },
+		"snapshot": func(r *replica) error { _, _, err := r.Snapshot().Read(Position{}, math.MaxInt); return err },
 	} {
 		r, s := storedReplica(t, 10)
 		s.beforeRead = func() { r.Close(); r.write(DropShard(r.at.Shard), true) }
@@ -139,7 +139,7 @@ func TestReadFailsIfItsGenerationIsDeleted(t *testing.T) {
 	}
 }
 
-func scrub(s *Shard) error { _, err := readView(s); return err }
+func scrub(s *Shard) error { _, err := readSnapshot(s); return err }
 
 func TestDamageIsNeverAbsence(t *testing.T) {
 	r, s := storedReplica(t, 25)
@@ -179,8 +179,8 @@ func TestDamageIsNeverAbsence(t *testing.T) {
 		}
 		corrupted[r.w.IntN(len(corrupted))] ^= 1 << r.w.IntN(8)
 		r.write([]store.Op{store.Put(pair.Key, corrupted)}, true)
-		view := r.View()
-		for _, err := range []error{read(), scrub(r.Shard), view.Walk(t.Context(), Visitor{})} {
+		snapshot := r.Snapshot()
+		for _, err := range []error{read(), scrub(r.Shard), snapshot.Walk(t.Context(), Visitor{})} {
 			wantError(t, fmt.Sprintf("corrupted row %q", k), err, storeformat.ErrDamaged)
 		}
 		p := k.parse()
@@ -188,7 +188,7 @@ func TestDamageIsNeverAbsence(t *testing.T) {
 			r.write([]store.Op{store.Delete(pair.Key)}, true)
 			wantError(t, fmt.Sprintf("missing row %q", k), read(), storeformat.ErrDamaged)
 		}
-		view.Close()
+		snapshot.Close()
 		r.write([]store.Op{pair}, true)
 	}
 	if check(t, scrub(r.Shard)); len(tables) != 14 {
@@ -241,7 +241,7 @@ func TestLongHistoryIsPagedAndErasedInSteps(t *testing.T) {
 	r.checkSpaceComesBack()
 }
 
-func TestViewOmitsALongGarbageList(t *testing.T) {
+func TestSnapshotOmitsALongGarbageList(t *testing.T) {
 	r, _ := storedReplica(t, 1)
 	for range 2*sweepSpans + 1 {
 		r.commit(func() {
@@ -250,10 +250,10 @@ func TestViewOmitsALongGarbageList(t *testing.T) {
 		})
 		r.checkpoint()
 	}
-	view, got := r.View(), inventory{}
-	check(t, view.Walk(t.Context(), got.visitor()))
+	snapshot, got := r.Snapshot(), inventory{}
+	check(t, snapshot.Walk(t.Context(), got.visitor()))
 	got.mustEqual(t, r.w.inventory())
-	view.Close()
+	snapshot.Close()
 	r.checkSpaceComesBack()
 }
 

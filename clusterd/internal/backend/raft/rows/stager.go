@@ -6,7 +6,7 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// Stager turns the parts of a view into a new generation. It does no I/O, and keeps only the resident rows
+// Stager turns the parts of a snapshot into a new generation. It does no I/O, and keeps only the resident rows
 // in memory. It is not safe for concurrent use.
 type Stager struct {
 	partReader

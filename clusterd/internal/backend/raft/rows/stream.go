@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 )
 
-// Position is a place between two parts of a view. The zero value is the beginning.
+// Position is a place between two parts of a snapshot. The zero value is the beginning.
 type Position struct {
 	After       string // the key of the last row so far
 	Rows, Bytes uint64 // so far

@@ -15,15 +15,15 @@ import (
 
 func TestStagerTakesOnlyTheNextIntactPart(t *testing.T) {
 	r, _ := storedReplica(t, 10)
-	view, stager := r.View(), NewStager(r.at)
-	defer view.Close()
+	snapshot, stager := r.Snapshot(), NewStager(r.at)
+	defer snapshot.Close()
 	for previous := []byte(nil); !stager.Position().Done; {
 		if _, err := stager.Shard(); err == nil {
 			t.Fatal("got a shard before the last part")
 		}
-		part, next, err := view.Read(stager.Position(), 200)
+		part, next, err := snapshot.Read(stager.Position(), 200)
 		check(t, err)
-		following, _, err := view.Read(next, 200)
+		following, _, err := snapshot.Read(next, 200)
 		check(t, err)
 		corrupted, final := bytes.Clone(part), bytes.Clone(part)
 		corrupted[r.w.IntN(len(part))] ^= 4
@@ -45,7 +45,7 @@ func TestStagerTakesOnlyTheNextIntactPart(t *testing.T) {
 func FuzzRows(f *testing.F) {
 	for _, commands := range []int{1, 3, 8} {
 		r, _ := storedReplica(f, commands)
-		part, _, err := r.View().Read(Position{}, math.MaxInt)
+		part, _, err := r.Snapshot().Read(Position{}, math.MaxInt)
 		check(f, err)
 		f.Add(part[:len(part)-trailerSize])
 	}
