@@ -14,7 +14,7 @@ func Emitted[E, S any](k *Kit, event entity.Event[E, S], id string) (all []E) {
 	k.Helper()
 	synctest.Wait()
 	values := codec.For[E]()
-	for _, e := range k.store.Emitted() {
+	for _, e := range k.store().Emitted() {
 		if e.Id != id || typed.DeclaredName(e.Kind)+"."+e.Name != event.String() {
 			continue
 		}

@@ -13,27 +13,24 @@ package entitytest
 import (
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/actortest"
-	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/backend/memory"
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/pubsub"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Kit is one test's entities. It is an [entity.Caller]. Report failures through the Kit, not through
 // the t that was passed to Run.
 type Kit struct {
 	testing.TB
-	sys   *actor.System
-	store *entities.Alone
+	node atomic.Pointer[node] // Deploy replaces it
 
 	mu        sync.Mutex
 	published map[string][]any // by topic
@@ -60,37 +57,27 @@ func RunWithCrashes(t *testing.T, handlers func() []entity.Handler, test func(*K
 func run(t *testing.T, handlers []entity.Handler, crash func(*entities.Alone, int), commit int, test func(*Kit)) (commits int) {
 	t.Helper()
 	actortest.Run(t, func(actors *actortest.Kit) {
-		k := &Kit{TB: actors.TB, sys: actors.System(), published: map[string][]any{}}
-		if err := entity.Host(backend{k}, handlers...).Install(nil); err != nil {
+		k := &Kit{TB: actors.TB, published: map[string][]any{}}
+		app, err := declare(handlers)
+		if err != nil {
 			k.Fatal(err)
 		}
-		synctest.Wait()
-		before := k.store.Commits() // these have scheduled the jobs
+		k.start(actors.System(), app, func(cfg entities.Config) (*entities.Alone, error) { return entities.RunAlone(cfg, memory.New()) })
+		defer k.stop()
+		before := k.store().Commits() // these have scheduled the jobs and recorded the types
 		if crash != nil {
-			crash(k.store, before+commit)
+			crash(k.store(), before+commit)
 		}
 		test(k)
-		commits = k.store.Commits() - before
+		commits = k.store().Commits() - before
 	})
 	return commits
 }
 
-type backend struct{ k *Kit }
-
-func (b backend) InstallTyped(_ *clusterd.Node, app *typed.Application) (err error) {
-	k := b.k
-	app.CommitAllEvents, app.NoReminderTimer = true, true
-	app.Intercept = func(topic string, message any) {
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		k.published[topic] = append(k.published[topic], message)
-	}
-	k.store, err = entities.RunAlone(entities.Config{System: k.sys, Log: throttle.Logger(k.sys.Log()), Typed: app, MaxWait: time.Minute, SteadyClock: true}, memory.New())
-	return err
-}
-
 // System implements [entity.Caller].
-func (k *Kit) System() *actor.System { return k.sys }
+func (k *Kit) System() *actor.System { return k.node.Load().sys }
+
+func (k *Kit) store() *entities.Alone { return k.node.Load().store }
 
 // Advance lets d of virtual time pass, and waits until everything that is due has run. Advance(0) waits
 // for the sends and tasks that need no time.
@@ -103,9 +90,9 @@ func (k *Kit) Advance(d time.Duration) {
 func (k *Kit) Crash(downtime time.Duration) {
 	k.Helper()
 	synctest.Wait()
-	k.store.Stop()
+	k.store().Stop()
 	k.Advance(downtime)
-	if err := k.store.Restart(); err != nil {
+	if err := k.store().Restart(); err != nil {
 		k.Fatal(err)
 	}
 	synctest.Wait()

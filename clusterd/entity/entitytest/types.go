@@ -12,7 +12,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -32,8 +31,8 @@ func CheckTypes(t testing.TB, handlers []entity.Handler, file string) {
 }
 
 func checkTypes(handlers []entity.Handler, file string) error {
-	var program declarations
-	if err := entity.Host(&program, handlers...).Install(nil); err != nil {
+	app, err := declare(handlers)
+	if err != nil {
 		return err
 	}
 	var recorded map[string]shape.Catalog
@@ -44,7 +43,7 @@ func checkTypes(handlers []entity.Handler, file string) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("read the recorded types: %w", err)
 	}
-	updated, err := program.addTo(recorded)
+	updated, err := addTypes(app, recorded)
 	if err != nil || bytes.Equal(formatTypes(recorded), formatTypes(updated)) {
 		return err
 	}
@@ -59,22 +58,14 @@ func formatTypes(catalogs map[string]shape.Catalog) []byte {
 	return append(data, '\n')
 }
 
-// declarations is a backend that runs nothing.
-type declarations struct{ kinds map[string]*typed.Kind }
-
-func (d *declarations) InstallTyped(_ *clusterd.Node, app *typed.Application) error {
-	d.kinds = app.Kinds
-	return nil
-}
-
-// addTo returns a copy of the catalogs that includes the declared types.
-func (d *declarations) addTo(recorded map[string]shape.Catalog) (updated map[string]shape.Catalog, err error) {
+// addTypes returns a copy of the catalogs that includes the declared types.
+func addTypes(app *typed.Application, recorded map[string]shape.Catalog) (updated map[string]shape.Catalog, err error) {
 	updated = map[string]shape.Catalog{}
 	maps.Copy(updated, recorded)
-	for _, stored := range slices.Sorted(maps.Keys(d.kinds)) {
+	for _, stored := range slices.Sorted(maps.Keys(app.Kinds)) {
 		name, catalog := typed.DeclaredName(stored), shape.Catalog{}
 		maps.Copy(catalog, recorded[name])
-		for _, s := range d.kinds[stored].Subjects {
+		for _, s := range app.Kinds[stored].Subjects {
 			if p := catalog.Add(s, true, false); p != nil {
 				err = errors.Join(err, p)
 			}

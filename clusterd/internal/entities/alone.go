@@ -47,20 +47,46 @@ type Sent struct {
 
 // RunAlone starts a runtime on an empty replica.
 func RunAlone(cfg Config, replica Replica) (*Alone, error) {
-	cfg.Shards, cfg.Poke, cfg.requirePortable = 1, func() {}, true
 	a := &Alone{replica: replica}
+	return a, a.start(cfg)
+}
+
+// Successor starts another runtime on the stored data, after [Alone.Close]. It continues the count of
+// commits, the planned crashes and the lists of what was sent and emitted.
+func (a *Alone) Successor(cfg Config) (*Alone, error) {
+	if err := a.replica.Restart(); err != nil {
+		return nil, fmt.Errorf("reopen the stored data: %w", err)
+	}
+	next := &Alone{replica: a.replica, sent: a.Sent(), emitted: a.Emitted()}
+	next.run.Store(a.run.Load())
+	next.commits.Store(a.commits.Load())
+	next.crashBefore.Store(a.crashBefore.Load())
+	next.crashAfter.Store(a.crashAfter.Load())
+	return next, next.start(cfg)
+}
+
+func (a *Alone) start(cfg Config) (err error) {
+	cfg.Shards, cfg.Poke, cfg.requirePortable = 1, func() {}, true
 	a.propose = a.apply
-	var err error
 	if a.rt, err = New(cfg, a); err != nil {
-		return nil, err
+		return err
 	}
 	a.shard = newShard(a.rt, 0)
 	if err := spawnShardActor(a.shard); err != nil {
-		return nil, err
+		return err
 	}
 	a.rt.shards[0].Store(a.shard)
 	a.begin()
-	return a, nil
+	return nil
+}
+
+// Runtime returns the runtime that uses the backend.
+func (a *Alone) Runtime() *Runtime { return a.rt }
+
+// Close stops the runtime for good, and commits nothing more.
+func (a *Alone) Close() {
+	a.run.Add(1)
+	a.rt.Stop()
 }
 
 // These methods implement [Backend].

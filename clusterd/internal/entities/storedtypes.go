@@ -35,13 +35,6 @@ func (rt *Runtime) ReportUnknownStored() {
 	}
 }
 
-// CheckStoredNames starts the check that [Runtime.Waiting] reports, unless it has started already.
-func (rt *Runtime) CheckStoredNames() {
-	if rt.host.hosted {
-		rt.host.checkOnce.Do(func() { go rt.checkStoredNames() }) // it ends with rt.ctx
-	}
-}
-
 func (rt *Runtime) reportUnknownKinds(st *shardstate.State) {
 	for _, name := range st.UnhostedKinds(func(kind string) bool { return rt.kinds[kind] != nil || rt.typedKinds[kind] != nil }) {
 		if t := (shardstate.StoredType{Kind: name}); !rt.reportedUnknown[t] {

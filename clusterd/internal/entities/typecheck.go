@@ -1,0 +1,130 @@
+package entities
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+)
+
+// This file keeps a starting node from being ready if its program cannot read the stored typed entities.
+
+// CheckStoredNames starts the check that [Runtime.Waiting] reports, unless it has started already.
+func (rt *Runtime) CheckStoredNames() {
+	if rt.host.hosted {
+		rt.host.checkOnce.Do(func() { go rt.checkStoredNames() }) // it ends with rt.ctx
+	}
+}
+
+// Waiting explains why this node is not ready for its typed kinds, or returns "".
+func (rt *Runtime) Waiting() string {
+	if why := rt.host.notReady.Load(); why != nil {
+		return *why
+	}
+	return ""
+}
+
+const (
+	namesTimeout     = 10 * time.Second // for all shards to list their names
+	namesConcurrency = 64
+	namesRecheck     = 10 * time.Second
+)
+
+// checkStoredNames keeps a starting node from being ready while any shard stores a name that the
+// program lacks, or a field that it may have renamed. It asks the primaries, because a joining node has
+// no data of its own.
+func (rt *Runtime) checkStoredNames() {
+	defer rt.host.notReady.Store(nil)
+	passed := false // names that appear after that belong to a newer program, which must not get every shard
+	for stored := map[string]bool{}; rt.ctx.Err() == nil; {
+		found, complete := rt.storedNames()
+		if complete { // otherwise the unavailable shards are checked when they return
+			clear(stored)
+		}
+		maps.Copy(stored, found)
+		missing := slices.DeleteFunc(slices.Sorted(maps.Keys(stored)), func(name string) bool { return passed || rt.host.declares(name) })
+		passed = passed || complete && len(missing) == 0
+		renamed, recorded := rt.host.fields.Record(rt.ctx, fieldguard.Stored{
+			Has: func(n shardstate.Name) bool { return stored[formatName(n)] }, Complete: complete,
+		})
+		why := rt.reportStoredTypes(missing, renamed)
+		rt.host.notReady.Store(&why)
+		if report := rt.cfg.TypesChecked; report != nil {
+			report(why != "")
+		}
+		if why == "" && complete {
+			if recorded {
+				return
+			} else if rt.host.fields.AwaitProtocol(rt.ctx) {
+				continue
+			}
+		}
+		select {
+		case <-time.After(namesRecheck):
+		case <-rt.ctx.Done():
+		}
+	}
+}
+
+// reportStoredTypes logs the findings of a check, and returns why they keep the node from being ready, or "".
+func (rt *Runtime) reportStoredTypes(missing, renamed []string) string {
+	reasons := slices.Clone(renamed)
+	if len(renamed) > 0 {
+		rt.log.Error("stored entity type has lost and gained fields", "error", strings.Join(renamed, "; "))
+	}
+	if names := strings.Join(missing, ", "); names != "" {
+		rt.log.Error("stored entity types are missing from this program", "types", names)
+		reasons = append(reasons, "this program lacks stored entity types: "+names+"; declare them, or set entity.Config.IgnoreMissingTypes")
+		if _, isDatabase := rt.backend.(Database); isDatabase {
+			reasons = append(reasons, "if they belong to another program, give each program its own schema with Backend.Schema")
+		}
+	}
+	if rt.host.IgnoreMissingTypes {
+		return ""
+	}
+	return strings.Join(reasons, "; ")
+}
+
+// storedNames skips the shards that are unavailable: they may be waiting for this node to be ready.
+func (rt *Runtime) storedNames() (stored map[string]bool, complete bool) {
+	ctx, cancel := context.WithTimeout(rt.ctx, namesTimeout)
+	defer cancel()
+	var mu sync.Mutex
+	var workers sync.WaitGroup
+	stored, answered := map[string]bool{}, 0
+	for first := range min(namesConcurrency, rt.cfg.Shards) {
+		workers.Go(func() {
+			for shard := first; shard < rt.cfg.Shards; shard += namesConcurrency {
+				names, ok := rt.namesOf(ctx, shard)
+				mu.Lock()
+				maps.Copy(stored, names)
+				if ok {
+					answered++
+				}
+				mu.Unlock()
+			}
+		})
+	}
+	workers.Wait()
+	return stored, answered == rt.cfg.Shards
+}
+
+func (rt *Runtime) namesOf(ctx context.Context, shard int) (names map[string]bool, ok bool) {
+	names = map[string]bool{}
+	for request := new(durablepb.List); ; {
+		page, failure := rt.caller.Page(ctx, typed.NamesQuery, typed.ShardEntity(shard, rt.cfg.Shards), request)
+		for _, e := range page.GetEntities() {
+			names[e.Id], request.After = true, e.Id
+		}
+		if !page.GetMore() {
+			return names, failure == nil
+		}
+	}
+}
