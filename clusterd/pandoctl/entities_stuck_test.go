@@ -72,6 +72,15 @@ func TestRemedyForOverdueWork(t *testing.T) {
 		if err != nil {
 			c.T.Fatal(err)
 		}
+		time.Sleep(time.Second)
+		failing := fmt.Sprintf(`"failing": {\s+"count": %d\b`, *failingTasks+1)
+		request, response := httptest.NewRequest("GET", "/entities", nil), httptest.NewRecorder()
+		request.Header.Set("Authorization", "Bearer "+token)
+		first.Handler.ServeHTTP(response, request)
+		if got := response.Body.String(); !strings.Contains(got, "a bug") || !strings.Contains(got, "429 quota") {
+			c.T.Errorf("got %s, want the reasons of the work that has just failed", got)
+		}
+		s.expect("hot -o json"+withoutToken, 0, failing, "!quota|a bug")
 		time.Sleep(9 * time.Minute)
 		s.expect("status", 0, "! -> ")
 		s.expect("entity bill secret0", 0, `card0 +charge +retrying .* attempts, next in \d+ s: 429 quota.*exceeded`, "!\x1b")
@@ -85,6 +94,7 @@ func TestRemedyForOverdueWork(t *testing.T) {
 		if len(status) > 2<<10 || len(list) > 16<<10 {
 			c.T.Errorf("got %d bytes from status and %d from stuck, want at most 2 and 16 KiB", len(status), len(list))
 		}
+		s.expect("hot -o json", 0, `"failing": {\s+"count": 0`) // overdue work is listed only once
 		s.expect("stuck"+withoutToken, 0, fmt.Sprint("overdue work: ", *failingTasks+1))
 		s.expect("stuck -o json"+withoutToken, 0, "!quota|a bug|secret0")
 		if got, err := s.expect("safe-to-stop n2:1", 1), c.Node(2).Healthy(); got != safety || err != nil {

@@ -14,12 +14,20 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
 
-// This file reports overdue work. It never waits for a shard actor, which may be blocked.
+// This file reports overdue and failing work. It never waits for a shard actor, which may be blocked.
 
 // Overdue returns the overdue work of this node's shards. The result contains users' data.
-func (rt *Runtime) Overdue() (o inspect.Overdue) {
+func (rt *Runtime) Overdue() inspect.Overdue { return rt.delayedWork((*delays.Delay).Overdue) }
+
+// Failing is like Overdue for the work that has failed, but is not overdue yet.
+func (rt *Runtime) Failing() inspect.Overdue { return rt.delayedWork((*delays.Delay).Failing) }
+
+// delayFilter selects delayed work at a given time.
+type delayFilter func(*delays.Delay, time.Time) bool
+
+func (rt *Runtime) delayedWork(selected delayFilter) (o inspect.Overdue) {
 	now := time.Now()
-	rt.visitOverdue(now, func(d *delays.Delay) { rt.addWork(&o, d, now) })
+	rt.visitDelays(now, selected, func(d *delays.Delay) { rt.addWork(&o, d, now) })
 	return o
 }
 
@@ -34,7 +42,7 @@ func (rt *Runtime) addWork(to *inspect.Overdue, d *delays.Delay, now time.Time) 
 func (rt *Runtime) overdueFindings() []health.Finding {
 	var oldest time.Duration
 	now, counts := time.Now(), map[delays.Class]int{}
-	rt.visitOverdue(now, func(d *delays.Delay) {
+	rt.visitDelays(now, (*delays.Delay).Overdue, func(d *delays.Delay) {
 		counts[d.Class]++
 		oldest = max(oldest, now.Sub(d.Due))
 	})
@@ -60,9 +68,9 @@ func countOf(n int, noun string) string {
 	return fmt.Sprint(n, " ", noun)
 }
 
-func (rt *Runtime) visitOverdue(now time.Time, f func(*delays.Delay)) {
+func (rt *Runtime) visitDelays(now time.Time, selected delayFilter, f func(*delays.Delay)) {
 	visit := func(d *delays.Delay) {
-		if d.Overdue(now) && !rt.isRemovedJob(d.Entity) {
+		if selected(d, now) && !rt.isRemovedJob(d.Entity) {
 			f(d)
 		}
 	}

@@ -134,6 +134,10 @@ func (d *Delay) update(method, cause string, age time.Duration, now time.Time) {
 // Overdue reports whether an operator should be warned of the work.
 func (d *Delay) Overdue(now time.Time) bool { return reached(d.overdueAt, now) }
 
+// Failing reports whether the last attempt has failed, and the work is not overdue yet. A job waits only
+// after a run that was given up.
+func (d *Delay) Failing(now time.Time) bool { return (!d.Waiting || d.Class == Job) && !d.Overdue(now) }
+
 func reached(t, now time.Time) bool { return !t.IsZero() && !now.Before(t) }
 
 // Reason explains the delay, as in "retrying, 9 attempts, next in 40 s: 429 quota exceeded". It may

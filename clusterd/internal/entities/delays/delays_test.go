@@ -92,3 +92,13 @@ func TestFullLedgerKeepsTheOldestWork(t *testing.T) {
 		t.Errorf("got the first: %t, and the last: %t; want only the first", first, last)
 	}
 }
+
+func TestWaitingWorkIsFailingOnlyIfItIsAJob(t *testing.T) {
+	for class, want := range map[Class]bool{Job: true, Task: false, Send: false, Limit: false} {
+		d := Delay{Key: Key{Class: class}}
+		d.Wait(Wait{}, start)
+		if got := d.Failing(start); got != want {
+			t.Errorf("%s: got %v, want %v", class, got, want)
+		}
+	}
+}
