@@ -205,6 +205,7 @@ func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
 		return nil, fmt.Errorf("two kinds are named %q", d.name)
 	}
 	k := typed.NewKind(d.stored)
+	k.Add(typed.NewRewriteMethod(d.rewrite))
 	k.DecodeState, k.DecodeEvent = d.decodeState, d.eventValue
 	k.History, k.Events = d.history, slices.Collect(maps.Keys(d.events))
 	k.KeyTTL, k.ExpireAfter, k.Versions = d.keyTTL, d.expireAfter, []int{d.version}

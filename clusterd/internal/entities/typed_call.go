@@ -46,7 +46,7 @@ func (c *openCall) timeLeft(now int64) time.Duration { return time.Duration(c.la
 
 // isUrgent reports whether the call deletes or repairs its entity, which must work however busy that is.
 func (c *openCall) isUrgent() bool {
-	return c.method.Role == typed.Write && c.method.IsBuiltIn() && c.method.Name != typed.ReindexMethod
+	return c.method.Role == typed.Write && c.method.IsBuiltIn() && c.method.Name != typed.ReindexMethod && c.method.Name != typed.RewriteMethod
 }
 
 // acceptCall queues or refuses an attempt. One that repeats an open call takes over its place.
@@ -169,6 +169,8 @@ func (x *turnExecutor) checkCall(c *openCall) *durablepb.Outcome {
 	switch now := x.run.now(); {
 	case c.latest.Deadline <= now:
 		return expiredOutcome
+	case c.method.ReadsShard && x.run.log.Lagging():
+		return typed.Refused("the shard's primary has not applied all acknowledged changes")
 	case c.latest.Query:
 	case c.latest.Expiry > now+int64(2*typed.MaxCallTime): // its receipt would stay for too long
 		return typed.Refused("the caller's clock is ahead of the shard's")

@@ -21,6 +21,7 @@ func newShardKind(rt *Runtime) *typed.Kind {
 	k := typed.NewKind(typed.ShardKind)
 	k.Versions = []int{notesVersion}
 	k.Add(pagedQuery(typed.ListQuery, listStates))
+	k.Add(typed.NewIDsQuery())
 	k.Add(pagedQuery(typed.ParkedQuery, listParked))
 	k.Add(pagedQuery(typed.NamesQuery, rt.listNames))
 	k.Add(&typed.Method{Name: typed.RetryMethod, Role: typed.Write, Run: func(t *typed.Turn) *durablepb.Outcome { return t.Unpark(true) }})

@@ -101,6 +101,11 @@ func (s rowStore) States(ctx context.Context, kind, afterID string) (shardstate.
 	return awaitRead(ctx, s, s.scans, func() (shardstate.FeedPage, error) { return s.rows.States(ctx, kind, afterID) })
 }
 
+// IDs implements [shardstate.FeedReader].
+func (s rowStore) IDs(ctx context.Context, r *durablepb.IDRange) (*durablepb.IDPage, error) {
+	return awaitRead(ctx, s, s.scans, func() (*durablepb.IDPage, error) { return s.rows.IDs(ctx, r) })
+}
+
 // startRead runs a read in a pool, and passes its result to done.
 func startRead[T any](s rowStore, pool *readPool, read func() (T, error), done func(T, error)) {
 	queued := pool.submit(func() {

@@ -103,6 +103,9 @@ func (l *Log[T]) Accepted() uint64 { return l.held.reached[Async] }
 // Applied returns the number of the newest command in the committed state.
 func (l *Log[T]) Applied() uint64 { return l.applied }
 
+// Lagging reports whether the committed state lacks an acknowledged command, as on a primary whose disk is full.
+func (l *Log[T]) Lagging() bool { return l.applied < l.held.reached[Quorum] }
+
 // Receipts returns the outcomes of recent calls, including the uncommitted ones.
 func (l *Log[T]) Receipts() *Receipts { return &l.receipts }
 

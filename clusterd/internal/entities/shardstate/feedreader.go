@@ -21,6 +21,9 @@ type FeedReader interface {
 	// States returns marks without numbers for the entities of a kind that have a state, sorted by the
 	// bytes of their ids.
 	States(ctx context.Context, kind, afterID string) (FeedPage, error)
+	// IDs returns the entities that have a state, items, timers, tasks or a history. The range's limit must
+	// be positive. If shards share a database, one of them may return the IDs of all.
+	IDs(ctx context.Context, r *durablepb.IDRange) (*durablepb.IDPage, error)
 }
 
 // ErrStaleReader means that the store may have lost commits since the reader's run began. That run will end.

@@ -94,6 +94,8 @@ type Method struct {
 	Guard Guard
 	// SeesIdentity means that the outcome of a query may depend on its caller's identity.
 	SeesIdentity bool
+	// ReadsShard means that a query needs all acknowledged changes in Turn.Shard.
+	ReadsShard bool
 	// Task is set if the method is a task. Run then handles the task's outcome.
 	Task *Task
 }

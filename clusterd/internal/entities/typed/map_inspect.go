@@ -37,10 +37,8 @@ func describeMaps(c *inspect.Contents, t *Turn) {
 
 // formatValue returns a value of a map, which may be nil, for display.
 func formatValue(m *Map, data []byte) inspect.Value {
-	if m != nil && m.Editor != nil {
-		if text, err := m.Editor.ToJSON(data); err == nil {
-			data = text
-		}
+	if m != nil {
+		data = toJSON(m.Editor, data)
 	}
 	return inspect.Encoded(data, inspect.MaxPayloadBytes)
 }

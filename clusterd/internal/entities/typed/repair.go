@@ -83,6 +83,7 @@ func splitHeader[H Repair | inspect.StateHeader](data []byte) (header H, state [
 }
 
 func (k *Kind) addRepairMethods() {
+	k.Add(&Method{Name: dumpQuery, Role: Query, ReadsShard: true, Run: dump})
 	k.Add(&Method{Name: stateQuery, Role: Query, Run: (*Turn).editableState})
 	k.Add(&Method{Name: previewQuery, Role: Query, Run: (*Turn).repair})
 	k.Add(&Method{Name: repairMethod, Role: Write, Run: (*Turn).repair})

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
@@ -19,6 +20,7 @@ func TestSystemLoadsFailInAnotherEpoch(t *testing.T) {
 			"items":    errOf(f.db.LoadItems(ctx, epoch, []shardstate.ItemRange{{}})),
 			"pages":    errOf(f.db.Items(ctx, epoch, shardstate.ItemRange{})),
 			"timers":   errOf(f.db.NextTimers(ctx, epoch, 0, entities.TimerPosition{}, 1)),
+			"ids":      errOf(feedReader{db: f.db, epoch: epoch}.IDs(ctx, new(durablepb.IDRange))),
 			"names":    errOf(f.db.Names(ctx, epoch)),
 			"shards":   errOf(f.db.LoadShards(ctx, epoch, []int{0})),
 			"outbox":   f.db.loadOutbox(ctx, epoch, 0, &shardLoad{hasSends: true}),

@@ -96,6 +96,7 @@ func compare(t testing.TB, s *Shard, w *workload) {
 	compareTimers(t, s, w)
 	comparePages(t, s, w)
 	compareItems(t, s, w)
+	compareIDs(t, s, w)
 }
 
 // readAll collects a shard through its state and its reads, without a snapshot.
@@ -207,6 +208,18 @@ func comparePages(t testing.TB, s *Shard, w *workload) {
 	for i, want := range read(w.full.FeedReader()) {
 		if got[i].More != want.More || !equalLists(got[i].Entries, want.Entries) {
 			t.Fatalf("read %d of %s %q after %d up to %d: got %v, want %v", i, kind, id, after, upTo, got[i], want)
+		}
+	}
+}
+
+func compareIDs(t testing.TB, s *Shard, w *workload) {
+	for _, after := range append([]string{""}, ids...) {
+		for i, prefix := range append([]string{"", "{"}, ids...) {
+			r := &durablepb.IDRange{Kind: typedKinds[w.seq%2], Prefix: prefix, After: after, Limit: 1 + (uint32(w.seq)+uint32(i))%4}
+			got, err := s.IDs(t.Context(), r)
+			if want, _ := w.full.FeedReader().IDs(t.Context(), r); err != nil || !proto.Equal(got, want) {
+				t.Fatalf("%v: got %v and %v, want %v", r, got, err, want)
+			}
 		}
 	}
 }
