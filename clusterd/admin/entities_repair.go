@@ -92,17 +92,31 @@ func (h *Handler) repair(r *http.Request, repair typed.Repair) (string, effect, 
 
 // typedEntity returns the entity that a request names. The program need not host its kind any more.
 func (h *Handler) typedEntity(r *http.Request) (shardstate.Key, error) {
-	kind := typed.DeclaredName(r.FormValue("kind"))
-	key := shardstate.Key{Kind: shardstate.TypedPrefix + kind, ID: r.FormValue("id")}
-	switch err := cmp.Or(typed.CheckName(kind), typed.CheckText("id", key.ID)); {
-	case err != nil:
-		return key, refuse(http.StatusBadRequest, "want the kind and id of a typed entity: %s", err)
-	case key.Kind == typed.ShardKind:
-		return key, refuse(http.StatusBadRequest, "the kind %s is internal", kind)
-	case !typedStats(h.node).Hosted:
-		return key, refuse(http.StatusNotFound, "only typed entities can be repaired, and no node that hosts them was found")
+	id := r.FormValue("id")
+	if err := typed.CheckText("id", id); err != nil {
+		return shardstate.Key{}, refuse(http.StatusBadRequest, "want the kind and id of a typed entity: %s", err)
 	}
-	return key, nil
+	kind, err := h.typedKind(r)
+	return shardstate.Key{Kind: kind, ID: id}, err
+}
+
+// typedKind returns the stored name of the kind that a request names.
+func (h *Handler) typedKind(r *http.Request) (string, error) {
+	name := typed.DeclaredName(r.FormValue("kind"))
+	kind := shardstate.TypedPrefix + name
+	switch err := typed.CheckName(name); {
+	case err != nil:
+		return "", refuse(http.StatusBadRequest, "want the kind of a typed entity: %s", err)
+	case kind == typed.ShardKind:
+		return "", errInternalKind(kind)
+	case !typedStats(h.node).Hosted:
+		return "", refuse(http.StatusNotFound, "only typed entities can be listed or repaired, and no node that hosts them was found")
+	}
+	return kind, nil
+}
+
+func errInternalKind(kind string) error {
+	return refuse(http.StatusBadRequest, "the kind %s is internal", typed.DeclaredName(kind))
 }
 
 func entityName(key shardstate.Key) string { return typed.DeclaredName(key.Kind) + "/" + key.ID }
@@ -126,7 +140,7 @@ func (h *Handler) checkTypedKind(ctx context.Context, kind string) error {
 	case slices.Contains(hosted, kind):
 		return nil
 	case slices.Contains(hosted, name):
-		return refuse(http.StatusBadRequest, "%s is not a kind of package entity: only typed entities can be repaired", name)
+		return refuse(http.StatusBadRequest, "%s is not a kind of package entity: only typed entities can be listed or repaired", name)
 	default:
 		return unknownKind(name, hosted)
 	}

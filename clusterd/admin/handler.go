@@ -98,6 +98,7 @@ func (h *Handler) routes() {
 	h.routeCommand("/loglevel", "level=debug, info, warn or error", h.logLevel, "level")
 	h.routeLocal("POST /backup", "a backup of this node's store; store=NAME selects one of several", limit(h.inflight, h.backup))
 	h.routeInspection()
+	h.routeData()
 	h.routeRepairs()
 	h.routeProjections()
 	h.routeMetrics()

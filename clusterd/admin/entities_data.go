@@ -1,0 +1,133 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"strconv"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/inspect"
+)
+
+// maxPageLength is the default and the highest value of the argument "limit".
+const maxPageLength = 1000
+
+func (h *Handler) routeData() {
+	h.routeQuery("/list", "kind=NAME: a page of a typed kind's stored IDs; prefix=TEXT selects some; after=NEXT, limit=N; requires the token",
+		h.list, "kind", "prefix", "after", "limit")
+	h.routeQuery("/dump", "kind=NAME, id=ID: a page of what a typed entity stores; map=NAME or history=true selects one part, and allows reverse=true; after=NEXT, limit=N; requires the token",
+		h.dump, "kind", "id", "map", "history", "reverse", "after", "limit")
+}
+
+func (h *Handler) list(r *http.Request) (any, error) {
+	kind, kindErr := h.typedKind(r)
+	limit, limitErr := pageLimit(r)
+	if err := cmp.Or(h.requireToken(r), kindErr, limitErr); err != nil {
+		return nil, err
+	}
+	if entities.IsBookkeeping(kind) {
+		return nil, errInternalKind(kind)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
+	defer cancel()
+	page, err := h.readIDs(ctx, kind, r.FormValue("prefix"), r.FormValue("after"), limit)
+	if err == nil && len(page.IDs) == 0 && !r.Form.Has("after") {
+		err = h.checkKindExists(ctx, kind)
+	}
+	return page, err
+}
+
+func (h *Handler) readIDs(ctx context.Context, kind, prefix, after string, limit int) (inspect.IDs, error) {
+	page := inspect.IDs{IDs: []string{}}
+	failure := typed.CallerOf(h.node.System()).IDs(ctx, kind, prefix, after, func(id string) bool {
+		if len(page.IDs) == limit {
+			page.Next = page.IDs[limit-1]
+			return false
+		}
+		page.IDs = append(page.IDs, id)
+		return true
+	})
+	if failure != nil {
+		return page, fmt.Errorf("cannot list a shard: %w", outcomeError(failure))
+	}
+	return page, nil
+}
+
+// checkKindExists returns an error unless a typed kind is hosted or stored, so that a mistyped name does not
+// look like a kind without data.
+func (h *Handler) checkKindExists(ctx context.Context, kind string) error {
+	if _, hosted := h.hostedKind(kind); hosted {
+		return nil
+	}
+	if page, err := h.readIDs(ctx, kind, "", "", 1); err != nil || len(page.IDs) > 0 {
+		return err
+	}
+	return h.checkTypedKind(ctx, kind)
+}
+
+func (h *Handler) dump(r *http.Request) (any, error) {
+	key, keyErr := h.typedEntity(r)
+	request, requestErr := parseDumpRequest(r)
+	if err := cmp.Or(h.requireToken(r), keyErr, requestErr); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
+	defer cancel()
+	stored, failure := typed.CallerOf(h.node.System()).Dump(ctx, key, request)
+	if failure != nil {
+		return nil, h.repairError(ctx, key, failure)
+	}
+	kind, page := entities.Of(h.node.System()).Declaration(key.Kind), inspect.Dump{Records: []inspect.Record{}}
+	for i, record := range stored.Records {
+		page.Records = append(page.Records, kind.FormatRecord(record))
+		if stored.More && i == len(stored.Records)-1 {
+			page.Next = base64.RawURLEncoding.EncodeToString(shardstate.Marshal(record.Position))
+		}
+	}
+	return page, nil
+}
+
+func parseDumpRequest(r *http.Request) (*durablepb.DumpRequest, error) {
+	limit, limitErr := pageLimit(r)
+	history, historyErr := boolArgument(r, "history")
+	reverse, reverseErr := boolArgument(r, "reverse")
+	if err := cmp.Or(limitErr, historyErr, reverseErr); err != nil {
+		return nil, err
+	}
+	request := &durablepb.DumpRequest{After: new(durablepb.DumpPosition), Limit: uint32(limit), Reverse: reverse}
+	switch name := r.FormValue("map"); {
+	case history && name != "", reverse && !history && name == "":
+		return nil, refuse(http.StatusBadRequest, "want either map=NAME or history=true")
+	case history:
+		request.Only = &durablepb.DumpPosition{Part: durablepb.DumpPosition_EVENT}
+	case name != "":
+		if err := typed.CheckName(name); err != nil {
+			return nil, refuse(http.StatusBadRequest, "map %s", err)
+		}
+		request.Only = &durablepb.DumpPosition{Part: durablepb.DumpPosition_ITEM, Map: name}
+	}
+	position, err := base64.RawURLEncoding.DecodeString(r.FormValue("after"))
+	if err := cmp.Or(err, proto.Unmarshal(position, request.After)); err != nil {
+		return nil, refuse(http.StatusBadRequest, "after=%.40q: want the field next of the previous page", r.FormValue("after"))
+	}
+	return request, nil
+}
+
+func pageLimit(r *http.Request) (int, error) {
+	if !r.Form.Has("limit") {
+		return maxPageLength, nil
+	}
+	limit, err := strconv.Atoi(r.FormValue("limit"))
+	if err != nil || limit < 1 || limit > maxPageLength {
+		return 0, refuse(http.StatusBadRequest, "limit=%.40q: want a number from 1 to %d", r.FormValue("limit"), maxPageLength)
+	}
+	return limit, nil
+}
