@@ -37,7 +37,7 @@ func Table(n *clusterd.Node) ([]Row, error) {
 	}
 	rows := make([]Row, d.Runtime().Shards())
 	for shard := range rows {
-		rows[shard] = Row(d.Row(shard))
+		rows[shard] = Row(d.Describe(shard))
 	}
 	return rows, nil
 }
@@ -48,7 +48,7 @@ func RowOf(n *clusterd.Node, slot uint16) (Row, error) {
 	if err != nil {
 		return Row{}, err
 	}
-	return Row(d.Row(d.Runtime().ShardOf(slot % slots.Count))), nil
+	return Row(d.Describe(d.Runtime().ShardOf(slot % slots.Count))), nil
 }
 
 // Keys returns the sorted ids of the entities of a kind in a slot. It reads the local replica, which

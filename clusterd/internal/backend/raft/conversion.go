@@ -2,6 +2,7 @@ package raft
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -62,11 +63,11 @@ func (dr *Driver) advanceConversion(now time.Time) {
 		}
 		p.Left, p.BytesLeft = p.Left+1, p.BytesLeft+int64(l.size)
 		p.ReservedKind = max(p.ReservedKind, l.reservedKind)
-		switch serving := l.run != 0 && !l.closing; {
+		switch serving := l.primary.Serving(); {
 		case l.rows.Load() != nil || l.frozen.Load():
 		case serving && !dr.pause.Paused() && dr.mayConvert(shard):
-			dr.closeRun(now, int(shard))
-		case serving || l.role.Role != multiraft.Primary:
+			dr.drainRun(now, int(shard))
+		case serving || !l.primary.Leads():
 			dr.converter.End(shard) // it may have been admitted earlier
 		}
 	}
@@ -82,13 +83,13 @@ func (dr *Driver) advanceConversion(now time.Time) {
 
 // proposeConversion is step 1.
 func (dr *Driver) proposeConversion(now time.Time, shard int) {
-	if dr.machine.Step(now, multiraft.Propose{Shard: uint32(shard), Level: multiraft.Quorum, Data: legacy.ConvertCommand}) != nil {
-		dr.unhealthy[shard] = struct{}{} // retryRuns tries again
+	err := dr.machine.Step(now, multiraft.Propose{Shard: uint32(shard), Level: multiraft.Quorum, Data: legacy.ConvertCommand})
+	if err != nil {
+		dr.locals[shard].primary.ConversionRefused()
+		dr.nextRetry = cmp.Or(dr.nextRetry, now)
 		return
 	}
-	delete(dr.unhealthy, shard)
-	dr.locals[shard].unacked++
-	dr.locals[shard].conversionProposed = true
+	dr.locals[shard].primary.ConversionProposed()
 }
 
 func isConversion(e multiraft.Entry) bool { return bytes.Equal(e.Data, legacy.ConvertCommand) }

@@ -58,8 +58,8 @@ func TestRowSnapshotEndsBeforeItsLogFillsDisk(t *testing.T) {
 	dr := newRowDriver(t, struct{ store.Store }{new(store.Memory)}) // without views
 	dr.diskStats.Store(&diskStats{space: store.Space{Used: 1, Free: 4000}, reserve: 1000})
 	overwrite := func(seq uint64) {
-		dr.handleReady(dr.base, multiraft.Ready{Applies: []multiraft.Apply{{Index: seq, Data: command(1, seq, "a", strings.Repeat("x", 2000))}}})
-		dr.maintainRows(dr.base)
+		dr.handleReady(dr.leases.base, multiraft.Ready{Applies: []multiraft.Apply{{Index: seq, Data: command(1, seq, "a", strings.Repeat("x", 2000))}}})
+		dr.maintainRows(dr.leases.base)
 	}
 	view := dr.snapshotRows(0)
 	overwrite(1)

@@ -47,19 +47,19 @@ func TestBatchThatDoesNotFitIsSplit(t *testing.T) {
 // record that frees the snapshot's predecessor.
 func TestSnapshotKeepsItsRoom(t *testing.T) {
 	dr := newManualDriver(t, new(store.Memory))
-	dr.handleReady(dr.base, multiraft.Ready{
+	dr.handleReady(dr.leases.base, multiraft.Ready{
 		Installs:  []multiraft.Install{{}},
 		Applies:   []multiraft.Apply{{Index: 10, Data: command(1, 1, "a", strings.Repeat("x", 10<<20))}},
 		Snapshots: []multiraft.SnapshotRequest{{Index: 10}},
 	})
-	dr.legacySnapshots.Start(dr.base)
+	dr.legacySnapshots.Start(dr.leases.base)
 	dr.legacySnapshots.Wait()
 	dr.diskStats.Store(&diskStats{space: store.Space{Used: 1, Free: 15 << 20}, reserve: 1})
 	if free, _ := dr.spaceForPackets(); free > 5<<20 {
 		t.Errorf("leaders may send %d bytes beside a snapshot of 10 MiB, want at most 5 MiB", free)
 	}
 	dr.writeAll()
-	dr.step(dr.base, dr.inbox.Take()[0])
+	dr.step(dr.leases.base, dr.inbox.Take()[0])
 	if free, _ := dr.spaceForPackets(); free != 15<<20 {
 		t.Errorf("after the snapshot: got %d bytes, want all that is free", free)
 	}

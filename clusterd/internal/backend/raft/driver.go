@@ -16,9 +16,10 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/legacy"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/primary"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/routes"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/health/damage"
@@ -74,8 +75,9 @@ type Driver struct {
 	background sync.WaitGroup
 
 	// Any goroutine may read these.
-	leases
 	published
+	leases leases
+	routes *routes.Table
 	meter  meter
 	memory memoryUse
 
@@ -105,7 +107,9 @@ type Driver struct {
 	stallRecheck time.Time
 	// nextPeriodic is when the periodic work in tick is due.
 	nextPeriodic time.Time
-	// nextRouteBroadcast is when this node repeats the rows of the shards that it leads.
+	// nextRetry is when to retry the runs of drained shards, or zero.
+	nextRetry time.Time
+	// nextRouteBroadcast is when this node repeats the routes of the shards that it leads.
 	nextRouteBroadcast time.Time
 	// startupDeadline is when to stop waiting for the first primaries.
 	startupDeadline time.Time
@@ -120,7 +124,6 @@ type Driver struct {
 	// replacesLeavers is set by replaceLeavers.
 	replacesLeavers bool
 
-	runs
 	layout          layout.Layout
 	hold            outputHold
 	pause           pause
@@ -146,16 +149,9 @@ type published struct {
 	createdMs   atomic.Uint64             // when the identity was drawn
 	diskStats   atomic.Pointer[diskStats] // nil before the first measurement
 	startupDone atomic.Bool               // the wait for the first primaries is over
-	noRoute     []atomic.Bool             // by shard: no member is known to be its primary
 
-	mu               sync.Mutex
-	rows             []multiraft.Route // by shard; under mu
-	lost             []time.Time       // by shard: since when this node is its last known primary, and leads it no more; under mu
-	routes           []uint64          // by shard: the other store that its messages go to, 0 = none; under mu
-	failovers        []failover        // by shard: the latest; under mu
-	plannedPrimaries []uint64          // by shard: the planned primary, 0 = none; under mu
-	addresses        map[uint64]string // addresses by id; under mu
-	status           Status            // under mu
+	mu     sync.Mutex
+	status Status // under mu
 }
 
 // localShard is the driver's state for one shard. The loop owns the fields that are not atomic.
@@ -164,9 +160,6 @@ type localShard struct {
 	replica atomic.Pointer[shardstate.State]
 	// rows is nil unless the replica is stored as rows.
 	rows atomic.Pointer[rows.Shard]
-	// conversionProposed is set until the replica is in rows or the term ends. No run may begin meanwhile,
-	// even if the entry is acknowledged: on a full disk that happens before it is applied.
-	conversionProposed bool
 	// reservedKind is the kind that prevented the last attempt to convert the shard, or "".
 	reservedKind string
 	// frozen is set while replica is about to be replaced with rows. Committed commands wait in deferred:
@@ -175,24 +168,10 @@ type localShard struct {
 	deferred []multiraft.Apply
 	// runner is the runtime's side of the shard. It is nil until this node first becomes the primary.
 	runner entities.Shard
-	// role is the latest role that the machine has reported.
-	role multiraft.RoleChange
-	// run is the number of the current run, or 0. It is not 0 only while this node is the primary.
-	run uint64
-	// LastRun is the highest run that has begun on this node.
-	lastRun uint64
-	// unacked counts the proposals of any run whose outcome is open. A run begins only at 0.
-	unacked int
-	// own holds the commands of the run that are in the log and not applied yet, in order.
-	own []*durablepb.Command
-	// closing is set after a proposal was refused. The run ends once the earlier ones are settled.
-	closing bool
-	// progress is what was last reported to the runtime for this run.
-	progress entities.Progress
+	// primary decides when the runner runs the shard.
+	primary primary.State
 	// planned lists the stores that should have a replica, according to the newest plan.
 	planned []uint64
-	// row is the row that this node last published for the shard.
-	row multiraft.Route
 	// applied is the log index of the newest command or snapshot in replica.
 	applied uint64
 	// size is the approximate size of the whole shard in bytes.
@@ -211,9 +190,8 @@ func New(cfg Config) (*Driver, error) {
 		cfg: cfg, node: cfg.Node, sys: cfg.System, log: cfg.Log, address: cfg.System.Address(),
 		inbox: inbox.New(), quit: make(chan struct{}), ended: make(chan struct{}),
 		locals:     make([]localShard, n),
-		leases:     leases{base: time.Now(), ends: make([]atomic.Int64, n), disks: make([]shardDisks, n), memoryFull: make([]atomic.Bool, n)},
-		published:  published{noRoute: make([]atomic.Bool, n), rows: make([]multiraft.Route, n), lost: make([]time.Time, n), routes: make([]uint64, n), failovers: make([]failover, n), plannedPrimaries: make([]uint64, n)},
-		runs:       runs{lead: map[int]struct{}{}, unhealthy: map[int]struct{}{}},
+		leases:     leases{base: time.Now(), shards: make([]lease, n)},
+		routes:     routes.New(n),
 		damage:     readFaults{log: cfg.Log, damage: damage.Watch(cfg.System, cfg.Store)},
 		garbage:    make(chan struct{}, 1),
 		overlays:   overlays{bytes: make([]int, n), held: map[uint32]bool{}, heldBytes: make([]int, n), logged: make([]int64, n)},
@@ -408,8 +386,8 @@ func (dr *Driver) nextWake() time.Time {
 			next = dr.stallRecheck
 		}
 	}
-	if len(dr.unhealthy) > 0 && dr.recheck.Before(next) {
-		next = dr.recheck
+	if !dr.nextRetry.IsZero() && dr.nextRetry.Before(next) {
+		next = dr.nextRetry
 	}
 	if dr.pause.Paused() && dr.pause.Wake().Before(next) {
 		next = dr.pause.Wake()
@@ -425,9 +403,9 @@ func (dr *Driver) stop(ctx context.Context, started bool) error {
 		dr.legacySnapshots.Wait()
 	}
 	dr.sender.closeAll()
-	for i := range dr.ends {
-		dr.ends[i].Store(0)
-		dr.endRun(i)
+	for i := range dr.locals {
+		dr.leases.revoke(i)
+		dr.perform(i, dr.locals[i].primary.Abort())
 		dr.closeRows(uint32(i))
 	}
 	if dr.disk == nil {

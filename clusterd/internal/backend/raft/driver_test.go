@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/primary"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -71,6 +72,25 @@ func (s *recordingShard) EndRun(last entities.Progress) {
 	s.changes = append(s.changes, recordedChange{last: last})
 }
 
+// runningPrimary returns a primary whose run has proposed some commands.
+func runningPrimary(term, commands uint64) (p primary.State) {
+	p.RoleChanged(multiraft.RoleChange{Role: multiraft.Primary, Term: term})
+	p.Begin(0)
+	for seq := range commands {
+		p.Proposed(&durablepb.Command{Run: p.Run(), Seq: seq + 1})
+	}
+	return p
+}
+
+func ackOf(seq uint64, level entities.Level) multiraft.Ack {
+	in := primary.Input(entities.Proposal{Level: level, Command: &durablepb.Command{Seq: seq}})
+	return multiraft.Ack{ID: in.ID, Result: multiraft.Done}
+}
+
+func (dr *Driver) setRoute(r multiraft.Route) {
+	dr.routes.Merge(time.Now(), []multiraft.Route{r}, false)
+}
+
 // writeAll carries out what is queued for the disk.
 func (dr *Driver) writeAll() {
 	for dr.disk.WriteNext() {
@@ -107,7 +127,7 @@ func TestInstallBeforeTheNext(t *testing.T) {
 		if index == 20 {
 			rd.Installs = []multiraft.Install{{SnapshotMeta: multiraft.SnapshotMeta{Index: 10, Size: size}}}
 		}
-		dr.handleReady(dr.base, rd)
+		dr.handleReady(dr.leases.base, rd)
 		dr.writeAll()
 	}
 	if st := dr.State(0); st == nil || st.LastRun() != 7 || len(dr.status.Failed) > 0 {
@@ -124,7 +144,7 @@ func TestOneSnapshotOfAnIndex(t *testing.T) {
 	meta := multiraft.SnapshotMeta{Index: 10, Size: uint64(len(data))}
 	dr.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Part: &multiraft.StagedPart{Index: 10, Data: data}}, {Install: &meta}}})
 	dr.writeAll()
-	dr.handleReady(dr.base, multiraft.Ready{
+	dr.handleReady(dr.leases.base, multiraft.Ready{
 		Installs:  []multiraft.Install{{SnapshotMeta: meta}},
 		Snapshots: []multiraft.SnapshotRequest{{Index: 5}}, // asked for before it came
 	})
@@ -151,17 +171,17 @@ func TestUnreadableReplicaStops(t *testing.T) {
 				t.Fatal(err)
 			}
 			dr.machine = m
-			if err := m.Step(dr.base, multiraft.Create{Group: 1, Members: []uint64{dr.self, dr.self + 1}}); err != nil {
+			if err := m.Step(dr.leases.base, multiraft.Create{Group: 1, Members: []uint64{dr.self, dr.self + 1}}); err != nil {
 				t.Fatal(err)
 			}
-			dr.drainReady(dr.base)
-			if dr.locals[0].role.Role != multiraft.Replica {
-				t.Fatalf("role %d, want a replica", dr.locals[0].role.Role)
+			dr.drainReady(dr.leases.base)
+			if dr.locals[0].primary.Role().Role != multiraft.Replica {
+				t.Fatalf("role %d, want a replica", dr.locals[0].primary.Role().Role)
 			}
-			dr.handleReady(dr.base, rd)
-			dr.drainReady(dr.base)
-			if l := &dr.locals[0]; l.role.Role != multiraft.None || l.replica.Load() != nil || len(dr.status.Failed) != 1 {
-				t.Errorf("role %d, failed %v, want a replica that was stopped", l.role.Role, dr.status.Failed)
+			dr.handleReady(dr.leases.base, rd)
+			dr.drainReady(dr.leases.base)
+			if l := &dr.locals[0]; l.primary.Role().Role != multiraft.None || l.replica.Load() != nil || len(dr.status.Failed) != 1 {
+				t.Errorf("role %d, failed %v, want a replica that was stopped", l.primary.Role().Role, dr.status.Failed)
 			}
 		})
 	}
@@ -172,7 +192,7 @@ func TestUnreadableReplicaStops(t *testing.T) {
 // leaves: the driver may be held up after it, while the next primary takes writes.
 func TestLeaseEndsWithTheOrderToTakeOver(t *testing.T) {
 	dr := newManualDriver(t, new(store.Memory))
-	now, other := dr.base, dr.self+1
+	now, other := dr.leases.base, dr.self+1
 	both := map[uint64]*multiraft.Machine{}
 	for _, id := range []uint64{dr.self, other} {
 		m, err := multiraft.New(multiraft.Config{Self: id, Boot: id, Shards: 1}, nil)
@@ -202,10 +222,10 @@ func TestLeaseEndsWithTheOrderToTakeOver(t *testing.T) {
 		t.Fatal("no primary")
 	}
 	dr.input(now, multiraft.Plan{View: 1, Shards: []multiraft.Placement{{Members: []uint64{dr.self, other}, Primary: other}}})
-	dr.ends[0].Store(int64(time.Hour))
+	dr.leases.shards[0].end.Store(int64(time.Hour))
 	dr.membership.ByID, dr.membership.present = map[uint64]planner.Host{other: {Node: member.Node{Address: "a:1"}}}, map[string]bool{"a:1": true}
 	var serves []bool
-	link := inlet{func(string, any) { serves = append(serves, dr.holdsLease(0)) }}
+	link := inlet{func(string, any) { serves = append(serves, dr.leases.holds(0)) }}
 	dr.sys.Proto().ProcessRegistry.Add(link, groupPrefix+planner.FormatID(other)+"/"+planner.FormatID(dr.self))
 	dr.drainReady(now)
 	if len(serves) != 1 || serves[0] {
@@ -221,17 +241,20 @@ func TestManyRunsInOneTerm(t *testing.T) {
 	h := new(recordingShard)
 	l, state := &dr.locals[0], shardstate.New(0, dr.span())
 	l.replica.Store(state)
-	l.runner, l.role = h, multiraft.RoleChange{Role: multiraft.Primary, Term: 2}
-	for n := range 1<<restartBits + 2 {
+	l.runner = h
+	l.primary.RoleChanged(multiraft.RoleChange{Role: multiraft.Primary, Term: 2})
+	for n := range 1<<20 + 2 {
 		dr.beginRun(0)
-		if !state.Commit(&durablepb.Command{Run: l.run, Seq: 1}) {
+		if !state.Commit(&durablepb.Command{Run: l.primary.Run(), Seq: 1}) {
 			t.Fatalf("the first command of run %d is skipped", n)
 		}
-		l.run, h.changes, dr.leaseChanged = 0, h.changes[:0], dr.leaseChanged[:0]
+		l.primary.Abort()
+		h.changes, dr.leases.changed = h.changes[:0], dr.leases.changed[:0]
 	}
-	dr.locals[0] = localShard{runner: h, role: multiraft.RoleChange{Role: multiraft.Primary, Term: 3}} // as on the next primary
+	dr.locals[0] = localShard{runner: h} // as on the next primary
+	l.primary.RoleChanged(multiraft.RoleChange{Role: multiraft.Primary, Term: 3})
 	l.replica.Store(state)
-	if dr.beginRun(0); !state.Commit(&durablepb.Command{Run: l.run, Seq: 1}) {
+	if dr.beginRun(0); !state.Commit(&durablepb.Command{Run: l.primary.Run(), Seq: 1}) {
 		t.Error("the first command of the next term is skipped")
 	}
 }
@@ -244,17 +267,18 @@ func TestNextRunKnowsWhatWasAccepted(t *testing.T) {
 	h := new(recordingShard)
 	l := &dr.locals[0]
 	l.replica.Store(shardstate.New(0, dr.span()))
-	l.runner, l.role, l.run = h, multiraft.RoleChange{Role: multiraft.Primary, Term: 2}, 9
-	l.progress = entities.Progress{Accepted: 2}
-	dr.closeRun(dr.base, 0)
-	dr.retryRuns(dr.base.Add(recheckAfter))
+	l.runner, l.primary = h, runningPrimary(2, 2)
+	l.primary.Acked(ackOf(1, entities.Async))
+	l.primary.Acked(ackOf(2, entities.Async))
+	dr.drainRun(dr.leases.base, 0)
+	dr.retryRuns(dr.leases.base.Add(retryInterval))
 	for seq := range uint64(2) {
 		if len(h.changes) > 0 {
 			t.Fatalf("with %d of 2 commands applied: %+v", seq, h.changes)
 		}
-		dr.handleReady(dr.base, multiraft.Ready{Applies: []multiraft.Apply{{Index: 5 + seq, Data: command(9, seq+1, "a", "b")}}})
+		dr.handleReady(dr.leases.base, multiraft.Ready{Applies: []multiraft.Apply{{Index: 5 + seq, Data: command(l.primary.Run(), seq+1, "a", "b")}}})
 	}
-	dr.retryRuns(dr.base.Add(2 * recheckAfter))
+	dr.retryRuns(dr.leases.base.Add(2 * retryInterval))
 	if n := len(h.changes); n != 2 || h.changes[1].run == 0 {
 		t.Errorf("turns of the home: got %+v, want an end and a begin", h.changes)
 	}
@@ -281,12 +305,12 @@ func TestTransferEndsWithItsContext(t *testing.T) {
 func TestTransferToANodeWithoutReplica(t *testing.T) {
 	dr := newManualDriver(t, new(store.Memory))
 	dr.membership.Hosts = []planner.Host{{ID: dr.self, Node: member.Node{Address: "a:1"}}, {ID: 7, Node: member.Node{Address: "b:1"}}}
-	dr.rows[0] = multiraft.Route{Index: 1, Primary: dr.self, Replicas: []uint64{dr.self}}
-	if err := dr.handleTransfer(dr.base, transferRequest{to: "b:1"}); !errors.Is(err, ErrNoReplica) {
+	dr.setRoute(multiraft.Route{Index: 1, Primary: dr.self, Replicas: []uint64{dr.self}})
+	if err := dr.handleTransfer(dr.leases.base, transferRequest{to: "b:1"}); !errors.Is(err, ErrNoReplica) {
 		t.Errorf("got %v, want ErrNoReplica", err)
 	}
-	dr.rows[0].Learners = []uint64{7}
-	if err := dr.handleTransfer(dr.base, transferRequest{to: "b:1"}); err != nil {
+	dr.setRoute(multiraft.Route{Index: 2, Primary: dr.self, Replicas: []uint64{dr.self}, Learners: []uint64{7}})
+	if err := dr.handleTransfer(dr.leases.base, transferRequest{to: "b:1"}); err != nil {
 		t.Errorf("to one that is being filled: %v", err)
 	}
 }
@@ -335,29 +359,29 @@ func TestUnreadableSnapshotStopsOneShard(t *testing.T) {
 	dr = newManualDriver(t, s)
 	dr.sys, dr.cfg.Timing = new(actor.System), engine.Fast()
 	dr.sys.Reincarnate(1)
-	if err := dr.openMachine(dr.base, nil); err != nil {
+	if err := dr.openMachine(dr.leases.base, nil); err != nil {
 		t.Fatal(err)
 	}
-	dr.machine.Tick(dr.base.Add(time.Minute)) // its only voter would lead
-	dr.drainReady(dr.base.Add(time.Minute))
-	if l := &dr.locals[0]; l.role.Role != multiraft.None || len(dr.status.Failed) != 1 {
-		t.Errorf("role %d, failed %v, want a replica that was stopped", l.role.Role, dr.status.Failed)
+	dr.machine.Tick(dr.leases.base.Add(time.Minute)) // its only voter would lead
+	dr.drainReady(dr.leases.base.Add(time.Minute))
+	if l := &dr.locals[0]; l.primary.Role().Role != multiraft.None || len(dr.status.Failed) != 1 {
+		t.Errorf("role %d, failed %v, want a replica that was stopped", l.primary.Role().Role, dr.status.Failed)
 	}
 }
 
-// A replica routes by its group's leader before that leader's first row arrives. A caller that has had
+// A replica routes by its group's leader before that leader's first route arrives. A caller that has had
 // a reply must not find the shard without a primary.
-func TestRowNamesTheLeaderBeforeItsFirstBroadcast(t *testing.T) {
+func TestDescribeNamesTheLeaderBeforeItsFirstBroadcast(t *testing.T) {
 	for standby, want := range map[bool]string{false: "b:1", true: ""} {
 		dr := newManualDriver(t, nil)
 		dr.membership.ByID[2] = planner.Host{ID: 2, Node: member.Node{Address: "b:1"}, Standby: standby}
-		dr.publishAddresses()
+		dr.routes.SetAddresses(dr.membership.addresses())
 		dr.changeRole(multiraft.RoleChange{Role: multiraft.Replica, Term: 1, Primary: 2})
-		if got := dr.Row(0).Primary; got != want {
+		if got := dr.Describe(0).Primary; got != want {
 			t.Errorf("standby %t: got the primary %q, want %q", standby, got, want)
 		}
 		dr.changeRole(multiraft.RoleChange{Role: multiraft.Replica, Term: 2})
-		if got := dr.Row(0).Primary; got != "" {
+		if got := dr.Describe(0).Primary; got != "" {
 			t.Errorf("got the primary %q during an election, want none", got)
 		}
 	}

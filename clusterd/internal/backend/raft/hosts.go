@@ -72,8 +72,10 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 	dr.storeProtocol(v.Finalized)
 	c.shutdown, c.protocol, c.finalized = v.Shutdown, v.Protocol, v.Finalized
 	dr.upgrading.Store(entities.VersionsDiffer(v.Members))
-	dr.publishAddresses()
-	dr.updateRoutes()
+	dr.routes.SetAddresses(c.addresses())
+	for shard := range dr.locals {
+		dr.updateRoute(shard)
+	}
 	dr.bootstrap.reset()
 	if fresh {
 		dr.broadcastOwnRoutes()
@@ -114,18 +116,15 @@ func isStandby(m clusterd.Member) bool {
 	return slices.ContainsFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == standbyKey })
 }
 
-// publishAddresses makes the addresses of the stores known to other goroutines.
-func (dr *Driver) publishAddresses() {
-	names := map[uint64]string{}
-	for id, h := range dr.membership.ByID { // order: into a map
-		if !dr.membership.Replaced(id) {
-			names[id] = h.Node.Address
+// addresses returns the addresses of the stores that have not been replaced.
+func (m *membership) addresses() map[uint64]string {
+	byStore := map[uint64]string{}
+	for id, h := range m.ByID { // order: into a map
+		if !m.Replaced(id) {
+			byStore[id] = h.Node.Address
 		}
 	}
-	dr.mu.Lock()
-	defer dr.mu.Unlock()
-	dr.addresses = names
-	clear(dr.failovers) // a crashed primary is now removed or has restarted
+	return byStore
 }
 
 // memberOf returns where a store is, the zero node if that is not known.

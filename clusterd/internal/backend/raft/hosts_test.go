@@ -24,16 +24,16 @@ func TestStoresThatAreGoneAreForgotten(t *testing.T) {
 				m := clusterd.Member{Node: member.Node{Address: address(id), UID: id}, Status: member.Up}
 				m.Info.Meta = []member.Pair{{Key: ServiceName, Value: planner.FormatID(id)}}
 				dr.handleView(now, viewChanged{clusterd.ViewActive{Members: []clusterd.Member{m}}, id})
-				dr.rows[0] = multiraft.Route{Epoch: id, Index: id, Primary: id, Replicas: []uint64{1, id}}
+				dr.setRoute(multiraft.Route{Epoch: id, Index: id, Primary: id, Replicas: []uint64{1, id}})
 			}
 			for what, got := range map[string]int{
-				"hosts": len(dr.membership.ByID), "addresses": len(dr.addresses),
+				"hosts": len(dr.membership.ByID), "addresses": len(dr.membership.addresses()),
 			} {
 				if got > 3 {
 					t.Errorf("got %d %s, want the one that is there and the two with a copy at most", got, what)
 				}
 			}
-			if got := dr.Row(0).Replicas; len(got) != 1 || got[0] != address(1) {
+			if got := dr.Describe(0).Replicas; len(got) != 1 || got[0] != address(1) {
 				t.Errorf("the first host has a copy still: got replicas %v, want %s", got, address(1))
 			}
 		})

@@ -219,9 +219,9 @@ func (dr *Driver) becomeForeign(by member.Node) {
 	dr.setStatus(func(s *Status) { s.Fault, s.Founded = layout.ErrForeignStore, false })
 	dr.stopShards()
 	dr.forgetRoutes(0)
-	dr.mu.Lock()
-	clear(dr.plannedPrimaries)
-	dr.mu.Unlock()
+	for shard := range dr.locals {
+		dr.routes.SetPlannedPrimary(shard, 0)
+	}
 	dr.broadcastForeign()
 	dr.membership.Hosts = slices.DeleteFunc(dr.membership.Hosts, func(h planner.Host) bool { return h.ID == dr.self })
 }

@@ -2,6 +2,7 @@ package raft
 
 import (
 	"testing"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
@@ -18,10 +19,10 @@ func TestForeignStoreIsNotRead(t *testing.T) {
 	dr := newManualDriver(t, new(store.Memory))
 	l := &dr.locals[0]
 	l.replica.Store(shardstate.New(0, dr.span()))
-	l.role = multiraft.RoleChange{Role: multiraft.Replica, Term: 9, Primary: dr.self}
+	l.primary.RoleChanged(multiraft.RoleChange{Role: multiraft.Replica, Term: 9, Primary: dr.self})
 	dr.becomeForeign(member.Node{Address: "b:1"})
-	if dr.State(0) != nil || l.role.Term != 0 {
-		t.Errorf("replica %v, role %+v, want none", dr.State(0), l.role)
+	if dr.State(0) != nil || l.primary.Role().Term != 0 {
+		t.Errorf("replica %v, role %+v, want none", dr.State(0), l.primary.Role())
 	}
 }
 
@@ -31,12 +32,11 @@ func TestRoutesOfForeignStoreAreForgotten(t *testing.T) {
 	dr := newManualDriver(t, new(store.Memory))
 	b := planner.Host{ID: 7, Node: member.Node{Address: "b:1", UID: 2}}
 	dr.membership = membership{HostSet: planner.HostSet{Hosts: []planner.Host{b}, ByID: map[uint64]planner.Host{7: b}}, foreign: map[member.Node]bool{}}
-	dr.lead[0] = struct{}{}
-	dr.locals[0].role, dr.locals[0].run = multiraft.RoleChange{Role: multiraft.Primary, Term: 3, Primary: dr.self}, 1
-	dr.mergeRoutes([]multiraft.Route{{Epoch: 3, Index: 1, Primary: dr.self}}, true)
-	dr.mergeRoutes([]multiraft.Route{{Epoch: 9, Index: 1, Primary: b.ID}}, false)
-	dr.handleControl(dr.base, controlPacket{b.Node, shardstate.Marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
-	if got := dr.rows[0].Primary; got != dr.self || dr.groups.Primary(0) != dr.address {
+	dr.locals[0].primary = runningPrimary(3, 0)
+	dr.mergeRoutes(time.Now(), []multiraft.Route{{Epoch: 3, Index: 1, Primary: dr.self}}, true)
+	dr.mergeRoutes(time.Now(), []multiraft.Route{{Epoch: 9, Index: 1, Primary: b.ID}}, false)
+	dr.handleControl(dr.leases.base, controlPacket{b.Node, shardstate.Marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
+	if got := dr.routes.Route(0).Primary; got != dr.self || dr.groups.Primary(0) != dr.address {
 		t.Errorf("primary %d, messages go to %q, want this node", got, dr.groups.Primary(0))
 	}
 }
@@ -44,7 +44,7 @@ func TestRoutesOfForeignStoreAreForgotten(t *testing.T) {
 // TestForeignBeforeTheFirstView: the other node may have the view with this one sooner.
 func TestForeignBeforeTheFirstView(t *testing.T) {
 	dr, b := newManualDriver(t, new(store.Memory)), member.Node{Address: "b:1", UID: 2}
-	dr.handleControl(dr.base, controlPacket{b, shardstate.Marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
+	dr.handleControl(dr.leases.base, controlPacket{b, shardstate.Marshal(&durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})})
 	if !dr.membership.foreign[b] {
 		t.Error("it is not noted")
 	}
@@ -57,7 +57,7 @@ func TestLateIdentityIsNotHeld(t *testing.T) {
 	dr.membership.view, dr.bootstrap.identity = 5, &layout.Identity{Id: 1, Shards: 1, View: 5}
 	for view, want := range map[uint64]bool{4: false, 5: true} { // order: each is for itself
 		dr.bootstrap.writing = false
-		dr.handleControl(dr.base, controlPacket{member.Node{Address: "b:1"}, shardstate.Marshal(&durablepb.Packet{
+		dr.handleControl(dr.leases.base, controlPacket{member.Node{Address: "b:1"}, shardstate.Marshal(&durablepb.Packet{
 			View: view, Body: &durablepb.Packet_Charter{Charter: &layout.Identity{Id: 2, Shards: 1, View: view}},
 		})})
 		if got := dr.bootstrap.writing; got != want {
@@ -89,9 +89,9 @@ func TestHeldIdentityIsGivenUp(t *testing.T) {
 	} {
 		dr, node := newManualDriver(t, new(store.Memory)), new(posting)
 		dr.node, dr.bootstrap = node, tt.before
-		dr.step(dr.base, dataGivenUp{})
+		dr.step(dr.leases.base, dataGivenUp{})
 		dr.bootstrap.identity, dr.bootstrap.writing = held, false // the write ends, or the other cluster gives one
-		dr.handleControl(dr.base, controlPacket{member.Node{Address: "b:1"}, shardstate.Marshal(&durablepb.Packet{Body: &durablepb.Packet_Census{Census: &durablepb.Census{}}})})
+		dr.handleControl(dr.leases.base, controlPacket{member.Node{Address: "b:1"}, shardstate.Marshal(&durablepb.Packet{Body: &durablepb.Packet_Census{Census: &durablepb.Census{}}})})
 		if got := dr.status.Fault; got != tt.want || (node.packets == 1) != (tt.want == nil) {
 			t.Errorf("%s: got fault %v and %d answers, want %v, and an answer only without a fault", tt.name, got, node.packets, tt.want)
 		}

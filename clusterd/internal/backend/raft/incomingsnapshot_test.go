@@ -40,7 +40,7 @@ func shardOfSize(n int) *durablepb.Shard {
 func (dr *Driver) stage(data []byte, size int) {
 	at := uint64(0)
 	for part := range slices.Chunk(data, size) {
-		dr.handleReady(dr.base, multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Part: &multiraft.StagedPart{Index: 10, Offset: at, Data: part}}}})
+		dr.handleReady(dr.leases.base, multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Part: &multiraft.StagedPart{Index: 10, Offset: at, Data: part}}}})
 		at += uint64(len(part))
 	}
 }
@@ -50,7 +50,7 @@ func (dr *Driver) arrive(t *testing.T, data []byte, size int) multiraft.Install 
 	t.Helper()
 	dr.stage(data, size)
 	meta := multiraft.SnapshotMeta{Index: 10, Size: uint64(len(data))}
-	dr.handleReady(dr.base, multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Install: &meta}}})
+	dr.handleReady(dr.leases.base, multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Install: &meta}}})
 	dr.writeAll()
 	return multiraft.Install{SnapshotMeta: meta}
 }

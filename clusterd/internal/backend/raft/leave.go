@@ -70,39 +70,32 @@ func (dr *Driver) awaitsHandlers(now time.Time) bool {
 // neededForQuorum tells whether a group with a replica here has no majority among the hosts that stay.
 func (dr *Driver) neededForQuorum() bool {
 	for i := range dr.locals {
-		row, stay := dr.otherVoters(uint32(i))
-		if dr.locals[i].role.Role != multiraft.None && len(stay) <= len(row.Replicas)/2 {
+		route, stay := dr.otherVoters(uint32(i))
+		if dr.locals[i].primary.Role().Role != multiraft.None && len(stay) <= len(route.Replicas)/2 {
 			return true
 		}
 	}
 	return false
 }
 
-// otherVoters returns a shard's row, and its voters on other hosts that stay.
-func (dr *Driver) otherVoters(shard uint32) (row multiraft.Route, voters []uint64) {
-	dr.mu.Lock()
-	defer dr.mu.Unlock()
-	row = dr.rows[shard]
+// otherVoters returns a shard's route, and its voters on other hosts that stay.
+func (dr *Driver) otherVoters(shard uint32) (route multiraft.Route, voters []uint64) {
+	route = dr.routes.Route(int(shard))
 	for _, h := range dr.membership.Hosts {
-		if !h.Leaving && h.ID != dr.self && slices.Contains(row.Replicas, h.ID) {
+		if !h.Leaving && h.ID != dr.self && slices.Contains(route.Replicas, h.ID) {
 			voters = append(voters, h.ID)
 		}
 	}
-	return row, voters
+	return route, voters
 }
 
 func (dr *Driver) handedOver() bool {
-	if len(dr.lead) > 0 {
-		return false
-	}
-	dr.mu.Lock()
-	defer dr.mu.Unlock()
 	for i := range dr.locals {
-		l, row := &dr.locals[i], dr.rows[i]
-		if l.role.Role == multiraft.None {
+		l, route := &dr.locals[i], dr.routes.Route(i)
+		if l.primary.Role().Role == multiraft.None {
 			continue
 		}
-		if !slices.Contains(l.planned, dr.self) || row.Epoch < l.role.Term || !slices.Equal(row.Replicas, l.planned) {
+		if l.primary.Leads() || !slices.Contains(l.planned, dr.self) || route.Epoch < l.primary.Role().Term || !slices.Equal(route.Replicas, l.planned) {
 			return false
 		}
 	}
@@ -110,7 +103,7 @@ func (dr *Driver) handedOver() bool {
 }
 
 // replaceLeavers tells all planners not to wait for hosts that leave. Other nodes learn of it with this
-// node's rows. They do not pass it on, so it ends with the processes that needed it or heard of it.
+// node's routes. They do not pass it on, so it ends with the processes that needed it or heard of it.
 func (dr *Driver) replaceLeavers() {
 	if dr.replacesLeavers {
 		return

@@ -149,15 +149,13 @@ func (dr *Driver) openMachine(now time.Time, ch *layout.Identity) error {
 func (dr *Driver) stopShards() {
 	for shard := range dr.locals {
 		l := &dr.locals[shard]
-		dr.endRun(shard)
-		dr.ends[shard].Store(0)
+		dr.perform(shard, l.primary.Abort())
+		dr.perform(shard, l.primary.RoleChanged(multiraft.RoleChange{}))
 		dr.dropReplica(uint32(shard))
-		l.role, l.incoming = multiraft.RoleChange{}, nil
+		l.incoming = nil
 	}
 	dr.sender.closeAll()
 	clear(dr.receiver.staging)
-	clear(dr.lead)
-	clear(dr.unhealthy)
 	dr.machine = nil
 }
 

@@ -87,7 +87,7 @@ func TestConversionWithoutSpaceIsBoundedAndEndsAfterDeletions(t *testing.T) {
 				t.Errorf("%s: refused, full and converted are %v, want %v", when, got, want)
 			}
 		}
-		dr.handleReady(dr.base, multiraft.Ready{Installs: []multiraft.Install{{}}})
+		dr.handleReady(dr.leases.base, multiraft.Ready{Installs: []multiraft.Install{{}}})
 		setStates(t, dr, 3, true)
 		measure()
 		dr.convert(time.Now(), 0)

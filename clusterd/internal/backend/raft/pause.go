@@ -102,8 +102,8 @@ func (dr *Driver) proposeHeld(now time.Time) {
 // positions returns the progress of the shards that this node may serve.
 func (dr *Driver) positions(now time.Time) (list []cut.Position) {
 	for shard := range dr.locals {
-		if l := &dr.locals[shard]; l.run != 0 && !l.closing && dr.State(shard) != nil && dr.machine.CanServe(uint32(shard), now) {
-			list = append(list, cut.Position{Shard: shard, Run: l.run, Accepted: l.progress.Accepted, Applied: l.progress.Applied})
+		if p := &dr.locals[shard].primary; p.Serving() && dr.State(shard) != nil && dr.machine.CanServe(uint32(shard), now) {
+			list = append(list, cut.Position{Shard: shard, Run: p.Run(), Accepted: p.Progress().Accepted, Applied: p.Progress().Applied})
 		}
 	}
 	return list
@@ -118,7 +118,7 @@ func (dr *Driver) freeze(positions []cut.Position) *cut.Frozen {
 	var freezing sync.WaitGroup
 	for i, p := range positions {
 		l, snapshot := &dr.locals[p.Shard], dr.snapshotRows(uint32(p.Shard))
-		shards[i] = layout.FrozenShard{Shard: uint32(p.Shard), Term: l.role.Term, Index: l.applied, Rows: snapshot}
+		shards[i] = layout.FrozenShard{Shard: uint32(p.Shard), Term: l.primary.Role().Term, Index: l.applied, Rows: snapshot}
 		if snapshot != nil {
 			f.Bytes, f.Protocol = f.Bytes+snapshot.Bytes(), max(f.Protocol, typed.Protocol4)
 			continue

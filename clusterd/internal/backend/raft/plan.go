@@ -40,9 +40,7 @@ func (dr *Driver) replan(now time.Time) {
 // situation returns the planner's input.
 func (dr *Driver) situation() planner.Situation {
 	s := planner.Situation{HostSet: dr.membership.HostSet, View: dr.membership.view, SeenOrder: dr.seenOrder, NoPrimarySince: dr.noPrimarySince}
-	dr.mu.Lock()
-	defer dr.mu.Unlock()
-	s.Locate(dr.rows, func(shard int) []uint64 { return layout.FirstMembers(dr.bootstrap.identity, shard) })
+	s.Locate(dr.routes.All(), func(shard int) []uint64 { return layout.FirstMembers(dr.bootstrap.identity, shard) })
 	return s
 }
 
@@ -78,22 +76,16 @@ func (dr *Driver) handlePlan(now time.Time, view uint64, in *durablepb.Plan) {
 	if out.View < dr.seenOrder {
 		return
 	}
-	if out.View != dr.seenOrder { // it has no row for a shard of which the coordinator knows nothing yet
+	if out.View != dr.seenOrder { // a plan omits the shards of which the coordinator knows nothing yet
 		for i := range dr.locals {
 			dr.locals[i].planned = nil
 		}
 	}
 	dr.seenView, dr.seenOrder = view, out.View
-	dr.mu.Lock()
-	for _, r := range out.Shards {
-		if int(r.Shard) < len(dr.plannedPrimaries) {
-			dr.plannedPrimaries[r.Shard] = r.Primary
-		}
-	}
-	dr.mu.Unlock()
 	for _, r := range out.Shards {
 		if int(r.Shard) < len(dr.locals) {
 			dr.locals[r.Shard].planned = r.Members
+			dr.routes.SetPlannedPrimary(int(r.Shard), r.Primary)
 		}
 	}
 }

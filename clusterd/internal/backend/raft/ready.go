@@ -7,8 +7,6 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
-	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
-	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -37,9 +35,9 @@ func (dr *Driver) drainReady(now time.Time) {
 // them for lost.
 func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 	for _, shard := range rd.Leases {
-		dr.leaseChanged = append(dr.leaseChanged, int(shard))
+		dr.leases.markChanged(int(shard))
 		if !dr.machine.CanServe(shard, now) { // a packet may let the next primary begin, however long the rest takes
-			dr.ends[shard].Store(0)
+			dr.leases.revoke(int(shard))
 		}
 	}
 	for _, p := range rd.Packets {
@@ -56,7 +54,7 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 		}
 	}
 	for _, a := range rd.Acks {
-		dr.handleAck(a)
+		dr.perform(int(a.Shard), dr.locals[a.Shard].primary.Acked(a))
 	}
 	for _, r := range rd.Roles {
 		dr.changeRole(r)
@@ -82,7 +80,7 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 	if rd.NeedsSpace {
 		dr.dropRemoved(true)
 	}
-	dr.mergeRoutes(rd.Routes, true)
+	dr.mergeRoutes(now, rd.Routes, true)
 	for _, r := range rd.Recoveries {
 		dr.handleRecovery(r)
 	}
@@ -183,7 +181,7 @@ func (dr *Driver) apply(now time.Time, a multiraft.Apply) {
 	}
 	l.advance(a.Index)
 	dr.overlays.logged[a.Shard] += int64(len(a.Data))
-	cmd := l.takeOwnCommand(a.ID >> levelBits)
+	cmd := l.primary.TakeCommand(a)
 	if cmd == nil {
 		cmd = new(durablepb.Command)
 		if err := nocopy.Unmarshal(a.Data, cmd, len(a.Data)); err != nil {
@@ -195,71 +193,10 @@ func (dr *Driver) apply(now time.Time, a multiraft.Apply) {
 		dr.convert(now, a.Shard)
 	} else if ok, err := l.commit(cmd); err != nil {
 		dr.stopReplica(now, a.Shard, err)
-	} else if ok && cmd.Run == l.run {
-		l.progress.Applied = cmd.Seq
-		l.runner.Advance(l.progress)
-		if l.closing && l.drained() {
-			dr.endRun(int(a.Shard))
-		}
+	} else if ok {
+		dr.perform(int(a.Shard), l.primary.Applied(cmd))
 	}
 }
-
-// takeOwnCommand returns the command that this run has proposed under a number, or nil. Thus the primary
-// need not decode its own commands.
-func (l *localShard) takeOwnCommand(seq uint64) *durablepb.Command {
-	if seq == 0 || len(l.own) == 0 || l.own[0].GetSeq() != seq {
-		return nil
-	}
-	cmd := l.own[0]
-	l.own[0] = nil
-	l.own = l.own[1:]
-	return cmd
-}
-
-// handleProposal proposes a shard actor's command. That of a run that is over is dropped: the shard actor learns of the
-// run's end.
-func (dr *Driver) handleProposal(now time.Time, p entities.Proposal) {
-	l := &dr.locals[p.Shard]
-	seq := p.Command.GetSeq()
-	if l.run != p.Command.GetRun() || l.closing {
-		return
-	}
-	if dr.pause.Paused() {
-		dr.pause.held = append(dr.pause.held, p)
-		return
-	}
-	if l.rows.Load() != nil {
-		if err := rows.Check(p.Command); err != nil { // it would stop every replica
-			dr.log.Error("invalid command was not proposed", "shard", p.Shard, "error", err)
-			dr.closeRun(now, p.Shard)
-			return
-		}
-	}
-	if dr.diskStalled() {
-		dr.closeRun(now, p.Shard)
-		return
-	}
-	err := dr.machine.Step(now, multiraft.Propose{Shard: uint32(p.Shard), ID: seq<<levelBits | uint64(p.Level), Level: levelOf(p.Level), Data: p.Data})
-	if err != nil {
-		dr.log.Debug("durable proposal refused", "shard", p.Shard, "error", err)
-		dr.closeRun(now, p.Shard)
-		return
-	}
-	if p.Level == entities.All {
-		dr.replaceLeavers()
-	}
-	l.unacked++
-	l.own = append(l.own, p.Command)
-	l.progress.Accepted = seq
-	l.runner.Accepted(l.progress)
-}
-
-// levelBits is how many bits of a proposal's id tell its level; the others are its number.
-const levelBits = 2
-
-// restartBits is how many bits of a run's number count its restarts in a term. More
-// restarts than that take the numbers of the next term.
-const restartBits = 20
 
 // readLog passes stored entries to the loop. It must not run on the loop.
 func (dr *Driver) readLog(r multiraft.LogRead) {

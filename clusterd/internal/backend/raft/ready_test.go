@@ -5,6 +5,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
 // TestLastAcksCountWhenATermEnds: a primary ends its term in the same step in which
@@ -14,9 +15,12 @@ func TestLastAcksCountWhenATermEnds(t *testing.T) {
 	dr := newManualDriver(t, nil)
 	h := new(recordingShard)
 	l := &dr.locals[0]
-	l.runner, l.role, l.run, l.unacked = h, multiraft.RoleChange{Role: multiraft.Primary, Term: 2}, 9, 1
-	l.progress = entities.Progress{Accepted: 5, Applied: 5, Quorum: 4}
-	dr.handleReady(dr.base, multiraft.Ready{
+	l.runner, l.primary = h, runningPrimary(2, 5)
+	l.primary.Applied(&durablepb.Command{Run: l.primary.Run(), Seq: 5})
+	for seq := range uint64(4) {
+		l.primary.Acked(ackOf(seq+1, entities.Quorum))
+	}
+	dr.handleReady(dr.leases.base, multiraft.Ready{
 		Roles: []multiraft.RoleChange{{Shard: 0, Role: multiraft.Replica, Term: 3}},
 		Acks:  []multiraft.Ack{{Shard: 0, ID: 5<<2 | uint64(entities.Quorum), Result: multiraft.Done}},
 	})
@@ -26,7 +30,7 @@ func TestLastAcksCountWhenATermEnds(t *testing.T) {
 	if got := h.changes[0].last.Quorum; got != 5 {
 		t.Errorf("commands known to be safe at the end: got %d, want 5", got)
 	}
-	if l.run != 0 || l.unacked != 0 {
-		t.Errorf("after the end: run %d, %d open, want none", l.run, l.unacked)
+	if l.primary.Running() || l.primary.Unacked() != 0 {
+		t.Errorf("after the end: running %t, %d open, want none", l.primary.Running(), l.primary.Unacked())
 	}
 }

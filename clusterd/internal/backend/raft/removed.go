@@ -15,8 +15,8 @@ import (
 // keepsRemoved reports whether a removed replica should stay on the disk. One whose shard has no primary
 // may be the last copy, so it does not yield its space.
 func (dr *Driver) keepsRemoved(shard uint32, needsSpace bool) bool {
-	row, voters := dr.otherVoters(shard)
-	yields := needsSpace && slices.Contains(voters, row.Primary) && !dr.leaving.requested
+	route, voters := dr.otherVoters(shard)
+	yields := needsSpace && slices.Contains(voters, route.Primary) && !dr.leaving.requested
 	return len(voters) < dr.cfg.Replicas && !yields && !dr.access.volatile
 }
 

@@ -39,7 +39,8 @@ func (l *localShard) replace(state *shardstate.State, s *rows.Shard) {
 	l.rows.Store(s)
 	l.replica.Store(state)
 	l.frozen.Store(false)
-	l.deferred, l.conversionProposed = nil, false
+	l.deferred = nil
+	l.primary.ReplicaReplaced()
 }
 
 // closeRows ends all work on a replica's rows. It must precede their deletion, or a read could find an

@@ -62,14 +62,14 @@ func TestFullOverlaysRefuseWritesUntilCheckpointIsWritten(t *testing.T) {
 	}
 	check("below the bound", nil)
 	snapshot := dr.snapshotRows(0)
-	dr.handleReady(dr.base, multiraft.Ready{Applies: []multiraft.Apply{{Index: 2, Data: command(1, 1, "a", strings.Repeat("x", 1000))}}})
+	dr.handleReady(dr.leases.base, multiraft.Ready{Applies: []multiraft.Apply{{Index: 2, Data: command(1, 1, "a", strings.Repeat("x", 1000))}}})
 	check("while a snapshot postpones the checkpoint", nil)
 	snapshot.Close()
-	dr.maintainRows(dr.base)
+	dr.maintainRows(dr.leases.base)
 	dr.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Checkpoint: &multiraft.SnapshotMeta{Index: 2, Rows: true}}}})
 	check("during the checkpoint", errCheckpointsBehind)
 	dr.writeAll()
-	dr.step(dr.base, dr.inbox.Take()[0])
+	dr.step(dr.leases.base, dr.inbox.Take()[0])
 	check("after the checkpoint", nil)
 }
 
@@ -77,7 +77,7 @@ func TestFailedReplicaKeepsItsLog(t *testing.T) {
 	s := new(store.Memory)
 	dr := newRowDriver(t, s)
 	dr.write(multiraft.Ready{Batch: 1, Writes: []multiraft.Write{{Entries: []multiraft.Entry{{Index: 2}}}}})
-	dr.stopReplica(dr.base, 0, errors.New("broken"))
+	dr.stopReplica(dr.leases.base, 0, errors.New("broken"))
 	dr.write(multiraft.Ready{Batch: 2, Writes: []multiraft.Write{{Checkpoint: &multiraft.SnapshotMeta{Index: 2, Rows: true}, Compact: 3}}})
 	dr.writeAll()
 	if got, err := layout.Open(s); err != nil || got.Stored[0].Snapshot.Index != 0 || len(got.Stored[0].Entries) != 1 {
@@ -117,25 +117,26 @@ func TestNoRunBeginsBeforeConversionIsApplied(t *testing.T) {
 		t.Fatal(err)
 	}
 	dr.machine, dr.converts, dr.locals[0].runner = m, true, runner
-	dr.input(dr.base, multiraft.Create{Group: 1, Members: []uint64{dr.self}})
-	for i := 0; i < 10 && dr.locals[0].unacked == 0; i++ {
+	dr.input(dr.leases.base, multiraft.Create{Group: 1, Members: []uint64{dr.self}})
+	for i := 0; i < 10 && dr.locals[0].primary.Unacked() == 0; i++ {
 		dr.writeAll()
 		for _, item := range dr.inbox.Take() {
-			dr.step(dr.base, item)
+			dr.step(dr.leases.base, item)
 		}
-		dr.drainReady(dr.base)
+		dr.drainReady(dr.leases.base)
 	}
-	dr.input(dr.base, multiraft.Room{Full: true, Unwritable: true})
-	if dr.handleAck(multiraft.Ack{Result: multiraft.Done}); dr.locals[0].unacked != 0 || len(runner.changes) > 0 {
-		t.Errorf("got %d open proposals and the runs %v, want none", dr.locals[0].unacked, runner.changes)
+	dr.input(dr.leases.base, multiraft.Room{Full: true, Unwritable: true})
+	dr.handleReady(dr.leases.base, multiraft.Ready{Acks: []multiraft.Ack{{Result: multiraft.Done}}})
+	if dr.locals[0].primary.Unacked() != 0 || len(runner.changes) > 0 {
+		t.Errorf("got %d open proposals and the runs %v, want none", dr.locals[0].primary.Unacked(), runner.changes)
 	}
 }
 
 // Its rows would be written after the installation has deleted all other generations, and stay on the disk.
 func TestReplicaThatIsBeingReplacedIsNotConverted(t *testing.T) {
 	dr := newManualDriver(t, new(store.Memory))
-	dr.handleReady(dr.base, multiraft.Ready{Installs: []multiraft.Install{{}}})
-	dr.handleReady(dr.base, multiraft.Ready{
+	dr.handleReady(dr.leases.base, multiraft.Ready{Installs: []multiraft.Install{{}}})
+	dr.handleReady(dr.leases.base, multiraft.Ready{
 		Batch:   1,
 		Writes:  []multiraft.Write{{Install: &multiraft.SnapshotMeta{Index: 9, Rows: true}}},
 		Applies: []multiraft.Apply{{Index: 2, Data: legacy.ConvertCommand}},

@@ -82,6 +82,7 @@ func TestOrderOfLeaseEffects(t *testing.T) {
 		"newer route during a disk stall": {
 			"stall: -> [lease routed]",
 			"supersede: end {0 0 0 0} [lease] -> [lease]",
+			"demote: -> []",
 		},
 		"shards stop": {
 			"stopShards: end {0 0 0 0} [lease] -> []",
@@ -159,7 +160,7 @@ func (s *tracedShard) trace(action string) string {
 		"ready":      func() { dr.drainReady(now) },
 		"write":      s.writeUntilIdle,
 		"publish":    dr.publishLeases,
-		"retry":      func() { time.Sleep(20 * time.Millisecond); dr.retryRuns(time.Now()) },
+		"retry":      func() { time.Sleep(retryInterval); dr.retryRuns(time.Now()) },
 		"demote":     func() { s.beginTerm(multiraft.Replica) },
 		"reelect":    func() { s.beginTerm(multiraft.Primary) },
 		"convert":    func() { dr.converts = true; dr.advanceConversion(now) },

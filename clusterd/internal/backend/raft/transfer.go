@@ -13,7 +13,7 @@ import (
 // Transfer makes the node at an address the shard's primary. It may be called from any goroutine.
 func (dr *Driver) Transfer(ctx context.Context, shard int, to string) error {
 	for {
-		if dr.Row(shard).Primary == to {
+		if dr.Describe(shard).Primary == to {
 			return nil
 		}
 		done := make(chan error, 1)
@@ -44,7 +44,7 @@ func (dr *Driver) awaitPrimary(ctx context.Context, shard int, to string) error 
 	for end := time.Now().Add(dr.cfg.Timing.Retry); time.Now().Before(end); {
 		select {
 		case <-timer.C:
-			if dr.Row(shard).Primary == to {
+			if dr.Describe(shard).Primary == to {
 				return nil
 			}
 		case <-ctx.Done():
@@ -59,9 +59,7 @@ func (dr *Driver) awaitPrimary(ctx context.Context, shard int, to string) error 
 // handleTransfer checks a request and passes it to the coordinator.
 func (dr *Driver) handleTransfer(now time.Time, in transferRequest) error {
 	coordinator, ok := dr.membership.Coordinator()
-	dr.mu.Lock()
-	row := dr.rows[in.shard]
-	dr.mu.Unlock()
+	route := dr.routes.Route(in.shard)
 	for _, h := range dr.membership.Hosts {
 		switch {
 		case h.Node.Address != in.to || h.Leaving || !ok:
@@ -69,7 +67,7 @@ func (dr *Driver) handleTransfer(now time.Time, in transferRequest) error {
 			return ErrStandby
 		case slices.Contains(dr.membership.Unfit, h.ID):
 			return fmt.Errorf("%w while it lacks stored types, its clock is wrong or its store is unreadable", ErrStandby)
-		case row.Index > 0 && !slices.Contains(row.Replicas, h.ID) && !slices.Contains(row.Learners, h.ID):
+		case route.Index > 0 && !slices.Contains(route.Replicas, h.ID) && !slices.Contains(route.Learners, h.ID):
 			return ErrNoReplica // the planner would ignore it
 		case coordinator.ID == dr.self:
 			dr.planner.Pin(in.shard, h.ID)

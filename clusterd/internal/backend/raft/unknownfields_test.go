@@ -22,6 +22,7 @@ func TestLaterFieldsAreSkipped(t *testing.T) {
 	still := func() *Driver {
 		dr := newManualDriver(t, new(store.Memory))
 		dr.membership = membership{HostSet: planner.HostSet{Hosts: []planner.Host{b}, ByID: map[uint64]planner.Host{7: b}}, foreign: map[member.Node]bool{}}
+		dr.routes.SetAddresses(dr.membership.addresses())
 		dr.bootstrap.reset()
 		return dr
 	}
@@ -36,9 +37,9 @@ func TestLaterFieldsAreSkipped(t *testing.T) {
 		{"identity", &durablepb.Packet{Body: &durablepb.Packet_Charter{Charter: identity}},
 			func(dr *Driver) bool { return dr.bootstrap.writing }},
 		{"rows", &durablepb.Packet{Body: &durablepb.Packet_Rows{Rows: &durablepb.Rows{Rows: []*durablepb.Row{{Epoch: 1, Index: 1, Primary: 7}}}}},
-			func(dr *Driver) bool { return dr.rows[0].Primary == 7 }},
+			func(dr *Driver) bool { return dr.routes.Route(0).Primary == 7 }},
 		{"plan", &durablepb.Packet{Body: &durablepb.Packet_Plan{Plan: &durablepb.Plan{Rows: []*durablepb.PlanRow{{Primary: 7}}}}},
-			func(dr *Driver) bool { return dr.plannedPrimaries[0] == 7 }},
+			func(dr *Driver) bool { return dr.Describe(0).To == b.Node.Address }},
 		{"move", &durablepb.Packet{Body: &durablepb.Packet_Move{Move: &durablepb.Move{To: 8}}},
 			func(dr *Driver) bool { return plannedPrimary(dr) == 8 }},
 		{"health", &durablepb.Packet{Body: &durablepb.Packet_Health{Health: &durablepb.Health{Full: true}}},
@@ -48,12 +49,12 @@ func TestLaterFieldsAreSkipped(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dr := still()
-			dr.handleControl(dr.base, controlPacket{b.Node, protowire.AppendBytes(protowire.AppendTag(nil, 1000, protowire.BytesType), []byte("new"))})
+			dr.handleControl(dr.leases.base, controlPacket{b.Node, protowire.AppendBytes(protowire.AppendTag(nil, 1000, protowire.BytesType), []byte("new"))})
 			if c.done(dr) {
 				t.Fatal("a body that is not known here did what this one does")
 			}
 			unknownfields.Add(c.packet.ProtoReflect())
-			dr.handleControl(dr.base, controlPacket{b.Node, shardstate.Marshal(c.packet)})
+			dr.handleControl(dr.leases.base, controlPacket{b.Node, shardstate.Marshal(c.packet)})
 			if !c.done(dr) {
 				t.Error("the packet did nothing")
 			}
@@ -65,6 +66,6 @@ func TestLaterFieldsAreSkipped(t *testing.T) {
 func plannedPrimary(dr *Driver) uint64 {
 	s := planner.Situation{HostSet: planner.HostSet{Hosts: []planner.Host{{ID: 7}, {ID: 8}, {ID: 9}}}}
 	s.Locate([]multiraft.Route{{Index: 1, Primary: 7, Replicas: []uint64{7, 8, 9}}}, nil)
-	plan, _ := dr.planner.Next(dr.base, s)
+	plan, _ := dr.planner.Next(dr.leases.base, s)
 	return plan.Shards[0].Primary
 }

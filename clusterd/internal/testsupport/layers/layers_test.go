@@ -146,6 +146,9 @@ func TestRulesRefuseBackwardImports(t *testing.T) {
 		{"entities/commitlog", "entities/outbox"},
 		{"entities/timerqueue", "entities/typed"},
 		{"backend/raft", "backend/postgres/pgstore"},
+		{"backend/raft/primary", "backend/raft"},
+		{"backend/raft/primary", "backend/raft/routes"},
+		{"backend/raft/routes", "backend/raft"},
 		{"backend/postgres", "backend/raft/layout"},
 		{"sharding/router", "entities/shardstate"},
 	} {

@@ -116,6 +116,8 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/backend/raft/groupspb"},
 		{Dir: "clusterd/internal/backend/raft/multiraft", Imports: []string{"clusterd/internal/pqueue", "clusterd/internal/backend/raft/groupspb", "clusterd/internal/entities/nocopy"}, Pure: true},
 		{Dir: "clusterd/internal/backend/raft/planner", Imports: []string{"clusterd/engine/member", "clusterd/slots", "clusterd/internal/backend/raft/multiraft"}, Pure: true},
+		{Dir: "clusterd/internal/backend/raft/primary", Imports: []string{"clusterd/internal/backend/raft/multiraft", "clusterd/internal/entities/commitlog", "clusterd/internal/entities/durablepb"}, Pure: true},
+		{Dir: "clusterd/internal/backend/raft/routes", Imports: []string{"clusterd/internal/backend/raft/multiraft"}, Clockless: true},
 		{Dir: "clusterd/internal/backend/raft/rows", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/nocopy", "clusterd/internal/entities/shardstate", "clusterd/internal/storeformat", "clusterd/store"}, Clockless: true},
 		{Dir: "clusterd/internal/backend/raft", Imports: []string{"actor", "clusterd"}},
 		{Dir: "clusterd/internal/backend/postgres/ownership", Imports: []string{"clusterd/engine/member"}, Pure: true},
