@@ -8,8 +8,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 )
 
-// A checkpoint writes a shard's overlay in the batch that records its index and truncates its log. The
-// machine decides when one is due by the length of the log. This file adds the other reasons for and against.
+// A checkpoint writes a shard's overlay in the batch that records its index and truncates its log. The machine
+// decides when one is due by the length of the log. This file requests earlier checkpoints to free memory or
+// disk space, and postpones them while a snapshot pins the stored rows.
 
 // checkpoint is the part of a batch that holds the rows of one shard.
 type checkpoint struct {
@@ -103,8 +104,8 @@ func (dr *Driver) setHold(now time.Time, shard uint32, held bool) {
 	dr.measureOverlay(now, shard)
 }
 
-// evictRowSnapshots ends the snapshots that postpone checkpoints, at the bound of their overlays or while the disk still
-// has space for those. The logs of their shards are not truncated, so even overwrites would fill it.
+// evictRowSnapshots aborts the snapshots that postpone checkpoints, before the overlays exceed their bound or
+// no longer fit on the disk. The logs of their shards are not truncated, so even overwrites would fill it.
 func (dr *Driver) evictRowSnapshots() {
 	if dr.overlays.heldFull() {
 		dr.rowSnapshots.evict(errSnapshotFillsMemory)
@@ -124,8 +125,8 @@ func (dr *Driver) evictRowSnapshots() {
 // reclaimInterval is how long deleted rows wait for a checkpoint at most, unless space is short.
 const reclaimInterval = 10 * time.Second
 
-// maintainRows enforces the limits of reads and snapshots, resumes checkpoints after snapshots have ended, and reclaims
-// the space of deleted rows. It runs periodically.
+// maintainRows enforces the limits of reads and snapshots, resumes checkpoints after snapshots have ended, and
+// reclaims the space of deleted rows. It runs periodically.
 func (dr *Driver) maintainRows(now time.Time) {
 	dr.access.reportHangs(now)
 	dr.rowSnapshots.expire(now)

@@ -56,7 +56,7 @@ func (dr *Driver) handleDiskStats(now time.Time, g diskStats) {
 	}
 }
 
-// forGroups is what the groups need to know.
+// forGroups converts the measurement to an input of the machine.
 func (g diskStats) forGroups() multiraft.Room {
 	return multiraft.Room{Full: g.fullness == full, Critical: g.critical(), Unwritable: g.refuses, Pressure: g.pressure}
 }
@@ -70,8 +70,8 @@ func (dr *Driver) spaceForPackets() (free, keep int64) {
 	return 0, 0
 }
 
-// manageSpace tells the disk how much room a snapshot needs. On a full disk it has the followers
-// ask for smaller snapshots.
+// manageSpace updates the space that is reserved for snapshots. On a full disk it makes the followers ask for
+// smaller snapshots.
 func (dr *Driver) manageSpace(now time.Time) {
 	stats, largest := dr.diskStats.Load(), 0
 	if stats == nil {

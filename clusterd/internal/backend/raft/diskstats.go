@@ -15,9 +15,9 @@ type diskStats struct {
 	fullness     fullness
 	reserve      int64         // the disk is full if less is free
 	pressure     uint8         // see multiraft.Room
-	refuses      bool          // it refuses every write
+	refuses      bool          // the disk refuses every write
 	writeLatency time.Duration // the median
-	slow         time.Duration // the same if that is long, else 0
+	slow         time.Duration // writeLatency if the disk counts as slow, and otherwise 0
 }
 
 // sameCondition reports whether two measurements agree in what the driver acts on.

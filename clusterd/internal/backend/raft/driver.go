@@ -99,9 +99,9 @@ type Driver struct {
 	shardsStopped bool
 	// duplicate is set while an older member uses a store with the same id.
 	duplicate bool
-	// seenView and SeenOrder identify the newest plan that this node has received.
+	// seenView and seenOrder identify the newest plan that this node has received.
 	seenView, seenOrder uint64
-	// NoPrimarySince is since when the coordinator has seen shards without a primary, or zero.
+	// noPrimarySince is when the coordinator began to see shards without a primary, or zero.
 	noPrimarySince time.Time
 	// stallRecheck is when to check whether a stalled disk has recovered.
 	stallRecheck time.Time
@@ -146,7 +146,7 @@ type published struct {
 	upgrading   atomic.Bool               // the members differ in their program or protocol version
 	finalizing  atomic.Bool               // see finalizeNewStore
 	protocol    atomic.Uint32             // the newest protocol version whose records may be stored
-	createdMs   atomic.Uint64             // when the identity was drawn
+	createdMs   atomic.Uint64             // when the store's identity was created
 	diskStats   atomic.Pointer[diskStats] // nil before the first measurement
 	startupDone atomic.Bool               // the wait for the first primaries is over
 
@@ -230,7 +230,7 @@ func New(cfg Config) (*Driver, error) {
 // Runtime returns the runtime that this driver is the backend of.
 func (dr *Driver) Runtime() *entities.Runtime { return dr.rt }
 
-// start begins to run, once the node has all its services.
+// start starts the goroutines. It is called once the node has all its services.
 func (dr *Driver) start() {
 	if dr.cfg.Host {
 		dr.disk.Start()
@@ -345,7 +345,7 @@ func (dr *Driver) input(now time.Time, in multiraft.Input) {
 	}
 }
 
-// tick does what is due.
+// tick runs the timers of the machine and of the driver.
 func (dr *Driver) tick(now time.Time) {
 	if dr.machine != nil && !dr.wake.IsZero() && !now.Before(dr.wake) {
 		if dr.diskStalled() {
@@ -439,7 +439,7 @@ func (dr *Driver) diskFault(err error) {
 	dr.log.Error("the store cannot be written; writes that need it are not acknowledged", "error", err)
 }
 
-// span is the slots of a shard.
+// span returns the number of slots per shard.
 func (dr *Driver) span() int { return slots.Count / dr.cfg.Shards }
 
 func (dr *Driver) firstSlot(shard int) uint16 { return uint16(shard * dr.span()) }

@@ -8,10 +8,10 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 )
 
-// Two nodes whose stores have one id are the same member of a group: either one store is a copy of
-// the other, or a node has returned at a new address. The older member keeps its part.
+// Raft cannot distinguish two nodes whose stores have the same id. Either one store is a copy of the other, or
+// a node has returned at a new address. Only the older member remains a host.
 
-// isSelf reports whether an id names this node's store among the others.
+// isSelf reports whether the cluster knows this node by a store id. That is false for a duplicate.
 func (dr *Driver) isSelf(id uint64) bool { return id == dr.self && !dr.duplicate }
 
 // refuseDuplicates leaves one host for each id.

@@ -12,17 +12,16 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// A store's id stays the same over restarts, which its member's UID and perhaps its
-// address do not. Each host shows its id to all members; the newest active view
-// tells which member has which id.
+// A store keeps its id across restarts, while its member gets a new UID and perhaps a new address. Each host
+// therefore publishes the id in its metadata, and the active view maps ids to members.
 
 // membership is what the newest active view says of the hosts and other members.
 type membership struct {
 	planner.HostSet
 	view    uint64
-	members []member.Node        // all others, whether they host or not
+	members []member.Node        // all other members, including those that are not hosts
 	present map[string]bool      // their addresses
-	foreign map[member.Node]bool // members whose stores belong to other data
+	foreign map[member.Node]bool // members whose stores belong to another cluster
 
 	shutdown  bool   // the whole cluster is stopping
 	protocol  uint32 // the newest protocol version that all members speak
@@ -36,7 +35,7 @@ func newMembership() membership {
 // handleView updates the membership from a new active view.
 func (dr *Driver) handleView(now time.Time, v viewChanged) {
 	c := &dr.membership
-	if dr.status.Fault == layout.ErrForeignStore { // also under the UID of a rejoin, or it might be the coordinator
+	if dr.status.Fault == layout.ErrForeignStore { // mark the new UID after a rejoin too, or this node might become the coordinator
 		c.foreign[member.Node{Address: dr.address, UID: dr.sys.UID()}] = true
 		dr.nextRouteBroadcast = now.Add(routeBroadcastInterval) // a joiner of the first release panics if it receives this before its view
 	}
@@ -93,7 +92,7 @@ func storesOf(members []clusterd.Member) (ids []uint64) {
 	return ids
 }
 
-// idOf reads the id that a host shows.
+// idOf returns the store id in a member's metadata.
 func idOf(m clusterd.Member) (uint64, bool) {
 	for _, p := range m.Info.Meta {
 		if p.Key == ServiceName {
@@ -127,7 +126,7 @@ func (m *membership) addresses() map[uint64]string {
 	return byStore
 }
 
-// memberOf returns where a store is, the zero node if that is not known.
+// memberOf returns the member that has a store, or the zero node if it is unknown.
 func (dr *Driver) memberOf(id uint64) member.Node {
 	if dr.isSelf(id) {
 		return member.Node{Address: dr.address, UID: dr.sys.UID()}

@@ -26,15 +26,15 @@ import (
 
 // bootstrap is this node's part in agreeing on the store's identity.
 type bootstrap struct {
-	identity    *layout.Identity // on the disk; nil = none
+	identity    *layout.Identity // the stored identity, or nil
 	writing     bool
-	givenUp     bool                                           // there was one when the node yielded
+	givenUp     bool                                           // an operator has given up the data, and the store had an identity then
 	round       *identity.Round[member.Node, *layout.Identity] // nil before the first view
 	settled     bool                                           // all hosts have the open identity
 	tooFewHosts bool                                           // there are too few hosts for a new store
-	warnAt      time.Time                                      // when to log that next
+	warnAt      time.Time                                      // when the next warning about too few hosts is due
 
-	keepsData func(service, id string) error // tells the node of the store
+	keepsData func(service, id string) error // registers the store's identity with the node
 }
 
 // reset starts again in a new view.
@@ -96,11 +96,11 @@ const (
 	hostsWarningInterval = time.Minute
 )
 
-// awaitHosts tells, on every host, that others must come before there is a store.
+// awaitHosts reports, in the status and the log, that a new store needs more hosts.
 func (dr *Driver) awaitHosts(now time.Time) {
 	f, n, want := &dr.bootstrap, len(dr.membership.Hosts), dr.cfg.Expect
 	if f.identity == nil && !slices.Contains(dr.membership.IDs(), dr.self) {
-		return // it is not let in yet, and there may be a store
+		return // this node is not Up yet, and the cluster may already have a store
 	}
 	short := f.identity == nil && n < want
 	if !short && !f.tooFewHosts {
@@ -121,7 +121,7 @@ func (dr *Driver) awaitHosts(now time.Time) {
 	f.tooFewHosts = short
 }
 
-// newIdentity draws an identity for the hosts of this view.
+// newIdentity creates a random identity for the hosts of this view.
 func (dr *Driver) newIdentity() *layout.Identity {
 	cfg := dr.cfg
 	ch := &layout.Identity{Id: layout.RandomID(), View: dr.membership.view, Shards: uint32(cfg.Shards), Replicas: uint32(cfg.Replicas)}
@@ -136,8 +136,8 @@ func (dr *Driver) newIdentity() *layout.Identity {
 	return ch
 }
 
-// handleIdentityReply takes a host's answer about the identity that it has. One from another view than ours
-// might be from before another coordinator gave it an identity.
+// handleIdentityReply records which identity a host has. It ignores a reply from another view, because another
+// coordinator may have given the host an identity since.
 func (dr *Driver) handleIdentityReply(from member.Node, view uint64, answer *durablepb.Census) {
 	if f := &dr.bootstrap; f.round != nil && view == dr.membership.view {
 		f.round.Record(from, answer.GetCharter())
@@ -146,7 +146,7 @@ func (dr *Driver) handleIdentityReply(from member.Node, view uint64, answer *dur
 	}
 }
 
-// acceptIdentity takes an identity to hold, or the one that is in force.
+// acceptIdentity stores a proposed or committed identity, if it is acceptable, and replies.
 func (dr *Driver) acceptIdentity(now time.Time, from member.Node, ch *layout.Identity) {
 	f := &dr.bootstrap
 	held, offered := summarize(f.identity), summarize(ch)
@@ -175,10 +175,10 @@ func (dr *Driver) acceptIdentity(now time.Time, from member.Node, ch *layout.Ide
 	}})
 }
 
-// replyIdentity answers the coordinator, which plans once all hosts have. An identity that is
-// given up counts for nothing: see broadcastForeign.
+// replyIdentity sends this node's identity to the coordinator, which plans once all hosts have replied. A node
+// whose data was given up does not reply: see broadcastForeign.
 func (dr *Driver) replyIdentity(to member.Node) {
-	if dr.dropIfGivenUp() || to.Address == dr.address { // bootstrapStep looks at its own
+	if dr.dropIfGivenUp() || to.Address == dr.address { // bootstrapStep records the coordinator's own identity
 		return
 	}
 	answer := &durablepb.Census{Charter: dr.bootstrap.identity, Order: dr.seenOrder}
@@ -186,13 +186,13 @@ func (dr *Driver) replyIdentity(to member.Node) {
 	dr.sendControl(to, &durablepb.Packet{Body: &durablepb.Packet_Answer{Answer: answer}})
 }
 
-// GivenUp gives up the store that is here now, but none that this node gets afterwards.
+// GivenUp abandons the data that the store has now. It does not affect an identity that is stored later.
 func (dr *Driver) GivenUp(keepsData func(service, id string) error) {
 	dr.put(dataGivenUp{keepsData})
 }
 
-// giveUp records a call of GivenUp. It also gives up an identity that is only held, which may be
-// open on other nodes.
+// giveUp records a call of GivenUp. It also abandons an identity that is only proposed here, because other
+// nodes may have committed it.
 func (f *bootstrap) giveUp(in dataGivenUp) {
 	f.givenUp = f.identity != nil || f.writing
 	if !f.givenUp {
@@ -200,7 +200,7 @@ func (f *bootstrap) giveUp(in dataGivenUp) {
 	}
 }
 
-// dropIfGivenUp takes this node's store out if an operator has given up its data.
+// dropIfGivenUp stops using the store if an operator has given up its data, and reports whether that is so.
 func (dr *Driver) dropIfGivenUp() bool {
 	if !dr.bootstrap.givenUp {
 		return false
@@ -211,7 +211,7 @@ func (dr *Driver) dropIfGivenUp() bool {
 	return true
 }
 
-// becomeForeign takes this node's store out: it belongs to other data.
+// becomeForeign stops using the store, because it belongs to another cluster.
 func (dr *Driver) becomeForeign(by member.Node) {
 	if dr.status.Fault == nil {
 		dr.log.Error("local store belongs to another cluster and is not used", "by", by.Address)
@@ -226,8 +226,8 @@ func (dr *Driver) becomeForeign(by member.Node) {
 	dr.membership.Hosts = slices.DeleteFunc(dr.membership.Hosts, func(h planner.Host) bool { return h.ID == dr.self })
 }
 
-// broadcastForeign tells all members that this node is no host. It is repeated for those who start
-// later, or missed it, or know this node by a former UID.
+// broadcastForeign tells all members that this node is not a host. It is repeated for members that start
+// later, have missed it, or know this node by a former UID.
 func (dr *Driver) broadcastForeign() {
 	for _, m := range dr.membership.members {
 		dr.sendControl(m, &durablepb.Packet{Body: &durablepb.Packet_Foreign{Foreign: &durablepb.Foreign{}}})

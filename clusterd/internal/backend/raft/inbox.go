@@ -7,9 +7,9 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// What waits in the inbox.
+// The items of the inbox.
 type (
-	// viewChanged is a view that became active, with its number over all clusters.
+	// viewChanged is a view that has become active. For its epoch, see epochOf.
 	viewChanged struct {
 		clusterd.ViewActive
 		epoch uint64
@@ -24,18 +24,18 @@ type (
 		from    uint64
 		payload []byte
 	}
-	// batchWritten tells that a batch of the groups is durable.
+	// batchWritten reports that a batch of the groups is durable.
 	batchWritten struct {
 		batch       uint64
 		checkpoints []checkpoint
 	}
-	// identityWritten tells that an identity is durable.
+	// identityWritten reports that an identity is durable.
 	identityWritten struct{ answer func() }
-	// dataGivenUp tells that an operator has given up the data here.
+	// dataGivenUp reports that an operator has given up this node's data.
 	dataGivenUp struct {
 		keepsData func(service, id string) error
 	}
-	// protocolWritten tells that a version of the protocol is on the disk.
+	// protocolWritten reports that a protocol version is durable.
 	protocolWritten struct{ protocol uint32 }
 	// transferRequest is a call of Transfer.
 	transferRequest struct {
@@ -47,8 +47,8 @@ type (
 	removed struct{}
 )
 
-// put queues what the loop is to do. Only packets of other nodes have a size: proposals are
-// bounded by their shard actors, and all else is rare.
+// put queues an item for the loop. Only packets count against the inbox's limit: the shard actors bound their
+// proposals, and other items are rare.
 func (dr *Driver) put(item any) {
 	size := 0
 	switch in := item.(type) {

@@ -8,15 +8,15 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities"
 )
 
-// leave is how far this node is on its way out.
+// leave is the progress of this node's graceful leave.
 type leave struct {
 	requested bool
 	reported  bool
-	view      uint64 // the first one in which this node leaves
+	view      uint64 // the first view in which this node is leaving
 
 	awaitHandlersUntil time.Time // see awaitsHandlers
 	handedOverAt       time.Time
-	lastMessageAt      time.Time // for an entity, from another node or back from a shard actor
+	lastMessageAt      time.Time // when a message last arrived from another node, or was returned by a shard actor
 }
 
 // A node that has handed over its shards forwards the messages that were on their way to it. It
@@ -26,7 +26,7 @@ const (
 	maxLinger   = 5 * time.Second
 )
 
-// lingers is called once all shards are handed over.
+// lingers reports whether the node should stay to forward messages. Its first call starts the period.
 func (l *leave) lingers(now time.Time) bool {
 	if l.handedOverAt.IsZero() {
 		l.handedOverAt = now
@@ -34,10 +34,10 @@ func (l *leave) lingers(now time.Time) bool {
 	return now.Sub(l.lastMessageAt) < lingerQuiet && now.Sub(l.handedOverAt) < maxLinger
 }
 
-// reportDrained tells the node once all shards are handed over. That needs a plan that knows of the
-// leave. This node must be no primary, and each group with a replica here must be as planned. Such
-// a group has a majority without this node; before that it may not, since another member may have
-// just come. A node whose disk has stalled waits only if a group needs it for a majority.
+// reportDrained notifies the node once all shards are handed over: a plan that accounts for the leave has
+// arrived, this node leads no shard, and each group with a replica here matches the plan. Until then a group
+// may need this node for a majority, because another member may have just been added. A node whose disk has
+// stalled waits only if a group needs it for a majority.
 //
 // In a cluster shutdown nothing is handed over. The node waits until all hosts are leaving, because those
 // that are still finishing their work need its replicas and its entities.
@@ -67,7 +67,7 @@ func (dr *Driver) awaitsHandlers(now time.Time) bool {
 	return now.Before(dr.leaving.awaitHandlersUntil) && dr.rt.HasUnfinished()
 }
 
-// neededForQuorum tells whether a group with a replica here has no majority among the hosts that stay.
+// neededForQuorum reports whether a group with a replica here has no majority among the hosts that stay.
 func (dr *Driver) neededForQuorum() bool {
 	for i := range dr.locals {
 		route, stay := dr.otherVoters(uint32(i))

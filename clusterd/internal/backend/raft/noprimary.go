@@ -6,8 +6,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/routes"
 )
 
-// warnNoPrimary warns of shards that nobody leads: most of their copies are with nodes that
-// are not here. After a stop of all nodes, one by one, that is the last one alone.
+// warnNoPrimary logs a warning about shards without a primary, which usually lack a majority of their
+// replicas. If all nodes were stopped one by one, the last one may have the only replica.
 func (dr *Driver) warnNoPrimary(now time.Time) {
 	left, since := dr.routes.CountWithoutPrimary(now, dr.membership.IDs()), &dr.noPrimarySince
 	switch {
@@ -20,8 +20,8 @@ func (dr *Driver) warnNoPrimary(now time.Time) {
 	}
 }
 
-// awaitPrimaries ends this node's start once all shards have primaries, or after more time than
-// that takes. The missing copies may be lost, or on a node that is started when this one is healthy.
+// awaitPrimaries completes the node's startup once all shards have primaries, or after a timeout. It must not
+// wait forever: the missing replicas may be lost, or on a node that is started only when this one is ready.
 func (dr *Driver) awaitPrimaries(now time.Time) {
 	if dr.startupDone.Load() {
 		return

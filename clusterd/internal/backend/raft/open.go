@@ -45,7 +45,7 @@ func (dr *Driver) open() error {
 	dr.self, dr.layout, dr.stored, dr.bootstrap.identity = l.Node, l.Layout, l.Stored, l.Identity
 	for i, st := range l.Stored {
 		progress.set(i, len(l.Stored))
-		if err := dr.loadSnapshot(st); err != nil { // the other shards have no part in it
+		if err := dr.loadSnapshot(st); err != nil { // the other shards still start
 			dr.unreadable = append(dr.unreadable, multiraft.Broken{Shard: st.Shard, Err: err})
 		}
 	}
@@ -90,7 +90,7 @@ func (dr *Driver) announce() error {
 	return dr.node.PublishMeta(standbyKey, "yes")
 }
 
-// startShards starts the shards.
+// startShards creates the machine, and publishes the result in the status.
 func (dr *Driver) startShards(now time.Time) {
 	ch := dr.bootstrap.identity
 	if err := dr.openMachine(now, ch); err != nil {
@@ -99,12 +99,12 @@ func (dr *Driver) startShards(now time.Time) {
 		dr.machine = nil
 		return
 	}
-	_ = dr.bootstrap.keepsData(ServiceName, planner.FormatID(ch.GetId())) // else the node has stopped
+	_ = dr.bootstrap.keepsData(ServiceName, planner.FormatID(ch.GetId())) // it fails only if the node has stopped
 	dr.setStatus(func(s *Status) { s.Store, s.Founded, s.Waiting = ch.GetId(), true, "" })
 	dr.log.Info("durable shards started", "store", planner.FormatID(ch.GetId()), "id", planner.FormatID(dr.self))
 }
 
-// openMachine starts the groups of what is stored.
+// openMachine starts the stored groups, and creates those of which this node is an initial member.
 func (dr *Driver) openMachine(now time.Time, ch *layout.Identity) error {
 	t := dr.cfg.Timing
 	m, err := multiraft.New(multiraft.Config{
@@ -120,7 +120,7 @@ func (dr *Driver) openMachine(now time.Time, ch *layout.Identity) error {
 	}
 	dr.machine = m
 	dr.createdMs.Store(ch.GetCreatedMs())
-	m.Tick(now) // its clock begins
+	m.Tick(now) // start the machine's clock
 	dr.input(now, dr.health.local.forGroups())
 	for _, b := range dr.unreadable {
 		dr.input(now, b)
@@ -144,8 +144,7 @@ func (dr *Driver) openMachine(now time.Time, ch *layout.Identity) error {
 	return nil
 }
 
-// stopShards ends this node's part in all shards until its next start, which reads the store
-// again.
+// stopShards stops all replicas. They start again only when the node restarts and reads its store.
 func (dr *Driver) stopShards() {
 	for shard := range dr.locals {
 		l := &dr.locals[shard]
@@ -159,8 +158,8 @@ func (dr *Driver) stopShards() {
 	dr.machine = nil
 }
 
-// storeProtocol writes a finalized version to the store. Records of new kinds may be written once it is
-// on the disk, which sh.protocol shows.
+// storeProtocol writes a finalized version to the store. Records of that version may be written once it is
+// durable, which [Driver.Protocol] reports.
 func (dr *Driver) storeProtocol(version uint32) {
 	if !dr.cfg.Host || version <= dr.queuedProtocol {
 		return

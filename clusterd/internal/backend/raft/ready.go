@@ -30,20 +30,20 @@ func (dr *Driver) drainReady(now time.Time) {
 	}
 }
 
-// handleReady does what one Ready asks for. Acknowledgements come before the roles: a
-// primary that settles its last commands and ends its term in one step must not take
-// them for lost.
+// handleReady carries out one Ready. Ended leases are revoked before any packet is sent. Acknowledgements
+// are handled before roles, or a primary that commits its last commands and ends its term in one step would
+// report their outcome as unknown.
 func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 	for _, shard := range rd.Leases {
 		dr.leases.markChanged(int(shard))
-		if !dr.machine.CanServe(shard, now) { // a packet may let the next primary begin, however long the rest takes
+		if !dr.machine.CanServe(shard, now) { // one of the packets may let the next primary begin
 			dr.leases.revoke(int(shard))
 		}
 	}
 	for _, p := range rd.Packets {
 		dr.sendGroupPacket(p)
 	}
-	for _, in := range rd.Installs { // before a write that puts the next in its place
+	for _, in := range rd.Installs { // first, because one of the writes may replace the stored snapshot
 		dr.handleInstall(now, in)
 	}
 	dr.write(rd)
@@ -161,7 +161,7 @@ func (dr *Driver) handleInstall(now time.Time, in multiraft.Install) {
 	dr.reportSize(now, in.Shard)
 }
 
-// advance notes how far the state is. A snapshot that has nothing newer is of no more use.
+// advance records the applied index, and discards an incoming snapshot that is not newer.
 func (l *localShard) advance(index uint64) {
 	l.applied = index
 	if l.incoming != nil && l.incoming.Index <= index {
@@ -173,7 +173,7 @@ func (l *localShard) advance(index uint64) {
 func (dr *Driver) apply(now time.Time, a multiraft.Apply) {
 	l := &dr.locals[a.Shard]
 	if l.replica.Load() == nil {
-		return // given up
+		return // the replica was stopped
 	}
 	if l.frozen.Load() {
 		l.deferred = append(l.deferred, a)

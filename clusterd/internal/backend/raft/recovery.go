@@ -8,22 +8,21 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// A store may be a copy of what it was some time ago, and lack what this node has
-// acknowledged since. The groups then recover from the other nodes; the store counts as
-// a copy until they all have.
+// A store may be an old copy, and lack entries that this node has acknowledged since. Its replicas then
+// recover from the other nodes. The store stays marked as a copy until all of them have recovered.
 
-// recovery is how far that has come. It is owned by the driver's goroutine.
+// recovery is the progress of a copied store's recovery. The loop owns it.
 type recovery struct {
 	copied     bool
-	recovered  int       // replicas that take part again
+	recovered  int       // replicas that have recovered
 	fromCopies int       // those of them whose group had only copies to recover from
-	logged     time.Time // when the log was told last
+	logged     time.Time // when the progress was last logged
 }
 
 // reminderInterval is how often a state that needs an operator is logged again.
 const reminderInterval = time.Minute
 
-// handleRecovery takes note of a replica that takes part again.
+// handleRecovery counts a replica that has recovered.
 func (dr *Driver) handleRecovery(r multiraft.Recovery) {
 	dr.recovery.recovered++
 	if r.Copies {
@@ -81,7 +80,7 @@ func (dr *Driver) publishLag() {
 	})
 }
 
-// adopt runs on the disk's goroutine.
+// adopt marks the store as no longer a copy. It runs on the disk's goroutine.
 func (dr *Driver) adopt() {
 	if c, ok := dr.cfg.Store.(store.Copied); ok {
 		if err := c.Adopt(); err != nil {

@@ -24,7 +24,7 @@ func (dr *Driver) keepsRemoved(shard uint32, needsSpace bool) bool {
 // does not fit on the disk.
 func (dr *Driver) dropRemoved(needsSpace bool) {
 	if dr.machine == nil {
-		return // the table may describe other data
+		return // the routes may describe another cluster's shards
 	}
 	var ops []store.Op
 	for _, shard := range dr.layout.Removed() {

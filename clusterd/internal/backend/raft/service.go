@@ -65,7 +65,7 @@ func (n clusterNode) FinalizeUpgrade(ctx context.Context) error { return n.node.
 func (n clusterNode) MayAct() bool                              { return n.node.MayAct() }
 func (n clusterNode) View() clusterd.View                       { return n.node.View() }
 
-// ViewActive passes each view on. Before the first one there is nothing to do.
+// ViewActive queues a view for the loop. The first view starts the driver.
 func (dr *Driver) ViewActive(v clusterd.ViewActive) {
 	// Queue the view first. Shards that start before it is known must be stopped for good if it shows
 	// this node's former member with the same store.
@@ -76,9 +76,9 @@ func (dr *Driver) ViewActive(v clusterd.ViewActive) {
 	}
 }
 
-// epochOf numbers views over all clusters that a store lives in: after a restart of
-// all nodes views count from 1 again, under a ClusterID whose first 48 bits are the
-// time of its bootstrap in milliseconds.
+// epochOf returns a view number that keeps increasing across restarts of the whole cluster. After such a
+// restart, views count from 1 again under a new ClusterID, whose first 48 bits are its creation time in
+// milliseconds.
 func epochOf(cluster string, view uint64) uint64 {
 	b, err := hex.DecodeString(cluster)
 	if err != nil || len(b) < 6 {
@@ -102,12 +102,12 @@ func (dr *Driver) Waiting() string {
 	return cmp.Or(dr.status.Waiting, dr.rt.Waiting())
 }
 
-// Receive takes a packet of another node's service.
+// Receive queues a control packet from another node's driver.
 func (dr *Driver) Receive(from member.Node, payload []byte) {
 	dr.put(controlPacket{from, payload})
 }
 
-// SendFailed needs no answer: what matters is sent again.
+// SendFailed does nothing, because important control packets are repeated.
 func (dr *Driver) SendFailed(member.Node, []byte, error) {}
 
 // FinishWork implements core.Finisher.
@@ -122,11 +122,11 @@ func (dr *Driver) Leaving() { dr.put(leaving{dr.leaveDeadline}) }
 // Fenced does nothing: the lease is checked for each message, so there is nothing to pause.
 func (dr *Driver) Fenced(bool) {}
 
-// Tick looks after the messages that wait.
+// Tick retries or expires the messages that wait in the router.
 func (dr *Driver) Tick(now time.Time) time.Time { return dr.groups.Sweep(now) }
 
-// Removed ends nothing: a shard's group decides who is its primary, and without a
-// lease this node answers for none.
+// Removed does not end any run: the Raft groups choose the primaries, and a removed node cannot serve because
+// it has no lease.
 func (dr *Driver) Removed(context.Context) error {
 	dr.put(removed{})
 	return nil

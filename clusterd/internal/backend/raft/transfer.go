@@ -34,10 +34,10 @@ func (dr *Driver) Transfer(ctx context.Context, shard int, to string) error {
 	}
 }
 
-// transferPoll is how often transfer looks at the table.
+// transferPoll is how often Transfer checks the shard's route.
 const transferPoll = 5 * time.Millisecond
 
-// awaitPrimary waits for a new primary for a while.
+// awaitPrimary waits until a node is the primary, or until the request should be repeated.
 func (dr *Driver) awaitPrimary(ctx context.Context, shard int, to string) error {
 	timer := time.NewTicker(transferPoll)
 	defer timer.Stop()

@@ -17,18 +17,17 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
-// Packets of the groups travel as user messages: their lanes take large ones apart
-// and have room, and the control lane with its heartbeats of the membership stays
-// free. The receiver is $durable.groups/TO/FROM with the ids of both stores, so
-// that a packet for a store that is no longer at this address goes nowhere, and all
-// packets from one to the other take one lane, in order. Only express packets take the control lane.
+// Raft packets travel as user messages, whose lanes can split and buffer large ones. That keeps the control
+// lane free for membership heartbeats; only express packets use it. The receiver is $durable.groups/TO/FROM,
+// with the ids of both stores. A packet is thus dropped if its store is no longer at the address, and all
+// packets between two stores share one lane and stay in order.
 const groupPrefix = "$durable.groups/"
 
 // sendGroupPacket sends a packet of the groups to another node.
 func (dr *Driver) sendGroupPacket(p multiraft.Packet) {
 	to := dr.memberOf(p.To).Address
 	if !dr.membership.present[to] || p.To == dr.self {
-		return // it is not known where, or its member is gone; Raft asks again
+		return // the store belongs to no current member; Raft retries
 	}
 	if p.Express {
 		dr.sendControl(dr.memberOf(p.To), &durablepb.Packet{Body: &durablepb.Packet_Express{Express: &durablepb.Express{From: dr.self, Packet: p.Data}}})
@@ -38,7 +37,7 @@ func (dr *Driver) sendGroupPacket(p multiraft.Packet) {
 	dr.sys.Proto().Root.Send(pid, actor.FrozenBytes(p.Data))
 }
 
-// receiveGroupPacket takes a packet of another node's groups.
+// receiveGroupPacket queues a Raft packet, if it is addressed to this node's store.
 func (dr *Driver) receiveGroupPacket(path string, msg any) {
 	_, m, _ := pa.UnwrapEnvelope(msg)
 	payload, ok := m.([]byte)
@@ -53,7 +52,7 @@ func (dr *Driver) receiveGroupPacket(path string, msg any) {
 // inlet is the process behind groupPrefix.
 type inlet struct{ router.ProcessFunc }
 
-// SuppressDeadLetter implements actor.DeadLetterSuppression: Raft sends again what it misses.
+// SuppressDeadLetter implements actor.DeadLetterSuppression, because Raft resends lost packets.
 func (inlet) SuppressDeadLetter() {}
 
 // sendControl sends a control message to the service on another member.
@@ -79,7 +78,7 @@ func (dr *Driver) handleControl(now time.Time, in controlPacket) {
 	case *durablepb.Packet_Charter:
 		if b.Charter.GetOpen() || p.GetView() >= dr.membership.view {
 			dr.acceptIdentity(now, in.from, b.Charter)
-		} // else the newer view's coordinator may count on what is held here
+		} // ignore an older view's proposal: the current coordinator may rely on the identity stored here
 	case *durablepb.Packet_Rows:
 		dr.handleRoutes(now, in.from, b.Rows)
 	case *durablepb.Packet_Plan:

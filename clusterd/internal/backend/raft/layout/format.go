@@ -13,7 +13,7 @@ import (
 // key's text.
 var keyProtocol = []byte("m protocol: this store needs a newer release")
 
-// ProtocolOf reads the version, before anything that it may have changed.
+// ProtocolOf reads the version. Call it before reading other records, whose format may depend on it.
 func ProtocolOf(s store.Store) (uint32, error) {
 	version := uint32(1)
 	err := s.Range(keyProtocol, append(keyProtocol[:len(keyProtocol):len(keyProtocol)], 0), func(_, v []byte) error {

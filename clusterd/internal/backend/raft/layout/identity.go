@@ -17,9 +17,9 @@ var ErrForeignStore = errors.New("durable: the store belongs to other data than 
 // released schema fixes the name of its message.
 type Identity = durablepb.Charter
 
-// FirstMembers are the first replicas of a shard, the first primary first: a run of
-// the identity's nodes that begins one further with each shard, so that both are
-// spread evenly. It must never change, since nodes that start later compute it too.
+// FirstMembers returns the initial replicas of a shard, beginning with its primary. They are consecutive nodes
+// of the identity, and each shard starts one node later, which spreads replicas and primaries evenly. The
+// result must never change, because nodes that start later compute it too.
 func FirstMembers(ch *Identity, shard int) []uint64 {
 	n := len(ch.GetNodes())
 	list := make([]uint64, 0, ch.GetReplicas())
@@ -35,8 +35,7 @@ func GroupID(ch *Identity) uint64 {
 	return ch.GetId()&bits | 1
 }
 
-// RandomID draws the id of a store: neither 0 nor one of the numbers that Raft keeps
-// for itself.
+// RandomID returns a random store id, which is neither 0 nor reserved by the Raft library.
 func RandomID() uint64 {
 	var b [8]byte
 	crand.Read(b[:]) // never fails

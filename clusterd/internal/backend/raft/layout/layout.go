@@ -11,8 +11,8 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// This file says where things stand in a store. A key is a letter, then for all
-// but "m" the shard, so that what belongs together stands together:
+// This file defines the keys of a store. A key begins with a letter. Except for "m", the shard follows, so
+// that a shard's records of one type are adjacent:
 //
 //	m node                  this store's id in its groups
 //	m charter               the identity of the cluster's store
@@ -90,8 +90,7 @@ type SnapshotID struct {
 	Generation uint64
 }
 
-// DropParts deletes the pieces of all snapshots of a shard with an index below
-// limit, or all if that is 0, but those of keep.
+// DropParts deletes a shard's snapshots with an index below limit, or all if limit is 0, except for keep.
 func DropParts(ops []store.Op, shard uint32, limit uint64, keep SnapshotID) []store.Op {
 	for _, from := range []byte{TakenHere, Received} {
 		first, end := partKey(shard, from, 0, 0), shardKey(tagPart, shard)
@@ -206,8 +205,7 @@ func (l *Layout) appendEntries(ops []store.Op, shard uint32, entries []multiraft
 	return ops
 }
 
-// stage makes room for a snapshot that begins to arrive: whatever arrived before
-// it goes, unless it is the current one.
+// stage prepares for an incoming snapshot by deleting those received earlier, except for the current one.
 func (l *Layout) stage(ops []store.Op, shard uint32) []store.Op {
 	first, end := partKey(shard, Received, 0, 0), append(shardKey(tagPart, shard), Received+1)
 	if keep := l.Current[shard]; keep.From == Received {
@@ -232,7 +230,7 @@ func dropEntries(shard uint32, index uint64) store.Op {
 	return store.DeleteRange(entryKey(shard, index), shardKey(tagEntry, shard+1))
 }
 
-// entryHead is what stands before an entry's data: the term and the kind.
+// entryHead is the length of an entry's header, which has its term and kind.
 const entryHead = 9
 
 func entryRecord(k []byte, e multiraft.Entry) []byte {

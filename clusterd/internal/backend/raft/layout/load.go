@@ -222,5 +222,5 @@ func readParts(s store.Store, shard uint32, from byte, index, start, offset uint
 // maxPrealloc bounds the memory that is allocated for a snapshot before its parts have been read.
 const maxPrealloc = 16 << 20
 
-// maxPart is more than any piece of a snapshot has.
+// maxPart exceeds the size of any part of a snapshot.
 const maxPart = 4 << 20

@@ -56,7 +56,7 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 			progress(shard+1, int(ch.GetShards()))
 		}
 	}
-	for i, s := range into { // the last step: without it the store is none
+	for i, s := range into { // last, because a store without an id cannot be opened
 		if err := writeNow(s, ProtocolOp(protocol), store.Put(keyNode, nodeID(ch.GetNodes()[i])), IdentityOp(ch)); err != nil {
 			return err
 		}
@@ -64,8 +64,8 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 	return nil
 }
 
-// identityOf returns the store identity that all copies share. That of a node which has got no
-// shards yet has nothing to add, and does not spoil the others.
+// identityOf returns the store identity that all copies share. It ignores the copy of a node that has no
+// shards yet.
 func identityOf(copies []store.Store) (*Identity, error) {
 	var first *Identity
 	var firstName string

@@ -73,8 +73,8 @@ func (c *storedShard) verify(ctx context.Context, shards uint32) error {
 	return f.Rows.Walk(ctx, rows.Visitor{})
 }
 
-// replay applies the whole log in memory. Its end may never have been acknowledged; as after any failure,
-// it counts unless another replica knows better. The caller must close the result.
+// replay applies the whole log in memory. The last entries may never have been acknowledged, but they take
+// effect, as they would if this replica won an election. The caller must close the result.
 func (c *storedShard) replay(shards uint32) (*FrozenShard, error) {
 	shard, span := c.stored.Shard, slots.Count/shards
 	r := replayer{cfg: rows.Config{Shard: shard, FirstSlot: uint16(shard * span), Slots: int(span)}}

@@ -7,10 +7,9 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// batch is the group commit: what all shards write at one moment, and what has
-// to wait until it is durable. Messages that depend on a write (acknowledged
-// entries, votes) are held here and leave with a later Ready, so that what is
-// in Packets may always be sent at once.
+// batch is a group commit: the writes of all shards at one moment, and the work that waits until they are
+// durable. Messages that depend on a write, such as votes and acknowledgements, are held here until a later
+// Ready, so the shell may always send Packets immediately.
 type batch struct {
 	number      uint64
 	begun       time.Time // when it was handed out
@@ -23,7 +22,7 @@ type batch struct {
 // afterWrite is what one group does once a batch is durable.
 type afterWrite struct {
 	g   *group
-	msg *raftpb.Message // MsgStorageAppend; nil if only done counts
+	msg *raftpb.Message // a MsgStorageAppend, or nil
 	// install describes the snapshot in msg, if any. Another one may be staged before msg is durable.
 	install *SnapshotMeta
 	// done, if not nil, is called at the end.

@@ -35,7 +35,7 @@ func (g *group) maybeDelayCommit(msg *raftpb.Message) bool {
 		mem.needsProbe = false
 		return false
 	}
-	if mem.peer != nil && msg.GetCommit() >= g.lastIndex { // else more is under way, and will be committed
+	if mem.peer != nil && msg.GetCommit() >= g.lastIndex { // otherwise a later commit schedules the heartbeat
 		mem.commitDue = cmp.Or(due, g.m.now.Add(commitDelay))
 		mem.peer.scheduleCommit(mem.commitDue)
 	}
@@ -142,7 +142,7 @@ func (g *group) adoptCommit(msg *raftpb.Message) {
 	case len(msg.Entries) > 0 && msg.GetTerm() <= g.term && g.lastPosition().term <= msg.GetRejectHint():
 		app.Index, app.LogTerm, app.Entries = msg.Index, msg.LogTerm, msg.Entries
 	default:
-		return // a candidate would become a follower for nothing, at each try
+		return // otherwise each attempt would needlessly turn a candidate into a follower
 	}
 	g.failOnPanic(func() {
 		_ = g.rn.Step(app)

@@ -8,9 +8,8 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 )
 
-// compaction decides when a shard gets a new snapshot and how much of its log stays.
-// What a replica keeps is in proportion to the shard's state, however many changes
-// made it and however many shards a node has.
+// compaction decides when a shard gets a new snapshot, and how much of its log is kept. A replica's storage
+// stays proportional to its state, regardless of the number of changes or of shards.
 type compaction struct {
 	// snapshotRequested is set from the request for a snapshot until that is durable or has failed.
 	snapshotRequested bool

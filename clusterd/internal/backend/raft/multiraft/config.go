@@ -69,9 +69,9 @@ func (t Timing) Guard() time.Duration {
 // Limits bound what a node holds and sends. Each is for one shard unless it
 // says otherwise.
 type Limits struct {
-	// OpenBytes bounds the commands that are not yet applied, Open the proposals
-	// that are not yet acknowledged or not yet applied, of which half may wait for
-	// All: more are refused with ErrFull. Defaults 4 MiB, 4096.
+	// OpenBytes bounds the commands that are not applied yet. Open bounds the proposals that are not both
+	// acknowledged and applied, and half of them may wait for All. Further proposals are refused with ErrFull.
+	// Defaults 4 MiB, 4096.
 	OpenBytes, Open int
 	// CommandBytes bounds one command (ErrTooLarge). Default 1 MiB.
 	CommandBytes int
@@ -109,8 +109,8 @@ type Limits struct {
 	// PacketBytes is about how large a packet grows before a second one is
 	// begun. Default 1 MiB.
 	PacketBytes int
-	// Peers bounds the nodes that this node talks with: one more makes room by
-	// forgetting an idle one, or is not talked with. Default 1024.
+	// Peers bounds the nodes that this node exchanges packets with. At the bound, a new node replaces an idle
+	// one, or is ignored if there is none. Default 1024.
 	Peers int
 }
 
@@ -121,7 +121,7 @@ func orDefault[T int | time.Duration | float64](field *T, def T) {
 	}
 }
 
-// withDefaults returns cfg with its defaults, or every fault at once.
+// withDefaults returns cfg with its defaults, and an error that lists all invalid fields.
 func (cfg Config) withDefaults() (Config, error) {
 	t, l := &cfg.Timing, &cfg.Limits
 	orDefault(&cfg.Shards, 256)

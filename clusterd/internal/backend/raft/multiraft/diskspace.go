@@ -35,9 +35,9 @@ type diskState uint8
 
 const (
 	diskOK         diskState = iota
-	diskFull                 // only deletions and the groups' own records
-	diskCritical             // the same, and little room for them
-	diskUnwritable           // none
+	diskFull                 // accepts only deletions and Raft's own records
+	diskCritical             // like diskFull, but half of the reserve is used
+	diskUnwritable           // accepts no writes
 )
 
 func (r Room) state() diskState {
@@ -107,7 +107,7 @@ func (g *group) healthyVoters(bad diskState, activeAt time.Time) (majority, prim
 		case mem.disk(g.m) >= bad, mem.stranded():
 			unhealthy++
 		case bad < diskUnwritable && g.mayNotCatchUp(mem):
-		case bad == diskCritical && mem.doubtful(g.m): // not worth the risk to another's reserve
+		case bad == diskCritical && mem.doubtful(g.m): // relying on this member could use up another's reserve
 		case mem.id == g.m.cfg.Self, g.m.now.Sub(maxTime(mem.lastAckAt, activeAt)) < g.m.cfg.Timing.Lease:
 			healthy++
 			primary = primary || !mem.isStandby(g.m)

@@ -26,10 +26,9 @@
 //
 // # What is not
 //
-// An Unknown tells neither that the command is lost nor that it is not. Reads
-// are the shell's: at the primary, under CanServe. A restart forgets who holds
-// a lease, so that it costs one Timing.Guard. Members that are lost for good
-// are replaced only while a majority of their group lives.
+// After Unknown, the command may or may not be committed. The shell serves reads itself, at the primary and
+// while CanServe is true. A restarted node has forgotten who holds a lease, so it does not vote for one
+// Timing.Guard. A lost member is replaced only while a majority of its group is running.
 //
 // # Concurrency
 //

@@ -146,8 +146,8 @@ func (g *group) checkQuorum() {
 	g.deadline = g.m.now.Add(g.electionTimeout())
 }
 
-// stepDown ends this node's leadership within the term. The library compares
-// who was active since the last check; the second check finds nobody.
+// stepDown ends this node's leadership within the term, by making the library check its quorum twice. The
+// first check marks all members as inactive, so the second one fails.
 func (g *group) stepDown() {
 	for range 2 {
 		g.step(&raftpb.Message{Type: raftpb.MsgCheckQuorum.Enum(), From: new(raft.LocalAppendThread)})

@@ -26,7 +26,7 @@ const (
 type queuedItem struct {
 	item *groupspb.Item
 	msg  *raftpb.Message // takes the place of item.Raft; may be nil
-	size int             // of msg; without one about that of the item
+	size int             // the encoded size of msg or, if that is nil, an estimate for item
 }
 
 // encodePacket is proto.Marshal of a packet with these items.
@@ -59,12 +59,12 @@ var cachedSize = proto.MarshalOptions{UseCachedSize: true}
 func appendMessage(b []byte, m proto.Message) []byte {
 	b, err := cachedSize.MarshalAppend(b, m)
 	if err != nil {
-		panic(err) // a message of our own making, or of the library's
+		panic(err) // messages built here or by the library always encode
 	}
 	return b
 }
 
-// decodePacket is proto.Unmarshal whose messages of the library are parts of b.
+// decodePacket is like proto.Unmarshal, but the encoded Raft messages alias b.
 func decodePacket(b []byte, pkt *groupspb.Packet) error {
 	return decodeExcept(b, pkt, itemsField, func(b []byte) error {
 		item := new(groupspb.Item)
@@ -76,7 +76,7 @@ func decodePacket(b []byte, pkt *groupspb.Packet) error {
 	})
 }
 
-// decodeExcept decodes b into m, and leaves each value of one field to take.
+// decodeExcept decodes b into m, except for one field, whose values it passes to take.
 func decodeExcept(b []byte, m proto.Message, field protowire.Number, take func([]byte) error) error {
 	merge := proto.UnmarshalOptions{Merge: true}
 	for at := 0; at < len(b); {

@@ -17,8 +17,8 @@ import (
 // Votes would wait in the same queue, for longer than an election lasts. So on such a link each is also
 // sent as an express copy. To Raft that is a duplicate which arrives out of order.
 
-// expressLeases is for how many leases express heartbeats stand in for a link on which nothing
-// arrives. A primary that cannot replicate must still be replaced.
+// expressLeases is the number of lease periods for which express heartbeats can keep a lease while no ordinary
+// packet arrives. A primary that cannot replicate must still be replaced.
 const expressLeases = 4
 
 func (m *Machine) acceptsExpress(p *peer) bool {
@@ -89,6 +89,6 @@ func (m *Machine) renewGuard(from uint64, hb groupHeartbeat) bool {
 	if g == nil || g.rn == nil || g.id != hb.group || g.recovering || g.term != hb.term {
 		return false
 	}
-	hb.commit = 0 // left to the ordered link
+	hb.commit = 0 // only ordinary heartbeats advance the commit index
 	return m.handleHeartbeat(from, hb)
 }

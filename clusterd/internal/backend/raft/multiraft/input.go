@@ -53,9 +53,8 @@ const (
 	All
 )
 
-// Propose appends a command to a shard's log. Refused with ErrNotPrimary,
-// ErrMoving, ErrFull or ErrTooLarge nothing has happened; otherwise exactly
-// one Ack with this ID comes.
+// Propose appends a command to a shard's log. If it is refused with ErrNotPrimary, ErrMoving, ErrFull or
+// ErrTooLarge, it has no effect. Otherwise exactly one Ack with its ID follows.
 type Propose struct {
 	Shard uint32
 	// ID comes back in the Ack and in the Apply; the caller chooses it, unique
@@ -88,9 +87,8 @@ type Persisted struct{ Batch uint64 }
 // durable and can be read with SnapshotRead until a SnapshotDrop.
 type SnapshotReady struct {
 	Shard uint32
-	// Index is that of the last command in it: what was applied when it was
-	// taken, not below the request's. 0: it could not be taken; the request comes
-	// again after a while.
+	// Index is the applied index at which the snapshot was taken, which is at least the requested one. It is 0
+	// if the snapshot has failed, and the machine then repeats the request later.
 	Index uint64
 	// Size is the length of the snapshot in bytes.
 	Size uint64
@@ -112,8 +110,8 @@ type Room struct {
 	Full bool
 	// Critical: half of that room is used too.
 	Critical bool
-	// Unwritable: no write succeeds, not even those. The node follows and leads nothing, as
-	// long as others can.
+	// Unwritable means that even votes and deletions fail. The node then only follows, as long as other nodes
+	// can lead.
 	Unwritable bool
 	// Pressure is above 0 if space is short. A replica is then compacted when its obsolete data
 	// reaches its state's size divided by 2^Pressure.
@@ -155,7 +153,7 @@ type SnapshotPart struct {
 	Data []byte
 }
 
-// Converted reports that a shard's state is staged as rows. The replica takes no more snapshots. Its
+// Converted reports that a shard's state is staged as rows. The replica takes no more legacy snapshots. Its
 // next Write.Checkpoint switches the storage to rows, and a SnapshotDrop releases the old snapshots.
 type Converted struct{ Shard uint32 }
 
@@ -285,7 +283,7 @@ type Entry struct {
 type Role uint8
 
 const (
-	// None: no replica here, or no more: its state is to be forgotten.
+	// None means that the node has no replica. The shell must discard any state that it has.
 	None Role = iota
 	// Replica: a voter that follows.
 	Replica

@@ -15,8 +15,8 @@ import (
 type Machine struct {
 	cfg   Config
 	rng   *rand.Rand
-	start time.Time // of the first input: the zero of this node's stamps
-	now   time.Time // of the newest input
+	start time.Time // the time of the first input, from which stamps count
+	now   time.Time // the time of the latest input
 
 	groups          []*group // by shard; nil where there is no replica
 	leading         []*group // those that this node leads, by shard
@@ -29,11 +29,11 @@ type Machine struct {
 	peers           []*peer  // by id
 
 	inflightBatches []batch // handed out, not yet reported durable
-	nextBatch       batch   // of the Ready under construction
+	nextBatch       batch   // the batch of the Ready under construction
 	lastBatch       uint64
-	writeTime       time.Duration // of the newest durable batch, with its wait for earlier ones
+	writeTime       time.Duration // how long the latest batch took, including its wait for earlier ones
 	out             Ready
-	readyNumber     uint64 // of out, from 1
+	readyNumber     uint64 // the number of the Ready under construction, from 1
 
 	nextHeartbeatAt time.Time
 	writeCommitsAt  time.Time // when deferred commit indexes are stored; zero: there are none
@@ -46,15 +46,13 @@ type Machine struct {
 	diskSpace
 	hostList
 
-	// without takes a part of the protocol out, for tests that show what it is
-	// there for.
+	// without disables rules of the protocol, for the tests that show why each is needed.
 	without rules
 }
 
-// New returns the machine of a node that holds what is stored. Replicas that
-// are stored start as followers; they vote for nobody until a primary that
-// they may have answered before the restart has no lease any more. A replica
-// whose stored log makes no sense is stopped and comes as a Failure.
+// New returns a machine with the stored replicas. They start as followers, and do not vote until any lease
+// that they supported before the restart has expired. A replica with an invalid log is stopped, and reported
+// as a Failure.
 func New(cfg Config, stored []Stored) (*Machine, error) {
 	cfg, err := cfg.withDefaults()
 	if err != nil {
@@ -200,7 +198,7 @@ func (m *Machine) markDirty(g *group) {
 	}
 }
 
-// Ready hands over what is to be done; see [Ready].
+// Ready returns the pending work, and forgets it; see [Ready].
 func (m *Machine) Ready() Ready {
 	for len(m.dirty) > 0 {
 		list := m.dirty
@@ -217,7 +215,7 @@ func (m *Machine) Ready() Ready {
 	m.startStreams()
 	m.startLogReads()
 	m.readyNumber++
-	m.nextBatch.received = 0 // what is left of it was ignored
+	m.nextBatch.received = 0 // any remaining received bytes caused no write
 	m.flushPeers()
 	for _, g := range m.dirtyLeases {
 		g.leaseDirty = false

@@ -190,7 +190,7 @@ func (m *Machine) handleItem(in Receive, item *groupspb.Item) error {
 	return ErrPacket
 }
 
-// validMessage checks what the Raft library takes for granted.
+// validMessage checks the conditions that the Raft library assumes without checking.
 func (m *Machine) validMessage(from uint64, msg *raftpb.Message) bool {
 	if msg.GetFrom() != from || msg.GetTo() != m.cfg.Self || msg.GetTerm() == 0 || msg.GetTerm() > math.MaxUint64/2 {
 		return false
@@ -209,8 +209,7 @@ func (m *Machine) validMessage(from uint64, msg *raftpb.Message) bool {
 	return false
 }
 
-// validEntries checks that the entries continue where the message says, with
-// terms that do not fall.
+// validEntries checks that the entries follow the message's index without gaps or decreasing terms.
 func validEntries(msg *raftpb.Message) bool {
 	index, term := msg.GetIndex(), msg.GetLogTerm()
 	if index == 0 || term == 0 || index > math.MaxUint64/2 { // a log begins after a snapshot, which is entry 1 at least

@@ -11,16 +11,15 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
 )
 
-// peer is another node and what is on its way to it: at each Ready one packet,
-// or more if it grew large; a large item travels alone. A packet is not much larger than the
-// largest command, or than Limits.PacketBytes: what the transport cannot carry would never
-// get through.
+// peer is another node, and the messages queued for it. Each Ready sends them in one packet, or in several if
+// they are large. A packet never exceeds the largest command or Limits.PacketBytes by much, because the
+// transport would refuse it on every retry.
 type peer struct {
 	id         uint64
 	heartbeats []*group         // the groups of the next Beat
 	echoes     []*groupspb.Echo // answers to its heartbeats
 	items      []queuedItem
-	bytes      int // of the items
+	bytes      int // the total size of items
 	catchUp    catchUpWindow
 	inUse      bool
 	disk       diskState
@@ -40,12 +39,11 @@ type peer struct {
 	legacy           bool      // it is known to run an earlier release, which does not
 	recoveryBoot     uint64    // the Boot of its last Recovery request
 	recoveryStamp    int64     // when the first request with that Boot arrived
-	wasHost          bool      // a Hosts has named it
+	wasHost          bool      // a Hosts input has listed it
 	awaitedAt        time.Time // see awaitVoters
 }
 
-// maxEchoes bounds the heartbeats that one packet answers; older ones are worth
-// less than the newest.
+// maxEchoes bounds the heartbeats that one packet answers. Older ones would not extend a lease further.
 const maxEchoes = 4
 
 // ensurePeer returns the record of a node, and creates it if needed.

@@ -12,7 +12,7 @@ import (
 // would transfer a shard back and forth.
 type plan struct {
 	version, newestSeen planVersion
-	receivedAt          time.Time    // of version
+	receivedAt          time.Time    // when the current version arrived
 	shards              []*Placement // by shard
 	lost                []uint64     // see Plan.Lost
 }
@@ -179,8 +179,8 @@ func minus(set, less []uint64) []uint64 {
 // maxCaughtUpLag is how many entries a member may lack and count as caught up, however slow it is.
 const maxCaughtUpLag = 64
 
-// caughtUp tells whether a member has about the whole log: all but a few entries, or all that
-// there was a short time ago. Under a heavy load many entries are on their way at all times.
+// caughtUp reports whether a member lacks only a few entries, or has the whole log of a moment ago. The second
+// rule is for heavy load, when many entries are always in flight.
 func (g *group) caughtUp(id uint64, within time.Duration) bool {
 	mem := g.member(id)
 	return mem != nil && mem.match >= g.conf.index &&

@@ -11,10 +11,9 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// group is this node's replica of one shard: a RawNode of the Raft library for
-// log, votes and configuration, and around it what the library leaves open or
-// does by ticks of its own: elections and leases by the caller's clock,
-// heartbeats shared per pair of nodes, acknowledgements, moves.
+// group is this node's replica of one shard. The Raft library's RawNode handles the log, votes and
+// configuration. The group adds elections and leases on the caller's clock, heartbeats that are shared per
+// pair of nodes, acknowledgements and moves.
 //
 // The library is never ticked: it draws its election jitter from a global source, and its ticks
 // would touch every idle group. Deadlines take the place of ticks.

@@ -101,7 +101,7 @@ func entrySize(e *raftpb.Entry) int { return entryStorageOverhead + len(e.GetDat
 
 const entryStorageOverhead = 128
 
-// append puts entries in place of all from the first one's index on.
+// append replaces the log from the index of the first given entry on.
 func (st *storage) append(entries []*raftpb.Entry) {
 	for len(entries) > 0 && entries[0].GetIndex() < st.firstCached() {
 		entries = entries[1:] // compacted or evicted since
@@ -122,11 +122,11 @@ func (st *storage) truncateFrom(index uint64) {
 		return
 	}
 	st.cachedBytes -= st.bytesBetween(index-1, st.lastIndex())
-	// The library may still hold a slice of what is cut: the next append copies.
+	// The library may still refer to the dropped entries, so the next append must copy the log.
 	st.log = st.log[:keep:keep]
 }
 
-// applySnapshot empties the log: the snapshot stands for all of it.
+// applySnapshot replaces the whole log with a snapshot.
 func (st *storage) applySnapshot(meta SnapshotMeta) {
 	*st = storage{hardState: st.hardState, snap: meta, base: Entry{Index: meta.Index, Term: meta.Term}}
 }
@@ -194,7 +194,7 @@ func confState(m SnapshotMeta) *raftpb.ConfState {
 	return &raftpb.ConfState{Voters: m.Voters, Learners: m.Learners, AutoLeave: new(false)}
 }
 
-// Entries returns either cached entries or stubs, never both: see loadEvicted.
+// Entries returns either cached entries or stubs, never both: see sendLoaded.
 func (st *storage) Entries(lo, hi, maxSize uint64) ([]*raftpb.Entry, error) {
 	if lo <= max(st.base.Index, st.lastUnreadable) {
 		return nil, raft.ErrCompacted

@@ -10,23 +10,21 @@ type Ready struct {
 	// Batch is the number of this batch of writes, to be reported with
 	// Persisted; 0: nothing to write. Several batches may be open.
 	Batch uint64
-	// Sync says that the batch must be durable (fsync) before Persisted.
-	// Without it the batch holds only what may be lost in a crash; it may then
-	// be reported as soon as it is queued behind the earlier ones.
+	// Sync requires an fsync before Persisted. Otherwise the batch may be lost in a crash, and may be reported
+	// as soon as it is queued behind the earlier ones.
 	Sync bool
 	// Writes are to be applied to the storage: those of each shard in order, all or none.
 	Writes []Write
-	// Packets go to other nodes. Loss, repetition, delay and disorder are
-	// allowed; a transport that keeps order wastes less.
+	// Packets are for other nodes. They may be lost, repeated, delayed or reordered, although reordering
+	// causes retransmissions.
 	Packets []Packet
-	// Installs replace the whole state of a shard. They stand before Applies
-	// and come after the batch that made them durable was reported, but for the
-	// empty state of a Create.
+	// Installs replace the whole state of a shard, and take effect before the Applies. Each is issued after
+	// its snapshot was reported as durable, except for the empty state of a Create.
 	Installs []Install
 	// Applies are committed commands, in order within each shard.
 	Applies []Apply
-	// Acks end proposals, each exactly once, after the Applies and before the
-	// Roles: those of a primary that ends its term may come with the news of that.
+	// Acks end proposals, each exactly once. They take effect after the Applies and before the Roles, because
+	// a primary may acknowledge its last proposals and end its term in one Ready.
 	Acks []Ack
 	// Roles are changes of this node's roles; they take effect after the Applies.
 	Roles []RoleChange
@@ -60,8 +58,7 @@ type Ready struct {
 	Wake time.Time
 }
 
-// Write is one change of what is stored of a shard. Fields are applied in the
-// order in which they stand.
+// Write is one change to a shard's storage. Its fields are applied in the order of their declaration.
 type Write struct {
 	Shard uint32
 	Group uint64
@@ -188,14 +185,13 @@ type Ack struct {
 	Shard  uint32
 	ID     uint64
 	Result Result
-	// Index and Term are the place of the command in the log; an Unknown that
-	// never came so far has none.
+	// Index and Term are the command's position in the log, or 0 if it was never appended.
 	Index, Term uint64
 }
 
-// SnapshotRequest asks for a snapshot of all that the shell has applied of a
-// shard; answered by SnapshotReady. If the storage has one of that index by now, that is
-// the answer: a second one has other bytes, and parts of the first may be on their way.
+// SnapshotRequest asks for a legacy snapshot of a shard's applied state, and is answered by SnapshotReady. If
+// a snapshot of that index is already stored, the shell must report it instead of taking another: the bytes
+// would differ, and parts of the first may be in flight.
 type SnapshotRequest struct {
 	Shard uint32
 	// Index is the least that the snapshot must contain.

@@ -241,8 +241,8 @@ func (s Stored) Voters() (newest, committed []uint64) {
 	return newest, committed
 }
 
-// votersInLog are those of the newest configuration in the log and, if that is not
-// committed, of the one before: one change at a time is made, so that one is committed.
+// votersInLog returns the voters of the log's newest configuration and, if that is not committed, of the
+// previous one. The previous one is committed, because only one change is made at a time.
 func (g *group) votersInLog() (newest, former []uint64) {
 	newest = g.conf.voters
 	for _, e := range g.storage.log {
@@ -256,11 +256,11 @@ func (g *group) votersInLog() (newest, former []uint64) {
 	return newest, former
 }
 
-// votersAfter is what a change of the configuration makes of the voters.
+// votersAfter returns the voters that result from a configuration change.
 func votersAfter(voters []uint64, e *raftpb.Entry) []uint64 {
 	var cc raftpb.ConfChangeV2
 	if err := proto.Unmarshal(e.GetData(), &cc); err != nil {
-		return voters // it stops the replica when it is applied
+		return voters // an invalid entry stops the replica when it is applied
 	}
 	for _, c := range cc.GetChanges() {
 		switch c.GetType() {

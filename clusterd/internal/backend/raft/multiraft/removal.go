@@ -6,12 +6,10 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
-// A replica that was taken out of its group is destroyed only when the group's
-// leader says so: a majority of those who remain has then stored that its removal
-// is committed, so that nobody needs its vote or data any more. To have the removal
-// in the log is not enough, since a replica counts votes by what it has applied.
-// The leader says it once by itself, and to whoever asks later.
-// The one exception follows a restore: see dropIfDiverged.
+// A removed replica is destroyed only when the leader sends Gone. By then a majority of the remaining voters
+// has stored that the removal is committed, so its vote and data are no longer needed. Having the removal in
+// their logs is not enough, because a replica counts votes by its applied configuration. The leader sends Gone
+// once, and again on request. The only exception follows a restore: see dropIfDiverged.
 
 // proposeRemovalBarrier appends an empty entry after a removal was applied. A replica stores the
 // commit index of a configuration change immediately, so one that acknowledges this entry knows of
@@ -101,9 +99,9 @@ func (g *group) handleGone(_ uint64, in *groupspb.Gone) error {
 	return nil
 }
 
-// destroy deletes the replica but for its term and vote, and leaves a blank
-// one, which the group may fill again. A recovery goes on: the node may have been a member again
-// in the time that its disk has lost. For removedAt, see Write.RemovedAt.
+// destroy replaces the replica with a blank one that has its term and vote, and that the group may fill again.
+// A recovery continues, because the node may have rejoined the group during the period that its disk has lost.
+// For removedAt, see Write.RemovedAt.
 func (g *group) destroy(removedAt uint64) {
 	g.stopLeading()
 	g.discardStream()

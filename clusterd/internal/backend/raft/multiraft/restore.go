@@ -57,8 +57,8 @@ func (g *group) nobodyKnowsMore(soleVoter bool) bool {
 	return !slices.ContainsFunc(ids, func(id uint64) bool { return id != m.cfg.Self && g.recoveryReplies[id] == nil })
 }
 
-// handleKnownTerm makes a primary renew its term. While its lease lasts, a later primary can only be
-// one of the history that the copies have lost.
+// handleKnownTerm makes a primary begin a term above the reported one. While it holds its lease, a higher term
+// can only belong to the history that was lost in the restore.
 func (m *Machine) handleKnownTerm(in KnownTerm) error {
 	g, err := m.group(in.Shard)
 	if err == nil && m.cfg.Copied && m.CanServe(in.Shard, m.now) && g.term <= in.Term && in.Term < 1<<62 {
@@ -81,8 +81,8 @@ func isCopyOfNonVoter(id uint64, a *groupspb.RecoveryReply) bool {
 // dropIfDiverged reports whether an entry of the leader contradicts what this replica has applied.
 // The library would take the replica for up to date, or reject the entry for ever.
 //
-// A non-voter is destroyed and filled again: restored voters go on without what a learner has. A
-// voter has started after the others went on. It only stops, since its data may be wanted.
+// A non-voter is destroyed and filled again, because restored voters continue without a learner's entries. A
+// voter diverges if it started after the others had continued. It only stops, since its data may be needed.
 func (g *group) dropIfDiverged(entry logPosition) bool {
 	if entry.index > g.applied {
 		return false

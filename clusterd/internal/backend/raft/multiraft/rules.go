@@ -5,8 +5,8 @@ package multiraft
 type rules struct {
 	preVote      bool // PreVote: a node that was cut off raises no term when it returns
 	guard        bool // votes wait until the lease of the last primary is over
-	restartGuard bool // so they do after a restart, when that primary is unknown
-	ownStamp     bool // the lease counts from the own stamp, not from the answer's arrival
+	restartGuard bool // votes also wait after a restart, when the last primary is unknown
+	ownStamp     bool // a lease counts from when the heartbeat was sent, not from its reply
 	persistFirst bool // votes and acknowledgements leave after they are durable
 	jointAck     bool // an ack also counts the configuration that is being changed to
 	blankRefuses bool // a replica without data does not vote

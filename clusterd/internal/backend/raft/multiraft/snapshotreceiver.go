@@ -9,9 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
-// snapshotReceiver is the receiving side of snapshots: parts are stored in order as they
-// come, and what is durable is reported. When the last one is, the Raft library
-// is given the snapshot, and installing it is a write like any other.
+// snapshotReceiver stores the parts of a legacy snapshot in order, and acknowledges each when it is durable.
+// After the last part it passes the snapshot to the Raft library, which installs it with an ordinary write.
 type snapshotReceiver struct {
 	// meta describes the snapshot that is being staged. Its Index is 0 if there has been none.
 	meta SnapshotMeta
@@ -47,7 +46,7 @@ func (g *group) handlePart(from uint64, p *groupspb.Part) error {
 		return nil
 	}
 	if p.Index <= max(g.applied, g.installingIndex) {
-		g.stepSnapshot(from, p.Term, meta) // not needed: the library answers with what it has
+		g.stepSnapshot(from, p.Term, meta) // the snapshot is not needed, so the library replies with its own index
 		return nil
 	}
 	if !g.isStaging(from, p) && p.Offset == 0 {

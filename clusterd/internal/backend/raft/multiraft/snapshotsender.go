@@ -11,10 +11,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
-// snapshotSender is the sending side of snapshots: a follower that lacks entries which
-// the log has no more gets the newest snapshot in parts, then the log's tail.
-// The parts are read from the shell's storage, a window of them ahead of what
-// the receiver reports durable; what was lost is sent again from there.
+// snapshotSender sends the newest legacy snapshot to followers that need compacted entries. It reads the parts
+// from the shell's storage, at most one window ahead of the receiver's acknowledgements. After a loss it
+// resumes at the acknowledged offset.
 type snapshotSender struct {
 	// outgoingSnapshots holds at most one send per member. It is empty unless the replica leads.
 	outgoingSnapshots []*outgoingSnapshot
@@ -168,7 +167,7 @@ func (g *group) advanceSnapshotSends() {
 			g.m.markDirty(g)
 		case mem.match >= s.meta.Index && s.acked == s.meta.Size, idle >= g.m.cfg.Timing.Lease && s.acked == s.meta.Size:
 			g.endSnapshotSend(s.to)
-			g.rn.ReportSnapshot(s.to, raft.SnapshotFinish) // no more than a hint: it probes what is there
+			g.rn.ReportSnapshot(s.to, raft.SnapshotFinish) // only a hint: the library then probes the member's log
 			g.m.markDirty(g)
 		case g.m.now.Sub(maxTime(mem.lastAckAt, s.startedAt)) >= snapshotTimeoutLeases*g.m.cfg.Timing.Lease:
 			g.endSnapshotSend(s.to)

@@ -12,7 +12,7 @@ import (
 // lease for good and sends MsgTimeoutNow. Meanwhile proposals are refused, so none ends with an
 // unknown outcome. The pause is about four round trips.
 type leadTransfer struct {
-	transferee     uint64 // 0: none; this node: it drains before renewTerm
+	transferee     uint64 // 0 without a transfer; this node's id while it drains before renewTerm
 	deadline       time.Time
 	timeoutNowSent bool
 	retryAt        time.Time // the earliest next attempt, after a failed one
