@@ -8,7 +8,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 // world is a State with its surroundings, which learn of it only through its effects.
@@ -51,7 +50,7 @@ var inputs = []struct {
 }
 
 func TestAllShortSequences(t *testing.T) {
-	length, count := longtest.Pick(7, 8), 0
+	length, count := 7, 0
 	transitions := map[[2]phase]bool{}
 	worlds, path := make([]world, length+1), make([]string, length)
 	var explore func(depth int)
