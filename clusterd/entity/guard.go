@@ -32,7 +32,8 @@ func (e Event[E, S]) of(*S) operation {
 // the caller gets as a rejection. It also runs for anonymous callers. An operation has at most one guard.
 //
 // Once a kind has any guard, its unlisted methods accept only timers and sends, and its unlisted events
-// are hidden. Timers, sends, projections, [Kind.List], [Kind.Delete] and [Kind.EraseHistory] pass no guard.
+// are hidden. Timers, sends, projections, [Kind.List], [Kind.Delete], [Kind.Purge] and [Kind.EraseHistory]
+// pass no guard.
 //
 // A guard sees the same state as the handler. It runs before an idempotency [Key] is used, so a denial
 // stores no key, and says nothing about an earlier call with that key.

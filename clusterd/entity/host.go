@@ -209,7 +209,7 @@ func (h *host) kind(d *kindDecl) (*typed.Kind, error) {
 	k.DecodeState, k.DecodeEvent = d.decodeState, d.eventValue
 	k.History, k.Events = d.history, slices.Collect(maps.Keys(d.events))
 	k.KeyTTL, k.ExpireAfter, k.Versions = d.keyTTL, d.expireAfter, []int{d.version}
-	k.Editors, k.Maps = d.editors, d.maps
+	k.Editors, k.Maps, k.PurgeOnDelete = d.editors, d.maps, d.purgeOnDelete
 	for _, r := range d.otherVersions {
 		k.Versions = append(k.Versions, r.version)
 	}

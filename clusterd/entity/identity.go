@@ -21,6 +21,10 @@ type Identity struct {
 	Claims map[string]string
 }
 
+// Is reports whether the identity has this subject. Unlike a comparison it is false for the empty subject,
+// so an anonymous caller does not match the unset owner of a new or deleted entity.
+func (who Identity) Is(subject string) bool { return subject != "" && who.Subject == subject }
+
 // WithIdentity returns a context whose calls and reads carry a copy of an identity. It reaches guards and
 // handlers, and follows [Query.Read]. It is never stored, so timers, sends and tasks are anonymous.
 func WithIdentity(ctx context.Context, who Identity) context.Context {

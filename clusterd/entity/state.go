@@ -74,7 +74,7 @@ func (k *Kind[S]) runTurn(t *typed.Turn, h *host, handle func(*Context[S]) *dura
 	if l.version != k.decl.version || l.unknown != nil {
 		before, _ = k.state.Encode(l.state) // after an error, any valid state counts as changed
 	}
-	c := &Context[S]{ID: t.ID, State: l.state, scope: scope{Context: t.Context, turn: t, host: h}}
+	c := &Context[S]{ID: t.ID, State: l.state, kind: k, scope: scope{Context: t.Context, turn: t, host: h}}
 	c.Context = &c.scope
 	defer c.scope.ended.Store(true)
 	outcome := handle(c)
@@ -82,7 +82,9 @@ func (k *Kind[S]) runTurn(t *typed.Turn, h *host, handle func(*Context[S]) *dura
 		return outcome
 	}
 	var after []byte
-	if !t.Deleted() {
+	if t.Deleted() {
+		c.noteDiscardedState()
+	} else {
 		var err error
 		if c.State == nil {
 			return typed.Failed(errors.New("the handler set State to nil: call Delete instead"))

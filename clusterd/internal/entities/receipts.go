@@ -41,8 +41,20 @@ func (k keyedRequest) addTo(r *durablepb.Receipt, e *entity, now int64) {
 	r.KeyExpiry = shardstate.Nanos(time.Unix(0, now).Add(cmp.Or(e.kind.KeyTTL, defaultKeyTTL)))
 }
 
+// NoteKeyExpiry makes a shard forget its expired receipts once a key in its [Database] has expired.
+func (rt *Runtime) NoteKeyExpiry(shard int, expiry int64) {
+	if s := rt.shards[shard].Load(); s != nil {
+		s.keyExpiry.Store(expiry)
+		s.wake()
+	}
+}
+
 // forgetReceipts proposes to forget the expired receipts, and returns when to call it again.
 func forgetReceipts(r *run) time.Time {
+	expiry := r.shard.keyExpiry.Swap(0)
+	if expiry != 0 {
+		r.log.Receipts().NoteExpiry(expiry)
+	}
 	for receipts := r.log.Receipts(); receipts.NextExpiry() != 0 && !r.log.Busy(Quorum); {
 		if wait := time.Duration(receipts.NextExpiry()-r.now()) + forgetDelay; wait > 0 || r.shard.capacity().Unwritable {
 			return time.Now().Add(max(wait, retryDelay))

@@ -122,7 +122,8 @@ func sendID(from uint32, s *durablepb.Send) contain.WorkID {
 
 // propose adds a write to the log, and applies it to the entity. After an error it has done neither.
 func (r *run) propose(e *entity, w commitlog.Write) error {
-	if w.Receipt.GetKey() != "" && !w.Change.Delete { // a new key is growth too
+	deletes := w.Change.Delete || w.Change.Replace && len(w.Change.State) == 0 && shardstate.IsTyped(e.key.Kind)
+	if w.Receipt.GetKey() != "" && !deletes { // a new key is growth too
 		if err := r.shard.capacity().growthError(); err != nil {
 			return err
 		}

@@ -30,6 +30,8 @@ type shard struct {
 	current atomic.Pointer[run]
 	// recovery belongs to the latest run. It is nil before the first.
 	recovery atomic.Pointer[contain.Recovery]
+	// keyExpiry passes the argument of Runtime.NoteKeyExpiry to the actor, which resets it to 0.
+	keyExpiry atomic.Int64
 	// watchdog knows the user code that occupies the actor.
 	watchdog watchdog
 	// live is the shard's part of the node's limit on live behaviors.

@@ -22,6 +22,8 @@ type Store interface {
 	LoadEntity(entity shardstate.Key, done func(*durablepb.Entity, error))
 	// LoadKey calls done with the latest receipt of an idempotency key, or with nil. It may have expired.
 	LoadKey(entity shardstate.Key, key string, done func(*durablepb.Receipt, error))
+	// Replies returns the stored replies of an entity that follow a position.
+	Replies(ctx context.Context, entity shardstate.Key, after shardstate.ReplyPosition) (shardstate.ReplyPage, error)
 	// NextTimers returns the first timers and tasks of a range. It may omit those that the run's state
 	// always holds.
 	NextTimers(ctx context.Context, r TimerRange) (TimerPage, error)

@@ -47,7 +47,9 @@ func (c *cache) useKey(id keyID) *keyEntry {
 		c.keys.entries[id] = e
 		c.run.store.LoadKey(id.entity, id.key, func(r *durablepb.Receipt, err error) {
 			c.turns.posted.post(func() {
-				e.receipt, e.err, e.loading = r, err, false
+				if e.loading { // otherwise a purge has replaced the receipt
+					e.receipt, e.err, e.loading = r, err, false
+				}
 				if a := c.turns.active[id.entity]; a != nil {
 					c.turns.next(a)
 				}
@@ -75,11 +77,18 @@ func (x *turnExecutor) receiptForKey(e *keyEntry) (r *durablepb.Receipt, failure
 
 // keyProposed keeps the key of a receipt until the newest command is applied. r may be nil.
 func (c *cache) keyProposed(a *activation, r *durablepb.Receipt) {
-	if e := c.keys.entries[keyID{a.key, r.GetKey()}]; e != nil {
-		e.receipt = r
-		e.users++
-		c.keys.uncommitted.push(proposedKey{e, c.run.log.Seq()})
+	id := keyID{a.key, r.GetKey()}
+	if id.key == "" {
+		return
 	}
+	e := c.keys.entries[id]
+	if e == nil {
+		e = &keyEntry{id: id}
+		c.keys.entries[id] = e
+	}
+	e.receipt, e.err, e.loading = r, nil, false
+	e.users++
+	c.keys.uncommitted.push(proposedKey{e, c.run.log.Seq()})
 }
 
 // callClosed releases a call's key.

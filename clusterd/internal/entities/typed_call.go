@@ -209,7 +209,7 @@ func (x *turnExecutor) startQuery(a *activation, c *openCall) {
 // newCallTurn prepares the turn of a call. The identity is only in its context, so it is never stored.
 func (x *turnExecutor) newCallTurn(a *activation, c *openCall) *typed.Turn {
 	t := x.newTurn(a, &durablepb.Invocation{Request: c.latest.Request, Trace: c.header, OptionalFields: c.latest.OptionalFields})
-	t.Origin.Source = caps.Call
+	t.Origin.Source, t.Key = caps.Call, c.ownKey()
 	if who := c.latest.Identity(); who != nil {
 		t.Context = typed.WithIdentity(t.Context, who)
 	}
@@ -245,7 +245,7 @@ func (x *turnExecutor) replayOf(a *activation, c *openCall) (replay, failure *du
 	return nil, nil
 }
 
-var keyExpired = &durablepb.Outcome{Code: typed.KeyExpiredCode, Text: "the task has outlived its idempotency key, which an earlier attempt may have used"}
+var keyExpired = &durablepb.Outcome{Code: shardstate.FinalUnknownCode, Text: "the task has outlived its idempotency key, which an earlier attempt may have used"}
 
 // receiptsFull tells the caller how much space its call needs, so that a retry need not run the handler.
 func receiptsFull(size int) *durablepb.Outcome {
@@ -276,6 +276,10 @@ func (x *turnExecutor) startCall(a *activation, c *openCall) {
 		return
 	}
 	t := x.newCallTurn(a, c)
+	if outcome := x.checkPurge(c, t); outcome != nil {
+		x.reply(a, c, outcome)
+		return
+	}
 	replay, failure := x.replayOf(a, c)
 	if replay != nil && c.method.Guard == nil {
 		x.reply(a, c, x.conclude(a, c, t, replay, ""))

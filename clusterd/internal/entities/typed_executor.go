@@ -34,6 +34,8 @@ type turnExecutor struct {
 	open map[callID]*openCall
 	// tasks holds the tasks that were started and whose end is not proposed yet.
 	tasks map[taskID]*taskRun
+	// purgedTasks holds the keys of purged tasks while their attempts may still make calls.
+	purgedTasks map[string]bool
 	// failedSends holds the attempts of the sends that are failing.
 	failedSends map[sendSource]sendFailure
 	// cache loads and evicts the entities.
@@ -57,6 +59,7 @@ type activation struct {
 	cached    *cacheEntry // nil while it is loading, or if it cannot be stored
 	loading   bool        // the record has not arrived from the store yet
 	running   bool        // a turn that may change the entity is in progress
+	synced    bool        // that turn has called typed.Storage.Sync
 	readers   int         // queries in progress
 	postponed bool        // a call of next is scheduled
 	settling  bool        // the entity is in turnExecutor.settling
@@ -87,7 +90,7 @@ func (a *activation) hasWaitingWork(now int64) bool {
 func newTurnExecutor(r *run) *turnExecutor {
 	x := &turnExecutor{
 		run: r, rt: r.rt, queue: &r.shard.typedCalls, posted: newWorkQueue(&r.shard.signals),
-		active: map[shardstate.Key]*activation{}, open: map[callID]*openCall{},
+		active: map[shardstate.Key]*activation{}, open: map[callID]*openCall{}, purgedTasks: map[string]bool{},
 		tasks: map[taskID]*taskRun{}, failedSends: map[sendSource]sendFailure{}, held: &heldReads{run: r},
 	}
 	x.queue.held.Store(x.held)
@@ -120,6 +123,7 @@ func newTurnExecutor(r *run) *turnExecutor {
 func (x *turnExecutor) work() {
 	defer x.retire()
 	x.feed.advance(x.run.log.Applied())
+	x.runner.releaseSyncs()
 	for slice := (timeSlice{}); !x.run.ended(); {
 		resumed, m := x.resumeStarved(), x.queue.pop()
 		var do func()

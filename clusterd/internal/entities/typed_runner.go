@@ -38,6 +38,7 @@ type turnRunner struct {
 	preempt func(*runningTurn)
 
 	running  map[*runningTurn]struct{}
+	syncs    []pendingSync
 	watching bool // a call of watch is scheduled
 	// extensions holds the timeout for the next attempt of the work that has run out of time.
 	extensions map[turnSource]*time.Duration
@@ -98,6 +99,7 @@ type runningTurn struct {
 	watched  watchedContext     // for the handler
 	cancel   context.CancelFunc // nil unless the class is storedWork
 	items    *items.Snapshot    // nil if the entity has no maps
+	storage  turnStorage
 }
 
 func (r *runningTurn) readsOnly() bool { return r.trial || r.source.method.Role == typed.Query }
@@ -139,6 +141,8 @@ func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
 		r.a.readers++
 	} else {
 		r.a.running = true
+		r.storage = turnStorage{tr, r}
+		t.Storage = &r.storage
 	}
 	if len(t.Record.Maps) > 0 {
 		r.items = r.a.items.Open(itemStore{tr.run}, tr.run.log.Applied())
@@ -176,7 +180,11 @@ func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 	}
 	tr.rt.observe(&r.watched, &r.call, func(ctx context.Context, header map[string]string) *durablepb.Outcome {
 		t.Context, t.Trace = ctx, header
-		return t.Run(r.run)
+		outcome := t.Run(r.run)
+		if outcome.Status == durablepb.Outcome_OK && !r.readsOnly() {
+			tr.rt.warnOfDeletion(t, r.source.method.Name)
+		}
+		return outcome
 	}, returned)
 }
 
@@ -221,7 +229,7 @@ func (tr *turnRunner) end(r *runningTurn, outcome *durablepb.Outcome) {
 	if r.readsOnly() {
 		r.a.readers--
 	} else {
-		r.a.running = false
+		r.a.running, r.a.synced = false, false
 		if r.class == callWork {
 			r.a.calls.finish(tr.run.now)
 		}

@@ -81,7 +81,11 @@ func (x *turnExecutor) startSend(a *activation) {
 			x.closePacket(a)
 		}
 	}
-	switch method, unknown := methodFor(a.typed, send.Type); {
+	name := send.Type
+	if t.IsPurgedOutcome(send.Number) {
+		name = typed.ResumePurgeMethod
+	}
+	switch method, unknown := methodFor(a.typed, name); {
 	case unknown != nil && !outbox.Expired(send, x.run.began, time.Now()): // a rolling upgrade may bring it
 		finish(refusal(unknown))
 	case unknown != nil || damaged != nil:

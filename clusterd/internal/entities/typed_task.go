@@ -146,7 +146,7 @@ func (t *taskRun) call(c *userCall) *durablepb.Outcome {
 	var result *durablepb.Outcome
 	done := make(chan struct{})
 	go rt.observe(ctx, c, func(ctx context.Context, _ map[string]string) *durablepb.Outcome {
-		return task.Attempt(task.WithHorizon(ctx, t.in), rt.sys, t.id.entity.ID, t.in)
+		return task.Attempt(task.WithHorizon(ctx, t.id.entity, t.in), rt.sys, t.id.entity.ID, t.in)
 	}, func(outcome *durablepb.Outcome) {
 		final := endsTask(outcome)
 		inTime := c.Returned(final)

@@ -28,7 +28,7 @@ type taskEnd struct {
 	overdue *time.Timer // calls save
 	// handling and handled mean that the turn of startHandler is running, and has ended.
 	handling, handled bool
-	// proposed means that the outcome was handled or sent.
+	// proposed means that the outcome was handled, sent or purged.
 	proposed bool
 }
 
@@ -38,7 +38,20 @@ func (e *taskEnd) queue() {
 }
 
 func (e *taskEnd) work() internalTurn {
-	return internalTurn{instead: func(a *activation) bool { return e.proposed || e.startHandler(a) }, do: e.send, proposed: e.forget, key: e.delayKey()}
+	return internalTurn{instead: e.instead, do: e.send, proposed: e.forget, key: e.delayKey()}
+}
+
+// instead reports whether the outcome needs no send.
+func (e *taskEnd) instead(a *activation) bool {
+	e.dropIfPurged()
+	return e.proposed || e.startHandler(a)
+}
+
+func (e *taskEnd) dropIfPurged() {
+	if !e.proposed && e.turns.tasks[e.task.id] != e.task {
+		e.forget()
+		e.committed()
+	}
 }
 
 func (e *taskEnd) delayKey() delays.Key {
@@ -51,7 +64,9 @@ func (e *taskEnd) forget() {
 	e.proposed = true
 	e.overdue.Stop()
 	e.turns.run.delays.Forget(e.delayKey())
-	delete(e.turns.tasks, e.task.id)
+	if e.turns.tasks[e.task.id] == e.task { // after a purge, another task may have its name
+		delete(e.turns.tasks, e.task.id)
+	}
 }
 
 func (e *taskEnd) send(t *typed.Turn) {
@@ -103,11 +118,12 @@ func (e *taskEnd) commit(a *activation, t *typed.Turn) (proposed bool) {
 // is the outcome's own, it will remove or replace the task, so the outcome is stored with the task and not sent.
 func (e *taskEnd) save() {
 	x := e.turns
+	e.dropIfPurged()
 	if e.proposed {
 		return
 	}
 	a := x.active[e.task.id.entity]
-	if a == nil || !a.running && !a.postponed || !x.run.shard.MayAct() { // another turn may still get ahead of the queued one
+	if a == nil || a.synced || !a.running && !a.postponed || !x.run.shard.MayAct() { // another turn may still get ahead of the queued one
 		x.posted.after(retryDelay, e.save)
 		return
 	}

@@ -71,9 +71,7 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 				x.recovery.Report(r.inherited, describeWork("timer", a.key, method.Name), t.ParkedID)
 			}
 		case outcome.Status == durablepb.Outcome_OK:
-			if len(t.Record.State)+len(t.Record.Maps) == 0 { // a timer does not postpone the expiry, but may have to begin it
-				t.Touch()
-			}
+			t.BeginExpiry()
 			outcome = x.commit(a, t, t.Change(), nil)
 		case outcome.Status == durablepb.Outcome_REJECTED:
 			t.Effects = typed.Effects{}

@@ -101,7 +101,11 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 	if err != nil {
 		return err
 	}
-	if err := x.run.propose(&a.entity, commitlog.Write{Level: Quorum, Change: ch, Receipt: r, Unparked: t.Unparked, FeedBytes: size}); err != nil {
+	w := commitlog.Write{Level: Quorum, Change: ch, Receipt: r, Unparked: t.PurgedParked, PurgedReplies: t.PurgedReplies, FeedBytes: size}
+	if t.Unparked != nil {
+		w.Unparked = append(w.Unparked, t.Unparked)
+	}
+	if err := x.run.propose(&a.entity, w); err != nil {
 		return err
 	}
 	if len(ch.Maps) > 0 {
@@ -109,6 +113,7 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 	}
 	x.feed.add(a, t, entries, size)
 	x.cache.keyProposed(a, r)
+	x.purgeProposed(a, t)
 	if t.PlansTick && r == nil {
 		x.clock.stamp()
 	}

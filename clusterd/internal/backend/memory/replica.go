@@ -100,6 +100,10 @@ func (r *Replica) LoadKey(entity shardstate.Key, key string, done func(*durablep
 	done(r.rows.Load().LoadKey(entity, key))
 }
 
+func (r *Replica) Replies(_ context.Context, entity shardstate.Key, after shardstate.ReplyPosition) (shardstate.ReplyPage, error) {
+	return r.rows.Load().Replies(entity, after)
+}
+
 func (r *Replica) Items(_ context.Context, items shardstate.ItemRange) ([]*durablepb.Item, error) {
 	return r.rows.Load().Items(items)
 }

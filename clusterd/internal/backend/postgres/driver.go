@@ -146,6 +146,7 @@ func (d *Driver) start() {
 	repeat(d.cfg.Lease/10, d.renewNow, d.renew)
 	repeat(claimInterval, d.claimNow, d.claimWanted)
 	repeat(d.cfg.Lease, nil, d.sweep)
+	repeat(d.cfg.Lease, nil, d.reportKeyExpiries)
 	repeat(d.cfg.Lease, d.upgradeNow, d.upgradeSchema)
 	for range d.cfg.Writers {
 		d.workers.Go(func() { d.write(ctx) })
@@ -161,6 +162,25 @@ func (d *Driver) sweep(ctx context.Context) {
 		var err error
 		more, err = d.db.Sweep(ctx)
 		d.noteError(ctx, "delete expired rows", err)
+	}
+}
+
+// reportKeyExpiries tells this node's shards when their next idempotency key expires. A sweep relies on a
+// shard's stored time, which a quiet shard has no other reason to advance.
+func (d *Driver) reportKeyExpiries(ctx context.Context) {
+	var served []int
+	for shard := range d.shards {
+		if d.MayServe(shard) {
+			served = append(served, shard)
+		}
+	}
+	if len(served) == 0 {
+		return
+	}
+	next, err := d.db.NextKeyExpiries(ctx, served)
+	d.noteError(ctx, "read idempotency keys", err)
+	for shard, expiry := range next { // order: shards are independent
+		d.rt.NoteKeyExpiry(shard, expiry)
 	}
 }
 

@@ -43,6 +43,15 @@ func (s shardStore) LoadKey(entity shardstate.Key, key string, done func(*durabl
 	s.d.keyLoads.add(pgstore.IdempotencyKey{Entity: entity, Key: key}, done, s.checkRead(entity))
 }
 
+func (s shardStore) Replies(ctx context.Context, entity shardstate.Key, after shardstate.ReplyPosition) (shardstate.ReplyPage, error) {
+	if err := s.checkRead(entity); err != nil {
+		return shardstate.ReplyPage{}, err
+	}
+	page, err := s.d.db.Replies(ctx, s.d.epoch.Load(), entity, after)
+	s.d.noteError(ctx, "read idempotency keys", err)
+	return page, err
+}
+
 // checkRead fails quickly in an outage, and keeps a malformed name from failing a whole batch.
 func (s shardStore) checkRead(entity shardstate.Key) error {
 	return cmp.Or(s.d.leaseFault.get(), typed.CheckText("kind", entity.Kind), typed.CheckText("entity id", entity.ID))

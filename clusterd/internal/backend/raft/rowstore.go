@@ -64,6 +64,11 @@ func (s rowStore) LoadKey(entity shardstate.Key, key string, done func(*durablep
 	startRead(s, s.points, func() (*durablepb.Receipt, error) { return s.rows.LoadKey(entity, key) }, done)
 }
 
+// Replies implements [entities.Store].
+func (s rowStore) Replies(ctx context.Context, entity shardstate.Key, after shardstate.ReplyPosition) (shardstate.ReplyPage, error) {
+	return awaitRead(ctx, s, s.scans, func() (shardstate.ReplyPage, error) { return s.rows.Replies(entity, after) })
+}
+
 // NextTimers implements [entities.Store].
 func (s rowStore) NextTimers(ctx context.Context, r entities.TimerRange) (entities.TimerPage, error) {
 	return awaitRead(ctx, s, s.scans, func() (entities.TimerPage, error) { return s.rows.NextTimers(r) })

@@ -71,8 +71,11 @@ type Write struct {
 	Change *durablepb.Change
 	// Receipt is the outcome of the call, or nil.
 	Receipt *durablepb.Receipt
-	// Unparked removes a parked send, unless it is nil.
-	Unparked *durablepb.Confirmed
+	// Unparked removes parked sends.
+	Unparked []*durablepb.Confirmed
+	// PurgedReplies are removed from their keys. The new receipts depend on the command's time, so the caller
+	// must call [Log.Submit] before the next write.
+	PurgedReplies []shardstate.StoredReply
 	// Frame is the result of [EncodeState] for the change's state, or nil.
 	Frame []byte
 	// FeedBytes is the size of what the caller will add through [Log.Feed].
@@ -112,12 +115,18 @@ func (l *Log[T]) Receipts() *Receipts { return &l.receipts }
 // Propose adds a write to the batch, which keeps its messages. It returns a [TooLargeError] or an error
 // of [Receipts.Check], and then has no effect.
 func (l *Log[T]) Propose(p *Position, w Write) error {
+	entity := shardstate.Key{Kind: w.Change.Kind, ID: w.Change.Id}
 	if w.Receipt != nil {
-		if err := l.receipts.Check(shardstate.Key{Kind: w.Change.Kind, ID: w.Change.Id}, w.Receipt); err != nil {
+		if err := l.receipts.Check(entity, w.Receipt); err != nil {
 			return err
 		}
 	}
 	size, extra := proto.Size(w.Change), shardstate.ReceiptSize(w.Receipt)+w.FeedBytes
+	purged := make([]*durablepb.Receipt, len(w.PurgedReplies))
+	for i, reply := range w.PurgedReplies {
+		purged[i] = reply.Overwrite(entity, l.receipts.Time())
+	}
+	extra += sizeOfAll(purged) + sizeOfAll(w.Unparked)
 	if size+extra+CommandOverhead > MaxCommand {
 		return TooLargeError(size + extra)
 	}
@@ -136,14 +145,27 @@ func (l *Log[T]) Propose(p *Position, w Write) error {
 	if w.Frame != nil {
 		b.framed, b.frame = w.Change, w.Frame
 	}
-	if w.Unparked != nil {
-		b.Confirmed = append(b.Confirmed, w.Unparked)
-	}
+	b.Confirmed = append(b.Confirmed, w.Unparked...)
+	l.addReceipts(purged...)
 	if w.Receipt != nil {
-		b.addReceipt(w.Receipt, l.receipts.Time())
-		l.receipts.add(w.Receipt)
+		l.addReceipts(w.Receipt)
 	}
 	return nil
+}
+
+func (l *Log[T]) addReceipts(receipts ...*durablepb.Receipt) {
+	for _, r := range receipts {
+		l.batch.addReceipt(r, l.receipts.Time())
+		l.receipts.add(r)
+	}
+}
+
+// sizeOfAll bounds the bytes that messages add to a command.
+func sizeOfAll[M proto.Message](messages []M) (size int) {
+	for _, m := range messages {
+		size += proto.Size(m) + CommandOverhead
+	}
+	return size
 }
 
 // proposeDelivered adds the results of [Receipts.Delivered] to the batch, unless they have expired.

@@ -61,6 +61,9 @@ func (r *Receipts) NextExpiry() int64 {
 	return r.ledger.NextExpiry
 }
 
+// NoteExpiry makes NextExpiry cover a key that only the store has, until receipts are next forgotten.
+func (r *Receipts) NoteExpiry(at int64) { r.ledger.NoteExpiry(at) }
+
 // CapStoredKeys applies the limits of the ledger's keys to those in the store too. The caller passes the
 // committed ones to count.
 func (r *Receipts) CapStoredKeys() (count func(*durablepb.Receipt)) {

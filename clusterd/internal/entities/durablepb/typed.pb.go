@@ -100,6 +100,7 @@ type Call struct {
 	Delivered      bool       `protobuf:"varint,15,opt,name=delivered,proto3" json:"delivered,omitempty"`                                      // this is no attempt: it reports that the reply has arrived, and has no sender
 	OptionalFields []byte     `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // a shape.Optional for the type of the request; older callers send none
 	Epoch          int64      `protobuf:"fixed64,30,opt,name=epoch,proto3" json:"epoch,omitempty"`                                             // of the database server of the calling handler's shard, if any
+	OwnTask        string     `protobuf:"bytes,31,opt,name=own_task,json=ownTask,proto3" json:"own_task,omitempty"`                            // the key of the calling task, if it belongs to the called entity
 	Extension      *Extension `protobuf:"bytes,80,opt,name=extension,proto3" json:"extension,omitempty"`                                       // if set, method is "$protocol-4", which older nodes refuse
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -252,6 +253,13 @@ func (x *Call) GetEpoch() int64 {
 		return x.Epoch
 	}
 	return 0
+}
+
+func (x *Call) GetOwnTask() string {
+	if x != nil {
+		return x.OwnTask
+	}
+	return ""
 }
 
 func (x *Call) GetExtension() *Extension {
@@ -770,6 +778,8 @@ type Invocation struct {
 	OptionalFields []byte   `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // of a Call; never stored
 	LimitId        string   `protobuf:"bytes,100,opt,name=limit_id,json=limitId,proto3" json:"limit_id,omitempty"`                           // the entity that limits the task; needs protocol version 4
 	AwaitsPermit   bool     `protobuf:"varint,101,opt,name=awaits_permit,json=awaitsPermit,proto3" json:"awaits_permit,omitempty"`           // the task must not run; it is due when it is given up
+	HistoryOnly    bool     `protobuf:"varint,102,opt,name=history_only,json=historyOnly,proto3" json:"history_only,omitempty"`              // an expiry spares the timers of an entity without a state or items
+	Purge          *Purge   `protobuf:"bytes,103,opt,name=purge,proto3" json:"purge,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -895,6 +905,105 @@ func (x *Invocation) GetAwaitsPermit() bool {
 	return false
 }
 
+func (x *Invocation) GetHistoryOnly() bool {
+	if x != nil {
+		return x.HistoryOnly
+	}
+	return false
+}
+
+func (x *Invocation) GetPurge() *Purge {
+	if x != nil {
+		return x.Purge
+	}
+	return nil
+}
+
+// Purge is the progress of a purge that needs more than one turn.
+type Purge struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Pending       uint32                 `protobuf:"varint,1,opt,name=pending,proto3" json:"pending,omitempty"`                             // the shardstate.Parts that are left
+	LastSend      uint64                 `protobuf:"varint,2,opt,name=last_send,json=lastSend,proto3" json:"last_send,omitempty"`           // the shard's outcomes and parked sends up to this number precede the purge
+	KeptKey       string                 `protobuf:"bytes,3,opt,name=kept_key,json=keptKey,proto3" json:"kept_key,omitempty"`               // the idempotency key of the deleting turn
+	AfterBucket   int64                  `protobuf:"fixed64,4,opt,name=after_bucket,json=afterBucket,proto3" json:"after_bucket,omitempty"` // with after_key, the last idempotency key that was examined
+	AfterKey      string                 `protobuf:"bytes,5,opt,name=after_key,json=afterKey,proto3" json:"after_key,omitempty"`
+	Pages         uint64                 `protobuf:"varint,6,opt,name=pages,proto3" json:"pages,omitempty"` // counts the turns, so that a caller sees progress
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Purge) Reset() {
+	*x = Purge{}
+	mi := &file_pando_durable_typed_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Purge) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Purge) ProtoMessage() {}
+
+func (x *Purge) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_typed_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Purge.ProtoReflect.Descriptor instead.
+func (*Purge) Descriptor() ([]byte, []int) {
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *Purge) GetPending() uint32 {
+	if x != nil {
+		return x.Pending
+	}
+	return 0
+}
+
+func (x *Purge) GetLastSend() uint64 {
+	if x != nil {
+		return x.LastSend
+	}
+	return 0
+}
+
+func (x *Purge) GetKeptKey() string {
+	if x != nil {
+		return x.KeptKey
+	}
+	return ""
+}
+
+func (x *Purge) GetAfterBucket() int64 {
+	if x != nil {
+		return x.AfterBucket
+	}
+	return 0
+}
+
+func (x *Purge) GetAfterKey() string {
+	if x != nil {
+		return x.AfterKey
+	}
+	return ""
+}
+
+func (x *Purge) GetPages() uint64 {
+	if x != nil {
+		return x.Pages
+	}
+	return 0
+}
+
 type Target struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
@@ -906,7 +1015,7 @@ type Target struct {
 
 func (x *Target) Reset() {
 	*x = Target{}
-	mi := &file_pando_durable_typed_proto_msgTypes[9]
+	mi := &file_pando_durable_typed_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -918,7 +1027,7 @@ func (x *Target) String() string {
 func (*Target) ProtoMessage() {}
 
 func (x *Target) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[9]
+	mi := &file_pando_durable_typed_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -931,7 +1040,7 @@ func (x *Target) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Target.ProtoReflect.Descriptor instead.
 func (*Target) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{9}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Target) GetKind() string {
@@ -966,7 +1075,7 @@ type Schedule struct {
 
 func (x *Schedule) Reset() {
 	*x = Schedule{}
-	mi := &file_pando_durable_typed_proto_msgTypes[10]
+	mi := &file_pando_durable_typed_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -978,7 +1087,7 @@ func (x *Schedule) String() string {
 func (*Schedule) ProtoMessage() {}
 
 func (x *Schedule) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[10]
+	mi := &file_pando_durable_typed_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -991,7 +1100,7 @@ func (x *Schedule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Schedule.ProtoReflect.Descriptor instead.
 func (*Schedule) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{10}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Schedule) GetPeriod() int64 {
@@ -1029,7 +1138,7 @@ type Parked struct {
 
 func (x *Parked) Reset() {
 	*x = Parked{}
-	mi := &file_pando_durable_typed_proto_msgTypes[11]
+	mi := &file_pando_durable_typed_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1041,7 +1150,7 @@ func (x *Parked) String() string {
 func (*Parked) ProtoMessage() {}
 
 func (x *Parked) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[11]
+	mi := &file_pando_durable_typed_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1054,7 +1163,7 @@ func (x *Parked) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Parked.ProtoReflect.Descriptor instead.
 func (*Parked) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{11}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Parked) GetFrom() *Target {
@@ -1109,7 +1218,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_pando_durable_typed_proto_msgTypes[12]
+	mi := &file_pando_durable_typed_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1121,7 +1230,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[12]
+	mi := &file_pando_durable_typed_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1134,7 +1243,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{12}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Receipt) GetOutcome() *Outcome {
@@ -1205,7 +1314,7 @@ type LedgerChange struct {
 
 func (x *LedgerChange) Reset() {
 	*x = LedgerChange{}
-	mi := &file_pando_durable_typed_proto_msgTypes[13]
+	mi := &file_pando_durable_typed_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1217,7 +1326,7 @@ func (x *LedgerChange) String() string {
 func (*LedgerChange) ProtoMessage() {}
 
 func (x *LedgerChange) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[13]
+	mi := &file_pando_durable_typed_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1230,7 +1339,7 @@ func (x *LedgerChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerChange.ProtoReflect.Descriptor instead.
 func (*LedgerChange) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{13}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *LedgerChange) GetTime() int64 {
@@ -1267,7 +1376,7 @@ type Ledger struct {
 
 func (x *Ledger) Reset() {
 	*x = Ledger{}
-	mi := &file_pando_durable_typed_proto_msgTypes[14]
+	mi := &file_pando_durable_typed_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1279,7 +1388,7 @@ func (x *Ledger) String() string {
 func (*Ledger) ProtoMessage() {}
 
 func (x *Ledger) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[14]
+	mi := &file_pando_durable_typed_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1292,7 +1401,7 @@ func (x *Ledger) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ledger.ProtoReflect.Descriptor instead.
 func (*Ledger) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{14}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Ledger) GetTime() int64 {
@@ -1335,7 +1444,7 @@ type KeyedAsk struct {
 
 func (x *KeyedAsk) Reset() {
 	*x = KeyedAsk{}
-	mi := &file_pando_durable_typed_proto_msgTypes[15]
+	mi := &file_pando_durable_typed_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1347,7 +1456,7 @@ func (x *KeyedAsk) String() string {
 func (*KeyedAsk) ProtoMessage() {}
 
 func (x *KeyedAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_typed_proto_msgTypes[15]
+	mi := &file_pando_durable_typed_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1360,7 +1469,7 @@ func (x *KeyedAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyedAsk.ProtoReflect.Descriptor instead.
 func (*KeyedAsk) Descriptor() ([]byte, []int) {
-	return file_pando_durable_typed_proto_rawDescGZIP(), []int{15}
+	return file_pando_durable_typed_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *KeyedAsk) GetKey() string {
@@ -1388,7 +1497,7 @@ var File_pando_durable_typed_proto protoreflect.FileDescriptor
 
 const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/feed.proto\"\xb5\x04\n" +
+	"\x19pando/durable/typed.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/feed.proto\"\xd0\x04\n" +
 	"\x04Call\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x18\n" +
@@ -1409,7 +1518,8 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\rreceipt_bytes\x18\x0e \x01(\rR\freceiptBytes\x12\x1c\n" +
 	"\tdelivered\x18\x0f \x01(\bR\tdelivered\x12,\n" +
 	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01\x12\x14\n" +
-	"\x05epoch\x18\x1e \x01(\x10R\x05epoch\x129\n" +
+	"\x05epoch\x18\x1e \x01(\x10R\x05epoch\x12\x19\n" +
+	"\bown_task\x18\x1f \x01(\tR\aownTask\x129\n" +
 	"\textension\x18P \x01(\v2\x1b.pando.durable.v1.ExtensionR\textensionB\x12\n" +
 	"\x10_optional_fields\"\x87\x01\n" +
 	"\tExtension\x12\x16\n" +
@@ -1459,7 +1569,7 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
 	"\x06FAILED\x10\x03\x12\v\n" +
 	"\aREFUSED\x10\x04\x12\v\n" +
-	"\aINVALID\x10\x05\"\xcc\x04\n" +
+	"\aINVALID\x10\x05\"\x9e\x05\n" +
 	"\n" +
 	"Invocation\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\fR\arequest\x12=\n" +
@@ -1475,12 +1585,21 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	" \x01(\x10R\tdisplaced\x12,\n" +
 	"\x0foptional_fields\x18\x14 \x01(\fH\x00R\x0eoptionalFields\x88\x01\x01\x12\x19\n" +
 	"\blimit_id\x18d \x01(\tR\alimitId\x12#\n" +
-	"\rawaits_permit\x18e \x01(\bR\fawaitsPermit\x1a8\n" +
+	"\rawaits_permit\x18e \x01(\bR\fawaitsPermit\x12!\n" +
+	"\fhistory_only\x18f \x01(\bR\vhistoryOnly\x12-\n" +
+	"\x05purge\x18g \x01(\v2\x17.pando.durable.v1.PurgeR\x05purge\x1a8\n" +
 	"\n" +
 	"TraceEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x12\n" +
-	"\x10_optional_fields\"D\n" +
+	"\x10_optional_fields\"\xaf\x01\n" +
+	"\x05Purge\x12\x18\n" +
+	"\apending\x18\x01 \x01(\rR\apending\x12\x1b\n" +
+	"\tlast_send\x18\x02 \x01(\x04R\blastSend\x12\x19\n" +
+	"\bkept_key\x18\x03 \x01(\tR\akeptKey\x12!\n" +
+	"\fafter_bucket\x18\x04 \x01(\x10R\vafterBucket\x12\x1b\n" +
+	"\tafter_key\x18\x05 \x01(\tR\bafterKey\x12\x14\n" +
+	"\x05pages\x18\x06 \x01(\x04R\x05pages\"D\n" +
 	"\x06Target\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x16\n" +
@@ -1534,7 +1653,7 @@ func file_pando_durable_typed_proto_rawDescGZIP() []byte {
 }
 
 var file_pando_durable_typed_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_pando_durable_typed_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
+var file_pando_durable_typed_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
 var file_pando_durable_typed_proto_goTypes = []any{
 	(Outcome_Status)(0),   // 0: pando.durable.v1.Outcome.Status
 	(*Call)(nil),          // 1: pando.durable.v1.Call
@@ -1546,43 +1665,45 @@ var file_pando_durable_typed_proto_goTypes = []any{
 	(*Reply)(nil),         // 7: pando.durable.v1.Reply
 	(*Outcome)(nil),       // 8: pando.durable.v1.Outcome
 	(*Invocation)(nil),    // 9: pando.durable.v1.Invocation
-	(*Target)(nil),        // 10: pando.durable.v1.Target
-	(*Schedule)(nil),      // 11: pando.durable.v1.Schedule
-	(*Parked)(nil),        // 12: pando.durable.v1.Parked
-	(*Receipt)(nil),       // 13: pando.durable.v1.Receipt
-	(*LedgerChange)(nil),  // 14: pando.durable.v1.LedgerChange
-	(*Ledger)(nil),        // 15: pando.durable.v1.Ledger
-	(*KeyedAsk)(nil),      // 16: pando.durable.v1.KeyedAsk
-	nil,                   // 17: pando.durable.v1.Identity.ClaimsEntry
-	nil,                   // 18: pando.durable.v1.Invocation.TraceEntry
-	(*FeedEntry)(nil),     // 19: pando.durable.v1.FeedEntry
+	(*Purge)(nil),         // 10: pando.durable.v1.Purge
+	(*Target)(nil),        // 11: pando.durable.v1.Target
+	(*Schedule)(nil),      // 12: pando.durable.v1.Schedule
+	(*Parked)(nil),        // 13: pando.durable.v1.Parked
+	(*Receipt)(nil),       // 14: pando.durable.v1.Receipt
+	(*LedgerChange)(nil),  // 15: pando.durable.v1.LedgerChange
+	(*Ledger)(nil),        // 16: pando.durable.v1.Ledger
+	(*KeyedAsk)(nil),      // 17: pando.durable.v1.KeyedAsk
+	nil,                   // 18: pando.durable.v1.Identity.ClaimsEntry
+	nil,                   // 19: pando.durable.v1.Invocation.TraceEntry
+	(*FeedEntry)(nil),     // 20: pando.durable.v1.FeedEntry
 }
 var file_pando_durable_typed_proto_depIdxs = []int32{
 	2,  // 0: pando.durable.v1.Call.extension:type_name -> pando.durable.v1.Extension
 	3,  // 1: pando.durable.v1.Extension.identity:type_name -> pando.durable.v1.Identity
 	4,  // 2: pando.durable.v1.Extension.hold:type_name -> pando.durable.v1.Hold
-	17, // 3: pando.durable.v1.Identity.claims:type_name -> pando.durable.v1.Identity.ClaimsEntry
-	19, // 4: pando.durable.v1.EventPage.events:type_name -> pando.durable.v1.FeedEntry
+	18, // 3: pando.durable.v1.Identity.claims:type_name -> pando.durable.v1.Identity.ClaimsEntry
+	20, // 4: pando.durable.v1.EventPage.events:type_name -> pando.durable.v1.FeedEntry
 	5,  // 5: pando.durable.v1.EventPage.end:type_name -> pando.durable.v1.EventPosition
 	8,  // 6: pando.durable.v1.Reply.outcome:type_name -> pando.durable.v1.Outcome
 	0,  // 7: pando.durable.v1.Outcome.status:type_name -> pando.durable.v1.Outcome.Status
-	18, // 8: pando.durable.v1.Invocation.trace:type_name -> pando.durable.v1.Invocation.TraceEntry
-	11, // 9: pando.durable.v1.Invocation.schedule:type_name -> pando.durable.v1.Schedule
-	10, // 10: pando.durable.v1.Invocation.peer:type_name -> pando.durable.v1.Target
+	19, // 8: pando.durable.v1.Invocation.trace:type_name -> pando.durable.v1.Invocation.TraceEntry
+	12, // 9: pando.durable.v1.Invocation.schedule:type_name -> pando.durable.v1.Schedule
+	11, // 10: pando.durable.v1.Invocation.peer:type_name -> pando.durable.v1.Target
 	8,  // 11: pando.durable.v1.Invocation.outcome:type_name -> pando.durable.v1.Outcome
-	10, // 12: pando.durable.v1.Parked.from:type_name -> pando.durable.v1.Target
-	10, // 13: pando.durable.v1.Parked.to:type_name -> pando.durable.v1.Target
-	9,  // 14: pando.durable.v1.Parked.invocation:type_name -> pando.durable.v1.Invocation
-	8,  // 15: pando.durable.v1.Receipt.outcome:type_name -> pando.durable.v1.Outcome
-	10, // 16: pando.durable.v1.Receipt.target:type_name -> pando.durable.v1.Target
-	13, // 17: pando.durable.v1.LedgerChange.receipts:type_name -> pando.durable.v1.Receipt
-	13, // 18: pando.durable.v1.Ledger.sessions:type_name -> pando.durable.v1.Receipt
-	13, // 19: pando.durable.v1.Ledger.keys:type_name -> pando.durable.v1.Receipt
-	20, // [20:20] is the sub-list for method output_type
-	20, // [20:20] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	10, // 12: pando.durable.v1.Invocation.purge:type_name -> pando.durable.v1.Purge
+	11, // 13: pando.durable.v1.Parked.from:type_name -> pando.durable.v1.Target
+	11, // 14: pando.durable.v1.Parked.to:type_name -> pando.durable.v1.Target
+	9,  // 15: pando.durable.v1.Parked.invocation:type_name -> pando.durable.v1.Invocation
+	8,  // 16: pando.durable.v1.Receipt.outcome:type_name -> pando.durable.v1.Outcome
+	11, // 17: pando.durable.v1.Receipt.target:type_name -> pando.durable.v1.Target
+	14, // 18: pando.durable.v1.LedgerChange.receipts:type_name -> pando.durable.v1.Receipt
+	14, // 19: pando.durable.v1.Ledger.sessions:type_name -> pando.durable.v1.Receipt
+	14, // 20: pando.durable.v1.Ledger.keys:type_name -> pando.durable.v1.Receipt
+	21, // [21:21] is the sub-list for method output_type
+	21, // [21:21] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_typed_proto_init() }
@@ -1599,7 +1720,7 @@ func file_pando_durable_typed_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_durable_typed_proto_rawDesc), len(file_pando_durable_typed_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   18,
+			NumMessages:   19,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

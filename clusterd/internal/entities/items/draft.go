@@ -186,6 +186,23 @@ func (e *edit) write(old, item *durablepb.Item) {
 	e.bytes += shardstate.ItemSize(item) - shardstate.ItemSize(earlier)
 }
 
+// TrimHighestKey lowers the bound of a map's keys if the turn has deleted the item with that key, so that no
+// copy of the key stays. That costs one read.
+func (d *Draft) TrimHighestKey(ctx context.Context, name string) error {
+	e := d.edits[name]
+	if e == nil {
+		return nil
+	}
+	if written, _ := e.writes.Get(address(e.info.Id, e.info.HighestKey)); !written.GetDeleted() {
+		return nil
+	}
+	last, err := d.Page(ctx, name, Span{After: e.info.HighestKey, Limit: 1, Reverse: true})
+	if err == nil && len(last) > 0 {
+		e.info.HighestKey = last[0].Key
+	}
+	return err
+}
+
 // Clear removes all items of a map, in constant time.
 func (d *Draft) Clear(name string) {
 	id := make([]byte, shardstate.MapIDBytes)

@@ -90,7 +90,7 @@ func (l *Ledger) addSession(r *durablepb.Receipt) {
 	if l.journal != nil {
 		l.journal.Session(r.Session, r)
 	}
-	l.noteExpiry(r.Expiry)
+	l.NoteExpiry(r.Expiry)
 }
 
 func (l *Ledger) addKey(r *durablepb.Receipt) {
@@ -107,7 +107,7 @@ func (l *Ledger) addKey(r *durablepb.Receipt) {
 	if l.journal != nil {
 		l.journal.ResidentKey(k.entity, k.key, r)
 	}
-	l.noteExpiry(r.KeyExpiry)
+	l.NoteExpiry(r.KeyExpiry)
 }
 
 func (l *Ledger) addToBucket(entity Key, r *durablepb.Receipt) {
@@ -116,7 +116,7 @@ func (l *Ledger) addToBucket(entity Key, r *durablepb.Receipt) {
 	}
 	bucket := bucketOf(r.KeyExpiry, l.Time)
 	l.buckets.add(bucket, int64(ReceiptSize(r)))
-	l.noteExpiry(bucket)
+	l.NoteExpiry(bucket)
 	if l.journal != nil {
 		l.journal.BucketKey(bucket, entity, r)
 	}
@@ -125,7 +125,7 @@ func (l *Ledger) addToBucket(entity Key, r *durablepb.Receipt) {
 func (l *Ledger) useBuckets(stored []*durablepb.Segment) {
 	for _, b := range stored {
 		l.buckets.add(int64(b.End), b.Bytes)
-		l.noteExpiry(int64(b.End))
+		l.NoteExpiry(int64(b.End))
 	}
 }
 
@@ -137,13 +137,14 @@ func (l *Ledger) countKey(entity Key, bytes int) {
 	}
 }
 
-func (l *Ledger) noteExpiry(at int64) { l.NextExpiry = min(cmp.Or(l.NextExpiry, at), at) }
+// NoteExpiry lowers NextExpiry to at.
+func (l *Ledger) NoteExpiry(at int64) { l.NextExpiry = min(cmp.Or(l.NextExpiry, at), at) }
 
 func (l *Ledger) forget(now int64) {
 	l.NextExpiry = 0
 	for id, r := range l.sessions { // order: sums and extremes
 		if r.Expiry > now {
-			l.noteExpiry(r.Expiry)
+			l.NoteExpiry(r.Expiry)
 			continue
 		}
 		l.Floor = max(l.Floor, r.Expiry)
@@ -155,7 +156,7 @@ func (l *Ledger) forget(now int64) {
 	}
 	for k, r := range l.keys { // order: sums and extremes
 		if r.KeyExpiry > now {
-			l.noteExpiry(r.KeyExpiry)
+			l.NoteExpiry(r.KeyExpiry)
 			continue
 		}
 		l.countKey(k.entity, -ReceiptSize(r))
@@ -169,7 +170,7 @@ func (l *Ledger) forget(now int64) {
 	}
 	l.buckets.expire(min(now, l.Time), l.journal)
 	if len(l.buckets.ends) > 0 {
-		l.noteExpiry(l.buckets.ends[0])
+		l.NoteExpiry(l.buckets.ends[0])
 	}
 }
 

@@ -19,7 +19,8 @@ type outbox struct {
 	tracking     bool                      // a shard actor runs, and takes newReceivers
 	names        nameCounts                // of typed sends
 	parked       int                       // how many of the sends are parked
-	journal      Journal                   // may be nil
+	parkedBy     parkedIndex
+	journal      Journal // may be nil
 }
 
 func newOutbox() outbox {
@@ -38,6 +39,9 @@ func (o *outbox) add(s *durablepb.Send) {
 	if k.Durable() {
 		o.order = append(o.order, s.GetNumber())
 	}
+	if k.IsParked() {
+		o.parkedBy.add(s)
+	}
 	if o.tracking {
 		o.newReceivers = append(o.newReceivers, k)
 	}
@@ -49,6 +53,9 @@ func (o *outbox) confirm(k Key, number uint64) (freed int) {
 	for len(line) > 0 && line[0].GetNumber() <= number {
 		if k.Durable() {
 			o.confirmed[line[0].GetNumber()] = struct{}{}
+		}
+		if k.IsParked() {
+			o.parkedBy.remove(line[0])
 		}
 		o.count--
 		o.countSend(line[0], -1)

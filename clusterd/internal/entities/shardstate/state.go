@@ -59,7 +59,9 @@ type table struct {
 }
 
 func New(first uint16, span int) *State {
-	return &State{first: first, span: span, kinds: map[string]*table{}, firing: map[*Timer]struct{}{}, out: newOutbox(), names: nameCounts{}, in: map[uint32]*inbound{}}
+	st := &State{first: first, span: span, kinds: map[string]*table{}, firing: map[*Timer]struct{}{}, out: newOutbox(), names: nameCounts{}, in: map[uint32]*inbound{}}
+	st.out.parkedBy = parkedIndex{first: int(first), span: span}
+	return st
 }
 
 // Apply carries out a command of the log, which it may keep. It reports whether it counted.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 	"unicode/utf8"
 
@@ -60,6 +61,8 @@ type Kind struct {
 	ExpireAfter time.Duration      // 0 means never
 	History     int                // the events that each entity keeps, or shardstate.KeepAll
 	Unhosted    bool               // the program lacks this kind
+	// PurgeOnDelete means that a deletion or an expiry removes all parts of an entity.
+	PurgeOnDelete bool
 	// Guarded means that only methods with a guard accept calls, and only the events of EventGuards are visible.
 	Guarded     bool
 	EventGuards []EventGuard
@@ -75,6 +78,8 @@ type Kind struct {
 	Indexes []*Index
 	// Subjects are the types of its states, requests, results, events and items.
 	Subjects []*shape.Subject
+
+	warnedOfHistory atomic.Bool // see DeletionEffects.LeavesGuardedHistory
 }
 
 // Editor converts between the data of a state, without its version, and JSON.
@@ -161,17 +166,19 @@ func NewKind(storedName string) *Kind {
 	k.Add(&Method{Name: unparkTimerMethod, Run: (*Turn).unparkTimer})
 	k.Add(&Method{Name: unhandledMethod, Run: (*Turn).parkOriginal})
 	k.Add(&Method{Name: GrantMethod, Run: (*Turn).Granted})
+	k.addPurgeMethods()
 	k.addRepairMethods()
 	k.addIndexMethods()
 	return k
 }
 
-// UnhostedKind stands in for a kind that the program lacks. Its entities can only be deleted or repaired.
+// UnhostedKind stands in for a kind that the program lacks. Its entities can only be deleted, purged or repaired.
 func UnhostedKind(storedName string) *Kind {
 	k := &Kind{Name: storedName, Unhosted: true, Methods: map[string]*Method{}}
 	k.Add(newDeleteMethod())
 	k.Add(newEraseHistoryMethod())
 	k.Add(&Method{Name: GrantMethod, Run: (*Turn).Granted})
+	k.addPurgeMethods()
 	k.addRepairMethods()
 	k.addIndexMethods()
 	return k

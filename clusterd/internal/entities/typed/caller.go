@@ -16,6 +16,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -121,10 +122,7 @@ func (c *Caller) retry(ctx context.Context, r Request) *durablepb.Outcome {
 	for timeout, pause := minAttemptTimeout, minPause; ctx.Err() == nil && time.Now().Before(end); pause = min(2*pause, maxPause) {
 		left := time.Until(end)
 		call := s.next(r, previous, c.shardTime(r.ID)+int64(left))
-		if r.Key != "" {
-			task, _ := ctx.Value(horizonKey{}).(horizon)
-			call.TaskStart, call.KeyHorizon = task.start, task.end
-		}
+		describeCallingTask(ctx, r, call)
 		call.ReceiptBytes, call.Epoch = outcome.GetReceiptBytes(), epoch
 		reply, stopped := c.attempt(ctx, r, call, max(min(timeout, left), 1))
 		outcome = reply.Outcome
@@ -136,7 +134,7 @@ func (c *Caller) retry(ctx context.Context, r Request) *durablepb.Outcome {
 			stopped = previous == nil || r.Query
 		case durablepb.Outcome_REFUSED:
 		default:
-			previous, timeout, stopped = call, min(2*timeout, maxAttemptTimeout), outcome.Code == KeyExpiredCode
+			previous, timeout, stopped = call, min(2*timeout, maxAttemptTimeout), outcome.Code == shardstate.FinalUnknownCode
 		}
 		margin := pause / 2
 		if previous != nil {

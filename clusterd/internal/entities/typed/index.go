@@ -77,9 +77,11 @@ func (k *Kind) addIndexMethods() {
 func updateGroup(t *Turn) *durablepb.Outcome {
 	var update durablepb.MapChange
 	t.Fail(proto.Unmarshal(t.In.Request, &update))
+	entries := &Map{Name: GroupMap}
 	for _, item := range update.Items {
-		(&Map{Name: GroupMap}).Write(t, item)
+		entries.Write(t, item)
 	}
+	entries.checkRead(t, t.Maps().TrimHighestKey(t.Context, GroupMap)) // a key quotes its entity's state
 	return OK(nil)
 }
 
@@ -100,12 +102,12 @@ func reindex(t *Turn) *durablepb.Outcome {
 // updateIndexes sends the changes of entries that follow from a successful turn.
 func updateIndexes(t *Turn) {
 	switch {
-	case t.deleted && t.Record.Map(sentEntries.Name) != nil:
-		t.UsesReserve = t.UsesReserve || len(t.sends) == 0 // a deletion must work on a full disk
+	case t.Deleted() && t.Record.Map(sentEntries.Name) != nil:
+		t.useReserveForDeletion()
 		for _, old := range takeSentEntries(t) {
 			sendEntry(t, old, unlisted(old.Index))
 		}
-	case t.deleted || t.state == nil || len(t.Kind.Indexes) == 0:
+	case t.Deleted() || t.state == nil || len(t.Kind.Indexes) == 0:
 	case t.MayStoreMaps: // otherwise the backfill is still to come
 		syncEntries(t, wantedEntries(t))
 	}

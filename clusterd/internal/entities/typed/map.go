@@ -7,6 +7,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
 // Map is an ordered map that each entity of a kind has. Its methods fail the turn instead of returning an
@@ -50,6 +51,9 @@ func (m *Map) Page(t *Turn, span items.Span) []*durablepb.Item {
 func (m *Map) Write(t *Turn, item *durablepb.Item) {
 	if !m.usable(t) || t.Fail(m.checkItem(item)) {
 		return
+	}
+	if !item.Deleted {
+		t.NoteWrite(shardstate.ItemsPart)
 	}
 	m.checkRead(t, t.Maps().Write(t.Context, m.Name, m.IntKeys, item))
 	if t.Maps().Bytes() > MaxBytes {

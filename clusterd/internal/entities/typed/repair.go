@@ -183,7 +183,9 @@ func (t *Turn) deleteEntity() *durablepb.Outcome {
 	for _, m := range applicationMaps(t) {
 		text = fmt.Appendf(text, "; so are the %d items of the map %s", m.Count, m.Name)
 	}
-	if tasks > 0 {
+	if t.Kind.PurgeOnDelete {
+		text = fmt.Appendf(text, "; the kind has PurgeOnDelete, so its %v are removed too", shardstate.AllParts&^shardstate.DeletedParts)
+	} else if tasks > 0 {
 		text = fmt.Appendf(text, "; %d unfinished tasks continue, and their outcomes may create the entity again", tasks)
 	}
 	t.Delete()

@@ -39,6 +39,8 @@ func outcomeOf(task *durablepb.Invocation, outcome *durablepb.Outcome) *durablep
 	return &durablepb.Invocation{Request: task.Request, Trace: task.Trace, TaskKey: task.TaskKey, Outcome: outcome}
 }
 
+func isTaskOutcome(in *durablepb.Invocation) bool { return in.Outcome != nil && in.Peer == nil }
+
 // SaveOutcome stores an outcome with its task, so that the next primary ends the task without an attempt.
 // It also releases the task's permit. A node of protocol version 3, which has no permits, repeats the task.
 func (t *Turn) SaveOutcome(timer, method string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
@@ -62,7 +64,7 @@ func IsFinished(due int64) bool { return due == never }
 
 // ForgetTask removes the finished task whose outcome has caused this turn, if any.
 func (t *Turn) ForgetTask() {
-	if t.In.Outcome == nil || t.In.Peer != nil {
+	if !isTaskOutcome(t.In) {
 		return
 	}
 	finished := shardstate.Marshal(&durablepb.Invocation{TaskKey: t.In.TaskKey})

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -34,6 +33,7 @@ func (t *Turn) checkTimer(prefix, name string, request []byte) error {
 
 // SetTimer sets or replaces a timer that fires once.
 func (t *Turn) SetTimer(name, method string, due time.Time, request []byte) {
+	t.NoteWrite(shardstate.TimersPart)
 	if !t.Fail(t.checkTimer("", name, request)) {
 		t.putTimer(name, method, due, &durablepb.Invocation{Request: request})
 	}
@@ -42,6 +42,7 @@ func (t *Turn) SetTimer(name, method string, due time.Time, request []byte) {
 // Repeat sets or replaces a repeating timer. If its schedule is unchanged, so is its next tick. A job also
 // keeps a tick that is due, because its schedule is set before its timer has had an attempt.
 func (t *Turn) Repeat(name, method string, schedule *durablepb.Schedule, request []byte) {
+	t.NoteWrite(shardstate.TimersPart)
 	now := t.Now()
 	due, err := NextTick(schedule, now, now)
 	if t.Fail(cmp.Or(err, t.checkTimer("", name, request))) {
@@ -165,40 +166,4 @@ func (t *Turn) HasTimer(name string) bool { return t.timer(name) != nil }
 // Pending reports whether the entity has a timer or an unfinished task of this name.
 func (t *Turn) Pending(name string) bool {
 	return t.HasTimer(name) || t.HasTimer(shardstate.TaskPrefix+name)
-}
-
-// expiryTimer is the name of the timer that deletes an idle entity.
-const expiryTimer = "\x00expiry"
-
-// Touch postpones the entity's expiry. The timer is set a sixteenth later than necessary, so that
-// most turns need not write it.
-func (t *Turn) Touch() {
-	idle, now := t.Kind.ExpireAfter, t.Now()
-	if idle == 0 || t.passive || !t.hasData() {
-		return
-	}
-	usedUntil := now.Add(idle / 16)
-	due := usedUntil.Add(idle)
-	if old := t.timer(expiryTimer); old == nil || old.Due < shardstate.Nanos(now.Add(idle)) || old.Due > shardstate.Nanos(due) {
-		t.putTimer(expiryTimer, expireMethod, due, &durablepb.Invocation{Since: usedUntil.UnixNano()})
-	}
-}
-
-// expire handles the expiry timer. The kind's setting may have changed since the timer was set.
-func (t *Turn) expire() *durablepb.Outcome {
-	idle := t.Kind.ExpireAfter
-	version, _ := shardstate.SplitState(t.Record.State)
-	switch due := time.Unix(0, t.In.Since).Add(idle); {
-	case version > t.Kind.Versions[0]:
-		return Refused("the stored state has version %d, whose expiry this node does not know", version)
-	case idle == 0:
-	case due.After(t.Now()):
-		t.putTimer(expiryTimer, expireMethod, due, t.In)
-	case slices.ContainsFunc(t.Record.Timers, (*shardstate.Timer).IsTask):
-		t.Touch()
-	default:
-		t.Delete()
-		t.ErasesHistory = t.Kind.History > 0
-	}
-	return OK(nil)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -36,11 +35,13 @@ type Turn struct {
 	ID      string
 	Record  shardstate.Record     // the entity before the turn; it must not be modified
 	In      *durablepb.Invocation // the request
+	Key     string                // the name under which a call stores its idempotency key, or ""
 	Origin  caps.Origin
 	Due     time.Time         // the planned time, if a timer has fired
 	Trace   map[string]string // passed on to sends and tasks
 
 	Items   items.Store // has the items of Record.Maps; nil in a turn that runs on the shard actor
+	Storage Storage     // nil there too, and in a turn whose effects are discarded
 	Indexer Indexer
 	// MayStoreMaps is false until the shard has been upgraded.
 	MayStoreMaps bool
@@ -67,9 +68,9 @@ type Effects struct {
 	// and the disk.
 	UsesReserve bool
 	FeedEffects
+	DeletionEffects
 
-	state     []byte // nil if unchanged
-	deleted   bool
+	state     []byte                  // nil if unchanged
 	timers    shardstate.TimerChanges // a timer that is set has Seq 1 until the runtime numbers it
 	sends     []*durablepb.Send
 	sendBytes int
@@ -98,8 +99,8 @@ func (a aborted) Error() string { return a.outcome.Text }
 // Abort is like Fail, for a failure that may be retryable.
 func (t *Turn) Abort(failure *durablepb.Outcome) { t.Fail(aborted{failure}) }
 
-// Run calls a handler, and updates the entity's indexes if it succeeds. A recorded failure replaces the
-// handler's outcome. An abort also replaces its panic, which a missing item may have caused.
+// Run calls a handler, and if that succeeds, updates the entity's indexes and concludes any deletion. A recorded
+// failure replaces the handler's outcome. An abort also replaces its panic, which a missing item may have caused.
 func (t *Turn) Run(handler func(*Turn) *durablepb.Outcome) (outcome *durablepb.Outcome) {
 	defer func() {
 		if a, ok := t.Err.(aborted); ok {
@@ -112,6 +113,9 @@ func (t *Turn) Run(handler func(*Turn) *durablepb.Outcome) (outcome *durablepb.O
 	outcome = handler(t)
 	if outcome.Status == durablepb.Outcome_OK && t.Err == nil {
 		updateIndexes(t)
+		if t.Deleted() && t.Storage != nil {
+			t.concludeDeletion()
+		}
 	}
 	return outcome
 }
@@ -129,18 +133,12 @@ func (t *Turn) SetState(version int, data []byte) {
 	t.state = append(binary.AppendUvarint(make([]byte, 0, 1+len(data)), uint64(version)), data...)
 }
 
-// Delete removes the entity's state, maps and timers at the end of the turn. Its tasks continue.
-func (t *Turn) Delete() { t.deleted = true }
-
-// Deleted reports whether Delete was called.
-func (t *Turn) Deleted() bool { return t.deleted }
-
 // Change returns the turn's effects on the shard, or nil if it has none. The caller numbers the
 // timers and sends.
 func (t *Turn) Change() *durablepb.Change {
 	ch := &durablepb.Change{Kind: t.Kind.Name, Id: t.ID, Replace: t.state != nil, State: t.state, Sends: t.sends}
-	if t.deleted {
-		t.timers.RemoveFunc(&t.Record, func(name string) bool { return !strings.HasPrefix(name, shardstate.TaskPrefix) })
+	if t.Deleted() {
+		t.timers.RemoveFunc(&t.Record, t.deletesTimer)
 		ch.Replace, ch.State = len(t.Record.State) > 0, nil
 		t.Maps().ClearAll()
 	}
@@ -159,7 +157,7 @@ func (t *Turn) Change() *durablepb.Change {
 
 // hasData reports whether the entity has a state or items after the turn.
 func (t *Turn) hasData() bool {
-	return !t.deleted && (len(t.state)+len(t.Record.State) > 0 || !t.Maps().Empty())
+	return !t.Deleted() && (len(t.state)+len(t.Record.State) > 0 || !t.Maps().Empty())
 }
 
 func checkPayload(request []byte) error {

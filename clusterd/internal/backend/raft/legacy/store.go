@@ -28,6 +28,11 @@ func (s Store) LoadKey(entity shardstate.Key, key string, done func(*durablepb.R
 	done(s.State.Receipt(entity, key), nil)
 }
 
+// Replies implements [entities.Store].
+func (s Store) Replies(_ context.Context, entity shardstate.Key, after shardstate.ReplyPosition) (shardstate.ReplyPage, error) {
+	return s.State.Replies(entity, after), nil
+}
+
 // NextTimers implements [entities.Store].
 func (Store) NextTimers(context.Context, entities.TimerRange) (entities.TimerPage, error) {
 	return entities.TimerPage{End: math.MaxInt64}, nil

@@ -63,7 +63,7 @@ func (d *Decoder) add(k key, value []byte) error {
 		d.entity = newEntityDecoder(p.entity())
 		return d.entity.add(k, value)
 	case keyTable:
-		return each(d.visitKey)(k, value)
+		return eachKey(d.visitKey)(k, value)
 	case feedTable:
 		return each(d.visit.Feed)(k, value)
 	case historyTable:

@@ -47,7 +47,7 @@ func loadEntity(rows source, entity shardstate.Key, withDirectory bool) (*durabl
 
 // LoadKey returns the newest receipt of a typed entity's idempotency key, or nil. It may have expired.
 func (r reader) LoadKey(entity shardstate.Key, name string) (newest *durablepb.Receipt, err error) {
-	keepNewest := each(func(found *durablepb.Receipt) error {
+	keepNewest := eachKey(func(found *durablepb.Receipt) error {
 		if newest == nil || found.KeyExpiry > newest.KeyExpiry {
 			newest = found
 		}
@@ -67,7 +67,7 @@ func (r reader) LoadKey(entity shardstate.Key, name string) (newest *durablepb.R
 // Keys passes the receipts of all typed idempotency keys to f, which must not block. They may have expired.
 func (r reader) Keys(f func(*durablepb.Receipt)) error {
 	return r.shard.read(func(rows source, _ shardstate.Contents) error {
-		return scanLive(rows, prefixed(keyTable), each(func(r *durablepb.Receipt) error { f(r); return nil }))
+		return scanLive(rows, prefixed(keyTable), eachKey(func(r *durablepb.Receipt) error { f(r); return nil }))
 	})
 }
 

@@ -1,0 +1,52 @@
+package typed
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"strings"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+)
+
+// Purge removes all parts of an entity, and returns nil once they are gone.
+func (c *Caller) Purge(ctx context.Context, key shardstate.Key) (failure *durablepb.Outcome) {
+	if err := cmp.Or(CheckName(DeclaredName(key.Kind)), CheckPurgeable(key.Kind), CheckText("entity id", key.ID)); err != nil {
+		return BadCall(err)
+	}
+	switch outcome := c.Call(ctx, Request{Kind: key.Kind, ID: key.ID, Method: PurgeMethod}); {
+	case outcome.Status == durablepb.Outcome_OK:
+		return c.awaitPurge(ctx, key)
+	case lacksMethod(outcome):
+		return Errorf(outcome.Status, "the entity's node runs a release of Pando that cannot purge: upgrade all nodes, and try again")
+	default:
+		return outcome
+	}
+}
+
+// lacksMethod recognizes the texts with which earlier releases refuse a built-in method that they do not have.
+func lacksMethod(o *durablepb.Outcome) bool {
+	return strings.HasPrefix(o.Text, "the entity's node has no such handler") || strings.HasPrefix(o.Text, "the entity's node does not host kind")
+}
+
+// awaitPurge waits for the end of a purge, as long as that advances.
+func (c *Caller) awaitPurge(ctx context.Context, key shardstate.Key) (failure *durablepb.Outcome) {
+	var progress []byte
+	var deadline time.Time
+	for pause := minPause; ; pause = min(2*pause, maxPause) {
+		switch status := c.retry(ctx, Request{Kind: key.Kind, ID: key.ID, Method: purgeQuery, Query: true, FromTurn: true}); {
+		case status.Status != durablepb.Outcome_OK:
+			return Errorf(durablepb.Outcome_UNKNOWN, "the purge has begun, but may not have finished: %s", status.Text)
+		case len(status.Result) == 0:
+			return nil
+		case !bytes.Equal(status.Result, progress):
+			progress, deadline = status.Result, time.Now().Add(MaxCallTime)
+		case !time.Now().Before(deadline):
+			in, _ := DecodeInvocation(progress)
+			return Errorf(durablepb.Outcome_UNKNOWN, "the purge continues in the background, and has yet to remove the entity's %v", shardstate.Parts(in.Purge.GetPending()))
+		}
+		sleep(ctx, pause, 0, deadline)
+	}
+}
