@@ -19,7 +19,7 @@ func ExampleKind_Allow() {
 		errForbidden = entity.NewError("forbidden")
 	)
 	owner := func(v *entity.View[Diary]) error {
-		if entity.IdentityOf(v).Subject != v.ID {
+		if !entity.IdentityOf(v).Is(v.ID) {
 			return errForbidden
 		}
 		return nil
