@@ -197,6 +197,8 @@ func (c *Config) tlsSource(self string) (func() *tlsPair, error) {
 	switch {
 	case c.TLS != nil && c.TLSFiles.isSet():
 		return nil, errors.New("TLS and TLSFiles are mutually exclusive")
+	case c.TLS != nil && c.TLS.ServerName == derivedAuthority:
+		return c.derivedTLSSource(self)
 	case c.TLS != nil:
 		pair := pairOf(c.TLS)
 		return func() *tlsPair { return pair }, checkTLS(c.TLS, self)
@@ -239,14 +241,14 @@ func dialTLS(ctx context.Context, plain net.Conn, pair *tlsPair, address string)
 	conn := tls.Client(plain, conf)
 	if err := conn.HandshakeContext(ctx); err != nil {
 		plain.Close()
-		return nil, tlsError(err, address)
+		return nil, tlsError(err, pair, address)
 	}
 	return conn, nil
 }
 
 // tlsError puts the failure of a TLS handshake that this node began into words
 // for its operator. Other errors it leaves alone.
-func tlsError(err error, address string) error {
+func tlsError(err error, own *tlsPair, address string) error {
 	var verify *tls.CertificateVerificationError
 	var record tls.RecordHeaderError
 	var op *net.OpError
@@ -255,6 +257,8 @@ func tlsError(err error, address string) error {
 		return refused(CodeCertificate, "%s presented a certificate that this node rejects: %v", address, certificateFault(verify.Err))
 	case errors.As(err, &record):
 		return refused(CodeTLS, "%s does not use TLS, which this node requires; enable TLS on both nodes or on neither", address)
+	case errors.As(err, &op) && op.Op == "remote error" && isDerived(own.leaf()):
+		return refused(CodeCertificate, "%s rejected the certificate that is derived from this node's first join secret; add that secret there: %v", address, op.Err)
 	case errors.As(err, &op) && op.Op == "remote error":
 		return refused(CodeCertificate, "%s rejected this node's certificate (see its log for the reason): %v", address, op.Err)
 	}
@@ -264,6 +268,9 @@ func tlsError(err error, address string) error {
 // certificateFault is what is wrong with a certificate. What x509 says of one that has expired has
 // the time of day, which makes it another line of the log each second.
 func certificateFault(err error) error {
+	if unknown, ok := errors.AsType[x509.UnknownAuthorityError](err); ok && isDerived(unknown.Cert) {
+		return errors.New("the certificate is derived from a different join secret; configure the same secret on both sides")
+	}
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
 		return fmt.Errorf("x509: certificate has expired or is not yet valid: this machine's clock is outside its validity period, %s to %s",
 			invalid.Cert.NotBefore.Format(time.RFC3339), invalid.Cert.NotAfter.Format(time.RFC3339))

@@ -65,7 +65,7 @@ func (q *userQueue) connectFailed(err error) {
 	switch {
 	case refusedWith(err, CodeRemoved):
 		q.drain(fmt.Errorf("%w: %w", actor.ErrNodeRemoved, err))()
-	case errors.Is(err, errDisconnectedTooLong), refusedWith(err, CodeCluster, CodeVersion, CodeUID, CodeAddress):
+	case errors.Is(err, errDisconnectedTooLong), refusedWith(err, CodeCluster, CodeVersion, CodeUID, CodeAddress), q.l.p.refusesNewClient(err):
 		q.drain(err)()
 		if q.l.p.isTunnelled() {
 			q.l.p.requestWatchRenewal()

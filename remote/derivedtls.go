@@ -1,0 +1,136 @@
+package remote
+
+import (
+	"crypto/ed25519"
+	"crypto/hkdf"
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+// derivedAuthority names the CA whose key follows from a join secret. It is part of the protocol, because
+// all releases must derive the same CA. Package clusterd/internal/derivedtls selects derived certificates
+// by passing it as TLS.ServerName, which must otherwise be empty.
+const derivedAuthority = "Pando cluster authority"
+
+// derivedTLS keeps a node's certificates in step with its join secrets.
+type derivedTLS struct {
+	host    string
+	secrets func() joinSecrets
+
+	mu   sync.Mutex
+	from []string // the secrets of pair
+	pair *tlsPair
+}
+
+// derivedTLSSource is tlsSource for derived certificates.
+func (c *Config) derivedTLSSource(self string) (func() *tlsPair, error) {
+	secrets, err := c.secretSource()
+	if err != nil {
+		return nil, err
+	}
+	host, _, err := net.SplitHostPort(self[strings.IndexByte(self, '~')+1:])
+	if err != nil { // a client takes its address from its certificate
+		host = "client"
+	}
+	d := &derivedTLS{host: host, secrets: secrets, from: secrets().accepted}
+	if d.pair, err = derivePair(d.from, host); err != nil {
+		return nil, fmt.Errorf("derive a certificate for %q: %w", host, err)
+	}
+	return d.get, nil
+}
+
+func (d *derivedTLS) get() *tlsPair {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if secrets := d.secrets().accepted; !slices.Equal(secrets, d.from) {
+		if pair, err := derivePair(secrets, d.host); err == nil { // it has succeeded for this host before
+			d.from, d.pair = secrets, pair
+		}
+	}
+	return d.pair
+}
+
+// derivePair trusts the CA of each secret, and has a certificate for host from that of the first.
+func derivePair(secrets []string, host string) (*tlsPair, error) {
+	if len(secrets) == 0 {
+		return nil, errors.New("there is no join secret")
+	}
+	roots := x509.NewCertPool()
+	var authorities []authority
+	for _, secret := range secrets {
+		a, err := deriveAuthority(secret)
+		if err != nil {
+			return nil, err
+		}
+		roots.AddCert(a.cert)
+		authorities = append(authorities, a)
+	}
+	own, err := authorities[0].issue(host)
+	if err != nil {
+		return nil, err
+	}
+	return pairOf(&tls.Config{RootCAs: roots, Certificates: []tls.Certificate{own}}), nil
+}
+
+// authority is a derived CA.
+type authority struct {
+	cert *x509.Certificate
+	key  ed25519.PrivateKey
+}
+
+func deriveAuthority(secret string) (authority, error) {
+	seed, err := hkdf.Key(sha256.New, []byte(secret), nil, derivedAuthority, ed25519.SeedSize)
+	if err != nil {
+		return authority{}, err
+	}
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: derivedAuthority}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign}
+	a := authority{cert: template, key: ed25519.NewKeyFromSeed(seed)}
+	a.cert, err = a.sign(template, a.key)
+	return a, err
+}
+
+func (a authority) issue(host string) (tls.Certificate, error) {
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: host}, DNSNames: []string{host}}
+	if ip := net.ParseIP(host); ip != nil {
+		template.DNSNames, template.IPAddresses = nil, []net.IP{ip}
+	}
+	_, key, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	leaf, err := a.sign(template, key)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	return tls.Certificate{Certificate: [][]byte{leaf.Raw}, PrivateKey: key, Leaf: leaf}, nil
+}
+
+// sign certifies a key. Every node can do so, so an expiry would protect nothing.
+func (a authority) sign(template *x509.Certificate, key ed25519.PrivateKey) (*x509.Certificate, error) {
+	template.NotBefore, template.NotAfter = time.Unix(0, 0), time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
+	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, key.Public(), a.key)
+	if err != nil {
+		return nil, err
+	}
+	return x509.ParseCertificate(der)
+}
+
+func isDerived(cert *x509.Certificate) bool {
+	return cert != nil && cert.Issuer.CommonName == derivedAuthority
+}
+
+// refusesNewClient reports whether this is a client whose derived certificates have failed on first contact.
+// Its messages then fail immediately, so that a caller with a short deadline learns the reason.
+func (p *peer) refusesNewClient(err error) bool {
+	return p.r.ln == nil && p.r.tls != nil && refusedWith(err, CodeCertificate, CodeTLS) && p.hasUID(0) && isDerived(p.r.tls().leaf())
+}
