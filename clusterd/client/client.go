@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"net"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/contacts"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/remote"
 )
@@ -53,7 +53,7 @@ type Client struct {
 	sys          *actor.System
 	remote       atomic.Pointer[remote.Remote]
 	log          *slog.Logger
-	seeds        []string
+	seeds        *seedList
 	gateway      atomic.Pointer[pa.PID]              // a member; the id names its incarnation, once that is known
 	refused      atomic.Pointer[remote.RefusedError] // why a member does not let this client connect, until one answers
 	lastGateway  atomic.Value                        // the address of the member that has last answered
@@ -92,13 +92,16 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("client: %w", err)
 	}
+	c.seeds = newSeedList(cfg.Nodes, contacts.FromContext(ctx), c.log)
 	var why error // of the last attempt that ctx did not cut short
-	for at := rand.IntN(len(c.seeds)); ; at++ {
-		c.gateway.Store(&pa.PID{Address: c.seeds[at%len(c.seeds)]})
+	for at := rand.IntN(len(cfg.Nodes)); ; at++ {
+		seeds := c.seeds.get()
+		c.gateway.Store(&pa.PID{Address: seeds[at%len(seeds)]})
 		err := c.sendPing(ctx)
 		if err == nil {
 			break
 		}
+		c.seeds.refresh()
 		if why == nil || ctx.Err() == nil {
 			why = err
 		}
@@ -106,7 +109,7 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 		case <-time.After(retryEvery):
 		case <-ctx.Done():
 			_ = c.remote.Load().Close(ctx) // what is to be sent is worth no wait any more
-			return nil, errors.Join(fmt.Errorf("%w: %s: %w", ErrNoGateway, strings.Join(c.seeds, ", "), why), c.shutdown())
+			return nil, errors.Join(fmt.Errorf("%w: %s: %w", ErrNoGateway, strings.Join(seeds, ", "), why), c.shutdown())
 		}
 	}
 	following, quit := context.WithCancel(context.Background())
@@ -128,7 +131,7 @@ func start(cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{sys: sys, log: log, seeds: slices.Clone(cfg.Nodes), ended: make(chan struct{}), subs: newSubscriptions()}
+	c := &Client{sys: sys, log: log, ended: make(chan struct{}), subs: newSubscriptions()}
 	cfg.Transport.UserLanes = cmp.Or(cfg.Transport.UserLanes, 1)
 	cfg.Transport.Dial = c.watchedDialer(cfg.Transport.Dial)
 	r, err := remote.Connect(sys, cfg.Transport)
@@ -168,6 +171,7 @@ func (c *Client) Close() error {
 }
 
 func (c *Client) shutdown() error {
+	c.seeds.close()
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
 	defer c.asking.Wait() // closing the system ends their asks

@@ -83,8 +83,9 @@ func (c *Client) switchGateway(ctx context.Context, next string) {
 
 // failOver takes another member for gateway.
 func (c *Client) failOver(why error) {
+	c.seeds.refresh()
 	before := c.gateway.Load().Address
-	others := slices.DeleteFunc(slices.Concat(c.fallbacks, c.candidates, c.seeds), func(a string) bool { return a == before })
+	others := slices.DeleteFunc(slices.Concat(c.fallbacks, c.candidates, c.seeds.get()), func(a string) bool { return a == before })
 	if len(others) == 0 {
 		return
 	}
@@ -113,7 +114,10 @@ func (c *Client) sendPing(ctx context.Context) error {
 	refused := c.refused.Load()
 	switch {
 	case err != nil && refused != nil:
-		return errors.Join(fmt.Errorf("%w: %w", err, refused), c.reincarnate(ctx, refused))
+		if !errors.As(err, new(*remote.RefusedError)) {
+			err = fmt.Errorf("%w: %w", err, refused)
+		}
+		return errors.Join(err, c.reincarnate(ctx, refused))
 	case err != nil:
 		return err
 	}
@@ -154,7 +158,7 @@ func (c *Client) updateCandidates(answer pingReply) {
 		c.candidates = nil
 		return
 	}
-	all := slices.Concat(c.candidates, answer.Beyond, c.fallbacks, c.seeds)
+	all := slices.Concat(c.candidates, answer.Beyond, c.fallbacks, c.seeds.get())
 	slices.Sort(all)
 	c.candidates = slices.Compact(all)
 }

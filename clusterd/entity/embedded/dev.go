@@ -7,9 +7,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/development"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
 
@@ -24,18 +23,15 @@ const (
 //
 // The node listens on a free loopback port, finalizes upgrades automatically, and only logs stored
 // types that the program no longer has. Its admin service does not report the lack of replicas. For
-// other settings or services, use clusterd.Start.
+// an admin page, other settings, or a program that also runs in production, use package app.
 //
 // To grow into a cluster, pass dir to [Dir] on its first seed, and give the other nodes empty
 // directories. Do not use StartDev with that directory afterwards.
 func StartDev(ctx context.Context, dir string, handlers ...entity.Handler) (*clusterd.Node, error) {
-	// Replicas keeps its default, so that the data is replicated when more nodes join.
-	entities := entity.Config{IgnoreMissingTypes: true}.Host(&directory{path: dir, expect: 1}, handlers...)
-	node, err := clusterd.Start(ctx, clusterd.Config{
-		Name: "dev", Listen: "127.0.0.1:0", FoundAlone: true, FinalizeUpgrades: true, Timing: engine.Fast(),
-		Meta:     map[string]string{health.DevelopmentKey: "true"},
-		Services: []clusterd.Service{pubsub.Host(), entities},
-	})
+	cluster, entities := clusterd.Config{Name: "dev"}, entity.Config{}
+	development.Configure(&cluster, &entities)
+	cluster.Services = []clusterd.Service{pubsub.Host(), entities.Host(&directory{path: dir, expect: 1}, handlers...)}
+	node, err := clusterd.Start(ctx, cluster)
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -62,7 +61,7 @@ func (c NodeConfig) Start(ctx context.Context, url string, handlers ...entity.Ha
 	case c.Pool != nil:
 		return c.start(ctx, c.Pool, handlers)
 	}
-	pool, err := newPool(ctx, url)
+	pool, err := pgstore.NewPool(ctx, url)
 	if err != nil {
 		return nil, fmt.Errorf("postgres: %w", err)
 	}
@@ -74,20 +73,6 @@ func (c NodeConfig) Start(ctx context.Context, url string, handlers ...entity.Ha
 		pool.Close()
 	}()
 	return node, err
-}
-
-// newPool does not pass on the errors of pgx, which may quote a misplaced password.
-func newPool(ctx context.Context, url string) (*pgxpool.Pool, error) {
-	if url == "" {
-		return nil, errors.New("the database URL is empty")
-	}
-	pool, err := pgxpool.New(context.WithoutCancel(ctx), url)
-	if file, ok := errors.AsType[*fs.PathError](err); ok { // such as a certificate
-		return nil, file
-	} else if err != nil {
-		return nil, errors.New("malformed database URL; want postgres://user:password@host:port/database, with valid parameters, and with special characters percent-encoded")
-	}
-	return pool, nil
 }
 
 func (c NodeConfig) start(ctx context.Context, pool *pgxpool.Pool, handlers []entity.Handler) (*clusterd.Node, error) {

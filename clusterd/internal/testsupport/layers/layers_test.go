@@ -223,6 +223,9 @@ func TestLibrariesStayLight(t *testing.T) {
 			continue
 		}
 		for ban, why := range Bans() {
+			if p.dir() == "clusterd/app" && ban == Module+"/clusterd/admin" {
+				continue // it takes the place of a main function
+			}
 			if imp := firstWithin(ownDeps(pkgs, p), ban); imp != "" {
 				t.Errorf("%s reaches %s: %s", p.dir(), imp, why)
 			}

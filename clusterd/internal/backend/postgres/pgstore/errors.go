@@ -17,6 +17,18 @@ var ErrLostCommits = errors.New("the database has lost acknowledged commits, as 
 // ErrNewEpoch means that a transaction has reached another server process than the earlier ones of its [Chain].
 var ErrNewEpoch = errors.New("the database server has restarted or failed over")
 
+// NameError means that the schema belongs to a cluster with another name.
+type NameError struct {
+	// Stored is the name in the schema.
+	Stored         string
+	wanted, schema string
+}
+
+func (e *NameError) Error() string {
+	return fmt.Sprintf("the schema belongs to the cluster %q, not to %q; give each cluster its own schema, "+
+		"or, to rename a stopped cluster, update the column name in %s.cluster", e.Stored, e.wanted, e.schema)
+}
+
 const (
 	privilegeAdvice = "the database user lacks a privilege"
 	poolerAdvice    = "the connection pooler does not support prepared statements; add default_query_exec_mode=exec to the URL"

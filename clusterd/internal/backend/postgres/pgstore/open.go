@@ -5,12 +5,27 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 )
+
+// NewPool returns a pool for a URL. It does not pass on the errors of pgx, which may quote a misplaced password.
+func NewPool(ctx context.Context, url string) (*pgxpool.Pool, error) {
+	if url == "" {
+		return nil, errors.New("the database URL is empty")
+	}
+	pool, err := pgxpool.New(context.WithoutCancel(ctx), url)
+	if file, ok := errors.AsType[*fs.PathError](err); ok { // such as a certificate
+		return nil, file
+	} else if err != nil {
+		return nil, errors.New("malformed database URL; want postgres://user:password@host:port/database, with valid parameters, and with special characters percent-encoded")
+	}
+	return pool, nil
+}
 
 func newDB(pool *pgxpool.Pool, cfg Config) (*DB, error) {
 	if err := cfg.validate(); err != nil {
@@ -40,6 +55,28 @@ func Open(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*DB, error) {
 	})
 	if err != nil {
 		return nil, fmt.Errorf("open schema %s: %w", db.schema, explain(err))
+	}
+	return db, nil
+}
+
+// OpenExisting is like [Open] for a reader of the lease and the join secret. It writes nothing.
+func OpenExisting(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*DB, error) {
+	const undefinedTable = "42P01"
+	db, err := newDB(pool, cfg)
+	if err != nil {
+		return nil, err
+	}
+	var name string
+	tx := db.beginAs(connpool.Lease)
+	tx.queue(`SELECT store_id, name, shards FROM pando.cluster`).scan(&db.ID, &name, &db.Shards)
+	err = tx.run(ctx)
+	switch {
+	case errors.Is(err, pgx.ErrNoRows) || connpool.HasCode(err, undefinedTable):
+		return nil, fmt.Errorf("no node has used the schema %s yet", db.schema)
+	case err != nil:
+		return nil, fmt.Errorf("open schema %s: %w", db.schema, err)
+	case name != cfg.Cluster:
+		return nil, &NameError{Stored: name, wanted: cfg.Cluster, schema: db.schema}
 	}
 	return db, nil
 }

@@ -141,8 +141,7 @@ func (db *DB) register(ctx context.Context, tx pgx.Tx, cfg Config) error {
 	case err != nil:
 		return err
 	case name != cfg.Cluster:
-		return fmt.Errorf("the schema belongs to the cluster %q, not to %q; give each cluster its own schema, "+
-			"or, to rename a stopped cluster, update the column name in %s.cluster", name, cfg.Cluster, db.schema)
+		return &NameError{Stored: name, wanted: cfg.Cluster, schema: db.schema}
 	case cfg.Shards != 0 && cfg.Shards != db.Shards:
 		return fmt.Errorf("the schema has %d shards, not %d; their number cannot change", db.Shards, cfg.Shards)
 	case unused || db.finalized.Load():

@@ -12,12 +12,10 @@ import (
 // if row-level security applies to the table. No secret reaches the server's log.
 func (db *DB) JoinSecret(ctx context.Context, proposed string) (secret string, err error) {
 	const uniqueViolation, featureNotSupported = "23505", "0A000"
-	tx := db.begin()
-	tx.queue(`SELECT coalesce((SELECT secret FROM pando.join_secret), '')`).scan(&secret)
-	if err := tx.run(ctx); err != nil || secret != "" {
+	if secret, err := db.ReadJoinSecret(ctx); err != nil || secret != "" {
 		return secret, err
 	}
-	tx = db.begin()
+	tx := db.begin()
 	switch err := db.copySecret(ctx, proposed); {
 	case err == nil:
 		return proposed, nil
@@ -28,6 +26,14 @@ func (db *DB) JoinSecret(ctx context.Context, proposed string) (secret string, e
 		return "", explain(err)
 	}
 	tx.queue(`SELECT secret FROM pando.join_secret`).scan(&secret)
+	err = tx.run(ctx)
+	return secret, err
+}
+
+// ReadJoinSecret returns the stored join secret, or "" if there is none.
+func (db *DB) ReadJoinSecret(ctx context.Context) (secret string, err error) {
+	tx := db.begin()
+	tx.queue(`SELECT coalesce((SELECT secret FROM pando.join_secret), '')`).scan(&secret)
 	err = tx.run(ctx)
 	return secret, err
 }

@@ -1,7 +1,6 @@
 package layout
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -70,8 +69,8 @@ func identityOf(copies []store.Store) (*Identity, error) {
 	var first *Identity
 	var firstName string
 	for i, s := range copies {
-		ch, name := new(Identity), storeformat.CopyName(copies, i)
-		err := s.Range(keyIdentity, append(bytes.Clone(keyIdentity), 0), func(k, v []byte) error { return storeformat.Unmarshal(k, v, ch) })
+		name := storeformat.CopyName(copies, i)
+		ch, err := readIdentity(s)
 		switch err := errors.Join(err, storeformat.Durable.Check(s)); {
 		case err != nil:
 			return nil, fmt.Errorf("durable: %w", storeformat.CopyError(copies, i, err))

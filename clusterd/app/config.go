@@ -1,0 +1,84 @@
+package app
+
+import (
+	"cmp"
+	"log/slog"
+	"net/http"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/entity/postgres"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+)
+
+// Config describes a service. Only Name is required. The environment fills the fields that are zero.
+type Config struct {
+	// Name is the name of the cluster. PANDO_NAME overrides it, so that each environment can have its own.
+	// A database accepts only the name under which it was first used, which is "pando" for postgres.Start.
+	Name string
+	// Handlers are the handlers of the entities, tasks and jobs.
+	Handlers []entity.Handler
+	// HTTP returns the handler of the service's HTTP server. Run calls it once with its *clusterd.Node, which
+	// may not have joined its cluster yet. If it is nil, there is no such server.
+	HTTP func(entity.Caller) (http.Handler, error)
+
+	// HTTPAddress is the host:port of the HTTP server. The default is PANDO_HTTP, or 127.0.0.1:8080.
+	HTTPAddress string
+	// AdminAddress is the host:port of the admin service. The default is PANDO_ADMIN, or 127.0.0.1:7080.
+	// Any address but loopback needs Admin.TLS or Admin.Plaintext.
+	AdminAddress string
+	// Dir is this node's directory for the embedded backend. The default is PANDO_DIR, or "data" on a
+	// development node.
+	Dir string
+	// Postgres is the URL of the database, and selects the PostgreSQL backend. The default is PANDO_POSTGRES.
+	Postgres string
+	// Shards is the number of shards on either backend, unless Embedded or Database sets it. It must be a power
+	// of two, and cannot change later. The default is the number in this node's directory or database, or 256.
+	Shards int
+
+	// Cluster configures the node and its further services. Its defaults differ from those of clusterd.Start:
+	//
+	//   - Name is the field above.
+	//   - Advertise is the seed that is on this machine. Run waits 30 s for that seed's name to resolve.
+	//   - Listen is the advertised port on all interfaces, or the advertised address if that is loopback.
+	//   - Version is that of the main module, or a hash of the executable if it was not built from a clean commit.
+	//   - LeaveTimeout is a minute, or four times Admin.Drain if that is longer.
+	//
+	// On PostgreSQL without seeds, the addresses have the defaults of postgres.NodeConfig.
+	Cluster clusterd.Config
+	// Admin configures the admin service. With a ProbeAddress, the default of Drain is 5 s.
+	Admin admin.Config
+	// Entities holds the limits of handlers and queues.
+	Entities entity.Config
+	// Embedded configures the embedded backend. Store must be nil. The default of Expect is the number of seeds,
+	// so a cluster without data waits for that many nodes.
+	Embedded durable.Config
+	// Database configures the PostgreSQL backend.
+	Database postgres.Config
+}
+
+type mode int
+
+const (
+	developmentMode mode = iota
+	embeddedMode
+	postgresMode
+)
+
+func (c *Config) mode() mode {
+	switch {
+	case c.Postgres != "":
+		return postgresMode
+	case c.hasContactPoints():
+		return embeddedMode
+	}
+	return developmentMode
+}
+
+// hasContactPoints reports whether the cluster forms without the help of a database.
+func (c *Config) hasContactPoints() bool {
+	return len(c.Cluster.Seeds) > 0 || c.Cluster.Discovery.Source != nil || c.Cluster.FoundAlone
+}
+
+func (c *Config) log() *slog.Logger { return cmp.Or(c.Cluster.Logger, slog.Default()) }

@@ -1,0 +1,64 @@
+// Package app runs a service of typed entities. One program runs unchanged on a laptop, on machines with
+// their own disks, and on PostgreSQL:
+//
+//	func main() {
+//		service := app.Config{Name: "shop", Handlers: handlers, HTTP: routes}
+//		if err := service.Run(context.Background()); err != nil {
+//			log.Fatal(err)
+//		}
+//	}
+//
+// Scripts and stateless front ends call [Config.Connect] in the same environment.
+// docs/entities/deployment.md describes the steps to production.
+//
+// # Modes
+//
+// With a database URL, the nodes store their entities in PostgreSQL and find each other there, as with
+// [postgres.Start]. They need a token. Without a secret, they use the one in the database.
+//
+// With seeds, the nodes use the embedded backend. They need a directory, a secret and a token. A single seed
+// makes a production node that others can join later. Cluster.Discovery or Cluster.FoundAlone can replace the
+// seeds, and own certificates or Cluster.Plaintext can replace the secret.
+//
+// With neither, Run starts a development node on loopback and in the directory "data". It prints its addresses
+// and its generated token to standard error. Such a node finalizes upgrades and ignores missing types, which
+// could harm production data. It therefore refuses PANDO_DIR, the other settings that only a server needs, and
+// a store that names other members. Its address, secret and token are in the file pando-dev.json in its
+// directory, which only the owner can read.
+//
+// # Environment
+//
+// Each variable fills a field of [Config]. A field that the program sets takes precedence, except for Name.
+//
+//	PANDO_NAME         Name
+//	PANDO_HTTP         HTTPAddress
+//	PANDO_ADMIN        AdminAddress; a port alone means loopback
+//	PANDO_DIR          Dir
+//	PANDO_POSTGRES     Postgres
+//	PANDO_SEEDS        Cluster.Seeds; it also sets Cluster.Symmetric
+//	PANDO_ADDRESS      Cluster.Advertise, or Cluster.Listen if it has no host, as in ":7101"
+//	PANDO_SECRET       Cluster.JoinSecrets
+//	PANDO_SECRET_FILE  Cluster.JoinSecretFile
+//	PANDO_TOKEN        Admin.Token
+//	PANDO_PROBES       Admin.ProbeAddress
+//
+// PANDO_POSTGRES_FILE and PANDO_TOKEN_FILE name files that hold the values, and are read once. Seeds and
+// secrets are separated by commas or white space. White space around a value is ignored. An empty variable
+// counts as unset, but an empty PANDO_SEEDS or PANDO_POSTGRES never selects development mode.
+//
+// Any other variable that starts with PANDO_ is refused as a typing error, unless its name contains _TEST_ or
+// Kubernetes has set it for a Service. Errors and logs never contain a secret, a token or a password.
+//
+// # Security
+//
+// Nodes and clients use mutual TLS with certificates that are derived from the secrets, unless Cluster has
+// certificates or allows plaintext. Whoever has a secret can act as any node. The token is separate, so that
+// a backup job cannot join the cluster.
+//
+// A process accepts all of its secrets, and identifies itself with the first. A secret file has one per line,
+// and is reread when a connection is made. Established connections outlive the removal of their secret.
+//
+// # Concurrency
+//
+// Any goroutine may call the methods. They do not modify the Config.
+package app

@@ -1,0 +1,117 @@
+package app
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/pando-go/pando/remote/textfile"
+)
+
+const (
+	envPrefix   = "PANDO_"
+	envName     = "PANDO_NAME"
+	envHTTP     = "PANDO_HTTP"
+	envAdmin    = "PANDO_ADMIN"
+	envDir      = "PANDO_DIR"
+	envPostgres = "PANDO_POSTGRES"
+	envSeeds    = "PANDO_SEEDS"
+	envAddress  = "PANDO_ADDRESS"
+	envSecret   = "PANDO_SECRET"
+	envToken    = "PANDO_TOKEN"
+	envProbes   = "PANDO_PROBES"
+	fileSuffix  = "_FILE"
+)
+
+var variables = []string{
+	envAddress, envAdmin, envDir, envHTTP, envName, envPostgres, envPostgres + fileSuffix, envProbes,
+	envSecret, envSecret + fileSuffix, envSeeds, envToken, envToken + fileSuffix,
+}
+
+// maxFileBytes bounds what is read of a file, which may be a device.
+const maxFileBytes = 1 << 20
+
+// environment holds the trimmed values of the variables that start with PANDO_, in either case.
+type environment map[string]string
+
+func parseEnvironment(pairs []string) environment {
+	env := environment{}
+	for _, pair := range pairs {
+		name, value, _ := strings.Cut(textfile.Decode([]byte(pair)), "=")
+		if name = strings.TrimSpace(name); strings.HasPrefix(strings.ToUpper(name), envPrefix) {
+			env[name] = strings.TrimSpace(value)
+		}
+	}
+	return env
+}
+
+// checkNames reports the variables that are unknown, or that exclude each other.
+func (env environment) checkNames() error {
+	var faults []error
+	for _, name := range slices.Sorted(maps.Keys(env)) {
+		switch {
+		case strings.Contains(name, "_TEST_") || env.isServiceLink(name):
+		case !slices.Contains(variables, name):
+			faults = append(faults, fmt.Errorf("unknown variable %q; want one of %s", name, strings.Join(variables, ", ")))
+		case env[name] != "" && env[name+fileSuffix] != "":
+			faults = append(faults, fmt.Errorf("%s and %s are both set; unset one", name, name+fileSuffix))
+		}
+	}
+	return errors.Join(faults...)
+}
+
+// isServiceLink reports whether Kubernetes has set a variable, as it does for a Service named pando-db.
+func (env environment) isServiceLink(name string) bool {
+	for other := range env { // order: any match suffices
+		service, ok := strings.CutSuffix(other, "_SERVICE_HOST")
+		if ok && (strings.HasPrefix(name, service+"_SERVICE_") || strings.HasPrefix(name, service+"_PORT")) {
+			return true
+		}
+	}
+	return false
+}
+
+func (env environment) list(name string) []string {
+	return strings.Fields(strings.ReplaceAll(env[name], ",", " "))
+}
+
+// fill sets an empty field to the value of a variable, or to the text of the file that NAME_FILE names.
+func (env environment) fill(field *string, name string) (err error) {
+	*field = cmp.Or(*field, env[name])
+	if path := env[name+fileSuffix]; *field == "" && path != "" {
+		*field, err = readValue(path)
+	}
+	return settingError(name+fileSuffix, err)
+}
+
+func readValue(path string) (string, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	content, err := io.ReadAll(io.LimitReader(file, maxFileBytes))
+	value := strings.TrimSpace(textfile.Decode(content))
+	if err == nil && value == "" {
+		err = errors.New("the file is empty")
+	}
+	return value, err
+}
+
+// settingError attributes err, which may be nil, to a variable. It omits the path of an unreadable file,
+// because that may be a secret in the wrong variable.
+func settingError(name string, err error) error {
+	if err == nil {
+		return nil
+	}
+	if file, ok := errors.AsType[*fs.PathError](err); ok {
+		err = file.Err
+	}
+	return fmt.Errorf("%s: %w", name, err)
+}

@@ -1,0 +1,109 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
+)
+
+const (
+	readHeaderTimeout = 10 * time.Second
+	readTimeout       = time.Minute
+	// idleTimeout exceeds that of common load balancers, which must be the side that closes a connection.
+	idleTimeout = 11 * time.Minute
+)
+
+// httpServer serves the handler of Config.HTTP. Without a listener it does nothing.
+type httpServer struct {
+	listener net.Listener
+	server   http.Server
+	failed   chan error
+	running  sync.WaitGroup
+}
+
+// listenHTTP also replaces HTTPAddress with the address that is bound, if any.
+func (c *Config) listenHTTP() (*httpServer, error) {
+	if c.HTTP == nil {
+		c.HTTPAddress = ""
+		return new(httpServer), nil
+	}
+	listener, err := net.Listen("tcp", c.HTTPAddress)
+	if err != nil {
+		return nil, err
+	}
+	c.HTTPAddress = listener.Addr().String()
+	return &httpServer{listener: listener, failed: make(chan error, 1), server: http.Server{
+		ReadHeaderTimeout: readHeaderTimeout, ReadTimeout: readTimeout, IdleTimeout: idleTimeout,
+		ErrorLog: slog.NewLogLogger(c.log().Handler(), slog.LevelError),
+	}}, nil
+}
+
+// serve serves in the background until the node leaves. If the listener fails, it makes the node leave.
+func (s *httpServer) serve(node *clusterd.Node, c *Config) (err error) {
+	if s.listener == nil {
+		return nil
+	}
+	s.server.Handler, err = c.HTTP(node)
+	switch {
+	case err != nil:
+		return fmt.Errorf("HTTP: %w", err)
+	case s.server.Handler == nil: // net/http would serve its default mux, which may expose profiles
+		return errors.New("HTTP returned a nil handler")
+	}
+	node.OnLeave(clusterd.BeforeLeave, "http", func(ctx context.Context) error { return s.shutDownIfLast(ctx, node, c.Admin.Drain) })
+	node.OnLeave(clusterd.HandedOver, "http", s.server.Shutdown)
+	s.running.Go(func() {
+		if err := s.server.Serve(s.listener); !errors.Is(err, http.ErrServerClosed) {
+			s.failed <- fmt.Errorf("serve HTTP: %w", err)
+			_ = node.Close() // Run reports the first error
+		}
+	})
+	return nil
+}
+
+// shutDownIfLast finishes the requests after the drain if no node could serve their calls after the hand-off.
+func (s *httpServer) shutDownIfLast(ctx context.Context, node *clusterd.Node, drain time.Duration) error {
+	select {
+	case <-time.After(drain):
+	case <-ctx.Done():
+	}
+	if hasSuccessor(ctx, node) {
+		return nil
+	}
+	return s.server.Shutdown(ctx)
+}
+
+func hasSuccessor(ctx context.Context, node *clusterd.Node) bool {
+	for event := range node.Events(ctx) { // unlike View, its first event reports a shutdown of the cluster
+		if s, ok := event.(clusterd.Snapshot); ok {
+			return !s.Shutdown && slices.ContainsFunc(s.Members, func(m clusterd.Member) bool { return m.Node != s.Self && m.Status == member.Up })
+		}
+	}
+	return false
+}
+
+// err returns why the listener has failed, or nil.
+func (s *httpServer) err() error {
+	select {
+	case err := <-s.failed:
+		return err
+	default:
+		return nil
+	}
+}
+
+func (s *httpServer) close() {
+	if s.listener != nil {
+		_, _ = s.server.Close(), s.listener.Close() // both may be closed already
+		s.running.Wait()
+	}
+}

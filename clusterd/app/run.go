@@ -1,0 +1,134 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/client"
+	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/entity/postgres"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/derivedtls"
+	"github.com/pando-go/pando/clusterd/pubsub"
+	"github.com/pando-go/pando/clusterd/store/datadir"
+)
+
+// Run runs a node until SIGTERM, Ctrl-C, the end of ctx or a shutdown of the cluster, and returns nil after
+// a graceful stop; see [clusterd.Node.Run]. The node has the admin service with backups, pub/sub and a gateway
+// for clients, and notifies systemd. Probes are answered while its data loads.
+//
+// A stopping node serves HTTP until other nodes have taken over its entities, and then gives the requests in
+// flight up to half of Cluster.LeaveTimeout. The last node, and each node in a shutdown of the cluster, finishes
+// its requests first.
+//
+// Outside development, upgrades of Pando's protocol wait for pandoctl finalize, which ends the chance to roll back.
+func (c Config) Run(ctx context.Context) error {
+	if err := c.run(ctx, parseEnvironment(os.Environ())); err != nil {
+		return fmt.Errorf("app: %w", err)
+	}
+	return nil
+}
+
+func (c Config) run(ctx context.Context, env environment) error {
+	c, err := c.forNode(env)
+	if err != nil {
+		return err
+	}
+	// A port that is taken must fail the start before the node joins.
+	adminServer, err := admin.Listen(c.AdminAddress, c.Admin)
+	if err != nil {
+		return settingError(envAdmin+" or "+envProbes, err)
+	}
+	defer adminServer.Close()
+	c.AdminAddress = adminServer.Address()
+	web, err := c.listenHTTP()
+	if err != nil {
+		return settingError(envHTTP, err)
+	}
+	defer web.close()
+
+	node, err := c.startNode(ctx)
+	if err != nil {
+		return err
+	}
+	defer node.Close()
+	ctx, _, release := clusterd.UntilSignal(ctx) // so that systemd learns of the stop
+	defer release()
+	// The HTTP function may be slow or fail, so the node must not report that it is ready before.
+	if err := web.serve(node, &c); err != nil {
+		return err
+	}
+	if err := errors.Join(adminServer.Attach(node, c.Admin), admin.NotifySystemd(ctx, node)); err != nil {
+		return err
+	}
+	node.System().Log().Info("serving", "http", c.HTTPAddress, "admin", c.AdminAddress, "version", c.Cluster.Version)
+	return errors.Join(node.Run(ctx), web.err())
+}
+
+func (c *Config) startNode(ctx context.Context) (_ *clusterd.Node, err error) {
+	cluster := &c.Cluster
+	if cluster.Version == "" {
+		if cluster.Version, err = buildVersion(); err != nil {
+			return nil, fmt.Errorf("hash the executable, because Cluster.Version is empty: %w", err)
+		}
+	}
+	for _, service := range []clusterd.Service{pubsub.Host(), client.Gateway()} {
+		if !slices.Contains(cluster.Services, service) {
+			cluster.Services = append(slices.Clip(cluster.Services), service)
+		}
+	}
+	if c.hasContactPoints() {
+		m := machine{interfaces: net.InterfaceAddrs, lookup: net.DefaultResolver.LookupIP, log: c.log()}
+		if err := m.completeAddress(ctx, cluster); err != nil {
+			return nil, err
+		}
+	}
+	switch c.mode() {
+	case postgresMode:
+		return c.startPostgres(ctx)
+	case embeddedMode:
+		return c.startEmbedded(ctx)
+	}
+	return c.startDevelopment(ctx)
+}
+
+func (c Config) startPostgres(ctx context.Context) (*clusterd.Node, error) {
+	derivedtls.Enable(&c.Cluster)
+	node, err := postgres.NodeConfig{Cluster: c.Cluster, Entities: c.Entities, Backend: c.Database}.Start(ctx, c.Postgres, c.Handlers...)
+	if err != nil {
+		return nil, databaseError(err)
+	}
+	return node, nil
+}
+
+func databaseError(err error) error {
+	if name, ok := errors.AsType[*pgstore.NameError](err); ok {
+		return fmt.Errorf("set %s=%s if the database holds this service's data: %w", envName, name.Stored, err)
+	}
+	return fmt.Errorf("using %s: %w", envPostgres, err)
+}
+
+func (c Config) startEmbedded(ctx context.Context) (*clusterd.Node, error) {
+	data, err := datadir.Open(c.Dir)
+	if err != nil {
+		return nil, fmt.Errorf("open the directory (Dir or %s): %w", envDir, err)
+	}
+	stored, _ := layout.ShardCount(data) // the backend reports a damaged store, with a remedy
+	c.Embedded.Store, c.Embedded.Shards = data, cmp.Or(c.Embedded.Shards, stored)
+	host := c.Entities.Host(embedded.New(c.Embedded), c.Handlers...)
+	c.Cluster.Services = slices.Concat([]clusterd.Service{host}, c.Cluster.Services)
+	derivedtls.Enable(&c.Cluster)
+	node, err := clusterd.Start(ctx, c.Cluster)
+	if err != nil {
+		return nil, errors.Join(err, data.Close())
+	}
+	return node, nil
+}

@@ -1,0 +1,167 @@
+package app
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/derivedtls"
+	"github.com/pando-go/pando/remote"
+)
+
+const (
+	defaultHTTPAddress  = "127.0.0.1:8080"
+	defaultAdminAddress = "127.0.0.1:7080"
+	defaultDrain        = 5 * time.Second
+	defaultLeaveTimeout = time.Minute
+	developmentDir      = "data"
+	minTokenBytes       = 16 // as in package admin
+)
+
+var validName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`) // as in package clusterd
+
+// forClient completes and checks the settings that lead to the cluster.
+func (c Config) forClient(env environment) (Config, error) {
+	if err := errors.Join(env.checkNames(), c.fillCluster(env)); err != nil {
+		return c, err
+	}
+	return c, c.checkCluster(env)
+}
+
+// forNode completes and checks all settings.
+func (c Config) forNode(env environment) (Config, error) {
+	if err := errors.Join(env.checkNames(), c.fillCluster(env), c.fillNode(env)); err != nil {
+		return c, err
+	}
+	return c, errors.Join(c.checkCluster(env), c.checkAddresses(), c.checkNode())
+}
+
+func (c *Config) fillCluster(env environment) error {
+	cluster := &c.Cluster
+	cluster.Name = cmp.Or(env[envName], cluster.Name, c.Name)
+	if seeds := env.list(envSeeds); len(seeds) > 0 && len(cluster.Seeds) == 0 && cluster.Discovery.Source == nil {
+		cluster.Seeds, cluster.Symmetric = seeds, true
+	}
+	if len(cluster.JoinSecrets) == 0 && cluster.JoinSecretFile == "" {
+		cluster.JoinSecrets, cluster.JoinSecretFile = env.list(envSecret), env[envSecret+fileSuffix]
+	}
+	err := env.fill(&c.Postgres, envPostgres)
+	c.Dir = cmp.Or(c.Dir, env[envDir])
+	if c.mode() == developmentMode {
+		c.Dir = cmp.Or(c.Dir, developmentDir)
+	}
+	return err
+}
+
+func (c *Config) fillNode(env environment) error {
+	if address := env[envAddress]; bindsAllInterfaces(address) {
+		c.Cluster.Listen = cmp.Or(c.Cluster.Listen, address)
+	} else {
+		c.Cluster.Advertise = cmp.Or(c.Cluster.Advertise, address)
+	}
+	c.HTTPAddress = cmp.Or(c.HTTPAddress, env[envHTTP], defaultHTTPAddress)
+	c.AdminAddress = cmp.Or(c.AdminAddress, env[envAdmin], defaultAdminAddress)
+	if _, err := strconv.Atoi(c.AdminAddress); err == nil { // pandoctl reads the same variable
+		c.AdminAddress = "127.0.0.1:" + c.AdminAddress
+	}
+	c.Admin.ProbeAddress = cmp.Or(c.Admin.ProbeAddress, env[envProbes])
+	if c.Admin.ProbeAddress != "" {
+		c.Admin.Drain = cmp.Or(c.Admin.Drain, defaultDrain)
+	}
+	c.Cluster.LeaveTimeout = cmp.Or(c.Cluster.LeaveTimeout, max(defaultLeaveTimeout, 4*c.Admin.Drain))
+	c.Embedded.Shards = cmp.Or(c.Embedded.Shards, c.Shards)
+	c.Database.Shards = cmp.Or(c.Database.Shards, c.Shards)
+	if c.Cluster.Discovery.Source == nil {
+		c.Embedded.Expect = cmp.Or(c.Embedded.Expect, len(c.Cluster.Seeds), 1)
+	}
+	return env.fill(&c.Admin.Token, envToken)
+}
+
+// faults collects errors, so that one start reports all of them.
+type faults []error
+
+func (f *faults) add(name string, err error) { *f = append(*f, settingError(name, err)) }
+
+func (f *faults) addIf(wrong bool, name, text string) {
+	if wrong {
+		f.add(name, errors.New(text))
+	}
+}
+
+const (
+	serversOnly = "a development node does not accept this setting; unset it, or set " + envSeeds + " or " + envPostgres
+	useOpenSSL  = "generate one with `openssl rand -hex 32`"
+)
+
+func (c *Config) checkCluster(env environment) error {
+	var f faults
+	cluster, secret := &c.Cluster, envSecret
+	if cluster.JoinSecretFile != "" {
+		secret += fileSuffix
+	}
+	f.addIf(!validName.MatchString(cluster.Name), "Name or "+envName, "want 1 to 64 letters, digits, '-', '_' or '.'")
+	f.add(secret, remote.Config{Secrets: cluster.JoinSecrets, SecretFile: cluster.JoinSecretFile}.Check(""))
+	for i, seed := range cluster.Seeds {
+		entry := fmt.Sprintf("%s, entry %d", envSeeds, i+1)
+		f.add(entry, checkDialAddress(seed))
+		f.addIf(slices.Contains(cluster.Seeds[:i], seed), entry, "repeats an earlier entry")
+	}
+	if c.hasContactPoints() {
+		f.addIf(!derivedtls.HasCredentials(cluster) && !cluster.Plaintext, secret, "required with "+envSeeds+"; "+useOpenSSL)
+	}
+	switch c.mode() {
+	case developmentMode:
+		for _, name := range []string{envSeeds, envPostgres, envPostgres + fileSuffix} {
+			_, set := env[name]
+			f.addIf(set, name, "is empty; give it a value, or unset it for a development node")
+		}
+		f.addIf(env[envDir] != "", envDir, serversOnly)
+		f.addIf(derivedtls.HasCredentials(cluster), secret+" or certificates", serversOnly)
+	case postgresMode:
+		for _, name := range []string{envSeeds, envDir} {
+			f.addIf(env[name] != "", name, "cannot be combined with "+envPostgres+"; unset one of them")
+		}
+	}
+	return errors.Join(f...)
+}
+
+func (c *Config) checkAddresses() error {
+	var f faults
+	for _, a := range []struct {
+		name, address string
+		check         func(string) error
+	}{
+		{envHTTP, c.HTTPAddress, checkListenAddress},
+		{envAdmin, c.AdminAddress, checkListenAddress},
+		{envProbes, c.Admin.ProbeAddress, checkListenAddress},
+		{envAddress, c.Cluster.Listen, checkListenAddress},
+		{envAddress, c.Cluster.Advertise, checkDialAddress},
+	} {
+		if a.address == "" {
+			continue
+		}
+		err := a.check(a.address)
+		f.add(a.name, err)
+		f.addIf(err == nil && c.mode() == developmentMode && !isLoopback(a.address), a.name,
+			"a development node listens only on loopback; use 127.0.0.1, or set "+envSeeds+" or "+envPostgres)
+	}
+	return errors.Join(f...)
+}
+
+func (c *Config) checkNode() error {
+	var f faults
+	token := c.Admin.Token
+	malformed := len(token) < minTokenBytes || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' })
+	f.addIf(token != "" && malformed, envToken, fmt.Sprintf("want at least %d ASCII characters without spaces; %s", minTokenBytes, useOpenSSL))
+	f.addIf(token != "" && slices.Contains(c.Cluster.JoinSecrets, token), envToken, "must differ from "+envSecret)
+	f.addIf(token == "" && c.mode() != developmentMode, envToken, "required for backups, repairs and upgrades; "+useOpenSSL)
+	f.addIf(c.Dir == "" && c.mode() == embeddedMode, envDir, "required with "+envSeeds+"; name a directory on a persistent disk")
+	f.addIf(c.Cluster.Advertise != "" && c.mode() == developmentMode, envAddress, serversOnly)
+	f.addIf(c.Embedded.Store != nil, "Embedded.Store", "must be nil; set Dir")
+	return errors.Join(f...)
+}
