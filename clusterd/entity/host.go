@@ -71,9 +71,9 @@ type Config struct {
 	// no longer occupies its entity or its slot. Zero: 10 s. Negative: it is never abandoned.
 	AbandonAfter time.Duration
 	// IgnoreMissingTypes lets the node become healthy and serve shards although the cluster stores kinds,
-	// versions, methods, events or maps that this program lacks, or fields that it may have renamed. They are logged
-	// either way, and values with such fields are still refused: see [DropFields]. On PostgreSQL, it also admits a
-	// program that shares no kind with the running hosts.
+	// versions, methods, events or maps that this program lacks, fields that it may have renamed, or values that
+	// a changed type cannot decode. They are logged either way, and values with such fields are still refused: see
+	// [DropFields]. On PostgreSQL, it also admits a program that shares no kind with the running hosts.
 	IgnoreMissingTypes bool
 	// MaxHeldReads bounds the calls of [Query.Watch], [Query.Wait] and [Kind.Follow] that wait for the
 	// entities of this node. Each counts once more for every 4 KiB of its request and identity. Zero: 100,000.

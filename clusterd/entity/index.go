@@ -29,7 +29,7 @@ type Index[V, S any] struct {
 // index that no node declares are deleted after an hour.
 func NewIndex[V, S any](k *Kind[S], name string) Index[V, S] {
 	groups := Define[None](typed.GroupsKind(k.decl.name, name))
-	groups.decl.builtIn = true
+	groups.decl.builtIn, groups.decl.drops = true, k.decl.drops
 	x := Index[V, S]{
 		List: NewQuery[Span[string], []Item[string, V]](groups, "list"),
 		name: name, kind: k, entries: NewMap[string, V](groups, typed.GroupMap),

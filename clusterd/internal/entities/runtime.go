@@ -110,7 +110,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	rt.initContainment()
 	rt.caps = caps.New(rt.host.ShardCap)
 	rt.caches.limit = cmp.Or(rt.host.CacheBytes, cfg.CacheBytes, defaultCacheBytes)
-	rt.host.fields = fieldguard.NewHost(rt.sys, backend, rt.host.Kinds)
+	rt.host.fields = fieldguard.NewHost(rt.sys, backend, cfg.Shards, rt.host.Kinds)
 	rt.initFeeds()
 	rt.indexes = newIndexHost(rt)
 	for name, k := range rt.host.Kinds { // order: into a map

@@ -8,10 +8,14 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/valuescan"
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // This file keeps a starting node from being ready if its program cannot read the stored typed entities.
@@ -38,7 +42,7 @@ const (
 )
 
 // checkStoredNames keeps a starting node from being ready while any shard stores a name that the
-// program lacks, or a field that it may have renamed. It asks the primaries, because a joining node has
+// program lacks, or a value that it cannot read. It asks the primaries, because a joining node has
 // no data of its own.
 func (rt *Runtime) checkStoredNames() {
 	defer rt.host.notReady.Store(nil)
@@ -51,10 +55,10 @@ func (rt *Runtime) checkStoredNames() {
 		maps.Copy(stored, found)
 		missing := slices.DeleteFunc(slices.Sorted(maps.Keys(stored)), func(name string) bool { return passed || rt.host.declares(name) })
 		passed = passed || complete && len(missing) == 0
-		renamed, recorded := rt.host.fields.Record(rt.ctx, fieldguard.Stored{
+		conflicts, recorded := rt.host.fields.Record(rt.ctx, fieldguard.Stored{
 			Has: func(n shardstate.Name) bool { return stored[formatName(n)] }, Complete: complete,
 		})
-		why := rt.reportStoredTypes(missing, renamed)
+		why := rt.reportStoredTypes(missing, conflicts)
 		rt.host.notReady.Store(&why)
 		if report := rt.cfg.TypesChecked; report != nil {
 			report(why != "")
@@ -74,10 +78,13 @@ func (rt *Runtime) checkStoredNames() {
 }
 
 // reportStoredTypes logs the findings of a check, and returns why they keep the node from being ready, or "".
-func (rt *Runtime) reportStoredTypes(missing, renamed []string) string {
-	reasons := slices.Clone(renamed)
-	if len(renamed) > 0 {
-		rt.log.Error("stored entity type has lost and gained fields", "error", strings.Join(renamed, "; "))
+func (rt *Runtime) reportStoredTypes(missing []string, conflicts fieldguard.Conflicts) string {
+	reasons := slices.Concat(conflicts.Changed, conflicts.Renamed)
+	if len(conflicts.Changed) > 0 {
+		rt.log.Error("stored entity type has changed", "error", strings.Join(conflicts.Changed, "; "))
+	}
+	if len(conflicts.Renamed) > 0 {
+		rt.log.Error("stored entity type has lost and gained fields", "error", strings.Join(conflicts.Renamed, "; "))
 	}
 	if names := strings.Join(missing, ", "); names != "" {
 		rt.log.Error("stored entity types are missing from this program", "types", names)
@@ -127,4 +134,23 @@ func (rt *Runtime) namesOf(ctx context.Context, shard int) (names map[string]boo
 			return names, failure == nil
 		}
 	}
+}
+
+// valuesQuery returns the method of typed.ShardKind with which starting nodes read stored values.
+func (rt *Runtime) valuesQuery() *typed.Method {
+	return &typed.Method{Name: valuescan.Query, Role: typed.Query, ReadsShard: true, Run: func(t *typed.Turn) *durablepb.Outcome {
+		var want durablepb.ValueRange
+		if err := proto.Unmarshal(t.In.Request, &want); err != nil {
+			return typed.Failed(err)
+		}
+		run := rt.shards[rt.ShardOf(slots.Of(t.ID))].Load().current.Load()
+		if run == nil {
+			return refusal(ErrNoPrimary)
+		}
+		page, err := valuescan.Shard{State: run.state, Store: run.store}.Read(t.Context, &want)
+		if err != nil {
+			return refusal(err)
+		}
+		return typed.OK(shardstate.Marshal(page))
+	}}
 }

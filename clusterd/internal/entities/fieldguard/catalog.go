@@ -33,7 +33,10 @@ type recordRequest struct {
 
 type usage struct {
 	*shape.Subject
-	InUse bool
+	InUse bool // see shape.History.Add
+	// Accepted has the subject's encoding recorded. That of a refused program is not, so it cannot stop the rollback.
+	Accepted bool
+	Verified bool // see shape.Catalog.AddEncoding
 }
 
 // NewCatalogKind returns the handlers of [CatalogKind].
@@ -53,11 +56,14 @@ func handleRecord(t *typed.Turn) *durablepb.Outcome {
 	}
 	var problems []*shape.Problem
 	for _, u := range request.Subjects {
-		if u.Subject == nil {
+		if u.Subject == nil || len(u.Names) == 0 {
 			return typed.Failed(errors.New("malformed request"))
 		}
 		// A subject that is added later has no values that predate the catalog.
 		problems = append(problems, catalog.Add(u.Subject, u.InUse, request.Partial && len(t.Record.State) == 0))
+		if u.Accepted {
+			catalog.AddEncoding(u.Subject, u.Verified)
+		}
 	}
 	_, before := shardstate.SplitState(t.Record.State)
 	if after := marshal(catalog); !bytes.Equal(before, after) {
@@ -90,7 +96,6 @@ func (g *Guard) record(ctx context.Context, kind string, request recordRequest) 
 	if json.Unmarshal(outcome.Result, &problems) != nil || len(problems) != len(request.Subjects) {
 		return nil, errors.New("malformed reply")
 	}
-	_, _ = g.read(ctx, kind) // only to have a copy
 	return problems, nil
 }
 

@@ -1,9 +1,12 @@
-// Package fieldguard keeps a program from reading a renamed field as zero.
+// Package fieldguard keeps a program from reading a renamed field as zero, and from starting on values that it
+// cannot decode.
 //
 // Each starting host records the shapes of its types in a catalog, which is the state of a built-in
-// entity, and learns whether they conflict with those of earlier programs. Values carry no description
-// of their type. Only a value with an unknown field makes its reader consult the catalog, so other
-// values cost nothing, and do not depend on the catalog's shard.
+// entity, and learns whether they conflict with those of earlier programs. If they do, it reads the stored
+// values of those types, and is not ready while one of them confirms the conflict.
+//
+// Values carry no description of their type. Only a value with an unknown field makes its reader consult
+// the catalog, so other values cost nothing, and do not depend on the catalog's shard.
 package fieldguard
 
 import (

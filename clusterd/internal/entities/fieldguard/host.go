@@ -3,7 +3,6 @@ package fieldguard
 import (
 	"context"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -24,6 +23,7 @@ type Backend interface {
 type Host struct {
 	guard       *Guard
 	backend     Backend
+	shards      int
 	subjects    map[*shape.Subject]bool
 	taskResults map[*shape.Subject]bool // the results that are stored
 	alerts      alerts
@@ -35,21 +35,27 @@ type Host struct {
 
 // pendingKind is a kind that is not recorded yet, or that has conflicts.
 type pendingKind struct {
-	*typed.Kind
-	conflicts []string
+	name      string // as declared
+	reviews   []*review
+	mixed     bool // another program has run during the reviews
+	conflicts Conflicts
 	done      bool
 }
 
 // NewHost makes the system's guard that of a host. It must be called while the node installs its services.
-func NewHost(sys *actor.System, backend Backend, kinds map[string]*typed.Kind) *Host {
-	h := &Host{guard: Of(sys), backend: backend, subjects: map[*shape.Subject]bool{}, taskResults: map[*shape.Subject]bool{}}
+func NewHost(sys *actor.System, backend Backend, shards int, kinds map[string]*typed.Kind) *Host {
+	h := &Host{guard: Of(sys), backend: backend, shards: shards, subjects: map[*shape.Subject]bool{}, taskResults: map[*shape.Subject]bool{}}
 	h.alerts.latest = map[*shape.Subject]verdict{}
 	for _, k := range kinds { // order: kinds are independent
+		pending := &pendingKind{name: typed.DeclaredName(k.Name)}
 		for _, s := range k.Subjects {
 			h.subjects[s], h.taskResults[s] = true, s.Role == shape.Result && k.Methods[s.Names[0]].Task != nil
+			if names := StoredNames(k, s); len(names) > 0 || !s.Shape.Empty() {
+				pending.reviews = append(pending.reviews, &review{host: h, subject: s, names: names})
+			}
 		}
-		if slices.ContainsFunc(k.Subjects, func(s *shape.Subject) bool { return !s.Shape.Empty() }) {
-			h.pending = append(h.pending, &pendingKind{Kind: k})
+		if len(pending.reviews) > 0 {
+			h.pending = append(h.pending, pending)
 		}
 	}
 	h.guard.host.Store(h)
@@ -63,23 +69,36 @@ type Stored struct {
 	Complete bool // every shard has answered
 }
 
-// Record records the program's types, and describes the possible renames in those that are in use. It
-// must be called again unless it reports that it is done.
-func (h *Host) Record(ctx context.Context, stored Stored) (conflicts []string, done bool) {
+// Conflicts describes why a program cannot read values that are in use.
+type Conflicts struct {
+	Renamed []string // fields that may have been renamed
+	Changed []string // types that do not decode stored values
+}
+
+// Record records the program's types, and returns their conflicts. It must be called again unless it reports
+// that it is done.
+func (h *Host) Record(ctx context.Context, stored Stored) (conflicts Conflicts, done bool) {
 	h.deferred = !h.mayRecord()
 	if h.deferred {
-		return nil, len(h.pending) == 0
+		return conflicts, len(h.pending) == 0
 	}
 	var calls sync.WaitGroup
 	for _, k := range h.pending {
-		calls.Go(func() { h.recordKind(ctx, k, stored) })
+		calls.Go(func() {
+			err := h.recordKind(ctx, k, stored)
+			if err != nil && ctx.Err() == nil {
+				h.guard.log.Warn("cannot record the fields of entity types", "kind", k.name, "error", err)
+			}
+		})
 	}
 	calls.Wait()
 	h.pending = slices.DeleteFunc(h.pending, func(k *pendingKind) bool { return k.done })
 	for _, k := range h.pending {
-		conflicts = append(conflicts, k.conflicts...)
+		conflicts.Renamed = append(conflicts.Renamed, k.conflicts.Renamed...)
+		conflicts.Changed = append(conflicts.Changed, k.conflicts.Changed...)
 	}
-	slices.Sort(conflicts)
+	slices.Sort(conflicts.Renamed)
+	slices.Sort(conflicts.Changed)
 	return conflicts, len(h.pending) == 0
 }
 
@@ -102,51 +121,47 @@ func (h *Host) AwaitProtocol(ctx context.Context) bool {
 	return h.deferred
 }
 
-func (h *Host) recordKind(ctx context.Context, k *pendingKind, stored Stored) {
-	isStored := func(s *shape.Subject) bool { return slices.ContainsFunc(k.storedNames(s), stored.Has) }
-	upgrading := h.backend.Upgrading() // the other program can write any value at any time
-	request := recordRequest{Partial: h.upgraded || !stored.Complete || slices.ContainsFunc(k.Subjects, isStored)}
-	for _, s := range k.Subjects {
-		request.Subjects = append(request.Subjects, usage{s, upgrading || isStored(s) || !stored.Complete})
-	}
-	problems, err := h.guard.record(ctx, typed.DeclaredName(k.Name), request)
+// recordKind updates the conflicts of a kind. If the catalog is unavailable, they stay as they are.
+func (h *Host) recordKind(ctx context.Context, k *pendingKind, stored Stored) error {
+	catalog, err := h.guard.read(ctx, k.name)
 	if err != nil {
-		if ctx.Err() == nil {
-			h.guard.log.Warn("cannot record the fields of entity types", "kind", typed.DeclaredName(k.Name), "error", err)
-		}
-		return
+		return err
 	}
-	k.conflicts, k.done = nil, true
-	for i, p := range problems {
+	upgrading := h.backend.Upgrading()
+	request := recordRequest{Partial: h.upgraded || !stored.Complete}
+	var conflicts Conflicts
+	done := true
+	for _, r := range k.reviews {
+		p, passed := r.checkTypes(ctx, catalog, stored)
+		if p != nil {
+			conflicts.Changed = append(conflicts.Changed, p.Error())
+		}
+		k.mixed = k.mixed || upgrading || h.backend.Upgrading()
+		request.Subjects = append(request.Subjects, usage{
+			Subject: r.subject, InUse: r.lostFieldsInUse(ctx, catalog, stored, upgrading),
+			Accepted: passed && len(r.names) > 0, Verified: r.decode != nil && !k.mixed,
+		})
+		request.Partial, done = request.Partial || r.isStored(stored), done && passed
+	}
+	k.conflicts.Changed = conflicts.Changed
+	renames, err := h.guard.record(ctx, k.name, request)
+	if err != nil {
+		return err
+	}
+	for i, p := range renames {
 		switch {
 		case p == nil:
-		case upgrading || isStored(k.Subjects[i]):
-			k.conflicts, k.done = append(k.conflicts, p.Error()), false
-		case !stored.Complete:
-			k.done = false
+		case !request.Subjects[i].InUse:
+			h.guard.log.Warn("entity type has lost and gained fields, but no stored value has them", "error", p)
+		case upgrading || k.reviews[i].isStored(stored):
+			conflicts.Renamed, done = append(conflicts.Renamed, p.Error()), false
 		default:
-			h.guard.log.Warn("entity type has lost and gained fields, but is not stored", "error", p)
+			done = false
 		}
 	}
-}
-
-// storedNames returns the names under which a shard lists the values of a subject.
-func (k *pendingKind) storedNames(s *shape.Subject) (all []shardstate.Name) {
-	for _, name := range s.Names {
-		n := shardstate.Name{Kind: k.Name}
-		switch {
-		case s.Role == shape.State:
-			n.Version, _ = strconv.Atoi(name)
-		case s.Role == shape.Event:
-			n.Event = name
-		case s.Role == shape.Map:
-			n.Map = name
-		case s.Role == shape.Request || k.Methods[name].Task != nil:
-			n.Method = name
-		default:
-			continue
-		}
-		all = append(all, n)
-	}
-	return all
+	catalog, err = h.guard.read(ctx, k.name)
+	// A primary of an earlier release ignores encodings, so they are recorded again once it is replaced.
+	ignored := slices.ContainsFunc(request.Subjects, func(u usage) bool { return u.Accepted && !catalog.HasEncoding(u.Subject) })
+	k.conflicts, k.done = conflicts, done && !ignored
+	return err
 }

@@ -12,6 +12,10 @@ type Subject struct {
 	Names []string // the version, or the name and the aliases of the method, event or map
 	Type  string   // the Go type, for messages
 	Shape Shape
+
+	Encoding Encoding
+	// Decode decodes a value, and returns its unknown fields that may hold data. It runs the type's unmarshalers.
+	Decode func(data []byte) (unknown []*Path, err error) `json:"-"`
 }
 
 // Role is what the values of a [Subject] are.
@@ -27,9 +31,15 @@ const (
 )
 
 // String returns text such as "account request pay".
-func (s *Subject) String() string { return s.Kind + " " + s.key(s.Names[0]) }
+func (s *Subject) String() string { return s.Kind + " " + s.Keys()[0] }
 
-func (s *Subject) key(name string) string { return string(s.Role) + " " + name }
+// Keys returns the subject's keys in a [Catalog].
+func (s *Subject) Keys() (keys []string) {
+	for _, name := range s.Names {
+		keys = append(keys, string(s.Role)+" "+name)
+	}
+	return keys
+}
 
 // Declaration returns the Go code that declares fields of the subject as dropped.
 func (s *Subject) Declaration(fields []*Path) string {
@@ -57,24 +67,60 @@ func (c Catalog) Add(s *Subject, inUse, partial bool) (p *Problem) {
 	if s.Shape.Empty() {
 		return nil
 	}
-	for _, name := range s.Names {
-		h, ok := c[s.key(name)]
-		h = History{h.Partial || partial && !ok, slices.Clone(h.Entries)}
+	for _, key := range s.Keys() {
+		h, ok := c[key]
+		h.Partial, h.Entries = h.Partial || partial && !ok, slices.Clone(h.Entries)
 		if change := h.Add(s.Shape, inUse); change.Exists() {
 			p = s.problem(change)
 		}
-		c[s.key(name)] = h
+		c[key] = h
 	}
 	return p
 }
 
 // Judge is like [History.Judge].
 func (c Catalog) Judge(s *Subject, isHost bool, m *Mismatch) *Problem {
-	for _, name := range s.Names {
-		h := c[s.key(name)]
+	for _, key := range s.Keys() {
+		h := c[key]
 		if change := h.Judge(s.Shape, isHost, m); change.Exists() {
 			return s.problem(change)
 		}
 	}
 	return nil
 }
+
+// Renames reports whether [Catalog.Add] would find a possible rename, and whether one concerns the program
+// that was accepted last.
+func (c Catalog) Renames(s *Subject) (sinceAny, sinceLatest bool) {
+	for _, key := range s.Keys() {
+		h := c[key]
+		ofAny, ofLatest := h.renames(s.Shape)
+		sinceAny, sinceLatest = sinceAny || ofAny, sinceLatest || ofLatest
+	}
+	return sinceAny, sinceLatest
+}
+
+// TypeChange returns the least compatible difference between the recorded encodings and that of a subject.
+func (c Catalog) TypeChange(s *Subject) (worst TypeChange) {
+	for _, key := range s.Keys() {
+		for _, e := range c[key].Encodings {
+			if change := compare(e, s.Encoding).worst; change.Compatibility > worst.Compatibility {
+				worst = change
+			}
+		}
+	}
+	return worst
+}
+
+// AddEncoding records that values may be stored in a subject's encoding. verified means that the subject has
+// decoded all stored values, and that no other program writes any.
+func (c Catalog) AddEncoding(s *Subject, verified bool) {
+	for _, key := range s.Keys() {
+		h := c[key]
+		h.addEncoding(s.Encoding, verified)
+		c[key] = h
+	}
+}
+
+// HasEncoding reports whether any encoding of a subject is recorded.
+func (c Catalog) HasEncoding(s *Subject) bool { return len(c[s.Keys()[0]].Encodings) > 0 }

@@ -10,7 +10,9 @@ import (
 type History struct {
 	// Partial means that values were in use before the first shape was recorded.
 	Partial bool    `json:"partial,omitempty"`
-	Entries []Entry `json:"entries"` // oldest first
+	Entries []Entry `json:"entries,omitempty"` // oldest first
+	// Encodings are those in which values may be stored, oldest first. Earlier releases record none.
+	Encodings []Encoding `json:"encodings,omitempty"`
 }
 
 // Entry is a recorded shape.
@@ -45,6 +47,31 @@ func (h *History) Add(s Shape, inUse bool) (c Change) {
 	})
 	h.Entries = append(h.Entries[max(len(h.Entries)+1-maxEntries, 0):], Entry{s, refused})
 	return c
+}
+
+// renames reports whether s may have renamed a field of any accepted shape, and of the latest one.
+func (h *History) renames(s Shape) (sinceAny, sinceLatest bool) {
+	for _, e := range h.Entries {
+		if !e.Obsolete {
+			lost, _ := e.Shape.without(s)
+			sinceLatest = slices.ContainsFunc(lost, func(p *Path) bool { return len(h.replacements(s, p)) > 0 })
+			sinceAny = sinceAny || sinceLatest
+		}
+	}
+	return sinceAny, sinceLatest
+}
+
+// addEncoding records e in place of the encodings whose values it can hold. If all stored values were
+// verified to decode, it also replaces those that it reads only in part, or not at all.
+func (h *History) addEncoding(e Encoding, verified bool) {
+	kept := slices.DeleteFunc(slices.Clone(h.Encodings), func(old Encoding) bool {
+		c := compare(old, e)
+		if c.worst.Compatibility != ReadsAll {
+			return verified
+		}
+		return !c.lacksFields // a field may return with another type
+	})
+	h.Encodings = append(kept[max(len(kept)+1-maxEntries, 0):], e)
 }
 
 // replacements returns the fields of s that no program has declared together with a field that s lacks.

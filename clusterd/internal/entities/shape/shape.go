@@ -1,9 +1,12 @@
-// Package shape describes the fields of encoded types, and recognizes renamed fields.
+// Package shape describes the fields of encoded types, and recognizes renamed fields and changed types.
 //
 // A value alone does not reveal a rename. If it has an unknown field and lacks a declared one, its
 // writer may have known both and omitted the empty one. A [History] of the shapes that programs have
 // declared resolves this: a lost and a gained field are a possible rename unless some program has
 // declared both.
+//
+// A history also holds each [Encoding] in which values may be stored. Comparing two tells whether one type
+// reads all, some or none of the values of another.
 package shape
 
 import (
@@ -116,11 +119,14 @@ func (s Shape) drops(p *Path) bool {
 	return owner != nil && slices.ContainsFunc(owner.Dropped, p.Is)
 }
 
-// knows reports whether the shape has or drops a field.
-func (s Shape) knows(p *Path) bool {
+// Has reports whether the shape has a field.
+func (s Shape) Has(p *Path) bool {
 	_, has := s.structAt(p.Parent).Field(p.Key)
-	return has || s.drops(p)
+	return has
 }
+
+// knows reports whether the shape has or drops a field.
+func (s Shape) knows(p *Path) bool { return s.Has(p) || s.drops(p) }
 
 // without returns the outermost fields that s has, and those that it drops, which other does not know.
 func (s Shape) without(other Shape) (fields, dropped []*Path) {

@@ -1,6 +1,7 @@
 package shardstate
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -150,6 +151,20 @@ func (st *State) NextSends(k Key, after uint64, maxSends, maxBytes int) (list []
 		list = append(list, s)
 	}
 	return list, st.out.lowWatermark(), len(line) > 0
+}
+
+// SendsToKind returns the unconfirmed sends to a kind whose numbers follow after, in order.
+func (st *State) SendsToKind(kind string, after uint64) (list []*durablepb.Send) {
+	st.mu.RLock()
+	for k, sends := range st.out.queues { // order: sorted below
+		if k.Kind == kind {
+			list = append(list, sends...)
+		}
+	}
+	st.mu.RUnlock()
+	list = slices.DeleteFunc(list, func(s *durablepb.Send) bool { return s.Number <= after })
+	slices.SortFunc(list, func(a, b *durablepb.Send) int { return cmp.Compare(a.Number, b.Number) })
+	return list
 }
 
 // LastSent is the highest number of a send.
