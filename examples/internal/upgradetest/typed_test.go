@@ -39,19 +39,22 @@ func rollTyped(c *typedCluster, from, to build) {
 	checkPresent()
 	c.lackTypes = false
 
-	roll := func(b build) {
-		for _, node := range []int{2, 0, 1} {
+	roll := func(b build, order ...int) {
+		for _, node := range order {
 			c.replace(node, b)
 			checkReleased()
 			checkPresent()
 		}
 	}
-	roll(to)
-	roll(from)
+	roll(to, 2)
+	checkListing := c.startListing(2)
+	roll(to, 0, 1)
+	checkListing()
+	roll(from, 2, 0, 1)
 	if !c.embedded || c.protocol4 {
 		return
 	}
-	roll(to)
+	roll(to, 2, 0, 1)
 	c.finalize(to)
 	for _, p := range c.process {
 		p.Says(settleTime, "replicas are converted to rows")
@@ -167,6 +170,24 @@ func (c *typedCluster) startTypedClient(name string, b build) (check func()) {
 			c.t.Fatalf("the %s client has failed; see its output: %v", name, err)
 		}
 		c.tell("the %s client has checked %d calls", name, calls)
+	}
+}
+
+// startListing lists the counters beside released nodes, which must fail or wait rather than omit any. The
+// result checks that, once all nodes are upgraded.
+func (c *typedCluster) startListing(node int) (check func()) {
+	const route = "/list?kind=counter"
+	mixed := make(chan []byte, 1)
+	go func() {
+		ids, _ := c.ask(node, http.MethodGet, route)
+		mixed <- ids
+	}()
+	return func() {
+		got := string(<-mixed)
+		want, err := c.ask(node, http.MethodGet, route)
+		if err != nil || !strings.Contains(string(want), `"released0"`) || got != "" && got != string(want) {
+			c.t.Errorf("got the IDs %q during the upgrade, and %q, %v afterwards", got, want, err)
+		}
 	}
 }
 

@@ -11,8 +11,26 @@ import (
 // MaxPageIDs bounds the limit of an IDRange.
 const MaxPageIDs = 1000
 
-// InRange reports whether a range selects an entity, regardless of its limit.
-func InRange(r *durablepb.IDRange, k Key) bool {
+// TypedIDs returns the entities that have any of the [Parts] but stored replies, which expire on their own.
+// Like [FeedReader.IDs], it may leave some to another shard.
+func (st *State) TypedIDs(ctx context.Context, want *durablepb.IDRange) (*durablepb.IDPage, error) {
+	stored, err := st.FeedReader().IDs(ctx, want)
+	if err != nil {
+		return nil, err
+	}
+	parked := new(durablepb.IDPage)
+	st.mu.RLock()
+	for owner := range st.out.parkedBy.sends { // order: sorted below
+		if inRange(want, owner) {
+			parked.Ids = append(parked.Ids, owner.ID)
+		}
+	}
+	st.mu.RUnlock()
+	return UniteIDs(int(want.Limit), stored, parked), nil
+}
+
+// inRange reports whether a range selects an entity, regardless of its limit.
+func inRange(r *durablepb.IDRange, k Key) bool {
 	return k.Kind == r.Kind && k.ID > r.After && strings.HasPrefix(k.ID, r.Prefix)
 }
 
@@ -41,14 +59,14 @@ func (r memoryReader) IDs(_ context.Context, want *durablepb.IDRange) (*durablep
 	if t := r.st.kinds[want.Kind]; t != nil {
 		for _, slot := range t.slots {
 			for id, rec := range slot { // order: sorted below
-				if InRange(want, Key{want.Kind, id}) && len(rec.State)+len(rec.Timers)+len(rec.Maps) > 0 {
+				if inRange(want, Key{want.Kind, id}) && len(rec.State)+len(rec.Timers)+len(rec.Maps) > 0 {
 					all.Ids = append(all.Ids, id)
 				}
 			}
 		}
 	}
 	for key := range r.st.feed.histories { // order: sorted below
-		if InRange(want, key) {
+		if inRange(want, key) {
 			all.Ids = append(all.Ids, key.ID)
 		}
 	}

@@ -3,6 +3,8 @@ package typed
 import (
 	"cmp"
 	"context"
+	"math"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -17,7 +19,8 @@ const dumpQuery = "$dump"
 // maxDumpBytes bounds a page, unless it has only one record.
 const maxDumpBytes = 1 << 20
 
-// Dump returns a page of an entity's records. It does not wait for a running turn.
+// Dump returns a page of an entity's records, which cover all [shardstate.Parts] but the stored replies. It
+// does not wait for a running turn.
 func (c *Caller) Dump(ctx context.Context, key shardstate.Key, r *durablepb.DumpRequest) (page *durablepb.DumpPage, failure *durablepb.Outcome) {
 	outcome := c.Call(ctx, Request{Kind: key.Kind, ID: key.ID, Method: dumpQuery, Data: shardstate.Marshal(r), Query: true, FromTurn: true})
 	if outcome.Status != durablepb.Outcome_OK {
@@ -76,6 +79,7 @@ func (d *dumper) sections() []dumpSection {
 	all := []dumpSection{
 		{&dumpPosition{Part: durablepb.DumpPosition_STATE}, d.readState},
 		{&dumpPosition{Part: durablepb.DumpPosition_TIMER}, d.readTimers},
+		{&dumpPosition{Part: durablepb.DumpPosition_PARKED}, d.readParked},
 	}
 	for _, m := range applicationMaps(d.turn) {
 		read := func(after *dumpPosition) error { return d.readItems(m, after) }
@@ -106,6 +110,17 @@ func (d *dumper) readTimers(after *dumpPosition) error {
 		if t.Name > string(after.GetKey()) {
 			at := &dumpPosition{Part: durablepb.DumpPosition_TIMER, Key: []byte(t.Name)}
 			d.add(&durablepb.DumpRecord{Position: at, Data: t.Msg.Data, Type: t.Msg.Type, Time: t.Due})
+		}
+	}
+	return nil
+}
+
+func (d *dumper) readParked(after *dumpPosition) error {
+	sends := d.turn.Shard.ParkedBy(shardstate.Key{Kind: d.turn.Kind.Name, ID: d.turn.ID}, math.MaxUint64, math.MaxInt)
+	slices.SortFunc(sends, func(a, b *durablepb.Send) int { return cmp.Compare(a.Id, b.Id) })
+	for _, send := range sends {
+		if send.Id > string(after.GetKey()) {
+			d.add(&durablepb.DumpRecord{Position: &dumpPosition{Part: durablepb.DumpPosition_PARKED, Key: []byte(send.Id)}, Data: send.Data})
 		}
 	}
 	return nil

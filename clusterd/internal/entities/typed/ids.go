@@ -29,11 +29,11 @@ func listIDs(t *Turn) *durablepb.Outcome {
 		return BadCall(err)
 	}
 	want.Limit = min(max(want.Limit, 1), shardstate.MaxPageIDs)
-	stored, err := t.Shard.FeedReader().IDs(t.Context, want)
+	page, err := t.Shard.TypedIDs(t.Context, want)
 	if err != nil {
 		return Refused("list the IDs: %v", err)
 	}
-	return OK(shardstate.Marshal(stored))
+	return OK(shardstate.Marshal(page))
 }
 
 func checkRange(r *durablepb.IDRange) error {
@@ -63,7 +63,11 @@ func (c *Caller) IDs(ctx context.Context, kind, prefix, after string, yield func
 		return failure
 	}
 	for {
-		if failure := c.eachShard(ctx, refill); failure != nil {
+		switch failure := c.eachShard(ctx, refill); {
+		case failure == nil:
+		case lacksMethod(failure):
+			return Errorf(failure.Status, "a node runs a release of Pando that cannot list IDs: upgrade all nodes, and try again")
+		default:
 			return failure
 		}
 		page := m.take()
