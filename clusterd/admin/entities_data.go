@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"fmt"
 	"net/http"
 	"strconv"
 
@@ -25,6 +24,7 @@ func (h *Handler) routeData() {
 		h.list, "kind", "prefix", "after", "limit")
 	h.routeQuery("/dump", "kind=NAME, id=ID: a page of what a typed entity stores; map=NAME or history=true selects one part, and allows reverse=true; after=NEXT, limit=N; requires the token",
 		h.dump, "kind", "id", "map", "history", "reverse", "after", "limit")
+	h.routeCommand("/purge", "kind=NAME, id=ID: removes everything that a typed entity stores; ids=JSON instead of id names several", h.purge, "kind", "id", "ids")
 }
 
 func (h *Handler) list(r *http.Request) (any, error) {
@@ -56,7 +56,7 @@ func (h *Handler) readIDs(ctx context.Context, kind, prefix, after string, limit
 		return true
 	})
 	if failure != nil {
-		return page, fmt.Errorf("cannot list a shard: %w", outcomeError(failure))
+		return page, outcomeError(failure)
 	}
 	return page, nil
 }

@@ -17,7 +17,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
 
-// maxStateBody bounds the form of /replace-state, in which a byte of the state can take three.
+// maxStateBody bounds the form of /replace-state, in which a byte of the state can take three. It also fits
+// the IDs of /purge.
 const maxStateBody = 3*inspect.MaxEditableBytes + maxBody
 
 func (h *Handler) routeRepairs() {

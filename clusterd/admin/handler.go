@@ -109,7 +109,7 @@ func (h *Handler) routes() {
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("X-Content-Type-Options", "nosniff") // names are users' text, never a page
 	w.Header().Set("Cache-Control", "no-store")
-	if r.Method != http.MethodPost || r.URL.Path != "/replace-state" {
+	if r.Method != http.MethodPost || r.URL.Path != "/replace-state" && r.URL.Path != "/purge" {
 		h.serveForm(w, r, maxBody)
 	} else if err := h.checkToken(r); err != nil { // a large form is kept in memory only for an operator
 		_, _ = io.CopyN(io.Discard, r.Body, maxStateBody) // a client that is still sending could miss the response
@@ -254,7 +254,7 @@ func checkArguments(form url.Values, known []string) error {
 			return refuse(http.StatusBadRequest, "unknown argument %q: this request accepts %s", name, strings.Join(known, ", "))
 		case len(values) != 1:
 			return refuse(http.StatusBadRequest, "%s is given %d times", name, len(values))
-		case values[0] == "":
+		case values[0] == "" && name != "key": // a map may have the empty key
 			return refuse(http.StatusBadRequest, "%s is empty: set a value or omit it", name)
 		}
 	}

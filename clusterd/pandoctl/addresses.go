@@ -53,6 +53,7 @@ func baseURL(address string) (base string, ok bool) {
 func (c *client) ping(ctx context.Context) (err error) {
 	switch {
 	case c.reachable:
+		return nil // requests may now be concurrent
 	case len(c.candidates) < 2:
 		_, err = c.probe(ctx, c.base, "/alive")
 	default:

@@ -20,6 +20,9 @@ type command struct {
 	// commands that use the same flag name must use the same definition.
 	flags []cli.Flag
 
+	// emptyLast lets the last argument be empty, which otherwise suggests an unset variable.
+	emptyLast bool
+
 	// oneNode refuses a list of -admin addresses, because the choice of node decides the effect.
 	oneNode bool
 
@@ -32,6 +35,7 @@ func commands() []command {
 		inspectCommands(),
 		safeToStopCommands(),
 		entityCommands(),
+		dataCommands(),
 		repairCommands(),
 		projectionCommands(),
 		operateCommands(),

@@ -34,11 +34,12 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// try runs a command, and checks its result with checkOutput.
+// try runs a command, and checks its result with checkOutput. Its input may follow " <<< ".
 func (c console) try(line string, wantCode int, patterns ...string) (string, error) {
+	line, input, _ := strings.Cut(line, " <<< ")
 	var out strings.Builder
 	env := map[string]string{"PANDO_ADMIN": c.admin, "PANDO_TOKEN": token}
-	p := &program{out: &out, errs: &out, env: func(name string) string { return env[name] }, transport: &http.Transport{DisableKeepAlives: true}}
+	p := &program{in: strings.NewReader(input), out: &out, errs: &out, env: func(name string) string { return env[name] }, transport: &http.Transport{DisableKeepAlives: true}}
 	code := p.run(c.Context(), strings.Split(line, " "))
 	return out.String(), checkOutput(line, out.String(), code, wantCode, patterns)
 }

@@ -16,6 +16,7 @@ type call struct {
 	options
 	flags     *cli.Command // has the values of the command's own flags
 	args      []string
+	in        io.Reader
 	out, errs io.Writer
 	env       func(string) string
 }
@@ -80,7 +81,7 @@ func (p *program) invoke(ctx context.Context, c command, parsed *cli.Command) er
 	}
 	for i, arg := range args {
 		args[i] = strings.TrimPrefix(arg, literalMark)
-		if arg == "" {
+		if arg == "" && !(c.emptyLast && i == c.maxArgs-1) {
 			return usagef("argument %d of %s is empty", i+1, c.name)
 		}
 	}
@@ -98,7 +99,7 @@ func (p *program) invoke(ctx context.Context, c command, parsed *cli.Command) er
 	if c.oneNode && len(node.candidates) > 1 {
 		return usagef("the effect of %s depends on the node that receives it: specify a single -admin address", c.name)
 	}
-	return c.run(ctx, &call{client: node, options: o, flags: parsed, args: args, out: p.out, errs: p.errs, env: p.env})
+	return c.run(ctx, &call{client: node, options: o, flags: parsed, args: args, in: p.in, out: p.out, errs: p.errs, env: p.env})
 }
 
 // literalMark hides an argument from the flag parser. No real argument contains a NUL byte.

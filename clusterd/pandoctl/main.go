@@ -24,12 +24,14 @@ import (
 func main() {
 	ctx, release := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer release()
-	p := &program{out: os.Stdout, errs: os.Stderr, env: os.Getenv, transport: http.DefaultTransport.(*http.Transport).Clone()}
+	p := &program{in: os.Stdin, out: os.Stdout, errs: os.Stderr, env: os.Getenv, transport: http.DefaultTransport.(*http.Transport).Clone()}
+	p.transport.MaxIdleConnsPerHost = dumpConcurrency // or a large dump would run out of ports
 	os.Exit(p.run(ctx, os.Args[1:]))
 }
 
-// program holds the outputs, environment and transport of a run. Tests replace them.
+// program holds the input, outputs, environment and transport of a run. Tests replace them.
 type program struct {
+	in        io.Reader
 	out, errs io.Writer
 	env       func(string) string
 	transport *http.Transport

@@ -36,9 +36,9 @@ func repairCommands() []command {
 			"This cannot be undone, so run it with -dry-run first.",
 		run: post("/delete", "kind", "id"),
 	}, {
-		name: "delete-item", args: "KIND ID MAP KEY", minArgs: 4, maxArgs: 4,
+		name: "delete-item", args: "KIND ID MAP KEY", minArgs: 4, maxArgs: 4, emptyLast: true,
 		about:   "delete one item of a typed entity's map",
-		details: "Works even if the value cannot be decoded. No handler runs. Put -- before a key that begins with a dash.",
+		details: "Works even if the value cannot be decoded. No handler runs. Put -- before a key that begins with a dash. The key may be empty.",
 		run:     post("/delete-item", "kind", "id", "map", "key"),
 	}, {
 		name: "clear-map", args: "KIND ID MAP", minArgs: 3, maxArgs: 3,

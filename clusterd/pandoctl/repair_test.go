@@ -90,17 +90,21 @@ func (w *workshop) handlers() []entity.Handler {
 
 // deploy replaces the node with one that has these handlers.
 func (w *workshop) deploy(handlers ...entity.Handler) {
+	w.restart(true, handlers)
+	eventually(w.T, w.node.Healthy)
+}
+
+func (w *workshop) restart(ignoreMissingTypes bool, handlers []entity.Handler) {
 	if w.node != nil {
 		must(w.T, w.node.Close())
 	}
 	var err error
 	w.node, err = clusterd.Start(w.Context(), clusterd.Config{
 		Name: "workshop", Listen: "127.0.0.1:0", FoundAlone: true, Timing: engine.Fast(), Logger: slog.New(slog.NewTextHandler(&w.log, nil)),
-		Services: []clusterd.Service{entity.Config{IgnoreMissingTypes: true}.Host(w.backend(), handlers...)},
+		Services: []clusterd.Service{entity.Config{IgnoreMissingTypes: ignoreMissingTypes}.Host(w.backend(), handlers...)},
 	})
 	must(w.T, err)
 	w.console = newConsole(w.T, w.node, admin.Config{})
-	eventually(w.T, w.node.Healthy)
 }
 
 func (w *workshop) set(id string, to invoice) {

@@ -70,11 +70,13 @@ func describeRestore(set *backup.Set, dirs []string, dry bool) string {
 	return fmt.Sprintf("%s is %s: start the first node of the new cluster with it%s", list, state, notes)
 }
 
+const progressInterval = 3 * time.Second
+
 // progress returns a callback that prints a percentage every few seconds.
 func (c *call) progress(what string) func(done, all int) {
 	printed := time.Now()
 	return func(done, all int) {
-		if time.Since(printed) >= 3*time.Second {
+		if time.Since(printed) >= progressInterval {
 			printed = time.Now()
 			fmt.Fprintf(c.errs, "%d %% %s\n", 100*done/all, what)
 		}
