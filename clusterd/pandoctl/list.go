@@ -15,33 +15,41 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
 
+// Sentences that the help of several commands shares.
+const (
+	selectionHelp = "Give an ID, -prefix or -all. "
+	anyKindHelp   = "Works even if the program no longer has the kind. Requires the token."
+)
+
 func dataCommands() []command {
-	prefix := &cli.StringFlag{Name: "prefix", Usage: "select the entities whose IDs begin with this `text`"}
-	all := &cli.BoolFlag{Name: "all", Usage: "select all entities of the kind"}
-	const selection = "Give an ID, -prefix or -all. "
-	const anyKind = "Works even if the program no longer has the kind. Requires the token."
 	return []command{{
 		name: "list", args: "KIND [PREFIX]", minArgs: 1, maxArgs: 2,
 		about: "print the IDs of a typed kind's stored entities, in order",
 		details: "Lists every entity that has a state, items, timers, tasks, a history or parked sends. " +
-			"Control characters are replaced; -o json prints each ID exactly, as one JSON string per line. " + anyKind,
+			"Control characters are replaced; -o json prints each ID exactly, as one JSON string per line. " + anyKindHelp,
 		run: withToken(listIDs),
 	}, {
 		name: "dump", args: "KIND [ID]", minArgs: 1, maxArgs: 2,
 		about: "print what typed entities store, as JSON lines",
-		details: selection + "Prints one line for each state, timer, task, parked send, item and event, but no stored replies. " +
-			"The output is not a snapshot, and is complete only if the exit code is 0. " + anyKind,
-		flags: []cli.Flag{prefix, all},
+		details: selectionHelp + "Prints one line for each state, timer, task, parked send, item and event, but no stored replies. " +
+			"The output is not a snapshot, and is complete only if the exit code is 0. " + anyKindHelp,
+		flags: []cli.Flag{prefixFlag(), allFlag()},
 		run:   withToken(dumpEntities),
 	}, {
 		name: "purge", args: "KIND [ID]", minArgs: 1, maxArgs: 2,
 		about: "remove everything that typed entities store",
-		details: selection + "Removes states, items, timers, tasks, histories, parked sends and stored replies. " +
-			"Asks before it removes more than one entity. This cannot be undone, so run it with -dry-run first. If it is interrupted, run it again. " + anyKind,
-		flags: []cli.Flag{prefix, all, &cli.BoolFlag{Name: "yes", Usage: "do not ask for confirmation"}},
+		details: selectionHelp + "Removes states, items, timers, tasks, histories, parked sends and stored replies. " +
+			"Asks before it removes more than one entity. This cannot be undone, so run it with -dry-run first. If it is interrupted, run it again. " + anyKindHelp,
+		flags: []cli.Flag{prefixFlag(), allFlag(), &cli.BoolFlag{Name: "yes", Usage: "do not ask for confirmation"}},
 		run:   withToken(purgeEntities),
 	}}
 }
+
+func prefixFlag() cli.Flag {
+	return &cli.StringFlag{Name: "prefix", Usage: "select the entities whose IDs begin with this `text`"}
+}
+
+func allFlag() cli.Flag { return &cli.BoolFlag{Name: "all", Usage: "select all entities of the kind"} }
 
 // selection is one entity or, if id is empty, all entities of a kind that have a prefix.
 type selection struct{ kind, id, prefix string }
