@@ -22,7 +22,7 @@ import (
 const inspectTimeout = 8 * time.Second
 
 func (h *Handler) routeInspection() {
-	h.routeQuery("/entities", "the busiest, slowest and stuck entities, the deepest queues, calls by method, and failing and failing and overdue work, which is listed only with the token", h.activity, "scope")
+	h.routeQuery("/entities", "the busiest, slowest and stuck entities, the deepest queues, calls by method, and failing and overdue work, which is listed only with the token", h.activity, "scope")
 	h.routeQuery("/stacks", "stuck and abandoned handlers with their stacks, and overdue work; requires the token", h.stacks, "scope")
 	h.routeQuery("/entity", "kind=NAME, id=ID: one entity's node and queue; contents=true adds its data and requires the token", h.lookup, "kind", "id", "contents", "scope")
 	h.routeQuery("/parked", "the oldest parked sends; kind=NAME or id=ID selects some; requires the token", h.parked, "kind", "id", "scope")
