@@ -179,6 +179,13 @@ groups:
     annotations:
       summary: "A durable send was dropped in the last hour."
       description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+  - alert: PandoIndexIncomplete
+    expr: pando_problems{code="index_incomplete"} > 0
+    for: 5m
+    labels: {severity: warning, code: index_incomplete}
+    annotations:
+      summary: "An index has skipped entities, whose entries may be missing or outdated."
+      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
   - alert: PandoProjectionStopped
     expr: pando_problems{code="projection_stopped"} > 0
     for: 1m
@@ -192,6 +199,13 @@ groups:
     labels: {severity: warning, code: projection_lagging}
     annotations:
       summary: "A projection is far behind its events."
+      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+  - alert: PandoProjectionIncomplete
+    expr: pando_problems{code="projection_incomplete"} > 0
+    for: 30m
+    labels: {severity: warning, code: projection_incomplete}
+    annotations:
+      summary: "The sources of a projection have changed in the last day, and it was not rebuilt."
       description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
   - alert: PandoFeedFull
     expr: pando_problems{code="feed_full"} > 0

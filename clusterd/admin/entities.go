@@ -61,7 +61,7 @@ func (h *Handler) entityHost(r *http.Request) string {
 			suits = func(k Kind) bool { return k.Kind == name || k.Kind == shardstate.TypedPrefix+name }
 		}
 	case "/list", "/dump", "/purge", "/state", "/replace-state", "/cancel", "/delete", "/delete-item", "/clear-map", "/retry", "/discard",
-		"/projections", "/drop-projection", "/resume-projection", "/skip-event", "/rebuild-projection", "/start-rebuild":
+		"/index", "/reindex", "/projections", "/drop-projection", "/resume-projection", "/skip-event", "/rebuild-projection", "/start-rebuild":
 		if !typedStats(h.node).Hosted {
 			suits = func(k Kind) bool { return shardstate.IsTyped(k.Kind) }
 		}

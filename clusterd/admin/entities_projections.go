@@ -29,7 +29,7 @@ func (h *Handler) projections(r *http.Request) (any, error) {
 	statuses, err := h.projectionStatuses(r.Context())
 	all := inspect.Projections{Projections: []inspect.Projection{}}
 	for _, s := range statuses {
-		p := inspect.Projection{Name: s.Name, Status: "running", Behind: s.Behind, Lag: s.Lag.Seconds()}
+		p := inspect.Projection{Name: s.Name, Status: "running", Behind: s.Behind, Lag: s.Lag.Seconds(), Missed: s.Missed}
 		switch {
 		case s.Paused > 0:
 			p.Status = "paused"
@@ -84,11 +84,12 @@ func (h *Handler) onProjection(plan func(*http.Request, typed.ProjectionStatus) 
 			return "", nil, refuse(http.StatusNotFound, "there is no projection named %.64q: pandoctl projections lists them", name)
 		}
 		text, change, err := plan(r, all[i])
-		return text, func(ctx context.Context) error { return projectionError(change(ctx, typed.CallerOf(h.node.System()))) }, err
+		return text, func(ctx context.Context) error { return allShardsError(change(ctx, typed.CallerOf(h.node.System()))) }, err
 	}
 }
 
-func projectionError(failure *durablepb.Outcome) error {
+// allShardsError converts the failure, if any, of a command that goes to every shard.
+func allShardsError(failure *durablepb.Outcome) error {
 	switch {
 	case failure == nil:
 		return nil

@@ -100,6 +100,7 @@ func (h *Handler) routes() {
 	h.routeInspection()
 	h.routeData()
 	h.routeRepairs()
+	h.routeIndexes()
 	h.routeProjections()
 	h.routeMetrics()
 	h.routePage()

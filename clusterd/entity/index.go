@@ -1,6 +1,8 @@
 package entity
 
 import (
+	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,7 +16,7 @@ import (
 type Index[V, S any] struct {
 	// List returns a page of the group with the given id, like [Map.Page]. Its keys are opaque text for
 	// [Span].After, where "" means the first page. An entry whose order changes between two pages may be
-	// missed or repeated. List is refused with [ErrRetryable] until a new index has all existing entities.
+	// missed or repeated. List is refused with [ErrRetryable] until a new index has visited all entities.
 	List Query[Span[string], []Item[string, V], None]
 
 	name    string
@@ -27,6 +29,12 @@ type Index[V, S any] struct {
 //
 // Once all nodes declare a new index, the existing entities are added in the background. The entries of an
 // index that no node declares are deleted after an hour.
+//
+// If the kind's [Version] or V changes, the entries are computed again once all nodes run the same program.
+// Meanwhile List returns both old and new entries.
+//
+// This background work skips an entity whose entry cannot be computed, or that is unavailable for 30 s. The
+// entity keeps its former entry, if any. Its node reports the problem index_incomplete, and keeps trying.
 func NewIndex[V, S any](k *Kind[S], name string) Index[V, S] {
 	groups := Define[None](typed.GroupsKind(k.decl.name, name))
 	groups.decl.builtIn, groups.decl.drops = true, k.decl.drops
@@ -50,15 +58,15 @@ type indexDecl struct {
 // A group is named like an entity. Its entries are sorted by the first 250 bytes of their order, and then
 // by id. If f panics or returns an entry that cannot be stored, the turn fails.
 //
-// f must depend only on its arguments. If you change f, give the index a new name, or it keeps the former
-// entries of the entities that do not change.
+// f must depend only on its arguments. If you change only f or a function of [ReadVersion], run pandoctl
+// reindex after the deployment, or the entities that do not change keep their former entries.
 func (x Index[V, S]) Handle(f func(id string, state *S) (group, order string, value V)) Handler {
 	handler := x.List.HandleView(x.list)
 	handler.isNil = f == nil
 	handler.attach = func(h *host) error {
 		k, err := h.kind(x.kind.decl)
 		if err == nil {
-			k.Indexes = append(k.Indexes, &typed.Index{Groups: x.entries.kind.stored, Entry: x.entry(f)})
+			k.Indexes = append(k.Indexes, &typed.Index{Name: x.name, Groups: x.entries.kind.stored, Declaration: x.declaration(), Entry: x.entry(f)})
 		}
 		return err
 	}
@@ -80,6 +88,13 @@ func (x Index[V, S]) list(v *View[None], span Span[string]) ([]Item[string, V], 
 		span.After = nil
 	}
 	return x.entries.Page(v, span), nil
+}
+
+// declaration returns a digest of the declarations on which the entries depend.
+func (x Index[V, S]) declaration() []byte {
+	row, _ := json.Marshal(x.entries.value.Encoding()) // it cannot fail for this type
+	sum := sha256.Sum256(fmt.Appendf(row, " %d", x.kind.decl.version))
+	return sum[:8]
 }
 
 // entry adapts the function of Handle to stored data.

@@ -15,6 +15,10 @@ import (
 //
 // A new projection begins with the histories and the current states of its sources. The records of one
 // entity arrive in order, and those of different entities may arrive concurrently.
+//
+// An added source, or a new [Version] of projected states, applies only to later records. Unless the source's
+// event or kind is new too, nodes then report the problem projection_incomplete for a day, and pandoctl
+// projections lists what the results may lack until [Projection.Rebuild] is called.
 type Projection struct{ name string }
 
 // NewProjection declares a projection. Its offsets are stored under its name, which is 1 to 48 letters,

@@ -84,10 +84,20 @@ func (s *shard) stop() {
 func (s *shard) restart(downtime time.Duration, handlers ...entity.Handler) {
 	s.stop()
 	advance(downtime)
+	s.resume(func(*backend) {}, handlers)
+}
+
+// restartWith is like restart, and sets up faults before the program runs.
+func (s *shard) restartWith(prepare func(*backend), handlers ...entity.Handler) {
+	s.stop()
+	s.resume(prepare, handlers)
+}
+
+func (s *shard) resume(prepare func(*backend), handlers []entity.Handler) {
 	state := shardstate.New(0, slots.Count)
 	s.must(state.Restore(shardstate.Marshal(s.state.Freeze().Message())))
 	db := s.db
-	s.start(state, handlers, func(b *backend) {
+	s.start(state, handlers, prepare, func(b *backend) {
 		if db != nil {
 			s.must(db.Restart())
 			b.db = &database{Replica: db.Replica, backend: b}

@@ -117,7 +117,7 @@ func project[C context.Context](p Projection, sink typed.Sink, sources []Source[
 			return fmt.Errorf("projection %s: %w", p.name, err)
 		}
 		h.app.Projections[p.name] = &typed.Projection{
-			Sources: table.names(), Sink: sink,
+			Sources: table.names(), Inputs: inputsOf(sources), Sink: sink,
 			Wants: func(e *durablepb.FeedEntry) bool { return table.handler(e) != nil },
 			Handle: func(ctx context.Context, sys *actor.System, build uint64, e *durablepb.FeedEntry) error {
 				return table.handler(e)(contextFor(ctx, sys, build, e), sys, e)
@@ -125,6 +125,17 @@ func project[C context.Context](p Projection, sink typed.Sink, sources []Source[
 		}
 		return nil
 	}}
+}
+
+func inputsOf[C context.Context](sources []Source[C]) (all []typed.Input) {
+	for _, s := range sources {
+		if s.event == nil {
+			all = append(all, typed.Input{Kind: s.kind.stored, Names: []string{""}, Version: s.kind.version})
+		} else {
+			all = append(all, typed.Input{Kind: s.kind.stored, Names: append([]string{s.event.name}, s.event.aliases...)})
+		}
+	}
+	return all
 }
 
 // sourceTable finds the handlers of one projection.

@@ -37,6 +37,7 @@ func commands() []command {
 		entityCommands(),
 		dataCommands(),
 		repairCommands(),
+		indexCommands(),
 		projectionCommands(),
 		operateCommands(),
 		backupCommands(),

@@ -64,7 +64,11 @@ func listProjections(ctx context.Context, c *call) error {
 func printProjections(w io.Writer, all inspect.Projections) {
 	row(w, "PROJECTION", "BEHIND", "LAG", "STATUS")
 	for _, p := range all.Projections {
-		row(w, p.Name, p.Behind, formatSeconds(p.Lag), strings.TrimSuffix(p.Status+": "+p.Error, ": "))
+		status := strings.TrimSuffix(p.Status+": "+p.Error, ": ")
+		if len(p.Missed) > 0 {
+			status += "; its results may lack " + strings.Join(p.Missed, ", ")
+		}
+		row(w, p.Name, p.Behind, formatSeconds(p.Lag), status)
 	}
 	for _, p := range all.Projections {
 		if len(p.Failing) > 0 {

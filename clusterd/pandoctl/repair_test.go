@@ -159,6 +159,8 @@ func testRepairs(t *testing.T, backend func() entity.Backend) {
 	w.testRebuild()
 	w.testChangedProgram()
 	w.testMaps()
+	w.testReindex()
+	w.testChangedSources()
 }
 
 func (w *workshop) testMistakes() {
@@ -295,6 +297,7 @@ func (w *workshop) testSkip() {
 	}
 	w.await(skip, 0, "skips record") // once it has failed again
 	w.wantRevenue(100)
+	w.expect("projections", 0, "may lack records that an operator has skipped")
 	w.expect(skip, 1, "has not stopped at that record")
 }
 
@@ -309,6 +312,7 @@ func (w *workshop) testRebuild() {
 	w.revenue.Store(0)
 	w.expect("rebuild-projection -start revenue", 0)
 	w.wantRevenue(1099)
+	w.expect("projections", 0, "!may lack")
 }
 
 // testChangedProgram repairs states that the program can no longer read.

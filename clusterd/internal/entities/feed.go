@@ -57,6 +57,9 @@ func newFeedRun(r *run, posted *workQueue) *feedRun {
 	for _, name := range slices.Sorted(maps.Keys(f.rt.host.Projections)) {
 		f.subscribe(name, f.rt.host.Projections[name].Sources)
 	}
+	if declared := f.rt.feeds.declared; len(f.view.Cursors) > 0 && !slices.Equal(f.view.Declared, declared) {
+		f.view.Declared, f.dirty = declared, true
+	}
 	current := &f.rt.feeds.runs[r.shard.index]
 	current.Store(f)
 	context.AfterFunc(r.ctx, func() { current.CompareAndSwap(f, nil) })
@@ -72,6 +75,8 @@ func (f *feedRun) subscribe(name string, sources []string) {
 		c = &durablepb.Cursor{Name: name}
 		f.beginBuild(c, rand.Uint64()|1)
 		f.view.Cursors = append(f.view.Cursors, c)
+	} else {
+		f.updateCoverage(c)
 	}
 	if f.rt.backend.Upgrading() { // the other version may have more sources
 		sources = slices.Compact(slices.Sorted(slices.Values(slices.Concat(sources, c.Sources))))
@@ -80,6 +85,14 @@ func (f *feedRun) subscribe(name string, sources []string) {
 		c.Sources, f.dirty = sources, true
 	}
 	f.checkGeneration(c)
+}
+
+// updateCoverage records the inputs that a projection has gained. The cursor still has its former sources.
+func (f *feedRun) updateCoverage(c *durablepb.Cursor) {
+	previous := previousProgram{f.inherited.Declared, f.state.Total}
+	if next := previous.nextCoverage(c, f.rt.host.Projections[c.Name].Inputs, f.rt.caller.Now()); !proto.Equal(next, c.Coverage) {
+		c.Coverage, f.dirty = next, true
+	}
 }
 
 // checkGeneration warns once after a restore about a projection whose results cannot be checked. It does
@@ -105,6 +118,7 @@ func (f *feedRun) beginBuild(c *durablepb.Cursor, build uint64) {
 	}
 	c.Offset = &durablepb.Offset{Build: build, Number: f.view.Last, Backfill: new(durablepb.Backfill)}
 	c.Since, c.Skips = f.rt.caller.Now(), nil
+	c.Coverage = fullCoverage(build, f.rt.host.Projections[c.Name].Inputs)
 }
 
 // nextNumber assigns a number. The first of a run begins an epoch.

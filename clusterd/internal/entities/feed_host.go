@@ -9,6 +9,7 @@ import (
 type feedHost struct {
 	runs        []atomic.Pointer[feedRun] // by shard; nil while this node does not serve it
 	projections map[string]projectionHost
+	declared    []uint32 // see declaredInputs
 }
 
 // projectionHost is what the workers of one projection share.

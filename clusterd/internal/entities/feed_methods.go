@@ -28,7 +28,7 @@ const (
 // initFeeds prepares the node's feeds, and adds their methods to typed.ShardKind.
 func (rt *Runtime) initFeeds() {
 	rt.feeds = feedHost{
-		runs: make([]atomic.Pointer[feedRun], rt.cfg.Shards), projections: newProjectionHosts(rt),
+		runs: make([]atomic.Pointer[feedRun], rt.cfg.Shards), projections: newProjectionHosts(rt), declared: declaredInputs(rt.host.Application),
 	}
 	addFeedMethod(rt, typed.HistoryQuery, typed.Query, (*feedRun).history)
 	addFeedMethod(rt, typed.ProjectionsQuery, typed.Query, (*feedRun).listProjections)

@@ -41,6 +41,7 @@ func (f *feedRun) skip(t *typed.Turn, r *durablepb.ProjectionRequest) *durablepb
 	t.EditCursors = func(feed *durablepb.FeedState) {
 		if c := shardstate.CursorOf(feed, r.Name); c.Offset.GetBuild() == w.cursor.Offset.GetBuild() { // a rebuild may have come first
 			shardstate.AddSkip(c, &durablepb.RecordName{Kind: record.Kind, Id: record.Id, Event: record.Event, Number: failing.covers})
+			c.Coverage.HasSkipped = true
 			f.restartWorker(c)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
@@ -16,6 +17,8 @@ import (
 const (
 	// maxHealthyLag is the lag beyond which a projection is a problem.
 	maxHealthyLag = time.Minute
+	// missedWarningTime bounds the warning about missed records, because not every projection needs the past.
+	missedWarningTime = 24 * time.Hour
 	// maxRebuildPause is the time after which a paused build counts as stopped.
 	maxRebuildPause = time.Minute
 	pausedText      = "a rebuild has paused it; if that rebuild has failed, run it again"
@@ -48,6 +51,10 @@ func (w *projector) status(feed *durablepb.FeedState) *durablepb.ProjectionStatu
 	s := &durablepb.ProjectionStatus{
 		Behind: shardstate.CountAfter(feed, w.offset.Number), Error: w.failure,
 		Build: w.offset.Build, Building: w.offset.Backfill != nil, Paused: w.cursor.Mode == durablepb.Cursor_PAUSED,
+	}
+	if c := w.cursor.Coverage; w.projection != nil {
+		s.Missed = describeMissed(c, w.projection.Inputs)
+		s.MissedRecently = len(c.Missed) > 0 && time.Duration(w.rt.caller.Now()-c.MissedAt).Abs() < missedWarningTime
 	}
 	if w.failing != nil {
 		s.Failing, s.Crashed = w.failing.record, errors.Is(w.failing, contain.ErrFatal)
@@ -125,6 +132,10 @@ func (rt *Runtime) feedFindings() (all []health.Finding) {
 			add(health.WorkFatal, "find the cause in the last output of the crashed processes, deploy a fix, and run pandoctl resume-projection "+p.Name+"; or skip the record with pandoctl skip-event",
 				"projection %s has stopped at records that crashed their process each time they were handled: %s", p.Name, firstFew(fatal))
 			p.Stopped -= len(fatal)
+		}
+		if p.MissedRecently {
+			add(health.ProjectionIncomplete, "if it needs them, rebuild it once all nodes run this program; otherwise this warning ends after a day",
+				"the sources of projection %s have changed, so its results may lack %s", p.Name, strings.Join(p.Missed, ", "))
 		}
 		switch {
 		case p.Stopped > 0 && rt.host.Projections[p.Name] == nil:

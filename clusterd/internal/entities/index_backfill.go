@@ -6,9 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-	"google.golang.org/protobuf/proto"
-
 	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -18,228 +15,221 @@ import (
 const (
 	// removedIndexGrace is how long a run keeps the entries of an index that its program lacks.
 	removedIndexGrace = time.Hour
-	// A shard visits backfillCalls entities concurrently, and waits up to backfillTimeout for each.
-	backfillCalls   = 32
-	backfillTimeout = 10 * time.Second
+	// A pass waits up to backfillTimeout for an entity, and tries backfillAttempts times before it skips it.
+	backfillTimeout  = 10 * time.Second
+	backfillAttempts = 3
+	// maxSkippedPause bounds the pause before skipped entities are tried again.
+	maxSkippedPause = time.Minute
+	// repeatPassAfter is the longest time until a pass looks for the skipped entities that a note does not name.
+	repeatPassAfter = time.Hour
 )
 
-// indexer adds the existing entities of a shard to new indexes, and removes them from former ones, during
-// one run. It stores its progress in the shard's notes. It is safe for concurrent use.
-//
-// A program without an index does not maintain it. Its indexer records that before any entity changes,
-// so the shard is visited again if the index returns, as after a rollback.
-type indexer struct {
-	run    *run
-	host   *indexHost
-	notes  *notes
-	posted *workQueue
-	// started is closed once the notes are loaded, and the undeclared indexes are recorded as such.
-	started chan struct{}
+// backfill is the goroutine that brings the entries of one shard in one index up to date, or removes them.
+// Once ctx has ended, its steps return immediately and record nothing.
+type backfill struct {
+	shard  *indexer
+	index  string
+	ctx    context.Context
+	cancel context.CancelFunc
+	done   chan struct{}
+	// The backfill reports its delays under these keys.
+	passKey, skippedKey delays.Key
 }
 
-func newIndexer(r *run, n *notes, posted *workQueue) *indexer {
-	return &indexer{run: r, host: r.rt.indexes, notes: n, posted: posted, started: make(chan struct{})}
+func newBackfill(x *indexer, index string) *backfill {
+	key := func(name string) delays.Key {
+		return delays.Key{Entity: shardstate.Key{Kind: index}, Class: delays.Backfill, Name: fmt.Sprint(name, x.run.shard.index)}
+	}
+	b := &backfill{shard: x, index: index, done: make(chan struct{}), passKey: key("of shard "), skippedKey: key("of skipped entities in shard ")}
+	b.ctx, b.cancel = context.WithCancel(x.run.ctx)
+	return b
 }
 
-// takeOver is called once the notes are loaded. Its goroutines end with the run.
-func (x *indexer) takeOver(stored map[string]*durablepb.IndexProgress) {
-	var recorded <-chan struct{}
-	for index, p := range stored { // order: indexes are independent
-		if x.host.declared[index] != "" {
-			continue
-		}
-		if p.Phase != durablepb.IndexProgress_UNDECLARED {
-			recorded = x.record(index, &durablepb.IndexProgress{Phase: durablepb.IndexProgress_UNDECLARED, Kind: p.Kind})
-		}
-		go x.remove(index)
+// runAfter takes the place of previous, which is cancelled or nil.
+func (b *backfill) runAfter(previous *backfill) {
+	defer close(b.done)
+	defer b.cancel()
+	if previous != nil {
+		<-previous.done
 	}
-	for index, kind := range x.host.declared { // order: the same
-		if stored[index].GetPhase() != durablepb.IndexProgress_READY {
-			go x.build(index, kind)
-		}
+	if b.shard.host.declares(b.index) {
+		b.build()
+		b.catchUp(b.awaitAgreement)
+	} else {
+		b.remove()
 	}
-	if recorded == nil {
-		close(x.started)
+}
+
+// build makes the index ready, unless it is.
+func (b *backfill) build() {
+	b.waitFor("the shard to accept indexes, which needs a finalized upgrade and a writable store", func() {
+		pollUntil(b.ctx, b.shard.writable)
+		b.commit() // it follows the commits of all turns that could not maintain the index yet
+	})
+	if b.progress().Phase == durablepb.IndexProgress_READY {
 		return
 	}
-	go func() {
-		if x.await(recorded) {
-			close(x.started)
-		}
-	}()
+	b.waitFor("all nodes to declare the index", func() { b.shard.host.awaitAllShards(b.ctx, b.index, indexDeclared) })
+	if !b.shard.Built(b.index) {
+		b.pass()
+	}
+	b.shard.host.awaitAllShards(b.ctx, b.index, indexBuilt)
+	b.record(func(p *durablepb.IndexProgress) { p.Phase = durablepb.IndexProgress_READY })
 }
 
-// awaitStart must be called before a turn that may change a state.
-func (x *indexer) awaitStart(ctx context.Context) error {
-	select {
-	case <-x.started:
-		return nil
-	default:
-	}
-	if !x.run.rt.host.hosted || !x.run.traits.Maps {
-		return nil
-	}
-	select {
-	case <-x.started:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("the entity's shard is still starting: %w", ctx.Err())
-	}
+func (b *backfill) remove() {
+	_ = pause(b.ctx, removedIndexGrace)
+	b.record(func(p *durablepb.IndexProgress) { p.Stale = true })
+	b.catchUp(func() { b.shard.host.awaitAllShards(b.ctx, b.index, indexUndeclared) })
+	b.update(func(notes indexNotes) { delete(notes, b.index) })
 }
 
-// Built implements typed.Indexer.
-func (x *indexer) Built(index string) bool {
-	phase := x.progress(index).GetPhase()
-	return phase == durablepb.IndexProgress_BUILT || phase == durablepb.IndexProgress_READY
+// awaitAgreement waits for the end of a deployment, during which each move of the shard could undo a pass.
+func (b *backfill) awaitAgreement() {
+	b.waitFor("all nodes to run the same program; until then, the index may list outdated entries", func() {
+		host := b.shard.host
+		pollUntil(b.ctx, func() bool { return !host.rt.backend.Upgrading() })
+		host.awaitAllShards(b.ctx, b.index, indexAgreed)
+	})
 }
 
-// CheckReady implements typed.Indexer.
-func (x *indexer) CheckReady(index string) error {
-	if x.progress(index).GetPhase() == durablepb.IndexProgress_READY {
-		return nil
-	}
-	if err := (itemStore{x.run}).require(shardstate.Key{Kind: index}); err != nil {
-		return err
-	}
-	if shard := int(x.host.survey(index, indexDeclared).confirmed.Load()); shard < x.run.rt.cfg.Shards {
-		return fmt.Errorf("the index is built once all nodes declare it; waiting for the node of shard %d", shard)
-	}
-	return fmt.Errorf("the index is being built; at least %d of %d shards are complete", x.host.survey(index, indexBuilt).confirmed.Load(), x.run.rt.cfg.Shards)
-}
-
-func (x *indexer) build(index, kind string) {
-	ctx, p := x.run.ctx, x.progress(index)
-	if p == nil || p.Phase == durablepb.IndexProgress_UNDECLARED {
-		p = &durablepb.IndexProgress{Kind: kind}
-	}
-	x.run.delays.Wait(x.delayKey(index), delays.Wait{For: "the shard to accept indexes, which needs a finalized upgrade and a writable store"}, time.Now())
-	// The first commit follows those of all turns that could not maintain the index yet.
-	if !pollUntil(ctx, itemStore{x.run}.writable) || !x.await(x.record(index, p)) {
-		return
-	}
-	x.run.delays.Wait(x.delayKey(index), delays.Wait{For: "all nodes to declare the index"}, time.Now())
-	if !x.host.awaitAllShards(ctx, index, indexDeclared) {
-		return
-	}
-	x.run.delays.Forget(x.delayKey(index))
-	if !x.Built(index) && x.visitAll(index) {
-		x.record(index, &durablepb.IndexProgress{Phase: durablepb.IndexProgress_BUILT, Kind: kind})
-	}
-	if x.host.awaitAllShards(ctx, index, indexBuilt) {
-		x.record(index, &durablepb.IndexProgress{Phase: durablepb.IndexProgress_READY, Kind: kind})
-	}
-}
-
-func (x *indexer) remove(index string) {
-	select {
-	case <-x.run.ctx.Done():
-	case <-time.After(removedIndexGrace):
-		if x.host.awaitAllShards(x.run.ctx, index, indexUndeclared) && x.visitAll(index) {
-			x.record(index, nil)
+// catchUp returns once no entry is stale, and no entity is skipped.
+func (b *backfill) catchUp(beforePass func()) {
+	defer b.shard.run.delays.Forget(b.skippedKey)
+	lastPass := time.Now()
+	for backoff := retryDelay; b.ctx.Err() == nil; {
+		switch p := b.progress(); {
+		case p.Stale:
+			beforePass()
+			b.pass()
+			lastPass = time.Now()
+		case typed.CountSkipped(p) == 0:
+			return
+		case p.MoreSkipped > 0 && (len(p.Skipped) < maxSkippedIDs || time.Since(lastPass) >= repeatPassAfter):
+			b.record(requestPass)
+		default:
+			_ = pause(b.ctx, backoff)
+			backoff = min(2*backoff, maxSkippedPause)
+			b.retrySkipped(p)
 		}
 	}
 }
 
-// visitAll updates the entries of the remaining entities. It returns false if the run ends first.
-func (x *indexer) visitAll(index string) bool {
-	ctx, p := x.run.ctx, x.progress(index)
-	for {
-		var ids, groups []string
-		visited := pollUntil(ctx, func() bool {
-			err := x.host.slots.do(ctx, func() (err error) {
-				if ids, err = x.nextIDs(p); err == nil {
-					groups, err = x.visit(index, p.Kind, ids)
-				}
+// pass visits the entities that follow the stored position.
+func (b *backfill) pass() {
+	for more := true; more && b.ctx.Err() == nil; {
+		var v *indexVisit
+		v, more = b.visitPage(b.progress())
+		if v == nil {
+			return
+		}
+		b.awaitDelivery(v.groups())
+		skipped := v.skipped()
+		if len(skipped) > 0 && b.ctx.Err() == nil {
+			b.shard.run.rt.log.Warn("index has skipped entities", "index", typed.DeclaredName(b.index), "count", len(skipped), "error", v.firstError(isUnsuccessful))
+		}
+		b.record(func(p *durablepb.IndexProgress) { advancePass(p, v.ids, skipped, more) })
+	}
+}
+
+// visitPage visits the next entities. v is nil if the backfill ends before it has read them.
+func (b *backfill) visitPage(p *durablepb.IndexProgress) (v *indexVisit, more bool) {
+	run, attempts := b.shard.run, 0
+	defer run.delays.Forget(b.passKey)
+	attempt := func() error {
+		if v == nil {
+			page, err := run.state.FeedReader().States(b.ctx, p.Kind, p.After)
+			if err != nil {
 				return err
-			})
-			if err != nil && ctx.Err() == nil {
-				x.run.rt.log.Warn("index backfill is delayed", "index", typed.DeclaredName(index), "shard", x.run.shard.index, "error", err)
-				x.run.delays.Fail(x.delayKey(index), delays.Failure{Error: err.Error()}, time.Now())
 			}
-			return err == nil
-		})
-		x.run.delays.Forget(x.delayKey(index))
-		if !visited || len(ids) == 0 || !x.awaitDelivery(index, groups) {
-			return ctx.Err() == nil
+			v, more = newIndexVisit(b.index, p.Kind, idsOf(page)), page.More
 		}
-		p.After = ids[len(ids)-1]
-		x.record(index, p)
+		v.attempt(b.ctx, run.rt.caller, backfillTimeout)
+		attempts++
+		if attempts >= backfillAttempts && v.refusalsAreIsolated() {
+			return nil
+		}
+		return v.firstError(isRefused)
 	}
+	pollUntil(b.ctx, func() bool {
+		err := b.shard.host.slots.do(b.ctx, attempt)
+		if err != nil && b.ctx.Err() == nil {
+			run.rt.log.Warn("index backfill is delayed", "index", typed.DeclaredName(b.index), "shard", run.shard.index, "error", err)
+			run.delays.Wait(b.passKey, delays.Wait{For: "the shard to commit"}, time.Now())
+			b.commit() // an outage of the shard must not use up the attempts
+			run.delays.Fail(b.passKey, delays.Failure{Error: err.Error()}, time.Now())
+		}
+		return err == nil
+	})
+	return v, more
 }
 
-func (x *indexer) delayKey(index string) delays.Key {
-	return delays.Key{Entity: shardstate.Key{Kind: index}, Class: delays.Backfill, Name: fmt.Sprint("of shard ", x.run.shard.index)}
-}
-
-func (x *indexer) nextIDs(p *durablepb.IndexProgress) (ids []string, err error) {
-	page, err := x.run.state.FeedReader().States(x.run.ctx, p.Kind, p.After)
+func idsOf(page shardstate.FeedPage) (ids []string) {
 	for _, e := range page.Entries {
 		ids = append(ids, e.Id)
 	}
-	return ids, err
+	return ids
 }
 
-// visit updates the entries of some entities, and returns their groups. It skips an entity whose entry
-// cannot be computed, which the failed turn has logged.
-func (x *indexer) visit(index, kind string, ids []string) (groups []string, err error) {
-	groups = make([]string, len(ids))
-	calls, ctx := errgroup.WithContext(x.run.ctx)
-	calls.SetLimit(backfillCalls)
-	for i, id := range ids {
-		calls.Go(func() error {
-			ctx, cancel := context.WithTimeout(ctx, backfillTimeout)
-			defer cancel()
-			outcome := x.run.rt.caller.Call(ctx, typed.Request{Kind: kind, ID: id, Method: typed.ReindexMethod, Data: []byte(index)})
-			if outcome.Status != durablepb.Outcome_OK && outcome.Status != durablepb.Outcome_FAILED {
-				return fmt.Errorf("entity %.80q: %s", id, outcome.Text)
-			}
-			groups[i] = string(outcome.Result)
-			return nil
-		})
+// retrySkipped waits longer for a busy entity than a pass does.
+func (b *backfill) retrySkipped(p *durablepb.IndexProgress) {
+	run, v := b.shard.run, newIndexVisit(b.index, p.Kind, p.Skipped)
+	err := b.shard.host.retrySlots.do(b.ctx, func() error {
+		v.attempt(b.ctx, run.rt.caller, typed.MaxCallTime)
+		return v.firstError(isUnsuccessful)
+	})
+	if err != nil {
+		run.delays.Fail(b.skippedKey, delays.Failure{Error: err.Error()}, time.Now())
 	}
-	return groups, calls.Wait()
+	if skipped := v.skipped(); len(skipped) < len(v.ids) {
+		b.awaitDelivery(v.groups())
+		b.record(func(p *durablepb.IndexProgress) { recordSkips(p, v.ids, skipped) })
+	}
 }
 
 // awaitDelivery waits until the groups have confirmed everything that the shard has sent them so far.
-func (x *indexer) awaitDelivery(index string, groups []string) bool {
-	last := x.run.state.LastSent()
-	return pollUntil(x.run.ctx, func() bool {
+func (b *backfill) awaitDelivery(groups []string) {
+	run := b.shard.run
+	last := run.state.LastSent()
+	pollUntil(b.ctx, func() bool {
 		groups = slices.DeleteFunc(groups, func(group string) bool {
-			first, _, _ := x.run.state.NextSends(shardstate.Key{Kind: index, ID: group}, 0, 1, 0)
+			first, _, _ := run.state.NextSends(shardstate.Key{Kind: b.index, ID: group}, 0, 1, 0)
 			return len(first) == 0 || first[0].Number > last
 		})
 		if len(groups) > 0 { // an idle shard has no command that would carry their confirmations
-			x.posted.post(x.run.log.ConfirmDeferred)
+			b.shard.posted.post(run.log.ConfirmDeferred)
 		}
 		return len(groups) == 0
 	})
 }
 
-// progress returns a copy of an index's note, or nil.
-func (x *indexer) progress(index string) (p *durablepb.IndexProgress) {
-	x.notes.update(func(n *durablepb.Notes) bool { p = proto.CloneOf(n.Indexes[index]); return false })
-	return p
+// waitFor calls wait, and tells the operator if that takes long.
+func (b *backfill) waitFor(what string, wait func()) {
+	b.shard.run.delays.Wait(b.passKey, delays.Wait{For: what}, time.Now())
+	wait()
+	b.shard.run.delays.Forget(b.passKey)
 }
 
-// record stores an index's note, or removes it if p is nil. The result is closed once that is committed.
-func (x *indexer) record(index string, p *durablepb.IndexProgress) <-chan struct{} {
-	return x.notes.update(func(n *durablepb.Notes) bool {
-		if n.Indexes == nil {
-			n.Indexes = map[string]*durablepb.IndexProgress{}
+func (b *backfill) progress() *durablepb.IndexProgress { return b.shard.Progress(b.index) }
+
+func (b *backfill) commit() {
+	if b.ctx.Err() == nil {
+		_ = b.shard.commit(b.ctx) // it fails only if ctx ends
+	}
+}
+
+// record changes the index's note, and stores it in the background.
+func (b *backfill) record(change func(*durablepb.IndexProgress)) {
+	b.update(func(notes indexNotes) { change(notes[b.index]) })
+}
+
+// update checks ctx under the lock of the notes, so that it cannot overwrite the position of a successor.
+func (b *backfill) update(change func(indexNotes)) {
+	b.shard.notes.update(func(n *durablepb.Notes) bool {
+		if b.ctx.Err() != nil {
+			return false
 		}
-		n.Indexes[index] = proto.CloneOf(p)
-		if p == nil {
-			delete(n.Indexes, index)
-		}
+		change(n.Indexes)
 		return true
 	})
-}
-
-func (x *indexer) await(committed <-chan struct{}) bool {
-	select {
-	case <-committed:
-		return true
-	case <-x.run.ctx.Done():
-		return false
-	}
 }

@@ -1,8 +1,8 @@
 package entities
 
 import (
+	"bytes"
 	"context"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -11,27 +11,18 @@ import (
 )
 
 // indexCondition is something that a shard's primary can confirm about an index. It is the name of a query
-// of typed.ShardKind, whose request names the index, and whose result is empty unless the condition holds.
+// of typed.ShardKind, whose request names the index, and whose result is its confirmation, or empty.
 type indexCondition string
 
 const (
 	indexDeclared   indexCondition = "index-declared"
 	indexUndeclared indexCondition = "index-undeclared"
 	indexBuilt      indexCondition = "index-built"
+	indexAgreed     indexCondition = "index-agreed" // the primary has the same declaration as the node that asks
 )
 
-// backfillShards is the number of a node's shards that visit entities concurrently.
-const backfillShards = 4
-
-// indexHost is what the indexers of all shards of a node share. It is safe for concurrent use.
-type indexHost struct {
-	rt       *Runtime
-	declared map[string]string // the listed kind of each of the program's indexes
-	slots    slotPool          // see backfillShards
-
-	mu      sync.Mutex
-	surveys map[surveyID]*survey
-}
+// surveyTTL is how long a complete survey is used. A deployment may change the answers at any time.
+const surveyTTL = time.Second
 
 type surveyID struct {
 	index     string
@@ -43,28 +34,31 @@ type surveyID struct {
 type survey struct {
 	asking    slotPool
 	confirmed atomic.Int32 // the number of shards
+	latest    time.Time    // of those confirmations; asking guards it
 }
 
-func newIndexHost(rt *Runtime) *indexHost {
-	h := &indexHost{rt: rt, declared: map[string]string{}, slots: make(slotPool, backfillShards), surveys: map[surveyID]*survey{}}
-	for _, k := range rt.host.Kinds { // order: into a map
-		for _, x := range k.Indexes {
-			h.declared[x.Groups] = k.Name
-		}
-	}
-	h.answer(indexDeclared, func(_ *typed.Turn, index string) bool { return h.declared[index] != "" })
-	h.answer(indexUndeclared, func(_ *typed.Turn, index string) bool { return h.declared[index] == "" })
+func (h *indexHost) answerSurveys() {
+	declared := func(_ *typed.Turn, index string) bool { return h.declares(index) }
+	h.answer(indexDeclared, declared)
+	h.answer(indexAgreed, declared)
+	h.answer(indexUndeclared, func(_ *typed.Turn, index string) bool { return !h.declares(index) })
 	h.answer(indexBuilt, func(t *typed.Turn, index string) bool { return t.Indexer.Built(index) })
-	return h
 }
 
 func (h *indexHost) answer(c indexCondition, holds func(t *typed.Turn, index string) bool) {
 	h.rt.host.Kinds[typed.ShardKind].Add(&typed.Method{Name: string(c), Role: typed.Query, Run: func(t *typed.Turn) *durablepb.Outcome {
-		if holds(t, string(t.In.Request)) {
-			return typed.OK([]byte{1})
+		if index := string(t.In.Request); holds(t, index) {
+			return typed.OK(h.confirmation(index, c))
 		}
 		return typed.OK(nil)
 	}})
+}
+
+func (h *indexHost) confirmation(index string, c indexCondition) []byte {
+	if c == indexAgreed {
+		return h.declared[index].declaration
+	}
+	return []byte{1}
 }
 
 func (h *indexHost) survey(index string, c indexCondition) *survey {
@@ -77,21 +71,26 @@ func (h *indexHost) survey(index string, c indexCondition) *survey {
 	return h.surveys[id]
 }
 
-// awaitAllShards waits until every shard has confirmed a condition. It returns false if ctx ends first.
-func (h *indexHost) awaitAllShards(ctx context.Context, index string, c indexCondition) bool {
+// awaitAllShards waits until every shard has confirmed a condition, or ctx ends.
+func (h *indexHost) awaitAllShards(ctx context.Context, index string, c indexCondition) {
 	s, shards := h.survey(index, c), h.rt.cfg.Shards
-	return s.asking.do(ctx, func() error {
-		pollUntil(ctx, func() bool {
-			for shard := int(s.confirmed.Load()); shard < shards; shard = int(s.confirmed.Add(1)) {
-				request := typed.Request{Kind: typed.ShardKind, ID: typed.ShardEntity(shard, shards), Method: string(c), Data: []byte(index), Query: true}
-				if len(h.rt.caller.Call(ctx, request).Result) == 0 {
-					return false
-				}
+	askRemaining := func() bool {
+		for shard := int(s.confirmed.Load()); shard < shards; shard = int(s.confirmed.Add(1)) {
+			outcome := h.rt.caller.Call(ctx, typed.Request{Kind: typed.ShardKind, ID: typed.ShardEntity(shard, shards), Method: string(c), Data: []byte(index), Query: true})
+			if !bytes.Equal(outcome.Result, h.confirmation(index, c)) {
+				return false
 			}
-			return true
-		})
-		return ctx.Err()
-	}) == nil
+			s.latest = time.Now()
+		}
+		return true
+	}
+	_ = s.asking.do(ctx, func() error {
+		if time.Since(s.latest) > surveyTTL && ctx.Err() == nil {
+			s.confirmed.Store(0)
+		}
+		pollUntil(ctx, askRemaining)
+		return nil
+	})
 }
 
 // pollUntil calls done with growing pauses until it returns true. It returns false if ctx ends first.

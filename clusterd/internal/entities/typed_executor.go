@@ -103,7 +103,7 @@ func newTurnExecutor(r *run) *turnExecutor {
 		notes.load(func(stored *durablepb.Notes) {
 			x.recovery.TakeOver(stored.Recovery)
 			x.clock.takeOver(stored.Clock)
-			x.indexer.takeOver(stored.Indexes)
+			x.indexer.takeOver()
 		})
 	}
 	for _, k := range x.rt.host.Kinds { // order: entities are independent

@@ -34,6 +34,8 @@ type Projection struct {
 	Error  string  `json:"error,omitempty"` // only with the token
 	// Failing holds at most one record per shard, and at most MaxFailing in all.
 	Failing []FailingRecord `json:"failing,omitempty"`
+	// Missed describes what the results may lack until the projection is rebuilt.
+	Missed []string `json:"missed,omitempty"`
 }
 
 // MaxFailing is the number of failing records that a response has for one projection.

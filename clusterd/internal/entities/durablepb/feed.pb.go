@@ -313,11 +313,13 @@ func (x *Erasure) GetNumber() uint64 {
 
 // FeedState describes a shard's feed and its readers.
 type FeedState struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Last          uint64                 `protobuf:"varint,1,opt,name=last,proto3" json:"last,omitempty"`       // the highest number so far, unless a stored entry has a higher one
-	Trimmed       uint64                 `protobuf:"varint,2,opt,name=trimmed,proto3" json:"trimmed,omitempty"` // the feed has no entries up to and including this number
-	Epochs        []*Epoch               `protobuf:"bytes,3,rep,name=epochs,proto3" json:"epochs,omitempty"`    // oldest first
-	Cursors       []*Cursor              `protobuf:"bytes,4,rep,name=cursors,proto3" json:"cursors,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Last    uint64                 `protobuf:"varint,1,opt,name=last,proto3" json:"last,omitempty"`       // the highest number so far, unless a stored entry has a higher one
+	Trimmed uint64                 `protobuf:"varint,2,opt,name=trimmed,proto3" json:"trimmed,omitempty"` // the feed has no entries up to and including this number
+	Epochs  []*Epoch               `protobuf:"bytes,3,rep,name=epochs,proto3" json:"epochs,omitempty"`    // oldest first
+	Cursors []*Cursor              `protobuf:"bytes,4,rep,name=cursors,proto3" json:"cursors,omitempty"`
+	// Hashes of the events and kinds of the program that serves the shard. Earlier releases discard them.
+	Declared      []uint32 `protobuf:"fixed32,5,rep,packed,name=declared,proto3" json:"declared,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -376,6 +378,13 @@ func (x *FeedState) GetEpochs() []*Epoch {
 func (x *FeedState) GetCursors() []*Cursor {
 	if x != nil {
 		return x.Cursors
+	}
+	return nil
+}
+
+func (x *FeedState) GetDeclared() []uint32 {
+	if x != nil {
+		return x.Declared
 	}
 	return nil
 }
@@ -453,6 +462,7 @@ type Cursor struct {
 	// The projection does not get these records. For a state, that includes all lower numbers. The field
 	// needs protocol version 4.
 	Skips         []*RecordName `protobuf:"bytes,7,rep,name=skips,proto3" json:"skips,omitempty"`
+	Coverage      *Coverage     `protobuf:"bytes,8,opt,name=coverage,proto3" json:"coverage,omitempty"` // earlier releases ignore it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -536,6 +546,90 @@ func (x *Cursor) GetSkips() []*RecordName {
 	return nil
 }
 
+func (x *Cursor) GetCoverage() *Coverage {
+	if x != nil {
+		return x.Coverage
+	}
+	return nil
+}
+
+// Coverage records which inputs have gone into the results of a projection, as hashes.
+type Coverage struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Build         uint64                 `protobuf:"fixed64,1,opt,name=build,proto3" json:"build,omitempty"`                            // the record is void in any other
+	Handled       []uint32               `protobuf:"fixed32,2,rep,packed,name=handled,proto3" json:"handled,omitempty"`                 // the current inputs
+	Missed        []uint32               `protobuf:"fixed32,3,rep,packed,name=missed,proto3" json:"missed,omitempty"`                   // those that were not always handled
+	MissedAt      int64                  `protobuf:"fixed64,4,opt,name=missed_at,json=missedAt,proto3" json:"missed_at,omitempty"`      // when the latest of those was added
+	HasSkipped    bool                   `protobuf:"varint,5,opt,name=has_skipped,json=hasSkipped,proto3" json:"has_skipped,omitempty"` // an operator has skipped a record
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Coverage) Reset() {
+	*x = Coverage{}
+	mi := &file_pando_durable_feed_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Coverage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Coverage) ProtoMessage() {}
+
+func (x *Coverage) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_feed_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Coverage.ProtoReflect.Descriptor instead.
+func (*Coverage) Descriptor() ([]byte, []int) {
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Coverage) GetBuild() uint64 {
+	if x != nil {
+		return x.Build
+	}
+	return 0
+}
+
+func (x *Coverage) GetHandled() []uint32 {
+	if x != nil {
+		return x.Handled
+	}
+	return nil
+}
+
+func (x *Coverage) GetMissed() []uint32 {
+	if x != nil {
+		return x.Missed
+	}
+	return nil
+}
+
+func (x *Coverage) GetMissedAt() int64 {
+	if x != nil {
+		return x.MissedAt
+	}
+	return 0
+}
+
+func (x *Coverage) GetHasSkipped() bool {
+	if x != nil {
+		return x.HasSkipped
+	}
+	return false
+}
+
 // RecordName identifies an event or a state that a projection handles.
 type RecordName struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -549,7 +643,7 @@ type RecordName struct {
 
 func (x *RecordName) Reset() {
 	*x = RecordName{}
-	mi := &file_pando_durable_feed_proto_msgTypes[6]
+	mi := &file_pando_durable_feed_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -561,7 +655,7 @@ func (x *RecordName) String() string {
 func (*RecordName) ProtoMessage() {}
 
 func (x *RecordName) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[6]
+	mi := &file_pando_durable_feed_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -574,7 +668,7 @@ func (x *RecordName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordName.ProtoReflect.Descriptor instead.
 func (*RecordName) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{6}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RecordName) GetKind() string {
@@ -621,7 +715,7 @@ type Offset struct {
 
 func (x *Offset) Reset() {
 	*x = Offset{}
-	mi := &file_pando_durable_feed_proto_msgTypes[7]
+	mi := &file_pando_durable_feed_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -633,7 +727,7 @@ func (x *Offset) String() string {
 func (*Offset) ProtoMessage() {}
 
 func (x *Offset) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[7]
+	mi := &file_pando_durable_feed_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -646,7 +740,7 @@ func (x *Offset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Offset.ProtoReflect.Descriptor instead.
 func (*Offset) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{7}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Offset) GetBuild() uint64 {
@@ -703,7 +797,7 @@ type Backfill struct {
 
 func (x *Backfill) Reset() {
 	*x = Backfill{}
-	mi := &file_pando_durable_feed_proto_msgTypes[8]
+	mi := &file_pando_durable_feed_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -715,7 +809,7 @@ func (x *Backfill) String() string {
 func (*Backfill) ProtoMessage() {}
 
 func (x *Backfill) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[8]
+	mi := &file_pando_durable_feed_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -728,7 +822,7 @@ func (x *Backfill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
 func (*Backfill) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{8}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Backfill) GetSource() string {
@@ -764,7 +858,7 @@ type HistoryRequest struct {
 
 func (x *HistoryRequest) Reset() {
 	*x = HistoryRequest{}
-	mi := &file_pando_durable_feed_proto_msgTypes[9]
+	mi := &file_pando_durable_feed_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -776,7 +870,7 @@ func (x *HistoryRequest) String() string {
 func (*HistoryRequest) ProtoMessage() {}
 
 func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[9]
+	mi := &file_pando_durable_feed_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -789,7 +883,7 @@ func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryRequest.ProtoReflect.Descriptor instead.
 func (*HistoryRequest) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{9}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *HistoryRequest) GetKind() string {
@@ -824,7 +918,7 @@ type HistoryPage struct {
 
 func (x *HistoryPage) Reset() {
 	*x = HistoryPage{}
-	mi := &file_pando_durable_feed_proto_msgTypes[10]
+	mi := &file_pando_durable_feed_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -836,7 +930,7 @@ func (x *HistoryPage) String() string {
 func (*HistoryPage) ProtoMessage() {}
 
 func (x *HistoryPage) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[10]
+	mi := &file_pando_durable_feed_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -849,7 +943,7 @@ func (x *HistoryPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryPage.ProtoReflect.Descriptor instead.
 func (*HistoryPage) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{10}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *HistoryPage) GetEvents() []*FeedEntry {
@@ -880,7 +974,7 @@ type ProjectionRequest struct {
 
 func (x *ProjectionRequest) Reset() {
 	*x = ProjectionRequest{}
-	mi := &file_pando_durable_feed_proto_msgTypes[11]
+	mi := &file_pando_durable_feed_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -892,7 +986,7 @@ func (x *ProjectionRequest) String() string {
 func (*ProjectionRequest) ProtoMessage() {}
 
 func (x *ProjectionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[11]
+	mi := &file_pando_durable_feed_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -905,7 +999,7 @@ func (x *ProjectionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProjectionRequest.ProtoReflect.Descriptor instead.
 func (*ProjectionRequest) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{11}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ProjectionRequest) GetName() string {
@@ -954,7 +1048,7 @@ type ProjectionProgress struct {
 
 func (x *ProjectionProgress) Reset() {
 	*x = ProjectionProgress{}
-	mi := &file_pando_durable_feed_proto_msgTypes[12]
+	mi := &file_pando_durable_feed_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -966,7 +1060,7 @@ func (x *ProjectionProgress) String() string {
 func (*ProjectionProgress) ProtoMessage() {}
 
 func (x *ProjectionProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[12]
+	mi := &file_pando_durable_feed_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -979,7 +1073,7 @@ func (x *ProjectionProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProjectionProgress.ProtoReflect.Descriptor instead.
 func (*ProjectionProgress) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{12}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ProjectionProgress) GetNumber() uint64 {
@@ -1005,17 +1099,19 @@ type ProjectionStatus struct {
 	Dropped  bool                   `protobuf:"varint,4,opt,name=dropped,proto3" json:"dropped,omitempty"`
 	Error    string                 `protobuf:"bytes,5,opt,name=error,proto3" json:"error,omitempty"` // why it has stopped
 	// Nodes of protocol version 3 leave the following fields empty.
-	Build         uint64      `protobuf:"fixed64,6,opt,name=build,proto3" json:"build,omitempty"`
-	Paused        bool        `protobuf:"varint,7,opt,name=paused,proto3" json:"paused,omitempty"`
-	Failing       *RecordName `protobuf:"bytes,8,opt,name=failing,proto3" json:"failing,omitempty"`  // the record at which it has stopped, if one is the cause
-	Crashed       bool        `protobuf:"varint,9,opt,name=crashed,proto3" json:"crashed,omitempty"` // that record is not retried, because its process crashed each time
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Build          uint64      `protobuf:"fixed64,6,opt,name=build,proto3" json:"build,omitempty"`
+	Paused         bool        `protobuf:"varint,7,opt,name=paused,proto3" json:"paused,omitempty"`
+	Failing        *RecordName `protobuf:"bytes,8,opt,name=failing,proto3" json:"failing,omitempty"`                                       // the record at which it has stopped, if one is the cause
+	Crashed        bool        `protobuf:"varint,9,opt,name=crashed,proto3" json:"crashed,omitempty"`                                      // that record is not retried, because its process crashed each time
+	Missed         []string    `protobuf:"bytes,10,rep,name=missed,proto3" json:"missed,omitempty"`                                        // describes what its results may lack
+	MissedRecently bool        `protobuf:"varint,11,opt,name=missed_recently,json=missedRecently,proto3" json:"missed_recently,omitempty"` // a recent change of the program is the cause
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ProjectionStatus) Reset() {
 	*x = ProjectionStatus{}
-	mi := &file_pando_durable_feed_proto_msgTypes[13]
+	mi := &file_pando_durable_feed_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1027,7 +1123,7 @@ func (x *ProjectionStatus) String() string {
 func (*ProjectionStatus) ProtoMessage() {}
 
 func (x *ProjectionStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_feed_proto_msgTypes[13]
+	mi := &file_pando_durable_feed_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1040,7 +1136,7 @@ func (x *ProjectionStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProjectionStatus.ProtoReflect.Descriptor instead.
 func (*ProjectionStatus) Descriptor() ([]byte, []int) {
-	return file_pando_durable_feed_proto_rawDescGZIP(), []int{13}
+	return file_pando_durable_feed_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ProjectionStatus) GetBehind() uint64 {
@@ -1106,6 +1202,20 @@ func (x *ProjectionStatus) GetCrashed() bool {
 	return false
 }
 
+func (x *ProjectionStatus) GetMissed() []string {
+	if x != nil {
+		return x.Missed
+	}
+	return nil
+}
+
+func (x *ProjectionStatus) GetMissedRecently() bool {
+	if x != nil {
+		return x.MissedRecently
+	}
+	return false
+}
+
 var File_pando_durable_feed_proto protoreflect.FileDescriptor
 
 const file_pando_durable_feed_proto_rawDesc = "" +
@@ -1130,16 +1240,17 @@ const file_pando_durable_feed_proto_rawDesc = "" +
 	"\aErasure\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x16\n" +
-	"\x06number\x18\x03 \x01(\x04R\x06number\"\x9e\x01\n" +
+	"\x06number\x18\x03 \x01(\x04R\x06number\"\xba\x01\n" +
 	"\tFeedState\x12\x12\n" +
 	"\x04last\x18\x01 \x01(\x04R\x04last\x12\x18\n" +
 	"\atrimmed\x18\x02 \x01(\x04R\atrimmed\x12/\n" +
 	"\x06epochs\x18\x03 \x03(\v2\x17.pando.durable.v1.EpochR\x06epochs\x122\n" +
-	"\acursors\x18\x04 \x03(\v2\x18.pando.durable.v1.CursorR\acursors\"G\n" +
+	"\acursors\x18\x04 \x03(\v2\x18.pando.durable.v1.CursorR\acursors\x12\x1a\n" +
+	"\bdeclared\x18\x05 \x03(\aR\bdeclared\"G\n" +
 	"\x05Epoch\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x14\n" +
 	"\x05first\x18\x02 \x01(\x04R\x05first\x12\x18\n" +
-	"\askipped\x18\x03 \x01(\x04R\askipped\"\xb3\x02\n" +
+	"\askipped\x18\x03 \x01(\x04R\askipped\"\xeb\x02\n" +
 	"\x06Cursor\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x121\n" +
 	"\x04mode\x18\x02 \x01(\x0e2\x1d.pando.durable.v1.Cursor.ModeR\x04mode\x12\x18\n" +
@@ -1149,12 +1260,20 @@ const file_pando_durable_feed_proto_rawDesc = "" +
 	"\n" +
 	"generation\x18\x06 \x01(\x04R\n" +
 	"generation\x122\n" +
-	"\x05skips\x18\a \x03(\v2\x1c.pando.durable.v1.RecordNameR\x05skips\",\n" +
+	"\x05skips\x18\a \x03(\v2\x1c.pando.durable.v1.RecordNameR\x05skips\x126\n" +
+	"\bcoverage\x18\b \x01(\v2\x1a.pando.durable.v1.CoverageR\bcoverage\",\n" +
 	"\x04Mode\x12\v\n" +
 	"\aRUNNING\x10\x00\x12\n" +
 	"\n" +
 	"\x06PAUSED\x10\x01\x12\v\n" +
-	"\aDROPPED\x10\x02\"^\n" +
+	"\aDROPPED\x10\x02\"\x90\x01\n" +
+	"\bCoverage\x12\x14\n" +
+	"\x05build\x18\x01 \x01(\x06R\x05build\x12\x18\n" +
+	"\ahandled\x18\x02 \x03(\aR\ahandled\x12\x16\n" +
+	"\x06missed\x18\x03 \x03(\aR\x06missed\x12\x1b\n" +
+	"\tmissed_at\x18\x04 \x01(\x10R\bmissedAt\x12\x1f\n" +
+	"\vhas_skipped\x18\x05 \x01(\bR\n" +
+	"hasSkipped\"^\n" +
 	"\n" +
 	"RecordName\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x0e\n" +
@@ -1187,7 +1306,7 @@ const file_pando_durable_feed_proto_rawDesc = "" +
 	"\x04skip\x18\x05 \x01(\v2\x1c.pando.durable.v1.RecordNameR\x04skip\"F\n" +
 	"\x12ProjectionProgress\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +
-	"\awaiting\x18\x02 \x01(\tR\awaiting\"\x88\x02\n" +
+	"\awaiting\x18\x02 \x01(\tR\awaiting\"\xc9\x02\n" +
 	"\x10ProjectionStatus\x12\x16\n" +
 	"\x06behind\x18\x01 \x01(\x04R\x06behind\x12\x10\n" +
 	"\x03lag\x18\x02 \x01(\x03R\x03lag\x12\x1a\n" +
@@ -1197,7 +1316,10 @@ const file_pando_durable_feed_proto_rawDesc = "" +
 	"\x05build\x18\x06 \x01(\x06R\x05build\x12\x16\n" +
 	"\x06paused\x18\a \x01(\bR\x06paused\x126\n" +
 	"\afailing\x18\b \x01(\v2\x1c.pando.durable.v1.RecordNameR\afailing\x12\x18\n" +
-	"\acrashed\x18\t \x01(\bR\acrashedB@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
+	"\acrashed\x18\t \x01(\bR\acrashed\x12\x16\n" +
+	"\x06missed\x18\n" +
+	" \x03(\tR\x06missed\x12'\n" +
+	"\x0fmissed_recently\x18\v \x01(\bR\x0emissedRecentlyB@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
 
 var (
 	file_pando_durable_feed_proto_rawDescOnce sync.Once
@@ -1212,7 +1334,7 @@ func file_pando_durable_feed_proto_rawDescGZIP() []byte {
 }
 
 var file_pando_durable_feed_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_pando_durable_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_pando_durable_feed_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_pando_durable_feed_proto_goTypes = []any{
 	(Cursor_Mode)(0),           // 0: pando.durable.v1.Cursor.Mode
 	(*FeedEntry)(nil),          // 1: pando.durable.v1.FeedEntry
@@ -1221,35 +1343,37 @@ var file_pando_durable_feed_proto_goTypes = []any{
 	(*FeedState)(nil),          // 4: pando.durable.v1.FeedState
 	(*Epoch)(nil),              // 5: pando.durable.v1.Epoch
 	(*Cursor)(nil),             // 6: pando.durable.v1.Cursor
-	(*RecordName)(nil),         // 7: pando.durable.v1.RecordName
-	(*Offset)(nil),             // 8: pando.durable.v1.Offset
-	(*Backfill)(nil),           // 9: pando.durable.v1.Backfill
-	(*HistoryRequest)(nil),     // 10: pando.durable.v1.HistoryRequest
-	(*HistoryPage)(nil),        // 11: pando.durable.v1.HistoryPage
-	(*ProjectionRequest)(nil),  // 12: pando.durable.v1.ProjectionRequest
-	(*ProjectionProgress)(nil), // 13: pando.durable.v1.ProjectionProgress
-	(*ProjectionStatus)(nil),   // 14: pando.durable.v1.ProjectionStatus
-	(*HistoryChange)(nil),      // 15: pando.durable.v1.HistoryChange
+	(*Coverage)(nil),           // 7: pando.durable.v1.Coverage
+	(*RecordName)(nil),         // 8: pando.durable.v1.RecordName
+	(*Offset)(nil),             // 9: pando.durable.v1.Offset
+	(*Backfill)(nil),           // 10: pando.durable.v1.Backfill
+	(*HistoryRequest)(nil),     // 11: pando.durable.v1.HistoryRequest
+	(*HistoryPage)(nil),        // 12: pando.durable.v1.HistoryPage
+	(*ProjectionRequest)(nil),  // 13: pando.durable.v1.ProjectionRequest
+	(*ProjectionProgress)(nil), // 14: pando.durable.v1.ProjectionProgress
+	(*ProjectionStatus)(nil),   // 15: pando.durable.v1.ProjectionStatus
+	(*HistoryChange)(nil),      // 16: pando.durable.v1.HistoryChange
 }
 var file_pando_durable_feed_proto_depIdxs = []int32{
 	1,  // 0: pando.durable.v1.FeedChange.entries:type_name -> pando.durable.v1.FeedEntry
 	3,  // 1: pando.durable.v1.FeedChange.erasures:type_name -> pando.durable.v1.Erasure
 	4,  // 2: pando.durable.v1.FeedChange.state:type_name -> pando.durable.v1.FeedState
-	15, // 3: pando.durable.v1.FeedChange.histories:type_name -> pando.durable.v1.HistoryChange
+	16, // 3: pando.durable.v1.FeedChange.histories:type_name -> pando.durable.v1.HistoryChange
 	5,  // 4: pando.durable.v1.FeedState.epochs:type_name -> pando.durable.v1.Epoch
 	6,  // 5: pando.durable.v1.FeedState.cursors:type_name -> pando.durable.v1.Cursor
 	0,  // 6: pando.durable.v1.Cursor.mode:type_name -> pando.durable.v1.Cursor.Mode
-	8,  // 7: pando.durable.v1.Cursor.offset:type_name -> pando.durable.v1.Offset
-	7,  // 8: pando.durable.v1.Cursor.skips:type_name -> pando.durable.v1.RecordName
-	9,  // 9: pando.durable.v1.Offset.backfill:type_name -> pando.durable.v1.Backfill
-	1,  // 10: pando.durable.v1.HistoryPage.events:type_name -> pando.durable.v1.FeedEntry
-	7,  // 11: pando.durable.v1.ProjectionRequest.skip:type_name -> pando.durable.v1.RecordName
-	7,  // 12: pando.durable.v1.ProjectionStatus.failing:type_name -> pando.durable.v1.RecordName
-	13, // [13:13] is the sub-list for method output_type
-	13, // [13:13] is the sub-list for method input_type
-	13, // [13:13] is the sub-list for extension type_name
-	13, // [13:13] is the sub-list for extension extendee
-	0,  // [0:13] is the sub-list for field type_name
+	9,  // 7: pando.durable.v1.Cursor.offset:type_name -> pando.durable.v1.Offset
+	8,  // 8: pando.durable.v1.Cursor.skips:type_name -> pando.durable.v1.RecordName
+	7,  // 9: pando.durable.v1.Cursor.coverage:type_name -> pando.durable.v1.Coverage
+	10, // 10: pando.durable.v1.Offset.backfill:type_name -> pando.durable.v1.Backfill
+	1,  // 11: pando.durable.v1.HistoryPage.events:type_name -> pando.durable.v1.FeedEntry
+	8,  // 12: pando.durable.v1.ProjectionRequest.skip:type_name -> pando.durable.v1.RecordName
+	8,  // 13: pando.durable.v1.ProjectionStatus.failing:type_name -> pando.durable.v1.RecordName
+	14, // [14:14] is the sub-list for method output_type
+	14, // [14:14] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_feed_proto_init() }
@@ -1264,7 +1388,7 @@ func file_pando_durable_feed_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_durable_feed_proto_rawDesc), len(file_pando_durable_feed_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   14,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -396,10 +396,16 @@ func (x *IndexEntry) GetDigest() []byte {
 
 // IndexProgress is how far the entities of one shard are reflected in an index.
 type IndexProgress struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Phase         IndexProgress_Phase    `protobuf:"varint,1,opt,name=phase,proto3,enum=pando.durable.v1.IndexProgress_Phase" json:"phase,omitempty"`
-	Kind          string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`   // of the listed entities
-	After         string                 `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"` // the last id that was visited in this phase
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Phase IndexProgress_Phase    `protobuf:"varint,1,opt,name=phase,proto3,enum=pando.durable.v1.IndexProgress_Phase" json:"phase,omitempty"`
+	Kind  string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`   // of the listed entities
+	After string                 `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"` // the last id that was visited in the current pass over the entities
+	// Earlier releases ignore the following fields.
+	Declaration   []byte   `protobuf:"bytes,4,opt,name=declaration,proto3" json:"declaration,omitempty"`                     // of the program that serves the shard; see typed.Index
+	Stale         bool     `protobuf:"varint,5,opt,name=stale,proto3" json:"stale,omitempty"`                                // a pass other than the first is due or unfinished
+	Visited       uint64   `protobuf:"varint,6,opt,name=visited,proto3" json:"visited,omitempty"`                            // the number of entities in the current or latest pass
+	Skipped       []string `protobuf:"bytes,7,rep,name=skipped,proto3" json:"skipped,omitempty"`                             // some entities whose entries could not be updated
+	MoreSkipped   uint64   `protobuf:"varint,8,opt,name=more_skipped,json=moreSkipped,proto3" json:"more_skipped,omitempty"` // the number of the others
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -455,6 +461,41 @@ func (x *IndexProgress) GetAfter() string {
 	return ""
 }
 
+func (x *IndexProgress) GetDeclaration() []byte {
+	if x != nil {
+		return x.Declaration
+	}
+	return nil
+}
+
+func (x *IndexProgress) GetStale() bool {
+	if x != nil {
+		return x.Stale
+	}
+	return false
+}
+
+func (x *IndexProgress) GetVisited() uint64 {
+	if x != nil {
+		return x.Visited
+	}
+	return 0
+}
+
+func (x *IndexProgress) GetSkipped() []string {
+	if x != nil {
+		return x.Skipped
+	}
+	return nil
+}
+
+func (x *IndexProgress) GetMoreSkipped() uint64 {
+	if x != nil {
+		return x.MoreSkipped
+	}
+	return 0
+}
+
 var File_pando_durable_maps_proto protoreflect.FileDescriptor
 
 const file_pando_durable_maps_proto_rawDesc = "" +
@@ -483,11 +524,16 @@ const file_pando_durable_maps_proto_rawDesc = "" +
 	"\x05index\x18\x01 \x01(\tR\x05index\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x10\n" +
 	"\x03key\x18\x03 \x01(\fR\x03key\x12\x16\n" +
-	"\x06digest\x18\x04 \x01(\fR\x06digest\"\xb3\x01\n" +
+	"\x06digest\x18\x04 \x01(\fR\x06digest\"\xc2\x02\n" +
 	"\rIndexProgress\x12;\n" +
 	"\x05phase\x18\x01 \x01(\x0e2%.pando.durable.v1.IndexProgress.PhaseR\x05phase\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
-	"\x05after\x18\x03 \x01(\tR\x05after\";\n" +
+	"\x05after\x18\x03 \x01(\tR\x05after\x12 \n" +
+	"\vdeclaration\x18\x04 \x01(\fR\vdeclaration\x12\x14\n" +
+	"\x05stale\x18\x05 \x01(\bR\x05stale\x12\x18\n" +
+	"\avisited\x18\x06 \x01(\x04R\avisited\x12\x18\n" +
+	"\askipped\x18\a \x03(\tR\askipped\x12!\n" +
+	"\fmore_skipped\x18\b \x01(\x04R\vmoreSkipped\";\n" +
 	"\x05Phase\x12\f\n" +
 	"\bBUILDING\x10\x00\x12\t\n" +
 	"\x05BUILT\x10\x01\x12\t\n" +

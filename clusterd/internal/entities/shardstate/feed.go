@@ -51,7 +51,7 @@ func (st *State) Feed() *durablepb.FeedState {
 }
 
 func (f *feed) current() *durablepb.FeedState {
-	return &durablepb.FeedState{Last: f.last, Trimmed: f.state.GetTrimmed(), Epochs: f.state.GetEpochs(), Cursors: f.state.GetCursors()}
+	return &durablepb.FeedState{Last: f.last, Trimmed: f.state.GetTrimmed(), Epochs: f.state.GetEpochs(), Cursors: f.state.GetCursors(), Declared: f.state.GetDeclared()}
 }
 
 // FeedBytes returns the size of the entries that wait for a projection, unless they are in a database.

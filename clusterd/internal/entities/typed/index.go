@@ -2,6 +2,7 @@ package typed
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -18,8 +19,11 @@ import (
 // Index lists the entities of a kind in groups. Each group is an entity of the index's own kind, whose
 // [GroupMap] the listed entities update with sends.
 type Index struct {
+	Name string // as declared
 	// Groups is the stored name of that kind. It identifies the index.
 	Groups string
+	// Declaration is a digest of the kind's version and the type of the values.
+	Declaration []byte
 	// Entry computes the entry for a stored state. An empty group means that there is none.
 	Entry func(t *Turn, state []byte) (group, order string, value []byte)
 }
@@ -30,6 +34,10 @@ type Indexer interface {
 	Built(index string) bool
 	// CheckReady returns an error until it has those of all shards.
 	CheckReady(index string) error
+	// Progress returns a copy of the shard's record of an index, or nil.
+	Progress(index string) *durablepb.IndexProgress
+	// Refresh has the entries of a declared index computed again. It returns once that request is stored.
+	Refresh(ctx context.Context, index string) error
 }
 
 const (
@@ -87,13 +95,15 @@ func updateGroup(t *Turn) *durablepb.Outcome {
 
 func reindex(t *Turn) *durablepb.Outcome {
 	t.passive = true
-	index, wanted := string(t.In.Request), wantedEntries(t)
-	i := slices.IndexFunc(wanted, func(e indexEntry) bool { return e.Index == index })
+	index := string(t.In.Request)
+	i := slices.IndexFunc(t.Kind.Indexes, func(x *Index) bool { return x.Groups == index })
 	if i < 0 {
-		i, wanted = len(wanted), append(wanted, unlisted(index))
+		syncEntries(t, []indexEntry{unlisted(index)})
+		return OK(nil)
 	}
+	wanted := wantedEntries(t)
 	syncEntries(t, wanted)
-	if !slices.ContainsFunc(t.sends, func(s *durablepb.Send) bool { return s.Kind == index }) {
+	if !t.Indexer.Built(index) && !slices.ContainsFunc(t.sends, func(s *durablepb.Send) bool { return s.Kind == index }) {
 		sendEntry(t, nil, wanted[i]) // an operator may have deleted the group while the index was undeclared
 	}
 	return OK([]byte(wanted[i].Group))

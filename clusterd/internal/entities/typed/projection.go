@@ -16,6 +16,7 @@ import (
 // Projection is the handlers of a projection.
 type Projection struct {
 	Sources []string // sorted; see shardstate.Source
+	Inputs  []Input
 	// Wants reports whether an entry must be passed to Handle.
 	Wants func(*durablepb.FeedEntry) bool
 	// Handle handles an entry. With a sink, ctx is the one that Sink.CommitAll has passed to Apply.
@@ -23,6 +24,16 @@ type Projection struct {
 	// Sink is nil if delivery is at least once.
 	Sink Sink
 }
+
+// Input is a type of event, or the states of a kind, for which a projection has a handler.
+type Input struct {
+	Kind    string
+	Names   []string // the event's name and its aliases; for states, one empty name
+	Version int      // of the states; 0 for an event
+}
+
+// IsState reports whether the input is the states of its kind.
+func (in Input) IsState() bool { return in.Names[0] == "" }
 
 // Sink stores the results of projections together with their offsets. It is safe for concurrent use.
 type Sink interface {
@@ -89,6 +100,9 @@ type ProjectionStatus struct {
 	Paused int
 	// Failing holds at most one record per shard, sorted by kind and id.
 	Failing []FailingRecord
+	// Missed describes what the results may lack. MissedRecently means that a recent deployment is the cause.
+	Missed         []string
+	MissedRecently bool
 }
 
 // FailingRecord is an event or a state at which a projection has stopped.
@@ -115,6 +129,8 @@ func (t ProjectionTotals) Add(name string, shard *durablepb.ProjectionStatus) {
 	case shard.Building:
 		s.Building++
 	}
+	s.Missed = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Missed, shard.Missed))))
+	s.MissedRecently = s.MissedRecently || shard.MissedRecently
 	if shard.Paused {
 		s.Paused++
 	}
