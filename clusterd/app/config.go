@@ -51,8 +51,8 @@ type Config struct {
 	Admin admin.Config
 	// Entities holds the limits of handlers and queues.
 	Entities entity.Config
-	// Embedded configures the embedded backend. Store must be nil. The default of Expect is the number of seeds,
-	// so a cluster without data waits for that many nodes.
+	// Embedded configures the embedded backend. Store must be nil. The default of Expect is the number of seeds or
+	// Cluster.Expect, so a cluster without data waits for that many nodes.
 	Embedded durable.Config
 	// Database configures the PostgreSQL backend.
 	Database postgres.Config

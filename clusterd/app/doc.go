@@ -29,6 +29,7 @@
 // # Environment
 //
 // Each variable fills a field of [Config]. A field that the program sets takes precedence, except for Name.
+// A PANDO_DIR or PANDO_POSTGRES that contradicts its field is refused.
 //
 //	PANDO_NAME         Name
 //	PANDO_HTTP         HTTPAddress
@@ -47,7 +48,7 @@
 // counts as unset, but an empty PANDO_SEEDS or PANDO_POSTGRES never selects development mode.
 //
 // Any other variable that starts with PANDO_ is refused as a typing error, unless its name contains _TEST_ or
-// Kubernetes has set it for a Service. Errors and logs never contain a secret, a token or a password.
+// Kubernetes has set it for a Service. Errors and logs do not quote secrets, tokens or the database password.
 //
 // # Security
 //

@@ -62,7 +62,7 @@ func (c Config) run(ctx context.Context, env environment) error {
 	defer node.Close()
 	ctx, _, release := clusterd.UntilSignal(ctx) // so that systemd learns of the stop
 	defer release()
-	// The HTTP function may be slow or fail, so the node must not report that it is ready before.
+	// The probes must not report readiness before the HTTP server has its handler.
 	if err := web.serve(node, &c); err != nil {
 		return err
 	}

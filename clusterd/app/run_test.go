@@ -2,6 +2,13 @@ package app
 
 import (
 	"context"
+	"crypto/ed25519"
+	"crypto/hkdf"
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"errors"
 	"io/fs"
 	"log/slog"
@@ -248,6 +255,45 @@ func TestSecretFileRotatesWithoutARestart(t *testing.T) {
 			return step.want == "connected"
 		})
 	}
+}
+
+// Nodes of earlier releases derive the same CA from the secret in their database.
+func TestDerivedAuthorityIsStable(t *testing.T) {
+	const name = "Pando cluster authority"
+	node := start(t, inNewDir(t), withOneSeed(t))
+	seed, err := hkdf.Key(sha256.New, []byte(oldSecret), nil, name, ed25519.SeedSize)
+	check(t, err)
+	_, authority := selfSigned(t, name, ed25519.NewKeyFromSeed(seed))
+	conn, err := tls.Dial("tcp", node.System().Address(), &tls.Config{RootCAs: authority})
+	check(t, err)
+	conn.Close()
+}
+
+func selfSigned(t *testing.T, name string, key ed25519.PrivateKey) (tls.Certificate, *x509.CertPool) {
+	template := &x509.Certificate{
+		Subject: pkix.Name{CommonName: name}, IsCA: true, BasicConstraintsValid: true,
+		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, NotAfter: time.Now().AddDate(1, 0, 0),
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+	check(t, err)
+	cert, err := x509.ParseCertificate(der)
+	check(t, err)
+	pool := x509.NewCertPool()
+	pool.AddCert(cert)
+	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, pool
+}
+
+type fixedSource []string
+
+func (s fixedSource) Discover(context.Context) ([]string, error) { return s, nil }
+
+func TestOwnCertificatesAndDiscovery(t *testing.T) {
+	cert, roots := selfSigned(t, "own", ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
+	c, address := inNewDir(t), withOneSeed(t)[envSeeds]
+	c.Cluster = clusterd.Config{Advertise: address, Expect: 1, TLS: &tls.Config{Certificates: []tls.Certificate{cert}, RootCAs: roots}}
+	c.Cluster.Discovery.Source, c.Admin.Token = fixedSource{address}, token
+	start(t, c, nil)
+	increment(t, connect(t, c, nil), 1)
 }
 
 func TestTakesOverFromPostgresStart(t *testing.T) {

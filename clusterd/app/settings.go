@@ -76,9 +76,7 @@ func (c *Config) fillNode(env environment) error {
 	c.Cluster.LeaveTimeout = cmp.Or(c.Cluster.LeaveTimeout, max(defaultLeaveTimeout, 4*c.Admin.Drain))
 	c.Embedded.Shards = cmp.Or(c.Embedded.Shards, c.Shards)
 	c.Database.Shards = cmp.Or(c.Database.Shards, c.Shards)
-	if c.Cluster.Discovery.Source == nil {
-		c.Embedded.Expect = cmp.Or(c.Embedded.Expect, len(c.Cluster.Seeds), 1)
-	}
+	c.Embedded.Expect = cmp.Or(c.Embedded.Expect, len(c.Cluster.Seeds), c.Cluster.Expect, 1)
 	return env.fill(&c.Admin.Token, envToken)
 }
 
@@ -111,6 +109,9 @@ func (c *Config) checkCluster(env environment) error {
 		f.add(entry, checkDialAddress(seed))
 		f.addIf(slices.Contains(cluster.Seeds[:i], seed), entry, "repeats an earlier entry")
 	}
+	// Ignoring these would store the data in another place than the operator expects.
+	f.addIf(env[envDir] != "" && env[envDir] != c.Dir, envDir, "differs from the Dir that the program sets")
+	f.addIf(env[envPostgres] != "" && env[envPostgres] != c.Postgres, envPostgres, "differs from the URL that the program sets")
 	if c.hasContactPoints() {
 		f.addIf(!derivedtls.HasCredentials(cluster) && !cluster.Plaintext, secret, "required with "+envSeeds+"; "+useOpenSSL)
 	}

@@ -87,7 +87,9 @@ func TestFieldsTakePrecedenceExceptName(t *testing.T) {
 	c.Cluster.Seeds, c.Cluster.JoinSecrets, c.Admin.Token = []string{"own:1"}, []string{newSecret}, "own-"+token
 	_, err := c.forNode(nil)
 	check(t, err)
-	got, err := c.forNode(parseEnvironment(strings.Fields(onMachines + "PANDO_NAME=staging")))
+	_, err = c.forNode(parseEnvironment(strings.Fields(onMachines)))
+	wantError(t, err, "PANDO_DIR: differs")
+	got, err := c.forNode(parseEnvironment(strings.Fields(onMachines + "PANDO_DIR= PANDO_NAME=staging")))
 	check(t, err)
 	values := slices.Concat([]string{got.Cluster.Name, got.Dir, got.Admin.Token}, got.Cluster.Seeds, got.Cluster.JoinSecrets)
 	if want := []string{"staging", "/own", "own-" + token, "own:1", newSecret}; !slices.Equal(values, want) {

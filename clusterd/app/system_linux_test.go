@@ -44,7 +44,11 @@ func (s *site) develop() {
 	s.nodes[1].log.await(s.t, "admin page: http://"+defaultAdminAddress)
 	s.increment(1)
 	s.start(1, "script").awaitSuccess(s.t)
-	s.env = []string{regexp.MustCompile(`PANDO_TOKEN=\w+`).FindString(s.nodes[1].log.String())}
+	printed := regexp.MustCompile(`PANDO_TOKEN=\w+`).FindString(s.nodes[1].log.String())
+	s.nodes[1].kill()
+	s.startNodes(1)
+	s.increment(1)
+	s.env = []string{printed} // the token outlives a restart
 	s.control("backup-cluster", "development-backup")
 	s.stopNode(1)
 }
@@ -156,6 +160,7 @@ func (s *site) restoreBackup() {
 		check(s.t, os.RemoveAll(filepath.Join(s.home(host), "data")))
 	}
 	s.control("restore", "data", "backup")
+	check(s.t, checkDevelopmentStore(filepath.Join(s.home(1), "data"))) // a developer may use a restored backup
 	s.sum = saved
 	s.startNodes(servers...)
 	s.increment(3)
