@@ -29,8 +29,8 @@ const connectTimeout = 30 * time.Second
 //
 // The client finds the nodes again if all of them restart, even at new addresses.
 //
-// Connect waits for a node to reply until ctx is done, or for 30 s if ctx has no deadline. Refusals are
-// logged, and the error includes the last one. ctx applies only to this call.
+// Connect waits for a node to reply until ctx is done, or for 30 s if ctx has no deadline. If the nodes refuse
+// the name or the secret, it returns the reason without that wait. ctx applies only to this call.
 func (c Config) Connect(ctx context.Context) (*client.Client, error) {
 	caller, err := c.connect(ctx, parseEnvironment(os.Environ()))
 	if err != nil {

@@ -244,10 +244,10 @@ func TestSecretFileRotatesWithoutARestart(t *testing.T) {
 		{newSecret, oldSecret, "derived from a different join secret"},
 	} {
 		check(t, os.WriteFile(path, []byte(step.file), 0o600))
-		timeout := 100 * time.Millisecond
 		eventually(t, "a client reports: "+step.want, func() bool {
-			timeout = min(2*timeout, 4*time.Second) // less than the transport waits for an unreachable node
-			caller, err := c.connect(within(t, timeout), environment{envSeeds: env[envSeeds], envSecret: step.client})
+			ctx := within(t, patience)
+			caller, err := c.connect(ctx, environment{envSeeds: env[envSeeds], envSecret: step.client})
+			check(t, ctx.Err()) // a refusal must not wait for the deadline
 			if err != nil {
 				return strings.Contains(err.Error(), step.want)
 			}

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -92,14 +93,37 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("client: %w", err)
 	}
-	c.seeds = newSeedList(cfg.Nodes, contacts.FromContext(ctx), c.log)
+	lookup := contacts.FromContext(ctx)
+	c.seeds = newSeedList(cfg.Nodes, lookup, c.log)
+	if err := c.findGateway(ctx, lookup != nil); err != nil {
+		expired, cancel := context.WithCancel(ctx)
+		cancel()
+		_ = c.remote.Load().Close(expired) // the queued pings are not worth waiting for
+		return nil, errors.Join(err, c.shutdown())
+	}
+	following, quit := context.WithCancel(context.Background())
+	c.quit = quit
+	go c.keepAlive(following)
+	return c, nil
+}
+
+// findGateway pings the seeds in turn until one replies. With failFast, a refusal of the client's settings
+// leaves each other seed one attempt.
+func (c *Client) findGateway(ctx context.Context, failFast bool) error {
 	var why error // of the last attempt that ctx did not cut short
-	for at := rand.IntN(len(cfg.Nodes)); ; at++ {
+	sinceRefusal := 0
+	for at := rand.IntN(len(c.seeds.get())); ; at++ {
 		seeds := c.seeds.get()
 		c.gateway.Store(&pa.PID{Address: seeds[at%len(seeds)]})
 		err := c.sendPing(ctx)
 		if err == nil {
-			break
+			return nil
+		}
+		if refused := c.refused.Load(); failFast && refused != nil && slices.Contains(wrongSettings, refused.Code) {
+			sinceRefusal++
+			if sinceRefusal >= len(seeds) {
+				return fmt.Errorf("%w: %w", ErrNoGateway, refused)
+			}
 		}
 		c.seeds.refresh()
 		if why == nil || ctx.Err() == nil {
@@ -108,15 +132,13 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 		select {
 		case <-time.After(retryEvery):
 		case <-ctx.Done():
-			_ = c.remote.Load().Close(ctx) // what is to be sent is worth no wait any more
-			return nil, errors.Join(fmt.Errorf("%w: %s: %w", ErrNoGateway, strings.Join(seeds, ", "), why), c.shutdown())
+			return fmt.Errorf("%w: %s: %w", ErrNoGateway, strings.Join(seeds, ", "), why)
 		}
 	}
-	following, quit := context.WithCancel(context.Background())
-	c.quit = quit
-	go c.keepAlive(following)
-	return c, nil
 }
+
+// wrongSettings are the refusals that only an operator can resolve.
+var wrongSettings = []string{remote.CodeCertificate, remote.CodeCluster, remote.CodeSecret, remote.CodeTLS}
 
 func start(cfg Config) (*Client, error) {
 	log := cmp.Or(cfg.Transport.Logger, slog.Default())

@@ -114,10 +114,7 @@ func (c *Client) sendPing(ctx context.Context) error {
 	refused := c.refused.Load()
 	switch {
 	case err != nil && refused != nil:
-		if !errors.As(err, new(*remote.RefusedError)) {
-			err = fmt.Errorf("%w: %w", err, refused)
-		}
-		return errors.Join(err, c.reincarnate(ctx, refused))
+		return errors.Join(fmt.Errorf("%w: %w", err, refused), c.reincarnate(ctx, refused))
 	case err != nil:
 		return err
 	}

@@ -10,6 +10,7 @@ type Lookup func(ctx context.Context) ([]string, error)
 type contextKey struct{}
 
 // NewContext returns a context for client.Connect. The client calls lookup whenever a node does not respond.
+// Connect also fails without waiting for ctx if the nodes refuse its name or credentials.
 func NewContext(ctx context.Context, lookup Lookup) context.Context {
 	return context.WithValue(ctx, contextKey{}, lookup)
 }
