@@ -219,7 +219,7 @@ func TestPurgedKeysKeepTheirExpiry(t *testing.T) {
 }
 
 func TestLargePurgeResumesAfterEachCommit(t *testing.T) {
-	const keys, parked = 600, 1100
+	const keys, parked = 600, 1100 // more than a page of each
 	l := newLocker(entity.PurgeOnDelete())
 	l.test(t, "deletion", func(s *shard) {
 		nothing, deletion := succeeding(func(*turn) {}), succeeding((*turn).Delete)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -115,6 +116,6 @@ func (x *turnExecutor) dropTask(t *taskRun) {
 	delete(x.tasks, t.id)
 	if key := t.in.TaskKey; key != "" {
 		x.purgedTasks[key] = true
-		x.posted.after(plus(t.task.AttemptTimeout, typed.MaxCallTime), func() { delete(x.purgedTasks, key) })
+		x.posted.after(min(t.task.AttemptTimeout, time.Hour)+typed.MaxCallTime, func() { delete(x.purgedTasks, key) })
 	}
 }

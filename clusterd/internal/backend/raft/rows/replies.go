@@ -35,6 +35,17 @@ func (r reader) Replies(entity shardstate.Key, after shardstate.ReplyPosition) (
 	return page, err
 }
 
+// purgedBytes estimates the replies that a command overwrites. The size of a bucket never falls, so a quiet
+// shard would otherwise have no reason for the checkpoint that removes them from the store.
+func purgedBytes(cmd *durablepb.Command) (size int64) {
+	for _, r := range cmd.Ledger.GetReceipts() {
+		if shardstate.IsPurged(r) {
+			size += int64(shardstate.ReceiptSize(r))
+		}
+	}
+	return size
+}
+
 // eachKey is like each, for the rows of keyTable.
 func eachKey(f func(*durablepb.Receipt) error) rowFunc {
 	return each(func(r *durablepb.Receipt) error {

@@ -136,7 +136,7 @@ func (s *Shard) Commit(cmd *durablepb.Command) (ok bool, err error) {
 	}
 	before := s.Bytes()
 	ok = s.state.Commit(cmd)
-	s.freed += max(before-s.Bytes(), 0)
+	s.freed += max(before-s.Bytes(), 0) + purgedBytes(cmd)
 	return ok, nil
 }
 
