@@ -66,7 +66,7 @@ func derivePair(secrets []string, host string) (*tlsPair, error) {
 		return nil, errors.New("there is no join secret")
 	}
 	roots := x509.NewCertPool()
-	var authorities []authority
+	var authorities []derivedCA
 	for _, secret := range secrets {
 		a, err := deriveAuthority(secret)
 		if err != nil {
@@ -82,24 +82,24 @@ func derivePair(secrets []string, host string) (*tlsPair, error) {
 	return pairOf(&tls.Config{RootCAs: roots, Certificates: []tls.Certificate{own}}), nil
 }
 
-// authority is a derived CA.
-type authority struct {
+// derivedCA is the CA of one secret.
+type derivedCA struct {
 	cert *x509.Certificate
 	key  ed25519.PrivateKey
 }
 
-func deriveAuthority(secret string) (authority, error) {
+func deriveAuthority(secret string) (derivedCA, error) {
 	seed, err := hkdf.Key(sha256.New, []byte(secret), nil, derivedAuthority, ed25519.SeedSize)
 	if err != nil {
-		return authority{}, err
+		return derivedCA{}, err
 	}
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: derivedAuthority}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign}
-	a := authority{cert: template, key: ed25519.NewKeyFromSeed(seed)}
+	a := derivedCA{cert: template, key: ed25519.NewKeyFromSeed(seed)}
 	a.cert, err = a.sign(template, a.key)
 	return a, err
 }
 
-func (a authority) issue(host string) (tls.Certificate, error) {
+func (a derivedCA) issue(host string) (tls.Certificate, error) {
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: host}, DNSNames: []string{host}}
 	if ip := net.ParseIP(host); ip != nil {
 		template.DNSNames, template.IPAddresses = nil, []net.IP{ip}
@@ -116,7 +116,7 @@ func (a authority) issue(host string) (tls.Certificate, error) {
 }
 
 // sign certifies a key. Every node can do so, so an expiry would protect nothing.
-func (a authority) sign(template *x509.Certificate, key ed25519.PrivateKey) (*x509.Certificate, error) {
+func (a derivedCA) sign(template *x509.Certificate, key ed25519.PrivateKey) (*x509.Certificate, error) {
 	template.NotBefore, template.NotAfter = time.Unix(0, 0), time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, key.Public(), a.key)
 	if err != nil {
