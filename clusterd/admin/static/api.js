@@ -1,18 +1,18 @@
 // Queries to the node that serves the page. The token stays in memory, so a reload forgets it.
+import { encode } from "./route.js";
 
 const timeout = 30000; // ms
 
 export const session = { token: "" };
 
-function request(path, values = {}) {
-  const headers = session.token ? { Authorization: `Bearer ${session.token}` } : {};
-  return fetch(`${path}?${new URLSearchParams(values)}`, { headers, signal: AbortSignal.timeout(timeout) });
-}
-
-// query returns the decoded response. After any failure it has the field error.
-export async function query(path, values) {
+// query returns the decoded response. After any failure it has the field error, and the HTTP status if
+// there is one. Empty values are not sent.
+export async function query(path, values = {}, token = session.token) {
+  const headers = token ? { Authorization: `Bearer ${token}` } : {};
   try {
-    return await (await request(path, values)).json();
+    const response = await fetch(`${path}?${encode(values)}`, { headers, signal: AbortSignal.timeout(timeout) });
+    const body = await response.json();
+    return response.ok ? body : { ...body, status: response.status };
   } catch {
     return { error: "The node did not respond." };
   }

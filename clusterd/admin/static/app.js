@@ -1,5 +1,4 @@
-// The page asks the node that serves it for everything, every two seconds and whenever
-// it tells of a change.
+// The entry point. It polls the overview every two seconds and after each change of the membership.
 import { $, count, element, moment, replace, table } from "./dom.js";
 import { Poller, query } from "./api.js";
 import { Command } from "./command.js";
@@ -7,6 +6,8 @@ import { Entities } from "./entities.js";
 import { Members } from "./members.js";
 import { Picture } from "./picture.js";
 import { Rates } from "./rates.js";
+import { route, takeToken, views } from "./route.js";
+import { Unlock } from "./unlock.js";
 
 const pause = 2000; // ms between two questions; more in a large cluster
 const soon = 150;
@@ -17,9 +18,11 @@ const rates = new Rates();
 const command = new Command(commandEnded);
 const members = new Members(command);
 const entities = new Entities(command, interval);
+const unlock = new Unlock(() => entities.open());
 const history = new Poller(() => 2.5 * interval(), drawHistory);
 const ownEvents = []; // results of commands that the serving node may not have recorded
 let timer, asking, cluster;
+let front; // the view of the front page, which the first overview decides
 
 function interval() {
   return Math.max(pause, 40 * (cluster?.members.length ?? 0));
@@ -72,6 +75,10 @@ function draw(all) {
   picture.draw(all, work);
   members.draw(all, work, rates);
   entities.setNodes(all.nodes);
+  if (!front) {
+    front = entities.hasTyped ? "entities" : "cluster";
+    showView();
+  }
   $("cluster-name").textContent = cluster.name || "Pando";
   problems(all.problems);
   drawRemoved(cluster.removed ?? []);
@@ -103,6 +110,7 @@ function problems(list) {
   const wording = (s) => s?.replace(/\d+/g, "");
   $("problems").ariaLive = wording(problems.shown) === wording(text) ? "off" : "polite"; // counts change with every poll
   problems.shown = text;
+  command.suggest(list);
   $("problems").classList.toggle("fine", list.length === 0);
   $("problem-list").replaceChildren(...(list.length ? list : [{ text: "No problems found.", fine: true }]).map((p) =>
     element("li", { class: p.fine ? "fine" : p.urgent ? "bad" : "busy" },
@@ -128,8 +136,11 @@ async function drawHistory() {
 
 // showView shows the view that the URL names.
 function showView() {
-  const current = location.hash.startsWith("#entities") ? "entities" : "cluster";
-  for (const view of ["cluster", "entities"]) {
+  const token = takeToken();
+  if (token) unlock.submit(token);
+  if (!front) return;
+  const current = document.body.dataset.view = route().view ?? front;
+  for (const view of views) {
     $(view + "-view").hidden = view !== current;
     $(view + "-tab").ariaCurrent = view === current ? "page" : null;
   }
@@ -153,6 +164,7 @@ function follow() {
   events.addEventListener("error", () => { if (events.readyState === EventSource.CLOSED) setTimeout(follow, 10 * pause); });
 }
 
+$("skip").addEventListener("click", (event) => { event.preventDefault(); $("main").focus(); });
 addEventListener("hashchange", showView);
 showView();
 follow();

@@ -1,5 +1,5 @@
 // What changes something: it needs the token, and is tried as a dry run before it is done.
-import { $, element } from "./dom.js";
+import { $, button, replace } from "./dom.js";
 import { session } from "./api.js";
 
 const commands = {
@@ -15,18 +15,31 @@ const commands = {
   shutdown: { title: () => "Stop the whole cluster", about: "All nodes stop their entities and shut down.", go: "Stop all" },
 };
 
+// The commands for the whole cluster, each with the code of the problem that calls for it.
+const clusterCommands = [
+  { name: "finalize", text: "Finalize the upgrade", problem: "not_finalized" },
+  { name: "recover", text: "Recover from a lost quorum", problem: "quorum_lost" },
+  { name: "yield", text: "Join another cluster", problem: "separate_cluster" },
+  { name: "shutdown", text: "Stop the whole cluster" },
+];
+
 export class Command {
   constructor(done) {
     this.done = done;
-    for (const [name, text] of [["finalize", "Finalize the upgrade"], ["recover", "Recover from a lost quorum"],
-      ["yield", "Join another cluster"], ["shutdown", "Stop the whole cluster"]]) {
-      const b = element("button", { type: "button" }, text + "…");
-      b.addEventListener("click", () => this.open(name, {}));
-      $("whole").append(b);
-    }
+    $("whole").append(...clusterCommands.map((c) => this.button(c)));
     $("cancel").addEventListener("click", () => $("command").close());
     $("command-form").addEventListener("submit", (event) => { event.preventDefault(); this.next(); });
     $("command-form").elements.level.addEventListener("change", () => this.ask());
+  }
+
+  // suggest offers the commands that the current problems call for.
+  suggest(problems) {
+    const suggested = clusterCommands.filter((c) => c.problem && problems.some((p) => p.code === c.problem));
+    replace($("remedies"), ...suggested.map((c) => this.button(c)));
+  }
+
+  button({ name, text }) {
+    return button(text + "…", text, () => this.open(name, {}));
   }
 
   open(name, values) {

@@ -61,12 +61,13 @@ export function button(text, label, run) {
 
 export const hint = (text, kind = "") => element("p", { class: "hint " + kind }, text);
 
-// table makes a table, or a hint if it has no rows. A heading that begins with # marks a column of numbers.
+// table makes a table, or a hint if it has no rows. A heading that begins with # marks a column of numbers,
+// and one with * the column that takes the remaining width.
 export function table(headings, rows, empty) {
   if (!rows?.length) return hint(empty);
-  const style = (i) => (headings[i].startsWith("#") ? { class: "number" } : {});
+  const style = (i) => ({ class: { "#": "number", "*": "fill" }[headings[i][0]] ?? "" });
   return element("div", { class: "scroll" }, element("table", {},
-    element("thead", {}, element("tr", {}, ...headings.map((h, i) => element("th", { scope: "col", ...style(i) }, h.replace("#", ""))))),
+    element("thead", {}, element("tr", {}, ...headings.map((h, i) => element("th", { scope: "col", ...style(i) }, h.replace(/^[#*]/, ""))))),
     element("tbody", {}, ...rows.map((row) => element("tr", {}, ...row.map((cell, i) => element("td", style(i), cell)))))));
 }
 

@@ -1,41 +1,52 @@
-// The entity view. It polls only while it is shown.
+// The views Entities and Activity, which share their queries. They poll only while one of them is shown.
 import { $, hint, replace } from "./dom.js";
-import { Poller, query, session } from "./api.js";
-import { Activity } from "./activity.js";
-import { Lookup } from "./lookup.js";
+import { Poller, query } from "./api.js";
+import { drawActivity } from "./activity.js";
+import { Entity } from "./entity.js";
+import { Failures } from "./failures.js";
+import { Listing } from "./listing.js";
+import { gaps, isTyped, kindName } from "./names.js";
+import { route } from "./route.js";
 import { loadParked, loadProjections, loadTypes } from "./stored.js";
 
 export class Entities {
   constructor(command, pause) {
-    const activity = new Activity();
-    const poller = (factor, poll) => new Poller(() => factor * pause(), () => $("entities-view").hidden || poll());
-    this.lookup = new Lookup();
-    this.pollers = [poller(1, () => activity.refresh()), poller(5, () => loadParked(command)), poller(5, () => loadProjections(command))];
+    const shown = () => !$("activity-view").hidden || !($("entities-view").hidden || $("browse").hidden);
+    const poller = (factor, poll) => new Poller(() => factor * pause(), () => shown() && poll());
+    [this.failures, this.listing, this.entity] = [new Failures(), new Listing(), new Entity()];
+    this.pollers = [poller(1, () => this.loadActivity()), poller(5, () => loadParked(command)), poller(5, () => loadProjections(command))];
     $("list-types").addEventListener("click", loadTypes);
-    $("unlock").addEventListener("submit", (event) => { event.preventDefault(); this.unlock(); });
-    $("lock").addEventListener("click", () => location.reload());
+    $("built-in").addEventListener("change", () => this.refresh());
   }
 
+  get hasTyped() { return this.listing.hosted.some(isTyped); }
+
   setNodes(nodes) {
-    this.lookup.setKinds([...new Set(nodes.flatMap((n) => n.kinds ?? []).map((k) => k.kind))].sort());
+    const kinds = [...new Set(nodes.flatMap((n) => n.kinds ?? []).map((k) => k.kind))].sort((a, b) => kindName(a).localeCompare(kindName(b)));
+    if (String(kinds) === String(this.listing.hosted)) return;
+    this.listing.hosted = kinds;
+    this.open();
   }
 
   refresh() {
     for (const poller of this.pollers) poller.now();
   }
 
+  // open shows the entity or the listing that the URL names.
   open() {
+    const { kind, id } = route(), single = Boolean(kind && id);
+    [$("browse").hidden, $("entity-page").hidden] = [single, !single];
     this.refresh();
-    this.lookup.refresh();
+    if ($("entities-view").hidden) return;
+    if (single) this.entity.open({ kind: this.listing.storedName(kind), id });
+    else this.listing.open();
   }
 
-  async unlock() {
-    session.token = $("unlock-token").value.trim();
-    $("unlock-token").value = "";
-    const { error } = await query("parked", { scope: "node" });
-    replace($("unlock-error"), error && hint(`The token was not accepted: ${error}`, "warning"));
-    [$("unlock").hidden, $("lock").hidden] = [!error, Boolean(error)];
-    if (error) session.token = "";
-    else this.open();
+  async loadActivity() {
+    const a = await query("entities");
+    replace($("activity-gaps"), a.error ? hint(a.error + " These figures are out of date.", "warning") : gaps(a));
+    if (a.error) return;
+    this.failures.draw(a);
+    drawActivity(a);
   }
 }

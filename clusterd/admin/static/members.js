@@ -41,6 +41,7 @@ export class Members {
       figures.replaceChildren(...figuresOf(m.address, reports.get(m.address), shards, work, rates)
         .flatMap(([name, value]) => [element("dt", {}, name), element("dd", {}, value)]));
       buttons.firstChild.hidden = !m.reachable; // who does not answer cannot leave
+      buttons.children[1].hidden = m.reachable && m.status === "up" && !severity; // a healthy member leaves instead
       buttons.lastChild.hidden = !reports.get(m.address)?.log_level;
     });
     $("members-title").textContent = cluster.members.length > most ? `Members: the first ${most} of ${cluster.members.length}` : "Members";

@@ -1,41 +1,51 @@
 // Parked sends, projections and stored types.
 import { $, button, count, duration, element, hint, moment, replace, table } from "./dom.js";
 import { query, session } from "./api.js";
-import { entityLink, gaps, kindName, valueText } from "./names.js";
+import { reason } from "./failures.js";
+import { entityLink, gaps, isBuiltIn, kindName } from "./names.js";
+import { valueText } from "./values.js";
 
-// load shows the response to a query in the element of the same name.
+// show fills a panel, or hides it if there is nothing to show.
+function show(id, ...children) {
+  $(id).parentElement.hidden = !children.some(Boolean);
+  replace($(id), ...children);
+}
+
+// load shows the response to a query in the panel of the same name, and returns it.
 async function load(name, draw) {
   const response = await query(name);
-  replace($(name), ...(response.error ? [hint(response.error, "warning")] : [gaps(response), ...draw(response)]));
+  show(name, ...(response.error ? [hint(response.error, "warning")] : [gaps(response), ...draw(response)]));
+  return response;
 }
 
 const badge = (text, kind = "") => element("span", { class: "badge " + kind }, text);
 
-export function loadParked(command) {
-  if (!session.token) return replace($("parked"), hint("Enter the admin token to list parked sends."));
-  const actions = ({ id }) => element("div", { class: "buttons" },
-    button("Retry…", `Retry ${id}`, () => command.open("retry", { id })), button("Discard…", `Discard ${id}`, () => command.open("discard", { id })));
-  return load("parked", ({ sends, total }) => [
-    table(["Since", "From", "To", "Method", "Request", "Error", ""], sends.map((s) =>
-      [moment(s.since), entityLink(s.from), entityLink(s.to), s.method, element("code", {}, valueText(s.request)), element("span", { class: "wrap" }, s.error), actions(s)]),
-    "No sends are parked."),
+export async function loadParked(command) {
+  if (!session.token) return;
+  const row = ({ id, to, from, method, since, request, error }) => element("div", { class: "handler" },
+    entityLink(to), element("span", {}, `${method} · from `, entityLink(from), " · since ", moment(since)), reason(error),
+    element("code", {}, valueText(request)), element("div", { class: "buttons" },
+      button("Retry…", `Retry ${id}`, () => command.open("retry", { id })), button("Discard…", `Discard ${id}`, () => command.open("discard", { id }))));
+  await load("parked", ({ sends, total }) => [
+    total > 0 && element("div", { class: "scroll" }, ...sends.map(row)),
     total > sends.length && hint(`These are the oldest of ${count(total, "parked send")}. "pandoctl retry all" retries every one.`),
   ]);
 }
 
-export function loadProjections(command) {
+export async function loadProjections(command) {
   const kinds = { stopped: "bad", paused: "bad", building: "busy", dropped: "busy" };
-  return load("projections", ({ projections }) => [
-    table(["Name", "Status", "#Events behind", "#Lag", ""], projections.map((p) =>
-      [p.name, badge(p.status, kinds[p.status]), p.behind.toLocaleString("en"), p.lag_seconds ? duration(p.lag_seconds) : "none",
-        p.status !== "dropped" && element("div", { class: "buttons" }, button("Drop…", `Drop ${p.name}`, () => command.open("drop-projection", { name: p.name })))]),
-    "There are no projections."),
-    ...projections.filter((p) => p.error).map((p) => hint(`${p.name}: ${p.error}`, "warning")),
-  ]);
+  const row = (p) => [p.name, badge(p.status, kinds[p.status]), p.behind.toLocaleString("en"), p.lag_seconds ? duration(p.lag_seconds) : "none",
+    p.status !== "dropped" && element("div", { class: "buttons" }, button("Drop…", `Drop ${p.name}`, () => command.open("drop-projection", { name: p.name })))];
+  const response = await load("projections", ({ projections }) =>
+    [projections.length > 0 && table(["Name", "Status", "#Events behind", "#Lag", ""], projections.map(row))]);
+  if (response.error) return;
+  show("failing-projections", ...response.projections.filter((p) => p.error).map((p) => element("div", { class: "handler" },
+    element("b", {}, p.name), element("span", {}, `${p.status} · ${count(p.behind, "event")} behind`), reason(p.error))));
 }
 
 export function loadTypes() {
+  const wanted = (t) => t.unknown_on || $("built-in").checked || !isBuiltIn(t.kind);
   replace($("types"), hint("Loading…"));
-  return load("types", ({ types }) => [table(["Kind", "Stored name", "Status"], types.map((t) =>
+  return load("types", ({ types }) => [table(["Kind", "Stored name", "Status"], types.filter(wanted).map((t) =>
     [kindName(t.kind), element("code", {}, t.name), t.unknown_on ? badge("unknown on " + t.unknown_on.join(", "), "bad") : badge("known")]), "Nothing is stored.")]);
 }

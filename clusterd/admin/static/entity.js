@@ -1,0 +1,97 @@
+// The page of one entity. Failing work comes first, then its data, and last its place in the cluster.
+import { $, count, element, hint, moment, table } from "./dom.js";
+import { query, session } from "./api.js";
+import { handler, reason } from "./failures.js";
+import { isTyped, kindName } from "./names.js";
+import { Pager } from "./pager.js";
+import { entitiesHash } from "./route.js";
+import { block, line, recordValue } from "./values.js";
+
+const pageSize = 10;
+
+export class Entity {
+  constructor() {
+    $("entity-refresh").addEventListener("click", () => this.open(this.ref));
+  }
+
+  async open({ kind, id }) {
+    const ref = this.ref = { kind, id };
+    $("entity-name").replaceChildren(element("a", { href: entitiesHash({ kind }) }, kindName(kind)), element("span", {}, "/"), element("bdi", {}, id));
+    $("entity").replaceChildren(hint("Loading…"));
+    $("entity-name").focus();
+    const e = await query("entity", { ...ref, contents: Boolean(session.token) });
+    if (ref !== this.ref) return;
+    const unhosted = e.status === 404 && isTyped(kind) && session.token;
+    const parts = unhosted ? [storedRecords(ref)] : e.error ? [hint(e.error, "warning")] : details(ref, e);
+    $("entity").replaceChildren(...parts.filter(Boolean));
+  }
+}
+
+function panel({ title, note, style = "" }, ...body) {
+  return element("section", { class: "panel " + style, "aria-label": title },
+    element("header", {}, element("h3", {}, title), note && element("small", {}, note)), ...body);
+}
+
+function details(ref, e) {
+  const { state, version, timers, tasks, maps = [], history, notes = [], failed } = e.contents ?? {};
+  const typed = e.api === "typed";
+  return [
+    e.running && panel({ title: "Running" }, ...e.running.map(handler)),
+    delayedWork(tasks, timers),
+    ...notes.filter((note) => !note.startsWith("only the newest")) // the history below has all events
+      .map((note) => hint(note, failed ? "sentence warning" : "sentence note")),
+    !e.contents && hint("Enter the admin token to see its state, timers, tasks and history.", "note"),
+    (state || tasks || timers) && element("div", { class: "columns" },
+      state && panel({ title: "State", note: version && `version ${version}` }, block(state)),
+      (tasks || timers) && element("div", { class: "stack" }, tasks && taskPanel(tasks), timers && timerPanel(timers))),
+    ...maps.map((map) => mapPanel(ref, map)),
+    history && panel({ title: "History", note: "newest first" }, typed ? pagedHistory(ref, history) : eventTable(history.toReversed())),
+    placement(e),
+  ];
+}
+
+function delayedWork(tasks = [], timers = []) {
+  const rows = (type, all) => all.filter((t) => t.reason).map((t) =>
+    element("div", { class: "handler" }, element("b", {}, `${type} ${t.name}`), element("span", {}, t.method), reason(t.reason)));
+  const all = [...rows("task", tasks), ...rows("timer", timers)];
+  return all.length > 0 && panel({ title: "Delayed work", style: "attention" }, element("div", { class: "scroll" }, ...all));
+}
+
+const taskPanel = (tasks) => panel({ title: "Tasks" }, table(["Name", "Method", "Status", "Started"], tasks.map((t) =>
+  [t.name, t.method, element("span", { class: t.reason ? "badge busy" : "badge" }, t.status), t.started && moment(t.started)])));
+
+const timerPanel = (timers) => panel({ title: "Timers" }, table(["Name", "Method", "Due", "Repeats"], timers.map((t) =>
+  [t.name, t.method, t.parked ? "parked" : moment(t.due), t.repeats ?? "no"])));
+
+// pagedRecords pages through GET /dump. A node of an earlier release cannot serve that, so the fallback
+// shows what the lookup has returned.
+function pagedRecords(values, draw, options) {
+  return new Pager({ path: "dump", values: { ...values, limit: pageSize }, draw: ({ records }) => draw(records ?? []), ...options }).element;
+}
+
+function mapPanel(ref, { name, count: total, items = [] }) {
+  const draw = (records) => itemTable(records.map((r) => ({ key: r.key, value: recordValue(r) })));
+  return panel({ title: `Map ${name}`, note: count(total, "item") }, pagedRecords({ ...ref, map: name }, draw, { fallback: itemTable(items) }));
+}
+
+function pagedHistory(ref, newest) {
+  const draw = (records) => eventTable(records.map((r) => ({ number: r.key, time: r.time, type: r.name, data: recordValue(r) })));
+  return pagedRecords({ ...ref, history: true, reverse: true }, draw, { labels: ["Newer", "Older"], fallback: eventTable(newest.toReversed()) });
+}
+
+function storedRecords(ref) {
+  const draw = (records) => table(["Part", "Name", "Key", "*Value"], records.map((r) => [r.part, r.name, key(r.key), line(recordValue(r))]), "Nothing is stored.");
+  return panel({ title: "Stored data", note: "no member hosts this kind" }, pagedRecords(ref, draw));
+}
+
+const key = (text) => element("bdi", { class: "key" }, text);
+
+const itemTable = (items) => table(["Key", "*Value"], items.map((item) => [key(item.key), line(item.value)]), "There are no more items.");
+
+const eventTable = (events) => table([events[0]?.time ? "Time" : "No.", "Event", "*Data"], events.map((e) =>
+  [element("span", { title: `Event ${e.number}` }, e.time ? moment(e.time) : e.number), e.type, line(e.data)]), "There are no more events.");
+
+function placement(e) {
+  const facts = [`${e.api} entity on ${e.node}`, e.shard !== undefined && `shard ${e.shard}`, `slot ${e.slot}`, `${count(e.queued, "message")} waiting`];
+  return hint(facts.filter(Boolean).join(" · "), "sentence");
+}

@@ -1,0 +1,88 @@
+// The kinds, and the IDs of the kind that the URL names. A listing asks every shard, so it is not polled.
+import { $, element, hint, replace } from "./dom.js";
+import { query, session } from "./api.js";
+import { entityLink, gaps, isBuiltIn, isTyped, kindName } from "./names.js";
+import { Pager } from "./pager.js";
+import { entitiesHash, route } from "./route.js";
+
+const pageSize = 48;
+const typingPause = 300; // ms
+
+export class Listing {
+  constructor() {
+    [this.hosted, this.stored] = [[], []];
+    $("search").addEventListener("submit", (event) => {
+      event.preventDefault();
+      if (this.listable) this.search();
+      else location.hash = entitiesHash({ kind: this.kind, id: $("prefix").value });
+    });
+    $("prefix").addEventListener("input", () => {
+      clearTimeout(this.timer);
+      if (this.listable) this.timer = setTimeout(() => this.search(), typingPause);
+    });
+    addEventListener("hashchange", () => clearTimeout(this.timer));
+    $("more-kinds").addEventListener("toggle", () => $("more-kinds").open && this.loadStoredKinds());
+  }
+
+  get listable() { return Boolean(session.token) && isTyped(this.kind); }
+
+  // storedName resolves a name in which the prefix of a typed kind may be omitted.
+  storedName(name) { return isTyped(name) || this.hosted.includes(name) ? name : "typed:" + name; }
+
+  open() {
+    const { kind, prefix } = route(), own = this.hosted.filter((k) => !isBuiltIn(k));
+    this.kind = kind ? this.storedName(kind) : own.find(isTyped) ?? own[0] ?? "";
+    $("search").hidden = !this.kind;
+    $("prefix").value = prefix;
+    $("prefix").placeholder = $("prefix").ariaLabel = this.listable ? "ID or prefix" : "Exact ID";
+    $("search-button").textContent = this.listable ? "Search" : "Look up";
+    $("listing-title").textContent = kindName(this.kind) || "Entities";
+    this.drawKinds();
+    $("ids").replaceChildren(this.listable ? this.list(this.kind, prefix) : hint(whyUnlisted(this.kind), "empty"));
+  }
+
+  search() {
+    clearTimeout(this.timer);
+    const kind = this.kind, prefix = $("prefix").value;
+    history.replaceState(null, "", entitiesHash({ kind, prefix }));
+    $("ids").replaceChildren(this.list(kind, prefix));
+  }
+
+  // list stays on its page if the search is the same, as it is when the user returns from an entity.
+  list(kind, prefix) {
+    if (this.pager?.values.kind === kind && this.pager.values.prefix === prefix) {
+      this.pager.load();
+    } else {
+      const fallback = prefix && element("p", { class: "hint" }, "Look up ", entityLink({ kind, id: prefix }));
+      this.pager = new Pager({ path: "list", values: { kind, prefix, limit: pageSize }, draw: ({ ids }) => idList(kind, prefix, ids), fallback });
+    }
+    return this.pager.element;
+  }
+
+  // loadStoredKinds runs only on request, because the nodes scan their data for it.
+  async loadStoredKinds() {
+    const response = await query("types");
+    replace($("kinds-gaps"), response.error ? hint(response.error, "warning") : gaps(response));
+    this.stored = [...new Set(response.types?.map((t) => t.kind))].filter(isTyped);
+    this.drawKinds();
+  }
+
+  drawKinds() {
+    const link = (kind) => element("a", { href: entitiesHash({ kind }), "aria-current": kind === this.kind },
+      this.hosted.includes(kindName(kind)) ? kind : kindName(kind), !this.hosted.includes(kind) && element("small", {}, " retired"));
+    const retired = this.stored.filter((k) => !this.hosted.includes(k));
+    replace($("kinds"), ...this.hosted.filter((k) => !isBuiltIn(k)).map(link));
+    replace($("other-kinds"), ...[...retired, ...this.hosted.filter(isBuiltIn)].map(link));
+  }
+}
+
+function whyUnlisted(kind) {
+  if (!kind) return "No member hosts entities.";
+  return isTyped(kind) ? "Enter the admin token to list the IDs." : "Only typed entities can be listed. Enter an exact ID, or find a busy entity under Activity.";
+}
+
+function idList(kind, prefix, ids) {
+  if (!ids?.length) return hint(prefix ? `No ID starts with “${prefix}”.` : "No entity of this kind has stored anything.", "empty");
+  const width = ids.some((id) => id.length > 40) ? "long" : ids.some((id) => id.length > 16) ? "medium" : "";
+  return element("ul", { class: "ids " + width }, ...ids.map((id) => element("li", {}, element("a", { href: entitiesHash({ kind, id }) }, element("bdi", {}, id)))));
+}
