@@ -156,6 +156,7 @@ func TestSystemAdminPage(t *testing.T) {
 	p := openAdmin(t, chromium, nodes.admin[0])
 	p.says("[data-testid=summary]", "3 members")
 	p.says("[data-testid=members]", "zone <i>a</i>") // text of users stays text
+	p.click(".whole summary")
 	p.lateDryRun()
 	p.command("#whole button")
 	p.run(chromedp.KeyEvent(adminToken + "\r")) // the field has the focus

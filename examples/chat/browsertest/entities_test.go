@@ -12,17 +12,24 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
+// buildTestdata builds a program of testdata with the dependencies of the root module.
+func buildTestdata(t *testing.T, name string) string {
+	t.Helper()
+	program := filepath.Join(t.TempDir(), name)
+	build := exec.Command("go", "build", "-ldflags=-s", "-o", program, "examples/chat/browsertest/testdata/"+name+".go")
+	build.Dir = root
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build %s: %v\n%s", name, err, out)
+	}
+	return program
+}
+
 // startShop starts three nodes of testdata/shop.go, and then their load. item becomes the id, state and
 // event of an order, and the request of a parked send.
 func startShop(t *testing.T, item string) *store {
 	t.Helper()
 	ports := proctest.Ports(t, 6)
-	s := &store{t: t, binary: filepath.Join(t.TempDir(), "shop"), listen: ports[:3], admin: ports[3:]}
-	build := exec.Command("go", "build", "-ldflags=-s", "-o", s.binary, "examples/chat/browsertest/testdata/shop.go")
-	build.Dir = root
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build the shop: %v\n%s", err, out)
-	}
+	s := &store{t: t, binary: buildTestdata(t, "shop"), listen: ports[:3], admin: ports[3:]}
 	first := exec.Command(s.binary, s.listen[0], s.admin[0])
 	input, err := first.StdinPipe()
 	if err != nil {
@@ -48,14 +55,12 @@ func (p *page) click(selector string) {
 
 // TestSystemEntityPage finds a hot and a stuck entity, and cleans up after a failed send.
 func TestSystemEntityPage(t *testing.T) {
-	item := `<img src=x>&id=#?`
-	if *update {
-		item = "teapot"
-	}
+	const item = `<img src=x>&id=#?`
 	chromium := browser(t)
 	shop := startShop(t, item)
 	p := openAdmin(t, chromium, shop.admin[0])
 	p.says("h1", "shop")
+	p.click("#cluster-tab")
 	p.says("#log", shop.listen[2]+" is up") // before the page was opened
 	p.says(".load", "CPU")
 	p.says(".load", "MB")
@@ -63,11 +68,18 @@ func TestSystemEntityPage(t *testing.T) {
 	p.says("#members", "unhealthy")
 	p.picture("stuck-cluster")
 
-	p.click("#entities-tab")
+	p.click("#activity-tab")
 	p.says("#busiest li:first-child", "cart/flash-sale")
 	p.says("#slowest", "cart/wholesale")
 	p.says("#queues", "cart/grace")
 	p.says("#methods", "wallet")
+	p.says("#projections", "sales")
+	p.click("#list-types")
+	p.says("#types", "method charge")
+	p.omits("#activity-view", "pando.")
+	p.checkLayouts("activity")
+
+	p.click("#entities-tab")
 	p.says("#stuck", "cart/grace")
 	p.click("#stuck a")
 	p.says("#entity", "Enter the admin token")
@@ -78,35 +90,29 @@ func TestSystemEntityPage(t *testing.T) {
 	p.says("#unlock-error", "not accepted")
 	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
 	p.says("#entity", "main.reserveStock")
-	p.click("#entity-panel header a")
+	p.click("#entity-name a")
+	p.says("#ids", "Only typed entities can be listed")
+	p.run(chromedp.SendKeys("#prefix", "wholesale\r", chromedp.ByQuery))
+	p.says("#entity-name", "cart/wholesale")
+
+	p.click("#entities-tab")
 	p.says("#parked", "sold_out")
-	p.says("#projections", "sales")
 	p.click("#show-stacks")
 	p.says("#stuck", "main.reserveStock")
-	p.click("#list-types")
-	p.says("#types", "method charge")
-	if *update {
-		p.writeScreenshot(filepath.Join(root, "docs", "operations", "inspecting.png"))
-	}
-
-	p.run(chromedp.SetValue("#lookup-kind", "typed:order", chromedp.ByQuery), chromedp.SendKeys("#lookup-id", item+"\r", chromedp.ByQuery))
+	p.says("#ids", item)
+	p.checkLayouts("stuck")
+	p.click("#ids a[href*=img]")
 	p.says("#entity-name", "order/"+item)
 	for _, want := range []string{`"Customer": 9007199254740993`, "deadline", "card", "placed"} {
 		p.says("#entity", want)
 	}
 	p.run(scheme("dark"))
-	p.picture("entity")
-	p.run(scheme("light"), chromedp.EmulateViewport(375, 800))
-	p.picture("entity-narrow")
-	var images, overflow int
-	p.run(chromedp.Evaluate(`document.querySelectorAll("main img").length`, &images),
-		chromedp.Evaluate(`document.documentElement.scrollWidth - innerWidth`, &overflow))
-	if images > 0 || overflow > 0 {
-		t.Errorf("users' text became %d elements, and the narrow page is %d pixels too wide", images, overflow)
-	}
+	p.checkLayouts("entity-dark")
 
+	p.click("#entities-tab")
 	p.confirm(`#parked [aria-label^=Discard]`, "will never be handled")
-	p.says("#parked", "No sends are parked")
+	p.omits("#browse", "Parked sends")
+	p.click("#activity-tab")
 	p.confirm(`#projections button`, "the projection sales stops")
 	p.says("#projections", "dropped")
 }

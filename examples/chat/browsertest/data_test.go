@@ -1,0 +1,191 @@
+package browsertest
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	"github.com/pando-go/pando/examples/internal/proctest"
+)
+
+var invoices = flag.Int("invoices", 200, "`number` of entities in TestSystemDataPage, at least 200")
+
+// startBilling has testdata/billing.go create its entities, restarts it, and returns its admin address.
+func startBilling(t *testing.T, text string) string {
+	t.Helper()
+	program, dir, ports := buildTestdata(t, "billing"), t.TempDir(), proctest.Ports(t, 2)
+	start := func(args ...string) *proctest.Process {
+		cmd := exec.Command(program, args...)
+		cmd.Dir, cmd.Env = dir, []string{"PANDO_TOKEN=" + adminToken, "PANDO_ADMIN=" + ports[0], "PANDO_HTTP=" + ports[1]}
+		return proctest.StartCommand(t, cmd)
+	}
+	first := start(fmt.Sprint(*invoices), text)
+	first.Says(3*pageTime, "all entities exist")
+	if err := first.Cmd.Process.Signal(os.Interrupt); err != nil {
+		t.Fatal(err)
+	}
+	first.Ends(pageTime)
+	s := &store{t: t, admin: ports, nodes: []*proctest.Process{start()}}
+	s.ready()
+	return ports[0]
+}
+
+// TestSystemDataPage uses the admin page as the developer of an application does.
+func TestSystemDataPage(t *testing.T) {
+	text := `<img src=x>&id=#?%+/é` + strings.Repeat("w", 60)
+	if *update {
+		text = "acme-1042"
+	}
+	failure := "429 quota exceeded for " + text
+	p := openAdmin(t, browser(t), startBilling(t, text))
+
+	p.says("#failing", "Enter the admin token")
+	p.says("#kinds", "invoice")
+	p.omits("main", "2027-", "quota", text)
+	p.checkLayouts("locked")
+	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
+	p.says("#failing", failure) // without a click, and long before the task is overdue
+	p.says("#ids", "2027-000047")
+	p.omits("main", "pando.", "overdue", "Parked sends", "Stuck handlers", "projections")
+	p.checkLayouts("front")
+	if *update {
+		p.writeScreenshot(filepath.Join(root, "docs", "operations", "inspecting.png"))
+	}
+	p.browseIDs(text)
+
+	p.click("#failing a")
+	p.says("#entity-name", "invoice/"+text)
+	p.says("#entity > :first-child", failure)
+	p.says("[aria-label=State]", `"Customer": "`+text+`"`)
+	p.browseRecords(text)
+
+	p.run(chromedp.Reload()) // keeps the entity, and forgets the token
+	p.says("#entity", "Enter the admin token")
+	p.omits("main", "quota", "Customer", "seat-")
+	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
+	p.says("#entity", failure)
+
+	p.run(chromedp.Reload(), chromedp.Evaluate(`location.hash = "token=`+adminToken+`"`, nil))
+	p.says("#failing", failure)
+	var address string
+	p.run(chromedp.Location(&address))
+	if strings.Contains(address, adminToken) {
+		t.Errorf("the token remains in the address %s", address)
+	}
+	p.rewrite("entities", `({ ...body, overdue: { ...body.failing, count: 1200 }, failing: { count: 0 } })`)
+	p.says("#failing-count", "1 of 1,200")
+	p.says("#failing", "overdue")
+	p.says("#failing", failure)
+
+	p.browseOtherKinds()
+	p.checkRecoveryCommands()
+}
+
+func (p *page) browseIDs(unusual string) {
+	p.click("#ids [aria-label=Next]")
+	p.says("#ids li:first-child", "2027-000048")
+	p.click("#ids a")
+	p.says("#entity", `"Status": "draft"`)
+	p.run(chromedp.Evaluate(`history.back()`, nil), chromedp.WaitVisible("#ids [aria-busy=false]", chromedp.ByQuery))
+	p.says("#ids", "Page 2")
+	p.click("#ids [aria-label=Previous]")
+	p.says("#ids li:first-child", "2027-000000")
+	for _, search := range []struct{ prefix, want string }{{"2027-00019", "2027-000199"}, {"nothing", "No ID starts with"}, {unusual[:5], unusual}} {
+		p.run(chromedp.Focus("#prefix", chromedp.ByQuery), chromedp.Evaluate(`document.activeElement.select()`, nil), chromedp.KeyEvent(search.prefix))
+		p.says("#ids", search.want)
+		p.omits("#ids", "2027-000000", "Next")
+	}
+	p.checkLayouts("search")
+}
+
+// browseRecords pages through 55 items and events, which are more than a lookup returns.
+func (p *page) browseRecords(text string) {
+	const items, events = `[aria-label="Map lines"] `, "[aria-label=History] "
+	p.says(items, "01-"+text)
+	p.says(events, "seat-55")
+	p.click(events + "summary")
+	p.says(events+"pre", `"Product": "seat-55 for `+text)
+	p.omits("#entity", "the newest 50")
+	p.checkLayouts("entity")
+	for skipped := 10; skipped < 55; skipped += 10 {
+		p.click(items + "[aria-label=Next]")
+		p.click(events + "[aria-label=Older]")
+		p.says(items+"tr:first-child", fmt.Sprintf("seat-%02d", 1+skipped))
+		p.says(events+"tr:first-child", fmt.Sprintf("seat-%02d", 55-skipped))
+	}
+	p.says("#entity button:disabled", "Next | Older")
+
+	p.rewrite("dump", `({ error: "upgrade that node first" })`)
+	p.click("#entity-refresh")
+	p.says(events, "upgrade that node first")
+	p.says(events, "seat-55")
+}
+
+func (p *page) browseOtherKinds() {
+	p.click("#kinds a[href$=plan]")
+	p.says("#ids", "No entity of this kind")
+	p.click("#more-kinds summary")
+	p.says("#other-kinds", "coupon retired")
+	p.click("#other-kinds a[href$=coupon]")
+	p.says("#ids", "spring")
+	p.checkLayouts("retired")
+	p.click("#ids a")
+	p.says("#entity", "ten percent")
+}
+
+func (p *page) checkRecoveryCommands() {
+	p.click("#cluster-tab")
+	p.says("main", "Commands for the whole cluster")
+	p.omits("main", "Recover", "Stop the whole", "Remove…")
+	p.checkLayouts("cluster")
+	p.rewrite("overview", `({ ...body, problems: [{ code: "quorum_lost", text: "no quorum", urgent: true }] })`)
+	p.says("main", "Recover from a lost quorum")
+	p.omits("main", "Stop the whole")
+}
+
+// rewrite replaces the responses of a route with a JavaScript expression of their body, until the next
+// reload. It stands in for states that take too long to reach.
+func (p *page) rewrite(route, expression string) {
+	p.t.Helper()
+	p.run(chromedp.Evaluate(fmt.Sprintf(`{
+		const plain = fetch;
+		window.fetch = async (url, options) => {
+			const response = await plain(url, options);
+			return url.split("?")[0] === %q ? Response.json(await response.json().then((body) => %s)) : response;
+		};
+	}`, route, expression), nil))
+}
+
+// omits waits until an element shows none of some texts.
+func (p *page) omits(selector string, texts ...string) {
+	p.t.Helper()
+	proctest.Eventually(p.t, pageTime, func() error {
+		got := p.text(selector)
+		for _, text := range texts {
+			if strings.Contains(got, text) {
+				return fmt.Errorf("%s: got %q, want no %q", selector, got, text)
+			}
+		}
+		return nil
+	})
+}
+
+// checkLayouts checks that the page fits a narrow and a wide window, and that no text has become an image.
+func (p *page) checkLayouts(name string) {
+	p.t.Helper()
+	for _, width := range []int64{375, 1280} {
+		var images, overflow int
+		p.run(chromedp.EmulateViewport(width, 760),
+			chromedp.Evaluate(`document.querySelectorAll("main img").length`, &images),
+			chromedp.Evaluate(`document.documentElement.scrollWidth - innerWidth`, &overflow))
+		if images > 0 || overflow > 0 {
+			p.t.Errorf("%s at %d pixels: users' text became %d elements, and the page is %d pixels too wide", name, width, images, overflow)
+		}
+		p.picture(fmt.Sprint(name, "-", width))
+	}
+}
