@@ -22,7 +22,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// manifest is what kv.yaml has.
+// manifest is a StatefulSet and the objects that belong to it.
 type manifest struct {
 	accounts map[string]core.ServiceAccount
 	services map[string]core.Service
@@ -64,11 +64,11 @@ func (d document) decode(t *testing.T, v any) {
 	}
 }
 
-// read decodes kv.yaml.
-func read(t *testing.T) manifest {
+// read decodes the manifest of a StatefulSet.
+func read(t *testing.T, file string) manifest {
 	t.Helper()
 	m := manifest{accounts: map[string]core.ServiceAccount{}, services: map[string]core.Service{}}
-	for _, d := range documents(t, "kv.yaml") {
+	for _, d := range documents(t, file) {
 		switch d.sort() {
 		case "v1 ServiceAccount":
 			var a core.ServiceAccount
@@ -93,13 +93,24 @@ func read(t *testing.T) manifest {
 
 // What names something else finds it.
 func TestManifestReferencesResolve(t *testing.T) {
-	m := read(t)
+	t.Run("kv", func(t *testing.T) { checkReferences(t, read(t, "kv.yaml"), "-probes", "-dir") })
+	t.Run("orders", func(t *testing.T) {
+		checkReferences(t, read(t, "orders-statefulset.yaml"), "PANDO_PROBES", "PANDO_DIR")
+	})
+}
+
+// checkReferences takes the names of the flags or variables for the probes' address and the data directory.
+func checkReferences(t *testing.T, m manifest, probes, dir string) {
 	pod := m.set.Spec.Template
 	labels := pod.Labels
 	if !maps.Equal(m.set.Spec.Selector.MatchLabels, labels) || !maps.Equal(m.budget.Spec.Selector.MatchLabels, labels) {
 		t.Errorf("the StatefulSet selects %v, the budget %v; the pods have %v", m.set.Spec.Selector, m.budget.Spec.Selector, labels)
 	}
 	c := pod.Spec.Containers[0]
+	settings := slices.Clone(c.Args)
+	for _, v := range c.Env {
+		settings = append(settings, v.Name+"="+v.Value)
+	}
 	ports := map[string]int32{}
 	for _, p := range c.Ports {
 		ports[p.Name] = p.ContainerPort
@@ -121,11 +132,11 @@ func TestManifestReferencesResolve(t *testing.T) {
 		t.Errorf("the pods may ask the API server as %q", pod.Spec.ServiceAccountName)
 	}
 	for _, probe := range []*core.HTTPGetAction{c.StartupProbe.HTTPGet, c.LivenessProbe.HTTPGet, c.ReadinessProbe.HTTPGet, c.Lifecycle.PreStop.HTTPGet} {
-		if !slices.Contains(c.Args, fmt.Sprint("-probes=0.0.0.0:", ports[probe.Port.StrVal])) {
-			t.Errorf("%s does not use the port of -probes", probe.Path)
+		if !slices.Contains(settings, fmt.Sprint(probes, "=0.0.0.0:", ports[probe.Port.StrVal])) {
+			t.Errorf("%s does not use the port of %s", probe.Path, probes)
 		}
 	}
-	if c.VolumeMounts[0].Name != m.set.Spec.VolumeClaimTemplates[0].Name || !slices.Contains(c.Args, "-dir="+c.VolumeMounts[0].MountPath) {
+	if c.VolumeMounts[0].Name != m.set.Spec.VolumeClaimTemplates[0].Name || !slices.Contains(settings, dir+"="+c.VolumeMounts[0].MountPath) {
 		t.Error("the data is not on the volume")
 	}
 	preStop, err := url.Parse(c.Lifecycle.PreStop.HTTPGet.Path)
@@ -143,7 +154,7 @@ func TestSystemFlags(t *testing.T) {
 		t.Skip("builds a program")
 	}
 	program := proctest.Build(t, "examples/kv")
-	args := read(t).set.Spec.Template.Spec.Containers[0].Args
+	args := read(t, "kv.yaml").set.Spec.Template.Spec.Containers[0].Args
 	out, _ := exec.Command(program, args[0], "-h").CombinedOutput()
 	for _, a := range args[1:] {
 		if flag, _, _ := strings.Cut(a, "="); !regexp.MustCompile(`\n  ` + flag + `\s`).Match(out) {
@@ -153,7 +164,7 @@ func TestSystemFlags(t *testing.T) {
 }
 
 func TestWritesAreRefusedBeforeTheMemoryLimit(t *testing.T) {
-	c := read(t).set.Spec.Template.Spec.Containers[0]
+	c := read(t, "kv.yaml").set.Spec.Template.Spec.Containers[0]
 	settings := map[string]string{}
 	for _, arg := range c.Args {
 		name, value, _ := strings.Cut(arg, "=")

@@ -41,7 +41,7 @@ spec:
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "7081"}
     spec:
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 30 # a node leaves within 10 s, including -drain
+      terminationGracePeriodSeconds: 75 # a minute to leave, and a margin
       securityContext: {runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, seccompProfile: {type: RuntimeDefault}}
       topologySpreadConstraints: # one failure should not take most of the pods
       - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: orders}}}
@@ -50,16 +50,12 @@ spec:
       - name: orders
         image: registry.example/orders:1
         command: [/bin/orders]
-        args:
-        - -single
-        - -listen=$(POD_IP):7101 # with IPv6, put the address in brackets
-        - -http=0.0.0.0:8081
-        - -admin=127.0.0.1:7080 # for kubectl exec and port-forward
-        - -probes=0.0.0.0:7081
-        - -drain=4s
         env:
-        - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-        - {name: ORDERS_POSTGRES, valueFrom: {secretKeyRef: {name: orders, key: postgres}}}
+        - {name: PANDO_ADDRESS, value: ":7101"} # a fixed port, for the network policy
+        - {name: PANDO_HTTP, value: "0.0.0.0:8081"}
+        - {name: PANDO_ADMIN, value: "127.0.0.1:7080"} # for kubectl exec and port-forward
+        - {name: PANDO_PROBES, value: "0.0.0.0:7081"}
+        - {name: PANDO_POSTGRES, valueFrom: {secretKeyRef: {name: orders, key: postgres}}}
         - {name: PANDO_TOKEN, valueFrom: {secretKeyRef: {name: orders, key: token}}}
         - {name: GOMEMLIMIT, value: 900MiB} # about 90% of the memory limit
         ports:

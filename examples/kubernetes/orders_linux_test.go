@@ -37,7 +37,7 @@ func TestSystemOrdersDeployment(t *testing.T) {
 	proctest.Skip(t)
 	pod := readOrders(t)
 	c := pod.Containers[0]
-	c.Env[slices.IndexFunc(c.Env, func(v core.EnvVar) bool { return v.Name == "ORDERS_POSTGRES" })].Value = postgrestest.Database(t)
+	setSecret(c, "PANDO_POSTGRES", postgrestest.Database(t))
 	s := newPodSet(t, c, nil)
 	start := func(pods ...int) {
 		for _, i := range pods {
@@ -46,28 +46,74 @@ func TestSystemOrdersDeployment(t *testing.T) {
 		s.await(c.LivenessProbe.HTTPGet, pods...)
 		s.await(c.ReadinessProbe.HTTPGet, pods...)
 	}
-	terminate := func(pods ...int) {
+	start(0, 1, 2)
+	s.placeOrders(0)
+	start(3)
+	s.terminate(pod, 0)
+	s.checkOrders(3)
+	must(t, request("POST", s.address(3, "7080")+"/finalize")) // needs the token
+	s.terminate(pod, 1, 2, 3)
+}
+
+// The pods start before DNS knows them. Two crash and return at new addresses, one is replaced as in a
+// rolling update, and a fourth is added.
+func TestSystemOrdersStatefulSet(t *testing.T) {
+	proctest.LongOnly(t)
+	proctest.Skip(t)
+	pod := read(t, "orders-statefulset.yaml").set.Spec.Template.Spec
+	c := pod.Containers[0]
+	setSecret(c, "PANDO_SECRET", secret+secret)
+	s := newPodSet(t, c, func(i int) string { return fmt.Sprintf("orders-%d.orders-nodes.%s.svc.cluster.local", i, namespace) })
+	host := byte(110)
+	start := func(pods ...int) {
 		for _, i := range pods {
-			must(t, s.pods[i].Cmd.Process.Signal(syscall.SIGTERM))
+			host++
+			s.start(i, host)
 		}
-		for _, i := range pods {
-			if code := s.pods[i].Ends(time.Duration(*pod.TerminationGracePeriodSeconds) * time.Second); code != 0 {
-				t.Errorf("pod %d has stopped with exit code %d", i, code)
-			}
-		}
+		s.await(c.StartupProbe.HTTPGet, pods...)
+		s.updateDNS()
+		s.await(c.ReadinessProbe.HTTPGet, pods...)
 	}
 	start(0, 1, 2)
-	const orders = 12
+	s.placeOrders(0)
+	s.kill(0)
+	s.kill(1)
+	start(0, 1)
+	s.await(c.Lifecycle.PreStop.HTTPGet, 2)
+	s.checkOrders(1)
+	s.terminate(pod, 2)
+	start(2, 3)
+	s.checkOrders(3)
+}
+
+func setSecret(c core.Container, variable, value string) {
+	c.Env[slices.IndexFunc(c.Env, func(v core.EnvVar) bool { return v.Name == variable })].Value = value
+}
+
+const orders = 12
+
+func (s *podSet) placeOrders(pod int) {
 	for i := range orders {
-		resp, err := http.Post(fmt.Sprint("http://", s.address(0, "8081"), "/orders/", i), "", strings.NewReader(`{"Customer":"cy","Seller":"ada","Cents":5}`))
-		must(t, err)
+		resp, err := http.Post(fmt.Sprint("http://", s.address(pod, "8081"), "/orders/", i), "", strings.NewReader(`{"Customer":"cy","Seller":"ada","Cents":5}`))
+		must(s.t, err)
 		resp.Body.Close()
 	}
-	start(3)
-	terminate(0)
+}
+
+func (s *podSet) checkOrders(pod int) {
 	for i := range orders {
-		must(t, request("GET", fmt.Sprint(s.address(3, "8081"), "/orders/", i, "/history")))
+		must(s.t, request("GET", fmt.Sprint(s.address(pod, "8081"), "/orders/", i, "/history")))
 	}
-	must(t, request("POST", s.address(3, "7080")+"/finalize")) // needs the token
-	terminate(1, 2, 3)
+}
+
+// terminate stops pods together, which must exit cleanly within their grace period.
+func (s *podSet) terminate(spec core.PodSpec, pods ...int) {
+	for _, i := range pods {
+		must(s.t, s.pods[i].Cmd.Process.Signal(syscall.SIGTERM))
+	}
+	for _, i := range pods {
+		if code := s.pods[i].Ends(time.Duration(*spec.TerminationGracePeriodSeconds) * time.Second); code != 0 {
+			s.t.Errorf("pod %d has stopped with exit code %d", i, code)
+		}
+	}
 }

@@ -38,12 +38,13 @@ type podSet struct {
 	program, dir string
 	dnsName      func(pod int) string
 	ports        map[string]string // free ports that replace those of the manifest
+	nodePorts    []string          // by pod; see ownPort
 	pods         [4]*proctest.Process
 	ips          [4]netip.Addr
 }
 
 func newStatefulSet(t *testing.T) *podSet {
-	c := read(t).set.Spec.Template.Spec.Containers[0]
+	c := read(t, "kv.yaml").set.Spec.Template.Spec.Containers[0]
 	c.Args = append(c.Args, "-shards=8", "-proxy")
 	return newPodSet(t, c, func(pod int) string { return fmt.Sprintf("kv-%d.%s", pod, domain) })
 }
@@ -53,6 +54,10 @@ func newPodSet(t *testing.T, c core.Container, dnsName func(pod int) string) *po
 	free := proctest.Ports(t, 5)
 	for i, port := range []string{"7001", "7080", "7081", "7101", "8081"} {
 		_, s.ports[port], _ = net.SplitHostPort(free[i])
+	}
+	for _, address := range proctest.Ports(t, len(s.pods)) {
+		_, port, _ := net.SplitHostPort(address)
+		s.nodePorts = append(s.nodePorts, port)
 	}
 	s.writeSecrets()
 	s.updateDNS()
@@ -98,7 +103,7 @@ func (s *podSet) start(pod int, host byte) {
 	for _, v := range s.container.Env {
 		value := cmp.Or(v.Value, secret) // a test may fill in the value of a secret
 		if v.ValueFrom == nil {
-			value = strings.NewReplacer(replace...).Replace(v.Value)
+			value = s.ownPort(pod, v.Name, strings.NewReplacer(replace...).Replace("=" + v.Value)[1:])
 		} else if field := v.ValueFrom.FieldRef; field != nil {
 			value = map[string]string{"metadata.name": name, "metadata.namespace": namespace, "status.podIP": ip}[field.FieldPath]
 		}
@@ -108,6 +113,21 @@ func (s *podSet) start(pod int, host byte) {
 		cmd.Args = append(cmd.Args, strings.NewReplacer(replace...).Replace(arg))
 	}
 	s.pods[pod] = proctest.StartCommand(s.t, cmd)
+}
+
+// ownPort gives each pod its own cluster port in a variable of package app, whose nodes listen on all
+// interfaces.
+func (s *podSet) ownPort(pod int, variable, value string) string {
+	shared := ":" + s.ports["7101"]
+	switch variable {
+	case "PANDO_ADDRESS":
+		return strings.Replace(value, shared, ":"+s.nodePorts[pod], 1)
+	case "PANDO_SEEDS":
+		for _, port := range s.nodePorts {
+			value = strings.Replace(value, shared, ":"+port, 1)
+		}
+	}
+	return value
 }
 
 // kill stops a pod without letting it leave. It does not update DNS.

@@ -21,7 +21,7 @@ const (
 var validID = regexp.MustCompile(`^[\w-]{1,64}$`)
 
 // routes returns the HTTP API. It works the same with a node, a client or a test kit.
-func routes(via entity.Caller) *http.ServeMux {
+func routes(via entity.Caller) (http.Handler, error) {
 	mux := http.NewServeMux()
 	mux.Handle("GET /orders/{id}", query(via, GetOrder))
 	mux.Handle("POST /orders/{id}", command(via, Place))
@@ -34,7 +34,7 @@ func routes(via entity.Caller) *http.ServeMux {
 	mux.Handle("POST /wallets/{id}/transfer", method(via, Transfer))
 	mux.Handle("POST /wallets/{id}/freeze", command(via, Freeze))
 	mux.Handle("GET /reports/{id}", query(via, GetReport))
-	return mux
+	return mux, nil
 }
 
 // step is an entry of an order's history.

@@ -172,7 +172,8 @@ func TestNightlyReportIsMadeAfterAnOutageAndExpires(t *testing.T) {
 
 func TestHTTP(t *testing.T) {
 	entitytest.Run(t, handlers(&fakeBank{}), func(k *entitytest.Kit) {
-		api := routes(k)
+		api, err := routes(k)
+		check(k, err)
 		for _, step := range []struct {
 			method, path, key, body string
 			status                  int

@@ -1,0 +1,78 @@
+package threenodes
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/app"
+	"github.com/pando-go/pando/clusterd/entity"
+)
+
+// UsesEnvironment reports whether a sample is started as a service of package app, and not with its flags.
+// Variables that pandoctl also reads do not count, because a shell may export them for that command.
+func UsesEnvironment() bool {
+	return len(os.Args) == 1 && (os.Getenv("PANDO_HTTP") != "" || os.Getenv("PANDO_SEEDS") != "")
+}
+
+// RunNode runs one node of a sample whose flags have filled in the service. The flags keep their own defaults:
+// the node needs no token, does not encrypt on loopback or with a secret file, and ignores the variables of
+// package app. It can therefore share a cluster with earlier releases of the sample.
+func RunNode(ctx context.Context, service app.Config) error {
+	cluster := &service.Cluster
+	hasSeeds := len(cluster.Seeds) > 0 || cluster.Discovery.Source != nil
+	cluster.Plaintext = hasSeeds || cluster.JoinSecretFile != ""
+	switch {
+	case !hasSeeds && service.Postgres == "":
+		return errors.New("-seeds has no address")
+	case hasSeeds && cluster.JoinSecretFile == "" && !isLoopback(cluster.Listen):
+		return fmt.Errorf("-listen %q: without a secret, want a loopback address such as 127.0.0.1:7001", cluster.Listen)
+	}
+	cluster.LeaveTimeout = 10 * time.Second
+	service.Embedded.Expect = 3
+	if service.Admin.Drain == 0 {
+		service.Admin.Drain = time.Nanosecond // zero would select the default of package app
+	}
+	if service.Admin.Token == "" { // nobody learns this token, so all commands are refused
+		service.Admin.Token, service.Admin.Plaintext = rand.Text(), true
+	}
+	if err := errors.Join(unsetVariables(), announceHTTP(&service)); err != nil {
+		return err
+	}
+	return service.Run(ctx)
+}
+
+func isLoopback(address string) bool {
+	host, _, _ := net.SplitHostPort(address)
+	return host == "localhost" || net.ParseIP(host).IsLoopback()
+}
+
+func unsetVariables() (err error) {
+	for _, pair := range os.Environ() {
+		if name, _, _ := strings.Cut(pair, "="); strings.HasPrefix(strings.ToUpper(name), "PANDO_") {
+			err = errors.Join(err, os.Unsetenv(name))
+		}
+	}
+	return err
+}
+
+// announceHTTP makes the service print its HTTP address when it starts. It replaces port 0 with a free port.
+func announceHTTP(service *app.Config) error {
+	listener, err := net.Listen("tcp", service.HTTPAddress)
+	if err != nil {
+		return err
+	}
+	routes := service.HTTP
+	service.HTTPAddress = listener.Addr().String()
+	service.HTTP = func(via entity.Caller) (http.Handler, error) {
+		fmt.Printf("serving http://%s\n", service.HTTPAddress)
+		return routes(via)
+	}
+	return listener.Close()
+}
