@@ -4,4 +4,6 @@
 //
 //	go test ./...            needs Chromium, and skips without it unless CI=true
 //	go test ./... -update    also writes the screenshots in docs and examples/durablechat
+//
+// TestSystemDataPage takes -invoices 100000 for a large store, and -pictures DIR keeps screenshots.
 package browsertest
