@@ -83,6 +83,7 @@ function whyUnlisted(kind) {
 
 function idList(kind, prefix, ids) {
   if (!ids?.length) return hint(prefix ? `No ID starts with “${prefix}”.` : "No entity of this kind has stored anything.", "empty");
-  const width = ids.some((id) => id.length > 40) ? "long" : ids.some((id) => id.length > 16) ? "medium" : "";
-  return element("ul", { class: "ids " + width }, ...ids.map((id) => element("li", {}, element("a", { href: entitiesHash({ kind, id }) }, element("bdi", {}, id)))));
+  const longest = Math.max(...ids.map((id) => id.length));
+  const columns = ids.length <= 12 || longest > 40 ? "single" : longest > 16 ? "double" : "";
+  return element("ul", { class: "ids " + columns }, ...ids.map((id) => element("li", {}, element("a", { href: entitiesHash({ kind, id }) }, element("bdi", {}, id)))));
 }

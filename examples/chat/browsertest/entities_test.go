@@ -97,6 +97,7 @@ func TestSystemEntityPage(t *testing.T) {
 
 	p.click("#entities-tab")
 	p.says("#parked", "sold_out")
+	p.says("#failing-projections", "ledger_closed")
 	p.click("#show-stacks")
 	p.says("#stuck", "main.reserveStock")
 	p.says("#ids", item)

@@ -1,5 +1,5 @@
 // Shop is a node for the test of the admin page. The node without a seed creates hot, slow and stuck
-// entities, a parked send and a projection, once its standard input is closed.
+// entities, a parked send and a failing projection, once its standard input is closed.
 //
 //	shop LISTEN ADMIN [SEED]
 package main
@@ -73,7 +73,9 @@ func orderService() clusterd.Service {
 			func(a *entity.Attempt, _ int) (int, error) { <-a.Done(); return 0, a.Err() },
 			func(*entity.Context[order], int, int, error) error { return nil },
 		),
-		entity.NewProjection("sales").Handle(entity.OnEvent(placed, func(*entity.Attempt, entity.Record[string]) error { return nil })),
+		entity.NewProjection("sales").Handle(entity.OnEvent(placed, func(*entity.Attempt, entity.Record[string]) error {
+			return entity.NewError("ledger_closed")
+		})),
 	)
 }
 
