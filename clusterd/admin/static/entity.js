@@ -1,5 +1,5 @@
 // The page of one entity. Failing work comes first, then its data, and last its place in the cluster.
-import { $, count, element, hint, moment, table } from "./dom.js";
+import { $, button, count, element, hint, moment, table } from "./dom.js";
 import { query, session } from "./api.js";
 import { handler, reason } from "./failures.js";
 import { isTyped, kindName } from "./names.js";
@@ -27,9 +27,9 @@ export class Entity {
   }
 }
 
-function panel({ title, note, style = "" }, ...body) {
+function panel({ title, note, action, style = "" }, ...body) {
   return element("section", { class: "panel " + style, "aria-label": title },
-    element("header", {}, element("h3", {}, title), note && element("small", {}, note)), ...body);
+    element("header", {}, element("h3", {}, title), note && element("small", {}, note), action), ...body);
 }
 
 function details(ref, e) {
@@ -38,7 +38,7 @@ function details(ref, e) {
   return [
     e.running && panel({ title: "Running" }, ...e.running.map(handler)),
     delayedWork(tasks, timers),
-    ...notes.filter((note) => !note.startsWith("only the newest")) // the history below has all events
+    ...notes.filter((note) => !/^only the (newest|last) /.test(note)) // the pages below have all events and items
       .map((note) => hint(note, failed ? "sentence warning" : "sentence note")),
     !e.contents && hint("Enter the admin token to see its state, timers, tasks and history.", "note"),
     (state || tasks || timers) && element("div", { class: "columns" },
@@ -60,8 +60,8 @@ function delayedWork(tasks = [], timers = []) {
 const taskPanel = (tasks) => panel({ title: "Tasks" }, table(["Name", "Method", "Status", "Started"], tasks.map((t) =>
   [t.name, t.method, element("span", { class: t.reason ? "badge busy" : "badge" }, t.status), t.started && moment(t.started)])));
 
-const timerPanel = (timers) => panel({ title: "Timers" }, table(["Name", "Method", "Due", "Repeats"], timers.map((t) =>
-  [t.name, t.method, t.parked ? "parked" : moment(t.due), t.repeats ?? "no"])));
+const timerPanel = (timers) => panel({ title: "Timers" }, table(["Name", "Method", "Due"], timers.map((t) =>
+  [t.name, t.method, element("div", {}, t.parked ? "parked" : moment(t.due), t.repeats && element("small", {}, ` repeats ${t.repeats}`))])));
 
 // pagedRecords pages through GET /dump. A node of an earlier release cannot serve that, so the fallback
 // shows what the lookup has returned.
@@ -71,7 +71,14 @@ function pagedRecords(values, draw, options) {
 
 function mapPanel(ref, { name, count: total, items = [] }) {
   const draw = (records) => itemTable(records.map((r) => ({ key: r.key, value: recordValue(r) })));
-  return panel({ title: `Map ${name}`, note: count(total, "item") }, pagedRecords({ ...ref, map: name }, draw, { fallback: itemTable(items) }));
+  let reverse = false;
+  const pages = () => pagedRecords({ ...ref, map: name, reverse }, draw, { fallback: itemTable(items) });
+  const body = element("div", {}, pages());
+  const action = total > pageSize && button("Reverse", "Reverse the order", () => {
+    reverse = !reverse;
+    body.replaceChildren(pages());
+  });
+  return panel({ title: `Map ${name}`, note: count(total, "item"), action }, body);
 }
 
 function pagedHistory(ref, newest) {

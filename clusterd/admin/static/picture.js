@@ -14,6 +14,7 @@ export class Picture {
   }
 
   draw({ cluster, shards, nodes, problems }, work) {
+    $("diagram").parentElement.hidden = cluster.members.length < 2;
     this.place(cluster.members);
     this.idle = new Set(nodes.filter((n) => !n.healthy).map((n) => n.address));
     this.unhealthy = new Set(problems.filter((p) => p.urgent).map((p) => p.member));
@@ -36,8 +37,8 @@ export class Picture {
   // place puts the members on a ring, by address.
   place(members) {
     const n = members.length;
-    const ring = n === 1 ? 0 : 112;
-    this.size = Math.max(6, Math.min(31, (Math.PI * ring) / n - 9 || 31));
+    const ring = 112;
+    this.size = Math.max(6, Math.min(31, (Math.PI * ring) / n - 9));
     const angle = (i) => -Math.PI / 2 + (2 * Math.PI * i) / n;
     const lowest = Math.max(...members.map((_, i) => Math.sin(angle(i))), 0);
     const centre = { x: middle.x, y: middle.y + (ring * (1 - lowest)) / 2 }; // a triangle is not as tall as its circle

@@ -1,5 +1,5 @@
 // Rates, which are the differences of what the nodes have counted, and their last minutes.
-import { $, element, shape, short } from "./dom.js";
+import { $, bytes, element, shape, short } from "./dom.js";
 
 const [least, kept] = [15, 60]; // points for which a curve has room
 
@@ -9,7 +9,7 @@ const perSecond = (n) => short(n) + "/s";
 
 const curves = [
   { name: "Messages between nodes", show: perSecond, of: (now, rate) => rate((n) => n.traffic?.sent) },
-  { name: "Bytes between nodes", show: (n) => short(n) + "B/s", of: (now, rate) => rate((n) => n.traffic?.sent_bytes) },
+  { name: "Bytes between nodes", show: (n) => bytes(n) + "/s", of: (now, rate) => rate((n) => n.traffic?.sent_bytes) },
   { name: "Slowest acknowledgement", show: (n) => `${(1000 * n).toFixed(1)} ms`, of: (now) => Math.max(0, ...now.map((n) => n.traffic?.ack_latency_seconds ?? 0)) },
   { name: "Entities", show: short, of: (now) => sum(now, (n) => sum(n.kinds ?? [], (k) => k.entities)) },
   { name: "Waiting messages", show: short, of: (now) => sum(now, (n) => n.waiting_messages + (n.queued_messages ?? 0)) },

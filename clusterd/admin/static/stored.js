@@ -26,10 +26,11 @@ export async function loadParked(command) {
     entityLink(to), element("span", {}, `${method} · from `, entityLink(from), " · since ", moment(since)), reason(error),
     element("code", {}, valueText(request)), element("div", { class: "buttons" },
       button("Retry…", `Retry ${id}`, () => command.open("retry", { id })), button("Discard…", `Discard ${id}`, () => command.open("discard", { id }))));
-  await load("parked", ({ sends, total }) => [
-    total > 0 && element("div", { class: "scroll" }, ...sends.map(row)),
-    total > sends.length && hint(`These are the oldest of ${count(total, "parked send")}. "pandoctl retry all" retries every one.`),
-  ]);
+  const response = await query("parked"), { sends, total } = response;
+  if (response.status === 401) location.reload(); // the node has restarted with another token
+  if (response.error) return; // the list of problems reports parked sends too
+  show("parked", total > 0 && gaps(response), total > 0 && element("div", { class: "scroll" }, ...sends.map(row)),
+    total > sends.length && hint(`These are the oldest of ${count(total, "parked send")}. "pandoctl retry all" retries every one.`));
 }
 
 export async function loadProjections(command) {

@@ -110,7 +110,7 @@ func (p *page) browseRecords(text string) {
 	p.says(events, "seat-55")
 	p.click(events + "summary")
 	p.says(events+"pre", `"Product": "seat-55 for `+text)
-	p.omits("#entity", "the newest 50")
+	p.omits("#entity", "are shown")
 	p.checkLayouts("entity")
 	for skipped := 10; skipped < 55; skipped += 10 {
 		p.click(items + "[aria-label=Next]")
@@ -119,6 +119,8 @@ func (p *page) browseRecords(text string) {
 		p.says(events+"tr:first-child", fmt.Sprintf("seat-%02d", 55-skipped))
 	}
 	p.says("#entity button:disabled", "Next | Older")
+	p.click(items + "header button")
+	p.says(items+"tr:first-child", "seat-55")
 
 	p.rewrite("dump", `({ error: "upgrade that node first" })`)
 	p.click("#entity-refresh")
@@ -131,6 +133,9 @@ func (p *page) browseOtherKinds() {
 	p.says("#ids", "No entity of this kind")
 	p.click("#more-kinds summary")
 	p.says("#other-kinds", "coupon retired")
+	p.click(`#other-kinds a[href$=".job"]`)
+	p.says("#listing-title", "pando.job")
+	p.says("#ids", "No entity of this kind")
 	p.click("#other-kinds a[href$=coupon]")
 	p.says("#ids", "spring")
 	p.checkLayouts("retired")
