@@ -95,9 +95,11 @@ func (n *Node) info() member.Info {
 			n.log.Warn("cannot announce this node's data sets because Meta is full", "bytes", size, "limit", metaLimit)
 		}
 	}
-	if n.gatekeeper != nil {
-		for _, p := range n.gatekeeper.OptionalMeta() {
-			cfg.Meta = n.withOptionalPair(cfg.Meta, p)
+	for _, a := range n.attached {
+		if announcer, ok := a.service.(core.Announcer); ok {
+			for _, p := range announcer.OptionalMeta() {
+				cfg.Meta = n.withOptionalPair(cfg.Meta, p)
+			}
 		}
 	}
 	return cfg.info(n.kinds)
@@ -110,7 +112,7 @@ func (n *Node) withOptionalPair(meta map[string]string, p member.Pair) map[strin
 	with := map[string]string{p.Key: p.Value}
 	maps.Copy(with, meta)
 	if size := metaSize(with) + versionBytes; size > metaLimit {
-		n.log.Warn("cannot announce this node's database role because Meta is full", "key", p.Key, "bytes", size, "limit", metaLimit)
+		n.log.Warn("cannot announce this node's database role or program because Meta is full", "key", p.Key, "bytes", size, "limit", metaLimit)
 		return meta
 	}
 	return with

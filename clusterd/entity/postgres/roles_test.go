@@ -144,3 +144,22 @@ func TestSystemLastCallerReleasesSchema(t *testing.T) {
 	p.eventually(caller.Healthy)
 	p.must(errors.Join(caller.Close(), db.differs(`SELECT holder || tenure FROM pando.cluster`, "0")))
 }
+
+func TestNewKindIsRetriedUntilItsHostsHaveIt(t *testing.T) {
+	t.Parallel()
+	backend, c := small.New(newDatabase(t).Pool), newCluster(t)
+	old := c.start(backend)
+	c.wantError(redeem.Call(t.Context(), old, "spring", none{}), entity.ErrPermanent)
+	c.handlers = append(program(), couponProgram()...)
+	next := c.start(backend)
+	c.awaitShard(next)
+	id := ""
+	c.eventually(func() error { // until an id belongs to the old node
+		id += "x"
+		err := redeem.Call(c.briefly(), next, id, none{})
+		c.must(differs("the error is permanent", errors.Is(err, entity.ErrPermanent), false))
+		return lacks(err, "does not host kind")
+	})
+	c.leave(old)
+	c.must(redeem.Call(t.Context(), next, id, none{}))
+}

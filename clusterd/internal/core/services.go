@@ -46,14 +46,19 @@ type Commander interface {
 	SetCommand(Command)
 }
 
+// Announcer is an attached service with metadata that must not keep its node from starting.
+type Announcer interface {
+	// OptionalMeta returns constant pairs that the node publishes as far as its Meta has room for them.
+	OptionalMeta() []member.Pair
+}
+
 // Gatekeeper is an attached service that decides which other nodes with a gatekeeper may exchange join
 // messages with its node. Its SetCommand is called when it is attached.
 type Gatekeeper interface {
+	Announcer
 	Commander
 	// Process returns the number that identifies this node in its join messages. It is constant, and not 0.
 	Process() uint64
-	// OptionalMeta returns constant pairs that the node publishes as far as its Meta has room for them.
-	OptionalMeta() []member.Pair
 	// Screen is called on the node's goroutine, and reports whether a packet may pass. The gatekeeper may keep
 	// any other packet, and deliver it later as a command.
 	Screen(*Packet) (pass bool)

@@ -126,6 +126,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	}
 	rt.measurements.init(rt)
 	rt.caller.Hosted.Store(cfg.Typed)
+	rt.caller.SetUpgrading(backend.Upgrading)
 	rt.sys.Proto().ProcessRegistry.Add(registered{func(string, any) {}, rt}, runtimeID)
 	return rt, newLister(rt)
 }

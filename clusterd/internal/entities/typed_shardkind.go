@@ -25,6 +25,7 @@ func newShardKind(rt *Runtime) *typed.Kind {
 	k.Add(pagedQuery(typed.ParkedQuery, listParked))
 	k.Add(pagedQuery(typed.NamesQuery, rt.listNames))
 	k.Add(rt.valuesQuery())
+	k.Add(typed.NewUpgradingQuery(rt.backend.Upgrading))
 	k.Add(&typed.Method{Name: typed.RetryMethod, Role: typed.Write, Run: func(t *typed.Turn) *durablepb.Outcome { return t.Unpark(true) }})
 	k.Add(&typed.Method{Name: typed.DiscardMethod, Role: typed.Write, Run: func(t *typed.Turn) *durablepb.Outcome { return t.Unpark(false) }})
 	return k

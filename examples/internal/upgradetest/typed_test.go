@@ -38,6 +38,9 @@ func rollTyped(c *typedCluster, from, to build) {
 	checkReleased()
 	checkPresent()
 	c.lackTypes = false
+	if from.protocol == to.protocol {
+		c.addKindWithoutVersion(from, to)
+	}
 
 	roll := func(b build, order ...int) {
 		for _, node := range order {
@@ -66,6 +69,18 @@ func rollTyped(c *typedCluster, from, to build) {
 	c.settle()
 	checkReleased()
 	checkPresent()
+}
+
+// addKindWithoutVersion checks that a client retries the calls of a new kind, although the released nodes
+// cannot tell that a deployment is under way.
+func (c *typedCluster) addKindWithoutVersion(from, to build) {
+	c.greetAs = from.version
+	c.replace(2, to)
+	c.greetAs = ""
+	proctest.Eventually(c.t, settleTime, func() error { // the node must serve a shard
+		_, err := command(".", to.program("typed"), "greet", c.listen[0])
+		return err
+	})
 }
 
 // TestSystemUpgradeTypedFinalize forms a cluster with one released node. It keeps that node's protocol version
@@ -103,9 +118,10 @@ const adminToken = "token-of-the-upgrade-test"
 type typedCluster struct {
 	*cluster
 	embedded  bool
-	protocol4 bool // the flag -protocol4 of all nodes and clients
-	finalized int  // the version with which the cluster counts as settled
-	lackTypes bool // the flag -lack-types of the node that starts next
+	protocol4 bool   // the flag -protocol4 of all nodes and clients
+	finalized int    // the version with which the cluster counts as settled
+	lackTypes bool   // the flag -lack-types of the node that starts next
+	greetAs   string // and its flag -greet-as
 }
 
 func onEachBackend(t *testing.T, releases []release, test func(c *typedCluster, from, to build)) {
@@ -113,7 +129,7 @@ func onEachBackend(t *testing.T, releases []release, test func(c *typedCluster, 
 		run := func(t *testing.T, embedded bool, backendFlag func(node int) string) {
 			c := &typedCluster{embedded: embedded, protocol4: from.protocol >= 4, finalized: from.protocol}
 			c.cluster = newCluster(t, "typed", func(_ *cluster, node int) []string {
-				return []string{"-admin", c.public[node], "-token", adminToken, fmt.Sprint("-lack-types=", c.lackTypes), fmt.Sprint("-protocol4=", c.protocol4), backendFlag(node)}
+				return []string{"-admin", c.public[node], "-token", adminToken, fmt.Sprint("-lack-types=", c.lackTypes), fmt.Sprint("-protocol4=", c.protocol4), "-greet-as=" + c.greetAs, backendFlag(node)}
 			}, func(*cluster) error { return errors.Join(safeToStop(c.cluster), c.checkFinalized()) })
 			test(c, from, to)
 		}

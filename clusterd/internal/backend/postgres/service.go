@@ -38,7 +38,7 @@ func (d *Driver) ViewActive(v clusterd.ViewActive) {
 // compareVersions ignores the members that never run entities. Callers hold the lock.
 func (d *Driver) compareVersions() {
 	passive := func(m clusterd.Member) bool { return isCaller(m) || d.table.IsPassive(m.Node) }
-	d.upgrading.Store(entities.VersionsDiffer(slices.DeleteFunc(slices.Clone(d.members), passive)))
+	d.upgrading.Store(entities.VersionsDiffer(slices.DeleteFunc(slices.Clone(d.members), passive), isHost))
 }
 
 // update calls change with the lock, and has its consequences carried out.

@@ -70,7 +70,7 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 	}
 	dr.storeProtocol(v.Finalized)
 	c.shutdown, c.protocol, c.finalized = v.Shutdown, v.Protocol, v.Finalized
-	dr.upgrading.Store(entities.VersionsDiffer(v.Members))
+	dr.upgrading.Store(entities.VersionsDiffer(v.Members, func(m clusterd.Member) bool { return isHost(m) && !isStandby(m) }))
 	dr.routes.SetAddresses(c.addresses())
 	for shard := range dr.locals {
 		dr.updateRoute(shard)

@@ -119,7 +119,7 @@ func (g *Guard) Refuse(s *shape.Subject, p *shape.Problem) *durablepb.Outcome {
 	return typed.Refused("%v", p)
 }
 
-// HostsOneVersion reports whether this node hosts entities, and all nodes have the same Config.Version.
+// HostsOneVersion reports whether this node hosts entities, and all nodes run the same program.
 func (g *Guard) HostsOneVersion() bool {
 	h := g.host.Load()
 	return h != nil && !h.backend.Upgrading()

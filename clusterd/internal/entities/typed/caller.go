@@ -39,6 +39,8 @@ type Caller struct {
 	// Hosted is the application that the system hosts, or nil.
 	Hosted atomic.Pointer[Application]
 
+	deployment deployment
+
 	mu   sync.Mutex
 	idle sessionPool
 	// offsets holds, by shard, how far its time is ahead of the local clock. It is empty before the
@@ -59,7 +61,8 @@ func CallerOf(sys *actor.System) *Caller {
 		if p, ok := registry.GetLocal(id); ok {
 			return p.(registered).caller
 		}
-		registry.Add(registered{func(*pa.PID, any) {}, &Caller{sys: sys, window: newWindow()}}, id)
+		c := &Caller{sys: sys, window: newWindow(), deployment: deployment{asking: make(chan struct{}, 1)}}
+		registry.Add(registered{func(*pa.PID, any) {}, c}, id)
 	}
 }
 
@@ -206,6 +209,10 @@ func (c *Caller) attempt(ctx context.Context, r Request, call *durablepb.Call, t
 	c.adjustClock(r.ID, reply, sentAt)
 	if call.Extension != nil && lacksExtensions(reply.Outcome) {
 		return &durablepb.Reply{Outcome: NotFinalized}, false
+	}
+	retryable := c.awaitsDeployment(ctx, r, reply.Outcome)
+	if retryable {
+		return &durablepb.Reply{Outcome: Refused("%s", reply.Outcome.Text)}, false
 	}
 	return reply, false
 }

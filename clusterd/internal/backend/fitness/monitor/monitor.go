@@ -27,6 +27,7 @@ type Monitor struct {
 	log    *slog.Logger
 	clock  *typed.Caller
 	isHost func(clusterd.Member) bool
+	meta   []member.Pair
 
 	// The node's goroutine owns these fields.
 	nextProbe  time.Time
@@ -44,9 +45,15 @@ func Install(n *clusterd.Node, app *typed.Application, isHost func(clusterd.Memb
 	if app != nil && !app.IgnoreMissingTypes {
 		m.table.Types = fitness.Unchecked
 	}
+	if app != nil {
+		m.meta = []member.Pair{{Key: typed.DigestKey, Value: app.Digest()}}
+	}
 	health.Register(n.System(), m.findings)
 	return m, n.ServiceHandle().Attach(serviceName, m)
 }
+
+// OptionalMeta implements core.Announcer. It publishes the digest of the host's program.
+func (m *Monitor) OptionalMeta() []member.Pair { return m.meta }
 
 // TypesChecked takes the result of a check of the stored types. It is safe for concurrent use.
 func (m *Monitor) TypesChecked(missing bool) {

@@ -2,6 +2,7 @@
 //
 //	typed node FLAGS                    runs a node
 //	typed client FLAGS NAME ADDRESS...  calls entities until its input ends
+//	typed greet ADDRESS...              calls a query that only some nodes have
 //
 // For each line of input, the client checks the effects of all its calls and prints their number. It
 // exits if a call or a check fails.
@@ -9,7 +10,9 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -74,6 +77,8 @@ var (
 	followSend  = entity.NewCommand[int](followers, "send")
 	followEvent = entity.NewCommand[entity.Record[int]](followers, "event")
 	getFollower = entity.NewQuery[entity.None, follower](followers, "get")
+
+	greet = entity.NewQuery[entity.None, follower](entity.Define[follower]("greeter"), "greet")
 )
 
 var handlers = []entity.Handler{
@@ -126,9 +131,12 @@ var protocol4 struct {
 var useProtocol4 = flag.Bool("protocol4", false, "also use maps, indexes, task limits, identities and live reads")
 
 func main() {
-	if os.Args[1] == "node" {
+	switch os.Args[1] {
+	case "node":
 		runNode(os.Args[2:])
-	} else {
+	case "greet":
+		runGreeter(os.Args[2:])
+	default:
 		must(flag.CommandLine.Parse(os.Args[2:]))
 		runClient(flag.Arg(0), flag.Args()[1:])
 	}
@@ -143,7 +151,11 @@ func runNode(args []string) {
 	untilEOF := flag.Bool("until-eof", false, "exit when the input ends")
 	token := flag.String("token", "", "token of the admin service")
 	lackTypes := flag.Bool("lack-types", false, "host none of the stored kinds")
+	greetAs := flag.String("greet-as", "", "also host the kind greeter, and report this version")
 	must(flag.CommandLine.Parse(args))
+	if *greetAs != "" {
+		handlers = append(handlers, greet.Handle(func(*follower, entity.None) (follower, error) { return follower{}, nil }))
+	}
 	if *useProtocol4 {
 		handlers = append(handlers, protocol4.handlers...)
 	}
@@ -159,7 +171,7 @@ func runNode(args []string) {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	node, err := clusterd.Start(ctx, clusterd.Config{
-		Name: "typed", Version: version.String(), Listen: *listen, Seeds: strings.Split(*seeds, ","),
+		Name: "typed", Version: cmp.Or(*greetAs, version.String()), Listen: *listen, Seeds: strings.Split(*seeds, ","),
 		Services: []clusterd.Service{entity.Host(openBackend(*dir, *url), handlers...), client.Gateway()},
 	})
 	must(err)
@@ -179,11 +191,31 @@ func openBackend(dir, url string) entity.Backend {
 	return embedded.New(durable.Config{Store: data, Shards: shards})
 }
 
-func runClient(name string, addresses []string) {
+func connect(addresses []string) *client.Client {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	c, err := client.Connect(ctx, client.Config{Name: "typed", Nodes: addresses})
 	must(err)
+	return c
+}
+
+// runGreeter fails unless some calls succeed, and the others are retried until their deadline.
+func runGreeter(addresses []string) {
+	c, results := connect(addresses), make([]error, 8*shards)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	var calls sync.WaitGroup
+	for i := range results {
+		calls.Go(func() { _, results[i] = greet.Call(ctx, c, fmt.Sprint(i), entity.None{}) })
+	}
+	calls.Wait()
+	if err := errors.Join(results...); !slices.Contains(results, nil) || errors.Is(err, entity.ErrPermanent) || !errors.Is(err, entity.ErrRetryable) {
+		log.Fatalf("greet: got %v, want successes and retries", results)
+	}
+}
+
+func runClient(name string, addresses []string) {
+	c := connect(addresses)
 	var all []*worker
 	for i := range workers {
 		all = append(all, &worker{via: c, id: fmt.Sprint(name, i)})
