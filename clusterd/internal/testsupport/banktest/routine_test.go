@@ -20,11 +20,12 @@ type operation struct {
 
 // operations are what happens to a cluster in every seed.
 var operations = []operation{
-	{"rolling restart", (*routine).rollingRestart},
+	{"rolling deployment", func(r *routine) { r.deploy(r.rollingRestart) }},
 	{"long reboot", (*routine).longReboot},
 	{"scale", (*routine).scale},
 	{"shrink and return", (*routine).shrinkAndReturn},
-	{"stop all in turn", (*routine).stopAllInTurn},
+	{"deployment with a full stop", func(r *routine) { r.deploy(r.stopAllInTurn) }},
+	{"erase a branch", (*routine).eraseBranch},
 	{"burst of workflows", (*routine).burst},
 	{"short outage", (*routine).shortOutage},
 	{"repeated crashes", (*routine).repeatedCrashes},
@@ -47,6 +48,7 @@ var variants = [...]variant{
 var finalChecks = []func(*routine){
 	(*routine).awaitReplicas,
 	(*routine).checkBallast,
+	(*routine).checkCustomers,
 	func(r *routine) { r.books.Audit(r.caller(0)) },
 	func(r *routine) { r.must(r.payoutsSettled()) },
 	(*routine).awaitJob,
@@ -65,9 +67,12 @@ var finalChecks = []func(*routine){
 //   - LeaveTimeout bounds a stop.
 //   - Workflows finish soon, also after crashes and outages, and with every cap at ten, as in the even seeds.
 //   - Status names the work that an outage has delayed for ten minutes, and reports nothing about healthy work.
+//   - A program that cannot read the stored data does not become ready, and its node disturbs no call.
+//   - After a deployment, its rollback or a purge, the indexes equal a recomputation.
 func TestRoutine(t *testing.T) {
 	forSeeds(t, longtest.Pick[uint64](2, 8), func(t *testing.T, seed uint64) {
 		r := &routine{rnd: rand.New(rand.NewPCG(seed, 0)), initialNodes: minNodes + int((seed-1)%(maxNodes-minNodes+1))}
+		r.deployment = newDeployment(seed)
 		if seed%2 == 0 {
 			r.shardCap = smallCap
 		}
@@ -103,19 +108,24 @@ func (r *routine) play(operations []operation) {
 func (r *routine) rollingRestart() {
 	for _, i := range r.shuffled() {
 		r.reboot(i, r.between(0, 3*time.Second))
+		r.editCustomers()
 	}
 }
 
+// longReboot returns with a broken program, which is rolled back.
 func (r *routine) longReboot() {
-	r.reboot(r.shuffled()[0], r.between(rebuildAfter+5*time.Second, time.Minute))
+	r.reboot(r.shuffled()[0], r.between(rebuildAfter+5*time.Second, time.Minute), r.tryBrokenProgram)
 }
 
-func (r *routine) reboot(i int, downtime time.Duration) {
+func (r *routine) reboot(i int, downtime time.Duration, beforeStart ...func(node int)) {
 	r.awaitSafeToStop(i)
 	keepsReplicas := r.replicated() && (len(r.running) == replicas || downtime < rebuildAfter)
 	r.disks.of(i).forbidCopies(keepsReplicas)
 	r.stop(i)
 	time.Sleep(downtime)
+	for _, step := range beforeStart {
+		step(i)
+	}
 	r.start(i)
 	r.awaitHealthy()
 	r.checkCrash()

@@ -44,6 +44,7 @@ var routineBank = bank.NewProgram(entity.KeepFullHistory())
 // routine is the cluster of TestRoutine, and its operator.
 type routine struct {
 	*clustertest.Kit
+	deployment
 	rnd          *rand.Rand
 	initialNodes int
 	shardCap     int // replaces each cap of a shard, unless it is 0
@@ -68,7 +69,7 @@ func (r *routine) configure(i int) clusterd.Config {
 		Cap:       r.shardCap,
 	}
 	handlers := append(routineBank.Handlers(bank.Hooks{}), blobHandler())
-	handlers = append(handlers, r.provider.Handlers()...)
+	handlers = slices.Concat(handlers, r.provider.Handlers(), r.program.handlers)
 	cfg := clusterd.Config{
 		Seeds: []string{}, FoundAlone: len(r.running) == 0,
 		Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{entity.Host(backend, handlers...)},
@@ -91,6 +92,9 @@ func (r *routine) form(k *clustertest.Kit) {
 	r.awaitHealthy()
 	r.awaitReplicas()
 	r.storeBallast()
+	for _, branch := range branches {
+		r.openBranch(branch)
+	}
 }
 
 func (r *routine) add() {
@@ -155,6 +159,8 @@ func (r *routine) caller(n int) entity.Caller {
 	return serving[n%len(serving)]
 }
 
+func (r *routine) anyCaller() entity.Caller { return r.caller(r.rnd.IntN(maxNodes)) }
+
 func (r *routine) startLoad() (stop func()) {
 	var stopped atomic.Bool
 	var callers sync.WaitGroup
@@ -199,14 +205,19 @@ func (r *routine) awaitSafeToStop(i int) {
 	r.get(i, "/safe-to-stop?wait=5m")
 }
 
-// get makes a request to a node's admin service, which must succeed.
 func (r *routine) get(i int, target string) (body []byte) {
 	r.T.Helper()
-	req, res := httptest.NewRequest("GET", target, nil), httptest.NewRecorder()
+	return r.request(i, "GET", target)
+}
+
+// request makes a request to a node's admin service, which must succeed.
+func (r *routine) request(i int, method, target string) (body []byte) {
+	r.T.Helper()
+	req, res := httptest.NewRequest(method, target, nil), httptest.NewRecorder()
 	req.Header.Set("Authorization", "Bearer "+adminToken)
 	r.admins[i].ServeHTTP(res, req)
 	if res.Code != http.StatusOK {
-		r.fatalf("GET %s: %s", target, res.Body)
+		r.fatalf("%s %s: %s", method, target, res.Body)
 	}
 	return res.Body.Bytes()
 }
