@@ -23,8 +23,9 @@ const (
 // clockRepair undoes the effects of a clock that was ahead. The shard's time never goes back, so its lead
 // over the wall clock grows whenever a clock is set back, here or by a move. The shard actor owns it.
 type clockRepair struct {
-	turns *turnExecutor
-	notes *notes
+	run    *run
+	posted *workQueue
+	notes  *notes
 
 	loaded  bool
 	record  *durablepb.ClockLead // nil without a lead; it is replaced, never modified
@@ -35,20 +36,20 @@ type clockRepair struct {
 
 // takeOver continues from the previous primary's record, which may be nil.
 func (c *clockRepair) takeOver(stored *durablepb.ClockLead) {
-	c.loaded, c.record, c.checked = true, stored, c.turns.run.began
+	c.loaded, c.record, c.checked = true, stored, c.run.began
 	c.startRescheduling()
 	c.check()
 }
 
 // check notices a change of the lead, and returns the lead.
 func (c *clockRepair) check() time.Duration {
-	x, now := c.turns, time.Now()
-	wall := x.rt.caller.Wall(now)
-	lead := time.Duration(x.run.timeAt(now) - wall.UnixNano())
+	now := time.Now()
+	wall := c.run.rt.caller.Wall(now)
+	lead := time.Duration(c.run.timeAt(now) - wall.UnixNano())
 	switch growth := lead - time.Duration(c.record.GetLead()); {
 	case !c.loaded || growth.Abs() <= typed.ClockTolerance:
 	case growth > 0:
-		x.rt.log.Warn("stored times are ahead of this node's clock", "shard", x.run.shard.index, "by", lead.Round(time.Second))
+		c.run.rt.log.Warn("stored times are ahead of this node's clock", "shard", c.run.shard.index, "by", lead.Round(time.Second))
 		c.store(&durablepb.ClockLead{Lead: int64(lead), Since: wall.Add(c.checked.Sub(now)).UnixNano()})
 	case lead > typed.ClockTolerance:
 		c.store(&durablepb.ClockLead{Lead: int64(lead), Since: c.record.Since, Rescheduled: c.record.Rescheduled})
@@ -67,9 +68,9 @@ func (c *clockRepair) store(record *durablepb.ClockLead) {
 
 // stamp adds the shard's time to the current batch, as evidence of the clock that has planned a tick.
 func (c *clockRepair) stamp() {
-	if now := c.turns.run.now(); time.Duration(now-c.stamped) > typed.ClockTolerance {
+	if now := c.run.now(); time.Duration(now-c.stamped) > typed.ClockTolerance {
 		c.stamped = now
-		c.turns.run.log.ForgetReceipts()
+		c.run.log.ForgetReceipts()
 	}
 }
 
@@ -86,7 +87,7 @@ func (c *clockRepair) taskKeyExpiry(call *openCall) (keep, kept int64) {
 	lead, taskStart := c.check(), call.latest.TaskStart
 	recorded := time.Duration(c.record.GetLead())
 	keep = shardstate.Nanos(expiry.Add(max(lead, recorded)))
-	if taskStart >= c.record.GetSince() && taskStart <= c.turns.rt.caller.Now()+int64(typed.ClockTolerance) {
+	if taskStart >= c.record.GetSince() && taskStart <= c.run.rt.caller.Now()+int64(typed.ClockTolerance) {
 		expiry = expiry.Add(recorded)
 	}
 	return keep, shardstate.Nanos(expiry)
@@ -98,10 +99,10 @@ func (c *clockRepair) startRescheduling() {
 	}
 	if record := c.record; record != nil && !record.Rescheduled {
 		var ctx context.Context
-		ctx, c.stop = context.WithCancel(c.turns.run.ctx)
+		ctx, c.stop = context.WithCancel(c.run.ctx)
 		go func() {
-			rescheduleTimers(ctx, c.turns)
-			c.turns.posted.post(func() {
+			rescheduleTimers(ctx, c.run, c.posted)
+			c.posted.post(func() {
 				if ctx.Err() == nil {
 					c.store(&durablepb.ClockLead{Lead: record.Lead, Since: record.Since, Rescheduled: true})
 				}
@@ -112,7 +113,7 @@ func (c *clockRepair) startRescheduling() {
 
 // rescheduleTimers corrects the repeating timers of a shard, a page at a time. It returns when all
 // corrections are proposed, or ctx ends.
-func rescheduleTimers(ctx context.Context, x *turnExecutor) {
+func rescheduleTimers(ctx context.Context, r *run, posted *workQueue) {
 	if pause(ctx, rescheduleDelay) != nil {
 		return
 	}
@@ -123,18 +124,16 @@ func rescheduleTimers(ctx context.Context, x *turnExecutor) {
 			close(done)
 		}
 	}
-	for page := range misdatedEntities(ctx, x.run) {
+	for page := range misdatedEntities(ctx, r) {
 		for _, key := range page {
-			x.posted.post(func() {
-				pending++
-				x.queueInternal(key, internalTurn{do: (*typed.Turn).Reschedule, proposed: proposed})
-			})
+			posted.post(func() { pending++ })
+			posted.push(postedTurn{key, internalTurn{do: (*typed.Turn).Reschedule, proposed: proposed}})
 		}
 		if pause(ctx, reschedulePause) != nil {
 			return
 		}
 	}
-	x.posted.post(proposed)
+	posted.post(proposed)
 	_ = await(ctx, done) // the caller checks ctx
 }
 

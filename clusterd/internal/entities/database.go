@@ -45,7 +45,7 @@ func (rt *Runtime) StoreStatus() (s StoreStatus, ok bool) {
 	db, ok := rt.backend.(Database)
 	if ok {
 		s = db.Status()
-		s.CachedBytes = rt.caches.bytes.Load()
+		s.CachedBytes = rt.caches.Bytes()
 	}
 	return s, ok
 }

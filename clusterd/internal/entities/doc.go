@@ -14,7 +14,9 @@
 //	shardActor        reads signals, calls the parts and sets one timer
 //	behaviorExecutor  runs the behaviors of package durable (behavior_*.go, context*.go)
 //	standIn           drives the parts below while a behavior is slow
-//	turnExecutor      runs typed entities (typed_*.go), with their feed and cache (feed*.go, store*.go)
+//	turnExecutor      loads and runs typed entities (typed_*.go, store*.go), with their feed (feed*.go)
+//	taskRun, notes    post their results to the executor's workQueue
+//	cache.Cache       decides which entities stay in memory
 //	courier           transmits the packets of the outbox, through the shard's relay
 //	run               joins a commitlog.Log, a timerqueue.Queue and an outbox.Outbox
 //	shard             queues what the router and the backend pass in, and signals the actor

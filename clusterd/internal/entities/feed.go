@@ -166,7 +166,7 @@ func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (e
 		size += commitlog.CommandOverhead + len(ch.Kind) + len(ch.Id)
 	}
 	if f.tracksHistory(a) {
-		size += shardstate.HistoryChangeSize(a.key, a.cached.history, t.ErasesHistory, entries)
+		size += shardstate.HistoryChangeSize(a.key, a.cached.History, t.ErasesHistory, entries)
 	}
 	if size > 0 && (f.dirty || !f.hasEpoch || t.ErasesHistory) || t.EditCursors != nil {
 		size += f.viewSize()
@@ -216,7 +216,7 @@ func (f *feedRun) add(a *activation, t *typed.Turn, entries []*durablepb.FeedEnt
 	}
 	change.Entries = append(change.Entries, entries...)
 	if f.tracksHistory(a) {
-		a.cached.history = shardstate.ChangeHistory(change, a.key, a.cached.history, t.ErasesHistory, entries)
+		a.cached.History = shardstate.ChangeHistory(change, a.key, a.cached.History, t.ErasesHistory, entries)
 	}
 	if t.EditCursors != nil {
 		t.EditCursors(f.view)

@@ -3,7 +3,6 @@ package entities
 import (
 	"strings"
 	"sync"
-	"weak"
 
 	"google.golang.org/protobuf/proto"
 
@@ -17,10 +16,9 @@ const notesSuffix, notesVersion = "}notes", 1
 // notes stores what a primary has to tell its successors. They are the state of an entity of
 // typed.ShardKind, so backends and backups need not know about them. It is safe for concurrent use.
 type notes struct {
-	shard *shard
-	key   shardstate.Key
-	// turns is weak, because a handler that has hung may keep the notes after the end of the run.
-	turns weak.Pointer[turnExecutor]
+	shard  *shard
+	key    shardstate.Key
+	posted *workQueue
 
 	mu    sync.Mutex
 	value durablepb.Notes
@@ -29,9 +27,9 @@ type notes struct {
 	writing, next chan struct{}
 }
 
-func newNotes(x *turnExecutor) *notes {
-	id := "{" + typed.ShardEntity(x.run.shard.index, x.rt.cfg.Shards) + notesSuffix
-	return &notes{shard: x.run.shard, key: shardstate.Key{Kind: typed.ShardKind, ID: id}, turns: weak.Make(x)}
+func newNotes(s *shard, posted *workQueue) *notes {
+	id := "{" + typed.ShardEntity(s.index, s.rt.cfg.Shards) + notesSuffix
+	return &notes{shard: s, key: shardstate.Key{Kind: typed.ShardKind, ID: id}, posted: posted}
 }
 
 // mayBeStored reports whether an entity can have a record.
@@ -103,8 +101,4 @@ func (n *notes) committed() {
 	}
 }
 
-func (n *notes) inTurn(do func(*typed.Turn)) {
-	if x := n.turns.Value(); x != nil {
-		x.posted.post(func() { x.queueInternal(n.key, internalTurn{do: do}) })
-	}
-}
+func (n *notes) inTurn(do func(*typed.Turn)) { n.posted.push(postedTurn{n.key, internalTurn{do: do}}) }

@@ -40,7 +40,7 @@ type run struct {
 	cancel context.CancelFunc
 	// state is the shard's committed state. Only the backend applies commands to it.
 	state *shardstate.State
-	// store has the typed entities, which the cache loads into state.
+	// store has the typed entities, which the turn executor loads into state.
 	store  Store
 	traits Traits
 

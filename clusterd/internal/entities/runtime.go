@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/cache"
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
@@ -67,7 +68,9 @@ type Runtime struct {
 	kinds      map[string]*Kind
 	backend    Backend
 	caps       caps.Caps
-	caches     cacheBudget
+	caches     cache.Budget
+	loads      atomic.Uint64 // of entities into the caches
+	timerPages chan struct{} // holds a token for each page of due timers that is being loaded
 	groups     *router.Groups
 	caller     *typed.Caller
 	host       typedHost
@@ -100,8 +103,8 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 		caller: typed.CallerOf(cfg.System), typedKinds: map[string]*Kind{},
 		shards: make([]atomic.Pointer[shard], cfg.Shards), reportedUnknown: map[shardstate.StoredType]bool{},
 		budget: commitlog.NewBudget(cfg.Shards), windows: outbox.NewWindows(cfg.Shards, time.Now()),
-		caches: cacheBudget{pages: make(chan struct{}, maxTimerPages)},
-		live:   liveLimits{perShard: int64(cfg.MaxLive), perNode: int64(cfg.MaxLivePerNode)},
+		timerPages: make(chan struct{}, maxTimerPages),
+		live:       liveLimits{perShard: int64(cfg.MaxLive), perNode: int64(cfg.MaxLivePerNode)},
 	}
 	rt.ctx, rt.cancel = context.WithCancel(context.Background())
 	health.Register(rt.sys, rt.overdueFindings)
@@ -109,7 +112,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	rt.host.init(cfg.Typed, newShardKind(rt))
 	rt.initContainment()
 	rt.caps = caps.New(rt.host.ShardCap)
-	rt.caches.limit = cmp.Or(rt.host.CacheBytes, cfg.CacheBytes, defaultCacheBytes)
+	rt.caches.Limit = cmp.Or(rt.host.CacheBytes, cfg.CacheBytes, defaultCacheBytes)
 	rt.host.fields = fieldguard.NewHost(rt.sys, backend, cfg.Shards, rt.host.Kinds)
 	rt.initFeeds()
 	rt.indexes = newIndexHost(rt)
@@ -162,7 +165,7 @@ func (rt *Runtime) Monitor(now time.Time) {
 				s.watchdog.loan.evacuate()
 			}
 		}
-		if s.live.exceeded() || rt.caches.full() { // an idle shard would not notice that others need its share
+		if s.live.exceeded() || rt.caches.Full() { // an idle shard would not notice that others need its share
 			s.wake()
 		}
 	}

@@ -179,7 +179,7 @@ func (sa *shardActor) runDueWork(c *actor.Context[any]) {
 	if sa.turns.clock.loaded {
 		sa.turns.clock.check()
 	}
-	sa.wakeAt(c, sa.turns.cache.maintain())
+	sa.wakeAt(c, sa.turns.maintainCache())
 }
 
 // wakeAt sets the alarm, unless at is zero or the alarm is set for an earlier time.

@@ -48,7 +48,7 @@ func (s standIn) serveOnce() bool {
 	fireDueTimers(s.run, s.turns, nil)
 	s.courier.deliverDue()
 	forgetReceipts(s.run)
-	s.turns.cache.maintain()
+	s.turns.maintainCache()
 	s.run.log.Submit()
 	return true
 }

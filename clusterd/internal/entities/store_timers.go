@@ -98,32 +98,32 @@ func (p *timerPager) nextPageSize() int {
 }
 
 // pageTimers starts to read the next page, or returns the time for that.
-func (c *cache) pageTimers() time.Time {
-	p, now := &c.timers, c.run.rt.caller.Now()
+func (x *turnExecutor) pageTimers() time.Time {
+	p, now := &x.pager, x.rt.caller.Now()
 	if !p.reading && time.Duration(p.horizon-now) > typed.ClockTolerance { // the clock was set back
 		*p = timerPager{}
 	}
-	if p.reading || p.next == math.MaxInt64 || len(c.turns.starved) > 0 || c.run.log.Busy(Quorum) { // other code wakes the actor
+	if p.reading || p.next == math.MaxInt64 || len(x.starved) > 0 || x.run.log.Busy(Quorum) { // other code wakes the actor
 		return time.Time{}
 	}
 	if p.next > now {
-		return time.Unix(0, p.next).Add(-time.Duration(c.run.rt.caller.Skew.Load()))
+		return time.Unix(0, p.next).Add(-time.Duration(x.rt.caller.Skew.Load()))
 	}
-	if !c.run.shard.MayAct() {
+	if !x.run.shard.MayAct() {
 		return time.Now().Add(leasePollInterval)
 	}
 	p.reading, p.done, p.horizon, p.next = true, make(chan struct{}), max(p.horizon, now), math.MaxInt64
 	p.lookahead = min(max(2*p.lookahead, minLookahead), maxLookahead)
-	ctx, done, scan := c.run.ctx, p.done, TimerRange{After: p.cursor, Until: now + int64(p.lookahead), Limit: p.nextPageSize()}
+	ctx, done, scan := x.run.ctx, p.done, TimerRange{After: p.cursor, Until: now + int64(p.lookahead), Limit: p.nextPageSize()}
 	p.due, p.loadedBytes = 0, 0
 	go func() { // it ends with the run
-		c.budget.pages <- struct{}{}
-		defer func() { <-c.budget.pages }()
-		if c.budget.bytes.Load()/2 > c.budget.limit { // entities are loaded faster than they are handled
+		x.rt.timerPages <- struct{}{}
+		defer func() { <-x.rt.timerPages }()
+		if x.rt.caches.Bytes()/2 > x.rt.caches.Limit { // entities are loaded faster than they are handled
 			scan.Limit = 1
 		}
-		page, err := c.run.store.NextTimers(ctx, scan)
-		c.turns.posted.post(func() { c.loadPage(page, err, now, len(page.Positions) == scan.Limit) })
+		page, err := x.run.store.NextTimers(ctx, scan)
+		x.posted.post(func() { x.loadPage(page, err, now, len(page.Positions) == scan.Limit) })
 		select {
 		case <-done:
 		case <-ctx.Done():
@@ -134,11 +134,11 @@ func (c *cache) pageTimers() time.Time {
 }
 
 // loadPage activates the entities of a page whose timers were due at the given time.
-func (c *cache) loadPage(page TimerPage, err error, now int64, more bool) {
-	p, next := &c.timers, page.End
+func (x *turnExecutor) loadPage(page TimerPage, err error, now int64, more bool) {
+	p, next := &x.pager, page.End
 	switch {
 	case err != nil:
-		next = c.run.rt.caller.Now() + int64(retryDelay)
+		next = x.rt.caller.Now() + int64(retryDelay)
 	case more:
 		next = now
 	}
@@ -150,8 +150,8 @@ func (c *cache) loadPage(page TimerPage, err error, now int64, more bool) {
 			break
 		}
 		p.cursor, p.due = at, p.due+1
-		a := c.turns.activate(at.Entity)
-		c.turns.next(a)
+		a := x.activate(at.Entity)
+		x.next(a)
 		if a.loading {
 			p.awaited[a.key] = true
 		}

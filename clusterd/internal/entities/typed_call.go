@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/cache"
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -30,8 +31,8 @@ type openCall struct {
 	latest *durablepb.Call // the newest attempt, which gets the reply
 	method *typed.Method
 
-	keys       []string    // see typed.StoredKeys
-	storedKeys []*keyEntry // the lookups of those keys
+	keys       []string     // see typed.StoredKeys
+	storedKeys []*cache.Key // the lookups of those keys
 
 	// tried is set by findCancellations, and cancels is the turn whose timer the trial has removed.
 	tried   bool
@@ -43,6 +44,8 @@ type openCall struct {
 }
 
 func (c *openCall) timeLeft(now int64) time.Duration { return time.Duration(c.latest.Deadline - now) }
+
+func (c *openCall) awaitsKey() bool { return slices.ContainsFunc(c.storedKeys, (*cache.Key).Loading) }
 
 // isUrgent reports whether the call deletes or repairs its entity, which must work however busy that is.
 func (c *openCall) isUrgent() bool {
@@ -95,7 +98,9 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 	case attempt.Query:
 		a.queries.push(c)
 	case a.calls.push(c, x.run.now(), !a.running):
-		x.cache.lookUpKey(a, c)
+		for _, name := range c.keys {
+			c.storedKeys = append(c.storedKeys, x.useKey(a.key, name))
+		}
 	default:
 		x.replyTooLate(a, c)
 	}
@@ -231,11 +236,11 @@ func (c *openCall) keyedRequest(a *activation) keyedRequest {
 // replayOf returns the outcome that a call's idempotency key has stored, or nil if the key is new. A receipt
 // without the caller's subject counts only for the same request, or anonymous callers could block any key.
 func (x *turnExecutor) replayOf(a *activation, c *openCall) (replay, failure *durablepb.Outcome) {
-	for i, e := range c.storedKeys {
-		switch r, failure := x.receiptForKey(e); {
-		case failure != nil:
-			return nil, failure
-		case r == nil:
+	for i, key := range c.storedKeys {
+		switch r, err := key.Receipt(); {
+		case err != nil:
+			return nil, typed.Refused("cannot look up the idempotency key: %v", err)
+		case r.GetKeyExpiry() <= x.run.now():
 		case c.keyedRequest(a).repeats(r):
 			return r.Outcome, nil
 		case i == 0:
@@ -372,7 +377,9 @@ func (x *turnExecutor) conclude(a *activation, c *openCall, t *typed.Turn, outco
 func (x *turnExecutor) reply(a *activation, c *openCall, outcome *durablepb.Outcome) {
 	delete(x.open, callID{c.latest.Session, c.latest.Number})
 	a.bytes -= queueCost(c.call)
-	x.cache.callClosed(c)
+	for _, key := range c.storedKeys {
+		x.keys.Release(key)
+	}
 	x.queue.release(c.call)
 	reply := &durablepb.Reply{Outcome: outcome, Time: x.run.now(), Shards: uint32(x.rt.cfg.Shards)}
 	switch {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/cache"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
@@ -38,8 +39,10 @@ type turnExecutor struct {
 	purgedTasks map[string]bool
 	// failedSends holds the attempts of the sends that are failing.
 	failedSends map[sendSource]sendFailure
-	// cache loads and evicts the entities.
-	cache *cache
+	// cache pins the active entities, keys holds the idempotency keys in use, and pager finds due timers.
+	cache *cache.Cache
+	keys  cache.Keys
+	pager timerPager
 	// feed numbers the events and runs the projections.
 	feed *feedRun
 	// held holds the reads that wait for a change, and history reads pages of events for queries.
@@ -56,13 +59,13 @@ type turnExecutor struct {
 type activation struct {
 	entity
 	typed     *typed.Kind
-	cached    *cacheEntry // nil while it is loading, or if it cannot be stored
-	loading   bool        // the record has not arrived from the store yet
-	running   bool        // a turn that may change the entity is in progress
-	synced    bool        // that turn has called typed.Storage.Sync
-	readers   int         // queries in progress
-	postponed bool        // a call of next is scheduled
-	settling  bool        // the entity is in turnExecutor.settling
+	cached    *cache.Entry // nil while it is loading, or if it cannot be stored
+	loading   bool         // the record has not arrived from the store yet
+	running   bool         // a turn that may change the entity is in progress
+	synced    bool         // that turn has called typed.Storage.Sync
+	readers   int          // queries in progress
+	postponed bool         // a call of next is scheduled
+	settling  bool         // the entity is in turnExecutor.settling
 	// latestFired is the highest due time among the timers that were passed to fire.
 	latestFired int64
 	items       items.Journal
@@ -94,8 +97,8 @@ func newTurnExecutor(r *run) *turnExecutor {
 		tasks: map[taskID]*taskRun{}, failedSends: map[sendSource]sendFailure{}, held: &heldReads{run: r},
 	}
 	x.queue.held.Store(x.held)
-	notes := newNotes(x)
-	x.recovery, x.clock = newRecovery(r, notes, x.posted), clockRepair{turns: x, notes: notes}
+	notes := newNotes(r.shard, x.posted)
+	x.recovery, x.clock = newRecovery(r, notes, x.posted), clockRepair{run: r, posted: x.posted, notes: notes}
 	x.indexer = newIndexer(r, notes, x.posted)
 	x.runner = newTurnRunner(x)
 	r.shard.recovery.Store(x.recovery)
@@ -109,13 +112,11 @@ func newTurnExecutor(r *run) *turnExecutor {
 	for _, k := range x.rt.host.Kinds { // order: entities are independent
 		for _, id := range k.Always {
 			if x.rt.ShardOf(slots.Of(id)) == r.shard.index {
-				x.posted.post(func() {
-					x.queueInternal(shardstate.Key{Kind: k.Name, ID: id}, internalTurn{do: func(t *typed.Turn) { k.Init.Run(t) }})
-				})
+				x.posted.push(postedTurn{shardstate.Key{Kind: k.Name, ID: id}, internalTurn{do: func(t *typed.Turn) { k.Init.Run(t) }}})
 			}
 		}
 	}
-	x.cache, x.feed = newCache(x), newFeedRun(r, x.posted)
+	x.cache, x.feed = cache.New(&x.rt.caches), newFeedRun(r, x.posted)
 	return x
 }
 
@@ -126,15 +127,15 @@ func (x *turnExecutor) work() {
 	x.runner.releaseSyncs()
 	for slice := (timeSlice{}); !x.run.ended(); {
 		resumed, m := x.resumeStarved(), x.queue.pop()
-		var do func()
+		var work postedWork
 		if !x.run.log.Busy(Quorum) { // otherwise the backend wakes the actor
-			do = x.posted.pop()
+			work = x.posted.pop()
 		}
-		if m == nil && do == nil && !resumed {
+		if m == nil && work == nil && !resumed {
 			return
 		}
-		if do != nil && !x.run.ended() { // the end of the run may have caused its result
-			do()
+		if work != nil && !x.run.ended() { // the end of the run may have caused its result
+			work.do(x)
 		}
 		if m != nil {
 			x.accept(m)
@@ -214,7 +215,10 @@ func (x *turnExecutor) activate(key shardstate.Key) *activation {
 	if a == nil {
 		a = &activation{entity: entity{key: key, kind: x.rt.typedKind(key.Kind), rec: x.run.state.Get(key).Clone()}, typed: x.rt.host.kind(key.Kind)}
 		x.active[key] = a
-		x.cache.activated(a)
+		a.cached = x.cache.Pin(key)
+		if a.cached == nil && mayBeStored(key) {
+			x.load(a)
+		}
 	}
 	return a
 }
@@ -229,7 +233,9 @@ func (x *turnExecutor) retire() {
 		x.settling.pop().settling = false
 		if a.idle() {
 			delete(x.active, a.key)
-			x.cache.touch(a)
+			if a.cached != nil {
+				x.cache.Unpin(a.cached, a.rec.HeapBytes(a.key))
+			}
 		}
 	}
 }
@@ -308,7 +314,10 @@ func (x *turnExecutor) endRun() {
 		}
 	}
 	x.runner.endRun()
-	x.cache.close()
+	if x.active != nil {
+		x.cache.Close()
+		x.run.state.EndCache()
+	}
 	x.posted.close()
 	x.active, x.open, x.settling, x.starved, x.tasks = nil, nil, nil, nil, nil
 	x.queue.depths.Store(nil)

@@ -100,7 +100,7 @@ func (x *turnExecutor) purgeProposed(a *activation, t *typed.Turn) {
 	}
 	for _, reply := range t.PurgedReplies {
 		if reply.Expiry > x.run.log.Receipts().Time() { // an expired key may have a newer receipt
-			x.cache.keyProposed(a, reply.Purged(a.key))
+			x.keys.Proposed(a.key, reply.Purged(a.key), x.run.log.Seq())
 		}
 	}
 	if len(t.PurgedReplies) > 0 {

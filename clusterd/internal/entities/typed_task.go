@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"sync/atomic"
 	"time"
-	"weak"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
@@ -31,12 +30,12 @@ type taskID struct {
 	timer  string
 }
 
-// taskRun is a task on the primary of its entity.
+// taskRun is a task on the primary of its entity. It can wait in its pool or hang long after the run has ended,
+// so it must not refer to the run.
 type taskRun struct {
 	rt     *Runtime
 	delays *delays.Ledger
-	// turns is weak, because a task can wait in its pool or hang long after the run has ended.
-	turns  weak.Pointer[turnExecutor]
+	posted *workQueue
 	id     taskID
 	method *typed.Method
 	task   *typed.Task
@@ -72,7 +71,7 @@ func (x *turnExecutor) startTask(a *activation, timer *shardstate.Timer) {
 	}
 	t, known := x.tasks[id]
 	if !known {
-		t = &taskRun{rt: x.rt, delays: x.run.delays, turns: weak.Make(x), id: id, method: method, task: cmp.Or(method.Task.ByID[a.key.ID], method.Task), in: in}
+		t = &taskRun{rt: x.rt, delays: x.run.delays, posted: x.posted, id: id, method: method, task: cmp.Or(method.Task.ByID[a.key.ID], method.Task), in: in}
 		t.recovery, t.inherited, t.began = x.recovery, x.run.inheritedTimer(timer), time.Now()
 		t.runCtx = x.run.ctx
 		t.ctx, t.cancel = context.WithCancel(x.run.ctx)
@@ -278,8 +277,7 @@ func (t *taskRun) giveUp(failure *durablepb.Outcome, done func()) {
 // end passes an outcome to the entity, unless the task has one already. It then calls committed, which must
 // be idempotent. If the run ends first, the next primary attempts the task again.
 func (t *taskRun) end(outcome *durablepb.Outcome, committed func()) {
-	x := t.turns.Value()
-	if t.ended.Swap(true) || x == nil {
+	if t.ended.Swap(true) {
 		committed()
 		return
 	}
@@ -288,6 +286,8 @@ func (t *taskRun) end(outcome *durablepb.Outcome, committed func()) {
 	if len(outcome.Result) > typed.MaxPayload {
 		outcome = typed.Errorf(durablepb.Outcome_UNKNOWN, "the task's result has %d bytes; the limit is %d", len(outcome.Result), typed.MaxPayload)
 	}
-	e := &taskEnd{turns: x, task: t, outcome: outcome, since: time.Now(), committed: committed}
-	x.posted.post(e.queue)
+	queued := t.posted.push(&taskEnd{task: t, outcome: outcome, since: time.Now(), committed: committed})
+	if !queued {
+		committed()
+	}
 }

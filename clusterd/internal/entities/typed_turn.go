@@ -89,7 +89,7 @@ func refusal(err error) *durablepb.Outcome {
 
 func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Change, r *durablepb.Receipt) error {
 	t.MergeTasks(ch, a.rec)
-	if err := cmp.Or(x.cache.checkWrite(a, t, ch), x.checkLimits(a, t, ch), itemStore{x.run}.checkWrite(a.key, t, ch)); err != nil {
+	if err := cmp.Or(x.checkWrite(a, t, ch), x.checkLimits(a, t, ch), itemStore{x.run}.checkWrite(a.key, t, ch)); err != nil {
 		return err
 	}
 	for _, timer := range ch.Timers {
@@ -112,7 +112,7 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 		a.items.Add(t.Maps(), ch.Maps, a.pos.Seq(), x.run.log.Applied())
 	}
 	x.feed.add(a, t, entries, size)
-	x.cache.keyProposed(a, r)
+	x.keys.Proposed(a.key, r, x.run.log.Seq())
 	x.purgeProposed(a, t)
 	if t.PlansTick && r == nil {
 		x.clock.stamp()

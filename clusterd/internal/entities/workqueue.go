@@ -3,7 +3,25 @@ package entities
 import (
 	"sync"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
+
+// postedWork is an item of a workQueue. It gets the executor only when it runs, so its sender needs no pointer
+// to it. A task or a handler that hangs would otherwise keep an ended run in memory.
+type postedWork interface{ do(*turnExecutor) }
+
+type postedFunc func()
+
+func (f postedFunc) do(*turnExecutor) { f() }
+
+// postedTurn asks for an internal turn of an entity.
+type postedTurn struct {
+	entity shardstate.Key
+	turn   internalTurn
+}
+
+func (p postedTurn) do(x *turnExecutor) { x.queueInternal(p.entity, p.turn) }
 
 // workQueue brings finished turns and other results to the shard actor, which runs them when the commit
 // log has capacity. It is safe for concurrent use.
@@ -11,7 +29,7 @@ type workQueue struct {
 	signals *signals
 
 	mu   sync.Mutex
-	work fifo[func()]
+	work fifo[postedWork]
 	// delayed holds the work of after. It is nil once the queue is closed.
 	delayed map[*time.Timer]func()
 }
@@ -20,15 +38,20 @@ func newWorkQueue(s *signals) *workQueue {
 	return &workQueue{signals: s, delayed: map[*time.Timer]func(){}}
 }
 
-// post queues work, unless the queue is closed.
-func (q *workQueue) post(do func()) {
+// push queues work. It returns false if the queue is closed.
+func (q *workQueue) push(work postedWork) bool {
 	q.mu.Lock()
-	if q.delayed != nil {
-		q.work.push(do)
+	open := q.delayed != nil
+	if open {
+		q.work.push(work)
 	}
 	q.mu.Unlock()
 	q.signals.wake()
+	return open
 }
+
+// post is like push, for a function.
+func (q *workQueue) post(do func()) { q.push(postedFunc(do)) }
 
 // after is like post, after a delay.
 func (q *workQueue) after(delay time.Duration, do func()) {
@@ -49,7 +72,7 @@ func (q *workQueue) after(delay time.Duration, do func()) {
 }
 
 // pop removes the oldest work, and returns nil if there is none.
-func (q *workQueue) pop() func() {
+func (q *workQueue) pop() postedWork {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return q.work.pop()

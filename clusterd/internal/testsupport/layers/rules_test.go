@@ -103,6 +103,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/entities/codec", Imports: []string{"clusterd/internal/entities/jsonb", "clusterd/internal/entities/shape"}},
 		{Dir: "clusterd/internal/entities/shardstate", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/nocopy", "clusterd/internal/pqueue", "clusterd/slots"}, Clockless: true},
 		{Dir: "clusterd/internal/entities/commitlog", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/shardstate", "clusterd/internal/entities/nocopy"}, Clockless: true},
+		{Dir: "clusterd/internal/entities/cache", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/shardstate"}, Clockless: true},
 		{Dir: "clusterd/internal/entities/delays", Imports: []string{"clusterd/internal/entities/shardstate"}, Clockless: true},
 		{Dir: "clusterd/internal/entities/timerqueue", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/shardstate"}, Clockless: true},
 		{Dir: "clusterd/internal/entities/outbox", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/shardstate", "clusterd/internal/pqueue"}, Clockless: true},
