@@ -21,7 +21,7 @@ var PostgresMeta = member.Pair{Key: "entities.external", Value: "PostgreSQL"}
 // want no shards, so that all releases send them their reports.
 var CallerMeta = member.Pair{Key: "entities.caller", Value: "true"}
 
-// StoreStatus is one node's view of a [Database].
+// StoreStatus is what one node knows of a [Database].
 type StoreStatus struct {
 	Name             string // of the database system
 	Available        bool

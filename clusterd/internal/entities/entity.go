@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
-// entity is a run's view of one entity, in either API. It includes the changes that are proposed but not
+// entity is a run's copy of one entity, in either API. It includes the changes that are proposed but not
 // committed, so an executor must keep it until the commit log reports it as settled.
 type entity struct {
 	key  shardstate.Key

@@ -35,10 +35,10 @@ type feedRun struct {
 
 	// The actor owns the following fields.
 
-	view     *durablepb.FeedState // includes the changes that are not committed yet
-	dirty    bool                 // view has changes that are not proposed, other than Last
+	pending  *durablepb.FeedState // includes the changes that are not committed yet
+	dirty    bool                 // pending has changes that are not proposed, other than Last
 	hasEpoch bool                 // this run has numbered an entry
-	reserved bool                 // a build has taken the number view.Last, and no entry has it yet
+	reserved bool                 // a build has taken the number pending.Last, and no entry has it yet
 	retrying bool                 // a call of flush is scheduled
 
 	// mu guards the following fields, and the progress of the workers.
@@ -51,30 +51,30 @@ type feedRun struct {
 
 // newFeedRun subscribes the program's projections before the run's first turn.
 func newFeedRun(r *run, posted *workQueue) *feedRun {
-	f := &feedRun{run: r, rt: r.rt, posted: posted, state: r.state, view: proto.CloneOf(r.state.Feed()), workers: map[string]*projector{}}
+	f := &feedRun{run: r, rt: r.rt, posted: posted, state: r.state, pending: proto.CloneOf(r.state.Feed()), workers: map[string]*projector{}}
 	f.recovery, f.inherited = r.shard.recovery.Load(), r.state.Feed()
-	f.trimmed, f.damage = f.view.Trimmed, f.state.FeedDamage()
+	f.trimmed, f.damage = f.pending.Trimmed, f.state.FeedDamage()
 	for _, name := range slices.Sorted(maps.Keys(f.rt.host.Projections)) {
 		f.subscribe(name, f.rt.host.Projections[name].Sources)
 	}
-	if declared := f.rt.feeds.declared; len(f.view.Cursors) > 0 && !slices.Equal(f.view.Declared, declared) {
-		f.view.Declared, f.dirty = declared, true
+	if declared := f.rt.feeds.declared; len(f.pending.Cursors) > 0 && !slices.Equal(f.pending.Declared, declared) {
+		f.pending.Declared, f.dirty = declared, true
 	}
 	current := &f.rt.feeds.runs[r.shard.index]
 	current.Store(f)
 	context.AfterFunc(r.ctx, func() { current.CompareAndSwap(f, nil) })
-	if len(f.view.Cursors) > 0 {
+	if len(f.pending.Cursors) > 0 {
 		posted.post(f.flush)
 	}
 	return f
 }
 
 func (f *feedRun) subscribe(name string, sources []string) {
-	c := shardstate.CursorOf(f.view, name)
+	c := shardstate.CursorOf(f.pending, name)
 	if c == nil {
 		c = &durablepb.Cursor{Name: name}
 		f.beginBuild(c, rand.Uint64()|1)
-		f.view.Cursors = append(f.view.Cursors, c)
+		f.pending.Cursors = append(f.pending.Cursors, c)
 	} else {
 		f.updateCoverage(c)
 	}
@@ -116,7 +116,7 @@ func (f *feedRun) beginBuild(c *durablepb.Cursor, build uint64) {
 		f.nextNumber()
 		f.reserved = true
 	}
-	c.Offset = &durablepb.Offset{Build: build, Number: f.view.Last, Backfill: new(durablepb.Backfill)}
+	c.Offset = &durablepb.Offset{Build: build, Number: f.pending.Last, Backfill: new(durablepb.Backfill)}
 	c.Since, c.Skips = f.rt.caller.Now(), nil
 	c.Coverage = fullCoverage(build, f.rt.host.Projections[c.Name].Inputs)
 }
@@ -124,11 +124,11 @@ func (f *feedRun) beginBuild(c *durablepb.Cursor, build uint64) {
 // nextNumber assigns a number. The first of a run begins an epoch.
 func (f *feedRun) nextNumber() uint64 {
 	if !f.hasEpoch {
-		shardstate.BeginEpoch(f.view, rand.Uint64()|1, f.rt.caller.Wall(time.Now()))
+		shardstate.BeginEpoch(f.pending, rand.Uint64()|1, f.rt.caller.Wall(time.Now()))
 		f.hasEpoch, f.dirty = true, true
 	}
-	f.view.Last, f.reserved = f.view.Last+1, false
-	return f.view.Last
+	f.pending.Last, f.reserved = f.pending.Last+1, false
+	return f.pending.Last
 }
 
 // prepare returns the entries of a turn and the space that they need in its command, or why the shard
@@ -140,7 +140,7 @@ func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (e
 			f.rt.typedLacksProtocol(a.key, typed.Protocol4) // tells the operator if finalizing is what is missing
 			return nil, 0, errHistoryCapped
 		}
-		grows = shardstate.Subscribed(f.view, shardstate.Source{Kind: ch.Kind})
+		grows = shardstate.Subscribed(f.pending, shardstate.Source{Kind: ch.Kind})
 		for _, e := range t.Events {
 			e.Projected = grows
 			if grows || e.Keep != 0 || f.rt.host.CommitAllEvents {
@@ -152,7 +152,7 @@ func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (e
 		}
 	}
 	changesState := ch.Replace || ch.Delete && len(t.Record.State) > 0
-	if changesState && shardstate.Subscribed(f.view, shardstate.Source{Kind: ch.Kind, States: true}) {
+	if changesState && shardstate.Subscribed(f.pending, shardstate.Source{Kind: ch.Kind, States: true}) {
 		entries = append(entries, &durablepb.FeedEntry{Kind: ch.Kind, Id: ch.Id, Projected: true})
 		grows = grows || len(ch.State) > 0
 	}
@@ -169,7 +169,7 @@ func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (e
 		size += shardstate.HistoryChangeSize(a.key, a.cached.History, t.ErasesHistory, entries)
 	}
 	if size > 0 && (f.dirty || !f.hasEpoch || t.ErasesHistory) || t.EditCursors != nil {
-		size += f.viewSize()
+		size += f.pendingSize()
 	}
 	if t.EditCursors != nil {
 		size += len(t.In.Request) // it may add a skip
@@ -195,8 +195,8 @@ func (f *feedRun) maxBytes() int {
 
 func (f *feedRun) full() bool { return f.state.FeedBytes() >= f.maxBytes() }
 
-// viewSize bounds the encoded size of the view after one more turn.
-func (f *feedRun) viewSize() int { return proto.Size(f.view) + 4*commitlog.CommandOverhead }
+// pendingSize bounds the encoded size of the pending state after one more turn.
+func (f *feedRun) pendingSize() int { return proto.Size(f.pending) + 4*commitlog.CommandOverhead }
 
 // add adds the results of prepare to the command that has just taken the turn's change. Entries get their
 // numbers here, so number order is commit order however long a handler has taken. They are kept apart
@@ -207,7 +207,7 @@ func (f *feedRun) add(a *activation, t *typed.Turn, entries []*durablepb.FeedEnt
 	}
 	change := f.change()
 	if t.ErasesHistory {
-		change.Erasures = append(change.Erasures, &durablepb.Erasure{Kind: t.Kind.Name, Id: t.ID, Number: f.view.Last})
+		change.Erasures = append(change.Erasures, &durablepb.Erasure{Kind: t.Kind.Name, Id: t.ID, Number: f.pending.Last})
 		f.dirty = true // it may remove the entry with the highest number
 	}
 	now := f.rt.caller.Wall(time.Now()).Truncate(time.Microsecond).UnixNano() // the precision of every backend
@@ -219,11 +219,11 @@ func (f *feedRun) add(a *activation, t *typed.Turn, entries []*durablepb.FeedEnt
 		a.cached.History = shardstate.ChangeHistory(change, a.key, a.cached.History, t.ErasesHistory, entries)
 	}
 	if t.EditCursors != nil {
-		t.EditCursors(f.view)
+		t.EditCursors(f.pending)
 		f.dirty = true
 	}
 	if f.dirty {
-		f.proposeView()
+		f.proposePending()
 	}
 }
 
@@ -237,28 +237,28 @@ func (f *feedRun) change() *durablepb.FeedChange {
 	return f.run.log.Feed()
 }
 
-// flush proposes the view if it has changed, and starts the missing workers.
+// flush proposes the pending state if it has changed, and starts the missing workers.
 func (f *feedRun) flush() {
 	switch {
 	case !f.dirty, f.damage != nil:
 		f.updateWorkers()
 	case f.run.shard.MayAct() && f.rt.backend.Protocol() >= typed.Protocol && !f.run.shard.capacity().Unwritable:
-		f.run.log.Reserve(Quorum, f.viewSize())
-		f.proposeView()
+		f.run.log.Reserve(Quorum, f.pendingSize())
+		f.proposePending()
 	case !f.retrying:
 		f.retrying = true
 		f.posted.after(pollInterval, func() { f.retrying = false; f.flush() })
 	}
 }
 
-// proposeView adds the view to the pending command.
-func (f *feedRun) proposeView() {
-	shardstate.Trim(f.view)
+// proposePending adds the pending state to the next command.
+func (f *feedRun) proposePending() {
+	shardstate.Trim(f.pending)
 	change := f.change()
 	if f.reserved { // replicas take the highest number from the entries
-		change.Entries, f.reserved = append(change.Entries, &durablepb.FeedEntry{Number: f.view.Last}), false
+		change.Entries, f.reserved = append(change.Entries, &durablepb.FeedEntry{Number: f.pending.Last}), false
 	}
-	change.State, f.dirty = proto.CloneOf(f.view), false
+	change.State, f.dirty = proto.CloneOf(f.pending), false
 	f.updateWorkers()
 }
 
@@ -266,8 +266,8 @@ func (f *feedRun) proposeView() {
 // workers that were cancelled.
 func (f *feedRun) updateWorkers() {
 	f.update(func() {
-		f.trimmed = f.view.Trimmed
-		for _, c := range f.view.Cursors {
+		f.trimmed = f.pending.Trimmed
+		for _, c := range f.pending.Cursors {
 			if old := f.workers[c.Name]; old == nil || old.ctx.Err() != nil || old.cursor.Mode != c.Mode || old.cursor.Offset.GetBuild() != c.Offset.GetBuild() {
 				f.workers[c.Name] = startProjector(f, proto.CloneOf(c), old)
 			}

@@ -306,7 +306,7 @@ func (w *projector) storeOffset() {
 		return
 	}
 	w.f.mu.Lock()
-	shardstate.SetOffset(shardstate.CursorOf(w.f.view, w.cursor.Name), w.offset)
+	shardstate.SetOffset(shardstate.CursorOf(w.f.pending, w.cursor.Name), w.offset)
 	w.confirm = nil
 	w.f.mu.Unlock()
 	w.f.dirty = true

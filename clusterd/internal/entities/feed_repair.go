@@ -75,7 +75,7 @@ func (f *feedRun) stoppedWorker(name string) (*projector, *recordError) {
 	return nil, nil
 }
 
-// restartWorker cancels a cursor's worker. Once the view is proposed, a successor continues from the same
+// restartWorker cancels a cursor's worker. Once the pending state is proposed, a successor continues from the same
 // offset. Only the actor calls it.
 func (f *feedRun) restartWorker(c *durablepb.Cursor) {
 	f.mu.Lock()

@@ -51,7 +51,7 @@ func (rt *Runtime) Lookup(ctx context.Context, key shardstate.Key, withContents 
 // Declaration returns a typed kind of this program, or a stand-in if the program lacks it.
 func (rt *Runtime) Declaration(kind string) *typed.Kind { return rt.host.kind(kind) }
 
-// explainDelays adds the reasons for which an entity's work is delayed to its contents. Work without a row
+// explainDelays adds the reasons for which an entity's work is delayed to its contents. Work without an entry
 // of its own gets a note.
 func (rt *Runtime) explainDelays(c *inspect.Contents, shard int, key shardstate.Key) {
 	var others inspect.Overdue

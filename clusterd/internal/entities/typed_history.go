@@ -19,7 +19,7 @@ type historyPages struct{ reads singleflight.Group }
 // handler returns the handler for a query that starts now. Only the shard actor calls it. The query gets no
 // events of later turns, which may have revoked the access that its guards have granted.
 func (h *historyPages) handler(feed *feedRun) func(*typed.Turn) *durablepb.Outcome {
-	last, command := feed.view.Last, feed.proposed
+	last, command := feed.pending.Last, feed.proposed
 	return func(t *typed.Turn) *durablepb.Outcome {
 		forward := func(after uint64) (shardstate.FeedPage, error) {
 			page, err := h.read(t, feed, command, &durablepb.HistoryRequest{Kind: t.Kind.Name, After: after})

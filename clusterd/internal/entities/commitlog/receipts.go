@@ -26,7 +26,7 @@ var (
 	ErrKeysFull     = errors.New("the entity or its shard has too many idempotency keys")
 )
 
-// Receipts is the primary's view of the shard's ledger and time. Times are in Unix nanoseconds.
+// Receipts is the primary's copy of the shard's ledger and time. Times are in Unix nanoseconds.
 type Receipts struct {
 	// ledger includes the uncommitted commands. Its Time is the latest result of Now.
 	ledger shardstate.Ledger

@@ -1833,7 +1833,7 @@ func (x *Census) GetReplaced() []uint64 {
 type Rows struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	Rows           []*Row                 `protobuf:"bytes,1,rep,name=rows,proto3" json:"rows,omitempty"`
-	Newer          []*Row                 `protobuf:"bytes,2,rep,name=newer,proto3" json:"newer,omitempty"`                                          // answers rows that were out of date, with shard and epoch only
+	Newer          []*Row                 `protobuf:"bytes,2,rep,name=newer,proto3" json:"newer,omitempty"`                                          // answers routes that were out of date, with shard and epoch only
 	ReplaceLeavers bool                   `protobuf:"varint,3,opt,name=replace_leavers,json=replaceLeavers,proto3" json:"replace_leavers,omitempty"` // the sender's store is volatile, or it writes at level All
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -1890,6 +1890,7 @@ func (x *Rows) GetReplaceLeavers() bool {
 	return false
 }
 
+// Row is the route of a shard.
 type Row struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
@@ -2042,6 +2043,7 @@ func (x *Plan) GetOrder() uint64 {
 	return 0
 }
 
+// PlanRow is the planned placement of a shard.
 type PlanRow struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`

@@ -1,4 +1,4 @@
-// Package items gives each turn a consistent view of its entity's ordered maps, whose items are in a store.
+// Package items gives each turn consistent reads of its entity's ordered maps, whose items are in a store.
 //
 // A turn reads three layers, of which the upper ones hide the lower ones:
 //
