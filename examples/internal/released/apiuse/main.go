@@ -6,6 +6,9 @@
 // The script record runs it on checkouts of all releases, oldest first:
 //
 //	go run ./apiuse PACKAGE CHECKOUT...
+//
+// That file detects removals. TestExportedNames also detects additions, by comparing the names that the
+// working tree exports with the lists in testdata.
 package main
 
 import (

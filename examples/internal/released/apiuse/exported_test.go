@@ -1,0 +1,134 @@
+//go:build !race
+
+// The race detector would only slow these tests down: they type-check the module on one goroutine.
+
+package main
+
+import (
+	"flag"
+	"go/types"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/pando-go/pando/examples/internal/proctest"
+)
+
+var update = flag.Bool("update", false, "rewrite the lists of exported names")
+
+// TestExportedNames compares the public API with committed lists, so that each addition shows in a diff.
+func TestExportedNames(t *testing.T) {
+	t.Run("pando", func(t *testing.T) { compareNames(t, ".", "testdata/exported.txt") })
+	t.Run("protocluster", func(t *testing.T) {
+		if !*update {
+			proctest.LongOnly(t) // it has dependencies that the default tests do not download
+		}
+		compareNames(t, "clusterd/protocluster", "testdata/exported-protocluster.txt")
+	})
+}
+
+func compareNames(t *testing.T, module, file string) {
+	public, err := load(filepath.Join("../../../..", module))
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := exportedNames(public...)
+	if *update {
+		if err := os.WriteFile(file, []byte(strings.Join(got, "\n")+"\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := strings.Fields(string(text))
+	for _, name := range got {
+		if !slices.Contains(want, name) {
+			t.Errorf("%s is exported, but not listed in %s", name, file)
+		}
+	}
+	for _, name := range want {
+		if !slices.Contains(got, name) {
+			t.Errorf("%s is listed in %s, but not exported", name, file)
+		}
+	}
+	if t.Failed() {
+		t.Log("A released name can never be removed. If the change is intended, run:\n" +
+			"go test ./examples/internal/released/apiuse -update")
+	}
+}
+
+// exportedNames returns the sorted names that packages export, including methods and fields.
+func exportedNames(public ...*types.Package) []string {
+	var names []string
+	for _, pkg := range public {
+		prefix := strings.TrimPrefix(pkg.Path(), "github.com/pando-go/pando/") + "."
+		for _, name := range pkg.Scope().Names() {
+			o := pkg.Scope().Lookup(name)
+			if !o.Exported() {
+				continue
+			}
+			names = append(names, prefix+name)
+			if _, ok := o.(*types.TypeName); !ok {
+				continue
+			}
+			for _, member := range append(methodsOf(o.Type()), fieldsOf(o.Type(), nil)...) {
+				if member.Exported() {
+					names = append(names, prefix+name+"."+member.Name())
+				}
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// methodsOf returns the methods of t and *t, including promoted ones.
+func methodsOf(t types.Type) (methods []types.Object) {
+	if !types.IsInterface(t) {
+		t = types.NewPointer(t)
+	}
+	for m := range types.NewMethodSet(t).Methods() {
+		methods = append(methods, m.Obj())
+	}
+	return methods
+}
+
+// fieldsOf returns the fields of t, including promoted ones. outer holds the structs that embed t.
+func fieldsOf(t types.Type, outer []*types.Struct) (fields []types.Object) {
+	if p, ok := t.Underlying().(*types.Pointer); ok {
+		t = p.Elem()
+	}
+	s, ok := t.Underlying().(*types.Struct)
+	if !ok || slices.Contains(outer, s) {
+		return nil
+	}
+	for f := range s.Fields() {
+		fields = append(fields, f)
+		if f.Embedded() {
+			fields = append(fields, fieldsOf(f.Type(), append(outer, s))...)
+		}
+	}
+	return fields
+}
+
+func TestNamesIncludeMethodsAndFields(t *testing.T) {
+	lib, err := typeCheck("lib", library+`
+type inner struct{ *inner; Depth int }
+func (*inner) Close() {}
+type Outer struct{ *inner }
+type Alias = inner
+`, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := strings.ReplaceAll(strings.Join(exportedNames(lib), " "), "lib.", "")
+	want := "Alias Alias.Close Alias.Depth Box Box.Value Config Config.Check Config.Size ErrGone Key " +
+		"Level Level.String Map Name New Outer Outer.Close Outer.Depth Store Store.Put Strict"
+	if got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
