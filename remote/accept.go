@@ -21,8 +21,8 @@ type inboundConns struct {
 	perHost    map[string]*hostCounts // by hostKey
 }
 
-// drainTime is how long a reader may go on with what has arrived after a newer connection of the
-// same stream is established.
+// drainTime is how long a reader may keep handling received data after a newer connection of the same
+// stream is established.
 const drainTime = 200 * time.Millisecond
 
 // acceptLoop accepts connections until the listener is closed.
@@ -97,7 +97,7 @@ func (r *Remote) closeConn(plain net.Conn) {
 	r.wg.Done()
 }
 
-// reportEnd tells both sides' operators why a connection ended.
+// reportEnd logs why a connection ended. A protocol violation is also reported to the peer.
 func (r *Remote) reportEnd(conn net.Conn, err error) {
 	if r.reportMalformed(conn, err) {
 		refuse(conn, refused(CodeMalformed, "%v", err), r.cfg.AckTimeout)
@@ -177,8 +177,8 @@ func (r *Remote) handleHello(t *handshake, conn *silenceTimeoutConn, hello *remo
 	return c, r.sendWelcome(t, c, hello, version, secret)
 }
 
-// attachInbound makes a connection the reader of its stream at the peer that called. before is
-// the reader that it replaces.
+// attachInbound makes c the reader of its stream from the peer at address. It returns the previous reader,
+// if any.
 func (r *Remote) attachInbound(c *inbound, address string) (before *inbound, err error) {
 	for err = errForgotten; err == errForgotten; {
 		c.p = r.ensurePeer(address)

@@ -22,10 +22,10 @@ type acknowledger struct {
 	writing chan struct{}
 	buf     []byte
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the fields below
 	posts   uint64     // control and spawn frames handled
 	frames  int        // handled since the last acknowledgement
-	bytes   int        // of them
+	bytes   int        // total size of those frames
 	timer   *time.Timer
 	armed   bool
 	lazy    bool      // the timer is set for a control frame
@@ -77,8 +77,9 @@ const (
 	steadyAckDelay = 40 * time.Millisecond
 )
 
-// maxAckDelay returns the delay that this node allows its peers, or 0 for the usual one. A small
-// queue would fill up with messages that have long arrived.
+// maxAckDelay returns how long this node allows its peers to delay acks under steady traffic, or 0 for
+// ackDelay. A small send queue needs the shorter delay, or it would fill up with messages that were already
+// delivered.
 func (c *Config) maxAckDelay() time.Duration {
 	if c.QueueBytes-c.MaxMessage < 4*ackBytes*c.UserLanes {
 		return 0
@@ -112,7 +113,7 @@ func (a *acknowledger) onTimer() {
 	due := a.frames > 0 && !a.stopped
 	a.mu.Unlock()
 	if due && a.write() != nil {
-		a.c.Close() // the reader notices
+		a.c.Close() // the reader then fails, and cleans up
 	}
 }
 
@@ -123,7 +124,7 @@ func (a *acknowledger) ackNow() error {
 	return a.write()
 }
 
-// write is called under writing.
+// write sends an ack. The caller holds a.writing.
 func (a *acknowledger) write() error {
 	a.mu.Lock()
 	if a.c.lane == remotepb.Lane_LANE_USER {
@@ -144,14 +145,14 @@ func (a *acknowledger) write() error {
 	return a.c.write(frame)
 }
 
-// send writes another frame back.
+// send writes a frame other than an ack to the peer.
 func (c *inbound) send(frame []byte) error {
 	c.ack.writing <- struct{}{}
 	defer func() { <-c.ack.writing }()
 	return c.write(frame)
 }
 
-// write is called under the acknowledger's writing.
+// write writes a frame to the peer. The caller holds c.ack.writing.
 func (c *inbound) write(frame []byte) error {
 	c.SetWriteDeadline(time.Now().Add(c.r.cfg.AckTimeout))
 	c.r.dump(c.p.address, true, c.lane, c.index, wire.Kind(frame[wire.HeadLen-1]), frame[wire.HeadLen:])
@@ -159,7 +160,7 @@ func (c *inbound) write(frame []byte) error {
 	return err
 }
 
-// stop ends the timer; a call under way ends before it returns.
+// stop stops the timer, and waits for a write in progress.
 func (a *acknowledger) stop() {
 	a.writing <- struct{}{}
 	defer func() { <-a.writing }()

@@ -6,8 +6,8 @@ import "github.com/pando-go/pando/remote/internal/wire"
 // the lanes let them share system calls. Otherwise there may be a single exchange, which is faster
 // if the reader does not sleep: see package spin.
 
-// singlesUntilNotBusy is how many batches of one message come in a row before a connection is
-// no longer busy. A busy one has such a batch now and then too.
+// singlesUntilNotBusy is the number of consecutive single-message batches after which a peer is no longer
+// busy. It is more than one because a busy peer occasionally sends such a batch too.
 const singlesUntilNotBusy = 8
 
 // updateBusy updates peer.busy, given whether several messages have just arrived together.
@@ -25,8 +25,8 @@ func (c *inbound) updateBusy(busy bool) {
 	}
 }
 
-// isAskOrAnswer reports whether a batch is a single ask or a single answer. Nobody waits for a
-// one-way message.
+// isAskOrAnswer reports whether a batch is a single ask or a single answer. Only their latency matters,
+// since no caller waits for a one-way message.
 func isAskOrAnswer(b *wire.Batch) bool {
 	return b.Len() == 1 && (!b.At(0).From.IsZero() || isAnswer(b.At(0).To))
 }

@@ -41,7 +41,7 @@ func (p *tlsPair) validities() (list []validity) {
 	return list
 }
 
-// leaf is the node's certificate; nil if a hook brings it.
+// leaf returns the node's certificate, or nil if a callback supplies it.
 func (p *tlsPair) leaf() *x509.Certificate {
 	if len(p.server.Certificates) == 0 {
 		return nil
@@ -54,8 +54,8 @@ func (p *tlsPair) leaf() *x509.Certificate {
 	return cert.Leaf
 }
 
-// certificatesOf returns those in a PEM file that can be read, as AppendCertsFromPEM
-// takes them.
+// certificatesOf returns the certificates in a PEM file. Like AppendCertsFromPEM, it skips those that
+// cannot be parsed.
 func certificatesOf(text []byte) (list []*x509.Certificate) {
 	for {
 		var block *pem.Block

@@ -32,8 +32,8 @@ type Codec interface {
 	Decode(typ string, payload []byte) (any, error)
 }
 
-// The names of the types that have codecs of their own. A protobuf message
-// travels under its full name, what a Codec encodes as "codec:type".
+// These are the wire names of the built-in types. A protobuf message is sent under its full name, and a
+// message that a Codec encodes under "codec:type".
 const (
 	typeBytes  = "bytes"
 	typeString = "string"
@@ -49,7 +49,7 @@ type Undecoded struct {
 // WireType returns u.Type. It is used when the dead letter is logged.
 func (u *Undecoded) WireType() string { return u.Type }
 
-// codecs are those of one Remote.
+// codecs holds the configured and built-in codecs of one Remote.
 type codecs struct {
 	list   []Codec
 	protos flat.Types
@@ -63,7 +63,7 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 	if m, ok := msg.(actor.ProtocolBytes); ok {
 		msg = []byte(m)
 	}
-	if m, ok := msg.(actor.FrozenBytes); ok && len(cs.list) > 0 { // a codec may take []byte
+	if m, ok := msg.(actor.FrozenBytes); ok && len(cs.list) > 0 { // a configured codec may handle []byte
 		msg = []byte(m)
 	}
 	for _, c := range cs.list {
@@ -78,7 +78,7 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 			return "", b, fmt.Errorf("%w: %T: %w", actor.ErrNotPortable, msg, err)
 		}
 		if ok {
-			if cap(out) <= chunkBytes/2 { // it is used again, and may be a slice of the user's
+			if cap(out) <= chunkBytes/2 { // a small buffer is reused, but out may belong to the user
 				out = append(b[:0], out...)
 			}
 			return c.Name() + ":" + name, out, nil
@@ -119,7 +119,7 @@ func callCodec[T any](f func() (T, error)) (v T, err error) {
 	return f()
 }
 
-// appendBytes is append, in pieces between which the goroutine can be preempted.
+// appendBytes appends m to b in pieces, so that the goroutine can be preempted during a large copy.
 func appendBytes(b, m []byte) []byte {
 	const piece = 1 << 20
 	b = slices.Grow(b, len(m))
@@ -146,13 +146,12 @@ func decodeBytes(payload []byte, keep bool) (any, error) {
 
 func decodeString(payload []byte, keep bool) (any, error) {
 	if keep && len(payload) > 0 {
-		return unsafe.String(&payload[0], len(payload)), nil // nobody else has it
+		return unsafe.String(&payload[0], len(payload)), nil // safe, because no other code holds payload
 	}
 	return string(payload), nil
 }
 
-// decoder returns a new decoder of a type. It never is nil: that of an unknown
-// type fails.
+// decoder returns a new decoder for a type. For an unknown type, it returns a decoder that always fails.
 func (cs *codecs) decoder(typ string) decoder {
 	switch typ {
 	case typeBytes:
@@ -196,7 +195,7 @@ func failingDecoder(err error) decoder {
 	return func([]byte, bool) (any, error) { return nil, err }
 }
 
-// undecoded returns what a dead letter shows of a message.
+// undecoded returns the content of the dead letter for a message that was not decoded.
 func undecoded(typ string, payload []byte) *Undecoded {
 	return &Undecoded{Type: typ, Payload: bytes.Clone(payload[:min(len(payload), 1024)])}
 }

@@ -20,7 +20,7 @@ type Compression interface {
 	Decompress(dst, src []byte, limit int) ([]byte, error)
 }
 
-// maxCompressions is how many a node may offer.
+// maxCompressions is the maximum number of algorithms that a node may offer.
 const maxCompressions = 16
 
 func compressionNames(list []Compression) []string {
@@ -31,7 +31,7 @@ func compressionNames(list []Compression) []string {
 	return names
 }
 
-// chooseCompression returns the first of those offered that this node has.
+// chooseCompression returns the first offered algorithm that this node supports, or "".
 func (c Config) chooseCompression(offered []string) string {
 	for _, name := range offered {
 		if c.compression(name) != nil {
@@ -53,14 +53,14 @@ func (c Config) compression(name string) Compression {
 // it. A nil packer leaves frames as they are.
 type packer struct {
 	c       Compression
-	min     int // shorter frames are left as they are
+	min     int // shorter frames are not compressed
 	scratch []byte
 	packed  []byte
-	skip    int // frames to leave as they are, since those before did not shrink
+	skip    int // frames still to send uncompressed: see skipAfterIncompressible
 }
 
-// skipAfterIncompressible is how many frames are left as they are after one that did not
-// shrink: what a user sends is much alike, and often compressed already.
+// skipAfterIncompressible is how many frames are sent uncompressed after one that did not shrink. An
+// application's messages tend to be similar, and are often compressed already.
 const skipAfterIncompressible = 16
 
 func newPacker(cfg Config, name string) *packer {
@@ -102,7 +102,7 @@ func (p *packer) pack(b *batch) []byte {
 		body = p.scratch
 	}
 	data := p.c.Compress(p.packed[:0], body)
-	if len(data) != len(body) { // else it may be body itself, which the next frame must not overwrite
+	if len(data) != len(body) { // otherwise data may alias body, which the next frame must not overwrite
 		p.packed = data
 	}
 	frame, err := wire.AppendFrame(nil, wire.KindPacked, &remotepb.Packed{

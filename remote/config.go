@@ -132,10 +132,11 @@ type Config struct {
 	// 1048576.
 	MaxWatches int
 
-	versions wire.Versions // offered; tests narrow it
+	versions wire.Versions // the protocol versions to offer; only tests set it
 }
 
-// withDefaults returns a copy without zero values, or all faults at once.
+// withDefaults returns a copy of c with the defaults filled in, and an error that lists every invalid
+// setting.
 func (c Config) withDefaults() (Config, error) {
 	var faults []error
 	c.Logger = throttle.Logger(cmp.Or(c.Logger, slog.Default()))
@@ -165,7 +166,7 @@ func (c Config) withDefaults() (Config, error) {
 	setDefault(&faults, "MaxHandshakesPerHost", &c.MaxHandshakesPerHost, 64)
 	setDefault(&faults, "MaxPeers", &c.MaxPeers, 1<<16)
 	setDefault(&faults, "MaxWatches", &c.MaxWatches, 1<<20)
-	// Multiples of these two are taken, which must not overflow.
+	// These two are multiplied later, so cap them to prevent an overflow.
 	c.AckTimeout, c.BackoffMin = min(c.AckTimeout, 100*365*24*time.Hour), min(c.BackoffMin, 24*time.Hour)
 	if len(c.Compressions) > maxCompressions {
 		faults = append(faults, fmt.Errorf("more than %d compressions", maxCompressions))
@@ -186,12 +187,12 @@ func (c Config) withDefaults() (Config, error) {
 
 // credentials gives each handshake the current certificates and join secrets.
 type credentials struct {
-	tls     func() *tlsPair // nil: plain text
+	tls     func() *tlsPair // nil without TLS
 	secrets func() joinSecrets
 }
 
-// loadCredentials reads the certificates and secrets for the node at self, which listens
-// at ln, and reports all faults at once.
+// loadCredentials reads the certificates and secrets for the node at self, which listens at ln, and reports
+// all errors together.
 func (c *Config) loadCredentials(self string, ln net.Listener) (credentials, error) {
 	var g credentials
 	var tlsErr, secretErr, plainErr error
@@ -219,7 +220,8 @@ func (c Config) Check(self string) error {
 	return errors.Join(err, err2)
 }
 
-// checkNames finds a name that is no good for codecs or compressions, or that two have.
+// checkNames returns an error if the name of a codec or compression is invalid or duplicated. without holds
+// the forbidden characters.
 func checkNames[T interface{ Name() string }](what, without string, list []T) error {
 	seen := map[string]bool{}
 	for _, x := range list {

@@ -14,8 +14,8 @@ type hostCounts struct{ conns, handshakes int }
 // thus counts as one connection, as it does for the network in between.
 const freeConnsPerTunnel = 8
 
-// hostKey names the machine that a connection comes from: its IP address, or the
-// /64 of an IPv6 one, since whoever has one such address has them all.
+// hostKey identifies the machine that a connection comes from by its IP address. For IPv6 it uses the /64
+// prefix, because one machine usually controls all addresses in it.
 func hostKey(conn net.Conn) string {
 	a := conn.RemoteAddr()
 	if a == nil {
@@ -71,11 +71,11 @@ func (r *Remote) admitConn(conn net.Conn) (code, reason string) {
 	r.perHost[from] = s
 	r.conns[conn] = struct{}{}
 	r.handshakes++
-	r.wg.Add(1) // until closeConn
+	r.wg.Add(1) // closeConn calls Done
 	return "", ""
 }
 
-// outerConn returns the connection of the tunnel that conn is in, nil if it is in none.
+// outerConn returns the connection that carries conn's tunnel, or nil if conn is not in a tunnel.
 func outerConn(conn net.Conn) net.Conn {
 	if c, ok := conn.(*tunnel.Conn); ok {
 		return c.Outer()
@@ -107,7 +107,7 @@ func (r *Remote) releaseConn(conn net.Conn) {
 			delete(r.perTunnel, carrier)
 		}
 	}
-	if s != nil && *s == (hostCounts{}) { // nil: an uncounted connection has outlived its tunnel
+	if s != nil && *s == (hostCounts{}) { // s is nil if an uncounted connection has outlived its tunnel
 		delete(r.perHost, from)
 	}
 	delete(r.conns, conn)

@@ -17,17 +17,17 @@ const maxUnacked = 4096
 
 // post is a control message or a spawn request: one frame.
 type post struct {
-	uid     uint64 // the incarnation that it is for; 0 = whoever answers
+	uid     uint64 // the target incarnation, or 0 for any
 	frame   []byte
 	service string
-	payload []byte // a part of the frame, if there is one
-	call    uint64 // of a spawn request: its number; it has no service
+	payload []byte // a slice of frame, if that was built
+	call    uint64 // the number of a spawn request, which has no service; otherwise 0
 	err     error  // the failure to report
 }
 
 // spawnCall is a spawn request that waits for its answer.
 type spawnCall struct {
-	done chan spawnResult // holds one
+	done chan spawnResult // has capacity 1
 	sent bool
 }
 
@@ -47,26 +47,26 @@ type controlQueue struct {
 	closed       bool
 	forgotten    bool
 	posts        []*post   // not written yet
-	bytes        int       // of these
+	bytes        int       // total size of posts
 	inflight     []*post   // written on the connection, not acknowledged
 	acks         uint64    // posts acknowledged on the connection
 	waitingSince time.Time // see laneQueue.awaitingAck
-	uid          uint64    // of the connection; 0: there is none
-	maxFrame     int       // bytes of the longest frame that its other side takes
+	uid          uint64    // the UID of the connected peer, or 0 without a connection
+	maxFrame     int       // the longest frame that the peer accepts, in bytes
 	failed       []*post
 	calls        map[uint64]*spawnCall
 	lastCall     uint64
 	system       systemLog
 	idle         bool
 	flushing     bool // the node is closing, so acks are requested
-	ackRequested bool // an ack was requested for all that is written
+	ackRequested bool // an ack was requested for everything written so far
 }
 
-// push appends a post. One that finds no room fails. It is false, and nothing
-// was done, if the peer was forgotten.
+// push queues a post, or fails it if the queue is full. If the peer was forgotten, it does nothing and
+// returns false.
 func (q *controlQueue) push(p *post) bool {
 	room := q.l.p.r.cfg.ControlMessages
-	if p.service == removalsService { // watches wait for these, which are posted once for a tunnel
+	if p.service == removalsService { // watches depend on these notices, which are posted only once per tunnel
 		room = math.MaxInt // ControlBytes bounds them
 	}
 	q.mu.Lock()
@@ -97,7 +97,7 @@ func (q *controlQueue) fail(p *post) {
 	q.unlockAndWake()
 }
 
-// pushSystem appends a system message. It is false when too many wait.
+// pushSystem queues a system message. It returns false if the queue is full or closed.
 func (q *controlQueue) pushSystem(m systemMessage) bool {
 	q.mu.Lock()
 	ok := !q.closed && q.system.put(m)
@@ -115,8 +115,8 @@ func (q *controlQueue) unlockAndWake() {
 	}
 }
 
-// addFailed queues a failure for notifyPending. Beyond as many failures as there can be posts, they
-// are only counted. q.mu is held.
+// addFailed queues a failure for notifyPending. If there are already as many failures as the queue can hold
+// posts, a failed control message is only counted. q.mu is held.
 func (q *controlQueue) addFailed(p *post, err error) {
 	if p.call == 0 && len(q.failed) >= q.l.p.r.cfg.ControlMessages+maxUnacked {
 		q.l.p.r.count.controlDropped.Add(1)
@@ -171,7 +171,7 @@ func (q *controlQueue) requestAcks() {
 	q.unlockAndWake()
 }
 
-// hasUrgent reports whether posts wait. If none do, the next one wakes the lane.
+// hasUrgent reports whether any posts are queued. If none are, the next push wakes the lane.
 func (q *controlQueue) hasUrgent() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -235,7 +235,7 @@ func (q *controlQueue) handleAck(a *remotepb.Ack) error {
 	q.inflight, q.acks = slices.Delete(q.inflight, 0, int(a.Control-q.acks)), a.Control
 	q.waitingSince = time.Now()
 	err := q.system.handleAck(a.System)
-	if q.sendable() { // a window was full
+	if q.sendable() { // the ack has made space in a full window
 		q.l.notify()
 	}
 	return err
@@ -261,16 +261,16 @@ func (q *controlQueue) needsConn() bool {
 	return len(q.calls) > 0
 }
 
-// releaseIfIdle ends the use of the connection, if nothing needs it. A push that comes
-// now waits for the next.
+// releaseIfIdle reports whether nothing needs the connection, so that it can be closed. A later push waits
+// for the next connection.
 func (q *controlQueue) releaseIfIdle() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return len(q.calls) == 0 && !q.sendable() && !q.unacked()
 }
 
-// disconnected fails what was written and not acknowledged. What was not written waits
-// for the next connection.
+// disconnected fails the posts that were written but not acknowledged. Unwritten posts wait for the next
+// connection.
 func (q *controlQueue) disconnected(err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -293,7 +293,7 @@ func (q *controlQueue) connectFailed(err error) {
 	q.failAll(err)
 }
 
-// failAll fails what waits to be written. q.mu is held.
+// failAll fails all unwritten posts. q.mu is held.
 func (q *controlQueue) failAll(err error) {
 	for _, p := range q.posts {
 		q.addFailed(p, err)
@@ -301,7 +301,7 @@ func (q *controlQueue) failAll(err error) {
 	q.posts, q.bytes = nil, 0
 }
 
-// close refuses everything from now on and ends the calls that wait.
+// close makes the queue refuse new messages, and fails the queued posts and pending spawn requests.
 func (q *controlQueue) close() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -331,7 +331,7 @@ func (q *controlQueue) isEmpty() bool {
 	return len(q.posts) == 0 && len(q.inflight) == 0 && len(q.failed) == 0 && q.system.empty()
 }
 
-// forget refuses everything from now on, if nothing is here.
+// forget makes the queue refuse new posts if it is empty, and reports whether it did.
 func (q *controlQueue) forget() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -89,13 +89,13 @@ func (q *userQueue) parseBatch(b *batch) (*wire.Batch, nameTable) {
 	}
 	read := new(wire.Batch)
 	if b.names == nil {
-		return read, nil // an empty one
+		return read, nil // the batch is empty
 	}
-	if b.seq == 0 { // a parser wants one
+	if b.seq == 0 { // the parser requires a sequence number
 		wire.EndBatch(b.buf, 1)
 	}
 	q.mu.Lock()
-	names := b.names.Clone() // others go on adding to it
+	names := b.names.Clone() // senders keep adding to the table
 	q.mu.Unlock()
 	if err := read.Read(b.buf[wire.HeadLen:], names.Len()); err != nil {
 		panic("remote: own batch is malformed: " + err.Error())
@@ -103,7 +103,7 @@ func (q *userQueue) parseBatch(b *batch) (*wire.Batch, nameTable) {
 	return read, names
 }
 
-// deadLetter makes a dead letter of one envelope, whose texts are all written out.
+// deadLetter makes a dead letter of one envelope, which must not refer to the name table.
 func (q *userQueue) deadLetter(envelope []byte, reason error) {
 	q.l.p.deadLetter(parseEnvelope(envelope).At(0), new(wire.Names), reason)
 }
@@ -127,13 +127,13 @@ func (p *peer) deadLetter(e wire.Envelope, names nameTable, reason error) {
 	}
 	typ := textOf(e.Type, names)
 	msg, err := p.r.codecs.decoder(typ)(e.Payload, false)
-	if err != nil { // a type that can be sent and not received
+	if err != nil { // this node can encode the type, but not decode it
 		msg = undecoded(typ, e.Payload)
 	}
 	p.dropMessage(to, from, msg, reason)
 }
 
-// nameTable is either side of the table of names.
+// nameTable is the sender's or the receiver's name table.
 type nameTable interface{ At(ref uint32) string }
 
 func textOf(s wire.ParsedText, names nameTable) string {

@@ -10,14 +10,13 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// This file is how an inbound connection hands user messages to their receivers.
-// What a number in the table of names stands for, a receiver, a type, a sender, is
-// looked up once and kept.
+// This file delivers the user messages of an inbound connection. The receiver, type or sender that an entry
+// of the name table refers to is looked up once and then cached.
 
 // deliverBatch delivers each message of a batch or makes it a dead letter. If keep is set, the
 // messages may retain their payloads.
 func (c *inbound) deliverBatch(b *wire.Batch, keep bool) {
-	if n := c.table.Resets(); n != c.resets { // the numbers mean something else now
+	if n := c.table.Resets(); n != c.resets { // the name table was reset, so the caches are stale
 		c.resets, c.resolved, c.senders = n, nil, nil
 	}
 	c.r.count.received.Add(uint64(b.Len()))
@@ -67,13 +66,13 @@ func (c *inbound) deliverFrom(b *wire.Batch, i int, keep bool) (next int) {
 // too.
 type destination struct {
 	head    *wire.Head
-	answer  bool   // it is for an asker, whose id is used once: no string is made of it
+	answer  bool   // the message is a reply, whose single-use id is not worth converting to a string
 	to      string // the receiver's id, unless answer is set
-	refused error  // not nil: why other nodes may not reach that
+	refused error  // if not nil, why other nodes may not reach the receiver
 	from    *pa.PID
 	decoder decoder
 
-	receiver inlet // nil: it has no number
+	receiver inlet // nil if the receiver's id is not in the name table
 }
 
 func (c *inbound) resolve(h *wire.Head, d *destination) {
@@ -122,9 +121,8 @@ func (c *inbound) resolvedName(ref uint32) *resolvedName {
 	return &c.resolved[ref-1]
 }
 
-// isAnswer reports whether an id is that of an asker of this incarnation. Whoever
-// knows such an id may answer. One that names an incarnation, or a client, is looked at as
-// other ids are.
+// isAnswer reports whether to is the reply id of a local ask. Any node that knows such an id may reply. Ids
+// that name an incarnation or a client are excluded, and get the usual checks.
 func isAnswer(to wire.ParsedText) bool {
 	return to.Ref == 0 && len(to.B) > len(askPrefix) && string(to.B[:len(askPrefix)]) == askPrefix &&
 		bytes.IndexByte(to.B, '#') < 0 && bytes.IndexByte(to.B, '~') < 0
@@ -148,8 +146,8 @@ func (c *inbound) decoder(typ wire.ParsedText) decoder {
 	return known.decoder
 }
 
-// literalDecoder returns the decoder of a type that has no number: of a large message,
-// or one that found the table full.
+// literalDecoder returns the decoder of a type that is not in the name table, because the message is large
+// or the table was full.
 func (c *inbound) literalDecoder(typ string) decoder {
 	d := c.literals[typ]
 	if d == nil {
@@ -162,11 +160,11 @@ func (c *inbound) literalDecoder(typ string) decoder {
 	return d
 }
 
-// maxLiterals is how many decoders of types without a number are kept.
+// maxLiterals limits the number of decoders that literalDecoder caches.
 const maxLiterals = 256
 
-// sender returns the PID of an envelope's sender. Those that are named by
-// number are kept, and so is the process that each has resolved to.
+// sender returns the PID of an envelope's sender. The PIDs of senders in the name table are cached, which
+// also caches the process that each resolves to.
 func (c *inbound) sender(e *wire.Head) *pa.PID {
 	if e.From.IsZero() {
 		return nil
@@ -196,7 +194,7 @@ func (c *inbound) newSender(e *wire.Head) *pa.PID {
 	if !e.FromAddress.IsZero() {
 		pid.Address = textOf(e.FromAddress, &c.table)
 		if client := parseViaID(pid.Id); client != nil && pid.Address == c.r.self.Address {
-			return client // its message comes back
+			return client // the sender is a client of this node
 		}
 	}
 	return pid

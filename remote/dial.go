@@ -63,7 +63,7 @@ func (r *Remote) handshakeTLS(ctx context.Context, conn net.Conn, address string
 	}
 	c, err := r.clientHandshake(conn, address, l)
 	if err != nil && r.tls != nil {
-		err = tlsError(err, r.tls(), address) // TLS 1.3 tells of a refused certificate only now
+		err = tlsError(err, r.tls(), address) // in TLS 1.3, a client learns only on its first read that its certificate was rejected
 	}
 	if err != nil {
 		return nil, err

@@ -9,9 +9,10 @@ import (
 	"syscall"
 )
 
-// dialTCP opens a connection. For a name with several addresses, package net returns only the first
-// error. A refusal there, as at the IPv6 address of an IPv4-only node, says nothing about the
-// others. A node that mistakes a silent seed for an absent one forms a second cluster.
+// dialTCP opens a connection. It reports a refusal only if every usable address of the host refuses,
+// because a node that mistakes an unresponsive seed for an absent one may form a second cluster. Package
+// net returns only the error of the first address, which may be the IPv6 address of a node that listens
+// only on IPv4.
 func dialTCP(ctx context.Context, address string) (net.Conn, error) {
 	var mu sync.Mutex
 	var tried []string
@@ -34,8 +35,9 @@ func dialTCP(ctx context.Context, address string) (net.Conn, error) {
 	return dialEach(err, addresses, func(at string) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "tcp", at) })
 }
 
-// dialEach returns refused, a first answer, unless one of the addresses answers anything else. An
-// error at an IPv6 address that comes at once is this machine's own, which has no IPv6.
+// dialEach dials the addresses in turn, and returns the first result that is not a refused connection. If
+// there is none, it returns refused, the error of the original attempt. At an IPv6 address, errors other
+// than timeouts are skipped too, because they indicate that this machine has no IPv6.
 func dialEach(refused error, addresses []string, dial func(address string) (net.Conn, error)) (net.Conn, error) {
 	for _, at := range addresses {
 		conn, err := dial(at)

@@ -20,7 +20,7 @@ type Frame struct {
 	Text func() string
 }
 
-// dump shows a frame to the configured hook.
+// dump passes a frame to Config.Dump, if that is set.
 func (r *Remote) dump(peer string, written bool, kind remotepb.Lane, index uint32, k wire.Kind, body []byte) {
 	if r.cfg.Dump == nil {
 		return
@@ -31,8 +31,8 @@ func (r *Remote) dump(peer string, written bool, kind remotepb.Lane, index uint3
 	})
 }
 
-// dumpWritten shows frames that are about to be written: a fragment's data may
-// be in a buffer of its own.
+// dumpWritten dumps frames that are about to be written. It joins the buffers first, because a fragment may
+// span two.
 func (r *Remote) dumpWritten(l *lane, bufs [][]byte) {
 	all := slices.Concat(bufs...)
 	frames := wire.NewReader(bytes.NewReader(all))

@@ -8,13 +8,12 @@ import (
 	"github.com/pando-go/pando/remote/internal/flat"
 )
 
-// Most messages have a flat encoding and neither sender nor headers, and go where the one
-// before them went. Such a message is encoded straight into the batch in which it leaves.
-// All others are encoded first and then added to a batch, which costs a quarter more of
-// the processor for small ones.
+// Most messages have a flat encoding, no sender, no headers, and the same receiver as the previous message.
+// Such a message is encoded directly into its batch. All others are encoded first and then copied into a
+// batch, which takes a quarter more CPU time for small messages.
 
-// sendInPlace sends such a message if there is room, and returns its queue. It returns nil
-// for all others.
+// sendInPlace encodes a message directly into a batch, and returns its queue. It returns nil if the message
+// does not qualify or does not fit.
 func (p *peer) sendInPlace(pid *pa.PID, message any) *userQueue {
 	m, ok := p.r.codecs.protos.MatchLast(message)
 	if !ok || m.Size > p.r.cfg.MaxMessage || len(p.r.codecs.list) > 0 {
@@ -43,12 +42,12 @@ func (q *userQueue) sendInPlace(to string, m flat.Message) (wake, ok bool) {
 	b := q.appendCachedHead(ofActors, m.Size, size)
 	end := len(b.buf) + m.Size
 	b.buf = m.Append(b.buf)
-	if len(b.buf) != end { // somebody changes it meanwhile
+	if len(b.buf) != end { // the message was modified concurrently
 		b.buf = b.buf[:end-size]
 		b.count--
 		b.cost[ofActors] -= size
 		q.release(ofActors.cost(size))
-		return q.clearIdle(), false // the lane takes the batch, if it is a new one
+		return q.clearIdle(), false // the lane must still take the batch if it is new
 	}
 	q.stats.sent.Add(1)
 	return q.clearIdle(), true

@@ -56,7 +56,7 @@ func refused(code, format string, args ...any) *RefusedError {
 	return &RefusedError{Code: code, Text: "remote: " + fmt.Sprintf(format, args...)}
 }
 
-// denial is a refusal by this node, of which the caller is still to be told.
+// denial is a refusal by this node that has not yet been sent to the dialing node.
 type denial struct {
 	*RefusedError
 	justReplaced bool // the caller is the previous incarnation, which is not worth a warning
@@ -66,7 +66,7 @@ func deny(code, format string, args ...any) error {
 	return denial{RefusedError: refused(code, format, args...)}
 }
 
-// denyUID denies a UID that must exceed another.
+// denyUID returns the denial for a UID that is too low: it must be greater than exceed.
 func denyUID(exceed uint64, format string, args ...any) denial {
 	e := refused(CodeUID, format, args...)
 	e.Exceed = exceed

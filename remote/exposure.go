@@ -16,14 +16,15 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// exposure is the set of names that other nodes may reach. The rule has two halves.
+// exposure is the set of names that other nodes may reach. Generated ids and chosen names have different
+// rules.
 //
-// An id that nobody chose is a capability: it ends in random bits, so whoever names
-// it was given it, in a message or as the one who sends. Nothing has to be declared
-// for that, and refs passed around just work. See actor.ReachKnown.
+// A generated id is a capability. It ends in random bits, so a node can know it only by receiving it, in a
+// message or as a sender. It needs no declaration, so refs can be passed around freely. See
+// actor.ReachKnown.
 //
-// A name that somebody chose can be guessed, so it is reached only if it is exposed here, or if the
-// actor has sent to another node under this name: then answers must find it.
+// A chosen name can be guessed. It is reachable only if it is exposed here, or if the actor has sent a
+// message to another node under this name, because replies must then reach it.
 type exposure struct {
 	mu       sync.RWMutex
 	names    map[string]struct{}
@@ -87,7 +88,7 @@ func (r *Remote) exposeSender(id string) {
 	defer x.mu.Unlock()
 	if len(x.senders) >= maxExposedSenders && time.Since(x.prunedAt) >= time.Minute {
 		x.prunedAt = time.Now()
-		maps.DeleteFunc(x.senders, func(id string, _ struct{}) bool { // actors that are gone
+		maps.DeleteFunc(x.senders, func(id string, _ struct{}) bool { // remove the actors that have stopped
 			_, ok := r.sys.Proto().ProcessRegistry.GetLocal(id)
 			return !ok
 		})
@@ -96,7 +97,7 @@ func (r *Remote) exposeSender(id string) {
 		}
 	}
 	if len(x.senders) >= maxExposedSenders {
-		return // it must be exposed to be answered: the refusal will say so
+		return // replies to this actor are refused, with an error that says to expose it
 	}
 	x.senders[id] = struct{}{}
 }
@@ -109,7 +110,7 @@ func (r *Remote) checkExposed(id string) error {
 	case actor.ReachNamed:
 		bare := id
 		if i := strings.LastIndexByte(id, '#'); i >= 0 {
-			bare = id[:i] // a name has no '#', so this is an incarnation's
+			bare = id[:i] // names contain no '#', so the suffix is a UID
 		}
 		if r.exposure.has(bare) || r.sys.Exposed(bare) {
 			return nil
@@ -117,7 +118,7 @@ func (r *Remote) checkExposed(id string) error {
 		return fmt.Errorf("%w: %s does not expose %.100q; add it to Expose on that node", actor.ErrNotExposed, r.self.Address, bare)
 	}
 	if strings.HasPrefix(id, "$") {
-		return actor.ErrNoActor // also the ids of an earlier incarnation: nothing is wrong with naming one
+		return actor.ErrNoActor // this includes the ids of an earlier incarnation, which peers may legitimately use
 	}
 	return fmt.Errorf("%w: %.100q at %s is reserved", actor.ErrNotExposed, id, r.self.Address)
 }
@@ -129,8 +130,8 @@ func (r *Remote) staysExposed(id string) bool {
 	return r.sys.Reach(id) == actor.ReachKnown || r.exposure.has(bare)
 }
 
-// rejectSystem answers a system message that is not passed to its target: a watcher is told
-// that there is nobody, as it would be for a name that nobody has.
+// rejectSystem handles a system message whose target is not exposed. A watcher receives Terminated, as if
+// the actor did not exist.
 func (p *peer) rejectSystem(m *remotepb.System, reason error) {
 	var msg any
 	switch m.Op {
@@ -142,13 +143,13 @@ func (p *peer) rejectSystem(m *remotepb.System, reason error) {
 	case remotepb.System_OP_STOP:
 		msg = &pa.Stop{}
 	default:
-		return // there can be no watch to end
+		return // an unwatch needs no action, since its watch was rejected too
 	}
 	p.r.rejectMessage(m.Target, nil, msg, reason)
 }
 
-// rejectMessage makes a dead letter of what may not reach its receiver. The asker is
-// told the reason.
+// rejectMessage makes a dead letter of a message that may not reach its receiver. An ask fails with the
+// reason.
 func (r *Remote) rejectMessage(id string, from *pa.PID, msg any, reason error) {
 	if errors.Is(reason, actor.ErrNotExposed) {
 		r.count.notExposed.Add(1)

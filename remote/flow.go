@@ -6,27 +6,28 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// A large message goes in fragments, between which batches for other receivers
-// find their place. What is sent to its receiver meanwhile must not overtake
-// it: it waits in the same flow. A flow begins when all batches that were open
-// at its beginning have been taken, for one of them may hold a message to the
-// same receiver, and it ends when all of it has been taken, after which its
-// receiver's messages go with the others again. So the order of each pair holds.
+// A large message is sent in fragments, interleaved with batches for other receivers. Later messages to the
+// same receiver must not overtake it, so they queue behind it in a flow.
+//
+// A flow starts sending only after the lane has taken all batches that were open when the flow was created,
+// because they may hold earlier messages to the same receiver. Once the flow is empty it is removed, and
+// the receiver's messages use the shared batches again. This preserves the order for each pair of sender
+// and receiver.
 
-// flows are those of one queue, whose lock guards them.
+// flows holds the flows of one queue. The queue's lock guards it.
 type flows struct {
 	byReceiver   map[string]*flow // by receiverOf
 	roundRobin   []*flow          // the first is served next
-	partialBytes int              // bytes of the envelopes that have begun
-	partialCount int              // how many these are
-	blocked      *transfer        // the oldest that has found no room to begin; later ones wait for it
+	partialBytes int              // total size of the partly sent transfers
+	partialCount int              // number of partly sent transfers
+	blocked      *transfer        // the oldest transfer that waits for space at the peer; later ones wait behind it
 	lastID       uint64
 }
 
 type flow struct {
 	to    string
-	after uint64     // how many open batches must have been taken before
-	items []flowItem // what waits, oldest first
+	after uint64     // the flow starts once the lane has taken this many shared batches
+	items []flowItem // oldest first
 }
 
 // flowItem is a transfer or a batch.
@@ -35,20 +36,20 @@ type flowItem struct {
 	b *batch
 }
 
-// transfer is one large message: an envelope that is taken in parts.
+// transfer is one large message, whose envelope is sent in fragments.
 type transfer struct {
 	id           uint64
 	to           string
 	head         []byte // the envelope up to its payload
 	payload      []byte
-	off          int // how much of both has been taken
+	off          int // bytes of head and payload that the lane has taken
 	cost         cost
 	terminations []pendingTerminated
 }
 
 func (t *transfer) size() int { return len(t.head) + len(t.payload) }
 
-// envelope returns all of it.
+// envelope returns the complete envelope.
 func (t *transfer) envelope() []byte { return append(slices.Clip(t.head), t.payload...) }
 
 func (t *transfer) nextFragment() []byte {
@@ -63,7 +64,7 @@ func (t *transfer) nextFragment() []byte {
 	return part
 }
 
-// fragmentBytes is the length of a fragment's data but for the first and last.
+// fragmentBytes is the size of a fragment's data. The first and last fragments may be shorter.
 const fragmentBytes = 64 << 10
 
 func (fs *flows) add(to string, after uint64) *flow {
@@ -81,7 +82,8 @@ func (fs *flows) newTransfer(e *wire.Outgoing, cost cost) *transfer {
 	return &transfer{id: fs.lastID, to: receiverOf(e.To.S), head: e.AppendHead(nil), payload: e.Payload, cost: cost}
 }
 
-// takeNext returns what goes next of the flow whose turn it is; nil: none may.
+// takeNext returns the next batch or fragment, serving the flows in round-robin order. It returns nil if no
+// flow can send.
 func (fs *flows) takeNext(q *userQueue) *batch {
 	for range len(fs.roundRobin) {
 		f := fs.roundRobin[0]
@@ -115,7 +117,7 @@ func (fs *flows) ready(q *userQueue) bool {
 	return false
 }
 
-// isTooBig reports whether the other side would not take the item.
+// isTooBig reports whether the item exceeds the peer's size limit.
 func (i flowItem) isTooBig(q *userQueue) bool {
 	return i.t != nil && q.conn.c != nil && i.t.size() > q.conn.maxEnvelope
 }
@@ -134,13 +136,13 @@ func (fs *flows) canTake(f *flow, q *userQueue) bool {
 	return t.off > 0 || fs.hasRoom(t, q) && !fs.isBehindBlocked(t)
 }
 
-// hasRoom reports whether the other side would gather t beside the transfers that have begun.
+// hasRoom reports whether the peer can reassemble t in addition to the partly sent transfers.
 func (fs *flows) hasRoom(t *transfer, q *userQueue) bool {
 	return fs.partialCount == 0 || fs.partialCount < wire.MaxTransfers && fs.partialBytes+t.size() <= q.conn.maxPartial
 }
 
-// isBehindBlocked reports whether t must leave the room to an older transfer, which a stream of
-// smaller ones would otherwise starve.
+// isBehindBlocked reports whether t must yield to an older transfer, which a stream of smaller ones would
+// otherwise starve.
 func (fs *flows) isBehindBlocked(t *transfer) bool { return fs.blocked != nil && fs.blocked.id < t.id }
 
 // unblock is called when t begins or is dropped.
@@ -173,7 +175,7 @@ func (fs *flows) takeFrom(f *flow) *batch {
 	return b
 }
 
-// pop drops the first item of a flow, and the flow with its last.
+// pop removes the first item of a flow, and removes the flow if it is then empty.
 func (fs *flows) pop(f *flow) {
 	f.items = slices.Delete(f.items, 0, 1)
 	if len(f.items) == 0 {
@@ -182,7 +184,7 @@ func (fs *flows) pop(f *flow) {
 	}
 }
 
-// abandon drops a transfer that has begun, if not all of it has been taken.
+// abandon drops the rest of a partly sent transfer, and reports whether any of it was left.
 func (fs *flows) abandon(t *transfer) bool {
 	f := fs.byReceiver[t.to]
 	if f == nil || f.items[0].t != t {
@@ -194,7 +196,7 @@ func (fs *flows) abandon(t *transfer) bool {
 	return true
 }
 
-// drain takes out all that waits, as batches for dead letters.
+// drain removes all queued items, and returns them as batches from which to make dead letters.
 func (fs *flows) drain() []*batch {
 	var out []*batch
 	for _, f := range fs.roundRobin {

@@ -28,8 +28,8 @@ type handshake struct {
 	transcript hash.Hash
 }
 
-// newHandshake begins with what the two sides share already: nothing, or a TLS session.
-// Binding the proof to that keeps it from being passed on into another session.
+// newHandshake starts a handshake. Under TLS, the transcript begins with keying material of the session, so
+// that a proof cannot be relayed into another session.
 func newHandshake(conn net.Conn) (*handshake, error) {
 	t := &handshake{Conn: conn, frames: wire.NewReader(conn), transcript: sha256.New()}
 	if c := tlsOf(conn); c != nil {
@@ -43,7 +43,7 @@ func newHandshake(conn net.Conn) (*handshake, error) {
 	return t, nil
 }
 
-// writeHashed writes before and then a frame. Only the frame is added to the transcript.
+// writeHashed writes the prefix before, followed by a frame. Only the frame is added to the transcript.
 func (t *handshake) writeHashed(before string, k wire.Kind, m proto.Message) error {
 	b, err := wire.AppendFrame([]byte(before), k, m)
 	if err != nil {
@@ -72,7 +72,7 @@ func (t *handshake) readHashed() (wire.Kind, []byte, error) {
 	return k, body, err
 }
 
-// hashFrame hashes a frame as it stands on the wire.
+// hashFrame adds a frame to the transcript, in its wire encoding.
 func (t *handshake) hashFrame(k wire.Kind, body []byte) {
 	var head [wire.HeadLen]byte
 	binary.BigEndian.PutUint32(head[:], uint32(len(body)+1))
@@ -81,8 +81,7 @@ func (t *handshake) hashFrame(k wire.Kind, body []byte) {
 	t.transcript.Write(body)
 }
 
-// The two roles of a proof. They differ, so that a proof sent back to its maker
-// proves nothing.
+// Each side hashes its role into its proof, so that a proof cannot be reflected to its sender.
 const (
 	roleDialled  = "pando join 1: the side that dialled"
 	roleAnswered = "pando join 1: the side that answered"
@@ -96,8 +95,8 @@ func (t *handshake) mac(role, secret string) []byte {
 	return m.Sum(nil)
 }
 
-// matchSecret returns the secret by which a mac was made. All of them are tried, in
-// constant time, so that the time tells nothing of any.
+// matchSecret returns the secret that produced mac. It always tries all secrets, in constant time, so that
+// its timing reveals nothing about them.
 func (t *handshake) matchSecret(mac []byte, role string, secrets []string) (secret string, ok bool) {
 	for _, s := range secrets {
 		if hmac.Equal(mac, t.mac(role, s)) {
@@ -135,8 +134,7 @@ func (t *handshake) challenge(self string, h *remotepb.Hello, secrets []string) 
 	return secret, nil
 }
 
-// prove is the part of the side that dialled: it answers a challenge with its
-// secret, "" if it has none.
+// prove runs on the dialing side, and answers a challenge. secret is "" if this node has none.
 func (t *handshake) prove(self, address string, body []byte, k wire.Kind, secret string, limit time.Duration) error {
 	if _, err := wire.ParseChallenge(k, body); err != nil {
 		return err

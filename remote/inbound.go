@@ -14,17 +14,16 @@ import (
 )
 
 const (
-	ackFrames  = 64                   // frames after which an acknowledgement is due
-	ackBytes   = 1 << 20              // bytes after which one is due
-	ackDelay   = 5 * time.Millisecond // after which one is due for less
-	maxSenders = 4096                 // PIDs of senders kept
+	ackFrames  = 64                   // an ack is sent after this many frames,
+	ackBytes   = 1 << 20              // or after this many bytes,
+	ackDelay   = 5 * time.Millisecond // or this long after the first unacknowledged frame
+	maxSenders = 4096                 // the most sender PIDs that a connection caches
 )
 
-// inbound is a connection that another node opened. One goroutine reads it and owns
-// all fields but those of the acknowledgement.
+// inbound is a connection that another node opened. One goroutine reads it and owns all fields except ack.
 type inbound struct {
 	net.Conn
-	socket        net.Conn // below TLS
+	socket        net.Conn // the connection below TLS
 	singleBatches int      // batches of one message in a row
 	r             *Remote
 	p             *peer
@@ -33,14 +32,14 @@ type inbound struct {
 	stream      *stream
 	stats       *laneCounters
 	frames      *wire.Reader
-	compression Compression // nil: nothing compressed may come
+	compression Compression // nil if no compression was negotiated
 	ownsStream  bool        // it holds c.stream.reading
 
 	table     wire.NameTable
-	resets    int                // of the table, that the caches below know of
-	resolved  []resolvedName     // of its names, by number
-	senders   map[uint64]*pa.PID // by the numbers of address and id
-	literals  map[string]decoder // of types that have no number
+	resets    int                // the value of table.Resets for which the caches below are valid
+	resolved  []resolvedName     // indexed like table
+	senders   map[uint64]*pa.PID // keyed by the table numbers of address and id
+	literals  map[string]decoder // the decoders of types that are not in table
 	readBatch wire.Batch
 	unpacked  []byte
 
@@ -92,7 +91,7 @@ func (c *inbound) releaseStream() {
 	c.p.forgetIfUnused(c.r.cfg.ForgetAfter)
 }
 
-// serve handles frames until the connection ends, and tells why it did.
+// serve handles frames until the connection ends, and returns the reason.
 func (c *inbound) serve() error {
 	if c.lane == remotepb.Lane_LANE_TUNNEL {
 		return c.p.serveTunnel(c.p.attachTunnel(c.Conn, c.frames, false))
@@ -114,12 +113,12 @@ func (c *inbound) handleFrame(kind wire.Kind, body []byte) error {
 	c.r.count.receivedBytes.Add(uint64(len(body) + wire.HeadLen))
 	c.r.dump(c.p.address, false, c.lane, c.index, kind, body)
 	if err := c.dispatch(kind, body); err != nil {
-		c.ack.ackNow() // so that the other side knows which frame it was
+		c.ack.ackNow() // lets the peer identify the frame that failed
 		return err
 	}
 	size := len(body)
 	if kind == wire.KindPacked {
-		size = len(c.unpacked) // what the other side keeps until it is acknowledged
+		size = len(c.unpacked) // the peer buffers the uncompressed frame until the ack
 	}
 	return c.ack.frameHandled(kind, size)
 }
@@ -138,7 +137,7 @@ func (c *inbound) dispatch(kind wire.Kind, body []byte) error {
 		return c.handleSystem(body)
 	case wire.KindSpawn:
 		return c.handleSpawn(body)
-	case wire.KindAck: // asks for one
+	case wire.KindAck: // the peer requests an immediate ack
 		_, err := wire.Unmarshal[remotepb.Ack](kind, body)
 		return err
 	}
@@ -176,8 +175,7 @@ func (c *inbound) handlePacked(body []byte) error {
 	return c.handleUserFrame(wire.Kind(p.Kind), c.unpacked)
 }
 
-// handleBatch delivers user messages. A batch that has been handled before is
-// skipped; one that breaks a rule is not handled at all.
+// handleBatch delivers user messages. It skips a duplicate batch, and delivers no part of a malformed one.
 func (c *inbound) handleBatch(body []byte) error {
 	b := &c.readBatch
 	if err := b.Read(body, c.table.Len()); err != nil {
@@ -195,8 +193,8 @@ func (c *inbound) handleBatch(body []byte) error {
 	return nil
 }
 
-// isDuplicate reports whether a frame has been handled before, on another connection. A gap in
-// the numbers says that the sender has given up all that it had begun.
+// isDuplicate reports whether a frame has been handled before, on another connection. A gap in the sequence
+// numbers means that the sender has abandoned its partly sent messages.
 func (c *inbound) isDuplicate(seq uint64) (bool, error) {
 	switch last := c.stream.batchSeq.Load(); {
 	case seq <= last:
@@ -210,7 +208,7 @@ func (c *inbound) isDuplicate(seq uint64) (bool, error) {
 	return false, nil
 }
 
-// handleFragment gathers a large message, and delivers it once it is complete.
+// handleFragment reassembles a large message, and delivers it once it is complete.
 func (c *inbound) handleFragment(body []byte) error {
 	f, err := wire.ParseFragment(body)
 	if err != nil {

@@ -23,10 +23,10 @@ type laneQueue interface {
 	nextFrames(bufs net.Buffers) net.Buffers // appends what to write now; valid until writeDone
 	writeDone()
 	handleAck(a *remotepb.Ack) error              // an error is a protocol violation by the peer
-	awaitingAck() (since time.Time, unacked bool) // since the last acknowledgement, or since one is expected
-	needsConn() bool                              // the connection is needed although all is acknowledged
-	releaseIfIdle() bool                          // gives up the connection; false if something waits
-	disconnected(err error)                       // what is unacknowledged is sent again or fails
+	awaitingAck() (since time.Time, unacked bool) // since: the last ack, or the start of the wait
+	needsConn() bool                              // true keeps even an idle connection open
+	releaseIfIdle() bool                          // gives up the connection, unless work is pending
+	disconnected(err error)                       // unacknowledged frames are resent or fail
 	connectFailed(err error)
 	notifyPending()  // reports failures and passes on Terminated; also during backoff
 	hasUrgent() bool // true shortens the backoff; if false, an urgent push wakes the lane
@@ -35,15 +35,16 @@ type laneQueue interface {
 // urgentBackoff is the longest backoff while a control message waits.
 const urgentBackoff = 100 * time.Millisecond
 
-// refusalReadTimeout is how long the reader of a broken connection may still look for
-// the reason that the other side gave.
+// refusalReadTimeout is how long a broken connection is still read, in case the peer has sent a refusal
+// with the reason.
 const refusalReadTimeout = 100 * time.Millisecond
 
-// firstContactTimeout is how long messages and watches wait for an address that has never answered
-// and is no member's. Nobody will remove it, so it would be dialled for ever.
+// firstContactTimeout is how long messages and watches wait for an address that has never responded and
+// does not belong to a member. The cluster never removes such an address, so it would otherwise be dialed
+// forever.
 const firstContactTimeout = 24 * time.Hour
 
-// errIdle ends a connection that nobody has used for some time.
+// errIdle is the reason for closing a connection after its idle timeout.
 var errIdle = errors.New("remote: idle")
 
 // lane keeps one outbound connection while there is something to send, and
@@ -52,7 +53,7 @@ var errIdle = errors.New("remote: idle")
 type lane struct {
 	p           *peer
 	kind        remotepb.Lane
-	index       uint32 // of a user lane
+	index       uint32 // the position among the user lanes
 	queue       laneQueue
 	wakeup      chan struct{}
 	stats       *laneCounters
@@ -138,10 +139,10 @@ func (l *lane) stopIfIdle(ctx context.Context) bool {
 func (l *lane) run(ctx context.Context) {
 	r := rand.New(rand.NewPCG(l.p.r.self.UID, uint64(time.Now().UnixNano())))
 	failures := 0
-	var since time.Time // of the first of them
+	var since time.Time // time of the first consecutive failure
 	for {
 		l.queue.notifyPending()
-		l.p.r.wakeFlush() // what was lost with a connection waits no more
+		l.p.r.wakeFlush() // a lost connection may have emptied the queue
 		if l.stopIfIdle(ctx) {
 			l.p.forgetIfUnused(l.p.r.cfg.ForgetAfter)
 			return
@@ -258,8 +259,8 @@ func isProtocolError(err error) bool {
 	return errors.As(err, new(*RefusedError)) || errors.As(err, new(*wire.MalformedError))
 }
 
-// writeLoop sends what the queue has, all that has gathered in one write, until the connection
-// ends. ended keeps its value for serve.
+// writeLoop writes the queue's frames, several per write, until the connection ends. It leaves the reader's
+// error in ended for serve.
 func (l *lane) writeLoop(ctx context.Context, c *outbound, ended chan error) error {
 	w := newWatchdog(c)
 	defer w.timer.Stop()
@@ -281,7 +282,7 @@ func (l *lane) writeLoop(ctx context.Context, c *outbound, ended chan error) err
 		l.p.r.wakeFlush()
 		<-l.wakeup // one channel for all events: a receive costs a third of a select
 		select {
-		case err := <-ended: // also if ctx has, which closes the connection
+		case err := <-ended: // canceling ctx closes the connection, so it also leads here
 			ended <- err
 			if ctx.Err() != nil {
 				return ErrClosed
@@ -309,7 +310,7 @@ func (l *lane) readLoop(c *outbound) error {
 		}
 		if err != nil {
 			l.p.r.reportMalformed(c.Conn, err)
-			c.Close() // ends a write that waits
+			c.Close() // interrupts a blocked write
 			if isProtocolError(err) {
 				return err
 			}

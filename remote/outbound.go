@@ -25,7 +25,7 @@ func newOutbound(conn net.Conn, l *lane, frames *wire.Reader, w *remotepb.Welcom
 	return &outbound{Conn: conn, l: l, frames: frames, welcome: w, rtt: rtt, packer: newPacker(l.p.r.cfg, w.Compression)}
 }
 
-// send writes bufs in one go.
+// send writes all of bufs.
 func (c *outbound) send(bufs net.Buffers) (err error) {
 	c.recordWrite(bufs)
 	if len(bufs) == 1 {
@@ -33,7 +33,7 @@ func (c *outbound) send(bufs net.Buffers) (err error) {
 	} else {
 		conn, left := c.Conn, bufs // WriteTo moves left to the heap
 		if raw, ok := conn.(*rawsocket.Conn); ok {
-			conn = raw.Conn // it takes them all with one system call
+			conn = raw.Conn // a TCP connection writes all buffers with one system call
 		}
 		_, err = left.WriteTo(conn)
 	}

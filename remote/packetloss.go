@@ -6,15 +6,16 @@ import (
 	"time"
 )
 
-// This file speeds up recovery after a link has lost all packets for a while. TCP doubles its pause
-// with each loss, and repeats a dial after a second at the earliest. Left to that, a node that was
-// cut off for one second is silent for up to two, and may be removed for it; a seed whose machine
-// has just come back hears of nobody, and forms a second cluster. So the control lane gives up a
-// connection whose packets are lost (endOnLoss) and dials often (dialHedged). Once it has
-// connected, the user lanes reconnect too (reconnectStalledLanes).
+// This file speeds up recovery after a link has dropped all packets for a while. TCP doubles its
+// retransmission timeout with each loss, and retries a dial after a second at the earliest. A node that was
+// partitioned for one second could thus be silent for two, and be removed. A seed whose machine has just
+// come back could hear from no other node, and form a second cluster.
+//
+// The control lane therefore closes a connection that loses its packets (endOnLoss), and redials frequently
+// (dialHedged). Once it has connected, the user lanes reconnect too (reconnectStalledLanes).
 
 const (
-	lossTimeout   = 300 * time.Millisecond // for how long packets may be lost
+	lossTimeout   = 300 * time.Millisecond // how long a connection may lose all packets
 	hedgeInterval = 150 * time.Millisecond
 )
 
@@ -40,12 +41,12 @@ func dialHedged(ctx context.Context, address string, dial func(context.Context, 
 	return conn, err
 }
 
-// dialUntilOpen makes the short tries; nil if ctx ends first. Their errors are ignored: a try that
-// was cut short has not covered all addresses of a name.
+// dialUntilOpen makes the short attempts of dialHedged, and returns nil if ctx is done before one succeeds.
+// It ignores their errors, because an attempt that timed out may not have tried all addresses of a host.
 func dialUntilOpen(ctx context.Context, address string, dial func(context.Context, string) (net.Conn, error)) net.Conn {
 	for first := true; ctx.Err() == nil; first = false {
 		try, cancel := context.WithTimeout(ctx, hedgeInterval)
-		if !first { // that time is the long try's alone
+		if !first { // only the long attempt runs during the first interval
 			if conn, err := dial(try, address); err == nil {
 				cancel()
 				return conn
@@ -57,8 +58,8 @@ func dialUntilOpen(ctx context.Context, address string, dial func(context.Contex
 	return nil
 }
 
-// reconnectStalledLanes ends the connections of user lanes that have waited long for an
-// acknowledgement. What they had under way is written again on the next ones.
+// reconnectStalledLanes closes the connections of user lanes that have waited lossTimeout for an ack. Their
+// unacknowledged frames are resent on new connections.
 func (p *peer) reconnectStalledLanes() {
 	for _, q := range p.users {
 		if since, open := q.awaitingAck(); open && time.Since(since) >= lossTimeout {

@@ -8,9 +8,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// endOnLoss has a connection end when TCP has repeated a packet in vain for lossTimeout and four
-// round trips. A process that stands still is no loss: its kernel acknowledges for it. It is not
-// for user lanes, since a receiver whose buffers stay full for as long would be one.
+// endOnLoss makes the kernel close a connection once data has been unacknowledged for lossTimeout plus four
+// round trips. A paused peer process does not trigger this, because its kernel still acknowledges packets.
+// A receiver whose buffers stay full does, so it must not be used for user lanes.
 func endOnLoss(conn net.Conn) {
 	socket, ok := conn.(syscall.Conn)
 	if !ok {

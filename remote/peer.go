@@ -16,13 +16,13 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// maxStreams is how many streams one peer may have: its lanes times the
-// spellings of this node's address that it dials.
+// maxStreams limits the streams of one peer, which has one per lane for each alias of this node's address
+// that it dials.
 const maxStreams = 256
 
-// peer is what this node knows of an address: the incarnation that is there,
-// the lanes to it and the watches in both directions. There is one for each
-// address, or spelling of it, until it is forgotten.
+// peer is what this node knows of an address: the incarnation that is there, the lanes to it and the
+// watches in both directions. Each address has one until it is forgotten. So does each alias: another
+// address that leads to the same node.
 //
 // Locks are taken in the order incarnationMu, mu, lane, queue, Remote.
 type peer struct {
@@ -31,7 +31,7 @@ type peer struct {
 	route   *route
 	users   []*userQueue // by lane
 	control *controlQueue
-	quota   *quota // of the user lanes
+	quota   *quota // shared by the user lanes
 	drops   dropCounters
 	replies replyLog
 
@@ -40,24 +40,24 @@ type peer struct {
 
 	secretRefusals atomic.Uint32 // selects the join secret to try next
 
-	tunnel        atomic.Pointer[tunnel.Tunnel] // nil: none, or there is none now
+	tunnel        atomic.Pointer[tunnel.Tunnel] // nil unless a tunnel is open
 	tunnelDialing chan struct{}                 // a lock, held while a tunnel is dialled
 
 	incarnationMu sync.Mutex // held during a change of incarnation, until the old one is cleaned up
 
 	mu          sync.Mutex
 	forgotten   bool
-	lastUsedAt  time.Time // when a connection of it ended, or it was made
+	lastUsedAt  time.Time // when the peer was created, or an inbound connection last ended
 	uid         uint64    // the newest incarnation known; 0: none
 	previousUID uint64    // the incarnation known before that; 0: none
 	removedUID  uint64    // this incarnation, and all before it, are removed members
-	canonical   string    // what the node itself says its address is; "" = unknown
+	canonical   string    // the address that the node advertises, or "" if unknown
 	streams     map[streamKey]*stream
-	watching    map[watchKey]watch  // local watchers of actors there
-	watchers    map[watchKey]uint64 // watchers there of local actors, with the number of the watch
+	watching    map[watchKey]watch  // watches of local actors on the peer's actors
+	watchers    map[watchKey]uint64 // watches of the peer's actors on local ones, with their numbers
 }
 
-// streamKey names one of the sequences of numbers that a peer sends.
+// streamKey identifies one sequence of numbered frames from a peer.
 type streamKey struct {
 	lane    remotepb.Lane
 	index   uint32
@@ -81,8 +81,8 @@ func newPeer(r *Remote, address string) *peer {
 	p := &peer{r: r, address: address, lastUsedAt: time.Now(), tunnelDialing: make(chan struct{}, 1), quota: newQuota(r.cfg.QueueBytes)}
 	p.route = &route{succession: r.succession, address: address}
 	p.route.p.Store(p)
-	// The peer may remember sequence numbers from before this node forgot it. The elapsed
-	// nanoseconds exceed those, since no lane uses a number each nanosecond.
+	// The peer may remember sequence numbers from before this node forgot it. Starting at the elapsed
+	// nanoseconds skips past them, because no lane sends a frame per nanosecond.
 	first := uint64(time.Since(r.startedAt))
 	for i := range r.cfg.UserLanes {
 		l := newLane(p, remotepb.Lane_LANE_USER, uint32(i))
@@ -116,9 +116,9 @@ func (p *peer) queueFor(id string) *userQueue {
 	return p.users[xxhash.Sum64String(receiverOf(id))%uint64(len(p.users))]
 }
 
-// receiverOf returns what all ids of one receiver have in common, whose messages must stay in
-// order. The UID does not count. Of a service's id, which begins with "$", only what follows
-// the last "//" does: before it a service writes what changes from message to message.
+// receiverOf returns the part of an id that identifies its receiver, whose messages must stay in order. It
+// drops the UID. In a service's id, which begins with "$", it also drops everything before the last "//",
+// where services put data that varies between messages.
 func receiverOf(id string) string {
 	if id != "" && id[0] == '$' {
 		id = id[max(0, strings.LastIndex(id, "//")):]
@@ -127,8 +127,8 @@ func receiverOf(id string) string {
 	return id
 }
 
-// counters returns those of the peer's lane that is c's counterpart. A peer may
-// have more lanes than this node; the last one counts for those beyond.
+// counters returns the counters of the outbound lane that corresponds to c. If the peer has more lanes than
+// this node, the extra ones are counted in the last lane.
 func (p *peer) counters(c *inbound) *laneCounters {
 	if c.lane != remotepb.Lane_LANE_USER {
 		return p.control.l.stats
@@ -150,7 +150,7 @@ func (p *peer) drainUsers(reason, refuse error) (deadLetter func()) {
 	}
 }
 
-// hasUID reports whether uid is the incarnation that is there.
+// hasUID reports whether uid is the peer's current incarnation.
 func (p *peer) hasUID(uid uint64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -190,7 +190,7 @@ func (p *peer) handleWelcome(w *remotepb.Welcome, kind remotepb.Lane) error {
 		p.r.mu.Unlock()
 	}
 	p.mu.Unlock()
-	p.remove(removed) // news if this is another spelling of the address
+	p.remove(removed) // if p is an alias, it may not know of the removal yet
 	if w.Uid <= removed && kind == remotepb.Lane_LANE_USER {
 		return fmt.Errorf("%w: %s", actor.ErrNodeRemoved, p.address)
 	}
@@ -203,7 +203,7 @@ func (p *peer) handleWelcome(w *remotepb.Welcome, kind remotepb.Lane) error {
 func (p *peer) observeUID(uid uint64) (newest uint64, ok bool) {
 	newest, ok, deadLetter := p.advanceIncarnation(uid)
 	deadLetter()
-	if ok && p.isTunnelled() { // nobody removes a client, and a client may have missed the removal of a node
+	if ok && p.isTunnelled() { // the cluster never removes a client, and a client may have missed a node's removal
 		gone, _ := p.markRemoved(uid - 1)
 		p.r.notifyAddressTerminated(gone)
 	}
@@ -221,7 +221,7 @@ func (p *peer) advanceIncarnation(uid uint64) (newest uint64, ok bool, deadLette
 	}
 	p.previousUID = old
 	p.setUID(uid)
-	awaited := old <= p.removedUID && p.r.removedPeerErr() == nil // what waits came after the removal
+	awaited := old <= p.removedUID && p.r.removedPeerErr() == nil // any queued messages were sent after the removal
 	conns, watchers := p.resetIncarnation(old, uid)
 	p.mu.Unlock()
 	if old == 0 {
@@ -236,11 +236,12 @@ func (p *peer) advanceIncarnation(uid uint64) (newest uint64, ok bool, deadLette
 	if awaited {
 		return uid, true, func() {}
 	}
-	p.r.sys.IncarnationEnded(p.address, old) // no connection to it is left, and none to its successor is open yet
+	p.r.sys.IncarnationEnded(p.address, old) // its connections are closed, and none to its successor is open yet
 	return uid, true, p.drainUsers(fmt.Errorf("%w: %s restarted", actor.ErrNodeRemoved, p.address), nil)
 }
 
-// resetIncarnation takes out what belongs to the incarnation old. p.mu is held.
+// resetIncarnation clears the state of the incarnation old, and returns its connections and watchers. p.mu
+// is held.
 func (p *peer) resetIncarnation(old, uid uint64) (conns []*inbound, watchers map[watchKey]uint64) {
 	if old == 0 {
 		for k, w := range p.watching {
@@ -251,8 +252,8 @@ func (p *peer) resetIncarnation(old, uid uint64) (conns []*inbound, watchers map
 		}
 		return nil, nil
 	}
-	p.control.reset()      // what is pushed once p.mu is free is for the new one
-	p.renewWatchesLocked() // refs may have named the new one before it was known here
+	p.control.reset()      // messages pushed after p.mu is released are for the new incarnation
+	p.renewWatchesLocked() // a watch may have named the new incarnation before this node knew it
 	conns = p.inbounds(anyStream)
 	watchers, p.watchers, p.streams = p.watchers, nil, nil
 	return conns, watchers
@@ -301,7 +302,7 @@ func (p *peer) markRemoved(uid uint64) (gone map[watchKey]watch, deadLetter func
 	}
 	ended := p.uid
 	conns := p.inbounds(func(k streamKey) bool { return k.lane == remotepb.Lane_LANE_USER || p.uid < uid })
-	if p.uid < uid { // the streams are those of an incarnation before it
+	if p.uid < uid { // the streams belong to an earlier incarnation
 		p.streams = nil
 		p.setUID(uid)
 	}
@@ -318,8 +319,8 @@ func (p *peer) markRemoved(uid uint64) (gone map[watchKey]watch, deadLetter func
 	return gone, p.drainUsers(actor.ErrNodeRemoved, p.r.removedPeerErr())
 }
 
-// removedPeerErr is why user messages to a removed member are refused. A client queues them: nobody
-// dials it to tell of the next incarnation, so it has to dial itself.
+// removedPeerErr returns the error for user messages to a removed member. It is nil on a client, which
+// queues them: a client cannot be dialed, so it learns of the next incarnation only by dialing.
 func (r *Remote) removedPeerErr() error {
 	if r.ln == nil {
 		return nil
@@ -341,7 +342,7 @@ func (p *peer) knownUIDStillAnswers(claimedUID uint64) bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), p.r.cfg.HandshakeTimeout/5)
 	defer cancel()
-	probe := newLane(p, remotepb.Lane_LANE_USER, wire.MaxLanes-1) // takes no stream from others
+	probe := newLane(p, remotepb.Lane_LANE_USER, wire.MaxLanes-1) // this index avoids taking over a stream in use
 	c, err := p.r.openConn(ctx, p.address, probe)
 	if err != nil {
 		return false
@@ -373,13 +374,13 @@ func (p *peer) attach(c *inbound) (before *inbound, err error) {
 	}
 	before, s.conn, c.stream, c.stats = s.conn, c, s, p.counters(c)
 	for _, l := range p.lanes() {
-		l.retryNow() // it can be reached, or soon
+		l.retryNow() // the peer is probably reachable again
 	}
 	return before, nil
 }
 
-// stream returns the stream of a key, new if need be; nil if there are too
-// many. p.mu is held.
+// stream returns the stream for a key, creating it if needed. It returns nil if there are too many. p.mu is
+// held.
 func (p *peer) stream(key streamKey) *stream {
 	s := p.streams[key]
 	if s == nil && len(p.streams) < maxStreams {

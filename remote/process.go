@@ -14,8 +14,9 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// route is the process of all PIDs with an address. A PID keeps the process that it has resolved to
-// for ever, but peers are forgotten and Remotes have successors: the route finds the current peer.
+// route is the protoactor process of all PIDs at one address. It forwards to the current peer. The
+// indirection is needed because a PID caches its process forever, while a peer can be forgotten and a
+// Remote reopened.
 type route struct {
 	succession *succession
 	address    string
@@ -27,7 +28,7 @@ var (
 	_ actor.Sender = (*route)(nil)
 )
 
-// errForgotten has the route look for the peer again.
+// errForgotten tells a route to look up its peer again.
 var errForgotten = errors.New("remote: peer was forgotten")
 
 var errTooManyPeers = fmt.Errorf("%w: too many peer addresses", actor.ErrMailboxFull)
@@ -47,7 +48,7 @@ func (r *Remote) resolve(pid *pa.PID) (pa.Process, bool) {
 	return p.route, true
 }
 
-// withPeer calls f with the peer, once more if it was forgotten meanwhile.
+// withPeer calls f with the peer, and retries with a new one if that peer has been forgotten.
 func (rt *route) withPeer(f func(p *peer) error) error {
 	for {
 		err := f(rt.current())
@@ -62,8 +63,8 @@ func (rt *route) withPeer(f func(p *peer) error) error {
 	}
 }
 
-// current is the peer in the newest Remote. If that knows too many addresses,
-// it is the former one, which is closed and makes dead letters.
+// current returns the peer in the newest Remote. If that Remote has reached MaxPeers, it returns the
+// previous peer, which is closed and turns messages into dead letters.
 func (rt *route) current() *peer {
 	p, now := rt.p.Load(), rt.succession.current.Load()
 	if p.r == now {
@@ -76,8 +77,7 @@ func (rt *route) current() *peer {
 	return p
 }
 
-// SendUserMessage queues a message. It never blocks; what cannot leave is a
-// dead letter.
+// SendUserMessage queues a message. It never blocks. A message that cannot be queued becomes a dead letter.
 func (rt *route) SendUserMessage(pid *pa.PID, message any) {
 	if err := rt.TrySend(pid, message); err != nil {
 		_, msg, sender := pa.UnwrapEnvelope(message)
@@ -88,7 +88,7 @@ func (rt *route) SendUserMessage(pid *pa.PID, message any) {
 	}
 }
 
-// SendWait queues a message; it waits for room until ctx ends.
+// SendWait queues a message, waiting for space until ctx is done.
 func (rt *route) SendWait(ctx context.Context, to *pa.PID, message any) error {
 	if q := rt.current().sendInPlace(to, message); q != nil {
 		q.waitForBacklog(ctx)
@@ -106,8 +106,8 @@ func (rt *route) TrySend(to *pa.PID, message any) error {
 	return rt.withPeer(func(p *peer) error { return p.send(to, message) })
 }
 
-// Congested reports whether callers of TrySend should wait. Its limits are twice those of SendWait,
-// whose callers are woken first and would otherwise take all the room.
+// Congested reports whether callers of TrySend should wait. Its limits are twice those of SendWait, whose
+// callers are woken first and would otherwise fill the queue.
 func (rt *route) Congested() bool {
 	p := rt.current()
 	return p.quota.exceeds(2) || slices.ContainsFunc(p.users, (*userQueue).hasLongBacklog)
@@ -116,22 +116,23 @@ func (rt *route) Congested() bool {
 // NearlyFull reports whether the rest of the queue should be left to senders that cannot wait.
 func (rt *route) NearlyFull() bool { return rt.current().quota.exceeds(3) }
 
-// send queues a message. It and sendWait do not share more, since an envelope
-// that is passed to a function value would cost an allocation for each message.
+// send queues a message. It repeats part of sendWait, because passing the envelope to a function value
+// would cost an allocation per message.
 func (p *peer) send(pid *pa.PID, message any) error {
 	var e wire.Outgoing
 	scratch, err := p.encode(&e, pid, message)
 	if err == nil {
 		q := p.queueFor(pid.Id)
 		err = q.pushUpTo(&e, p.classOf(pid, message, len(e.Payload)), q.quota.limit)
-		if err == actor.ErrMailboxFull && actor.IsRefusal(message) { // its asker must not be left waiting
+		if err == actor.ErrMailboxFull && actor.IsRefusal(message) { // the caller of a failed ask must not be left waiting
 			err = q.pushUpTo(&e, ofActors, q.quota.limit+q.quota.limit/8)
 		}
 	}
 	return p.releaseScratch(e.Payload, scratch, err)
 }
 
-// classOf returns the quota for a message. While the queue is nearly empty that is not worth the lookup.
+// classOf returns the class of quota that a message uses. It skips the lookup while the queue is nearly
+// empty.
 func (p *peer) classOf(to *pa.PID, message any, size int) class {
 	if int64(p.quota.total()+size) < p.quota.limit/16 {
 		return ofActors
@@ -173,7 +174,7 @@ func (p *peer) encode(e *wire.Outgoing, pid *pa.PID, message any) (scratch *[]by
 
 // releaseScratch returns the buffer of encode to its pool, and passes err through.
 func (p *peer) releaseScratch(payload []byte, scratch *[]byte, err error) error {
-	if cap(payload) <= chunkBytes/2 { // else the queue may have kept it
+	if cap(payload) <= chunkBytes/2 { // the queue may have retained a larger payload
 		*scratch = payload[:0]
 	}
 	p.r.scratch.Put(scratch)
@@ -199,7 +200,7 @@ func (p *peer) setSender(e *wire.Outgoing, sender *pa.PID) {
 	}
 }
 
-// SendSystemMessage sends what concerns the life of an actor.
+// SendSystemMessage sends a Watch, Unwatch, Terminated or Stop.
 func (rt *route) SendSystemMessage(pid *pa.PID, message any) {
 	err := rt.withPeer(func(p *peer) error { return p.sendSystem(pid, message) })
 	if w, ok := message.(*pa.Watch); ok && err == errTooManyPeers { // as for a PID that cannot be resolved
@@ -224,7 +225,7 @@ func (p *peer) sendSystem(pid *pa.PID, message any) error {
 	return fmt.Errorf("%w: system message %T", actor.ErrNotPortable, message)
 }
 
-// KeepsWatchedPID promises package actor that a Terminated has the very PID that was last watched.
+// KeepsWatchedPID is a marker for package actor: a Terminated carries the same *PID that was last watched.
 func (rt *route) KeepsWatchedPID() {}
 
 // Stop asks the actor to stop.

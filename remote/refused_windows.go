@@ -5,8 +5,8 @@ import (
 	"syscall"
 )
 
-// wsaConnRefused is what Windows answers; its syscall.ECONNREFUSED is an
-// invention of the syscall package that no call returns.
+// wsaConnRefused is the error that Windows returns for a refused connection. Package syscall defines
+// ECONNREFUSED there too, but no system call returns it.
 const wsaConnRefused = syscall.Errno(10061)
 
 // isNobody reports whether a dial failed because nothing listens there.

@@ -9,14 +9,13 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// Only the node to which a client has a tunnel can reach it. When that node passes a message
-// of the client on, it gives the sender an id of its own, which holds the address and the id
-// of the client's actor:
+// A client can be reached only by a node to which it has a tunnel. When that node relays a message from the
+// client, it replaces the sender with a local id that encodes the address and id of the client's actor:
 //
 //	$ask/web~client:1/7        for $ask/7 at web~client:1
 //	$via/web~client:1/printer  for any other
 //
-// Other nodes answer to it as they answer to any node, and this one passes the answer on.
+// Other nodes reply to that id as usual, and this node relays the reply to the client.
 
 const viaPrefix = "$via/"
 
@@ -28,7 +27,7 @@ func viaID(address, id string) string {
 	return viaPrefix + address + "/" + id
 }
 
-// parseViaID returns the client's actor that an id of this node stands for, nil if it is none.
+// parseViaID reverses viaID. It returns nil if id does not refer to a client's actor.
 func parseViaID(id string) *pa.PID {
 	rest, asker := strings.CutPrefix(id, askPrefix)
 	if !asker && !strings.HasPrefix(id, viaPrefix) {
@@ -44,20 +43,20 @@ func parseViaID(id string) *pa.PID {
 	return &pa.PID{Address: address, Id: rest}
 }
 
-// relay is the inlet of such an id. Messages pass as they are: this node need not know their
-// types.
+// relay is the inlet for an id from viaID. It forwards messages without decoding them, so this node need
+// not know their types.
 type relay struct {
 	r  *Remote
 	to *pa.PID
 }
 
-// Deliver passes a message on.
+// Deliver forwards a message to the client.
 func (v relay) Deliver(from *pa.PID, header map[string]string, msg any) {
-	v.r.sys.SetAskTarget(v.to, nil) // if it is an asker, this is the answer
+	v.r.sys.SetAskTarget(v.to, nil) // if v.to is a pending ask, this is its reply
 	v.r.sys.Proto().Root.Send(v.to, &pa.MessageEnvelope{Header: header, Message: msg, Sender: from})
 }
 
-// encoded is a message that is passed on.
+// encoded is a relayed message, which stays encoded.
 type encoded struct {
 	typ     string
 	payload []byte

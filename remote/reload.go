@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// reloadEvery bounds how often files are looked at again.
+// reloadEvery is the minimum interval between two reads of the files.
 const reloadEvery = time.Second
 
 // maxFile is the limit of a file with certificates or secrets, in bytes.
@@ -28,19 +28,19 @@ type reloader[T any] struct {
 
 	mu        sync.Mutex
 	value     T
-	content   [][]byte // that value was made of, or that was found unusable since
+	content   [][]byte // the contents that were last parsed, successfully or not
 	checkedAt time.Time
 	lastErr   string // the error that was logged last; "" = the files are good
 }
 
-// newReloader reads the files for the first time, when they must be good.
+// newReloader reads the files for the first time, and fails if they are invalid.
 func newReloader[T any](what string, paths []string, log *slog.Logger, parse func([][]byte) (T, error)) (*reloader[T], error) {
 	r := &reloader[T]{what: what, paths: paths, log: log, parse: parse, checkedAt: time.Now()}
 	_, err := r.load()
 	return r, err
 }
 
-// get returns the newest good value. What is wrong since is logged once. Any goroutine.
+// get returns the latest valid value, and logs each new error once. It is safe for concurrent use.
 func (r *reloader[T]) get() T {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -63,7 +63,7 @@ func (r *reloader[T]) get() T {
 func (r *reloader[T]) load() (changed bool, _ error) {
 	content, err := r.read()
 	if err != nil {
-		r.content = nil // so that the next look takes what it finds
+		r.content = nil // the next successful read counts as a change
 		return false, err
 	}
 	if slices.EqualFunc(content, r.content, bytes.Equal) {
@@ -84,7 +84,7 @@ func (r *reloader[T]) read() ([][]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		b, err := io.ReadAll(io.LimitReader(f, maxFile+1)) // a device tells no size
+		b, err := io.ReadAll(io.LimitReader(f, maxFile+1)) // Stat cannot be used, since a device reports no size
 		f.Close()
 		if err != nil {
 			return nil, err

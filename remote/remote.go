@@ -47,7 +47,7 @@ type system interface {
 	Exposed(name string) bool
 }
 
-// inlet hands in messages for one local id.
+// inlet delivers messages to one local id.
 type inlet interface {
 	Deliver(from *pa.PID, header map[string]string, msg any)
 }
@@ -64,13 +64,13 @@ type Remote struct {
 	startedAt  time.Time
 	cfg        Config
 	log        *slog.Logger
-	ln         net.Listener // nil: nobody can dial this node
+	ln         net.Listener // nil if this node cannot be dialed
 	count      counters
 	codecs     codecs
 	succession *succession
 	lastWatch  atomic.Uint64 // the number of the newest watch of a local actor
 	credentials
-	exposure *exposure // shared with successors, as the actors are
+	exposure *exposure // shared across Reopen, like the actors
 
 	chunks       sync.Pool     // *[]byte of chunkBytes
 	scratch      sync.Pool     // *[]byte for payloads
@@ -82,24 +82,23 @@ type Remote struct {
 
 	mu       sync.Mutex
 	closing  bool // Close has been called
-	stopped  bool // nothing is started any more
+	stopped  bool // no more goroutines may start
 	services map[string]Service
 	knownPeers
 	inboundConns
 }
 
-// knownPeers are the other nodes. The lock of the Remote guards all but recent.
+// knownPeers holds the state of other nodes. Remote.mu guards all fields except recent.
 type knownPeers struct {
-	recent          atomic.Pointer[peer] // of peers, the one last looked up
+	recent          atomic.Pointer[peer] // caches the last lookup in peers
 	peers           map[string]*peer
-	aliases         map[*peer]struct{} // of them, those whose node has another address
+	aliases         map[*peer]struct{} // the peers whose node advertises a different address
 	sweepAt         int                // the number of peers that triggers the next sweep
 	sentToForgotten uint64             // user messages that were sent to peers that are forgotten
 	tombstones      map[string]tombstone
 }
 
-// maxSpawns is how many requests of other nodes are carried out at a time,
-// maxPeerSpawns how many of one.
+// maxSpawns limits the concurrent spawn requests from all peers, and maxPeerSpawns those from one peer.
 const (
 	maxSpawns     = 64
 	maxPeerSpawns = 16
@@ -132,7 +131,7 @@ func listen(sys system, ln net.Listener, cfg Config) (*Remote, error) {
 	return r, nil
 }
 
-// startLoops starts what runs until Close.
+// startLoops starts the goroutines that run until Close.
 func (r *Remote) startLoops() {
 	if r.ln != nil {
 		r.startGoroutine(r.acceptLoop)
@@ -161,8 +160,8 @@ func newRemote(sys system, self Node, ln net.Listener, cfg Config, creds credent
 	return r
 }
 
-// startGoroutine runs f in a goroutine that Close waits for. It is false once Close has
-// stopped everything.
+// startGoroutine runs f in a goroutine that Close waits for. It returns false, without running f, once
+// Close has stopped everything.
 func (r *Remote) startGoroutine(f func()) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -187,7 +186,7 @@ func (r *Remote) lookupPeer(address string) *peer {
 	return p
 }
 
-// ensurePeer returns the peer of an address, new if need be; nil if there are too many.
+// ensurePeer returns the peer for an address, creating it if needed. It returns nil if there are too many.
 func (r *Remote) ensurePeer(address string) *peer { return r.ensurePeerUpTo(r.cfg.MaxPeers, address) }
 
 func (r *Remote) ensurePeerUpTo(limit int, address string) *peer {
@@ -204,7 +203,7 @@ func (r *Remote) ensurePeerUpTo(limit int, address string) *peer {
 			p.uid, p.removedUID = t.uid, t.removed
 			p.restoreFromTombstone()
 		}
-		if p.isRemoved() { // as markRemoved has left it
+		if p.isRemoved() { // restore the effect of markRemoved
 			for _, q := range p.users {
 				q.refuseErr = r.removedPeerErr()
 			}
@@ -244,8 +243,7 @@ func (r *Remote) allPeers() []*peer {
 	return slices.Collect(maps.Values(r.peers))
 }
 
-// peersAt returns the peers that are the node at an address, under whatever
-// spelling.
+// peersAt returns the peer for an address, and the peers for its aliases.
 func (r *Remote) peersAt(address string) []*peer {
 	var at []*peer
 	if p := r.lookupPeer(address); p != nil {
@@ -325,7 +323,7 @@ func (r *Remote) Post(to Node, service string, payload []byte) {
 	}
 	m.frame = wire.AppendControl(make([]byte, 0, wire.ControlHead+len(service)+len(payload)), service, payload)
 	m.payload = m.frame[len(m.frame)-len(payload):]
-	for p != nil && !p.control.push(m) { // it was forgotten a moment ago
+	for p != nil && !p.control.push(m) { // the peer was just forgotten
 		p = r.ensureValidPeer(to.Address)
 	}
 }
@@ -351,7 +349,7 @@ func (r *Remote) Removed(n Node) {
 	if n.UID == 0 || n == r.self || !wire.CheckAddress(n.Address) {
 		return
 	}
-	r.ensurePeerUpTo(math.MaxInt, n.Address) // also at MaxPeers: it becomes a tombstone
+	r.ensurePeerUpTo(math.MaxInt, n.Address) // ignore MaxPeers, since this peer becomes a tombstone
 	for _, p := range r.peersAt(n.Address) {
 		p.remove(n.UID)
 		if p.address != n.Address {
@@ -416,7 +414,7 @@ func (p *peer) close() {
 	}
 }
 
-// stopAccepting refuses further user messages. Those that wait stay.
+// stopAccepting refuses further user messages. Queued ones are kept.
 func (p *peer) stopAccepting() {
 	for _, q := range p.users {
 		q.refuseAll(errStopped)
@@ -465,7 +463,7 @@ func (r *Remote) hasUnflushed() bool {
 // wakeFlush makes flush check the queues again.
 func (r *Remote) wakeFlush() { signal(r.flushWake) }
 
-// signal puts a token into a channel that holds one.
+// signal sends on a channel of capacity 1, without blocking.
 func signal(c chan struct{}) {
 	select {
 	case c <- struct{}{}:

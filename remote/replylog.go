@@ -19,7 +19,7 @@ const futurePrefix = "future$"
 // a peer can reply and crash before it acknowledges the request. The reply proves the delivery.
 type replyLog struct {
 	mu     sync.Mutex
-	asks   []askKey // a ring once it is full
+	asks   []askKey // a ring buffer once it is full
 	oldest int
 }
 

@@ -10,14 +10,14 @@ import (
 	"github.com/pando-go/pando/remote/textfile"
 )
 
-// minSecret is the shortest join secret, in bytes. Whoever listens to a handshake can
-// try secrets at leisure, so one must be drawn at random, never thought up.
+// minSecret is the minimum length of a join secret, in bytes. An eavesdropper on a handshake can guess
+// secrets offline, so they must be random.
 const minSecret = 16
 
 // maxSecrets bounds the work of checking one proof.
 const maxSecrets = 8
 
-// checkSecrets reports all faults of a list of join secrets. It does not print them.
+// checkSecrets reports all errors in a list of join secrets, without revealing the secrets.
 func checkSecrets(secrets []string) error {
 	var faults []error
 	if len(secrets) > maxSecrets {
@@ -31,24 +31,23 @@ func checkSecrets(secrets []string) error {
 	return errors.Join(faults...)
 }
 
-// joinSecrets is what a node has to prove that it belongs to the cluster.
+// joinSecrets holds the secrets by which nodes prove that they belong to the cluster.
 type joinSecrets struct {
-	own      []string // what it proves; a node that refuses one is shown the next
-	accepted []string // what others may prove; none: nothing is proved
+	own      []string // for this node's proofs; after a refusal, it tries the next
+	accepted []string // for the proofs of peers; if empty, none is required
 }
 
-// secretsOf takes the first of a list for this node's own.
+// secretsOf accepts all secrets of a list, and uses the first for this node's own proofs.
 func secretsOf(list []string) joinSecrets {
 	return joinSecrets{own: list[:min(1, len(list))], accepted: list}
 }
 
-// parseSecrets reads a file with one secret a line. Empty lines and those that
-// begin with '#' do not count.
+// parseSecrets parses a file with one secret per line. It ignores empty lines and those that begin with
+// '#'.
 //
-// The first release read the bytes as they stood, with the byte-order mark or the zero bytes of
-// UTF-16 that some editors write. Where all nodes had copies of such a file those bytes were the
-// secret, so they still are one too. A comment that was taken for a secret is none any more:
-// anybody could guess it.
+// The first release did not decode the file, so a byte-order mark or the zero bytes of UTF-16 became part
+// of the secret. These raw secrets remain valid, for clusters whose nodes all have such a file. A comment
+// that it mistook for a secret does not, because it could be guessed.
 func parseSecrets(content []byte) (joinSecrets, error) {
 	list := secretLines(textfile.Decode(content))
 	if len(list) == 0 {
@@ -76,7 +75,7 @@ func secretLines(text string) (list []string) {
 // character.
 func isEncodingMark(r rune) bool { return r == '\ufeff' || r == 0 || r == utf8.RuneError }
 
-// secretSource returns what gives each handshake the join secrets.
+// secretSource returns a function that supplies the current join secrets.
 func (c *Config) secretSource() (func() joinSecrets, error) {
 	switch {
 	case c.SecretFile != "" && len(c.Secrets) > 0:

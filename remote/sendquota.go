@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 )
 
-// class says whose message it is. Each has its own quota, so that a flood of tells does not silence
-// Raft, and a replica that lags makes no dead letters of tells.
+// class distinguishes the messages of actors from those of services. Each class has its own quota, so that
+// a flood of tells cannot block Raft, and a lagging replica cannot turn tells into dead letters.
 type class uint8
 
 const (
@@ -23,22 +23,22 @@ func (c class) cost(bytes int) (of cost) {
 	return of
 }
 
-// quota is what the user lanes to one peer may hold together, in bytes.
+// quota limits the total bytes that the user lanes to one peer hold.
 type quota struct {
-	notifier       // wakes the senders that wait for room
-	limit    int64 // of each class
+	notifier       // wakes the senders that wait for space
+	limit    int64 // per class
 	used     [classes]atomic.Int64
-	turn     chan struct{} // full while a sender waits for room; the others wait here
+	turn     chan struct{} // a lock, held by the first of the waiting senders
 }
 
 func newQuota(limit int) *quota { return &quota{limit: int64(limit), turn: make(chan struct{}, 1)} }
 
 func (r *quota) total() int { return int(r.used[ofActors].Load() + r.used[ofServices].Load()) }
 
-// exceeds reports whether actors use more than so many quarters.
+// exceeds reports whether actors use more than the given number of quarters of their limit.
 func (r *quota) exceeds(quarters int64) bool { return r.used[ofActors].Load() > r.limit/4*quarters }
 
-// acquire reserves n bytes, if they are free below limit.
+// acquire reserves n bytes, unless the total would exceed limit.
 func (r *quota) acquire(c class, limit int64, n int) bool {
 	for {
 		used := r.used[c].Load()
@@ -62,7 +62,7 @@ func (r *quota) release(c class, n int) {
 
 // notifier is a condition variable that can be used in a select. The zero value is ready.
 type notifier struct {
-	hasWaiters atomic.Bool // somebody waits, or did
+	hasWaiters atomic.Bool // ch is not nil; read without the lock
 
 	mu sync.Mutex
 	ch chan struct{} // closed by broadcast; nil: nobody waits

@@ -7,30 +7,30 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// sendWindow has the frames of a lane that the other side has not confirmed, oldest first.
-// Each connection begins with the first of them, so that nothing is lost or doubled while
-// both processes live. The lock of its queue guards it.
+// sendWindow holds a lane's unacknowledged frames, oldest first. A new connection resumes with the first
+// frame that the peer lacks, so nothing is lost or duplicated while both processes run. The queue's lock
+// guards it.
 //
 //	confirmed │ written │ taken for the connection │ to be taken
 //	          └ frames[0]  └ written                  └ sent
 type sendWindow struct {
 	frames       []*batch
-	sent         int       // how many of them have been taken for the connection
-	written      int       // how many of these have been written
-	bytes        int       // of all frames
-	fragments    int       // bytes of fragments among them
-	seq          uint64    // of the newest frame
+	sent         int       // number of frames taken for the connection
+	written      int       // number of frames written to it
+	bytes        int       // total size of frames
+	fragments    int       // total size of the fragments in frames
+	seq          uint64    // sequence number of the newest frame
 	ack          uint64    // the highest number that was acknowledged
-	waitingSince time.Time // when ack last rose, or since when an ack is expected
+	waitingSince time.Time // when ack last advanced, or the wait for it began
 }
 
-// isFull reports whether as much is under way as may be.
+// isFull reports whether the window has reached maxInFlight frames or the given size.
 func (w *sendWindow) isFull(bytes int) bool { return len(w.frames) >= maxInFlight || w.bytes >= bytes }
 
 // unsent returns the frames that were not taken for the connection.
 func (w *sendWindow) unsent() []*batch { return w.frames[w.sent:] }
 
-// add gives a frame the next number.
+// add appends a frame, and gives it the next sequence number.
 func (w *sendWindow) add(b *batch) {
 	w.seq++
 	b.seal(w.seq)
@@ -50,7 +50,7 @@ func (w *sendWindow) abandon(transfer uint64) {
 	w.push(&batch{buf: end.AppendHead(nil), seq: w.seq})
 }
 
-// resume prepares for a new connection, whose other side has received frames up to a number.
+// resume prepares for a new connection. received is the last sequence number that the peer has received.
 func (w *sendWindow) resume(received uint64) {
 	w.sent = 0
 	for _, b := range w.frames {
@@ -61,7 +61,7 @@ func (w *sendWindow) resume(received uint64) {
 	w.written, w.ack = w.sent, min(received, w.seq)
 }
 
-// acknowledge takes note of an acknowledgement; false if it is of a frame that was not sent.
+// acknowledge records an ack. It returns false if that frame was not sent.
 func (w *sendWindow) acknowledge(seq uint64, now time.Time) bool {
 	last := w.ack
 	if w.sent > 0 {
@@ -76,7 +76,7 @@ func (w *sendWindow) acknowledge(seq uint64, now time.Time) bool {
 	return true
 }
 
-// markWritten notes that what was taken for the connection is written.
+// markWritten records that all frames taken for the connection have been written.
 func (w *sendWindow) markWritten(now time.Time) {
 	if w.written == 0 {
 		w.waitingSince = now
@@ -84,7 +84,7 @@ func (w *sendWindow) markWritten(now time.Time) {
 	w.written = w.sent
 }
 
-// ackedFrames returns the frames that are written and acknowledged, which drop forgets.
+// ackedFrames returns the frames that are written and acknowledged. The caller then removes them with drop.
 func (w *sendWindow) ackedFrames() []*batch {
 	n := 0
 	for n < w.written && w.frames[n].seq <= w.ack {
@@ -102,7 +102,8 @@ func (w *sendWindow) drop(n int) {
 	w.sent, w.written = w.sent-n, w.written-n
 }
 
-// blankFrame puts an empty batch in the place of a frame, whose number may be waited for.
+// blankFrame replaces a frame with an empty batch. It keeps the sequence number, because a Terminated may
+// wait for it.
 func (w *sendWindow) blankFrame(b *batch) {
 	w.bytes -= b.len()
 	w.fragments -= len(b.data)
@@ -111,8 +112,8 @@ func (w *sendWindow) blankFrame(b *batch) {
 	w.bytes += b.len()
 }
 
-// clear forgets all frames as if they were acknowledged. It leaves out a number, so that the
-// other side drops the parts of large messages that it has.
+// clear forgets all frames as if they were acknowledged. It skips a sequence number, which makes the peer
+// discard its incomplete large messages.
 func (w *sendWindow) clear() { *w = sendWindow{seq: w.seq + 1, ack: w.seq + 1} }
 
 // seal completes a frame with its number.

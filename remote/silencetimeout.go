@@ -6,7 +6,7 @@ import (
 )
 
 // silenceTimeoutConn is an inbound connection that enforces Config.SilenceTimeout. A node that
-// loses power or its network never closes its connections, which would keep their buffers for ever.
+// loses power or its network never closes its connections, which would keep their buffers forever.
 // One goroutine reads it and sets the timeout.
 type silenceTimeoutConn struct {
 	net.Conn
@@ -14,8 +14,8 @@ type silenceTimeoutConn struct {
 	deadline time.Time     // the deadline that is set
 }
 
-// Read reads. The deadline moves in steps of an eighth, so that a busy
-// connection does not set it for each read.
+// Read reads from the connection. It extends the deadline only after an eighth of the timeout has passed,
+// so that a busy connection does not set it for each read.
 func (c *silenceTimeoutConn) Read(b []byte) (int, error) {
 	if c.timeout > 0 {
 		if now := time.Now(); c.deadline.Sub(now) < c.timeout-c.timeout/8 {

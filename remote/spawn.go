@@ -15,7 +15,7 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// The codes of a Spawned.
+// These are the values of Spawned.Code.
 const (
 	spawnUnknownKind = "unknown-kind"
 	spawnNameTaken   = "name-taken"
@@ -83,7 +83,7 @@ func (r *Remote) spawn(ctx context.Context, address, kind, id, name string) (*pa
 	}
 }
 
-// parseSpawned makes a PID or an error of an answer.
+// parseSpawned converts the reply to a spawn request into a PID or an error.
 func parseSpawned(a *remotepb.Spawned, address, kind, name string) (*pa.PID, error) {
 	switch a.Code {
 	case "":
@@ -100,8 +100,8 @@ func parseSpawned(a *remotepb.Spawned, address, kind, name string) (*pa.PID, err
 	return nil, fmt.Errorf("remote: spawn %s at %s: %w", kind, address, &actor.Failure{Code: a.Failure, Text: a.Text})
 }
 
-// handleSpawn carries out a request of another node, in a goroutine of its own: the
-// constructor is the user's and may take its time.
+// handleSpawn handles another node's spawn request. It uses a new goroutine, because the user's constructor
+// may be slow.
 func (c *inbound) handleSpawn(body []byte) error {
 	m, err := wire.Unmarshal[remotepb.Spawn](wire.KindSpawn, body)
 	if err != nil {
@@ -126,8 +126,8 @@ func (c *inbound) handleSpawn(body []byte) error {
 	return nil
 }
 
-// checkSpawnName refuses a name that the caller could not reach afterwards: so nobody
-// elsewhere can take a name that a service of this node counts on.
+// checkSpawnName refuses a name that is not exposed, so that another node cannot take a name that a local
+// service needs.
 func (r *Remote) checkSpawnName(name string) *remotepb.Spawned {
 	if name == "" {
 		return nil
@@ -141,9 +141,8 @@ func (r *Remote) checkSpawnName(name string) *remotepb.Spawned {
 	return nil
 }
 
-// acquireSpawnToken takes one of the tokens of the node and of the peer. The peer's are
-// fewer: constructors of one kind that hang do not keep other peers from starting
-// theirs.
+// acquireSpawnToken reserves a spawn under both maxSpawns and maxPeerSpawns. The limit per peer is lower,
+// so that constructors that hang for one peer do not block the others.
 func (p *peer) acquireSpawnToken() bool {
 	if p.spawns.Add(1) > maxPeerSpawns {
 		p.spawns.Add(-1)
@@ -163,9 +162,9 @@ func (p *peer) releaseSpawnToken() {
 	<-p.r.spawns
 }
 
-// runSpawn starts an actor and answers within SpawnTimeout. The constructor cannot be cancelled,
-// and keeps its token while it runs. An actor that starts after the timeout is stopped, since
-// nobody knows of it.
+// runSpawn starts an actor and answers within SpawnTimeout. The constructor cannot be cancelled, and keeps
+// its token while it runs. An actor that starts after the timeout is stopped, since the caller never gets
+// its PID.
 func (c *inbound) runSpawn(m *remotepb.Spawn) {
 	made := make(chan *remotepb.Spawned, 1)
 	go func() {
@@ -174,12 +173,12 @@ func (c *inbound) runSpawn(m *remotepb.Spawn) {
 	}()
 	select {
 	case a := <-made:
-		c.sendSpawned(m.Id, a) // if it fails the connection is gone, and the other side knows
+		c.sendSpawned(m.Id, a) // a failure means that the connection is broken, which the peer notices
 		return
 	case <-time.After(c.r.cfg.SpawnTimeout):
 		c.r.warn(FailureTimeout, "remote spawn timed out", "from", c.p.address, "kind", m.Kind)
 		c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: FailureTimeout, Text: "starting the actor took too long"})
-	case <-c.r.closeStarted: // the connection ends, which tells the other side
+	case <-c.r.closeStarted: // the peer notices that the connection closes
 	}
 	go func() { // Close does not wait for it
 		if a := <-made; a.Code == "" {
@@ -209,7 +208,7 @@ func (r *Remote) spawnLocal(m *remotepb.Spawn) (a *remotepb.Spawned) {
 	if err == nil {
 		return &remotepb.Spawned{Actor: pid.Id}
 	}
-	for code, known := range spawnErrors { // order: it is one of them at most
+	for code, known := range spawnErrors { // order: at most one matches
 		if errors.Is(err, known) {
 			return &remotepb.Spawned{Code: code}
 		}

@@ -93,7 +93,7 @@ type counters struct {
 	control, controlFailed, controlDropped, noService atomic.Uint64
 }
 
-// laneCounters are those of one lane, in both directions.
+// laneCounters holds the counters of one lane, for both directions.
 type laneCounters struct {
 	connects, sent, wireBytes, received atomic.Uint64
 	fragments, packedFrom, packedTo     atomic.Uint64
@@ -114,8 +114,8 @@ func (d *dropCounters) of(reason error) *atomic.Uint64 {
 	return &d.other
 }
 
-// dropMessage counts a user message for p that cannot be delivered, and makes it a dead letter,
-// unless nobody misses it.
+// dropMessage counts an undeliverable user message for p and makes it a dead letter, unless dead letters
+// are suppressed for it.
 func (p *peer) dropMessage(to, from *pa.PID, msg any, reason error) {
 	if errors.Is(reason, actor.ErrMailboxFull) {
 		p.r.count.overflow.Add(1)
@@ -127,9 +127,9 @@ func (p *peer) dropMessage(to, from *pa.PID, msg any, reason error) {
 	}
 }
 
-// ackProbe measures how long one acknowledgement takes. Its owner locks.
+// ackProbe measures how long one acknowledgement takes. The queue's lock guards it.
 type ackProbe struct {
-	seq uint64 // 0: none is under way
+	seq uint64 // the frame being timed, or 0
 	at  time.Time
 }
 
@@ -174,8 +174,8 @@ func (r *Remote) Stats() Stats {
 	}
 }
 
-// sentCount is how many user messages were taken for the peer. Its lanes count them: a
-// counter of all would be one more that each message has to wait for.
+// sentCount returns the number of user messages queued for the peer so far. They are counted per lane,
+// because all senders would contend for a shared counter.
 func (p *peer) sentCount() (n uint64) {
 	for _, q := range p.users {
 		n += q.stats.sent.Load()

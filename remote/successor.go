@@ -9,19 +9,18 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// A node that its cluster removed comes back in the same process under a new
-// UID. Everything that was agreed with other nodes ends then: associations,
-// sequence numbers, watches. So the new incarnation gets a Remote of its own,
-// the successor. What stays are the PIDs that the program holds, and the
-// route that protoactor keeps in each: it leads to the newest Remote.
+// A node that was removed from its cluster rejoins in the same process, under a new UID. That ends all
+// state that it shared with other nodes: connections, sequence numbers and watches. The new incarnation
+// therefore gets a new Remote, the successor. The PIDs that the program holds stay valid, because the route
+// that protoactor caches in each leads to the newest Remote.
 
 // succession is what a Remote shares with its successors.
 type succession struct {
 	current atomic.Pointer[Remote] // the newest
 }
 
-// resolve is the address resolver of the actor system, which has no way to
-// take one back.
+// resolve is the actor system's address resolver. It forwards to the newest Remote, because a resolver
+// cannot be unregistered.
 func (s *succession) resolve(pid *pa.PID) (pa.Process, bool) { return s.current.Load().resolve(pid) }
 
 // errOpen is returned by Reopen before Close.
@@ -45,13 +44,13 @@ func (r *Remote) Reopen(ln net.Listener) (*Remote, error) {
 	next := newRemote(r.sys, self, ln, r.cfg, r.credentials, r.exposure)
 	next.succession = r.succession
 	r.succession.current.Store(next)
-	r.dropPeers() // only now: a watch that is set on hearing of an end must not be left with r
+	r.dropPeers() // after the switch, so that a watch made in response to a Terminated goes to next
 	next.startLoops()
 	return next, nil
 }
 
-// dropPeers ends what local actors have with other nodes, as if each of those
-// had been removed: so it is, seen from a node that was.
+// dropPeers ends all watches and asks between local actors and other nodes. To a removed node, it is as if
+// all other nodes had been removed.
 func (r *Remote) dropPeers() {
 	for _, p := range r.allPeers() {
 		p.mu.Lock()

@@ -10,16 +10,16 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// maxSystem is how many stop messages may wait for one peer. The other kinds
-// are bounded by the watches that live.
+// maxSystem is how many stop messages may wait for one peer. The other kinds are bounded by the number of
+// active watches.
 const maxSystem = 1 << 20
 
-// systemWindow is how many system messages may be written and unacknowledged: what a heartbeat may
-// find before it on its connection.
+// systemWindow limits the unacknowledged system messages on a connection, and thus how many can be ahead of
+// a heartbeat.
 const systemWindow = 4096
 
-// systemKey tells which system messages replace each other: of a watch and its
-// unwatch only the last counts.
+// systemKey is equal for system messages that replace each other, such as a watch and its unwatch. Only the
+// latest is kept.
 type systemKey struct {
 	class         remotepb.System_Op
 	target, other string
@@ -29,9 +29,9 @@ type systemMessage struct {
 	op            remotepb.System_Op
 	target, other string
 	why           uint32
-	lane          uint32 // of a Terminated: the user lane and
-	after         uint64 // the number on it that goes before
-	watch         uint64 // of a Watch: its number; of a Terminated: the highest that it answers
+	lane          uint32 // for Terminated: the watcher's user lane
+	after         uint64 // for Terminated: the frame on that lane that must arrive first
+	watch         uint64 // for Watch: its number; for Terminated: the highest watch number that it ends
 }
 
 func (m systemMessage) key() systemKey {
@@ -47,9 +47,9 @@ type systemItem struct {
 	seq uint64
 }
 
-// systemLog holds the system messages that the other side has not acknowledged. It is a set, not a
-// history: a message that a newer one replaces is forgotten, so its size is bounded by the watches
-// that live, however long the peer cannot be reached. Its owner locks.
+// systemLog holds the system messages that the peer has not acknowledged. A message is dropped when a newer
+// one replaces it, so the number of active watches bounds the size, however long the peer is unreachable.
+// The queue's lock guards it.
 type systemLog struct {
 	seq         uint64
 	lastWritten uint64 // the highest number written on the connection
@@ -58,7 +58,7 @@ type systemLog struct {
 	inflight    []*systemItem // written, in order
 }
 
-// put adds a message. It is false when there is no room.
+// put adds a message. It returns false if the log is full.
 func (l *systemLog) put(m systemMessage) bool {
 	if len(l.pending) >= maxSystem && m.op == remotepb.System_OP_STOP {
 		return false
@@ -68,7 +68,7 @@ func (l *systemLog) put(m systemMessage) bool {
 		l.pending = make(map[systemKey]*systemItem)
 	}
 	if old := l.pending[m.key()]; old != nil {
-		m.watch = max(m.watch, old.watch) // a Terminated that waited behind messages may come late
+		m.watch = max(m.watch, old.watch) // an older Terminated may have been delayed behind user messages
 	}
 	item := &systemItem{m, l.seq}
 	l.pending[m.key()] = item
@@ -86,8 +86,7 @@ func (l *systemLog) sendable() bool { return len(l.unsent) > 0 && len(l.inflight
 func (l *systemLog) unacked() bool  { return len(l.inflight) > 0 }
 func (l *systemLog) empty() bool    { return len(l.pending) == 0 }
 
-// resume begins a new connection, whose other side has received the messages
-// up to a number.
+// resume prepares for a new connection. received is the last sequence number that the peer has received.
 func (l *systemLog) resume(received uint64) {
 	maps.DeleteFunc(l.pending, func(_ systemKey, i *systemItem) bool { return i.seq <= received })
 	l.disconnected()
@@ -107,7 +106,7 @@ func (l *systemLog) nextFrames(b net.Buffers) net.Buffers {
 			Seq: i.seq, Op: i.op, Target: i.target, Other: i.other, Why: i.why,
 			Lane: i.lane, After: i.after, Watch: i.watch,
 		})
-		if err != nil { // ids are checked before put
+		if err != nil { // cannot happen: ids are checked before put
 			delete(l.pending, i.key())
 			continue
 		}
@@ -133,13 +132,12 @@ func (l *systemLog) handleAck(seq uint64) error {
 	return nil
 }
 
-// disconnected ends the connection: what was not acknowledged is to be sent again, in
-// the order that resume will make.
+// disconnected marks all unacknowledged messages as unsent. resume restores their order.
 func (l *systemLog) disconnected() {
 	l.inflight, l.unsent = nil, slices.AppendSeq(l.unsent[:0], maps.Values(l.pending))
 }
 
-// clear forgets all messages. Numbers go on.
+// clear drops all messages, but does not reset the sequence number.
 func (l *systemLog) clear() {
 	clear(l.pending)
 	l.unsent, l.inflight, l.lastWritten = nil, nil, l.seq

@@ -29,19 +29,19 @@ type TLSFiles struct {
 	CA   string // the CAs that sign node certificates; list both old and new during a rotation
 }
 
-// tlsPair is what one handshake needs, for either role.
+// tlsPair holds the TLS configurations for accepting and for dialing.
 type tlsPair struct {
 	server, client *tls.Config
-	authorities    []*x509.Certificate // of TLSFiles
+	authorities    []*x509.Certificate // set only with TLSFiles
 }
 
-// pairOf makes both roles of what a user configured: TLS 1.3, and certificates
-// on both sides. Either pool of authorities stands for both.
+// pairOf derives the server and client configurations from the user's. Both require TLS 1.3 and the peer's
+// certificate. If only one CA pool is set, both use it.
 func pairOf(base *tls.Config) *tlsPair {
 	server := base.Clone()
 	server.MinVersion = tls.VersionTLS13
 	server.ClientAuth = tls.RequireAndVerifyClientCert
-	server.SessionTicketsDisabled = true // a ticket would outlive its authority
+	server.SessionTicketsDisabled = true // a ticket would stay valid after its CA was removed
 	server.ClientCAs = cmp.Or(server.ClientCAs, server.RootCAs)
 	client := base.Clone()
 	client.MinVersion = tls.VersionTLS13
@@ -66,8 +66,7 @@ func chooseCertificate(all []tls.Certificate, r *tls.CertificateRequestInfo) *tl
 	return &all[0]
 }
 
-// checkTLS reports what of a user's configuration would leave a node open or
-// unreachable.
+// checkTLS reports the settings that would leave a node insecure or unreachable.
 func checkTLS(c *tls.Config, self string) error {
 	var faults []error
 	fault := func(format string, args ...any) { faults = append(faults, fmt.Errorf("TLS."+format, args...)) }
@@ -97,10 +96,10 @@ func checkTLS(c *tls.Config, self string) error {
 // among the names and IP addresses. A certificate with URIs of the form pando://host:port is for
 // those addresses only, which tells apart the nodes of one machine.
 func checkCertificateAddress(leaf *x509.Certificate, address string) error {
-	if address == "" { // of Config.Check: not known yet
+	if address == "" { // Config.Check may not know the address yet
 		return nil
 	}
-	place := address[strings.IndexByte(address, '~')+1:] // before it is the name of a client
+	place := address[strings.IndexByte(address, '~')+1:] // skip a client's name
 	host, _, err := net.SplitHostPort(place)
 	if err != nil {
 		return err
@@ -113,7 +112,7 @@ func checkCertificateAddress(leaf *x509.Certificate, address string) error {
 	return fmt.Errorf("the certificate is not valid for %s; it covers %s", address, namesOf(leaf))
 }
 
-// namesOf lists whom a certificate is for, cut short.
+// namesOf returns a truncated list of a certificate's SANs.
 func namesOf(leaf *x509.Certificate) string {
 	names := slices.Clone(leaf.DNSNames)
 	for _, ip := range leaf.IPAddresses {
@@ -132,7 +131,7 @@ func namesOf(leaf *x509.Certificate) string {
 	return clip(strings.Join(names, ", ") + more)
 }
 
-// load reads the files into what one handshake needs.
+// load parses the contents of the files.
 func (f TLSFiles) load(self string, content [][]byte) (*tlsPair, error) {
 	var pem [3][]byte
 	for i := range pem {
@@ -154,8 +153,8 @@ func (f TLSFiles) load(self string, content [][]byte) (*tlsPair, error) {
 	return pair, nil
 }
 
-// trustsOwnCertificate tells whether an authority that this node trusts has signed its own
-// certificate, whatever the time is.
+// trustsOwnCertificate reports whether this node's certificate is signed by a CA that it trusts. It ignores
+// expiry.
 func (p *tlsPair) trustsOwnCertificate() bool {
 	cert, between := p.server.Certificates[0], x509.NewCertPool()
 	for _, der := range cert.Certificate[1:] {
@@ -167,7 +166,7 @@ func (p *tlsPair) trustsOwnCertificate() bool {
 	return !errors.As(err, new(x509.UnknownAuthorityError))
 }
 
-// checkReplacement refuses a certificate that other nodes will never accept where they accept the
+// checkReplacement rejects a new certificate that other nodes would never accept, although they accept the
 // former one.
 func (f TLSFiles) checkReplacement(former, next *x509.Certificate, self string) error {
 	loses := func(u x509.ExtKeyUsage) bool { return allowsUsage(former, u) && !allowsUsage(next, u) }
@@ -189,10 +188,10 @@ func allowsUsage(c *x509.Certificate, u x509.ExtKeyUsage) bool {
 		slices.Contains(c.ExtKeyUsage, u) || slices.Contains(c.ExtKeyUsage, x509.ExtKeyUsageAny)
 }
 
-// isSet tells whether any file is named.
+// isSet reports whether any file is named.
 func (f TLSFiles) isSet() bool { return f != TLSFiles{} }
 
-// tlsSource returns what gives each handshake its configuration; nil for plain text.
+// tlsSource returns a function that supplies the current TLS configurations, or nil without TLS.
 func (c *Config) tlsSource(self string) (func() *tlsPair, error) {
 	switch {
 	case c.TLS != nil && c.TLSFiles.isSet():
@@ -210,7 +209,7 @@ func (c *Config) tlsSource(self string) (func() *tlsPair, error) {
 		return nil, fmt.Errorf("TLSFiles: Cert, Key and CA are all required, got %+v", f)
 	}
 	var former *x509.Certificate
-	var accepted []byte // the authorities that accept the node's own certificate, if they do
+	var accepted []byte // the latest CA file that accepted the node's own certificate
 	files, err := newReloader("TLS files", []string{f.Cert, f.Key, f.CA}, c.Logger, func(content [][]byte) (*tlsPair, error) {
 		pair, err := f.load(self, content)
 		if err == nil && former != nil {
@@ -246,8 +245,8 @@ func dialTLS(ctx context.Context, plain net.Conn, pair *tlsPair, address string)
 	return conn, nil
 }
 
-// tlsError puts the failure of a TLS handshake that this node began into words
-// for its operator. Other errors it leaves alone.
+// tlsError converts the error of an outbound TLS handshake into a refusal that an operator can act on. It
+// returns other errors unchanged.
 func tlsError(err error, own *tlsPair, address string) error {
 	var verify *tls.CertificateVerificationError
 	var record tls.RecordHeaderError
@@ -265,8 +264,8 @@ func tlsError(err error, own *tlsPair, address string) error {
 	return err
 }
 
-// certificateFault is what is wrong with a certificate. What x509 says of one that has expired has
-// the time of day, which makes it another line of the log each second.
+// certificateFault rewords the errors for a wrong join secret and an expired certificate. For the latter, x509 gives the
+// current time, so repeated log lines would not be recognized as duplicates.
 func certificateFault(err error) error {
 	if unknown, ok := errors.AsType[x509.UnknownAuthorityError](err); ok && isDerived(unknown.Cert) {
 		return errors.New("the certificate is derived from a different join secret; configure the same secret on both sides")
@@ -278,8 +277,8 @@ func certificateFault(err error) error {
 	return err
 }
 
-// acceptTLS encrypts a connection from another node. An error has been logged
-// and told to the caller, as far as it can be.
+// acceptTLS encrypts a connection from another node. It logs any error and, if possible, reports it to that
+// node.
 func (r *Remote) acceptTLS(plain net.Conn) (net.Conn, error) {
 	if r.tls == nil || tlsOf(plain) != nil {
 		return plain, nil
@@ -321,7 +320,7 @@ func verifyPeerAddress(conn net.Conn, address string) error {
 	}
 	state := c.ConnectionState()
 	if state.Version < tls.VersionTLS13 || len(state.VerifiedChains) == 0 {
-		return errors.New("its certificate was not verified") // by a hook that gave another configuration
+		return errors.New("its certificate was not verified") // a callback has replaced the configuration
 	}
 	return checkCertificateAddress(state.PeerCertificates[0], address)
 }

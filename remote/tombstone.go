@@ -9,36 +9,37 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// A peer is forgotten when it has no connection, message, watch or question any
-// more, and its node is removed, or it has been so for Config.ForgetAfter.
-// What stays of it is its tombstone: which incarnations were known and removed,
-// so that none of them comes back, and how far their messages have come, so that none
-// comes twice. After ForgetAfter the address counts as unknown. The numbers stay, since a sender
-// keeps what was not acknowledged however long it is cut off. They go only to make room, the oldest first.
+// A peer is unused if it has no connections, messages, watches or spawn requests. An unused peer is
+// forgotten if its node was removed, or after Config.ForgetAfter. It leaves a tombstone with the known and
+// removed UIDs, so that old incarnations cannot return, and with the sequence numbers, so that no message
+// is delivered twice.
+//
+// After another ForgetAfter the address counts as unknown. The sequence numbers are still kept, because a
+// sender retains unacknowledged messages however long it is partitioned. They are dropped, oldest first,
+// only when there are too many tombstones.
 
-// tombstone is what is left of a peer.
+// tombstone is the state that is kept for a forgotten peer.
 type tombstone struct {
 	uid, removed uint64
 	since        time.Time
 	expired      bool             // only uid and streams still count, to detect duplicates
-	streams      []streamProgress // of the incarnation uid, which may repeat messages
+	streams      []streamProgress // the progress of incarnation uid, which may resend messages
 }
 
-// streamProgress is what is left of a stream.
+// streamProgress is the part of a stream that a tombstone keeps.
 type streamProgress struct {
 	key                 streamKey
 	batchSeq, systemSeq uint64
-	partial             wire.Reassembler // without its bytes
+	partial             wire.Reassembler // its buffers are discarded
 	held                map[watchKey]heldTerminated
 }
 
-// unusedAtLimit is how long a peer must be unused to be forgotten when there are
-// Config.MaxPeers of them. For clients, each of which comes under a name of its own, it
-// always is.
+// unusedAtLimit is how long a peer must be unused to be forgotten when there are Config.MaxPeers of them.
+// It always applies to clients, because each new client has a new name.
 const unusedAtLimit = time.Minute
 
-// forgetIfUnused forgets a peer if nothing needs it and it has been unused for so
-// long, or is removed.
+// forgetIfUnused forgets a peer that nothing needs, if it was removed or has been unused for the given
+// time.
 func (p *peer) forgetIfUnused(unused time.Duration) {
 	if actor.IsTunnelAddress(p.address) {
 		unused = min(unused, unusedAtLimit)
@@ -57,17 +58,18 @@ func (p *peer) forgetIfUnused(unused time.Duration) {
 	defer r.mu.Unlock()
 	delete(r.peers, p.address)
 	delete(r.aliases, p)
-	r.sweepAt--                        // its tombstone too waits for a sweep
-	r.sentToForgotten += p.sentCount() // no more will come: its queues are shut
+	r.sweepAt--                        // its tombstone still counts towards the next sweep
+	r.sentToForgotten += p.sentCount() // final, since its queues refuse messages
 	r.recent.CompareAndSwap(p, nil)
-	// Another spelling of an address is told of no removal or next incarnation, so it has to dial.
+	// An alias gets no tombstone, which would miss later removals and restarts. It has to dial to learn the
+	// current incarnation.
 	if p.uid != 0 && (p.canonical == "" || p.canonical == p.address) {
 		r.tombstones[p.address] = tombstone{p.uid, p.removedUID, time.Now(), false, p.takeStreams()}
 	}
 }
 
-// takeStreams takes out the streams for the tombstone, without parts of large messages.
-// A Terminated that is held stays: its watch may be at another spelling. p.mu is held.
+// takeStreams removes the streams and returns their progress, without the data of incomplete large
+// messages. It keeps each held Terminated, whose watch may belong to an alias of this peer. p.mu is held.
 func (p *peer) takeStreams() (all []streamProgress) {
 	for k, s := range p.streams {
 		if batch, system := s.batchSeq.Load(), s.systemSeq.Load(); batch != 0 || system != 0 || len(s.held) > 0 {
@@ -79,8 +81,8 @@ func (p *peer) takeStreams() (all []streamProgress) {
 	return all
 }
 
-// restoreFromTombstone deletes the tombstone of a peer whose incarnation is known, and takes the
-// streams over if they are of that one. r.mu is held, and p.mu unless the peer is new.
+// restoreFromTombstone deletes the tombstone of a peer whose incarnation is known, and restores the streams
+// if they belong to that incarnation. r.mu is held, and p.mu unless the peer is new.
 func (p *peer) restoreFromTombstone() {
 	t := p.r.tombstones[p.address]
 	delete(p.r.tombstones, p.address)
@@ -96,7 +98,8 @@ func (p *peer) restoreFromTombstone() {
 	}
 }
 
-// setUID notes a newer incarnation. The first may be that of a tombstone that has expired. p.mu is held.
+// setUID records a newer incarnation. The peer's first UID may match an expired tombstone, whose streams
+// are then restored. p.mu is held.
 func (p *peer) setUID(uid uint64) {
 	first := p.uid == 0
 	p.uid = uid
@@ -130,8 +133,8 @@ func (p *peer) isConnected() bool {
 	return p.tunnel.Load() != nil || len(p.inbounds(anyStream)) > 0
 }
 
-// forgetQueues has the queues refuse everything with errForgotten, if all are empty.
-// p.mu is held.
+// forgetQueues makes all queues refuse messages with errForgotten if all are empty, and reports whether it
+// did. p.mu is held.
 func (p *peer) forgetQueues() bool {
 	n := 0
 	for n < len(p.users) && p.users[n].forget() {
@@ -146,7 +149,7 @@ func (p *peer) forgetQueues() bool {
 	return false
 }
 
-// forget refuses everything from now on, if nothing is here.
+// forget makes the queue refuse messages if it is empty, and reports whether it did.
 func (q *userQueue) forget() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -165,8 +168,8 @@ func (q *userQueue) undoForget() {
 	q.refuseErr = q.savedRefuseErr
 }
 
-// sweep forgets the peers that nobody has used for a time, and the tombstones
-// that are old or find no room.
+// sweep forgets the peers that have been unused for the given time. It also expires old tombstones, and
+// limits their number.
 func (r *Remote) sweep(unused time.Duration) {
 	for _, p := range r.allPeers() {
 		p.forgetIfUnused(unused)
@@ -185,11 +188,11 @@ func (r *Remote) sweep(unused time.Duration) {
 		}
 	}
 	if limit := r.cfg.MaxPeers; len(r.tombstones) > limit {
-		r.trimTombstones(limit - limit/8) // so that sorting is rare
+		r.trimTombstones(limit - limit/8) // trim below the limit, so that sorting is rare
 	}
 }
 
-// trimTombstones drops all tombstones but n. r.mu is held.
+// trimTombstones drops all but the n newest tombstones. r.mu is held.
 func (r *Remote) trimTombstones(n int) {
 	type aged struct {
 		address string

@@ -20,12 +20,12 @@ import (
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
-// A program that other nodes cannot dial, since it is behind a NAT or a firewall, opens one
-// connection to each node that it reaches. It is a tunnel: either side opens connections in
-// it, on which all goes on as between nodes that dial each other.
+// A program that other nodes cannot dial, for example behind a NAT or a firewall, opens one connection to
+// each node that it uses. This connection is a tunnel: either side can open virtual connections in it,
+// which carry the usual protocol.
 //
-// The address of such a program is no place in a network. It reads NAME~HOST:PORT, and tells
-// that there is nothing to dial. HOST:PORT is what its certificate is for.
+// Such a program has an address of the form NAME~HOST:PORT, which tells other nodes not to dial it.
+// HOST:PORT is an address that its certificate covers.
 
 // Connect is like [Listen] for a system that other nodes cannot dial. Its address must come from
 // [TunnelAddress]. Messages in either direction wait at most Config.AckTimeout for a broken
@@ -38,9 +38,9 @@ func Connect(sys *actor.System, cfg Config) (*Remote, error) {
 	return Listen(sys, nil, cfg)
 }
 
-// removalsService is the service by which clients hear of members that were removed: they have no
-// part in the membership protocol. A message names an incarnation. From a client it is a question,
-// which a node sends back if it knows that this one is gone.
+// removalsService tells clients about removed members, since clients do not take part in the membership
+// protocol. Each message names an incarnation. A message from a client is a query, which the node echoes if
+// it knows that the incarnation is gone.
 const removalsService = "$removals"
 
 func (r *Remote) handleRemoval(from Node, b []byte) {
@@ -50,7 +50,7 @@ func (r *Remote) handleRemoval(from Node, b []byte) {
 	switch n := (Node{Address: string(b[8:]), UID: binary.BigEndian.Uint64(b)}); {
 	case r.ln == nil:
 		r.Removed(n)
-	case !actor.IsTunnelAddress(from.Address): // a node would send it back in turn
+	case !actor.IsTunnelAddress(from.Address): // do not reply to a node, which would echo the reply
 	case n.UID <= r.removedUID(n.Address), n.Address == r.self.Address && n.UID < r.self.UID:
 		r.postRemoval(from.Address, n)
 	}
@@ -69,8 +69,8 @@ func (r *Remote) retryRemoval(to Node, b []byte, err error) {
 	}
 }
 
-// askForRemovals asks a node about the incarnations whose actors are watched here. A client that
-// had no tunnel was told of no removal.
+// askForRemovals asks a node about the incarnations whose actors are watched here. A client misses the
+// removals that happen while it has no tunnel.
 func (r *Remote) askForRemovals(at string) {
 	watched := map[Node]struct{}{}
 	for _, p := range r.allPeers() {
@@ -135,7 +135,7 @@ func (c *Config) certificateAddress() (string, error) {
 	return "", errors.New("remote: the certificate has no SANs")
 }
 
-// leafOf returns the certificate that the client's side of a tlsPair shows.
+// leafOf returns the certificate that a client configuration presents.
 func leafOf(c *tls.Config) (*x509.Certificate, error) {
 	cert, err := c.GetClientCertificate(new(tls.CertificateRequestInfo))
 	if err != nil {
@@ -147,13 +147,14 @@ func leafOf(c *tls.Config) (*x509.Certificate, error) {
 	return x509.ParseCertificate(cert.Certificate[0])
 }
 
-// isTunnelled reports whether all between this node and the peer goes through a tunnel.
+// isTunnelled reports whether all traffic between this node and the peer goes through a tunnel.
 func (p *peer) isTunnelled() bool { return p.r.ln == nil || actor.IsTunnelAddress(p.address) }
 
-// errDisconnectedTooLong: a tunnel has been broken for a while, or an address has never answered.
+// errDisconnectedTooLong means that a tunnel has been broken for a while, or that an address has never
+// responded.
 var errDisconnectedTooLong = errors.New("remote: disconnected for too long")
 
-// dial opens a connection for a lane, within a tunnel if there is to be one.
+// dial opens a connection for a lane, inside a tunnel if either side is a client.
 func (l *lane) dial(ctx context.Context) (net.Conn, error) {
 	p := l.p
 	switch t := p.tunnel.Load(); {
@@ -216,7 +217,7 @@ func (p *peer) attachTunnel(conn net.Conn, frames *wire.Reader, dialled bool) *t
 	return t
 }
 
-// serveTunnel takes the connections that the peer opens in a tunnel, until that ends.
+// serveTunnel accepts the connections that the peer opens in a tunnel, until the tunnel closes.
 func (p *peer) serveTunnel(t *tunnel.Tunnel) error {
 	defer p.tunnel.CompareAndSwap(t, nil)
 	for {
@@ -236,8 +237,8 @@ func (p *peer) hasTunnelledWatches() bool {
 	return p.isTunnelled() && len(p.watching)+len(p.watchers) > 0
 }
 
-// renewWatches sets the watches of local actors once more: a node forgets those of a client that
-// was away, and either side drops a Terminated with the messages that it waits behind.
+// renewWatches resends the watches of local actors. A node forgets the watches of a client that was
+// disconnected, and either side may have dropped a Terminated together with the user messages ahead of it.
 func (p *peer) renewWatches() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -253,8 +254,8 @@ func (p *peer) requestWatchRenewal() {
 	closeAll(conns)
 }
 
-// expireWatches ends the watches in both directions if a peer that the cluster will not remove
-// has been away for so long. A client that comes back sets its own again.
+// expireWatches ends the watches in both directions if the peer has been disconnected for the given time.
+// It is for peers that the cluster will never remove. A client that reconnects renews its watches.
 func (p *peer) expireWatches(away time.Duration) {
 	var gone map[watchKey]watch
 	var watchers map[watchKey]uint64

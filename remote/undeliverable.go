@@ -8,22 +8,21 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// This file is what a userQueue does when its messages cannot go on: the
-// connection broke, the other side could not read one of them or wants none,
-// its node is gone, or this one stops.
+// This file handles the messages of a userQueue that cannot be delivered: the connection broke, the peer
+// could not parse a frame or refuses all messages, its node is gone, or this node is stopping.
 
-// disconnected ends the connection. What was not acknowledged is sent again on the next.
+// disconnected resets the state of the connection. Unacknowledged frames are resent on the next one.
 func (q *userQueue) disconnected(err error) {
 	q.mu.Lock()
 	var bad *batch
-	q.window.written = q.window.sent // what was acknowledged has been written
+	q.window.written = q.window.sent // an acknowledged frame was written, even if writeDone was not called
 	q.releaseAcked()
 	if refusedWith(err, CodeMalformed) && q.window.sent > 0 {
-		bad = q.abandonFirstFrame() // the one that the other side could not read
+		bad = q.abandonFirstFrame() // the frame that the peer could not parse
 	}
 	q.conn = connState{}
 	q.endBackpressure()
-	q.quota.broadcast() // for waitForFlow
+	q.quota.broadcast() // wakes waitForFlow
 	q.window.sent, q.window.written = 0, 0
 	q.mu.Unlock()
 	if bad != nil {
@@ -48,19 +47,20 @@ func (q *userQueue) abandonFirstFrame() *batch {
 	}
 	if q.flows.abandon(bad.transfer) {
 		q.release(bad.transfer.cost)
-		q.terminations = append(q.terminations, bad.transfer.terminations...) // all before it has arrived
+		q.terminations = append(q.terminations, bad.transfer.terminations...) // all earlier messages have arrived
 	}
 	q.window.abandon(bad.transfer.id)
 	return &bad
 }
 
-// blankFrame makes an empty batch of a frame of the window. q.mu is held.
+// blankFrame releases the quota of a frame in the window, and replaces it with an empty batch. q.mu is
+// held.
 func (q *userQueue) blankFrame(b *batch) {
 	q.release(b.cost)
 	q.window.blankFrame(b)
 }
 
-// connectFailed makes dead letters of what waits when the other side refuses all of it.
+// connectFailed makes dead letters of all queued messages if err shows that retrying is pointless.
 func (q *userQueue) connectFailed(err error) {
 	switch {
 	case refusedWith(err, CodeRemoved):
@@ -73,23 +73,22 @@ func (q *userQueue) connectFailed(err error) {
 	}
 }
 
-// drain takes out all messages; deadLetter makes dead letters of them and must be
-// called without a lock. A connection that must not carry what comes next is
-// closed before.
+// drain removes all messages. The returned function makes dead letters of them, and must be called without
+// holding a lock. If later messages must not use the current connection, close it first.
 func (q *userQueue) drain(reason error) (deadLetter func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	batches := append(q.window.frames, q.open...)
 	batches = append(batches, q.flows.drain()...)
-	q.window.clear() // acknowledgements that are still on their way are no fault
+	q.window.clear() // acks that are still in transit remain valid
 	q.open, q.terminations = nil, nil
 	q.release(q.bytes)
 	q.endBackpressure()
 	return func() { q.deadLetterDrained(batches, reason) }
 }
 
-// refuseAll refuses messages from now on, or accepts them if reason is nil; those that wait
-// stay. A queue that is stopped or forgotten stays so.
+// refuseAll refuses messages from now on, or accepts them if reason is nil. Queued messages are kept. A
+// queue that is stopped or forgotten stays so.
 func (q *userQueue) refuseAll(reason error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

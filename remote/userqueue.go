@@ -12,20 +12,20 @@ import (
 )
 
 const (
-	chunkBytes = 64 << 10 // of a batch; a longer message goes in fragments
+	chunkBytes = 64 << 10 // maximum size of a batch; a longer message is sent in fragments
 	writeBytes = 512 << 10
-	// A frame that was written is kept until it is acknowledged. So many may be in flight,
-	// and so many bytes for each millisecond that the peer's answer to a handshake takes:
-	// more than connections carry in that time. What is used again so soon is still in the
-	// processor's cache.
+	// A written frame is kept until it is acknowledged. maxInFlight limits the number of such frames, and
+	// bytesPerMs their size per millisecond of round-trip time, as measured in the handshake. That is more
+	// than a connection can carry, but small enough that buffers are reused while they are still in the CPU
+	// cache.
 	maxInFlight = 256
 	bytesPerMs  = 2 << 20
-	// maxBacklog is how many batches may wait for the lane before Ref.Send blocks, until half of
-	// them are left. Else one such sender would keep the queue full, and what others tell the
-	// peer would become dead letters.
+	// maxBacklog is how many batches may wait for the lane before Ref.Send blocks, until half of them are
+	// left. Otherwise one such sender would keep the queue full, and the tells of others would become dead
+	// letters.
 	maxBacklog = 16
-	// fragmentWindow is how many bytes of fragments may be written and not
-	// acknowledged: what a small message may find before it on its connection.
+	// fragmentWindow limits the unacknowledged bytes of fragments on a connection, and thus how many can be
+	// ahead of a small message.
 	fragmentWindow = 1 << 20
 )
 
@@ -43,29 +43,29 @@ type userQueue struct {
 	stats *laneCounters
 
 	mu             sync.Mutex
-	refuseErr      error // not nil: nothing is accepted
+	refuseErr      error // if not nil, new messages fail with it
 	savedRefuseErr error // what refuseErr was before errForgotten
-	bytes          cost  // of all messages that are here
+	bytes          cost  // the quota that this queue's messages use
 	backlog
-	window sendWindow // what was taken
+	window sendWindow // frames that the lane has taken
 	conn   connState
 	probe  ackProbe
 
 	idle    bool     // the lane sleeps; the next push wakes it
-	writing []*batch // what the lane writes now
+	writing []*batch // frames that the lane is writing
 
 	terminations []pendingTerminated
 	tooBig       []*transfer
 }
 
-// backlog is what was not taken yet.
+// backlog holds the messages that the lane has not taken yet.
 type backlog struct {
 	open              []*batch // oldest first; only the last one grows
 	opened            uint64   // batches that were ever opened
 	flows             flows
 	flowsFirst        bool // a flow is served before the open batches
 	names             *wire.Names
-	headCache         wire.HeadCache // of the last message whose texts all had numbers
+	headCache         wire.HeadCache // the head of the last message whose strings were all in names
 	backpressure      atomic.Bool    // maxBacklog is reached: senders that may block do so
 	backpressureEnded notifier
 }
@@ -84,14 +84,14 @@ type connState struct {
 // batch is one frame: a batch of envelopes, which grows until it is taken, or
 // a fragment of a transfer.
 type batch struct {
-	buf          []byte // the frame, for a fragment up to its data
+	buf          []byte // the frame; for a fragment, only the part before data
 	data         []byte
 	seq          uint64 // 0 until it is taken
 	names        *wire.Names
 	namesNeeded  int  // how many names the receiver must know to read it
-	count        int  // envelopes that end in it
+	count        int  // number of messages that this frame completes
 	tries        int  // connections that it was written to
-	cost         cost // what is free again when it is acknowledged
+	cost         cost // the quota that its ack releases
 	transfer     *transfer
 	terminations []pendingTerminated
 }
@@ -161,8 +161,8 @@ func (q *userQueue) append(e *wire.Outgoing, c class, limit int64) (wake bool, _
 	return q.clearIdle(), nil
 }
 
-// canReuseHead reports whether an envelope of size bytes may use the cached head, whose texts are
-// already checked and numbered. q.mu is held.
+// canReuseHead reports whether an envelope of size bytes may use the cached head, whose strings are already
+// validated and in the name table. q.mu is held.
 func (q *userQueue) canReuseHead(size int) bool {
 	if q.names.Stale() || len(q.flows.byReceiver) > 0 || isLarge(size) {
 		return false
@@ -190,7 +190,7 @@ func (q *userQueue) appendUncached(e *wire.Outgoing, c class, limit int64) error
 		return err
 	}
 	size := e.MaxSize()
-	if int64(size) > limit { // no wait would help
+	if int64(size) > limit { // it would not fit even into an empty queue
 		return fmt.Errorf("%w: %w: %d bytes with ids and headers, QueueBytes is %d", actor.ErrNotPortable, ErrTooLarge, size, q.quota.limit)
 	}
 	if !q.quota.acquire(c, limit, size) {
@@ -233,8 +233,7 @@ func (q *userQueue) appendFlow(e *wire.Outgoing, c class, size int) {
 	}
 }
 
-// addTo appends a message to a batch. Ids and types get their numbers here. q.mu
-// is held.
+// addTo appends a message to a batch. It adds ids and types to the name table. q.mu is held.
 func (q *userQueue) addTo(b *batch, e *wire.Outgoing, c class, size int) {
 	n, before := b.names, len(b.buf)
 	numbered := wire.Outgoing{
@@ -247,13 +246,13 @@ func (q *userQueue) addTo(b *batch, e *wire.Outgoing, c class, size int) {
 	b.count++
 	used := len(b.buf) - before
 	b.cost[c] += used
-	q.release(c.cost(size - used)) // what the numbers have saved
+	q.release(c.cost(size - used)) // the bytes that the name table has saved
 }
 
 // askPrefix begins the ids of asks, which are used once.
 const askPrefix = "$ask/"
 
-// internID returns an id with its number, if it is worth one.
+// internID returns an id with its number in the name table. Only ids that are used repeatedly get one.
 func internID(n *wire.Names, id string) wire.Text {
 	if len(id) > len(askPrefix) && id[:len(askPrefix)] == askPrefix {
 		return wire.Text{S: id}
@@ -275,7 +274,7 @@ func (q *userQueue) tailBatch(size int) *batch {
 	return b
 }
 
-// flowTailBatch is tailBatch for what follows a large message. q.mu is held.
+// flowTailBatch is like tailBatch, for messages that queue behind a large one. q.mu is held.
 func (q *userQueue) flowTailBatch(f *flow, size int) *batch {
 	if i := &f.items[len(f.items)-1]; i.b != nil && i.b.hasRoom(size) {
 		return i.b
@@ -291,7 +290,7 @@ func (b *batch) hasRoom(size int) bool {
 
 func (q *userQueue) newBatch() *batch {
 	if q.names.Stale() {
-		q.names = new(wire.Names) // batches that wait keep the one that they were written with
+		q.names = new(wire.Names) // queued batches keep the table that they were encoded with
 	}
 	buf := (*q.pool.Get().(*[]byte))[:0]
 	return &batch{buf: wire.BeginBatch(buf), names: q.names}
@@ -312,7 +311,8 @@ func (q *userQueue) waitForBacklog(ctx context.Context) {
 	}
 }
 
-// hasLongBacklog reports whether twice as much waits as [userQueue.waitForBacklog] allows.
+// hasLongBacklog reports whether the backlog is at least twice as long as [userQueue.waitForBacklog]
+// allows.
 func (q *userQueue) hasLongBacklog() bool {
 	if !q.backpressure.Load() {
 		return false
@@ -330,10 +330,10 @@ func (q *userQueue) endBackpressure() {
 	}
 }
 
-// pushWait is like push, but waits for quota before and for the backlog to shrink after.
+// pushWait is like push, but first waits for quota, and afterwards for the backlog to shrink.
 func (q *userQueue) pushWait(ctx context.Context, e *wire.Outgoing) error {
 	err := actor.ErrMailboxFull
-	if !isLarge(len(e.Payload)) || len(q.quota.turn) == 0 { // the backlog bounds what small ones take
+	if !isLarge(len(e.Payload)) || len(q.quota.turn) == 0 { // small messages may go first, since maxBacklog bounds them
 		err = q.push(e)
 	}
 	if err == actor.ErrMailboxFull {

@@ -21,7 +21,7 @@ func (q *userQueue) park() bool {
 	return q.idle
 }
 
-// isWindowFull reports whether as much is in flight as may be. q.mu is held.
+// isWindowFull reports whether the connection has reached its limit of unacknowledged data. q.mu is held.
 func (q *userQueue) isWindowFull() bool {
 	return q.conn.c != nil && q.window.isFull(q.conn.window)
 }
@@ -56,7 +56,7 @@ func (q *userQueue) nextFrames(bufs net.Buffers) net.Buffers {
 		n += b.len()
 	}
 	q.mu.Unlock()
-	// What has been taken changes no more, and stays until it is written.
+	// No lock is needed here: taken frames do not change, and are not released before they are written.
 	for _, b := range q.writing {
 		bufs = q.appendDefine(bufs, b)
 		bufs = q.conn.packer.appendFrame(bufs, b, q.stats)
@@ -65,8 +65,8 @@ func (q *userQueue) nextFrames(bufs net.Buffers) net.Buffers {
 	return bufs
 }
 
-// appendDefine appends the definition of the names that a batch needs. The table of
-// the connection belongs to whoever writes.
+// appendDefine appends the definition of the names that a batch needs. Only the lane's goroutine uses
+// conn.table and conn.defined.
 func (q *userQueue) appendDefine(bufs net.Buffers, b *batch) net.Buffers {
 	c := &q.conn
 	if b.names == nil || b.names == c.table && b.namesNeeded <= c.defined {
@@ -75,14 +75,14 @@ func (q *userQueue) appendDefine(bufs net.Buffers, b *batch) net.Buffers {
 	if b.names != c.table {
 		c.table, c.defined = b.names, 0
 	}
-	q.mu.Lock() // senders add names
+	q.mu.Lock() // senders add names concurrently
 	bufs = append(bufs, b.names.AppendDefine(nil, c.defined, b.namesNeeded))
 	q.mu.Unlock()
 	c.defined = b.namesNeeded
 	return bufs
 }
 
-// takeNext moves what goes next into the window. q.mu is held.
+// takeNext moves the next batch or fragment into the window, and reports whether it did. q.mu is held.
 func (q *userQueue) takeNext() bool {
 	if q.isWindowFull() {
 		return false
@@ -124,7 +124,7 @@ func (q *userQueue) takeOpen() *batch {
 	return b
 }
 
-// markSent notes that the next frame of the window goes out. q.mu is held.
+// markSent records that the next frame of the window is being sent. q.mu is held.
 func (q *userQueue) markSent(b *batch) {
 	b.tries++
 	if b.tries > 1 {
@@ -137,9 +137,8 @@ func (q *userQueue) markSent(b *batch) {
 	q.probe.start(b.seq)
 }
 
-// trim gives the buffer of a batch that is not half full back before the batch
-// waits for its acknowledgement, so that what waits holds at most twice the
-// memory of its bytes. q.mu is held.
+// trim copies a batch that is less than half full, and returns its buffer to the pool. Unacknowledged
+// batches thus use at most twice their size in memory. q.mu is held.
 func (q *userQueue) trim(b *batch) {
 	if full := b.buf; cap(full) == chunkBytes && 2*len(full) < chunkBytes {
 		b.buf = append(make([]byte, 0, len(full)), full...)
@@ -194,7 +193,7 @@ func (q *userQueue) releaseAcked() {
 	q.release(free)
 }
 
-// release gives bytes back. q.mu is held.
+// release returns bytes to the quota. q.mu is held.
 func (q *userQueue) release(free cost) {
 	for c := range classes {
 		q.bytes[c] -= free[c]

@@ -16,8 +16,8 @@ func (r *Remote) warnRefused(err error, msg string, args ...any) {
 	}
 }
 
-// warn logs what an operator should know of others. Each code is counted by itself
-// when lines are held back, so that a flood of one does not hide another.
+// warn logs a problem with a peer. Lines are rate-limited per code, so that a flood of one code does not
+// hide another.
 func (r *Remote) warn(code, msg string, args ...any) {
 	args = append(args, "code", code)
 	if slices.Contains(expectedRefusals, code) {

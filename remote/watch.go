@@ -16,12 +16,12 @@ import (
 // watchKey names a watch between this node and a peer by the two ids.
 type watchKey struct{ watcher, watchee string }
 
-// watch is one that a local actor holds on an actor there. It is what makes
-// Terminated come exactly once: whoever takes it out of the table tells it.
+// watch is a local actor's watch on an actor of the peer. Only the code that removes it from peer.watching
+// sends Terminated, which therefore arrives exactly once.
 type watch struct {
 	pid *pa.PID // with the address that the watcher used
 	uid uint64  // the incarnation that is watched; 0: the first that answers
-	// number tells it from an earlier watch of the same name, whose Terminated may be on its way.
+	// number distinguishes it from an earlier watch with the same key, whose Terminated may be in transit.
 	number uint64
 }
 
@@ -49,7 +49,8 @@ func checkID(id string) bool {
 	return id != "" && len(id) <= wire.MaxText && utf8.ValidString(id)
 }
 
-// addWatching notes a watch: of the incarnation uid; 0: of the one that is there.
+// addWatching records a watch on an actor of incarnation uid, or of the current one if uid is 0. gone
+// reports that this incarnation was removed.
 func (p *peer) addWatching(key watchKey, pid *pa.PID, uid uint64) (gone bool, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -70,15 +71,15 @@ func (p *peer) addWatching(key watchKey, pid *pa.PID, uid uint64) (gone bool, er
 	}
 	p.watching[key] = watch{pid, uid, p.r.lastWatch.Add(1)}
 	for _, s := range p.streams {
-		delete(s.held, key) // the end of an earlier watch, and perhaps of another actor of that name
+		delete(s.held, key) // it belongs to an earlier watch, perhaps of another actor with this name
 	}
-	if uid >= p.uid { // a later incarnation would keep a watch that nobody takes back
+	if uid >= p.uid { // a later incarnation must not get the watch, which would never be canceled
 		p.pushWatch(key)
 	}
 	return false, nil
 }
 
-// pushWatch asks for a Terminated that answers all watches of a key so far. p.mu is held.
+// pushWatch sends a Watch, whose Terminated ends all watches made with this key so far. p.mu is held.
 func (p *peer) pushWatch(key watchKey) {
 	p.control.pushSystem(systemMessage{op: remotepb.System_OP_WATCH, target: key.watchee, other: key.watcher, watch: p.r.lastWatch.Load()})
 }
@@ -112,7 +113,7 @@ func (p *peer) unwatch(pid, watcher *pa.PID) error {
 	return nil
 }
 
-// takeWatching takes out the watches on incarnations up to uid. p.mu is held.
+// takeWatching removes and returns the watches on incarnations up to uid. p.mu is held.
 func (p *peer) takeWatching(uid uint64) map[watchKey]watch {
 	taken := make(map[watchKey]watch)
 	for k, w := range p.watching {
@@ -124,23 +125,23 @@ func (p *peer) takeWatching(uid uint64) map[watchKey]watch {
 	return taken
 }
 
-// notifyAddressTerminated tells local watchers that the node of what they watched is gone.
+// notifyAddressTerminated tells local watchers that the node of the watched actor is gone.
 func (r *Remote) notifyAddressTerminated(watches map[watchKey]watch) {
 	for k, w := range watches {
 		r.sendLocalSystem(k.watcher, &pa.Terminated{Who: w.pid, Why: pa.TerminatedReason_AddressTerminated})
 	}
 }
 
-// sendTerminated tells a watcher there that a local actor is gone.
+// sendTerminated tells a watcher on the peer that a local actor is gone.
 func (p *peer) sendTerminated(watcher *pa.PID, m *pa.Terminated) error {
 	_, id := p.r.sys.Portable(m.Who)
 	key := watchKey{watcher.Id, id}
 	p.mu.Lock()
-	defer p.mu.Unlock() // without the watch, only what is queued keeps the peer from being forgotten
+	defer p.mu.Unlock() // held until the message is queued, or the peer could be forgotten in between
 	number, ok := p.watchers[key]
 	delete(p.watchers, key)
 	if !ok {
-		return nil // unwatched meanwhile, or of an incarnation that is gone
+		return nil // it has unwatched, or its incarnation is gone
 	}
 	q := p.queueFor(key.watcher)
 	t := pendingTerminated{p.uid, systemMessage{
@@ -197,11 +198,11 @@ func (p *peer) pushTerminated(t pendingTerminated) {
 type heldTerminated struct {
 	after uint64
 	why   pa.TerminatedReason
-	watch uint64 // the highest number that it answers
+	watch uint64 // the highest watch number that it ends
 }
 
-// holdTerminated keeps a Terminated until the user messages before it have arrived; false
-// if they have. What is kept is bounded by the watches that local actors hold.
+// holdTerminated delays a Terminated until the user messages before it have arrived, and reports whether it
+// did. The number of local watches bounds how many are held.
 func (p *peer) holdTerminated(c *inbound, key watchKey, m *remotepb.System) bool {
 	if m.After == 0 || !p.r.isWatching(p.address, key) {
 		return false
@@ -259,7 +260,7 @@ func (p *peer) advanceStream(s *stream, seq uint64) {
 	}
 }
 
-// dropWatchers ends watches that actors there held on local actors. It makes no dead letters:
+// dropWatchers ends watches of the peer's actors on local actors. It must not cause dead letters, because
 // p.incarnationMu is held.
 func (p *peer) dropWatchers(watchers map[watchKey]uint64) {
 	for k := range watchers {
@@ -274,7 +275,7 @@ func (p *peer) handleSystem(c *inbound, m *remotepb.System) error {
 	if !checkID(m.Target) || m.Op != remotepb.System_OP_STOP && !checkID(m.Other) {
 		return wire.Malformed("system message with an id that is empty, too long or not UTF-8")
 	}
-	if m.Op != remotepb.System_OP_TERMINATED { // that one is for the watcher
+	if m.Op != remotepb.System_OP_TERMINATED { // a watcher need not be exposed
 		if err := p.r.checkExposed(m.Target); err != nil {
 			p.rejectSystem(m, err)
 			return nil
@@ -292,7 +293,7 @@ func (p *peer) handleSystem(c *inbound, m *remotepb.System) error {
 	case remotepb.System_OP_STOP:
 		p.r.sendLocalSystem(m.Target, &pa.Stop{})
 	}
-	return nil // another op is one of a later version
+	return nil // ignore the ops of later releases
 }
 
 func (p *peer) handleWatch(c *inbound, m *remotepb.System) {
@@ -318,7 +319,7 @@ func (p *peer) addWatcher(c *inbound, key watchKey, number uint64) (added, full 
 	if p.watchers == nil {
 		p.watchers = make(map[watchKey]uint64)
 	}
-	p.watchers[key] = max(number, p.watchers[key]) // each spelling of this address has its own order
+	p.watchers[key] = max(number, p.watchers[key]) // watches sent to different aliases may arrive out of order
 	if p.isTunnelled() {
 		p.control.l.wake() // see hasTunnelledWatches
 	}
@@ -332,8 +333,8 @@ func (p *peer) handleUnwatch(key watchKey) {
 	p.r.sendLocalSystem(key.watchee, &pa.Unwatch{Watcher: &pa.PID{Address: p.address, Id: key.watcher}})
 }
 
-// notifyTerminated tells a local watcher that an actor at address is gone, if it still
-// watches it by a number up to upTo. A node that knows no numbers sends 0, which ends all.
+// notifyTerminated tells a local watcher that an actor at address has stopped, if its watch still exists
+// and has a number of at most upTo. A release without watch numbers sends 0, which matches any watch.
 func (r *Remote) notifyTerminated(address string, key watchKey, why pa.TerminatedReason, upTo uint64) {
 	for _, p := range r.peersAt(address) {
 		p.mu.Lock()

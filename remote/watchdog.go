@@ -8,14 +8,13 @@ import (
 	"github.com/pando-go/pando/remote/internal/remotepb"
 )
 
-// watchdog ends a connection whose other side acknowledges nothing, that takes no bytes, or that
-// nobody has used for a while. It checks only when one of these may be due, so that messages need
-// not set timers. The lane's goroutine owns it.
+// watchdog closes a connection that gets no acks, blocks writes, or is idle for too long. It checks only
+// when one of these may be due, so that messages need not set timers. The lane's goroutine owns it.
 type watchdog struct {
 	queue         laneQueue
 	conn          *outbound
 	cfg           *Config
-	idleTimeout   time.Duration // of this sort of connection
+	idleTimeout   time.Duration // depends on the kind of lane
 	startedAt     time.Time
 	deadlineSetAt time.Time // when the write deadline was set
 	timer         *time.Timer
@@ -36,8 +35,8 @@ func newWatchdog(conn *outbound) *watchdog {
 	return w
 }
 
-// extendWriteDeadline is called before each write. It puts the write deadline off, well before
-// that comes: setting it anew for each write would cost as much as a message.
+// extendWriteDeadline is called before each write, but moves the deadline only once per quarter of
+// AckTimeout. Setting a deadline costs as much as sending a message.
 func (w *watchdog) extendWriteDeadline(now time.Time) {
 	if now.Sub(w.deadlineSetAt) >= w.cfg.AckTimeout/4 {
 		w.deadlineSetAt = now
@@ -45,7 +44,7 @@ func (w *watchdog) extendWriteDeadline(now time.Time) {
 	}
 }
 
-// check returns why the connection is to end, nil if it is not.
+// check returns an error if the connection must be closed.
 func (w *watchdog) check() error {
 	if !w.fired.Load() {
 		return nil
@@ -71,6 +70,6 @@ func (w *watchdog) check() error {
 	default:
 		next = w.idleTimeout / 10
 	}
-	w.timer.Reset(min(next, w.cfg.AckTimeout)) // something may be sent right now
+	w.timer.Reset(min(next, w.cfg.AckTimeout)) // a frame may be sent at any moment, and then needs an ack in time
 	return nil
 }

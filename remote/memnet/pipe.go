@@ -22,7 +22,7 @@ type link struct {
 // pipe is one direction of a connection. Reader and writer wait for its changes.
 type pipe struct {
 	link *link // from the writer to the reader
-	back *link // by which the writer learns that the reader is gone
+	back *link // the reverse link, which tells the writer that the reader is gone
 
 	mu            sync.Mutex
 	changed       sync.Cond // with mu
@@ -41,7 +41,7 @@ type pipe struct {
 
 type segment struct {
 	buf  []byte
-	from int       // what comes before has been read
+	from int       // the offset of the first unread byte
 	due  time.Time // zero = at once
 }
 
@@ -131,8 +131,9 @@ func (h *pipe) write(p []byte) (total int, err error) {
 	return total, nil
 }
 
-// append adds a segment, or more of the last one where a write goes on that has waited for
-// room: a reader that takes little at a time would leave thousands of them. mu is held.
+// append adds data to the pipe. If goesOn is set, a blocked write is continuing, and it extends the last
+// segment where possible. A reader with a small buffer would otherwise cause thousands of segments. mu is
+// held.
 func (h *pipe) append(p []byte, goesOn bool) {
 	var due time.Time
 	if delay := h.link.delay.Load(); delay > 0 {
@@ -158,7 +159,7 @@ func (h *pipe) wait(d *deadline, due time.Time) {
 	h.changed.Wait()
 }
 
-// deadline ends the calls of one side.
+// deadline is the reader's or the writer's deadline.
 type deadline struct {
 	until   time.Time // zero = none
 	timer   *time.Timer
@@ -167,8 +168,8 @@ type deadline struct {
 
 func (d *deadline) expired() bool { return !d.until.IsZero() && time.Until(d.until) <= 0 }
 
-// wakeAt wakes h at some time, or earlier. A timer that fires too early stays: most deadlines are
-// put off again and again and never come.
+// wakeAt wakes h no later than at. An earlier timer is left alone, because most deadlines are extended
+// repeatedly and never expire.
 func (d *deadline) wakeAt(h *pipe, at time.Time) {
 	if at.IsZero() || time.Until(d.firesAt) > 0 && !d.firesAt.After(at) {
 		return

@@ -24,11 +24,11 @@ type transfer struct {
 	n     int
 	errno syscall.Errno
 	try   func(fd uintptr) (done bool) // false: to be called again when the socket is ready
-	once  func(fd uintptr) (done bool) // the same, and true even then
+	once  func(fd uintptr) (done bool) // like try, but always returns true, so it never waits
 }
 
-// plainBytes is from what size on a write goes the plain way: copying takes so long that the
-// scheduler had better know.
+// plainBytes is the size from which a write uses an ordinary system call. Copying that much takes long
+// enough that the scheduler should know about it.
 const plainBytes = 16 << 10
 
 // New wraps conn in a [Conn]. It returns conn itself if that is not a socket or the platform is

@@ -4,8 +4,8 @@ package rawsocket
 
 import "syscall"
 
-// Both are nil: there is no way. The race detector learns from the plain way what happened
-// before what.
+// Both are nil, which disables raw system calls. They are implemented only for Linux, and the race detector
+// relies on ordinary reads and writes to see the order of events.
 var (
 	read  func(fd uintptr, b []byte) (int, syscall.Errno)
 	write func(fd uintptr, b []byte) (int, syscall.Errno)

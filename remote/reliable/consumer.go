@@ -47,7 +47,7 @@ func Consumer[M proto.Message](new func() Handler[M], cfg ConsumerConfig) func()
 	cfg, err := cfg.withDefaults()
 	limits := flow.Limits{Window: uint64(cfg.Window), Producers: cfg.Producers, Forget: cfg.Forget}
 	return func() actor.Behavior[any] {
-		session := 1 + rand.Uint64N(1<<63) // of this incarnation
+		session := 1 + rand.Uint64N(1<<63) // identifies this incarnation
 		return &consumer[M]{
 			err: err, h: new(), core: flow.NewConsumer(session, limits),
 			ackTargets: make(map[string]ackTarget), maxAckTargets: max(4096, 4*cfg.Producers),
@@ -122,20 +122,20 @@ func (c Confirmation) Confirm() {
 	}
 }
 
-// flushAcks is what a consumer tells itself: it comes behind the letters that wait
-// in the mailbox already, so that one ack tells of all of them.
+// flushAcks is a message from a consumer to itself. It queues behind the letters that are already in the
+// mailbox, so that one ack covers them all.
 type flushAcks struct{ ownMessage }
 
-// startMarker is what a consumer tells itself when it starts. Letters before it were sent to a
+// startMarker is a message that a consumer sends to itself when it starts. Letters before it were sent to a
 // former incarnation, and are dropped. Their base may be out of date, so they would repeat what was
-// confirmed. Also, a handler that keeps failing would consume one for each restart, while a window
-// of new ones arrives.
+// confirmed. Also, a handler that keeps failing would consume one for each restart, while a window of new
+// ones arrives.
 type startMarker struct {
 	ownMessage
 	by *flow.Consumer
 }
 
-// ownMessage is embedded in what a consumer tells itself.
+// ownMessage is embedded in the messages that a consumer sends to itself.
 type ownMessage struct{}
 
 // ExemptFromLimit makes it a mailbox.Exempt: the consumer waits for each of them, and the window
@@ -153,20 +153,20 @@ type consumer[M proto.Message] struct {
 	core           *flow.Consumer
 	ackTargets     map[string]ackTarget // by producer
 	maxAckTargets  int
-	sawStartMarker bool                       // that of this incarnation
+	sawStartMarker bool                       // this incarnation has received its own startMarker
 	flushing       bool                       // a flushAcks is in the mailbox
-	refused        uint64                     // letters
+	refused        uint64                     // the number of refused letters
 	held           map[*confirmation]struct{} // not confirmed yet
 	allConfirmed   chan struct{}              // closed when nothing is held; nil: nobody waits for that
 }
 
 // ackTarget is where a producer wants its acks.
 type ackTarget struct {
-	text string // of the ref
+	text string // the text form of ref
 	ref  actor.Ref[*reliablepb.Ack]
 }
 
-// Receive takes a letter, or what the actor told itself.
+// Receive handles a letter, or a message that the actor sent to itself.
 func (b *consumer[M]) Receive(c *actor.Context[any], m any) error {
 	if _, own := m.(startMarker); b.err != nil && !own {
 		return b.err
@@ -213,7 +213,7 @@ func (b *consumer[M]) handleLetter(c *actor.Context[any], l *reliablepb.Letter) 
 		return nil
 	}
 	msg, err := unpack[M](l.Message)
-	if err != nil { // it would be no better the next time
+	if err != nil { // confirm it, since a redelivery would fail too
 		c.System().DeadLetter(c.Self().PID(), nil, l, fmt.Errorf("%w: %w", actor.ErrMessageType, err))
 		b.core.Confirm(l.Producer, l.Stream, l.Seq)
 		return nil
@@ -244,7 +244,7 @@ func (b *consumer[M]) handle(c *actor.Context[any], l *reliablepb.Letter, msg M)
 	return nil
 }
 
-// confirm is for a message that this incarnation holds.
+// confirm confirms a held message. It ignores those of earlier incarnations.
 func (b *consumer[M]) confirm(h *confirmation) {
 	if _, ok := b.held[h]; ok {
 		delete(b.held, h)
@@ -273,8 +273,7 @@ func (b *consumer[M]) stayActiveWhileHolding(c *actor.Context[any]) {
 	}, func(any, error) any { return c.None() })
 }
 
-// logRefused logs the 1st, 2nd, 4th … letter that was refused: whoever sends them must
-// not fill the log.
+// logRefused logs only the 1st, 2nd, 4th, 8th, … refused letter, so that a sender cannot flood the log.
 func (b *consumer[M]) logRefused(c *actor.Context[any], producer string, reason error) {
 	b.refused++
 	if b.refused&(b.refused-1) == 0 {
@@ -282,8 +281,8 @@ func (b *consumer[M]) logRefused(c *actor.Context[any], producer string, reason 
 	}
 }
 
-// rememberAckTarget keeps where a producer wants its acks. It forgets all of them when there
-// are too many: each letter says it again.
+// rememberAckTarget records where to send a producer's acks. It clears the table when that is full, which
+// is safe because every letter repeats the address.
 func (b *consumer[M]) rememberAckTarget(c *actor.Context[any], producer, text string) bool {
 	if text != "" && b.ackTargets[producer].text == text {
 		return true
@@ -313,11 +312,11 @@ func (b *consumer[M]) scheduleAcks(c *actor.Context[any]) {
 
 func (b *consumer[M]) flush() {
 	for _, a := range b.core.Acks() {
-		b.ackTargets[a.Producer].ref.Tell(a) // to nobody if it was forgotten: the producer will ask
+		b.ackTargets[a.Producer].ref.Tell(a) // lost if the target was forgotten; the producer then resends
 	}
 }
 
-// Started tells the handler, if it wants to know.
+// Started calls the handler's Started method, if it has one.
 func (b *consumer[M]) Started(c *actor.Context[any]) error {
 	c.Self().Tell(startMarker{by: b.core})
 	c.System().CheckBehavior(b.h, reflect.TypeFor[actor.Starter[any]](), reflect.TypeFor[actor.Stopper[any]]())
@@ -327,13 +326,13 @@ func (b *consumer[M]) Started(c *actor.Context[any]) error {
 	return nil
 }
 
-// Stopped sends the acks that waited, so that nothing is delivered again which was
-// confirmed, and tells the handler, if it wants to know.
+// Stopped sends the pending acks, so that confirmed messages are not redelivered. It also calls the
+// handler's Stopped method, if it has one.
 func (b *consumer[M]) Stopped(c *actor.Context[any], cause error) {
 	b.flushHeld()
 	if s, ok := b.h.(actor.Stopper[any]); ok {
 		s.Stopped(c, cause)
-		b.flushHeld() // it may have finished what it held
+		b.flushHeld() // the handler may have confirmed held messages
 	}
 }
 
@@ -347,7 +346,7 @@ func (b *consumer[M]) flushHeld() {
 	b.flush()
 }
 
-// Terminated tells the handler, if it wants to know.
+// Terminated calls the handler's Terminated method, if it has one.
 func (b *consumer[M]) Terminated(c *actor.Context[any], who actor.Gone) error {
 	if w, ok := b.h.(actor.Watcher[any]); ok {
 		return w.Terminated(c, who)
@@ -355,5 +354,5 @@ func (b *consumer[M]) Terminated(c *actor.Context[any], who actor.Gone) error {
 	return nil
 }
 
-// clip bounds a text of the network for a log.
+// clip truncates a string from the network for logging.
 func clip(s string) string { return s[:min(len(s), maxText)] }

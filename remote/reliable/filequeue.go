@@ -38,9 +38,9 @@ type FileQueue struct {
 	mu           sync.Mutex // two producers may have been given one Config by mistake
 	id           []byte     // stream and epoch, as Open has written them
 	last         uint64     // number of the last message
-	end          int64      // of what is written
-	compactAt    int64      // beyond it the file is written anew, without what is confirmed
-	needsRewrite bool       // after a failure the file may not end at end, and must be written anew
+	end          int64      // the offset after the last record
+	compactAt    int64      // the size at which the file is compacted
+	needsRewrite bool       // a write has failed, so the file must be rewritten before the next
 }
 
 // The file has records one after the other, the first of which is a queueState.
@@ -52,7 +52,7 @@ const (
 
 const (
 	queueHead  = 4 + 1 + 8 + 4 // checksum of the rest, kind, number, length of the body
-	queueSpare = 1 << 20       // bytes that may be of no use any more
+	queueSpare = 1 << 20       // bytes of obsolete records that are tolerated
 	sector     = 512           // bytes that a disk writes whole or not at all
 )
 
@@ -66,7 +66,7 @@ func appendRecord(b []byte, kind byte, number uint64, body []byte) []byte {
 	return b
 }
 
-// cutRecord returns the length of the record that b begins with; 0 if there is none.
+// cutRecord parses the first record of b. size is 0 if it is incomplete or damaged.
 func cutRecord(b []byte) (kind byte, number uint64, body []byte, size int) {
 	if len(b) < queueHead || int64(binary.BigEndian.Uint32(b[13:])) > int64(len(b)-queueHead) { // an int may have 32 bits
 		return
@@ -132,7 +132,7 @@ func (q *FileQueue) Confirm(seq uint64) error {
 	return q.compact(seq) // also after a failure: only this frees room on a full disk
 }
 
-// compact writes the file anew, without what is confirmed in it or up to seq.
+// compact rewrites the file without its confirmed messages, and without those up to seq.
 func (q *FileQueue) compact(seq uint64) error {
 	all, err := q.load()
 	if err != nil {
@@ -142,7 +142,7 @@ func (q *FileQueue) compact(seq uint64) error {
 	if !bytes.Equal(s.id(), q.id) || s.last() < q.last || s.Confirmed > q.last {
 		return q.errChanged()
 	}
-	s.Unconfirmed = s.Unconfirmed[:q.last-s.Confirmed] // without that of an Append which failed
+	s.Unconfirmed = s.Unconfirmed[:q.last-s.Confirmed] // drop the message of a failed Append
 	if err := all.Confirm(seq); err != nil {
 		return err
 	}
@@ -155,13 +155,13 @@ func (q *FileQueue) writeRecord(record []byte) error {
 	if err != nil {
 		return err
 	}
-	defer f.Close() // Sync has reported what Close could
+	defer f.Close() // Sync has already reported any write error
 	if err := q.checkUnchanged(f); err != nil {
 		return err
 	}
 	_, err = f.WriteAt(record, q.end)
 	if err = errors.Join(err, f.Sync()); err != nil {
-		// The rest of it behind a shorter record would look like damage.
+		// Remove the partial record. Its remains after a later, shorter record would look like corruption.
 		q.needsRewrite = errors.Join(f.Truncate(q.end), f.Sync()) != nil
 		return err
 	}
@@ -241,7 +241,8 @@ func (q *FileQueue) load() (*MemoryQueue, error) {
 	if all.state.Stream == 0 {
 		return nil, fmt.Errorf("reliable: %s is damaged or is not a queue file", q.Path)
 	}
-	// A torn write is the last one, and lacks its end or whole sectors. Nobody was told of it.
+	// A torn write is the last one, and lacks its end or whole sectors. It was never acknowledged, so it
+	// can be dropped.
 	rest := data[at:]
 	if hasFullLength(rest) && !hasZeroSector(rest, at) || hasRecord(rest, all.state.last()) {
 		return nil, fmt.Errorf("reliable: %s is damaged at byte %d, after message %d", q.Path, at, all.state.last())
@@ -264,8 +265,8 @@ func hasFullLength(b []byte) bool {
 	return bytes.HasPrefix(appendRecord(nil, b[4], binary.BigEndian.Uint64(b[5:]), body), b[:4])
 }
 
-// hasZeroSector reports whether b, at this offset of the file, has only zeros in some sector.
-// A sector that a power cut kept from the disk reads so; etcd's WAL has the same rule.
+// hasZeroSector reports whether b, at this offset of the file, has only zeros in some sector. A sector that
+// was not written because of a power failure reads as zeros. etcd's WAL uses the same rule.
 func hasZeroSector(b []byte, at int) bool {
 	for len(b) > 0 {
 		n := min(len(b), sector-at%sector)
@@ -281,7 +282,7 @@ func hasZeroSector(b []byte, at int) bool {
 func hasRecord(b []byte, last uint64) bool {
 	for i := range len(b) - queueHead + 1 {
 		if binary.BigEndian.Uint64(b[i+5:]) > last+uint64(len(b)) {
-			continue // no record has that number; checksums from everywhere would take minutes
+			continue // an impossible number; computing a checksum at every offset would take minutes
 		}
 		if _, _, _, size := cutRecord(b[i:]); size > 0 {
 			return true

@@ -64,7 +64,7 @@ func newProducer[M proto.Message](sys *actor.System, cfg Config, template *produ
 	r := &semaphore{limit: cfg.Buffer, stored: n, used: n}
 	template.cfg, template.permits, template.state = cfg, r, &state
 	var opts []actor.SpawnOption
-	if _, none := cfg.Queue.(noQueue); none { // a restart would lose all
+	if _, none := cfg.Queue.(noQueue); none { // a restart would lose all unconfirmed messages
 		opts = append(opts, actor.WithSupervisor(actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Resume() })))
 	}
 	ref, err := actor.Spawn(sys, "", func() actor.Behavior[any] {
@@ -105,7 +105,7 @@ func (p *Producer[M]) Send(ctx context.Context, m M) error {
 	o := &offer{payload: payload}
 	err = p.ask(ctx, o)
 	if err != nil && !o.claimed.Swap(true) {
-		p.permits.release(1) // the actor never saw it, or will leave it alone
+		p.permits.release(1) // the actor has not taken the offer, and will now ignore it
 	}
 	return p.wrapErr("send", err)
 }

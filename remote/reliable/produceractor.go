@@ -17,7 +17,7 @@ import (
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
 
-// What a Producer tells and asks its actor. The answer to each is an outcome.
+// These are the messages of a Producer's actor. It replies to each request with an outcome.
 type (
 	offer struct {
 		payload []byte
@@ -42,7 +42,7 @@ func (o *toldOffer) UnwrapMessage() (to, from *pa.PID, msg any) {
 	if m, err := unpack[proto.Message](o.payload); err == nil {
 		return o.producer, nil, m
 	}
-	return o.producer, nil, o.payload // of a type that is not registered
+	return o.producer, nil, o.payload // its type is not registered
 }
 
 type outcome struct{ err error }
@@ -55,7 +55,7 @@ const maxFlushes = 1024
 
 // pendingFlush is a call of Flush that waits.
 type pendingFlush struct {
-	seq       uint64 // until all up to it are confirmed
+	seq       uint64 // the call waits until all messages up to seq are confirmed
 	done      actor.Replier
 	cancelled <-chan struct{} // closed when the caller stops waiting
 }
@@ -78,20 +78,20 @@ type producer struct {
 	cfg     Config
 	permits *semaphore
 	unlock  func()                    // releases the lock of a FileQueue
-	state   *State                    // of the first incarnation; nil: open the queue
-	refs    map[string]actor.Ref[any] // whom letters go to, by the keys of the workers; over restarts
-	isPool  bool                      // else the one consumer is there for good
+	state   *State                    // the queue's state for the first incarnation; if nil, Started opens the queue
+	refs    map[string]actor.Ref[any] // the consumers, by worker key; shared by all incarnations
+	isPool  bool                      // if false, there is one permanent consumer
 
 	core            *flow.Pool
 	self            string         // the text of the actor's ref, for acks
-	storedConfirmed uint64         // confirmed, as the queue knows
+	storedConfirmed uint64         // the highest confirmation that the queue has stored
 	loggedBehind    bool           // flow.ErrQueueBehind was logged
 	flushes         []pendingFlush // by seq
 	timer           actor.Timer
 	firesAt         time.Time // when the timer fires; zero: it does not run
 }
 
-// Started offers again what the last incarnation left unconfirmed.
+// Started resends the messages that the previous incarnation left unconfirmed.
 func (b *producer) Started(c *actor.Context[any]) error {
 	if b.state == nil {
 		s, err := b.cfg.Queue.Open()
@@ -119,10 +119,10 @@ func (b *producer) Started(c *actor.Context[any]) error {
 	return nil
 }
 
-// initCore makes the state machine. A pool takes over the workers of the incarnation before,
-// with streams above those of the last: a worker that lives on is given new ones.
+// initCore creates the state machine. A pool keeps the workers of the previous incarnation, but gives them
+// new, higher stream numbers.
 func (b *producer) initCore(c *actor.Context[any], s *State) {
-	const streams = 20 // bits: workers that are added during an incarnation
+	const streams = 20 // bits of the stream number that count the workers added in one incarnation
 	t := flow.Timing{Resend: b.cfg.Resend, ResendMax: b.cfg.ResendMax}
 	if !b.isPool {
 		b.core = flow.NewSingle(b.id, "", s.Stream, s.Epoch, s.Confirmed+1, t)
@@ -136,7 +136,7 @@ func (b *producer) initCore(c *actor.Context[any], s *State) {
 	}
 }
 
-// Receive takes what the Producer asks, acks, and the timer.
+// Receive handles the Producer's requests, acks and timer ticks.
 func (b *producer) Receive(c *actor.Context[any], m any) error {
 	switch m := m.(type) {
 	case *offer:
@@ -169,7 +169,7 @@ func (b *producer) Receive(c *actor.Context[any], m any) error {
 // handleOffer stores a message and has it sent. The sender has acquired a permit for it.
 func (b *producer) handleOffer(c *actor.Context[any], m *offer) (err error) {
 	if m.claimed.Swap(true) {
-		return nil // nobody waits for it any more
+		return nil // the sender has given up
 	}
 	stored := false
 	defer func() {
@@ -249,7 +249,8 @@ func (b *producer) removeWorker(c *actor.Context[any], who actor.Addressable) er
 	return nil
 }
 
-// remove returns the ref by which the worker was added, and false if it was none.
+// remove removes a worker, and returns the ref under which it was added. It returns false for an unknown
+// worker.
 func (b *producer) remove(text string) (actor.Ref[any], bool) {
 	key := workerKey(text)
 	ref, ok := b.refs[key]
@@ -258,7 +259,7 @@ func (b *producer) remove(text string) (actor.Ref[any], bool) {
 	return ref, ok
 }
 
-// Terminated takes out a worker that is no more.
+// Terminated removes a worker that has stopped.
 func (b *producer) Terminated(c *actor.Context[any], who actor.Gone) error {
 	if _, ok := b.remove(who.Ref); ok {
 		c.Log().Warn("worker terminated; reassigning its messages", "worker", who.Ref)
@@ -279,8 +280,8 @@ func (b *producer) handleReady(c *actor.Context[any]) {
 	b.arm(c, wake)
 }
 
-// send tells a letter where its ack goes. A client is reached only through its gateway, which rewrites
-// the sender of a message, but not a ref inside it.
+// send sets a letter's reply address and sends it. A client is reached only through its gateway, which
+// rewrites the sender of a message, but not a ref inside it.
 func (b *producer) send(c *actor.Context[any], to actor.Ref[any], l *reliablepb.Letter) {
 	l.ReplyTo = b.self
 	if sys := c.System(); actor.IsTunnelAddress(sys.Address()) {
@@ -309,8 +310,8 @@ func (b *producer) releaseConfirmed(c *actor.Context[any], n int) {
 	}
 }
 
-// arm has the timer fire at wake at the latest. One that fires earlier is let be: it
-// will be armed again then, and most acks need not touch it.
+// arm makes the timer fire no later than wake. An earlier timer is left alone, and is rearmed when it
+// fires, so most acks need not reset it.
 func (b *producer) arm(c *actor.Context[any], wake time.Time) {
 	if wake.IsZero() || !b.firesAt.IsZero() && !b.firesAt.After(wake) {
 		return

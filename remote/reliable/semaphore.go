@@ -15,7 +15,7 @@ type semaphore struct {
 	mu        sync.Mutex
 	used      int
 	closed    bool
-	waiters   list.List // of chan struct{}, each closed when there may be room again
+	waiters   list.List // a chan struct{} per waiter, closed when a permit may be free
 	callbacks []func()  // to be called when there is room
 }
 
@@ -54,7 +54,7 @@ func (r *semaphore) acquire(ctx context.Context) error {
 		case <-ctx.Done():
 			r.mu.Lock()
 			r.waiters.Remove(place)
-			if r.used < r.limit { // it may have been woken for that
+			if r.used < r.limit { // pass on a wake-up that this waiter may have consumed
 				r.wake(1)
 			}
 			return ctx.Err()
@@ -85,8 +85,8 @@ func (r *semaphore) release(n int) {
 	}
 }
 
-// whenAvailable calls f once there is room: now, or on the goroutine that gives some back. At most
-// limit calls wait; ErrFull for one more.
+// whenAvailable calls f once a permit is free: immediately, or on the goroutine that releases one. It
+// returns ErrFull if limit calls are already waiting.
 func (r *semaphore) whenAvailable(f func()) error {
 	r.mu.Lock()
 	switch {

@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 )
 
-// pack encodes a message with the name of its type, as a google.protobuf.Any. The bytes
-// are what is kept and repeated, so it does not matter what becomes of m.
+// pack encodes a message with the name of its type, as a google.protobuf.Any. Only these bytes are stored
+// and resent, so the caller may modify m afterwards.
 func pack(m proto.Message) ([]byte, error) {
 	a, err := anypb.New(m)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 
 var (
 	utf16BOMs  = map[string]binary.ByteOrder{"\xff\xfe": binary.LittleEndian, "\xfe\xff": binary.BigEndian}
-	normalizer = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "") // files that were joined have a mark each
+	normalizer = strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "") // concatenated files may have several marks
 )
 
 // Decode returns the text of a file in UTF-8, without byte-order marks, and with "\n" line endings.
@@ -42,7 +42,7 @@ func detectUTF16(file []byte) (binary.ByteOrder, []byte) {
 	if order := utf16BOMs[string(file[:2])]; order != nil {
 		return order, file[2:]
 	}
-	var empty [2]bool // all first, and all second halves
+	var empty [2]bool // whether all even bytes, and all odd bytes, are zero
 	for half := range empty {
 		empty[half] = true
 		for i := half; i < len(file); i += 2 {

@@ -52,7 +52,7 @@ type handler struct {
 
 // Handle implements slog.Handler.
 func (h *handler) Handle(ctx context.Context, r slog.Record) error {
-	r = r.Clone() // it may be kept, and is added to
+	r = r.Clone() // the record may be buffered or modified
 	if r.Level >= slog.LevelWarn {
 		t, line := fingerprint(r, h.attrsHash)
 		ok, left := h.limiter.admit(t, line, r.Time)
@@ -80,10 +80,11 @@ func (h *handler) WithGroup(name string) slog.Handler {
 	return &handler{Handler: h.Handler.WithGroup(name), attrsHash: mix(h.attrsHash, name), limiter: h.limiter}
 }
 
-// topic is what lines are counted by: a flood of one code must not hide another.
+// topic is the key by which lines are rate-limited. It includes the code, so that a flood of one code does
+// not hide another.
 type topic struct{ message, code string }
 
-// fingerprint returns the topic of a record, and a hash of all that it says.
+// fingerprint returns the topic of a record, and a hash of its message and attributes.
 func fingerprint(r slog.Record, with uint64) (t topic, line uint64) {
 	t.message, line = r.Message, mix(with, r.Message)
 	r.Attrs(func(a slog.Attr) bool {
@@ -116,7 +117,7 @@ func isMeasurement(a slog.Attr) bool {
 // countKeys are the keys under which counts are logged.
 var countKeys = []string{"contacts", "count", "dropped", "entities", "messages", "packets", "places", "replicas", "shards", "times"}
 
-// host is an address without its port, which is another one whenever a caller tries again.
+// host returns an address without its port, which changes with each connection attempt.
 func host(a net.Addr) string {
 	if h, _, err := net.SplitHostPort(a.String()); err == nil {
 		return h
@@ -170,8 +171,8 @@ func (l *limiter) admit(t topic, line uint64, now time.Time) (ok bool, left uint
 	return true, left
 }
 
-// addTopic begins a topic. Codes come from other nodes, so beyond the limit all share one, until
-// others have been silent for a Window.
+// addTopic starts the history of a topic. Codes come from other nodes, so the number of topics is limited.
+// Further topics share one history until others have been silent for a Window.
 func (l *limiter) addTopic(t topic, now time.Time) *history {
 	if len(l.topics) >= maxTopics {
 		maps.DeleteFunc(l.topics, func(_ topic, p *history) bool { return now.Sub(p.logged[len(p.logged)-1].at) >= Window })

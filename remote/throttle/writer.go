@@ -83,7 +83,7 @@ func (o *writer) catchUp() {
 			list[len(list)-1].line.AddAttrs(slog.Uint64("left_out", left))
 		}
 		for _, k := range list {
-			_ = k.to.Handle(context.Background(), k.line) // nobody is there any more to be told
+			_ = k.to.Handle(context.Background(), k.line) // the caller has returned, so an error cannot be reported
 		}
 	}
 }

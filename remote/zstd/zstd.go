@@ -16,8 +16,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// maxFrame is above any frame of user messages, in bytes. Memory for a longer
-// one is never taken, whatever a frame says.
+// maxFrame exceeds the size of any frame of user messages. Decompression never allocates more, whatever
+// size a frame claims.
 const maxFrame = 1 << 20
 
 // ErrTooLong means that the decompressed data exceeds the caller's limit.
@@ -36,7 +36,7 @@ func New() *Codec {
 		zstd.WithEncoderLevel(zstd.SpeedFastest),
 		zstd.WithEncoderConcurrency(runtime.GOMAXPROCS(0)),
 		zstd.WithWindowSize(128<<10), // a frame is not much longer
-		zstd.WithEncoderCRC(false))   // TCP has its own
+		zstd.WithEncoderCRC(false))   // TCP has its own checksum
 	if err != nil {
 		panic("zstd: options: " + err.Error())
 	}
@@ -44,7 +44,7 @@ func New() *Codec {
 		zstd.WithDecoderConcurrency(runtime.GOMAXPROCS(0)),
 		zstd.WithDecoderMaxMemory(maxFrame),
 		zstd.WithDecoderMaxWindow(maxFrame),
-		zstd.WithDecodeAllCapLimit(true)) // never more than the room it is given
+		zstd.WithDecodeAllCapLimit(true)) // never grow the destination buffer
 	if err != nil {
 		panic("zstd: options: " + err.Error())
 	}

@@ -53,7 +53,7 @@ func (t *Type) Size(m unsafe.Pointer) (n int, ok bool) {
 	return n, true
 }
 
-// sizeVarint is the length of a field, which is not there if it is 0.
+// sizeVarint returns the encoded size of a varint field. A zero value is omitted.
 func sizeVarint(v uint64) int {
 	switch {
 	case v == 0:
@@ -112,7 +112,7 @@ func (t *Type) Append(b []byte, m unsafe.Pointer) ([]byte, bool) {
 	return b, true
 }
 
-// at is what is in a struct at an offset.
+// at returns a pointer to the field at an offset in the struct m.
 func at[T any](m unsafe.Pointer, offset uintptr) *T { return (*T)(unsafe.Add(m, offset)) }
 
 // appendVarint appends a field, unless it is 0.

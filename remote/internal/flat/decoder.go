@@ -41,20 +41,19 @@ func (d *Decoder) Decode(payload []byte) (proto.Message, error) {
 	return m, proto.Unmarshal(payload, m)
 }
 
-// Small messages are allocated up to eight at a time: a message in a burst then costs
-// an eighth of an allocation. The price is that one that is kept keeps seven
-// neighbours, so large ones, which may hold much, are allocated one by one.
+// Small messages are allocated up to eight at a time: a message in a burst then costs an eighth of an
+// allocation. Retaining one message also retains its neighbors, so large messages are allocated singly.
 const (
 	slabLen        = 8
 	maxSlabBytes   = 512 // bytes of one allocation: the garbage collector is quickest with those
-	maxSlabPayload = 256 // of a payload that counts as small
+	maxSlabPayload = 256 // the largest payload that counts as small
 )
 
 // slab allocates messages of one type, several at a time.
 type slab struct {
-	elemType  reflect.Type  // the message's struct
-	arrayType reflect.Type  // array of it
-	n         int           // its length
+	elemType  reflect.Type // the message's struct
+	arrayType reflect.Type // an array of n such structs
+	n         int
 	typedNil  proto.Message // the nil pointer of the type
 	array     unsafe.Pointer
 	left      int // unused elements at the end of array

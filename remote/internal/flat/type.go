@@ -24,7 +24,7 @@ type field struct {
 	tag    byte // number and wire type
 }
 
-// kind is how a field is written, and what it is in the struct.
+// kind determines a field's encoding and its Go type.
 type kind uint8
 
 const (
@@ -117,7 +117,7 @@ func fieldNumber(sf reflect.StructField) protowire.Number {
 	if len(parts) < 2 {
 		return 0
 	}
-	n, _ := strconv.Atoi(parts[1]) // 0 if it is none
+	n, _ := strconv.Atoi(parts[1]) // 0 if it is not a number
 	return protowire.Number(n)
 }
 

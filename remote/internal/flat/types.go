@@ -20,7 +20,7 @@ type Types struct {
 	all  sync.Map // *cachedType by typeWord
 }
 
-// cachedType is what does not change from one message of a type to the next.
+// cachedType holds the information that all messages of one type share.
 type cachedType struct {
 	typeWord unsafe.Pointer // see ifaceWords; nil if several message types share the Go type
 	name     string
@@ -48,7 +48,7 @@ func (ts *Types) Append(b []byte, m proto.Message) (name string, _ []byte, err e
 // Message is a flat message, ready to be encoded directly into its destination.
 type Message struct {
 	Type string // its full name
-	Size int    // bytes that Append will append, unless somebody changes it meanwhile
+	Size int    // bytes that Append will append, unless the message is modified first
 	flat *Type
 	ptr  unsafe.Pointer
 }
@@ -79,7 +79,7 @@ func (ts *Types) lookup(m proto.Message) *cachedType {
 	if !ok {
 		name := string(m.ProtoReflect().Descriptor().FullName())
 		info, ok := generated(m)
-		if !ok { // one Go type may be many types of messages
+		if !ok { // not cached: one Go type may represent many message types
 			return &cachedType{name: name}
 		}
 		v, _ = ts.all.LoadOrStore(word, &cachedType{typeWord: word, name: name, flat: TypeOf(info.GoReflectType.Elem(), info.Desc)})

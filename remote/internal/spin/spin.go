@@ -3,9 +3,9 @@
 //	conn := spin.New(rawsocket.New(plain))
 //	spin.Expect(conn) // the next Read may spin
 //
-// A processor with nothing to do sleeps, and to wake it takes longer than all the rest of a round
-// trip. Without spinning a single ask between two processes of one machine takes 2.5 to 4 times
-// as long, depending on the machine. Where both must share a processor, spinning gains nothing.
+// Waking an idle processor takes longer than the rest of a round trip. Without spinning a single ask
+// between two processes of one machine takes 2.5 to 4 times as long, depending on the machine. Where both
+// must share a processor, spinning gains nothing.
 //
 // Between two polls other goroutines run, first the one that the last message has woken. One
 // goroutine of a process spins at a time, and only while messages come soon enough: a rare message
@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// limit is how long one Read spins. It covers a round trip between two sides that sleep, or
-	// they would never begin. That takes 130 µs on a slow virtual machine.
+	// limit is how long one Read spins. It must cover a round trip in which both sides sleep, or spinning
+	// would never start. That takes 130 µs on a slow virtual machine.
 	limit = 250 * time.Microsecond
 	// minStreak is how many messages in a row must arrive within limit before the reader spins.
 	minStreak = 4
@@ -30,8 +30,8 @@ const (
 	// up until the next period.
 	slow    = 100 * time.Microsecond
 	maxSlow = 16
-	// period is by the wall clock, so two sides on one machine try again together. Neither is
-	// quick while the other sleeps.
+	// Periods are aligned to the wall clock, so that two processes on one machine resume spinning together.
+	// Neither gets quick replies while the other sleeps.
 	period = 200 * time.Millisecond
 )
 
@@ -49,7 +49,7 @@ type spinner struct {
 	socket
 	expected bool
 	streak   int   // expected messages in a row that have come within the limit, up to minStreak
-	period   int64 // in which the last message was expected, counted from 1970
+	period   int64 // the period of the last expected message, counted from 1970
 	slow     int   // slow messages less quick ones in that period, not below 0
 }
 
@@ -68,7 +68,7 @@ func Expect(conn net.Conn) {
 	}
 }
 
-// Read reads.
+// Read reads from the socket. After Expect, it may spin before it blocks.
 func (c *spinner) Read(b []byte) (n int, err error) {
 	if !c.expected {
 		return c.socket.Read(b)

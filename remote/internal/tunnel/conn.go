@@ -16,20 +16,20 @@ type Conn struct {
 	t            *Tunnel
 	id           uint32
 	framesAtOpen uint64     // Tunnel.framesRead when the connection was opened
-	writeMu      sync.Mutex // one at a time
+	writeMu      sync.Mutex // serializes calls of Write
 
 	mu         sync.Mutex // guards what follows
 	changed    sync.Cond
-	in         bytes.Buffer // what has not been read
+	in         bytes.Buffer // received data that has not been read
 	consumed   int          // bytes read and not yet granted back to the other side
 	sendWindow int          // bytes that may be sent
-	peerClosed bool         // or the tunnel has ended
+	peerClosed bool         // the peer has closed the connection, or the tunnel has ended
 	closed     bool         // by this side
 
 	readDeadline, writeDeadline deadline
 }
 
-// deadline is one that Read or Write waits for.
+// deadline is a read or write deadline.
 type deadline struct {
 	at    time.Time
 	timer *time.Timer // wakes the blocked call
@@ -72,12 +72,12 @@ func (c *Conn) handleFrame(k kind, n int, body []byte) error {
 // end is called when the tunnel has ended.
 func (c *Conn) end() { c.handleFrame(kindEnd, 0, nil) }
 
-// Read returns what has arrived, and io.EOF after the last of it once the other side has
-// closed the connection, or the tunnel is at its end.
+// Read reads received data. Once the peer has closed the connection or the tunnel has ended, it returns the
+// remaining data and then io.EOF.
 func (c *Conn) Read(b []byte) (int, error) {
 	n, grant, err := c.readBuffered(b)
 	if grant > 0 {
-		c.t.send(c.id, kindRoom, grant, nil) // an error comes again
+		c.t.send(c.id, kindRoom, grant, nil) // a failure closes the tunnel, so a later call notices
 	}
 	return n, err
 }
@@ -107,7 +107,7 @@ func (c *Conn) readBuffered(b []byte) (n, grant int, err error) {
 	return n, grant, nil
 }
 
-// Write returns when all is on the outer connection.
+// Write returns when all of b has been written to the outer connection.
 func (c *Conn) Write(b []byte) (n int, err error) {
 	c.writeMu.Lock()
 	defer c.writeMu.Unlock()
@@ -124,7 +124,7 @@ func (c *Conn) Write(b []byte) (n int, err error) {
 	return n, nil
 }
 
-// reserve waits for room and takes up to n bytes of it.
+// reserve waits until the send window is open, and reserves up to n bytes of it.
 func (c *Conn) reserve(n int) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -162,7 +162,7 @@ func (c *Conn) Close() error {
 		}
 	}
 	c.t.forget(c.id)
-	go c.t.send(c.id, kindEnd, 0, nil) // for the tunnel's timeout at most
+	go c.t.send(c.id, kindEnd, 0, nil) // the tunnel's write timeout bounds this goroutine
 	return nil
 }
 
@@ -178,10 +178,10 @@ func (c *Conn) SetDeadline(at time.Time) error {
 	return c.SetWriteDeadline(at)
 }
 
-// SetReadDeadline bounds Read, also one that waits.
+// SetReadDeadline sets the deadline for Read, including a call that is already blocked.
 func (c *Conn) SetReadDeadline(at time.Time) error { return c.setDeadline(&c.readDeadline, at) }
 
-// SetWriteDeadline bounds how long Write waits for room.
+// SetWriteDeadline bounds how long Write waits for the send window.
 func (c *Conn) SetWriteDeadline(at time.Time) error { return c.setDeadline(&c.writeDeadline, at) }
 
 func (c *Conn) setDeadline(d *deadline, at time.Time) error {

@@ -12,10 +12,10 @@
 // endian. The side that dialled opens odd numbers and the other one even ones, each higher
 // than the one before:
 //
-//	data  so many bytes follow; the first frame opens the connection, and may have none
-//	room  the other side may send so many bytes more
+//	data  length bytes follow; the first frame opens the connection, and may have none
+//	room  the other side may send length more bytes
 //	end   the connection is closed
 //
-// Libraries for this, such as yamux, keep timers or channels in pools of the process, which
-// tests in virtual time cannot use.
+// Existing multiplexers, such as yamux, keep timers or channels in global pools, which does not work in
+// virtual time.
 package tunnel

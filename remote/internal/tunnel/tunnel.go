@@ -15,12 +15,12 @@ import (
 
 const (
 	headBytes = 9
-	dataBytes = 32 << 10  // of one frame, so that no connection keeps the others waiting
-	window    = 256 << 10 // that one side has sent and the other has not read
-	maxConns  = 256       // at a time
+	dataBytes = 32 << 10  // limit per frame, so that one connection cannot hold up the others
+	window    = 256 << 10 // limit on the unread bytes of a connection
+	maxConns  = 256       // limit on open connections
 )
 
-// kind is that of a frame.
+// kind is the type of a frame.
 type kind byte
 
 const (
@@ -32,9 +32,9 @@ const (
 // Tunnel is one side of a connection that carries others.
 type Tunnel struct {
 	outer      net.Conn
-	timeout    time.Duration // of a write
+	timeout    time.Duration // the time limit for a write
 	accepted   chan *Conn
-	done       chan struct{} // closed when the outer connection is at its end
+	done       chan struct{} // closed when the outer connection has ended
 	framesRead atomic.Uint64
 
 	// writing is a lock that is held during a write, and guards what follows. It is a channel
@@ -50,8 +50,8 @@ type Tunnel struct {
 	err         error
 }
 
-// New takes over a connection, which is read from in. dialled says which side this is. A
-// write that the other side does not take within the timeout ends the tunnel.
+// New starts a tunnel that writes to outer and reads from in. dialled is true on the side that opened
+// outer. A write that blocks for longer than timeout closes the tunnel.
 func New(outer net.Conn, in io.Reader, dialled bool, timeout time.Duration) *Tunnel {
 	t := &Tunnel{
 		outer: outer, timeout: timeout, writing: make(chan struct{}, 1),
@@ -104,8 +104,8 @@ func (t *Tunnel) Accept() (net.Conn, error) {
 // Close ends the tunnel and all connections in it.
 func (t *Tunnel) Close() error { return t.outer.Close() }
 
-// readLoop hands what arrives to the connections. It never waits for any of them, nor for a
-// write: else two sides could wait for each other.
+// readLoop passes incoming frames to their connections. It never waits for a reader or for a write, because
+// the two sides could then deadlock.
 func (t *Tunnel) readLoop(in *bufio.Reader) {
 	err := t.readFrames(in)
 	t.outer.Close()
@@ -169,7 +169,7 @@ func (t *Tunnel) find(id uint32, k kind) (*Conn, error) {
 	}
 }
 
-// add is called under mu.
+// add creates a connection. t.mu is held.
 func (t *Tunnel) add(id uint32) *Conn {
 	c := newConn(t, id)
 	t.conns[id] = c
@@ -189,19 +189,19 @@ func (t *Tunnel) send(id uint32, k kind, n int, body []byte) error {
 	return t.write(id, k, n, body)
 }
 
-// write is called under writing.
+// write writes a frame. The caller holds t.writing.
 func (t *Tunnel) write(id uint32, k kind, n int, body []byte) error {
 	t.out = binary.BigEndian.AppendUint32(t.out[:0], id)
 	t.out = append(t.out, byte(k))
 	t.out = binary.BigEndian.AppendUint32(t.out, uint32(n))
 	t.out = append(t.out, body...)
-	if now := time.Now(); now.Sub(t.deadlineSetAt) > t.timeout/4 { // for each write it would cost too much
+	if now := time.Now(); now.Sub(t.deadlineSetAt) > t.timeout/4 { // setting it for each write would be too slow
 		t.deadlineSetAt = now
 		t.outer.SetWriteDeadline(now.Add(t.timeout + t.timeout/4))
 	}
 	_, err := t.outer.Write(t.out)
 	if err != nil {
-		t.outer.Close() // a part of the frame may be on its way
+		t.outer.Close() // part of the frame may have been sent
 	}
 	return err
 }

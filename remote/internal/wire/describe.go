@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// maxDescribedBytes is how many bytes of a payload a description has.
+// maxDescribedBytes is the length to which Describe truncates payloads.
 const maxDescribedBytes = 64
 
 // Describe returns a frame as readable text.

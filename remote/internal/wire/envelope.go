@@ -33,8 +33,8 @@ const (
 	headerValue = 2
 )
 
-// Text is a text of an envelope to be written: Ref, its number in the table of
-// names, or if that is 0 the text itself.
+// Text is a string field of an outgoing envelope. Ref is its number in the name table. If Ref is 0, S is
+// sent literally.
 type Text struct {
 	S   string
 	Ref uint32
@@ -56,8 +56,8 @@ func BeginBatch(b []byte) []byte {
 	return protowire.AppendFixed64(b, 0)
 }
 
-// EndBatch completes the frame of the batch that b holds, and nothing else. It
-// may be called again with another number.
+// EndBatch sets the length and sequence number of a batch. b must hold exactly that frame. It may be called
+// again with another number.
 func EndBatch(b []byte, seq uint64) {
 	binary.LittleEndian.PutUint64(b[HeadLen+1:], seq)
 	endFrame(b)
@@ -130,12 +130,12 @@ func CheckHeaders(headers map[string]string) bool {
 	return n <= MaxHeaderBytes
 }
 
-// MaxSize returns a bound of what AppendEnvelope appends for e.
+// MaxSize returns an upper bound on the bytes that AppendEnvelope appends for e.
 func (e *Outgoing) MaxSize() int { return e.size() + 11 }
 
 func (e *Outgoing) size() int {
 	n := e.To.size() + e.FromAddress.size() + e.From.size() + e.Type.size()
-	if len(e.Headers) > 0 { // to begin a range over no map costs more than all the rest
+	if len(e.Headers) > 0 { // even ranging over a nil map costs more than the rest of this function
 		n += e.headersSize()
 	}
 	if e.TimeLeft.Valid {
@@ -154,7 +154,7 @@ func (e *Outgoing) headersSize() (n int) {
 	return n
 }
 
-// append writes t as the text field num, or its number as the field after it.
+// append writes t's string as field num, or its reference as field num+1.
 func (t Text) append(b []byte, num protowire.Number) []byte {
 	switch {
 	case t.Ref != 0:
@@ -177,8 +177,8 @@ func (t Text) size() int {
 	return 0
 }
 
-// ParsedText is a text of an envelope that was read: Ref, its number in the table of
-// names, or if that is 0 the text itself, a part of the frame's body.
+// ParsedText is a string field of a received envelope. Ref is its number in the name table. If Ref is 0, B
+// holds the string, as a slice of the frame's body.
 type ParsedText struct {
 	B   []byte
 	Ref uint32
@@ -200,8 +200,7 @@ type Envelope struct {
 	Payload []byte
 }
 
-// Batch is a batch that was read. It refers to the frame's body, and may be read into
-// again and again.
+// Batch is a batch that was read. It refers to the frame's body, and can be reused.
 //
 // Consecutive envelopes that differ only in payload share a Head: the first is parsed, the others
 // are only compared. Payloads are kept as offsets, since pointers would cost garbage collection
@@ -216,7 +215,7 @@ type Batch struct {
 // span is the payload of an envelope, and the number of its head.
 type span struct{ head, from, to uint32 }
 
-// maxKept is how many envelopes a Batch keeps room for.
+// maxKept is the largest capacity, in envelopes, that a Batch retains when it is reused.
 const maxKept = 4096
 
 // Len returns the number of envelopes.
@@ -269,7 +268,7 @@ func (b *Batch) Read(body []byte, names int) error {
 	return nil
 }
 
-// ReadEnvelope reads an envelope, whose texts must be written out, as a batch of one.
+// ReadEnvelope parses a single envelope as a batch of one. It must not refer to the name table.
 func (b *Batch) ReadEnvelope(envelope []byte) error {
 	b.reset(envelope)
 	return b.add(0, len(envelope), 0, new(headPrefix))
@@ -316,8 +315,8 @@ func (l headPrefix) match(batch []byte, at int) (from, to int) {
 	return at, end
 }
 
-// length reads the length of a field at b[at:] and returns where the field begins;
-// -1 if there is none, or it is of more than two bytes.
+// length parses the length prefix at b[at:], and returns it with the offset of the data. n is -1 if the
+// prefix is missing or longer than two bytes.
 func length(b []byte, at int) (n, next int) {
 	switch {
 	case at < len(b) && b[at] < 0x80:
@@ -328,9 +327,9 @@ func length(b []byte, at int) (n, next int) {
 	return -1, 0
 }
 
-// parse reads an envelope. It returns where its payload is, and what to compare the
-// next with: all up to the payload, if that is at the end. Headers are a map that each
-// message has of its own.
+// parse parses an envelope, and returns the position of its payload. It sets prefix to the bytes before the
+// payload, for comparison with the next envelope. prefix is nil if the payload is not last, or if there are
+// headers, since each message needs its own map.
 func (h *Head) parse(b []byte, names int, prefix *headPrefix) (payload span, _ error) {
 	*prefix = b
 	for at := 0; at < len(b); {

@@ -6,8 +6,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// field is one field of a protobuf message: v of a varint or a fixed64, b of
-// bytes.
+// field is one field of a protobuf message. v holds a varint or fixed64 value, and b a length-delimited
+// one.
 type field struct {
 	num protowire.Number
 	typ protowire.Type
@@ -21,8 +21,8 @@ func nextField(b []byte) (f field, n int) {
 	switch {
 	case n < 0:
 		return f, n
-	case num > protowire.MaxValidNumber: // as package proto refuses it, protowire does not
-		return f, -2 // its code for a field number out of range
+	case num > protowire.MaxValidNumber: // package proto rejects this, but protowire does not
+		return f, -2 // protowire's error code for an invalid field number
 	}
 	f.num, f.typ = num, typ
 	m := protowire.ConsumeFieldValue(num, typ, b[n:])

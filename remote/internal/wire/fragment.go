@@ -7,11 +7,11 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// FragmentHead is a bound of what a fragment's frame has before its data.
+// FragmentHead is the maximum size of a fragment's frame without its data.
 const FragmentHead = HeadLen + 9 + 3*(1+binary.MaxVarintLen64)
 
-// MaxPartial returns the limit of all envelopes that one stream has begun and
-// not completed, in bytes, where one message may have maxMessage bytes.
+// MaxPartial returns the limit on the total size of a stream's incomplete envelopes, given the maximum
+// message size. Both are in bytes.
 func MaxPartial(maxMessage int) int { return 2 * min(MaxEnvelope(maxMessage), math.MaxInt/2) }
 
 // MaxEnvelope returns the limit of one envelope, in bytes, where its message
@@ -111,7 +111,7 @@ func (p *Reassembler) Add(f Fragment, limit, total int) (envelope []byte, err er
 		t = p.begin(f)
 	}
 	if n := len(t.data) + len(f.Data); n > cap(t.data) && uint64(n) >= t.size/4 {
-		t.data = append(make([]byte, 0, t.size), t.data...) // a sender that has come so far goes on
+		t.data = append(make([]byte, 0, t.size), t.data...) // a quarter has arrived, so trust the size
 	}
 	t.data = append(t.data, f.Data...)
 	if uint64(len(t.data)) < t.size {
@@ -121,8 +121,8 @@ func (p *Reassembler) Add(f Fragment, limit, total int) (envelope []byte, err er
 	return t.data, nil
 }
 
-// Discard frees what has been gathered. Add refuses a further part of those envelopes, so
-// their sender hears that they are lost.
+// Discard frees the data of all incomplete envelopes. Add refuses their further fragments, so the sender
+// learns that they are lost.
 func (p *Reassembler) Discard() {
 	for _, t := range p.transfers {
 		*t = transfer{}

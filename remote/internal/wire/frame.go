@@ -23,11 +23,11 @@ const (
 	MaxHeaders     = 32        // headers of one envelope
 	MaxHeaderBytes = 8 << 10   // bytes of all these headers
 	MaxLanes       = 64        // user lanes of one node to another
-	MaxTransfers   = 64        // envelopes of one stream that come in fragments at a time
-	envelopeSlack  = 64 << 10  // room in a frame for all but the message
+	MaxTransfers   = 64        // incomplete envelopes of one stream
+	envelopeSlack  = 64 << 10  // bytes that a frame may have in addition to its message
 )
 
-// Kind tells which message a frame holds.
+// Kind is the type of a frame.
 type Kind byte
 
 // The kinds of frames.
@@ -75,7 +75,7 @@ func (k Kind) String() string {
 	return fmt.Sprintf("kind(%d)", byte(k))
 }
 
-// MalformedError tells which rule the bytes of a peer broke.
+// MalformedError reports a protocol violation by a peer.
 type MalformedError struct{ Reason string }
 
 // Error returns the reason.

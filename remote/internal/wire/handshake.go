@@ -11,7 +11,7 @@ import (
 // MaxAddress is the limit of an address and of a cluster's name, in bytes.
 const MaxAddress = 261
 
-// NonceLen and MacLen are the lengths of what proves a join secret, in bytes.
+// NonceLen and MacLen are the lengths of the nonce and the MAC in the proof of a join secret, in bytes.
 const (
 	NonceLen = 32
 	MacLen   = 32

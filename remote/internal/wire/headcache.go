@@ -60,7 +60,7 @@ func (s *HeadCache) AppendHead(b []byte, n int) []byte {
 	return appendLen(b, n)
 }
 
-// appendLen is protowire.AppendVarint for what mostly is short.
+// appendLen is protowire.AppendVarint with a fast path for one byte.
 func appendLen(b []byte, n int) []byte {
 	if n < 0x80 {
 		return append(b, byte(n))

@@ -11,15 +11,14 @@ const (
 	defineReset = 2
 )
 
-// Names numbers the texts that a sender writes often. Its zero value is ready.
-// Numbers are given once and stay; when the table is full, texts are written
-// as they are.
+// Names is a sender's name table, which assigns numbers to frequently used strings. The zero value is ready
+// for use. Numbers are never reassigned. Once the table is full, new strings are sent literally.
 type Names struct {
 	refs     map[string]uint32
 	list     []string
 	bytes    int
-	misses   int        // texts that found the table full
-	seenOnce [64]uint32 // hashes of texts that were used once, some of them
+	misses   int        // how often a string did not fit into the table
+	seenOnce [64]uint32 // hashes of some recent strings that were used once
 }
 
 // Len returns how many names there are.
@@ -37,9 +36,8 @@ func (n *Names) Text(s string) Text {
 	return n.add(s)
 }
 
-// TextIfRepeated is Text for texts of which many are used only once, such as the ids of
-// entities: they would fill the table for nothing. The second use of s gives it
-// a number, if not too many others came between.
+// TextIfRepeated is like Text, for strings that are often used only once and would fill the table, such as
+// entity ids. It numbers s on its second use, unless too many other strings came in between.
 func (n *Names) TextIfRepeated(s string) Text {
 	if ref := n.refs[s]; ref != 0 || s == "" {
 		return Text{Ref: ref}
@@ -78,12 +76,11 @@ func (n *Names) add(s string) Text {
 // Clone returns a read-only snapshot that stays valid while n grows.
 func (n *Names) Clone() *Names { return &Names{list: n.list[:len(n.list):len(n.list)]} }
 
-// Stale reports whether so many texts found the table full that it is better
-// to begin another.
+// Stale reports whether so many strings did not fit that a new table should be started.
 func (n *Names) Stale() bool { return n.misses > 4*MaxNames }
 
-// AppendDefine appends a frame that defines the names from+1 … to. The first
-// frame of a table, from 0 on, has the other side forget the table before.
+// AppendDefine appends a frame that defines the names from+1 … to. If from is 0, the frame also makes the
+// peer discard its previous table.
 func (n *Names) AppendDefine(b []byte, from, to int) []byte {
 	start := len(b)
 	b = append(b, 0, 0, 0, 0, byte(KindDefine))

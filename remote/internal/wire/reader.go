@@ -6,10 +6,9 @@ import (
 	"io"
 )
 
-// The buffer of a Reader begins small, for the many connections that carry a
-// message now and then, and grows to bufferMax while it runs full: a reader that cannot keep up
-// then reads more at a time. It grows further for a longer frame, as that arrives, so that a
-// length alone costs its receiver nothing. It shrinks again to bufferIdle.
+// A Reader's buffer starts at bufferMin, because many connections are nearly idle. It grows up to bufferMax
+// while reads fill it, so that a busy reader reads more at a time. For a longer frame it grows further, but
+// only as the data arrives, so a claimed length allocates nothing. It later shrinks to bufferIdle.
 const (
 	bufferMin   = 4 << 10
 	bufferIdle  = 128 << 10
@@ -40,8 +39,8 @@ func (r *Reader) Limit(n int) { r.max = n }
 // handed out.
 func (r *Reader) Buffered() int { return r.to - r.from }
 
-// Rest returns what follows the frames that were handed out: the connection is used for
-// something else from now on.
+// Rest returns a reader of everything after the last returned frame. The Reader must not be used
+// afterwards.
 func (r *Reader) Rest() io.Reader {
 	return io.MultiReader(bytes.NewReader(r.buf[r.from:r.to]), r.r)
 }
@@ -95,7 +94,8 @@ func (r *Reader) peek(n int) ([]byte, error) {
 	return r.buf[r.from : r.from+n], nil
 }
 
-// fill reads once, so that at last n bytes are there in one piece.
+// fill reads once. It grows or compacts the buffer as needed, so that repeated calls yield n contiguous
+// bytes.
 func (r *Reader) fill(n int) error {
 	if r.from == r.to {
 		r.from, r.to = 0, 0
@@ -118,7 +118,7 @@ func (r *Reader) fill(n int) error {
 		r.sparseReads = 0
 	}
 	if k > 0 {
-		return nil // an error comes again
+		return nil // the next read returns any error again
 	}
 	if err == nil {
 		err = io.ErrNoProgress

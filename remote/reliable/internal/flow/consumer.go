@@ -21,7 +21,7 @@ var ErrStale = errors.New("flow: message from a previous incarnation of the prod
 // Limits of a consumer.
 type Limits struct {
 	Window    uint64        // messages of one producer received and not confirmed
-	Producers int           // known at a time
+	Producers int           // the most producers that are tracked
 	Forget    time.Duration // silence after which a producer makes room for another
 }
 
@@ -32,7 +32,7 @@ type Consumer struct {
 	limits        Limits
 	producers     map[string]*producerState
 	acksDue       []string          // producers that are owed an ack, in the order of their letters
-	urgent        bool              // one of them should not wait
+	urgent        bool              // one of those acks must be sent immediately
 	acksToUnknown []*reliablepb.Ack // to producers that it does not know
 }
 
@@ -41,13 +41,13 @@ type producerState struct {
 	stream, epoch  uint64
 	received       uint64
 	unconfirmed    []uint64 // received and not confirmed, ascending
-	grantedUpTo    uint64   // demand, as the last ack said
+	grantedUpTo    uint64   // the demand in the last ack
 	gapReported    bool     // a gap was reported and nothing new came since
 	ackDue, resend bool
 	lastLetterAt   time.Time
 }
 
-// confirmed is the number up to which all are done with.
+// confirmed returns the sequence number up to which all messages are confirmed.
 func (f *producerState) confirmed() uint64 {
 	if len(f.unconfirmed) > 0 {
 		return f.unconfirmed[0] - 1
@@ -55,8 +55,8 @@ func (f *producerState) confirmed() uint64 {
 	return f.received
 }
 
-// upTo is the demand: as much beyond what was received as there is room for. It
-// never falls. One message that takes long does not hold up those behind it.
+// upTo returns the demand: the highest sequence number that fits into the window. It never decreases, and
+// one slow message does not hold up later ones.
 func (f *producerState) upTo(window uint64) uint64 {
 	return f.received + window - uint64(len(f.unconfirmed))
 }
@@ -88,14 +88,14 @@ func (c *Consumer) Receive(now time.Time, l *reliablepb.Letter) (take bool, _ er
 		c.urgent = true
 	}
 	switch {
-	case l.Seq <= f.received: // the ack of it may be lost
+	case l.Seq <= f.received: // a duplicate, so its ack may have been lost
 		c.scheduleAck(l.Producer, f, false)
 	case l.Seq > f.received+1:
-		if !f.gapReported { // once: the letters behind it would all say the same
+		if !f.gapReported { // report it once, since each following letter shows the same gap
 			f.gapReported = true
 			c.scheduleAck(l.Producer, f, true)
 		}
-	case uint64(len(f.unconfirmed)) >= c.limits.Window: // more than was asked for
+	case uint64(len(f.unconfirmed)) >= c.limits.Window: // the letter exceeds the window
 		c.scheduleAck(l.Producer, f, false)
 	default:
 		f.received, f.gapReported = l.Seq, false
@@ -106,8 +106,7 @@ func (c *Consumer) Receive(now time.Time, l *reliablepb.Letter) (take bool, _ er
 	return false, nil
 }
 
-// producerFor returns what is known of the producer of a letter; nil if the letter is not
-// to be looked at.
+// producerFor returns the state of a letter's producer, or nil if the letter must be ignored.
 func (c *Consumer) producerFor(now time.Time, l *reliablepb.Letter) (*producerState, error) {
 	f := c.producers[l.Producer]
 	ackDue := f != nil && f.ackDue
@@ -115,11 +114,11 @@ func (c *Consumer) producerFor(now time.Time, l *reliablepb.Letter) (*producerSt
 		if now.Sub(f.lastLetterAt) < c.limits.Forget {
 			return nil, ErrStale
 		}
-		f = nil // it is a new one, whose clock was set back or whose queue was restored
+		f = nil // treat it as a new producer, whose clock was set back or whose queue was restored
 	}
 	switch {
 	case f != nil && l.Stream == f.stream:
-		f.epoch = l.Epoch // restarted with its queue: the numbers go on
+		f.epoch = l.Epoch // a producer that restarts with its queue continues the sequence
 		return f, nil
 	case l.Seq != l.Base:
 		c.Drop(l) // a stream starts only at its base
@@ -133,8 +132,8 @@ func (c *Consumer) producerFor(now time.Time, l *reliablepb.Letter) (*producerSt
 	return f, nil
 }
 
-// Drop answers a letter of a producer that is not known, and does not take it. The producer
-// sees a new session and begins at its base. A few such acks are enough: it will try again.
+// Drop discards a letter from an unknown producer, and replies with an ack. The producer then sees a new
+// session, and resends from its base. Only a few such acks are queued, since producers retry.
 func (c *Consumer) Drop(l *reliablepb.Letter) {
 	const enough = 16
 	a := &reliablepb.Ack{Producer: l.Producer, Stream: l.Stream, Epoch: l.Epoch, Session: c.session, Resend: true}

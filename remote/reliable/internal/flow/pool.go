@@ -20,14 +20,14 @@ type Pool struct {
 	id             string
 	epoch          uint64
 	timing         Timing
-	lastStream     uint64 // of the last worker
+	lastStream     uint64 // the stream of the most recently added worker
 	workers        byWake
 	byKey          map[string]*workerState
 	byStream       map[uint64]*workerState
-	withDemand     list.List           // of the workers that have demand, the next in turn first
-	sending        []*workerState      // that may have letters for Ready
+	withDemand     list.List           // the workers that have demand, in round-robin order
+	sending        []*workerState      // the workers that may have letters for Ready
 	backlog        []entry             // waiting for a worker; oldest first, unless unsorted
-	unsorted       bool                // what removed workers had is at the end of the backlog
+	unsorted       bool                // the messages of removed workers were appended to backlog
 	next           uint64              // number of the next message
 	done           uint64              // all up to it are confirmed
 	unconfirmed    map[uint64]struct{} // the numbers that are not confirmed
@@ -45,7 +45,7 @@ type entry struct {
 type workerState struct {
 	key        string
 	p          *Producer
-	seqs       []uint64      // the pool's numbers of what p has unconfirmed
+	seqs       []uint64      // the pool's sequence numbers of p's unconfirmed messages
 	heapIndex  int           // its index in Pool.workers
 	demandElem *list.Element // its place in Pool.withDemand; nil without demand
 }
@@ -157,7 +157,7 @@ func (p *Pool) Remove(now time.Time, worker string) {
 	p.assign(now)
 }
 
-// assign hands out what there is demand for.
+// assign gives messages from the backlog to the workers that have demand.
 func (p *Pool) assign(now time.Time) {
 	for len(p.backlog) > 0 && p.withDemand.Len() > 0 {
 		w := p.withDemand.Front().Value.(*workerState)
@@ -191,8 +191,8 @@ func (p *Pool) updateWorker(w *workerState) {
 	}
 }
 
-// hasItsShare reports whether a worker must leave the rest of the buffer to others. Acks confirm only
-// a prefix, so a worker that holds one message would else draw in all of it.
+// hasItsShare reports whether a worker must leave the rest of the buffer to others. Acks confirm only a
+// prefix, so a worker that holds one message would otherwise take up the whole buffer.
 func (p *Pool) hasItsShare(w *workerState) bool {
 	return p.Buffer > 0 && len(w.seqs)*len(p.workers) >= p.Buffer && uint64(len(w.seqs)) > w.p.window
 }
@@ -201,7 +201,7 @@ func (p *Pool) hasItsShare(w *workerState) bool {
 func (p *Pool) Ack(now time.Time, a *reliablepb.Ack) error {
 	w := p.byStream[a.Stream]
 	if w == nil {
-		return ErrStale // of a worker that was removed
+		return ErrStale // the worker was removed
 	}
 	base := w.p.base
 	if err := w.p.Ack(now, a); err != nil {

@@ -31,14 +31,14 @@ type Producer struct {
 	unconfirmed [][]byte // payloads from base on
 	offsets     []int64  // for each of these, the bytes of all payloads before it
 	offered     int64    // the bytes of all payloads
-	highestSent uint64   // that this incarnation has sent, or a former one may have
+	highestSent uint64   // the highest number sent, possibly by a former incarnation
 
-	session     uint64 // of the consumer; 0: none has answered
+	session     uint64 // the consumer's session, or 0 before its first ack
 	received    uint64 // in this session
 	upTo        uint64 // demand of this session
-	window      uint64 // the most room that an ack has shown
+	window      uint64 // the largest window that any ack has granted
 	sent        uint64 // the highest number sent to this session, and not known to be lost
-	resentAfter uint64 // the received number after which all was sent again last
+	resentAfter uint64 // the Received value of the last ack that caused a resend
 	probing     bool   // a probe is on its way
 
 	resendInterval time.Duration
@@ -58,8 +58,8 @@ func (p *Producer) MarkAllSent() { p.highestSent = p.Next() - 1 }
 // Next is the number of the next message.
 func (p *Producer) Next() uint64 { return p.base + uint64(len(p.unconfirmed)) }
 
-// Demand is how many messages more would be sent at once. Before the consumer is
-// known it is one.
+// Demand returns how many more messages could be sent immediately. Until the consumer responds, only one
+// may be unconfirmed.
 func (p *Producer) Demand() uint64 {
 	if limit := p.limit(); limit >= p.Next() {
 		return limit - p.Next() + 1
@@ -103,7 +103,8 @@ func (p *Producer) sendAllowed(now time.Time) {
 // maxInFlight is a quarter of the transport's default queue, which a window of large messages would overflow.
 const maxInFlight = 4 << 20
 
-// bytesInFlight is what was sent and not received. There must be a message that was not sent.
+// bytesInFlight returns the size of the messages that were sent but not received. At least one message must
+// be unsent.
 func (p *Producer) bytesInFlight() int64 {
 	first := min(max(p.received+1, p.base), p.sent+1)
 	return p.offsets[p.sent+1-p.base] - p.offsets[first-p.base]
@@ -130,7 +131,7 @@ func (p *Producer) Tick(now time.Time) {
 	p.sent = max(p.sent, p.base)
 	p.emit(p.base, true)
 	p.out[len(p.out)-1].Sent, p.probing = p.sent, true
-	if p.session != 0 { // one that never answered may come up at any moment
+	if p.session != 0 { // no backoff before the first ack, since the consumer may start at any moment
 		p.resendInterval = min(2*p.resendInterval, p.timing.ResendMax)
 	}
 	p.wake = now.Add(p.timeout())
@@ -156,8 +157,8 @@ func (p *Producer) Ack(now time.Time, a *reliablepb.Ack) error {
 	progress = p.confirm(a.Confirmed) || progress
 	p.sent = max(p.sent, p.base-1)
 	if a.Resend && (p.probing || a.Received > p.resentAfter) {
-		// Once for each number unless a probe asked: each letter that comes too
-		// early on the way there might report the same gap.
+		// Resend only once per gap, unless this ack answers a probe. Every letter in transit may report the
+		// same gap.
 		p.sent = max(a.Received, p.base-1)
 		p.resentAfter, p.probing = a.Received, false
 	}
@@ -185,13 +186,13 @@ func raise(v *uint64, to uint64) bool {
 	return up
 }
 
-// confirm forgets all up to seq.
+// confirm drops all messages up to seq, and reports whether there were any.
 func (p *Producer) confirm(seq uint64) bool {
 	if seq < p.base {
 		return false
 	}
 	n := seq - p.base + 1
-	clear(p.unconfirmed[:n]) // the payloads are not to live as long as the slice
+	clear(p.unconfirmed[:n]) // let the payloads be garbage collected
 	p.unconfirmed, p.offsets, p.base = p.unconfirmed[n:], p.offsets[n:], seq+1
 	return true
 }
