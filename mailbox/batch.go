@@ -2,14 +2,14 @@ package mailbox
 
 import pa "github.com/asynkron/protoactor-go/actor"
 
-// batchOf finds a batch that is the message itself or inside its envelope.
+// batchOf returns the batch that msg is, or that its envelope contains.
 func batchOf(msg any) (pa.MessageBatch, bool) {
 	b, ok := pa.UnwrapEnvelopeMessage(msg).(pa.MessageBatch)
 	return b, ok
 }
 
-// needsAutoResponse reports whether the batch itself must reach the actor after its members,
-// because an asker gets its answer from it.
+// needsAutoResponse reports whether the batch itself must reach the actor after its members, because it
+// supplies the reply to an ask.
 func needsAutoResponse(batch any) bool {
 	env, ok := batch.(*pa.MessageEnvelope)
 	if !ok || env.Sender == nil {
@@ -19,7 +19,7 @@ func needsAutoResponse(batch any) bool {
 	return ok
 }
 
-// postBatch queues the members in one piece if nothing limits them.
+// postBatch queues the members of a batch. Unless the mailbox is bounded or closed, it does so atomically.
 func (b *Box) postBatch(batch pa.MessageBatch) {
 	members := flatten(nil, batch)
 	if b.PostAll(members) {
@@ -45,8 +45,8 @@ func (b *Box) PostAll(msgs []any) bool {
 	return true
 }
 
-// flatten appends the members of a batch, and of batches among them. It is done
-// before the lock is taken, since the batch is the user's code.
+// flatten appends the members of a batch, expanding nested batches. It must run without the lock, because
+// GetMessages is user code.
 func flatten(to []any, b pa.MessageBatch) []any {
 	for _, msg := range b.GetMessages() {
 		if inner, ok := batchOf(msg); ok {

@@ -54,17 +54,17 @@ type Exempt interface {
 	ExemptFromLimit()
 }
 
-// limit is what makes a mailbox bounded. Its fields but runner are under Box.mu.
+// limit is the state of a bounded mailbox. Box.mu guards all fields except runner.
 type limit struct {
 	capacity int32
 	used     int32 // queued messages that are not exempt
 	policy   Policy
-	waiters  list.List     // of *waiter: those for whom there was no room
+	waiters  list.List     // a *waiter for each blocked sender, oldest first
 	exempt   fifo          // skipped by evictOldest; older than all in Box.user, and counted in its n
 	runner   atomic.Uint64 // the goroutine that runs the mailbox, 0 if none does
 }
 
-// waiter is a sender that waits for room.
+// waiter is a sender that waits for space.
 type waiter struct {
 	msg  any
 	done chan error // gets one value: nil when the message was queued
@@ -111,7 +111,7 @@ func (b *Box) hasRoom(msg any) bool {
 	return l.used < l.capacity || isExempt(msg)
 }
 
-// count notes that a message enters (1) or leaves (-1) the queue.
+// count records that a message enters (delta 1) or leaves (delta -1) the queue.
 func (l *limit) count(msg any, delta int32) {
 	if l != nil && !isExempt(msg) {
 		l.used += delta
@@ -168,8 +168,8 @@ func (b *Box) postWait(ctx context.Context, msg any) error {
 	return nil
 }
 
-// waitForRoom is entered without mu, since it must first find out which goroutine
-// this is, which takes a microsecond.
+// waitForRoom queues msg once there is space. It is called without mu, because goroutineID takes a
+// microsecond.
 func (b *Box) waitForRoom(ctx context.Context, msg any) error {
 	l, self := b.wiring.limit, goroutineID()
 	b.mu.Lock()
@@ -195,7 +195,7 @@ func (b *Box) waitForRoom(ctx context.Context, msg any) error {
 	}
 }
 
-// cancelWait takes a waiter out, unless it was served meanwhile.
+// cancelWait removes a waiter. If the waiter already has a result, it returns that instead of ctx's error.
 func (b *Box) cancelWait(elem *list.Element, w *waiter, ctx context.Context) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -208,12 +208,12 @@ func (b *Box) cancelWait(elem *list.Element, w *waiter, ctx context.Context) err
 	}
 }
 
-// takeOne takes the oldest message and gives its room to whoever waited longest.
-// It is called under mu. A limited mailbox takes messages singly, so that its
-// limit is exact and the oldest is always at hand.
+// takeOne removes the oldest message, and admits the sender that has waited longest. A bounded mailbox
+// dequeues one message at a time, so that its limit is exact and the oldest message can always be evicted.
+// mu is held.
 func (b *Box) takeOne() any {
 	l := b.wiring.limit
-	if l.exempt.n > 0 { // and nobody waits for room
+	if l.exempt.n > 0 { // only with DropOldest, which has no waiters
 		b.user.n--
 		return l.exempt.pop(b.wiring.chunks)
 	}
@@ -223,7 +223,7 @@ func (b *Box) takeOne() any {
 	return msg
 }
 
-// admitWaiters gives the room that there is to those who waited longest. It is called under mu.
+// admitWaiters queues the messages of blocked senders, oldest first, while there is space. mu is held.
 func (b *Box) admitWaiters(l *limit) {
 	for l.waiters.Len() > 0 && l.used < l.capacity {
 		l.used++

@@ -26,7 +26,7 @@ type Box struct {
 
 	invoker   pa.MessageInvoker
 	local     *chunk       // messages that the runner took from user; owned by the runner
-	localLen  atomic.Int32 // how many of those are not handled yet
+	localLen  atomic.Int32 // number of messages in local that are not handled yet
 	hasSystem atomic.Bool  // system is not empty; lets the runner look without the lock
 	slowPath  bool         // suspended or ordered: local is not popped directly; owned by the runner
 }
@@ -45,12 +45,12 @@ const (
 	started   state = 1 << iota
 	scheduled       // it was handed to the dispatcher, or is running
 	suspended       // no user messages until resumed
-	closed          // no user messages any more
+	closed          // user messages are refused
 	limited         // wiring.limit is not nil
 	ordered         // wiring.priority is not nil
 )
 
-// is reports whether, of the flags in mask, those in want are set and no others.
+// is reports whether the flags selected by mask equal want.
 func (s state) is(want, mask state) bool { return s&mask == want }
 
 // Init sets the receiver of the messages and the dispatcher. Call it once, before any other method.
@@ -217,7 +217,7 @@ func (b *Box) Release() {
 	b.unlockAndDispatchIf(b.system.tail != nil || b.user.n > 0)
 }
 
-// drain hands out what the runner took and then rest, in order.
+// drain calls each for the messages that the runner has taken and those in rest, in delivery order.
 func (b *Box) drain(rest *fifo, each func(any)) {
 	o := b.wiring.priority
 	emit := func(msg any) {

@@ -4,36 +4,36 @@ import pa "github.com/asynkron/protoactor-go/actor"
 
 // runner is what a dispatcher runs: a mailbox, or a function.
 type runner interface {
-	// run works for one turn. w is the pool's worker that it is called on, or nil.
+	// run executes one turn. w is the calling worker, or nil outside a Pool.
 	run(w *worker)
 }
 
-// runFunc is a runner for dispatchers' public side. Converting one allocates nothing.
+// runFunc adapts a function passed to Schedule to the runner interface, without allocating.
 type runFunc func()
 
 func (f runFunc) run(*worker) { f() }
 
-// scheduler is a dispatcher as a mailbox sees it.
+// scheduler is the interface through which a mailbox uses its dispatcher.
 type scheduler interface {
-	// schedule has r run once. lastWorker is the id of the worker that ran it last, 0 for none.
+	// schedule arranges for r to run once. lastWorker is the id of the worker that ran it last, 0 for none.
 	// requeued means that it has had its turn and must wait behind the others.
 	schedule(r runner, lastWorker uint16, requeued bool)
 	Throughput() int
 }
 
-// wiring is what a mailbox needs beside its queues. Plain mailboxes on a Pool or
-// an Inline share their dispatcher's; one with state of its own has its own.
+// wiring holds a mailbox's dispatcher and optional parts. Unbounded FIFO mailboxes on a Pool or an Inline
+// share their dispatcher's wiring. Every other mailbox has its own.
 type wiring struct {
 	scheduler scheduler
 	chunks    *chunkPool
-	priority  priorityQueue // nil: order of arrival
-	limit     *limit        // nil: none
+	priority  priorityQueue // nil for FIFO order
+	limit     *limit        // nil if unbounded
 }
 
-// foreignDispatcher is a dispatcher of another package, which takes functions only.
+// foreignDispatcher adapts a dispatcher from another package, which can only schedule functions.
 type foreignDispatcher struct {
 	pa.Dispatcher
-	fn func() // the mailbox's run, bound once: scheduling allocates nothing
+	fn func() // runs the mailbox; created once, so that scheduling does not allocate
 }
 
 func (f *foreignDispatcher) schedule(runner, uint16, bool) { f.Schedule(f.fn) }

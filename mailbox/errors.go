@@ -17,7 +17,7 @@ var (
 	ErrSelfSend = fmt.Errorf("%w, and only the sender itself could make room", ErrFull)
 )
 
-// errEvicted is the reason for what DropOldest gives up.
+// errEvicted is the reason reported for a message that DropOldest evicts.
 var errEvicted = fmt.Errorf("%w, evicted by a newer message", ErrFull)
 
 // ErrGoexit is passed to EscalateFailure when an actor calls runtime.Goexit, as a test's FailNow

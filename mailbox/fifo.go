@@ -7,9 +7,8 @@ const (
 	chunkLen = 29
 	// longChunkLen makes a long chunk 4 KB, with the header that the allocator adds.
 	longChunkLen = 253
-	// longChunkThreshold is how many messages must wait for the next chunk to be a long one.
-	// A long queue does not fit in a core's cache, and memory is fetched ahead only
-	// within a chunk.
+	// longChunkThreshold is how many messages must wait for the next chunk to be a long one. A long queue
+	// does not fit in a core's cache, and the CPU prefetches only within a chunk.
 	longChunkThreshold = 4 * chunkLen
 )
 
@@ -18,7 +17,7 @@ type chunk struct {
 	next    *chunk
 	r, w    uint16
 	counted uint16 // how much of r has been subtracted from Box.localLen
-	items   []any  // in the same piece of memory
+	items   []any  // points into the same allocation as the chunk
 }
 
 type shortChunk struct {
@@ -62,7 +61,7 @@ func (c *chunkPool) getLong() *chunk {
 	return &k.chunk
 }
 
-// put takes back a chunk whose items have all been popped, hence are nil.
+// put recycles a chunk. All its items must have been popped, which sets them to nil.
 func (c *chunkPool) put(k *chunk) {
 	k.next, k.r, k.w, k.counted = nil, 0, 0, 0
 	if len(k.items) == chunkLen {
@@ -118,7 +117,7 @@ func (q *chunkQueue) pop(c *chunkPool) any {
 	return m
 }
 
-// takeAll moves everything out, as a list from the oldest chunk to nil.
+// takeAll empties the queue, and returns its chunks as a nil-terminated list, oldest first.
 func (q *chunkQueue) takeAll() *chunk {
 	if q.tail == nil {
 		return nil
@@ -128,9 +127,9 @@ func (q *chunkQueue) takeAll() *chunk {
 	return head
 }
 
-// fifo is an unbounded queue. The message that finds it empty needs no memory,
-// more of them share chunks, and an empty fifo owns none: so an idle actor costs
-// nothing here and a burst leaves nothing behind. It is not safe for concurrent use.
+// fifo is an unbounded queue. It stores the first message inline, and further ones in chunks. An empty fifo
+// holds no chunks, so an idle actor uses no extra memory, even after a burst. It is not safe for concurrent
+// use.
 type fifo struct {
 	first    any // the oldest, if hasFirst
 	rest     chunkQueue

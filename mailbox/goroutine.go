@@ -6,9 +6,9 @@ import (
 	"strconv"
 )
 
-// goroutineID tells goroutines apart, for one purpose: an actor that waits for
-// room in its own mailbox must be told rather than wait for ever. The runtime
-// shows the number in stack traces only. It takes about a microsecond.
+// goroutineID returns the id of the calling goroutine. Its only purpose is to detect an actor that would
+// wait forever for space in its own mailbox. The runtime reveals the id only in stack traces, so a call
+// takes about a microsecond.
 func goroutineID() uint64 {
 	var buf [64]byte
 	text := bytes.TrimPrefix(buf[:runtime.Stack(buf[:], false)], []byte("goroutine "))

@@ -2,17 +2,17 @@ package mailbox
 
 import "sync"
 
-// maxPooledHeap is the capacity up to which a heap's memory is used again.
+// maxPooledHeap is the largest capacity of a heap whose memory is reused.
 const maxPooledHeap = 1024
 
-// heap is a priorityQueue ordered by a user's less; equals keep their order of arrival. It is
-// container/heap with one difference: a less that panics leaves it as it was.
+// heap is a priorityQueue that is ordered by the user's less function. Equal messages keep their order of
+// arrival. Unlike container/heap, it stays unchanged if less panics.
 type heap struct {
 	less    func(a, b any) bool
 	items   []item
 	nextSeq uint64
 	cache   *sync.Pool
-	pooled  *[]item // holds items while that is in the cache
+	pooled  *[]item // the pointer with which items is returned to cache
 }
 
 type item struct {
@@ -43,12 +43,12 @@ func (o *heap) push(msg any) {
 	it := item{msg, o.nextSeq}
 	at := len(o.items)
 	if at == 0 || isExempt(o.items[(at-1)/2].msg) { // a comparison with an exempt message hides a panic
-		o.before(it, it) // if less panics at it, it does so now, and not with each message that follows
+		o.before(it, it) // if less panics on this message, fail now instead of on every later push
 	}
 	for at > 0 && o.before(it, o.items[(at-1)/2]) {
 		at = (at - 1) / 2
 	}
-	// The place is found; from here on nothing panics.
+	// The position is known, so less is not called again and nothing below can panic.
 	o.nextSeq++
 	o.allocate()
 	o.items = append(o.items, it)
@@ -78,8 +78,8 @@ func (o *heap) pop() any {
 	return msg
 }
 
-// siftDownPath finds the way down from the top along which items must move up so that
-// moved can take the last one's place, in a heap of n without it.
+// siftDownPath records in path the items that must each move up one level when moved sifts down from the
+// root of a heap of n items. It does not modify the heap, because less may panic.
 func (o *heap) siftDownPath(path *[64]int, moved item, n int) (depth int) {
 	for child := 1; child < n; child = 2*child + 1 {
 		if right := child + 1; right < n && o.before(o.items[right], o.items[child]) {

@@ -9,8 +9,7 @@ import (
 // Producer makes a new mailbox for each actor, so two actors never share one.
 type Producer = pa.MailboxProducer
 
-// newProducer returns a Producer. own adds the state of each single mailbox; it is nil if there
-// is none.
+// newProducer returns a Producer. If own is not nil, it initializes a separate wiring for each mailbox.
 func newProducer(own func(*wiring)) Producer {
 	c := new(chunkPool)
 	if own == nil {

@@ -1,11 +1,11 @@
 package mailbox
 
-// maxLevels bounds the queues of a mailbox: each takes memory, and is searched.
+// maxLevels limits the number of levelQueues' queues, since each one uses memory and is scanned by pop.
 const maxLevels = 1024
 
 // levelQueues is a priorityQueue with one FIFO for each of a few levels.
 type levelQueues struct {
-	wiring *wiring // for its chunks, which are known at Init
+	wiring *wiring // supplies the chunk pool, which is not known before Init
 	rank   func(msg any) int
 	queues []fifo
 	n      int
@@ -16,8 +16,8 @@ func (o *levelQueues) push(msg any) {
 	o.n++
 }
 
-// level calls the user's function. An exempt message, such as PoisonPill, may have a type that
-// the function does not expect. If it panics at one, that message comes last.
+// level calls the user's function. An exempt message, such as PoisonPill, may have a type that the function
+// does not expect. If it panics on one, that message gets the last level.
 func (o *levelQueues) level(msg any) (l int) {
 	last := len(o.queues) - 1
 	if isExempt(msg) {

@@ -64,7 +64,7 @@ func (p *Pool) monitor() {
 	}
 }
 
-// trimIdle drops the allowance of spares and oversized queues, when nothing is queued any more.
+// trimIdle resets extraSpares and frees oversized run queues. It is called when nothing is queued.
 func (p *Pool) trimIdle() {
 	p.extraSpares = 0
 	p.updateCanWake()

@@ -6,23 +6,22 @@ import (
 	"time"
 )
 
-// The monitor cannot tell an actor that computes from one that is blocked. Spares for
-// those that compute only lengthen Go's run queue, in which the goroutines that read
-// heartbeats wait too: 300 of them on two processors make those seconds late. So no
-// spare is started while spares seem to fill that queue.
+// The monitor cannot distinguish a CPU-bound actor from a blocked one. Spare workers for CPU-bound actors
+// only lengthen Go's run queue, which also delays the goroutines that read heartbeats: by seconds, with 300
+// spares on two processors. No spare is therefore started while spares appear to fill that queue.
 
 const (
-	// queuedPerProc is how many goroutines may wait for each processor, beside those of others.
+	// queuedPerProc is how many goroutines per processor may be runnable above the baseline.
 	queuedPerProc = 4
-	// overloadTimePerGoroutine is how long each runnable goroutine may delay spares, on one
-	// processor: ten of Go's time slices.
+	// overloadTimePerGoroutine bounds how long an overload holds back spares: this long for each runnable
+	// goroutine per processor. It equals ten of Go's time slices.
 	overloadTimePerGoroutine = 100 * time.Millisecond
 )
 
 // overload detects that spares fill Go's run queue.
 type overload struct {
 	baseline int       // runnable goroutines that are assumed not to be spares
-	since    time.Time // from when it has been too long; zero = it is not
+	since    time.Time // when the overload began, or zero if there is none
 }
 
 // observe takes a sample and reports whether spares have to wait. A queue that does not shrink
@@ -41,10 +40,10 @@ func (o *overload) observe(now time.Time, queued, procs int) bool {
 	return !o.since.IsZero()
 }
 
-// overloaded tells the monitor to start no spare. No overload begins while its timer is
-// on time, which it always is in a testing/synctest bubble.
+// overloaded reports whether the monitor must not start spares. An overload begins only if the monitor's
+// timer fires late, which never happens in a testing/synctest bubble.
 func (p *Pool) overloaded() bool {
-	if p.blocked <= queuedPerProc { // as nearly always: GOMAXPROCS takes the scheduler's lock
+	if p.blocked <= queuedPerProc { // the common case avoids GOMAXPROCS, which takes the scheduler's lock
 		return false
 	}
 	now, procs := time.Now(), runtime.GOMAXPROCS(0)

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// defaultThroughput is protoactor's own figure.
+	// defaultThroughput equals protoactor's default.
 	defaultThroughput = 300
 	// blockedAfter is how long a worker may be busy with one turn, while others
 	// wait, before it counts as blocked.
@@ -28,11 +28,11 @@ const (
 // place until it returns. As long as all workers block, the number of spares started doubles at
 // each check, up to 10,000 at a time.
 type Pool struct {
-	wiring     *wiring // of the plain mailboxes; apart from what is written often
+	wiring     *wiring // shared by unbounded FIFO mailboxes; allocated apart from often written fields
 	throughput int
 	workers    []*worker // fixed; without the spares
 
-	// Read without a lock by those who schedule.
+	// Scheduling reads these fields without the lock.
 	searching atomic.Int32  // workers that look for runs, or were woken to do so
 	canWake   atomic.Bool   // a worker is parked, or may be started
 	armed     atomic.Bool   // the monitor's timer is set
@@ -41,17 +41,17 @@ type Pool struct {
 	mu          sync.Mutex
 	spares      map[*worker]struct{}
 	parked      []*worker // last in first out
-	alive       int       // goroutines
-	blocked     int       // of these, those that count as blocked
-	extraSpares int       // spares allowed while everybody blocks
+	alive       int       // number of worker goroutines, including spares
+	blocked     int       // number of workers that count as blocked
+	extraSpares int       // additional spares allowed while no worker makes progress
 
-	timer    *time.Timer // of the monitor
-	armedAt  time.Time   // when that was set
+	timer    *time.Timer // runs the monitor
+	armedAt  time.Time   // when timer was set
 	overload overload
 
-	closing bool          // workers end when there is nothing left
-	closed  bool          // what is scheduled is dropped
-	done    chan struct{} // closed with the end of the last worker
+	closing bool          // workers exit once all queues are empty
+	closed  bool          // newly scheduled runs are dropped
+	done    chan struct{} // closed when the last worker exits
 }
 
 // NewPool makes a pool of workers. Each handles up to throughput messages of a mailbox before the

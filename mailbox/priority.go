@@ -1,8 +1,8 @@
 package mailbox
 
-// priorityQueue keeps user messages that are not handled in order of arrival. It is the
-// runner's own: senders queue as in a plain mailbox, and the runner sorts what has
-// come before it takes the next. So no lock is held while the user's code ranks.
+// priorityQueue holds the user messages of a priority mailbox. Only the runner uses it: senders append to
+// the usual FIFO, and the runner ranks new arrivals before it takes a message. No lock is therefore held
+// while the user's ranking function runs.
 type priorityQueue interface {
 	// push adds a message. If it panics, the message was not added.
 	push(msg any)
@@ -11,24 +11,24 @@ type priorityQueue interface {
 	len() int
 }
 
-// nextOrdered is next for a mailbox with an order.
+// nextOrdered implements next for a priority mailbox.
 func (b *Box) nextOrdered(current *any) (any, pollResult) {
 	o := b.wiring.priority
 	if b.state.is(0, suspended) {
-		b.rankLocal(o, current) // what a panic while sorting left over
+		b.rankLocal(o, current) // messages left over after a panic during ranking
 	}
 	first, fresh, found := b.takeArrivals(o)
 	switch {
 	case found != foundUser:
 		return nil, found
 	case fresh && b.local == nil && o.len() == 0:
-		return first, foundUser // alone, as most messages are
+		return first, foundUser // the common case: a single message needs no ranking
 	case fresh:
 		*current = first
 		o.push(first)
 		b.rankLocal(o, current)
 	}
-	*current = nil // nobody is to blame if less panics here
+	*current = nil // a panic in pop is not attributed to any message
 	msg := o.pop()
 	b.localLen.Store(int32(o.len()))
 	return msg, foundUser
@@ -56,8 +56,8 @@ func (b *Box) rankLocal(o priorityQueue, current *any) {
 	}
 }
 
-// popIgnoringPanic is pop for Close, which a less that panics must not interrupt. After a panic
-// the rest is handed out in any order.
+// popIgnoringPanic pops a message for Close, which must finish even if less panics. After a panic, the
+// remaining messages come in arbitrary order.
 func popIgnoringPanic(o priorityQueue) (msg any) {
 	defer func() {
 		if recover() != nil {
@@ -68,7 +68,7 @@ func popIgnoringPanic(o priorityQueue) (msg any) {
 	return o.pop()
 }
 
-// tryPush is push for Close, when a panic can no longer fail the actor.
+// tryPush pushes a message for Close. It recovers from a panic, which can no longer fail the actor.
 func tryPush(o priorityQueue, msg any) (added bool) {
 	defer func() { _ = recover() }()
 	o.push(msg)

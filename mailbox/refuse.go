@@ -17,7 +17,7 @@ type protoContext interface {
 	Self() *pa.PID
 }
 
-// refuse hands on a message that is not taken.
+// refuse reports a refused message to the Refuser, or as a protoactor dead letter.
 func (b *Box) refuse(msg any, reason error) {
 	switch inv := b.invoker.(type) {
 	case Refuser:

@@ -28,8 +28,8 @@ func (q *runQueue) pop() runner {
 // oversized reports whether the ring is larger than trim would keep.
 func (q *runQueue) oversized() bool { return len(q.ring) > maxRetainedRing }
 
-// trim gives up what a burst left behind, if the queue is empty. It is not done
-// at once, since where there was one burst there will be another.
+// trim frees an oversized ring if the queue is empty. pop does not do this, because one burst is often
+// followed by another.
 func (q *runQueue) trim() {
 	if q.n == 0 && q.oversized() {
 		*q = runQueue{}

@@ -2,10 +2,10 @@ package mailbox
 
 import pa "github.com/asynkron/protoactor-go/actor"
 
-// run works for one turn of the dispatcher. What is left then waits behind the
-// other mailboxes, which is what makes the throughput limit fair.
+// run executes one turn. If messages remain, the mailbox is queued again behind the others, which keeps
+// scheduling fair.
 func (b *Box) run(w *worker) {
-	var current any // what a panic is blamed on
+	var current any // the message to report if there is a panic
 	more, returned := false, false
 	b.beginTurn(w)
 	defer func() {
@@ -20,13 +20,13 @@ func (b *Box) run(w *worker) {
 	returned = true
 }
 
-// requeue ends a turn that may have left something.
+// requeue ends a turn after which messages may remain.
 func (b *Box) requeue() {
 	b.endTurn()
 	b.wiring.scheduler.schedule(b, b.lastWorker, true)
 }
 
-// beginTurn notes where the mailbox runs.
+// beginTurn records which worker runs the mailbox.
 func (b *Box) beginTurn(w *worker) {
 	if w != nil && w.id != 0 && w.id != b.lastWorker {
 		b.lastWorker = w.id
@@ -44,8 +44,8 @@ func (b *Box) endTurn() {
 	}
 }
 
-// escalate hands a failure to the supervision. If that panics in its turn, there
-// is nobody left to tell, and the actor goes on with its next message.
+// escalate passes a failure to the actor's supervisor. If that panics too, the panic cannot be reported
+// anywhere, and the actor continues with its next message.
 func (b *Box) escalate(reason, msg any) {
 	defer func() { _ = recover() }()
 	if reason == nil {
@@ -54,7 +54,7 @@ func (b *Box) escalate(reason, msg any) {
 	b.invoker.EscalateFailure(reason, msg)
 }
 
-// turn handles up to limit messages and tells whether there may be more.
+// turn handles up to limit messages and reports whether there may be more.
 func (b *Box) turn(limit int, current *any) (more bool) {
 	for limit > 0 {
 		if b.hasSystem.Load() {
@@ -86,7 +86,7 @@ type pollResult uint8
 const (
 	foundNothing pollResult = iota // nothing; the mailbox is not scheduled any more
 	foundUser                      // a user message
-	foundSystem                    // a system message has come: look again
+	foundSystem                    // a system message, which must be handled first
 )
 
 // next finds the next user message when the runner cannot pop it from local.
@@ -119,8 +119,8 @@ func (b *Box) poll(hasUser bool) pollResult {
 	return foundNothing
 }
 
-// takeAll makes all waiting messages the runner's own, and returns the oldest. An
-// unlimited queue is never popped but here, so its oldest message is in first.
+// takeAll returns the oldest queued message, and moves the others to local. Only takeAll pops an unbounded
+// queue, so its oldest message is always in user.first.
 func (b *Box) takeAll() any {
 	msg := b.user.first
 	if b.user.n > 1 {
@@ -131,7 +131,7 @@ func (b *Box) takeAll() any {
 	return msg
 }
 
-// popLocal takes the oldest message of those that the runner took.
+// popLocal removes the oldest message from local.
 func (b *Box) popLocal() any {
 	k := b.local
 	msg := k.pop()

@@ -28,10 +28,10 @@ const (
 // run may wait for a millisecond though a worker is free.
 type worker struct {
 	pool        *Pool
-	id          uint16 // from 1; 0 for a spare, at which nothing is queued
+	id          uint16 // starts at 1; 0 for a spare, which has no queued runs
 	wake        chan struct{}
 	wokenFor    *worker  // the worker whose queue caused the wake-up; set by the waker
-	goid        uint64   // of its goroutine, 0 until asked for
+	goid        uint64   // the id of its goroutine, or 0 until first needed
 	victimTurns []uint64 // turns of each worker at the last attempt to steal from it
 
 	mu          sync.Mutex
@@ -70,8 +70,8 @@ func (w *worker) markAlive() {
 	w.alive, w.turnsWhenArmed = true, w.turns
 }
 
-// goroutine is the id of the goroutine that asks, which is the worker's own if
-// there is one.
+// goroutine returns the id of the calling goroutine. If w is not nil, the caller must be w, which caches
+// the id.
 func (w *worker) goroutine() uint64 {
 	if w == nil {
 		return goroutineID()
@@ -82,7 +82,7 @@ func (w *worker) goroutine() uint64 {
 	return w.goid
 }
 
-// push queues a run and tells whether somebody should be woken for it.
+// push queues a run, and reports whether a worker should be woken for it.
 func (w *worker) push(r runner, requeued bool) (wake bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -139,7 +139,7 @@ func (w *worker) pop() (r runner, blocked bool) {
 	return r, w.blocked
 }
 
-// sampleTurns finds out how long turns are.
+// sampleTurns updates longTurns from the time since the last sample.
 func (w *worker) sampleTurns(now time.Time) {
 	w.longTurns = now.Sub(w.sampledAt) > turnsPerSample*longTurn
 	w.sampledAt = now

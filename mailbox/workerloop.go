@@ -8,7 +8,7 @@ import (
 const (
 	// stealRounds is how often a worker searches all queues before it parks.
 	stealRounds = 4
-	// maxSteal bounds what is stolen at a time.
+	// maxSteal is the maximum number of runs stolen at a time.
 	maxSteal = 64
 )
 
@@ -21,7 +21,7 @@ func (p *Pool) runWorker(w *worker) {
 	}
 }
 
-// next is the worker's next run, for which it may have to wait; nil tells it to end.
+// next returns the worker's next run, waiting for one if needed. It returns nil if the worker must exit.
 func (p *Pool) next(w *worker) runner {
 	r, blocked := w.pop()
 	if blocked {
@@ -104,7 +104,7 @@ func (p *Pool) steal(w *worker) runner {
 	return nil
 }
 
-// hasStealable reports whether there is anything that a worker may take at once.
+// hasStealable reports whether any run is queued outside runNext, and so can be stolen immediately.
 func (p *Pool) hasStealable() bool {
 	for _, w := range p.workers {
 		if w.load.Load() > 1 {
@@ -114,10 +114,11 @@ func (p *Pool) hasStealable() bool {
 	return false
 }
 
-// park waits until there is work; false tells the worker to end. It is entered
-// counted in searching, and left so if true. A scheduler first queues
-// a run and then looks for a worker; a worker first says that it parks and then looks for
-// runs. So none is missed.
+// park waits for work, and returns false if the worker must exit. The worker is counted in searching on
+// entry, and again when park returns true.
+//
+// No wake-up is lost: schedule queues a run before it looks for a worker, and a worker registers as parked
+// before it looks for runs.
 func (p *Pool) park(w *worker) bool {
 	p.mu.Lock()
 	p.searching.Add(-1)
@@ -166,8 +167,7 @@ func (p *Pool) clearBlocked(w *worker) {
 	}
 }
 
-// retireSpare ends a spare that is parked, if there is one. Those that run find out by
-// themselves.
+// retireSpare stops one parked spare, if there is any. Running spares check hasSurplus themselves.
 func (p *Pool) retireSpare() {
 	for i, w := range p.parked {
 		if w.id == 0 {
