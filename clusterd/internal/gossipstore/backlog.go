@@ -7,17 +7,18 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// This file is the flow control of pushes. The broadcast tree knows no sizes, so it would take a batch
-// that waits for a slow link for lost, and its repeats would fill that link.
+// This file implements flow control for pushes. The broadcast tree does not know message sizes. It would
+// consider a batch lost while it is queued on a slow link, and its retransmissions would saturate that
+// link.
 
 const (
 	maxBacklog   = 4 << 20              // bytes; a quarter of the transport's queue
-	slowByte     = 4 * time.Microsecond // what a byte may take, through all relays
-	maxAwaited   = 42                   // pushes to a link that lags alone
+	slowByte     = 4 * time.Microsecond // the time allowed per byte, across all relays
+	maxAwaited   = 42                   // the most pushes awaited from one peer, unless most peers lag
 	busyInflight = 128                  // takes the place of maxInflight while most links lag
 )
 
-// backlog has the pushes that a peer has not answered, in the order of the link.
+// backlog holds the pushes that a peer has not acknowledged, in the order of sending.
 type backlog struct {
 	pushes []sentPush
 	bytes  int
@@ -48,8 +49,8 @@ func (m *Machine) backlogTo(peer member.Node) *backlog {
 	return b
 }
 
-// add records a push, or returns false if the backlog is full. The push is then dropped: one slow
-// member must not hold up the others, and pulls bring it the rest.
+// add records a push, or returns false if the backlog is full. The push is then dropped: one slow member
+// must not hold up the others, and it catches up by pulling.
 func (b *backlog) add(now time.Time, p sentPush) bool {
 	if b.bytes >= maxBacklog {
 		return false
@@ -61,7 +62,7 @@ func (b *backlog) add(now time.Time, p sentPush) bool {
 	return true
 }
 
-// allow gives the link the time for size more bytes.
+// allow extends lostAt, so that the link has time to carry size bytes from now.
 func (b *backlog) allow(now time.Time, size int) {
 	if at := now.Add(hop + time.Duration(size)*slowByte); at.After(b.lostAt) {
 		b.lostAt = at
@@ -74,7 +75,7 @@ func (b *backlog) indexOf(ticket uint64) int {
 	return slices.IndexFunc(b.pushes, func(p sentPush) bool { return p.ticket == ticket })
 }
 
-// answered removes a push, and the earlier ones: they have left the link too.
+// answered removes an acknowledged push and all earlier ones, which cannot be in transit anymore.
 func (b *backlog) answered(now time.Time, ticket uint64) {
 	n := b.indexOf(ticket) + 1
 	for _, p := range b.pushes[:n] {

@@ -16,14 +16,15 @@ func (c *clock) read(now time.Time) int64 {
 	return c.last
 }
 
-// next returns a time that was never given before.
+// next returns a time later than any that was issued or observed.
 func (c *clock) next(now time.Time) int64 {
 	c.last = max(c.last+1, now.UnixNano()+c.offset)
 	return c.last
 }
 
-// observe takes note of another member's time. If that is far ahead, the time goes on from
-// there: waiting for this machine's clock could take a year, without any comparison.
+// observe advances the clock to another member's time. If that is over a second ahead, it also changes the
+// offset. Otherwise the clock would stand still until the local time caught up, and no pull round would
+// begin meanwhile.
 func (c *clock) observe(now time.Time, t int64) {
 	if t > now.UnixNano()+c.offset+int64(time.Second) {
 		c.offset = t - now.UnixNano()
@@ -31,7 +32,7 @@ func (c *clock) observe(now time.Time, t int64) {
 	c.last = max(c.last, t)
 }
 
-// adopt begins anew with another member's time.
+// adopt resets the clock to another member's time, even if that is earlier.
 func (c *clock) adopt(now time.Time, t int64) {
 	c.offset, c.last = t-now.UnixNano(), t
 }

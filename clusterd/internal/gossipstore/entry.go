@@ -29,11 +29,11 @@ type Entry struct {
 	Stamp   Stamp
 	Deleted bool // a tombstone: Value is empty
 	Owned   bool // it lives as long as the member that wrote it
-	Merged  bool // values that no deletion separates are merged; Value begins with the generation
+	Merged  bool // values are combined by Config.Merge; Value begins with the generation
 
-	pqueue.Place  // among the tombstones
+	pqueue.Place  // position in hashTree.tombstones
 	keyHash       uint64
-	afterDeletion int64 // of a merged value: the time of the newest deletion that it is known to follow
+	afterDeletion int64 // for a merged value: the time of the newest deletion known to precede it
 	admittedAt    int64 // when it was merged in from a store of another origin; 0 = never
 	// replay is the merged write that a joining node repeats once it has the tables. It excludes the
 	// node's former state, which may have been deleted. nil = the same as this entry.
@@ -43,8 +43,8 @@ type Entry struct {
 // Before orders tombstones for purging, oldest first.
 func (e *Entry) Before(o *Entry) bool { return e.changedAt() < o.changedAt() }
 
-// PurgedBy reports whether tables that lack the entry, and have purged their tombstones up to this time,
-// must have deleted it.
+// PurgedBy reports whether the entry is no newer than purged. If tables have purged their tombstones up to
+// that time and lack such an entry, it was deleted.
 func (e *Entry) PurgedBy(purged int64) bool { return e.enteredAt() <= purged }
 
 // enteredAt and changedAt return when an entry entered these tables, and when it last changed in them.
@@ -52,19 +52,19 @@ func (e *Entry) PurgedBy(purged int64) bool { return e.enteredAt() <= purged }
 func (e *Entry) enteredAt() int64 { return max(e.createdAt().Time, e.admittedAt) }
 func (e *Entry) changedAt() int64 { return max(e.Stamp.Time, e.admittedAt) }
 
-// overhead is about what an entry has in memory and in a message beside its texts.
+// overhead is the approximate size of an entry, in memory or in a message, without its key and value.
 const overhead = 112
 
 // Size is about how many bytes the entry takes.
 func (e *Entry) Size() int { return len(e.Key) + len(e.Value) + overhead }
 
-// keyHashOf is where a key stands in the hash tree: those of one table are together.
+// keyHashOf returns a key's position in the hash tree. The keys of one table share a prefix.
 func keyHashOf(table, key string) uint64 {
 	return tablePrefix(table).Path | xxhash.Sum64String(key)>>(tableDigits*digitBits)
 }
 
-// tableDigits is how many leading digits of a key hash come from the table's name: enough for one
-// table for each of very many users.
+// tableDigits is how many leading digits of a key hash come from the table's name. It is large enough for
+// programs that have a table per user.
 const tableDigits = 4
 
 func tablePrefix(table string) Prefix {
@@ -84,7 +84,7 @@ func (e *Entry) sum() uint64 {
 	if e.Owned {
 		b[25] = 1
 	}
-	if e.Merged { // one stamp may have several values on the way to the merged one
+	if e.Merged { // while merging is in progress, one stamp can have different values
 		b[26] = 1
 		binary.LittleEndian.PutUint64(b[27:], xxhash.Sum64String(e.Value)+uint64(e.afterDeletion))
 	}

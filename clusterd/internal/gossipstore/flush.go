@@ -12,7 +12,7 @@ import (
 // level once it confirms a request that was made after it had the write. Requests are numbered, and a
 // confirmation covers all earlier ones. The maps have the highest number by UID, this node's included.
 type flushes struct {
-	number    uint64   // of this node's latest request
+	number    uint64   // the number of this node's latest request
 	unsent    []uint64 // the members to ask with the next request
 	confirmed map[uint64]uint64
 	received  map[uint64]uint64 // requests that wait for TakeUnstored

@@ -7,36 +7,34 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 )
 
-// hashTree is a Merkle tree. It holds the entries of all tables in the order of their keys' hashes, with a
-// sum of what is in each part. Two trees with one content have equal sums, and from
-// unequal ones the way down leads to what differs. A part that grows is divided into
-// sixteen, so the tree is as deep as its content asks for.
+// hashTree is a Merkle tree of the entries of all tables, ordered by key hash. Each part has a checksum of
+// its entries, so two trees can find their differences by descending into the parts whose sums differ. A
+// part that grows too large is split into sixteen, so the depth follows the number of entries.
 type hashTree struct {
 	root       part
 	bytes      int
 	tombstones pqueue.Queue[*Entry] // the oldest first
-	owned      map[string]int       // by table: entries that belong to a member
+	owned      map[string]int       // the number of owned entries, by table
 	unstored   *Unstored            // nil = there is no store
 }
 
-// part is what the tree has below one prefix of hashes.
+// part is the subtree for one prefix of key hashes.
 type part struct {
-	sum      uint64 // of the sums of its entries
+	sum      uint64 // the total of its entries' sums
 	n        int
-	children *[fanout]part // nil: the entries are here
+	children *[fanout]part // nil for a leaf, which holds the entries
 	entries  []*Entry
 }
 
 const (
 	fanout     = 16
-	digitBits  = 4  // bits
+	digitBits  = 4  // bits per digit of a key hash
 	maxDepth   = 16 // digits of a hash
 	splitAbove = 32 // entries beyond which a part is divided
 	collapseAt = 16 // entries at which its children are merged again
 )
 
-// Prefix names a part of the tree: the first Depth digits of Path, which has zeros
-// behind them.
+// Prefix identifies a part of the tree by the first Depth digits of Path. The remaining digits are zero.
 type Prefix struct {
 	Path  uint64
 	Depth int // 0 = the whole tree
@@ -51,7 +49,7 @@ func (p Prefix) has(keyHash uint64) bool {
 	return p.Depth == 0 || (keyHash^p.Path)>>(64-digitBits*p.Depth) == 0
 }
 
-// valid reports whether a prefix from another node is one.
+// valid reports whether a prefix received from another node is well formed.
 func (p Prefix) valid() bool {
 	return p.Depth >= 0 && p.Depth <= maxDepth && (p.Depth == maxDepth || p.Path<<(digitBits*p.Depth) == 0)
 }
@@ -60,7 +58,7 @@ func digitOf(keyHash uint64, depth int) int {
 	return int(keyHash >> (64 - digitBits*(depth+1)) & (fanout - 1))
 }
 
-// get returns what is held of a key, nil if nothing is.
+// get returns the entry or tombstone of a key, or nil.
 func (t *hashTree) get(keyHash uint64, table, key string) *Entry {
 	p := &t.root
 	for depth := 0; p.children != nil; depth++ {
@@ -134,7 +132,7 @@ func (p *part) replace(old, e *Entry) {
 	}
 }
 
-// maybeSplit makes sixteen parts of one that has grown too large.
+// maybeSplit splits a leaf that has grown too large.
 func (p *part) maybeSplit(depth int) {
 	if len(p.entries) <= splitAbove || depth == maxDepth {
 		return
@@ -158,7 +156,8 @@ func (p *part) appendTo(list []*Entry) []*Entry {
 	return list
 }
 
-// at returns what is below a prefix, also where the tree is not that deep.
+// at returns the part for a prefix. If the tree is not that deep, it builds one from the matching entries
+// of a leaf.
 func (t *hashTree) at(prefix Prefix) part {
 	p := &t.root
 	for depth := range prefix.Depth {

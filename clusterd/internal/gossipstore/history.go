@@ -9,10 +9,10 @@ import (
 )
 
 // history records which writes a node's tables have seen. When tables of different origins meet, it
-// tells a key that was deleted from one that never arrived. It may understate what was seen, which at
-// worst brings a deleted key back. It must never overstate it, which would delete a live key.
+// distinguishes a key that was deleted from one that never arrived. It may understate what was seen, which
+// at worst brings a deleted key back. It must never overstate it, which would delete a live key.
 type history struct {
-	origin   uint64 // the UID of the member that bootstrapped the tables; 0 = one without a history did
+	origin   uint64 // the UID of the member that bootstrapped the tables; 0 if its release kept no history
 	seen     versionVector
 	newest   map[uint64]int64 // by current or recently removed member: its newest write that arrived here
 	mergedAt int64            // when this node merged its store; 0 once all members have that data
@@ -86,7 +86,7 @@ func (m *Machine) advanceHistory() {
 	for i, n := range m.view.Members {
 		h.raise(n.UID, min(h.newest[n.UID], m.marks.seen[i]))
 	}
-	for uid, t := range h.newest { // order: each by itself
+	for uid, t := range h.newest { // order: the iterations are independent
 		if t <= m.purgedUpTo { // any older write would be refused now, so this covers removed members too
 			h.raise(uid, t)
 			delete(h.newest, uid)

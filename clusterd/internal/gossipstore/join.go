@@ -26,10 +26,10 @@ type join struct {
 	replaying     map[Name]*Entry // early writes being replayed; only the result is emitted
 	nextAttemptAt time.Time       // when to ask the next member
 	attempts      int
-	behind        bool // it is ready, but may lack what was written while it was away
+	behind        bool // the node is ready, but may lack writes made while it was away
 	progress      int  // see [Machine.CopyProgress]
 
-	catchingUp bool // it has had the tables, and keeps what it has of them: see [Machine.catchUp]
+	catchingUp bool // the node had tables, and keeps their newer entries: see [Machine.catchUp]
 }
 
 // maxBuffered bounds the entries buffered while joining. Anti-entropy fetches the rest.
@@ -64,7 +64,7 @@ func (j *join) bufferReceived(list []*Entry) bool {
 	return true
 }
 
-// visible returns the tree that the program reads, beside its early writes. Discarded tables stay
+// visible returns the tree that the program reads, in addition to its early writes. Discarded tables stay
 // visible until the copy is complete: a mixture of both is a state that no member ever had.
 func (m *Machine) visible() *hashTree { return cmp.Or(m.join.old, &m.tree) }
 
@@ -98,8 +98,8 @@ func freshness(f *spreadpb.FormerState) int64 {
 	return noState
 }
 
-// HasTables reports whether this node has the tables: it has copied them, has brought its own
-// up to date, or was the first.
+// HasTables reports whether this node has the tables: it has copied them, has brought its own up to date,
+// or has bootstrapped them.
 func (m *Machine) HasTables() bool { return m.join.ready && !m.join.behind }
 
 // CopyProgress returns a number that changes while a joining node gets closer to having the tables. A
@@ -157,7 +157,7 @@ func (m *Machine) finishJoin() {
 		m.merge(e)
 	}
 	for _, e := range writes {
-		if e.afterDeletion != 0 && before.earlyWrites[Name{e.Table, e.Key}] == e { // it has followed a deletion here
+		if e.afterDeletion != 0 && before.earlyWrites[Name{e.Table, e.Key}] == e { // a local deletion preceded this write
 			m.write(Write{Table: e.Table, Key: e.Key, Deleted: true, Merged: true})
 		}
 		m.write(Write{Table: e.Table, Key: e.Key, Value: cmp.Or(e.replay, e).Payload(), Deleted: e.Deleted, Owned: e.Owned, Merged: e.Merged})
@@ -172,11 +172,12 @@ func (m *Machine) finishJoin() {
 	m.raiseWatermark()
 }
 
-// emitDiscarded counts what a discarded store has and the copied tables lack, whoever wrote it.
+// emitDiscarded emits the number of entries, from any writer, that a discarded store has and the copied
+// tables lack.
 func (m *Machine) emitDiscarded() {
 	unseen, n := m.join.former.LowWatermark < m.bootstrappedAt, 0 // the store has never been part of these tables
 	m.join.old.all(func(e *Entry) {
-		lacks := !e.Deleted && (unseen || e.Stamp.Time > m.purgedUpTo) // else it was deleted, and the tombstone dropped
+		lacks := !e.Deleted && (unseen || e.Stamp.Time > m.purgedUpTo) // an older entry was deleted, and its tombstone purged
 		if now := m.tree.get(e.keyHash, e.Table, e.Key); now != nil {
 			lacks = now.Stamp.Compare(e.Stamp) < 0 || unseen && e.Merged && now.Value != e.Value
 		}
@@ -232,10 +233,10 @@ func (m *Machine) discardState() bool {
 	if u := m.tree.unstored; u != nil {
 		*u = Unstored{Reset: true, Rows: map[Name]*Entry{}}
 	}
-	for _, w := range m.push.waits.Scan { // what this node had from others is gone too
+	for _, w := range m.push.waits.Scan { // the values that reads have fetched are discarded too
 		w.batch, w.acks, w.flushes = 0, map[uint64]bool{}, nil
 		if w.lastPull != 0 {
-			m.push.cancelPulls(w) // answers on their way leave out what it had
+			m.push.cancelPulls(w) // replies in transit omit the entries that this node had
 		}
 	}
 	if stored == nil {
@@ -249,11 +250,11 @@ func (m *Machine) discardState() bool {
 func (m *Machine) mayKeepState(f *spreadpb.FormerState) bool {
 	since := m.clock.read(m.now) - int64(m.cfg.GCGrace/2)
 	left, known := m.removedAt[f.Uid]
-	if f.Stored && m.inBootstrapGrace() && f.LowWatermark >= m.purgedUpTo { // whoever began the tables may not have known it
+	if f.Stored && m.inBootstrapGrace() && f.LowWatermark >= m.purgedUpTo { // the bootstrapping member may not have known this node
 		return true
 	}
 	recent := known && left >= since && (f.LowWatermark >= since || m.inBootstrapGrace())
-	complete := f.LowWatermark >= m.purgedUpTo && m.marks.stable >= f.Purged || m.cfg.off.keep // each has had what the other has dropped
+	complete := f.LowWatermark >= m.purgedUpTo && m.marks.stable >= f.Purged || m.cfg.off.keep // neither side missed a tombstone
 	return recent && complete || m.cfg.off.welcome
 }
 

@@ -30,7 +30,7 @@ type Config struct {
 	// of other members are always accepted. 0 = 1 GiB.
 	MaxBytes int
 
-	off rules // parts of the protocol that a test takes out
+	off rules // the protocol rules that a test disables
 }
 
 // The limits of one write.
@@ -52,14 +52,14 @@ type Machine struct {
 	clock          clock
 	tree           hashTree
 	purgedUpTo     int64 // tombstones up to this time were purged, after all members had them
-	bootstrappedAt int64 // when the first member began the tables
+	bootstrappedAt int64 // when the tables were bootstrapped
 	inherited      int64 // the restored store was complete up to this time
-	joinedAt       int64 // when this node began to take part
+	joinedAt       int64 // when this node finished joining
 	view           View
-	restored       *spreadpb.Checkpoint // what a store had, until this node takes part
+	restored       *spreadpb.Checkpoint // the store's checkpoint, until this node finishes joining
 	removedAt      map[uint64]int64     // members that were removed recently, and when
 	formerUIDs     []uint64             // the UIDs that this node has written under before
-	active         map[uint64]bool      // the members known to take part: they have copied the tables
+	active         map[uint64]bool      // the members that are known to have copied the tables
 	marks          watermarks
 	voters         []*spreadpb.Voters // the members of earlier views that still count for Most, see levelReached
 	history        history
@@ -68,7 +68,7 @@ type Machine struct {
 	join           join
 	push           push
 	pull           *pull
-	round          int64 // of the last comparison
+	round          int64 // the round of the latest pull
 	rtt            rtt.Estimator
 	out            Ready
 }
@@ -76,7 +76,7 @@ type Machine struct {
 // View is the active view of the cluster.
 type View struct {
 	Number  uint64
-	Members []member.Node   // those that keep tables, this one among them, in one order everywhere
+	Members []member.Node   // the members with tables, including this one; in the same order on all nodes
 	Stored  map[uint64]bool // by UID: the members that have a store and confirm writes to it
 	Legacy  bool            // some member runs a release that keeps no history
 }
@@ -96,12 +96,12 @@ func (v *View) hasUID(uid uint64) bool {
 	return slices.ContainsFunc(v.Members, func(n member.Node) bool { return n.UID == uid })
 }
 
-// others returns the members beside this one.
+// others returns all members except this one.
 func (m *Machine) others() []member.Node {
 	return slices.DeleteFunc(slices.Clone(m.view.Members), func(n member.Node) bool { return n == m.cfg.Self })
 }
 
-// New returns a machine without a view: it keeps what is written until it has one.
+// New returns a machine without a view. It buffers writes until it has one.
 func New(cfg Config) *Machine {
 	cfg.GCGrace = cmp.Or(cfg.GCGrace, 10*time.Minute)
 	cfg.PullInterval = cmp.Or(cfg.PullInterval, time.Second)
@@ -122,7 +122,7 @@ func (m *Machine) SetView(now time.Time, v View) {
 		m.voters = append(m.voters, m.view.voters())
 	}
 	m.recordRemovals(v)
-	maps.DeleteFunc(m.push.backlogs, func(_ member.Node, b *backlog) bool { return !now.Before(b.lostAt) }) // the tree has other links now
+	maps.DeleteFunc(m.push.backlogs, func(_ member.Node, b *backlog) bool { return !now.Before(b.lostAt) }) // the tree's links change
 	m.marks = m.marks.next(len(v.Members))
 	m.view = v
 	m.join.unreadyPeers = map[member.Node]int64{}
@@ -142,7 +142,7 @@ func (m *Machine) recordRemovals(v View) {
 			m.push.tree.Lost(m.now, n)
 		}
 	}
-	for uid, at := range m.removedAt { // order: each by itself
+	for uid, at := range m.removedAt { // order: the iterations are independent
 		if at < t-int64(m.cfg.GCGrace) && at < m.purgedUpTo {
 			delete(m.removedAt, uid)
 		}
@@ -162,7 +162,7 @@ func (m *Machine) Rejoin(now time.Time, next member.Node) {
 		m.join.earlyWrites, m.join.earlyBytes = before.earlyWrites, before.earlyBytes
 		m.join.old, m.join.rejected, m.join.stored = before.old, before.rejected, before.stored
 	}
-	m.tree.eachOwned(func(e *Entry) { // the rows of this node are written anew under its next UID
+	m.tree.eachOwned(func(e *Entry) { // rewrite this node's owned rows under its next UID
 		if !e.Deleted && e.Stamp.Node == m.cfg.Self.UID && m.join.earlyWrites[Name{e.Table, e.Key}] == nil {
 			m.join.bufferWrite(e)
 		}
@@ -272,7 +272,7 @@ func earliest(a, b time.Time) time.Time {
 
 func (m *Machine) send(to member.Node, b spreadpb.Body) {
 	msg := &spreadpb.Packet{From: m.cfg.Self.UID, To: to.UID, View: m.view.Number, Body: b}
-	if m.join.ready { // else they may be those of another cluster
+	if m.join.ready { // before that, these values may come from another cluster
 		msg.Time, msg.Purged = m.clock.read(m.now), m.purgedUpTo
 	}
 	m.out.Packets = append(m.out.Packets, Packet{to, msg})

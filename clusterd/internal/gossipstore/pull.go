@@ -14,33 +14,33 @@ import (
 // and give a new member its tables.
 type pull struct {
 	peer     member.Node
-	view     uint64   // 0 = not all of it was in one view
-	number   uint64   // of the last question
-	todo     []Prefix // last first, so that it stays short
+	view     uint64   // the view number, or 0 if the exchange spanned several views
+	number   uint64   // the number of the latest request
+	todo     []Prefix // a stack, so that the walk is depth-first and the list stays short
 	inflight []Prefix
 	due      time.Time
 	tries    int
-	first    *spreadpb.PullReply // nil = none yet; with its time and mark
+	first    *spreadpb.PullReply // the first reply, or nil; time and purged come from its packet
 	time     int64
 	purged   int64
 	replies  int
 }
 
 const (
-	maxParts         = 64        // in one question
-	maxNamed         = 64        // entries of a part that are named one by one
-	answerBytes      = 256 << 10 // about, of one message with entries
+	maxParts         = 64        // parts per request
+	maxNamed         = 64        // a request lists the entries of parts up to this size
+	answerBytes      = 256 << 10 // approximate size limit of a reply
 	pullTimeout      = 500 * time.Millisecond
-	pullTries        = 2                     // the next round asks somebody else
-	copyTries        = 20                    // a node with a part of the tables would begin again
-	firstPullTimeout = 20 * time.Millisecond // the peer may not have the view yet in which the asker is
-	firstTries       = 5                     // each twice as long as the one before
+	pullTries        = 2                     // few, since the next round asks another member
+	copyTries        = 20                    // many, since an unfinished copy would have to start over
+	firstPullTimeout = 20 * time.Millisecond // short, since the peer ignores this node until it has the new view
+	firstTries       = 5                     // the timeout doubles with each
 )
 
 // tickPull starts a pull when one is due, and retries or abandons one that has timed out.
 func (m *Machine) tickPull() {
 	if len(m.view.Members) < 2 {
-		m.raiseWatermark() // no comparison will, and its tombstones would fill the tables
+		m.raiseWatermark() // a lone member never pulls, but must still purge its tombstones
 		return
 	}
 	if p := m.pull; p != nil {
@@ -63,7 +63,7 @@ func (m *Machine) tickPull() {
 	}
 	if r := m.roundNow(); r != m.round {
 		m.round = r
-		if m.shortRounds() { // a comparison may outlast a short round, and no distance must be left out
+		if m.shortRounds() { // count these rounds: a pull may outlast one, and no partner must be skipped
 			r, m.marks.rounds = m.marks.rounds, m.marks.rounds+1
 		}
 		m.beginPull(m.partner(r))
@@ -81,7 +81,8 @@ func (m *Machine) maxTries(p *pull) int {
 	return copyTries
 }
 
-// shortRounds reports whether rounds are short: Most may have to wait until no earlier view counts.
+// shortRounds reports whether pulls run ten times as often. They do until the members have settled, because
+// level Most may have to wait for that.
 func (m *Machine) shortRounds() bool { return !m.Settled() && !m.cfg.off.hurry }
 
 func (m *Machine) roundTime() int64 {
@@ -93,9 +94,8 @@ func (m *Machine) roundTime() int64 {
 
 func (m *Machine) roundNow() int64 { return m.clock.read(m.now) / m.roundTime() }
 
-// partner is whom to compare with in a round. Distances double from round to round, and
-// rounds begin everywhere at about the same time, so after log₂ n of them each has what
-// any had.
+// partner returns the member to pull from in a round. Its distance in the view doubles with each round, and
+// rounds begin at about the same time on all nodes, so every entry reaches all n members in log₂ n rounds.
 func (m *Machine) partner(round int64) member.Node {
 	n := len(m.view.Members)
 	steps := bits.Len(uint(n - 1))
@@ -185,7 +185,8 @@ func (m *Machine) handlePull(to member.Node, q *spreadpb.Pull) {
 	m.send(to, &spreadpb.Packet_PullReply{PullReply: a})
 }
 
-// diff returns what the asker lacks in one part, or where to look for it.
+// diff returns the entries that the requester lacks in one part. For a large part, it returns the sums of
+// the children instead.
 func (m *Machine) diff(prefix Prefix, part *spreadpb.Part, room *int) *spreadpb.Diff {
 	f, mine := &spreadpb.Diff{}, m.tree.at(prefix)
 	if mine.sum == part.Sum {
@@ -281,7 +282,7 @@ func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.PullReply) (gave bo
 		if origin := a.History.GetOrigin(); origin != 0 && origin != m.history.origin {
 			m.history.origin, m.history.mergedAt = origin, max(msg.Time, m.clock.read(m.now))
 		}
-		m.bootstrappedAt = a.BootstrappedAt // for GCGrace after that others may bring theirs, and tombstones stay
+		m.bootstrappedAt = a.BootstrappedAt // other nodes may bring their stores, so tombstones stay for GCGrace after it
 		m.clock.observe(m.now, msg.Time)
 		if m.restored != nil {
 			m.clock.adopt(m.now, msg.Time)
@@ -306,7 +307,7 @@ func (m *Machine) applyPullReply(a *spreadpb.PullReply) {
 			break
 		}
 		for _, e := range entriesOf(f.Rows) {
-			if e.Owned { // a store has none, so a node that comes back lacks even the oldest
+			if e.Owned { // owned entries are not stored, so lacking an old one does not mean it was deleted
 				m.mergeLive(e)
 			} else {
 				m.mergePulled(e)
@@ -315,7 +316,7 @@ func (m *Machine) applyPullReply(a *spreadpb.PullReply) {
 		if len(f.Sums) != fanout && !f.More || p.inflight[i].Depth == maxDepth {
 			continue
 		}
-		for digit := range fanout { // the same question would bring the rows again that were not taken
+		for digit := range fanout { // descend, since repeating the request would return the ignored rows again
 			if child := p.inflight[i].child(digit); f.More || m.tree.at(child).sum != f.Sums[digit] {
 				p.todo = append(p.todo, child)
 			}
@@ -327,7 +328,7 @@ func (m *Machine) applyPullReply(a *spreadpb.PullReply) {
 	p.inflight = nil
 }
 
-// finishPull ends a comparison: this node has all that the other one had at its beginning.
+// finishPull completes a pull. This node now has everything that the peer had when the pull began.
 func (m *Machine) finishPull(p *pull) {
 	m.history.include(p.first.History)
 	if !m.join.ready {
@@ -341,7 +342,7 @@ func (m *Machine) finishPull(p *pull) {
 		}
 		m.finishJoin()
 		m.join.behind = true
-		m.round = 0 // what has changed meanwhile is next
+		m.round = 0 // pull again immediately, for the changes made during the copy
 	}
 	m.join.behind = m.join.behind && p.first.Behind
 	if i := m.view.index(p.peer); i >= 0 && p.view != 0 {

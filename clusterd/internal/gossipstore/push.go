@@ -12,11 +12,11 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
 )
 
-// push brings this node's changes to all others, down a tree: each change leaves at
-// once, or a moment later with its neighbours in time.
+// push is the state for broadcasting this node's changes down a tree. A change is sent immediately or, if a
+// batch has just been sent, with the next batch.
 type push struct {
 	tree        *gossip.Tree[batchID, []*Entry]
-	keys        []*Entry // whose newest entries are to be sent
+	keys        []*Entry // the keys whose newest entries are still to be sent
 	queued      map[uint64]bool
 	nextBatchAt time.Time
 	number      uint64
@@ -28,7 +28,7 @@ type push struct {
 type waiting struct {
 	waits  btree.Map[uint64, *wait] // by id, so the oldest is first
 	byPull map[uint64]*wait
-	due    time.Time // none of the waits is due before; zero = there is none
+	due    time.Time // no wait needs a resend before this time
 }
 
 // wait is a read or write that waits for its level.
@@ -38,7 +38,7 @@ type wait struct {
 	level          Level
 	batch          uint64 // the first batch with the entry; 0 = none yet
 	lastPull       uint64 // the number of a read's latest Pull; 0 for a write
-	initialPull    uint64 // stays valid too: under load every answer arrives after a resend
+	initialPull    uint64 // the number of its first Pull, which stays valid: under load, replies come after a resend
 	resendAt       time.Time
 	skippedResends int               // resends left to the broadcast tree
 	acks           map[uint64]bool   // by UID
@@ -55,16 +55,16 @@ const (
 )
 
 const (
-	batchEvery        = 10 * time.Millisecond // between two batches
-	batchBytes        = 256 << 10             // about
+	batchEvery        = 10 * time.Millisecond // minimum interval between batches
+	batchBytes        = 256 << 10             // approximate size limit of a batch
 	maxInflight       = 512                   // batches; further changes wait and are sent together
 	hop               = 200 * time.Millisecond
 	maxShare          = 64 << 10
 	resendAfter       = time.Second
-	maxSkippedResends = 7 // the tree may be waiting a minute, after answers that were late
+	maxSkippedResends = 7 // limited, since after late replies the tree may wait a minute
 )
 
-// atOnce is a time that is always past, where the zero one means never.
+// atOnce is a due time that is always in the past. The zero time means never.
 var atOnce = time.Unix(0, 0)
 
 func (m *Machine) newPush(self member.Node) push {
@@ -126,7 +126,7 @@ func (m *Machine) tickPush() {
 	m.dispatch(p.tree.Next(m.now))
 }
 
-// resendWaits sends again what nobody has answered for some time.
+// resendWaits resends the reads and writes whose replies are overdue.
 func (m *Machine) resendWaits() {
 	p := &m.push
 	p.due = time.Time{}
@@ -137,8 +137,8 @@ func (m *Machine) resendWaits() {
 			switch {
 			case w.lastPull != 0:
 				m.broadcastPull(w)
-			case m.allAcked(w): // it waits for a member to copy the tables, which repeats would slow down
-			case p.tree.Serving(batchID{m.cfg.Self, w.batch}) && w.skippedResends < maxSkippedResends: // the tree repeats it
+			case m.allAcked(w): // a member is still copying the tables, and resending would slow it down
+			case p.tree.Serving(batchID{m.cfg.Self, w.batch}) && w.skippedResends < maxSkippedResends: // the tree retransmits it
 				w.skippedResends++
 			case m.join.ready:
 				w.batch, w.skippedResends = 0, 0
@@ -181,7 +181,7 @@ func (m *Machine) sendBatch() {
 		}
 		sent[k.keyHash] = true
 	}
-	for _, w := range p.waits.Scan { // not reads: a node that takes the entry may have a newer one
+	for _, w := range p.waits.Scan { // skip reads: a node that acknowledges the entry may have a newer one
 		if w.lastPull == 0 && w.batch == 0 && sent[w.entry.keyHash] {
 			w.batch = p.number
 		}
@@ -193,7 +193,7 @@ func (m *Machine) sendBatch() {
 	p.tree.Begin(m.now, batchID{m.cfg.Self, p.number}, list, others, m.cfg.Rand)
 }
 
-// dispatch sends what the tree wants sent.
+// dispatch sends the broadcast tree's pushes and reports.
 func (m *Machine) dispatch(parcels []gossip.Parcel[batchID, []*Entry]) {
 	for _, c := range parcels {
 		if c.Report != 0 {
@@ -211,14 +211,14 @@ func (m *Machine) dispatch(parcels []gossip.Parcel[batchID, []*Entry]) {
 // handlePush merges a pushed batch and forwards it.
 func (m *Machine) handlePush(from member.Node, n *spreadpb.Push) {
 	entries := entriesOf(n.Rows)
-	if b, size := m.push.backlogs[from], sizeOf(entries); b != nil && size >= batchBytes { // more may follow, ahead of its reports
+	if b, size := m.push.backlogs[from], sizeOf(entries); b != nil && size >= batchBytes { // more full batches may delay this peer's reports
 		b.allow(m.now, size)
 	}
 	if m.join.ready {
 		for _, e := range entries {
 			m.merge(e)
 		}
-	} else if !m.join.bufferReceived(entries) { // a report would say that it has them
+	} else if !m.join.bufferReceived(entries) { // forward them without a report, which would claim that this node has them
 		m.push.number++
 		m.push.tree.Begin(m.now, batchID{m.cfg.Self, m.push.number}, entries, nodesFromProto(n.Share), m.cfg.Rand)
 		return
@@ -258,7 +258,7 @@ func (m *Machine) AwaitWrite(now time.Time, id uint64, table, key string, level 
 		return
 	}
 	if m.join.ready {
-		m.push.add(e) // it may have left already
+		m.push.add(e) // its batch may already have been sent, without this wait
 	}
 	w := &wait{id: id, entry: e, level: level, resendAt: now.Add(resendAfter), acks: map[uint64]bool{}}
 	m.push.addWait(w)
@@ -276,7 +276,7 @@ func (m *Machine) Fetch(now time.Time, id uint64, table, key string, level Level
 	m.maybeComplete(w)
 }
 
-// broadcastPull asks all others for the part of the tree that has just one key.
+// broadcastPull requests a read's key from every other member that has not replied yet.
 func (m *Machine) broadcastPull(w *wait) {
 	if w.lastPull != w.initialPull {
 		delete(m.push.byPull, w.lastPull)

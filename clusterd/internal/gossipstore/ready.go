@@ -30,11 +30,11 @@ type Changed struct{ Old, New *Entry } // nil = there is none, or a tombstone
 // LevelReached reports that a [Machine.AwaitWrite] or [Machine.Fetch] has completed.
 type LevelReached struct{ ID uint64 }
 
-// WriteLost reports a discarded local write that perhaps no other member had. The node was away for so
-// long that its writes cannot be told from entries deleted meanwhile.
+// WriteLost reports a discarded local write that perhaps no other member had. The node was away for so long
+// that its writes cannot be distinguished from entries deleted meanwhile.
 type WriteLost struct {
 	Entry        *Entry
-	GracePeriods int // how often Config.GCGrace has passed since all members last had all that this node had
+	GracePeriods int // the time since this node's low watermark, in multiples of Config.GCGrace
 }
 
 // StoreDiscarded reports that a node was away from a running cluster for too long to keep its store,
@@ -43,7 +43,7 @@ type StoreDiscarded struct{ Entries int }
 
 // StoreMerged reports that this node's store was merged into tables of another origin.
 type StoreMerged struct {
-	Changed     int  // how many keys that has changed
+	Changed     int  // the number of keys that the merge changed
 	Uncertain   Keys // kept, although the cluster may have deleted them and purged the tombstones
 	Overwritten Keys // replaced by later writes that were made without knowledge of them
 }

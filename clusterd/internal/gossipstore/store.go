@@ -43,7 +43,7 @@ func (m *Machine) Restore(now time.Time, checkpoint *spreadpb.Checkpoint, entrie
 	m.clock.adopt(now, max(newest, now.UnixNano())) // the wall clock may have been set back
 	m.purgedUpTo, m.marks.stable, m.formerUIDs = checkpoint.Purged, checkpoint.LowWatermark, []uint64{checkpoint.Uid}
 	m.join.former = &spreadpb.FormerState{Uid: checkpoint.Uid, LowWatermark: checkpoint.LowWatermark, Purged: checkpoint.Purged, Kept: true, Stored: true}
-	m.inherited = min(checkpoint.LowWatermark, checkpoint.Purged+int64(m.cfg.GCGrace)) // Low alone may stem from a restart on an old store
+	m.inherited = min(checkpoint.LowWatermark, checkpoint.Purged+int64(m.cfg.GCGrace)) // a restart on an old store inflates LowWatermark
 	m.restored = &spreadpb.Checkpoint{Members: slices.Clone(checkpoint.Members), Time: newest, History: checkpoint.History}
 	m.history.include(checkpoint.History)
 	m.history.mergedAt = checkpoint.MergedAt
@@ -107,8 +107,8 @@ func (m *Machine) missedPurge(purged int64) bool {
 	return purged > max(m.purgedUpTo, m.inherited) && purged < m.bootstrappedAt
 }
 
-// catchUp gives up all that is as old as a member's dropped tombstones, and copies its tables.
-// What is newer stays.
+// catchUp handles a missed purge. It drops all entries that are no newer than purged, since they may have
+// been deleted, and copies that member's tables. Newer entries are kept.
 func (m *Machine) catchUp(with member.Node, purged int64) {
 	m.join = newJoin(&spreadpb.FormerState{Uid: m.cfg.Self.UID})
 	m.join.catchingUp, m.join.old = true, &hashTree{}
@@ -118,7 +118,7 @@ func (m *Machine) catchUp(with member.Node, purged int64) {
 	m.history.mergedAt = mergedAt
 	for _, e := range m.tree.root.appendTo(nil) {
 		shown := e
-		if e.Deleted { // a tombstone can stand in one tree only
+		if e.Deleted { // copy it, since a tombstone can be in only one tree's queue
 			shown = &Entry{Table: e.Table, Key: e.Key, Stamp: e.Stamp, Deleted: true, Owned: e.Owned, Merged: e.Merged, keyHash: e.keyHash, admittedAt: e.admittedAt}
 		}
 		m.join.old.replace(nil, shown)

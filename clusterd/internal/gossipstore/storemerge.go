@@ -37,7 +37,7 @@ func (m *Machine) mustMergeStore(a *spreadpb.PullReply) bool {
 	return former.LowWatermark < a.BootstrappedAt
 }
 
-// setStateAside remembers what describes the current tables, if they are stored.
+// setStateAside saves the metadata of the current tables, if they are stored, for resumeStoredState.
 func (m *Machine) setStateAside(former *spreadpb.FormerState, merge bool) {
 	if m.hasStore() && former.Kept {
 		m.join.stored = &storedState{former, m.history, m.purgedUpTo, m.inherited, m.clock.read(m.now), merge}

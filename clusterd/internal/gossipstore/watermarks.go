@@ -10,19 +10,20 @@ import (
 // view: by the time a member reports in the new view, it has passed on all it received from removed
 // members.
 type watermarks struct {
-	seen   []int64 // this node has all that the member had at that time
-	low    []int64 // the member has all that any had at that time
-	stable int64   // all members had all that any had at that time, in whatever view
+	seen   []int64 // by member: this node has everything that the member had at this time
+	low    []int64 // by member: it has everything that any member had at this time
+	stable int64   // every member has had everything up to this time; it is kept across views
 
-	rounds int64 // short rounds of comparison that this node has begun
+	rounds int64 // the number of short pull rounds that this node has begun
 }
 
-// next returns the marks of the next view: none yet.
+// next returns the initial watermarks for a new view. Only stable carries over.
 func (k *watermarks) next(members int) watermarks {
 	return watermarks{seen: make([]int64, members), low: make([]int64, members), stable: k.stable}
 }
 
-// updateWatermarks notes that this node has all that a member had when it began to answer.
+// updateWatermarks records that this node has everything that a peer had at time t, when it sent its first
+// reply.
 func (m *Machine) updateWatermarks(peer int, t int64, a *spreadpb.PullReply) {
 	self, k := m.view.index(m.cfg.Self), &m.marks
 	if len(a.Seen) != len(k.seen) || len(a.Low) != len(k.low) {
@@ -52,17 +53,17 @@ func (m *Machine) raiseWatermark() {
 	now := m.clock.read(m.now)
 	k.seen[self] = now
 	k.low[self] = max(k.low[self], slices.Min(k.seen))
-	if k.low[self] > 0 { // it has all that any member had, even if they were all behind
+	if k.low[self] > 0 { // this node has caught up with every member, even if all of them were behind
 		m.join.behind = false
 	}
 	k.stable = max(k.stable, slices.Min(k.low))
 	if h := &m.history; h.mergedAt != 0 && k.stable >= h.mergedAt {
 		h.mergedAt, h.changed = 0, true
 	}
-	if slices.Min(k.low) > 0 { // since this view is active, all members have heard of all that any had
+	if slices.Min(k.low) > 0 { // in this view, every member has caught up with every other
 		m.voters = nil
 	}
-	m.completeWaits() // no later input may trigger this
+	m.completeWaits() // there may be no later input that would complete them
 	mark := now - int64(m.cfg.GCGrace)
 	if m.cfg.off.keep {
 		mark = now
@@ -98,7 +99,7 @@ func (m *Machine) IsMember(uid uint64) bool { return m.view.hasUID(uid) }
 func (m *Machine) IsFinal(uid uint64, row *Entry) bool {
 	left, known := m.removedAt[uid]
 	if !known {
-		left = m.joinedAt // it was removed before, or this node would have heard of it
+		left = m.joinedAt // it was removed before this node joined
 	}
 	return m.join.ready && !m.view.hasUID(uid) && left < m.purgedUpTo && m.IsStable(row)
 }
@@ -114,7 +115,7 @@ func (m *Machine) purge(upTo int64) {
 	}
 }
 
-// dropOwned forgets the rows of those who are no members.
+// dropOwned removes the owned rows of nodes that are no longer members.
 func (m *Machine) dropOwned() {
 	var over []*Entry
 	m.tree.eachOwned(func(e *Entry) {

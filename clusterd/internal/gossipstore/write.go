@@ -52,8 +52,8 @@ func (m *Machine) deletesExisting(w Write) bool {
 	return w.Deleted && m.lookup(keyHashOf(w.Table, w.Key), w.Table, w.Key) != nil
 }
 
-// mergeTooLarge reports whether a merged value would grow beyond MaxValue. Writes that did not know of
-// each other may have made it larger already.
+// mergeTooLarge reports whether a merged value would grow beyond MaxValue. Concurrent writes may have made
+// it larger already.
 func (m *Machine) mergeTooLarge(w Write) bool {
 	old, ok := m.Get(w.Table, w.Key)
 	if !ok || w.Deleted || m.cfg.Merge == nil || len(old.Payload())+len(w.Value) <= MaxValue {
@@ -113,9 +113,9 @@ func (m *Machine) mergeEarly(old, e *Entry) {
 // generationSize is how many bytes of a merged value name its generation.
 const generationSize = 16
 
-// generation is what a merged value begins with: the stamp of the first write after the
-// last deletion. A deletion takes the generations before it. Those that no known deletion
-// separates become one, as old as the first.
+// generation returns the prefix of a merged value: the stamp of the first write after the latest deletion.
+// A deletion removes all earlier generations. Generations with no known deletion between them are merged,
+// and keep the oldest stamp.
 func (m *Machine) generation(old, e *Entry) string {
 	if old != nil && !old.Deleted && old.Merged {
 		return old.Value[:generationSize]
@@ -132,7 +132,7 @@ func (e *Entry) Payload() string {
 	return e.Value
 }
 
-// Get returns what this node has for a key.
+// Get returns this node's entry for a key. ok is false if there is none, or only a tombstone.
 func (m *Machine) Get(table, key string) (e *Entry, ok bool) {
 	e = m.lookup(keyHashOf(table, key), table, key)
 	return e, e != nil && !e.Deleted
@@ -172,10 +172,11 @@ func (m *Machine) eachBelow(prefix Prefix, f func(*Entry)) {
 	})
 }
 
-// merge takes an entry in if it is newer than what is held, and reports whether it was.
+// merge applies an entry unless the tables already have it or a newer one, and reports whether they
+// changed.
 func (m *Machine) merge(e *Entry) bool {
 	if e.PurgedBy(m.purgedUpTo) && m.tree.get(e.keyHash, e.Table, e.Key) == nil && !m.cfg.off.refuse {
-		return false // all had it, and then all had its tombstone
+		return false // all members have had every entry this old, so it was deleted and its tombstone purged
 	}
 	return m.mergeLive(e)
 }
@@ -212,7 +213,7 @@ func (m *Machine) mergeLive(e *Entry) bool {
 	return true
 }
 
-// replace changes the tree, and tells the program if it reads that.
+// replace replaces an entry in the tree, and emits [Changed] if the change is visible to the program.
 func (m *Machine) replace(old, e *Entry) {
 	m.tree.replace(old, e)
 	some, j := cmp.Or(e, old), &m.join
@@ -221,7 +222,8 @@ func (m *Machine) replace(old, e *Entry) {
 	}
 }
 
-// resolve returns old unless the other entry has something that it lacks.
+// resolve returns the winner, or the merge, of two entries for one key. It returns old itself if e adds
+// nothing.
 func (m *Machine) resolve(old, e *Entry) *Entry {
 	if old == nil {
 		return e

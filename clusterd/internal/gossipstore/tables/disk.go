@@ -20,8 +20,8 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// disk keeps the tables in a store, for the next process of this node. It writes some
-// moments after the change, from a goroutine of its own, or immediately if a write waits for it.
+// disk keeps the tables in a store, for the next process of this node. Its own goroutine writes the changes
+// periodically, or immediately if a write waits for it.
 type disk struct {
 	store   store.Store
 	writer  *storewriter.Writer
@@ -34,7 +34,7 @@ type disk struct {
 
 const (
 	writeEvery      = 100 * time.Millisecond
-	checkpointEvery = 30 * time.Second // while nothing changes
+	checkpointEvery = 30 * time.Second // the interval while no row changes
 	batchOps        = 4096
 )
 
@@ -63,7 +63,7 @@ func (t *Tables) UseStore(s store.Store) error {
 	if err != nil {
 		return storeformat.NodeError(err)
 	}
-	if !storeformat.Replicated.Owns(s) { // now, so that a service that is installed next refuses the store
+	if !storeformat.Replicated.Owns(s) { // claim it now, so that a service that is installed later refuses to share it
 		if err := s.Apply([]store.Op{store.Put(formatKey, []byte(format))}, true); err != nil {
 			return err
 		}
@@ -101,8 +101,8 @@ func (t *Tables) logMerge(e gossipstore.StoreMerged) {
 	}
 }
 
-// Flush waits until the store has what this node holds now, or until ctx or the node ends.
-// Without tables or a store it does nothing. Any goroutine.
+// Flush waits until the store has what this node holds now, or until ctx or the node ends. Without tables
+// or a store it does nothing. Any goroutine may call it.
 func (t *Tables) Flush(ctx context.Context) {
 	if t == nil || t.disk == nil {
 		return
@@ -136,7 +136,7 @@ func load(s store.Store) (checkpoint *spreadpb.Checkpoint, entries []*gossipstor
 		case string(key) == string(checkpointKey):
 			checkpoint = &spreadpb.Checkpoint{}
 			return proto.Unmarshal(value, checkpoint)
-		case checkpoint != nil: // else the process ended while it copied them
+		case checkpoint != nil: // rows without a checkpoint belong to an unfinished copy
 			row := &spreadpb.Row{}
 			if err := proto.Unmarshal(value, row); err != nil {
 				return fmt.Errorf("%w: %w", ErrStore, err)
@@ -176,7 +176,7 @@ func (d *disk) run() {
 	}
 }
 
-// hurry asks for a write without waiting for it. Any goroutine.
+// hurry asks for a write without waiting for it. Any goroutine may call it.
 func (d *disk) hurry() {
 	select {
 	case d.urgent <- struct{}{}:
@@ -244,7 +244,7 @@ func (d *disk) write(last bool) bool {
 
 // backlog is what has yet to be stored.
 type backlog struct {
-	reset      bool                // all that is stored goes first
+	reset      bool                // delete all stored rows first
 	rows       map[string]store.Op // by key
 	checkpoint *spreadpb.Checkpoint
 }
@@ -268,7 +268,7 @@ func (d *disk) collect(b *backlog, last bool) {
 		switch _, waits := b.rows[string(key)]; {
 		case e != nil:
 			b.put(key, e)
-		case waits && d.lacks(key): // it came and went while the store took nothing
+		case waits && d.lacks(key): // the row was added and removed while writes were failing
 			delete(b.rows, string(key))
 		default:
 			b.rows[string(key)] = store.Delete(key)

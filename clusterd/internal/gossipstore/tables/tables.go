@@ -21,8 +21,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
 )
 
-// serviceName is the name under which the tables of all nodes find each other. Members
-// show it, so that those without tables are left alone.
+// serviceName is the name under which the tables of all nodes find each other. Members publish it, so that
+// nothing is sent to those without tables.
 const serviceName = "spread"
 
 // The values that members publish under serviceName. Legacy nodes ignore the value.
@@ -32,12 +32,12 @@ const (
 	storedMember = "3"
 )
 
-// Tables holds the spread tables of one node.
+// Tables holds the replicated tables of one node.
 type Tables struct {
 	background.Service
 	loading
 	disk         *disk                // nil = none; fixed once the node has started
-	filled       atomic.Bool          // what the machine last said; probes do not wait for mu
+	filled       atomic.Bool          // caches machine.HasTables, so that probes need not wait for mu
 	leavingSince time.Time            // owned by the goroutine
 	stayUntil    time.Time            // lets the members settle; owned by the goroutine
 	shutdown     bool                 // the whole cluster ends; owned by the goroutine
@@ -56,10 +56,10 @@ type Tables struct {
 	merged       []gossipstore.StoreMerged // to be logged
 	closed       bool
 	unmerged     []unmerged // to be logged
-	undecodable  []unmerged // likewise
+	undecodable  []unmerged // to be logged
 }
 
-// unmerged tells why two values of a table were not merged.
+// unmerged records why two values of a table were not merged.
 type unmerged struct{ table, why string }
 
 // ErrNotInstalled is replicated.ErrNotInstalled: the node has no tables.
@@ -76,7 +76,8 @@ var (
 	_ clusterd.Starting = (*Tables)(nil)
 )
 
-// Install returns the node's tables, and attaches them at first. Services call it during Install.
+// Install returns the node's tables, which the first call creates and attaches. Services call it during
+// Install.
 func Install(n *clusterd.Node) (*Tables, error) {
 	if t := Of(n); t != nil {
 		return t, nil
@@ -140,8 +141,8 @@ func (t *Tables) merge(table, a, b string) (both string, ok bool) {
 	return both, true
 }
 
-// maxMerged bounds what writes that do not know of each other make of a value. One that fits into no
-// message would keep all tables from every new member.
+// maxMerged limits the size of a value that results from merging concurrent writes. A value too large for
+// any message would prevent all new members from copying the tables.
 const maxMerged = 3 * gossipstore.MaxValue
 
 // do runs f on the machine under the lock, queues its packets and handles its events.
@@ -163,7 +164,7 @@ func (t *Tables) do(f func(now time.Time, m *gossipstore.Machine)) {
 	}
 }
 
-// unlock gives up the lock, then logs what went wrong under it.
+// unlock releases the lock, and then logs the merge errors that occurred while it was held.
 func (t *Tables) unlock() {
 	list, undecodable := t.unmerged, t.undecodable
 	t.unmerged, t.undecodable = nil, nil
@@ -192,7 +193,7 @@ func (t *Tables) handleEvent(e gossipstore.Event) {
 		t.lost++
 		for _, w := range t.watchers[e.Entry.Table] {
 			if w.Lost != nil {
-				_ = t.machine.Write(t.Now(), w.Lost(t.machine, e)...) // without room it stays lost, which is logged
+				_ = t.machine.Write(t.Now(), w.Lost(t.machine, e)...) // if the tables are full, the write stays lost; the loss is logged
 			}
 		}
 	case gossipstore.StoreMerged:
@@ -276,7 +277,7 @@ func (t *Tables) Read(f func(m *gossipstore.Machine)) {
 	}
 }
 
-// ViewActive passes a view on to the goroutine, which the first one starts.
+// ViewActive passes a view to the goroutine. The first call starts that goroutine.
 func (t *Tables) ViewActive(v clusterd.ViewActive) {
 	sys := t.Node.System()
 	self, view := member.Node{Address: sys.Address(), UID: sys.UID()}, gossipstore.View{Number: v.Number, Stored: map[uint64]bool{}}
@@ -349,13 +350,13 @@ func (t *Tables) turn() (wait time.Duration, keepRunning bool) {
 	wait = t.send()
 	t.checkLoaded()
 	t.maybeFinishLeave()
-	if !t.leavingSince.IsZero() { // a node that compares with nobody has no other reason to look again
+	if !t.leavingSince.IsZero() { // poll while leaving, since a lone member has no pulls to wake it
 		wait = min(wait, settleGrace/10)
 	}
 	return wait, true
 }
 
-// send sends what waits and returns how long there is nothing to do.
+// send logs pending events and sends the queued packets. It returns the time until the next tick is due.
 func (t *Tables) send() time.Duration {
 	t.mu.Lock()
 	packets, wake, lost, dropped, merged := t.packets, t.wake, t.lost, t.discarded, t.merged

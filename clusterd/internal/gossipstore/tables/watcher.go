@@ -12,13 +12,13 @@ import (
 // Watcher receives all changes of one table, in order. Its functions run under the tables' lock, so
 // they must be quick and must not call [Tables].
 type Watcher struct {
-	Changed func(old, new *gossipstore.Entry) // nil = there is none
+	Changed func(old, new *gossipstore.Entry) // nil stands for a missing or deleted entry
 	// Lost returns what to write at once in the place of a lost entry; may be nil.
 	Lost func(m *gossipstore.Machine, l gossipstore.WriteLost) []gossipstore.Write
 	// Compact is asked once a minute for changes that make the table smaller; may be nil.
 	Compact func(m *gossipstore.Machine) []gossipstore.Write
 
-	index int // its index among those of its table
+	index int // its position among the watchers of its table
 }
 
 // compact applies the watchers' Compact functions once a minute.
@@ -34,7 +34,7 @@ func (t *Tables) compact() {
 					continue
 				}
 				if changes := w.Compact(m); len(changes) > 0 {
-					_ = m.Write(now, changes...) // without room for them they come again
+					_ = m.Write(now, changes...) // if the tables are full, the next call retries
 				}
 			}
 		}
@@ -50,7 +50,7 @@ func (t *Tables) Watch(table string, w *Watcher) (cancel func()) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		list := t.watchers[table]
-		last := len(list) - 1 // gets its place, since thousands may end at once
+		last := len(list) - 1 // move the last one into the gap, since thousands may cancel together
 		list[w.index], list[last].index = list[last], w.index
 		t.watchers[table] = slices.Delete(list, last, last+1)
 		if last == 0 {
@@ -64,7 +64,7 @@ func (t *Tables) watch(table string, w *Watcher) {
 	tell := func(e *gossipstore.Entry) { w.Changed(nil, e) }
 	t.machine.All(table, tell)
 	if !strings.Contains(table, "/") {
-		for name := range t.machine.Sizes() { // order: each by itself
+		for name := range t.machine.Sizes() { // order: the tables are independent
 			if strings.HasPrefix(name, table+"/") {
 				t.machine.All(name, tell)
 			}
