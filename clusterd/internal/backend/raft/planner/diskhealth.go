@@ -8,36 +8,38 @@ import (
 // diskTable holds the reports of the hosts whose disks were recently full or slow, by store.
 type diskTable map[uint64]*diskHistory
 
-// DiskProblem is what is wrong with a disk; zero: nothing.
+// DiskProblem describes what is wrong with a disk. The zero value means that it is healthy.
 type DiskProblem struct {
 	Full bool
-	Slow time.Duration // what a write takes; 0 below MinReportedLatency
+	Slow time.Duration // the write latency, or 0 if it is below MinReportedLatency
 }
 
-// diskHistory is what is remembered of a disk that was full or slow.
+// diskHistory is the planner's record of a disk that was reported as full or slow.
 type diskHistory struct {
 	DiskProblem
 	reportedAt time.Time
 	avoided    bool
-	slowSince  time.Time     // since when it is slower than the others; zero = it is not
+	slowSince  time.Time     // when it became slower than the others, or zero if it is not
 	since      time.Time     // when it was last worse than the others
-	cooldown   time.Duration // how long it must be well before it gets primaries again
+	cooldown   time.Duration // how long it must be healthy before it gets primaries again
 }
 
 const (
-	HealthReportInterval = 10 * time.Second // a host whose disk is not well says so again
+	HealthReportInterval = 10 * time.Second // how often a host repeats the report of a disk problem
 	healthStale          = 3 * HealthReportInterval
-	minCooldown          = time.Minute // it doubles with each relapse
+	minCooldown          = time.Minute // the cooldown doubles each time the problem returns
 	maxCooldown          = time.Hour
-	slowFactor           = 4 // times the others: then primaries leave
+	slowFactor           = 4 // a slow disk loses its primaries at this multiple of the median latency
 	healthRetention      = 2 * maxCooldown
 
 	// slowWrite is the latency at which a disk counts as slow. A good disk takes a few
 	// milliseconds, a spinning or remote one some tens.
 	slowWrite = 200 * time.Millisecond
-	// A disk that is not slow itself still tells whether another is slowFactor times as slow.
+	// MinReportedLatency is the lowest latency that hosts report. It is below slowWrite, because the
+	// planner needs the latencies of the other disks to tell whether one is slowFactor times as slow.
 	MinReportedLatency = slowWrite / slowFactor
-	// slowFor is how long it must be so. Load slows all disks, but their reports come one by one.
+	// slowFor is how long a disk must be slower than the others before it is avoided. Heavy load slows all
+	// disks, but their reports arrive one at a time.
 	slowFor = 5 * time.Second
 )
 
@@ -52,8 +54,8 @@ func (p *Planner) RecordDisk(now time.Time, id uint64, a DiskProblem) {
 	w.DiskProblem, w.reportedAt = a, now
 }
 
-// avoided returns the stores, of these, that should have no primaries: full ones, if few
-// are, and those that are much slower than most.
+// avoided reports which of the given stores should have no primaries: those that are much slower than the
+// median, and full ones if fewer than half are full.
 func (h diskTable) avoided(now time.Time, ids []uint64) map[uint64]bool {
 	var latencies []time.Duration
 	fullOnes := 0
@@ -82,7 +84,7 @@ func (h diskTable) avoided(now time.Time, ids []uint64) map[uint64]bool {
 	return out
 }
 
-// problemOf is what is wrong with a store, as far as it was heard recently.
+// problemOf returns a store's latest reported problem, or the zero value if that report is stale.
 func (h diskTable) problemOf(now time.Time, id uint64) DiskProblem {
 	if w := h[id]; w != nil && now.Sub(w.reportedAt) < healthStale {
 		return w.DiskProblem
@@ -117,7 +119,8 @@ func (w *diskHistory) shouldAvoid(now time.Time, worse bool) bool {
 	return w.avoided
 }
 
-// IsSlow reports whether a disk counts as slow. A slow disk stays so until it is twice as fast.
+// IsSlow reports whether a disk counts as slow. A disk that was slow recovers only below half of the
+// threshold.
 func IsSlow(latency time.Duration, wasSlow bool) bool {
 	return latency >= slowWrite || wasSlow && latency >= slowWrite/2
 }

@@ -17,9 +17,9 @@ type Host struct {
 	Zone     string
 	Leaving  bool
 	Standby  bool   // it is never a primary
-	Recovers bool   // it answers replicas that recover, unlike the first release
+	Recovers bool   // it replies to recovering replicas, which the first release does not
 	UpNumber uint64 // the order in which members became Up
-	Version  string // of its program
+	Version  string // the version of its program
 
 	LeaveTime    time.Duration // how long it may take to leave
 	KnowsFitness bool          // as the coordinator, it avoids unfit hosts, unlike earlier releases
@@ -35,8 +35,8 @@ type HostSet struct {
 	Unfit []uint64
 }
 
-// Coordinator is the one host that forms the store and plans: of those that stay, the one with
-// the lowest address. It is a function of the view, so there is one for each.
+// Coordinator returns the host that forms the store and makes plans: the one with the lowest address that
+// is not leaving. It depends only on the view, so all nodes with that view agree on it.
 func (c *HostSet) Coordinator() (Host, bool) {
 	for _, h := range c.Hosts {
 		if !h.Leaving {
@@ -46,14 +46,15 @@ func (c *HostSet) Coordinator() (Host, bool) {
 	return Host{}, false
 }
 
-// Replaced tells that another store is now where this one was: its disk was lost.
+// Replaced reports whether the address of store id now has a different store, which means that its disk was
+// lost.
 func (c *HostSet) Replaced(id uint64) bool {
 	at := c.ByID[id].Node.Address
 	i, ok := slices.BinarySearchFunc(c.Hosts, at, func(h Host, a string) int { return member.CompareAddress(h.Node.Address, a) })
 	return ok && c.Hosts[i].ID != id
 }
 
-// IDs are the stores of the hosts.
+// IDs returns the store IDs of the hosts.
 func (c *HostSet) IDs() (ids []uint64) {
 	for _, h := range c.Hosts {
 		ids = append(ids, h.ID)
@@ -61,10 +62,10 @@ func (c *HostSet) IDs() (ids []uint64) {
 	return ids
 }
 
-// ForgetLeaves is for a node that misses views: a host that it saw leave may come back and crash
-// meanwhile, and a group is never made smaller for a crash.
+// ForgetLeaves clears the Leaving flags in ByID. A node calls it when it may miss views: a host that it saw
+// leave may return and then crash, and a group must never shrink because of a crash.
 func (c *HostSet) ForgetLeaves() {
-	for id, h := range c.ByID { // order: each is for itself
+	for id, h := range c.ByID { // order: the iterations are independent
 		h.Leaving = false
 		c.ByID[id] = h
 	}
@@ -72,7 +73,7 @@ func (c *HostSet) ForgetLeaves() {
 
 func FormatID(id uint64) string { return hex.EncodeToString(binary.BigEndian.AppendUint64(nil, id)) }
 
-// ParseID is the inverse of FormatID; 0 if text is none.
+// ParseID is the inverse of FormatID. It returns 0 if text is invalid.
 func ParseID(text string) uint64 {
 	b, err := hex.DecodeString(text)
 	if err != nil || len(b) != 8 {
@@ -81,7 +82,7 @@ func ParseID(text string) uint64 {
 	return binary.BigEndian.Uint64(b)
 }
 
-// nodeOf names a store in a plan: in the order of ids.
+// nodeOf returns a store's name for package slots. Names sort in the same order as IDs.
 func nodeOf(id uint64) slots.Node { return slots.Node(FormatID(id)) }
 
 func idOfNode(n slots.Node) uint64 { return ParseID(string(n)) }

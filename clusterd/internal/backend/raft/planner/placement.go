@@ -8,20 +8,21 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Which hosts are to hold a shard: what [slots.Planner] says, amended for hosts that leave, are
-// gone, have bad disks or are standbys. A unit is the list of them, the primary first.
+// This file chooses the hosts of each shard. It adjusts the result of [slots.Planner] for hosts that are
+// leaving, gone, standbys, or have bad disks. A unit is the list of one shard's hosts, with the primary
+// first.
 
-// planInput is what a plan is made for.
+// planInput describes the hosts for which a plan is made.
 type planInput struct {
-	members []slots.Member // that may get replicas, by id
-	absent  []slots.Node   // that may keep what they have where nobody can take it, in order of preference
+	members []slots.Member // hosts that may get replicas, sorted by id
+	absent  []slots.Node   // hosts that keep a replica only if no member can take it, in order of preference
 	urgent  []slots.Node   // hosts that leave or have left, and whose shards cannot wait for new replicas
 	handOff bool           // see leave.handOff
 	unseen  bool           // a member was gone before this node could see its zone
 
-	complete  [][]slots.Node      // the copies that are whole, by shard
-	healthy   []slots.Node        // hosts that are there and whose disks are well
-	unhealthy map[slots.Node]bool // those whose disks are full or slow
+	complete  [][]slots.Node      // the hosts with a complete replica, by shard
+	healthy   []slots.Node        // present hosts with healthy disks
+	unhealthy map[slots.Node]bool // present hosts whose disks are full or slow
 	missing   []slots.Node        // members that are leaving or gone, and keep their place for Config.Rebuild
 
 	standby map[slots.Node]bool
@@ -32,9 +33,9 @@ func (c planInput) equal(o planInput) bool {
 		c.handOff == o.handOff && c.lacksZone() == o.lacksZone()
 }
 
-// assign returns who is to hold each shard: what was planned before, as long as the
-// hosts are the same, else a plan that goes on from there or from where the shards
-// are.
+// assign returns the hosts of each shard. It reuses the previous assignment while the hosts are unchanged.
+// Otherwise it derives a new one from that assignment or, if there is none, from the shards' current
+// locations.
 func (p *Planner) assign(copies int, current [][]slots.Node, known []bool, among planInput) [][]slots.Node {
 	if p.units != nil {
 		if p.input.equal(among) && !among.fillsAbsent(p.units) {
@@ -57,14 +58,14 @@ func (p *Planner) assign(copies int, current [][]slots.Node, known []bool, among
 	return units
 }
 
-// lacksZone tells that zones are in use and that of a member is not known. It would count as a zone
-// of its own, which may be due a copy of every shard.
+// lacksZone reports whether zones are in use, but some member's zone is unknown. That member would count as
+// a separate zone, and might be given a replica of every shard.
 func (c planInput) lacksZone() bool {
 	return c.unseen && slices.ContainsFunc(c.members, func(m slots.Member) bool { return m.Zone != "" })
 }
 
-// refill is a plan that does not rebalance: members keep their copies, and healthy hosts get those
-// that are missing.
+// refill returns a plan that does not rebalance: members keep their replicas, and healthy hosts get the
+// missing ones.
 func (c planInput) refill(current [][]slots.Node, replicas int) [][]slots.Node {
 	units, copies := make([][]slots.Node, len(current)), countCopies(current)
 	for shard, u := range current {
@@ -82,7 +83,7 @@ func (c planInput) refill(current [][]slots.Node, replicas int) [][]slots.Node {
 	return units
 }
 
-// keepInPlace takes back the moves of shards that have all their copies on members.
+// keepInPlace cancels the planned moves of shards whose replicas are all on members.
 func (c planInput) keepInPlace(units, current [][]slots.Node) {
 	for i, u := range current {
 		if len(u) == len(units[i]) && !slices.ContainsFunc(u, func(n slots.Node) bool { return !c.isMember(n) }) {
@@ -95,7 +96,7 @@ func (c planInput) isMember(n slots.Node) bool {
 	return slices.ContainsFunc(c.members, func(m slots.Member) bool { return m.Node == n })
 }
 
-// fillsAbsent tells whether a plan waits for a copy at a host that is gone.
+// fillsAbsent reports whether a plan needs a new replica on an absent host.
 func (c planInput) fillsAbsent(units [][]slots.Node) bool {
 	for shard, u := range units {
 		if slices.ContainsFunc(u, func(n slots.Node) bool { return slices.Contains(c.absent, n) && !slices.Contains(c.complete[shard], n) }) {
@@ -128,7 +129,8 @@ func (c planInput) avoidUnfitHosts(units [][]slots.Node) [][]slots.Node {
 	return units
 }
 
-// ensurePrimaryCandidate gives a shard that only standbys are to hold a host that can be its primary.
+// ensurePrimaryCandidate adds a host that can be the primary to each shard that is planned only on
+// standbys.
 func (c planInput) ensurePrimaryCandidate(units [][]slots.Node, replicas int, able map[slots.Node]bool) [][]slots.Node {
 	if len(c.standby) == 0 {
 		return units
@@ -150,7 +152,8 @@ func (c planInput) ensurePrimaryCandidate(units [][]slots.Node, replicas int, ab
 	return units
 }
 
-// makeRoom takes a holder out of a full unit for a host: one of the same zone, else the last.
+// makeRoom removes one host from a full unit, so that host can be added. It prefers one in the same zone,
+// and otherwise removes the last.
 func (c planInput) makeRoom(unit []slots.Node, host slots.Node, replicas int) []slots.Node {
 	if len(unit) < replicas {
 		return unit
@@ -163,7 +166,7 @@ func (c planInput) makeRoom(unit []slots.Node, host slots.Node, replicas int) []
 	return unit[:replicas-1]
 }
 
-// apart are the healthy hosts outside a unit whose zones have the fewest of its copies.
+// apart returns the healthy hosts outside a unit that are in the zones with the fewest of its replicas.
 func (c planInput) apart(unit []slots.Node) (hosts []slots.Node) {
 	inZone, fewest := map[string]int{}, len(unit)
 	for _, n := range unit {
@@ -199,8 +202,8 @@ func countCopies(units [][]slots.Node) map[slots.Node]int {
 	return copies
 }
 
-// substitute is one of the hosts for one more copy: one that has it already, else the one with the
-// fewest copies; "" if there is none.
+// substitute chooses a host outside unit for one more replica. It prefers one in whole, which already has
+// the data, and then the one with the fewest replicas. It returns "" if there is none.
 func substitute(hosts, unit, whole []slots.Node, copies map[slots.Node]int) (best slots.Node) {
 	for _, n := range hosts {
 		switch {

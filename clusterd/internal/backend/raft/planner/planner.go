@@ -17,8 +17,8 @@ type Config struct {
 	Sets     [][]int       // sets of shards that must each be spread evenly
 }
 
-// Planner holds the coordinator's state. Every host has one and records when others disappear.
-// Otherwise a new coordinator starts from nothing.
+// Planner holds the coordinator's state. Every host has one, which records when other hosts disappear.
+// Apart from that, a new coordinator starts with no state.
 type Planner struct {
 	cfg Config
 
@@ -73,8 +73,8 @@ func (p *Planner) Next(now time.Time, s Situation) (plan multiraft.Plan, due boo
 	return p.sent, true
 }
 
-// Resign is called while another node is the coordinator. This one will not see the end of a leave
-// or an upgrade.
+// Resign is called while another node is the coordinator. It drops the assignment, and the state of any
+// leave or upgrade, whose end this planner would not see.
 func (p *Planner) Resign() { p.leave, p.mixedSince, p.units = leave{}, time.Time{}, nil }
 
 // Suspend is called while this node may miss views, and with them the return of a host.
@@ -106,11 +106,11 @@ func (p *Planner) ForgetStores(s Situation, ofMembers []uint64) {
 	maps.DeleteFunc(p.disks, func(id uint64, _ *diskHistory) bool { return !needed[nodeOf(id)] })
 }
 
-// planResendInterval is how often a plan is sent again, for those who missed it.
+// planResendInterval is how often an unchanged plan is resent, in case a host missed it.
 const planResendInterval = 10 * time.Second
 
-// rebalanceGrace is how long shards of which nothing is known, as after a full restart, put off
-// rebalancing. It would go by a guess of where they are, and copy data for nothing.
+// rebalanceGrace is how long rebalancing is postponed while the location of some shard is unknown, as after
+// a full restart. A plan would have to guess that location, and might copy data needlessly.
 const rebalanceGrace = time.Minute
 
 // Pin makes a store the shard's primary for as long as it is able to be.
@@ -145,7 +145,7 @@ func (p *Planner) missingSince(now time.Time, id uint64) time.Time {
 	return p.goneSince[id]
 }
 
-// plan computes the plan from where the shards are, for those whose route is known.
+// plan returns a placement for each shard whose route is known.
 func (p *Planner) plan(now time.Time, s Situation) []multiraft.Placement {
 	current, known := s.current, s.known
 	among, able := p.candidates(now, s)
@@ -181,8 +181,8 @@ func (p *Planner) plan(now time.Time, s Situation) []multiraft.Placement {
 	return placements
 }
 
-// candidates are the hosts that a plan may use, and which of them are there and may
-// be primaries.
+// candidates returns the hosts that a plan may use. able has a key for each present host that is not
+// leaving, and is true for those that may be primaries.
 func (p *Planner) candidates(now time.Time, s Situation) (among planInput, able map[slots.Node]bool) {
 	among.complete, able = s.complete, map[slots.Node]bool{}
 	avoided := p.disks.avoided(now, s.IDs())
@@ -253,8 +253,8 @@ func (c *planInput) addAway(n slots.Node, s Situation, replace bool) {
 	c.unseen = c.unseen || !seen
 }
 
-// primaryOf is a planned unit's primary: the operator's choice, or the planner's if
-// that one is able, or the one with the fewest of those that are.
+// primaryOf chooses a unit's primary among its able hosts: the pinned one, or else the first of the unit,
+// or else the one with the fewest primaries. It returns 0 if none is able.
 func (p *Planner) primaryOf(shard int, unit []slots.Node, able map[slots.Node]bool, leads map[slots.Node]int) uint64 {
 	if pin, ok := p.pins[shard]; ok {
 		if n := nodeOf(pin); slices.Contains(unit, n) && able[n] {

@@ -7,16 +7,15 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// While a roll brings another version of the program, primaries are not balanced: most
-// would move several times, often to a node that is the next to end. One that has come to
-// the newest version stays there, and one whose node leaves goes to such a node. The newest
-// version is that of the host that became Up last.
+// Primaries are not balanced during a rolling upgrade, because most would move several times, often to the
+// next node to stop. A primary that has reached a node with the newest version stays there, and one whose
+// node leaves moves to such a node. The newest version is that of the host that became Up last.
 
-// maxRollTime is how long versions may differ before that no longer counts as a roll.
+// maxRollTime is how long versions may differ before that no longer counts as a rolling upgrade.
 const maxRollTime = 10 * time.Minute
 
-// newestVersionHosts returns the hosts of the newest version; nil if all have it, or no roll lasts so
-// long.
+// newestVersionHosts returns the hosts that run the newest version. It returns nil if all do, or if the
+// versions have differed for maxRollTime.
 func (p *Planner) newestVersionHosts(now time.Time, s Situation) map[slots.Node]bool {
 	var youngest Host
 	for _, h := range s.Hosts {
@@ -44,8 +43,8 @@ func (p *Planner) newestVersionHosts(now time.Time, s Situation) map[slots.Node]
 	return newest
 }
 
-// primaryInRoll is who of those that hold a shard leads it meanwhile; "" if it makes no
-// difference. It depends on nothing that changes while the shard moves.
+// primaryInRoll chooses a shard's primary during a rolling upgrade, or returns "" if it has no preference.
+// The choice does not change while the shard moves.
 func primaryInRoll(shard int, current, unit []slots.Node, able, newest map[slots.Node]bool) slots.Node {
 	if newest == nil || len(current) == 0 {
 		return ""
