@@ -29,7 +29,7 @@ func idOf(address string) int {
 	return parseID(port)
 }
 
-// MaxID is the largest id of a node: a typing error must not fill the memory.
+// MaxID is the largest node id. It keeps a typing error from exhausting memory.
 const MaxID = 20_000
 
 // parseID reads the id of a node, 0 for none.
@@ -41,8 +41,8 @@ func parseID(text string) int {
 	return id
 }
 
-// name returns what people call node id: "n3" for 3.
+// name returns the name of node id in scripts and transcripts: "n3" for 3.
 func name(id int) string { return "n" + strconv.Itoa(id) }
 
-// withNodeNames rewrites addresses in text as people call the nodes: sim:3 becomes n3.
+// withNodeNames replaces the addresses in text with node names: sim:3 becomes n3.
 func withNodeNames(text string) string { return strings.ReplaceAll(text, hostPrefix, "n") }

@@ -15,7 +15,7 @@ import (
 // seed nodes on a good local network.
 type Config struct {
 	Seed   uint64        // everything random is drawn from it
-	Name   string        // cluster name of nodes that do not say otherwise; "" = "sim"
+	Name   string        // the default cluster name of nodes; "" = "sim"
 	Seeds  []int         // node ids of the seed list, the first seed first
 	Timing engine.Timing // of all nodes; zero = engine.Lan
 	Link   Link          // every link that SetLink does not change; zero = 0.2 to 2 ms, no faults
@@ -24,15 +24,15 @@ type Config struct {
 	// Downing is the strategy of all nodes; nil = keep-majority.
 	Downing downing.Strategy
 
-	Timeout    time.Duration // after which a packet into a cut is reported as failed; 0 = 1 s
+	Timeout    time.Duration // time until a packet on a cut link is reported as failed; 0 = 1 s
 	Drain      time.Duration // how long a leaving node takes to hand off; 0 = 200 ms
-	Fanout     int           // to how many peers news goes in one gossip round; 0 = the engine's default
-	MinMembers int           // before joiners become Up; 0 = 1
+	Fanout     int           // number of peers that get an update in one gossip round; 0 = the engine's default
+	MinMembers int           // number of members required before joining nodes become Up; 0 = 1
 	MaxMessage int           // about how many bytes a message may have; 0 = the engine's default
 
-	Rejoin time.Duration // a node that was removed against its will starts again after this; 0 = stays stopped
+	Rejoin time.Duration // delay before a removed node restarts, unless it was leaving; 0 = it stays stopped
 	Skew   time.Duration // clocks of nodes differ by up to this at the start; 0 = not at all
-	Drift  float64       // and run faster or slower by up to this part, 0.05 at most as the rules assume; 0 = not at all
+	Drift  float64       // clocks run fast or slow by up to this fraction; the protocol assumes at most 0.05
 
 	// Symmetric lets any seed form the cluster, not only the first.
 	Symmetric bool
@@ -44,7 +44,7 @@ type Config struct {
 	// network, simulated ones are shared. It is slow.
 	Sealed bool
 
-	// Without takes rules of the protocol out: an invariant should break.
+	// Without disables rules of the protocol, which should make an invariant fail.
 	Without rules.Set
 
 	// Watch limits the per-member checks of snapshots to nodes whose id it divides. 0 checks all
@@ -69,8 +69,8 @@ type Config struct {
 type Link struct {
 	Min, Max  time.Duration // delay, drawn evenly between them
 	Loss      float64       // fraction of the packets that are silently dropped, 0 to 1
-	Duplicate float64       // part that arrives twice, the second up to 100 delays later
-	Reorder   float64       // part that may overtake what was sent before
+	Duplicate float64       // fraction of the packets that arrive twice; the duplicate is delayed by up to 100 times Max
+	Reorder   float64       // fraction of the packets that may overtake earlier ones
 }
 
 // defaultLink is the link of a quiet local network.

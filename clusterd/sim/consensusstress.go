@@ -14,7 +14,7 @@ func ConsensusStress(seed uint64) Script {
 	g := &generator{rng: rand.New(rand.NewPCG(seed, 4)), seeds: 2}
 	nodes := 4 + g.rng.IntN(4)
 	if g.chance(5) {
-		nodes += 7 // answers are added up over more than one level, and leases are passed on
+		nodes += 7 // enough for a multi-level broadcast tree, and for relayed leases
 	}
 	for id := range nodes {
 		g.all = append(g.all, id+1)
@@ -48,7 +48,7 @@ func (g *generator) contestLeadership() {
 	if g.chance(80) { // down requests do not spread, so that leaders differ
 		g.write("lose delta %s > %s", nodeList(g.all), nodeList(g.all))
 	}
-	for _, kind := range []string{"accept", "accept", "commit", "commit"} { // by these a node catches up
+	for _, kind := range []string{"accept", "accept", "commit", "commit"} { // these messages let a node catch up
 		g.maybeFilter(kind, 70)
 	}
 	for _, kind := range []string{"prepare", "promise", "ack", "refusal", "pending", "heartbeat", "gone"} {

@@ -51,8 +51,8 @@ func (s *Sim) Finish(d time.Duration) error {
 	return s.Err()
 }
 
-// mustConverge reports whether the rules promise calm to the nodes ids, which share a list of
-// seeds; to all if none are named.
+// mustConverge reports whether the protocol guarantees that the nodes ids converge. They must share a seed
+// list. No ids means all nodes.
 func (s *Sim) mustConverge(ids ...int) bool {
 	live := s.live(ids)
 	if s.anyFrozen() || len(s.cuts) > 0 || s.unreliable() || s.stuck(live) && !s.anyLiveQuorum(live) || len(live) < s.cfg.MinMembers {
@@ -71,7 +71,7 @@ func (s *Sim) mustConverge(ids ...int) bool {
 	return len(seeds) > 0 && s.node(idOf(seeds[0])).running()
 }
 
-// clusters returns those that anybody of live is in, sorted.
+// clusters returns the sorted identities of the clusters that the given nodes are in.
 func (s *Sim) clusters(live []*node) []member.Identity {
 	var list []member.Identity
 	for _, n := range live {
@@ -114,7 +114,7 @@ func (s *Sim) checkSeparateReported(since time.Duration) {
 	}
 }
 
-// anyLiveQuorum reports whether any cluster that somebody of live is in has a quorum.
+// anyLiveQuorum reports whether any of the given nodes is in a cluster that has a quorum.
 func (s *Sim) anyLiveQuorum(live []*node) bool {
 	return slices.ContainsFunc(s.clusters(live), s.hasLiveQuorum)
 }
@@ -130,7 +130,7 @@ func (s *Sim) stuck(live []*node) bool {
 	for _, n := range live {
 		switch last := n.seen.views.Decided; {
 		case last == nil:
-			// Voters that it removed as well tell nothing of the others.
+			// Ignore the voters that this cluster has also removed: they know nothing about the others.
 			former := n.former.Cluster
 			others := slices.DeleteFunc(slices.Clone(former.Voters), func(v member.Node) bool {
 				o := s.node(idOf(v.Address))
@@ -161,8 +161,8 @@ func (s *Sim) majorityRunning(list []member.Node) bool {
 // absent reports whether no process runs at the address of a node.
 func (s *Sim) absent(n member.Node) bool { return !s.node(idOf(n.Address)).running() }
 
-// hasLiveQuorum reports whether a quorum runs of a cluster's newest decided view, and of each later
-// view that a running node has acknowledged. Nodes that died may have decided such a view, so a
+// hasLiveQuorum reports whether the running nodes are a quorum of a cluster's newest decided view, and of
+// each later view that a running node has acknowledged. Nodes that died may have decided such a view, so a
 // lease needs a quorum of both (rule L3).
 func (s *Sim) hasLiveQuorum(id member.Identity) bool {
 	var newest *member.View
@@ -232,7 +232,7 @@ func (s *Sim) whyNotCalm(ids ...int) string {
 	return ""
 }
 
-// live returns those of ids that run, all that run if ids is empty.
+// live returns the running nodes among ids, or all running nodes if ids is empty.
 func (s *Sim) live(ids []int) []*node {
 	return slices.DeleteFunc(s.pick(ids), func(n *node) bool { return !n.running() })
 }
@@ -254,7 +254,7 @@ func (s *Sim) outlineMismatch(n *node, snap, first *engine.Snapshot, live []*nod
 	return ""
 }
 
-// membersMismatch compares the members that n lists with the nodes that live.
+// membersMismatch compares the members that n lists with the running nodes.
 func (s *Sim) membersMismatch(n *node, members []engine.Member, live []*node) string {
 	for i := range members {
 		m := &members[i]

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// CutStress draws a script that provokes a second cluster, under any strategy; nodes 0 = 3 to 5.
-// Cuts begin while a view is being decided, heal for a moment and outlast T_giveup, and nodes
-// restart behind them.
+// CutStress generates a script that tries to provoke a second cluster, under any strategy. If nodes is 0,
+// it uses 3 to 5. Partitions begin while a view is being decided, heal briefly, and outlast T_giveup. Nodes
+// restart while they are partitioned.
 func CutStress(seed uint64, nodes int) Script {
 	g := &generator{rng: rand.New(rand.NewPCG(seed, 5))}
 	if nodes == 0 {
@@ -31,7 +31,7 @@ func CutStress(seed uint64, nodes int) Script {
 	g.write("start %s", nodeList(g.all[:early]))
 	g.write("settle 5s")
 	behind := g.rng.IntN(early)
-	if g.chance(80) { // it acknowledges the next view, and does not learn that it is decided
+	if g.chance(80) { // one node acknowledges the next view, but does not learn that it was decided
 		g.write("lose commit%s %s > %s", []string{"", " heartbeat"}[g.rng.IntN(2)], nodeList(g.all), name(g.all[behind]))
 	}
 	if early < nodes {
@@ -42,7 +42,7 @@ func CutStress(seed uint64, nodes int) Script {
 			g.requestDown(g.randomNode(), 1)
 		}
 	}
-	if 1 < early && early < nodes && g.chance(50) { // all other voters that it knows restart
+	if 1 < early && early < nodes && g.chance(50) { // restart all other voters that this node knows
 		others := nodeList(slices.Delete(slices.Clone(g.all[:early]), behind, behind+1))
 		g.write("cut %s | %s", nodeList(g.all[:early]), nodeList(g.all[early:]))
 		g.write("crash %s", others)

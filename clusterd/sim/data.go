@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// A node may have data on its disk, which outlives its process. A node that has none
-// gets that of its cluster, as durable services have it.
+// A node may have data on its disk, which outlives its process. A node without data receives its cluster's,
+// as it would from a durable service.
 
 // SetData puts data on the disk of node id for its next start; "" wipes it.
 func (s *Sim) SetData(id int, data string) {
@@ -58,7 +58,7 @@ func (s *Sim) copyClusterData(n *node) {
 		return
 	}
 	n.data = data
-	_ = s.step(n, core.SetStores{Stores: storesFor(data), Info: infoWith(data)}) // recorded there
+	_ = s.step(n, core.SetStores{Stores: storesFor(data), Info: infoWith(data)}) // step records any error
 }
 
 // checkYield checks that no cluster with data ends in favour of one with other data.
@@ -66,14 +66,14 @@ func (s *Sim) checkYield(n *node, cause string) {
 	if cause != causeDissolved {
 		return
 	}
-	for _, address := range n.machine.RejoinState().Contacts { // of whom its members are to join
+	for _, address := range n.machine.RejoinState().Contacts { // the nodes that its members will join
 		if to := s.node(idOf(address)); dataDiffers(n, to) {
 			s.fail("data", "%s gives up a cluster that keeps %s for that of %s, which keeps %s", name(n.id), n.data, name(to.id), to.data)
 		}
 	}
 }
 
-// nodesByData are the running nodes of each data, nil unless there are several.
+// nodesByData groups the running nodes by their data. It returns nil if there are fewer than two groups.
 func (s *Sim) nodesByData() [][]int {
 	var kept []string
 	var sides [][]int
@@ -93,8 +93,8 @@ func (s *Sim) nodesByData() [][]int {
 	return sides
 }
 
-// finishByData is Finish where clusters with different data live side by side: each is
-// to become calm by itself.
+// finishByData implements Finish for coexisting clusters with different data. Each must converge
+// separately.
 func (s *Sim) finishByData(sides [][]int) {
 	for _, side := range sides {
 		if what := s.whyNotCalm(side...); what != "" && s.mustConverge(side...) {

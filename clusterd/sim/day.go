@@ -15,21 +15,21 @@ import (
 type Day struct {
 	Seed   uint64        // everything random is drawn from it
 	Nodes  int           // in the cluster; 0 = 100
-	Length time.Duration // after all have joined; 0 = 24 h
-	Loss   float64       // part of the packets that vanish; 0 = none
-	Delay  time.Duration // the longest of a packet, the shortest being 200 µs; 0 = 50 ms
-	Every  time.Duration // between two stalls; 0 = 1 min
-	Stall  time.Duration // how long the node stands still; 0 = 2 s
+	Length time.Duration // duration after all nodes have joined; 0 = 24 h
+	Loss   float64       // fraction of the packets that are lost; 0 = none
+	Delay  time.Duration // maximum delay of a packet; the minimum is 200 µs; 0 = 50 ms
+	Every  time.Duration // interval between stalls; 0 = 1 min
+	Stall  time.Duration // duration of a stall; 0 = 2 s
 	Timing engine.Timing // of all nodes; zero = engine.Lan
 }
 
 // DayReport holds the counters of a [Day] so far.
 type DayReport struct {
-	Passed      time.Duration // of the day
+	Passed      time.Duration // simulated time so far
 	Stalls      int
-	Unreachable uint64 // times that a node took a member for unreachable, of all nodes together
+	Unreachable uint64 // how often a node marked a member unreachable, summed over all nodes
 	Removed     int    // members that were removed
-	Leaders     uint64 // changes of the leader, of all nodes together
+	Leaders     uint64 // leader changes, summed over all nodes
 	Packets     uint64
 	Events      uint64
 }

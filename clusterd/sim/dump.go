@@ -6,10 +6,9 @@ import (
 	"strconv"
 )
 
-// contentOf tells the content of any message: pointers followed, zero fields
-// and those that are not exported left out, so that equal messages give equal
-// text wherever they lie in memory. What is not exported is worked out from the
-// rest. Messages hold no maps, functions or cycles.
+// contentOf formats a message so that equal messages give equal text. It follows pointers, and omits zero
+// fields and unexported ones, which are derived from the others. Messages contain no maps, functions or
+// cycles.
 func contentOf(v any) string { return string(appendReflect(nil, reflect.ValueOf(v))) }
 
 func appendReflect(b []byte, v reflect.Value) []byte {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Failure tells which invariant does not hold, and how to see it again.
+// Failure describes a violated invariant, and how to reproduce the violation.
 type Failure struct {
 	Invariant string // a name of Invariants
 	Detail    string
@@ -16,7 +16,7 @@ type Failure struct {
 	Tail      []string      // the newest lines of the transcript
 }
 
-// Error gives all of it, the transcript last.
+// Error describes the failure, followed by the end of the transcript.
 func (f *Failure) Error() string {
 	return fmt.Sprintf("sim: invariant %s: %s\n  seed %d, at %v, event %d; the newest events:\n    %s",
 		f.Invariant, f.Detail, f.Seed, f.At, f.Event, strings.Join(f.Tail, "\n    "))

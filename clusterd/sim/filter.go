@@ -22,7 +22,7 @@ type messageFilter struct {
 // filterKinds are the kinds of messages that a filter may name: their types, in lower case.
 var filterKinds = []string{"prepare", "promise", "accept", "ack", "refusal", "commit", "pending", "delta", "heartbeat", "gone"}
 
-// cmdFilter runs `delay K A > B D`, or with lost `lose K A > B`.
+// cmdFilter returns the command `delay K A > B D` or, if lost is set, `lose K A > B`.
 func cmdFilter(lost bool) func(*Sim, []string) ([]string, error) {
 	return func(s *Sim, args []string) (_ []string, err error) {
 		h, text := messageFilter{maxDelay: never}, strings.Join(args, " ")

@@ -21,7 +21,7 @@ func (s *Sim) pick(ids []int) []*node {
 	return list
 }
 
-// stateText returns a line a node: how it sees the cluster.
+// stateText returns one line per node, which describes its view of the cluster.
 func (s *Sim) stateText(ids []int) []string {
 	var out []string
 	for _, n := range s.pick(ids) {
@@ -106,7 +106,7 @@ func (s *Sim) eventText(ids []int) []string {
 	return out
 }
 
-// eventLine tells an event without UIDs, which differ from seed to seed.
+// eventLine formats an event without UIDs, which differ from seed to seed.
 func (s *Sim) eventLine(e engine.Event) string {
 	switch e := e.(type) {
 	case engine.MemberChanged:
@@ -122,7 +122,7 @@ func (s *Sim) eventLine(e engine.Event) string {
 	return withNodeNames(e.String())
 }
 
-// noteText returns what operators read since the last time, repetitions once.
+// noteText returns the operator messages since the previous call, without duplicates.
 func (s *Sim) noteText(ids []int) []string {
 	var out []string
 	for _, n := range s.pick(ids) {

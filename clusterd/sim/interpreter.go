@@ -19,7 +19,7 @@ type interpreter struct {
 	sim *Sim // nil until a command needs it
 }
 
-// ErrCommand is returned for a line of a script that makes no sense.
+// ErrCommand is returned for an invalid line in a script.
 var ErrCommand = errors.New("sim: not a command")
 
 // exec runs one command, which is not empty, and returns what it prints.
@@ -48,14 +48,14 @@ func (p *interpreter) exec(text string) ([]string, error) {
 	return out, err
 }
 
-// ensureSim makes the world on first use.
+// ensureSim creates the Sim on first use.
 func (p *interpreter) ensureSim() {
 	if p.sim == nil {
 		p.sim = New(p.cfg)
 	}
 }
 
-// configure runs the commands that must come before there is a world.
+// configure runs the commands that must precede the creation of the Sim.
 func (p *interpreter) configure(word string, args []string) (done bool, err error) {
 	set, ok := settings[word]
 	if !ok {
@@ -108,7 +108,7 @@ var settings = map[string]func(*Config, string) error{
 	},
 }
 
-// set makes a setting of a field and of what reads its value.
+// set returns a setting that parses its value with read, and stores it in field.
 func set[T any](field func(*Config) *T, read func(string) (T, error)) func(*Config, string) error {
 	return func(c *Config, v string) (err error) {
 		*field(c), err = read(v)
@@ -165,8 +165,8 @@ func infallible(f func(*Sim, int)) func(*Sim, int) error {
 	}
 }
 
-// forEachNode makes a command that does the same to all nodes named. What a machine
-// refuses is part of the scenario.
+// forEachNode returns a command that calls f for each named node. Errors from f become part of the script's
+// output.
 func forEachNode(f func(*Sim, int) error) func(*Sim, []string) ([]string, error) {
 	return func(s *Sim, args []string) (out []string, err error) {
 		ids, err := parseNodes(args)
@@ -210,7 +210,8 @@ func cmdSeeds(s *Sim, args []string) ([]string, error) {
 	return nil, nil
 }
 
-// withLastArg makes a command that does the same to all nodes named, with what is named last.
+// withLastArg returns a command that calls f for each named node, and passes it the command's last
+// argument.
 func withLastArg(what string, f func(s *Sim, id int, last string) error) func(*Sim, []string) ([]string, error) {
 	return func(s *Sim, args []string) ([]string, error) {
 		if len(args) < 2 {
@@ -226,7 +227,7 @@ func withLastArg(what string, f func(s *Sim, id int, last string) error) func(*S
 	}
 }
 
-// cmdProtocol has a node play an older release.
+// cmdProtocol limits a node's protocol version, to simulate an older release.
 func cmdProtocol(s *Sim, id int, version string) error {
 	v, err := strconv.ParseUint(version, 10, 32)
 	if err == nil {
@@ -333,8 +334,7 @@ func cmdLinks(s *Sim, args []string) ([]string, error) {
 	return nil, nil
 }
 
-// cmdStore cuts nodes off the lease outside the cluster, heals that, or tells who
-// holds it.
+// cmdStore disconnects nodes from the external lease, reconnects them, or prints the lease's holder.
 func cmdStore(s *Sim, args []string) ([]string, error) {
 	if len(args) == 0 {
 		if id := s.StoreOwner(); id != 0 {

@@ -35,7 +35,7 @@ func Invariants() []member.Pair {
 	}
 }
 
-// history is what one incarnation has shown so far.
+// history holds the state that has been observed on one incarnation.
 type history struct {
 	changes uint64 // Machine.Changes at the last check
 	last    engine.Snapshot
@@ -47,7 +47,7 @@ type history struct {
 	leaseWaitExpired bool            // it went without one for T_giveup before that
 }
 
-// knownMember is the latest that an incarnation showed for an address.
+// knownMember is the latest UID and status that an incarnation has listed for an address.
 type knownMember struct {
 	uid    uint64
 	status member.Status
@@ -77,7 +77,7 @@ func (s *Sim) check(n *node) {
 	}
 }
 
-// watches reports whether what n shows its user is looked at member by member.
+// watches reports whether n's snapshots are checked member by member: see Config.Watch.
 func (s *Sim) watches(n *node) bool { return s.cfg.Watch == 0 || n.id%s.cfg.Watch == 0 }
 
 // viewsChanged reports whether a machine holds other views than before.
@@ -95,7 +95,7 @@ func sameSnapshot(a, b *engine.Snapshot) bool {
 	return len(a.Members) == 0 || &a.Members[0] == &b.Members[0]
 }
 
-// checkSnapshot looks at what the node shows its user.
+// checkSnapshot checks the snapshot that a node presents to its application.
 func (s *Sim) checkSnapshot(n *node, snap *engine.Snapshot) {
 	h := &n.seen
 	if h.known == nil {
@@ -113,8 +113,7 @@ func (s *Sim) checkSnapshot(n *node, snap *engine.Snapshot) {
 	s.checkVoters(n, snap)
 }
 
-// markGone notes as removed who was listed before and is not any more. Both
-// lists are sorted by address.
+// markGone marks the members that are no longer listed as removed. Both lists are sorted by address.
 func (h *history) markGone(before, now []engine.Member) {
 	byAddress := func(a, b *engine.Member) int { return member.CompareAddress(a.Address, b.Address) }
 	for old, m := range member.Pairs(before, member.Each(now), byAddress) {
@@ -133,8 +132,8 @@ func (s *Sim) checkOrder(n *node, a, b member.Node) {
 	}
 }
 
-// checkMember compares one row with what the same node has shown of that
-// address before, and with what anybody has shown of that UID.
+// checkMember compares one member with this node's earlier entries for its address, and with all nodes'
+// entries for its UID.
 func (s *Sim) checkMember(n *node, snap *engine.Snapshot, m *engine.Member) {
 	old, ok := n.seen.known[m.Address]
 	switch {

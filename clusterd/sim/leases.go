@@ -11,8 +11,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/rules"
 )
 
-// The two invariants on leases are checked as a process would break them: it
-// looks at its lease and its own clock, and begins a message of what it hosts.
+// The two lease invariants are checked from the viewpoint of a process, which compares its lease with its
+// own clock before it handles a message for a name that it hosts.
 //
 // I3 is about the protocol alone. Once any node knows that a view is active, no node that this or
 // an earlier view removed may hold a valid lease, even if it is frozen, slow or cut off.
@@ -61,7 +61,7 @@ func (s *Sim) checkLeases(n *node, moved bool) {
 	}
 }
 
-// hasLease reports whether n could begin a message now.
+// hasLease reports whether n's lease allows it to start handling a message now.
 func (s *Sim) hasLease(n *node) bool {
 	if s.cfg.Without.Has(rules.L5Clock) {
 		return n.running() && n.machine.Lease().View != 0
@@ -77,7 +77,7 @@ func (s *Sim) recordActiveRemovals(n *node, id member.Identity) {
 	}
 	s.oracle.newestActive[id] = active.Number
 	if former, ok := s.oracle.predecessor[id]; ok && active.Number >= s.oracle.branchStart[id] {
-		delete(s.oracle.claims, former) // what is left of that branch hands on and takes no name of this one
+		delete(s.oracle.claims, former) // the rest of the former branch no longer affects this branch's names
 		for _, o := range s.live(nil) {
 			if o.seen.views.Identity == former { // it was left behind
 				o.seen.removedFrom, s.oracle.activeRemovals[incarnation{former, o.self}] = former, n.id
@@ -85,7 +85,7 @@ func (s *Sim) recordActiveRemovals(n *node, id member.Identity) {
 			}
 		}
 	}
-	for who, number := range s.oracle.removed { // order: each is looked at by itself, and a failure ends the run
+	for who, number := range s.oracle.removed { // order: the iterations are independent, and a failure ends the run
 		if _, known := s.oracle.activeRemovals[who]; known || who.id != id || number > active.Number {
 			continue
 		}
@@ -121,7 +121,7 @@ func (s *Sim) placeNames(n *node, id member.Identity) {
 		s.oracle.claims[id] = &[hostedNames][]claim{}
 	}
 	owners := s.owners(active)
-	// One that the former branch had admitted, and that never learned of it, joins anew and holds nothing.
+	// A node that never learned of its admission to the former branch joins again, and holds no names.
 	_, succeeded := s.oracle.predecessor[id]
 	anew := succeeded && !inView(n.seen.views.Decided, n.self)
 	for i := range hostedNames {
@@ -176,8 +176,8 @@ func (s *Sim) checkClaims(id member.Identity, i int, list []claim) {
 	}
 }
 
-// owners returns who hosts each name by a view. All nodes come to one view at about
-// the same time, so the last answer is kept.
+// owners returns the host of each name in a view. It caches the last result, since all nodes reach a view
+// at about the same time.
 func (s *Sim) owners(v *member.View) *[hostedNames]member.Node {
 	if s.oracle.ownersView != v {
 		s.oracle.ownersView = v
@@ -188,7 +188,7 @@ func (s *Sim) owners(v *member.View) *[hostedNames]member.Node {
 	return &s.oracle.owners
 }
 
-// ownerOf returns who hosts a name by a view: the one that may host with the highest score.
+// ownerOf returns the host of name i in a view: the eligible member with the highest score.
 func ownerOf(v *member.View, i int) (owner member.Node) {
 	best := uint64(0)
 	for j := range v.Members {

@@ -22,7 +22,7 @@ func leaseStress(seed uint64, downing string) Script {
 	g := &generator{rng: rand.New(rand.NewPCG(seed, 2)), leased: downing != ""}
 	nodes := 3 + g.rng.IntN(3)
 	if seed%8 == 7 {
-		nodes = 10 + g.rng.IntN(5) // most lean on the leases of monitor nodes
+		nodes = 10 + g.rng.IntN(5) // most nodes then derive their leases from monitor nodes
 	}
 	for id := range nodes {
 		g.all = append(g.all, id+1)
@@ -44,7 +44,7 @@ func leaseStress(seed uint64, downing string) Script {
 	return ParseScript(strings.Join(g.lines, "\n"))
 }
 
-// disturbLeases does one thing that a lease may not survive.
+// disturbLeases adds one random fault that may end a lease.
 func (g *generator) disturbLeases() {
 	if g.leased && g.chance(20) {
 		if g.chance(40) {

@@ -7,8 +7,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/core"
 )
 
-// Machine is what runs on a simulated node: a core.Core, or less in tests of
-// the simulator itself. The simulator drives it as the clusterd shell does.
+// Machine is what runs on a simulated node: a core.Core, or a simpler machine in tests of the simulator
+// itself. The simulator drives it as the clusterd shell does.
 type Machine interface {
 	Step(now time.Time, in core.Input) error
 	Tick(now time.Time)
@@ -16,10 +16,10 @@ type Machine interface {
 	Snapshot() engine.Snapshot
 	Outline() engine.Snapshot // without members
 	InspectViews() engine.Inspection
-	Changes() uint64 // how often what these three show may have changed; 0 = it is not counted
+	Changes() uint64 // counts possible changes in the results of the three methods above; 0 = not counted
 	Lease() engine.Lease
 	RejoinState() core.RejoinState // after SelfRemoved: what the process remembers in its next incarnation
 }
 
-// newCore runs the real thing.
+// newCore is the default for Config.New.
 func newCore(cfg core.Config) (Machine, error) { return core.New(cfg) }

@@ -122,8 +122,8 @@ func (s *Sim) markDisturbed() {
 // pair is one direction between two nodes.
 type pair struct{ from, to int }
 
-// Cut stops all packets between every node of a and every node of b, both
-// ways. Nobody is told; senders learn it by a timeout.
+// Cut stops all packets between every node of a and every node of b, both ways. Senders notice it only by a
+// timeout.
 func (s *Sim) Cut(a, b []int) {
 	s.CutOneWay(a, b)
 	s.CutOneWay(b, a)
@@ -175,7 +175,7 @@ const faultGrace = 10 * time.Second
 // startFaultGrace is called before cuts heal. For a while they still justify a second cluster, and
 // a link that was broken for long justifies the removal of its ends.
 func (s *Sim) startFaultGrace() {
-	for p := range s.cuts { // order: all get the same
+	for p := range s.cuts { // order: all get the same value
 		s.node(p.from).cutGraceUntil, s.node(p.to).cutGraceUntil = s.now+faultGrace, s.now+faultGrace
 	}
 	for _, n := range s.nodes[1:] {
@@ -183,14 +183,14 @@ func (s *Sim) startFaultGrace() {
 	}
 }
 
-// linkBrokenTooLong reports whether a link of node n has been broken for so long that one of
-// its ends may be removed, by a clock that is fast.
+// linkBrokenTooLong reports whether a link of node n has been broken for so long that one of its ends may
+// be removed. It allows for a fast clock.
 func (s *Sim) linkBrokenTooLong(n *node) bool {
 	mend := s.timing().Mend
 	if mend == 0 {
 		return false
 	}
-	for p, since := range s.cuts { // order: any one decides
+	for p, since := range s.cuts { // order: any match gives the same result
 		if (p.from == n.id || p.to == n.id) && s.now-since >= mend*9/10 {
 			return true
 		}
@@ -258,8 +258,8 @@ func (s *Sim) dispatch(from *node, to int, p *core.Packet, delay time.Duration, 
 	s.push(event{at: at, kind: evDeliver, from: from.id, to: to, packet: p, extra: s.seal(p)})
 }
 
-// inOrder returns at, or later when an earlier packet to the same node is later.
-// Only those that are under way can be, and these are few.
+// inOrder returns the arrival time of a packet: at, or later if it would overtake an earlier packet to the
+// same node. It tracks only the few packets in transit.
 func (n *node) inOrder(to int, now, at time.Duration) time.Duration {
 	kept := n.arrivals[:0]
 	for _, a := range n.arrivals {
@@ -318,7 +318,8 @@ func (s *Sim) arrive(from, to *node, p *core.Packet) {
 	}
 }
 
-// refuse answers in place of the node to, if its answer gets through.
+// refuse reports a failed send on behalf of node to. If the return link is cut, the sender gets a timeout
+// instead.
 func (s *Sim) refuse(to, from *node, f core.SendFailed, delay time.Duration) {
 	if s.isCut(to.id, from.id) {
 		f, delay = core.SendFailed{To: f.To}, s.cfg.Timeout

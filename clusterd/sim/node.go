@@ -16,19 +16,19 @@ import (
 type node struct {
 	id          int
 	name        string   // cluster name of its configuration
-	ownSeeds    []string // the seeds of this node alone; nil = those of all
+	ownSeeds    []string // nil = the common seed list
 	data        string   // on its disk; "" = none
 	nonVoting   bool
 	maxProtocol uint32        // the newest protocol version that it speaks; 0 = this build's
 	skew        time.Duration // its clock minus the world's at the start
-	drift       int64         // by how many parts of a million its clock is fast
-	slow        time.Duration // it does everything up to this late
+	drift       int64         // how fast its clock runs, in parts per million
+	slow        time.Duration // the maximum delay of each of its inputs
 
-	process                         // that runs there, or ran last
-	arrivals       []arrival        // of the newest packet to each that is under way, and of some that came
-	claimArrivesAt time.Duration    // when its newest claim reaches the lease outside
+	process                         // the current or most recent one
+	arrivals       []arrival        // the latest packet to each node; some may have arrived
+	claimArrivesAt time.Duration    // when its latest claim reaches the external lease
 	cutGraceUntil  time.Duration    // until then a healed cut of its links still justifies a second cluster
-	knowledge      clusterKnowledge // of the process, through all its incarnations
+	knowledge      clusterKnowledge // kept across the incarnations of one process
 	notes          []core.Note
 	events         []engine.Event
 }
@@ -36,11 +36,11 @@ type node struct {
 // process is one incarnation of a node.
 type process struct {
 	self      member.Node
-	seeds     []string // that it was given
+	seeds     []string // the seed list that it started with
 	machine   Machine  // nil while nothing runs
 	startedAt time.Duration
 	former    core.RejoinState // from the previous incarnation; after a removal, for the next one
-	seen      history          // of the invariants
+	seen      history          // for checking the invariants
 
 	frozen   bool
 	deferred []event // events that arrived while it was frozen
@@ -52,11 +52,11 @@ type process struct {
 	leaving        bool          // was told to leave
 	disturbed      bool          // was crashed, cut or frozen, which justifies its removal
 	removableUntil time.Duration // its removal stays justified until then, though all is calm again
-	downed         bool          // an operator wanted it out
+	downed         bool          // an operator has downed it
 	cause          string        // why it stopped
 }
 
-// arrival tells when the newest packet to a node arrives there.
+// arrival is the time at which the latest packet to a node arrives.
 type arrival struct {
 	to int
 	at time.Duration
@@ -65,7 +65,7 @@ type arrival struct {
 // million is the denominator of node.drift.
 const million = 1_000_000
 
-// localTime returns what the node's clock shows after so much of the world's time.
+// localTime converts simulation time to the time on the node's clock.
 func (n *node) localTime(t time.Duration) time.Duration {
 	return t + n.skew + time.Duration(int64(t)/million*n.drift)
 }
@@ -82,7 +82,7 @@ func (n *node) worldTime(t time.Duration) time.Duration {
 	return w
 }
 
-// lag draws how late a slow node is this time.
+// lag returns a random delay for a slow node, and 0 for any other.
 func (s *Sim) lag(n *node) time.Duration {
 	if n.slow == 0 {
 		return 0
@@ -133,7 +133,7 @@ func (s *Sim) boot(n *node, former core.RejoinState) error {
 	if former.Exceed == 0 { // a new process
 		n.knowledge = clusterKnowledge{}
 	}
-	n.machine, n.frozen = m, false // it counts as running for what follows
+	n.machine, n.frozen = m, false // poorlyConnected must see it as running
 	n.process = process{
 		self: n.self, seeds: n.seeds, machine: m, startedAt: s.now, former: former, due: never, timer: never, disturbed: s.poorlyConnected(n),
 	}
@@ -162,7 +162,7 @@ func (s *Sim) processReady(n *node) (done int) {
 	for _, e := range rd.Events {
 		s.record(record{kind: evAction, to: n.id, event: e})
 		s.counts.add(e)
-		if s.cfg.Watch == 0 { // one that tells of a view lists all its members
+		if s.cfg.Watch == 0 { // not in large clusters, since a view's event lists all members
 			n.events = appendBounded(n.events, e, maxKeptEvents)
 		}
 		if gone, ok := e.(engine.SelfRemoved); ok {
@@ -215,13 +215,13 @@ func (s *Sim) removable(n *node) bool {
 	return n.leaving || n.downed || n.disturbed || s.now < n.removableUntil || s.linkBrokenTooLong(n) || s.mayHaveMissedWelcome(n)
 }
 
-// mayHaveMissedWelcome reports whether n cannot know that a cluster accepted it: its welcome
-// was lost at a link that is cut. It is taken off the list again, and asks anew.
+// mayHaveMissedWelcome reports whether n cannot know that a cluster accepted it: its welcome was lost at a
+// link that is cut. The cluster then drops it, and it asks to join again.
 func (s *Sim) mayHaveMissedWelcome(n *node) bool {
 	if !n.seen.views.Identity.IsZero() {
 		return false
 	}
-	for p := range s.cuts { // order: any one decides
+	for p := range s.cuts { // order: any match gives the same result
 		if p.from == n.id || p.to == n.id {
 			return true
 		}
@@ -238,14 +238,14 @@ func (s *Sim) handleSelfRemoved(n *node, cause string) {
 	n.former = n.machine.RejoinState()
 	n.carryKnowledge(cause)
 	s.halt(n, cause)
-	s.markDisturbed() // it helps nobody around a broken link any more
+	s.markDisturbed() // it can no longer relay probes around a broken link
 	if s.cfg.Rejoin > 0 && !n.leaving {
 		s.push(event{at: s.now + s.cfg.Rejoin, kind: evRejoin, to: n.id, uid: n.self.UID})
 	}
 }
 
-// clusterShutsDown reports whether the cluster that n is in, or may be on its way into,
-// shuts down: that sends joiners away.
+// clusterShutsDown reports whether the cluster that n is in, or may be joining, is shutting down. Such a
+// cluster turns joining nodes away.
 func (s *Sim) clusterShutsDown(n *node) bool {
 	id := n.seen.views.Identity
 	return s.oracle.shuttingDown[id] || id.IsZero() && len(s.oracle.shuttingDown) > 0

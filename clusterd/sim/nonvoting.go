@@ -28,7 +28,7 @@ func versions(newest uint32) seedjoin.Versions {
 	return seedjoin.Versions{Min: 1, Max: min(newest, member.Protocol)}
 }
 
-// voterText returns a line a node: who votes in the newest view that it knows decided.
+// voterText returns one line per node, which lists the voters of its newest decided view.
 func (s *Sim) voterText(ids []int) []string {
 	var out []string
 	for _, n := range s.pick(ids) {

@@ -10,9 +10,9 @@ import (
 // Sight is one observation for [Config.Seen]: a node's new snapshot, or an action of the simulator.
 type Sight struct {
 	At       time.Duration   // since the start of the world
-	Node     int             // whose process it is; 0 = the world's
-	Snapshot engine.Snapshot // what the node shows now; zero = it has ended
-	Action   string          // what the world does, as the transcript tells it
+	Node     int             // the observed node; 0 for an action of the simulator
+	Snapshot engine.Snapshot // the node's new snapshot; zero if it has stopped
+	Action   string          // the simulator's action, as in the transcript
 }
 
 func (s *Sim) observe(what Sight) {

@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 )
 
-// eventKind tells what an event does when its time comes.
+// eventKind is the type of an event.
 type eventKind uint8
 
 const (
@@ -18,8 +18,8 @@ const (
 	evDrained                          // a leaving node's services have handed over
 	evRejoin                           // a removed node starts again
 	evShutdown                         // the whole cluster stops, and this node leaves it
-	evClaim                            // a claim reaches the lease outside the cluster
-	evClaimResult                      // and is answered
+	evClaim                            // a claim reaches the external lease
+	evClaimResult                      // the reply to a claim reaches its node
 	evCopyData                         // a member gets the data of its cluster
 	evAction                           // the world changed; never queued, only recorded
 )
@@ -33,21 +33,21 @@ func (k eventKind) String() string {
 type event struct {
 	pqueue.Place
 	at     time.Duration // since the start of the world
-	seq    uint64        // order of creation: decides between equal times
+	seq    uint64        // order of creation, which breaks ties
 	kind   eventKind
-	from   int          // deliver: who sent it
+	from   int          // for evDeliver: the sender
 	to     int          // node that it happens to
-	uid    uint64       // incarnation that it concerns; 0 = whoever runs
-	packet *core.Packet // deliver
-	extra  *eventExtra  // what few events have; nil = nothing of it
+	uid    uint64       // the target incarnation, or 0 for any
+	packet *core.Packet // for evDeliver
+	extra  *eventExtra  // nil for most events
 }
 
 // eventExtra holds the fields that few events need.
 type eventExtra struct {
-	seal   uint64           // deliver: hash of the packet as it was sent, with Config.Sealed
-	fail   *core.SendFailed // failed
-	claim  *engine.Claim    // claims
-	answer core.Input       // answered
+	seal   uint64           // for evDeliver, with Config.Sealed: the packet's hash when it was sent
+	fail   *core.SendFailed // for evSendFailed
+	claim  *engine.Claim    // for evClaim
+	answer core.Input       // for evClaimResult
 }
 
 // Before orders events.

@@ -11,10 +11,10 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/reach"
 )
 
-// Random draws a script of a cluster's life from a seed: nodes start in any
-// order, faults come and go, then the world is repaired and must become calm.
-// nodes is how many there are; 0 draws a number from 1 to 50. A scenario lasts a few minutes at
-// most. One of ten is a [RandomPair], and two are a [CutStress].
+// Random generates a script from a seed. Nodes start in any order, and faults come and go. Finally all
+// faults are repaired, and the cluster must converge. nodes is the number of nodes, and 0 selects a random
+// number from 1 to 50. A scenario lasts a few minutes at most. One in ten is a [RandomPair], and two in ten
+// are a [CutStress].
 func Random(seed uint64, nodes int) Script {
 	switch rand.New(rand.NewPCG(seed, 2)).IntN(10) {
 	case 0:
@@ -38,17 +38,16 @@ func Random(seed uint64, nodes int) Script {
 	return ParseScript(strings.Join(g.lines, "\n"))
 }
 
-// The sizes of drawn worlds.
+// These are the sizes of generated clusters.
 const (
 	minNodes      = 1
 	fullMeshNodes = reach.All
 	maxNodes      = 50
 )
 
-// clusterSize turns a number from 0 to 1 into a number of nodes. Most faults need no
-// more than a few nodes, and of these twenty scenarios take no longer than one of
-// fifty: nine of ten worlds have 1 to 8. One of ten has 9 to 50, where not all
-// monitor each other.
+// clusterSize maps a number from 0 to 1 to a number of nodes. Nine in ten clusters have 1 to 8, because
+// most bugs need only a few nodes, and twenty small scenarios take no longer than one with fifty nodes. The
+// others have 9 to 50, so that not all nodes monitor each other.
 func clusterSize(u float64) int {
 	const smallShare = 0.9
 	if u < smallShare {
@@ -57,8 +56,8 @@ func clusterSize(u float64) int {
 	return min(maxNodes, int(fullMeshNodes*math.Pow((maxNodes+1)/fullMeshNodes, (u-smallShare)/(1-smallShare))))
 }
 
-// generator writes a random script. It remembers what it did to each node, not
-// what came of it.
+// generator writes a random script. It tracks the faults that it has injected, but does not know their
+// effects.
 type generator struct {
 	rng      *rand.Rand
 	lines    []string
@@ -70,8 +69,8 @@ type generator struct {
 	cut      bool
 	badLinks bool
 
-	sides  [2][]int // of a pair of clusters: the nodes of each
-	leased bool     // a lease outside the cluster decides
+	sides  [2][]int // for RandomPair: the nodes of each cluster
+	leased bool     // the cluster uses an external lease
 }
 
 func (g *generator) write(format string, args ...any) {
@@ -88,7 +87,7 @@ func (g *generator) runUpTo(d time.Duration) {
 	}
 }
 
-// configure chooses what comes before the first start.
+// configure writes the settings that precede the first start.
 func (g *generator) configure(nodes int) {
 	if g.chance(70) {
 		g.write("timing fast")
@@ -121,9 +120,9 @@ func (g *generator) configure(nodes int) {
 	g.write("seeds %s", nodeList(g.all[:g.seeds]))
 }
 
-// chooseNonVoters has some nodes ask for no vote, and sometimes one of them or of the others play
-// the first release, for which all vote. The first seed always votes. It draws from a
-// generator of its own, so that the other scenarios of old seeds stay as they were.
+// chooseNonVoters sometimes makes nodes non-voting, except for the first seed. It may also limit one node
+// to the first release's protocol, under which all members vote. It takes a separate rng, so that existing
+// seeds otherwise keep their scenarios.
 func (g *generator) chooseNonVoters(rng *rand.Rand) {
 	if len(g.all) < 2 || rng.IntN(4) > 0 {
 		return
@@ -151,7 +150,7 @@ func (g *generator) startAll() {
 	}
 }
 
-// fault does one thing to the cluster.
+// fault adds one random fault or operation.
 func (g *generator) fault() {
 	switch n := g.rng.IntN(100); {
 	case n < 20:
@@ -181,7 +180,7 @@ func (g *generator) fault() {
 	}
 }
 
-// leave has somebody leave, sometimes while a cut begins.
+// leave makes a node leave, sometimes just as a partition begins.
 func (g *generator) leave() {
 	g.write("leave %s", name(g.randomNode()))
 	if !g.cut && g.chance(30) {
@@ -321,7 +320,7 @@ func (g *generator) varyLinks() {
 
 func (g *generator) resetLinks() { g.write("links 200µs to 2ms") }
 
-// repair ends all faults, starts the nodes that are needed and demands calm.
+// repair ends all faults, starts the needed nodes, and requires the cluster to converge.
 func (g *generator) repair(needed []int) {
 	g.write("heal")
 	g.resetLinks()

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Script is a run told as a scenario: one command a line, each followed by what
-// it printed, indented. Comments begin with #.
+// Script describes a run. It has one command per line, each followed by its indented output. Comments begin
+// with #.
 //
 //	# A crashed node is removed.
 //	seeds n1 n2 n3
@@ -18,19 +18,19 @@ import (
 //	state
 //	    n1 up view 5 leader n1 converged: n1 up 1, n2 up 2
 //
-// The commands, where N is a node such as n1, A and B are lists of them, and D
-// a duration. Those up to "without" describe the world, and come before all others:
+// In the following commands, N is a node such as n1, A and B are lists of nodes, and D is a duration. The
+// commands up to "without" configure the simulation, and must precede all others:
 //
-//	seed S               draw the run from seed S; first line if at all
-//	timing fast|lan|wan  of all nodes
-//	rejoin D             who is removed starts again after D
+//	seed S               use the random seed S; if present, it is the first line
+//	timing fast|lan|wan  the timing of all nodes
+//	rejoin D             a removed node restarts after D
 //	skew D               clocks differ by up to D
-//	drift P              and run at rates that differ by up to part P, at most 0.05
+//	drift P              clocks run fast or slow by up to the fraction P, at most 0.05
 //	minimum N            how many members must be there before joiners become up
 //	downing S            the strategy of all nodes, as downing.Parse reads it; keep-referee:n3 names a node
 //	symmetric true       every seed may form a cluster
-//	islands report       other clusters are told of and not healed
-//	without R            takes rule R of the protocol out: see package rules
+//	islands report       separate clusters are reported, but not merged
+//	without R            disables protocol rule R: see package rules
 //	seeds A              the seed list, the first seed first; alias1 spells n1 in another way
 //	list A | S           A have seeds of their own at their next start
 //	data A X             A find data X on their disks at their next start; - is none
@@ -38,10 +38,10 @@ import (
 //	protocol A V         A speak no newer version of the protocol from their next start on
 //	name N X             gives N the cluster name X at its next start
 //	alone N              operator's override: N forms a cluster although seeds are silent
-//	start A              first seed, seed or ordinary by the seed list alone
+//	start A              starts A; the seed list determines their roles
 //	crash A, restart A, freeze A, thaw A, leave A
 //	shutdown N           an operator at N wants the whole cluster to stop
-//	recover N            an operator lets those whom N hears go on without a quorum
+//	recover N            an operator lets N and the nodes that it hears continue without a quorum
 //	slow A D             A do everything up to D late; 0s ends that
 //	down N at M          an operator at M wants N down
 //	cut A | B            both ways; cut A > B only from A to B
@@ -49,16 +49,16 @@ import (
 //	lose K A > B         or are lost; K is some of prepare promise accept ack refusal commit pending delta heartbeat gone
 //	heal, heal A | B     the first also ends delay and lose
 //	links D to D [loss P] [duplicate P] [reorder P]
-//	store                who holds the lease outside the cluster, for downing lease-majority
+//	store                prints the holder of the external lease, for downing lease-majority
 //	store cut A          A do not reach it; store heal ends that
 //	run D                let D pass
 //	settle D             let time pass until all is calm, at most D
-//	finish D             as settle and calm, where the rules promise it: see [Sim.Finish]
-//	calm [A]             check that all that run, or just A, are calm
+//	finish D             like settle and calm, if the protocol guarantees convergence: see [Sim.Finish]
+//	calm [A]             checks that all running nodes, or only A, have converged
 //	state                how every node sees the cluster
-//	voters [A]           who votes, as every node knows it
-//	events [A]           what happened to membership since the last time
-//	notes [A]            what operators read since the last time
+//	voters [A]           the voters, as each node knows them
+//	events [A]           the membership events since the previous call
+//	notes [A]            the operator messages since the previous call
 type Script struct{ lines []line }
 
 // line is one command, or a comment or empty line, which stays as it is.
@@ -87,13 +87,13 @@ func ParseScript(text string) Script {
 type Outcome struct {
 	Text    string        // the script with its output
 	Hash    uint64        // see [Sim.Hash]
-	Events  uint64        // that happened
-	Packets uint64        // that were sent
-	Time    time.Duration // that passed in the world
+	Events  uint64        // the number of events
+	Packets uint64        // the number of packets sent
+	Time    time.Duration // the simulated time
 }
 
-// Run plays the script in a new world. The error is the first invariant that
-// broke, a *[Failure], or the first line that makes no sense.
+// Run runs the script in a new simulation. The error is a *[Failure] for the first violated invariant, or
+// describes the first invalid line.
 func (sc Script) Run(cfg Config) (Outcome, error) {
 	p := interpreter{cfg: cfg}
 	var text strings.Builder

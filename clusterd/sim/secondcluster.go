@@ -50,7 +50,7 @@ func (s *Sim) trackLease(n *node) {
 	}
 }
 
-// leaseWaitExpired reports whether n has ever had no lease for T_giveup, by a clock that is fast.
+// leaseWaitExpired reports whether n has ever had no lease for T_giveup. It allows for a fast clock.
 func (s *Sim) leaseWaitExpired(n *node) bool {
 	return n.seen.leaseWaitExpired || s.now-max(n.seen.lastLeaseAt, n.startedAt) >= s.timing().GiveUp*9/10
 }
@@ -77,7 +77,7 @@ func (s *Sim) checkForming(n *node) {
 	if s.mustKnowAlive(n, n.knowledge.id, nil) {
 		s.fail("one", "%s forms a second cluster beside a quorum of the one that it was in", name(n.id))
 	}
-	for id := range s.oracle.chains { // order: any one decides
+	for id := range s.oracle.chains { // order: any match gives the same result
 		knowing := 0
 		for _, address := range n.seeds {
 			// A seed that has just joined may have voted before. One that has just rejoined refused
@@ -116,9 +116,9 @@ func (s *Sim) checkSuccession(n *node, id member.Identity, v *member.View) {
 	s.checkNoLiveCluster(n)
 }
 
-// missedView reports whether a view was decided, or a later branch begun, of which a node holds nothing.
+// missedView reports whether a view was decided, or a later branch begun, that a node does not know.
 func (s *Sim) missedView(held *engine.Inspection) bool {
-	for id := range s.oracle.chains { // order: any one decides
+	for id := range s.oracle.chains { // order: any match gives the same result
 		if id.Cluster == held.Identity.Cluster && id.Branch > held.Identity.Branch {
 			return true
 		}
@@ -135,7 +135,7 @@ func (s *Sim) missedView(held *engine.Inspection) bool {
 // branch is compared only with the branches of its own cluster.
 func (s *Sim) checkNoLiveCluster(n *node) {
 	former := n.seen.views.Identity
-	for id := range s.oracle.chains { // order: any one decides
+	for id := range s.oracle.chains { // order: any match gives the same result
 		if !former.IsZero() && id.Cluster != former.Cluster {
 			continue
 		}
@@ -161,8 +161,7 @@ func (s *Sim) mayHaveMissedInvite(n *node, id member.Identity) bool {
 	})
 }
 
-// anyVoterRuns reports whether anybody who runs is a voter of cluster id, as far as
-// that node itself knows.
+// anyVoterRuns reports whether any running node considers itself a voter of cluster id.
 func (s *Sim) anyVoterRuns(id member.Identity) bool {
 	for _, n := range s.live(nil) {
 		if h := &n.seen.views; h.Identity == id && h.Decided != nil && h.Decided.Votes(n.self) {
@@ -183,10 +182,10 @@ func (s *Sim) lacksSeedMajority(n *node) bool {
 	for _, address := range n.seeds {
 		o := s.node(idOf(address))
 		switch {
-		case o == n, !o.running() && !s.cutOff(o, n): // a refused connection tells nothing of data
+		case o == n, !o.running() && !s.cutOff(o, n): // a refused connection does not reveal that the data differs
 			votes++
 		case dataDiffers(n, o):
-			of-- // it may have said so before it ended
+			of-- // it may have reported its different data before it stopped
 		case o.running() && !o.frozen && !s.cutOff(o, n) && o.seen.views.Identity.IsZero():
 			votes++
 		}

@@ -22,7 +22,8 @@ func Shrink(sc Script, cfg Config) Script {
 	return sc
 }
 
-// dropBlocks leaves out blocks of size lines, from the end on, as long as fails says so.
+// dropBlocks tries to remove each block of size lines, starting at the end. It keeps each removal after
+// which the script still fails.
 func dropBlocks(sc Script, size int, fails func(Script) bool) Script {
 	for at := len(sc.lines) - size; at >= 0; at -= size {
 		shorter := Script{slices.Delete(slices.Clone(sc.lines), at, at+size)}

@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
 )
 
-// epoch is when every world starts. Any date will do, so long as it stays.
+// epoch is the start time of every simulation. It is arbitrary, but must not change.
 var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // Sim is one simulated world. Node ids count from 1; a node exists from the
@@ -19,7 +19,7 @@ var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 type Sim struct {
 	cfg   Config
 	rng   *rand.Rand
-	queue pqueue.Queue[*event] // what is to happen
+	queue pqueue.Queue[*event] // the pending events
 	seq   uint64
 	now   time.Duration
 
@@ -29,7 +29,7 @@ type Sim struct {
 	cuts      map[pair]time.Duration // when each began
 	links     map[pair]Link
 
-	filters []messageFilter // the first that fits a message counts
+	filters []messageFilter // the first matching filter applies
 
 	eventCount       uint64 // events that happened
 	packets          uint64 // packets that were sent
@@ -39,7 +39,7 @@ type Sim struct {
 	oracle           oracle
 	graceUntil       time.Duration // until then a second cluster may be formed because of bad links
 	lastActionAt     time.Duration // when the world was last changed from outside
-	separateClusters bool          // two clusters exist, and there was a reason
+	separateClusters bool          // a fault or an operator has justified a second cluster
 
 	recovering bool // an operator's recovery is being carried out
 	counts     eventCounts
@@ -135,7 +135,7 @@ func (s *Sim) Leave(id int) error {
 	return nil
 }
 
-// Down tells node at that an operator wants node id out. The error is the machine's.
+// Down makes an operator at node at down node id. It returns the machine's error.
 func (s *Sim) Down(at, id int) error {
 	n, err := s.operatorCommand(at, "down n%d at n%d", id, at)
 	if err != nil {
@@ -277,12 +277,12 @@ func (s *Sim) handleLocalEvent(n *node, e *event) {
 	switch e.kind {
 	case evSendFailed:
 		s.record(record{kind: evSendFailed, to: e.to, fail: e.extra.fail})
-		_ = s.step(n, *e.extra.fail) // recorded there
+		_ = s.step(n, *e.extra.fail) // step records any error
 	case evDrained:
 		s.record(record{kind: evDrained, to: e.to})
 		_ = s.step(n, engine.Drained{})
 	case evShutdown:
-		_ = s.Leave(e.to) // recorded there
+		_ = s.Leave(e.to) // Leave records any error
 	case evCopyData:
 		s.copyClusterData(n)
 	case evClaimResult:
@@ -292,7 +292,7 @@ func (s *Sim) handleLocalEvent(n *node, e *event) {
 	}
 }
 
-// step feeds one input and does what comes of it.
+// step passes one input to a node's machine, and processes the output.
 func (s *Sim) step(n *node, in core.Input) error {
 	err := n.machine.Step(s.clock(n), in)
 	if err != nil {
@@ -305,8 +305,7 @@ func (s *Sim) step(n *node, in core.Input) error {
 	return err
 }
 
-// Slow makes node id slow: whatever it has to do, it does up to d late; 0 ends
-// that.
+// Slow delays everything that node id does by up to d. A d of 0 restores its normal speed.
 func (s *Sim) Slow(id int, d time.Duration) {
 	s.recordAction("slow n%d %v", id, d)
 	n := s.node(id)
@@ -326,7 +325,7 @@ func (s *Sim) push(e event) {
 	s.queue.Set(&e)
 }
 
-// node returns node id and makes it known if it was not.
+// node returns node id, creating it if needed.
 func (s *Sim) node(id int) *node {
 	if id < 1 {
 		panic(fmt.Sprintf("sim: node ids count from 1, got %d", id))
@@ -344,8 +343,8 @@ func (s *Sim) node(id int) *node {
 	return s.nodes[id]
 }
 
-// randFor returns a generator of its own for one incarnation, so that what
-// one node draws does not change what another does.
+// randFor returns a separate random generator for one incarnation, so that one node's random choices do not
+// affect another's.
 func (s *Sim) randFor(uid uint64) *rand.Rand {
 	return rand.New(rand.NewPCG(s.cfg.Seed, uid))
 }

@@ -19,12 +19,12 @@ type store struct {
 	owner  string
 	number uint64
 	note   string
-	until  time.Duration   // from then on somebody else may have it
+	until  time.Duration   // when another node may acquire the lease
 	noted  map[string]bool // every note that was ever stored
 	cut    map[int]bool    // nodes that do not reach it
 }
 
-// CutStore keeps nodes from reaching the lease outside the cluster.
+// CutStore keeps nodes from reaching the external lease.
 func (s *Sim) CutStore(ids ...int) {
 	s.recordAction("store cut from %v", ids)
 	for _, id := range ids {
@@ -51,13 +51,13 @@ func (s *Sim) StoreOwner() int {
 	return idOf(address)
 }
 
-// usesExternalLease reports whether the lease decides.
+// usesExternalLease reports whether the downing strategy relies on the external lease.
 func (s *Sim) usesExternalLease() bool {
 	_, ok := s.cfg.Downing.(downing.Leased)
 	return ok
 }
 
-// sendClaim sends a claim on its way. Those of a node are carried out in order.
+// sendClaim sends a claim to the external lease. The claims of one node arrive in order.
 func (s *Sim) sendClaim(n *node, c engine.Claim) {
 	n.claimArrivesAt = max(n.claimArrivesAt, s.now+s.storeLag())
 	s.push(event{at: n.claimArrivesAt, kind: evClaim, to: n.id, uid: n.self.UID, extra: &eventExtra{claim: &c}})
@@ -101,7 +101,7 @@ func (s *Sim) handleClaim(n *node, c *engine.Claim) {
 	s.respond(n, engine.Granted{Stamp: c.Stamp, Number: st.number, Note: st.note})
 }
 
-// maxDrift is ρ.
+// maxDrift is ρ, the maximum clock drift that the protocol assumes.
 const maxDrift = 0.05
 
 func (st *store) write(note string) {
@@ -109,13 +109,13 @@ func (st *store) write(note string) {
 	if st.noted == nil {
 		st.noted = map[string]bool{}
 	}
-	// Without the last field, the counter of the term.
+	// Omit the last field, which is the term's counter.
 	st.noted[note[:strings.LastIndexByte(note, ' ')]] = true
 }
 
 func (s *Sim) respond(n *node, answer core.Input) {
 	if s.cfg.Link.Loss > 0 && s.rng.Float64() < s.cfg.Link.Loss {
-		return // the node gives up waiting by itself
+		return // the node times out
 	}
 	s.push(event{at: s.now + s.storeLag(), kind: evClaimResult, to: n.id, uid: n.self.UID, extra: &eventExtra{answer: answer}})
 }
@@ -132,8 +132,9 @@ func (st *store) has(id member.Identity, number uint64) bool {
 	return st.noted[fmt.Sprintf("%x %d %d", id.Cluster[:], id.Branch, number)]
 }
 
-// notedViewLost reports whether a view is noted that none of live has acknowledged: of one of their
-// clusters, or of a later one that has ended. None of them may take the lease then, until an operator steps in.
+// notedViewLost reports whether the lease's note names a view that none of the given nodes has
+// acknowledged. The view may belong to one of their clusters, or to a later one that has ended. None of
+// them may then take the lease until an operator intervenes.
 func (s *Sim) notedViewLost(live []*node) bool {
 	list := s.clusters(live)
 	if noted, _, _ := strings.Cut(s.store.note, " "); len(list) > 0 && noted > fmt.Sprintf("%x", list[len(list)-1].Cluster[:]) {

@@ -12,7 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/core"
 )
 
-// record is one line of the transcript before anybody asks for its text.
+// record is one line of the transcript. It is formatted only when needed.
 type record struct {
 	at       time.Duration
 	number   uint64 // the event during which it was written
@@ -24,17 +24,17 @@ type record struct {
 	text     string
 }
 
-// transcript keeps the newest records, a hash of all, and writes out all of
-// them when there is somebody to read.
+// transcript keeps the newest records, and a hash of all records. If out is set, it also writes each record
+// there.
 type transcript struct {
-	tail    []record // the newest, and at most as many before them
+	tail    []record // the newest records, at most 2*tailLen
 	tailLen int      // how many records Tail returns
 	hash    uint64
 	out     io.Writer
-	line    []byte // to be used again
+	line    []byte // a reused buffer
 }
 
-// record notes what happens.
+// record adds a record to the transcript.
 func (s *Sim) record(r record) {
 	if r.kind != evAction {
 		s.eventCount++
@@ -43,7 +43,7 @@ func (s *Sim) record(r record) {
 	s.log.add(r)
 }
 
-// recordAction notes what the world does.
+// recordAction adds an action of the simulator to the transcript.
 func (s *Sim) recordAction(format string, args ...any) {
 	s.lastActionAt = s.now
 	text := fmt.Sprintf(format, args...)
@@ -62,7 +62,7 @@ func (t *transcript) add(r record) {
 	if t.out != nil {
 		line := len(b)
 		b = append(r.appendTo(b), '\n')
-		_, _ = t.out.Write(b[line:]) // a writer that fails shows in its own test
+		_, _ = t.out.Write(b[line:]) // the caller that supplied the writer must detect its errors
 	}
 	t.hash, t.line = xxhash.Sum64(b), b
 	if r.kind == evWake || t.tailLen == 0 {

@@ -7,8 +7,9 @@ import (
 	"time"
 )
 
-// RandomPair draws a script as [Random] does, of two clusters of one name that keep
-// different data. Some nodes have seeds of both, also where that cluster's own are down.
+// RandomPair is like [Random], but generates a script with two clusters that have the same name and
+// different data. Some nodes list seeds of both clusters, and may run while their own cluster's seeds are
+// down.
 func RandomPair(seed uint64, nodes int) Script {
 	g := &generator{rng: rand.New(rand.NewPCG(seed, 3))}
 	if nodes == 0 {
@@ -32,7 +33,7 @@ func RandomPair(seed uint64, nodes int) Script {
 	return ParseScript(strings.Join(g.lines, "\n"))
 }
 
-// splitInTwo parts the nodes, and gives each side its data and its seeds.
+// splitInTwo divides the nodes, and gives each side its data and its seeds.
 func (g *generator) splitInTwo() {
 	order := shuffled(g.rng, g.randomNodes(len(g.all)))
 	at := 1 + g.rng.IntN(len(order)-1)
@@ -52,14 +53,14 @@ func (g *generator) splitInTwo() {
 	}
 }
 
-// faultOfTwoClusters does one thing to the clusters.
+// faultOfTwoClusters adds one random fault or operation to a [RandomPair].
 func (g *generator) faultOfTwoClusters() {
 	switch n := g.rng.IntN(100); {
 	case n < 25:
 		g.crash()
 	case n < 45:
 		g.restart()
-	case n < 55: // all of one, while the other lives
+	case n < 55: // crash all nodes of one cluster
 		side := g.sides[g.rng.IntN(2)]
 		g.write("crash %s", nodeList(side))
 		g.crashed = append(g.crashed, side...)
@@ -78,8 +79,8 @@ func (g *generator) faultOfTwoClusters() {
 	}
 }
 
-// wipe has a node start with an empty disk: not the one of its side that may form the
-// cluster anew, since that one would form another store.
+// wipe restarts a node with an empty disk. It never picks a first seed, which could form the cluster again
+// with different data.
 func (g *generator) wipe() {
 	side := g.sides[g.rng.IntN(2)]
 	if len(side) > 1 {

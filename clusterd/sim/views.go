@@ -13,7 +13,7 @@ import (
 type oracle struct {
 	chains         map[member.Identity]*chain
 	upNumbers      map[incarnation]uint64
-	activeRemovals map[incarnation]int // whose removal is active, and the node that first knew
+	activeRemovals map[incarnation]int // for each active removal, the first node that knew of it
 	newestActive   map[member.Identity]uint64
 	claims         map[member.Identity]*[hostedNames][]claim
 	ownersView     *member.View // the view that owners is about; nil = none
@@ -22,12 +22,12 @@ type oracle struct {
 	acks           map[proposal]map[member.Node]bool
 	newestAcked    map[incarnation]uint64 // number of the newest view that it acknowledged
 
-	data         map[member.ClusterID]string          // that a cluster keeps
+	data         map[member.ClusterID]string          // the data of each cluster
 	reportedAt   map[[2]member.Identity]time.Duration // when the first cluster last reported the second
-	shuttingDown map[member.Identity]bool             // which an operator shuts down: it sends joiners away
+	shuttingDown map[member.Identity]bool             // the clusters that an operator is shutting down
 
 	branchStart map[member.Identity]uint64          // number of a branch's first view, which no quorum decided
-	predecessor map[member.Identity]member.Identity // the branch that one has followed, knowing all its views
+	predecessor map[member.Identity]member.Identity // the previous branch, if the new one knew all of its views
 }
 
 // incarnation is a node in one cluster.
@@ -46,7 +46,7 @@ type proposal struct {
 // chain holds the decided views of one identity, sorted by number.
 type chain struct {
 	views       []*member.View
-	firstSeenBy []int // who was the first to know each
+	firstSeenBy []int // for each view, the first node that knew it
 }
 
 func newOracle() oracle {
@@ -67,7 +67,7 @@ func newOracle() oracle {
 	}
 }
 
-// checkViews checks I2 and I4 when what node n holds has changed.
+// checkViews checks I2 and I4 after the views of node n have changed.
 func (s *Sim) checkViews(n *node, now *engine.Inspection) {
 	before := &n.seen.views
 	s.checkData(n, now.Identity)
@@ -86,14 +86,14 @@ func (s *Sim) checkViews(n *node, now *engine.Inspection) {
 	if now.Active != before.Active {
 		s.checkActive(n, now)
 	}
-	if now.Active != nil && now.Active.Number >= s.oracle.branchStart[now.Identity] { // else it is of the branch before
+	if now.Active != nil && now.Active.Number >= s.oracle.branchStart[now.Identity] { // an earlier view belongs to the previous branch
 		s.recordDecided(n, now.Identity, now.Active)
 	}
 	s.recordDecided(n, now.Identity, now.Decided)
 	s.updateKnowledge(n, now)
 }
 
-// checkAdvance checks that one node never goes back, nor to another cluster.
+// checkAdvance checks that a node never returns to an earlier view, or changes its cluster.
 func (s *Sim) checkAdvance(n *node, what string, was, is *engine.Inspection, before, now *member.View) {
 	switch {
 	case before == nil:
@@ -143,7 +143,7 @@ func (s *Sim) recordDecided(n *node, id member.Identity, v *member.View) {
 		switch {
 		case id.Branch == 0:
 			s.checkForming(n)
-		case !s.recovering: // else an operator made it
+		case !s.recovering: // an operator's recovery may create any branch
 			s.oracle.shuttingDown[id] = s.oracle.shuttingDown[n.seen.views.Identity]
 			s.checkSuccession(n, id, v)
 		}
@@ -172,7 +172,7 @@ func (s *Sim) recordDecided(n *node, id member.Identity, v *member.View) {
 	s.markDisturbed()
 }
 
-// checkEntries looks at a new decided view by itself.
+// checkEntries checks the members of a newly decided view.
 func (s *Sim) checkEntries(n *node, id member.Identity, v *member.View) {
 	for i := range v.Members {
 		m := &v.Members[i]
@@ -186,8 +186,8 @@ func (s *Sim) checkEntries(n *node, id member.Identity, v *member.View) {
 	}
 }
 
-// checkStep compares two decided views, a the earlier. Others may lie between
-// that nobody has shown yet.
+// checkStep compares decided view a with a later one, b. There may be views between them that have not been
+// observed yet.
 func (s *Sim) checkStep(n *node, id member.Identity, a, b *member.View) {
 	if b.Number == a.Number+1 && b.Number != s.oracle.branchStart[id] {
 		s.checkDecided(id, a, b)
@@ -206,10 +206,9 @@ func (s *Sim) checkStep(n *node, id member.Identity, a, b *member.View) {
 	}
 }
 
-// checkDecided checks V3 for b, which follows a without a gap: a quorum of a's
-// voters has acknowledged b, and b adds no more than a has. A leader that is a quorum
-// by itself may go through several views at once, so whoever acknowledged a later view
-// counts too.
+// checkDecided checks V3 for b, which follows a without a gap: a quorum of a's voters has acknowledged b,
+// and b adds no more voters than a has. A leader that is a quorum by itself may go through several views at
+// once, so whoever acknowledged a later view counts too.
 func (s *Sim) checkDecided(id member.Identity, a, b *member.View) {
 	acks := s.oracle.acks[proposal{id, b.Number, b.Term}]
 	if s.usesExternalLease() {
@@ -222,7 +221,7 @@ func (s *Sim) checkDecided(id member.Identity, a, b *member.View) {
 	}
 }
 
-// quorum reports whether those voters of v decide.
+// quorum reports whether the voters of v for which have returns true form a quorum.
 func (s *Sim) quorum(v *member.View, have func(member.Node) bool) bool {
 	if s.cfg.Downing != nil {
 		return s.cfg.Downing.Quorum(v, have)
@@ -230,7 +229,7 @@ func (s *Sim) quorum(v *member.View, have func(member.Node) bool) bool {
 	return majority(v, have)
 }
 
-// majority is the plainest reading of keep-majority, to compare with.
+// majority is a simple, independent implementation of keep-majority, against which the engine is checked.
 func majority(v *member.View, have func(member.Node) bool) bool {
 	var all, some int
 	var oldest *member.Entry
@@ -275,7 +274,7 @@ func (s *Sim) checkHealthy(n *node, who member.Node) {
 // inView reports whether this very incarnation is in the view.
 func inView(v *member.View, who member.Node) bool { return v != nil && v.Find(who) != nil }
 
-// addedVoters counts who votes in b and did not in a.
+// addedVoters counts the members that vote in b but not in a.
 func addedVoters(a, b *member.View) (n int) {
 	for i := range b.Members {
 		if m := &b.Members[i]; m.Votes() && !a.Votes(m.Node) {
@@ -294,7 +293,7 @@ func votersOf(v *member.View) (list []member.Node) {
 	return list
 }
 
-// checkVoters checks I4 for what a node shows: its voters are those of views.
+// checkVoters checks I4 for a node's snapshot: each voter must come from a decided view.
 func (s *Sim) checkVoters(n *node, snap *engine.Snapshot) {
 	decided, active := n.seen.views.Decided, n.seen.views.Active
 	for i := range snap.Members {
@@ -308,8 +307,8 @@ func (s *Sim) checkVoters(n *node, snap *engine.Snapshot) {
 	}
 }
 
-// checkShown checks V5: what a node shows of those with an upNumber is what its
-// active view says of them. Both lists are sorted.
+// checkShown checks V5: the members with an upNumber in a node's snapshot must match its active view. Both
+// lists are sorted.
 func (s *Sim) checkShown(n *node, snap *engine.Snapshot, active *member.View) {
 	byAddress := func(m *engine.Member, e *member.Entry) int { return member.CompareAddress(m.Address, e.Address) }
 	for m, want := range member.Pairs(snap.Members, member.Each(active.Members), byAddress) {

@@ -56,7 +56,7 @@ func hopByHop(w *world) {
 	w.res.Total = w.res.Messages
 }
 
-// divide takes k of k+1 shares out of a list and keeps the last.
+// divide splits a list into fanout+1 shares. It leaves one in the list, and returns the others.
 func divide(list *[]int, fanout int) (shares [][]int) {
 	keep := max(1, (len(*list)+1)/(fanout+1)) - 1
 	if len(*list) == 0 {
@@ -78,9 +78,8 @@ const (
 	retransmitMult = 4
 )
 
-// memberlist is its broadcast: a node that hears something new hands it to
-// three random peers a round, to RetransmitMult·⌈log10(n+1)⌉ of them in all.
-// Nobody answers.
+// memberlist models the broadcast of hashicorp/memberlist. A node that receives an update sends it to three
+// random peers per round, and to RetransmitMult·⌈log10(n+1)⌉ in total. There are no replies.
 func memberlist(w *world) {
 	limit := retransmitMult * decimalDigits(w.Nodes)
 	left := make([]int, w.Nodes)
@@ -115,7 +114,7 @@ func memberlist(w *world) {
 	w.res.Total = w.res.Messages
 }
 
-// pick draws n others, each at most once.
+// pick returns n distinct random nodes other than self.
 func (w *world) pick(self, n int) []int {
 	var picked []int
 	for len(picked) < min(n, w.Nodes-1) {

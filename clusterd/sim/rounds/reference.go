@@ -12,13 +12,12 @@ type Reference struct {
 	Nodes    int
 	Fanout   int
 	Runs     int
-	Rounds   float64 // mean, until all know
-	Messages float64 // mean, until then
-	Total    float64 // mean, until silence; 0 = not given
+	Rounds   float64 // mean rounds until all nodes are informed
+	Messages float64 // mean messages until then
+	Total    float64 // mean messages until no node sends any more; 0 = not given
 }
 
-// References returns the lines of the ways that are random. The others are
-// exact: see [Exact].
+// References returns the reference results of the randomized strategies. For the others, see [Exact].
 func References() []Reference {
 	return []Reference{
 		{Random, 10, 1, 2000, 6.08, 29.6, 0}, {Random, 10, 2, 2000, 3.65, 32.7, 0}, {Random, 10, 3, 2000, 2.84, 36.5, 0},
@@ -76,9 +75,8 @@ func (r *Reference) Check(s Summary) error {
 	return nil
 }
 
-// Exact returns what delegation without faults must come to, to the message:
-// ⌈log_(k+1) n⌉ rounds and 2(n-1) messages. Beyond that [Delegate] confirms
-// shares of more than gossip.DefaultConfirm on receipt.
+// Exact returns the exact cost of delegation without faults: ⌈log_(k+1) n⌉ rounds and 2(n-1) messages.
+// Beyond that [Delegate] confirms shares of more than gossip.DefaultConfirm on receipt.
 func Exact(nodes, fanout int) (rounds, messages int) {
 	for reach := 1; reach < nodes; reach *= fanout + 1 {
 		rounds++

@@ -2,7 +2,7 @@ package rounds
 
 import "math"
 
-// Figure sums up one number over many runs.
+// Figure holds the statistics of one quantity over many runs.
 type Figure struct {
 	Mean, SD, Max float64
 }
@@ -11,12 +11,12 @@ type Figure struct {
 type Summary struct {
 	Setup
 	Runs     int
-	Rounds   Figure // until all that live know
+	Rounds   Figure // rounds until all live nodes are informed
 	Messages Figure // see Result.Messages
 	Silence  Figure // rounds until nobody sends any more
 	Total    Figure // messages until then
-	Untold   int    // over all runs: who did not know when the strategy was silent
-	Short    int    // runs in which somebody never got to know
+	Untold   int    // the sum of Result.Untold over all runs
+	Short    int    // runs in which some node was never informed
 }
 
 // Repeat summarizes the given number of runs, numbered from 0.

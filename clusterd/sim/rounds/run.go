@@ -21,7 +21,7 @@ func Run(s Setup, seed, number uint64) Result {
 // cluster runs one gossip.Strategy for each node.
 type cluster struct {
 	*world
-	strategies []gossip.Strategy // nil while a node does not know
+	strategies []gossip.Strategy // nil until the node is informed
 	kind       gossip.Kind
 	all        []member.Node
 	inflight   []envelope // answers that arrive in the next round
@@ -53,11 +53,10 @@ func (t *cluster) startStrategy(i int, fresh gossip.Facts) {
 	t.strategies[i] = s
 }
 
-// maxRounds is after how many rounds a run is given up as endless.
+// maxRounds limits a run that does not end by itself.
 const maxRounds = 10_000
 
-// run goes on until all know, or, for a strategy that stops by itself, until
-// it is silent.
+// run continues until all nodes are informed or, for a strategy that stops by itself, until it stops.
 func (t *cluster) run() {
 	omniscient := t.Way == Random || t.Way == Memory || t.Way == Recall || t.Way == SeenSet && t.Dead+t.Fatal > 0
 	for t.round < maxRounds {
@@ -68,7 +67,7 @@ func (t *cluster) run() {
 			return
 		}
 		if t.informed == t.live && t.Way == SeenSet && t.res.Silence == 0 && t.res.Total == 0 {
-			t.res.Total = t.res.Messages // until all know; exchanged below
+			t.res.Total = t.res.Messages // the count when all are informed; swapped below
 		}
 		if len(letters) == 0 && len(t.inflight) == 0 && t.idle() {
 			break
@@ -121,7 +120,7 @@ func (t *cluster) deliver(m envelope) (answers []envelope) {
 	if fresh {
 		t.startStrategy(to, gossip.Facts{})
 	}
-	if t.Way != Memory { // which remembers only what it sent itself
+	if t.Way != Memory { // Memory remembers only the peers that it has sent to
 		for _, l := range t.strategies[to].Heard(clock(t.round), nodeOf(m.from), &m.Note, m.News) {
 			answers = append(answers, envelope{to, l})
 		}

@@ -9,12 +9,13 @@ import (
 // Way is a dissemination strategy.
 type Way uint8
 
-// The ways. The letters are those of the reference table in clusterd/engine/gossip/protocol.md.
+// These are the strategies. The letters are those of the reference table in
+// clusterd/engine/gossip/protocol.md.
 const (
-	Random     Way = iota // (a) k random peers a round, for as long as somebody does not know
-	Memory                // (b) the same, but nobody twice
-	Recall                // (b2) Memory, and nobody from whom the news came
-	SeenSet               // (c) only who is outside the set that travels along
+	Random     Way = iota // (a) k random peers per round, until all nodes are informed
+	Memory                // (b) like Random, but never the same peer twice
+	Recall                // (b2) like Memory, but also skips the peers that sent the update
+	SeenSet               // (c) only peers outside the seen set that each message carries
 	HopByHop              // (e) delegation, each share confirmed on receipt
 	Delegate              // (d) delegation, each share confirmed when it is served: what the engine does
 	Memberlist            // (m) hashicorp/memberlist's broadcast, at its defaults
@@ -35,20 +36,20 @@ type Setup struct {
 	Nodes  int // n, the dead included; node 0 has the news
 	Fanout int // k; ignored by Memberlist, which has 3
 
-	Loss  float64 // part of the messages that vanish
-	Dead  float64 // part of the nodes that are dead, though everybody lists them
-	Fatal float64 // part of the nodes that crash once they have the news and have sent their first answers
+	Loss  float64 // fraction of the messages that are lost
+	Dead  float64 // fraction of the nodes that are dead, but still on all member lists
+	Fatal float64 // fraction of the nodes that crash once they have the news and have sent their first answers
 }
 
 // Result holds the counts of one run.
 type Result struct {
-	Rounds   int // until all that live know
-	Messages int // of all sorts, until then; for a way that stops by itself, until it stops
+	Rounds   int // rounds until all live nodes are informed
+	Messages int // all messages until then or, if the strategy stops by itself, until it stops
 	Silence  int // rounds until nobody sends any more; 0 = the way does not stop by itself
 	Total    int // messages until then
-	Live     int // nodes that live in the end
-	Untold   int // how many of these did not know when the strategy was silent
-	Repairs  int // messages of anti-entropy that these took; among Messages
+	Live     int // nodes that are alive at the end
+	Untold   int // live nodes that were not informed when the strategy stopped
+	Repairs  int // anti-entropy messages needed to inform those; included in Messages
 }
 
 // strategy returns the strategy of a way that has one.

@@ -18,8 +18,8 @@ type world struct {
 	fatal    []bool
 	knows    []bool
 	round    int
-	live     int // nodes that live
-	informed int // nodes that live and know
+	live     int // number of live nodes
+	informed int // number of live nodes that have the update
 	res      Result
 }
 
@@ -57,7 +57,7 @@ func (w *world) transmit(to int) bool {
 	return w.alive[to] && (w.Loss == 0 || w.rng.Float64() >= w.Loss)
 }
 
-// learn notes that a living node knows, and reports whether it did not before.
+// learn marks a live node as informed, and reports whether that is new.
 func (w *world) learn(i int) bool {
 	if w.knows[i] {
 		return false
@@ -82,10 +82,9 @@ func (w *world) crash(i int) {
 	}
 }
 
-// repair is what anti-entropy does once the strategy is silent: each round,
-// each node sends its digest to one other. That costs the same at rest and is
-// not counted; what a difference costs is: the answer with the buckets, the
-// request, and the news.
+// repair simulates anti-entropy after the strategy has stopped. In each round, each node sends its digest
+// to one peer. Digests are not counted, since an idle cluster sends them too. Each difference counts as
+// three messages: the reply with the buckets, the request, and the update.
 func (w *world) repair() {
 	w.res.Untold = w.live - w.informed
 	for w.informed < w.live {
@@ -131,5 +130,5 @@ func allNodes(n int) []member.Node {
 	return nodes
 }
 
-// news is what is spread.
+// news is the update that each run spreads.
 var news = gossip.Facts{Rows: []*reach.Row{{Observer: nodeOf(0), Version: 1}}}

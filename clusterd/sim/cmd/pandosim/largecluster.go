@@ -89,7 +89,7 @@ func (o options) runLargeCluster(out io.Writer, cfg sim.Config) error {
 	return s.Err()
 }
 
-// size is how many bytes a packet has in a frame. It notes the largest.
+// size returns the encoded size of a packet, and records the largest packet.
 func (l *meter) size(p *core.Packet) int {
 	b, err := wire.Append(l.scratch[:0], p)
 	if err != nil {
@@ -105,7 +105,7 @@ func (l *meter) size(p *core.Packet) int {
 	return len(b)
 }
 
-// meter measures a stretch of a simulation.
+// meter measures one phase of a simulation.
 type meter struct {
 	sim         *sim.Sim
 	nodes       int
@@ -118,7 +118,7 @@ type meter struct {
 	bytes       uint64
 	scratch     []byte
 	largestSize int    // bytes of the largest packet
-	largestType string // what that was
+	largestType string // the type of that packet
 }
 
 func (l *meter) begin() {
@@ -145,13 +145,13 @@ func (l *meter) settle(what string) error {
 	return cmp.Or(l.sim.Err(), fmt.Errorf("%d nodes were not calm after %v: %s", l.nodes, settleTimeout, l.sim.WhyNotCalm()))
 }
 
-// print tells what the stretch took, simulated and real, and what it cost.
+// print prints the phase's simulated and real duration, its traffic and its memory use.
 func (l *meter) print(what string) {
 	real := time.Since(l.began)
 	simulated := l.sim.Now() - l.at
 	busy := processorTime() - l.busy
 	perNode := 1 / float64(l.nodes) / simulated.Seconds()
-	runtime.GC() // what is left is what the nodes keep
+	runtime.GC() // so that HeapAlloc counts only live memory
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	fmt.Fprintf(l.out, "%d nodes %s %.1f s: %.1f messages and %.0f bytes a node and second; %v real, %.0f times real time, %.0f times processor time, %d events, live heap %d MiB, %.0f bytes a pair of nodes, peak memory %d MiB\n",

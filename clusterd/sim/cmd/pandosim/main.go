@@ -1,5 +1,5 @@
-// Pandosim runs random scenarios of simulated clusters from fresh seeds and
-// tells which of them break an invariant.
+// Pandosim is a tool for testing Pando's membership protocol; applications do not need it. It runs random
+// scenarios on simulated clusters, and reports those that violate an invariant.
 //
 //	go run ./clusterd/sim/cmd/pandosim -n 1000
 //	go run ./clusterd/sim/cmd/pandosim -n 1000 -from 1   # the seeds 1 to 1000
@@ -25,24 +25,24 @@ import (
 	"github.com/pando-go/pando/clusterd/sim"
 )
 
-// options are what the command line says.
+// options holds the command-line flags.
 type options struct {
 	runs   int           // how many seeds
-	length time.Duration // for how long seeds are begun, instead of runs; 0 = runs of them
-	seed   uint64        // run only this one; 0 = runs fresh ones
+	length time.Duration // if not 0, run seeds for this long, and ignore runs
+	seed   uint64        // if not 0, run only this seed
 	from   uint64        // the first of the seeds; 0 = a fresh one
 	nodes  int           // in each scenario; 0 = drawn
 	script string        // a file to play instead
-	shrink bool          // show failing scenarios as short as they get
+	shrink bool          // minimize the failing scenario
 	stress string        // what the scenarios work on, a key of stresses; "" = everything
 
 	without      string        // names of rules to take out, separated by blanks
-	largeCluster int           // form a cluster of so many nodes instead; 0 = not
+	largeCluster int           // if not 0, form a cluster of this size instead
 	batch        int           // of a large cluster: how many start at a time; 0 = all
 	interval     time.Duration // between two gossip rounds of a large cluster
 	message      int           // about how many bytes a message of a large cluster may have; 0 = the engine's default
-	report       string        // write pictures into this file instead; "" = not
-	profile      string        // write a profile of the processor here; "" = none
+	report       string        // if set, write an HTML report to this file instead
+	profile      string        // if set, write a CPU profile to this file
 }
 
 func main() {
@@ -69,8 +69,7 @@ func main() {
 		fmt.Fprintf(os.Stderr, "pandosim: %q is no flag; a script is played with -script\n", flag.Arg(0))
 		os.Exit(2)
 	}
-	// Worlds are small and make much garbage: collect it less often, until they
-	// are large.
+	// Most simulations have a small heap but allocate quickly, so collect less often, up to a memory limit.
 	debug.SetGCPercent(400)
 	debug.SetMemoryLimit(2 << 30)
 	if err := o.profiled(func() error { return o.run(os.Stdout) }); err != nil {
@@ -93,7 +92,7 @@ func (o options) profiled(f func() error) error {
 	}
 	defer func() {
 		pprof.StopCPUProfile()
-		_ = file.Close() // what was written last shows when it is read
+		_ = file.Close() // an incomplete profile is noticed when it is read
 	}()
 	return f()
 }
@@ -145,7 +144,7 @@ func (o options) run(out io.Writer) error {
 	return o.runSeeds(out, cfg)
 }
 
-// stresses draw the scenarios of -stress.
+// stresses holds the scenario generator for each value of -stress.
 var stresses = map[string]func(seed uint64) sim.Script{
 	"consensus": sim.ConsensusStress, "lease": sim.LeaseStress, "external-lease": sim.ExternalLeaseStress,
 	"cuts": func(seed uint64) sim.Script { return sim.CutStress(seed, 0) },
@@ -159,7 +158,7 @@ func (o options) draw(seed uint64) sim.Script {
 	return sim.Random(seed, o.nodes)
 }
 
-// config is the world of every scenario.
+// config returns the configuration that all scenarios share.
 func (o options) config() (sim.Config, error) {
 	without, err := rules.Parse(o.without)
 	return sim.Config{Without: without}, err

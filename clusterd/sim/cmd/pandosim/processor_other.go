@@ -4,8 +4,8 @@ package main
 
 import "time"
 
-// processorTime is not known here.
+// processorTime returns 0, since CPU time is not available on this platform.
 func processorTime() time.Duration { return 0 }
 
-// peakMemory is not known here.
+// peakMemory returns 0, since it is not available on this platform.
 func peakMemory() int64 { return 0 }

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// processorTime is what this process has used of the processors; 0 = unknown. On
-// a machine that others use, too, it says more than a clock.
+// processorTime returns the CPU time that this process has used, or 0 if it is unknown. On a shared
+// machine, it is more meaningful than elapsed time.
 func processorTime() time.Duration {
 	var used syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &used) != nil {
@@ -28,5 +28,5 @@ func peakMemory() int64 {
 	if runtime.GOOS == "darwin" {
 		return int64(used.Maxrss)
 	}
-	return int64(used.Maxrss) << 10 // the others count in KiB
+	return int64(used.Maxrss) << 10 // other systems report KiB
 }

@@ -34,25 +34,25 @@ type page struct {
 type spread struct {
 	Nodes    int     `json:"n"`
 	Fanout   int     `json:"k"`
-	Rounds   float64 `json:"rounds"`   // gossip intervals until everybody knew, the mean
-	Messages float64 `json:"messages"` // that were sent meanwhile, beyond those at rest
+	Rounds   float64 `json:"rounds"`   // mean number of gossip intervals until all nodes had the change
+	Messages float64 `json:"messages"` // messages sent meanwhile, minus the idle traffic
 }
 
 // idleCost is the traffic of an idle cluster.
 type idleCost struct {
 	Nodes    int     `json:"n"`
-	Messages float64 `json:"messages"` // sent a node and second
-	Bytes    float64 `json:"bytes"`    // sent a node and second
+	Messages float64 `json:"messages"` // per node and second
+	Bytes    float64 `json:"bytes"`    // per node and second
 }
 
-// frame is one change of what somebody knows, or of the world.
+// frame is one step of the replay: a node's new snapshot, or an action of the simulator.
 type frame struct {
 	At     int64  `json:"t"`              // milliseconds since the start
-	Node   int    `json:"n,omitempty"`    // whose; 0 = the world's
-	Row    string `json:"row,omitempty"`  // what it knows of each node, a letter each; "" = it has ended
+	Node   int    `json:"n,omitempty"`    // the observed node; 0 for an action
+	Row    string `json:"row,omitempty"`  // one statusLetter per member; "" if the node has stopped
 	View   uint64 `json:"v,omitempty"`    // number of its newest active view
-	Leader int    `json:"lead,omitempty"` // whom it takes for the leader; 0 = nobody
-	Text   string `json:"x,omitempty"`    // what the world does
+	Leader int    `json:"lead,omitempty"` // the leader as this node sees it, or 0
+	Text   string `json:"x,omitempty"`    // the simulator's action
 }
 
 // The sizes and fan-outs of the pictures, and how often each is measured.
@@ -108,7 +108,7 @@ func (p page) write(w io.Writer) error {
 	}{p, string(data)})
 }
 
-// replay plays a scenario and keeps what everybody showed.
+// replay runs a scenario, and records the snapshots of all nodes.
 func (o options) replay(p *page, cfg sim.Config) error {
 	scenario, err := o.scenario()
 	if err != nil {

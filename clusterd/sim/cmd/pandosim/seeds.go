@@ -11,14 +11,14 @@ import (
 	"github.com/pando-go/pando/clusterd/sim"
 )
 
-// result is what came of one seed.
+// result is the outcome of one seed.
 type result struct {
 	seed    uint64
 	outcome sim.Outcome
 	err     error
 }
 
-// more reports whether another seed is begun.
+// more reports whether to start another seed.
 func (o options) more(runs int, elapsed time.Duration) bool {
 	if o.length > 0 {
 		return elapsed < o.length
@@ -69,8 +69,8 @@ func (o options) runSeeds(out io.Writer, cfg sim.Config) error {
 // tally adds up results.
 type tally struct {
 	options
-	first            uint64    // seed
-	began, printedAt time.Time // of the run, and of the last progress line
+	first            uint64    // the first seed
+	began, printedAt time.Time // when the run began, and when progress was last printed
 	runs, failures   int
 	all              sim.Outcome
 }
@@ -107,7 +107,7 @@ func (t *tally) timeLeft() time.Duration {
 	return time.Duration(float64(took) / float64(t.runs) * float64(t.options.runs-t.runs))
 }
 
-// String sums up.
+// String summarizes the results so far.
 func (t *tally) String() string {
 	took := time.Since(t.began)
 	return fmt.Sprintf("%d runs from seed %d, %d failed, %d events, %v simulated in %v: %.1f runs/s, %.0f events/s, %.0f times real time",
