@@ -12,27 +12,27 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// tokenPrefix begins the id under which a node passes a message on:
+// tokenPrefix begins the id under which a node forwards a message:
 //
 //	$entity/HOPS/EPOCH/ORIGIN//KIND/ID/
 //
-// HOPS counts the nodes that it has come to, EPOCH is that under which its last
-// sender thinks that the slot is held, ORIGIN tells who sent it first, all in hex.
-// What follows the double slash is always the same for an entity: by that, package
-// remote chooses the connection, so that all that one node sends another for it stays
-// in order. The last slash keeps an id that ends in #123 from looking like one that is
-// meant for an incarnation.
+// HOPS is the number of times the message has been forwarded, EPOCH is the slot's epoch as the last sender
+// knows it, and ORIGIN identifies the first sender. All three are in hex. The part after the double slash
+// is constant for an entity. Package remote chooses the connection by it, so one node's messages to an
+// entity stay in order. The final slash keeps an id that ends in #123 from being mistaken for one with a
+// UID.
 const tokenPrefix = "$entity/"
 
 // groupPrefix is the same for an entity whose state a replica group keeps:
 //
 //	$durable/HOPS/KIND/ID/
 //
-// All these kinds have one row in the table, which has this name, as no kind can.
+// All such kinds share one entry in the routing table. Its name is groupPrefix, which is not a valid name
+// for a kind.
 const groupPrefix = "$durable/"
 
 const (
-	maxHops    = 3   // between nodes; after the last one a message waits
+	maxHops    = 3   // a message that was forwarded this often is buffered instead
 	maxKindLen = 128 // bytes in a kind's name
 	maxIDLen   = 512 // bytes in an entity's id
 )
@@ -41,12 +41,13 @@ const (
 type target struct {
 	kind, id string
 	hops     int
-	epoch    uint64 // 0 from this node
-	origin   uint32 // see originOf; 0 from this node
+	epoch    uint64 // 0 for a local sender
+	origin   uint32 // see originOf; 0 for a local sender
 	admitted bool   // this node has accepted the message into a queue that may be bounded
 }
 
-// withName returns the target with a name, KIND/ID; false if it is not allowed.
+// withName returns t with the kind and id of name, which has the form KIND/ID. It returns false if name is
+// invalid.
 func (t target) withName(name string) (target, bool) {
 	var ok bool
 	t.kind, t.id, ok = strings.Cut(name, "/")
@@ -54,7 +55,7 @@ func (t target) withName(name string) (target, bool) {
 	return t, ok
 }
 
-// ValidID tells whether an entity may have this id.
+// ValidID reports whether an entity may have this id.
 func ValidID(id string) bool { return id != "" && len(id) <= maxIDLen && utf8.ValidString(id) }
 
 // parseTokenID reads an id under tokenPrefix.
@@ -86,7 +87,7 @@ func cutHex(text *string, n *uint64, bits int) bool {
 	return ok && err == nil
 }
 
-// address returns the PID under which a node takes the message.
+// address returns the PID to which a message is forwarded on the node at the given address.
 func (*Tokens) address(t target, at string) *pa.PID {
 	b := make([]byte, 0, len(tokenPrefix)+32+len(t.kind)+len(t.id))
 	b = append(b, tokenPrefix...)
@@ -105,8 +106,8 @@ func (*Groups) address(t target, at string) *pa.PID {
 	return &pa.PID{Address: at, Id: groupPrefix + strconv.Itoa(t.hops) + "/" + t.kind + "/" + t.id + "/"}
 }
 
-// originOf is a short name of a node, for corrections. Two nodes may have the
-// same one: then a correction reaches the wrong one, and does no harm there.
+// originOf returns a short hash that identifies a node in corrections. If two nodes have the same hash, a
+// correction also reaches the wrong one, which is harmless.
 func originOf(n member.Node) uint32 { return uint32(xxhash.Sum64String(n.Address)) | 1 }
 
 // ref is the PID of an entity's refs.

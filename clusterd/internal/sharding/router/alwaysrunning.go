@@ -6,12 +6,12 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Some entities run without a message, from the moment at which their slot is here. One
-// that ends is started again: at once if a message waits, else after a backoff.
+// Some entities start as soon as their slot arrives, without a message. If one stops, it is restarted:
+// immediately if a message is waiting, and otherwise after a backoff.
 
 const (
-	maxBackoff        = 10 * time.Second // between two starts that nobody asked for
-	backoffResetAfter = time.Minute      // of running
+	maxBackoff        = 10 * time.Second // the longest delay before a restart without a message
+	backoffResetAfter = time.Minute      // running this long resets the backoff
 )
 
 // alwaysRunning is the restart state of an entity that always runs here.
@@ -21,7 +21,7 @@ type alwaysRunning struct {
 	restartAt time.Time // when to start it without a message
 }
 
-// bySlot sorts ids by their slots.
+// bySlot groups ids by their slots.
 func bySlot(ids []string) map[uint16][]string {
 	by := map[uint16][]string{}
 	for _, id := range ids {
@@ -51,7 +51,7 @@ func (s *slot) unmarkAlwaysRunning() {
 	}
 }
 
-// restartDue tells whether an entity is to run though nothing waits for it. Callers hold the lock.
+// restartDue reports whether an entity must be started although it has no messages. Callers hold the lock.
 func (q *queue) restartDue() bool {
 	return q.alwaysRuns != nil && !time.Now().Before(q.alwaysRuns.restartAt)
 }

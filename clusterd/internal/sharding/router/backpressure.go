@@ -23,13 +23,13 @@ type sendQueue interface {
 	TrySend(to *pa.PID, msg any) error
 	// Congested reports whether new messages should wait.
 	Congested() bool
-	// NearlyFull reports whether those that have waited should too.
+	// NearlyFull reports whether even buffered messages should wait.
 	NearlyFull() bool
 }
 
 const (
 	roomPoll     = 20 * time.Millisecond // the longest pause between two checks for room
-	starvedAfter = time.Second           // from then on a Send ranks with buffered messages
+	starvedAfter = time.Second           // after this wait, a Send has the same priority as buffered messages
 )
 
 // sendQueueTo returns the queue to a route's node; nil for this node, and if there is no route.
@@ -81,8 +81,8 @@ func (r *Router) Backlogged() bool {
 	return at != nil && r.Waiting.Load() > 0 && time.Since(*at) < 4*sweepInterval
 }
 
-// SendWait implements actor.Sender. It waits for room in the slot's buffer and in the send queue.
-// When ctx ends it tries once more with the whole queue, so it fails only where a Tell is lost.
+// SendWait implements actor.Sender. It waits for room in the slot's buffer and in the send queue. When ctx
+// ends it tries once more with the whole queue, so it fails only if a Tell would be dropped.
 func (r *Router) SendWait(ctx context.Context, pid *pa.PID, msg any) error {
 	t, ok := target{}.withName(pid.Id)
 	if !ok {
@@ -107,8 +107,8 @@ func (r *Router) SendWait(ctx context.Context, pid *pa.PID, msg any) error {
 	}
 }
 
-// retryable reports whether a Send goes on after err. The transport learns of a removal a moment
-// before the table does.
+// retryable reports whether a Send is retried after err. The transport learns of a removal a moment before
+// the table does.
 func (r *Router) retryable(k key, err error, waited time.Duration) bool {
 	limit, _ := r.owner(k).bufferTimeout(k.kind)
 	return errors.Is(err, actor.ErrMailboxFull) || errors.Is(err, actor.ErrNodeRemoved) && waited < limit

@@ -33,11 +33,11 @@ type behavior[M any] struct {
 	kind     *actor.Kind[M]
 	entity   *entity
 	user     actor.Behavior[M] // nil until started
-	first    actor.Behavior[M] // what the kind made; nil until Become is called
-	restored bool              // it began with a state from elsewhere
+	first    actor.Behavior[M] // the behavior from the kind's constructor; nil until Become is called
+	restored bool              // it started with a restored state
 }
 
-// Started makes the user's behavior. After a restart that is a fresh one.
+// Started creates the user's behavior. Each restart creates a new one.
 func (b *behavior[M]) Started(c *actor.Context[M]) error {
 	if b.entity.stopping {
 		return nil // a stop has overtaken the start, which may have been waiting for the lease
@@ -49,7 +49,7 @@ func (b *behavior[M]) Started(c *actor.Context[M]) error {
 	}
 	b.entity.started, b.entity.failed = false, false
 	if err := b.start(c); err != nil {
-		return err // the state that came is there for the next try
+		return err // entity.state is kept for the next attempt
 	}
 	b.entity.setInspector(b.user)
 	b.entity.started, b.restored, b.entity.state = true, b.entity.state.GetType() != "", nil
@@ -124,7 +124,7 @@ func (b *behavior[M]) ReplaceWrapped(next actor.Behavior[M]) {
 // its first message.
 func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	b.entity.setInspector(nil)
-	if b.user == nil && !b.entity.started { // else prepareRestart has failed, and Remember still applies
+	if b.user == nil && !b.entity.started { // if it had started, prepareRestart has failed, and Remember still applies
 		return
 	}
 	unused := b.restored && !b.entity.gotMessage && !b.entity.gotTerminated && (cause == nil || cause == actor.ErrLeaseLost)
@@ -132,7 +132,7 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 		b.saveState(c)
 	}
 	if s, ok := b.user.(actor.Stopper[M]); ok {
-		if b.entity.stopping { // and does not restart
+		if b.entity.stopping { // this is a final stop, not a restart
 			b.entity.finalizeState()
 		}
 		s.Stopped(c, cause)
@@ -190,7 +190,7 @@ func snapshot(behavior any, id string) (_ *shardpb.Entity, err error) {
 		return nil, nil
 	}
 	state, err := m.Snapshot()
-	if err != nil || state == nil || !state.ProtoReflect().IsValid() { // the last is a nil pointer
+	if err != nil || state == nil || !state.ProtoReflect().IsValid() { // IsValid is false for a nil pointer
 		return nil, err
 	}
 	data, err := proto.Marshal(state)
@@ -203,7 +203,8 @@ func snapshot(behavior any, id string) (_ *shardpb.Entity, err error) {
 	return &shardpb.Entity{Id: id, Type: string(state.ProtoReflect().Descriptor().FullName()), State: data}, nil
 }
 
-// errNoMover: another version of the program has taken the snapshot. No later start would use it.
+// errNoMover means that another version of the program took the snapshot. Retrying the start would not
+// help.
 var errNoMover = errors.New("the behavior does not implement Mover on this node")
 
 // restore gives a behavior the state that it had at its former home.

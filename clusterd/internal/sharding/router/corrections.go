@@ -19,8 +19,8 @@ type correction struct {
 	kind   string
 }
 
-// maxCorrections bounds what is gathered between two Ticks. More are dropped:
-// the next message of the same sender brings it up again.
+// maxCorrections limits the corrections collected between two Ticks. Further ones are dropped, and the
+// sender's next message triggers them again.
 const maxCorrections = 1024
 
 // add records that a node has a stale route to a slot. It returns true while that node and kind are
@@ -49,7 +49,7 @@ func (t *Tokens) TakeCorrections(f func(to member.Node, kind string, s *slots.Se
 	list := t.corrections.pending
 	t.corrections.pending = nil
 	t.corrections.mu.Unlock()
-	for c, set := range list { // order: each is sent for itself
+	for c, set := range list { // order: the corrections are independent
 		for _, m := range t.View().Members {
 			if originOf(m.Node) == c.origin && m.Address != t.self {
 				f(m.Node, c.kind, set)

@@ -150,7 +150,7 @@ func (e *entity) sendToSuccessor(msg any) {
 	e.tokens.route(target{kind: e.queue.slot.kind, id: e.queue.id, hops: 1}, msg)
 }
 
-// The rest of this file is the side of the slot's holder.
+// The rest of this file runs on the slot's new holder.
 
 // lateStateOf returns nil unless msg is from a detached entity.
 func lateStateOf(msg any) *shardpb.LateState {

@@ -1,20 +1,19 @@
 // Package router takes each message for an entity to the node that runs it, and
 // runs the entities of this node.
 //
-// A node has one [Router]. It serves all entity refs and the process ids to which other nodes
-// forward messages. Its table says on which node each slot of a kind is, and under which epoch. A
-// message goes there at once; while the slot has no home, or its entity is about to start or to
-// stop, it is buffered in a queue.
+// A node has one [Router]. It serves all entity refs and the process ids to which other nodes forward
+// messages. Its table says on which node each slot of a kind is, and under which epoch. That node is the
+// slot's home, and messages are sent there immediately. While the slot has no home, or its entity is about
+// to start or to stop, they are buffered in a queue.
 //
-// An owner decides where slots are. There are two: [Tokens], of which each
-// slot has one that is handed from node to node, and [Groups], the replica groups of
-// durable entities.
+// An owner decides where slots are. There are two owners. [Tokens] gives each slot a token that is handed
+// from node to node. [Groups] follows the replica groups of durable entities.
 //
 // # Order
 //
-// Messages of one sender to one entity stay in order, also while it moves, if its
-// owner is [Tokens]: one goroutine at a time works on a queue, and what went to the
-// old home is not overtaken by what goes to the new one.
+// Messages of one sender to one entity stay in order, also while it moves, if its owner is [Tokens]: one
+// goroutine at a time works on a queue, and messages to the new node do not overtake those sent to the old
+// one.
 //
 // # Concurrency
 //

@@ -9,20 +9,20 @@ import (
 	"github.com/pando-go/pando/mailbox"
 )
 
-// entityState is that of an entity at this node.
+// entityState is the lifecycle state of an entity on this node.
 type entityState uint8
 
 const (
 	idle     entityState = iota // does not run
 	starting                    // is being spawned
 	running
-	paused   // has no lease: what its mailbox brings is set aside
+	paused   // the node has no lease, so messages from the mailbox are set aside
 	stopping // was told to stop: messages wait for the next run
 )
 
-// entity is one run of an entity on this node, from its start to its end. It is the
-// actor's mailbox, and sees each message before the actor does. It takes whole cache
-// lines, of which senders write the first only.
+// entity is one run of an entity on this node, from its start to its end. It is the actor's mailbox, and
+// sees each message before the actor does. Its size is a multiple of the cache line, and senders write only
+// to the first line.
 type entity struct {
 	mailbox.Box
 	cell
@@ -36,16 +36,16 @@ type entity struct {
 	stopping      bool            // it was told to stop
 	started       bool            // its behavior has started
 	gotMessage    bool            // it was given a message, a timer's tick, or a result of Go or AskThen
-	gotTerminated bool            // of an actor that it watches
+	gotTerminated bool            // it was given a Terminated for an actor that it watches
 	measureNext   bool            // the next message is timed
 	failed        bool            // its behavior waits for a restart, and its state is of no use
-	owingSince    uint32          // since when it has done nothing but owe answers; 0 = it does not
-	unhandled     []any           // what the actor has not been given, in order; during a call, under the lock
-	state         *shardpb.Entity // to begin with, until it has; later what moves with the slot; nil = none
-	fault         *actor.Fault    // for which it cannot start
+	owingSince    uint32          // since when only unanswered asks have kept it from passivating, or 0
+	unhandled     []any           // messages set aside, in order; during a call, the lock guards it
+	state         *shardpb.Entity // the state to restore at the start, and later the snapshot to move; may be nil
+	fault         *actor.Fault    // the fault that keeps it from starting
 }
 
-// stopFlags say why an entity stops and how far it is.
+// stopFlags record why an entity is stopping, and the progress of the stop.
 type stopFlags uint8
 
 const (
@@ -73,8 +73,8 @@ func (e *entity) RegisterHandlers(to pa.MessageInvoker, d pa.Dispatcher) {
 // LogAttrs names the entity where package actor logs its failure.
 func (e *entity) LogAttrs() []any { return []any{"kind", e.queue.slot.kind, "id", e.queue.id} }
 
-// Close is called when the actor has ended. What is in the mailbox goes back to the
-// queue in place of becoming dead letters.
+// Close is called when the actor has ended. The messages in its mailbox return to the queue instead of
+// becoming dead letters.
 func (e *entity) Close(func(any)) {
 	e.setInspector(nil)
 	e.finalizeState()
@@ -82,8 +82,8 @@ func (e *entity) Close(func(any)) {
 	e.tokens.handleEntityStopped(e)
 }
 
-// PostSystemMessage notes that the entity stops itself: the order to stop for a move may be
-// ahead in the mailbox, and must not take along a state that was given up.
+// PostSystemMessage records when an entity stops itself, which discards its state. A stop for a move may
+// already be ahead in the mailbox, and must not save that state.
 func (e *entity) PostSystemMessage(msg any) {
 	if _, stop := msg.(*pa.Stop); stop {
 		e.queue.lock()
@@ -93,15 +93,15 @@ func (e *entity) PostSystemMessage(msg any) {
 	e.Box.PostSystemMessage(msg)
 }
 
-// isMoving tells whether the entity is to go on at another home.
+// isMoving reports whether the entity will continue on another node.
 func (e *entity) isMoving() bool {
 	e.queue.lock()
 	defer e.queue.unlock()
 	return e.has(moving) && !e.has(stopsItself)
 }
 
-// InvokeSystemMessage notes the order to stop. What would start the behavior or tell it
-// something waits for the lease as user messages do.
+// InvokeSystemMessage handles the router's signals, and records a stop. Started, Restart and Terminated run
+// user code, so they wait for the lease like user messages.
 func (e *entity) InvokeSystemMessage(msg any) {
 	switch msg := msg.(type) {
 	case inspectSignal:
@@ -115,7 +115,7 @@ func (e *entity) InvokeSystemMessage(msg any) {
 		return
 	case *pa.Stop:
 		e.stopping = true
-		e.resume() // the actor waits for its children, whose end may have been set aside
+		e.resume() // the stop waits for the children, whose Terminated may have been set aside
 	case *pa.Started, *pa.Restart, *pa.Terminated:
 		if !e.stopping && e.mustPause() {
 			e.pause(msg)
@@ -127,15 +127,15 @@ func (e *entity) InvokeSystemMessage(msg any) {
 	meter.Run(e, func() { e.cell.InvokeSystemMessage(msg) })
 }
 
-// InvokeUserMessage keeps what comes after the order to stop, and what comes
-// while there is no lease.
+// InvokeUserMessage passes a message to the actor, or sets it aside if the entity is stopping or has no
+// lease.
 func (e *entity) InvokeUserMessage(msg any) {
 	switch mark := msg.(type) {
 	case arrivalStamp:
 		e.recordWait(mark)
 		return
 	case countMark:
-		if !e.stopping { // else the message keeps waiting, and requeue resets the count
+		if !e.stopping { // a stopping entity does not handle the message, and requeue resets the count
 			e.queue.inMailbox.Add(-1)
 		}
 		return
@@ -180,5 +180,6 @@ func (e *entity) handle(msg any) {
 	e.touchAfter(msg)
 }
 
-// mustPause tells, by the real clock, that the behavior may not begin anything.
+// mustPause reports whether the behavior must not be called now. It checks the lease against the real
+// clock.
 func (e *entity) mustPause() bool { return e.paused || !e.tokens.mayAct() }

@@ -38,7 +38,7 @@ func WithReason(reason, err error) error { return &refusal{err, reason.(*refusal
 // Unwrap returns the package's own error.
 func (r *refusal) Unwrap() error { return r.error }
 
-// Is tells whether the reason is the same.
+// Is reports whether the reason is the same.
 func (r *refusal) Is(target error) bool {
 	t, ok := target.(*refusal)
 	return ok && t.reason == r.reason

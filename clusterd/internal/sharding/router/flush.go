@@ -9,31 +9,28 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 )
 
-// A sender that learns of a slot's new home could overtake itself: what it sent
-// to the old home is forwarded from there, and arrives after what it sends to
-// the new one. So before the first message for an entity takes the new route, a
-// marker takes the old one, behind all that went before it. The home that the
-// marker comes to answers, and until then the entity's messages wait here.
-// Connections between two nodes keep the order of one entity's messages, and so do
-// the queues in which they wait on the way.
+// When a slot moves, a sender's messages could be reordered: those sent to the old home are forwarded, and
+// may arrive after those sent directly to the new one. So before the first message for an entity takes the
+// new route, the sender sends a marker along the old route, behind its earlier messages. It buffers the
+// entity's messages until the new home acknowledges the marker. This works because connections, and the
+// queues along the way, preserve the order of each entity's messages.
 //
-// A node that a slot comes to could overtake itself too: what it sent to the old
-// home is forwarded to it, and what it sends now is there at once. So its own
-// messages wait, while those that come from elsewhere go ahead, and the marker with
-// them.
+// The slot's new home has the same problem: its own earlier messages are forwarded back to it, while new
+// ones could be delivered immediately. It therefore buffers its own messages, and delivers those from other
+// nodes, including its marker.
 //
-// Only a node that has used the old route lately needs this. A marker takes as long as
-// the queue before it, so it is waited for while the old home is a member, but not
-// until the messages behind it expire.
+// Only a node that has recently used the old route needs a marker. The marker may be delayed by a long
+// queue, so the sender waits while the old home is a member, but gives up before its buffered messages
+// would expire.
 
 const (
-	flushWindow  = 5 * time.Second               // how long after a change something may still be under way
+	flushWindow  = 5 * time.Second               // how long after a route change messages may be in transit on the old route
 	flushTimeout = noHomeTimeout - 2*time.Second // how long a marker may take
 )
 
-// flush is what an entity's queue knows of its marker.
+// flush is the state of a queue's marker.
 type flush struct {
-	route  *route // that is to be taken
+	route  *route // the new route
 	ticket uint64
 	sentAt time.Time
 	done   bool
@@ -57,7 +54,7 @@ func (f *flushes) swap(old, ticket uint64, q *queue) *queue {
 	return was
 }
 
-// isFlush tells a marker from a user's message.
+// isFlush reports whether msg is a marker.
 func isFlush(msg any) bool {
 	switch m := msg.(type) {
 	case *shardpb.Flush:
@@ -69,8 +66,7 @@ func isFlush(msg any) bool {
 	return false
 }
 
-// mustFlush tells whether messages of this node may still be under way by the
-// route before this one.
+// mustFlush reports whether this node's messages may still be in transit on the route before rt.
 func (r *Router) mustFlush(rt *route) bool {
 	if rt.prev == nil || rt.prev.to.Address == r.self || !rt.prev.used.Load() {
 		return false
@@ -104,7 +100,7 @@ func (r *Router) sendFlush(q *queue, rt *route) bool {
 	return true
 }
 
-// awaitsFlush tells whether the messages of this node wait for a marker. Callers hold the
+// awaitsFlush reports whether the messages of this node wait for a marker. Callers hold the
 // lock.
 func (r *Router) awaitsFlush(q *queue) bool {
 	f := q.flush
@@ -140,7 +136,7 @@ func (r *Router) ackFlushes(q *queue, marks ...any) {
 	}
 }
 
-// flushedID is the id under which a node takes the answers to its markers.
+// flushedID is the id under which a node receives the acknowledgements of its markers.
 const flushedID = "$flushed"
 
 // handleFlushed handles the answer to a marker.
@@ -152,7 +148,7 @@ func (r *Router) handleFlushed(_ string, msg any) {
 	}
 }
 
-// completeFlush lets the messages go on that have waited for a marker.
+// completeFlush releases the messages that have waited for a marker.
 func (r *Router) completeFlush(ticket uint64) {
 	q := r.flushes.swap(ticket, 0, nil)
 	if q == nil {

@@ -10,26 +10,26 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Groups owns the kinds whose slots are kept by replica groups, each of which has a
-// shard: some neighbouring slots of all these kinds.
+// Groups is the owner of durable kinds. Each replica group stores one shard, which is a range of
+// consecutive slots across all these kinds.
 type Groups struct {
 	*Router
 	cfg     GroupsConfig
-	used    atomic.Bool // of all routes
+	used    atomic.Bool // route.used, shared by all routes
 	arrived atomic.Bool // see TakeArrived
 	stopped atomic.Bool
 
 	attempts attemptWindow
 }
 
-// GroupsConfig is what Groups need of their node.
+// GroupsConfig holds the dependencies and settings of Groups.
 type GroupsConfig struct {
 	System  *actor.System
 	Poke    func()                 // asks for a Sweep soon
 	HasKind func(kind string) bool // reports whether the kind is durable
 	Shards  int
 	Wait    time.Duration // how long a message waits for its home
-	// Refuse ends a message that nobody will handle.
+	// Refuse is called for a message that will not be handled.
 	Refuse func(kind, id string, msg any, reason error)
 }
 
@@ -58,7 +58,7 @@ func NewGroups(cfg GroupsConfig) (*Groups, error) {
 	return g, nil
 }
 
-// receive takes a message that another node has passed on.
+// receive handles a message that another node has forwarded.
 func (g *Groups) receive(id string, msg any) {
 	t, ok := parseGroupID(id)
 	if !ok || !g.cfg.HasKind(t.kind) {

@@ -12,7 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// This file moves slots, as the machine that has the tokens wants.
+// This file moves slots, as directed by the placement machine.
 
 // Apply carries out an action of the machine. For a [placement.Release] it returns the slots without
 // running entities; the others follow by TokensConfig.SlotsStopped.
@@ -34,7 +34,7 @@ func (t *Tokens) Apply(a placement.Action) *placement.Stopped {
 	return nil
 }
 
-// handleRoute notes where slots are, and looks again at what waits in them.
+// handleRoute records new routes, and retries the buffered messages of those slots.
 func (t *Tokens) handleRoute(a placement.Route) {
 	t.table.set(a.Kind, a.Slots, a.To, uint64(a.Epoch), time.Now())
 	if t.Waiting.Load() == 0 {
@@ -52,15 +52,15 @@ func (t *Tokens) handleRoute(a placement.Route) {
 	}
 }
 
-// A move of more than so many entities, or bytes of their states, is carried out beside the
-// node's goroutine. Smaller ones are not, so that they do not pile up. With hash tags any
-// number of entities may be in one slot.
+// A move with more entities or bytes of state than this runs in the background. Smaller moves run on the
+// node's goroutine, so that they cannot pile up. With hash tags, a single slot may hold any number of
+// entities.
 const (
 	largeMoveEntities = 2 << 10
 	largeMoveBytes    = 64 << 10
 )
 
-// moveEach does f for each slot, beside the node's goroutine if the move is large.
+// moveEach calls f for each slot, in the background if the move is large.
 func (t *Tokens) moveEach(large bool, list []*slot, f func(*slot)) {
 	all := func() {
 		for _, s := range list {
@@ -212,7 +212,7 @@ func (t *Tokens) tryFinishClosing(s *slot) (bool, []placement.SlotState) {
 		return false, nil
 	}
 	s.state, s.release = inTransit, nil
-	// States that came and were not started yet move on as they are.
+	// States that arrived with the slot, but whose entities have not started, move on unchanged.
 	for _, q := range s.queues { // order: entities do not matter to each other
 		if q.restored != nil {
 			s.savedStates = append(s.savedStates, q.restored)

@@ -20,7 +20,7 @@ func (t *Tokens) startEntity(q *queue) {
 	e := &entity{tokens: t, queue: q, state: q.restored}
 	q.entity, q.state, q.restored, q.gaveUp = e, starting, nil, false
 	_, q.epoch = t.Home(q.slot.kind, q.slot.slot)
-	q.lastUsed.Store(t.clockAt(time.Now())) // what came with its state may get no message for a while
+	q.lastUsed.Store(t.clockAt(time.Now())) // an entity that has moved here may get no message for a while
 	if q.alwaysRuns != nil {
 		q.alwaysRuns.startedAt = time.Now()
 	}
@@ -55,7 +55,7 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 	q.lock()
 	unhandled := e.unhandled
 	e.unhandled = nil
-	if e.cell != nil { // it has begun
+	if e.cell != nil { // the actor was spawned
 		e.Box.Close(func(msg any) { unhandled = append(unhandled, msg) })
 	}
 	if e.isDetached() {
@@ -77,11 +77,11 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 	case e.state == nil || q.dropped:
 	case e.has(moving) && !straggler:
 		s.savedStates = append(s.savedStates, e.state)
-	case startFailed || straggler: // the next one will begin with it
+	case startFailed || straggler: // the next start restores it
 		q.restored = e.state
 	}
 	if worked {
-		q.retry = nil // of an earlier outage
+		q.retry = nil // forget earlier failed starts
 	}
 	var lost []bufferedMessage
 	reason := ErrStopped
@@ -105,7 +105,8 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 	}
 }
 
-// countStopped counts an entity out, and wakes those that wait for the last one.
+// countStopped decrements the counts of running entities, and wakes any goroutine that waits for the last
+// one.
 func (t *Tokens) countStopped(host *kind) {
 	host.entities.Add(-1)
 	if t.Running.Add(-1) == 0 {
@@ -117,8 +118,8 @@ func (t *Tokens) countStopped(host *kind) {
 	}
 }
 
-// requeue puts what an entity left behind before what came later. The actor's
-// own signals, timers and the like, end with it.
+// requeue puts a stopped entity's unhandled messages at the head of its queue. It drops the actor's own
+// signals and timer messages.
 func (t *Tokens) requeue(q *queue, unhandled []any) {
 	t.unpark(q)
 	q.inMailbox.Store(0)
@@ -135,13 +136,14 @@ func (t *Tokens) requeue(q *queue, unhandled []any) {
 		t.addRequeued(q.slot, int32(len(list)))
 	}
 	for _, h := range q.inbound {
-		h.isTell = false // there may be asks before it now
+		h.isTell = false // takeAsks must scan again, since asks may now precede it
 		list = append(list, h)
 	}
 	q.inbound = list
 }
 
-// isUserMessage tells messages for the behavior from those of the actor system.
+// isUserMessage reports whether msg is for the behavior, and not internal to the actor system or the
+// router.
 func isUserMessage(msg any) bool {
 	switch msg.(type) {
 	case pa.SystemMessage, pa.MailboxMessage, *pa.PoisonPill, *pa.DeadLetterResponse:
@@ -176,7 +178,7 @@ func (t *Tokens) Reset(ctx context.Context) error {
 	}
 	t.table.retainKinds(nil)
 	err := t.awaitEntitiesStopped(ctx)
-	t.SetView(&View{}) // not before, as a restart of an entity that ends takes its term from the view
+	t.SetView(&View{}) // only now, since a stopping entity may still restart and read its term from the view
 	return err
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
-// loading is what a router knows of [clusterd.ServiceHandle.Loading].
+// loading tracks [clusterd.ServiceHandle.Loading] for a router.
 type loading struct {
 	node       *clusterd.Node            // nil in tests without one
 	loadingAt  atomic.Pointer[time.Time] // when a sweep last found the node loading

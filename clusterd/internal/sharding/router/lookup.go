@@ -48,7 +48,7 @@ func contentsOf(ctx context.Context, e *entity, stuck bool) *inspect.Contents {
 	if e == nil {
 		return inspect.Note("the entity is not running")
 	}
-	if !stuck { // or the signals would pile up
+	if !stuck { // signals to a stuck entity would pile up
 		reply := make(chan *inspect.Contents, 1)
 		e.Box.PostSystemMessage(inspectSignal(reply))
 		select {

@@ -69,8 +69,8 @@ func (r *Router) park(q *queue) {
 	r.ackFlushes(q, marks...)
 }
 
-// unpark puts the parked messages back at the head of the buffer, where their time starts anew.
-// Callers hold the lock.
+// unpark puts the parked messages back at the head of the buffer, and restarts their timeouts. Callers hold
+// the lock.
 func (r *Router) unpark(q *queue) {
 	if q.parked == nil {
 		return

@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// Entities are passivated when they are idle or when there are too many. The time
-// of the last message is kept in seconds of a clock that Passivate moves, so that it
-// costs a message no more than a comparison.
+// Entities are passivated when they are idle or when there are too many. The time of an entity's last
+// message comes from a coarse clock in seconds, which Passivate advances, so recording it usually costs
+// only a comparison.
 
-// passivates tells whether entities of the kind end by themselves.
+// passivates reports whether the kind has an idle timeout or a limit on running entities.
 func (k *kind) passivates() bool { return k.Idle > 0 || k.Limit > 0 }
 
 // touch notes that a message came for a queue. Callers hold the lock, at least
@@ -86,8 +86,8 @@ type candidate struct {
 // passivate stops the entities of a kind that have been idle too long, and those
 // beyond the limit that were idle for longest.
 func (t *Tokens) passivate(k *kind, used []*slot, now uint32) {
-	// The clock stands still between two scans, and tells whole seconds: a message
-	// may have come as much later than it says.
+	// The clock advances only at each scan, and in whole seconds, so a message may have arrived that much
+	// later than its recorded time.
 	enough := k.Idle + k.scanInterval() + time.Second
 	old := func(last uint32) bool { return k.Idle > 0 && time.Duration(now-min(now, last))*time.Second >= enough }
 	excess, staying := k.excess(), 0
@@ -110,7 +110,7 @@ func (t *Tokens) passivate(k *kind, used []*slot, now uint32) {
 	slices.SortFunc(list, func(a, b candidate) int { return cmp.Compare(a.usedAt, b.usedAt) })
 	for i, c := range list {
 		if !old(c.usedAt) && i >= excess {
-			return // the others are younger still
+			return // the rest were used more recently
 		}
 		t.sendIdleCheck(c)
 	}
@@ -125,8 +125,7 @@ func (t *Tokens) sendIdleCheck(c candidate) {
 	}
 }
 
-// idleSince tells whether no message has come for an entity since it was last used. Callers
-// hold the lock.
+// idleSince reports whether a running entity has had no message since the time last. Callers hold the lock.
 func (q *queue) idleSince(last uint32) bool {
 	return q.state == running && len(q.inbound)+len(q.local) == 0 && q.lastUsed.Load() == last && q.entity.UserMessageCount() == 0
 }
@@ -138,8 +137,8 @@ type idleCheck uint32
 // by then, though the entity may not know.
 const maxOwingSeconds = 600
 
-// passivateIfIdle stops an entity that has nothing to do. One that works beside its mailbox, or
-// owes an answer, counts as used. It runs on the entity's goroutine.
+// passivateIfIdle stops an entity that has nothing to do. One that has background work, or an unanswered
+// ask, counts as used. It runs on the entity's goroutine.
 func (e *entity) passivateIfIdle(last uint32) {
 	works, owes := e.cell.PendingWork()
 	q, now := e.queue, e.tokens.clock.Load()

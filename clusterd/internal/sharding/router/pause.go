@@ -8,22 +8,21 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// A node without a lease may be one that the others have replaced: whatever it
-// hosts must not begin anything. Each entity looks at the clock before each message.
-// One that comes too late is set aside, and so is all that its mailbox brings from then on;
-// new messages for its refs wait in the queue. When the lease returns, what was set aside
-// goes first. An entity for which nothing comes does not notice.
+// A node without a lease may have been replaced, so its entities must not start any work. Each entity
+// checks the lease before each message. If it has expired, the entity sets aside that message and all
+// further ones from its mailbox, and new messages to its refs wait in the queue. When the lease returns,
+// the messages that were set aside are handled first. An entity that gets no messages is unaffected.
 //
-// User messages are not put back into the mailbox, where they would come behind what was
-// sent to the actor itself meanwhile. A replaySignal stands in for each, so that the mailbox
-// still decides when the actor takes one: it takes none while it waits for a restart.
+// User messages are not put back into the mailbox, where they would queue behind later messages that were
+// sent directly to the actor. A replaySignal stands in for each, so that the mailbox still decides when the
+// actor takes one: it takes none while it waits for a restart.
 
 type (
 	resumeSignal struct{} // the system message that ends a pause
 	replaySignal struct{} // replays the oldest message that was set aside
 )
 
-// pause keeps a message that came without a lease.
+// pause sets aside a message that arrived while the node had no lease.
 func (e *entity) pause(msg any) {
 	if msg != (replaySignal{}) {
 		e.unhandled = append(e.unhandled, msg)
@@ -42,8 +41,8 @@ func (e *entity) pause(msg any) {
 	}
 }
 
-// Postpone is asked by the actor before each message that it takes from its stash. Without
-// a lease msg is set aside ahead of all others, to have the actor go on there.
+// Postpone is called by the actor before it takes each message from its stash. Without a lease, it sets msg
+// aside ahead of all other messages, so that the actor later resumes at this point.
 func (e *entity) Postpone(msg any) bool {
 	if !e.mustPause() {
 		return false
@@ -101,8 +100,8 @@ func (t *Tokens) Fence(fenced bool) {
 	t.sweepAt = time.Time{}
 }
 
-// mayAct tells whether anything may begin. The node has its lease a moment before Fence hears
-// of it, and what began then would get a context that has ended.
+// mayAct reports whether entities may start work. It also waits for Fence, which learns of a new lease
+// slightly late: work that started earlier would get a canceled context.
 func (t *Tokens) mayAct() bool {
 	return t.cfg.MayAct() && !t.Loading() && t.lease.Load().Err() == nil
 }

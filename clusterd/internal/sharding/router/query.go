@@ -9,8 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 )
 
-// Home returns the node that has a slot of a kind, as far as this one knows, and under
-// which epoch; the zero node if nobody knows.
+// Home returns the node that holds a slot of a kind, and its epoch, according to this node's table. The
+// node is zero if it is unknown.
 func (r *Router) Home(kind string, slot uint16) (member.Node, uint64) {
 	if rt := r.table.lookup(r.key(kind, slot)); rt != nil {
 		return rt.to, rt.epoch
@@ -18,7 +18,7 @@ func (r *Router) Home(kind string, slot uint16) (member.Node, uint64) {
 	return member.Node{}, 0
 }
 
-// IsLocal tells whether a slot is on this node, and whether it is on its way from here to
+// IsLocal reports whether a slot is on this node, and whether it is on its way from here to
 // another one.
 func (r *Router) IsLocal(kind string, number uint16) (local, moving bool) {
 	k := r.key(kind, number)

@@ -15,20 +15,20 @@ const (
 	sweepInterval      = 250 * time.Millisecond
 )
 
-// queue is an entity's place on this node: the actor, if it runs here, and the
-// messages that wait until it does, or until they can go to its home.
+// queue holds this node's state for one entity: its actor, if it runs here, and the messages that wait to
+// be delivered or forwarded.
 type queue struct {
 	id         string
 	slot       *slot
 	entity     *entity           // nil when idle
 	restored   *shardpb.Entity   // the state to start with
 	inbound    []bufferedMessage // from other nodes, or left by an entity that has ended; oldest first
-	local      []bufferedMessage // of this node: they may have to wait for a marker
+	local      []bufferedMessage // from local senders; they may have to wait for a marker
 	parked     *parkedMessages   // nil unless the queue has to wait for a slow stop
 	flush      *flush            // for the current route; nil = none was needed
 	retry      *startRetry       // nil if the last start succeeded
 	alwaysRuns *alwaysRunning    // nil if the entity runs on demand
-	epoch      uint64            // of the slot when the entity started
+	epoch      uint64            // the slot's epoch when the entity started
 	lastUsed   atomic.Uint32     // when the last message came, by the clock of Tokens
 	inMailbox  atomic.Int32      // messages in the mailbox; counted only with MaxQueue
 	work       atomic.Int32      // running calls of actor.Go by the entity and its descendants
@@ -40,12 +40,12 @@ type queue struct {
 
 // bufferedMessage is a message in a queue.
 type bufferedMessage struct {
-	msg       any    // as it came: raw, or an envelope with the asker
-	to        target // as it came
-	route     *route // that this node knew when it came
+	msg       any // the bare message, or an envelope with its sender
+	to        target
+	route     *route // the slot's route when the message arrived
 	arrivedAt time.Time
 	requeued  bool // a home has given it back
-	isTell    bool // takeAsks has seen that nobody waits for it
+	isTell    bool // takeAsks has already found that it is not an ask
 }
 
 // isControl reports whether msg is the router's own, although it is addressed to an entity.
@@ -124,7 +124,8 @@ func (r *Router) addRequeued(s *slot, n int32) {
 	r.requeued.Add(int64(n))
 }
 
-// hasDeliverable tells whether a message may go on. Callers hold the lock.
+// hasDeliverable reports whether the queue has a message that does not wait for a marker. Callers hold the
+// lock.
 func (r *Router) hasDeliverable(q *queue) bool {
 	return len(q.inbound) > 0 || len(q.local) > 0 && !r.awaitsFlush(q)
 }
@@ -175,7 +176,7 @@ func (r *Router) tryEnqueue(k key, id string, h bufferedMessage) error {
 	return reason
 }
 
-// checkBuffer tells why a message may not wait in a queue; nil if it may. Callers hold the lock.
+// checkBuffer returns an error if a message may not be buffered in a queue. Callers hold the lock.
 func (r *Router) checkBuffer(o owner, q *queue, h bufferedMessage) error {
 	s := q.slot
 	if limit, reason := o.bufferTimeout(s.kind); limit == 0 {
@@ -212,8 +213,8 @@ func (r *Router) drain(q *queue) {
 	q.unlock()
 }
 
-// step does one thing for a queue; false if there is nothing to do now. It may release
-// the lock meanwhile.
+// step advances a queue by one action. It returns false if there is nothing to do now. It may release the
+// lock meanwhile.
 func (r *Router) step(q *queue) bool {
 	s := q.slot
 	rt, known := r.table.home(s.key)
@@ -239,8 +240,8 @@ func (r *Router) step(q *queue) bool {
 // sweepInterval or a new route, so that stale tables can catch up. Its hop count then restarts at
 // 1, not 0, so it keeps its origin.
 //
-// What finds no room in the send queue stays buffered. Once a message is about to expire, all go
-// regardless: a sender that is faster than the link must not keep the buffer full for ever.
+// Messages that do not fit into the send queue stay buffered. Once one is about to expire, all are sent
+// regardless, so that a sender that is faster than the link cannot keep the buffer full forever.
 func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 	fresh := func(h bufferedMessage) bool { return h.route == rt && time.Since(h.arrivedAt) < sweepInterval }
 	if len(q.inbound) > 0 && q.inbound[0].to.hops >= maxHops && fresh(q.inbound[0]) {
@@ -266,7 +267,7 @@ func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 		} else if !r.forwardIfRoom(o, rt, h.to, h.msg) {
 			break
 		}
-		list[0] = bufferedMessage{} // the array may stay
+		list[0] = bufferedMessage{} // release the message, since the array may be retained
 	}
 	q.lock()
 	r.addBuffered(q.slot, len(list)-taken)
@@ -279,7 +280,7 @@ func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 	return limit == 0 // the owner has stopped meanwhile, and no sweep follows
 }
 
-// refuseAll ends messages that have waited.
+// refuseAll refuses buffered messages.
 func (r *Router) refuseAll(s *slot, list []bufferedMessage, reason error) {
 	for _, h := range list {
 		r.owner(s.key).refuse(h.to, h.msg, reason)
@@ -341,7 +342,7 @@ func (r *Router) sweep(q *queue, now time.Time) {
 			n++
 		}
 		late = append(late, (*list)[:n]...)
-		clear((*list)[:n]) // the array may stay as long as the entity
+		clear((*list)[:n]) // release the messages, since the array may live as long as the entity
 		*list = (*list)[n:]
 	}
 	r.Expired.Add(uint64(len(late)))

@@ -10,26 +10,26 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 )
 
-// An entity may end before it has taken a message: it stops itself in Started, or cannot start at
-// all. What waits for it starts it again, with exponential backoff. Asks fail after a few tries.
-// Other messages wait as long as for a home.
+// An entity may stop before it handles a message, because it stops itself in Started or fails to start.
+// While it has messages, it is restarted with exponential backoff. Asks fail after startTries attempts, and
+// other messages after about noHomeTimeout.
 
 const (
-	startTries = 5 // before askers are told
+	startTries = 5 // failed starts after which asks are refused
 	minBackoff = 10 * time.Millisecond
 )
 
 // startRetry tracks the failed starts of an entity.
 type startRetry struct {
 	tries         int
-	firstFailedAt time.Time // when the first of these entities ended
-	retryAt       time.Time // when to start another one
+	firstFailedAt time.Time // when the first of these starts failed
+	retryAt       time.Time // when to try again
 	reason        error
 	once          bool // no further try follows, unless a message waits
 }
 
-// entitySupervisor restarts an entity as any actor. One that cannot start ends after a few
-// tries, so that what is in its mailbox can be answered.
+// entitySupervisor restarts an entity like any other actor. It stops one that repeatedly fails to start, so
+// that its pending asks can be refused.
 func entitySupervisor(e *entity) actor.Supervisor {
 	return actor.SupervisorFunc(func(f actor.Fault) actor.Decision {
 		e.failed = true
@@ -48,8 +48,8 @@ func entitySupervisor(e *entity) actor.Supervisor {
 	})
 }
 
-// retryStart notes that an entity has ended before it took a message, and plans the next start.
-// It returns what has waited too long for that. Callers hold the lock.
+// retryStart records that an entity stopped before it handled a message, and schedules the next start. If
+// it gives up instead, it returns the messages to refuse. Callers hold the lock.
 func (t *Tokens) retryStart(q *queue, fault *actor.Fault) (lost []bufferedMessage, reason error) {
 	now := time.Now()
 	if q.retry == nil || q.retry.once && len(q.inbound)+len(q.local) > 0 {
@@ -98,7 +98,7 @@ func (t *Tokens) drainAfter(q *queue, backoff time.Duration) {
 	})
 }
 
-// inBackoff tells whether an entity is not to be started yet. Callers hold the lock.
+// inBackoff reports whether an entity is not to be started yet. Callers hold the lock.
 func (q *queue) inBackoff() bool { return q.retry != nil && time.Now().Before(q.retry.retryAt) }
 
 // refuseAsks fails the asks for an entity that does not start; false if there are none. It is

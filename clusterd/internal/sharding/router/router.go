@@ -19,16 +19,16 @@ type Router struct {
 	ProcessFunc // nil; supplies the process methods other than SendUserMessage
 	sys         *actor.System
 	self        string // this node's address
-	origin      uint32 // this node's; see originOf
+	origin      uint32 // see originOf
 	table       table
 	tokens      *Tokens // nil if not installed; fixed before traffic
-	groups      *Groups // the same
-	poke        func()  // something began to wait
+	groups      *Groups // nil if not installed; fixed before traffic
+	poke        func()  // requests a Sweep when a queue becomes pending
 	corrections corrections
 	flushes     flushes
 	shards      [lockShards]lockShard
 
-	pending    atomic.Int64 // queues, of all slots
+	pending    atomic.Int64 // the number of pending queues in all slots
 	sweepAt    time.Time    // when the next sweep is due; owned by the node's goroutine
 	sweeping   atomic.Bool
 	background sync.WaitGroup // see [Router.runInBackground]
@@ -45,7 +45,7 @@ type Router struct {
 
 // Counters are a router's gauges and totals.
 type Counters struct {
-	Waiting, Running                                          atomic.Int64 // messages, entities
+	Waiting, Running                                          atomic.Int64 // buffered messages and running entities
 	Parked                                                    atomic.Int64 // messages, in addition to Waiting
 	Forwarded, Corrected, Expired, Moved, Passivated, Markers atomic.Uint64
 }
@@ -131,8 +131,8 @@ func (r *Router) key(kind string, slot uint16) key {
 	return key{kind, slot}
 }
 
-// queueKey tells where messages for an entity wait: in which slot and queue. Those for a
-// shard have one queue, as they have one home.
+// queueKey returns the slot and the queue in which an entity's messages are buffered. All entities of a
+// durable shard share one queue, since they share a Home.
 func (r *Router) queueKey(t target) (k key, queue string) {
 	k = r.key(t.kind, slots.Of(t.id))
 	if k.kind != groupPrefix {
@@ -141,7 +141,7 @@ func (r *Router) queueKey(t target) (k key, queue string) {
 	return k, queue
 }
 
-// owner returns who decides where a slot is.
+// owner returns the owner of a slot.
 func (r *Router) owner(k key) owner {
 	if k.kind == groupPrefix {
 		return r.groups
@@ -149,8 +149,8 @@ func (r *Router) owner(k key) owner {
 	return r.tokens
 }
 
-// shard returns what guards a slot. The product spreads neighbours as well as those that
-// are far apart.
+// shard returns the lock shard of a slot. The multiplicative hash spreads both consecutive and evenly
+// spaced slot numbers.
 func (r *Router) shard(k key) *lockShard { return &r.shards[k.slot*40503>>(16-lockBits)] }
 
 // slot returns a slot, made if needed. Callers hold the lock.
@@ -168,7 +168,7 @@ func (r *Router) slot(k key) *slot {
 	return s
 }
 
-// host returns what runs entities of a kind here by tokens; nil if nothing does.
+// host returns a kind that [Tokens] hosts on this node, or nil.
 func (r *Router) host(name string) *kind {
 	if r.tokens == nil {
 		return nil
@@ -184,7 +184,7 @@ func (r *Router) unusedState(k key) slotState {
 	return away
 }
 
-// lockSlot returns a slot with its lock.
+// lockSlot locks and returns a slot, creating it if needed.
 func (r *Router) lockSlot(k key) *slot {
 	r.shard(k).Lock()
 	return r.slot(k)
@@ -240,13 +240,13 @@ func (r *Router) checkEpoch(t target, k key, msg any) {
 	}
 }
 
-// forward sends a message one hop on.
+// forward sends a message to the next node on its route.
 func (r *Router) forward(o owner, rt *route, t target, msg any) {
 	r.Forwarded.Add(1)
 	r.sys.Proto().Root.Send(r.nextHop(o, rt, t, msg))
 }
 
-// nextHop notes that a message takes a route, and returns where to send what.
+// nextHop records that a message uses a route, and returns the PID and the message to send.
 func (r *Router) nextHop(o owner, rt *route, t target, msg any) (*pa.PID, any) {
 	if !rt.used.Load() {
 		rt.used.Store(true)

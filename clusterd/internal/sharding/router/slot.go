@@ -10,45 +10,44 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 )
 
-// key names a slot of a kind. Slots that an owner keeps together have one key: that of
-// the first.
+// key names a slot of a kind. The slots of a durable shard share the key of its first slot.
 type key struct {
 	kind string
 	slot uint16
 }
 
-// slotState is how far a slot is on its way.
+// slotState says whether a slot is on this node, elsewhere, or moving.
 type slotState uint8
 
 const (
 	away      slotState = iota // messages go to its home
 	here                       // its home is this node
-	closing                    // it is here, and what runs is being stopped for a move
+	closing                    // it is here, and its entities are stopping for a move
 	inTransit                  // it is on its way to another node: messages wait
 )
 
-// slot is a slot of a kind on this node. It exists while its state is not away
-// or something waits in one of its queues, but for those in [kind.unused].
+// slot is a slot of a kind on this node. It exists while its state is not away or it has queues, unless
+// [kind.unused] holds its state instead.
 type slot struct {
 	key
 	state        slotState
 	delivered    atomic.Uint32 // messages handed to entities since the last report
 	shard        *lockShard
 	queues       map[string]*queue    // by the entity's id
-	pending      map[*queue]bool      // those of them that wait for something; see [queue.isSteady]
+	pending      map[*queue]bool      // the queues that wait for something; see [queue.isSteady]
 	buffered     int32                // messages in the queues
-	requeued     int32                // those of them that were in a mailbox before; no limit counts them
+	requeued     int32                // buffered messages that came back from a mailbox; they are exempt from limits
 	liveEntities int32                // entities that must end before the slot can move
 	host         *kind                // nil if this node does not run entities of the kind by tokens
 	savedStates  []*shardpb.Entity    // states that move with the slot
-	movedState   *placement.SlotState // states that came with it, until they are unpacked: nothing starts before
-	home         Home                 // that runs a shard here; nil for tokens
+	movedState   *placement.SlotState // states that arrived with the slot; no entity starts until they are unpacked
+	home         Home                 // runs a local durable shard; nil for tokens
 	release      *release             // nil unless it is to move once its entities have stopped
-	mayNeedFlush bool                 // messages of this node may still come by the old home
+	mayNeedFlush bool                 // this node's messages may still arrive through the old home
 }
 
-// lockShard guards some of the slots, of all kinds. Nothing of the user's runs
-// under its lock, and nothing is sent to another node.
+// lockShard guards some of the slots, of all kinds. No user code runs under its lock, and nothing is sent
+// to another node.
 type lockShard struct {
 	sync.RWMutex
 	slots map[key]*slot
@@ -59,8 +58,8 @@ const (
 	lockShards = 1 << lockBits
 )
 
-// forEachSlot calls f for the slots that want is true for. Both are called with the lock, want
-// for reading, and f releases it.
+// forEachSlot calls f for each slot that want selects. want runs under the read lock. f is called with the
+// write lock, and must release it.
 func (r *Router) forEachSlot(want func(*slot) bool, f func(*slot)) {
 	for _, s := range r.filterSlots(want) {
 		s.shard.Lock()

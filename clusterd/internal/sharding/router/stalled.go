@@ -16,7 +16,7 @@ import (
 
 const (
 	stalledAfter = time.Second
-	reopenAfter  = 5 * time.Second // the first time
+	reopenAfter  = 5 * time.Second // the initial value of release.patience
 
 	closingCheckInterval = 20 * time.Millisecond
 	stalledCheckInterval = 250 * time.Millisecond // once all released slots are stalled
@@ -31,7 +31,7 @@ type release struct {
 	// turns would keep the slot here forever.
 	patience   time.Duration
 	stalled    bool
-	stragglers int32 // that a reopened slot waits for
+	stragglers int32 // the number of entities that a reopened slot waits for
 }
 
 // CheckReleases reopens the slots that have been closed for too long. It returns the stalled slots,

@@ -13,16 +13,15 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// route is where a slot of a kind is, as far as this node knows. It is shared
-// by the slots that came to be there together, and but for used it never
-// changes, so a pointer to it tells whether anything is new.
+// route is the location of a slot, as far as this node knows. Slots that moved together share one. It is
+// immutable except for used, so comparing pointers detects a change.
 type route struct {
-	to    member.Node // zero: nobody knows
+	to    member.Node // zero if unknown
 	epoch uint64
 	since time.Time
-	prev  *route       // the route that messages took last before this one, without its own prev; nil = none
+	prev  *route       // the last used earlier route, or nil; its own prev is nil
 	used  *atomic.Bool // something was sent this way
-	node  *pa.PID      // to, for [actor.System.SetAskTarget]
+	node  *pa.PID      // the PID form of to, for [actor.System.SetAskTarget]
 }
 
 // newRoute is called for each change of a home.
@@ -46,7 +45,7 @@ func (t *table) lookup(k key) *route {
 	return nil
 }
 
-// home returns where a slot is; false if nobody knows.
+// home returns the route of a slot, and whether its node is known.
 func (t *table) home(k key) (*route, bool) {
 	rt := t.lookup(k)
 	return rt, rt != nil && rt.to.Address != ""

@@ -14,7 +14,7 @@ type term struct {
 	epoch uint64
 }
 
-// WithTerm returns a context that tells under which term an entity runs.
+// WithTerm returns a context that carries the term under which an entity runs.
 func WithTerm(ctx context.Context, scope string, epoch uint64) context.Context {
 	return context.WithValue(ctx, termKey{}, term{scope, epoch})
 }

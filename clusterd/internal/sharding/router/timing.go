@@ -31,7 +31,7 @@ func (d Durations) Histogram() (count uint64, sum float64, upTo map[float64]uint
 	return count, d.sum.Seconds(), upTo
 }
 
-// DurationRecorder collects Durations. Any goroutine.
+// DurationRecorder collects Durations. It is safe for concurrent use.
 type DurationRecorder struct {
 	buckets [durationBuckets]atomic.Uint64
 	sum     atomic.Int64
@@ -57,18 +57,18 @@ func (w *DurationRecorder) Durations() (d Durations) {
 	return d
 }
 
-// Timing is how long the messages for a kind took on this node, as far as it was measured.
+// Timing holds the durations of the sampled messages of one kind on this node.
 type Timing struct {
 	Kind     string
-	Waiting  Durations // from when they came here until they were handled
+	Waiting  Durations // from arrival on this node until handling begins
 	Handling Durations
 }
 
-// sampleMask is 0 only in the benchmark of what the measuring costs.
+// sampleMask is a variable so that a benchmark can disable sampling, by setting it to 0.
 var sampleMask uint32 = 63
 
-// Sampled tells whether the nth message of many is measured. The first one is, and then one
-// in 64: to look at the clock for each would cost more than a message may.
+// Sampled reports whether the nth message is timed. The first one is, and then one in 64, because reading
+// the clock for every message would be too slow.
 func Sampled(nth uint32) bool { return nth&sampleMask == 1 }
 
 // arrivalStamp precedes a sampled message in the mailbox. It is the arrival time, counted from

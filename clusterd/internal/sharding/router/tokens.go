@@ -27,11 +27,11 @@ type Tokens struct {
 	*Router
 	cfg        TokensConfig
 	log        *slog.Logger
-	kinds      map[string]*kind // that run here; fixed before traffic
+	kinds      map[string]*kind // the kinds hosted here; fixed before traffic
 	view       atomic.Pointer[View]
 	lease      atomic.Pointer[lease]
 	startedAt  time.Time
-	clock      atomic.Uint32 // in seconds since then; moves only if some kind passivates
+	clock      atomic.Uint32 // seconds since startedAt; it advances only if some kind passivates
 	stopped    atomic.Bool   // nothing starts any more
 	allStopped chan struct{} // signalled when the last entity may have stopped
 	resetting  atomic.Bool   // Reset waits for the entities
@@ -42,19 +42,19 @@ type Tokens struct {
 	checkReleasesAt time.Time
 }
 
-// TokensConfig is what Tokens need of their node.
+// TokensConfig holds the dependencies of Tokens.
 type TokensConfig struct {
 	System        *actor.System
 	MayAct        func() bool             // the node has its lease
 	MayBeReplaced func() bool             // other nodes may be running its entities
 	Poke          func()                  // asks for a Tick soon
-	SlotsStopped  func(placement.Stopped) // nothing runs in some slots any more; any goroutine
+	SlotsStopped  func(placement.Stopped) // reports that the entities of slots have stopped; called on any goroutine
 }
 
 // View is the part of the active view that Tokens need. It is immutable.
 type View struct {
 	placement.View
-	Cluster string // of fixed length; a later cluster, or branch of one, has a higher one
+	Cluster string // a fixed-length ID that sorts higher for later clusters and branches
 }
 
 // NewTokens registers the owner of kinds with tokens with the actor system. It runs before traffic.
@@ -77,7 +77,7 @@ func NewTokens(cfg TokensConfig) (*Tokens, error) {
 	return t, nil
 }
 
-// receive takes a message that another node has passed on.
+// receive handles a message that another node has forwarded.
 func (t *Tokens) receive(id string, msg any) {
 	to, ok := parseTokenID(id)
 	if !ok {
@@ -108,7 +108,7 @@ type kind struct {
 	nextScanAt     time.Time           // for passivation; owned by the node's goroutine
 	nextIdleScanAt time.Time           // the same while the kind is within its limit
 	scanning       atomic.Bool         // a scan for idle entities runs
-	waiting        DurationRecorder    // of messages, as far as they are measured
+	waiting        DurationRecorder    // the queueing times of sampled messages
 	handling       DurationRecorder
 	heldSlots      atomic.Int64
 	entities       atomic.Int64
@@ -142,7 +142,7 @@ func (t *Tokens) bufferTimeout(kind string) (time.Duration, error) {
 
 func (t *Tokens) refuse(to target, msg any, reason error) {
 	if isFlush(msg) {
-		return // its sender goes on after flushTimeout
+		return // its sender stops waiting after flushTimeout
 	}
 	if reason == errMaxQueue {
 		t.kinds[to.kind].refused.Add(1)

@@ -83,7 +83,7 @@ func (t *Tokens) Watch(now time.Time) time.Time {
 
 func (t *Tokens) logSlowEntities(now time.Time) {
 	samples, queued := t.sampleEntities(now)
-	for e, s := range samples { // order: only of the log
+	for e, s := range samples { // order: it affects only the log
 		previous, q := t.watchdog.samples[e], e.queue
 		slow, growing := s.follow(previous)
 		if slow {
