@@ -52,8 +52,7 @@ type (
 		Epoch Epoch
 	}
 
-	// Progress tells, at every node that hosts the kind, how far it is with the
-	// plan that it follows.
+	// Progress reports this node's progress with the current plan of a kind that it hosts.
 	Progress struct {
 		Kind string
 		Plan uint32
@@ -84,7 +83,7 @@ type SlotState struct {
 
 var errStates = errors.New("placement: malformed entity states")
 
-// encodeStates joins state for the wire: slot, length and data of each.
+// encodeStates encodes each state as its slot number, length and data.
 func encodeStates(list []SlotState) []byte {
 	var b []byte
 	for _, c := range list {
@@ -95,7 +94,7 @@ func encodeStates(list []SlotState) []byte {
 	return b
 }
 
-// decodeStates is the inverse of encodeCargo. The result aliases b.
+// decodeStates is the inverse of encodeStates. The result aliases b.
 func decodeStates(b []byte) ([]SlotState, error) {
 	var list []SlotState
 	for len(b) > 0 {

@@ -12,10 +12,10 @@ import (
 // unclaimed tokens and plans the placement. It ends with the view.
 type coordinator struct {
 	peers           []*peer               // all hosts, this node included, and members that fetched plans
-	byNode          map[member.Node]*peer // the same
+	byNode          map[member.Node]*peer // an index of peers
 	claimed         map[string]*slots.Set // by kind
 	plans           map[string]Plan       // the newest, by kind; none before all have answered
-	planNumber      uint32                // of the last plan
+	planNumber      uint32                // the number of the latest plan
 	loadCheckedAt   time.Time             // when the loads were compared last
 	lastReportAt    time.Time             // when the last report came
 	upgradeDeadline time.Time             // when to rebalance despite mixed versions; zero = no upgrade
@@ -68,7 +68,7 @@ func (c *coordinator) tick(now time.Time, m *Machine) {
 	}
 }
 
-// replan makes the next plan of each group of kinds that gets another target.
+// replan starts a new plan for each group of kinds whose target has changed.
 func (c *coordinator) replan(now time.Time, m *Machine, targetOf func(group []string) []Span) {
 	for _, group := range m.kindGroups() {
 		if target := targetOf(group); !slices.Equal(target, c.plans[group[0]].Target) {
@@ -101,7 +101,7 @@ func (c *coordinator) receive(now time.Time, m *Machine, from member.Node, b Bod
 		delete(p.pendingIssues, b.Kind)
 	case PlanAck:
 		c.handlePlanAck(now, m, p, b)
-	case FetchPlans: // newer plans of this view follow unasked
+	case FetchPlans: // later plans of this view are sent without a request
 		c.sendPending(m, p)
 	}
 	return nil
@@ -164,7 +164,7 @@ func (c *coordinator) addClaims(m *Machine, list Claims) {
 	}
 }
 
-// finishInventory issues what nobody claims, and plans, once all have answered.
+// finishInventory issues the unclaimed tokens and starts the plans, once all hosts have sent their claims.
 func (c *coordinator) finishInventory(now time.Time, m *Machine) {
 	if slices.ContainsFunc(c.peers, func(p *peer) bool { return !p.hasClaims }) {
 		return
@@ -230,7 +230,7 @@ func (c *coordinator) startPlan(m *Machine, kind string, target []Span) {
 func (m *Machine) acquireIssued(kind string, s *slots.Set) {
 	k := m.kind(kind)
 	if k == nil {
-		return // the member record says so, the configuration does not
+		return // the member record lists the kind, but this node is not configured for it
 	}
 	free := s.Clone()
 	free.Subtract(k.custody(m.outgoing))
@@ -239,7 +239,7 @@ func (m *Machine) acquireIssued(kind string, s *slots.Set) {
 	}
 }
 
-// ownClaims tells what this node claims in the active view.
+// ownClaims returns this node's claims for the active view.
 func (m *Machine) ownClaims() Claims {
 	var list Claims
 	for _, k := range m.kinds {

@@ -20,7 +20,7 @@ type incomingHandOff struct {
 	parts    [][]byte
 	missing  int
 	complete bool
-	timer    retryTimer // of the acknowledgement, once complete
+	timer    retryTimer // resends the final acknowledgement
 }
 
 // maxParts bounds the parts of one hand-off, maxIncoming the hand-offs that
@@ -101,12 +101,12 @@ func (m *Machine) firstIncomplete() *incomingHandOff {
 	return nil
 }
 
-// install makes this node the holder of what arrived.
+// install makes this node the holder of the slots of a complete hand-off.
 func (m *Machine) install(now time.Time, a *incomingHandOff) {
 	packed := slices.Concat(a.parts...)
 	m.incomingBytes -= len(packed)
 	a.parts, a.complete = nil, true
-	// A holder whose state we cannot read still hands off the right to run.
+	// Accept the tokens even if their states cannot be decoded.
 	states, _ := decodeStates(packed)
 	a.slots = m.acquire(a.kind, a.slots, a.epoch)
 	a.kind.unconfirmed.Union(a.slots)

@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// outgoingHandOff is a hand-off that has not been acknowledged: its tokens are in
-// transit. Nothing runs here, and nobody else may be given them.
+// outgoingHandOff is a hand-off that has not been acknowledged: its tokens are in transit. Its slots do not
+// run here, and must not be given to any other node.
 type outgoingHandOff struct {
 	id        uint64
 	to        member.Node
@@ -33,8 +33,7 @@ type inflightPart struct {
 	firstSentAt time.Time
 }
 
-// startHandOffs sends slots, which do not run, to their owners: one hand-off for
-// each owner and epoch.
+// startHandOffs sends stopped slots to their owners: one hand-off for each owner and epoch.
 func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slots.Set, states []SlotState) {
 	type batch struct {
 		to    member.Node
@@ -70,7 +69,7 @@ func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slots.Set, states [
 		m.outgoing = append(m.outgoing, t)
 		k.inTransit += t.slots.Len()
 		for first, last := range t.slots.Ranges() {
-			k.table.merge(Span{first, last, t.to, t.epoch}, &m.view) // on its way; the router hears of it with Forward
+			k.table.merge(Span{first, last, t.to, t.epoch}, &m.view) // the router is told only after the acknowledgement
 		}
 	}
 	m.sendParts(now)
@@ -90,7 +89,7 @@ func (m *Machine) sendParts(now time.Time) {
 	}
 }
 
-// maySend tells whether the next part may go. Tokens without state never wait. A hand-off that has
+// maySend reports whether the next part may go. Tokens without state never wait. A hand-off that has
 // begun may always have one part under way: a receiver at its limit accepts parts of its oldest
 // hand-off only.
 func (t *outgoingHandOff) maySend() bool {
@@ -139,8 +138,8 @@ func (t *outgoingHandOff) ackPart(now time.Time, at int) {
 	t.window.ack(len(t.partData(p.index)), now.Sub(p.firstSentAt))
 }
 
-// handlePartAck takes the receiver's acknowledgement. One of a hand-off that is not
-// known any more was sent because our HandOffDone was lost.
+// handlePartAck handles the receiver's acknowledgement. If the hand-off is no longer known, its HandOffDone
+// was lost, and is resent.
 func (m *Machine) handlePartAck(now time.Time, from member.Node, b PartAck) error {
 	i := slices.IndexFunc(m.outgoing, func(t *outgoingHandOff) bool { return t.id == b.ID })
 	if i < 0 {
@@ -179,8 +178,8 @@ func (m *Machine) handlePartAck(now time.Time, from member.Node, b PartAck) erro
 // longRTT is the round trip time from which latency, not work, bounds how fast slots move.
 const longRTT = 10 * time.Millisecond
 
-// longLeave is when ending a leave in time starts to matter more than short pauses. Entities that
-// are slow to stop hold it up as latency does.
+// longLeave is the time after which a leaving node moves more slots at once, because finishing in time then
+// matters more than short pauses. Entities that are slow to stop delay a leave just as latency does.
 const longLeave = 2 * time.Second
 
 // adaptMoveLimit lets more slots move at a time if latency bounded a hand-off, and fewer while
@@ -206,7 +205,7 @@ func (m *Machine) abortHandOffs() (back []*outgoingHandOff) {
 		}
 		t.kind.inTransit -= t.slots.Len()
 		back = append(back, t)
-		// Until enterView resumes them they count as stopping: claims are taken first.
+		// They count as stopping until enterView resumes them, so that the new view's claims include them.
 		t.kind.stopping.Union(t.slots)
 		return true
 	})

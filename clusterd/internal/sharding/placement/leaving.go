@@ -11,8 +11,8 @@ import (
 // departure makes sure that no member sends entity messages to a leaving node any more. [Leave]
 // tells each member where this node's slots went, which supersedes every route to this node.
 type departure struct {
-	unacked       []member.Node // that have not answered
-	proxyDeadline time.Time     // for members that host nothing: they may not know this protocol
+	unacked       []member.Node // the members that have not acknowledged Leave
+	proxyDeadline time.Time     // when to stop waiting for members that host nothing, which may never reply
 	timer         retryTimer
 }
 
@@ -32,9 +32,9 @@ func (m *Machine) maybeStartDeparture(now time.Time) {
 	d.broadcastLeave(now, m)
 }
 
-// expectsTokens tells whether something may be coming here: a plan is not known yet,
-// or a table says that a slot is here under an epoch that it never had here. Where
-// nobody may own a kind its table is not corrected, since nothing is issued again.
+// expectsTokens reports whether tokens may still arrive: a plan is missing, or a table places a slot here
+// under an epoch that this node has not held. It ignores the table of a kind that no member may own, which
+// stays stale because no tokens are issued.
 func (m *Machine) expectsTokens() bool {
 	for _, k := range m.kinds {
 		if !m.hasPlan(k.table) || m.view.Hosted(k.name) && k.expectsTokens(m.cfg.Self) {
@@ -73,7 +73,7 @@ func (d *departure) broadcastLeave(now time.Time, m *Machine) {
 // handleLeave learns where the slots of a node that leaves have gone.
 func (m *Machine) handleLeave(from member.Node, b Leave) {
 	for _, k := range b.Kinds {
-		// A kind that nobody else hosts any more has no table: nobody asks.
+		// This fails only if no member hosts the kind anymore, so its routes are not needed.
 		_ = m.handleCorrection(k)
 	}
 	m.send(from, LeaveAck{})

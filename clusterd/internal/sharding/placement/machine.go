@@ -22,13 +22,12 @@ var (
 // Config of a [Machine].
 type Config struct {
 	Self  member.Node
-	Kinds []string      // that this node hosts
-	Retry time.Duration // between the first two sendings of a message; it doubles up to 8 times this. 0 = 250 ms
+	Kinds []string      // the kinds that this node hosts
+	Retry time.Duration // the first retry interval, which doubles up to 8 times this; 0 = 250 ms
 	Limit int           // bytes of state that may arrive at a time, and of deferred messages. 0 = 64 MiB
-	Moves int           // slots of one kind that are on their way from here at a time. 0 = 64, more over long round trips
+	Moves int           // the most slots of one kind that move out at a time; 0 = 64, or more with high latency
 
-	// Rebalance is how long the coordinator leaves between two decisions by load.
-	// 0 = it never decides by load.
+	// Rebalance is the minimum interval at which the coordinator rebalances by load. 0 disables that.
 	Rebalance time.Duration
 
 	// sameEpoch is a rule switch for tests: a slot that resumes here keeps its epoch.
@@ -39,14 +38,14 @@ type Config struct {
 type Machine struct {
 	cfg           Config
 	view          View
-	tables        []*table  // sorted by name: of the kinds of the view and of those hosted here
+	tables        []*table  // for the kinds of the view and of this node, sorted by name
 	dirtyTables   []*table  // whose progress may have to be reported
 	kinds         []*tokens // sorted by name
-	drained       bool      // leaves and has let go of everything
+	drained       bool      // the node is leaving, and has released all tokens
 	nextID        uint64
 	outgoing      []*outgoingHandOff // by ID
 	incoming      []*incomingHandOff // in order of their first part
-	incomingBytes int                // of the incomplete hand-offs
+	incomingBytes int                // total size of the incomplete incoming hand-offs
 	coordinator   *coordinator       // nil unless this node is the coordinator
 	toSelf        []PlanAck          // this node's answers to its own coordinator
 	fetchTimer    retryTimer         // zero unless plans are missing
@@ -133,14 +132,14 @@ func (m *Machine) afterInput(now time.Time) {
 	for m.reportProgress(); len(m.toSelf) > 0; m.reportProgress() {
 		p := m.toSelf[0]
 		m.toSelf = m.toSelf[1:]
-		if m.coordinator != nil { // else it is void
+		if m.coordinator != nil { // otherwise the ack is obsolete
 			_ = m.coordinator.receive(now, m, m.cfg.Self, p)
 		}
 	}
 	m.maybeStartDeparture(now)
 }
 
-// Tick does what is due, which is mostly to send something again.
+// Tick runs the timers that are due. Most of them resend a message.
 func (m *Machine) Tick(now time.Time) {
 	for _, t := range m.outgoing {
 		if t.timer.due(now) {
@@ -234,8 +233,8 @@ func (m *Machine) holdsNothing() bool {
 	return len(m.outgoing) == 0
 }
 
-// MarkDrained tells the machine that the shell reported this node as drained: from
-// now on it takes nothing in.
+// MarkDrained tells the machine that the shell reported this node as drained: from now on it accepts no
+// tokens.
 func (m *Machine) MarkDrained() { m.drained = true }
 
 // enterView makes v the active view.
@@ -268,13 +267,13 @@ func (m *Machine) enterView(now time.Time, v View) error {
 	if coordinator, _ := v.Coordinator(); coordinator == m.cfg.Self && !v.Shutdown {
 		m.startInventory(now)
 	}
-	m.replayDeferred(now) // last: some of it may be for the coordinator
+	m.replayDeferred(now) // last, since some messages may need the new coordinator
 	return nil
 }
 
 // syncTables keeps one table for each kind of the view, and prunes removed members from them.
 func (m *Machine) syncTables() {
-	for _, t := range m.tables { // also those that end now: the router must forget their holders
+	for _, t := range m.tables { // include those deleted below, so that the router forgets their holders
 		if gone := t.prune(&m.view); !gone.Empty() {
 			m.emit(Route{Kind: t.name, Slots: gone})
 		}
@@ -329,7 +328,7 @@ func (m *Machine) resendHandOffs(now time.Time) {
 	}
 }
 
-// handleStopped moves what the shell has stopped to where it belongs now.
+// handleStopped hands off or resumes the slots whose entities have stopped.
 func (m *Machine) handleStopped(now time.Time, in Stopped) error {
 	k := m.kind(in.Kind)
 	if k == nil {
@@ -343,7 +342,7 @@ func (m *Machine) handleStopped(now time.Time, in Stopped) error {
 	k.stopping.Subtract(s)
 	k.stalled.Subtract(s)
 	m.handOffOrResume(now, k, s, in.States)
-	m.releaseNext(k) // what was dropped or runs again makes room for others
+	m.releaseNext(k) // dropped and resumed slots no longer count against the move limit
 	return nil
 }
 
@@ -446,7 +445,7 @@ func (m *Machine) handleCoordination(now time.Time, p Packet) error {
 func (m *Machine) deferPacket(p Packet) error {
 	size := p.Message.size()
 	if m.deferredBytes+size > m.cfg.Limit || len(m.deferred) >= maxDeferred {
-		return ErrLimit // it is sent again
+		return ErrLimit // the sender will retry
 	}
 	m.deferred = append(m.deferred, p)
 	m.deferredBytes += size
@@ -460,7 +459,7 @@ func (m *Machine) replayDeferred(now time.Time) {
 	list := m.deferred
 	m.deferred, m.deferredBytes = nil, 0
 	for _, p := range list {
-		// Refused ones are sent again by members that still want them.
+		// Senders retry refused messages if they still matter.
 		_ = m.receive(now, p)
 	}
 }

@@ -19,8 +19,8 @@ const movesBits = 20
 // one view for its moves to run over into the view's bits.
 func issueEpoch(view uint64) Epoch { return Epoch(view << movesBits) }
 
-// next returns the epoch after e of a token that is handed off in a view. The
-// first hand-offs of a view have the same one, so that tables stay short.
+// next returns the epoch after e of a token that is handed off in a view. All first hand-offs in a view get
+// the same epoch, so that tables consist of few spans.
 func (e Epoch) next(view uint64) Epoch { return max(e, issueEpoch(view)) + 1 }
 
 // String returns view.moves.
@@ -39,7 +39,7 @@ type Message struct {
 // [DetachProbeAck].
 type Body interface{ body() }
 
-// The bodies.
+// These are the message bodies.
 type (
 	// Inventory asks what the receiver has in custody, for the view of the message.
 	Inventory struct{}
@@ -60,16 +60,16 @@ type (
 	Plan struct {
 		Kind    string
 		Number  uint32 // grows with each plan of the kind in one view, from 1
-		Current []Span // where they are, or are heading
+		Current []Span // where the tokens are, or are being sent
 		Target  []Span // where they ought to be; epochs are 0
 	}
 
-	// PlanAck acknowledges [Plan] and tells how far its receiver is.
+	// PlanAck acknowledges [Plan], and reports the progress of its sender.
 	PlanAck struct {
 		Kind    string
 		Number  uint32
-		Left    uint32 // slots that are yet to come here or to go
-		Current []Span // with Left 0: what is here
+		Left    uint32 // slots that have yet to move to or from the sender
+		Current []Span // the sender's slots, if Left is 0
 	}
 
 	// FetchPlans asks the coordinator for the plans of its view. Members that host nothing send it,
@@ -80,13 +80,13 @@ type (
 	LoadReport struct {
 		Kind  string
 		Total uint64 // messages in the last period, of all slots
-		Hot   []Load // the hottest of them, in rising order of slots
+		Hot   []Load // the busiest slots
 	}
 
-	// Part is one part of a hand-off. The tokens go with the last that
-	// arrives. Kind, Plan, Epoch and Slots are the same in all parts.
+	// Part is one part of a hand-off. The receiver gets the tokens once all parts have arrived. Kind, Plan,
+	// Epoch and Slots are the same in all parts.
 	Part struct {
-		ID    uint64 // of the hand-off; grows with each of this sender
+		ID    uint64 // identifies the hand-off; increases with each one from this sender
 		Kind  string
 		Plan  uint32 // the number of the plan that moves the slots
 		Epoch Epoch  // under which the receiver will hold the slots
@@ -188,8 +188,7 @@ func (m Message) size() int {
 	return fixed
 }
 
-// Packet is a message with its other end: the sender of what comes in, the
-// receiver of what goes out.
+// Packet is a message and its peer: the sender of an incoming message, or the receiver of an outgoing one.
 type Packet struct {
 	Peer    member.Node
 	Message Message

@@ -6,8 +6,8 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// Numbered entities of a kind, "0" to "n-1", are spread over its hosts as a set of
-// their own: the slots are even without that, but these few of them need not be.
+// The numbered entities of a kind, "0" to "n-1", are balanced over its hosts separately. Balancing all
+// slots would not necessarily balance the few that hold these entities.
 
 // MaxNumbered bounds the numbered entities of a kind. Up to this number their slots are distinct.
 const MaxNumbered = 1000

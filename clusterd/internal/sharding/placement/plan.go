@@ -8,12 +8,12 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// A plan says where the slots of a kind ought to be in one view. Its coordinator made
-// it from the claims of all, so it knows where they are as well, and both go to
-// every member that routes. Nobody has to be told when to begin: each holder
-// sends its slots off by itself, a few at a time, and whoever asks the wrong
-// node meanwhile is sent on and corrected. A member that has entered a view and
-// does not have its plan yet keeps what it has and routes as before.
+// A plan says where the slots of a kind should be in one view. The coordinator makes it from the claims of
+// all hosts, so it also includes their current locations. It is sent to every member that routes messages.
+//
+// Each holder then hands off its slots independently, a few at a time. A message that reaches the wrong
+// node meanwhile is forwarded, and its sender gets a correction. Until a member has the plan of its view,
+// it keeps its slots and its routes.
 
 // handlePlan adopts a plan from the active view's coordinator and answers with this node's
 // progress.
@@ -81,7 +81,7 @@ func (m *Machine) mergeRoutes(t *table, spans []Span) {
 	}
 }
 
-// hasPlan tells whether the plan of the active view is here.
+// hasPlan reports whether the plan of the active view is here.
 func (m *Machine) hasPlan(t *table) bool { return t.planView != 0 && t.planView == m.view.Number }
 
 // releaseNext releases the next batch of slots that the plan assigns elsewhere. The batch is
@@ -96,7 +96,8 @@ func (m *Machine) releaseNext(k *tokens) {
 	if m.adaptive && !m.view.Hosted(k.name) { // no receiver sets the pace, and each batch costs CPU time
 		limit = k.dropLimit
 	}
-	// If each acknowledgement released what it frees, hand-offs would split until each had one slot.
+	// Wait until a quarter of the limit is free. If each acknowledgement released only as many slots as it
+	// freed, hand-offs would split until each had one slot.
 	room := limit + k.extraMoves + k.stallMoves + unanswered + k.stalled.Len() - k.moving()
 	if k.inTransit > 0 && room < k.moveLimit/4 {
 		return
@@ -165,8 +166,8 @@ func (m *Machine) markDirty(tables ...*table) {
 	}
 }
 
-// reportProgress tells the shell about each step towards a plan, and the coordinator, once,
-// that this node has what it ought to have.
+// reportProgress reports each step towards a plan to the shell. It also tells the coordinator, once, when
+// this node has completed the plan.
 func (m *Machine) reportProgress() {
 	coordinator, ok := m.view.Coordinator()
 	tables := m.dirtyTables

@@ -45,7 +45,7 @@ func (m *Machine) handleLoadReport(now time.Time, from member.Node, r LoadReport
 	}
 	c.peer(from).loads[r.Kind] = receivedLoad{r, now}
 	if now.Sub(c.lastReportAt) > 2*m.cfg.Rebalance {
-		c.loadCheckedAt = now.Add(m.cfg.Rebalance) // the first reports are of less than a whole period
+		c.loadCheckedAt = now.Add(m.cfg.Rebalance) // the first reports cover less than a whole period
 	}
 	c.lastReportAt = now
 	if m.cfg.Rebalance <= 0 || now.Sub(c.loadCheckedAt) < m.cfg.Rebalance || c.awaitsAnswers() || !c.upgradeDeadline.IsZero() {

@@ -8,13 +8,13 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// A rolling upgrade replaces nodes one by one by those of another version. Balance after each step
-// would move most slots several times, often to a node that is the next to end. So while
-// hosts differ in version
+// A rolling upgrade replaces the nodes one at a time with nodes of another version. Rebalancing after each
+// step would move most slots several times, often to the next node to stop. So these rules apply while
+// hosts differ in version:
 //
-//   - what has come to the newest version stays where it is,
-//   - what loses its home goes to a node of that version,
-//   - a node of that version gets its share from those of others, which give away nothing else.
+//   - A slot on a node with the newest version stays there.
+//   - A slot that loses its home moves to a node with the newest version.
+//   - Such a node takes its share from nodes with other versions, whose remaining slots do not move.
 //
 // The newest version is that of the host that became Up last, so a rollback follows the same rules.
 
@@ -44,8 +44,8 @@ func upgradeCapacity(newest, hosts []slots.Member) map[slots.Node]int {
 	return room
 }
 
-// pinSlots leaves all slots where they are, but for those that go from an older version to the
-// newest. It tells which have no home.
+// pinSlots cancels all planned moves except those from an older version to the newest. It reports which
+// slots have no home.
 func pinSlots(now, plan [][]slots.Node, hosts []slots.Member, newest map[slots.Node]int) (orphaned []bool) {
 	isHost := map[slots.Node]bool{}
 	for _, h := range hosts {
@@ -67,7 +67,7 @@ func pinSlots(now, plan [][]slots.Node, hosts []slots.Member, newest map[slots.N
 
 // assignOrphans distributes the slots without a home over the upgraded hosts, up to their capacity.
 func assignOrphans(plan [][]slots.Node, orphaned []bool, newest []slots.Member, room map[slots.Node]int) {
-	var units [][]slots.Node // of the slots that concern the newest
+	var units [][]slots.Node // the slots that are orphaned, or planned on upgraded hosts
 	var index []int
 	for slot, at := range plan {
 		if _, there := room[at[0]]; there && !orphaned[slot] {
@@ -85,7 +85,7 @@ func assignOrphans(plan [][]slots.Node, orphaned []bool, newest []slots.Member, 
 	}
 }
 
-// hasMixedVersions tells whether hosts of some kind differ in version.
+// hasMixedVersions reports whether hosts of some kind differ in version.
 func (v *View) hasMixedVersions() bool {
 	return slices.ContainsFunc(v.kinds(), func(kind string) bool { return len(v.upgradedHosts(kind)) < len(v.Hosts(kind)) })
 }

@@ -9,27 +9,26 @@ import (
 
 // Span is a run of neighbouring slots with the same holder and epoch.
 type Span struct {
-	First, Last uint16 // both in it
+	First, Last uint16 // inclusive
 	Node        member.Node
 	Epoch       Epoch // 0 where only the place matters
 }
 
-// table is what this node knows of one kind: where its tokens are, or are
-// heading, and where they ought to be. Of two entries for the same slot the one
-// with the higher epoch is newer, so it does not matter in which order, or how
-// often, they come. All nodes have tables of all kinds, hosts or not.
+// table holds the current and the planned location of each slot of one kind. Of two entries for the same
+// slot the one with the higher epoch is newer, so it does not matter in which order, or how often, they
+// come. All nodes have tables of all kinds, hosts or not.
 type table struct {
 	name   string
-	nodes  []member.Node // all that are named below; 0 is nobody
+	nodes  []member.Node // holder and target index this list; index 0 means no node
 	index  map[member.Node]uint16
 	holder [slots.Count]uint16
 	epoch  [slots.Count]Epoch
 	target [slots.Count]uint16
 
-	// The plan that target is of. planView is 0 before the first.
+	// These identify the plan that target comes from. planView is 0 before the first plan.
 	planView       uint64
 	planNumber     uint32
-	owned          slots.Set // whose target is this node
+	owned          slots.Set // the slots whose target is this node
 	completionSent bool      // the coordinator was told that this node has completed the plan
 
 	dirty bool // it is in Machine.dirtyTables
@@ -54,7 +53,7 @@ func (t *table) lookup(slot uint16) (member.Node, Epoch) {
 	return t.nodes[t.holder[slot%slots.Count]], t.epoch[slot%slots.Count]
 }
 
-// merge takes what is newer than what is known, and returns those slots.
+// merge applies a span to the slots for which it is newer than the table, and returns those slots.
 func (t *table) merge(r Span, v *View) *slots.Set {
 	node := r.Node
 	if v.Find(node) == nil {
@@ -71,8 +70,8 @@ func (t *table) merge(r Span, v *View) *slots.Set {
 	return changed
 }
 
-// prune forgets the holders that are not members any more and returns what they
-// held. The numbers of nodes begin anew, so that they stay few.
+// prune forgets the holders that are not members any more and returns what they held. It renumbers the
+// remaining nodes, so that the list does not grow.
 func (t *table) prune(v *View) *slots.Set {
 	old := t.nodes
 	t.nodes, t.index = make([]member.Node, 1), map[member.Node]uint16{{}: 0}
@@ -155,7 +154,7 @@ func (t *table) setTarget(view uint64, number uint32, spans []Span, self member.
 	}
 }
 
-// owner returns who ought to have a slot; false if nobody can.
+// owner returns the planned holder of a slot, or false if there is none.
 func (t *table) owner(slot uint16) (member.Node, bool) {
 	i := t.target[slot]
 	return t.nodes[i], i != 0

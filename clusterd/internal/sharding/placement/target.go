@@ -9,9 +9,9 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// kindGroups returns the kinds of the view, those with the same hosts together:
-// they share homes, so that keys with the same tag live together. Kinds with numbered
-// entities share theirs only with those that have as many.
+// kindGroups groups the kinds of the view by their hosts. The kinds of a group place their slots alike, so
+// that keys with the same hash tag are on the same node. Kinds with different counts of numbered entities
+// are in separate groups.
 func (m *Machine) kindGroups() (list [][]string) {
 	index := map[string]int{} // into list
 	for _, kind := range m.view.kinds() {
@@ -40,7 +40,7 @@ func (m *Machine) targetOf(group []string) []Span {
 	now := make([][]slots.Node, slots.Count)
 	for _, kind := range group {
 		t := m.table(kind)
-		at := make([][]slots.Node, len(t.nodes)) // by their numbers
+		at := make([][]slots.Node, len(t.nodes)) // indexed like t.nodes
 		for i, n := range t.nodes[1:] {
 			at[i+1] = []slots.Node{slots.Node(n.Address)}
 		}

@@ -5,7 +5,7 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// tokens are those of one kind that this node hosts.
+// tokens holds this node's tokens for one hosted kind.
 type tokens struct {
 	name  string
 	table *table
@@ -17,8 +17,9 @@ type tokens struct {
 	// unconfirmed is a part of held: the former holder may not know yet that
 	// it arrived, so it must not move on.
 	unconfirmed slots.Set
-	// early is the part of held that came by a plan of this view, at most earlyPlan, that is not
-	// here yet. The older plan would send it back.
+	// early is the part of held that arrived under a plan that this node has not received yet. earlyPlan is
+	// the highest number of such a plan. These slots must stay, although the current plan would send them
+	// back.
 	early          slots.Set
 	earlyPlan      uint32
 	claimed        slots.Set // in custody at any time since this view began
@@ -27,9 +28,9 @@ type tokens struct {
 	extraMoves     int       // allowed beyond moveLimit, where round trips are long
 	stallMoves     int       // allowed beyond moveLimit, because slots have stalled in a leave
 	inTransit      int       // slots in outgoing hand-offs
-	remainingMoves int       // slots to come or to go, as the shell was told last
-	// epoch is the highest under which this node had or gave a slot. It is not
-	// the table's: that may have heard of a token that is still under way.
+	remainingMoves int       // the value last reported in [Progress]
+	// epoch is the highest epoch under which this node has held or handed off each slot. The table's epoch
+	// may be higher, since it includes tokens that are still in transit.
 	epoch *[slots.Count]Epoch
 }
 
@@ -52,7 +53,7 @@ func (k *tokens) custody(out []*outgoingHandOff) *slots.Set {
 // moving returns how many slots are on their way from here.
 func (k *tokens) moving() int { return k.stopping.Len() + k.inTransit }
 
-// hasSeenEpoch tells whether epoch e, or a higher one, was seen for each of the slots.
+// hasSeenEpoch reports whether epoch e, or a higher one, was seen for each of the slots.
 func (k *tokens) hasSeenEpoch(s *slots.Set, e Epoch) bool {
 	for slot := range s.Slots() {
 		if k.epoch[slot] < e {
@@ -74,8 +75,8 @@ func (k *tokens) expectsTokens(self member.Node) bool {
 	return false
 }
 
-// acquire makes this node the holder of slots under epoch e, but for those of
-// which it has seen that epoch or a higher one. It returns what it acquired.
+// acquire makes this node the holder of slots under epoch e, except those for which it has seen that epoch
+// or a higher one. It returns what it acquired.
 func (m *Machine) acquire(k *tokens, s *slots.Set, e Epoch) *slots.Set {
 	got := new(slots.Set)
 	for slot := range s.Slots() {

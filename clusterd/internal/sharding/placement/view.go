@@ -13,23 +13,23 @@ type View struct {
 	Number   uint64
 	Leader   string   // address of its leader
 	Shutdown bool     // the whole cluster stops: nothing moves any more
-	Members  []Member // one for an address, sorted by [member.CompareAddress]
+	Members  []Member // one per address, sorted by [member.CompareAddress]
 }
 
 // Member is one member of a [View].
 type Member struct {
 	member.Node
 	Status member.Status
-	Kinds  []string // that it hosts, sorted
+	Kinds  []string // the kinds that it hosts, sorted
 	Weight int      // its share of the slots is proportional to it; less than 1 = 1
 
-	Version  string // of its program
+	Version  string // the version of its program
 	UpNumber uint64 // grows in the order in which members became Up
 
 	Numbered map[string]int // by kind: how many numbered entities it always runs
 }
 
-// Hosts tells whether the member hosts entities of kind.
+// Hosts reports whether the member hosts entities of kind.
 func (m Member) Hosts(kind string) bool {
 	_, found := slices.BinarySearch(m.Kinds, kind)
 	return found
@@ -43,10 +43,9 @@ func (v *View) Find(n member.Node) *Member {
 	return nil
 }
 
-// Coordinator returns the member that issues tokens and plans in this view: its
-// leader, or, if that one hosts nothing or is not in it, the lowest address
-// that does, Up before all others. It is a function of the view, so there is
-// one.
+// Coordinator returns the member that issues tokens and makes plans in this view. That is the leader, if it
+// is in the view and hosts any kind. Otherwise it is the host with the lowest address, preferring those
+// that are Up. All nodes with this view agree on it.
 func (v *View) Coordinator() (member.Node, bool) {
 	best, rank := member.Node{}, 0
 	for _, m := range v.Members {
@@ -79,7 +78,7 @@ func (v *View) kinds() []string {
 	return slices.Compact(list)
 }
 
-// Hosted tells whether any member may own slots of kind.
+// Hosted reports whether any member may own slots of kind.
 func (v *View) Hosted(kind string) bool {
 	return slices.ContainsFunc(v.Members, func(m Member) bool { return m.Status == member.Up && m.Hosts(kind) })
 }
@@ -95,7 +94,8 @@ func (v *View) Hosts(kind string) []slots.Member {
 	return list
 }
 
-// memberAt returns the member at an address, or nil. A plan asks that for each member and kind.
+// memberAt returns the member at an address, or nil. It uses a binary search, because planning calls it for
+// each member and kind.
 func (v *View) memberAt(address string) *Member {
 	i, found := sort.Find(len(v.Members), func(i int) int { return member.CompareAddress(address, v.Members[i].Address) })
 	if !found {

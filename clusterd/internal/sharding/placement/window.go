@@ -34,7 +34,7 @@ func (m *Machine) windowTo(n member.Node) *window {
 	return m.windows[n]
 }
 
-// pruneWindows forgets the windows that are not in use, in a new view: links change.
+// pruneWindows drops the unused windows at each new view, since their measurements may be outdated.
 func (m *Machine) pruneWindows() {
 	maps.DeleteFunc(m.windows, func(_ member.Node, w *window) bool {
 		return !slices.ContainsFunc(m.outgoing, func(t *outgoingHandOff) bool { return t.window == w })
@@ -49,7 +49,7 @@ func (w *window) ack(bytes int, took time.Duration) {
 	switch {
 	case took-w.minRTT > maxQueueing:
 		w.size = max(w.size-bytes/2, partSize)
-	case w.inflight >= w.size: // a window that is not used says nothing of the link
+	case w.inflight >= w.size: // grow only a full window: an underused one does not test the link
 		w.size = min(w.size+bytes, maxWindow)
 	}
 	w.inflight -= bytes
