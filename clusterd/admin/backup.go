@@ -43,7 +43,7 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Length", strconv.FormatInt(c.Size(), 10))
 	if _, err := c.WriteTo(stream); err != nil {
 		h.log.Warn("a backup was not completed", "to", r.RemoteAddr, "error", err)
-		panic(http.ErrAbortHandler) // the reader must see that it does not have all
+		panic(http.ErrAbortHandler) // the client must notice that the backup is incomplete
 	}
 }
 
@@ -67,7 +67,8 @@ func (h *Handler) store(name string) (func() (Copy, error), error) {
 	return c.Backup, nil
 }
 
-// streamWriter writes at once, with a time limit for each write in place of one for all.
+// streamWriter flushes each write immediately. Its time limit applies to each write, not to the whole
+// response.
 type streamWriter struct {
 	w  http.ResponseWriter
 	rc *http.ResponseController

@@ -47,10 +47,10 @@ type Member struct {
 	Started   time.Time         `json:"started,omitzero"` // when it started or last rejoined, by its own clock
 }
 
-// snapshotOf returns what the node knows now.
+// snapshotOf returns the node's current membership snapshot.
 func snapshotOf(ctx context.Context, n *clusterd.Node) clusterd.Snapshot {
 	for e := range n.Events(ctx) {
-		if s, ok := e.(clusterd.Snapshot); ok { // the first one is
+		if s, ok := e.(clusterd.Snapshot); ok { // the first event is always a snapshot
 			return s
 		}
 	}
@@ -152,7 +152,7 @@ func describeMembers(members []clusterd.Member) string {
 // maxShown is the number of members that a sentence lists.
 const maxShown = 8
 
-// abbreviate names as many addresses as there is room for in a sentence.
+// abbreviate lists the first maxShown addresses, and counts the rest.
 func abbreviate(addresses []string) string {
 	if len(addresses) > maxShown {
 		return fmt.Sprintf("%s and %d others", strings.Join(addresses[:maxShown], ", "), len(addresses)-maxShown)

@@ -29,7 +29,7 @@ type effect func(ctx context.Context) error
 // noEffect is the effect of a command that has nothing to change.
 func noEffect(context.Context) error { return nil }
 
-// leave answers before the node leaves.
+// leave plans the leave command. The node leaves only after it has responded.
 func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	self := h.node.Self().Address
 	var text string
@@ -50,12 +50,12 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	}
 	return text, func(context.Context) error {
 		time.AfterFunc(leaveDelay, func() {
-			if err := h.node.Close(); err != nil { // ends with the node, within LeaveTimeout
+			if err := h.node.Close(); err != nil { // Close returns within LeaveTimeout
 				h.log.Warn("admin command: node stopped before it finished leaving", "error", err)
 			}
 		})
 		return nil
-	}, h.needQuorum() // without one it would hand over nothing, and stay a member that is missed
+	}, h.needQuorum() // without a quorum, it could not hand off, and would remain an unreachable member
 }
 
 func holdsReplicas(n *clusterd.Node) bool {
@@ -63,7 +63,7 @@ func holdsReplicas(n *clusterd.Node) bool {
 	return slices.ContainsFunc(durableRows(n), func(row durable.Row) bool { return row.Primary == self || slices.Contains(row.Replicas, self) })
 }
 
-// describeHandOff tells what a node would hand over.
+// describeHandOff describes the slots and shards that a node would hand off.
 func describeHandOff(n *clusterd.Node) string {
 	self, slots, shards := n.Self().Address, 0, 0
 	for _, k := range sharding.Stats(n).Kinds {
@@ -127,7 +127,7 @@ func (h *Handler) remove(ctx context.Context, m clusterd.Member, from string) er
 // await waits until the cluster has done what this node, as the member self, has asked for. The node
 // may have lost its quorum a moment ago, and not know of it yet. If it is removed, its request is lost.
 func (h *Handler) await(ctx context.Context, self clusterd.Member, done func(clusterd.Snapshot) bool) error {
-	for range h.node.Events(ctx) { // which end with the node
+	for range h.node.Events(ctx) { // the events end when the node stops
 		switch s := snapshotOf(ctx, h.node); {
 		case done(s):
 			return nil
@@ -165,7 +165,7 @@ func (h *Handler) shutdown(*http.Request) (string, effect, error) {
 	return fmt.Sprintf("all %d members stop, and only stored data is kept", len(h.node.View().Members)), h.stopAll, h.needQuorum()
 }
 
-// stopAll waits until the cluster has agreed.
+// stopAll requests a shutdown, and waits until the cluster has agreed on it.
 func (h *Handler) stopAll(ctx context.Context) error {
 	self := h.node.Self()
 	if err := h.node.Shutdown(ctx); err != nil {
@@ -174,8 +174,8 @@ func (h *Handler) stopAll(ctx context.Context) error {
 	return h.await(ctx, self, func(s clusterd.Snapshot) bool { return s.Shutdown })
 }
 
-// needQuorum refuses a command that the cluster cannot agree on now. The node would keep
-// it, and carry it out at whatever time the others are back.
+// needQuorum refuses a command that the cluster cannot agree on now. The node would otherwise keep it, and
+// execute it unexpectedly when the others return.
 func (h *Handler) needQuorum() error {
 	c := currentCluster(h.node)
 	if !c.NoQuorum {
@@ -221,7 +221,8 @@ func keepsData(m clusterd.Member, service string) bool {
 	return core.StoresOf(&m.Info).Has(service)
 }
 
-// hasMajority reports whether most copies of a shard are known to be on other members than these.
+// hasMajority reports whether a majority of a shard's replicas is known to be on members that are not in
+// without.
 func hasMajority(row durable.Row, without []string) bool {
 	left := 0
 	for _, address := range append([]string{row.Primary}, row.Replicas...) {
@@ -251,7 +252,7 @@ func (h *Handler) logLevel(r *http.Request) (string, effect, error) {
 	return text, func(context.Context) error { h.cfg.LogLevel.Set(level); return nil }, nil
 }
 
-// move has a durable shard led by another node that keeps it.
+// move makes another replica the primary of a durable shard.
 func (h *Handler) move(r *http.Request) (string, effect, error) {
 	if db := databaseOf(h.node); db != nil {
 		return "", nil, refuse(http.StatusConflict, "shards in %s are placed automatically, and cannot be moved", db.System)

@@ -15,7 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// minToken is the least length of a token in bytes.
+// minToken is the minimum length of a token in bytes.
 const minToken = 16
 
 // Config configures the service. The zero value serves queries and refuses commands.
@@ -76,7 +76,7 @@ func (c *Config) validate() error {
 	return errors.Join(faults...)
 }
 
-// drain holds up the first phase of leaving, in which the node does all its work.
+// drain delays the first phase of a leave by Drain. The node keeps working during that phase.
 func (c *Config) drain(node *clusterd.Node) {
 	if c.Drain == 0 {
 		return
@@ -94,7 +94,7 @@ func (c *Config) drain(node *clusterd.Node) {
 	})
 }
 
-// checkListener reports whether commands may be taken at this address.
+// checkListener returns an error if the token would be sent to this address without protection.
 func (c *Config) checkListener(listener net.Addr) error {
 	at, ok := listener.(*net.TCPAddr)
 	if c.Token == "" || c.TLS != nil || c.Plaintext || ok && at.IP.IsLoopback() {

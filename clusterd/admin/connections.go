@@ -17,7 +17,7 @@ type connections struct {
 
 type connection struct {
 	net.Conn
-	active bool // it has a request in hand
+	active bool // a request is in progress
 }
 
 // trackState is the server's ConnState hook.
@@ -32,9 +32,9 @@ func (l *connections) trackState(c net.Conn, state http.ConnState) {
 		}
 		oldest := l.evict()
 		if encrypted, ok := oldest.(*tls.Conn); ok {
-			oldest = encrypted.NetConn() // without a close_notify, which could take its time
+			oldest = encrypted.NetConn() // skip the TLS close_notify, which could block
 		}
-		_ = oldest.Close() // its handler sees it
+		_ = oldest.Close() // its handler then fails
 	case http.StateActive, http.StateIdle:
 		if i := slices.IndexFunc(l.open, func(o connection) bool { return o.Conn == c }); i >= 0 {
 			l.open[i].active = state == http.StateActive

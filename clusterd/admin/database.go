@@ -10,7 +10,7 @@ import (
 type Database struct {
 	System      string `json:"system"`       // such as "PostgreSQL"
 	Available   bool   `json:"available"`    // the node's latest renewal of its lease has succeeded
-	CachedBytes int64  `json:"cached_bytes"` // of the entities in the node's memory
+	CachedBytes int64  `json:"cached_bytes"` // size of the entities in the node's memory
 }
 
 func databaseStatus(n *clusterd.Node) (entities.StoreStatus, bool) {

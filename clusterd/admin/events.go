@@ -14,7 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 )
 
-// keepAliveEvery is how often a silent stream shows that it lives.
+// keepAliveEvery is the interval between keepalive comments on an event stream.
 const keepAliveEvery = 15 * time.Second
 
 // Event is one event of GET /events. A snapshot comes first, then each change.
@@ -60,7 +60,7 @@ func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
 		case <-tick.C:
 		}
 		if _, err := io.WriteString(out, text); err != nil {
-			return // the reader is gone, or reads nothing
+			return // the client has disconnected or stopped reading
 		}
 	}
 }

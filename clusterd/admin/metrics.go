@@ -28,8 +28,8 @@ func Collector(node *clusterd.Node) prometheus.Collector { return collector{&mon
 
 type collector struct{ *monitor }
 
-// Describe implements prometheus.Collector. It names nothing, which allows a collector to
-// have other metrics each time.
+// Describe implements prometheus.Collector. It describes no metrics, which allows the set of metrics to
+// differ between scrapes.
 func (c collector) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.
@@ -179,7 +179,7 @@ func (c collector) store(to metricSink) {
 	gauge(to, "store_replicas_failed", "Replicas on this node that have failed.", len(s.Failed))
 }
 
-// tables tells of what the services beside entities keep.
+// tables exports the metrics of pub/sub, replicated data and the ring.
 func (c collector) tables(to metricSink) {
 	if s, err := pubsub.StatsOf(c.node); err == nil {
 		gauge(to, "topics", "Topics in the cluster that have subscribers. Cluster-wide.", s.Topics)

@@ -36,7 +36,7 @@ type Peer struct {
 	Dropped    map[string]uint64 `json:"dropped"`             // messages that became dead letters here, by reason
 }
 
-// peersOf leaves out those that were removed: there is one for each address that ever was.
+// peersOf returns a node's peers. It omits removed ones, which would accumulate as addresses change.
 func peersOf(n *clusterd.Node) []Peer {
 	all := []Peer{}
 	for _, s := range n.PeerStats() {

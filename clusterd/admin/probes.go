@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// probeTimeout bounds an answer: Kubernetes waits for one second.
+// probeTimeout limits a probe, so that it responds within Kubernetes' timeout of one second.
 const probeTimeout = 800 * time.Millisecond
 
 // routeProbe registers a route that answers 200, or 503 with the reason. It bypasses the request
@@ -26,7 +26,7 @@ func (h *Handler) routeProbe(path, about string, f func(ctx context.Context) err
 	})
 }
 
-// started holds from the first moment in which the node is Up, also while it joins again.
+// started is the startup probe. It succeeds once the node has been Up, even while it later rejoins.
 func (h *Handler) started(ctx context.Context) error {
 	if h.node.Self().UpNumber > 0 {
 		h.wasUp.Store(true)
@@ -37,9 +37,9 @@ func (h *Handler) started(ctx context.Context) error {
 	return h.node.Healthy()
 }
 
-// ready considers this node alone. If shards without a primary counted, all nodes would fail at once
-// and serve nothing. Kubernetes would also wait for one pod before it starts the next, which may have
-// the copies.
+// ready considers this node alone. If shards without a primary counted, all nodes would fail at once and
+// serve nothing. Kubernetes would also wait for one pod before it starts the next, although the next may
+// hold the missing replicas.
 func (h *Handler) ready(ctx context.Context) error {
 	if err := h.node.Healthy(); err != nil || h.cfg.Ready == nil {
 		return err

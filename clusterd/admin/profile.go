@@ -30,7 +30,7 @@ func (h *Handler) profile(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Content-Length", strconv.Itoa(data.Len()))
-	_, _ = data.WriteTo(w) // the client is gone
+	_, _ = data.WriteTo(w) // an error means that the client is gone
 }
 
 func (h *Handler) writeCPUProfile(w io.Writer, r *http.Request) error {

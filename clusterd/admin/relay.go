@@ -18,18 +18,18 @@ import (
 // actorName is the actor of each node that answers other nodes.
 const actorName = "pando.admin"
 
-// relayTimeout is how long another node may take for an answer: a little more than for a
-// command that waits.
+// relayTimeout is how long another node may take to respond. It slightly exceeds commandTimeout.
 const relayTimeout = commandTimeout + 2*time.Second
 
 // pingTimeout bounds the query that precedes a relayed command. With relayTimeout it fits into
 // requestTimeout.
 const pingTimeout = 5 * time.Second
 
-// maxRelayedBytes is below what a message between nodes may have by default, 4 MiB.
+// maxRelayedBytes is just below the transport's default message limit of 4 MiB.
 const maxRelayedBytes = 4<<20 - 4<<10
 
-// A question and an answer between nodes, as JSON: fields are only ever added.
+// Relayed requests and responses are sent between nodes as JSON. For compatibility, fields may only be
+// added.
 type (
 	relayedRequest struct {
 		Method string
@@ -43,7 +43,7 @@ type (
 	}
 )
 
-// relay has the member that the request names answer it.
+// relay forwards a request to the member that its at argument names, and copies the response.
 func (h *Handler) relay(w http.ResponseWriter, r *http.Request) {
 	at := r.FormValue("at")
 	if n := len(r.Form["at"]); n > 1 { // the member that checks the other arguments does not get this one
@@ -62,7 +62,7 @@ func (h *Handler) relay(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(a.Status)
-	_, _ = w.Write(a.Body) // whoever asked is gone
+	_, _ = w.Write(a.Body) // an error means that the client is gone
 }
 
 // relayCommand relays a command only after the member has answered a query. A sent command cannot be
@@ -155,7 +155,7 @@ func (h *Handler) handleRelayed(ctx context.Context, from string, raw []byte) ([
 	switch {
 	case w.body.Len() > maxRelayedBytes:
 		w = badGateway("the response is too large to relay: send the request directly to that node's admin address")
-	case !json.Valid(w.body.Bytes()): // said by the multiplexer
+	case !json.Valid(w.body.Bytes()): // ServeMux has replied with a plain-text error
 		w = badGateway("that node does not support this request; it may run a different release")
 	}
 	return json.Marshal(relayedResponse{w.status, w.body.Bytes()})
@@ -167,7 +167,7 @@ func badGateway(why string) *recorder {
 	return w
 }
 
-// recorder keeps an answer that goes to another node.
+// recorder buffers the response to a relayed request.
 type recorder struct {
 	header http.Header
 	status int

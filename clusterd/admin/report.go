@@ -111,7 +111,7 @@ func (m *monitor) report() Report {
 	}
 	for _, m := range n.View().Members {
 		if m.Node == self.Node && (m.Status == member.Leaving || m.Status == member.Exiting) {
-			self = m // also once it is out: "removed" is an alarm, for a node that has not asked to leave
+			self = m // even after its removal, since the status "removed" signals an involuntary one
 		}
 	}
 	if self.Status != 0 {
@@ -156,10 +156,10 @@ func kindsOf(n *clusterd.Node) []Kind {
 	return list
 }
 
-// movesOf returns what is under way now.
+// movesOf returns the hand-offs in progress.
 func movesOf(n *clusterd.Node) (all []Move) {
 	now, cancel := context.WithCancel(context.Background())
-	cancel() // what comes later is not waited for
+	cancel() // get the current progress, without waiting for later events
 	for p := range sharding.Events(now, n) {
 		if p.Left > 0 {
 			all = append(all, Move{p.Kind, p.Total, p.Left, p.Bytes, p.ETA.Seconds()})

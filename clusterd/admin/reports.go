@@ -22,9 +22,9 @@ func (h *Handler) reportTimeout() time.Duration {
 	return min(max(time.Second, 4*h.node.Timing().Heartbeat), pingTimeout)
 }
 
-// reports is the response to GET /nodes: what each member says of itself, in the order of
-// addresses. A member that does not answer has that as the reason why it is not healthy. A node that is
-// no member tells of itself alone, and why it is none.
+// reports returns the response to GET /nodes: the report of each member, sorted by address. A member that
+// does not respond is reported as unhealthy for that reason. A node that is not a member returns only its
+// own report, which says why.
 func (h *Handler) reports(ctx context.Context) []Report {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
@@ -46,7 +46,8 @@ func (h *Handler) reports(ctx context.Context) []Report {
 	return all
 }
 
-// reportOf is a member's report, or what is known without it.
+// reportOf returns a member's report. If it cannot be fetched, it returns the member's status and the
+// reason.
 func (h *Handler) reportOf(ctx context.Context, m clusterd.Member) Report {
 	report, err := Report{}, errors.New("it is unreachable")
 	switch {
@@ -64,7 +65,7 @@ func (h *Handler) reportOf(ctx context.Context, m clusterd.Member) Report {
 	return report
 }
 
-// get asks another member a question, and decodes the answer.
+// get sends a query to another member, and decodes the response.
 func (h *Handler) get(ctx context.Context, address, path string, answer any) error {
 	ctx, cancel := context.WithTimeout(ctx, h.reportTimeout())
 	defer cancel()

@@ -18,13 +18,13 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
-// The limits of connections. Those of requests are with [Handler].
+// These are the limits on connections. [Handler] has the limits on requests.
 const (
 	maxConns        = 256
 	headerTimeout   = 5 * time.Second
 	requestTimeout  = 30 * time.Second
 	idleTimeout     = time.Minute
-	shutdownTimeout = time.Second // that answers under way get when the node has ended
+	shutdownTimeout = time.Second // how long requests in progress may take after the node has stopped
 )
 
 // Server is an HTTP server for the admin API. It stops when its node stops.

@@ -65,7 +65,7 @@ func (h *Handler) shards(r *http.Request) (any, error) {
 	return nil, refuse(http.StatusNotFound, "no member hosts entities of kind %q; the kinds are: %s", wanted, cmp.Or(abbreviate(slices.Concat(stored, kinds)), "none"))
 }
 
-// placements are those of all kinds, and the durable shards.
+// placements returns the placements of all kinds, together with the given durable shards.
 func (h *Handler) placements(shards []Shard) Shards {
 	answer := Shards{Kinds: []Placement{}, Shards: shards}
 	for _, kind := range allKinds(h.node) {
@@ -137,8 +137,8 @@ func replicatedShards(n *clusterd.Node) (all []Shard) {
 	return all
 }
 
-// durableRows is the table of durable shards with the copies that members have; none without
-// durable entities.
+// durableRows returns the table of durable shards, without the replicas of removed members. It is empty
+// without durable entities.
 func durableRows(n *clusterd.Node) []durable.Row {
 	members := map[string]bool{}
 	for _, m := range n.View().Members {
@@ -153,7 +153,7 @@ func durableRows(n *clusterd.Node) []durable.Row {
 			row.Replicas = append(row.Replicas, self)
 			slices.Sort(row.Replicas)
 		}
-		if removed(row.Primary) { // until another one has taken over
+		if removed(row.Primary) { // the table names it until another replica takes over
 			row.Primary = ""
 		}
 		row.Replicas = slices.DeleteFunc(row.Replicas, removed)
@@ -167,7 +167,7 @@ func hasCopy(n *clusterd.Node, slot uint16) bool {
 	return err == nil
 }
 
-// withoutPrimary counts the shards whose entities do not answer.
+// withoutPrimary counts the shards whose entities are unavailable because there is no primary.
 func withoutPrimary(shards []Shard) (n int) {
 	for _, s := range shards {
 		if s.Primary == "" {
@@ -185,7 +185,7 @@ func missingCopies(shards []Shard) (n int) {
 	return n
 }
 
-// allKinds returns what the members host, sorted.
+// allKinds returns the sorted names of the kinds that the members host.
 func allKinds(n *clusterd.Node) []string {
 	var all []string
 	for _, m := range n.View().Members {

@@ -37,8 +37,7 @@ func NotifySystemd(ctx context.Context, node *clusterd.Node) error {
 // notifyEvery is how often the node's health is checked for systemd.
 const notifyEvery = time.Second
 
-// watchdogInterval is half of the time after which systemd takes the process for dead; at most
-// notifyEvery.
+// watchdogInterval returns half of systemd's watchdog timeout, but at most notifyEvery.
 func watchdogInterval(usec string) (every time.Duration, on bool) {
 	n, err := strconv.ParseInt(usec, 10, 64)
 	if err != nil || n <= 0 {

@@ -6,7 +6,7 @@ import (
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
 
-// maxListed is how many topics or tables are named: they may be as many as a program has users.
+// maxListed limits the topics or tables in a response, since a program may have one per user.
 const maxListed = 1000
 
 // Topics is the response to GET /topics: one node's eventually consistent view of all topics.

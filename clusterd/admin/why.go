@@ -50,7 +50,7 @@ func (h *Handler) why(r *http.Request) (any, error) {
 	return w, nil
 }
 
-// yieldRemedy is what helps when two clusters have met and do not become one by themselves.
+// yieldRemedy is the remedy for two clusters that have detected each other and do not merge automatically.
 const yieldRemedy = "to merge them, run pandoctl yield on the cluster that should dissolve; to keep both, correct the seeds of the node that lists both, or rename one cluster"
 
 // remedies returns the remedies for an unhealthy node whose reason does not include one.
@@ -69,7 +69,7 @@ func remedies(reason string) (all []string) {
 	return all
 }
 
-// reason is an error in the words for an operator; "" = none.
+// reason returns the text of an error for an operator, or "" for nil.
 func reason(err error) string {
 	if err == nil {
 		return ""
@@ -77,7 +77,7 @@ func reason(err error) string {
 	return strings.TrimPrefix(err.Error(), "clusterd: ")
 }
 
-// explain tells what a snapshot knows of an address, and returns the member there, if any.
+// explain describes the state of an address in a snapshot, and returns the member there, if any.
 func explain(s clusterd.Snapshot, address string) (w Explanation, m clusterd.Member) {
 	w = Explanation{Address: address, Reasons: []string{}}
 	say := func(format string, args ...any) { w.Reasons = append(w.Reasons, fmt.Sprintf(format, args...)) }
