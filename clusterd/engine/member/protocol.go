@@ -41,13 +41,14 @@ func minVersion(v *View, of func(*Info) uint32) uint32 {
 	return version
 }
 
-// Nodes of version 1 pass on what they know of an Info and drop the rest. So what is
-// new since then travels as one more pair of Meta. The key is a control character with
-// the number of Protocol. The value may be empty. Its first byte has the number of
-// Finalized and the bits below, its second one the steps of Leaving. Those nodes count
-// it as bytes of Meta, and hash it in its place.
+// Nodes of protocol version 1 drop the fields of an Info that they do not know when they forward it. Newer
+// fields are therefore encoded as an extra pair in Meta, which those nodes count towards the size of Meta
+// and hash in key order, like any other pair.
+//
+// The key is one control character, whose value is Protocol. The value has up to two bytes. The first holds
+// Finalized and the flags below, and the second holds Leaving in units of leavingStep.
 const (
-	maxVersion   = 0x1f // number of a version that a pair can tell
+	maxVersion   = 0x1f // the highest version that the pair can encode
 	nonVotingBit = 0x20
 	votelessBit  = 0x40
 
@@ -77,8 +78,7 @@ func (i *Info) SetProtocol(protocol uint32) bool {
 	return i.Speaks() == protocol
 }
 
-// versionPair returns the pair that tells the versions; its key is "" where there is nothing to
-// tell.
+// versionPair returns the extra pair of Meta. Its key is "" for protocol version 1, which has no such pair.
 func (i *Info) versionPair() Pair {
 	if i.Protocol <= 1 {
 		return Pair{}
@@ -130,7 +130,7 @@ func (i *Info) SetPairs(pairs []Pair) {
 		if len(p.Value) > 0 {
 			value := p.Value[0]
 			i.NonVoting, i.Voteless = value&nonVotingBit != 0, value&votelessBit != 0
-			if finalized := uint32(value & maxVersion); finalized > 1 { // 1 is never told, and would be lost on the way on
+			if finalized := uint32(value & maxVersion); finalized > 1 { // versionPair encodes 1 as 0, so a 1 would not survive forwarding
 				i.Finalized = finalized
 			}
 		}
