@@ -14,29 +14,28 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// A message has the same fields in memory and in the protobuf definition, so a table of
-// each type of message, made once, serves both ways. Between the two forms
+// Each message has the same fields in its Go struct as in its protobuf definition, so one table per message
+// type, built once, drives both encoding and decoding. The two forms differ only as follows:
 //
-//   - names may differ in case, and by underscores,
-//   - a struct may be a pointer. One that is zero is left out, but keeps its place in a list,
-//   - an enumeration has a byte in memory and a varint on the wire,
-//   - what a member tells beside the fields of its info is among the pairs: see
-//     [member.Info.Pairs].
+//   - Names may differ in case and underscores.
+//   - A nested message may be a struct or a pointer. A zero value is omitted, except in a list.
+//   - An enumeration is a byte in memory and a varint on the wire.
+//   - The newer fields of member.Info are encoded as a pair in its Meta: see [member.Info.Pairs].
 
-// layout has the fields of one type of message by their numbers; zero where there is none.
+// layout holds the fields of one message type, indexed by field number. Unused numbers have a zero field.
 type layout []field
 
-// field is one field of a message.
+// field describes one field of a message. For a list, wireType, goType and message describe the elements.
 type field struct {
 	name     protoreflect.FullName
 	number   protowire.Number
-	wireType protowire.Type // of each element
-	goType   reflect.Type   // of each element in memory, not of a pointer to it
-	index    []int          // in the struct, for FieldByIndex
+	wireType protowire.Type
+	goType   reflect.Type // for a pointer, the type that it points to
+	index    []int        // its path in the struct, for FieldByIndex
 	list     bool
-	maxCount int    // elements of a list
-	maxLen   int    // bytes of each string
-	message  layout // of each element; nil = not a message
+	maxCount int    // the maximum length of a list
+	maxLen   int    // the maximum length of each string, in bytes
+	message  layout // nil unless the field is a message
 }
 
 // nestedFields maps the fields that are in a nested struct in memory to their paths.
@@ -50,7 +49,7 @@ func layoutOf(md protoreflect.MessageDescriptor, t reflect.Type) layout {
 	for i := range md.Fields().Len() {
 		fd := md.Fields().Get(i)
 		if fd.ContainingOneof() != nil {
-			continue // the body of a packet
+			continue // a packet's body is encoded separately
 		}
 		name := cmp.Or(nestedFields[fd.FullName()], strings.ReplaceAll(string(fd.Name()), "_", ""))
 		var index []int
@@ -70,7 +69,7 @@ func layoutOf(md protoreflect.MessageDescriptor, t reflect.Type) layout {
 	return l
 }
 
-// fieldOf returns a field that has type t in memory.
+// fieldOf returns the description of a protobuf field whose Go type is t.
 func fieldOf(fd protoreflect.FieldDescriptor, t reflect.Type) *field {
 	f := &field{name: fd.FullName(), number: fd.Number(), list: fd.IsList(), maxCount: limit(fd), maxLen: limit(fd)}
 	if f.list {
@@ -150,7 +149,7 @@ func (f *field) tooMany() error {
 	return fmt.Errorf("%w: more than %d %s", ErrTooLarge, f.maxCount, f.name)
 }
 
-// appendOne appends an element with its number.
+// appendOne appends one value, preceded by its tag.
 func (f *field) appendOne(dst []byte, v reflect.Value, remaining *budget) ([]byte, error) {
 	dst = protowire.AppendTag(dst, f.number, f.wireType)
 	switch {
@@ -216,7 +215,7 @@ func consumeField(b []byte) (number protowire.Number, wireType protowire.Type, v
 	return number, wireType, value, b[head+n:], nil
 }
 
-// field returns the field of a number, nil for one that is not known.
+// field returns the field with the given number, or nil if it is unknown.
 func (l layout) field(number protowire.Number) *field {
 	if int(number) >= len(l) || l[number].number == 0 {
 		return nil
