@@ -37,6 +37,14 @@
 // A handler may run more than once for one message, of which at most one run commits. It must therefore
 // have no side effects. Change other entities with Send, and call other systems from a [Task].
 //
+// # Maps and indexes
+//
+// A turn reads and writes the whole state, so keep large collections in a [Map]. Each entity has its own
+// ordered map, which is read and written item by item, and whose changes commit with the turn.
+//
+// An [Index] lists the entities of a kind in sorted groups, such as the open tickets of each tenant. Its
+// entries are derived from the states, and are eventually consistent.
+//
 // # Events
 //
 // A turn may also emit an [Event]. Events form the entity's [Kind.History], and a [Projection] derives
