@@ -1,6 +1,8 @@
-// Package seedjoin implements the cluster bootstrap protocol as a pure state machine. Given only a
-// list of seed addresses, a process finds and joins the cluster. If no cluster exists, the first
-// seed forms one.
+// Package seedjoin implements the cluster bootstrap protocol; applications do not need it. They set
+// clusterd.Config.Seeds, or find the seeds with package [github.com/pando-go/pando/seedjoin/discovery].
+//
+// The protocol is a pure state machine. Given only a list of seed addresses, a process finds and joins the
+// cluster. If no cluster exists, the first seed forms one.
 //
 // A [Machine] is a function of its state, its input and the time it is given. It performs no I/O,
 // reads no clock, starts no goroutines and never blocks. The same inputs in the same order give the

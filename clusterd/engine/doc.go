@@ -1,5 +1,12 @@
-// Package engine is the pure membership core of one node: who is a member, who
-// leads, who is reachable, which view is decided and which is active.
+// Package engine implements the membership protocol, of which applications need only the timings and the
+// event types. Set clusterd.Config.Timing to [Fast], [Lan] or [Wan], or to a modified [Timing]. A node
+// describes its cluster with [Member], [Snapshot] and the types of [Event], the most common of which have
+// aliases in package clusterd.
+//
+// # The state machine
+//
+// The rest of the package is the pure membership core that each node runs. It determines the members, the
+// leader, which members are reachable, and which views are decided and active.
 //
 // An [Engine] is a function of its state, the input and now. Its caller owns
 // the clock, the network and the goroutine:
@@ -16,13 +23,13 @@
 //
 // # Facts and views
 //
-// Facts travel by gossip and merge in any order: who is joining, who wants to leave or is to be
-// removed, who suspects whom. What is decided is a chain of numbered views. The leader, whom each
-// node derives by itself, proposes the next one; it is decided by the acknowledgements of a quorum
-// of the last view's voters and active when all its own voters know it. Members become Up, Leaving,
-// Exiting and Removed in a view and nowhere else; events tell of active views.
-// clusterd/engine/protocol.md has the states, the messages and the rules; what comments call rule
-// V4 or L2 is explained there.
+// Facts spread by gossip, and merge in any order. They say which nodes are joining, want to leave or are to
+// be removed, and which nodes suspect which. Decisions form a chain of numbered views. The leader, which
+// each node derives independently, proposes the next view. A view is decided when a quorum of the previous
+// view's voters has acknowledged it, and is active when all its own voters know it. Members become Up,
+// Leaving, Exiting and Removed only through a view, and events report active views.
+// clusterd/engine/protocol.md describes the states, the messages, and the rules that comments refer to by
+// names such as V4 or L2.
 //
 // # Where to look
 //
@@ -40,9 +47,9 @@
 //
 // # The lease
 //
-// What must run once in the cluster runs under a [Lease], which is made of a
-// quorum's heartbeats. Check it against the real clock before each such step,
-// and publish [Ready].Lease before sending [Ready].Messages:
+// Work that must run on only one node needs a [Lease], which the heartbeats of a quorum grant. Check it
+// against the real clock before each step of such work, and publish [Ready].Lease before sending
+// [Ready].Messages:
 //
 //	if !lease.Valid(time.Now()) { /* pause until LeaseBack */ }
 //
@@ -55,9 +62,8 @@
 //
 // # Not promised
 //
-// Messages may be lost, repeated, late and out of order. SendFailed is a hint.
-// Events tell of states: a member that went through two statuses between two
-// calls of Ready may be told of once. A node that was cut off until nobody that
-// it knows is a member any more learns nothing from its engine; its join
-// machine asks the seeds.
+// Messages may be lost, duplicated, delayed and reordered. SendFailed is only a hint. Events report states,
+// so a member that passes through two statuses between two calls of Ready may cause a single event. If a
+// node is partitioned until none of the nodes that it knows is still a member, its engine learns nothing
+// more, and its join machine contacts the seeds.
 package engine

@@ -1,13 +1,13 @@
-// Package slots places keys: a key has one of 16384 slots, and a slot has a
-// place among a set of nodes. It is pure: functions of their arguments alone.
+// Package slots maps keys to 16384 slots; applications mainly use [Of], which returns the slot of a key or
+// an entity id. [Member] and [Movement] appear in sharding.Preview. The rest of the package assigns slots
+// to nodes for Pando's services. All its functions are pure.
 //
 // [Of] is Redis Cluster's function, hash tags included: keys that share the
 // text between the first "{" and the next "}" share a slot.
 //
-// [Planner] decides which nodes hold which slots, or which shards of
-// neighbouring slots: evenly to within one, by weight, copies on different
-// nodes and in different zones, and with as little to move from what is there
-// now as can be.
+// [Planner] decides which nodes hold which slots, or which shards of consecutive slots. It balances them by
+// weight to within one, puts replicas on different nodes and in different zones, and moves as little of the
+// current placement as it can.
 //
 //	next := slots.Planner{Copies: 3}.Plan(current, members)
 //

@@ -1,5 +1,7 @@
-// Package downing resolves split brains. It decides which side of a network partition survives, and
-// when unreachable members are removed.
+// Package downing resolves split brains. It decides which side of a network partition survives, and when
+// unreachable members are removed. Applications only choose a strategy for clusterd.Config.Downing:
+// [KeepMajority], [StaticQuorum], [KeepOldest], [KeepReferee], [LeaseMajority] or [DownAll]. [Parse] reads
+// one from text.
 //
 // A [Strategy] is a quorum system over the voters of the last decided view. A side with a quorum
 // may decide the next view without the other members, and a side without one waits. Because any two

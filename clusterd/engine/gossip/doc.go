@@ -1,10 +1,11 @@
-// Package gossip keeps the facts that a node knows and decides whom to tell
-// the news.
+// Package gossip spreads membership facts between nodes; applications need only [Kind]. It is the type of
+// clusterd.Config.Gossip, and [ParseKind] parses its names. The rest of the package stores a node's facts,
+// and chooses the peers that receive each update.
 //
-// [Table] holds records and reachability rows with a digest that costs nothing
-// to keep. A [Strategy] decides what goes to whom: [Delegate] hands each piece
-// of news down a [Tree], [Memory], [Random] and [SeenSet] draw peers round by
-// round. What none of them reaches is found by anti-entropy, digest first:
+// [Table] holds records and reachability rows, and maintains their digest cheaply. A [Strategy] decides
+// which peers receive which updates. [Delegate] passes each update down a [Tree], while [Memory], [Random]
+// and [SeenSet] pick peers at random in each round. Anti-entropy repairs whatever the strategy misses, and
+// starts by comparing digests:
 //
 //	A → B  digest                  equal: done
 //	B → A  digests of Buckets      (64 of them)
@@ -31,7 +32,6 @@
 //
 // # Not promised
 //
-// That anybody is reached by a strategy alone: messages get lost, and a node
-// gives up after a few tries. A report of a [Tree] is exact the other way: who
-// is reported as reached was reached.
+// A strategy alone may fail to reach a node, because messages get lost and retries are limited. However,
+// every node that a [Tree] reports as reached was reached.
 package gossip

@@ -1,5 +1,11 @@
-// Package member defines the data types of cluster membership: nodes and their incarnations,
-// statuses, the cluster's identity, gossiped records ([Record]) and decided views ([View]).
+// Package member defines the data types of cluster membership, of which applications mainly use [Status],
+// [Node] and [Info]. They appear in clusterd.Member: Node is a member's address and UID, Status is its
+// place in the lifecycle, such as [Up] or [Leaving], and Info holds its roles, zone, version and metadata.
+// [Identity] identifies a cluster.
+//
+// # Records and views
+//
+// The membership protocol also uses gossiped records ([Record]) and decided views ([View]).
 //
 // Merging records gives the same result in any order and any number of times, so the network may
 // lose, duplicate and reorder them:

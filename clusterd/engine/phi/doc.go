@@ -1,5 +1,5 @@
-// Package phi is the accrual failure detector: how sure one node is, from the
-// times at which another one answered, that no answer will come any more.
+// Package phi is the failure detector of Pando's membership protocol; applications do not need it. From the
+// arrival times of a node's earlier replies, it estimates how likely it is that the node has failed.
 //
 //	d := phi.New(phi.Config{Interval: 250 * time.Millisecond}, now)
 //	d.Heard(now)                // an answer came
@@ -11,12 +11,11 @@
 // failure detector", SRDS 2004). So a link whose answers come irregularly is
 // given more time than one whose answers are punctual.
 //
-// Give it times of a clock that stands still while the observer does, such as the
-// one of package detector, rather than of the wall: a node that was stopped, starved
-// or collecting garbage has heard nobody, which says nothing about the others.
+// Pass it the time of a clock that stops while the observer is paused, such as that of package detector,
+// and not the wall clock. A node that was stopped, starved of CPU or collecting garbage has received no
+// replies, but that says nothing about the other nodes.
 //
 // A Detector is a plain value for one goroutine and reads no clock.
 //
-// Not promised: that a suspect is dead. That is for package reach, where
-// several observers must agree.
+// A suspected node is not necessarily dead. Package reach therefore requires several observers to agree.
 package phi

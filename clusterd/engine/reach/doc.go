@@ -1,11 +1,11 @@
-// Package reach says who is reachable. Each node suspects those it monitors and
-// has no answer from; its suspicions are a [Row] that it alone writes and that
-// travels as a fact. A member is unreachable when enough members suspect it:
+// Package reach determines reachability for Pando's membership protocol; applications do not need it. Each
+// node suspects the monitored nodes that do not reply. It records its suspicions in a [Row], which only it
+// writes and which spreads by gossip. A member is unreachable when enough members suspect it:
 //
 //	unreachable := observers.Unreachable(rows, members)
 //
-// so one bad link never makes anybody unreachable, and silent members do not count against a
-// suspicion: a node cut off alone needs nobody else to see that all are gone.
+// One bad link therefore never makes a member unreachable. Silent members do not count against a suspicion,
+// so an isolated node needs no confirmation to see all others as unreachable.
 //
 // [Nearest] says whom a node monitors.
 //

@@ -1,16 +1,15 @@
-// Package rules names the ingredients of the protocol that a simulator may take
-// out, one at a time, to prove that its invariants would see them missing.
+// Package rules is support code for Pando's simulator; applications do not need it. It names the protocol
+// rules that the simulator can disable, one at a time, to show that its invariants detect a missing rule.
 //
-// An engine and a join machine carry a [Set] of what is taken out in their
-// configuration. The zero Set takes nothing out, and clusterd has no way to
-// configure another: this is for the simulator alone.
+// The configuration of an engine or a join machine has a [Set] of disabled rules. The zero Set disables
+// nothing, and package clusterd cannot be configured with any other.
 //
 //	if !e.cfg.Without.Has(rules.V2Read) {
 //		// ask the voters what they know before proposing
 //	}
 //
-// Each rule has scenarios in clusterd/sim/testdata/rules that break the invariant
-// [Rule.Breaks] names once the rule is out, and break nothing while it is in.
+// Each rule has scenarios in clusterd/sim/testdata/rules. Without the rule they violate the invariant that
+// [Rule.Breaks] names, and with it they violate none.
 //
 // A Set is a value: copy it, compare it, share it.
 package rules
