@@ -21,8 +21,8 @@ import (
 	"github.com/pando-go/pando/remote/throttle"
 )
 
-// The limits of requests: how many are handled at a time, beside probes, and how long
-// the body of one may be.
+// These limit the concurrent requests and streams, and the size of a request's body. Probes are exempt from
+// the limits on concurrency.
 const (
 	maxRequests = 32
 	maxStreams  = 16
@@ -36,7 +36,7 @@ type Handler struct {
 	cfg      Config
 	log      *slog.Logger
 	mux      *http.ServeMux
-	relayMux *http.ServeMux // what other nodes may ask for
+	relayMux *http.ServeMux // the routes that other nodes may relay to this one
 	inflight chan struct{}  // semaphore for queries and commands
 	streams  chan struct{}  // semaphore for event streams
 	index    []string
@@ -108,7 +108,7 @@ func (h *Handler) routes() {
 
 // ServeHTTP implements http.Handler.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set("X-Content-Type-Options", "nosniff") // names are users' text, never a page
+	w.Header().Set("X-Content-Type-Options", "nosniff") // responses contain users' text, which must not be interpreted as HTML
 	w.Header().Set("Cache-Control", "no-store")
 	if r.Method != http.MethodPost || r.URL.Path != "/replace-state" && r.URL.Path != "/purge" {
 		h.serveForm(w, r, maxBody)
@@ -123,12 +123,12 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // serveForm parses a request whose body has at most maxBytes, and routes it.
 func (h *Handler) serveForm(w http.ResponseWriter, r *http.Request, maxBytes int64) {
 	r.Body = http.MaxBytesReader(w, r.Body, maxBytes)
-	if err := r.ParseForm(); err != nil { // half a form could be another command
+	if err := r.ParseForm(); err != nil { // a partly parsed form could mean a different command
 		respond(w, nil, refuse(http.StatusBadRequest, "cannot parse the form: %s", err))
 		return
 	}
 	if r.ContentLength != 0 {
-		if n, _ := r.Body.Read(make([]byte, 1)); n > 0 { // ParseForm passes over what is no form
+		if n, _ := r.Body.Read(make([]byte, 1)); n > 0 { // ParseForm ignores a body that is not a form
 			respond(w, nil, refuse(http.StatusBadRequest, "unsupported request body: put the arguments in the URL, or POST them as application/x-www-form-urlencoded"))
 			return
 		}
@@ -205,7 +205,7 @@ func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (stri
 	})
 }
 
-// authorize lets nobody pass without the token, checks the arguments, and reads whether it is a dry run.
+// authorize checks the token and the arguments, and reports whether the request is a dry run.
 func (h *Handler) authorize(r *http.Request, args ...string) (dry bool, err error) {
 	if err := h.checkToken(r); err != nil {
 		return false, err
@@ -268,7 +268,7 @@ func (h *Handler) routeJSON(pattern, about string, f func(r *http.Request) (any,
 	h.addToIndex(pattern, about)
 	local := func(w http.ResponseWriter, r *http.Request) {
 		select {
-		case <-h.node.Done(): // in a program that serves on, it knows nothing new
+		case <-h.node.Done(): // the program may keep serving, but a stopped node's state is stale
 			respond(w, nil, clusterd.ErrStopped)
 		default:
 			v, err := f(r)
@@ -332,7 +332,7 @@ func respond(w http.ResponseWriter, v any, err error) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_, _ = w.Write(append(text, '\n')) // whoever asked is gone
+	_, _ = w.Write(append(text, '\n')) // an error means that the client is gone
 }
 
 func statusOf(err error) int {
@@ -345,8 +345,8 @@ func statusOf(err error) int {
 	case errors.Is(err, clusterd.ErrNotMember), errors.Is(err, clusterd.ErrStopped):
 		return http.StatusServiceUnavailable
 	}
-	return http.StatusConflict // the cluster does not do it now, and says why
+	return http.StatusConflict // the cluster refuses the request in its current state
 }
 
-// commandTimeout bounds how long a command may take that waits for the cluster.
+// commandTimeout limits how long a command waits for the cluster.
 const commandTimeout = 20 * time.Second

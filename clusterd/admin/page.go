@@ -10,7 +10,7 @@ import (
 //go:embed static
 var static embed.FS
 
-// pagePolicy lets the page run and ask nothing but what this service serves.
+// pagePolicy allows the page to load and request only resources of this service.
 const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
