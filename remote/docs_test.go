@@ -19,7 +19,7 @@ func TestDocsNameTests(t *testing.T) {
 			exists[m] = true
 		}
 	}
-	for _, page := range []string{"protocol.md", "testdata/scenarios.md", "../docs/operations/security.md"} {
+	for _, page := range []string{"protocol.md", "testdata/scenarios.md"} {
 		names := matches(t, filepath.FromSlash(page), "`(Test\\w+)`")
 		if len(names) == 0 {
 			t.Errorf("%s names no test", page)

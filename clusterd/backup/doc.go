@@ -10,8 +10,28 @@
 //	}
 //	return saved.Restore(ctx, []string{"data/1"}, backup.Options{})
 //
-// A [Set] holds the data of one service as separate backups of nodes, from pandoctl backup, or as the
+// A [Set] holds the data of one service as separate backups of nodes, from pandoctl backup-node, or as the
 // directories of stopped nodes. Its shards may be from different moments.
+//
+// # Files
+//
+// A cluster backup has one file with the entities, one file per node for each other store, and the manifest
+// pando-backup.json. The manifest lists their SHA-256 checksums, and is written last.
+//
+// A store that was registered with a name is restored into the subdirectory with that name, and one without
+// a name into the directory itself. If no node has registered the store of the entities, they go into the
+// directory itself, or into "entities" if there are other stores. A store whose wrapper hides its engine is
+// restored with bbolt.
+//
+// # Custom stores
+//
+// A store with the program's own data is copied once per node, after the entities have been captured. Such
+// stores cannot be merged, so a restore needs one directory for each old node, in the order of their
+// addresses as text, or else [Options.AcceptLoss]. A snapshot in a custom format is restored as a file named
+// "snapshot".
+//
+// To restore into a custom implementation of store.Store, open the files with datadir.OpenCopy, and pass
+// them to durable.Restore or ring.ReadBackup.
 //
 // # Concurrency
 //

@@ -163,12 +163,19 @@ func directoryCommands() []command {
 	return []command{{
 		name: "migrate", args: "DIR", minArgs: 1, maxArgs: 1,
 		about: "convert a stopped node's directory to another storage engine; safe to rerun",
+		details: "Run it as the directory's owner, once the program opens its stores with package app, embedded.Dir or datadir. " +
+			"It converts every store in or below DIR without following symbolic links, and -dry-run lists them. " +
+			"It needs free space for a second copy of the largest store, plus Pebble's reserve. " +
+			"Each store is verified and then replaced atomically, so the node can start even after an interruption.",
 		flags: []cli.Flag{engineFlag()},
 		run:   migrate,
 	}, {
 		name: "relocate", args: "DIR NEW-DIR", minArgs: 2, maxArgs: 2,
 		about: "move a stopped node's directory to another disk; safe to rerun",
-		run:   relocate,
+		details: "Run it as the directory's owner. NEW-DIR must be new or empty, and DIR must contain no symbolic links. " +
+			"It verifies the copy, and leaves a note in DIR so that a node with the old path fails instead of starting empty. " +
+			"After a crash during the copy, it first asks you to delete the partial copy.",
+		run: relocate,
 	}, {
 		name: "adopt", args: "DIR", minArgs: 1, maxArgs: 1,
 		about:   "mark a directory that was moved with other tools as the original",

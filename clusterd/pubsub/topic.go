@@ -95,7 +95,8 @@ func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
 // cannot encode the message.
 //
 // A joining node delivers to its own subscribers immediately, and buffers up to 16,384 messages until
-// it knows those of the other nodes. Further messages become dead letters.
+// it knows those of the other nodes. It then sends them in order. Further messages become dead letters,
+// as does the buffer if the node stops first. The same applies to the clients of a joining gateway.
 func (t Topic[M]) Publish(n *clusterd.Node, m M) error { return t.publish(n, m, nil) }
 
 // PublishIn is like [Topic.Publish], but the subscribed actors continue the trace of ctx, if any. It

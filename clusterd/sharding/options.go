@@ -57,6 +57,9 @@ func Remember() Option { return option(func(h *kindOptions) { h.Remember = true 
 // It never drops tells, stashed messages, or asks with [actor.Envelope.Ack], which include the sends
 // of durable entities. Time on the network is not counted and a running handler is not interrupted,
 // so an ask that has timed out may still take effect.
+//
+// An ask carries its timeout from any node or client, and needs no synchronized clocks. It loses the
+// timeout if an ordinary actor forwards it.
 func DropExpiredAsks() Option { return option(func(h *kindOptions) { h.DropExpiredAsks = true }) }
 
 // MaxQueue bounds the messages that wait for each entity of the kind. Further messages are refused

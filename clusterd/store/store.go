@@ -19,7 +19,8 @@ type Store interface {
 	// Range calls f for each pair with from ≤ key < to, in order, until f returns
 	// an error, which it returns. A nil to means no upper bound. It sees whole batches
 	// only. Key and value are valid during the call, and must not be modified. The range from key to
-	// key+"\x00" is a point read; these are frequent, so a store should make them cheap.
+	// key+"\x00" is a point read; these are frequent, so a store should make them cheap. It should also read
+	// lazily, because f often ends a large range early. Keys can have a few kilobytes, and contain entity IDs.
 	Range(from, to []byte, f func(key, value []byte) error) error
 	// Close releases the store's resources. It is called once, after all other calls.
 	Close() error

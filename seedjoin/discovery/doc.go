@@ -15,7 +15,7 @@
 // new one. Two nodes can see different lists at the same time, so a list alone never proves that no
 // cluster exists. Forming a cluster therefore requires a list that has not changed for
 // [Config.Margin], and a majority of clusterd.Config.Expect, the number of contact points in a
-// complete list. See seedjoin/discovery/README.md.
+// complete list. See docs/operations/starting.md.
 //
 // # Concurrency
 //

@@ -22,7 +22,8 @@ type Stateful interface {
 	// State returns the message that holds the behavior's state. It must return the same message each
 	// time. Before the first Receive, the stored state is unmarshaled into it and replaces the values
 	// that Kind.New has set; maps and nested messages that New has allocated stay allocated. After each
-	// Receive the state is stored if it has changed, unless [Context.Unchanged] was called.
+	// Receive the state is stored if it has changed, unless [Context.Unchanged] was called. An entity whose
+	// State returns nil or a copy does not start.
 	State() proto.Message
 }
 

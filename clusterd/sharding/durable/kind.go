@@ -38,12 +38,14 @@ type Kind[M any] struct {
 	Remember bool
 	// DropExpiredAsks skips an ask whose caller's deadline has passed while it waited, so that a
 	// shard recovers quickly from overload. It does not make retries safe: an ask that has timed out
-	// may still have been handled. By default every ask is handled.
+	// may still have been handled. Deadlines are propagated as for sharding.DropExpiredAsks. By
+	// default every ask is handled.
 	DropExpiredAsks bool
 	// MaxQueue is the number of messages of this kind that may wait in one shard, whose entities
 	// share a queue. Beyond it an ask fails with [ErrFull], and a tell becomes a dead letter. Timers
 	// and messages of [Context.Send] do not count, and are never lost to it. Zero means no limit.
-	// Concurrent senders, and messages that have waited for a new primary, may exceed it.
+	// Concurrent senders, and messages that have waited for a new primary, may exceed it. Ref.Send
+	// waits for space only on the primary's node.
 	MaxQueue int
 	// RetryTimers keeps a timer whose handler returns an error or panics, and fires it again until
 	// it succeeds, is cancelled or is set again. The delay doubles from a second to a minute, and

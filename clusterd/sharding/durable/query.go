@@ -88,7 +88,7 @@ func Total(n *clusterd.Node, kind string, replicas bool) (int, error) {
 
 // Peek unmarshals the state of a [Stateful] from the local replica, and reports whether the entity has
 // a state or a timer. The state may be stale. Peek returns [ErrNoReplica] if this node does not store
-// the shard.
+// the shard, and an error for a [Sourced].
 func Peek(n *clusterd.Node, kind, id string, into proto.Message) (bool, error) {
 	r, err := replicaOf(n, slots.Of(id))
 	if err != nil {

@@ -5,7 +5,12 @@
 //
 // The service must publish pods that are not ready (publishNotReadyAddresses): a pod becomes ready
 // by joining, and joins by finding the others. The service account needs permission to list
-// endpointslices; seedjoin/discovery/README.md has the YAML.
+// endpointslices; docs/operations/starting.md describes the setup.
+//
+// A lookup includes the endpoints that are ready, serving or of unknown readiness, unless they are
+// terminating. For a dual-stack service it uses only the IPv4 addresses, because one pod would otherwise
+// count as two seeds, which is a majority of three. It reads pages of 100 slices, and starts over once if
+// the listing expires.
 //
 // A Source is safe for concurrent use. The token and the CA are read again for each request, since
 // Kubernetes rotates them. Results are neither watched nor cached; discovery.Watch polls the

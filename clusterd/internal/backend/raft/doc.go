@@ -9,7 +9,7 @@
 //
 // A replica is stored by package rows or, until it is converted, by package legacy. Reads of rows, garbage
 // deletion and scrubbing run on other goroutines. The guarantees are in
-// clusterd/sharding/durable/protocol.md.
+// clusterd/internal/backend/raft/protocol.md.
 //
 // In these packages a route is the location of a shard, a row is stored data, a view is a numbered list of
 // members, and a snapshot is a replica's state at one log index, in either format.
