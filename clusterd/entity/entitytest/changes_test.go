@@ -217,7 +217,10 @@ func TestChangesOfAnIndex(t *testing.T) {
 			entitytest.Run(t, old, func(k *entitytest.Kit) {
 				wantError(k, put.Call(k.Context(), k, "a", 1), "")
 				k.Advance(time.Second)
-				wantError(k, k.Deploy(tt.next), tt.want)
+				for range 2 { // a refused program leaves the entries as they are
+					wantError(k, k.Deploy(tt.next), tt.want)
+					k.Advance(time.Minute)
+				}
 			})
 		})
 	}

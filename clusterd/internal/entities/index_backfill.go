@@ -84,8 +84,10 @@ func (b *backfill) remove() {
 	b.update(func(notes indexNotes) { delete(notes, b.index) })
 }
 
-// awaitAgreement waits for the end of a deployment, during which each move of the shard could undo a pass.
+// awaitAgreement waits for the end of a deployment, during which each move of the shard could undo a pass. A
+// program that cannot read the stored data must not replace entries either, because it will be rolled back.
 func (b *backfill) awaitAgreement() {
+	b.waitFor("this node to pass its check of the stored types", func() { b.shard.host.rt.awaitStoredTypes(b.ctx) })
 	b.waitFor("all nodes to run the same program; until then, the index may list outdated entries", func() {
 		host := b.shard.host
 		pollUntil(b.ctx, func() bool { return !host.rt.backend.Upgrading() })

@@ -27,6 +27,15 @@ func (rt *Runtime) CheckStoredNames() {
 	}
 }
 
+// awaitStoredTypes waits until a host has passed that check, or ctx ends.
+func (rt *Runtime) awaitStoredTypes(ctx context.Context) {
+	rt.CheckStoredNames()
+	select {
+	case <-rt.host.accepted:
+	case <-ctx.Done():
+	}
+}
+
 // Waiting explains why this node is not ready for its typed kinds, or returns "".
 func (rt *Runtime) Waiting() string {
 	if why := rt.host.notReady.Load(); why != nil {
@@ -46,6 +55,7 @@ const (
 // no data of its own.
 func (rt *Runtime) checkStoredNames() {
 	defer rt.host.notReady.Store(nil)
+	accept := sync.OnceFunc(func() { close(rt.host.accepted) })
 	passed := false // names that appear after that belong to a newer program, which must not get every shard
 	for stored := map[string]bool{}; rt.ctx.Err() == nil; {
 		found, complete := rt.storedNames()
@@ -60,6 +70,9 @@ func (rt *Runtime) checkStoredNames() {
 		})
 		why := rt.reportStoredTypes(missing, conflicts)
 		rt.host.notReady.Store(&why)
+		if why == "" {
+			accept()
+		}
 		if report := rt.cfg.TypesChecked; report != nil {
 			report(why != "")
 		}

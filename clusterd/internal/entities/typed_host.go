@@ -42,6 +42,7 @@ type typedHost struct {
 	fields    *fieldguard.Host
 	checkOnce sync.Once
 	notReady  atomic.Pointer[string] // see Runtime.Waiting
+	accepted  chan struct{}          // closed when the check first finds no reason to be unready
 }
 
 // Defaults of entity.Config.
@@ -79,6 +80,7 @@ func (h *typedHost) init(app *typed.Application, shardKind *typed.Kind) {
 	}
 	h.Kinds[typed.ShardKind] = shardKind
 	h.Kinds[fieldguard.CatalogKind] = fieldguard.NewCatalogKind()
+	h.accepted = make(chan struct{})
 	if h.hosted && !h.IgnoreMissingTypes {
 		h.notReady.Store(new("this node has not checked the stored entity types yet"))
 	}
