@@ -38,4 +38,11 @@
 //
 // Keepalive pings share the send queue. If the queue delays them by more than 5 s, the gateway
 // cancels the client's subscriptions, and the next ping restores them.
+//
+// # Switching gateways
+//
+// If its gateway leaves gracefully, a client switches first and receives all replies. It also switches if
+// the gateway loses its quorum or is silent for a second, and messages in flight may then be lost. In both
+// cases it may miss publications, which [Listen] does not report. Nodes drop messages that have waited 5 s
+// for an unreachable client. Calls of typed entities are retried through all of these events.
 package client

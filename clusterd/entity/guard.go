@@ -35,10 +35,18 @@ func (e Event[E, S]) of(*S) operation {
 // are hidden. Timers, sends, projections, [Kind.List], [Kind.Delete], [Kind.Purge] and [Kind.EraseHistory]
 // pass no guard.
 //
-// A guard sees the same state as the handler. It runs before an idempotency [Key] is used, so a denial
+// A call passes these steps in order. An automatic retry of a call that has taken effect gets its outcome,
+// even if that call revoked the caller's access. Then the guard runs, on the same state as the handler.
+// Then a known idempotency [Key] returns its stored outcome, or else the handler runs. A denial therefore
 // stores no key, and says nothing about an earlier call with that key.
 //
-// A reader of a history gets the events whose guards admit it, or a denial if none does.
+// A reader of a history gets the events whose guards admit it now, or the first guard's denial if none
+// does.
+//
+// A guard also covers the aliases of its operations, and an Allow without operations admits nobody. An
+// undeclared error or a panic fails the call with [ErrPermanent]. The guard gets its own copy of the state,
+// so a guarded call decodes it twice. Guards are not stored: a node whose program lacks one does not apply
+// it, and a node that lacks the whole kind refuses its History.
 func (k *Kind[S]) Allow(guard func(*View[S]) error, ops ...Operation[S]) Handler {
 	listed := make([]operation, len(ops))
 	for i, op := range ops {

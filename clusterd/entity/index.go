@@ -13,6 +13,9 @@ import (
 // Index lists the entities of a kind in sorted groups, such as the open tickets of each tenant. It is
 // eventually consistent: a turn that changes its entity's entry, or deletes the entity, updates the index
 // with a send. Each group is one entity, which bounds the rate of its updates.
+//
+// Updates wait while their group is unavailable, and are never parked. A turn that leaves its entry
+// unchanged sends nothing. Operators see the groups as entities of the kind "pando.index.KIND.NAME".
 type Index[V, S any] struct {
 	// List returns a page of the group with the given id, like [Map.Page]. Its keys are opaque text for
 	// [Span].After, where "" means the first page. An entry whose order changes between two pages may be

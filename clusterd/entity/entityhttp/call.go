@@ -23,6 +23,10 @@ const keyHeader = "Idempotency-Key"
 //
 // The key covers all writes of such a function. Its keyed writes to one entity run one at a time, and a
 // repeated request must make them in the same order and with the same values, or it fails with status 422.
+//
+// The writes are not one transaction. A repetition completes those that are missing, and replays the
+// results of the others, including rejections. Each entity stores its own keys, so a changed request is
+// noticed only by an entity that has seen the key.
 func Call[Req, Res any](pattern string, status int, f func(ctx context.Context, via entity.Caller, id string, req Req, opts ...entity.CallOption) (Res, error)) Route {
 	return Route{pattern, writeMethods, callRoute[Req, Res]{status, f, isMethodCall(reflect.ValueOf(f))}.bind}
 }

@@ -19,7 +19,8 @@ type Config struct {
 	//
 	// An error has status 401, unless it is in Status or reports that a call to an entity has failed. A
 	// network error, or one with an SQLSTATE of class 08, 53 or 57, has status 503. Wrap
-	// [entity.ErrRetryable] to report any other outage.
+	// [entity.ErrRetryable] to report any other outage, including a bare io.EOF, which a malformed token can
+	// cause too. A timeout has status 504.
 	Identify func(r *http.Request) (who entity.Identity, id string, err error)
 	// Status assigns statuses to errors, which are matched with errors.Is. A status is 400 to 599, or 202
 	// for work that continues. Any other rejection has status 409. An error of your own takes precedence
@@ -46,6 +47,9 @@ type Config struct {
 
 // Handler returns a handler that serves the routes through via. Its error lists all mistakes in the
 // configuration and the routes.
+//
+// If a kind has guards, a route whose operation no [entity.Kind.Allow] lists has status 500. On a node that
+// hosts the kind, Handler logs a warning about it, unless the route calls a function of your own.
 func (c Config) Handler(via entity.Caller, routes ...Route) (http.Handler, error) {
 	if via == nil {
 		return nil, errors.New("entityhttp: Handler needs a node, a client or a test kit")

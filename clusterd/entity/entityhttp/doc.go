@@ -18,12 +18,32 @@
 // one is an error. Protobuf messages use their canonical JSON form. The parameter "access_token" is
 // left to Identify, unless it names a field. See also [Config.PathFields].
 //
+// A body may begin with a byte order mark. It may be empty only if the request has no fields, or the path
+// fills all of them. null is an error for anything but a pointer, slice or map. A name in
+// [entity.DropFields] is ignored, so that open pages survive the removal of a field; protobuf messages
+// refuse such names.
+//
+// A slice takes a repeated parameter, and anything more deeply nested is written as JSON. For a type with
+// its own UnmarshalJSON, other than time.Time, a parameter that is valid JSON is passed as it is, so a
+// string such as "123" needs quotes.
+//
+// # Responses
+//
+// A result that is a nil slice or map is sent as [] or {}. Inside a result, it is null. A problem with the
+// code "invalid_request" names its field in "pointer" or "parameter", or for protobuf only in "detail".
+// With status 401, WWW-Authenticate is "Bearer" unless middleware has set it.
+//
 // # Streams
 //
 // A stream stays open through outages of up to 15 seconds, and sends heartbeats. It closes if its client
-// accepts no data for ten seconds, when the [net/http.Server] shuts down, and within
+// accepts less than 16 KiB in 10 s, when the [net/http.Server] shuts down, and within
 // [Config.MaxStreamTime], so that the client reconnects and is identified again. An error in an open
 // stream, or with status 429 or 5xx, is sent as an event named "problem".
+//
+// Such a stream has status 200, and closes after the event; an EventSource tries again after 5 s. The code
+// is "unavailable" after a longer outage, and "too_many_streams" beyond the limits of [Config]. A guard's
+// denial has its own status if the stream has not begun, as in a reconnection. The server's timeouts do not
+// end streams, and a slow client never delays the entity.
 //
 // # Memory
 //

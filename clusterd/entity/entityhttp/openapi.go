@@ -14,6 +14,14 @@ import (
 //
 // An operation's ID comes from its pattern: "GET /tickets/{id}/events" is "getTicketsByIdEvents". Events
 // that no [entity.Kind.Allow] lists are omitted, provided that this process hosts their kind.
+//
+// The names of the requests' schemas end in "Input", and time.Time has a schema despite its marshaler. The
+// schema of an [Events] route describes one message, and a [Query] route has only the schema of its result.
+// The schema "Problem" lists the standard codes and those of the declared errors in Config.Status. If that
+// uses 202, any successful response may also be a Problem.
+//
+// The document does not describe authentication. Under http.StripPrefix, it names the prefix as its server.
+// Of routes whose patterns differ only in the host, in {$} or in "...", it describes the last one.
 func OpenAPI(pattern string) Route { return Route{pattern, readMethods, bindOpenAPI} }
 
 func bindOpenAPI(h *handler, _ pattern) (endpoint, error) {

@@ -50,6 +50,15 @@ import (
 
 // New returns a backend with the defaults of [Config]. The application may use the pool too, but must not
 // hold all its connections for seconds. Close the pool after the node has stopped.
+//
+// A pool of any size works. The node uses its hooks and credentials, batches the changes of many entities
+// into each transaction, and holds a connection for one round trip at a time. Lease renewals and commits
+// have priority. Reads of histories and lists get at most half of the connections, and so do projections.
+//
+// Each transaction sets client_encoding to UTF8 and overrides synchronous_commit = off; the application's
+// queries keep their settings. The node resets the pool when it reaches a standby or a new server, or when
+// the server stops answering. pgx waits two minutes for a silent server, so for each slot of the pool that
+// is stuck for 3 s, the node may open one temporary connection in its place.
 func New(pool *pgxpool.Pool) entity.Backend { return Config{}.New(pool) }
 
 // Config holds the settings of the backend. Schema and Shards must be the same on all nodes.
@@ -77,6 +86,9 @@ func (c Config) New(pool *pgxpool.Pool) entity.Backend { return backend{c, pool}
 
 // SQL returns the statements that create or migrate the schema, for databases in which nodes may not do
 // that. They can be run repeatedly, and while nodes of this or the previous release serve.
+//
+// New tables get the grants of the table cluster. Until the statements have run, upgraded nodes serve with
+// the previous protocol version and report database_degraded.
 func (c Config) SQL() (string, error) {
 	sql, err := pgstore.Config{Schema: c.Schema}.SQL()
 	if err != nil {

@@ -50,6 +50,14 @@ func Queue(tx Tx, sql string, args ...any) error {
 // stored in the table pando.projection_offsets, which is created if it is missing.
 //
 // A node's projections use at most half of the pool's connections, and each at most a quarter.
+//
+// Up to 256 records of a node's shards share a transaction, or fewer if the handler is slow. It must end
+// within a minute. Shards that update the same rows can deadlock. The transaction is then retried, but
+// PostgreSQL takes a second to notice. For the next ten minutes, transactions that only use [Queue] take
+// turns, and others combine fewer shards.
+//
+// The sink handles failovers, text encoding and synchronous_commit as the backend does, even if the
+// entities are stored elsewhere. A projection that loses its offsets stops until it is rebuilt.
 func Sink(pool *pgxpool.Pool) entity.Sink[Tx] { return Config{}.Sink(pool) }
 
 // Sink is like the function [Sink], with the offsets in c.Schema. It ignores the other settings.

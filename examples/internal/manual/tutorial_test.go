@@ -30,6 +30,7 @@ func TestSystemTutorial(t *testing.T) {
 		t.Skip("there is no bash")
 	}
 	proctest.Need(t, "curl", "curl")
+	proctest.Need(t, "openssl", "openssl")
 	s := newSession(t)
 	for _, b := range blocks(t, filepath.Join(root, "docs", "start", "tutorial.md")) {
 		text := s.ports.Replace(b.text)
@@ -61,15 +62,17 @@ type session struct {
 
 func newSession(t *testing.T) *session {
 	t.Helper()
-	free, web := proctest.Ports(t, 3), proctest.Ports(t, 3)
+	shown := []string{"7001", "7002", "7003", "7080", "7081", "7082", "7083", "8080", "8081", "8082", "8083"}
 	var others []string
-	for i, address := range free {
-		others = append(others, fmt.Sprintf("127.0.0.1:%d", 7001+i), address, fmt.Sprintf("127.0.0.1:%d", 8081+i), web[i])
+	for i, address := range proctest.Ports(t, len(shown)) {
+		others = append(others, "127.0.0.1:"+shown[i], address)
 	}
 	s := &session{t: t, dir: t.TempDir(), ports: strings.NewReplacer(others...), out: new(proctest.Output)}
 	shell := exec.Command("bash")
 	shell.Dir = s.dir
 	shell.Env = append(os.Environ(), "GOPROXY="+proxy(t)+","+goenv(t, "GOPROXY"), "GONOSUMDB="+module, "GOWORK=off")
+	// The development node would otherwise use its default ports.
+	shell.Env = append(shell.Env, s.ports.Replace("PANDO_HTTP=127.0.0.1:8080"), s.ports.Replace("PANDO_ADMIN=127.0.0.1:7080"))
 	shell.Stdout, shell.Stderr = s.out, s.out
 	in, err := shell.StdinPipe()
 	if err != nil {
@@ -100,12 +103,10 @@ func (s *session) run(commands string) {
 	s.until("the end of "+commands, func(said string) bool { return strings.Contains(said, end) })
 }
 
-var visit = regexp.MustCompile(`visit \d+`)
-
-// want waits for a line like this one; the number of a visit may be another.
+// want waits for a whole line of output, in which "…" stands for any text.
 func (s *session) want(b block, line string) {
 	s.t.Helper()
-	like := regexp.MustCompile(visit.ReplaceAllString(regexp.QuoteMeta(line), `visit \d+`))
+	like := regexp.MustCompile(`(?m)^ *` + strings.ReplaceAll(regexp.QuoteMeta(line), "…", ".*") + `$`)
 	s.until(fmt.Sprintf("%v: %q", b, line), like.MatchString)
 }
 
@@ -172,7 +173,7 @@ func archive(t *testing.T, version string) []byte {
 			}
 			return nil
 		}
-		if !d.Type().IsRegular() || !strings.HasSuffix(name, ".go") && name != "go.mod" && !strings.Contains(name, "/static/") || strings.HasSuffix(name, "_test.go") {
+		if !d.Type().IsRegular() || !strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, ".sql") && name != "go.mod" && !strings.Contains(name, "/static/") || strings.HasSuffix(name, "_test.go") {
 			return nil
 		}
 		text, err := os.ReadFile(path)
