@@ -34,8 +34,9 @@ func TestNextOwnerDoesNotSeeFormerEvents(t *testing.T) {
 		h, err := entityhttp.Config{Identify: identify}.Handler(k, entityhttp.Command("POST /t/{id}", write), entityhttp.Events("GET /t/{id}/events", tickets))
 		check(k, err)
 		s := site{k, h}
-		s.want(http.StatusNoContent, "", "POST /t/1", `{"text":"private"}`)
+		s.want(http.StatusNoContent, "", "POST /t/1", `{"text":"private"}`, "Idempotency-Key: k")
 		s.want(http.StatusNoContent, "", "POST /t/1", `{"text":"goodbye"}`)
+		s.want(http.StatusUnprocessableEntity, "before the entity was purged", "POST /t/1", `{"text":"private"}`, "Idempotency-Key: k")
 		s.want(http.StatusNoContent, "", "POST /t/1", `{"text":"mine"}`, "User: bob")
 		s.open("/t/1/events", "User: bob").want("mine", heartbeat)
 	})

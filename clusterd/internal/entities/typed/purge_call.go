@@ -26,6 +26,11 @@ func (c *Caller) Purge(ctx context.Context, key shardstate.Key) (failure *durabl
 	}
 }
 
+// IsPurgedKey reports whether a call has failed because it repeats a key from before a purge.
+func IsPurgedKey(err error) bool {
+	return shardstate.IsPurged(&durablepb.Receipt{Outcome: OutcomeOf(err)})
+}
+
 // lacksMethod recognizes the texts with which earlier releases refuse a built-in method that they do not have.
 func lacksMethod(o *durablepb.Outcome) bool {
 	return strings.HasPrefix(o.Text, "the entity's node has no such handler") || strings.HasPrefix(o.Text, "the entity's node does not host kind")
