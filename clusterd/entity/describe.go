@@ -24,7 +24,7 @@ func eventTypes(kind any) (name string, types map[string]reflect.Type, hasHistor
 	decl := kind.(interface{ declaration() *kindDecl }).declaration()
 	types = map[string]reflect.Type{}
 	for _, e := range decl.events { // order: fills a map
-		types[e.name] = e.typ
+		types[e.name] = e.value.Type()
 	}
 	return decl.stored, types, decl.history != 0
 }

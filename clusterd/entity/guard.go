@@ -54,21 +54,27 @@ func (k *Kind[S]) Allow(guard func(*View[S]) error, ops ...Operation[S]) Handler
 			listed[i] = op.of(nil)
 		}
 	}
+	return guardHandler(k.decl, guardOf(k.decl, guard), guard == nil, listed)
+}
+
+//go:noinline
+func guardHandler(k *kindDecl, guard typed.Guard, isNil bool, ops []operation) Handler {
 	return Handler{attach: func(h *host) error {
-		err := h.bindGuard(k.decl, k.guardOf(guard), listed)
-		if guard == nil {
+		err := h.bindGuard(k, guard, ops)
+		if isNil {
 			err = errors.Join(err, errors.New("the guard is nil"))
 		}
 		if err != nil {
-			return fmt.Errorf("kind %s: Allow: %w", k.decl.name, err)
+			return fmt.Errorf("kind %s: Allow: %w", k.name, err)
 		}
 		return nil
 	}}
 }
 
-func (k *Kind[S]) guardOf(guard func(*View[S]) error) typed.Guard {
+//go:noinline
+func guardOf[S any](k *kindDecl, guard func(*View[S]) error) typed.Guard {
 	return func(t *typed.Turn) *durablepb.Outcome {
-		return k.runView(t, func(v *View[S]) *durablepb.Outcome {
+		return runView(k, t, func(_ *typed.Turn, v *View[S]) *durablepb.Outcome {
 			if err := guard(v); err != nil {
 				return failureOf(err)
 			}

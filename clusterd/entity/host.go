@@ -191,7 +191,7 @@ func (h *host) bind(handler Handler) error {
 		}
 		k.Methods[name], err = m, errors.Join(err, checkName(name))
 	}
-	if err = errors.Join(err, runChecks(d.checks)); err != nil {
+	if err = errors.Join(err, d.request.Check(), d.result.Check()); err != nil {
 		return fmt.Errorf("%v: %w", d, err)
 	}
 	return nil

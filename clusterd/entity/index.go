@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -22,9 +23,8 @@ type Index[V, S any] struct {
 	// missed or repeated. List is refused with [ErrRetryable] until a new index has visited all entities.
 	List Query[Span[string], []Item[string, V], None]
 
-	name    string
-	kind    *Kind[S]
-	entries Map[string, V, None]
+	_    [0]*S // prevents conversions between indexes of different types
+	decl *indexDecl
 }
 
 // NewIndex declares an index of a kind. Give the type of the listed values; S is inferred. The name and V
@@ -39,20 +39,28 @@ type Index[V, S any] struct {
 // This background work skips an entity whose entry cannot be computed, or that is unavailable for 30 s. The
 // entity keeps its former entry, if any. Its node reports the problem index_incomplete, and keeps trying.
 func NewIndex[V, S any](k *Kind[S], name string) Index[V, S] {
-	groups := Define[None](typed.GroupsKind(k.decl.name, name))
-	groups.decl.builtIn, groups.decl.drops = true, k.decl.drops
-	x := Index[V, S]{
-		List: NewQuery[Span[string], []Item[string, V]](groups, "list"),
-		name: name, kind: k, entries: NewMap[string, V](groups, typed.GroupMap),
-	}
-	k.decl.indexes = append(k.decl.indexes, indexDecl{name, x.List.decl})
+	decl := declareIndex(k.decl, reflect.TypeFor[V](), reflect.TypeFor[[]Item[string, V]](), name)
+	x := Index[V, S]{decl: decl}
+	x.List.decl = decl.list
 	return x
 }
 
 // indexDecl is the part of an Index that does not depend on its types.
 type indexDecl struct {
-	name string
-	list *methodDecl
+	name    string
+	kind    *kindDecl // of the listed entities
+	list    *methodDecl
+	entries *mapDecl
+}
+
+func declareIndex(k *kindDecl, value, page reflect.Type, name string) *indexDecl {
+	groups := declareKind(typed.GroupsKind(k.name, name), reflect.TypeFor[None](), nil)
+	groups.builtIn, groups.drops = true, k.drops
+	x := &indexDecl{name: name, kind: k}
+	x.list = declareMethod(groups, reflect.TypeFor[Span[string]](), page, "list", nil)
+	x.entries = declareMap(groups, reflect.TypeFor[string](), value, typed.GroupMap)
+	k.indexes = append(k.indexes, x)
+	return x
 }
 
 // Handle returns the index's handler, for [Host]. f computes an entity's entry from a copy of its state,
@@ -64,25 +72,44 @@ type indexDecl struct {
 // f must depend only on its arguments. If you change only f or a function of [ReadVersion], run pandoctl
 // reindex after the deployment, or the entities that do not change keep their former entries.
 func (x Index[V, S]) Handle(f func(id string, state *S) (group, order string, value V)) Handler {
-	handler := x.List.HandleView(x.list)
-	handler.isNil = f == nil
-	handler.attach = func(h *host) error {
-		k, err := h.kind(x.kind.decl)
+	list := x.List.HandleView(func(v *View[None], span Span[string]) ([]Item[string, V], error) {
+		return readPage[string, V](x.decl.entries, v.reading().turn, beginList(v, span)), nil
+	})
+	list.isNil = f == nil
+	list.attach = x.decl.attach(func(id string, state any) (string, string, any) {
+		group, order, value := f(id, state.(*S))
+		return group, order, &value
+	})
+	return list
+}
+
+// entryFunc is the function of [Index.Handle], with pointers to the state and the value.
+type entryFunc func(id string, state any) (group, order string, value any)
+
+//go:noinline
+func (x *indexDecl) attach(f entryFunc) func(*host) error {
+	return func(h *host) error {
+		k, err := h.kind(x.kind)
 		if err == nil {
 			k.Indexes = append(k.Indexes, &typed.Index{Name: x.name, Groups: x.entries.kind.stored, Declaration: x.declaration(), Entry: x.entry(f)})
 		}
 		return err
 	}
-	return handler
 }
 
 // Allow returns a guard of List, for [Host]. The view's ID is the group. If the listed kind has any guard,
 // its indexes must have one too. See [Kind.Allow].
 func (x Index[V, S]) Allow(guard func(*View[None]) error) Handler {
-	return x.List.kind.Allow(guard, x.List)
+	return x.decl.allow(guard)
 }
 
-func (x Index[V, S]) list(v *View[None], span Span[string]) ([]Item[string, V], error) {
+func (x *indexDecl) allow(guard func(*View[None]) error) Handler {
+	groups := x.list.kind
+	return guardHandler(groups, guardOf(groups, guard), guard == nil, []operation{{decl: x.list}})
+}
+
+// beginList refuses the query unless the index is ready, and returns the span to read from the group's map.
+func beginList(v *View[None], span Span[string]) Span[string] {
 	t := v.reading().turn
 	if err := t.Indexer.CheckReady(t.Kind.Name); err != nil {
 		t.Abort(typed.Refused("%v", err))
@@ -90,26 +117,26 @@ func (x Index[V, S]) list(v *View[None], span Span[string]) ([]Item[string, V], 
 	if span.After != nil && *span.After == "" {
 		span.After = nil
 	}
-	return x.entries.Page(v, span), nil
+	return span
 }
 
 // declaration returns a digest of the declarations on which the entries depend.
-func (x Index[V, S]) declaration() []byte {
+func (x *indexDecl) declaration() []byte {
 	row, _ := json.Marshal(x.entries.value.Encoding()) // it cannot fail for this type
-	sum := sha256.Sum256(fmt.Appendf(row, " %d", x.kind.decl.version))
+	sum := sha256.Sum256(fmt.Appendf(row, " %d", x.kind.version))
 	return sum[:8]
 }
 
 // entry adapts the function of Handle to stored data.
-func (x Index[V, S]) entry(f func(string, *S) (string, string, V)) func(*typed.Turn, []byte) (string, string, []byte) {
+func (x *indexDecl) entry(f entryFunc) func(*typed.Turn, []byte) (string, string, []byte) {
 	return func(t *typed.Turn, stored []byte) (string, string, []byte) {
-		l, failure := x.kind.load(t.Context, t.System, stored)
-		if failure != nil {
+		state := x.kind.state.New()
+		if failure := x.kind.load(t.Context, t.System, stored, state); failure != nil {
 			t.Abort(failure)
 			return "", "", nil
 		}
-		group, order, value := f(t.ID, l.state)
-		data, err := x.entries.value.Encode(&value)
+		group, order, value := f(t.ID, state)
+		data, err := x.entries.value.Encode(value)
 		if err != nil && group != "" {
 			t.Fail(fmt.Errorf("index %s: %w", x.name, err))
 		}
@@ -121,7 +148,7 @@ func (x Index[V, S]) entry(f func(string, *S) (string, string, V)) func(*typed.T
 func finishIndexes(h *host, k *kindDecl) (faults error) {
 	for i, x := range k.indexes {
 		err := checkName(x.name)
-		if slices.ContainsFunc(k.indexes[:i], func(other indexDecl) bool { return other.name == x.name }) {
+		if slices.ContainsFunc(k.indexes[:i], func(other *indexDecl) bool { return other.name == x.name }) {
 			err = errors.New("it is declared twice")
 		} else if h.method(x.list) == nil {
 			err = errors.New("it has no handler")

@@ -9,12 +9,12 @@ import (
 
 // This file decodes stored data for operators, whose tools do not know its types.
 
-func (k *Kind[S]) decodeState(stored []byte) (any, error) {
-	l, failure := k.load(context.Background(), nil, stored)
-	if failure != nil {
+func (d *kindDecl) decodeState(stored []byte) (any, error) {
+	state := d.state.New()
+	if failure := d.load(context.Background(), nil, stored, state); failure != nil {
 		return nil, errors.New(failure.Text)
 	}
-	return l.state, nil
+	return state, nil
 }
 
 func (d *kindDecl) eventValue(e *durablepb.FeedEntry) (any, error) {

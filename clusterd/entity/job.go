@@ -68,7 +68,7 @@ func (j *job) task() *typed.Task {
 		}
 		return None{}, j.run(a, planned.In(zone))
 	}
-	return jobRun.task(run, append([]TaskOption{AttemptTimeout(time.Hour), GiveUpAfter(time.Hour)}, j.opts...))
+	return taskOf(jobRun.decl, run, append([]TaskOption{AttemptTimeout(time.Hour), GiveUpAfter(time.Hour)}, j.opts...))
 }
 
 func (table jobTable) handlers() []Handler {

@@ -20,28 +20,28 @@ import (
 // It fails with [ErrRetryable] while the entity's node writes a lower version than the caller or the stored
 // state has. Like any change, it keeps unknown fields, and is refused if it cannot.
 func (k *Kind[S]) Rewrite(ctx context.Context, via Caller, id string) error {
-	_, err := call(ctx, via.System(), typed.Request{Kind: k.decl.stored, ID: id, Method: typed.RewriteMethod, Data: []byte(strconv.Itoa(k.decl.version))})
-	return err
+	return k.decl.callBuiltIn(ctx, via, id, typed.RewriteMethod, []byte(strconv.Itoa(k.decl.version)))
 }
 
-func (k *Kind[S]) rewrite(t *typed.Turn) *durablepb.Outcome {
-	l, failure := k.decode(t.Context, t.System, t.Record.State, true)
+func (d *kindDecl) rewrite(t *typed.Turn) *durablepb.Outcome {
+	state := d.state.New()
+	l, failure := d.decode(t.Context, t.System, t.Record.State, state, true)
 	if failure != nil {
 		return failure
 	}
-	data, err := k.state.Encode(l.state)
+	data, err := d.state.Encode(state)
 	switch {
-	case l.version > k.decl.version:
-		return k.refuseNewer(t.System, l.version)
+	case l.version > d.version:
+		return d.refuseNewer(t.System, l.version)
 	case err != nil:
 		return typed.Failed(fmt.Errorf("encode the state: %w", err))
 	case l.unknown != nil:
-		if data, failure = k.keepUnknown(t.System, l, l.state, data); failure != nil {
+		if data, failure = d.keepUnknown(t.System, l, state, data); failure != nil {
 			return failure
 		}
 	}
-	if l.version != k.decl.version || !bytes.Equal(data, l.data) {
-		t.SetState(k.decl.version, data)
+	if l.version != d.version || !bytes.Equal(data, l.data) {
+		t.SetState(d.version, data)
 	}
 	return typed.OK(nil)
 }

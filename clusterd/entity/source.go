@@ -37,8 +37,8 @@ func OnEvent[C context.Context, E, S any](event Event[E, S], f func(C, Record[E]
 		return Source[C]{}
 	}
 	return Source[C]{sourceKey{event.decl.kind, event.decl}, func(c C, sys *actor.System, e *durablepb.FeedEntry) error {
-		value, err := event.decode(c, sys, e.Data)
-		if err != nil {
+		var value E
+		if err := event.decl.decode(c, sys, e.Data, &value); err != nil {
 			return err
 		}
 		return f(c, recordOf(e, event.decl.name, value))
@@ -56,11 +56,11 @@ func OnState[C context.Context, S any](k *Kind[S], f func(C, Record[*S]) error) 
 		if len(e.Data) == 0 {
 			return f(c, recordOf[*S](e, "", nil))
 		}
-		l, failure := k.load(c, sys, e.Data)
-		if failure != nil {
+		state := new(S)
+		if failure := k.decl.load(c, sys, e.Data, state); failure != nil {
 			return errors.New(failure.Text)
 		}
-		return f(c, recordOf(e, "", l.state))
+		return f(c, recordOf(e, "", state))
 	}}
 }
 

@@ -2,9 +2,11 @@ package entity
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/codec"
@@ -15,105 +17,124 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// loaded is a decoded state.
-type loaded[S any] struct {
-	state   *S
+// loaded describes the stored form of a decoded state.
+type loaded struct {
 	version int // 0 if nothing is stored
 	data    []byte
 	unknown *codec.Unknown
 }
 
-// load decodes a stored state into a new value. sys is nil if the value is only displayed.
-func (k *Kind[S]) load(ctx context.Context, sys *actor.System, stored []byte) (loaded[S], *durablepb.Outcome) {
-	return k.decode(ctx, sys, stored, false)
+// load decodes a stored state into *state, which must be zero. sys is nil if the value is only displayed.
+func (d *kindDecl) load(ctx context.Context, sys *actor.System, stored []byte, state any) *durablepb.Outcome {
+	_, failure := d.decode(ctx, sys, stored, state, false)
+	return failure
 }
 
 // decode is like load. Only a writable state can be encoded again with its unknown fields.
-func (k *Kind[S]) decode(ctx context.Context, sys *actor.System, stored []byte, writable bool) (l loaded[S], failure *durablepb.Outcome) {
-	l.state = new(S)
+func (d *kindDecl) decode(ctx context.Context, sys *actor.System, stored []byte, state any, writable bool) (l loaded, failure *durablepb.Outcome) {
 	if len(stored) == 0 {
 		return l, nil
 	}
 	l.version, l.data = shardstate.SplitState(stored)
-	reader, ok := k.readers[l.version]
+	reader, ok := d.readers[l.version]
 	switch {
-	case !ok && l.version > k.decl.version:
-		return l, k.refuseNewer(sys, l.version)
+	case !ok && l.version > d.version:
+		return l, d.refuseNewer(sys, l.version)
 	case !ok:
 		return l, typed.Failed(fmt.Errorf("the stored state has version %d, for which the kind has no ReadVersion", l.version))
 	}
-	unknown, convert, err := reader.decode(l.data, l.state, writable)
+	into, decode := state, reader.DecodeAndCompare
+	if reader.convert != nil {
+		into = reader.New()
+	} else if writable {
+		decode = reader.DecodeState
+	}
+	unknown, err := decode(l.data, into)
 	if err != nil {
 		return l, typed.Failed(fmt.Errorf("decode the stored state: %w", err))
 	}
-	if l.unknown, failure = unknown, reader.admit(ctx, sys, unknown.Mismatch()); failure == nil && convert != nil {
-		convert()
+	l.unknown, failure = unknown, reader.admit(ctx, sys, unknown.Mismatch())
+	if failure == nil && reader.convert != nil {
+		reader.convert(into, state)
 	}
 	return l, failure
 }
 
 // refuseNewer also alerts the operator, unless sys is nil or an upgraded node may take over the entity.
-func (k *Kind[S]) refuseNewer(sys *actor.System, version int) *durablepb.Outcome {
-	text := fmt.Sprintf("the stored state has version %d, and this node writes version %d", version, k.decl.version)
+func (d *kindDecl) refuseNewer(sys *actor.System, version int) *durablepb.Outcome {
+	text := fmt.Sprintf("the stored state has version %d, and this node writes version %d", version, d.version)
 	if sys == nil || !fieldguard.Of(sys).HostsOneVersion() {
 		return typed.Refused("%s", text)
 	}
-	return fieldguard.Of(sys).Refuse(k.state.subject(), &shape.Problem{
-		Text:   fmt.Sprintf("kind %s: %s", k.decl.name, text),
+	return fieldguard.Of(sys).Refuse(d.state.subject(), &shape.Problem{
+		Text:   fmt.Sprintf("kind %s: %s", d.name, text),
 		Remedy: fmt.Sprintf("deploy the program that writes version %d, or declare this type as entity.Version(%d) with a ReadVersion for each stored version", version, version+1),
 	})
 }
 
 // runTurn calls a handler with the entity's state, and records any change of that state in the turn.
-func (k *Kind[S]) runTurn(t *typed.Turn, h *host, handle func(*Context[S]) *durablepb.Outcome) *durablepb.Outcome {
-	l, failure := k.decode(t.Context, t.System, t.Record.State, true)
+func runTurn[S any](k *kindDecl, t *typed.Turn, h *host, invoke invoker[*Context[S]]) *durablepb.Outcome {
+	state := new(S)
+	l, before, failure := k.beginTurn(t, state)
 	if failure != nil {
 		return failure
 	}
-	before := l.data
-	if l.version != k.decl.version || l.unknown != nil {
-		before, _ = k.state.Encode(l.state) // after an error, any valid state counts as changed
-	}
-	c := &Context[S]{ID: t.ID, State: l.state, kind: k, scope: scope{Context: t.Context, turn: t, host: h}}
+	c := &Context[S]{ID: t.ID, State: state, kind: k, scope: scope{Context: t.Context, turn: t, host: h}}
 	c.Context = &c.scope
 	defer c.scope.ended.Store(true)
-	outcome := handle(c)
+	outcome := invoke(t, c)
 	if outcome.Status != durablepb.Outcome_OK {
 		return outcome
 	}
-	var after []byte
 	if t.Deleted() {
-		c.noteDiscardedState()
-	} else {
+		k.noteDiscardedState(t, c.State, c.deletedState)
+	}
+	return cmp.Or(k.storeChange(t, l, before, c.State), outcome)
+}
+
+// beginTurn decodes the turn's state into *state. before is the encoding that it has while it is unchanged.
+func (d *kindDecl) beginTurn(t *typed.Turn, state any) (l loaded, before []byte, failure *durablepb.Outcome) {
+	l, failure = d.decode(t.Context, t.System, t.Record.State, state, true)
+	before = l.data
+	if failure == nil && (l.version != d.version || l.unknown != nil) {
+		before, _ = d.state.Encode(state) // after an error, any valid state counts as changed
+	}
+	return l, before, failure
+}
+
+// storeChange records *state or its deletion in the turn, unless its encoding equals before.
+func (d *kindDecl) storeChange(t *typed.Turn, l loaded, before []byte, state any) (failure *durablepb.Outcome) {
+	var after []byte
+	if !t.Deleted() {
 		var err error
-		if c.State == nil {
+		if reflect.ValueOf(state).IsNil() {
 			return typed.Failed(errors.New("the handler set State to nil: call Delete instead"))
-		} else if after, err = k.state.Encode(c.State); err != nil {
+		} else if after, err = d.state.Encode(state); err != nil {
 			return typed.Failed(fmt.Errorf("encode the state: %w", err))
 		} else if bytes.Equal(before, after) {
-			return outcome
+			return nil
 		}
 	}
 	switch {
-	case l.version > k.decl.version:
-		return k.refuseNewer(t.System, l.version)
+	case l.version > d.version:
+		return d.refuseNewer(t.System, l.version)
 	case l.unknown != nil && !t.Deleted():
-		if after, failure = k.keepUnknown(t.System, l, c.State, after); failure != nil {
+		if after, failure = d.keepUnknown(t.System, l, state, after); failure != nil {
 			return failure
 		}
 	}
-	t.SetState(k.decl.version, after)
-	return outcome
+	t.SetState(d.version, after)
+	return nil
 }
 
 // keepUnknown returns the encoding of a changed state together with the unknown fields of the loaded one.
 // plain is its encoding without them.
-func (k *Kind[S]) keepUnknown(sys *actor.System, l loaded[S], state *S, plain []byte) ([]byte, *durablepb.Outcome) {
-	if l.version == k.decl.version {
-		return k.state.encode(sys, state, l.unknown)
+func (d *kindDecl) keepUnknown(sys *actor.System, l loaded, state any, plain []byte) ([]byte, *durablepb.Outcome) {
+	if l.version == d.version {
+		return d.state.encode(sys, state, l.unknown)
 	}
 	if lost := l.unknown.NonZero(); len(lost) > 0 { // the fields may mean something else in this version
-		return nil, k.readers[l.version].refuseLoss(sys, lost, fmt.Sprintf("add each field to the type of ReadVersion(%d)", l.version))
+		return nil, d.readers[l.version].refuseLoss(sys, lost, fmt.Sprintf("add each field to the type of ReadVersion(%d)", l.version))
 	}
 	return plain, nil
 }

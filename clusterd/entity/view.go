@@ -20,16 +20,16 @@ type View[S any] struct {
 	scope scope
 }
 
-// runView calls f with a view of the turn's entity.
-func (k *Kind[S]) runView(t *typed.Turn, f func(*View[S]) *durablepb.Outcome) *durablepb.Outcome {
-	l, failure := k.load(t.Context, t.System, t.Record.State)
-	if failure != nil {
+// runView calls invoke with a view of the turn's entity.
+func runView[S any](k *kindDecl, t *typed.Turn, invoke invoker[*View[S]]) *durablepb.Outcome {
+	state := new(S)
+	if failure := k.load(t.Context, t.System, t.Record.State, state); failure != nil {
 		return failure
 	}
-	v := &View[S]{ID: t.ID, State: l.state, scope: scope{Context: t.Context, turn: t}}
+	v := &View[S]{ID: t.ID, State: state, scope: scope{Context: t.Context, turn: t}}
 	v.Context = &v.scope
 	defer v.scope.ended.Store(true)
-	return f(v)
+	return invoke(t, v)
 }
 
 // reading is like Context.current. It has another name, because a View must not be a Turn.

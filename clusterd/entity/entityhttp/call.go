@@ -28,41 +28,48 @@ const keyHeader = "Idempotency-Key"
 // results of the others, including rejections. Each entity stores its own keys, so a changed request is
 // noticed only by an entity that has seen the key.
 func Call[Req, Res any](pattern string, status int, f func(ctx context.Context, via entity.Caller, id string, req Req, opts ...entity.CallOption) (Res, error)) Route {
-	return Route{pattern, writeMethods, callRoute[Req, Res]{status, f, isMethodCall(reflect.ValueOf(f))}.bind}
+	c := callRoute{valueTypes: typesOf[Req, Res](), status: status, direct: isMethodCall(reflect.ValueOf(f))}
+	if f != nil {
+		c.f = func(ctx context.Context, via entity.Caller, id string, req any, opts ...entity.CallOption) (any, error) {
+			return f(ctx, via, id, *req.(*Req), opts...)
+		}
+	}
+	return Route{pattern, writeMethods, c.bind}
 }
 
 // Command is like [Call] for a command, and responds with 204 No Content.
 func Command[Req, S any](pattern string, c entity.Command[Req, S]) Route {
-	f := func(ctx context.Context, via entity.Caller, id string, req Req, opts ...entity.CallOption) (entity.None, error) {
-		return entity.None{}, c.Call(ctx, via, id, req, opts...)
+	f := func(ctx context.Context, via entity.Caller, id string, req any, opts ...entity.CallOption) (any, error) {
+		return entity.None{}, c.Call(ctx, via, id, *req.(*Req), opts...)
 	}
-	return Route{pattern, writeMethods, callRoute[Req, entity.None]{http.StatusNoContent, f, true}.bind}
+	return Route{pattern, writeMethods, callRoute{typesOf[Req, entity.None](), http.StatusNoContent, f, true}.bind}
 }
 
-type callRoute[Req, Res any] struct {
+type callRoute struct {
+	valueTypes
 	status int
-	f      func(context.Context, entity.Caller, string, Req, ...entity.CallOption) (Res, error)
+	f      func(ctx context.Context, via entity.Caller, id string, req any, opts ...entity.CallOption) (any, error)
 	direct bool // f only calls a method or command, and runs no code of the application
 }
 
-func (c callRoute[Req, Res]) bind(h *handler, p pattern) (endpoint, error) {
+func (c callRoute) bind(h *handler, p pattern) (endpoint, error) {
 	if c.f == nil || c.status < 200 || c.status > 299 {
 		return nil, errors.New("want a function, and a status from 200 to 299")
 	}
-	s, err := newSignature[Req, Res](h, p, c.status)
+	s, err := newSignature(h, p, c.valueTypes, c.status)
 	if err != nil {
 		return nil, err
 	}
 	if c.direct {
 		s.body = s.body.Within(typed.MaxBytes) // another function may split its request
 		var probe typed.Probe
-		_, _ = c.f(context.Background(), &probe, "", *new(Req))
+		_, _ = c.f(context.Background(), &probe, "", c.newRequest())
 		h.checkAllowed(p, probe)
 	}
 	h.document.addCall(s)
 	return func(w http.ResponseWriter, r *http.Request) error {
-		var req Req
-		ctx, id, err := h.accept(w, r, s, &req)
+		req := c.newRequest()
+		ctx, id, err := h.accept(w, r, s, req)
 		if err != nil {
 			return err
 		}
@@ -85,7 +92,7 @@ func (c callRoute[Req, Res]) bind(h *handler, p pattern) (endpoint, error) {
 
 // call runs the function. ErrRetryable promises that nothing was changed, which is not true of the whole
 // request if the function has made another call before.
-func (c callRoute[Req, Res]) call(ctx context.Context, via entity.Caller, id string, req Req, opts []entity.CallOption) (Res, error) {
+func (c callRoute) call(ctx context.Context, via entity.Caller, id string, req any, opts []entity.CallOption) (any, error) {
 	var changed atomic.Bool
 	ctx = typed.WithObserver(ctx, func(r typed.Request, o *durablepb.Outcome) {
 		if !r.Query && (o.Status == durablepb.Outcome_OK || o.Status == durablepb.Outcome_UNKNOWN) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"iter"
 	"maps"
 	"net/http"
 	"slices"
@@ -39,11 +40,16 @@ const (
 // history is empty or ends with hidden events. If "after" is "now", or "lastEventId" is present, the stream
 // also begins with one unless it has another message, so that the client knows that the entity has answered.
 func Events[S any](pattern string, k *entity.Kind[S]) Route {
-	return Route{pattern, readMethods, eventsRoute[S]{kind: k}.bind}
+	return Route{pattern, readMethods, eventsRoute{kind: k}.bind}
 }
 
-type eventsRoute[S any] struct {
-	kind  *entity.Kind[S]
+// eventSource is an [entity.Kind] with any type of state.
+type eventSource interface {
+	Follow(ctx context.Context, via entity.Caller, id string, after entity.Cursor) iter.Seq2[entity.Record[any], error]
+}
+
+type eventsRoute struct {
+	kind  eventSource
 	types map[string]apijson.Type // by the event's name
 }
 
@@ -59,12 +65,12 @@ type eventMessage struct {
 	Value json.RawMessage `json:"value"`
 }
 
-func (e eventsRoute[S]) bind(h *handler, p pattern) (endpoint, error) {
+func (e eventsRoute) bind(h *handler, p pattern) (endpoint, error) {
 	kind, declared, hasHistory := typed.EventTypes(e.kind)
 	if !hasHistory || len(declared) == 0 {
 		return nil, errors.New("the kind needs events, and the option entity.KeepHistory")
 	}
-	s, err := newSignature[eventsRequest, entity.None](h, p, http.StatusOK)
+	s, err := newSignature(h, p, typesOf[eventsRequest, entity.None](), http.StatusOK)
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +89,7 @@ func (e eventsRoute[S]) bind(h *handler, p pattern) (endpoint, error) {
 	}, nil
 }
 
-func (e eventsRoute[S]) follow(ctx context.Context, via entity.Caller, id string, out *eventStream) error {
+func (e eventsRoute) follow(ctx context.Context, via entity.Caller, id string, out *eventStream) error {
 	for {
 		err := e.followUntilGap(ctx, via, id, out)
 		if malformed := out.cursor != "" && errors.Is(err, entity.ErrBadCall); !malformed && !errors.Is(err, entity.ErrGap) {
@@ -93,7 +99,7 @@ func (e eventsRoute[S]) follow(ctx context.Context, via entity.Caller, id string
 	}
 }
 
-func (e eventsRoute[S]) followUntilGap(ctx context.Context, via entity.Caller, id string, out *eventStream) error {
+func (e eventsRoute) followUntilGap(ctx context.Context, via entity.Caller, id string, out *eventStream) error {
 	ctx = typed.WithTracker(ctx, typed.Tracker{FromNewest: out.fromNow && out.cursor == "", Reached: out.reached})
 	for record, err := range e.kind.Follow(ctx, via, id, entity.Cursor(out.cursor)) {
 		if err != nil {

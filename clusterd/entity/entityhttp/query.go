@@ -1,6 +1,7 @@
 package entityhttp
 
 import (
+	"cmp"
 	"context"
 	"mime"
 	"net/http"
@@ -14,18 +15,29 @@ import (
 // Query returns a route for GET that responds with the query's result. If the request prefers
 // text/event-stream, as an EventSource does, it streams the results of [entity.Query.Watch] instead.
 func Query[Req, Res, S any](pattern string, q entity.Query[Req, Res, S]) Route {
-	return Route{pattern, readMethods, queryRoute[Req, Res, S]{q}.bind}
+	call := func(ctx context.Context, via entity.Caller, id string, req any) (any, error) {
+		return q.Call(ctx, via, id, *req.(*Req))
+	}
+	wait := func(ctx context.Context, via entity.Caller, id string, req any, until func(any) bool) error {
+		_, err := q.Wait(ctx, via, id, *req.(*Req), func(res Res) bool { return until(res) })
+		return err
+	}
+	return Route{pattern, readMethods, queryRoute{typesOf[Req, Res](), call, wait}.bind}
 }
 
-type queryRoute[Req, Res, S any] struct{ query entity.Query[Req, Res, S] }
+type queryRoute struct {
+	valueTypes
+	call func(ctx context.Context, via entity.Caller, id string, req any) (any, error)
+	wait func(ctx context.Context, via entity.Caller, id string, req any, until func(res any) bool) error
+}
 
-func (q queryRoute[Req, Res, S]) bind(h *handler, p pattern) (endpoint, error) {
-	s, err := newSignature[Req, Res](h, p, http.StatusOK)
+func (q queryRoute) bind(h *handler, p pattern) (endpoint, error) {
+	s, err := newSignature(h, p, q.valueTypes, http.StatusOK)
 	if err != nil {
 		return nil, err
 	}
 	var probe typed.Probe
-	_, _ = q.query.Call(context.Background(), &probe, "", *new(Req))
+	_, _ = q.call(context.Background(), &probe, "", q.newRequest())
 	h.checkAllowed(p, probe)
 	h.document.addQuery(s)
 	return func(w http.ResponseWriter, r *http.Request) error {
@@ -37,39 +49,43 @@ func (q queryRoute[Req, Res, S]) bind(h *handler, p pattern) (endpoint, error) {
 	}, nil
 }
 
-func (q queryRoute[Req, Res, S]) get(h *handler, s signature, w http.ResponseWriter, r *http.Request) error {
-	var req Req
-	ctx, id, err := h.accept(w, r, s, &req)
+func (q queryRoute) get(h *handler, s signature, w http.ResponseWriter, r *http.Request) error {
+	req := q.newRequest()
+	ctx, id, err := h.accept(w, r, s, req)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.timeout)
 	defer cancel()
-	res, err := q.query.Call(ctx, h.via, id, req)
+	res, err := q.call(ctx, h.via, id, req)
 	if err != nil {
 		return err
 	}
 	return s.write(w, r, res)
 }
 
-func (q queryRoute[Req, Res, S]) watch(h *handler, s signature, w http.ResponseWriter, r *http.Request) error {
-	var req Req
-	return h.serveStream(w, r, s, &req, func(ctx context.Context, id string, out *stream) error {
-		for res, err := range q.query.Watch(ctx, h.via, id, req) {
-			if err != nil {
-				return err
-			}
-			data, err := s.result.Encode(res)
-			if err != nil {
-				return err
-			}
-			if err := accountOf(ctx).reserveMessage(ctx, data); err != nil {
-				return err
-			}
-			out.send("data: %s\n\n", data)
-		}
-		return nil
+func (q queryRoute) watch(h *handler, s signature, w http.ResponseWriter, r *http.Request) error {
+	req := q.newRequest()
+	return h.serveStream(w, r, s, req, func(ctx context.Context, id string, out *stream) error {
+		var sendErr error
+		err := q.wait(ctx, h.via, id, req, func(res any) bool {
+			sendErr = sendResult(ctx, s, out, res)
+			return sendErr != nil
+		})
+		return cmp.Or(sendErr, err)
 	})
+}
+
+func sendResult(ctx context.Context, s signature, out *stream, res any) error {
+	data, err := s.result.Encode(res)
+	if err != nil {
+		return err
+	}
+	if err := accountOf(ctx).reserveMessage(ctx, data); err != nil {
+		return err
+	}
+	out.send("data: %s\n\n", data)
+	return nil
 }
 
 // quality returns the weight that the Accept header gives to a media type by name, or 0.

@@ -28,9 +28,20 @@ type signature struct {
 	status     int
 }
 
-func newSignature[Req, Res any](h *handler, p pattern, status int) (signature, error) {
-	request, requestErr := apijson.For(reflect.TypeFor[Req]())
-	result, resultErr := apijson.For(reflect.TypeFor[Res]())
+// valueTypes are the types of a route's request and result. Routes are not generic, because their code would
+// be compiled again for each pair of types.
+type valueTypes struct{ request, result reflect.Type }
+
+func typesOf[Req, Res any]() valueTypes {
+	return valueTypes{reflect.TypeFor[Req](), reflect.TypeFor[Res]()}
+}
+
+// newRequest returns a pointer to a zero request.
+func (t valueTypes) newRequest() any { return reflect.New(t.request).Interface() }
+
+func newSignature(h *handler, p pattern, types valueTypes, status int) (signature, error) {
+	request, requestErr := apijson.For(types.request)
+	result, resultErr := apijson.For(types.result)
 	none, noneErr := apijson.For(reflect.TypeFor[entity.None]())
 	if err := errors.Join(requestErr, resultErr, noneErr); err != nil {
 		return signature{}, err

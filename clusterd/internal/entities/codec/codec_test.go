@@ -234,8 +234,8 @@ func FuzzDecodeState(f *testing.F) {
 	f.Add(must(proto.Marshal(must(structpb.NewStruct(map[string]any{"k": []any{1, "a"}})))))
 	plain, message := For[state](), For[*structpb.Struct]()
 	f.Fuzz(func(t *testing.T, data []byte) {
-		checkRewrite(t, plain, data)
-		checkRewrite(t, message, data)
+		checkRewrite[state](t, plain, data)
+		checkRewrite[*structpb.Struct](t, message, data)
 		// Whatever the strict decoder refuses must be reported as unknown.
 		strict := json.NewDecoder(bytes.NewReader(data))
 		strict.DisallowUnknownFields()
@@ -246,7 +246,7 @@ func FuzzDecodeState(f *testing.F) {
 }
 
 // checkRewrite checks that a state that was rewritten once no longer changes.
-func checkRewrite[T any](t *testing.T, c *Codec[T], data []byte) {
+func checkRewrite[T any](t *testing.T, c *Codec, data []byte) {
 	var first, second T
 	unknown, err := c.DecodeState(data, &first)
 	if err != nil {

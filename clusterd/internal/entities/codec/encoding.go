@@ -13,7 +13,7 @@ import (
 )
 
 // Encoding returns the types in an encoded T. It is zero if Check fails.
-func (c *Codec[T]) Encoding() shape.Encoding {
+func (c *Codec) Encoding() shape.Encoding {
 	if c.Check() != nil {
 		return shape.Encoding{}
 	}
