@@ -13,8 +13,9 @@ import (
 // Each kind of write is one statement with a fixed text, so a connection prepares few statements however
 // the writes are combined. One statement must not change a row twice.
 type Batch struct {
-	fences table
-	rows   map[*write]*table
+	fences    table
+	rows      map[*write]*table
+	histories []*historyWrite
 }
 
 // write is one kind of statement. Those whose names begin with "put_" run last, so that the others see
@@ -62,15 +63,21 @@ func (db *DB) Commit(ctx context.Context, r *Receipt, b *Batch) (owned []int, er
 	tx := db.begin()
 	sql, args := b.fenceStatement(r)
 	tx.queue(sql, args...).scan(&intact, &epoch, &owned)
+	tx.queueTrims(r, b.histories)
 	for _, w := range slices.SortedFunc(maps.Keys(b.rows), (*write).compare) {
-		unnest, args := b.rows[w].unnest([]any{r.id})
-		tx.queue(`/* `+w.name+` */ WITH r AS (SELECT * FROM `+unnest+` r (shard, `+w.columns+`)
-			WHERE shard = ANY ((SELECT shards FROM pando.commits WHERE id = $1)::int[])) `+w.sql, args...)
+		tx.queueWrite(r, w, *b.rows[w])
 	}
 	if err := tx.run(ctx); err != nil {
 		return nil, err
 	}
+	db.extents.put(b.histories, owned)
 	return owned, r.acknowledge(intact, epoch)
+}
+
+func (tx *transaction) queueWrite(r *Receipt, w *write, rows table) query {
+	unnest, args := rows.unnest([]any{r.id})
+	return tx.queue(`/* `+w.name+` */ WITH r AS (SELECT * FROM `+unnest+` r (shard, `+w.columns+`)
+		WHERE shard = ANY ((SELECT shards FROM pando.commits WHERE id = $1)::int[])) `+w.sql, args...)
 }
 
 // fenceStatement inserts the receipt, which lists the shards that may write. It locks their rows instead of

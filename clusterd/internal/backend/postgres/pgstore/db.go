@@ -23,10 +23,11 @@ type DB struct {
 
 	finalized atomic.Bool // see [DB.Protocol]
 
-	conns  *connpool.Pool
-	schema string
-	pages  pageReaders
-	outer  *connpool.Tx // of an [Import]; all transactions become part of it
+	conns   *connpool.Pool
+	schema  string
+	pages   pageReaders
+	extents *historyExtents
+	outer   *connpool.Tx // of an [Import]; all transactions become part of it
 }
 
 // transaction collects the statements of one round trip.

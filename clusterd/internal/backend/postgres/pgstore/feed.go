@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -21,51 +20,17 @@ var (
 	putFeedState = &write{"put_feed_state", "trimmed, state", `INSERT INTO pando.feeds (shard, trimmed, state) SELECT shard, trimmed, coalesce(state, '') FROM r
 		ON CONFLICT (shard) DO UPDATE SET trimmed = excluded.trimmed, state = excluded.state`}
 	putFeedEntry = &write{"put_feed_entry", "number, kind, id, name, time, data", `INSERT INTO pando.feed (shard, number, kind, id, name, time, data) SELECT * FROM r`}
-
-	putHistory = &write{"put_history", "kind, id, number, name, time, json_text, bytes", `INSERT INTO pando.history (shard, kind, id, number, name, time, json_text, bytes)
-		SELECT shard, kind, id, number, name, time, nullif(json_text, ''), bytes FROM r`}
-	// trimHistory does not see the rows that the same commit inserts.
-	trimHistory = &write{"trim_history", "kind, id, keep", `DELETE FROM pando.history WHERE ctid = ANY (ARRAY(SELECT found.ctid FROM r,
-		LATERAL (SELECT ctid FROM pando.history WHERE kind = r.kind AND id = r.id ORDER BY number DESC OFFSET r.keep LIMIT ` + maxDeleted + `) found))`}
-	// hideHistory leaves the rest of a long history to [DB.Sweep]. It must run before trimHistory.
-	hideHistory = &write{"hide_history", "kind, id, keep", `INSERT INTO pando.erasures (kind, id, number) SELECT kind, id, number FROM r,
-		LATERAL (SELECT number FROM pando.history WHERE kind = r.kind AND id = r.id ORDER BY number DESC OFFSET r.keep + ` + maxDeleted + ` LIMIT 1) found
-		ON CONFLICT DO NOTHING`}
 )
 
-// historyChange is the combined effect of some commands on one history.
-type historyChange struct {
-	added   []*durablepb.FeedEntry
-	trimmed bool  // stored events are removed,
-	keep    int64 // except for this many of the newest
-}
-
-func (h historyChange) add(e *durablepb.FeedEntry) historyChange {
-	h.added = append(h.added, e)
-	if e.Keep < 0 {
-		return h
-	}
-	h.added = h.added[max(int64(len(h.added))-e.Keep, 0):]
-	if keep := e.Keep - int64(len(h.added)); !h.trimmed || keep < h.keep {
-		h.trimmed, h.keep = true, keep
-	}
-	return h
-}
-
-// erase relies on an erasure to cover all stored events.
-func (h historyChange) erase(upTo uint64) historyChange {
-	return historyChange{added: slices.DeleteFunc(h.added, func(e *durablepb.FeedEntry) bool { return e.Number <= upTo }), trimmed: true}
-}
-
 // addFeed leaves the trimmed entries to [DB.Sweep], because dropping a projection may trim any number.
-func (b *Batch) addFeed(shard int, commands []*durablepb.Command) {
+func (b *Batch) addFeed(f Fence, commands []*durablepb.Command) {
 	var state *durablepb.FeedState
 	histories := map[shardstate.Key]historyChange{}
 	for _, cmd := range commands {
 		state = cmp.Or(cmd.Feed.GetState(), state)
 		for _, e := range cmd.Feed.GetEntries() {
 			if e.Projected {
-				b.add(putFeedEntry, shard, e.Number, typed.DeclaredName(e.Kind), e.Id, e.Name, e.Time, e.Data)
+				b.add(putFeedEntry, f.Shard, e.Number, typed.DeclaredName(e.Kind), e.Id, e.Name, e.Time, e.Data)
 			}
 			if key := (shardstate.Key{Kind: e.Kind, ID: e.Id}); e.Keep != 0 {
 				histories[key] = histories[key].add(e)
@@ -77,25 +42,11 @@ func (b *Batch) addFeed(shard int, commands []*durablepb.Command) {
 		}
 	}
 	if state != nil {
-		b.add(putFeedState, shard, state.Trimmed, shardstate.Marshal(state))
+		b.add(putFeedState, f.Shard, state.Trimmed, shardstate.Marshal(state))
 	}
 	for key, h := range histories {
-		b.addHistory(shard, key, h)
-	}
-}
-
-func (b *Batch) addHistory(shard int, key shardstate.Key, h historyChange) {
-	kind := typed.DeclaredName(key.Kind)
-	if h.trimmed {
-		b.add(trimHistory, shard, kind, key.ID, h.keep)
-		b.add(hideHistory, shard, kind, key.ID, h.keep)
-	}
-	for _, e := range h.added {
-		text, data := "", e.Data
-		if e.Json {
-			text, data = splitJSON(data)
-		}
-		b.add(putHistory, shard, kind, key.ID, e.Number, e.Name, e.Time, text, data)
+		b.addEvents(f.Shard, key, h.added)
+		b.histories = append(b.histories, &historyWrite{fence: f, key: key, historyChange: h})
 	}
 }
 

@@ -29,7 +29,7 @@ var putRun = &write{"put_run", "run", `UPDATE pando.shards s SET run = r.run FRO
 func (db *DB) writeSnapshot(ctx context.Context, shard int, s *durablepb.Shard) error {
 	w := &snapshotWriter{db: db, shard: shard}
 	w.batch.add(putRun, shard, s.Run) // timers are identified by their runs, so those must not repeat
-	w.batch.addFeed(shard, []*durablepb.Command{{Feed: &durablepb.FeedChange{State: s.FeedState}}})
+	w.batch.addFeed(Fence{Shard: shard}, []*durablepb.Command{{Feed: &durablepb.FeedChange{State: s.FeedState}}})
 	w.writeSends(ctx, s)
 	w.writeLedger(ctx, s.Ledger)
 	return w.finish(ctx, partOf(s))
@@ -119,7 +119,7 @@ func (w *snapshotWriter) writeFeed(ctx context.Context, p Part) {
 		w.added(ctx, e)
 	}
 	for _, e := range p.History {
-		w.batch.addHistory(w.shard, shardstate.Key{Kind: e.Kind, ID: e.Id}, historyChange{added: []*durablepb.FeedEntry{e}})
+		w.batch.addEvents(w.shard, shardstate.Key{Kind: e.Kind, ID: e.Id}, []*durablepb.FeedEntry{e})
 		w.added(ctx, e)
 	}
 }

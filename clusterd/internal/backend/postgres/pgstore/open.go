@@ -34,7 +34,7 @@ func newDB(pool *pgxpool.Pool, cfg Config) (*DB, error) {
 	if pool.Config().ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeSimpleProtocol {
 		return nil, errors.New("the pool uses the simple protocol, which has no parameters; use default_query_exec_mode=exec")
 	}
-	return &DB{conns: connpool.For(pool), schema: cmp.Or(cfg.Schema, DefaultSchema)}, nil
+	return &DB{conns: connpool.For(pool), schema: cmp.Or(cfg.Schema, DefaultSchema), extents: newHistoryExtents()}, nil
 }
 
 // Open checks the server, creates or migrates the schema under a lock, and checks that it matches cfg.

@@ -20,7 +20,7 @@ func (b *Batch) Add(f Fence, state *shardstate.State, commands []*durablepb.Comm
 	b.addReceived(f.Shard, state, commands)
 	b.addCalls(f.Shard, state, commands)
 	b.addKeys(f.Shard, commands)
-	b.addFeed(f.Shard, commands)
+	b.addFeed(f, commands)
 }
 
 var (
