@@ -35,17 +35,19 @@ type feedRun struct {
 
 	// The actor owns the following fields.
 
-	pending  *durablepb.FeedState // includes the changes that are not committed yet
-	dirty    bool                 // pending has changes that are not proposed, other than Last
-	hasEpoch bool                 // this run has numbered an entry
-	reserved bool                 // a build has taken the number pending.Last, and no entry has it yet
-	retrying bool                 // a call of flush is scheduled
+	pending  *durablepb.FeedState         // includes the changes that are not committed yet
+	dirty    bool                         // pending has changes that are not proposed, other than Last
+	hasEpoch bool                         // this run has numbered an entry
+	reserved bool                         // a build has taken the number pending.Last, and no entry has it yet
+	retrying bool                         // a call of flush is scheduled
+	newest   map[shardstate.Source]uint64 // the highest number that this run has given to an entry of each source
 
 	// mu guards the following fields, and the progress of the workers.
 	mu                sync.Mutex
 	proposed, applied uint64 // the newest command that changes the feed, and the newest that is applied
 	trimmed           uint64 // as proposed
 	workers           map[string]*projector
+	confirm           *time.Timer   // stores the offsets; nil unless that is pending
 	changed           chan struct{} // closed at the next change; nil while nobody waits
 }
 
@@ -53,6 +55,7 @@ type feedRun struct {
 func newFeedRun(r *run, posted *workQueue) *feedRun {
 	f := &feedRun{run: r, rt: r.rt, posted: posted, state: r.state, pending: proto.CloneOf(r.state.Feed()), workers: map[string]*projector{}}
 	f.recovery, f.inherited = r.shard.recovery.Load(), r.state.Feed()
+	f.newest = map[shardstate.Source]uint64{}
 	f.trimmed, f.damage = f.pending.Trimmed, f.state.FeedDamage()
 	for _, name := range slices.Sorted(maps.Keys(f.rt.host.Projections)) {
 		f.subscribe(name, f.rt.host.Projections[name].Sources)
@@ -213,6 +216,7 @@ func (f *feedRun) add(a *activation, t *typed.Turn, entries []*durablepb.FeedEnt
 	now := f.rt.caller.Wall(time.Now()).Truncate(time.Microsecond).UnixNano() // the precision of every backend
 	for _, e := range entries {
 		e.Number, e.Time = f.nextNumber(), now
+		f.newest[shardstate.Source{Kind: e.Kind, States: e.Name == ""}] = e.Number
 	}
 	change.Entries = append(change.Entries, entries...)
 	if f.tracksHistory(a) {
@@ -278,7 +282,10 @@ func (f *feedRun) updateWorkers() {
 // advance records that the commands up to seq are applied. Only the actor calls it.
 func (f *feedRun) advance(seq uint64) {
 	if f.applied < f.proposed { // no other goroutine writes these
-		f.update(func() { f.applied = seq })
+		f.update(func() {
+			f.applied = seq
+			f.wakeWorkers()
+		})
 	}
 }
 

@@ -26,8 +26,6 @@ const (
 	lateResultWait = time.Hour
 	// maxConflictBackoff bounds the pause after a conflict in a sink.
 	maxConflictBackoff = 2 * time.Second
-	// confirmDelay lets many entries share the command that stores an offset.
-	confirmDelay = time.Second
 	// The pause after a failure doubles between these bounds.
 	minProjectionBackoff, maxProjectionBackoff = 100 * time.Millisecond, 30 * time.Second
 )
@@ -54,13 +52,13 @@ type projector struct {
 	acquitted int           // inherited batches that have succeeded
 	conflicts time.Time     // since when conflicts have prevented progress, or zero
 
-	// f.mu guards the following fields. Only the worker writes the first five.
+	// f.mu guards the following fields. Only the worker writes them, unless it is idle: see wakeWorkers.
 	offset  *durablepb.Offset // it is replaced, never modified
 	ready   bool              // the offset agrees with the sink, and no worker from before a rebuild is left
 	oldest  time.Time         // about when the oldest unhandled entry was stored; zero if none is known
 	failure string            // why the last step has failed
 	failing *recordError      // the record that has caused the failure, or nil
-	confirm *time.Timer       // stores the offset; nil unless that is pending
+	idle    chan struct{}     // closed to wake the worker; nil unless it waits for work
 }
 
 // startProjector starts a worker that takes the place of previous, which may be nil.
@@ -90,7 +88,7 @@ func startProjector(f *feedRun, c *durablepb.Cursor, previous *projector) *proje
 var errNotNow = errors.New("the projection has to wait")
 
 func (w *projector) run() {
-	for backoff := time.Duration(0); w.f.waitFor(w.ctx, w.hasWork) == nil; {
+	for backoff := time.Duration(0); w.awaitWork() == nil; {
 		before := w.offset
 		err := w.step()
 		if abandoned, ok := errors.AsType[abandonedError](err); ok && w.ctx.Err() == nil {
@@ -137,9 +135,23 @@ func (w *projector) awaitAbandoned(call *projectionCall, failure error) error {
 	return nil
 }
 
-// hasWork reports whether there is a step to take, and notes since when. Callers hold the lock.
-func (w *projector) hasWork() bool {
-	behind := w.offset.Backfill != nil || w.offset.Number < w.f.state.Feed().Last
+// awaitWork waits until there is a step to take.
+func (w *projector) awaitWork() error {
+	w.f.mu.Lock()
+	if w.hasWork(w.f.state.Feed().Last) {
+		w.f.mu.Unlock()
+		return nil
+	}
+	idle := make(chan struct{})
+	w.idle = idle
+	w.f.mu.Unlock()
+	return await(w.ctx, idle)
+}
+
+// hasWork reports whether there is a step to take, and notes since when. last is the highest committed
+// number. Callers hold the lock.
+func (w *projector) hasWork(last uint64) bool {
+	behind := w.offset.Backfill != nil || w.offset.Number < last
 	if !behind {
 		w.oldest = time.Time{}
 	} else if w.oldest.IsZero() {
@@ -269,15 +281,9 @@ func (w *projector) pass(b feedBatch) {
 
 // advance publishes an offset, and has the shard store it soon.
 func (w *projector) advance(offset *durablepb.Offset) {
-	urgent := w.f.state.FeedBytes() >= w.f.maxBytes()/4
 	w.f.update(func() {
 		w.offset = offset
-		if w.confirm == nil {
-			w.confirm = time.AfterFunc(confirmDelay, func() { w.f.posted.post(w.storeOffset) })
-		}
-		if urgent && w.confirm.Stop() {
-			w.confirm.Reset(0)
-		}
+		w.f.storeOffsetsSoon()
 	})
 }
 
@@ -293,22 +299,9 @@ func (w *projector) commitOffset() error {
 	}
 	ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
 	defer cancel()
-	w.f.posted.post(w.storeOffset)
+	w.f.posted.post(w.f.storeOffsets)
 	if err := w.f.waitFor(ctx, committed); err != nil {
 		return fmt.Errorf("store the offset in the shard: %w", err)
 	}
 	return nil
-}
-
-// storeOffset proposes the offset. Only the actor calls it.
-func (w *projector) storeOffset() {
-	if w.ctx.Err() != nil { // the cursor belongs to a successor
-		return
-	}
-	w.f.mu.Lock()
-	shardstate.SetOffset(shardstate.CursorOf(w.f.pending, w.cursor.Name), w.offset)
-	w.confirm = nil
-	w.f.mu.Unlock()
-	w.f.dirty = true
-	w.f.flush()
 }
