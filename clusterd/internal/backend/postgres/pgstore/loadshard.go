@@ -17,7 +17,7 @@ import (
 type shardLoad struct {
 	durablepb.Shard
 	tasks    int
-	hasSends bool
+	lastSend int64 // the highest number in the outbox, or 0
 }
 
 // LoadShards returns the partial states of shards that the caller has claimed in an epoch.
@@ -33,11 +33,11 @@ func (db *DB) LoadShards(ctx context.Context, epoch int64, shards []int) (map[in
 	if err := tx.run(ctx); err != nil {
 		return nil, err
 	}
+	if err := db.loadOutboxes(ctx, epoch, loads); err != nil {
+		return nil, err
+	}
 	states, span := map[int]*shardstate.State{}, slots.Count/db.Shards
 	for shard, l := range loads {
-		if err := db.loadOutbox(ctx, epoch, shard, l); err != nil {
-			return nil, err
-		}
 		states[shard] = shardstate.NewPartial(uint16(shard*span), span, &l.Shard, l.tasks)
 		states[shard].SetEpoch(epoch)
 	}
@@ -50,16 +50,15 @@ func (db *DB) LoadShards(ctx context.Context, epoch int64, shards []int) (map[in
 // loadCounters finds tasks by their due times, which are the lowest and the highest.
 func (tx *transaction) loadCounters(shards []int, loads map[int]*shardLoad) {
 	var shard, tasks int
-	var sent, floor int64
-	var hasSends bool
+	var sent, floor, lastSend int64
 	tx.queue(`SELECT s, coalesce((SELECT value FROM pando.marks WHERE shard = s AND name = $2), 0),
 			coalesce((SELECT value FROM pando.marks WHERE shard = s AND name = $3), 0),
 			(SELECT count(*) FROM pando.timers WHERE shard >= 0 AND shard = s AND due IN (0, $4::bigint) AND internal AND name LIKE 'task %'),
-			(SELECT min(number) FROM pando.outbox WHERE shard = s) IS NOT NULL
+			coalesce((SELECT max(number) FROM pando.outbox WHERE shard = s), 0)
 		FROM unnest($1::int[]) s`, shards, sentMark, floorMark, int64(math.MaxInt64)).
-		each([]any{&shard, &sent, &floor, &tasks, &hasSends}, func() {
+		each([]any{&shard, &sent, &floor, &tasks, &lastSend}, func() {
 			l := loads[shard]
-			l.Sent, l.Ledger.Floor, l.Ledger.Time, l.tasks, l.hasSends = uint64(sent), floor, floor, tasks, hasSends
+			l.Sent, l.Ledger.Floor, l.Ledger.Time, l.tasks, l.lastSend = uint64(sent), floor, floor, tasks, lastSend
 		})
 }
 
@@ -101,21 +100,38 @@ func (tx *transaction) loadReceived(shards []int, loads map[int]*shardLoad) {
 		})
 }
 
-// loadOutbox reads pages of at most 5,000 sends and about 4 MiB.
-func (db *DB) loadOutbox(ctx context.Context, epoch int64, shard int, l *shardLoad) error {
+// loadOutboxes reads pages of about 5,000 sends and 4 MiB, of which each unfinished shard gets an equal share.
+func (db *DB) loadOutboxes(ctx context.Context, epoch int64, loads map[int]*shardLoad) error {
+	const pageSends, pageBytes = 5000, 4 << 20
+	after := map[int]int64{} // the position of each unfinished shard
+	for shard, l := range loads {
+		if l.lastSend > 0 {
+			after[shard] = 0
+		}
+	}
+	var shard int
 	var number, since int64
 	var kind, id, method string
 	var data []byte
-	for more := l.hasSends; more; {
-		more = false
+	for len(after) > 0 {
+		var wanted table
+		for shard, number := range after {
+			wanted.add(shard, number)
+		}
+		unnest, args := wanted.unnest([]any{1 + pageSends/len(after), pageBytes / len(after)})
+		clear(after)
 		tx := db.beginAs(connpool.Load).inEpoch(epoch)
-		tx.queue(`SELECT number, kind, id, method, since, data FROM (
+		tx.queue(`SELECT r.shard, number, kind, id, method, since, data FROM `+unnest+` r (shard, after), LATERAL (
 				SELECT *, sum(octet_length(data)) OVER (ORDER BY number ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS before
-				FROM pando.outbox WHERE shard = $1 AND number > $2 ORDER BY number LIMIT 5000) page
-			WHERE coalesce(before, 0) < 4 << 20 ORDER BY number`, shard, number).
-			each([]any{&number, &kind, &id, &method, &since, &data}, func() {
-				more = true
+				FROM pando.outbox WHERE shard = r.shard AND number > r.after ORDER BY number LIMIT $1) page
+			WHERE coalesce(before, 0) < $2 ORDER BY number`, args...).
+			each([]any{&shard, &number, &kind, &id, &method, &since, &data}, func() {
+				l := loads[shard]
 				l.Sends = append(l.Sends, &durablepb.Send{Number: uint64(number), Kind: storedKind(kind), Id: id, Type: method, Since: since, Data: data})
+				after[shard] = number
+				if number >= l.lastSend {
+					delete(after, shard)
+				}
 			})
 		if err := tx.run(ctx); err != nil {
 			return err

@@ -23,7 +23,7 @@ func TestSystemLoadsFailInAnotherEpoch(t *testing.T) {
 			"ids":      errOf(feedReader{db: f.db, epoch: epoch}.IDs(ctx, new(durablepb.IDRange))),
 			"names":    errOf(f.db.Names(ctx, epoch)),
 			"shards":   errOf(f.db.LoadShards(ctx, epoch, []int{0})),
-			"outbox":   f.db.loadOutbox(ctx, epoch, 0, &shardLoad{hasSends: true}),
+			"outbox":   f.db.loadOutboxes(ctx, epoch, map[int]*shardLoad{0: {lastSend: 1}}),
 			"feeds":    f.db.loadFeeds(ctx, epoch, nil, nil),
 		} {
 			if !errors.Is(err, want) {
