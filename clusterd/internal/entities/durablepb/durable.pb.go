@@ -364,7 +364,7 @@ type Taken struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"` // of the sender
 	Number        uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
-	Low           uint64                 `protobuf:"varint,3,opt,name=low,proto3" json:"low,omitempty"` // everything below it is confirmed
+	Low           uint64                 `protobuf:"varint,3,opt,name=low,proto3" json:"low,omitempty"` // all lower sends to the receiver's shard are confirmed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

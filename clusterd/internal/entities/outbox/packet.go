@@ -14,7 +14,7 @@ import (
 type Packet struct {
 	To    shardstate.Key
 	Sends []*durablepb.Send // in order, and never empty
-	// Low is the shard's lowest unconfirmed number. It is set for durable entities.
+	// Low is the lowest unconfirmed number among the sends to the receiver's shard. It is set for durable entities.
 	Low uint64
 	// Timeout is that of the ask. It is set for other actors.
 	Timeout time.Duration

@@ -16,19 +16,19 @@ func TestNumbersOfFormerReceiversAreForgotten(t *testing.T) {
 		st, most := New(0, slots.Count), 0
 		receiver := func(n uint64) Key { return Key{"order", fmt.Sprint(n)} }
 		for n := uint64(1); n <= 1000; n++ {
-			st.applySends(receiver(n), &durablepb.Change{Taken: &durablepb.Taken{Shard: 7, Number: n, Low: n}})
+			st.applySends(receiver(n), &durablepb.Change{Taken: &durablepb.Taken{Shard: 7, Number: n, Low: n - 1}})
 			if n%restartEvery == 0 {
 				if err := st.Restore(Marshal(st.Freeze().Message())); err != nil {
 					t.Fatal(err)
 				}
 			}
 			most = max(most, len(st.in[7].last))
-			if st.LastTaken(7, receiver(n)) != n || st.LastTaken(7, receiver(n+1)) != n-1 {
+			if st.LastTaken(7, receiver(n)) != n || st.LastTaken(7, receiver(n+1)) != max(n, 2)-2 {
 				t.Fatalf("message %d: its receiver has taken up to %d, the next one %d", n, st.LastTaken(7, receiver(n)), st.LastTaken(7, receiver(n+1)))
 			}
 		}
-		if most > 8 {
-			t.Errorf("with a restart after %d messages: got up to %d numbers for one message under way", restartEvery, most)
+		if most > 3 {
+			t.Errorf("with a restart after %d messages: got up to %d numbers for two messages under way", restartEvery, most)
 		}
 	}
 }

@@ -5,6 +5,10 @@ const (
 	recordOverhead = 192 // the Record, its map entry, and the rounding of small allocations
 	eventOverhead  = 48  // the Message in Record.Events
 	mapOverhead    = 160 // the MapInfo in Record.Maps
+
+	inboundOverhead = 96  // an inbound and its map entry
+	marksOverhead   = 320 // the smallest inbound.last
+	markOverhead    = 80  // an entry of inbound.last
 )
 
 // overhead returns the heap that a record occupies beyond its Size. r may be nil.

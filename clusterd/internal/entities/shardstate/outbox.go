@@ -14,8 +14,7 @@ type outbox struct {
 	queues       map[Key][]*durablepb.Send // by receiver, in order
 	count        int                       // in all queues
 	bytes        int                       // the sum of their SendSize
-	order        []uint64                  // the numbers for durable entities, confirmed ones too; the first is not confirmed
-	confirmed    map[uint64]struct{}       // those of order that are confirmed
+	lows         watermarks                // of the sends to durable entities
 	newReceivers []Key                     // receivers with sends that the shard actor has not seen yet
 	tracking     bool                      // a shard actor runs, and takes newReceivers
 	names        nameCounts                // of typed sends
@@ -24,8 +23,8 @@ type outbox struct {
 	journal      Journal // may be nil
 }
 
-func newOutbox() outbox {
-	return outbox{names: nameCounts{}, queues: map[Key][]*durablepb.Send{}, confirmed: map[uint64]struct{}{}}
+func newOutbox(span int) outbox {
+	return outbox{names: nameCounts{}, queues: map[Key][]*durablepb.Send{}, lows: newWatermarks(span)}
 }
 
 func (o *outbox) add(s *durablepb.Send) {
@@ -38,7 +37,7 @@ func (o *outbox) add(s *durablepb.Send) {
 		o.journal.Send(s)
 	}
 	if k.Durable() {
-		o.order = append(o.order, s.GetNumber())
+		o.lows.add(k, s.GetNumber())
 	}
 	if k.IsParked() {
 		o.parkedBy.add(s)
@@ -53,7 +52,7 @@ func (o *outbox) confirm(k Key, number uint64) (freed int) {
 	line := o.queues[k]
 	for len(line) > 0 && line[0].GetNumber() <= number {
 		if k.Durable() {
-			o.confirmed[line[0].GetNumber()] = struct{}{}
+			o.lows.confirm(k, line[0].GetNumber())
 		}
 		if k.IsParked() {
 			o.parkedBy.remove(line[0])
@@ -71,29 +70,7 @@ func (o *outbox) confirm(k Key, number uint64) (freed int) {
 	if len(line) == 0 {
 		delete(o.queues, k)
 	}
-	for len(o.order) > 0 && o.forget(o.order[0]) {
-		o.order = o.order[1:]
-	}
-	if 2*len(o.confirmed) > len(o.order) { // the first may wait for days
-		o.order = slices.DeleteFunc(o.order, o.forget)
-	}
 	return freed
-}
-
-// forget removes a number from confirmed, and reports whether it was there.
-func (o *outbox) forget(number uint64) bool {
-	_, ok := o.confirmed[number]
-	delete(o.confirmed, number)
-	return ok
-}
-
-// lowWatermark is the lowest unconfirmed number among the sends to durable entities. Other receivers do not
-// count: one that stays away must not make shards remember more numbers.
-func (o *outbox) lowWatermark() uint64 {
-	if len(o.order) == 0 {
-		return o.sent + 1
-	}
-	return o.order[0]
 }
 
 func SendSize(s *durablepb.Send) int {
@@ -107,7 +84,7 @@ func (st *State) applySends(k Key, ch *durablepb.Change) {
 		st.bytes += SendSize(s)
 	}
 	if t := ch.GetTaken(); t != nil {
-		st.inboundFrom(t.GetShard()).take(k, t)
+		st.changeInbound(t.Shard, func(in *inbound) { in.take(k, t) })
 	}
 }
 
@@ -134,8 +111,8 @@ func (st *State) TakeNewReceivers() []Key {
 	return list
 }
 
-// NextSends returns the first messages for a receiver above a number, and the lowest number that
-// is not confirmed; left tells whether there are any for it at all.
+// NextSends returns the first sends for a receiver above a number, and whether it has any sends at all. For
+// a durable receiver with sends, low is the lowest unconfirmed number among those to its shard.
 func (st *State) NextSends(k Key, after uint64, maxSends, maxBytes int) (list []*durablepb.Send, low uint64, left bool) {
 	st.mu.RLock()
 	defer st.mu.RUnlock()
@@ -150,7 +127,7 @@ func (st *State) NextSends(k Key, after uint64, maxSends, maxBytes int) (list []
 		}
 		list = append(list, s)
 	}
-	return list, st.out.lowWatermark(), len(line) > 0
+	return list, st.out.lows.of(k), len(line) > 0
 }
 
 // SendsToKind returns the unconfirmed sends to a kind whose numbers follow after, in order.

@@ -138,11 +138,12 @@ func (st *State) RestoreMetadata(in *durablepb.Shard) {
 	st.ledger.restore(in.GetLedger())
 	st.bytes += st.feed.restore(in)
 	for _, m := range in.GetReceived() {
-		from := st.inboundFrom(m.GetShard())
-		from.raiseLow(m.GetLow())
-		for _, l := range m.GetLast() {
-			from.raiseLast(Key{l.GetKind(), l.GetId()}, l.GetNumber())
-		}
+		st.changeInbound(m.GetShard(), func(from *inbound) {
+			from.raiseLow(m.GetLow())
+			for _, l := range m.GetLast() {
+				from.raiseLast(Key{l.GetKind(), l.GetId()}, l.GetNumber())
+			}
+		})
 	}
 }
 

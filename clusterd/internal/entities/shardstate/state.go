@@ -34,7 +34,7 @@ type State struct {
 	kinds    map[string]*table
 	cache    cache
 	bytes    int // what the entities take
-	overhead int // the sum of Record.overhead
+	overhead int // the sum of Record.overhead and inbound.heapBytes
 	timers   pqueue.Queue[*Timer]
 	firing   map[*Timer]struct{} // whose messages are being handled
 	out      outbox
@@ -59,7 +59,7 @@ type table struct {
 }
 
 func New(first uint16, span int) *State {
-	st := &State{first: first, span: span, kinds: map[string]*table{}, firing: map[*Timer]struct{}{}, out: newOutbox(), names: nameCounts{}, in: map[uint32]*inbound{}}
+	st := &State{first: first, span: span, kinds: map[string]*table{}, firing: map[*Timer]struct{}{}, out: newOutbox(span), names: nameCounts{}, in: map[uint32]*inbound{}}
 	st.out.parkedBy = parkedIndex{first: int(first), span: span}
 	return st
 }
