@@ -123,7 +123,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/backend/raft/planner", Imports: []string{"clusterd/engine/member", "clusterd/slots", "clusterd/internal/backend/raft/multiraft"}, Pure: true},
 		{Dir: "clusterd/internal/backend/raft/primary", Imports: []string{"clusterd/internal/backend/raft/multiraft", "clusterd/internal/entities/commitlog", "clusterd/internal/entities/durablepb"}, Pure: true},
 		{Dir: "clusterd/internal/backend/raft/routes", Imports: []string{"clusterd/internal/backend/raft/multiraft"}, Clockless: true},
-		{Dir: "clusterd/internal/backend/raft/rows", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/nocopy", "clusterd/internal/entities/shardstate", "clusterd/internal/storeformat", "clusterd/store"}, Clockless: true},
+		{Dir: "clusterd/internal/backend/raft/rows", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/nocopy", "clusterd/internal/entities/shardstate", "clusterd/internal/recent", "clusterd/internal/storeformat", "clusterd/store"}, Clockless: true},
 		{Dir: "clusterd/internal/backend/raft", Imports: []string{"actor", "clusterd"}},
 		{Dir: "clusterd/internal/backend/postgres/ownership", Imports: []string{"clusterd/engine/member"}, Pure: true},
 		{Dir: "clusterd/internal/backend/postgres/admission", Imports: []string{"clusterd/engine/member"}, Pure: true},

@@ -14,7 +14,8 @@ const chunkSize = 64 << 10
 
 // encoder is the [shardstate.Journal] that turns changes into rows.
 type encoder struct {
-	rows *overlay
+	rows    *overlay
+	margins *marginTable
 	// firstEvent holds the ordinal of the oldest event of each resident record that has events.
 	firstEvent map[shardstate.Key]uint64
 	// nextEvent exceeds all ordinals so far. A record without events continues there, above its garbage.
@@ -197,11 +198,13 @@ func (e *encoder) Entity(ch *durablepb.Change, directory *durablepb.Directory) {
 }
 
 func (e *encoder) items(ch *durablepb.MapChange) {
+	prefix := itemTable + key(ch.Map.GetId())
 	for _, item := range ch.Items {
-		if k := itemTable + key(ch.Map.GetId()) + key(item.Key); item.Deleted {
+		if k := prefix + key(item.Key); item.Deleted {
 			e.rows.remove(k)
 		} else {
 			e.rows.put(k, item.Value)
+			e.margins.notePut(prefix, k)
 		}
 	}
 	if ch.Dropped != nil {

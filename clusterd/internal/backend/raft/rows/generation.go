@@ -109,10 +109,10 @@ func (r reversible) RangeBack(from, to []byte, f func(key, value []byte) error) 
 	return store.RangeBack(r.Store, from, to, f)
 }
 
-func (r storedRows) get(k key, f rowFunc) error { return r.scan(span{from: k, to: k.next()}, f) }
+func (r storedRows) get(k key, f rowFunc) error { return r.scan(only(k), f) }
 
 func (r storedRows) scan(s span, f rowFunc) error {
-	if s.from >= s.to {
+	if s.empty() {
 		return nil
 	}
 	if s.from < endOfResident && s.to > endOfResident { // only forward scans cross tables

@@ -80,6 +80,24 @@ type span struct {
 	reverse  bool
 }
 
+// only returns the span of one key.
+func only(k key) span { return span{from: k, to: k.next()} }
+
+func (s span) empty() bool { return s.from >= s.to }
+
+func (s span) overlaps(other span) bool { return max(s.from, other.from) < min(s.to, other.to) }
+
+// hull returns the smallest span that covers both.
+func (s span) hull(other span) span {
+	switch {
+	case s.empty():
+		return other
+	case other.empty():
+		return s
+	}
+	return span{from: min(s.from, other.from), to: max(s.to, other.to)}
+}
+
 func prefixed(k key) span { return span{from: k, to: k.end()} }
 
 // keyParser reads the fields of a key. After a missing field it returns zero values.

@@ -104,12 +104,11 @@ func (r reader) Items(want shardstate.ItemRange) (items []*durablepb.Item, err e
 		items, size = append(items, item), size+shardstate.ItemSize(item)
 		return stopIf(want.Full(len(items), size))
 	}
-	err = r.shard.read(func(rows source, _ shardstate.Contents) error {
-		if want.Single() {
-			return rows.get(keys.from, add)
-		}
-		return rows.scan(keys, add)
-	})
+	if want.Single() {
+		err = r.shard.read(func(rows source, _ shardstate.Contents) error { return rows.get(keys.from, add) })
+	} else {
+		err = r.shard.scanItems(prefix, keys, add)
+	}
 	return items, err
 }
 

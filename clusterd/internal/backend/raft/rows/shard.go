@@ -43,6 +43,7 @@ type Shard struct {
 	mu      sync.Mutex // acquired before the lock of state
 	overlay overlay
 	encoder encoder
+	margins marginTable
 	base    source      // what lies below the overlay
 	onStore bool        // base is the store
 	pins    []*Snapshot // open snapshots that need the store to stay as it is
@@ -70,7 +71,8 @@ func New(cfg Config) *Shard {
 func newShard(cfg Config) *Shard {
 	s := &Shard{cfg: cfg, base: noRows{}, overlay: overlay{active: newLayer(), complete: cfg.Store == nil}}
 	s.reader, s.sweeper.stored, s.sweeper.unconfirmed = reader{s}, cfg.stored(), s.inCheckpoint
-	s.encoder = encoder{rows: &s.overlay, firstEvent: map[shardstate.Key]uint64{}}
+	s.margins.known.MaxBytes = cfg.Slots * marginBytesPerSlot
+	s.encoder = encoder{rows: &s.overlay, margins: &s.margins, firstEvent: map[shardstate.Key]uint64{}}
 	if cfg.Store != nil {
 		s.base, s.onStore = cfg.stored(), true
 	}
