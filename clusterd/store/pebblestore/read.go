@@ -7,7 +7,7 @@ import (
 )
 
 // Range implements store.Store. A range that can hold only one key, from key to key+"\x00", is a
-// point lookup that uses Bloom filters.
+// point lookup, which uses the Bloom filters of all levels but the last.
 func (s *Store) Range(from, to []byte, f func(key, value []byte) error) error {
 	return s.scan(dataSpan(from, to), false, f)
 }
@@ -95,6 +95,8 @@ func (se *session) scan(r pebble.Reader, keys span, reverse bool, f func(key, va
 	return nil, it.Error()
 }
 
+// lookup reads about one block of the last level even if the key is missing. An iterator with UseL6Filters
+// avoids that only while the filters fit into the cache. In a larger store, it doubles what a hit reads.
 func (se *session) lookup(r pebble.Reader, key []byte, f func(key, value []byte) error) (stopped, err error) {
 	value, closer, err := r.Get(key)
 	if err == nil {
