@@ -16,7 +16,12 @@ import (
 
 func (db *database) Items(ctx context.Context, r shardstate.ItemRange) (_ []*durablepb.Item, err error) {
 	var delay time.Duration
-	db.backend.set(func() { err, delay = db.loadErr, db.delay })
+	db.backend.set(func() {
+		err, delay = db.loadErr, db.delay
+		if now := time.Now(); now.After(db.lastTrip) {
+			db.itemTrips, db.lastTrip = db.itemTrips+1, now
+		}
+	})
 	if time.Sleep(delay); err != nil {
 		return nil, err
 	}

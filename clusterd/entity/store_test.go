@@ -45,6 +45,9 @@ type database struct {
 	delay   time.Duration // between reading and replying
 	// Unless scans is nil, NextTimers heeds both bounds of a range, and records it there.
 	scans []entities.TimerRange
+	// itemTrips counts the distinct times at which items were read, and lastTrip is the latest.
+	itemTrips int
+	lastTrip  time.Time
 }
 
 // onDatabase runs a test with the settings of PostgreSQL, and a cache that evicts every entity.

@@ -45,7 +45,7 @@ func (rt *Runtime) StoreStatus() (s StoreStatus, ok bool) {
 	db, ok := rt.backend.(Database)
 	if ok {
 		s = db.Status()
-		s.CachedBytes = rt.caches.Bytes()
+		s.CachedBytes = rt.caches.Bytes() + rt.itemCaches.Bytes()
 	}
 	return s, ok
 }

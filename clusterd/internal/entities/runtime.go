@@ -18,6 +18,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
+	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -69,6 +70,7 @@ type Runtime struct {
 	backend    Backend
 	caps       caps.Caps
 	caches     cache.Budget
+	itemCaches items.Budget
 	loads      atomic.Uint64 // of entities into the caches
 	timerPages chan struct{} // holds a token for each page of due timers that is being loaded
 	groups     *router.Groups
@@ -113,6 +115,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	rt.initContainment()
 	rt.caps = caps.New(rt.host.ShardCap)
 	rt.caches.Limit = cmp.Or(rt.host.CacheBytes, cfg.CacheBytes, defaultCacheBytes)
+	rt.itemCaches.Limit = max(rt.caches.Limit/8, minItemCacheBytes)
 	rt.host.fields = fieldguard.NewHost(rt.sys, backend, cfg.Shards, rt.host.Kinds)
 	rt.initFeeds()
 	rt.indexes = newIndexHost(rt)

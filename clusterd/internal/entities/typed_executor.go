@@ -23,7 +23,7 @@ type turnExecutor struct {
 	queue  *typedQueue
 	posted *workQueue
 
-	// active holds the entities that have work or uncommitted changes. No other entity takes memory here.
+	// active holds the entities that have work or uncommitted changes, or that linger. No other takes memory here.
 	active map[shardstate.Key]*activation
 	// settling lists, oldest first, the entities that had no more work when they were added.
 	settling fifo[*activation]
@@ -65,7 +65,8 @@ type activation struct {
 	synced    bool         // that turn has called typed.Storage.Sync
 	readers   int          // queries in progress
 	postponed bool         // a call of next is scheduled
-	settling  bool         // the entity is in turnExecutor.settling
+	settling  bool         // the entity is in turnExecutor.settling, or lingers
+	lingered  bool         // no writing turn has begun since it last began to linger
 	// latestFired is the highest due time among the timers that were passed to fire.
 	latestFired int64
 	items       items.Journal
@@ -231,13 +232,26 @@ func (x *turnExecutor) retire() {
 			return
 		}
 		x.settling.pop().settling = false
-		if a.idle() {
+		switch {
+		case !a.idle():
+		case !a.lingered && a.items.WorthKeeping():
+			x.linger(a)
+		default:
 			delete(x.active, a.key)
+			a.items.Release()
 			if a.cached != nil {
 				x.cache.Unpin(a.cached, a.rec.HeapBytes(a.key))
 			}
 		}
 	}
+}
+
+// linger delays the retirement of an entity, whose cached items would otherwise be lost whenever all its callers
+// wait for the same commit.
+func (x *turnExecutor) linger(a *activation) {
+	const pause = 100 * time.Millisecond
+	a.settling, a.lingered = true, true
+	x.posted.after(pause, func() { x.settling.push(a) })
 }
 
 // next starts an entity's next turn, unless one is running.
@@ -309,6 +323,7 @@ func (x *turnExecutor) endRun() {
 		x.queue.refuse(c.call, moving)
 	}
 	for _, a := range x.active { // order: a sum
+		a.items.Release()
 		for _, p := range a.packets {
 			x.queue.release(p.call)
 		}

@@ -9,6 +9,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
+// minItemCacheBytes is the memory for the items of a node's busy entities, however small its entity cache is.
+const minItemCacheBytes = 8 << 20
+
 // itemStore is the store of one run, as the maps of its entities use it. It is safe for concurrent use.
 type itemStore struct{ run *run }
 

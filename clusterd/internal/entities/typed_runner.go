@@ -140,13 +140,16 @@ func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
 	if r.readsOnly() {
 		r.a.readers++
 	} else {
-		r.a.running = true
+		r.a.running, r.a.lingered = true, false
 		r.storage = turnStorage{tr, r}
 		t.Storage = &r.storage
 	}
 	if len(t.Record.Maps) > 0 {
 		r.items = r.a.items.Open(itemStore{tr.run}, tr.run.log.Applied())
 		t.Items = r.items
+		if !r.readsOnly() {
+			t.Items = r.a.items.Cached(r.items, t.Record.Maps, &tr.rt.itemCaches)
+		}
 	}
 	tr.running[r] = struct{}{}
 	tr.watchLater()

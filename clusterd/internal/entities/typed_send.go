@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -19,6 +20,8 @@ type packet struct {
 	*call
 	delivery *durablepb.Delivery
 	cost     int // see queueCost
+	// readAhead is the number of the last send that upcomingSends has returned.
+	readAhead uint64
 }
 
 // sendSource identifies the ordered stream of sends from one shard to one entity.
@@ -46,7 +49,7 @@ func (x *turnExecutor) acceptPacket(m *call, d *durablepb.Delivery) {
 	if m.from == nil || duplicate || !x.run.state.InEpoch(d.Epoch) || queued >= maxEntityQueueBytes {
 		x.queue.release(m)
 	} else {
-		a.packets = append(a.packets, &packet{m, d, queueCost(m)})
+		a.packets = append(a.packets, &packet{call: m, delivery: d, cost: queueCost(m)})
 	}
 	x.next(a)
 }
@@ -95,9 +98,29 @@ func (x *turnExecutor) startSend(a *activation) {
 		if !method.IsBuiltIn() {
 			r.inherited = x.run.inheritedSend(d.Shard, send)
 		}
+		if send.Number > a.packets[0].readAhead && len(t.Record.Maps) > 0 && typed.ReadsAhead(a.key.Kind) {
+			upcoming := x.upcomingSends(a)
+			r.run = func(t *typed.Turn) *durablepb.Outcome {
+				t.ReadAhead(upcoming)
+				return method.Run(t)
+			}
+		}
 		a.lastSend = r
 		x.runner.start(r, t)
 	}
+}
+
+// upcomingSends returns the sends that the entity will handle next, and marks them in their packets.
+func (x *turnExecutor) upcomingSends(a *activation) (sends []*durablepb.Send) {
+	for _, p := range a.packets {
+		for _, send := range untakenSends(x.run, &a.entity, p.delivery) {
+			sends, p.readAhead = append(sends, send), send.Number
+			if len(sends) == items.Batch {
+				return sends
+			}
+		}
+	}
+	return sends
 }
 
 // concludeSend proposes a send's change or returns its failure, and marks the send as taken in the

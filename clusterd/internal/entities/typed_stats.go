@@ -76,7 +76,7 @@ type TypedStats struct {
 func (rt *Runtime) TypedStats() TypedStats {
 	h := &rt.host
 	s := TypedStats{Hosted: h.hosted, Handlers: h.handlers.total(), QueuedBytes: h.queuedBytes.total(), Expired: h.expired.Load(), Refused: h.refused.Load()}
-	s.CachedBytes, s.Loads = rt.caches.Bytes(), rt.loads.Load()
+	s.CachedBytes, s.Loads = rt.caches.Bytes()+rt.itemCaches.Bytes(), rt.loads.Load()
 	s.HeldReads = h.heldReads.Load()
 	for m, c := range h.stats { // order: sorted below
 		s.Methods = append(s.Methods, MethodStats{c.kind, m.Name, m.Task != nil, c.turns.load(), c.attempts.load()})

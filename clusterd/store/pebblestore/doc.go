@@ -21,7 +21,7 @@
 //
 // Deleting data from a log-structured store takes space before it frees any. The store therefore
 // keeps a reserve, and refuses growth with store.ErrFull before the disk is full. Reads, deletions
-// and backups continue. On Linux the reserve is allocated, so other programs cannot take it. An idle store keeps its reserve, its log files and its most recently deleted data.
+// and backups continue. On Linux the reserve is allocated, so other programs cannot take it.
 //
 // # Damage
 //

@@ -12,4 +12,13 @@
 // the open snapshots. Queries and writes therefore never wait for each other.
 //
 // Clearing a map reads no items. A snapshot that still needs them fails with [ErrChanged].
+//
+// # The cache
+//
+// The turns that change an entity run one at a time, so each read from a distant store delays all later ones.
+// They therefore share a cache, which lies between their drafts and their snapshots until the entity is idle.
+//
+//   - The cache describes the moment after the latest proposed change. Only a snapshot of that moment reads or
+//     fills it. A change that is not committed ends the shard's run, and with it the journal.
+//   - Nothing depends on its contents. It is emptied whenever it exceeds its share of the node's [Budget].
 package items

@@ -83,7 +83,7 @@ func (d *Draft) Get(ctx context.Context, name string, key []byte) (*durablepb.It
 		}
 	}
 	if item == nil {
-		page, err := d.read(ctx, name, shardstate.ItemRange{From: key, To: shardstate.KeyAfter(key), Limit: 1})
+		page, err := d.read(ctx, name, single(id, key))
 		if err != nil {
 			return nil, err
 		}

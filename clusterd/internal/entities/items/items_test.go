@@ -8,6 +8,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -40,30 +41,41 @@ func format(list []*durablepb.Item) (text string) {
 // world is an entity with the map "m", and a store that lags behind it.
 type world struct {
 	*testing.T
-	journal  Journal
-	record   shardstate.Record
-	want     model
-	clears   int
-	log      [][]*durablepb.MapChange
-	applied  int
-	stored   map[string]model // by the map's id
-	reads    int
-	overtake func() // runs once, during the next read
+	journal     Journal
+	record      shardstate.Record
+	want        model
+	clears      int
+	log         [][]*durablepb.MapChange
+	applied     int
+	stored      map[string]model // by the map's id
+	budget      *Budget
+	mu          sync.Mutex // for concurrent reads
+	reads, rows int
+	failing     bool
+	overtake    func() // runs once, during the next read
 }
 
-func newWorld(t *testing.T) *world { return &world{T: t, want: model{}, stored: map[string]model{}} }
+func newWorld(t *testing.T) *world {
+	return &world{T: t, want: model{}, stored: map[string]model{}, budget: &Budget{Limit: 8 << 20}}
+}
 
 func (w *world) Items(_ context.Context, r shardstate.ItemRange) ([]*durablepb.Item, error) {
 	if f := w.overtake; f != nil {
 		w.overtake = nil
 		f()
 	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	w.reads++
+	if w.failing {
+		return nil, errors.New("the store is down")
+	}
 	all := w.stored[string(r.Map)].list(r.Reverse, func(key string) bool { return key >= string(r.From) && (r.To == nil || key < string(r.To)) })
 	n := 0
 	for n < len(all) && !r.Full(n, sizeOf(all[:n])) {
 		n++
 	}
+	w.rows += n
 	return all[:n], nil
 }
 
@@ -96,8 +108,15 @@ func (w *world) begin() *turn {
 	return &turn{NewDraft(w.record.Clone(), s), w, s, maps.Clone(w.want), w.clears}
 }
 
-func (w *world) commit(f func(*turn)) {
+// beginCached begins a turn that uses the cache.
+func (w *world) beginCached() *turn {
 	t := w.begin()
+	t.store = w.journal.Cached(t.snapshot, t.before.Maps, w.budget)
+	return t
+}
+
+func (w *world) commit(f func(*turn)) {
+	t := w.beginCached()
 	f(t)
 	w.journal.Close(t.snapshot)
 	changes := t.Changes()
@@ -127,7 +146,17 @@ func (t *turn) change(rnd *rand.Rand) {
 		case n == 1:
 			t.ClearAll()
 			t.want, t.clears = model{}, t.clears+1
-		case n < 25:
+		case n < 6:
+			t.w.failing = n == 2
+			t.Prefetch(t.w.Context(), "m", [][]byte{[]byte(randomKey(rnd)), []byte(randomKey(rnd)), []byte(randomKey(rnd))})
+			t.w.failing = false
+		case n < 8:
+			if err := t.TrimHighestKey(t.w.Context(), "m"); err != nil {
+				t.w.Fatal(err)
+			}
+		case n < 10:
+			t.w.journal.cache.misses = 100 // the next miss reads a wider range
+		case n < 28:
 			t.write(randomKey(rnd), "", true)
 		default:
 			t.write(randomKey(rnd), "xyz"[rnd.IntN(4):], false)
@@ -164,10 +193,19 @@ func (t *turn) check(rnd *rand.Rand) {
 }
 
 func TestTurnsAndQueriesMatchModel(t *testing.T) {
-	for seed := range longtest.Pick[uint64](6, 60) {
+	for seed := range longtest.Pick[uint64](24, 240) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			w, rnd := newWorld(t), rand.New(rand.NewPCG(seed, 0))
+			w.budget.Limit = []int64{1, 1500, 4000, 1 << 20}[seed%4]
 			step := func() {
+				switch rnd.IntN(6) {
+				case 0:
+					w.journal.Release()
+				case 1:
+					rejected := w.beginCached()
+					rejected.change(rnd)
+					w.journal.Close(rejected.snapshot)
+				}
 				w.commit(func(t *turn) { t.change(rnd) })
 				w.applyUpTo(len(w.log) - rnd.IntN(6))
 			}
@@ -176,12 +214,18 @@ func TestTurnsAndQueriesMatchModel(t *testing.T) {
 				step()
 				i := rnd.IntN(len(queries))
 				w.journal.Close(queries[i].snapshot)
-				queries[i], w.overtake = w.begin(), step
+				// A cached reader that later turns overtake is like an abandoned handler.
+				queries[i], w.overtake = []func() *turn{w.begin, w.beginCached}[rnd.IntN(2)](), step
 				for _, q := range queries {
 					q.check(rnd)
 				}
 				w.overtake = nil
 			}
+			w.journal.Release()
+			for _, q := range queries {
+				q.check(rnd)
+			}
+			wantUnused(t, w.budget)
 			w.applyUpTo(len(w.log))
 			w.begin()
 			leaked := w.journal.latest.Len() + len(w.journal.pending) + len(w.journal.created) - len(w.want)
@@ -224,6 +268,7 @@ func TestCommonTurnsNeedFewReads(t *testing.T) {
 		w := newWorld(t)
 		w.commit(func(t *turn) { t.write("a", "", false); t.write("c", "", false) })
 		w.applyUpTo(1)
+		w.journal.Release()
 		if w.commit(c.do); w.reads != c.reads {
 			t.Errorf("%s: got %d reads, want %d", name, w.reads, c.reads)
 		}

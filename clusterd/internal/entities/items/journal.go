@@ -7,12 +7,13 @@ import (
 )
 
 // Journal tracks one entity's changes of items until they are applied, and keeps its open snapshots
-// consistent. The zero value is ready for use. It is not safe for concurrent use.
+// and its cache consistent. The zero value is ready for use. It is not safe for concurrent use.
 type Journal struct {
 	pending []proposal // oldest first
 	latest  layer      // the combined effect of pending
 	created []creation // the maps whose items are all in pending, oldest first
 	open    map[*Snapshot]struct{}
+	cache   *cache // nil until Cached is called
 }
 
 // proposal is the changes of one turn, with the number of their command.
@@ -41,6 +42,26 @@ func (j *Journal) Open(store Store, applied uint64) *Snapshot {
 	return s
 }
 
+// Cached returns a store that reads a snapshot through the entity's cache. The snapshot must have been opened
+// since the last change, and maps must describe it. The caller must eventually call Release.
+func (j *Journal) Cached(s *Snapshot, maps []*durablepb.MapInfo, budget *Budget) Store {
+	if j.cache == nil {
+		j.cache = &cache{budget: budget}
+	}
+	return &cachedReader{s, maps, j.cache, j.cache.currentVersion()}
+}
+
+// WorthKeeping reports whether it would take many reads to fill the cache again.
+func (j *Journal) WorthKeeping() bool { return j.cache != nil && j.cache.hasWholeMap() }
+
+// Release returns the memory of the cache to its budget.
+func (j *Journal) Release() {
+	if j.cache != nil {
+		j.cache.release()
+		j.cache = nil
+	}
+}
+
 // Close frees a snapshot, whose reads then fail.
 func (j *Journal) Close(s *Snapshot) {
 	delete(j.open, s)
@@ -58,6 +79,9 @@ func (j *Journal) Add(d *Draft, changes []*durablepb.MapChange, seq, applied uin
 		if !bytes.Equal(ch.Map.Id, d.before.Map(ch.Map.Name).GetId()) {
 			j.created = append(j.created, creation{seq, ch.Map.Id})
 		}
+	}
+	if j.cache != nil {
+		j.cache.apply(d.before, changes)
 	}
 	for s := range j.open { // order: snapshots are independent
 		if !s.preserve(&d.replaced, changes) {

@@ -23,17 +23,36 @@ type layer struct {
 
 func address(mapID, key []byte) string { return string(mapID) + string(key) }
 
+// bounds returns the first address of a range, and its exclusive end.
+func bounds(r shardstate.ItemRange) (from, to string) {
+	if r.To == nil {
+		r.To = aboveAllKeys
+	}
+	return address(r.Map, r.From), address(r.Map, r.To)
+}
+
+// single returns the range of one key.
+func single(mapID, key []byte) shardstate.ItemRange {
+	return shardstate.ItemRange{Map: mapID, From: key, To: shardstate.KeyAfter(key), Limit: 1, MaxBytes: MaxPageBytes}
+}
+
+// itemOverhead is the memory of an empty item in a layer.
+const itemOverhead = 160
+
 // heapBytes estimates the memory of an item in a layer.
-func heapBytes(item *durablepb.Item) int { return 160 + len(item.Key) + shardstate.ItemSize(item) }
+func heapBytes(item *durablepb.Item) int {
+	return itemOverhead + len(item.Key) + shardstate.ItemSize(item)
+}
 
 // scan yields the entries in a range, in its direction and without regard to its limits.
 func (l *layer) scan(r shardstate.ItemRange) iter.Seq[*durablepb.Item] {
-	from, to := address(r.Map, r.From), address(r.Map, r.To)
-	if r.To == nil {
-		to = address(r.Map, aboveAllKeys)
-	}
+	from, to := bounds(r)
+	return l.between(from, to, r.Reverse)
+}
+
+func (l *layer) between(from, to string, reverse bool) iter.Seq[*durablepb.Item] {
 	return func(yield func(*durablepb.Item) bool) {
-		if r.Reverse {
+		if reverse {
 			l.Descend(to, func(at string, item *durablepb.Item) bool { return at == to || at >= from && yield(item) })
 		} else {
 			l.Ascend(from, func(at string, item *durablepb.Item) bool { return at < to && yield(item) })

@@ -49,11 +49,19 @@ func (m *Map) Page(t *Turn, span items.Span) []*durablepb.Item {
 
 // Write puts or deletes an item.
 func (m *Map) Write(t *Turn, item *durablepb.Item) {
-	if !m.usable(t) || t.Fail(m.checkItem(item)) {
-		return
-	}
+	t.noteItem(item)
+	m.write(t, item)
+}
+
+func (t *Turn) noteItem(item *durablepb.Item) {
 	if !item.Deleted {
 		t.NoteWrite(shardstate.ItemsPart)
+	}
+}
+
+func (m *Map) write(t *Turn, item *durablepb.Item) {
+	if !m.usable(t) || t.Fail(m.checkItem(item)) {
+		return
 	}
 	m.checkRead(t, t.Maps().Write(t.Context, m.Name, m.IntKeys, item))
 	if t.Maps().Bytes() > MaxBytes {
@@ -77,6 +85,11 @@ func (m *Map) Describe(key []byte) string {
 	return fmt.Sprintf("map %s, key %.80q", m.Name, items.FormatKey(key, m.IntKeys))
 }
 
+// Abort fails the turn because of an item.
+func (m *Map) Abort(t *Turn, key []byte, failure *durablepb.Outcome) {
+	t.Abort(Errorf(failure.Status, "%s: %s", m.Describe(key), failure.Text))
+}
+
 func (m *Map) checkRead(t *Turn, err error) {
 	if err != nil {
 		t.Abort(Refused("cannot read the map %s: %v", m.Name, err))
@@ -93,9 +106,13 @@ func (m *Map) usable(t *Turn) bool {
 	if t.Err == nil {
 		return true
 	}
+	t.noteUseAfterFailure()
+	return false
+}
+
+func (t *Turn) noteUseAfterFailure() {
 	t.usesAfterFailure++
 	if t.usesAfterFailure > maxUsesAfterFailure {
 		panic(t.Err)
 	}
-	return false
 }

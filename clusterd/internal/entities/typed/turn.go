@@ -74,8 +74,9 @@ type Effects struct {
 	timers    shardstate.TimerChanges // a timer that is set has Seq 1 until the runtime numbers it
 	sends     []*durablepb.Send
 	sendBytes int
-	maps      *items.Draft // nil until it is needed
-	passive   bool         // the turn does not postpone the entity's expiry
+	maps      *items.Draft   // nil until it is needed
+	deferred  deferredWrites // that maps lacks
+	passive   bool           // the turn does not postpone the entity's expiry
 
 	usesAfterFailure int // of its maps
 }
@@ -103,6 +104,7 @@ func (t *Turn) Abort(failure *durablepb.Outcome) { t.Fail(aborted{failure}) }
 // failure replaces the handler's outcome. An abort also replaces its panic, which a missing item may have caused.
 func (t *Turn) Run(handler func(*Turn) *durablepb.Outcome) (outcome *durablepb.Outcome) {
 	defer func() {
+		t.deferred = deferredWrites{} // a panic must not leave reads to the shard actor
 		if a, ok := t.Err.(aborted); ok {
 			_ = recover()
 			outcome = a.outcome
@@ -111,6 +113,7 @@ func (t *Turn) Run(handler func(*Turn) *durablepb.Outcome) (outcome *durablepb.O
 		}
 	}()
 	outcome = handler(t)
+	t.flushWrites()
 	if outcome.Status == durablepb.Outcome_OK && t.Err == nil {
 		updateIndexes(t)
 		if t.Deleted() && t.Storage != nil {
@@ -125,6 +128,7 @@ func (t *Turn) Maps() *items.Draft {
 	if t.maps == nil {
 		t.maps = items.NewDraft(&t.Record, t.Items)
 	}
+	t.flushWrites()
 	return t.maps
 }
 
