@@ -28,7 +28,8 @@ func (c *Caller) Purge(ctx context.Context, key shardstate.Key) (failure *durabl
 
 // IsPurgedKey reports whether a call has failed because it repeats a key from before a purge.
 func IsPurgedKey(err error) bool {
-	return shardstate.IsPurged(&durablepb.Receipt{Outcome: OutcomeOf(err)})
+	o := OutcomeOf(err) // a caller keeps only the text of an unknown outcome
+	return o.GetStatus() == durablepb.Outcome_UNKNOWN && o.GetText() == shardstate.PurgedOutcome.Text
 }
 
 // lacksMethod recognizes the texts with which earlier releases refuse a built-in method that they do not have.
