@@ -257,7 +257,7 @@ func TestNoFiguresOfANodeThatDoesNotAnswer(t *testing.T) {
 func TestEachCommandAsJSON(t *testing.T) {
 	args := map[string]string{"leave": "n3:1", "drain": "n3:1", "down": "n3:1", "loglevel": "debug", "backup": "copy.db", "backup-node": "copy.db", "backup-cluster": "monday", "move": "0 n2:1", "restore": "folder file"}
 	refused := []string{"entity", "retry", "discard", "drop-projection", "profile", "move", "restore", "verify-backup", "migrate", "relocate", "adopt", "copy-to-postgres", "topics", "tables", "recover", "yield"} // in this cluster
-	refused = append(refused, "cancel", "state", "replace-state", "delete", "delete-item", "clear-map", "resume-projection", "skip-event", "rebuild-projection", "reindex")
+	refused = append(refused, "cancel", "state", "replace-state", "delete", "delete-item", "clear-map", "resume-projection", "skip-event", "rebuild-projection", "reindex", "list", "dump", "purge")
 	run(t, func(c *terminal) {
 		for _, one := range commands() {
 			ctx, cancel := context.WithTimeout(c.T.Context(), topInterval/2) // for those without an end
