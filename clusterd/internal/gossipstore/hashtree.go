@@ -15,7 +15,7 @@ type hashTree struct {
 	bytes      int
 	tombstones pqueue.Queue[*Entry] // the oldest first
 	owned      map[string]int       // the number of owned entries, by table
-	unstored   *Unstored            // nil = there is no store
+	unstored   *Unstored            // the changes that are not stored yet; nil without a store
 }
 
 // part is the subtree for one prefix of key hashes.

@@ -10,7 +10,7 @@ type rules struct {
 	copyFirst  bool // a new member copies a whole tree before it takes part
 	clock      bool // a joining node adopts the cluster's time
 	generation bool // values from before and after a deletion are never merged
-	moves      bool // Most also needs majorities of earlier views, until all members have their writes
+	moves      bool // level Most also needs majorities of earlier views, until all members have their writes
 	owner      bool // owned rows of non-members are refused
 	mergeStore bool // a store of another origin is merged, however late it comes
 	flush      bool // a member with a store counts for a level once the write is on its disk
