@@ -69,7 +69,7 @@ func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slots.Set, states [
 		m.outgoing = append(m.outgoing, t)
 		k.inTransit += t.slots.Len()
 		for first, last := range t.slots.Ranges() {
-			k.table.merge(Span{first, last, t.to, t.epoch}, &m.view) // the router is told only after the acknowledgement
+			k.table.merge(Span{first, last, t.to, t.epoch}, &m.view) // the router is updated only after the acknowledgement
 		}
 	}
 	m.sendParts(now)
