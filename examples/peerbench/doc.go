@@ -3,7 +3,7 @@
 //	go run .                                  everything, 9 rounds of 1 s
 //	go run . -runs 1 -d 100ms                 a quick run
 //	go run . -only tell1,ask -peers goakt     two workloads, against one peer
-//	go run . -into ../../docs/reference/benchmarks.md   replaces the tables of that page
+//	go run . -into ../../docs/reference/peerbench.md   replaces the tables of that page
 //	go run . -only remote                     between two processes, over loopback
 //
 // Each measurement runs in a separate child process. Rounds are interleaved: a workload is measured
