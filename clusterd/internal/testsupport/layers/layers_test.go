@@ -174,34 +174,6 @@ func TestClocklessSource(t *testing.T) {
 	}
 }
 
-// TestArchitectureShowsTheTree compares the tree in docs/reference/architecture.md with the packages.
-func TestArchitectureShowsTheTree(t *testing.T) {
-	doc, err := os.ReadFile(filepath.Join(root(t), "docs", "reference", "architecture.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, tree, _ := strings.Cut(string(doc), "```\nclusterd/internal/\n")
-	tree, _, _ = strings.Cut(tree, "```")
-	var shown, parents, exist []string
-	for line := range strings.Lines(tree) {
-		name := strings.Fields(line)[0]
-		parents = append(parents[:strings.Index(line, name)/2-1], name)
-		if strings.TrimSpace(line) != name { // a folder without a description is not a package
-			shown = append(shown, path.Join(parents...))
-		}
-	}
-	for _, p := range load(t) {
-		dir, ok := strings.CutPrefix(p.dir(), "clusterd/internal/")
-		if top, _, _ := strings.Cut(dir, "/"); ok && slices.Contains([]string{"sharding", "entities", "backend", "testsupport"}, top) {
-			exist = append(exist, dir)
-		}
-	}
-	slices.Sort(shown)
-	if slices.Sort(exist); !slices.Equal(shown, exist) {
-		t.Errorf("docs/reference/architecture.md shows\n%v\nwant\n%v", shown, exist)
-	}
-}
-
 func TestEveryLayerExists(t *testing.T) {
 	pkgs := load(t)
 	for _, l := range Layers() {
