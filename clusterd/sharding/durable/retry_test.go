@@ -18,7 +18,7 @@ import (
 	"github.com/pando-go/pando/remote"
 )
 
-// bankAccount and teller are the recipe of docs/building-blocks/durable-entities.md.
+// bankAccount and teller are the recipe for deduplication in protocol.md.
 
 type bankAccount struct{ state bankpb.Account }
 
