@@ -101,7 +101,7 @@ func (rt *Runtime) reportStoredTypes(missing []string, conflicts fieldguard.Conf
 	}
 	if names := strings.Join(missing, ", "); names != "" {
 		rt.log.Error("stored entity types are missing from this program", "types", names)
-		reasons = append(reasons, "this program lacks stored entity types: "+names+"; declare them, or set entity.Config.IgnoreMissingTypes")
+		reasons = append(reasons, "this program lacks stored entity types: "+names+"; declare them, retire them as in docs/entities/data.md, or set entity.Config.IgnoreMissingTypes")
 		if _, isDatabase := rt.backend.(Database); isDatabase {
 			reasons = append(reasons, "if they belong to another program, give each program its own schema with Backend.Schema")
 		}
