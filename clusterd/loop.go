@@ -226,7 +226,32 @@ func (n *Node) processReady(now time.Time) (removed bool) {
 			removed = n.afterPublish(now, e) || removed
 		}
 		if removed || len(rd.Events) == 0 { // only event handlers step the core again
+			n.applyEarlierRemovals(known.Members)
 			return removed
+		}
+	}
+}
+
+// applyEarlierRemovals reports to the transport, once there is an active view, the incarnations that
+// were removed before this node joined. No event names them, so watches and asks would never end.
+func (n *Node) applyEarlierRemovals(members []Member) {
+	inc := n.incarnation.Load()
+	if inc.knowsEarlierRemovals || len(members) == 0 {
+		return
+	}
+	view := n.core.InspectViews().Active
+	if view == nil {
+		return
+	}
+	inc.knowsEarlierRemovals = true
+	for _, t := range view.Removed {
+		if t.Address != n.address {
+			inc.remote.Removed(remote.Node(t.Node))
+		}
+	}
+	for _, m := range members { // a view has no tombstones for its members' predecessors
+		if m.Address != n.address {
+			inc.remote.Removed(remote.Node{Address: m.Address, UID: m.UID - 1})
 		}
 	}
 }

@@ -161,6 +161,8 @@ type incarnation struct {
 	self    member.Node
 	remote  *remote.Remote // nil during Install
 	removed atomic.Bool    // the engine's snapshots do not show the node's own removal
+
+	knowsEarlierRemovals bool // see applyEarlierRemovals; owned by the loop goroutine
 }
 
 // self is the incarnation that this node is now.

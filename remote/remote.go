@@ -350,14 +350,24 @@ func (r *Remote) Removed(n Node) {
 		return
 	}
 	r.ensurePeerUpTo(math.MaxInt, n.Address) // ignore MaxPeers, since this peer becomes a tombstone
+	// A removal of "all before the current incarnation" is not forwarded: a client that has yet to meet
+	// the current one would drop the messages that it has queued for it.
+	forward := true
 	for _, p := range r.peersAt(n.Address) {
+		p.mu.Lock()
+		if p.address == n.Address && p.uid == n.UID+1 && p.previousUID != n.UID {
+			forward = false
+		}
+		p.mu.Unlock()
 		p.remove(n.UID)
 		if p.address != n.Address {
 			r.sys.IncarnationRemoved(p.address, n.UID)
 		}
 	}
 	r.sys.IncarnationRemoved(n.Address, n.UID)
-	r.postRemovalToClients(n)
+	if forward {
+		r.postRemovalToClients(n)
+	}
 }
 
 // Close stops r and waits for its goroutines; a second call waits for the first. It first flushes
