@@ -138,7 +138,13 @@ func (s *System) DeliverWith(id string, from *pa.PID, header map[string]string, 
 	switch p := s.prefixes.find(bare); {
 	case pinned && uid != s.uid.Load():
 		to.Id = id
-		s.DeadLetter(to, from, msg, withText(ErrNoActor, "actor: the addressed incarnation of the node no longer exists"))
+		reason := ErrNoActor
+		if _, relayed := p.(Relay); relayed {
+			// The final receiver moves once that incarnation is removed. The removal also fails
+			// the ask (see SetAskTarget), and an earlier retry could not succeed.
+			from, reason = nil, ErrNodeRemoved
+		}
+		s.DeadLetter(to, from, msg, withText(reason, "actor: the addressed incarnation of the node no longer exists"))
 	case strings.HasPrefix(bare, askPrefix):
 		s.asks.handleAnswer(to, bare[len(askPrefix):], wrapEnvelope(msg, from, header))
 	case isSystem(msg):

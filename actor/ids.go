@@ -124,7 +124,8 @@ func CutUID(id string) (bare string, uid uint64, pinned bool) {
 // leading zeros.
 func parseUID(text string) (uint64, bool) {
 	uid, err := strconv.ParseUint(text, 16, 64)
-	return uid, err == nil && formatUID(uid) == text
+	var printed [16]byte // avoids an allocation per message
+	return uid, err == nil && string(strconv.AppendUint(printed[:0], uid, 16)) == text
 }
 
 // NodePID returns a PID that identifies a node rather than an actor. Its id is only the UID, such

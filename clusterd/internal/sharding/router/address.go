@@ -21,6 +21,9 @@ import (
 // is constant for an entity. Package remote chooses the connection by it, so one node's messages to an
 // entity stay in order. The final slash keeps an id that ends in #123 from being mistaken for one with a
 // UID.
+//
+// The sender appends the UID of the slot's home, which the receiving system checks and removes. Otherwise
+// a restarted node would forward its predecessor's messages after later ones have taken the new route.
 const tokenPrefix = "$entity/"
 
 // groupPrefix is the same for an entity whose state a replica group keeps:
@@ -87,9 +90,9 @@ func cutHex(text *string, n *uint64, bits int) bool {
 	return ok && err == nil
 }
 
-// address returns the PID to which a message is forwarded on the node at the given address.
-func (*Tokens) address(t target, at string) *pa.PID {
-	b := make([]byte, 0, len(tokenPrefix)+32+len(t.kind)+len(t.id))
+// address returns the PID to which a message is forwarded on the given node.
+func (*Tokens) address(t target, at member.Node) *pa.PID {
+	b := make([]byte, 0, len(tokenPrefix)+48+len(t.kind)+len(t.id))
 	b = append(b, tokenPrefix...)
 	for _, n := range []uint64{uint64(t.hops), t.epoch, uint64(t.origin)} {
 		b = strconv.AppendUint(b, n, 16)
@@ -99,11 +102,12 @@ func (*Tokens) address(t target, at string) *pa.PID {
 	b = append(b, t.kind...)
 	b = append(b, '/')
 	b = append(b, t.id...)
-	return &pa.PID{Address: at, Id: string(append(b, '/'))}
+	b = append(b, "/#"...)
+	return &pa.PID{Address: at.Address, Id: string(strconv.AppendUint(b, at.UID, 16))}
 }
 
-func (*Groups) address(t target, at string) *pa.PID {
-	return &pa.PID{Address: at, Id: groupPrefix + strconv.Itoa(t.hops) + "/" + t.kind + "/" + t.id + "/"}
+func (*Groups) address(t target, at member.Node) *pa.PID {
+	return &pa.PID{Address: at.Address, Id: groupPrefix + strconv.Itoa(t.hops) + "/" + t.kind + "/" + t.id + "/"}
 }
 
 // originOf returns a short hash that identifies a node in corrections. If two nodes have the same hash, a

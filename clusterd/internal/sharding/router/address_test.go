@@ -1,6 +1,10 @@
 package router
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+)
 
 // TestAddresses holds the ids under which nodes pass messages on, those of earlier
 // versions among them.
@@ -9,13 +13,14 @@ func TestAddresses(t *testing.T) {
 	for _, c := range []struct {
 		owner owner
 		id    string
+		uid   string
 		want  target
 	}{
-		{&Tokens{}, "$entity/2/100002/beef01//cart/ada/1#2/", cart},
-		{&Groups{}, "$durable/2/cart/ada/1#2/", target{kind: "cart", id: "ada/1#2", hops: 2}},
+		{&Tokens{}, "$entity/2/100002/beef01//cart/ada/1#2/", "#1f", cart},
+		{&Groups{}, "$durable/2/cart/ada/1#2/", "", target{kind: "cart", id: "ada/1#2", hops: 2}},
 	} {
-		if got := c.owner.address(c.want, "a:1"); got.Id != c.id || got.Address != "a:1" {
-			t.Errorf("address: got %v, want %s", got, c.id)
+		if got := c.owner.address(c.want, member.Node{Address: "a:1", UID: 0x1f}); got.Id != c.id+c.uid || got.Address != "a:1" {
+			t.Errorf("address: got %v, want %s", got, c.id+c.uid)
 		}
 		parse := parseTokenID
 		if _, group := c.owner.(*Groups); group {

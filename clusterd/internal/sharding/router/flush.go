@@ -95,7 +95,7 @@ func (r *Router) sendFlush(q *queue, rt *route) bool {
 	r.flushes.swap(old, q.flush.ticket, q)
 	m := &shardpb.Flush{Address: r.self, Ticket: q.flush.ticket}
 	q.unlock()
-	r.sys.Proto().Root.Send(r.tokens.address(t, rt.prev.to.Address), m)
+	r.sys.Proto().Root.Send(r.tokens.address(t, rt.prev.to), m)
 	q.lock()
 	return true
 }

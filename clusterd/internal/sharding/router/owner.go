@@ -4,6 +4,8 @@ import (
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
 // owner decides which node each slot is on, and runs the entities of the local slots.
@@ -16,7 +18,7 @@ type owner interface {
 	// called with the lock, which it may release meanwhile.
 	stepLocal(q *queue) bool
 	// address returns the PID to which a message is forwarded on another node.
-	address(t target, at string) *pa.PID
+	address(t target, at member.Node) *pa.PID
 	// bufferTimeout returns how long a message may be buffered, and the error with which it is then
 	// refused. Zero means that no more messages may be buffered.
 	bufferTimeout(kind string) (time.Duration, error)

@@ -110,6 +110,7 @@ func (ProcessFunc) SendSystemMessage(*pa.PID, any) {}
 
 // Addressee returns the entity that a forwarding id names, or nil. Dead letters report it.
 func (ProcessFunc) Addressee(id string) *pa.PID {
+	id, _, _ = actor.CutUID(id)
 	t, ok := parseTokenID(id)
 	if !ok {
 		t, ok = parseGroupID(id)
@@ -263,5 +264,5 @@ func (r *Router) nextHop(o owner, rt *route, t target, msg any) (*pa.PID, any) {
 	}
 	t.epoch = rt.epoch
 	r.traceForward(t, msg)
-	return o.address(t, rt.to.Address), msg
+	return o.address(t, rt.to), msg
 }
