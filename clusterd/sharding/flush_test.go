@@ -213,3 +213,28 @@ func TestOrderInTwoMoves(t *testing.T) {
 		w.inOrder(p, rooms, each)
 	})
 }
+
+// A removed node still reads its connections for a moment. It must not keep those messages for its
+// next incarnation, which would forward them after later ones.
+func TestRemovedNodeBuffersOnlyItsOwnMessages(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		a := w.start("a:1", hosting(room)...)
+		b := w.start("b:1", hosting(room)...)
+		w.decide(0)
+		w.settle()
+		id := w.idAt(b, "room", 0)
+		b.do(func() {
+			if err := b.attached.Removed(t.Context()); err != nil {
+				t.Error(err)
+			}
+		})
+		time.Sleep(100 * time.Millisecond)
+		for want, from := range []*fakeNode{a, b} {
+			ref(from, room, id).Tell(wrapperspb.String("late"))
+			time.Sleep(100 * time.Millisecond)
+			if got := stats(b).Waiting; got != want {
+				t.Errorf("after a message from %s: %d are buffered, want %d", from.self, got, want)
+			}
+		}
+	})
+}

@@ -171,6 +171,7 @@ func (t *Tokens) Stop(ctx context.Context) error {
 // Reset stops all entities and forgets all routes. Messages for slots of other nodes stay buffered.
 // ctx bounds the wait for the entities.
 func (t *Tokens) Reset(ctx context.Context) error {
+	t.removedUID.Store(t.sys.UID())
 	t.resetting.Store(true)
 	defer t.resetting.Store(false)
 	for name := range t.kinds { // order: kinds do not matter to each other

@@ -186,6 +186,8 @@ func (r *Router) checkBuffer(o owner, q *queue, h bufferedMessage) error {
 		return ErrFull
 	}
 	switch {
+	case s.kind != groupPrefix && h.to.hops > 0 && r.tokens.isRemoved():
+		return ErrStopped // the next incarnation would forward it after the sender's later messages
 	case s.buffered-s.requeued >= maxBufferedPerSlot || r.Waiting.Load()-r.requeued.Load() >= maxBufferedPerNode:
 		return ErrFull
 	case isControl(h.msg):

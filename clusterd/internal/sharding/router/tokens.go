@@ -35,6 +35,7 @@ type Tokens struct {
 	stopped    atomic.Bool   // nothing starts any more
 	allStopped chan struct{} // signalled when the last entity may have stopped
 	resetting  atomic.Bool   // Reset waits for the entities
+	removedUID atomic.Uint64 // the incarnation of this node that Reset last ended; 0 = none
 	watchdog   watchdog
 
 	// Owned by the node's goroutine.
@@ -85,6 +86,12 @@ func (t *Tokens) receive(id string, msg any) {
 		return
 	}
 	t.route(to, msg)
+}
+
+// isRemoved reports whether this node was removed and has no new incarnation yet.
+func (t *Tokens) isRemoved() bool {
+	uid := t.removedUID.Load()
+	return uid != 0 && uid == t.sys.UID()
 }
 
 // Options say how entities of a kind run here.
