@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -259,6 +260,34 @@ func TestFailedMapReadIsRetriedWhateverHandlerDoes(t *testing.T) {
 		setFault(errBroken)
 		m.want(errOf(m.query(m.contents)), retryable, "broken")
 	})
+}
+
+func TestLateCallDoesNotOvertakeTimerAfterOutage(t *testing.T) {
+	for name, tt := range map[string]struct {
+		loadErr, writeErr error
+		lasts             time.Duration
+		want              int // the state that the late call sees
+	}{
+		"read":                           {loadErr: errBroken, lasts: 5 * time.Second, want: 1},
+		"write":                          {writeErr: entities.OutageError{Err: errBroken}, lasts: 5 * time.Second, want: 1},
+		"lasting damage does not block":  {loadErr: errBroken, lasts: 40 * time.Second},
+		"rejected change does not block": {writeErr: errBroken, lasts: 5 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onShelf(t, func(m *shelf[string, int]) {
+				m.must(m.put("k", 1))
+				fail := sync.OnceFunc(func() { m.set(func() { m.db.loadErr, m.db.writeErr = tt.loadErr, tt.writeErr }) })
+				deadline := m.script(func(c *shelfTurn) { fail(); *c.State, _ = m.Get(c, "k") })
+				m.do(func(c *shelfTurn) { m.change.After(c, "deadline", 500*time.Millisecond, deadline) })
+				advance(tt.lasts)
+				m.set(func() { m.db.loadErr, m.db.writeErr = nil, nil })
+				late := m.script(func(c *shelfTurn) { equal(m, "state", *c.State, tt.want) })
+				m.must(m.change.Call(m.Context(), m, "a", late))
+				advance(time.Minute)
+				m.wantContents("1 [{k 1}]")
+			})
+		})
+	}
 }
 
 func TestMapReadDoesNotSeeNextOwnersWrites(t *testing.T) {

@@ -40,9 +40,10 @@ func TestSystemShardTestsPassOnOtherStores(t *testing.T) {
 // database is a store of rows with faults. The backend's lock guards the fields.
 type database struct {
 	*memory.Replica
-	backend *backend
-	loadErr error
-	delay   time.Duration // between reading and replying
+	backend  *backend
+	loadErr  error
+	writeErr error
+	delay    time.Duration // between reading and replying
 	// Unless scans is nil, NextTimers heeds both bounds of a range, and records it there.
 	scans []entities.TimerRange
 	// itemTrips counts the distinct times at which items were read, and lastTrip is the latest.
@@ -80,6 +81,11 @@ func withFaults[T any](d *database, done func(T, error)) func(T, error) {
 			time.AfterFunc(d.delay, func() { done(read, err) })
 		})
 	}
+}
+
+func (d *database) CheckWrite(shardstate.Key) (err error) {
+	d.backend.set(func() { err = d.writeErr })
+	return err
 }
 
 func (d *database) LoadEntity(key shardstate.Key, done func(*durablepb.Entity, error)) {

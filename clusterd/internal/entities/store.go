@@ -16,7 +16,8 @@ import (
 type Store interface {
 	// Traits is called once, at the start of the run.
 	Traits() Traits
-	// CheckWrite returns an error if a change of an entity is unlikely to be committed now.
+	// CheckWrite returns an error if a change of an entity is unlikely to be committed now. That is an
+	// [OutageError] if the store cannot be reached.
 	CheckWrite(entity shardstate.Key) error
 	// LoadEntity calls done with what the run's state lacks of an entity, or with nil if there is nothing.
 	LoadEntity(entity shardstate.Key, done func(*durablepb.Entity, error))
@@ -51,3 +52,9 @@ type (
 	TimerRange    = shardstate.TimerRange
 	TimerPage     = shardstate.TimerPage
 )
+
+// OutageError means that a store cannot be reached, whatever the entity or the change.
+type OutageError struct{ Err error }
+
+func (e OutageError) Error() string { return e.Err.Error() }
+func (e OutageError) Unwrap() error { return e.Err }

@@ -70,6 +70,8 @@ type activation struct {
 	// latestFired is the highest due time among the timers that were passed to fire.
 	latestFired int64
 	items       items.Journal
+	// storeRetries counts the attempts that awaitStore has repeated since a timer last succeeded.
+	storeRetries int
 
 	calls     callLine
 	queries   fifo[*openCall] // that wait for an overdue timer

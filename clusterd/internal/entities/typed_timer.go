@@ -78,11 +78,29 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 			t.Fired(timer.Name, method.Name)
 			outcome = x.commit(a, t, t.Change(), nil)
 		}
-		if outcome != nil {
+		if outcome == nil {
+			a.storeRetries = 0
+		} else if !x.awaitStore(a, timer, outcome) {
 			x.retryTimer(timer, outcome)
 		}
 	}
 	x.runner.start(r, t)
+}
+
+// maxStoreRetries keeps an unreadable item from blocking its entity forever. A long outage does not use them up,
+// because a shard without its lease makes no attempts.
+const maxStoreRetries = 30
+
+// awaitStore pauses an entity if the store has failed a timer's first attempt, and reports whether it has. That
+// attempt does not count, so the timer still precedes later messages.
+func (x *turnExecutor) awaitStore(a *activation, timer *shardstate.Timer, outcome *durablepb.Outcome) bool {
+	isRetry := x.run.timers.Backoff(timer) > timerqueue.MinDelay
+	if outcome.Code != typed.StoreFailedCode || isRetry || a.storeRetries >= maxStoreRetries {
+		return false
+	}
+	a.storeRetries++
+	x.postpone(a, timerqueue.MinDelay)
+	return true
 }
 
 // retryTimer schedules another attempt, with exponential backoff. Messages continue meanwhile.

@@ -83,6 +83,8 @@ func refusal(err error) *durablepb.Outcome {
 		outcome.Code = typed.DiskFullCode
 	case errors.Is(err, ErrMemoryFull):
 		outcome.Code = typed.MemoryFullCode
+	case errors.As(err, new(OutageError)):
+		outcome.Code = typed.StoreFailedCode
 	}
 	return outcome
 }

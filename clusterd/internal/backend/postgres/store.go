@@ -28,11 +28,14 @@ func (shardStore) Traits() entities.Traits { return entities.Traits{Maps: true} 
 
 func (s shardStore) CheckWrite(entity shardstate.Key) error {
 	shard := &s.d.shards[s.shard]
-	err := cmp.Or(s.d.leaseFault.get(), shard.quarantine.Load().check(entity))
-	if r := shard.run.Load(); err == nil && r != nil {
-		return r.fault.get()
+	fault := s.d.leaseFault.get()
+	if r := shard.run.Load(); fault == nil && r != nil {
+		fault = r.fault.get()
 	}
-	return err
+	if fault != nil {
+		return entities.OutageError{Err: fault}
+	}
+	return shard.quarantine.Load().check(entity)
 }
 
 func (s shardStore) LoadEntity(entity shardstate.Key, done func(*durablepb.Entity, error)) {

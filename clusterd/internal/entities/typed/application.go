@@ -197,6 +197,9 @@ func (k *Kind) IsJob(id string) bool { return slices.Contains(k.Always, id) }
 // DeclaredName returns the name under which a stored kind was declared.
 func DeclaredName(kind string) string { return strings.TrimPrefix(kind, shardstate.TypedPrefix) }
 
+// StoreFailedCode marks the refusal of a turn that could not read from its store, or reach it.
+const StoreFailedCode = "$store-failed"
+
 // DiskFullCode marks a refusal for lack of disk space.
 const DiskFullCode = "$disk-full"
 
@@ -241,6 +244,13 @@ func BadCall(err error) *durablepb.Outcome {
 // Refused returns the outcome of an attempt that may be repeated.
 func Refused(format string, args ...any) *durablepb.Outcome {
 	return Errorf(durablepb.Outcome_REFUSED, format, args...)
+}
+
+// storeFailed returns a refusal with StoreFailedCode.
+func storeFailed(format string, args ...any) *durablepb.Outcome {
+	outcome := Refused(format, args...)
+	outcome.Code = StoreFailedCode
+	return outcome
 }
 
 // CheckName returns an error unless a program may declare this name.

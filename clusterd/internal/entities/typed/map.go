@@ -92,7 +92,7 @@ func (m *Map) Abort(t *Turn, key []byte, failure *durablepb.Outcome) {
 
 func (m *Map) checkRead(t *Turn, err error) {
 	if err != nil {
-		t.Abort(Refused("cannot read the map %s: %v", m.Name, err))
+		t.Abort(storeFailed("cannot read the map %s: %v", m.Name, err))
 	}
 }
 

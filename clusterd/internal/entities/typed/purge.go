@@ -83,7 +83,7 @@ func (t *Turn) beginPurge() {
 		err = t.advancePurge(&durablepb.Purge{Pending: uint32(shardstate.AllParts), LastSend: t.Shard.LastSent(), KeptKey: t.Key})
 	}
 	if err != nil {
-		t.Abort(Refused("purge the entity: %v", err))
+		t.Abort(storeFailed("purge the entity: %v", err))
 	}
 }
 
