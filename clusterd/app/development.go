@@ -97,6 +97,9 @@ func (c *Config) banner(access accessFile) string {
 	text += fmt.Sprintf("  admin page: %s://%s/", scheme, c.AdminAddress)
 	if c.Admin.Token == access.Token {
 		text += fmt.Sprintf("#token=%s\n  pandoctl:   export %s=%[1]s", access.Token, envToken)
+		if c.AdminAddress != defaultAdminAddress {
+			text += fmt.Sprintf(" %s=%s", envAdmin, c.AdminAddress)
+		}
 	}
 	return text + "\n"
 }
