@@ -76,6 +76,27 @@ func TestExpireAfterCountsOnlySuccessfulWrites(t *testing.T) {
 	})
 }
 
+func TestUseUnderAnotherExpirySettingCounts(t *testing.T) {
+	// With 16 h, the second write needs an expiry at about the time that the first has set.
+	for name, other := range map[string]time.Duration{"none": 0, "shorter": 16 * time.Hour} {
+		t.Run(name, func(t *testing.T) {
+			c := newCell[int](entity.ExpireAfter(32 * time.Hour))
+			onShard(t, func(s *shard) {
+				s.must(c.write(s, 1))
+				s.must(c.set.Call(s.Context(), s, "idle", 1))
+				advance(17*time.Hour + 30*time.Minute)
+				s.must(newCell[int](entity.ExpireAfter(other)).write(s, 2))
+				s.restart(0, c.handlers...)
+				advance(31 * time.Hour)
+				equal(s, "ids", fmt.Sprint(listIDs(&s.user, c.kind)), "[a]")
+				s.must(c.write(s, 3))
+				advance(35 * time.Hour)
+				equal(s, "ids after the next use has expired", fmt.Sprint(listIDs(&s.user, c.kind)), "[]")
+			})
+		})
+	}
+}
+
 func TestEntityDoesNotExpireBeforeItsTaskOutcome(t *testing.T) {
 	kind := entity.Define[account]("order", entity.ExpireAfter(time.Hour))
 	place, pay := entity.NewCommand[none](kind, "place"), entity.NewTask[none, none](kind, "pay")

@@ -19,7 +19,12 @@ func (k *Kind) expiresHistory() bool {
 // Touch postpones the entity's expiry.
 func (t *Turn) Touch() {
 	switch {
-	case t.Kind.ExpireAfter == 0 || t.passive || t.Deleted():
+	case t.passive || t.Deleted():
+	case t.Kind.ExpireAfter == 0:
+		// The timer of another program does not record this use, and would delete too early if that program returned.
+		if t.HasTimer(expiryTimer) {
+			t.removeTimer(expiryTimer)
+		}
 	case t.hasData():
 		t.postponeExpiry(false)
 	case t.Kind.expiresHistory():
@@ -54,9 +59,13 @@ func (t *Turn) postponeExpiry(historyOnly bool) {
 	idle, now := t.Kind.ExpireAfter, t.Now()
 	usedUntil := now.Add(idle / 16)
 	due := usedUntil.Add(idle)
-	if old := t.timer(expiryTimer); old == nil || old.Due < shardstate.Nanos(now.Add(idle)) || old.Due > shardstate.Nanos(due) {
-		t.putTimer(expiryTimer, expireMethod, due, &durablepb.Invocation{Since: usedUntil.UnixNano(), HistoryOnly: historyOnly})
+	if old := t.timer(expiryTimer); old != nil && old.Due >= shardstate.Nanos(now.Add(idle)) && old.Due <= shardstate.Nanos(due) {
+		// A timer from a longer setting can be due at the right time without covering this use.
+		if in, _ := DecodeInvocation(old.Data); in.Since >= now.UnixNano() {
+			return
+		}
 	}
+	t.putTimer(expiryTimer, expireMethod, due, &durablepb.Invocation{Since: usedUntil.UnixNano(), HistoryOnly: historyOnly})
 }
 
 // expireHistoryLater lets the expiry timer outlive a deletion, which postpones it only if it emits events.
