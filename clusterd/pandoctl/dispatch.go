@@ -69,12 +69,12 @@ func (p *program) subcommand(c command, args []string) *cli.Command {
 		CustomHelpTemplate: commandHelp,
 		Metadata:           map[string]any{"flags": describeFlags(flags, false)},
 		ShellComplete:      completer(args, flags),
-		Action:             func(ctx context.Context, parsed *cli.Command) error { return p.invoke(ctx, c, parsed) },
+		Action:             func(ctx context.Context, parsed *cli.Command) error { return p.invoke(ctx, c, parsed, args) },
 	}
 }
 
 // invoke validates the arguments and flags of a command, and runs it.
-func (p *program) invoke(ctx context.Context, c command, parsed *cli.Command) error {
+func (p *program) invoke(ctx context.Context, c command, parsed *cli.Command, line []string) error {
 	args := parsed.Args().Slice()
 	if len(args) < c.minArgs || len(args) > c.maxArgs {
 		return usagef("usage: pandoctl %s %s", c.name, c.args)
@@ -87,6 +87,10 @@ func (p *program) invoke(ctx context.Context, c command, parsed *cli.Command) er
 	}
 	if err := checkFlags(parsed); err != nil {
 		return err
+	}
+	// By convention, "purge -- KIND -all" names one entity, so it must not select the whole kind.
+	if slices.Contains(line, "--") && (parsed.IsSet("all") || parsed.IsSet("prefix")) {
+		return usagef("-- cannot be combined with -all or -prefix: omit it, or put it directly before the ID")
 	}
 	o, err := p.options(parsed)
 	if err != nil {
@@ -117,7 +121,7 @@ func markLiterals(args []string) (marked []string) {
 			literal = true
 			continue
 		}
-		if literal && strings.HasPrefix(arg, "-") {
+		if literal && strings.HasPrefix(strings.TrimSpace(arg), "-") { // the parser ignores spaces around a flag
 			arg = literalMark + arg
 		}
 		marked, literal = append(marked, arg), false

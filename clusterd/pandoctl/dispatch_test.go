@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -54,6 +55,18 @@ func TestCommandLine(t *testing.T) {
 			if code != tt.code || !strings.Contains(out.String()+errs, tt.want) {
 				t.Errorf("pandoctl %s: got code %d, %q and %q; want %d and %q", tt.line, code, &out, errs, tt.code, tt.want)
 			}
+		}
+	})
+}
+
+func TestAmbiguousSelectionsAreRefused(t *testing.T) {
+	run(t, func(c *terminal) {
+		for _, command := range []string{"dump", "purge"} {
+			for _, id := range []string{"-all", "--all=true", " -all", "-prefix=a"} {
+				c.want(2, "directly before the ID", command, "--", "cart", id)
+				c.want(1, fmt.Sprintf("kind %q", id), "slots", "--", id)
+			}
+			c.want(2, "prefix", command, "cart", "-prefix", "a/", "-prefix", "b/")
 		}
 	})
 }

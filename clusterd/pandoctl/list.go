@@ -46,7 +46,7 @@ func dataCommands() []command {
 }
 
 func prefixFlag() cli.Flag {
-	return &cli.StringFlag{Name: "prefix", Usage: "select the entities whose IDs begin with this `text`"}
+	return &cli.StringFlag{Name: "prefix", OnlyOnce: true, Usage: "select the entities whose IDs begin with this `text`"}
 }
 
 func allFlag() cli.Flag { return &cli.BoolFlag{Name: "all", Usage: "select all entities of the kind"} }
