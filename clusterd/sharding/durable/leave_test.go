@@ -47,6 +47,32 @@ func TestShardsShrinkWithTheCluster(t *testing.T) {
 	})
 }
 
+// TestLeaveWithoutReplicasOrPrimaries checks that a node with nothing to hand over does not wait for
+// the only node that has the shards.
+func TestLeaveWithoutReplicasOrPrimaries(t *testing.T) {
+	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		leave(k, 1, 2)
+		bumps(k, 3, 20, 1)
+		k.Kill(3)
+		k.Restart(1)
+		k.Restart(2)
+		empty := k.Add()
+		time.Sleep(5 * time.Second)
+		for _, i := range []int{empty, 2} {
+			begun := time.Now()
+			err := k.Node(i).Leave(k.T.Context())
+			if took := time.Since(begun); err != nil || took > 5*time.Second {
+				k.T.Errorf("node %d left after %v with error %v, want at most 5s and no error", i, took, err)
+			}
+		}
+		k.Restart(2)
+		k.Restart(3)
+		settled(k, 3, 1, 2, 3)
+		bumps(k, 1, 20, 2)
+	})
+}
+
 // TestConcurrentLeaves: six of nine leave together, then two of three.
 func TestConcurrentLeaves(t *testing.T) {
 	clustertest.Run(t, 9, hosts(new(disks), durable.Config{Shards: 16}), func(k *clustertest.Kit) {

@@ -44,14 +44,22 @@ func (dr *Driver) situation() planner.Situation {
 	return s
 }
 
-// broadcastPlan sends a plan to all hosts.
+// broadcastPlan sends a plan to all hosts. A plan without placements goes only to the leaving hosts,
+// which wait for a plan even if they have no replicas.
 func (dr *Driver) broadcastPlan(now time.Time, plan multiraft.Plan) {
-	for chunk := range slices.Chunk(plan.Shards, placementsPerPacket) {
+	chunks := slices.Collect(slices.Chunk(plan.Shards, placementsPerPacket))
+	if len(chunks) == 0 {
+		chunks = append(chunks, nil)
+	}
+	for _, chunk := range chunks {
 		out := &durablepb.Plan{Number: plan.Number, Order: plan.View}
 		for _, r := range chunk {
 			out.Rows = append(out.Rows, &durablepb.PlanRow{Shard: r.Shard, Members: r.Members, Primary: r.Primary})
 		}
 		for _, h := range dr.membership.Hosts {
+			if len(chunk) == 0 && !h.Leaving {
+				continue
+			}
 			if h.ID == dr.self {
 				dr.handlePlan(now, dr.membership.view, out)
 			} else {
