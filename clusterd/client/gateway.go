@@ -96,6 +96,7 @@ type session struct {
 	expiry     *time.Timer                     // ends it
 	released   chan struct{}                   // nil until this node leaves; closed when the client has switched, or cannot
 	proxies    map[subscription]actor.Ref[any] // actors that pass on what is published
+	resuming   bool                            // the client is sending the subscriptions that it had before
 }
 
 // receive takes a message of a client.
@@ -228,6 +229,7 @@ func (g *gateway) expireSession(client string) {
 func (g *gateway) applyChanges(client string, who *session, hello ping) map[int]string {
 	drop := hello.Drop
 	if hello.Whole {
+		who.resuming = true
 		wanted := map[subscription]bool{}
 		for _, s := range hello.Add {
 			wanted[s] = true
@@ -253,6 +255,9 @@ func (g *gateway) applyChanges(client string, who *session, hello ping) map[int]
 			refused[i] = err.Error()
 		}
 	}
+	if len(hello.Add)+len(hello.Drop) < maxChanges { // only a full ping is continued
+		who.resuming = false
+	}
 	return refused
 }
 
@@ -263,11 +268,12 @@ func (g *gateway) startProxy(client string, who *session, s subscription) error 
 	if err != nil {
 		return err
 	}
-	var opts []pubsub.Option
-	if s.Group != "" {
-		opts = append(opts, pubsub.InGroup(s.Group))
+	if r, ok := topics.ResumerOf(g.node); ok && who.resuming && s.Group == "" { // a group gets only one copy
+		err = r.Resume(s.Topic, proxy)
+	} else {
+		err = pubsub.NewTopic[any](s.Topic).Subscribe(g.node, proxy, pubsub.InGroup(s.Group))
 	}
-	if err := pubsub.NewTopic[any](s.Topic).Subscribe(g.node, proxy, opts...); err != nil {
+	if err != nil {
 		sys.Proto().Root.Stop(proxy.PID())
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"github.com/tidwall/btree"
@@ -26,7 +27,8 @@ import (
 
 // prefix begins the id under which a node passes a message on to another:
 //
-//	$topic/HOPS/GROUP/TOPIC/
+//	$topic/HOPS/GROUP/TOPIC/   to one member of a group
+//	$topic/MARK//TOPIC/        to all other subscribers; see [mark]
 //
 // By that, package remote chooses the connection, so that all that one node sends another
 // for a topic stays in order. GROUP is escaped; the last slash keeps a topic that ends in
@@ -49,6 +51,7 @@ type mediator struct {
 
 	subscribeMu sync.Mutex             // keeps subscribers and the table consistent
 	subscribers map[string]*subscriber // by ref, those of this node; under subscribeMu
+	lastMark    mark                   // under subscribeMu
 	mu          sync.RWMutex           // guards what follows
 	topics      map[string]*topic
 	total       int // subscriptions of all topics
@@ -71,19 +74,29 @@ type group struct {
 	local  btree.Map[string, *pa.PID] // by id; unlike a map it can be indexed, for a random pick
 	remote map[string]int             // by the address of another node: how many it has
 	cached atomic.Pointer[recipients] // nil = not known since the last change
+
+	localMarks map[string]mark // by id, for resumed subscriptions only
+	nodeMarks  map[string]mark // by address: the highest seen
 }
 
 // recipients are the targets of a broadcast: the local subscribers and the mediators of other nodes.
-type recipients struct{ local, nodes []*pa.PID }
+type recipients struct {
+	local, nodes          []*pa.PID
+	localMarks, nodeMarks []mark // parallel to local and nodes
+}
 
 // recipients returns the cached targets. Callers hold the mediator's lock, for reading at least.
 func (g *group) recipients(topic string) *recipients {
 	if a := g.cached.Load(); a != nil {
 		return a
 	}
-	a := &recipients{local: g.local.Values()}
+	a := &recipients{local: g.local.Values(), localMarks: make([]mark, g.local.Len())}
+	for i, who := range a.local {
+		a.localMarks[i] = g.localMarks[who.Id]
+	}
 	for address := range g.remote { // order: each gets the message by itself
-		a.nodes = append(a.nodes, mediatorPID(address, "0", "", topic))
+		a.nodes = append(a.nodes, broadcastPID(address, topic, g.nodeMarks[address]))
+		a.nodeMarks = append(a.nodeMarks, g.nodeMarks[address])
 	}
 	g.cached.Store(a)
 	return a
@@ -94,10 +107,14 @@ func mediatorPID(address, hops, group, topic string) *pa.PID {
 	return &pa.PID{Address: address, Id: prefix + hops + "/" + url.PathEscape(group) + "/" + topic + "/"}
 }
 
-func (h *mediator) subscribe(s subscription, who *pa.PID, decoder topics.Decoder) error {
+func (h *mediator) subscribe(s subscription, who *pa.PID, decoder topics.Decoder, resumed bool) error {
 	h.subscribeMu.Lock()
 	defer h.subscribeMu.Unlock()
 	rows := []gossipstore.Write{{Table: table, Key: s.key(), Owned: true}}
+	if resumed {
+		h.lastMark = max(h.lastMark+1, mark(time.Now().UnixNano()))
+		rows[0].Value = h.lastMark.String()
+	}
 	known, now := h.subscribers[s.ref], inbox.ProcessOf(h.sys.Proto(), who)
 	switch {
 	case known == nil:
@@ -202,6 +219,9 @@ func (h *mediator) handleChange(old, new *gossipstore.Entry) {
 	if ref, err := actor.ParseRef[any](h.sys, s.ref); err == nil && t.all[s] != (new != nil) {
 		before := len(t.all)
 		t.change(s, ref.PID(), new != nil, h.sys.Address())
+		if new != nil && new.Value != "" {
+			t.groups[s.group].addMark(ref.PID(), parseMark(new.Value), h.sys.Address())
+		}
 		h.total += len(t.all) - before
 		t.refs[s.ref] += len(t.all) - before
 		if t.refs[s.ref] == 0 {
@@ -234,10 +254,12 @@ func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 		return
 	case who.Address == self:
 		g.local.Delete(who.Id)
+		delete(g.localMarks, who.Id)
 	default:
 		g.remote[who.Address]--
 		if g.remote[who.Address] == 0 {
 			delete(g.remote, who.Address)
+			delete(g.nodeMarks, who.Address)
 		}
 	}
 	delete(t.all, s)
@@ -386,10 +408,15 @@ func (h *mediator) receive(to *pa.PID, msg any) {
 		return
 	}
 	h.mu.RLock()
-	var here []*pa.PID
+	var here recipients
 	if t := h.topics[name]; t != nil && t.groups[""] != nil {
-		here = t.groups[""].recipients(name).local
+		here = *t.groups[""].recipients(name)
 	}
 	h.mu.RUnlock()
-	h.deliver(here, name, m)
+	known := parseMark(hops)
+	for i, who := range here.local {
+		if known == 0 || here.localMarks[i] <= known {
+			h.send(who, name, m)
+		}
+	}
 }

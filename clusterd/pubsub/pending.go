@@ -2,9 +2,11 @@ package pubsub
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
@@ -30,6 +32,7 @@ type publication struct {
 	topic   string
 	message any
 	served  []string // the groups with a member on this node
+	maxMark mark     // subscriptions with a higher mark are skipped
 }
 
 // joining reports whether publications have to be buffered.
@@ -37,8 +40,13 @@ func (h *mediator) joining() bool { return h.pending.releasedFor.Load() != h.tab
 
 // publishJoining delivers a message on this node, and buffers it for the other nodes.
 func (h *mediator) publishJoining(name string, m any) {
-	p := publication{topic: name, message: m}
+	p := publication{topic: name, message: m, maxMark: math.MaxInt64}
 	all, groups := h.targets(name)
+	if len(all.local) > 0 {
+		// A client may receive the message here and resume elsewhere before it is forwarded. This
+		// node knows no marks yet, so only the clocks can tell which came first.
+		p.maxMark = mark(time.Now().UnixNano()) - 1
+	}
 	h.deliver(all.local, name, m)
 	for _, group := range groups {
 		if who := h.pick("0", group, name, nil); who != nil {
@@ -97,7 +105,9 @@ func (q *pending) release(uid uint64, f func(publication)) {
 // forward sends a publication to the other nodes and the remaining groups.
 func (h *mediator) forward(p publication) {
 	all, groups := h.targets(p.topic)
-	h.deliver(all.nodes, p.topic, p.message)
+	for i, node := range all.nodes {
+		h.send(broadcastPID(node.Address, p.topic, min(all.nodeMarks[i], p.maxMark)), p.topic, p.message)
+	}
 	h.deliverToGroups(slices.DeleteFunc(groups, func(g string) bool { return slices.Contains(p.served, g) }), p.topic, p.message)
 }
 

@@ -78,7 +78,7 @@ func (t Topic[M]) Subscribe(n *clusterd.Node, who actor.Ref[M], opts ...Option) 
 	if pid == nil || pid.Address != n.System().Address() {
 		return fmt.Errorf("%w: %s", ErrNotLocal, s.ref)
 	}
-	return h.subscribe(s, pid, t.decoder())
+	return h.subscribe(s, pid, t.decoder(), false)
 }
 
 // Unsubscribe ends all subscriptions that an actor has to the topic.

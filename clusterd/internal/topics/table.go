@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
@@ -18,6 +19,22 @@ const Table = "topics"
 
 // Key returns the key of a subscription in [Table].
 func Key(topic, group, ref string) string { return topic + "\x00" + group + "\x00" + ref }
+
+// Resumer is the part of a node's publish-subscribe service that only gateways use.
+type Resumer interface {
+	// Resume subscribes a local actor in place of a subscriber on another node. The actor receives
+	// nothing that was published before the call.
+	Resume(topic string, who actor.Ref[any]) error
+}
+
+// ResumerOf returns n's Resumer, or false if n does not host topics.
+func ResumerOf(n *clusterd.Node) (Resumer, bool) {
+	all := tables.Of(n)
+	if all == nil {
+		return nil, false
+	}
+	return tables.LookupView[Resumer](all, Table)
+}
 
 // unreachableWait is how long the other members get to confirm while one is unreachable.
 const unreachableWait = time.Second
