@@ -48,6 +48,10 @@ func OnEvent[C context.Context, E, S any](event Event[E, S], f func(C, Record[E]
 // OnState passes an entity's latest state to f after it has changed, or nil after it was deleted. States
 // in between may be skipped and the latest may be repeated, so f should replace what it knows of the
 // entity. A state may already reflect events that the projection has yet to receive.
+//
+// A plain deletion may be skipped too, if the id is used again. A purge is not: after [Kind.Purge] or a
+// deletion with [PurgeOnDelete], f gets nil before the next state, even if the entity had no state. See
+// docs/reference/limits.md for a projection that is thousands of purges behind.
 func OnState[C context.Context, S any](k *Kind[S], f func(C, Record[*S]) error) Source[C] {
 	if f == nil || k == nil {
 		return Source[C]{}

@@ -17,6 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -190,4 +191,35 @@ func TestSystemQuietShardDeletesExpiredKeys(t *testing.T) {
 	c.start(backend)
 	c.advanceClock(25 * time.Hour)
 	c.eventually(func() error { return db.differs(`SELECT string_agg(key, ' ') FROM pando.idempotency_keys`, "late") })
+}
+
+func TestSystemLaggingSinkGetsPurgeBeforeNextState(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	for _, name := range []string{"embedded", "postgres"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			db, backend := newDatabase(t), backends[name](t)
+			c, id := newSinkCluster(db, db.Pool), idIn(0, "ada")
+			const insert = `INSERT INTO pages (text) VALUES ($1)`
+			c.handlers[1] = entity.ProjectInto(postgres.Sink(db.Pool), pages,
+				entity.OnEvent(wrote, func(tx postgres.Tx, r entity.Record[string]) error { return postgres.Queue(tx, insert, r.Value) }),
+				entity.OnState(diaries, func(tx postgres.Tx, r entity.Record[*int]) error {
+					if r.Value == nil {
+						return postgres.Queue(tx, insert, "nil")
+					}
+					return postgres.Queue(tx, insert, fmt.Sprint(*r.Value))
+				}))
+			first := c.start(backend(0))
+			c.wantPages(db, "")
+			c.write(id, "bad")
+			c.write(id, "old")
+			c.must(diaries.Purge(c.Context(), c, id))
+			c.write(id, "new")
+			c.leave(first)
+			db.exec(`ALTER TABLE pages DROP CONSTRAINT not_bad`)
+			c.start(backend(0))
+			c.wantPages(db, "bad old nil new 1")
+		})
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -32,6 +33,7 @@ type feedRun struct {
 
 	recovery  *contain.Recovery
 	inherited *durablepb.FeedState // as the previous run has left it
+	lastPurge atomic.Uint64        // no mark of a purge has a higher number; it may be uncommitted
 
 	// The actor owns the following fields.
 
@@ -55,6 +57,7 @@ type feedRun struct {
 func newFeedRun(r *run, posted *workQueue) *feedRun {
 	f := &feedRun{run: r, rt: r.rt, posted: posted, state: r.state, pending: proto.CloneOf(r.state.Feed()), workers: map[string]*projector{}}
 	f.recovery, f.inherited = r.shard.recovery.Load(), r.state.Feed()
+	f.lastPurge.Store(f.inherited.Last)
 	f.newest = map[shardstate.Source]uint64{}
 	f.trimmed, f.damage = f.pending.Trimmed, f.state.FeedDamage()
 	for _, name := range slices.Sorted(maps.Keys(f.rt.host.Projections)) {
@@ -154,9 +157,9 @@ func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (e
 			return nil, 0, err
 		}
 	}
-	changesState := ch.Replace || ch.Delete && len(t.Record.State) > 0
+	changesState := ch.Replace || ch.Delete && len(t.Record.State) > 0 || t.Purged() // a projection may skip an earlier deletion
 	if changesState && shardstate.Subscribed(f.pending, shardstate.Source{Kind: ch.Kind, States: true}) {
-		entries = append(entries, &durablepb.FeedEntry{Kind: ch.Kind, Id: ch.Id, Projected: true})
+		entries = append(entries, &durablepb.FeedEntry{Kind: ch.Kind, Id: ch.Id, Projected: true, Purged: t.Purged()})
 		grows = grows || len(ch.State) > 0
 	}
 	if grows && f.full() {
@@ -217,6 +220,9 @@ func (f *feedRun) add(a *activation, t *typed.Turn, entries []*durablepb.FeedEnt
 	for _, e := range entries {
 		e.Number, e.Time = f.nextNumber(), now
 		f.newest[shardstate.Source{Kind: e.Kind, States: e.Name == ""}] = e.Number
+		if e.Purged {
+			f.lastPurge.Store(e.Number)
+		}
 	}
 	change.Entries = append(change.Entries, entries...)
 	if f.tracksHistory(a) {

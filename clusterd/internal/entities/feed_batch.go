@@ -23,7 +23,7 @@ type feedPosition struct {
 type feedItem struct {
 	*durablepb.FeedEntry
 	end feedPosition // the position once it is handled
-	// covers is the number of an event. For a state, it is a number up to which the state includes all changes.
+	// covers is the number of an event or a purge. For a state, it is a number up to which the state includes all changes.
 	covers uint64
 }
 
@@ -32,6 +32,11 @@ type feedItem struct {
 func (i feedItem) name() *durablepb.RecordName {
 	return &durablepb.RecordName{Kind: i.Kind, Id: i.Id, Event: i.Name, Number: min(i.Number, max(i.end.number, 1))}
 }
+
+func (i feedItem) hasState() bool { return i.Name == "" && len(i.Data) > 0 }
+
+// readsLatest reports whether an entry is a mark that stands for its entity's latest state.
+func readsLatest(e *durablepb.FeedEntry) bool { return e.Name == "" && !e.Purged }
 
 // describeRecord returns a record's name for errors and alerts.
 func describeRecord(r *durablepb.RecordName) string {
@@ -71,7 +76,7 @@ func (r batchReader) wants(e *durablepb.FeedEntry) bool {
 }
 
 func (r batchReader) item(e *durablepb.FeedEntry, end feedPosition) feedItem {
-	if e.Name == "" {
+	if readsLatest(e) {
 		return feedItem{e, end, max(r.last, e.Number)}
 	}
 	return feedItem{e, end, e.Number}
@@ -80,27 +85,32 @@ func (r batchReader) item(e *durablepb.FeedEntry, end feedPosition) feedItem {
 // readFeed returns the batch after a number.
 func (r batchReader) readFeed(ctx context.Context, after uint64) (feedBatch, error) {
 	page, err := r.Entries(ctx, after, r.last)
-	b := feedBatch{end: feedPosition{number: r.last}}
-	if page.More {
-		b.end.number = page.Entries[len(page.Entries)-1].Number
-	}
+	b := feedBatch{end: feedPosition{number: pageEnd(page, r.last)}}
 	marks := map[shardstate.Key]int{} // the index of an entity's last item, if that is a mark
 	for _, e := range page.Entries {
 		if !r.wants(e) {
 			continue
 		}
 		key := shardstate.Key{Kind: e.Kind, ID: e.Id}
-		if i, ok := marks[key]; ok && e.Name == "" {
+		if i, ok := marks[key]; ok && readsLatest(e) {
 			b.items[i].FeedEntry = e // it keeps its position, so that no offset passes an unhandled change
 			continue
 		}
 		delete(marks, key)
-		if e.Name == "" {
+		if readsLatest(e) {
 			marks[key] = len(b.items)
 		}
 		b.items = append(b.items, r.item(e, feedPosition{number: e.Number}))
 	}
 	return b, err
+}
+
+// pageEnd returns the number after which a read of the feed up to a number continues.
+func pageEnd(page shardstate.FeedPage, upTo uint64) uint64 {
+	if page.More {
+		return page.Entries[len(page.Entries)-1].Number
+	}
+	return upTo
 }
 
 // readBackfill returns the next batch of a build.

@@ -48,6 +48,7 @@ type projector struct {
 	// The worker's goroutine owns the following fields.
 	stored    *durablepb.Offset // the sink's offset, if ready; nil if it has none
 	pacer     sinkPacer
+	purges    purgeLookahead
 	patience  time.Duration // how long to wait for the next abandoned handler
 	acquitted int           // inherited batches that have succeeded
 	conflicts time.Time     // since when conflicts have prevented progress, or zero
@@ -59,6 +60,8 @@ type projector struct {
 	failure string            // why the last step has failed
 	failing *recordError      // the record that has caused the failure, or nil
 	idle    chan struct{}     // closed to wake the worker; nil unless it waits for work
+	// withheld maps the number of a purge to that of the first mark whose state was withheld for it.
+	withheld map[uint64]uint64
 }
 
 // startProjector starts a worker that takes the place of previous, which may be nil.
@@ -66,7 +69,7 @@ func startProjector(f *feedRun, c *durablepb.Cursor, previous *projector) *proje
 	w := &projector{
 		f: f, rt: f.rt, shard: f.run.shard.index, cursor: c, projection: f.rt.host.Projections[c.Name], done: make(chan struct{}),
 		offset: cmp.Or(c.Offset, new(durablepb.Offset)), since: f.rt.pastTime(c.Since, time.Now()),
-		shared: f.rt.feeds.projections[c.Name], pacer: sinkPacer{size: shardstate.FeedPageEntries},
+		shared: f.rt.feeds.projections[c.Name], pacer: sinkPacer{size: shardstate.FeedPageEntries}, withheld: map[uint64]uint64{},
 	}
 	w.ctx, w.cancel = context.WithCancel(f.run.ctx)
 	if previous != nil {
@@ -235,7 +238,11 @@ func (w *projector) resume() error {
 func (w *projector) read() (feedBatch, error) {
 	ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
 	defer cancel()
-	b, err := batchReader{w.f.state.FeedReader(), w.projection, w.cursor, w.f.state.Feed().Last}.read(ctx, w.offset)
+	r := batchReader{w.f.state.FeedReader(), w.projection, w.cursor, w.f.state.Feed().Last}
+	b, err := r.read(ctx, w.offset)
+	if err == nil {
+		err = w.withholdStates(ctx, r, &b)
+	}
 	if err != nil {
 		return b, fmt.Errorf("read the feed: %w", err)
 	}
@@ -249,7 +256,7 @@ func (w *projector) read() (feedBatch, error) {
 		w.oldest = w.since
 	case len(b.items) > 0:
 		w.oldest = w.rt.pastTime(b.items[0].Time, w.oldest)
-	default:
+	case b.end.number > w.offset.Number: // otherwise nothing is waiting, or the search for purges continues
 		w.oldest = time.Time{}
 	}
 	return b, nil

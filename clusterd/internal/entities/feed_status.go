@@ -29,7 +29,7 @@ func (w *projector) waiting(build, number uint64) string {
 	switch {
 	case w == nil:
 		return projectionNotStarted.Text
-	case w.ready && build == w.offset.Build, w.ready && build == 0 && w.offset.Backfill == nil && w.offset.Number >= number:
+	case w.ready && build == w.offset.Build, w.ready && build == 0 && w.hasHandled(number):
 		return ""
 	case w.failure != "":
 		return "the projection has stopped: " + w.failure

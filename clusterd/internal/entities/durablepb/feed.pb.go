@@ -83,6 +83,7 @@ type FeedEntry struct {
 	Time          int64                  `protobuf:"fixed64,7,opt,name=time,proto3" json:"time,omitempty"`
 	Projected     bool                   `protobuf:"varint,8,opt,name=projected,proto3" json:"projected,omitempty"` // it is added to the feed
 	Keep          int64                  `protobuf:"zigzag64,9,opt,name=keep,proto3" json:"keep,omitempty"`         // unless 0, it is added to the entity's history, which keeps this many; -1: all
+	Purged        bool                   `protobuf:"varint,10,opt,name=purged,proto3" json:"purged,omitempty"`      // the mark of a purge, whose readers get no state; older nodes ignore this field
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -178,6 +179,13 @@ func (x *FeedEntry) GetKeep() int64 {
 		return x.Keep
 	}
 	return 0
+}
+
+func (x *FeedEntry) GetPurged() bool {
+	if x != nil {
+		return x.Purged
+	}
+	return false
 }
 
 // FeedChange is the part of a command that concerns events. Its fields apply in order.
@@ -1220,7 +1228,7 @@ var File_pando_durable_feed_proto protoreflect.FileDescriptor
 
 const file_pando_durable_feed_proto_rawDesc = "" +
 	"\n" +
-	"\x18pando/durable/feed.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/rows.proto\"\xc9\x01\n" +
+	"\x18pando/durable/feed.proto\x12\x10pando.durable.v1\x1a\x18pando/durable/rows.proto\"\xe1\x01\n" +
 	"\tFeedEntry\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x0e\n" +
@@ -1230,7 +1238,9 @@ const file_pando_durable_feed_proto_rawDesc = "" +
 	"\x04json\x18\x06 \x01(\bR\x04json\x12\x12\n" +
 	"\x04time\x18\a \x01(\x10R\x04time\x12\x1c\n" +
 	"\tprojected\x18\b \x01(\bR\tprojected\x12\x12\n" +
-	"\x04keep\x18\t \x01(\x12R\x04keep\"\xec\x01\n" +
+	"\x04keep\x18\t \x01(\x12R\x04keep\x12\x16\n" +
+	"\x06purged\x18\n" +
+	" \x01(\bR\x06purged\"\xec\x01\n" +
 	"\n" +
 	"FeedChange\x125\n" +
 	"\aentries\x18\x01 \x03(\v2\x1b.pando.durable.v1.FeedEntryR\aentries\x125\n" +

@@ -11,7 +11,7 @@ import (
 // FeedReader reads the committed events and states of one shard. It is safe for concurrent use.
 type FeedReader interface {
 	// Entries returns the feed's entries with after < number <= upTo, by number. The data of a mark is
-	// the entity's latest state.
+	// the entity's latest state, unless it marks a purge.
 	Entries(ctx context.Context, after, upTo uint64) (FeedPage, error)
 	// History returns events of one entity.
 	History(ctx context.Context, id string, r *durablepb.HistoryRequest) (FeedPage, error)
@@ -84,7 +84,7 @@ func (r memoryReader) Entries(_ context.Context, after, upTo uint64) (page FeedP
 	entries = slices.Clone(entries[:min(len(entries), FeedPageEntries+1)])
 	r.st.mu.RUnlock()
 	for _, e := range entries {
-		if e.Name == "" {
+		if e.Name == "" && !e.Purged {
 			e = &durablepb.FeedEntry{Number: e.Number, Kind: e.Kind, Id: e.Id, Time: e.Time}
 			if record := r.st.Get(Key{e.Kind, e.Id}); record != nil {
 				e.Data = record.State

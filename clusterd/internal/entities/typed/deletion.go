@@ -46,12 +46,15 @@ func (t *Turn) Delete() {
 // Deleted reports whether the turn deletes or purges its entity.
 func (t *Turn) Deleted() bool { return t.removed != 0 }
 
+// Purged reports whether the turn purges its entity.
+func (t *Turn) Purged() bool { return t.removed == shardstate.AllParts }
+
 // NoteWrite records that the handler writes a part, which is in vain after a deletion.
 func (t *Turn) NoteWrite(part shardstate.Parts) { t.Discarded |= t.removed & part }
 
 // concludeDeletion handles the parts that [Turn.Change] does not, after the handler has succeeded.
 func (t *Turn) concludeDeletion() {
-	if t.removed == shardstate.AllParts {
+	if t.Purged() {
 		t.beginPurge()
 		return
 	}

@@ -30,7 +30,7 @@ func (b *Batch) addFeed(f Fence, commands []*durablepb.Command) {
 		state = cmp.Or(cmd.Feed.GetState(), state)
 		for _, e := range cmd.Feed.GetEntries() {
 			if e.Projected {
-				b.add(putFeedEntry, f.Shard, e.Number, typed.DeclaredName(e.Kind), e.Id, e.Name, e.Time, e.Data)
+				b.addFeedEntry(f.Shard, e)
 			}
 			if key := (shardstate.Key{Kind: e.Kind, ID: e.Id}); e.Keep != 0 {
 				histories[key] = histories[key].add(e)
@@ -48,6 +48,16 @@ func (b *Batch) addFeed(f Fence, commands []*durablepb.Command) {
 		b.addEvents(f.Shard, key, h.added)
 		b.histories = append(b.histories, &historyWrite{fence: f, key: key, historyChange: h})
 	}
+}
+
+// addFeedEntry stores the mark of a purge with empty data, where other marks have NULL. Earlier releases read
+// both alike.
+func (b *Batch) addFeedEntry(shard int, e *durablepb.FeedEntry) {
+	data := e.Data
+	if e.Purged {
+		data = []byte{}
+	}
+	b.add(putFeedEntry, shard, e.Number, typed.DeclaredName(e.Kind), e.Id, e.Name, e.Time, data)
 }
 
 // loadFeeds connects new states with their feeds. The counter follows from the newest rows, so that a

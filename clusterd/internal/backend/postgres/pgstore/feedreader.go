@@ -36,7 +36,7 @@ func historyRows(id string) string {
 
 var (
 	entriesSQL = pageSQL(`SELECT number, kind, id, name, time, version, json_text, coalesce(bytes, data) AS bytes FROM pando.feed f
-		LEFT JOIN LATERAL (SELECT version, json_text, bytes FROM pando.entities WHERE f.name = '' AND kind = f.kind AND id = f.id OFFSET 0) e ON true
+		LEFT JOIN LATERAL (SELECT version, json_text, bytes FROM pando.entities WHERE f.name = '' AND f.data IS NULL AND kind = f.kind AND id = f.id OFFSET 0) e ON true
 		WHERE shard = $1 AND number > $2 AND number <= $3`, "number")
 	oldestFirstSQL = pageSQL(historyRows("$2")+`id = $2 AND number > $3`, "number")
 	newestFirstSQL = pageSQL(historyRows("$2")+`id = $2 AND number <= $3`, "number DESC")
@@ -107,7 +107,8 @@ func (db *DB) readPages(ctx context.Context, requests []pageRequest) {
 			if version != nil {
 				e.Data = joinState(*version, e.Data)
 			}
-			pages[i].Add(&durablepb.FeedEntry{Number: uint64(number), Kind: storedKind(e.Kind), Id: e.Id, Name: e.Name, Time: e.Time, Json: e.Json, Data: e.Data}) // a full page stays full
+			purged := e.Name == "" && version == nil && e.Data != nil                                                                                                              // see addFeedEntry
+			pages[i].Add(&durablepb.FeedEntry{Number: uint64(number), Kind: storedKind(e.Kind), Id: e.Id, Name: e.Name, Time: e.Time, Json: e.Json, Data: e.Data, Purged: purged}) // a full page stays full
 		})
 	}
 	err := tx.run(ctx)

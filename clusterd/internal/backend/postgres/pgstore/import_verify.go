@@ -227,6 +227,6 @@ func verifyPages(what string, want []*durablepb.FeedEntry, pageFrom func(first *
 
 // sameEntry ignores the data of a mark, which readers fill with the entity's state.
 func sameEntry(a, b *durablepb.FeedEntry) bool {
-	return a.Number == b.Number && a.Kind == b.Kind && a.Id == b.Id && a.Name == b.Name && a.Time == b.Time &&
+	return a.Number == b.Number && a.Kind == b.Kind && a.Id == b.Id && a.Name == b.Name && a.Time == b.Time && a.Purged == b.Purged &&
 		(a.Name == "" || bytes.Equal(a.Data, b.Data))
 }

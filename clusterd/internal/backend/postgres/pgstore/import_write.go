@@ -115,7 +115,7 @@ func (w *snapshotWriter) writeKeys(ctx context.Context, keys []*durablepb.Receip
 
 func (w *snapshotWriter) writeFeed(ctx context.Context, p Part) {
 	for _, e := range p.Feed {
-		w.batch.add(putFeedEntry, w.shard, e.Number, typed.DeclaredName(e.Kind), e.Id, e.Name, e.Time, e.Data)
+		w.batch.addFeedEntry(w.shard, e)
 		w.added(ctx, e)
 	}
 	for _, e := range p.History {

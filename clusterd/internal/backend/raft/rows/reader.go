@@ -137,7 +137,7 @@ func (r reader) Entries(ctx context.Context, after, upTo uint64) (shardstate.Fee
 			return err
 		}
 		for _, e := range stored.Entries {
-			if e.Name == "" {
+			if e.Name == "" && !e.Purged {
 				e = &durablepb.FeedEntry{Number: e.Number, Kind: e.Kind, Id: e.Id, Time: e.Time}
 				entity, err := loadEntity(rows, shardstate.Key{Kind: e.Kind, ID: e.Id}, false)
 				if err != nil {

@@ -229,6 +229,7 @@ func (w *workload) events(k shardstate.Key, erases bool, count int, keep int64) 
 		if entries = append(entries, e); keep != 0 || w.oneIn(2) {
 			e.Name, e.Data, e.Keep = fmt.Sprint("event", w.IntN(20)), w.data(5), keep
 		}
+		e.Purged = e.Name == "" && e.Number%3 == 0
 	}
 	if feed.Entries = append(feed.Entries, entries...); w.loadHistory == nil {
 		return
