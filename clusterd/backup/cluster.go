@@ -99,6 +99,9 @@ func (c *Cluster) Restore(ctx context.Context, dirs []string, o Options) error {
 		return err
 	}
 	return fillDirs(dirs, func(staged []string) error {
+		if err := c.createStoreDirs(staged); err != nil {
+			return err
+		}
 		for i, s := range c.manifest.Stores {
 			one := Options{Engine: cmp.Or(o.Engine, s.Engine), Progress: func(done, all int) {
 				if o.Progress != nil {
@@ -111,6 +114,19 @@ func (c *Cluster) Restore(ctx context.Context, dirs []string, o Options) error {
 		}
 		return ctx.Err()
 	})
+}
+
+// createStoreDirs makes nodes refuse to create any of the stores while the restore is unfinished,
+// including those that it has not begun to write.
+func (c *Cluster) createStoreDirs(staged []string) error {
+	for _, staging := range staged {
+		for _, s := range c.manifest.Stores {
+			if err := os.MkdirAll(filepath.Join(staging, s.Dir), 0o700); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // verify reads all files, and returns the losses that their contents show.

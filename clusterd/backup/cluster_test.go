@@ -23,6 +23,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/datadir"
+	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
 var settings = replicated.NewMap[int]("settings")
@@ -87,7 +88,18 @@ func TestAllStores(t *testing.T) {
 		t.Errorf("got %+v, want five complete stores", s)
 	}
 	want(t, saved.Restore(t.Context(), []string{"1"}, backup.Options{}), backup.ErrIncomplete)
-	want(t, saved.Restore(t.Context(), []string{"1", "2", "3"}, backup.Options{}), nil)
+	want(t, os.Mkdir("2", 0o700), nil)
+	startTooEarly := func(_, _ int) { // sees what a killed restore would leave
+		for _, s := range saved.Summary().Stores {
+			for _, dir := range []string{"1", "2"} {
+				_, err := datadir.OpenAll(dir, s.Dir)
+				want(t, err, wholefile.ErrStaged)
+				_, err = datadir.Bolt.Open(filepath.Join(dir, s.Dir))
+				want(t, err, wholefile.ErrStaged)
+			}
+		}
+	}
+	want(t, saved.Restore(t.Context(), []string{"1", "2", "3"}, backup.Options{Progress: startTooEarly}), nil)
 	runCluster(t, 3, func(i int) clusterd.Config {
 		dir := fmt.Sprint(i)
 		load := func(name string) store.Store { return loadStore(t, datadir.Bolt, filepath.Join(dir, name)) }

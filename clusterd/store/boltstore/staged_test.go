@@ -29,7 +29,16 @@ func TestOpenDuringARestore(t *testing.T) {
 	for name, dir := range map[string]string{"new": filepath.Join(t.TempDir(), "data"), "empty": t.TempDir()} {
 		staging, err := wholefile.StageDir(dir)
 		must(err)
+		if err := open(dir); !errors.Is(err, wholefile.ErrStaged) {
+			t.Fatalf("%s folder, before the restore has created its store: got %v, want ErrStaged", name, err)
+		}
 		must(open(staging))
+		must(os.Chmod(staging, 0))
+		err = open(dir)
+		must(os.Chmod(staging, 0o700))
+		if !errors.Is(err, wholefile.ErrStaged) {
+			t.Fatalf("%s folder, restored by another user: got %v, want ErrStaged", name, err)
+		}
 		if err := open(dir + "/"); !errors.Is(err, wholefile.ErrStaged) {
 			t.Fatalf("%s folder: got %v, want ErrStaged", name, err)
 		}
@@ -40,5 +49,6 @@ func TestOpenDuringARestore(t *testing.T) {
 	}
 	dir := filepath.Join(t.TempDir(), "data")
 	must(os.Mkdir(dir+".part", 0o700))
-	must(open(dir)) // the folder beside it has no store
+	must(os.WriteFile(filepath.Join(dir+".part", "notes"), nil, 0o600))
+	must(open(dir)) // the folder beside it has another purpose
 }

@@ -119,10 +119,6 @@ func checkNotStaged(dir string) error {
 	if err := storedir.CheckRestore(dir); err != nil {
 		return fmt.Errorf("%s: %w", dir, err)
 	}
-	dir = filepath.Clean(dir)
-	if staging := wholefile.Staged(filepath.Dir(dir)); staging != "" && storedir.Exists(filepath.Join(staging, filepath.Base(dir))) {
-		return fmt.Errorf("a move to %s is unfinished: %s: %w, and move again", dir, staging, wholefile.ErrStaged)
-	}
 	return nil
 }
 

@@ -82,13 +82,31 @@ func Expect(mainFile string, want Kind) error {
 	}
 }
 
-// CheckRestore returns an error that matches wholefile.ErrStaged if a restore into dir is unfinished.
+// CheckRestore returns an error that matches wholefile.ErrStaged if a restore or move into dir, or
+// into the directory that contains it, is unfinished.
 func CheckRestore(dir string) error {
-	staging := wholefile.Staged(dir)
-	if staging != "" && (Exists(filepath.Join(staging, MainFile)) || Exists(filepath.Join(staging, PebbleDir))) && !Exists(filepath.Join(dir, MainFile)) {
-		return fmt.Errorf("a restore into it is unfinished: %s: %w, and restore again", staging, wholefile.ErrStaged)
+	if staging := stagingOf(filepath.Clean(dir)); staging != "" && !Exists(filepath.Join(dir, MainFile)) {
+		return fmt.Errorf("a restore or move into it is unfinished: %s: %w, and repeat that command", staging, wholefile.ErrStaged)
 	}
 	return nil
+}
+
+// stagingOf returns the staging directory in which the store of dir is being created, or "". That
+// directory is empty until the restore writes. One with only other files has an unrelated purpose.
+func stagingOf(dir string) string {
+	if staging := wholefile.Staged(dir); staging != "" {
+		entries, err := os.ReadDir(staging)
+		unreadable := errors.Is(err, os.ErrPermission) // another user has run the restore
+		if unreadable || err == nil && len(entries) == 0 || Exists(filepath.Join(staging, MainFile)) || Exists(filepath.Join(staging, PebbleDir)) {
+			return staging
+		}
+	}
+	if staging := wholefile.Staged(filepath.Dir(dir)); staging != "" {
+		if _, err := os.Lstat(filepath.Join(staging, filepath.Base(dir))); err == nil || errors.Is(err, os.ErrPermission) {
+			return staging
+		}
+	}
+	return ""
 }
 
 // Exists reports whether path exists.
