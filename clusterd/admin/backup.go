@@ -54,11 +54,13 @@ func (h *Handler) store(name string) (func() (Copy, error), error) {
 	if c.Backup == nil {
 		c.Backup = clusterbackup.EntitySnapshot(h.node)
 	}
-	switch {
+	switch db := databaseOf(h.node); {
 	case c.Stores[name] != nil:
 		return c.Stores[name], nil
 	case len(c.Stores) > 0:
 		return nil, refuse(http.StatusBadRequest, "name one store of this node at a time: %s", abbreviate(slices.Sorted(maps.Keys(c.Stores))))
+	case c.Backup == nil && db != nil:
+		return nil, refuse(http.StatusNotFound, "this node has no store to back up: its entities are in %s, which has its own backup tools", db.System)
 	case c.Backup == nil:
 		return nil, refuse(http.StatusNotFound, "this node has no store to back up: its entities have none with snapshots, and its program does not set admin.Config.Backup")
 	case name != "":
