@@ -23,7 +23,8 @@ import (
 
 // Run runs a node until SIGTERM, Ctrl-C, the end of ctx or a shutdown of the cluster, and returns nil after
 // a graceful stop; see [clusterd.Node.Run]. The node has the admin service with backups, pub/sub and a gateway
-// for clients, and notifies systemd. Probes are answered while its data loads.
+// for clients, and notifies systemd. Probes are answered while its data loads. A signal during the start
+// also stops it gracefully, and a second one makes Run return [clusterd.ErrInterrupted].
 //
 // A stopping node serves HTTP until other nodes have taken over its entities, and then gives the requests in
 // flight up to half of Cluster.LeaveTimeout. The last node, and each node in a shutdown of the cluster, finishes
@@ -42,6 +43,8 @@ func (c Config) run(ctx context.Context, env environment) error {
 	if err != nil {
 		return err
 	}
+	ctx, secondSignal, release := clusterd.UntilSignal(ctx)
+	defer release()
 	// A port that is taken must fail the start before the node joins.
 	adminServer, err := admin.Listen(c.AdminAddress, c.Admin)
 	if err != nil {
@@ -55,13 +58,13 @@ func (c Config) run(ctx context.Context, env environment) error {
 	}
 	defer web.close()
 
-	node, err := c.startNode(ctx)
-	if err != nil {
+	node, err := c.startUnlessInterrupted(ctx, secondSignal)
+	if errors.Is(err, context.Canceled) && ctx.Err() != nil {
+		return nil
+	} else if err != nil {
 		return err
 	}
 	defer node.Close()
-	ctx, _, release := clusterd.UntilSignal(ctx) // so that systemd learns of the stop
-	defer release()
 	// The probes must not report readiness before the HTTP server has its handler.
 	if err := web.serve(node, &c); err != nil {
 		return err
@@ -71,6 +74,29 @@ func (c Config) run(ctx context.Context, env environment) error {
 	}
 	node.System().Log().Info("serving", "http", c.HTTPAddress, "admin", c.AdminAddress, "version", c.Cluster.Version)
 	return errors.Join(node.Run(ctx), web.err())
+}
+
+// startUnlessInterrupted abandons the start when interrupt is closed, because opening a store cannot be canceled.
+func (c *Config) startUnlessInterrupted(ctx context.Context, interrupt <-chan struct{}) (*clusterd.Node, error) {
+	var node *clusterd.Node
+	started := make(chan error)
+	go func() {
+		var err error
+		node, err = c.startNode(ctx)
+		select {
+		case started <- err:
+		case <-interrupt:
+			if err == nil {
+				_ = node.Close() // Run reports the interruption
+			}
+		}
+	}()
+	select {
+	case err := <-started:
+		return node, err
+	case <-interrupt:
+		return nil, clusterd.ErrInterrupted
+	}
 }
 
 func (c *Config) startNode(ctx context.Context) (_ *clusterd.Node, err error) {

@@ -344,6 +344,25 @@ func TestCopyOfTheDatabaseDoesNotLeadToTheOriginal(t *testing.T) {
 	})
 }
 
+func TestNodeBackupOnPostgresNamesTheDatabase(t *testing.T) {
+	t.Parallel()
+	node := start(t, shop, environment{envPostgres: postgrestest.Database(t), envToken: token})
+	request, err := http.NewRequest(http.MethodPost, "http://"+node.admin+"/backup", nil)
+	check(t, err)
+	request.Header.Set("Authorization", "Bearer "+token)
+	_, err = bodyOf(http.DefaultClient.Do(request))
+	wantError(t, err, "PostgreSQL, which has its own backup tools")
+}
+
+func TestRunEndsCleanlyIfCanceledBeforeItsStart(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, env := range []environment{nil, withOneSeed(t)} {
+		c, _ := onFreePorts(t, inNewDir(t))
+		check(t, c.run(ctx, env))
+	}
+}
+
 func openDatabase(t *testing.T, url string) *pgx.Conn {
 	conn, err := pgx.Connect(t.Context(), url)
 	check(t, err)
