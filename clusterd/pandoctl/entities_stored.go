@@ -7,7 +7,9 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
@@ -54,31 +56,68 @@ func unpark(verb string) func(context.Context, *call) error {
 }
 
 // unparkAll handles as many of the oldest sends as were parked at the start. It therefore ends even if
-// they are all parked again.
+// they are all parked again. A send that the cluster refuses does not hold up the others.
 func unparkAll(ctx context.Context, c *call, verb string) error {
-	page, err := fetchParked(ctx, c)
-	total, done := page.Total, 0
+	page, err := fetchParked(ctx, c, c.values("kind"))
+	total, done, tried := page.Total, 0, map[string]bool{}
 	if err == nil && c.dry {
 		return c.printEffect(admin.Effect{DryRun: true, Text: fmt.Sprintf("%s %d parked sends", verb, total)})
 	}
-	for err == nil && done < total && len(page.Sends) > 0 {
-		if _, err = c.fetchJSON(ctx, http.MethodPost, "/"+verb, url.Values{"id": {page.Sends[0].ID}}, new(admin.Effect)); err != nil {
-			break
+	for err == nil && len(tried) < total && len(page.Sends) > 0 {
+		id, ok := page.Sends[0].ID, false
+		tried[id], page.Sends = true, page.Sends[1:]
+		if ok, err = unparkOne(ctx, c, verb, id); ok {
+			done++
 		}
-		done, page.Sends = done+1, page.Sends[1:]
-		if len(page.Sends) == 0 && done < total {
+		if err == nil && len(page.Sends) == 0 && len(tried) < total {
 			fmt.Fprintf(c.errs, "%d of %d\n", done, total)
-			page, err = fetchParked(ctx, c)
+			page, err = awaitParked(ctx, c, c.values("kind"))
+			page.Sends = slices.DeleteFunc(page.Sends, func(s inspect.ParkedSend) bool { return tried[s.ID] })
 		}
 	}
-	if err != nil {
+	switch {
+	case err != nil:
 		return fmt.Errorf("stopped after %d sends: %w", done, err)
+	case done < len(tried):
+		return fmt.Errorf("%s: done for %d of %d parked sends; pandoctl parked lists the rest", verb, done, total)
 	}
 	return c.printEffect(admin.Effect{Text: fmt.Sprintf("%s: done for %d parked sends", verb, done)})
 }
 
-func fetchParked(ctx context.Context, c *call) (p inspect.ParkedSends, err error) {
-	if _, err = c.fetchJSON(ctx, http.MethodGet, "/parked", c.values("kind"), &p); err == nil && isIncomplete(p.Coverage, p.Missing) {
+// unparkOne reports whether the send is no longer parked, and otherwise prints why. It tries twice,
+// because the shard may have been moving. That is safe, since an ID is never used again.
+func unparkOne(ctx context.Context, c *call, verb, id string) (ok bool, err error) {
+	values := url.Values{"id": {id}}
+	for range 2 {
+		_, err = c.fetchJSON(ctx, http.MethodPost, "/"+verb, values, new(admin.Effect))
+		if err == nil || errors.As(err, new(*unavailableError)) {
+			return err == nil, err
+		}
+		if left, err := awaitParked(ctx, c, values); err != nil || len(left.Sends) == 0 {
+			return err == nil, err
+		}
+	}
+	row(c.errs, fmt.Sprintf("cannot %s %s: %s", verb, id, err))
+	return false, nil
+}
+
+// awaitParked is like fetchParked, but waits up to responseTimeout for shards that cannot be read.
+func awaitParked(ctx context.Context, c *call, filter url.Values) (inspect.ParkedSends, error) {
+	for deadline := time.Now().Add(responseTimeout); ; {
+		p, err := fetchParked(ctx, c, filter)
+		if !errors.Is(err, errUnreadShards) || time.Now().After(deadline) {
+			return p, err
+		}
+		select {
+		case <-ctx.Done():
+			return p, errInterrupted
+		case <-time.After(time.Second):
+		}
+	}
+}
+
+func fetchParked(ctx context.Context, c *call, filter url.Values) (p inspect.ParkedSends, err error) {
+	if _, err = c.fetchJSON(ctx, http.MethodGet, "/parked", filter, &p); err == nil && isIncomplete(p.Coverage, p.Missing) {
 		err = errUnreadShards
 	}
 	return p, err
