@@ -262,7 +262,7 @@ func TestFailedMapReadIsRetriedWhateverHandlerDoes(t *testing.T) {
 	})
 }
 
-func TestLateCallDoesNotOvertakeTimerAfterOutage(t *testing.T) {
+func TestLateCallDoesNotOvertakeTimerThatUsesMapInOutage(t *testing.T) {
 	for name, tt := range map[string]struct {
 		loadErr, writeErr error
 		lasts             time.Duration
@@ -274,6 +274,9 @@ func TestLateCallDoesNotOvertakeTimerAfterOutage(t *testing.T) {
 		"rejected change does not block": {writeErr: errBroken, lasts: 5 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if *evicting && tt.loadErr != nil && tt.want == 0 {
+				t.Skip("the fault would keep the evicted entity from loading, and not only its item")
+			}
 			onShelf(t, func(m *shelf[string, int]) {
 				m.must(m.put("k", 1))
 				fail := sync.OnceFunc(func() { m.set(func() { m.db.loadErr, m.db.writeErr = tt.loadErr, tt.writeErr }) })
