@@ -25,7 +25,8 @@ func onDisk(t *testing.T, handlers []entity.Handler, test func(*cluster, *store.
 // onOneOfManyShards runs a test on the first of 256 shards, whose limits in memory are small. The ids must
 // come from inFirstShard.
 func onOneOfManyShards(t *testing.T, unconverted bool, handlers []entity.Handler, test func(*shard)) {
-	(&shard{unconverted: unconverted, limits: entities.Config{Shards: 256}}).runTest(t, handlers, test)
+	cfg := entity.Config{IgnoreMissingTypes: true} // the shards with the recorded types do not exist
+	(&shard{cfg: cfg, unconverted: unconverted, limits: entities.Config{Shards: 256}}).runTest(t, handlers, test)
 }
 
 func inFirstShard(i int) string { return fmt.Sprintf("{%s}%d", typed.ShardEntity(0, 256), i) }

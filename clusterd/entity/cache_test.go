@@ -18,6 +18,7 @@ import (
 func TestCacheKeepsRecentEntitiesWithinItsSize(t *testing.T) {
 	const limit = 16 << 10
 	(&shard{cfg: entity.Config{CacheBytes: limit}}).runTest(t, program(), func(s *shard) {
+		s.missingTypes() // it loads the recorded types
 		before := s.rt.TypedStats().Loads
 		for _, id := range numbers(100) {
 			s.must(s.add(id, 1))

@@ -130,6 +130,7 @@ func TestCallWithoutDeadlineEndsAfterAMinute(t *testing.T) {
 
 func TestDeadlinePassesInStalledPath(t *testing.T) {
 	onShard(t, func(s *shard) {
+		s.missingTypes() // its calls would expire too
 		first := stall[*durablepb.Call](s, 1)
 		err := errOf(add.Call(s.soon(), s, "ada", 5))
 		s.want(err, unknown, "")

@@ -1,8 +1,11 @@
 package entity_test
 
 import (
+	"fmt"
 	"testing"
+	"time"
 
+	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/valuescan"
@@ -78,5 +81,150 @@ func TestTimersOfUnconvertedShardAreChecked(t *testing.T) {
 		s.wantPart("the first program", s.missingTypes(), "")
 		s.must(old.store.Call(s.Context(), s, "a", "timer"))
 		s.deployTypes(renamed.handlers, renameText)
+	})
+}
+
+// depot is a program whose timer stores a value of type V in one way.
+type depot struct {
+	store, later entity.Command[none, int]
+	count        entity.Query[none, int, int]
+	kind         *entity.Kind[int]
+	handlers     []entity.Handler
+}
+
+func newDepot[V any](way string, value V) depot {
+	k, other := entity.Define[int]("depot", entity.KeepHistory(10)), newCell[V]()
+	d := depot{kind: k, store: entity.NewCommand[none](k, "store"), later: entity.NewCommand[none](k, "later"), count: entity.NewQuery[none, int](k, "count")}
+	items, stored, take := entity.NewMap[int64, V](k, "items"), entity.NewEvent[V](k, "stored"), entity.NewCommand[V](k, "take")
+	work, fill := entity.NewTask[V, none](k, "work"), entity.NewCommand[none](other.kind, "fill")
+	d.handlers = append(other.handlers,
+		fill.Handle(func(c *entity.Context[V], _ none) error { *c.State = value; return nil }),
+		d.count.Handle(func(n *int, _ none) (int, error) { return *n, nil }),
+		take.Handle(func(*entity.Context[int], V) error { return nil }),
+		work.Handle(func(a *entity.Attempt, _ V) (none, error) { <-a.Done(); return none{}, a.Err() }, nil),
+		entity.NewIndex[V](k, "all").Handle(func(string, *int) (group, order string, row V) {
+			return map[string]string{"index": "all"}[way], "", value
+		}),
+		d.later.Handle(func(c *entity.Context[int], _ none) error { d.store.After(c, "t", time.Second, none{}); return nil }),
+		d.store.Handle(func(c *entity.Context[int], _ none) error {
+			*c.State++
+			switch way {
+			case "item":
+				items.Put(c, 1, value)
+			case "event":
+				stored.Emit(c, value)
+			case "timer":
+				take.After(c, "take", 24*time.Hour, value)
+			case "send":
+				take.Send(c, "receiver", value)
+				if c.ID == "old" {
+					take.After(c, "take", 24*time.Hour, value)
+				}
+			case "task":
+				work.Start(c, "", value)
+			case "state":
+				fill.Send(c, c.ID, none{})
+			}
+			return nil
+		}),
+	)
+	return d
+}
+
+// leaveWork stores one value, and sets a timer that stores another.
+func (d depot) leaveWork(s *shard) {
+	s.deployTypes(d.handlers, "")
+	s.must(d.store.Call(s.soon(), s, "old", none{}))
+	s.must(d.later.Call(s.soon(), s, "new", none{}))
+}
+
+func (d depot) wantCount(s *shard, want int) {
+	s.Helper()
+	got, err := d.count.Call(s.soon(), s, "new", none{})
+	s.must(err)
+	equal(s, "committed runs of the timer", got, want)
+}
+
+func TestRefusedProgramStoresNothingThatItsRollbackCannotRead(t *testing.T) {
+	for _, way := range []string{"item", "event", "timer", "send", "task", "index", "state"} {
+		t.Run(way, func(t *testing.T) {
+			onShard(t, func(s *shard) {
+				old, changed := newDepot(way, 7), newDepot(way, "seven")
+				old.leaveWork(s)
+				s.restart(time.Minute, changed.handlers...)
+				advance(time.Second) // the timer is due before the backend starts the check
+				s.wantPart("not ready", s.missingTypes(), "from int64 to string")
+				if way != "state" {
+					changed.wantCount(s, 0)
+					s.wantPart("call", fmt.Sprint(changed.store.Call(s.soon(), s, "called", none{})), "would store a changed type")
+				}
+
+				s.deployTypes(old.handlers, "")
+				old.wantCount(s, 1)
+				s.wantParked(0)
+				s.deployTypes(newDepot(way, int8(7)).handlers, "") // a narrower type makes it decode all values
+			})
+		})
+	}
+}
+
+func TestChangedProgramWritesUnlessThatIsHarmful(t *testing.T) {
+	for name, tt := range map[string]struct {
+		old, changed depot
+		notReady     string
+		ignore       bool
+	}{
+		"nothing is stored":     {old: newDepot("", 7), changed: newDepot("item", "seven")},
+		"narrower type":         {old: newDepot("item", 700), changed: newDepot("item", int8(7)), notReady: "int8"},
+		"turn avoids that type": {old: newDepot("item", 7), changed: newDepot("", "seven"), notReady: "string"},
+		"IgnoreMissingTypes":    {old: newDepot("item", 7), changed: newDepot("item", "seven"), ignore: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onShard(t, func(s *shard) {
+				tt.old.leaveWork(s)
+				s.cfg.IgnoreMissingTypes, s.cfg.MaxHandlers = tt.ignore, 1
+				s.restart(time.Minute, tt.changed.handlers...)
+				tt.changed.wantCount(s, 1)
+				s.wantPart("not ready", s.missingTypes(), tt.notReady)
+			})
+		})
+	}
+}
+
+func TestRefusedProgramContinuesOnceOldValuesArePurged(t *testing.T) {
+	for _, way := range []string{"item", "event", "timer", "index"} {
+		t.Run(way, func(t *testing.T) {
+			onShard(t, func(s *shard) {
+				newDepot(way, 7).leaveWork(s)
+				changed := newDepot(way, "seven")
+				s.deployTypes(changed.handlers, "from int64 to string")
+				s.must(changed.kind.Purge(s.soon(), s, "old"))
+				advance(10 * time.Minute)
+				s.wantPart("not ready", s.missingTypes(), "")
+				changed.wantCount(s, 1)
+			})
+		})
+	}
+}
+
+func TestChangedStateFailsOnlyCallsOfItsEntities(t *testing.T) {
+	onShard(t, func(s *shard) {
+		s.must(newCell[wide]().write(s, wide{1, 2}))
+		s.wantPart("the first program", s.missingTypes(), "")
+		changed := newCell[int]()
+		s.deployTypes(changed.handlers, wideToInt)
+		s.must(changed.set.Call(s.soon(), s, "b", 1))
+	})
+}
+
+func TestWritesDoNotDependOnRecordedTypes(t *testing.T) {
+	onShard(t, func(s *shard) {
+		d := newDepot("item", 7)
+		d.leaveWork(s)
+		s.restartWith(func(b *backend) {
+			b.intercept = func(m message) bool { return m.kind == fieldguard.CatalogKind }
+		}, d.handlers...)
+		advance(5 * time.Second)
+		d.wantCount(s, 1)
 	})
 }

@@ -36,6 +36,21 @@ func (rt *Runtime) awaitStoredTypes(ctx context.Context) {
 	}
 }
 
+// whenTypesAllowWrites calls f once the host's gate is open. The full check may wait for unavailable shards, so only
+// a program with an incompatible type has to finish it first.
+func (rt *Runtime) whenTypesAllowWrites(f func()) {
+	rt.host.gate.WhenOpen(f)
+	rt.host.gateOnce.Do(func() {
+		go func() { // it ends with rt.ctx
+			if rt.host.fields.HasIncompatibleType(rt.ctx) {
+				rt.CheckStoredNames()
+			} else if rt.ctx.Err() == nil {
+				rt.host.gate.Open()
+			}
+		}()
+	})
+}
+
 // Waiting explains why this node is not ready for its typed kinds, or returns "".
 func (rt *Runtime) Waiting() string {
 	if why := rt.host.notReady.Load(); why != nil {
@@ -68,6 +83,9 @@ func (rt *Runtime) checkStoredNames() {
 		conflicts, recorded := rt.host.fields.Record(rt.ctx, fieldguard.Stored{
 			Has: func(n shardstate.Name) bool { return stored[formatName(n)] }, Complete: complete,
 		})
+		if !rt.host.IgnoreMissingTypes && rt.ctx.Err() == nil {
+			rt.host.gate.OpenExcept(conflicts.Unwritable)
+		}
 		why := rt.reportStoredTypes(missing, conflicts)
 		rt.host.notReady.Store(&why)
 		if why == "" {

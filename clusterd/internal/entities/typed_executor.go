@@ -155,9 +155,7 @@ func (x *turnExecutor) resumeStarved() bool {
 	if len(x.starved) == 0 || !x.rt.host.handlers.available(storedWork) {
 		return false
 	}
-	a := x.starved.pop()
-	a.postponed = false
-	x.next(a)
+	x.resume(x.starved.pop())
 	return true
 }
 
@@ -295,6 +293,9 @@ func (x *turnExecutor) startOne(a *activation) bool {
 		x.postpone(a, leasePollInterval)
 	case x.run.log.Busy(Quorum):
 		x.postpone(a, 0)
+	case x.rt.host.gate.Holds(a.key.Kind):
+		a.postponed = true
+		x.rt.whenTypesAllowWrites(func() { x.posted.post(func() { x.resume(a) }) })
 	case len(a.internal) > 0:
 		x.startInternal(a)
 	case timer != nil:
@@ -313,7 +314,12 @@ func (x *turnExecutor) startOne(a *activation) bool {
 
 func (x *turnExecutor) postpone(a *activation, delay time.Duration) {
 	a.postponed = true
-	x.posted.after(delay, func() { a.postponed = false; x.next(a) })
+	x.posted.after(delay, func() { x.resume(a) })
+}
+
+func (x *turnExecutor) resume(a *activation) {
+	a.postponed = false
+	x.next(a)
 }
 
 // endRun discards the unfinished turns without waiting for them. Their callers retry. It is idempotent.

@@ -40,6 +40,8 @@ type typedHost struct {
 	refused     atomic.Uint64 // attempts that were refused for any other reason
 
 	fields    *fieldguard.Host
+	gate      fieldguard.Gate
+	gateOnce  sync.Once
 	checkOnce sync.Once
 	notReady  atomic.Pointer[string] // see Runtime.Waiting
 	accepted  chan struct{}          // closed when the check first finds no reason to be unready
@@ -82,7 +84,9 @@ func (h *typedHost) init(app *typed.Application, shardKind *typed.Kind) {
 	h.Kinds[fieldguard.CatalogKind] = fieldguard.NewCatalogKind()
 	h.accepted = make(chan struct{})
 	if h.hosted && !h.IgnoreMissingTypes {
-		h.notReady.Store(new("this node has not checked the stored entity types yet"))
+		h.notReady.Store(new(fieldguard.ErrUnchecked.Error()))
+	} else {
+		h.gate.Open()
 	}
 }
 

@@ -91,7 +91,7 @@ func refusal(err error) *durablepb.Outcome {
 
 func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Change, r *durablepb.Receipt) error {
 	t.MergeTasks(ch, a.rec)
-	if err := cmp.Or(x.checkWrite(a, t, ch), x.checkLimits(a, t, ch), itemStore{x.run}.checkWrite(a.key, t, ch)); err != nil {
+	if err := cmp.Or(x.rt.host.gate.Check(t, ch), x.checkWrite(a, t, ch), x.checkLimits(a, t, ch), itemStore{x.run}.checkWrite(a.key, t, ch)); err != nil {
 		return err
 	}
 	for _, timer := range ch.Timers {

@@ -2,8 +2,10 @@ package fieldguard
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/actor"
@@ -19,7 +21,7 @@ type Backend interface {
 	Upgrading() bool
 }
 
-// Host records the types of a node's program. One goroutine at a time may call its methods.
+// Host records the types of a node's program. One goroutine at a time may call Record or AwaitProtocol.
 type Host struct {
 	guard       *Guard
 	backend     Backend
@@ -73,6 +75,8 @@ type Stored struct {
 type Conflicts struct {
 	Renamed []string // fields that may have been renamed
 	Changed []string // types that do not decode stored values
+	// Unwritable covers those of Changed that have no value in common with the recorded type.
+	Unwritable Unwritable
 }
 
 // Record records the program's types, and returns their conflicts. It must be called again unless it reports
@@ -93,13 +97,36 @@ func (h *Host) Record(ctx context.Context, stored Stored) (conflicts Conflicts, 
 	}
 	calls.Wait()
 	h.pending = slices.DeleteFunc(h.pending, func(k *pendingKind) bool { return k.done })
+	conflicts.Unwritable = Unwritable{}
 	for _, k := range h.pending {
+		maps.Copy(conflicts.Unwritable, k.conflicts.Unwritable)
 		conflicts.Renamed = append(conflicts.Renamed, k.conflicts.Renamed...)
 		conflicts.Changed = append(conflicts.Changed, k.conflicts.Changed...)
 	}
 	slices.Sort(conflicts.Renamed)
 	slices.Sort(conflicts.Changed)
 	return conflicts, len(h.pending) == 0
+}
+
+// HasIncompatibleType reports whether Record may find an unwritable name. It reads no stored values, and skips
+// the kinds whose catalog is unavailable.
+func (h *Host) HasIncompatibleType(ctx context.Context) bool {
+	byKind := map[string][]*shape.Subject{}
+	for s := range h.subjects { // order: into a map
+		byKind[s.Kind] = append(byKind[s.Kind], s)
+	}
+	var found atomic.Bool
+	var calls sync.WaitGroup
+	for kind, subjects := range byKind { // order: kinds are independent
+		calls.Go(func() {
+			catalog, _ := h.guard.read(ctx, kind)
+			if slices.ContainsFunc(subjects, func(s *shape.Subject) bool { return catalog.TypeChange(s).Compatibility == shape.ReadsNone }) {
+				found.Store(true)
+			}
+		})
+	}
+	calls.Wait()
+	return found.Load()
 }
 
 func (h *Host) mayRecord() bool {
@@ -129,12 +156,17 @@ func (h *Host) recordKind(ctx context.Context, k *pendingKind, stored Stored) er
 	}
 	upgrading := h.backend.Upgrading()
 	request := recordRequest{Partial: h.upgraded || !stored.Complete}
-	var conflicts Conflicts
+	conflicts := Conflicts{Unwritable: Unwritable{}}
 	done := true
 	for _, r := range k.reviews {
 		p, passed := r.checkTypes(ctx, catalog, stored)
 		if p != nil {
 			conflicts.Changed = append(conflicts.Changed, p.Error())
+		}
+		if p != nil && r.change.Compatibility == shape.ReadsNone {
+			for _, name := range r.names {
+				conflicts.Unwritable[name] = p
+			}
 		}
 		k.mixed = k.mixed || upgrading || h.backend.Upgrading()
 		request.Subjects = append(request.Subjects, usage{
@@ -143,7 +175,7 @@ func (h *Host) recordKind(ctx context.Context, k *pendingKind, stored Stored) er
 		})
 		request.Partial, done = request.Partial || r.isStored(stored), done && passed
 	}
-	k.conflicts.Changed = conflicts.Changed
+	k.conflicts.Changed, k.conflicts.Unwritable = conflicts.Changed, conflicts.Unwritable
 	renames, err := h.guard.record(ctx, k.name, request)
 	if err != nil {
 		return err
