@@ -90,8 +90,13 @@ func TestSwitchRepeatsNoPublication(t *testing.T) {
 }
 
 // A joining gateway serves its own clients at once, and the other nodes once it has joined.
-func TestSwitchFromJoiningGatewayRepeatsNoPublication(t *testing.T) {
-	clustertest.Run(t, 3, gatewaysExcept3, func(k *clustertest.Kit) {
+func TestSwitchFromJoiningGatewayNeitherRepeatsNorReorders(t *testing.T) {
+	beforeStart := func(int) {}
+	config := func(i int) clusterd.Config {
+		beforeStart(i)
+		return gatewaysExcept3(i)
+	}
+	clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
 		k.Settle()
 		movedEarlier := connect(k, "", 2)
 		defer movedEarlier.Close()
@@ -99,8 +104,9 @@ func TestSwitchFromJoiningGatewayRepeatsNoPublication(t *testing.T) {
 		must(k, k.Node(2).Leave(k.T.Context()))
 		time.Sleep(time.Second)
 
+		beforeStart = func(i int) { k.Split([]int{1, 3}, []int{i}) } // after Begin, it may have joined
 		joining := k.Begin()
-		k.Split([]int{1, 3}, []int{joining})
+		must(k, words.Publish(k.Node(joining), "first")) // before the node has a subscriber
 		var connected atomic.Bool
 		dial := outside(k)
 		c := connectOver(k, func(ctx context.Context, address string) (net.Conn, error) {
@@ -121,7 +127,8 @@ func TestSwitchFromJoiningGatewayRepeatsNoPublication(t *testing.T) {
 		k.HealAll()
 		must(k, k.Node(joining).Ready(k.T.Context()))
 		must(k, words.Publish(k.Node(joining), "late"))
-		wantWords(k, "early late", own, other)
+		wantWords(k, "early late", own)
+		wantWords(k, "first early late", other)
 	})
 }
 

@@ -2,7 +2,6 @@ package pubsub
 
 import (
 	"errors"
-	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -40,13 +39,10 @@ func (h *mediator) joining() bool { return h.pending.releasedFor.Load() != h.tab
 
 // publishJoining delivers a message on this node, and buffers it for the other nodes.
 func (h *mediator) publishJoining(name string, m any) {
-	p := publication{topic: name, message: m, maxMark: math.MaxInt64}
+	// A client may receive this message or a later one here, and resume elsewhere before this one is
+	// forwarded. This node knows no marks yet, so only the clocks can tell which came first.
+	p := publication{topic: name, message: m, maxMark: mark(time.Now().UnixNano()) - 1}
 	all, groups := h.targets(name)
-	if len(all.local) > 0 {
-		// A client may receive the message here and resume elsewhere before it is forwarded. This
-		// node knows no marks yet, so only the clocks can tell which came first.
-		p.maxMark = mark(time.Now().UnixNano()) - 1
-	}
 	h.deliver(all.local, name, m)
 	for _, group := range groups {
 		if who := h.pick("0", group, name, nil); who != nil {
