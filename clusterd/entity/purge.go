@@ -18,7 +18,7 @@ import (
 //
 // Undelivered sends from and to the entity still arrive, and projections still get the events that they have
 // not handled. A later call or send may create the entity again. So may the [Fallback] of an undelivered send
-// that fails; without one, that send is parked.
+// that fails; without one, that send is parked. Other entities keep their parked sends to this one.
 //
 // Purge returns nil once all parts are gone, which takes several commits if there are many keys or parked
 // sends. Calls with a key are delayed meanwhile. If ctx ends first, or the purge does not advance for a minute,
@@ -39,9 +39,10 @@ func (d *kindDecl) purge(ctx context.Context, via Caller, id string) error {
 }
 
 // PurgeOnDelete makes every deletion and expiry remove what [Kind.Purge] does, so that the next user of an id
-// inherits no events, tasks or replies. It does not affect entities that were deleted without it.
+// inherits no events, tasks or replies of earlier turns. It does not affect entities that were deleted without it.
 //
 // The events of the deleting turn reach projections, but not the history. That turn's reply can still be
 // replayed with its [Key]. Its sends and tasks still run, and the outcomes of those tasks arrive at the zero
-// state. Unlike Purge, a deletion returns after its first commit, and any rest is removed in the background.
+// state, or at the next user's state if the id is in use again. Unlike Purge, a deletion returns after its
+// first commit, and any rest is removed in the background.
 func PurgeOnDelete() KindOption { return func(k *kindDecl) { k.purgeOnDelete = true } }
