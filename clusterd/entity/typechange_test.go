@@ -224,7 +224,38 @@ func TestWritesDoNotDependOnRecordedTypes(t *testing.T) {
 		s.restartWith(func(b *backend) {
 			b.intercept = func(m message) bool { return m.kind == fieldguard.CatalogKind }
 		}, d.handlers...)
-		advance(5 * time.Second)
+		advance(35 * time.Second)
 		d.wantCount(s, 1)
+		s.rt.CheckStoredNames()
+		advance(5 * time.Second) // a node waits only once
+		s.wantPart("not ready", s.rt.Waiting(), "")
 	})
+}
+
+// After a crash of all nodes, the shard of the recorded types may be the last to elect a primary.
+func TestWritesWaitForLateRecordedTypes(t *testing.T) {
+	for name, tt := range map[string]struct {
+		next     depot
+		checking bool
+		want     int
+	}{
+		"same type":                     {next: newDepot("event", 7), want: 1},
+		"changed type":                  {next: newDepot("event", "seven")},
+		"changed type during the check": {next: newDepot("event", "seven"), checking: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onShard(t, func(s *shard) {
+				newDepot("event", 7).leaveWork(s)
+				elected := time.Now().Add(15 * time.Second)
+				s.restartWith(func(b *backend) {
+					b.intercept = func(m message) bool { return m.kind == fieldguard.CatalogKind && time.Now().Before(elected) }
+				}, tt.next.handlers...)
+				if tt.checking {
+					s.rt.CheckStoredNames()
+				}
+				advance(20 * time.Second)
+				tt.next.wantCount(s, tt.want)
+			})
+		})
+	}
 }

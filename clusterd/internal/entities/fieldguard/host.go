@@ -29,6 +29,7 @@ type Host struct {
 	subjects    map[*shape.Subject]bool
 	taskResults map[*shape.Subject]bool // the results that are stored
 	alerts      alerts
+	firstRead   func() time.Time // when awaitCatalog was first called
 
 	pending  []*pendingKind
 	deferred bool // the latest call of Record came before protocol 4
@@ -48,6 +49,7 @@ type pendingKind struct {
 func NewHost(sys *actor.System, backend Backend, shards int, kinds map[string]*typed.Kind) *Host {
 	h := &Host{guard: Of(sys), backend: backend, shards: shards, subjects: map[*shape.Subject]bool{}, taskResults: map[*shape.Subject]bool{}}
 	h.alerts.latest = map[*shape.Subject]verdict{}
+	h.firstRead = sync.OnceValue(time.Now)
 	for _, k := range kinds { // order: kinds are independent
 		pending := &pendingKind{name: typed.DeclaredName(k.Name)}
 		for _, s := range k.Subjects {
@@ -119,7 +121,7 @@ func (h *Host) HasIncompatibleType(ctx context.Context) bool {
 	var calls sync.WaitGroup
 	for kind, subjects := range byKind { // order: kinds are independent
 		calls.Go(func() {
-			catalog, _ := h.guard.read(ctx, kind)
+			catalog, _ := h.awaitCatalog(ctx, kind)
 			if slices.ContainsFunc(subjects, func(s *shape.Subject) bool { return catalog.TypeChange(s).Compatibility == shape.ReadsNone }) {
 				found.Store(true)
 			}
@@ -127,6 +129,11 @@ func (h *Host) HasIncompatibleType(ctx context.Context) bool {
 	}
 	calls.Wait()
 	return found.Load()
+}
+
+// awaitCatalog reads a catalog on which the [Gate] depends. All calls share one startTimeout.
+func (h *Host) awaitCatalog(ctx context.Context, kind string) (shape.Catalog, error) {
+	return h.guard.readWithin(ctx, max(catalogTimeout, startTimeout-time.Since(h.firstRead())), kind)
 }
 
 func (h *Host) mayRecord() bool {
@@ -150,7 +157,7 @@ func (h *Host) AwaitProtocol(ctx context.Context) bool {
 
 // recordKind updates the conflicts of a kind. If the catalog is unavailable, they stay as they are.
 func (h *Host) recordKind(ctx context.Context, k *pendingKind, stored Stored) error {
-	catalog, err := h.guard.read(ctx, k.name)
+	catalog, err := h.awaitCatalog(ctx, k.name)
 	if err != nil {
 		return err
 	}
