@@ -45,7 +45,4 @@
 // the gateway loses its quorum or is silent for a second, and messages in flight may then be lost. In both
 // cases it may miss publications, which [Listen] does not report. Nodes drop messages that have waited 5 s
 // for an unreachable client. Calls of typed entities are retried through all of these events.
-//
-// What a client sends or publishes through its new gateway can overtake what it sent through the former
-// one, for example if that gateway was only paused.
 package client
