@@ -146,6 +146,6 @@ var (
 	// ErrFull is matched by an error of Apply if there is no space for the batch. Deletions still work.
 	ErrFull = sentinel.Match(sentinel.ErrDiskFull, errors.New("store: no room"))
 	// ErrLocked is matched by the error from opening a store that another
-	// process has open.
+	// process has open. Stop that process, or use another directory.
 	ErrLocked = errors.New("store: in use by another process")
 )

@@ -52,11 +52,11 @@ var (
 	// ErrNotInstalled means that the node has neither [Host] nor [Proxy] in clusterd.Config.Services.
 	ErrNotInstalled = router.WithReason(router.ErrNotInstalled, errors.New("durable: not installed on this node: add durable.Host or Proxy to Services"))
 	// ErrStandby means that the node cannot be a primary: it has Config.Standby set, lacks stored types,
-	// has a wrong clock, or cannot read its store.
+	// has a wrong clock, or cannot read its store. Choose another node.
 	ErrStandby = raft.ErrStandby
-	// ErrNoReplica means that the node has no replica of the shard.
+	// ErrNoReplica means that the node has no replica of the shard. Use another node.
 	ErrNoReplica = raft.ErrNoReplica
-	// ErrNotEmpty means that a target store of [Restore] is not empty.
+	// ErrNotEmpty means that a target store of [Restore] is not empty. Restore into a new directory.
 	ErrNotEmpty = layout.ErrNotEmpty
 	// ErrForeignStore is logged, and reported in [Status], when this node's store belongs to another
 	// cluster's data. The node neither uses nor changes the store. Keep the directory, because this
