@@ -202,12 +202,19 @@ func (p *peer) handleWelcome(w *remotepb.Welcome, kind remotepb.Lane) error {
 // is removed. For an older uid, ok is false. newest is the highest UID known.
 func (p *peer) observeUID(uid uint64) (newest uint64, ok bool) {
 	newest, ok, deadLetter := p.advanceIncarnation(uid)
+	if ok {
+		p.finishAdvance(uid, deadLetter)
+	}
+	return newest, ok
+}
+
+// finishAdvance reports what was lost with the incarnations before uid.
+func (p *peer) finishAdvance(uid uint64, deadLetter func()) {
 	deadLetter()
-	if ok && p.isTunnelled() { // the cluster never removes a client, and a client may have missed a node's removal
+	if p.isTunnelled() { // the cluster never removes a client, and a client may have missed a node's removal
 		gone, _ := p.markRemoved(uid - 1)
 		p.r.notifyAddressTerminated(gone)
 	}
-	return newest, ok
 }
 
 func (p *peer) advanceIncarnation(uid uint64) (newest uint64, ok bool, deadLetter func()) {
@@ -279,11 +286,16 @@ func closeAll(conns []*inbound) {
 }
 
 // remove notes that uid, and all incarnations before it, are removed members.
-func (p *peer) remove(uid uint64) {
+func (p *peer) remove(uid uint64) { p.beginRemove(uid)() }
+
+// beginRemove is like remove, but leaves the dead letters and notifications to the function that it returns.
+func (p *peer) beginRemove(uid uint64) (finish func()) {
 	gone, deadLetter := p.markRemoved(uid)
-	deadLetter()
-	p.r.notifyAddressTerminated(gone)
-	p.forgetIfUnused(p.r.cfg.ForgetAfter)
+	return func() {
+		deadLetter()
+		p.r.notifyAddressTerminated(gone)
+		p.forgetIfUnused(p.r.cfg.ForgetAfter)
+	}
 }
 
 func (p *peer) markRemoved(uid uint64) (gone map[watchKey]watch, deadLetter func()) {

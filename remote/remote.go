@@ -336,7 +336,9 @@ func (r *Remote) Known(n Node) {
 	}
 	r.ensurePeer(n.Address)
 	for _, p := range r.peersAt(n.Address) {
-		p.observeUID(n.UID)
+		if _, ok, deadLetter := p.advanceIncarnation(n.UID); ok {
+			r.runBriefly(func() { p.finishAdvance(n.UID, deadLetter) })
+		}
 	}
 }
 
@@ -345,6 +347,8 @@ func (r *Remote) Known(n Node) {
 // and its user messages are refused. Control messages still pass in both directions. All older
 // incarnations at the address count as removed too. Without this call, a peer that has ever
 // responded is redialed for as long as anything is pending for it.
+//
+// If decoding the dead letters takes longer than 100 ms, they and the notifications follow in the background.
 func (r *Remote) Removed(n Node) {
 	if n.UID == 0 || n == r.self || !wire.CheckAddress(n.Address) {
 		return
@@ -353,20 +357,46 @@ func (r *Remote) Removed(n Node) {
 	// A removal of "all before the current incarnation" is not forwarded: a client that has yet to meet
 	// the current one would drop the messages that it has queued for it.
 	forward := true
-	for _, p := range r.peersAt(n.Address) {
+	peers := r.peersAt(n.Address)
+	finish := make([]func(), len(peers))
+	for i, p := range peers {
 		p.mu.Lock()
 		if p.address == n.Address && p.uid == n.UID+1 && p.previousUID != n.UID {
 			forward = false
 		}
 		p.mu.Unlock()
-		p.remove(n.UID)
-		if p.address != n.Address {
-			r.sys.IncarnationRemoved(p.address, n.UID)
-		}
+		finish[i] = p.beginRemove(n.UID)
 	}
-	r.sys.IncarnationRemoved(n.Address, n.UID)
-	if forward {
-		r.postRemovalToClients(n)
+	r.runBriefly(func() {
+		for i, p := range peers {
+			finish[i]()
+			if p.address != n.Address {
+				r.sys.IncarnationRemoved(p.address, n.UID)
+			}
+		}
+		r.sys.IncarnationRemoved(n.Address, n.UID)
+		if forward {
+			r.postRemovalToClients(n)
+		}
+	})
+}
+
+// deadLetterWait is how long Known and Removed wait for the dead letters of a send queue.
+const deadLetterWait = 100 * time.Millisecond
+
+// runBriefly waits for f for up to deadLetterWait, and then lets it finish in the background. Decoding a full
+// send queue can take seconds, during which the caller has to send heartbeats.
+func (r *Remote) runBriefly(f func()) {
+	done := make(chan struct{})
+	if !r.startGoroutine(func() { defer close(done); f() }) {
+		f()
+		return
+	}
+	timer := time.NewTimer(deadLetterWait)
+	defer timer.Stop()
+	select {
+	case <-done:
+	case <-timer.C:
 	}
 }
 
