@@ -74,11 +74,11 @@ func (r *Router) forwardIfRoom(o owner, rt *route, t target, msg any) bool {
 	return !full
 }
 
-// Backlogged reports whether buffered messages have lately waited for a send queue. A leaving node
-// must stay meanwhile.
+// Backlogged reports whether buffered messages are being forwarded, or have lately waited for a send
+// queue. A leaving node must stay meanwhile.
 func (r *Router) Backlogged() bool {
 	at := r.backloggedAt.Load()
-	return at != nil && r.Waiting.Load() > 0 && time.Since(*at) < 4*sweepInterval
+	return r.forwarders.Load() > 0 || at != nil && r.Waiting.Load() > 0 && time.Since(*at) < 4*sweepInterval
 }
 
 // SendWait implements actor.Sender. It waits for room in the slot's buffer and in the send queue. When ctx

@@ -2,6 +2,7 @@ package router
 
 import (
 	"errors"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -19,7 +20,8 @@ type Groups struct {
 	arrived atomic.Bool // see TakeArrived
 	stopped atomic.Bool
 
-	attempts attemptWindow
+	attempts   attemptWindow
+	forwarding sync.WaitGroup // added to only under a slot's lock, and before stopped is set
 }
 
 // GroupsConfig holds the dependencies and settings of Groups.
@@ -89,6 +91,10 @@ func (g *Groups) SetPrimary(shard int, to member.Node, epoch uint64, home Home) 
 	s.state, s.home = away, home
 	if home != nil {
 		s.state = here
+	} else if len(s.pending) > 0 && !g.stopped.Load() {
+		g.forwardInBackground(&g.forwarding, s)
+		s.shard.Unlock()
+		return
 	}
 	g.drainSlot(s)
 }
@@ -121,6 +127,7 @@ func (g *Groups) Stop() {
 	g.stopped.Store(true)
 	g.forEachSlot(func(s *slot) bool { return s.kind == groupPrefix }, g.abortSlot)
 	g.background.Wait()
+	g.forwarding.Wait()
 }
 
 func (g *Groups) tryDeliver(s *slot, q *queue, t target, msg any) bool {

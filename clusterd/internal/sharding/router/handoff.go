@@ -40,16 +40,17 @@ func (t *Tokens) handleRoute(a placement.Route) {
 	if t.Waiting.Load() == 0 {
 		return
 	}
+	var waiting []*slot
 	for number := range a.Slots.Slots() {
 		k := key{a.Kind, number}
 		sh := t.shard(k)
-		sh.Lock()
-		if s := sh.slots[k]; s != nil {
-			t.drainSlot(s)
-		} else {
-			sh.Unlock()
+		sh.RLock()
+		if s := sh.slots[k]; s != nil && len(s.pending) > 0 {
+			waiting = append(waiting, s)
 		}
+		sh.RUnlock()
 	}
+	t.forwardInBackground(&t.background, waiting...)
 }
 
 // A move with more entities or bytes of state than this runs in the background. Smaller moves run on the
@@ -235,6 +236,7 @@ func (t *Tokens) tryFinishClosing(s *slot) (bool, []placement.SlotState) {
 func (t *Tokens) handleForward(a placement.Forward) {
 	t.Moved.Add(uint64(a.Slots.Len()))
 	host := t.kinds[a.Kind]
+	var waiting []*slot
 	for number := range a.Slots.Slots() {
 		k := key{a.Kind, number}
 		sh := t.shard(k)
@@ -246,8 +248,13 @@ func (t *Tokens) handleForward(a placement.Forward) {
 		}
 		s := t.slot(k)
 		s.state = away
-		t.drainSlot(s)
+		if len(s.pending) > 0 {
+			waiting = append(waiting, s)
+		}
+		s.deleteIfUnused()
+		sh.Unlock()
 	}
+	t.forwardInBackground(&t.background, waiting...)
 }
 
 // dropSlots stops those of the listed slots that are here, since their tokens are lost.

@@ -1,6 +1,7 @@
 package router
 
 import (
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -256,6 +257,8 @@ func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 	list, taken := *from, len(*from) // they count as buffered until they are sent
 	*from = nil
 	limit, _ := o.bufferTimeout(q.slot.kind)
+	r.forwarders.Add(1)
+	defer r.forwarders.Add(-1)
 	q.unlock()
 	for urgent := false; len(list) > 0; list = list[1:] {
 		h := list[0]
@@ -291,6 +294,22 @@ func (r *Router) refuseAll(s *slot, list []bufferedMessage, reason error) {
 
 // drainSlot drains the pending queues of a slot. It is called with the lock and releases it.
 func (r *Router) drainSlot(s *slot) { s.forEachPending(r.drain) }
+
+// forwardInBackground drains slots whose messages may go to other nodes. Its callers send heartbeats, and
+// encoding a backlog can take longer than other nodes wait for one.
+func (r *Router) forwardInBackground(wg *sync.WaitGroup, list ...*slot) {
+	if len(list) == 0 {
+		return
+	}
+	r.forwarders.Add(1)
+	wg.Go(func() {
+		defer r.forwarders.Add(-1)
+		for _, s := range list {
+			s.shard.Lock()
+			r.drainSlot(s)
+		}
+	})
+}
 
 // abortSlot stops the entities of a slot and refuses its buffered messages. It is called with the
 // lock and releases it.

@@ -34,6 +34,7 @@ type Router struct {
 	background sync.WaitGroup // see [Router.runInBackground]
 
 	requeued     atomic.Int64              // the sum of [slot.requeued]
+	forwarders   atomic.Int32              // positive while buffered messages are being forwarded
 	backloggedAt atomic.Pointer[time.Time] // see [Router.Backlogged]
 
 	// Meter measures the handlers of all kinds on this node.

@@ -255,6 +255,7 @@ func TestOrderWhenASlotPassesThrough(t *testing.T) {
 		a.Apply(placement.Run{Kind: "counter", Slots: slot})
 		a.tell(7)
 		moveTo(last, 4)
+		synctest.Wait()
 		if got, want := fmt.Sprint(sent), "[first:1]"; got != want {
 			t.Fatalf("before a marker is back messages went to %s, want %s", got, want)
 		}
