@@ -2,6 +2,7 @@ package entity_test
 
 import (
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -258,4 +259,153 @@ func TestWritesWaitForLateRecordedTypes(t *testing.T) {
 			})
 		})
 	}
+}
+
+// court is a program whose background work calls a new entity with a state of type V.
+type court[V any] struct {
+	fines    cell[V]
+	open     entity.Command[none, int]
+	cancel   entity.Command[none, int]
+	attempts *atomic.Int32
+	handlers []entity.Handler
+}
+
+var courtWays = []string{"task", "job", "projection"}
+
+func newCourt[V any](way string, value V) court[V] {
+	k := entity.Define[int]("case")
+	p := court[V]{newCell[V](), entity.NewCommand[none](k, "open"), entity.NewCommand[none](k, "cancel"), new(atomic.Int32), nil}
+	due, work, closed := entity.NewCommand[none](k, "due"), entity.NewTask[none, none](k, "work"), entity.NewEvent[none](k, "closed")
+	impose := func(a *entity.Attempt) error {
+		p.attempts.Add(1)
+		return p.fines.set.Call(a, a, "new", value, entity.Key(a.Key))
+	}
+	p.handlers = append(p.fines.handlers,
+		p.open.Handle(func(c *entity.Context[int], _ none) error { due.After(c, "due", time.Minute, none{}); return nil }),
+		p.cancel.Handle(func(c *entity.Context[int], _ none) error { c.Cancel("work"); return nil }),
+		work.Handle(func(a *entity.Attempt, _ none) (none, error) { return none{}, impose(a) }, nil, entity.GiveUpAfter(time.Hour)),
+		due.Handle(func(c *entity.Context[int], _ none) error {
+			closed.Emit(c, none{})
+			if way == "task" {
+				work.Start(c, "work", none{})
+			}
+			return nil
+		}),
+	)
+	switch way {
+	case "job":
+		p.handlers = append(p.handlers, entity.Job("fines", "5 0 * * *", "UTC", func(a *entity.Attempt, _ time.Time) error { return impose(a) }))
+	case "projection":
+		p.handlers = append(p.handlers, entity.NewProjection("fines").Handle(
+			entity.OnEvent(closed, func(a *entity.Attempt, _ entity.Record[none]) error { return impose(a) })))
+	}
+	return p
+}
+
+// leaveWork stores one state, and has the background work store another within five minutes.
+func (p court[V]) leaveWork(s *shard, value V) {
+	s.deployTypes(p.handlers, "")
+	s.must(p.fines.set.Call(s.soon(), s, "old", value))
+	s.must(p.open.Call(s.soon(), s, "a", none{}))
+}
+
+func (p court[V]) wantFine(s *shard, want V) {
+	s.Helper()
+	got, err := p.fines.get.Call(s.soon(), s, "new", none{})
+	s.must(err)
+	equal(s, "the state that the background work has stored", fmt.Sprint(got), fmt.Sprint(want))
+	equal(s, "attempts", p.attempts.Load(), 1)
+	s.wantParked(0)
+}
+
+func TestBackgroundWorkOfRefusedProgramWaitsForRollback(t *testing.T) {
+	for _, way := range courtWays {
+		t.Run(way, func(t *testing.T) {
+			onShard(t, func(s *shard) {
+				old, changed := newCourt(way, 7), newCourt(way, "seven")
+				old.leaveWork(s, 7)
+				s.deployTypes(changed.handlers, "from int64 to string")
+				advance(90 * time.Minute) // longer than GiveUpAfter, but not by KeyTTL
+				if way != "projection" {
+					s.wantOverdue("waiting for a program that can read the stored types")
+				}
+
+				// The next node inherits the work before it knows the recorded types.
+				elected := time.Now().Add(15 * time.Second)
+				s.restartWith(func(b *backend) {
+					b.intercept = func(m message) bool { return m.kind == fieldguard.CatalogKind && time.Now().Before(elected) }
+				}, changed.handlers...)
+				advance(time.Minute)
+				equal(s, "attempts of the refused program", changed.attempts.Load(), 0)
+				stopping := time.Now()
+				s.rt.Drain(s.soon())
+				equal(s, "duration of a graceful stop", time.Since(stopping), 0)
+
+				s.restart(0, old.handlers...)
+				advance(time.Second) // the backend has not started the check
+				old.wantFine(s, 7)
+			})
+		})
+	}
+}
+
+func TestBackgroundWorkContinuesOnceProgramIsAccepted(t *testing.T) {
+	for _, way := range courtWays {
+		for _, remedy := range []string{"purge", "delete", "IgnoreMissingTypes"} {
+			t.Run(way+"/"+remedy, func(t *testing.T) {
+				onShard(t, func(s *shard) {
+					newCourt(way, 7).leaveWork(s, 7)
+					changed := newCourt(way, "seven")
+					s.deployTypes(changed.handlers, "from int64 to string")
+					advance(10 * time.Minute)
+					switch remedy {
+					case "purge":
+						s.must(changed.fines.kind.Purge(s.soon(), s, "old"))
+					case "delete":
+						s.must(changed.fines.kind.Delete(s.soon(), s, "old"))
+					default:
+						s.cfg.IgnoreMissingTypes = true
+						s.restart(0, changed.handlers...)
+					}
+					s.wantPart("not ready", s.missingTypes(), "")
+					changed.wantFine(s, "seven")
+					s.wantOverdue()
+				})
+			})
+		}
+	}
+}
+
+func TestRefusedProgramCancelsWaitingTask(t *testing.T) {
+	onShard(t, func(s *shard) {
+		newCourt("task", 7).leaveWork(s, 7)
+		changed := newCourt("task", "seven")
+		s.deployTypes(changed.handlers, "from int64 to string")
+		advance(time.Hour)
+		s.must(changed.cancel.Call(s.soon(), s, "a", none{}))
+		advance(time.Minute)
+		s.wantPart("outcome", s.wantParked(1)[0].Error, "cancelled")
+		equal(s, "attempts", changed.attempts.Load(), 0)
+		s.wantOverdue()
+	})
+}
+
+// The feed keeps the old events of a purged entity until every projection has passed them.
+func TestProjectionOfRefusedProgramReleasesOldEvents(t *testing.T) {
+	withProjection := func(d depot, failure error) []entity.Handler {
+		stored := entity.NewEvent[none](d.kind, "other")
+		return append(d.handlers, entity.NewProjection("all").Handle(
+			entity.OnEvent(stored, func(*entity.Attempt, entity.Record[none]) error { return nil }),
+			entity.OnState(d.kind, func(*entity.Attempt, entity.Record[*int]) error { return failure })))
+	}
+	onShard(t, func(s *shard) {
+		old, changed := newDepot("event", 7), newDepot("event", "seven")
+		s.deployTypes(withProjection(old, errFunds), "")
+		for range 2 {
+			s.must(old.store.Call(s.soon(), s, "old", none{}))
+		}
+		s.deployTypes(withProjection(changed, nil), "from int64 to string")
+		s.must(changed.kind.Purge(s.soon(), s, "old"))
+		s.wantPart("not ready", s.missingTypes(), "")
+	})
 }

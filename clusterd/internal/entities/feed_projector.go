@@ -207,6 +207,11 @@ func (w *projector) step() error {
 	if err != nil {
 		return err
 	}
+	if gate := &w.rt.host.gate; len(b.items) > 0 && gate.HoldsProjections() {
+		slot.release()
+		w.rt.awaitGate(w.ctx, gate.HoldsProjections)
+		return nil // the next step reads the batch again
+	}
 	admitted, err := w.admit(&b, &slot)
 	switch {
 	case err != nil:

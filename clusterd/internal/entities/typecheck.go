@@ -36,10 +36,21 @@ func (rt *Runtime) awaitStoredTypes(ctx context.Context) {
 	}
 }
 
-// whenTypesAllowWrites calls f once the host's gate is open. The full check may wait for unavailable shards, so only
-// a program with an incompatible type has to finish it first.
+// whenTypesAllowWrites calls f once the host's gate is open.
 func (rt *Runtime) whenTypesAllowWrites(f func()) {
 	rt.host.gate.WhenOpen(f)
+	rt.openGateSoon()
+}
+
+// awaitGate waits until holds, which is a method of the host's gate, returns false, or ctx ends.
+func (rt *Runtime) awaitGate(ctx context.Context, holds func() bool) {
+	rt.openGateSoon()
+	rt.host.gate.Await(ctx, holds)
+}
+
+// openGateSoon starts to open the host's gate. The full check may wait for unavailable shards, so only a program with
+// an incompatible type has to finish it first.
+func (rt *Runtime) openGateSoon() {
 	rt.host.gateOnce.Do(func() {
 		go func() { // it ends with rt.ctx
 			if rt.host.fields.HasIncompatibleType(rt.ctx) {

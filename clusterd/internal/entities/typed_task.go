@@ -104,8 +104,18 @@ func (t *taskRun) endIfCancelled() bool {
 	return cancelled
 }
 
+// awaitTypes waits while the program may be refused for its types, unless the task is cancelled or its run ends.
+func (t *taskRun) awaitTypes() {
+	if gate := &t.rt.host.gate; gate.HoldsTasks() && t.ctx.Err() == nil {
+		t.delays.Wait(t.delayKey(), delays.Wait{Method: t.method.Name, For: "a program that can read the stored types"}, time.Now())
+		t.rt.awaitGate(t.ctx, gate.HoldsTasks)
+		t.delays.Forget(t.delayKey())
+	}
+}
+
 // attempt runs the task once, and then ends it or schedules the next attempt.
 func (t *taskRun) attempt() {
+	t.awaitTypes()
 	if t.endIfCancelled() || !t.waiting.Swap(false) {
 		return
 	}

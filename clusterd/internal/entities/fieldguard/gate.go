@@ -1,6 +1,7 @@
 package fieldguard
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -30,11 +31,53 @@ type Gate struct {
 
 	mu      sync.Mutex
 	waiters []func()
+	changed chan struct{} // closed at the next change; may be nil
 }
 
 // Holds reports whether the writing turns of a kind must wait. The check of the types needs two kinds itself.
 func (g *Gate) Holds(kind string) bool {
 	return g.unwritable.Load() == nil && kind != CatalogKind && kind != typed.ShardKind
+}
+
+// HoldsTasks reports whether attempts of tasks and jobs must wait. Their calls could store a changed state, or be
+// refused until the task is given up.
+func (g *Gate) HoldsTasks() bool {
+	names := g.unwritable.Load()
+	return names == nil || len(*names) > 0
+}
+
+// HoldsProjections reports whether the handlers of projections must wait, because their calls could store a changed
+// state. Other changes do not hold them: a projection never gives up, and the feed keeps old events until it advances.
+func (g *Gate) HoldsProjections() bool {
+	names := g.unwritable.Load()
+	if names == nil {
+		return true
+	}
+	for n := range *names { // order: any state will do
+		if n.Method == "" && n.Event == "" && n.Map == "" {
+			return true
+		}
+	}
+	return false
+}
+
+// Await waits until holds, which is a method of the gate, returns false, or ctx ends.
+func (g *Gate) Await(ctx context.Context, holds func() bool) {
+	for ctx.Err() == nil {
+		g.mu.Lock()
+		if g.changed == nil {
+			g.changed = make(chan struct{})
+		}
+		changed := g.changed
+		g.mu.Unlock()
+		if !holds() {
+			return
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
 }
 
 // WhenOpen calls f once the gate is open. f must not block.
@@ -63,6 +106,10 @@ func (g *Gate) notify() {
 	g.mu.Lock()
 	waiters := g.waiters
 	g.waiters = nil
+	if g.changed != nil {
+		close(g.changed)
+		g.changed = nil
+	}
 	g.mu.Unlock()
 	for _, f := range waiters {
 		f()
@@ -101,7 +148,8 @@ func stores(t *typed.Turn, ch *durablepb.Change, n shardstate.Name) bool {
 			return m.Map.GetName() == n.Map && slices.ContainsFunc(m.Items, func(i *durablepb.Item) bool { return !i.Deleted })
 		})
 	}
-	// A state that cannot be decoded must not fail the calls of other entities.
+	// A state that cannot be decoded must not fail the calls of other entities. The program's own work makes no such
+	// calls: see HoldsTasks and HoldsProjections.
 	version, _ := shardstate.SplitState(ch.State)
 	return version == n.Version && t.Origin.Source != caps.Call
 }
