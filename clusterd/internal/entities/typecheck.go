@@ -132,7 +132,7 @@ func (rt *Runtime) reportStoredTypes(missing []string, conflicts fieldguard.Conf
 		rt.log.Error("stored entity types are missing from this program", "types", names)
 		reasons = append(reasons, "this program lacks stored entity types: "+names+"; declare them, retire them as in docs/entities/data.md, or set entity.Config.IgnoreMissingTypes")
 		if _, isDatabase := rt.backend.(Database); isDatabase {
-			reasons = append(reasons, "if they belong to another program, give each program its own schema with Backend.Schema")
+			reasons = append(reasons, "if they belong to another program, give each program its own schema with Backend.Schema (Database.Schema in package app)")
 		}
 	}
 	if rt.host.IgnoreMissingTypes {
