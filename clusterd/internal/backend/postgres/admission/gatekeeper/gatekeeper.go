@@ -87,8 +87,8 @@ func (g *Gatekeeper) Role() admission.Role { return admission.Role(g.role.Load()
 func (g *Gatekeeper) Waiting() string {
 	switch role, refusal := g.Role(), g.refusal.Load(); {
 	case role == admission.OtherProgram:
-		return "this program shares no kind with the running hosts or the stored data; give each program its own schema with Backend.Schema (Database.Schema in package app) " +
-			"(postgres.Config.Schema), or set entity.Config.IgnoreMissingTypes if it replaces the other program"
+		return "this program shares no kind with the running hosts or the stored data; give each program its own schema with Backend.Schema " +
+			"(postgres.Config.Schema, or Database.Schema in package app), or set entity.Config.IgnoreMissingTypes if it replaces the other program"
 	case role != admission.Pending:
 		return ""
 	case refusal != nil:
