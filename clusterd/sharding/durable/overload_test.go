@@ -163,7 +163,11 @@ func TestFanOutHasAWindow(t *testing.T) {
 	source := fanOut(func(int64) (string, string) { return "writer", "" })
 	onSlowDisk(t, func(k *clustertest.Kit) {
 		durable.Ref(k.Node(1), source, "x").Tell(wrapperspb.Int64(2500))
-		if time.Sleep(writeTime * 3 / 2); taken.Load() < 1500 || taken.Load() > 2000 {
+		// The commit may have to wait for a write that the node has just begun.
+		for began := time.Now(); taken.Load() == 0 && time.Since(began) < 3*writeTime; {
+			time.Sleep(time.Millisecond)
+		}
+		if synctest.Wait(); taken.Load() < 1500 || taken.Load() > 2000 {
 			k.T.Errorf("%d sends are in flight, want 1500 to 2000", taken.Load())
 		}
 		if time.Sleep(5 * writeTime); taken.Load() != 2500 {
