@@ -48,9 +48,10 @@ type Config struct {
 	// Logger receives connection events (Debug) and peers' errors (Warn). nil means slog.Default().
 	Logger *slog.Logger
 
-	// UserLanes is the number of connections per peer for user messages, 1 to 64. The receiving
-	// actor determines the lane. Each opens on first use. More lanes let a peer decode in parallel.
-	// Default 2.
+	// UserLanes is the number of connections per peer for messages to actors and entities, 1 to 64,
+	// of which at most 60 are used. The receiver determines the lane. More lanes let a peer decode in
+	// parallel. Three further connections carry replies and typed calls, the protocols of services,
+	// and publications. Each connection opens on first use. Default 2.
 	UserLanes int
 	// IdleTimeout is how long an unused connection stays open. The next message reopens it. Default
 	// 1 min.
@@ -87,9 +88,10 @@ type Config struct {
 	// parts. Services that store data need at least the default. Default 4 MiB.
 	MaxMessage int
 	// QueueBytes limits the encoded bytes of queued and unacknowledged user messages for one peer.
-	// Failure replies to asks may exceed the limit by one eighth. The internal messages of services
-	// have a separate quota of the same size. Messages beyond the limit are dropped, and one that
-	// exceeds it alone, with its headers, fails with [ErrTooLarge]. Default 16 MiB.
+	// Failure replies to asks may exceed the limit by one eighth. Lanes that are nearly empty may use
+	// half of that reserve. The internal messages of services have a separate quota of QueueBytes.
+	// Messages beyond the limit are dropped with a warning, and one that exceeds it alone, with its
+	// headers, fails with [ErrTooLarge]. Default 16 MiB.
 	QueueBytes int
 	// ControlMessages and ControlBytes limit the number and total size of the control messages
 	// queued for one peer. A single message may exceed ControlBytes. Default 512 and 1 MiB.
@@ -117,13 +119,13 @@ type Config struct {
 	BackoffMax time.Duration
 
 	// MaxConns limits inbound connections, MaxHandshakes those still in their handshake, and
-	// MaxPeers the known addresses. Defaults 4096, 256 and 65536. A system that uses [Connect]
-	// counts as one connection.
+	// MaxPeers the known addresses. Defaults 8192, 256 and 65536. A node opens up to UserLanes+4
+	// connections to each peer. A system that uses [Connect] counts as one connection.
 	MaxConns      int
 	MaxHandshakes int
 	MaxPeers      int
 	// MaxConnsPerHost and MaxHandshakesPerHost are the corresponding limits per IP address, or per
-	// IPv6 /64 prefix. They prevent one machine from exhausting the overall limits. Defaults 2048
+	// IPv6 /64 prefix. They prevent one machine from exhausting the overall limits. Defaults 4096
 	// and 64.
 	MaxConnsPerHost      int
 	MaxHandshakesPerHost int
@@ -160,9 +162,9 @@ func (c Config) withDefaults() (Config, error) {
 	setDefault(&faults, "AckTimeout", &c.AckTimeout, 5*time.Second)
 	setDefault(&faults, "BackoffMin", &c.BackoffMin, 50*time.Millisecond)
 	setDefault(&faults, "BackoffMax", &c.BackoffMax, 2*time.Second)
-	setDefault(&faults, "MaxConns", &c.MaxConns, 4096)
+	setDefault(&faults, "MaxConns", &c.MaxConns, 8192)
 	setDefault(&faults, "MaxHandshakes", &c.MaxHandshakes, 256)
-	setDefault(&faults, "MaxConnsPerHost", &c.MaxConnsPerHost, 2048)
+	setDefault(&faults, "MaxConnsPerHost", &c.MaxConnsPerHost, 4096)
 	setDefault(&faults, "MaxHandshakesPerHost", &c.MaxHandshakesPerHost, 64)
 	setDefault(&faults, "MaxPeers", &c.MaxPeers, 1<<16)
 	setDefault(&faults, "MaxWatches", &c.MaxWatches, 1<<20)

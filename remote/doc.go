@@ -17,9 +17,9 @@
 // # Delivery
 //
 // A node dials a peer when it has something to send. It opens a few connections for user messages,
-// chosen by receiver, and one for control and system messages. The peer sends acknowledgements back
-// on them. Both directions are independent, so simultaneous dials do not conflict. Idle connections
-// are closed.
+// chosen by receiver, and one for control and system messages. Replies, publications and the protocols
+// of services do not share a connection with tells. The peer sends acknowledgements back on each.
+// Both directions are independent, so simultaneous dials do not conflict. Idle connections are closed.
 //
 //   - User messages: at most once, in order for each pair of sender and
 //     receiver. They wait, up to Config.QueueBytes, while the peer is unreachable. A broken

@@ -116,6 +116,9 @@ func (c *inbound) handleFrame(kind wire.Kind, body []byte) error {
 		c.ack.ackNow() // lets the peer identify the frame that failed
 		return err
 	}
+	if kind == wire.KindBatch && c.readBatch.Len() == 0 { // a barrier waits for it
+		return c.ack.ackNow()
+	}
 	size := len(body)
 	if kind == wire.KindPacked {
 		size = len(c.unpacked) // the peer buffers the uncompressed frame until the ack

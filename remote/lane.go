@@ -53,7 +53,7 @@ var errIdle = errors.New("remote: idle")
 type lane struct {
 	p           *peer
 	kind        remotepb.Lane
-	index       uint32 // the position among the user lanes
+	index       uint32 // identifies a user lane
 	queue       laneQueue
 	wakeup      chan struct{}
 	stats       *laneCounters

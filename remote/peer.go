@@ -3,12 +3,9 @@ package remote
 import (
 	"context"
 	"fmt"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/cespare/xxhash/v2"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/internal/remotepb"
@@ -29,7 +26,7 @@ type peer struct {
 	r       *Remote
 	address string
 	route   *route
-	users   []*userQueue // by lane
+	users   []*userQueue // the actor lanes, then the dedicated ones
 	control *controlQueue
 	quota   *quota // shared by the user lanes
 	drops   dropCounters
@@ -38,7 +35,8 @@ type peer struct {
 	spawns atomic.Int64 // spawn requests of this peer in progress
 	busy   atomic.Bool  // its recent batches had several messages: see updateBusy
 
-	secretRefusals atomic.Uint32 // selects the join secret to try next
+	secretRefusals     atomic.Uint32 // selects the join secret to try next
+	overflowWarningDue atomic.Int64  // in nanoseconds since Remote.startedAt
 
 	tunnel        atomic.Pointer[tunnel.Tunnel] // nil unless a tunnel is open
 	tunnelDialing chan struct{}                 // a lock, held while a tunnel is dialled
@@ -84,17 +82,24 @@ func newPeer(r *Remote, address string) *peer {
 	// The peer may remember sequence numbers from before this node forgot it. Starting at the elapsed
 	// nanoseconds skips past them, because no lane sends a frame per nanosecond.
 	first := uint64(time.Since(r.startedAt))
-	for i := range r.cfg.UserLanes {
-		l := newLane(p, remotepb.Lane_LANE_USER, uint32(i))
-		q := newUserQueue(l, first)
-		l.queue = q
-		p.users = append(p.users, q)
+	for i := range min(r.cfg.UserLanes, maxActorLanes) {
+		p.addUserLane(i, first)
+	}
+	for i := range dedicatedLaneNames {
+		p.addUserLane(callLane+i, first)
 	}
 	c := newLane(p, remotepb.Lane_LANE_CONTROL, 0)
 	p.control = &controlQueue{l: c, idle: true}
 	p.control.system.seq, p.control.system.lastWritten = first, first
 	c.queue = p.control
 	return p
+}
+
+func (p *peer) addUserLane(index int, firstSeq uint64) {
+	l := newLane(p, remotepb.Lane_LANE_USER, uint32(index))
+	q := newUserQueue(l, firstSeq)
+	l.queue = q
+	p.users = append(p.users, q)
 }
 
 // lanes returns the control lane and the user lanes.
@@ -106,34 +111,13 @@ func (p *peer) lanes() []*lane {
 	return all
 }
 
-// queueFor returns the queue for a receiver. Answers to asks share one: each is
-// the only message to its receiver, so there is no order to keep, and together
-// they fill batches.
-func (p *peer) queueFor(id string) *userQueue {
-	if len(p.users) == 1 || strings.HasPrefix(id, askPrefix) {
-		return p.users[0]
-	}
-	return p.users[xxhash.Sum64String(receiverOf(id))%uint64(len(p.users))]
-}
-
-// receiverOf returns the part of an id that identifies its receiver, whose messages must stay in order. It
-// drops the UID. In a service's id, which begins with "$", it also drops everything before the last "//",
-// where services put data that varies between messages.
-func receiverOf(id string) string {
-	if id != "" && id[0] == '$' {
-		id = id[max(0, strings.LastIndex(id, "//")):]
-	}
-	id, _, _ = actor.CutUID(id)
-	return id
-}
-
 // counters returns the counters of the outbound lane that corresponds to c. If the peer has more lanes than
-// this node, the extra ones are counted in the last lane.
+// this node, the extra ones are counted in the last actor lane.
 func (p *peer) counters(c *inbound) *laneCounters {
 	if c.lane != remotepb.Lane_LANE_USER {
 		return p.control.l.stats
 	}
-	return p.users[min(int(c.index), len(p.users)-1)].stats
+	return p.queueAt(c.index).stats
 }
 
 // drainUsers drains the queues of all user lanes; refuse is for [userQueue.refuseAll].

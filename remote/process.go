@@ -110,11 +110,16 @@ func (rt *route) TrySend(to *pa.PID, message any) error {
 // callers are woken first and would otherwise fill the queue.
 func (rt *route) Congested() bool {
 	p := rt.current()
-	return p.quota.exceeds(2) || slices.ContainsFunc(p.users, (*userQueue).hasLongBacklog)
+	return p.actorsExceed(2) || slices.ContainsFunc(p.actorQueues(), (*userQueue).hasLongBacklog)
 }
 
 // NearlyFull reports whether the rest of the queue should be left to senders that cannot wait.
-func (rt *route) NearlyFull() bool { return rt.current().quota.exceeds(3) }
+func (rt *route) NearlyFull() bool { return rt.current().actorsExceed(3) }
+
+// actorsExceed is [quota.exceeds], unless the actor lanes have hardly any part in that.
+func (p *peer) actorsExceed(quarters int64) bool {
+	return p.quota.exceeds(quarters) && slices.ContainsFunc(p.actorQueues(), (*userQueue).isLoaded)
+}
 
 // send queues a message. It repeats part of sendWait, because passing the envelope to a function value
 // would cost an allocation per message.
@@ -122,8 +127,8 @@ func (p *peer) send(pid *pa.PID, message any) error {
 	var e wire.Outgoing
 	scratch, err := p.encode(&e, pid, message)
 	if err == nil {
-		q := p.queueFor(pid.Id)
-		err = q.pushUpTo(&e, p.classOf(pid, message, len(e.Payload)), q.quota.limit)
+		q := p.queueForMessage(pid.Id, message)
+		err = q.push(&e, p.classOf(pid, message, len(e.Payload)))
 		if err == actor.ErrMailboxFull && actor.IsRefusal(message) { // the caller of a failed ask must not be left waiting
 			err = q.pushUpTo(&e, ofActors, q.quota.limit+q.quota.limit/8)
 		}
@@ -148,7 +153,7 @@ func (p *peer) sendWait(ctx context.Context, pid *pa.PID, message any) error {
 	var e wire.Outgoing
 	scratch, err := p.encode(&e, pid, message)
 	if err == nil {
-		err = p.queueFor(pid.Id).pushWait(ctx, &e)
+		err = p.queueForMessage(pid.Id, message).pushWait(ctx, &e)
 	}
 	return p.releaseScratch(e.Payload, scratch, err)
 }

@@ -18,6 +18,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/internal/barrier"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -36,6 +37,7 @@ type system interface {
 	DeliverWith(id string, from *pa.PID, header map[string]string, msg any)
 	DeliverAnswer(id []byte, from *pa.PID, header map[string]string, msg any)
 	inlet(id string) inlet
+	setBarrier(wait func(context.Context) bool)
 	Portable(pid *pa.PID) (address, id string)
 	IncarnationEnded(address string, uid uint64)
 	IncarnationRemoved(address string, uid uint64)
@@ -56,6 +58,10 @@ type inlet interface {
 type systemAdapter struct{ *actor.System }
 
 func (a systemAdapter) inlet(id string) inlet { return a.System.Inlet(id) }
+
+func (a systemAdapter) setBarrier(wait func(context.Context) bool) {
+	barrier.SetTransport(a.System, wait)
+}
 
 // Remote connects one actor system to other nodes. Create it with [Listen].
 type Remote struct {
@@ -127,6 +133,7 @@ func listen(sys system, ln net.Listener, cfg Config) (*Remote, error) {
 	r.succession = &succession{}
 	r.succession.current.Store(r)
 	sys.Proto().ProcessRegistry.RegisterAddressResolver(r.succession.resolve)
+	sys.setBarrier(r.succession.awaitDelivery)
 	r.startLoops()
 	return r, nil
 }

@@ -18,6 +18,8 @@ const (
 // cost is bytes of quota, by class.
 type cost [classes]int
 
+func (c cost) total() int { return c[ofActors] + c[ofServices] }
+
 func (c class) cost(bytes int) (of cost) {
 	of[c] = bytes
 	return of

@@ -107,7 +107,7 @@ func (w *sendWindow) drop(n int) {
 func (w *sendWindow) blankFrame(b *batch) {
 	w.bytes -= b.len()
 	w.fragments -= len(b.data)
-	*b = batch{buf: wire.BeginBatch(nil), tries: b.tries, seq: b.seq}
+	*b = batch{buf: wire.BeginBatch(nil), tries: b.tries, seq: b.seq, marker: b.marker}
 	b.seal(b.seq)
 	w.bytes += b.len()
 }

@@ -66,7 +66,7 @@ type Drops struct {
 
 // LaneStats holds the statistics of one lane to a peer, in both directions.
 type LaneStats struct {
-	Name     string // "control", "user0", "user1", …
+	Name     string // "control", "user0", "user1", …, "calls", "services", "topics"
 	Up       bool   // a connection to the peer is open or being dialled
 	Connects uint64 // connections to the peer, reconnects included
 
@@ -119,6 +119,9 @@ func (d *dropCounters) of(reason error) *atomic.Uint64 {
 func (p *peer) dropMessage(to, from *pa.PID, msg any, reason error) {
 	if errors.Is(reason, actor.ErrMailboxFull) {
 		p.r.count.overflow.Add(1)
+	}
+	if reason == actor.ErrMailboxFull { // not errTooManyPeers
+		p.warnOverflow(to.Id)
 	}
 	if !p.r.sys.SuppressesDeadLetter(to, msg) {
 		p.r.count.undelivered.Add(1)
@@ -211,16 +214,21 @@ func (p *peer) stats() PeerStats {
 func (l *lane) statistics() LaneStats {
 	c := l.stats
 	return LaneStats{
-		Name: laneName(l.kind, l.index), Up: l.isRunning(), Connects: c.connects.Load(),
+		Name: l.name(), Up: l.isRunning(), Connects: c.connects.Load(),
 		Sent: c.sent.Load(), SentBytes: c.wireBytes.Load(), Received: c.received.Load(),
 		Fragments: c.fragments.Load(), PackedFrom: c.packedFrom.Load(), PackedTo: c.packedTo.Load(),
 		AckLatency: time.Duration(c.ackLatency.Load()),
 	}
 }
 
+func (l *lane) name() string { return laneName(l.kind, l.index) }
+
 func laneName(kind remotepb.Lane, index uint32) string {
 	if kind == remotepb.Lane_LANE_CONTROL {
 		return "control"
+	}
+	if isDedicatedLane(index) {
+		return dedicatedLaneNames[index-callLane]
 	}
 	return fmt.Sprintf("user%d", index)
 }

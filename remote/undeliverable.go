@@ -62,6 +62,11 @@ func (q *userQueue) blankFrame(b *batch) {
 
 // connectFailed makes dead letters of all queued messages if err shows that retrying is pointless.
 func (q *userQueue) connectFailed(err error) {
+	if q.l.down.Load() {
+		q.mu.Lock()
+		q.abandonMarkers()
+		q.mu.Unlock()
+	}
 	switch {
 	case refusedWith(err, CodeRemoved):
 		q.drain(fmt.Errorf("%w: %w", actor.ErrNodeRemoved, err))()
@@ -81,7 +86,8 @@ func (q *userQueue) drain(reason error) (deadLetter func()) {
 	batches := append(q.window.frames, q.open...)
 	batches = append(batches, q.flows.drain()...)
 	q.window.clear() // acks that are still in transit remain valid
-	q.open, q.terminations = nil, nil
+	q.open, q.terminations, q.growth = nil, nil, growthProbe{}
+	q.abandonMarkers()
 	q.release(q.bytes)
 	q.endBackpressure()
 	return func() { q.deadLetterDrained(batches, reason) }

@@ -109,10 +109,10 @@ func TestUnknownTypeIsADeadLetterThere(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a, b := c.start("a:1", 1), c.start("b:1", 2)
 		p := a.r.ensurePeer("b:1").queueFor("box/1")
-		if err := p.push(outgoing("box/1", "me", "no.such.Type", "x")); err != nil {
+		if err := p.push(outgoing("box/1", "me", "no.such.Type", "x"), ofActors); err != nil {
 			t.Fatal(err)
 		}
-		if err := p.push(outgoing("box/1", "me", "google.protobuf.StringValue", "\xff\xff")); err != nil {
+		if err := p.push(outgoing("box/1", "me", "google.protobuf.StringValue", "\xff\xff"), ofActors); err != nil {
 			t.Fatal(err)
 		}
 		a.tell(b.pid("box/1"), "after")

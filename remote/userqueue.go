@@ -50,12 +50,14 @@ type userQueue struct {
 	window sendWindow // frames that the lane has taken
 	conn   connState
 	probe  ackProbe
+	growth growthProbe
 
 	idle    bool     // the lane sleeps; the next push wakes it
 	writing []*batch // frames that the lane is writing
 
 	terminations []pendingTerminated
 	tooBig       []*transfer
+	markers      []*marker // those that have not ended, oldest first
 }
 
 // backlog holds the messages that the lane has not taken yet.
@@ -93,6 +95,7 @@ type batch struct {
 	tries        int  // connections that it was written to
 	cost         cost // the quota that its ack releases
 	transfer     *transfer
+	marker       *marker // if set, the batch stays empty
 	terminations []pendingTerminated
 }
 
@@ -104,11 +107,27 @@ func newUserQueue(l *lane, first uint64) *userQueue {
 	return q
 }
 
-// push appends a message. It never blocks. It keeps the payload of a large
-// message.
-func (q *userQueue) push(e *wire.Outgoing) error { return q.pushUpTo(e, ofActors, q.quota.limit) }
+// push appends a message. It never blocks. It keeps the payload of a large message. If other lanes have
+// used up the quota of actors, it draws on half of the reserve for failure replies.
+func (q *userQueue) push(e *wire.Outgoing, c class) error {
+	err := q.pushUpTo(e, c, q.quota.limit)
+	if err == actor.ErrMailboxFull && c == ofActors && !q.isLoaded() {
+		return q.pushUpTo(e, c, q.quota.limit+q.quota.limit/16)
+	}
+	return err
+}
 
-// pushUpTo is push for any class, under a limit in bytes for all lanes to the peer.
+// isLoaded reports whether the queue uses a significant part of the quota of actors.
+func (q *userQueue) isLoaded() bool { return int64(q.held()[ofActors]) > q.quota.limit/32 }
+
+// held returns the quota that the queue uses.
+func (q *userQueue) held() cost {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.bytes
+}
+
+// pushUpTo appends a message, under a limit in bytes for all lanes to the peer.
 func (q *userQueue) pushUpTo(e *wire.Outgoing, c class, limit int64) error {
 	wake, err := q.append(e, c, limit)
 	q.wakeLaneIf(wake)
@@ -285,7 +304,7 @@ func (q *userQueue) flowTailBatch(f *flow, size int) *batch {
 }
 
 func (b *batch) hasRoom(size int) bool {
-	return len(b.buf)+size <= chunkBytes && b.count < wire.MaxEnvelopes
+	return len(b.buf)+size <= chunkBytes && b.count < wire.MaxEnvelopes && b.marker == nil
 }
 
 func (q *userQueue) newBatch() *batch {
@@ -334,7 +353,7 @@ func (q *userQueue) endBackpressure() {
 func (q *userQueue) pushWait(ctx context.Context, e *wire.Outgoing) error {
 	err := actor.ErrMailboxFull
 	if !isLarge(len(e.Payload)) || len(q.quota.turn) == 0 { // small messages may go first, since maxBacklog bounds them
-		err = q.push(e)
+		err = q.push(e, ofActors)
 	}
 	if err == actor.ErrMailboxFull {
 		err = q.pushInTurn(ctx, e)
@@ -356,7 +375,7 @@ func (q *userQueue) pushInTurn(ctx context.Context, e *wire.Outgoing) error {
 	}
 	for {
 		wait := q.quota.wait()
-		if err := q.push(e); err != actor.ErrMailboxFull {
+		if err := q.push(e, ofActors); err != actor.ErrMailboxFull {
 			return err
 		}
 		select {

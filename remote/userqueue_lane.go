@@ -160,7 +160,8 @@ func (q *userQueue) writeDone() {
 
 func (q *userQueue) handleAck(a *remotepb.Ack) error {
 	q.mu.Lock()
-	if !q.window.acknowledge(a.Batch, time.Now()) {
+	now := time.Now()
+	if !q.window.acknowledge(a.Batch, now) {
 		q.mu.Unlock()
 		return wire.Malformed("ack of batch %d, which was not sent", a.Batch)
 	}
@@ -168,9 +169,11 @@ func (q *userQueue) handleAck(a *remotepb.Ack) error {
 	q.releaseAcked()
 	wake := q.idle && q.sendable()
 	q.idle = q.idle && !wake
+	growing := q.growth.check(now, q.bytes.total())
 	q.mu.Unlock()
-	if wake {
-		q.l.wake()
+	q.wakeLaneIf(wake)
+	if growing {
+		q.l.p.r.log.Warn("send queue keeps growing", "to", q.l.p.address, "lane", q.l.name())
 	}
 	return nil
 }
@@ -188,7 +191,11 @@ func (q *userQueue) releaseAcked() {
 		if b.transfer == nil && cap(b.buf) == chunkBytes {
 			q.pool.Put(&b.buf)
 		}
+		if b.marker != nil {
+			q.markerAcked(b.marker)
+		}
 	}
+	q.growth.acked += free.total()
 	q.window.drop(len(done))
 	q.release(free)
 }

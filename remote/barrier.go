@@ -1,0 +1,99 @@
+package remote
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/internal/barrier"
+	"github.com/pando-go/pando/remote/internal/wire"
+)
+
+// marker is the state of an empty batch that a barrier has queued behind other messages. The peer
+// acknowledges such a batch immediately.
+type marker struct {
+	queuedAt time.Time
+	sent     uint64        // the number of messages that the lane had accepted by then
+	ended    chan struct{} // closed when there is no more reason to wait
+	acked    bool          // valid once ended is closed
+}
+
+// awaitDelivery is the transport's part of [barrier.Wait].
+func (s *succession) awaitDelivery(ctx context.Context) bool {
+	var markers []*marker
+	complete := true
+	for _, p := range s.current.Load().allPeers() {
+		for _, q := range p.users {
+			if q.joinsBarrier() {
+				pending, ok := q.mark()
+				markers, complete = append(markers, pending...), complete && ok
+			}
+		}
+	}
+	for _, m := range markers {
+		select {
+		case <-m.ended:
+			complete = complete && m.acked
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return complete
+}
+
+// joinsBarrier reports whether a sender that changes its route could overtake the messages of q. It
+// cannot overtake publications to a client, which all pass through that client's gateway.
+func (q *userQueue) joinsBarrier() bool {
+	return q.l.index < maxActorLanes || q.l.index == topicLane && !actor.IsTunnelAddress(q.l.p.address)
+}
+
+// mark returns markers that together follow all queued messages. It returns false instead if waiting
+// is pointless, so that a peer that is dead or overloaded does not delay every barrier.
+func (q *userQueue) mark() (pending []*marker, ok bool) {
+	if q.empty() {
+		return nil, true
+	}
+	q.mu.Lock()
+	n, wake := len(q.markers), false
+	if q.refuseErr != nil || q.l.down.Load() || n > 0 && time.Since(q.markers[0].queuedAt) >= barrier.Timeout {
+		q.mu.Unlock()
+		return nil, false
+	}
+	if n == 0 || q.markers[n-1].sent != q.stats.sent.Load() {
+		q.open = append(q.open, q.newMarkerBatch())
+		q.opened++
+		for _, f := range q.flows.roundRobin {
+			f.items = append(f.items, flowItem{b: q.newMarkerBatch()})
+		}
+		wake = q.clearIdle()
+	}
+	pending = slices.Clone(q.markers)
+	q.mu.Unlock()
+	q.wakeLaneIf(wake)
+	return pending, true
+}
+
+// newMarkerBatch adds a marker, and returns its batch. q.mu is held.
+func (q *userQueue) newMarkerBatch() *batch {
+	m := &marker{queuedAt: time.Now(), sent: q.stats.sent.Load(), ended: make(chan struct{})}
+	q.markers = append(q.markers, m)
+	return &batch{buf: wire.BeginBatch(nil), marker: m}
+}
+
+// markerAcked ends the wait for a marker, unless it was abandoned. q.mu is held.
+func (q *userQueue) markerAcked(m *marker) {
+	if i := slices.Index(q.markers, m); i >= 0 {
+		q.markers = slices.Delete(q.markers, i, i+1)
+		m.acked = true
+		close(m.ended)
+	}
+}
+
+// abandonMarkers ends the wait for all markers. q.mu is held.
+func (q *userQueue) abandonMarkers() {
+	for _, m := range q.markers {
+		close(m.ended)
+	}
+	q.markers = nil
+}

@@ -1,0 +1,91 @@
+package remote
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/internal/barrier"
+)
+
+// passBarrier returns how long a barrier takes, and whether all messages arrived.
+func (n *node) passBarrier() (time.Duration, bool) {
+	ctx, cancel := context.WithTimeout(n.t.Context(), barrier.Timeout)
+	defer cancel()
+	start := time.Now()
+	ok := n.r.succession.awaitDelivery(ctx)
+	return time.Since(start), ok
+}
+
+func (n *node) wantBarrier(when string, want time.Duration, wantOK bool) {
+	n.t.Helper()
+	if took, ok := n.passBarrier(); took != want || ok != wantOK {
+		n.t.Errorf("%s: the barrier returned %v after %v, want %v after %v", when, ok, took, wantOK, want)
+	}
+}
+
+func TestBarrierTakesOneRoundTrip(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b, slow := c.start("a:1", 1), c.start("b:1", 2), c.start("slow:1", 3)
+		c.Slow("a:1", "b:1", time.Millisecond)
+		c.Slow("a:1", "slow:1", 500*time.Millisecond)
+		a.wantBarrier("idle", 0, true)
+		for range 100 { // steady traffic has the longest delay of acks
+			a.tell(b.pid("box/1"), "m")
+			time.Sleep(time.Millisecond)
+		}
+		a.tell(b.pid("box/2"), "last")
+		time.Sleep(10 * time.Millisecond)
+		a.tell(b.pid("box/1"), "last")
+		a.tell(slow.pid("$ask/1"), "reply")
+		a.tell(slow.pid("$spread/service"), "gossip")
+		a.wantBarrier("steady traffic", time.Millisecond, true)
+	})
+}
+
+func TestBarrierFollowsLargeMessagesAcrossABreak(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		c.Slow("a:1", "b:1", time.Millisecond)
+		a.tell(b.pid("box/1"), "before", strings.Repeat("x", 3<<20), "after")
+		time.AfterFunc(10*time.Millisecond, func() { c.Reset("a:1", "b:1") })
+		time.AfterFunc(time.Microsecond, func() { a.tell(b.pid("box/1"), "behind the marker") })
+		if _, ok := a.passBarrier(); !ok || len(b.mails()) < 3 {
+			t.Errorf("the barrier returned %v after %d messages, want true after 3", ok, len(b.mails()))
+		}
+		if _, ok := a.passBarrier(); !ok || len(b.mails()) != 4 {
+			t.Errorf("the second barrier returned %v after %d messages, want true after 4", ok, len(b.mails()))
+		}
+	})
+}
+
+func TestBarrierGivesUp(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		cut := func() {
+			a.tell(b.pid("box/1"), "m")
+			a.wantBarrier("healthy link", 0, true)
+			c.Cut("a:1", "b:1")
+			a.tell(b.pid("box/1"), "m")
+		}
+		cut()
+		a.wantBarrier("cut link", barrier.Timeout, false)
+		a.wantBarrier("after a timeout", 0, false)
+		c.Heal("a:1", "b:1")
+		time.Sleep(time.Second)
+
+		cut()
+		time.AfterFunc(time.Second, func() { a.r.Removed(b.node) })
+		a.wantBarrier("removal", time.Second, false)
+		time.Sleep(time.Second)
+		if got := a.r.Stats().Undelivered; got != 1 {
+			t.Errorf("%d dead letters, want 1", got)
+		}
+
+		crashed := c.start("c:1", 3)
+		c.crash(crashed)
+		a.tell(crashed.pid("box/1"), "m")
+		a.wantBarrier("refused connection", 0, false)
+	})
+}
