@@ -25,6 +25,11 @@ var shipped = map[string][]string{
 		"docs/entities/postgres.md", "docs/operations/alerts.md", "docs/operations/kubernetes.md", "docs/operations/partitions.md",
 		"docs/reference/architecture.md#versions-of-protoactor-go", "examples/README.md", "examples/orders/README.md",
 	},
+	"28916f2e": {
+		"docs/entities/data.md", "docs/entities/postgres.md", "docs/operations/alerts.md", "docs/operations/kubernetes.md",
+		"docs/operations/partitions.md", "docs/reference/architecture.md#versions-of-protoactor-go",
+		"examples/README.md", "examples/orders/README.md", "remote/wire.md",
+	},
 }
 
 // forwarded lists the former paths of pages, which now hold only a link.
