@@ -173,6 +173,9 @@ var errNoKind = withText(ErrNoActor, "actor: no such actor: this node does not k
 // The callback runs in the actor, so it may access the actor's state. It is never called if the
 // actor stops or restarts first. The ask fails with ErrTimeout after d, or earlier if
 // [Envelope.Within] set a shorter timeout.
+//
+// If a stop, restart or move drops the callback, the ask whose handler called AskThen fails with
+// [ErrAnswerLost], as described for [Go].
 func AskThen[R, M any](c *Context[M], e Envelope, d time.Duration, then func(R, error) M) {
 	if x := c.cell.x; x != nil && x.trace != nil {
 		AskThenIn(x.trace, c, e, d, then)
@@ -189,10 +192,10 @@ func AskThenIn[R, M any](ctx context.Context, c *Context[M], e Envelope, d time.
 }
 
 func askThen[R, M any](c *Context[M], e Envelope, d time.Duration, header map[string]string, then func(R, error) M) {
-	cell := c.cell
+	cell, w := c.cell, c.cell.expectCallback()
 	fail := func(err error) {
 		var none R
-		cell.postFunc(func() { cell.handleResult(func() M { return then(none, err) }) })
+		cell.postFunc(func() { cell.handleResult(w, func() M { return then(none, err) }) })
 	}
 	if e.to == nil && e.cell == nil {
 		fail(e.askError(ErrNoActor))
@@ -203,7 +206,7 @@ func askThen[R, M any](c *Context[M], e Envelope, d time.Duration, header map[st
 	}
 	corr, err := cell.addAsk(e.to, d, func(answer any) {
 		r, err := answerAs[R](e, answer)
-		cell.handleResult(func() M { return then(r, err) })
+		cell.handleResult(w, func() M { return then(r, err) })
 	})
 	if err != nil {
 		fail(e.askError(err))

@@ -130,10 +130,13 @@ func (c *cell[M]) handleAndReplay(m any) {
 }
 
 // handleResult handles what a function of Go or AskThen returns, unless that is None.
-func (c *cell[M]) handleResult(then func() M) {
-	c.noResult = false
+func (c *cell[M]) handleResult(w *askWork, then func() M) {
+	c.noResult, c.x.pending.inCallback = false, w
 	if m := then(); !c.noResult {
 		c.handle(delivery{msg: m})
+	}
+	if !c.failed {
+		c.x.pending.finishCallback()
 	}
 	c.replayStash()
 }

@@ -55,8 +55,7 @@ func (c *Context[M]) Replier() Replier {
 	if q.replier == nil {
 		q.replier = &replier{sys: c.cell.sys, self: &c.cell.core, asker: *q}
 		if !q.isEmpty() {
-			q.replier.pendingReplies = &c.cell.extra().pending.replies
-			q.replier.pendingReplies.Add(1)
+			c.cell.extra().pending.addReplier(q.replier)
 		}
 	}
 	return Replier{q.replier}

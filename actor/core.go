@@ -312,4 +312,5 @@ func (c *core) endBehavior() {
 	c.x.timers = nil
 	c.x.receiveTimer = receiveTimer{}
 	c.cancelAsks()
+	c.dropCallbacks()
 }

@@ -40,8 +40,9 @@ var (
 	// ErrNotPortable means that the message cannot be sent to another node, because it has no codec or
 	// is too large. A retry fails again.
 	ErrNotPortable = errors.New("actor: message cannot be sent to another node")
-	// ErrAnswerLost means that the actor handled the message, but its reply could not be delivered. The
-	// returned error also matches the underlying cause. A retry would handle the message twice.
+	// ErrAnswerLost means that the actor handled the message, but no reply will arrive. Either the reply
+	// could not be delivered, and the error also matches the cause, or a stop, restart or move
+	// interrupted the handler's [Go] or [AskThen]. A retry would handle the message twice.
 	ErrAnswerLost = errors.New("actor: handled, but the answer cannot be delivered")
 	// ErrNameTaken means that an actor or kind with this name already exists.
 	ErrNameTaken = errors.New("actor: name is taken")
@@ -69,7 +70,8 @@ var (
 // AskError reports why an ask received no reply. It matches exactly one of ErrNoActor, ErrStopped,
 // ErrMailboxFull, ErrNodeRemoved, ErrTimeout (which also matches context.DeadlineExceeded),
 // context.Canceled, ErrMessageType, ErrNotPortable, ErrUnknownKind and ErrNotExposed. It also
-// matches ErrAnswerLost if only the reply was undeliverable.
+// matches ErrAnswerLost if only the reply was undeliverable. An ask whose background work was
+// interrupted matches ErrAnswerLost alone; see [Go].
 type AskError struct {
 	Ref string // the actor that was asked
 	Err error  // the cause

@@ -58,7 +58,5 @@ func (g *gatherState) fail(err error) {
 		g.asker.Fail(f)
 		return
 	}
-	if q := g.asker.r; q.claim() {
-		q.sys.notifyAsker(q.self.self(), q.asker.pid(), err)
-	}
+	g.asker.r.refuse(err)
 }

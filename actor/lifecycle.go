@@ -167,6 +167,7 @@ func (c *core) resume() {
 func (c *core) clearFailure() {
 	c.failed = false
 	if c.x != nil {
+		c.x.pending.finishCallback()
 		pending := c.x.escalated
 		c.x.cause, c.x.escalated = nil, nil
 		c.sys.sendAll(pending, resumeMessage)

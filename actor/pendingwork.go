@@ -2,10 +2,14 @@ package actor
 
 import "sync/atomic"
 
-// pendingWork counts an actor's work outside its mailbox. Any goroutine may update it.
+// pendingWork counts an actor's work outside its mailbox.
 type pendingWork struct {
 	goroutines atomic.Int32 // calls of Go that run
 	replies    atomic.Int32 // answers that somebody waits for and a Replier is to give
+
+	// Owned by the actor.
+	byAsk      map[askID]*askWork // the work with outstanding callbacks
+	inCallback *askWork           // the work whose callback is running or has failed
 }
 
 // PendingWork reports whether the actor has asks or goroutines running, and whether it has unanswered

@@ -103,6 +103,9 @@ func asError(ref string, f *actorpb.Failure) error {
 			return &AskError{Ref: ref, Err: withText(err, f.GetText())}
 		}
 	}
+	if f.GetAnswered() {
+		return &AskError{Ref: ref, Err: withText(ErrAnswerLost, f.GetText())}
+	}
 	return &AskError{Ref: ref, Err: errors.New(f.GetText())}
 }
 

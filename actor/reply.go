@@ -123,6 +123,13 @@ func (r *replier) fail(err error) {
 	}
 }
 
+// refuse fails the ask with an *AskError.
+func (r *replier) refuse(reason error) {
+	if r.claim() {
+		r.sys.notifyAsker(r.self.self(), r.asker.pid(), reason)
+	}
+}
+
 // Replier replies to an ask later, from any goroutine. Only the first reply is delivered, whether
 // it comes from the Replier or from the behavior; further replies become dead letters. The zero
 // Replier does nothing.

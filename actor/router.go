@@ -191,7 +191,7 @@ func (r *router[M]) Stopped(*Context[any], error) {
 		*r.members = r.list()
 	}
 	for g := range r.gathers {
-		g.fail(ErrStopped)
+		g.fail(errCallbackDropped)
 	}
 }
 

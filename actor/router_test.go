@@ -307,7 +307,7 @@ func TestScatterGatherEndsWithTheRouter(t *testing.T) {
 		}()
 		k.Settle()
 		k.Stop(pool)
-		wantErr(t, <-result, actor.ErrStopped)
+		wantErr(t, <-result, actor.ErrAnswerLost)
 	})
 }
 

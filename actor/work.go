@@ -12,12 +12,19 @@ import (
 // the callback never runs. A panic in work becomes an error that wraps a *Failure, and
 // runtime.Goexit becomes mailbox.ErrGoexit. The context continues the trace of the current message.
 //
+// If a stop, restart or move drops the callback, the ask whose handler called Go and took a
+// [Replier] fails with [ErrAnswerLost], once all its work has returned without replying. That
+// includes work started by the callback or by the handler of its result, and a stop or restart that
+// their failure causes. Other asks, and stashed or forwarded ones, are not affected.
+//
 // A stop does not wait for work to return. A sharded entity that moves waits up to five seconds for
 // its own work and that of its children, before it starts on the other node.
 func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then func(T, error) M) {
 	cell, ctx, gen := c.cell, c.Trace(), c.cell.gen
 	d := &cell.extra().pending
 	d.goroutines.Add(1)
+	w := cell.expectCallback()
+	w.hold()
 	entity := cell.enclosingEntity()
 	if entity != nil {
 		entity.CountWork(1)
@@ -27,10 +34,11 @@ func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then fun
 			defer entity.CountWork(-1)
 		}
 		defer d.goroutines.Add(-1) // when the result is in the mailbox
+		defer w.release()
 		var v T
 		err := mailbox.ErrGoexit // unless work returns or panics
 		defer func() {
-			cell.postUser(&signal{gen: gen, run: func() { cell.handleResult(func() M { return then(v, err) }) }})
+			cell.postUser(&signal{gen: gen, run: func() { cell.handleResult(w, func() M { return then(v, err) }) }})
 		}()
 		err = safeCall(func() (err error) { v, err = work(ctx); return err })
 	})

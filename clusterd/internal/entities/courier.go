@@ -109,7 +109,7 @@ func (c *courier) ask(p outbox.Packet, now time.Time) {
 func (c *courier) asked(p outbox.Packet, err error, now time.Time) {
 	switch {
 	case !c.run.outbox.Awaits(p):
-	case err == nil, errors.Is(err, actor.ErrAnswerLost):
+	case err == nil, isUndeliveredReply(err):
 		c.settle(p, outbox.Handled, now)
 	case c.run.shard.MayAct() && (c.isPermanent(p.To, err) || p.Expired(now)): // to a removed node, all others look removed
 		c.abandon(p, err, now)
@@ -124,6 +124,12 @@ func (c *courier) asked(p outbox.Packet, err error, now time.Time) {
 			c.settle(p, outbox.Refused, now)
 		}
 	}
+}
+
+// isUndeliveredReply reports whether the receiver has replied. ErrAnswerLost without a cause means that
+// its work was interrupted, so the send must be repeated.
+func isUndeliveredReply(err error) bool {
+	return errors.Is(err, actor.ErrAnswerLost) && (errors.Is(err, actor.ErrNotPortable) || errors.Is(err, actor.ErrMailboxFull))
 }
 
 // abandon makes the first send of a packet a dead letter.
