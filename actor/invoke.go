@@ -87,6 +87,9 @@ func (c *core) autoRespond(msg any) {
 }
 
 func (c *core) handlePoisonPill() {
+	if c.postponeStop() {
+		return
+	}
 	if c.hasDefaultMailbox() && c.unfiltered {
 		c.beginStop(false)
 	} else { // a custom mailbox may want to see the Stop, or middleware is still running

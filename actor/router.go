@@ -17,10 +17,14 @@ const maxPool = 1 << 24
 // left to its supervisor; if that escalates, the whole pool restarts.
 //
 // Use the returned ref as you would a routee's: asks are forwarded, and the routee replies to the
-// caller. Messages from one sender to the same routee keep their order. Stopping the router stops
-// the routees, and their queued messages become dead letters. A router never waits for mailbox
-// space, even for [Ref.Send]: a message that a full routee refuses becomes a dead letter. Pool
-// returns Spawn's errors, or an error for an invalid size or r.
+// caller. Messages from one sender to the same routee keep their order. A router never waits for
+// mailbox space, even for [Ref.Send]: a message that a full routee refuses becomes a dead letter.
+//
+// [Stop] applies to each routee, so their queued messages are handled first. Later messages become
+// dead letters, and routees are no longer replaced. If the pool stops with its parent or its system,
+// the queued messages become dead letters too.
+//
+// Pool returns Spawn's errors, or an error for an invalid size or r.
 func Pool[M any](in Spawner, name string, size int, new func() Behavior[M], r Routing[M], opts ...SpawnOption) (Ref[M], error) {
 	var faults []error
 	if size < 1 || size > maxPool {
@@ -148,6 +152,7 @@ func (r *router[M]) Started(c *Context[any]) error {
 		for i := range r.pool.slots {
 			r.pool.spawnRoutee(c, r, i)
 		}
+		r.stopIfDrained(c)
 		return nil
 	}
 	for _, ref := range *r.members {
@@ -181,6 +186,7 @@ func (r *router[M]) Receive(c *Context[any], msg any) error {
 func (r *router[M]) Terminated(c *Context[any], who Gone) error {
 	if to := r.remove(who.Ref); to != nil && r.pool != nil {
 		r.pool.replaceRoutee(c, r, to.slot)
+		r.stopIfDrained(c)
 	}
 	return nil
 }
@@ -197,6 +203,11 @@ func (r *router[M]) Stopped(*Context[any], error) {
 
 // route passes the current message on.
 func (r *router[M]) route(c *Context[any], m M) {
+	if r.pool != nil && r.pool.stopping {
+		c.cell.sys.DeadLetter(c.cell.self(), c.cell.replyTo.pid(), m, ErrStopped)
+		c.cell.replyTo = replyTarget{}
+		return
+	}
 	if len(r.routees) == 0 {
 		c.Forward(Ref[any]{}) // a dead letter, of which the asker hears
 		return
