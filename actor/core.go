@@ -257,7 +257,12 @@ func (c *core) closeMailbox() {
 func (c *core) deadLetterStopped(msg any) { c.deadLetter(msg, ErrStopped) }
 
 // Refuse is called by the mailbox, on the sender's goroutine.
-func (c *core) Refuse(msg any, reason error) { c.deadLetter(msg, mailboxError(reason)) }
+func (c *core) Refuse(msg any, reason error) {
+	if errors.Is(reason, mailbox.ErrFull) {
+		c.warnOfDrops()
+	}
+	c.deadLetter(msg, mailboxError(reason))
+}
 
 // mailboxError puts a mailbox's reason in this package's terms.
 func mailboxError(err error) error {

@@ -47,6 +47,8 @@ type System struct {
 		counts DeadLetterCounts
 	}
 	deadLetterLog deadLetterLog
+	backlogged    sync.Map  // the set of *core whose mailboxes are being sampled
+	dropping      sync.Map  // the set of *core whose full mailboxes were logged recently
 	ownEvents     sync.Map  // *pa.DeadLetterEvent that this system publishes at the moment
 	tasks         waitGroup // goroutines
 

@@ -40,6 +40,7 @@ func (b *Box) PostAll(msgs []any) bool {
 	}
 	for _, msg := range msgs {
 		b.user.push(b.wiring.chunks, msg)
+		b.checkBacklog(b.user.n)
 	}
 	b.unlockAndDispatchIf(b.user.n > 0 && b.state.is(0, suspended))
 	return true

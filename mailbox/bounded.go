@@ -121,6 +121,7 @@ func (l *limit) count(msg any, delta int32) {
 func (b *Box) pushAndUnlock(msg any) {
 	b.wiring.limit.count(msg, 1)
 	b.user.push(b.wiring.chunks, msg)
+	b.checkBacklog(b.user.n)
 	b.unlockAndDispatchIf(b.state.is(0, suspended))
 }
 

@@ -91,6 +91,7 @@ func (b *Box) PostUserMessage(msg any) {
 	}
 	b.user.push(b.wiring.chunks, msg)
 	if !b.state.is(started, started|scheduled|suspended) {
+		b.checkBacklog(b.user.n)
 		b.mu.Unlock()
 		return
 	}
@@ -117,6 +118,7 @@ func (b *Box) PostHeld(msg any) (held bool) {
 	defer b.mu.Unlock()
 	b.user.push(b.wiring.chunks, msg)
 	if !b.state.is(started, started|scheduled|suspended) {
+		b.checkBacklog(b.user.n)
 		return false
 	}
 	b.state |= scheduled

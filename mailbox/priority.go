@@ -30,7 +30,11 @@ func (b *Box) nextOrdered(current *any) (any, pollResult) {
 	}
 	*current = nil // a panic in pop is not attributed to any message
 	msg := o.pop()
-	b.localLen.Store(int32(o.len()))
+	n := int32(o.len())
+	b.localLen.Store(n)
+	if fresh && n >= backlogStep { // senders see only the messages that are not ranked yet
+		b.reportBacklog()
+	}
 	return msg, foundUser
 }
 

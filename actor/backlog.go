@@ -1,0 +1,67 @@
+package actor
+
+import (
+	"reflect"
+	"time"
+
+	"github.com/pando-go/pando/mailbox"
+	"github.com/pando-go/pando/remote/throttle"
+)
+
+const (
+	minBacklog      = 500 // a shorter mailbox has caught up
+	backlogInterval = time.Second
+	burstSamples    = 5 // growth during the first samples counts as a burst
+)
+
+// backlog samples the length of a long mailbox until it has caught up, and logs each time it doubles.
+// Other actors need no state and no timer.
+type backlog struct {
+	actor    *core
+	box      *mailbox.Box
+	samples  int
+	baseline int // the peak of the initial burst, or the length at the last warning
+}
+
+// WatchBacklog is called by a mailbox that has become long. Any goroutine may call it.
+func (c *core) WatchBacklog(box *mailbox.Box) {
+	if _, watched := c.sys.backlogged.LoadOrStore(c, nil); !watched {
+		b := &backlog{actor: c, box: box}
+		time.AfterFunc(backlogInterval, b.sample)
+	}
+}
+
+func (b *backlog) sample() {
+	b.samples++
+	switch c, n := b.actor, b.box.UserMessageCount(); {
+	case n < minBacklog || c.sys.closed.Load():
+		c.sys.backlogged.Delete(c)
+		return
+	case b.samples <= burstSamples:
+		b.baseline = max(b.baseline, n)
+	case n >= 2*b.baseline:
+		b.baseline = n
+		c.sys.deadLetterLog.out.Warn("actor mailbox keeps growing", append(c.mailboxAttrs(), "messages", n)...)
+	}
+	time.AfterFunc(backlogInterval, b.sample)
+}
+
+// warnOfDrops logs that the mailbox is full. It skips repetitions itself, which costs the sender
+// much less than a line that the throttled log discards.
+func (c *core) warnOfDrops() {
+	if _, warned := c.sys.dropping.LoadOrStore(c, nil); !warned {
+		c.sys.deadLetterLog.out.Warn("actor mailbox drops messages", c.mailboxAttrs()...)
+		time.AfterFunc(throttle.Window, func() { c.sys.dropping.Delete(c) })
+	}
+}
+
+// mailboxAttrs includes the message type, because the ref of an anonymous actor says little.
+func (c *core) mailboxAttrs() []any {
+	attrs := []any{"actor", c.sys.format(c.self())}
+	if typed, ok := c.h.(interface{ messageType() reflect.Type }); ok {
+		attrs = append(attrs, "accepts", typed.messageType().String())
+	}
+	return attrs
+}
+
+func (*cell[M]) messageType() reflect.Type { return reflect.TypeFor[M]() }
