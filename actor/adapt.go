@@ -36,7 +36,7 @@ func Adapt[A, B any](to Ref[B], f func(A) B) Ref[A] {
 	a := &adapter[A, B]{to: to, f: f}
 	a.self, _ = to.sys.proto.ProcessRegistry.Add(a, to.sys.nextAnonymousID())
 	if to.PID().Address != EntityAddress {
-		to.sys.sendSystem(to.PID(), &pa.Watch{Watcher: a.self})
+		a.watchTarget()
 	}
 	return Ref[A]{pid: a.self, sys: to.sys}
 }
@@ -47,7 +47,8 @@ type adapter[A, B any] struct {
 	to   Ref[B]
 	f    func(A) B
 
-	terminated atomic.Bool // set under mu
+	watchUID   atomic.Uint64 // of this node when it last watched the target
+	terminated atomic.Bool   // set under mu
 	mu         sync.Mutex
 	watchers   pa.PIDSet
 }
@@ -112,7 +113,11 @@ func (a *adapter[A, B]) SendSystemMessage(_ *pa.PID, msg any) {
 	case *pa.Unwatch:
 		a.unwatch(msg.Watcher)
 	case *pa.Terminated:
-		a.terminate(msg.Why)
+		if a.to.sys.endedByRejoin(msg, a.watchUID.Load()) {
+			a.watchTarget()
+		} else {
+			a.terminate(msg.Why)
+		}
 	case *pa.Stop:
 		a.stop()
 	}
@@ -120,6 +125,11 @@ func (a *adapter[A, B]) SendSystemMessage(_ *pa.PID, msg any) {
 
 // Stop ends the adapter, not its target.
 func (a *adapter[A, B]) Stop(*pa.PID) { a.stop() }
+
+func (a *adapter[A, B]) watchTarget() {
+	a.watchUID.Store(a.to.sys.UID())
+	a.to.sys.sendSystem(a.to.PID(), &pa.Watch{Watcher: a.self})
+}
 
 func (a *adapter[A, B]) watch(who *pa.PID) {
 	a.mu.Lock()

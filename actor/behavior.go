@@ -29,7 +29,7 @@ type Stopper[M any] interface {
 }
 
 // Watcher is an optional interface of behaviors. Terminated is called exactly once for each watched
-// ref, when its actor has stopped or is permanently unreachable.
+// ref, when its actor has stopped or is permanently unreachable, or when the watcher's node rejoins.
 type Watcher[M any] interface {
 	// Terminated is called with the actor that terminated. Returning an error fails the watcher.
 	Terminated(c *Context[M], who Gone) error
@@ -40,7 +40,8 @@ type Gone struct {
 	PID *pa.PID // the PID that was watched
 	Ref string  // the text form of the ref
 	// Why is nil if the actor stopped, ErrNoActor if it did not exist, and ErrNodeRemoved if its
-	// node was removed from the cluster.
+	// node was removed from the cluster. It is [ErrRejoined] if the watcher's own node was removed, so
+	// the actor may still be running.
 	Why error
 }
 

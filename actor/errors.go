@@ -25,6 +25,10 @@ var (
 	// ErrNodeRemoved means that the actor's node was removed from the cluster, or has restarted. The
 	// message may have been handled, so retry only if it is idempotent.
 	ErrNodeRemoved = errors.New("actor: node was removed from the cluster")
+	// ErrRejoined means that a watch ended because this node was removed from the cluster and has
+	// started a new incarnation. The watched actor may still be running; watch it again to find out.
+	// It matches ErrNodeRemoved.
+	ErrRejoined = withText(ErrNodeRemoved, "actor: this node was removed from the cluster and has rejoined")
 	// ErrLeaseLost is the cause that [Stopper] receives when an entity, or a descendant of one, stops
 	// on a node that has lost its lease or was removed from the cluster. A newer instance may already
 	// be running on another node, so the actor must release its resources without saving its state.

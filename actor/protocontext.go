@@ -104,7 +104,7 @@ func (c *core) Stash() {
 func (c *core) Watch(who *pa.PID) {
 	if !c.isChild(who) {
 		if c.h.actor() != nil { // a typed actor has noted it already, if it is to hear of the end
-			c.extra().addWatch(c.sys.watchKey(who), watchEntry{pid: who, expected: who})
+			c.extra().addWatch(c.sys.watchKey(who), watchEntry{pid: who, expected: who, uid: c.sys.UID()})
 		} else if c.x != nil {
 			if w := c.x.watched[c.sys.watchKey(who)]; w.exact {
 				who = w.expected

@@ -41,7 +41,8 @@ func Pool[M any](in Spawner, name string, size int, new func() Behavior[M], r Ro
 // Group starts a router for existing actors, local or remote, which it does not supervise. A routee
 // leaves the group when it stops or its node is removed; entities stay. Messages to an empty group
 // become dead letters with ErrNoActor. opts apply to the router. [AddRoutee] and [RemoveRoutee]
-// change the group. Otherwise it behaves like [Pool].
+// change the group. A group keeps its routees when its own node rejoins, and does not stop them
+// when it stops. Otherwise it behaves like [Pool].
 func Group[M any](in Spawner, name string, routees []Ref[M], r Routing[M], opts ...SpawnOption) (Ref[M], error) {
 	var faults []error
 	for i, ref := range routees {
@@ -184,6 +185,10 @@ func (r *router[M]) Receive(c *Context[any], msg any) error {
 
 // Terminated removes a routee, and replaces it in a pool.
 func (r *router[M]) Terminated(c *Context[any], who Gone) error {
+	if errors.Is(who.Why, ErrRejoined) {
+		c.cell.watch(who.PID)
+		return nil
+	}
 	if to := r.remove(who.Ref); to != nil && r.pool != nil {
 		r.pool.replaceRoutee(c, r, to.slot)
 		r.stopIfDrained(c)

@@ -11,7 +11,8 @@ import (
 // Stop lets an actor handle its queued messages, then stops it and waits until it has stopped. A
 // nonexistent actor counts as stopped. If ctx is done first, Stop returns its error, and the actor
 // still stops. An actor must stop itself with [Context.Stop], since this call would deadlock. An
-// entity cannot be stopped this way.
+// entity cannot be stopped this way. If this node rejoins its cluster while Stop waits for an actor
+// on another node, Stop returns [ErrRejoined]; call it again.
 //
 // An actor releases its address before its Stopped runs. From then on Stop waits only if given the
 // ref from Spawn. A ref from [RefOf] or [ParseRef] finds no actor.
@@ -148,13 +149,16 @@ func (c *core) awaitTermination(ctx context.Context, orders ...any) error {
 
 // waitTerminated watches pid, does what should make it stop, and waits.
 func (s *System) waitTerminated(ctx context.Context, pid *pa.PID, stop func()) error {
-	w := &terminationWaiter{done: make(chan struct{}, 1)}
+	w, uid := &terminationWaiter{done: make(chan *pa.Terminated, 1)}, s.UID()
 	self, _ := s.proto.ProcessRegistry.Add(w, s.nextAnonymousID())
 	defer s.proto.ProcessRegistry.Remove(self)
 	s.sendSystem(pid, &pa.Watch{Watcher: self})
 	stop()
 	select {
-	case <-w.done:
+	case t := <-w.done:
+		if s.endedByRejoin(t, uid) {
+			return ErrRejoined
+		}
 		return nil
 	case <-ctx.Done():
 		s.sendSystem(pid, &pa.Unwatch{Watcher: self})
@@ -163,16 +167,16 @@ func (s *System) waitTerminated(ctx context.Context, pid *pa.PID, stop func()) e
 }
 
 // terminationWaiter is a process that waits for one Terminated.
-type terminationWaiter struct{ done chan struct{} }
+type terminationWaiter struct{ done chan *pa.Terminated }
 
 // SendUserMessage ignores what no one should send here.
 func (w *terminationWaiter) SendUserMessage(*pa.PID, any) {}
 
 // SendSystemMessage signals done on Terminated.
 func (w *terminationWaiter) SendSystemMessage(_ *pa.PID, msg any) {
-	if _, ok := msg.(*pa.Terminated); ok {
+	if t, ok := msg.(*pa.Terminated); ok {
 		select {
-		case w.done <- struct{}{}:
+		case w.done <- t:
 		default:
 		}
 	}

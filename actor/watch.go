@@ -9,6 +9,7 @@ type watchEntry struct {
 	// exact means that expected is a copy of pid made for this watch. A Terminated with another
 	// pointer belongs to an earlier watch, and was already queued at its Unwatch.
 	exact bool
+	uid   uint64 // of this node when the watch began
 }
 
 // watchKey is what identifies an actor, whichever way its PID is written. A local id with a UID
@@ -30,7 +31,7 @@ func (c *core) watch(pid *pa.PID) {
 	}
 	known, ok := x.watched[key]
 	if successor := current != nil && expected == pid && expected != known.expected; ok && !successor {
-		x.watched[key] = watchEntry{pid, known.expected, known.exact}
+		x.watched[key] = watchEntry{pid, known.expected, known.exact, known.uid}
 		return
 	}
 	exact := !c.sys.isLocal(pid) && c.sys.keepsWatchedPID(pid)
@@ -38,7 +39,7 @@ func (c *core) watch(pid *pa.PID) {
 		expected = pa.NewPID(pid.Address, pid.Id)
 	}
 	x.dropDeferredGone(key) // the new watch gets its own Terminated
-	x.addWatch(key, watchEntry{pid, expected, exact})
+	x.addWatch(key, watchEntry{pid, expected, exact, c.sys.UID()})
 	c.Watch(pid)
 }
 
@@ -123,6 +124,9 @@ func (c *cell[M]) handleWatchedTerminated(t *pa.Terminated) {
 		return
 	}
 	g := Gone{PID: w.pid, Ref: c.sys.format(w.pid), Why: goneReason(t.Why)}
+	if !c.sys.isLocal(w.pid) && c.sys.endedByRejoin(t, w.uid) {
+		g.Why = ErrRejoined
+	}
 	if !c.canReceive() {
 		c.x.deferGone(key, &g)
 		return
@@ -135,6 +139,12 @@ func (c *cell[M]) handleWatchedTerminated(t *pa.Terminated) {
 func (c *core) isSuccessor(who, pid *pa.PID) bool {
 	next := c.sys.coreOf(who)
 	return next != nil && next.self() == pid
+}
+
+// endedByRejoin reports whether t ends a watch that an earlier incarnation of this node, uid, has
+// made. A rejoin ends all remote watches as if the other nodes had been removed.
+func (s *System) endedByRejoin(t *pa.Terminated, uid uint64) bool {
+	return t.Why == pa.TerminatedReason_AddressTerminated && uid != s.UID()
 }
 
 func goneReason(why pa.TerminatedReason) error {

@@ -29,8 +29,8 @@ var errOpen = errors.New("remote: not closed yet")
 // Reopen returns a new Remote with the system and Config of r, which must be closed. The system
 // must already have been given a higher UID, so that peers see a new incarnation. Pass a nil ln if
 // r was created by [Connect]. Before the new Remote starts, watchers of remote actors get
-// Terminated, and pending remote asks fail with actor.ErrNodeRemoved. Call [Remote.Handle] again
-// for each service. On an error ln is not closed.
+// Terminated with actor.ErrRejoined, and pending remote asks fail with actor.ErrNodeRemoved. Call
+// [Remote.Handle] again for each service. On an error ln is not closed.
 func (r *Remote) Reopen(ln net.Listener) (*Remote, error) {
 	select {
 	case <-r.done:

@@ -157,8 +157,8 @@ func (p *Producer[M]) Unconfirmed() int {
 	return p.permits.used
 }
 
-// AddWorker adds worker to a pool until RemoveWorker. The worker also leaves when it stops, its
-// node is removed, or the producer's node is removed and rejoins. It must then be added again.
+// AddWorker adds worker to a pool until RemoveWorker. The worker also leaves when it stops or its
+// node is removed, and must then be added again. It stays if the producer's node rejoins.
 // AddWorker is idempotent, so it can simply be called periodically. It returns ErrNotPool unless p
 // is a pool, and ErrFull beyond 4096 workers.
 //

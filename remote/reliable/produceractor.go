@@ -261,6 +261,10 @@ func (b *producer) remove(text string) (actor.Ref[any], bool) {
 
 // Terminated removes a worker that has stopped.
 func (b *producer) Terminated(c *actor.Context[any], who actor.Gone) error {
+	if errors.Is(who.Why, actor.ErrRejoined) {
+		c.Watch(actor.RefOf[any](c.System(), who.PID))
+		return nil
+	}
 	if _, ok := b.remove(who.Ref); ok {
 		c.Log().Warn("worker terminated; reassigning its messages", "worker", who.Ref)
 	}
