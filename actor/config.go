@@ -29,7 +29,7 @@ type Config struct {
 	Logger *slog.Logger
 	// Small selects a lightweight system, for tests and for programs that create many systems. A
 	// small system starts in microseconds and uses 13 KB, whereas a standard protoactor system
-	// takes 9 ms and ten times the memory. Its name registry has 32 locks instead of 1,024,
+	// takes milliseconds and ten times the memory. Its name registry has 32 locks instead of 1,024,
 	// protoactor's own log is discarded, and protoactor's Shutdown must not be called. Leave Small
 	// false for a cluster node.
 	Small bool

@@ -76,7 +76,7 @@ var protoTemplate = sync.OnceValue(func() pa.ActorSystem {
 })
 
 // smallProto does what pa.NewActorSystem does, with one bucket in the registry in
-// place of 1024, which is where that one's 9 ms and 3 MB go.
+// place of 1024, which account for most of that function's time and memory.
 func smallProto(uid uint64) *pa.ActorSystem {
 	ps := protoTemplate()
 	ps.ID = strconv.FormatUint(uid, 36)

@@ -71,6 +71,10 @@ func (r Ref[M]) Tell(m M) {
 // another node. It returns ErrNoActor, ErrMailboxFull, ErrStopped, ErrNodeRemoved, ErrNotPortable
 // or ctx's error.
 //
+// The mailbox of an actor on another node never makes Send wait, even with mailbox.BackPressure: a
+// message that finds it full becomes a dead letter there. To keep pace with such an actor, ask with
+// [Envelope.Ack] or use package remote/reliable.
+//
 // A nil error does not mean that the actor has handled m, and a later queue may still reject the
 // message. Use [Ask] if you need confirmation. A parent cannot supervise its children while it is
 // blocked in Send; see [Stop].

@@ -18,7 +18,7 @@ const (
 	// Fail refuses the message, and PostWait returns ErrFull.
 	Fail
 	// BackPressure makes PostWait block until there is space. Senders are admitted in arrival
-	// order. A non-blocking post is refused.
+	// order. A non-blocking post is refused, which includes every message from another node.
 	BackPressure
 )
 

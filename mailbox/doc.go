@@ -1,11 +1,17 @@
-// Package mailbox provides actors' message queues and the dispatchers that run them. Both plug into
-// protoactor-go through its own interfaces, so a plain protoactor actor can use them too:
+// Package mailbox provides actors' message queues and the dispatchers that run them. Choose a
+// mailbox when you spawn an actor:
+//
+//	ref, err := actor.Spawn(sys, "resizer", newResizer,
+//		actor.WithMailbox(mailbox.Bounded(1000, mailbox.BackPressure)))
+//
+// Mailboxes and dispatchers implement the interfaces of protoactor-go (pa), so a plain protoactor
+// actor can use them too:
 //
 //	pool := mailbox.NewPool(0, 0)
 //	defer pool.Close()
-//	props := actor.PropsFromFunc(receive,
-//		actor.WithMailbox(mailbox.Bounded(1000, mailbox.DropOldest)),
-//		actor.WithDispatcher(pool))
+//	props := pa.PropsFromFunc(receive,
+//		pa.WithMailbox(mailbox.Bounded(1000, mailbox.DropOldest)),
+//		pa.WithDispatcher(pool))
 //
 // An actor with a struct of its own can embed a mailbox by value:
 //

@@ -6,7 +6,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Answerer used to receive asks that had no envelope.
+// Answerer is an invoker that accepts asks without an envelope.
 //
 // Deprecated: InvokeFrom is never called. All messages arrive through InvokeUserMessage.
 type Answerer interface {
