@@ -75,6 +75,10 @@ func TestEncodeRefuses(t *testing.T) {
 	for range maxJSONDepth {
 		deep = &state{Next: deep}
 	}
+	tooDeep := errTooDeep.Error()
+	if _, err := json.Marshal(deep); err != nil { // since Go 1.27
+		tooDeep = "max depth"
+	}
 	for name, tt := range map[string]struct {
 		err  error
 		want string
@@ -89,7 +93,7 @@ func TestEncodeRefuses(t *testing.T) {
 		"surrogate":          {encodeError(json.RawMessage(`"\ud83d"`)), "UTF-8"},
 		"NaN":                {encodeError(math.NaN()), "NaN"},
 		"cycle":              {encodeError(cycle), "cycle"},
-		"too deep to decode": {encodeError(deep), "too deeply"},
+		"too deep to decode": {encodeError(deep), tooDeep},
 		"protobuf cycle":     {encodeError(list), "cyclic"},
 		"refused type":       {encodeError(stamped{}), "cannot store"},
 	} {

@@ -39,7 +39,7 @@ type JSONField struct {
 }
 
 // IsText reports whether a custom type is always a JSON string.
-func (t JSONType) IsText() bool { return t.Custom && !has(t.Go, jsonUnmarshaler) }
+func (t JSONType) IsText() bool { return t.Custom && !usesJSONMethod(t.Go, jsonUnmarshaler) }
 
 // HasElem reports whether the type is a pointer, slice, array or map that does not encode itself.
 func (t JSONType) HasElem() bool { return t.schema.elem != nil }

@@ -1,10 +1,10 @@
 package codec
 
 import (
-	"encoding/json"
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -52,9 +52,9 @@ func (b *encodingBuilder) structType(id structID, addFields func(map[string]stri
 func (b *encodingBuilder) jsonType(s *schema, outer []*schema) string {
 	switch t := s.typ; {
 	case s.describe().IsText(), t == reflect.TypeFor[time.Time]():
-		return "text " + t.String()
-	case s.describe().Custom, t == reflect.TypeFor[json.Number](), slices.Contains(outer, s):
-		return "custom " + t.String()
+		return "text " + typeName(t)
+	case s.describe().Custom, t == numberType, slices.Contains(outer, s):
+		return "custom " + typeName(t)
 	case t.Kind() == reflect.Struct:
 		return b.structType(s.id(), func(fields map[string]string) {
 			for _, f := range s.fields {
@@ -67,6 +67,14 @@ func (b *encodingBuilder) jsonType(s *schema, outer []*schema) string {
 		return "bytes"
 	}
 	return containerPrefix(s.typ) + b.jsonType(s.elem, append(outer, s))
+}
+
+// typeName is the same with all versions of Go, although json.RawMessage is an alias since Go 1.27.
+func typeName(t reflect.Type) string {
+	if t == rawMessageType {
+		return "json.RawMessage"
+	}
+	return strings.ReplaceAll(t.String(), "encoding/json/jsontext.Value", "encoding/json.RawMessage")
 }
 
 func (b *encodingBuilder) jsonFieldType(f *field) string {

@@ -10,8 +10,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 )
 
-// maxJSONDepth is the deepest nesting that encoding/json decodes. It encodes
-// deeper values without an error.
+// maxJSONDepth is the deepest nesting that encoding/json decodes. Before
+// Go 1.27, it encodes deeper values without an error.
 const maxJSONDepth = 10000
 
 var errTooDeep = errors.New("value is cyclic or nested too deeply")
@@ -20,8 +20,17 @@ var errTooDeep = errors.New("value is cyclic or nested too deeply")
 type jsonFormat struct{ root *schema }
 
 func newJSONFormat(t reflect.Type) (format, error) {
-	root, err := schemaBuilder{}.build(usage{t, true}, t.String())
-	return jsonFormat{root}, err
+	schemas := schemaBuilder{}
+	root, err := schemas.build(usage{t, true}, t.String())
+	if err != nil {
+		return nil, err
+	}
+	for _, s := range schemas { // order: any refusal will do
+		if err := probeZero(s, t.String()); err != nil {
+			return nil, err
+		}
+	}
+	return jsonFormat{root}, nil
 }
 
 func (f jsonFormat) layout() (l layout) {

@@ -1,6 +1,7 @@
 package codec
 
 import (
+	"cmp"
 	"encoding"
 	"encoding/json"
 	"reflect"
@@ -12,23 +13,42 @@ var (
 	jsonUnmarshaler = reflect.TypeFor[json.Unmarshaler]()
 	textMarshaler   = reflect.TypeFor[encoding.TextMarshaler]()
 	textUnmarshaler = reflect.TypeFor[encoding.TextUnmarshaler]()
+
+	numberType     = reflect.TypeFor[json.Number]()
+	rawMessageType = reflect.TypeFor[json.RawMessage]()
 )
 
 // has reports whether *t implements iface. It is false if t is itself a pointer
 // or an interface.
 func has(t, iface reflect.Type) bool { return reflect.PointerTo(t).Implements(iface) }
 
+// effective returns the interface that encoding/json prefers to iface if t has it, and otherwise iface.
+// A json.Number counts as a plain number, although it has such methods since Go 1.27.
+func effective(t, iface reflect.Type) reflect.Type {
+	if newer := preferred[iface]; newer != nil && has(t, newer) && t != numberType {
+		return newer
+	}
+	return iface
+}
+
+// usesJSONMethod reports whether t has jsonMarshaler or jsonUnmarshaler, or its streaming form.
+func usesJSONMethod(t, iface reflect.Type) bool { return has(t, effective(t, iface)) }
+
 // checkMarshalers verifies that encoding/json will call the type's marshaling
 // methods, if it has any, and that they cover the whole value. UnmarshalJSON
 // alone is allowed, since that is the usual way to accept an older format.
 func checkMarshalers(u usage, path string) error {
 	t, marshaler, unmarshaler := u.typ, textMarshaler, textUnmarshaler
-	if has(t, jsonMarshaler) {
+	if usesJSONMethod(t, jsonMarshaler) {
 		marshaler = jsonMarshaler
 	}
-	if has(t, jsonMarshaler) || has(t, jsonUnmarshaler) {
+	if marshaler == jsonMarshaler || usesJSONMethod(t, jsonUnmarshaler) {
 		unmarshaler = jsonUnmarshaler
 	}
+	if err := cmp.Or(checkPreferred(t, path, marshaler), checkPreferred(t, path, unmarshaler)); err != nil {
+		return err
+	}
+	marshaler, unmarshaler = effective(t, marshaler), effective(t, unmarshaler)
 	marshals, unmarshals := has(t, marshaler), has(t, unmarshaler)
 	switch {
 	case marshals && !unmarshals:
@@ -41,6 +61,25 @@ func checkMarshalers(u usage, path string) error {
 		return refuse(path, "the unmarshaler of an unnamed struct is not called; give the embedded field a name")
 	}
 	return checkPromoted(t, path, marshaler, unmarshaler)
+}
+
+// checkPreferred refuses a type whose encoding has changed by accident, because encoding/json has begun to
+// prefer another of its methods to that of iface.
+func checkPreferred(t reflect.Type, path string, iface reflect.Type) error {
+	newer := effective(t, iface)
+	if newer == iface {
+		return nil
+	}
+	source, promoted := promotedFrom(t, newer)
+	switch {
+	case promoted && (indirect(source.Type) == numberType || has(t, iface) && declares(t, iface)):
+		return refuse(path, "since Go 1.27, %v is stored through the %v of the embedded %s; implement that interface, or give the field a name", t, newer, source.Name)
+	case promoted:
+		return checkPreferred(indirect(source.Type), path+"."+source.Name, iface)
+	case iface == textMarshaler && !has(t, iface):
+		return refuse(path, "since Go 1.27, %v is stored through its AppendText method; rename the method, or add MarshalText and UnmarshalText", t)
+	}
+	return nil
 }
 
 // checkPromoted refuses a struct that inherits one of the interfaces from an
@@ -96,6 +135,12 @@ func declares(t, iface reflect.Type) bool {
 		m, _ = t.MethodByName("MarshalText")
 	case textUnmarshaler:
 		m, _ = t.MethodByName("UnmarshalText")
+	case preferred[jsonMarshaler]:
+		m, _ = t.MethodByName("MarshalJSONTo")
+	case preferred[jsonUnmarshaler]:
+		m, _ = t.MethodByName("UnmarshalJSONFrom")
+	case preferred[textMarshaler]:
+		m, _ = t.MethodByName("AppendText")
 	}
 	pc := m.Func.Pointer()
 	fn := runtime.FuncForPC(pc)
@@ -113,9 +158,9 @@ func checkKey(t reflect.Type, path string) error {
 	case t.Kind() == reflect.String:
 		return nil
 	case marshals && unmarshals:
-		return checkPromoted(t, path+"[key]", textMarshaler, textUnmarshaler)
+		return cmp.Or(checkPreferred(t, path+"[key]", textMarshaler), checkPromoted(t, path+"[key]", textMarshaler, textUnmarshaler))
 	case !marshals && !unmarshals && (zero.CanInt() || zero.CanUint()):
-		return nil
+		return checkPreferred(t, path+"[key]", textMarshaler)
 	}
 	return refuse(path, "the map key %v must be a string, an integer, or a value with both MarshalText and UnmarshalText", t)
 }

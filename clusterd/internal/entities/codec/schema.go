@@ -22,12 +22,14 @@ type schema struct {
 
 // field is a struct field that appears in JSON.
 type field struct {
-	name     string // JSON name
-	path     string // Go path, for error messages
-	index    []int
-	quoted   bool // has the "string" option
-	optional bool // the encoder may omit it
-	schema   *schema
+	name      string // JSON name
+	path      string // Go path, for error messages
+	index     []int
+	quoted    bool // has the "string" option
+	optional  bool // the encoder may omit it
+	exactCase bool // the decoder matches its name case-sensitively
+	indirect  bool // it is promoted through an embedded pointer
+	schema    *schema
 }
 
 func (s *schema) id() structID { return structID{goType: s.typ} }
@@ -53,7 +55,7 @@ func (s *schema) lookup(name []byte) *field {
 		return f
 	}
 	for _, f := range s.fields {
-		if strings.EqualFold(f.name, string(name)) {
+		if !f.exactCase && strings.EqualFold(f.name, string(name)) {
 			return f
 		}
 	}
@@ -77,8 +79,8 @@ func (b schemaBuilder) build(u usage, path string) (*schema, error) {
 	t := u.typ
 	s := &schema{
 		typ:        t,
-		marshals:   has(t, jsonMarshaler) || has(t, textMarshaler),
-		unmarshals: has(t, jsonUnmarshaler) || has(t, textUnmarshaler),
+		marshals:   usesJSONMethod(t, jsonMarshaler) || has(t, textMarshaler),
+		unmarshals: usesJSONMethod(t, jsonUnmarshaler) || has(t, textUnmarshaler),
 	}
 	b[u] = s
 	err := checkMarshalers(u, path)
@@ -141,10 +143,11 @@ func (b schemaBuilder) addFields(s *schema, u usage, path string, index []int, o
 			err = b.addFields(s, usage{indirect(f.Type), u.addressable || pointer}, path, index, append(outer, u.typ))
 			for _, promoted := range s.fields[first:] {
 				promoted.optional = promoted.optional || pointer
+				promoted.indirect = promoted.indirect || pointer
 			}
 		default:
 			options := strings.Split(options, ",")
-			err = b.addField(s, usage{f.Type, u.addressable}, &field{
+			err = b.addField(s, f, u.addressable, &field{
 				name:     cmp.Or(name, f.Name),
 				path:     path,
 				index:    index,
@@ -159,13 +162,16 @@ func (b schemaBuilder) addFields(s *schema, u usage, path string, index []int, o
 	return nil
 }
 
-func (b schemaBuilder) addField(s *schema, u usage, f *field) (err error) {
+func (b schemaBuilder) addField(s *schema, declared reflect.StructField, addressable bool, f *field) (err error) {
 	if other := s.lookup([]byte(f.name)); other != nil {
 		return refuse(f.path, "its JSON name %q clashes with %s", f.name, other.path)
 	}
+	if err := probeTag(declared, f); err != nil {
+		return err
+	}
 	s.fields = append(s.fields, f)
 	s.byName[f.name] = f
-	f.schema, err = b.build(u, f.path)
+	f.schema, err = b.build(usage{declared.Type, addressable}, f.path)
 	return err
 }
 

@@ -24,7 +24,7 @@ func checkText(data []byte, s *schema, v reflect.Value) error {
 // validStrings reports whether all encoded strings in v are valid UTF-8.
 func validStrings(s *schema, v reflect.Value) bool {
 	if s.marshals {
-		return has(s.typ, jsonMarshaler) || validMarshaledText(v)
+		return usesJSONMethod(s.typ, jsonMarshaler) || validMarshaledText(v)
 	}
 	switch v.Kind() {
 	case reflect.String:

@@ -1,0 +1,16 @@
+//go:build go1.27 && goexperiment.jsonv2
+
+package codec
+
+import (
+	"encoding"
+	"encoding/json/v2"
+	"reflect"
+)
+
+// preferred maps an interface of Go 1.26 to the one that encoding/json calls instead, if a type has it.
+var preferred = map[reflect.Type]reflect.Type{
+	jsonMarshaler:   reflect.TypeFor[json.MarshalerTo](),
+	jsonUnmarshaler: reflect.TypeFor[json.UnmarshalerFrom](),
+	textMarshaler:   reflect.TypeFor[encoding.TextAppender](),
+}
