@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -51,18 +52,24 @@ func TestSystemNothingThatFollowsFromLostCommitIsStored(t *testing.T) {
 	pair.CatchUp()
 	pair.Replication.Refuse()
 	current.link.Refuse()
-	promoted, called := make(chan none), make(chan none)
-	signalCalled := sync.OnceFunc(func() { close(called) })
+	promoted, called := make(chan none), make(chan error, 1)
+	var firstCall sync.Once
 	c.do(stale.id("ada"), func(t *turn) {
 		t.State.Balance -= 30
 		add.Send(t, current.id("send"), 30)
 		work.Start(t, "pay", script(func(a *entity.Attempt) (string, error) {
 			await(a, promoted)
-			ctx, cancel := context.WithTimeout(a, 2*time.Second) // the send is repeated meanwhile
-			defer cancel()
-			add.Call(ctx, stale, current.id("task"), 1)
-			<-ctx.Done()
-			signalCalled()
+			var err error
+			for range 3 { // a deadline during an attempt hides the refusal
+				ctx, cancel := context.WithTimeout(a, 2*time.Second) // the send is repeated meanwhile
+				_, err = add.Call(ctx, stale, current.id("task"), 1)
+				<-ctx.Done()
+				cancel()
+				if !errors.Is(err, entity.ErrUnknownOutcome) {
+					break
+				}
+			}
+			firstCall.Do(func() { called <- err })
 			return "", nil
 		}))
 	})
@@ -70,13 +77,20 @@ func TestSystemNothingThatFollowsFromLostCommitIsStored(t *testing.T) {
 	current.link.Route(pair.Primary)
 	c.add(current.id("ready"), 0, 0)
 	close(promoted)
-	ctx, cancel := context.WithTimeout(c.Context(), time.Second)
+	ctx, cancel := context.WithTimeout(c.Context(), 2*time.Second)
 	defer cancel()
-	run.Call(ctx, c, current.id("read"), script(func(t *turn) (err error) {
+	var reads atomic.Int32
+	err := run.Call(ctx, c, current.id("read"), script(func(t *turn) (err error) {
+		reads.Add(1)
 		*t.State, err = get.Read(t, stale.id("ada"), none{})
 		return err
 	}))
-	<-called
+	if err == nil || reads.Load() == 0 {
+		t.Errorf("the reading turn: got %v after %d runs, want it to run and fail", err, reads.Load())
+	}
+	if err := <-called; !errors.Is(err, entity.ErrRetryable) || !strings.Contains(err.Error(), "failed over") {
+		t.Errorf("the task's call: got %v, want a refusal because of the failover", err)
+	}
 	stale.link.Route(pair.Primary)
 	c.awaitAccount(stale.id("ada"), 0)
 	for _, name := range []string{"send", "task", "read"} {

@@ -219,12 +219,24 @@ func TestCompactionSparesAnotherStore(t *testing.T) {
 // TestCompactionAfterOneThatFailed: the disk was full when a new file was begun, and a part of it is left.
 func TestCompactionAfterOneThatFailed(t *testing.T) {
 	s := reopen(t, t.TempDir())
-	defer closeStore(t, s)
+	put(t, s, "before", "1")
 	overwrite(t, s.path()+compactSuffix, make([]byte, 4096))
 	old := s.db
 	s.replay = new(replayLog)
 	if s.compact(); s.db == old {
 		t.Error("the file was not replaced")
+	}
+	put(t, s, "after", "2")
+	closeStore(t, s)
+	s = reopen(t, s.dir)
+	defer closeStore(t, s)
+	var got string
+	err := s.Range(nil, nil, func(key, value []byte) error {
+		got += fmt.Sprintf("%s=%s ", key, value)
+		return nil
+	})
+	if want := "after=2 before=1 "; got != want || err != nil {
+		t.Errorf("got %q, %v; want %q", got, err, want)
 	}
 }
 
