@@ -1,6 +1,6 @@
 //go:build unix
 
-package router_test
+package servicetest
 
 import (
 	"fmt"
@@ -30,7 +30,7 @@ import (
 // else the machine does is alike in both. With metrics, messages are timed and both nodes
 // are asked for /metrics once a round, which is far more often than Prometheus does.
 //
-//	go test -run - -bench Metrics -benchtime 120x ./clusterd/internal/sharding/router
+//	go test -run - -bench Metrics -benchtime 120x ./clusterd/internal/testsupport/servicetest
 func BenchmarkMetrics(b *testing.B) {
 	p := newPair(b)
 	for _, load := range []struct {

@@ -1,4 +1,4 @@
-package clusterd_test
+package servicetest
 
 import (
 	"cmp"
@@ -19,6 +19,7 @@ import (
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/harness"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/remote/memnet"
 )
@@ -156,10 +157,11 @@ func TestRejoinWaitsForHandlers(t *testing.T) {
 
 func startOn(t *testing.T, net *memnet.Network, address string, kind actor.Kind[*text]) *clusterd.Node {
 	t.Helper()
-	n, err := clusterd.Start(t.Context(), clusterd.On(net, clusterd.Config{
+	n, err := clusterd.Start(t.Context(), clusterd.Config{
 		Name: "test", Listen: address, Seeds: []string{"a:1", "b:1"}, Plaintext: true, Timing: engine.Fast(),
 		Services: []clusterd.Service{sharding.Host(kind)}, Logger: slog.New(slog.DiscardHandler),
-	}))
+		Harness: harness.Node{Listen: net.Listen, Dial: net.Dialer(address)},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package clusterd_test
+package servicetest
 
 import (
 	"context"

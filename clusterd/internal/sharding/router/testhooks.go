@@ -1,6 +1,8 @@
 package router
 
-// Measure switches between one message in 64 and none, while no message is under way.
+// This file serves the tests in package servicetest.
+
+// Measure switches between timing one message in 64 and none. No message may be in flight.
 func Measure(on bool) {
 	sampleMask = 0
 	if on {
