@@ -16,6 +16,7 @@ import (
 	actortest "github.com/pando-go/pando/actor/actortest"
 	clusterd "github.com/pando-go/pando/clusterd"
 	admin "github.com/pando-go/pando/clusterd/admin"
+	app "github.com/pando-go/pando/clusterd/app"
 	backup "github.com/pando-go/pando/clusterd/backup"
 	client "github.com/pando-go/pando/clusterd/client"
 	clustertest "github.com/pando-go/pando/clusterd/clustertest"
@@ -603,6 +604,24 @@ func _() {
 	var _ uint64 = admin.Traffic{ReceivedBytes: new(admin.Traffic).ReceivedBytes}.ReceivedBytes
 	var _ uint64 = admin.Traffic{Sent: new(admin.Traffic).Sent}.Sent
 	var _ uint64 = admin.Traffic{SentBytes: new(admin.Traffic).SentBytes}.SentBytes
+	_ = app.Config.Connect
+	_ = app.Config.Run
+	_ = app.Config{}
+	var _ []entity.Handler = app.Config{Handlers: new(app.Config).Handlers}.Handlers
+	var _ admin.Config = app.Config{Admin: new(app.Config).Admin}.Admin
+	var _ clusterd.Config = app.Config{Cluster: new(app.Config).Cluster}.Cluster
+	var _ durable.Config = app.Config{Embedded: new(app.Config).Embedded}.Embedded
+	var _ entity.Config = app.Config{Entities: new(app.Config).Entities}.Entities
+	var _ func(context.Context) (*client.Client, error) = new(app.Config).Connect
+	var _ func(context.Context) error = new(app.Config).Run
+	var _ func(entity.Caller) (http.Handler, error) = app.Config{HTTP: new(app.Config).HTTP}.HTTP
+	var _ int = app.Config{Shards: new(app.Config).Shards}.Shards
+	var _ postgres.Config = app.Config{Database: new(app.Config).Database}.Database
+	var _ string = app.Config{AdminAddress: new(app.Config).AdminAddress}.AdminAddress
+	var _ string = app.Config{Dir: new(app.Config).Dir}.Dir
+	var _ string = app.Config{HTTPAddress: new(app.Config).HTTPAddress}.HTTPAddress
+	var _ string = app.Config{Name: new(app.Config).Name}.Name
+	var _ string = app.Config{Postgres: new(app.Config).Postgres}.Postgres
 	_ = backup.Agent{}
 	var _ func(context.Context, io.Writer) error = new(backup.Agent).Stream
 	var _ map[backup.Agent]bool
@@ -1918,7 +1937,9 @@ func _() {
 	var _ func(time.Duration) entity.TaskOption = entity.GiveUpAfter
 	_ = entity.Handler{}
 	var _ func(entity.Backend, ...entity.Handler) clusterd.Service = entity.Host
+	_ = entity.Identity.Is
 	_ = entity.Identity{}
+	var _ func(string) bool = new(entity.Identity).Is
 	var _ map[string]string = entity.Identity{Claims: new(entity.Identity).Claims}.Claims
 	var _ string = entity.Identity{Subject: new(entity.Identity).Subject}.Subject
 	var _ func(context.Context) entity.Identity = entity.IdentityOf
@@ -1973,9 +1994,11 @@ func _() {
 	var _ time.Duration = entity.ProjectionStatus{Lag: new(entity.ProjectionStatus).Lag}.Lag
 	var _ uint64 = entity.ProjectionStatus{Behind: new(entity.ProjectionStatus).Behind}.Behind
 	var _ func(context.Context, entity.Caller) ([]entity.ProjectionStatus, error) = entity.Projections
+	var _ func() entity.KindOption = entity.PurgeOnDelete
 	_ = entity.RebuildOptions{}
 	var _ bool = entity.RebuildOptions{AcceptPartialHistory: new(entity.RebuildOptions).AcceptPartialHistory}.AcceptPartialHistory
 	var _ func(context.Context) error = entity.RebuildOptions{Clear: new(entity.RebuildOptions).Clear}.Clear
+	var _ func(time.Duration, error) error = entity.RetryAfter
 	var _ *entity.TaskOption
 	var _ *entity.Turn
 	var _ func() (time.Time, bool) = (*new(entity.Turn)).Deadline
@@ -1987,11 +2010,13 @@ func _() {
 	_ = entityhttp.Config.Handler
 	_ = entityhttp.Config{}
 	var _ []string = entityhttp.Config{TrustedOrigins: new(entityhttp.Config).TrustedOrigins}.TrustedOrigins
+	var _ bool = entityhttp.Config{PathFields: new(entityhttp.Config).PathFields}.PathFields
 	var _ func(entity.Caller, ...entityhttp.Route) (http.Handler, error) = new(entityhttp.Config).Handler
 	var _ func(r *http.Request) (who entity.Identity, id string, err error) = entityhttp.Config{Identify: new(entityhttp.Config).Identify}.Identify
 	var _ int = entityhttp.Config{MaxStreams: new(entityhttp.Config).MaxStreams}.MaxStreams
 	var _ int = entityhttp.Config{MaxStreamsPerSubject: new(entityhttp.Config).MaxStreamsPerSubject}.MaxStreamsPerSubject
 	var _ map[error]int = entityhttp.Config{Status: new(entityhttp.Config).Status}.Status
+	var _ time.Duration = entityhttp.Config{MaxStreamTime: new(entityhttp.Config).MaxStreamTime}.MaxStreamTime
 	var _ time.Duration = entityhttp.Config{Timeout: new(entityhttp.Config).Timeout}.Timeout
 	var _ func(string) entityhttp.Route = entityhttp.OpenAPI
 	_ = entityhttp.Route{}
@@ -2036,6 +2061,7 @@ func _() {
 	var _ func(...any) = new(entitytest.Kit).Fatal
 	var _ func(...any) = new(entitytest.Kit).Log
 	var _ func(...any) = new(entitytest.Kit).Skip
+	var _ func([]entity.Handler) error = new(entitytest.Kit).Deploy
 	var _ func(func()) = new(entitytest.Kit).Cleanup
 	var _ func(string) = new(entitytest.Kit).Chdir
 	var _ func(string, ...any) = new(entitytest.Kit).Errorf
@@ -4797,10 +4823,14 @@ func _[S any]() {
 	var _ func(context.Context, entity.Caller) iter.Seq2[entity.Entry[S], error] = new(entity.Kind[S]).List
 	var _ func(context.Context, entity.Caller, string) error = new(entity.Kind[S]).Delete
 	var _ func(context.Context, entity.Caller, string) error = new(entity.Kind[S]).EraseHistory
+	var _ func(context.Context, entity.Caller, string) error = new(entity.Kind[S]).Purge
+	var _ func(context.Context, entity.Caller, string) error = new(entity.Kind[S]).Rewrite
 	var _ func(context.Context, entity.Caller, string) iter.Seq2[entity.Record[any], error] = new(entity.Kind[S]).History
+	var _ func(context.Context, entity.Caller, string) iter.Seq2[string, error] = new(entity.Kind[S]).IDs
 	var _ func(context.Context, entity.Caller, string, entity.Cursor) iter.Seq2[entity.Record[any], error] = new(entity.Kind[S]).Follow
 	var _ func(context.Context, entity.Caller, string, entity.Cursor) iter.Seq2[entity.Record[any], error] = new(entity.Kind[S]).HistoryAfter
 	var _ func(func(*entity.View[S]) error, ...entity.Operation[S]) entity.Handler = new(entity.Kind[S]).Allow
+	var _ map[entity.Kind[S]]bool
 	var _ *entity.Operation[S]
 	var _ *entity.Reader[S]
 	_ = entity.View[S].Deadline

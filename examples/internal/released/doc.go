@@ -33,6 +33,13 @@
 // has maps, an index, held and awaited permits, the idempotency keys of users, a full history with its
 // cursors, and the fields of the types.
 //
+// Releases since 28916f2e also have:
+//
+//	app.zip               the directories of a development node and a production node of package app
+//	unfinished-purge.zip  the stores of nodes that were killed between the turns of a purge
+//
+// All their typed data also has purged entities, a reused ID, and the types of the fields.
+//
 // The stored data of 0c22e17 is tested in examples/kv, and the routes of the chat in examples/chat.
 //
 // Except for the samples, data is written and read in virtual time, so the date has no effect on timers

@@ -41,8 +41,8 @@ func recordPostgres(t *testing.T) (dump []byte) {
 }
 
 func checkPostgres(t *testing.T, dump []byte) {
-	if app := upgradedApp(releaseOf(t)); app.hasShelves {
-		runOnPostgres(t, newDatabase(t, string(dump)), app, func(c *cluster, _ *pgxpool.Pool) { c.checkRenameIsRefused() })
+	for _, change := range upgradedApp(releaseOf(t)).refusedChanges() {
+		runOnPostgres(t, newDatabase(t, string(dump)), upgradedApp(releaseOf(t)), func(c *cluster, _ *pgxpool.Pool) { c.checkChangeIsRefused(change) })
 	}
 	runOnPostgres(t, newDatabase(t, string(dump)), upgradedApp(releaseOf(t)), func(c *cluster, pool *pgxpool.Pool) {
 		c.startNodes()

@@ -43,6 +43,10 @@ var typedRequests = []string{
 	"POST /replace-state?dry-run=true&kind=page&id=city&version=2&revision=REVISION&state={}",
 	"POST /cancel?dry-run=true&kind=page&id=timers&name=a", "POST /delete?dry-run=true&kind=page&id=city",
 	"POST /delete-item?dry-run=true&kind=shelf&id=items&map=numbered&key=2", "POST /clear-map?dry-run=true&kind=shelf&id=items&map=named",
+	"GET /list?kind=page&prefix=s&after=&limit=1", "GET /dump?kind=page&id=timers&after=&limit=100",
+	"GET /dump?kind=shelf&id=items&map=numbered&reverse=true&limit=1", "GET /dump?kind=shelf&id=signed&history=true",
+	"POST /purge?dry-run=true&kind=page&id=city", `POST /purge?dry-run=true&kind=page&ids=["city","task"]`,
+	"GET /index?kind=shelf&name=by-room", "POST /reindex?dry-run=true&kind=shelf&name=by-room",
 	"POST /resume-projection?dry-run=true&name=audit", "POST /skip-event?dry-run=true&name=audit&kind=label&id=label&number=FAILING",
 	"POST /rebuild-projection?name=audit&accept-partial-history=true", "POST /start-rebuild?dry-run=true&name=audit",
 }

@@ -26,15 +26,37 @@ var (
 	readItems   = entity.NewQuery[entity.None, string](shelves, "items")
 )
 
-// The kind price has two declarations, of which the second has renamed a field.
+// The kind price has three declarations, of which two cannot read the stored states.
 type (
 	price        struct{ Cents int }
 	renamedPrice struct{ Amount int }
+	retypedPrice struct{ Cents string }
 )
+
+// priceChange selects a declaration of the kind price.
+type priceChange string
+
+const (
+	unchanged priceChange = ""
+	renamed   priceChange = "renamed"
+	retyped   priceChange = "retyped"
+)
+
+// refusedChanges returns the changes that the records of the release reveal.
+func (app *typedApp) refusedChanges() (changes []priceChange) {
+	if app != nil && app.hasShelves {
+		changes = append(changes, renamed)
+	}
+	if app != nil && app.hasPurges {
+		changes = append(changes, retyped)
+	}
+	return changes
+}
 
 var (
 	setPrice        = entity.NewCommand[int](entity.Define[price]("price"), "set")
 	setRenamedPrice = entity.NewCommand[int](entity.Define[renamedPrice]("price"), "set")
+	setRetypedPrice = entity.NewCommand[int](entity.Define[retypedPrice]("price"), "set")
 )
 
 func (app *typedApp) shelfHandlers() []entity.Handler {
@@ -113,7 +135,10 @@ func holdPermit(a *entity.Attempt, key string) (entity.None, error) {
 }
 
 func (app *typedApp) priceHandler() entity.Handler {
-	if app.renamesField {
+	switch app.change {
+	case retyped:
+		return setRetypedPrice.Handle(func(*entity.Context[retypedPrice], int) error { return nil })
+	case renamed:
 		return setRenamedPrice.Handle(func(*entity.Context[renamedPrice], int) error { return nil })
 	}
 	return setPrice.Handle(func(c *entity.Context[price], cents int) error {

@@ -63,14 +63,14 @@ func (c *cluster) checkShelvesAcceptWrites(group string) {
 	c.wantSignatures(group, "ada", "bob", "eve")
 }
 
-// checkRenameIsRefused starts a program that has renamed a field. Only the fields that the release has
+// checkChangeIsRefused starts a program that has changed a field. Only the fields that the release has
 // recorded can reveal that.
-func (c *cluster) checkRenameIsRefused() {
-	c.typed.renamesField = true
+func (c *cluster) checkChangeIsRefused(change priceChange) {
+	c.typed.change = change
 	for range nodeCount {
 		c.Begin()
 	}
-	c.Eventually("the node names the lost field", func() bool { return strings.Contains(fmt.Sprint(c.Node(1).Healthy()), "Cents") })
+	c.Eventually("the node names the field", func() bool { return strings.Contains(fmt.Sprint(c.Node(1).Healthy()), "Cents") })
 }
 
 func (c *cluster) change(id string, commands ...string) {

@@ -142,10 +142,10 @@ func (c *cluster) writeAll(finalized bool) {
 }
 
 // protocolOf has the highest protocol version of each release with recorded stores.
-var protocolOf = map[string]int{"4e52676e": 2, "cdf0e026": 3, "92301c92": 4}
+var protocolOf = map[string]int{"4e52676e": 2, "cdf0e026": 3, "92301c92": 4, "28916f2e": 4}
 
 // checkAll runs a cluster on the data of the release after which the test is named. Another cluster runs
-// on a copy and finalizes the upgrade, and a third has a program with a renamed field.
+// on a copy and finalizes the upgrade, and others have programs with a changed field.
 func checkAll(t *testing.T, c *cluster, finalized bool) {
 	release := releaseOf(t)
 	t.Run("converted", func(t *testing.T) {
@@ -154,13 +154,13 @@ func checkAll(t *testing.T, c *cluster, finalized bool) {
 		converting.converts = true
 		converting.check(t, release, finalized)
 	})
-	if c.typed != nil && c.typed.hasShelves {
-		t.Run("renamed", func(t *testing.T) {
+	for _, change := range c.typed.refusedChanges() {
+		t.Run(string(change), func(t *testing.T) {
 			proctest.LongOnly(t)
-			renaming := c.clone(t, release)
-			renaming.run(t, func() {
+			changed := c.clone(t, release)
+			changed.run(t, func() {
 				time.Sleep(time.Until(upgradeTime))
-				renaming.checkRenameIsRefused()
+				changed.checkChangeIsRefused(change)
 			})
 		})
 	}

@@ -21,6 +21,7 @@ func (c *cluster) writeProjected() {
 
 func (c *cluster) writeTyped(group string) {
 	c.writeShelves(group)
+	c.writePurges(group)
 	c.script(group+"city", "add zürich", `add "<&>"`)
 	c.script(group+"deleted", "add a", "at-downtime b")
 	c.script(group+"deleted", "delete")
@@ -83,6 +84,9 @@ func (c *cluster) checkTyped(due bool) {
 		c.callWithKeys(group)
 		if c.typed.hasShelves {
 			c.checkShelves(group, due)
+		}
+		if c.typed.hasPurges {
+			c.checkPurges(group)
 		}
 	}
 	c.wantPage("job", "12:30AM")

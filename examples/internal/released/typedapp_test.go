@@ -61,10 +61,11 @@ var (
 // typedApp is a program with typed entities. Before the upgrade some of its handlers fail or block, so
 // that their work is still pending in the recorded data.
 type typedApp struct {
-	upgraded     bool
-	hasShelves   bool        // whether it uses the features of protocol version 4
-	renamesField bool        // whether it declares renamedPrice
-	stalled      atomic.Bool // whether the projections fail, which leaves records in the feeds
+	upgraded   bool
+	hasShelves bool // whether it uses the features of protocol version 4
+	hasPurges  bool // whether it purges entities, and the types of its fields are recorded
+	change     priceChange
+	stalled    atomic.Bool // whether the projections fail, which leaves records in the feeds
 
 	mu     sync.Mutex
 	events map[string][]string // the events that the projection has handled, by entity
@@ -73,18 +74,19 @@ type typedApp struct {
 
 // recordingApp returns the program with which the newest release writes its data.
 func recordingApp() *typedApp {
-	return &typedApp{hasShelves: true, events: map[string][]string{}, states: map[string]string{}}
+	return &typedApp{hasShelves: true, hasPurges: true, events: map[string][]string{}, states: map[string]string{}}
 }
 
 // upgradedApp returns the program that opens the data of a release.
 func upgradedApp(release string) *typedApp {
 	app := recordingApp()
 	app.upgraded, app.hasShelves = true, protocolOf[release] >= 4
+	app.hasPurges = app.hasShelves && release != "92301c92"
 	return app
 }
 
 func (app *typedApp) handlers() []entity.Handler {
-	return slices.Concat(app.pageHandlers(), app.labelHandlers(), app.shelfHandlers(), []entity.Handler{
+	return slices.Concat(app.pageHandlers(), app.labelHandlers(), app.shelfHandlers(), app.visitorHandlers(), []entity.Handler{
 		saveDraft.Handle(func(c *entity.Context[page], word string) (string, error) { return c.State.add(word), nil }),
 		entity.Job("nightly", "30 0 * * *", "UTC", func(a *entity.Attempt, planned time.Time) error {
 			return addWord.Call(a, a, "job", planned.UTC().Format(time.Kitchen), entity.Key(a.Key))

@@ -11,7 +11,7 @@ import (
 )
 
 // TestTypesFile checks that a release's file for entitytest.CheckTypes still accepts the same program, and
-// still reveals a renamed field.
+// still reveals a changed field.
 func TestTypesFile(t *testing.T) {
 	forEachRelease(t, "types.json", func(t *testing.T) []byte {
 		file := filepath.Join(t.TempDir(), "types.json")
@@ -20,12 +20,12 @@ func TestTypesFile(t *testing.T) {
 		must(t, err)
 		return recorded
 	}, func(t *testing.T, recorded []byte) {
-		for _, renamed := range []bool{false, true} {
+		for _, change := range append(upgradedApp(releaseOf(t)).refusedChanges(), unchanged) {
 			app, file := upgradedApp(releaseOf(t)), filepath.Join(t.TempDir(), "types.json")
-			app.renamesField = renamed
+			app.change = change
 			must(t, os.WriteFile(file, recorded, 0o600))
-			if got := checkTypes(t, app, file); renamed && !strings.Contains(got, "Cents") || !renamed && got != "" {
-				t.Errorf("field renamed: %t; got the failure %q", renamed, got)
+			if got := checkTypes(t, app, file); change != unchanged && !strings.Contains(got, "Cents") || change == unchanged && got != "" {
+				t.Errorf("change %q: got the failure %q", change, got)
 			}
 		}
 	})
