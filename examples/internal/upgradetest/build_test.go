@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -19,11 +20,13 @@ import (
 // The programs that the tests run. Those in testdata always have their present source, and are built
 // against the library of each release.
 const (
-	chatProgram   = "./examples/chat"
-	cqlProgram    = "./examples/cql"
-	kvProgram     = "./examples/kv"
-	timersProgram = "./examples/internal/upgradetest/testdata/timers"
-	typedProgram  = "./examples/internal/upgradetest/testdata/typed"
+	chatProgram        = "./examples/chat"
+	cqlProgram         = "./examples/cql"
+	durableChatProgram = "./examples/durablechat"
+	ordersProgram      = "./examples/orders"
+	kvProgram          = "./examples/kv"
+	timersProgram      = "./examples/internal/upgradetest/testdata/timers"
+	typedProgram       = "./examples/internal/upgradetest/testdata/typed"
 )
 
 const (
@@ -34,12 +37,16 @@ const (
 var (
 	release1 = newRelease("0c22e1734d4bc2459763dc55d9edfb493e1432f0", 1, chatProgram, kvProgram)
 	release2 = newRelease("4e52676e4aecebaceccefdf75ad6bd50901c8885", 2, chatProgram, cqlProgram, kvProgram, timersProgram)
-	release3 = newRelease("cdf0e0267785a60fb7f39a001f602f7886b1c7eb", 3, chatProgram, cqlProgram, kvProgram, timersProgram, typedProgram)
-	release4 = newRelease("92301c92b2a5b0ea6ab204c76dfc9f54132c22d2", 4, chatProgram, cqlProgram, kvProgram, timersProgram, typedProgram)
+	release3 = newRelease("cdf0e0267785a60fb7f39a001f602f7886b1c7eb", 3, chatProgram, cqlProgram, kvProgram, timersProgram, typedProgram, ordersProgram)
+	release4 = newRelease("92301c92b2a5b0ea6ab204c76dfc9f54132c22d2", 4, chatProgram, cqlProgram, kvProgram, timersProgram, typedProgram, ordersProgram, durableChatProgram)
+	release5 = newRelease("28916f2ef4b10c841252f7fed39a8a167490f1ca", 4, release4.programs...)
 
 	// releases are all releases, oldest first.
-	releases = []release{release1, release2, release3, release4}
+	releases = []release{release1, release2, release3, release4, release5}
+	newest   = releases[len(releases)-1]
 )
+
+var onlyNewest = flag.Bool("newest", false, "skip the upgrades from all releases but the newest")
 
 // release is a released commit.
 type release struct {
@@ -52,6 +59,8 @@ type release struct {
 func newRelease(commit string, protocol int, programs ...string) release {
 	return release{commit, protocol, programs, sync.OnceValues(func() (build, error) { return buildRelease(commit, protocol, programs) })}
 }
+
+func (r release) skipped() bool { return *onlyNewest && r.commit != newest.commit }
 
 // releasesWith returns the releases that have a program.
 func releasesWith(program string) []release {
@@ -68,7 +77,9 @@ func oldestAndNewest(program string) []release {
 // fromEach runs a test in parallel for each of some releases.
 func fromEach(t *testing.T, releases []release, test func(t *testing.T, from, to build)) {
 	for _, r := range releases {
-		builds(t, r) // before any cluster runs, which a compiler would starve
+		if !r.skipped() {
+			builds(t, r) // before any cluster runs, which a compiler would starve
+		}
 	}
 	t.Parallel()
 	for _, r := range releases {
@@ -113,6 +124,9 @@ func builds(t *testing.T, r release) (from, to build) {
 	t.Helper()
 	proctest.Skip(t)
 	proctest.LongOnly(t)
+	if r.skipped() {
+		t.Skip("not the newest release")
+	}
 	from, err := r.build()
 	if errors.Is(err, errNoHistory) && os.Getenv("CI") != "true" {
 		t.Skip(err)
@@ -132,7 +146,7 @@ func buildPresent() (build, error) {
 		return build{}, err
 	}
 	b := build{version, presentProtocol, filepath.Join(scratch, "present")}
-	return b, goBuild(moduleRoot, b.dir, buildArgs(version, releases[len(releases)-1].programs))
+	return b, goBuild(moduleRoot, b.dir, buildArgs(version, newest.programs))
 }
 
 // buildRelease returns the programs of a commit from the cache, and builds them if they are missing.

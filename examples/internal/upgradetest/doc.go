@@ -6,7 +6,7 @@
 //
 // build_test.go lists the released commits. The key-value server and typed entities are upgraded from
 // every release that has them. The chat, the CQL server and timers are upgraded from the oldest such
-// release and from the newest.
+// release and from the newest. The flag -newest skips all other releases.
 //
 // No acknowledged write may be lost, each key must be linearizable, and nothing that worked before may
 // be refused. The longest wait of a client is logged, not checked.

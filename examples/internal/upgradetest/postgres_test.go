@@ -62,8 +62,11 @@ func TestSystemUpgradePostgresSchema(t *testing.T) {
 // TestSystemUpgradePostgresStart rolls the sample orders forward and back. Its nodes have only the URL of
 // the database, through which they find each other and share the secret of their certificates.
 func TestSystemUpgradePostgresStart(t *testing.T) {
-	released, present := buildOrders(t, release4)
-	t.Parallel()
+	fromEach(t, []release{release4, newest}, rollPostgresStart)
+}
+
+func rollPostgresStart(t *testing.T, from, to build) {
+	released, present := from.program("orders"), to.program("orders")
 	s := newShop(t)
 	running := s.start(released, "-secrets=").ready()
 	for _, program := range []string{present, released} {
@@ -83,8 +86,8 @@ func TestSystemUpgradePostgresStart(t *testing.T) {
 
 // buildOrders returns the executables of the sample orders.
 func buildOrders(t *testing.T, r release) (released, present string) {
-	from, _ := builds(t, newRelease(r.commit, r.protocol, "./examples/orders"))
-	return from.program("orders"), proctest.Build(t, "examples/orders")
+	from, to := builds(t, r)
+	return from.program("orders"), to.program("orders")
 }
 
 const (

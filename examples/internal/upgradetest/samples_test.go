@@ -14,9 +14,10 @@ import (
 // TestSystemUpgradeSampleFlags replaces the three embedded nodes of each sample in turn, and rolls one back.
 // They keep their command lines and directories.
 func TestSystemUpgradeSampleFlags(t *testing.T) {
-	from, _ := builds(t, newRelease(release4.commit, release4.protocol, "./examples/orders", "./examples/durablechat"))
-	present := map[string]string{"orders": proctest.Build(t, "examples/orders"), "durablechat": proctest.Build(t, "examples/durablechat")}
-	t.Parallel()
+	fromEach(t, oldestAndNewest(durableChatProgram), rollSamples)
+}
+
+func rollSamples(t *testing.T, from, to build) {
 	for _, sample := range []struct{ name, flags, route, body, reply string }{
 		{"orders", "-admin=127.0.0.1:0 -probes=127.0.0.1:0 -drain=10ms", "/wallets/%d/deposit", "1", "%d\n"},
 		{"durablechat", "", "/api/rooms/%d/lines", `{"User":"ada","Text":"hello"}`, `"Number":%d,`},
@@ -42,7 +43,7 @@ func TestSystemUpgradeSampleFlags(t *testing.T) {
 					}
 				}
 			}
-			released, upgraded := from.program(sample.name), present[sample.name]
+			released, upgraded := from.program(sample.name), to.program(sample.name)
 			nodes := []*proctest.Process{start(0, released), start(1, released), start(2, released)}
 			write(0)
 			for step, program := range []string{upgraded, upgraded, upgraded, released} {
