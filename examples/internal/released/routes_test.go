@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -32,7 +33,8 @@ var adminRequests = []string{
 }
 
 // typedRequests are for a node with typed entities. PARKED stands for the ID of a parked send, REVISION
-// for the revision of a state, and FAILING for the record at which the projection has stopped.
+// for the revision of a state, and FAILING for the record at which the projection has stopped. NEXT_ID and
+// NEXT_RECORD continue a first page.
 var typedRequests = []string{
 	"GET /metrics", "GET /node", "GET /entities?scope=node", "GET /stacks?scope=node", "GET /types?scope=node", "GET /history?scope=node",
 	"GET /entity?kind=page&id=timers&contents=true", "GET /entity?kind=page&id=task&contents=true",
@@ -43,7 +45,8 @@ var typedRequests = []string{
 	"POST /replace-state?dry-run=true&kind=page&id=city&version=2&revision=REVISION&state={}",
 	"POST /cancel?dry-run=true&kind=page&id=timers&name=a", "POST /delete?dry-run=true&kind=page&id=city",
 	"POST /delete-item?dry-run=true&kind=shelf&id=items&map=numbered&key=2", "POST /clear-map?dry-run=true&kind=shelf&id=items&map=named",
-	"GET /list?kind=page&prefix=s&after=&limit=1", "GET /dump?kind=page&id=timers&after=&limit=100",
+	"GET /list?kind=page&prefix=s&limit=1", "GET /list?kind=page&after=NEXT_ID",
+	"GET /dump?kind=page&id=timers", "GET /dump?kind=page&id=timers&after=NEXT_RECORD",
 	"GET /dump?kind=shelf&id=items&map=numbered&reverse=true&limit=1", "GET /dump?kind=shelf&id=signed&history=true",
 	"POST /purge?dry-run=true&kind=page&id=city", `POST /purge?dry-run=true&kind=page&ids=["city","task"]`,
 	"GET /index?kind=shelf&name=by-room", "POST /reindex?dry-run=true&kind=shelf&name=by-room",
@@ -77,7 +80,13 @@ func TestTypedAdminRoutes(t *testing.T) {
 			}
 		}
 		must(c.T, json.Unmarshal(send("GET /projections").Body.Bytes(), &status))
-		values := strings.NewReplacer("PARKED", parked.Sends[0].ID, "REVISION", state.Revision, "FAILING", status.Projections[0].Failing[0].Number.String())
+		next := func(request string) string {
+			var page struct{ Next string }
+			must(c.T, json.Unmarshal(send(request).Body.Bytes(), &page))
+			return url.QueryEscape(page.Next)
+		}
+		values := strings.NewReplacer("PARKED", parked.Sends[0].ID, "REVISION", state.Revision, "FAILING", status.Projections[0].Failing[0].Number.String(),
+			"NEXT_ID", next("GET /list?kind=page&limit=1"), "NEXT_RECORD", next("GET /dump?kind=page&id=timers&limit=1"))
 		lines = describeRequests(c.T, typedRequests, func(request string) *httptest.ResponseRecorder {
 			return send(values.Replace(request))
 		})
