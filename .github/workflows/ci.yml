@@ -5,14 +5,15 @@ on:
   push:
     branches: [main]
   schedule:
-    - cron: "23 3 * * 1"
+    - cron: "23 1 * * *" # the full run
+    - cron: "23 3 * * 1" # the search
   workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.event_name }}-${{ github.ref }}
+  group: ${{ github.event.schedule || github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
@@ -23,12 +24,20 @@ jobs:
       fail-fast: false
       matrix:
         command: >-
-          ${{ fromJSON(github.event_name == 'schedule' && '["search 3600"]' || '[
+          ${{ fromJSON(github.event.schedule == '23 3 * * 1' && '["search 3600"]'
+          || (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '[
+            "run all formatting tidy generated lint",
+            "run all tests legacy",
+            "run all upgrades",
+            "run all race",
+            "run all nextgo",
+            "run all protoactor purego modules"
+          ]' || '[
             "run formatting tidy generated lint",
             "run tests legacy",
             "run upgrades",
             "run race",
-            "run protoactor purego modules"
+            "run nextgo protoactor modules"
           ]') }}
     container:
       image: golang:1.26-bookworm # .ci/run installs Debian packages

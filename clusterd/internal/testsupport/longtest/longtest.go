@@ -1,6 +1,7 @@
-// Package longtest is the switch between the quick default test run and the long one of CI:
+// Package longtest is the switch between the quick default test run and the long ones of CI:
 //
-//	PANDO_TEST_LONG=1 go test ./...
+//	PANDO_TEST_LONG=small go test ./...  # every test, with the default sizes and seed counts
+//	PANDO_TEST_LONG=1 go test ./...      # every test, with large sizes and many seeds
 package longtest
 
 import (
@@ -10,11 +11,11 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
-func enabled() bool { return os.Getenv("PANDO_TEST_LONG") != "" }
+func mode() string { return os.Getenv("PANDO_TEST_LONG") }
 
-// Pick returns long in a long run, and quick otherwise.
+// Pick returns long in a long run with large sizes, and quick otherwise.
 func Pick[N ~int | ~int64 | ~uint64](quick, long N) N {
-	if enabled() {
+	if mode() != "" && mode() != "small" {
 		return long
 	}
 	return quick
@@ -23,7 +24,7 @@ func Pick[N ~int | ~int64 | ~uint64](quick, long N) N {
 // Only skips the test unless this is a long run.
 func Only(t testing.TB) {
 	t.Helper()
-	if !enabled() {
+	if mode() == "" {
 		t.Skip("a long test: set PANDO_TEST_LONG=1")
 	}
 }
