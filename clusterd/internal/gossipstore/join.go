@@ -234,7 +234,7 @@ func (m *Machine) discardState() bool {
 		*u = Unstored{Reset: true, Rows: map[Name]*Entry{}}
 	}
 	for _, w := range m.push.waits.Scan { // the values that reads have fetched are discarded too
-		w.batch, w.acks, w.flushes = 0, map[uint64]bool{}, nil
+		w.batch, w.batches, w.acks, w.flushes = 0, nil, map[uint64]bool{}, nil
 		if w.lastPull != 0 {
 			m.push.cancelPulls(w) // replies in transit omit the entries that this node had
 		}

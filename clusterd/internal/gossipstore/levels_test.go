@@ -249,3 +249,34 @@ func TestNoResendWhileAMemberCopies(t *testing.T) {
 		t.Errorf("%d pushes and %d waiting writes, want one of each", pushes, p.m.push.waits.Len())
 	}
 }
+
+// On a congested link, a report arrives after its batch was given up and the write was sent again.
+func TestLateReportConfirmsWrite(t *testing.T) {
+	w := newWorld(1, 2, rules{})
+	w.play(10 * time.Second)
+	p, peer := w.procs[0], w.procs[1].node
+	p.write(Write{Table: "t", Key: "k", Value: "v"})
+	w.play(time.Second)
+	now := p.time()
+	p.m.AwaitWrite(now, 1, "t", "k", All)
+	var pushes []*spreadpb.Push
+	for range 150 {
+		now = now.Add(100 * time.Millisecond)
+		p.m.Tick(now)
+		for _, packet := range p.m.Ready().Packets {
+			if push := packet.Message.GetPush(); push != nil {
+				pushes = append(pushes, push)
+			}
+		}
+	}
+	earlier := batchFromProto(pushes[0].Batch)
+	earlier.Number--
+	p.m.handleReport(peer, &spreadpb.Report{Batch: batchToProto(earlier), Report: uint32(gossip.Final)})
+	if p.m.push.waits.Len() != 1 {
+		t.Error("the report of another batch has confirmed the write")
+	}
+	p.m.handleReport(peer, &spreadpb.Report{Batch: pushes[0].Batch, Ticket: pushes[0].Ticket, Report: uint32(gossip.Final)})
+	if p.m.push.waits.Len() != 0 {
+		t.Errorf("the write still waits after the report of the first of %d pushes", len(pushes))
+	}
+}

@@ -36,9 +36,10 @@ type wait struct {
 	id             uint64
 	entry          *Entry
 	level          Level
-	batch          uint64 // the first batch with the entry; 0 = none yet
-	lastPull       uint64 // the number of a read's latest Pull; 0 for a write
-	initialPull    uint64 // the number of its first Pull, which stays valid: under load, replies come after a resend
+	batch          uint64   // the current batch with the entry; 0 = none yet
+	batches        []uint64 // that and earlier ones, which stay valid: under load, reports come after a resend
+	lastPull       uint64   // the number of a read's latest Pull; 0 for a write
+	initialPull    uint64   // the number of its first Pull, which stays valid: under load, replies come after a resend
 	resendAt       time.Time
 	skippedResends int               // resends left to the broadcast tree
 	acks           map[uint64]bool   // by UID
@@ -61,6 +62,7 @@ const (
 	hop               = 200 * time.Millisecond
 	maxShare          = 64 << 10
 	resendAfter       = time.Second
+	maxWaitBatches    = 64
 	maxSkippedResends = 7 // limited, since after late replies the tree may wait a minute
 )
 
@@ -184,6 +186,7 @@ func (m *Machine) sendBatch() {
 	for _, w := range p.waits.Scan { // skip reads: a node that acknowledges the entry may have a newer one
 		if w.lastPull == 0 && w.batch == 0 && sent[w.entry.keyHash] {
 			w.batch = p.number
+			w.batches = append(w.batches[max(0, len(w.batches)+1-maxWaitBatches):], p.number)
 		}
 	}
 	p.keys = p.keys[n:]
@@ -235,13 +238,18 @@ func (m *Machine) handleReport(from member.Node, r *spreadpb.Report) {
 	if batch.Origin != m.cfg.Self {
 		return
 	}
+	if len(reached) == 0 { // the tree may have given up on the sender, which has the batch all the same
+		reached = append(reached, from)
+	}
 	for _, w := range m.push.waits.Scan {
-		if w.batch != batch.Number {
+		if !slices.Contains(w.batches, batch.Number) {
 			continue
 		}
 		for _, n := range reached {
-			w.acks[n.UID] = true
-			m.requestFlush(w, n.UID)
+			if !w.acks[n.UID] {
+				w.acks[n.UID] = true
+				m.requestFlush(w, n.UID)
+			}
 		}
 	}
 	m.completeWaits()
