@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/leavehook"
 )
 
 // Phase is a step of a graceful leave in which the program can run hooks; see [Node.OnLeave].
@@ -130,6 +131,7 @@ func (n *Node) hookTimeout() time.Duration { return n.cfg.LeaveTimeout / 2 }
 
 // runTasks returns when all tasks have, or when their time is over.
 func (n *Node) runTasks(ctx context.Context, p Phase, tasks []*leaveTask) {
+	ctx = leavehook.WithLeaveDeadline(ctx, n.handOffDeadline(time.Now()))
 	ctx, cancel := context.WithTimeout(ctx, n.hookTimeout())
 	defer cancel()
 	type outcome struct {

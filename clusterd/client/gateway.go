@@ -109,8 +109,8 @@ func (g *gateway) receive(to *pa.PID, msg any) {
 	case "entity":
 		root.Send(&pa.PID{Address: actor.EntityAddress, Id: rest}, msg)
 	case "publish":
-		if err := pubsub.NewTopic[any](rest).Publish(g.node, topics.Wrap(topics.Unwrap(msg))); err != nil {
-			g.node.System().DeadLetter(to, sender, m, err)
+		if err := g.publish(rest, msg); err != nil {
+			g.node.System().DeadLetter(to, nil, m, err)
 		}
 	case "confirm":
 		if request, ok := m.([]byte); ok && sender != nil {
@@ -121,6 +121,14 @@ func (g *gateway) receive(to *pa.PID, msg any) {
 			root.Send(sender, actor.ProtocolBytes(g.handlePing(sender.Address, text)))
 		}
 	}
+}
+
+func (g *gateway) publish(topic string, msg any) error {
+	mediator, ok := topics.MediatorOf(g.node)
+	if !ok {
+		return pubsub.ErrNotInstalled
+	}
+	return mediator.Relay(topic, msg)
 }
 
 // leave has all clients take other gateways, while what they have asked here can still be
@@ -268,7 +276,7 @@ func (g *gateway) startProxy(client string, who *session, s subscription) error 
 	if err != nil {
 		return err
 	}
-	if r, ok := topics.ResumerOf(g.node); ok && who.resuming && s.Group == "" { // a group gets only one copy
+	if r, ok := topics.MediatorOf(g.node); ok && who.resuming && s.Group == "" { // a group gets only one copy
 		err = r.Resume(s.Topic, proxy)
 	} else {
 		err = pubsub.NewTopic[any](s.Topic).Subscribe(g.node, proxy, pubsub.InGroup(s.Group))

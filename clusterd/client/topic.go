@@ -50,7 +50,7 @@ func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who act
 	default:
 	}
 	if isJSON(t) {
-		s.decoder = c.decoders.register(topics.JSON[M]{})
+		s.decoder = c.decoders.register(topics.JSON[M]())
 	}
 	process := inbox.ProcessOf(c.sys.Proto(), who.PID())
 	result := c.subs.add(s, process)
@@ -88,8 +88,12 @@ func (c *Client) deliver(to *pa.PID, msg any) {
 	m, header := topics.Unwrap(msg)
 	if data, ok := m.([]byte); ok {
 		if d := c.decoders.lookup(decoder); d != nil {
-			d.Deliver(c.sys, who, data, header)
-			return
+			decoded, _, err := d.Decode(data)
+			if err != nil {
+				c.sys.DeadLetter(who, nil, data, err)
+				return
+			}
+			msg = topics.Wrap(decoded, header)
 		}
 	}
 	c.sys.Proto().Root.Send(who, msg)

@@ -21,9 +21,14 @@
 //
 // # Concurrency
 //
-// All functions and methods are safe for concurrent use, and only [Topic.Listen] blocks. Messages are
-// queued in each subscriber's mailbox, so a slow subscriber does not delay publishers or other
-// subscribers. Give it a bounded mailbox if it may fall behind.
+// All functions and methods are safe for concurrent use, and only [Topic.Listen] waits for other nodes.
+// Messages are queued in each subscriber's mailbox, so a slow subscriber does not delay publishers or
+// other subscribers. Give it a bounded mailbox if it may fall behind.
+//
+// Messages from other nodes and clients reach those mailboxes through one FIFO queue per topic and node.
+// [Topic.Publish] fills the mailboxes on its own node directly, unless that queue is in use. It then
+// appends to the queue and keeps pace with it, waiting at most 100 ms per group. Behind a backlog, it
+// returns before the local subscribers have the message, so a later Tell may arrive first.
 //
 // # Guarantees
 //
@@ -35,4 +40,9 @@
 // messages do not cross a network partition. Messages to a group may be reordered while members
 // join or leave. An entity that subscribes at every start may see missing, duplicate or reordered
 // messages when it moves.
+//
+// A topic's queue holds about 128 MiB, and all queues of a node 256 MiB. A message with a custom codec
+// counts as 256 bytes. Further messages become dead letters with actor.ErrMailboxFull, and the node logs a
+// warning. It also warns if a queue of 1,000 messages or more has grown between two checks that are ten
+// seconds apart. A leaving node gives its queues one second to empty.
 package pubsub

@@ -10,6 +10,9 @@ import (
 // therefore be a plain struct, and nodes and clients need no codec for it. Each subscriber receives
 // its own copy. All publishers and subscribers of a name must use the same constructor.
 //
+// A node decodes a message once for all its subscribed actors if M consists only of booleans, numbers,
+// strings, time.Time, and arrays and structs of these. Any other M is decoded once per subscriber.
+//
 // Messages sent through a [Router] or to a [Member] are ordinary actor messages, and still need a
 // codec to reach another node.
 func NewJSONTopic[M any](name string) Topic[M] { return Topic[M]{name: name, json: true} }
@@ -22,23 +25,42 @@ func (t Topic[M]) decoder() topics.Decoder {
 	if !t.json {
 		return nil
 	}
-	return topics.JSON[M]{}
+	return topics.JSON[M]()
 }
 
-// send sends a message to a subscriber or to another node. It decodes the message for a local
-// subscriber of a JSON topic.
-func (h *mediator) send(to *pa.PID, name string, msg any) {
-	m, header := topics.Unwrap(msg)
+// payload is the message of one delivery.
+type payload struct {
+	message any
+	header  map[string]string
+	decoder topics.Decoder // the one that made decoded; nil if there is nothing to share
+	decoded any
+}
+
+// tell sends a message to a local subscriber. It decodes the message for a subscriber of a JSON topic.
+func (h *mediator) tell(to *pa.PID, name string, p *payload) {
+	m := p.message
 	if data, ok := m.([]byte); ok {
 		if d, ok := h.decoders.Load(decoderKey{name, to.Id}); ok {
-			d.(topics.Decoder).Deliver(h.sys, to, data, header)
-			return
+			var err error
+			if m, err = p.decode(d.(topics.Decoder), data); err != nil {
+				h.sys.DeadLetter(to, nil, data, err)
+				return
+			}
 		}
 	}
-	if len(header) > 0 {
-		msg = topics.Wrap(m, header) // each receiver owns its headers
+	h.sys.Proto().Root.Send(to, topics.Wrap(m, p.header)) // each receiver owns its headers
+}
+
+// decode returns the previous subscriber's message if it can be shared, and otherwise a new one.
+func (p *payload) decode(d topics.Decoder, data []byte) (any, error) {
+	if d == p.decoder {
+		return p.decoded, nil
 	}
-	h.sys.Proto().Root.Send(to, msg)
+	m, shareable, err := d.Decode(data)
+	if shareable && err == nil {
+		p.decoder, p.decoded = d, m
+	}
+	return m, err
 }
 
 // dropDecoders removes the decoders of a stopped subscriber.

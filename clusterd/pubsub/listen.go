@@ -17,8 +17,9 @@ var ErrSlowReader = topics.ErrSlowReader
 // Listen subscribes to the topic and returns a single-use iterator over its messages.
 //
 // Listen blocks until every member knows the subscription, so the iterator sees messages that any
-// node publishes afterwards, even before the loop starts. While a member is marked unreachable,
-// Listen waits only one second. Delivery is at most once, as for any subscriber.
+// node publishes afterwards, even before the loop starts. While a member is marked unreachable, or
+// this node was removed and has yet to rejoin, Listen waits only one second. Delivery is at most once,
+// as for any subscriber.
 //
 // The subscription ends when the loop exits or ctx is done, so cancel ctx if the loop may never
 // run. Unless the loop exits early, its last iteration has an error: the cause of ctx,

@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"net/url"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -42,6 +40,7 @@ type mediator struct {
 	tables  *tables.Tables
 	watcher actor.Ref[any] // watches subscribers
 	pending pending
+	fanOut  *fanOut
 
 	decoders sync.Map // from decoderKey to topics.Decoder; written under subscribeMu
 
@@ -51,7 +50,7 @@ type mediator struct {
 
 	subscribeMu sync.Mutex             // keeps subscribers and the table consistent
 	subscribers map[string]*subscriber // by ref, those of this node; under subscribeMu
-	lastMark    mark                   // under subscribeMu
+	lastMark    atomic.Int64           // a mark; written under subscribeMu
 	mu          sync.RWMutex           // guards what follows
 	topics      map[string]*topic
 	total       int // subscriptions of all topics
@@ -112,8 +111,8 @@ func (h *mediator) subscribe(s subscription, who *pa.PID, decoder topics.Decoder
 	defer h.subscribeMu.Unlock()
 	rows := []gossipstore.Write{{Table: table, Key: s.key(), Owned: true}}
 	if resumed {
-		h.lastMark = max(h.lastMark+1, mark(time.Now().UnixNano()))
-		rows[0].Value = h.lastMark.String()
+		h.lastMark.Store(max(h.lastMark.Load()+1, time.Now().UnixNano()))
+		rows[0].Value = mark(h.lastMark.Load()).String()
 	}
 	known, now := h.subscribers[s.ref], inbox.ProcessOf(h.sys.Proto(), who)
 	switch {
@@ -293,130 +292,4 @@ func (h *mediator) staying() map[string]bool {
 		list[m.Address] = m.Reachable && m.Status < member.Leaving
 	}
 	return list
-}
-
-// publish sends a message to whoever gets every one, and to one member of each group.
-func (h *mediator) publish(name string, m any) {
-	if h.joining() {
-		h.publishJoining(name, m)
-		return
-	}
-	all, groups := h.targets(name)
-	h.deliver(all.local, name, m)
-	h.deliver(all.nodes, name, m)
-	h.deliverToGroups(groups, name, m)
-}
-
-// targets returns the recipients of every message of a topic, and the names of its groups.
-func (h *mediator) targets(name string) (all recipients, groups []string) {
-	h.mu.RLock()
-	defer h.mu.RUnlock()
-	t := h.topics[name]
-	if t == nil {
-		return all, nil
-	}
-	for group, g := range t.groups {
-		if group == "" {
-			all = *g.recipients(name)
-		} else {
-			groups = append(groups, group)
-		}
-	}
-	return all, groups
-}
-
-// deliverToGroups sends a message to one member of each group.
-func (h *mediator) deliverToGroups(groups []string, name string, m any) {
-	if len(groups) == 0 {
-		return
-	}
-	staying := h.staying()
-	for _, group := range groups {
-		h.deliverOne(h.pickPreferring("0", group, name, staying), name, m)
-	}
-}
-
-func (h *mediator) deliver(to []*pa.PID, name string, m any) {
-	for _, who := range to {
-		h.send(who, name, m)
-	}
-}
-
-// deliverOne sends a message to the member that was picked of a group, or makes it a dead letter.
-func (h *mediator) deliverOne(to *pa.PID, name string, m any) {
-	if to == nil {
-		h.deadLetter(name, m, actor.ErrNoActor)
-		return
-	}
-	h.send(to, name, m)
-}
-
-// pickPreferring picks on a leaving node only if there is no other: it may end before the message arrives.
-func (h *mediator) pickPreferring(hops, group, name string, staying map[string]bool) *pa.PID {
-	if who := h.pick(hops, group, name, staying); who != nil {
-		return who
-	}
-	return h.pick(hops, group, name, h.reachable())
-}
-
-// pick returns where to send for one member of a group, each as likely as the others, here or on a
-// node that is reachable. A nil map means here only. It returns nil if there is no such member.
-func (h *mediator) pick(hops, group, name string, reachable map[string]bool) *pa.PID {
-	h.mu.RLock()
-	defer h.mu.RUnlock()
-	t := h.topics[name]
-	if t == nil || t.groups[group] == nil {
-		return nil
-	}
-	g := t.groups[group]
-	node, total := "", g.local.Len()
-	for address, n := range g.remote { // order: weighted reservoir sampling is fair in any
-		if reachable == nil {
-			break
-		}
-		if reachable[address] {
-			total += n
-			if rand.IntN(total) < n {
-				node = address
-			}
-		}
-	}
-	if node != "" {
-		return mediatorPID(node, hops, group, name)
-	}
-	_, who, _ := g.local.GetAt(rand.IntN(max(g.local.Len(), 1)))
-	return who
-}
-
-// receive takes a message that another node passed on. If the group has no member here
-// any more it goes to another node, once.
-func (h *mediator) receive(to *pa.PID, msg any) {
-	m := topics.Wrap(topics.Unwrap(msg))
-	hops, rest, _ := strings.Cut(strings.TrimPrefix(to.Id, prefix), "/")
-	escaped, name, _ := strings.Cut(rest, "/")
-	name = strings.TrimSuffix(name, "/")
-	group, err := url.PathUnescape(escaped)
-	if err != nil {
-		return
-	}
-	if group != "" {
-		who := h.pick(hops, group, name, nil)
-		if who == nil && hops == "0" {
-			who = h.pickPreferring("1", group, name, h.staying())
-		}
-		h.deliverOne(who, name, m)
-		return
-	}
-	h.mu.RLock()
-	var here recipients
-	if t := h.topics[name]; t != nil && t.groups[""] != nil {
-		here = *t.groups[""].recipients(name)
-	}
-	h.mu.RUnlock()
-	known := parseMark(hops)
-	for i, who := range here.local {
-		if known == 0 || here.localMarks[i] <= known {
-			h.send(who, name, m)
-		}
-	}
 }

@@ -86,7 +86,7 @@ func TestGroupIsNotCopiedForOneMessage(t *testing.T) {
 		runtime.ReadMemStats(&before)
 		for i := range messages {
 			change(i, false)
-			h.receive(mediatorPID("here", "0", "g", "t"), "job")
+			h.deliver("t", delivery{message: "job", group: "g"})
 		}
 		runtime.ReadMemStats(&after)
 		if each := (after.TotalAlloc - before.TotalAlloc) / messages; heard != messages || each > members {

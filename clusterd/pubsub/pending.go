@@ -1,15 +1,14 @@
 package pubsub
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
-
-	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
 )
 
 // maxPending is how many publications a joining node buffers. Further ones become dead letters.
@@ -37,16 +36,11 @@ type publication struct {
 // joining reports whether publications have to be buffered.
 func (h *mediator) joining() bool { return h.pending.releasedFor.Load() != h.tables.Incarnation() }
 
-// publishJoining delivers a message on this node, and buffers it for the other nodes.
-func (h *mediator) publishJoining(name string, m any) {
-	// A client may receive this message or a later one here, and resume elsewhere before this one is
-	// forwarded. This node knows no marks yet, so only the clocks can tell which came first.
-	p := publication{topic: name, message: m, maxMark: mark(time.Now().UnixNano()) - 1}
-	all, groups := h.targets(name)
-	h.deliver(all.local, name, m)
+// publishJoining serves the groups that have a member on this node, and buffers p for the other nodes.
+func (h *mediator) publishJoining(p publication, groups []string, local dispatch) {
 	for _, group := range groups {
-		if who := h.pick("0", group, name, nil); who != nil {
-			h.deliverOne(who, name, m)
+		if h.pick("0", group, p.topic, nil) != nil {
+			local(p.topic, delivery{message: p.message, group: group, mayForward: true})
 			p.served = append(p.served, group)
 		}
 	}
@@ -61,7 +55,7 @@ func (h *mediator) publishJoining(name string, m any) {
 	if !joining {
 		h.forward(p)
 	} else if full {
-		h.deadLetter(name, m, errNoSubscriptions)
+		h.deadLetter(p.topic, p.message, errNoSubscriptions)
 	}
 }
 
@@ -78,6 +72,16 @@ func (h *mediator) Loaded(uid uint64, complete bool) {
 // Stopped implements tables.LoadObserver.
 func (h *mediator) Stopped() {
 	h.pending.release(h.tables.Incarnation(), func(p publication) { h.deadLetter(p.topic, p.message, clusterd.ErrStopped) })
+	h.fanOut.stop()
+}
+
+// flush waits until no publication is buffered.
+func (q *pending) flush(ctx context.Context) {
+	inbox.Poll(ctx, func() bool {
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		return q.accepted == 0
+	})
 }
 
 // release passes the publications to f in order, and then ends the buffering for an incarnation.
@@ -102,11 +106,7 @@ func (q *pending) release(uid uint64, f func(publication)) {
 func (h *mediator) forward(p publication) {
 	all, groups := h.targets(p.topic)
 	for i, node := range all.nodes {
-		h.send(broadcastPID(node.Address, p.topic, min(all.nodeMarks[i], p.maxMark)), p.topic, p.message)
+		h.sys.Proto().Root.Send(broadcastPID(node.Address, p.topic, min(all.nodeMarks[i], p.maxMark)), p.message)
 	}
-	h.deliverToGroups(slices.DeleteFunc(groups, func(g string) bool { return slices.Contains(p.served, g) }), p.topic, p.message)
-}
-
-func (h *mediator) deadLetter(name string, m any, reason error) {
-	h.sys.DeadLetter(&pa.PID{Address: h.sys.Address(), Id: prefix + name}, nil, m, reason)
+	h.sendToGroups(slices.DeleteFunc(groups, func(g string) bool { return slices.Contains(p.served, g) }), p.topic, p.message, h.fanOut.post)
 }

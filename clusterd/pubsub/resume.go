@@ -33,9 +33,9 @@ func broadcastPID(address, topic string, known mark) *pa.PID {
 	return mediatorPID(address, max(known, 1).String(), "", topic) // zero would skip nothing
 }
 
-var _ topics.Resumer = (*mediator)(nil)
+var _ topics.Mediator = (*mediator)(nil)
 
-// Resume implements topics.Resumer.
+// Resume implements topics.Mediator.
 func (h *mediator) Resume(topic string, who actor.Ref[any]) error {
 	if err := topicname.Check(topic, ""); err != nil {
 		return err

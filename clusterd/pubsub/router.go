@@ -15,6 +15,10 @@ import (
 // they come and go, and skips those on unreachable members. With [actor.ConsistentHash] the routers of
 // all nodes send equal keys to the same subscriber. An empty name gives the actor a generated one. It
 // runs until it or the node is stopped.
+//
+// Subscribers on a leaving member are routees only if the topic has no others. That member waits up
+// to 2 s for messages in transit, but not for its actors to handle them. To finish that work, stop the
+// subscribers in a clusterd.AfterLeave hook.
 func Router[M any](n *clusterd.Node, name string, t Topic[M], r actor.Routing[M]) (actor.Ref[M], error) {
 	h, err := t.mediator(n)
 	if err != nil {
@@ -35,7 +39,8 @@ func Router[M any](n *clusterd.Node, name string, t Topic[M], r actor.Routing[M]
 			actor.RemoveRoutee(group, ref)
 		}
 	}}
-	f.update(h.reachableSubscribers(t.name, h.reachable()))
+	f.flush = func(ctx context.Context) { _, _ = actor.Routees(ctx, group) }
+	f.refresh(h, h.staying(), h.reachable())
 	h.firstRouter.Do(func() { go h.watchMembership() })
 	h.watcher.Tell(addRouter{f, actor.RefOf[any](n.System(), group.PID())})
 	return group, nil
@@ -47,6 +52,18 @@ type routeeSet struct {
 	process pa.Process      // tells the router from a later one of the same name
 	refs    map[string]bool // the routees, by ref
 	change  func(ref string, joins bool)
+	flush   func(context.Context) // waits until the router has applied the changes; any goroutine may call it
+
+	lastResort bool // no member that stays has a subscriber
+}
+
+// refresh selects the subscribers on the members that stay or, if they have none, on all reachable ones.
+func (f *routeeSet) refresh(h *mediator, staying, reachable map[string]bool) {
+	nodes := staying
+	if f.lastResort = !h.hasSubscriberOn(f.topic, staying); f.lastResort {
+		nodes = reachable
+	}
+	f.update(h.reachableSubscribers(f.topic, nodes))
 }
 
 // update makes the routees those that are wanted.
@@ -76,7 +93,7 @@ func (f *routeeSet) updateOne(text string, wanted bool) {
 	}
 }
 
-// watchMembership tells the watcher when reachability may have changed, until the node ends.
+// watchMembership tells the watcher when a member's status or reachability may have changed, until the node ends.
 func (h *mediator) watchMembership() {
 	for e := range h.node.Events(context.Background()) {
 		switch e.(type) {
@@ -107,6 +124,27 @@ func (h *mediator) reachableSubscribers(name string, reachable map[string]bool) 
 func (h *mediator) isReachable(text string, reachable map[string]bool) bool {
 	ref, err := actor.ParseRef[any](h.sys, text)
 	return err == nil && reachable[ref.PID().GetAddress()]
+}
+
+// hasSubscriberOn reports whether a topic has a subscriber on one of the nodes.
+func (h *mediator) hasSubscriberOn(name string, nodes map[string]bool) bool {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	t := h.topics[name]
+	if t == nil {
+		return false
+	}
+	for _, g := range t.groups { // order: any match will do
+		if g.local.Len() > 0 && nodes[h.sys.Address()] {
+			return true
+		}
+		for address := range g.remote { // order: any match will do
+			if nodes[address] {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // subscribed reports whether an actor is among the subscribers of a topic.

@@ -14,6 +14,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/topicname"
 	"github.com/pando-go/pando/clusterd/internal/topics"
+	"github.com/pando-go/pando/internal/barrier"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Errors returned by this package, in addition to clusterd.ErrStopped.
@@ -121,7 +123,7 @@ func (t Topic[M]) publish(n *clusterd.Node, m M, header map[string]string) error
 	case <-n.Done():
 		return clusterd.ErrStopped
 	default:
-		h.publish(t.name, topics.Wrap(msg, header))
+		h.publish(t.name, topics.Wrap(msg, header), h.fanOut.submit)
 		return nil
 	}
 }
@@ -187,11 +189,16 @@ func (host) Install(n *clusterd.Node) error {
 		return nil // several parts of a program may each have a Host
 	}
 	h := &mediator{node: n, sys: n.System(), tables: all, topics: map[string]*topic{}, subscribers: map[string]*subscriber{}}
+	h.fanOut = newFanOut(h, throttle.Logger(h.sys.Log()))
 	if h.watcher, err = actor.Spawn(h.sys, "", func() actor.Behavior[any] { return newWatcher(h) }); err != nil {
 		return fmt.Errorf("pubsub: %w", err)
 	}
 	tables.SharedView(all, table, func() (*mediator, *tables.Watcher) { return h, &tables.Watcher{Changed: h.handleChange} })
 	all.ObserveLoading(h)
 	n.System().HandlePrefix(prefix, inbox.Func(h.receive))
+	topics.IgnoreReplies(h.sys)
+	barrier.AddBuffer(h.sys, h.pending.flush)
+	h.sys.HandlePrefix(leaveID, inbox.Func(h.receiveLeave))
+	n.OnLeave(clusterd.HandedOver, "deliver messages to subscribers", h.leave)
 	return nil
 }

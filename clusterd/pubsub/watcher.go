@@ -3,6 +3,7 @@ package pubsub
 import (
 	"errors"
 	"maps"
+	"slices"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
@@ -18,6 +19,7 @@ type watcher struct {
 	routers   map[string]*routeeSet          // by the router's ref
 	topics    map[string]map[*routeeSet]bool // the same by topic
 	reachable map[string]bool                // as the routers know it
+	staying   map[string]bool                // likewise
 }
 
 func newWatcher(h *mediator) *watcher {
@@ -34,7 +36,8 @@ type (
 		routees *routeeSet
 		router  actor.Ref[any]
 	}
-	refresh struct{}
+	refresh        struct{}
+	refreshRouters struct{ refresh } // an ask, whose reply lists the routers
 )
 
 // SuppressDeadLetter implements actor.DeadLetterSuppression.
@@ -64,14 +67,30 @@ func (g *watcher) Receive(c *actor.Context[any], m any) error {
 	case refresh:
 		g.mediator.queued.Delete(m)
 		g.refresh()
+	case refreshRouters:
+		g.refresh()
+		c.Reply(slices.Collect(maps.Values(g.routers)))
 	case subscription:
 		g.mediator.queued.Delete(m)
-		wanted := g.mediator.isReachable(m.ref, g.reachable) && g.mediator.subscribed(m.topic, m.ref)
-		for f := range g.topics[m.topic] { // order: each by itself
-			f.updateOne(m.ref, wanted)
-		}
+		g.handleChange(m)
 	}
 	return nil
+}
+
+// handleChange updates a topic's routers after a subscription has begun or ended.
+func (g *watcher) handleChange(s subscription) {
+	h, nodes := g.mediator, g.staying
+	lastResort := !h.hasSubscriberOn(s.topic, g.staying)
+	if lastResort {
+		nodes = g.reachable
+	}
+	wanted := h.isReachable(s.ref, nodes) && h.subscribed(s.topic, s.ref)
+	for f := range g.topics[s.topic] { // order: each by itself
+		if f.lastResort != lastResort {
+			f.refresh(h, g.staying, g.reachable)
+		}
+		f.updateOne(s.ref, wanted)
+	}
 }
 
 // addRouter registers a router. It replaces a stopped one of the same name whose Terminated is
@@ -84,7 +103,7 @@ func (g *watcher) addRouter(router string, f *routeeSet) {
 		g.mediator.routed.Store(f.topic, nil)
 	}
 	g.routers[router], g.topics[f.topic][f] = f, true
-	f.update(g.mediator.reachableSubscribers(f.topic, g.reachable))
+	f.refresh(g.mediator, g.staying, g.reachable)
 }
 
 func (g *watcher) removeRouter(router string) {
@@ -100,12 +119,13 @@ func (g *watcher) removeRouter(router string) {
 	}
 }
 
-// refresh has the routers follow a change of reachability.
+// refresh has the routers follow a change of the members.
 func (g *watcher) refresh() {
-	if now := g.mediator.reachable(); !maps.Equal(now, g.reachable) {
-		g.reachable = now
+	staying, reachable := g.mediator.staying(), g.mediator.reachable()
+	if !maps.Equal(staying, g.staying) || !maps.Equal(reachable, g.reachable) {
+		g.staying, g.reachable = staying, reachable
 		for _, f := range g.routers { // order: each by itself
-			f.update(g.mediator.reachableSubscribers(f.topic, now))
+			f.refresh(g.mediator, staying, reachable)
 		}
 	}
 }

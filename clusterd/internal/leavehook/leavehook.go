@@ -3,6 +3,7 @@
 package leavehook
 
 import (
+	"context"
 	"time"
 
 	"github.com/asynkron/protoactor-go/extensions"
@@ -17,6 +18,23 @@ func SetTimeout(sys *actor.System, d time.Duration) { sys.Proto().Extensions.Reg
 func Timeout(sys *actor.System) time.Duration {
 	d, _ := sys.Proto().Extensions.Get(extensionID).(timeout)
 	return time.Duration(d)
+}
+
+type deadlineKey struct{}
+
+// WithLeaveDeadline records in the context of a phase's hooks when the whole leave must be complete.
+func WithLeaveDeadline(ctx context.Context, deadline time.Time) context.Context {
+	return context.WithValue(ctx, deadlineKey{}, deadline)
+}
+
+// Limit shortens a hook's context for a wait that must not make the leave fail. It ends after 45% of the
+// time that is left, which is before the node reports that the hook has timed out.
+func Limit(ctx context.Context) (context.Context, context.CancelFunc) {
+	deadline, ok := ctx.Value(deadlineKey{}).(time.Time)
+	if !ok {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, time.Until(deadline)/100*45)
 }
 
 type timeout time.Duration

@@ -3,8 +3,9 @@ package topics
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
+	"time"
 
-	pa "github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
@@ -26,21 +27,37 @@ func Encode[M any](m M, asJSON bool) (any, error) {
 
 // Decoder decodes the messages of a JSON topic. Decoders for the same type are equal.
 type Decoder interface {
-	// Deliver sends the message in data to a local actor, or makes it a dead letter.
-	Deliver(sys *actor.System, to *pa.PID, data []byte, header map[string]string)
+	// Decode returns the message in data. shareable reports that subscribers cannot tell whether they
+	// get the same result or one each.
+	Decode(data []byte) (m any, shareable bool, err error)
 }
 
-// JSON is the [Decoder] for messages of type M.
-type JSON[M any] struct{}
+// JSON returns the [Decoder] for messages of type M.
+func JSON[M any]() Decoder { return jsonDecoder[M]{isPlainValue(reflect.TypeFor[M]())} }
 
-// Deliver implements [Decoder].
-func (JSON[M]) Deliver(sys *actor.System, to *pa.PID, data []byte, header map[string]string) {
+type jsonDecoder[M any] struct{ shareable bool }
+
+// Decode implements [Decoder].
+func (d jsonDecoder[M]) Decode(data []byte) (any, bool, error) {
 	m, err := decode[M](data)
-	if err != nil {
-		sys.DeadLetter(to, nil, data, err)
-		return
+	return m, d.shareable, err
+}
+
+// isPlainValue reports whether the copies of a value share no memory that can be modified.
+func isPlainValue(t reflect.Type) bool {
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Interface, reflect.Chan, reflect.Func, reflect.UnsafePointer:
+		return false
+	case reflect.Array:
+		return isPlainValue(t.Elem())
+	case reflect.Struct:
+		for field := range t.Fields() {
+			if !isPlainValue(field.Type) {
+				return t == reflect.TypeFor[time.Time]() // its location is immutable
+			}
+		}
 	}
-	sys.Proto().Root.Send(to, Wrap(m, header))
+	return true
 }
 
 func decode[M any](data []byte) (m M, err error) {

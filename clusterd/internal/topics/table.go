@@ -20,20 +20,23 @@ const Table = "topics"
 // Key returns the key of a subscription in [Table].
 func Key(topic, group, ref string) string { return topic + "\x00" + group + "\x00" + ref }
 
-// Resumer is the part of a node's publish-subscribe service that only gateways use.
-type Resumer interface {
+// Mediator is the part of a node's publish-subscribe service that only gateways use.
+type Mediator interface {
 	// Resume subscribes a local actor in place of a subscriber on another node. The actor receives
 	// nothing that was published before the call.
 	Resume(topic string, who actor.Ref[any]) error
+	// Relay publishes a client's message. It leaves the fan-out to the topic's queue, so the reader of
+	// a connection may call it.
+	Relay(topic string, msg any) error
 }
 
-// ResumerOf returns n's Resumer, or false if n does not host topics.
-func ResumerOf(n *clusterd.Node) (Resumer, bool) {
+// MediatorOf returns n's Mediator, or false if n does not host topics.
+func MediatorOf(n *clusterd.Node) (Mediator, bool) {
 	all := tables.Of(n)
 	if all == nil {
 		return nil, false
 	}
-	return tables.LookupView[Resumer](all, Table)
+	return tables.LookupView[Mediator](all, Table)
 }
 
 // unreachableWait is how long the other members get to confirm while one is unreachable.
@@ -42,7 +45,8 @@ const unreachableWait = time.Second
 var errUnreachable = errors.New("a member is unreachable")
 
 // Confirm waits until every member knows one of n's subscriptions. Topics stay available during
-// a network partition, so it also succeeds after unreachableWait if a member is unreachable.
+// a network partition, so it also succeeds after unreachableWait if a member is unreachable, or if n was
+// removed and has yet to rejoin.
 func Confirm(ctx context.Context, n *clusterd.Node, key string) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -54,6 +58,9 @@ func Confirm(ctx context.Context, n *clusterd.Node, key string) error {
 			case <-ctx.Done():
 				return
 			case <-time.After(unreachableWait):
+			}
+			if tables.Of(n).Incarnation() != n.System().UID() { // its view has no other members
+				cancel(errUnreachable)
 			}
 			for _, m := range n.View().Members {
 				if !m.Reachable {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -98,6 +99,11 @@ func Install(n *clusterd.Node) (*Tables, error) {
 func Of(n *clusterd.Node) *Tables {
 	t, _ := n.ServiceHandle().Attachment(serviceName).(*Tables)
 	return t
+}
+
+// HostedBy reports whether a member has tables.
+func HostedBy(info member.Info) bool {
+	return slices.ContainsFunc(info.Meta, func(p member.Pair) bool { return p.Key == serviceName })
 }
 
 // RegisterMerge sets a table's merge function. Services call it during Install.

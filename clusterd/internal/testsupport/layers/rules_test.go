@@ -66,7 +66,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/replicated", Imports: []string{"clusterd", "clusterd/store"}},
 		{Dir: "clusterd/client", Imports: []string{"actor", "internal/barrier", "mailbox", "clusterd", "remote"}},
 		{Dir: "clusterd/internal/topics", Imports: []string{"actor", "mailbox", "clusterd"}},
-		{Dir: "clusterd/pubsub", Imports: []string{"actor", "internal/barrier", "clusterd"}},
+		{Dir: "clusterd/pubsub", Imports: []string{"actor", "internal/barrier", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/internal/contacts"},
 		{Dir: "clusterd/internal/derivedtls", Imports: []string{"clusterd", "remote"}},
 		{Dir: "clusterd/internal/development", Imports: []string{"clusterd"}},

@@ -1,0 +1,67 @@
+package pubsub
+
+import (
+	"context"
+	"sync"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/leavehook"
+	"github.com/pando-go/pando/internal/barrier"
+)
+
+// Routers and groups avoid a node once they know that it is leaving. But its removal needs only a quorum,
+// and can finish while their last messages are still on a slow link. So a leaving node with subscribers
+// asks each member to confirm that those have arrived. Earlier releases refuse the request.
+
+// leaveID is the id at which a node takes that request.
+const leaveID = "$subscribers-leave/"
+
+// leave waits for the messages that are on their way to this node's subscribers.
+func (h *mediator) leave(ctx context.Context) error {
+	ctx, cancel := leavehook.Limit(ctx)
+	defer cancel()
+	h.subscribeMu.Lock()
+	hasSubscribers := len(h.subscribers) > 0
+	h.subscribeMu.Unlock()
+	if hasSubscribers && !h.staying()[h.sys.Address()] { // in a cluster shutdown, all members stay Up
+		h.awaitSenders(ctx)
+	}
+	h.fanOut.drain(ctx)
+	return nil
+}
+
+func (h *mediator) awaitSenders(ctx context.Context) {
+	var asks sync.WaitGroup
+	defer asks.Wait()
+	for _, m := range h.node.View().Members {
+		if m.Reachable && m.Address != h.sys.Address() && tables.HostedBy(m.Info) {
+			request := actor.RefOf[actor.ProtocolBytes](h.sys, pa.NewPID(m.Address, leaveID)).With(actor.ProtocolBytes{})
+			asks.Go(func() { _, _ = actor.Ask[[]byte](ctx, request.Within(barrier.Timeout)) }) // the leave continues anyway
+		}
+	}
+}
+
+func (h *mediator) receiveLeave(_ *pa.PID, msg any) {
+	if sender := pa.UnwrapEnvelopeSender(msg); sender != nil {
+		go h.confirmLeave(sender)
+	}
+}
+
+// confirmLeave replies once this node avoids the sender's node, and its earlier messages have arrived.
+func (h *mediator) confirmLeave(sender *pa.PID) {
+	ctx, cancel := context.WithTimeout(context.Background(), barrier.Timeout)
+	defer cancel()
+	inbox.Poll(ctx, func() bool { return h.fanOut.stopped.Load() || !h.staying()[sender.Address] })
+	routers, _ := actor.Ask[[]*routeeSet](ctx, h.watcher.With(refreshRouters{}))
+	for _, f := range routers {
+		f.flush(ctx)
+	}
+	barrier.Wait(ctx, h.sys)
+	if ctx.Err() == nil {
+		h.sys.Proto().Root.Send(sender, actor.ProtocolBytes{})
+	}
+}

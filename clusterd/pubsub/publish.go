@@ -1,0 +1,174 @@
+package pubsub
+
+import (
+	"math/rand/v2"
+	"net/url"
+	"strings"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/topicname"
+	"github.com/pando-go/pando/clusterd/internal/topics"
+)
+
+// Relay implements topics.Mediator.
+func (h *mediator) Relay(name string, msg any) error {
+	if err := topicname.Check(name, ""); err != nil {
+		return err
+	}
+	h.publish(name, topics.Relayed(h.sys, msg), h.fanOut.post)
+	return nil
+}
+
+// dispatch starts a delivery on this node. It is [fanOut.submit] or [fanOut.post].
+type dispatch func(topic string, d delivery)
+
+// publish sends a message to the subscribers that get every one, and to one member of each group.
+func (h *mediator) publish(name string, m any, local dispatch) {
+	joining := h.joining() // first, or the targets could be those of a node that is still joining
+	all, groups := h.targets(name)
+	p := publication{topic: name, message: m}
+	if joining {
+		// A client may receive this message or a later one here, and resume elsewhere before this one is
+		// forwarded. This node knows no marks yet, so only the clocks can tell which came first.
+		p.maxMark = mark(time.Now().UnixNano()) - 1
+	}
+	if len(all.local) > 0 {
+		local(name, delivery{message: m, maxMark: mark(max(h.lastMark.Load(), 1))})
+	}
+	if joining {
+		h.publishJoining(p, groups, local)
+		return
+	}
+	for _, node := range all.nodes {
+		h.sys.Proto().Root.Send(node, m)
+	}
+	h.sendToGroups(groups, name, m, local)
+}
+
+// targets returns the recipients of every message of a topic, and the names of its groups.
+func (h *mediator) targets(name string) (all recipients, groups []string) {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	t := h.topics[name]
+	if t == nil {
+		return all, nil
+	}
+	for group, g := range t.groups {
+		if group == "" {
+			all = *g.recipients(name)
+		} else {
+			groups = append(groups, group)
+		}
+	}
+	return all, groups
+}
+
+// sendToGroups sends a message to one member of each group.
+func (h *mediator) sendToGroups(groups []string, name string, m any, local dispatch) {
+	if len(groups) == 0 {
+		return
+	}
+	staying := h.staying()
+	for _, group := range groups {
+		if to := h.pickPreferring("0", group, name, staying); isMediator(to) {
+			h.sys.Proto().Root.Send(to, m)
+		} else {
+			local(name, delivery{message: m, group: group, mayForward: true})
+		}
+	}
+}
+
+func isMediator(pid *pa.PID) bool { return strings.HasPrefix(pid.GetId(), prefix) }
+
+// pickPreferring picks on a leaving node only if there is no other: it may end before the message arrives.
+func (h *mediator) pickPreferring(hops, group, name string, staying map[string]bool) *pa.PID {
+	if who := h.pick(hops, group, name, staying); who != nil {
+		return who
+	}
+	return h.pick(hops, group, name, h.reachable())
+}
+
+// pick returns where to send for one member of a group, each as likely as the others, here or on a
+// node that is reachable. A nil map means here only. It returns nil if there is no such member.
+func (h *mediator) pick(hops, group, name string, reachable map[string]bool) *pa.PID {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	t := h.topics[name]
+	if t == nil || t.groups[group] == nil {
+		return nil
+	}
+	g := t.groups[group]
+	node, total := "", g.local.Len()
+	for address, n := range g.remote { // order: weighted reservoir sampling is fair in any
+		if reachable == nil {
+			break
+		}
+		if reachable[address] {
+			total += n
+			if rand.IntN(total) < n {
+				node = address
+			}
+		}
+	}
+	if node != "" {
+		return mediatorPID(node, hops, group, name)
+	}
+	_, who, _ := g.local.GetAt(rand.IntN(max(g.local.Len(), 1)))
+	return who
+}
+
+// receive queues a message that another node passed on.
+func (h *mediator) receive(to *pa.PID, msg any) {
+	hops, rest, _ := strings.Cut(strings.TrimPrefix(to.Id, prefix), "/")
+	escaped, name, _ := strings.Cut(rest, "/")
+	name = strings.TrimSuffix(name, "/")
+	group, err := url.PathUnescape(escaped)
+	if err != nil {
+		return
+	}
+	h.fanOut.post(name, delivery{message: msg, group: group, maxMark: parseMark(hops), mayForward: hops == "0"})
+}
+
+// deliver puts a message into the mailboxes of this node's subscribers.
+func (h *mediator) deliver(name string, d delivery) {
+	var p payload
+	p.message, p.header = topics.Unwrap(d.message)
+	if d.group != "" {
+		h.deliverToGroup(name, d, &p)
+		return
+	}
+	h.mu.RLock()
+	var here recipients
+	if t := h.topics[name]; t != nil && t.groups[""] != nil {
+		here = *t.groups[""].recipients(name)
+	}
+	h.mu.RUnlock()
+	for i, who := range here.local {
+		if d.maxMark == 0 || here.localMarks[i] <= d.maxMark {
+			h.tell(who, name, &p)
+		}
+	}
+}
+
+// deliverToGroup picks a member on this node. If none is left, the message goes to another node, once.
+func (h *mediator) deliverToGroup(name string, d delivery, p *payload) {
+	who := h.pick("1", d.group, name, nil)
+	if who == nil && d.mayForward {
+		who = h.pickPreferring("1", d.group, name, h.staying())
+	}
+	switch {
+	case who == nil:
+		h.deadLetter(name, d.message, actor.ErrNoActor)
+	case isMediator(who):
+		h.sys.Proto().Root.Send(who, topics.Relayed(h.sys, d.message))
+	default:
+		h.tell(who, name, p)
+	}
+}
+
+func (h *mediator) deadLetter(name string, msg any, reason error) {
+	h.sys.DeadLetter(&pa.PID{Address: h.sys.Address(), Id: prefix + name}, nil, pa.UnwrapEnvelopeMessage(msg), reason)
+}
