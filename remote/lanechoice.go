@@ -28,11 +28,13 @@ func dedicatedLaneOf(id string) (index uint32, ok bool) {
 	if id == "" || id[0] != '$' {
 		return 0, false
 	}
-	switch service, _, _ := strings.Cut(id, "/"); service {
+	switch service, rest, _ := strings.Cut(id, "/"); service {
 	case "$ask", "$flushed", "$durable.list", "$entity.process":
 		return callLane, true
-	case "$durable.groups", "$spread", "$ring", "$gateway-leaves":
+	case "$durable.groups", "$spread", "$ring", "$gateway-leaves", "$subscribers-leave":
 		return serviceLane, true
+	case "$client":
+		return serviceLane, rest == "hello//" || rest == "confirm///"
 	case "$topic", "$heard":
 		return topicLane, true
 	}

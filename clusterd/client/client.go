@@ -21,6 +21,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/contacts"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/topics"
 	"github.com/pando-go/pando/remote"
 )
 
@@ -55,7 +56,9 @@ type Client struct {
 	remote       atomic.Pointer[remote.Remote]
 	log          *slog.Logger
 	seeds        *seedList
-	gateway      atomic.Pointer[pa.PID]              // a member; the id names its incarnation, once that is known
+	gateway      atomic.Pointer[route]
+	hold         hold
+	parting      sync.WaitGroup                      // goroutines that keep former gateways from leaving
 	refused      atomic.Pointer[remote.RefusedError] // why a member does not let this client connect, until one answers
 	lastGateway  atomic.Value                        // the address of the member that has last answered
 	superseded   atomic.Bool                         // another program has taken this one's place there; never cleared, or the two would take it in turns
@@ -76,6 +79,13 @@ type Client struct {
 	leavingGateways []string // kept as long as the current gateway lists them
 	probed          int      // how many candidates were probed
 	failures        int      // consecutive failovers; logged at each power of two
+	stamp           topics.Stamp
+}
+
+// route is the gateway. Its id names the member's incarnation, once that is known.
+type route struct {
+	*pa.PID
+	publisher *pa.PID // the sender of publications through it; see [topics.Stamp]
 }
 
 // Connect connects to a cluster and returns once a member has replied. If ctx is done first, the
@@ -114,7 +124,7 @@ func (c *Client) findGateway(ctx context.Context, failFast bool) error {
 	sinceRefusal := 0
 	for at := rand.IntN(len(c.seeds.get())); ; at++ {
 		seeds := c.seeds.get()
-		c.gateway.Store(&pa.PID{Address: seeds[at%len(seeds)]})
+		c.setGateway(&pa.PID{Address: seeds[at%len(seeds)]})
 		err := c.sendPing(ctx)
 		if err == nil {
 			return nil
@@ -154,6 +164,8 @@ func start(cfg Config) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{sys: sys, log: log, ended: make(chan struct{}), subs: newSubscriptions()}
+	c.stamp.Client = rand.Uint64()
+	c.hold.maxBytes = int64(cmp.Or(cfg.Transport.QueueBytes, defaultQueueBytes))
 	cfg.Transport.UserLanes = cmp.Or(cfg.Transport.UserLanes, 1)
 	cfg.Transport.Dial = c.watchedDialer(cfg.Transport.Dial)
 	r, err := remote.Connect(sys, cfg.Transport)
@@ -168,7 +180,8 @@ func start(cfg Config) (*Client, error) {
 	c.gatewayEpoch.Store(rand.Uint64())
 	sys.HandlePrefix(deliveryPrefix, inbox.Func(c.deliver))
 	sys.HandlePrefix(leavePrefix, inbox.Func(func(*pa.PID, any) { c.subs.wake() }))
-	process := &entities{func(to *pa.PID, msg any) { c.send("entity", to.Id, msg) }, c}
+	topics.IgnoreReplies(sys)
+	process := &entities{func(to *pa.PID, msg any) { c.send(outgoing{"entity", to.Id, msg}) }, c}
 	sys.Proto().ProcessRegistry.RegisterAddressResolver(func(pid *pa.PID) (pa.Process, bool) {
 		return process, pid.Address == actor.EntityAddress
 	})
@@ -200,16 +213,40 @@ func (c *Client) shutdown() error {
 	return errors.Join(c.remote.Load().Close(ctx), c.sys.Close(ctx))
 }
 
-// send hands a message to the gateway.
-func (c *Client) send(what, to string, msg any) {
-	gateway := c.gateway.Load()
-	via := viaGateway(gateway, what, to)
-	if question, ok := msg.(*pa.MessageEnvelope); ok {
+// typedCall is a call of a typed entity. Its caller waits for the reply, so it has no order to keep.
+type typedCall interface{ PandoTypedCall() }
+
+// send hands a message to the gateway, or holds it during a switch.
+func (c *Client) send(m outgoing) {
+	if _, ok := pa.UnwrapEnvelopeMessage(m.message).(typedCall); ok {
+		c.sendNow(m)
+		return
+	}
+	for !c.hold.enter() {
+		held, err := c.hold.add(m)
+		if err != nil {
+			c.sys.DeadLetter(viaGateway(c.gateway.Load().PID, m.what, m.to), nil, m.message, err)
+		}
+		if held || err != nil {
+			return
+		}
+	}
+	defer c.hold.exit()
+	c.sendNow(m)
+}
+
+func (c *Client) sendNow(m outgoing) {
+	gateway, msg := c.gateway.Load(), m.message
+	via := viaGateway(gateway.PID, m.what, m.to)
+	if m.what == "publish" {
+		bare, header := topics.Unwrap(msg)
+		msg = &pa.MessageEnvelope{Message: bare, Header: header, Sender: gateway.publisher}
+	} else if question, ok := msg.(*pa.MessageEnvelope); ok {
 		// The gateway may have restarted since the last ping, so the transport decides which
 		// incarnation has the ask. It does not track asks of other systems that this one forwards.
 		target := via
 		if strings.HasPrefix(question.Sender.GetId(), "$ask/") {
-			target = gateway
+			target = gateway.PID
 		}
 		c.sys.SetAskTarget(question.Sender, target)
 	}
@@ -228,9 +265,13 @@ type entities struct {
 	client *Client
 }
 
-// SendWait implements actor.Sender. It waits for room in the queue to the gateway.
+// SendWait implements actor.Sender. It waits for the end of a switch, and for room in the queue to the gateway.
 func (e *entities) SendWait(ctx context.Context, to *pa.PID, msg any) error {
-	via := viaGateway(e.client.gateway.Load(), "entity", to.Id)
+	if !inbox.Poll(ctx, e.client.hold.enter) {
+		return ctx.Err()
+	}
+	defer e.client.hold.exit()
+	via := viaGateway(e.client.gateway.Load().PID, "entity", to.Id)
 	process, _ := e.client.sys.Proto().ProcessRegistry.Get(via)
 	if queue, ok := process.(actor.Sender); ok {
 		return queue.SendWait(ctx, via, msg)

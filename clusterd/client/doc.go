@@ -24,25 +24,32 @@
 //
 // A message in transit is lost if the gateway or the entity's node crashes. An ask fails with
 // [actor.ErrNodeRemoved] once the cluster has removed that node, or times out if that notification
-// is lost too. Messages from one client to one entity stay in order as long as the gateway does not
-// change.
+// is lost too.
 //
 // Any member can reply to a client's actor, and can send to it through the sender of a message. The
 // text form of the actor's ref works only on the gateway, and members cannot watch the actor.
 //
 // A slow client may miss published messages. The gateway buffers 16 MiB per subscription and has a
 // send queue per client; further messages become dead letters on the gateway. Ref.Send waits only
-// for the queue to the gateway. A leaving gateway waits at most 2 s for that queue to drain, and
-// does not wait for messages over 64 KiB, so on a slow link the remaining messages become dead
-// letters.
+// for the queue to the gateway.
 //
-// Keepalive pings share the send queue. If the queue delays them by more than 5 s, the gateway
-// cancels the client's subscriptions, and the next ping restores them.
+// If a gateway receives no keepalive ping for 5 s, it cancels the client's subscriptions, and the next
+// ping restores them.
 //
 // # Switching gateways
 //
-// If its gateway leaves gracefully, a client switches first and receives all replies. It also switches if
-// the gateway loses its quorum or is silent for a second, and messages in flight may then be lost. In both
-// cases it may miss publications, which [Listen] does not report. Nodes drop messages that have waited 5 s
-// for an unreachable client. Calls of typed entities are retried through all of these events.
+// If its gateway leaves gracefully, a client switches first. Its messages to each entity and its
+// publications to each topic stay in order, and none is dropped: it holds new ones, up to
+// Transport.QueueBytes, until the earlier ones have arrived. That usually takes a few round trips.
+// A message that the gateway cannot pass on within 2 s may be overtaken, and a gateway that has not
+// confirmed within 4 s counts as silent. The gateway then stays until the client has the replies to its
+// asks, for up to 45% of the time that the leave may take. The last gateway of a cluster does not wait.
+//
+// A client also switches if the gateway loses its quorum or is silent for a second. Messages in flight
+// may then be lost, and those to entities may arrive late. A publication that a later one to its topic has
+// overtaken becomes a dead letter, so subscribers still receive the others in order.
+//
+// In both cases the client's own subscribers may miss messages, which [Listen] does not report. Nodes
+// drop messages that have waited 5 s for an unreachable client. Calls of typed entities are retried
+// through all of these events.
 package client

@@ -26,13 +26,14 @@ const (
 // keepAlive pings the gateway periodically, and at once when subscriptions change.
 func (c *Client) keepAlive(ctx context.Context) {
 	defer close(c.ended)
+	defer c.parting.Wait()
 	var timer inbox.Timer
 	pingAt := time.Now().Add(pingEvery)
 	for {
 		select {
 		case <-ctx.Done():
 			if c.subs.maybeRegistered() {
-				c.closeSession(context.Background(), c.gateway.Load().Address)
+				c.closeSession(context.Background(), c.gateway.Load().Address, ping{Whole: true, Last: true})
 			}
 			return
 		case <-timer.After(time.Until(pingAt)):
@@ -47,11 +48,11 @@ func (c *Client) keepAlive(ctx context.Context) {
 	}
 }
 
-// closeSession tells a gateway that nothing more comes from this client, and has it forget the subscriptions.
-func (c *Client) closeSession(ctx context.Context, at string) {
+// closeSession sends a ping that makes a gateway forget the subscriptions.
+func (c *Client) closeSession(ctx context.Context, at string, closing ping) {
 	ctx, cancel := context.WithTimeout(ctx, silenceTimeout)
 	defer cancel()
-	_, _ = c.roundTrip(ctx, at, ping{Whole: true, Last: true}) // or it does so by itself, later
+	_, _ = c.roundTrip(ctx, at, closing) // or it does so by itself, later
 }
 
 // findQuorum looks for a member that is in touch with a quorum, while the gateway is not. Until one
@@ -66,16 +67,15 @@ func (c *Client) findQuorum(ctx context.Context) {
 	next := others[c.probed%len(others)]
 	if answer, err := c.roundTrip(ctx, next, ping{}); err == nil && !answer.Apart && answer.stays() {
 		c.log.Info("gateway reaches no quorum; switching to another", "gateway", at, "next", next)
-		c.switchGateway(ctx, next)
+		c.abandonGateway(next)
+		c.moveSubscriptions(ctx, at, ping{Whole: true, Last: true})
 	}
 }
 
-// switchGateway moves to another gateway and closes the session at the current one.
-func (c *Client) switchGateway(ctx context.Context, next string) {
-	before := c.gateway.Load().Address
-	c.gateway.Store(&pa.PID{Address: next}) // first, so that the last ping follows all messages
-	c.closeSession(ctx, before)
-	c.useGateway(next)
+// moveSubscriptions ends the subscriptions at the former gateway. The next ping makes them at the current one.
+func (c *Client) moveSubscriptions(ctx context.Context, former string, closing ping) {
+	c.closeSession(ctx, former, closing)
+	c.ignoreFormerGateways()
 	c.candidates = nil
 	c.subs.reset()
 	c.subs.wake() // the next one may be leaving too, and waits only for clients that it knows
@@ -90,18 +90,25 @@ func (c *Client) failOver(why error) {
 		return
 	}
 	next := others[rand.IntN(len(others))]
-	c.useGateway(next)
+	c.ignoreFormerGateways()
+	c.abandonGateway(next)
 	c.failures++
 	if c.failures&(c.failures-1) == 0 {
 		c.log.Warn("gateway is not responding; trying another", "gateway", before, "next", next, "reason", why, "times", c.failures)
 	}
 }
 
-// useGateway takes a member for gateway. The one before may not know yet, and go on to send what
-// is published: that is ignored.
-func (c *Client) useGateway(next string) {
-	c.gatewayEpoch.Store(rand.Uint64())
-	c.gateway.Store(&pa.PID{Address: next})
+// ignoreFormerGateways drops what is published through them. They may not know of the switch yet.
+func (c *Client) ignoreFormerGateways() { c.gatewayEpoch.Store(rand.Uint64()) }
+
+// abandonGateway switches to another member without waiting for the messages in transit.
+func (c *Client) abandonGateway(next string) {
+	c.stamp.Failovers++
+	c.setGateway(&pa.PID{Address: next})
+}
+
+func (c *Client) setGateway(member *pa.PID) {
+	c.gateway.Store(&route{PID: member, publisher: pa.NewPID(c.sys.Address(), c.stamp.ID())})
 }
 
 // sendPing sends the gateway the subscription changes, and learns the other gateways from its reply.
@@ -137,17 +144,6 @@ func (c *Client) sendPing(ctx context.Context) error {
 	return nil
 }
 
-// avoidLeavingGateway switches away from a leaving gateway. It skips gateways known to be leaving,
-// since those that leave together list each other. One that reappears in the list has restarted.
-func (c *Client) avoidLeavingGateway(ctx context.Context, answer pingReply) {
-	c.leavingGateways = slices.DeleteFunc(c.leavingGateways, func(a string) bool { return !slices.Contains(answer.Nodes, a) })
-	others := slices.DeleteFunc(slices.Clone(answer.Nodes), func(a string) bool { return slices.Contains(c.leavingGateways, a) })
-	if len(others) > 0 {
-		c.leavingGateways = append(c.leavingGateways, answer.Self)
-		c.switchGateway(ctx, others[rand.IntN(len(others))])
-	}
-}
-
 // updateCandidates records which members to probe while the gateway has no quorum. A restarted
 // gateway knows no members, so those known before are included.
 func (c *Client) updateCandidates(answer pingReply) {
@@ -166,7 +162,7 @@ func (c *Client) noteIncarnation(at string) {
 	r, before := c.remote.Load(), c.gateway.Load()
 	for _, p := range r.PeerStats() {
 		if now := actor.NodePID(at, p.UID); p.Address == at && now.Id != before.Id {
-			c.gateway.Store(now)
+			c.setGateway(now)
 			if _, uid, known := actor.CutUID(before.Id); known {
 				r.Removed(remote.Node{Address: at, UID: uid})
 			}

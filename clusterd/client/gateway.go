@@ -1,7 +1,6 @@
 package client
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -24,6 +23,8 @@ import (
 //	$client/WHAT//TO/
 const prefix = "$client/"
 
+const pingID = prefix + "hello//"
+
 // gatewayKey is the key under which members show that they are gateways.
 const gatewayKey = "client"
 
@@ -35,6 +36,9 @@ type (
 		Has   int            `json:"has,omitempty"`   // how many the gateway has, if it has not lost them
 		Whole bool           `json:"whole,omitempty"` // it shall forget all others
 		Last  bool           `json:"last,omitempty"`  // the client sends nothing more here
+
+		Switching bool `json:"switching,omitempty"` // the client still needs this leaving gateway
+		Arriving  bool `json:"arriving,omitempty"`  // the client is about to switch to this gateway
 	}
 	subscription struct {
 		Topic string `json:"topic"`
@@ -53,6 +57,7 @@ type (
 		Beyond  []string       `json:"beyond,omitempty"`  // then: the gateways that it does not reach
 
 		CanConfirm bool `json:"canConfirm,omitempty"` // older gateways ignore "confirm" requests
+		CanFlush   bool `json:"canFlush,omitempty"`   // and "flush" requests
 	}
 )
 
@@ -92,11 +97,12 @@ type gateway struct {
 
 // session is what a gateway keeps of a client.
 type session struct {
-	lastPingAt time.Time
-	expiry     *time.Timer                     // ends it
-	released   chan struct{}                   // nil until this node leaves; closed when the client has switched, or cannot
-	proxies    map[subscription]actor.Ref[any] // actors that pass on what is published
-	resuming   bool                            // the client is sending the subscriptions that it had before
+	lastPingAt   time.Time
+	expiry       *time.Timer                     // ends it
+	awaitedUntil time.Time                       // a leave waits for the client until then
+	closed       bool                            // the latest ping was the last one
+	proxies      map[subscription]actor.Ref[any] // actors that pass on what is published
+	resuming     bool                            // the client is sending the subscriptions that it had before
 }
 
 // receive takes a message of a client.
@@ -116,6 +122,10 @@ func (g *gateway) receive(to *pa.PID, msg any) {
 		if request, ok := m.([]byte); ok && sender != nil {
 			go g.handleConfirm(sender, request)
 		}
+	case "flush":
+		if sender != nil {
+			go g.handleFlush(sender)
+		}
 	case "hello":
 		if text, ok := m.([]byte); ok && sender != nil {
 			root.Send(sender, actor.ProtocolBytes(g.handlePing(sender.Address, text)))
@@ -131,36 +141,10 @@ func (g *gateway) publish(topic string, msg any) error {
 	return mediator.Relay(topic, msg)
 }
 
-// leave has all clients take other gateways, while what they have asked here can still be
-// answered.
-func (g *gateway) leave(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*pingEvery) // some may have ended
-	defer cancel()
-	var turned []<-chan struct{}
-	g.mu.Lock()
-	g.leaving = true
-	for client, who := range g.clients { // order: all at once
-		if time.Since(who.lastPingAt) < 2*pingEvery {
-			who.released = make(chan struct{})
-			turned = append(turned, who.released)
-			g.node.System().Proto().Root.Send(&pa.PID{Address: client, Id: leavePrefix}, actor.ProtocolBytes{})
-		}
-	}
-	g.mu.Unlock()
-	for _, t := range turned {
-		select {
-		case <-t:
-		case <-ctx.Done():
-			return nil
-		}
-	}
-	return nil
-}
-
 // handlePing applies a client's ping and returns the encoded reply.
 func (g *gateway) handlePing(client string, text []byte) []byte {
 	var hello ping
-	answer := pingReply{Self: g.node.System().Address(), Nodes: g.gateways(true), Apart: !g.node.MayAct(), CanConfirm: true}
+	answer := pingReply{Self: g.node.System().Address(), Nodes: g.gateways(true), Apart: !g.node.MayAct(), CanConfirm: true, CanFlush: true}
 	if answer.Apart {
 		answer.Beyond = g.gateways(false)
 	}
@@ -168,9 +152,7 @@ func (g *gateway) handlePing(client string, text []byte) []byte {
 		answer.Error = err.Error()
 	} else {
 		answer.Refused, answer.Lost = g.subscribe(client, hello)
-		if hello.Last || len(answer.Nodes) == 0 {
-			g.release(client)
-		}
+		g.noteSwitch(client, hello, len(answer.Nodes) == 0)
 	}
 	b, err := json.Marshal(answer)
 	if err != nil {
@@ -212,16 +194,6 @@ func (g *gateway) subscribe(client string, hello ping) (refused map[int]string, 
 		return nil, true
 	}
 	return g.applyChanges(client, who, hello), false
-}
-
-// release lets this node leave without waiting for a client.
-func (g *gateway) release(client string) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if who := g.clients[client]; who != nil && who.released != nil {
-		close(who.released)
-		who.released = nil
-	}
 }
 
 // expireSession ends the session of a silent client.

@@ -114,6 +114,17 @@ func TestFullQueueKeepsTheGateway(t *testing.T) {
 	}
 }
 
+func TestListenDoesNotQueueBehindTells(t *testing.T) {
+	runOverload(t, func(o *overload) {
+		defer o.flood(o.sink.Ref(o.client.System(), "a").Tell)()
+		began := time.Now()
+		_, err := client.Listen(o.T.Context(), o.client, news)
+		if took := time.Since(began); err != nil || took > 500*time.Millisecond {
+			o.T.Errorf("Listen returned %v after %v, want nil within 500ms", err, took)
+		}
+	})
+}
+
 // blockingCodec holds up whoever encodes a text, until it is closed.
 type blockingCodec struct {
 	remote.Codec

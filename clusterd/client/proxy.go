@@ -20,8 +20,8 @@ type proxy struct {
 	queued atomic.Int64 // bytes, by topics.SizeOf
 }
 
-// maxProxyBytes is the default size of the send queue that follows the mailbox.
-const maxProxyBytes = 16 << 20
+// defaultQueueBytes is the default size of a send queue, and so of the buffers in front of one.
+const defaultQueueBytes = 16 << 20
 
 func spawnProxy(sys *actor.System, to *pa.PID) (actor.Ref[any], error) {
 	p := &proxy{ClosableMailbox: new(mailbox.Box), sys: sys, to: to}
@@ -30,7 +30,7 @@ func spawnProxy(sys *actor.System, to *pa.PID) (actor.Ref[any], error) {
 
 // PostUserMessage queues a message, or makes it a dead letter.
 func (p *proxy) PostUserMessage(msg any) {
-	if p.queued.Load() > maxProxyBytes {
+	if p.queued.Load() > defaultQueueBytes {
 		p.sys.DeadLetter(p.to, nil, msg, actor.ErrMailboxFull)
 		return
 	}

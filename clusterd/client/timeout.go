@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/remote/rawsocket"
 )
 
-// A ping and its answer queue behind all other messages, for seconds on a slow link. To
+// A ping and its answer share the link with all other messages, and may take seconds. To
 // leave the gateway then would lose what is published and change the order of what is sent.
 // So a gateway is silent only when no byte comes from it.
 
@@ -82,9 +82,8 @@ func (c *Client) exchange(ctx context.Context, at string, question []byte, repea
 	defer c.inflight.Store(nil)
 
 	var answer atomic.Pointer[[]byte]
-	to := actor.RefOf[any](c.sys, &pa.PID{Address: at, Id: prefix + "hello//"})
 	for text, counts := question, true; ctx.Err() == nil; {
-		reply := actor.AskFuture[[]byte](context.WithoutCancel(ctx), to.With(actor.ProtocolBytes(text)).Within(maxReplyWait))
+		reply := c.startPing(at, text)
 		if counts {
 			c.asking.Go(func() {
 				got, err := reply.Result()
@@ -105,4 +104,10 @@ func (c *Client) exchange(ctx context.Context, at string, question []byte, repea
 		return *got, nil
 	}
 	return nil, context.Cause(ctx)
+}
+
+// startPing sends a ping without waiting for its reply.
+func (c *Client) startPing(at string, text actor.ProtocolBytes) *actor.Future[[]byte] {
+	to := actor.RefOf[any](c.sys, &pa.PID{Address: at, Id: pingID})
+	return actor.AskFuture[[]byte](context.Background(), to.With(text).Within(maxReplyWait))
 }

@@ -26,10 +26,10 @@ func PublishIn[M any](ctx context.Context, c *Client, t pubsub.Topic[M], m M) {
 	msg, err := topics.Encode(m, isJSON(t))
 	defer end(err)
 	if err != nil {
-		c.sys.DeadLetter(viaGateway(c.gateway.Load(), "publish", t.Name()), nil, m, err)
+		c.sys.DeadLetter(viaGateway(c.gateway.Load().PID, "publish", t.Name()), nil, m, err)
 		return
 	}
-	c.send("publish", t.Name(), topics.Wrap(msg, header))
+	c.send(outgoing{"publish", t.Name(), topics.Wrap(msg, header)})
 }
 
 // Subscribe subscribes an actor of the client's system to a topic until the actor stops or

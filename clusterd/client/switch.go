@@ -1,0 +1,155 @@
+package client
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/leavehook"
+	"github.com/pando-go/pando/internal/barrier"
+)
+
+// This file has both sides of the switch away from a leaving gateway; see protocol.md.
+
+const (
+	// switchTimeout limits how long messages are held. It covers the barriers of client and gateway.
+	switchTimeout = 2 * barrier.Timeout
+	// switchGrace is how long a leaving gateway waits for the next sign that a client is switching.
+	switchGrace = 2 * pingEvery
+)
+
+// Pings that change no subscription; see noChange.
+var (
+	switchingPing = actor.ProtocolBytes(`{"has":-1,"switching":true}`)
+	lastPing      = actor.ProtocolBytes(`{"has":-1,"last":true}`)
+)
+
+// avoidLeavingGateway switches away from a leaving gateway. It skips gateways known to be leaving,
+// since those that leave together list each other. One that reappears in the list has restarted.
+func (c *Client) avoidLeavingGateway(ctx context.Context, answer pingReply) {
+	c.leavingGateways = slices.DeleteFunc(c.leavingGateways, func(a string) bool { return !slices.Contains(answer.Nodes, a) })
+	others := slices.DeleteFunc(slices.Clone(answer.Nodes), func(a string) bool { return slices.Contains(c.leavingGateways, a) })
+	if len(others) == 0 {
+		return
+	}
+	c.leavingGateways = append(c.leavingGateways, answer.Self)
+	before := c.gateway.Load().Address
+	keep, letGo := context.WithTimeout(ctx, maxReplyWait)
+	c.parting.Go(func() { c.keepFromLeaving(keep, before) })
+	c.reroute(ctx, others, answer.CanFlush)
+	c.moveSubscriptions(ctx, before, ping{Whole: true})
+	replied := c.trackAsks(before)
+	c.parting.Go(func() {
+		defer letGo()
+		inbox.Poll(keep, replied)
+	})
+}
+
+// keepFromLeaving asks a leaving gateway to stay until ctx ends.
+func (c *Client) keepFromLeaving(ctx context.Context, at string) {
+	for ctx.Err() == nil {
+		c.startPing(at, switchingPing)
+		select {
+		case <-time.After(pingEvery):
+		case <-ctx.Done():
+		}
+	}
+	c.startPing(at, lastPing)
+}
+
+// reroute sends messages through one of the other gateways, once all earlier ones have arrived.
+func (c *Client) reroute(ctx context.Context, others []string, canFlush bool) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), switchTimeout) // Close must not reorder them
+	defer cancel()
+	next := make(chan string)
+	go func() { next <- c.chooseGateway(ctx, others) }()
+	c.hold.begin(ctx)
+	defer c.hold.release(c.sendNow)
+	barrier.Wait(ctx, c.sys)
+	if canFlush {
+		gateway := actor.RefOf[actor.ProtocolBytes](c.sys, viaGateway(c.gateway.Load().PID, "flush", ""))
+		if _, err := actor.Ask[[]byte](ctx, gateway.With(actor.ProtocolBytes{})); err != nil {
+			c.stamp.Failovers++
+		}
+	}
+	c.setGateway(&pa.PID{Address: <-next})
+}
+
+// chooseGateway returns a random gateway that replies and is not leaving too, or else any.
+func (c *Client) chooseGateway(ctx context.Context, others []string) string {
+	for _, i := range rand.Perm(len(others)) {
+		if answer, err := c.roundTrip(ctx, others[i], ping{Arriving: true}); err == nil && answer.stays() {
+			return others[i]
+		}
+	}
+	return others[rand.IntN(len(others))]
+}
+
+// askTracker is package actor's process of pending asks.
+type askTracker interface {
+	TrackAsks(match func(target *pa.PID) bool) (ended func() bool)
+}
+
+// trackAsks returns a function that reports whether the asks relayed by a gateway so far have ended.
+func (c *Client) trackAsks(gateway string) (ended func() bool) {
+	asks, _ := c.sys.Proto().ProcessRegistry.Get(&pa.PID{Address: "$ask"})
+	return asks.(askTracker).TrackAsks(func(target *pa.PID) bool {
+		return target.Address == gateway && target.Id != pingID
+	})
+}
+
+// leave tells the clients to switch, and waits until they have done so and have their replies.
+func (g *gateway) leave(ctx context.Context) error {
+	g.mu.Lock()
+	g.leaving = true
+	for client, who := range g.clients { // order: all at once
+		if time.Since(who.lastPingAt) < switchGrace && !who.closed {
+			who.awaitedUntil = time.Now().Add(switchGrace)
+			g.node.System().Proto().Root.Send(&pa.PID{Address: client, Id: leavePrefix}, actor.ProtocolBytes{})
+		}
+	}
+	g.mu.Unlock()
+	ctx, cancel := leavehook.Limit(ctx)
+	defer cancel()
+	inbox.Poll(ctx, g.awaitsNoClient)
+	return nil
+}
+
+func (g *gateway) awaitsNoClient() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	now := time.Now()
+	for _, who := range g.clients { // order: any match will do
+		if now.Before(who.awaitedUntil) {
+			return false
+		}
+	}
+	return true
+}
+
+// noteSwitch records how far a client is with its switch. onlyGateway means that it has none to switch to.
+func (g *gateway) noteSwitch(client string, hello ping, onlyGateway bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	who := g.clients[client]
+	if who == nil {
+		return
+	}
+	who.closed = hello.Last
+	if hello.Switching {
+		who.awaitedUntil = time.Now().Add(switchGrace)
+	} else if hello.Last || onlyGateway {
+		who.awaitedUntil = time.Time{}
+	}
+}
+
+// handleFlush replies once the messages that this node has relayed have arrived, or the barrier gives up.
+func (g *gateway) handleFlush(sender *pa.PID) {
+	barrier.Wait(context.Background(), g.node.System())
+	g.node.System().Proto().Root.Send(sender, actor.ProtocolBytes{})
+}
