@@ -3,6 +3,7 @@ package remote
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pando-go/pando/actor"
@@ -51,13 +52,15 @@ func (q *userQueue) joinsBarrier() bool {
 // mark returns markers that together follow all queued messages. It returns false instead if waiting
 // is pointless, so that a peer that is dead or overloaded does not delay every barrier.
 func (q *userQueue) mark() (pending []*marker, ok bool) {
-	if q.empty() {
+	wake := false
+	defer func() { q.wakeLaneIf(wake) }()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !q.hasOwnMessages() {
 		return nil, true
 	}
-	q.mu.Lock()
-	n, wake := len(q.markers), false
+	n := len(q.markers)
 	if q.refuseErr != nil || q.l.down.Load() || n > 0 && time.Since(q.markers[0].queuedAt) >= barrier.Timeout {
-		q.mu.Unlock()
 		return nil, false
 	}
 	if n == 0 || q.markers[n-1].sent != q.stats.sent.Load() {
@@ -68,10 +71,20 @@ func (q *userQueue) mark() (pending []*marker, ok bool) {
 		}
 		wake = q.clearIdle()
 	}
-	pending = slices.Clone(q.markers)
-	q.mu.Unlock()
-	q.wakeLaneIf(wake)
-	return pending, true
+	return slices.Clone(q.markers), true
+}
+
+// hasOwnMessages reports whether an unacknowledged message may come from a sender on this node. q.mu is held.
+func (q *userQueue) hasOwnMessages() bool {
+	isOwn := func(b *batch) bool { return b.count > b.forwarded }
+	return len(q.flows.byReceiver) > 0 || slices.ContainsFunc(q.open, isOwn) || slices.ContainsFunc(q.window.frames, isOwn)
+}
+
+// isForwarded reports whether id addresses an entity with a hop count above one. The old home of an
+// entity passes on the messages of other nodes that way.
+func isForwarded(id string) bool {
+	hops, ok := strings.CutPrefix(id, "$entity/")
+	return ok && !strings.HasPrefix(hops, "1/")
 }
 
 // newMarkerBatch adds a marker, and returns its batch. q.mu is held.

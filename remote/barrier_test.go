@@ -40,6 +40,7 @@ func TestBarrierTakesOneRoundTrip(t *testing.T) {
 		a.tell(b.pid("box/1"), "last")
 		a.tell(slow.pid("$ask/1"), "reply")
 		a.tell(slow.pid("$spread/service"), "gossip")
+		a.tell(slow.pid("$entity/2/0/0//room/ada/"), "forwarded")
 		a.wantBarrier("steady traffic", time.Millisecond, true)
 	})
 }

@@ -92,6 +92,7 @@ type batch struct {
 	names        *wire.Names
 	namesNeeded  int  // how many names the receiver must know to read it
 	count        int  // number of messages that this frame completes
+	forwarded    int  // how many of them are known to come from other nodes
 	tries        int  // connections that it was written to
 	cost         cost // the quota that its ack releases
 	transfer     *transfer
@@ -175,6 +176,9 @@ func (q *userQueue) append(e *wire.Outgoing, c class, limit int64) (wake bool, _
 	default:
 		b := q.appendCachedHead(c, n, size)
 		b.buf = append(b.buf, e.Payload...)
+	}
+	if isForwarded(e.To.S) && len(q.flows.byReceiver) == 0 {
+		q.open[len(q.open)-1].forwarded++
 	}
 	q.stats.sent.Add(1)
 	return q.clearIdle(), nil

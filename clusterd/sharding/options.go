@@ -108,7 +108,7 @@ type Settings struct {
 	//
 	// The default, 0, starts at 64 and grows up to 16-fold when round trips take 10 ms or more, or
 	// once a leave has lasted 2 s. It does not count slots that are waiting for a node that has
-	// been silent for about 2 s.
+	// been silent for about 2 s, or for the last messages of their entities to reach a slow node.
 	//
 	// With any value, slots that have waited a second for an entity to stop no longer count. With
 	// the default they also raise the limit of a leaving node, so that it starts handing off all

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
@@ -37,9 +36,7 @@ type service struct {
 	progress progressTracker
 	loadDue  time.Time // when the next report of the load is due
 	shutdown bool      // the whole cluster stops
-
-	mu          sync.Mutex
-	closedSlots []placement.Stopped // slots that closed since the last Tick
+	closed   closedSlots
 }
 
 var _ clusterd.Attached = (*service)(nil)
@@ -47,35 +44,14 @@ var _ clusterd.Attached = (*service)(nil)
 // newService creates the service and registers its router. It runs before traffic.
 func newService(n node) (*service, error) {
 	s := &service{node: n, log: throttle.Logger(n.System().Log()), settings: Settings{Rebalance: loadPeriod}}
+	s.closed.node = n
 	s.roles = map[string]string{}
 	var err error
 	s.tokens, err = router.NewTokens(router.TokensConfig{
 		System: n.System(), MayAct: n.MayAct, MayBeReplaced: n.MayBeReplaced,
-		Poke: func() { n.Poke(serviceName) }, SlotsStopped: s.slotClosed,
+		Poke: func() { n.Poke(serviceName) }, SlotsStopped: s.closed.add,
 	})
 	return s, err
-}
-
-// slotClosed takes note that nothing runs in a slot any more. Any goroutine.
-func (s *service) slotClosed(in placement.Stopped) {
-	s.mu.Lock()
-	if i := slices.IndexFunc(s.closedSlots, func(o placement.Stopped) bool { return o.Kind == in.Kind }); i >= 0 {
-		// Those that close together move together.
-		s.closedSlots[i].Slots.Union(in.Slots)
-		s.closedSlots[i].States = append(s.closedSlots[i].States, in.States...)
-	} else {
-		s.closedSlots = append(s.closedSlots, in)
-	}
-	s.mu.Unlock()
-	s.node.Poke(serviceName)
-}
-
-func (s *service) takeClosed() []placement.Stopped {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	list := s.closedSlots
-	s.closedSlots = nil
-	return list
 }
 
 func (s *service) ensureMachine() *placement.Machine {
@@ -162,18 +138,19 @@ func (s *service) Fenced(fenced bool) { s.tokens.Fence(fenced) }
 
 // Tick passes time on to the machine and the router.
 func (s *service) Tick(now time.Time) time.Time {
-	for _, in := range s.takeClosed() {
+	passed, slow, slowAt := s.closed.take(now)
+	for _, in := range passed {
 		s.updateMoveLimit(in.Kind)
 		s.step(in)
 	}
 	stalled, checkAt := s.tokens.CheckReleases(now)
-	for _, in := range stalled {
+	for _, in := range append(stalled, slow...) {
 		s.step(in)
 	}
 	s.sendCorrections()
 	s.ensureMachine().Tick(now)
 	wake := s.processReady()
-	s.nextTick = placement.Earliest(wake, checkAt, s.tokens.Sweep(now), s.tokens.Passivate(now))
+	s.nextTick = placement.Earliest(wake, checkAt, slowAt, s.tokens.Sweep(now), s.tokens.Passivate(now))
 	if len(s.tokens.Kinds()) > 0 {
 		if !now.Before(s.loadDue) {
 			s.reportLoad()
@@ -191,7 +168,7 @@ func (s *service) Tick(now time.Time) time.Time {
 // the next incarnation begins without any.
 func (s *service) Removed(ctx context.Context) error {
 	err := s.tokens.Reset(ctx)
-	s.takeClosed()
+	s.closed.discard()
 	s.progress.abortMoves(time.Now())
 	s.machine, s.nextTick = nil, time.Time{}
 	s.leaving, s.idleSince, s.drained = false, time.Time{}, false
@@ -203,6 +180,7 @@ func (s *service) Stop(ctx context.Context) {
 	if err := s.tokens.Stop(ctx); err != nil {
 		s.log.Warn("entities did not stop in time", "entities", s.tokens.Running.Load(), "error", err)
 	}
+	s.closed.discard()
 	s.progress.close()
 }
 

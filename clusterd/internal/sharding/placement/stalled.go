@@ -10,6 +10,9 @@ import (
 type Stalled struct {
 	Kind  string
 	Slots *slots.Set
+	// AtBarrier means that the entities have stopped, but their last messages are slow to arrive. It is
+	// reported only once.
+	AtBarrier bool
 }
 
 func (Stalled) input() {}
@@ -24,10 +27,13 @@ func (m *Machine) handleStalled(in Stalled) error {
 	if k == nil {
 		return ErrKind
 	}
+	if in.AtBarrier && !m.adaptive {
+		return nil // Config.Moves is a fixed limit
+	}
 	before := k.stalled.Len()
 	k.stalled.Union(in.Slots)
 	k.stalled.Intersect(&k.stopping)
-	if m.isLeaving() {
+	if m.isLeaving() && !in.AtBarrier {
 		if m.adaptive {
 			k.stallMoves += extraMovesPerStall * (k.stalled.Len() - before)
 		}

@@ -19,8 +19,8 @@ import (
 // HOPS is the number of times the message has been forwarded, EPOCH is the slot's epoch as the last sender
 // knows it, and ORIGIN identifies the first sender. All three are in hex. The part after the double slash
 // is constant for an entity. Package remote chooses the connection by it, so one node's messages to an
-// entity stay in order. The final slash keeps an id that ends in #123 from being mistaken for one with a
-// UID.
+// entity stay in order. Its barrier waits only if HOPS is 1. The final slash keeps an id that ends in #123
+// from being mistaken for one with a UID.
 //
 // The sender appends the UID of the slot's home, which the receiving system checks and removes. Otherwise
 // a restarted node would forward its predecessor's messages after later ones have taken the new route.

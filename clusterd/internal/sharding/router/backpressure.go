@@ -63,7 +63,8 @@ func (r *Router) tryForward(o owner, rt *route, t target, msg any) error {
 
 // forwardIfRoom is forward, unless the send queue lacks room. Then it returns false.
 func (r *Router) forwardIfRoom(o owner, rt *route, t target, msg any) bool {
-	if r.lacksRoom(rt, false) {
+	_, ownQuota := pa.UnwrapEnvelopeMessage(msg).(actor.DeadLetterSuppression) // a typed call, for example
+	if !ownQuota && r.lacksRoom(rt, false) {
 		return false
 	}
 	err := r.tryForward(o, rt, t, msg)

@@ -1,6 +1,7 @@
 package router
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+	"github.com/pando-go/pando/internal/barrier"
 )
 
 // A leaving node may end before a straggler does, which would lose the states and messages of the
@@ -137,6 +139,7 @@ func (e *entity) handleDetachedStopped(unhandled []any) {
 			e.sendToSuccessor(msg)
 		}
 	}
+	barrier.Wait(context.Background(), e.tokens.sys) // the successor must not overtake what the entity has sent
 	e.sendLateState(&shardpb.LateState{Stopped: true})
 }
 

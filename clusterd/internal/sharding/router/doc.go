@@ -13,7 +13,7 @@
 //
 // Messages of one sender to one entity stay in order, also while it moves, if its owner is [Tokens]: one
 // goroutine at a time works on a queue, and messages to the new node do not overtake those sent to the old
-// one.
+// one. The sender may be an entity that moves too.
 //
 // # Concurrency
 //

@@ -19,7 +19,7 @@ import (
 // ones could be delivered immediately. It therefore buffers its own messages, and delivers those from other
 // nodes, including its marker.
 //
-// Only a node that has recently used the old route needs a marker. The marker may be delayed by a long
+// Only a node whose senders may have used the old route needs a marker. The marker may be delayed by a long
 // queue, so the sender waits while the old home is a member, but gives up before its buffered messages
 // would expire.
 
@@ -68,7 +68,7 @@ func isFlush(msg any) bool {
 
 // mustFlush reports whether this node's messages may still be in transit on the route before rt.
 func (r *Router) mustFlush(rt *route) bool {
-	if rt.prev == nil || rt.prev.to.Address == r.self || !rt.prev.used.Load() {
+	if rt.prev == nil || rt.prev.to.Address == r.self || !r.mayHaveUsed(rt) {
 		return false
 	}
 	return time.Since(rt.since) < flushWindow && r.tokens.View().Find(rt.prev.to) != nil

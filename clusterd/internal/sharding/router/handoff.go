@@ -14,8 +14,8 @@ import (
 
 // This file moves slots, as directed by the placement machine.
 
-// Apply carries out an action of the machine. For a [placement.Release] it returns the slots without
-// running entities; the others follow by TokensConfig.SlotsStopped.
+// Apply carries out an action of the machine. For a [placement.Release] it returns the slots that
+// can move immediately; the others follow by TokensConfig.SlotsStopped.
 func (t *Tokens) Apply(a placement.Action) *placement.Stopped {
 	switch a := a.(type) {
 	case placement.Route:
@@ -84,6 +84,7 @@ func (t *Tokens) handleRun(a placement.Run) {
 	}
 	host := t.kinds[a.Kind]
 	host.heldSlots.Add(int64(a.Slots.Len()))
+	t.SenderArrived()
 	var withState []*slot
 	for number := range a.Slots.Slots() {
 		k := key{a.Kind, number}
@@ -166,6 +167,11 @@ func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
 	if len(busy) > 0 {
 		t.checkReleasesAt = placement.Earliest(t.checkReleasesAt, now.Add(closingCheckInterval))
 		t.cfg.Poke()
+	}
+	if at := host.lastStopAt.Load(); at != nil && now.Sub(*at) < flushWindow && !out.Slots.Empty() {
+		// The last messages of a passivated entity may still be in transit.
+		t.cfg.SlotsStopped(placement.Stopped{Kind: a.Kind, Slots: out.Slots, States: out.States})
+		out.Slots, out.States = new(slots.Set), nil
 	}
 	return out
 }

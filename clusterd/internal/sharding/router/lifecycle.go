@@ -64,6 +64,9 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 		return
 	}
 	t.requeue(q, unhandled)
+	if s.state != closing {
+		s.host.lastStopAt.Store(new(time.Now()))
+	}
 	straggler := e.has(moving) && s.isReopened()
 	// A Terminated overtakes buffered messages, and may do so at every start.
 	worked := e.gotMessage || e.gotTerminated && len(q.inbound) == 0

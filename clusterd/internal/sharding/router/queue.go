@@ -23,7 +23,7 @@ type queue struct {
 	slot       *slot
 	entity     *entity           // nil when idle
 	restored   *shardpb.Entity   // the state to start with
-	inbound    []bufferedMessage // from other nodes, or left by an entity that has ended; oldest first
+	inbound    []bufferedMessage // those that need no marker, such as all from other nodes; oldest first
 	local      []bufferedMessage // from local senders; they may have to wait for a marker
 	parked     *parkedMessages   // nil unless the queue has to wait for a slow stop
 	flush      *flush            // for the current route; nil = none was needed
@@ -101,6 +101,7 @@ func (r *Router) setPending(q *queue, pending bool) {
 			s.pending = map[*queue]bool{}
 		}
 		s.pending[q] = true
+		s.shard.pending.Add(1)
 		if r.pending.Add(1) == 1 {
 			r.poke()
 		}
@@ -109,6 +110,7 @@ func (r *Router) setPending(q *queue, pending bool) {
 		if len(s.pending) == 0 {
 			s.pending = nil
 		}
+		s.shard.pending.Add(-1)
 		r.pending.Add(-1)
 	}
 }
@@ -168,7 +170,7 @@ func (r *Router) tryEnqueue(k key, id string, h bufferedMessage) error {
 		h.to.admitted = h.to.admitted || q.isBounded()
 		r.addBuffered(q.slot, 1)
 		list := &q.inbound
-		if h.to.hops == 0 {
+		if h.to.hops == 0 && !r.keepsArrivalOrder(q, r.table.lookup(k)) {
 			list = &q.local
 		}
 		*list = append(*list, h)

@@ -37,6 +37,8 @@ type Router struct {
 	forwarders   atomic.Int32              // positive while buffered messages are being forwarded
 	backloggedAt atomic.Pointer[time.Time] // see [Router.Backlogged]
 
+	senderArrivedAt atomic.Pointer[time.Time] // see [Router.SenderArrived]
+
 	// Meter measures the handlers of all kinds on this node.
 	Meter *meter.Meter
 

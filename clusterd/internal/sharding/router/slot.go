@@ -50,7 +50,8 @@ type slot struct {
 // to another node.
 type lockShard struct {
 	sync.RWMutex
-	slots map[key]*slot
+	slots   map[key]*slot
+	pending atomic.Int32 // the number of pending queues in those slots
 }
 
 const (

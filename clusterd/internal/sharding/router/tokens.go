@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/internal/barrier"
 	"github.com/pando-go/pando/remote/throttle"
 )
 
@@ -75,6 +76,7 @@ func NewTokens(cfg TokensConfig) (*Tokens, error) {
 	r.tokens = t
 	r.sys.HandlePrefix(tokenPrefix, ProcessFunc(t.receive))
 	r.sys.HandlePrefix(flushedID, ProcessFunc(r.handleFlushed))
+	barrier.AddBuffer(r.sys, t.awaitBuffered)
 	return t, nil
 }
 
@@ -117,6 +119,7 @@ type kind struct {
 	scanning       atomic.Bool         // a scan for idle entities runs
 	waiting        DurationRecorder    // the queueing times of sampled messages
 	handling       DurationRecorder
+	lastStopAt     atomic.Pointer[time.Time] // when an entity last stopped other than for a hand-off
 	heldSlots      atomic.Int64
 	entities       atomic.Int64
 	droppedAsks    atomic.Uint64
