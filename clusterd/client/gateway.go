@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/topics"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
@@ -153,6 +154,9 @@ func (g *gateway) handlePing(client string, text []byte) []byte {
 	} else {
 		answer.Refused, answer.Lost = g.subscribe(client, hello)
 		g.noteSwitch(client, hello, len(answer.Nodes) == 0)
+		if r := router.Of(g.node.System()); r != nil && hello.Arriving {
+			r.SenderArrived()
+		}
 	}
 	b, err := json.Marshal(answer)
 	if err != nil {
