@@ -3,13 +3,15 @@ package clusterd
 import (
 	"context"
 	"time"
+
+	"github.com/pando-go/pando/internal/barrier"
 )
 
 // Members refuse the user messages of a removed node, and a removal does not wait behind them: it
 // travels on the control lane. So a leaving node flushes its send queues first.
 
 const (
-	shortQueue = 32 << 10 // bytes that get out during the removal
+	shortQueue = 32 << 10 // bytes that may be queued even on a healthy link
 	flushPoll  = 10 * time.Millisecond
 	// Queues that have not shrunk for so long have a broken link, or a sender that does not stop.
 	flushStall = time.Second
@@ -35,6 +37,10 @@ func (n *Node) flushSendQueues(ctx context.Context, leaveBegan time.Time) {
 			least, shrunkAt = now, time.Now()
 		}
 	}
+	// The removal can overtake even a short queue, if its link is slower than the quorum's.
+	ctx, cancelBarrier := context.WithTimeout(ctx, min(flushStall-time.Since(shrunkAt), time.Until(n.handOffDeadline(time.Now()))/2))
+	defer cancelBarrier()
+	barrier.Wait(ctx, n.System())
 }
 
 // queuedBytes sums the send queues to reachable members.

@@ -20,10 +20,11 @@ import (
 // leaveID is the id at which a node takes that request.
 const leaveID = "$subscribers-leave/"
 
-// leave waits for the messages that are on their way to this node's subscribers.
+// leave waits for the messages that are in this node's routers or on their way to its subscribers.
 func (h *mediator) leave(ctx context.Context) error {
 	ctx, cancel := leavehook.Limit(ctx)
 	defer cancel()
+	h.flushRouters(ctx)
 	h.subscribeMu.Lock()
 	hasSubscribers := len(h.subscribers) > 0
 	h.subscribeMu.Unlock()
@@ -56,12 +57,17 @@ func (h *mediator) confirmLeave(sender *pa.PID) {
 	ctx, cancel := context.WithTimeout(context.Background(), barrier.Timeout)
 	defer cancel()
 	inbox.Poll(ctx, func() bool { return h.fanOut.stopped.Load() || !h.staying()[sender.Address] })
-	routers, _ := actor.Ask[[]*routeeSet](ctx, h.watcher.With(refreshRouters{}))
-	for _, f := range routers {
-		f.flush(ctx)
-	}
+	h.flushRouters(ctx)
 	barrier.Wait(ctx, h.sys)
 	if ctx.Err() == nil {
 		h.sys.Proto().Root.Send(sender, actor.ProtocolBytes{})
+	}
+}
+
+// flushRouters waits until this node's routers follow its view, and have passed on their earlier messages.
+func (h *mediator) flushRouters(ctx context.Context) {
+	routers, _ := actor.Ask[[]*routeeSet](ctx, h.watcher.With(refreshRouters{})) // none if the node is stopping
+	for _, f := range routers {
+		f.flush(ctx)
 	}
 }

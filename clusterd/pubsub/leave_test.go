@@ -126,3 +126,21 @@ func TestListenDoesNotWaitForARejoin(t *testing.T) {
 		}
 	})
 }
+
+func TestRouterOnLeavingNodeLosesNoJob(t *testing.T) {
+	clustertest.Run(t, 5, hosts, func(k *clustertest.Kit) {
+		r := record(k, 3, jobs)
+		router, err := pubsub.Router(k.Node(2), "", jobs, actor.RoundRobin)
+		must(k, err)
+		time.Sleep(5 * time.Second)
+		k.Slow(2, 3, 100*time.Millisecond)
+		for range 100 {
+			router.Tell("job")
+		}
+		must(k, k.Node(2).Close())
+		time.Sleep(time.Second)
+		if got := len(r.messages()); got != 100 {
+			k.T.Errorf("%d of 100 messages arrived", got)
+		}
+	})
+}

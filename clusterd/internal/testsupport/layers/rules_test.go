@@ -58,7 +58,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/sim/cmd", Imports: []string{"clusterd/sim", "clusterd/engine", "clusterd/internal"}, Program: true},
 		{Dir: "clusterd/sim", Imports: []string{"clusterd/internal/core", "clusterd/internal/pqueue", "clusterd/engine", "seedjoin"}, Pure: true},
 		{Dir: "clusterd/lease", Imports: []string{"clusterd/lease", "clusterd/engine", "seedjoin/discovery", "clusterd/wholefile"}},
-		{Dir: "clusterd", Imports: []string{"actor", "remote", "clusterd/engine", "clusterd/internal", "clusterd/lease", "seedjoin"}},
+		{Dir: "clusterd", Imports: []string{"actor", "internal/barrier", "remote", "clusterd/engine", "clusterd/internal", "clusterd/lease", "seedjoin"}},
 		{Dir: "clusterd/internal/gossipstore/spreadpb"},
 		{Dir: "clusterd/internal/gossipstore", Imports: []string{"clusterd/engine", "clusterd/internal/pqueue", "clusterd/internal/rtt", "clusterd/internal/gossipstore/spreadpb"}, Pure: true},
 		{Dir: "clusterd/internal/background", Imports: []string{"clusterd", "remote/throttle"}},
