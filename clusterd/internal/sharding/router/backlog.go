@@ -69,8 +69,12 @@ func (w *watchlist) check(e *entity) (h inspect.Handler, inCall bool) {
 
 // depth returns about how many messages wait for an entity. Callers hold the lock.
 func (q *queue) depth() int {
-	if q.isBounded() || q.state <= starting {
+	if q.state <= starting {
 		return q.length()
+	}
+	if q.isBounded() {
+		// MaxQueue does not count messages to the actor itself. Each that it counts has up to two markers.
+		return max(q.length(), q.entity.UserMessageCount()-2*int(q.inMailbox.Load()))
 	}
 	return q.length() + q.entity.UserMessageCount()
 }
