@@ -119,11 +119,13 @@ func (n *Node) enterPhase(p Phase) {
 func (n *Node) finishWork(ctx context.Context, began time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, n.handOffDeadline(began).Sub(began)/2)
 	defer cancel()
+	var services sync.WaitGroup
 	for _, a := range n.attached {
 		if s, ok := a.service.(core.Finisher); ok {
-			s.FinishWork(ctx)
+			services.Go(func() { s.FinishWork(ctx) })
 		}
 	}
+	services.Wait()
 }
 
 // hookTimeout returns how long the hooks of one phase may run.

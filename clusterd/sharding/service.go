@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
@@ -37,6 +38,9 @@ type service struct {
 	loadDue  time.Time // when the next report of the load is due
 	shutdown bool      // the whole cluster stops
 	closed   closedSlots
+
+	stopsGracefully atomic.Bool // FinishWork was called
+
 }
 
 var _ clusterd.Attached = (*service)(nil)
@@ -167,6 +171,7 @@ func (s *service) Tick(now time.Time) time.Time {
 // Removed ends the entities, since others run them now, and forgets the tokens:
 // the next incarnation begins without any.
 func (s *service) Removed(ctx context.Context) error {
+	s.tokens.LogDiscarded(s.tokens.Kinds()...)
 	err := s.tokens.Reset(ctx)
 	s.closed.discard()
 	s.progress.abortMoves(time.Now())
@@ -177,10 +182,14 @@ func (s *service) Removed(ctx context.Context) error {
 
 // Stop ends the entities.
 func (s *service) Stop(ctx context.Context) {
+	if s.stopsGracefully.Load() && !s.shutdown {
+		s.tokens.CountStranded()
+	}
 	if err := s.tokens.Stop(ctx); err != nil {
 		s.log.Warn("entities did not stop in time", "entities", s.tokens.Running.Load(), "error", err)
 	}
 	s.closed.discard()
+	s.tokens.LogDiscarded(s.tokens.Kinds()...)
 	s.progress.close()
 }
 
@@ -219,6 +228,9 @@ func (s *service) processReady() time.Time {
 func (s *service) apply(a placement.Action) {
 	if p, ok := a.(placement.Progress); ok {
 		s.progress.update(p, time.Now())
+		if p.Left == 0 {
+			s.tokens.LogDiscarded(p.Kind)
+		}
 		return
 	}
 	if in := s.tokens.Apply(a); in != nil && !in.Slots.Empty() {

@@ -62,8 +62,9 @@ type (
 	// Drop tells the shell that the tokens are lost or nobody can take them. It stops the entities
 	// and refuses their buffered messages.
 	Drop struct {
-		Kind  string
-		Slots *slots.Set
+		Kind   string
+		Slots  *slots.Set
+		States []SlotState // those that were ready to move
 	}
 )
 

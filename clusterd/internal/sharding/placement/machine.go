@@ -355,7 +355,7 @@ func (m *Machine) handOffOrResume(now time.Time, k *tokens, s *slots.Set, states
 		if !m.view.Hosted(k.name) {
 			k.table.clearHolders(s)
 			m.emit(Route{Kind: k.name, Slots: s})
-			m.emit(Drop{Kind: k.name, Slots: s})
+			m.emit(Drop{Kind: k.name, Slots: s, States: filterStates(states, s)})
 			return
 		}
 		away = s.Clone()

@@ -76,6 +76,9 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 	if b.user == nil {
 		return fmt.Errorf("sharding: the constructor of kind %q returned no behavior", b.kind.Name)
 	}
+	if _, ok := b.user.(mover); ok {
+		b.entity.queue.slot.host.hasMovers.Store(true)
+	}
 	c.System().CheckBehavior(b.user, reflect.TypeFor[mover](),
 		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]())
 	if b.entity.state.GetType() != "" { // a remembered entity may have no state
@@ -142,11 +145,16 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 func (b *behavior[M]) saveState(c *actor.Context[M]) {
 	q := b.entity.queue
 	var state *shardpb.Entity
-	if !b.entity.failed && b.hasFirstBehavior() {
+	loss := b.stateLoss()
+	if !b.entity.failed && loss == nil {
 		var err error
-		if state, err = snapshot(b.user, q.id); err != nil {
+		if state, err = snapshot(b.user.(mover), q.id); err != nil {
 			c.Log().Error("entity moved without its state", "kind", b.kind.Name, "id", q.id, "error", err)
+			loss = &lossSnapshot
 		}
+	}
+	if !b.entity.failed && loss != nil && b.entity.isMoving() {
+		q.slot.host.countDiscarded(1, loss)
 	}
 	if state == nil && q.slot.host.Remember {
 		state = &shardpb.Entity{Id: q.id}
@@ -179,16 +187,12 @@ type mover interface {
 const maxState = 16 << 20
 
 // snapshot asks a behavior for its state. Without one it returns nil.
-func snapshot(behavior any, id string) (_ *shardpb.Entity, err error) {
+func snapshot(m mover, id string) (_ *shardpb.Entity, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("panic: %v", r)
 		}
 	}()
-	m, ok := behavior.(mover)
-	if !ok {
-		return nil, nil
-	}
 	state, err := m.Snapshot()
 	if err != nil || state == nil || !state.ProtoReflect().IsValid() { // IsValid is false for a nil pointer
 		return nil, err

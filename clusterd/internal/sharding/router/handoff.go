@@ -29,6 +29,7 @@ func (t *Tokens) Apply(a placement.Action) *placement.Stopped {
 	case placement.Forward:
 		t.handleForward(a)
 	case placement.Drop:
+		t.kinds[a.Kind].countDropped(a.States)
 		t.dropSlots(a.Kind, a.Slots)
 	}
 	return nil

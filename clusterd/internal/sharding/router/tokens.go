@@ -125,6 +125,10 @@ type kind struct {
 	droppedAsks    atomic.Uint64
 	refused        atomic.Uint64
 
+	hasMovers     atomic.Bool            // an entity has started with a behavior that implements Mover
+	discarded     atomic.Int64           // states that moves have discarded, and that are not logged yet
+	discardReason atomic.Pointer[string] // of the last one
+
 	// unused has the state of each slot that has no [slot] value because nothing has arrived for it.
 	// Most slots are unused, so moving them must be cheap. An element is away if the value exists,
 	// is never closing, and is guarded by its slot's lock.

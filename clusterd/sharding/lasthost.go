@@ -1,0 +1,48 @@
+package sharding
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/core"
+)
+
+const (
+	// joinGrace is how long the last host of a kind waits for a successor that is not yet a member. A
+	// node that has just started needs several round trips to become one.
+	joinGrace     = 500 * time.Millisecond
+	successorPoll = 10 * time.Millisecond
+)
+
+var _ core.Finisher = (*service)(nil)
+
+// FinishWork keeps the last host of a kind Up while another host is joining, so that the states can
+// move there. It runs on its own goroutine.
+func (s *service) FinishWork(ctx context.Context) {
+	s.stopsGracefully.Store(true)
+	for began := time.Now(); s.awaitsSuccessor(time.Since(began) < joinGrace); {
+		select {
+		case <-time.After(successorPoll):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (s *service) awaitsSuccessor(inGrace bool) bool {
+	if s.tokens.View().Shutdown {
+		return false
+	}
+	members, self := s.node.View().Members, s.self()
+	hasOtherHost := func(kind string, statuses ...member.Status) bool {
+		return slices.ContainsFunc(members, func(m clusterd.Member) bool {
+			return m.Node != self && m.Reachable && slices.Contains(statuses, m.Status) && slices.Contains(m.Info.Kinds, kind)
+		})
+	}
+	return slices.ContainsFunc(s.tokens.KindsToHandOff(), func(kind string) bool {
+		return !hasOtherHost(kind, member.Up) && (inGrace || hasOtherHost(kind, member.Joining, member.WeaklyUp))
+	})
+}
