@@ -1,18 +1,6 @@
 package slots
 
-import (
-	"cmp"
-	"slices"
-)
-
-// These limit rebalancing by load. Each swap costs two hand-offs, so small differences are left
-// alone.
-const (
-	overloadFactor = 1.2 // a node is overloaded above this multiple of its fair share
-	maxSwaps       = 64
-	minGainDivisor = 200 // a swap moves at least a node's fair share divided by this
-	gainMargin     = 1.1 // the target's new load times this must be below the source's old load
-)
+import "github.com/pando-go/pando/clusterd/internal/loadbalance"
 
 // Relieve rebalances by load. It swaps hot units of overloaded nodes for cold units of idle ones,
 // so each node keeps its number of units. load is per unit, in any measure. Nothing moves unless a
@@ -20,100 +8,9 @@ const (
 // unit cause moves: it would keep the others moving for ever. Only primaries count, and a unit's
 // other holders are left alone. The result is a function of the arguments; current is not changed.
 func Relieve(current [][]Node, load []uint64, members []Member) [][]Node {
-	lb := newLoadBalancer(current, load, members)
-	for range maxSwaps {
-		if !lb.swapBest() {
-			break
-		}
-	}
-	return lb.units
-}
-
-type loadBalancer struct {
-	units       [][]Node
-	unitLoad    []uint64
-	nodes       []Node
-	weight      []float64
-	nodeLoad    []float64 // by node
-	unitsByNode [][]int   // by node: the units that it is the primary of, coldest first
-	average     float64   // for weight 1
-}
-
-func newLoadBalancer(current [][]Node, load []uint64, members []Member) *loadBalancer {
-	lb := &loadBalancer{units: slices.Clone(current), unitLoad: load}
-	index := map[Node]int{}
-	weights := 0.0
+	in := loadbalance.Input[Node]{Units: current, Load: load}
 	for _, m := range members {
-		index[m.Node] = len(lb.nodes)
-		lb.nodes = append(lb.nodes, m.Node)
-		lb.weight = append(lb.weight, float64(max(m.Weight, 1)))
-		weights += lb.weight[len(lb.weight)-1]
+		in.AddNode(m.Node, m.Weight)
 	}
-	lb.nodeLoad, lb.unitsByNode = make([]float64, len(lb.nodes)), make([][]int, len(lb.nodes))
-	total := 0.0
-	for u, unit := range current {
-		if len(unit) == 0 {
-			continue
-		}
-		if i, ok := index[unit[0]]; ok {
-			lb.unitsByNode[i] = append(lb.unitsByNode[i], u)
-			lb.nodeLoad[i] += float64(load[u])
-			total += float64(load[u])
-		}
-	}
-	for _, list := range lb.unitsByNode {
-		slices.SortStableFunc(list, func(a, b int) int { return cmp.Compare(load[a], load[b]) })
-	}
-	lb.average = total / max(weights, 1)
-	return lb
-}
-
-// swapBest makes the swap that helps most, and reports whether there was one.
-func (lb *loadBalancer) swapBest() bool {
-	top, low := 0, 0
-	for i := range lb.nodes {
-		if lb.nodeLoad[i]/lb.weight[i] > lb.nodeLoad[top]/lb.weight[top] {
-			top = i
-		}
-		if lb.nodeLoad[i]/lb.weight[i] < lb.nodeLoad[low]/lb.weight[low] {
-			low = i
-		}
-	}
-	if len(lb.nodes) < 2 || lb.nodeLoad[top] <= overloadFactor*lb.average*lb.weight[top] || len(lb.unitsByNode[low]) == 0 {
-		return false
-	}
-	cold, least := lb.unitsByNode[low][0], lb.average*lb.weight[top]/minGainDivisor
-	for k := len(lb.unitsByNode[top]) - 1; k >= 0; k-- { // the hottest that is not too hot
-		hot := lb.unitsByNode[top][k]
-		gain := float64(lb.unitLoad[hot]) - float64(lb.unitLoad[cold])
-		if gain <= 0 || gain < least {
-			return false
-		}
-		if gainMargin*(lb.nodeLoad[low]+gain)/lb.weight[low] < lb.nodeLoad[top]/lb.weight[top] {
-			lb.swapUnits(top, low, k)
-			lb.nodeLoad[top] -= gain
-			lb.nodeLoad[low] += gain
-			return true
-		}
-	}
-	return false
-}
-
-// swapUnits swaps unit k of node top with the coldest of node low.
-func (lb *loadBalancer) swapUnits(top, low, k int) {
-	hot, cold := lb.unitsByNode[top][k], lb.unitsByNode[low][0]
-	lb.movePrimary(hot, lb.nodes[top], lb.nodes[low])
-	lb.movePrimary(cold, lb.nodes[low], lb.nodes[top])
-	lb.unitsByNode[top] = slices.Insert(slices.Delete(lb.unitsByNode[top], k, k+1), 0, cold)
-	lb.unitsByNode[low] = append(lb.unitsByNode[low][1:], hot)
-}
-
-// movePrimary makes another node the primary of a unit.
-func (lb *loadBalancer) movePrimary(u int, from, to Node) {
-	unit := slices.Clone(lb.units[u])
-	if k := slices.Index(unit, to); k > 0 {
-		unit[k] = from // it was a replica: they change places
-	}
-	unit[0] = to
-	lb.units[u] = unit
+	return in.Relieve()
 }

@@ -118,3 +118,6 @@ func TestRelieveKeepsCopies(t *testing.T) {
 		}
 	}
 }
+
+// overloadFactor is the documented threshold of Relieve.
+const overloadFactor = 1.2
