@@ -118,6 +118,10 @@ type Settings struct {
 	// Rebalance is how often this node, as coordinator, compares the load of the nodes. The default
 	// and minimum is 10 s, the interval of load reports. A negative value turns rebalancing by load
 	// off.
+	//
+	// With the default, 0, load moves only entities that keep their state; see [Mover]. A positive
+	// value lets it move all entities, which discards the state of the others. Use the same value on
+	// all nodes.
 	Rebalance time.Duration
 
 	// bareTerm is a rule switch for tests: terms lack the cluster prefix.
@@ -131,9 +135,6 @@ func (s Settings) install(n node) error {
 	svc, err := serviceOf(n)
 	if err != nil {
 		return err
-	}
-	if s.Rebalance >= 0 {
-		s.Rebalance = max(s.Rebalance, loadPeriod)
 	}
 	svc.settings = s
 	return nil

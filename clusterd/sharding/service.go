@@ -47,20 +47,23 @@ var _ clusterd.Attached = (*service)(nil)
 
 // newService creates the service and registers its router. It runs before traffic.
 func newService(n node) (*service, error) {
-	s := &service{node: n, log: throttle.Logger(n.System().Log()), settings: Settings{Rebalance: loadPeriod}}
+	s := &service{node: n, log: throttle.Logger(n.System().Log())}
 	s.closed.node = n
 	s.roles = map[string]string{}
 	var err error
 	s.tokens, err = router.NewTokens(router.TokensConfig{
 		System: n.System(), MayAct: n.MayAct, MayBeReplaced: n.MayBeReplaced,
-		Poke: func() { n.Poke(serviceName) }, SlotsStopped: s.closed.add,
+		Poke: func() { n.Poke(serviceName) }, SlotsStopped: s.closed.add, SlotsRefused: s.slotsRefused,
 	})
 	return s, err
 }
 
 func (s *service) ensureMachine() *placement.Machine {
 	if s.machine == nil {
-		cfg := placement.Config{Self: s.self(), Kinds: s.tokens.Kinds(), Moves: s.settings.Moves, Rebalance: s.settings.Rebalance}
+		cfg := placement.Config{Self: s.self(), Kinds: s.tokens.Kinds(), Moves: s.settings.Moves}
+		if r := s.settings.Rebalance; r >= 0 {
+			cfg.Rebalance, cfg.IgnorePins = max(r, loadPeriod), r > 0
+		}
 		s.machine = placement.New(cfg)
 	}
 	return s.machine

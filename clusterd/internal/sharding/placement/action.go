@@ -25,8 +25,9 @@ type (
 	// Release tells the shell to stop the entities of the slots and buffer their messages. The
 	// shell answers with [Stopped], for all slots at once or one by one.
 	Release struct {
-		Kind  string
-		Slots *slots.Set
+		Kind       string
+		Slots      *slots.Set
+		KeepPinned bool // the shell answers with [Refused] for pinned slots
 	}
 
 	// Detach tells the shell of a leaving node to report [Stalled] slots as [Stopped] without waiting

@@ -19,6 +19,7 @@ type coordinator struct {
 	loadCheckedAt   time.Time             // when the loads were compared last
 	lastReportAt    time.Time             // when the last report came
 	upgradeDeadline time.Time             // when to rebalance despite mixed versions; zero = no upgrade
+	keepPinned      bool                  // the view's own moves are complete, so further plans only balance load
 	timer           retryTimer
 }
 
@@ -30,10 +31,11 @@ type peer struct {
 	pendingIssues map[string]*slots.Set   // by kind
 	pendingPlans  map[string]bool         // kinds whose newest plan it has not carried out
 	loads         map[string]receivedLoad // by kind
+	pins          map[string]receivedPins // by kind
 }
 
 func (c *coordinator) addPeer(n member.Node, hosts, answered bool) *peer {
-	p := &peer{n, hosts, answered, map[string]*slots.Set{}, map[string]bool{}, map[string]receivedLoad{}}
+	p := &peer{n, hosts, answered, map[string]*slots.Set{}, map[string]bool{}, map[string]receivedLoad{}, map[string]receivedPins{}}
 	for kind := range c.plans { // order: a set
 		p.pendingPlans[kind] = true
 	}
@@ -101,6 +103,8 @@ func (c *coordinator) receive(now time.Time, m *Machine, from member.Node, b Bod
 		delete(p.pendingIssues, b.Kind)
 	case PlanAck:
 		c.handlePlanAck(now, m, p, b)
+	case Pins:
+		c.handlePins(now, m, p, b)
 	case FetchPlans: // later plans of this view are sent without a request
 		c.sendPending(m, p)
 	}
@@ -219,7 +223,7 @@ func (c *coordinator) issueTokens(m *Machine, kind string, free *slots.Set, targ
 func (c *coordinator) startPlan(m *Machine, kind string, target []Span) {
 	t := m.table(kind)
 	c.planNumber++
-	c.plans[kind] = Plan{Kind: kind, Number: c.planNumber, Current: t.spans(slots.All()), Target: target}
+	c.plans[kind] = Plan{Kind: kind, Number: c.planNumber, Current: t.spans(slots.All()), Target: target, KeepPinned: c.keepPinned}
 	for _, o := range c.peers {
 		o.pendingPlans[kind] = true
 	}

@@ -29,6 +29,8 @@ type Config struct {
 
 	// Rebalance is the minimum interval at which the coordinator rebalances by load. 0 disables that.
 	Rebalance time.Duration
+	// IgnorePins lets the coordinator move any slot by load; see [Pins].
+	IgnorePins bool
 
 	// sameEpoch is a rule switch for tests: a slot that resumes here keeps its epoch.
 	sameEpoch bool
@@ -89,7 +91,7 @@ func New(cfg Config) *Machine {
 	return m
 }
 
-// Input is one of [View], [Packet], [Stopped], [Stalled], [Usage].
+// Input is one of [View], [Packet], [Stopped], [Stalled], [Usage], [Pins], [Refused].
 type Input interface{ input() }
 
 // Stopped reports that all entities in some slots of a [Release] have stopped, and carries their
@@ -123,6 +125,10 @@ func (m *Machine) step(now time.Time, in Input) error {
 		return m.handleStalled(in)
 	case Usage:
 		return m.handleUsage(now, LoadReport(in))
+	case Pins:
+		return m.setPins(now, in)
+	case Refused:
+		return m.handleRefused(now, in)
 	}
 	panic("placement: unknown input")
 }

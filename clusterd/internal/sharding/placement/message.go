@@ -36,7 +36,7 @@ type Message struct {
 
 // Body is one of [Inventory], [Claims], [Issue], [IssueAck], [Plan], [PlanAck], [FetchPlans],
 // [LoadReport], [Part], [PartAck], [HandOffDone], [Correction], [Leave], [LeaveAck], [DetachProbe],
-// [DetachProbeAck].
+// [DetachProbeAck], [Pins].
 type Body interface{ body() }
 
 // These are the message bodies.
@@ -62,6 +62,8 @@ type (
 		Number  uint32 // grows with each plan of the kind in one view, from 1
 		Current []Span // where the tokens are, or are being sent
 		Target  []Span // where they ought to be; epochs are 0
+
+		KeepPinned bool // it balances load, which is no reason to move a pinned slot
 	}
 
 	// PlanAck acknowledges [Plan], and reports the progress of its sender.
@@ -164,7 +166,7 @@ func (m Message) size() int {
 	switch b := m.Body.(type) {
 	case Part:
 		return fixed + slots.Count/8 + len(b.Data)
-	case Issue:
+	case Issue, Pins:
 		return fixed + slots.Count/8
 	case Plan:
 		return fixed + span*(len(b.Current)+len(b.Target))

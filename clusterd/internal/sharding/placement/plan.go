@@ -59,6 +59,7 @@ func (m *Machine) adoptPlan(t *table, b Plan) {
 	}
 	m.mergeRoutes(t, b.Current)
 	t.setTarget(m.view.Number, b.Number, b.Target, m.cfg.Self)
+	t.keepPinned = b.KeepPinned
 	m.markDirty(t)
 	if k := m.kind(t.name); k != nil {
 		if k.earlyPlan <= b.Number {
@@ -106,6 +107,9 @@ func (m *Machine) releaseNext(k *tokens) {
 	s.Subtract(&k.unconfirmed)
 	s.Subtract(&k.early)
 	s.Subtract(&k.table.owned)
+	if k.table.keepPinned {
+		s.Subtract(&k.pinned)
+	}
 	if unanswered > 0 {
 		for slot := range s.Clone().Slots() {
 			if slices.Contains(unresponsive, k.table.target[slot]) {
@@ -119,7 +123,7 @@ func (m *Machine) releaseNext(k *tokens) {
 	batch := s.First(room)
 	k.held.Subtract(batch)
 	k.stopping.Union(batch)
-	m.emit(Release{Kind: k.name, Slots: batch})
+	m.emit(Release{Kind: k.name, Slots: batch, KeepPinned: k.table.keepPinned})
 }
 
 // unansweredSlots returns how many slots of a kind are in transit to unresponsive members, and those

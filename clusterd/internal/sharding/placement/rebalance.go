@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/loadbalance"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -51,7 +52,7 @@ func (m *Machine) handleLoadReport(now time.Time, from member.Node, r LoadReport
 	if m.cfg.Rebalance <= 0 || now.Sub(c.loadCheckedAt) < m.cfg.Rebalance || c.awaitsAnswers() || !c.upgradeDeadline.IsZero() {
 		return nil
 	}
-	c.loadCheckedAt = now
+	c.loadCheckedAt, c.keepPinned = now, !m.cfg.IgnorePins
 	c.replan(now, m, func(group []string) []Span { return m.rebalanceByLoad(now, group) })
 	return nil
 }
@@ -62,14 +63,14 @@ func (m *Machine) rebalanceByLoad(now time.Time, group []string) []Span {
 	if len(old) == 0 {
 		return nil // nobody may own them
 	}
-	units := make([][]slots.Node, slots.Count)
-	for _, r := range old {
-		for slot := int(r.First); slot <= int(r.Last); slot++ {
-			units[slot] = []slots.Node{slots.Node(r.Node.Address)}
-		}
+	units, pinned, hosts := unitsOf(old), m.pinnedAtTarget(now, group, old), m.view.Hosts(group[0])
+	b := loadbalance.Input[slots.Node]{
+		Units: units, Load: m.estimateLoad(now, group, old), Pinned: func(slot int) bool { return pinned.Has(uint16(slot)) },
 	}
-	hosts := m.view.Hosts(group[0])
-	next := slots.Relieve(units, m.estimateLoad(now, group, old), hosts)
+	for _, h := range hosts {
+		b.AddNode(h.Node, h.Weight)
+	}
+	next := b.Relieve()
 	spreadNumbered(next, units, m.view.numberedCount(group[0]), hosts)
 	return m.view.spans(next)
 }
@@ -83,18 +84,19 @@ func (m *Machine) estimateLoad(now time.Time, group []string, target []Span) []u
 			if !ok || now.Sub(u.at) > 2*m.cfg.Rebalance {
 				continue
 			}
+			if m.hasPins(now, p, kind) { // none of this load can move, so any pinned slot may stand for it
+				for slot := range p.pins[kind].slots.First(1).Slots() {
+					load[slot] += u.Total
+				}
+				continue
+			}
 			rest, hot := u.Total, new(slots.Set)
 			for _, l := range u.Hot {
 				load[l.Slot%slots.Count] += uint64(l.Messages)
 				rest -= min(rest, uint64(l.Messages))
 				hot.Add(l.Slot)
 			}
-			others := new(slots.Set)
-			for _, r := range target {
-				if r.Node == p.Node {
-					others.AddRange(r.First, r.Last)
-				}
-			}
+			others := slotsOf(p.Node, target)
 			others.Subtract(hot)
 			if n := uint64(others.Len()); n > 0 {
 				for slot := range others.Slots() {
@@ -104,4 +106,26 @@ func (m *Machine) estimateLoad(now time.Time, group []string, target []Span) []u
 		}
 	}
 	return load
+}
+
+// unitsOf is the inverse of [View.spans].
+func unitsOf(target []Span) [][]slots.Node {
+	units := make([][]slots.Node, slots.Count)
+	for _, r := range target {
+		for slot := int(r.First); slot <= int(r.Last); slot++ {
+			units[slot] = []slots.Node{slots.Node(r.Node.Address)}
+		}
+	}
+	return units
+}
+
+// slotsOf returns the slots that target assigns to n.
+func slotsOf(n member.Node, target []Span) *slots.Set {
+	s := new(slots.Set)
+	for _, r := range target {
+		if r.Node == n {
+			s.AddRange(r.First, r.Last)
+		}
+	}
+	return s
 }

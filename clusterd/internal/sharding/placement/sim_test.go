@@ -290,6 +290,12 @@ func (s *sim) do(n *simNode, a Action) {
 		s.logf("%s runs %s: %d slots, %d with states", n, a.Kind, a.Slots.Len(), len(a.States))
 		s.run(n, a)
 	case Release:
+		if a.KeepPinned && s.rnd.IntN(2) == 0 {
+			pinned := a.Slots.First(1)
+			a.Slots.Subtract(pinned)
+			_ = n.m.Step(s.now, Refused{a.Kind, pinned})
+			s.after(s.within(3*time.Second), func() { s.unpin(n, a.Kind) })
+		}
 		n.stopped[a.Kind].Union(a.Slots)
 		// In one go or in two, each in its time.
 		half := new(slots.Set)
@@ -478,6 +484,14 @@ func (s *sim) randomChange() {
 	default:
 		// Another view with nothing new for placement.
 		s.decide("nothing", func(*View) {})
+	}
+}
+
+// unpin reports that the entities that could not move have stopped.
+func (s *sim) unpin(n *simNode, kind string) {
+	if slices.Contains(s.live(), n) {
+		_ = n.m.Step(s.now, Pins{kind, new(slots.Set)})
+		s.drain(n)
 	}
 }
 

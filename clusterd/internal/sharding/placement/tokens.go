@@ -14,6 +14,7 @@ type tokens struct {
 	held     slots.Set // runs here
 	stopping slots.Set // the shell was asked to stop it
 	stalled  slots.Set // the part of stopping that was reported as [Stalled]
+	pinned   slots.Set // as the shell last reported: see [Pins]
 	// unconfirmed is a part of held: the former holder may not know yet that
 	// it arrived, so it must not move on.
 	unconfirmed slots.Set

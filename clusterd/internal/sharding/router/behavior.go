@@ -78,6 +78,8 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 	}
 	if _, ok := b.user.(mover); ok {
 		b.entity.queue.slot.host.hasMovers.Store(true)
+	} else {
+		b.entity.queue.slot.host.losesState.Store(true)
 	}
 	c.System().CheckBehavior(b.user, reflect.TypeFor[mover](),
 		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]())
@@ -117,6 +119,7 @@ func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
 func (b *behavior[M]) ReplaceWrapped(next actor.Behavior[M]) {
 	if b.first == nil {
 		b.first = b.user
+		b.entity.queue.slot.host.losesState.Store(true)
 	}
 	b.user = next
 	b.entity.setInspector(next)
@@ -151,6 +154,7 @@ func (b *behavior[M]) saveState(c *actor.Context[M]) {
 		if state, err = snapshot(b.user.(mover), q.id); err != nil {
 			c.Log().Error("entity moved without its state", "kind", b.kind.Name, "id", q.id, "error", err)
 			loss = &lossSnapshot
+			q.slot.host.losesState.Store(true)
 		}
 	}
 	if !b.entity.failed && loss != nil && b.entity.isMoving() {

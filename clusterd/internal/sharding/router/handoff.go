@@ -140,6 +140,7 @@ func (t *Tokens) restoreEntities(s *slot, movedState *placement.SlotState) {
 func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
 	out := &placement.Stopped{Kind: a.Kind, Slots: new(slots.Set)}
 	var busy []*slot
+	var pinned []uint16
 	host, entities, now := t.kinds[a.Kind], 0, time.Now()
 	for number := range a.Slots.Slots() {
 		k := key{a.Kind, number}
@@ -153,6 +154,11 @@ func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
 			continue
 		}
 		s := t.slot(k)
+		if a.KeepPinned && s.isPinned() {
+			pinned = append(pinned, number)
+			sh.Unlock()
+			continue
+		}
 		s.release = &release{slot: s, patience: reopenAfter}
 		s.beginClosing(now)
 		if ok, movedState := t.tryFinishClosing(s); ok {
@@ -163,6 +169,9 @@ func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
 			t.releases = append(t.releases, s.release)
 		}
 		sh.Unlock()
+	}
+	if len(pinned) > 0 {
+		t.cfg.SlotsRefused(placement.Refused{Kind: a.Kind, Slots: slots.SetOf(pinned...)})
 	}
 	t.moveEach(entities > largeMoveEntities, busy, (*slot).stopForHandOff)
 	if len(busy) > 0 {

@@ -51,6 +51,7 @@ type TokensConfig struct {
 	MayBeReplaced func() bool             // other nodes may be running its entities
 	Poke          func()                  // asks for a Tick soon
 	SlotsStopped  func(placement.Stopped) // reports that the entities of slots have stopped; called on any goroutine
+	SlotsRefused  func(placement.Refused) // reports pinned slots that stay; called by Apply
 }
 
 // View is the part of the active view that Tokens need. It is immutable.
@@ -126,6 +127,7 @@ type kind struct {
 	refused        atomic.Uint64
 
 	hasMovers     atomic.Bool            // an entity has started with a behavior that implements Mover
+	losesState    atomic.Bool            // an entity has lacked Mover, called Become or failed its Snapshot
 	discarded     atomic.Int64           // states that moves have discarded, and that are not logged yet
 	discardReason atomic.Pointer[string] // of the last one
 

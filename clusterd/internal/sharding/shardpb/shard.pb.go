@@ -43,6 +43,7 @@ type Packet struct {
 	//	*Packet_Learn
 	//	*Packet_DetachProbe
 	//	*Packet_DetachProbeAck
+	//	*Packet_Pins
 	Body          isPacket_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -236,6 +237,15 @@ func (x *Packet) GetDetachProbeAck() *DetachProbeAck {
 	return nil
 }
 
+func (x *Packet) GetPins() *Pins {
+	if x != nil {
+		if x, ok := x.Body.(*Packet_Pins); ok {
+			return x.Pins
+		}
+	}
+	return nil
+}
+
 type isPacket_Body interface {
 	isPacket_Body()
 }
@@ -304,6 +314,10 @@ type Packet_DetachProbeAck struct {
 	DetachProbeAck *DetachProbeAck `protobuf:"bytes,17,opt,name=detach_probe_ack,json=detachProbeAck,proto3,oneof"`
 }
 
+type Packet_Pins struct {
+	Pins *Pins `protobuf:"bytes,18,opt,name=pins,proto3,oneof"`
+}
+
 func (*Packet_Census) isPacket_Body() {}
 
 func (*Packet_Claims) isPacket_Body() {}
@@ -335,6 +349,8 @@ func (*Packet_Learn) isPacket_Body() {}
 func (*Packet_DetachProbe) isPacket_Body() {}
 
 func (*Packet_DetachProbeAck) isPacket_Body() {}
+
+func (*Packet_Pins) isPacket_Body() {}
 
 // Census is the inventory request: it asks which tokens the receiver has.
 type Census struct {
@@ -590,6 +606,7 @@ type Plan struct {
 	Number        uint32                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
 	Now           *Spans                 `protobuf:"bytes,3,opt,name=now,proto3" json:"now,omitempty"`
 	Target        *Spans                 `protobuf:"bytes,4,opt,name=target,proto3" json:"target,omitempty"`
+	KeepPinned    bool                   `protobuf:"varint,5,opt,name=keep_pinned,json=keepPinned,proto3" json:"keep_pinned,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -650,6 +667,13 @@ func (x *Plan) GetTarget() *Spans {
 		return x.Target
 	}
 	return nil
+}
+
+func (x *Plan) GetKeepPinned() bool {
+	if x != nil {
+		return x.KeepPinned
+	}
+	return false
 }
 
 type Planned struct {
@@ -824,6 +848,59 @@ func (x *Report) GetMessages() []uint32 {
 	return nil
 }
 
+// Pins lists the slots of the sender that must not move by load.
+type Pins struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Slots         []byte                 `protobuf:"bytes,2,opt,name=slots,proto3" json:"slots,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Pins) Reset() {
+	*x = Pins{}
+	mi := &file_pando_sharding_shard_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pins) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pins) ProtoMessage() {}
+
+func (x *Pins) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_sharding_shard_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Pins.ProtoReflect.Descriptor instead.
+func (*Pins) Descriptor() ([]byte, []int) {
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *Pins) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *Pins) GetSlots() []byte {
+	if x != nil {
+		return x.Slots
+	}
+	return nil
+}
+
 // Learn is a correction of stale routes.
 type Learn struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -835,7 +912,7 @@ type Learn struct {
 
 func (x *Learn) Reset() {
 	*x = Learn{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[10]
+	mi := &file_pando_sharding_shard_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -847,7 +924,7 @@ func (x *Learn) String() string {
 func (*Learn) ProtoMessage() {}
 
 func (x *Learn) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[10]
+	mi := &file_pando_sharding_shard_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -860,7 +937,7 @@ func (x *Learn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Learn.ProtoReflect.Descriptor instead.
 func (*Learn) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{10}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Learn) GetKind() string {
@@ -887,7 +964,7 @@ type Issue struct {
 
 func (x *Issue) Reset() {
 	*x = Issue{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[11]
+	mi := &file_pando_sharding_shard_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -899,7 +976,7 @@ func (x *Issue) String() string {
 func (*Issue) ProtoMessage() {}
 
 func (x *Issue) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[11]
+	mi := &file_pando_sharding_shard_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -912,7 +989,7 @@ func (x *Issue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Issue.ProtoReflect.Descriptor instead.
 func (*Issue) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{11}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Issue) GetKind() string {
@@ -938,7 +1015,7 @@ type Issued struct {
 
 func (x *Issued) Reset() {
 	*x = Issued{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[12]
+	mi := &file_pando_sharding_shard_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -950,7 +1027,7 @@ func (x *Issued) String() string {
 func (*Issued) ProtoMessage() {}
 
 func (x *Issued) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[12]
+	mi := &file_pando_sharding_shard_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -963,7 +1040,7 @@ func (x *Issued) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Issued.ProtoReflect.Descriptor instead.
 func (*Issued) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{12}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Issued) GetKind() string {
@@ -989,7 +1066,7 @@ type Part struct {
 
 func (x *Part) Reset() {
 	*x = Part{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[13]
+	mi := &file_pando_sharding_shard_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1001,7 +1078,7 @@ func (x *Part) String() string {
 func (*Part) ProtoMessage() {}
 
 func (x *Part) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[13]
+	mi := &file_pando_sharding_shard_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1014,7 +1091,7 @@ func (x *Part) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Part.ProtoReflect.Descriptor instead.
 func (*Part) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{13}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Part) GetId() uint64 {
@@ -1085,7 +1162,7 @@ type Got struct {
 
 func (x *Got) Reset() {
 	*x = Got{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[14]
+	mi := &file_pando_sharding_shard_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1097,7 +1174,7 @@ func (x *Got) String() string {
 func (*Got) ProtoMessage() {}
 
 func (x *Got) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[14]
+	mi := &file_pando_sharding_shard_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1110,7 +1187,7 @@ func (x *Got) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Got.ProtoReflect.Descriptor instead.
 func (*Got) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{14}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Got) GetId() uint64 {
@@ -1143,7 +1220,7 @@ type Done struct {
 
 func (x *Done) Reset() {
 	*x = Done{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[15]
+	mi := &file_pando_sharding_shard_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1155,7 +1232,7 @@ func (x *Done) String() string {
 func (*Done) ProtoMessage() {}
 
 func (x *Done) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[15]
+	mi := &file_pando_sharding_shard_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1168,7 +1245,7 @@ func (x *Done) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Done.ProtoReflect.Descriptor instead.
 func (*Done) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{15}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Done) GetId() uint64 {
@@ -1187,7 +1264,7 @@ type Leave struct {
 
 func (x *Leave) Reset() {
 	*x = Leave{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[16]
+	mi := &file_pando_sharding_shard_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1199,7 +1276,7 @@ func (x *Leave) String() string {
 func (*Leave) ProtoMessage() {}
 
 func (x *Leave) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[16]
+	mi := &file_pando_sharding_shard_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1212,7 +1289,7 @@ func (x *Leave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Leave.ProtoReflect.Descriptor instead.
 func (*Leave) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{16}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Leave) GetKinds() []*Learn {
@@ -1230,7 +1307,7 @@ type Left struct {
 
 func (x *Left) Reset() {
 	*x = Left{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[17]
+	mi := &file_pando_sharding_shard_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1242,7 +1319,7 @@ func (x *Left) String() string {
 func (*Left) ProtoMessage() {}
 
 func (x *Left) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[17]
+	mi := &file_pando_sharding_shard_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1255,7 +1332,7 @@ func (x *Left) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Left.ProtoReflect.Descriptor instead.
 func (*Left) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{17}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{18}
 }
 
 // DetachProbe asks whether the receiver understands Entity.detached_on and LateState.
@@ -1267,7 +1344,7 @@ type DetachProbe struct {
 
 func (x *DetachProbe) Reset() {
 	*x = DetachProbe{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[18]
+	mi := &file_pando_sharding_shard_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1279,7 +1356,7 @@ func (x *DetachProbe) String() string {
 func (*DetachProbe) ProtoMessage() {}
 
 func (x *DetachProbe) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[18]
+	mi := &file_pando_sharding_shard_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1292,7 +1369,7 @@ func (x *DetachProbe) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DetachProbe.ProtoReflect.Descriptor instead.
 func (*DetachProbe) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{18}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{19}
 }
 
 type DetachProbeAck struct {
@@ -1303,7 +1380,7 @@ type DetachProbeAck struct {
 
 func (x *DetachProbeAck) Reset() {
 	*x = DetachProbeAck{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[19]
+	mi := &file_pando_sharding_shard_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1315,7 +1392,7 @@ func (x *DetachProbeAck) String() string {
 func (*DetachProbeAck) ProtoMessage() {}
 
 func (x *DetachProbeAck) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[19]
+	mi := &file_pando_sharding_shard_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1328,7 +1405,7 @@ func (x *DetachProbeAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DetachProbeAck.ProtoReflect.Descriptor instead.
 func (*DetachProbeAck) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{19}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{20}
 }
 
 // Cargo is the entity state that moves with one slot.
@@ -1341,7 +1418,7 @@ type Cargo struct {
 
 func (x *Cargo) Reset() {
 	*x = Cargo{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[20]
+	mi := &file_pando_sharding_shard_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1353,7 +1430,7 @@ func (x *Cargo) String() string {
 func (*Cargo) ProtoMessage() {}
 
 func (x *Cargo) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[20]
+	mi := &file_pando_sharding_shard_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1366,7 +1443,7 @@ func (x *Cargo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cargo.ProtoReflect.Descriptor instead.
 func (*Cargo) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{20}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Cargo) GetEntities() []*Entity {
@@ -1391,7 +1468,7 @@ type Entity struct {
 
 func (x *Entity) Reset() {
 	*x = Entity{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[21]
+	mi := &file_pando_sharding_shard_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1403,7 +1480,7 @@ func (x *Entity) String() string {
 func (*Entity) ProtoMessage() {}
 
 func (x *Entity) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[21]
+	mi := &file_pando_sharding_shard_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1416,7 +1493,7 @@ func (x *Entity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entity.ProtoReflect.Descriptor instead.
 func (*Entity) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{21}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Entity) GetId() string {
@@ -1462,7 +1539,7 @@ type LateState struct {
 
 func (x *LateState) Reset() {
 	*x = LateState{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[22]
+	mi := &file_pando_sharding_shard_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1474,7 +1551,7 @@ func (x *LateState) String() string {
 func (*LateState) ProtoMessage() {}
 
 func (x *LateState) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[22]
+	mi := &file_pando_sharding_shard_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1487,7 +1564,7 @@ func (x *LateState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LateState.ProtoReflect.Descriptor instead.
 func (*LateState) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{22}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *LateState) GetFrom() *Node {
@@ -1537,7 +1614,7 @@ type Flush struct {
 
 func (x *Flush) Reset() {
 	*x = Flush{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	mi := &file_pando_sharding_shard_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1549,7 +1626,7 @@ func (x *Flush) String() string {
 func (*Flush) ProtoMessage() {}
 
 func (x *Flush) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	mi := &file_pando_sharding_shard_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1562,7 +1639,7 @@ func (x *Flush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flush.ProtoReflect.Descriptor instead.
 func (*Flush) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{23}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Flush) GetAddress() string {
@@ -1588,7 +1665,7 @@ type Flushed struct {
 
 func (x *Flushed) Reset() {
 	*x = Flushed{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[24]
+	mi := &file_pando_sharding_shard_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1600,7 +1677,7 @@ func (x *Flushed) String() string {
 func (*Flushed) ProtoMessage() {}
 
 func (x *Flushed) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[24]
+	mi := &file_pando_sharding_shard_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1613,7 +1690,7 @@ func (x *Flushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flushed.ProtoReflect.Descriptor instead.
 func (*Flushed) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{24}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Flushed) GetTicket() uint64 {
@@ -1627,7 +1704,7 @@ var File_pando_sharding_shard_proto protoreflect.FileDescriptor
 
 const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\n" +
-	"\x1apando/sharding/shard.proto\x12\x11pando.sharding.v1\"\xf4\x06\n" +
+	"\x1apando/sharding/shard.proto\x12\x11pando.sharding.v1\"\xa3\a\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x123\n" +
 	"\x06census\x18\x02 \x01(\v2\x19.pando.sharding.v1.CensusH\x00R\x06census\x123\n" +
@@ -1646,7 +1723,8 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\x06report\x18\x0e \x01(\v2\x19.pando.sharding.v1.ReportH\x00R\x06report\x120\n" +
 	"\x05learn\x18\x0f \x01(\v2\x18.pando.sharding.v1.LearnH\x00R\x05learn\x12C\n" +
 	"\fdetach_probe\x18\x10 \x01(\v2\x1e.pando.sharding.v1.DetachProbeH\x00R\vdetachProbe\x12M\n" +
-	"\x10detach_probe_ack\x18\x11 \x01(\v2!.pando.sharding.v1.DetachProbeAckH\x00R\x0edetachProbeAckB\x06\n" +
+	"\x10detach_probe_ack\x18\x11 \x01(\v2!.pando.sharding.v1.DetachProbeAckH\x00R\x0edetachProbeAck\x12-\n" +
+	"\x04pins\x18\x12 \x01(\v2\x17.pando.sharding.v1.PinsH\x00R\x04pinsB\x06\n" +
 	"\x04body\"\b\n" +
 	"\x06Census\"8\n" +
 	"\x06Claims\x12.\n" +
@@ -1660,12 +1738,14 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\x04runs\x18\x02 \x03(\x04R\x04runs\"2\n" +
 	"\x04Node\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x10\n" +
-	"\x03uid\x18\x02 \x01(\x04R\x03uid\"\x90\x01\n" +
+	"\x03uid\x18\x02 \x01(\x04R\x03uid\"\xb1\x01\n" +
 	"\x04Plan\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12*\n" +
 	"\x03now\x18\x03 \x01(\v2\x18.pando.sharding.v1.SpansR\x03now\x120\n" +
-	"\x06target\x18\x04 \x01(\v2\x18.pando.sharding.v1.SpansR\x06target\"u\n" +
+	"\x06target\x18\x04 \x01(\v2\x18.pando.sharding.v1.SpansR\x06target\x12\x1f\n" +
+	"\vkeep_pinned\x18\x05 \x01(\bR\n" +
+	"keepPinned\"u\n" +
 	"\aPlanned\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x12\n" +
@@ -1676,7 +1756,10 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x14\n" +
 	"\x05total\x18\x02 \x01(\x04R\x05total\x12\x14\n" +
 	"\x05slots\x18\x03 \x03(\rR\x05slots\x12\x1a\n" +
-	"\bmessages\x18\x04 \x03(\rR\bmessages\"G\n" +
+	"\bmessages\x18\x04 \x03(\rR\bmessages\"0\n" +
+	"\x04Pins\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x14\n" +
+	"\x05slots\x18\x02 \x01(\fR\x05slots\"G\n" +
 	"\x05Learn\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12*\n" +
 	"\x03now\x18\x02 \x01(\v2\x18.pando.sharding.v1.SpansR\x03now\"1\n" +
@@ -1737,7 +1820,7 @@ func file_pando_sharding_shard_proto_rawDescGZIP() []byte {
 	return file_pando_sharding_shard_proto_rawDescData
 }
 
-var file_pando_sharding_shard_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_pando_sharding_shard_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_pando_sharding_shard_proto_goTypes = []any{
 	(*Packet)(nil),         // 0: pando.sharding.v1.Packet
 	(*Census)(nil),         // 1: pando.sharding.v1.Census
@@ -1749,55 +1832,57 @@ var file_pando_sharding_shard_proto_goTypes = []any{
 	(*Planned)(nil),        // 7: pando.sharding.v1.Planned
 	(*Fetch)(nil),          // 8: pando.sharding.v1.Fetch
 	(*Report)(nil),         // 9: pando.sharding.v1.Report
-	(*Learn)(nil),          // 10: pando.sharding.v1.Learn
-	(*Issue)(nil),          // 11: pando.sharding.v1.Issue
-	(*Issued)(nil),         // 12: pando.sharding.v1.Issued
-	(*Part)(nil),           // 13: pando.sharding.v1.Part
-	(*Got)(nil),            // 14: pando.sharding.v1.Got
-	(*Done)(nil),           // 15: pando.sharding.v1.Done
-	(*Leave)(nil),          // 16: pando.sharding.v1.Leave
-	(*Left)(nil),           // 17: pando.sharding.v1.Left
-	(*DetachProbe)(nil),    // 18: pando.sharding.v1.DetachProbe
-	(*DetachProbeAck)(nil), // 19: pando.sharding.v1.DetachProbeAck
-	(*Cargo)(nil),          // 20: pando.sharding.v1.Cargo
-	(*Entity)(nil),         // 21: pando.sharding.v1.Entity
-	(*LateState)(nil),      // 22: pando.sharding.v1.LateState
-	(*Flush)(nil),          // 23: pando.sharding.v1.Flush
-	(*Flushed)(nil),        // 24: pando.sharding.v1.Flushed
+	(*Pins)(nil),           // 10: pando.sharding.v1.Pins
+	(*Learn)(nil),          // 11: pando.sharding.v1.Learn
+	(*Issue)(nil),          // 12: pando.sharding.v1.Issue
+	(*Issued)(nil),         // 13: pando.sharding.v1.Issued
+	(*Part)(nil),           // 14: pando.sharding.v1.Part
+	(*Got)(nil),            // 15: pando.sharding.v1.Got
+	(*Done)(nil),           // 16: pando.sharding.v1.Done
+	(*Leave)(nil),          // 17: pando.sharding.v1.Leave
+	(*Left)(nil),           // 18: pando.sharding.v1.Left
+	(*DetachProbe)(nil),    // 19: pando.sharding.v1.DetachProbe
+	(*DetachProbeAck)(nil), // 20: pando.sharding.v1.DetachProbeAck
+	(*Cargo)(nil),          // 21: pando.sharding.v1.Cargo
+	(*Entity)(nil),         // 22: pando.sharding.v1.Entity
+	(*LateState)(nil),      // 23: pando.sharding.v1.LateState
+	(*Flush)(nil),          // 24: pando.sharding.v1.Flush
+	(*Flushed)(nil),        // 25: pando.sharding.v1.Flushed
 }
 var file_pando_sharding_shard_proto_depIdxs = []int32{
 	1,  // 0: pando.sharding.v1.Packet.census:type_name -> pando.sharding.v1.Census
 	2,  // 1: pando.sharding.v1.Packet.claims:type_name -> pando.sharding.v1.Claims
-	11, // 2: pando.sharding.v1.Packet.issue:type_name -> pando.sharding.v1.Issue
-	12, // 3: pando.sharding.v1.Packet.issued:type_name -> pando.sharding.v1.Issued
-	13, // 4: pando.sharding.v1.Packet.part:type_name -> pando.sharding.v1.Part
-	14, // 5: pando.sharding.v1.Packet.got:type_name -> pando.sharding.v1.Got
-	15, // 6: pando.sharding.v1.Packet.done:type_name -> pando.sharding.v1.Done
-	16, // 7: pando.sharding.v1.Packet.leave:type_name -> pando.sharding.v1.Leave
-	17, // 8: pando.sharding.v1.Packet.left:type_name -> pando.sharding.v1.Left
+	12, // 2: pando.sharding.v1.Packet.issue:type_name -> pando.sharding.v1.Issue
+	13, // 3: pando.sharding.v1.Packet.issued:type_name -> pando.sharding.v1.Issued
+	14, // 4: pando.sharding.v1.Packet.part:type_name -> pando.sharding.v1.Part
+	15, // 5: pando.sharding.v1.Packet.got:type_name -> pando.sharding.v1.Got
+	16, // 6: pando.sharding.v1.Packet.done:type_name -> pando.sharding.v1.Done
+	17, // 7: pando.sharding.v1.Packet.leave:type_name -> pando.sharding.v1.Leave
+	18, // 8: pando.sharding.v1.Packet.left:type_name -> pando.sharding.v1.Left
 	6,  // 9: pando.sharding.v1.Packet.plan:type_name -> pando.sharding.v1.Plan
 	7,  // 10: pando.sharding.v1.Packet.planned:type_name -> pando.sharding.v1.Planned
 	8,  // 11: pando.sharding.v1.Packet.fetch:type_name -> pando.sharding.v1.Fetch
 	9,  // 12: pando.sharding.v1.Packet.report:type_name -> pando.sharding.v1.Report
-	10, // 13: pando.sharding.v1.Packet.learn:type_name -> pando.sharding.v1.Learn
-	18, // 14: pando.sharding.v1.Packet.detach_probe:type_name -> pando.sharding.v1.DetachProbe
-	19, // 15: pando.sharding.v1.Packet.detach_probe_ack:type_name -> pando.sharding.v1.DetachProbeAck
-	3,  // 16: pando.sharding.v1.Claims.kinds:type_name -> pando.sharding.v1.Claim
-	4,  // 17: pando.sharding.v1.Claim.now:type_name -> pando.sharding.v1.Spans
-	5,  // 18: pando.sharding.v1.Spans.nodes:type_name -> pando.sharding.v1.Node
-	4,  // 19: pando.sharding.v1.Plan.now:type_name -> pando.sharding.v1.Spans
-	4,  // 20: pando.sharding.v1.Plan.target:type_name -> pando.sharding.v1.Spans
-	4,  // 21: pando.sharding.v1.Planned.now:type_name -> pando.sharding.v1.Spans
-	4,  // 22: pando.sharding.v1.Learn.now:type_name -> pando.sharding.v1.Spans
-	10, // 23: pando.sharding.v1.Leave.kinds:type_name -> pando.sharding.v1.Learn
-	21, // 24: pando.sharding.v1.Cargo.entities:type_name -> pando.sharding.v1.Entity
-	5,  // 25: pando.sharding.v1.Entity.detached_on:type_name -> pando.sharding.v1.Node
-	5,  // 26: pando.sharding.v1.LateState.from:type_name -> pando.sharding.v1.Node
-	27, // [27:27] is the sub-list for method output_type
-	27, // [27:27] is the sub-list for method input_type
-	27, // [27:27] is the sub-list for extension type_name
-	27, // [27:27] is the sub-list for extension extendee
-	0,  // [0:27] is the sub-list for field type_name
+	11, // 13: pando.sharding.v1.Packet.learn:type_name -> pando.sharding.v1.Learn
+	19, // 14: pando.sharding.v1.Packet.detach_probe:type_name -> pando.sharding.v1.DetachProbe
+	20, // 15: pando.sharding.v1.Packet.detach_probe_ack:type_name -> pando.sharding.v1.DetachProbeAck
+	10, // 16: pando.sharding.v1.Packet.pins:type_name -> pando.sharding.v1.Pins
+	3,  // 17: pando.sharding.v1.Claims.kinds:type_name -> pando.sharding.v1.Claim
+	4,  // 18: pando.sharding.v1.Claim.now:type_name -> pando.sharding.v1.Spans
+	5,  // 19: pando.sharding.v1.Spans.nodes:type_name -> pando.sharding.v1.Node
+	4,  // 20: pando.sharding.v1.Plan.now:type_name -> pando.sharding.v1.Spans
+	4,  // 21: pando.sharding.v1.Plan.target:type_name -> pando.sharding.v1.Spans
+	4,  // 22: pando.sharding.v1.Planned.now:type_name -> pando.sharding.v1.Spans
+	4,  // 23: pando.sharding.v1.Learn.now:type_name -> pando.sharding.v1.Spans
+	11, // 24: pando.sharding.v1.Leave.kinds:type_name -> pando.sharding.v1.Learn
+	22, // 25: pando.sharding.v1.Cargo.entities:type_name -> pando.sharding.v1.Entity
+	5,  // 26: pando.sharding.v1.Entity.detached_on:type_name -> pando.sharding.v1.Node
+	5,  // 27: pando.sharding.v1.LateState.from:type_name -> pando.sharding.v1.Node
+	28, // [28:28] is the sub-list for method output_type
+	28, // [28:28] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_pando_sharding_shard_proto_init() }
@@ -1822,6 +1907,7 @@ func file_pando_sharding_shard_proto_init() {
 		(*Packet_Learn)(nil),
 		(*Packet_DetachProbe)(nil),
 		(*Packet_DetachProbeAck)(nil),
+		(*Packet_Pins)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1829,7 +1915,7 @@ func file_pando_sharding_shard_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_sharding_shard_proto_rawDesc), len(file_pando_sharding_shard_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   25,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -36,7 +36,7 @@ func encode(m placement.Message) *shardpb.Packet {
 		p.Body = &shardpb.Packet_Issued{Issued: &shardpb.Issued{Kind: b.Kind}}
 	case placement.Plan:
 		p.Body = &shardpb.Packet_Plan{Plan: &shardpb.Plan{
-			Kind: b.Kind, Number: b.Number, Now: encodeSpans(b.Current), Target: encodeSpans(b.Target),
+			Kind: b.Kind, Number: b.Number, Now: encodeSpans(b.Current), Target: encodeSpans(b.Target), KeepPinned: b.KeepPinned,
 		}}
 	case placement.PlanAck:
 		p.Body = &shardpb.Packet_Planned{Planned: &shardpb.Planned{
@@ -46,6 +46,8 @@ func encode(m placement.Message) *shardpb.Packet {
 		p.Body = &shardpb.Packet_Fetch{Fetch: &shardpb.Fetch{}}
 	case placement.LoadReport:
 		p.Body = &shardpb.Packet_Report{Report: encodeReport(b)}
+	case placement.Pins:
+		p.Body = &shardpb.Packet_Pins{Pins: &shardpb.Pins{Kind: b.Kind, Slots: encodeSet(b.Slots)}}
 	case placement.Correction:
 		p.Body = &shardpb.Packet_Learn{Learn: encodeCorrection(b)}
 	case placement.Part:
@@ -121,13 +123,18 @@ func (d *decoder) body(p *shardpb.Packet) placement.Body {
 	case *shardpb.Packet_Issued:
 		return placement.IssueAck{Kind: b.Issued.GetKind()}
 	case *shardpb.Packet_Plan:
-		return placement.Plan{Kind: b.Plan.GetKind(), Number: b.Plan.GetNumber(), Current: d.spans(b.Plan.GetNow()), Target: d.spans(b.Plan.GetTarget())}
+		return placement.Plan{
+			Kind: b.Plan.GetKind(), Number: b.Plan.GetNumber(), Current: d.spans(b.Plan.GetNow()), Target: d.spans(b.Plan.GetTarget()),
+			KeepPinned: b.Plan.GetKeepPinned(),
+		}
 	case *shardpb.Packet_Planned:
 		return placement.PlanAck{Kind: b.Planned.GetKind(), Number: b.Planned.GetNumber(), Left: b.Planned.GetLeft(), Current: d.spans(b.Planned.GetNow())}
 	case *shardpb.Packet_Fetch:
 		return placement.FetchPlans{}
 	case *shardpb.Packet_Report:
 		return placement.LoadReport{Kind: b.Report.GetKind(), Total: b.Report.GetTotal(), Hot: decodeLoads(b.Report)}
+	case *shardpb.Packet_Pins:
+		return placement.Pins{Kind: b.Pins.GetKind(), Slots: d.set(b.Pins.GetSlots())}
 	case *shardpb.Packet_Learn:
 		return d.correction(b.Learn)
 	case *shardpb.Packet_Part:

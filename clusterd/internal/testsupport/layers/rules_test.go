@@ -83,7 +83,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/identity", Pure: true},
 		{Dir: "clusterd/internal/sentinel", Pure: true},
 		{Dir: "clusterd/clustertest", Imports: []string{"clusterd", "mailbox", "remote/memnet"}, Support: true},
-		{Dir: "clusterd/internal/sharding/placement", Imports: []string{"clusterd/slots", "clusterd/engine"}, Pure: true},
+		{Dir: "clusterd/internal/sharding/placement", Imports: []string{"clusterd/internal/loadbalance", "clusterd/slots", "clusterd/engine"}, Pure: true},
 		{Dir: "clusterd/store", Imports: []string{"clusterd/internal/sentinel"}},
 		{Dir: "clusterd/store/storetest", Imports: []string{"clusterd/store"}, Support: true},
 		{Dir: "clusterd/sharding/store/storetest", Imports: []string{"clusterd/store"}, Support: true},
