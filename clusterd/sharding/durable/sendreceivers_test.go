@@ -1,6 +1,7 @@
 package durable_test
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"strconv"
@@ -69,6 +70,33 @@ func TestSendsToASlowActor(t *testing.T) {
 		}
 		ended.Store(true)
 		time.Sleep(2 * takes)
+	})
+}
+
+func TestSendIsRepeatedIfItsReceiverDropsTheCallback(t *testing.T) {
+	type number = *wrapperspb.Int64Value
+	var calls atomic.Int64
+	from := forwardingTo(actor.EntityAddress, "mailer/m")
+	to := actor.NewKind("mailer", func(string) actor.Behavior[number] {
+		return actor.Func(func(c *actor.Context[number], m number) error {
+			sender := c.Replier()
+			actor.Go(c, func(context.Context) (int, error) { return 0, nil }, func(int, error) number { sender.Reply(m); return c.None() })
+			if calls.Add(1) == 1 {
+				c.Stop()
+			}
+			return nil
+		})()
+	})
+	clustertest.Run(t, 1, func(int) clusterd.Config {
+		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{
+			durable.Host(durable.Config{Shards: 1, Replicas: 1}, from), sharding.Host(to),
+		}}
+	}, func(k *clustertest.Kit) {
+		time.Sleep(5 * time.Second)
+		from.Ref(k.Node(1).System(), "f").Tell(wrapperspb.Int64(1))
+		if time.Sleep(time.Minute); calls.Load() != 2 {
+			k.T.Errorf("the message was delivered %d times, want 2", calls.Load())
+		}
 	})
 }
 
