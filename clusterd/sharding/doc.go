@@ -36,6 +36,9 @@
 // otherwise it starts with empty state. When a node is removed without leaving gracefully, its
 // entities start on other nodes with empty state.
 //
+// Load alone does not move a slot in which an entity would lose its state, unless
+// Settings.Rebalance is set.
+//
 // An entity that is slow to stop delays the other entities of its slot by a few seconds. They then
 // continue on the old node until it has stopped, or move ahead of it if the node is leaving. A move
 // also waits up to five seconds for work started with actor.Go.

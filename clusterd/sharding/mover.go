@@ -10,6 +10,14 @@ import "google.golang.org/protobuf/proto"
 // Snapshot is not called on a behavior that was installed with Become, or on one that has failed
 // and is waiting to restart. State larger than 16 MiB is lost.
 //
+// By default, load moves only the entities of kinds that keep their state. On each node, a kind
+// stops counting as one when any of its entities lacks Mover, calls Become or fails its Snapshot. If
+// a join or leave discards states, the old node logs one warning with the kind and the count. A
+// behavior that has nothing to lose can avoid both by returning nil from Snapshot.
+//
+// The last host of a kind discards the states when it leaves. It first waits half a second for
+// another host to appear, and up to half of the time for the leave while one is joining.
+//
 // If another entity of the slot is slow to stop, the state may first be restored on the same node.
 // Snapshot is then called again when the slot moves.
 //
