@@ -207,7 +207,7 @@ func TestStoppingEveryNode(t *testing.T) {
 					if how == "Shutdown" {
 						s.Node(1).Shutdown(s.T.Context())
 					} else {
-						go s.Node(nodes).Close()
+						s.Node(nodes).Close()
 						s.Node(1).Close()
 					}
 					time.Sleep(10 * time.Second)

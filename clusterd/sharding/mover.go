@@ -13,7 +13,8 @@ import "google.golang.org/protobuf/proto"
 // By default, load moves only the entities of kinds that keep their state. On each node, a kind
 // stops counting as one when any of its entities lacks Mover, calls Become or fails its Snapshot. If
 // a join or leave discards states, the old node logs one warning with the kind and the count. A
-// behavior that has nothing to lose can avoid both by returning nil from Snapshot.
+// behavior that has nothing to lose can avoid both by returning nil from Snapshot, although the
+// last member of a cluster may still count it.
 //
 // The last host of a kind discards the states when it leaves. It first waits half a second for
 // another host to appear, and up to half of the time for the leave while one is joining.

@@ -185,13 +185,13 @@ func (s *service) Removed(ctx context.Context) error {
 
 // Stop ends the entities.
 func (s *service) Stop(ctx context.Context) {
-	if s.stopsGracefully.Load() && !s.shutdown {
-		s.tokens.CountStranded()
-	}
 	if err := s.tokens.Stop(ctx); err != nil {
 		s.log.Warn("entities did not stop in time", "entities", s.tokens.Running.Load(), "error", err)
 	}
 	s.closed.discard()
+	if s.stopsGracefully.Load() && !s.shutdown {
+		s.tokens.DiscardStranded()
+	}
 	s.tokens.LogDiscarded(s.tokens.Kinds()...)
 	s.progress.close()
 }

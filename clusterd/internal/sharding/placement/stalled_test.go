@@ -42,7 +42,7 @@ func TestStalledSlotsMakeRoomForOthers(t *testing.T) {
 		l, a := stalledLab(t, c.status, c.moves)
 		var got []int
 		for range c.want {
-			in := Stalled{"room", a.kind("room").stopping.Clone()}
+			in := Stalled{Kind: "room", Slots: a.kind("room").stopping.Clone()}
 			for range 2 { // the repetition changes nothing
 				if err := a.Step(l.now, in); err != nil {
 					t.Fatal(err)
@@ -60,7 +60,7 @@ func TestStalledSlotsMakeRoomForOthers(t *testing.T) {
 func TestDetachNeedsALeaveAndTheSupportOfAllHosts(t *testing.T) {
 	for _, status := range []member.Status{member.Up, member.Leaving} {
 		l, a := stalledLab(t, status, 0)
-		stalled := Stalled{"room", a.kind("room").stopping.Clone()}
+		stalled := Stalled{Kind: "room", Slots: a.kind("room").stopping.Clone()}
 		ack := func(from string) Input { return Packet{labNode(from), Message{2, DetachProbeAck{}}} }
 		for i, in := range []Input{stalled, ack("b"), stalled, ack("c"), stalled} {
 			if err := a.Step(l.now, in); err != nil {

@@ -84,6 +84,7 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 	c.System().CheckBehavior(b.user, reflect.TypeFor[mover](),
 		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]())
 	if b.entity.state.GetType() != "" { // a remembered entity may have no state
+		b.entity.queue.slot.host.unstrand()
 		if err := restore(b.user, b.entity.state); err == errNoMover {
 			c.Log().Error("entity moved without its state", "kind", b.kind.Name, "id", b.entity.queue.id, "error", err)
 		} else if err != nil {
@@ -137,6 +138,7 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	if b.entity.state == nil && (unused || b.entity.isMoving()) {
 		b.saveState(c)
 	}
+	b.entity.noteIfStranded()
 	if s, ok := b.user.(actor.Stopper[M]); ok {
 		if b.entity.stopping { // this is a final stop, not a restart
 			b.entity.finalizeState()

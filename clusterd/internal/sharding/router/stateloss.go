@@ -5,9 +5,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
-	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // The reasons why a move discards an entity's state.
@@ -43,19 +43,45 @@ func (k *kind) countDropped(states []placement.SlotState) {
 		for _, e := range c.GetEntities() {
 			if e.GetType() != "" {
 				k.countDiscarded(1, &lossNoHost)
+				k.unstrand()
 			}
 		}
 	}
 }
 
-// CountStranded counts the running entities of the kinds that no other member hosts. It is for a node
-// that stops, since the last member of a cluster leaves without releasing its slots.
-func (t *Tokens) CountStranded() {
+// noteIfStranded records a state that has nowhere to go, when its entity stops with a snapshot for a
+// move or with its node. The last member of a cluster stops without waiting for its slots to be dropped.
+func (e *entity) noteIfStranded() {
+	t, s := e.tokens, e.queue.slot
+	hasState := t.stopped.Load() && !e.failed
+	if e.isMoving() {
+		hasState = e.state.GetType() != ""
+	}
+	if hasState && t.isLastHost(s.kind) {
+		s.host.stranded.Add(1)
+	}
+}
+
+// unstrand undoes noteIfStranded for a snapshot that was dropped, or restored on this node.
+func (k *kind) unstrand() {
+	if k.stranded.Load() > 0 {
+		k.stranded.Add(-1)
+	}
+}
+
+// DiscardStranded counts the stranded states as discarded. It is called after Stop.
+func (t *Tokens) DiscardStranded() {
 	for name, k := range t.kinds { // order: kinds do not matter to each other
-		if !slices.ContainsFunc(t.View().Hosts(name), func(h slots.Member) bool { return string(h.Node) != t.self }) {
-			k.countDiscarded(k.entities.Load(), &lossNoHost)
+		if n := k.stranded.Load(); n > 0 && t.isLastHost(name) {
+			k.countDiscarded(n, &lossNoHost)
 		}
 	}
+}
+
+func (t *Tokens) isLastHost(kind string) bool {
+	return !slices.ContainsFunc(t.View().Members, func(m placement.Member) bool {
+		return m.Address != t.self && m.Status == member.Up && m.Hosts(kind)
+	})
 }
 
 // LogDiscarded logs how many states of each kind have been discarded by moves since the last call. The

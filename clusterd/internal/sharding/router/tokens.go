@@ -130,6 +130,7 @@ type kind struct {
 	losesState    atomic.Bool            // an entity has lacked Mover, called Become or failed its Snapshot
 	discarded     atomic.Int64           // states that moves have discarded, and that are not logged yet
 	discardReason atomic.Pointer[string] // of the last one
+	stranded      atomic.Int64           // states without another host that are not counted as discarded yet
 
 	// unused has the state of each slot that has no [slot] value because nothing has arrived for it.
 	// Most slots are unused, so moving them must be cheap. An element is away if the value exists,
