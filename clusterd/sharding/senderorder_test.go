@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -175,6 +176,55 @@ func testMovingSender(t *testing.T, receiver, change string) {
 	})
 }
 
+// greeter calls a function when it starts and when it stops.
+type greeter func(*actor.System)
+
+func (g greeter) Started(c *actor.Context[line]) error    { g(c.System()); return nil }
+func (g greeter) Stopped(c *actor.Context[line], _ error) { g(c.System()) }
+func (greeter) Receive(*actor.Context[line], line) error  { return nil }
+
+// The sender's last message waits in the router of its old node.
+func TestMovingSenderDoesNotOvertakeBufferedMessages(t *testing.T) {
+	for name, afterJoin := range map[string]bool{"receiver moves too": false, "receiver has just moved": true} {
+		t.Run(name, func(t *testing.T) {
+			a := newLineAudit()
+			var active atomic.Bool
+			var ids []string
+			for i := range 20 {
+				ids = append(ids, fmt.Sprint(i))
+			}
+			hearers := actor.NewKind("hearer", func(string) actor.Behavior[line] { return a })
+			greet := func(sys *actor.System, id string) {
+				for _, to := range ids {
+					if active.Load() && (afterJoin || to == id) {
+						hearers.Ref(sys, to).Tell(a.next(id + "-" + to))
+					}
+				}
+			}
+			speakers := actor.NewKind("speaker", func(id string) actor.Behavior[line] {
+				return greeter(func(sys *actor.System) { greet(sys, id) })
+			})
+			hosts := []clusterd.Service{sharding.Host(speakers, sharding.Always(ids...)), sharding.Host(hearers)}
+			runSpeakers(t, a, hosts, func(k *clustertest.Kit, _ actor.Ref[line]) {
+				active.Store(true)
+				slow := 3
+				if afterJoin {
+					greet(k.Node(4).System(), "plain") // node 4 uses the old routes
+					time.Sleep(time.Millisecond)
+					active.Store(false)
+					slow = k.Add()
+					time.Sleep(time.Second)
+					active.Store(true)
+				}
+				k.Slow(4, slow, 50*time.Millisecond)
+				if err := k.Node(4).Close(); err != nil {
+					k.T.Error(err)
+				}
+			})
+		})
+	}
+}
+
 // The entity does not stop as part of its slot's hand-off, but before or after it.
 func TestSenderThatStopsApartFromItsSlotKeepsItsOrder(t *testing.T) {
 	for _, how := range []string{"stopped", "detached"} {
@@ -220,15 +270,19 @@ func TestLeaveBesideASlowReceiverIsQuick(t *testing.T) {
 		for i := range 3000 {
 			sharding.Ref(k.Node(2), speakers, fmt.Sprint(i)).Tell(wrapperspb.String(""))
 		}
-		k.Slow(4, 1, 100*time.Millisecond)
-		start := time.Now()
+		k.Slow(4, 1, 200*time.Millisecond)
+		slots := sharding.Stats(k.Node(4)).Kinds[0].Slots
+		var moving atomic.Int64 // in ticks
 		defer repeatEvery(10*time.Millisecond, func() {
-			if sharding.Stats(k.Node(4)).Kinds[0].Entities > 0 {
+			if s := sharding.Stats(k.Node(4)); s.Kinds[0].Entities > 0 {
+				if s.Kinds[0].Slots < slots {
+					moving.Add(1)
+				}
 				_ = tellAudit(k.Node(4).System(), a.next("plain"))
 			}
 		})()
-		if err := k.Node(4).Close(); err != nil || time.Since(start) > 5*time.Second {
-			k.T.Errorf("the leave took %v: %v", time.Since(start), err)
+		if err := k.Node(4).Close(); err != nil || moving.Load() > 100 {
+			k.T.Errorf("stopping the entities took %d ms: %v", 10*moving.Load(), err)
 		}
 	})
 }
