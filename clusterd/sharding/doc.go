@@ -76,6 +76,9 @@
 // even while the entity moves. Delivery is at most once, and a planned move neither loses nor
 // duplicates messages.
 //
+// What an entity tells or publishes stays in order too, because a move waits for those messages to
+// arrive. It waits for 2 s at most; messages that take longer may be overtaken.
+//
 // # Limits
 //
 // In-memory state does not survive a crash. Stashed messages, timers and watches do not move. Later
