@@ -73,11 +73,12 @@ func (s *sum) takeOver(m *gossipstore.Machine) (changes []gossipstore.Write) {
 const maxInherited = 256
 
 // keptParts returns the newest parts from before the last full restart, which are not taken over. A
-// store that has yet to return may have taken them over too, and they would then count twice.
+// store that has yet to return may have taken them over too, and they would then count twice. It also
+// returns parts that the history lacks, which such a store would bring back.
 func (s *sum) keptParts(m *gossipstore.Machine) map[string]bool {
 	keep := map[string]bool{}
 	for _, key := range slices.Backward(sortedKeys(s.parts)) { // UIDs grow with time
-		if row, _ := m.Get(s.table, key); len(keep) < maxInherited && m.IsInherited(row) {
+		if row, _ := m.Get(s.table, key); len(keep) < maxInherited && (m.IsInherited(row) || m.IsMissingFromHistory(row)) {
 			keep[key] = true
 		}
 	}

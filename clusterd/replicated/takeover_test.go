@@ -460,3 +460,27 @@ func TestCounterTakeoverCountsNothingTwiceAfterNodeStops(t *testing.T) {
 		t.Errorf("%d messages were lost, %d rows are left, with a list: %v; want 200, 2 and none", lost, n, late.sum.takenOver)
 	}
 }
+
+// TestPartUnknownToTheHistoryIsKept: after a redeployment from an earlier release, no member can tell a
+// store that returns with this part that it has been taken over.
+func TestPartUnknownToTheHistoryIsKept(t *testing.T) {
+	c := threeCounters(t)
+	c.run(time.Second, func() {})
+	c.lost = func(_ *counterNode, m *spreadpb.Packet) bool {
+		if a := m.GetPullReply(); a.GetHistory() != nil {
+			a.History = &spreadpb.History{Origin: a.History.Origin}
+		}
+		return false
+	}
+	key := partKey(c.nodes[0].self.UID)
+	for i := range c.nodes {
+		c.start(i)
+		c.run(time.Second, func() {})
+	}
+	n := c.nodes[0]
+	c.add(n)
+	c.run(5*c.keep, func() { c.write(n, n.sum.takeOver(n.machine)...) })
+	if _, kept := n.sum.parts[key]; !kept {
+		t.Error("the part was taken over")
+	}
+}

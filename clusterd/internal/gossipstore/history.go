@@ -14,7 +14,7 @@ import (
 type history struct {
 	origin   uint64 // the UID of the member that bootstrapped the tables; 0 if its release kept no history
 	seen     versionVector
-	newest   map[uint64]int64 // by current or recently removed member: its newest write that arrived here
+	newest   map[uint64]int64 // by current or recently removed member: its newest write that arrived here or at a peer
 	mergedAt int64            // when this node merged its store; 0 once all members have that data
 	changed  bool             // since the last call of TakeUnstored
 }
@@ -45,6 +45,11 @@ func (h *history) include(other *spreadpb.History) {
 	h.origin = cmp.Or(h.origin, other.GetOrigin())
 	for _, w := range other.GetWriters() {
 		h.raise(w.Uid, w.Time)
+	}
+	if other.GetOrigin() == h.origin {
+		for _, w := range other.GetPending() {
+			h.newest[w.Uid] = max(h.newest[w.Uid], w.Time)
+		}
 	}
 	h.trim()
 }
@@ -106,7 +111,29 @@ func (m *Machine) historySum() uint64 {
 	for _, n := range m.view.Members {
 		sum -= (2*n.UID + 1) * uint64(h.seen[n.UID])
 	}
+	for uid, t := range h.newest { // order: a sum
+		if t > h.seen[uid] && !m.view.hasUID(uid) {
+			sum += (2*uid + 1) * uint64(t)
+		}
+	}
 	return cmp.Or(sum, 1)
+}
+
+// IsMissingFromHistory reports whether an entry is stable, and yet not known to have been seen. If it
+// is deleted, a store of another origin can bring it back.
+func (m *Machine) IsMissingFromHistory(e *Entry) bool {
+	return m.IsStable(e) && !m.history.seen.covers(e)
+}
+
+// pending returns the newest writes that the version vector does not cover yet. Peers need them because
+// a removed member's take GCGrace to be covered, and every process may be replaced in that time.
+func (h *history) pending() (list []*spreadpb.Writer) {
+	for _, uid := range slices.Sorted(maps.Keys(h.newest)) {
+		if t := h.newest[uid]; t > h.seen[uid] {
+			list = append(list, &spreadpb.Writer{Uid: uid, Time: t})
+		}
+	}
+	return list
 }
 
 func (h *history) toProto() *spreadpb.History {

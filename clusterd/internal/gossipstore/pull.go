@@ -172,6 +172,7 @@ func (m *Machine) handlePull(to member.Node, q *spreadpb.Pull) {
 		a.Seen, a.Low = slices.Clone(m.marks.seen), slices.Clone(m.marks.low)
 		if q.HistorySum != 0 && (q.Former != nil || q.HistorySum != m.historySum()) {
 			a.History = m.history.toProto()
+			a.History.Pending = m.history.pending()
 		}
 		room := answerBytes
 		for _, part := range q.Parts {

@@ -810,9 +810,12 @@ func (x *Checkpoint) GetMergedAt() int64 {
 
 // History describes which writes some tables have seen.
 type History struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Origin        uint64                 `protobuf:"fixed64,1,opt,name=origin,proto3" json:"origin,omitempty"` // the UID of the member that bootstrapped them; 0 = unknown
-	Writers       []*Writer              `protobuf:"bytes,2,rep,name=writers,proto3" json:"writers,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Origin  uint64                 `protobuf:"fixed64,1,opt,name=origin,proto3" json:"origin,omitempty"` // the UID of the member that bootstrapped them; 0 = unknown
+	Writers []*Writer              `protobuf:"bytes,2,rep,name=writers,proto3" json:"writers,omitempty"`
+	// The newest write of each writer that has arrived, where writers does not cover it yet. Earlier
+	// ones may be missing. It holds only for this origin, and is not stored.
+	Pending       []*Writer `protobuf:"bytes,3,rep,name=pending,proto3" json:"pending,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -857,6 +860,13 @@ func (x *History) GetOrigin() uint64 {
 func (x *History) GetWriters() []*Writer {
 	if x != nil {
 		return x.Writers
+	}
+	return nil
+}
+
+func (x *History) GetPending() []*Writer {
+	if x != nil {
+		return x.Pending
 	}
 	return nil
 }
@@ -1300,10 +1310,11 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x06purged\x18\x04 \x01(\x10R\x06purged\x12\x12\n" +
 	"\x04time\x18\x05 \x01(\x10R\x04time\x122\n" +
 	"\ahistory\x18\x06 \x01(\v2\x18.pando.spread.v1.HistoryR\ahistory\x12\x1b\n" +
-	"\tmerged_at\x18\a \x01(\x10R\bmergedAt\"T\n" +
+	"\tmerged_at\x18\a \x01(\x10R\bmergedAt\"\x87\x01\n" +
 	"\aHistory\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\x06R\x06origin\x121\n" +
-	"\awriters\x18\x02 \x03(\v2\x17.pando.spread.v1.WriterR\awriters\".\n" +
+	"\awriters\x18\x02 \x03(\v2\x17.pando.spread.v1.WriterR\awriters\x121\n" +
+	"\apending\x18\x03 \x03(\v2\x17.pando.spread.v1.WriterR\apending\".\n" +
 	"\x06Writer\x12\x10\n" +
 	"\x03uid\x18\x01 \x01(\x06R\x03uid\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x10R\x04time\"w\n" +
@@ -1381,15 +1392,16 @@ var file_pando_spread_spread_proto_depIdxs = []int32{
 	11, // 11: pando.spread.v1.Pull.parts:type_name -> pando.spread.v1.Part
 	9,  // 12: pando.spread.v1.Checkpoint.history:type_name -> pando.spread.v1.History
 	10, // 13: pando.spread.v1.History.writers:type_name -> pando.spread.v1.Writer
-	14, // 14: pando.spread.v1.PullReply.parts:type_name -> pando.spread.v1.Diff
-	13, // 15: pando.spread.v1.PullReply.views:type_name -> pando.spread.v1.Voters
-	9,  // 16: pando.spread.v1.PullReply.history:type_name -> pando.spread.v1.History
-	1,  // 17: pando.spread.v1.Diff.rows:type_name -> pando.spread.v1.Row
-	18, // [18:18] is the sub-list for method output_type
-	18, // [18:18] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	10, // 14: pando.spread.v1.History.pending:type_name -> pando.spread.v1.Writer
+	14, // 15: pando.spread.v1.PullReply.parts:type_name -> pando.spread.v1.Diff
+	13, // 16: pando.spread.v1.PullReply.views:type_name -> pando.spread.v1.Voters
+	9,  // 17: pando.spread.v1.PullReply.history:type_name -> pando.spread.v1.History
+	1,  // 18: pando.spread.v1.Diff.rows:type_name -> pando.spread.v1.Row
+	19, // [19:19] is the sub-list for method output_type
+	19, // [19:19] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_pando_spread_spread_proto_init() }
