@@ -31,7 +31,8 @@ const (
 type client struct {
 	srv        *server
 	conn       net.Conn
-	from       string // its address
+	backlog    *backlog // conn reads through it
+	from       string   // its address
 	id         int64
 	name       string                 // setInfo changes name, lib and w.V3
 	lib        string                 // name of the client library
@@ -44,6 +45,7 @@ type client struct {
 	watches       []*kvpb.Watch
 	watchSlot     uint16
 	wrote         map[uint16]struct{} // slots, for WAIT
+	waited        bool                // no write has followed the last WAIT
 	closing       bool
 	authenticated bool // has sent the password
 	since         time.Time
@@ -91,9 +93,11 @@ func (c *client) send() {
 		c.overflow()
 	}
 	c.trackMemory(inReplies, cap(c.w.Buf))
-	if _, err := c.conn.Write(c.w.Buf); err != nil {
-		c.closing = true
-	}
+	c.backlog.fillDuring(func() {
+		if _, err := c.conn.Write(c.w.Buf); err != nil {
+			c.closing = true
+		}
+	})
 	c.w.Buf = c.w.Buf[:0]
 	if cap(c.w.Buf) > keepBuffer {
 		c.w.Buf = nil
@@ -176,17 +180,6 @@ func (c *client) do(args [][]byte, alone bool) {
 // text to this machine, including commands.
 func isHTTP(word []byte) bool {
 	return strings.EqualFold(string(word), "post") || strings.EqualFold(string(word), "host:")
-}
-
-// recordWrite remembers for WAIT which slot a command may change.
-func (c *client) recordWrite(slot uint16, cmd *store.Command) {
-	if cmd.Flags&store.Write == 0 {
-		return
-	}
-	if c.wrote == nil {
-		c.wrote = map[uint16]struct{}{}
-	}
-	c.wrote[slot] = struct{}{}
 }
 
 // check returns the error for an unknown command or a wrong arity, or "".

@@ -66,17 +66,16 @@ var unsupportedClusterSubs = []struct {
 	{"bumpepoch", 2, hintEpochs}, {"saveconfig", 2, hintEpochs}, {"set-config-epoch", 3, hintEpochs},
 }
 
+// clusterSlots lists only primaries. Clients keep one role per node, and would omit a node that is also
+// a replica from commands on all keys. Replicas serve no reads anyway.
 func (c *client) clusterSlots([][]byte) {
 	t := c.srv.backend.table()
 	c.w.Array(len(t.ranges))
 	for _, r := range t.ranges {
-		c.w.Array(3 + len(r.replicas))
+		c.w.Array(3)
 		c.w.Int(int64(r.first))
 		c.w.Int(int64(r.last))
 		c.endpoint(r.primary)
-		for _, p := range r.replicas {
-			c.endpoint(p)
-		}
 	}
 }
 
@@ -88,44 +87,31 @@ func (c *client) endpoint(p *clusterNode) {
 	c.w.Map(0)
 }
 
-// clusterShards groups the ranges that have the same primary and replicas.
+// clusterShards lists one shard for each primary, without replicas, like clusterSlots.
 func (c *client) clusterShards([][]byte) {
-	var shards [][]slotRange
-	for _, r := range c.srv.backend.table().ranges {
-		i := slices.IndexFunc(shards, func(s []slotRange) bool {
-			return s[0].primary == r.primary && slices.Equal(s[0].replicas, r.replicas)
-		})
-		if i < 0 {
-			shards = append(shards, nil)
-			i = len(shards) - 1
-		}
-		shards[i] = append(shards[i], r)
-	}
-	c.w.Array(len(shards))
-	for _, shard := range shards {
+	primaries := c.srv.backend.table().primaries()
+	c.w.Array(len(primaries))
+	for _, p := range primaries {
 		c.w.Map(2)
 		c.w.Text("slots")
-		c.w.Array(2 * len(shard))
-		for _, r := range shard {
-			c.w.Int(int64(r.first))
-			c.w.Int(int64(r.last))
+		c.w.Array(2 * len(p.spans))
+		for _, s := range p.spans {
+			c.w.Int(int64(s.first))
+			c.w.Int(int64(s.last))
 		}
 		c.w.Text("nodes")
-		c.w.Array(1 + len(shard[0].replicas))
-		c.shardNode(shard[0].primary, "master")
-		for _, p := range shard[0].replicas {
-			c.shardNode(p, "replica")
-		}
+		c.w.Array(1)
+		c.shardNode(p)
 	}
 }
 
-func (c *client) shardNode(p *clusterNode, role string) {
+func (c *client) shardNode(p *clusterNode) {
 	health := "online"
 	if p.unreachable || p.status == member.Down {
 		health = "fail"
 	}
 	c.w.Map(7)
-	for _, pair := range [][2]string{{"id", p.id}, {"port", ""}, {"ip", p.host}, {"endpoint", p.host}, {"role", role}, {"replication-offset", ""}, {"health", health}} {
+	for _, pair := range [][2]string{{"id", p.id}, {"port", ""}, {"ip", p.host}, {"endpoint", p.host}, {"role", "master"}, {"replication-offset", ""}, {"health", health}} {
 		c.w.Text(pair[0])
 		switch pair[0] {
 		case "port":

@@ -47,3 +47,20 @@ func TestClusterReplicasWhileTheTableIsRenewed(t *testing.T) {
 		}
 	})
 }
+
+// TestEachNodeHasOneRole: clients keep one role per node, and omit replicas from commands on all keys.
+func TestEachNodeHasOneRole(t *testing.T) {
+	withNodes(t, 3, "quorum", false, func(_ *clustertest.Kit, nodes []*testNode) {
+		time.Sleep(time.Minute) // until no slot moves
+		got := nodes[0].ask("cluster slots")
+		if addresses := strings.Count(got, "10.0.0."); !strings.HasPrefix(got, fmt.Sprintf("*%d\r\n", addresses)) {
+			t.Errorf("CLUSTER SLOTS: got %d nodes in %.5q, want one per range", addresses, got)
+		}
+		got = nodes[0].ask("cluster shards")
+		for i, x := range nodes {
+			if n := strings.Count(got, x.srv.id); n != 1 {
+				t.Errorf("CLUSTER SHARDS: got node %d in %d shards, want 1", i+1, n)
+			}
+		}
+	})
+}

@@ -2,11 +2,8 @@ package main
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/pando-go/pando/examples/kv/internal/store"
 )
@@ -251,7 +248,7 @@ func (c *client) hello(args [][]byte) {
 	c.setInfo(name, c.lib, v3)
 	c.writeHello()
 	if c.subscriber != nil {
-		c.subscriber.writeMu.Lock() // messages switch protocol exactly at the reply
+		c.backlog.fillDuring(c.subscriber.writeMu.Lock) // messages switch protocol exactly at the reply
 		defer c.subscriber.writeMu.Unlock()
 		c.subscriber.v3 = v3
 		c.send()
@@ -286,50 +283,4 @@ func (c *client) role([][]byte) {
 	c.w.Text("master")
 	c.w.Int(0)
 	c.w.Array(0)
-}
-
-// wait is WAIT replicas milliseconds: for all slots that this connection has
-// written to since it last asked.
-func (c *client) wait(args [][]byte) {
-	want, ok := store.ParseInt(args[1])
-	millis, ok2 := store.ParseInt(args[2])
-	switch {
-	case !ok:
-		c.w.Error(errInteger)
-		return
-	case !ok2:
-		c.w.Error("ERR timeout is not an integer or out of range")
-		return
-	case millis < 0:
-		c.w.Error("ERR timeout is negative")
-		return
-	}
-	limit := askTimeout
-	if millis > 0 && millis < askTimeout.Milliseconds() {
-		limit = time.Duration(millis) * time.Millisecond
-	}
-	c.w.Int(int64(c.waitForWrites(int(want), time.Now().Add(limit))))
-	clear(c.wrote)
-}
-
-// maxConcurrentWaits bounds the slots that one WAIT asks at a time.
-const maxConcurrentWaits = 256
-
-// waitForWrites returns how many replicas have the connection's writes to all slots by end.
-func (c *client) waitForWrites(want int, end time.Time) int {
-	if len(c.wrote) == 0 {
-		return 0
-	}
-	var wait sync.WaitGroup
-	have := make([]int, len(c.wrote))
-	room := make(chan struct{}, maxConcurrentWaits)
-	for i, slot := range slices.Collect(maps.Keys(c.wrote)) {
-		room <- struct{}{}
-		wait.Go(func() {
-			defer func() { <-room }()
-			have[i] = c.srv.backend.wait(slot, want, max(time.Until(end), time.Millisecond))
-		})
-	}
-	wait.Wait()
-	return slices.Min(have)
 }

@@ -263,7 +263,7 @@ func (r *replicated) keys(slot uint16, epoch uint64, ask bool) (n int64, known b
 	if !ask {
 		return 0, false
 	}
-	b := &batch{slot: slot, msg: &kvpb.Batch{Words: [][]byte{[]byte("@count")}, Lengths: []uint32{1}}}
+	b := batchOf(slot, "@count")
 	b.run(r)
 	if b.fault != "" {
 		return 0, false

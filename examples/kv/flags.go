@@ -14,7 +14,7 @@ func clientFlags(f *flag.FlagSet, a *access, l *limits) {
 	f.StringVar(&a.cert, "client-tls-cert", "", "certificate `file`; with -client-tls-key, enables TLS for clients")
 	f.StringVar(&a.key, "client-tls-key", "", "private key `file` for -client-tls-cert")
 	f.IntVar(&l.clients, "maxclients", l.clients, "maximum `number` of connected clients")
-	f.Var(&l.output, "client-output-buffer-limit", "maximum `size` of a client's unread replies before it is disconnected, such as 256mb; 0 means no limit")
+	f.Var(&l.output, "client-output-buffer-limit", "maximum `size` of a client's unread replies, or of the commands that wait behind them, before it is disconnected, such as 256mb; 0 means no limit")
 	f.Var(&l.query, "client-query-buffer-limit", "maximum `size` of a command")
 	f.Var(&l.data, "maxmemory", "maximum `size` of the memory for stored data, estimated as four times its size (eight without -dir); at the limit, commands that add data fail; 0 means no limit")
 	f.Var(&l.all, "maxmemory-clients", "maximum total `size` of all client buffers before the largest clients are disconnected; 0 means no limit")

@@ -68,7 +68,7 @@ func (c *client) sections() []section {
 				n += f.keys
 			}
 			if n > 0 {
-				return fmt.Sprintf("db0:keys=%d,expires=0,avg_ttl=0\r\n", n)
+				return fmt.Sprintf("db0:keys=%d\r\n", n)
 			}
 			return ""
 		}},

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"iter"
 	"math"
 	"math/rand/v2"
 	"strconv"
@@ -22,17 +23,47 @@ func (c *client) dbsize([][]byte) {
 	c.w.Int(n)
 }
 
-// askSlot sends one command to a slot and returns its reply in RESP2.
-func (c *client) askSlot(slot uint16, words ...string) (reply []byte, fault string) {
+// batchOf returns a batch of one command, whose reply is in RESP2.
+func batchOf(slot uint16, words ...string) *batch {
 	b := &batch{slot: slot, msg: &kvpb.Batch{Lengths: []uint32{uint32(len(words))}}}
 	for _, w := range words {
 		b.msg.Words = append(b.msg.Words, []byte(w))
 	}
+	return b
+}
+
+// askSlot sends one command to a slot and returns its reply.
+func (c *client) askSlot(slot uint16, words ...string) (reply []byte, fault string) {
+	b := batchOf(slot, words...)
 	b.run(c.srv.backend)
 	if b.fault != "" {
 		return nil, b.fault
 	}
 	return b.next(), ""
+}
+
+// maxConcurrentSlots bounds the slots that one command asks at a time.
+const maxConcurrentSlots = 256
+
+// askSlots sends a command to each slot, and yields the answered batches with their indexes in list. It
+// asks twice as many slots in each round, so a caller that stops early wastes at most half of the work.
+func (c *client) askSlots(list []keyCount, command func(slot uint16) []string) iter.Seq2[int, *batch] {
+	return func(yield func(int, *batch) bool) {
+		for done := 0; done < len(list); {
+			var round pipeline
+			n := min(done+1, maxConcurrentSlots, len(list)-done)
+			for _, f := range list[done : done+n] {
+				round.batches = append(round.batches, batchOf(f.slot, command(f.slot)...))
+			}
+			round.run(c.srv.backend, 0)
+			for _, b := range round.batches {
+				if !yield(done, b) {
+					return
+				}
+				done++
+			}
+		}
+	}
 }
 
 func (c *client) flush(args [][]byte) {
@@ -45,9 +76,10 @@ func (c *client) flush(args [][]byte) {
 		c.w.Error(fault)
 		return
 	}
-	for _, f := range list {
-		if _, fault := c.askSlot(f.slot, "@flush"); fault != "" {
-			c.w.Error(fault)
+	for _, b := range c.askSlots(list, func(uint16) []string { return []string{"@flush"} }) {
+		c.recordSlot(b.slot)
+		if b.fault != "" {
+			c.w.Error(b.fault)
 			return
 		}
 	}
@@ -129,33 +161,35 @@ func scanOptions(args [][]byte) (count int, options []string, fault string) {
 }
 
 func (c *client) scanFrom(cursor uint64, count int, options []string) (next uint64, found [][]byte, fault string) {
-	first, left := uint16(cursor&(1<<slotBits-1)), cursor>>slotBits
+	first := uint16(cursor & (1<<slotBits - 1))
 	list, fault := c.srv.keyCounts(first, min(count, slots.Count-1)+1)
 	if fault != "" {
 		return 0, nil, fault
 	}
-	for _, f := range list {
-		if f.slot > first {
-			left = 0
+	command := func(slot uint16) []string {
+		from := "0"
+		if slot == first {
+			from = strconv.FormatUint(cursor>>slotBits, 10)
 		}
-		if count <= 0 {
-			return uint64(f.slot), found, ""
+		return append([]string{"@scan", from, "COUNT", strconv.Itoa(count)}, options...)
+	}
+	for i, b := range c.askSlots(list[:min(count, len(list))], command) { // each slot counts at least one
+		if b.fault != "" {
+			return 0, nil, b.fault
 		}
-		words := append([]string{"@scan", strconv.FormatUint(left, 10), "COUNT", strconv.Itoa(count)}, options...)
-		reply, fault := c.askSlot(f.slot, words...)
-		if fault != "" {
-			return 0, nil, fault
-		}
-		list := bulks(reply)
-		if len(list) == 0 {
+		reply := b.next()
+		page := bulks(reply)
+		if len(page) == 0 {
 			return 0, nil, string(bytes.TrimSpace(reply[1:]))
 		}
-		found = append(found, list[1:]...)
-		left, _ = strconv.ParseUint(string(list[0]), 10, 64)
-		if left > 0 {
-			return left<<slotBits | uint64(f.slot), found, ""
+		found = append(found, page[1:]...)
+		if left, _ := strconv.ParseUint(string(page[0]), 10, 64); left > 0 {
+			return left<<slotBits | uint64(b.slot), found, ""
 		}
-		count -= max(len(list)-1, int(min(f.keys, int64(count))), 1)
+		count -= max(len(page)-1, int(min(list[i].keys, int64(count))), 1)
+		if count <= 0 && i+1 < len(list) {
+			return uint64(list[i+1].slot), found, ""
+		}
 	}
 	return 0, found, ""
 }

@@ -68,3 +68,37 @@ func TestCountWaitsForOneSlotOnly(t *testing.T) {
 		}
 	})
 }
+
+// TestKeyspaceAsksSlotsConcurrently: commands on all keys do not take a round trip for each slot.
+func TestKeyspaceAsksSlotsConcurrently(t *testing.T) {
+	withNodes(t, 2, "quorum", true, func(k *clustertest.Kit, nodes []*testNode) {
+		time.Sleep(time.Minute) // until no slot moves
+		k.Slow(1, 2, 5*time.Millisecond)
+		var sets []string
+		for i := range 1000 {
+			sets = append(sets, "set "+strconv.Itoa(i)+" 1")
+		}
+		nodes[0].ask(sets...)
+		for _, c := range []struct{ command, want string }{
+			{"dbsize", ":1000\r\n"},
+			{"keys *", "*1000\r\n"},
+			{"scan 0 count 2000", "*2\r\n$1\r\n0\r\n*1000\r\n"},
+			{"flushall", "+OK\r\n"},
+			{"dbsize", ":0\r\n"},
+		} {
+			start := time.Now()
+			got := nodes[0].ask(c.command)
+			if took := time.Since(start); !strings.HasPrefix(got, c.want) || took > time.Second/2 {
+				t.Errorf("%s: got %.20q after %v, want %q within 0.5 s", c.command, got, took, c.want)
+			}
+		}
+	})
+}
+
+func TestInfoOmitsUnknownCounts(t *testing.T) {
+	withNodes(t, 1, levelMemory, false, func(_ *clustertest.Kit, nodes []*testNode) {
+		if got := nodes[0].ask("set a 1 ex 1000", "info keyspace"); !strings.Contains(got, "db0:keys=1\r\n") {
+			t.Errorf("got %q, want only the number of keys", got)
+		}
+	})
+}

@@ -14,7 +14,7 @@ import (
 // limits bound the resources that clients may use. The flags have Redis's names.
 type limits struct {
 	clients int      // maxclients
-	output  cli.Size // client-output-buffer-limit: of replies that one client has not read
+	output  cli.Size // client-output-buffer-limit: of replies that one client has not read, and of its backlog
 	query   cli.Size // client-query-buffer-limit: of one command
 	all     cli.Size // maxmemory-clients: of all buffers of all clients
 	data    cli.Size // maxmemory: of the replicas on this node; 0 means no limit
@@ -39,6 +39,7 @@ func (l limits) check() error {
 // The buffers that count towards a connection's memory.
 const (
 	inCommand       = iota // a partly received command
+	inBacklog              // commands that wait behind unread replies
 	inQueue                // commands after MULTI
 	inReplies              // replies that the client has not read
 	inMessages             // published messages that it has not read
@@ -48,7 +49,7 @@ const (
 )
 
 // memoryUsage is the size of those buffers in bytes. Only the connection's goroutine changes it,
-// except for inMessages, which subscriber.mu guards.
+// except for inMessages, which subscriber.mu guards, and inBacklog, which backlog.fill changes too.
 type memoryUsage struct {
 	byKind  [bufferKinds]int
 	sum     atomic.Int64 // any goroutine reads it

@@ -166,8 +166,13 @@ func (c countedConn) Close() error {
 // serveConn serves one connection on a goroutine of its own.
 func (s *server) serveConn(conn net.Conn) {
 	conn = countedConn{rawsocket.New(conn), sync.OnceFunc(func() { s.open.Add(-1) })}
-	guard := resp.NewGuard(conn, int(s.limits.query))
-	c := &client{srv: s, conn: guard, from: conn.RemoteAddr().String(), id: s.ids.Add(1), since: time.Now()}
+	c := &client{srv: s, from: conn.RemoteAddr().String(), id: s.ids.Add(1), since: time.Now()}
+	c.backlog = newBacklog(conn, int64(s.limits.output), func() {
+		s.log.Warn("client connection closed: it reads no replies, and its pipeline exceeds -client-output-buffer-limit",
+			"from", c.from, "limit", s.limits.output.String())
+	}, func(bytes int) { c.trackMemory(inBacklog, bytes) })
+	guard := resp.NewGuard(c.backlog, int(s.limits.query))
+	c.conn = guard
 	guard.OnPartial = func(bytes int) { c.trackMemory(inCommand, bytes) }
 	s.clients.add(c)
 	s.running.Go(func() {

@@ -42,7 +42,7 @@ func (c *client) subscribe(kind int, args [][]byte) {
 			c.srv.log.Warn("client connection closed: subscriber is not reading its messages", "from", c.from, "bytes", subscriberBufferLimit)
 		}, func(bytes int) { c.trackMemory(inMessages, bytes) })
 	}
-	c.subscriber.writeMu.Lock() // no message overtakes the reply
+	c.backlog.fillDuring(c.subscriber.writeMu.Lock) // no message overtakes the reply
 	defer c.subscriber.writeMu.Unlock()
 	c.subscriber.v3 = c.w.V3
 	for _, name := range args[1:] {
@@ -56,7 +56,7 @@ func (c *client) subscribe(kind int, args [][]byte) {
 func (c *client) unsubscribe(kind int, args [][]byte) {
 	names := args[1:]
 	if c.subscriber != nil {
-		c.subscriber.writeMu.Lock()
+		c.backlog.fillDuring(c.subscriber.writeMu.Lock)
 		defer c.subscriber.writeMu.Unlock()
 		for _, name := range slices.Sorted(maps.Keys(c.subscriber.subscribed[kind])) {
 			if len(args) == 1 {
@@ -130,7 +130,7 @@ func (c *client) unsubscribeAll() {
 			c.removeSubscription(kind, name)
 		}
 	}
-	c.subscriber.writeMu.Lock() // a blocked write counts as memory until it ends
+	c.backlog.fillDuring(c.subscriber.writeMu.Lock) // a blocked write counts as memory until it ends
 	defer c.subscriber.writeMu.Unlock()
 	c.subscriber.mu.Lock()
 	defer c.subscriber.mu.Unlock()

@@ -46,6 +46,15 @@ type slotRange struct {
 	noQuorum bool // no majority of its voters is available
 }
 
+func (r slotRange) reachableReplicas() (n int) {
+	for _, p := range r.replicas {
+		if !p.unreachable && p.status != member.Down {
+			n++
+		}
+	}
+	return n
+}
+
 // table is the slot map as clients see it. Nodes are sorted by ID and ranges by slot.
 type table struct {
 	nodes        []*clusterNode
@@ -80,16 +89,12 @@ func (t *table) add(first, last uint16, primary string, replicas []string, voter
 		return
 	}
 	r := slotRange{span: span{first, last}, primary: p}
-	there := 1
 	for _, address := range replicas {
 		if replica := t.byAddress(address); replica != nil {
 			r.replicas = append(r.replicas, replica)
-			if !replica.unreachable && replica.status != member.Down {
-				there++
-			}
 		}
 	}
-	r.noQuorum = 2*there <= voters
+	r.noQuorum = 2*(1+r.reachableReplicas()) <= voters
 	t.covered += int(last-first) + 1
 	if n := len(p.spans); n > 0 && p.spans[n-1].last+1 == first {
 		p.spans[n-1].last = last
