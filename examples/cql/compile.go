@@ -222,6 +222,19 @@ func (c *compiler) operand(t *table, name string, typ value.Type, term syntax.Te
 	return o, nil
 }
 
+// generators are the functions that take no column or value.
+var generators = map[string]struct {
+	column // in a result
+	call   func(*request) []byte
+}{
+	"now":              {column{"system.now()", value.TimeUUID}, func(r *request) []byte { return timeUUID(r.client.srv.uuidTime(r.now)) }},
+	"uuid":             {column{"system.uuid()", value.UUID}, func(*request) []byte { return randomUUID() }},
+	"currenttimestamp": {column{"system.currenttimestamp()", value.Timestamp}, currentTimestamp},
+	"totimestamp":      {column{"system.totimestamp(system.now())", value.Timestamp}, currentTimestamp},
+}
+
+func currentTimestamp(r *request) []byte { return value.Encode(r.now.UnixMilli()) }
+
 // call finds the function of a term.
 func (c *compiler) call(t *table, o *operand, term syntax.Term) error {
 	isNow := func(term syntax.Term) bool {
@@ -230,12 +243,12 @@ func (c *compiler) call(t *table, o *operand, term syntax.Term) error {
 	isUUID := o.typ.Kind == value.UUID.Kind
 	switch {
 	case isNow(term) && (isUUID || o.typ.Kind == value.TimeUUID.Kind):
-		o.call = func(r *request) []byte { return timeUUID(r.client.srv.uuidTime(r.now)) }
+		o.call = generators["now"].call
 	case term.Text == "uuid" && len(term.Args) == 0 && isUUID:
-		o.call = func(*request) []byte { return randomUUID() }
+		o.call = generators["uuid"].call
 	case o.typ.Kind == value.Timestamp.Kind && (term.Text == "currenttimestamp" && len(term.Args) == 0 ||
 		term.Text == "totimestamp" && len(term.Args) == 1 && isNow(term.Args[0])):
-		o.call = func(r *request) []byte { return value.Encode(r.now.UnixMilli()) }
+		o.call = currentTimestamp
 	case term.Text == "token" && len(term.Args) == 1 && o.typ.Kind == value.Bigint.Kind:
 		of, err := c.operand(t, t.columns[0].name, t.columns[0].typ, term.Args[0])
 		o.tokenArg = &of

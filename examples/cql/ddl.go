@@ -178,7 +178,7 @@ func setType(c *cqlpb.Column, name string) error {
 	return nil
 }
 
-// applyOptions applies the WITH clause. It accepts and ignores options that tune Cassandra's storage.
+// applyOptions applies the WITH clause.
 func applyOptions(m *cqlpb.Table, q *syntax.CreateTable) error {
 	for _, o := range q.Order {
 		if !m.Clustered || o.Column != m.Columns[1].Name {
@@ -196,11 +196,11 @@ func applyOptions(m *cqlpb.Table, q *syntax.CreateTable) error {
 				return native.Invalidf("default_time_to_live must be 0 to %d seconds, not %.20s", maxTTL, o.Value.Text)
 			}
 			m.Ttl = uint32(n)
-		case "additional_write_policy", "bloom_filter_fp_chance", "caching", "cdc", "compaction", "compression", "crc_check_chance",
-			"dclocal_read_repair_chance", "extensions", "gc_grace_seconds", "id", "incremental_backups", "max_index_interval", "memtable",
-			"memtable_flush_period_in_ms", "min_index_interval", "read_repair", "read_repair_chance", "speculative_retry", "allow_auto_snapshot":
+		case "extensions", "id": // ignored
 		default:
-			return &native.Error{Code: native.CodeSyntax, Text: fmt.Sprintf("Unknown property '%.48s'", o.Name)}
+			if !setTuning(m, o) {
+				return &native.Error{Code: native.CodeSyntax, Text: fmt.Sprintf("Unknown property '%.48s'", o.Name)}
+			}
 		}
 	}
 	return nil

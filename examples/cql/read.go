@@ -39,7 +39,7 @@ type record struct {
 // output is a column of the result.
 type output struct {
 	native.Column
-	of func(rec *record, now time.Time) []byte
+	of func(rec *record, r *request) []byte
 }
 
 func (c *compiler) selects(q *syntax.Select) (*selection, error) {
@@ -85,12 +85,12 @@ func (c *compiler) selects(q *syntax.Select) (*selection, error) {
 }
 
 // valueOf returns the value of a column.
-func valueOf(t *table, column int) func(*record, time.Time) []byte {
-	return func(rec *record, now time.Time) []byte {
+func valueOf(t *table, column int) func(*record, *request) []byte {
+	return func(rec *record, r *request) []byte {
 		if column < len(rec.values) {
 			return rec.values[column]
 		}
-		if c := row.Cell(rec.row, uint32(column)+1, now); c != nil {
+		if c := row.Cell(rec.row, uint32(column)+1, r.now); c != nil {
 			return nonNull(c.Value)
 		}
 		return nil
@@ -110,6 +110,11 @@ func outputOf(t *table, col syntax.Selector) (out output, err error) {
 		out.Column = native.Column{Keyspace: t.keyspace, Table: t.name, Name: "count", Type: value.Bigint}
 		return out.as(col), nil
 	}
+	if g, ok := generators[col.Function]; ok {
+		out.Column = native.Column{Keyspace: t.keyspace, Table: t.name, Name: g.name, Type: g.typ}
+		out.of = func(_ *record, r *request) []byte { return g.call(r) }
+		return out.as(col), nil
+	}
 	at, err := t.find(col.Column)
 	if err != nil {
 		return out, err
@@ -124,7 +129,7 @@ func outputOf(t *table, col syntax.Selector) (out output, err error) {
 			return out, native.Invalidf("the argument of token() must be the partition key %s", t.columns[0].name)
 		}
 		out.Name, out.Type = "system.token("+out.Name+")", value.Bigint
-		out.of = func(rec *record, _ time.Time) []byte { return value.Encode(ring.TokenOf(string(rec.values[0]))) }
+		out.of = func(rec *record, _ *request) []byte { return value.Encode(ring.TokenOf(string(rec.values[0]))) }
 		return out.as(col), nil
 	}
 	if isKey || t.rows != nil {
@@ -135,8 +140,8 @@ func outputOf(t *table, col syntax.Selector) (out output, err error) {
 	if col.Function == "writetime" {
 		out.Type = value.Bigint
 	}
-	out.of = func(rec *record, now time.Time) []byte {
-		switch c := row.Cell(rec.row, uint32(at)+1, now); {
+	out.of = func(rec *record, r *request) []byte {
+		switch c := row.Cell(rec.row, uint32(at)+1, r.now); {
 		case c == nil:
 			return nil
 		case col.Function == "writetime":
@@ -144,7 +149,7 @@ func outputOf(t *table, col syntax.Selector) (out output, err error) {
 		case c.Expires == 0:
 			return nil
 		default:
-			return value.Encode(int(c.Expires - now.Unix()))
+			return value.Encode(int(c.Expires - r.now.Unix()))
 		}
 	}
 	return out.as(col), nil
@@ -201,7 +206,7 @@ func (s *selection) run(ctx context.Context, srv *server, r *request) (native.Re
 	}
 	res := native.Rows{Columns: s.describe(), NoMetadata: r.SkipMetadata}
 	count, dead := 0, 0
-	for at != nil && !s.pageFull(r, len(res.Rows)) {
+	for at != nil && !s.pageFull(srv, r, at, len(res.Rows)) {
 		found, next, err := read.next(ctx, at, s.fetchSize(r, at, len(res.Rows), dead))
 		if err != nil {
 			return nil, err
@@ -230,9 +235,14 @@ func (s *selection) run(ctx context.Context, srv *server, r *request) (native.Re
 	return res, err
 }
 
-// pageFull reports whether a page has reached a limit.
-func (s *selection) pageFull(r *request, rows int) bool {
-	return r.PageSize > 0 && !s.count && (rows >= r.PageSize || r.resultBytes >= pageBytes || time.Since(r.now) >= pageTime)
+// pageFull reports whether a page has reached a limit. Object mappers read only the first page if LIMIT
+// is within the page size, so such a page may be larger while the node has memory to spare.
+func (s *selection) pageFull(srv *server, r *request, at *cqlpb.Position, rows int) bool {
+	maxBytes := pageBytes
+	if at.Left > 0 && rows+int(at.Left) <= r.PageSize && srv.memory.mostlyFree() {
+		maxBytes = maxUnpagedBytes
+	}
+	return r.PageSize > 0 && !s.count && (rows >= r.PageSize || r.resultBytes >= maxBytes || time.Since(r.now) >= pageTime)
 }
 
 // fetchSize is how many rows to read next. It exceeds LIMIT by the dead rows seen so far, so a long
@@ -265,7 +275,7 @@ func (s *selection) add(res *native.Rows, records []record, r *request) error {
 	for i := range records {
 		values, size := make([][]byte, len(s.outputs)), 0
 		for j, o := range s.outputs {
-			values[j] = o.of(&records[i], r.now)
+			values[j] = o.of(&records[i], r)
 			size += len(values[j]) + 32 // overhead of a value
 		}
 		if err := r.reserveResult(size); err != nil {

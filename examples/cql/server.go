@@ -69,6 +69,9 @@ func (m *memoryBudget) Take(n int) bool {
 // Give implements native.Budget.
 func (m *memoryBudget) Give(n int) { m.held.Add(-int64(n)) }
 
+// mostlyFree reports whether less than a quarter of the budget is in use.
+func (m *memoryBudget) mostlyFree() bool { return m.held.Load() < m.limit/4 }
+
 // server is one node as clients see it.
 type server struct {
 	name           string // of the cluster

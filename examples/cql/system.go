@@ -92,7 +92,7 @@ func (w *conditions) match(rec *record, wanted [][][]byte) bool {
 var systemTables map[string]map[string]*table
 
 func init() { // avoids an initialization cycle
-	texts, options := value.List(value.Text), value.Map(value.Text, value.Text)
+	texts := value.List(value.Text)
 	none := func(*server) [][]any { return nil }
 	systemTables = map[string]map[string]*table{"system": {}, "system_schema": {}, virtualSchema: {}}
 	add := func(keyspace, name string, rows func(*server) [][]any, columns ...column) {
@@ -108,13 +108,13 @@ func init() { // avoids an initialization cycle
 		column{"release_version", value.Text}, column{"rpc_address", value.Inet}, column{"schema_version", value.UUID}, column{"tokens", value.Set(value.Text)})
 
 	keyspace, table := column{"keyspace_name", value.Text}, column{"table_name", value.Text}
-	add("system_schema", "keyspaces", keyspaceRows, keyspace, column{"durable_writes", value.Boolean}, column{"replication", options})
-	add("system_schema", "tables", tableRows, keyspace, table, column{"comment", value.Text}, column{"default_time_to_live", value.Int},
-		column{"flags", value.Set(value.Text)}, column{"id", value.UUID})
+	add("system_schema", "keyspaces", keyspaceRows, keyspace, column{"durable_writes", value.Boolean}, column{"replication", textMap})
+	tableColumns := []column{keyspace, table, {"comment", value.Text}, {"default_time_to_live", value.Int}, {"flags", value.Set(value.Text)}, {"id", value.UUID}}
+	add("system_schema", "tables", tableRows, append(tableColumns, tuningOptions...)...)
 	add("system_schema", "columns", columnRows, keyspace, table, column{"column_name", value.Text}, column{"clustering_order", value.Text},
 		column{"column_name_bytes", value.Blob}, column{"kind", value.Text}, column{"position", value.Int}, column{"type", value.Text})
-	add("system_schema", "indexes", none, keyspace, table, column{"index_name", value.Text}, column{"kind", value.Text}, column{"options", options})
-	add("system_schema", "triggers", none, keyspace, table, column{"trigger_name", value.Text}, column{"options", options})
+	add("system_schema", "indexes", none, keyspace, table, column{"index_name", value.Text}, column{"kind", value.Text}, column{"options", textMap})
+	add("system_schema", "triggers", none, keyspace, table, column{"trigger_name", value.Text}, column{"options", textMap})
 	add("system_schema", "types", none, keyspace, column{"type_name", value.Text}, column{"field_names", texts}, column{"field_types", texts})
 	add("system_schema", "functions", none, keyspace, column{"function_name", value.Text}, column{"argument_types", texts}, column{"argument_names", texts},
 		column{"body", value.Text}, column{"called_on_null_input", value.Boolean}, column{"language", value.Text}, column{"return_type", value.Text})
@@ -228,11 +228,7 @@ func keyspaceRows(s *server) (rows [][]any) {
 	set := s.schema.keyspaces()
 	for _, name := range set.names() {
 		k := set[name]
-		var replication [][2]string
-		for _, key := range slices.Sorted(maps.Keys(k.Replication)) {
-			replication = append(replication, [2]string{key, k.Replication[key]})
-		}
-		rows = append(rows, []any{name, !k.Volatile, replication})
+		rows = append(rows, []any{name, !k.Volatile, sortedPairs(k.Replication)})
 	}
 	return rows
 }
@@ -251,7 +247,11 @@ func sortedSystemTables() (all []*table) {
 
 func tableRows(s *server) (rows [][]any) {
 	for _, t := range s.allTables() {
-		rows = append(rows, []any{t.keyspace, t.name, t.comment, int(t.ttl), []string{"compound"}, encodeUUID(t.id)})
+		row := []any{t.keyspace, t.name, t.comment, int(t.ttl), []string{"compound"}, encodeUUID(t.id)}
+		for _, o := range tuningOptions {
+			row = append(row, t.stored.GetTuning()[o.name])
+		}
+		rows = append(rows, row)
 	}
 	return rows
 }

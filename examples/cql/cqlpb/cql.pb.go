@@ -239,7 +239,8 @@ type Table struct {
 	Descending    bool                   `protobuf:"varint,6,opt,name=descending,proto3" json:"descending,omitempty"` // its order
 	Ttl           uint32                 `protobuf:"varint,7,opt,name=ttl,proto3" json:"ttl,omitempty"`               // default TTL in seconds
 	Comment       string                 `protobuf:"bytes,8,opt,name=comment,proto3" json:"comment,omitempty"`
-	Finalized     bool                   `protobuf:"varint,9,opt,name=finalized,proto3" json:"finalized,omitempty"` // it was created after protocol version 3 was finalized
+	Finalized     bool                   `protobuf:"varint,9,opt,name=finalized,proto3" json:"finalized,omitempty"`                                                                     // it was created after protocol version 3 was finalized
+	Tuning        map[string][]byte      `protobuf:"bytes,10,rep,name=tuning,proto3" json:"tuning,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // options that have no effect, as the protocol encodes their values
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -335,6 +336,13 @@ func (x *Table) GetFinalized() bool {
 		return x.Finalized
 	}
 	return false
+}
+
+func (x *Table) GetTuning() map[string][]byte {
+	if x != nil {
+		return x.Tuning
+	}
+	return nil
 }
 
 type Column struct {
@@ -500,7 +508,7 @@ const file_pando_examples_cql_cql_proto_rawDesc = "" +
 	"\bvolatile\x18\x04 \x01(\bR\bvolatile\x1a>\n" +
 	"\x10ReplicationEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x9b\x02\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x95\x03\n" +
 	"\x05Table\x12\x1e\n" +
 	"\n" +
 	"generation\x18\x01 \x01(\rR\n" +
@@ -514,7 +522,12 @@ const file_pando_examples_cql_cql_proto_rawDesc = "" +
 	"descending\x12\x10\n" +
 	"\x03ttl\x18\a \x01(\rR\x03ttl\x12\x18\n" +
 	"\acomment\x18\b \x01(\tR\acomment\x12\x1c\n" +
-	"\tfinalized\x18\t \x01(\bR\tfinalized\"0\n" +
+	"\tfinalized\x18\t \x01(\bR\tfinalized\x12=\n" +
+	"\x06tuning\x18\n" +
+	" \x03(\v2%.pando.examples.cql.Table.TuningEntryR\x06tuning\x1a9\n" +
+	"\vTuningEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\fR\x05value:\x028\x01\"0\n" +
 	"\x06Column\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\rR\x04type\"\x92\x01\n" +
@@ -538,7 +551,7 @@ func file_pando_examples_cql_cql_proto_rawDescGZIP() []byte {
 	return file_pando_examples_cql_cql_proto_rawDescData
 }
 
-var file_pando_examples_cql_cql_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_pando_examples_cql_cql_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_pando_examples_cql_cql_proto_goTypes = []any{
 	(*Row)(nil),      // 0: pando.examples.cql.Row
 	(*Cell)(nil),     // 1: pando.examples.cql.Cell
@@ -547,16 +560,18 @@ var file_pando_examples_cql_cql_proto_goTypes = []any{
 	(*Column)(nil),   // 4: pando.examples.cql.Column
 	(*Position)(nil), // 5: pando.examples.cql.Position
 	nil,              // 6: pando.examples.cql.Keyspace.ReplicationEntry
+	nil,              // 7: pando.examples.cql.Table.TuningEntry
 }
 var file_pando_examples_cql_cql_proto_depIdxs = []int32{
 	1, // 0: pando.examples.cql.Row.cells:type_name -> pando.examples.cql.Cell
 	6, // 1: pando.examples.cql.Keyspace.replication:type_name -> pando.examples.cql.Keyspace.ReplicationEntry
 	4, // 2: pando.examples.cql.Table.columns:type_name -> pando.examples.cql.Column
-	3, // [3:3] is the sub-list for method output_type
-	3, // [3:3] is the sub-list for method input_type
-	3, // [3:3] is the sub-list for extension type_name
-	3, // [3:3] is the sub-list for extension extendee
-	0, // [0:3] is the sub-list for field type_name
+	7, // 3: pando.examples.cql.Table.tuning:type_name -> pando.examples.cql.Table.TuningEntry
+	4, // [4:4] is the sub-list for method output_type
+	4, // [4:4] is the sub-list for method input_type
+	4, // [4:4] is the sub-list for extension type_name
+	4, // [4:4] is the sub-list for extension extendee
+	0, // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_pando_examples_cql_cql_proto_init() }
@@ -571,7 +586,7 @@ func file_pando_examples_cql_cql_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_examples_cql_cql_proto_rawDesc), len(file_pando_examples_cql_cql_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   7,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -234,6 +234,16 @@ func (p *parser) function(s *Selector) {
 		}
 	case "writetime", "ttl", "token":
 		s.Column = p.name("a column's name")
+	case "now", "uuid", "currenttimestamp":
+		s.Column = ""
+		if !p.is(")") {
+			p.unsupported("an argument of " + s.Function)
+		}
+	case "totimestamp":
+		s.Column = ""
+		if !p.accept("now") || !p.accept("(") || !p.accept(")") {
+			p.unsupported("totimestamp of anything but now()")
+		}
 	default:
 		p.unsupported("the function " + s.Function)
 	}

@@ -144,7 +144,7 @@ func (p *parser) tableOption(s *CreateTable) {
 	}
 	p.expect("=")
 	if p.is("{") {
-		p.stringMap()
+		o.Map = p.stringMap()
 	} else {
 		o.Value = p.term()
 	}

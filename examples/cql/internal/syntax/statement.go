@@ -112,6 +112,7 @@ type (
 	Option struct {
 		Name  string
 		Value Term // Kind None: a map
+		Map   map[string]string
 	}
 	// Using is the USING clause.
 	Using struct{ Timestamp, TTL *Term }
@@ -128,9 +129,10 @@ type (
 		Values   []Term // one, except for IN
 		List     bool   // Values is one bind marker for the whole IN list
 	}
-	// Selector is a column of SELECT: Function is "" or count, writetime, ttl, token.
+	// Selector is a column of SELECT: Function is "" or count, writetime, ttl, token, now, uuid,
+	// currenttimestamp, or totimestamp, whose argument is now().
 	Selector struct {
-		Function, Column string // Column is "" in count(*)
+		Function, Column string // Column is "" if the function takes none
 		As               string // "": none was given
 	}
 )

@@ -20,7 +20,7 @@ func TestParse(t *testing.T) {
 			Table: Name{"shop", "carts"}, Columns: []Column{{"id", "text"}, {"n", "int"}}, Partition: []string{"id"}},
 		"CREATE TABLE t (a text, b int, c blob, PRIMARY KEY ((a), b)) WITH CLUSTERING ORDER BY (b DESC) AND comment = 'it''s' AND caching = {'keys': 'ALL'}": &CreateTable{
 			Table: Name{"", "t"}, Columns: []Column{{"a", "text"}, {"b", "int"}, {"c", "blob"}}, Partition: []string{"a"}, Clustering: []string{"b"},
-			Order: []Order{{"b", true}}, Options: []Option{{"comment", Term{Kind: String, Text: "it's"}}, {Name: "caching"}}},
+			Order: []Order{{"b", true}}, Options: []Option{{Name: "comment", Value: Term{Kind: String, Text: "it's"}}, {Name: "caching", Map: map[string]string{"keys": "ALL"}}}},
 		"DROP TABLE IF EXISTS shop.carts": &DropTable{Name{"shop", "carts"}, true},
 		"DROP KEYSPACE shop":              &DropKeyspace{Name: "shop"},
 		"TRUNCATE TABLE t":                &Truncate{Name{"", "t"}},
