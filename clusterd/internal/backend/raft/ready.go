@@ -16,13 +16,17 @@ import (
 
 // This file handles multiraft.Ready: packets to send, writes, committed commands and snapshots.
 
-// drainReady handles the machine's output until there is none.
+// drainReady handles the machine's output until there is none, or until the inbox is to have its turn.
 func (dr *Driver) drainReady(now time.Time) {
 	for dr.machine != nil {
 		dr.checkMemory(now)
 		rd := dr.machine.Ready()
 		dr.wake = rd.Wake
 		dr.handleReady(now, rd)
+		if rd.More {
+			dr.inbox.Poke()
+			return
+		}
 		if rd.Batch == 0 && len(rd.Packets)+len(rd.Installs)+len(rd.Applies)+len(rd.Roles)+len(rd.Acks)+
 			len(rd.Snapshots)+len(rd.Reads)+len(rd.Streams)+len(rd.Drops)+len(rd.Routes)+len(rd.Recoveries)+len(rd.Failures) == 0 {
 			return

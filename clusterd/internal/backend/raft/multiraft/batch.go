@@ -1,6 +1,7 @@
 package multiraft
 
 import (
+	"slices"
 	"time"
 
 	"go.etcd.io/raft/v3"
@@ -49,6 +50,9 @@ func (g *group) handleStorageAppend(msg *raftpb.Message, sync bool) {
 		g.lastIndex, g.installingIndex = meta.Index, meta.Index
 		sync = true
 	}
+	if slices.ContainsFunc(msg.GetResponses(), isGrantedVote) {
+		g.awaitElection()
+	}
 	if !g.m.cfg.Volatile {
 		g.fillWrite(&w, msg, sync)
 	}
@@ -60,6 +64,10 @@ func (g *group) handleStorageAppend(msg *raftpb.Message, sync bool) {
 	if g.m.without.persistFirst {
 		g.sendResponses(msg)
 	}
+}
+
+func isGrantedVote(msg *raftpb.Message) bool {
+	return msg.GetType() == raftpb.MsgVoteResp && !msg.GetReject()
 }
 
 // handlePersisted completes the oldest batch in flight.

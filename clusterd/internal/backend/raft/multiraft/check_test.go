@@ -147,6 +147,9 @@ func (w *world) checkAll() {
 		w.checkOnePrimary(shard)
 		w.checkHolders(shard)
 	}
+	for _, n := range w.nodes {
+		w.checkTermIsDurable(n)
+	}
 }
 
 // checkOnePrimary: at any real time at most one node may serve a shard.

@@ -222,6 +222,9 @@ func (g *group) minLaggingMatch() uint64 {
 
 // updateMatch records a member's match index, and starts a new catch-up round if one has ended.
 func (mem *member) updateMatch(match, last uint64, now time.Time) {
+	if match > mem.match && !mem.stalledSince.IsZero() {
+		mem.writeTime = now.Sub(mem.stalledSince)
+	}
 	switch {
 	case match == last:
 		mem.stalledSince = time.Time{}

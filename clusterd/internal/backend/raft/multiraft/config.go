@@ -78,7 +78,8 @@ type Limits struct {
 	// MessageBytes bounds the entries of one append message, but for the newest (see withhold),
 	// and Inflight how many of these are under way to one follower. Defaults 256 KiB, 64.
 	MessageBytes, Inflight int
-	// ApplyBytes bounds what one Ready hands over to be applied. Default 1 MiB.
+	// ApplyBytes bounds how much of its stored log a restarted follower applies in one Ready. Default 16 MiB
+	// over all Shards, for each at least 64 KiB and at most 1 MiB.
 	ApplyBytes int
 	// LogBytes bounds the log after the newest snapshot, including each entry's overhead. The machine
 	// asks for a new snapshot when the log exceeds both this and about the last snapshot's size. Default 4
@@ -136,7 +137,7 @@ func (cfg Config) withDefaults() (Config, error) {
 	orDefault(&l.CommandBytes, 1<<20)
 	orDefault(&l.MessageBytes, 256<<10)
 	orDefault(&l.Inflight, 64)
-	orDefault(&l.ApplyBytes, 1<<20)
+	orDefault(&l.ApplyBytes, min(max(16<<20/max(cfg.Shards, 1), 64<<10), 1<<20))
 	orDefault(&l.LogBytes, min(max(4<<20/max(cfg.Shards, 1), 1<<10), 64<<10))
 	orDefault(&l.KeepEntries, 1024)
 	orDefault(&l.LagBytes, 4<<20)

@@ -68,8 +68,27 @@ func (g *group) campaign() {
 	g.failOnPanic(func() {
 		_ = g.rn.ForgetLeader() // refused only in a mode that is not used
 		_ = g.rn.Campaign()     // refused while a change of the configuration is unapplied
+		g.syncStatus()          // a heartbeat may arrive before the next Ready, and must end the campaign
 	})
 	g.m.markDirty(g)
+}
+
+// requestVote sends a MsgVote once the candidate's term, vote and log are durable. The library does not wait
+// for that, and can win without its own vote. After a crash the replica could then lead the same term again.
+func (g *group) requestVote(msg *raftpb.Message) {
+	g.m.nextBatch.afterWrites = append(g.m.nextBatch.afterWrites, afterWrite{g: g, done: func() {
+		if g.rn != nil && g.term == msg.GetTerm() {
+			g.send(msg)
+		}
+	}})
+}
+
+// awaitElection postpones the next campaign of a replica that has just voted. On slow disks it would
+// otherwise abort that election, which needs two consecutive writes that may each wait for an earlier one.
+func (g *group) awaitElection() {
+	if !g.m.without.ownVoteFirst {
+		g.setDeadline(maxTime(g.deadline, g.m.now.Add(min(4*g.m.writeTime, 2*g.m.cfg.Timing.ElectionTimeout))))
+	}
 }
 
 // electionBackoff returns the factor on an election's timeout: the number of consecutive failed

@@ -70,6 +70,8 @@ type member struct {
 	// stalledSince is when the member fell behind or last made progress. It is zero if the member has
 	// the whole log.
 	stalledSince time.Time
+	// writeTime is how long the member took for its last progress.
+	writeTime time.Duration
 	// state says whether the library probes the member, replicates to it or sends it a snapshot.
 	state tracker.StateType
 	// ackedStamp is the stamp of the newest ordered heartbeat that the member answered in this term.
@@ -189,6 +191,7 @@ func (g *group) rebuildMembers() {
 		if i := slices.IndexFunc(old, func(o member) bool { return o.id == id }); i >= 0 {
 			mem.ackedStamp, mem.lastAckAt, mem.rtt = old[i].ackedStamp, old[i].lastAckAt, old[i].rtt
 			mem.leaseStamp, mem.recovering, mem.needsProbe = old[i].leaseStamp, old[i].recovering, old[i].needsProbe
+			mem.writeTime = old[i].writeTime
 		}
 		if id != g.m.cfg.Self {
 			mem.peer, _ = g.m.ensurePeer(id) // a member beyond Limits.Peers is not reached

@@ -25,6 +25,7 @@ type Machine struct {
 	timers          pqueue.Queue[*group]
 	snapshotRetries []*group // those whose snapshot could not be taken
 	dueCheckpoints  []*group // those whose checkpoint waits for a batch
+	pausedReplays   []*group // those that the Ready under construction does not drain again
 	dirtyLeases     []*group // those whose lease or room may have changed
 	peers           []*peer  // by id
 
@@ -207,7 +208,9 @@ func (m *Machine) Ready() Ready {
 		slices.SortFunc(list, byShard)
 		for _, g := range list {
 			g.dirty = false
-			g.drainReady()
+			if !g.replayPaused {
+				g.drainReady()
+			}
 		}
 		m.closeBatch()
 	}
@@ -224,7 +227,7 @@ func (m *Machine) Ready() Ready {
 	m.dirtyLeases = m.dirtyLeases[:0]
 	out := m.out
 	m.out = Ready{}
-	out.Wake = m.nextWake()
+	out.More, out.Wake = m.resumeReplays(), m.nextWake()
 	return out
 }
 

@@ -62,6 +62,7 @@ type group struct {
 	// Each embedded struct holds the state of one part of the protocol, and is declared with it.
 	timer
 	hardStateWriter
+	replay
 	electionState
 	recoveryState
 	leaderState
@@ -106,6 +107,7 @@ func (m *Machine) openGroup(s Stored) (*group, error) {
 	g.applied, g.lastIndex = g.storage.snap.Index, g.storage.lastIndex()
 	stored := hardState{g.term, g.vote, g.commit}
 	g.hardStateWriter = hardStateWriter{latestHardState: stored, writtenHardState: stored, lastConfIndex: g.lastIndex}
+	g.replayEnd = g.lastIndex
 	g.restoreConf(g.storage.snap)
 	g.resetSnapshotSource()
 	m.markDirty(g)
@@ -187,7 +189,11 @@ func (g *group) drainReady() {
 	g.failOnPanic(func() {
 		g.flushProposals()
 		for g.rn.HasReady() || g.maybeCampaignTransfer() {
-			g.handleReady(g.rn.Ready())
+			rd := g.rn.Ready()
+			g.handleReady(rd)
+			if len(rd.CommittedEntries) > 0 && g.pauseReplay() {
+				break
+			}
 		}
 		g.flushRecoveryReplies()
 	})
@@ -219,11 +225,13 @@ func (g *group) handleReady(rd raft.Ready) {
 		g.trackAppended(rd.Entries)
 	}
 	for _, msg := range rd.Messages {
-		switch msg.GetTo() {
-		case raft.LocalAppendThread:
+		switch to := msg.GetTo(); {
+		case to == raft.LocalAppendThread:
 			g.handleStorageAppend(msg, rd.MustSync)
-		case raft.LocalApplyThread:
+		case to == raft.LocalApplyThread:
 			g.handleStorageApply(msg)
+		case msg.GetType() == raftpb.MsgVote && !g.m.without.ownVoteFirst:
+			g.requestVote(msg)
 		default:
 			g.send(msg)
 		}

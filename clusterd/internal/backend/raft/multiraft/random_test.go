@@ -69,7 +69,7 @@ func TestRandom(t *testing.T) {
 
 // recordedRules are the rules under which the seeds below were recorded. Any additional write or
 // dropped message would turn a seed into a different run.
-var recordedRules = rules{deferCommit: true, quietCommit: true, oneSnapshot: true}
+var recordedRules = rules{deferCommit: true, quietCommit: true, oneSnapshot: true, ownVoteFirst: true, pagedReplay: true, liveReceiver: true}
 
 // replaySeed runs a seed as it was recorded, and in the production configuration.
 func replaySeed(t *testing.T, seed uint64) {
@@ -166,6 +166,9 @@ func randomRun(seed uint64, off rules) *world {
 	w.nemesis()
 	if w.moving {
 		w.keepMoving()
+	}
+	if (*harshFlag || seed%3 == 1) && off != recordedRules {
+		w.stallDisks()
 	}
 	if *oldFlag || seed%10 == 5 || seed%10 == 6 || seed%10 == 9 {
 		w.rewinds()

@@ -54,6 +54,9 @@ type Ready struct {
 	Recoveries []Recovery
 	// Failures are replicas that had to be stopped, to be shown to an operator.
 	Failures []Failure
+	// More is set while stored logs are being replayed. The shell handles the waiting inputs, and then
+	// asks for the next Ready without delay.
+	More bool
 	// Wake is when Tick is due at the latest.
 	Wake time.Time
 }

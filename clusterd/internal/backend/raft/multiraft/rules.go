@@ -8,6 +8,9 @@ type rules struct {
 	restartGuard bool // votes also wait after a restart, when the last primary is unknown
 	ownStamp     bool // a lease counts from when the heartbeat was sent, not from its reply
 	persistFirst bool // votes and acknowledgements leave after they are durable
+	ownVoteFirst bool // a candidate requests votes after its own is durable, and timeouts allow for that
+	pagedReplay  bool // one Ready replays one page of a stored log
+	liveReceiver bool // a snapshot starts only if its receiver is responsive
 	jointAck     bool // an ack also counts the configuration that is being changed to
 	blankRefuses bool // a replica without data does not vote
 	renewFirst   bool // a removed member returns in a later term only

@@ -20,6 +20,7 @@ var withoutOne = []struct {
 	want  string
 }{
 	{"persist first", rules{persistFirst: true}, []uint64{2, 1, 3}, "ack"},
+	{"own vote first", rules{ownVoteFirst: true}, []uint64{1, 19, 22}, "has stored term"},
 	{"recovery", rules{recovery: true}, []uint64{5, 9, 15}, "acked"},
 }
 

@@ -397,6 +397,11 @@ func (n *simNode) poll() {
 	for n.m != nil && w.err == nil {
 		rd := n.m.Ready()
 		n.out(rd)
+		if rd.More { // inputs may arrive before the next page
+			life := n.life
+			w.after(w.upTo(5*time.Millisecond), func() { n.do(life, func() {}) })
+			return
+		}
 		if rd.Batch == 0 {
 			if len(rd.Reads) == 0 && len(rd.Snapshots) == 0 && !(w.onRows && len(rd.Applies) > 0) {
 				n.checkLeases()

@@ -67,7 +67,7 @@ func (g *group) sendSnapshot(to uint64, shrinks bool) {
 func (g *group) readSnapshotParts() {
 	l := g.m.cfg.Limits
 	for _, s := range g.outgoingSnapshots {
-		if !s.active && g.m.activeSnapshots < l.Transfers {
+		if !s.active && g.m.activeSnapshots < l.Transfers && g.mayStartSnapshot(s.to) {
 			s.active = true
 			g.m.activeSnapshots++
 		}
@@ -84,6 +84,12 @@ func (g *group) readSnapshotParts() {
 			s.next = min(s.next+uint64(l.PartBytes), s.meta.Size)
 		}
 	}
+}
+
+// mayStartSnapshot reports whether a member may get one of Limits.Transfers. The library also asks for
+// snapshots for dead members, because only its ticks would mark them as inactive.
+func (g *group) mayStartSnapshot(to uint64) bool {
+	return g.recentlyActive(to, true) || g.m.without.liveReceiver
 }
 
 func (g *group) snapshotTo(to uint64) *outgoingSnapshot {

@@ -82,7 +82,7 @@ func (g *group) queueStream(to uint64, shrinks bool) {
 // startStreams opens the row snapshots of waiting streams. It runs when Ready.Applies is complete.
 func (m *Machine) startStreams() {
 	m.waitingStreams = slices.DeleteFunc(m.waitingStreams, func(s *outgoingStream) bool {
-		if m.activeSnapshots >= m.cfg.Limits.Transfers || m.now.Before(s.g.streamRetryAt) {
+		if m.activeSnapshots >= m.cfg.Limits.Transfers || m.now.Before(s.g.streamRetryAt) || !s.g.mayStartSnapshot(s.to) {
 			return false
 		}
 		m.activeSnapshots++
@@ -179,7 +179,7 @@ func (s *outgoingStream) advance() {
 	case g.lacksRoomForState(s.to, s.shrinks), now.Sub(maxTime(mem.lastAckAt, s.queuedAt)) >= snapshotTimeoutLeases*t.Lease:
 		s.finish(raft.SnapshotFailure)
 	case !s.started():
-	case now.Sub(s.progressAt) >= t.streamTimeout():
+	case now.Sub(s.progressAt) >= t.streamTimeout(), !s.accepted && !g.mayStartSnapshot(s.to):
 		s.finish(raft.SnapshotFailure)
 	case now.Sub(s.progressAt) >= 2*t.Heartbeat && mem.ackedStamp > s.sentStamp+int64(t.Heartbeat):
 		s.sendOffer() // a later heartbeat was answered, so nothing is on the link any more

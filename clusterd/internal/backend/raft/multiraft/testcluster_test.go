@@ -128,7 +128,7 @@ func (tr *testCluster) ready(n *testNode) bool {
 			to.inbox = append(to.inbox, in)
 		}
 	}
-	busy := len(rd.Packets) > 0 || rd.Batch != 0
+	busy := len(rd.Packets) > 0 || rd.Batch != 0 || rd.More
 	if rd.Batch != 0 {
 		if !tr.quick {
 			if err := cmp.Or(n.disk.freezeCheckpoints(rd, n.state), n.disk.apply(rd.Writes)); err != nil {

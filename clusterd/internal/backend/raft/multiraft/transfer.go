@@ -105,6 +105,9 @@ func (g *group) advanceTransfer() {
 		(blocked && g.ackIndex() == g.lastIndex || g.drained() && !g.pendingConf.proposed):
 		tr.timeoutNowSent, g.leaseReleased = true, true
 		tr.deadline = now.Add(g.transferTimeout(tr.transferee))
+		if !g.m.without.ownVoteFirst { // the transferee stores its vote before it requests this node's
+			tr.deadline = maxTime(tr.deadline, now.Add(min(3*mem.writeTime, g.m.cfg.Timing.Lease)))
+		}
 		g.setDeadline(tr.deadline)
 		g.send(&raftpb.Message{
 			Type: raftpb.MsgTimeoutNow.Enum(), From: new(g.m.cfg.Self), To: new(tr.transferee), Term: new(g.term),
