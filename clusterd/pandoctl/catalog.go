@@ -115,8 +115,12 @@ func operateCommands() []command {
 		run:     leave,
 	}, {
 		name: "drain", args: "ADDRESS", minArgs: 1, maxArgs: 1,
-		about: "same as leave; the drained node stops",
-		run:   leave,
+		about: "copy a member's replicas to other nodes, and then make it leave",
+		details: "Use it to remove a machine permanently. The member serves while its durable shards and ring ranges are copied, and missing replicas are rebuilt without waiting for Rebuild. " +
+			"Progress goes to standard error. If no other node can take the replicas at the start, or an earlier release prevents the copying, it warns you to keep the directory and acts like leave. " +
+			"Otherwise the directory can be deleted after exit status 0. After Ctrl-C the member keeps running, and takes replicas again unless you repeat the command within 90 s.",
+		flags: []cli.Flag{&cli.BoolFlag{Name: "no-leave", Usage: "only copy the replicas, and fail if that is impossible; then stop the node with its process manager within 90 s"}},
+		run:   drainMember,
 	}, {
 		name: "down", args: "ADDRESS", minArgs: 1, maxArgs: 1,
 		about:   "forcibly remove a failed member",

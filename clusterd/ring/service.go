@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/background"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/drain"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 )
@@ -28,6 +29,7 @@ type service struct {
 	store     string        // its name
 	unstarted chan struct{} // holds a token for each call that the goroutine has yet to begin with
 	status    atomic.Pointer[Status]
+	drain     atomic.Pointer[drain.Status]
 	disk      *disk         // nil without a store
 	protocol  atomic.Uint32 // the newest version that all members speak
 	needed    atomic.Uint32 // the version that a refused call needed; 0 if none was refused
@@ -74,6 +76,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 		queues: queues{byID: map[queueID]*queue{}},
 	}
 	s.status.Store(&Status{})
+	s.publishDrain(replica.Status{})
 	conf := replica.Config{
 		Self: replica.MemoryStoreName(n.System().Address(), newStoreName()), Copies: cfg.Replicas, Expect: cfg.Expect, ReplaceAfter: cfg.Rebuild,
 		GCGrace: cfg.keep, Cache: cfg.Cache, Rand: newRand(), Volatile: cfg.Store == nil, OnDisk: cfg.Store != nil,

@@ -82,6 +82,7 @@ func (s *service) publishStatus() {
 	}
 	st.Ranges, st.Filling, st.Leaving, st.Entries, st.Missing = m.Copies, m.Filling, m.Leaving, m.Entries, m.Missing
 	st.DiskFull = m.DiskFull
+	s.publishDrain(m)
 	before := s.status.Swap(st)
 	if st.DiskFull && !before.DiskFull {
 		s.Log.Error("ring disk is full; rejecting writes that need space")

@@ -3,7 +3,8 @@ import { $, button, replace } from "./dom.js";
 import { session } from "./api.js";
 
 const commands = {
-  leave: { title: (v) => `Drain ${v.at}`, about: "The node hands off its entities, leaves the cluster and stops.", go: "Leave" },
+  leave: { title: (v) => `Stop ${v.at}`, about: "The node hands off its entities, leaves the cluster and stops.", go: "Leave" },
+  drain: { title: (v) => `Drain ${v.at}`, about: "Use this to remove a machine permanently. The node copies its replicas to other nodes, and then leaves. Closing this dialog earlier cancels the drain.", go: "Drain" },
   down: { title: (v) => `Remove ${v.member}`, about: "Use this for a failed node. Its in-memory state is lost. If its process is still running, it stops or rejoins.", go: "Remove" },
   loglevel: { title: (v) => `Log level of ${v.at}`, about: "The level applies until the node restarts.", go: "Set" },
   finalize: { title: () => "Finalize the upgrade", about: "Nodes can then no longer roll back to the previous release.", go: "Finalize" },
@@ -65,7 +66,7 @@ export class Command {
   async next() {
     const [dry, question] = [!this.tried, this.question];
     $("go").disabled = true;
-    const answer = await this.post(dry);
+    const answer = await (this.name === "drain" && !dry ? this.drain() : this.post(this.name, dry));
     $("go").disabled = false;
     if (question !== this.question) { // the dialog is about something else by now
       if (!dry) this.done(answer);
@@ -85,11 +86,33 @@ export class Command {
     this.done(answer);
   }
 
-  async post(dry) {
+  // drain shows the progress for as long as the dialog stays open, and then makes the node leave.
+  async drain() {
+    const [question, address] = [this.question, this.values.at];
+    const open = () => question === this.question && $("command").open;
+    let first;
+    while (open()) {
+      const progress = await this.post("drain", false);
+      if (progress.error) return progress;
+      if (!open()) break;
+      first ??= progress;
+      if (progress.keep_directory && !first.keep_directory) return { error: `The drain cannot continue: ${progress.text}` };
+      if (progress.done) {
+        const left = await this.post("leave", false);
+        return left.error ? left : { text: `${progress.text}; ${left.text}` };
+      }
+      $("effect").className = "";
+      $("effect").textContent = `${progress.text}.`;
+      await new Promise((resolve) => setTimeout(resolve, 1000));
+    }
+    return { text: `the drain of ${address} was canceled; the node keeps running` };
+  }
+
+  async post(name, dry) {
     const body = new URLSearchParams({ ...this.values, "dry-run": dry });
-    if (this.name === "loglevel") body.set("level", $("command-form").elements.level.value);
+    if (name === "loglevel") body.set("level", $("command-form").elements.level.value);
     try {
-      const response = await fetch(this.name, { method: "POST", body, headers: { Authorization: `Bearer ${$("token").value}` } });
+      const response = await fetch(name, { method: "POST", body, headers: { Authorization: `Bearer ${$("token").value}` } });
       return await response.json();
     } catch {
       return { error: "The node did not respond. The command may or may not have taken effect." };

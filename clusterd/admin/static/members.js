@@ -40,9 +40,11 @@ export class Members {
       tags.replaceChildren(...tagsOf(m, cluster).map((tag) => element("span", {}, tag)));
       figures.replaceChildren(...figuresOf(m.address, reports.get(m.address), shards, work, rates)
         .flatMap(([name, value]) => [element("dt", {}, name), element("dd", {}, value)]));
-      buttons.firstChild.hidden = !m.reachable; // who does not answer cannot leave
-      buttons.children[1].hidden = m.reachable && m.status === "up" && !severity; // a healthy member leaves instead
-      buttons.lastChild.hidden = !reports.get(m.address)?.log_level;
+      const [leave, drain, remove, logLevel] = buttons.children;
+      leave.hidden = !m.reachable;
+      drain.hidden = !m.reachable || !(m.meta?.durable || m.meta?.ring);
+      remove.hidden = m.reachable && m.status === "up" && !severity; // a healthy member leaves instead
+      logLevel.hidden = !reports.get(m.address)?.log_level;
     });
     $("members-title").textContent = cluster.members.length > most ? `Members: the first ${most} of ${cluster.members.length}` : "Members";
   }
@@ -58,6 +60,7 @@ export class Members {
       element("div", { class: "load" }, ...loadOf(this.history.get(address))),
       element("div", { class: "buttons" },
         button("Leave", "Hand off its entities, leave the cluster and stop", () => this.command.open("leave", { at: address })),
+        button("Drain", "Copy its replicas to other nodes, then leave", () => this.command.open("drain", { at: address })),
         button("Remove", "Forcibly remove it from the cluster", () => this.command.open("down", { member: address })),
         button("Log level", "Change the log level until the node restarts", () => this.command.open("loglevel", { at: address }))));
   }

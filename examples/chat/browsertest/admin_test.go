@@ -145,8 +145,8 @@ func (p *page) picture(name string) {
 	}
 }
 
-// TestSystemAdminPage looks after a cluster as an operator does: a kill, a scale-out, and a
-// member that is told to leave, by keyboard.
+// TestSystemAdminPage looks after a cluster as an operator does: a kill, a scale-out, a leave
+// and a drain, by keyboard.
 func TestSystemAdminPage(t *testing.T) {
 	chromium := browser(t)
 	nodes := startStore(t)
@@ -194,6 +194,15 @@ func TestSystemAdminPage(t *testing.T) {
 	p.says("[data-testid=members]", gone) // a dry run changes nothing
 	p.run(chromedp.KeyEvent("\r"))
 	p.says("[data-testid=summary]", "4 members")
+
+	drained := nodes.listen[4]
+	p.command(fmt.Sprintf(`[aria-label="Drain %s"]`, drained))
+	p.run(chromedp.KeyEvent("\r"))
+	p.says("[data-testid=effect]", drained+" copies its replicas")
+	p.run(chromedp.KeyEvent("\r"))
+	p.says("[data-testid=effect]", "are left to copy")
+	p.says("[data-testid=log]", drained+" is drained")
+	p.says("[data-testid=summary]", "3 members")
 
 	p.run(chromedp.EmulateViewport(375, 800))
 	p.rest("narrow")

@@ -139,6 +139,7 @@ type Driver struct {
 	planner         *planner.Planner
 	health          diskHealth
 	leaving         leave
+	drain           drainState
 }
 
 // published is the state that other goroutines read.
@@ -315,6 +316,8 @@ func (dr *Driver) step(now time.Time, item any) {
 		dr.handleCut(now, in)
 	case transferRequest:
 		in.done <- dr.handleTransfer(now, in)
+	case drainRequest:
+		dr.drain.until, dr.nextPeriodic = now.Add(in.lifetime), now
 	case leaving:
 		dr.leaving = leave{requested: true, awaitHandlersUntil: in.deadline.Add(-in.deadline.Sub(now) / 5), view: dr.membership.view}
 		dr.nextPeriodic = now
@@ -373,6 +376,7 @@ func (dr *Driver) tick(now time.Time) {
 		if dr.startupDone.Load() { // until then the logs may still delete what the snapshots contain
 			dr.rt.ReportUnknownStored()
 		}
+		dr.advanceDrain(now)
 		dr.replan(now)
 		dr.reportDrained(now)
 	}

@@ -43,8 +43,10 @@ type (
 		to    string
 		done  chan<- error
 	}
-	leaving struct{ deadline time.Time }
-	removed struct{}
+	// drainRequest is a call of DrainFor.
+	drainRequest struct{ lifetime time.Duration }
+	leaving      struct{ deadline time.Time }
+	removed      struct{}
 )
 
 // put queues an item for the loop. Only packets count against the inbox's limit: the shard actors bound their

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/drain"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -28,6 +29,7 @@ type Status struct {
 	Failed                []int
 	Conversion            ConversionProgress
 	Transfers             multiraft.TransferProgress
+	Drain                 drain.Status
 }
 
 // Status returns the current status. It may be called from any goroutine.

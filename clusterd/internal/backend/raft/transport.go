@@ -72,6 +72,7 @@ func (dr *Driver) handleControl(now time.Time, in controlPacket) {
 	case *durablepb.Packet_Express:
 		dr.step(now, groupPacket{b.Express.GetFrom(), b.Express.GetPacket()})
 	case *durablepb.Packet_Census:
+		dr.requestDrain(now, in.from) // first, because a new coordinator plans as soon as it has all replies
 		dr.replyIdentity(in.from)
 	case *durablepb.Packet_Answer:
 		dr.handleIdentityReply(in.from, p.GetView(), b.Answer)
@@ -86,6 +87,8 @@ func (dr *Driver) handleControl(now time.Time, in controlPacket) {
 	case *durablepb.Packet_Move:
 		dr.planner.Pin(int(b.Move.GetShard()), b.Move.GetTo())
 		dr.replan(now)
+	case *durablepb.Packet_Drain:
+		dr.planner.RecordDrain(in.from, now.Add(time.Duration(b.Drain.GetMillis())*time.Millisecond))
 	case *durablepb.Packet_Health:
 		for _, h := range dr.membership.Hosts {
 			if h.Node == in.from {

@@ -1520,6 +1520,7 @@ type Packet struct {
 	//	*Packet_Foreign
 	//	*Packet_Health
 	//	*Packet_Express
+	//	*Packet_Drain
 	Body          isPacket_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1650,6 +1651,15 @@ func (x *Packet) GetExpress() *Express {
 	return nil
 }
 
+func (x *Packet) GetDrain() *Drain {
+	if x != nil {
+		if x, ok := x.Body.(*Packet_Drain); ok {
+			return x.Drain
+		}
+	}
+	return nil
+}
+
 type isPacket_Body interface {
 	isPacket_Body()
 }
@@ -1690,6 +1700,10 @@ type Packet_Express struct {
 	Express *Express `protobuf:"bytes,21,opt,name=express,proto3,oneof"`
 }
 
+type Packet_Drain struct {
+	Drain *Drain `protobuf:"bytes,22,opt,name=drain,proto3,oneof"`
+}
+
 func (*Packet_Census) isPacket_Body() {}
 
 func (*Packet_Answer) isPacket_Body() {}
@@ -1707,6 +1721,8 @@ func (*Packet_Foreign) isPacket_Body() {}
 func (*Packet_Health) isPacket_Body() {}
 
 func (*Packet_Express) isPacket_Body() {}
+
+func (*Packet_Drain) isPacket_Body() {}
 
 // Express is a packet of the groups that bypasses the user lanes.
 type Express struct {
@@ -1987,7 +2003,8 @@ type Plan struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
 	Rows          []*PlanRow             `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`
-	Order         uint64                 `protobuf:"varint,3,opt,name=order,proto3" json:"order,omitempty"` // takes the place of the packet's view where plans are compared, if it is higher
+	Order         uint64                 `protobuf:"varint,3,opt,name=order,proto3" json:"order,omitempty"`                                // takes the place of the packet's view where plans are compared, if it is higher
+	KnowsDrains   bool                   `protobuf:"varint,4,opt,name=knows_drains,json=knowsDrains,proto3" json:"knows_drains,omitempty"` // the planner acts on Drain, unlike earlier releases
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2041,6 +2058,13 @@ func (x *Plan) GetOrder() uint64 {
 		return x.Order
 	}
 	return 0
+}
+
+func (x *Plan) GetKnowsDrains() bool {
+	if x != nil {
+		return x.KnowsDrains
+	}
+	return false
 }
 
 // PlanRow is the planned placement of a shard.
@@ -2211,6 +2235,51 @@ func (x *Health) GetWriteMicros() uint64 {
 	return 0
 }
 
+// Drain asks the planner to move the sender's replicas to other hosts.
+type Drain struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Millis        uint64                 `protobuf:"varint,1,opt,name=millis,proto3" json:"millis,omitempty"` // how long the request applies
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Drain) Reset() {
+	*x = Drain{}
+	mi := &file_pando_durable_durable_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Drain) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Drain) ProtoMessage() {}
+
+func (x *Drain) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_durable_durable_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Drain.ProtoReflect.Descriptor instead.
+func (*Drain) Descriptor() ([]byte, []int) {
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *Drain) GetMillis() uint64 {
+	if x != nil {
+		return x.Millis
+	}
+	return 0
+}
+
 // Foreign tells that the sender's store belongs to other data and takes no part.
 type Foreign struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2220,7 +2289,7 @@ type Foreign struct {
 
 func (x *Foreign) Reset() {
 	*x = Foreign{}
-	mi := &file_pando_durable_durable_proto_msgTypes[27]
+	mi := &file_pando_durable_durable_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2232,7 +2301,7 @@ func (x *Foreign) String() string {
 func (*Foreign) ProtoMessage() {}
 
 func (x *Foreign) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_durable_durable_proto_msgTypes[27]
+	mi := &file_pando_durable_durable_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2245,7 +2314,7 @@ func (x *Foreign) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Foreign.ProtoReflect.Descriptor instead.
 func (*Foreign) Descriptor() ([]byte, []int) {
-	return file_pando_durable_durable_proto_rawDescGZIP(), []int{27}
+	return file_pando_durable_durable_proto_rawDescGZIP(), []int{28}
 }
 
 var File_pando_durable_durable_proto protoreflect.FileDescriptor
@@ -2381,7 +2450,7 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x04open\x18\x06 \x01(\bR\x04open\x12\x1d\n" +
 	"\n" +
 	"created_ms\x18\a \x01(\x04R\tcreatedMs\x12\x1a\n" +
-	"\bprotocol\x18\b \x01(\rR\bprotocol\"\xef\x03\n" +
+	"\bprotocol\x18\b \x01(\rR\bprotocol\"\xa0\x04\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x122\n" +
 	"\x06census\x18\x02 \x01(\v2\x18.pando.durable.v1.CensusH\x00R\x06census\x122\n" +
@@ -2392,7 +2461,8 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x04move\x18\a \x01(\v2\x16.pando.durable.v1.MoveH\x00R\x04move\x125\n" +
 	"\aforeign\x18\b \x01(\v2\x19.pando.durable.v1.ForeignH\x00R\aforeign\x122\n" +
 	"\x06health\x18\x14 \x01(\v2\x18.pando.durable.v1.HealthH\x00R\x06health\x125\n" +
-	"\aexpress\x18\x15 \x01(\v2\x19.pando.durable.v1.ExpressH\x00R\aexpressB\x06\n" +
+	"\aexpress\x18\x15 \x01(\v2\x19.pando.durable.v1.ExpressH\x00R\aexpress\x12/\n" +
+	"\x05drain\x18\x16 \x01(\v2\x17.pando.durable.v1.DrainH\x00R\x05drainB\x06\n" +
 	"\x04body\"5\n" +
 	"\aExpress\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x06R\x04from\x12\x16\n" +
@@ -2413,11 +2483,12 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\aprimary\x18\x04 \x01(\x06R\aprimary\x12\x1a\n" +
 	"\breplicas\x18\x05 \x03(\x06R\breplicas\x12\x1a\n" +
 	"\blearners\x18\x06 \x03(\x06R\blearners\x12\x16\n" +
-	"\x06vacant\x18\a \x01(\bR\x06vacant\"c\n" +
+	"\x06vacant\x18\a \x01(\bR\x06vacant\"\x86\x01\n" +
 	"\x04Plan\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12-\n" +
 	"\x04rows\x18\x02 \x03(\v2\x19.pando.durable.v1.PlanRowR\x04rows\x12\x14\n" +
-	"\x05order\x18\x03 \x01(\x04R\x05order\"S\n" +
+	"\x05order\x18\x03 \x01(\x04R\x05order\x12!\n" +
+	"\fknows_drains\x18\x04 \x01(\bR\vknowsDrains\"S\n" +
 	"\aPlanRow\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x18\n" +
 	"\amembers\x18\x02 \x03(\x06R\amembers\x12\x18\n" +
@@ -2427,7 +2498,9 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x02to\x18\x02 \x01(\x06R\x02to\"?\n" +
 	"\x06Health\x12\x12\n" +
 	"\x04full\x18\x01 \x01(\bR\x04full\x12!\n" +
-	"\fwrite_micros\x18\x02 \x01(\x04R\vwriteMicros\"\t\n" +
+	"\fwrite_micros\x18\x02 \x01(\x04R\vwriteMicros\"\x1f\n" +
+	"\x05Drain\x12\x16\n" +
+	"\x06millis\x18\x01 \x01(\x04R\x06millis\"\t\n" +
 	"\aForeignB@Z>github.com/pando-go/pando/clusterd/internal/entities/durablepbb\x06proto3"
 
 var (
@@ -2442,7 +2515,7 @@ func file_pando_durable_durable_proto_rawDescGZIP() []byte {
 	return file_pando_durable_durable_proto_rawDescData
 }
 
-var file_pando_durable_durable_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
+var file_pando_durable_durable_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_pando_durable_durable_proto_goTypes = []any{
 	(*Command)(nil),      // 0: pando.durable.v1.Command
 	(*Change)(nil),       // 1: pando.durable.v1.Change
@@ -2471,64 +2544,66 @@ var file_pando_durable_durable_proto_goTypes = []any{
 	(*PlanRow)(nil),      // 24: pando.durable.v1.PlanRow
 	(*Move)(nil),         // 25: pando.durable.v1.Move
 	(*Health)(nil),       // 26: pando.durable.v1.Health
-	(*Foreign)(nil),      // 27: pando.durable.v1.Foreign
-	(*LedgerChange)(nil), // 28: pando.durable.v1.LedgerChange
-	(*FeedChange)(nil),   // 29: pando.durable.v1.FeedChange
-	(*Prior)(nil),        // 30: pando.durable.v1.Prior
-	(*MapChange)(nil),    // 31: pando.durable.v1.MapChange
-	(*Ledger)(nil),       // 32: pando.durable.v1.Ledger
-	(*FeedState)(nil),    // 33: pando.durable.v1.FeedState
-	(*FeedEntry)(nil),    // 34: pando.durable.v1.FeedEntry
-	(*Totals)(nil),       // 35: pando.durable.v1.Totals
-	(*History)(nil),      // 36: pando.durable.v1.History
-	(*MapInfo)(nil),      // 37: pando.durable.v1.MapInfo
+	(*Drain)(nil),        // 27: pando.durable.v1.Drain
+	(*Foreign)(nil),      // 28: pando.durable.v1.Foreign
+	(*LedgerChange)(nil), // 29: pando.durable.v1.LedgerChange
+	(*FeedChange)(nil),   // 30: pando.durable.v1.FeedChange
+	(*Prior)(nil),        // 31: pando.durable.v1.Prior
+	(*MapChange)(nil),    // 32: pando.durable.v1.MapChange
+	(*Ledger)(nil),       // 33: pando.durable.v1.Ledger
+	(*FeedState)(nil),    // 34: pando.durable.v1.FeedState
+	(*FeedEntry)(nil),    // 35: pando.durable.v1.FeedEntry
+	(*Totals)(nil),       // 36: pando.durable.v1.Totals
+	(*History)(nil),      // 37: pando.durable.v1.History
+	(*MapInfo)(nil),      // 38: pando.durable.v1.MapInfo
 }
 var file_pando_durable_durable_proto_depIdxs = []int32{
 	1,  // 0: pando.durable.v1.Command.changes:type_name -> pando.durable.v1.Change
 	5,  // 1: pando.durable.v1.Command.confirmed:type_name -> pando.durable.v1.Confirmed
-	28, // 2: pando.durable.v1.Command.ledger:type_name -> pando.durable.v1.LedgerChange
-	29, // 3: pando.durable.v1.Command.feed:type_name -> pando.durable.v1.FeedChange
+	29, // 2: pando.durable.v1.Command.ledger:type_name -> pando.durable.v1.LedgerChange
+	30, // 3: pando.durable.v1.Command.feed:type_name -> pando.durable.v1.FeedChange
 	10, // 4: pando.durable.v1.Change.events:type_name -> pando.durable.v1.Event
 	9,  // 5: pando.durable.v1.Change.timers:type_name -> pando.durable.v1.Timer
 	2,  // 6: pando.durable.v1.Change.sends:type_name -> pando.durable.v1.Send
 	3,  // 7: pando.durable.v1.Change.taken:type_name -> pando.durable.v1.Taken
-	30, // 8: pando.durable.v1.Change.prior:type_name -> pando.durable.v1.Prior
-	31, // 9: pando.durable.v1.Change.maps:type_name -> pando.durable.v1.MapChange
+	31, // 8: pando.durable.v1.Change.prior:type_name -> pando.durable.v1.Prior
+	32, // 9: pando.durable.v1.Change.maps:type_name -> pando.durable.v1.MapChange
 	2,  // 10: pando.durable.v1.Delivery.sends:type_name -> pando.durable.v1.Send
 	14, // 11: pando.durable.v1.Page.entities:type_name -> pando.durable.v1.Entity
 	5,  // 12: pando.durable.v1.Received.last:type_name -> pando.durable.v1.Confirmed
 	13, // 13: pando.durable.v1.Shard.kinds:type_name -> pando.durable.v1.Kind
 	2,  // 14: pando.durable.v1.Shard.sends:type_name -> pando.durable.v1.Send
 	8,  // 15: pando.durable.v1.Shard.received:type_name -> pando.durable.v1.Received
-	32, // 16: pando.durable.v1.Shard.ledger:type_name -> pando.durable.v1.Ledger
-	33, // 17: pando.durable.v1.Shard.feed_state:type_name -> pando.durable.v1.FeedState
-	34, // 18: pando.durable.v1.Shard.feed:type_name -> pando.durable.v1.FeedEntry
-	34, // 19: pando.durable.v1.Shard.history:type_name -> pando.durable.v1.FeedEntry
+	33, // 16: pando.durable.v1.Shard.ledger:type_name -> pando.durable.v1.Ledger
+	34, // 17: pando.durable.v1.Shard.feed_state:type_name -> pando.durable.v1.FeedState
+	35, // 18: pando.durable.v1.Shard.feed:type_name -> pando.durable.v1.FeedEntry
+	35, // 19: pando.durable.v1.Shard.history:type_name -> pando.durable.v1.FeedEntry
 	11, // 20: pando.durable.v1.Meta.resident:type_name -> pando.durable.v1.Shard
-	35, // 21: pando.durable.v1.Meta.totals:type_name -> pando.durable.v1.Totals
+	36, // 21: pando.durable.v1.Meta.totals:type_name -> pando.durable.v1.Totals
 	14, // 22: pando.durable.v1.Kind.entities:type_name -> pando.durable.v1.Entity
 	10, // 23: pando.durable.v1.Entity.events:type_name -> pando.durable.v1.Event
 	9,  // 24: pando.durable.v1.Entity.timers:type_name -> pando.durable.v1.Timer
-	36, // 25: pando.durable.v1.Entity.history:type_name -> pando.durable.v1.History
-	37, // 26: pando.durable.v1.Entity.maps:type_name -> pando.durable.v1.MapInfo
+	37, // 25: pando.durable.v1.Entity.history:type_name -> pando.durable.v1.History
+	38, // 26: pando.durable.v1.Entity.maps:type_name -> pando.durable.v1.MapInfo
 	20, // 27: pando.durable.v1.Packet.census:type_name -> pando.durable.v1.Census
 	20, // 28: pando.durable.v1.Packet.answer:type_name -> pando.durable.v1.Census
 	17, // 29: pando.durable.v1.Packet.charter:type_name -> pando.durable.v1.Charter
 	21, // 30: pando.durable.v1.Packet.rows:type_name -> pando.durable.v1.Rows
 	23, // 31: pando.durable.v1.Packet.plan:type_name -> pando.durable.v1.Plan
 	25, // 32: pando.durable.v1.Packet.move:type_name -> pando.durable.v1.Move
-	27, // 33: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
+	28, // 33: pando.durable.v1.Packet.foreign:type_name -> pando.durable.v1.Foreign
 	26, // 34: pando.durable.v1.Packet.health:type_name -> pando.durable.v1.Health
 	19, // 35: pando.durable.v1.Packet.express:type_name -> pando.durable.v1.Express
-	17, // 36: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
-	22, // 37: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
-	22, // 38: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
-	24, // 39: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
-	40, // [40:40] is the sub-list for method output_type
-	40, // [40:40] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	27, // 36: pando.durable.v1.Packet.drain:type_name -> pando.durable.v1.Drain
+	17, // 37: pando.durable.v1.Census.charter:type_name -> pando.durable.v1.Charter
+	22, // 38: pando.durable.v1.Rows.rows:type_name -> pando.durable.v1.Row
+	22, // 39: pando.durable.v1.Rows.newer:type_name -> pando.durable.v1.Row
+	24, // 40: pando.durable.v1.Plan.rows:type_name -> pando.durable.v1.PlanRow
+	41, // [41:41] is the sub-list for method output_type
+	41, // [41:41] is the sub-list for method input_type
+	41, // [41:41] is the sub-list for extension type_name
+	41, // [41:41] is the sub-list for extension extendee
+	0,  // [0:41] is the sub-list for field type_name
 }
 
 func init() { file_pando_durable_durable_proto_init() }
@@ -2551,6 +2626,7 @@ func file_pando_durable_durable_proto_init() {
 		(*Packet_Foreign)(nil),
 		(*Packet_Health)(nil),
 		(*Packet_Express)(nil),
+		(*Packet_Drain)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -2558,7 +2634,7 @@ func file_pando_durable_durable_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_durable_durable_proto_rawDesc), len(file_pando_durable_durable_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   28,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

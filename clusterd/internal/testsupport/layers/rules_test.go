@@ -74,6 +74,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/harness"},
 		{Dir: "clusterd/internal/inbox"},
 		{Dir: "clusterd/internal/inspect"},
+		{Dir: "clusterd/internal/drain"},
 		{Dir: "clusterd/internal/leavehook", Imports: []string{"actor"}},
 		{Dir: "clusterd/internal/storeformat", Imports: []string{"clusterd/store"}},
 		{Dir: "clusterd/internal/storewriter", Imports: []string{"clusterd/internal/inbox", "clusterd/store"}},
@@ -149,7 +150,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/backup", Imports: []string{"clusterd"}},
 		{Dir: "clusterd/admin", Imports: []string{"actor", "clusterd", "remote"}},
 		{Dir: "clusterd/app", Imports: []string{"clusterd", "remote"}},
-		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/entity/postgres", "clusterd/internal/inspect", "clusterd/backup", "clusterd/internal/backend/postgres/pgimport", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "clusterd/store", "remote/textfile"}, Program: true},
+		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/entity/postgres", "clusterd/internal/drain", "clusterd/internal/inspect", "clusterd/backup", "clusterd/internal/backend/postgres/pgimport", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "clusterd/store", "remote/textfile"}, Program: true},
 		{Dir: "examples/internal/seedflag", Imports: []string{"examples/internal", "seedjoin/discovery"}, Program: true},
 		{Dir: "examples", Imports: []string{"actor", "mailbox", "remote", "clusterd", "examples/internal/launcher", "examples/internal/seedflag"}, Program: true},
 	}

@@ -119,6 +119,8 @@ type Machine struct {
 	awaySince map[string]time.Time
 	// stopView is the view in which this store learned that its node is stopping, or 0 if it is not.
 	stopView uint64
+	// drainUntil is when this store's drain ends.
+	drainUntil time.Time
 	// lead is the state of the leader's role. It is reset in every view.
 	lead leader
 	// progressDue is set when the leader needs a new progress report from this store.

@@ -52,7 +52,7 @@ func (m *Machine) sendProgress(to string, answer bool) {
 	n := len(m.ranges)
 	t := &ringpb.Progress{
 		Phases: make([]uint64, n), States: make([]byte, n), Proposals: make([]byte, n),
-		Answer: answer, View: m.view.Number, StopView: m.stopView, DiskFull: m.diskFull,
+		Answer: answer, View: m.view.Number, StopView: m.stopView, DiskFull: m.diskFull, Draining: new(m.draining()),
 	}
 	for i, r := range m.ranges {
 		t.Phases[i] = r.epoch()
@@ -99,7 +99,7 @@ func (m *Machine) handleProgress(p *ringpb.Packet, t *ringpb.Progress) error {
 // stillFilled returns a report in which a replica whose disk is out counts as filled if it was so before,
 // in the same epoch. It needs no source, and nobody replaces it: there is nothing to wait for.
 func stillFilled(before, t *ringpb.Progress) *ringpb.Progress {
-	t = &ringpb.Progress{Phases: t.Phases, States: slices.Clone(t.States), Proposals: t.Proposals, View: t.View, StopView: t.StopView, DiskFull: t.DiskFull}
+	t = &ringpb.Progress{Phases: t.Phases, States: slices.Clone(t.States), Proposals: t.Proposals, View: t.View, StopView: t.StopView, DiskFull: t.DiskFull, Draining: t.Draining}
 	for i, was := range before.GetStates() {
 		if was == isFilled && t.States[i] == isDiskDown && t.Phases[i] == before.Phases[i] {
 			t.States[i] = isFilled
@@ -269,15 +269,16 @@ func (m *Machine) target() [][]slots.Node {
 			members = append(members, slots.Member{Node: slots.Node(store), Zone: zone})
 		}
 	}
+	draining := m.drainingStores()
 	for _, n := range m.view.Members {
-		if !n.HandsOff {
+		if !n.HandsOff && !draining[n.Store] {
 			add(n.Store, n.Zone)
 		}
 	}
 	for i, r := range m.ranges {
 		for _, s := range r.copies() {
 			current[i] = append(current[i], slots.Node(s))
-			if m.mayReturn(s) {
+			if m.mayReturn(s) && len(draining) == 0 {
 				add(s, m.zoneOf(&r.rangeInfo, s))
 			}
 		}

@@ -1408,6 +1408,7 @@ type Progress struct {
 	View          uint64                 `protobuf:"varint,5,opt,name=view,proto3" json:"view,omitempty"`                         // the sender refuses proposals from earlier views
 	StopView      uint64                 `protobuf:"varint,6,opt,name=stop_view,json=stopView,proto3" json:"stop_view,omitempty"` // the view in which the sender learned that its node stops; 0 = it does not
 	DiskFull      bool                   `protobuf:"varint,7,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"` // only the reserve is left
+	Draining      *bool                  `protobuf:"varint,8,opt,name=draining,proto3,oneof" json:"draining,omitempty"`           // the sender wants to have no ranges; earlier releases omit and ignore it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1487,6 +1488,13 @@ func (x *Progress) GetStopView() uint64 {
 func (x *Progress) GetDiskFull() bool {
 	if x != nil {
 		return x.DiskFull
+	}
+	return false
+}
+
+func (x *Progress) GetDraining() bool {
+	if x != nil && x.Draining != nil {
+		return *x.Draining
 	}
 	return false
 }
@@ -2880,7 +2888,7 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\tHandshake\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x123\n" +
 	"\bidentity\x18\x02 \x01(\v2\x17.pando.ring.v1.IdentityR\bidentity\x12\x16\n" +
-	"\x06answer\x18\x03 \x01(\bR\x06answer\"\xbe\x01\n" +
+	"\x06answer\x18\x03 \x01(\bR\x06answer\"\xec\x01\n" +
 	"\bProgress\x12\x16\n" +
 	"\x06phases\x18\x01 \x03(\x04R\x06phases\x12\x16\n" +
 	"\x06states\x18\x02 \x01(\fR\x06states\x12\x16\n" +
@@ -2888,7 +2896,9 @@ const file_pando_ring_ring_proto_rawDesc = "" +
 	"\tproposals\x18\x04 \x01(\fR\tproposals\x12\x12\n" +
 	"\x04view\x18\x05 \x01(\x04R\x04view\x12\x1b\n" +
 	"\tstop_view\x18\x06 \x01(\x04R\bstopView\x12\x1b\n" +
-	"\tdisk_full\x18\a \x01(\bR\bdiskFull\"8\n" +
+	"\tdisk_full\x18\a \x01(\bR\bdiskFull\x12\x1f\n" +
+	"\bdraining\x18\b \x01(\bH\x00R\bdraining\x88\x01\x01B\v\n" +
+	"\t_draining\"8\n" +
 	"\aPrepare\x12-\n" +
 	"\x06ballot\x18\x01 \x01(\v2\x15.pando.ring.v1.BallotR\x06ballot\"\x9e\x01\n" +
 	"\aPromise\x12-\n" +
@@ -3137,6 +3147,7 @@ func file_pando_ring_ring_proto_init() {
 		(*Packet_PurgeVote)(nil),
 		(*Packet_Purge)(nil),
 	}
+	file_pando_ring_ring_proto_msgTypes[11].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

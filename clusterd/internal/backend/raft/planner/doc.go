@@ -13,4 +13,7 @@
 // until a majority of each remains, down to one replica, since they could not be changed afterwards.
 // After [Planner.ReplaceLeavers], every leave is a hand-off, and groups also drop a host that has left
 // and stays away. A group never shrinks because of a crash alone.
+//
+// The replicas of a draining host move to other hosts without a time limit, and missing hosts are then
+// replaced without delay. A group never shrinks because of a drain.
 package planner

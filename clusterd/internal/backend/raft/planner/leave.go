@@ -80,10 +80,11 @@ func (c planInput) postponeCopies(units, current [][]slots.Node, replicas int) [
 	return units
 }
 
-// staying returns the members that have a complete replica, the planned primary first if it is one of them.
+// staying returns the members and draining hosts that have a complete replica, the planned primary first if
+// it is one of them.
 func (c planInput) staying(unit, complete []slots.Node) (stay []slots.Node) {
 	for _, n := range slices.Concat(unit, complete) {
-		if c.isMember(n) && slices.Contains(complete, n) && !slices.Contains(stay, n) {
+		if (c.isMember(n) || slices.Contains(c.draining, n)) && slices.Contains(complete, n) && !slices.Contains(stay, n) {
 			stay = append(stay, n)
 		}
 	}

@@ -14,11 +14,12 @@ import (
 
 // planInput describes the hosts for which a plan is made.
 type planInput struct {
-	members []slots.Member // hosts that may get replicas, sorted by id
-	absent  []slots.Node   // hosts that keep a replica only if no member can take it, in order of preference
-	urgent  []slots.Node   // hosts that leave or have left, and whose shards cannot wait for new replicas
-	handOff bool           // see leave.handOff
-	unseen  bool           // a member was gone before this node could see its zone
+	members  []slots.Member // hosts that may get replicas, sorted by id
+	absent   []slots.Node   // hosts that keep a replica only if no member can take it, in order of preference
+	draining []slots.Node   // the absent hosts that are running and not leaving
+	urgent   []slots.Node   // hosts that leave or have left, and whose shards cannot wait for new replicas
+	handOff  bool           // see leave.handOff
+	unseen   bool           // a member was gone before this node could see its zone
 
 	complete  [][]slots.Node      // the hosts with a complete replica, by shard
 	healthy   []slots.Node        // present hosts with healthy disks
@@ -226,7 +227,7 @@ func (c planInput) keepAbsent(unit, complete []slots.Node, replicas int) []slots
 		room = min(room, len(unit)-1)
 	}
 	for _, n := range c.absent {
-		if room > 0 && slices.Contains(complete, n) {
+		if room > 0 && slices.Contains(complete, n) && !slices.Contains(unit, n) {
 			unit = append(unit, n)
 			room--
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -43,13 +44,14 @@ type Planner struct {
 	// node started. replaced holds only the latter.
 	departed, replaced map[uint64]bool
 
+	drains         map[member.Node]time.Time // when each drain ends
 	leave          leave
 	replaceLeavers bool // see ReplaceLeavers
 }
 
 // New returns a planner that has not planned yet.
 func New(cfg Config) *Planner {
-	return &Planner{cfg: cfg, disks: diskTable{}, departed: map[uint64]bool{}, replaced: map[uint64]bool{}}
+	return &Planner{cfg: cfg, disks: diskTable{}, drains: map[member.Node]time.Time{}, departed: map[uint64]bool{}, replaced: map[uint64]bool{}}
 }
 
 // Next computes the plan, and reports whether it must be sent to the hosts now.
@@ -208,6 +210,7 @@ func (p *Planner) candidates(now time.Time, s Situation) (among planInput, able 
 	}
 	p.leave = p.leave.advance(now, s, able, p.replaceLeavers)
 	among.handOff = p.leave.handOff
+	p.excludeDraining(now, s, &among)
 	p.addAwayHosts(now, s, &among)
 	slices.SortFunc(among.members, func(a, b slots.Member) int { return cmp.Compare(a.Node, b.Node) })
 	return among, able
@@ -235,8 +238,8 @@ func (p *Planner) addAwayHosts(now time.Time, s Situation, among *planInput) {
 		case s.Replaced(id), p.replaced[id]: // it cannot return
 		case long && dismissed: // writes at All wait until it is removed
 			among.urgent = append(among.urgent, n)
-		default: // a hand-off cannot wait for other hosts to return
-			among.addAway(n, s, long || dismissed || among.handOff)
+		default: // a hand-off or drain cannot wait for other hosts to return
+			among.addAway(n, s, long || dismissed || among.handOff || len(among.draining) > 0)
 		}
 	}
 }

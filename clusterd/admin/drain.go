@@ -1,0 +1,176 @@
+package admin
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/drain"
+	"github.com/pando-go/pando/clusterd/internal/leavehook"
+)
+
+// drainPart is a service that has replicas on this node.
+type drainPart struct {
+	drain.Service
+	drain.Status
+	name string // of its data, in the plural
+	// gaps returns the number of replicas that the cluster lacks, and the members that have the others.
+	gaps func(Overview) (missing int, holders []string)
+}
+
+// drainParts returns the parts to drain, and a warning for each of the others. A part whose drain has begun
+// is never skipped, because the operator expects its copies.
+func drainParts(n *clusterd.Node) (parts []drainPart, warnings []string) {
+	add := func(service string, p drainPart) {
+		var ok bool
+		if p.Service, ok = n.ServiceHandle().Attachment(service).(drain.Service); !ok || !hosts(n.Self(), service) {
+			return
+		}
+		p.Status = p.DrainStatus()
+		if others := countOtherHosts(n, service); others < p.Factor {
+			p.Obstacle = fmt.Sprintf("no other node can take them, since %d nodes would remain for %d replicas", others, p.Factor)
+		}
+		if p.Obstacle != "" && !p.Draining {
+			warnings = append(warnings, fmt.Sprintf("warning: its %s are not copied first, so keep its directory: %s", p.name, p.Obstacle))
+		} else {
+			parts = append(parts, p)
+		}
+	}
+	add("durable", drainPart{name: "durable shards", gaps: Overview.shardGaps})
+	add("ring", drainPart{name: "ring ranges", gaps: Overview.ringGaps})
+	return parts, warnings
+}
+
+// hosts reports whether a member has a store for a service, even an empty one.
+func hosts(m clusterd.Member, service string) bool {
+	return slices.ContainsFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == service })
+}
+
+// countOtherHosts includes the nodes that are still joining.
+func countOtherHosts(n *clusterd.Node, service string) (count int) {
+	for _, m := range n.View().Members {
+		count += boolInt(m.Address != n.Self().Address && m.Status <= member.Up && hosts(m, service))
+	}
+	return count
+}
+
+// drain starts or extends a drain, and reports its progress.
+func (h *Handler) drain(r *http.Request) (any, error) {
+	dry, err := h.authorize(r)
+	if err == nil {
+		err = h.needQuorum()
+	}
+	if err != nil {
+		return nil, err
+	}
+	self := h.node.Self()
+	parts, warnings := drainParts(h.node)
+	emptied := len(parts) > 0 && !slices.ContainsFunc(parts, func(p drainPart) bool { return !p.Draining || p.Left > 0 })
+	if self.Status != member.Up && !emptied && h.mayHaveReplicas() {
+		return nil, refuse(http.StatusConflict, "%s is not up, so it cannot copy its replicas; keep its directory and retry when it is up, or use leave", self.Address)
+	}
+	progress := drain.Progress{DryRun: dry, KeepDirectory: len(warnings) > 0}
+	if dry {
+		progress.Text = strings.Join(append([]string{describeDrain(h.node, parts)}, warnings...), "; ")
+		return progress, nil
+	}
+	lines, lifetime := h.drainWaits(r, parts), drain.Lifetime
+	if progress.Done = len(lines) == 0; progress.Done {
+		lifetime += leavehook.Timeout(h.node.System()) // the node stays up while its first leave hooks run
+	}
+	h.extendDrain(r, parts, lifetime)
+	switch lines = append(lines, warnings...); {
+	case len(lines) > 0:
+		progress.Text = self.Address + ": " + strings.Join(lines, "; ")
+	case len(parts) > 0:
+		progress.Text = self.Address + " is drained: its data is on other nodes"
+	default:
+		progress.Text = self.Address + " has no replicas to copy"
+	}
+	return progress, nil
+}
+
+// mayHaveReplicas also works before the node has joined.
+func (h *Handler) mayHaveReplicas() bool {
+	own := h.ownReport()
+	return own.Store != nil || own.Ring != nil
+}
+
+func describeDrain(n *clusterd.Node, parts []drainPart) string {
+	text := n.Self().Address
+	for _, p := range parts {
+		text += fmt.Sprintf(" copies its replicas of %d %s to other nodes,", p.Left, p.name)
+	}
+	return text + " hands off its entities, leaves the cluster and stops"
+}
+
+func (h *Handler) extendDrain(r *http.Request, parts []drainPart, lifetime time.Duration) {
+	for _, p := range parts {
+		p.DrainFor(lifetime)
+		if !p.Draining {
+			text := fmt.Sprintf("%s copies its %s to other nodes", h.node.Self().Address, p.name)
+			h.node.System().Log().Info("admin command", "command", "drain", "from", r.RemoteAddr, "effect", text)
+			h.timeline.logCommand("drain", text)
+		}
+	}
+}
+
+// drainWaits returns the reasons why the node must not leave yet.
+func (h *Handler) drainWaits(r *http.Request, parts []drainPart) (waits []string) {
+	for _, p := range parts {
+		if p.Obstacle != "" {
+			waits = append(waits, fmt.Sprintf("its %s are waiting: %s", p.name, p.Obstacle))
+		} else if p.Left > 0 || !p.Draining {
+			waits = append(waits, fmt.Sprintf("%d %s are left to copy", p.Left, p.name))
+		}
+	}
+	if len(waits) > 0 || len(parts) == 0 {
+		return waits
+	}
+	o := h.survey(r.Context())
+	for _, p := range parts {
+		missing, holders := p.gaps(o)
+		if missing > 0 {
+			waits = append(waits, fmt.Sprintf("%d replicas of %s are still missing on other nodes", missing, p.name))
+		} else if unsound := o.unsound(holders); len(unsound) > 0 {
+			waits = append(waits, fmt.Sprintf("the %s on %s are unreachable, faulty or catching up", p.name, abbreviate(unsound)))
+		}
+	}
+	return waits
+}
+
+func (o Overview) shardGaps() (missing int, holders []string) {
+	for _, s := range o.Shards.Shards {
+		holders = append(append(holders, s.Primary), s.Replicas...)
+	}
+	return missingCopies(o.Shards.Shards), holders
+}
+
+func (o Overview) ringGaps() (missing int, holders []string) {
+	for _, n := range o.Nodes {
+		m, _ := o.Cluster.member(n.Address)
+		if n.Ring != nil {
+			missing += max(n.Ring.Missing, n.Ring.Filling)
+		}
+		if m.Meta["ring"] != "" && (n.Ring == nil || n.Ring.Ranges > 0) {
+			holders = append(holders, n.Address)
+		}
+	}
+	return missing, holders
+}
+
+// unsound returns those of the given members whose replicas may be incomplete.
+func (o Overview) unsound(holders []string) (addresses []string) {
+	behind := o.replicasBehind()
+	for _, n := range o.Nodes {
+		silent := n.Kinds == nil && !n.NoAdmin
+		if (silent || !n.storesIntact() || behind[n.Address] > 0) && slices.Contains(holders, n.Address) {
+			addresses = append(addresses, n.Address)
+		}
+	}
+	return addresses
+}

@@ -1,0 +1,90 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/drain"
+)
+
+// drainInterval is how often a drain is extended and its progress is read.
+const drainInterval = time.Second
+
+// drainMember waits until a member's replicas are on other nodes, and then makes it leave.
+func drainMember(ctx context.Context, c *call) error {
+	stay := c.flags.Bool("no-leave")
+	p, err := requestDrain(ctx, c)
+	switch {
+	case err != nil:
+		return err
+	case stay && p.KeepDirectory:
+		return errors.New(p.Text)
+	case stay && c.dry:
+		return c.printEffect(admin.Effect{DryRun: true, Text: c.args[0] + " copies its replicas to other nodes, and keeps running"})
+	case c.dry:
+		return c.printEffect(admin.Effect{DryRun: true, Text: p.Text})
+	}
+	if err := awaitDrain(ctx, c, p); err != nil {
+		return err
+	}
+	if stay {
+		return c.printEffect(admin.Effect{Text: fmt.Sprintf("stop %s within %v, or it takes replicas again", c.args[0], drain.Lifetime)})
+	}
+	return leave(ctx, c)
+}
+
+// requestDrain starts or extends a drain.
+func requestDrain(ctx context.Context, c *call) (p drain.Progress, err error) {
+	values := c.values("at")
+	values.Set("dry-run", strconv.FormatBool(c.dry))
+	switch _, err = c.fetchJSON(ctx, http.MethodPost, "/drain", values, &p); {
+	case ctx.Err() != nil:
+		return p, fmt.Errorf("%w: %s keeps running, and takes replicas again in %v unless you repeat the command", errInterrupted, c.args[0], drain.Lifetime)
+	case isUnknownRoute(err):
+		p = drain.Progress{Done: true, KeepDirectory: true,
+			Text: c.args[0] + " can only leave; warning: its replicas are not copied first, so keep its directory: it or the queried node runs an earlier release"}
+		values.Set("dry-run", "true")
+		_, err = c.fetchJSON(ctx, http.MethodPost, "/leave", values, new(admin.Effect)) // checks the service, the token and the address
+	case err == nil && p.Text == "":
+		err = c.notAdminError("/drain")
+	}
+	return p, err
+}
+
+// awaitDrain prints the progress until the drain is done. It fails rather than copy less than it began to.
+func awaitDrain(ctx context.Context, c *call, last drain.Progress) error {
+	fmt.Fprintln(c.errs, sanitize(last.Text))
+	for !last.Done {
+		select {
+		case <-time.After(drainInterval):
+		case <-ctx.Done():
+		}
+		p, err := requestDrain(ctx, c)
+		switch {
+		case err != nil:
+			return err
+		case p.KeepDirectory && !last.KeepDirectory:
+			return fmt.Errorf("the drain cannot continue: %s", p.Text)
+		case p.Text != last.Text:
+			fmt.Fprintln(c.errs, sanitize(p.Text))
+		}
+		last = p
+	}
+	return nil
+}
+
+// isUnknownRoute reports whether the queried node, or the member to which it relayed, lacks a route. Released
+// members report that only by these texts.
+func isUnknownRoute(err error) bool {
+	if e, ok := errors.AsType[unexpectedStatusError](err); ok {
+		return e.status == http.StatusNotFound || e.status == http.StatusMethodNotAllowed
+	}
+	return err != nil && (strings.HasPrefix(err.Error(), "that node does not support this request") ||
+		strings.HasPrefix(err.Error(), "that node does not know this question"))
+}

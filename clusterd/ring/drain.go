@@ -1,0 +1,31 @@
+package ring
+
+import (
+	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/drain"
+	"github.com/pando-go/pando/clusterd/ring/internal/replica"
+)
+
+var _ drain.Service = (*service)(nil)
+
+// DrainFor implements drain.Service.
+func (s *service) DrainFor(d time.Duration) {
+	s.do(func(now time.Time) { s.machine.DrainUntil(now.Add(d)) })
+}
+
+// DrainStatus implements drain.Service.
+func (s *service) DrainStatus() drain.Status { return *s.drain.Load() }
+
+func (s *service) publishDrain(m replica.Status) {
+	st := &drain.Status{Factor: s.cfg.Replicas, Draining: m.Draining, Left: m.Copies + m.Leaving}
+	switch {
+	case s.givenUp:
+		st.Obstacle = "its store is not in use"
+	case s.disk.fault() != "":
+		st.Obstacle = "its disk is failing"
+	case m.DrainIgnored:
+		st.Obstacle = "the node that places them runs an earlier release"
+	}
+	s.drain.Store(st)
+}
