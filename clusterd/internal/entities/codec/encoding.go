@@ -78,12 +78,14 @@ func typeName(t reflect.Type) string {
 }
 
 func (b *encodingBuilder) jsonFieldType(f *field) string {
-	typ, kind := b.jsonType(f.schema, nil), indirect(f.schema.typ).Kind()
-	if isScalar := kind <= reflect.Float64 || kind == reflect.String; isScalar && f.quoted {
+	typ := b.jsonType(f.schema, nil)
+	if isScalar(indirect(f.schema.typ)) && f.quoted {
 		return typ + ",string"
 	}
 	return typ
 }
+
+func isScalar(t reflect.Type) bool { return t.Kind() <= reflect.Float64 || t.Kind() == reflect.String }
 
 func containerPrefix(t reflect.Type) string {
 	switch {

@@ -18,8 +18,7 @@ func probeTag(declared reflect.StructField, f *field) error {
 		return nil
 	}
 	sample, text := standIn(declared.Type, f.quoted)
-	probe := reflect.New(reflect.StructOf([]reflect.StructField{{Name: declared.Name, Type: sample.Type(), Tag: declared.Tag}}))
-	value := probe.Elem().Field(0)
+	probe, value := newProbe(declared, sample.Type())
 	object := func(name string) string { return `{"` + name + `":` + text + `}` }
 
 	value.Set(sample)
@@ -39,6 +38,12 @@ func probeTag(declared reflect.StructField, f *field) error {
 	return nil
 }
 
+// newProbe returns a pointer to a struct, and its only field, which is like declared but has the type t.
+func newProbe(declared reflect.StructField, t reflect.Type) (probe, value reflect.Value) {
+	probe = reflect.New(reflect.StructOf([]reflect.StructField{{Name: declared.Name, Type: t, Tag: declared.Tag}}))
+	return probe, probe.Elem().Field(0)
+}
+
 // standIn returns a value to which the same options apply as to t, and its encoding. A value of t would not
 // do, because its marshalers may reject any value that this package makes up.
 func standIn(t reflect.Type, quoted bool) (reflect.Value, string) {
@@ -55,10 +60,36 @@ func standIn(t reflect.Type, quoted bool) (reflect.Value, string) {
 	return reflect.ValueOf(1), `1`
 }
 
-// probeZero verifies that encoding/json writes the zero value of a type as s describes it. It skips a value
-// with known marshalers, which may not be ready to run while types are being declared.
+// probeQuoted verifies that the unmarshaler of a scalar with the option "string" reads what is between the
+// quotes. Go 1.26 removes them first, but Go 1.27 leaves that to the unmarshaler.
+func probeQuoted(declared reflect.StructField, f *field) error {
+	t := indirect(declared.Type)
+	if !f.quoted || !isScalar(t) || !usesJSONMethod(t, jsonUnmarshaler) && !has(t, textUnmarshaler) {
+		return nil
+	}
+	defer func() { _ = recover() }() // the type may reject the sample, which proves nothing
+	probe, got := newProbe(declared, t)
+	if one := reflect.ValueOf(1); one.CanConvert(t) {
+		got.Set(one.Convert(t))
+	}
+	data, _ := marshal(probe.Interface())
+	var members map[string]string
+	want := reflect.New(t)
+	if json.Unmarshal(data, &members) != nil || json.Unmarshal([]byte(members[f.name]), want.Interface()) != nil {
+		return nil
+	}
+	got.SetZero()
+	if json.Unmarshal(data, probe.Interface()) != nil || !got.Equal(want.Elem()) {
+		return refuse(f.path, "this version of Go passes the quotes of the option string to the unmarshaler of %v; make it accept them", t)
+	}
+	return nil
+}
+
+// probeZero verifies that encoding/json writes the zero value of a type as s describes it. It skips huge values,
+// and those with known marshalers, which may not be ready to run while types are being declared.
 func probeZero(s *schema, path string) error {
-	if s.zeroCallsMarshaler() {
+	const maxSize = 16 << 10
+	if s.typ.Size() > maxSize || s.zeroCallsMarshaler() {
 		return nil
 	}
 	if text := marshaledZero(s.typ); text != nil && !s.describesZero(text) {

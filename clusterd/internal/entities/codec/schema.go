@@ -166,7 +166,7 @@ func (b schemaBuilder) addField(s *schema, declared reflect.StructField, address
 	if other := s.lookup([]byte(f.name)); other != nil {
 		return refuse(f.path, "its JSON name %q clashes with %s", f.name, other.path)
 	}
-	if err := probeTag(declared, f); err != nil {
+	if err := cmp.Or(probeTag(declared, f), probeQuoted(declared, f)); err != nil {
 		return err
 	}
 	s.fields = append(s.fields, f)

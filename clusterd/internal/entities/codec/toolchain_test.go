@@ -1,6 +1,7 @@
 package codec
 
 import (
+	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"log/slog"
@@ -82,6 +83,31 @@ func TestTypeIsRefusedUnlessItKeepsItsEncoding(t *testing.T) {
 		got, _ := marshal(tt.value)
 		if err := codecOf(tt.value).Check(); (err == nil) != (string(got) == tt.want) {
 			t.Errorf("%s: got error %v for a type that is encoded as %#q, and as %#q with Go 1.26", name, err, got, tt.want)
+		}
+	}
+}
+
+type (
+	strictInt  int
+	lenientInt int
+	ownText    string
+)
+
+func (i *strictInt) UnmarshalJSON(b []byte) error { return json.Unmarshal(b, (*int)(i)) }
+func (i *lenientInt) UnmarshalJSON(b []byte) error {
+	return json.Unmarshal(bytes.Trim(b, `"`), (*int)(i))
+}
+func (s *ownText) UnmarshalText(b []byte) error { *s = ownText(b); return nil }
+
+func TestQuotedUnmarshalerIsRefusedUnlessItDecodes(t *testing.T) {
+	for _, v := range []any{
+		withTag(strictInt(7), ",string"), withTag(new(strictInt(7)), ",omitempty,string"),
+		withTag(lenientInt(7), ",string"), withTag(ownText("a"), ",string"),
+	} {
+		got := codecOf(v).New()
+		decodes := json.Unmarshal(must(marshal(v)), got) == nil && reflect.DeepEqual(got, v)
+		if err := codecOf(v).Check(); (err == nil) != decodes {
+			t.Errorf("%T: got error %v; decodes: %t", v, err, decodes)
 		}
 	}
 }

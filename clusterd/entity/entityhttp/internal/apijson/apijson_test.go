@@ -117,7 +117,10 @@ func TestRecursionThroughUnnamedTypes(t *testing.T) {
 
 type cents int64
 
-func (c *cents) UnmarshalJSON(data []byte) error { return json.Unmarshal(data, (*int64)(c)) }
+// UnmarshalJSON accepts quotes, which only Go 1.26 removes for it.
+func (c *cents) UnmarshalJSON(data []byte) error {
+	return json.Unmarshal([]byte(strings.Trim(string(data), `"`)), (*int64)(c))
+}
 
 func TestQuotedFieldWithUnmarshaler(t *testing.T) {
 	type price struct {

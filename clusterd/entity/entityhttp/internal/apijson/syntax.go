@@ -26,9 +26,12 @@ func checkSyntax(data []byte) *Error {
 	}
 	err, _ := errors.AsType[*json.SyntaxError](json.Unmarshal(data, new(json.RawMessage)))
 	at := max(err.Offset-1, 0)
+	for !utf8.RuneStart(data[at]) { // since Go 1.27, the offset follows the whole character
+		at--
+	}
 	line := bytes.Count(data[:at], []byte("\n")) + 1
 	column := utf8.RuneCount(data[bytes.LastIndexByte(data[:at], '\n')+1:at]) + 1
-	if r, size := utf8.DecodeRune(data[at:]); size > 1 { // err would show only its first byte
+	if r, size := utf8.DecodeRune(data[at:]); size > 1 { // err may show only its first byte
 		return errorf("is not valid JSON: line %d, column %d: invalid character %q", line, column, r)
 	}
 	return errorf("is not valid JSON: line %d, column %d: %v", line, column, err)
