@@ -37,7 +37,8 @@
 // entities start on other nodes with empty state.
 //
 // Load alone does not move a slot in which an entity would lose its state, unless
-// Settings.Rebalance is set.
+// Settings.Rebalance is set. If such an entity starts just before its slot would move, the slot stays,
+// and the shares differ by that slot until the next membership change.
 //
 // An entity that is slow to stop delays the other entities of its slot by a few seconds. They then
 // continue on the old node until it has stopped, or move ahead of it if the node is leaving. A move

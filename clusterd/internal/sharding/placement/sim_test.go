@@ -47,6 +47,8 @@ type sim struct {
 	cut      map[[2]string]time.Time // until when nothing goes from one address to another
 
 	sameEpoch bool // of all machines: what goes wrong is a panic then
+
+	refusals map[uint64]int // by view; each may leave half of an exchange by load undone
 }
 
 // run is what the model knows of a slot that is watched: who has its state.
@@ -291,6 +293,10 @@ func (s *sim) do(n *simNode, a Action) {
 		s.run(n, a)
 	case Release:
 		if a.KeepPinned && s.rnd.IntN(2) == 0 {
+			if s.refusals == nil {
+				s.refusals = map[uint64]int{}
+			}
+			s.refusals[n.m.view.Number]++
 			pinned := a.Slots.First(1)
 			a.Slots.Subtract(pinned)
 			_ = n.m.Step(s.now, Refused{a.Kind, pinned})
@@ -406,8 +412,8 @@ func (s *sim) settled() {
 		if len(held) == 0 {
 			continue
 		}
-		if slices.Max(held)-slices.Min(held) > 1 {
-			s.fail("%s: hosts have %v slots, want a difference of 1 at most", kind, held)
+		if limit := 1 + 2*s.refusals[s.view.Number]; slices.Max(held)-slices.Min(held) > limit {
+			s.fail("%s: hosts have %v slots, want a difference of %d at most", kind, held, limit)
 		}
 		if slices.Max(numbered)-slices.Min(numbered) > 1 {
 			s.fail("%s: hosts have %v numbered entities, want a difference of 1 at most", kind, numbered)
