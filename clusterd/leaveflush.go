@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/pando-go/pando/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/barrier"
 )
 
 // Members refuse the user messages of a removed node, and a removal does not wait behind them: it

@@ -14,8 +14,9 @@ import (
 
 // inboundConns tracks the connections from other nodes. Remote.mu guards it.
 type inboundConns struct {
-	conns      map[net.Conn]struct{}
+	conns      map[net.Conn]connClass
 	counted    int                    // connections that count towards MaxConns
+	dedicated  int                    // connections of dedicated lanes
 	perTunnel  map[net.Conn]int       // connections in each tunnel, by its outer connection
 	handshakes int                    // connections whose handshake is not complete
 	perHost    map[string]*hostCounts // by hostKey
@@ -78,7 +79,7 @@ func (r *Remote) serveConn(plain net.Conn) {
 		r.handshakeDone(plain)
 		return
 	}
-	c, err := r.serverHandshake(&silenceTimeoutConn{Conn: conn})
+	c, err := r.serverHandshake(plain, &silenceTimeoutConn{Conn: conn})
 	r.handshakeDone(plain)
 	if err == nil {
 		c.socket = socket
@@ -130,7 +131,7 @@ func refuse(conn net.Conn, e *RefusedError, limit time.Duration) {
 
 // serverHandshake performs the handshake of the accepting side. Once the connection is attached to
 // its stream, it is returned even with an error.
-func (r *Remote) serverHandshake(conn *silenceTimeoutConn) (*inbound, error) {
+func (r *Remote) serverHandshake(plain net.Conn, conn *silenceTimeoutConn) (*inbound, error) {
 	t, err := newHandshake(conn)
 	if err != nil {
 		return nil, err
@@ -139,7 +140,7 @@ func (r *Remote) serverHandshake(conn *silenceTimeoutConn) (*inbound, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := r.handleHello(t, conn, hello)
+	c, err := r.handleHello(t, plain, conn, hello)
 	if d, ok := err.(denial); ok {
 		r.count.refused.Add(1)
 		if !d.justReplaced {
@@ -154,7 +155,7 @@ func (r *Remote) serverHandshake(conn *silenceTimeoutConn) (*inbound, error) {
 // handleHello answers a Hello. The order matters. The checks whose result any caller may know come
 // first, then the proofs of secret and address. Only a caller that has passed them causes peer
 // state to be read or changed.
-func (r *Remote) handleHello(t *handshake, conn *silenceTimeoutConn, hello *remotepb.Hello) (*inbound, error) {
+func (r *Remote) handleHello(t *handshake, plain net.Conn, conn *silenceTimeoutConn, hello *remotepb.Hello) (*inbound, error) {
 	version, err := r.checkHello(hello)
 	if err != nil {
 		return nil, err
@@ -162,6 +163,9 @@ func (r *Remote) handleHello(t *handshake, conn *silenceTimeoutConn, hello *remo
 	secret, err := r.authenticate(t, hello)
 	if err == nil {
 		err = r.checkNotSelf(hello)
+	}
+	if err == nil {
+		err = r.classifyConn(plain, hello)
 	}
 	if err != nil {
 		return nil, err

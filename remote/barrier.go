@@ -6,8 +6,9 @@ import (
 	"strings"
 	"time"
 
+	pa "github.com/asynkron/protoactor-go/actor"
+
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/internal/barrier"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -20,14 +21,23 @@ type marker struct {
 	acked    bool          // valid once ended is closed
 }
 
-// awaitDelivery is the transport's part of [barrier.Wait].
-func (s *succession) awaitDelivery(ctx context.Context) bool {
+// barrierProcess offers the barrier to clusterd/internal/barrier, which finds it under barrierID.
+type barrierProcess struct {
+	pa.Process // makes dead letters
+	succession *succession
+}
+
+const barrierID = "$transport"
+
+// AwaitDelivery waits until the tells, asks and publications queued so far are acknowledged, or ctx ends,
+// and reports whether all were. It skips the lanes on which a marker has been waiting for timeout.
+func (b barrierProcess) AwaitDelivery(ctx context.Context, timeout time.Duration) bool {
 	var markers []*marker
 	complete := true
-	for _, p := range s.current.Load().allPeers() {
+	for _, p := range b.succession.current.Load().allPeers() {
 		for _, q := range p.users {
 			if q.joinsBarrier() {
-				pending, ok := q.mark()
+				pending, ok := q.mark(timeout)
 				markers, complete = append(markers, pending...), complete && ok
 			}
 		}
@@ -51,7 +61,7 @@ func (q *userQueue) joinsBarrier() bool {
 
 // mark returns markers that together follow all queued messages. It returns false instead if waiting
 // is pointless, so that a peer that is dead or overloaded does not delay every barrier.
-func (q *userQueue) mark() (pending []*marker, ok bool) {
+func (q *userQueue) mark(timeout time.Duration) (pending []*marker, ok bool) {
 	wake := false
 	defer func() { q.wakeLaneIf(wake) }()
 	q.mu.Lock()
@@ -60,7 +70,7 @@ func (q *userQueue) mark() (pending []*marker, ok bool) {
 		return nil, true
 	}
 	n := len(q.markers)
-	if q.refuseErr != nil || q.l.down.Load() || n > 0 && time.Since(q.markers[0].queuedAt) >= barrier.Timeout {
+	if q.refuseErr != nil || q.l.down.Load() || n > 0 && time.Since(q.markers[0].queuedAt) >= timeout {
 		return nil, false
 	}
 	if n == 0 || q.markers[n-1].sent != q.stats.sent.Load() {

@@ -5,16 +5,16 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/pando-go/pando/internal/barrier"
 )
+
+const barrierTimeout = 2 * time.Second
 
 // passBarrier returns how long a barrier takes, and whether all messages arrived.
 func (n *node) passBarrier() (time.Duration, bool) {
-	ctx, cancel := context.WithTimeout(n.t.Context(), barrier.Timeout)
+	ctx, cancel := context.WithTimeout(n.t.Context(), barrierTimeout)
 	defer cancel()
 	start := time.Now()
-	ok := n.r.succession.awaitDelivery(ctx)
+	ok := barrierProcess{succession: n.r.succession}.AwaitDelivery(ctx, barrierTimeout)
 	return time.Since(start), ok
 }
 
@@ -71,7 +71,7 @@ func TestBarrierGivesUp(t *testing.T) {
 			a.tell(b.pid("box/1"), "m")
 		}
 		cut()
-		a.wantBarrier("cut link", barrier.Timeout, false)
+		a.wantBarrier("cut link", barrierTimeout, false)
 		a.wantBarrier("after a timeout", 0, false)
 		c.Heal("a:1", "b:1")
 		time.Sleep(time.Second)

@@ -119,13 +119,14 @@ type Config struct {
 	BackoffMax time.Duration
 
 	// MaxConns limits inbound connections, MaxHandshakes those still in their handshake, and
-	// MaxPeers the known addresses. Defaults 8192, 256 and 65536. A node opens up to UserLanes+4
-	// connections to each peer. A system that uses [Connect] counts as one connection.
+	// MaxPeers the known addresses. Defaults 4096, 256 and 65536. A system that uses [Connect]
+	// counts as one connection. The three further connections of each peer (see UserLanes) count
+	// towards separate limits, of three times MaxConns and MaxConnsPerHost.
 	MaxConns      int
 	MaxHandshakes int
 	MaxPeers      int
 	// MaxConnsPerHost and MaxHandshakesPerHost are the corresponding limits per IP address, or per
-	// IPv6 /64 prefix. They prevent one machine from exhausting the overall limits. Defaults 4096
+	// IPv6 /64 prefix. They prevent one machine from exhausting the overall limits. Defaults 2048
 	// and 64.
 	MaxConnsPerHost      int
 	MaxHandshakesPerHost int
@@ -162,9 +163,9 @@ func (c Config) withDefaults() (Config, error) {
 	setDefault(&faults, "AckTimeout", &c.AckTimeout, 5*time.Second)
 	setDefault(&faults, "BackoffMin", &c.BackoffMin, 50*time.Millisecond)
 	setDefault(&faults, "BackoffMax", &c.BackoffMax, 2*time.Second)
-	setDefault(&faults, "MaxConns", &c.MaxConns, 8192)
+	setDefault(&faults, "MaxConns", &c.MaxConns, 4096)
 	setDefault(&faults, "MaxHandshakes", &c.MaxHandshakes, 256)
-	setDefault(&faults, "MaxConnsPerHost", &c.MaxConnsPerHost, 4096)
+	setDefault(&faults, "MaxConnsPerHost", &c.MaxConnsPerHost, 2048)
 	setDefault(&faults, "MaxHandshakesPerHost", &c.MaxHandshakesPerHost, 64)
 	setDefault(&faults, "MaxPeers", &c.MaxPeers, 1<<16)
 	setDefault(&faults, "MaxWatches", &c.MaxWatches, 1<<20)

@@ -295,5 +295,3 @@ func outgoing(to, from, typ, payload string) *wire.Outgoing {
 		To: wire.Text{S: to}, From: wire.Text{S: from}, Type: wire.Text{S: typ}, Payload: []byte(payload),
 	}
 }
-
-func (*fakeSystem) setBarrier(func(context.Context) bool) {}

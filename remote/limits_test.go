@@ -75,7 +75,7 @@ func TestFloodFromOneHost(t *testing.T) {
 			}))...))
 			synctest.Wait()
 			conn.SetReadDeadline(time.Now().Add(time.Millisecond))
-			if got, _ := io.ReadAll(conn); len(got) > len(wire.Magic) {
+			if got, _ := io.ReadAll(conn); len(got) > len(wire.Magic) && wire.Kind(got[len(wire.Magic)+wire.HeadLen-1]) == wire.KindWelcome {
 				open++
 			}
 		}

@@ -18,7 +18,6 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/internal/barrier"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -37,7 +36,6 @@ type system interface {
 	DeliverWith(id string, from *pa.PID, header map[string]string, msg any)
 	DeliverAnswer(id []byte, from *pa.PID, header map[string]string, msg any)
 	inlet(id string) inlet
-	setBarrier(wait func(context.Context) bool)
 	Portable(pid *pa.PID) (address, id string)
 	IncarnationEnded(address string, uid uint64)
 	IncarnationRemoved(address string, uid uint64)
@@ -58,10 +56,6 @@ type inlet interface {
 type systemAdapter struct{ *actor.System }
 
 func (a systemAdapter) inlet(id string) inlet { return a.System.Inlet(id) }
-
-func (a systemAdapter) setBarrier(wait func(context.Context) bool) {
-	barrier.SetTransport(a.System, wait)
-}
 
 // Remote connects one actor system to other nodes. Create it with [Listen].
 type Remote struct {
@@ -133,7 +127,7 @@ func listen(sys system, ln net.Listener, cfg Config) (*Remote, error) {
 	r.succession = &succession{}
 	r.succession.current.Store(r)
 	sys.Proto().ProcessRegistry.RegisterAddressResolver(r.succession.resolve)
-	sys.setBarrier(r.succession.awaitDelivery)
+	sys.Proto().ProcessRegistry.Add(barrierProcess{sys.Proto().DeadLetter, r.succession}, barrierID)
 	r.startLoops()
 	return r, nil
 }
@@ -159,7 +153,7 @@ func newRemote(sys system, self Node, ln net.Listener, cfg Config, creds credent
 		services:     make(map[string]Service),
 		codecs:       codecs{list: cfg.Codecs},
 		knownPeers:   knownPeers{peers: make(map[string]*peer), aliases: make(map[*peer]struct{}), tombstones: make(map[string]tombstone), sweepAt: 64},
-		inboundConns: inboundConns{conns: make(map[net.Conn]struct{}), perTunnel: make(map[net.Conn]int), perHost: make(map[string]*hostCounts)},
+		inboundConns: inboundConns{conns: make(map[net.Conn]connClass), perTunnel: make(map[net.Conn]int), perHost: make(map[string]*hostCounts)},
 	}
 	r.services[removalsService] = Service{Receive: r.handleRemoval, Failed: r.retryRemoval}
 	r.chunks.New = func() any { b := make([]byte, 0, chunkBytes); return &b }

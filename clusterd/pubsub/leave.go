@@ -7,10 +7,10 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/leavehook"
-	"github.com/pando-go/pando/internal/barrier"
 )
 
 // Routers and groups avoid a node once they know that it is leaving. But its removal needs only a quorum,

@@ -9,12 +9,12 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/topicname"
 	"github.com/pando-go/pando/clusterd/internal/topics"
-	"github.com/pando-go/pando/internal/barrier"
 	"github.com/pando-go/pando/remote/throttle"
 )
 

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
-	"github.com/pando-go/pando/internal/barrier"
 )
 
 // slowBarrier is how long slots at the barrier hold up the next ones. Otherwise each batch of a leave

@@ -9,9 +9,9 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
-	"github.com/pando-go/pando/internal/barrier"
 )
 
 // A leaving node may end before a straggler does, which would lose the states and messages of the

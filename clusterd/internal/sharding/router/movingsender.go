@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/barrier"
 )
 
 // A sender that changes nodes first waits at a barrier until its messages have reached the next node. That

@@ -1,7 +1,5 @@
 // Package barrier keeps a sender's messages in order when the sender changes its route, as a moving
 // entity or a client that switches gateways does. The old route calls [Wait] before the new one is used.
-//
-// The package connects the transport to the cluster's services without being part of either's API.
 package barrier
 
 import (
@@ -23,45 +21,41 @@ const Timeout = 2 * time.Second
 //
 // Wait is safe for concurrent use, but must not be called by the reader of a connection.
 func Wait(ctx context.Context, sys *actor.System) bool {
-	s := stagesOf(sys)
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
 	buffersCtx, cancelBuffers := context.WithTimeout(ctx, Timeout/2) // a stuck buffer must leave time for the transport
 	defer cancelBuffers()
-	for _, flush := range s.buffers {
+	for _, flush := range buffersOf(sys) {
 		flush(buffersCtx)
 	}
 	flushed := buffersCtx.Err() == nil
-	return (s.transport == nil || s.transport(ctx)) && flushed
+	process, _ := sys.Proto().ProcessRegistry.GetLocal(transportID)
+	t, connected := process.(transport)
+	return (!connected || t.AwaitDelivery(ctx, Timeout)) && flushed
 }
 
 // AddBuffer registers a queue in front of the transport. flush returns once the messages that are in
 // the queue have left it, or its context ends. Call AddBuffer before sys has traffic.
 func AddBuffer(sys *actor.System, flush func(context.Context)) {
-	s := stagesOf(sys)
-	s.buffers = append(s.buffers, flush)
-	sys.Proto().Extensions.Register(s)
+	sys.Proto().Extensions.Register(append(buffersOf(sys), flush))
 }
 
-// SetTransport registers the function that waits for the send queues. Call it before sys has traffic.
-func SetTransport(sys *actor.System, wait func(context.Context) bool) {
-	s := stagesOf(sys)
-	s.transport = wait
-	sys.Proto().Extensions.Register(s)
+// transport is the process that package remote registers under transportID.
+type transport interface {
+	AwaitDelivery(ctx context.Context, timeout time.Duration) bool
 }
 
-// stages are the places where a system's messages wait on their way to other nodes.
-type stages struct {
-	buffers   []func(context.Context)
-	transport func(context.Context) bool
-}
+const transportID = "$transport"
 
-func stagesOf(sys *actor.System) stages {
-	s, _ := sys.Proto().Extensions.Get(extensionID).(stages)
-	return s
+// buffers holds the functions that were passed to AddBuffer.
+type buffers []func(context.Context)
+
+func buffersOf(sys *actor.System) buffers {
+	b, _ := sys.Proto().Extensions.Get(extensionID).(buffers)
+	return b
 }
 
 var extensionID = extensions.NextExtensionID()
 
 // ExtensionID implements extensions.Extension.
-func (stages) ExtensionID() extensions.ExtensionID { return extensionID }
+func (buffers) ExtensionID() extensions.ExtensionID { return extensionID }
