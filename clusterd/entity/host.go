@@ -31,6 +31,7 @@ type Handler struct {
 	task  *typed.Task
 	job   *job // if set, nothing else is
 
+	second *Handler          // is bound with this one, because an index has two queries
 	attach func(*host) error // adds a projection, a guard or an index once the methods are bound
 }
 
@@ -144,6 +145,9 @@ func (h *host) bindAll(handlers []Handler) error {
 			fakes = append(fakes, handler)
 		default:
 			faults = append(faults, h.bind(handler))
+		}
+		if handler.second != nil {
+			faults = append(faults, h.bind(*handler.second))
 		}
 	}
 	for _, handler := range append(table.handlers(), limitHandlers()...) {

@@ -22,6 +22,9 @@ type Index[V, S any] struct {
 	// [Span].After, where "" means the first page. An entry whose order changes between two pages may be
 	// missed or repeated. List is refused with [ErrRetryable] until a new index has visited all entities.
 	List Query[Span[string], []Item[string, V], None]
+	// Count returns the number of entries in the group with the given id, in constant time. It is refused
+	// whenever List is, and while the group's node runs a release without Count.
+	Count Query[None, int, None]
 
 	_    [0]*S // prevents conversions between indexes of different types
 	decl *indexDecl
@@ -41,7 +44,7 @@ type Index[V, S any] struct {
 func NewIndex[V, S any](k *Kind[S], name string) Index[V, S] {
 	decl := declareIndex(k.decl, reflect.TypeFor[V](), reflect.TypeFor[[]Item[string, V]](), name)
 	x := Index[V, S]{decl: decl}
-	x.List.decl = decl.list
+	x.List.decl, x.Count.decl = decl.list, decl.count
 	return x
 }
 
@@ -50,6 +53,7 @@ type indexDecl struct {
 	name    string
 	kind    *kindDecl // of the listed entities
 	list    *methodDecl
+	count   *methodDecl
 	entries *mapDecl
 }
 
@@ -58,6 +62,7 @@ func declareIndex(k *kindDecl, value, page reflect.Type, name string) *indexDecl
 	groups.builtIn, groups.drops = true, k.drops
 	x := &indexDecl{name: name, kind: k}
 	x.list = declareMethod(groups, reflect.TypeFor[Span[string]](), page, "list", nil)
+	x.count = declareMethod(groups, reflect.TypeFor[None](), reflect.TypeFor[int](), "count", nil)
 	x.entries = declareMap(groups, reflect.TypeFor[string](), value, typed.GroupMap)
 	k.indexes = append(k.indexes, x)
 	return x
@@ -73,9 +78,10 @@ func declareIndex(k *kindDecl, value, page reflect.Type, name string) *indexDecl
 // reindex after the deployment, or the entities that do not change keep their former entries.
 func (x Index[V, S]) Handle(f func(id string, state *S) (group, order string, value V)) Handler {
 	list := x.List.HandleView(func(v *View[None], span Span[string]) ([]Item[string, V], error) {
-		return readPage[string, V](x.decl.entries, v.reading().turn, beginList(v, span)), nil
+		return readPage[string, V](x.decl.entries, readyTurn(v), groupSpan(span)), nil
 	})
 	list.isNil = f == nil
+	list.second = new(x.Count.HandleView(x.decl.countEntries))
 	list.attach = x.decl.attach(func(id string, state any) (string, string, any) {
 		group, order, value := f(id, state.(*S))
 		return group, order, &value
@@ -97,23 +103,32 @@ func (x *indexDecl) attach(f entryFunc) func(*host) error {
 	}
 }
 
-// Allow returns a guard of List, for [Host]. The view's ID is the group. If the listed kind has any guard,
-// its indexes must have one too. See [Kind.Allow].
+// Allow returns a guard of List and Count, for [Host]. The view's ID is the group. If the listed kind has any
+// guard, its indexes must have one too. See [Kind.Allow].
 func (x Index[V, S]) Allow(guard func(*View[None]) error) Handler {
 	return x.decl.allow(guard)
 }
 
 func (x *indexDecl) allow(guard func(*View[None]) error) Handler {
 	groups := x.list.kind
-	return guardHandler(groups, guardOf(groups, guard), guard == nil, []operation{{decl: x.list}})
+	return guardHandler(groups, guardOf(groups, guard), guard == nil, []operation{{decl: x.list}, {decl: x.count}})
 }
 
-// beginList refuses the query unless the index is ready, and returns the span to read from the group's map.
-func beginList(v *View[None], span Span[string]) Span[string] {
+func (x *indexDecl) countEntries(v *View[None], _ None) (int, error) {
+	return x.entries.Len(readyTurn(v)), nil
+}
+
+// readyTurn returns the turn of a group's query, and refuses that query unless the index is ready.
+func readyTurn(v *View[None]) *typed.Turn {
 	t := v.reading().turn
 	if err := t.Indexer.CheckReady(t.Kind.Name); err != nil {
 		t.Abort(typed.Refused("%v", err))
 	}
+	return t
+}
+
+// groupSpan returns the span to read from a group's map.
+func groupSpan(span Span[string]) Span[string] {
 	if span.After != nil && *span.After == "" {
 		span.After = nil
 	}

@@ -77,11 +77,15 @@ func (b *board) wantList(group, want string) {
 	got, err := b.list(b.Context(), group, entity.Span[string]{Limit: 2})
 	b.must(err)
 	equal(b, "group "+group, strings.Join(got, " "), want)
+	count, err := b.index.Count.Call(b.Context(), b, group, none{})
+	b.must(err)
+	equal(b, "count of group "+group, count, len(got))
 }
 
 func (b *board) wantRefusal(class, text string) {
 	b.Helper()
 	b.want(errOf(b.list(b.soon(), "g", entity.Span[string]{})), class, text)
+	b.want(errOf(b.index.Count.Call(b.soon(), b, "g", none{})), class, text)
 }
 
 func TestIndexFollowsItsEntitiesThroughCrashes(t *testing.T) {
@@ -244,6 +248,7 @@ func TestIndexOfGuardedKindNeedsItsOwnGuard(t *testing.T) {
 		})
 		b.set("a", card{Group: "h"})
 		s.must(<-seen)
+		b.wantList("h", "a")
 	})
 }
 
