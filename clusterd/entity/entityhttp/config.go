@@ -26,6 +26,13 @@ type Config struct {
 	// for work that continues. Any other rejection has status 409. An error of your own takes precedence
 	// over a class such as [entity.ErrRejected]; after that, the lowest status does.
 	Status map[error]int
+	// WriteError writes the status and the body of every error response, in place of problem details. status,
+	// code and detail are those of the problem, and detail may be empty. err is the cause, for errors.Is and
+	// errors.As; do not send its text, which may name nodes and other users' entities.
+	//
+	// It is called concurrently, with the headers already set and a Content-Type of application/json. An error
+	// inside a stream remains an event with problem details.
+	WriteError func(w http.ResponseWriter, r *http.Request, status int, code, detail string, err error)
 	// Timeout is the deadline for a call or query, and separately for Identify. The default is 30 s.
 	Timeout time.Duration
 	// MaxStreams limits the handler's open streams. The default is 10,000.
@@ -41,6 +48,13 @@ type Config struct {
 	//
 	// By default, wildcards reach only Identify, and Handler logs a warning if one has a field's name.
 	PathFields bool
+	// IgnoreUnknownFields accepts a request with fields or URL parameters that its type lacks, and discards
+	// them. By default, it has status 400.
+	//
+	// They count toward the limits of a request, but not toward what its Idempotency-Key compares. A known
+	// field is still refused if it is in the URL instead of the body, or the reverse. In a protobuf message,
+	// unknown names of enum values are discarded too.
+	IgnoreUnknownFields bool
 	// TrustedOrigins lists the other origins from which browsers may write, as in "https://app.example.com".
 	TrustedOrigins []string
 }
@@ -49,7 +63,7 @@ type Config struct {
 // configuration and the routes.
 //
 // If a kind has guards, a route whose operation no [entity.Kind.Allow] lists has status 500. On a node that
-// hosts the kind, Handler logs a warning about it, unless the route calls a function of your own.
+// hosts the kind, Handler logs a warning about it, unless the route is a [Read] or calls a function of your own.
 func (c Config) Handler(via entity.Caller, routes ...Route) (http.Handler, error) {
 	if via == nil {
 		return nil, errors.New("entityhttp: Handler needs a node, a client or a test kit")
@@ -60,10 +74,12 @@ func (c Config) Handler(via entity.Caller, routes ...Route) (http.Handler, error
 		timeout:       cmp.Or(c.Timeout, 30*time.Second),
 		maxStreamTime: cmp.Or(c.MaxStreamTime, 5*time.Minute),
 		pathFields:    c.PathFields,
+		ignoreUnknown: c.IgnoreUnknownFields,
+		writeError:    c.WriteError,
 		errors:        newClassifier(c.Status, throttle.Logger(via.System().Log())),
 		memory:        newMemory(poolBytes()),
 		streams:       newStreamSet(cmp.Or(c.MaxStreams, 10_000), cmp.Or(c.MaxStreamsPerSubject, 100)),
-		document:      newDocument(via.System().Name(), c.Status),
+		document:      newDocument(via.System().Name(), c),
 	}
 	faults := c.validate()
 	for _, origin := range c.TrustedOrigins {

@@ -16,7 +16,7 @@
 // 50,000 objects and arrays. GET and DELETE take URL parameters instead: one for each field, or "value"
 // if the request is not a struct. Names ignore case. A missing field is zero, and an unknown or repeated
 // one is an error. Protobuf messages use their canonical JSON form. The parameter "access_token" is
-// left to Identify, unless it names a field. See also [Config.PathFields].
+// left to Identify, unless it names a field. See also [Config.PathFields] and [Config.IgnoreUnknownFields].
 //
 // A body may begin with a byte order mark. It may be empty only if the request has no fields, or the path
 // fills all of them. null is an error for anything but a pointer, slice or map. A name in
@@ -31,7 +31,8 @@
 //
 // A result that is a nil slice or map is sent as [] or {}. Inside a result, it is null. A problem with the
 // code "invalid_request" names its field in "pointer" or "parameter", or for protobuf only in "detail".
-// With status 401, WWW-Authenticate is "Bearer" unless middleware has set it.
+// With status 401, WWW-Authenticate is "Bearer" unless middleware has set it. [Config.WriteError] gives
+// errors another format.
 //
 // # Streams
 //

@@ -25,18 +25,22 @@ type document struct {
 	ids      map[string]bool     // of the operations
 }
 
-func newDocument(title string, statuses map[error]int) *document {
+func newDocument(title string, c Config) *document {
 	schemas := apijson.NewSchemas()
+	schemas.OpenRequests = c.IgnoreUnknownFields
 	problemJSON, _ := apijson.For(reflect.TypeFor[problem]()) // the type is supported
 	details := content{problemType: {Schema: schemas.Result(problemJSON)}}
-	schemas.Definitions["Problem"].Properties["code"] = codeSchema(statuses)
+	schemas.Definitions["Problem"].Properties["code"] = codeSchema(c.Status)
+	if c.WriteError != nil {
+		details = content{"*/*": {}}
+	}
 	failures := map[string]response{
 		"4XX": {"The request was invalid or was rejected.", details},
 		"503": {"The service is unavailable. Nothing was changed.", details},
 		"504": {"The outcome is unknown. Repeat a write only with the same Idempotency-Key.", details},
 		"5XX": {"The server has failed.", details},
 	}
-	if slices.Contains(slices.Collect(maps.Values(statuses)), http.StatusAccepted) {
+	if slices.Contains(slices.Collect(maps.Values(c.Status)), http.StatusAccepted) {
 		failures["202"] = response{"The work has not finished yet.", details}
 	}
 	root := openAPI{OpenAPI: "3.1.0", Info: info{title, "1"}, Paths: map[string]map[string]*operation{}, Components: components{schemas.Definitions}}
@@ -74,10 +78,14 @@ func (d *document) addCall(s signature) {
 	}
 }
 
+func (d *document) addRead(s signature) *operation {
+	return d.add(s, content{jsonType: {Schema: d.schemas.Result(s.result)}})
+}
+
 // addQuery describes the stream only in words. Given a second media type, generated clients would return
 // the union of both schemas.
 func (d *document) addQuery(s signature) {
-	op := d.add(s, content{jsonType: {Schema: d.schemas.Result(s.result)}})
+	op := d.addRead(s)
 	op.Description = "With `Accept: text/event-stream`, streams the result whenever it changes, as the data of server-sent events."
 }
 

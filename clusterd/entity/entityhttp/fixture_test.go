@@ -132,9 +132,8 @@ func check(t testing.TB, err error) {
 	}
 }
 
-// want makes a request with headers of the form "Name: value", and checks the status and a part of the body.
-func (s site) want(status int, part, route, body string, headers ...string) *httptest.ResponseRecorder {
-	s.Helper()
+// do makes a request with headers of the form "Name: value".
+func (s site) do(route, body string, headers ...string) *httptest.ResponseRecorder {
 	method, path, _ := strings.Cut(route, " ")
 	w, r := httptest.NewRecorder(), httptest.NewRequest(method, path, strings.NewReader(body))
 	for _, header := range headers {
@@ -142,6 +141,13 @@ func (s site) want(status int, part, route, body string, headers ...string) *htt
 		r.Header.Add(name, value)
 	}
 	s.ServeHTTP(w, r)
+	return w
+}
+
+// want is like do, and checks the status and a part of the body.
+func (s site) want(status int, part, route, body string, headers ...string) *httptest.ResponseRecorder {
+	s.Helper()
+	w := s.do(route, body, headers...)
 	if got := w.Body.String(); w.Code != status || !strings.Contains(got, part) || strings.Contains(got, "secret") {
 		s.Errorf("%.80s %.80q: got %d %s, want %d with %s", route, headers, w.Code, got, status, part)
 	}

@@ -20,6 +20,8 @@ type handler struct {
 	timeout       time.Duration
 	maxStreamTime time.Duration
 	pathFields    bool
+	ignoreUnknown bool
+	writeError    func(w http.ResponseWriter, r *http.Request, status int, code, detail string, err error) // may be nil
 	errors        classifier
 	memory        memory
 	streams       *streamSet
@@ -43,7 +45,7 @@ func (h *handler) add(route Route) error {
 	serve = h.memory.limit(serve)
 	return register(&h.mux, route.pattern, func(w http.ResponseWriter, r *http.Request) {
 		if err := serve(w, r); err != nil {
-			h.errors.classify(r, err).write(w)
+			h.fail(w, r, err)
 		}
 	})
 }
@@ -63,20 +65,36 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	if h.origins.Check(r) != nil {
-		newProblem(http.StatusForbidden, "cross_origin", "writes from this origin are not allowed").write(w)
+		h.fail(w, r, newProblem(http.StatusForbidden, "cross_origin", "writes from this origin are not allowed"))
 		return
 	}
 	if _, pattern := h.mux.Handler(r); pattern == "" {
-		w = noRouteWriter{w}
+		w = noRouteWriter{w, h, r}
 	}
 	h.mux.ServeHTTP(w, r)
 }
 
+// fail responds with an error.
+func (h *handler) fail(w http.ResponseWriter, r *http.Request, err error) {
+	p := h.errors.classify(r, err)
+	p.setHeaders(w.Header())
+	if h.writeError == nil {
+		respond(w, p.Status, problemType, p.encode())
+		return
+	}
+	w.Header().Set("Content-Type", jsonType)
+	h.writeError(w, r, p.Status, p.Code, p.Detail, err)
+}
+
 // noRouteWriter replaces the mux's plain text with a problem, and keeps its status and Allow header.
-type noRouteWriter struct{ http.ResponseWriter }
+type noRouteWriter struct {
+	http.ResponseWriter
+	handler *handler
+	request *http.Request
+}
 
 func (w noRouteWriter) WriteHeader(status int) {
-	newProblem(status, "no_route", "no route has this method and path").write(w.ResponseWriter)
+	w.handler.fail(w.ResponseWriter, w.request, newProblem(status, "no_route", "no route has this method and path"))
 }
 
 func (noRouteWriter) Write(text []byte) (int, error) { return len(text), nil }
@@ -90,10 +108,15 @@ func (h *handler) accept(w http.ResponseWriter, r *http.Request, s signature, re
 	switch {
 	case err != nil:
 		return nil, "", identifyError{err}
+	case id == "" && s.joins:
 	case typed.CheckText("id", id) != nil || strings.ContainsAny(id, "{}"):
 		return nil, "", newProblem(http.StatusBadRequest, "invalid_id", "the entity's ID must be 1 to 512 bytes of UTF-8, without braces or NUL")
 	}
-	return accountOf(ctx).withGate(entity.WithIdentity(r.Context(), who), s.result), id, s.read(w, r, req)
+	newGate := accountOf(ctx).latestGate
+	if s.joins {
+		newGate = accountOf(ctx).sumGate
+	}
+	return typed.WithResultGate(entity.WithIdentity(r.Context(), who), newGate(s.result)), id, s.read(w, r, req)
 }
 
 // serveStream lets produce send events until its context ends.
@@ -115,8 +138,8 @@ func (h *handler) serveStream(w http.ResponseWriter, r *http.Request, s signatur
 			return produce(typed.WithPatience(ctx, maxOutage), id, out)
 		})
 	}
-	if err != nil && lifetime.Err() == nil {
-		out.fail(h.errors.classify(r, err))
+	if err != nil && lifetime.Err() == nil && !out.fail(h.errors.classify(r, err)) {
+		return err
 	}
 	return nil
 }

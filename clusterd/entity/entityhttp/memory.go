@@ -126,9 +126,9 @@ func (a *account) reserveRequest(ctx context.Context, size int64) error {
 	return nil
 }
 
-// withGate returns a context whose calls reserve memory before they decode their results.
-func (a *account) withGate(ctx context.Context, result apijson.Type) context.Context {
-	return typed.WithResultGate(ctx, func(ctx context.Context, size int) error {
+// latestGate reserves memory for each result before it is decoded, in place of the previous one.
+func (a *account) latestGate(result apijson.Type) typed.ResultGate {
+	return func(ctx context.Context, size int) error {
 		// The call's copies of the request are gone, and a function may now wait for a long time.
 		_ = a.request.Reserve(ctx, a.requestBytes/4, budget.Wait{})
 		a.resultBytes.Store(int64(size))
@@ -136,7 +136,22 @@ func (a *account) withGate(ctx context.Context, result apijson.Type) context.Con
 			return a.result.Reserve(ctx, result.ResultCost(size), a.wait())
 		}
 		return a.reserveResult(ctx, result.ResultCost(size), int64(size))
-	})
+	}
+}
+
+// sumGate is like latestGate for a function that keeps all its results.
+func (a *account) sumGate(result apijson.Type) typed.ResultGate {
+	sum := make(chan int, 1) // also a lock, which lets virtual time pass
+	sum <- 0
+	return func(ctx context.Context, size int) error {
+		if size == 0 {
+			return nil
+		}
+		size += <-sum
+		defer func() { sum <- size }()
+		_ = a.result.Reserve(ctx, 0, budget.Wait{}) // a share that grows in small steps would never wait
+		return a.reserveResult(ctx, result.ResultCost(size), int64(size))
+	}
 }
 
 // reserveMessage corrects the estimate for a result, once the text for the client is known.

@@ -18,7 +18,8 @@ import (
 // The names of the requests' schemas end in "Input", and time.Time has a schema despite its marshaler. The
 // schema of an [Events] route describes one message, and a [Query] route has only the schema of its result.
 // The schema "Problem" lists the standard codes and those of the declared errors in Config.Status. If that
-// uses 202, any successful response may also be a Problem.
+// uses 202, any successful response may also be a Problem. With Config.WriteError, the bodies of errors are
+// unconstrained, and with Config.IgnoreUnknownFields, requests allow additional properties.
 //
 // The document does not describe authentication. Under http.StripPrefix, it names the prefix as its server.
 // Of routes whose patterns differ only in the host, in {$} or in "...", it describes the last one.

@@ -53,12 +53,11 @@ func (p *problem) encode() []byte {
 	return data
 }
 
-func (p *problem) write(w http.ResponseWriter) {
+func (p *problem) setHeaders(header http.Header) {
 	switch {
 	case p.Status == http.StatusServiceUnavailable:
-		w.Header().Set("Retry-After", "1")
-	case p.Status == http.StatusUnauthorized && w.Header().Get("WWW-Authenticate") == "":
-		w.Header().Set("WWW-Authenticate", "Bearer")
+		header.Set("Retry-After", "1")
+	case p.Status == http.StatusUnauthorized && header.Get("WWW-Authenticate") == "":
+		header.Set("WWW-Authenticate", "Bearer")
 	}
-	respond(w, p.Status, problemType, p.encode())
 }

@@ -22,12 +22,11 @@ func Query[Req, Res, S any](pattern string, q entity.Query[Req, Res, S]) Route {
 		_, err := q.Wait(ctx, via, id, *req.(*Req), func(res Res) bool { return until(res) })
 		return err
 	}
-	return Route{pattern, readMethods, queryRoute{typesOf[Req, Res](), call, wait}.bind}
+	return Route{pattern, readMethods, queryRoute{readRoute{typesOf[Req, Res](), call}, wait}.bind}
 }
 
 type queryRoute struct {
-	valueTypes
-	call func(ctx context.Context, via entity.Caller, id string, req any) (any, error)
+	readRoute
 	wait func(ctx context.Context, via entity.Caller, id string, req any, until func(res any) bool) error
 }
 
@@ -47,21 +46,6 @@ func (q queryRoute) bind(h *handler, p pattern) (endpoint, error) {
 		}
 		return q.get(h, s, w, r)
 	}, nil
-}
-
-func (q queryRoute) get(h *handler, s signature, w http.ResponseWriter, r *http.Request) error {
-	req := q.newRequest()
-	ctx, id, err := h.accept(w, r, s, req)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, h.timeout)
-	defer cancel()
-	res, err := q.call(ctx, h.via, id, req)
-	if err != nil {
-		return err
-	}
-	return s.write(w, r, res)
 }
 
 func (q queryRoute) watch(h *handler, s signature, w http.ResponseWriter, r *http.Request) error {

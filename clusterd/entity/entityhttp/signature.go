@@ -26,6 +26,7 @@ type signature struct {
 	path       apijson.PathFields
 	result     apijson.Type
 	status     int
+	joins      bool // the route reads any number of entities
 }
 
 // valueTypes are the types of a route's request and result. Routes are not generic, because their code would
@@ -46,12 +47,16 @@ func newSignature(h *handler, p pattern, types valueTypes, status int) (signatur
 	if err := errors.Join(requestErr, resultErr, noneErr); err != nil {
 		return signature{}, err
 	}
+	if h.ignoreUnknown {
+		request = request.Ignoring(func(string) bool { return true })
+		none = none.Ignoring(func(name string) bool { return !request.HasField(name) })
+	}
 	body, inURL := none, request
 	if p.hasBody() {
 		body, inURL = request, none
 	}
 	path, err := h.pathFieldsOf(p, request)
-	return signature{p, body, h.document.schemas.Parameters(inURL), path, result, status}, err
+	return signature{pattern: p, body: body, parameters: h.document.schemas.Parameters(inURL), path: path, result: result, status: status}, err
 }
 
 // pathFieldsOf returns the fields of a request that the wildcards of p fill.

@@ -81,15 +81,16 @@ func (s *stream) takeDeferred() (message string) {
 }
 
 // fail ends the stream with a problem. An EventSource gives up after any status other than 200, so a
-// temporary problem is always sent as an event.
-func (s *stream) fail(p *problem) {
+// temporary problem is always sent as an event. If fail returns false, the stream has written nothing, and
+// leaves the response to the caller.
+func (s *stream) fail(p *problem) (sent bool) {
 	defer s.acquire()()
 	if s.opened || p.isTemporary() {
 		s.write(fmt.Appendf(nil, "%sevent: problem\nretry: 5000\ndata: %s\n\n", s.takeDeferred(), p.encode()))
-		return
+		return true
 	}
-	p.write(s.w)
 	s.ended = true
+	return false
 }
 
 // close ends the use of the ResponseWriter. A stream that has not failed is opened first, so that its

@@ -98,6 +98,9 @@ var NotFinalized = Refused("identities, cursors and live reads need a finalized 
 // Call makes attempts until one has a final outcome, ctx ends, or MaxCallTime has passed. The call
 // takes effect at most once. It has no effect unless the outcome is OK or UNKNOWN.
 func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
+	if !r.Query && isReadOnly(ctx) {
+		return writeForbidden
+	}
 	var outcome *durablepb.Outcome
 	if keys := keySequenceOf(ctx, r); keys != nil {
 		outcome = keys.call(ctx, c, r)

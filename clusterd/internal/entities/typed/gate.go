@@ -6,8 +6,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
-// ResultGate waits until its user has memory for a result with this encoded size, which replaces the
-// previous one. It never fails for size 0.
+// ResultGate waits until its user has memory for a result with this encoded size.
+// It never fails for size 0.
 type ResultGate func(ctx context.Context, size int) error
 
 type gateKey struct{}

@@ -24,13 +24,14 @@ const maxDecodedBytes = 32 << 20
 type checker struct {
 	data     []byte
 	tokens   *json.Decoder
-	decoded  uint64 // bytes that decoding will allocate for the values read so far
-	encoded  int64  // a lower bound for their size in a call
+	ignore   func(name string) bool // see Type.Ignoring
+	decoded  uint64                 // bytes that decoding will allocate for the values read so far
+	encoded  int64                  // a lower bound for their size in a call
 	minBytes map[reflect.Type]int64
 }
 
-func newChecker(data []byte) *checker {
-	c := &checker{data: data, tokens: json.NewDecoder(bytes.NewReader(data)), minBytes: map[reflect.Type]int64{}}
+func newChecker(data []byte, ignore func(string) bool) *checker {
+	c := &checker{data: data, ignore: ignore, tokens: json.NewDecoder(bytes.NewReader(data)), minBytes: map[reflect.Type]int64{}}
 	c.tokens.UseNumber()
 	return c
 }
@@ -115,11 +116,11 @@ func (c *checker) object(t codec.JSONType) *Error {
 		if err := checkText(c.data[start:c.tokens.InputOffset()]); err != nil {
 			return err.in(name)
 		}
-		f, err := member(t, name)
-		if err != nil && t.Dropped(name) {
+		if c.skips(t, name) {
 			_ = c.tokens.Decode(new(json.RawMessage))
 			continue
 		}
+		f, err := member(t, name)
 		if err != nil {
 			return err
 		}
@@ -137,6 +138,14 @@ func (c *checker) object(t codec.JSONType) *Error {
 	}
 	c.next()
 	return nil
+}
+
+// skips reports whether name is an unknown field of a struct that may be discarded.
+func (c *checker) skips(t codec.JSONType, name string) bool {
+	if _, known := t.Field(name); known || t.Go.Kind() == reflect.Map {
+		return false
+	}
+	return c.ignore != nil && c.ignore(name) || t.Dropped(name)
 }
 
 var zeroReporter = reflect.TypeFor[interface{ IsZero() bool }]()

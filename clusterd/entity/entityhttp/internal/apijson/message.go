@@ -23,7 +23,7 @@ func (m messageSchemas) message(d protoreflect.MessageDescriptor) *jsonschema.Sc
 		return &jsonschema.Schema{}
 	}
 	return m.all.refer(definition{name: string(d.FullName()), request: m.request}, func() *jsonschema.Schema {
-		object := newObject(m.request)
+		object := newObject(m.request && !m.all.OpenRequests)
 		for i := range d.Fields().Len() {
 			f := d.Fields().Get(i)
 			addProperty(object, f.JSONName(), m.field(f))

@@ -93,6 +93,7 @@ func (p Parameters) toJSON(query string) ([]byte, *Error) {
 	if err != nil {
 		return nil, errorf("is not valid: %v", err)
 	}
+	maps.DeleteFunc(values, func(name string, _ []string) bool { return p.ignores(name) })
 	if p.whole && len(values) == 0 {
 		return nil, errorf("is missing").in(wholeParameter)
 	}
@@ -122,6 +123,11 @@ func (p Parameters) toJSON(query string) ([]byte, *Error) {
 		return members[0], nil
 	}
 	return fmt.Appendf(nil, "{%s}", bytes.Join(members, []byte(","))), nil
+}
+
+// ignores reports whether a parameter is unknown and may be discarded.
+func (p Parameters) ignores(name string) bool {
+	return p.request.ignores(name) && !slices.ContainsFunc(p.List, func(p Parameter) bool { return strings.EqualFold(p.Name, name) })
 }
 
 // find prefers an exact match, because the fields of a protobuf message may differ only in case.

@@ -101,7 +101,7 @@ func (p PathFields) FillQuery(path func(string) string, query string) (string, *
 			return "", err
 		}
 		names := slices.Sorted(maps.Keys(values))
-		i := slices.IndexFunc(names, func(name string) bool { return p.names(f, name) })
+		i := slices.IndexFunc(names, func(name string) bool { return p.names(f, name) && !p.all.ignores(name) })
 		if i < 0 {
 			values.Set(f.Name, path(f.Wildcard))
 		} else if value, _ := f.toJSON(values[names[i]]); !p.agrees(names[i], value, want) {
@@ -145,7 +145,7 @@ func (p PathFields) fillObject(object []byte, f PathField, value []byte, want re
 	for _, _ = tokens.Token(); tokens.More(); separator = "," {
 		token, _ := tokens.Token()
 		_ = tokens.Decode(&member)
-		if name := token.(string); p.names(f, name) {
+		if name := token.(string); p.names(f, name) && !p.all.request.ignores(name) {
 			if !p.agrees(name, member, want) {
 				return nil, errorf(contradictsPath).in(name)
 			}
@@ -179,9 +179,10 @@ func (p PathFields) agrees(name string, value []byte, want reflect.Value) bool {
 	return reflect.DeepEqual(got.Interface(), want.Interface())
 }
 
+// decode ignores no name, or any value would agree with a zero in the path.
 func (p PathFields) decode(name string, value []byte) (reflect.Value, *Error) {
 	request := reflect.New(p.all.request.goType)
-	return request, p.all.request.Decode(p.document(name, value), request.Interface())
+	return request, p.all.request.Ignoring(nil).Decode(p.document(name, value), request.Interface())
 }
 
 // document returns a request with one field.

@@ -23,6 +23,8 @@ const RefPrefix = "#/components/schemas/"
 type Schemas struct {
 	// Definitions holds the schemas of named and recursive types, to which other schemas refer.
 	Definitions map[string]*jsonschema.Schema
+	// OpenRequests allows unknown fields in requests.
+	OpenRequests bool
 
 	names map[definition]string
 }
@@ -36,10 +38,10 @@ type definition struct {
 
 // NewSchemas returns a builder without definitions.
 func NewSchemas() *Schemas {
-	return &Schemas{map[string]*jsonschema.Schema{}, map[definition]string{}}
+	return &Schemas{Definitions: map[string]*jsonschema.Schema{}, names: map[definition]string{}}
 }
 
-// Request describes what [Type.Decode] accepts: every field is optional, and there are no others.
+// Request describes what [Type.Decode] accepts: every field is optional.
 func (s *Schemas) Request(t Type) *jsonschema.Schema {
 	if t.message != nil {
 		return messageSchemas{s, true}.message(t.message)
@@ -101,9 +103,9 @@ func withoutNull(s *jsonschema.Schema) *jsonschema.Schema {
 	return s
 }
 
-func newObject(request bool) *jsonschema.Schema {
+func newObject(closed bool) *jsonschema.Schema {
 	s := &jsonschema.Schema{Type: "object", Properties: map[string]*jsonschema.Schema{}}
-	if request {
+	if closed {
 		s.AdditionalProperties = &jsonschema.Schema{Not: &jsonschema.Schema{}}
 	}
 	return s
@@ -150,7 +152,7 @@ func (g goSchemas) container(t codec.JSONType) *jsonschema.Schema {
 	case reflect.Map:
 		return &jsonschema.Schema{Type: "object", AdditionalProperties: g.nullable(t.Elem())}
 	}
-	object := newObject(g.request)
+	object := newObject(g.request && !g.all.OpenRequests)
 	for _, f := range t.Fields() {
 		property := g.nullable(f.Type)
 		if isQuoted(f) && (g.request || !indirect(f.Type).Custom) { // a marshaler ignores the option

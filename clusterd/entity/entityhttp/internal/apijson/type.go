@@ -30,6 +30,8 @@ type Type struct {
 	weights weights
 	// maxEncoded is set by Within.
 	maxEncoded int64
+	// ignore is set by Ignoring.
+	ignore func(name string) bool
 }
 
 // For returns an error unless entities support t.
@@ -46,6 +48,27 @@ func For(t reflect.Type) (Type, error) {
 func (t Type) Within(limit int64) Type {
 	t.maxEncoded = limit
 	return t
+}
+
+// Ignoring returns a type that discards the unknown fields for which ignore is true, at any depth. A protobuf
+// message discards all of them. If ignore is nil, they are errors.
+func (t Type) Ignoring(ignore func(name string) bool) Type {
+	t.ignore = ignore
+	return t
+}
+
+// HasField reports whether name stands for a top-level field in a body.
+func (t Type) HasField(name string) bool {
+	if t.message != nil {
+		return t.message.Fields().ByJSONName(name) != nil || t.message.Fields().ByTextName(name) != nil
+	}
+	_, ok := indirect(t.json).Field(name)
+	return ok
+}
+
+// ignores reports whether a top-level name is unknown and may be discarded.
+func (t Type) ignores(name string) bool {
+	return t.ignore != nil && t.ignore(name) && !t.HasField(name)
 }
 
 // IsEmpty reports whether the type is a struct or message without fields.
@@ -67,12 +90,13 @@ func (t Type) Decode(body []byte, v any) *Error {
 		return err
 	}
 	if t.message != nil {
-		if err := protojson.Unmarshal(body, messageAt(reflect.ValueOf(v))); err != nil {
+		options := protojson.UnmarshalOptions{DiscardUnknown: t.ignore != nil}
+		if err := options.Unmarshal(body, messageAt(reflect.ValueOf(v))); err != nil {
 			return errorf("is not valid: %.200s", strings.TrimSpace(strings.TrimPrefix(err.Error(), "proto:")))
 		}
 		return nil
 	}
-	if err := newChecker(body).document(t.json, t.maxEncoded); err != nil {
+	if err := newChecker(body, t.ignore).document(t.json, t.maxEncoded); err != nil {
 		return err
 	}
 	if json.Unmarshal(body, v) != nil {
