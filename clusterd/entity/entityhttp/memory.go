@@ -139,19 +139,38 @@ func (a *account) latestGate(result apijson.Type) typed.ResultGate {
 	}
 }
 
-// sumGate is like latestGate for a function that keeps all its results.
+// sumGate is like latestGate for a function that keeps all its results. It reserves ahead in large steps.
+// If requests queued again for each result, they would all grow together, and none would finish.
 func (a *account) sumGate(result apijson.Type) typed.ResultGate {
-	sum := make(chan int, 1) // also a lock, which lets virtual time pass
-	sum <- 0
+	var (
+		lock     = make(chan struct{}, 1) // unlike a mutex, it lets virtual time pass
+		sum      int
+		reserved int64 = budget.Free
+		err      error // final, so that concurrent calls do not each wait in turn
+	)
 	return func(ctx context.Context, size int) error {
 		if size == 0 {
 			return nil
 		}
-		size += <-sum
-		defer func() { sum <- size }()
-		_ = a.result.Reserve(ctx, 0, budget.Wait{}) // a share that grows in small steps would never wait
-		return a.reserveResult(ctx, result.ResultCost(size), int64(size))
+		lock <- struct{}{}
+		defer func() { <-lock }()
+		sum += size
+		if cost := result.ResultCost(sum); err == nil && cost > reserved {
+			reserved = roundUpShare(cost)
+			_ = a.result.Reserve(ctx, 0, budget.Wait{}) // or the share might grow without waiting
+			err = a.reserveResult(ctx, reserved, int64(sum))
+		}
+		return err
 	}
+}
+
+// roundUpShare returns the next power of four.
+func roundUpShare(bytes int64) int64 {
+	share := int64(1)
+	for share < bytes {
+		share *= 4
+	}
+	return share
 }
 
 // reserveMessage corrects the estimate for a result, once the text for the client is known.
