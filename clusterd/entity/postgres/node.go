@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"os"
 	"slices"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -22,6 +24,9 @@ import (
 //
 // Like [clusterd.Start], it returns before the node has joined, and ctx applies only to this call. Calls of
 // entities wait for the cluster. The connections to the database close when the node has stopped.
+//
+// Only package app reads PANDO_SECRET and PANDO_SECRET_FILE. Start logs a warning if one of them is set, unless
+// [NodeConfig] has join secrets.
 //
 // The database guarantees one instance only of typed entities. In-memory entities and singletons of
 // package sharding can run twice while most nodes are cut off from both the database and the other nodes.
@@ -77,6 +82,7 @@ func (c NodeConfig) Start(ctx context.Context, url string, handlers ...entity.Ha
 
 func (c NodeConfig) start(ctx context.Context, pool *pgxpool.Pool, handlers []entity.Handler) (*clusterd.Node, error) {
 	cfg := c.Cluster
+	warnOfIgnoredSecret(cfg)
 	cfg.Name = cmp.Or(cfg.Name, defaultClusterName)
 	cfg.Services = slices.Concat([]clusterd.Service{c.Entities.Host(c.Backend.New(pool), handlers...)}, cfg.Services)
 	if len(cfg.Seeds) > 0 || cfg.Discovery.Source != nil || cfg.FoundAlone {
@@ -93,4 +99,17 @@ func (c NodeConfig) start(ctx context.Context, pool *pgxpool.Pool, handlers []en
 		return nil, fmt.Errorf("postgres: %w", err)
 	}
 	return node, nil
+}
+
+// warnOfIgnoredSecret tells an operator that setting a variable has not replaced the secret in the database.
+func warnOfIgnoredSecret(cfg clusterd.Config) {
+	if len(cfg.JoinSecrets) > 0 || cfg.JoinSecretFile != "" {
+		return
+	}
+	for _, name := range []string{"PANDO_SECRET", "PANDO_SECRET_FILE"} {
+		if os.Getenv(name) != "" {
+			cmp.Or(cfg.Logger, slog.Default()).Warn("postgres.Start ignores the join secret in the environment", "variable", name,
+				"remedy", "start the node with package app, or set JoinSecrets or JoinSecretFile in NodeConfig.Cluster")
+		}
+	}
 }

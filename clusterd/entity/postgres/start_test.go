@@ -2,7 +2,11 @@ package postgres_test
 
 import (
 	"errors"
+	"log/slog"
 	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
@@ -114,4 +119,65 @@ func TestSystemDamagedStateFailsOnlyItsEntity(t *testing.T) {
 	}
 	c.add(idIn(0, "c"), 1, 1)
 	c.must(errors.Join(accounts.Delete(c.Context(), c, idIn(0, "a")), db.differs(`SELECT count(*) FROM pando.entities`, "2")))
+}
+
+func TestSystemInterruptedRestoreIsRefused(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	c, server, restored := newCluster(t), pgtest.Start(t), newDatabase(t)
+	first := c.start(small.New(connect(t, server.URL()).Pool))
+	c.add("ada", 7, 7)
+	c.leave(first)
+	for _, section := range []string{"pre-data", "data"} {
+		server.Dump(t, restored.url, "--section="+section)
+		c.must(lacks(errOf(c.launch(small.New(restored.Pool))), "pg_restore"))
+	}
+	server.Dump(t, restored.url, "--section=post-data")
+	c.start(small.New(restored.Pool))
+	c.add("ada", 1, 8)
+}
+
+// A parallel restore adds the keys of some tables while it still fills others.
+func TestEveryTableNeedsItsKey(t *testing.T) {
+	t.Parallel()
+	c, db := newCluster(t), newDatabase(t)
+	sql, err := small.SQL()
+	c.must(err)
+	db.exec(sql + `CREATE TABLE pando.reports (line text); CREATE TABLE public.entities (line text)`) // of the application
+	c.leave(c.start(small.New(db.Pool)))
+	for _, table := range []string{"timers", "projection_offsets", "items"} {
+		db.exec(`ALTER TABLE pando.` + table + ` DROP CONSTRAINT ` + table + `_pkey`)
+		c.must(lacks(errOf(c.launch(small.New(db.Pool))), table))
+	}
+}
+
+func TestStartWarnsOfIgnoredSecret(t *testing.T) {
+	const secret = "a-secret-of-at-least-thirty-two-bytes"
+	url := postgrestest.Database(t)
+	for name, tt := range map[string]struct {
+		variable string
+		secrets  []string
+		warns    bool
+	}{
+		"unset":     {variable: "PANDO_OTHER"},
+		"secret":    {variable: "PANDO_SECRET", warns: true},
+		"file":      {variable: "PANDO_SECRET_FILE", warns: true},
+		"passed on": {variable: "PANDO_SECRET", secrets: []string{secret}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("PANDO_SECRET", "")
+			t.Setenv("PANDO_SECRET_FILE", "")
+			t.Setenv(tt.variable, secret)
+			p := newPods(t, url)
+			file, err := os.Create(filepath.Join(t.TempDir(), "log"))
+			p.must(err)
+			defer file.Close()
+			p.cfg.Cluster.Logger, p.cfg.Cluster.JoinSecrets, p.cfg.Cluster.Plaintext = slog.New(slog.NewTextHandler(file, nil)), tt.secrets, true
+			p.destroy(p.create(1)...)
+			log, err := os.ReadFile(file.Name())
+			p.must(errors.Join(err,
+				differs("the log names the variable", strings.Contains(string(log), "variable="+tt.variable), tt.warns),
+				differs("the log has the secret", strings.Contains(string(log), secret), false)))
+		})
+	}
 }

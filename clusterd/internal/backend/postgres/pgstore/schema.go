@@ -87,6 +87,9 @@ func (db *DB) migrate(ctx context.Context, tx pgx.Tx) error {
 	if err := db.lockSchema(ctx, tx); err != nil {
 		return err
 	}
+	if err := db.checkKeys(ctx, tx); err != nil {
+		return err
+	}
 	var hasTables bool
 	var version int
 	err := tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname = $1 AND tablename = 'migrations')`, db.schema).Scan(&hasTables)
@@ -105,7 +108,24 @@ func (db *DB) migrate(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-var createTable = regexp.MustCompile(`CREATE TABLE (pando\.\w+)`)
+var createTable = regexp.MustCompile(`CREATE TABLE (?:IF NOT EXISTS )?(pando\.(\w+))`)
+
+// checkKeys refuses a schema that is only partly restored. pg_restore adds the key of a table after its rows.
+func (db *DB) checkKeys(ctx context.Context, tx pgx.Tx) error {
+	var tables []string
+	for _, match := range createTable.FindAllStringSubmatch(version1+sinkTable+migrationSQL, -1) {
+		tables = append(tables, match[2])
+	}
+	var keyless string
+	err := tx.QueryRow(ctx, `SELECT coalesce(string_agg(relname, ', ' ORDER BY relname), '') FROM pg_class c
+		WHERE relnamespace = to_regnamespace(quote_ident($1)) AND relname = ANY ($2::text[]) AND relkind = 'r'
+			AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisunique)`, db.schema, tables).Scan(&keyless)
+	if keyless != "" {
+		return fmt.Errorf("these tables have no primary key, so a restore is probably unfinished and rows may be missing: %s; "+
+			"wait for it, or repeat it in an empty database with pg_restore --single-transaction", keyless)
+	}
+	return err
+}
 
 // tables returns the qualified names of the tables of version 1 that nodes write, except that of a [Sink].
 func (db *DB) tables() (tables []string) {
