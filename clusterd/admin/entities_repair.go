@@ -25,7 +25,7 @@ func (h *Handler) routeRepairs() {
 	h.routeQuery("/state", "kind=NAME, id=ID: a typed entity's whole state, with its version and revision; requires the token", h.editableState, "kind", "id")
 	h.routeCommand("/replace-state", "kind=NAME, id=ID, version=N, revision=TEXT, state=JSON: replaces a state if it still has this revision", h.replaceState, "kind", "id", "version", "revision", "state")
 	h.routeCommand("/cancel", "kind=NAME, id=ID, name=NAME: removes a timer or cancels a task", h.cancelWork, "kind", "id", "name")
-	h.routeCommand("/delete", "kind=NAME, id=ID: deletes a typed entity's state, maps and timers", h.deleteEntity, "kind", "id")
+	h.routeCommand("/delete", "kind=NAME, id=ID: deletes a typed entity's state, maps and timers; with PurgeOnDelete, purges it", h.deleteEntity, "kind", "id")
 	h.routeCommand("/delete-item", "kind=NAME, id=ID, map=NAME, key=KEY: deletes one item of a typed entity's map", h.deleteItem, "kind", "id", "map", "key")
 	h.routeCommand("/clear-map", "kind=NAME, id=ID, map=NAME: deletes all items of a typed entity's map", h.clearMap, "kind", "id", "map")
 }

@@ -31,8 +31,10 @@ func repairCommands() []command {
 		run: replaceState,
 	}, {
 		name: "delete", args: "KIND ID", minArgs: 2, maxArgs: 2,
-		about: "delete a typed entity's state, maps and timers",
-		details: "Works even if the state cannot be decoded, or the program no longer has the kind. The history is kept, and unfinished tasks continue, so cancel them first. " +
+		about: "delete a typed entity's state, maps and timers; with PurgeOnDelete, purge it",
+		details: "Works even if the state cannot be decoded, or the program no longer has the kind. " +
+			"If the program defines the kind with PurgeOnDelete, this also erases the history, unfinished tasks, parked sends and stored replies. " +
+			"Otherwise those are kept and the tasks continue, so cancel them first. " +
 			"This cannot be undone, so run it with -dry-run first.",
 		run: post("/delete", "kind", "id"),
 	}, {

@@ -256,6 +256,7 @@ func (w *workshop) testCancel() {
 }
 
 func (w *workshop) testDelete() {
+	w.expect("help delete", 0, "PurgeOnDelete")
 	w.set("c", invoice{Note: "open"})
 	w.expect("delete invoice c -dry-run", 0, "1 timers are deleted; 1 unfinished tasks continue")
 	w.expect("cancel invoice c payment", 0)
