@@ -35,7 +35,18 @@ var ErrBadCall = errors.New("entity: bad call")
 
 // ErrKeyReused means that a call's [Key] was used for a different request. Such an error also matches
 // [ErrBadCall] and [ErrPermanent].
+//
+// This call has changed nothing, but an earlier call with the key was handled and may have taken effect, so do
+// not simply repeat it with a new key. A retry across a deployment can cause this error, if the new program
+// fills a field that was added to the request, or no longer sends one.
 var ErrKeyReused = errors.New("entity: idempotency key reused")
+
+// ErrPurged means that a call's [Key] was handled before its entity was purged, which removed the result or
+// rejection. The call has not run again. It also matches [ErrUnknownOutcome].
+//
+// Treat the call as done. Repeating it returns the same error until the key expires, and then runs it again,
+// which may restore erased data. Tasks, jobs and projections are retried if they return this error.
+var ErrPurged = fmt.Errorf("%w: the reply was purged", ErrUnknownOutcome)
 
 // ErrGap means that the event of a [Cursor] is not in the entity's history: it was dropped or erased, or
 // lost in a restore. Later events may be missing too, so discard what was derived from the history, and
@@ -117,7 +128,7 @@ func (e *outcomeError) Is(target error) bool {
 	return errors.Is(e.class(), target) || errors.Is(e.cause, target) ||
 		target == declaredError(code) || target == sentinel.ErrDiskFull && code == typed.DiskFullCode ||
 		target == ErrBadCall && code == typed.BadCallCode || target == ErrGap && code == typed.GapCode ||
-		target == ErrKeyReused && typed.IsKeyReused(e.outcome) ||
+		target == ErrKeyReused && typed.IsKeyReused(e.outcome) || target == ErrPurged && typed.IsPurgedKey(e.outcome) ||
 		target == sentinel.ErrMemoryFull && code == typed.MemoryFullCode
 }
 

@@ -13,8 +13,8 @@ import (
 // stores nothing succeeds, and a built-in kind is an [ErrBadCall].
 //
 // Tasks end without an outcome. Their attempts are cancelled, and their permits are released without waiting
-// for those attempts. An idempotency [Key] stays until it expires, without its reply: a repeated call does
-// not run, and returns [ErrUnknownOutcome].
+// for those attempts. An idempotency [Key] stays until it expires, so a repeated call does not run. It
+// succeeds if the first call succeeded with an empty result, as a [Command] does, and otherwise returns [ErrPurged].
 //
 // Undelivered sends from and to the entity still arrive, and projections still get the events that they have
 // not handled. A later call or send may create the entity again. So may the [Fallback] of an undelivered send

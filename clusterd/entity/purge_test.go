@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 var adaKey = shardstate.Key{Kind: "typed:account", ID: "ada"}
@@ -159,7 +160,9 @@ func TestPurgeDropsSentOutcomesAndKeepsOtherSends(t *testing.T) {
 			}
 		})
 		advance(time.Second)
-		s.want(s.purgeAda(), unknown, "yet to remove the entity's tasks")
+		unfinished := s.purgeAda()
+		s.want(unfinished, unknown, "yet to remove the entity's tasks")
+		equal(s, "another unknown outcome matches ErrPurged", errors.Is(unfinished, entity.ErrPurged), false)
 		s.must(accounts.Delete(s.Context(), s, "ada"))
 		s.must(run.Call(s.Context(), s, "ada", succeeding(func(c *turn) { work.Start(c, "", quickTask) }), entity.Key("k")))
 		s.restart(0, program()...)
@@ -314,4 +317,43 @@ func (s *shard) wantReplies(key shardstate.Key, want int) {
 		s.must(err)
 	}
 	equal(s, "stored replies", len(page.Replies), want)
+}
+
+func TestJobContinuesPastPurgedKeys(t *testing.T) {
+	var serviceUp atomic.Bool
+	bonus := entity.Job("bonus", "1 0 * * *", "UTC", func(a *entity.Attempt, _ time.Time) error {
+		for _, id := range []string{"ada", "bob"} {
+			if err := note.Call(a, a, id, "bonus", entity.Key(a.Key+"/note")); err != nil {
+				return err
+			}
+			if _, err := add.Call(a, a, id, 1, entity.Key(a.Key)); err != nil && !errors.Is(err, entity.ErrPurged) {
+				return err
+			}
+			if !serviceUp.Load() {
+				return errors.New("not now")
+			}
+		}
+		return nil
+	})
+	onShardWith(t, entity.Config{}, append(program(), bonus), func(s *shard) {
+		advance(2 * time.Minute)
+		s.wantBalance("ada", 1)
+		s.must(s.purgeAda())
+		serviceUp.Store(true)
+		advance(2 * time.Minute)
+		s.wantBalance("bob", 1)
+		s.wantNoRecord(adaKey)
+	})
+}
+
+// The custom routes of package entityhttp make several writes with one key.
+func TestKeySequenceContinuesPastPurgedKey(t *testing.T) {
+	onShard(t, func(s *shard) {
+		for _, class := range []string{succeeded, unknown} {
+			ctx := typed.WithKeySequences(s.Context(), "k")
+			s.want(errOf(add.Call(ctx, s, "ada", 1, entity.Key("k"))), class, "")
+			s.must(note.Call(ctx, s, "ada", "paid", entity.Key("k")))
+			s.must(s.purgeAda())
+		}
+	})
 }

@@ -102,7 +102,7 @@ func (c classifier) find(err error, rejected bool) class {
 		found = class{status: http.StatusUnauthorized, code: "unauthenticated"}
 	case rejected: // a declared error that no entity returned does not match its class
 		found, _ = match(c.standard, entity.ErrRejected)
-	case typed.IsPurgedKey(err): // after 504, a client would retry until the key expires and the request runs again
+	case errors.Is(err, entity.ErrPurged): // after 504, a client would retry until the key expires and the request runs again
 		found, _ = match(c.standard, entity.ErrKeyReused)
 		found.detail = "the Idempotency-Key was used before the entity was purged; do not repeat the request"
 	case !ok:

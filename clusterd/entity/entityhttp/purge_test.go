@@ -17,6 +17,9 @@ func TestNextOwnerDoesNotSeeFormerEvents(t *testing.T) {
 	program := []entity.Handler{
 		write.Handle(func(c *entity.Context[ticket], n note) error {
 			c.State.Owner = cmp.Or(c.State.Owner, entity.IdentityOf(c).Subject)
+			if n.Body == "spam" {
+				return errBanned
+			}
 			written.Emit(c, n)
 			if n.Body == "goodbye" {
 				c.Delete()
@@ -35,8 +38,10 @@ func TestNextOwnerDoesNotSeeFormerEvents(t *testing.T) {
 		check(k, err)
 		s := site{k, h}
 		s.want(http.StatusNoContent, "", "POST /t/1", `{"text":"private"}`, "Idempotency-Key: k")
+		s.want(http.StatusConflict, "", "POST /t/1", `{"text":"spam"}`, "Idempotency-Key: rejected")
 		s.want(http.StatusNoContent, "", "POST /t/1", `{"text":"goodbye"}`)
-		s.want(http.StatusUnprocessableEntity, "before the entity was purged", "POST /t/1", `{"text":"private"}`, "Idempotency-Key: k")
+		s.want(http.StatusNoContent, "", "POST /t/1", `{"text":"private"}`, "Idempotency-Key: k")
+		s.want(http.StatusUnprocessableEntity, "before the entity was purged", "POST /t/1", `{"text":"spam"}`, "Idempotency-Key: rejected")
 		s.want(http.StatusNoContent, "", "POST /t/1", `{"text":"mine"}`, "User: bob")
 		s.open("/t/1/events", "User: bob").want("mine", heartbeat)
 	})

@@ -60,7 +60,7 @@ func purgeInMixedCluster(c *typedCluster, from, to build) {
 	for r, err := range counters.History(ctx, via, id) {
 		t.Errorf("the purged history has %v, %v", r, err)
 	}
-	call(id, "first", 0, entity.ErrUnknownOutcome)
+	call(id, "first", 0, entity.ErrPurged)
 	call(id, "second", 1, nil)
 	c.start(2, from)
 	c.settle()

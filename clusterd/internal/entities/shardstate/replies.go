@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
@@ -21,6 +23,13 @@ func IsPurged(r *durablepb.Receipt) bool {
 	return r.Outcome.GetCode() == PurgedOutcome.Code && r.Outcome.GetText() == PurgedOutcome.Text
 }
 
+// OutcomesWithoutData are those that a purge leaves alone, so that repeated commands still succeed.
+var OutcomesWithoutData = []*durablepb.Outcome{
+	PurgedOutcome,
+	{Status: durablepb.Outcome_OK, Result: []byte("{}")},
+	{Status: durablepb.Outcome_OK}, // an empty protobuf message
+}
+
 // ReplyPageSize bounds the replies of a [ReplyPage].
 const ReplyPageSize = 256
 
@@ -30,7 +39,7 @@ type ReplyPosition struct {
 	Key    string
 }
 
-// StoredReply describes a key that still has its reply. It may have expired.
+// StoredReply describes a key whose reply holds data. It may have expired.
 type StoredReply struct {
 	ReplyPosition
 	Method      string
@@ -48,7 +57,7 @@ type ReplyPage struct {
 // Add examines the next key, and sets More if the page is full.
 func (p *ReplyPage) Add(bucket int64, r *durablepb.Receipt) {
 	p.End = ReplyPosition{bucket, r.Key}
-	if !IsPurged(r) {
+	if !slices.ContainsFunc(OutcomesWithoutData, func(o *durablepb.Outcome) bool { return proto.Equal(o, r.Outcome) }) {
 		p.Replies = append(p.Replies, StoredReply{p.End, r.Target.GetMethod(), r.Fingerprint, r.KeyExpiry})
 	}
 	p.More = len(p.Replies) >= ReplyPageSize

@@ -64,10 +64,10 @@ func (s *keySequence) call(ctx context.Context, c *Caller, r Request) *durablepb
 		s.advance()
 		outcome = c.retry(ctx, s.numbered(r))
 	}
-	switch outcome.Status {
-	case durablepb.Outcome_OK:
+	switch {
+	case outcome.Status == durablepb.Outcome_OK, IsPurgedKey(outcome):
 		s.advance()
-	case durablepb.Outcome_REJECTED:
+	case outcome.Status == durablepb.Outcome_REJECTED:
 		s.rejected = true
 	}
 	return outcome

@@ -27,8 +27,8 @@ func (c *Caller) Purge(ctx context.Context, key shardstate.Key) (failure *durabl
 }
 
 // IsPurgedKey reports whether a call has failed because it repeats a key from before a purge.
-func IsPurgedKey(err error) bool {
-	o := OutcomeOf(err) // a caller keeps only the text of an unknown outcome
+// A caller keeps only the text of an unknown outcome.
+func IsPurgedKey(o *durablepb.Outcome) bool {
 	return o.GetStatus() == durablepb.Outcome_UNKNOWN && o.GetText() == shardstate.PurgedOutcome.Text
 }
 

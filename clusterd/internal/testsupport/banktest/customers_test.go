@@ -51,7 +51,7 @@ func unitsPerEuro(version int) int { return [2]int{100, 1}[version%2] }
 // customerProgram holds the declarations of a release.
 type customerProgram struct {
 	release
-	kind     *entity.Kind[customer]
+	enrollment[customer]
 	setLimit entity.Command[int, customer] // in euros
 	indexes  []customerIndex
 	handlers []entity.Handler
@@ -64,22 +64,22 @@ type customerIndex struct {
 	rowOf func(id string, c customer) string
 }
 
-func (rel release) program() *customerProgram {
+func (rel release) program(g *registry) *customerProgram {
 	p := &customerProgram{release: rel}
 	switch rel.defect {
 	case missingKind:
 	case renamedField:
-		_, _, p.handlers = declareCustomers(rel, func(limit int) struct{ Credit int } { return struct{ Credit int }{limit} })
+		_, _, p.handlers = declareCustomers(rel, g, func(limit int) struct{ Credit int } { return struct{ Credit int }{limit} })
 	case retypedField:
-		_, _, p.handlers = declareCustomers(rel, func(limit int) struct{ Limit string } { return struct{ Limit string }{fmt.Sprint(limit)} })
+		_, _, p.handlers = declareCustomers(rel, g, func(limit int) struct{ Limit string } { return struct{ Limit string }{fmt.Sprint(limit)} })
 	default:
-		p.kind, p.setLimit, p.handlers = declareCustomers(rel, func(limit int) customer { return customer{limit} })
+		p.enrollment, p.setLimit, p.handlers = declareCustomers(rel, g, func(limit int) customer { return customer{limit} })
 		p.addIndexes()
 	}
 	return p
 }
 
-func declareCustomers[S comparable](rel release, stateOf func(limit int) S) (*entity.Kind[S], entity.Command[int, S], []entity.Handler) {
+func declareCustomers[S comparable](rel release, g *registry, stateOf func(limit int) S) (enrollment[S], entity.Command[int, S], []entity.Handler) {
 	if rel.defect == missingConverter {
 		rel.oldest, rel.version = rel.version+1, rel.version+1
 	}
@@ -92,11 +92,12 @@ func declareCustomers[S comparable](rel release, stateOf func(limit int) S) (*en
 	}
 	kind := entity.Define[S]("customer", options...)
 	setLimit, limitSet := entity.NewCommand[int](kind, "set-limit"), entity.NewEvent[int](kind, "limit-set")
-	return kind, setLimit, []entity.Handler{setLimit.Handle(func(c *entity.Context[S], euros int) error {
+	e := newEnrollment(kind)
+	return e, setLimit, append(e.handlers(g), setLimit.Handle(func(c *entity.Context[S], euros int) error {
 		*c.State = stateOf(euros * units)
 		limitSet.Emit(c, euros)
 		return nil
-	})}
+	}))
 }
 
 func (p *customerProgram) addIndexes() {

@@ -69,6 +69,7 @@ var finalChecks = []func(*routine){
 //   - Status names the work that an outage has delayed for ten minutes, and reports nothing about healthy work.
 //   - A program that cannot read the stored data does not become ready, and its node disturbs no call.
 //   - After a deployment, its rollback or a purge, the indexes equal a recomputation.
+//   - Work that repeats its keys after a purge finishes, and nothing of an ID's former owner reaches the next.
 func TestRoutine(t *testing.T) {
 	forSeeds(t, longtest.Pick[uint64](2, 8), func(t *testing.T, seed uint64) {
 		r := &routine{rnd: rand.New(rand.NewPCG(seed, 0)), initialNodes: minNodes + int((seed-1)%(maxNodes-minNodes+1))}

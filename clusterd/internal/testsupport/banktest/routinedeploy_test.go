@@ -2,11 +2,14 @@ package banktest
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/entity"
 )
 
 // This file has the operations that change the program or its customers. Deployments use the restarts of other
@@ -27,6 +30,7 @@ var changes = []func(*release){
 // deployment is the program that a starting node gets, and a model of its data.
 type deployment struct {
 	program  *customerProgram
+	registry *registry
 	previous *release       // nil before the first deployment
 	change   func(*release) // that this seed deploys
 	defect   defect         // that this seed tries to deploy
@@ -36,10 +40,11 @@ type deployment struct {
 }
 
 func newDeployment(seed uint64) deployment {
+	g := new(registry)
 	return deployment{
-		program: release{oldest: 1, version: 1, secondIndex: seed/2%2 == 1}.program(),
-		change:  changes[(seed+seed/5)%uint64(len(changes))], // each gets both even and odd seeds
-		defect:  defects[seed%uint64(len(defects))], limits: map[string]int{},
+		program: release{oldest: 1, version: 1, secondIndex: seed/2%2 == 1}.program(g), registry: g,
+		change: changes[(seed+seed/5)%uint64(len(changes))], // each gets both even and odd seeds
+		defect: defects[seed%uint64(len(defects))], limits: map[string]int{},
 	}
 }
 
@@ -71,7 +76,7 @@ func (r *routine) nextRelease() release {
 func (r *routine) deploy(restartAll func()) {
 	next := r.nextRelease()
 	r.logf("deploy %+v", next)
-	r.previous, r.program, r.unedited = new(r.program.release), next.program(), r.customersOf("")
+	r.previous, r.program, r.unedited = new(r.program.release), next.program(r.registry), r.customersOf("")
 	restartAll()
 	if next.descending != r.previous.descending {
 		for _, index := range r.program.indexes {
@@ -98,6 +103,10 @@ func (r *routine) finishMigration() {
 	for _, id := range r.listCustomers("") {
 		r.must(r.program.kind.Rewrite(r.T.Context(), r.anyCaller(), id))
 	}
+	ctx, cancel := context.WithTimeout(r.T.Context(), time.Minute)
+	defer cancel()
+	r.must(enrollments.Rebuild(ctx, r.caller(0), entity.RebuildOptions{AcceptPartialHistory: true})) // status asks for it
+	r.must(enrollments.WaitAll(ctx, r.caller(0)))
 }
 
 // tryBrokenProgram starts a stopped node with a program that must not become ready, and stops it again.
@@ -105,7 +114,7 @@ func (r *routine) tryBrokenProgram(i int) {
 	good, broken := r.program, r.program.release
 	broken.defect = r.defect
 	r.logf("start node %d with a %s", i, broken.defect)
-	r.program = broken.program()
+	r.program = broken.program(r.registry)
 	r.Restart(i)
 	r.program = good
 	namesDefect := func() bool {
@@ -126,10 +135,14 @@ func (r *routine) tryBrokenProgram(i int) {
 // eraseBranch purges the customers of a branch, and then reuses one of their IDs.
 func (r *routine) eraseBranch() {
 	branch := branches[r.rnd.IntN(len(branches))]
+	r.enrollFormerOwner(branch + "/0")
 	for _, id := range r.listCustomers(branch) {
 		r.purge(id)
 	}
-	r.setLimit(branch + "/0")
+	if r.rnd.IntN(2) == 0 {
+		r.reboot(r.shuffled()[0], 0)
+	}
+	r.enrollNextOwner(branch + "/0")
 	r.checkCustomers()
 }
 

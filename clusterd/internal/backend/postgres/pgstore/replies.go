@@ -13,11 +13,15 @@ func (db *DB) Replies(ctx context.Context, epoch int64, entity shardstate.Key, a
 	if after.Bucket != 0 { // the position was copied from the embedded backend, whose order is different
 		after.Key = ""
 	}
+	var skipped [][]byte
+	for _, outcome := range shardstate.OutcomesWithoutData {
+		skipped = append(skipped, shardstate.Marshal(outcome))
+	}
 	r := &durablepb.Receipt{Target: new(durablepb.Target)}
 	tx := db.beginRead().inEpoch(epoch)
 	tx.queue(`SELECT key, method, expiry, fingerprint FROM pando.idempotency_keys
-		WHERE kind = $1 AND id = $2 AND key > $3 AND outcome IS DISTINCT FROM $4 ORDER BY key LIMIT $5`,
-		typed.DeclaredName(entity.Kind), entity.ID, after.Key, shardstate.Marshal(shardstate.PurgedOutcome), shardstate.ReplyPageSize).
+		WHERE kind = $1 AND id = $2 AND key > $3 AND outcome <> ALL ($4::bytea[]) ORDER BY key LIMIT $5`,
+		typed.DeclaredName(entity.Kind), entity.ID, after.Key, skipped, shardstate.ReplyPageSize).
 		each([]any{&r.Key, &r.Target.Method, &r.KeyExpiry, &r.Fingerprint}, func() { page.Add(0, r) })
 	err = tx.run(ctx)
 	return page, err
