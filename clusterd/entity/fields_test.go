@@ -196,6 +196,11 @@ func TestStoredValueWithRenamedFieldWaitsForRemedy(t *testing.T) {
 					}
 					renamed := newTill(inAmount{})
 					s.deployTypes(append(renamed.handlers, renamed.project), renameText)
+					renamed.wantSeen(s, "[]")
+
+					s.cfg.IgnoreMissingTypes = true // now each value is refused by itself
+					s.deployTypes(append(renamed.handlers, renamed.project), "")
+					s.cfg.IgnoreMissingTypes = false
 					advance(10 * time.Minute)
 					renamed.wantSeen(s, "[]")
 					s.wantFieldAlert(renameText)

@@ -75,6 +75,9 @@ type Config struct {
 	// versions, methods, events or maps that this program lacks, fields that it may have renamed, or values that
 	// a changed type cannot decode. They are logged either way, and values with such fields are still refused: see
 	// [DropFields]. On PostgreSQL, it also admits a program that shares no kind with the running hosts.
+	//
+	// Without it, a node with such a field or value runs no handler that can write, and no task, job, projection or
+	// expiry. Calls other than queries, deletions and repairs fail with [ErrRetryable], and stored work waits.
 	IgnoreMissingTypes bool
 	// MaxHeldReads bounds the calls of [Query.Watch], [Query.Wait] and [Kind.Follow] that wait for the
 	// entities of this node. Each counts once more for every 4 KiB of its request and identity. Zero: 100,000.

@@ -354,12 +354,14 @@ func TestMapWithChangedTypesIsNotMisread(t *testing.T) {
 		renamed := newShelf[string, inAmount](m.shard, "items")
 		m.deployTypes(renamed.handlers(), renameText)
 		m.want(errOf(renamed.query(renamed.contents)), retryable, renameText)
+		m.cfg.IgnoreMissingTypes = true
 		m.want(deployShelf[int64, inCents](m.shard).put(1, inCents{}), permanent, "another type of key")
 
 		numbers := deployShelf[string, int](m.shard)
 		m.want(errOf(numbers.query(numbers.contents)), permanent, `map items, key "12345678": decode`)
 		m.want(numbers.put("12345678", 1), permanent, "can only be deleted")
 		numbers.do(func(c *shelfTurn) { numbers.Delete(c, "12345678") })
+		m.cfg.IgnoreMissingTypes = false
 		m.deployTypes(program(), "")
 	})
 }

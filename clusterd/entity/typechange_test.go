@@ -9,6 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/entities/valuescan"
 )
 
@@ -155,10 +157,8 @@ func TestRefusedProgramStoresNothingThatItsRollbackCannotRead(t *testing.T) {
 				s.restart(time.Minute, changed.handlers...)
 				advance(time.Second) // the timer is due before the backend starts the check
 				s.wantPart("not ready", s.missingTypes(), "from int64 to string")
-				if way != "state" {
-					changed.wantCount(s, 0)
-					s.wantPart("call", fmt.Sprint(changed.store.Call(s.soon(), s, "called", none{})), "would store a changed type")
-				}
+				changed.wantCount(s, 0)
+				s.want(changed.store.Call(s.soon(), s, "called", none{}), retryable, "from int64 to string")
 
 				s.deployTypes(old.handlers, "")
 				old.wantCount(s, 1)
@@ -169,23 +169,25 @@ func TestRefusedProgramStoresNothingThatItsRollbackCannotRead(t *testing.T) {
 	}
 }
 
-func TestChangedProgramWritesUnlessThatIsHarmful(t *testing.T) {
+func TestChangedProgramWritesUnlessItIsRefused(t *testing.T) {
 	for name, tt := range map[string]struct {
 		old, changed depot
 		notReady     string
 		ignore       bool
+		writes       int
 	}{
-		"nothing is stored":     {old: newDepot("", 7), changed: newDepot("item", "seven")},
+		"nothing is stored":     {old: newDepot("", 7), changed: newDepot("item", "seven"), writes: 1},
+		"all values fit":        {old: newDepot("item", 7), changed: newDepot("item", int8(7)), writes: 1},
 		"narrower type":         {old: newDepot("item", 700), changed: newDepot("item", int8(7)), notReady: "int8"},
 		"turn avoids that type": {old: newDepot("item", 7), changed: newDepot("", "seven"), notReady: "string"},
-		"IgnoreMissingTypes":    {old: newDepot("item", 7), changed: newDepot("item", "seven"), ignore: true},
+		"IgnoreMissingTypes":    {old: newDepot("item", 7), changed: newDepot("item", "seven"), ignore: true, writes: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			onShard(t, func(s *shard) {
 				tt.old.leaveWork(s)
 				s.cfg.IgnoreMissingTypes, s.cfg.MaxHandlers = tt.ignore, 1
 				s.restart(time.Minute, tt.changed.handlers...)
-				tt.changed.wantCount(s, 1)
+				tt.changed.wantCount(s, tt.writes)
 				s.wantPart("not ready", s.missingTypes(), tt.notReady)
 			})
 		})
@@ -206,16 +208,6 @@ func TestRefusedProgramContinuesOnceOldValuesArePurged(t *testing.T) {
 			})
 		})
 	}
-}
-
-func TestChangedStateFailsOnlyCallsOfItsEntities(t *testing.T) {
-	onShard(t, func(s *shard) {
-		s.must(newCell[wide]().write(s, wide{1, 2}))
-		s.wantPart("the first program", s.missingTypes(), "")
-		changed := newCell[int]()
-		s.deployTypes(changed.handlers, wideToInt)
-		s.must(changed.set.Call(s.soon(), s, "b", 1))
-	})
 }
 
 func TestWritesDoNotDependOnRecordedTypes(t *testing.T) {
@@ -265,7 +257,7 @@ func TestWritesWaitForLateRecordedTypes(t *testing.T) {
 type court[V any] struct {
 	fines    cell[V]
 	open     entity.Command[none, int]
-	cancel   entity.Command[none, int]
+	blocked  *atomic.Bool // attempts do not count, and wait for the end of the program
 	attempts *atomic.Int32
 	handlers []entity.Handler
 }
@@ -274,17 +266,18 @@ var courtWays = []string{"task", "job", "projection"}
 
 func newCourt[V any](way string, value V) court[V] {
 	k := entity.Define[int]("case")
-	p := court[V]{newCell[V](), entity.NewCommand[none](k, "open"), entity.NewCommand[none](k, "cancel"), new(atomic.Int32), nil}
-	due, work, closed := entity.NewCommand[none](k, "due"), entity.NewTask[none, none](k, "work"), entity.NewEvent[none](k, "closed")
+	p := court[V]{newCell[V](), entity.NewCommand[none](k, "open"), new(atomic.Bool), new(atomic.Int32), nil}
+	work, closed := entity.NewTask[none, none](k, "work"), entity.NewEvent[none](k, "closed")
 	impose := func(a *entity.Attempt) error {
+		if p.blocked.Load() {
+			return errOf(awaitCancel(a))
+		}
 		p.attempts.Add(1)
 		return p.fines.set.Call(a, a, "new", value, entity.Key(a.Key))
 	}
 	p.handlers = append(p.fines.handlers,
-		p.open.Handle(func(c *entity.Context[int], _ none) error { due.After(c, "due", time.Minute, none{}); return nil }),
-		p.cancel.Handle(func(c *entity.Context[int], _ none) error { c.Cancel("work"); return nil }),
 		work.Handle(func(a *entity.Attempt, _ none) (none, error) { return none{}, impose(a) }, nil, entity.GiveUpAfter(time.Hour)),
-		due.Handle(func(c *entity.Context[int], _ none) error {
+		p.open.Handle(func(c *entity.Context[int], _ none) error {
 			closed.Emit(c, none{})
 			if way == "task" {
 				work.Start(c, "work", none{})
@@ -306,7 +299,10 @@ func newCourt[V any](way string, value V) court[V] {
 func (p court[V]) leaveWork(s *shard, value V) {
 	s.deployTypes(p.handlers, "")
 	s.must(p.fines.set.Call(s.soon(), s, "old", value))
+	p.blocked.Store(true)
 	s.must(p.open.Call(s.soon(), s, "a", none{}))
+	advance(time.Second)
+	p.blocked.Store(false)
 }
 
 func (p court[V]) wantFine(s *shard, want V) {
@@ -327,7 +323,7 @@ func TestBackgroundWorkOfRefusedProgramWaitsForRollback(t *testing.T) {
 				s.deployTypes(changed.handlers, "from int64 to string")
 				advance(90 * time.Minute) // longer than GiveUpAfter, but not by KeyTTL
 				if way != "projection" {
-					s.wantOverdue("waiting for a program that can read the stored types")
+					s.wantOverdue("read the stored types")
 				}
 
 				// The next node inherits the work before it knows the recorded types.
@@ -368,6 +364,7 @@ func TestBackgroundWorkContinuesOnceProgramIsAccepted(t *testing.T) {
 						s.restart(0, changed.handlers...)
 					}
 					s.wantPart("not ready", s.missingTypes(), "")
+					advance(time.Minute) // the longest pause of a refused timer
 					changed.wantFine(s, "seven")
 					s.wantOverdue()
 				})
@@ -382,8 +379,10 @@ func TestRefusedProgramCancelsWaitingTask(t *testing.T) {
 		changed := newCourt("task", "seven")
 		s.deployTypes(changed.handlers, "from int64 to string")
 		advance(time.Hour)
-		s.must(changed.cancel.Call(s.soon(), s, "a", none{}))
+		outcome := typed.CallerOf(s.System()).Repair(s.soon(), shardstate.Key{Kind: "typed:case", ID: "a"}, typed.Repair{Cancel: "work"})
+		equal(s, "the repair's error", outcome.Text, "")
 		advance(time.Minute)
+		s.deployTypes(newCourt("task", 7).handlers, "")
 		s.wantPart("outcome", s.wantParked(1)[0].Error, "cancelled")
 		equal(s, "attempts", changed.attempts.Load(), 0)
 		s.wantOverdue()
@@ -391,7 +390,7 @@ func TestRefusedProgramCancelsWaitingTask(t *testing.T) {
 }
 
 // The feed keeps the old events of a purged entity until every projection has passed them.
-func TestProjectionOfRefusedProgramReleasesOldEvents(t *testing.T) {
+func TestDroppedProjectionOfRefusedProgramReleasesOldEvents(t *testing.T) {
 	withProjection := func(d depot, failure error) []entity.Handler {
 		stored := entity.NewEvent[none](d.kind, "other")
 		return append(d.handlers, entity.NewProjection("all").Handle(
@@ -406,6 +405,8 @@ func TestProjectionOfRefusedProgramReleasesOldEvents(t *testing.T) {
 		}
 		s.deployTypes(withProjection(changed, nil), "from int64 to string")
 		s.must(changed.kind.Purge(s.soon(), s, "old"))
+		s.wantPart("while the projection waits", s.missingTypes(), "from int64 to string")
+		s.must(entity.NewProjection("all").Drop(s.Context(), s))
 		s.wantPart("not ready", s.missingTypes(), "")
 	})
 }

@@ -21,8 +21,8 @@ import (
 // and its rollback.
 //
 // It returns an error if a node with these handlers would not become ready, because they cannot read the
-// stored data. They run nevertheless, as they would on the only node of a cluster. Handlers with which a node
-// would not even start end the test, as they do in [Run].
+// stored data. They run nevertheless, whereas a real node with a changed or renamed field would answer only
+// queries. Handlers with which a node would not even start end the test, as they do in [Run].
 //
 // Like a new process, the new program has its own [Kit.System]. The previous one is closed, which stops its
 // actors and its unfinished calls.
@@ -50,7 +50,7 @@ type node struct {
 // start runs a program, and waits until it has checked the stored types and is idle.
 func (k *Kit) start(sys *actor.System, app *typed.Application, open func(entities.Config) (*entities.Alone, error)) {
 	k.Helper()
-	app.CommitAllEvents, app.NoReminderTimer = true, true
+	app.CommitAllEvents, app.NoReminderTimer, app.RunIfRefused = true, true, true
 	app.Intercept = func(topic string, message any) {
 		k.mu.Lock()
 		defer k.mu.Unlock()

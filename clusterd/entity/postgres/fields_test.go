@@ -42,6 +42,7 @@ func TestFieldsSurviveRollbackAndRenameIsReported(t *testing.T) {
 	move := deployAddress[renamed](c, db)
 	c.eventually(func() error { return lacks(c.nodes[0].Healthy(), change) })
 	c.eventually(func() error { return lacks(move.Call(c.briefly(), c, "ada", renamed{"c", "2"}), change) })
+	c.must(differs("a new entity is written", move.Call(c.briefly(), c, "bob", renamed{"c", "2"}) == nil, false))
 
 	c.must(deployAddress[renamed](c, db, entity.DropFields[renamed]("City")).Call(t.Context(), c, "ada", renamed{"d", "3"}))
 	c.eventually(c.nodes[0].Healthy)
@@ -75,11 +76,14 @@ func TestChangedTypeIsCheckedAgainstEveryTable(t *testing.T) {
 	c.must(put.Call(t.Context(), c, "state", 300))
 	c.must(put.Call(t.Context(), c, "last", 300))
 
-	deployParcels[int8](c, db)
+	refused := deployParcels[int8](c, db)
+	c.must(differs("a new entity is written", refused.Call(c.briefly(), c, "new", 1) == nil, false))
 	for _, subject := range []string{"state version 1", "map items", "event stored", "request put"} {
 		c.eventually(func() error { return lacks(c.nodes[0].Healthy(), subject+" has changed its type from int64 to int8") })
 	}
-	deployParcels[int16](c, db)
+	c.eventually(func() error { return lacks(refused.Call(c.briefly(), c, "new", 1), "from int64 to int8") })
+	c.must(db.differs(`SELECT count(*) FROM pando.timers WHERE id = 'new'`, "0"))
+	c.must(deployParcels[int16](c, db).Call(t.Context(), c, "new", 1))
 	c.eventually(c.nodes[0].Healthy)
 	c.must(db.differs(`SELECT count(*) FROM pando.bookkeeping WHERE id = 'parcel' AND position('int64' IN state) > 0`, "0"))
 }

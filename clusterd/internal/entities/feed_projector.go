@@ -207,9 +207,9 @@ func (w *projector) step() error {
 	if err != nil {
 		return err
 	}
-	if gate := &w.rt.host.gate; len(b.items) > 0 && gate.HoldsProjections() {
+	if len(b.items) > 0 && !w.rt.host.types.mayWrite() {
 		slot.release()
-		w.rt.awaitGate(w.ctx, gate.HoldsProjections)
+		w.rt.host.types.awaitWritable(w.ctx)
 		return nil // the next step reads the batch again
 	}
 	admitted, err := w.admit(&b, &slot)

@@ -71,6 +71,7 @@ func (b *backfill) build() {
 	}
 	b.waitFor("all nodes to declare the index", func() { b.shard.host.awaitAllShards(b.ctx, b.index, indexDeclared) })
 	if !b.shard.Built(b.index) {
+		b.waitFor("a program that can read the stored types", func() { b.shard.host.rt.host.types.awaitWritable(b.ctx) })
 		b.pass()
 	}
 	b.shard.host.awaitAllShards(b.ctx, b.index, indexBuilt)
@@ -87,7 +88,7 @@ func (b *backfill) remove() {
 // awaitAgreement waits for the end of a deployment, during which each move of the shard could undo a pass. A
 // program that cannot read the stored data must not replace entries either, because it will be rolled back.
 func (b *backfill) awaitAgreement() {
-	b.waitFor("this node to pass its check of the stored types", func() { b.shard.host.rt.awaitStoredTypes(b.ctx) })
+	b.waitFor("this node to pass its check of the stored types", func() { b.shard.host.rt.host.types.awaitAccepted(b.ctx) })
 	b.waitFor("all nodes to run the same program; until then, the index may list outdated entries", func() {
 		host := b.shard.host
 		pollUntil(b.ctx, func() bool { return !host.rt.backend.Upgrading() })

@@ -17,7 +17,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
-	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -116,7 +115,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	rt.caps = caps.New(rt.host.ShardCap)
 	rt.caches.Limit = cmp.Or(rt.host.CacheBytes, cfg.CacheBytes, defaultCacheBytes)
 	rt.itemCaches.Limit = max(rt.caches.Limit/8, minItemCacheBytes)
-	rt.host.fields = fieldguard.NewHost(rt.sys, backend, cfg.Shards, rt.host.Kinds)
+	rt.host.types = newTypeChecker(rt)
 	rt.initFeeds()
 	rt.indexes = newIndexHost(rt)
 	for name, k := range rt.host.Kinds { // order: into a map

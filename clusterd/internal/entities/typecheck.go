@@ -2,197 +2,155 @@ package entities
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
-	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/entities/valuescan"
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/entities/typecheck"
 )
 
-// This file keeps a starting node from being ready if its program cannot read the stored typed entities.
+// recheckInterval is the pause between two rounds of the check.
+const recheckInterval = 10 * time.Second
+
+// typeChecker runs a node's [typecheck.Check]. It is safe for concurrent use. Its goroutines end with the runtime.
+type typeChecker struct {
+	rt      *Runtime
+	fields  *fieldguard.Host
+	verdict atomic.Pointer[typecheck.Verdict]
+
+	startComparing, startRounds func() // only their first calls have an effect
+
+	mu        sync.Mutex
+	check     *typecheck.Check
+	changed   chan struct{} // closed and replaced with each verdict
+	onDecided []func()
+}
+
+func newTypeChecker(rt *Runtime) *typeChecker {
+	cfg := typecheck.Config{
+		Declares: rt.host.declares, IgnoreFindings: !rt.host.hosted || rt.host.IgnoreMissingTypes, RunIfRefused: rt.host.RunIfRefused,
+		MissingRemedy: "declare them, retire them as in docs/entities/data.md, or set entity.Config.IgnoreMissingTypes",
+	}
+	if _, isDatabase := rt.backend.(Database); isDatabase {
+		cfg.MissingRemedy += "; if they belong to another program, give each program its own schema with Backend.Schema (Database.Schema in package app)"
+	}
+	c := &typeChecker{rt: rt, check: typecheck.New(cfg), changed: make(chan struct{})}
+	c.fields = fieldguard.NewHost(rt.sys, rt.backend, rt.cfg.Shards, rt.host.Kinds)
+	c.startComparing = sync.OnceFunc(func() { go c.compare() })
+	c.startRounds = sync.OnceFunc(func() { go c.runRounds() })
+	c.verdict.Store(new(c.check.Verdict()))
+	return c
+}
 
 // CheckStoredNames starts the check that [Runtime.Waiting] reports, unless it has started already.
 func (rt *Runtime) CheckStoredNames() {
 	if rt.host.hosted {
-		rt.host.checkOnce.Do(func() { go rt.checkStoredNames() }) // it ends with rt.ctx
+		rt.host.types.startRounds()
 	}
-}
-
-// awaitStoredTypes waits until a host has passed that check, or ctx ends.
-func (rt *Runtime) awaitStoredTypes(ctx context.Context) {
-	rt.CheckStoredNames()
-	select {
-	case <-rt.host.accepted:
-	case <-ctx.Done():
-	}
-}
-
-// whenTypesAllowWrites calls f once the host's gate is open.
-func (rt *Runtime) whenTypesAllowWrites(f func()) {
-	rt.host.gate.WhenOpen(f)
-	rt.openGateSoon()
-}
-
-// awaitGate waits until holds, which is a method of the host's gate, returns false, or ctx ends.
-func (rt *Runtime) awaitGate(ctx context.Context, holds func() bool) {
-	rt.openGateSoon()
-	rt.host.gate.Await(ctx, holds)
-}
-
-// openGateSoon starts to open the host's gate. The full check may wait for unavailable shards, so only a program with
-// an incompatible type has to finish it first.
-func (rt *Runtime) openGateSoon() {
-	rt.host.gateOnce.Do(func() {
-		go func() { // it ends with rt.ctx
-			if rt.host.fields.HasIncompatibleType(rt.ctx) {
-				rt.CheckStoredNames()
-			} else if rt.ctx.Err() == nil {
-				rt.host.gate.Open()
-			}
-		}()
-	})
 }
 
 // Waiting explains why this node is not ready for its typed kinds, or returns "".
-func (rt *Runtime) Waiting() string {
-	if why := rt.host.notReady.Load(); why != nil {
-		return *why
-	}
-	return ""
+func (rt *Runtime) Waiting() string { return rt.host.types.verdict.Load().NotReady }
+
+// whenDecided calls f once writes are allowed or refused. f must not block.
+func (c *typeChecker) whenDecided(f func()) {
+	c.startComparing()
+	c.update(func() { c.onDecided = append(c.onDecided, f) })
 }
 
-const (
-	namesTimeout     = 10 * time.Second // for all shards to list their names
-	namesConcurrency = 64
-	namesRecheck     = 10 * time.Second
-)
+func (c *typeChecker) mayWrite() bool { return c.verdict.Load().MayWrite() }
 
-// checkStoredNames keeps a starting node from being ready while any shard stores a name that the
-// program lacks, or a value that it cannot read. It asks the primaries, because a joining node has
-// no data of its own.
-func (rt *Runtime) checkStoredNames() {
-	defer rt.host.notReady.Store(nil)
-	accept := sync.OnceFunc(func() { close(rt.host.accepted) })
-	passed := false // names that appear after that belong to a newer program, which must not get every shard
-	for stored := map[string]bool{}; rt.ctx.Err() == nil; {
-		found, complete := rt.storedNames()
-		if complete { // otherwise the unavailable shards are checked when they return
-			clear(stored)
-		}
-		maps.Copy(stored, found)
-		missing := slices.DeleteFunc(slices.Sorted(maps.Keys(stored)), func(name string) bool { return passed || rt.host.declares(name) })
-		passed = passed || complete && len(missing) == 0
-		conflicts, recorded := rt.host.fields.Record(rt.ctx, fieldguard.Stored{
-			Has: func(n shardstate.Name) bool { return stored[formatName(n)] }, Complete: complete,
-		})
-		if !rt.host.IgnoreMissingTypes && rt.ctx.Err() == nil {
-			rt.host.gate.OpenExcept(conflicts.Unwritable)
-		}
-		why := rt.reportStoredTypes(missing, conflicts)
-		rt.host.notReady.Store(&why)
-		if why == "" {
-			accept()
-		}
-		if report := rt.cfg.TypesChecked; report != nil {
-			report(why != "")
-		}
-		if why == "" && complete {
-			if recorded {
-				return
-			} else if rt.host.fields.AwaitProtocol(rt.ctx) {
-				continue
-			}
-		}
-		select {
-		case <-time.After(namesRecheck):
-		case <-rt.ctx.Done():
+// awaitWritable waits until the program may write, or ctx ends.
+func (c *typeChecker) awaitWritable(ctx context.Context) {
+	if !c.mayWrite() {
+		c.startComparing()
+		c.await(ctx, c.mayWrite)
+	}
+}
+
+// awaitAccepted waits until the node has passed a round, or ctx ends.
+func (c *typeChecker) awaitAccepted(ctx context.Context) {
+	c.rt.CheckStoredNames()
+	c.await(ctx, func() bool { return c.verdict.Load().Accepted })
+}
+
+func (c *typeChecker) await(ctx context.Context, done func() bool) {
+	for {
+		c.mu.Lock()
+		changed := c.changed
+		c.mu.Unlock()
+		if done() || await(ctx, changed) != nil {
+			return
 		}
 	}
 }
 
-// reportStoredTypes logs the findings of a check, and returns why they keep the node from being ready, or "".
-func (rt *Runtime) reportStoredTypes(missing []string, conflicts fieldguard.Conflicts) string {
-	reasons := slices.Concat(conflicts.Changed, conflicts.Renamed)
+// update calls f under the lock, and publishes the verdict. A stopping node's findings are incomplete, so it
+// publishes none.
+func (c *typeChecker) update(f func()) {
+	var waiters []func()
+	c.mu.Lock()
+	f()
+	if v := c.check.Verdict(); v.Decided() && c.rt.ctx.Err() == nil {
+		c.verdict.Store(&v)
+		close(c.changed)
+		c.changed = make(chan struct{})
+		waiters, c.onDecided = c.onDecided, nil
+	}
+	c.mu.Unlock()
+	for _, waiter := range waiters {
+		waiter()
+	}
+}
+
+// compare reaches a decision for waiting work, without a round if possible.
+func (c *typeChecker) compare() {
+	if c.fields.MayConflict(c.rt.ctx) {
+		c.startRounds()
+	} else {
+		c.update(c.check.Matched)
+	}
+}
+
+func (c *typeChecker) runRounds() {
+	for ctx := c.rt.ctx; ctx.Err() == nil; {
+		switch next := c.runRound(); {
+		case next == typecheck.Stop:
+			return
+		case next == typecheck.Record && c.fields.AwaitProtocol(ctx):
+		default:
+			_ = pause(ctx, recheckInterval)
+		}
+	}
+}
+
+func (c *typeChecker) runRound() (next typecheck.Next) {
+	names, complete := c.rt.storedNames()
+	c.mu.Lock()
+	stored, missing := c.check.Listed(names, complete)
+	c.mu.Unlock()
+	conflicts, recorded := c.fields.Record(c.rt.ctx, fieldguard.Stored{
+		Has: func(n shardstate.Name) bool { return stored[formatName(n)] }, Complete: complete,
+	})
+	c.logFindings(missing, conflicts)
+	c.update(func() { next = c.check.Reviewed(conflicts, recorded) })
+	if report := c.rt.cfg.TypesChecked; report != nil && c.rt.ctx.Err() == nil {
+		report(!c.verdict.Load().Accepted)
+	}
+	return next
+}
+
+func (c *typeChecker) logFindings(missing []string, conflicts typecheck.Conflicts) {
 	if len(conflicts.Changed) > 0 {
-		rt.log.Error("stored entity type has changed", "error", strings.Join(conflicts.Changed, "; "))
+		c.rt.log.Error("stored entity type has changed", "error", strings.Join(conflicts.Changed, "; "))
 	}
 	if len(conflicts.Renamed) > 0 {
-		rt.log.Error("stored entity type has lost and gained fields", "error", strings.Join(conflicts.Renamed, "; "))
+		c.rt.log.Error("stored entity type has lost and gained fields", "error", strings.Join(conflicts.Renamed, "; "))
 	}
-	if names := strings.Join(missing, ", "); names != "" {
-		rt.log.Error("stored entity types are missing from this program", "types", names)
-		reasons = append(reasons, "this program lacks stored entity types: "+names+"; declare them, retire them as in docs/entities/data.md, or set entity.Config.IgnoreMissingTypes")
-		if _, isDatabase := rt.backend.(Database); isDatabase {
-			reasons = append(reasons, "if they belong to another program, give each program its own schema with Backend.Schema (Database.Schema in package app)")
-		}
+	if len(missing) > 0 {
+		c.rt.log.Error("stored entity types are missing from this program", "types", strings.Join(missing, ", "))
 	}
-	if rt.host.IgnoreMissingTypes {
-		return ""
-	}
-	return strings.Join(reasons, "; ")
-}
-
-// storedNames skips the shards that are unavailable: they may be waiting for this node to be ready.
-func (rt *Runtime) storedNames() (stored map[string]bool, complete bool) {
-	ctx, cancel := context.WithTimeout(rt.ctx, namesTimeout)
-	defer cancel()
-	var mu sync.Mutex
-	var workers sync.WaitGroup
-	stored, answered := map[string]bool{}, 0
-	for first := range min(namesConcurrency, rt.cfg.Shards) {
-		workers.Go(func() {
-			for shard := first; shard < rt.cfg.Shards; shard += namesConcurrency {
-				names, ok := rt.namesOf(ctx, shard)
-				mu.Lock()
-				maps.Copy(stored, names)
-				if ok {
-					answered++
-				}
-				mu.Unlock()
-			}
-		})
-	}
-	workers.Wait()
-	return stored, answered == rt.cfg.Shards
-}
-
-func (rt *Runtime) namesOf(ctx context.Context, shard int) (names map[string]bool, ok bool) {
-	names = map[string]bool{}
-	for request := new(durablepb.List); ; {
-		page, failure := rt.caller.Page(ctx, typed.NamesQuery, typed.ShardEntity(shard, rt.cfg.Shards), request)
-		for _, e := range page.GetEntities() {
-			names[e.Id], request.After = true, e.Id
-		}
-		if !page.GetMore() {
-			return names, failure == nil
-		}
-	}
-}
-
-// valuesQuery returns the method of typed.ShardKind with which starting nodes read stored values.
-func (rt *Runtime) valuesQuery() *typed.Method {
-	return &typed.Method{Name: valuescan.Query, Role: typed.Query, ReadsShard: true, Run: func(t *typed.Turn) *durablepb.Outcome {
-		var want durablepb.ValueRange
-		if err := proto.Unmarshal(t.In.Request, &want); err != nil {
-			return typed.Failed(err)
-		}
-		run := rt.shards[rt.ShardOf(slots.Of(t.ID))].Load().current.Load()
-		if run == nil {
-			return refusal(ErrNoPrimary)
-		}
-		page, err := valuescan.Shard{State: run.state, Store: run.store}.Read(t.Context, &want)
-		if err != nil {
-			return refusal(err)
-		}
-		return typed.OK(shardstate.Marshal(page))
-	}}
 }

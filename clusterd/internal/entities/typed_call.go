@@ -74,6 +74,7 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 		}
 		return
 	}
+	x.refreshVerdict()
 	a := x.activate(m.key())
 	defer x.next(a)
 	c := &openCall{call: m, latest: attempt, method: a.typed.Methods[attempt.MethodName()], keys: typed.StoredKeys(attempt.Identity().GetSubject(), attempt.Key)}
@@ -261,6 +262,9 @@ func receiptsFull(size int) *durablepb.Outcome {
 
 // reserveTurn takes a handler slot for a call, or returns why its handler must not run.
 func (x *turnExecutor) reserveTurn(a *activation, c *openCall, isReplay bool) *durablepb.Outcome {
+	if err := x.checkProgram(a, c.method); err != nil && !isReplay {
+		return refusal(err)
+	}
 	receipts, needed := x.run.log.Receipts(), int(c.latest.ReceiptBytes)
 	switch _, kept := x.clock.taskKeyExpiry(c); {
 	case kept <= receipts.Time() && !isReplay:

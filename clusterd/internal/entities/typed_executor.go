@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
+	"github.com/pando-go/pando/clusterd/internal/entities/typecheck"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -48,6 +49,8 @@ type turnExecutor struct {
 	// held holds the reads that wait for a change, and history reads pages of events for queries.
 	held    *heldReads
 	history historyPages
+	// verdict says whether the program may write. See refreshVerdict.
+	verdict *typecheck.Verdict
 
 	runner   *turnRunner
 	recovery *contain.Recovery
@@ -98,6 +101,7 @@ func newTurnExecutor(r *run) *turnExecutor {
 		run: r, rt: r.rt, queue: &r.shard.typedCalls, posted: newWorkQueue(&r.shard.signals),
 		active: map[shardstate.Key]*activation{}, open: map[callID]*openCall{}, purgedTasks: map[string]bool{},
 		tasks: map[taskID]*taskRun{}, failedSends: map[sendSource]sendFailure{}, held: &heldReads{run: r},
+		verdict: r.rt.host.types.verdict.Load(),
 	}
 	x.queue.held.Store(x.held)
 	notes := newNotes(r.shard, x.posted)
@@ -256,6 +260,7 @@ func (x *turnExecutor) linger(a *activation) {
 
 // next starts an entity's next turn, unless one is running.
 func (x *turnExecutor) next(a *activation) {
+	x.refreshVerdict()
 	for !a.loading {
 		for len(a.queries) > 0 && x.run.timers.Overdue(a.rec, &a.queries[0].arrival) == nil {
 			x.startQuery(a, a.queries.pop())
@@ -293,9 +298,9 @@ func (x *turnExecutor) startOne(a *activation) bool {
 		x.postpone(a, leasePollInterval)
 	case x.run.log.Busy(Quorum):
 		x.postpone(a, 0)
-	case x.rt.host.gate.Holds(a.key.Kind):
+	case !x.verdict.Decided() && !servesTypeCheck(a.key.Kind):
 		a.postponed = true
-		x.rt.whenTypesAllowWrites(func() { x.posted.post(func() { x.resume(a) }) })
+		x.rt.host.types.whenDecided(func() { x.posted.post(func() { x.resume(a) }) })
 	case len(a.internal) > 0:
 		x.startInternal(a)
 	case timer != nil:

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -39,12 +38,7 @@ type typedHost struct {
 	expired     atomic.Uint64 // calls that were dropped at their deadline
 	refused     atomic.Uint64 // attempts that were refused for any other reason
 
-	fields    *fieldguard.Host
-	gate      fieldguard.Gate
-	gateOnce  sync.Once
-	checkOnce sync.Once
-	notReady  atomic.Pointer[string] // see Runtime.Waiting
-	accepted  chan struct{}          // closed when the check first finds no reason to be unready
+	types *typeChecker
 }
 
 // Defaults of entity.Config.
@@ -82,12 +76,6 @@ func (h *typedHost) init(app *typed.Application, shardKind *typed.Kind) {
 	}
 	h.Kinds[typed.ShardKind] = shardKind
 	h.Kinds[fieldguard.CatalogKind] = fieldguard.NewCatalogKind()
-	h.accepted = make(chan struct{})
-	if h.hosted && !h.IgnoreMissingTypes {
-		h.notReady.Store(new(fieldguard.ErrUnchecked.Error()))
-	} else {
-		h.gate.Open()
-	}
 }
 
 // kind returns a typed kind, even if the program lacks it.

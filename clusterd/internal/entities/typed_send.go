@@ -88,11 +88,11 @@ func (x *turnExecutor) startSend(a *activation) {
 	if t.IsPurgedOutcome(send.Number) {
 		name = typed.ResumePurgeMethod
 	}
-	switch method, unknown := methodFor(a.typed, name); {
-	case unknown != nil && !outbox.Expired(send, x.run.began, time.Now()): // a rolling upgrade may bring it
-		finish(refusal(unknown))
-	case unknown != nil || damaged != nil:
-		finish(typed.Failed(cmp.Or(unknown, damaged)))
+	switch method, unavailable := x.methodFor(a, name); {
+	case unavailable != nil && (!outbox.Expired(send, x.run.began, time.Now()) || !x.verdict.MayWrite()): // an upgrade or a rollback may bring it
+		finish(refusal(unavailable))
+	case unavailable != nil || damaged != nil:
+		finish(typed.Failed(cmp.Or(unavailable, damaged)))
 	case x.reserveHandler(a):
 		r := &runningTurn{a: a, class: storedWork, source: turnSource{method: method, number: send.Number}, finish: finish}
 		if !method.IsBuiltIn() {

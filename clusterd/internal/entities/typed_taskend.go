@@ -49,7 +49,7 @@ func (e *taskEnd) work(x *turnExecutor) internalTurn {
 // instead reports whether the outcome needs no send.
 func (e *taskEnd) instead(x *turnExecutor, a *activation) bool {
 	e.dropIfPurged(x)
-	return e.proposed || e.startHandler(x, a)
+	return e.proposed || x.verdict.MayWrite() && e.startHandler(x, a)
 }
 
 func (e *taskEnd) dropIfPurged(x *turnExecutor) {

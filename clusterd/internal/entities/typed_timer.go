@@ -39,8 +39,8 @@ func (x *turnExecutor) firstTimer(a *activation, m *timerqueue.Arrival) *shardst
 
 func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 	in, damaged := typed.DecodeInvocation(timer.Msg.Data)
-	method, unknown := methodFor(a.typed, timer.Msg.Type)
-	if err := cmp.Or(unknown, damaged); err != nil {
+	method, unavailable := x.methodFor(a, timer.Msg.Type)
+	if err := cmp.Or(unavailable, damaged); err != nil {
 		x.retryTimer(timer, typed.Failed(err))
 		return
 	}

@@ -91,7 +91,7 @@ func refusal(err error) *durablepb.Outcome {
 
 func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Change, r *durablepb.Receipt) error {
 	t.MergeTasks(ch, a.rec)
-	if err := cmp.Or(x.rt.host.gate.Check(t, ch), x.checkWrite(a, t, ch), x.checkLimits(a, t, ch), itemStore{x.run}.checkWrite(a.key, t, ch)); err != nil {
+	if err := cmp.Or(x.checkRepair(t, ch), x.checkWrite(a, t, ch), x.checkLimits(a, t, ch), itemStore{x.run}.checkWrite(a.key, t, ch)); err != nil {
 		return err
 	}
 	for _, timer := range ch.Timers {
@@ -188,11 +188,11 @@ func (x *turnExecutor) startInternal(a *activation) {
 }
 
 // methodFor returns the method of a timer or a send, or why it cannot run here.
-func methodFor(k *typed.Kind, name string) (*typed.Method, error) {
-	if m := k.Methods[name]; m != nil && m.Role != typed.Query {
-		return m, nil
+func (x *turnExecutor) methodFor(a *activation, name string) (*typed.Method, error) {
+	if m := a.typed.Methods[name]; m != nil && m.Role != typed.Query {
+		return m, x.checkProgram(a, m)
 	}
-	return nil, errNoMethod(k, name)
+	return nil, errNoMethod(a.typed, name)
 }
 
 func errNoMethod(k *typed.Kind, name string) error {

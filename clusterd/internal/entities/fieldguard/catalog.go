@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -57,22 +58,27 @@ func handleRecord(t *typed.Turn) *durablepb.Outcome {
 	if err = errors.Join(err, json.Unmarshal(t.In.Request, &request)); err != nil {
 		return typed.Failed(err)
 	}
-	var problems []*shape.Problem
-	for _, u := range request.Subjects {
-		if u.Subject == nil || len(u.Names) == 0 {
-			return typed.Failed(errors.New("malformed request"))
-		}
-		// A subject that is added later has no values that predate the catalog.
-		problems = append(problems, catalog.Add(u.Subject, u.InUse, request.Partial && len(t.Record.State) == 0))
-		if u.Accepted {
-			catalog.AddEncoding(u.Subject, u.Verified)
-		}
+	if slices.ContainsFunc(request.Subjects, func(u usage) bool { return u.Subject == nil || len(u.Names) == 0 }) {
+		return typed.Failed(errors.New("malformed request"))
 	}
+	problems := request.addTo(catalog, len(t.Record.State) == 0)
 	_, before := shardstate.SplitState(t.Record.State)
 	if after := marshal(catalog); !bytes.Equal(before, after) {
 		t.SetState(catalogVersion, after)
 	}
 	return typed.OK(marshal(problems))
+}
+
+// addTo changes a catalog, and returns a possible rename or nil for each subject.
+func (r recordRequest) addTo(catalog shape.Catalog, isNew bool) (problems []*shape.Problem) {
+	for _, u := range r.Subjects {
+		// A subject that is added later has no values that predate the catalog.
+		problems = append(problems, catalog.Add(u.Subject, u.InUse, r.Partial && isNew))
+		if u.Accepted {
+			catalog.AddEncoding(u.Subject, u.Verified)
+		}
+	}
+	return problems
 }
 
 func decodeCatalog(state []byte) (shape.Catalog, error) {

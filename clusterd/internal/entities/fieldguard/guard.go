@@ -3,8 +3,8 @@
 //
 // Each starting host records the shapes of its types in a catalog, which is the state of a built-in
 // entity, and learns whether they conflict with those of earlier programs. If they do, it reads the stored
-// values of those types, and is not ready while one of them confirms the conflict. Its [Gate] keeps it
-// from storing values of an incompatible type meanwhile.
+// values of those types. While one of them confirms the conflict, package typecheck keeps the node from being
+// ready and from writing.
 //
 // Values carry no description of their type. Only a value with an unknown field makes its reader consult
 // the catalog, so other values cost nothing, and do not depend on the catalog's shard.

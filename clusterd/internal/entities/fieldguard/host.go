@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typecheck"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
 )
@@ -41,7 +42,7 @@ type pendingKind struct {
 	name      string // as declared
 	reviews   []*review
 	mixed     bool // another program has run during the reviews
-	conflicts Conflicts
+	conflicts typecheck.Conflicts
 	done      bool
 }
 
@@ -73,17 +74,9 @@ type Stored struct {
 	Complete bool // every shard has answered
 }
 
-// Conflicts describes why a program cannot read values that are in use.
-type Conflicts struct {
-	Renamed []string // fields that may have been renamed
-	Changed []string // types that do not decode stored values
-	// Unwritable covers those of Changed that have no value in common with the recorded type.
-	Unwritable Unwritable
-}
-
 // Record records the program's types, and returns their conflicts. It must be called again unless it reports
 // that it is done.
-func (h *Host) Record(ctx context.Context, stored Stored) (conflicts Conflicts, done bool) {
+func (h *Host) Record(ctx context.Context, stored Stored) (conflicts typecheck.Conflicts, done bool) {
 	h.deferred = !h.mayRecord()
 	if h.deferred {
 		return conflicts, len(h.pending) == 0
@@ -99,9 +92,8 @@ func (h *Host) Record(ctx context.Context, stored Stored) (conflicts Conflicts, 
 	}
 	calls.Wait()
 	h.pending = slices.DeleteFunc(h.pending, func(k *pendingKind) bool { return k.done })
-	conflicts.Unwritable = Unwritable{}
 	for _, k := range h.pending {
-		maps.Copy(conflicts.Unwritable, k.conflicts.Unwritable)
+		conflicts.Indexes = append(conflicts.Indexes, k.conflicts.Indexes...)
 		conflicts.Renamed = append(conflicts.Renamed, k.conflicts.Renamed...)
 		conflicts.Changed = append(conflicts.Changed, k.conflicts.Changed...)
 	}
@@ -110,9 +102,9 @@ func (h *Host) Record(ctx context.Context, stored Stored) (conflicts Conflicts, 
 	return conflicts, len(h.pending) == 0
 }
 
-// HasIncompatibleType reports whether Record may find an unwritable name. It reads no stored values, and skips
+// MayConflict reports whether Record may find a conflict. It reads no stored values, and skips
 // the kinds whose catalog is unavailable.
-func (h *Host) HasIncompatibleType(ctx context.Context) bool {
+func (h *Host) MayConflict(ctx context.Context) bool {
 	byKind := map[string][]*shape.Subject{}
 	for s := range h.subjects { // order: into a map
 		byKind[s.Kind] = append(byKind[s.Kind], s)
@@ -122,7 +114,7 @@ func (h *Host) HasIncompatibleType(ctx context.Context) bool {
 	for kind, subjects := range byKind { // order: kinds are independent
 		calls.Go(func() {
 			catalog, _ := h.awaitCatalog(ctx, kind)
-			if slices.ContainsFunc(subjects, func(s *shape.Subject) bool { return catalog.TypeChange(s).Compatibility == shape.ReadsNone }) {
+			if slices.ContainsFunc(subjects, catalog.MayConflict) {
 				found.Store(true)
 			}
 		})
@@ -131,7 +123,7 @@ func (h *Host) HasIncompatibleType(ctx context.Context) bool {
 	return found.Load()
 }
 
-// awaitCatalog reads a catalog on which the [Gate] depends. All calls share one startTimeout.
+// awaitCatalog reads a catalog for which writes wait. All calls share one startTimeout.
 func (h *Host) awaitCatalog(ctx context.Context, kind string) (shape.Catalog, error) {
 	return h.guard.readWithin(ctx, max(catalogTimeout, startTimeout-time.Since(h.firstRead())), kind)
 }
@@ -163,17 +155,15 @@ func (h *Host) recordKind(ctx context.Context, k *pendingKind, stored Stored) er
 	}
 	upgrading := h.backend.Upgrading()
 	request := recordRequest{Partial: h.upgraded || !stored.Complete}
-	conflicts := Conflicts{Unwritable: Unwritable{}}
+	var conflicts typecheck.Conflicts
 	done := true
 	for _, r := range k.reviews {
 		p, passed := r.checkTypes(ctx, catalog, stored)
 		if p != nil {
 			conflicts.Changed = append(conflicts.Changed, p.Error())
 		}
-		if p != nil && r.change.Compatibility == shape.ReadsNone {
-			for _, name := range r.names {
-				conflicts.Unwritable[name] = p
-			}
+		if p != nil && r.change.Compatibility == shape.ReadsNone && typed.IsGroupsKind(k.name) {
+			conflicts.Indexes = append(conflicts.Indexes, k.name)
 		}
 		k.mixed = k.mixed || upgrading || h.backend.Upgrading()
 		request.Subjects = append(request.Subjects, usage{
@@ -182,10 +172,9 @@ func (h *Host) recordKind(ctx context.Context, k *pendingKind, stored Stored) er
 		})
 		request.Partial, done = request.Partial || r.isStored(stored), done && passed
 	}
-	k.conflicts.Changed, k.conflicts.Unwritable = conflicts.Changed, conflicts.Unwritable
 	renames, err := h.guard.record(ctx, k.name, request)
-	if err != nil {
-		return err
+	if err != nil && catalog != nil { // a rename must be refused even if the catalog cannot be written
+		renames = request.addTo(maps.Clone(catalog), false)
 	}
 	for i, p := range renames {
 		switch {
@@ -198,9 +187,13 @@ func (h *Host) recordKind(ctx context.Context, k *pendingKind, stored Stored) er
 			done = false
 		}
 	}
+	k.conflicts = conflicts
+	if err != nil {
+		return err
+	}
 	catalog, err = h.guard.read(ctx, k.name)
 	// A primary of an earlier release ignores encodings, so they are recorded again once it is replaced.
 	ignored := slices.ContainsFunc(request.Subjects, func(u usage) bool { return u.Accepted && !catalog.HasEncoding(u.Subject) })
-	k.conflicts, k.done = conflicts, done && !ignored
+	k.done = done && !ignored
 	return err
 }

@@ -112,6 +112,12 @@ func (c Catalog) TypeChange(s *Subject) (worst TypeChange) {
 	return worst
 }
 
+// MayConflict reports whether a subject may have renamed a field, or may fail to decode a stored value.
+func (c Catalog) MayConflict(s *Subject) bool {
+	renames, _ := c.Renames(s)
+	return renames || c.TypeChange(s).Compatibility != ReadsAll
+}
+
 // AddEncoding records that values may be stored in a subject's encoding. verified means that the subject has
 // decoded all stored values, and that no other program writes any.
 func (c Catalog) AddEncoding(s *Subject, verified bool) {

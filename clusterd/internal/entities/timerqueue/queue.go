@@ -133,6 +133,9 @@ func (q *Queue) Ready(t *shardstate.Timer, now time.Time) bool {
 	return !q.round.suspended[t.Key] && !now.Before(q.failures[t.Key][t.Name].retryAt)
 }
 
+// ForgetFailures treats all timers as if they had had no attempt.
+func (q *Queue) ForgetFailures() { clear(q.failures) }
+
 // HasFailures reports whether a timer of an entity waits for another attempt.
 func (q *Queue) HasFailures(entity shardstate.Key) bool { return q.failures[entity] != nil }
 

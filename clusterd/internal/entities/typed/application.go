@@ -45,6 +45,8 @@ type Application struct {
 	// NoReminderTimer keeps limits from committing a tick every minute, for a test kit. It loses no records, and
 	// may repeat a test for each commit.
 	NoReminderTimer bool
+	// RunIfRefused lets a program write although it cannot read the stored types, for a test kit.
+	RunIfRefused bool
 	// Intercept, if not nil, receives the publications of turns instead of package pubsub.
 	Intercept func(topic string, message any)
 	// StartFailed, if not nil, is called if the node fails to start after the application was installed.
@@ -107,6 +109,11 @@ type Method struct {
 
 // IsBuiltIn reports whether the method is Pando's own. Declared names cannot contain '$'.
 func (m *Method) IsBuiltIn() bool { return strings.HasPrefix(m.Name, "$") }
+
+// DependsOnProgram reports whether the program's code or settings decide what the method changes.
+func (m *Method) DependsOnProgram() bool {
+	return !m.IsBuiltIn() || m.Name == RewriteMethod || m.Name == ReindexMethod || m.Name == expireMethod
+}
 
 // Role says how a method may be invoked.
 type Role uint8

@@ -104,6 +104,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/entities/nocopy", Pure: true},
 		{Dir: "clusterd/internal/entities/jsonb"},
 		{Dir: "clusterd/internal/entities/shape"},
+		{Dir: "clusterd/internal/entities/typecheck", Pure: true},
 		{Dir: "clusterd/internal/entities/codec", Imports: []string{"clusterd/internal/entities/jsonb", "clusterd/internal/entities/shape"}},
 		{Dir: "clusterd/internal/entities/shardstate", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/nocopy", "clusterd/internal/pqueue", "clusterd/slots"}, Clockless: true},
 		{Dir: "clusterd/internal/entities/commitlog", Imports: []string{"clusterd/internal/entities/durablepb", "clusterd/internal/entities/shardstate", "clusterd/internal/entities/nocopy"}, Clockless: true},
