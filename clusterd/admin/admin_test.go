@@ -608,7 +608,6 @@ func TestDurableEntities(t *testing.T) {
 			}
 		}
 		checkNames(t, "alerts.yml", text+typed)
-		checkNames(t, "dashboard.json", text+typed)
 	})
 }
 

@@ -24,347 +24,347 @@ groups:
     labels: {severity: critical, code: quorum_lost}
     annotations:
       summary: "A node cannot reach a quorum, so its entities are paused."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoMembersUnreachable
     expr: pando_problems{code="members_unreachable"} > 0 or (pando_members_unreachable > 0 unless on (job, instance) pando_build_info)
     for: 1m
     labels: {severity: critical, code: members_unreachable}
     annotations:
       summary: "A member is not responding and has not been removed."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoLinkBroken
     expr: pando_problems{code="link_broken"} > 0
     for: 1m
     labels: {severity: critical, code: link_broken}
     annotations:
       summary: "Two members cannot reach each other, although others reach both."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoSeparateCluster
     expr: pando_problems{code="separate_cluster"} > 0
     for: 2m
     labels: {severity: critical, code: separate_cluster}
     annotations:
       summary: "Another cluster of the same name is running."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoNodeUnhealthy
     expr: pando_problems{code="node_unhealthy"} > 0 or (pando_node_unhealthy > 0 unless on (job, instance) pando_build_info)
     for: 2m
     labels: {severity: critical, code: node_unhealthy}
     annotations:
       summary: "A node is not accepting work."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoNodeInTransition
     expr: pando_problems{code="node_in_transition"} > 0
     for: 10m
     labels: {severity: warning, code: node_in_transition}
     annotations:
       summary: "A node is still joining or leaving."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoViewPending
     expr: pando_problems{code="view_pending"} > 0 or (pando_view_pending > 0 unless on (job, instance) pando_build_info)
     for: 5m
     labels: {severity: warning, code: view_pending}
     annotations:
       summary: "A membership change has not completed, so no other node can join or leave."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoShuttingDown
     expr: pando_problems{code="shutting_down"} > 0
     for: 10m
     labels: {severity: warning, code: shutting_down}
     annotations:
       summary: "The cluster is still shutting down."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoNotFinalized
     expr: pando_problems{code="not_finalized"} > 0
     for: 5m
     labels: {severity: critical, code: not_finalized}
     annotations:
       summary: "The program uses a feature that is refused until the protocol version is finalized."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoCertificateExpiring
     expr: pando_problems{code="certificate_expiring"} > 0
     for: 15m
     labels: {severity: warning, code: certificate_expiring}
     annotations:
       summary: "The certificate of a node, or of its CA, expires soon."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoCertificateExpired
     expr: pando_problems{code="certificate_expired"} > 0
     for: 0m
     labels: {severity: critical, code: certificate_expired}
     annotations:
       summary: "The certificate of a node, or of its CA, has expired."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoClockSkewed
     expr: pando_problems{code="clock_skewed"} > 0
     for: 1m
     labels: {severity: critical, code: clock_skewed}
     annotations:
       summary: "The clock of a node is far from the clocks of the other members."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoMemoryHigh
     expr: pando_problems{code="memory_high"} > 0
     for: 5m
     labels: {severity: warning, code: memory_high}
     annotations:
       summary: "A process uses more than 90% of the memory available to it."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoDeadLetters
     expr: pando_problems{code="dead_letters"} > 0 or (rate(pando_dead_letters_total{reason="mailbox_full"}[5m]) > 0 unless on (job, instance) pando_build_info)
     for: 5m
     labels: {severity: warning, code: dead_letters}
     annotations:
       summary: "Messages are dropped because a mailbox or connection is full."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoEntityMessagesExpired
     expr: pando_problems{code="entity_messages_expired"} > 0 or (rate(pando_entity_messages_expired_total[5m]) > 0 unless on (job, instance) pando_build_info)
     for: 5m
     labels: {severity: warning, code: entity_messages_expired}
     annotations:
       summary: "Messages expire before they reach an entity."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoEntityHandlerStuck
     expr: pando_problems{code="entity_handler_stuck"} > 0
     for: 1m
     labels: {severity: critical, code: entity_handler_stuck}
     annotations:
       summary: "A handler has not returned, and blocks the messages behind it."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoEntityHandlersAbandoned
     expr: pando_problems{code="entity_handlers_abandoned"} > 0
     for: 10m
     labels: {severity: warning, code: entity_handlers_abandoned}
     annotations:
       summary: "Handlers or task attempts have ignored their deadline and are still running."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoEntityWorkFatal
     expr: pando_problems{code="entity_work_fatal"} > 0
     for: 0m
     labels: {severity: critical, code: entity_work_fatal}
     annotations:
       summary: "A task, timer or send was stopped because its process crashed each time it ran."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoEntityWorkOverdue
     expr: pando_problems{code="entity_work_overdue"} > 0
     for: 0m
     labels: {severity: warning, code: entity_work_overdue}
     annotations:
       summary: "A timer, task, job, send or index backfill has been failing or waiting for ten minutes."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoEntityFieldsUnknown
     expr: pando_problems{code="entity_fields_unknown"} > 0
     for: 0m
     labels: {severity: critical, code: entity_fields_unknown}
     annotations:
       summary: "Entities refuse work because another version of the program has changed a stored type."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoEntityQueueDeep
     expr: pando_problems{code="entity_queue_deep"} > 0
     for: 5m
     labels: {severity: warning, code: entity_queue_deep}
     annotations:
       summary: "An entity receives messages faster than it handles them."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoEntitySendsParked
     expr: pando_problems{code="entity_sends_parked"} > 0
     for: 0m
     labels: {severity: critical, code: entity_sends_parked}
     annotations:
       summary: "A send of a typed entity failed, and waits to be retried or discarded."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoEntitySendsUndelivered
     expr: pando_problems{code="entity_sends_undelivered"} > 0 or (increase(pando_entity_sends_undelivered_total[1h]) > 0 unless on (job, instance) pando_build_info)
     for: 0m
     labels: {severity: warning, code: entity_sends_undelivered}
     annotations:
       summary: "A durable send was dropped in the last hour."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoIndexIncomplete
     expr: pando_problems{code="index_incomplete"} > 0
     for: 5m
     labels: {severity: warning, code: index_incomplete}
     annotations:
       summary: "An index has skipped entities, whose entries may be missing or outdated."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoProjectionStopped
     expr: pando_problems{code="projection_stopped"} > 0
     for: 1m
     labels: {severity: critical, code: projection_stopped}
     annotations:
       summary: "A projection has stopped at an event that it cannot handle."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoProjectionLagging
     expr: pando_problems{code="projection_lagging"} > 0
     for: 10m
     labels: {severity: warning, code: projection_lagging}
     annotations:
       summary: "A projection is far behind its events."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoProjectionIncomplete
     expr: pando_problems{code="projection_incomplete"} > 0
     for: 30m
     labels: {severity: warning, code: projection_incomplete}
     annotations:
       summary: "The sources of a projection have changed in the last day, and it was not rebuilt."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoFeedFull
     expr: pando_problems{code="feed_full"} > 0
     for: 1m
     labels: {severity: critical, code: feed_full}
     annotations:
       summary: "The event feed is full because a projection has not consumed it."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoDataWithoutMembers
     expr: pando_problems{code="data_without_members"} > 0
     for: 1m
     labels: {severity: critical, code: data_without_members}
     annotations:
       summary: "All nodes that store durable entities, or the ring, are gone."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreShardsWithoutPrimary
     expr: pando_problems{code="store_shards_without_primary"} > 0 or (pando_store_shards_without_primary > 0 unless on (job, instance) pando_build_info)
     for: 1m
     labels: {severity: critical, code: store_shards_without_primary}
     annotations:
       summary: "Some durable entities are unavailable because their shards have no primary."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreNodesMissing
     expr: pando_problems{code="store_nodes_missing"} > 0
     for: 10m
     labels: {severity: critical, code: store_nodes_missing}
     annotations:
       summary: "Fewer nodes store durable entities than the replication factor requires."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreCopiesMissing
     expr: pando_problems{code="store_copies_missing"} > 0 or (pando_store_copies_missing > 0 unless on (job, instance) pando_build_info)
     for: 10m
     labels: {severity: warning, code: store_copies_missing}
     annotations:
       summary: "Some durable shards have fewer replicas than configured."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreReplicasBehind
     expr: pando_problems{code="store_replicas_behind"} > 0 or (pando_store_replicas_recovering > 0 unless on (job, instance) pando_build_info)
     for: 10m
     labels: {severity: warning, code: store_replicas_behind}
     annotations:
       summary: "Some replicas of durable shards are still catching up."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreReplicasFailed
     expr: pando_problems{code="store_replicas_failed"} > 0 or (pando_store_replicas_failed > 0 unless on (job, instance) pando_build_info)
     for: 0m
     labels: {severity: critical, code: store_replicas_failed}
     annotations:
       summary: "A node cannot read some of its replicas."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreDamaged
     expr: pando_problems{code="store_damaged"} > 0
     for: 0m
     labels: {severity: critical, code: store_damaged}
     annotations:
       summary: "A node has found damaged or missing files in its directory."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreUnused
     expr: pando_problems{code="store_unused"} > 0
     for: 1m
     labels: {severity: critical, code: store_unused}
     annotations:
       summary: "The directory of a node belongs to another node or cluster."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreInMemory
     expr: pando_problems{code="store_in_memory"} > 0
     for: 10m
     labels: {severity: warning, code: store_in_memory}
     annotations:
       summary: "A node has no store, so it keeps typed entities in memory only."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreFailing
     expr: pando_problems{code="store_failing"} > 0 or (pando_store_failing > 0 unless on (job, instance) pando_build_info)
     for: 1m
     labels: {severity: critical, code: store_failing}
     annotations:
       summary: "Reads or writes of the store of durable entities fail."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreFull
     expr: pando_problems{code="store_full"} > 0 or (pando_store_full > 0 unless on (job, instance) pando_build_info)
     for: 1m
     labels: {severity: critical, code: store_full}
     annotations:
       summary: "The disk of durable entities is full."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreFreeBytes
     expr: pando_problems{code="store_free_bytes"} > 0 or (pando_store_free_bytes < pando_store_used_bytes / 9 unless on (job, instance) pando_build_info)
     for: 5m
     labels: {severity: warning, code: store_free_bytes}
     annotations:
       summary: "The disk of durable entities is nearly full."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreConverting
     expr: pando_problems{code="store_converting"} > 0
     for: 60m
     labels: {severity: warning, code: store_converting}
     annotations:
       summary: "A node is still converting its replicas to a new storage format."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreSlowWrite
     expr: pando_problems{code="store_slow_write"} > 0 or (pando_store_slow_write_seconds > 0 unless on (job, instance) pando_build_info)
     for: 5m
     labels: {severity: critical, code: store_slow_write}
     annotations:
       summary: "Writes to the disk of durable entities are unusually slow."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreMemoryFull
     expr: pando_problems{code="store_memory_full"} > 0
     for: 0m
     labels: {severity: critical, code: store_memory_full}
     annotations:
       summary: "A node has reached its memory limit, so durable state cannot grow."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoDatabaseUnavailable
     expr: pando_problems{code="database_unavailable"} > 0
     for: 1m
     labels: {severity: critical, code: database_unavailable}
     annotations:
       summary: "A node cannot use the database that stores its entities."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoDatabaseDegraded
     expr: pando_problems{code="database_degraded"} > 0
     for: 5m
     labels: {severity: warning, code: database_degraded}
     annotations:
       summary: "The database works, but is slow or needs attention."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoRingQuorumLost
     expr: pando_problems{code="ring_quorum_lost"} > 0
     for: 1m
     labels: {severity: critical, code: ring_quorum_lost}
     annotations:
       summary: "Some ring ranges have lost a majority of their replicas."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoRingNodesMissing
     expr: pando_problems{code="ring_nodes_missing"} > 0 or (pando_ring_nodes_missing > 0 unless on (job, instance) pando_build_info)
     for: 10m
     labels: {severity: critical, code: ring_nodes_missing}
     annotations:
       summary: "The ring has fewer nodes than its replication factor."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoRingCopiesMissing
     expr: pando_problems{code="ring_copies_missing"} > 0 or (pando_ring_copies_missing > 0 unless on (job, instance) pando_build_info)
     for: 10m
     labels: {severity: warning, code: ring_copies_missing}
     annotations:
       summary: "Some replicas of ring ranges are missing or catching up."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoRingStoreFailing
     expr: pando_problems{code="ring_store_failing"} > 0 or (pando_ring_store_failing > 0 unless on (job, instance) pando_build_info)
     for: 1m
     labels: {severity: critical, code: ring_store_failing}
     annotations:
       summary: "The disk of the ring is full or broken."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoReplicatedStoreFailing
     expr: pando_problems{code="replicated_store_failing"} > 0 or (pando_replicated_store_failing > 0 unless on (job, instance) pando_build_info)
     for: 1m
     labels: {severity: critical, code: replicated_store_failing}
     annotations:
       summary: "Replicated data cannot be saved to disk."
-      description: "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"

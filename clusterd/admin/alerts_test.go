@@ -57,7 +57,7 @@ func alertRules() []alertRule {
 		if earlier := earlierExpressions[c]; earlier != "" {
 			expr += fmt.Sprintf(" or (%s unless on (job, instance) pando_build_info)", earlier)
 		}
-		rules = append(rules, alertRule{*c, expr, "For details and the remedy, run: pandoctl status -admin {{ $labels.instance }}"})
+		rules = append(rules, alertRule{*c, expr, "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"})
 	}
 	return rules
 }
