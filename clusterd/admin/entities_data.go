@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities"
@@ -20,8 +21,8 @@ import (
 const maxPageLength = 1000
 
 func (h *Handler) routeData() {
-	h.routeQuery("/list", "kind=NAME: a page of a typed kind's stored IDs; prefix=TEXT selects some; after=NEXT, limit=N; requires the token",
-		h.list, "kind", "prefix", "after", "limit")
+	h.routeQuery("/list", "kind=NAME: a page of a typed kind's stored IDs; prefix=TEXT selects some; states=true adds the beginning of each state; after=NEXT, limit=N; requires the token",
+		h.list, "kind", "prefix", "states", "after", "limit")
 	h.routeQuery("/dump", "kind=NAME, id=ID: a page of what a typed entity stores; map=NAME or history=true selects one part, and allows reverse=true; after=NEXT, limit=N; requires the token",
 		h.dump, "kind", "id", "map", "history", "reverse", "after", "limit")
 	h.routeCommand("/purge", "kind=NAME, id=ID: removes everything that a typed entity stores; ids=JSON instead of id names several", h.purge, "kind", "id", "ids")
@@ -30,7 +31,8 @@ func (h *Handler) routeData() {
 func (h *Handler) list(r *http.Request) (any, error) {
 	kind, kindErr := h.typedKind(r)
 	limit, limitErr := pageLimit(r)
-	if err := cmp.Or(h.requireToken(r), kindErr, limitErr); err != nil {
+	states, statesErr := boolArgument(r, "states")
+	if err := cmp.Or(h.requireToken(r), kindErr, limitErr, statesErr); err != nil {
 		return nil, err
 	}
 	if entities.IsBookkeeping(kind) {
@@ -42,7 +44,43 @@ func (h *Handler) list(r *http.Request) (any, error) {
 	if err == nil && len(page.IDs) == 0 && !r.Form.Has("after") {
 		err = h.checkKindExists(ctx, kind)
 	}
+	if err == nil && states {
+		page.States = h.previews(ctx, kind, page.IDs)
+	}
 	return page, err
+}
+
+// previews reads only a few states at a time, because each arrives whole.
+func (h *Handler) previews(ctx context.Context, kind string, ids []string) []inspect.Preview {
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
+	defer cancel()
+	all := make([]inspect.Preview, len(ids))
+	var reads errgroup.Group
+	reads.SetLimit(4)
+	for i, id := range ids {
+		reads.Go(func() error {
+			all[i] = h.preview(ctx, shardstate.Key{Kind: kind, ID: id})
+			return nil
+		})
+	}
+	_ = reads.Wait() // each preview has its own error
+	return all
+}
+
+func (h *Handler) preview(ctx context.Context, key shardstate.Key) inspect.Preview {
+	request := &durablepb.DumpRequest{Only: &durablepb.DumpPosition{Part: durablepb.DumpPosition_STATE}, Limit: 1}
+	stored, failure := typed.CallerOf(h.node.System()).Dump(ctx, key, request)
+	if failure != nil {
+		return inspect.Preview{Error: outcomeError(failure).Error()}
+	}
+	if len(stored.Records) == 0 {
+		return inspect.Preview{}
+	}
+	state := entities.Of(h.node.System()).Declaration(key.Kind).FormatRecord(stored.Records[0])
+	if state.JSON == "" {
+		return inspect.Preview{Value: inspect.Encoded(state.Bytes, inspect.MaxPreviewBytes)}
+	}
+	return inspect.Preview{Value: inspect.Text([]byte(state.JSON), inspect.MaxPreviewBytes)}
 }
 
 func (h *Handler) readIDs(ctx context.Context, kind, prefix, after string, limit int) (inspect.IDs, error) {

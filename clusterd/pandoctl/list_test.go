@@ -51,6 +51,10 @@ func storeParts(c *entity.Context[wrapperspb.StringValue], parts string) error {
 			pollTexts.Put(c, -1, wrapperspb.String("tea"))
 		case "timer":
 			pollRefuse.After(c, "close", time.Hour, "late")
+		case "requests":
+			for i := range inspect.MaxTimers {
+				pollRefuse.After(c, fmt.Sprint(i), time.Hour, strings.Repeat("<", 2000))
+			}
 		case "task":
 			pollCount.Start(c, "tally", 7)
 		case "event":
@@ -85,13 +89,15 @@ func TestSystemStoredDataOnPostgres(t *testing.T) {
 func testStoredData(t *testing.T, backend func() entity.Backend) {
 	w := &workshop{console: console{T: t}, backend: backend}
 	w.deploy(append(w.handlers(),
-		polls.Allow(func(*entity.View[wrapperspb.StringValue]) error { return nil }, pollStore),
+		polls.Allow(func(*entity.View[wrapperspb.StringValue]) error { return nil }, pollStore, pollRefuse),
 		pollStore.Handle(storeParts),
 		pollRefuse.Handle(func(*entity.Context[wrapperspb.StringValue], string) error { return errors.New("closed") }),
 		pollCount.Handle(func(a *entity.Attempt, _ int) (int, error) { <-a.Done(); return 0, a.Err() }, nil),
 	)...)
 	w.testList()
 	w.testDump()
+	w.testPreviews()
+	w.testLatestError()
 	w.testDumpPages()
 	w.testEmptyKey()
 	w.testPurge()
@@ -155,23 +161,64 @@ func (w *workshop) testDump() {
 	}
 }
 
+func (w *workshop) testPreviews() {
+	for prefix, want := range map[string]inspect.Value{
+		"only/state": {Text: `"open` + "\u202e" + `"`},
+		"only/timer": {},
+		"big":        inspect.Text([]byte(`"`+strings.Repeat(`\"`, 3<<20-1024)+`"`), inspect.MaxPreviewBytes),
+	} {
+		var page inspect.IDs
+		w.getJSON("/list?kind=poll&states=true&prefix="+prefix, &page)
+		if !slices.Equal(page.States, []inspect.Preview{{Value: want}}) {
+			w.Errorf("%s: got %#v, want %#v", prefix, page.States, want)
+		}
+	}
+	w.store("big", "state requests")
+	var e inspect.Entity
+	w.getJSON("/entity?kind=poll&id=big&contents=true", &e)
+	total := 0
+	for _, timer := range e.Contents.Timers {
+		total += len(timer.Request.Text)
+	}
+	if total == 0 || total > inspect.MaxRequestsBytes {
+		w.Errorf("got %d bytes of requests and the notes %q, want at most %d", total, e.Contents.Notes, inspect.MaxRequestsBytes)
+	}
+}
+
+func (w *workshop) testLatestError() {
+	w.store("failed", "state")
+	if pollRefuse.Call(w.Context(), w.node, "failed", "") == nil {
+		w.Fatal("the call succeeded")
+	}
+	w.expect("entity poll failed", 0, "the handler of refuse failed .* ago: closed")
+	w.expect("entity poll failed"+withoutToken, 0, "!closed")
+	w.expect("purge poll failed", 0)
+	w.expect("entity poll failed", 0, "!closed")
+}
+
+// getJSON decodes the response to a query with the token, and returns its status.
+func (w *workshop) getJSON(target string, into any) int {
+	request, err := http.NewRequest(http.MethodGet, "http://"+w.admin+target, nil)
+	must(w.T, err)
+	request.Header.Set("Authorization", "Bearer "+token)
+	request.Close = true
+	response, err := http.DefaultClient.Do(request)
+	must(w.T, err)
+	must(w.T, errors.Join(json.NewDecoder(response.Body).Decode(into), response.Body.Close()))
+	return response.StatusCode
+}
+
 // dumpPages reads the entity "all" from GET /dump.
 func (w *workshop) dumpPages(query string) (records []string, status int) {
 	for after := ""; ; {
-		request, err := http.NewRequest(http.MethodGet, "http://"+w.admin+"/dump?kind=poll&id=all&"+query+after, nil)
-		must(w.T, err)
-		request.Header.Set("Authorization", "Bearer "+token)
-		request.Close = true
-		response, err := http.DefaultClient.Do(request)
-		must(w.T, err)
 		var page inspect.Dump
-		must(w.T, errors.Join(json.NewDecoder(response.Body).Decode(&page), response.Body.Close()))
+		status = w.getJSON("/dump?kind=poll&id=all&"+query+after, &page)
 		for _, r := range page.Records {
 			text, _ := json.Marshal(r)
 			records = append(records, string(text))
 		}
 		if page.Next == "" {
-			return records, response.StatusCode
+			return records, status
 		}
 		after = "&after=" + page.Next
 	}

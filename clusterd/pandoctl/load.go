@@ -19,8 +19,12 @@ import (
 func printEntities(w io.Writer, v []admin.Report) {
 	row(w, "KIND", "NODE", "ENTITIES", "")
 	for _, n := range v {
+		stored := "durable"
+		if n.Database != nil {
+			stored += ", counting only those cached from " + n.Database.System
+		}
 		for _, k := range n.Kinds {
-			row(w, k.Kind, n.Address, k.Entities, map[bool]string{true: "durable"}[k.Durable])
+			row(w, k.Kind, n.Address, k.Entities, map[bool]string{true: stored}[k.Durable])
 		}
 		if !n.Healthy {
 			row(w, "", n.Address, "", n.Reason)

@@ -39,6 +39,7 @@ func (rt *Runtime) Lookup(ctx context.Context, key shardstate.Key, withContents 
 	}
 	if withContents && isTyped {
 		e.Contents = rt.caller.Inspect(ctx, rt.host.kind(key.Kind), key.ID)
+		rt.measurements.failures.Describe(time.Now(), e.Ref, e.Contents)
 	} else if withContents {
 		e.Contents = rt.behaviorContents(ctx, shard, key)
 	}

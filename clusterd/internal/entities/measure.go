@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/inspect"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 )
 
@@ -17,7 +18,8 @@ type measurements struct {
 	kinds   map[*Kind]*meter.Kind
 	methods map[*typed.Method]*meter.Method
 
-	decoders atomic.Int32 // running calls of decodeState
+	decoders atomic.Int32     // running calls of decodeState
+	failures inspect.Failures // of typed handlers
 
 	mu      sync.Mutex
 	running map[*userCall]time.Time // typed handlers and task attempts, with their start

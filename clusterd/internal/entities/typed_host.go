@@ -141,6 +141,9 @@ func (rt *Runtime) observe(ctx context.Context, c *userCall, f func(context.Cont
 	var outcome *durablepb.Outcome
 	defer func() {
 		rt.host.stats[c.method].record(c.isAttempt, outcome.Status, time.Since(began))
+		if outcome.Status == durablepb.Outcome_FAILED && !c.isAttempt && !c.method.IsBuiltIn() {
+			rt.measurements.failures.Add(time.Now(), rt.refOf(c.key), c.method.Name, outcome.Text)
+		}
 		if span != nil {
 			if code, text := outcome.TraceFailure(); code != "" {
 				actor.TraceError(span, &actor.Failure{Code: code, Text: text})

@@ -93,6 +93,9 @@ func (x *turnExecutor) checkPurge(c *openCall, t *typed.Turn) *durablepb.Outcome
 
 // purgeProposed removes from memory what the newest command purges.
 func (x *turnExecutor) purgeProposed(a *activation, t *typed.Turn) {
+	if t.Purged() {
+		x.rt.measurements.failures.Forget(x.rt.refOf(a.key))
+	}
 	for _, timer := range t.PurgedTasks {
 		if task := x.tasks[taskID{a.key, timer}]; task != nil {
 			x.dropTask(task)

@@ -9,6 +9,17 @@ const MaxPurgeIDs = 250
 type IDs struct {
 	IDs  []string `json:"ids"`
 	Next string   `json:"next,omitempty"` // the argument "after" for the next page, if there is one
+	// States has an entry for each ID, if the request asks for them.
+	States []Preview `json:"states,omitempty"`
+}
+
+// MaxPreviewBytes bounds the text of a Preview.
+const MaxPreviewBytes = 256
+
+// Preview is the beginning of a state. Its text is empty if the entity has none.
+type Preview struct {
+	Value
+	Error string `json:"error,omitempty"` // why the state could not be read
 }
 
 // Dump is the response to GET /dump.

@@ -12,11 +12,12 @@ import (
 
 // Limits of what is shown of one entity.
 const (
-	MaxStateBytes   = 64 << 10
-	MaxPayloadBytes = 2 << 10 // of an event, an item or a request
-	MaxTimers       = 100     // and as many tasks
-	MaxHistory      = 50
-	MaxItems        = 20 // of all maps together, but at least one of each
+	MaxStateBytes    = 64 << 10
+	MaxPayloadBytes  = 2 << 10  // of an event, an item or a request
+	MaxRequestsBytes = 32 << 10 // of all timers and tasks together
+	MaxTimers        = 100      // and as many tasks
+	MaxHistory       = 50
+	MaxItems         = 20 // of all maps together, but at least one of each
 )
 
 // Entity is the response to GET /entity.
@@ -66,6 +67,7 @@ func (c *Contents) Notef(format string, args ...any) {
 type Timer struct {
 	Name    string    `json:"name"`
 	Method  string    `json:"method"`
+	Request Value     `json:"request,omitzero"` // of a typed entity only
 	Due     time.Time `json:"due"`
 	Repeats string    `json:"repeats,omitempty"`
 	Parked  bool      `json:"parked,omitempty"` // it was due, and waits for an operator
@@ -76,6 +78,7 @@ type Timer struct {
 type Task struct {
 	Name    string    `json:"name"`
 	Method  string    `json:"method"`
+	Request Value     `json:"request,omitzero"`
 	Status  string    `json:"status"` // "running", "retrying", "waiting", "cancelled" or "finished"
 	Started time.Time `json:"started,omitzero"`
 	Reason  string    `json:"reason,omitempty"` // why it is retrying or waiting

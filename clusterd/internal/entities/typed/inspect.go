@@ -129,11 +129,16 @@ func DescribeTimers(c *inspect.Contents, stored []*shardstate.Timer) {
 		if shardstate.IsTyped(t.Key.Kind) {
 			in, _ = DecodeInvocation(t.Msg.Data) // a damaged timer is listed without details
 		}
+		var request inspect.Value
+		if len(in.Request) > 0 {
+			share := inspect.MaxRequestsBytes / min(len(stored), 2*inspect.MaxTimers)
+			request = inspect.Encoded(in.Request, min(share, inspect.MaxPayloadBytes))
+		}
 		if t.IsTask() {
-			c.Tasks = append(c.Tasks, describeTask(t, in))
+			c.Tasks = append(c.Tasks, describeTask(t, in, request))
 			continue
 		}
-		timer := inspect.Timer{Name: strings.TrimPrefix(t.PublicName(), "\x00"), Method: t.Msg.Type, Due: time.Unix(0, t.Due).UTC()}
+		timer := inspect.Timer{Name: strings.TrimPrefix(t.PublicName(), "\x00"), Method: t.Msg.Type, Request: request, Due: time.Unix(0, t.Due).UTC()}
 		if in.ParkedTimer != "" {
 			timer.Parked, timer.Due = true, time.Unix(0, in.Since).UTC()
 		}
@@ -149,8 +154,8 @@ func DescribeTimers(c *inspect.Contents, stored []*shardstate.Timer) {
 	}
 }
 
-func describeTask(t *shardstate.Timer, in *durablepb.Invocation) inspect.Task {
-	task := inspect.Task{Name: strings.TrimPrefix(t.Name, shardstate.TaskPrefix), Method: t.Msg.Type, Status: "running"}
+func describeTask(t *shardstate.Timer, in *durablepb.Invocation, request inspect.Value) inspect.Task {
+	task := inspect.Task{Name: strings.TrimPrefix(t.Name, shardstate.TaskPrefix), Method: t.Msg.Type, Request: request, Status: "running"}
 	switch {
 	case t.Due == never:
 		task.Status = "finished"
