@@ -1,4 +1,4 @@
-// Queries to the node that serves the page. The token stays in memory, so a reload forgets it.
+// Queries to the node that serves the page.
 import { encode } from "./route.js";
 
 const timeout = 30000; // ms

@@ -1,13 +1,13 @@
 // The entry point. It polls the overview every two seconds and after each change of the membership.
 import { $, count, element, moment, replace, table } from "./dom.js";
-import { Poller, query } from "./api.js";
+import { Poller, query, session } from "./api.js";
 import { Command } from "./command.js";
 import { Entities } from "./entities.js";
 import { Members } from "./members.js";
 import { Picture } from "./picture.js";
 import { Rates } from "./rates.js";
 import { route, takeToken, views } from "./route.js";
-import { Unlock } from "./unlock.js";
+import { Unlock, keptToken } from "./unlock.js";
 
 const pause = 2000; // ms between two questions; more in a large cluster
 const soon = 150;
@@ -32,7 +32,7 @@ function commandEnded({ error, text }) {
   ownEvents.push({ time: new Date().toISOString(), text: error ?? text });
   look(soon);
   history.now();
-  entities.refresh();
+  entities.open();
 }
 
 function look(after) {
@@ -136,7 +136,7 @@ async function drawHistory() {
 
 // showView shows the view that the URL names.
 function showView() {
-  const token = takeToken();
+  const token = takeToken() || (!session.token && keptToken());
   if (token) unlock.submit(token);
   if (!front) return;
   const current = document.body.dataset.view = route().view ?? front;

@@ -12,6 +12,8 @@ const commands = {
   yield: { title: () => "Join the other cluster", about: "Use this to merge two clusters of the same name. This cluster dissolves, and its in-memory state is lost.", go: "Join" },
   retry: { title: () => "Retry the parked send", about: "It goes to the same handler. If it fails, it is parked again.", go: "Retry" },
   discard: { title: () => "Discard the parked send", about: "It will never be handled. This cannot be undone.", go: "Discard" },
+  cancel: { title: (v) => `Cancel ${v.name}`, about: "A timer is removed. A task is not retried, but its outcome handler still runs.", go: "Confirm" },
+  delete: { title: (v) => `Delete ${v.kind}/${v.id}`, about: "No handler runs. This cannot be undone.", go: "Delete" },
   "drop-projection": { title: (v) => `Drop the projection ${v.name}`, about: "It stops receiving events, and its position is deleted.", go: "Drop" },
   shutdown: { title: () => "Stop the whole cluster", about: "All nodes stop their entities and shut down.", go: "Stop all" },
 };
@@ -29,6 +31,7 @@ export class Command {
     this.done = done;
     $("whole").append(...clusterCommands.map((c) => this.button(c)));
     $("cancel").addEventListener("click", () => $("command").close());
+    $("go").addEventListener("click", (event) => event.detail > 1 && event.preventDefault()); // a double click must not confirm its own preview
     $("command-form").addEventListener("submit", (event) => { event.preventDefault(); this.next(); });
     $("command-form").elements.level.addEventListener("change", () => this.ask());
   }

@@ -13,7 +13,7 @@ export class Entities {
   constructor(command, pause) {
     const shown = () => !$("activity-view").hidden || !($("entities-view").hidden || $("browse").hidden);
     const poller = (factor, poll) => new Poller(() => factor * pause(), () => shown() && poll());
-    [this.failures, this.listing, this.entity] = [new Failures(), new Listing(), new Entity()];
+    [this.failures, this.listing, this.entity] = [new Failures(), new Listing(), new Entity(command)];
     this.pollers = [poller(1, () => this.loadActivity()), poller(5, () => loadParked(command)), poller(5, () => loadProjections(command))];
     $("list-types").addEventListener("click", loadTypes);
     $("built-in").addEventListener("change", () => this.refresh());
@@ -22,6 +22,7 @@ export class Entities {
   get hasTyped() { return this.listing.hosted.some(isTyped); }
 
   setNodes(nodes) {
+    this.listing.drawCount(nodes);
     const kinds = [...new Set(nodes.flatMap((n) => n.kinds ?? []).map((k) => k.kind))].sort((a, b) => kindName(a).localeCompare(kindName(b)));
     if (String(kinds) === String(this.listing.hosted)) return;
     this.listing.hosted = kinds;

@@ -5,12 +5,15 @@ import { handler, reason } from "./failures.js";
 import { isTyped, kindName } from "./names.js";
 import { Pager } from "./pager.js";
 import { entitiesHash } from "./route.js";
+import { parkedSend } from "./stored.js";
 import { block, line, recordValue } from "./values.js";
 
 const pageSize = 10;
 
 export class Entity {
-  constructor() {
+  constructor(command) {
+    this.command = command;
+    $("entity-delete").addEventListener("click", () => command.open("delete", { ...this.ref, kind: kindName(this.ref.kind) }));
     $("entity-refresh").addEventListener("click", () => this.open(this.ref));
   }
 
@@ -18,12 +21,24 @@ export class Entity {
     const ref = this.ref = { kind, id };
     $("entity-name").replaceChildren(element("a", { href: entitiesHash({ kind }) }, kindName(kind)), element("span", {}, "/"), element("bdi", {}, id));
     $("entity").replaceChildren(hint("Loading…"));
+    const repairable = session.token && isTyped(kind);
+    $("entity-delete").hidden = !repairable;
     $("entity-name").focus();
     const e = await query("entity", { ...ref, contents: Boolean(session.token) });
     if (ref !== this.ref) return;
-    const unhosted = e.status === 404 && isTyped(kind) && session.token;
-    const parts = unhosted ? [storedRecords(ref)] : e.error ? [hint(e.error, "warning")] : details(ref, e);
+    const unhosted = e.status === 404 && repairable;
+    const parts = unhosted ? [storedRecords(ref)] : e.error ? [hint(e.error, "warning")] : details(ref, e, this.command);
     $("entity").replaceChildren(...parts.filter(Boolean));
+    if (repairable) this.addParked(ref);
+  }
+
+  // addParked comes last, because it waits for all nodes.
+  async addParked(ref) {
+    const { sends = [], total } = await query("parked");
+    const own = sends.filter((s) => [s.from, s.to].some((e) => e.kind === ref.kind && e.id === ref.id));
+    if (ref !== this.ref) return;
+    if (own.length > 0) $("entity").prepend(panel({ title: "Parked sends", style: "alarm" }, ...own.map((s) => parkedSend(this.command, s))));
+    if (total > sends.length) $("entity").append(hint(`Only the oldest ${sends.length} of the cluster's ${count(total, "parked send")} were searched for this entity.`, "note"));
   }
 }
 
@@ -32,9 +47,10 @@ function panel({ title, note, action, style = "" }, ...body) {
     element("header", {}, element("h3", {}, title), note && element("small", {}, note), action), ...body);
 }
 
-function details(ref, e) {
+function details(ref, e, command) {
   const { state, version, timers, tasks, maps = [], history, notes = [], failed } = e.contents ?? {};
   const typed = e.api === "typed";
+  const cancel = ({ name }) => typed && button("Cancel…", `Cancel ${name}`, () => command.open("cancel", { ...ref, name }));
   return [
     e.running && panel({ title: "Running" }, ...e.running.map(handler)),
     delayedWork(tasks, timers),
@@ -43,7 +59,7 @@ function details(ref, e) {
     !e.contents && hint("Enter the admin token to see its state, timers, tasks and history.", "note"),
     (state || tasks || timers) && element("div", { class: "columns" },
       state && panel({ title: "State", note: version && `version ${version}` }, block(state)),
-      (tasks || timers) && element("div", { class: "stack" }, tasks && taskPanel(tasks), timers && timerPanel(timers))),
+      (tasks || timers) && element("div", { class: "stack" }, tasks && taskPanel(tasks, cancel), timers && timerPanel(timers, cancel))),
     ...maps.map((map) => mapPanel(ref, map)),
     history && panel({ title: "History", note: "newest first" }, typed ? pagedHistory(ref, history) : eventTable(history.toReversed())),
     placement(e),
@@ -57,11 +73,14 @@ function delayedWork(tasks = [], timers = []) {
   return all.length > 0 && panel({ title: "Delayed work", style: "attention" }, element("div", { class: "scroll" }, ...all));
 }
 
-const taskPanel = (tasks) => panel({ title: "Tasks" }, table(["Name", "Method", "Status", "Started"], tasks.map((t) =>
-  [t.name, t.method, element("span", { class: t.reason ? "badge busy" : "badge" }, t.status), t.started && moment(t.started)])));
+const work = (t, action, ...facts) => element("div", { class: "handler work" },
+  element("b", {}, t.name), element("span", {}, `${t.method} · `, ...facts), element("div", { class: "buttons" }, action), t.request && line(t.request));
 
-const timerPanel = (timers) => panel({ title: "Timers" }, table(["Name", "Method", "Due"], timers.map((t) =>
-  [t.name, t.method, element("div", {}, t.parked ? "parked" : moment(t.due), t.repeats && element("small", {}, ` repeats ${t.repeats}`))])));
+const taskPanel = (tasks, cancel) => panel({ title: "Tasks" }, element("div", { class: "scroll" }, ...tasks.map((t) =>
+  work(t, cancel(t), element("span", { class: t.reason ? "badge busy" : "badge" }, t.status), ...(t.started ? [" · started ", moment(t.started)] : [])))));
+
+const timerPanel = (timers, cancel) => panel({ title: "Timers" }, element("div", { class: "scroll" }, ...timers.map((t) =>
+  work(t, cancel(t), t.parked ? "parked since " : "due ", moment(t.due), t.repeats && ` · repeats ${t.repeats}`))));
 
 // pagedRecords pages through GET /dump. A node of an earlier release cannot serve that, so the fallback
 // shows what the lookup has returned.

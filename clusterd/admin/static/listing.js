@@ -1,16 +1,17 @@
-// The kinds, and the IDs of the kind that the URL names. A listing asks every shard, so it is not polled.
-import { $, element, hint, replace } from "./dom.js";
+// The kinds, and the entities of the kind that the URL names. A listing asks every shard, so it is not polled.
+import { $, element, hint, replace, table } from "./dom.js";
 import { query, session } from "./api.js";
 import { entityLink, gaps, isBuiltIn, isTyped, kindName } from "./names.js";
 import { Pager } from "./pager.js";
 import { entitiesHash, route } from "./route.js";
+import { line } from "./values.js";
 
-const pageSize = 48;
+const pageSize = 20;
 const typingPause = 300; // ms
 
 export class Listing {
   constructor() {
-    [this.hosted, this.stored] = [[], []];
+    [this.hosted, this.stored, this.nodes] = [[], [], []];
     $("search").addEventListener("submit", (event) => {
       event.preventDefault();
       if (this.listable) this.search();
@@ -38,6 +39,7 @@ export class Listing {
     $("search-button").textContent = this.listable ? "Search" : "Look up";
     $("listing-title").textContent = kindName(this.kind) || "Entities";
     this.drawKinds();
+    this.drawCount(this.nodes);
     $("ids").replaceChildren(this.listable ? this.list(this.kind, prefix) : hint(whyUnlisted(this.kind), "empty"));
   }
 
@@ -54,7 +56,8 @@ export class Listing {
       this.pager.load();
     } else {
       const fallback = prefix && element("p", { class: "hint" }, "Look up ", entityLink({ kind, id: prefix }));
-      this.pager = new Pager({ path: "list", values: { kind, prefix, limit: pageSize }, draw: ({ ids }) => idList(kind, prefix, ids), fallback });
+      this.pager = new Pager({ path: "list", values: { kind, prefix, limit: pageSize }, optional: { states: true },
+        draw: (page) => entityTable(kind, prefix, page), fallback });
     }
     return this.pager.element;
   }
@@ -65,6 +68,16 @@ export class Listing {
     replace($("kinds-gaps"), response.error ? hint(response.error, "warning") : gaps(response));
     this.stored = [...new Set(response.types?.map((t) => t.kind))].filter(isTyped);
     this.drawKinds();
+  }
+
+  // drawCount sums the nodes' reports, which cover only their caches if the entities are in a database.
+  drawCount(nodes) {
+    this.nodes = nodes;
+    const parts = nodes.flatMap((n) => n.kinds ?? []).filter((k) => k.kind === this.kind);
+    const total = parts.reduce((sum, k) => sum + k.entities, 0).toLocaleString("en");
+    const database = nodes.find((n) => n.database)?.database;
+    const what = !parts[0]?.durable ? "running" : database ? `cached from ${database.system}` : "stored";
+    $("kind-count").textContent = parts.length === 0 ? "" : `${nodes.every((n) => n.kinds && n.healthy) ? "" : "at least "}${total} ${what}`;
   }
 
   drawKinds() {
@@ -81,9 +94,9 @@ function whyUnlisted(kind) {
   return isTyped(kind) ? "Enter the admin token to list the IDs." : "Only typed entities can be listed. Enter an exact ID, or find a busy entity under Activity.";
 }
 
-function idList(kind, prefix, ids) {
+function entityTable(kind, prefix, { ids, states = [] }) {
   if (!ids?.length) return hint(prefix ? `No ID starts with “${prefix}”.` : "No entity of this kind has stored anything.", "empty");
-  const longest = Math.max(...ids.map((id) => id.length));
-  const columns = ids.length <= 12 || longest > 40 ? "single" : longest > 16 ? "double" : "";
-  return element("ul", { class: "ids " + columns }, ...ids.map((id) => element("li", {}, element("a", { href: entitiesHash({ kind, id }) }, element("bdi", {}, id)))));
+  const preview = (state) => state && (line(state) ?? element("small", {}, state.error ?? "no state"));
+  return table(["ID", "*State"], ids.map((id, i) =>
+    [element("a", { class: "key", href: entitiesHash({ kind, id }) }, element("bdi", {}, id)), preview(states[i])]));
 }

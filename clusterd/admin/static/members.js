@@ -1,5 +1,6 @@
 // A card for each member: its state, what it runs, and what an operator can do with it.
 import { $, bytes, crown, duration, element, short, sparkline } from "./dom.js";
+import { entitiesLabel } from "./names.js";
 import { state } from "./picture.js";
 
 const most = 200; // cards; more members are in pandoctl status
@@ -104,10 +105,12 @@ function figuresOf(address, report, shards, work, rates) {
   const durable = shards.shards ?? [];
   const copies = durable.filter((s) => s.replicas.includes(address)).length;
   const primaries = durable.filter((s) => s.primary === address).length;
-  if (copies || primaries) rows.push(["Shards", `primary of ${primaries}, replica of ${copies}`]);
+  if (copies || primaries) rows.push(["Shards", `primary of ${primaries}` + (copies ? `, replica of ${copies}` : "")]);
   if (!report?.kinds) return rows; // it has told nothing of itself
   const entities = report.kinds.reduce((sum, k) => sum + k.entities, 0);
-  if (report.kinds.length) rows.push(["Entities", entities.toLocaleString("en")]);
+  if (report.kinds.length) rows.push([entitiesLabel([report]), entities.toLocaleString("en")]);
+  const db = report.database;
+  if (db) rows.push(["Database", `${db.system}, ${db.available ? "available" : "unavailable"}`], ["Cache", bytes(db.cached_bytes)]);
   for (const m of report.moves ?? []) rows.push(["Moves", `${short(m.slots_left)} of ${short(m.slots)} slots left`]);
   const rate = rates.of(address);
   if (rate) rows.push(["Messages", `${short(rate.sent)}/s out, ${short(rate.received)}/s in`]);

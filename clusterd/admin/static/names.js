@@ -8,6 +8,9 @@ export const isTyped = (kind) => kind.startsWith("typed:");
 
 export const isBuiltIn = (kind) => kind.startsWith("typed:pando.");
 
+// entitiesLabel says what the nodes' reports count. Those of a database's nodes omit what is not cached.
+export const entitiesLabel = (nodes) => (nodes.some((n) => n.database) ? "Entities in memory" : "Entities");
+
 export const entityLink = (e) =>
   element("a", { class: "entity", href: entitiesHash(e), title: `${e.kind}/${e.id}${e.node ? " on " + e.node : ""}` },
     element("span", {}, kindName(e.kind) + "/"), element("bdi", {}, e.id));

@@ -4,8 +4,9 @@ import { query } from "./api.js";
 
 export class Pager {
   // draw turns a response into an element. fallback is shown if the first page cannot be read.
-  constructor({ path, values, draw, fallback, labels = ["Previous", "Next"] }) {
-    Object.assign(this, { path, values, draw, fallback, labels });
+  // optional holds arguments that a node of an earlier release refuses.
+  constructor({ path, values, optional, draw, fallback, labels = ["Previous", "Next"] }) {
+    Object.assign(this, { path, values, optional, draw, fallback, labels });
     this.element = element("div", { class: "paged" }, hint("Loading…"));
     this.load([]);
   }
@@ -15,7 +16,9 @@ export class Pager {
     const current = this.current = Symbol();
     this.cursors = cursors;
     this.element.ariaBusy = true;
-    const page = await query(this.path, { ...this.values, after: cursors.at(-1) });
+    const values = { ...this.values, after: cursors.at(-1) };
+    let page = await query(this.path, { ...values, ...this.optional });
+    if (page.status === 400 && this.optional) page = await query(this.path, values);
     if (current !== this.current) return;
     this.element.ariaBusy = false;
     if (this.element.contains(getSelection().anchorNode)) getSelection().removeAllRanges(); // replace would keep the old page

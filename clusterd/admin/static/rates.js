@@ -1,5 +1,6 @@
 // Rates, which are the differences of what the nodes have counted, and their last minutes.
 import { $, bytes, element, shape, short } from "./dom.js";
+import { entitiesLabel } from "./names.js";
 
 const [least, kept] = [15, 60]; // points for which a curve has room
 
@@ -11,7 +12,7 @@ const curves = [
   { name: "Messages between nodes", show: perSecond, of: (now, rate) => rate((n) => n.traffic?.sent) },
   { name: "Bytes between nodes", show: (n) => bytes(n) + "/s", of: (now, rate) => rate((n) => n.traffic?.sent_bytes) },
   { name: "Slowest acknowledgement", show: (n) => `${(1000 * n).toFixed(1)} ms`, of: (now) => Math.max(0, ...now.map((n) => n.traffic?.ack_latency_seconds ?? 0)) },
-  { name: "Entities", show: short, of: (now) => sum(now, (n) => sum(n.kinds ?? [], (k) => k.entities)) },
+  { name: "Entities", label: entitiesLabel, show: short, of: (now) => sum(now, (n) => sum(n.kinds ?? [], (k) => k.entities)) },
   { name: "Waiting messages", show: short, of: (now) => sum(now, (n) => n.waiting_messages + (n.queued_messages ?? 0)) },
   { name: "Dead letters", show: perSecond, of: (now, rate) => rate(lost), alarm: true },
 ];
@@ -22,10 +23,10 @@ export class Rates {
     this.members = new Map();
     this.points = curves.map(() => []);
     this.tiles = curves.map((c) => {
-      const [value, line] = [element("dd", {}), shape("path")];
+      const [name, value, line] = [element("dt", {}, c.name), element("dd", {}), shape("path")];
       const chart = shape("svg", { preserveAspectRatio: "none", "aria-hidden": "true" }, line);
-      $("rates").append(element("div", { class: "rate" }, element("dt", {}, c.name), value, chart));
-      return { value, line, chart };
+      $("rates").append(element("div", { class: "rate" }, name, value, chart));
+      return { name, value, line, chart };
     });
   }
 
@@ -41,6 +42,7 @@ export class Rates {
     curves.forEach((c, i) => {
       const value = first ? c.of(told, () => 0) : c.of(told, (f) => sum(told, (n) => gain(n, f)));
       this.points[i] = [...this.points[i], value].slice(-kept);
+      if (c.label) this.tiles[i].name.textContent = c.label(told);
       this.tiles[i].value.textContent = c.show(value);
       this.tiles[i].value.classList.toggle("bad", Boolean(c.alarm && value > 0));
       this.tiles[i].line.setAttribute("d", curve(this.points[i]));

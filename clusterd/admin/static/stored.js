@@ -3,6 +3,7 @@ import { $, button, count, duration, element, hint, moment, replace, table } fro
 import { query, session } from "./api.js";
 import { reason } from "./failures.js";
 import { entityLink, gaps, isBuiltIn, kindName } from "./names.js";
+import { lock } from "./unlock.js";
 import { valueText } from "./values.js";
 
 // show fills a panel, or hides it if there is nothing to show.
@@ -20,16 +21,17 @@ async function load(name, draw) {
 
 const badge = (text, kind = "") => element("span", { class: "badge " + kind }, text);
 
+export const parkedSend = (command, { id, to, from, method, since, request, error }) => element("div", { class: "handler" },
+  entityLink(to), element("span", {}, `${method} · from `, entityLink(from), " · since ", moment(since)), reason(error),
+  element("code", {}, valueText(request)), element("div", { class: "buttons" },
+    button("Retry…", `Retry ${id}`, () => command.open("retry", { id })), button("Discard…", `Discard ${id}`, () => command.open("discard", { id }))));
+
 export async function loadParked(command) {
   if (!session.token) return;
-  const row = ({ id, to, from, method, since, request, error }) => element("div", { class: "handler" },
-    entityLink(to), element("span", {}, `${method} · from `, entityLink(from), " · since ", moment(since)), reason(error),
-    element("code", {}, valueText(request)), element("div", { class: "buttons" },
-      button("Retry…", `Retry ${id}`, () => command.open("retry", { id })), button("Discard…", `Discard ${id}`, () => command.open("discard", { id }))));
   const response = await query("parked"), { sends, total } = response;
-  if (response.status === 401) location.reload(); // the node has restarted with another token
+  if (response.status === 401) lock(); // the node has restarted with another token
   if (response.error) return; // the list of problems reports parked sends too
-  show("parked", total > 0 && gaps(response), total > 0 && element("div", { class: "scroll" }, ...sends.map(row)),
+  show("parked", total > 0 && gaps(response), total > 0 && element("div", { class: "scroll" }, ...sends.map((s) => parkedSend(command, s))),
     total > sends.length && hint(`These are the oldest of ${count(total, "parked send")}. "pandoctl retry all" retries every one.`));
 }
 

@@ -140,7 +140,7 @@ func (p *page) picture(name string) {
 		shot = chromedp.CaptureScreenshot(&png)
 	}
 	p.run(chromedp.Evaluate(`scrollTo(0, 0)`, nil), shot)
-	if err := os.WriteFile(filepath.Join(*pictures, name+".png"), png, 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(*pictures, strings.ReplaceAll(p.t.Name(), "/", "-")+"-"+name+".png"), png, 0o644); err != nil {
 		p.t.Fatal(err)
 	}
 }

@@ -3,6 +3,7 @@ package browsertest
 import (
 	"flag"
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,18 +11,28 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 var invoices = flag.Int("invoices", 200, "`number` of entities in TestSystemDataPage, at least 200")
 
-// startBilling has testdata/billing.go create its entities, restarts it, and returns its admin address.
-func startBilling(t *testing.T, text string) string {
+// onBothBackends runs a test with the URL of an empty database, and with "" for the embedded backend.
+func onBothBackends(t *testing.T, test func(t *testing.T, database string)) {
+	t.Run("embedded", func(t *testing.T) { test(t, "") })
+	t.Run("postgres", func(t *testing.T) { test(t, postgrestest.Database(t)) })
+}
+
+// startBilling has testdata/billing.go create its entities, and restarts it.
+func startBilling(t *testing.T, program, database, text string) *store {
 	t.Helper()
-	program, dir, ports := buildTestdata(t, "billing"), t.TempDir(), proctest.Ports(t, 2)
+	dir, ports := t.TempDir(), proctest.Ports(t, 3)
 	start := func(args ...string) *proctest.Process {
 		cmd := exec.Command(program, args...)
 		cmd.Dir, cmd.Env = dir, []string{"PANDO_TOKEN=" + adminToken, "PANDO_ADMIN=" + ports[0], "PANDO_HTTP=" + ports[1]}
+		if database != "" {
+			cmd.Env = append(cmd.Env, "PANDO_POSTGRES="+database, "PANDO_ADDRESS="+ports[2])
+		}
 		return proctest.StartCommand(t, cmd)
 	}
 	first := start(fmt.Sprint(*invoices), text)
@@ -30,9 +41,25 @@ func startBilling(t *testing.T, text string) string {
 		t.Fatal(err)
 	}
 	first.Ends(pageTime)
-	s := &store{t: t, admin: ports, nodes: []*proctest.Process{start()}}
+	s := &store{t: t, admin: ports[:1], clients: ports[1:2], nodes: []*proctest.Process{start()}}
 	s.ready()
-	return ports[0]
+	return s
+}
+
+// call runs a command of an invoice through the first node of testdata/billing.go.
+func (s *store) call(t *testing.T, method, id, request string, wantStatus int) {
+	t.Helper()
+	proctest.Eventually(t, pageTime, func() error {
+		response, err := http.Post("http://"+s.clients[0]+"/"+method+"/"+id, "text/plain", strings.NewReader(request))
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		if response.StatusCode != wantStatus {
+			return fmt.Errorf("%s %s: got %s, want %d", method, id, response.Status, wantStatus)
+		}
+		return nil
+	})
 }
 
 // TestSystemDataPage uses the admin page as the developer of an application does.
@@ -41,16 +68,32 @@ func TestSystemDataPage(t *testing.T) {
 	if *update {
 		text = "acme-1042"
 	}
-	failure := "429 quota exceeded for " + text
-	p := openAdmin(t, browser(t), startBilling(t, text))
+	chromium, program := browser(t), buildTestdata(t, "billing")
+	onBothBackends(t, func(t *testing.T, database string) {
+		s := startBilling(t, program, database, text)
+		inNewTab := func(name string, check func(*page)) {
+			t.Run(name, func(t *testing.T) { check(openAdmin(t, chromium, s.admin[0])) })
+		}
+		inNewTab("browse", func(p *page) { p.browse(text) })
+		inNewTab("token", (*page).checkToken)
+		inNewTab("labels", func(p *page) { p.checkLabels(database != "") })
+		inNewTab("previews", func(p *page) { p.checkPreviews(s) })
+		inNewTab("requests", func(p *page) { p.checkRequests(s) })
+		inNewTab("failure", func(p *page) { p.checkFailedCall(s) })
+		inNewTab("retry", func(p *page) { p.checkRetry(s) })
+		inNewTab("delete", func(p *page) { p.checkDelete(s) })
+	})
+}
 
+func (p *page) browse(text string) {
+	failure := "429 quota exceeded for " + text
 	p.says("#failing", "Enter the admin token")
 	p.says("#kinds", "invoice")
 	p.omits("main", "2027-", "quota", text)
 	p.checkLayouts("locked")
 	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
 	p.says("#failing", failure) // without a click, and long before the task is overdue
-	p.says("#ids", "2027-000047")
+	p.says("#ids", "2027-000019")
 	p.omits("main", "pando.", "overdue", "Parked sends", "Stuck handlers", "projections")
 	p.checkLayouts("front")
 	if *update {
@@ -64,18 +107,19 @@ func TestSystemDataPage(t *testing.T) {
 	p.says("[aria-label=State]", `"Customer": "`+text+`"`)
 	p.browseRecords(text)
 
-	p.run(chromedp.Reload()) // keeps the entity, and forgets the token
+	p.lock() // keeps the entity
 	p.says("#entity", "Enter the admin token")
 	p.omits("main", "quota", "Customer", "seat-")
 	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
 	p.says("#entity", failure)
 
-	p.run(chromedp.Reload(), chromedp.Evaluate(`location.hash = "token=`+adminToken+`"`, nil))
+	p.lock()
+	p.run(chromedp.Evaluate(`location.hash = "token=`+adminToken+`"`, nil))
 	p.says("#failing", failure)
 	var address string
 	p.run(chromedp.Location(&address))
 	if strings.Contains(address, adminToken) {
-		t.Errorf("the token remains in the address %s", address)
+		p.t.Errorf("the token remains in the address %s", address)
 	}
 	p.rewrite("entities", `({ ...body, overdue: { ...body.failing, count: 1200 }, failing: { count: 0 } })`)
 	p.says("#failing-count", "1 of 1,200")
@@ -88,13 +132,13 @@ func TestSystemDataPage(t *testing.T) {
 
 func (p *page) browseIDs(unusual string) {
 	p.click("#ids [aria-label=Next]")
-	p.says("#ids li:first-child", "2027-000048")
+	p.says("#ids tr:first-child", "2027-000020")
 	p.click("#ids a")
 	p.says("#entity", `"Status": "draft"`)
 	p.run(chromedp.Evaluate(`history.back()`, nil), chromedp.WaitVisible("#ids [aria-busy=false]", chromedp.ByQuery))
 	p.says("#ids", "Page 2")
 	p.click("#ids [aria-label=Previous]")
-	p.says("#ids li:first-child", "2027-000000")
+	p.says("#ids tr:first-child", "2027-000000")
 	for _, search := range []struct{ prefix, want string }{{"2027-00019", "2027-000199"}, {"nothing", "No ID starts with"}, {unusual[:5], unusual}} {
 		p.run(chromedp.Focus("#prefix", chromedp.ByQuery), chromedp.Evaluate(`document.activeElement.select()`, nil), chromedp.KeyEvent(search.prefix))
 		p.says("#ids", search.want)

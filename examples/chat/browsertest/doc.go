@@ -6,4 +6,5 @@
 //	go test ./... -update    also writes the screenshots in docs and examples/durablechat
 //
 // TestSystemDataPage takes -invoices 100000 for a large store, and -pictures DIR keeps screenshots.
+// TestSystemMonitoring checks the alerts' command and, if prometheus is in PATH, the dashboard's queries.
 package browsertest

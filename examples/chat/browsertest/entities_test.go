@@ -123,7 +123,7 @@ func (p *page) confirm(button, preview string) {
 	p.t.Helper()
 	p.click(button)
 	p.click("#go")
-	p.says("#effect", preview)
+	p.says("#effect:not([hidden])", preview)
 	p.click("#go")
 	p.run(chromedp.WaitNotVisible("#command", chromedp.ByQuery))
 }

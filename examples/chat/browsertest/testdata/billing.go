@@ -1,14 +1,18 @@
-// Billing is a development node for the test of the admin page.
+// Billing is a node for the tests of the admin page and the dashboard.
 //
 //	billing [COUNT TEXT]
 //
 // With arguments it creates COUNT invoices, and one whose ID, data and failing task contain TEXT. It also
 // creates a coupon, whose kind it lacks without arguments.
+//
+// Without arguments it serves POST /METHOD/ID, whose body is the request.
 package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"log"
 	"net/http"
 	"os"
@@ -17,6 +21,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/app"
+	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/entity"
 )
 
@@ -37,6 +42,8 @@ var (
 	added    = entity.NewEvent[line](invoices, "added")
 	draft    = entity.NewCommand[string](invoices, "draft")
 	issue    = entity.NewCommand[string](invoices, "issue")
+	remind   = entity.NewCommand[string](invoices, "remind")
+	mail     = entity.NewCommand[string](invoices, "mail")
 	charge   = entity.NewTask[string, int](invoices, "charge")
 	define   = entity.NewCommand[string](entity.Define[string]("plan"), "define")
 	grant    = entity.NewCommand[string](entity.Define[string]("coupon"), "grant")
@@ -60,7 +67,7 @@ func issueInvoice(c *entity.Context[invoice], text string) error {
 }
 
 func main() {
-	service := app.Config{Name: "billing", Handlers: []entity.Handler{
+	service := app.Config{Name: "billing", Shards: 8, HTTP: routes, Handlers: []entity.Handler{
 		issue.Handle(issueInvoice),
 		define.Handle(set),
 		draft.Handle(func(c *entity.Context[invoice], customer string) error {
@@ -70,7 +77,21 @@ func main() {
 		charge.Handle(func(_ *entity.Attempt, text string) (int, error) {
 			return 0, fmt.Errorf("429 quota exceeded for %s", text)
 		}, nil),
+		remind.Handle(func(c *entity.Context[invoice], text string) error {
+			mail.Send(c, c.ID, text)
+			return nil
+		}),
+		mail.Handle(func(c *entity.Context[invoice], _ string) error {
+			if c.State.Customer == "" {
+				return errors.New("no recipient")
+			}
+			c.State.Status = "reminded"
+			return nil
+		}),
+		entity.NewProjection("revenue").Handle(entity.OnEvent(added, func(*entity.Attempt, entity.Record[line]) error { return nil })),
 	}}
+	service.Entities.IgnoreMissingTypes = true
+	service.Cluster.Timing = engine.Wan() // other tests may starve the nodes of CPU
 	if len(os.Args) > 1 {
 		count, err := strconv.Atoi(os.Args[1])
 		check(err)
@@ -81,6 +102,22 @@ func main() {
 		}
 	}
 	check(service.Run(context.Background()))
+}
+
+func routes(via entity.Caller) (http.Handler, error) {
+	mux := http.NewServeMux()
+	for name, command := range map[string]entity.Command[string, invoice]{"draft": draft, "issue": issue, "remind": remind, "mail": mail} {
+		mux.HandleFunc("POST /"+name+"/{id}", func(w http.ResponseWriter, r *http.Request) {
+			text, err := io.ReadAll(r.Body)
+			if err == nil {
+				err = command.Call(r.Context(), via, r.PathValue("id"), string(text))
+			}
+			if err != nil {
+				http.Error(w, err.Error(), http.StatusInternalServerError)
+			}
+		})
+	}
+	return mux, nil
 }
 
 func create(ctx context.Context, via entity.Caller, count int, text string) {
