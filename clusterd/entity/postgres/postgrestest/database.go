@@ -67,7 +67,8 @@ func sharedServer(t testing.TB) *pgtest.Server {
 func parseURL(t testing.TB, s string) *url.URL {
 	t.Helper()
 	u, err := url.Parse(s)
-	if err != nil || u.Hostname() == "" {
+	location, _, _ := strings.Cut(s, "?")
+	if err != nil || u.Hostname() == "" || strings.Count(location, "@") > 1 { // errors would quote part of the password as the host
 		t.Fatal("postgrestest: the URL must have the form postgres://user:password@host:port/database")
 	}
 	if u.Port() == "" {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"regexp"
 	"time"
 
@@ -100,14 +99,10 @@ func copyShards(ctx context.Context, from source, to *pgstore.Import, progress f
 
 var (
 	clusterName = regexp.MustCompile(`^[\w.-]{1,64}$`)
-	// wellFormedURL excludes URLs in which part of a password would be taken for a host or a database.
-	wellFormedURL = regexp.MustCompile(`^postgres(ql)?://([^@/?#]*@)?[^@]*$`)
-	urlLike       = regexp.MustCompile(`://|password=`)
-
-	errURL = errors.New("the URL must have the form postgres://user:password@host:port/database, with valid parameters, and with special characters percent-encoded")
+	urlLike     = regexp.MustCompile(`://|password=`)
 )
 
-// parse does not quote arguments or pgx's errors, which may contain a misplaced password.
+// parse does not quote arguments, which may contain a misplaced password.
 func (c Config) parse() (*pgxpool.Config, error) {
 	for _, arg := range append([]string{c.Schema}, c.Sources...) {
 		if urlLike.MatchString(arg) {
@@ -117,14 +112,9 @@ func (c Config) parse() (*pgxpool.Config, error) {
 	if !clusterName.MatchString(c.Cluster) {
 		return nil, errors.New("the cluster's name must be 1 to 64 letters, digits, '-', '_' or '.'")
 	}
-	if !wellFormedURL.MatchString(c.URL) {
-		return nil, errURL
-	}
-	parsed, err := pgxpool.ParseConfig(c.URL)
-	if file, ok := errors.AsType[*fs.PathError](err); ok { // such as a certificate
-		return nil, file
-	} else if err != nil {
-		return nil, errURL
+	parsed, err := pgstore.ParseURL(c.URL)
+	if err != nil {
+		return nil, err
 	}
 	if parsed.ConnConfig.ConnectTimeout == 0 {
 		parsed.ConnConfig.ConnectTimeout = 15 * time.Second

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -13,22 +12,20 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 )
 
-// NewPool returns a pool for a URL. It does not pass on the errors of pgx, which may quote a misplaced password.
+// NewPool returns a pool for a URL that [ParseURL] accepts.
 func NewPool(ctx context.Context, url string) (*pgxpool.Pool, error) {
-	if url == "" {
-		return nil, errors.New("the database URL is empty")
+	cfg, err := ParseURL(url)
+	if err != nil {
+		return nil, err
 	}
-	pool, err := pgxpool.New(context.WithoutCancel(ctx), url)
-	if file, ok := errors.AsType[*fs.PathError](err); ok { // such as a certificate
-		return nil, file
-	} else if err != nil {
-		return nil, errors.New("malformed database URL; want postgres://user:password@host:port/database, with valid parameters, and with special characters percent-encoded")
-	}
-	return pool, nil
+	return pgxpool.NewWithConfig(context.WithoutCancel(ctx), cfg)
 }
 
 func newDB(pool *pgxpool.Pool, cfg Config) (*DB, error) {
 	if err := cfg.validate(); err != nil {
+		return nil, err
+	}
+	if err := checkParsed(&pool.Config().ConnConfig.Config); err != nil { // the program may have made the pool
 		return nil, err
 	}
 	if pool.Config().ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeSimpleProtocol {
