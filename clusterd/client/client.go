@@ -21,6 +21,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/contacts"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/logfilter"
 	"github.com/pando-go/pando/clusterd/internal/topics"
 	"github.com/pando-go/pando/remote"
 )
@@ -156,14 +157,19 @@ func start(cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	c := &Client{log: log, ended: make(chan struct{}), subs: newSubscriptions()}
+	// Until a node has replied, all dead letters are pings, whose failure Connect returns.
+	systemLog := logfilter.New(log, func(level slog.Level, enabled bool) bool {
+		return enabled && (level != slog.LevelInfo || c.lastGateway.Load() != nil)
+	})
 	sys, err := actor.NewSystem(actor.Config{
-		Name: cfg.Name, Address: address, UID: member.NextUID(time.Now(), 0, rand.Uint64()), Logger: log,
+		Name: cfg.Name, Address: address, UID: member.NextUID(time.Now(), 0, rand.Uint64()), Logger: systemLog,
 		Tracer: cfg.Tracer,
 	})
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{sys: sys, log: log, ended: make(chan struct{}), subs: newSubscriptions()}
+	c.sys = sys
 	c.stamp.Client = rand.Uint64()
 	c.hold.maxBytes = int64(cmp.Or(cfg.Transport.QueueBytes, defaultQueueBytes))
 	cfg.Transport.UserLanes = cmp.Or(cfg.Transport.UserLanes, 1)
@@ -194,12 +200,16 @@ func (c *Client) System() *actor.System { return c.sys }
 // closeTimeout is how long Close waits for what is still to be sent.
 const closeTimeout = 3 * time.Second
 
+// closeLinger outlasts the transport's delay of acknowledgements. A node makes dead letters of unacknowledged replies.
+const closeLinger = 60 * time.Millisecond
+
 // Close flushes queued messages and stops the client, with all actors of its system.
 func (c *Client) Close() error {
 	var err error
 	c.once.Do(func() {
 		c.quit()
 		<-c.ended
+		time.Sleep(closeLinger)
 		err = c.shutdown()
 	})
 	return err
