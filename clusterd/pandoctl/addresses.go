@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -47,6 +48,11 @@ func baseURL(address string) (base string, ok bool) {
 	return strings.TrimSuffix(address, "/"), err == nil && u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
 }
 
+var urlPassword = regexp.MustCompile(`((?:http|postgres)\w*://[^\s:/]*:)\S*@`)
+
+// hidePasswords masks the passwords of the URLs in a message.
+func hidePasswords(text string) string { return urlPassword.ReplaceAllString(text, "${1}***@") }
+
 // ping checks that a node responds at all. A probe takes less than a second, while other requests
 // may have to wait for the cluster. All later requests go to the same node, so a command is never
 // sent twice.
@@ -58,7 +64,7 @@ func (c *client) ping(ctx context.Context) (err error) {
 		_, err = c.probe(ctx, c.base, "/alive")
 	default:
 		if c.base, err = c.chooseNode(ctx); err == nil && c.base != c.candidates[0] {
-			fmt.Fprintf(c.notices, "pandoctl: %s is not ready; using %s\n", c.candidates[0], c.base)
+			fmt.Fprintf(c.notices, "pandoctl: %s is not ready; using %s\n", hidePasswords(c.candidates[0]), hidePasswords(c.base))
 		}
 	}
 	c.reachable = err == nil

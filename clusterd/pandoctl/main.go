@@ -48,7 +48,7 @@ func (p *program) run(ctx context.Context, args []string) (code int) {
 		return 0
 	}
 	for line := range strings.SplitSeq(err.Error(), "\n") {
-		fmt.Fprintf(p.errs, "pandoctl: %s\n", sanitize(line))
+		fmt.Fprintf(p.errs, "pandoctl: %s\n", sanitize(hidePasswords(line)))
 	}
 	switch {
 	case errors.As(err, new(*usageError)):

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/backup"
+	"github.com/pando-go/pando/clusterd/internal/dirname"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
@@ -32,6 +33,11 @@ func restore(ctx context.Context, c *call) error {
 func restoreInto(ctx context.Context, c *call, dirs []string) error {
 	if slices.Contains(dirs, "-") {
 		return errStandardOutput
+	}
+	for i, dir := range dirs {
+		if err := dirname.Check(dir); err != nil {
+			return usagef("directory %d %s", i+1, err)
+		}
 	}
 	if err := backup.CheckDirs(dirs); err != nil {
 		return err

@@ -71,7 +71,9 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/contacts"},
 		{Dir: "clusterd/internal/derivedtls", Imports: []string{"clusterd", "remote"}},
 		{Dir: "clusterd/internal/development", Imports: []string{"clusterd"}},
+		{Dir: "clusterd/internal/dirname"},
 		{Dir: "clusterd/internal/harness"},
+		{Dir: "clusterd/internal/logfilter"},
 		{Dir: "clusterd/internal/inbox"},
 		{Dir: "clusterd/internal/inspect"},
 		{Dir: "clusterd/internal/drain"},
@@ -151,7 +153,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/backup", Imports: []string{"clusterd"}},
 		{Dir: "clusterd/admin", Imports: []string{"actor", "clusterd", "remote"}},
 		{Dir: "clusterd/app", Imports: []string{"clusterd", "remote"}},
-		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/entity/postgres", "clusterd/internal/drain", "clusterd/internal/inspect", "clusterd/backup", "clusterd/internal/backend/postgres/pgimport", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "clusterd/store", "remote/textfile"}, Program: true},
+		{Dir: "clusterd/pandoctl", Imports: []string{"clusterd/admin", "clusterd/entity/postgres", "clusterd/internal/dirname", "clusterd/internal/drain", "clusterd/internal/inspect", "clusterd/backup", "clusterd/internal/backend/postgres/pgimport", "clusterd/ring", "clusterd/wholefile", "clusterd/sharding", "clusterd/store", "remote/textfile"}, Program: true},
 		{Dir: "examples/internal/seedflag", Imports: []string{"examples/internal", "seedjoin/discovery"}, Program: true},
 		{Dir: "examples", Imports: []string{"actor", "mailbox", "remote", "clusterd", "examples/internal/launcher", "examples/internal/seedflag"}, Program: true},
 	}
