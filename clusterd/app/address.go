@@ -28,7 +28,7 @@ type machine struct {
 	log        *slog.Logger
 }
 
-// completeAddress fills in what Listen and Advertise leave open, for a node with contact points.
+// completeAddress fills in what Listen and Advertise leave open, for a node with contact points or an advertised address.
 func (m machine) completeAddress(ctx context.Context, cfg *clusterd.Config) (err error) {
 	if cfg.Advertise == "" && (cfg.Listen == "" || bindsAllInterfaces(cfg.Listen)) {
 		_, port, _ := net.SplitHostPort(cfg.Listen)
@@ -124,6 +124,14 @@ func bindsAllInterfaces(address string) bool {
 func isLoopback(address string) bool {
 	host := hostOf(address)
 	return host == "localhost" || net.ParseIP(host).IsLoopback()
+}
+
+// localAddress returns an address at which this machine reaches a listener.
+func localAddress(address string) string {
+	if _, port, _ := net.SplitHostPort(address); bindsAllInterfaces(address) {
+		return "127.0.0.1:" + port
+	}
+	return address
 }
 
 func hostOf(address string) string {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"log/slog"
 	"net/http"
+	"path/filepath"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
@@ -26,7 +27,7 @@ type Config struct {
 	// HTTPAddress is the host:port of the HTTP server. The default is PANDO_HTTP, or 127.0.0.1:8080.
 	HTTPAddress string
 	// AdminAddress is the host:port of the admin service. The default is PANDO_ADMIN, or 127.0.0.1:7080.
-	// Any address but loopback needs Admin.TLS or Admin.Plaintext.
+	// Any address but loopback needs Admin.TLS or Admin.Plaintext, which PANDO_ADMIN_PLAINTEXT=1 sets.
 	AdminAddress string
 	// Dir is this node's directory for the embedded backend. The default is PANDO_DIR, or "data" on a
 	// development node.
@@ -43,11 +44,12 @@ type Config struct {
 	//   - Advertise is the seed that is on this machine. Run waits 30 s for that seed's name to resolve.
 	//   - Listen is the advertised port on all interfaces, or the advertised address if that is loopback.
 	//   - Version is that of the main module, or a hash of the executable if it was not built from a clean commit.
-	//   - LeaveTimeout is a minute, or four times Admin.Drain if that is longer.
+	//   - LeaveTimeout is a minute (6 s on a development node), or four times Admin.Drain if that is longer.
 	//
 	// On PostgreSQL without seeds, the addresses have the defaults of postgres.NodeConfig.
 	Cluster clusterd.Config
-	// Admin configures the admin service. With a ProbeAddress, the default of Drain is 5 s.
+	// Admin configures the admin service. With a ProbeAddress, the default of Drain is 5 s outside development.
+	// Without a LogLevel, pandoctl loglevel applies only to the messages of the node.
 	Admin admin.Config
 	// Entities holds the limits of handlers and queues.
 	Entities entity.Config
@@ -79,6 +81,12 @@ func (c *Config) mode() mode {
 // hasContactPoints reports whether the cluster forms without the help of a database.
 func (c *Config) hasContactPoints() bool {
 	return len(c.Cluster.Seeds) > 0 || c.Cluster.Discovery.Source != nil || c.Cluster.FoundAlone
+}
+
+// absoluteDir returns Dir for a message.
+func (c *Config) absoluteDir() string {
+	dir, _ := filepath.Abs(c.Dir)
+	return cmp.Or(dir, c.Dir)
 }
 
 func (c *Config) log() *slog.Logger { return cmp.Or(c.Cluster.Logger, slog.Default()) }

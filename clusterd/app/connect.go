@@ -25,7 +25,7 @@ const connectTimeout = 30 * time.Second
 //   - The database URL, and the nodes' secret if they have their own. Connect only reads the tables cluster,
 //     shards and join_secret. It waits about a second to see the nodes renew their lease, so a restored copy
 //     of a database never leads to the nodes of the original. A replica does.
-//   - The directory of a development node, which is relative to the working directory.
+//   - The directory of a development node, which by default is relative to the working directory.
 //
 // The client finds the nodes again if all of them restart, even at new addresses.
 //
@@ -44,6 +44,7 @@ func (c Config) connect(ctx context.Context, env environment) (*client.Client, e
 	if err != nil {
 		return nil, err
 	}
+	c.warnOfGuessableCredentials()
 	if _, limited := ctx.Deadline(); !limited {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, connectTimeout)

@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/development"
+	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
@@ -67,6 +68,23 @@ func (c *Config) startDevelopment(ctx context.Context) (*clusterd.Node, error) {
 	return node, nil
 }
 
+// runUntilConflict runs a development node, and stops it if the program cannot read the stored values. Calls
+// would otherwise wait for another version of the program, which never comes.
+func (c *Config) runUntilConflict(ctx context.Context, node *clusterd.Node) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	result := make(chan error, 1)
+	go func() { result <- node.Run(ctx) }()
+	select {
+	case err := <-result:
+		return err
+	case reason := <-fieldguard.Of(node.System()).Conflict():
+		stop()
+		err := fmt.Errorf("this program cannot read the stored entities: %s\nto start again without them, delete the directory %s", reason, c.absoluteDir())
+		return errors.Join(err, <-result)
+	}
+}
+
 // checkDevelopmentStore refuses the directory of a cluster's member, without writing to it.
 func checkDevelopmentStore(dir string) error {
 	data, err := datadir.OpenCopy(dir)
@@ -88,17 +106,17 @@ func checkDevelopmentStore(dir string) error {
 func (c *Config) banner(access accessFile) string {
 	text := fmt.Sprintf("%s is running as a development node, in the directory %s\n", c.Cluster.Name, c.Dir)
 	if c.HTTP != nil {
-		text += fmt.Sprintf("  service:    http://%s\n", c.HTTPAddress)
+		text += fmt.Sprintf("  service:    http://%s\n", localAddress(c.HTTPAddress))
 	}
-	scheme := "http"
+	scheme, admin := "http", localAddress(c.AdminAddress)
 	if c.Admin.TLS != nil {
 		scheme = "https"
 	}
-	text += fmt.Sprintf("  admin page: %s://%s/", scheme, c.AdminAddress)
+	text += fmt.Sprintf("  admin page: %s://%s/", scheme, admin)
 	if c.Admin.Token == access.Token {
 		text += fmt.Sprintf("#token=%s\n  pandoctl:   export %s=%[1]s", access.Token, envToken)
-		if c.AdminAddress != defaultAdminAddress {
-			text += fmt.Sprintf(" %s=%s", envAdmin, c.AdminAddress)
+		if admin != defaultAdminAddress {
+			text += fmt.Sprintf(" %s=%s", envAdmin, admin)
 		}
 	}
 	return text + "\n"

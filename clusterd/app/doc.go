@@ -24,7 +24,11 @@
 // and its generated token to standard error. Such a node finalizes upgrades and ignores missing types, which
 // could harm production data. It therefore refuses PANDO_DIR, the other settings that only a server needs, and
 // a store that names other members. Its address, secret and token are in the file pando-dev.json in its
-// directory, which only the owner can read.
+// directory, which only the owner can read. If stored values have a renamed field or a changed type, Run returns an
+// error that names the change and the directory, unless the program sets Entities.IgnoreMissingTypes.
+//
+// PANDO_DEVELOPMENT=1 lets a development node use PANDO_DIR, PANDO_ADDRESS and addresses beyond loopback, as in a
+// container, and sets Admin.Plaintext. It is refused together with seeds or a database.
 //
 // # Environment
 //
@@ -43,9 +47,14 @@
 //	PANDO_TOKEN        Admin.Token
 //	PANDO_PROBES       Admin.ProbeAddress
 //
+// PANDO_ADMIN_PLAINTEXT=1 sets Admin.Plaintext. Both switches accept 1, true, 0 and false.
+//
 // PANDO_POSTGRES_FILE and PANDO_TOKEN_FILE name files that hold the values, and are read once. Seeds and
 // secrets are separated by commas or white space. White space around a value is ignored. An empty variable
 // counts as unset, but an empty PANDO_SEEDS or PANDO_POSTGRES never selects development mode.
+//
+// Values are not unquoted or expanded. A PANDO_DIR that is a URL, begins with a quote, ~ or $, or ends in a comment
+// is refused unless it exists. A secret or token that names a file or looks like a variable causes a warning.
 //
 // Any other variable that starts with PANDO_ is refused as a typing error, unless its name contains _TEST_ or
 // Kubernetes has set it for a Service. Errors and logs do not quote secrets, tokens or the database password.

@@ -27,10 +27,13 @@ const (
 	envToken    = "PANDO_TOKEN"
 	envProbes   = "PANDO_PROBES"
 	fileSuffix  = "_FILE"
+
+	envDevelopment    = "PANDO_DEVELOPMENT"
+	envAdminPlaintext = "PANDO_ADMIN_PLAINTEXT"
 )
 
 var variables = []string{
-	envAddress, envAdmin, envDir, envHTTP, envName, envPostgres, envPostgres + fileSuffix, envProbes,
+	envAddress, envAdmin, envAdminPlaintext, envDevelopment, envDir, envHTTP, envName, envPostgres, envPostgres + fileSuffix, envProbes,
 	envSecret, envSecret + fileSuffix, envSeeds, envToken, envToken + fileSuffix,
 }
 
@@ -51,7 +54,7 @@ func parseEnvironment(pairs []string) environment {
 	return env
 }
 
-// checkNames reports the variables that are unknown, or that exclude each other.
+// checkNames reports the variables that are unknown or exclude each other, and malformed switches.
 func (env environment) checkNames() error {
 	var faults []error
 	for _, name := range slices.Sorted(maps.Keys(env)) {
@@ -61,6 +64,8 @@ func (env environment) checkNames() error {
 			faults = append(faults, fmt.Errorf("unknown variable %q; want one of %s", name, strings.Join(variables, ", ")))
 		case env[name] != "" && env[name+fileSuffix] != "":
 			faults = append(faults, fmt.Errorf("%s and %s are both set; unset one", name, name+fileSuffix))
+		case (name == envDevelopment || name == envAdminPlaintext) && !env.isOn(name) && !env.isOff(name):
+			faults = append(faults, fmt.Errorf("%s: want 1 or 0, without quotes", name))
 		}
 	}
 	return errors.Join(faults...)
@@ -75,6 +80,12 @@ func (env environment) isServiceLink(name string) bool {
 		}
 	}
 	return false
+}
+
+func (env environment) isOn(name string) bool { return env[name] == "1" || env[name] == "true" }
+
+func (env environment) isOff(name string) bool {
+	return env[name] == "" || env[name] == "0" || env[name] == "false"
 }
 
 func (env environment) list(name string) []string {

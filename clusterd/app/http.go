@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -20,6 +21,8 @@ const (
 	readTimeout       = time.Minute
 	// idleTimeout exceeds that of common load balancers, which must be the side that closes a connection.
 	idleTimeout = 11 * time.Minute
+	// streamGrace lets a handler end its event stream in its own way, as those of package entityhttp do.
+	streamGrace = time.Second
 )
 
 // httpServer serves the handler of Config.HTTP. Without a listener it does nothing.
@@ -59,6 +62,7 @@ func (s *httpServer) serve(node *clusterd.Node, c *Config) (err error) {
 	case s.server.Handler == nil: // net/http would serve its default mux, which may expose profiles
 		return errors.New("HTTP returned a nil handler")
 	}
+	s.limitShutdown(c.Cluster.LeaveTimeout / 2)
 	node.OnLeave(clusterd.BeforeLeave, "http", func(ctx context.Context) error { return s.shutDownIfLast(ctx, node, c.Admin.Drain) })
 	node.OnLeave(clusterd.HandedOver, "http", s.server.Shutdown)
 	s.running.Go(func() {
@@ -68,6 +72,26 @@ func (s *httpServer) serve(node *clusterd.Node, c *Config) (err error) {
 		}
 	})
 	return nil
+}
+
+// limitShutdown ends the requests for which Shutdown would wait forever: event streams after streamGrace, and
+// all others after limit. Both times count from the first call of Shutdown.
+func (s *httpServer) limitShutdown(limit time.Duration) {
+	streams, endStreams := context.WithCancel(context.Background())
+	s.server.RegisterOnShutdown(func() {
+		time.AfterFunc(streamGrace, endStreams)
+		time.AfterFunc(limit, func() { _ = s.server.Close() }) // its listener is closed already
+	})
+	handler := s.server.Handler
+	s.server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/event-stream") {
+			ctx, cancel := context.WithCancel(r.Context())
+			defer cancel()
+			defer context.AfterFunc(streams, cancel)()
+			r = r.WithContext(ctx)
+		}
+		handler.ServeHTTP(w, r)
+	})
 }
 
 // shutDownIfLast finishes the requests after the drain if no node could serve their calls after the hand-off.

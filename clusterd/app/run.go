@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"sync"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
@@ -28,7 +29,8 @@ import (
 //
 // A stopping node serves HTTP until other nodes have taken over its entities, and then gives the requests in
 // flight up to half of Cluster.LeaveTimeout. The last node, and each node in a shutdown of the cluster, finishes
-// its requests first.
+// its requests first. A GET request that accepts text/event-stream gets only a second before its context is canceled,
+// because an EventSource reconnects.
 //
 // Outside development, upgrades of Pando's protocol wait for pandoctl finalize, which ends the chance to roll back.
 func (c Config) Run(ctx context.Context) error {
@@ -43,8 +45,14 @@ func (c Config) run(ctx context.Context, env environment) error {
 	if err != nil {
 		return err
 	}
+	c.provideLogLevel(ctx)
+	c.warnOfGuessableCredentials()
 	ctx, secondSignal, release := clusterd.UntilSignal(ctx)
 	defer release()
+	announceStop := sync.OnceFunc(func() {
+		c.log().Info("stopping gracefully; a second signal stops the node immediately", "timeout", c.Cluster.LeaveTimeout)
+	})
+	defer context.AfterFunc(ctx, announceStop)()
 	// A port that is taken must fail the start before the node joins.
 	adminServer, err := admin.Listen(c.AdminAddress, c.Admin)
 	if err != nil {
@@ -58,6 +66,7 @@ func (c Config) run(ctx context.Context, env environment) error {
 	}
 	defer web.close()
 
+	stopsOnConflict := c.mode() == developmentMode && !c.Entities.IgnoreMissingTypes // the start changes both
 	node, err := c.startUnlessInterrupted(ctx, secondSignal)
 	if errors.Is(err, context.Canceled) && ctx.Err() != nil {
 		return nil
@@ -72,7 +81,14 @@ func (c Config) run(ctx context.Context, env environment) error {
 	if err := errors.Join(adminServer.Attach(node, c.Admin), admin.NotifySystemd(ctx, node)); err != nil {
 		return err
 	}
+	node.OnLeave(clusterd.BeforeLeave, "announce", func(context.Context) error { // for a stop through pandoctl
+		announceStop()
+		return nil
+	})
 	node.System().Log().Info("serving", "http", c.HTTPAddress, "admin", c.AdminAddress, "version", c.Cluster.Version)
+	if stopsOnConflict {
+		return errors.Join(c.runUntilConflict(ctx, node), web.err())
+	}
 	return errors.Join(node.Run(ctx), web.err())
 }
 
@@ -111,7 +127,7 @@ func (c *Config) startNode(ctx context.Context) (_ *clusterd.Node, err error) {
 			cluster.Services = append(slices.Clip(cluster.Services), service)
 		}
 	}
-	if c.hasContactPoints() {
+	if c.hasContactPoints() || c.mode() == developmentMode && cluster.Advertise != "" {
 		m := machine{interfaces: net.InterfaceAddrs, lookup: net.DefaultResolver.LookupIP, log: c.log()}
 		if err := m.completeAddress(ctx, cluster); err != nil {
 			return nil, err
@@ -147,7 +163,8 @@ func (c Config) startEmbedded(ctx context.Context) (*clusterd.Node, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the directory (Dir or %s): %w", envDir, err)
 	}
-	stored, _ := layout.ShardCount(data) // the backend reports a damaged store, with a remedy
+	stored, err := layout.ShardCount(data) // the backend reports a damaged store, with a remedy
+	c.log().Info("opened the store", "dir", c.absoluteDir(), "new", stored == 0 && err == nil)
 	c.Embedded.Store, c.Embedded.Shards = data, cmp.Or(c.Embedded.Shards, stored)
 	host := c.Entities.Host(embedded.New(c.Embedded), c.Handlers...)
 	c.Cluster.Services = slices.Concat([]clusterd.Service{host}, c.Cluster.Services)

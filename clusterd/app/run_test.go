@@ -43,6 +43,7 @@ import (
 type running struct {
 	*clusterd.Node
 	http, admin string
+	log         *output
 	cancel      context.CancelFunc
 	stop        func()
 }
@@ -58,13 +59,14 @@ func start(t *testing.T, c Config, env environment) *running {
 	t.Helper()
 	c, log := onFreePorts(t, c)
 	nodes, result := make(chan *clusterd.Node, 1), make(chan error, 1)
+	routes := c.HTTP
 	c.HTTP = func(via entity.Caller) (http.Handler, error) {
 		nodes <- via.(*clusterd.Node)
 		return routes(via)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() { result <- c.run(ctx, env) }()
-	r := &running{cancel: cancel, stop: sync.OnceFunc(func() {
+	r := &running{log: log, cancel: cancel, stop: sync.OnceFunc(func() {
 		cancel()
 		if err := <-result; err != nil {
 			t.Error(err)
@@ -178,6 +180,7 @@ func TestFailedStartReleasesTheDirectory(t *testing.T) {
 	wantError(t, failToStart(t, c, nil), "bad route")
 	c.HTTP = func(entity.Caller) (http.Handler, error) { return nil, nil }
 	wantError(t, failToStart(t, c, nil), "nil handler")
+	c.HTTP = routes
 	node := start(t, c, nil)
 	wantError(t, c.run(t.Context(), environment{envAdmin: node.admin}), envAdmin)
 	wantError(t, c.run(t.Context(), environment{envAdmin: "0", envHTTP: node.http}), envHTTP)

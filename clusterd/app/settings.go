@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/derivedtls"
+	"github.com/pando-go/pando/clusterd/internal/dirname"
 	"github.com/pando-go/pando/remote"
 )
 
@@ -21,6 +23,8 @@ const (
 	defaultLeaveTimeout = time.Minute
 	developmentDir      = "data"
 	minTokenBytes       = 16 // as in package admin
+
+	developmentLeaveTimeout = 6 * time.Second
 )
 
 var validName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`) // as in package clusterd
@@ -38,7 +42,7 @@ func (c Config) forNode(env environment) (Config, error) {
 	if err := errors.Join(env.checkNames(), c.fillCluster(env), c.fillNode(env)); err != nil {
 		return c, err
 	}
-	return c, errors.Join(c.checkCluster(env), c.checkAddresses(), c.checkNode())
+	return c, errors.Join(c.checkCluster(env), c.checkAddresses(env), c.checkNode(env))
 }
 
 func (c *Config) fillCluster(env environment) error {
@@ -70,10 +74,14 @@ func (c *Config) fillNode(env environment) error {
 		c.AdminAddress = "127.0.0.1:" + c.AdminAddress
 	}
 	c.Admin.ProbeAddress = cmp.Or(c.Admin.ProbeAddress, env[envProbes])
-	if c.Admin.ProbeAddress != "" {
+	c.Admin.Plaintext = c.Admin.Plaintext || env.isOn(envAdminPlaintext) || env.isOn(envDevelopment)
+	leaveTimeout := defaultLeaveTimeout
+	if c.mode() == developmentMode {
+		leaveTimeout = developmentLeaveTimeout
+	} else if c.Admin.ProbeAddress != "" {
 		c.Admin.Drain = cmp.Or(c.Admin.Drain, defaultDrain)
 	}
-	c.Cluster.LeaveTimeout = cmp.Or(c.Cluster.LeaveTimeout, max(defaultLeaveTimeout, 4*c.Admin.Drain))
+	c.Cluster.LeaveTimeout = cmp.Or(c.Cluster.LeaveTimeout, max(leaveTimeout, 4*c.Admin.Drain))
 	c.Embedded.Shards = cmp.Or(c.Embedded.Shards, c.Shards)
 	c.Database.Shards = cmp.Or(c.Database.Shards, c.Shards)
 	c.Embedded.Expect = cmp.Or(c.Embedded.Expect, len(c.Cluster.Seeds), c.Cluster.Expect, 1)
@@ -93,6 +101,7 @@ func (f *faults) addIf(wrong bool, name, text string) {
 
 const (
 	serversOnly = "a development node does not accept this setting; unset it, or set " + envSeeds + " or " + envPostgres
+	chooseMode  = "set " + envSeeds + " or " + envPostgres + " for production, or " + envDevelopment + "=1 for a development node"
 	useOpenSSL  = "generate one with `openssl rand -hex 32`"
 )
 
@@ -112,6 +121,7 @@ func (c *Config) checkCluster(env environment) error {
 	// Ignoring these would store the data in another place than the operator expects.
 	f.addIf(env[envDir] != "" && env[envDir] != c.Dir, envDir, "differs from the Dir that the program sets")
 	f.addIf(env[envPostgres] != "" && env[envPostgres] != c.Postgres, envPostgres, "differs from the URL that the program sets")
+	f.addIf(env.isOn(envDevelopment) && c.mode() != developmentMode, envDevelopment, "cannot be combined with seeds or a database; unset one of them")
 	if c.hasContactPoints() {
 		f.addIf(!derivedtls.HasCredentials(cluster) && !cluster.Plaintext, secret, "required with "+envSeeds+"; "+useOpenSSL)
 	}
@@ -121,7 +131,7 @@ func (c *Config) checkCluster(env environment) error {
 			_, set := env[name]
 			f.addIf(set, name, "is empty; give it a value, or unset it for a development node")
 		}
-		f.addIf(env[envDir] != "", envDir, serversOnly)
+		f.addIf(env[envDir] != "" && !env.isOn(envDevelopment), envDir, "unset it, or "+chooseMode)
 		f.addIf(derivedtls.HasCredentials(cluster), secret+" or certificates", serversOnly)
 	case postgresMode:
 		for _, name := range []string{envSeeds, envDir} {
@@ -131,7 +141,7 @@ func (c *Config) checkCluster(env environment) error {
 	return errors.Join(f...)
 }
 
-func (c *Config) checkAddresses() error {
+func (c *Config) checkAddresses(env environment) error {
 	var f faults
 	for _, a := range []struct {
 		name, address string
@@ -148,13 +158,17 @@ func (c *Config) checkAddresses() error {
 		}
 		err := a.check(a.address)
 		f.add(a.name, err)
-		f.addIf(err == nil && c.mode() == developmentMode && !isLoopback(a.address), a.name,
-			"a development node listens only on loopback; use 127.0.0.1, or set "+envSeeds+" or "+envPostgres)
+		f.addIf(err == nil && c.mode() == developmentMode && !env.isOn(envDevelopment) && !isLoopback(a.address), a.name,
+			"use the loopback address 127.0.0.1, or "+chooseMode)
 	}
+	ip := net.ParseIP(hostOf(c.AdminAddress)) // package admin checks a name once it is resolved
+	public := bindsAllInterfaces(c.AdminAddress) || ip != nil && !ip.IsLoopback()
+	f.addIf(public && c.mode() != developmentMode && c.Admin.TLS == nil && !c.Admin.Plaintext, envAdmin,
+		"the token would be sent unencrypted; use 127.0.0.1, set Admin.TLS, or set "+envAdminPlaintext+"=1 if the network is trusted")
 	return errors.Join(f...)
 }
 
-func (c *Config) checkNode() error {
+func (c *Config) checkNode(env environment) error {
 	var f faults
 	token := c.Admin.Token
 	malformed := len(token) < minTokenBytes || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' })
@@ -162,7 +176,8 @@ func (c *Config) checkNode() error {
 	f.addIf(token != "" && slices.Contains(c.Cluster.JoinSecrets, token), envToken, "must differ from "+envSecret)
 	f.addIf(token == "" && c.mode() != developmentMode, envToken, "required for backups, repairs and upgrades; "+useOpenSSL)
 	f.addIf(c.Dir == "" && c.mode() == embeddedMode, envDir, "required with "+envSeeds+"; name a directory on a persistent disk")
-	f.addIf(c.Cluster.Advertise != "" && c.mode() == developmentMode, envAddress, serversOnly)
+	f.addIf(c.Cluster.Advertise != "" && c.mode() == developmentMode && !env.isOn(envDevelopment), envAddress, "unset it, or "+chooseMode)
+	f.add(envDir, dirname.Check(env[envDir]))
 	f.addIf(c.Embedded.Store != nil, "Embedded.Store", "must be nil; set Dir")
 	return errors.Join(f...)
 }

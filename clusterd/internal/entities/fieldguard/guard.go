@@ -31,9 +31,10 @@ import (
 
 // Guard checks the values that one node or client reads. It is safe for concurrent use.
 type Guard struct {
-	sys  *actor.System
-	log  *slog.Logger
-	host atomic.Pointer[Host] // nil in a client
+	sys      *actor.System
+	log      *slog.Logger
+	host     atomic.Pointer[Host] // nil in a client
+	conflict chan string
 
 	mu       sync.Mutex
 	verdicts map[question]verdict
@@ -70,9 +71,14 @@ func Of(sys *actor.System) *Guard {
 			return p.(registered).guard
 		}
 		g := &Guard{sys: sys, log: throttle.Logger(sys.Log()), verdicts: map[question]verdict{}, catalogs: map[string]shape.Catalog{}}
+		g.conflict = make(chan string, 1)
 		registry.Add(registered{func(*pa.PID, any) {}, g}, id)
 	}
 }
+
+// Conflict yields the reason once the host finds stored values that its program cannot read, even if the node
+// ignores such findings. It is meant for one receiver.
+func (g *Guard) Conflict() <-chan string { return g.conflict }
 
 // Check returns nil if a value may be read although it does not match its type, and otherwise a refusal.
 func (g *Guard) Check(ctx context.Context, s *shape.Subject, m *shape.Mismatch) *durablepb.Outcome {

@@ -99,6 +99,12 @@ func (h *Host) Record(ctx context.Context, stored Stored) (conflicts typecheck.C
 	}
 	slices.Sort(conflicts.Renamed)
 	slices.Sort(conflicts.Changed)
+	if reason := conflicts.Reason(); reason != "" && ctx.Err() == nil {
+		select {
+		case h.guard.conflict <- reason:
+		default:
+		}
+	}
 	return conflicts, len(h.pending) == 0
 }
 

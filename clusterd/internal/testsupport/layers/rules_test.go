@@ -166,6 +166,7 @@ func Importers() map[string][]string {
 	return map[string][]string{
 		internal + "entities":                  {internal + "backend", "clusterd/entity", "clusterd/sharding/durable", "clusterd/admin"},
 		internal + "entities/durablepb":        {internal + "sharding/router"},
+		internal + "entities/fieldguard":       {"clusterd/app"},
 		internal + "entities/typed":            {internal + "testsupport/bank", internal + "testsupport/smallcaps"},
 		internal + "backend/raft":              {"clusterd/sharding/durable"},
 		internal + "backend/raft/layout":       {"clusterd/app", "clusterd/backup", internal + "backend/postgres/pgimport"},

@@ -1,0 +1,31 @@
+package app
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var placeholder = regexp.MustCompile(`^\$([{(]|[A-Z_]+$)`)
+
+// warnOfGuessableCredentials refuses nothing, because a running cluster may depend on such a value.
+func (c *Config) warnOfGuessableCredentials() {
+	warn := func(name string, values ...string) {
+		if slices.ContainsFunc(values, isGuessable) {
+			c.log().Warn("a secret or token is a file name or an unexpanded variable, so it can be guessed", "setting", name,
+				"remedy", "replace it as in docs/entities/deployment.md#secrets; only variables that end in "+fileSuffix+" name files")
+		}
+	}
+	warn(envSecret, c.Cluster.JoinSecrets...)
+	warn(envToken, c.Admin.Token)
+	if text, err := readValue(c.Cluster.JoinSecretFile); err == nil {
+		warn(envSecret+fileSuffix, strings.Split(text, "\n")...)
+	}
+}
+
+func isGuessable(value string) bool {
+	value = strings.Trim(value, "\"' \r")
+	_, err := os.Stat(value)
+	return err == nil || placeholder.MatchString(value)
+}
