@@ -1,0 +1,85 @@
+package actorroutine
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+// drainTime is longer than a message may wait for its entity, or a node may defer a warning.
+const drainTime = 15 * time.Second
+
+// audit compares what happens in the game with what Pando promises. It is safe for concurrent use.
+type audit struct {
+	mu         sync.Mutex
+	number     int              // of the latest note or request
+	spectators map[string]bool  // the players whose subscriptions every node knows
+	latest     map[stream]int   // the highest number that has arrived
+	states     map[string]int64 // the count that each Mover must have
+
+	// The rest describes the current operation.
+	exempt     exemptions
+	inTransit  map[delivery]time.Time // with the time of sending
+	arrived    map[delivery]bool
+	failedAsks []failedAsk
+	dropped    map[request]bool   // a shop has stopped before their callbacks
+	delegated  map[request]string // the address of the delegate
+	unreported map[string]int     // by address: discarded matches, less those in warnings
+	warnings   []string
+
+	faultsMu sync.Mutex          // may be locked while mu is held
+	faults   map[string][]string // by heading
+}
+
+func newAudit() *audit {
+	a := &audit{spectators: map[string]bool{}, latest: map[stream]int{}, states: map[string]int64{}}
+	a.reset()
+	return a
+}
+
+// reset begins the next operation, and returns the faults of the previous one.
+func (a *audit) reset() (faults map[string][]string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.exempt, a.failedAsks, a.warnings = exemptions{}, nil, nil
+	a.inTransit, a.arrived = map[delivery]time.Time{}, map[delivery]bool{}
+	a.dropped, a.delegated, a.unreported = map[request]bool{}, map[request]string{}, map[string]int{}
+
+	a.faultsMu.Lock()
+	defer a.faultsMu.Unlock()
+	faults, a.faults = a.faults, map[string][]string{}
+	return faults
+}
+
+func (a *audit) fail(heading, format string, args ...any) {
+	a.faultsMu.Lock()
+	defer a.faultsMu.Unlock()
+	a.faults[heading] = append(a.faults[heading], fmt.Sprintf(format, args...))
+}
+
+// conclude ends an operation whose load has stopped. It returns a report for each kind of fault.
+func (a *audit) conclude() (reports []string) {
+	for began := time.Now(); !a.drained() && time.Since(began) < drainTime; {
+		time.Sleep(transitTime)
+	}
+	a.checkLosses()
+	a.checkAsks()
+	a.checkWarnings()
+	for heading, cases := range a.reset() {
+		slices.Sort(cases)
+		examples := strings.Join(cases[:min(len(cases), 5)], "\n")
+		reports = append(reports, fmt.Sprintf("%s (%d):\n%s", heading, len(cases), examples))
+	}
+	slices.Sort(reports)
+	return reports
+}
+
+func (a *audit) drained() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	maps.DeleteFunc(a.unreported, func(_ string, count int) bool { return count == 0 })
+	return len(a.inTransit) == 0 && len(a.unreported) == 0
+}

@@ -1,0 +1,62 @@
+package actorroutine
+
+import (
+	"context"
+	"net"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/client"
+	"github.com/pando-go/pando/clusterd/pubsub"
+	"github.com/pando-go/pando/remote"
+)
+
+const maxClients = 2
+
+// replaceClient connects a client to the given gateway, and closes the oldest one.
+func (r *routine) replaceClient(gateway int) {
+	if len(r.clients) == maxClients {
+		r.audit.removeSpectator(r.clients[0].name)
+		r.check(r.clients[0].client.Close())
+		r.clients = r.clients[1:]
+	}
+	name := r.nextName(clientPrefix)
+	c, err := client.Connect(r.T.Context(), client.Config{
+		Name: clusterName, Nodes: []string{r.Address(gateway)},
+		Transport: remote.Config{Dial: r.dialer(name), Codecs: []remote.Codec{r.codec}, Logger: r.logger(name)},
+	})
+	r.check(err)
+	p := r.newPlayer(name, c.System(), r.rnd.Uint64())
+	p.client = c
+	r.clients = append(r.clients, p)
+	for _, topic := range []pubsub.Topic[note]{chat, events} {
+		r.check(client.Subscribe(r.T.Context(), c, topic, p.spectator))
+	}
+	time.Sleep(transitTime)
+	r.audit.addSpectator(name)
+}
+
+// dialer returns a client's dial function. Kit.Freeze cuts only the links between nodes.
+func (r *routine) dialer(name string) func(context.Context, string) (net.Conn, error) {
+	_, dial := r.ClientNetwork(name + ":1")
+	return func(ctx context.Context, address string) (net.Conn, error) {
+		conn, err := dial(ctx, address)
+		if err != nil {
+			return nil, err
+		}
+		return stallingConn{conn, func() bool { return r.paused.Load() == address }}, nil
+	}
+}
+
+// stallingConn receives nothing while its gateway is paused.
+type stallingConn struct {
+	net.Conn
+	paused func() bool
+}
+
+func (c stallingConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	for err == nil && c.paused() {
+		time.Sleep(10 * time.Millisecond)
+	}
+	return n, err
+}

@@ -1,0 +1,264 @@
+package actorroutine
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/client"
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/pubsub"
+	"github.com/pando-go/pando/clusterd/sharding"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/remote"
+)
+
+const (
+	clusterName  = "game"
+	initialNodes = 4
+	maxLatency   = 100 * time.Millisecond // of a slow link, in each direction
+
+	// transitTime is ample for a message or a subscription to arrive. Changes are this far apart, because
+	// a message that is still in transit when its entity moves again may be overtaken.
+	transitTime = time.Second
+)
+
+// routine is the cluster of TestRoutine, and its operator.
+type routine struct {
+	*clustertest.Kit
+	*game
+	rnd       *rand.Rand
+	codec     *slowCodec
+	stores    map[int]*store.Memory
+	members   map[int]*player // by running node
+	clients   []*player       // oldest first
+	paused    atomic.Value    // the address of the paused node, if any
+	processes int             // numbers the players
+	pace      time.Duration   // 0 while there is no load
+}
+
+func newRoutine(seed uint64) *routine {
+	return &routine{
+		game: newGame(), rnd: rand.New(rand.NewPCG(seed, 0)), codec: newCodec(),
+		stores: map[int]*store.Memory{}, members: map[int]*player{},
+	}
+}
+
+func (r *routine) configure(i int) clusterd.Config {
+	if r.stores[i] == nil {
+		r.stores[i] = new(store.Memory)
+	}
+	backend := embedded.New(durable.Config{Store: r.stores[i], Shards: 4})
+	cfg := clusterd.Config{
+		Name: clusterName, Seeds: []string{}, FoundAlone: len(r.members) == 0, Expose: []string{"*"},
+		Logger:    r.logger(r.Address(i)),
+		Transport: remote.Config{Codecs: []remote.Codec{r.codec}},
+		Services:  append(r.services(), client.Gateway(), entity.Host(backend, deposit.Handle(addCoins))),
+	}
+	for _, seed := range r.running() {
+		cfg.Seeds = append(cfg.Seeds, r.Address(seed))
+	}
+	return cfg
+}
+
+func (r *routine) form(k *clustertest.Kit) {
+	r.Kit = k
+	for range initialNodes {
+		r.add()
+	}
+	r.audit.reset() // these joins must not excuse moves in the first operation
+}
+
+// close stops what the kit does not know of.
+func (r *routine) close() {
+	r.codec.slow.Store(false)
+	r.paused.Store("")
+	r.stopLoad()
+	for _, p := range r.clients {
+		r.check(p.client.Close())
+	}
+}
+
+func (r *routine) add() {
+	r.logf("add node %d", r.Len()+1)
+	r.audit.expectJoin()
+	r.enlist(r.Add())
+}
+
+func (r *routine) restart(i int) {
+	r.logf("start node %d", i)
+	r.audit.expectJoin()
+	r.Restart(i)
+	r.enlist(i)
+}
+
+// enlist starts the player of a new node.
+func (r *routine) enlist(i int) {
+	n := r.Node(i)
+	p := r.newPlayer(r.nextName(fmt.Sprint("node", i)), n.System(), r.rnd.Uint64())
+	for _, topic := range []pubsub.Topic[note]{chat, events, jobs} {
+		r.check(topic.Subscribe(n, p.spectator))
+	}
+	p.node = n
+	p.group = must(actor.Group(p.sys, "", nil, actor.Broadcast[note]))
+	p.router = must(pubsub.Router(n, "", jobs, actor.RoundRobin[note]))
+	r.members[i] = p
+	for _, other := range r.members {
+		p.addToGroup(other)
+		other.addToGroup(p)
+	}
+	if r.pace > 0 {
+		p.start(r.pace)
+	}
+	r.settle()
+	r.audit.addSpectator(p.name)
+}
+
+// stop does what SIGTERM does.
+func (r *routine) stop(i int) {
+	p := r.members[i]
+	p.stop()
+	delete(r.members, i)
+	r.logf("stop node %d", i)
+	r.audit.expectLeave(p.name, r.Address(i))
+	if err := p.node.Close(); err != nil {
+		r.T.Fatalf("node %d has not left gracefully: %v", i, err)
+	}
+	r.settle()
+}
+
+// pause freezes a node while wait runs.
+func (r *routine) pause(i int, wait func()) {
+	p, uid := r.members[i], r.Node(i).Self().UID
+	r.logf("pause node %d", i)
+	r.audit.expectFailure(append(r.entitiesOn(i), p.name))
+	r.Freeze(i)
+	r.paused.Store(r.Address(i))
+	wait()
+	r.logf("resume node %d", i)
+	r.paused.Store("")
+	r.Thaw(i)
+	r.settle()
+	if p.node.Self().UID != uid {
+		r.logf("node %d has rejoined", i)
+		for _, other := range r.others(i) { // the node's own group must need no repair
+			r.members[other].addToGroup(p)
+		}
+	}
+}
+
+// entitiesOn returns the names of the players' entities that a node hosts.
+func (r *routine) entitiesOn(i int) (names []string) {
+	add := func(kind, id string) {
+		if sharding.Home(r.Node(i), kind, id) == r.Address(i) {
+			names = append(names, entityName(kind, id))
+		}
+	}
+	add(r.scoreboard.Name, sharding.SingletonID)
+	for _, kind := range []string{r.rooms.Name, r.matches.Name, r.shops.Name} {
+		for id := range entitiesPerKind {
+			add(kind, fmt.Sprint(id))
+		}
+	}
+	return names
+}
+
+// settle waits until a change of membership and its moves are complete.
+func (r *routine) settle() {
+	r.Settle()
+	r.Eventually("the moves end", r.balanced)
+	time.Sleep(transitTime)
+}
+
+// balanced reports whether every node has its share of the slots of each kind.
+func (r *routine) balanced() bool {
+	for _, p := range r.members {
+		for _, kind := range sharding.Stats(p.node).Kinds {
+			if extra := kind.Slots - slots.Count/len(r.members); extra < 0 || extra > 1 {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// slowLinks slows one link of the subject and one random link. A detour is then faster than either.
+func (r *routine) slowLinks(subject int) {
+	for a := 1; a <= r.Len(); a++ {
+		for b := 1; b < a; b++ {
+			r.Slow(a, b, 0)
+		}
+	}
+	for _, a := range []int{subject, r.shuffled()[0]} {
+		b, latency := r.others(a)[0], r.between(maxLatency/5, maxLatency)
+		r.logf("latency of %v between nodes %d and %d", latency, a, b)
+		r.Slow(a, b, latency)
+	}
+}
+
+func (r *routine) startLoad(pace time.Duration) {
+	r.pace = pace
+	for _, p := range r.players() {
+		p.start(pace)
+	}
+}
+
+func (r *routine) stopLoad() {
+	r.pace = 0
+	for _, p := range r.players() {
+		p.cancel()
+	}
+	for _, p := range r.players() {
+		p.stop()
+	}
+}
+
+func (r *routine) players() []*player {
+	return slices.AppendSeq(slices.Clone(r.clients), maps.Values(r.members))
+}
+
+func (r *routine) nextName(prefix string) string {
+	r.processes++
+	return fmt.Sprint(prefix, "-", r.processes)
+}
+
+func (r *routine) running() []int { return slices.Sorted(maps.Keys(r.members)) }
+
+// shuffled returns the running nodes in a random order.
+func (r *routine) shuffled() []int {
+	all := r.running()
+	r.rnd.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	return all
+}
+
+// others is like shuffled, but omits one node.
+func (r *routine) others(node int) []int {
+	return slices.DeleteFunc(r.shuffled(), func(i int) bool { return i == node })
+}
+
+func (r *routine) between(least, most time.Duration) time.Duration {
+	return (least + time.Duration(r.rnd.Int64N(int64(most-least)))).Truncate(time.Millisecond)
+}
+
+func (r *routine) check(err error) {
+	r.T.Helper()
+	if err != nil {
+		r.T.Fatal(err)
+	}
+}
+
+func (r *routine) logf(format string, args ...any) {
+	r.T.Helper()
+	r.T.Log(clock(time.Now()), fmt.Sprintf(format, args...))
+}
+
+func clock(t time.Time) string { return t.UTC().Format("04:05.000") }

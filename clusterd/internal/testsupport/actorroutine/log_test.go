@@ -1,0 +1,73 @@
+package actorroutine
+
+import (
+	"io"
+	"log/slog"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// discardWarning captures the kind and the count.
+var discardWarning = regexp.MustCompile(`msg="entity states discarded".* kind=(\w+) count=(\d+)`)
+
+// logger returns the logger of a node or client, whose warnings go to the audit.
+func (r *routine) logger(address string) *slog.Logger {
+	output := io.Discard
+	if *nodeLogs {
+		output = r.T.Output()
+	}
+	return slog.New(slog.NewMultiHandler(
+		slog.NewTextHandler(warningWriter{r.audit, address}, &slog.HandlerOptions{Level: slog.LevelWarn}),
+		slog.NewTextHandler(output, nil),
+	)).With("process", address)
+}
+
+// warningWriter receives one line per call.
+type warningWriter struct {
+	audit   *audit
+	address string
+}
+
+func (w warningWriter) Write(line []byte) (int, error) {
+	w.audit.warn(w.address, strings.TrimSpace(string(line)))
+	return len(line), nil
+}
+
+func (a *audit) warn(address, line string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	switch discarded := discardWarning.FindStringSubmatch(line); {
+	case strings.Contains(line, errShopFailed.Text): // a player has asked for it
+	case discarded == nil:
+		a.warnings = append(a.warnings, line)
+	case discarded[1] == matchKind:
+		a.unreported[address] -= must(strconv.Atoi(discarded[2]))
+	case discarded[1] != shopKind: // the other kinds move with their state
+		a.warnings = append(a.warnings, line)
+	}
+}
+
+// hasWarning reports whether a warning of the current operation contains text.
+func (a *audit) hasWarning(text string) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.ContainsFunc(a.warnings, func(line string) bool { return strings.Contains(line, text) })
+}
+
+func (a *audit) checkWarnings() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.exempt.hasFailure() || a.exempt.overload {
+		return
+	}
+	for address, count := range a.unreported {
+		if count != 0 {
+			a.fail("wrong reports of discarded states", "%s has discarded %d more matches than it has logged", address, count)
+		}
+	}
+	for _, line := range a.warnings {
+		a.fail("warnings of a healthy cluster", "%s", line)
+	}
+}

@@ -1,0 +1,119 @@
+package actorroutine
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/client"
+)
+
+// volley is the length of an occasional backlog. With the slow codec it takes over 100 ms, after which
+// a node continues such work in the background.
+const volley = 60
+
+// player makes the load of one node or client.
+type player struct {
+	*game
+	name      string // differs for each process
+	rnd       *rand.Rand
+	sys       *actor.System
+	spectator actor.Ref[note] // receives the player's notes
+	cancel    context.CancelFunc
+	active    sync.WaitGroup
+
+	client *client.Client // nil on a node
+
+	// These are zero on a client.
+	node   *clusterd.Node
+	group  actor.Ref[note] // sends to the spectators of all nodes
+	router actor.Ref[note] // sends to one of them
+}
+
+func (g *game) newPlayer(name string, sys *actor.System, seed uint64) *player {
+	spectator := handler(func(_ *actor.Context[note], m note) { g.audit.receive(name, m) })
+	return &player{
+		game: g, name: name, sys: sys, rnd: rand.New(rand.NewPCG(seed, 0)), cancel: func() {},
+		spectator: must(actor.Spawn(sys, name, spectator)),
+	}
+}
+
+// addToGroup makes another player's spectator a routee of this player's group.
+func (p *player) addToGroup(other *player) {
+	actor.AddRoutee(p.group, refAt[note](p.sys, other.sys.Address(), other.name))
+}
+
+func (p *player) start(pace time.Duration) {
+	ctx, cancel := context.WithCancel(context.Background())
+	p.cancel = cancel
+	p.active.Go(func() {
+		for sleep(ctx, time.Duration(p.rnd.Int64N(int64(2*pace)))) {
+			p.takeTurn()
+		}
+	})
+}
+
+// stop waits for the player's asks.
+func (p *player) stop() {
+	p.cancel()
+	p.active.Wait()
+}
+
+func (p *player) takeTurn() {
+	id := fmt.Sprint(p.rnd.IntN(entitiesPerKind))
+	p.tell(p.rooms, id)
+	if p.client != nil {
+		client.Publish(p.client, chat, p.audit.broadcast(p.name, route(chat.Name())))
+	} else {
+		p.sendToSpectators()
+	}
+	switch n := p.rnd.IntN(100); {
+	case n == 0:
+		for range volley {
+			p.tell(p.matches, id)
+		}
+	case n == 1:
+		p.ask(id, byFailing)
+	case n < 40:
+		methods := []method{inHandler, withGo, withAskThen, byDelegate}
+		p.ask(id, methods[n%len(methods)])
+	default:
+		p.tell(p.matches, id)
+	}
+}
+
+func (p *player) tell(kind actor.Kind[note], id string) {
+	m := p.audit.tell(p.name, entityName(kind.Name, id))
+	if p.node != nil { // the text of a client's ref works only on its gateway
+		m.ReplyTo = p.spectator.String()
+	}
+	kind.Ref(p.sys, id).Tell(m)
+}
+
+func (p *player) sendToSpectators() {
+	switch p.rnd.IntN(5) {
+	case 0:
+		p.publish(p.node, chat, p.name)
+	case 1:
+		p.group.Tell(p.audit.broadcast(p.name, viaGroup))
+	default:
+		p.router.Tell(p.audit.anycast(p.name))
+	}
+}
+
+func (p *player) ask(id string, how method) {
+	m := p.audit.newRequest(how)
+	p.active.Go(func() {
+		reply, err := actor.Ask[request](context.Background(), p.shops.Ref(p.sys, id).With(m).Within(askTimeout))
+		if err == nil && reply != m {
+			p.audit.fail("wrong replies", "%s got %v, want %v", p.name, reply, m)
+		}
+		if err != nil {
+			p.audit.askFailed(failedAsk{p.name, entityName(p.shops.Name, id), m, err})
+		}
+	})
+}

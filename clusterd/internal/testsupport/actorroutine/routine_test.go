@@ -1,0 +1,127 @@
+package actorroutine
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/clusterd/sharding"
+)
+
+var (
+	seeds    = flag.Uint64("seeds", 0, "how many seeds to play; 0 selects the default")
+	first    = flag.Uint64("first", 1, "the first seed")
+	nodeLogs = flag.Bool("logs", false, "print the logs of the nodes and clients")
+)
+
+// These are the mean intervals between the turns of a player. Long operations are calm, to save CPU time.
+const (
+	brisk = 60 * time.Millisecond
+	calm  = 500 * time.Millisecond
+)
+
+// operation begins and ends with a healthy cluster. Its subject is a random node, which has a slow link
+// and is the gateway of a client.
+type operation struct {
+	name string
+	pace time.Duration
+	run  func(r *routine, subject int)
+}
+
+// operations are what happens to a cluster in every seed.
+var operations = []operation{
+	{"join", brisk, func(r *routine, _ int) { r.add() }},
+	{"leave", brisk, (*routine).stop},
+	{"rolling restart", brisk, (*routine).rollingRestart},
+	{"rejoin", calm, (*routine).rejoin},
+	{"stall", brisk, (*routine).stall},
+	{"uneven load", calm, (*routine).unevenLoad},
+	{"burst on a topic", calm, (*routine).burst},
+	{"flood of tells", calm, (*routine).flood},
+	{"growing mailbox", calm, (*routine).growMailbox},
+}
+
+// TestRoutine plays the game through each operation, in a seeded order and with the default settings.
+// Some links are always slow, and so is the codec in half of the operations. These rules must hold:
+//
+//   - Messages from one sender to one receiver arrive once and in order, while either of them moves and
+//     while a client switches gateways.
+//   - A Mover keeps its state. Other entities lose theirs only in a join or leave, which logs their number.
+//   - An ask gets its reply. If a move or restart drops its callback, it fails with ErrAnswerLost instead.
+//   - A burst or flood does not delay typed calls, Listen or replies, and a growing mailbox is reported.
+//   - A node leaves gracefully, and a healthy cluster logs no other warnings.
+//
+// Type exemptions has the cases in which Pando promises less.
+func TestRoutine(t *testing.T) {
+	for i := range cmp.Or(*seeds, longtest.Pick[uint64](2, 12)) {
+		t.Run(fmt.Sprint("seed=", *first+i), func(t *testing.T) {
+			r := newRoutine(*first + i)
+			clustertest.Run(t, 0, r.configure, func(k *clustertest.Kit) {
+				defer r.close()
+				r.form(k)
+				for _, i := range r.rnd.Perm(len(operations)) {
+					r.play(operations[i])
+				}
+				r.play(operation{"no change", calm, func(*routine, int) {}}) // finds lasting damage from the last one
+			})
+		})
+	}
+}
+
+// play runs an operation under load, waits for the messages in transit, and reports what the audit found.
+func (r *routine) play(op operation) {
+	subject := r.shuffled()[0]
+	r.codec.slow.Store(r.rnd.IntN(2) == 0)
+	r.logf("%s: node %d of %v, slow codec: %t", op.name, subject, r.running(), r.codec.slow.Load())
+	r.slowLinks(subject)
+	r.replaceClient(subject)
+
+	r.startLoad(op.pace)
+	time.Sleep(r.between(transitTime/2, transitTime))
+	op.run(r, subject)
+	r.stopLoad()
+
+	for _, fault := range r.audit.conclude() {
+		r.T.Errorf("%s: %s", op.name, fault)
+	}
+}
+
+func (r *routine) rollingRestart(int) {
+	for _, i := range r.shuffled() {
+		r.stop(i)
+		r.restart(i)
+	}
+}
+
+// rejoin pauses a node until the others have removed it.
+func (r *routine) rejoin(subject int) {
+	r.pause(subject, func() {
+		r.SettleAmong(r.others(subject)...)
+		time.Sleep(r.between(transitTime, 2*transitTime))
+	})
+}
+
+// stall pauses a node for long enough that its clients give up on it.
+func (r *routine) stall(subject int) {
+	r.pause(subject, func() { time.Sleep(r.between(2*time.Second, 2500*time.Millisecond)) })
+}
+
+// unevenLoad keeps a few matches on one node busy, for several periods of the load balancer.
+func (r *routine) unevenLoad(subject int) {
+	p := r.members[subject]
+	var busy []string
+	for i := 0; len(busy) < 4; i++ {
+		if id := fmt.Sprint(i); sharding.Home(p.node, r.matches.Name, id) == r.Address(subject) {
+			busy = append(busy, id)
+		}
+	}
+	for began := time.Now(); time.Since(began) < 40*time.Second; time.Sleep(20 * time.Millisecond) {
+		for _, id := range busy {
+			r.matches.Ref(p.sys, id).Tell(r.audit.tell("bot", entityName(r.matches.Name, id)))
+		}
+	}
+}
