@@ -50,7 +50,11 @@ func hasStrayAt(url string) bool {
 	}
 	credentials, location, parameters := parts[1], parts[2], strings.Split(parts[3], "&")
 	isStray := func(p string) bool { return strings.Contains(p, "@") && !mayContainAt.MatchString(p) }
-	return otherSetting.MatchString(credentials) || strings.Contains(location, "@") || slices.ContainsFunc(parameters, isStray)
+	// The name of a database may contain "@", unless the text around it looks like a password and a host.
+	hosts, database, _ := strings.Cut(location, "/")
+	ambiguous := strings.ContainsAny(database, "/:") || credentials == "" && strings.Contains(hosts, ":")
+	misplaced := strings.Contains(hosts, "@") || strings.Contains(database, "@") && ambiguous
+	return otherSetting.MatchString(credentials) || misplaced || slices.ContainsFunc(parameters, isStray)
 }
 
 // explainParseError does not pass on the text of pgx, which may quote a misplaced password.

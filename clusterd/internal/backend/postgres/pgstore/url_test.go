@@ -24,7 +24,7 @@ func TestMalformedURLIsRefusedWithoutItsPassword(t *testing.T) {
 		"host=" + valid, "dbname=" + valid, "postgres://" + valid,
 		"postgresql+psycopg://app:hunter2@db/shop?sslmode=disable", "app:hunter2@db/shop?sslmode=disable",
 		"postgres://app:a@hunter2@db/shop", "postgres://app:a@hunter2/b@db/shop", "postgres://app:a@hunter2?b=c@db/shop",
-		"postgres://app:1/hunter2@db/shop", "postgres://app:1/hunter2?b=c@db", "postgres://app:hunter2%zz@db",
+		"postgres://app:1/hunter2@db/shop", "postgres://app:1/hunter2@db", "postgres://app:1/hunter2?b=c@db", "postgres://app:hunter2%zz@db",
 		"postgres://app:hunter2/shop", "postgres:///app:hunter2@db", "postgres://db:5432?password=a@hunter2",
 		"postgres://db/shop&password=hunter2", "postgres://db/shop?user=app?password=hunter2",
 		"postgres://db/shop?sslmode=verify-ca&sslrootcert=ca?password=hunter2", "postgres://db/shop?sslmode=hunter2",
@@ -39,6 +39,7 @@ func TestMalformedURLIsRefusedWithoutItsPassword(t *testing.T) {
 func TestUnusualURLIsAccepted(t *testing.T) {
 	for _, url := range []string{
 		"postgres://", "postgresql:///shop?host=/run/pg@17", "postgres://app%40corp:a%40b@[::1]:1,db:2/a%40b", "postgres://app:a?b#c=d:e@db/shop",
+		"postgres://app:a@db:5432/shop@eu?sslmode=disable", "postgres://db/shop@eu",
 		"postgres://db/shop?user=app@corp&password=a@b", "postgres://app:a@db?application_name=shop:1@host&app.owner=a@b",
 		"postgres://db/shop?options=-c%20app.password%3Da&TimeZone=UTC&channel_binding=require",
 		"host=db user=app@corp password='a://b@c password=d' dbname = shop", "dbname=shop application_name=https://shop.example",
