@@ -77,10 +77,7 @@ func runAlertCommands(t *testing.T, pandoctl, instance string, env []string) {
 // startPrometheus returns the address of a server that scrapes the targets.
 func startPrometheus(t *testing.T, targets []string) string {
 	t.Helper()
-	program, err := exec.LookPath("prometheus")
-	if err != nil {
-		t.Skip("prometheus is not installed")
-	}
+	program := proctest.Need(t, "prometheus", "prometheus")
 	dir, address := t.TempDir(), proctest.Ports(t, 1)[0]
 	config := fmt.Sprintf(`scrape_configs: [{job_name: billing, scrape_interval: 2s, static_configs: [{targets: ["%s"]}]}]`, strings.Join(targets, `", "`))
 	if err := os.WriteFile(filepath.Join(dir, "config.yml"), []byte(config), 0o600); err != nil {
