@@ -15,7 +15,7 @@ const maxActorLanes = 60
 // The dedicated lanes each carry one kind of traffic, so that a flood delays no other kind. Their
 // indexes are the same on all nodes, and leave the last one to [peer.knownUIDStillAnswers].
 const (
-	callLane    = maxActorLanes + iota // typed calls, and replies to asks
+	callLane    = maxActorLanes + iota // typed calls, admin requests, and replies to asks
 	serviceLane                        // protocols, such as Raft and the gossip of subscriptions
 	topicLane                          // publications
 )
@@ -23,10 +23,13 @@ const (
 // dedicatedLaneNames are in the order of the indexes.
 var dedicatedLaneNames = [...]string{"calls", "services", "topics"}
 
+// adminID receives the admin requests of other nodes. It lacks the "$" because released nodes use this name.
+const adminID = "pando.admin"
+
 // dedicatedLaneOf returns the lane for the id of a service, or false for that of an actor or entity.
 func dedicatedLaneOf(id string) (index uint32, ok bool) {
 	if id == "" || id[0] != '$' {
-		return 0, false
+		return callLane, id == adminID
 	}
 	switch service, rest, _ := strings.Cut(id, "/"); service {
 	case "$ask", "$flushed", "$durable.list", "$entity.process":

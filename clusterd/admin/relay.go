@@ -15,7 +15,7 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// actorName is the actor of each node that answers other nodes.
+// actorName is the actor of each node that answers other nodes. Package remote chooses its lane by this name.
 const actorName = "pando.admin"
 
 // relayTimeout is how long another node may take to respond. It slightly exceeds commandTimeout.
