@@ -40,7 +40,7 @@ func (n *Node) flushSendQueues(ctx context.Context, leaveBegan time.Time) {
 	// The removal can overtake even a short queue, if its link is slower than the quorum's.
 	ctx, cancelBarrier := context.WithTimeout(ctx, min(flushStall-time.Since(shrunkAt), time.Until(n.handOffDeadline(time.Now()))/2))
 	defer cancelBarrier()
-	barrier.Wait(ctx, n.System())
+	barrier.WaitWithReplies(ctx, n.System())
 }
 
 // queuedBytes sums the send queues to reachable members.

@@ -31,12 +31,13 @@ const barrierID = "$transport"
 
 // AwaitDelivery waits until the tells, asks and publications queued so far are acknowledged, or ctx ends,
 // and reports whether all were. It skips the lanes on which a marker has been waiting for timeout.
-func (b barrierProcess) AwaitDelivery(ctx context.Context, timeout time.Duration) bool {
+// If replies is set, it also waits for the lane of calls and replies.
+func (b barrierProcess) AwaitDelivery(ctx context.Context, timeout time.Duration, replies bool) bool {
 	var markers []*marker
 	complete := true
 	for _, p := range b.succession.current.Load().allPeers() {
 		for _, q := range p.users {
-			if q.joinsBarrier() {
+			if q.joinsBarrier() || replies && q.l.index == callLane {
 				pending, ok := q.mark(timeout)
 				markers, complete = append(markers, pending...), complete && ok
 			}

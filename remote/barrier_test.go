@@ -14,7 +14,7 @@ func (n *node) passBarrier() (time.Duration, bool) {
 	ctx, cancel := context.WithTimeout(n.t.Context(), barrierTimeout)
 	defer cancel()
 	start := time.Now()
-	ok := barrierProcess{succession: n.r.succession}.AwaitDelivery(ctx, barrierTimeout)
+	ok := barrierProcess{succession: n.r.succession}.AwaitDelivery(ctx, barrierTimeout, false)
 	return time.Since(start), ok
 }
 

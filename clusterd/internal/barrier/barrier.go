@@ -20,7 +20,13 @@ const Timeout = 2 * time.Second
 // or the peer has not caught up since an earlier call timed out.
 //
 // Wait is safe for concurrent use, but must not be called by the reader of a connection.
-func Wait(ctx context.Context, sys *actor.System) bool {
+func Wait(ctx context.Context, sys *actor.System) bool { return wait(ctx, sys, false) }
+
+// WaitWithReplies is like [Wait], but also waits for replies and typed calls. These need no order, but
+// are lost if the removal of their node overtakes them.
+func WaitWithReplies(ctx context.Context, sys *actor.System) bool { return wait(ctx, sys, true) }
+
+func wait(ctx context.Context, sys *actor.System, replies bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
 	buffersCtx, cancelBuffers := context.WithTimeout(ctx, Timeout/2) // a stuck buffer must leave time for the transport
@@ -31,7 +37,7 @@ func Wait(ctx context.Context, sys *actor.System) bool {
 	flushed := buffersCtx.Err() == nil
 	process, _ := sys.Proto().ProcessRegistry.GetLocal(transportID)
 	t, connected := process.(transport)
-	return (!connected || t.AwaitDelivery(ctx, Timeout)) && flushed
+	return (!connected || t.AwaitDelivery(ctx, Timeout, replies)) && flushed
 }
 
 // AddBuffer registers a queue in front of the transport. flush returns once the messages that are in
@@ -42,7 +48,7 @@ func AddBuffer(sys *actor.System, flush func(context.Context)) {
 
 // transport is the process that package remote registers under transportID.
 type transport interface {
-	AwaitDelivery(ctx context.Context, timeout time.Duration) bool
+	AwaitDelivery(ctx context.Context, timeout time.Duration, replies bool) bool
 }
 
 const transportID = "$transport"
