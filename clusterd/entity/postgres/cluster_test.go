@@ -22,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/harness"
+	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/remote/memnet"
 )
 
@@ -46,6 +47,7 @@ type cluster struct {
 	started  int
 
 	leaveTimeout time.Duration // 0 means the default
+	topics       bool          // the nodes have pubsub.Host
 }
 
 type node struct {
@@ -71,6 +73,9 @@ func (c *cluster) launch(backend entity.Backend) (*node, error) {
 	}
 	if backend != nil {
 		cfg.Services = []clusterd.Service{c.host.Host(backend, c.handlers...)}
+	}
+	if c.topics {
+		cfg.Services = append(cfg.Services, pubsub.Host())
 	}
 	for _, n := range c.nodes {
 		cfg.Seeds = append(cfg.Seeds, n.System().Address())

@@ -5,7 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/pubsub"
 )
 
 func TestSystemGracefulStopLetsAttemptsFinish(t *testing.T) {
@@ -48,4 +50,36 @@ func TestSystemGracefulStopLetsAttemptsFinish(t *testing.T) {
 			c.must(differs("attempts", began.Load(), 1))
 		})
 	}
+}
+
+func TestSystemPublicationsStayOrderedAcrossMove(t *testing.T) {
+	t.Parallel()
+	backend, c := small.New(newDatabase(t).Pool), newCluster(t)
+	c.topics = true
+	c.start(backend)
+	leaver, listener := c.start(backend), c.start(nil)
+	id, topic := idIn(c.awaitShard(leaver), "ada"), pubsub.NewJSONTopic[int64]("numbers")
+	var sent, last, late atomic.Int64
+	subscriber, err := actor.Spawn(listener.System(), "", actor.Func(func(_ *actor.Context[int64], n int64) error {
+		if last.Swap(n) > n {
+			late.Add(1)
+		}
+		return nil
+	}))
+	c.must(err)
+	topic.Subscribe(listener.Node, subscriber)
+	publishUntil := func(done func() bool) {
+		c.eventually(func() error {
+			c.do(id, func(t *turn) { t.State.Balance++; entity.Publish(t, topic, sent.Add(1)) })
+			return differs("done", done(), true)
+		})
+	}
+	publishUntil(func() bool { return last.Load() > 0 })
+	c.network.Slow(leaver.System().Address(), listener.System().Address(), 300*time.Millisecond)
+	publishUntil(func() bool { return sent.Load() > last.Load()+1 })
+	left := make(chan error, 1)
+	go func() { left <- leaver.Close() }()
+	publishUntil(func() bool { return len(left) > 0 })
+	c.must(<-left)
+	c.must(differs("late publications", late.Load(), 0))
 }

@@ -109,6 +109,7 @@ func (c *Context) maskNotDone() {
 // Then calls f once the message has reached its level.
 func (c *Context) Then(f func()) {
 	if f != nil {
+		c.run.shard.needsBarrier.Store(true)
 		c.out = append(c.out, output{then: f, by: &c.entity.entity})
 	}
 }

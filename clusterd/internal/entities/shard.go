@@ -32,6 +32,8 @@ type shard struct {
 	recovery atomic.Pointer[contain.Recovery]
 	// keyExpiry passes the argument of Runtime.NoteKeyExpiry to the actor, which resets it to 0.
 	keyExpiry atomic.Int64
+	// needsBarrier is set if an entity has published or called Context.Then since the last barrier.
+	needsBarrier atomic.Bool
 	// watchdog knows the user code that occupies the actor.
 	watchdog watchdog
 	// live is the shard's part of the node's limit on live behaviors.

@@ -43,12 +43,15 @@ func spawnShardActor(s *shard) (err error) {
 
 // Receive handles one signal.
 func (sa *shardActor) Receive(c *actor.Context[any], signal any) error {
-	switch signal.(type) {
+	switch signal := signal.(type) {
 	case wake:
 		sa.applyUpdates()
 		if sa.run == nil {
 			sa.turnAway()
 		}
+	case catchUp:
+		sa.applyUpdates()
+		close(signal)
 	case callsWaiting:
 		sa.admitCalls()
 	case alarm:

@@ -39,6 +39,9 @@ func (x *turnExecutor) reserveHandler(a *activation) bool {
 // commit proposes a turn's change, which may be nil, and a receipt, which may be nil too. It returns
 // nil, or why nothing was proposed.
 func (x *turnExecutor) commit(a *activation, t *typed.Turn, ch *durablepb.Change, r *durablepb.Receipt) (failure *durablepb.Outcome) {
+	if t.Publishes {
+		x.run.shard.needsBarrier.Store(true)
+	}
 	changed := ch != nil // no query can see a receipt
 	if !changed && r != nil {
 		ch = a.emptyChange()

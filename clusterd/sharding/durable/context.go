@@ -57,7 +57,8 @@ func (c *Context) Fail(err error) { c.turn().Fail(err) }
 
 // Then calls f once the entity's changes so far have reached their level, for example to notify other
 // actors. f runs on another goroutine. It must not block or access the behavior. If the primary fails
-// first, f is never called.
+// first, f is never called. A planned move of the shard waits up to 2 s for what f tells or publishes, so
+// that it stays in order.
 func (c *Context) Then(f func()) { c.turn().Then(f) }
 
 // Level overrides the kind's level for this message.

@@ -73,8 +73,10 @@ func (c *reconciler) endRuns() {
 		if c.table.Planned(r.shard) != c.table.Self() {
 			r.closing.Store(true)
 		}
-		if !leased || r.closing.Load() && (!r.busy || r.fault.get() != nil) {
+		if !leased || r.closing.Load() && r.fault.get() != nil {
 			c.endRun(r)
+		} else if r.closing.Load() && !r.busy {
+			c.handOver(r)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -57,15 +58,44 @@ func (d *Driver) beginRun(row pgstore.ShardRow, state *shardstate.State) (err er
 
 func (d *Driver) isCurrent(r *run) bool { return d.shards[r.shard].run.Load() == r }
 
-// endRun ends a run and drops its cache, unless it has ended already. Callers hold the lock.
+// endRun ends a run and releases its shard, unless it has ended already. Callers hold the lock.
 func (d *Driver) endRun(r *run) {
-	if s := &d.shards[r.shard]; s.run.CompareAndSwap(r, nil) {
-		s.actor.EndRun(r.progress)
-		d.ready = slices.DeleteFunc(d.ready, func(other *run) bool { return other == r })
-		d.table.Drop(r.shard)
-		d.reconcileNow.raise()
-		d.claimNow.raise()
+	if d.isCurrent(r) {
+		d.stopRun(r)
+		d.releaseShard(d.table, r.shard)
 	}
+}
+
+// handOver ends a current run, and releases its shard once the messages of its entities have arrived.
+// Callers hold the lock.
+func (d *Driver) handOver(r *run) {
+	if !d.rt.NeedsBarrier(r.shard) {
+		d.endRun(r)
+		return
+	}
+	d.stopRun(r)
+	table := d.table // a rejoin replaces it
+	d.workers.Go(func() {
+		d.rt.AwaitBarrier(r.shard)
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.releaseShard(table, r.shard)
+	})
+}
+
+// stopRun ends a current run and drops its cache. Callers hold the lock.
+func (d *Driver) stopRun(r *run) {
+	s := &d.shards[r.shard]
+	s.run.Store(nil)
+	s.actor.EndRun(r.progress)
+	d.ready = slices.DeleteFunc(d.ready, func(other *run) bool { return other == r })
+}
+
+// releaseShard lets the planned owner claim a shard. Callers hold the lock.
+func (d *Driver) releaseShard(table *ownership.Table, shard int) {
+	table.Drop(shard)
+	d.reconcileNow.raise()
+	d.claimNow.raise()
 }
 
 // dropShards ends all runs, and voids the claims in progress. Callers hold the lock.

@@ -171,6 +171,8 @@ type localShard struct {
 	runner entities.Shard
 	// primary decides when the runner runs the shard.
 	primary primary.State
+	// atBarrier is set while a transfer waits for the messages of the last run. No run begins meanwhile.
+	atBarrier bool
 	// planned lists the stores that should have a replica, according to the newest plan.
 	planned []uint64
 	// applied is the log index of the newest command or snapshot in replica.
@@ -296,6 +298,8 @@ func (dr *Driver) step(now time.Time, item any) {
 		dr.handleDiskStats(now, in)
 	case multiraft.SnapshotReady:
 		dr.handleSnapshotWritten(now, in)
+	case multiraft.BarrierPassed:
+		dr.handleBarrierPassed(now, in)
 	case multiraft.StreamPart:
 		dr.input(now, in)
 	case multiraft.LogEntries:

@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
+	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
@@ -112,6 +113,7 @@ func (dr *Driver) openMachine(now time.Time, ch *layout.Identity) error {
 		Standby: dr.cfg.Standby, Copied: dr.recovery.copied, Volatile: dr.access.volatile,
 		Timing: multiraft.Timing{
 			Heartbeat: t.Heartbeat, Lease: t.LeaseFor, LeaseOfOthers: t.LeaseOfOthers, Drift: t.Drift, ElectionTimeout: t.Accuse,
+			BarrierTimeout: entities.BarrierTimeout,
 		},
 		Limits: multiraft.Limits{CommandBytes: commitlog.MaxCommand, OpenBytes: 4 * commitlog.MaxInflightBytes, Open: 2 * commitlog.MaxInflight},
 	}, dr.stored)

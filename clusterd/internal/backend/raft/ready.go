@@ -27,7 +27,7 @@ func (dr *Driver) drainReady(now time.Time) {
 			dr.inbox.Poke()
 			return
 		}
-		if rd.Batch == 0 && len(rd.Packets)+len(rd.Installs)+len(rd.Applies)+len(rd.Roles)+len(rd.Acks)+
+		if rd.Batch == 0 && len(rd.Packets)+len(rd.Installs)+len(rd.Applies)+len(rd.Roles)+len(rd.Acks)+len(rd.Barriers)+
 			len(rd.Snapshots)+len(rd.Reads)+len(rd.Streams)+len(rd.Drops)+len(rd.Routes)+len(rd.Recoveries)+len(rd.Failures) == 0 {
 			return
 		}
@@ -62,6 +62,9 @@ func (dr *Driver) handleReady(now time.Time, rd multiraft.Ready) {
 	}
 	for _, r := range rd.Roles {
 		dr.changeRole(r)
+	}
+	for _, shard := range rd.Barriers {
+		dr.startBarrier(now, int(shard))
 	}
 	for _, r := range rd.Snapshots {
 		dr.legacySnapshots.Request(r)

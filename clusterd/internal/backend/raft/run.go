@@ -54,7 +54,7 @@ func (dr *Driver) changeRole(r multiraft.RoleChange) {
 func (dr *Driver) beginRun(shard int) {
 	l := &dr.locals[shard]
 	state := l.replica.Load()
-	if !l.primary.CanBegin() || state == nil || l.frozen.Load() {
+	if !l.primary.CanBegin() || state == nil || l.frozen.Load() || l.atBarrier {
 		return
 	}
 	if dr.mayConvert(uint32(shard)) {
@@ -115,6 +115,32 @@ func (dr *Driver) handleProposal(now time.Time, p entities.Proposal) {
 func (dr *Driver) drainRun(now time.Time, shard int) {
 	dr.nextRetry = now.Add(retryInterval)
 	dr.perform(shard, dr.locals[shard].primary.Drain())
+}
+
+// startBarrier lets a transfer continue once the messages of the shard's entities have arrived.
+func (dr *Driver) startBarrier(now time.Time, shard int) {
+	l, passed := &dr.locals[shard], multiraft.BarrierPassed{Shard: uint32(shard)}
+	switch {
+	case l.atBarrier: // that of an aborted transfer serves this one too
+	case !dr.rt.NeedsBarrier(shard):
+		dr.input(now, passed)
+	default:
+		l.atBarrier = true
+		dr.drainRun(now, shard)
+		dr.background.Go(func() {
+			dr.rt.AwaitBarrier(shard)
+			dr.put(passed)
+		})
+	}
+}
+
+func (dr *Driver) handleBarrierPassed(now time.Time, in multiraft.BarrierPassed) {
+	l := &dr.locals[in.Shard]
+	l.atBarrier = false
+	dr.input(now, in)
+	if !l.primary.NeedsRetry() { // this node may have been elected again meanwhile
+		dr.beginRun(int(in.Shard))
+	}
 }
 
 // retryRuns begins the runs of drained shards. A draining shard serves nobody, so it stops waiting at level

@@ -55,6 +55,8 @@ type Effects struct {
 	Err error
 	// AfterCommit holds functions to call once the turn is committed.
 	AfterCommit []func()
+	// Publishes is set if one of those functions publishes to a topic.
+	Publishes bool
 	// Unparked is the parked send that the turn removes, or nil.
 	Unparked *durablepb.Confirmed
 	// Parked is the send that the turn parks, or nil.

@@ -57,6 +57,8 @@ type Timing struct {
 	// draining and taking over. If the second times out, the old primary campaigns in a new term.
 	// On a slow disk the time of three writes takes its place, up to Lease. Default 2 Heartbeat.
 	TransferTimeout time.Duration
+	// BarrierTimeout is the time that the shell may take to answer [Ready.Barriers]. With 0 it is not asked.
+	BarrierTimeout time.Duration
 }
 
 // Guard is T_w = T_f·(1+ρ)/(1−ρ): how long a replica that answered a primary's

@@ -190,6 +190,9 @@ type StreamPart struct {
 // send it before it reports the write's batch.
 type StageFailed struct{ Shard uint32 }
 
+// BarrierPassed reports that the next primary cannot overtake what the shard has sent from this node.
+type BarrierPassed struct{ Shard uint32 }
+
 // Transfer asks the primary to hand the shard to another voter, as before a
 // node leaves. Refused with ErrNotPrimary; success shows as a Role.
 type Transfer struct {
@@ -229,6 +232,7 @@ func (Shrink) input()        {}
 func (Memory) input()        {}
 func (Room) input()          {}
 func (Transfer) input()      {}
+func (BarrierPassed) input() {}
 func (Abandon) input()       {}
 func (Broken) input()        {}
 

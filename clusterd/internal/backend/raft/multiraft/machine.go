@@ -133,6 +133,8 @@ func (m *Machine) Step(now time.Time, in Input) error {
 		return m.handleStageFailed(in)
 	case Transfer:
 		return m.handleTransfer(in)
+	case BarrierPassed:
+		return m.handleBarrierPassed(in)
 	case Abandon:
 		return m.handleAbandon(in)
 	case Broken:

@@ -32,6 +32,9 @@ type Ready struct {
 	// have changed: see [Machine.Lease] and [Machine.HasRoom]. A lease that has ended must
 	// not be used once the Packets have left: they may let another primary be elected.
 	Leases []uint32
+	// Barriers lists the shards that are about to be transferred. The shell answers each with
+	// [BarrierPassed], after it has handled the Acks.
+	Barriers []uint32
 	// Snapshots ask the shell to take snapshots.
 	Snapshots []SnapshotRequest
 	// AwaitedSnapshots lists the shards whose requested snapshot another member needs, so the shell

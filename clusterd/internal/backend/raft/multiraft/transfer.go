@@ -12,10 +12,12 @@ import (
 // lease for good and sends MsgTimeoutNow. Meanwhile proposals are refused, so none ends with an
 // unknown outcome. The pause is about four round trips.
 type leadTransfer struct {
-	transferee     uint64 // 0 without a transfer; this node's id while it drains before renewTerm
-	deadline       time.Time
-	timeoutNowSent bool
-	retryAt        time.Time // the earliest next attempt, after a failed one
+	transferee       uint64 // 0 without a transfer; this node's id while it drains before renewTerm
+	deadline         time.Time
+	barrierRequested bool
+	barrierPassed    bool
+	timeoutNowSent   bool
+	retryAt          time.Time // the earliest next attempt, after a failed one
 }
 
 // handleTransfer starts a transfer at the shell's request, for example before the node leaves.
@@ -103,6 +105,9 @@ func (g *group) advanceTransfer() {
 		*tr = leadTransfer{retryAt: now.Add(g.electionTimeout())} // the lease was not released
 	case mem.match == g.lastIndex && tr.transferee != g.m.cfg.Self &&
 		(blocked && g.ackIndex() == g.lastIndex || g.drained() && !g.pendingConf.proposed):
+		if g.awaitBarrier() {
+			return
+		}
 		tr.timeoutNowSent, g.leaseReleased = true, true
 		tr.deadline = now.Add(g.transferTimeout(tr.transferee))
 		if !g.m.without.ownVoteFirst { // the transferee stores its vote before it requests this node's
@@ -113,6 +118,29 @@ func (g *group) advanceTransfer() {
 			Type: raftpb.MsgTimeoutNow.Enum(), From: new(g.m.cfg.Self), To: new(tr.transferee), Term: new(g.term),
 		})
 	}
+}
+
+// awaitBarrier requests the shell's barrier once per transfer, and reports whether it is still pending.
+func (g *group) awaitBarrier() bool {
+	tr, timeout := &g.transfer, g.m.cfg.Timing.BarrierTimeout
+	if timeout == 0 || !g.isPrimary() {
+		return false
+	}
+	if !tr.barrierRequested {
+		tr.barrierRequested, tr.deadline = true, tr.deadline.Add(timeout)
+		g.setDeadline(tr.deadline)
+		g.m.out.Barriers = append(g.m.out.Barriers, g.shard)
+	}
+	return !tr.barrierPassed
+}
+
+func (m *Machine) handleBarrierPassed(in BarrierPassed) error {
+	g, err := m.group(in.Shard)
+	if err == nil && g.isPrimary() && g.transfer.barrierRequested {
+		g.transfer.barrierPassed = true
+		m.markDirty(g)
+	}
+	return err
 }
 
 // pickTransferee returns the member that should take over now, or 0. Normally that is the plan's
