@@ -54,7 +54,7 @@ func (c *Config) startDevelopment(ctx context.Context) (*clusterd.Node, error) {
 	access, _ := readAccessFile(c.Dir) // a missing or damaged file is replaced
 	access.Secret, access.Token = cmp.Or(access.Secret, rand.Text()), cmp.Or(access.Token, rand.Text())
 	c.Cluster.JoinSecrets, c.Admin.Token = []string{access.Secret}, cmp.Or(c.Admin.Token, access.Token)
-	development.Configure(&c.Cluster, &c.Entities)
+	development.Configure(&c.Cluster)
 	c.Embedded.Expect = 1
 	node, err := c.startEmbedded(ctx)
 	if err != nil {

@@ -1,10 +1,14 @@
 package app
 
 import (
+	"context"
+	"net/http"
 	"os"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/fieldguard"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -52,6 +56,33 @@ func TestDevelopmentNodeExitsAfterAnIncompatibleChange(t *testing.T) {
 		node.stop() // fails if the node has exited with an error
 	}
 	increment(t, start(t, c, nil), 2)
+}
+
+func TestRefusedDevelopmentNodeWritesNothing(t *testing.T) {
+	t.Parallel()
+	c := inNewDir(t)
+	node := start(t, c, nil)
+	increment(t, node, 1)
+	awaitRecordedTypes(t, node)
+	node.stop()
+
+	type renamed struct{ Total int }
+	method := entity.NewMethod[int, int](entity.Define[renamed]("counter"), "add")
+	c.Handlers = []entity.Handler{method.Handle(func(*entity.Context[renamed], int) (int, error) {
+		t.Error("a handler of the refused program has run")
+		return 0, nil
+	})}
+	c.HTTP = func(via entity.Caller) (http.Handler, error) {
+		via.(*clusterd.Node).OnLeave(clusterd.BeforeLeave, "call", func(context.Context) error {
+			if _, err := method.Call(within(t, 500*time.Millisecond), via, "new", 1); err == nil {
+				t.Error("the refused program has accepted a call")
+			}
+			return nil
+		})
+		return routes(via)
+	}
+	c, _ = onFreePorts(t, c)
+	wantError(t, c.run(within(t, patience/4), nil), "Sum")
 }
 
 func awaitRecordedTypes(t *testing.T, node *running) {

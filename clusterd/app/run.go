@@ -66,7 +66,7 @@ func (c Config) run(ctx context.Context, env environment) error {
 	}
 	defer web.close()
 
-	stopsOnConflict := c.mode() == developmentMode && !c.Entities.IgnoreMissingTypes // the start changes both
+	stopsOnConflict := c.mode() == developmentMode && !c.Entities.IgnoreMissingTypes // the start changes the mode
 	node, err := c.startUnlessInterrupted(ctx, secondSignal)
 	if errors.Is(err, context.Canceled) && ctx.Err() != nil {
 		return nil

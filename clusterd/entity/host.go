@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/remote/throttle"
 )
 
@@ -119,6 +120,7 @@ func (s *service) Install(n *clusterd.Node) error {
 	}}
 	if n != nil {
 		h.log = throttle.Logger(n.System().Log())
+		h.app.Development = n.Description().Meta[health.DevelopmentKey] != ""
 	}
 	if err := h.bindAll(s.handlers); err != nil {
 		return fmt.Errorf("entity: %w", err)

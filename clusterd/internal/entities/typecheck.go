@@ -32,6 +32,7 @@ type typeChecker struct {
 func newTypeChecker(rt *Runtime) *typeChecker {
 	cfg := typecheck.Config{
 		Declares: rt.host.declares, IgnoreFindings: !rt.host.hosted || rt.host.IgnoreMissingTypes, RunIfRefused: rt.host.RunIfRefused,
+		IgnoreMissing: rt.host.Development,
 		MissingRemedy: "declare them, retire them as in docs/entities/data.md, or set entity.Config.IgnoreMissingTypes",
 	}
 	if _, isDatabase := rt.backend.(Database); isDatabase {

@@ -68,6 +68,7 @@ const (
 type Config struct {
 	Declares       func(name string) bool
 	IgnoreFindings bool   // the node is always ready, and always writes
+	IgnoreMissing  bool   // missing names do not affect readiness
 	RunIfRefused   bool   // conflicts affect only readiness
 	MissingRemedy  string // follows the list of missing names
 }
@@ -135,7 +136,7 @@ func (c *Check) Reviewed(conflicts Conflicts, recorded bool) Next {
 
 func (c *Check) judge(conflicts Conflicts) Verdict {
 	reasons := slices.Concat(conflicts.Changed, conflicts.Renamed)
-	if len(c.missing) > 0 {
+	if len(c.missing) > 0 && !c.cfg.IgnoreMissing {
 		reasons = append(reasons, "this program lacks stored entity types: "+strings.Join(c.missing, ", "), c.cfg.MissingRemedy)
 	}
 	switch why := strings.Join(reasons, "; "); {

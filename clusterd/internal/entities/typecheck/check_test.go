@@ -55,7 +55,7 @@ func checkRules(t *testing.T, cfg Config, inputs []input) {
 		last = rounds[len(rounds)-1]
 	}
 	conflict, strict := last.conflicts.Reason(), !cfg.IgnoreFindings
-	lacksName := slices.ContainsFunc(rounds, func(in input) bool { return in.unknown }) &&
+	lacksName := !cfg.IgnoreMissing && slices.ContainsFunc(rounds, func(in input) bool { return in.unknown }) &&
 		!slices.ContainsFunc(rounds, func(in input) bool { return in.complete && !in.unknown })
 
 	rule("decided", v.Decided(), len(inputs) > 0 || !strict)
@@ -71,7 +71,7 @@ func checkRules(t *testing.T, cfg Config, inputs []input) {
 
 func TestAllShortSequences(t *testing.T) {
 	const maxInputs = 3
-	for name, cfg := range map[string]Config{"default": {}, "IgnoreFindings": {IgnoreFindings: true}, "RunIfRefused": {RunIfRefused: true}} {
+	for name, cfg := range map[string]Config{"default": {}, "IgnoreFindings": {IgnoreFindings: true}, "IgnoreMissing": {IgnoreMissing: true}, "RunIfRefused": {RunIfRefused: true}} {
 		t.Run(name, func(t *testing.T) {
 			var extend func([]input)
 			extend = func(inputs []input) {

@@ -45,6 +45,8 @@ type Application struct {
 	// NoReminderTimer keeps limits from committing a tick every minute, for a test kit. It loses no records, and
 	// may repeat a test for each commit.
 	NoReminderTimer bool
+	// Development lets the node become ready although the program lacks stored kinds, methods or events.
+	Development bool
 	// RunIfRefused lets a program write although it cannot read the stored types, for a test kit.
 	RunIfRefused bool
 	// Intercept, if not nil, receives the publications of turns instead of package pubsub.
