@@ -25,7 +25,7 @@ func TestSystemDeclarationsCompileToFewFunctions(t *testing.T) {
 		{"task", `entity.NewTask[A, B](kind, "").Handle(nil, nil)`, 85},
 		{"event", `entity.NewEvent[A](kind, "")`, 65},
 		{"map", `entity.NewMap[string, A](kind, "")`, 85},
-		{"index", `entity.NewIndex[A](kind, "").Handle(nil)`, 115},
+		{"index", `entity.NewIndex[A](kind, "").Handle(nil)`, 145}, // with its two queries
 		{"kind", `entity.Define[A]("")`, 105},
 		{"call route", `entityhttp.Call[A, B]("", 200, nil)`, 12},
 		{"query with route", `entityhttp.Query("", entity.NewQuery[A, B](kind, ""))`, 75},
