@@ -46,6 +46,8 @@ type node struct {
 // start parallel tests. Node i is configured by cfg(i); cfg may be nil. By default the cluster is
 // named "test", the addresses are "n1:1", "n2:1" and so on, the first two nodes are the seeds, and
 // warnings and errors are logged to the test's output. All nodes have stopped when Run returns.
+//
+// Nodes are numbered from 1. Entities may still be moving when f starts; sleep for a second if that matters.
 func Run(t *testing.T, n int, cfg func(i int) clusterd.Config, f func(k *Kit)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {

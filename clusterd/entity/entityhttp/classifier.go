@@ -34,7 +34,7 @@ const unknownOutcomeDetail = "the request may have taken effect; repeat it only 
 var classes = []class{
 	{entity.ErrRejected, http.StatusConflict, "rejected", ""},
 	{entity.ErrKeyReused, http.StatusUnprocessableEntity, "key_reused", "the Idempotency-Key was used for a different request"},
-	{entity.ErrBadCall, http.StatusBadRequest, "invalid_request", "the request or the user's identity is too large, or has a value that cannot be stored"},
+	{entity.ErrBadCall, http.StatusBadRequest, "invalid_request", "an entity's ID is invalid, or the request or the user's identity is too large or has a value that cannot be stored"},
 	{entity.ErrPermanent, http.StatusInternalServerError, "internal", ""},
 	{entity.ErrUnknownOutcome, http.StatusGatewayTimeout, "unknown_outcome", unknownOutcomeDetail},
 	{entity.ErrRetryable, http.StatusServiceUnavailable, "unavailable", "nothing was changed; try again later"},

@@ -17,7 +17,8 @@ import (
 // nothing, and fails with [entity.ErrPermanent]. All results that f receives count toward the handler's
 // memory until it returns.
 //
-// Operations that pass no guard, such as [entity.Kind.List], pass none here either.
+// Operations that pass no guard, such as [entity.Kind.List], pass none here either. A panic in f reaches the HTTP
+// server, like that of any handler.
 func Read[Req, Res any](pattern string, f func(ctx context.Context, via entity.Caller, id string, req Req) (Res, error)) Route {
 	route := readRoute{valueTypes: typesOf[Req, Res]()}
 	if f != nil {

@@ -1,6 +1,6 @@
 // Package shards measures sharded entities on one machine: nodes in one process that
 // talk over loopback sockets, so that a pause is the time between two readings of one
-// clock. What it prints is quoted in docs/reference/benchmarks.md.
+// clock. What it prints is quoted in examples/measure/README.md.
 package shards
 
 import (

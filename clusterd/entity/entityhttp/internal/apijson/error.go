@@ -51,7 +51,7 @@ func (e *Error) Pointer() string {
 
 func unknown(name string, known []string) *Error {
 	if len(known) == 0 {
-		return errorf("is unknown; none is expected").in(name)
+		return errorf("is unknown; none is expected in this part of the request").in(name)
 	}
 	return errorf("is unknown; expected one of: %s", strings.Join(known, ", ")).in(name)
 }
