@@ -17,7 +17,11 @@ func TestSystemCommandsHaveTheirFlags(t *testing.T) {
 	proctest.Skip(t)
 	command := regexp.MustCompile(`^go run (\./\S+)(.*)$`)
 	built, helps := map[string]string{}, map[string]string{}
-	for _, page := range pages(t) {
+	all := pages(t)
+	for _, page := range []string{"clusterd/sim/README.md", "examples/kv/bench/README.md", "examples/measure/README.md"} {
+		all = append(all, filepath.Join(root, page)) // these have the commands of the benchmarks
+	}
+	for _, page := range all {
 		for _, b := range blocks(t, page) {
 			dir := "" // where the block goes
 			for line := range strings.Lines(b.text) {
