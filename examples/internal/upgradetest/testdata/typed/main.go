@@ -150,7 +150,7 @@ func runNode(args []string) {
 	url := flag.String("postgres", "", "URL of the database, instead of -dir")
 	untilEOF := flag.Bool("until-eof", false, "exit when the input ends")
 	token := flag.String("token", "", "token of the admin service")
-	lackTypes := flag.Bool("lack-types", false, "host none of the stored kinds")
+	lackTypes := flag.Bool("lack-types", false, "host only one of the stored kinds")
 	greetAs := flag.String("greet-as", "", "also host the kind greeter, and report this version")
 	must(flag.CommandLine.Parse(args))
 	if *greetAs != "" {
@@ -160,7 +160,7 @@ func runNode(args []string) {
 		handlers = append(handlers, protocol4.handlers...)
 	}
 	if *lackTypes {
-		handlers = []entity.Handler{entity.NewCommand[int](entity.Define[follower]("other"), "ignore").Handle(func(*entity.Context[follower], int) error { return nil })}
+		handlers = []entity.Handler{entity.NewCommand[int](followers, "ignore").Handle(func(*entity.Context[follower], int) error { return nil })}
 	}
 	if *untilEOF {
 		go func() {
