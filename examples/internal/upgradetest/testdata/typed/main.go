@@ -160,7 +160,7 @@ func runNode(args []string) {
 		handlers = append(handlers, protocol4.handlers...)
 	}
 	if *lackTypes {
-		handlers = []entity.Handler{entity.NewCommand[int](followers, "ignore").Handle(func(*entity.Context[follower], int) error { return nil })}
+		handlers = []entity.Handler{entity.NewCommand[int](entity.Define[follower]("follower"), "ignore").Handle(func(*entity.Context[follower], int) error { return nil })}
 	}
 	if *untilEOF {
 		go func() {
