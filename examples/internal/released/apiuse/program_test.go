@@ -110,6 +110,7 @@ func typeCheck(path, src string, other *types.Package) (*types.Package, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg := types.Config{Importer: importer(func(string) *types.Package { return other })}
+	// The version is that of go.mod. Go 1.27 also accepts promoted fields in literals.
+	cfg := types.Config{GoVersion: "go1.26", Importer: importer(func(string) *types.Package { return other })}
 	return cfg.Check(path, fset, []*ast.File{file}, nil)
 }
