@@ -3,9 +3,9 @@ FROM golang:1.26 AS build
 WORKDIR /src
 COPY . .
 ARG PACKAGE=.
-ENV CGO_ENABLED=0
+ENV CGO_ENABLED=0 GOCACHE=/cache
 # -mod=mod adds the dependencies of pandoctl, which a tidy module lacks.
-RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
+RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/cache \
     go build -trimpath -o /out/service "$PACKAGE" && \
     go build -trimpath -mod=mod -o /out/pandoctl github.com/pando-go/pando/clusterd/pandoctl
 
