@@ -129,6 +129,20 @@ func isDerived(cert *x509.Certificate) bool {
 	return cert != nil && cert.Issuer.CommonName == derivedAuthority
 }
 
+// wrongHostError is the refusal for a derived certificate that is not for the dialed address. Such a
+// certificate names only the advertised host, so that a reused IP address cannot lead into another cluster
+// with the same secret.
+func wrongHostError(leaf *x509.Certificate, own *tlsPair, dialed string) error {
+	// Package x509 checks the host before the signature. Never recommend the address of an untrusted node.
+	if _, err := leaf.Verify(x509.VerifyOptions{Roots: own.client.RootCAs}); err != nil {
+		return rejectedCertificateError(dialed, err)
+	}
+	host := leaf.Subject.CommonName
+	_, port, _ := net.SplitHostPort(dialed)
+	return refused(CodeCertificate, "the node at %s advertises the host %s, and accepts no other name or IP address; "+
+		"use %s in seeds and discovery, or check DNS if you expected another node", dialed, host, net.JoinHostPort(host, port))
+}
+
 // refusesNewClient reports whether this is a client whose derived certificates have failed on first contact.
 // Its messages then fail immediately, so that a caller with a short deadline learns the reason.
 func (p *peer) refusesNewClient(err error) bool {

@@ -251,9 +251,12 @@ func tlsError(err error, own *tlsPair, address string) error {
 	var verify *tls.CertificateVerificationError
 	var record tls.RecordHeaderError
 	var op *net.OpError
+	var host x509.HostnameError
 	switch {
+	case errors.As(err, &host) && isDerived(host.Certificate):
+		return wrongHostError(host.Certificate, own, address)
 	case errors.As(err, &verify):
-		return refused(CodeCertificate, "%s presented a certificate that this node rejects: %v", address, certificateFault(verify.Err))
+		return rejectedCertificateError(address, verify.Err)
 	case errors.As(err, &record):
 		return refused(CodeTLS, "%s does not use TLS, which this node requires; enable TLS on both nodes or on neither", address)
 	case errors.As(err, &op) && op.Op == "remote error" && isDerived(own.leaf()):
@@ -262,6 +265,11 @@ func tlsError(err error, own *tlsPair, address string) error {
 		return refused(CodeCertificate, "%s rejected this node's certificate (see its log for the reason): %v", address, op.Err)
 	}
 	return err
+}
+
+// rejectedCertificateError is the refusal for a certificate from address that has failed verification.
+func rejectedCertificateError(address string, fault error) error {
+	return refused(CodeCertificate, "%s presented a certificate that this node rejects: %v", address, certificateFault(fault))
 }
 
 // certificateFault rewords the errors for a wrong join secret and an expired certificate. For the latter, x509 gives the
@@ -300,8 +308,11 @@ func (r *Remote) acceptTLS(plain net.Conn) (net.Conn, error) {
 	case errors.As(err, &record):
 		r.warn(CodeTLS, "connection refused", "remote", plain.RemoteAddr(), "reason", "the dialing node does not use TLS")
 	case errors.As(err, &op) && op.Op == "remote error":
-		r.warn(CodeCertificate, "connection refused by the dialing node", "remote", plain.RemoteAddr(),
-			"reason", fmt.Sprintf("it rejected this node's certificate (see its log for the reason): %v", op.Err))
+		reason := fmt.Sprintf("it rejected this node's certificate (see its log for the reason): %v", op.Err)
+		if isDerived(r.tls().leaf()) {
+			reason = fmt.Sprintf("this node advertises %s, and was dialed under another host or with another join secret (see the dialing node's log)", r.self.Address)
+		}
+		r.warn(CodeCertificate, "connection refused by the dialing node", "remote", plain.RemoteAddr(), "reason", reason)
 	case errors.As(err, new(net.Error)) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF):
 		r.log.Debug("connection closed during the TLS handshake", "remote", plain.RemoteAddr(), "reason", err)
 	default:

@@ -12,6 +12,9 @@ import (
 // DNS is a Source that looks up the A records of a name, such as that of a headless
 // Kubernetes service, or its AAAA records if it has no A records. All contact points
 // have the same port.
+//
+// It returns IP addresses. Nodes that use TLS must therefore advertise their IP addresses, or have
+// certificates of their own that cover them. For nodes that advertise names, use [SRV].
 type DNS struct {
 	Name   string // required
 	Port   int    // required
@@ -42,7 +45,11 @@ func (d DNS) Discover(ctx context.Context) ([]string, error) {
 }
 
 // SRV is a Source that looks up the SRV records of a name, which have host names and ports. The
-// host names are not resolved. Nodes are found whether they advertise a name or an IP address.
+// host names are not resolved.
+//
+// Nodes that use TLS must advertise exactly those names, without the final dot, or have certificates of
+// their own that cover them. For nodes that advertise IP addresses, use [DNS]. Without TLS, nodes are
+// found whether they advertise a name or an IP address.
 type SRV struct {
 	Name   string // the full name, such as _pando._tcp.pando.default.svc.cluster.local; required
 	Server string // host:port of a DNS server; empty selects the system resolver

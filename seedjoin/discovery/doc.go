@@ -17,6 +17,9 @@
 // [Config.Margin], and a majority of clusterd.Config.Expect, the number of contact points in a
 // complete list. See docs/operations/starting.md.
 //
+// With TLS, a node's certificate must cover the host under which it is listed. The certificates that
+// are derived from a join secret, as in package app, cover only the host that the node advertises.
+//
 // # Concurrency
 //
 // Watch calls its source only from the calling goroutine. Sources may be shared.
