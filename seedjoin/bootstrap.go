@@ -31,6 +31,7 @@ func (m *Machine) updateCandidacy() {
 	switch {
 	case may && !m.isCandidate():
 		m.candidateSince, m.stalled, m.candidateStamp, m.nextProbe = m.now, 0, m.nextStamp(), m.now
+		m.delayedSince = time.Time{}
 	case !may && m.isCandidate():
 		m.stepDown()
 	}
@@ -145,8 +146,32 @@ func (m *Machine) recordStall() {
 	m.wakeAt = time.Time{}
 }
 
-// formAt is when this process forms a cluster if nothing more is heard; zero = not with
-// what it knows.
+// maxFormDelay is how long a candidate waits for a seed that runs but has not answered. It outlasts
+// the usual DNS caches, which can keep a seed from reaching the candidate.
+const maxFormDelay = 2 * time.Minute
+
+// formAt is when this process forms a cluster if nothing more is heard; zero = not with what it
+// knows.
+func (m *Machine) formAt() time.Time {
+	at := m.votesSufficeAt()
+	if limit := m.delayedSince.Add(maxFormDelay); !at.IsZero() && m.isDelayed() && limit.After(at) {
+		return limit
+	}
+	return at
+}
+
+// isDelayed reports whether forming waits for a seed that runs but has not answered.
+func (m *Machine) isDelayed() bool {
+	return m.isCandidate() && !m.delayedSince.IsZero() && slices.ContainsFunc(m.contacts, m.owesAnswer)
+}
+
+// owesAnswer reports whether c is a seed that completes handshakes, but has not answered within
+// T_found. It may be a member that cannot reach this process.
+func (m *Machine) owesAnswer(c *contact) bool {
+	return c.seed && !c.self && c.connected && (c.answeredAt.IsZero() || m.now.Sub(c.answeredAt) > m.cfg.Found)
+}
+
+// votesSufficeAt is formAt without the wait for seeds that owe an answer.
 //
 // If a majority has voted but a seed is silent, that seed may be in a cluster whose monitor nodes
 // invite every T_found/3 (rule S3): T_found gives them three tries. If all seeds have answered or
@@ -154,7 +179,7 @@ func (m *Machine) recordStall() {
 // restarted. Its monitor nodes then invite ten times as often (see [Machine.inviteAt]), so
 // T_found/6, two heartbeats, is enough. The short wait does not apply if a seed is of another
 // cluster: the list may name it by mistake for a member of this one.
-func (m *Machine) formAt() time.Time {
+func (m *Machine) votesSufficeAt() time.Time {
 	if !m.isCandidate() || m.unsettled {
 		return time.Time{}
 	}
@@ -176,6 +201,10 @@ func (m *Machine) inviteWait() time.Duration { return max(m.cfg.Found/6, minInvi
 func (m *Machine) maybeForm() {
 	at := m.formAt()
 	if at.IsZero() || m.now.Before(at) {
+		return
+	}
+	if m.delayedSince.IsZero() && !m.cfg.FoundAlone && slices.ContainsFunc(m.contacts, m.owesAnswer) {
+		m.delayedSince = m.now
 		return
 	}
 	id := m.newClusterID()

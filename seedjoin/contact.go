@@ -30,13 +30,16 @@ const (
 type contact struct {
 	address   string // as configured, or as advertised
 	seed      bool   // configured
-	self      bool   // it is this process
+	self      bool   // it is this process; for an alias, as of the last reply
 	permanent bool   // from Config.Contacts: it never expires
 
 	node      member.Node // the last incarnation seen there; zero = none yet
 	reply     reply
 	stamp     Stamp // of the probe that reply answers
 	repliedAt time.Time
+
+	connected  bool      // a handshake has completed, and no send has failed since
+	answeredAt time.Time // of the last Answer since a send failed; zero = none
 
 	identity  member.Identity // with replyCluster
 	stores    Stores          // the data identity that it last reported; kept when its process restarts

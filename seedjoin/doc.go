@@ -16,8 +16,9 @@
 // The configuration gives a process one of three roles. The first seed is the first entry of the
 // list, even if the list uses another address for it. It forms a cluster when no contact has
 // reported one, and a majority of the seeds have either replied that they know of none or refused
-// the connection. A seed that does not respond is not counted. Other seeds form a cluster only if
-// Config.Symmetric is set, and processes outside the list never do.
+// the connection. A seed that does not respond is not counted; if it completes handshakes, it delays
+// forming by up to two minutes. Other seeds form a cluster only if Config.Symmetric is set, and
+// processes outside the list never do.
 //
 // After joining, all members are equal: they reply to probes, admit or reject joining nodes, and
 // invite missing seeds. Monitor nodes send invitations most often. A member without a lease probes

@@ -6,7 +6,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// Input is one of *Message, SetStanding, SendFailed, Denied, Seeds, SetStores and Dissolve.
+// Input is one of *Message, SetStanding, SendFailed, Connected, Denied, Seeds, SetStores and Dissolve.
 type Input interface{ input() }
 
 // Standing is the part of the membership engine's state that the machine needs.
@@ -29,6 +29,11 @@ type SendFailed struct {
 	// stale UID. Otherwise it is zero.
 	Exceed uint64
 }
+
+// Connected reports that a connection to Address has completed its handshake. Until a send there
+// fails, a seed at that address is known to run, and is given time to answer (rule S1). The input is
+// optional, and matters only before the process has joined.
+type Connected struct{ Address string }
 
 // Denied reports that the engine rejected an [Admit].
 type Denied struct {
@@ -55,6 +60,7 @@ type Dissolve struct{}
 func (*Message) input()    {}
 func (SetStanding) input() {}
 func (SendFailed) input()  {}
+func (Connected) input()   {}
 func (Denied) input()      {}
 func (Seeds) input()       {}
 func (Dissolve) input()    {}

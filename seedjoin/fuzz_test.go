@@ -106,6 +106,9 @@ func (g *feed) input() Input {
 	case 0:
 		return nil
 	case 1:
+		if kind&0x60 == 0x60 {
+			return Connected{Address: g.address()}
+		}
 		return SendFailed{To: g.node(), Nobody: kind&16 != 0, Refused: []string{"", "why"}[kind>>7]}
 	case 2:
 		if kind&0x90 == 0x80 {

@@ -15,7 +15,7 @@ func (m *Machine) inviteSeeds() {
 	}
 	seedless := m.allSeedsMissing()
 	for _, c := range m.contacts {
-		if !m.isMissingSeed(c) || m.now.Before(m.inviteAt(c, seedless)) {
+		if at, ok := m.inviteAt(c, seedless); !ok || m.now.Before(at) {
 			continue
 		}
 		c.invitedAt = m.now
@@ -77,20 +77,37 @@ func (m *Machine) allSeedsMissing() bool {
 }
 
 // inviteAt is when c's next invitation is due. Invitations are frequent wherever a first seed may
-// start and wait only T_found/6 (see [Machine.formAt]). That is so at an address that refuses
+// start and wait only T_found/6 (see [Machine.votesSufficeAt]). That is so at an address that refuses
 // connections, where a try is cheap, and at a seed whose cluster dissolves into this one. It is
 // also so at a seed that hung and restarts, if no other seed can tell it of this cluster. Members
 // other than monitor nodes invite less often the more there are: together about as often as the
 // monitor nodes.
-func (m *Machine) inviteAt(c *contact, seedless bool) time.Time {
-	every := m.cfg.Found / 3
-	if c.reply == replyNotListening || m.isSuspect(c) || seedless || m.expectsMerge() {
+//
+// An alias of a member is invited every T_giveup, because a stale name may hide a missing seed. ok is
+// false for other contacts.
+func (m *Machine) inviteAt(c *contact, seedless bool) (_ time.Time, ok bool) {
+	last, every := c.invitedAt, m.cfg.Found/3
+	switch missing := m.isMissingSeed(c); {
+	case !missing && !m.isAliasSeed(c):
+		return time.Time{}, false
+	case !missing:
+		every = m.cfg.GiveUp
+		if c.repliedAt.After(last) {
+			last = c.repliedAt
+		}
+	case c.reply == replyNotListening || m.isSuspect(c) || seedless || m.expectsMerge():
 		every = m.cfg.Found / 30
 	}
 	if !m.standing.Steward {
 		every *= time.Duration(1 + m.standing.Members.Len()/monitors)
 	}
-	return c.invitedAt.Add(every)
+	return last.Add(every), true
+}
+
+// isAliasSeed reports whether c is a seed that last led to a process with another address.
+func (m *Machine) isAliasSeed(c *contact) bool {
+	_, held := m.memberAt(c.address)
+	return c.seed && !held && c.address != m.cfg.Self.Address && c.address != c.node.Address
 }
 
 // expectsMerge reports whether a recently seen cluster may dissolve into this one: a later one, or
@@ -108,7 +125,7 @@ func (m *Machine) nextInvite() time.Time {
 	}
 	seedless := m.allSeedsMissing()
 	for _, c := range m.contacts {
-		if at := m.inviteAt(c, seedless); m.isMissingSeed(c) && (next.IsZero() || at.Before(next)) {
+		if at, ok := m.inviteAt(c, seedless); ok && (next.IsZero() || at.Before(next)) {
 			next = at
 		}
 	}

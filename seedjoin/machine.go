@@ -51,6 +51,9 @@ type Machine struct {
 	// stalled is how long the process has been paused since the current candidacy or quorum
 	// recovery began. It received nothing during that time, so waits are extended by this amount.
 	stalled time.Duration
+	// delayedSince is when this candidate would first have formed a cluster, had it not waited for a
+	// seed that runs but has not answered. It is zero if that has not happened.
+	delayedSince time.Time
 	// wakeAt is the Wake time of the last Ready. The next input compares it with now to detect a
 	// stall, and then resets it to zero.
 	wakeAt time.Time
@@ -129,6 +132,8 @@ func (m *Machine) Step(now time.Time, in Input) error {
 		m.onStanding(in.Standing)
 	case SendFailed:
 		m.onSendFailed(in)
+	case Connected:
+		m.onConnected(in.Address)
 	case Denied:
 		m.onDenied(in)
 	case Seeds:
@@ -161,7 +166,7 @@ func (m *Machine) checkInput(in Input) error {
 	switch in := in.(type) {
 	case *Message:
 		return m.checkMessage(in)
-	case SetStanding, SendFailed, Denied, SetStores, Dissolve:
+	case SetStanding, SendFailed, Connected, Denied, SetStores, Dissolve:
 		return nil
 	case Seeds:
 		if !m.cfg.Symmetric {
@@ -234,7 +239,8 @@ func (m *Machine) onOwnMessage(b Body) {
 		asked = b.Asked
 	}
 	if c := m.contact(asked); c != nil {
-		c.self = true
+		c.setReply(noReply, m.now, c.stamp)
+		c.self, c.node = true, member.Node{}
 	}
 }
 

@@ -18,7 +18,7 @@ func (m *Machine) probeContacts() {
 	}
 	m.nextProbe = m.now.Add(m.jitter(m.probeInterval()))
 	for _, c := range m.contacts {
-		if !c.self {
+		if c.address != m.cfg.Self.Address { // another address of this process may be a stale name
 			m.probe(c.address)
 		}
 	}
@@ -112,11 +112,11 @@ func (m *Machine) onAnswer(from member.Node, a Answer) {
 		m.observeCluster(from, m.selfIfSeed(a.Asked), a.Identity, a.Lease, a.Size, a.Stores)
 	}
 	c := m.contact(a.Asked)
-	if c == nil || c.self || a.Stamp < c.stamp || a.Stamp > m.elapsed() {
+	if c == nil || c.address == m.cfg.Self.Address || a.Stamp < c.stamp || a.Stamp > m.elapsed() {
 		return // unsolicited, or older than the last answer
 	}
 	c.setReply(noReply, m.now, a.Stamp)
-	c.node, c.stores = from, a.Stores
+	c.node, c.stores, c.self, c.answeredAt = from, a.Stores, false, m.now
 	if m.hasMember(from) {
 		c.suspectedAt = time.Time{}
 	}
@@ -159,12 +159,30 @@ func (m *Machine) addReferral(n member.Node) {
 	}
 }
 
+// onConnected records a completed handshake, which outdates an earlier refusal.
+func (m *Machine) onConnected(address string) {
+	c := m.contact(address)
+	if c == nil {
+		return
+	}
+	c.connected = true
+	if c.reply == replyNotListening || c.reply == replyRefused {
+		c.setReply(noReply, m.now, c.stamp)
+	}
+}
+
 // onSendFailed records a refused connection or a refused handshake.
 func (m *Machine) onSendFailed(f SendFailed) {
 	if f.Nobody {
 		m.onConnectionRefused(f.To.Address)
 	}
 	for _, c := range m.contacts {
+		if c.address == f.To.Address {
+			c.connected, c.answeredAt = false, time.Time{}
+			if f.Nobody && c.address != m.cfg.Self.Address {
+				c.self = false
+			}
+		}
 		if c.self || c.address != f.To.Address && c.node.Address != f.To.Address {
 			continue
 		}

@@ -34,7 +34,7 @@ func (m *Machine) trackQuorumLoss() {
 }
 
 // tickQuorumRecovery requests the votes. It emits RecoveryAgreed once all are in and there was enough time
-// to learn of a cluster that can act: see [Machine.formAt].
+// to learn of a cluster that can act: see [Machine.votesSufficeAt].
 func (m *Machine) tickQuorumRecovery() {
 	s := &m.recovery
 	if s.since.IsZero() || m.now.Before(s.next) {

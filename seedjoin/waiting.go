@@ -44,6 +44,11 @@ func (m *Machine) waiting() Waiting {
 	if m.mayForm() && m.unsettled {
 		return Waiting{For: m.otherSeeds(), Why: "the seed list is still changing, and a cluster is formed only once it is stable: " + m.replySummary()}
 	}
+	if m.isDelayed() && !m.formAt().IsZero() {
+		return Waiting{For: m.contactAddresses(m.owesAnswer), Why: fmt.Sprintf(
+			"a seed accepts connections but has not answered, so it may be in a cluster and unable to reach %s; check this address and its DNS record; forming a new cluster is delayed by up to %s",
+			m.cfg.Self.Address, maxFormDelay)}
+	}
 	if m.mayForm() {
 		votes, total := m.countVotes()
 		return Waiting{For: m.seedsWithoutVote(), Why: fmt.Sprintf(

@@ -78,7 +78,7 @@ func (c *Core) step(now time.Time, in Input) error {
 		return c.handleSetStores(now, in)
 	case engine.Input:
 		return c.engine.Step(now, in)
-	case seedjoin.Seeds, seedjoin.Dissolve:
+	case seedjoin.Seeds, seedjoin.Connected, seedjoin.Dissolve:
 		return c.stepJoin(now, in.(seedjoin.Input))
 	}
 	return fmt.Errorf("%w: %T", ErrUnknownInput, in)

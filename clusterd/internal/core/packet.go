@@ -9,7 +9,8 @@ import (
 )
 
 // Input is one of *[Packet], [SendFailed] and [SetStores], or a command for one of the two
-// parts: an [engine.Input] such as engine.Leave, or [seedjoin.Seeds] or [seedjoin.Dissolve].
+// parts: an [engine.Input] such as engine.Leave, or [seedjoin.Seeds], [seedjoin.Connected] or
+// [seedjoin.Dissolve].
 type Input any
 
 // Packet is one control message between two cores. To.UID 0 means "whoever is
