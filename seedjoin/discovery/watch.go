@@ -18,7 +18,8 @@ import (
 type Config struct {
 	// Source is the source to poll. It is required.
 	Source Source
-	// Every is the interval between lookups. The default is 5 s.
+	// Every is the interval between lookups. The default is 5 s. With hundreds of nodes, raise it to
+	// reduce the load on the source.
 	Every time.Duration
 	// Margin is how long a list must stay unchanged to be considered stable. The default is 5 s.
 	Margin time.Duration
