@@ -6,8 +6,8 @@ WORKDIR /src
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -o /out/ ./examples/kv ./examples/orders ./clusterd/pandoctl
 
-FROM scratch
+# The Job in orders-restore.yaml needs a shell and tar.
+FROM alpine:3
 COPY --from=build /out/ /bin/
-ENV PATH=/bin
 USER 1000:1000
 ENTRYPOINT ["/bin/kv"]

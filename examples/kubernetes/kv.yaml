@@ -43,7 +43,9 @@ spec:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {name: kv}
+metadata:
+  name: kv
+  labels: {pando-cluster: "true"} # for update-policy.yaml
 spec:
   serviceName: kv-nodes
   replicas: 3
@@ -94,7 +96,8 @@ spec:
         env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
-        - {name: DOMAIN, value: kv-nodes.$(POD_NAMESPACE).svc.cluster.local}
+        # The pod's DNS search path adds the cluster's domain. A rolling update cannot change these names.
+        - {name: DOMAIN, value: kv-nodes.$(POD_NAMESPACE).svc}
         - {name: PANDO_TOKEN, valueFrom: {secretKeyRef: {name: kv, key: token}}}
         - {name: GOMEMLIMIT, value: 3600MiB} # about 90% of the memory limit
         ports:

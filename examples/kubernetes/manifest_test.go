@@ -6,13 +6,16 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	admission "k8s.io/api/admissionregistration/v1"
 	apps "k8s.io/api/apps/v1"
+	batch "k8s.io/api/batch/v1"
 	core "k8s.io/api/core/v1"
 	networking "k8s.io/api/networking/v1"
 	policy "k8s.io/api/policy/v1"
@@ -145,6 +148,84 @@ func checkReferences(t *testing.T, m manifest, probes, dir string) {
 	must(t, err)
 	if *pod.Spec.TerminationGracePeriodSeconds < int64(wait.Seconds())+60+15 {
 		t.Error("a pod is killed before it has left: a node takes up to a minute, and some seconds to end")
+	}
+}
+
+var statefulSets = []string{"kv.yaml", "orders-statefulset.yaml"}
+
+// A wrong cluster domain would keep the first pods apart, and a rolling update could not correct it.
+func TestPodNamesOmitTheClusterDomain(t *testing.T) {
+	for _, file := range statefulSets {
+		spec := read(t, file).set.Spec
+		want := core.EnvVar{Name: "DOMAIN", Value: spec.ServiceName + ".$(POD_NAMESPACE).svc"}
+		if env := spec.Template.Spec.Containers[0].Env; !slices.Contains(env, want) {
+			t.Errorf("%s: DOMAIN is not %s", file, want.Value)
+		}
+	}
+}
+
+func TestUpdatePolicyCoversTheStatefulSets(t *testing.T) {
+	var rule admission.ValidatingAdmissionPolicy
+	var binding admission.ValidatingAdmissionPolicyBinding
+	parts := documents(t, "update-policy.yaml")
+	parts[0].decode(t, &rule)
+	parts[1].decode(t, &binding)
+	if binding.Spec.PolicyName != rule.Name {
+		t.Errorf("the binding names the policy %q, want %q", binding.Spec.PolicyName, rule.Name)
+	}
+	for _, file := range statefulSets {
+		if got, want := read(t, file).set.Labels, binding.Spec.ParamRef.Selector.MatchLabels; !maps.Equal(got, want) {
+			t.Errorf("%s: got the labels %v, want %v", file, got, want)
+		}
+	}
+}
+
+// A client of package app connects to the cluster port. Its pod cannot have the nodes' labels, because the
+// Services would send it traffic.
+func TestNetworkPoliciesAdmitClients(t *testing.T) {
+	wholeNamespace := func(p networking.NetworkPolicyPeer) bool {
+		return p.PodSelector != nil && p.PodSelector.Size() == 0 && p.NamespaceSelector == nil
+	}
+	admitsClients := func(r networking.NetworkPolicyIngressRule) bool {
+		return r.Ports[0].Port.StrVal == "cluster" && slices.ContainsFunc(r.From, wholeNamespace)
+	}
+	for _, file := range []string{"orders.yaml", "orders-statefulset.yaml"} {
+		var network networking.NetworkPolicy
+		for _, d := range documents(t, file) {
+			if d.Kind == "NetworkPolicy" {
+				d.decode(t, &network)
+			}
+		}
+		if !slices.ContainsFunc(network.Spec.Ingress, admitsClients) {
+			t.Errorf("%s: other pods of the namespace cannot reach the cluster port", file)
+		}
+	}
+}
+
+// readRestore decodes orders-restore.yaml.
+func readRestore(t *testing.T) (claim core.PersistentVolumeClaim, job batch.Job) {
+	parts := documents(t, "orders-restore.yaml")
+	parts[0].decode(t, &claim)
+	parts[1].decode(t, &job)
+	return claim, job
+}
+
+func TestRestoreJobFillsTheVolumeOfTheFirstPod(t *testing.T) {
+	set := read(t, "orders-statefulset.yaml").set
+	claim, job := readRestore(t)
+	template, node, restorer := set.Spec.VolumeClaimTemplates[0], set.Spec.Template.Spec, job.Spec.Template.Spec
+	for what, pair := range map[string]struct{ got, want any }{
+		"claim's name":     {claim.Name, template.Name + "-" + set.Name + "-0"},
+		"claim's labels":   {claim.Labels, set.Spec.Selector.MatchLabels},
+		"claim's spec":     {claim.Spec, template.Spec},
+		"mounted claim":    {restorer.Volumes[0].PersistentVolumeClaim.ClaimName, claim.Name},
+		"mount":            {restorer.Containers[0].VolumeMounts[0], node.Containers[0].VolumeMounts[0]},
+		"image":            {restorer.Containers[0].Image, node.Containers[0].Image},
+		"security context": {restorer.SecurityContext, node.SecurityContext},
+	} {
+		if !reflect.DeepEqual(pair.got, pair.want) {
+			t.Errorf("%s: got %v, want %v", what, pair.got, pair.want)
+		}
 	}
 }
 

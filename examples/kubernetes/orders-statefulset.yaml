@@ -29,9 +29,9 @@ metadata: {name: orders}
 spec:
   podSelector: {matchLabels: {app: orders}}
   ingress:
-  - from: [{podSelector: {matchLabels: {app: orders}}}]
+  - from: [{podSelector: {}}] # nodes and Pando clients in this namespace; add a namespaceSelector for other clients
     ports: [{port: cluster}]
-  - ports: [{port: http}, {port: probes}] # add "from" to admit only your clients and Prometheus
+  - ports: [{port: http}, {port: probes}] # add "from" to admit only your HTTP clients and Prometheus
 ---
 # Two of the three replicas of each shard must stay available.
 apiVersion: policy/v1
@@ -43,7 +43,9 @@ spec:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {name: orders}
+metadata:
+  name: orders
+  labels: {pando-cluster: "true"} # for update-policy.yaml
 spec:
   serviceName: orders-nodes
   replicas: 3
@@ -78,7 +80,8 @@ spec:
         env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
-        - {name: DOMAIN, value: orders-nodes.$(POD_NAMESPACE).svc.cluster.local}
+        # The pod's DNS search path adds the cluster's domain. A rolling update cannot change these names.
+        - {name: DOMAIN, value: orders-nodes.$(POD_NAMESPACE).svc}
         - {name: PANDO_SEEDS, value: "orders-0.$(DOMAIN):7101,orders-1.$(DOMAIN):7101,orders-2.$(DOMAIN):7101"}
         - {name: PANDO_ADDRESS, value: "$(POD_NAME).$(DOMAIN):7101"}
         - {name: PANDO_DIR, value: /data}

@@ -16,9 +16,9 @@ metadata: {name: orders}
 spec:
   podSelector: {matchLabels: {app: orders}}
   ingress:
-  - from: [{podSelector: {matchLabels: {app: orders}}}]
+  - from: [{podSelector: {}}] # nodes and Pando clients in this namespace; add a namespaceSelector for other clients
     ports: [{port: cluster}]
-  - ports: [{port: http}, {port: probes}] # add "from" to admit only your clients and Prometheus
+  - ports: [{port: http}, {port: probes}] # add "from" to admit only your HTTP clients and Prometheus
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

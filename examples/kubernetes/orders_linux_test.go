@@ -3,6 +3,7 @@ package kubernetes
 import (
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -37,7 +38,7 @@ func TestSystemOrdersDeployment(t *testing.T) {
 	proctest.Skip(t)
 	pod := readOrders(t)
 	c := pod.Containers[0]
-	setSecret(c, "PANDO_POSTGRES", postgrestest.Database(t))
+	setVariable(c, "PANDO_POSTGRES", postgrestest.Database(t))
 	s := newPodSet(t, c, nil)
 	start := func(pods ...int) {
 		for _, i := range pods {
@@ -60,10 +61,8 @@ func TestSystemOrdersDeployment(t *testing.T) {
 func TestSystemOrdersStatefulSet(t *testing.T) {
 	proctest.LongOnly(t)
 	proctest.Skip(t)
-	pod := read(t, "orders-statefulset.yaml").set.Spec.Template.Spec
-	c := pod.Containers[0]
-	setSecret(c, "PANDO_SECRET", secret+secret)
-	s := newPodSet(t, c, func(i int) string { return fmt.Sprintf("orders-%d.orders-nodes.%s.svc.cluster.local", i, namespace) })
+	s, pod := newOrdersSet(t)
+	c := s.container
 	host := byte(110)
 	start := func(pods ...int) {
 		for _, i := range pods {
@@ -86,7 +85,35 @@ func TestSystemOrdersStatefulSet(t *testing.T) {
 	s.checkOrders(3)
 }
 
-func setSecret(c core.Container, variable, value string) {
+// The seeds are shorter names than the pods advertise. The readiness probe says which address to use.
+func TestSystemSeedsThatAreNotAdvertised(t *testing.T) {
+	proctest.Skip(t)
+	s, _ := newOrdersSet(t)
+	setVariable(s.container, "PANDO_SEEDS", "orders-0.orders-nodes:7101,orders-1.orders-nodes:7101,orders-2.orders-nodes:7101")
+	advertised := s.dnsName
+	s.dnsName = func(i int) string { return fmt.Sprintf("%s orders-%d.orders-nodes", advertised(i), i) } // both resolve
+	s.start(0, 121)
+	s.start(1, 122)
+	s.updateDNS()
+	advice := regexp.MustCompile(`use orders-[01]\.orders-nodes\.shop\.svc:\d+ in seeds`)
+	proctest.Eventually(t, time.Minute, func() error {
+		err := request("GET", s.address(0, "7081")+s.container.ReadinessProbe.HTTPGet.Path)
+		if !advice.MatchString(fmt.Sprint(err)) {
+			return fmt.Errorf("got %v, want the advertised address", err)
+		}
+		return nil
+	})
+}
+
+// newOrdersSet returns the pods of orders-statefulset.yaml, none of which runs yet.
+func newOrdersSet(t *testing.T) (*podSet, core.PodSpec) {
+	pod := read(t, "orders-statefulset.yaml").set.Spec.Template.Spec
+	c := pod.Containers[0]
+	setVariable(c, "PANDO_SECRET", secret+secret)
+	return newPodSet(t, c, func(i int) string { return fmt.Sprintf("orders-%d.orders-nodes.%s.svc", i, namespace) }), pod
+}
+
+func setVariable(c core.Container, variable, value string) {
 	c.Env[slices.IndexFunc(c.Env, func(v core.EnvVar) bool { return v.Name == variable })].Value = value
 }
 

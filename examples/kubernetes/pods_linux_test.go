@@ -26,7 +26,7 @@ import (
 
 const (
 	namespace = "shop"
-	domain    = "kv-nodes." + namespace + ".svc.cluster.local"
+	domain    = "kv-nodes." + namespace + ".svc"
 	secret    = "0123456789abcdef" // the token and the password
 )
 
@@ -95,7 +95,7 @@ func (s *podSet) writeSecrets() {
 func (s *podSet) start(pod int, host byte) {
 	s.ips[pod] = netip.AddrFrom4([4]byte{127, 0, 77, host})
 	name, ip := fmt.Sprint(s.container.Name, "-", pod), s.ips[pod].String()
-	replace := []string{"0.0.0.0", ip, "127.0.0.1", ip, "=/data", "=" + filepath.Join(s.dir, name), "=/tls", "=" + s.dir, "=/secrets", "=" + s.dir}
+	replace := []string{"0.0.0.0", ip, "127.0.0.1", ip, "=/data", "=" + s.volume(pod), "=/tls", "=" + s.dir, "=/secrets", "=" + s.dir}
 	for port, free := range s.ports {
 		replace = append(replace, ":"+port, ":"+free)
 	}
@@ -113,6 +113,11 @@ func (s *podSet) start(pod int, host byte) {
 		cmd.Args = append(cmd.Args, strings.NewReplacer(replace...).Replace(arg))
 	}
 	s.pods[pod] = proctest.StartCommand(s.t, cmd)
+}
+
+// volume returns the directory that stands in for a pod's volume.
+func (s *podSet) volume(pod int) string {
+	return filepath.Join(s.dir, fmt.Sprint("data-", s.container.Name, "-", pod))
 }
 
 // ownPort gives each pod its own cluster port in a variable of package app, whose nodes listen on all
