@@ -4,10 +4,14 @@
 //	c, err := client.Connect(ctx, client.Config{Name: "bank", Nodes: []string{"10.0.0.1:7001", "10.0.0.2:7001"}})
 //	…
 //	defer c.Close()
-//	balance, err := actor.Ask[*bankpb.Balance](ctx, Account.Ref(c.System(), "ada").With(deposit))
-//	client.Publish(c, Deposits, deposit)
+//	balance, err := Withdraw.Call(ctx, c, "ada", 500)
+//	reply, err := actor.Ask[string](ctx, actor.EntityRef[string](c.System(), "greeter", "en").With("Ada"))
 //
-// Refs to entities, including durable ones, are created with [Client.System] and work as they do on
+// If the nodes use [github.com/pando-go/pando/clusterd/app], its Config.Connect returns a client with the
+// settings of their environment.
+//
+// Calls of typed entities take the client in place of a node, and [Publish] and [Listen] use topics.
+// Refs to other entities, including durable ones, are created with [Client.System] and work as they do on
 // a node. A client opens one outgoing connection and needs no listening port. It connects to one
 // member, its gateway, which relays messages and replies. The client switches to another reachable
 // member when its gateway is about to leave, stops responding or loses its quorum. Members must

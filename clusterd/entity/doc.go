@@ -12,7 +12,7 @@
 //		ErrFunds = entity.NewError("insufficient_funds")
 //	)
 //
-// Write the handlers, and add them to the services of every node:
+// Write the handlers, and run them on every node with package app:
 //
 //	func withdraw(c *entity.Context[Account], cents int64) (int64, error) {
 //		if c.State.Balance < cents {
@@ -22,11 +22,15 @@
 //		return c.State.Balance, nil
 //	}
 //
-//	service := entity.Host(embedded.Dir("data"), Withdraw.Handle(withdraw))
+//	service := app.Config{Name: "bank", Handlers: []entity.Handler{Withdraw.Handle(withdraw)}}
+//	err := service.Run(ctx)
 //
 // Then call an entity by its id, from a node or a client:
 //
 //	balance, err := Withdraw.Call(ctx, node, "ada", 500)
+//
+// [github.com/pando-go/pando/clusterd/app] chooses the backend and the cluster from the environment. A
+// program that starts its own node adds [Host] to its services instead.
 //
 // # Turns
 //

@@ -15,6 +15,9 @@
 // hosting any. On a node that has neither among its services, messages to entities become dead
 // letters.
 //
+// These entities keep their state in memory. For state that survives a crash, see
+// [github.com/pando-go/pando/clusterd/entity] and [github.com/pando-go/pando/clusterd/app].
+//
 // # Placement
 //
 // Each id hashes to a slot ([slots.Of]). Ids with the same text between braces, such as

@@ -1,10 +1,15 @@
 // Package postgres is the backend of package entity that stores entities in PostgreSQL 13 or later.
 // Nodes need no disk and no stable name, data may be larger than memory, and SQL can read the states.
 //
-//	node, err := postgres.Start(ctx, os.Getenv("DATABASE_URL"), handlers...)
+// Most programs use it through [github.com/pando-go/pando/clusterd/app], which selects it when it has a
+// database URL, here or in PANDO_POSTGRES:
 //
-// With [Start], the database is the only configuration of nodes that can connect to each other. [New] is for
-// a cluster with seeds or discovery:
+//	service := app.Config{Name: "shop", Handlers: handlers, Postgres: "postgres://app@db.example/shop"}
+//	err := service.Run(ctx)
+//
+// [Start] starts such a node without package app, and reads none of its environment variables. The database
+// is the only configuration of nodes that can connect to each other. [New] is for a cluster with seeds or
+// discovery:
 //
 //	pool, err := pgxpool.New(ctx, os.Getenv("DATABASE_URL"))
 //	...
