@@ -350,8 +350,7 @@ func removedOften(c *cluster) (n, other *Node) {
 	return n, other
 }
 
-// TestNoSleepAfterTheRejoin: when the pause is over the node joins at once. It used to
-// sleep as long again.
+// TestNoSleepAfterTheRejoin: when the pause is over, the node joins without a second pause.
 func TestNoSleepAfterTheRejoin(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
 		n, _ := removedOften(c)

@@ -12,7 +12,7 @@ import (
 
 // combiner runs the concurrent writes of one slot's clients as one batch, as if they were a
 // pipeline: one message, one event, one answer. The first client leads the batch, and the others
-// wait for it. No timer is involved. On a hot slot this saves a fifth of the CPU time (bench).
+// wait for it. No timer is involved. This saves CPU time on a hot slot.
 type combiner struct {
 	mu        sync.Mutex
 	open      *sharedBatch // that others may join; nil: none
