@@ -274,9 +274,9 @@ func TestTopLevel(t *testing.T) {
 }
 
 // TestDependenciesHaveReasons compares the direct requirements of go.mod with
-// the lines of docs/reference/architecture.md.
+// the lines of clusterd/architecture.md.
 func TestDependenciesHaveReasons(t *testing.T) {
-	doc, err := os.ReadFile(filepath.Join(root(t), "docs", "reference", "architecture.md"))
+	doc, err := os.ReadFile(filepath.Join(root(t), "clusterd", "architecture.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -288,7 +288,7 @@ func TestDependenciesHaveReasons(t *testing.T) {
 	}
 	for _, mod := range strings.Fields(string(out)) {
 		if !bytes.Contains(doc, []byte("`"+mod+"`")) {
-			t.Errorf("docs/reference/architecture.md gives no reason for %s", mod)
+			t.Errorf("clusterd/architecture.md gives no reason for %s", mod)
 		}
 	}
 }

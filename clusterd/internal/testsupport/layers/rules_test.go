@@ -1,9 +1,9 @@
 // Package layers holds the rules on what may import what, and the tests that
 // keep them: imports point one way, the cores stay pure, the libraries stay
-// light, and every dependency has its line of reason in docs/reference/architecture.md.
+// light, and every dependency has its line of reason in clusterd/architecture.md.
 //
 // When a test here fails, move the code rather than the rule. A rule that has
-// become wrong is changed together with docs/reference/architecture.md.
+// become wrong is changed together with clusterd/architecture.md.
 package layers
 
 // Module is the path of the root module.
