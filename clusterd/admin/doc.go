@@ -24,6 +24,33 @@
 // A request with at=ADDRESS is relayed to the member at that address, which must also run this
 // service. That member checks the token.
 //
+// # Limits of inspection
+//
+// A lookup shows at most 64 KiB of state, 100 timers, 100 tasks, 20 items and the newest 50 events. Each
+// item, event and request is cut at 2 KiB, and the requests together at 32 KiB. Protobuf requests are not
+// decoded, and data that cannot be decoded is shown as a quoted string. A list previews 256 bytes of each
+// state.
+//
+// Each node keeps in memory 512 bytes of the latest error of the 100 typed entities that failed last. An
+// error does not move with its entity, and a purge removes it only from the entity's current node. A shard
+// keeps the reasons for 131,072 pieces of delayed work, with 512 bytes of each error, and neither lists nor
+// counts further work. The page lists the oldest 20 items of failing work that are overdue, and the oldest
+// 20 that are not.
+//
+// Each node times the first 1,000 calls per second of each method, and a random one in 64 of the rest.
+// Counts above that rate are estimates, and a single slow call may be missed, but errors are exact. A p99
+// is an upper bound, at most twice the true value. Nothing is kept per entity: the rankings track 512
+// candidates per node. They find any entity with more than about 0.2% of its node's calls, and may miss or
+// undercount quieter ones.
+//
+// A node scans its in-memory entities for running handlers and queues every 5 seconds. Above 100,000
+// running entities the interval grows, to 50 seconds at a million. A stuck handler is reported up to one
+// interval late, and at most about 1,000 are counted. The length of a queue includes internal markers.
+// The rejections of these entities are not counted.
+//
+// Taking stacks pauses the process briefly, so it happens only on request. A node with more than 5,000
+// goroutines declines; use the goroutine profile there.
+//
 // # Concurrency
 //
 // All functions and methods are safe for concurrent use. A [Server] stops when its node stops.

@@ -18,6 +18,9 @@ type Behavior[M any] interface {
 }
 
 // Stateful is a behavior whose state is one protobuf message.
+//
+// A stored state replaces what the constructor has set, so set the default of a field that you add later
+// in [Starter.Started].
 type Stateful interface {
 	// State returns the message that holds the behavior's state. It must return the same message each
 	// time. Before the first Receive, the stored state is unmarshaled into it and replaces the values

@@ -127,6 +127,10 @@ func (c *Context) Cancel(name string) { c.turn().Cancel(name) }
 //   - it has waited a day for a node that hosts the kind, for a program that knows its type, for a
 //     receiver that cannot start or has too many timers, or for an actor that is not durable.
 //
+// An actor that is not durable confirms the message by replying, or by returning nil without taking a
+// Replier. If it takes one and does not reply, the message is resent after 10 s, and then with backoff.
+// An error, a panic or a call of Fail drops it.
+//
 // An actor that is not durable and fails with context.Canceled gets the message again, so an error that
 // it passes to Fail after its context has ended must wrap that error. A send whose handler fails with
 // ErrFull is repeated forever, so a cycle of sends must not multiply until it fills its own shard.
