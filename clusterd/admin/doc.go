@@ -48,6 +48,12 @@
 // interval late, and at most about 1,000 are counted. The length of a queue includes internal markers.
 // The rejections of these entities are not counted.
 //
+// For package durable, a method is a message type, or "(lifecycle)" for Started. A returned error or Fail
+// counts as a rejection, and a panic or misuse of the context as a failure. A shard's queue is listed with
+// its most frequent receiver. A lookup loads the committed state into a temporary behavior from the kind's
+// constructor, and also shows the timers and the events since the last snapshot. Listing the stored types
+// visits every such entity, one slot at a time.
+//
 // Taking stacks pauses the process briefly, so it happens only on request. A node with more than 5,000
 // goroutines declines; use the goroutine profile there.
 //
