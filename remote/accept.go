@@ -237,6 +237,8 @@ func (r *Remote) checkHello(h *remotepb.Hello) (version uint32, _ error) {
 	case !ok:
 		return 0, deny(CodeVersion, "%s supports protocol versions %d to %d, %s supports %d to %d; run releases with a version in common",
 			r.self.Address, ours.Min, ours.Max, h.Address, theirs.Min, theirs.Max)
+	case h.Expect != 0 && (h.Expect != r.self.UID || h.Dialled != r.self.Address):
+		return 0, deny(codeMoved, "the expected incarnation of %s is not at this IP address", h.Dialled)
 	case h.Cluster != r.sys.Name():
 		return 0, deny(CodeCluster, "%s belongs to cluster %q, %s to %q; use the same cluster name on both, or correct the address being dialed",
 			r.self.Address, r.sys.Name(), h.Address, h.Cluster)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/remote/internal/endpoint"
 )
 
 // startLoopback starts a real node on a port of its own.
@@ -137,7 +138,7 @@ func TestAsksSucceedAfterReconnect(t *testing.T) {
 		for _, p := range []*peer{a.r.ensurePeer(b.Address()), b.r.ensurePeer(a.Address())} {
 			mustAnswer(t, echo, "before the end")
 			for _, q := range p.users {
-				q.l.dropConn(0)
+				q.l.dropConn(endpoint.Node{})
 			}
 			mustAnswer(t, echo, "after the end")
 		}

@@ -21,6 +21,10 @@ type Config struct {
 	// Dial opens a connection, and must return when ctx is done. It may be called concurrently for
 	// the same address. If nil, TCP is used.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
+	// DialRemembered is like Dial for the ip:port at which the node with a host name in its address was
+	// last seen. It is tried when the name fails, is slow or leads to another node. If Dial is nil, the
+	// default uses TCP. Otherwise nil means that only Dial is used.
+	DialRemembered func(ctx context.Context, address, ip string) (net.Conn, error)
 	// TLS enables mutual TLS 1.3. Each side needs a certificate whose SANs name the host of its
 	// address, signed by RootCAs or ClientCAs. If only one of the two pools is set, it is used for
 	// both. The only other required setting is Certificates, or the equivalent callbacks. If TLS is
@@ -98,7 +102,8 @@ type Config struct {
 	ControlMessages int
 	ControlBytes    int
 
-	// DialTimeout is the time limit for opening a connection. Default 2 s.
+	// DialTimeout is the time limit for opening a connection. It applies separately to a host name and
+	// to its remembered IP address. Default 2 s.
 	DialTimeout time.Duration
 	// HandshakeTimeout is the time limit for the handshake of an inbound connection, including TLS.
 	// Default 5 s.
@@ -144,6 +149,9 @@ func (c Config) withDefaults() (Config, error) {
 	var faults []error
 	c.Logger = throttle.Logger(cmp.Or(c.Logger, slog.Default()))
 	c.versions = cmp.Or(c.versions, wire.Versions{Min: 1, Max: 1})
+	if c.Dial == nil && c.DialRemembered == nil {
+		c.DialRemembered = func(ctx context.Context, _, ip string) (net.Conn, error) { return dialTCP(ctx, ip) }
+	}
 	if c.Dial == nil {
 		c.Dial = dialTCP
 	}

@@ -115,7 +115,7 @@ func TestVersionIsTheHighestInCommon(t *testing.T) {
 	bubble(t, func(c *cluster) {
 		a := c.start("a:1", 1, func(c *Config) { c.versions = wire.Versions{Min: 1, Max: 5} })
 		b := c.start("b:1", 2, func(c *Config) { c.versions = wire.Versions{Min: 3, Max: 4} })
-		conn, err := a.r.openConn(c.t.Context(), b.node.Address, a.r.ensurePeer(b.node.Address).control.l)
+		conn, err := a.r.ensurePeer(b.node.Address).open(c.t.Context(), a.r.ensurePeer(b.node.Address).control.l)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,36 +14,95 @@ import (
 	"github.com/pando-go/pando/remote/rawsocket"
 )
 
-// openConn dials and performs the handshake.
-func (r *Remote) openConn(ctx context.Context, address string, l *lane) (*outbound, error) {
-	ctx, cancel := context.WithTimeout(ctx, r.cfg.DialTimeout)
-	defer cancel()
-	conn, err := l.dial(ctx)
+// dialFunc is the type of Config.Dial.
+type dialFunc = func(ctx context.Context, address string) (net.Conn, error)
+
+// attempt is the result of a dial, before the handshake.
+type attempt struct {
+	conn net.Conn
+	err  error
+	took time.Duration // counts towards DialTimeout
+}
+
+// connect opens a connection for a lane, and reports a refusal.
+func (p *peer) connect(ctx context.Context, l *lane) (*outbound, error) {
+	c, err := p.open(ctx, l)
+	if refusedWith(err, CodeSecret) {
+		p.secretRefusals.Add(1)
+	}
+	if _, answered := errors.AsType[*wrongNodeError](err); answered {
+		p.r.log.Warn("address leads to another node", "to", p.address, "reason", err)
+	}
+	if !refusedWith(err, CodeProtocol) { // logged as a malformed frame
+		p.r.warnRefused(err, "outbound connection refused", "to", p.address)
+	}
+	return c, err
+}
+
+// open opens a connection for a lane, and records the node that answers.
+func (p *peer) open(ctx context.Context, l *lane) (c *outbound, err error) {
+	switch {
+	case p.isTunnelled() && l.kind != remotepb.Lane_LANE_TUNNEL:
+		c, err = p.dial(ctx, p.dialInTunnel).handshake(ctx, l, 0)
+	case p.name != nil:
+		c, err = p.name.open(ctx, l)
+	default:
+		c, err = p.dial(ctx, l.hedged(p.r.cfg.Dial)).handshake(ctx, l, 0)
+	}
 	if err != nil {
-		if isNobody(err) {
-			return nil, fmt.Errorf("%w: %s", ErrNobody, address)
-		}
-		if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
-			r.log.Warn("cannot open connections", "reason", err)
-		}
-		return nil, fmt.Errorf("remote: dial %s: %w", address, err)
+		return nil, err
 	}
+	if err := p.handleWelcome(c); err != nil {
+		c.Close()
+		return nil, err
+	}
+	if p.name != nil {
+		p.name.startRecheck()
+	}
+	return c, nil
+}
+
+// dial calls dial with the peer's address and the time limit.
+func (p *peer) dial(ctx context.Context, dial dialFunc) attempt {
+	ctx, cancel := context.WithTimeout(ctx, p.r.cfg.DialTimeout)
+	defer cancel()
+	start := time.Now()
+	conn, err := dial(ctx, p.address)
+	switch {
+	case err == nil:
+		return attempt{conn: conn, took: time.Since(start)}
+	case isNobody(err):
+		return attempt{err: fmt.Errorf("%w: %s", ErrNobody, p.address)}
+	case errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE):
+		p.r.log.Warn("cannot open connections", "reason", err)
+	}
+	return attempt{err: fmt.Errorf("remote: dial %s: %w", p.address, err)}
+}
+
+// handshake completes a successful attempt, and closes its connection on an error. If uid is not 0, only
+// that incarnation of the address's owner is accepted.
+func (a attempt) handshake(ctx context.Context, l *lane, uid uint64) (*outbound, error) {
+	if a.err != nil {
+		return nil, a.err
+	}
+	r, address := l.p.r, l.p.address
+	ctx, cancel := context.WithTimeout(ctx, r.cfg.DialTimeout-a.took)
+	defer cancel()
 	if l.kind == remotepb.Lane_LANE_CONTROL {
-		endOnLoss(conn)
+		endOnLoss(a.conn)
 	}
-	conn = rawsocket.New(conn)
+	conn := rawsocket.New(a.conn)
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
-	c, err := r.handshakeTLS(ctx, conn, address, l)
+	c, err := r.handshakeTLS(ctx, conn, l, uid)
 	if !stop() && err == nil {
 		err = ctx.Err()
+	}
+	if err == nil && uid != 0 && (c.welcome.Address != address || c.welcome.Uid != uid) { // earlier releases ignore Hello.Expect
+		err = &wrongNodeError{address, c.welcome.Address}
 	}
 	if err != nil {
 		conn.Close()
 		r.closeSilentTunnel(ctx, conn)
-		if refusedWith(err, CodeSecret) {
-			l.p.secretRefusals.Add(1)
-		}
-		r.warnRefused(err, "outbound connection refused", "to", address)
 		if r.reportMalformed(conn, err) {
 			err = refused(CodeProtocol, "the server at %s is not a Pando node; check that this is not a client port", address)
 		}
@@ -54,14 +113,15 @@ func (r *Remote) openConn(ctx context.Context, address string, l *lane) (*outbou
 }
 
 // handshakeTLS runs clientHandshake, inside TLS if that is configured.
-func (r *Remote) handshakeTLS(ctx context.Context, conn net.Conn, address string, l *lane) (*outbound, error) {
+func (r *Remote) handshakeTLS(ctx context.Context, conn net.Conn, l *lane, uid uint64) (*outbound, error) {
+	address := l.p.address
 	if r.tls != nil && tlsOf(conn) == nil {
 		var err error
 		if conn, err = dialTLS(ctx, conn, r.tls(), address); err != nil {
 			return nil, err
 		}
 	}
-	c, err := r.clientHandshake(conn, address, l)
+	c, err := r.clientHandshake(conn, l, uid)
 	if err != nil && r.tls != nil {
 		err = tlsError(err, r.tls(), address) // in TLS 1.3, a client learns only on its first read that its certificate was rejected
 	}
@@ -77,13 +137,13 @@ func (r *Remote) handshakeTLS(ctx context.Context, conn net.Conn, address string
 }
 
 // clientHandshake performs the handshake of the dialling side.
-func (r *Remote) clientHandshake(conn net.Conn, address string, l *lane) (*outbound, error) {
+func (r *Remote) clientHandshake(conn net.Conn, l *lane, uid uint64) (*outbound, error) {
 	t, err := newHandshake(conn)
 	if err != nil {
 		return nil, err
 	}
-	secret, sentAt := l.p.secret(), time.Now()
-	if err := t.writeHashed(wire.Magic, wire.KindHello, r.newHello(address, l, secret != "")); err != nil {
+	address, secret, sentAt := l.p.address, l.p.secret(), time.Now()
+	if err := t.writeHashed(wire.Magic, wire.KindHello, r.newHello(l, uid, secret != "")); err != nil {
 		return nil, err
 	}
 	if err := t.frames.Magic(); err != nil {
@@ -125,11 +185,11 @@ func (p *peer) secret() string {
 	return own[int(p.secretRefusals.Load())%len(own)]
 }
 
-func (r *Remote) newHello(dialled string, l *lane, secret bool) *remotepb.Hello {
+func (r *Remote) newHello(l *lane, expect uint64, secret bool) *remotepb.Hello {
 	h := &remotepb.Hello{
 		MinVersion: r.cfg.versions.Min, MaxVersion: r.cfg.versions.Max,
 		Cluster: r.sys.Name(), Address: r.self.Address, Uid: r.self.UID,
-		Lane: l.kind, Index: l.index, Dialled: dialled, Compressions: compressionNames(r.cfg.Compressions),
+		Lane: l.kind, Index: l.index, Dialled: l.p.address, Expect: expect, Compressions: compressionNames(r.cfg.Compressions),
 		AckTimeout:  uint32(min(max(r.cfg.AckTimeout.Milliseconds(), 1), math.MaxUint32)),
 		MaxAckDelay: uint32(r.cfg.maxAckDelay().Milliseconds()),
 	}

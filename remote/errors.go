@@ -41,6 +41,9 @@ const (
 	CodeProtocol    = "protocol"    // the listener at the address speaks another protocol
 )
 
+// codeMoved refuses a connection to a remembered IP address. No caller sees it.
+const codeMoved = "moved"
+
 // RefusedError reports why a connection was refused, either by the peer or by this node when it
 // checked the peer.
 type RefusedError struct {
@@ -84,4 +87,11 @@ type IncarnationError struct {
 // Error names the address and both UIDs.
 func (e *IncarnationError) Error() string {
 	return fmt.Sprintf("remote: %s now has UID %x, not %x", e.Address, e.Got, e.Want)
+}
+
+// wrongNodeError reports that an address has led to another node than the one that holds it.
+type wrongNodeError struct{ dialed, answered string }
+
+func (e *wrongNodeError) Error() string {
+	return fmt.Sprintf("remote: %s leads to %s; if this persists, check its DNS record", e.dialed, e.answered)
 }

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/remote/internal/endpoint"
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
@@ -96,13 +97,20 @@ func (l *lane) close() {
 	}
 }
 
-// dropConn closes the connection unless it leads to incarnation uid. 0 closes it in any case.
-func (l *lane) dropConn(uid uint64) {
+// dropConn closes the connection unless it leads to keep. The zero Node closes it in any case.
+func (l *lane) dropConn(keep endpoint.Node) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.conn != nil && (uid == 0 || l.conn.welcome.Uid != uid) {
+	if l.conn != nil && l.conn.node() != keep {
 		l.conn.abort()
 	}
+}
+
+// isConnected reports whether the lane has a connection.
+func (l *lane) isConnected() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.conn != nil
 }
 
 // retryNow ends the backoff. It is called when the peer has proved reachable.
@@ -210,7 +218,7 @@ func (l *lane) waitBackoff(ctx context.Context, d time.Duration) {
 // serve uses one connection until it ends.
 func (l *lane) serve(ctx context.Context, c *outbound) {
 	l.setConn(c)
-	if !l.p.hasUID(c.welcome.Uid) { // a newer incarnation is known by now; dropConn may have missed c
+	if l.p.current() != c.node() { // another node is known by now; dropConn may have missed c
 		l.setConn(nil)
 		c.Close()
 		return

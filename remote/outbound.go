@@ -5,6 +5,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/pando-go/pando/remote/internal/endpoint"
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/wire"
 	"github.com/pando-go/pando/remote/rawsocket"
@@ -23,6 +24,11 @@ type outbound struct {
 
 func newOutbound(conn net.Conn, l *lane, frames *wire.Reader, w *remotepb.Welcome, rtt time.Duration) *outbound {
 	return &outbound{Conn: conn, l: l, frames: frames, welcome: w, rtt: rtt, packer: newPacker(l.p.r.cfg, w.Compression)}
+}
+
+// node returns the node that has answered.
+func (c *outbound) node() endpoint.Node {
+	return endpoint.Node{Address: c.welcome.Address, UID: c.welcome.Uid}
 }
 
 // send writes all of bufs.

@@ -4,6 +4,9 @@ import (
 	"context"
 	"net"
 	"time"
+
+	"github.com/pando-go/pando/remote/internal/endpoint"
+	"github.com/pando-go/pando/remote/internal/remotepb"
 )
 
 // This file speeds up recovery after a link has dropped all packets for a while. TCP doubles its
@@ -19,9 +22,17 @@ const (
 	hedgeInterval = 150 * time.Millisecond
 )
 
+// hedged returns dial, with hedging if l is a control lane.
+func (l *lane) hedged(dial dialFunc) dialFunc {
+	if l.kind != remotepb.Lane_LANE_CONTROL {
+		return dial
+	}
+	return func(ctx context.Context, address string) (net.Conn, error) { return dialHedged(ctx, address, dial) }
+}
+
 // dialHedged dials, and notices soon when a silent machine comes back. It makes a series of short
 // attempts in parallel with the first one, which stays open for slow links.
-func dialHedged(ctx context.Context, address string, dial func(context.Context, string) (net.Conn, error)) (net.Conn, error) {
+func dialHedged(ctx context.Context, address string, dial dialFunc) (net.Conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	hedged := make(chan net.Conn, 1)
@@ -43,7 +54,7 @@ func dialHedged(ctx context.Context, address string, dial func(context.Context, 
 
 // dialUntilOpen makes the short attempts of dialHedged, and returns nil if ctx is done before one succeeds.
 // It ignores their errors, because an attempt that timed out may not have tried all addresses of a host.
-func dialUntilOpen(ctx context.Context, address string, dial func(context.Context, string) (net.Conn, error)) net.Conn {
+func dialUntilOpen(ctx context.Context, address string, dial dialFunc) net.Conn {
 	for first := true; ctx.Err() == nil; first = false {
 		try, cancel := context.WithTimeout(ctx, hedgeInterval)
 		if !first { // only the long attempt runs during the first interval
@@ -63,7 +74,7 @@ func dialUntilOpen(ctx context.Context, address string, dial func(context.Contex
 func (p *peer) reconnectStalledLanes() {
 	for _, q := range p.users {
 		if since, open := q.awaitingAck(); open && time.Since(since) >= lossTimeout {
-			q.l.dropConn(0)
+			q.l.dropConn(endpoint.Node{})
 		}
 	}
 }

@@ -3,11 +3,13 @@ package remote
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/remote/internal/endpoint"
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/tunnel"
 	"github.com/pando-go/pando/remote/internal/wire"
@@ -25,6 +27,7 @@ const maxStreams = 256
 type peer struct {
 	r       *Remote
 	address string
+	name    *hostname // nil unless the address is dialed by name
 	route   *route
 	users   []*userQueue // the actor lanes, then the dedicated ones
 	control *controlQueue
@@ -43,16 +46,13 @@ type peer struct {
 
 	incarnationMu sync.Mutex // held during a change of incarnation, until the old one is cleaned up
 
-	mu          sync.Mutex
-	forgotten   bool
-	lastUsedAt  time.Time // when the peer was created, or an inbound connection last ended
-	uid         uint64    // the newest incarnation known; 0: none
-	previousUID uint64    // the incarnation known before that; 0: none
-	removedUID  uint64    // this incarnation, and all before it, are removed members
-	canonical   string    // the address that the node advertises, or "" if unknown
-	streams     map[streamKey]*stream
-	watching    map[watchKey]watch  // watches of local actors on the peer's actors
-	watchers    map[watchKey]uint64 // watches of the peer's actors on local ones, with their numbers
+	mu         sync.Mutex
+	forgotten  bool
+	lastUsedAt time.Time      // when the peer was created, or an inbound connection last ended
+	endpoint   endpoint.State // which node is at the address
+	streams    map[streamKey]*stream
+	watching   map[watchKey]watch  // watches of local actors on the peer's actors
+	watchers   map[watchKey]uint64 // watches of the peer's actors on local ones, with their numbers
 }
 
 // streamKey identifies one sequence of numbered frames from a peer.
@@ -76,7 +76,8 @@ type stream struct {
 
 // newPeer is called under r.mu.
 func newPeer(r *Remote, address string) *peer {
-	p := &peer{r: r, address: address, lastUsedAt: time.Now(), tunnelDialing: make(chan struct{}, 1), quota: newQuota(r.cfg.QueueBytes)}
+	p := &peer{r: r, address: address, endpoint: endpoint.New(address), lastUsedAt: time.Now(), tunnelDialing: make(chan struct{}, 1), quota: newQuota(r.cfg.QueueBytes)}
+	p.name = newHostname(p)
 	p.route = &route{succession: r.succession, address: address}
 	p.route.p.Store(p)
 	// The peer may remember sequence numbers from before this node forgot it. Starting at the elapsed
@@ -134,120 +135,133 @@ func (p *peer) drainUsers(reason, refuse error) (deadLetter func()) {
 	}
 }
 
+// uid returns the current incarnation, or 0. p.mu is held.
+func (p *peer) uid() uint64 { return p.endpoint.Current().UID }
+
+// current returns the node to which the address leads.
+func (p *peer) current() endpoint.Node {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.endpoint.Current()
+}
+
 // hasUID reports whether uid is the peer's current incarnation.
-func (p *peer) hasUID(uid uint64) bool {
+func (p *peer) hasUID(uid uint64) bool { return p.current().UID == uid }
+
+// isBusy reports whether a connection other than the control lane's leads to the current node.
+func (p *peer) isBusy() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.uid == uid
+	return p.isConnected() || slices.ContainsFunc(p.users, func(q *userQueue) bool { return q.l.isConnected() })
 }
 
-// isAt reports whether the peer is the node at a canonical address.
-func (p *peer) isAt(address string) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.address == address || p.canonical == address
-}
-
-// connect opens a connection for a lane and records the incarnation that answers.
-func (p *peer) connect(ctx context.Context, l *lane) (*outbound, error) {
-	c, err := p.r.openConn(ctx, p.address, l)
-	if err != nil {
-		return nil, err
+// handleWelcome records the node that has answered a dial. It returns an error if c must not be used.
+func (p *peer) handleWelcome(c *outbound) error {
+	n, ip, busy := c.node(), p.name.dialedIP(c), p.isBusy()
+	removed := p.r.removedUID(n.Address)
+	change, finish := p.observe(func(s *endpoint.State) endpoint.Change { return s.Answered(n, ip, busy) })
+	switch change.Kind {
+	case endpoint.Outdated:
+		return &IncarnationError{Address: p.address, Want: change.Newest, Got: n.UID}
+	case endpoint.Foreign:
+		return &wrongNodeError{p.address, n.Address}
 	}
-	if err := p.handleWelcome(c.welcome, l.kind); err != nil {
-		c.Close()
-		return nil, err
-	}
-	return c, nil
-}
-
-func (p *peer) handleWelcome(w *remotepb.Welcome, kind remotepb.Lane) error {
-	removed := p.r.removedUID(w.Address)
-	if newest, ok := p.observeUID(w.Uid); !ok {
-		return &IncarnationError{Address: p.address, Want: newest, Got: w.Uid}
-	}
-	p.mu.Lock()
-	p.canonical = w.Address
-	if w.Address != p.address {
-		p.r.mu.Lock()
-		p.r.aliases[p] = struct{}{}
-		p.r.mu.Unlock()
-	}
-	p.mu.Unlock()
-	p.remove(removed) // if p is an alias, it may not know of the removal yet
-	if w.Uid <= removed && kind == remotepb.Lane_LANE_USER {
+	finish()
+	p.remove(endpoint.Node{Address: n.Address, UID: removed}) // if p is an alias, it may not know of the removal yet
+	if n.UID <= removed && c.l.kind == remotepb.Lane_LANE_USER {
 		return fmt.Errorf("%w: %s", actor.ErrNodeRemoved, p.address)
 	}
 	return nil
 }
 
-// observeUID records which incarnation is at the address. A newer one ends the old one's
-// connections, streams, queued messages and watches. Watches on the old one's actors stay until it
-// is removed. For an older uid, ok is false. newest is the highest UID known.
-func (p *peer) observeUID(uid uint64) (newest uint64, ok bool) {
-	newest, ok, deadLetter := p.advanceIncarnation(uid)
-	if ok {
-		p.finishAdvance(uid, deadLetter)
+// step passes an input to the endpoint, and keeps the Remote's tables in step with it. p.mu is held.
+func (p *peer) step(input func(*endpoint.State) endpoint.Change) endpoint.Change {
+	before := p.endpoint
+	change := input(&p.endpoint)
+	if p.forgotten || p.endpoint.Current() == before.Current() {
+		return change
 	}
-	return newest, ok
+	p.r.mu.Lock()
+	defer p.r.mu.Unlock()
+	if !p.endpoint.IsAlias() {
+		delete(p.r.aliases, p)
+		return change
+	}
+	p.r.aliases[p] = struct{}{}
+	if change.Kind == endpoint.Redirected && !before.IsAlias() { // the owner may return, and resend messages
+		p.r.tombstones[p.address] = tombstone{endpoint: before, since: time.Now(), expired: true, streams: p.takeStreams()}
+	}
+	return change
 }
 
-// finishAdvance reports what was lost with the incarnations before uid.
-func (p *peer) finishAdvance(uid uint64, deadLetter func()) {
-	deadLetter()
-	if p.isTunnelled() { // the cluster never removes a client, and a client may have missed a node's removal
-		gone, _ := p.markRemoved(uid - 1)
-		p.r.notifyAddressTerminated(gone)
-	}
-}
-
-func (p *peer) advanceIncarnation(uid uint64) (newest uint64, ok bool, deadLetter func()) {
+// observe records which node is at the address. If that replaces another, it ends the old one's
+// connections, streams, queued messages and watches. Watches on an old incarnation's actors stay until it
+// is removed. Unless the change is refused, call finish to report what was lost.
+func (p *peer) observe(input func(*endpoint.State) endpoint.Change) (_ endpoint.Change, finish func()) {
 	p.incarnationMu.Lock()
 	defer p.incarnationMu.Unlock()
 	p.mu.Lock()
-	old := p.uid
-	if uid <= old {
-		p.mu.Unlock()
-		return old, uid == old, func() {}
+	change := p.step(input)
+	n, removed := p.endpoint.Current(), p.endpoint.IsRemoved()
+	gone := p.redirectWatches(change)
+	var conns []*inbound
+	var watchers map[watchKey]uint64
+	if change.Replaced() {
+		p.control.reset()      // messages pushed after p.mu is released are for the new node
+		p.renewWatchesLocked() // a watch may have named it before this node knew it
+		conns = p.inbounds(anyStream)
+		watchers, p.watchers, p.streams = p.watchers, nil, nil
 	}
-	p.previousUID = old
-	p.setUID(uid)
-	awaited := old <= p.removedUID && p.r.removedPeerErr() == nil // any queued messages were sent after the removal
-	conns, watchers := p.resetIncarnation(old, uid)
+	if change.Kind == endpoint.Identified || change.Kind == endpoint.Corrected {
+		p.restoreStreams()
+	}
 	p.mu.Unlock()
-	if old == 0 {
-		return uid, true, func() {}
+	deadLetter := func() {}
+	if change.Replaced() {
+		p.dropOutbound(change, n)
+		closeAll(conns)
+		p.dropWatchers(watchers)
+		deadLetter = p.dropQueued(change, removed)
 	}
-	p.r.log.Info("new incarnation", "member", p.address, "uid", fmt.Sprintf("%x", uid), "old", fmt.Sprintf("%x", old))
-	for _, l := range p.lanes() {
-		l.dropConn(uid)
+	return change, func() {
+		deadLetter()
+		p.r.notifyAddressTerminated(gone)
+		if p.isTunnelled() { // the cluster never removes a client, and a client may have missed a node's removal
+			gone, _ := p.markRemoved(endpoint.Node{Address: n.Address, UID: n.UID - 1})
+			p.r.notifyAddressTerminated(gone)
+		}
 	}
-	closeAll(conns)
-	p.dropWatchers(watchers)
-	if awaited {
-		return uid, true, func() {}
-	}
-	p.r.sys.IncarnationEnded(p.address, old) // its connections are closed, and none to its successor is open yet
-	return uid, true, p.drainUsers(fmt.Errorf("%w: %s restarted", actor.ErrNodeRemoved, p.address), nil)
 }
 
-// resetIncarnation clears the state of the incarnation old, and returns its connections and watchers. p.mu
-// is held.
-func (p *peer) resetIncarnation(old, uid uint64) (conns []*inbound, watchers map[watchKey]uint64) {
-	if old == 0 {
-		for k, w := range p.watching {
-			if w.uid == 0 {
-				w.uid = uid
-				p.watching[k] = w
-			}
-		}
-		return nil, nil
+// dropOutbound closes the connections to the node that n has replaced.
+func (p *peer) dropOutbound(change endpoint.Change, n endpoint.Node) {
+	for _, l := range p.lanes() {
+		l.dropConn(n)
 	}
-	p.control.reset()      // messages pushed after p.mu is released are for the new incarnation
-	p.renewWatchesLocked() // a watch may have named the new incarnation before this node knew it
-	conns = p.inbounds(anyStream)
-	watchers, p.watchers, p.streams = p.watchers, nil, nil
-	return conns, watchers
+	if change.Kind == endpoint.Restarted {
+		p.r.log.Info("new incarnation", "member", p.address, "uid", fmt.Sprintf("%x", n.UID), "old", fmt.Sprintf("%x", change.Old.UID))
+		return
+	}
+	p.r.log.Info("address has changed nodes", "address", p.address, "from", change.Old.Address, "to", n.Address)
+	if t := p.tunnel.Swap(nil); t != nil {
+		t.Close()
+	}
+}
+
+// dropQueued drains the messages for a node that was replaced. removed says whether the new one is removed.
+func (p *peer) dropQueued(change endpoint.Change, removed bool) (deadLetter func()) {
+	if change.OldRemoved && p.r.removedPeerErr() == nil { // any queued messages were sent after the removal
+		return func() {}
+	}
+	p.r.sys.IncarnationEnded(p.address, change.Old.UID) // its connections are closed, and none to its successor is open yet
+	reason := fmt.Errorf("%w: %s restarted", actor.ErrNodeRemoved, p.address)
+	if change.Kind != endpoint.Restarted {
+		reason = fmt.Errorf("%w: %s no longer leads to %s", actor.ErrNodeRemoved, p.address, change.Old.Address)
+	}
+	if removed {
+		return p.drainUsers(reason, p.r.removedPeerErr())
+	}
+	return p.drainUsers(reason, nil)
 }
 
 // inbounds returns the connections of some streams. p.mu is held.
@@ -269,12 +283,12 @@ func closeAll(conns []*inbound) {
 	}
 }
 
-// remove notes that uid, and all incarnations before it, are removed members.
-func (p *peer) remove(uid uint64) { p.beginRemove(uid)() }
+// remove notes that n, and all incarnations before it, are removed members.
+func (p *peer) remove(n endpoint.Node) { p.beginRemove(n)() }
 
 // beginRemove is like remove, but leaves the dead letters and notifications to the function that it returns.
-func (p *peer) beginRemove(uid uint64) (finish func()) {
-	gone, deadLetter := p.markRemoved(uid)
+func (p *peer) beginRemove(n endpoint.Node) (finish func()) {
+	gone, deadLetter := p.markRemoved(n)
 	return func() {
 		deadLetter()
 		p.r.notifyAddressTerminated(gone)
@@ -282,36 +296,36 @@ func (p *peer) beginRemove(uid uint64) (finish func()) {
 	}
 }
 
-func (p *peer) markRemoved(uid uint64) (gone map[watchKey]watch, deadLetter func()) {
+func (p *peer) markRemoved(n endpoint.Node) (gone map[watchKey]watch, deadLetter func()) {
 	p.incarnationMu.Lock()
 	defer p.incarnationMu.Unlock()
 	p.mu.Lock()
-	if uid <= p.removedUID {
-		p.mu.Unlock()
-		return nil, func() {}
+	change := p.endpoint.Removed(n)
+	if change.Kind != endpoint.Unchanged {
+		gone = p.takeWatching(p.endpoint.HasEnded)
 	}
-	p.removedUID = uid
-	gone = p.takeWatching(uid)
-	if p.uid > uid {
+	if change.Kind != endpoint.Ended {
 		p.mu.Unlock()
 		return gone, func() {}
 	}
-	ended := p.uid
-	conns := p.inbounds(func(k streamKey) bool { return k.lane == remotepb.Lane_LANE_USER || p.uid < uid })
-	if p.uid < uid { // the streams belong to an earlier incarnation
+	superseded := change.Old.UID < n.UID // the streams belong to an earlier incarnation
+	conns := p.inbounds(func(k streamKey) bool { return k.lane == remotepb.Lane_LANE_USER || superseded })
+	if superseded {
 		p.streams = nil
-		p.setUID(uid)
+	}
+	if change.Old.UID == 0 {
+		p.restoreStreams()
 	}
 	watchers := p.watchers
 	p.watchers = nil
 	p.mu.Unlock()
 	for _, q := range p.users {
-		q.l.dropConn(0)
+		q.l.dropConn(endpoint.Node{})
 	}
 	closeAll(conns)
 	p.control.reset()
 	p.dropWatchers(watchers)
-	p.r.sys.IncarnationEnded(p.address, ended)
+	p.r.sys.IncarnationEnded(p.address, change.Old.UID)
 	return gone, p.drainUsers(actor.ErrNodeRemoved, p.r.removedPeerErr())
 }
 
@@ -330,7 +344,7 @@ func (r *Remote) removedPeerErr() error {
 // an ended process are closed. A node that cannot be reached counts as dead.
 func (p *peer) knownUIDStillAnswers(claimedUID uint64) bool {
 	p.mu.Lock()
-	known := p.uid
+	known := p.uid()
 	connected := known != 0 && known < claimedUID && len(p.inbounds(anyStream)) > 0
 	p.mu.Unlock()
 	if !connected || p.isTunnelled() {
@@ -338,8 +352,7 @@ func (p *peer) knownUIDStillAnswers(claimedUID uint64) bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), p.r.cfg.HandshakeTimeout/5)
 	defer cancel()
-	probe := newLane(p, remotepb.Lane_LANE_USER, wire.MaxLanes-1) // this index avoids taking over a stream in use
-	c, err := p.r.openConn(ctx, p.address, probe)
+	c, err := p.dial(ctx, p.r.cfg.Dial).handshake(ctx, p.probeLane(), 0)
 	if err != nil {
 		return false
 	}
@@ -347,21 +360,30 @@ func (p *peer) knownUIDStillAnswers(claimedUID uint64) bool {
 	return c.welcome.Uid == known
 }
 
+// probeLane returns a lane for a connection that only finds out who answers. Its index avoids taking over
+// a stream in use.
+func (p *peer) probeLane() *lane { return newLane(p, remotepb.Lane_LANE_USER, wire.MaxLanes-1) }
+
 // attach makes an inbound connection the reader of its stream. before is the reader that it
 // replaces. The error is errForgotten or a denial.
 func (p *peer) attach(c *inbound) (before *inbound, err error) {
-	newest, ok := p.observeUID(c.uid)
+	ip := p.name.callerIP(c)
+	change, finish := p.observe(func(s *endpoint.State) endpoint.Change { return s.Called(c.uid, ip) })
+	if !change.Refused() {
+		finish()
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	switch {
+	switch newest, previous, removed := p.endpoint.Owner(); {
 	case p.forgotten:
 		return nil, errForgotten
-	case !ok || c.uid != p.uid:
-		newest = max(newest, p.uid)
+	case c.uid != newest:
 		d := denyUID(newest, "UID %d at %s was superseded by UID %d; restart that node with a higher UID", c.uid, p.address, newest)
-		d.justReplaced = c.uid == p.previousUID
+		d.justReplaced = c.uid == previous
 		return nil, d
-	case c.uid <= p.removedUID && c.lane == remotepb.Lane_LANE_USER:
+	case p.endpoint.IsAlias():
+		return nil, deny(CodeBusy, "%s has just led to another node", p.address)
+	case c.uid <= removed && c.lane == remotepb.Lane_LANE_USER:
 		return nil, deny(CodeRemoved, "%s with UID %d was removed from the cluster; it can join again with a new UID", p.address, c.uid)
 	}
 	s := p.stream(c.streamKey)

@@ -244,7 +244,7 @@ func (p *peer) stop(pid *pa.PID) error {
 		return errForgotten
 	case !checkID(pid.Id):
 		return fmt.Errorf("%w: id is empty, too long or not UTF-8", actor.ErrNotPortable)
-	case p.isRemoved():
+	case p.endpoint.IsRemoved():
 		return actor.ErrNodeRemoved
 	case !p.control.pushSystem(systemMessage{op: remotepb.System_OP_STOP, target: pid.Id}):
 		return actor.ErrMailboxFull

@@ -18,6 +18,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/remote/internal/endpoint"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -173,6 +174,19 @@ func (r *Remote) startGoroutine(f func()) bool {
 	return true
 }
 
+// untilClose returns a context that is canceled when Close begins.
+func (r *Remote) untilClose() (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(context.Background())
+	go func() {
+		select {
+		case <-r.closeStarted:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	return ctx, cancel
+}
+
 // lookupPeer returns the peer of an address, nil if there is none.
 func (r *Remote) lookupPeer(address string) *peer {
 	if p := r.recent.Load(); p != nil && p.address == address {
@@ -200,11 +214,11 @@ func (r *Remote) ensurePeerUpTo(limit int, address string) *peer {
 	p := r.peers[address]
 	if p == nil && len(r.peers) < limit {
 		p = newPeer(r, address)
-		if t := r.tombstones[address]; !t.expired {
-			p.uid, p.removedUID = t.uid, t.removed
-			p.restoreFromTombstone()
+		if t, ok := r.tombstones[address]; ok && !t.expired {
+			p.endpoint = t.endpoint
+			p.restoreStreamsLocked()
 		}
-		if p.isRemoved() { // restore the effect of markRemoved
+		if p.endpoint.IsRemoved() { // restore the effect of markRemoved
 			for _, q := range p.users {
 				q.refuseErr = r.removedPeerErr()
 			}
@@ -254,7 +268,7 @@ func (r *Remote) peersAt(address string) []*peer {
 	aliases := slices.Collect(maps.Keys(r.aliases))
 	r.mu.Unlock()
 	for _, p := range aliases {
-		if p.address != address && p.isAt(address) {
+		if p.address != address && p.current().Address == address {
 			at = append(at, p)
 		}
 	}
@@ -266,12 +280,15 @@ func (r *Remote) removedUID(address string) uint64 {
 	r.mu.Lock()
 	p, t := r.peers[address], r.tombstones[address]
 	r.mu.Unlock()
-	if p == nil {
-		return t.removed
+	if p != nil {
+		p.mu.Lock()
+		t.endpoint = p.endpoint
+		p.mu.Unlock()
+	} else if t.expired {
+		return 0
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.removedUID
+	_, _, removed := t.endpoint.Owner()
+	return removed
 }
 
 // Service is the receiving end of one kind of control message.
@@ -337,8 +354,9 @@ func (r *Remote) Known(n Node) {
 	}
 	r.ensurePeer(n.Address)
 	for _, p := range r.peersAt(n.Address) {
-		if _, ok, deadLetter := p.advanceIncarnation(n.UID); ok {
-			r.runBriefly(func() { p.finishAdvance(n.UID, deadLetter) })
+		change, finish := p.observe(func(s *endpoint.State) endpoint.Change { return s.Known(endpoint.Node(n)) })
+		if !change.Refused() {
+			r.runBriefly(finish)
 		}
 	}
 }
@@ -362,11 +380,11 @@ func (r *Remote) Removed(n Node) {
 	finish := make([]func(), len(peers))
 	for i, p := range peers {
 		p.mu.Lock()
-		if p.address == n.Address && p.uid == n.UID+1 && p.previousUID != n.UID {
+		if newest, previous, _ := p.endpoint.Owner(); p.address == n.Address && newest == n.UID+1 && previous != n.UID {
 			forward = false
 		}
 		p.mu.Unlock()
-		finish[i] = p.beginRemove(n.UID)
+		finish[i] = p.beginRemove(endpoint.Node(n))
 	}
 	r.runBriefly(func() {
 		for i, p := range peers {

@@ -142,7 +142,7 @@ func TestUnauthorizedPeersAreRefused(t *testing.T) {
 				}
 				if tt.change == nil {
 					if p := b.r.peers["a:1"]; p != nil {
-						t.Errorf("the stranger's claim made a peer of UID %d", p.uid)
+						t.Errorf("the stranger's claim made a peer of UID %d", p.uid())
 					}
 				}
 				if !here.has("code="+tt.code, tt.here) {
@@ -349,8 +349,8 @@ func TestWelcomeWithoutProofIsRefused(t *testing.T) {
 				if bytes.Contains(got, []byte("for b only")) {
 					t.Error("the message went to somebody who did not prove the secret")
 				}
-				if p := a.r.peers["b:1"]; p.uid != 0 {
-					t.Errorf("the impostor's UID %d was believed", p.uid)
+				if p := a.r.peers["b:1"]; p.uid() != 0 {
+					t.Errorf("the impostor's UID %d was believed", p.uid())
 				}
 				if !log.has("code=secret") {
 					t.Errorf("the operator reads %s", &log)

@@ -53,6 +53,8 @@ type PeerStats struct {
 	Queued  int    // bytes of queued or unacknowledged user messages
 	Dropped Drops
 	Lanes   []LaneStats // control first, then the user lanes
+	// LookupError is the last error if DNS lookups of the address keep failing, and "" otherwise.
+	LookupError string
 }
 
 // Drops counts the user messages for one peer that became dead letters here, by
@@ -199,7 +201,8 @@ func (r *Remote) PeerStats() []PeerStats {
 
 func (p *peer) stats() PeerStats {
 	p.mu.Lock()
-	s := PeerStats{Address: p.address, UID: p.uid, Removed: p.isRemoved(), Queued: p.quota.total()}
+	s := PeerStats{Address: p.address, UID: p.uid(), Removed: p.endpoint.IsRemoved(), Queued: p.quota.total()}
+	s.LookupError = p.endpoint.Lookup.Reason(time.Now())
 	p.mu.Unlock()
 	d := &p.drops
 	s.Dropped = Drops{

@@ -5,8 +5,11 @@ import (
 	"math"
 	"net"
 	"sync/atomic"
+	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/remote/internal/endpoint"
 )
 
 // A node that was removed from its cluster rejoins in the same process, under a new UID. That ends all
@@ -43,6 +46,13 @@ func (r *Remote) Reopen(ln net.Listener) (*Remote, error) {
 	}
 	next := newRemote(r.sys, self, ln, r.cfg, r.credentials, r.exposure)
 	next.succession = r.succession
+	for _, p := range r.allPeers() { // it may have to rejoin while DNS is down
+		p.mu.Lock()
+		if p.endpoint.LastSeen().IP != "" {
+			next.tombstones[p.address] = tombstone{endpoint: p.endpoint.Reset(), since: time.Now()}
+		}
+		p.mu.Unlock()
+	}
 	r.succession.current.Store(next)
 	r.dropPeers() // after the switch, so that a watch made in response to a Terminated goes to next
 	next.startLoops()
@@ -53,10 +63,8 @@ func (r *Remote) Reopen(ln net.Listener) (*Remote, error) {
 // all other nodes had been removed.
 func (r *Remote) dropPeers() {
 	for _, p := range r.allPeers() {
-		p.mu.Lock()
-		uid := p.uid
-		p.mu.Unlock()
-		p.remove(math.MaxUint64)
-		r.sys.IncarnationRemoved(p.address, uid)
+		n := p.current()
+		p.remove(endpoint.Node{Address: n.Address, UID: math.MaxUint64})
+		r.sys.IncarnationRemoved(p.address, n.UID)
 	}
 }

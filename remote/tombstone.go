@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/remote/internal/endpoint"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -20,10 +21,10 @@ import (
 
 // tombstone is the state that is kept for a forgotten peer.
 type tombstone struct {
-	uid, removed uint64
-	since        time.Time
-	expired      bool             // only uid and streams still count, to detect duplicates
-	streams      []streamProgress // the progress of incarnation uid, which may resend messages
+	endpoint endpoint.State
+	since    time.Time
+	expired  bool             // only the owner's UID and streams still count, to detect duplicates
+	streams  []streamProgress // the progress of that incarnation, which may resend messages
 }
 
 // streamProgress is the part of a stream that a tombstone keeps.
@@ -49,7 +50,7 @@ func (p *peer) forgetIfUnused(unused time.Duration) {
 	defer p.incarnationMu.Unlock()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.forgotten || !p.isRemoved() && time.Since(p.lastUsedAt) < unused || p.inUse() || !p.forgetQueues() {
+	if p.forgotten || !p.endpoint.IsRemoved() && time.Since(p.lastUsedAt) < unused || p.inUse() || !p.forgetQueues() {
 		return
 	}
 	p.forgotten = true
@@ -63,8 +64,8 @@ func (p *peer) forgetIfUnused(unused time.Duration) {
 	r.recent.CompareAndSwap(p, nil)
 	// An alias gets no tombstone, which would miss later removals and restarts. It has to dial to learn the
 	// current incarnation.
-	if p.uid != 0 && (p.canonical == "" || p.canonical == p.address) {
-		r.tombstones[p.address] = tombstone{p.uid, p.removedUID, time.Now(), false, p.takeStreams()}
+	if p.uid() != 0 && !p.endpoint.IsAlias() {
+		r.tombstones[p.address] = tombstone{endpoint: p.endpoint, since: time.Now(), streams: p.takeStreams()}
 	}
 }
 
@@ -81,12 +82,21 @@ func (p *peer) takeStreams() (all []streamProgress) {
 	return all
 }
 
-// restoreFromTombstone deletes the tombstone of a peer whose incarnation is known, and restores the streams
-// if they belong to that incarnation. r.mu is held, and p.mu unless the peer is new.
-func (p *peer) restoreFromTombstone() {
+// restoreStreams deletes the tombstone of a peer whose owner is known, and restores the streams if they
+// belong to that incarnation. p.mu is held.
+func (p *peer) restoreStreams() {
+	if !p.forgotten && !p.endpoint.IsAlias() {
+		p.r.mu.Lock()
+		defer p.r.mu.Unlock()
+		p.restoreStreamsLocked()
+	}
+}
+
+// restoreStreamsLocked is restoreStreams with r.mu held. A new peer does not need p.mu.
+func (p *peer) restoreStreamsLocked() {
 	t := p.r.tombstones[p.address]
 	delete(p.r.tombstones, p.address)
-	if t.uid != p.uid {
+	if t.endpoint.Current() != p.endpoint.Current() {
 		return
 	}
 	for _, was := range t.streams {
@@ -95,18 +105,6 @@ func (p *peer) restoreFromTombstone() {
 		s.systemSeq.Store(was.systemSeq)
 		s.partial, s.held = was.partial, was.held
 		s.hasHeld.Store(len(s.held) > 0)
-	}
-}
-
-// setUID records a newer incarnation. The peer's first UID may match an expired tombstone, whose streams
-// are then restored. p.mu is held.
-func (p *peer) setUID(uid uint64) {
-	first := p.uid == 0
-	p.uid = uid
-	if first && !p.forgotten {
-		p.r.mu.Lock()
-		defer p.r.mu.Unlock()
-		p.restoreFromTombstone()
 	}
 }
 
@@ -183,7 +181,7 @@ func (r *Remote) sweep(unused time.Duration) {
 		case len(t.streams) == 0:
 			delete(r.tombstones, a)
 		default:
-			t.expired, t.removed = true, 0
+			t.expired = true
 			r.tombstones[a] = t
 		}
 	}

@@ -76,7 +76,7 @@ func (r *Remote) askForRemovals(at string) {
 	for _, p := range r.allPeers() {
 		p.mu.Lock()
 		for _, w := range p.watching {
-			watched[Node{Address: cmp.Or(p.canonical, p.address), UID: w.uid}] = struct{}{}
+			watched[Node{Address: p.endpoint.Current().Address, UID: w.uid}] = struct{}{}
 		}
 		p.mu.Unlock()
 	}
@@ -154,14 +154,9 @@ func (p *peer) isTunnelled() bool { return p.r.ln == nil || actor.IsTunnelAddres
 // responded.
 var errDisconnectedTooLong = errors.New("remote: disconnected for too long")
 
-// dial opens a connection for a lane, inside a tunnel if either side is a client.
-func (l *lane) dial(ctx context.Context) (net.Conn, error) {
-	p := l.p
+// dialInTunnel opens a connection inside the tunnel. A client opens the tunnel if necessary.
+func (p *peer) dialInTunnel(ctx context.Context, _ string) (net.Conn, error) {
 	switch t := p.tunnel.Load(); {
-	case l.kind == remotepb.Lane_LANE_CONTROL && !p.isTunnelled():
-		return dialHedged(ctx, p.address, p.r.cfg.Dial)
-	case l.kind == remotepb.Lane_LANE_TUNNEL || !p.isTunnelled():
-		return p.r.cfg.Dial(ctx, p.address)
 	case t != nil:
 		return t.Dial()
 	case p.r.ln == nil:
@@ -181,7 +176,7 @@ func (p *peer) dialTunnel(ctx context.Context) (net.Conn, error) {
 	if t := p.tunnel.Load(); t != nil {
 		return t.Dial()
 	}
-	c, err := p.r.openConn(ctx, p.address, newLane(p, remotepb.Lane_LANE_TUNNEL, 0))
+	c, err := p.open(ctx, newLane(p, remotepb.Lane_LANE_TUNNEL, 0))
 	if refusedWith(err, CodeMalformed) {
 		return nil, refused(CodeVersion, "%s runs a release that does not support tunnels", p.address)
 	}

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/remote/internal/endpoint"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -567,7 +568,7 @@ func TestForgottenPeerStaysForgotten(t *testing.T) {
 		a.r.Removed(b.node)
 		time.Sleep(time.Second)
 		b = c.start("b:1", 3)
-		found.observeUID(3)
+		found.observe(func(s *endpoint.State) endpoint.Change { return s.Called(3, "") })
 		a.r.Known(b.node)
 		a.tell(b.pid("box/1"), "1")
 		time.Sleep(time.Second)

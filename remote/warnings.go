@@ -7,7 +7,7 @@ import (
 
 // expectedRefusals are refusals that are normal while members come and go. A node that was removed
 // or is stopping knows it, and a removal was logged where it was decided.
-var expectedRefusals = []string{CodeRemoved, CodeClosing}
+var expectedRefusals = []string{CodeRemoved, CodeClosing, codeMoved}
 
 // warnRefused logs why the other side refuses a connection, if err says that it does.
 func (r *Remote) warnRefused(err error, msg string, args ...any) {

@@ -9,6 +9,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/remote/internal/endpoint"
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
@@ -24,9 +25,6 @@ type watch struct {
 	// number distinguishes it from an earlier watch with the same key, whose Terminated may be in transit.
 	number uint64
 }
-
-// isRemoved reports whether the newest incarnation is a removed member. p.mu is held.
-func (p *peer) isRemoved() bool { return p.uid != 0 && p.uid <= p.removedUID }
 
 // watch begins a watch of a local actor on pid. It is idempotent.
 func (p *peer) watch(pid, watcher *pa.PID) error {
@@ -57,8 +55,8 @@ func (p *peer) addWatching(key watchKey, pid *pa.PID, uid uint64) (gone bool, er
 	if p.forgotten {
 		return false, errForgotten
 	}
-	uid = cmp.Or(uid, p.uid)
-	if uid != 0 && uid <= p.removedUID {
+	uid = cmp.Or(uid, p.uid())
+	if uid != 0 && p.endpoint.HasEnded(uid) {
 		return true, nil
 	}
 	if w, ok := p.watching[key]; ok {
@@ -73,7 +71,7 @@ func (p *peer) addWatching(key watchKey, pid *pa.PID, uid uint64) (gone bool, er
 	for _, s := range p.streams {
 		delete(s.held, key) // it belongs to an earlier watch, perhaps of another actor with this name
 	}
-	if uid >= p.uid { // a later incarnation must not get the watch, which would never be canceled
+	if uid >= p.uid() { // a later incarnation must not get the watch, which would never be canceled
 		p.pushWatch(key)
 	}
 	return false, nil
@@ -87,7 +85,7 @@ func (p *peer) pushWatch(key watchKey) {
 // renewWatchesLocked sends the watches on the present incarnation once more. p.mu is held.
 func (p *peer) renewWatchesLocked() {
 	for k, w := range p.watching {
-		if w.uid == p.uid {
+		if w.uid == p.uid() {
 			p.pushWatch(k)
 		}
 	}
@@ -107,17 +105,35 @@ func (p *peer) unwatch(pid, watcher *pa.PID) error {
 		return nil
 	}
 	delete(p.watching, key)
-	if w.uid >= p.uid {
+	if w.uid >= p.uid() {
 		p.control.pushSystem(systemMessage{op: remotepb.System_OP_UNWATCH, target: id, other: watcher.Id})
 	}
 	return nil
 }
 
-// takeWatching removes and returns the watches on incarnations up to uid. p.mu is held.
-func (p *peer) takeWatching(uid uint64) map[watchKey]watch {
+// redirectWatches adapts the watches to a change of the node at the address. Those that were made before
+// its owner was known are for the owner. It returns the watches that have ended, since their node is no
+// longer reached through this alias. p.mu is held.
+func (p *peer) redirectWatches(change endpoint.Change) (gone map[watchKey]watch) {
+	switch {
+	case change.Kind == endpoint.Identified || change.Kind == endpoint.Corrected:
+		for k, w := range p.watching {
+			if w.uid == change.Old.UID {
+				w.uid = p.uid()
+				p.watching[k] = w
+			}
+		}
+	case change.Kind == endpoint.Redirected && change.Old.Address != p.address:
+		return p.takeWatching(func(uid uint64) bool { return uid == change.Old.UID })
+	}
+	return nil
+}
+
+// takeWatching removes and returns the watches on some incarnations. p.mu is held.
+func (p *peer) takeWatching(which func(uid uint64) bool) map[watchKey]watch {
 	taken := make(map[watchKey]watch)
 	for k, w := range p.watching {
-		if w.uid <= uid {
+		if which(w.uid) {
 			taken[k] = w
 			delete(p.watching, k)
 		}
@@ -144,7 +160,7 @@ func (p *peer) sendTerminated(watcher *pa.PID, m *pa.Terminated) error {
 		return nil // it has unwatched, or its incarnation is gone
 	}
 	q := p.queueFor(key.watcher)
-	t := pendingTerminated{p.uid, systemMessage{
+	t := pendingTerminated{p.uid(), systemMessage{
 		op: remotepb.System_OP_TERMINATED, target: key.watcher, other: key.watchee, why: uint32(m.Why), lane: q.l.index, watch: number,
 	}}
 	if q.orderTerminated(&t) {
@@ -188,7 +204,7 @@ func (q *userQueue) orderTerminated(t *pendingTerminated) bool {
 func (p *peer) pushTerminated(t pendingTerminated) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.uid == t.uid && !p.isRemoved() {
+	if p.uid() == t.uid && !p.endpoint.IsRemoved() {
 		p.control.pushSystem(t.message)
 	}
 }
@@ -310,7 +326,7 @@ func (p *peer) handleWatch(c *inbound, m *remotepb.System) {
 func (p *peer) addWatcher(c *inbound, key watchKey, number uint64) (added, full bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if c.uid != p.uid || p.isRemoved() {
+	if c.uid != p.uid() || p.endpoint.IsRemoved() {
 		return false, false
 	}
 	if _, renewed := p.watchers[key]; !renewed && len(p.watchers) >= p.r.cfg.MaxWatches {
@@ -339,7 +355,7 @@ func (r *Remote) notifyTerminated(address string, key watchKey, why pa.Terminate
 	for _, p := range r.peersAt(address) {
 		p.mu.Lock()
 		w, ok := p.watching[key]
-		if ok = ok && w.uid == p.uid && (upTo == 0 || w.number <= upTo); ok {
+		if ok = ok && w.uid == p.uid() && (upTo == 0 || w.number <= upTo); ok {
 			delete(p.watching, key)
 		}
 		p.mu.Unlock()

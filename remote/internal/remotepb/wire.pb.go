@@ -149,6 +149,7 @@ type Hello struct {
 	Compressions  []string               `protobuf:"bytes,9,rep,name=compressions,proto3" json:"compressions,omitempty"`                      // that this side can write, best first
 	AckTimeout    uint32                 `protobuf:"varint,10,opt,name=ack_timeout,json=ackTimeout,proto3" json:"ack_timeout,omitempty"`      // ms that this side waits for an acknowledgement; 0 = unknown
 	MaxAckDelay   uint32                 `protobuf:"varint,11,opt,name=max_ack_delay,json=maxAckDelay,proto3" json:"max_ack_delay,omitempty"` // ms by which acknowledgements of steady user traffic may be delayed; 0 = as usual
+	Expect        uint64                 `protobuf:"fixed64,12,opt,name=expect,proto3" json:"expect,omitempty"`                               // the UID that the other side must have, at a remembered IP address; 0 = any
 	Nonce         []byte                 `protobuf:"bytes,15,opt,name=nonce,proto3" json:"nonce,omitempty"`                                   // 32 random bytes: this side has a join secret and wants it proved; absent: it has none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -257,6 +258,13 @@ func (x *Hello) GetAckTimeout() uint32 {
 func (x *Hello) GetMaxAckDelay() uint32 {
 	if x != nil {
 		return x.MaxAckDelay
+	}
+	return 0
+}
+
+func (x *Hello) GetExpect() uint64 {
+	if x != nil {
+		return x.Expect
 	}
 	return 0
 }
@@ -1235,7 +1243,7 @@ var File_pando_remote_wire_proto protoreflect.FileDescriptor
 
 const file_pando_remote_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x17pando/remote/wire.proto\x12\x0fpando.remote.v1\"\xe9\x02\n" +
+	"\x17pando/remote/wire.proto\x12\x0fpando.remote.v1\"\x81\x03\n" +
 	"\x05Hello\x12\x1f\n" +
 	"\vmin_version\x18\x01 \x01(\rR\n" +
 	"minVersion\x12\x1f\n" +
@@ -1251,7 +1259,8 @@ const file_pando_remote_wire_proto_rawDesc = "" +
 	"\vack_timeout\x18\n" +
 	" \x01(\rR\n" +
 	"ackTimeout\x12\"\n" +
-	"\rmax_ack_delay\x18\v \x01(\rR\vmaxAckDelay\x12\x14\n" +
+	"\rmax_ack_delay\x18\v \x01(\rR\vmaxAckDelay\x12\x16\n" +
+	"\x06expect\x18\f \x01(\x06R\x06expect\x12\x14\n" +
 	"\x05nonce\x18\x0f \x01(\fR\x05nonce\"!\n" +
 	"\tChallenge\x12\x14\n" +
 	"\x05nonce\x18\x01 \x01(\fR\x05nonce\"\x19\n" +

@@ -37,6 +37,7 @@ func Layers() []Layer {
 		{Dir: "remote/textfile"},
 		{Dir: "remote/throttle"},
 		{Dir: "remote/rawsocket", Imports: []string{"remote/internal/tcppair"}},
+		{Dir: "remote/internal/endpoint", Pure: true},
 		{Dir: "remote/internal/tcppair", Support: true},
 		{Dir: "clusterd/wholefile"},
 		{Dir: "mailbox"},

@@ -1,0 +1,205 @@
+package remote
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"sync/atomic"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/remote/internal/endpoint"
+)
+
+const (
+	// nameHeadStart is how long a dial by name runs alone. It is also the pause before it is repeated.
+	nameHeadStart = 100 * time.Millisecond
+	// minRecheck and maxRecheck bound the pause between the probes of a doubtful name.
+	minRecheck = time.Second
+	maxRecheck = time.Minute
+)
+
+// hostname dials a peer whose address has a name. DNS may be down, slow, stale or wrong, so it also tries
+// the IP address at which the peer was last seen, and keeps checking a name that failed or is an alias.
+type hostname struct {
+	p          *peer
+	port       string
+	rechecking atomic.Bool
+}
+
+// newHostname returns nil unless p's address is dialed, and needs a lookup.
+func newHostname(p *peer) *hostname {
+	host, port, err := net.SplitHostPort(p.address)
+	if _, notIP := netip.ParseAddr(host); err != nil || notIP == nil || actor.IsTunnelAddress(p.address) {
+		return nil
+	}
+	return &hostname{p: p, port: port}
+}
+
+// open opens a connection for a lane. The two dials race, but their handshakes run in turn, since two
+// connections of one lane to the same node would replace each other. A failure at the remembered address
+// proves nothing, so the error is always that of the name.
+func (h *hostname) open(ctx context.Context, l *lane) (c *outbound, err error) {
+	p := h.p
+	race, finish := context.WithCancel(ctx)
+	defer finish()
+	tick := time.NewTicker(nameHeadStart)
+	defer tick.Stop()
+	dialName := func() <-chan attempt { // it outlasts the race, to report a lookup that is too slow
+		return h.start(race, func() attempt { return h.dial(ctx, l.hedged(p.r.cfg.Dial)) })
+	}
+	var tried endpoint.Location
+	var byIP <-chan attempt
+	var ipErr error
+	for byName, named := dialName(), false; !named || byIP != nil; {
+		select {
+		case a := <-byName:
+			c, err = a.handshake(ctx, l, 0)
+			if err == nil && c.welcome.Address == p.address || a.conn != nil && a.conn.RemoteAddr().String() == h.lastSeen().IP {
+				return c, err
+			}
+			byName, named = nil, true
+		case a := <-byIP:
+			var found *outbound
+			if found, ipErr = a.handshake(ctx, l, tried.UID); ipErr == nil {
+				if c != nil {
+					c.Close()
+				}
+				return found, nil
+			}
+			byIP = nil
+		case <-ctx.Done():
+			if c != nil {
+				c.Close()
+			}
+			return nil, cmp.Or(err, fmt.Errorf("remote: dial %s: %w", p.address, ctx.Err()))
+		case <-tick.C:
+			if byName == nil && err != nil { // the peer may be about to listen at its new address
+				byName = dialName()
+			}
+		}
+		if last := h.lastSeen(); last != tried && last.IP != "" {
+			tried, byIP = last, h.start(race, func() attempt { return p.dial(race, l.hedged(h.dialRemembered(last.IP))) })
+		}
+	}
+	if refusedWith(ipErr, CodeSecret) && !refusedWith(err, CodeSecret) {
+		p.secretRefusals.Add(1)
+	}
+	return c, err
+}
+
+// start dials in the background. It closes a connection that has not been received when race is done.
+func (h *hostname) start(race context.Context, dial func() attempt) <-chan attempt {
+	result := make(chan attempt)
+	deliver := func(a attempt) {
+		select {
+		case result <- a:
+		case <-race.Done():
+			if a.conn != nil {
+				a.conn.Close()
+			}
+		}
+	}
+	if !h.p.r.startGoroutine(func() { deliver(dial()) }) {
+		go deliver(attempt{err: ErrClosed})
+	}
+	return result
+}
+
+// dial dials the name, and records whether it was resolved.
+func (h *hostname) dial(ctx context.Context, dial dialFunc) attempt {
+	p := h.p
+	a := p.dial(ctx, dial)
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return a
+	}
+	failure, failed := errors.AsType[*net.DNSError](a.err)
+	p.mu.Lock()
+	report := failed && p.endpoint.Lookup.Failed(time.Now(), failure.Error())
+	recovered := !failed && p.endpoint.Lookup.Succeeded()
+	p.mu.Unlock()
+	if report {
+		p.r.log.Warn("cannot resolve address", "to", p.address, "error", failure)
+	}
+	if recovered {
+		p.r.log.Info("address resolves again", "to", p.address)
+	}
+	h.startRecheck()
+	return a
+}
+
+// dialRemembered dials an IP address at which the peer was seen.
+func (h *hostname) dialRemembered(ip string) dialFunc {
+	return func(ctx context.Context, address string) (net.Conn, error) {
+		return h.p.r.cfg.DialRemembered(ctx, address, ip)
+	}
+}
+
+// lastSeen returns where the peer was last seen, if that can be dialed.
+func (h *hostname) lastSeen() endpoint.Location {
+	if h.p.r.cfg.DialRemembered == nil {
+		return endpoint.Location{}
+	}
+	h.p.mu.Lock()
+	defer h.p.mu.Unlock()
+	return h.p.endpoint.LastSeen()
+}
+
+// startRecheck starts probing the name if it is doubtful. Open connections need no lookups, so they would
+// otherwise hide that DNS is correct again.
+func (h *hostname) startRecheck() {
+	if h.isDoubtful() && !h.rechecking.Swap(true) {
+		h.p.r.startGoroutine(h.recheck)
+	}
+}
+
+func (h *hostname) isDoubtful() bool {
+	h.p.mu.Lock()
+	defer h.p.mu.Unlock()
+	return h.p.endpoint.IsAlias() || h.p.endpoint.Lookup.IsFailing()
+}
+
+// recheck probes the name for as long as it is doubtful and has connections.
+func (h *hostname) recheck() {
+	defer h.rechecking.Store(false)
+	p := h.p
+	for pause := minRecheck; ; pause = min(2*pause, maxRecheck) {
+		select {
+		case <-time.After(pause):
+		case <-p.r.closeStarted:
+			return
+		}
+		if !h.isDoubtful() || !p.control.l.isConnected() && !p.isBusy() {
+			return
+		}
+		ctx, cancel := p.r.untilClose()
+		if c, err := h.dial(ctx, p.r.cfg.Dial).handshake(ctx, p.probeLane(), 0); err == nil {
+			_ = p.handleWelcome(c) // a refusal leaves everything as it is
+			c.Close()
+		}
+		cancel()
+	}
+}
+
+// dialedIP returns the ip:port of an outbound connection, or "" if it need not or cannot be remembered.
+func (h *hostname) dialedIP(conn net.Conn) string {
+	if h == nil {
+		return ""
+	}
+	if _, err := netip.ParseAddrPort(conn.RemoteAddr().String()); err != nil {
+		return ""
+	}
+	return conn.RemoteAddr().String()
+}
+
+// callerIP is like dialedIP for an inbound connection. It uses the advertised port.
+func (h *hostname) callerIP(conn net.Conn) string {
+	ip, _, err := net.SplitHostPort(h.dialedIP(conn))
+	if err != nil {
+		return ""
+	}
+	return net.JoinHostPort(ip, h.port)
+}
