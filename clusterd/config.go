@@ -308,8 +308,8 @@ func (c *Config) checkStrategy(field string, s downing.Strategy, fault func(form
 func (c *Config) checkTransport() error {
 	var err error
 	if t := c.Transport; t.TLS != nil || t.TLSFiles != (remote.TLSFiles{}) || t.Secrets != nil || t.SecretFile != "" || t.Plaintext ||
-		t.Expose != nil || t.Dial != nil || t.Logger != nil {
-		err = errors.New("in Transport, TLS, TLSFiles, Secrets, SecretFile, Plaintext, Expose, Dial and Logger must be zero: the node sets them from clusterd.Config")
+		t.Expose != nil || t.Dial != nil || t.DialRemembered != nil || t.Logger != nil {
+		err = errors.New("in Transport, TLS, TLSFiles, Secrets, SecretFile, Plaintext, Expose, Dial, DialRemembered and Logger must be zero: the node sets them from clusterd.Config")
 	}
 	address := cmp.Or(c.Advertise, c.Listen)
 	if checkAddress(address, false) != nil || isUnspecified(address) {

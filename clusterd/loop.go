@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
@@ -46,6 +45,7 @@ func (n *Node) loop() {
 		}
 		now := time.Now()
 		n.logDroppedPackets(now)
+		n.reportHandshakes()
 		n.tick(now)
 		if n.processReady(now) && !n.rejoin() || n.exitLoop {
 			return
@@ -145,12 +145,25 @@ func (n *Node) handleSendFailed(f sendFailed) {
 	if refused := (*remote.RefusedError)(nil); errors.As(f.err, &refused) && refused.Code != remote.CodeClosing {
 		in.Refused, in.Exceed = refused.Text, refused.Exceed
 	}
-	if unknown := (*net.DNSError)(nil); errors.As(f.err, &unknown) && n.upSince.IsZero() {
-		n.log.Warn("cannot resolve address", "to", f.to.Address, "error", unknown)
-	}
 	if err := n.stepCore(in); err != nil {
 		n.log.Debug("failed send ignored", "to", f.to, "error", err)
 	}
+}
+
+// reportHandshakes tells a core that seeks a cluster which control lanes have connected since the last
+// call. It follows the inbox, so that an earlier failure cannot cancel a connection that is open.
+func (n *Node) reportHandshakes() {
+	if !n.upSince.IsZero() || len(n.core.Snapshot().Members) > 0 {
+		return
+	}
+	inc := n.incarnation.Load()
+	counts := map[string]uint64{}
+	for _, p := range inc.remote.PeerStats() {
+		if counts[p.Address] = p.Lanes[0].Connects; counts[p.Address] > inc.handshakes[p.Address] {
+			_ = n.stepCore(seedjoin.Connected{Address: p.Address}) // never refused
+		}
+	}
+	inc.handshakes = counts
 }
 
 // tick passes time on to the core and to the services that wait for it.

@@ -163,6 +163,8 @@ type incarnation struct {
 	removed atomic.Bool    // the engine's snapshots do not show the node's own removal
 
 	knowsEarlierRemovals bool // see applyEarlierRemovals; owned by the loop goroutine
+
+	handshakes map[string]uint64 // see reportHandshakes; owned by the loop goroutine
 }
 
 // self is the incarnation that this node is now.
@@ -285,7 +287,7 @@ func (n *Node) assemble(ln net.Listener) error {
 	}
 	n.core = c
 	transport := n.cfg.transport()
-	transport.Dial, transport.Logger = n.cfg.Harness.Dial, n.cfg.Logger
+	transport.Dial, transport.DialRemembered, transport.Logger = n.cfg.Harness.Dial, n.cfg.Harness.DialRemembered, n.cfg.Logger
 	r, err := remote.Listen(n.sys, ln, transport)
 	if err != nil {
 		return fmt.Errorf("clusterd: %w", err)

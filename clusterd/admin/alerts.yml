@@ -39,6 +39,13 @@ groups:
     annotations:
       summary: "Two members cannot reach each other, although others reach both."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
+  - alert: PandoAddressUnresolved
+    expr: pando_problems{code="address_unresolved"} > 0
+    for: 5m
+    labels: {severity: warning, code: address_unresolved}
+    annotations:
+      summary: "DNS lookups of the address of another node keep failing."
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoSeparateCluster
     expr: pando_problems{code="separate_cluster"} > 0
     for: 2m

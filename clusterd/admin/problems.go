@@ -32,14 +32,14 @@ func (l *problemList) add(c *health.Condition, member, text, remedy string) {
 
 // problems lists urgent problems first, and within each group those of the whole cluster.
 func problems(o Overview) []Problem {
-	all := o.Cluster.problems()
+	all := o.membershipProblems()
 	if i := slices.IndexFunc(o.Nodes, func(n Report) bool { return n.OtherCluster != "" }); i >= 0 { // all reports agree
 		all.add(health.SeparateCluster, "", o.Nodes[i].OtherCluster, yieldRemedy)
 	}
 	all = slices.Concat(all, o.shardProblems(), o.ringProblems())
 	gone := o.Cluster.unreachable()
 	for _, address := range gone {
-		all.add(health.MembersUnreachable, address, "it is not responding: its process has exited or is paused, or the network is partitioned", o.Cluster.unreachableRemedy())
+		all.add(health.MembersUnreachable, address, "it is not responding: its process has exited or is paused, or the network is partitioned", o.unreachableRemedy())
 	}
 	for _, n := range o.Nodes {
 		if !slices.Contains(gone, n.Address) {
@@ -56,18 +56,19 @@ func problems(o Overview) []Problem {
 	return all
 }
 
-func (c Cluster) problems() (all problemList) {
+func (o Overview) membershipProblems() (all problemList) {
+	c := o.Cluster
 	switch {
 	case c.ShuttingDown:
 		all.add(health.ShuttingDown, "", "the whole cluster is shutting down", "wait until all nodes have stopped, then start them again")
 	case c.NoQuorum:
-		all.add(health.QuorumLost, "", fmt.Sprintf("%s has no quorum because it cannot reach %s", c.Node, abbreviate(c.unreachable())), quorumRemedy)
+		all.add(health.QuorumLost, "", fmt.Sprintf("%s has no quorum because it cannot reach %s", c.Node, abbreviate(c.unreachable())), fmt.Sprintf(quorumRemedy, o.connectionFault()))
 	case !c.Converged && len(c.Members) > 0:
 		all.add(health.ViewPending, "", "a new view is pending", "wait a few seconds; if it persists, run pandoctl status on other nodes to find unreachable members")
 	}
 	for _, l := range c.BrokenLinks {
 		all.add(health.LinkBroken, "", fmt.Sprintf("the link between %s and %s is broken, although other nodes reach both", l[0], l[1]),
-			"check their logs for a rejected certificate, then the network between them; if the link stays broken, one of them is removed until it is restored")
+			"check their logs for a rejected certificate, then "+o.connectionFault()+" between them; if the link stays broken, one of them is removed until it is restored")
 	}
 	return all
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
@@ -16,17 +17,27 @@ const (
 	rebuildRemedy = "they are rebuilt automatically if enough nodes are running; do not stop another node until pandoctl safe-to-stop allows it"
 	spaceRemedy   = "delete entities, or move its directory to a larger disk"
 	ringRemedy    = "restart the missing nodes with their directories, or at their old addresses if they had no directory. If the directories are lost, restore the remaining data into a new cluster"
-	quorumRemedy  = "if those members are running, repair the network; if they have stopped, restart them with their directories at the same addresses; " +
+	quorumRemedy  = "if those members are running, repair %s; if they have stopped, restart them with their directories at the same addresses; " +
 		"if they are lost or have new addresses, make sure that their old processes have exited, then run pandoctl recover on a member that is up " +
 		"(if it accepts no commands, restart the remaining members with their directories, which loses in-memory state)"
 )
 
 // unreachableRemedy suggests no removal without a quorum, since none can be agreed then.
-func (c Cluster) unreachableRemedy() string {
-	if c.NoQuorum {
+func (o Overview) unreachableRemedy() string {
+	if o.Cluster.NoQuorum {
 		return "restore the quorum; until then it cannot be removed, not even by pandoctl down"
 	}
-	return "restart it with its directory, or repair the network; a cluster with a quorum removes it automatically in the meantime"
+	return "restart it with its directory, or repair " + o.connectionFault() + "; a cluster with a quorum removes it automatically in the meantime"
+}
+
+// connectionFault names what probably keeps running members from reaching each other.
+func (o Overview) connectionFault() string {
+	for _, n := range o.Nodes {
+		if slices.ContainsFunc(n.Findings, func(p Problem) bool { return p.Code == health.AddressUnresolved.Code }) {
+			return "DNS"
+		}
+	}
+	return "the network"
 }
 
 // missingNodesRemedy is the remedy for a cluster with fewer nodes than its replication factor.

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -69,6 +70,17 @@ func TestBackupPrecedesTheRestartOfANeededStore(t *testing.T) {
 		o.Nodes[i].Store.Fault = "the store's files were deleted"
 		if remedy := problems(o)[0].Remedy; strings.HasPrefix(remedy, "first save its store") != want {
 			t.Errorf("with %d failed stores: got %q; want a backup first: %t", i+1, remedy, want)
+		}
+	}
+}
+
+func TestFailingLookupsAreNotBlamedOnNetwork(t *testing.T) {
+	o := threeReplicas()
+	o.Cluster.Members[1].Reachable, o.Cluster.BrokenLinks = false, [][2]string{{"a", "c"}}
+	o.Nodes[0].Findings = []Problem{{Code: "address_unresolved"}}
+	for _, o.Cluster.NoQuorum = range []bool{false, true} {
+		if remedies := fmt.Sprint(problems(o)); strings.Contains(remedies, "repair the network") || !strings.Contains(remedies, "repair DNS") {
+			t.Errorf("got %s, want DNS repaired", remedies)
 		}
 	}
 }

@@ -88,7 +88,7 @@ func (o Overview) membershipRisks(address string) []string {
 			unready = append(unready, n.Address)
 		}
 	}
-	risks := o.Cluster.problems().texts()
+	risks := o.membershipProblems().texts()
 	if len(silent) > 0 {
 		risks = append(risks, "no response from "+abbreviate(silent))
 	}

@@ -173,7 +173,7 @@ func start(cfg Config) (*Client, error) {
 	c.stamp.Client = rand.Uint64()
 	c.hold.maxBytes = int64(cmp.Or(cfg.Transport.QueueBytes, defaultQueueBytes))
 	cfg.Transport.UserLanes = cmp.Or(cfg.Transport.UserLanes, 1)
-	cfg.Transport.Dial = c.watchedDialer(cfg.Transport.Dial)
+	c.watchDials(&cfg.Transport)
 	r, err := remote.Connect(sys, cfg.Transport)
 	if err == nil {
 		c.remote.Store(r)

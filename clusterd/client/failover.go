@@ -164,7 +164,7 @@ func (c *Client) noteIncarnation(at string) {
 		if now := actor.NodePID(at, p.UID); p.Address == at && now.Id != before.Id {
 			c.setGateway(now)
 			if _, uid, known := actor.CutUID(before.Id); known {
-				r.Removed(remote.Node{Address: at, UID: uid})
+				c.sys.IncarnationRemoved(at, uid) // not Removed: a stale name may have led to a node that still runs
 			}
 		}
 	}

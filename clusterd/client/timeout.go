@@ -10,6 +10,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/remote/rawsocket"
 )
 
@@ -29,26 +30,41 @@ type inflight struct {
 	connected atomic.Bool // a dial has succeeded meanwhile
 }
 
-type dialer = func(ctx context.Context, address string) (net.Conn, error)
-
-// watchedDialer returns a dialer whose connections tell the client when bytes arrive.
-func (c *Client) watchedDialer(dial dialer) dialer {
+// watchDials makes the connections of a transport tell the client when bytes arrive.
+func (c *Client) watchDials(t *remote.Config) {
+	dial, dialRemembered := t.Dial, t.DialRemembered
+	if dial == nil && dialRemembered == nil {
+		dialRemembered = func(ctx context.Context, _, ip string) (net.Conn, error) { return dialTCP(ctx, ip) }
+	}
 	if dial == nil {
-		dial = func(ctx context.Context, address string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, "tcp", address)
-		}
+		dial = dialTCP
 	}
-	return func(ctx context.Context, address string) (net.Conn, error) {
+	t.Dial = func(ctx context.Context, address string) (net.Conn, error) {
 		conn, err := dial(ctx, address)
-		if err != nil {
-			return nil, err
-		}
-		// Only the first counts: a proxy may accept and close one after the other.
-		if w := c.inflight.Load(); w != nil && w.address == address && !w.connected.Swap(true) {
-			w.silence.Reset(silenceTimeout)
-		}
-		return &watchedConn{rawsocket.New(conn), c, address}, nil
+		return c.watchConn(conn, address, err)
 	}
+	if dialRemembered != nil {
+		t.DialRemembered = func(ctx context.Context, address, ip string) (net.Conn, error) {
+			conn, err := dialRemembered(ctx, address, ip)
+			return c.watchConn(conn, address, err)
+		}
+	}
+}
+
+func dialTCP(ctx context.Context, address string) (net.Conn, error) {
+	return new(net.Dialer).DialContext(ctx, "tcp", address)
+}
+
+// watchConn wraps the result of a dial to the member at address.
+func (c *Client) watchConn(conn net.Conn, address string, err error) (net.Conn, error) {
+	if err != nil {
+		return nil, err
+	}
+	// Only the first counts: a proxy may accept and close one after the other.
+	if w := c.inflight.Load(); w != nil && w.address == address && !w.connected.Swap(true) {
+		w.silence.Reset(silenceTimeout)
+	}
+	return &watchedConn{rawsocket.New(conn), c, address}, nil
 }
 
 // watchedConn is a connection to a member whose reads restart the silence timeout.

@@ -15,6 +15,8 @@ type Node struct {
 	// Listen and Dial replace TCP; nil = TCP.
 	Listen func(address string) (net.Listener, error)
 	Dial   func(ctx context.Context, address string) (net.Conn, error)
+	// DialRemembered is that of remote.Config.
+	DialRemembered func(ctx context.Context, address, ip string) (net.Conn, error)
 	// Killed ends the node at once when it is closed; nil = never.
 	Killed <-chan struct{}
 	// Gate pauses the node's loop; nil = never.
