@@ -31,7 +31,6 @@ func (m *Machine) updateCandidacy() {
 	switch {
 	case may && !m.isCandidate():
 		m.candidateSince, m.stalled, m.candidateStamp, m.nextProbe = m.now, 0, m.nextStamp(), m.now
-		m.delayedSince = time.Time{}
 	case !may && m.isCandidate():
 		m.stepDown()
 	}
@@ -199,11 +198,15 @@ func (m *Machine) votesSufficeAt() time.Time {
 func (m *Machine) inviteWait() time.Duration { return max(m.cfg.Found/6, minInviteWait) }
 
 func (m *Machine) maybeForm() {
+	owed := slices.ContainsFunc(m.contacts, m.owesAnswer)
+	if !owed {
+		m.delayedSince = time.Time{}
+	}
 	at := m.formAt()
 	if at.IsZero() || m.now.Before(at) {
 		return
 	}
-	if m.delayedSince.IsZero() && !m.cfg.FoundAlone && slices.ContainsFunc(m.contacts, m.owesAnswer) {
+	if m.delayedSince.IsZero() && !m.cfg.FoundAlone && owed {
 		m.delayedSince = m.now
 		return
 	}

@@ -57,7 +57,8 @@ type Config struct {
 	// when an operator requests a [Dissolve].
 	Durable bool
 	// FoundAlone lets the first seed form a cluster even if a majority of the seeds does not
-	// respond, and without waiting for one that only completes handshakes. It overrides rule S1. It is required if Seeds is empty and Expect is zero.
+	// respond, and without waiting for one that only completes handshakes. It overrides rule S1.
+	// It is required if Seeds is empty and Expect is zero.
 	FoundAlone bool
 	// Found is how long a first seed collects replies before it forms a cluster (T_found in
 	// protocol.md). The default is 3 s.

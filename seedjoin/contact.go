@@ -38,8 +38,9 @@ type contact struct {
 	stamp     Stamp // of the probe that reply answers
 	repliedAt time.Time
 
-	connected  bool      // a handshake has completed, and no send has failed since
+	connected  bool      // a handshake has completed, and no probe has failed since
 	answeredAt time.Time // of the last Answer since a send failed; zero = none
+	claimedAt  time.Time // of the last message from another process that advertises address; zero = none
 
 	identity  member.Identity // with replyCluster
 	stores    Stores          // the data identity that it last reported; kept when its process restarts
@@ -92,7 +93,8 @@ func (c *contact) setCluster(id member.Identity, lease, firsthand bool) {
 	c.reply, c.identity, c.lease, c.firsthand = replyCluster, id, lease, firsthand
 }
 
-// expireContacts drops learned contacts and reports of a cluster that are older than GiveUp.
+// expireContacts drops learned contacts and reports of a cluster that are older than GiveUp. An
+// alias of this process expires once no probe has returned through it for T_found.
 func (m *Machine) expireContacts() {
 	old := m.now.Add(-m.cfg.GiveUp)
 	m.contacts = slices.DeleteFunc(m.contacts, func(c *contact) bool {
@@ -101,6 +103,9 @@ func (m *Machine) expireContacts() {
 	for _, c := range m.contacts {
 		if (c.reply == replyCluster || c.reply == replyOtherData) && c.repliedAt.Before(old) {
 			c.setReply(noReply, m.now, c.stamp)
+		}
+		if c.self && c.address != m.cfg.Self.Address && m.now.Sub(c.repliedAt) > m.cfg.Found {
+			c.self = false
 		}
 	}
 }

@@ -30,7 +30,7 @@ type SendFailed struct {
 	Exceed uint64
 }
 
-// Connected reports that a connection to Address has completed its handshake. Until a send there
+// Connected reports that a connection to Address has completed its handshake. Until a probe there
 // fails, a seed at that address is known to run, and is given time to answer (rule S1). The input is
 // optional, and matters only before the process has joined.
 type Connected struct{ Address string }

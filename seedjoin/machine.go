@@ -51,8 +51,9 @@ type Machine struct {
 	// stalled is how long the process has been paused since the current candidacy or quorum
 	// recovery began. It received nothing during that time, so waits are extended by this amount.
 	stalled time.Duration
-	// delayedSince is when this candidate would first have formed a cluster, had it not waited for a
-	// seed that runs but has not answered. It is zero if that has not happened.
+	// delayedSince is when this process would first have formed a cluster, had it not waited for a
+	// seed that runs but has not answered. It is zero again once no seed owes an answer. It outlasts
+	// a candidacy, which a lower address may keep interrupting.
 	delayedSince time.Time
 	// wakeAt is the Wake time of the last Ready. The next input compares it with now to detect a
 	// stall, and then resets it to zero.
@@ -207,6 +208,9 @@ func (m *Machine) receive(msg *Message) {
 		m.onOwnMessage(msg.Body)
 		return
 	}
+	if c := m.contact(msg.From.Address); c != nil && c.address != m.cfg.Self.Address {
+		c.self, c.claimedAt = false, m.now
+	}
 	switch b := msg.Body.(type) {
 	case Probe:
 		m.onProbe(msg.From, b)
@@ -228,6 +232,7 @@ func (m *Machine) receive(msg *Message) {
 }
 
 // onOwnMessage learns, from a message that came back to its sender, which contact is this process.
+// An address that another process advertises is not: its name resolves wrongly.
 func (m *Machine) onOwnMessage(b Body) {
 	asked := ""
 	switch b := b.(type) {
@@ -238,7 +243,7 @@ func (m *Machine) onOwnMessage(b Body) {
 	case Invite:
 		asked = b.Asked
 	}
-	if c := m.contact(asked); c != nil {
+	if c := m.contact(asked); c != nil && (c.claimedAt.IsZero() || m.now.Sub(c.claimedAt) > m.cfg.GiveUp) {
 		c.setReply(noReply, m.now, c.stamp)
 		c.self, c.node = true, member.Node{}
 	}

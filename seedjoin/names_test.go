@@ -112,3 +112,18 @@ func TestMembersCheckAliasesAgain(t *testing.T) {
 		})
 	}
 }
+
+func TestDelayBeginsAgainAfterSeedWasGone(t *testing.T) {
+	w, p := unansweringSeed(t)
+	w.run(30 * time.Second)
+	w.silent[b] = true
+	w.run(5 * time.Second)
+	w.step(p, SendFailed{To: member.Node{Address: c}})
+	w.run(3 * time.Minute)
+	w.step(p, Connected{Address: c})
+	w.silent[b] = false
+	w.run(time.Minute)
+	if w.formed() {
+		t.Error("formed a cluster without waiting for the seed that returned")
+	}
+}

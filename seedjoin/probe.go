@@ -178,7 +178,9 @@ func (m *Machine) onSendFailed(f SendFailed) {
 	}
 	for _, c := range m.contacts {
 		if c.address == f.To.Address {
-			c.connected, c.answeredAt = false, time.Time{}
+			// A message for one incarnation also fails on a working connection to its successor.
+			c.connected = c.connected && f.To.UID != 0 && !f.Nobody && f.Refused == ""
+			c.answeredAt = time.Time{}
 			if f.Nobody && c.address != m.cfg.Self.Address {
 				c.self = false
 			}
@@ -188,6 +190,9 @@ func (m *Machine) onSendFailed(f SendFailed) {
 		}
 		m.suspectSeed(c, f)
 		switch {
+		case f.Nobody && c.address != f.To.Address: // the name may lead elsewhere by now, so this is no vote
+			c.setReply(noReply, m.now, m.elapsed())
+			c.node = member.Node{}
 		case f.Nobody:
 			c.setReply(replyNotListening, m.now, m.elapsed())
 			c.node = member.Node{}
