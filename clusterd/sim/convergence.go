@@ -25,18 +25,21 @@ func (s *Sim) Calm(ids ...int) error {
 			}
 			n.disturbed = n.frozen
 		}
+		s.markMisled()
 	}
 	return s.Err()
 }
 
 // Finish is [Sim.Settle] and [Sim.Calm] after arbitrary faults. I8 promises calm only under these
-// conditions: the network is whole; the newest decided view still has a quorum, or S5 ends what is
-// left of it; a seed runs that can form the cluster or answer; and the configured minimum of nodes
-// runs. Two clusters that exist legitimately need not merge, but must have reported each other.
+// conditions: the network is whole and names resolve; the newest decided view still has a quorum,
+// or S5 ends what is left of it; a seed runs that can form the cluster or answer; and the configured
+// minimum of nodes runs. Two clusters that exist legitimately need not merge, but must have reported
+// each other.
 func (s *Sim) Finish(d time.Duration) error {
 	if s.Settle(d) {
 		return s.Calm()
 	}
+	s.checkDelayEnded(d)
 	if sides := s.nodesByData(); sides != nil && s.err == nil {
 		s.finishByData(sides)
 		return s.Err()
@@ -55,7 +58,7 @@ func (s *Sim) Finish(d time.Duration) error {
 // list. No ids means all nodes.
 func (s *Sim) mustConverge(ids ...int) bool {
 	live := s.live(ids)
-	if s.anyFrozen() || len(s.cuts) > 0 || s.unreliable() || s.stuck(live) && !s.anyLiveQuorum(live) || len(live) < s.cfg.MinMembers {
+	if s.anyFrozen() || len(s.cuts) > 0 || s.unreliable() || s.anyResolverFaulty() || s.stuck(live) && !s.anyLiveQuorum(live) || len(live) < s.cfg.MinMembers {
 		return false
 	}
 	if s.usesExternalLease() && s.notedViewLost(live) {
@@ -189,8 +192,7 @@ func (s *Sim) allLeaving(id member.Identity) bool {
 
 // isResponsive reports whether this incarnation runs and is not frozen.
 func (s *Sim) isResponsive(who member.Node) bool {
-	n := s.node(idOf(who.Address))
-	return n.running() && !n.frozen && n.self == who
+	return s.runs(who) && !s.node(idOf(who.Address)).frozen
 }
 
 // WhyNotCalm returns why [Sim.Calm] would fail; "" if it would pass.

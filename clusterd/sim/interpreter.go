@@ -133,6 +133,13 @@ var commands = map[string]func(*Sim, []string) ([]string, error){
 	"nonvoting": forEachNode(infallible(func(s *Sim, id int) { s.SetNonVoting(id, true) })),
 	"voting":    forEachNode(infallible(func(s *Sim, id int) { s.SetNonVoting(id, false) })),
 
+	"names":      cmdNames,
+	"dns":        withNames("dns", cmdDNS),
+	"move":       withNames("move", withNodes(cmdMove)),
+	"swap":       withNames("swap", withNodes(cmdSwap)),
+	"nat":        withNames("nat", withNodes(cmdNAT)),
+	"disconnect": withNames("disconnect", withNodes(cmdDisconnect)),
+
 	"name":     cmdName,
 	"alone":    forEachNode(infallible((*Sim).FoundAlone)),
 	"start":    forEachNode(infallible((*Sim).Start)),

@@ -21,6 +21,7 @@ func Invariants() []member.Pair {
 		{Key: "shown", Value: "users are shown the members of the active view, with the statuses that they have there"},
 		{Key: "I8", Value: "a quorum that is connected gets all its live nodes up and converged in time"},
 		{Key: "one", Value: "nobody forms a second cluster beside one that lives and can answer"},
+		{Key: "delay", Value: "a seed that completes handshakes but has not answered delays forming, by two minutes and no longer"},
 		{Key: "status", Value: "the status of a UID only moves forward"},
 		{Key: "removed", Value: "a removed UID never returns"},
 		{Key: "sorted", Value: "members are listed by address, and removed ones are not listed"},

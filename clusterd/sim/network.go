@@ -146,7 +146,7 @@ func (s *Sim) CutOneWay(a, b []int) {
 	s.markDisturbed()
 }
 
-// Heal ends all cuts, and a script's delay and lose commands.
+// Heal ends all cuts, and a script's delay, lose and dns commands.
 func (s *Sim) Heal() {
 	s.recordAction("heal")
 	if s.filtersHeartbeats() {
@@ -155,6 +155,7 @@ func (s *Sim) Heal() {
 	s.startFaultGrace()
 	clear(s.cuts)
 	s.filters = nil
+	s.repairResolvers(s.nodes[1:])
 }
 
 // HealBetween ends the cuts between the nodes of a and those of b, both ways.
@@ -228,6 +229,15 @@ func (s *Sim) send(from *node, p *core.Packet) {
 		s.reportSendFailed(from, core.SendFailed{To: p.To, Nobody: true}, s.cfg.Link.Max)
 		return
 	}
+	if s.names {
+		s.sendByName(from, s.node(to), p)
+		return
+	}
+	s.transmit(from, to, p)
+}
+
+// transmit passes a packet over the link to node to.
+func (s *Sim) transmit(from *node, to int, p *core.Packet) {
 	link := s.link(from.id, to)
 	if link.Loss > 0 && s.rng.Float64() < link.Loss {
 		return
@@ -307,15 +317,22 @@ func (s *Sim) arrive(from, to *node, p *core.Packet) {
 	case s.isCut(from.id, to.id):
 		s.reportSendFailed(from, core.SendFailed{To: p.To}, s.cfg.Timeout)
 	case !to.running():
-		s.refuse(to, from, core.SendFailed{To: p.To, Nobody: true}, back)
+		s.refuse(to, from, core.SendFailed{To: p.To, Nobody: !s.names}, back) // with names, only a dial is refused
 	case from.name != to.name:
-		text := fmt.Sprintf("cluster name is %q here, not %q", to.name, from.name)
-		s.refuse(to, from, core.SendFailed{To: p.To, Refused: text}, back)
+		s.refuse(to, from, core.SendFailed{To: p.To, Refused: wrongName(from, to)}, back)
 	case p.To.UID != 0 && p.To.UID != to.self.UID:
 		s.refuse(to, from, core.SendFailed{To: p.To}, back)
 	default:
+		if s.names {
+			s.recordReply(to, p)
+		}
 		s.step(to, p)
 	}
+}
+
+// wrongName is the reason for which to refuses a node of another cluster.
+func wrongName(from, to *node) string {
+	return fmt.Sprintf("cluster name is %q here, not %q", to.name, from.name)
 }
 
 // refuse reports a failed send on behalf of node to. If the return link is cut, the sender gets a timeout

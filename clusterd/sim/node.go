@@ -24,6 +24,12 @@ type node struct {
 	drift       int64         // how fast its clock runs, in parts per million
 	slow        time.Duration // the maximum delay of each of its inputs
 
+	// These matter only with names.
+	ip        int  // at first equal to id
+	nat       bool // its connections do not show its IP address
+	resolver  resolver
+	sightings map[int]sighting // by node id; kept across the incarnations of one process
+
 	process                         // the current or most recent one
 	arrivals       []arrival        // the latest packet to each node; some may have arrived
 	claimArrivesAt time.Duration    // when its latest claim reaches the external lease
@@ -41,6 +47,9 @@ type process struct {
 	startedAt time.Duration
 	former    core.RejoinState // from the previous incarnation; after a removal, for the next one
 	seen      history          // for checking the invariants
+
+	conns   map[string]*conn     // by address; nil without names
+	replies map[string]seedReply // by address; nil without names
 
 	frozen   bool
 	deferred []event // events that arrived while it was frozen
@@ -136,6 +145,13 @@ func (s *Sim) boot(n *node, former core.RejoinState) error {
 	n.machine, n.frozen = m, false // poorlyConnected must see it as running
 	n.process = process{
 		self: n.self, seeds: n.seeds, machine: m, startedAt: s.now, former: former, due: never, timer: never, disturbed: s.poorlyConnected(n),
+	}
+	if s.names {
+		n.conns, n.replies = map[string]*conn{}, map[string]seedReply{}
+		if former.Exceed == 0 || n.sightings == nil {
+			n.sightings = map[int]sighting{}
+		}
+		s.markMisled()
 	}
 	m.Tick(s.clock(n))
 	s.processReady(n)

@@ -22,11 +22,12 @@ const (
 	evClaimResult                      // the reply to a claim reaches its node
 	evCopyData                         // a member gets the data of its cluster
 	evAction                           // the world changed; never queued, only recorded
+	evDialed                           // a dial by name ends
 )
 
 // String returns the word that transcripts use.
 func (k eventKind) String() string {
-	return [...]string{"?", "deliver", "failed", "wake", "drained", "rejoin", "closing", "claims", "answered", "copied", "action"}[k]
+	return [...]string{"?", "deliver", "failed", "wake", "drained", "rejoin", "closing", "claims", "answered", "copied", "action", "dialed"}[k]
 }
 
 // event is one thing that will happen.
@@ -48,6 +49,7 @@ type eventExtra struct {
 	fail   *core.SendFailed // for evSendFailed
 	claim  *engine.Claim    // for evClaim
 	answer core.Input       // for evClaimResult
+	conn   *conn            // for evDialed
 }
 
 // Before orders events.

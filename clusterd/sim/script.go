@@ -47,8 +47,18 @@ import (
 //	cut A | B            both ways; cut A > B only from A to B
 //	delay K A > B D      messages of the kinds K from A to B are up to D late, and others overtake them
 //	lose K A > B         or are lost; K is some of prepare promise accept ack refusal commit pending delta heartbeat gone
-//	heal, heal A | B     the first also ends delay and lose
+//	heal, heal A | B     the first also ends delay, lose and dns
 //	links D to D [loss P] [duplicate P] [reorder P]
+//	names                addresses are names, which nodes resolve and dial; it precedes start and the commands up to disconnect
+//	dns stale A          the resolvers of A keep their current answers
+//	dns slow A D         they take D to answer
+//	dns down A           they fail
+//	dns wrong A | N M    they return the IP address of M for the name of N
+//	dns ok A             they work again
+//	move A               A, which are stopped, get new IP addresses; nothing answers at the old ones
+//	swap A               each of A, which are stopped, gets the IP address of the next
+//	nat A                connections from A do not show their IP addresses
+//	disconnect A         the connections from A are closed
 //	store                prints the holder of the external lease, for downing lease-majority
 //	store cut A          A do not reach it; store heal ends that
 //	run D                let D pass

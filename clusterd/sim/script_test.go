@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"errors"
 	"flag"
 	"os"
 	"path/filepath"
@@ -17,14 +16,14 @@ var update = flag.Bool("update", false, "rewrite the golden output in testdata")
 // TestScripts plays every scenario in testdata and compares what it prints.
 func TestScripts(t *testing.T) {
 	race.SkipPure(t)
-	files, err := filepath.Glob("testdata/*.txt")
-	akka, akkaErr := filepath.Glob("testdata/akka/*.txt")
-	if err = errors.Join(err, akkaErr); err != nil || len(files) == 0 || len(akka) == 0 {
-		t.Fatalf("no scripts in testdata: %v", err)
-	}
-	files = append(files, akka...)
-	for _, file := range files {
-		t.Run(filepath.Base(file), func(t *testing.T) { playFile(t, file) })
+	for _, dir := range []string{"testdata", "testdata/akka", "testdata/names"} {
+		files, err := filepath.Glob(dir + "/*.txt")
+		if err != nil || len(files) == 0 {
+			t.Fatalf("no scripts in %s: %v", dir, err)
+		}
+		for _, file := range files {
+			t.Run(filepath.Base(file), func(t *testing.T) { playFile(t, file) })
+		}
 	}
 }
 
@@ -61,6 +60,9 @@ func TestCommandsThatMakeNoSense(t *testing.T) {
 		"start n1\ntiming fast", "timing slow", "links 1ms 2ms", "links 1ms to 2ms loss", "links 1ms to 2ms rain 1",
 		"links 1ms to 2ms loss much", "links 1ms to 2ms loss much reorder 0.1", "links 1ms to 2ms loss 5", "links 1ms or 2ms",
 		"links 2ms to 1ms", "run -1s", "down n1", "down n1 at", "name n1", "seeds bert", "settle", "heal n1",
+		"dns down n1", "start n1\nnames", "names on", "names\ndns", "names\ndns down", "names\ndns rain n1", "names\ndns slow n1",
+		"names\ndns slow 1s", "names\ndns wrong n1 | n2", "names\ndns wrong n1 | n2 x", "names\nswap", "names\nnat x",
+		"names\nstart n1\nmove n1", "names\nstart n1\nswap n2 n1",
 		"drift NaN", "links 1ms to 30000h duplicate 1",
 		"lose", "lose n1 > n2", "lose ack n1 | n2", "lose ack n1 >", "lose rain n1 > n2", "delay ack n1 > n2", "delay ack n1 > n2 -1s",
 	} {

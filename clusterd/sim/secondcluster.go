@@ -71,7 +71,9 @@ func (s *Sim) mustKnowAlive(n *node, id member.Identity, next *member.View) bool
 // counts as a vote, so a majority of the seeds must have been able to vote. Neither n nor half of
 // the seeds may know of a live cluster.
 func (s *Sim) checkForming(n *node) {
-	if len(s.oracle.chains) > 0 && s.lacksSeedMajority(n) {
+	if s.names {
+		s.checkFormingByName(n)
+	} else if len(s.oracle.chains) > 0 && s.lacksSeedMajority(n) {
 		s.fail("one", "%s forms a second cluster, though most seeds cannot have said no", name(n.id))
 	}
 	if s.mustKnowAlive(n, n.knowledge.id, nil) {
@@ -87,7 +89,7 @@ func (s *Sim) checkForming(n *node) {
 				knowing++
 			}
 		}
-		if !s.formAlone[n.id] && 2*knowing >= len(n.seeds) && knowing > 0 {
+		if !s.formAlone[n.id] && !s.misledAboutSeeds(n) && 2*knowing >= len(n.seeds) && knowing > 0 {
 			s.fail("one", "%s forms a second cluster, though half of the seeds know of one that has a quorum", name(n.id))
 		}
 	}
@@ -143,7 +145,7 @@ func (s *Sim) checkNoLiveCluster(n *node) {
 			continue // a cluster with other data does not count
 		}
 		switch {
-		case s.mayHaveMissedInvite(n, id):
+		case s.mayHaveMissedInvite(n, id), s.misledAboutSeeds(n):
 			s.separateClusters = true
 		case s.hasLiveQuorum(id) && !s.oracle.shuttingDown[id] && !s.allLeaving(id):
 			s.fail("one", "%s forms a second cluster beside one that lives", name(n.id))
@@ -154,10 +156,11 @@ func (s *Sim) checkNoLiveCluster(n *node) {
 }
 
 // mayHaveMissedInvite reports whether an invitation from cluster id may have failed to reach n: a
-// member is frozen, or their link is or recently was cut or bad.
+// member is frozen, their link is or recently was cut or bad, or the member's resolver is
+// faulty.
 func (s *Sim) mayHaveMissedInvite(n *node, id member.Identity) bool {
 	return s.cfg.Link.bad() || s.filtersHeartbeats() || s.now < s.graceUntil || slices.ContainsFunc(s.live(nil), func(o *node) bool {
-		return o.seen.views.Identity == id && (o.frozen || s.cutOff(o, n) || s.now < min(o.cutGraceUntil, n.cutGraceUntil))
+		return o.seen.views.Identity == id && (o.frozen || s.cutOff(o, n) || s.misled(o, n) || s.now < min(o.cutGraceUntil, n.cutGraceUntil))
 	})
 }
 

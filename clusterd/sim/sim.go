@@ -31,6 +31,9 @@ type Sim struct {
 
 	filters []messageFilter // the first matching filter applies
 
+	names bool // addresses are names, which nodes resolve and dial
+	moves int  // how many new IP addresses have been given out
+
 	eventCount       uint64 // events that happened
 	packets          uint64 // packets that were sent
 	bytes            uint64 // of the packets sent while size was set
@@ -277,7 +280,10 @@ func (s *Sim) handleLocalEvent(n *node, e *event) {
 	switch e.kind {
 	case evSendFailed:
 		s.record(record{kind: evSendFailed, to: e.to, fail: e.extra.fail})
+		n.closeFailed(e.extra.fail.To)
 		_ = s.step(n, *e.extra.fail) // step records any error
+	case evDialed:
+		s.finishDial(n, e.extra.conn)
 	case evDrained:
 		s.record(record{kind: evDrained, to: e.to})
 		_ = s.step(n, engine.Drained{})
@@ -331,7 +337,7 @@ func (s *Sim) node(id int) *node {
 		panic(fmt.Sprintf("sim: node ids count from 1, got %d", id))
 	}
 	for len(s.nodes) <= id {
-		n := &node{id: len(s.nodes), name: s.cfg.Name}
+		n := &node{id: len(s.nodes), ip: len(s.nodes), name: s.cfg.Name}
 		if s.cfg.Skew > 0 {
 			n.skew = time.Duration(s.rng.Int64N(int64(s.cfg.Skew)))
 		}
