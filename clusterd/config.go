@@ -21,6 +21,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/derivedtls"
 	"github.com/pando-go/pando/clusterd/internal/harness"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin/discovery"
@@ -88,6 +89,11 @@ type Config struct {
 	// remote.Config.Secrets.
 	JoinSecrets    []string
 	JoinSecretFile string
+	// DeriveTLS enables mutual TLS with certificates that are derived from JoinSecrets or JoinSecretFile,
+	// so there are none to issue or renew. Whoever has a secret can act as any node. A certificate names
+	// only the host of Advertise, so Seeds and clients must use that name. All nodes and clients need the
+	// same setting. It requires a secret, and cannot be combined with TLS, TLSFiles or Plaintext.
+	DeriveTLS bool
 	// Plaintext must be true to listen beyond loopback without TLS. It should be the same on all nodes.
 	Plaintext bool
 	// Expose lists the actors that other nodes may reach by name, such as "billing" or "worker/*".
@@ -203,8 +209,8 @@ func (c *Config) validate() error {
 			fault("Seeds: %q is a loopback address, but this node advertises %s to other machines; use the address at which other nodes reach that seed", s, own)
 		}
 	}
-	if c.TLS == nil && c.TLSFiles == (remote.TLSFiles{}) && !c.Plaintext && !isLoopback(c.Listen) && checkAddress(c.Listen, true) == nil {
-		fault("Listen %q accepts connections from other machines without TLS; set TLS or TLSFiles, or set Plaintext to allow this", c.Listen)
+	if c.TLS == nil && c.TLSFiles == (remote.TLSFiles{}) && !c.DeriveTLS && !c.Plaintext && !isLoopback(c.Listen) && checkAddress(c.Listen, true) == nil {
+		fault("Listen %q accepts connections from other machines without TLS; set DeriveTLS, TLS or TLSFiles, or set Plaintext to allow this", c.Listen)
 	}
 	faults = append(faults, c.checkTransport(), c.checkMeta())
 	for _, k := range c.OptionalSettings {
@@ -315,16 +321,20 @@ func (c *Config) checkTransport() error {
 	if checkAddress(address, false) != nil || isUnspecified(address) {
 		address = "" // a fault of its own, or port 0: remote.Listen will know it
 	}
-	return errors.Join(err, c.transport().Check(address))
+	t, tlsErr := c.transport()
+	return errors.Join(err, tlsErr, t.Check(address))
 }
 
 // transport returns the configuration for remote.Listen.
-func (c *Config) transport() remote.Config {
-	t := c.Transport
+func (c *Config) transport() (t remote.Config, err error) {
+	t = c.Transport
 	t.TLS, t.TLSFiles, t.Plaintext = c.TLS, c.TLSFiles, c.Plaintext
 	t.Secrets, t.SecretFile = c.JoinSecrets, c.JoinSecretFile
 	t.Expose = c.Expose
-	return t
+	if c.DeriveTLS {
+		err = derivedtls.Enable(&t, "JoinSecrets or JoinSecretFile")
+	}
+	return t, err
 }
 
 // withDefaults returns a copy that shares nothing with the caller's.

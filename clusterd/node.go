@@ -286,7 +286,10 @@ func (n *Node) assemble(ln net.Listener) error {
 		return fmt.Errorf("clusterd: %w", err)
 	}
 	n.core = c
-	transport := n.cfg.transport()
+	transport, err := n.cfg.transport()
+	if err != nil {
+		return fmt.Errorf("clusterd: %w", err)
+	}
 	transport.Dial, transport.DialRemembered, transport.Logger = n.cfg.Harness.Dial, n.cfg.Harness.DialRemembered, n.cfg.Logger
 	r, err := remote.Listen(n.sys, ln, transport)
 	if err != nil {

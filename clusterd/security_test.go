@@ -5,6 +5,7 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
@@ -140,7 +141,50 @@ func TestSecuredCluster(t *testing.T) {
 	})
 }
 
-// The same over real sockets, on which plain text would be refused at the start.
+func TestDeriveTLS(t *testing.T) {
+	nodeTest(t, func(t *testing.T, c *cluster) {
+		derived := func(address, secret string) Config {
+			cfg := c.config(address)
+			cfg.DeriveTLS, cfg.JoinSecrets, cfg.Plaintext = true, []string{secret}, false
+			return cfg
+		}
+		reserved := derived("c:1", joinSecret) // as in programs for earlier releases
+		reserved.DeriveTLS, reserved.TLS = false, &tls.Config{ServerName: "Pando cluster authority"}
+		for _, n := range []*Node{c.start(derived("a:1", joinSecret)), c.start(derived("b:1", joinSecret)), c.start(reserved)} {
+			c.ready(n)
+		}
+		plain := c.config("e:1")
+		plain.JoinSecrets = []string{joinSecret}
+		for want, cfg := range map[string]Config{"different join secret": derived("d:1", "another secret of a test, 32 by."), "TLS": plain} {
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+			err := c.start(cfg).Ready(ctx)
+			cancel()
+			if refused, ok := errors.AsType[*RefusedError](err); !ok || !strings.Contains(refused.Error(), want) {
+				t.Errorf("got %v, want a refusal with %q", err, want)
+			}
+		}
+	})
+}
+
+func TestDeriveTLSRefusesContradictions(t *testing.T) {
+	for want, change := range map[string]func(*Config){
+		"set JoinSecrets or JoinSecretFile": func(c *Config) { c.JoinSecrets = nil },
+		"combined with TLS":                 func(c *Config) { c.TLS = new(tls.Config) },
+		"or TLSFiles":                       func(c *Config) { c.TLSFiles = newAuthority(t).files("a") },
+		"combined with Plaintext":           func(c *Config) { c.Plaintext = true },
+	} {
+		cfg := Config{Name: "test", Listen: ":1", Advertise: "a:1", FoundAlone: true, DeriveTLS: true, JoinSecrets: []string{joinSecret}}
+		if err := cfg.validate(); err != nil {
+			t.Fatal(err)
+		}
+		change(&cfg)
+		if err := cfg.validate(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+}
+
+// A secured cluster forms over real sockets, on which plain text would be refused at the start.
 func TestSecuredClusterOverLoopback(t *testing.T) {
 	ca := newAuthority(t)
 	files := ca.files("127.0.0.1")

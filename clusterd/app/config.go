@@ -2,6 +2,7 @@ package app
 
 import (
 	"cmp"
+	"context"
 	"log/slog"
 	"net/http"
 	"path/filepath"
@@ -18,11 +19,24 @@ type Config struct {
 	// Name is the name of the cluster. PANDO_NAME overrides it, so that each environment can have its own.
 	// A database accepts only the name under which it was first used, which is "pando" for postgres.Start.
 	Name string
-	// Handlers are the handlers of the entities, tasks and jobs.
+	// Handlers are the handlers of the typed entities, tasks and jobs. A program without them needs no directory.
 	Handlers []entity.Handler
 	// HTTP returns the handler of the service's HTTP server. Run calls it once with its *clusterd.Node, which
-	// may not have joined its cluster yet. If it is nil, there is no such server.
+	// may not have joined its cluster yet unless there is an OnStart. If it is nil, there is no such server.
+	// The argument's System leads to actors, and clusterd.NodeOf returns the node of that system.
 	HTTP func(entity.Caller) (http.Handler, error)
+	// OnStart is where a program spawns its actors, subscribes them and starts background work. Run calls it once,
+	// when the node is ready in every other respect, and not again after a rejoin, which plain actors and their
+	// subscriptions survive. Entities and singletons may already be running.
+	//
+	// OnStart must return. Until it does, the HTTP server responds with 503, and the node is not ready for probes,
+	// systemd, pandoctl and Node.Healthy. Run then calls HTTP, which can therefore use what OnStart has created.
+	// An error or a panic makes the node leave gracefully, and Run returns it as an error.
+	//
+	// The context has the values of Run's, and lasts until the node begins to stop, so goroutines can keep it.
+	// A node that stops before it is ready never calls OnStart. One that stops during the call waits for it, for up
+	// to half of Cluster.LeaveTimeout, and only logs its error. OnStart must not call Node.Leave or Node.Close.
+	OnStart func(ctx context.Context, node *clusterd.Node) error
 
 	// HTTPAddress is the host:port of the HTTP server. The default is PANDO_HTTP, or 127.0.0.1:8080.
 	HTTPAddress string
@@ -38,11 +52,13 @@ type Config struct {
 	// of two, and cannot change later. The default is the number in this node's directory or database, or 256.
 	Shards int
 
-	// Cluster configures the node and its further services. Its defaults differ from those of clusterd.Start:
+	// Cluster configures the node and its further services, such as sharding.Host and sharding.Singleton.
+	// Its defaults differ from those of clusterd.Start:
 	//
 	//   - Name is the field above.
 	//   - Advertise is the seed that is on this machine. Run waits 30 s for that seed's name to resolve.
 	//   - Listen is the advertised port on all interfaces, or the advertised address if that is loopback.
+	//   - DeriveTLS is set if there is a secret, and neither certificates nor Plaintext.
 	//   - Version is that of the main module, or a hash of the executable if it was not built from a clean commit.
 	//   - LeaveTimeout is a minute (6 s on a development node), or four times Admin.Drain if that is longer.
 	//
@@ -66,12 +82,15 @@ const (
 	developmentMode mode = iota
 	embeddedMode
 	postgresMode
+	actorsMode // no store
 )
 
 func (c *Config) mode() mode {
 	switch {
 	case c.Postgres != "":
 		return postgresMode
+	case c.hasContactPoints() && len(c.Handlers) == 0 && c.Dir == "":
+		return actorsMode
 	case c.hasContactPoints():
 		return embeddedMode
 	}

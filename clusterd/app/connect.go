@@ -12,14 +12,14 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/formation"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/contacts"
-	"github.com/pando-go/pando/clusterd/internal/derivedtls"
 )
 
 const connectTimeout = 30 * time.Second
 
 // Connect returns a client of the nodes that [Config.Run] has started in the same environment. Pass it to
-// calls in place of a node, and close it afterwards. It is never a member, runs no handlers, opens no store
-// and listens on no port. Besides the name, it needs only one of these:
+// calls in place of a node, or its System to the Ref of an in-memory kind, and close it afterwards. It is never
+// a member, runs neither handlers nor OnStart, opens no store and listens on no port. Besides the name, it needs
+// only one of these:
 //
 //   - The seeds and a secret.
 //   - The database URL, and the nodes' secret if they have their own. Connect only reads the tables cluster,
@@ -105,7 +105,7 @@ func (c *Config) locateInDatabase(ctx context.Context) (found location, _ error)
 		return found, err
 	}
 	found.addresses, err = formation.Locate(ctx, db)
-	if err != nil || derivedtls.HasCredentials(&c.Cluster) {
+	if err != nil || c.hasCredentials() {
 		return found, err
 	}
 	found.secret, err = db.ReadJoinSecret(ctx)
@@ -115,14 +115,13 @@ func (c *Config) locateInDatabase(ctx context.Context) (found location, _ error)
 	return found, err
 }
 
-func (c *Config) clientConfig(found location) client.Config {
-	cluster := c.Cluster
+func (c Config) clientConfig(found location) client.Config {
+	cluster := &c.Cluster
 	if found.secret != "" {
 		cluster.JoinSecrets = []string{found.secret}
 	}
-	derivedtls.Enable(&cluster)
 	transport := cluster.Transport
 	transport.TLS, transport.TLSFiles, transport.Plaintext = cluster.TLS, cluster.TLSFiles, cluster.Plaintext
 	transport.Secrets, transport.SecretFile, transport.Logger = cluster.JoinSecrets, cluster.JoinSecretFile, c.log()
-	return client.Config{Name: cluster.Name, Nodes: found.addresses, Transport: transport, Tracer: cluster.Tracer}
+	return client.Config{Name: cluster.Name, Nodes: found.addresses, Transport: transport, DeriveTLS: c.derivesTLS(), Tracer: cluster.Tracer}
 }

@@ -5,7 +5,25 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/pando-go/pando/remote"
 )
+
+// hasCredentials reports whether the cluster's settings have certificates or join secrets.
+func (c *Config) hasCredentials() bool { return c.hasSecrets() || c.hasCertificates() }
+
+func (c *Config) hasSecrets() bool {
+	return len(c.Cluster.JoinSecrets) > 0 || c.Cluster.JoinSecretFile != ""
+}
+
+func (c *Config) hasCertificates() bool {
+	return c.Cluster.TLS != nil || c.Cluster.TLSFiles != (remote.TLSFiles{})
+}
+
+// derivesTLS reports whether certificates come from the join secrets, which is the default.
+func (c *Config) derivesTLS() bool {
+	return c.Cluster.DeriveTLS || c.hasSecrets() && !c.hasCertificates() && !c.Cluster.Plaintext
+}
 
 var placeholder = regexp.MustCompile(`^\$([{(]|[A-Z_]+$)`)
 

@@ -1,4 +1,4 @@
-// Package app runs a service of typed entities. One program runs unchanged on a laptop, on machines with
+// Package app runs a service of typed entities or actors. One program runs unchanged on a laptop, on machines with
 // their own disks, and on PostgreSQL:
 //
 //	func main() {
@@ -20,15 +20,27 @@
 // makes a production node that others can join later. Cluster.Discovery or Cluster.FoundAlone can replace the
 // seeds, and own certificates or Cluster.Plaintext can replace the secret.
 //
-// With neither, Run starts a development node on loopback and in the directory "data". It prints its addresses
-// and its generated token to standard error. Such a node finalizes upgrades and ignores missing types, which
-// could harm production data. It therefore refuses PANDO_DIR, the other settings that only a server needs, and
-// a store that names other members. Its address, secret and token are in the file pando-dev.json in its
-// directory, which only the owner can read. If stored values have a renamed field or a changed type, Run returns an
-// error that names the change and the directory, unless the program sets Entities.IgnoreMissingTypes.
+// With seeds, but without Handlers and a directory, the nodes form a cluster of actors that has no store.
+// They need a secret and a token.
+//
+// With neither a database nor seeds, Run starts a development node on loopback and in the directory "data", where
+// it keeps a store even without Handlers. It prints its addresses and its generated token to standard error. Such a
+// node finalizes upgrades and ignores missing types, which could harm production data. It therefore refuses
+// PANDO_DIR, the other settings that only a server needs, and a store that names other members. Its address, secret
+// and token are in the file pando-dev.json in its directory, which only the owner can read. If stored values have a
+// renamed field or a changed type, Run returns an error that names the change and the directory, unless the program
+// sets Entities.IgnoreMissingTypes.
 //
 // PANDO_DEVELOPMENT=1 lets a development node use PANDO_DIR, PANDO_ADDRESS and addresses beyond loopback, as in a
 // container, and sets Admin.Plaintext. It is refused together with seeds or a database.
+//
+// # Actors
+//
+// In every mode, Cluster.Services lists the in-memory entities and singletons that the node hosts, and OnStart
+// spawns its plain actors. Topics need no setting.
+//
+//	service := app.Config{Name: "chat", OnStart: spawnActors, HTTP: routes}
+//	service.Cluster.Services = []clusterd.Service{sharding.Host(Room), sharding.Singleton(Clock)}
 //
 // # Environment
 //

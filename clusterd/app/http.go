@@ -10,10 +10,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/entity"
 )
 
 const (
@@ -29,6 +31,7 @@ const (
 type httpServer struct {
 	listener net.Listener
 	server   http.Server
+	routes   atomic.Pointer[http.Handler] // nil until route has succeeded
 	failed   chan error
 	running  sync.WaitGroup
 }
@@ -50,17 +53,36 @@ func (c *Config) listenHTTP() (*httpServer, error) {
 	}}, nil
 }
 
-// serve serves in the background until the node leaves. If the listener fails, it makes the node leave.
-func (s *httpServer) serve(node *clusterd.Node, c *Config) (err error) {
+// route obtains the program's handler.
+func (s *httpServer) route(node *clusterd.Node, newHandler func(entity.Caller) (http.Handler, error)) error {
 	if s.listener == nil {
 		return nil
 	}
-	s.server.Handler, err = c.HTTP(node)
+	handler, err := newHandler(node)
 	switch {
 	case err != nil:
 		return fmt.Errorf("HTTP: %w", err)
-	case s.server.Handler == nil: // net/http would serve its default mux, which may expose profiles
+	case handler == nil:
 		return errors.New("HTTP returned a nil handler")
+	}
+	s.routes.Store(&handler)
+	return nil
+}
+
+// ServeHTTP implements http.Handler.
+func (s *httpServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if handler := s.routes.Load(); handler != nil {
+		(*handler).ServeHTTP(w, r)
+		return
+	}
+	w.Header().Set("Retry-After", "1")
+	http.Error(w, "the service is starting", http.StatusServiceUnavailable)
+}
+
+// serve serves in the background until the node leaves. If the listener fails, it makes the node leave.
+func (s *httpServer) serve(node *clusterd.Node, c *Config) {
+	if s.listener == nil {
+		return
 	}
 	s.limitShutdown(c.Cluster.LeaveTimeout / 2)
 	node.OnLeave(clusterd.BeforeLeave, "http", func(ctx context.Context) error { return s.shutDownIfLast(ctx, node, c.Admin.Drain) })
@@ -71,7 +93,6 @@ func (s *httpServer) serve(node *clusterd.Node, c *Config) (err error) {
 			_ = node.Close() // Run reports the first error
 		}
 	})
-	return nil
 }
 
 // limitShutdown ends the requests for which Shutdown would wait forever: event streams after streamGrace, and
@@ -82,7 +103,6 @@ func (s *httpServer) limitShutdown(limit time.Duration) {
 		time.AfterFunc(streamGrace, endStreams)
 		time.AfterFunc(limit, func() { _ = s.server.Close() }) // its listener is closed already
 	})
-	handler := s.server.Handler
 	s.server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/event-stream") {
 			ctx, cancel := context.WithCancel(r.Context())
@@ -90,7 +110,7 @@ func (s *httpServer) limitShutdown(limit time.Duration) {
 			defer context.AfterFunc(streams, cancel)()
 			r = r.WithContext(ctx)
 		}
-		handler.ServeHTTP(w, r)
+		s.ServeHTTP(w, r)
 	})
 }
 

@@ -17,13 +17,13 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
-	"github.com/pando-go/pando/clusterd/internal/derivedtls"
 	"github.com/pando-go/pando/clusterd/pubsub"
+	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 // Run runs a node until SIGTERM, Ctrl-C, the end of ctx or a shutdown of the cluster, and returns nil after
-// a graceful stop; see [clusterd.Node.Run]. The node has the admin service with backups, pub/sub and a gateway
+// a graceful stop; see [clusterd.Node.Run]. The node has the admin service, pub/sub and a gateway
 // for clients, and notifies systemd. Probes are answered while its data loads. A signal during the start
 // also stops it gracefully, and a second one makes Run return [clusterd.ErrInterrupted].
 //
@@ -67,6 +67,8 @@ func (c Config) run(ctx context.Context, env environment) error {
 	defer web.close()
 
 	stopsOnConflict := c.mode() == developmentMode && !c.Entities.IgnoreMissingTypes // the start changes the mode
+	hook := newStartup(c.OnStart)
+	c.addServices(hook)
 	node, err := c.startUnlessInterrupted(ctx, secondSignal)
 	if errors.Is(err, context.Canceled) && ctx.Err() != nil {
 		return nil
@@ -75,9 +77,13 @@ func (c Config) run(ctx context.Context, env environment) error {
 	}
 	defer node.Close()
 	// The probes must not report readiness before the HTTP server has its handler.
-	if err := web.serve(node, &c); err != nil {
-		return err
+	route := func() error { return web.route(node, c.HTTP) }
+	if c.OnStart == nil {
+		if err := route(); err != nil {
+			return err
+		}
 	}
+	web.serve(node, &c)
 	if err := errors.Join(adminServer.Attach(node, c.Admin), admin.NotifySystemd(ctx, node)); err != nil {
 		return err
 	}
@@ -86,10 +92,29 @@ func (c Config) run(ctx context.Context, env environment) error {
 		return nil
 	})
 	node.System().Log().Info("serving", "http", c.HTTPAddress, "admin", c.AdminAddress, "version", c.Cluster.Version)
-	if stopsOnConflict {
-		return errors.Join(c.runUntilConflict(ctx, node), web.err())
+	if c.OnStart != nil {
+		hook.begin(ctx, route)
 	}
-	return errors.Join(node.Run(ctx), web.err())
+	if stopsOnConflict {
+		return errors.Join(c.runUntilConflict(ctx, node), hook.err(), web.err())
+	}
+	return errors.Join(node.Run(ctx), hook.err(), web.err())
+}
+
+// addServices appends the services of this package that the program has not listed itself.
+func (c *Config) addServices(hook *startup) {
+	services := []clusterd.Service{pubsub.Host(), client.Gateway()}
+	if c.mode() == actorsMode { // a node that hosts no kind still reaches those of others
+		services = append(services, sharding.Proxy())
+	}
+	if c.OnStart != nil {
+		services = append(services, hook)
+	}
+	for _, service := range services {
+		if !slices.Contains(c.Cluster.Services, service) {
+			c.Cluster.Services = append(slices.Clip(c.Cluster.Services), service)
+		}
+	}
 }
 
 // startUnlessInterrupted abandons the start when interrupt is closed, because opening a store cannot be canceled.
@@ -122,11 +147,6 @@ func (c *Config) startNode(ctx context.Context) (_ *clusterd.Node, err error) {
 			return nil, fmt.Errorf("hash the executable, because Cluster.Version is empty: %w", err)
 		}
 	}
-	for _, service := range []clusterd.Service{pubsub.Host(), client.Gateway()} {
-		if !slices.Contains(cluster.Services, service) {
-			cluster.Services = append(slices.Clip(cluster.Services), service)
-		}
-	}
 	if c.hasContactPoints() || c.mode() == developmentMode && cluster.Advertise != "" {
 		m := machine{interfaces: net.InterfaceAddrs, lookup: net.DefaultResolver.LookupIP, log: c.log()}
 		if err := m.completeAddress(ctx, cluster); err != nil {
@@ -138,12 +158,20 @@ func (c *Config) startNode(ctx context.Context) (_ *clusterd.Node, err error) {
 		return c.startPostgres(ctx)
 	case embeddedMode:
 		return c.startEmbedded(ctx)
+	case actorsMode:
+		return c.startActors(ctx)
 	}
 	return c.startDevelopment(ctx)
 }
 
+func (c Config) startActors(ctx context.Context) (*clusterd.Node, error) {
+	c.log().Info("running without a store, because the program has no handlers and no directory")
+	c.Cluster.DeriveTLS = c.derivesTLS()
+	return clusterd.Start(ctx, c.Cluster)
+}
+
 func (c Config) startPostgres(ctx context.Context) (*clusterd.Node, error) {
-	derivedtls.Enable(&c.Cluster)
+	c.Cluster.DeriveTLS = c.derivesTLS()
 	node, err := postgres.NodeConfig{Cluster: c.Cluster, Entities: c.Entities, Backend: c.Database}.Start(ctx, c.Postgres, c.Handlers...)
 	if err != nil {
 		return nil, databaseError(err)
@@ -168,7 +196,7 @@ func (c Config) startEmbedded(ctx context.Context) (*clusterd.Node, error) {
 	c.Embedded.Store, c.Embedded.Shards = data, cmp.Or(c.Embedded.Shards, stored)
 	host := c.Entities.Host(embedded.New(c.Embedded), c.Handlers...)
 	c.Cluster.Services = slices.Concat([]clusterd.Service{host}, c.Cluster.Services)
-	derivedtls.Enable(&c.Cluster)
+	c.Cluster.DeriveTLS = c.derivesTLS()
 	node, err := clusterd.Start(ctx, c.Cluster)
 	if err != nil {
 		return nil, errors.Join(err, data.Close())

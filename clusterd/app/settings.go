@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/derivedtls"
 	"github.com/pando-go/pando/clusterd/internal/dirname"
 	"github.com/pando-go/pando/remote"
 )
@@ -123,7 +122,7 @@ func (c *Config) checkCluster(env environment) error {
 	f.addIf(env[envPostgres] != "" && env[envPostgres] != c.Postgres, envPostgres, "differs from the URL that the program sets")
 	f.addIf(env.isOn(envDevelopment) && c.mode() != developmentMode, envDevelopment, "cannot be combined with seeds or a database; unset one of them")
 	if c.hasContactPoints() {
-		f.addIf(!derivedtls.HasCredentials(cluster) && !cluster.Plaintext, secret, "required with "+envSeeds+"; "+useOpenSSL)
+		f.addIf(!c.hasCredentials() && !cluster.Plaintext, secret, "required with "+envSeeds+"; "+useOpenSSL)
 	}
 	switch c.mode() {
 	case developmentMode:
@@ -132,7 +131,7 @@ func (c *Config) checkCluster(env environment) error {
 			f.addIf(set, name, "is empty; give it a value, or unset it for a development node")
 		}
 		f.addIf(env[envDir] != "" && !env.isOn(envDevelopment), envDir, "unset it, or "+chooseMode)
-		f.addIf(derivedtls.HasCredentials(cluster), secret+" or certificates", serversOnly)
+		f.addIf(c.hasCredentials(), secret+" or certificates", serversOnly)
 	case postgresMode:
 		for _, name := range []string{envSeeds, envDir} {
 			f.addIf(env[name] != "", name, "cannot be combined with "+envPostgres+"; unset one of them")
@@ -174,7 +173,7 @@ func (c *Config) checkNode(env environment) error {
 	malformed := len(token) < minTokenBytes || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' })
 	f.addIf(token != "" && malformed, envToken, fmt.Sprintf("want at least %d ASCII characters without spaces; %s", minTokenBytes, useOpenSSL))
 	f.addIf(token != "" && slices.Contains(c.Cluster.JoinSecrets, token), envToken, "must differ from "+envSecret)
-	f.addIf(token == "" && c.mode() != developmentMode, envToken, "required for backups, repairs and upgrades; "+useOpenSSL)
+	f.addIf(token == "" && c.mode() != developmentMode, envToken, "required for the commands of pandoctl; "+useOpenSSL)
 	f.addIf(c.Dir == "" && c.mode() == embeddedMode, envDir, "required with "+envSeeds+"; name a directory on a persistent disk")
 	f.addIf(c.Cluster.Advertise != "" && c.mode() == developmentMode && !env.isOn(envDevelopment), envAddress, "unset it, or "+chooseMode)
 	f.add(envDir, dirname.Check(env[envDir]))

@@ -20,6 +20,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/contacts"
+	"github.com/pando-go/pando/clusterd/internal/derivedtls"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/logfilter"
 	"github.com/pando-go/pando/clusterd/internal/topics"
@@ -46,6 +47,11 @@ type Config struct {
 	// Transport configures the connection. Its TLS, Secrets and Codecs must be compatible with
 	// those of the members.
 	Transport remote.Config
+	// DeriveTLS enables mutual TLS with certificates that are derived from Transport.Secrets or
+	// Transport.SecretFile. Set it if the members set clusterd.Config.DeriveTLS, as those of package app do.
+	// Nodes must then have the host names that the members advertise. It requires a secret, and cannot be
+	// combined with TLS, TLSFiles or Plaintext in Transport.
+	DeriveTLS bool
 	// Tracer is an OpenTelemetry tracer. If it is set, a trace in the context of a request continues
 	// through the gateway to the entity. The members need clusterd.Config.Tracer as well.
 	Tracer trace.Tracer
@@ -152,6 +158,11 @@ func (c *Client) findGateway(ctx context.Context, failFast bool) error {
 var wrongSettings = []string{remote.CodeCertificate, remote.CodeCluster, remote.CodeSecret, remote.CodeTLS}
 
 func start(cfg Config) (*Client, error) {
+	if cfg.DeriveTLS {
+		if err := derivedtls.Enable(&cfg.Transport, "Transport.Secrets or Transport.SecretFile"); err != nil {
+			return nil, err
+		}
+	}
 	log := cmp.Or(cfg.Transport.Logger, slog.Default())
 	address, err := remote.TunnelAddress(cfg.ID, cfg.Transport)
 	if err != nil {

@@ -1,12 +1,11 @@
-// Package derivedtls selects mutual TLS with certificates that the transport derives from the join secrets.
-// Each secret determines a CA. A node or client trusts all of them, and issues its own certificate from the
-// first, so certificates rotate with the secrets.
+// Package derivedtls implements the field DeriveTLS for nodes and clients alike.
 package derivedtls
 
 import (
 	"crypto/tls"
+	"errors"
+	"fmt"
 
-	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/remote"
 )
 
@@ -14,20 +13,21 @@ import (
 // packages cannot share an internal name.
 const request = "Pando cluster authority"
 
-// Enable makes a node with join secrets derive its certificates, unless it has its own or allows plaintext.
-func Enable(cfg *clusterd.Config) {
-	if hasSecrets(cfg) && !hasCertificates(cfg) && !cfg.Plaintext {
-		cfg.TLS = &tls.Config{ServerName: request}
+// Enable makes a transport derive its certificates from its secrets. If other settings contradict that, it
+// changes nothing and returns all of them. secretFields names the caller's fields for secrets.
+func Enable(t *remote.Config, secretFields string) error {
+	var faults []error
+	if len(t.Secrets) == 0 && t.SecretFile == "" {
+		faults = append(faults, fmt.Errorf("DeriveTLS: there is no secret to derive certificates from; set %s", secretFields))
 	}
-}
-
-// HasCredentials reports whether a node has certificates or join secrets.
-func HasCredentials(cfg *clusterd.Config) bool { return hasSecrets(cfg) || hasCertificates(cfg) }
-
-func hasSecrets(cfg *clusterd.Config) bool {
-	return len(cfg.JoinSecrets) > 0 || cfg.JoinSecretFile != ""
-}
-
-func hasCertificates(cfg *clusterd.Config) bool {
-	return cfg.TLS != nil || cfg.TLSFiles != (remote.TLSFiles{})
+	if t.TLS != nil || t.TLSFiles != (remote.TLSFiles{}) {
+		faults = append(faults, errors.New("DeriveTLS: cannot be combined with TLS or TLSFiles; use either derived certificates or your own"))
+	}
+	if t.Plaintext {
+		faults = append(faults, errors.New("DeriveTLS: cannot be combined with Plaintext; unset one of them"))
+	}
+	if len(faults) == 0 {
+		t.TLS = &tls.Config{ServerName: request}
+	}
+	return errors.Join(faults...)
 }

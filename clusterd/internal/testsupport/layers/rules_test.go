@@ -70,7 +70,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/pubsub", Imports: []string{"actor", "clusterd", "remote/throttle"}},
 		{Dir: "clusterd/internal/barrier", Imports: []string{"actor"}},
 		{Dir: "clusterd/internal/contacts"},
-		{Dir: "clusterd/internal/derivedtls", Imports: []string{"clusterd", "remote"}},
+		{Dir: "clusterd/internal/derivedtls", Imports: []string{"remote"}},
 		{Dir: "clusterd/internal/development", Imports: []string{"clusterd"}},
 		{Dir: "clusterd/internal/dirname"},
 		{Dir: "clusterd/internal/harness"},

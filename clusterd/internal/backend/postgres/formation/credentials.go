@@ -7,13 +7,13 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/derivedtls"
+	"github.com/pando-go/pando/remote"
 )
 
 // completeCredentials protects a node that has neither certificates nor join secrets with the secret in the
 // database, which it returns. Unless cfg allows plaintext, it also derives certificates from that secret.
 func completeCredentials(ctx context.Context, db *pgstore.DB, cfg *clusterd.Config) (secret string, err error) {
-	if derivedtls.HasCredentials(cfg) {
+	if len(cfg.JoinSecrets) > 0 || cfg.JoinSecretFile != "" || cfg.TLS != nil || cfg.TLSFiles != (remote.TLSFiles{}) {
 		return "", nil
 	}
 	migrationErr := db.Migrate(ctx) // matters only if the secret's table is missing
@@ -21,6 +21,6 @@ func completeCredentials(ctx context.Context, db *pgstore.DB, cfg *clusterd.Conf
 		return "", cmp.Or(migrationErr, err)
 	}
 	cfg.JoinSecrets = []string{secret}
-	derivedtls.Enable(cfg)
+	cfg.DeriveTLS = cfg.DeriveTLS || !cfg.Plaintext
 	return secret, nil
 }
