@@ -10,14 +10,14 @@ groups:
     labels: {severity: critical, code: node_down}
     annotations:
       summary: "Prometheus cannot scrape a node that it scraped in the last week."
-      description: "Restart {{ $labels.instance }} with its directory, or remove it from the scrape targets."
+      description: "Restart {{ $labels.instance }}, with its directory if it has one, or remove it from the scrape targets."
   - alert: PandoClusterAbsent
     expr: group by (job, namespace) (last_over_time(pando_node_unhealthy[7d])) unless on (job, namespace) pando_node_unhealthy
     for: 5m
     labels: {severity: critical, code: cluster_absent}
     annotations:
       summary: "No node reports in a job and namespace that had nodes in the last week."
-      description: "Start the nodes of {{ $labels.job }} with their directories, or repair the scrape configuration."
+      description: "Start the nodes of {{ $labels.job }}, with their directories if they have any, or repair the scrape configuration."
   - alert: PandoQuorumLost
     expr: pando_problems{code="quorum_lost"} > 0
     for: 1m

@@ -46,11 +46,11 @@ func alertRules() []alertRule {
 	rules := []alertRule{{
 		health.Condition{Code: "node_down", Severity: health.Critical, AlertAfter: 5 * time.Minute, Summary: "Prometheus cannot scrape a node that it scraped in the last week."},
 		"up == 0 and on (job, instance) last_over_time(pando_node_unhealthy[7d])",
-		"Restart {{ $labels.instance }} with its directory, or remove it from the scrape targets.",
+		"Restart {{ $labels.instance }}, with its directory if it has one, or remove it from the scrape targets.",
 	}, {
 		health.Condition{Code: "cluster_absent", Severity: health.Critical, AlertAfter: 5 * time.Minute, Summary: "No node reports in a job and namespace that had nodes in the last week."},
 		"group by (job, namespace) (last_over_time(pando_node_unhealthy[7d])) unless on (job, namespace) pando_node_unhealthy",
-		"Start the nodes of {{ $labels.job }} with their directories, or repair the scrape configuration.",
+		"Start the nodes of {{ $labels.job }}, with their directories if they have any, or repair the scrape configuration.",
 	}}
 	for _, c := range health.Conditions() {
 		expr := fmt.Sprintf("pando_problems{code=%q} > 0", c.Code)

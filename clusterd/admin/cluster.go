@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
 
 // Cluster is the response to GET /cluster: one node's view of the membership.
@@ -97,6 +98,11 @@ func (c Cluster) member(address string) (Member, bool) {
 		return c.Members[i], true
 	}
 	return Member{}, false
+}
+
+// keepsData reports whether the cluster is more than one of actors.
+func (c Cluster) keepsData() bool {
+	return slices.ContainsFunc(c.Members, func(m Member) bool { return inspect.KeepsData(m.Meta) })
 }
 
 func (c Cluster) unreachable() (addresses []string) {

@@ -37,9 +37,12 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	case 0:
 		text = self + " stops; it is not in a cluster"
 	case 1:
-		text = self + " is the last member: the cluster stops with it, and only stored data is kept"
+		text = self + " is the last member: the cluster stops with it, and " + h.describeFullStop()
 	default:
 		text = fmt.Sprintf("%s hands off %s, leaves the cluster and stops", self, describeHandOff(h.node))
+		if kinds := kindsOnlyOn(h.node); len(kinds) > 0 {
+			text += "; warning: no other member hosts " + abbreviate(kinds) + ", so those entities stop and lose their state"
+		}
 		if holdsReplicas(h.node) {
 			text += "; its replicas of durable shards may be rebuilt only afterwards, so keep its directory until status reports none missing"
 		}
@@ -56,6 +59,24 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 		})
 		return nil
 	}, h.needQuorum() // without a quorum, it could not hand off, and would remain an unreachable member
+}
+
+// describeFullStop says what remains after all members have stopped.
+func (h *Handler) describeFullStop() string {
+	return cmp.Or(currentCluster(h.node).ifData("only stored data is kept"), "what the actors hold in memory is lost")
+}
+
+// kindsOnlyOn returns the in-memory kinds that a node hosts and no remaining member does.
+func kindsOnlyOn(n *clusterd.Node) (kinds []string) {
+	self, members := n.Self().Address, n.View().Members
+	for _, k := range sharding.Stats(n).Kinds {
+		if !slices.ContainsFunc(members, func(m clusterd.Member) bool {
+			return m.Address != self && m.Status <= member.Up && slices.Contains(m.Info.Kinds, k.Kind)
+		}) {
+			kinds = append(kinds, k.Kind)
+		}
+	}
+	return kinds
 }
 
 func holdsReplicas(n *clusterd.Node) bool {
@@ -162,7 +183,7 @@ func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 }
 
 func (h *Handler) shutdown(*http.Request) (string, effect, error) {
-	return fmt.Sprintf("all %d members stop, and only stored data is kept", len(h.node.View().Members)), h.stopAll, h.needQuorum()
+	return fmt.Sprintf("all %d members stop, and %s", len(h.node.View().Members), h.describeFullStop()), h.stopAll, h.needQuorum()
 }
 
 // stopAll requests a shutdown, and waits until the cluster has agreed on it.

@@ -73,7 +73,7 @@ func (h *Handler) drain(r *http.Request) (any, error) {
 	if self.Status != member.Up && !emptied && h.mayHaveReplicas() {
 		return nil, refuse(http.StatusConflict, "%s is not up, so it cannot copy its replicas; keep its directory and retry when it is up, or use leave", self.Address)
 	}
-	progress := drain.Progress{DryRun: dry, KeepDirectory: len(warnings) > 0}
+	progress := drain.Progress{DryRun: dry, KeepDirectory: len(warnings) > 0, NoStore: len(parts) == 0 && !h.mayHaveReplicas()}
 	if dry {
 		progress.Text = strings.Join(append([]string{describeDrain(h.node, parts)}, warnings...), "; ")
 		return progress, nil
@@ -89,7 +89,7 @@ func (h *Handler) drain(r *http.Request) (any, error) {
 	case len(parts) > 0:
 		progress.Text = self.Address + " is drained: its data is on other nodes"
 	default:
-		progress.Text = self.Address + " has no replicas to copy"
+		progress.Text = self.Address + " has nothing to copy"
 	}
 	return progress, nil
 }

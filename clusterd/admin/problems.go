@@ -62,7 +62,7 @@ func (o Overview) membershipProblems() (all problemList) {
 	case c.ShuttingDown:
 		all.add(health.ShuttingDown, "", "the whole cluster is shutting down", "wait until all nodes have stopped, then start them again")
 	case c.NoQuorum:
-		all.add(health.QuorumLost, "", fmt.Sprintf("%s has no quorum because it cannot reach %s", c.Node, abbreviate(c.unreachable())), fmt.Sprintf(quorumRemedy, o.connectionFault()))
+		all.add(health.QuorumLost, "", fmt.Sprintf("%s has no quorum because it cannot reach %s", c.Node, abbreviate(c.unreachable())), o.quorumRemedy())
 	case !c.Converged && len(c.Members) > 0:
 		all.add(health.ViewPending, "", "a new view is pending", "wait a few seconds; if it persists, run pandoctl status on other nodes to find unreachable members")
 	}

@@ -17,17 +17,30 @@ const (
 	rebuildRemedy = "they are rebuilt automatically if enough nodes are running; do not stop another node until pandoctl safe-to-stop allows it"
 	spaceRemedy   = "delete entities, or move its directory to a larger disk"
 	ringRemedy    = "restart the missing nodes with their directories, or at their old addresses if they had no directory. If the directories are lost, restore the remaining data into a new cluster"
-	quorumRemedy  = "if those members are running, repair %s; if they have stopped, restart them with their directories at the same addresses; " +
-		"if they are lost or have new addresses, make sure that their old processes have exited, then run pandoctl recover on a member that is up " +
-		"(if it accepts no commands, restart the remaining members with their directories, which loses in-memory state)"
 )
+
+// ifData returns text if the cluster keeps data, and otherwise "".
+func (c Cluster) ifData(text string) string {
+	if c.keepsData() {
+		return text
+	}
+	return ""
+}
+
+func (o Overview) quorumRemedy() string {
+	directories := o.Cluster.ifData(" with their directories")
+	return "if those members are running, repair " + o.connectionFault() + "; if they have stopped, restart them" + directories + " at the same addresses; " +
+		"if they are lost or have new addresses, make sure that their old processes have exited, then run pandoctl recover on a member that is up " +
+		"(if it accepts no commands, restart the remaining members" + directories + ", which loses in-memory state)"
+}
 
 // unreachableRemedy suggests no removal without a quorum, since none can be agreed then.
 func (o Overview) unreachableRemedy() string {
 	if o.Cluster.NoQuorum {
 		return "restore the quorum; until then it cannot be removed, not even by pandoctl down"
 	}
-	return "restart it with its directory, or repair " + o.connectionFault() + "; a cluster with a quorum removes it automatically in the meantime"
+	return "restart it" + o.Cluster.ifData(" with its directory") + ", or repair " + o.connectionFault() +
+		"; a cluster with a quorum removes it automatically in the meantime"
 }
 
 // connectionFault names what probably keeps running members from reaching each other.

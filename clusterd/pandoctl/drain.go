@@ -25,6 +25,8 @@ func drainMember(ctx context.Context, c *call) error {
 		return err
 	case stay && p.KeepDirectory:
 		return errors.New(p.Text)
+	case stay && p.NoStore:
+		return c.printEffect(admin.Effect{DryRun: c.dry, Text: c.args[0] + " has nothing to copy, and hands off its entities when it stops"})
 	case stay && c.dry:
 		return c.printEffect(admin.Effect{DryRun: true, Text: c.args[0] + " copies its replicas to other nodes, and keeps running"})
 	case c.dry:

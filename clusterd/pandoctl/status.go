@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
 
 // This file prints the members and their health, which derives from the admin service's list of problems.
@@ -80,12 +81,38 @@ func printStatus(w io.Writer, o admin.Overview) {
 	if v.Name != "" {
 		name = fmt.Sprintf("%s (%s)", v.Name, v.ID)
 	}
-	row(w, fmt.Sprintf("cluster %s as %s sees it: members %d, view %d, finalized protocol %d", name, v.Node, len(v.Members), v.View, v.FinalizedProtocol))
+	summary := fmt.Sprintf("cluster %s as %s sees it: members %d, view %d", name, v.Node, len(v.Members), v.View)
+	keepsData := slices.ContainsFunc(v.Members, func(m admin.Member) bool { return inspect.KeepsData(m.Meta) })
+	if keepsData { // actors need no finalized version
+		summary += fmt.Sprintf(", finalized protocol %d", v.FinalizedProtocol)
+	}
+	row(w, summary)
 	row(w, "ADDRESS", "STATUS", "AGE", "VERSION", "ZONE", "ROLES", "NOTES")
 	for _, m := range v.Members {
 		row(w, m.Address, m.Status, formatAge(m.Started), cmp.Or(m.Version, "-"), cmp.Or(m.Zone, "-"), cmp.Or(strings.Join(m.Roles, ","), "-"), memberNotes(m, o.Problems))
 	}
+	if !keepsData || len(o.Shards.Kinds) > 0 {
+		printActors(w, o.Nodes)
+	}
 	printRemovals(w, v.Removed)
+}
+
+// printActors prints the messages and in-memory entities of the nodes that have replied.
+func printActors(w io.Writer, nodes []admin.Report) {
+	row(w)
+	row(w, "NODE", "WAITING", "DEAD LETTERS", "IN-MEMORY ENTITIES")
+	for _, n := range nodes {
+		if n.Kinds == nil {
+			continue
+		}
+		var counts []string
+		for _, k := range n.Kinds {
+			if !k.Durable {
+				counts = append(counts, fmt.Sprintf("%s %d", k.Kind, k.Entities))
+			}
+		}
+		row(w, n.Address, n.WaitingMessages+n.QueuedMessages, totalDeadLetters(n.DeadLetters), cmp.Or(strings.Join(counts, ", "), "-"))
+	}
 }
 
 func memberNotes(m admin.Member, problems []admin.Problem) string {

@@ -1,5 +1,6 @@
 // The entry point. It polls the overview every two seconds and after each change of the membership.
 import { $, count, element, moment, replace, table } from "./dom.js";
+import { drawActors, topicsPoller } from "./actors.js";
 import { Poller, query, session } from "./api.js";
 import { Command } from "./command.js";
 import { Entities } from "./entities.js";
@@ -20,6 +21,7 @@ const members = new Members(command);
 const entities = new Entities(command, interval);
 const unlock = new Unlock(() => entities.open());
 const history = new Poller(() => 2.5 * interval(), drawHistory);
+const topics = topicsPoller(interval);
 const ownEvents = []; // results of commands that the serving node may not have recorded
 let timer, asking, cluster;
 let front; // the view of the front page, which the first overview decides
@@ -74,6 +76,8 @@ function draw(all) {
   rates.add(all.nodes, performance.now());
   picture.draw(all, work);
   members.draw(all, work, rates);
+  drawActors(all.nodes);
+  document.body.classList.toggle("actors-only", cluster.id !== "" && !cluster.members.some(keepsData));
   entities.setNodes(all.nodes);
   if (!front) {
     front = entities.hasTyped ? "entities" : "cluster";
@@ -87,8 +91,12 @@ function draw(all) {
     cluster.converged ? ["converged", "good"] : ["converging", "busy"];
   $("converged").textContent = text;
   $("converged").className = "chip " + kind;
-  $("legend").textContent = work.total ? "Each ring shows a node's share of the work. Arrows show moving slots or shards." : "No entities run here.";
+  $("legend").textContent = !work.total ? "No entities run here." :
+    `Each ring shows a node's share of the work. Arrows show moving slots${all.shards.shards ? " or shards" : ""}.`;
 }
+
+// keepsData is inspect.KeepsData.
+const keepsData = ({ meta = {} }) => ["durable", "ring", "entities.external"].some((key) => key in meta);
 
 // workOf counts the slots that each node has: those of durable shards are its primary's.
 function workOf(shards) {
@@ -145,6 +153,7 @@ function showView() {
     $(view + "-tab").ariaCurrent = view === current ? "page" : null;
   }
   history.now();
+  topics.now();
   entities.open();
 }
 

@@ -20,7 +20,7 @@ const commands = {
 
 // The commands for the whole cluster, each with the code of the problem that calls for it.
 const clusterCommands = [
-  { name: "finalize", text: "Finalize the upgrade", problem: "not_finalized" },
+  { name: "finalize", text: "Finalize the upgrade", problem: "not_finalized", needsData: true },
   { name: "recover", text: "Recover from a lost quorum", problem: "quorum_lost" },
   { name: "yield", text: "Join another cluster", problem: "separate_cluster" },
   { name: "shutdown", text: "Stop the whole cluster" },
@@ -29,7 +29,7 @@ const clusterCommands = [
 export class Command {
   constructor(done) {
     this.done = done;
-    $("whole").append(...clusterCommands.map((c) => this.button(c)));
+    for (const c of clusterCommands) $("whole").appendChild(this.button(c)).classList.toggle("needs-data", Boolean(c.needsData));
     $("cancel").addEventListener("click", () => $("command").close());
     $("go").addEventListener("click", (event) => event.detail > 1 && event.preventDefault()); // a double click must not confirm its own preview
     $("command-form").addEventListener("submit", (event) => { event.preventDefault(); this.next(); });

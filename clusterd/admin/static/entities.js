@@ -5,7 +5,7 @@ import { drawActivity } from "./activity.js";
 import { Entity } from "./entity.js";
 import { Failures } from "./failures.js";
 import { Listing } from "./listing.js";
-import { gaps, isTyped, kindName } from "./names.js";
+import { gaps, isBuiltIn, isTyped, kindName } from "./names.js";
 import { route } from "./route.js";
 import { loadParked, loadProjections, loadTypes } from "./stored.js";
 
@@ -19,7 +19,11 @@ export class Entities {
     $("built-in").addEventListener("change", () => this.refresh());
   }
 
-  get hasTyped() { return this.listing.hosted.some(isTyped); }
+  // hasTyped is false for a program of actors, although its development node has the built-in kinds.
+  get hasTyped() {
+    const own = this.listing.hosted.filter((k) => !isBuiltIn(k));
+    return (own.length ? own : this.listing.hosted).some(isTyped);
+  }
 
   setNodes(nodes) {
     this.listing.drawCount(nodes);

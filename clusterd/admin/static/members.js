@@ -4,6 +4,7 @@ import { entitiesLabel } from "./names.js";
 import { state } from "./picture.js";
 
 const most = 200; // cards; more members are in pandoctl status
+const mostKinds = 5; // on a card
 const noLimit = 2 ** 60; // bytes free of a store that has no limit of its own
 
 export class Members {
@@ -109,6 +110,7 @@ function figuresOf(address, report, shards, work, rates) {
   if (!report?.kinds) return rows; // it has told nothing of itself
   const entities = report.kinds.reduce((sum, k) => sum + k.entities, 0);
   if (report.kinds.length) rows.push([entitiesLabel([report]), entities.toLocaleString("en")]);
+  if (report.kinds.length > 1) rows.push(...report.kinds.filter((k) => !k.durable).slice(0, mostKinds).map((k) => ["· " + k.kind, k.entities.toLocaleString("en")]));
   const db = report.database;
   if (db) rows.push(["Database", `${db.system}, ${db.available ? "available" : "unavailable"}`], ["Cache", bytes(db.cached_bytes)]);
   for (const m of report.moves ?? []) rows.push(["Moves", `${short(m.slots_left)} of ${short(m.slots)} slots left`]);

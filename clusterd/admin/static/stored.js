@@ -7,7 +7,7 @@ import { lock } from "./unlock.js";
 import { valueText } from "./values.js";
 
 // show fills a panel, or hides it if there is nothing to show.
-function show(id, ...children) {
+export function show(id, ...children) {
   $(id).parentElement.hidden = !children.some(Boolean);
   replace($(id), ...children);
 }

@@ -36,4 +36,6 @@ type Progress struct {
 	Done bool `json:"done"`
 	// KeepDirectory means that some replicas are not copied. Text gives the reason.
 	KeepDirectory bool `json:"keep_directory"`
+	// NoStore means that the node takes no replicas, whether it is drained or not.
+	NoStore bool `json:"no_store,omitempty"`
 }
