@@ -52,5 +52,5 @@
 // # Out of scope
 //
 // This package does not persist state or collect metrics per kind. For persistent actors, see
-// package clusterd/entity.
+// [github.com/pando-go/pando/clusterd/entity]. [github.com/pando-go/pando/clusterd/app] runs a cluster.
 package actor

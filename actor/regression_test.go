@@ -106,8 +106,7 @@ func TestAnonymousMessageHasNoSender(t *testing.T) {
 	})
 }
 
-// TestStopRightAfterStart: the end of an actor that had hardly begun once took the
-// node down.
+// TestStopRightAfterStart: stopping an actor that has only just started must not crash the node.
 func TestStopRightAfterStart(t *testing.T) {
 	sys := newSystem(t, actor.Config{})
 	for i := range 300 {

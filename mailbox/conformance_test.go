@@ -362,7 +362,7 @@ func TestPlainProtoactorActor(t *testing.T) {
 	})
 }
 
-// protoSystem is protoactor's system for all tests: one costs 9 ms.
+// protoSystem is protoactor's system for all tests, because creating one is slow.
 var protoSystem = sync.OnceValue(func() *pa.ActorSystem {
 	return pa.NewActorSystem(
 		pa.WithDeadLetterThrottleInterval(1),

@@ -69,7 +69,7 @@ func controlAckDelay(h *remotepb.Hello, own time.Duration) time.Duration {
 }
 
 // Under steady traffic an ack every ackDelay would wake both nodes 200 times a second for each
-// connection. That costs about 3 % of the CPU time of replicated writes (examples/kv/bench).
+// connection, which wastes CPU time.
 // Traffic is steady once steadyFrames are acknowledged, until no frame follows an ack for steadyPause.
 const (
 	steadyFrames   = 3

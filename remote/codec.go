@@ -92,8 +92,8 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 		}
 		return name, out, nil
 	case actor.FrozenBytes:
-		// Without the copy, a replicated write of 64 KiB takes a tenth less time and a fifth less
-		// memory (BenchmarkReplicated of durable).
+		// Skipping the copy saves time and memory for large replicated writes (see
+		// BenchmarkReplicated of durable).
 		if len(m) > chunkBytes {
 			return typeBytes, m, nil
 		}

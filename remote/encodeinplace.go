@@ -10,7 +10,7 @@ import (
 
 // Most messages have a flat encoding, no sender, no headers, and the same receiver as the previous message.
 // Such a message is encoded directly into its batch. All others are encoded first and then copied into a
-// batch, which takes a quarter more CPU time for small messages.
+// batch, which takes more CPU time for small messages.
 
 // sendInPlace encodes a message directly into a batch, and returns its queue. It returns nil if the message
 // does not qualify or does not fit.

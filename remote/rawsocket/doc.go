@@ -5,9 +5,6 @@
 //
 // It benefits servers that exchange many short messages; connections between nodes use it. The
 // sockets are non-blocking, so raw system calls are safe. An ordinary system call may wake the
-// runtime's sysmon thread, which then polls every 20 µs. On a busy machine that causes a third of
-// all thread switches.
-//
-// Without it a single ask between two nodes takes 1.2 times as long, and a replicated write of
-// examples/kv takes 1.2 times the CPU time.
+// runtime's sysmon thread, which then polls every 20 µs. On a busy machine the resulting thread
+// switches add latency and CPU time.
 package rawsocket

@@ -15,8 +15,8 @@ var read = func(fd uintptr, b []byte) (int, syscall.Errno) { return call(unix.SY
 // write writes to a non-blocking socket once.
 var write = func(fd uintptr, b []byte) (int, syscall.Errno) { return call(unix.SYS_SENDTO, unix.SYS_WRITE, fd, b) }
 
-// call prefers the socket call, which skips the kernel's file layer: a replicated write of
-// examples/kv takes 3 % less CPU time. fileTrap serves pipes, and kernels without the other.
+// call prefers the socket call, which skips the kernel's file layer and so takes less CPU time.
+// fileTrap serves pipes, and kernels without the other.
 func call(trap, fileTrap, fd uintptr, b []byte) (int, syscall.Errno) {
 	for {
 		n, _, errno := syscall.RawSyscall6(trap, fd, uintptr(unsafe.Pointer(unsafe.SliceData(b))), uintptr(len(b)), 0, 0, 0)

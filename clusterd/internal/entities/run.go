@@ -162,9 +162,9 @@ func (r *run) hold(e *entity, level Level, m *call, own uint64, outputs []output
 // flush submits the log's batch if that is due, and has the actor woken if it waits for the backend.
 //
 // A busy shard first lets the goroutines that are ready add their messages. Go runs a woken goroutine
-// next, so the first message of each burst would otherwise get a round of replication to itself. With 17
-// callers of one shard this saves a tenth of the nodes' CPU time. Waiting on a timer would save another
-// tenth, but would delay messages that arrive at random times by milliseconds.
+// next, so the first message of each burst would otherwise get a round of replication to itself. Waiting
+// on a timer would save more CPU time, but would delay messages that arrive at random times by
+// milliseconds.
 func (r *run) flush() {
 	if gather := r.log.Flush(); gather {
 		runtime.Gosched()

@@ -3,13 +3,12 @@
 //	conn := spin.New(rawsocket.New(plain))
 //	spin.Expect(conn) // the next Read may spin
 //
-// Waking an idle processor takes longer than the rest of a round trip. Without spinning a single ask
-// between two processes of one machine takes 2.5 to 4 times as long, depending on the machine. Where both
-// must share a processor, spinning gains nothing.
+// Waking an idle processor takes longer than the rest of a round trip between two processes of one
+// machine. Where both must share a processor, spinning gains nothing.
 //
 // Between two polls other goroutines run, first the one that the last message has woken. One
 // goroutine of a process spins at a time, and only while messages come soon enough: a rare message
-// costs nothing, and a link whose round trip stays over 100 µs about 2 % of a processor at most.
+// costs nothing, and a link whose round trip stays over 100 µs costs little.
 package spin
 
 import (
@@ -21,7 +20,7 @@ import (
 
 const (
 	// limit is how long one Read spins. It must cover a round trip in which both sides sleep, or spinning
-	// would never start. That takes 130 µs on a slow virtual machine.
+	// would never start. The value allows for a slow virtual machine.
 	limit = 250 * time.Microsecond
 	// minStreak is how many messages in a row must arrive within limit before the reader spins.
 	minStreak = 4

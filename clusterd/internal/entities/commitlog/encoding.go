@@ -9,8 +9,8 @@ import (
 
 // A large state is encoded behind some headroom, and the rest of its command is written there. One
 // buffer then is both the entity's state and the entry of the log, as on a follower (see nocopy).
-// This leaves one copy for each follower, into its packet. A write of 64 KiB to
-// three replicas takes a tenth less time, and a quarter less memory (BenchmarkReplicated).
+// This leaves one copy for each follower, into its packet, which saves time and memory for large
+// writes (see BenchmarkReplicated of durable).
 
 // Headroom has space for a command's numbers, the entity's kind and id, and a timer or two.
 const Headroom = 256

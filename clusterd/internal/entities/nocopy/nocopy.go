@@ -3,9 +3,8 @@
 //
 // A state reaches a follower within a command, within an entry, within a packet, and
 // proto.Unmarshal would copy it at each level. Left in place, one buffer serves the log and the
-// replica: a write of 64 KiB to three replicas takes a sixth less time, and an eighth less memory
-// (BenchmarkReplicated of durable). A value keeps all of that buffer alive, so it is left there
-// only if it fills seven eighths of it.
+// replica, which saves time and memory for large writes (see BenchmarkReplicated of durable). A
+// value keeps all of that buffer alive, so it is left there only if it fills seven eighths of it.
 package nocopy
 
 import (

@@ -13,8 +13,8 @@ import (
 
 // A packet has the messages of the Raft library as bytes, and protobuf would allocate these on
 // both sides only to copy them once more. Here they are written into the packet and read from it.
-// That spares two copies of a command for each follower: a write of 64 KiB to three replicas takes
-// a sixth less time (BenchmarkReplicated of durable).
+// That spares two copies of a command for each follower, which matters for large writes (see
+// BenchmarkReplicated of durable).
 
 // The numbers of Packet.items and Item.raft.
 const (
