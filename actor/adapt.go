@@ -27,18 +27,18 @@ import (
 // in Stopped. Messages sent to a stopped adapter become dead letters with ErrStopped. Adapt returns
 // the zero Ref if to is zero or the system is closed.
 func Adapt[A, B any](to Ref[B], f func(A) B) Ref[A] {
-	if to.IsZero() || to.sys.closed.Load() {
+	if to.IsZero() || to.RefData.sys.closed.Load() {
 		return Ref[A]{}
 	}
 	if f == nil {
 		panic("actor: Adapt called with a nil function")
 	}
 	a := &adapter[A, B]{to: to, f: f}
-	a.self, _ = to.sys.proto.ProcessRegistry.Add(a, to.sys.nextAnonymousID())
+	a.self, _ = to.RefData.sys.proto.ProcessRegistry.Add(a, to.RefData.sys.nextAnonymousID())
 	if to.PID().Address != EntityAddress {
 		a.watchTarget()
 	}
-	return Ref[A]{pid: a.self, sys: to.sys}
+	return Ref[A]{RefData: refData{pid: a.self, sys: to.RefData.sys}}
 }
 
 // adapter is a process without a mailbox.
@@ -62,14 +62,14 @@ func (a *adapter[A, B]) SendUserMessage(_ *pa.PID, msg any) {
 	}
 	m, err := a.adapt(bare)
 	if err != nil {
-		a.to.sys.DeadLetter(a.self, from, bare, err)
+		a.to.RefData.sys.DeadLetter(a.self, from, bare, err)
 		return
 	}
-	a.to.sys.trackForward(&replyTarget{asker: from}, a.to.pid)
+	a.to.RefData.sys.trackForward(&replyTarget{asker: from}, a.to.RefData.pid)
 	if header := headerOf(msg); len(header) > 0 {
-		a.to.sys.send(a.to.PID(), wrapEnvelope(m, from, header))
+		a.to.RefData.sys.send(a.to.PID(), wrapEnvelope(m, from, header))
 	} else {
-		a.to.sys.sendAs(a.to.cell, a.to.pid, m, replyTarget{asker: from})
+		a.to.RefData.sys.sendAs(a.to.RefData.cell, a.to.RefData.pid, m, replyTarget{asker: from})
 	}
 }
 
@@ -79,7 +79,7 @@ func (a *adapter[A, B]) SendWait(ctx context.Context, _ *pa.PID, msg any) error 
 	if err != nil {
 		return err
 	}
-	return a.to.sys.sendWait(ctx, a.to.PID(), wrapEnvelope(m, nil, headerOf(msg)))
+	return a.to.RefData.sys.sendWait(ctx, a.to.PID(), wrapEnvelope(m, nil, headerOf(msg)))
 }
 
 func headerOf(msg any) map[string]string {
@@ -113,7 +113,7 @@ func (a *adapter[A, B]) SendSystemMessage(_ *pa.PID, msg any) {
 	case *pa.Unwatch:
 		a.unwatch(msg.Watcher)
 	case *pa.Terminated:
-		if a.to.sys.endedByRejoin(msg, a.watchUID.Load()) {
+		if a.to.RefData.sys.endedByRejoin(msg, a.watchUID.Load()) {
 			a.watchTarget()
 		} else {
 			a.terminate(msg.Why)
@@ -127,8 +127,8 @@ func (a *adapter[A, B]) SendSystemMessage(_ *pa.PID, msg any) {
 func (a *adapter[A, B]) Stop(*pa.PID) { a.stop() }
 
 func (a *adapter[A, B]) watchTarget() {
-	a.watchUID.Store(a.to.sys.UID())
-	a.to.sys.sendSystem(a.to.PID(), &pa.Watch{Watcher: a.self})
+	a.watchUID.Store(a.to.RefData.sys.UID())
+	a.to.RefData.sys.sendSystem(a.to.PID(), &pa.Watch{Watcher: a.self})
 }
 
 func (a *adapter[A, B]) watch(who *pa.PID) {
@@ -152,7 +152,7 @@ func (a *adapter[A, B]) unwatch(who *pa.PID) {
 // stop ends the adapter while its target lives on.
 func (a *adapter[A, B]) stop() {
 	if a.terminate(pa.TerminatedReason_Stopped) && a.to.PID().Address != EntityAddress {
-		a.to.sys.sendSystem(a.to.PID(), &pa.Unwatch{Watcher: a.self})
+		a.to.RefData.sys.sendSystem(a.to.PID(), &pa.Unwatch{Watcher: a.self})
 	}
 }
 
@@ -164,7 +164,7 @@ func (a *adapter[A, B]) terminate(why pa.TerminatedReason) bool {
 	a.watchers = pa.PIDSet{}
 	a.mu.Unlock()
 	if first {
-		a.to.sys.proto.ProcessRegistry.Remove(a.self)
+		a.to.RefData.sys.proto.ProcessRegistry.Remove(a.self)
 	}
 	for _, w := range watchers {
 		a.sendTerminated(w, why)
@@ -173,5 +173,5 @@ func (a *adapter[A, B]) terminate(why pa.TerminatedReason) bool {
 }
 
 func (a *adapter[A, B]) sendTerminated(who *pa.PID, why pa.TerminatedReason) {
-	a.to.sys.sendSystem(who, &pa.Terminated{Who: a.self, Why: why})
+	a.to.RefData.sys.sendSystem(who, &pa.Terminated{Who: a.self, Why: why})
 }

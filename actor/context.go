@@ -15,7 +15,7 @@ type Context[M any] struct{ cell *cell[M] }
 
 // Self returns the actor's own ref.
 func (c *Context[M]) Self() Ref[M] {
-	return Ref[M]{sys: c.cell.sys, cell: &c.cell.core}
+	return Ref[M]{RefData: refData{sys: c.cell.sys, cell: &c.cell.core}}
 }
 
 // System returns the system that the actor belongs to.
@@ -39,7 +39,7 @@ func (c *Context[M]) Proto() pa.Context { return c.cell.decoratedContext() }
 
 // Reply replies to the current message. Only the first reply is delivered. A second reply, or a
 // reply to a message that was not an ask, becomes a dead letter. A reply to a caller on another
-// node must be a proto.Message or have a codec.
+// node must be able to travel there: see remote.RegisterType.
 func (c *Context[M]) Reply(answer any) { c.cell.replyTo.reply(&c.cell.core, answer) }
 
 // Fail replies with a *[Failure] built from err, unless a reply has already been sent. The actor
@@ -69,8 +69,8 @@ func (c *Context[M]) Forward(to Ref[M]) {
 		c.cell.sys.DeadLetter(nil, from.pid(), c.cell.msg, ErrNoActor)
 		return
 	}
-	c.cell.sys.trackForward(&from, to.pid)
-	c.cell.forwardCurrent(to.cell, to.pid, from)
+	c.cell.sys.trackForward(&from, to.RefData.pid)
+	c.cell.forwardCurrent(to.RefData.cell, to.RefData.pid, from)
 }
 
 // Watch requests one call of [Watcher.Terminated] when the given actor stops or its node is

@@ -30,14 +30,14 @@ func OpenAsks(s *System) (n int) {
 
 // LiveTimers counts the timers of an actor that does nothing at the moment.
 func LiveTimers[M any](r Ref[M]) int {
-	s := r.cell.x.timers
+	s := r.RefData.cell.x.timers
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.live)
 }
 
 // Watchers counts who watches an actor that does nothing at the moment.
-func Watchers[M any](r Ref[M]) int { return r.cell.x.watchers.Len() }
+func Watchers[M any](r Ref[M]) int { return r.RefData.cell.x.watchers.Len() }
 
 // Pause is how long a restart waits.
 func Pause(d Decision) time.Duration { return d.after }

@@ -8,8 +8,8 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// Kind is a named actor type for remote spawn and sharding. M must be a proto.Message, an interface
-// that embeds it, or a type with a codec.
+// Kind is a named actor type for remote spawn and sharding. Its messages must be able to travel between
+// nodes: see remote.RegisterType.
 type Kind[M any] struct {
 	// Name identifies the kind and must be the same on all nodes. It is 1 to 128 bytes of UTF-8 and
 	// must not contain '/', '#' or '$'.

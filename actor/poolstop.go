@@ -21,7 +21,7 @@ func (r *router[M]) drainRoutees(caller *stopWaiter) bool {
 	r.pool.stopping = true
 	for _, to := range r.routees {
 		if caller != nil { // for a routee that cannot start: see stopIsDue
-			to.ref.cell.postSystem(&stopWaiter{ctx: caller.ctx, done: make(chan struct{})})
+			to.ref.RefData.cell.postSystem(&stopWaiter{ctx: caller.ctx, done: make(chan struct{})})
 		}
 		to.ref.Tell(poisonMessage)
 	}

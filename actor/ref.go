@@ -14,14 +14,18 @@ const EntityAddress = "pando"
 // Ref is the address of an actor that accepts messages of type M. It is a small value that can be
 // copied freely and used from any goroutine. Messages sent to the zero Ref are dropped. To compare
 // refs, compare the results of [Ref.String].
+//
+// A ref can be part of a message to another node, or of the state of a moving entity, if that is encoded as
+// JSON. It arrives ready to use, and gives no more access than its text: a named actor must still be
+// exposed. A ref to an actor of a client leads through the gateway that passed it on, and works only while
+// the client is connected there. Typed entities and replicated data refuse to store refs.
+//
+// In JSON, a ref is the object {"$actor": TEXT}, and the zero Ref is {}. A ref that your own code decodes
+// acts like the zero Ref until it has passed [System.BindRefs].
 type Ref[M any] struct {
-	_   [0]func() // not comparable: two refs to one actor need not be equal
-	pid *pa.PID
-	sys *System
-	// cell spares local senders the way through the registry, and the actor a pid
-	// until somebody asks for it. It is nil if the actor is not known to be one of
-	// ours; the actor may be gone.
-	cell *core
+	_ [0]func() // not comparable: two refs to one actor need not be equal
+	// RefData is opaque. It is exported only for package encoding/json.
+	RefData refData `json:"$actor,omitzero"`
 }
 
 // Addressable is a Ref of any message type.
@@ -37,13 +41,13 @@ func RefOf[M any](s *System, pid *pa.PID) Ref[M] {
 	if pid == nil {
 		return Ref[M]{}
 	}
-	return Ref[M]{pid: pid, sys: s}
+	return Ref[M]{RefData: refData{pid: pid, sys: s}}
 }
 
 // EntityRef returns the ref of the entity with this kind and id, wherever it runs. The service that
 // installed the kind resolves it.
 func EntityRef[M any](s *System, kind, id string) Ref[M] {
-	return Ref[M]{pid: &pa.PID{Address: EntityAddress, Id: kind + "/" + id}, sys: s}
+	return Ref[M]{RefData: refData{pid: &pa.PID{Address: EntityAddress, Id: kind + "/" + id}, sys: s}}
 }
 
 // ParseRef is the inverse of String. It does not check that the actor accepts M. It returns
@@ -53,17 +57,17 @@ func ParseRef[M any](s *System, text string) (Ref[M], error) {
 	if err != nil {
 		return Ref[M]{}, err
 	}
-	return Ref[M]{pid: pid, sys: s}, nil
+	return Ref[M]{RefData: refData{pid: pid, sys: s}}, nil
 }
 
 // Tell sends m. It never blocks and never fails: an undeliverable message becomes a dead letter
 // with its reason.
 func (r Ref[M]) Tell(m M) {
 	switch {
-	case r.cell != nil:
-		(*process)(r.cell).SendUserMessage(r.pid, m)
-	case r.pid != nil:
-		r.sys.proto.Root.Send(r.pid, m)
+	case r.RefData.cell != nil:
+		(*process)(r.RefData.cell).SendUserMessage(r.RefData.pid, m)
+	case r.RefData.pid != nil:
+		r.RefData.sys.proto.Root.Send(r.RefData.pid, m)
 	}
 }
 
@@ -87,11 +91,11 @@ func (r Ref[M]) Send(ctx context.Context, m M) error {
 		return err
 	}
 	msg := any(m)
-	s := r.sys.startSpan(ctx, "tell", pid, msg)
+	s := r.RefData.sys.startSpan(ctx, "tell", pid, msg)
 	if s.header != nil {
 		msg = wrapEnvelope(msg, nil, s.header)
 	}
-	err := r.sys.sendWait(ctx, pid, msg)
+	err := r.RefData.sys.sendWait(ctx, pid, msg)
 	s.end(err)
 	return err
 }
@@ -110,7 +114,9 @@ func (s *System) sendWait(ctx context.Context, pid *pa.PID, msg any) error {
 }
 
 // With returns an envelope that addresses m to the actor, for use with [Ask] and [AskThen].
-func (r Ref[M]) With(m M) Envelope { return Envelope{to: r.pid, sys: r.sys, cell: r.cell, msg: m} }
+func (r Ref[M]) With(m M) Envelope {
+	return Envelope{to: r.RefData.pid, sys: r.RefData.sys, cell: r.RefData.cell, msg: m}
+}
 
 // Envelope pairs a message with a receiver that accepts its type.
 type Envelope struct {
@@ -144,25 +150,20 @@ func (e Envelope) Within(d time.Duration) Envelope {
 // Any byte other than a letter, a digit or one of -._~$/:@+,;=!&()*'[] is written %XX. The text of
 // the zero Ref is empty.
 func (r Ref[M]) String() string {
-	if r.sys == nil {
+	if r.RefData.sys == nil {
 		return ""
 	}
-	return r.sys.format(r.PID())
+	return r.RefData.sys.format(r.PID())
 }
 
 // PID returns the ref's protoactor address, or nil for the zero Ref. The caller must not modify it.
-func (r Ref[M]) PID() *pa.PID {
-	if r.pid == nil && r.cell != nil {
-		return r.cell.self()
-	}
-	return r.pid
-}
+func (r Ref[M]) PID() *pa.PID { return r.RefData.PID() }
 
 // local is the actor's cell, nil if it is not known to have one.
-func (r Ref[M]) local() *core { return r.cell }
+func (r Ref[M]) local() *core { return r.RefData.cell }
 
 // System returns the system in which the ref was created, or nil for the zero Ref.
-func (r Ref[M]) System() *System { return r.sys }
+func (r Ref[M]) System() *System { return r.RefData.sys }
 
 // IsZero reports whether r is the zero Ref.
-func (r Ref[M]) IsZero() bool { return r.pid == nil && r.cell == nil }
+func (r Ref[M]) IsZero() bool { return r.RefData.pid == nil && r.RefData.cell == nil }

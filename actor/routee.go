@@ -24,12 +24,12 @@ type routee struct {
 type messageCounter interface{ UserMessageCount() int }
 
 // refAs claims that an actor accepts another type.
-func refAs[B, A any](r Ref[A]) Ref[B] { return Ref[B]{pid: r.pid, sys: r.sys, cell: r.cell} }
+func refAs[B, A any](r Ref[A]) Ref[B] { return Ref[B]{RefData: r.RefData} }
 
 func newRoutee(ref Ref[any], place string) *routee {
 	r := &routee{ref: ref, text: ref.String(), hash: xxhash.Sum64String(place)}
-	if c := ref.sys.coreOf(ref.PID()); c != nil {
-		r.ref.cell, r.box = c, c.queue()
+	if c := ref.RefData.sys.coreOf(ref.PID()); c != nil {
+		r.ref.RefData.cell, r.box = c, c.queue()
 	}
 	return r
 }

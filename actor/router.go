@@ -94,13 +94,13 @@ var errNoRouter = withText(ErrMessageType, "actor: this actor is not a router")
 // mayBeRouter is false for a cell that is not a router. It keeps a router's control messages from
 // a behavior that accepts any message.
 func mayBeRouter[M any](r Ref[M]) bool {
-	c := r.sys.coreOf(r.PID())
+	c := r.RefData.sys.coreOf(r.PID())
 	return c == nil || c.config.isRouter
 }
 
 func tellRouter[M any](router Ref[M], msg any) {
 	if !mayBeRouter(router) {
-		router.sys.DeadLetter(router.PID(), nil, msg, errNoRouter)
+		router.RefData.sys.DeadLetter(router.PID(), nil, msg, errNoRouter)
 		return
 	}
 	refAs[any](router).Tell(msg)
@@ -230,7 +230,7 @@ func (r *router[M]) route(c *Context[any], m M) {
 	c.cell.replyTo = replyTarget{} // the routees answer
 	c.cell.sys.trackBroadcast(replyTo, r.routees)
 	for _, to := range r.routees {
-		c.cell.forwardCurrent(to.ref.cell, to.ref.pid, replyTo)
+		c.cell.forwardCurrent(to.ref.RefData.cell, to.ref.RefData.pid, replyTo)
 	}
 }
 

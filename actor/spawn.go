@@ -53,7 +53,7 @@ func spawnIn[M any](in Spawner, name string, new func() Behavior[M], opts []Spaw
 		if err != nil {
 			return Ref[M]{}, err
 		}
-		return Ref[M]{pid: pid, sys: p.sys, cell: p.sys.coreOf(pid)}, nil
+		return Ref[M]{RefData: refData{pid: pid, sys: p.sys, cell: p.sys.coreOf(pid)}}, nil
 	}
 	parentPID := p.sys.guardian.self
 	if parent != nil {
@@ -66,7 +66,7 @@ func spawnIn[M any](in Spawner, name string, new func() Behavior[M], opts []Spaw
 	if parent != nil {
 		parent.addChild(c.self())
 	}
-	return Ref[M]{sys: p.sys, cell: c}, nil
+	return Ref[M]{RefData: refData{sys: p.sys, cell: c}}, nil
 }
 
 // errNoSystem: protoactor's Spawn was called in a system that is not ours.

@@ -155,12 +155,12 @@ func (c *Context[M]) Trace() context.Context {
 
 // TellIn is like to.Tell(m), but propagates the trace of ctx, if any.
 func TellIn[M any](ctx context.Context, to Ref[M], m M) {
-	if to.sys == nil || to.sys.tracer == nil || !isTraced(ctx) {
+	if to.RefData.sys == nil || to.RefData.sys.tracer == nil || !isTraced(ctx) {
 		to.Tell(m)
 		return
 	}
-	s := to.sys.startSpan(ctx, "tell", to.PID(), m)
-	to.sys.send(to.PID(), wrapEnvelope(m, nil, s.header))
+	s := to.RefData.sys.startSpan(ctx, "tell", to.PID(), m)
+	to.RefData.sys.send(to.PID(), wrapEnvelope(m, nil, s.header))
 	s.end(nil)
 }
 

@@ -3,10 +3,13 @@ package replicated
 import (
 	"encoding"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 
 	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/actor"
 )
 
 // encode returns a value as it travels: protobuf messages in their wire form, text and
@@ -26,16 +29,24 @@ func encode[V any](v V) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if t := unencodedType(reflect.ValueOf(v)); t != nil {
+	switch t := unencodedType(reflect.ValueOf(v)); {
+	case t == refDataType:
+		return "", errors.New("cannot store an actor.Ref, because it does not outlive its actor")
+	case t != nil:
 		return "", fmt.Errorf("cannot encode %v: it has no exported fields and no MarshalJSON method with a value receiver", t)
 	}
 	_, err = decode[V](string(b)) // what nobody could read is refused here, not missing there
 	return string(b), err
 }
 
-// unencodedType returns the type of a non-zero struct in v of which JSON encodes no field, or nil.
-// The recursion ends because v was marshalled, and so has no cycle.
+var refDataType = reflect.TypeOf(actor.Ref[struct{}]{}.RefData)
+
+// unencodedType returns the type of a non-zero struct in v of which JSON encodes no field, or that is the
+// content of a ref, or nil. The recursion ends because v was marshalled, and so has no cycle.
 func unencodedType(v reflect.Value) reflect.Type {
+	if v.IsValid() && v.Type() == refDataType && !v.IsZero() {
+		return refDataType
+	}
 	if !v.IsValid() || !mayHoldStruct(v.Type()) || hasMarshaler(v.Type()) || v.CanAddr() && hasMarshaler(reflect.PointerTo(v.Type())) {
 		return nil
 	}

@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"reflect"
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/shape"
+	"github.com/pando-go/pando/remote/jsoncheck"
 )
 
 // maxJSONDepth is the deepest nesting that encoding/json decodes. Before
@@ -20,8 +22,11 @@ var errTooDeep = errors.New("value is cyclic or nested too deeply")
 type jsonFormat struct{ root *schema }
 
 func newJSONFormat(t reflect.Type) (format, error) {
+	if err := jsoncheck.Type(t, true); err != nil {
+		return nil, fmt.Errorf("cannot store %w", err)
+	}
 	schemas := schemaBuilder{}
-	root, err := schemas.build(usage{t, true}, t.String())
+	root, err := schemas.build(t, t.String())
 	if err != nil {
 		return nil, err
 	}

@@ -6,7 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"unicode"
+
+	"github.com/pando-go/pando/actor"
 )
 
 // schema describes how encoding/json treats a type. The schemas of recursive
@@ -62,92 +63,55 @@ func (s *schema) lookup(name []byte) *field {
 	return nil
 }
 
-// usage is a type in a particular position. The position matters because
-// encoding/json skips pointer methods of unaddressable values, as in maps.
-type usage struct {
-	typ         reflect.Type
-	addressable bool
-}
+// schemaBuilder builds the schemas of types that have passed jsoncheck.Type. It refuses those that can be
+// sent, but not stored.
+type schemaBuilder map[reflect.Type]*schema
 
-// schemaBuilder builds schemas and refuses types that would lose data.
-type schemaBuilder map[usage]*schema
+var refDataType = reflect.TypeOf(actor.Ref[struct{}]{}.RefData)
 
-func (b schemaBuilder) build(u usage, path string) (*schema, error) {
-	if s := b[u]; s != nil {
+func (b schemaBuilder) build(t reflect.Type, path string) (s *schema, err error) {
+	if s := b[t]; s != nil {
 		return s, nil
 	}
-	t := u.typ
-	s := &schema{
+	s = &schema{
 		typ:        t,
 		marshals:   usesJSONMethod(t, jsonMarshaler) || has(t, textMarshaler),
 		unmarshals: usesJSONMethod(t, jsonUnmarshaler) || has(t, textUnmarshaler),
 	}
-	b[u] = s
-	err := checkMarshalers(u, path)
-	if err != nil || s.marshals {
-		return s, err
-	}
-	switch t.Kind() {
-	case reflect.Struct:
+	b[t] = s
+	switch kind := t.Kind(); {
+	case t == refDataType:
+		err = refuse(strings.TrimSuffix(path, ".RefData"), "an actor.Ref does not outlive its actor; store an entity's ID instead")
+	case s.marshals:
+	case kind == reflect.Struct:
 		s.byName = make(map[string]*field)
-		err = b.addFields(s, u, path, nil, nil)
-	case reflect.Pointer:
-		if t.Elem().Kind() == reflect.Pointer {
-			return nil, refuse(path, "JSON cannot represent a pointer to a pointer")
-		}
-		s.elem, err = b.build(usage{t.Elem(), true}, path)
-		if err == nil && t.Name() != "" && s.elem.unmarshals {
-			err = refuse(path, "a named pointer type hides the unmarshaler of %v", t.Elem())
-		}
-	case reflect.Slice:
-		s.elem, err = b.build(usage{t.Elem(), true}, path+"[]")
-	case reflect.Array:
-		s.elem, err = b.build(usage{t.Elem(), u.addressable}, path+"[]")
-	case reflect.Map:
-		if err = checkKey(t.Key(), path); err == nil {
-			s.elem, err = b.build(usage{t.Elem(), false}, path+"[]")
-		}
-	case reflect.Interface:
-		err = refuse(path, "an interface loses its concrete type; use a concrete type or json.RawMessage")
-	case reflect.Func, reflect.Chan, reflect.Complex64, reflect.Complex128, reflect.UnsafePointer:
-		err = refuse(path, "JSON cannot represent %v", t)
+		err = b.addFields(s, t, path, nil)
+	case kind == reflect.Pointer:
+		s.elem, err = b.build(t.Elem(), path)
+	case kind == reflect.Slice, kind == reflect.Array, kind == reflect.Map:
+		s.elem, err = b.build(t.Elem(), path+"[]")
 	}
 	return s, err
 }
 
-// addFields adds the fields of the struct u to s. If u is embedded, index leads
-// to it from s, through the struct types in outer.
-func (b schemaBuilder) addFields(s *schema, u usage, path string, index []int, outer []reflect.Type) error {
-	if isMessage(u.typ) {
-		return refuse(path, "a protobuf message cannot be part of a JSON value; use a message or a plain struct throughout")
-	}
-	if slices.Contains(outer, u.typ) {
-		return refuse(path, "the struct embeds itself; give the field a name")
-	}
-	for f := range u.typ.Fields() {
-		if ignored(f) {
-			continue
-		}
+// addFields adds the fields of the struct t to s. If t is embedded, index leads to it from s.
+func (b schemaBuilder) addFields(s *schema, t reflect.Type, path string, index []int) error {
+	for f := range t.Fields() {
 		path, index := path+"."+f.Name, slices.Concat(index, f.Index)
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		pointer := f.Type.Kind() == reflect.Pointer
-		flattened := f.Anonymous && name == "" && indirect(f.Type).Kind() == reflect.Struct
 		var err error
 		switch {
-		case !f.IsExported() && (!flattened || pointer):
-			err = refuse(path, "the field is unexported; export it or tag it `json:\"-\"`")
-		case strings.ContainsFunc(name, invalidInName):
-			err = refuse(path, "%q is not a valid JSON field name", name)
-		case flattened:
-			first := len(s.fields)
-			err = b.addFields(s, usage{indirect(f.Type), u.addressable || pointer}, path, index, append(outer, u.typ))
+		case f.Tag.Get("json") == "-", !f.IsExported() && !f.Anonymous:
+		case f.Anonymous && name == "" && indirect(f.Type).Kind() == reflect.Struct:
+			first, pointer := len(s.fields), f.Type.Kind() == reflect.Pointer
+			err = b.addFields(s, indirect(f.Type), path, index)
 			for _, promoted := range s.fields[first:] {
 				promoted.optional = promoted.optional || pointer
 				promoted.indirect = promoted.indirect || pointer
 			}
 		default:
 			options := strings.Split(options, ",")
-			err = b.addField(s, f, u.addressable, &field{
+			err = b.addField(s, f, &field{
 				name:     cmp.Or(name, f.Name),
 				path:     path,
 				index:    index,
@@ -162,7 +126,7 @@ func (b schemaBuilder) addFields(s *schema, u usage, path string, index []int, o
 	return nil
 }
 
-func (b schemaBuilder) addField(s *schema, declared reflect.StructField, addressable bool, f *field) (err error) {
+func (b schemaBuilder) addField(s *schema, declared reflect.StructField, f *field) (err error) {
 	if other := s.lookup([]byte(f.name)); other != nil {
 		return refuse(f.path, "its JSON name %q clashes with %s", f.name, other.path)
 	}
@@ -171,21 +135,8 @@ func (b schemaBuilder) addField(s *schema, declared reflect.StructField, address
 	}
 	s.fields = append(s.fields, f)
 	s.byName[f.name] = f
-	f.schema, err = b.build(usage{declared.Type, addressable}, f.path)
+	f.schema, err = b.build(declared.Type, f.path)
 	return err
-}
-
-// ignored reports whether f is omitted on purpose or cannot hold data.
-func ignored(f reflect.StructField) bool {
-	return f.Tag.Get("json") == "-" || f.Name == "_" || !f.IsExported() && !f.Anonymous && f.Type.Size() == 0
-}
-
-// invalidInName reports whether r makes encoding/json ignore the name in a tag.
-func invalidInName(r rune) bool {
-	if r > unicode.MaxASCII {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r)
-	}
-	return unicode.IsControl(r) || strings.ContainsRune("\"'`\\", r)
 }
 
 func refuse(path, reason string, args ...any) error {

@@ -11,6 +11,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/dynamicpb"
 	"google.golang.org/protobuf/types/known/durationpb"
+
+	"github.com/pando-go/pando/actor"
 )
 
 type (
@@ -96,6 +98,8 @@ func TestCheck(t *testing.T) {
 		"promoted twice":        {check[wrapsStamped](), ".stamped.Note: it is hidden"},
 		"promoted from pointer": {check[nilInt](), "called on nil"},
 		"unaddressable":         {check[map[string]one[big.Int]](), "use *big.Int"},
+		"ref":                   {check[one[[]actor.Ref[int]]](), ".A[]: an actor.Ref"},
+		"embedded ref":          {check[struct{ actor.Ref[int] }](), ".Ref: an actor.Ref"},
 		"float key":             {check[map[float64]int](), "map key"},
 	} {
 		wantError(t, name, tt.err, tt.want)

@@ -1,4 +1,4 @@
-package codec
+package jsoncheck
 
 import (
 	"cmp"
@@ -14,8 +14,7 @@ var (
 	textMarshaler   = reflect.TypeFor[encoding.TextMarshaler]()
 	textUnmarshaler = reflect.TypeFor[encoding.TextUnmarshaler]()
 
-	numberType     = reflect.TypeFor[json.Number]()
-	rawMessageType = reflect.TypeFor[json.RawMessage]()
+	numberType = reflect.TypeFor[json.Number]()
 )
 
 // has reports whether *t implements iface. It is false if t is itself a pointer
@@ -31,18 +30,19 @@ func effective(t, iface reflect.Type) reflect.Type {
 	return iface
 }
 
-// usesJSONMethod reports whether t has jsonMarshaler or jsonUnmarshaler, or its streaming form.
-func usesJSONMethod(t, iface reflect.Type) bool { return has(t, effective(t, iface)) }
+// Calls reports whether encoding/json calls a method of *t for iface, which is one of its four interfaces for
+// JSON and text. Since Go 1.27, that may be the method of a newer interface.
+func Calls(t, iface reflect.Type) bool { return has(t, effective(t, iface)) }
 
 // checkMarshalers verifies that encoding/json will call the type's marshaling
 // methods, if it has any, and that they cover the whole value. UnmarshalJSON
 // alone is allowed, since that is the usual way to accept an older format.
 func checkMarshalers(u usage, path string) error {
 	t, marshaler, unmarshaler := u.typ, textMarshaler, textUnmarshaler
-	if usesJSONMethod(t, jsonMarshaler) {
+	if Calls(t, jsonMarshaler) {
 		marshaler = jsonMarshaler
 	}
-	if marshaler == jsonMarshaler || usesJSONMethod(t, jsonUnmarshaler) {
+	if marshaler == jsonMarshaler || Calls(t, jsonUnmarshaler) {
 		unmarshaler = jsonUnmarshaler
 	}
 	if err := cmp.Or(checkPreferred(t, path, marshaler), checkPreferred(t, path, unmarshaler)); err != nil {
@@ -56,7 +56,7 @@ func checkMarshalers(u usage, path string) error {
 	case !marshals && unmarshals && unmarshaler == textUnmarshaler && t.Kind() != reflect.String:
 		return refuse(path, "%v implements %v but not %v", t, unmarshaler, marshaler)
 	case marshals && !u.addressable && !t.Implements(marshaler):
-		return refuse(path, "the marshaler of %v is not called inside a map value; use *%v", t, t)
+		return refuse(path, "the marshaler of %v is not called on a copy, such as a map value; use *%v", t, t)
 	case unmarshals && t.Name() == "":
 		return refuse(path, "the unmarshaler of an unnamed struct is not called; give the embedded field a name")
 	}
@@ -73,11 +73,11 @@ func checkPreferred(t reflect.Type, path string, iface reflect.Type) error {
 	source, promoted := promotedFrom(t, newer)
 	switch {
 	case promoted && (indirect(source.Type) == numberType || has(t, iface) && declares(t, iface)):
-		return refuse(path, "since Go 1.27, %v is stored through the %v of the embedded %s; implement that interface, or give the field a name", t, newer, source.Name)
+		return refuse(path, "since Go 1.27, %v is encoded through the %v of the embedded %s; implement that interface, or give the field a name", t, newer, source.Name)
 	case promoted:
 		return checkPreferred(indirect(source.Type), path+"."+source.Name, iface)
 	case iface == textMarshaler && !has(t, iface):
-		return refuse(path, "since Go 1.27, %v is stored through its AppendText method; rename the method, or add MarshalText and UnmarshalText", t)
+		return refuse(path, "since Go 1.27, %v is encoded through its AppendText method; rename the method, or add MarshalText and UnmarshalText", t)
 	}
 	return nil
 }

@@ -1,0 +1,138 @@
+// Package jsoncheck is support code for Pando's JSON encodings; applications do not need it. It finds the
+// types whose values encoding/json would silently truncate or alter. A type with its own marshaler is
+// responsible for its own contents.
+package jsoncheck
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"unicode"
+
+	"google.golang.org/protobuf/proto"
+)
+
+// Type returns an error that names the offending field if values of t would lose data when they are encoded
+// and decoded again. addressable says that the encoder gets a pointer to the value. Type is safe for
+// concurrent use.
+func Type(t reflect.Type, addressable bool) error {
+	return checker{}.check(usage{t, addressable}, t.String())
+}
+
+// usage is a type in a particular position. The position matters because
+// encoding/json skips pointer methods of unaddressable values, as in maps.
+type usage struct {
+	typ         reflect.Type
+	addressable bool
+}
+
+// checker holds the usages that were visited.
+type checker map[usage]bool
+
+func (c checker) check(u usage, path string) error {
+	if c[u] {
+		return nil
+	}
+	c[u] = true
+	t := u.typ
+	if err := checkMarshalers(u, path); err != nil || Calls(t, jsonMarshaler) || has(t, textMarshaler) {
+		return err
+	}
+	switch t.Kind() {
+	case reflect.Struct:
+		return c.checkFields(u, path, map[string]string{}, nil)
+	case reflect.Pointer:
+		if t.Elem().Kind() == reflect.Pointer {
+			return refuse(path, "JSON cannot represent a pointer to a pointer")
+		}
+		err := c.check(usage{t.Elem(), true}, path)
+		if err == nil && t.Name() != "" && (Calls(t.Elem(), jsonUnmarshaler) || has(t.Elem(), textUnmarshaler)) {
+			err = refuse(path, "a named pointer type hides the unmarshaler of %v", t.Elem())
+		}
+		return err
+	case reflect.Slice, reflect.Array:
+		return c.check(usage{t.Elem(), u.addressable || t.Kind() == reflect.Slice}, path+"[]")
+	case reflect.Map:
+		return cmp.Or(checkKey(t.Key(), path), c.check(usage{t.Elem(), false}, path+"[]"))
+	case reflect.Interface:
+		return refuse(path, "an interface loses its concrete type; use a concrete type or json.RawMessage")
+	case reflect.Func, reflect.Chan, reflect.Complex64, reflect.Complex128, reflect.UnsafePointer:
+		return refuse(path, "JSON cannot represent %v", t)
+	}
+	return nil
+}
+
+// checkFields checks the fields of the struct u, which the struct types in outer embed. paths has the fields
+// that were found so far, by their JSON names.
+func (c checker) checkFields(u usage, path string, paths map[string]string, outer []reflect.Type) error {
+	if isMessage(u.typ) {
+		return refuse(path, "a protobuf message cannot be part of a JSON value; use a message or a plain struct throughout")
+	}
+	if slices.Contains(outer, u.typ) {
+		return refuse(path, "the struct embeds itself; give the field a name")
+	}
+	for f := range u.typ.Fields() {
+		if ignored(f) {
+			continue
+		}
+		path, pointer := path+"."+f.Name, f.Type.Kind() == reflect.Pointer
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		flattened := f.Anonymous && name == "" && indirect(f.Type).Kind() == reflect.Struct
+		var err error
+		switch name = cmp.Or(name, f.Name); {
+		case !f.IsExported() && (!flattened || pointer):
+			err = refuse(path, "the field is unexported; export it or tag it `json:\"-\"`")
+		case strings.ContainsFunc(name, invalidInName) && name != f.Name:
+			err = refuse(path, "%q is not a valid JSON field name", name)
+		case flattened:
+			err = c.checkFields(usage{indirect(f.Type), u.addressable || pointer}, path, paths, append(outer, u.typ))
+		case paths[name] != "":
+			err = refuse(path, "its JSON name %q clashes with %s", name, paths[name])
+		default:
+			paths[name] = path
+			err = c.check(usage{f.Type, u.addressable}, path)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isMessage reports whether t is the struct of a protobuf message, and does not just embed one.
+func isMessage(t reflect.Type) bool {
+	message := reflect.TypeFor[proto.Message]()
+	for f := range t.Fields() {
+		if f.Anonymous && (has(f.Type, message) || f.Type.Implements(message)) {
+			return false
+		}
+	}
+	return has(t, message)
+}
+
+// ignored reports whether f is omitted on purpose or cannot hold data.
+func ignored(f reflect.StructField) bool {
+	return f.Tag.Get("json") == "-" || f.Name == "_" || !f.IsExported() && !f.Anonymous && f.Type.Size() == 0
+}
+
+// invalidInName reports whether r makes encoding/json ignore the name in a tag.
+func invalidInName(r rune) bool {
+	if r > unicode.MaxASCII {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r)
+	}
+	return unicode.IsControl(r) || strings.ContainsRune("\"'`\\", r)
+}
+
+// indirect returns the type that t points to, or t if it is not a pointer.
+func indirect(t reflect.Type) reflect.Type {
+	if t.Kind() == reflect.Pointer {
+		return t.Elem()
+	}
+	return t
+}
+
+func refuse(path, reason string, args ...any) error {
+	return fmt.Errorf("%s: %s", path, fmt.Sprintf(reason, args...))
+}
