@@ -2,7 +2,6 @@ package remote
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
@@ -18,8 +17,8 @@ import (
 	"github.com/pando-go/pando/remote/internal/flat"
 )
 
-// Codec encodes and decodes messages. It must be safe for concurrent use. Codecs for protobuf
-// messages, []byte and string are built in; [JSON] returns a codec for other Go types.
+// Codec encodes and decodes messages. It must be safe for concurrent use. Protobuf messages, []byte,
+// string, bool and numbers need none, and [RegisterType] covers other plain Go types.
 type Codec interface {
 	// Name identifies the codec on both sides: 1 to 32 bytes of UTF-8 without a colon.
 	Name() string
@@ -28,7 +27,8 @@ type Codec interface {
 	TypeOf(msg any) (typ string, ok bool)
 	// Append appends the encoding of msg to b. typ is the name returned by TypeOf.
 	Append(b []byte, typ string, msg any) ([]byte, error)
-	// Decode reverses Append. It must not retain payload, or panic on any input.
+	// Decode reverses Append. It must not retain payload, or panic on any input. For a type that
+	// it does not know, it should return [ErrUnknownType].
 	Decode(typ string, payload []byte) (any, error)
 }
 
@@ -53,6 +53,7 @@ func (u *Undecoded) WireType() string { return u.Type }
 type codecs struct {
 	list   []Codec
 	protos flat.Types
+	sys    system // binds the refs in decoded messages
 }
 
 // encode appends the message to b and returns the name of its type.
@@ -67,21 +68,8 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 		msg = []byte(m)
 	}
 	for _, c := range cs.list {
-		name, ok := "", false
-		out, err := callCodec(func() ([]byte, error) {
-			if name, ok = c.TypeOf(msg); !ok {
-				return nil, nil
-			}
-			return c.Append(b, name, msg)
-		})
-		if err != nil {
-			return "", b, fmt.Errorf("%w: %T: %w", actor.ErrNotPortable, msg, err)
-		}
-		if ok {
-			if cap(out) <= chunkBytes/2 { // a small buffer is reused, but out may belong to the user
-				out = append(b[:0], out...)
-			}
-			return c.Name() + ":" + name, out, nil
+		if typ, out, err := encodeWith(c, b, msg); typ != "" || err != nil {
+			return typ, out, err
 		}
 	}
 	switch m := msg.(type) {
@@ -106,7 +94,52 @@ func (cs *codecs) encode(b []byte, msg any) (typ string, _ []byte, err error) {
 		}
 		return typeString, append(b, m...), nil
 	}
-	return "", b, fmt.Errorf("%w: %T is not a proto.Message, []byte or string, and no codec supports it", actor.ErrNotPortable, msg)
+	return cs.encodePlain(b, msg)
+}
+
+// encodePlain encodes a message of a registered type, a boolean or a number.
+func (cs *codecs) encodePlain(b []byte, msg any) (typ string, _ []byte, err error) {
+	r := currentRegistry()
+	if name, ok := r.codec.TypeOf(msg); ok {
+		if j, _ := cs.find(jsonName).(jsonCodec); j.types[name] != nil {
+			return "", b, fmt.Errorf("%w: %T is registered as %q, which Config.Codecs uses for %v", actor.ErrNotPortable, msg, name, j.types[name])
+		}
+		return encodeWith(&r.codec, b, msg)
+	}
+	if typ, out, ok := appendScalar(b, msg); ok {
+		return typ, out, nil
+	}
+	return "", b, r.unregisteredError(reflect.TypeOf(msg))
+}
+
+// encodeWith is encode for one codec. typ is "" if that does not encode msg.
+func encodeWith(c Codec, b []byte, msg any) (typ string, _ []byte, err error) {
+	name, ok := "", false
+	out, err := callCodec(func() ([]byte, error) {
+		if name, ok = c.TypeOf(msg); !ok {
+			return nil, nil
+		}
+		return c.Append(b, name, msg)
+	})
+	switch {
+	case err != nil:
+		return "", b, fmt.Errorf("%w: %T: %w", actor.ErrNotPortable, msg, err)
+	case !ok:
+		return "", b, nil
+	case cap(out) <= chunkBytes/2: // a small buffer is reused, but out may belong to the user
+		out = append(b[:0], out...)
+	}
+	return c.Name() + ":" + name, out, nil
+}
+
+// find returns the configured codec with a name, or nil.
+func (cs *codecs) find(name string) Codec {
+	for _, c := range cs.list {
+		if c.Name() == name {
+			return c
+		}
+	}
+	return nil
 }
 
 // callCodec turns a panic into an error. A codec may call methods of the user's messages.
@@ -159,6 +192,9 @@ func (cs *codecs) decoder(typ string) decoder {
 	case typeString:
 		return decodeString
 	}
+	if d := scalarDecoders[typ]; d != nil {
+		return d
+	}
 	if codec, name, ok := strings.Cut(typ, ":"); ok {
 		return cs.decoderOf(codec, name)
 	}
@@ -177,18 +213,36 @@ func (cs *codecs) decoder(typ string) decoder {
 }
 
 func (cs *codecs) decoderOf(codec, name string) decoder {
-	for _, c := range cs.list {
-		if c.Name() == codec {
-			return func(p []byte, _ bool) (any, error) {
-				m, err := callCodec(func() (any, error) { return c.Decode(name, p) })
-				if err != nil {
-					return nil, fmt.Errorf("%w: %s:%s: %w", actor.ErrNotPortable, codec, name, err)
-				}
-				return m, nil
-			}
-		}
+	c := cs.find(codec)
+	if c == nil && codec != jsonName {
+		return failingDecoder(fmt.Errorf("%w: %w: this node has no codec %q", actor.ErrNotPortable, ErrUnknownType, codec))
 	}
-	return failingDecoder(fmt.Errorf("%w: %w: this node has no codec %q", actor.ErrNotPortable, ErrUnknownType, codec))
+	return func(payload []byte, _ bool) (any, error) {
+		m, err := callCodec(func() (any, error) { return cs.decodeWith(c, name, payload) })
+		if err != nil {
+			return nil, fmt.Errorf("%w: %s:%s: %w", actor.ErrNotPortable, codec, name, err)
+		}
+		return m, nil
+	}
+}
+
+// decodeWith decodes a message with a configured codec, or as a registered type if c is nil or is a JSON codec
+// without that type. It binds the message's refs.
+func (cs *codecs) decodeWith(c Codec, name string, payload []byte) (m any, err error) {
+	if c != nil {
+		m, err = c.Decode(name, payload)
+	}
+	_, isJSON := c.(jsonCodec)
+	if c == nil || c.Name() == jsonName && errors.Is(err, ErrUnknownType) {
+		m, err = currentRegistry().codec.Decode(name, payload)
+		isJSON = true
+	}
+	if err != nil || !isJSON && !bytes.Contains(payload, []byte(`"$actor"`)) { // another codec may use encoding/json
+		return m, err
+	}
+	bound := m
+	err = cs.sys.BindRefs(&bound)
+	return bound, err
 }
 
 func failingDecoder(err error) decoder {
@@ -198,52 +252,4 @@ func failingDecoder(err error) decoder {
 // undecoded returns the content of the dead letter for a message that was not decoded.
 func undecoded(typ string, payload []byte) *Undecoded {
 	return &Undecoded{Type: typ, Payload: bytes.Clone(payload[:min(len(payload), 1024)])}
-}
-
-// JSON returns a codec named "json" for the given Go types, which both nodes must register under
-// the same names. Each map value is a sample of its type: Line{} sends and receives a Line, &Line{}
-// a *Line. Only exported struct fields are sent. A type with several names is received under each,
-// and sent under the one that sorts first.
-func JSON(types map[string]any) Codec {
-	j := jsonCodec{names: map[reflect.Type]string{}, types: map[string]reflect.Type{}}
-	for name, v := range types {
-		t := reflect.TypeOf(v)
-		j.types[name] = t
-		if other, ok := j.names[t]; !ok || name < other {
-			j.names[t] = name
-		}
-	}
-	return j
-}
-
-type jsonCodec struct {
-	names map[reflect.Type]string
-	types map[string]reflect.Type
-}
-
-func (jsonCodec) Name() string { return "json" }
-
-func (j jsonCodec) TypeOf(msg any) (string, bool) {
-	name, ok := j.names[reflect.TypeOf(msg)]
-	return name, ok
-}
-
-func (jsonCodec) Append(b []byte, _ string, msg any) ([]byte, error) {
-	out, err := json.Marshal(msg)
-	return append(b, out...), err
-}
-
-func (j jsonCodec) Decode(typ string, payload []byte) (any, error) {
-	t := j.types[typ]
-	if t == nil {
-		return nil, fmt.Errorf("%w: json type %q", ErrUnknownType, typ)
-	}
-	v := reflect.New(t)
-	if err := json.Unmarshal(payload, v.Interface()); err != nil {
-		return nil, err
-	}
-	if t.Kind() == reflect.Pointer && v.Elem().IsNil() {
-		return nil, errors.New("null")
-	}
-	return v.Elem().Interface(), nil
 }

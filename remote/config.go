@@ -68,7 +68,7 @@ type Config struct {
 	// prevent duplicates, sequence numbers are kept longer, for about the last MaxPeers forgotten
 	// addresses. Default 24 h.
 	ForgetAfter time.Duration
-	// Codecs are tried in order, before the built-in ones, to encode and decode messages. Their
+	// Codecs are tried in order, before the built-in ones and [RegisterType], to encode and decode messages. Their
 	// names must differ.
 	Codecs []Codec
 	// Compressions lists the algorithms offered to other nodes, in order of preference. A

@@ -17,6 +17,7 @@ import (
 //
 // Other nodes reply to that id as usual, and this node relays the reply to the client.
 
+// viaPrefix is also known to package actor, which writes such ids into the JSON of refs.
 const viaPrefix = "$via/"
 
 // viaID returns the id under which a client's actor is reached through this node.

@@ -46,6 +46,7 @@ type system interface {
 	SpawnKind(kind, id, name string) (*pa.PID, error)
 	Reach(id string) actor.Reach
 	Exposed(name string) bool
+	BindRefs(v any) error
 }
 
 // inlet delivers messages to one local id.
@@ -125,6 +126,7 @@ func listen(sys system, ln net.Listener, cfg Config) (*Remote, error) {
 	}
 	r := newRemote(sys, self, ln, cfg, creds, &exposure{names: make(map[string]struct{}), senders: make(map[string]struct{})})
 	r.Expose(cfg.Expose...)
+	currentRegistry().logRefused(r.log)
 	r.succession = &succession{}
 	r.succession.current.Store(r)
 	sys.Proto().ProcessRegistry.RegisterAddressResolver(r.succession.resolve)
@@ -152,7 +154,7 @@ func newRemote(sys system, self Node, ln net.Listener, cfg Config, creds credent
 		closeStarted: make(chan struct{}),
 		done:         make(chan struct{}),
 		services:     make(map[string]Service),
-		codecs:       codecs{list: cfg.Codecs},
+		codecs:       codecs{list: cfg.Codecs, sys: sys},
 		knownPeers:   knownPeers{peers: make(map[string]*peer), aliases: make(map[*peer]struct{}), tombstones: make(map[string]tombstone), sweepAt: 64},
 		inboundConns: inboundConns{conns: make(map[net.Conn]connClass), perTunnel: make(map[net.Conn]int), perHost: make(map[string]*hostCounts)},
 	}

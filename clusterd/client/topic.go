@@ -88,7 +88,7 @@ func (c *Client) deliver(to *pa.PID, msg any) {
 	m, header := topics.Unwrap(msg)
 	if data, ok := m.([]byte); ok {
 		if d := c.decoders.lookup(decoder); d != nil {
-			decoded, _, err := d.Decode(data)
+			decoded, _, err := d.Decode(c.sys, data)
 			if err != nil {
 				c.sys.DeadLetter(who, nil, data, err)
 				return

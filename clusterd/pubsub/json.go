@@ -3,6 +3,7 @@ package pubsub
 import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/topics"
 )
 
@@ -13,8 +14,9 @@ import (
 // A node decodes a message once for all its subscribed actors if M consists only of booleans, numbers,
 // strings, time.Time, and arrays and structs of these. Any other M is decoded once per subscriber.
 //
-// Messages sent through a [Router] or to a [Member] are ordinary actor messages, and still need a
-// codec to reach another node.
+// Messages sent through a [Router] or to a [Member] are ordinary actor messages, and still need
+// remote.RegisterType to reach another node. A gateway does not decode what its clients publish, so a ref
+// in it to an actor of the client works only on that gateway.
 func NewJSONTopic[M any](name string) Topic[M] { return Topic[M]{name: name, json: true} }
 
 // decoderKey identifies the subscriptions of a local actor to one topic.
@@ -42,7 +44,7 @@ func (h *mediator) tell(to *pa.PID, name string, p *payload) {
 	if data, ok := m.([]byte); ok {
 		if d, ok := h.decoders.Load(decoderKey{name, to.Id}); ok {
 			var err error
-			if m, err = p.decode(d.(topics.Decoder), data); err != nil {
+			if m, err = p.decode(h.sys, d.(topics.Decoder), data); err != nil {
 				h.sys.DeadLetter(to, nil, data, err)
 				return
 			}
@@ -52,11 +54,11 @@ func (h *mediator) tell(to *pa.PID, name string, p *payload) {
 }
 
 // decode returns the previous subscriber's message if it can be shared, and otherwise a new one.
-func (p *payload) decode(d topics.Decoder, data []byte) (any, error) {
+func (p *payload) decode(sys *actor.System, d topics.Decoder, data []byte) (any, error) {
 	if d == p.decoder {
 		return p.decoded, nil
 	}
-	m, shareable, err := d.Decode(data)
+	m, shareable, err := d.Decode(sys, data)
 	if shareable && err == nil {
 		p.decoder, p.decoded = d, m
 	}

@@ -58,7 +58,7 @@ func Listen[M any](ctx context.Context, src Source) (iter.Seq2[M, error], error)
 			if !ok {
 				break
 			}
-			m, err := convert[M](msg, src.JSON)
+			m, err := convert[M](src, msg)
 			if err != nil {
 				yield(zero, err)
 				return
@@ -72,9 +72,9 @@ func Listen[M any](ctx context.Context, src Source) (iter.Seq2[M, error], error)
 	}, nil
 }
 
-func convert[M any](msg any, isJSON bool) (M, error) {
-	if data, ok := msg.([]byte); ok && isJSON {
-		return decode[M](data)
+func convert[M any](src Source, msg any) (M, error) {
+	if data, ok := msg.([]byte); ok && src.JSON {
+		return decode[M](src.System, data)
 	}
 	m, ok := msg.(M)
 	if !ok {

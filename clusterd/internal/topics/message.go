@@ -6,8 +6,6 @@ import (
 	"reflect"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/pando-go/pando/actor"
 )
 
@@ -27,9 +25,9 @@ func Encode[M any](m M, asJSON bool) (any, error) {
 
 // Decoder decodes the messages of a JSON topic. Decoders for the same type are equal.
 type Decoder interface {
-	// Decode returns the message in data. shareable reports that subscribers cannot tell whether they
+	// Decode returns the message in data, with its refs bound to sys. shareable reports that subscribers cannot tell whether they
 	// get the same result or one each.
-	Decode(data []byte) (m any, shareable bool, err error)
+	Decode(sys *actor.System, data []byte) (m any, shareable bool, err error)
 }
 
 // JSON returns the [Decoder] for messages of type M.
@@ -38,8 +36,8 @@ func JSON[M any]() Decoder { return jsonDecoder[M]{isPlainValue(reflect.TypeFor[
 type jsonDecoder[M any] struct{ shareable bool }
 
 // Decode implements [Decoder].
-func (d jsonDecoder[M]) Decode(data []byte) (any, bool, error) {
-	m, err := decode[M](data)
+func (d jsonDecoder[M]) Decode(sys *actor.System, data []byte) (any, bool, error) {
+	m, err := decode[M](sys, data)
 	return m, d.shareable, err
 }
 
@@ -60,28 +58,17 @@ func isPlainValue(t reflect.Type) bool {
 	return true
 }
 
-func decode[M any](data []byte) (m M, err error) {
+func decode[M any](sys *actor.System, data []byte) (m M, err error) {
 	defer func() { // M's unmarshaler may run on a goroutine of the transport
 		if r := recover(); r != nil {
 			err = fmt.Errorf("%w: decode %T: panic: %v", actor.ErrMessageType, m, r)
 		}
 	}()
-	if err := json.Unmarshal(data, &m); err != nil {
+	if err = json.Unmarshal(data, &m); err == nil {
+		err = sys.BindRefs(&m)
+	}
+	if err != nil {
 		return m, fmt.Errorf("%w: decode %T: %w", actor.ErrMessageType, m, err)
 	}
 	return m, nil
-}
-
-// SizeOf estimates the memory that a queued message takes, in bytes.
-func SizeOf(m any) int64 {
-	const slot = 16
-	switch m := m.(type) {
-	case proto.Message:
-		return slot + int64(proto.Size(m))
-	case []byte:
-		return slot + int64(len(m))
-	case string:
-		return slot + int64(len(m))
-	}
-	return 256 // only its codec knows
 }

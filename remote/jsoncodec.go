@@ -1,0 +1,61 @@
+package remote
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+)
+
+// JSON returns a codec named "json" for the given Go types, which both nodes must register under
+// the same names. Each map value is a sample of its type: Line{} sends and receives a Line, &Line{}
+// a *Line. Only exported struct fields are sent. A type with several names is received under each,
+// and sent under the one that sorts first.
+//
+// [RegisterType] is simpler, and checks the type. Use JSON to give the nodes of one process different
+// types, or to receive a type under a former name.
+func JSON(types map[string]any) Codec {
+	j := jsonCodec{names: map[reflect.Type]string{}, types: map[string]reflect.Type{}}
+	for name, v := range types {
+		t := reflect.TypeOf(v)
+		j.types[name] = t
+		if other, ok := j.names[t]; !ok || name < other {
+			j.names[t] = name
+		}
+	}
+	return j
+}
+
+const jsonName = "json"
+
+type jsonCodec struct {
+	names map[reflect.Type]string
+	types map[string]reflect.Type
+}
+
+func (jsonCodec) Name() string { return jsonName }
+
+func (j jsonCodec) TypeOf(msg any) (string, bool) {
+	name, ok := j.names[reflect.TypeOf(msg)]
+	return name, ok
+}
+
+func (jsonCodec) Append(b []byte, _ string, msg any) ([]byte, error) {
+	out, err := json.Marshal(msg)
+	return append(b, out...), err
+}
+
+func (j jsonCodec) Decode(typ string, payload []byte) (any, error) {
+	t := j.types[typ]
+	if t == nil {
+		return nil, fmt.Errorf("%w: this program has not called remote.RegisterType for %q", ErrUnknownType, typ)
+	}
+	v := reflect.New(t)
+	if err := json.Unmarshal(payload, v.Interface()); err != nil {
+		return nil, err
+	}
+	if t.Kind() == reflect.Pointer && v.Elem().IsNil() {
+		return nil, errors.New("null")
+	}
+	return v.Elem().Interface(), nil
+}
