@@ -87,6 +87,7 @@ func (h hostService[M]) install(n node) error {
 			return fmt.Errorf("sharding: %w", err)
 		}
 	}
+	opts.Prepare = prepareMovable
 	router.Host(s.tokens, h.kind, opts.Options)
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
@@ -71,6 +72,17 @@ func DropExpiredAsks() Option { return option(func(h *kindOptions) { h.DropExpir
 // twice the bound. Messages that follow an entity after a move are accepted up to four times the
 // bound. Timers, results of actor.Go and actor.AskThen, and messages to Context.Self do not count.
 func MaxQueue(messages int) Option { return option(func(h *kindOptions) { h.MaxQueue = messages }) }
+
+// WithSupervisor lets s decide what happens to an entity whose handler returns an error or panics. The
+// default, actor.Backoff, restarts the entity, which discards its state. With actor.Resume, the entity keeps
+// its state, including the changes of the failed handler, and continues with the next message. The ask that
+// was being handled fails in any case.
+//
+// actor.StopIt and actor.Escalate stop the entity, and its next message starts a new one. Failures of the
+// constructor, Restore and Started are not passed to s, but always retried with a backoff.
+func WithSupervisor(s actor.Supervisor) Option {
+	return option(func(h *kindOptions) { h.Supervisor = s })
+}
 
 // OnRole hosts the kind only on nodes that have the given role in clusterd.Config.Roles. On other
 // nodes, [Host] with this option is equivalent to [Proxy].

@@ -76,6 +76,12 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 	if b.user == nil {
 		return fmt.Errorf("sharding: the constructor of kind %q returned no behavior", b.kind.Name)
 	}
+	if prepare := b.entity.queue.slot.host.Prepare; prepare != nil {
+		if err := prepare(c.System(), b.user); err != nil {
+			b.user = nil
+			return err
+		}
+	}
 	if _, ok := b.user.(mover); ok {
 		b.entity.queue.slot.host.hasMovers.Store(true)
 	} else {

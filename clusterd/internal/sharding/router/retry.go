@@ -28,23 +28,33 @@ type startRetry struct {
 	once          bool // no further try follows, unless a message waits
 }
 
-// entitySupervisor restarts an entity like any other actor. It stops one that repeatedly fails to start, so
+// entitySupervisor supervises an entity like any other actor. It stops one that repeatedly fails to start, so
 // that its pending asks can be refused.
 func entitySupervisor(e *entity) actor.Supervisor {
 	return actor.SupervisorFunc(func(f actor.Fault) actor.Decision {
-		e.failed = true
-		measured := e.queue.slot.host.meter
+		host := e.queue.slot.host
 		if e.started && f.Message != nil && isUserMessage(f.Message) {
-			measured.MethodOf(f.Message).Failed()
+			host.meter.MethodOf(f.Message).Failed()
 		} else {
-			measured.Method(meter.Lifecycle).Failed()
+			host.meter.Method(meter.Lifecycle).Failed()
 		}
-		if e.started || f.Failures < startTries {
-			measured.Restarts.Add(1)
-			return actor.Backoff{}.Decide(f)
+		d := actor.Backoff{}.Decide(f)
+		switch {
+		case e.started && host.Supervisor != nil:
+			d = host.Supervisor.Decide(f)
+		case !e.started && f.Failures >= startTries:
+			e.fault, d = &f, actor.StopIt()
 		}
-		e.fault = &f
-		return actor.StopIt()
+		switch d.ForAll() { // an entity has neither siblings nor a parent
+		case actor.Resume().ForAll():
+			return actor.Resume()
+		case actor.StopIt().ForAll(), actor.Escalate().ForAll():
+			d = actor.StopIt()
+		default:
+			host.meter.Restarts.Add(1)
+		}
+		e.failed = true
+		return d
 	})
 }
 

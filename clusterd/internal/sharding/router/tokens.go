@@ -106,6 +106,9 @@ type Options struct {
 
 	MaxQueue        int  // how many messages may wait for an entity; 0 = any number
 	DropExpiredAsks bool // asks are not handled after their deadline
+
+	Supervisor actor.Supervisor                            // decides about entities that have started; nil = restart with a backoff
+	Prepare    func(sys *actor.System, behavior any) error // is called with each new behavior, and may refuse it; optional
 }
 
 // kind is a kind that runs here.
