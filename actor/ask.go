@@ -177,7 +177,7 @@ var errNoKind = withText(ErrNoActor, "actor: no such actor: this node does not k
 // If a stop, restart or move drops the callback, the ask whose handler called AskThen fails with
 // [ErrAnswerLost], as described for [Go].
 func AskThen[R, M any](c *Context[M], e Envelope, d time.Duration, then func(R, error) M) {
-	if x := c.cell.x; x != nil && x.trace != nil {
+	if x := c.cell.core.x; x != nil && x.trace != nil {
 		AskThenIn(x.trace, c, e, d, then)
 		return
 	}
@@ -192,10 +192,10 @@ func AskThenIn[R, M any](ctx context.Context, c *Context[M], e Envelope, d time.
 }
 
 func askThen[R, M any](c *Context[M], e Envelope, d time.Duration, header map[string]string, then func(R, error) M) {
-	cell, w := c.cell, c.cell.expectCallback()
+	cell, w := c.cell, c.cell.core.expectCallback()
 	fail := func(err error) {
 		var none R
-		cell.postFunc(func() { cell.handleResult(w, func() M { return then(none, err) }) })
+		cell.core.postFunc(func() { cell.handleResult(w, func() M { return then(none, err) }) })
 	}
 	if e.to == nil && e.cell == nil {
 		fail(e.askError(ErrNoActor))
@@ -204,7 +204,7 @@ func askThen[R, M any](c *Context[M], e Envelope, d time.Duration, header map[st
 	if e.timeout != 0 {
 		d = min(d, e.timeout)
 	}
-	corr, err := cell.addAsk(e.to, d, func(answer any) {
+	corr, err := cell.core.addAsk(e.to, d, func(answer any) {
 		r, err := answerAs[R](e, answer)
 		cell.handleResult(w, func() M { return then(r, err) })
 	})

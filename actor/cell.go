@@ -9,7 +9,7 @@ import (
 
 // cell is a typed actor.
 type cell[M any] struct {
-	core
+	core     core // not embedded, or each importer would compile a wrapper for each of its methods
 	new      func() Behavior[M]
 	behavior Behavior[M] // nil between a restart's two halves
 	ctx      Context[M]
@@ -24,11 +24,11 @@ type delivery struct {
 
 // receive handles the current message.
 func (c *cell[M]) receive() {
-	if c.isUserMsg {
+	if c.core.isUserMsg {
 		c.receiveUser()
 		return
 	}
-	switch msg := c.msg.(type) {
+	switch msg := c.core.msg.(type) {
 	case *pa.Started:
 		c.start()
 	case *pa.Restarting:
@@ -61,11 +61,11 @@ func (c *cell[M]) receiveDirect() {
 
 // typedMessage returns the current message as an M, or false if it is not for the behavior.
 func (c *cell[M]) typedMessage() (m M, ok bool) {
-	if m, ok = c.msg.(M); !ok {
+	if m, ok = c.core.msg.(M); !ok {
 		c.rejectType()
 		return m, false
 	}
-	switch c.msg.(type) {
+	switch c.core.msg.(type) {
 	case *pa.DeadLetterResponse, *pa.Touch, *pa.ReceiveTimeout: // protoactor's own
 		return m, false
 	}
@@ -74,26 +74,26 @@ func (c *cell[M]) typedMessage() (m M, ok bool) {
 
 // afterMessage replays what a message from the mailbox has unstashed.
 func (c *cell[M]) afterMessage() {
-	if c.stash != nil {
-		replyTo := c.replyTo // the asker may still wait for an acknowledgement
+	if c.core.stash != nil {
+		replyTo := c.core.replyTo // the asker may still wait for an acknowledgement
 		c.replayStash()
-		c.replyTo = replyTo
+		c.core.replyTo = replyTo
 	}
 }
 
 // rejectType dead-letters a message that is not an M, which only the untyped side can send.
 func (c *cell[M]) rejectType() {
-	switch c.msg.(type) {
+	switch c.core.msg.(type) {
 	case *pa.DeadLetterResponse, *pa.Touch, *pa.ReceiveTimeout:
 		return
 	case pa.MessageBatch: // its members have been handled
 		return
 	}
-	text := fmt.Sprintf("actor: accepts %v, not %T", reflect.TypeFor[M](), c.msg)
+	text := fmt.Sprintf("actor: accepts %v, not %T", reflect.TypeFor[M](), c.core.msg)
 	err := withText(ErrMessageType, text)
-	c.traceFailure(err)
-	c.sys.DeadLetter(c.self(), c.replyTo.pid(), c.msg, err)
-	c.replyTo = replyTarget{}
+	c.core.traceFailure(err)
+	c.core.sys.DeadLetter(c.core.self(), c.core.replyTo.pid(), c.core.msg, err)
+	c.core.replyTo = replyTarget{}
 }
 
 // invoke calls Receive with m, the current message.
@@ -105,22 +105,22 @@ func (c *cell[M]) invoke(m M) {
 
 // failMessage reports a failure at the current message to the asker and the supervisor.
 func (c *cell[M]) failMessage(err error) {
-	c.traceFailure(err)
-	c.replyTo.fail(&c.core, err)
-	c.replyTo = replyTarget{}
-	c.fail(err, nil, c.msg)
+	c.core.traceFailure(err)
+	c.core.replyTo.fail(&c.core, err)
+	c.core.replyTo = replyTarget{}
+	c.core.fail(err, nil, c.core.msg)
 }
 
 // handle is invoke for a message that does not come from the mailbox.
 func (c *cell[M]) handle(t delivery) {
 	m, _ := t.msg.(M) // a nil interface stays one
-	c.msg, c.env, c.replyTo = t.msg, nil, t.replyTo
-	if c.x != nil {
-		c.x.trace = nil // that of the message that has unstashed this one
+	c.core.msg, c.core.env, c.core.replyTo = t.msg, nil, t.replyTo
+	if c.core.x != nil {
+		c.core.x.trace = nil // that of the message that has unstashed this one
 	}
 	c.invoke(m)
-	c.acknowledge()
-	c.clearCurrent()
+	c.core.acknowledge()
+	c.core.clearCurrent()
 }
 
 // handleAndReplay handles the message of a timer, and then what it has unstashed.
@@ -131,12 +131,12 @@ func (c *cell[M]) handleAndReplay(m any) {
 
 // handleResult handles what a function of Go or AskThen returns, unless that is None.
 func (c *cell[M]) handleResult(w *askWork, then func() M) {
-	c.noResult, c.x.pending.inCallback = false, w
-	if m := then(); !c.noResult {
+	c.core.noResult, c.core.x.pending.inCallback = false, w
+	if m := then(); !c.core.noResult {
 		c.handle(delivery{msg: m})
 	}
-	if !c.failed {
-		c.x.pending.finishCallback()
+	if !c.core.failed {
+		c.core.x.pending.finishCallback()
 	}
 	c.replayStash()
 }
@@ -145,7 +145,7 @@ func (c *cell[M]) handleResult(w *askWork, then func() M) {
 func (c *cell[M]) start() {
 	if s, ok := c.behavior.(Starter[M]); ok {
 		if err := safeCall(func() error { return s.Started(&c.ctx) }); err != nil {
-			c.fail(err, nil, nil)
+			c.core.fail(err, nil, nil)
 			return
 		}
 	}
@@ -155,11 +155,11 @@ func (c *cell[M]) start() {
 // replayDeferred delivers the terminations that arrived while the actor waited for its
 // supervisor, and then the unstashed messages.
 func (c *cell[M]) replayDeferred() {
-	for c.x != nil && len(c.x.deferredGone) > 0 && c.canReceive() {
-		g := *c.x.deferredGone[0]
-		c.x.deferredGone = c.x.deferredGone[1:]
+	for c.core.x != nil && len(c.core.x.deferredGone) > 0 && c.core.canReceive() {
+		g := *c.core.x.deferredGone[0]
+		c.core.x.deferredGone = c.core.x.deferredGone[1:]
 		if g.PID != nil {
-			c.x.dropDeferredGone(c.sys.watchKey(g.PID))
+			c.core.x.dropDeferredGone(c.core.sys.watchKey(g.PID))
 			c.callTerminated(g)
 		}
 	}
@@ -168,23 +168,23 @@ func (c *cell[M]) replayDeferred() {
 
 // handleRestarting ends the behavior that failed.
 func (c *cell[M]) handleRestarting() {
-	defer c.unwatchChildren()
+	defer c.core.unwatchChildren()
 	c.stopBehavior(c.lastCause())
 }
 
 // lastCause returns the failure that ends the behavior, or nil if it ends for another reason.
 func (c *cell[M]) lastCause() error {
-	if c.x == nil {
+	if c.core.x == nil {
 		return nil
 	}
-	return c.x.cause
+	return c.core.x.cause
 }
 
 // stopBehavior cancels the behavior's context, calls its Stopped and discards it.
 func (c *cell[M]) stopBehavior(cause error) {
-	c.endLifetime() // Stopped may wait for work to end
-	defer func() {  // Stopped may call Goexit, as a test's FailNow does
-		c.endBehavior()
+	c.core.endLifetime() // Stopped may wait for work to end
+	defer func() {       // Stopped may call Goexit, as a test's FailNow does
+		c.core.endBehavior()
 		c.behavior = nil
 	}()
 	if c.behavior != nil {
@@ -197,14 +197,14 @@ func (c *cell[M]) callStopped(cause error) {
 	if !ok {
 		return
 	}
-	if err := safeCall(func() error { s.Stopped(&c.ctx, c.stopCause(cause)); return nil }); err != nil {
-		c.sys.log.Error("actor failed while stopping", "actor", c.sys.format(c.self()), "err", err)
+	if err := safeCall(func() error { s.Stopped(&c.ctx, c.core.stopCause(cause)); return nil }); err != nil {
+		c.core.sys.log.Error("actor failed while stopping", "actor", c.core.sys.format(c.core.self()), "err", err)
 	}
 }
 
 func (c *cell[M]) stopsWithoutUserCode() bool {
 	_, ok := c.behavior.(Stopper[M])
-	return !ok && c.stash == nil
+	return !ok && c.core.stash == nil
 }
 
 func (c *cell[M]) release() { c.new, c.behavior = nil, nil }

@@ -15,47 +15,47 @@ type Context[M any] struct{ cell *cell[M] }
 
 // Self returns the actor's own ref.
 func (c *Context[M]) Self() Ref[M] {
-	return Ref[M]{RefData: refData{sys: c.cell.sys, cell: &c.cell.core}}
+	return Ref[M]{RefData: refData{sys: c.cell.core.sys, cell: &c.cell.core}}
 }
 
 // System returns the system that the actor belongs to.
-func (c *Context[M]) System() *System { return c.cell.sys }
+func (c *Context[M]) System() *System { return c.cell.core.sys }
 
 // Log returns the system's logger with the actor's ref as an attribute.
 func (c *Context[M]) Log() *slog.Logger {
-	x := c.cell.extra()
+	x := c.cell.core.extra()
 	if x.logger == nil {
-		x.logger = c.cell.sys.log.With("actor", c.cell.sys.format(c.cell.self()))
+		x.logger = c.cell.core.sys.log.With("actor", c.cell.core.sys.format(c.cell.core.self()))
 	}
 	return x.logger
 }
 
 // Context returns a context that is canceled when the actor stops or restarts. Both happen between
 // messages, so a handler must not wait for the cancellation. Use [Go] for long-running work.
-func (c *Context[M]) Context() context.Context { return c.cell.lifetime() }
+func (c *Context[M]) Context() context.Context { return c.cell.core.lifetime() }
 
 // Proto returns the actor's protoactor context, for features without a typed API.
-func (c *Context[M]) Proto() pa.Context { return c.cell.decoratedContext() }
+func (c *Context[M]) Proto() pa.Context { return c.cell.core.decoratedContext() }
 
 // Reply replies to the current message. Only the first reply is delivered. A second reply, or a
 // reply to a message that was not an ask, becomes a dead letter. A reply to a caller on another
 // node must be able to travel there: see remote.RegisterType.
-func (c *Context[M]) Reply(answer any) { c.cell.replyTo.reply(&c.cell.core, answer) }
+func (c *Context[M]) Reply(answer any) { c.cell.core.replyTo.reply(&c.cell.core, answer) }
 
 // Fail replies with a *[Failure] built from err, unless a reply has already been sent. The actor
 // itself does not fail. If err wraps a *Failure, its Code is preserved.
 func (c *Context[M]) Fail(err error) {
-	c.cell.traceFailure(err)
-	c.cell.replyTo.fail(&c.cell.core, err)
+	c.cell.core.traceFailure(err)
+	c.cell.core.replyTo.fail(&c.cell.core, err)
 }
 
 // Replier returns a handle for replying to the current message later, from any goroutine.
 func (c *Context[M]) Replier() Replier {
-	q := &c.cell.replyTo
+	q := &c.cell.core.replyTo
 	if q.replier == nil {
-		q.replier = &replier{sys: c.cell.sys, self: &c.cell.core, asker: *q}
+		q.replier = &replier{sys: c.cell.core.sys, self: &c.cell.core, asker: *q}
 		if !q.isEmpty() {
-			c.cell.extra().pending.addReplier(q.replier)
+			c.cell.core.extra().pending.addReplier(q.replier)
 		}
 	}
 	return Replier{q.replier}
@@ -63,14 +63,14 @@ func (c *Context[M]) Replier() Replier {
 
 // Forward sends the current message to another actor, which can then reply to the original caller.
 func (c *Context[M]) Forward(to Ref[M]) {
-	from := c.cell.replyTo.claim()
-	c.cell.replyTo = replyTarget{}
+	from := c.cell.core.replyTo.claim()
+	c.cell.core.replyTo = replyTarget{}
 	if to.IsZero() {
-		c.cell.sys.DeadLetter(nil, from.pid(), c.cell.msg, ErrNoActor)
+		c.cell.core.sys.DeadLetter(nil, from.pid(), c.cell.core.msg, ErrNoActor)
 		return
 	}
-	c.cell.sys.trackForward(&from, to.RefData.pid)
-	c.cell.forwardCurrent(to.RefData.cell, to.RefData.pid, from)
+	c.cell.core.sys.trackForward(&from, to.RefData.pid)
+	c.cell.core.forwardCurrent(to.RefData.cell, to.RefData.pid, from)
 }
 
 // Watch requests one call of [Watcher.Terminated] when the given actor stops or its node is
@@ -83,21 +83,21 @@ func (c *Context[M]) Watch(who Addressable) {
 	switch pid := who.PID(); {
 	case pid == nil:
 		cell := c.cell
-		cell.postFunc(func() {
+		cell.core.postFunc(func() {
 			cell.callTerminated(Gone{Why: ErrNoActor})
 			cell.replayStash()
 		})
 	case pid.Address == EntityAddress:
-		c.Log().Warn("an entity cannot be watched", "ref", c.cell.sys.format(pid))
+		c.Log().Warn("an entity cannot be watched", "ref", c.cell.core.sys.format(pid))
 	default:
-		c.cell.watch(pid)
+		c.cell.core.watch(pid)
 	}
 }
 
 // Unwatch cancels a Watch. Terminated will not be called, even if the actor has stopped already.
 func (c *Context[M]) Unwatch(who Addressable) {
 	if pid := who.PID(); pid != nil {
-		c.cell.unwatch(pid)
+		c.cell.core.unwatch(pid)
 	}
 }
 
@@ -108,7 +108,7 @@ func (c *Context[M]) Stash() error { return c.cell.stashCurrent() }
 
 // Unstash redelivers the stashed messages, oldest first, after the current message and before any
 // messages in the mailbox. A restart unstashes them automatically.
-func (c *Context[M]) Unstash() { c.cell.stash.unstash() }
+func (c *Context[M]) Unstash() { c.cell.core.stash.unstash() }
 
 // Become replaces the actor's behavior with b, starting with the next message. It does not call b's
 // Started method. A restart reverts to the behavior that the actor was spawned with.
@@ -116,7 +116,7 @@ func (c *Context[M]) Become(b Behavior[M]) {
 	if b == nil {
 		panic("actor: Become(nil)")
 	}
-	checkBehavior(c.cell.sys, b)
+	checkBehavior(c.cell.core.sys, b)
 	if wrapper, ok := c.cell.behavior.(interface{ ReplaceWrapped(Behavior[M]) }); ok { // that of an entity
 		wrapper.ReplaceWrapped(b)
 		return
@@ -139,25 +139,25 @@ func (c *Context[M]) Every(d time.Duration, m M) Timer {
 // None lets a callback passed to [Go] or [AskThen] indicate that the actor has no message to
 // handle. Use it as "return c.None()".
 func (c *Context[M]) None() M {
-	c.cell.noResult = true
+	c.cell.core.noResult = true
 	var none M
 	return none
 }
 
 // Stop stops the actor after the current call returns. Queued messages become dead letters.
 func (c *Context[M]) Stop() {
-	c.cell.stopRequested = true
-	c.cell.postSystem(stopMessage)
+	c.cell.core.stopRequested = true
+	c.cell.core.postSystem(stopMessage)
 }
 
 // spawnTarget puts children under this actor.
 func (c *Context[M]) spawnTarget(name string) (spawnTarget, error) {
-	s := c.cell.sys
-	if s.closed.Load() || c.cell.phase != running {
+	s := c.cell.core.sys
+	if s.closed.Load() || c.cell.core.phase != running {
 		return spawnTarget{}, fmt.Errorf("spawn %q: %w", name, ErrStopped)
 	}
 	if name == "" {
 		name = s.nextAnonymousID()
 	}
-	return spawnTarget{sys: s, id: c.cell.id() + "/" + name, name: name, parent: &c.cell.core}, nil
+	return spawnTarget{sys: s, id: c.cell.core.id() + "/" + name, name: name, parent: &c.cell.core}, nil
 }

@@ -26,7 +26,7 @@ func (r *router[M]) gather(c *Context[any], m M, within time.Duration) {
 		r.gathers = map[*gatherState]bool{}
 	}
 	r.gathers[g] = true
-	_, ack := Acknowledgement(c.cell.replyTo.asker)
+	_, ack := Acknowledgement(c.cell.core.replyTo.asker)
 	for _, to := range r.routees {
 		e := to.ref.With(m)
 		e.ack = ack

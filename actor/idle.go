@@ -28,7 +28,7 @@ func (c *Context[M]) Idle(d time.Duration, m M) Timer {
 	if d <= 0 {
 		panic(fmt.Sprintf("actor: Idle(%v): the interval must be positive", d))
 	}
-	return Timer{c.cell.onIdle(d, m, func() { c.cell.handleAndReplay(m) })}
+	return Timer{c.cell.core.onIdle(d, m, func() { c.cell.handleAndReplay(m) })}
 }
 
 // onIdle calls f, in the actor, after each d without a message. msg is what f delivers.

@@ -186,7 +186,7 @@ func (r *router[M]) Receive(c *Context[any], msg any) error {
 // Terminated removes a routee, and replaces it in a pool.
 func (r *router[M]) Terminated(c *Context[any], who Gone) error {
 	if errors.Is(who.Why, ErrRejoined) {
-		c.cell.watch(who.PID)
+		c.cell.core.watch(who.PID)
 		return nil
 	}
 	if to := r.remove(who.Ref); to != nil && r.pool != nil {
@@ -209,8 +209,8 @@ func (r *router[M]) Stopped(*Context[any], error) {
 // route passes the current message on.
 func (r *router[M]) route(c *Context[any], m M) {
 	if r.pool != nil && r.pool.stopping {
-		c.cell.sys.DeadLetter(c.cell.self(), c.cell.replyTo.pid(), m, ErrStopped)
-		c.cell.replyTo = replyTarget{}
+		c.cell.core.sys.DeadLetter(c.cell.core.self(), c.cell.core.replyTo.pid(), m, ErrStopped)
+		c.cell.core.replyTo = replyTarget{}
 		return
 	}
 	if len(r.routees) == 0 {
@@ -222,15 +222,15 @@ func (r *router[M]) route(c *Context[any], m M) {
 		c.Forward(r.routees[i].ref)
 		return
 	}
-	replyTo := c.cell.replyTo
+	replyTo := c.cell.core.replyTo
 	if s, ok := r.strategy.(interface{ gathers() time.Duration }); ok && !replyTo.isEmpty() {
 		r.gather(c, m, s.gathers())
 		return
 	}
-	c.cell.replyTo = replyTarget{} // the routees answer
-	c.cell.sys.trackBroadcast(replyTo, r.routees)
+	c.cell.core.replyTo = replyTarget{} // the routees answer
+	c.cell.core.sys.trackBroadcast(replyTo, r.routees)
 	for _, to := range r.routees {
-		c.cell.forwardCurrent(to.ref.RefData.cell, to.ref.RefData.pid, replyTo)
+		c.cell.core.forwardCurrent(to.ref.RefData.cell, to.ref.RefData.pid, replyTo)
 	}
 }
 
@@ -263,7 +263,7 @@ func (r *router[M]) join(c *Context[any], who Ref[any]) {
 		return
 	}
 	r.add(newRoutee(who, who.String()))
-	if who.PID().Address != EntityAddress && !c.cell.config.keepRoutees {
+	if who.PID().Address != EntityAddress && !c.cell.core.config.keepRoutees {
 		c.Watch(who)
 	}
 }

@@ -98,7 +98,7 @@ func spawnCell[M any](s *System, id string, parent *pa.PID, new func() Behavior[
 	c := &cell[M]{new: new, behavior: first}
 	c.ctx.cell = c
 	_, starts := first.(Starter[M])
-	if err := c.launch(s, id, parent, c, p, starts); err != nil {
+	if err := c.core.launch(s, id, parent, c, p, starts); err != nil {
 		return nil, spawnError(id, err)
 	}
 	return &c.core, nil

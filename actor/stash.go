@@ -89,15 +89,15 @@ func (c *core) pushStash() error {
 
 // stashCurrent refuses lifecycle messages and those that are not an M.
 func (c *cell[M]) stashCurrent() error {
-	_, ok := c.msg.(M)
-	switch c.msg.(type) {
+	_, ok := c.core.msg.(M)
+	switch c.core.msg.(type) {
 	case pa.SystemMessage, pa.AutoReceiveMessage: // of the lifecycle
 		ok = false
 	}
 	if !ok {
 		return errNoMessage
 	}
-	return c.pushStash()
+	return c.core.pushStash()
 }
 
 // continueReplay is a system message that resumes unstashing, behind a stop request and ahead of
@@ -106,25 +106,25 @@ type continueReplay struct{}
 
 // replayStash handles what was unstashed, as long as the behavior lasts.
 func (c *cell[M]) replayStash() {
-	if c.stash == nil {
+	if c.core.stash == nil {
 		return
 	}
-	for c.canReceive() {
-		if len(c.stash.replay) > 0 && c.tryPostpone(c.replayStash) {
-			c.stash.currentSeq = 0
+	for c.core.canReceive() {
+		if len(c.core.stash.replay) > 0 && c.core.tryPostpone(c.replayStash) {
+			c.core.stash.currentSeq = 0
 			return
 		}
-		t, ok := c.stash.next()
+		t, ok := c.core.stash.next()
 		if !ok {
 			return
 		}
 		c.handle(t)
-		if len(c.stash.stashed) == 0 { // stashing it again is no progress
-			c.finishStart()
+		if len(c.core.stash.stashed) == 0 { // stashing it again is no progress
+			c.core.finishStart()
 		}
-		if len(c.stash.replay) > 0 && c.sys.closed.Load() { // Close's request may wait behind this loop
-			c.stash.currentSeq = 0
-			c.postSystem(continueReplay{})
+		if len(c.core.stash.replay) > 0 && c.core.sys.closed.Load() { // Close's request may wait behind this loop
+			c.core.stash.currentSeq = 0
+			c.core.postSystem(continueReplay{})
 			return
 		}
 	}

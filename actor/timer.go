@@ -114,8 +114,8 @@ func (t *timer) dequeue() bool {
 }
 
 func (c *cell[M]) schedule(d, every time.Duration, m M) Timer {
-	t := c.newTimer(every)
-	sig := &signal{gen: c.gen, carried: m, run: func() {
+	t := c.core.newTimer(every)
+	sig := &signal{gen: c.core.gen, carried: m, run: func() {
 		deliver := t.dequeue()
 		if every == 0 {
 			t.stop()
@@ -124,7 +124,7 @@ func (c *cell[M]) schedule(d, every time.Duration, m M) Timer {
 			c.handleAndReplay(m)
 		}
 	}}
-	t.post = func() { c.postUser(sig) }
+	t.post = func() { c.core.postUser(sig) }
 	t.start(d)
 	return Timer{t}
 }

@@ -147,7 +147,7 @@ func errorType(err error) string {
 // [TellIn], an HTTP client or a database to continue the trace. For an untraced or unstashed
 // message it returns [Context.Context].
 func (c *Context[M]) Trace() context.Context {
-	if x := c.cell.x; x != nil && x.trace != nil {
+	if x := c.cell.core.x; x != nil && x.trace != nil {
 		return x.trace
 	}
 	return c.Context()

@@ -111,24 +111,24 @@ func (c *core) unwatchChildren() {
 
 // handleWatchedTerminated passes a Terminated to the behavior if it matches a current watch.
 func (c *cell[M]) handleWatchedTerminated(t *pa.Terminated) {
-	if c.x == nil {
+	if c.core.x == nil {
 		return
 	}
-	key := c.sys.watchKey(t.Who)
-	w, ok := c.x.watched[key]
-	if !ok || w.expected != t.Who && (w.exact || c.isReplacedChild(t.Who) || c.isSuccessor(t.Who, w.expected)) {
+	key := c.core.sys.watchKey(t.Who)
+	w, ok := c.core.x.watched[key]
+	if !ok || w.expected != t.Who && (w.exact || c.core.isReplacedChild(t.Who) || c.core.isSuccessor(t.Who, w.expected)) {
 		return // not watched, or the watch is the successor's
 	}
-	delete(c.x.watched, key)
-	if c.phase >= stopping {
+	delete(c.core.x.watched, key)
+	if c.core.phase >= stopping {
 		return
 	}
-	g := Gone{PID: w.pid, Ref: c.sys.format(w.pid), Why: goneReason(t.Why)}
-	if !c.sys.isLocal(w.pid) && c.sys.endedByRejoin(t, w.uid) {
+	g := Gone{PID: w.pid, Ref: c.core.sys.format(w.pid), Why: goneReason(t.Why)}
+	if !c.core.sys.isLocal(w.pid) && c.core.sys.endedByRejoin(t, w.uid) {
 		g.Why = ErrRejoined
 	}
-	if !c.canReceive() {
-		c.x.deferGone(key, &g)
+	if !c.core.canReceive() {
+		c.core.x.deferGone(key, &g)
 		return
 	}
 	c.callTerminated(g)
@@ -160,7 +160,7 @@ func goneReason(why pa.TerminatedReason) error {
 func (c *cell[M]) callTerminated(g Gone) {
 	if w, ok := c.behavior.(Watcher[M]); ok {
 		if err := safeCall(func() error { return w.Terminated(&c.ctx, g) }); err != nil {
-			c.fail(err, nil, g)
+			c.core.fail(err, nil, g)
 		}
 	}
 }

@@ -20,16 +20,16 @@ import (
 // A stop does not wait for work to return. A sharded entity that moves waits up to five seconds for
 // its own work and that of its children, before it starts on the other node.
 func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then func(T, error) M) {
-	cell, ctx, gen := c.cell, c.Trace(), c.cell.gen
-	d := &cell.extra().pending
+	cell, ctx, gen := c.cell, c.Trace(), c.cell.core.gen
+	d := &cell.core.extra().pending
 	d.goroutines.Add(1)
-	w := cell.expectCallback()
+	w := cell.core.expectCallback()
 	w.hold()
-	entity := cell.enclosingEntity()
+	entity := cell.core.enclosingEntity()
 	if entity != nil {
 		entity.CountWork(1)
 	}
-	cell.sys.tasks.run(func() {
+	cell.core.sys.tasks.run(func() {
 		if entity != nil {
 			defer entity.CountWork(-1)
 		}
@@ -38,7 +38,7 @@ func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then fun
 		var v T
 		err := mailbox.ErrGoexit // unless work returns or panics
 		defer func() {
-			cell.postUser(&signal{gen: gen, run: func() { cell.handleResult(w, func() M { return then(v, err) }) }})
+			cell.core.postUser(&signal{gen: gen, run: func() { cell.handleResult(w, func() M { return then(v, err) }) }})
 		}()
 		err = safeCall(func() (err error) { v, err = work(ctx); return err })
 	})
