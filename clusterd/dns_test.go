@@ -145,7 +145,10 @@ func TestRestartedSeedsBehindNATWaitForDNS(t *testing.T) {
 		c.nat = true
 		nodes := c.formed()
 		c.restartTwo(nodes)
-		time.Sleep(time.Minute)
+		for range 20 {
+			time.Sleep(3010 * time.Millisecond)
+			c.net.Reset(podIP(200), podIP(2)) // a broken connection does not show that the seed is gone
+		}
 		if id := identityOf(nodes[0]); !id.IsZero() || !strings.Contains(c.log.String(), "accepts connections but has not answered") {
 			t.Fatalf("got cluster %v, want none and the reason:\n%s", id, &c.log)
 		}

@@ -140,6 +140,9 @@ func (n *Node) handleSendFailed(f sendFailed) {
 	if f.from != n.self().UID {
 		return // it waited through a rejoin, and would count as a fresh vote for forming a cluster
 	}
+	if errors.Is(f.err, remote.ErrLost) && n.isSeeking() {
+		return // the next probe dials again, and shows whether that seed still runs
+	}
 	in := core.SendFailed{To: f.to, Nobody: errors.Is(f.err, remote.ErrNobody)}
 	// A peer that is closing does not count as a refusal: it will be gone in a moment.
 	if refused := (*remote.RefusedError)(nil); errors.As(f.err, &refused) && refused.Code != remote.CodeClosing {
@@ -150,10 +153,13 @@ func (n *Node) handleSendFailed(f sendFailed) {
 	}
 }
 
+// isSeeking reports whether this incarnation has yet to be admitted to a cluster.
+func (n *Node) isSeeking() bool { return n.upSince.IsZero() && len(n.core.Snapshot().Members) == 0 }
+
 // reportHandshakes tells a core that seeks a cluster which control lanes have connected since the last
 // call. It follows the inbox, so that an earlier failure cannot cancel a connection that is open.
 func (n *Node) reportHandshakes() {
-	if !n.upSince.IsZero() || len(n.core.Snapshot().Members) > 0 {
+	if !n.isSeeking() {
 		return
 	}
 	inc := n.incarnation.Load()
