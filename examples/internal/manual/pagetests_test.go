@@ -34,7 +34,7 @@ func TestSystemPageTests(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			runAsTest(t, c.imports(file)+text)
+			goWithFile(t, "page_test.go", c.imports(file)+text, "test", "-vet=off", "-count=1")
 		})
 	}
 	if ran < 2 {
@@ -42,13 +42,13 @@ func TestSystemPageTests(t *testing.T) {
 	}
 }
 
-// runAsTest runs a test file that is not in the tree, as if it were in examples/internal,
+// goWithFile runs the go command on a file that is not in the tree, as if it were in examples/internal,
 // where it can import exampleMessages.
-func runAsTest(t *testing.T, source string) {
+func goWithFile(t *testing.T, name, source string, args ...string) {
 	t.Helper()
 	dir := t.TempDir()
 	file, overlay := filepath.Join(dir, "page.go"), filepath.Join(dir, "overlay.json")
-	place, err := filepath.Abs(filepath.Join(root, "examples", "internal", "page_test.go"))
+	place, err := filepath.Abs(filepath.Join(root, "examples", "internal", name))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,9 +61,9 @@ func runAsTest(t *testing.T, source string) {
 			t.Fatal(err)
 		}
 	}
-	cmd := exec.Command("go", "test", "-vet=off", "-count=1", "-overlay="+overlay, "./examples/internal")
+	cmd := exec.Command("go", append(args, "-overlay="+overlay, "./examples/internal")...)
 	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
+		t.Fatalf("%v\n%s", err, out)
 	}
 }

@@ -1,0 +1,46 @@
+package main
+
+// This file is the poll of docs/building-blocks/actors.md. It knows nothing about the cluster.
+
+import (
+	"errors"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+)
+
+// Command is what a poll understands.
+type Command interface{ poll() string }
+
+// Vote is told, Count is asked.
+type (
+	Vote  struct{ Poll, Choice string }
+	Count struct{ Poll, Choice string }
+)
+
+func (m Vote) poll() string  { return m.Poll }
+func (m Count) poll() string { return m.Poll }
+
+type poll struct{ votes map[string]int }
+
+var errNoChoice = errors.New("a vote needs a choice")
+
+func (p *poll) Receive(c *actor.Context[Command], m Command) error {
+	switch m := m.(type) {
+	case Vote:
+		if m.Choice == "" {
+			return errNoChoice
+		}
+		p.votes[m.Choice]++
+	case Count:
+		c.Reply(p.votes[m.Choice])
+	}
+	return nil
+}
+
+func keepVotes(f actor.Fault) actor.Decision {
+	if errors.Is(f.Err, errNoChoice) {
+		return actor.Resume()
+	}
+	return actor.Restart(time.Second)
+}
