@@ -35,6 +35,7 @@ func newJSONFormat(t reflect.Type) (format, error) {
 			return nil, err
 		}
 	}
+	schemas.markOpaque()
 	return jsonFormat{root}, nil
 }
 
@@ -78,10 +79,21 @@ func (f jsonFormat) encode(v any) ([]byte, error) {
 }
 
 func (f jsonFormat) decode(data []byte, v any, drops dropSet, keep bool) (*Unknown, error) {
-	if err := json.Unmarshal(data, v); err != nil || f.root.structure() == nil {
+	rest, done := decodeOnePass(data, f.root, reflect.ValueOf(v).Elem())
+	if done {
+		return nil, nil
+	}
+	if err := json.Unmarshal(rest, v); err != nil {
+		if len(rest) < len(data) && !json.Valid(rest) {
+			// No unmarshaler has run. Describe the syntax error as it is in the whole document.
+			err = json.Unmarshal(data, v)
+		}
 		return nil, err
 	}
-	depth := (&scanner{data: data}).unknownDepth(f.root)
+	if f.root.structure() == nil {
+		return nil, nil
+	}
+	depth := (&scanner{data: rest}).unknownDepth(f.root)
 	if depth == 0 {
 		return nil, nil
 	}
