@@ -51,6 +51,9 @@ func apply(s store.Store, batch []Job) error {
 	if len(batch) == 1 && batch[0].Write != nil {
 		return batch[0].Write(s)
 	}
+	if len(batch) == 1 {
+		return s.Apply(batch[0].Ops, batch[0].Sync)
+	}
 	n, sync := 0, false
 	for _, j := range batch {
 		n, sync = n+len(j.Ops), sync || j.Sync

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"reflect"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -348,7 +349,7 @@ func (dr *Driver) input(now time.Time, in multiraft.Input) {
 		return
 	}
 	if err := dr.machine.Step(now, in); err != nil {
-		dr.log.Debug("durable input refused", "input", fmt.Sprintf("%T", in), "error", err)
+		dr.log.Debug("durable input refused", "input", reflect.TypeOf(in).String(), "error", err) // with fmt, every input would escape
 	}
 }
 

@@ -20,9 +20,11 @@ import (
 func (dr *Driver) drainReady(now time.Time) {
 	for dr.machine != nil {
 		dr.checkMemory(now)
-		rd := dr.machine.Ready()
+		m := dr.machine
+		rd := m.Ready()
 		dr.wake = rd.Wake
 		dr.handleReady(now, rd)
+		m.Recycle(rd)
 		if rd.More {
 			dr.inbox.Poke()
 			return

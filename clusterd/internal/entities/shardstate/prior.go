@@ -1,7 +1,6 @@
 package shardstate
 
 import (
-	"iter"
 	"slices"
 	"strings"
 
@@ -25,7 +24,7 @@ func (r *Record) Prior(ch *durablepb.Change) *durablepb.Prior {
 	if !p.HasState || changesDirectory(ch) {
 		p.Directory = newDirectory(len(r.Timers), r.Maps)
 	}
-	for t := range r.ReplacedTimers(ch) {
+	for _, t := range r.ReplacedTimers(ch) {
 		p.Timers = append(p.Timers, &durablepb.PriorTimer{Name: t.Name, Due: t.Due, Type: t.Msg.Type, Bytes: int64(t.size())})
 	}
 	return p
@@ -40,18 +39,17 @@ func newDirectory(timers int, list []*durablepb.MapInfo) *durablepb.Directory {
 	return &durablepb.Directory{Timers: int64(timers), Maps: list}
 }
 
-// ReplacedTimers yields the record's timers that a change replaces or removes.
-func (r *Record) ReplacedTimers(ch *durablepb.Change) iter.Seq[*Timer] {
+// ReplacedTimers returns the record's timers that a change replaces or removes. The caller must not modify the list.
+func (r *Record) ReplacedTimers(ch *durablepb.Change) (replaced []*Timer) {
 	if ch.Delete {
-		return slices.Values(r.Timers)
+		return r.Timers
 	}
-	return func(yield func(*Timer) bool) {
-		for _, changed := range lastOfEachName(ch.Timers) {
-			if t, ok := r.Timer(changed.Name); ok && !yield(t) {
-				return
-			}
+	for _, changed := range lastOfEachName(ch.Timers) {
+		if t, ok := r.Timer(changed.Name); ok {
+			replaced = append(replaced, t)
 		}
 	}
+	return replaced
 }
 
 // SetTimers returns the timers of a change that its entity has afterwards.

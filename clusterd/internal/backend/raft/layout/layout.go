@@ -66,8 +66,11 @@ func shardKey(tag byte, shard uint32) []byte {
 	return binary.BigEndian.AppendUint32([]byte{tag}, shard)
 }
 
+const entryKeySize = 1 + 4 + 8
+
 func entryKey(shard uint32, index uint64) []byte {
-	return binary.BigEndian.AppendUint64(shardKey(tagEntry, shard), index)
+	k := append(make([]byte, 0, entryKeySize), tagEntry)
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(k, shard), index)
 }
 
 func partKey(shard uint32, from byte, index, offset uint64) []byte {
@@ -246,7 +249,7 @@ func entryRecord(k []byte, e multiraft.Entry) []byte {
 }
 
 func parseEntry(k, b []byte) (e multiraft.Entry, err error) {
-	if len(k) != 13 || len(b) < entryHead {
+	if len(k) != entryKeySize || len(b) < entryHead {
 		return e, storeformat.ErrChecksum
 	}
 	head := b[:entryHead]

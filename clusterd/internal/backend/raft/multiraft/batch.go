@@ -80,6 +80,7 @@ func (m *Machine) handlePersisted(in Persisted) error {
 	m.unwritten -= b.received
 	m.writeTime = m.now.Sub(b.begun)
 	m.completeBatch(b)
+	reuse(&m.nextBatch.afterWrites, b.afterWrites)
 	return nil
 }
 

@@ -1,8 +1,6 @@
 package multiraft
 
 import (
-	"cmp"
-
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
@@ -16,41 +14,57 @@ import (
 // That spares two copies of a command for each follower, which matters for large writes (see
 // BenchmarkReplicated of durable).
 
-// The numbers of Packet.items and Item.raft.
+// The numbers of Packet.items, and of the fields of an Item that carries a Raft message.
 const (
 	itemsField = 5
+	shardField = 1
+	groupField = 2
 	raftField  = 3
 )
 
-// queuedItem is an item that waits for the next packet to its peer.
+// queuedItem is an item that waits for the next packet to its peer. It has either msg or item.
 type queuedItem struct {
-	item *groupspb.Item
-	msg  *raftpb.Message // takes the place of item.Raft; may be nil
-	size int             // the encoded size of msg or, if that is nil, an estimate for item
+	shard uint32
+	group uint64
+	msg   *raftpb.Message
+	item  *groupspb.Item // without its shard and group
+	size  int            // the encoded size of msg, or an estimate for item
+}
+
+// raftItem returns the item that carries one of the group's messages.
+func (g *group) raftItem(msg *raftpb.Message) queuedItem {
+	return queuedItem{shard: g.shard, group: g.id, msg: msg, size: proto.Size(msg)}
 }
 
 // encodePacket is proto.Marshal of a packet with these items.
 func encodePacket(pkt *groupspb.Packet, items []queuedItem) []byte {
-	const framing = 12 // two tags and two lengths, at most
 	size := proto.Size(pkt)
 	for _, q := range items {
-		size += framing + proto.Size(q.item)
-		if q.msg != nil {
-			size += q.size
-		}
+		size += protowire.SizeTag(itemsField) + protowire.SizeBytes(q.encodedSize())
 	}
 	b := appendMessage(make([]byte, 0, size), pkt)
 	for _, q := range items {
-		size := cachedSize.Size(q.item)
-		if q.msg != nil {
-			size += protowire.SizeTag(raftField) + protowire.SizeBytes(q.size)
-		}
-		b = appendMessage(nocopy.AppendFieldHeader(b, itemsField, size), q.item)
+		b = nocopy.AppendFieldHeader(b, itemsField, q.encodedSize())
+		b = appendVarintField(appendVarintField(b, shardField, uint64(q.shard)), groupField, q.group)
 		if q.msg != nil {
 			b = appendMessage(nocopy.AppendFieldHeader(b, raftField, q.size), q.msg)
+		} else {
+			b = appendMessage(b, q.item)
 		}
 	}
 	return b
+}
+
+func (q queuedItem) encodedSize() int {
+	size := protowire.SizeTag(shardField) + protowire.SizeVarint(uint64(q.shard)) + protowire.SizeTag(groupField) + protowire.SizeVarint(q.group)
+	if q.msg != nil {
+		return size + protowire.SizeTag(raftField) + protowire.SizeBytes(q.size)
+	}
+	return size + proto.Size(q.item)
+}
+
+func appendVarintField(b []byte, field protowire.Number, value uint64) []byte {
+	return protowire.AppendVarint(protowire.AppendTag(b, field, protowire.VarintType), value)
 }
 
 // cachedSize encodes messages that have not changed since proto.Size was called.
@@ -64,21 +78,20 @@ func appendMessage(b []byte, m proto.Message) []byte {
 	return b
 }
 
-// decodePacket is like proto.Unmarshal, but the encoded Raft messages alias b.
-func decodePacket(b []byte, pkt *groupspb.Packet) error {
-	return decodeExcept(b, pkt, itemsField, func(b []byte) error {
-		item := new(groupspb.Item)
-		pkt.Items = append(pkt.Items, item)
-		return decodeExcept(b, item, raftField, func(b []byte) error {
-			item.Raft = b
-			return nil
-		})
-	})
+// decodePacket is like proto.Unmarshal, but leaves out the items. It returns them encoded, as parts of b.
+func decodePacket(b []byte, pkt *groupspb.Packet) (items [][]byte, err error) {
+	err = decodeExcept(b, pkt, itemsField, func(item []byte) { items = append(items, item) })
+	return items, err
+}
+
+// decodeItem is like proto.Unmarshal, but the encoded Raft message aliases b.
+func decodeItem(b []byte, item *groupspb.Item) error {
+	item.Reset()
+	return decodeExcept(b, item, raftField, func(msg []byte) { item.Raft = msg })
 }
 
 // decodeExcept decodes b into m, except for one field, whose values it passes to take.
-func decodeExcept(b []byte, m proto.Message, field protowire.Number, take func([]byte) error) error {
-	merge := proto.UnmarshalOptions{Merge: true}
+func decodeExcept(b []byte, m proto.Message, field protowire.Number, take func([]byte)) error {
 	for at := 0; at < len(b); {
 		number, typ, n := protowire.ConsumeField(b[at:])
 		if n < 0 {
@@ -90,10 +103,18 @@ func decodeExcept(b []byte, m proto.Message, field protowire.Number, take func([
 		}
 		_, _, tag := protowire.ConsumeTag(b[at:])
 		value, _ := protowire.ConsumeBytes(b[at+tag:])
-		if err := cmp.Or(merge.Unmarshal(b[:at], m), take(value)); err != nil {
+		if err := merge(b[:at], m); err != nil {
 			return err
 		}
+		take(value)
 		b, at = b[at+n:], 0
 	}
-	return merge.Unmarshal(b, m)
+	return merge(b, m)
+}
+
+func merge(b []byte, m proto.Message) error {
+	if len(b) == 0 {
+		return nil
+	}
+	return proto.UnmarshalOptions{Merge: true}.Unmarshal(b, m)
 }

@@ -2,6 +2,7 @@ package multiraft
 
 import (
 	"bytes"
+	"cmp"
 	"testing"
 	"time"
 
@@ -29,18 +30,29 @@ func samplePacket(t testing.TB, size int) ([]byte, *groupspb.Packet) {
 	entries := &raftpb.Message{Type: raftpb.MsgApp.Enum(), Entries: []*raftpb.Entry{{Data: data}}}
 	answer := &raftpb.Message{Type: raftpb.MsgAppResp.Enum(), Index: new(uint64(7))}
 	items := []queuedItem{
-		{&groupspb.Item{}, answer, proto.Size(answer)},
-		{&groupspb.Item{Shard: 300, Group: 1 << 60}, entries, proto.Size(entries)},
-		{item: &groupspb.Item{Shard: 1, Part: &groupspb.Part{Data: data}}},
+		new(group).raftItem(answer),
+		(&group{shard: 300, id: 1 << 60}).raftItem(entries),
+		{shard: 1, item: &groupspb.Item{Part: &groupspb.Part{Data: data}}},
 	}
 	pkt := &groupspb.Packet{From: 1, To: 2, Beat: &groupspb.Beat{Stamp: 3}, PlanView: 4, Standby: true}
 	b := encodePacket(pkt, items)
-	for _, u := range items {
-		if pkt.Items = append(pkt.Items, u.item); u.msg != nil {
-			u.item.Raft = marshalled(t, u.msg)
-		}
+	pkt.Items = []*groupspb.Item{
+		{Raft: marshalled(t, answer)},
+		{Shard: 300, Group: 1 << 60, Raft: marshalled(t, entries)},
+		{Shard: 1, Part: &groupspb.Part{Data: data}},
 	}
 	return b, pkt
+}
+
+// decodeWithItems decodes a packet as the machine does, with one Item for all items.
+func decodeWithItems(b []byte, pkt *groupspb.Packet) error {
+	items, err := decodePacket(b, pkt)
+	var item groupspb.Item
+	for _, b := range items {
+		err = cmp.Or(err, decodeItem(b, &item))
+		pkt.Items = append(pkt.Items, proto.CloneOf(&item))
+	}
+	return err
 }
 
 // TestPacketsAreProtobuf: other releases read them with proto.Unmarshal. The sizes are those at
@@ -99,7 +111,7 @@ func FuzzDecodePacket(f *testing.F) {
 	f.Add([]byte{itemsField<<3 | 2, 5, raftField<<3 | 2, 1, 9, raftField<<3 | 2, 0}) // the last one counts
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var got, want groupspb.Packet
-		err, wanted := decodePacket(b, &got), proto.Unmarshal(b, &want)
+		err, wanted := decodeWithItems(b, &got), proto.Unmarshal(b, &want)
 		if (err == nil) != (wanted == nil) || err == nil && !proto.Equal(&got, &want) {
 			t.Errorf("got %v, %v; want %v, %v", &got, err, &want, wanted)
 		}

@@ -1,10 +1,7 @@
 package multiraft
 
 import (
-	"cmp"
-
 	"go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
@@ -52,7 +49,7 @@ func (m *Machine) sendExpressBeats() {
 func (g *group) copyToExpress(msg *raftpb.Message) {
 	m, p := g.m, g.m.findPeer(msg.GetTo())
 	if m.acceptsExpress(p) && m.congested(p) && len(msg.GetEntries()) == 0 {
-		p.expressItems = append(p.expressItems, queuedItem{&groupspb.Item{Shard: g.shard, Group: g.id}, msg, proto.Size(msg)})
+		p.expressItems = append(p.expressItems, g.raftItem(msg))
 	}
 }
 
@@ -62,16 +59,13 @@ func (m *Machine) sendExpress(pkt *groupspb.Packet, items ...queuedItem) {
 }
 
 // handleExpress handles a packet that has one Beat, one Echo, or messages of elections.
-func (m *Machine) handleExpress(in Receive, pkt *groupspb.Packet) (err error) {
+func (m *Machine) handleExpress(in Receive, pkt *groupspb.Packet, items [][]byte) error {
 	p := m.findPeer(pkt.From)
 	switch {
 	case !m.acceptsExpress(p):
 		return nil
-	case len(pkt.Items) > 0:
-		for _, item := range pkt.Items {
-			err = cmp.Or(err, m.handleItem(in, item))
-		}
-		return err
+	case len(items) > 0:
+		return m.handleItems(in, items)
 	case len(pkt.Echoes) == 1:
 		return m.handleEcho(pkt.From, pkt.Echoes[0], func(g *group, from uint64, stamp int64) { g.renewLease(from, stamp) })
 	}

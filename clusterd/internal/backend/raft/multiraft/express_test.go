@@ -20,7 +20,7 @@ func TestExpressHeartbeats(t *testing.T) {
 			tr.run(lease)
 			tr.alter = func(data []byte) []byte {
 				var p groupspb.Packet
-				if decodePacket(data, &p) == nil && !p.Express && stuck(&p) {
+				if decodeWithItems(data, &p) == nil && !p.Express && stuck(&p) {
 					return nil
 				}
 				return data

@@ -118,6 +118,15 @@ type proposal struct {
 	withheld  []byte // the command, while its entry has a placeholder: see withhold
 }
 
+// dropFirst removes the first proposal. An empty queue keeps its last slot, so that lone proposals do not allocate.
+func dropFirst(queue []proposal) []proposal {
+	queue[0] = proposal{}
+	if len(queue) == 1 {
+		return queue[:0]
+	}
+	return queue[1:]
+}
+
 func (g *group) member(id uint64) *member {
 	for i := range g.members {
 		if g.members[i].id == id {
@@ -280,12 +289,12 @@ func (g *group) ackProposals() {
 	index = min(index, g.applied)
 	for len(g.awaitingQuorum) > 0 && g.awaitingQuorum[0].index <= index {
 		g.ack(g.awaitingQuorum[0], Done)
-		g.awaitingQuorum = g.awaitingQuorum[1:]
+		g.awaitingQuorum = dropFirst(g.awaitingQuorum)
 	}
 	index = min(index, g.minVoterMatch())
 	for len(g.awaitingAll) > 0 && g.awaitingAll[0].index <= index {
 		g.ack(g.awaitingAll[0], Done)
-		g.awaitingAll = g.awaitingAll[1:]
+		g.awaitingAll = dropFirst(g.awaitingAll)
 	}
 }
 
@@ -410,7 +419,7 @@ func (g *group) trackAppended(entries []*raftpb.Entry) {
 			}
 		default:
 			p := g.unappended[0]
-			g.unappended[0], g.unappended = proposal{}, g.unappended[1:]
+			g.unappended = dropFirst(g.unappended)
 			if p.withheld != nil {
 				e.Data, p.withheld = p.withheld, nil
 			}
@@ -431,7 +440,7 @@ func (g *group) trackApplied(e *raftpb.Entry) uint64 {
 		return 0
 	}
 	p := g.inflight[0]
-	g.inflight = g.inflight[1:]
+	g.inflight = dropFirst(g.inflight)
 	g.openBytes -= p.size
 	switch p.level {
 	case Quorum:

@@ -4,9 +4,6 @@ import (
 	"slices"
 
 	"go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/proto"
-
-	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
 
 // A message with stubs waits until the shell has read its entries, so that a slow disk delays only the
@@ -47,7 +44,7 @@ func (g *group) sendLoaded(msg *raftpb.Message) {
 		q := &sendQueue{g: g, to: msg.GetTo(), messages: []*raftpb.Message{msg}}
 		g.sendQueues, g.m.waitingReads = append(g.sendQueues, q), append(g.m.waitingReads, q)
 	default:
-		g.enqueue(msg.GetTo(), queuedItem{new(groupspb.Item), msg, proto.Size(msg)})
+		g.enqueue(msg.GetTo(), g.raftItem(msg))
 	}
 }
 

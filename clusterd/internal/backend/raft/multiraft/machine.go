@@ -233,21 +233,39 @@ func (m *Machine) Ready() Ready {
 	return out
 }
 
+// Recycle lets later Readies reuse the lists of one that the shell has handled. It is optional. The caller
+// must not read the elements of those lists afterwards, but may keep what they refer to.
+func (m *Machine) Recycle(rd Ready) {
+	reuse(&m.nextBatch.writes, rd.Writes)
+	reuse(&m.out.Packets, rd.Packets)
+	reuse(&m.out.Applies, rd.Applies)
+	reuse(&m.out.Acks, rd.Acks)
+	reuse(&m.out.Leases, rd.Leases)
+}
+
+// reuse gives an empty list the array of one that is no longer needed, unless that is smaller or has held a burst.
+func reuse[T any](list *[]T, unused []T) {
+	const maxCapacity = 1024
+	if len(*list) == 0 && cap(*list) < cap(unused) && cap(unused) <= maxCapacity {
+		clear(unused)
+		*list = unused[:0]
+	}
+}
+
 // closeBatch moves nextBatch into the Ready under construction. A batch without writes gets no
 // number.
 func (m *Machine) closeBatch() {
 	b := m.nextBatch
 	m.nextBatch = batch{}
-	if len(b.afterWrites) == 0 && len(b.writes) == 0 {
-		return
-	}
 	if len(b.writes) == 0 {
-		// There are only responses. They wait for the last batch in flight, if there is one.
+		// There are at most responses. They wait for the last batch in flight, if there is one.
 		if n := len(m.inflightBatches); n > 0 {
 			m.inflightBatches[n-1].afterWrites = append(m.inflightBatches[n-1].afterWrites, b.afterWrites...)
 		} else {
 			m.completeBatch(b)
 		}
+		reuse(&m.nextBatch.writes, b.writes)
+		reuse(&m.nextBatch.afterWrites, b.afterWrites)
 		return
 	}
 	if m.out.Batch == 0 {

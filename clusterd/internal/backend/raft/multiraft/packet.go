@@ -1,6 +1,7 @@
 package multiraft
 
 import (
+	"cmp"
 	"errors"
 	"math"
 
@@ -13,7 +14,8 @@ import (
 // handlePacket decodes a packet and dispatches its parts. An error in one does not stop the others.
 func (m *Machine) handlePacket(in Receive) error {
 	var pkt groupspb.Packet
-	if err := decodePacket(in.Data, &pkt); err != nil {
+	items, err := decodePacket(in.Data, &pkt)
+	if err != nil {
 		return ErrPacket
 	}
 	if pkt.From != in.From || pkt.To != m.cfg.Self || !validID(in.From) || in.From == m.cfg.Self {
@@ -24,7 +26,7 @@ func (m *Machine) handlePacket(in Receive) error {
 		m.spare = uint64(max(in.Free-in.KeepFree, 1))
 	}
 	if pkt.Express {
-		return m.handleExpress(in, &pkt)
+		return m.handleExpress(in, &pkt, items)
 	}
 	m.plan.newestSeen = m.plan.newestSeen.max(planVersion{pkt.PlanView, pkt.PlanNumber})
 	if p, err := m.ensurePeer(in.From); err == nil {
@@ -50,9 +52,7 @@ func (m *Machine) handlePacket(in Receive) error {
 	for _, e := range pkt.Echoes {
 		note(m.handleEcho(in.From, e, (*group).handleHeartbeatResp))
 	}
-	for _, item := range pkt.Items {
-		note(m.handleItem(in, item))
-	}
+	note(m.handleItems(in, items))
 	return errors.Join(faults...)
 }
 
@@ -136,7 +136,23 @@ func (m *Machine) handleEcho(from uint64, e *groupspb.Echo, handle func(g *group
 	return nil
 }
 
-// handleItem hands a message to its group.
+// handleItems handles the encoded items of a packet, and returns the first error.
+func (m *Machine) handleItems(in Receive, items [][]byte) (err error) {
+	if len(items) == 0 {
+		return nil
+	}
+	var item groupspb.Item
+	for _, b := range items {
+		if decodeItem(b, &item) != nil {
+			err = cmp.Or(err, ErrPacket)
+		} else {
+			err = cmp.Or(err, m.handleItem(in, &item))
+		}
+	}
+	return err
+}
+
+// handleItem hands a message to its group. It may keep the parts of item, but not item itself.
 func (m *Machine) handleItem(in Receive, item *groupspb.Item) error {
 	from := in.From
 	if item.Shard >= uint32(m.cfg.Shards) {

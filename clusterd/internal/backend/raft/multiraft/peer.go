@@ -132,7 +132,7 @@ func (g *group) dedupAppend(msg *raftpb.Message) bool {
 
 // sendItem queues an item for a node. size is an estimate in bytes.
 func (g *group) sendItem(to uint64, item *groupspb.Item, size int) {
-	g.enqueue(to, queuedItem{item: item, size: size})
+	g.enqueue(to, queuedItem{shard: g.shard, group: g.id, item: item, size: size})
 }
 
 // enqueue adds an item to the next packet for a node. It drops the item if the node is beyond
@@ -142,7 +142,6 @@ func (g *group) enqueue(to uint64, q queuedItem) {
 	if err != nil || to == g.m.cfg.Self {
 		return
 	}
-	q.item.Shard, q.item.Group = g.shard, g.id
 	alone := q.size >= nocopy.MinSize // the receiver can then keep the packet in place of a copy
 	if len(p.items) > 0 && (alone || p.bytes+q.size > g.m.cfg.Limits.PacketBytes) {
 		g.m.flushPeer(p)

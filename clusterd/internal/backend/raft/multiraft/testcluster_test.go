@@ -115,6 +115,7 @@ func (tr *testCluster) settle() {
 // ready does what one Ready asks for.
 func (tr *testCluster) ready(n *testNode) bool {
 	rd := n.m.Ready()
+	defer n.m.Recycle(rd)
 	for _, p := range rd.Packets {
 		if int(p.To) <= len(tr.nodes) && (tr.drop == nil || !tr.drop(n.id, p.To)) {
 			if tr.alter != nil {

@@ -84,7 +84,7 @@ func (e *encoder) Record(ch *durablepb.Change, before, after *shardstate.Record)
 	if folded || len(ch.Events) > 0 {
 		e.events(entity, prefix+eventPart, len(before.Events), ch.Events, len(after.Events))
 	}
-	for t := range before.ReplacedTimers(ch) {
+	for _, t := range before.ReplacedTimers(ch) {
 		e.rows.remove(prefix + timerPart + key(t.Name))
 	}
 	for _, t := range shardstate.SetTimers(ch) {
