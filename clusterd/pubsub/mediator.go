@@ -69,8 +69,17 @@ type topic struct {
 	groups map[string]*group // "" has those that get every message
 }
 
+// subscriberTree is a [btree.Map]. It is an interface so that importers do not compile that type again.
+type subscriberTree interface {
+	Set(id string, who *pa.PID) (*pa.PID, bool)
+	Delete(id string) (*pa.PID, bool)
+	GetAt(index int) (id string, who *pa.PID, ok bool)
+	Len() int
+	Values() []*pa.PID
+}
+
 type group struct {
-	local  btree.Map[string, *pa.PID] // by id; unlike a map it can be indexed, for a random pick
+	local  subscriberTree             // by id; unlike a map it can be indexed, for a random pick
 	remote map[string]int             // by the address of another node: how many it has
 	cached atomic.Pointer[recipients] // nil = not known since the last change
 
@@ -238,7 +247,7 @@ func (h *mediator) handleChange(old, new *gossipstore.Entry) {
 func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 	g := t.groups[s.group]
 	if g == nil {
-		g = &group{remote: map[string]int{}}
+		g = &group{local: new(btree.Map[string, *pa.PID]), remote: map[string]int{}}
 		t.groups[s.group] = g
 	}
 	g.cached.Store(nil)

@@ -26,10 +26,22 @@ type Memory struct {
 
 	mu     sync.RWMutex
 	copied bool
-	pairs  btree.Map[string, []byte]
+	pairs  pairTree // nil before the first Apply
 	bytes  int
 	undo   []undoRecord // what was changed since the last sync
 }
+
+// pairTree is a *pairMap. It is an interface so that importers do not compile that type again.
+type pairTree interface {
+	Get(key string) ([]byte, bool)
+	Set(key string, value []byte) ([]byte, bool)
+	Delete(key string) ([]byte, bool)
+	Ascend(from string, yield func(key string, value []byte) bool)
+	Descend(from string, yield func(key string, value []byte) bool)
+	Reverse(yield func(key string, value []byte) bool)
+}
+
+type pairMap = btree.Map[string, []byte]
 
 // undoRecord is what a key was before a change.
 type undoRecord struct {
@@ -53,6 +65,9 @@ func (m *Memory) Apply(ops []Op, sync bool) error {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.pairs == nil {
+		m.pairs = new(pairMap)
+	}
 	before, kept := m.bytes, len(m.undo)
 	for _, op := range ops {
 		if op.To == nil {
@@ -118,13 +133,20 @@ func (m *Memory) Range(from, to []byte, f func(key, value []byte) error) error {
 		return m.view().Range(from, to, f)
 	}
 	// A point read avoids the view, after which writes must copy the nodes that they change.
-	m.mu.RLock()
-	value, ok := m.pairs.Get(string(from))
-	m.mu.RUnlock()
+	value, ok := m.get(string(from))
 	if !ok {
 		return nil
 	}
 	return f(bytes.Clone(from), value)
+}
+
+func (m *Memory) get(key string) (value []byte, ok bool) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	if m.pairs == nil {
+		return nil, false
+	}
+	return m.pairs.Get(key)
 }
 
 // ViewOf implements [Viewer].
@@ -138,7 +160,10 @@ func (m *Memory) ViewOf(s Store) (View, error) {
 func (m *Memory) view() memoryView {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return memoryView{m.pairs.Copy()}
+	if m.pairs == nil {
+		return memoryView{new(pairMap)}
+	}
+	return memoryView{m.pairs.(*pairMap).Copy()}
 }
 
 // Close implements Store. The data is kept, so that m can be used again.
@@ -192,7 +217,7 @@ func (m *Memory) Size() int {
 }
 
 // memoryView is a copy-on-write copy of a Memory's tree.
-type memoryView struct{ pairs *btree.Map[string, []byte] }
+type memoryView struct{ pairs pairTree }
 
 // Range implements View.
 func (v memoryView) Range(from, to []byte, f func(key, value []byte) error) (err error) {

@@ -25,11 +25,13 @@ func (r row) address() string    { return r.Observer.Address }
 
 // factSet holds facts of one sort, sorted by address. A fact takes 8 bytes of it:
 // ten thousand simulated engines of ten thousand members have 10^8 of them.
+//
+// It has functions instead of methods, which every importer of a Table would compile again.
 type factSet[F fact] []F
 
-// search returns where the fact of an address is, or would be, and whether there is one.
+// searchFact returns where the fact of an address is, or would be, and whether there is one.
 // Thousands of facts come at once, and sorted: so it looks at the end first.
-func (s factSet[F]) search(address string) (int, bool) {
+func searchFact[F fact](s factSet[F], address string) (int, bool) {
 	if n := len(s); n > 0 && member.CompareAddress(s[n-1].address(), address) < 0 {
 		return n, false
 	}
@@ -37,26 +39,26 @@ func (s factSet[F]) search(address string) (int, bool) {
 	return i, i < len(s) && s[i].address() == address
 }
 
-// get returns the zero fact when there is none.
-func (s factSet[F]) get(address string) (f F) {
-	if i, found := s.search(address); found {
+// getFact returns the zero fact when there is none.
+func getFact[F fact](s factSet[F], address string) (f F) {
+	if i, found := searchFact(s, address); found {
 		return s[i]
 	}
 	return f
 }
 
-// put takes a fact in place of the one of its address.
-func (s *factSet[F]) put(f F) {
-	if i, found := s.search(f.address()); found {
+// putFact takes a fact in place of the one of its address.
+func putFact[F fact](s *factSet[F], f F) {
+	if i, found := searchFact(*s, f.address()); found {
 		(*s)[i] = f
 	} else {
 		*s = slices.Insert(*s, i, f)
 	}
 }
 
-// remove returns the hash of the fact that it removed, 0 when there was none.
-func (s *factSet[F]) remove(address string) (former uint64) {
-	i, found := s.search(address)
+// removeFact returns the hash of the fact that it removed, 0 when there was none.
+func removeFact[F fact](s *factSet[F], address string) (former uint64) {
+	i, found := searchFact(*s, address)
 	if !found {
 		return 0
 	}

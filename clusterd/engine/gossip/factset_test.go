@@ -20,7 +20,7 @@ func TestFactSet(t *testing.T) {
 		twin := map[string]record{}
 		put := func(i int) {
 			f := record{&member.Record{Node: node(i)}}
-			s.put(f)
+			putFact(&s, f)
 			twin[f.address()] = f
 		}
 		for range 40 {
@@ -33,14 +33,14 @@ func TestFactSet(t *testing.T) {
 				}
 			default:
 				address := node(first).Address
-				former := s.remove(address)
+				former := removeFact(&s, address)
 				if held, ok := twin[address]; ok != (former != 0) || ok && held.Hash() != former {
 					t.Fatalf("seed %d: dropped %x of %s, want %v", seed, former, address, held)
 				}
 				delete(twin, address)
 			}
 			probe := node(1 + r.IntN(4000)).Address
-			if got, want := s.get(probe), twin[probe]; got != want {
+			if got, want := getFact(s, probe), twin[probe]; got != want {
 				t.Fatalf("seed %d: got %v of %s, want %v", seed, got, probe, want)
 			}
 			if got := len(s); got != len(twin) {

@@ -27,10 +27,10 @@ type Table struct {
 }
 
 // Record returns the record of an address, or nil.
-func (t *Table) Record(address string) *member.Record { return t.records.get(address).Record }
+func (t *Table) Record(address string) *member.Record { return getFact(t.records, address).Record }
 
 // Row returns the row of the observer at an address, or nil.
-func (t *Table) Row(address string) *reach.Row { return t.rows.get(address).Row }
+func (t *Table) Row(address string) *reach.Row { return getFact(t.rows, address).Row }
 
 // Len returns how many records the table holds.
 func (t *Table) Len() int { return len(t.records) }
@@ -85,7 +85,7 @@ func (t *Table) MergeRecord(r *member.Record) (old, now *member.Record) {
 		former = old.Hash()
 	}
 	t.updateDigests(former, r.Hash())
-	t.records.put(record{r})
+	putFact(&t.records, record{r})
 	t.log.add(r.Address, false)
 	return old, r
 }
@@ -102,16 +102,16 @@ func (t *Table) MergeRow(r *reach.Row) (old, now *reach.Row) {
 		former = old.Hash()
 	}
 	t.updateDigests(former, r.Hash())
-	t.rows.put(row{r})
+	putFact(&t.rows, row{r})
 	t.log.add(r.Observer.Address, true)
 	return old, r
 }
 
 // DropRecord forgets the record of an address.
-func (t *Table) DropRecord(address string) { t.updateDigests(t.records.remove(address), 0) }
+func (t *Table) DropRecord(address string) { t.updateDigests(removeFact(&t.records, address), 0) }
 
 // DropRow forgets the row of the observer at an address.
-func (t *Table) DropRow(address string) { t.updateDigests(t.rows.remove(address), 0) }
+func (t *Table) DropRow(address string) { t.updateDigests(removeFact(&t.rows, address), 0) }
 
 // updateDigests takes one hash out of the digests and another one in; 0 = none.
 func (t *Table) updateDigests(former, now uint64) {

@@ -2,6 +2,7 @@ package gossipstore
 
 import (
 	"cmp"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -15,7 +16,7 @@ import (
 // push is the state for broadcasting this node's changes down a tree. A change is sent immediately or, if a
 // batch has just been sent, with the next batch.
 type push struct {
-	tree        *gossip.Tree[batchID, []*Entry]
+	tree        pushTree
 	keys        []*Entry // the keys whose newest entries are still to be sent
 	queued      map[uint64]bool
 	nextBatchAt time.Time
@@ -24,11 +25,34 @@ type push struct {
 	waiting
 }
 
+// pushTree is a [gossip.Tree]. It is an interface so that importers do not compile that type again.
+type pushTree interface {
+	Begin(now time.Time, key batchID, load []*Entry, audience []member.Node, r *rand.Rand)
+	Take(now time.Time, parent member.Node, key batchID, ticket uint64, load []*Entry, share []member.Node)
+	Hear(now time.Time, from member.Node, key batchID, ticket uint64, missing []member.Node, report gossip.Report) (reached []member.Node)
+	Lost(now time.Time, n member.Node)
+	Serving(key batchID) bool
+	Len() int
+	Next(now time.Time) []gossip.Parcel[batchID, []*Entry]
+	Flush() []gossip.Parcel[batchID, []*Entry]
+	Due() time.Time
+}
+
 // waiting has the reads and writes that wait for a level.
 type waiting struct {
-	waits  btree.Map[uint64, *wait] // by id, so the oldest is first
+	waits  waitTree // by id, so the oldest is first
 	byPull map[uint64]*wait
 	due    time.Time // no wait needs a resend before this time
+}
+
+// waitTree is a [btree.Map]. It is an interface so that importers do not compile that type again.
+type waitTree interface {
+	Get(id uint64) (*wait, bool)
+	Set(id uint64, w *wait) (*wait, bool)
+	Delete(id uint64) (*wait, bool)
+	Len() int
+	Scan(yield func(id uint64, w *wait) bool)
+	Values() []*wait
 }
 
 // wait is a read or write that waits for its level.
@@ -72,7 +96,7 @@ var atOnce = time.Unix(0, 0)
 func (m *Machine) newPush(self member.Node) push {
 	return push{
 		queued: map[uint64]bool{}, nextBatchAt: atOnce, backlogs: map[member.Node]*backlog{},
-		waiting: waiting{byPull: map[uint64]*wait{}},
+		waiting: waiting{waits: new(btree.Map[uint64, *wait]), byPull: map[uint64]*wait{}},
 		tree:    gossip.NewTree[batchID, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare, InTransitUntil: m.inTransitUntil}),
 	}
 }

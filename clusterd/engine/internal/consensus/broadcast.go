@@ -1,6 +1,9 @@
 package consensus
 
 import (
+	"math/rand/v2"
+	"time"
+
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
@@ -46,7 +49,21 @@ type deferredAccept struct {
 	accept *message.Accept
 }
 
-func (c *Consensus) newTree() *gossip.Tree[broadcastID, message.Body] {
+// broadcastTree is a [gossip.Tree]. It is an interface so that importers do not compile that type again.
+type broadcastTree interface {
+	Begin(now time.Time, key broadcastID, load message.Body, audience []member.Node, r *rand.Rand)
+	Take(now time.Time, parent member.Node, key broadcastID, ticket uint64, load message.Body, share []member.Node)
+	Hear(now time.Time, from member.Node, key broadcastID, ticket uint64, missing []member.Node, report gossip.Report) (reached []member.Node)
+	Lost(now time.Time, n member.Node)
+	Drop(match func(broadcastID) bool)
+	Serving(key broadcastID) bool
+	Len() int
+	Next(now time.Time) []gossip.Parcel[broadcastID, message.Body]
+	Flush() []gossip.Parcel[broadcastID, message.Body]
+	Due() time.Time
+}
+
+func (c *Consensus) newTree() broadcastTree {
 	return gossip.NewTree[broadcastID, message.Body](gossip.TreeConfig{
 		Steady:   true,
 		Self:     c.cfg.Self,

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/internal/detector"
 	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
 	"github.com/pando-go/pando/clusterd/engine/internal/proposal"
@@ -82,7 +81,7 @@ type Consensus struct {
 	recovery  *message.Recovered   // what the survivors of a recovery are told until they show that they know; nil = none
 
 	proposer   proposer
-	broadcasts *gossip.Tree[broadcastID, message.Body]
+	broadcasts broadcastTree
 	relay      relay
 	driveDue   bool // the proposer has something new to act on
 }

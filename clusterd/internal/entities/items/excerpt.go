@@ -10,9 +10,16 @@ import (
 // excerpt holds all items in some intervals of addresses, so it also knows which keys are absent there. The
 // zero value is empty.
 type excerpt struct {
-	items     layer                     // without deletions
-	intervals btree.Map[string, string] // from each first address to the exclusive end; no two touch
+	items     layer        // without deletions
+	intervals intervalTree // from each first address to the exclusive end; no two touch. It is nil before the first
 	bytes     int
+}
+
+// intervalTree is a [btree.Map], like itemTree.
+type intervalTree interface {
+	Set(first, end string) (string, bool)
+	Delete(first string) (string, bool)
+	Descend(from string, yield func(first, end string) bool)
 }
 
 // page returns the page for a range, and whether it is complete.
@@ -38,6 +45,9 @@ func (e *excerpt) intervalAtStart(r shardstate.ItemRange) (first, end string, ok
 
 // lastTouching returns the last interval that overlaps or touches another one.
 func (e *excerpt) lastTouching(from, to string) (first, end string, ok bool) {
+	if e.intervals == nil {
+		return "", "", false
+	}
 	e.intervals.Descend(to, func(k, v string) bool {
 		first, end, ok = k, v, v >= from
 		return false
@@ -85,6 +95,9 @@ func (e *excerpt) set(mapID []byte, item *durablepb.Item) {
 // cover adds a range to the intervals.
 func (e *excerpt) cover(r shardstate.ItemRange) {
 	const overhead = 64
+	if e.intervals == nil {
+		e.intervals = new(btree.Map[string, string])
+	}
 	for from, to := bounds(r); from < to; {
 		first, end, ok := e.lastTouching(from, to)
 		if !ok {

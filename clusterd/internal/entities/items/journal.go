@@ -32,9 +32,7 @@ type creation struct {
 func (j *Journal) Open(store Store, applied uint64) *Snapshot {
 	j.trim(applied)
 	s := &Snapshot{store: store, created: j.created}
-	if j.latest.Len() > 0 {
-		s.known.Map = *j.latest.Copy() // copy-on-write
-	}
+	s.known = j.latest.Copy()
 	if j.open == nil {
 		j.open = map[*Snapshot]struct{}{}
 	}

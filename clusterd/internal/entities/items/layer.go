@@ -17,8 +17,67 @@ type Store interface {
 }
 
 // layer holds items and deletions by their address. The zero value is empty.
-type layer struct {
-	btree.Map[string, *durablepb.Item]
+type layer struct{ tree itemTree } // nil until the first Set
+
+// itemTree is a [btree.Map]. It is an interface so that importers do not compile that type again.
+type itemTree interface {
+	Get(at string) (*durablepb.Item, bool)
+	Set(at string, item *durablepb.Item) (*durablepb.Item, bool)
+	Delete(at string) (*durablepb.Item, bool)
+	Len() int
+	Values() []*durablepb.Item
+	Ascend(from string, yield func(string, *durablepb.Item) bool)
+	Descend(from string, yield func(string, *durablepb.Item) bool)
+}
+
+type itemMap = btree.Map[string, *durablepb.Item]
+
+// Get returns the entry at an address.
+func (l *layer) Get(at string) (_ *durablepb.Item, found bool) {
+	if l.tree == nil {
+		return nil, false
+	}
+	return l.tree.Get(at)
+}
+
+// Set stores an entry, and returns the one that it replaces.
+func (l *layer) Set(at string, item *durablepb.Item) (old *durablepb.Item, replaced bool) {
+	if l.tree == nil {
+		l.tree = new(itemMap)
+	}
+	return l.tree.Set(at, item)
+}
+
+// Delete removes an entry and returns it.
+func (l *layer) Delete(at string) (old *durablepb.Item, found bool) {
+	if l.tree == nil {
+		return nil, false
+	}
+	return l.tree.Delete(at)
+}
+
+// Len returns the number of entries.
+func (l *layer) Len() int {
+	if l.tree == nil {
+		return 0
+	}
+	return l.tree.Len()
+}
+
+// Values returns all entries in the order of their addresses.
+func (l *layer) Values() []*durablepb.Item {
+	if l.tree == nil {
+		return nil
+	}
+	return l.tree.Values()
+}
+
+// Copy returns a copy-on-write copy.
+func (l *layer) Copy() layer {
+	if l.Len() == 0 {
+		return layer{}
+	}
+	return layer{l.tree.(*itemMap).Copy()}
 }
 
 func address(mapID, key []byte) string { return string(mapID) + string(key) }
@@ -52,10 +111,12 @@ func (l *layer) scan(r shardstate.ItemRange) iter.Seq[*durablepb.Item] {
 
 func (l *layer) between(from, to string, reverse bool) iter.Seq[*durablepb.Item] {
 	return func(yield func(*durablepb.Item) bool) {
-		if reverse {
-			l.Descend(to, func(at string, item *durablepb.Item) bool { return at == to || at >= from && yield(item) })
-		} else {
-			l.Ascend(from, func(at string, item *durablepb.Item) bool { return at < to && yield(item) })
+		switch {
+		case l.tree == nil:
+		case reverse:
+			l.tree.Descend(to, func(at string, item *durablepb.Item) bool { return at == to || at >= from && yield(item) })
+		default:
+			l.tree.Ascend(from, func(at string, item *durablepb.Item) bool { return at < to && yield(item) })
 		}
 	}
 }

@@ -23,7 +23,7 @@ func Convert(cfg Config, full *shardstate.State) (*Shard, *Conversion) {
 	}
 	s.overlay.put(metaTable, s.meta())
 	c := &Conversion{shard: s, all: s.overlay.active}
-	s.overlay.active, s.base, s.onStore = newLayer(), stacked{c.all.rows.Copy(), noRows{}}, false
+	s.overlay.active, s.base, s.onStore = newLayer(), stacked{copyRows(c.all.rows), noRows{}}, false
 	return s, c
 }
 
@@ -56,7 +56,7 @@ func (c *Conversion) Restart() (growth int) {
 		}
 		return true
 	})
-	s.overlay.active, s.base, c.done = newLayer(), stacked{c.all.rows.Copy(), noRows{}}, 0
+	s.overlay.active, s.base, c.done = newLayer(), stacked{copyRows(c.all.rows), noRows{}}, 0
 	return c.all.bytes - before
 }
 

@@ -10,6 +10,20 @@ import (
 // rowTree holds rows in memory. A nil value is a deletion. Values are never modified.
 type rowTree = btree.Map[key, []byte]
 
+// layerTree is a *rowTree. It is an interface so that importers do not compile that type again.
+type layerTree interface {
+	Get(k key) ([]byte, bool)
+	GetAt(index int) (key, []byte, bool)
+	Set(k key, value []byte) ([]byte, bool)
+	Delete(k key) ([]byte, bool)
+	Len() int
+	Scan(yield func(key, []byte) bool)
+	Ascend(from key, yield func(key, []byte) bool)
+}
+
+// copyRows returns a copy-on-write copy.
+func copyRows(rows layerTree) *rowTree { return rows.(*rowTree).Copy() }
+
 const (
 	treeDegree  = 8  // small nodes are cheap to copy when a write follows a read
 	rowOverhead = 80 // the heap of a row in a tree, without its key and value
@@ -17,7 +31,7 @@ const (
 
 // layer is a set of changed rows.
 type layer struct {
-	rows  *rowTree
+	rows  layerTree
 	bytes int
 	// created has keys of rows that hide no row below the layer, so their deletion needs no record.
 	created map[key]bool
@@ -127,7 +141,7 @@ func (o *overlay) discard(s span) {
 func (o *overlay) freeze() *layer {
 	all := o.active
 	if o.frozen != nil {
-		all = &layer{rows: o.frozen.rows.Copy(), bytes: o.frozen.bytes}
+		all = &layer{rows: copyRows(o.frozen.rows), bytes: o.frozen.bytes}
 		o.active.rows.Scan(func(k key, value []byte) bool {
 			all.set(k, value)
 			if k.table() == garbageTable {
@@ -143,10 +157,10 @@ func (o *overlay) freeze() *layer {
 // over returns the current rows on top of a source. Later changes of the overlay do not affect the result.
 func (o *overlay) over(below source) source {
 	if o.frozen != nil {
-		below = stacked{o.frozen.rows.Copy(), below}
+		below = stacked{copyRows(o.frozen.rows), below}
 	}
 	if o.active.rows.Len() > 0 {
-		below = stacked{o.active.rows.Copy(), below}
+		below = stacked{copyRows(o.active.rows), below}
 	}
 	return below
 }

@@ -247,7 +247,7 @@ func (s *Shard) Snapshot() *Snapshot {
 	}
 	meta := newLayer()
 	meta.set(metaTable, s.meta())
-	snap.rows = (stacked{meta.rows, s.overlay.over(base)})
+	snap.rows = stacked{copyRows(meta.rows), s.overlay.over(base)}
 	if s.closed.Load() {
 		snap.pinned = true // the rows may be deleted already
 	}
