@@ -22,8 +22,8 @@ const MinSize = 8 << 10
 // maxDepth is how many lists of messages a value may be within: an event, of a change.
 const maxDepth = 2
 
-// Unmarshal is proto.Unmarshal into an empty message without required fields. b is a part of a
-// buffer of bufferSize bytes that nobody changes any more: m may refer to it.
+// Unmarshal is like proto.Unmarshal with the option Merge, for a message without required fields. b is a
+// part of a buffer of bufferSize bytes that nobody changes any more: m may refer to it.
 func Unmarshal(b []byte, m proto.Message, bufferSize int) error {
 	return unmarshal(b, m, max(MinSize, bufferSize-bufferSize/8), 0)
 }

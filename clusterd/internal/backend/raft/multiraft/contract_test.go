@@ -212,3 +212,17 @@ func TestTransferToASlowerDisk(t *testing.T) {
 		}
 	}
 }
+
+// TestRecycleKeepsLaterOutput has an input arrive while the shell still handles a Ready.
+func TestRecycleKeepsLaterOutput(t *testing.T) {
+	tr := newTestCluster(t, 3, Config{Shards: 2})
+	m := tr.node(1).m
+	tr.step(1, Create{Shard: 0, Group: 1, Members: []uint64{2, 1, 3}})
+	first := m.Ready()
+	tr.step(1, Create{Shard: 1, Group: 1, Members: []uint64{2, 1, 3}})
+	first.Writes = slices.Grow(first.Writes, 8)
+	m.Recycle(first)
+	if got := m.Ready().Writes; len(got) != 1 || got[0].Shard != 1 {
+		t.Errorf("got the writes %+v, want one of shard 1", got)
+	}
+}

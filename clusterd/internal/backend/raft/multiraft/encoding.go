@@ -90,6 +90,19 @@ func decodeItem(b []byte, item *groupspb.Item) error {
 	return decodeExcept(b, item, raftField, func(msg []byte) { item.Raft = msg })
 }
 
+// newMessage returns a message whose type, nodes, terms and indexes are present and zero. These fields are
+// pointers, so each would otherwise be an allocation of its own. The library treats zero like absence.
+func newMessage() *raftpb.Message {
+	m := new(struct {
+		raftpb.Message
+		typ                                    raftpb.MessageType
+		to, from, term, logTerm, index, commit uint64
+	})
+	m.Type, m.To, m.From, m.Term = &m.typ, &m.to, &m.from, &m.term
+	m.LogTerm, m.Index, m.Commit = &m.logTerm, &m.index, &m.commit
+	return &m.Message
+}
+
 // decodeExcept decodes b into m, except for one field, whose values it passes to take.
 func decodeExcept(b []byte, m proto.Message, field protowire.Number, take func([]byte)) error {
 	for at := 0; at < len(b); {

@@ -379,6 +379,9 @@ func (g *group) flushProposals() {
 	_ = g.rn.Step(&raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(g.m.cfg.Self), Entries: entries})
 }
 
+// placeholder is never modified.
+var placeholder = []byte{0}
+
 // withhold gives entries placeholders for their commands, since the library clones what is proposed.
 // Its log, its messages and the next Ready share that clone, so trackAppended puts the commands back
 // before anything is stored or sent. The library sizes its appends by the placeholders, and one to a
@@ -393,7 +396,7 @@ func (g *group) withhold(entries []*raftpb.Entry, proposals []proposal) {
 		return
 	}
 	for i, e := range entries {
-		proposals[i].withheld, e.Data = e.Data, []byte{0}
+		proposals[i].withheld, e.Data = e.Data, placeholder
 	}
 }
 

@@ -107,10 +107,10 @@ func (m *Machine) handleHeartbeat(from uint64, hb groupHeartbeat) bool {
 
 // stepHeartbeat passes a groupHeartbeat to the library as a MsgHeartbeat.
 func (g *group) stepHeartbeat(from uint64, hb groupHeartbeat) {
-	g.step(&raftpb.Message{
-		Type: raftpb.MsgHeartbeat.Enum(), From: new(from), To: new(g.m.cfg.Self),
-		Term: new(hb.term), Commit: new(min(hb.commit, g.storage.lastIndex())),
-	})
+	msg := newMessage()
+	*msg.Type, *msg.From, *msg.To = raftpb.MsgHeartbeat, from, g.m.cfg.Self
+	*msg.Term, *msg.Commit = hb.term, min(hb.commit, g.storage.lastIndex())
+	g.step(msg)
 	if g.rn != nil {
 		g.syncStatus()
 	}

@@ -160,7 +160,7 @@ func (m *Machine) handleItem(in Receive, item *groupspb.Item) error {
 	}
 	var msg *raftpb.Message
 	if len(item.Raft) > 0 {
-		msg = new(raftpb.Message)
+		msg = newMessage()
 		if nocopy.Unmarshal(item.Raft, msg, len(in.Data)) != nil || !m.validMessage(from, msg) {
 			return ErrPacket
 		}
