@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
-	"net"
 	"os"
 	"strings"
 	"sync"
@@ -60,38 +58,8 @@ func heartbeatsMain(ctx context.Context, args []string, out, errs io.Writer) err
 	return o.run(ctx, out, errs)
 }
 
-// node is an actor system that other processes reach.
-type node struct {
-	*actor.System
-	r *remote.Remote
-}
-
 func (o heartbeats) start() (*node, error) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return nil, err
-	}
-	log := slog.New(slog.NewTextHandler(io.Discard, nil))
-	sys, err := actor.NewSystem(actor.Config{
-		Name: "beats", Address: ln.Addr().String(), UID: uint64(time.Now().UnixNano()), Logger: log,
-	})
-	if err != nil {
-		return nil, err
-	}
-	r, err := remote.Listen(sys, ln, remote.Config{
-		Logger: log, Expose: []string{"sink"}, MaxMessage: o.size + 1<<10, QueueBytes: 2*o.size + 1<<20,
-	})
-	if err != nil {
-		return nil, err
-	}
-	return &node{sys, r}, nil
-}
-
-func (n *node) close() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	n.r.Close(ctx) // what is left of the load is of no interest
-	n.System.Close(ctx)
+	return startNode("beats", remote.Config{Expose: []string{"sink"}, MaxMessage: o.size + 1<<10, QueueBytes: 2*o.size + 1<<20})
 }
 
 // receive runs the peer until its parent ends. It discards the load and answers each heartbeat with

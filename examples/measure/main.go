@@ -38,6 +38,8 @@ func commands() []command {
 		{"daemons", "how soon daemons are rebalanced as nodes join and leave", "-n 16", daemonsMain},
 		{"join", "how soon a fourth node has its share of durable entities", "-n 56000", joinMain},
 		{"shards", "moves, asks and memory of sharded entities", "-show join -entities 56000", shards.Main},
+		{"ask", "the latency of an ask to another process that has been idle", "-pause 1ms", askMain},
+		{"idle", "the CPU time, traffic and memory of an idle node of package app", "-nodes 3 -d 20s", idleMain},
 		{"spread", "how soon a replicated change or a subscription reaches all nodes", "-nodes 5 -n 1000", spreadMain},
 		{"heartbeats", "how much control messages are delayed by a saturated connection", "-d 20s", heartbeatsMain},
 		{"gossiptable", "rounds and messages of each gossip strategy, compared with the reference", "-nodes 10,100 -k 2", gossipTableMain},
