@@ -2,10 +2,14 @@
 // transport that connects it to other nodes, and the protocol by which all nodes agree on the
 // cluster's membership. It runs inside your program and needs no daemon or external coordinator.
 //
+// Most programs start their node with [github.com/pando-go/pando/clusterd/app], which adds TLS, health probes and
+// an admin page. To assemble a node yourself, call [Start]. This one asks an actor that the first seed has spawned:
+//
 //	node, err := clusterd.Start(ctx, clusterd.Config{
 //		Name:   "chat",
-//		Listen: "127.0.0.1:7001",
+//		Listen: "127.0.0.1:7002",
 //		Seeds:  []string{"127.0.0.1:7001", "127.0.0.1:7002"},
+//		Expose: []string{"greeter"}, // on the node that has the actor
 //	})
 //	if err != nil {
 //		return err
@@ -14,9 +18,14 @@
 //	if err := node.Ready(ctx); err != nil {
 //		return err
 //	}
-//	for ev := range node.Events(ctx) {
-//		fmt.Println(ev)
+//	greeter, err := actor.ParseRef[string](node.System(), "pando://chat@127.0.0.1:7001/greeter")
+//	if err != nil {
+//		return err
 //	}
+//	reply, err := actor.Ask[string](ctx, greeter.With("Ada").Within(time.Second))
+//
+// With [github.com/pando-go/pando/clusterd/sharding], the cluster chooses an actor's node. [Node.Events] reports
+// the members that join and leave. docs/start/cluster.md shows all this on three processes.
 //
 // # Concurrency
 //

@@ -1,7 +1,9 @@
 // Package pubsub provides distributed publish-subscribe. A message that is published on one node
 // reaches the subscribers of its topic on all nodes of the cluster.
 //
-//	var Prices = pubsub.NewTopic[*shoppb.Price]("prices")
+//	var _ = remote.RegisterType[Price]("shop.Price") // unless it is a protobuf message
+//
+//	var Prices = pubsub.NewTopic[Price]("prices")
 //
 //	node, err := clusterd.Start(ctx, clusterd.Config{
 //		…
@@ -17,7 +19,7 @@
 // them.
 //
 // [Topic.Listen] reads a topic in a range loop, without an actor. [NewJSONTopic] declares a topic
-// whose messages are plain structs.
+// that gives each subscriber its own copy of a message, whose type needs no registration.
 //
 // # Concurrency
 //

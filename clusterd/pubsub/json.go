@@ -7,8 +7,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/topics"
 )
 
-// NewJSONTopic is like [NewTopic], but the topic encodes its messages with encoding/json. M can
-// therefore be a plain struct, and nodes and clients need no codec for it. Each subscriber receives
+// NewJSONTopic is like [NewTopic], but the topic encodes its messages with encoding/json. M
+// therefore needs neither remote.RegisterType nor a codec on nodes and clients. Each subscriber receives
 // its own copy. All publishers and subscribers of a name must use the same constructor.
 //
 // A node decodes a message once for all its subscribed actors if M consists only of booleans, numbers,

@@ -92,9 +92,9 @@ func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
 	return h.unsubscribe(who.String(), who.PID(), t.name)
 }
 
-// Publish sends a message to the subscribers on all nodes. A message that is too large to send, or has
-// no codec, becomes a dead letter on this node. A JSON topic returns actor.ErrNotPortable if it
-// cannot encode the message.
+// Publish sends a message to the subscribers on all nodes. A message that is too large to send, or whose
+// type is not registered, becomes a dead letter on this node. A JSON topic returns actor.ErrNotPortable
+// if it cannot encode the message.
 //
 // A joining node delivers to its own subscribers immediately, and buffers up to 16,384 messages until
 // it knows those of the other nodes. It then sends them in order. Further messages become dead letters,

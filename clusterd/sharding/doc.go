@@ -2,20 +2,25 @@
 // is an actor that is identified by a kind and an id. It starts on one node when it receives its
 // first message, and every node reaches it through the same ref.
 //
-//	var Room = actor.NewKind("room", func(id string) actor.Behavior[*chatpb.Join] { return &room{} })
+//	type Join struct{ User string }
+//
+//	var _ = remote.RegisterType[Join]("chat.Join")
+//
+//	var Room = actor.NewKind("room", func(id string) actor.Behavior[Join] { return &room{} })
 //
 //	node, err := clusterd.Start(ctx, clusterd.Config{
 //		…
 //		Services: []clusterd.Service{sharding.Host(Room)},
 //	})
 //	lobby := sharding.Ref(node, Room, "lobby")
-//	reply, err := actor.Ask[*chatpb.Joined](ctx, lobby.With(&chatpb.Join{User: "ada"}))
+//	members, err := actor.Ask[int](ctx, lobby.With(Join{User: "ada"}))
 //
 // [Host] makes a node run the entities of a kind. [Proxy] lets a node send to entities without
 // hosting any. On a node that has neither among its services, messages to entities become dead
 // letters.
 //
-// These entities keep their state in memory. For state that survives a crash, see
+// These entities keep their state in memory. A behavior that embeds [Movable] takes its state along
+// when it changes nodes. For state that survives a crash, see
 // [github.com/pando-go/pando/clusterd/entity] and [github.com/pando-go/pando/clusterd/app].
 //
 // # Placement
@@ -35,9 +40,9 @@
 //
 // Slots move automatically, a few at a time, when a node joins or leaves or when some nodes are
 // much busier than others. An entity finishes its current message and stops, and its queued
-// messages are forwarded in order. Its state moves with it if the behavior implements [Mover];
-// otherwise it starts with empty state. When a node is removed without leaving gracefully, its
-// entities start on other nodes with empty state.
+// messages are forwarded in order. Its state moves with it if the behavior embeds [Movable] or
+// implements [Mover]; otherwise it starts with empty state. When a node is removed without leaving
+// gracefully, its entities start on other nodes with empty state.
 //
 // Load alone does not move a slot in which an entity would lose its state, unless
 // Settings.Rebalance is set. If such an entity starts just before its slot would move, the slot stays,
@@ -54,6 +59,7 @@
 //
 //   - [Always] and [Singleton] keep entities running without messages. [Term] describes how to
 //     fence their external writes.
+//   - [WithSupervisor] lets an entity keep its state after an error.
 //   - [DropExpiredAsks] and [MaxQueue] shed load.
 //   - [PassivateAfter] and [AtMost] stop idle entities.
 //   - [Remember] restarts running entities after a move.
