@@ -32,6 +32,8 @@
 //
 // Any member can reply to a client's actor, and can send to it through the sender of a message. The
 // text form of the actor's ref works only on the gateway, and members cannot watch the actor.
+// A ref to it in a message leads through the gateway that passed it on, so send the ref again after a
+// switch. Messages through the new ref may overtake those through the old one.
 //
 // A slow client may miss published messages. The gateway buffers 16 MiB per subscription and has a
 // send queue per client; further messages become dead letters on the gateway. Ref.Send waits only

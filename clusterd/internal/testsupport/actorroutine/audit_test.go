@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -14,6 +15,8 @@ const drainTime = 15 * time.Second
 
 // audit compares what happens in the game with what Pando promises. It is safe for concurrent use.
 type audit struct {
+	slowCodec atomic.Bool // new notes are slow to encode and decode
+
 	mu         sync.Mutex
 	number     int              // of the latest note or request
 	spectators map[string]bool  // the players whose subscriptions every node knows

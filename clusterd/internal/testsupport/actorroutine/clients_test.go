@@ -22,7 +22,7 @@ func (r *routine) replaceClient(gateway int) {
 	name := r.nextName(clientPrefix)
 	c, err := client.Connect(r.T.Context(), client.Config{
 		Name: clusterName, Nodes: []string{r.Address(gateway)},
-		Transport: remote.Config{Dial: r.dialer(name), Codecs: []remote.Codec{r.codec}, Logger: r.logger(name)},
+		Transport: remote.Config{Dial: r.dialer(name), Expose: []string{name}, Codecs: r.codecs(), Logger: r.logger(name)},
 	})
 	r.check(err)
 	p := r.newPlayer(name, c.System(), r.rnd.Uint64())

@@ -37,7 +37,6 @@ type routine struct {
 	*clustertest.Kit
 	*game
 	rnd       *rand.Rand
-	codec     *slowCodec
 	stores    map[int]*store.Memory
 	members   map[int]*player // by running node
 	clients   []*player       // oldest first
@@ -48,7 +47,7 @@ type routine struct {
 
 func newRoutine(seed uint64) *routine {
 	return &routine{
-		game: newGame(), rnd: rand.New(rand.NewPCG(seed, 0)), codec: newCodec(),
+		game: newGame(seed%2 == 0), rnd: rand.New(rand.NewPCG(seed, 0)),
 		stores: map[int]*store.Memory{}, members: map[int]*player{},
 	}
 }
@@ -61,7 +60,7 @@ func (r *routine) configure(i int) clusterd.Config {
 	cfg := clusterd.Config{
 		Name: clusterName, Seeds: []string{}, FoundAlone: len(r.members) == 0, Expose: []string{"*"},
 		Logger:    r.logger(r.Address(i)),
-		Transport: remote.Config{Codecs: []remote.Codec{r.codec}},
+		Transport: remote.Config{Codecs: r.codecs()},
 		Services:  append(r.services(), client.Gateway(), entity.Host(backend, deposit.Handle(addCoins))),
 	}
 	for _, seed := range r.running() {
@@ -80,7 +79,7 @@ func (r *routine) form(k *clustertest.Kit) {
 
 // close stops what the kit does not know of.
 func (r *routine) close() {
-	r.codec.slow.Store(false)
+	r.audit.slowCodec.Store(false)
 	r.paused.Store("")
 	r.stopLoad()
 	for _, p := range r.clients {

@@ -30,20 +30,30 @@ var (
 
 // game is the application. Its actors report everything that they send and receive to the audit.
 type game struct {
+	// plain selects registered types, numbers as replies, refs as values, Movable and rooms that resume
+	// after an error. Otherwise the game has a configured codec, refs as text and Movers of its own.
+	plain bool
+
 	audit                      *audit
 	rooms, matches, scoreboard actor.Kind[note]
 	shops                      actor.Kind[request]
 }
 
-func newGame() *game {
-	g := &game{audit: newAudit()}
+func newGame(plain bool) *game {
+	g := &game{plain: plain, audit: newAudit()}
 	g.rooms = actor.NewKind("room", func(id string) actor.Behavior[note] {
+		if plain {
+			return &plainRoom{game: g, name: entityName("room", id)}
+		}
 		return &room{movingCounter{g.newCounter("room", id)}}
 	})
 	g.matches = actor.NewKind(matchKind, func(id string) actor.Behavior[note] {
 		return &match{g.newCounter(matchKind, id)}
 	})
 	g.scoreboard = actor.NewKind("scoreboard", func(id string) actor.Behavior[note] {
+		if plain {
+			return &plainCounter{game: g, name: entityName("scoreboard", id)}
+		}
 		return &movingCounter{g.newCounter("scoreboard", id)}
 	})
 	g.shops = actor.NewKind(shopKind, func(string) actor.Behavior[request] {
@@ -53,16 +63,27 @@ func newGame() *game {
 }
 
 func (g *game) services() []clusterd.Service {
+	rooms := sharding.Host(g.rooms)
+	if g.plain {
+		resume := actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Resume() })
+		rooms = sharding.Host(g.rooms, sharding.WithSupervisor(resume))
+	}
 	return []clusterd.Service{
-		sharding.Host(g.rooms), sharding.Host(g.matches), sharding.Host(g.shops), sharding.Singleton(g.scoreboard),
+		rooms, sharding.Host(g.matches), sharding.Host(g.shops), sharding.Singleton(g.scoreboard),
 		pubsub.Host(), staff{},
 	}
 }
 
-func (g *game) publish(n *clusterd.Node, topic pubsub.Topic[note], from string) {
-	if err := topic.Publish(n, g.audit.broadcast(from, route(topic.Name()))); err != nil {
-		g.audit.fail("failed publications", "%s: %v", from, err)
+func (g *game) publish(n *clusterd.Node, topic pubsub.Topic[note], m note) {
+	if err := topic.Publish(n, m); err != nil {
+		g.audit.fail("failed publications", "%s: %v", m.From, err)
 	}
+}
+
+// report sends a room's notes to the scoreboard and to a topic.
+func (g *game) report(sys *actor.System, room string, scoreboard actor.Ref[note]) {
+	scoreboard.Tell(g.audit.tell(room, entityName(g.scoreboard.Name, sharding.SingletonID)))
+	g.publish(clusterd.NodeOf(sys), events, g.audit.broadcast(room, route(events.Name())))
 }
 
 // entityName is the name of an entity in the audit.
@@ -127,12 +148,10 @@ func (b *room) Receive(c *actor.Context[note], m note) error {
 }
 
 func (b *room) announce(sys *actor.System) {
-	const id = sharding.SingletonID
-	b.scoreboard.Ref(sys, id).Tell(b.audit.tell(b.name, entityName(b.scoreboard.Name, id)))
-	b.publish(clusterd.NodeOf(sys), events, b.name)
+	b.report(sys, b.name, b.scoreboard.Ref(sys, sharding.SingletonID))
 }
 
-var errShopFailed = &actor.Failure{Code: "requested", Text: "the shop fails on request"}
+var errRequested = &actor.Failure{Code: "requested", Text: "the entity fails on request"}
 
 // shop answers most requests after its handler has returned.
 type shop struct {
@@ -143,7 +162,7 @@ type shop struct {
 func (b *shop) Receive(c *actor.Context[request], m request) error {
 	switch m.Method {
 	case inHandler:
-		c.Reply(m)
+		c.Reply(m.reply())
 	case withGo:
 		actor.Go(c, work, b.callback(c, m))
 	case withAskThen:
@@ -152,18 +171,18 @@ func (b *shop) Receive(c *actor.Context[request], m request) error {
 		refAt[delegation](c.System(), c.System().Address(), "delegate").Tell(delegation{m, c.Replier()})
 		b.audit.delegate(m, c.System().Address())
 	case byFailing:
-		return errShopFailed
+		return errRequested
 	}
 	return nil
 }
 
 // callback returns a function that replies to the current request.
-func (b *shop) callback(c *actor.Context[request], m request) func(request, error) request {
+func (b *shop) callback(c *actor.Context[request], m request) func(any, error) request {
 	caller := c.Replier()
 	b.waiting[m] = true
-	return func(request, error) request {
+	return func(any, error) request {
 		delete(b.waiting, m)
-		caller.Reply(m)
+		caller.Reply(m.reply())
 		return c.None()
 	}
 }
@@ -174,9 +193,9 @@ func (b *shop) Stopped(*actor.Context[request], error) {
 	}
 }
 
-func work(ctx context.Context) (request, error) {
+func work(ctx context.Context) (any, error) {
 	sleep(ctx, workTime)
-	return request{}, ctx.Err()
+	return nil, ctx.Err()
 }
 
 // delegation hands a caller to a plain actor, which outlives the shop.
@@ -185,7 +204,9 @@ type delegation struct {
 	caller  actor.Replier
 }
 
-func (d delegation) replyLater() { time.AfterFunc(workTime, func() { d.caller.Reply(d.request) }) }
+func (d delegation) replyLater() {
+	time.AfterFunc(workTime, func() { d.caller.Reply(d.request.reply()) })
+}
 
 // staff is a service that starts a node's plain actors before any shop can need them.
 type staff struct{}

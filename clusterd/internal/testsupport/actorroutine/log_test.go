@@ -39,7 +39,7 @@ func (a *audit) warn(address, line string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch discarded := discardWarning.FindStringSubmatch(line); {
-	case strings.Contains(line, errShopFailed.Text): // a player has asked for it
+	case strings.Contains(line, errRequested.Text): // a player has asked for it
 	case discarded == nil:
 		a.warnings = append(a.warnings, line)
 	case discarded[1] == matchKind:

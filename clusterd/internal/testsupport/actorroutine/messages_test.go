@@ -1,21 +1,34 @@
 package actorroutine
 
 import (
-	"sync/atomic"
+	"math"
 	"time"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote"
+)
+
+var (
+	_ = remote.RegisterType[note]("game.Note")
+	_ = remote.RegisterType[request]("game.Request")
+	_ = remote.RegisterType[bulky]("game.Bulky")
 )
 
 // note is a one-way message that the audit follows.
 type note struct {
 	From    string
 	Route   route
-	Number  int    // increases with each note of the game
-	ReplyTo string // the ref of the spectator to which a room confirms the note, if any
+	Number  int      // increases with each note of the game
+	Slow    slowness `json:",omitempty"`
+	ReplyTo string   `json:",omitempty"` // the text of the ref to which a room confirms the note, if any
+
+	// Only the plain game sends refs as values.
+	Author actor.Ref[note] `json:",omitzero"`  // the sender's spectator
+	Signed bool            `json:",omitempty"` // the sender has set Author
 }
 
-// route is the name of a topic, or one of the constants. Notes on different routes may overtake each other.
+// route is the name of a topic, a result of routeOf, or one of the constants. Notes on different routes may
+// overtake each other.
 type route string
 
 const (
@@ -24,10 +37,19 @@ const (
 	viaRouter route = "router"
 )
 
-// request is the message of an ask, and also its reply.
+// request is the message of an ask.
 type request struct {
-	Number int
-	Method method
+	Number  int
+	Method  method
+	Numeric bool // the reply is a built-in number, and not the request itself
+}
+
+// reply returns the only correct reply. The numbers would not survive a conversion to another type.
+func (m request) reply() any {
+	if !m.Numeric {
+		return m
+	}
+	return []any{-m.Number, math.MaxUint64 - uint64(m.Number), float64(m.Number) / 7}[m.Number%3]
 }
 
 // method is how a shop handles a request.
@@ -52,28 +74,24 @@ func (*bulky) UnmarshalJSON([]byte) error {
 	return nil
 }
 
-// slowCodec encodes the messages of the game. While slow is set, each note takes codecTime.
-type slowCodec struct {
-	remote.Codec
-	slow atomic.Bool
+// slowness makes the encoding and each decoding of a note take codecTime, if it is true.
+type slowness bool
+
+func (slowness) MarshalJSON() ([]byte, error) {
+	time.Sleep(codecTime)
+	return []byte("true"), nil
 }
 
-func newCodec() *slowCodec {
-	return &slowCodec{Codec: remote.JSON(map[string]any{"note": note{}, "request": request{}, "bulky": bulky{}})}
+func (s *slowness) UnmarshalJSON([]byte) error {
+	time.Sleep(codecTime)
+	*s = true
+	return nil
 }
 
-func (c *slowCodec) Append(b []byte, typ string, msg any) ([]byte, error) {
-	c.delay(typ)
-	return c.Codec.Append(b, typ, msg)
-}
-
-func (c *slowCodec) Decode(typ string, payload []byte) (any, error) {
-	c.delay(typ)
-	return c.Codec.Decode(typ, payload)
-}
-
-func (c *slowCodec) delay(typ string) {
-	if typ == "note" && c.slow.Load() {
-		time.Sleep(codecTime)
+// codecs returns the codecs of a node or client. The plain game needs none.
+func (g *game) codecs() []remote.Codec {
+	if g.plain {
+		return nil
 	}
+	return []remote.Codec{remote.JSON(map[string]any{"note": note{}, "request": request{}, "bulky": bulky{}})}
 }

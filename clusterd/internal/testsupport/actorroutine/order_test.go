@@ -35,10 +35,12 @@ func (a *audit) removeSpectator(name string) {
 }
 
 // tell returns a note that must reach one receiver.
-func (a *audit) tell(from, to string) note {
+func (a *audit) tell(from, to string) note { return a.tellVia(from, to, direct) }
+
+func (a *audit) tellVia(from, to string, via route) note {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.newNote(from, direct, to)
+	return a.newNote(from, via, to)
 }
 
 // anycast returns a note that must reach one routee.
@@ -67,7 +69,7 @@ func (a *audit) newNote(from string, via route, receivers ...string) note {
 	for _, to := range receivers {
 		a.inTransit[delivery{stream{from, to, via}, a.number}] = time.Now()
 	}
-	return note{From: from, Route: via, Number: a.number}
+	return note{From: from, Route: via, Number: a.number, Slow: slowness(a.slowCodec.Load())}
 }
 
 func (a *audit) receive(receiver string, m note) {

@@ -23,6 +23,7 @@ type player struct {
 	rnd       *rand.Rand
 	sys       *actor.System
 	spectator actor.Ref[note] // receives the player's notes
+	joined    map[string]bool // the rooms that have got the spectator's ref in this operation
 	cancel    context.CancelFunc
 	active    sync.WaitGroup
 
@@ -35,7 +36,10 @@ type player struct {
 }
 
 func (g *game) newPlayer(name string, sys *actor.System, seed uint64) *player {
-	spectator := handler(func(_ *actor.Context[note], m note) { g.audit.receive(name, m) })
+	spectator := handler(func(c *actor.Context[note], m note) {
+		g.audit.checkAuthor(c.System(), name, m)
+		g.audit.receive(name, m)
+	})
 	return &player{
 		game: g, name: name, sys: sys, rnd: rand.New(rand.NewPCG(seed, 0)), cancel: func() {},
 		spectator: must(actor.Spawn(sys, name, spectator)),
@@ -49,7 +53,7 @@ func (p *player) addToGroup(other *player) {
 
 func (p *player) start(pace time.Duration) {
 	ctx, cancel := context.WithCancel(context.Background())
-	p.cancel = cancel
+	p.cancel, p.joined = cancel, map[string]bool{}
 	p.active.Go(func() {
 		for sleep(ctx, time.Duration(p.rnd.Int64N(int64(2*pace)))) {
 			p.takeTurn()
@@ -65,16 +69,16 @@ func (p *player) stop() {
 
 func (p *player) takeTurn() {
 	id := fmt.Sprint(p.rnd.IntN(entitiesPerKind))
-	p.tell(p.rooms, id)
+	p.tellRoom(id)
 	if p.client != nil {
-		client.Publish(p.client, chat, p.audit.broadcast(p.name, route(chat.Name())))
+		client.Publish(p.client, chat, p.sign(p.audit.broadcast(p.name, route(chat.Name()))))
 	} else {
 		p.sendToSpectators()
 	}
 	switch n := p.rnd.IntN(100); {
 	case n == 0:
 		for range volley {
-			p.tell(p.matches, id)
+			p.tellMatch(id)
 		}
 	case n == 1:
 		p.ask(id, byFailing)
@@ -82,35 +86,50 @@ func (p *player) takeTurn() {
 		methods := []method{inHandler, withGo, withAskThen, byDelegate}
 		p.ask(id, methods[n%len(methods)])
 	default:
-		p.tell(p.matches, id)
+		p.tellMatch(id)
 	}
 }
 
-func (p *player) tell(kind actor.Kind[note], id string) {
-	m := p.audit.tell(p.name, entityName(kind.Name, id))
-	if p.node != nil { // the text of a client's ref works only on its gateway
+func (p *player) tellRoom(id string) {
+	m := p.audit.tell(p.name, entityName(p.rooms.Name, id))
+	if !p.plain && p.node != nil { // the text of a client's ref works only on its gateway
 		m.ReplyTo = p.spectator.String()
 	}
-	kind.Ref(p.sys, id).Tell(m)
+	if !p.joined[id] || p.rnd.IntN(2) == 0 { // otherwise a plain room needs the ref in its state
+		m, p.joined[id] = p.sign(m), true
+	}
+	p.rooms.Ref(p.sys, id).Tell(m)
+}
+
+func (p *player) tellMatch(id string) {
+	p.matches.Ref(p.sys, id).Tell(p.audit.tell(p.name, entityName(p.matches.Name, id)))
+}
+
+// sign adds the spectator's ref to a note of the plain game.
+func (p *player) sign(m note) note {
+	if p.plain {
+		m.Author, m.Signed = p.spectator, true
+	}
+	return m
 }
 
 func (p *player) sendToSpectators() {
 	switch p.rnd.IntN(5) {
 	case 0:
-		p.publish(p.node, chat, p.name)
+		p.publish(p.node, chat, p.sign(p.audit.broadcast(p.name, route(chat.Name()))))
 	case 1:
-		p.group.Tell(p.audit.broadcast(p.name, viaGroup))
+		p.group.Tell(p.sign(p.audit.broadcast(p.name, viaGroup)))
 	default:
-		p.router.Tell(p.audit.anycast(p.name))
+		p.router.Tell(p.sign(p.audit.anycast(p.name)))
 	}
 }
 
 func (p *player) ask(id string, how method) {
-	m := p.audit.newRequest(how)
+	m := p.audit.newRequest(how, p.plain)
 	p.active.Go(func() {
-		reply, err := actor.Ask[request](context.Background(), p.shops.Ref(p.sys, id).With(m).Within(askTimeout))
-		if err == nil && reply != m {
-			p.audit.fail("wrong replies", "%s got %v, want %v", p.name, reply, m)
+		reply, err := actor.Ask[any](context.Background(), p.shops.Ref(p.sys, id).With(m).Within(askTimeout))
+		if err == nil && reply != m.reply() {
+			p.audit.fail("wrong replies", "%s got %T %[2]v, want %T %[3]v", p.name, reply, m.reply())
 		}
 		if err != nil {
 			p.audit.askFailed(failedAsk{p.name, entityName(p.shops.Name, id), m, err})

@@ -12,11 +12,11 @@ type failedAsk struct {
 	err          error
 }
 
-func (a *audit) newRequest(how method) request {
+func (a *audit) newRequest(how method, numeric bool) request {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.number++
-	return request{a.number, how}
+	return request{a.number, how, numeric}
 }
 
 func (a *audit) dropCallback(m request) {
@@ -58,7 +58,7 @@ func (a *audit) mayFail(f failedAsk) bool {
 		return !promisesSafeRetry(f.err)
 	default:
 		failure, ok := errors.AsType[*actor.Failure](f.err)
-		return ok && failure.Code == errShopFailed.Code && f.request.Method == byFailing
+		return ok && failure.Code == errRequested.Code && f.request.Method == byFailing
 	}
 }
 

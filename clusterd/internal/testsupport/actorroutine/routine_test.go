@@ -46,11 +46,13 @@ var operations = []operation{
 }
 
 // TestRoutine plays the game through each operation, in a seeded order and with the default settings.
-// Some links are always slow, and so is the codec in half of the operations. These rules must hold:
+// Some links are always slow, and so is the codec in half of the operations. Even seeds play the
+// plain game; see game.plain. These rules must hold:
 //
 //   - Messages from one sender to one receiver arrive once and in order, while either of them moves and
 //     while a client switches gateways.
 //   - A Mover keeps its state. Other entities lose theirs only in a join or leave, which logs their number.
+//   - A ref in a message or in a moving state arrives ready to use.
 //   - An ask gets its reply. If a move or restart drops its callback, it fails with ErrAnswerLost instead.
 //   - A burst or flood does not delay typed calls, Listen or replies, and a growing mailbox is reported.
 //   - A node leaves gracefully, and a healthy cluster logs no other warnings.
@@ -75,8 +77,8 @@ func TestRoutine(t *testing.T) {
 // play runs an operation under load, waits for the messages in transit, and reports what the audit found.
 func (r *routine) play(op operation) {
 	subject := r.shuffled()[0]
-	r.codec.slow.Store(r.rnd.IntN(2) == 0)
-	r.logf("%s: node %d of %v, slow codec: %t", op.name, subject, r.running(), r.codec.slow.Load())
+	r.audit.slowCodec.Store(r.rnd.IntN(2) == 0)
+	r.logf("%s: node %d of %v, slow codec: %t", op.name, subject, r.running(), r.audit.slowCodec.Load())
 	r.slowLinks(subject)
 	r.replaceClient(subject)
 
