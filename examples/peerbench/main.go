@@ -81,7 +81,7 @@ func mainErr(ctx context.Context, args []string, out, errs io.Writer) error {
 func failures(got results) error {
 	n := 0
 	for k, s := range got { // order: a sum
-		if k.peer == ours || k.peer == oursTLS || k.peer == oursNoPoll {
+		if k.peer == ours || k.peer == oursTLS || k.peer == oursNoPoll || k.peer == oursPlain {
 			n += s.failed()
 		}
 	}

@@ -59,14 +59,19 @@ const oursTLS = "pando-tls"
 // oursNoPoll is Pando with busy-polling disabled.
 const oursNoPoll = "pando-nopoll"
 
+// oursPlain and goaktPlain send a plain struct instead of a protobuf message.
+const oursPlain, goaktPlain = "pando-plain", "goakt-plain"
+
 // remotePeers are the runtimes in the order of the tables; Pando is the first.
 func remotePeers() []remotePeer {
 	list := []remotePeer{
 		{peer{name: ours}, servePando(pandoVariant{}), dialPando(pandoVariant{})},
 		{peer{name: oursTLS, title: "Pando, TLS"}, servePando(pandoVariant{tls: true}), dialPando(pandoVariant{tls: true})},
 		{peer{name: oursNoPoll, title: "Pando, no polling"}, servePando(pandoVariant{noPoll: true}), dialPando(pandoVariant{noPoll: true})},
+		{peer{name: oursPlain, title: "Pando, plain struct"}, servePandoPlain, dialPandoPlain},
 		{peer{name: "protoactor"}, serveProtoactor, dialProtoactor},
-		{peer{name: "goakt"}, serveGoakt, dialGoakt},
+		{peer{name: "goakt"}, goaktVariant{}.serve, goaktVariant{}.dial},
+		{peer{name: goaktPlain, title: "goakt, plain struct", module: goaktModule}, goaktVariant{plain: true}.serve, goaktVariant{plain: true}.dial},
 		{peer{name: "hollywood"}, serveHollywood, dialHollywood},
 		{peer{name: "ergo"}, serveErgo, dialErgo},
 		{peer{name: bareTCP, title: "bare TCP"}, serveTCP, dialTCP},

@@ -13,7 +13,7 @@ func TestRemoteLines(t *testing.T) {
 	p := tiny()
 	for _, peer := range remotePeers() {
 		lines := []string{"remotetell1k", "remoteask64"}
-		if peer.name == "goakt" { // now and then it does not answer one of 64, and waits 10 s
+		if peer.module == goaktModule { // now and then it does not answer one of 64, and waits 10 s
 			lines[1] = "remoteask"
 		}
 		for _, line := range lines {
@@ -59,7 +59,7 @@ func TestRemoteLossIsAnError(t *testing.T) {
 }
 
 func TestRemoteFlags(t *testing.T) {
-	all := "pando,pando-tls,pando-nopoll,protoactor,goakt,hollywood,ergo,tcp"
+	all := "pando,pando-tls,pando-nopoll,pando-plain,protoactor,goakt,goakt-plain,hollywood,ergo,tcp"
 	for name, tc := range map[string]struct {
 		args string
 		want string
@@ -125,6 +125,31 @@ func TestRemoteReport(t *testing.T) {
 		if !strings.Contains(text, want) {
 			t.Errorf("the report lacks\n%s\n%s", want, text)
 		}
+	}
+}
+
+func TestRemoteReportOfPlainStructs(t *testing.T) {
+	o, err := parse(strings.Fields("-only remotetell,remoteask -peers pando-plain,goakt,goakt-plain -runs 1"), io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := results{}
+	for peer, rate := range map[string]float64{ours: 1000, oursPlain: 500, "goakt": 200, goaktPlain: 100} {
+		got[pair{"remotetell", peer}] = series{{result: result{Value: rate}}}
+		got[pair{"remoteask", peer}] = series{{result: result{Value: 10_000 / rate}}}
+	}
+	text := remoteReport{report{o.bench, got}, o.remote}.String()
+	for _, want := range []string{
+		"plain structs over | Pando | goakt, plain struct |",
+		"| one-way, 64 bytes | 0.50 | 5.00 |\n",
+		"| ask, 64 bytes, 1 in flight | 0.50 | 5.00 |\n",
+	} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the report lacks\n%s\n%s", want, text)
+		}
+	}
+	if strings.Contains(text, "not met") {
+		t.Errorf("plain structs count as a peer of the budgets:\n%s", text)
 	}
 }
 

@@ -21,53 +21,64 @@ const goaktBatch = 256
 type goaktNear struct {
 	self       *actor.PID
 	sink, echo *actor.PID
+	plain      bool // sends a plainLoad for each load
 }
 
-// goaktLoads is an actor for loads.
-type goaktLoads func(*actor.ReceiveContext, *benchpb.Load)
+// goaktLoads is an actor for loads in either encoding.
+type goaktLoads func(c *actor.ReceiveContext, seq uint64, text int)
 
 func (goaktLoads) PreStart(*actor.Context) error { return nil }
 func (goaktLoads) PostStop(*actor.Context) error { return nil }
 
 func (f goaktLoads) Receive(c *actor.ReceiveContext) {
-	if m, ok := c.Message().(*benchpb.Load); ok {
-		f(c, m)
+	switch m := c.Message().(type) {
+	case *benchpb.Load:
+		f(c, m.Seq, len(m.Text))
+	case *plainLoad:
+		f(c, m.Seq, len(m.Text))
 	}
 }
 
-func startGoaktNode() (actor.ActorSystem, string, error) {
+func startGoaktNode(plain bool) (actor.ActorSystem, string, error) {
 	port, err := freePort()
 	if err != nil {
 		return nil, "", err
 	}
+	options := []remote.Option{remote.WithCompression(remote.NoCompression)}
+	if plain {
+		options = append(options, remote.WithSerializables(new(plainLoad)))
+	}
 	sys, err := actor.NewActorSystem("peerbench", actor.WithLoggingDisabled(), actor.WithActorInitMaxRetries(1),
-		actor.WithRemote(remote.NewConfig("127.0.0.1", port, remote.WithCompression(remote.NoCompression))))
+		actor.WithRemote(remote.NewConfig("127.0.0.1", port, options...)))
 	if err != nil {
 		return nil, "", err
 	}
 	return sys, fmt.Sprintf("127.0.0.1:%d", port), sys.Start(context.Background())
 }
 
-func serveGoakt(s sideConfig) (far, error) {
-	sys, address, err := startGoaktNode()
+// goaktVariant selects the encoding of the messages.
+type goaktVariant struct{ plain bool }
+
+func (v goaktVariant) serve(s sideConfig) (far, error) {
+	sys, address, err := startGoaktNode(v.plain)
 	if err != nil {
 		return far{}, err
 	}
 	ctx := context.Background()
-	_, err = sys.Spawn(ctx, "sink", goaktLoads(func(_ *actor.ReceiveContext, m *benchpb.Load) {
-		s.got(m.Seq, len(m.Text))
+	_, err = sys.Spawn(ctx, "sink", goaktLoads(func(_ *actor.ReceiveContext, seq uint64, text int) {
+		s.got(seq, text)
 	}), actor.WithLongLived())
 	if err != nil {
 		return far{}, err
 	}
-	_, err = sys.Spawn(ctx, "echo", goaktLoads(func(c *actor.ReceiveContext, m *benchpb.Load) {
-		c.Response(m)
+	_, err = sys.Spawn(ctx, "echo", goaktLoads(func(c *actor.ReceiveContext, _ uint64, _ int) {
+		c.Response(c.Message())
 	}), actor.WithLongLived())
 	return far{address}, err
 }
 
-func dialGoakt(ctx context.Context, _ sideConfig, address string) (near, error) {
-	sys, _, err := startGoaktNode()
+func (v goaktVariant) dial(ctx context.Context, _ sideConfig, address string) (near, error) {
+	sys, _, err := startGoaktNode(v.plain)
 	if err != nil {
 		return nil, err
 	}
@@ -85,14 +96,21 @@ func dialGoakt(ctx context.Context, _ sideConfig, address string) (near, error) 
 		return nil, err
 	}
 	echo, err := self.RemoteLookup(ctx, host, port, "echo")
-	return goaktNear{self, sink, echo}, err
+	return goaktNear{self, sink, echo, v.plain}, err
+}
+
+func (g goaktNear) message(m *benchpb.Load) any {
+	if g.plain {
+		return new(plainOf(m))
+	}
+	return m
 }
 
 func (g goaktNear) telling(ctx context.Context, f func(remoteTell) error) error {
 	batch := make([]any, 0, goaktBatch)
 	return f(func(m *benchpb.Load) error {
 		if m != nil {
-			batch = append(batch, m)
+			batch = append(batch, g.message(m))
 		}
 		if m != nil && len(batch) < goaktBatch || len(batch) == 0 {
 			return nil
@@ -106,9 +124,12 @@ func (g goaktNear) telling(ctx context.Context, f func(remoteTell) error) error 
 func (g goaktNear) asking(ctx context.Context, n int, f func(remoteAsk) error) error {
 	return inParallel(n, func() error {
 		return f(func(m *benchpb.Load) (*benchpb.Load, error) {
-			answer, err := g.self.Ask(ctx, g.echo, m, askTimeout)
+			answer, err := g.self.Ask(ctx, g.echo, g.message(m), askTimeout)
 			if err != nil {
 				return nil, err
+			}
+			if reply, ok := answer.(*plainLoad); ok {
+				return reply.asLoad(m), nil
 			}
 			return loadOf(answer)
 		})

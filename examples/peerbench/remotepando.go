@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"net"
 
@@ -40,39 +41,46 @@ func startPandoNode(s sideConfig, v pandoVariant) (*actor.System, error) {
 
 func servePando(v pandoVariant) func(sideConfig) (far, error) {
 	return func(s sideConfig) (far, error) {
-		sys, err := startPandoNode(s, v)
-		if err != nil {
-			return far{}, err
-		}
-		_, err = actor.Spawn(sys, "sink", actor.Func(func(_ *actor.Context[*benchpb.Load], m *benchpb.Load) error {
+		return servePandoActors(s, v, func(_ *actor.Context[*benchpb.Load], m *benchpb.Load) error {
 			s.got(m.Seq, len(m.Text))
 			return nil
-		}))
-		if err != nil {
-			return far{}, err
-		}
-		_, err = actor.Spawn(sys, "echo", actor.Func(func(c *actor.Context[*benchpb.Load], m *benchpb.Load) error {
-			c.Reply(m)
-			return nil
-		}))
-		return far{sys.Address()}, err
+		})
 	}
+}
+
+// servePandoActors starts a node with a counting actor and an echo for messages of type M.
+func servePandoActors[M any](s sideConfig, v pandoVariant, count func(*actor.Context[M], M) error) (far, error) {
+	sys, err := startPandoNode(s, v)
+	if err != nil {
+		return far{}, err
+	}
+	if _, err := actor.Spawn(sys, "sink", actor.Func(count)); err != nil {
+		return far{}, err
+	}
+	_, err = actor.Spawn(sys, "echo", actor.Func(func(c *actor.Context[M], m M) error {
+		c.Reply(m)
+		return nil
+	}))
+	return far{sys.Address()}, err
 }
 
 func dialPando(v pandoVariant) func(context.Context, sideConfig, string) (near, error) {
 	return func(_ context.Context, s sideConfig, address string) (near, error) {
-		sys, err := startPandoNode(s, v)
-		if err != nil {
-			return nil, err
-		}
-		base := "pando://peerbench@" + address
-		sink, err := actor.ParseRef[*benchpb.Load](sys, base+"/sink")
-		if err != nil {
-			return nil, err
-		}
-		echo, err := actor.ParseRef[*benchpb.Load](sys, base+"/echo")
+		sink, echo, err := dialPandoActors[*benchpb.Load](s, v, address)
 		return pandoNear{sink, echo}, err
 	}
+}
+
+// dialPandoActors starts a node, and returns its refs to the actors at address.
+func dialPandoActors[M any](s sideConfig, v pandoVariant, address string) (sink, echo actor.Ref[M], _ error) {
+	sys, err := startPandoNode(s, v)
+	if err != nil {
+		return sink, echo, err
+	}
+	base := "pando://peerbench@" + address
+	sink, err1 := actor.ParseRef[M](sys, base+"/sink")
+	echo, err2 := actor.ParseRef[M](sys, base+"/echo")
+	return sink, echo, errors.Join(err1, err2)
 }
 
 func (p pandoNear) telling(ctx context.Context, f func(remoteTell) error) error {

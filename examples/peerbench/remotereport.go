@@ -19,7 +19,7 @@ func (r remoteReport) String() string { return r.tables(r.ratios()) + "\n" + r.c
 func (r remoteReport) summary() string { return r.tables(withoutBudget(r.ratios())) }
 
 func (r remoteReport) tables(ratios table) string {
-	return strings.Join([]string{r.setting(), r.medians(), ratios.String(), r.latencies(), r.cpuRatios()}, "\n")
+	return strings.Join([]string{r.setting(), r.medians(), ratios.String() + r.plainRatios(), r.latencies(), r.cpuRatios()}, "\n")
 }
 
 func (r remoteReport) series(l remoteLine, p peer) series { return r.results[pair{l.name, p.name}] }
@@ -57,6 +57,19 @@ func (r remoteReport) ratios() table {
 	return t
 }
 
+// plainRatios returns an empty line and the table that compares Pando's plain structs with its protobuf
+// messages and with goakt's plain structs. It returns "" if Pando's were not measured.
+func (r remoteReport) plainRatios() string {
+	if !slices.ContainsFunc(r.peers, func(p peer) bool { return p.name == oursPlain }) {
+		return ""
+	}
+	others := slices.DeleteFunc(slices.Clone(r.peers), func(p peer) bool { return p.name != ours && p.name != goaktPlain })
+	return "\n" + grid("advantage (×) of Pando's plain structs over", r.lines, others, remoteLine.heading, func(l remoteLine, p peer) string {
+		plain := r.results[pair{l.name, oursPlain}]
+		return spreadOf(workload{higher: l.asks != 1}.against(plain, r.series(l, p))).text(false)
+	}).String()
+}
+
 // maxTLSRatio bounds the cost of TLS relative to plaintext. maxExtraAllocs bounds the allocations of
 // a tell beyond the message itself.
 const (
@@ -90,7 +103,7 @@ func (r remoteReport) verdict(l remoteLine) string {
 	for _, p := range r.rivals() {
 		ratio := r.against(l, p)
 		switch {
-		case ratio.n == 0, p.name == oursNoPoll:
+		case ratio.n == 0, p.name == oursNoPoll, p.name == oursPlain, p.name == goaktPlain:
 		case p.name == oursTLS:
 			measured("TLS")
 			check(ratio.median <= maxTLSRatio, "TLS", ratio.median)
