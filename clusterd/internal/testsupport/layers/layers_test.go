@@ -29,6 +29,7 @@ type pkg struct {
 	XTestImports []string
 	Deps         []string
 	Standard     bool
+	Module       struct{ Path string }
 }
 
 // dir is the folder of a package of ours below the module's root, else "".
@@ -43,7 +44,7 @@ func (p *pkg) dir() string {
 // loadModule lists all packages of the root module and all they depend on.
 var loadModule = sync.OnceValues(func() (map[string]*pkg, error) {
 	cmd := exec.Command("go", "list", "-deps", "-export",
-		"-json=ImportPath,Dir,Export,Name,GoFiles,Imports,TestImports,XTestImports,Deps,Standard", Module+"/...")
+		"-json=ImportPath,Dir,Export,Name,GoFiles,Imports,TestImports,XTestImports,Deps,Standard,Module", Module+"/...")
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
@@ -200,6 +201,50 @@ func TestLibrariesStayLight(t *testing.T) {
 			}
 			if imp := firstWithin(ownDeps(pkgs, p), ban); imp != "" {
 				t.Errorf("%s reaches %s: %s", p.dir(), imp, why)
+			}
+		}
+	}
+}
+
+// actorModules are the other modules that a program of actors links. Most come with protoactor-go.
+var actorModules = []string{
+	"github.com/Workiva/go-datastructures",
+	"github.com/asynkron/protoactor-go",
+	"github.com/beorn7/perks",
+	"github.com/cespare/xxhash/v2",
+	"github.com/emirpasic/gods",
+	"github.com/go-logr/logr",
+	"github.com/go-logr/stdr",
+	"github.com/google/uuid",
+	"github.com/lithammer/shortuuid/v4",
+	"github.com/lmittmann/tint",
+	"github.com/munnerz/goautoneg",
+	"github.com/orcaman/concurrent-map",
+	"github.com/pandatix/go-abnf",
+	"github.com/prometheus/client_golang",
+	"github.com/prometheus/client_model",
+	"github.com/prometheus/common",
+	"github.com/prometheus/otlptranslator",
+	"github.com/prometheus/procfs",
+	"github.com/twmb/murmur3",
+	"go.opentelemetry.io/auto/sdk",
+	"go.opentelemetry.io/otel",
+	"go.opentelemetry.io/otel/exporters/prometheus",
+	"go.opentelemetry.io/otel/log",
+	"go.opentelemetry.io/otel/metric",
+	"go.opentelemetry.io/otel/sdk",
+	"go.opentelemetry.io/otel/sdk/metric",
+	"go.opentelemetry.io/otel/trace",
+	"golang.org/x/sys",
+	"google.golang.org/protobuf",
+}
+
+func TestActorsLinkNoFurtherModule(t *testing.T) {
+	pkgs := load(t)
+	for _, dir := range []string{"actor", "clusterd", "clusterd/sharding"} {
+		for _, dep := range pkgs[Module+"/"+dir].Deps {
+			if p := pkgs[dep]; !p.Standard && p.dir() == "" && !slices.Contains(actorModules, p.Module.Path) {
+				t.Errorf("%s links module %s, through %s", dir, p.Module.Path, dep)
 			}
 		}
 	}
