@@ -28,6 +28,7 @@ type hostname struct {
 	p          *peer
 	port       string
 	rechecking atomic.Bool
+	askDue     atomic.Int64 // when other nodes may be asked again, in nanoseconds since Remote.startedAt
 }
 
 // newHostname returns nil unless p's address is dialed, and needs a lookup.
@@ -81,6 +82,7 @@ func (h *hostname) open(ctx context.Context, l *lane) (c *outbound, err error) {
 				byName = dialName()
 			}
 		}
+		h.askOthers()
 		if last := h.lastSeen(); last != tried && last.IP != "" {
 			tried, byIP = last, h.start(race, func() attempt { return p.dial(race, l.hedged(h.dialRemembered(last.IP))) })
 		}
@@ -146,6 +148,18 @@ func (h *hostname) lastSeen() endpoint.Location {
 	h.p.mu.Lock()
 	defer h.p.mu.Unlock()
 	return h.p.endpoint.LastSeen()
+}
+
+// askOthers asks where a running peer is that this node has never reached, at most once a second.
+func (h *hostname) askOthers() {
+	p := h.p
+	p.mu.Lock()
+	lost := p.uid() != 0 && !p.endpoint.IsRemoved() && !p.endpoint.IsAlias() && p.endpoint.Confirmed().IP == ""
+	p.mu.Unlock()
+	now, due := int64(time.Since(p.r.startedAt)), h.askDue.Load()
+	if lost && p.r.cfg.DialRemembered != nil && now >= due && h.askDue.CompareAndSwap(due, now+int64(time.Second)) {
+		locator{p.r}.ask(p.address)
+	}
 }
 
 // startRecheck starts probing the name if it is doubtful. Open connections need no lookups, so they would

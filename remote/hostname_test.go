@@ -345,3 +345,49 @@ func TestHealthyAddressIsDialedOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestNodesWithStaleCachesMeetThroughAnother(t *testing.T) {
+	withPods(t, func(c *pods) {
+		a, b, third := c.pod("a:1", ip1, 1), c.pod("b:1", ip2, 2), c.pod("c:1", ip3, 3)
+		third.tellAndWait("b:1", "1")
+		a.r.Post(third.node, "svc", nil)
+		c.dns.set("b:1", ip4)
+		c.Cut(ip1, ip4)
+		a.r.Known(b.node)
+		a.tellAndWait("b:1", "2")
+		wantTexts(t, "mail", b.texts("box/1"), "1", "2")
+	})
+}
+
+func TestClientReachesOtherNodesWithoutDNS(t *testing.T) {
+	withPods(t, func(c *pods) {
+		gateway, before := c.pod("a:1", ip1, 1), c.pod("b:1", ip2, 2)
+		gateway.tellAndWait("b:1", "1")
+		client, _ := c.connect("client", 9, c.resolving(ip4))
+		client.tellAndWait("a:1", "hello")
+		after := c.pod("c:1", ip3, 3)
+		gateway.tellAndWait("c:1", "1")
+		c.dns.change(func() { c.dns.down = true })
+		c.Kill(ip1)
+		gateway.close()
+		for _, n := range []*node{before, after} {
+			client.tellAndWait(n.node.Address, "2")
+			wantTexts(t, "mail", n.texts("box/1"), "1", "2")
+		}
+	})
+}
+
+func TestMalformedLocationsAreIgnored(t *testing.T) {
+	withPods(t, func(c *pods) {
+		a, b := c.pod("a:1", ip1, 1), c.pod("b:1", ip2, 2)
+		a.r.Known(Node{"c:1", 3})
+		const uid = "\x00\x00\x00\x00\x00\x00\x00\x03"
+		for _, m := range []string{"", uid, uid + "c:1", uid + "c:1 name:1", uid + "d:1 " + ip3, uid + " "} {
+			b.r.Post(a.node, locationsService, []byte(m))
+		}
+		synctest.Wait()
+		if at, peers := a.r.lookupPeer("c:1").name.lastSeen(), a.r.Stats().Peers; at.IP != "" || peers != 2 {
+			t.Errorf("got the location %v and %d peers, want none and 2", at, peers)
+		}
+	})
+}

@@ -94,7 +94,9 @@ func (c *inbound) releaseStream() {
 // serve handles frames until the connection ends, and returns the reason.
 func (c *inbound) serve() error {
 	if c.lane == remotepb.Lane_LANE_TUNNEL {
-		return c.p.serveTunnel(c.p.attachTunnel(c.Conn, c.frames, false))
+		t := c.p.attachTunnel(c.Conn, c.frames, false)
+		locator{c.r}.greet(c.p.address)
+		return c.p.serveTunnel(t)
 	}
 	defer c.ack.stop()
 	for {

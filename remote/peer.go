@@ -145,6 +145,13 @@ func (p *peer) current() endpoint.Node {
 	return p.endpoint.Current()
 }
 
+// confirmedLocation returns the IP address at which a dial has reached the address's owner, if any.
+func (p *peer) confirmedLocation() endpoint.Location {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.endpoint.Confirmed()
+}
+
 // hasUID reports whether uid is the peer's current incarnation.
 func (p *peer) hasUID(uid uint64) bool { return p.current().UID == uid }
 
@@ -158,7 +165,7 @@ func (p *peer) isBusy() bool {
 // handleWelcome records the node that has answered a dial. It returns an error if c must not be used.
 func (p *peer) handleWelcome(c *outbound) error {
 	n, ip, busy := c.node(), p.name.dialedIP(c), p.isBusy()
-	removed := p.r.removedUID(n.Address)
+	removed, before := p.r.removedUID(n.Address), p.confirmedLocation()
 	change, finish := p.observe(func(s *endpoint.State) endpoint.Change { return s.Answered(n, ip, busy) })
 	switch change.Kind {
 	case endpoint.Outdated:
@@ -167,6 +174,9 @@ func (p *peer) handleWelcome(c *outbound) error {
 		return &wrongNodeError{p.address, n.Address}
 	}
 	finish()
+	if p.confirmedLocation() != before {
+		locator{p.r}.announce(p)
+	}
 	p.remove(endpoint.Node{Address: n.Address, UID: removed}) // if p is an alias, it may not know of the removal yet
 	if n.UID <= removed && c.l.kind == remotepb.Lane_LANE_USER {
 		return fmt.Errorf("%w: %s", actor.ErrNodeRemoved, p.address)

@@ -159,6 +159,7 @@ func newRemote(sys system, self Node, ln net.Listener, cfg Config, creds credent
 		inboundConns: inboundConns{conns: make(map[net.Conn]connClass), perTunnel: make(map[net.Conn]int), perHost: make(map[string]*hostCounts)},
 	}
 	r.services[removalsService] = Service{Receive: r.handleRemoval, Failed: r.retryRemoval}
+	r.services[locationsService] = Service{Receive: locator{r}.receive}
 	r.chunks.New = func() any { b := make([]byte, 0, chunkBytes); return &b }
 	r.scratch.New = func() any { b := make([]byte, 0, 512); return &b }
 	return r

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -86,11 +87,14 @@ func (r *Remote) askForRemovals(at string) {
 }
 
 func (r *Remote) postRemovalToClients(n Node) {
-	for _, p := range r.allPeers() {
-		if actor.IsTunnelAddress(p.address) && p.tunnel.Load() != nil {
-			r.postRemoval(p.address, n)
-		}
+	for _, p := range r.connectedClients() {
+		r.postRemoval(p.address, n)
 	}
+}
+
+// connectedClients returns the peers that have opened a tunnel to this node.
+func (r *Remote) connectedClients() []*peer {
+	return slices.DeleteFunc(r.allPeers(), func(p *peer) bool { return !actor.IsTunnelAddress(p.address) || p.tunnel.Load() == nil })
 }
 
 // TunnelAddress returns an address for a system that will call [Connect]. If two systems share a

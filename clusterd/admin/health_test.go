@@ -27,6 +27,7 @@ func TestStopRisks(t *testing.T) {
 		"filling ring":       {func(o *Overview) { o.Nodes[2].Ring.Filling = 1 }, "every ring range"},
 		"only database user": {func(o *Overview) { o.Nodes[0].Database = &Database{Available: true} }, "can use the database"},
 		"pending view":       {func(o *Overview) { o.Cluster.Converged = false }, "view is pending"},
+		"no DNS":             {func(o *Overview) { o.Nodes[0].Findings = []Problem{{Code: "address_unresolved"}} }, "may not find the cluster"},
 		"last member":        {func(o *Overview) { o.Cluster.Members = o.Cluster.Members[:1] }, "last member"},
 		"not joined":         {func(o *Overview) { o.Cluster.Members = nil }, "has not joined"},
 	} {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/health"
 )
 
 // StopCheck is the response to GET /safe-to-stop if the member can be stopped. Otherwise the response
@@ -89,6 +90,11 @@ func (o Overview) membershipRisks(address string) []string {
 		}
 	}
 	risks := o.membershipProblems().texts()
+	for _, p := range o.report(address).Findings {
+		if p.Code == health.AddressUnresolved.Code {
+			risks = append(risks, "it may not find the cluster again, because "+p.Text)
+		}
+	}
 	if len(silent) > 0 {
 		risks = append(risks, "no response from "+abbreviate(silent))
 	}

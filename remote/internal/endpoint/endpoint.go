@@ -9,7 +9,7 @@
 //
 //   - The owner's UID and its removed UID never decrease, and no other node affects them.
 //   - The address of a member is never an alias.
-//   - A remembered IP address belongs to the owner's newest incarnation.
+//   - A remembered IP address never belongs to an outdated incarnation of the owner.
 package endpoint
 
 // Node is one incarnation, under the address that it advertises.
@@ -102,6 +102,22 @@ func (s *State) Owner() (newest, previous, removed uint64) {
 // there, because the IP address may have passed to a namesake in another cluster.
 func (s *State) LastSeen() Location { return s.last }
 
+// Confirmed is LastSeen if a dial has reached the owner there, and otherwise the zero Location.
+func (s *State) Confirmed() Location {
+	if !s.dialed {
+		return Location{}
+	}
+	return s.last
+}
+
+// Told records where another node has reached the owner. It does not replace what a dial has confirmed,
+// unless it is about a newer incarnation.
+func (s *State) Told(at Location) {
+	if at.UID >= s.owner.UID && at.UID > s.owner.removed && (at.UID > s.last.UID || at.UID == s.last.UID && !s.dialed) {
+		s.last, s.dialed = at, false
+	}
+}
+
 // Reset returns the state with which this node's next incarnation starts. It keeps only the location.
 func (s *State) Reset() State {
 	next := New(s.owner.Address)
@@ -184,7 +200,7 @@ func (s *State) observe(h *history, uid uint64) Change {
 	if uid > h.UID {
 		h.previous, h.UID = h.UID, uid
 	}
-	if h == &s.owner && s.last.UID != uid {
+	if h == &s.owner && s.last.UID < uid {
 		s.forgetLocation()
 	}
 	return c

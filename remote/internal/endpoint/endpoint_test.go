@@ -22,6 +22,9 @@ func (in input) apply(s *State) Change {
 		return s.Called(in.node.UID, in.ip)
 	case "Answered":
 		return s.Answered(in.node, in.ip, in.busy)
+	case "Told":
+		s.Told(Location{in.node.UID, in.ip})
+		return s.change(Unchanged)
 	case "Known":
 		return s.Known(in.node)
 	}
@@ -36,7 +39,7 @@ func inputs() (all []input) {
 			all = append(all, input{method: "Known", node: n}, input{method: "Removed", node: n},
 				input{"Answered", n, "dialed", false}, input{"Answered", n, "dialed", true})
 			if at == address {
-				all = append(all, input{method: "Called", node: n, ip: "source"})
+				all = append(all, input{method: "Called", node: n, ip: "source"}, input{method: "Told", node: n, ip: "hint"})
 			}
 		}
 	}
@@ -47,7 +50,7 @@ func inputs() (all []input) {
 type model struct{ newest, removed, member uint64 }
 
 func (m model) after(in input) model {
-	if in.node.Address != address {
+	if in.node.Address != address || in.method == "Told" {
 		return m
 	}
 	m.newest = max(m.newest, in.node.UID)
@@ -105,12 +108,14 @@ func check(before, after State, m model, in input, c Change) string {
 		return "an alias has replaced a node that is in use"
 	case in.method == "Answered" && !in.busy && before.IsAlias() && c.Kind == Foreign:
 		return "an alias keeps another node out"
-	case last != Location{} && last.UID != newest:
-		return "the location is not of the newest incarnation"
+	case last != Location{} && last.UID < newest:
+		return "the location is of an outdated incarnation"
 	case !byOwner && last != before.LastSeen():
 		return "another node has affected the location"
-	case last.IP == "source" && before.LastSeen() == Location{last.UID, "dialed"}:
-		return "a source address has replaced a confirmed one"
+	case last.IP != "dialed" && before.LastSeen() == Location{last.UID, "dialed"}:
+		return "an unconfirmed address has replaced a confirmed one"
+	case (after.Confirmed() == last) != (last.IP == "dialed" || last.IP == ""):
+		return "Confirmed misreports the location"
 	case handshake && byOwner && !c.Refused() && last.IP == "":
 		return "a handshake has left no location"
 	case c.Old != before.Current() || c.OldRemoved != before.IsRemoved():
