@@ -41,8 +41,8 @@ var (
 	// ErrNoAsker means that no ask is waiting for the reply, because the ask has ended or already has
 	// one.
 	ErrNoAsker = errors.New("actor: nobody waits for this answer")
-	// ErrNotPortable means that the message cannot be sent to another node, because it has no codec or
-	// is too large. A retry fails again.
+	// ErrNotPortable means that the message cannot be sent to another node, because its type is not
+	// registered with remote.RegisterType, or it cannot be encoded or is too large. A retry fails again.
 	ErrNotPortable = errors.New("actor: message cannot be sent to another node")
 	// ErrAnswerLost means that the actor handled the message, but no reply will arrive. Either the reply
 	// could not be delivered, and the error also matches the cause, or a stop, restart or move

@@ -18,7 +18,8 @@ var (
 	// ErrTooLarge means that the message exceeds Config.MaxMessage on this node or on the peer, or
 	// that the message and its headers exceed Config.QueueBytes.
 	ErrTooLarge = errors.New("remote: message too large")
-	// ErrUnknownType means that this node has no codec for the type of an incoming message.
+	// ErrUnknownType means that the type of an incoming message is not linked into this program, not
+	// registered with [RegisterType], and unknown to its codecs.
 	ErrUnknownType = errors.New("remote: unknown message type")
 	// ErrClosed means that the Remote has been closed.
 	ErrClosed = errors.New("remote: closed")
