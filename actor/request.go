@@ -77,7 +77,9 @@ const multiNodeAddress = "$nodes"
 
 // trackBroadcast makes an ask whose routees are all remote fail when the last of their nodes is
 // removed.
-func (s *System) trackBroadcast(from replyTarget, to []*routee) {
+//
+// It is no method, because every importer of System would then compile a Ref.
+func trackBroadcast(s *System, from replyTarget, to []*routee) {
 	if from.isEmpty() {
 		return
 	}

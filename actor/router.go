@@ -228,7 +228,7 @@ func (r *router[M]) route(c *Context[any], m M) {
 		return
 	}
 	c.cell.core.replyTo = replyTarget{} // the routees answer
-	c.cell.core.sys.trackBroadcast(replyTo, r.routees)
+	trackBroadcast(c.cell.core.sys, replyTo, r.routees)
 	for _, to := range r.routees {
 		c.cell.core.forwardCurrent(to.ref.RefData.cell, to.ref.RefData.pid, replyTo)
 	}

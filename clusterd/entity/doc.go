@@ -1,6 +1,6 @@
 // Package entity provides typed, durable virtual actors. It is the recommended way to write the
-// parts of an application that store data: states and messages are plain structs or protobuf messages, and calls are
-// retried automatically and take effect at most once.
+// parts of an application that store data: states and messages are plain structs or protobuf messages,
+// and calls are retried automatically and take effect at most once.
 //
 // Declare a kind and its methods in a package that clients can import too:
 //

@@ -69,7 +69,7 @@ func (r *relay) take() (confirmations []*durablepb.Confirmed, results []askResul
 // start spawns the actor if necessary. It returns false if the node is stopping.
 func (r *relay) start() bool {
 	if r.pid == nil {
-		self, err := actor.Spawn(r.sys, "", actor.Func(r.receive))
+		self, err := actor.Spawn(r.sys, "", relayBehavior(r))
 		if err != nil {
 			return false
 		}
@@ -78,18 +78,21 @@ func (r *relay) start() bool {
 	return true
 }
 
-func (r *relay) receive(c *actor.Context[any], m any) error {
-	switch m := m.(type) {
-	case askRequest:
-		if m.ctx.Err() == nil {
-			actor.AskThenIn(m.ctx, c, m.envelope, m.packet.Timeout, func(_ any, err error) any { return askResult{m.packet, err} })
+// relayBehavior is no method, because every importer of the runtime would then compile an actor.Context.
+func relayBehavior(r *relay) func() actor.Behavior[any] {
+	return actor.Func(func(c *actor.Context[any], m any) error {
+		switch m := m.(type) {
+		case askRequest:
+			if m.ctx.Err() == nil {
+				actor.AskThenIn(m.ctx, c, m.envelope, m.packet.Timeout, func(_ any, err error) any { return askResult{m.packet, err} })
+			}
+		case askResult:
+			r.record(func() { r.results = append(r.results, m) })
+		case *durablepb.Confirmed:
+			r.record(func() { r.confirmations = append(r.confirmations, m) })
 		}
-	case askResult:
-		r.record(func() { r.results = append(r.results, m) })
-	case *durablepb.Confirmed:
-		r.record(func() { r.confirmations = append(r.confirmations, m) })
-	}
-	return nil
+		return nil
+	})
 }
 
 func (r *relay) record(add func()) {
