@@ -225,6 +225,48 @@ func TestMovingSenderDoesNotOvertakeBufferedMessages(t *testing.T) {
 	}
 }
 
+// A new member that is far from the coordinator receives slots before it knows their old routes.
+func TestMovingSenderKeepsItsOrderIfTheHandOffOvertakesThePlan(t *testing.T) {
+	a := newLineAudit()
+	var active atomic.Bool
+	var ids []string
+	for i := range 100 {
+		ids = append(ids, fmt.Sprint(i))
+	}
+	hearers := actor.NewKind("hearer", func(string) actor.Behavior[line] { return a })
+	speakers := actor.NewKind("speaker", func(id string) actor.Behavior[line] {
+		return greeter(func(sys *actor.System) {
+			if active.Load() {
+				hearers.Ref(sys, id).Tell(a.next(id))
+			}
+		})
+	})
+	config := func(int) clusterd.Config {
+		return clusterd.Config{
+			Logger:   slog.New(slog.DiscardHandler),
+			Services: []clusterd.Service{sharding.Host(speakers, sharding.Always(ids...)), sharding.Host(hearers)},
+		}
+	}
+	clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
+		if err := k.Node(3).Close(); err != nil {
+			k.T.Fatal(err)
+		}
+		k.Settle()
+		for _, id := range ids { // a running hearer stops together with its speaker
+			sharding.Ref(k.Node(1), hearers, id).Tell(a.next("plain-" + id))
+		}
+		time.Sleep(10 * time.Second)
+		k.Slow(3, 1, 100*time.Millisecond)
+		k.Slow(3, 2, time.Millisecond)
+		active.Store(true)
+		k.Restart(3)
+		k.Settle()
+		time.Sleep(5 * time.Second)
+		active.Store(false)
+		a.check(k.T)
+	})
+}
+
 // The entity does not stop as part of its slot's hand-off, but before or after it.
 func TestSenderThatStopsApartFromItsSlotKeepsItsOrder(t *testing.T) {
 	for _, how := range []string{"stopped", "detached"} {

@@ -19,6 +19,7 @@ type (
 	Run struct {
 		Kind   string
 		Slots  *slots.Set
+		From   member.Node // the sender of the hand-off; zero if there was none
 		States []SlotState
 	}
 

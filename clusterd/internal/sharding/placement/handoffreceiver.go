@@ -116,7 +116,7 @@ func (m *Machine) install(now time.Time, a *incomingHandOff) {
 		k.earlyPlan = max(k.earlyPlan, a.plan)
 	}
 	if !a.slots.Empty() {
-		m.emit(Run{Kind: a.kind.name, Slots: a.slots.Clone(), States: filterStates(states, a.slots)})
+		m.emit(Run{Kind: a.kind.name, Slots: a.slots.Clone(), From: a.from, States: filterStates(states, a.slots)})
 	}
 	a.sendAck(now, m)
 }

@@ -86,6 +86,7 @@ func (t *Tokens) handleRun(a placement.Run) {
 	host := t.kinds[a.Kind]
 	host.heldSlots.Add(int64(a.Slots.Len()))
 	t.SenderArrived()
+	t.recordFormerHome(a.Kind, a.Slots, a.From)
 	var withState []*slot
 	for number := range a.Slots.Slots() {
 		k := key{a.Kind, number}

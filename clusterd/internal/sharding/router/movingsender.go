@@ -4,9 +4,12 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // A sender that changes nodes first waits at a barrier until its messages have reached the next node. That
@@ -22,6 +25,26 @@ const bufferPoll = 50 * time.Microsecond
 
 // SenderArrived records that a sender continues on this node after it has used another one.
 func (r *Router) SenderArrived() { r.senderArrivedAt.Store(new(time.Now())) }
+
+// recordFormerHome makes the sender of a hand-off the old route of those slots that have no other to flush.
+// A hand-off may arrive before the plan from which a new member learns its first routes.
+func (t *Tokens) recordFormerHome(kind string, s *slots.Set, from member.Node) {
+	if from.Address == "" {
+		return
+	}
+	routes, view, fresh := t.table.forKind(kind), t.View(), map[*route]*route{}
+	for slot := range s.Slots() {
+		rt := routes[slot].Load()
+		if rt == nil || rt.prev != nil && rt.prev.to.Address != t.self && view.Find(rt.prev.to) != nil {
+			continue
+		}
+		if fresh[rt] == nil {
+			fresh[rt] = newRoute(rt.to, rt.epoch, rt.since, rt.used)
+			fresh[rt].prev = &route{to: from, epoch: rt.epoch, used: new(atomic.Bool)}
+		}
+		routes[slot].Store(fresh[rt])
+	}
+}
 
 // mayHaveUsed reports whether a sender on this node may have used the route before rt.
 func (r *Router) mayHaveUsed(rt *route) bool {
