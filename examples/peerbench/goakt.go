@@ -9,8 +9,6 @@ import (
 	"github.com/tochemey/goakt/v4/actor"
 )
 
-const goaktModule = "github.com/tochemey/goakt/v4"
-
 // goakt is configured as in its own benchmarks: logging off, one try to start an
 // actor, its default mailbox. Passivation is off: it would stop actors that are
 // idle for two minutes.

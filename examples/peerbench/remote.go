@@ -71,7 +71,7 @@ func remotePeers() []remotePeer {
 		{peer{name: oursPlain, title: "Pando, plain struct"}, servePandoPlain, dialPandoPlain},
 		{peer{name: "protoactor"}, serveProtoactor, dialProtoactor},
 		{peer{name: "goakt"}, goaktVariant{}.serve, goaktVariant{}.dial},
-		{peer{name: goaktPlain, title: "goakt, plain struct", module: goaktModule}, goaktVariant{plain: true}.serve, goaktVariant{plain: true}.dial},
+		{peer{name: goaktPlain, title: "goakt, plain struct"}, goaktVariant{plain: true}.serve, goaktVariant{plain: true}.dial},
 		{peer{name: "hollywood"}, serveHollywood, dialHollywood},
 		{peer{name: "ergo"}, serveErgo, dialErgo},
 		{peer{name: bareTCP, title: "bare TCP"}, serveTCP, dialTCP},

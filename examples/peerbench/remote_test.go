@@ -13,7 +13,7 @@ func TestRemoteLines(t *testing.T) {
 	p := tiny()
 	for _, peer := range remotePeers() {
 		lines := []string{"remotetell1k", "remoteask64"}
-		if peer.module == goaktModule { // now and then it does not answer one of 64, and waits 10 s
+		if peer.name == "goakt" || peer.name == goaktPlain { // now and then it does not answer one of 64, and waits 10 s
 			lines[1] = "remoteask"
 		}
 		for _, line := range lines {

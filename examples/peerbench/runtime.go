@@ -69,7 +69,7 @@ func peers() []peer {
 	return []peer{
 		{"pando", "Pando", "github.com/pando-go/pando", startPando},
 		{"protoactor", "protoactor-go", "github.com/asynkron/protoactor-go", startProtoactor},
-		{"goakt", "goakt", goaktModule, startGoakt},
+		{"goakt", "goakt", "github.com/tochemey/goakt/v4", startGoakt},
 		{"hollywood", "hollywood", "github.com/anthdm/hollywood", startHollywood},
 		{"ergo", "ergo", "ergo.services/ergo", startErgo},
 	}
