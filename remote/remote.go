@@ -70,6 +70,7 @@ type Remote struct {
 	count      counters
 	codecs     codecs
 	succession *succession
+	relayed    *relayedWatches
 	lastWatch  atomic.Uint64 // the number of the newest watch of a local actor
 	credentials
 	exposure *exposure // shared across Reopen, like the actors
@@ -160,6 +161,7 @@ func newRemote(sys system, self Node, ln net.Listener, cfg Config, creds credent
 	}
 	r.services[removalsService] = Service{Receive: r.handleRemoval, Failed: r.retryRemoval}
 	r.services[locationsService] = Service{Receive: locator{r}.receive}
+	r.relayed = &relayedWatches{Process: sys.Proto().DeadLetter, r: r, watchers: make(map[string]*pa.PIDSet)}
 	r.chunks.New = func() any { b := make([]byte, 0, chunkBytes); return &b }
 	r.scratch.New = func() any { b := make([]byte, 0, 512); return &b }
 	return r

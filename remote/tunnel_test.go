@@ -704,3 +704,27 @@ func TestClientWatchesAFormerIncarnation(t *testing.T) {
 		wantTexts(t, "the watcher", w.take(), "a:1/y#1 AddressTerminated")
 	})
 }
+
+func TestActorOfClientIsWatchedThroughItsGateway(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		gateway, other := c.start("a:1", 1), c.start("b:1", 2)
+		client, _ := c.connect("web", 3)
+		client.tell(gateway.pid("box/1"), "hello")
+		time.Sleep(time.Second)
+		via := func(id string) *pa.PID { return gateway.pid(viaID(client.node.Address, id)) }
+		x := client.idler("x")
+		client.idler("y")
+		w, _ := other.watcher("w", via("x"), via("y"), via("missing"))
+		time.Sleep(10 * time.Minute)
+		wantTexts(t, "terminated", w.take(), "a:1/$via/web~client:1/missing NotFound")
+		client.proto.Root.Stop(x)
+		time.Sleep(time.Second)
+		wantTexts(t, "terminated", w.take(), "a:1/$via/web~client:1/x Stopped")
+		client.close()
+		time.Sleep(2 * time.Minute)
+		wantTexts(t, "terminated", w.take(), "a:1/$via/web~client:1/y AddressTerminated")
+		if n := len(gateway.r.relayed.watchers); n != 0 {
+			t.Errorf("the gateway keeps %d relayed watches", n)
+		}
+	})
+}

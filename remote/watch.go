@@ -291,7 +291,8 @@ func (p *peer) handleSystem(c *inbound, m *remotepb.System) error {
 	if !checkID(m.Target) || m.Op != remotepb.System_OP_STOP && !checkID(m.Other) {
 		return wire.Malformed("system message with an id that is empty, too long or not UTF-8")
 	}
-	if m.Op != remotepb.System_OP_TERMINATED { // a watcher need not be exposed
+	relayed := m.Op != remotepb.System_OP_STOP && isRelayedActor(m.Target) // the client checks its exposure
+	if m.Op != remotepb.System_OP_TERMINATED && !relayed {                 // a watcher need not be exposed
 		if err := p.r.checkExposed(m.Target); err != nil {
 			p.rejectSystem(m, err)
 			return nil
@@ -376,6 +377,9 @@ func (r *Remote) sendLocalSystem(id string, m any) {
 func (r *Remote) localProcess(id string) (_ *pa.PID, _ pa.Process, ok bool) {
 	registry := r.sys.Proto().ProcessRegistry
 	pid := &pa.PID{Address: registry.Address, Id: id}
+	if isRelayedActor(id) {
+		return pid, r.relayed, true
+	}
 	if corr, asker := strings.CutPrefix(id, askPrefix); asker {
 		pid.Address, pid.Id = strings.TrimSuffix(askPrefix, "/"), corr
 	}

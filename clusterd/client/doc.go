@@ -31,9 +31,10 @@
 // is lost too.
 //
 // Any member can reply to a client's actor, and can send to it through the sender of a message. The
-// text form of the actor's ref works only on the gateway, and members cannot watch the actor.
-// A ref to it in a message leads through the gateway that passed it on, so send the ref again after a
-// switch. Messages through the new ref may overtake those through the old one.
+// text form of the actor's ref works only on the gateway. A ref to it in a message leads through the
+// gateway that passed it on, so it stops working when that gateway does, and its watchers then receive
+// Terminated. Use a topic for updates that must continue after a switch, or send the ref again from time
+// to time. Messages through a new ref may overtake those through the old one.
 //
 // A slow client may miss published messages. The gateway buffers 16 MiB per subscription and has a
 // send queue per client; further messages become dead letters on the gateway. Ref.Send waits only

@@ -19,10 +19,13 @@ import (
 //		sharding.Movable[roomState]
 //	}
 //
-// The kind's constructor must return a pointer to the behavior. A move replaces the whole State, including
-// what the constructor has set, so set up fields that are tagged `json:"-"` in Started. State may contain an
-// [actor.Ref] at any depth. Timers, watches and subscriptions do not move; renew them in Started too. Keep a
-// behavior's phase in State, because one that was installed with Become loses its state.
+// The kind's constructor must return a pointer to the behavior. A move replaces what the constructor has put
+// into State, so a field that the old node's program lacks is zero. There are two exceptions among the exported
+// fields of a struct: one that is tagged `json:"-"` keeps its value, and a map that the constructor has made is
+// never nil. State may contain an [actor.Ref] at any depth.
+//
+// Timers, watches and subscriptions do not move; renew them in Started. Keep a behavior's phase in State,
+// because one that was installed with Become loses its state.
 //
 // S needs no registration, but follows the rules of remote.RegisterType. [Host] refuses to run a behavior
 // whose S would lose data, such as a struct with an unexported field: its entities fail to start, and asks
@@ -50,6 +53,7 @@ func (m *Movable[S]) Restore(snapshot proto.Message) error {
 	if err := decodeState(m.sys, snapshot, &state); err != nil {
 		return fmt.Errorf("sharding: decode %T: %w", state, err)
 	}
+	keepInitialized(reflect.ValueOf(&state).Elem(), reflect.ValueOf(&m.State).Elem())
 	m.State = state
 	return nil
 }
@@ -63,6 +67,25 @@ func decodeState(sys *actor.System, snapshot proto.Message, state any) error {
 		return err
 	}
 	return sys.BindRefs(state)
+}
+
+// keepInitialized gives a restored value what the constructor has set up, and no snapshot can have. Decoding
+// over the initial value instead would bring back deleted keys, and replace omitted zeros.
+func keepInitialized(restored, initial reflect.Value) {
+	switch restored.Kind() {
+	case reflect.Map:
+		if restored.CanSet() && restored.IsNil() && !initial.IsNil() {
+			restored.Set(reflect.MakeMap(restored.Type()))
+		}
+	case reflect.Struct:
+		for f, field := range restored.Fields() {
+			if f.Tag.Get("json") == "-" && field.CanSet() {
+				field.Set(initial.Field(f.Index[0]))
+			} else {
+				keepInitialized(field, initial.Field(f.Index[0]))
+			}
+		}
+	}
 }
 
 // movable is implemented by the behaviors that embed a Movable.

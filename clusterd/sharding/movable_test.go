@@ -185,3 +185,24 @@ func TestWithSupervisor(t *testing.T) {
 		})
 	}
 }
+
+func TestRestoreOfOlderStateKeepsWhatTheConstructorSetUp(t *testing.T) {
+	type state struct {
+		Limit   int `json:",omitempty"`
+		Members map[string]int
+		Stats   struct{ Said map[string]int }
+		Scratch []byte `json:"-"`
+	}
+	older := sharding.Movable[struct{ Members map[string]int }]{}
+	older.State.Members = map[string]int{"ann": 1}
+	newer := sharding.Movable[state]{State: state{Limit: 10, Members: map[string]int{"founder": 1}, Scratch: []byte("x")}}
+	newer.State.Stats.Said = map[string]int{"founder": 1}
+	snapshot, err := older.Snapshot()
+	if err = errors.Join(err, newer.Restore(snapshot)); err != nil {
+		t.Fatal(err)
+	}
+	newer.State.Stats.Said["ann"]++
+	if got, want := fmt.Sprint(newer.State), "{0 map[ann:1] {map[ann:1]} [120]}"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
