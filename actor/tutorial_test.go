@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/actortest"
+	"github.com/pando-go/pando/remote"
 )
 
 // The code of docs/building-blocks/actors.md.
@@ -168,6 +169,14 @@ func TestPoolOfPolls(t *testing.T) {
 		}
 	})
 }
+
+// Follow asks a poll to report each new total.
+type Follow struct {
+	Poll    string
+	Updates actor.Ref[int]
+}
+
+var _ = remote.RegisterType[Follow]("polls.Follow")
 
 // Every block of Go in the tutorial stands in this file, so what it says compiles
 // and runs. Indentation does not count.
