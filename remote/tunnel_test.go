@@ -715,7 +715,7 @@ func TestActorOfClientIsWatchedThroughItsGateway(t *testing.T) {
 		x := client.idler("x")
 		client.idler("y")
 		w, _ := other.watcher("w", via("x"), via("y"), via("missing"))
-		time.Sleep(10 * time.Minute)
+		time.Sleep(7 * time.Minute) // the silent connections are renewed after five
 		wantTexts(t, "terminated", w.take(), "a:1/$via/web~client:1/missing NotFound")
 		client.proto.Root.Stop(x)
 		time.Sleep(time.Second)
