@@ -206,7 +206,7 @@ func TestMovedPeerIsReachedPromptly(t *testing.T) {
 					c.dns.set("b:1", ip3)
 				}
 				a.r.Post(Node{Address: "b:1"}, "svc", []byte("invitation"))
-				time.Sleep(500 * time.Millisecond) // the dial is still waiting for the old address
+				time.Sleep(550 * time.Millisecond) // the dial is still waiting for the old address, between two ticks
 				b = c.pod("b:1", ip3, 3)
 				log := b.handle("svc")
 				announce(c, b)
