@@ -12,7 +12,7 @@ import (
 // Command is what a poll understands.
 type Command interface{ poll() string }
 
-// Vote is told, Count is asked.
+// Send Vote with Tell, and Count with Ask.
 type (
 	Vote  struct{ Poll, Choice string }
 	Count struct{ Poll, Choice string }
