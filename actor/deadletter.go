@@ -131,8 +131,13 @@ func (s *System) publishDeadLetter(l *DeadLetter) {
 	s.publishEvent(l)
 }
 
-// logDeadLetter logs a few dead letters, and how many it has left out.
+// logDeadLetter logs a few dead letters, and how many it has left out. Those that no retry can cure are
+// warnings, which the others cannot crowd out. They omit the receiver, so that each cause takes one line.
 func (s *System) logDeadLetter(l *DeadLetter) {
+	if errors.Is(l.Reason, ErrNotPortable) {
+		s.deadLetterLog.out.Warn("dead letter", "type", typeOf(l.Message), "reason", l.Reason)
+		return
+	}
 	ok, suppressed := s.deadLetterLog.allow(time.Now())
 	if !ok {
 		return
