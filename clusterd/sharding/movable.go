@@ -1,7 +1,9 @@
 package sharding
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 	"sync"
@@ -22,9 +24,12 @@ import (
 // The kind's constructor must return a pointer to the behavior. A move replaces what the constructor has put
 // into State, so a field that the old node's program lacks is zero. There are two exceptions among the exported
 // fields of a struct: one that is tagged `json:"-"` keeps its value, and a map that the constructor has made is
-// never nil. State may contain an [actor.Ref] at any depth.
+// never nil. A field that the new node's program lacks is dropped, and that node logs one warning per kind.
+// State may contain an [actor.Ref] at any depth.
 //
-// Timers, watches and subscriptions do not move; renew them in Started. Keep a behavior's phase in State,
+// JSON cannot represent NaN or infinity. A State that holds one fails its Snapshot, and is lost; see [Mover].
+//
+// Children, timers, watches and subscriptions do not move; renew them in Started. Keep a behavior's phase in State,
 // because one that was installed with Become loses its state.
 //
 // S needs no registration, but follows the rules of remote.RegisterType. [Host] refuses to run a behavior
@@ -35,12 +40,15 @@ type Movable[S any] struct {
 	// passivation or a crash.
 	State S
 
-	sys *actor.System // binds the refs in a restored state; nil outside a node
+	kind *movableKind // nil outside a node
 }
 
 // Snapshot implements [Mover].
 func (m *Movable[S]) Snapshot() (proto.Message, error) {
 	data, err := json.Marshal(&m.State)
+	if _, ok := errors.AsType[*json.UnsupportedValueError](err); ok {
+		err = fmt.Errorf("%w; keep NaN, infinity and cycles out of the state", err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("sharding: encode %T: %w", m.State, err)
 	}
@@ -50,7 +58,7 @@ func (m *Movable[S]) Snapshot() (proto.Message, error) {
 // Restore implements [Mover].
 func (m *Movable[S]) Restore(snapshot proto.Message) error {
 	var state S
-	if err := decodeState(m.sys, snapshot, &state); err != nil {
+	if err := decodeState(m.kind, snapshot, &state); err != nil {
 		return fmt.Errorf("sharding: decode %T: %w", state, err)
 	}
 	keepInitialized(reflect.ValueOf(&state).Elem(), reflect.ValueOf(&m.State).Elem())
@@ -58,15 +66,32 @@ func (m *Movable[S]) Restore(snapshot proto.Message) error {
 	return nil
 }
 
-func decodeState(sys *actor.System, snapshot proto.Message, state any) error {
+func decodeState[S any](k *movableKind, snapshot proto.Message, state *S) error {
 	data, ok := snapshot.(*wrapperspb.BytesValue)
 	if !ok {
 		return fmt.Errorf("the snapshot is a %T, which Movable did not make", snapshot)
 	}
-	if err := json.Unmarshal(data.GetValue(), state); err != nil || sys == nil {
-		return err
+	if k == nil {
+		return json.Unmarshal(data.GetValue(), state)
 	}
-	return sys.BindRefs(state)
+	if unknown := unmarshalStrictly(data.GetValue(), state); unknown != nil {
+		*state = *new(S)
+		if err := json.Unmarshal(data.GetValue(), state); err != nil {
+			return err
+		}
+		k.warnOnce.Do(func() {
+			k.sys.Log().Warn("moved state has a field that this program lacks; its value is dropped", "kind", k.name, "error", unknown,
+				"remedy", "if the field was renamed, give it the old name in a json tag before you upgrade more nodes")
+		})
+	}
+	return k.sys.BindRefs(state)
+}
+
+// unmarshalStrictly is like json.Unmarshal, but fails for an unknown field.
+func unmarshalStrictly(data []byte, v any) error {
+	d := json.NewDecoder(bytes.NewReader(data))
+	d.DisallowUnknownFields()
+	return d.Decode(v)
 }
 
 // keepInitialized gives a restored value what the constructor has set up, and no snapshot can have. Decoding
@@ -90,17 +115,24 @@ func keepInitialized(restored, initial reflect.Value) {
 
 // movable is implemented by the behaviors that embed a Movable.
 type movable interface {
-	attach(sys *actor.System) (state reflect.Type)
+	attach(k *movableKind) (state reflect.Type)
 }
 
-func (m *Movable[S]) attach(sys *actor.System) reflect.Type {
-	m.sys = sys
+func (m *Movable[S]) attach(k *movableKind) reflect.Type {
+	m.kind = k
 	return reflect.TypeFor[S]()
 }
 
-// prepareMovable gives a new behavior's Movable its system, and refuses one that would lose state. Only a
+// movableKind is what the Movables of one kind share on a node.
+type movableKind struct {
+	name     string
+	sys      *actor.System // binds the refs in a restored state
+	warnOnce sync.Once     // for an unknown field
+}
+
+// prepare attaches a new behavior's Movable to its kind, and refuses one that would lose state. Only a
 // behavior reveals its type, and Host must not call the constructor, which may have effects.
-func prepareMovable(sys *actor.System, behavior any) error {
+func (k *movableKind) prepare(behavior any) error {
 	m, ok := behavior.(movable)
 	if !ok {
 		if t := reflect.TypeOf(behavior); t.Kind() == reflect.Struct && reflect.PointerTo(t).Implements(reflect.TypeFor[movable]()) {
@@ -108,7 +140,7 @@ func prepareMovable(sys *actor.System, behavior any) error {
 		}
 		return nil
 	}
-	t := m.attach(sys)
+	t := m.attach(k)
 	checked, ok := stateChecks.Load(t)
 	if !ok {
 		checked, _ = stateChecks.LoadOrStore(t, jsoncheck.Type(t, true))

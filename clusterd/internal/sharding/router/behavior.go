@@ -78,7 +78,7 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 		return fmt.Errorf("sharding: the constructor of kind %q returned no behavior", b.kind.Name)
 	}
 	if prepare := b.entity.queue.slot.host.Prepare; prepare != nil {
-		if err := prepare(c.System(), b.user); err != nil {
+		if err := prepare(b.user); err != nil {
 			b.user = nil
 			return err
 		}
@@ -169,6 +169,7 @@ func (b *behavior[M]) saveState(c *actor.Context[M]) {
 			c.Log().Error("entity moved without its state", "kind", b.kind.Name, "id", q.id, "error", err)
 			loss = &lossSnapshot
 			q.slot.host.losesState.Store(true)
+			b.entity.noteSnapshotError(err)
 		}
 	}
 	if !b.entity.failed && loss != nil && b.entity.isMoving() {
@@ -220,7 +221,7 @@ func snapshot(m mover, id string) (_ *shardpb.Entity, err error) {
 		return nil, err
 	}
 	if len(data) > maxState {
-		return nil, fmt.Errorf("state of %d bytes, want at most %d", len(data), maxState)
+		return nil, fmt.Errorf("state of %d bytes, want at most %d; divide it among several entities, or store it", len(data), maxState)
 	}
 	return &shardpb.Entity{Id: id, Type: string(state.ProtoReflect().Descriptor().FullName()), State: data}, nil
 }

@@ -1,6 +1,7 @@
 package router
 
 import (
+	"fmt"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -33,6 +34,24 @@ func (b *behavior[M]) stateLoss() *string {
 func (k *kind) countDiscarded(n int64, reason *string) {
 	k.discardReason.Store(reason)
 	k.discarded.Add(n)
+}
+
+// noteSnapshotError records the first failed snapshot that another host was waiting for.
+func (e *entity) noteSnapshotError(err error) {
+	t, q := e.tokens, e.queue
+	if e.isMoving() && !t.isLastHost(q.slot.kind) {
+		err = fmt.Errorf("sharding: entity %q of kind %q moved without its state, because Snapshot failed: %w", q.id, q.slot.kind, err)
+		t.snapshotErr.CompareAndSwap(nil, &err)
+	}
+}
+
+// TakeSnapshotError returns the first error that has cost a moving entity its state since the last call,
+// or nil. Any goroutine may call it.
+func (t *Tokens) TakeSnapshotError() error {
+	if err := t.snapshotErr.Swap(nil); err != nil {
+		return *err
+	}
+	return nil
 }
 
 // countDropped counts the snapshots that no member can take over.

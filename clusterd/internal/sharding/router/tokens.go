@@ -42,6 +42,7 @@ type Tokens struct {
 	arriving     sync.Map      // from actor id to *queue, for entities that may have moved here and are starting
 	watchdog     watchdog
 	failedStarts failedStarts
+	snapshotErr  atomic.Pointer[error] // see [Tokens.TakeSnapshotError]
 
 	// Owned by the node's goroutine.
 	releases        []*release
@@ -112,8 +113,8 @@ type Options struct {
 	MaxQueue        int  // how many messages may wait for an entity; 0 = any number
 	DropExpiredAsks bool // asks are not handled after their deadline
 
-	Supervisor actor.Supervisor                            // decides about entities that have started; nil = restart with a backoff
-	Prepare    func(sys *actor.System, behavior any) error // is called with each new behavior, and may refuse it; optional
+	Supervisor actor.Supervisor         // decides about entities that have started; nil = restart with a backoff
+	Prepare    func(behavior any) error // is called with each new behavior, and may refuse it; optional
 }
 
 // kind is a kind that runs here.
