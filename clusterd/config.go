@@ -158,7 +158,8 @@ type Config struct {
 	FinalizeUpgrades bool
 	// LeaveTimeout limits how long Close takes, and how long the running handlers of hosted actors
 	// may take to return after the node is removed. The default is 10 s, or 30 heartbeat intervals
-	// if that is longer and within Timing.Leave. With [engine.Wan] it is 30 s.
+	// if that is longer and within Timing.Leave. With [engine.Wan] it is 30 s. The waits of a leave
+	// share this time; see [Node.Leave].
 	LeaveTimeout time.Duration
 	// StopWhenRemoved stops the node with [ErrRemoved] when the cluster removes it. By default the
 	// node stops its entities and rejoins in the same process under a new UID.

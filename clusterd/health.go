@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+
+	"github.com/pando-go/pando/clusterd/internal/core"
 )
 
 var (
@@ -48,7 +50,7 @@ func (n *Node) checkServicesReady() error {
 			continue
 		}
 		if why := s.Waiting(); why != "" {
-			return fmt.Errorf("clusterd: service %s is waiting: %s", a.name, why)
+			return &core.ServiceWaitingError{Service: a.name, Reason: why}
 		}
 	}
 	return nil
@@ -63,10 +65,10 @@ func isClosed(c <-chan struct{}) bool {
 	}
 }
 
-// stoppedErr is Err, or ErrStopped where that is nil.
+// stoppedErr returns why the node has stopped.
 func (n *Node) stoppedErr() error {
-	if err := n.Err(); err != nil {
-		return err
+	if isClosed(n.done) && n.err != nil {
+		return n.err
 	}
 	return ErrStopped
 }

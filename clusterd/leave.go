@@ -14,27 +14,33 @@ import (
 
 // Leave hands off this node's entities, leaves the cluster and stops the node. It returns nil once
 // everything has stopped; [Node.Err] then reports whether the node was removed before its hand-off
-// finished. If ctx is done first, the node stops immediately, as in a crash, and Leave returns the
-// context's error. It is safe to call Leave more than once, or after the node has stopped. A
-// concurrent [Node.Shutdown] cancels the hand-off without an error; the cluster then needs this
-// node's stores when it restarts.
+// finished, or has lost a state. If ctx is done first, the node stops immediately, as in a crash, and
+// Leave returns the context's error. A deadline does not count once the node has left and run its hooks;
+// stopping its services and actors can take 5 s more. It is safe to call Leave more than once, or after
+// the node has stopped. A concurrent [Node.Shutdown] cancels the hand-off without an error; the cluster
+// then needs this node's stores when it restarts.
 //
-// Before the hand-off, running attempts of tasks and jobs get half of Config.LeaveTimeout to finish, or
-// half of the time until the deadline of ctx if that is less. The node starts no new attempts.
+// The waits of a leave share the time until the deadline of ctx. Each ends at its own limit, or sooner
+// if the later steps need the rest:
 //
-// In-memory entities that no other node takes over stop first, so that their Stopped methods can still
-// call typed and durable entities. Every leaving node waits for them, for up to three quarters of its
-// remaining time.
+//   - Before the hand-off, running attempts of tasks and jobs get half of Config.LeaveTimeout to finish, or
+//     half of the time until the deadline if that is less. The node starts no new attempts.
+//   - In-memory entities that no other node takes over stop first, so that their Stopped methods can still
+//     call typed and durable entities. Every leaving node waits for them, for up to three quarters of its
+//     remaining time.
+//   - After the hand-off, the node runs the [HandedOver] hooks. It then spends up to half of its remaining
+//     time sending the messages that are queued for other members.
 //
-// After the hand-off, the node spends up to half of the remaining Config.LeaveTimeout sending the
-// messages that are queued for other members.
-//
-// Leave waits for the handlers of this node's actors and entities, so a handler must call it in a
-// new goroutine. Otherwise the entity is not handed off, and the node stops only after a timeout.
+// The hand-off itself is never cut short. Leave waits for the handlers of this node's actors and entities,
+// so a handler must call it in a new goroutine. Otherwise the entity is not handed off, and the node stops
+// only after a timeout.
 func (n *Node) Leave(ctx context.Context) error {
-	n.leaveOnce.Do(func() { close(n.leaveCalled) }) // first, so that Healthy fails in every leave phase
+	n.leaveOnce.Do(func() {
+		n.leaveByCommand = core.IsCommand(ctx)
+		close(n.leaveCalled) // first, so that Healthy fails in every leave phase
+	})
 	if deadline, ok := ctx.Deadline(); ok {
-		n.leaveDeadline.CompareAndSwap(nil, &deadline)
+		n.budget.EndBy(deadline)
 	}
 	n.inbox.Put(leaveRequest{}, 0)
 	select {
@@ -46,16 +52,10 @@ func (n *Node) Leave(ctx context.Context) error {
 	}
 	n.stop()
 	<-n.done
-	return fmt.Errorf("clusterd: leave: %w%s", context.Cause(ctx), n.undrainedSuffix())
-}
-
-// handOffDeadline returns when a hand-off that begins now must be complete.
-func (n *Node) handOffDeadline(now time.Time) time.Time {
-	deadline := now.Add(n.cfg.LeaveTimeout)
-	if caller := n.leaveDeadline.Load(); caller != nil && caller.Before(deadline) {
-		return *caller
+	if n.ranAllPhases && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return nil // the deadline has interrupted nothing
 	}
-	return deadline
+	return fmt.Errorf("clusterd: leave: %w%s", context.Cause(ctx), n.undrainedSuffix())
 }
 
 // undrainedSuffix names, for an error text, the services that had not handed over when a leave was
@@ -73,6 +73,21 @@ func (n *Node) undrainedSuffix() string {
 	return "; services that had not finished their hand-off: " + strings.Join(by, ", ")
 }
 
+// handOffError returns what the services have lost in a leave that the program itself began. After an
+// operator's command they only warn, because a process manager would restart a node that fails.
+func (n *Node) handOffError() error {
+	if !isClosed(n.leaveCalled) || n.leaveByCommand {
+		return nil
+	}
+	var errs []error
+	for _, a := range n.attached {
+		if s, ok := a.service.(core.EntityHost); ok {
+			errs = append(errs, s.HandOffError())
+		}
+	}
+	return errors.Join(errs...)
+}
+
 // Close calls [Node.Leave] with a timeout of Config.LeaveTimeout.
 func (n *Node) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), n.cfg.LeaveTimeout)
@@ -82,7 +97,7 @@ func (n *Node) Close() error {
 
 // leaveWithin bounds the leave in a cluster shutdown, where the last members may have no quorum.
 func (n *Node) leaveWithin(d time.Duration) {
-	ctx, cancel := context.WithTimeout(context.Background(), d)
+	ctx, cancel := context.WithTimeout(core.AsCommand(context.Background()), d)
 	defer cancel()
 	if err := n.Leave(ctx); err != nil {
 		n.log.Warn("graceful shutdown failed", "error", err)
@@ -181,7 +196,7 @@ func (n *Node) beginLeave() {
 	if n.leaving {
 		return
 	}
-	n.leaving, n.leaveBegan = true, time.Now()
+	n.leaving = true
 	n.enterPhase(BeforeLeave)
 }
 

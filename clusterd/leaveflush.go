@@ -7,6 +7,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/clusterd/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
 // Members refuse the user messages of a removed node, and a removal does not wait behind them: it
@@ -26,14 +27,9 @@ func (n *Node) failDeferredAsks() {
 	asks.(interface{ FailDeferred() }).FailDeferred()
 }
 
-// flushSendQueues waits while the send queues shrink, for half of what is left of LeaveTimeout: the
-// removal needs time too. If nothing is left, the caller of Leave allows more than that.
-func (n *Node) flushSendQueues(ctx context.Context, leaveBegan time.Time) {
-	left := time.Until(leaveBegan.Add(n.cfg.LeaveTimeout))
-	if left <= 0 {
-		left = n.cfg.LeaveTimeout
-	}
-	ctx, cancel := context.WithTimeout(ctx, left/2)
+// flushSendQueues waits while the send queues shrink.
+func (n *Node) flushSendQueues(ctx context.Context) {
+	ctx, cancel := n.budget.WithTimeout(ctx, n.cfg.LeaveTimeout/2, leavetime.Half)
 	defer cancel()
 	least, shrunkAt := n.queuedBytes(), time.Now()
 	for least > shortQueue && time.Since(shrunkAt) < flushStall {
@@ -47,7 +43,7 @@ func (n *Node) flushSendQueues(ctx context.Context, leaveBegan time.Time) {
 		}
 	}
 	// The removal can overtake even a short queue, if its link is slower than the quorum's.
-	ctx, cancelBarrier := context.WithTimeout(ctx, min(flushStall-time.Since(shrunkAt), time.Until(n.handOffDeadline(time.Now()))/2))
+	ctx, cancelBarrier := context.WithTimeout(ctx, flushStall-time.Since(shrunkAt))
 	defer cancelBarrier()
 	barrier.WaitWithReplies(ctx, n.System())
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/core"
-	"github.com/pando-go/pando/clusterd/internal/leavehook"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
 // Phase is a step of a graceful leave in which the program can run hooks; see [Node.OnLeave].
@@ -55,10 +55,11 @@ type leaveTask struct {
 // hooks also run when the node is removed and does not rejoin.
 //
 // The hooks of a phase run concurrently. The next phase starts when they have returned or their
-// context is done. The context expires after half of Config.LeaveTimeout. It is canceled if the
-// leave is interrupted, which also skips the remaining phases. An error or panic in a hook is
-// logged with name and has no other effect. A hook must not call Leave or Close, because they wait
-// for it.
+// context is done. The context expires after half of Config.LeaveTimeout. In the phases after
+// [BeforeLeave] it expires sooner if earlier steps have left less, so that the node can still finish its
+// leave in time. It is canceled if the leave is interrupted, which also skips the remaining phases. An
+// error or panic in a hook is logged with name and has no other effect. A hook must not call Leave or
+// Close, because they wait for it.
 //
 // The returned function unregisters the hook. Adding or removing a hook has no effect once its
 // phase has begun.
@@ -98,18 +99,18 @@ type phaseDone struct{ phase Phase }
 // enterPhase runs the tasks of a phase in the background, then sends phaseDone to the loop.
 // Meanwhile the node serves its cluster as before. Called by the loop.
 func (n *Node) enterPhase(p Phase) {
-	tasks, began := n.phases.begin(p), n.leaveBegan
+	tasks := n.phases.begin(p)
 	n.background.Go(func() {
 		ctx, cancel := n.haltContext()
 		defer cancel()
 		var services sync.WaitGroup
 		if p == BeforeLeave {
-			services.Go(func() { n.finishWork(ctx, began) })
+			services.Go(func() { n.finishWork(ctx) })
 		}
 		n.runTasks(ctx, p, tasks)
 		if p == HandedOver {
 			n.failDeferredAsks()
-			n.flushSendQueues(ctx, began)
+			n.flushSendQueues(ctx)
 		}
 		services.Wait()
 		if p == BeforeLeave {
@@ -120,8 +121,8 @@ func (n *Node) enterPhase(p Phase) {
 }
 
 // finishWork gives the services half of the time that the leave may take to finish their work in progress.
-func (n *Node) finishWork(ctx context.Context, began time.Time) {
-	ctx, cancel := context.WithTimeout(ctx, n.handOffDeadline(began).Sub(began)/2)
+func (n *Node) finishWork(ctx context.Context) {
+	ctx, cancel := n.budget.WithTimeout(ctx, n.cfg.LeaveTimeout/2, leavetime.Half)
 	defer cancel()
 	var services sync.WaitGroup
 	for _, a := range n.attached {
@@ -132,13 +133,13 @@ func (n *Node) finishWork(ctx context.Context, began time.Time) {
 	services.Wait()
 }
 
-// hookTimeout returns how long the hooks of one phase may run.
-func (n *Node) hookTimeout() time.Duration { return n.cfg.LeaveTimeout / 2 }
-
 // runTasks returns when all tasks have, or when their time is over.
 func (n *Node) runTasks(ctx context.Context, p Phase, tasks []*leaveTask) {
-	ctx = leavehook.WithLeaveDeadline(ctx, n.handOffDeadline(time.Now()))
-	ctx, cancel := context.WithTimeout(ctx, n.hookTimeout())
+	limit := n.budget.HookLimit()
+	if p != BeforeLeave { // no wait precedes that phase, so its hooks always get the documented time
+		limit = n.budget.Allow(time.Now(), limit, leavetime.Rest)
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	type outcome struct {
 		task *leaveTask

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
 // An in-memory entity is stranded if its node leaves and no other host takes over. It may save its state
@@ -60,9 +61,9 @@ func (s *stranded) setView(v ViewActive, self member.Node) {
 	})
 }
 
-// strandedDeadline keeps the last quarter of the time for the rest of the leave.
+// strandedDeadline returns when a wait for stranded entities that begins now ends.
 func (n *Node) strandedDeadline(now time.Time) time.Time {
-	return now.Add(n.handOffDeadline(now).Sub(now) * 3 / 4)
+	return now.Add(n.budget.Allow(now, n.cfg.LeaveTimeout/4*3, leavetime.ThreeQuarters))
 }
 
 // checkStranded reports this node's stopped entities, and continues the leave once no stranded entity runs

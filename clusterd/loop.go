@@ -434,15 +434,15 @@ func (n *Node) startDrain(now time.Time) {
 	if n.draining {
 		return
 	}
+	known := n.core.Snapshot()
+	if !known.Shutdown {
+		n.budget.SetOverdue(now.Add(max(n.cfg.LeaveTimeout, n.cfg.Timing.Leave)))
+	}
 	n.draining, n.stranded.giveUpAt = true, n.strandedDeadline(now)
-	open := n.core.Snapshot().Open
 	for _, a := range n.attached {
-		if !open {
+		if !known.Open {
 			a.drained = true
 			continue
-		}
-		if s, ok := a.service.(core.TimedLeaver); ok {
-			s.SetLeaveDeadline(n.handOffDeadline(now))
 		}
 		a.service.Leaving()
 		a.tickAt = now
@@ -488,20 +488,19 @@ func (n *Node) fail(err error) { n.err = cmp.Or(n.err, err) }
 // runRemainingPhases runs AfterLeave, unless the node was halted. A node that leaves in a cluster
 // shutdown or during a rejoin is out before it reaches the earlier phases, so these run here too.
 func (n *Node) runRemainingPhases() {
-	if n.halted() {
-		return
-	}
 	ctx, cancel := n.haltContext()
 	defer cancel()
+	n.budget.SetOverdue(time.Time{})
 	p := AfterLeave
 	if n.leftGracefully {
 		p = BeforeLeave
 	}
-	for ; p < phaseCount; p++ {
+	for ; p < phaseCount && !n.halted(); p++ {
 		if tasks := n.phases.begin(p); len(tasks) > 0 {
 			n.runTasks(ctx, p, tasks)
 		}
 	}
+	n.ranAllPhases = !n.halted()
 }
 
 // tearDown stops everything that Start began, in the reverse order.
@@ -521,6 +520,7 @@ func (n *Node) tearDown() {
 		a.service.Stop(own)
 		cancel()
 	}
+	n.handOffErr = n.handOffError()
 	if err := n.incarnation.Load().remote.Close(ctx); err != nil {
 		n.log.Warn("connections did not close in time", "error", err)
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/leavehook"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/seedlist"
 	"github.com/pando-go/pando/clusterd/internal/shardpool"
 	"github.com/pando-go/pando/remote"
@@ -123,7 +123,6 @@ type loopState struct {
 	rejoinAttempts int                        // consecutive rejoins without stableUptime between them
 	brokenLinks    map[member.Node]brokenLink // by its other end
 	leaving        bool                       // Leave was requested
-	leaveBegan     time.Time
 	stranded       stranded
 	leftGracefully bool
 	draining       bool // the services were asked to hand over
@@ -155,10 +154,12 @@ type stopState struct {
 	loopDone    chan struct{} // closed when the loop has ended
 	done        chan struct{} // closed when everything has
 	err         error         // nil after a requested stop; set by the loop, read once done is closed
+	handOffErr  error         // see handOffError; read once done is closed
 
-	entitiesStuck bool // stopEntitiesIfLast timed out; read once the phases have ended
-
-	leaveDeadline atomic.Pointer[time.Time] // the first deadline that a caller of Leave has given; nil = none
+	budget         *leavetime.Budget
+	leaveByCommand bool // an operator began the leave; read once leaveCalled is closed
+	entitiesStuck  bool // stopEntitiesIfLast timed out; read once the phases have ended
+	ranAllPhases   bool // no halt has skipped or canceled a hook; read once done is closed
 }
 
 // incarnation is a node's membership under one UID, from joining to removal.
@@ -266,7 +267,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 	if cfg.Harness.Dispatcher == nil {
 		shardpool.Install(n.sys)
 	}
-	leavehook.SetTimeout(n.sys, n.hookTimeout())
+	n.budget = leavetime.Install(n.sys, cfg.LeaveTimeout, cfg.Timing.Heartbeat)
 	seedlist.Set(n.sys, seedlist.List{Addresses: cfg.Seeds, Symmetric: cfg.Symmetric && !cfg.FoundAlone, Lookup: cfg.lookup()})
 	n.registerDiscoveryHealth()
 	if err := n.assemble(ln); err != nil {
@@ -525,11 +526,13 @@ func (n *Node) OtherCluster() (e SeparateClusterDetected, ok bool) {
 // was removed and does not rejoin (see Config.StopWhenRemoved).
 func (n *Node) Done() <-chan struct{} { return n.done }
 
-// Err returns [ErrRemoved] if the node stopped because it was removed. It returns nil if the node
-// left or was closed, or if Done is not yet closed.
+// Err returns [ErrRemoved] if the node stopped because it was removed. After a leave, it returns an error if
+// the Snapshot of an entity failed, so that a state was lost which another node would have taken over. That
+// applies only if a signal or a call on this node began the leave; after a command of pandoctl, the node only
+// logs the loss. Otherwise Err returns nil, as it does while Done is not yet closed.
 func (n *Node) Err() error {
 	if !isClosed(n.done) {
 		return nil
 	}
-	return n.err
+	return cmp.Or(n.err, n.handOffErr)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -53,7 +54,9 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 	}
 	return text, func(context.Context) error {
 		time.AfterFunc(leaveDelay, func() {
-			if err := h.node.Close(); err != nil { // Close returns within LeaveTimeout
+			ctx, cancel := context.WithTimeout(core.AsCommand(context.Background()), leavetime.Of(h.node.System()).Timeout())
+			defer cancel()
+			if err := h.node.Leave(ctx); err != nil {
 				h.log.Warn("admin command: node stopped before it finished leaving", "error", err)
 			}
 		})

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/leavehook"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -81,7 +81,7 @@ func (c *Config) drain(node *clusterd.Node) {
 	if c.Drain == 0 {
 		return
 	}
-	if limit := leavehook.Timeout(node.System()); c.Drain >= limit {
+	if limit := leavetime.Of(node.System()).HookLimit(); c.Drain >= limit {
 		node.System().Log().Warn("drain will be cut short; set LeaveTimeout to more than twice Drain", "drain", c.Drain, "limit", limit)
 	}
 	node.OnLeave(clusterd.BeforeLeave, "drain", func(ctx context.Context) error {

@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/drain"
 	"github.com/pando-go/pando/clusterd/internal/health"
-	"github.com/pando-go/pando/clusterd/internal/leavehook"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
 // drainPart is a service that has replicas on this node.
@@ -96,7 +96,7 @@ func (h *Handler) drain(r *http.Request) (any, error) {
 	}
 	lines, lifetime := h.drainWaits(r, parts), drain.Lifetime
 	if progress.Done = len(lines) == 0; progress.Done {
-		lifetime += leavehook.Timeout(h.node.System()) // the node stays up while its first leave hooks run
+		lifetime += leavetime.Of(h.node.System()).HookLimit() // the node stays up while its first leave hooks run
 	}
 	h.extendDrain(r, parts, lifetime)
 	switch lines = append(lines, warnings...); {

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/core"
 )
 
 const (
@@ -88,7 +88,7 @@ func (s *startup) run(ctx context.Context, next func() error) (err error) {
 // awaitReady waits until the node lacks nothing but OnStart. Healthy reports the first service that waits.
 func (s *startup) awaitReady(ctx context.Context) bool {
 	for ctx.Err() == nil && s.node.Ready(ctx) == nil {
-		if err := s.node.Healthy(); err != nil && strings.HasSuffix(err.Error(), startupReason) {
+		if waiting, ok := errors.AsType[*core.ServiceWaitingError](s.node.Healthy()); ok && waiting.Service == startupService {
 			return true
 		}
 		time.Sleep(healthPoll)

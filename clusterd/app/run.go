@@ -27,9 +27,9 @@ import (
 // also stops it gracefully, and a second one makes Run return [clusterd.ErrInterrupted].
 //
 // A stopping node serves HTTP until other nodes have taken over its entities, and then gives the requests in
-// flight up to half of Cluster.LeaveTimeout. The last node, and each node in a shutdown of the cluster, finishes
-// its requests first. A GET request that accepts text/event-stream gets only a second before its context is canceled,
-// because an EventSource reconnects.
+// flight up to half of Cluster.LeaveTimeout, or as much as the hand-off has left. The last node, and each node in a
+// shutdown of the cluster, finishes its requests first. A GET request that accepts text/event-stream gets only a
+// second before its context is canceled, because an EventSource reconnects.
 //
 // Outside development, upgrades of Pando's protocol wait for pandoctl finalize, which ends the chance to roll back.
 func (c Config) Run(ctx context.Context) error {

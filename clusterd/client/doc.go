@@ -49,8 +49,9 @@
 // publications to each topic stay in order, and none is dropped: it holds new ones, up to
 // Transport.QueueBytes, until the earlier ones have arrived. That usually takes a few round trips.
 // A message that the gateway cannot pass on within 2 s may be overtaken, and a gateway that has not
-// confirmed within 4 s counts as silent. The gateway then stays until the client has the replies to its
-// asks, for up to 45% of the time that the leave may take. The last gateway of a cluster does not wait.
+// confirmed within 4 s counts as silent. Once the gateway has handed off its entities, it stays until the
+// client has the replies to its asks, for up to 45% of its LeaveTimeout, or less if the leave would fail
+// otherwise. The last gateway of a cluster does not wait.
 //
 // A client also switches if the gateway loses its quorum or is silent for a second. Messages in flight
 // may then be lost, and those to entities may arrive late. A publication that a later one to its topic has

@@ -84,6 +84,7 @@ func (service) Install(n *clusterd.Node) error {
 	}
 	g := &gateway{node: n, clients: map[string]*session{}}
 	n.OnLeave(clusterd.BeforeLeave, "move clients to other gateways", g.leave)
+	n.OnLeave(clusterd.HandedOver, "wait for clients", g.awaitClients)
 	n.System().HandlePrefix(prefix, inbox.Func(g.receive))
 	return nil
 }

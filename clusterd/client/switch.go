@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/leavehook"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
 // This file has both sides of the switch away from a leaving gateway; see protocol.md.
@@ -103,8 +103,9 @@ func (c *Client) trackAsks(gateway string) (ended func() bool) {
 	})
 }
 
-// leave tells the clients to switch, and waits until they have done so and have their replies.
-func (g *gateway) leave(ctx context.Context) error {
+// leave tells the clients to switch. The hand-off need not wait for them, because this node relays messages
+// until it is removed.
+func (g *gateway) leave(context.Context) error {
 	g.mu.Lock()
 	g.leaving = true
 	for client, who := range g.clients { // order: all at once
@@ -114,7 +115,12 @@ func (g *gateway) leave(ctx context.Context) error {
 		}
 	}
 	g.mu.Unlock()
-	ctx, cancel := leavehook.Limit(ctx)
+	return nil
+}
+
+// awaitClients waits until the clients have switched and have their replies.
+func (g *gateway) awaitClients(ctx context.Context) error {
+	ctx, cancel := leavetime.WithinHook(ctx)
 	defer cancel()
 	inbox.Poll(ctx, g.awaitsNoClient)
 	return nil

@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/leavehook"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
 // Routers and groups avoid a node once they know that it is leaving. But its removal needs only a quorum,
@@ -22,7 +22,7 @@ const leaveID = "$subscribers-leave/"
 
 // leave waits for the messages that are in this node's routers or on their way to its subscribers.
 func (h *mediator) leave(ctx context.Context) error {
-	ctx, cancel := leavehook.Limit(ctx)
+	ctx, cancel := leavetime.WithinHook(ctx)
 	defer cancel()
 	h.flushRouters(ctx)
 	h.subscribeMu.Lock()

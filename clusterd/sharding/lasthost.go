@@ -27,6 +27,7 @@ var (
 // move there. It runs on its own goroutine.
 func (s *service) FinishWork(ctx context.Context) {
 	s.stopsGracefully.Store(true)
+	_ = s.tokens.TakeSnapshotError() // earlier moves are not part of the leave
 	for began := time.Now(); s.awaitsSuccessor(time.Since(began) < joinGrace); {
 		select {
 		case <-time.After(successorPoll):
@@ -48,6 +49,14 @@ func (s *service) StopEntities(ctx context.Context) bool {
 		}
 	}
 	return true
+}
+
+// HandOffError implements core.EntityHost.
+func (s *service) HandOffError() error {
+	if !s.stopsGracefully.Load() {
+		return nil
+	}
+	return s.tokens.TakeSnapshotError()
 }
 
 func (s *service) awaitsSuccessor(inGrace bool) bool {

@@ -8,7 +8,11 @@ import "google.golang.org/protobuf/proto"
 // Snapshot is called on the entity's goroutine after its last message and before Stopped, and returns nil
 // if there is no state to move. Restore is called on the new node before Started and the first message.
 // Snapshot is not called on a behavior that was installed with Become, or on one that has failed
-// and is waiting to restart. State larger than 16 MiB is lost.
+// and is waiting to restart.
+//
+// If Snapshot fails, or the state exceeds 16 MiB, the entity moves without its state, and the node logs
+// that. If the node was leaving and another host took over, clusterd.Node.Run and Err also return the
+// error, so that a script stops a deploy after one node.
 //
 // By default, load moves only the entities of kinds that keep their state. On each node, a kind
 // stops counting as one when any of its entities lacks Mover, calls Become or fails its Snapshot. If

@@ -125,6 +125,9 @@ type Settings struct {
 	// With any value, slots that have waited a second for an entity to stop no longer count. With
 	// the default they also raise the limit of a leaving node, so that it starts handing off all
 	// its slots within a few seconds.
+	//
+	// A leave must not lose states to this limit. So with any value, a leaving node does not count
+	// slots whose last messages are slow to arrive, and raises the limit in its last six seconds or so.
 	Moves int
 
 	// Rebalance is how often this node, as coordinator, compares the load of the nodes. The default

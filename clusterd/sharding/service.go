@@ -11,6 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/sharding/wire"
@@ -27,6 +28,8 @@ type service struct {
 	machine   *placement.Machine // made by the first call, when all kinds are known
 	nextTick  time.Time          // what Tick returned last
 	leaving   bool
+	dueAt     time.Time // when the hand-off of a leave should be complete
+	hurryAt   time.Time // when the next placement.Hurry is due; zero unless the node is leaving
 	idleSince time.Time // since when everything is handed off; zero = it is not
 	misrouted uint64    // messages that had come for moved slots when the grace period began
 	drained   bool
@@ -136,9 +139,18 @@ func (s *service) updateMoveLimit(kind string) {
 
 // Leaving notes that the node leaves. The view that says so moves the slots.
 func (s *service) Leaving() {
+	now := time.Now()
 	s.leaving = true
-	s.maybeReportDrained(time.Now())
+	s.dueAt = now.Add(leavetime.Of(s.node.System()).Allow(now, leavetime.NoLimit, leavetime.Rest))
+	s.hurryAt = s.dueAt.Add(-hurryPeriod)
+	s.maybeReportDrained(now)
 }
+
+// For the last hurryPeriod of its hand-off, a leaving node gives the machine a placement.Hurry every hurryInterval.
+const (
+	hurryPeriod   = 5 * time.Second // well below the time for which messages wait for a moving entity
+	hurryInterval = 5 * time.Millisecond
+)
 
 // Fenced pauses what runs here, or lets it go on.
 func (s *service) Fenced(fenced bool) { s.tokens.Fence(fenced) }
@@ -154,10 +166,14 @@ func (s *service) Tick(now time.Time) time.Time {
 	for _, in := range append(stalled, slow...) {
 		s.step(in)
 	}
+	if !s.hurryAt.IsZero() && !now.Before(s.hurryAt) {
+		s.hurryAt = now.Add(hurryInterval)
+		s.step(placement.Hurry{})
+	}
 	s.sendCorrections()
 	s.ensureMachine().Tick(now)
 	wake := s.processReady()
-	s.nextTick = placement.Earliest(wake, checkAt, slowAt, s.tokens.Sweep(now), s.tokens.Passivate(now))
+	s.nextTick = placement.Earliest(wake, checkAt, slowAt, s.hurryAt, s.tokens.Sweep(now), s.tokens.Passivate(now))
 	if len(s.tokens.Kinds()) > 0 {
 		if !now.Before(s.loadDue) {
 			s.reportLoad()
@@ -179,7 +195,7 @@ func (s *service) Removed(ctx context.Context) error {
 	s.closed.discard()
 	s.progress.abortMoves(time.Now())
 	s.machine, s.nextTick = nil, time.Time{}
-	s.leaving, s.idleSince, s.drained = false, time.Time{}, false
+	s.leaving, s.hurryAt, s.idleSince, s.drained = false, time.Time{}, time.Time{}, false
 	return err
 }
 
@@ -259,11 +275,11 @@ func (s *service) gracePeriod() time.Duration {
 }
 
 // stillForwarding tells whether late messages have come since the last call, or wait for a send
-// queue. On a slow link either lasts for seconds.
-func (s *service) stillForwarding() bool {
+// queue. On a slow link either lasts for seconds. Once the hand-off is due, only waiting messages count.
+func (s *service) stillForwarding(now time.Time) bool {
 	before := s.misrouted
 	s.misrouted = s.tokens.Corrected.Load()
-	return s.misrouted > before || s.tokens.Backlogged()
+	return s.misrouted > before && now.Before(s.dueAt) || s.tokens.Backlogged()
 }
 
 // maybeReportDrained tells the node, once, that all slots are handed off. In a cluster shutdown,
@@ -279,16 +295,17 @@ func (s *service) maybeReportDrained(now time.Time) {
 	case !s.ensureMachine().Idle() || s.tokens.Running.Load() > 0: // detached entities run without a slot
 		s.idleSince = time.Time{}
 	case s.idleSince.IsZero():
-		s.stillForwarding()
+		s.stillForwarding(now)
 		s.idleSince = now
 		s.node.Poke(serviceName)
 	case now.Sub(s.idleSince) < s.gracePeriod():
-	case s.stillForwarding() || s.tokens.RefuseHomeless():
+	case s.stillForwarding(now) || s.tokens.RefuseHomeless():
 		s.idleSince = now
 	default:
 		s.drained = true
 	}
 	if s.drained {
+		s.hurryAt = time.Time{}
 		s.ensureMachine().MarkDrained()
 		s.node.Drained(serviceName)
 	}

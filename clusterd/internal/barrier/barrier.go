@@ -9,9 +9,11 @@ import (
 	"github.com/asynkron/protoactor-go/extensions"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
-// Timeout is the longest that [Wait] blocks. It is well below the default timeout of an ask.
+// Timeout is the longest that [Wait] blocks. It is well below the default timeout of an ask. A
+// leaving node waits less if its time is running out.
 const Timeout = 2 * time.Second
 
 // Wait blocks until the tells, asks and publications that sys has sent so far were handed to their
@@ -27,9 +29,10 @@ func Wait(ctx context.Context, sys *actor.System) bool { return wait(ctx, sys, f
 func WaitWithReplies(ctx context.Context, sys *actor.System) bool { return wait(ctx, sys, true) }
 
 func wait(ctx context.Context, sys *actor.System, replies bool) bool {
-	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	limit := leavetime.Of(sys).Allow(time.Now(), Timeout, leavetime.Third)
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	buffersCtx, cancelBuffers := context.WithTimeout(ctx, Timeout/2) // a stuck buffer must leave time for the transport
+	buffersCtx, cancelBuffers := context.WithTimeout(ctx, limit/2) // a stuck buffer must leave time for the transport
 	defer cancelBuffers()
 	for _, flush := range buffersOf(sys) {
 		flush(buffersCtx)

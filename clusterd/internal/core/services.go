@@ -2,7 +2,6 @@ package core
 
 import (
 	"context"
-	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
@@ -12,6 +11,13 @@ type Loader interface {
 	// Loaded reports whether the incarnation with this UID need no longer wait for the service. The
 	// service calls ServiceHandle.Poke when that becomes true.
 	Loaded(uid uint64) bool
+}
+
+// ServiceWaitingError is the result of a node's readiness probe if only services are not ready. It names the first.
+type ServiceWaitingError struct{ Service, Reason string }
+
+func (e *ServiceWaitingError) Error() string {
+	return "clusterd: service " + e.Service + " is waiting: " + e.Reason
 }
 
 // Republisher is an attached service whose published value depends on services installed after it.
@@ -33,6 +39,9 @@ type EntityHost interface {
 	// StopEntities is called on its own goroutine, after FinishWork, if no other member stays. It reports
 	// whether all entities have stopped before ctx ended.
 	StopEntities(ctx context.Context) bool
+	// HandOffError is called after Stop. It returns an error if a state could not be saved for another
+	// host since FinishWork was called.
+	HandOffError() error
 }
 
 // Callee is an attached service that would otherwise stop serving as soon as all its hosts are leaving.
@@ -40,12 +49,6 @@ type Callee interface {
 	// SetCallersStopping reports whether leaving members still run in-memory entities that no host takes
 	// over. It is called before each ViewActive, and when the wait for them ends.
 	SetCallersStopping(bool)
-}
-
-// TimedLeaver is an attached service that needs to know how long its hand-off may take.
-type TimedLeaver interface {
-	// SetLeaveDeadline is called just before Leaving, with the time at which the leave may be cut short.
-	SetLeaveDeadline(time.Time)
 }
 
 // Aborter is implemented by an attached service that acquires resources when it is installed.
@@ -84,6 +87,16 @@ type SeedlessSource interface {
 	// ExplainWait returns why the node has found no cluster. It is safe for concurrent use.
 	ExplainWait() string
 }
+
+type commandKey struct{}
+
+// AsCommand marks the context of a leave that an operator's command has begun, not the program itself.
+func AsCommand(ctx context.Context) context.Context {
+	return context.WithValue(ctx, commandKey{}, true)
+}
+
+// IsCommand reports whether ctx derives from the result of [AsCommand].
+func IsCommand(ctx context.Context) bool { return ctx.Value(commandKey{}) != nil }
 
 // Command passes an input to the core of a started node, and waits for the result. verb names it in errors.
 type Command func(ctx context.Context, verb string, in Input) error

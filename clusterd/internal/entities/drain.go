@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/wait"
 )
 
@@ -17,7 +18,7 @@ func (rt *Runtime) Drain(ctx context.Context) {
 	if wait.Closed(ctx, rt.attempts.close()) != nil {
 		rt.log.Warn("task attempts did not finish before the node stopped, and will be repeated")
 	}
-	ctx, cancel := context.WithTimeout(rt.ctx, handOverTimeout)
+	ctx, cancel := leavetime.Of(rt.sys).WithTimeout(rt.ctx, handOverTimeout, leavetime.Half)
 	defer cancel()
 	var commits []<-chan struct{}
 	for r := range rt.recoveries {

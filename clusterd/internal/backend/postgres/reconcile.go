@@ -8,6 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/fitness"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
@@ -140,7 +141,8 @@ func (c *reconciler) reportDrained(now time.Time) {
 	if c.finishedAt.IsZero() {
 		c.finishedAt = now
 	}
-	if now.Sub(c.lastMessageAt) >= lingerQuiet || now.Sub(c.finishedAt) >= maxLinger {
+	limit := leavetime.Of(c.node.System()).Allow(c.finishedAt, maxLinger, leavetime.Rest)
+	if now.Sub(c.lastMessageAt) >= lingerQuiet || now.Sub(c.finishedAt) >= limit {
 		c.leaving = false
 		c.node.ServiceHandle().Drained(serviceName)
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/health/damage"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -82,9 +83,8 @@ type Driver struct {
 	meter  meter
 	memory memoryUse
 
-	// The node's goroutine owns these.
-	started       bool
-	leaveDeadline time.Time
+	// The node's goroutine owns this.
+	started bool
 
 	// The loop owns the remaining fields.
 
@@ -324,7 +324,7 @@ func (dr *Driver) step(now time.Time, item any) {
 	case drainRequest:
 		dr.drain.until, dr.nextPeriodic = now.Add(in.lifetime), now
 	case leaving:
-		dr.leaving = leave{requested: true, awaitHandlersUntil: in.deadline.Add(-in.deadline.Sub(now) / 5), view: dr.membership.view}
+		dr.leaving = leave{requested: true, budget: leavetime.Of(dr.sys), began: now, view: dr.membership.view}
 		dr.nextPeriodic = now
 	case removed:
 		dr.leaving, dr.seenView = leave{}, 0

@@ -45,7 +45,7 @@ type (
 	}
 	// drainRequest is a call of DrainFor.
 	drainRequest struct{ lifetime time.Duration }
-	leaving      struct{ deadline time.Time }
+	leaving      struct{}
 	removed      struct{}
 )
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
 // leave is the progress of this node's graceful leave.
@@ -14,9 +15,10 @@ type leave struct {
 	reported  bool
 	view      uint64 // the first view in which this node is leaving
 
-	awaitHandlersUntil time.Time // see awaitsHandlers
-	handedOverAt       time.Time
-	lastMessageAt      time.Time // when a message last arrived from another node, or was returned by a shard actor
+	budget        *leavetime.Budget
+	began         time.Time
+	handedOverAt  time.Time
+	lastMessageAt time.Time // when a message last arrived from another node, or was returned by a shard actor
 }
 
 // A node that has handed over its shards forwards the messages that were on their way to it. It
@@ -31,7 +33,7 @@ func (l *leave) lingers(now time.Time) bool {
 	if l.handedOverAt.IsZero() {
 		l.handedOverAt = now
 	}
-	return now.Sub(l.lastMessageAt) < lingerQuiet && now.Sub(l.handedOverAt) < maxLinger
+	return now.Sub(l.lastMessageAt) < lingerQuiet && now.Sub(l.handedOverAt) < l.budget.Allow(l.handedOverAt, maxLinger, leavetime.Rest)
 }
 
 // reportDrained notifies the node once all shards are handed over: a plan that accounts for the leave has
@@ -64,7 +66,8 @@ func (dr *Driver) reportDrained(now time.Time) {
 // awaitsHandlers reports whether the leave should wait for a slow behavior, whose message is forwarded
 // when it returns. The last fifth of the leave timeout is kept for leaving in order without it.
 func (dr *Driver) awaitsHandlers(now time.Time) bool {
-	return now.Before(dr.leaving.awaitHandlersUntil) && dr.rt.HasUnfinished()
+	l := &dr.leaving
+	return now.Sub(l.began) < l.budget.Allow(l.began, l.budget.Timeout()/5*4, leavetime.FourFifths) && dr.rt.HasUnfinished()
 }
 
 // neededForQuorum reports whether a group with a replica here has no majority among the hosts that stay.

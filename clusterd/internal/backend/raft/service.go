@@ -31,7 +31,6 @@ var (
 	_ clusterd.Attached = (*Driver)(nil)
 	_ clusterd.Starting = (*Driver)(nil)
 	_ core.Finisher     = (*Driver)(nil)
-	_ core.TimedLeaver  = (*Driver)(nil)
 	_ core.Resuming     = (*Driver)(nil)
 )
 
@@ -113,11 +112,8 @@ func (dr *Driver) SendFailed(member.Node, []byte, error) {}
 // FinishWork implements core.Finisher.
 func (dr *Driver) FinishWork(ctx context.Context) { dr.rt.Drain(ctx) }
 
-// SetLeaveDeadline implements core.TimedLeaver.
-func (dr *Driver) SetLeaveDeadline(deadline time.Time) { dr.leaveDeadline = deadline }
-
 // Leaving hands the shards over.
-func (dr *Driver) Leaving() { dr.put(leaving{dr.leaveDeadline}) }
+func (dr *Driver) Leaving() { dr.put(leaving{}) }
 
 // Fenced does nothing: the lease is checked for each message, so there is nothing to pause.
 func (dr *Driver) Fenced(bool) {}

@@ -20,6 +20,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
 // serviceName is the name under which the tables of all nodes find each other. Members publish it, so that
@@ -399,7 +400,10 @@ func (t *Tables) maybeFinishLeave() {
 	if !settled {
 		t.stayUntil = t.Now().Add(settleGrace)
 	}
-	if (idle || waited >= drainTimeout) && (!t.Now().Before(t.stayUntil) || waited >= t.Node.Timing().Leave/3) {
+	expired := func(limit time.Duration) bool {
+		return waited >= leavetime.Of(t.Node.System()).Allow(t.leavingSince, limit, leavetime.Rest)
+	}
+	if (idle || expired(drainTimeout)) && (!t.Now().Before(t.stayUntil) || expired(t.Node.Timing().Leave/3)) {
 		t.leavingSince = time.Time{}
 		t.Node.ServiceHandle().Drained(serviceName)
 	}

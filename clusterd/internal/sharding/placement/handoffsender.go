@@ -186,14 +186,18 @@ const longLeave = 2 * time.Second
 // state fills the link. At 64 slots for each round trip of 100 ms, a node could not leave in time.
 func (m *Machine) adaptMoveLimit(now time.Time, t *outgoingHandOff) {
 	late := !m.leavingSince.IsZero() && now.Sub(m.leavingSince) >= longLeave
-	backlog := slices.ContainsFunc(m.outgoing, func(o *outgoingHandOff) bool { return o.nextPart < o.partCount && !o.window.unresponsive })
 	switch k := t.kind; {
-	case backlog || len(t.encoded) > t.window.size:
+	case m.linkIsFull() || len(t.encoded) > t.window.size:
 		k.extraMoves /= 2
 		k.stallMoves /= 2
 	case m.adaptive && (t.window.minRTT >= longRTT || late):
 		k.extraMoves = min(k.extraMoves+t.slots.Len(), 15*k.moveLimit)
 	}
+}
+
+// linkIsFull reports whether state waits for the send window of a responsive member.
+func (m *Machine) linkIsFull() bool {
+	return slices.ContainsFunc(m.outgoing, func(o *outgoingHandOff) bool { return o.nextPart < o.partCount && !o.window.unresponsive })
 }
 
 // abortHandOffs ends the hand-offs to removed members and returns them. Such a member may have run

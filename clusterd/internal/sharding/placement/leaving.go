@@ -8,6 +8,22 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
+// Hurry is an input: the leave is short of time, so longer pauses are better than lost states. Each one raises
+// the move limit by a batch, whatever the earlier batches wait for, unless that is the link.
+type Hurry struct{}
+
+func (Hurry) input() {}
+
+func (m *Machine) handleHurry() {
+	if m.linkIsFull() {
+		return
+	}
+	for _, k := range m.kinds {
+		k.stallMoves += k.moveLimit
+		m.releaseNext(k)
+	}
+}
+
 // departure makes sure that no member sends entity messages to a leaving node any more. [Leave]
 // tells each member where this node's slots went, which supersedes every route to this node.
 type departure struct {

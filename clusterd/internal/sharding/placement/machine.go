@@ -91,7 +91,7 @@ func New(cfg Config) *Machine {
 	return m
 }
 
-// Input is one of [View], [Packet], [Stopped], [Stalled], [Usage], [Pins], [Refused].
+// Input is one of [View], [Packet], [Stopped], [Stalled], [Hurry], [Usage], [Pins], [Refused].
 type Input interface{ input() }
 
 // Stopped reports that all entities in some slots of a [Release] have stopped, and carries their
@@ -123,6 +123,9 @@ func (m *Machine) step(now time.Time, in Input) error {
 		return m.handleStopped(now, in)
 	case Stalled:
 		return m.handleStalled(in)
+	case Hurry:
+		m.handleHurry()
+		return nil
 	case Usage:
 		return m.handleUsage(now, LoadReport(in))
 	case Pins:

@@ -27,7 +27,7 @@ func (m *Machine) handleStalled(in Stalled) error {
 	if k == nil {
 		return ErrKind
 	}
-	if in.AtBarrier && !m.adaptive {
+	if in.AtBarrier && !m.adaptive && !m.isLeaving() {
 		return nil // Config.Moves is a fixed limit
 	}
 	before := k.stalled.Len()

@@ -56,6 +56,24 @@ func TestStalledSlotsMakeRoomForOthers(t *testing.T) {
 	}
 }
 
+func TestHurryReleasesABatchUnlessTheLinkIsFull(t *testing.T) {
+	l, a := stalledLab(t, member.Leaving, 8)
+	k := a.kind("room")
+	step := func(in Input, want int) {
+		t.Helper()
+		if err := a.Step(l.now, in); err != nil || k.moving() != want {
+			t.Fatalf("after %T, %d slots are moving (%v), want %d", in, k.moving(), err, want)
+		}
+	}
+	step(Hurry{}, 16)
+	step(Hurry{}, 24)
+	first := k.stopping.First(1)
+	for slot := range first.Slots() {
+		step(Stopped{Kind: "room", Slots: first, States: []SlotState{{Slot: slot, Data: make([]byte, maxWindow)}}}, 24)
+	}
+	step(Hurry{}, 24)
+}
+
 // A host of an earlier release never answers the probe.
 func TestDetachNeedsALeaveAndTheSupportOfAllHosts(t *testing.T) {
 	for _, status := range []member.Status{member.Up, member.Leaving} {

@@ -27,7 +27,7 @@ type tokens struct {
 	moveLimit      int       // slots that may be on their way at a time
 	dropLimit      int       // replaces moveLimit if no member can take the slots over
 	extraMoves     int       // allowed beyond moveLimit, where round trips are long
-	stallMoves     int       // allowed beyond moveLimit, because slots have stalled in a leave
+	stallMoves     int       // allowed beyond moveLimit, because slots have stalled in a leave or it is in a [Hurry]
 	inTransit      int       // slots in outgoing hand-offs
 	remainingMoves int       // the value last reported in [Progress]
 	// epoch is the highest epoch under which this node has held or handed off each slot. The table's epoch
