@@ -39,7 +39,8 @@ func (c *Context[M]) Proto() pa.Context { return c.cell.core.decoratedContext() 
 
 // Reply replies to the current message. Only the first reply is delivered. A second reply, or a
 // reply to a message that was not an ask, becomes a dead letter. A reply to a caller on another
-// node must be able to travel there: see remote.RegisterType.
+// node must be able to travel there: see remote.RegisterType. It may overtake what the actor has
+// told the caller before, so end a series of tells with another tell.
 func (c *Context[M]) Reply(answer any) { c.cell.core.replyTo.reply(&c.cell.core, answer) }
 
 // Fail replies with a *[Failure] built from err, unless a reply has already been sent. The actor

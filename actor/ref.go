@@ -18,8 +18,11 @@ const EntityAddress = "pando"
 // A ref can be part of a message to another node, or of the state of a moving entity, if that is encoded as
 // JSON. It arrives ready to use, and gives no more access than its text: a named actor must still be
 // exposed. A ref to an actor of a client leads through the gateway that passed it on, and works only while
-// the client is connected there. Typed entities and replicated data refuse to store refs, except inside a
-// type with its own marshaler, from which they are read back as the zero Ref.
+// the client is connected there. Its text on that gateway differs from that on other nodes, so an entity that
+// moves must keep the ref itself, and call String when it compares, as with [Gone].Ref.
+//
+// Typed entities and replicated data refuse to store refs, except inside a type with its own marshaler, from
+// which they are read back as the zero Ref.
 //
 // In JSON, a ref is the object {"$actor": TEXT}, and the zero Ref is {}. A ref that your own code decodes
 // acts like the zero Ref until it has passed [System.BindRefs].
@@ -61,8 +64,9 @@ func ParseRef[M any](s *System, text string) (Ref[M], error) {
 	return Ref[M]{RefData: refData{pid: pid, sys: s}}, nil
 }
 
-// Tell sends m. It never blocks and never fails: an undeliverable message becomes a dead letter
-// with its reason.
+// Tell sends m. It never waits for the receiver or the network, and never fails: an undeliverable message
+// becomes a dead letter with its reason. On a client that has just switched gateways, it waits while the
+// messages that were held meanwhile are encoded, for a second at most.
 func (r Ref[M]) Tell(m M) {
 	switch {
 	case r.RefData.cell != nil:

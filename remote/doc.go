@@ -35,8 +35,8 @@
 //     a minute's absence or a restart. So does an address that never responded, after a day.
 //   - Control messages: in order, at most once; failure is reported.
 //
-// User and control messages may overtake each other. So may a restarted node's messages and a
-// Terminated for its previous incarnation.
+// User and control messages may overtake each other. So may replies, publications and tells, and a
+// restarted node's messages and a Terminated for its previous incarnation.
 //
 // # Security
 //

@@ -146,6 +146,19 @@ func TestLatePublicationsOfStalledGatewayAreDropped(t *testing.T) {
 	})
 }
 
+func TestTellsOfStalledGatewayArriveLate(t *testing.T) {
+	runNumbered(t, func(n *numbered) {
+		time.AfterFunc(500*time.Millisecond, n.stall)
+		sendNumbers(500, 10*time.Millisecond, n.entity.Tell)
+		time.Sleep(5 * time.Second)
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		if distinct := slices.Compact(slices.Sorted(slices.Values(n.list))); slices.IsSorted(n.list) || len(distinct) != len(n.list) {
+			n.T.Errorf("got %v, want some numbers late and none twice", n.list)
+		}
+	})
+}
+
 func TestLatePublicationsAreKeptUnlessOvertaken(t *testing.T) {
 	runNumbered(t, func(n *numbered) {
 		n.stall()

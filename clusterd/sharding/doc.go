@@ -83,21 +83,20 @@
 //
 // At any time, at most one node can start handling a message for a given entity, even during a
 // network partition or a process pause. A node that loses its lease buffers messages in order and
-// cancels the contexts of running handlers. Messages from one sender to one entity arrive in order,
-// even while the entity moves. Delivery is at most once, and a planned move neither loses nor
-// duplicates messages.
-//
-// What an entity tells or publishes stays in order too, because a move waits for those messages to
-// arrive. It waits for 2 s at most; messages that take longer may be overtaken.
+// cancels the contexts of running handlers. Delivery is at most once, and a planned move neither loses
+// nor duplicates messages. Messages from one sender to one entity arrive in order, even while the entity
+// or the sender moves. The exceptions to order, such as two moves within 5 s, are listed in
+// https://github.com/pando-go/pando/blob/main/docs/reference/limits.md#order-of-messages.
 //
 // # Limits
 //
-// In-memory state does not survive a crash. Stashed messages, timers and watches do not move, and
-// a queued message whose type is not registered becomes a dead letter. Later messages may overtake
-// forwarded ones if the forwarding node leaves or is partitioned, or if the slot moves again before
-// they arrive. A handler that started under the lease may finish after the lease has expired. The
-// children of an entity do not pause when the lease expires, so fence their writes too. Stopped also
-// runs without the lease, with the cause actor.ErrLeaseLost, and must not save state then.
+// In-memory state does not survive a crash. Children, stashed messages, timers and watches do not move.
+// A queued message whose type is not registered becomes a dead letter, with a warning. Asks that wait
+// for actor.Go or actor.AskThen fail with actor.ErrAnswerLost in a move.
+//
+// A handler that started under the lease may finish after the lease has expired. The children of an
+// entity do not pause when the lease expires, so fence their writes too. Stopped also runs without the
+// lease, with the cause actor.ErrLeaseLost, and must not save state then.
 //
 // In a graceful stop, even of the last nodes, Stopped can call typed and durable entities, provided
 // that their hosts have not all begun to leave earlier.
