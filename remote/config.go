@@ -103,7 +103,8 @@ type Config struct {
 	ControlBytes    int
 
 	// DialTimeout is the time limit for opening a connection. It applies separately to a host name and
-	// to its remembered IP address. Default 2 s.
+	// to its remembered IP address. A name whose lookups keep timing out gets up to 20 s, in which a
+	// resolver can pass over silent name servers. Default 2 s.
 	DialTimeout time.Duration
 	// HandshakeTimeout is the time limit for the handshake of an inbound connection, including TLS.
 	// Default 5 s.

@@ -19,9 +19,9 @@ type dialFunc = func(ctx context.Context, address string) (net.Conn, error)
 
 // attempt is the result of a dial, before the handshake.
 type attempt struct {
-	conn net.Conn
-	err  error
-	took time.Duration // counts towards DialTimeout
+	conn     net.Conn
+	err      error
+	timeLeft time.Duration // for the handshake
 }
 
 // connect opens a connection for a lane, and reports a refusal.
@@ -43,11 +43,11 @@ func (p *peer) connect(ctx context.Context, l *lane) (*outbound, error) {
 func (p *peer) open(ctx context.Context, l *lane) (c *outbound, err error) {
 	switch {
 	case p.isTunnelled() && l.kind != remotepb.Lane_LANE_TUNNEL:
-		c, err = p.dial(ctx, p.dialInTunnel).handshake(ctx, l, 0)
+		c, err = p.dial(ctx, p.dialLimit(), p.dialInTunnel).handshake(ctx, l, 0)
 	case p.name != nil:
 		c, err = p.name.open(ctx, l)
 	default:
-		c, err = p.dial(ctx, l.hedged(p.r.cfg.Dial)).handshake(ctx, l, 0)
+		c, err = p.dial(ctx, p.dialLimit(), l.hedged(p.r.cfg.Dial)).handshake(ctx, l, 0)
 	}
 	if err != nil {
 		return nil, err
@@ -62,15 +62,23 @@ func (p *peer) open(ctx context.Context, l *lane) (c *outbound, err error) {
 	return c, nil
 }
 
-// dial calls dial with the peer's address and the time limit.
-func (p *peer) dial(ctx context.Context, dial dialFunc) attempt {
-	ctx, cancel := context.WithTimeout(ctx, p.r.cfg.DialTimeout)
+// dialLimit returns the time for a dial of the peer's address, including any lookup.
+func (p *peer) dialLimit() time.Duration {
+	if p.name != nil && p.name.slow.Load() {
+		return max(p.r.cfg.DialTimeout, slowLookupTimeout)
+	}
+	return p.r.cfg.DialTimeout
+}
+
+// dial calls dial with the peer's address and a time limit.
+func (p *peer) dial(ctx context.Context, limit time.Duration, dial dialFunc) attempt {
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	start := time.Now()
 	conn, err := dial(ctx, p.address)
 	switch {
 	case err == nil:
-		return attempt{conn: conn, took: time.Since(start)}
+		return attempt{conn: conn, timeLeft: min(limit-time.Since(start), p.r.cfg.DialTimeout)}
 	case isNobody(err):
 		return attempt{err: fmt.Errorf("%w: %s", ErrNobody, p.address)}
 	case errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE):
@@ -86,7 +94,7 @@ func (a attempt) handshake(ctx context.Context, l *lane, uid uint64) (*outbound,
 		return nil, a.err
 	}
 	r, address := l.p.r, l.p.address
-	ctx, cancel := context.WithTimeout(ctx, r.cfg.DialTimeout-a.took)
+	ctx, cancel := context.WithTimeout(ctx, a.timeLeft)
 	defer cancel()
 	if l.kind == remotepb.Lane_LANE_CONTROL {
 		endOnLoss(a.conn)

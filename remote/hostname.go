@@ -20,6 +20,9 @@ const (
 	// minRecheck and maxRecheck bound the pause between the probes of a doubtful name.
 	minRecheck = time.Second
 	maxRecheck = time.Minute
+	// slowLookupTimeout limits the dials of a name whose lookups have timed out. A resolver waits 5 s for
+	// each silent name server, and starts again with the first one if its caller gives up.
+	slowLookupTimeout = 20 * time.Second
 )
 
 // hostname dials a peer whose address has a name. DNS may be down, slow, stale or wrong, so it also tries
@@ -28,6 +31,7 @@ type hostname struct {
 	p          *peer
 	port       string
 	rechecking atomic.Bool
+	slow       atomic.Bool  // lookups have timed out, and no dial has been quick since
 	askDue     atomic.Int64 // when other nodes may be asked again, in nanoseconds since Remote.startedAt
 }
 
@@ -53,6 +57,7 @@ func (h *hostname) open(ctx context.Context, l *lane) (c *outbound, err error) {
 		return h.start(race, func() attempt { return h.dial(ctx, l.hedged(p.r.cfg.Dial)) })
 	}
 	var tried endpoint.Location
+	var triedAt time.Time
 	var byIP <-chan attempt
 	var ipErr error
 	for byName, named := dialName(), false; !named || byIP != nil; {
@@ -83,8 +88,10 @@ func (h *hostname) open(ctx context.Context, l *lane) (c *outbound, err error) {
 			}
 		}
 		h.askOthers()
-		if last := h.lastSeen(); last != tried && last.IP != "" {
-			tried, byIP = last, h.start(race, func() attempt { return p.dial(race, l.hedged(h.dialRemembered(last.IP))) })
+		retry := !named && byIP == nil && time.Since(triedAt) >= p.r.cfg.DialTimeout // a slow lookup must not delay it
+		if last := h.lastSeen(); (last != tried || retry) && last.IP != "" {
+			tried, triedAt = last, time.Now()
+			byIP = h.start(race, func() attempt { return p.dial(race, p.r.cfg.DialTimeout, l.hedged(h.dialRemembered(last.IP))) })
 		}
 	}
 	if refusedWith(ipErr, CodeSecret) && !refusedWith(err, CodeSecret) {
@@ -113,8 +120,8 @@ func (h *hostname) start(race context.Context, dial func() attempt) <-chan attem
 
 // dial dials the name, and records whether it was resolved.
 func (h *hostname) dial(ctx context.Context, dial dialFunc) attempt {
-	p := h.p
-	a := p.dial(ctx, dial)
+	p, began := h.p, time.Now()
+	a := p.dial(ctx, p.dialLimit(), dial)
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return a
 	}
@@ -122,7 +129,14 @@ func (h *hostname) dial(ctx context.Context, dial dialFunc) attempt {
 	p.mu.Lock()
 	report := failed && p.endpoint.Lookup.Failed(time.Now(), failure.Error())
 	recovered := !failed && p.endpoint.Lookup.Succeeded()
+	lasting := p.endpoint.Lookup.Reason(time.Now()) != ""
 	p.mu.Unlock()
+	switch {
+	case lasting && failure.IsTimeout:
+		h.slow.Store(true)
+	case time.Since(began) < p.r.cfg.DialTimeout:
+		h.slow.Store(false)
+	}
 	if report {
 		p.r.log.Warn("cannot resolve address", "to", p.address, "error", failure)
 	}

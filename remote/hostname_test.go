@@ -36,7 +36,7 @@ func (z *zone) lookup(ctx context.Context, name string) (string, error) {
 	select {
 	case <-time.After(delay):
 	case <-ctx.Done():
-		return "", &net.DNSError{Err: "i/o timeout", Name: name}
+		return "", &net.DNSError{Err: "i/o timeout", Name: name, IsTimeout: true}
 	}
 	if down || ip == "" {
 		return "", &net.DNSError{Err: "server misbehaving", Name: name}
@@ -302,7 +302,7 @@ func TestAliasMovesToOlderNode(t *testing.T) {
 }
 
 func TestFailingLookupIsReportedOnce(t *testing.T) {
-	for name, fail := range map[string]func(z *zone){"down": func(z *zone) { z.down = true }, "slow": func(z *zone) { z.delay = 3 * time.Second }} {
+	for name, fail := range map[string]func(z *zone){"down": func(z *zone) { z.down = true }, "silent": func(z *zone) { z.delay = time.Hour }} {
 		t.Run(name, func(t *testing.T) {
 			withPods(t, func(c *pods) {
 				var log logged
@@ -329,6 +329,42 @@ func TestFailingLookupIsReportedOnce(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A resolver needs 5 s to pass over a silent name server.
+func TestSlowLookupsGetMoreTime(t *testing.T) {
+	withPods(t, func(c *pods) {
+		var log logged
+		c.dns.delay = 5 * time.Second
+		a, b := c.pod("a:1", ip1, 1, log.config), c.pod("b:1", ip2, 2)
+		a.tell(box("b:1"), "first")
+		time.Sleep(10 * time.Second)
+		wantTexts(t, "mail", b.texts("box/1"), "first")
+
+		c.Reset(ip1, ip2)
+		a.tellAndWait("b:1", "remembered")
+		wantTexts(t, "mail", b.texts("box/1"), "first", "remembered")
+
+		time.Sleep(time.Minute)
+		if n, got := strings.Count(log.String(), "cannot resolve address"), a.r.PeerStats()[0].LookupError; n != 1 || got != "" {
+			t.Errorf("got %d warnings and the error %q, want 1 and none", n, got)
+		}
+	})
+}
+
+func TestRememberedAddressIsRetriedDuringASlowLookup(t *testing.T) {
+	withPods(t, func(c *pods) {
+		a, b := c.pod("a:1", ip1, 1), c.pod("b:1", ip2, 2)
+		a.tellAndWait("b:1", "first")
+		c.dns.change(func() { c.dns.delay = time.Hour })
+		c.Cut(ip1, ip2)
+		c.Reset(ip1, ip2)
+		a.tell(box("b:1"), "second")
+		time.Sleep(10 * time.Second)
+		c.Heal(ip1, ip2)
+		time.Sleep(2500 * time.Millisecond)
+		wantTexts(t, "mail", b.texts("box/1"), "first", "second")
+	})
 }
 
 func TestHealthyAddressIsDialedOnce(t *testing.T) {

@@ -362,7 +362,7 @@ func (p *peer) knownUIDStillAnswers(claimedUID uint64) bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), p.r.cfg.HandshakeTimeout/5)
 	defer cancel()
-	c, err := p.dial(ctx, p.r.cfg.Dial).handshake(ctx, p.probeLane(), 0)
+	c, err := p.dial(ctx, p.dialLimit(), p.r.cfg.Dial).handshake(ctx, p.probeLane(), 0)
 	if err != nil {
 		return false
 	}

@@ -3,10 +3,12 @@ package discovery
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math"
 	"math/rand/v2"
+	"net"
 	"regexp"
 	"slices"
 	"time"
@@ -23,7 +25,8 @@ type Config struct {
 	Every time.Duration
 	// Margin is how long a list must stay unchanged to be considered stable. The default is 5 s.
 	Margin time.Duration
-	// Timeout is the time limit for one lookup. The default is 5 s.
+	// Timeout is the time limit for one lookup. The default is 5 s. Once a DNS query has timed out, the
+	// default is 25 s until a lookup is quick again, so that the resolver can pass over silent name servers.
 	Timeout time.Duration
 	// Backoff is the delay after a failed lookup. It doubles with each further failure, up to 30 s.
 	// The default is 500 ms.
@@ -35,8 +38,13 @@ type Config struct {
 	Failed func(error)
 }
 
-// maxBackoff bounds the pause after failures.
-const maxBackoff = 30 * time.Second
+const (
+	// maxBackoff bounds the pause after failures.
+	maxBackoff = 30 * time.Second
+	// slowDNSAllowance extends the default Timeout. A resolver waits 5 s for each silent name server, and
+	// starts again with the first one if its caller gives up.
+	slowDNSAllowance = 20 * time.Second
+)
 
 // List is the current set of contact points.
 type List struct {
@@ -75,11 +83,12 @@ func (c Config) withDefaults() (Config, error) {
 // is suitable for joining a cluster but not for forming one. Watch returns [ErrConfig] or the
 // context's error.
 func Watch(ctx context.Context, cfg Config, changed func(List)) error {
+	fixedTimeout := cfg.Timeout != 0
 	cfg, err := cfg.withDefaults()
 	if err != nil {
 		return err
 	}
-	w := watcher{cfg: cfg, changed: changed}
+	w := watcher{cfg: cfg, changed: changed, fixedTimeout: fixedTimeout}
 	for {
 		select {
 		case <-time.After(w.poll(ctx)):
@@ -97,6 +106,9 @@ type watcher struct {
 	since     time.Time // when the list last changed, or was seen again after a failure
 	failures  int       // in a row
 	lastError string    // the failure that was logged last
+
+	fixedTimeout bool          // Timeout was configured
+	allowance    time.Duration // added to Timeout while DNS is slow
 }
 
 // poll queries the source once and returns the delay until the next poll.
@@ -126,9 +138,15 @@ func (w *watcher) discover(ctx context.Context) (_ []string, err error) {
 			err = fmt.Errorf("discovery: %T: panic: %v", w.cfg.Source, v)
 		}
 	}()
-	ctx, cancel := context.WithTimeout(ctx, w.cfg.Timeout)
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(ctx, w.cfg.Timeout+w.allowance)
 	defer cancel()
 	list, err := w.cfg.Source.Discover(ctx)
+	if dns, ok := errors.AsType[*net.DNSError](err); ok && dns.IsTimeout && !w.fixedTimeout {
+		w.allowance = slowDNSAllowance
+	} else if time.Since(began) < w.cfg.Timeout {
+		w.allowance = 0
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"net"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -298,4 +300,55 @@ func TestWatchToleratesCallerModifyingList(t *testing.T) {
 			t.Errorf("got lists that are stable: %v, want %v", stable, want)
 		}
 	})
+}
+
+// slowSource takes 6 s while it is slow, as a resolver does whose first name server is silent.
+type slowSource struct {
+	slow    atomic.Bool
+	timeout error
+	limits  chan time.Duration
+}
+
+func (s *slowSource) Discover(ctx context.Context) ([]string, error) {
+	deadline, _ := ctx.Deadline()
+	s.limits <- time.Until(deadline)
+	if s.slow.Load() {
+		select {
+		case <-time.After(6 * time.Second):
+		case <-ctx.Done():
+			return nil, s.timeout
+		}
+	}
+	return []string{"a:1"}, nil
+}
+
+func TestOnlySlowDNSExtendsTheDefaultTimeout(t *testing.T) {
+	const s = time.Second
+	dnsTimeout := lookupError(&net.DNSError{IsTimeout: true}, "")
+	for name, tt := range map[string]struct {
+		timeout time.Duration
+		err     error
+		want    []time.Duration // the source is slow in the first three lookups
+	}{
+		"DNS":          {0, dnsTimeout, []time.Duration{5 * s, 25 * s, 25 * s, 25 * s, 5 * s}},
+		"configured":   {5 * s, dnsTimeout, []time.Duration{5 * s, 5 * s, 5 * s, 5 * s, 5 * s}},
+		"other source": {0, context.DeadlineExceeded, []time.Duration{5 * s, 5 * s, 5 * s, 5 * s, 5 * s}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			source := &slowSource{timeout: tt.err, limits: make(chan time.Duration, 1)}
+			source.slow.Store(true)
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			go Watch(ctx, Config{Source: source, Timeout: tt.timeout, Logger: slog.New(slog.DiscardHandler)}, func(List) {})
+			var got []time.Duration
+			for i := range tt.want {
+				got = append(got, <-source.limits)
+				synctest.Wait()
+				source.slow.Store(i < 2)
+			}
+			if !slices.Equal(got, tt.want) {
+				t.Errorf("%s: got the limits %v, want %v", name, got, tt.want)
+			}
+		})
+	}
 }

@@ -37,12 +37,7 @@ type LAN struct {
 // the environment has CI=true.
 func New(t testing.TB, n int) *LAN {
 	t.Helper()
-	if reason := unavailable(); reason != "" {
-		if os.Getenv("CI") == "true" {
-			t.Fatal(reason)
-		}
-		t.Skip(reason)
-	}
+	require(t)
 	l := &LAN{t: t, name: fmt.Sprintf("pd%d", os.Getpid()), n: n}
 	t.Cleanup(l.remove)
 	l.ip("netns", "add", l.bridge())
@@ -52,6 +47,17 @@ func New(t testing.TB, n int) *LAN {
 		l.plug(i)
 	}
 	return l
+}
+
+// require skips the test if there can be no hosts here, or fails it in CI.
+func require(t testing.TB) {
+	t.Helper()
+	if reason := unavailable(); reason != "" {
+		if os.Getenv("CI") == "true" {
+			t.Fatal(reason)
+		}
+		t.Skip(reason)
+	}
 }
 
 // unavailable says why there can be no hosts here; "" if there can.
