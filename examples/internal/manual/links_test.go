@@ -30,6 +30,13 @@ var shipped = map[string][]string{
 		"docs/operations/partitions.md", "docs/reference/architecture.md#versions-of-protoactor-go",
 		"examples/README.md", "examples/orders/README.md", "remote/wire.md",
 	},
+	"5c2c2262": {
+		"docs/entities/data.md", "docs/entities/deployment.md#secrets", "docs/entities/postgres.md",
+		"docs/operations/alerts.md", "docs/operations/kubernetes.md", "docs/operations/partitions.md",
+		"docs/operations/upgrading.md#adding-typed-entities-to-an-existing-cluster",
+		"docs/reference/architecture.md#versions-of-protoactor-go",
+		"examples/README.md", "examples/orders/README.md", "remote/wire.md",
+	},
 }
 
 // forwarded lists the former paths of pages, which now hold only a link.

@@ -57,6 +57,7 @@ import (
 	wholefile "github.com/pando-go/pando/clusterd/wholefile"
 	mailbox "github.com/pando-go/pando/mailbox"
 	remote "github.com/pando-go/pando/remote"
+	jsoncheck "github.com/pando-go/pando/remote/jsoncheck"
 	memnet "github.com/pando-go/pando/remote/memnet"
 	rawsocket "github.com/pando-go/pando/remote/rawsocket"
 	reliable "github.com/pando-go/pando/remote/reliable"
@@ -184,6 +185,7 @@ func _() {
 	var _ error = actor.ErrNodeRemoved
 	var _ error = actor.ErrNotExposed
 	var _ error = actor.ErrNotPortable
+	var _ error = actor.ErrRejoined
 	var _ error = actor.ErrStashFull
 	var _ error = actor.ErrStopped
 	var _ error = actor.ErrTimeout
@@ -275,6 +277,7 @@ func _() {
 	var _ func(*actor2.PID, error) = new(actor.System).Fail
 	var _ func(...actor.AnyKind) error = new(actor.System).Register
 	var _ func([]byte, *actor2.PID, map[string]string, any) = new(actor.System).DeliverAnswer
+	var _ func(any) error = new(actor.System).BindRefs
 	var _ func(any, ...reflect.Type) = new(actor.System).CheckBehavior
 	var _ func(context.Context) error = new(actor.System).Close
 	var _ func(context.Context, map[string]string) (context.Context, bool) = new(actor.System).TraceOf
@@ -614,6 +617,7 @@ func _() {
 	var _ entity.Config = app.Config{Entities: new(app.Config).Entities}.Entities
 	var _ func(context.Context) (*client.Client, error) = new(app.Config).Connect
 	var _ func(context.Context) error = new(app.Config).Run
+	var _ func(ctx context.Context, node *clusterd.Node) error = app.Config{OnStart: new(app.Config).OnStart}.OnStart
 	var _ func(entity.Caller) (http.Handler, error) = app.Config{HTTP: new(app.Config).HTTP}.HTTP
 	var _ int = app.Config{Shards: new(app.Config).Shards}.Shards
 	var _ postgres.Config = app.Config{Database: new(app.Config).Database}.Database
@@ -743,6 +747,7 @@ func _() {
 	var _ func() error = new(client.Client).Close
 	_ = client.Config{}
 	var _ []string = client.Config{Nodes: new(client.Config).Nodes}.Nodes
+	var _ bool = client.Config{DeriveTLS: new(client.Config).DeriveTLS}.DeriveTLS
 	var _ remote.Config = client.Config{Transport: new(client.Config).Transport}.Transport
 	var _ string = client.Config{ID: new(client.Config).ID}.ID
 	var _ string = client.Config{Name: new(client.Config).Name}.Name
@@ -781,6 +786,7 @@ func _() {
 	var _ []string = clusterd.Config{OptionalSettings: new(clusterd.Config).OptionalSettings}.OptionalSettings
 	var _ []string = clusterd.Config{Roles: new(clusterd.Config).Roles}.Roles
 	var _ []string = clusterd.Config{Seeds: new(clusterd.Config).Seeds}.Seeds
+	var _ bool = clusterd.Config{DeriveTLS: new(clusterd.Config).DeriveTLS}.DeriveTLS
 	var _ bool = clusterd.Config{FinalizeUpgrades: new(clusterd.Config).FinalizeUpgrades}.FinalizeUpgrades
 	var _ bool = clusterd.Config{FoundAlone: new(clusterd.Config).FoundAlone}.FoundAlone
 	var _ bool = clusterd.Config{NonVoting: new(clusterd.Config).NonVoting}.NonVoting
@@ -1930,6 +1936,7 @@ func _() {
 	var _ error = entity.ErrGap
 	var _ error = entity.ErrKeyReused
 	var _ error = entity.ErrPermanent
+	var _ error = entity.ErrPurged
 	var _ error = entity.ErrRejected
 	var _ error = entity.ErrRetryable
 	var _ error = entity.ErrUnknownOutcome
@@ -2010,9 +2017,11 @@ func _() {
 	_ = entityhttp.Config.Handler
 	_ = entityhttp.Config{}
 	var _ []string = entityhttp.Config{TrustedOrigins: new(entityhttp.Config).TrustedOrigins}.TrustedOrigins
+	var _ bool = entityhttp.Config{IgnoreUnknownFields: new(entityhttp.Config).IgnoreUnknownFields}.IgnoreUnknownFields
 	var _ bool = entityhttp.Config{PathFields: new(entityhttp.Config).PathFields}.PathFields
 	var _ func(entity.Caller, ...entityhttp.Route) (http.Handler, error) = new(entityhttp.Config).Handler
 	var _ func(r *http.Request) (who entity.Identity, id string, err error) = entityhttp.Config{Identify: new(entityhttp.Config).Identify}.Identify
+	var _ func(w http.ResponseWriter, r *http.Request, status int, code string, detail string, err error) = entityhttp.Config{WriteError: new(entityhttp.Config).WriteError}.WriteError
 	var _ int = entityhttp.Config{MaxStreams: new(entityhttp.Config).MaxStreams}.MaxStreams
 	var _ int = entityhttp.Config{MaxStreamsPerSubject: new(entityhttp.Config).MaxStreamsPerSubject}.MaxStreamsPerSubject
 	var _ map[error]int = entityhttp.Config{Status: new(entityhttp.Config).Status}.Status
@@ -2214,6 +2223,8 @@ func _() {
 	var _ func(context.Context) ([]string, error) = new(httpjson.Source).Discover
 	var _ http.Header = httpjson.Source{Header: new(httpjson.Source).Header}.Header
 	var _ string = httpjson.Source{URL: new(httpjson.Source).URL}.URL
+	var _ func(reflect.Type, reflect.Type) bool = jsoncheck.Calls
+	var _ func(reflect.Type, bool) error = jsoncheck.Type
 	_ = kubernetes.Account + ""
 	const _ = kubernetes.Account
 	var _ func(string) (*http.Client, error) = kubernetes.Client
@@ -3032,6 +3043,7 @@ func _() {
 	var _ bool = remote.Config{DisableBusyPoll: new(remote.Config).DisableBusyPoll}.DisableBusyPoll
 	var _ bool = remote.Config{Plaintext: new(remote.Config).Plaintext}.Plaintext
 	var _ func(ctx context.Context, address string) (net.Conn, error) = remote.Config{Dial: new(remote.Config).Dial}.Dial
+	var _ func(ctx context.Context, address string, ip string) (net.Conn, error) = remote.Config{DialRemembered: new(remote.Config).DialRemembered}.DialRemembered
 	var _ func(remote.Frame) = remote.Config{Dump: new(remote.Config).Dump}.Dump
 	var _ func(string) error = new(remote.Config).Check
 	var _ int = remote.Config{CompressBytes: new(remote.Config).CompressBytes}.CompressBytes
@@ -3116,6 +3128,7 @@ func _() {
 	var _ int = remote.PeerStats{Queued: new(remote.PeerStats).Queued}.Queued
 	var _ remote.Drops = remote.PeerStats{Dropped: new(remote.PeerStats).Dropped}.Dropped
 	var _ string = remote.PeerStats{Address: new(remote.PeerStats).Address}.Address
+	var _ string = remote.PeerStats{LookupError: new(remote.PeerStats).LookupError}.LookupError
 	var _ uint64 = remote.PeerStats{UID: new(remote.PeerStats).UID}.UID
 	_ = remote.RefusedError{}
 	var _ func() string = new(remote.RefusedError).Error
@@ -3486,6 +3499,9 @@ func _() {
 	var _ time.Duration = seedjoin.Config{Found: new(seedjoin.Config).Found}.Found
 	var _ time.Duration = seedjoin.Config{GiveUp: new(seedjoin.Config).GiveUp}.GiveUp
 	var _ time.Duration = seedjoin.Config{Retry: new(seedjoin.Config).Retry}.Retry
+	_ = seedjoin.Connected{}
+	var _ map[seedjoin.Connected]bool
+	var _ string = seedjoin.Connected{Address: new(seedjoin.Connected).Address}.Address
 	_ = seedjoin.DataConflict{}
 	var _ bool = seedjoin.DataConflict{Barred: new(seedjoin.DataConflict).Barred}.Barred
 	var _ map[seedjoin.DataConflict]bool
@@ -3837,6 +3853,7 @@ func _() {
 	var _ func(*clusterd.Node) []sharding.Timing = sharding.Timings
 	_ = sharding.WeightKey + ""
 	const _ = sharding.WeightKey
+	var _ func(actor.Supervisor) sharding.Option = sharding.WithSupervisor
 	var _ func(int) string = sim.Address
 	var _ func(int) string = sim.Alias
 	_ = sim.Config{New: new(sim.Config).New}.New
@@ -4528,6 +4545,7 @@ func _[M any]() {
 	_ = actor.Ref[M].System
 	_ = actor.Ref[M].Tell
 	_ = actor.Ref[M].With
+	_ = actor.Ref[M]{RefData: new(actor.Ref[M]).RefData}.RefData
 	_ = actor.Ref[M]{}
 	var _ func() *actor.System = new(actor.Ref[M]).System
 	var _ func() *actor2.PID = new(actor.Ref[M]).PID
@@ -4758,6 +4776,7 @@ func _[Req any, Res any, S any]() {
 
 func _[Req any, Res any]() {
 	var _ func(string, int, func(ctx context.Context, via entity.Caller, id string, req Req, opts ...entity.CallOption) (Res, error)) entityhttp.Route = entityhttp.Call[Req, Res]
+	var _ func(string, func(ctx context.Context, via entity.Caller, id string, req Req) (Res, error)) entityhttp.Route = entityhttp.Read[Req, Res]
 }
 
 func _[Req any, S any]() {
@@ -4848,6 +4867,10 @@ func _[S any]() {
 	var _ string = entity.View[S]{ID: new(entity.View[S]).ID}.ID
 	var _ func(string, *entity.Kind[S]) entityhttp.Route = entityhttp.Events[S]
 	var _ func(*entitytest.Kit, *entity.Kind[S], string) *S = entitytest.State[S]
+	_ = sharding.Movable[S]{}
+	var _ S = sharding.Movable[S]{State: new(sharding.Movable[S]).State}.State
+	var _ func() (proto.Message, error) = new(sharding.Movable[S]).Snapshot
+	var _ func(proto.Message) error = new(sharding.Movable[S]).Restore
 }
 
 func _[Stored any, S any]() {
@@ -4861,6 +4884,7 @@ func _[T any, M any]() {
 func _[T any]() {
 	var _ func(...string) entity.KindOption = entity.DropFields[T]
 	var _ func([]T) iter.Seq[*T] = member.Each[T]
+	var _ func(string) error = remote.RegisterType[T]
 }
 
 func _[Tx context.Context]() {
@@ -4879,6 +4903,7 @@ func _[V any, S any]() {
 	_ = entity.Index[V, S].Allow
 	_ = entity.Index[V, S].Handle
 	_ = entity.Index[V, S]{}
+	var _ entity.Query[entity.None, int, entity.None] = entity.Index[V, S]{Count: new(entity.Index[V, S]).Count}.Count
 	var _ entity.Query[entity.Span[string], []entity.Item[string, V], entity.None] = entity.Index[V, S]{List: new(entity.Index[V, S]).List}.List
 	var _ func(func(*entity.View[entity.None]) error) entity.Handler = new(entity.Index[V, S]).Allow
 	var _ func(func(id string, state *S) (group string, order string, value V)) entity.Handler = new(entity.Index[V, S]).Handle

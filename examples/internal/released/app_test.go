@@ -29,6 +29,7 @@ func TestSystemApp(t *testing.T) {
 		var access struct{ Token string }
 		must(t, json.Unmarshal(text, &access))
 		startApp(t, dir).depositAndKill(access.Token, 2)
+		startApp(t, t.TempDir(), "PANDO_DEVELOPMENT=1", "PANDO_DIR="+filepath.Join(dir, "data")).depositAndKill(access.Token, 3)
 		startProductionApp(t, dir).depositAndKill(adminToken, 2)
 	})
 }

@@ -40,6 +40,14 @@
 //
 // All their typed data also has purged entities, a reused ID, and the types of the fields.
 //
+// Releases since 5c2c2262 also have:
+//
+//	plain.txt           plain Go values and refs, as messages, states of Movable and publications
+//	actor-routes.txt    like routes.txt, for a node without a store
+//	cluster-routes.txt  the routes of the sample cluster
+//
+// All their typed data also has an empty reply that a purge has kept, and their cql.zip has tuning options.
+//
 // The stored data of 0c22e17 is tested in examples/kv, and the routes of the chat in examples/chat.
 //
 // Except for the samples, data is written and read in virtual time, so the date has no effect on timers
@@ -49,7 +57,8 @@
 //
 // Add the commit to protocolOf, its new programs to commands, and its new routes to adminRequests or
 // typedRequests. Make typedApp store each new kind of data, and check that only for the releases that have
-// it, as with hasShelves. Then run the following, with PostgreSQL installed and pg_dump in PATH:
+// it, as with hasShelves. Add each new kind of message to plainCases. Then run the following, with
+// PostgreSQL installed and pg_dump in PATH:
 //
 //	examples/internal/released/record COMMIT
 //

@@ -35,8 +35,13 @@ func (app *typedApp) visitorHandlers() []entity.Handler {
 	}
 }
 
-// writePurges leaves a purged entity, and one that has purged itself and whose ID has a new owner.
+// writePurges leaves a purged entity, one that has purged itself and whose ID has a new owner, and one whose
+// purge has kept an empty reply.
 func (c *cluster) writePurges(group string) {
+	must(c.T, dropVisitor.Call(c.T.Context(), c.Node(1), group+"kept", entity.None{}, entity.Key("drop")))
+	c.wantVisit(group+"kept", "a", "a", nil)
+	must(c.T, visitors.Purge(c.T.Context(), c.Node(1), group+"kept"))
+	c.wantVisit(group+"kept", "b", "b", nil)
 	c.wantVisit(group+"purged", "a", "a", nil)
 	must(c.T, visitors.Purge(c.T.Context(), c.Node(1), group+"purged"))
 	c.wantVisit(group+"reused", "a", "a", nil)
@@ -45,10 +50,14 @@ func (c *cluster) writePurges(group string) {
 
 // checkPurges repeats keyed calls, so it has no effect after its first time.
 func (c *cluster) checkPurges(group string) {
+	if c.typed.keepsEmpty {
+		must(c.T, dropVisitor.Call(c.T.Context(), c.Node(1), group+"kept", entity.None{}, entity.Key("drop")))
+		c.wantVisit(group+"kept", "b", "b", nil) // the command would have purged this reply if it had run again
+	}
 	must(c.T, dropVisitor.Call(c.T.Context(), c.Node(1), group+"reused", entity.None{}, entity.Key("drop")))
 	c.wantVisit(group+"reused", "b", "b", nil)
 	for id, want := range map[string]string{group + "purged": "", group + "reused": "b"} {
-		c.wantVisit(id, "a", "", entity.ErrUnknownOutcome)
+		c.wantVisit(id, "a", "", entity.ErrPurged)
 		got := ""
 		for r, err := range visitors.History(c.T.Context(), c.Node(1), id) {
 			must(c.T, err)

@@ -17,6 +17,8 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 )
@@ -30,7 +32,11 @@ var adminRequests = []string{
 	"POST /shutdown?dry-run=true", "POST /recover?dry-run=true", "POST /yield?dry-run=true",
 	"POST /move?dry-run=true&shard=0&to=n2:1", "POST /loglevel?level=warn", "POST /backup?store=durable",
 	"GET /safe-to-stop?member=n2:1&wait=1s", "POST /backup-cluster?dry-run=true", "GET /debug/pprof/goroutine",
+	"POST /drain?dry-run=true&at=n2:1",
 }
+
+// actorRequests are for a node without a store.
+var actorRequests = []string{"GET /metrics", "GET /overview", "GET /safe-to-stop", "POST /drain"}
 
 // typedRequests are for a node with typed entities. PARKED stands for the ID of a parked send, REVISION
 // for the revision of a state, and FAILING for the record at which the projection has stopped. NEXT_ID and
@@ -45,7 +51,7 @@ var typedRequests = []string{
 	"POST /replace-state?dry-run=true&kind=page&id=city&version=2&revision=REVISION&state={}",
 	"POST /cancel?dry-run=true&kind=page&id=timers&name=a", "POST /delete?dry-run=true&kind=page&id=city",
 	"POST /delete-item?dry-run=true&kind=shelf&id=items&map=numbered&key=2", "POST /clear-map?dry-run=true&kind=shelf&id=items&map=named",
-	"GET /list?kind=page&prefix=s&limit=1", "GET /list?kind=page&after=NEXT_ID",
+	"GET /list?kind=page&prefix=s&limit=1", "GET /list?kind=page&after=NEXT_ID", "GET /list?kind=page&states=true",
 	"GET /dump?kind=page&id=timers", "GET /dump?kind=page&id=timers&after=NEXT_RECORD",
 	"GET /dump?kind=shelf&id=items&map=numbered&reverse=true&limit=1", "GET /dump?kind=shelf&id=signed&history=true",
 	"POST /purge?dry-run=true&kind=page&id=city", `POST /purge?dry-run=true&kind=page&ids=["city","task"]`,
@@ -94,6 +100,21 @@ func TestTypedAdminRoutes(t *testing.T) {
 	checkProperties(t, "typed-routes.txt", lines)
 }
 
+// TestActorAdminRoutes is like TestAdminRoutes for a cluster of actors.
+func TestActorAdminRoutes(t *testing.T) {
+	var lines []string
+	host := func(int) clusterd.Config { return clusterd.Config{Services: []clusterd.Service{sharding.Host(echoes)}} }
+	clustertest.Run(t, nodeCount, host, func(k *clustertest.Kit) {
+		c := &cluster{Kit: k}
+		send := c.startAdmin(1)
+		c.startAdmin(2)
+		c.startAdmin(3)
+		c.startEchoes()
+		lines = describeRequests(c.T, actorRequests, send)
+	})
+	checkProperties(t, "actor-routes.txt", lines)
+}
+
 // checkProperties checks that each line of the named file is among the present lines.
 func checkProperties(t *testing.T, name string, present []string) {
 	forEachRelease(t, name, func(*testing.T) []byte {
@@ -122,11 +143,7 @@ func describeRoutes(t *testing.T) (lines []string) {
 		c.startAdmin(2)
 		c.startAdmin(3)
 		c.writeReplicated()
-		for id := range 100 { // enough for every node to host some
-			_, err := actor.Ask[*text](c.T.Context(), sharding.Ref(c.Node(1), echoes, fmt.Sprint(id)).With(wrapperspb.String("")).Within(time.Minute))
-			must(c.T, err)
-		}
-		time.Sleep(time.Minute) // until nothing moves
+		c.startEchoes()
 		for _, route := range indexLine.FindAllString(send("GET /").Body.String(), -1) {
 			route = strings.ReplaceAll(route, "{name...}", "goroutine")
 			if *recording != "" && !slices.ContainsFunc(slices.Concat(adminRequests, typedRequests), func(r string) bool { return strings.HasPrefix(r+"?", route+"?") }) {
@@ -136,6 +153,14 @@ func describeRoutes(t *testing.T) (lines []string) {
 		lines = describeRequests(c.T, adminRequests, send)
 	})
 	return lines
+}
+
+func (c *cluster) startEchoes() {
+	for id := range 100 { // enough for every node to host some
+		_, err := actor.Ask[*text](c.T.Context(), sharding.Ref(c.Node(1), echoes, fmt.Sprint(id)).With(wrapperspb.String("")).Within(time.Minute))
+		must(c.T, err)
+	}
+	time.Sleep(time.Minute) // until nothing moves
 }
 
 func describeRequests(t *testing.T, requests []string, send func(string) *httptest.ResponseRecorder) (lines []string) {

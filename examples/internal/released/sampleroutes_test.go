@@ -53,21 +53,34 @@ var durableChatRequests = []sampleRequest{
 	{"HEAD /api/openapi.json", "", http.StatusOK}, // package entityhttp tests the document
 }
 
+// clusterRequests use every route of the sample.
+var clusterRequests = []sampleRequest{
+	{"POST /polls/lunch/soup", "", http.StatusOK},
+	{"GET /polls/lunch/soup", "", http.StatusOK},
+	{"GET /greetings", "", http.StatusOK},
+}
+
 func TestSystemOrdersRoutes(t *testing.T) {
 	longOnly(t)
 	ports := proctest.Ports(t, 3)
-	checkSampleRoutes(t, "orders", ordersRequests, ports, "-admin", ports[2])
+	checkSampleRoutes(t, "orders", ordersRequests, ports, "-postgres", postgrestest.Database(t), "-admin", ports[2])
 }
 
 func TestSystemDurableChatRoutes(t *testing.T) {
 	longOnly(t)
-	checkSampleRoutes(t, "durablechat", durableChatRequests, proctest.Ports(t, 2))
+	checkSampleRoutes(t, "durablechat", durableChatRequests, proctest.Ports(t, 2), "-postgres", postgrestest.Database(t))
 }
 
-// checkSampleRoutes is like TestAdminRoutes for a sample. It uses PostgreSQL, with which one node is enough.
+func TestSystemClusterRoutes(t *testing.T) {
+	longOnly(t)
+	checkSampleRoutes(t, "cluster", clusterRequests, proctest.Ports(t, 2))
+}
+
+// checkSampleRoutes is like TestAdminRoutes for a sample. It starts one node, so a sample that stores data needs
+// PostgreSQL.
 func checkSampleRoutes(t *testing.T, name string, requests []sampleRequest, ports []string, flags ...string) {
-	flags = append(flags, "-postgres", postgrestest.Database(t), "-listen", ports[0], "-seeds", ports[0], "-http", ports[1])
-	proctest.StartCommand(t, exec.Command(build(t, "examples/"+name), flags...)).Says(time.Minute, "serving http://")
+	flags = append(flags, "-listen", ports[0], "-seeds", ports[0], "-http", ports[1])
+	proctest.StartCommand(t, exec.Command(build(t, "examples/"+name), flags...))
 	var lines []string
 	for _, r := range requests {
 		for _, property := range r.describe(t, ports[1]) {
@@ -86,7 +99,9 @@ func (r sampleRequest) describe(t *testing.T, address string) (properties []stri
 		must(t, err)
 		request.Header.Set("Idempotency-Key", target)
 		response, err := (&http.Client{Timeout: time.Minute}).Do(request)
-		must(t, err)
+		if err != nil {
+			return err
+		}
 		defer response.Body.Close()
 		if response.StatusCode != r.status {
 			body, _ := io.ReadAll(response.Body) // only for the message

@@ -147,6 +147,7 @@ var cqlSample = sample{
 		"INSERT INTO shop.types (a, b, c, d, e, f, g, h, i, j, k, l, m) VALUES ('a', -2, 0xff00, true, '2026-01-02', 0.5, '127.0.0.1', 8, '10:00:00', now(), 11, uuid(), 'ü')",
 		"CREATE TABLE shop.dropped (id int PRIMARY KEY, name text)",
 		"DROP TABLE shop.dropped",
+		"CREATE TABLE shop.tuned (id int PRIMARY KEY, name text) WITH gc_grace_seconds = 60 AND compaction = {'class': 'LeveledCompactionStrategy'}",
 	},
 	reads: []string{
 		"SELECT keyspace_name, replication FROM system_schema.keyspaces WHERE keyspace_name = 'shop'",
@@ -156,6 +157,7 @@ var cqlSample = sample{
 		"SELECT at, item, price, WRITETIME(item) FROM shop.carts WHERE user = 'ada'",
 		"SELECT item FROM shop.carts WHERE user = 'ada' AND at > 1000",
 		"SELECT * FROM shop.types WHERE a = 'a' AND b = -2",
+		"SELECT gc_grace_seconds, compaction FROM system_schema.tables WHERE keyspace_name = 'shop' AND table_name = 'tuned'",
 	},
 	query: func(address, statement string) (string, error) {
 		cells, err := cqlclient.Query(address, statement)

@@ -131,4 +131,7 @@ func (c *cluster) wantRoom(room string, want ...string) {
 		got = append(got, entry.Value)
 	}
 	equal(c.T, "index of "+room, got, want)
+	count, err := byRoom.Count.Call(c.T.Context(), c.Node(1), room, entity.None{})
+	must(c.T, err)
+	equal(c.T, "count of "+room, count, len(want))
 }

@@ -142,7 +142,7 @@ func (c *cluster) writeAll(finalized bool) {
 }
 
 // protocolOf has the highest protocol version of each release with recorded stores.
-var protocolOf = map[string]int{"4e52676e": 2, "cdf0e026": 3, "92301c92": 4, "28916f2e": 4}
+var protocolOf = map[string]int{"4e52676e": 2, "cdf0e026": 3, "92301c92": 4, "28916f2e": 4, "5c2c2262": 4}
 
 // checkAll runs a cluster on the data of the release after which the test is named. Another cluster runs
 // on a copy and finalizes the upgrade, and others have programs with a changed field.

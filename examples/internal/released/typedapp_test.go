@@ -64,6 +64,7 @@ type typedApp struct {
 	upgraded   bool
 	hasShelves bool // whether it uses the features of protocol version 4
 	hasPurges  bool // whether it purges entities, and the types of its fields are recorded
+	keepsEmpty bool // whether its purges have kept the empty replies
 	change     priceChange
 	stalled    atomic.Bool // whether the projections fail, which leaves records in the feeds
 
@@ -74,7 +75,7 @@ type typedApp struct {
 
 // recordingApp returns the program with which the newest release writes its data.
 func recordingApp() *typedApp {
-	return &typedApp{hasShelves: true, hasPurges: true, events: map[string][]string{}, states: map[string]string{}}
+	return &typedApp{hasShelves: true, hasPurges: true, keepsEmpty: true, events: map[string][]string{}, states: map[string]string{}}
 }
 
 // upgradedApp returns the program that opens the data of a release.
@@ -82,6 +83,7 @@ func upgradedApp(release string) *typedApp {
 	app := recordingApp()
 	app.upgraded, app.hasShelves = true, protocolOf[release] >= 4
 	app.hasPurges = app.hasShelves && release != "92301c92"
+	app.keepsEmpty = app.hasPurges && release != "28916f2e"
 	return app
 }
 
