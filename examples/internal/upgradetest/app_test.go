@@ -14,8 +14,11 @@ import (
 // TestSystemUpgradeApp replaces three nodes of package app in turn, and rolls one back. They keep their
 // environments, and derive their certificates from the secret.
 func TestSystemUpgradeApp(t *testing.T) {
-	released, present := buildOrders(t, newest)
-	t.Parallel()
+	fromEach(t, []release{release5, newest}, rollAppOnEachBackend)
+}
+
+func rollAppOnEachBackend(t *testing.T, from, to build) {
+	released, present := from.program("orders"), to.program("orders")
 	t.Run("embedded", func(t *testing.T) {
 		dir := t.TempDir()
 		rollApp(newShop(t), released, present, func(node int, seeds []string) []string {

@@ -20,6 +20,7 @@ import (
 // The programs that the tests run. Those in testdata always have their present source, and are built
 // against the library of each release.
 const (
+	actorsProgram      = "./examples/internal/upgradetest/testdata/actors"
 	chatProgram        = "./examples/chat"
 	cqlProgram         = "./examples/cql"
 	durableChatProgram = "./examples/durablechat"
@@ -40,9 +41,10 @@ var (
 	release3 = newRelease("cdf0e0267785a60fb7f39a001f602f7886b1c7eb", 3, chatProgram, cqlProgram, kvProgram, timersProgram, typedProgram, ordersProgram)
 	release4 = newRelease("92301c92b2a5b0ea6ab204c76dfc9f54132c22d2", 4, chatProgram, cqlProgram, kvProgram, timersProgram, typedProgram, ordersProgram, durableChatProgram)
 	release5 = newRelease("28916f2ef4b10c841252f7fed39a8a167490f1ca", 4, release4.programs...)
+	release6 = newRelease("5c2c2262cae031032222f78ee4e107fb47ebadb9", 4, append(slices.Clone(release5.programs), actorsProgram)...)
 
 	// releases are all releases, oldest first.
-	releases = []release{release1, release2, release3, release4, release5}
+	releases = []release{release1, release2, release3, release4, release5, release6}
 	newest   = releases[len(releases)-1]
 )
 
@@ -67,11 +69,15 @@ func releasesWith(program string) []release {
 	return slices.DeleteFunc(slices.Clone(releases), func(r release) bool { return !slices.Contains(r.programs, program) })
 }
 
-// oldestAndNewest returns the first and the last release that have a program, so that its tests do not
-// take longer with each release.
-func oldestAndNewest(program string) []release {
+// milestones returns the first and the last release that have a program, so that its tests do not take longer
+// with each release. It also keeps release5, the last one whose nodes know nothing of drains, pinned slots and
+// the separate lanes for replies and services.
+func milestones(program string) []release {
 	all := releasesWith(program)
-	return slices.Delete(all, 1, max(1, len(all)-1))
+	first := all[0].commit
+	return slices.DeleteFunc(all, func(r release) bool {
+		return r.commit != first && r.commit != release5.commit && r.commit != newest.commit
+	})
 }
 
 // fromEach runs a test in parallel for each of some releases.

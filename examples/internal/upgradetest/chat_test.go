@@ -16,7 +16,7 @@ const rooms = 6
 // TestSystemUpgradeChat rolls the chat forward and back. In each room two users talk,
 // one with the released client and one with the present one; at each step somebody new
 // comes and reads what was said.
-func TestSystemUpgradeChat(t *testing.T) { fromEach(t, oldestAndNewest(chatProgram), rollChat) }
+func TestSystemUpgradeChat(t *testing.T) { fromEach(t, milestones(chatProgram), rollChat) }
 
 func rollChat(t *testing.T, from, to build) {
 	c := newCluster(t, "chat", func(c *cluster, node int) []string { return []string{"-http", c.public[node]} }, membersSettled)

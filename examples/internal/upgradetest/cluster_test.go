@@ -26,7 +26,8 @@ type cluster struct {
 	sample         string
 	listen, public []string // addresses: for the other nodes, for users
 	flags          func(c *cluster, node int) []string
-	settled        func(c *cluster) error // nil once everything is served
+	env            func(node int) []string // if set, it replaces all flags
+	settled        func(c *cluster) error  // nil once everything is served
 	process        [nodes]*proctest.Process
 	runs           [nodes]build
 	begun          time.Time
@@ -42,8 +43,13 @@ func newCluster(t *testing.T, sample string, flags func(c *cluster, node int) []
 // start starts a node, which joins.
 func (c *cluster) start(node int, b build) {
 	c.t.Helper()
-	args := append([]string{"node", "-until-eof", "-listen", c.listen[node], "-seeds", strings.Join(c.listen[:2], ",")}, c.flags(c, node)...)
-	cmd := exec.Command(b.program(c.sample), args...)
+	cmd := exec.Command(b.program(c.sample), "node")
+	if c.env != nil {
+		cmd.Env = c.env(node)
+	} else {
+		cmd.Args = append(cmd.Args, "-until-eof", "-listen", c.listen[node], "-seeds", strings.Join(c.listen[:2], ","))
+		cmd.Args = append(cmd.Args, c.flags(c, node)...)
+	}
 	if _, err := cmd.StdinPipe(); err != nil { // it ends with this process, however that ends
 		c.t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 
 // TestSystemUpgradeCQL rolls the CQL server forward and back, and with it the ring and replicated
 // data. After each step it creates a table, every node writes to it, and every node reads all tables.
-func TestSystemUpgradeCQL(t *testing.T) { fromEach(t, oldestAndNewest(cqlProgram), rollCQL) }
+func TestSystemUpgradeCQL(t *testing.T) { fromEach(t, milestones(cqlProgram), rollCQL) }
 
 func rollCQL(t *testing.T, from, to build) {
 	dir := t.TempDir()

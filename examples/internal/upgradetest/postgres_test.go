@@ -62,7 +62,7 @@ func TestSystemUpgradePostgresSchema(t *testing.T) {
 // TestSystemUpgradePostgresStart rolls the sample orders forward and back. Its nodes have only the URL of
 // the database, through which they find each other and share the secret of their certificates.
 func TestSystemUpgradePostgresStart(t *testing.T) {
-	fromEach(t, []release{release4, newest}, rollPostgresStart)
+	fromEach(t, []release{release4, release5, newest}, rollPostgresStart)
 }
 
 func rollPostgresStart(t *testing.T, from, to build) {

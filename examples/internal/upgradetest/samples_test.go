@@ -14,7 +14,7 @@ import (
 // TestSystemUpgradeSampleFlags replaces the three embedded nodes of each sample in turn, and rolls one back.
 // They keep their command lines and directories.
 func TestSystemUpgradeSampleFlags(t *testing.T) {
-	fromEach(t, oldestAndNewest(durableChatProgram), rollSamples)
+	fromEach(t, milestones(durableChatProgram), rollSamples)
 }
 
 func rollSamples(t *testing.T, from, to build) {

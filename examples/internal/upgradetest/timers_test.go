@@ -11,7 +11,7 @@ import (
 // TestSystemUpgradeTimers rolls a cluster that the release has finalized forward and back, while durable
 // timers and sends run. The nodes call FinalizeUpgrade at each start, except the last one to be
 // upgraded, whose call would end the upgrade.
-func TestSystemUpgradeTimers(t *testing.T) { fromEach(t, oldestAndNewest(timersProgram), rollTimers) }
+func TestSystemUpgradeTimers(t *testing.T) { fromEach(t, milestones(timersProgram), rollTimers) }
 
 func rollTimers(t *testing.T, from, to build) {
 	c := newTimers(t)

@@ -166,9 +166,13 @@ func (c *typedCluster) checkFinalized() error {
 	return nil
 }
 
-// startTypedClient starts a load. The result makes the client check the effects of all its calls so far.
 func (c *typedCluster) startTypedClient(name string, b build) (check func()) {
 	cmd := exec.Command(b.program("typed"), append([]string{"client", fmt.Sprint("-protocol4=", c.protocol4), name}, c.listen...)...)
+	return c.startCheckingClient(name, cmd)
+}
+
+// startCheckingClient starts a load. The result makes the client check the effects of all its calls so far.
+func (c *cluster) startCheckingClient(name string, cmd *exec.Cmd) (check func()) {
 	requests, err := cmd.StdinPipe()
 	if err != nil {
 		c.t.Fatal(err)
