@@ -60,7 +60,13 @@
 //	PANDO_TOKEN        Admin.Token
 //	PANDO_PROBES       Admin.ProbeAddress
 //
-// PANDO_ADMIN_PLAINTEXT=1 sets Admin.Plaintext. Both switches accept 1, true, 0 and false.
+// These switches, like PANDO_DEVELOPMENT, accept 1, true, 0 and false:
+//
+//	PANDO_ADMIN_PLAINTEXT  Admin.Plaintext
+//	PANDO_EXISTING         Embedded.Existing
+//	PANDO_KEEP_MAJORITY    Embedded.KeepMajority
+//
+// Connect ignores the last two. A node on PostgreSQL or without a store ignores them with a warning.
 //
 // PANDO_POSTGRES_FILE and PANDO_TOKEN_FILE name files that hold the values, and are read once. Seeds and
 // secrets are separated by commas or white space. White space around a value is ignored. An empty variable

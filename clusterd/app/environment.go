@@ -30,11 +30,13 @@ const (
 
 	envDevelopment    = "PANDO_DEVELOPMENT"
 	envAdminPlaintext = "PANDO_ADMIN_PLAINTEXT"
+	envExisting       = "PANDO_EXISTING"
+	envKeepMajority   = "PANDO_KEEP_MAJORITY"
 )
 
 var variables = []string{
-	envAddress, envAdmin, envAdminPlaintext, envDevelopment, envDir, envHTTP, envName, envPostgres, envPostgres + fileSuffix, envProbes,
-	envSecret, envSecret + fileSuffix, envSeeds, envToken, envToken + fileSuffix,
+	envAddress, envAdmin, envAdminPlaintext, envDevelopment, envDir, envExisting, envHTTP, envKeepMajority, envName,
+	envPostgres, envPostgres + fileSuffix, envProbes, envSecret, envSecret + fileSuffix, envSeeds, envToken, envToken + fileSuffix,
 }
 
 // maxFileBytes bounds what is read of a file, which may be a device.
@@ -64,11 +66,18 @@ func (env environment) checkNames() error {
 			faults = append(faults, fmt.Errorf("unknown variable %q; want one of %s", name, strings.Join(variables, ", ")))
 		case env[name] != "" && env[name+fileSuffix] != "":
 			faults = append(faults, fmt.Errorf("%s and %s are both set; unset one", name, name+fileSuffix))
-		case (name == envDevelopment || name == envAdminPlaintext) && !env.isOn(name) && !env.isOff(name):
-			faults = append(faults, fmt.Errorf("%s: want 1 or 0, without quotes", name))
+		case name == envDevelopment || name == envAdminPlaintext:
+			faults = append(faults, env.checkSwitch(name))
 		}
 	}
 	return errors.Join(faults...)
+}
+
+func (env environment) checkSwitch(name string) error {
+	if env.isOn(name) || env.isOff(name) {
+		return nil
+	}
+	return fmt.Errorf("%s: want 1 or 0, without quotes", name)
 }
 
 // isServiceLink reports whether Kubernetes has set a variable, as it does for a Service named pando-db.

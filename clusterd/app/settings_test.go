@@ -1,6 +1,7 @@
 package app
 
 import (
+	"log/slog"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -33,6 +34,7 @@ func TestWrongEnvironmentIsRefused(t *testing.T) {
 		"development on a database": {onPostgres + "PANDO_DEVELOPMENT=1", "PANDO_DEVELOPMENT: combined"},
 		"development is off":        {"PANDO_DEVELOPMENT=0 PANDO_DIR=/data PANDO_HTTP=:80", "PANDO_DIR: PANDO_HTTP: PANDO_DEVELOPMENT=1"},
 		"malformed switches":        {`PANDO_DEVELOPMENT="1" PANDO_ADMIN_PLAINTEXT=no`, "PANDO_DEVELOPMENT: PANDO_ADMIN_PLAINTEXT:"},
+		"malformed store switches":  {onMachines + "PANDO_EXISTING=yes PANDO_KEEP_MAJORITY='1'", "PANDO_EXISTING: PANDO_KEEP_MAJORITY:"},
 		"public admin service":      {onMachines + "PANDO_ADMIN=:7080", "PANDO_ADMIN: PANDO_ADMIN_PLAINTEXT=1"},
 		"empty URL":                 {"PANDO_POSTGRES= PANDO_TOKEN=" + token, "PANDO_POSTGRES: empty"},
 		"empty seeds":               {"PANDO_SEEDS=,", "PANDO_SEEDS: empty"},
@@ -110,5 +112,43 @@ func TestLeaveTimeoutFitsTheDrain(t *testing.T) {
 		if err != nil || c.Admin.Drain != max(drain, defaultDrain) || c.Cluster.LeaveTimeout <= 2*c.Admin.Drain {
 			t.Errorf("Drain %v: got Drain %v, LeaveTimeout %v and error %v", drain, c.Admin.Drain, c.Cluster.LeaveTimeout, err)
 		}
+	}
+}
+
+func TestStoreSwitches(t *testing.T) {
+	const existing, keep = "PANDO_EXISTING=1 ", "PANDO_KEEP_MAJORITY=true "
+	for name, c := range map[string]struct {
+		service        Config
+		env            string
+		client         bool
+		existing, keep bool
+		warnings       int
+	}{
+		"default":          {service: shop, env: onMachines},
+		"off":              {service: shop, env: onMachines + "PANDO_EXISTING=0 PANDO_KEEP_MAJORITY="},
+		"existing":         {service: shop, env: onMachines + existing, existing: true},
+		"keep majority":    {service: shop, env: onMachines + keep, keep: true},
+		"development":      {service: shop, env: existing + keep, existing: true, keep: true},
+		"database":         {service: shop, env: onPostgres + existing + keep, warnings: 2},
+		"database and off": {service: shop, env: onPostgres + "PANDO_EXISTING=0"},
+		"actors":           {service: Config{Name: "chat"}, env: onMachines + existing + keep + "PANDO_DIR=", warnings: 2},
+		"client":           {service: shop, env: onMachines + existing + "PANDO_KEEP_MAJORITY=yes", client: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var log strings.Builder
+			c.service.Cluster.Logger = slog.New(slog.NewTextHandler(&log, nil))
+			complete := c.service.forNode
+			if c.client {
+				complete = c.service.forClient
+			}
+			got, err := complete(parseEnvironment(strings.Fields(c.env)))
+			check(t, err)
+			if e := got.Embedded; e.Existing != c.existing || e.KeepMajority != c.keep {
+				t.Errorf("got Existing %t and KeepMajority %t, want %t and %t", e.Existing, e.KeepMajority, c.existing, c.keep)
+			}
+			if n := strings.Count(log.String(), "level=WARN"); n != c.warnings {
+				t.Errorf("got %d warnings, want %d: %s", n, c.warnings, &log)
+			}
+		})
 	}
 }

@@ -36,6 +36,20 @@ type Config struct {
 	// With Symmetric, and no more seeds than Expect, they first wait up to two minutes for absent seeds.
 	// Zero: Replicas.
 	Expect int
+	// Existing declares that the cluster's store exists, so this node never helps to create a new one:
+	// while it is a member, hosts without data wait, and are not ready. It still joins the store, also
+	// with an empty directory, and starts from a restored backup. Set it on all hosts after the first
+	// start. Other members see the setting as the key "durable.existing" in the node's metadata.
+	Existing bool
+	// KeepMajority keeps a leave from removing a replica that has no replacement. A shard that loses its
+	// majority then pauses until a node returns, as after a crash. Without it, such a shard shrinks, and
+	// the last of three nodes acknowledges writes alone.
+	//
+	// It applies only while all hosts have it, is meant for three or more, and has no effect on a store
+	// in memory. Writes at [All] wait for a host that has left until it returns or is replaced. Saves from
+	// Stopped need a majority too, so stop a whole cluster with pandoctl shutdown or Node.Shutdown. Other
+	// members see the setting as the key "durable.keep-majority" in the node's metadata.
+	KeepMajority bool
 	// Rebuild is how long a host that has left or crashed keeps its replicas before they are rebuilt on
 	// other hosts. A restart that takes less time moves no replica. Zero: 15 s.
 	Rebuild time.Duration

@@ -43,6 +43,8 @@ type Config struct {
 	Host             bool // this node stores shards; otherwise it only routes messages
 	Store            store.Store
 	Standby          bool
+	Existing         bool
+	KeepMajority     bool
 	Replicas, Expect int
 	Rebuild          time.Duration
 	MemoryLimit      int64

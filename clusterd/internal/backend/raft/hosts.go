@@ -58,6 +58,7 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 		}
 		h := planner.Host{ID: id, Node: m.Node, Zone: m.Info.Zone, Leaving: m.Status == member.Leaving, Standby: isStandby(m), UpNumber: m.UpNumber, Version: m.Info.Version}
 		h.Recovers, h.KnowsFitness = m.Info.Protocol > 1, m.Info.Protocol >= typed.Protocol4
+		h.Existing, h.KeepMajority = hasSetting(m, existingKey), hasSetting(m, KeepMajorityKey)
 		h.LeaveTime = max(dr.cfg.Timing.Leave, m.Info.Leaving-member.RoundLeaving(1)) // it was rounded up by at most one step
 		c.Hosts = append(c.Hosts, h)
 	}
@@ -108,11 +109,17 @@ func isHost(m clusterd.Member) bool {
 	return ok
 }
 
-// standbyKey is in the metadata of a host that is never a primary.
-const standbyKey = ServiceName + ".standby"
+// These keys are in the metadata of a host that has the setting of the same name.
+const (
+	standbyKey      = ServiceName + ".standby"
+	existingKey     = ServiceName + ".existing"
+	KeepMajorityKey = ServiceName + ".keep-majority"
+)
 
-func isStandby(m clusterd.Member) bool {
-	return slices.ContainsFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == standbyKey })
+func isStandby(m clusterd.Member) bool { return hasSetting(m, standbyKey) }
+
+func hasSetting(m clusterd.Member, key string) bool {
+	return slices.ContainsFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == key })
 }
 
 // addresses returns the addresses of the stores that have not been replaced.

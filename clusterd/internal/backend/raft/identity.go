@@ -68,6 +68,9 @@ func (dr *Driver) coordinateIdentity(now time.Time, self member.Node) {
 		hosts = append(hosts, h.Node)
 	}
 	step := dr.bootstrap.round.Next(hosts, dr.cfg.Expect)
+	if step.Action != identity.Ask && !step.Record.GetOpen() && dr.forbidsNewStore() != "" {
+		return
+	}
 	switch step.Action {
 	case identity.Done:
 		dr.bootstrap.settled = true
@@ -76,6 +79,7 @@ func (dr *Driver) coordinateIdentity(now time.Time, self member.Node) {
 			return
 		}
 		step.Record = dr.newIdentity()
+		dr.log.Warn("creating a new, empty store because no member has data", "store", planner.FormatID(step.Record.GetId()))
 	case identity.Commit:
 		step.Record, step.To = proto.CloneOf(step.Record), []member.Node{self}
 		step.Record.Open = true
@@ -109,7 +113,10 @@ func (dr *Driver) awaitHosts(now time.Time) {
 		return // this node is not Up yet, and the cluster may already have a store
 	}
 	why := ""
-	if f.identity == nil && n < want {
+	if by := dr.forbidsNewStore(); by != "" && !f.identity.GetOpen() {
+		why = fmt.Sprintf("no member is known to have data, and %s forbids a new store with Existing (PANDO_EXISTING): "+
+			"start a node that has the data, or restore a backup; unset it only for a first start", by)
+	} else if f.identity == nil && n < want {
 		why = fmt.Sprintf("there are %d of the %d nodes that form a new store: start the others", n, want)
 		if len(dr.membership.members) >= n { // some members have no store
 			why += "; for a rolling upgrade, see docs/operations/upgrading.md#adding-typed-entities-to-an-existing-cluster"
@@ -130,6 +137,16 @@ func (dr *Driver) awaitHosts(now time.Time) {
 		f.warnAt = now.Add(hostsWarningInterval)
 	}
 	f.tooFewHosts = short
+}
+
+// forbidsNewStore returns the address of a host with Config.Existing, or "".
+func (dr *Driver) forbidsNewStore() string {
+	for _, h := range dr.membership.Hosts {
+		if h.Existing {
+			return h.Node.Address
+		}
+	}
+	return ""
 }
 
 // seedWait is how long a new store waits for absent seeds, once it has enough hosts.
@@ -187,6 +204,8 @@ func (dr *Driver) acceptIdentity(now time.Time, from member.Node, ch *layout.Ide
 	held, offered := summarize(f.identity), summarize(ch)
 	switch {
 	case f.writing || ch.GetId() == 0 || !dr.cfg.Host:
+		return
+	case dr.cfg.Existing && !offered.Committed: // from a coordinator of an earlier release
 		return
 	case held.ConflictsWith(offered):
 		dr.becomeForeign(from)

@@ -85,10 +85,19 @@ func (dr *Driver) announce() error {
 			return err
 		}
 	}
-	if err := dr.node.PublishMeta(ServiceName, planner.FormatID(dr.self)); err != nil || !dr.cfg.Standby {
-		return err
+	return errors.Join(
+		dr.node.PublishMeta(ServiceName, planner.FormatID(dr.self)),
+		dr.publishSetting(standbyKey, dr.cfg.Standby),
+		dr.publishSetting(existingKey, dr.cfg.Existing),
+		dr.publishSetting(KeepMajorityKey, dr.cfg.KeepMajority && !dr.access.volatile),
+	)
+}
+
+func (dr *Driver) publishSetting(key string, on bool) error {
+	if !on {
+		return nil
 	}
-	return dr.node.PublishMeta(standbyKey, "yes")
+	return dr.node.PublishMeta(key, "yes")
 }
 
 // startShards creates the machine, and publishes the result in the status.

@@ -12,7 +12,8 @@
 // a hand-off, which waits for new replicas during a third of its time. After that, such groups shrink
 // until a majority of each remains, down to one replica, since they could not be changed afterwards.
 // After [Planner.ReplaceLeavers], every leave is a hand-off, and groups also drop a host that has left
-// and stays away. A group never shrinks because of a crash alone.
+// and stays away. A group never shrinks because of a crash alone. If [HostSet.KeepsMajority], it does
+// not shrink because of a leave either, and pauses if too few of its voters remain.
 //
 // The replicas of a draining host move to other hosts without a time limit, and missing hosts are then
 // replaced without delay. A group never shrinks because of a drain.

@@ -25,7 +25,7 @@ func (p *Planner) excludeDraining(now time.Time, s Situation, among *planInput) 
 	}
 	rest := slices.DeleteFunc(slices.Clone(among.members), func(m slots.Member) bool { return slices.Contains(draining, m.Node) })
 	hasPrimary := slices.ContainsFunc(rest, func(m slots.Member) bool { return !among.standby[m.Node] })
-	if !hasPrimary || among.handOff && len(rest) < p.cfg.Replicas {
+	if !hasPrimary || p.leave.handOff && len(rest) < p.cfg.Replicas {
 		return
 	}
 	among.members, among.draining, among.absent = rest, draining, append(among.absent, draining...)

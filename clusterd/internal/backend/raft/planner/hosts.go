@@ -23,6 +23,8 @@ type Host struct {
 
 	LeaveTime    time.Duration // how long it may take to leave
 	KnowsFitness bool          // as the coordinator, it avoids unfit hosts, unlike earlier releases
+	Existing     bool          // it forbids a new store
+	KeepMajority bool          // see [HostSet.KeepsMajority]
 }
 
 // HostSet holds the hosts of a view.
@@ -44,6 +46,12 @@ func (c *HostSet) Coordinator() (Host, bool) {
 		}
 	}
 	return Host{}, false
+}
+
+// KeepsMajority reports whether groups must not shrink. That takes the consent of all hosts, so that it does
+// not depend on which of them is the coordinator, and so that no group waits for a volatile store.
+func (c *HostSet) KeepsMajority() bool {
+	return !slices.ContainsFunc(c.Hosts, func(h Host) bool { return !h.KeepMajority })
 }
 
 // Replaced reports whether the address of store id now has a different store, which means that its disk was

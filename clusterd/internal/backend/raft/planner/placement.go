@@ -18,7 +18,7 @@ type planInput struct {
 	absent   []slots.Node   // hosts that keep a replica only if no member can take it, in order of preference
 	draining []slots.Node   // the absent hosts that are running and not leaving
 	urgent   []slots.Node   // hosts that leave or have left, and whose shards cannot wait for new replicas
-	handOff  bool           // see leave.handOff
+	shrinks  bool           // groups drop absent hosts until those that stay are a majority
 	unseen   bool           // a member was gone before this node could see its zone
 
 	complete  [][]slots.Node      // the hosts with a complete replica, by shard
@@ -31,7 +31,7 @@ type planInput struct {
 
 func (c planInput) equal(o planInput) bool {
 	return slices.Equal(c.members, o.members) && slices.Equal(c.absent, o.absent) &&
-		c.handOff == o.handOff && c.lacksZone() == o.lacksZone()
+		c.shrinks == o.shrinks && c.lacksZone() == o.lacksZone()
 }
 
 // assign returns the hosts of each shard. It reuses the previous assignment while the hosts are unchanged.
@@ -222,12 +222,12 @@ func substitute(hosts, unit, whole []slots.Node, copies map[slots.Node]int) (bes
 	return best
 }
 
-// keepAbsent leaves replicas with absent hosts while a shard has too few others. During a hand-off, the
+// keepAbsent leaves replicas with absent hosts while a shard has too few others. If groups shrink, the
 // absent ones must be fewer than those that stay, which are then a majority. Only complete replicas are
 // kept, or the leaving host would wait for one to fill.
 func (c planInput) keepAbsent(unit, complete []slots.Node, replicas int) []slots.Node {
 	room := replicas - len(unit)
-	if c.handOff {
+	if c.shrinks {
 		room = min(room, len(unit)-1)
 	}
 	for _, n := range c.absent {

@@ -209,7 +209,7 @@ func (p *Planner) candidates(now time.Time, s Situation) (among planInput, able 
 		among.members = append(among.members, slots.Member{Node: n, Zone: h.Zone})
 	}
 	p.leave = p.leave.advance(now, s, able, p.replaceLeavers)
-	among.handOff = p.leave.handOff
+	among.shrinks = p.leave.handOff && !s.KeepsMajority()
 	p.excludeDraining(now, s, &among)
 	p.addAwayHosts(now, s, &among)
 	slices.SortFunc(among.members, func(a, b slots.Member) int { return cmp.Compare(a.Node, b.Node) })
@@ -223,7 +223,7 @@ func (p *Planner) addAwayHosts(now time.Time, s Situation, among *planInput) {
 	for _, h := range s.Hosts {
 		n := nodeOf(h.ID)
 		if h.Leaving && away[n] {
-			among.addAway(n, s, among.handOff)
+			among.addAway(n, s, p.leave.handOff)
 			if !p.leave.awaitsCopies {
 				among.urgent = append(among.urgent, n)
 			}
@@ -236,10 +236,10 @@ func (p *Planner) addAwayHosts(now time.Time, s Situation, among *planInput) {
 		dismissed := p.replaceLeavers && (s.ByID[id].Leaving || p.departed[id])
 		switch {
 		case s.Replaced(id), p.replaced[id]: // it cannot return
-		case long && dismissed: // writes at All wait until it is removed
+		case long && dismissed && !s.KeepsMajority(): // writes at All wait until it is removed
 			among.urgent = append(among.urgent, n)
 		default: // a hand-off or drain cannot wait for other hosts to return
-			among.addAway(n, s, long || dismissed || among.handOff || len(among.draining) > 0)
+			among.addAway(n, s, long || dismissed || p.leave.handOff || len(among.draining) > 0)
 		}
 	}
 }
