@@ -2,6 +2,7 @@ package durable_test
 
 import (
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
@@ -104,4 +105,62 @@ func TestKeepMajorityHasNoEffectInMemory(t *testing.T) {
 		leave(k, 1, 2)
 		bumps(k, 3, 20, 2)
 	})
+}
+
+// No stop may wait for a majority that the running nodes do not have.
+func TestStopsDoNotWaitForAMajority(t *testing.T) {
+	for name, c := range map[string]struct {
+		replicas int
+		before   func(k *clustertest.Kit)
+		stops    []int
+	}{
+		"in turn":       {3, func(*clustertest.Kit) {}, []int{1, 2, 3, 4, 5}},
+		"five replicas": {5, func(*clustertest.Kit) {}, []int{5, 4, 3, 2, 1}},
+		"after crashes": {3, func(k *clustertest.Kit) {
+			k.Kill(4)
+			k.Kill(5)
+			k.Settle()
+		}, []int{1, 2, 3}},
+		"after a partial start": {3, func(k *clustertest.Kit) {
+			for i := 1; i <= 5; i++ {
+				mustLeave(k, i)
+			}
+			k.Restart(1)
+			k.Restart(2)
+			time.Sleep(20 * time.Second)
+		}, []int{1, 2}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clustertest.Run(t, 5, appHosts(new(disks), 5, durable.Config{Replicas: c.replicas, KeepMajority: true}), func(k *clustertest.Kit) {
+				settled(k, c.replicas, 1, 2, 3, 4, 5)
+				bumps(k, 1, 20, 1)
+				c.before(k)
+				for _, i := range c.stops {
+					stopWithin(k, 3*time.Second, i)
+				}
+				for i := 1; i <= 5; i++ {
+					k.Restart(i)
+				}
+				settled(k, c.replicas, 1, 2, 3, 4, 5)
+				bumps(k, 1, 20, 2)
+			})
+		})
+	}
+}
+
+func TestLeavesAtOnceKeepAllReplicas(t *testing.T) {
+	for _, n := range []int{3, 5} {
+		clustertest.Run(t, n, appHosts(new(disks), n, durable.Config{Replicas: n, KeepMajority: true}), func(k *clustertest.Kit) {
+			settled(k, n, []int{1, 2, 3, 4, 5}[:n]...)
+			bumps(k, n, 20, 1)
+			var stops sync.WaitGroup
+			for i := 1; i < n; i++ {
+				k.Slow(i, n, time.Duration(i)*10*time.Millisecond)
+				stops.Go(func() { stopWithin(k, 3*time.Second, i) })
+			}
+			stops.Wait()
+			wantVoters(k, n, n)
+			wantPause(k, n)
+		})
+	}
 }

@@ -39,7 +39,8 @@ func (l *leave) lingers(now time.Time) bool {
 // reportDrained notifies the node once all shards are handed over: a plan that accounts for the leave has
 // arrived, this node leads no shard, and each group with a replica here matches the plan. Until then a group
 // may need this node for a majority, because another member may have just been added. A node whose disk has
-// stalled waits only if a group needs it for a majority.
+// stalled waits only if a group needs it for a majority. With Config.KeepMajority, groups without a majority are
+// to be expected, and the node does not wait for them.
 //
 // In a cluster shutdown nothing is handed over. The node waits until all hosts are leaving, because those
 // that are still finishing their work need its replicas and its entities.
@@ -95,7 +96,7 @@ func (dr *Driver) otherVoters(shard uint32) (route multiraft.Route, voters []uin
 func (dr *Driver) handedOver() bool {
 	for i := range dr.locals {
 		l, route := &dr.locals[i], dr.routes.Route(i)
-		if l.primary.Role().Role == multiraft.None {
+		if l.primary.Role().Role == multiraft.None || dr.membership.KeepsMajority() && dr.lacksMajority(route) {
 			continue
 		}
 		if l.primary.Leads() || !slices.Contains(l.planned, dr.self) || route.Epoch < l.primary.Role().Term || !slices.Equal(route.Replicas, l.planned) {
@@ -103,6 +104,16 @@ func (dr *Driver) handedOver() bool {
 		}
 	}
 	return true
+}
+
+// lacksMajority reports whether a group cannot hand anything over, even with the votes of the leaving hosts. A
+// route that is still unknown after this node's startup means that the group has elected no primary.
+func (dr *Driver) lacksMajority(route multiraft.Route) bool {
+	if route.Index == 0 {
+		return dr.startupDone.Load()
+	}
+	running := slices.DeleteFunc(dr.membership.IDs(), func(id uint64) bool { return !slices.Contains(route.Replicas, id) })
+	return len(running) <= len(route.Replicas)/2
 }
 
 // replaceLeavers tells all planners not to wait for hosts that leave. Other nodes learn of it with this

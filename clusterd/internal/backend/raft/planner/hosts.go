@@ -51,7 +51,7 @@ func (c *HostSet) Coordinator() (Host, bool) {
 // KeepsMajority reports whether groups must not shrink. That takes the consent of all hosts, so that it does
 // not depend on which of them is the coordinator, and so that no group waits for a volatile store.
 func (c *HostSet) KeepsMajority() bool {
-	return !slices.ContainsFunc(c.Hosts, func(h Host) bool { return !h.KeepMajority })
+	return len(c.Hosts) > 0 && !slices.ContainsFunc(c.Hosts, func(h Host) bool { return !h.KeepMajority })
 }
 
 // Replaced reports whether the address of store id now has a different store, which means that its disk was
