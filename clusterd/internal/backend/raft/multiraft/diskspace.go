@@ -86,7 +86,7 @@ func (m *Machine) AllHaveRoom(shard uint32) bool {
 
 func (m *Machine) diskQuorum(shard uint32, bad diskState) bool {
 	g, err := m.group(shard)
-	return err == nil && g.diskQuorum(bad, m.start.Add(time.Duration(g.electedStamp-1)))
+	return err == nil && g.diskQuorum(bad, g.electedAt())
 }
 
 // diskQuorum reports whether the voters with disks better than bad can serve the shard alone.
@@ -153,6 +153,12 @@ func (mem *member) disk(m *Machine) diskState {
 // commands that do not fit on that disk.
 func (g *group) fullerThanQuorum(disk diskState) bool {
 	return (disk == diskFull || disk == diskCritical) && g.isLeader() && g.diskQuorum(disk, time.Time{})
+}
+
+// mayHandBack reports whether a member with a fuller disk might return the shard immediately. It does so if a
+// majority has more room, which a new leader cannot tell until all voters have had time to reply.
+func (g *group) mayHandBack(mem *member) bool {
+	return mem.disk(g.m) > g.m.disk && !g.m.cfg.Standby && g.m.now.Sub(g.electedAt()) < g.m.cfg.Timing.Lease
 }
 
 // pausedForDisk reports whether the state of a member's disk stops replication to it. A critical

@@ -145,6 +145,8 @@ func (g *group) becomeLeader() {
 	g.setDeadline(g.m.now.Add(g.m.cfg.Timing.Lease))
 }
 
+func (g *group) electedAt() time.Time { return g.m.start.Add(time.Duration(g.electedStamp - 1)) }
+
 // stopLeading clears the leader's state. Open proposals end as Unknown.
 func (g *group) stopLeading() {
 	at, found := slices.BinarySearchFunc(g.m.leading, g, byShard)

@@ -190,7 +190,7 @@ func (g *group) canLead(id uint64) bool {
 	if mem == nil || mem.peer == nil || mem.peer.standby || mem.learner || g.pausedForDisk(id, false) {
 		return false
 	}
-	if mem.peer.reluctant && !g.needsLastResort() {
+	if mem.peer.reluctant && !g.needsLastResort() || g.mayHandBack(mem) {
 		return false
 	}
 	return g.caughtUp(id, g.transferTimeout(id)) && g.m.now.Sub(mem.lastAckAt) < 3*g.m.cfg.Timing.Heartbeat
