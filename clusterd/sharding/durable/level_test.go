@@ -1,6 +1,7 @@
 package durable_test
 
 import (
+	"context"
 	"errors"
 	"sync/atomic"
 	"testing"
@@ -146,4 +147,34 @@ func TestStartsAtAllHoldUpNoOthers(t *testing.T) {
 		k.Restart(3)
 		k.Eventually("all start at All", func() bool { return starts[0].Load() >= 1100 })
 	})
+}
+
+// One write waits for a lost replica, and no further write reaches its shard.
+func TestTransferAbandonsAWriteAtAll(t *testing.T) {
+	for name, move := range map[string]func(*clustertest.Kit, context.Context) error{
+		"leave": func(k *clustertest.Kit, ctx context.Context) error { return k.Node(2).Leave(ctx) },
+		"Transfer": func(k *clustertest.Kit, ctx context.Context) error {
+			return durable.Transfer(ctx, k.Node(1), 0, k.Address(1))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clustertest.Run(t, 5, hosts(new(disks), durable.Config{Shards: 1, Replicas: 5}, counterAtAll()), func(k *clustertest.Kit) {
+				settled(k, 5, 1, 2, 3, 4, 5)
+				k.Kill(5)
+				k.Settle()
+				time.Sleep(5 * time.Second)
+				if err := durable.Transfer(k.T.Context(), k.Node(1), 0, k.Address(2)); err != nil {
+					k.T.Fatal(err)
+				}
+				if _, err := askNumber(durable.Ref(k.Node(1), counterAtAll(), "e"), 1, 5*time.Second); err == nil {
+					k.T.Fatal("a write at All has succeeded without one replica")
+				}
+				ctx, cancel := context.WithTimeout(k.T.Context(), 3*time.Second)
+				defer cancel()
+				if err := move(k, ctx); err != nil {
+					k.T.Error(err)
+				}
+			})
+		})
+	}
 }

@@ -311,21 +311,27 @@ func (g *group) ackUnapplied(index uint64) {
 	}
 }
 
-// handleAbandon gives up waiting for a voter that is away.
 func (m *Machine) handleAbandon(in Abandon) error {
 	g, err := m.group(in.Shard)
-	stalled := func(mem member) bool {
-		return !mem.learner && !mem.stalledSince.IsZero() && m.now.Sub(mem.stalledSince) >= m.cfg.Timing.Lease
+	if err == nil {
+		g.abandonAll()
 	}
-	if err != nil || !slices.ContainsFunc(g.members, stalled) {
-		return err
+	return err
+}
+
+// abandonAll ends the proposals at All, if they wait for a voter that is away.
+func (g *group) abandonAll() {
+	stalled := func(mem member) bool {
+		return !mem.learner && !mem.stalledSince.IsZero() && g.m.now.Sub(mem.stalledSince) >= g.m.cfg.Timing.Lease
+	}
+	if len(g.awaitingAll) == 0 || !slices.ContainsFunc(g.members, stalled) {
+		return
 	}
 	for _, p := range g.awaitingAll {
 		g.ack(p, Unknown)
 	}
 	g.awaitingAll = nil
-	m.markDirty(g)
-	return nil
+	g.m.markDirty(g)
 }
 
 func (g *group) ack(p proposal, r Result) {

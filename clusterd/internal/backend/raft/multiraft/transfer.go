@@ -80,6 +80,7 @@ func (g *group) advanceTransfer() {
 		}
 		return
 	}
+	g.abandonAll() // they would keep the group from draining
 	now, blocked := g.m.now, g.blockedByDisk()
 	// A renewal goes ahead at the deadline: open proposals may need the member that waits for it.
 	if tr.transferee == g.m.cfg.Self && !blocked && (g.drained() || !now.Before(tr.deadline)) {
