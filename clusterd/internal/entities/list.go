@@ -195,7 +195,7 @@ func (l *lister) Receive(c *actor.Context[any], m any) error {
 
 func (l *lister) page(ask listCall, now time.Time) (*durablepb.Page, error) {
 	shard := int(ask.GetShard())
-	if shard >= l.rt.cfg.Shards || !l.rt.backend.MayServe(shard) {
+	if shard >= l.rt.cfg.Shards || l.lagging(shard) || !l.rt.backend.MayServe(shard) {
 		return nil, ErrNoPrimary
 	}
 	id, at := ask.GetListing(), l.listings[ask.GetListing()]
@@ -217,6 +217,17 @@ func (l *lister) page(ask listCall, now time.Time) (*durablepb.Page, error) {
 		delete(l.listings, id)
 	}
 	return page, nil
+}
+
+// lagging is commitlog.Log.Lagging for another goroutine. It forgets a run that has ended, so the lease must
+// be checked afterwards.
+func (l *lister) lagging(shard int) bool {
+	s := l.rt.shards[shard].Load()
+	if s == nil {
+		return false
+	}
+	p := s.peek().progress
+	return p.Applied < p.Quorum
 }
 
 // page returns what follows an id.

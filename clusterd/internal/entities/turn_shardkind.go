@@ -53,7 +53,7 @@ func (rt *Runtime) valuesQuery() *typed.Method {
 
 // pagedQuery returns a query that answers a List with a Page.
 func pagedQuery(name string, read func(*typed.Turn, *durablepb.List) (*durablepb.Page, error)) *typed.Method {
-	return &typed.Method{Name: name, Role: typed.Query, Run: func(t *typed.Turn) *durablepb.Outcome {
+	return &typed.Method{Name: name, Role: typed.Query, ReadsShard: true, Run: func(t *typed.Turn) *durablepb.Outcome {
 		var request durablepb.List
 		if err := proto.Unmarshal(t.In.Request, &request); err != nil {
 			return typed.Failed(err)
