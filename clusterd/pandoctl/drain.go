@@ -69,8 +69,10 @@ func awaitDrain(ctx context.Context, c *call, last drain.Progress) error {
 		}
 		p, err := requestDrain(ctx, c)
 		switch {
-		case err != nil:
+		case errors.Is(err, errInterrupted):
 			return err
+		case err != nil:
+			return fmt.Errorf("%w; %s is not drained yet: keep its directory, and repeat the command within %v, or it takes replicas again", err, c.args[0], drain.Lifetime)
 		case p.KeepDirectory && !last.KeepDirectory:
 			return fmt.Errorf("the drain cannot continue: %s", p.Text)
 		case p.Text != last.Text:

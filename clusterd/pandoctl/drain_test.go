@@ -329,3 +329,23 @@ func TestDrainThroughAnEarlierReleaseLeaves(t *testing.T) {
 		<-c.Node(3).Done()
 	})
 }
+
+func TestWaitingDrainDoesNotPreventRebuild(t *testing.T) {
+	quickRebuild := func(s store.Store) clusterd.Service {
+		return durable.Host(durable.Config{Store: &s.(*slowCopies).Memory, Shards: fleetShards})
+	}
+	runFleet(t, 4, quickRebuild, func(f *fleet) {
+		f.interruptDrain(4, 500*time.Millisecond, "are left to copy")
+		f.Kill(3)
+		f.deleteDisk(3)
+		f.interruptDrain(4, time.Minute, "no other node can take")
+		f.checkCopies()
+	})
+}
+
+func TestFailedRequestEndsADrainWithAdvice(t *testing.T) {
+	runFleet(t, 4, talliesOn, func(f *fleet) {
+		time.AfterFunc(2500*time.Millisecond, func() { f.Kill(4) })
+		f.want(1, "keep its directory, and repeat the command within 1m30s", "drain", "n4:1")
+	})
+}

@@ -14,7 +14,7 @@ import (
 func (p *Planner) RecordDrain(node member.Node, until time.Time) { p.drains[node] = until }
 
 // excludeDraining makes the draining hosts absent, so that each keeps a replica only until a member has
-// taken it. Drains are suspended if no primary would remain, or if a hand-off needs these hosts.
+// taken it. Drains are suspended if no primary would remain, or too few hosts for all replicas.
 func (p *Planner) excludeDraining(now time.Time, s Situation, among *planInput) {
 	maps.DeleteFunc(p.drains, func(_ member.Node, until time.Time) bool { return !now.Before(until) })
 	var draining []slots.Node
@@ -25,7 +25,7 @@ func (p *Planner) excludeDraining(now time.Time, s Situation, among *planInput) 
 	}
 	rest := slices.DeleteFunc(slices.Clone(among.members), func(m slots.Member) bool { return slices.Contains(draining, m.Node) })
 	hasPrimary := slices.ContainsFunc(rest, func(m slots.Member) bool { return !among.standby[m.Node] })
-	if !hasPrimary || p.leave.handOff && len(rest) < p.cfg.Replicas {
+	if !hasPrimary || len(rest) < p.cfg.Replicas {
 		return
 	}
 	among.members, among.draining, among.absent = rest, draining, append(among.absent, draining...)
