@@ -38,6 +38,7 @@ func TestSystemStartNamesTheCause(t *testing.T) {
 	db.exec(`CREATE ROLE app LOGIN PASSWORD 'right'`)
 	refused(as("wrong", ""), "wrong user name or password")
 	refused(as("right", ""), "lacks a privilege")
+	refused(as("right", ""), "pandoctl postgres-sql")
 	refused(as("right", "&default_transaction_read_only=on"), "read-only")
 	refused(as("right", "&default_query_exec_mode=simple_protocol"), "simple protocol")
 

@@ -37,7 +37,7 @@ const (
 // advice is keyed by SQLSTATE.
 var advice = map[string]string{
 	"28P01": "wrong user name or password",
-	"42501": privilegeAdvice,
+	"42501": privilegeAdvice + " (if it may not create the schema, use pandoctl postgres-sql)",
 	"25006": connpool.ErrReadOnly.Error(),
 	"26000": poolerAdvice,
 	"42P05": poolerAdvice,

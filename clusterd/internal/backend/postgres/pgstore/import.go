@@ -84,9 +84,11 @@ func BeginImport(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*Import, 
 // importPause leaves time to read a large shard between two statements.
 const importPause = 5 * time.Minute
 
-// setImportTimeouts overrides the server's timeouts, and those that a migration has set.
+// setImportTimeouts overrides the server's timeouts, and those that a migration has set. Servers before
+// version 17 have no transaction_timeout.
 func setImportTimeouts(ctx context.Context, tx pgx.Tx) error {
 	_, err := tx.Exec(ctx, fmt.Sprint(`SET LOCAL lock_timeout = '10s'; SET LOCAL statement_timeout = 0;
+		SELECT set_config(name, '0', true) FROM pg_settings WHERE name = 'transaction_timeout';
 		SET LOCAL idle_in_transaction_session_timeout = `, importPause.Milliseconds()))
 	return err
 }

@@ -1,9 +1,16 @@
 package pgstore
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 )
 
 func TestSystemImportReplacesOnlyStoppedSchemaWithoutData(t *testing.T) {
@@ -52,5 +59,22 @@ func TestSystemImportReplacesOnlyStoppedSchemaWithoutData(t *testing.T) {
 	f.want("the join secret", must(f.db.JoinSecret(ctx, strings.Repeat("y", 32))), secret)
 	if _, err := f.db.Renew(ctx, new(Chain), "a", 1, -1); !errors.Is(err, errReplaced) {
 		t.Errorf("a node from before the import: got %v, want %v", err, errReplaced)
+	}
+}
+
+func TestSystemImportOutlastsTheTimeoutsOfTheServer(t *testing.T) {
+	ctx, cfg := t.Context(), must(pgxpool.ParseConfig(postgrestest.Database(t)))
+	cfg.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error { // transaction_timeout exists since PostgreSQL 17
+		_, err := conn.Exec(ctx, `SELECT set_config(name, '500', false) FROM pg_settings
+			WHERE name IN ('statement_timeout', 'idle_in_transaction_session_timeout', 'transaction_timeout')`)
+		return err
+	}
+	pool := must(pgxpool.NewWithConfig(ctx, cfg))
+	defer pool.Close()
+	im := must(BeginImport(ctx, pool, Config{Shards: 1}))
+	defer im.Close()
+	time.Sleep(time.Second)
+	if err := im.Commit(ctx); err != nil {
+		t.Error(err)
 	}
 }
