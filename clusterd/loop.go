@@ -242,6 +242,9 @@ func (n *Node) processReady(now time.Time) (removed bool) {
 		for _, note := range rd.Notes {
 			n.recordNote(now, note)
 		}
+		if rd.DataConflict != "" {
+			n.dataConflict.Store(&dataConflict{rd.DataConflict, now})
+		}
 		for _, e := range rd.Events {
 			n.beforePublish(now, e)
 		}
@@ -390,6 +393,9 @@ func (n *Node) handleMemberChanged(now time.Time, e engine.MemberChanged) {
 	switch {
 	case m.Node != n.self():
 	case m.Status == member.Up:
+		if m.UpNumber == 1 && n.upSince.IsZero() {
+			n.log.Info("formed a new cluster", "cluster", n.View().ClusterID)
+		}
 		n.markUp(now)
 	case m.Status == member.Leaving: // the services have the view by now
 		n.startDrain(now)

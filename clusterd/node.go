@@ -93,6 +93,7 @@ type Node struct {
 	rejoining    atomic.Bool                     // the loop is between incarnations and does not read the inbox
 	finalized    atomic.Uint32                   // the finalized protocol version; 0 = 1. It never decreases
 	otherCluster atomic.Pointer[clusterSighting] // nil = none was seen, or it has merged with this one
+	dataConflict atomic.Pointer[dataConflict]    // the latest one, or nil; set by the loop
 }
 
 // installed is what the services and the configuration have put into a node. It is fixed
@@ -270,6 +271,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 	n.budget = leavetime.Install(n.sys, cfg.LeaveTimeout, cfg.Timing.Heartbeat)
 	seedlist.Set(n.sys, seedlist.List{Addresses: cfg.Seeds, Symmetric: cfg.Symmetric && !cfg.FoundAlone, Lookup: cfg.lookup()})
 	n.registerDiscoveryHealth()
+	n.registerDataHealth()
 	if err := n.assemble(ln); err != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 		defer cancel()

@@ -150,6 +150,7 @@ func (n *Node) reincarnate(ctx context.Context) error {
 func (n *Node) replaceCore(c *core.Core) {
 	n.core, n.brokenLinks = c, nil
 	n.otherCluster.Store(nil)
+	n.dataConflict.Store(nil)
 	n.mu.Lock()
 	n.note = core.Note{}
 	n.mu.Unlock()

@@ -3,9 +3,11 @@ package clusterd
 import (
 	"fmt"
 	"maps"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/seedjoin"
 )
 
@@ -43,6 +45,24 @@ func (n *Node) keepsData(generation int, service, id string) error {
 func (h ServiceHandle) ClusterHasData(service string) bool {
 	stores := h.node.clusterData.Load()
 	return stores != nil && stores.Has(service)
+}
+
+// dataConflict is an attempt of a process with other data to find its cluster through this node.
+type dataConflict struct {
+	text string
+	at   time.Time
+}
+
+// registerDataHealth reports such attempts while they continue. The members of a cluster that has lost its
+// quorum become such processes, so [Node.OtherCluster] no longer reports them.
+func (n *Node) registerDataHealth() {
+	health.Register(n.sys, func() []health.Finding {
+		c := n.dataConflict.Load()
+		if c == nil || time.Since(c.at) > reportTTL {
+			return nil
+		}
+		return []health.Finding{{Condition: health.SeparateCluster, Text: c.text, Remedy: "keep the directories of both sides until you know which has the data that you need"}}
+	})
 }
 
 // dataReport announces a service's data. It is stale if the data was given up since its generation.

@@ -118,7 +118,23 @@ func (m *Machine) excludeContact(c *contact, id member.Identity, why, otherwise 
 		remedy = "remove this node from its seeds"
 	}
 	m.emit(DataConflict{By: c.address, Barred: m.onlyForeignContacts(), Why: fmt.Sprintf(
-		"%s belongs to another cluster of the same name, %s. Correct the list: %s%s", c.address, why, remedy, otherwise)})
+		"%s belongs to another cluster of the same name, %s. %s. Otherwise correct the list: %s%s", c.address, why, secondStoreAdvice, remedy, otherwise)})
+}
+
+// secondStoreAdvice precedes the advice about seed lists, which may be equal on both sides.
+const secondStoreAdvice = "If both are one service, nodes that started with empty disks may have created a second store: " +
+	"see docs/operations/troubleshooting.md#two-stores-exist"
+
+// reportSeekerWithOtherData makes a member report a process that is in no cluster, and cannot join this one
+// because of its data. That process may have the original data, and nothing else here would mention it.
+func (m *Machine) reportSeekerWithOtherData(from member.Node, a Answer) {
+	why := m.stores.Differ(a.Stores)
+	if why == "" || a.State == Member || !m.joined() {
+		return
+	}
+	m.emit(DataConflict{By: from.Address, Why: fmt.Sprintf(
+		"%s is looking for a cluster of the same name, and cannot join this one because its data differs (%s). %s. Otherwise stop it, or correct the seed list that leads it here",
+		from.Address, why, secondStoreAdvice)})
 }
 
 // onlyForeignContacts reports whether this process may form no cluster and all its contacts have

@@ -113,8 +113,8 @@ type (
 		Text   string
 		Exceed uint64 // for StaleUID, the value that the UID must exceed
 	}
-	// DataConflict reports a contact whose cluster holds different data. It is repeated while the
-	// conflict lasts.
+	// DataConflict reports a contact whose cluster holds different data or, on a member, a process with
+	// different data that is looking for its cluster. It is repeated while the conflict lasts.
 	DataConflict struct {
 		By     string // the contact's address
 		Why    string // describes the conflict and its remedy for an operator

@@ -50,7 +50,8 @@ const (
 	Member
 )
 
-// Answer is the reply to a [Probe] or an [Invite].
+// Answer is the reply to a [Probe] or an [Invite]. A process that cannot join a cluster because of its data
+// also sends one in return for a member's, with Asked empty.
 type Answer struct {
 	// Asked is copied from the probe or invitation.
 	Asked string

@@ -111,6 +111,7 @@ func (m *Machine) onAnswer(from member.Node, a Answer) {
 	if a.State == Member && !a.Leaving {
 		m.observeCluster(from, m.selfIfSeed(a.Asked), a.Identity, a.Lease, a.Size, a.Stores)
 	}
+	m.reportSeekerWithOtherData(from, a)
 	c := m.contact(a.Asked)
 	if c == nil || c.address == m.cfg.Self.Address || a.Stamp < c.stamp || a.Stamp > m.elapsed() {
 		return // unsolicited, or older than the last answer
@@ -134,6 +135,7 @@ func (m *Machine) onAnswer(from member.Node, a Answer) {
 		c.setCluster(a.Identity, false, false)
 		m.addReferral(a.Node)
 	case a.State == Member && m.excludeIfOtherData(c, a.Identity, a.Stores):
+		m.sendAnswer(from, "", 0) // unsolicited: a probe does not name its sender's data
 	case a.State == Member:
 		c.setCluster(a.Identity, a.Lease && !a.Leaving, true)
 		m.addReferral(a.Node) // zero if it can let this process in itself

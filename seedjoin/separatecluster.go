@@ -185,7 +185,7 @@ func (m *Machine) otherDataText(why string) string {
 	if via := m.separateCluster.via; via.UID != 0 {
 		by = via.Address + " has seeds in both"
 	}
-	return fmt.Sprintf("they hold different data (%s), so both keep running and neither joins the other: %s. Correct that node's seed list and restart it, rename one of the clusters, or abandon one cluster's data by calling Node.Yield on one of its nodes", why, by)
+	return fmt.Sprintf("they hold different data (%s), so both keep running and neither joins the other. %s. Otherwise %s: correct that node's seed list and restart it, rename one of the clusters, or abandon one cluster's data by calling Node.Yield on one of its nodes", why, secondStoreAdvice, by)
 }
 
 // losesMerge reports whether this is the cluster to dissolve. If only one of the two keeps data,

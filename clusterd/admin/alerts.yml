@@ -51,7 +51,7 @@ groups:
     for: 2m
     labels: {severity: critical, code: separate_cluster}
     annotations:
-      summary: "Another cluster of the same name is running."
+      summary: "Another cluster of the same name is running, or nodes with other data are looking for theirs."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoNodeUnhealthy
     expr: pando_problems{code="node_unhealthy"} > 0 or (pando_node_unhealthy > 0 unless on (job, instance) pando_build_info)

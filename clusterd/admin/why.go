@@ -51,7 +51,7 @@ func (h *Handler) why(r *http.Request) (any, error) {
 }
 
 // yieldRemedy is the remedy for two clusters that have detected each other and do not merge automatically.
-const yieldRemedy = "to merge them, run pandoctl yield on the cluster that should dissolve; to keep both, correct the seeds of the node that lists both, or rename one cluster"
+const yieldRemedy = "to merge them, run pandoctl yield on the cluster that should dissolve; if they are different services, give them separate seeds or names"
 
 // remedies returns the remedies for an unhealthy node whose reason does not include one.
 func remedies(reason string) (all []string) {

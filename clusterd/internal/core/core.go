@@ -44,6 +44,10 @@ type Ready struct {
 	Events  []engine.Event // in order
 	Notes   []Note         // for the log: waiting for whom, refused by whom and why
 	Wake    time.Time      // when Tick is due; zero = not before the next Step
+
+	// DataConflict describes a process with other data that has just tried to find its cluster through this
+	// member, or is "". Unlike the note about it, it is repeated with each attempt.
+	DataConflict string
 }
 
 // New returns a core that rests until its first Tick. The error lists every
@@ -305,6 +309,10 @@ func (c *Core) handleJoinEvent(now time.Time, e seedjoin.Event) {
 		c.out.Events = append(c.out.Events, engine.IslandDetected{
 			By: e.By.Address, Other: e.Other, Size: e.Size, Own: e.Own, Plan: e.Plan,
 		})
+	case seedjoin.DataConflict:
+		if !c.standing.Identity.IsZero() {
+			c.out.DataConflict = e.Why
+		}
 	case seedjoin.Admit:
 		c.admit(now, e)
 	case seedjoin.Refused:

@@ -34,7 +34,7 @@ var (
 	MembersUnreachable  = define("members_unreachable", Critical, time.Minute, "A member is not responding and has not been removed.")
 	LinkBroken          = define("link_broken", Critical, time.Minute, "Two members cannot reach each other, although others reach both.")
 	AddressUnresolved   = define("address_unresolved", Warning, 5*time.Minute, "Discovery or DNS lookups of another node keep failing, or DNS contradicts a node's own name.")
-	SeparateCluster     = define("separate_cluster", Critical, 2*time.Minute, "Another cluster of the same name is running.")
+	SeparateCluster     = define("separate_cluster", Critical, 2*time.Minute, "Another cluster of the same name is running, or nodes with other data are looking for theirs.")
 	NodeUnhealthy       = define("node_unhealthy", Critical, 2*time.Minute, "A node is not accepting work.")
 	NodeInTransition    = define("node_in_transition", Warning, 10*time.Minute, "A node is still joining or leaving.")
 	ViewPending         = define("view_pending", Warning, 5*time.Minute, "A membership change has not completed, so no other node can join or leave.")
