@@ -90,6 +90,9 @@ func (h *Handler) drain(r *http.Request) (any, error) {
 		return nil, refuse(http.StatusConflict, "%s is not up, so it cannot copy its replicas; keep its directory and retry when it is up, or use leave", self.Address)
 	}
 	progress := drain.Progress{DryRun: dry, KeepDirectory: len(warnings) > 0, NoStore: len(parts) == 0 && !h.mayHaveReplicas()}
+	if progress.KeepDirectory {
+		warnings = append(warnings, h.survey(r.Context()).pauseRisks(self.Address)...)
+	}
 	if dry {
 		progress.Text = strings.Join(append([]string{describeDrain(h.node, parts)}, warnings...), "; ")
 		return progress, nil

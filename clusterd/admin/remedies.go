@@ -131,6 +131,9 @@ const removalRemedy = "a cluster with a quorum removes unreachable members autom
 // storeIDKey is the key of Member.Meta under which a host of durable shards publishes its store's id.
 const storeIDKey = "durable"
 
+// keepMajorityKey is in the Member.Meta of a host with durable.Config.KeepMajority.
+const keepMajorityKey = "durable.keep-majority"
+
 // memberWithSameStore returns another member that advertises the same durable store id as the
 // member at address. It prefers an unreachable one.
 func (c Cluster) memberWithSameStore(address string) (other Member, found bool) {

@@ -141,7 +141,7 @@ func (o Overview) dataRisks(address string) (risks []string) {
 	own, intact := o.report(address), o.intactWithout(address)
 	if m.Meta[storeIDKey] != "" && !o.shardsHaveMajorityOn(intact) {
 		risks = append(risks, "the other members are not known to hold a majority of the replicas of every durable shard")
-		risks = append(risks, o.shardProblems().texts()...)
+		risks = slices.Concat(risks, o.pauseRisks(address), o.shardProblems().texts())
 	}
 	mayHostRing := own.hostsRing() || own.Kinds == nil && slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.hostsRing() })
 	if mayHostRing && !ringHasMajorityOn(o.Nodes, intact) {
@@ -158,6 +158,24 @@ func (o Overview) dataRisks(address string) (risks []string) {
 		return nil
 	}
 	return append(risks, o.describeUnusableReplicas(address)...)
+}
+
+// pauseRisks says which shards pause without a member, if all hosts have durable.Config.KeepMajority.
+func (o Overview) pauseRisks(address string) []string {
+	if slices.ContainsFunc(o.Cluster.Members, func(m Member) bool { return m.Meta[storeIDKey] != "" && m.Meta[keepMajorityKey] == "" }) {
+		return nil
+	}
+	gone, paused := append(o.Cluster.unreachable(), address), 0
+	for _, s := range o.Shards.Shards {
+		holders := slices.DeleteFunc(append([]string{s.Primary}, s.Replicas...), func(a string) bool { return a == "" })
+		voters, holds := len(holders)+s.Missing, slices.Contains(holders, address)
+		remaining := slices.DeleteFunc(holders, func(a string) bool { return slices.Contains(gone, a) })
+		paused += boolInt(holds && len(remaining) <= voters/2)
+	}
+	if paused == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("with KeepMajority, %d durable shards pause until a stopped node returns with its directory, unless other nodes take their replicas first", paused)}
 }
 
 // servesFromDatabase reports whether a member has handlers and can use the database.

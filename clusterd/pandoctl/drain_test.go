@@ -18,7 +18,6 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/entity/embedded"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -37,11 +36,7 @@ var (
 )
 
 func talliesOn(s store.Store) clusterd.Service {
-	backend := embedded.New(durable.Config{Store: s, Shards: fleetShards, Rebuild: time.Hour})
-	return entity.Host(backend, bumpTally.Handle(func(c *entity.Context[int], _ entity.None) (int, error) {
-		*c.State++
-		return *c.State, nil
-	}))
+	return hostTallies(durable.Config{Store: s, Rebuild: time.Hour})
 }
 
 // slowCopies is a store whose views take copyTime to read.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -28,7 +29,7 @@ func withProblems(path string, show func(io.Writer, admin.Overview)) func(contex
 			return err
 		}
 		if c.output == "json" {
-			err = query[json.RawMessage](path, nil)(ctx, c)
+			err = printJSONWithProblems(ctx, c, path, o.Problems)
 		} else {
 			err = printTable(c.out, show, o)
 		}
@@ -42,6 +43,21 @@ func withProblems(path string, show func(io.Writer, admin.Overview)) func(contex
 		}
 		return errors.Join(failures...)
 	}
+}
+
+// printJSONWithProblems prints the JSON at path. It adds the key "problems" to an object as text, so that the
+// other keys keep their order, even those that this release does not know.
+func printJSONWithProblems(ctx context.Context, c *call, path string, problems []admin.Problem) error {
+	text, err := c.fetchJSON(ctx, http.MethodGet, path, nil, new(json.RawMessage))
+	if err != nil {
+		return err
+	}
+	if fields, isObject := bytes.CutSuffix(bytes.TrimSpace(text), []byte("}")); isObject {
+		list, _ := json.MarshalIndent(append([]admin.Problem{}, problems...), "  ", "  ") // it cannot fail for this type
+		text = fmt.Appendf(nil, "%s,\n  \"problems\": %s\n}\n", bytes.TrimSpace(fields), list)
+	}
+	_, err = c.out.Write(text)
+	return err
 }
 
 // overview fetches the overview. A node of an earlier release misses some problems, so during an

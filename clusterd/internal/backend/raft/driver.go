@@ -153,6 +153,7 @@ type published struct {
 	createdMs   atomic.Uint64             // when the store's identity was created
 	diskStats   atomic.Pointer[diskStats] // nil before the first measurement
 	startupDone atomic.Bool               // the wait for the first primaries is over
+	noPrimary   atomic.Int64              // the number of shards without a known primary
 
 	mu     sync.Mutex
 	status Status // under mu
@@ -373,6 +374,7 @@ func (dr *Driver) tick(now time.Time) {
 		dr.finalizeNewStore()
 		dr.checkRecovery(now)
 		dr.publishLag()
+		dr.noPrimary.Store(int64(dr.routes.CountWithoutPrimary(now, dr.membership.IDs())))
 		dr.rebroadcastIfDue(now)
 		dr.reportHealth(now)
 		dr.manageSpace(now)

@@ -58,7 +58,7 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 		}
 		h := planner.Host{ID: id, Node: m.Node, Zone: m.Info.Zone, Leaving: m.Status == member.Leaving, Standby: isStandby(m), UpNumber: m.UpNumber, Version: m.Info.Version}
 		h.Recovers, h.KnowsFitness = m.Info.Protocol > 1, m.Info.Protocol >= typed.Protocol4
-		h.Existing, h.KeepMajority = hasSetting(m, existingKey), hasSetting(m, KeepMajorityKey)
+		h.Existing, h.KeepMajority = hasSetting(m, existingKey), hasSetting(m, keepMajorityKey)
 		h.LeaveTime = max(dr.cfg.Timing.Leave, m.Info.Leaving-member.RoundLeaving(1)) // it was rounded up by at most one step
 		c.Hosts = append(c.Hosts, h)
 	}
@@ -113,7 +113,7 @@ func isHost(m clusterd.Member) bool {
 const (
 	standbyKey      = ServiceName + ".standby"
 	existingKey     = ServiceName + ".existing"
-	KeepMajorityKey = ServiceName + ".keep-majority"
+	keepMajorityKey = ServiceName + ".keep-majority"
 )
 
 func isStandby(m clusterd.Member) bool { return hasSetting(m, standbyKey) }

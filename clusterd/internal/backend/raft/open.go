@@ -89,7 +89,7 @@ func (dr *Driver) announce() error {
 		dr.node.PublishMeta(ServiceName, planner.FormatID(dr.self)),
 		dr.publishSetting(standbyKey, dr.cfg.Standby),
 		dr.publishSetting(existingKey, dr.cfg.Existing),
-		dr.publishSetting(KeepMajorityKey, dr.cfg.KeepMajority && !dr.access.volatile),
+		dr.publishSetting(keepMajorityKey, dr.cfg.KeepMajority && !dr.access.volatile),
 	)
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"fmt"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
@@ -98,7 +99,11 @@ func (dr *Driver) Waiting() string {
 	if dr.status.Waiting == "" && !dr.startupDone.Load() {
 		return "this node has just started, and knows no primary of some shards yet"
 	}
-	return cmp.Or(dr.status.Waiting, dr.rt.Waiting())
+	why := dr.rt.Waiting()
+	if n := dr.noPrimary.Load(); why != "" && n > 0 { // the check of the stored types waits for them
+		why = fmt.Sprintf("%d shards have no primary, so start the nodes that hold their replicas; %s", n, why)
+	}
+	return cmp.Or(dr.status.Waiting, why)
 }
 
 // Receive queues a control packet from another node's driver.

@@ -1,0 +1,115 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/store"
+)
+
+const pauseWarning = "8 durable shards pause"
+
+func talliesKeepingMajority(s store.Store) clusterd.Service {
+	return hostTallies(durable.Config{Store: s, KeepMajority: true})
+}
+
+func hostTallies(cfg durable.Config) clusterd.Service {
+	cfg.Shards = fleetShards
+	return entity.Host(embedded.New(cfg), bumpTally.Handle(func(c *entity.Context[int], _ entity.None) (int, error) {
+		*c.State++
+		return *c.State, nil
+	}))
+}
+
+func (f *fleet) bump(via int) (int, error) {
+	ctx, cancel := context.WithTimeout(f.T.Context(), 20*time.Second)
+	defer cancel()
+	return bumpTally.Call(ctx, f.Node(via), "a", entity.None{})
+}
+
+func TestCommandsKeepTheMajority(t *testing.T) {
+	for _, command := range []string{"leave", "drain", "down"} {
+		t.Run(command, func(t *testing.T) {
+			runFleet(t, 3, talliesKeepingMajority, func(f *fleet) {
+				f.says(false, "pause", command+" n3:1 -dry-run")
+				f.must("leave", "n3:1")
+				<-f.Node(3).Done()
+				if got, err := f.bump(1); got != 1 || err != nil {
+					f.T.Fatalf("got %d, %v with two nodes, want 1", got, err)
+				}
+				f.want(1, pauseWarning, "safe-to-stop", "n2:1")
+				f.says(true, pauseWarning, command+" n2:1 -dry-run")
+				f.says(true, pauseWarning, command+" n2:1")
+				f.Kill(2) // after down it would rejoin
+				time.Sleep(30 * time.Second)
+				if got, err := f.bump(1); err == nil {
+					f.T.Errorf("one node has acknowledged %d", got)
+				}
+				f.want(1, "8 durable shards have no primary", "status")
+				f.checkCopies()
+				f.restart(3)
+				if got, err := f.bump(3); got != 2 || err != nil {
+					f.T.Errorf("got %d, %v after a node has returned, want 2", got, err)
+				}
+			})
+		})
+	}
+}
+
+func TestNothingPausesByDefault(t *testing.T) {
+	runFleet(t, 3, talliesOn, func(f *fleet) {
+		f.must("leave", "n3:1")
+		f.says(false, "pause", "leave n2:1")
+		if got, err := f.bump(1); got != 1 || err != nil {
+			f.T.Errorf("got %d, %v from the last node, want 1", got, err)
+		}
+	})
+}
+
+func TestUnreadyNodeNamesShardsWithoutPrimary(t *testing.T) {
+	runFleet(t, 3, talliesKeepingMajority, func(f *fleet) {
+		for i := 3; i >= 1; i-- {
+			f.must("leave", f.Address(i))
+			<-f.Node(i).Done()
+		}
+		f.Restart(1)
+		time.Sleep(15 * time.Second)
+		if got := fmt.Sprint(f.Node(1).Healthy()); !strings.Contains(got, "8 shards have no primary") {
+			f.T.Errorf("got %s, want the shards without a primary", got)
+		}
+		f.Restart(2)
+		f.Eventually("the node is ready", func() bool { return f.Node(1).Healthy() == nil })
+	})
+}
+
+func TestStatusAsJSONHasTheProblems(t *testing.T) {
+	runFleet(t, 3, talliesOn, func(f *fleet) {
+		status := func() (s struct {
+			admin.Cluster
+			Problems []admin.Problem `json:"problems"`
+		}) {
+			var out strings.Builder
+			f.do(f.T.Context(), &out, "status", "-o", "json")
+			if err := json.Unmarshal([]byte(out.String()), &s); err != nil || s.Node != "n1:1" || s.Problems == nil {
+				f.T.Fatalf("got %s, %v; want the cluster and a list of problems", &out, err)
+			}
+			return s
+		}
+		if got := status().Problems; len(got) > 0 {
+			f.T.Errorf("got %+v in a healthy cluster", got)
+		}
+		f.must("leave", "n3:1")
+		if got := fmt.Sprint(status().Problems); !strings.Contains(got, "store_nodes_missing") || !strings.Contains(got, "store_copies_missing") {
+			f.T.Errorf("got %s, want the missing node and its replicas", got)
+		}
+	})
+}
