@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -110,6 +111,57 @@ func TestStatusAsJSONHasTheProblems(t *testing.T) {
 		f.must("leave", "n3:1")
 		if got := fmt.Sprint(status().Problems); !strings.Contains(got, "store_nodes_missing") || !strings.Contains(got, "store_copies_missing") {
 			f.T.Errorf("got %s, want the missing node and its replicas", got)
+		}
+	})
+}
+
+// A leave hook stands for the HTTP server, which finishes its requests.
+func TestStoppingNodeGivesUpCallsToPausedShards(t *testing.T) {
+	runFleet(t, 3, talliesKeepingMajority, func(f *fleet) {
+		f.must("leave", "n3:1")
+		f.must("leave", "n2:1")
+		result := make(chan error, 1)
+		go func() {
+			_, err := bumpTally.Call(f.T.Context(), f.Node(1), "a", entity.None{})
+			result <- err
+		}()
+		time.Sleep(10 * time.Second)
+		if len(result) > 0 {
+			f.T.Fatalf("got %v on a running node, want the call to wait", <-result)
+		}
+		finished := false
+		f.Node(1).OnLeave(clusterd.BeforeLeave, "requests", func(ctx context.Context) error {
+			select {
+			case err := <-result:
+				finished = errors.Is(err, entity.ErrRetryable) || errors.Is(err, entity.ErrUnknownOutcome)
+			case <-ctx.Done():
+			}
+			return nil
+		})
+		began := time.Now()
+		if err := f.Node(1).Close(); err != nil || !finished || time.Since(began) > 5*time.Second {
+			f.T.Errorf("stopped after %v with %v; the call has failed in time: %t", time.Since(began), err, finished)
+		}
+	})
+}
+
+func TestShutdownKeepsTheLastWrites(t *testing.T) {
+	runFleet(t, 3, talliesKeepingMajority, func(f *fleet) {
+		f.must("leave", "n3:1")
+		for i := 1; i <= 2; i++ {
+			f.Node(i).OnLeave(clusterd.BeforeLeave, "save", func(context.Context) error {
+				time.Sleep(time.Duration(i) * time.Second)
+				_, err := f.bump(i)
+				return err
+			})
+		}
+		f.must("shutdown")
+		<-f.Node(1).Done()
+		<-f.Node(2).Done()
+		f.Restart(1)
+		f.Restart(3)
+		if got, err := f.bump(3); got != 3 || err != nil {
+			f.T.Errorf("got %d, %v, want 3", got, err)
 		}
 	})
 }

@@ -46,9 +46,10 @@ type Config struct {
 	// the last of three nodes acknowledges writes alone.
 	//
 	// It applies only while all hosts have it, is meant for three or more, and has no effect on a store
-	// in memory. Writes at [All] wait for a host that has left until it returns or is replaced. Saves from
-	// Stopped need a majority too, so stop a whole cluster with pandoctl shutdown or Node.Shutdown. Other
-	// members see the setting as the key "durable.keep-majority" in the node's metadata.
+	// in memory. Writes at [All] wait for a host that has left until it returns or is replaced. A stopping
+	// node does not wait for paused shards, and no longer retries its typed calls to them. That includes
+	// saves from Stopped, so stop a whole cluster with pandoctl shutdown or Node.Shutdown. Other members
+	// see the setting as the key "durable.keep-majority" in the node's metadata.
 	KeepMajority bool
 	// Rebuild is how long a host that has left or crashed keeps its replicas before they are rebuilt on
 	// other hosts. A restart that takes less time moves no replica. Zero: 15 s.

@@ -153,6 +153,7 @@ type published struct {
 	createdMs   atomic.Uint64             // when the store's identity was created
 	diskStats   atomic.Pointer[diskStats] // nil before the first measurement
 	startupDone atomic.Bool               // the wait for the first primaries is over
+	stopping    atomic.Bool               // the first phase of the node's leave has begun
 	noPrimary   atomic.Int64              // the number of shards without a known primary
 
 	mu     sync.Mutex
@@ -387,6 +388,7 @@ func (dr *Driver) tick(now time.Time) {
 		}
 		dr.advanceDrain(now)
 		dr.replan(now)
+		dr.publishPaused()
 		dr.reportDrained(now)
 	}
 }

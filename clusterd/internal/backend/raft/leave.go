@@ -6,6 +6,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
@@ -96,7 +97,7 @@ func (dr *Driver) otherVoters(shard uint32) (route multiraft.Route, voters []uin
 func (dr *Driver) handedOver() bool {
 	for i := range dr.locals {
 		l, route := &dr.locals[i], dr.routes.Route(i)
-		if l.primary.Role().Role == multiraft.None || dr.membership.KeepsMajority() && dr.lacksMajority(route) {
+		if l.primary.Role().Role == multiraft.None || dr.paused(route) {
 			continue
 		}
 		if l.primary.Leads() || !slices.Contains(l.planned, dr.self) || route.Epoch < l.primary.Role().Term || !slices.Equal(route.Replicas, l.planned) {
@@ -106,9 +107,25 @@ func (dr *Driver) handedOver() bool {
 	return true
 }
 
-// lacksMajority reports whether a group cannot hand anything over, even with the votes of the leaving hosts. A
+// publishPaused ends the typed calls of a stopping node to paused shards. The node would otherwise wait for the
+// requests and tasks that make them. It runs periodically.
+func (dr *Driver) publishPaused() {
+	if !dr.stopping.Load() {
+		return
+	}
+	var paused []bool
+	for _, route := range dr.routes.All() {
+		paused = append(paused, dr.paused(route))
+	}
+	typed.CallerOf(dr.sys).Paused.Store(&paused)
+}
+
+// paused reports whether Config.KeepMajority applies, and a group has no majority even with the leaving hosts. A
 // route that is still unknown after this node's startup means that the group has elected no primary.
-func (dr *Driver) lacksMajority(route multiraft.Route) bool {
+func (dr *Driver) paused(route multiraft.Route) bool {
+	if !dr.membership.KeepsMajority() {
+		return false
+	}
 	if route.Index == 0 {
 		return dr.startupDone.Load()
 	}

@@ -115,7 +115,10 @@ func (dr *Driver) Receive(from member.Node, payload []byte) {
 func (dr *Driver) SendFailed(member.Node, []byte, error) {}
 
 // FinishWork implements core.Finisher.
-func (dr *Driver) FinishWork(ctx context.Context) { dr.rt.Drain(ctx) }
+func (dr *Driver) FinishWork(ctx context.Context) {
+	dr.stopping.Store(true)
+	dr.rt.Drain(ctx)
+}
 
 // Leaving hands the shards over.
 func (dr *Driver) Leaving() { dr.put(leaving{}) }

@@ -36,6 +36,8 @@ type Caller struct {
 	Skew atomic.Int64
 	// Hosted is the application that the system hosts, or nil.
 	Hosted atomic.Pointer[Application]
+	// Paused marks the shards that a stopping node does not wait for, or is nil. Their calls are not retried.
+	Paused atomic.Pointer[[]bool]
 
 	deployment deployment
 
@@ -135,7 +137,7 @@ func (c *Caller) retry(ctx context.Context, r Request) *durablepb.Outcome {
 		} else {
 			margin += 2 * (left - time.Until(end)) // the next refusal may be slower than this one
 		}
-		if stopped {
+		if stopped || c.paused(r.ID) {
 			break
 		}
 		sleep(ctx, pause/2+rand.N(pause/2), margin, end)
@@ -149,6 +151,11 @@ func (c *Caller) retry(ctx context.Context, r Request) *durablepb.Outcome {
 		return outcome
 	}
 	return Refused("%s", outcome.Text)
+}
+
+func (c *Caller) paused(id string) bool {
+	shards := c.Paused.Load()
+	return shards != nil && (*shards)[shardOf(id, len(*shards))]
 }
 
 // acknowledge lets the shard forget a large reply. If the message is lost, the reply expires with the call.
