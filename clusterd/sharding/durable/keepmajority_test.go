@@ -45,9 +45,7 @@ func wantPause(k *clustertest.Kit, via int) {
 }
 
 func TestTwoOfThreeDisksSurviveStopsInTurn(t *testing.T) {
-	atAll := Counter
-	atAll.Name, atAll.Level = "all", durable.All
-	for name, kinds := range map[string][]durable.AnyKind{"Quorum": nil, "All": {atAll}} {
+	for name, kinds := range map[string][]durable.AnyKind{"Quorum": nil, "All": {counterAtAll()}} {
 		for _, order := range [][3]int{{1, 2, 3}, {3, 2, 1}, {2, 1, 3}} {
 			t.Run(fmt.Sprint(name, order), func(t *testing.T) {
 				clustertest.Run(t, 3, appHosts(new(disks), 3, durable.Config{KeepMajority: true}, kinds...), func(k *clustertest.Kit) {
