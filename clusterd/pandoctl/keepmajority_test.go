@@ -109,6 +109,7 @@ func TestStatusAsJSONHasTheProblems(t *testing.T) {
 			f.T.Errorf("got %+v in a healthy cluster", got)
 		}
 		f.must("leave", "n3:1")
+		time.Sleep(2 * time.Second) // the store counts its hosts periodically
 		if got := fmt.Sprint(status().Problems); !strings.Contains(got, "store_nodes_missing") || !strings.Contains(got, "store_copies_missing") {
 			f.T.Errorf("got %s, want the missing node and its replicas", got)
 		}
