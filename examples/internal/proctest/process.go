@@ -175,3 +175,11 @@ func LongOnly(t testing.TB) {
 		t.Skip("a long test: set PANDO_TEST_LONG=1")
 	}
 }
+
+// FullOnly is like [LongOnly], but also skips the test with PANDO_TEST_LONG=small, which CI's gate sets.
+func FullOnly(t testing.TB) {
+	t.Helper()
+	if mode := os.Getenv("PANDO_TEST_LONG"); mode == "" || mode == "small" {
+		t.Skip("a test of the full run: set PANDO_TEST_LONG=1")
+	}
+}
