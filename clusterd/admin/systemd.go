@@ -17,6 +17,10 @@ import (
 // node is not healthy yet, sends READY once it is, and sends STOPPING when ctx is done or the node
 // stops. With WatchdogSec it also reports liveness, as GET /alive does. Without systemd it does
 // nothing. The file pando.service in this directory is an example unit.
+//
+// A node that stops before it was healthy never sends READY, so systemd counts its start as failed.
+// RestartPreventExitStatus=0 keeps it from being restarted after a graceful stop. WATCHDOG_PID is
+// ignored, so that a node also feeds the watchdog of a script that has started it with NotifyAccess=all.
 func NotifySystemd(ctx context.Context, node *clusterd.Node) error {
 	socket := os.Getenv("NOTIFY_SOCKET")
 	if socket == "" {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -28,6 +29,7 @@ func TestSystemNotifySystemd(t *testing.T) {
 	defer socket.Close()
 	t.Setenv("NOTIFY_SOCKET", path)
 	t.Setenv("WATCHDOG_USEC", "20000")
+	t.Setenv("WATCHDOG_PID", strconv.Itoa(os.Getppid())) // as under a script that starts the node without exec
 	node, err := clusterd.Start(t.Context(), clusterd.Config{Name: "test", Listen: "127.0.0.1:0", FoundAlone: true})
 	if err != nil {
 		t.Fatal(err)

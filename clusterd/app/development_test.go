@@ -105,12 +105,15 @@ func TestExplicitDevelopmentNodeUsesItsVariables(t *testing.T) {
 func TestEnvironmentsOfTheComposeFile(t *testing.T) {
 	file, err := os.ReadFile("../../examples/orders/compose.yaml")
 	check(t, err)
-	text := strings.NewReplacer("${PANDO_SECRET:-}", oldSecret, "${PANDO_TOKEN:-}", token).Replace(string(file))
+	text := strings.NewReplacer("${PANDO_SECRET:-}", oldSecret, "${PANDO_TOKEN:-}", token, "${PANDO_EXISTING:-0}", "1").Replace(string(file))
 	sections := strings.Split(text, "environment:")[1:]
 	for i, want := range []mode{developmentMode, embeddedMode} {
 		c, err := shop.forNode(parseEnvironment(strings.Fields(sections[i])))
 		if err != nil || c.mode() != want || c.Dir != "/data" || !c.Admin.Plaintext {
 			t.Errorf("got %+v and error %v, want mode %d with /data and a published admin page", c, err, want)
+		}
+		if safe := want == embeddedMode; c.Embedded.Existing != safe || c.Embedded.KeepMajority != safe {
+			t.Errorf("mode %d: got Existing %t and KeepMajority %t, want %t", want, c.Embedded.Existing, c.Embedded.KeepMajority, safe)
 		}
 	}
 }
