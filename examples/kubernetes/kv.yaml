@@ -105,8 +105,9 @@ spec:
         - {name: clients, containerPort: 7001}
         - {name: probes, containerPort: 7081}
         # The startup probe uses /alive, because a restart would not help a node that waits for others.
-        startupProbe: {httpGet: {path: /alive, port: probes}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 300}
-        livenessProbe: {httpGet: {path: /alive, port: probes}, periodSeconds: 10, timeoutSeconds: 2, failureThreshold: 6}
+        # Without their own grace period, the next two probes would let a frozen process use up that of the pod.
+        startupProbe: {httpGet: {path: /alive, port: probes}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 300, terminationGracePeriodSeconds: 5}
+        livenessProbe: {httpGet: {path: /alive, port: probes}, periodSeconds: 10, timeoutSeconds: 2, failureThreshold: 6, terminationGracePeriodSeconds: 5}
         readinessProbe: {httpGet: {path: /ready, port: probes}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2}
         lifecycle:
           preStop: {httpGet: {path: "/safe-to-stop?wait=2m", port: probes}} # lets other replicas catch up first

@@ -94,6 +94,20 @@ func read(t *testing.T, file string) manifest {
 	return m
 }
 
+// readOrders returns the pod of orders.yaml.
+func readOrders(t *testing.T) core.PodSpec {
+	var deployment apps.Deployment
+	for _, d := range documents(t, "orders.yaml") {
+		d.decode(t, map[string]any{
+			"v1 Service":                         new(core.Service),
+			"apps/v1 Deployment":                 &deployment,
+			"networking.k8s.io/v1 NetworkPolicy": new(networking.NetworkPolicy),
+			"policy/v1 PodDisruptionBudget":      new(policy.PodDisruptionBudget),
+		}[d.sort()])
+	}
+	return deployment.Spec.Template.Spec
+}
+
 // What names something else finds it.
 func TestManifestReferencesResolve(t *testing.T) {
 	t.Run("kv", func(t *testing.T) { checkReferences(t, read(t, "kv.yaml"), "-probes", "-dir") })
@@ -161,6 +175,23 @@ func TestPodNamesOmitTheClusterDomain(t *testing.T) {
 		if env := spec.Template.Spec.Containers[0].Env; !slices.Contains(env, want) {
 			t.Errorf("%s: DOMAIN is not %s", file, want.Value)
 		}
+	}
+}
+
+// The kubelet runs preStop after a failed probe too, and a frozen process never responds to it.
+func TestFailedProbesRestartPromptly(t *testing.T) {
+	for _, file := range statefulSets {
+		c := read(t, file).set.Spec.Template.Spec.Containers[0]
+		checkGracePeriod(t, file, c.StartupProbe)
+		checkGracePeriod(t, file, c.LivenessProbe)
+	}
+	checkGracePeriod(t, "orders.yaml", readOrders(t).Containers[0].LivenessProbe)
+}
+
+func checkGracePeriod(t *testing.T, file string, probe *core.Probe) {
+	t.Helper()
+	if grace := probe.TerminationGracePeriodSeconds; grace == nil || *grace < 1 || *grace > 10 {
+		t.Errorf("%s: a probe that restarts the container needs its own grace period of a few seconds", file)
 	}
 }
 

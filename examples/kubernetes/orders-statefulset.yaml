@@ -85,6 +85,10 @@ spec:
         - {name: PANDO_SEEDS, value: "orders-0.$(DOMAIN):7101,orders-1.$(DOMAIN):7101,orders-2.$(DOMAIN):7101"}
         - {name: PANDO_ADDRESS, value: "$(POD_NAME).$(DOMAIN):7101"}
         - {name: PANDO_DIR, value: /data}
+        # Shards pause while they lack a majority, instead of shrinking to the last pod's volume.
+        - {name: PANDO_KEEP_MAJORITY, value: "1"}
+        # Create this ConfigMap after the first start. Pods that lose their volumes then never create an empty store.
+        - {name: PANDO_EXISTING, valueFrom: {configMapKeyRef: {name: orders-store, key: existing, optional: true}}}
         - {name: PANDO_HTTP, value: "0.0.0.0:8081"}
         - {name: PANDO_ADMIN, value: "127.0.0.1:7080"} # for kubectl exec and port-forward
         - {name: PANDO_PROBES, value: "0.0.0.0:7081"}
@@ -96,8 +100,9 @@ spec:
         - {name: http, containerPort: 8081}
         - {name: probes, containerPort: 7081}
         # The startup probe uses /alive, because a restart would not help a node that waits for others.
-        startupProbe: {httpGet: {path: /alive, port: probes}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 300}
-        livenessProbe: {httpGet: {path: /alive, port: probes}, periodSeconds: 10, timeoutSeconds: 2, failureThreshold: 6}
+        # Without their own grace period, the next two probes would let a frozen process use up that of the pod.
+        startupProbe: {httpGet: {path: /alive, port: probes}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 300, terminationGracePeriodSeconds: 5}
+        livenessProbe: {httpGet: {path: /alive, port: probes}, periodSeconds: 10, timeoutSeconds: 2, failureThreshold: 6, terminationGracePeriodSeconds: 5}
         readinessProbe: {httpGet: {path: /ready, port: probes}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2}
         lifecycle:
           preStop: {httpGet: {path: "/safe-to-stop?wait=2m", port: probes}} # lets other replicas catch up first

@@ -63,7 +63,7 @@ spec:
         - {name: http, containerPort: 8081}
         - {name: probes, containerPort: 7081}
         # A database outage fails only /ready, so it restarts no pod.
-        livenessProbe: {httpGet: {path: /alive, port: probes}, periodSeconds: 10, timeoutSeconds: 2, failureThreshold: 6}
+        livenessProbe: {httpGet: {path: /alive, port: probes}, periodSeconds: 10, timeoutSeconds: 2, failureThreshold: 6, terminationGracePeriodSeconds: 5}
         readinessProbe: {httpGet: {path: /ready, port: probes}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2}
         resources: {requests: {cpu: 500m, memory: 1Gi}, limits: {memory: 1Gi}}
         securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}

@@ -10,28 +10,11 @@ import (
 	"testing"
 	"time"
 
-	apps "k8s.io/api/apps/v1"
 	core "k8s.io/api/core/v1"
-	networking "k8s.io/api/networking/v1"
-	policy "k8s.io/api/policy/v1"
 
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
-
-// readOrders returns the pod of orders.yaml.
-func readOrders(t *testing.T) core.PodSpec {
-	var deployment apps.Deployment
-	for _, d := range documents(t, "orders.yaml") {
-		d.decode(t, map[string]any{
-			"v1 Service":                         new(core.Service),
-			"apps/v1 Deployment":                 &deployment,
-			"networking.k8s.io/v1 NetworkPolicy": new(networking.NetworkPolicy),
-			"policy/v1 PodDisruptionBudget":      new(policy.PodDisruptionBudget),
-		}[d.sort()])
-	}
-	return deployment.Spec.Template.Spec
-}
 
 // The pods start together, one is replaced as in a rolling update, and then all stop.
 func TestSystemOrdersDeployment(t *testing.T) {
@@ -74,6 +57,7 @@ func TestSystemOrdersStatefulSet(t *testing.T) {
 		s.await(c.ReadinessProbe.HTTPGet, pods...)
 	}
 	start(0, 1, 2)
+	s.createConfigMap(guideSection(t, "A StatefulSet"))
 	s.placeOrders(0)
 	s.kill(0)
 	s.kill(1)
@@ -83,6 +67,32 @@ func TestSystemOrdersStatefulSet(t *testing.T) {
 	s.terminate(pod, 2)
 	start(2, 3)
 	s.checkOrders(3)
+}
+
+// The pods are deleted, and their hooks let them go one after the other. The last one's volume is not needed.
+func TestSystemOrdersStatefulSetKeepsItsMajority(t *testing.T) {
+	proctest.LongOnly(t)
+	proctest.Skip(t)
+	s, pod := newOrdersSet(t)
+	start := func(pods ...int) {
+		for _, i := range pods {
+			s.start(i, byte(141+i))
+		}
+		s.updateDNS()
+		s.await(s.container.ReadinessProbe.HTTPGet, pods...)
+	}
+	start(0, 1, 2)
+	s.createConfigMap(guideSection(t, "A StatefulSet"))
+	s.placeOrders(0)
+	s.await(s.container.Lifecycle.PreStop.HTTPGet, 0)
+	for i := range 3 {
+		began := time.Now()
+		s.terminate(pod, i)
+		s.pods[i] = nil
+		t.Logf("pod %d stopped after %.1f s", i, time.Since(began).Seconds())
+	}
+	start(0, 1)
+	s.checkOrders(0)
 }
 
 // The seeds are shorter names than the pods advertise. The readiness probe says which address to use.

@@ -15,6 +15,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -39,6 +40,7 @@ type podSet struct {
 	dnsName      func(pod int) string
 	ports        map[string]string // free ports that replace those of the manifest
 	nodePorts    []string          // by pod; see ownPort
+	configMaps   map[string]string // values by "name/key"
 	pods         [4]*proctest.Process
 	ips          [4]netip.Addr
 }
@@ -50,7 +52,7 @@ func newStatefulSet(t *testing.T) *podSet {
 }
 
 func newPodSet(t *testing.T, c core.Container, dnsName func(pod int) string) *podSet {
-	s := &podSet{t: t, container: c, dnsName: dnsName, program: proctest.Build(t, "examples/"+c.Name), dir: t.TempDir(), ports: map[string]string{}}
+	s := &podSet{t: t, container: c, dnsName: dnsName, program: proctest.Build(t, "examples/"+c.Name), dir: t.TempDir(), ports: map[string]string{}, configMaps: map[string]string{}}
 	free := proctest.Ports(t, 5)
 	for i, port := range []string{"7001", "7080", "7081", "7101", "8081"} {
 		_, s.ports[port], _ = net.SplitHostPort(free[i])
@@ -106,6 +108,14 @@ func (s *podSet) start(pod int, host byte) {
 			value = s.ownPort(pod, v.Name, strings.NewReplacer(replace...).Replace("=" + v.Value)[1:])
 		} else if field := v.ValueFrom.FieldRef; field != nil {
 			value = map[string]string{"metadata.name": name, "metadata.namespace": namespace, "status.podIP": ip}[field.FieldPath]
+		} else if ref := v.ValueFrom.ConfigMapKeyRef; ref != nil {
+			var exists bool
+			if value, exists = s.configMaps[ref.Name+"/"+ref.Key]; !exists {
+				if ref.Optional == nil || !*ref.Optional {
+					s.t.Fatalf("the pod cannot start without the ConfigMap %s", ref.Name)
+				}
+				continue
+			}
 		}
 		cmd.Env, replace = append(cmd.Env, v.Name+"="+value), append(replace, "$("+v.Name+")", value)
 	}
@@ -113,6 +123,15 @@ func (s *podSet) start(pod int, host byte) {
 		cmd.Args = append(cmd.Args, strings.NewReplacer(replace...).Replace(arg))
 	}
 	s.pods[pod] = proctest.StartCommand(s.t, cmd)
+}
+
+// createConfigMap follows the first command in text that creates a ConfigMap.
+func (s *podSet) createConfigMap(text string) {
+	m := regexp.MustCompile(`kubectl create configmap (\S+) --from-literal=(\w+)=(\w+)`).FindStringSubmatch(text)
+	if m == nil {
+		s.t.Fatalf("no command creates a ConfigMap in %q", text)
+	}
+	s.configMaps[m[1]+"/"+m[2]] = m[3]
 }
 
 // volume returns the directory that stands in for a pod's volume.

@@ -10,10 +10,12 @@ import (
 	"testing"
 	"time"
 
+	core "k8s.io/api/core/v1"
+
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// The steps of the guide replace the volumes of a running cluster with the contents of a backup.
+// After an installation as in the guide, pods that lose all volumes wait, and its steps restore a backup.
 func TestSystemRestoreSteps(t *testing.T) {
 	proctest.LongOnly(t)
 	proctest.Skip(t)
@@ -22,9 +24,16 @@ func TestSystemRestoreSteps(t *testing.T) {
 	must(t, os.Symlink(proctest.Build(t, "clusterd/pandoctl"), filepath.Join(r.bin, "pandoctl")))
 	r.startPods(0, 1, 2)
 	s.await(s.container.ReadinessProbe.HTTPGet, 0, 1, 2)
+	s.createConfigMap(guideSection(t, "A StatefulSet"))
 	s.placeOrders(0)
 	r.run("mkdir backups && pandoctl backup-cluster backups/monday -admin " + s.address(0, "7080"))
 
+	r.killPods()
+	r.deleteVolumes()
+	r.startPods(0, 1, 2)
+	r.awaitRefusalOfNewStore(0, 1, 2)
+
+	clear(s.configMaps) // as in another Kubernetes cluster
 	for _, step := range restoreSteps(t) {
 		r.step(step)
 	}
@@ -32,15 +41,22 @@ func TestSystemRestoreSteps(t *testing.T) {
 	s.await(s.container.Lifecycle.PreStop.HTTPGet, 0) // the others have copied the data
 }
 
-// restoreSteps returns the lines of the guide's script.
-func restoreSteps(t *testing.T) []string {
+// guideSection returns the text below a heading of the guide.
+func guideSection(t *testing.T, heading string) string {
 	page, err := os.ReadFile("../../docs/operations/kubernetes.md")
 	must(t, err)
-	script := regexp.MustCompile("(?s)## Restoring a backup\n.*?```sh\nset -e\n(.*?)\n```").FindSubmatch(page)
+	_, text, _ := strings.Cut(string(page), "\n## "+heading+"\n")
+	text, _, _ = strings.Cut(text, "\n## ")
+	return text
+}
+
+// restoreSteps returns the lines of the guide's script.
+func restoreSteps(t *testing.T) []string {
+	script := regexp.MustCompile("(?s)```sh\nset -e\n(.*?)\n```").FindStringSubmatch(guideSection(t, "Restoring a backup"))
 	if script == nil {
 		t.Fatal("the guide has no script that restores a backup")
 	}
-	return strings.Split(strings.ReplaceAll(string(script[1]), "\\\n", ""), "\n")
+	return strings.Split(strings.ReplaceAll(script[1], "\\\n", ""), "\n")
 }
 
 // restoreRun does to a podSet what Kubernetes would do for the script's kubectl commands.
@@ -55,10 +71,10 @@ func (r *restoreRun) step(line string) {
 	const inJob = "kubectl exec -i job/orders-restore --"
 	is := func(command string) bool { return strings.HasPrefix(line, "kubectl "+command) }
 	switch {
+	case is("get configmap"):
+		r.createConfigMap(line)
 	case is("scale statefulset/orders --replicas=0"):
-		for pod := range 3 {
-			r.kill(pod)
-		}
+		r.killPods()
 	case is("delete pvc -l app=orders"):
 		r.deleteVolumes()
 	case is("create -f examples/kubernetes/orders-restore.yaml"):
@@ -68,9 +84,9 @@ func (r *restoreRun) step(line string) {
 			r.t.Fatalf("the Job has failed with exit code %d", code)
 		}
 	case is("scale statefulset/orders --replicas=3"):
-		// In the worst order, the pods without data form the cluster.
-		r.startPods(1, 2)
-		proctest.Eventually(r.t, time.Minute, func() error { return request("GET", r.address(1, "7081")+"/startup") })
+		// In the worst order, and with a further pod, enough pods for a new store form the cluster.
+		r.startPods(1, 2, 3)
+		r.awaitRefusalOfNewStore(1, 2, 3)
 		r.startPods(0)
 	case is("rollout status statefulset/orders"):
 		r.await(r.container.ReadinessProbe.HTTPGet, 0, 1, 2)
@@ -87,6 +103,26 @@ func (r *restoreRun) startPods(pods ...int) {
 		r.start(pod, byte(131+pod))
 	}
 	r.updateDNS()
+}
+
+func (r *restoreRun) killPods() {
+	for pod := range 3 {
+		r.kill(pod)
+	}
+}
+
+// awaitRefusalOfNewStore waits until the pods are members, and are unready because of the ConfigMap.
+func (r *restoreRun) awaitRefusalOfNewStore(pods ...int) {
+	for _, pod := range pods {
+		r.await(&core.HTTPGetAction{Path: "/startup"}, pod)
+		proctest.Eventually(r.t, time.Minute, func() error {
+			err := request("GET", r.address(pod, "7081")+r.container.ReadinessProbe.HTTPGet.Path)
+			if !strings.Contains(fmt.Sprint(err), "PANDO_EXISTING") {
+				return fmt.Errorf("pod %d: got %v, want it to wait for the data", pod, err)
+			}
+			return nil
+		})
+	}
 }
 
 func (r *restoreRun) deleteVolumes() {

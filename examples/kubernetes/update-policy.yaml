@@ -1,6 +1,7 @@
 # Pauses the rolling update of a StatefulSet with the label pando-cluster while one of its pods is not ready.
 # Such updates ignore disruption budgets, and Kubernetes may otherwise stop a second pod while the first is down.
 # Apply it once per Kubernetes cluster, as its administrator. It needs Kubernetes 1.30.
+# Do not delete and recreate the binding. See docs/operations/kubernetes.md#updates for what the policy does not cover.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: pando-updates}
