@@ -146,6 +146,23 @@ func TestStopsDoNotWaitForAMajority(t *testing.T) {
 	}
 }
 
+func TestStopDoesNotWaitForStandbysToTakeOver(t *testing.T) {
+	d := new(disks)
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		return appHosts(d, 3, durable.Config{KeepMajority: true, Standby: i == 3})(i)
+	}, func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		bumps(k, 3, 20, 1)
+		stopWithin(k, 2*time.Second, 1)
+		bumps(k, 3, 20, 2)
+		stopWithin(k, 2*time.Second, 2)
+		wantPause(k, 3)
+		k.Restart(1)
+		time.Sleep(10 * time.Second)
+		bumps(k, 3, 20, 3)
+	})
+}
+
 func TestLeavesAtOnceKeepAllReplicas(t *testing.T) {
 	for _, n := range []int{3, 5} {
 		clustertest.Run(t, n, appHosts(new(disks), n, durable.Config{Replicas: n, KeepMajority: true}), func(k *clustertest.Kit) {

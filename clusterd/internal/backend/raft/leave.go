@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
@@ -95,6 +96,10 @@ func (dr *Driver) otherVoters(shard uint32) (route multiraft.Route, voters []uin
 }
 
 func (dr *Driver) handedOver() bool {
+	mayTakeOver := func(h planner.Host) bool { return !h.Leaving && !h.Standby }
+	if dr.membership.KeepsMajority() && !slices.ContainsFunc(dr.membership.Hosts, mayTakeOver) {
+		return true // all shards pause
+	}
 	for i := range dr.locals {
 		l, route := &dr.locals[i], dr.routes.Route(i)
 		if l.primary.Role().Role == multiraft.None || dr.paused(route) {
