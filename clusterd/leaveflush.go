@@ -7,6 +7,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/clusterd/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/clientwait"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
@@ -25,6 +26,14 @@ const (
 func (n *Node) failDeferredAsks() {
 	asks, _ := n.sys.Proto().ProcessRegistry.Get(&pa.PID{Address: "$ask"})
 	asks.(interface{ FailDeferred() }).FailDeferred()
+}
+
+// awaitClients waits for the replies that this node relays to its clients. The time counts from the end of the
+// hand-off, so it does not add to that of the hooks.
+func (n *Node) awaitClients(ctx context.Context, handedOver time.Time) {
+	ctx, cancel := context.WithDeadline(ctx, handedOver.Add(n.budget.Allow(handedOver, n.cfg.LeaveTimeout/100*45, leavetime.Rest)))
+	defer cancel()
+	clientwait.Wait(ctx, n.sys)
 }
 
 // flushSendQueues waits while the send queues shrink.

@@ -107,9 +107,11 @@ func (n *Node) enterPhase(p Phase) {
 		if p == BeforeLeave {
 			services.Go(func() { n.finishWork(ctx) })
 		}
+		began := time.Now()
 		n.runTasks(ctx, p, tasks)
 		if p == HandedOver {
 			n.failDeferredAsks()
+			n.awaitClients(ctx, began)
 			n.flushSendQueues(ctx)
 		}
 		services.Wait()

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/clientwait"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/topics"
@@ -84,7 +86,7 @@ func (service) Install(n *clusterd.Node) error {
 	}
 	g := &gateway{node: n, clients: map[string]*session{}}
 	n.OnLeave(clusterd.BeforeLeave, "move clients to other gateways", g.leave)
-	n.OnLeave(clusterd.HandedOver, "wait for clients", g.awaitClients)
+	clientwait.Set(n.System(), func(ctx context.Context) { inbox.Poll(ctx, g.awaitsNoClient) })
 	n.System().HandlePrefix(prefix, inbox.Func(g.receive))
 	return nil
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
 // This file has both sides of the switch away from a leaving gateway; see protocol.md.
@@ -118,14 +117,7 @@ func (g *gateway) leave(context.Context) error {
 	return nil
 }
 
-// awaitClients waits until the clients have switched and have their replies.
-func (g *gateway) awaitClients(ctx context.Context) error {
-	ctx, cancel := leavetime.WithinHook(ctx)
-	defer cancel()
-	inbox.Poll(ctx, g.awaitsNoClient)
-	return nil
-}
-
+// awaitsNoClient reports whether all clients have switched and have their replies.
 func (g *gateway) awaitsNoClient() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()

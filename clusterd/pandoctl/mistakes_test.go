@@ -14,7 +14,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
@@ -187,7 +189,20 @@ func TestNodeFallsSilent(t *testing.T) {
 
 // A script that goes on after leave relies on the member having handed over.
 func TestLeaveThatFails(t *testing.T) {
-	node := func(int) clusterd.Config { return clusterd.Config{Logger: slog.New(slog.DiscardHandler)} }
+	workers := actor.NewKind("worker", func(string) actor.Behavior[time.Duration] {
+		return actor.Func(func(_ *actor.Context[time.Duration], d time.Duration) error { time.Sleep(d); return nil })()
+	})
+	node := func(i int) clusterd.Config {
+		cfg := clusterd.Config{Logger: slog.New(slog.DiscardHandler)}
+		if i == 3 {
+			cfg.Services = []clusterd.Service{sharding.Host(workers)}
+		}
+		return cfg
+	}
+	block := func(c *terminal) {
+		workers.Ref(c.Node(3).System(), "a").Tell(time.Minute)
+		c.T.Cleanup(func() { time.Sleep(time.Minute) })
+	}
 	for _, one := range []struct {
 		name, asked string
 		mishap      func(c *terminal)
@@ -195,7 +210,7 @@ func TestLeaveThatFails(t *testing.T) {
 		want        string
 	}{
 		{"killed", "n1:1", func(c *terminal) { c.Kill(3) }, 1, "n3:1 was removed before it finished leaving"},
-		{"too slow", "n1:1", func(*terminal) {}, 1, "n3:1 was removed before it finished leaving"},
+		{"too slow", "n1:1", block, 1, "n3:1 was removed before it finished leaving"},
 		{"killed and asked itself", "n3:1", func(c *terminal) { c.Kill(3) }, 3, "cannot confirm that n3:1 finished its hand-off"},
 		{"taken down and asked itself", "n3:1", func(c *terminal) { c.must("down", "n3:1") }, 1, "n3:1 was removed before it finished leaving"},
 	} {
@@ -204,7 +219,6 @@ func TestLeaveThatFails(t *testing.T) {
 				hold := func(ctx context.Context) error { <-ctx.Done(); return nil }
 				c.Node(3).OnLeave(clusterd.BeforeLeave, "work", hold)
 				c.Node(3).OnLeave(clusterd.HandedOver, "work", hold)
-				// Without a delay the two phases end at the very instant of LeaveTimeout.
 				c.Slow(1, 3, 10*time.Millisecond)
 				c.Slow(2, 3, 10*time.Millisecond)
 				done := make(chan struct{})

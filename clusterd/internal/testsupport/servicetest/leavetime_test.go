@@ -309,3 +309,28 @@ func TestLeaveBesideASlowPeerLosesNoState(t *testing.T) {
 		})
 	}
 }
+
+// The entity's successor knows nothing of these polls, so their callers must learn that they need to poll again.
+func TestGatewayDoesNotWaitForPollsThatItsEntitiesLeftBehind(t *testing.T) {
+	keeper := statefulKind("keeper", func(c *actor.Context[int], _ *int, _ int) { c.Replier() })
+	clustertest.Run(t, 2, new(warnings).nodes(sharding.Host(keeper)), func(k *clustertest.Kit) {
+		c := connectTo(k, 1)
+		defer c.Close()
+		time.Sleep(3 * time.Second)
+		id := idsOn(k, 1, "keeper", 1)[0]
+		var callers sync.WaitGroup
+		defer callers.Wait()
+		for _, sys := range []*actor.System{c.System(), k.Node(2).System()} {
+			callers.Go(func() {
+				if _, err := actor.Ask[int](k.T.Context(), keeper.Ref(sys, id).With(0).Within(2*time.Second)); !errors.Is(err, actor.ErrNodeRemoved) {
+					k.T.Errorf("%s got %v, want ErrNodeRemoved", sys.Address(), err)
+				}
+			})
+		}
+		time.Sleep(time.Second)
+		began := time.Now()
+		if closeNode(k, 1); time.Since(began) > 900*time.Millisecond {
+			k.T.Errorf("the leave took %v", time.Since(began))
+		}
+	})
+}
