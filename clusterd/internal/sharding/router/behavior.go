@@ -93,7 +93,7 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 	if b.entity.state.GetType() != "" { // a remembered entity may have no state
 		b.entity.queue.slot.host.unstrand()
 		if err := restore(b.user, b.entity.state); err == errNoMover {
-			c.Log().Error("entity moved without its state", "kind", b.kind.Name, "id", b.entity.queue.id, "error", err)
+			b.entity.tokens.log.Error("entity moved without its state", "kind", b.kind.Name, "id", b.entity.queue.id, "error", err)
 		} else if err != nil {
 			return fmt.Errorf("sharding: restore: %w", err)
 		}
@@ -148,7 +148,7 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	}
 	unused := b.restored && !b.entity.gotMessage && !b.entity.gotTerminated && (cause == nil || cause == actor.ErrLeaseLost)
 	if b.entity.state == nil && (unused || b.entity.isMoving()) {
-		b.saveState(c)
+		b.saveState()
 	}
 	b.entity.noteIfStranded()
 	if s, ok := b.user.(actor.Stopper[M]); ok {
@@ -159,14 +159,14 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	}
 }
 
-func (b *behavior[M]) saveState(c *actor.Context[M]) {
+func (b *behavior[M]) saveState() {
 	q := b.entity.queue
 	var state *shardpb.Entity
 	loss := b.stateLoss()
 	if !b.entity.failed && loss == nil {
 		var err error
 		if state, err = snapshot(b.user.(mover), q.id); err != nil {
-			c.Log().Error("entity moved without its state", "kind", b.kind.Name, "id", q.id, "error", err)
+			b.entity.tokens.log.Error("entity moved without its state", "kind", b.kind.Name, "id", q.id, "error", err)
 			loss = &lossSnapshot
 			q.slot.host.losesState.Store(true)
 			b.entity.noteSnapshotError(err)

@@ -20,6 +20,7 @@ import (
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/sharding"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 // warnings collects what nodes log at Warn and above.
@@ -180,6 +181,20 @@ func TestOnlyALocalLeaveReportsAFailedSnapshot(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestFailedSnapshotsObeyTheLimitsOfTheLog(t *testing.T) {
+	var log warnings
+	clustertest.Run(t, 2, log.nodes(sharding.Host(gauges)), func(k *clustertest.Kit) {
+		time.Sleep(time.Second)
+		for _, id := range idsOn(k, 1, "gauge", 100) {
+			mustAsk[bool](k, gauges.Ref(k.Node(1).System(), id), "NaN")
+		}
+		closeNode(k, 1)
+		if each, sum := log.with("entity moved without its state"), log.with("count=100"); len(each) != throttle.Burst || len(sum) != 1 {
+			k.T.Errorf("got %d lines for single entities and %d with their count, want %d and 1", len(each), len(sum), throttle.Burst)
+		}
+	})
 }
 
 func TestMoveWarnsOfAQueuedMessageThatCannotFollow(t *testing.T) {
