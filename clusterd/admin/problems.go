@@ -86,7 +86,7 @@ func (o Overview) shardProblems() (all problemList) {
 	}
 	if s := o.referenceStore(); s.NodesMissing > 0 && !o.Cluster.ShuttingDown {
 		all.add(health.StoreNodesMissing, "", fmt.Sprintf("durable entities are stored on only %d of the %d nodes that their replication factor requires", s.Replicas-s.NodesMissing, s.Replicas),
-			o.Cluster.missingNodesRemedy())
+			o.Cluster.missingNodesRemedy()+o.Cluster.pauseNote())
 	}
 	if n := missingCopies(o.Shards.Shards); n > 0 {
 		all.add(health.StoreReplicasMissing, "", fmt.Sprintf("%d replicas of durable shards are missing or catching up", n), rebuildRemedy)

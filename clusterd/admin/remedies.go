@@ -62,6 +62,14 @@ func (c Cluster) missingNodesRemedy() string {
 	return remedy
 }
 
+// pauseNote qualifies missingNodesRemedy for durable shards that do not shrink.
+func (c Cluster) pauseNote() string {
+	if !c.keepsMajority() {
+		return ""
+	}
+	return "; with KeepMajority, a shard that has lost most of its nodes is paused, and only their directories can resume it"
+}
+
 // primaryRemedy is the remedy for shards without a primary. Those of a cluster that still waits for its
 // first nodes have lost nothing.
 func (o Overview) primaryRemedy() string {
@@ -74,7 +82,11 @@ func (o Overview) primaryRemedy() string {
 	case waits >= 0 && !slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.Store != nil && n.Store.Ready }):
 		return "the shards have not started yet: " + o.Nodes[waits].Store.WaitingFor
 	}
-	return "start or repair the nodes that hold their replicas, including the node that stopped last; a shard recovers automatically if a majority of its replicas is running. If those nodes are permanently lost, restore the remaining data into a new cluster"
+	last := ", including the node that stopped last"
+	if o.Cluster.keepsMajority() {
+		last = ""
+	}
+	return "start or repair the nodes that hold their replicas" + last + "; a shard recovers automatically if a majority of its replicas is running. If those nodes are permanently lost, restore the remaining data into a new cluster"
 }
 
 // unhealthyRemedy is the remedy for a node that is not ready.
@@ -133,6 +145,13 @@ const storeIDKey = "durable"
 
 // keepMajorityKey is in the Member.Meta of a host with durable.Config.KeepMajority.
 const keepMajorityKey = "durable.keep-majority"
+
+// keepsMajority reports whether durable.Config.KeepMajority is in effect.
+func (c Cluster) keepsMajority() bool {
+	has := func(m Member) bool { return m.Meta[keepMajorityKey] != "" }
+	lacks := func(m Member) bool { return m.Meta[storeIDKey] != "" && !has(m) }
+	return slices.ContainsFunc(c.Members, has) && !slices.ContainsFunc(c.Members, lacks)
+}
 
 // memberWithSameStore returns another member that advertises the same durable store id as the
 // member at address. It prefers an unreachable one.

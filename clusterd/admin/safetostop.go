@@ -162,7 +162,7 @@ func (o Overview) dataRisks(address string) (risks []string) {
 
 // pauseRisks says which shards pause without a member, if all hosts have durable.Config.KeepMajority.
 func (o Overview) pauseRisks(address string) []string {
-	if slices.ContainsFunc(o.Cluster.Members, func(m Member) bool { return m.Meta[storeIDKey] != "" && m.Meta[keepMajorityKey] == "" }) {
+	if !o.Cluster.keepsMajority() {
 		return nil
 	}
 	gone, paused := append(o.Cluster.unreachable(), address), 0

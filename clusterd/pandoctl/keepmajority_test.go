@@ -56,6 +56,8 @@ func TestCommandsKeepTheMajority(t *testing.T) {
 					f.T.Errorf("one node has acknowledged %d", got)
 				}
 				f.want(1, "8 durable shards have no primary", "status")
+				f.want(1, "only their directories can resume it", "status")
+				f.want(1, "start or repair the nodes that hold their replicas; a shard", "status")
 				f.checkCopies()
 				f.restart(3)
 				if got, err := f.bump(3); got != 2 || err != nil {

@@ -2,6 +2,7 @@ package durable_test
 
 import (
 	"fmt"
+	"log/slog"
 	"sync"
 	"testing"
 	"time"
@@ -92,6 +93,23 @@ func TestOneHostWithoutKeepMajorityLetsShardsShrink(t *testing.T) {
 			bumps(k, stays, 20, 2)
 		})
 	}
+}
+
+func TestHostWithoutKeepMajorityIsNamed(t *testing.T) {
+	d, log := new(disks), new(warningLog)
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		cfg := appHosts(d, 3, durable.Config{KeepMajority: i < 4})(i)
+		cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
+		return cfg
+	}, func(k *clustertest.Kit) {
+		settled(k, 3, 1, 2, 3)
+		k.Add()
+		time.Sleep(5 * time.Minute)
+		const warning = "KeepMajority has no effect"
+		if all, named := log.with(warning), log.with(warning, "member=n4:1"); len(all) != 3 || len(named) != 3 {
+			k.T.Errorf("got %q, want one warning of n4 on each other node", all)
+		}
+	})
 }
 
 func TestKeepMajorityHasNoEffectInMemory(t *testing.T) {

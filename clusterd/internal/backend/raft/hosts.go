@@ -62,6 +62,7 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 		h.LeaveTime = max(dr.cfg.Timing.Leave, m.Info.Leaving-member.RoundLeaving(1)) // it was rounded up by at most one step
 		c.Hosts = append(c.Hosts, h)
 	}
+	dr.warnOfPartialKeepMajority(before)
 	dr.refuseDuplicates()
 	dr.planner.NoteHosts(now, before, c.Hosts)
 	dr.planner.ForgetStores(dr.situation(), storesOf(v.Members))
@@ -81,6 +82,18 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 		dr.broadcastOwnRoutes()
 	}
 	dr.nextPeriodic = now
+}
+
+// warnOfPartialKeepMajority names each host that cancels this one's Config.KeepMajority, when either is new.
+func (dr *Driver) warnOfPartialKeepMajority(before []planner.Host) {
+	if !dr.cfg.KeepMajority || dr.access.volatile {
+		return
+	}
+	for _, h := range dr.membership.Hosts {
+		if !h.KeepMajority && !slices.ContainsFunc(before, func(b planner.Host) bool { return b.Node == h.Node }) {
+			dr.log.Warn("KeepMajority has no effect while a host lacks it", "member", h.Node.Address)
+		}
+	}
 }
 
 // storesOf returns the ids of the members' stores.

@@ -1,7 +1,9 @@
 package raft
 
 import (
+	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"time"
@@ -79,7 +81,11 @@ func (dr *Driver) coordinateIdentity(now time.Time, self member.Node) {
 			return
 		}
 		step.Record = dr.newIdentity()
-		dr.log.Warn("creating a new, empty store because no member has data", "store", planner.FormatID(step.Record.GetId()))
+		level := slog.LevelWarn
+		if dr.access.volatile || dr.cfg.Expect == 1 { // it is routine in memory, and for a development node
+			level = slog.LevelInfo
+		}
+		dr.log.Log(context.Background(), level, "creating a new, empty store because no member has data", "store", planner.FormatID(step.Record.GetId()))
 	case identity.Commit:
 		step.Record, step.To = proto.CloneOf(step.Record), []member.Node{self}
 		step.Record.Open = true

@@ -16,7 +16,11 @@ func (dr *Driver) warnNoPrimary(now time.Time) {
 	case since.IsZero():
 		*since = now
 	case now.Sub(*since) >= routes.NoPrimaryGrace:
-		dr.log.Warn("shards have no primary: start the nodes that hold their replicas, including the one that was stopped last", "shards", left)
+		text := "shards have no primary: start the nodes that hold their replicas"
+		if !dr.membership.KeepsMajority() {
+			text += ", including the one that was stopped last"
+		}
+		dr.log.Warn(text, "shards", left)
 	}
 }
 
