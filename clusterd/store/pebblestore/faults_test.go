@@ -42,13 +42,23 @@ func syncedCopy(disk *vfs.MemFS) *vfs.MemFS {
 func onDisk(disk vfs.FS, beforeWrite func(errorfs.Op) error) Option {
 	return func(s *Store) {
 		smallTables(s)
-		s.fs = errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		s.fs = errorfs.Wrap(reuseInSteps{disk}, errorfs.InjectorFunc(func(op errorfs.Op) error {
 			if beforeWrite == nil || op.Kind.ReadOrWrite() == errorfs.OpIsRead {
 				return nil
 			}
 			return beforeWrite(op)
 		}))
 	}
+}
+
+// reuseInSteps avoids MemFS.ReuseForWrite, which takes a read lock twice, and so can deadlock with CrashClone.
+type reuseInSteps struct{ vfs.FS }
+
+func (d reuseInSteps) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if err := d.Rename(oldname, newname); err != nil {
+		return nil, err
+	}
+	return d.OpenReadWrite(newname, category)
 }
 
 func isSync(op errorfs.Op) bool {
