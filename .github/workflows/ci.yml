@@ -5,15 +5,14 @@ on:
   push:
     branches: [main]
   schedule:
-    - cron: "23 1 * * *" # the full run
-    - cron: "23 3 * * 1" # the search
+    - cron: "23 1 * * *" # the full run, the sweep and the search
   workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.event.schedule || github.event_name }}-${{ github.ref }}
+  group: ${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
@@ -24,14 +23,15 @@ jobs:
       fail-fast: false
       matrix:
         command: >-
-          ${{ fromJSON(github.event.schedule == '23 3 * * 1' && '["search 3600"]'
-          || (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '[
+          ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '[
             "run all formatting tidy generated lint",
             "run all tests legacy",
             "run all upgrades",
             "run all race",
             "run all nextgo",
-            "run all protoactor purego modules"
+            "run all protoactor purego modules",
+            "sweep -t 3600 -d /tmp/sweep",
+            "search 3600"
           ]' || '[
             "run formatting tidy generated lint",
             "run tests legacy",
@@ -58,6 +58,12 @@ jobs:
           key: ${{ matrix.command }}-${{ hashFiles('**/go.sum') }}
       - run: .ci/run tools
       - run: .ci/${{ matrix.command }}
+      - name: Keep the logs of the seeds that failed
+        if: failure() && startsWith(matrix.command, 'sweep')
+        uses: actions/upload-artifact@v4
+        with:
+          name: sweep
+          path: /tmp/sweep
 
   vulnerabilities:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
