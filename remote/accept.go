@@ -72,7 +72,7 @@ func (r *Remote) serveConn(plain net.Conn) {
 	plain.SetDeadline(time.Now().Add(r.cfg.HandshakeTimeout))
 	socket := rawsocket.New(plain)
 	if !r.cfg.DisableBusyPoll {
-		socket = spin.New(socket)
+		socket = spin.New(socket, plain)
 	}
 	conn, err := r.acceptTLS(socket)
 	if err != nil {

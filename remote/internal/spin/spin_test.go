@@ -70,7 +70,7 @@ func TestPollingReadMatchesBlockingRead(t *testing.T) {
 			plain.bytes = plain.bytes[1:]
 			spun := plain
 			want, wantErr := io.ReadAll(&plain)
-			got, err := io.ReadAll(expecting{New(&spun)})
+			got, err := io.ReadAll(expecting{New(&spun, nil)})
 			if !bytes.Equal(got, want) || !errors.Is(err, wantErr) {
 				t.Fatalf("seed %d: got %v, %v, want %v, %v", seed, got, err, want, wantErr)
 			}
@@ -104,9 +104,9 @@ func TestReaderPollsOnlyForQuickMessages(t *testing.T) {
 				for i := range messages + 1 {
 					s.gaps = append(s.gaps, test.gap(i))
 				}
-				var r io.Reader = expecting{New(s)}
+				var r io.Reader = expecting{New(s, nil)}
 				if test.unexpected {
-					r = New(s)
+					r = New(s, nil)
 				}
 				spinning.Store(test.taken)
 				got, err := io.ReadAll(r)
@@ -150,25 +150,30 @@ func (l *link) TryRead([]byte) (int, error) {
 func TestReaderDistinguishesSlowWakeupFromSlowLink(t *testing.T) {
 	withProcessors(t, 2, func(t *testing.T) {
 		l := new(link)
-		r := expecting{New(l)}
+		r := expecting{New(l, nil)}
 		for _, phase := range []struct {
 			name        string
 			trip, wake  time.Duration // µs
 			least, most float64       // the part of the time in which it spins
+			lasts       time.Duration
 		}{
-			{"slow waking", 50, 100, 0.95, 1},
-			{"slow link", 140, 10, 0, 0.025},
-			{"slower link", 230, 10, 0, 0.025},
-			{"slow waking again", 50, 100, 0.7, 1},
-			{"far link", 1000, 10, 0, 0.001},
+			{"slow waking", 50, 100, 0.95, 1, time.Second},
+			{"slow link", 140, 10, 0, 0.025, time.Second},
+			{"slower link", 230, 10, 0, 0.025, time.Second},
+			{"slow waking again", 50, 100, 0.7, 1, time.Second},
+			{"far link", 1000, 10, 0, 0.001, time.Second},
+			{"fast machine", 20, 30, 0.95, 1, period / 4},
+			{"slow machine after a short timeout", 90, 150, 0.9, 1, period},
+			{"fast machine again", 20, 30, 0.95, 1, period / 4},
+			{"slow link after a short timeout", 140, 10, 0, 0.025, time.Second},
 		} {
 			*l = link{trip: phase.trip * time.Microsecond, wake: phase.wake * time.Microsecond}
-			for begun := time.Now(); time.Since(begun) < time.Second; {
+			for begun := time.Now(); time.Since(begun) < phase.lasts; {
 				if _, err := r.Read(make([]byte, 1)); err != nil {
 					t.Fatal(err)
 				}
 			}
-			if got := l.spun.Seconds(); got < phase.least || got > phase.most {
+			if got := float64(l.spun) / float64(phase.lasts); got < phase.least || got > phase.most {
 				t.Errorf("%s: it spins for %.3f of the time, want %v to %v", phase.name, got, phase.least, phase.most)
 			}
 		}
@@ -180,7 +185,7 @@ func TestReaderDetectsSlowLinkAmongOtherReaders(t *testing.T) {
 	withProcessors(t, 2, func(t *testing.T) {
 		defer spinning.Store(false)
 		l := &link{trip: 150 * time.Microsecond}
-		r := expecting{New(l)}
+		r := expecting{New(l, nil)}
 		for begun := time.Now(); time.Since(begun) < time.Second; spinning.Store(!spinning.Load()) {
 			if _, err := r.Read(make([]byte, 1)); err != nil {
 				t.Fatal(err)
@@ -188,6 +193,49 @@ func TestReaderDetectsSlowLinkAmongOtherReaders(t *testing.T) {
 		}
 		if got := l.spun.Seconds(); got > 0.025 {
 			t.Errorf("it spins for %.3f of the time, want 0.025 at most", got)
+		}
+	})
+}
+
+// TestReaderSpinsBrieflyForStalledMessage: a message that comes only once the reader sleeps is
+// delayed by about two round trips, whatever the speed of the machine.
+func TestReaderSpinsBrieflyForStalledMessage(t *testing.T) {
+	withProcessors(t, 2, func(t *testing.T) {
+		for _, trip := range []time.Duration{20 * time.Microsecond, 40 * time.Microsecond} {
+			l := new(link)
+			r := expecting{New(l, nil)}
+			for i := range 1000 {
+				*l = link{trip: trip}
+				stalled := i%30 == 0
+				if stalled {
+					l.trip = 2 * slow
+				}
+				if _, err := r.Read(make([]byte, 1)); err != nil {
+					t.Fatal(err)
+				}
+				if i > 500 && (l.spun < trip || l.spun > trip*5/2) {
+					t.Fatalf("round trip of %v, stalled %v: it spun for %v, want 1 to 2.5 round trips", trip, stalled, l.spun)
+				}
+			}
+		}
+	})
+}
+
+func TestReaderGivesUpEarlyOnSendersCPU(t *testing.T) {
+	withProcessors(t, 2, func(t *testing.T) {
+		l := &link{trip: 90 * time.Microsecond}
+		c := New(l, nil).(*spinner)
+		for _, shared := range []bool{true, false} {
+			c.sharesCPU = func() bool { return shared }
+			for range 2 * minStreak {
+				l.spun = 0
+				if _, err := (expecting{c}).Read(make([]byte, 1)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if gaveUp := l.spun < l.trip; gaveUp != shared {
+				t.Errorf("shared processor %v: it spun for %v of a round trip of %v", shared, l.spun, l.trip)
+			}
 		}
 	})
 }
