@@ -261,24 +261,13 @@ func encoded(v any) []byte {
 	return data
 }
 
-// givesUp reports whether the decoder leaves the whole document to encoding/json, although it has plain parts.
-func givesUp(c *Codec, data []byte) bool {
-	root := c.format.(jsonFormat).root
-	d := onePassDecoder{lexer: lexer{data: data}}
-	return !root.isAllOpaque() && !d.value(root, reflect.New(c.typ).Elem(), 0)
-}
-
-func TestOnePassAgreesWithJSON(t *testing.T) {
+func TestDecodeAgreesWithJSON(t *testing.T) {
 	for seed := range uint64(600) {
 		g := newGenerator(seed)
 		c := g.codec()
 		for range 4 {
 			written := g.document(c)
 			for _, data := range [][]byte{written, reformat(written)} {
-				// The encoder writes []byteSpy as base64, which bypasses the elements' unmarshaler.
-				if givesUp(c, data) && !strings.Contains(c.typ.String(), "[]codec.byteSpy") {
-					t.Fatalf("seed %d: gave up on %v: %s", seed, c.typ, data)
-				}
 				compareWithJSON(t, c, data)
 				for range 5 {
 					compareWithJSON(t, c, g.mutate(data))
@@ -289,7 +278,7 @@ func TestOnePassAgreesWithJSON(t *testing.T) {
 	}
 }
 
-func TestOnePassAgreesOnOddTokens(t *testing.T) {
+func TestDecodeAgreesOnOddTokens(t *testing.T) {
 	for _, typ := range slices.Concat(plainTypes, unusualTypes) {
 		c := Of(reflect.SliceOf(reflect.StructOf([]reflect.StructField{{Name: "A", Type: reflect.TypeFor[int]()}, {Name: "B", Type: typ}})))
 		for _, token := range oddTokens {
@@ -304,7 +293,7 @@ func TestOnePassAgreesOnOddTokens(t *testing.T) {
 	}
 }
 
-func TestOnePassAgreesOnRepeatedFields(t *testing.T) {
+func TestDecodeAgreesOnRepeatedFields(t *testing.T) {
 	for _, data := range []string{
 		`{"Children":[{"Plain":1}],"Children":[{"Spy":"a"}]}`,
 		`{"Next":null,"Plain":1,"Next":{"Plain":2}}`,
@@ -315,30 +304,15 @@ func TestOnePassAgreesOnRepeatedFields(t *testing.T) {
 	}
 }
 
-func TestOnePassReadsWideStructs(t *testing.T) {
-	fields := make([]reflect.StructField, 130)
-	for i := range fields {
-		fields[i] = reflect.StructField{Name: "F" + strconv.Itoa(i), Type: reflect.TypeFor[*two[int]]()}
-	}
-	c := Of(reflect.StructOf(fields))
-	if err := c.Check(); err != nil {
-		t.Fatal(err)
-	}
-	if data := newGenerator(1).document(c); givesUp(c, data) {
-		t.Errorf("gave up on %s", data)
-	}
-	compareWithJSON(t, c, []byte(`{"F70":{"A":1},"F6":{"A":2},"F70":{"B":3}}`))
-}
-
-func TestOnePassKeepsLimitOfNesting(t *testing.T) {
-	for _, depth := range []int{maxOnePassDepth / 2, maxOnePassDepth, maxJSONDepth, maxJSONDepth + 1} {
+func TestDecodeKeepsLimitOfNesting(t *testing.T) {
+	for _, depth := range []int{50, 100, maxJSONDepth, maxJSONDepth + 1} {
 		compareWithJSON(t, For[branch](), []byte(strings.Repeat(`{"Next":`, depth)+"null"+strings.Repeat("}", depth)))
 		compareWithJSON(t, For[one[json.RawMessage]](), []byte(`{"A":`+strings.Repeat("[", depth-1)+strings.Repeat("]", depth-1)+"}"))
 	}
 }
 
-// FuzzOnePass has a fixed number of types, because reflection never frees one.
-func FuzzOnePass(f *testing.F) {
+// FuzzDecodeJSON has a fixed number of types, because reflection never frees one.
+func FuzzDecodeJSON(f *testing.F) {
 	var codecs [256]*Codec
 	for i := range codecs {
 		g := newGenerator(uint64(1000 + i))

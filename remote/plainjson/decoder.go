@@ -1,81 +1,36 @@
-package codec
+package plainjson
 
 import (
 	"encoding/base64"
+	"encoding/json"
 	"reflect"
 	"strconv"
 	"time"
 )
 
-// maxOnePassDepth leaves deeply nested documents, and their limit, to encoding/json.
-const maxOnePassDepth = 100
-
-var timeType = reflect.TypeFor[time.Time]()
-
-// decodeOnePass decodes the plain values of a document into v, which must be zero. It is several times as fast
+// decodePlain decodes the plain values of a document into v, which must be zero. It is several times as fast
 // as encoding/json, because it validates, decodes and rules out unknown fields in one pass.
 //
-// It returns the document that json.Unmarshal must still decode into v, unless it is done. The two steps
-// together have the result of json.Unmarshal alone:
+// It returns the document that json.Unmarshal must still decode into v, if any. The two steps together have
+// the result of json.Unmarshal alone:
 //
 //   - It never calls a program's unmarshaler, so each runs once. It copies such values to the remaining document,
 //     at their original paths. json.Unmarshal merges them into the structs, pointers and elements that exist.
 //   - It never reports an error. If it finds a mistake, or anything unusual such as an unknown or repeated field,
-//     it resets v and returns the whole document.
-func decodeOnePass(data []byte, s *schema, v reflect.Value) (rest []byte, done bool) {
+//     it gives up. The caller must then reset v, and decode the whole document.
+func decodePlain(data []byte, s *schema, v reflect.Value) (rest []byte, ok bool) {
 	if s.isAllOpaque() {
-		return data, false
+		return nil, false
 	}
-	d := onePassDecoder{lexer: lexer{data: data}}
-	if !d.value(s, v, 0) || !d.atEnd() {
-		v.SetZero()
-		return data, false
-	}
-	return d.rest, d.rest == nil
+	d := decoder{lexer: lexer{data: data}, budget: newBudget(len(data))}
+	ok = d.value(s, v, 0) && d.atEnd()
+	return d.rest, ok
 }
 
-// markOpaque sets the fields opaque and holdsOpaque. It repeats until nothing changes, because types can be recursive.
-func (b schemaBuilder) markOpaque() {
-	for changed := true; changed; {
-		changed = false
-		for _, s := range b { // order: the result is the same
-			if s.holdsOpaque {
-				continue
-			}
-			s.opaque = s.isOpaque()
-			s.holdsOpaque = s.opaque || s.elem != nil && s.elem.holdsOpaque
-			for _, f := range s.fields {
-				s.holdsOpaque = s.holdsOpaque || f.quoted || f.schema.holdsOpaque
-			}
-			changed = changed || s.holdsOpaque
-		}
-	}
-}
-
-func (s *schema) isOpaque() bool {
-	switch kind := s.typ.Kind(); {
-	case s.unmarshals:
-		return s.typ != timeType
-	case kind == reflect.Map: // json.Unmarshal replaces the values of a map instead of merging into them
-		key := s.typ.Key()
-		return s.elem.holdsOpaque || key == numberType || usesJSONMethod(key, jsonUnmarshaler) || has(key, textUnmarshaler)
-	case kind == reflect.Slice, kind == reflect.Array:
-		return s.elem.holdsOpaque && !mergesElements()
-	}
-	return s.typ == numberType
-}
-
-// isAllOpaque reports whether the type is opaque, or only points to or lists opaque values.
-func (s *schema) isAllOpaque() bool {
-	if s.typ.Kind() == reflect.Pointer {
-		s = s.elem
-	}
-	return s.opaque || s.elem != nil && s.elem.opaque
-}
-
-// onePassDecoder is the state of [decodeOnePass]. Each method consumes a value, and returns false to give up.
-type onePassDecoder struct {
+// decoder is the state of [decodePlain]. Each method consumes a value, and returns false to give up.
+type decoder struct {
 	lexer
+	budget
 	rest  []byte     // the document without its plain values
 	spare entrySpace // of the last map, for the next one of its type
 }
@@ -86,14 +41,16 @@ type entrySpace struct {
 	key, elem reflect.Value
 }
 
-func (d *onePassDecoder) value(s *schema, v reflect.Value, depth int) bool {
+func (d *decoder) value(s *schema, v reflect.Value, depth int) bool {
 	switch {
-	case depth > maxOnePassDepth:
+	case depth > maxDepth:
 		return false
 	case s.opaque:
 		return d.postpone()
-	case s.typ == timeType:
+	case s.isTime:
 		return d.time(v)
+	case s.isRef:
+		return d.ref(v)
 	}
 	switch v.Kind() {
 	case reflect.Struct:
@@ -107,27 +64,26 @@ func (d *onePassDecoder) value(s *schema, v reflect.Value, depth int) bool {
 }
 
 // postpone leaves the next value to encoding/json, which also validates it.
-func (d *onePassDecoder) postpone() bool {
+func (d *decoder) postpone() bool {
 	text, ok := d.rawValue()
 	d.rest = append(d.rest, text...)
 	return ok
 }
 
 // enclose adds punctuation to the remaining document, if values of s have a part in it.
-func (d *onePassDecoder) enclose(s *schema, text string) {
+func (d *decoder) enclose(s *schema, text string) {
 	if s.holdsOpaque {
 		d.rest = append(d.rest, text...)
 	}
 }
 
-func (d *onePassDecoder) nullable(s *schema, v reflect.Value, depth int) bool {
+func (d *decoder) nullable(s *schema, v reflect.Value, depth int) bool {
 	switch {
 	case d.acceptWord("null"):
 		d.enclose(s, "null")
 		return true
 	case v.Kind() == reflect.Pointer:
-		v.Set(reflect.New(s.elem.typ))
-		return d.value(s.elem, v.Elem(), depth)
+		return d.allocate(v) && d.value(s.elem, v.Elem(), depth)
 	case v.Kind() == reflect.Map:
 		return d.dictionary(s, v, depth)
 	case d.peek() == '"' && s.elem.typ.Kind() == reflect.Uint8 && !s.holdsOpaque:
@@ -136,7 +92,7 @@ func (d *onePassDecoder) nullable(s *schema, v reflect.Value, depth int) bool {
 	return d.list(s, v, depth)
 }
 
-func (d *onePassDecoder) object(s *schema, v reflect.Value, depth int) bool {
+func (d *decoder) object(s *schema, v reflect.Value, depth int) bool {
 	if !d.accept('{') {
 		return false
 	}
@@ -144,7 +100,7 @@ func (d *onePassDecoder) object(s *schema, v reflect.Value, depth int) bool {
 	var seen fieldSet
 	for more := d.peek() != '}'; more; more = d.accept(',') {
 		f := d.fieldName(s, seen.next)
-		if f == nil || !seen.add(f.position) || !d.accept(':') || !d.field(f, v, depth) {
+		if f == nil || !seen.add(f.position) || !d.field(f, v, depth) {
 			return false
 		}
 	}
@@ -152,29 +108,30 @@ func (d *onePassDecoder) object(s *schema, v reflect.Value, depth int) bool {
 	return d.accept('}')
 }
 
-// fieldName consumes the exact name of a field, or returns nil. It tries the field at the expected position first.
-func (d *onePassDecoder) fieldName(s *schema, expected int) *field {
-	if expected < len(s.fields) && d.acceptWord(s.fields[expected].quotedName) {
+// fieldName consumes the exact name of a field and its colon, or returns nil. It tries the field at the expected
+// position first.
+func (d *decoder) fieldName(s *schema, expected int) *field {
+	if expected < len(s.fields) && d.acceptWord(s.fields[expected].key) {
 		return s.fields[expected]
 	}
-	if name, ok := d.text(); ok {
+	if name, ok := d.text(); ok && d.accept(':') {
 		return s.byName[string(name)]
 	}
 	return nil
 }
 
 // field decodes the value of f into the struct v.
-func (d *onePassDecoder) field(f *field, v reflect.Value, depth int) bool {
+func (d *decoder) field(f *field, v reflect.Value, depth int) bool {
 	if f.quoted || f.schema.holdsOpaque {
-		d.rest = append(append(separate(d.rest), f.quotedName...), ':')
+		d.rest = append(separate(d.rest), f.key...)
 	}
 	if f.quoted {
 		return d.postpone()
 	}
 	for _, i := range f.index {
 		if v.Kind() == reflect.Pointer { // an embedded pointer
-			if v.IsNil() {
-				v.Set(reflect.New(v.Type().Elem()))
+			if v.IsNil() && !d.allocate(v) {
+				return false
 			}
 			v = v.Elem()
 		}
@@ -198,17 +155,15 @@ func (s *fieldSet) add(position int) bool {
 }
 
 // list decodes a slice, or an array of exactly the right length.
-func (d *onePassDecoder) list(s *schema, v reflect.Value, depth int) bool {
-	const minCapacity = 2
+func (d *decoder) list(s *schema, v reflect.Value, depth int) bool {
 	if !d.accept('[') {
 		return false
 	}
 	d.enclose(s, "[")
 	n, isSlice := 0, v.Kind() == reflect.Slice
 	for more := d.peek() != ']'; more; more = d.accept(',') {
-		if isSlice {
-			v.Grow(max(minCapacity-n, 1))
-			v.SetLen(n + 1)
+		if isSlice && !d.extend(v) {
+			return false
 		}
 		if n > 0 {
 			d.enclose(s, ",")
@@ -219,33 +174,34 @@ func (d *onePassDecoder) list(s *schema, v reflect.Value, depth int) bool {
 		n++
 	}
 	if isSlice && n == 0 {
-		v.Set(reflect.MakeSlice(s.typ, 0, 0))
+		v.Set(s.emptySlice)
 	}
 	d.enclose(s, "]")
 	return n == v.Len() && d.accept(']')
 }
 
-func (d *onePassDecoder) dictionary(s *schema, v reflect.Value, depth int) bool {
-	if !d.accept('{') {
+func (d *decoder) dictionary(s *schema, v reflect.Value, depth int) bool {
+	if !d.accept('{') || !d.makeMap(v) {
 		return false
 	}
-	v.Set(reflect.MakeMap(s.typ))
 	if d.accept('}') {
 		return true
+	}
+	if !d.reserveFirstEntries(s.typ) {
+		return false
 	}
 	entry := d.takeEntrySpace(s)
 	for more := true; more; more = d.accept(',') {
 		entry.elem.SetZero()
-		if !d.key(entry.key) || !d.accept(':') || !d.value(s.elem, entry.elem, depth) {
+		if !d.key(entry.key) || !d.accept(':') || !d.value(s.elem, entry.elem, depth) || !d.insert(v, entry.key, entry.elem) {
 			return false
 		}
-		v.SetMapIndex(entry.key, entry.elem)
 	}
 	d.spare = entry
 	return d.accept('}')
 }
 
-func (d *onePassDecoder) takeEntrySpace(s *schema) (entry entrySpace) {
+func (d *decoder) takeEntrySpace(s *schema) (entry entrySpace) {
 	if d.spare.of != s {
 		return entrySpace{s, reflect.New(s.typ.Key()).Elem(), reflect.New(s.elem.typ).Elem()}
 	}
@@ -254,7 +210,7 @@ func (d *onePassDecoder) takeEntrySpace(s *schema) (entry entrySpace) {
 }
 
 // key decodes a string, or an integer in quotes.
-func (d *onePassDecoder) key(v reflect.Value) bool {
+func (d *decoder) key(v reflect.Value) bool {
 	if v.Kind() == reflect.String {
 		return d.scalar(v)
 	}
@@ -263,7 +219,7 @@ func (d *onePassDecoder) key(v reflect.Value) bool {
 	return ok && len(digits.number()) == len(text) && setNumber(v, text)
 }
 
-func (d *onePassDecoder) scalar(v reflect.Value) bool {
+func (d *decoder) scalar(v reflect.Value) bool {
 	switch v.Kind() {
 	case reflect.String:
 		text, ok := d.text()
@@ -293,7 +249,7 @@ func setNumber(v reflect.Value, text []byte) bool {
 	return err == nil
 }
 
-func (d *onePassDecoder) bytes(v reflect.Value) bool {
+func (d *decoder) bytes(v reflect.Value) bool {
 	text, ok := d.plainText()
 	if !ok {
 		return false
@@ -304,8 +260,18 @@ func (d *onePassDecoder) bytes(v reflect.Value) bool {
 	return err == nil
 }
 
-// time calls the one unmarshaler that is common and known to have no side effects.
-func (d *onePassDecoder) time(v reflect.Value) bool {
+// time and ref call the two unmarshalers that are common and known to have no side effects. Neither keeps
+// its argument.
+func (d *decoder) time(v reflect.Value) bool {
 	text, ok := d.plainText()
 	return ok && v.Addr().Interface().(*time.Time).UnmarshalText(text) == nil
+}
+
+func (d *decoder) ref(v reflect.Value) bool {
+	if d.acceptWord("null") {
+		return true
+	}
+	start := d.pos
+	_, ok := d.plainText()
+	return ok && v.Addr().Interface().(json.Unmarshaler).UnmarshalJSON(d.data[start:d.pos]) == nil
 }
