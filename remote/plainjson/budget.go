@@ -70,23 +70,17 @@ func (b *budget) makeMap(v reflect.Value) bool {
 	return b.spend(mapHeaderBytes)
 }
 
-// reserveFirstEntries pays for the first slots of a map of type t, and for its [entrySpace].
-func (b *budget) reserveFirstEntries(t reflect.Type) bool {
-	slot, separate := entryBytes(t)
-	return b.spend((mapFirstSlots+1)*slot + separate)
+// reserveFirstEntries pays for the first slots of a map, and for its [entrySpace].
+func (b *budget) reserveFirstEntries(s *schema) bool {
+	return b.spend((mapFirstSlots+1)*s.slotBytes + s.separateBytes)
 }
 
-// insert stores an entry in the map v.
-func (b *budget) insert(v, key, elem reflect.Value) bool {
-	slot, bytes := entryBytes(v.Type())
-	if v.Len() >= mapFirstSlots {
-		bytes += mapGrowth * slot
+// reserveEntry pays for another entry of a map that has n.
+func (b *budget) reserveEntry(s *schema, n int) bool {
+	if n < mapFirstSlots {
+		return b.spend(s.separateBytes)
 	}
-	if !b.spend(bytes) {
-		return false
-	}
-	v.SetMapIndex(key, elem)
-	return true
+	return b.spend(mapGrowth*s.slotBytes + s.separateBytes)
 }
 
 // entryBytes returns the size of a slot in a map of type t, and that of an element outside it.

@@ -187,17 +187,38 @@ func (d *decoder) dictionary(s *schema, v reflect.Value, depth int) bool {
 	if d.accept('}') {
 		return true
 	}
-	if !d.reserveFirstEntries(s.typ) {
+	if !d.reserveFirstEntries(s) {
 		return false
+	}
+	if s.typ == stringMapType {
+		m, _ := reflect.TypeAssert[map[string]string](v)
+		return d.stringEntries(s, m)
 	}
 	entry := d.takeEntrySpace(s)
 	for more := true; more; more = d.accept(',') {
 		entry.elem.SetZero()
-		if !d.key(entry.key) || !d.accept(':') || !d.value(s.elem, entry.elem, depth) || !d.insert(v, entry.key, entry.elem) {
+		if !d.key(entry.key) || !d.accept(':') || !d.value(s.elem, entry.elem, depth) || !d.reserveEntry(s, v.Len()) {
 			return false
 		}
+		v.SetMapIndex(entry.key, entry.elem)
 	}
 	d.spare = entry
+	return d.accept('}')
+}
+
+// stringEntries decodes the entries of the most common type of map without reflection.
+func (d *decoder) stringEntries(s *schema, m map[string]string) bool {
+	for more := true; more; more = d.accept(',') {
+		text, ok := d.text()
+		if !ok || !d.accept(':') {
+			return false
+		}
+		key := string(text)
+		if text, ok = d.text(); !ok || !d.reserveEntry(s, len(m)) {
+			return false
+		}
+		m[key] = string(text)
+	}
 	return d.accept('}')
 }
 

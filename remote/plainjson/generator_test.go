@@ -133,7 +133,7 @@ func typesOf(values ...any) (types []reflect.Type) {
 var (
 	plainTypes = typesOf(false, "", "", "", namedText(""), 0, int8(0), int16(0), int32(0), int64(0),
 		uint(0), uint8(0), uint16(0), uint32(0), uint64(0), uintptr(0), float32(0), 0.0, []byte{},
-		[]namedByte{}, [2]byte{}, time.Time{}, time.Second, struct{}{}, actor.Ref[int]{})
+		[]namedByte{}, [2]byte{}, time.Time{}, time.Second, struct{}{}, map[string]string{}, actor.Ref[int]{})
 	unusualTypes = append(typesOf(spy{}, textSpy{}, byteSpy(0), []byteSpy{}, keySpy(""), oddZero{}, oddZeroPtr(0), json.Number(""), json.RawMessage{},
 		netip.Addr{}, new(big.Int), onlyTime{}, namedPointer(nil), embedder{}, shadowing{}, withRef{}, branch{}, directory{},
 		hoarder{}, textHoarder{}, ambiguous{}), reflect.TypeFor[any]())
