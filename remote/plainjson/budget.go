@@ -41,8 +41,8 @@ func (b *budget) extend(v reflect.Value) bool {
 	return true
 }
 
-// grow enlarges a full slice by the same steps as encoding/json, so that the result is no larger. Only the first
-// slices of a document skip the smallest steps, which saves a typical message several allocations.
+// grow enlarges a full slice by the same steps as encoding/json. Only the first slices of a document skip the
+// smallest steps, which saves a typical message several allocations.
 func (b *budget) grow(v reflect.Value) bool {
 	const firstCapacity, firstBytes = 4, 1 << 10
 	size, more := int64(v.Type().Elem().Size()), 1
