@@ -115,6 +115,7 @@ func TestForeignRefIsUndecodable(t *testing.T) {
 func TestRegisterTypeRefuses(t *testing.T) {
 	for want, err := range map[string]error{
 		"lossy.Inner[].hidden: the field is unexported": remote.RegisterType[lossy]("test.lossy"),
+		"use a string for the error's text":             remote.RegisterType[struct{ Err error }]("test.error"),
 		"an interface loses":                            remote.RegisterType[struct{ A any }]("test.any"),
 		"use *big.Int":                                  remote.RegisterType[struct{ A big.Int }]("test.big"),
 		"register each type":                            remote.RegisterType[error]("test.error"),

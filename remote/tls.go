@@ -301,7 +301,11 @@ func (r *Remote) acceptTLS(plain net.Conn) (net.Conn, error) {
 	var op *net.OpError
 	switch {
 	case errors.As(err, &record) && bytes.Equal(record.RecordHeader[:], []byte(wire.Magic[:len(record.RecordHeader)])):
-		reason := refused(CodeTLS, "%s requires TLS but the dialing node uses plaintext; enable TLS on both nodes or on neither", r.self.Address)
+		remedy := "enable TLS on both nodes or on neither"
+		if isDerived(r.tls().leaf()) {
+			remedy = "give the dialing node or client the same join secret, and set DeriveTLS in its Config"
+		}
+		reason := refused(CodeTLS, "%s requires TLS but the dialing node uses plaintext; %s", r.self.Address, remedy)
 		r.warn(CodeTLS, "connection refused", "remote", plain.RemoteAddr(), "reason", reason.Text)
 		plain.Write([]byte(wire.Magic))
 		refuse(plain, reason, r.cfg.AckTimeout)

@@ -57,6 +57,9 @@ func (c checker) check(u usage, path string) error {
 	case reflect.Map:
 		return cmp.Or(checkKey(t.Key(), path), c.check(usage{t.Elem(), false}, path+"[]"))
 	case reflect.Interface:
+		if t == reflect.TypeFor[error]() {
+			return refuse(path, "an interface loses its concrete type; use a string for the error's text")
+		}
 		return refuse(path, "an interface loses its concrete type; use a concrete type or json.RawMessage")
 	case reflect.Func, reflect.Chan, reflect.Complex64, reflect.Complex128, reflect.UnsafePointer:
 		return refuse(path, "JSON cannot represent %v", t)

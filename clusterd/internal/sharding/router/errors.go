@@ -18,6 +18,9 @@ var (
 	ErrNotStarted = newRefusal("the entity cannot start", actor.ErrStopped)
 )
 
+// errNotJoined begins with the text of ErrNobody, by which callers on other nodes match it.
+var errNotJoined = fmt.Errorf("%w: this node has not joined a cluster; its log says why", ErrNobody)
+
 // ErrNotInstalled is for calls on a node without a service.
 var ErrNotInstalled error = &refusal{errors.New("sharding: not installed on this node: add sharding.Host or Proxy to Services"), "not installed"}
 

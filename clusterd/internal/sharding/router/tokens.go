@@ -160,6 +160,8 @@ func (t *Tokens) bufferTimeout(kind string) (time.Duration, error) {
 	switch {
 	case t.stopped.Load():
 		return 0, ErrStopped
+	case len(t.View().Members) == 0:
+		return noHostTimeout, errNotJoined
 	case !t.View().Hosted(kind):
 		return noHostTimeout, ErrNobody
 	}
