@@ -41,9 +41,10 @@ func correlationOf(id string) uint64 {
 	return corr
 }
 
-// Acknowledgement returns the reply to send when a message was handled without an explicit reply,
-// and reports whether the caller requested one with [Envelope.Ack]. It is intended for services
-// that handle messages themselves.
+// Acknowledgement returns the reply to send when a message was handled without an explicit reply, and
+// reports whether the caller requested one with [Envelope.Ack].
+//
+// It is for Pando's own packages.
 func Acknowledgement(asker *pa.PID) (answer any, wanted bool) {
 	if isAsker(asker) && strings.HasSuffix(asker.Id, ackSuffix) {
 		return &emptypb.Empty{}, true

@@ -41,7 +41,7 @@ func (b *backlog) sample() {
 		b.baseline = max(b.baseline, n)
 	case n >= 2*b.baseline:
 		b.baseline = n
-		c.sys.deadLetterLog.out.Warn("actor mailbox keeps growing", append(c.mailboxAttrs(), "messages", n)...)
+		c.sys.throttled.Warn("actor mailbox keeps growing", append(c.mailboxAttrs(), "messages", n)...)
 	}
 	time.AfterFunc(backlogInterval, b.sample)
 }
@@ -50,7 +50,7 @@ func (b *backlog) sample() {
 // much less than a line that the throttled log discards.
 func (c *core) warnOfDrops() {
 	if _, warned := c.sys.dropping.LoadOrStore(c, nil); !warned {
-		c.sys.deadLetterLog.out.Warn("actor mailbox drops messages", c.mailboxAttrs()...)
+		c.sys.throttled.Warn("actor mailbox drops messages", c.mailboxAttrs()...)
 		time.AfterFunc(throttle.Window, func() { c.sys.dropping.Delete(c) })
 	}
 }

@@ -13,6 +13,8 @@ import (
 //
 // Applications do not need to call CheckBehavior. It is for packages that wrap behaviors and look for
 // optional interfaces themselves. It panics if an element of optional is not an interface type.
+//
+// It is for Pando's own packages.
 func (s *System) CheckBehavior(behavior any, optional ...reflect.Type) {
 	t := reflect.TypeOf(behavior)
 	if _, checked := s.checkedBehaviors.LoadOrStore(t, struct{}{}); checked || t == nil {

@@ -198,7 +198,7 @@ func (c *cell[M]) callStopped(cause error) {
 		return
 	}
 	if err := safeCall(func() error { s.Stopped(&c.ctx, c.core.stopCause(cause)); return nil }); err != nil {
-		c.core.sys.log.Error("actor failed while stopping", "actor", c.core.sys.format(c.core.self()), "err", err)
+		c.core.logError(stopFailed, err)
 	}
 }
 

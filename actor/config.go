@@ -86,4 +86,6 @@ func quietLogger(l *slog.Logger) *slog.Logger { return slog.New(&warnHandler{l.H
 
 // IsTunnelAddress reports whether address belongs to a system that cannot be dialed, such as a
 // cluster client. See remote.TunnelAddress.
+//
+// It is for Pando's own packages.
 func IsTunnelAddress(address string) bool { return strings.Contains(address, "~") }

@@ -91,7 +91,7 @@ func (c *Context[M]) Watch(who Addressable) {
 			cell.replayStash()
 		})
 	case pid.Address == EntityAddress:
-		c.Log().Warn("an entity cannot be watched", "ref", c.cell.core.sys.format(pid))
+		c.System().throttled.Warn("an entity cannot be watched", "actor", c.Self().String(), "ref", c.System().format(pid))
 	default:
 		c.cell.core.watch(pid)
 	}

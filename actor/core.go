@@ -99,9 +99,9 @@ type extra struct {
 	pending        pendingWork
 	timers         *timers
 	idle           idleTracker
-	failureCounts  map[string]int // by type of message
-	cause          error          // the failure from which the actor has not recovered
-	ignoreGoexit   bool           // a stopping behavior or a child's supervisor called Goexit
+	failureCounts  map[failureKind]int
+	cause          error // the failure from which the actor has not recovered
+	ignoreGoexit   bool  // a stopping behavior or a child's supervisor called Goexit
 	restartStats   *pa.RestartStatistics
 	receiveTimer   receiveTimer
 	exts           contextExtensions

@@ -70,9 +70,10 @@ func (s *System) DeadLetters() DeadLetterCounts {
 }
 
 // DeadLetter counts an undeliverable message and publishes it, both as a *[DeadLetter] and as a
-// *pa.DeadLetterEvent. If the message is an ask, or a reply that cannot be sent, the ask fails with
-// an *AskError that matches reason. DeadLetter is intended for package remote and for services, and
-// is safe for concurrent use.
+// *pa.DeadLetterEvent. If the message is an ask, or a reply that cannot be sent, the ask fails with an
+// *AskError that matches reason. DeadLetter is safe for concurrent use.
+//
+// It is for Pando's own packages.
 func (s *System) DeadLetter(to, from *pa.PID, msg any, reason error) {
 	if l := s.recordDeadLetter(to, from, msg, reason); l != nil {
 		e := &pa.DeadLetterEvent{PID: l.To, Message: l.Message, Sender: l.From}
@@ -134,8 +135,8 @@ func (s *System) publishDeadLetter(l *DeadLetter) {
 // logDeadLetter logs a few dead letters, and how many it has left out. Those that no retry can cure are
 // warnings, which the others cannot crowd out. They omit the receiver, so that each cause takes one line.
 func (s *System) logDeadLetter(l *DeadLetter) {
-	if errors.Is(l.Reason, ErrNotPortable) {
-		s.deadLetterLog.out.Warn("dead letter", "type", typeOf(l.Message), "reason", l.Reason)
+	if errors.Is(l.Reason, ErrNotPortable) || errors.Is(l.Reason, ErrMessageType) {
+		s.throttled.Warn("dead letter", "type", typeOf(l.Message), "reason", l.Reason)
 		return
 	}
 	ok, suppressed := s.deadLetterLog.allow(time.Now())
@@ -149,7 +150,7 @@ func (s *System) logDeadLetter(l *DeadLetter) {
 	if suppressed > 0 {
 		attrs = append(attrs, slog.Uint64("left_out", suppressed))
 	}
-	s.deadLetterLog.out.Info("dead letter", attrs...)
+	s.throttled.Info("dead letter", attrs...)
 }
 
 // typeOf names a message's type for the log. An undecoded message reports its wire type.
@@ -169,8 +170,6 @@ const (
 // deadLetterLog limits the rate at which dead letters are logged. It has no timer: the next line
 // reports how many were suppressed.
 type deadLetterLog struct {
-	out *slog.Logger // does not block, since a node's own goroutines report dead letters too
-
 	mu          sync.Mutex
 	windowStart time.Time
 	lines       int
@@ -236,7 +235,7 @@ func (s *System) publishEvent(event any) { s.callSubscriber(s.proto.EventStream.
 func (s *System) callSubscriber(f func(any), event any) {
 	defer func() {
 		if r := recover(); r != nil {
-			s.log.Error("event handler panicked", "event", fmt.Sprintf("%T", event), "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
+			s.throttled.Error("event handler panicked", "event", fmt.Sprintf("%T", event), "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
 		}
 	}()
 	f(event)

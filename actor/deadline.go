@@ -30,7 +30,9 @@ func deadlineClock(d time.Duration) uint32 {
 // addressed to an entity's ref, with a timeout of at most a week and without [Envelope.Ack].
 // Canceling the ask's context does not change it.
 //
-// TimeLeft is for services that queue or handle messages themselves. It is safe for concurrent use.
+// TimeLeft is safe for concurrent use.
+//
+// It is for Pando's own packages.
 func TimeLeft(asker *pa.PID) (left time.Duration, ok bool) {
 	if asker.GetRequestId() == 0 || !isAsker(asker) {
 		return 0, false
@@ -38,9 +40,10 @@ func TimeLeft(asker *pa.PID) (left time.Duration, ok bool) {
 	return time.Duration(int32(asker.RequestId-deadlineClock(0))) * time.Millisecond, true
 }
 
-// SetTimeLeft records the deadline that [TimeLeft] reports. It is for transports, which call it on
-// a new PID before any other goroutine can see it. It does nothing if the PID is not the reply
-// address of an ask.
+// SetTimeLeft records the deadline that [TimeLeft] reports. Call it on a new PID before any other
+// goroutine can see it. It does nothing if the PID is not the reply address of an ask.
+//
+// It is for Pando's own packages.
 func SetTimeLeft(asker *pa.PID, left time.Duration) {
 	if !isAsker(asker) || left > maxTimeLeft {
 		return

@@ -13,10 +13,10 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// This file is for remote and for services such as sharding, not for applications.
-
 // Sender is a process with a bounded queue. Ref.Send calls its SendWait instead of SendUserMessage,
 // and so waits for free capacity until ctx is done.
+//
+// It is for Pando's own packages.
 type Sender interface {
 	// SendWait returns nil once the message is accepted, or the reason for refusing it.
 	SendWait(ctx context.Context, to *pa.PID, msg any) error
@@ -61,6 +61,8 @@ func (t *prefixTable) find(id string) pa.Process {
 //
 // The routing applies to [System.Deliver] only: protoactor looks up local PIDs in its registry by
 // itself, so local senders must call Deliver as well.
+//
+// It is for Pando's own packages.
 func (s *System) HandlePrefix(prefix string, p pa.Process) {
 	t := &s.prefixes
 	t.mu.Lock()
@@ -74,22 +76,30 @@ func (s *System) HandlePrefix(prefix string, p pa.Process) {
 
 // FrozenBytes is a message that its sender never changes again, so a transport need not copy it.
 // An actor on another node receives a plain []byte; a local one receives the FrozenBytes.
+//
+// It is for Pando's own packages.
 type FrozenBytes []byte
 
 // ProtocolBytes is an internal message of a service, such as a ping. Like a
 // [DeadLetterSuppression], it does not compete with actors' messages for space in a send queue. A
 // receiver on another node gets a plain []byte.
+//
+// It is for Pando's own packages.
 type ProtocolBytes []byte
 
 // DeadLetterSuppression marks a message whose loss is harmless, for example because a protocol
 // retransmits it or because it only wakes a service's actor. Such a message never becomes a dead
 // letter. If a process registered with [System.HandlePrefix] implements the interface, it applies
 // to all messages for that process.
+//
+// It is for Pando's own packages.
 type DeadLetterSuppression interface{ SuppressDeadLetter() }
 
 // WrappedMessage is an internal message of a service that carries a user's message. If it cannot be
 // delivered, the dead letter reports the user's message, with its original receiver and reply
 // address.
+//
+// It is for Pando's own packages.
 type WrappedMessage interface {
 	UnwrapMessage() (to, from *pa.PID, msg any)
 }
@@ -97,6 +107,8 @@ type WrappedMessage interface {
 // Relay is implemented by processes registered with [System.HandlePrefix] that forward messages.
 // Addressee returns the final receiver of a message sent to id, for use in dead letters, or nil if
 // id is itself the final receiver.
+//
+// It is for Pando's own packages.
 type Relay interface{ Addressee(id string) *pa.PID }
 
 // addressee returns the final receiver of a message to a PID: see [Relay].
@@ -109,14 +121,17 @@ func (s *System) addressee(to *pa.PID) *pa.PID {
 
 // SuppressesDeadLetter reports whether msg or its receiver is a [DeadLetterSuppression]. It is safe
 // for concurrent use.
+//
+// It is for Pando's own packages.
 func (s *System) SuppressesDeadLetter(to *pa.PID, msg any) bool {
 	_, process := s.prefixes.find(to.GetId()).(DeadLetterSuppression)
 	_, message := msg.(DeadLetterSuppression)
 	return process || message
 }
 
-// Fail replies to an ask with a failure, like [Context.Fail]. It is intended for services that
-// store reply addresses as PIDs. It does nothing if asker is nil.
+// Fail replies to an ask with a failure, like [Context.Fail]. It does nothing if asker is nil.
+//
+// It is for Pando's own packages.
 func (s *System) Fail(asker *pa.PID, err error) {
 	if asker != nil {
 		s.answerFailure(nil, replyTarget{asker: asker}, err)
@@ -127,10 +142,14 @@ func (s *System) Fail(asker *pa.PID, err error) {
 // address, or nil. An id of the form "$ask/…" identifies a pending ask. An id that ends in "#" and
 // a hexadecimal UID reaches only that incarnation of the node. An undeliverable message becomes a
 // dead letter.
+//
+// It is for Pando's own packages.
 func (s *System) Deliver(id string, from *pa.PID, msg any) { s.DeliverWith(id, from, nil, msg) }
 
 // DeliverWith is like Deliver with envelope headers, which may be nil. The receiver owns the map
 // and reads it through [pa.Context].MessageHeader.
+//
+// It is for Pando's own packages.
 func (s *System) DeliverWith(id string, from *pa.PID, header map[string]string, msg any) {
 	bare, uid, pinned := CutUID(id)
 	to := &pa.PID{Address: s.proto.ProcessRegistry.Address, Id: bare}
@@ -158,6 +177,8 @@ func (s *System) DeliverWith(id string, from *pa.PID, header map[string]string, 
 
 // DeliverAnswer is like DeliverWith for an id "$ask/…" without a UID. It does not retain id, and
 // does not allocate if the ask is still pending.
+//
+// It is for Pando's own packages.
 func (s *System) DeliverAnswer(id []byte, from *pa.PID, header map[string]string, msg any) {
 	if n := len(askPrefix); len(id) > n && string(id[:n]) == askPrefix {
 		if corr, err := strconv.ParseUint(string(id[n:]), 36, 64); err == nil && s.asks.complete(corr, msg) {
@@ -209,6 +230,8 @@ func wrapEnvelope(msg any, from *pa.PID, header map[string]string) any {
 
 // Portable returns the address and id that other nodes use to reply to pid. A local PID gets this
 // node's address, and a pending ask gets an id of the form "$ask/…".
+//
+// It is for Pando's own packages.
 func (s *System) Portable(pid *pa.PID) (address, id string) {
 	switch {
 	case pid == nil:
@@ -224,6 +247,8 @@ func (s *System) Portable(pid *pa.PID) (address, id string) {
 // SetAskTarget records where an ask was forwarded, so that it fails when that node is removed. For
 // movable actors, to is a [NodePID]: see [System.NodeHandedOff]. For an ask that originated in
 // another system, to must be a NodePID, or nil once the reply has been sent.
+//
+// It is for Pando's own packages.
 func (s *System) SetAskTarget(asker, to *pa.PID) {
 	switch {
 	case asker == nil:
@@ -236,6 +261,8 @@ func (s *System) SetAskTarget(asker, to *pa.PID) {
 
 // NodeHandedOff records that a node has handed off its movable actors before its removal. Asks that
 // were forwarded to it stay pending, because the actors reply from their new nodes.
+//
+// It is for Pando's own packages.
 func (s *System) NodeHandedOff(address string, uid uint64) {
 	node := NodePID(address, uid)
 	s.forwarded.removeNode(address, uid)

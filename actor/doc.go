@@ -17,6 +17,18 @@
 //	}
 //	answer, err := actor.Ask[string](ctx, greeter.With(Hello{"Ada"}))
 //
+// # What to use
+//
+// Write a [Behavior], or a function for [Func], and start it with [Spawn]. Send it messages through
+// its [Ref] with [Ref.Tell] or [Ask]. A handler replies with [Context.Reply], rejects a request with
+// [Context.Fail], and waits without blocking through [Go] or [AskThen]. A [Kind] describes actors that
+// a cluster starts by ID. Of the methods of [System], applications need [System.Close], [System.Log],
+// [System.Subscribe], [System.DeadLetters] and few others.
+//
+// The transport and the cluster's services are built on further names, such as [System.Deliver] and
+// [Inlet]. Their comments end with "It is for Pando's own packages." They keep working like any
+// released name, but applications do not need them.
+//
 // # Order and delivery
 //
 // A message is delivered at most once. Messages from one sender to one receiver arrive in order,

@@ -42,7 +42,7 @@ func (g *guardian) SendSystemMessage(_ *pa.PID, msg any) {
 
 func (g *guardian) handleFailure(f *pa.Failure) {
 	stopIt := func(err error) {
-		g.sys.log.Error("actor stopped: no supervisor handled its escalated failure", "actor", g.sys.format(f.Who), "err", err)
+		g.sys.throttled.Error("actor stopped: no supervisor handled its escalated failure", "actor", g.sys.format(f.Who), "err", err)
 		g.sys.publishDirective(f, pa.StopDirective)
 		g.sys.sendSystem(f.Who, supervisorStopMessage)
 	}

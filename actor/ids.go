@@ -105,9 +105,10 @@ func validID(id string) error {
 	return nil
 }
 
-// CutUID splits an id that is pinned to one incarnation of a node, such as "a/b#1f", into the bare
-// id and the UID. It is intended for transports. [Ref.String] describes how such an id appears in a
-// ref.
+// CutUID splits an id that is pinned to one incarnation of a node, such as "a/b#1f", into the bare id
+// and the UID. [Ref.String] describes how such an id appears in a ref.
+//
+// It is for Pando's own packages.
 func CutUID(id string) (bare string, uid uint64, pinned bool) {
 	i := strings.LastIndexByte(id, '#')
 	if i < 0 {
@@ -128,8 +129,10 @@ func parseUID(text string) (uint64, bool) {
 	return uid, err == nil && string(strconv.AppendUint(printed[:0], uid, 16)) == text
 }
 
-// NodePID returns a PID that identifies a node rather than an actor. Its id is only the UID, such
-// as "#1f". It is intended for services whose actors move between nodes; see [System.SetAskTarget].
+// NodePID returns a PID that identifies a node rather than an actor. Its id is only the UID, such as
+// "#1f". It serves actors that move between nodes; see [System.SetAskTarget].
+//
+// It is for Pando's own packages.
 func NodePID(address string, uid uint64) *pa.PID {
 	return &pa.PID{Address: address, Id: "#" + formatUID(uid)}
 }

@@ -11,10 +11,11 @@ import (
 // An ask to a ref without a UID goes to whichever incarnation is at the address. A node can restart
 // before its old incarnation is removed, so the transport reports the two events separately.
 
-// IncarnationEnded records that no further message reaches incarnation uid of the node at address.
-// The pending asks to that address that name no incarnation are attributed to it; later ones go to
-// its successor. It is intended for package remote, is safe for concurrent use, and runs no user
-// code.
+// IncarnationEnded records that no further message reaches incarnation uid of the node at address. The
+// pending asks to that address that name no incarnation are attributed to it; later ones go to its
+// successor. It is safe for concurrent use, and runs no user code.
+//
+// It is for Pando's own packages.
 func (s *System) IncarnationEnded(address string, uid uint64) {
 	suffix := NodePID(address, uid).Id
 	s.asks.completeIf(nil, func(c *pendingAsk) bool {
@@ -23,10 +24,11 @@ func (s *System) IncarnationEnded(address string, uid uint64) {
 	})
 }
 
-// IncarnationRemoved fails the pending asks to incarnation uid of the node at address, and to
-// earlier ones, with ErrNodeRemoved. Asks that name no incarnation fail only if
-// [System.IncarnationEnded] has attributed them to one of these. It is intended for package remote
-// and is safe for concurrent use.
+// IncarnationRemoved fails the pending asks to incarnation uid of the node at address, and to earlier
+// ones, with ErrNodeRemoved. Asks that name no incarnation fail only if [System.IncarnationEnded] has
+// attributed them to one of these. It is safe for concurrent use.
+//
+// It is for Pando's own packages.
 func (s *System) IncarnationRemoved(address string, uid uint64) {
 	s.failAsks(address, uid, func(of uint64, pinned bool) bool { return pinned && of <= uid })
 }
@@ -34,6 +36,8 @@ func (s *System) IncarnationRemoved(address string, uid uint64) {
 // NodeRemoved fails the pending asks to the node at address with ErrNodeRemoved. Asks to a ref that
 // names another incarnation keep waiting. If a successor may already run at the address, use
 // [System.IncarnationRemoved].
+//
+// It is for Pando's own packages.
 func (s *System) NodeRemoved(address string, uid uint64) {
 	s.failAsks(address, uid, func(of uint64, pinned bool) bool { return !pinned || of == uid })
 }

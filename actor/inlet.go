@@ -8,6 +8,8 @@ import (
 
 // Inlet delivers messages from other nodes to one local id. It caches the registry lookup until the
 // actor stops. An Inlet is not safe for concurrent use.
+//
+// It is for Pando's own packages.
 type Inlet struct {
 	sys      *System
 	id       string
@@ -17,6 +19,8 @@ type Inlet struct {
 }
 
 // Inlet returns an inlet for a local id.
+//
+// It is for Pando's own packages.
 func (s *System) Inlet(id string) *Inlet {
 	_, _, pinned := CutUID(id)
 	return &Inlet{

@@ -3,7 +3,6 @@ package actor
 import (
 	"errors"
 	"fmt"
-	"runtime/debug"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
@@ -175,7 +174,7 @@ func (c *core) InvokeSystemMessage(msg any) {
 		c.addStopWaiter(m)
 		c.superviseItself()
 	default:
-		c.sys.log.Warn("unknown system message", "actor", c.sys.format(c.self()), "type", fmt.Sprintf("%T", msg))
+		c.sys.throttled.Warn("unknown system message", "actor", c.sys.format(c.self()), "type", fmt.Sprintf("%T", msg))
 	}
 }
 
@@ -188,7 +187,7 @@ var errNoReason = errors.New("actor: failed with a nil reason")
 func (c *core) EscalateFailure(reason, msg any) {
 	if c.x != nil && c.x.ignoreGoexit {
 		c.x.ignoreGoexit = false
-		c.sys.log.Error("actor failed while stopping", "actor", c.sys.format(c.self()), "err", reason)
+		c.logError(stopFailed, c.asError(reason))
 		if c.msg == nil { // else the next behavior has failed too, while the goroutine ended
 			return
 		}
@@ -210,7 +209,7 @@ func (c *core) EscalateFailure(reason, msg any) {
 	}
 	defer func() {
 		if r := recover(); r != nil {
-			c.sys.log.Error("supervision panicked", "actor", c.sys.format(c.self()), "panic", fmt.Sprint(r))
+			c.logError("supervision panicked", newPanicError(r))
 		}
 	}()
 	c.fail(err, reason, bare)
@@ -229,7 +228,7 @@ func (c *core) asError(reason any) error {
 			return r
 		}
 	}
-	return &panicError{value: reason, stack: debug.Stack()}
+	return newPanicError(reason)
 }
 
 // deadLetter reports a message that the actor will not handle.

@@ -55,8 +55,9 @@ func (k Kind[M]) spawn(s *System, id, name string) (*pa.PID, error) {
 	return ref.PID(), err
 }
 
-// Register adds kinds for [System.SpawnKind] to start. It reports all errors together: ErrNameTaken
-// for a duplicate name, and ErrBadName for an invalid one. Valid kinds are registered regardless.
+// Register adds kinds that can be started by name, as other nodes do through package remote. It
+// reports all errors together: ErrNameTaken for a duplicate name, and ErrBadName for an invalid one.
+// Valid kinds are registered regardless.
 func (s *System) Register(kinds ...AnyKind) error {
 	var errs []error
 	for _, k := range kinds {
@@ -75,10 +76,11 @@ func (s *System) addKind(k AnyKind) error {
 	return nil
 }
 
-// SpawnKind starts an actor of a registered kind and passes id to its constructor. name may begin
-// with '$'; if it is empty, a name is generated. SpawnKind is intended for package remote and for
-// services. It returns ErrUnknownKind, ErrNameTaken, ErrBadName, ErrStopped if the system is
-// closed, or a *SpawnError if the constructor panics.
+// SpawnKind starts an actor of a registered kind and passes id to its constructor. name may begin with
+// '$'; if it is empty, a name is generated. It returns ErrUnknownKind, ErrNameTaken, ErrBadName,
+// ErrStopped if the system is closed, or a *SpawnError if the constructor panics.
+//
+// It is for Pando's own packages.
 func (s *System) SpawnKind(kind, id, name string) (*pa.PID, error) {
 	k, known := s.kinds.Load(kind)
 	if !known {

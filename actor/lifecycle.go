@@ -1,8 +1,6 @@
 package actor
 
 import (
-	"fmt"
-	"runtime/debug"
 	"slices"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -61,8 +59,7 @@ func (c *core) invokeLifecycleSafely(msg any) {
 			c.extra().ignoreGoexit = true
 			return
 		}
-		c.sys.log.Error("actor failed while stopping", "actor", c.sys.format(c.self()),
-			"panic", fmt.Sprint(r), "stack", string(debug.Stack()))
+		c.logError(stopFailed, newPanicError(r))
 	})
 }
 

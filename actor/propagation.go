@@ -18,6 +18,8 @@ const traceParent = "traceparent"
 // TraceOf returns parent with the trace from a message's headers, and with whatever else the global
 // OpenTelemetry propagator extracts, such as baggage. It returns false if there is no trace or this
 // system has no tracer.
+//
+// It is for Pando's own packages.
 func (s *System) TraceOf(parent context.Context, header map[string]string) (context.Context, bool) {
 	if s.tracer == nil || len(header) == 0 {
 		return parent, false
@@ -30,6 +32,8 @@ func (s *System) TraceOf(parent context.Context, header map[string]string) (cont
 // TraceHeader returns a copy of header with the trace of ctx added, in the formats of W3C Trace
 // Context and of the global OpenTelemetry propagator. It omits fields other than traceparent that
 // would take the result beyond 4 KiB or 24 entries.
+//
+// It is for Pando's own packages.
 func TraceHeader(ctx context.Context, header map[string]string) map[string]string {
 	with := make(map[string]string, len(header)+1)
 	maps.Copy(with, header)

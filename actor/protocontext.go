@@ -127,7 +127,7 @@ func (c *core) Unwatch(who *pa.PID) {
 // Forward passes the current message on, with its sender and headers.
 func (c *core) Forward(to *pa.PID) {
 	if isSystem(c.msg) {
-		c.sys.log.Error("a system message cannot be forwarded", "actor", c.sys.format(c.self()))
+		c.sys.throttled.Error("a system message cannot be forwarded", "actor", c.sys.format(c.self()))
 		return
 	}
 	if _, wanted := Acknowledgement(c.replyTo.asker); wanted {

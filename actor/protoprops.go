@@ -1,7 +1,10 @@
 package actor
 
 import (
+	"maps"
 	"reflect"
+	"slices"
+	"strings"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 )
@@ -20,13 +23,38 @@ var (
 	initsOf      = propsField[[]func(pa.Context)]("onInit")
 )
 
+// unreadProps has the fields of pa.Props that no getter reads, and the getters without a field. It is
+// empty with the supported versions of protoactor, once the getters exist.
+var unreadProps = func() map[string]bool {
+	// These are derived from other fields, or concern only protoactor's own spawner.
+	unused := []string{"spawner", "guardianStrategy", "receiverMiddlewareChain", "senderMiddlewareChain", "spawnMiddlewareChain", "contextDecoratorChain"}
+	names := map[string]bool{}
+	for f := range reflect.TypeFor[pa.Props]().Fields() {
+		if !slices.Contains(unused, f.Name) {
+			names[f.Name] = true
+		}
+	}
+	return names
+}()
+
+// warnOfUnreadProps logs that another version of protoactor may have options that are ignored.
+func (s *System) warnOfUnreadProps() {
+	if len(unreadProps) > 0 {
+		s.throttled.Warn("some options of Props are ignored with this version of protoactor-go",
+			"fields", strings.Join(slices.Sorted(maps.Keys(unreadProps)), " "),
+			"remedy", "pass the options to actor.Props or actor.CellProps instead, or use the version in Pando's go.mod")
+	}
+}
+
 // propsField returns a getter for a field of pa.Props. If another version of protoactor has no
-// field of that name and type, the getter returns zero, and TestPropsGetters fails.
+// field of that name and type, the getter returns zero.
 func propsField[T any](name string) func(*pa.Props) T {
 	f, ok := reflect.TypeFor[pa.Props]().FieldByName(name)
 	if !ok || f.Type != reflect.TypeFor[T]() {
+		unreadProps[name] = true
 		return func(*pa.Props) (none T) { return none }
 	}
+	delete(unreadProps, name)
 	return func(p *pa.Props) T {
 		return *(*T)(reflect.ValueOf(p).Elem().FieldByIndex(f.Index).Addr().UnsafePointer())
 	}
@@ -67,6 +95,7 @@ func propsFor(opts []SpawnOption, spawn func(s *System, id string, parent *pa.PI
 			if s == nil {
 				return nil, errNoSystem
 			}
+			s.propsChecked.Do(s.warnOfUnreadProps)
 			p := s.spawnConfig(append(opts[:len(opts):len(opts)], optionsFromProps(props)...))
 			if producer := producerOf(props); producer != nil {
 				return s.spawnUntyped(id, parent.Self(), producer, p)

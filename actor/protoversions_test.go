@@ -1,6 +1,7 @@
 package actor
 
 import (
+	"log/slog"
 	"reflect"
 	"strings"
 	"testing"
@@ -20,6 +21,30 @@ func TestPropsGetters(t *testing.T) {
 	checkGetter(t, spawnersOf, pa.WithSpawnMiddleware(func(next pa.SpawnFunc) pa.SpawnFunc { return next }))
 	checkGetter(t, decoratorsOf, pa.WithContextDecorator(func(next pa.ContextDecoratorFunc) pa.ContextDecoratorFunc { return next }))
 	checkGetter(t, initsOf, pa.WithOnInit(func(pa.Context) {}))
+}
+
+func TestUnreadPropsAreLoggedOnce(t *testing.T) {
+	spawnTwice := func() string {
+		var log strings.Builder
+		sys, err := NewSystem(Config{Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer sys.Close(t.Context())
+		for range 2 {
+			sys.Proto().Root.Spawn(CellFunc(func(pa.Context) {}))
+		}
+		return log.String()
+	}
+	if log := spawnTwice(); log != "" {
+		t.Errorf("with a supported version, the log has:\n%s", log)
+	}
+	defer clear(unreadProps)
+	propsField[int]("onInit")      // its type has changed
+	propsField[int]("supervision") // it was renamed
+	if log := spawnTwice(); strings.Count(log, "\n") != 1 || !strings.Contains(log, `fields="onInit supervision"`) {
+		t.Errorf("want one line that names both fields, got:\n%s", log)
+	}
 }
 
 func checkGetter[T any](t *testing.T, get func(*pa.Props) T, option pa.PropsOption) {

@@ -4,6 +4,8 @@ import "strings"
 
 // Reach describes when other nodes may address a local id. The transport checks it for each
 // incoming message; see [System.Reach].
+//
+// It is for Pando's own packages.
 type Reach uint8
 
 const (
@@ -20,6 +22,8 @@ const (
 )
 
 // Reach classifies an id received from another node. It does not check that the actor exists.
+//
+// It is for Pando's own packages.
 func (s *System) Reach(id string) Reach {
 	bare, _, _ := CutUID(id)
 	switch {
@@ -31,8 +35,10 @@ func (s *System) Reach(id string) Reach {
 	return ReachNamed
 }
 
-// SetExposed exposes a name to other nodes in addition to the transport's list, or revokes that. It
-// is intended for services that start and stop actors dynamically, and is safe for concurrent use.
+// SetExposed exposes a name to other nodes in addition to the transport's list, or revokes that. It is
+// safe for concurrent use.
+//
+// It is for Pando's own packages.
 func (s *System) SetExposed(name string, exposed bool) {
 	if exposed {
 		s.exposed.Store(name, nil)
@@ -42,6 +48,8 @@ func (s *System) SetExposed(name string, exposed bool) {
 }
 
 // Exposed reports whether name is currently exposed through [System.SetExposed].
+//
+// It is for Pando's own packages.
 func (s *System) Exposed(name string) bool {
 	_, ok := s.exposed.Load(name)
 	return ok

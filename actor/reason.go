@@ -138,6 +138,8 @@ func withText(err error, text string) error {
 
 // IsRefusal reports whether a reply is a notice that the request failed or was not delivered.
 // Package remote admits these small replies even to a full queue, so that the caller stops waiting.
+//
+// It is for Pando's own packages.
 func IsRefusal(answer any) bool {
 	switch answer.(type) {
 	case *actorpb.Failure, *pa.DeadLetterResponse:

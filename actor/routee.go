@@ -75,7 +75,7 @@ func (p *pool[M]) spawnRoutee(c *Context[any], r *router[M], i int) {
 	ref, err := Spawn(c, p.slots[i].nextName(i), p.new, p.opts...)
 	if err != nil {
 		if !errors.Is(err, ErrStopped) {
-			c.Log().Error("router cannot start a routee", "slot", i+1, "err", err)
+			c.cell.core.logError("router cannot start a routee", err, "slot", i+1)
 			p.retryLater(c, i)
 		}
 		return

@@ -3,8 +3,10 @@ package actor
 import (
 	"cmp"
 	"fmt"
-	"log/slog"
+	"path"
+	"runtime"
 	"runtime/debug"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -25,6 +27,28 @@ const maxHistory = 256
 type panicError struct {
 	value any
 	stack []byte
+	site  string // the file and line of the panic
+}
+
+// newPanicError is called while the panic's stack is still in place.
+func newPanicError(value any) *panicError {
+	return &panicError{value: value, stack: debug.Stack(), site: panicSite()}
+}
+
+// panicSite returns the line outside the runtime that caused the current panic, or "" if there is none.
+func panicSite() string {
+	var pcs [32]uintptr
+	frames, panicked := runtime.CallersFrames(pcs[:runtime.Callers(0, pcs[:])]), false
+	for {
+		f, more := frames.Next()
+		if panicked && !strings.HasPrefix(f.Function, "runtime.") && !strings.HasPrefix(f.Function, "internal/runtime/") {
+			return fmt.Sprintf("%s:%d", path.Base(f.File), f.Line)
+		}
+		if !more {
+			return ""
+		}
+		panicked = panicked || f.Function == "runtime.gopanic"
+	}
 }
 
 func (e *panicError) Error() string { return fmt.Sprint("panic: ", e.value) }
@@ -54,7 +78,7 @@ func tryCall(f func(), failed func(reason any)) {
 // recoverInto is deferred around calls of the user's code.
 func recoverInto(err *error) {
 	if r := recover(); r != nil {
-		*err = &panicError{value: r, stack: debug.Stack()}
+		*err = newPanicError(r)
 	}
 }
 
@@ -146,7 +170,7 @@ func (v *supervision) stop() {
 // strategy gets of an untyped actor, nil for a *fault; msg is what the actor failed at.
 func (c *core) fail(err error, reason, msg any) {
 	if c.phase != running {
-		c.sys.log.Error("actor failed while stopping", "actor", c.sys.format(c.self()), "err", err)
+		c.logError(stopFailed, err)
 		return
 	}
 	if c.sup == nil {
@@ -218,7 +242,7 @@ func (c *core) handleChildFailure(m *pa.Failure) {
 		if r == mailbox.ErrGoexit {
 			c.extra().ignoreGoexit = true
 		}
-		c.sys.log.Error("actor stopped: its supervisor panicked", "actor", c.sys.format(m.Who),
+		c.sys.throttled.Error("actor stopped: its supervisor panicked", "actor", c.sys.format(m.Who),
 			"panic", fmt.Sprint(r), "stack", string(debug.Stack()))
 		c.sys.sendSystem(m.Who, supervisorStopMessage)
 	})
@@ -336,32 +360,4 @@ func (s *System) superviseForeign(child *pa.PID, rs *pa.RestartStatistics) {
 			p.SendSystemMessage(child, restartMessage)
 		}
 	})
-}
-
-// logFailure logs the first failure for a message type with its stack, and later ones when their
-// count is a power of two.
-func (c *core) logFailure(f Fault) {
-	kind, x := fmt.Sprintf("%T", f.Message), c.extra()
-	if x.failureCounts == nil {
-		x.failureCounts = map[string]int{}
-	}
-	x.failureCounts[kind]++
-	n := x.failureCounts[kind]
-	if n&(n-1) != 0 {
-		return
-	}
-	attrs := []any{slog.String("actor", f.Ref), slog.String("message", kind), slog.Any("err", f.Err)}
-	if !c.hasDefaultMailbox() {
-		if of, ok := c.custom.Mailbox.(interface{ LogAttrs() []any }); ok { // the mailbox of an entity knows which it is
-			attrs = append(attrs, of.LogAttrs()...)
-		}
-	}
-	if n > 1 {
-		c.sys.log.Warn("actor keeps failing", append(attrs, slog.Int("times", n))...)
-		return
-	}
-	if f.Stack != "" {
-		attrs = append(attrs, slog.String("stack", f.Stack))
-	}
-	c.sys.log.Error("actor failed", attrs...)
 }

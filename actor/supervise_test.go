@@ -296,8 +296,8 @@ func TestPoisonIsReportedWithStackOnce(t *testing.T) {
 		if !strings.Contains(log.String(), "supervise_test.go") {
 			t.Errorf("no stack in:\n%s", &log)
 		}
-		if got := strings.Count(log.String(), "actor keeps failing"); got != 2 {
-			t.Errorf("counted %d times, want at the 2nd and the 4th:\n%s", got, &log)
+		if got := strings.Count(log.String(), "actor keeps failing"); got != 1 {
+			t.Errorf("counted %d times, want once in a minute:\n%s", got, &log)
 		}
 		if faults != 5 {
 			t.Errorf("%d faults published, want 5", faults)

@@ -22,14 +22,15 @@ const noHost = "nonhost"
 // System runs actors. It extends a protoactor actor system with a dispatcher, typed refs, asks,
 // supervision and dead letters. Each node has one System. It is safe for concurrent use.
 type System struct {
-	proto   *pa.ActorSystem
-	owned   bool // made by NewSystem, so Close stops protoactor's own actors too
-	small   bool // a copy, which shares what protoactor's Shutdown would close
-	name    string
-	address string        // "" if other nodes cannot reach it
-	uid     atomic.Uint64 // of this incarnation: see Reincarnate
-	log     *slog.Logger
-	tracer  trace.Tracer // nil: nothing is traced
+	proto     *pa.ActorSystem
+	owned     bool // made by NewSystem, so Close stops protoactor's own actors too
+	small     bool // a copy, which shares what protoactor's Shutdown would close
+	name      string
+	address   string        // "" if other nodes cannot reach it
+	uid       atomic.Uint64 // of this incarnation: see Reincarnate
+	log       *slog.Logger
+	throttled *slog.Logger // for the system's own lines; it limits repetitions, and does not block
+	tracer    trace.Tracer // nil: nothing is traced
 
 	dispatcher  pa.Dispatcher
 	ownPool     *mailbox.Pool // the dispatcher, if the system made it and must close it
@@ -62,6 +63,7 @@ type System struct {
 	terminateOnce sync.Once
 
 	checkedBehaviors sync.Map // the set of reflect.Type that CheckBehavior has seen
+	propsChecked     sync.Once
 }
 
 // NewSystem creates a system. The error lists every invalid setting of cfg.
@@ -101,10 +103,10 @@ func newSystem(ps *pa.ActorSystem, cfg Config, owned bool) (*System, error) {
 		name: cfg.Name, address: cfg.Address, log: cfg.Logger, tracer: cfg.Tracer,
 		anonPrefix: anonPrefix(cfg.UID), tagKey: newTagKey(),
 
-		defaults:      &spawnConfig{supervisor: Backoff{}},
-		spawnProps:    terminalSpawn(),
-		deadLetterLog: deadLetterLog{out: throttle.Logger(cfg.Logger)},
-		terminated:    make(chan struct{}),
+		defaults:   &spawnConfig{supervisor: Backoff{}},
+		spawnProps: terminalSpawn(),
+		throttled:  throttle.Logger(cfg.Logger),
+		terminated: make(chan struct{}),
 	}
 	s.uid.Store(cfg.UID)
 	if is32Bit && !owned {
@@ -152,6 +154,8 @@ func (s *System) UID() uint64 { return s.uid.Load() }
 // process. Actors keep running. Refs that name the old incarnation stop working. Anonymous ids stay
 // unique, since their counter continues. Only the node's owner calls it, while no other node is
 // connected.
+//
+// It is for Pando's own packages.
 func (s *System) Reincarnate(uid uint64) { s.uid.Store(uid) }
 
 // Log returns the system's logger.
@@ -254,7 +258,7 @@ func (s *System) send(pid *pa.PID, msg any) {
 	}
 	defer func() {
 		if r := recover(); r != nil { // protoactor calls subscribers of dead letters on this goroutine
-			s.log.Error("panic while sending a message", "to", s.format(pid), "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
+			s.throttled.Error("panic while sending a message", "to", s.format(pid), "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
 		}
 	}()
 	s.proto.Root.Send(pid, msg)

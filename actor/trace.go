@@ -71,11 +71,12 @@ func (s *System) startSpan(ctx context.Context, operation string, to *pa.PID, ms
 
 func isTraced(ctx context.Context) bool { return trace.SpanContextFromContext(ctx).IsValid() }
 
-// Trace starts a span for a message and an actor. It is intended for services that forward or
-// handle messages themselves. Call it only if [System.TraceOf] found a trace.
+// Trace starts a span for a message and an actor. Call it only if [System.TraceOf] found a trace.
 //
 // The name is an operation, optionally followed by a space and a target, as in "handle cart". Client
 // and server spans get RPC attributes, and producer and consumer spans get messaging attributes.
+//
+// It is for Pando's own packages.
 func (s *System) Trace(ctx context.Context, name string, kind trace.SpanKind, actor string, msg any) (context.Context, trace.Span) {
 	operation, target, _ := strings.Cut(name, " ")
 	method := fmt.Sprintf("%T", msg)
@@ -115,6 +116,8 @@ func standardAttributes(kind trace.SpanKind, operation, target, method string) (
 
 // TraceError marks a span as failed, unless err is nil. It sets the attribute error.type to the Code
 // of a [Failure], to a reason such as "timeout" or "no_actor", or else to "_OTHER".
+//
+// It is for Pando's own packages.
 func TraceError(span trace.Span, err error) {
 	if err == nil {
 		return

@@ -9,7 +9,7 @@ import (
 // Go runs work on a new goroutine and passes the result to the callback then. The actor handles the
 // callback's result as a message; return [Context.None] to skip that. The callback runs in the
 // actor, so it may use its state. If the actor stops or restarts, work's context is cancelled and
-// the callback never runs. A panic in work becomes an error that wraps a *Failure, and
+// the callback never runs. A panic in work is logged and becomes an error that wraps a *Failure, and
 // runtime.Goexit becomes mailbox.ErrGoexit. The context continues the trace of the current message.
 //
 // If a stop, restart or move drops the callback, the ask whose handler called Go and took a
@@ -41,5 +41,8 @@ func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then fun
 			cell.core.postUser(&signal{gen: gen, run: func() { cell.handleResult(w, func() M { return then(v, err) }) }})
 		}()
 		err = safeCall(func() (err error) { v, err = work(ctx); return err })
+		if p, ok := err.(*panicError); ok { // the callback cannot see the stack, and may never run
+			cell.core.logError("background work of an actor panicked", p)
+		}
 	})
 }

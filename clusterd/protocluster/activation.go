@@ -2,6 +2,7 @@ package protocluster
 
 import (
 	"fmt"
+	"log/slog"
 	"runtime/debug"
 	"sync/atomic"
 	"time"
@@ -25,6 +26,7 @@ type activation struct {
 	pa.MessageInvoker
 
 	system    *pa.ActorSystem
+	log       *slog.Logger
 	fence     *fence
 	pid       *pa.PID
 	callers   callers
@@ -34,9 +36,9 @@ type activation struct {
 }
 
 // activate spawns a grain. onStopped is called on the grain's goroutine after its last handler.
-func activate(t *topology, f *fence, props *pa.Props, id *cluster.ClusterIdentity, onStopped func(*pa.PID)) (*activation, error) {
-	system, name := t.cluster.ActorSystem, actorName(id, activations.Add(1))
-	a := &activation{system: system, fence: f, pid: system.NewLocalPID(name), callers: callers{topology: t}, onStopped: onStopped, done: make(chan struct{})}
+func activate(s *service, props *pa.Props, id *cluster.ClusterIdentity, onStopped func(*pa.PID)) (*activation, error) {
+	system, name := s.topology.cluster.ActorSystem, actorName(id, activations.Add(1))
+	a := &activation{system: system, log: s.log, fence: s.fence, pid: system.NewLocalPID(name), callers: callers{topology: s.topology}, onStopped: onStopped, done: make(chan struct{})}
 	wrap := func(m pa.Mailbox) pa.Mailbox { a.Mailbox = m; return a }
 	if _, err := system.Root.SpawnNamed(intercept(cluster.WithClusterIdentity(props, id), wrap, a.middleware), name); err != nil {
 		return nil, err
@@ -142,7 +144,7 @@ func (a *activation) refuse(msg any) {
 // and its owner would wait forever.
 func (a *activation) logPanic() {
 	if r := recover(); r != nil {
-		a.system.Logger().Error("actor failed while stopping", "actor", a.pid.Id, "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
+		a.log.Error("actor failed while stopping", "actor", a.pid.Id, "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
 	}
 }
 

@@ -53,7 +53,7 @@ func (o *owner) ensureGrain(self actor.Ref[proto.Message], id *cluster.ClusterId
 	s := o.service
 	<-s.started
 	kind, counted := s.cluster.TryGetClusterKind(id.GetKind())
-	o.grain, err = activate(s.topology, s.fence, o.props, id, func(pid *pa.PID) {
+	o.grain, err = activate(s, o.props, id, func(pid *pa.PID) {
 		if counted {
 			kind.Dec()
 		}
