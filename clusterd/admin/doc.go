@@ -16,7 +16,8 @@
 //
 // Nothing is served unless the program calls [Serve] or [New]. Queries need no authentication: they
 // are open to anyone who can reach the listener, and to other nodes over the cluster's connections.
-// The exceptions are the states and stacks of entities, parked sends and profiles, which need the token.
+// The exceptions are lists of IDs, the states and stacks of entities, parked sends and profiles, which
+// need the token.
 // Every command requires [Config.Token], and can be previewed with dry-run=true.
 //
 // # Relaying
@@ -47,6 +48,11 @@
 // running entities the interval grows, to 50 seconds at a million. A stuck handler is reported up to one
 // interval late, and at most about 1,000 are counted. The length of a queue includes internal markers.
 // The rejections of these entities are not counted.
+//
+// A list of in-memory entities is ordered by slot and then by ID, and is not a snapshot: an entity that starts,
+// stops or moves meanwhile may be omitted, but none appears twice. Each page reads only the slots that it
+// needs. It reads each of them whole, so listing is slow if very many IDs have the same hash tag. A page names
+// the hosts that are unreachable, run an earlier release, or have not responded within 8 seconds.
 //
 // For package durable, a method is a message type, or "(lifecycle)" for Started. A returned error or Fail
 // counts as a rejection, and a panic or misuse of the context as a failure. A shard's queue is listed with

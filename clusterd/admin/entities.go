@@ -35,7 +35,7 @@ func (h *Handler) routeInspection() {
 
 // requireToken guards a query that reveals users' data.
 func (h *Handler) requireToken(r *http.Request) error {
-	const what = "states, stacks, parked sends and profiles"
+	const what = "lists of IDs, states, stacks, parked sends and profiles"
 	_, err := h.authorize(r, slices.Collect(maps.Keys(r.Form))...) // the route checks the arguments
 	switch statusOf(err) {
 	case http.StatusForbidden:
@@ -62,7 +62,7 @@ func (h *Handler) entityHost(r *http.Request) string {
 		}
 	case "/list", "/dump", "/purge", "/state", "/replace-state", "/cancel", "/delete", "/delete-item", "/clear-map", "/retry", "/discard",
 		"/index", "/reindex", "/projections", "/drop-projection", "/resume-projection", "/skip-event", "/rebuild-projection", "/start-rebuild":
-		if !typedStats(h.node).Hosted {
+		if !typedStats(h.node).Hosted && r.FormValue("running") != "true" {
 			suits = func(k Kind) bool { return shardstate.IsTyped(k.Kind) }
 		}
 	}

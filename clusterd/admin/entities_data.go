@@ -21,14 +21,27 @@ import (
 const maxPageLength = 1000
 
 func (h *Handler) routeData() {
-	h.routeQuery("/list", "kind=NAME: a page of a typed kind's stored IDs; prefix=TEXT selects some; states=true adds the beginning of each state; after=NEXT, limit=N; requires the token",
-		h.list, "kind", "prefix", "states", "after", "limit")
+	h.routeQuery("/list", "kind=NAME: a page of a typed kind's stored IDs; prefix=TEXT selects some; states=true adds the beginning of each state; "+
+		"running=true lists the running entities of an in-memory kind instead; after=NEXT, limit=N; requires the token",
+		h.list, "kind", "prefix", "states", "running", "after", "limit", "scope")
 	h.routeQuery("/dump", "kind=NAME, id=ID: a page of what a typed entity stores; map=NAME or history=true selects one part, and allows reverse=true; after=NEXT, limit=N; requires the token",
 		h.dump, "kind", "id", "map", "history", "reverse", "after", "limit")
 	h.routeCommand("/purge", "kind=NAME, id=ID: removes everything that a typed entity stores; ids=JSON instead of id names several", h.purge, "kind", "id", "ids")
 }
 
 func (h *Handler) list(r *http.Request) (any, error) {
+	switch running, err := boolArgument(r, "running"); {
+	case err != nil:
+		return nil, err
+	case running:
+		return h.listRunning(r)
+	case r.Form.Has("scope"):
+		return nil, refuse(http.StatusBadRequest, "scope requires running=true")
+	}
+	return h.listStored(r)
+}
+
+func (h *Handler) listStored(r *http.Request) (any, error) {
 	kind, kindErr := h.typedKind(r)
 	limit, limitErr := pageLimit(r)
 	states, statesErr := boolArgument(r, "states")

@@ -111,7 +111,7 @@ func (h *Handler) typedKind(r *http.Request) (string, error) {
 	case kind == typed.ShardKind:
 		return "", errInternalKind(kind)
 	case !typedStats(h.node).Hosted:
-		return "", refuse(http.StatusNotFound, "only typed entities can be listed or repaired, and no node that hosts them was found")
+		return "", refuse(http.StatusNotFound, "no reachable member hosts a typed kind %q; %s", name, describeInMemoryKinds(h.node))
 	}
 	return kind, nil
 }
@@ -141,7 +141,7 @@ func (h *Handler) checkTypedKind(ctx context.Context, kind string) error {
 	case slices.Contains(hosted, kind):
 		return nil
 	case slices.Contains(hosted, name):
-		return refuse(http.StatusBadRequest, "%s is not a kind of package entity: only typed entities can be listed or repaired", name)
+		return refuse(http.StatusBadRequest, "%s is not a kind of package entity: only typed entities have stored data to list or repair", name)
 	default:
 		return unknownKind(name, hosted)
 	}

@@ -5,7 +5,9 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -23,7 +25,7 @@ import (
 func TestInspectionRequiresTheToken(t *testing.T) {
 	tokens := func(i int) Config { return []Config{{Token: token}, {}}[i-1] }
 	run(t, 2, tokens, func(r *rig) {
-		for _, path := range []string{"/stacks", "/stacks?scope=node", "/parked", "/entity?kind=echo&id=a&contents=true", "/debug/pprof/heap", "/debug/pprof/profile"} {
+		for _, path := range []string{"/stacks", "/stacks?scope=node", "/parked", "/list?kind=echo&running=true", "/list?kind=echo&running=true&scope=node", "/entity?kind=echo&id=a&contents=true", "/debug/pprof/heap", "/debug/pprof/profile"} {
 			for i, want := range []int{http.StatusUnauthorized, http.StatusForbidden} {
 				if got, text := ask(r.T, r.at[i], "", "GET", path, nil); got != want {
 					t.Errorf("node %d, %s: got %d %s, want %d", i+1, path, got, text, want)
@@ -43,6 +45,43 @@ func TestInspectionRequiresTheToken(t *testing.T) {
 	if _, pattern := http.DefaultServeMux.Handler(httptest.NewRequest("GET", "/debug/pprof/", nil)); pattern != "" {
 		t.Errorf("importing this package publishes %s on the default mux", pattern)
 	}
+}
+
+func TestListOfRunningEntities(t *testing.T) {
+	run(t, 3, nil, func(r *rig) {
+		const total = 1000
+		id := func(i int) string { return strings.Repeat("<", 508) + strconv.Itoa(1000+i) } // the longest JSON that an ID can have
+		for i, started := 0, 0; started < total; i++ {
+			if sharding.Home(r.Node(1), "echo", id(i)) == "n2:1" {
+				started++
+				sharding.Ref(r.Node(2), echo, id(i)).Tell(wrapperspb.String(""))
+			}
+		}
+		var whole inspect.Running
+		r.Eventually("all entities fit into one relayed page", func() bool {
+			whole = inspect.Running{}
+			r.ask(1, "GET", "/list?kind=echo&running=true", &whole)
+			return len(whole.Entities) == total && whole.Next == ""
+		})
+		for i, after := 0, ""; i < 3; i++ {
+			var page inspect.Running
+			r.ask(i+1, "GET", "/list?kind=echo&running=true&limit=1"+after, &page)
+			if want := whole.Entities[i : i+1]; !slices.Equal(page.Entities, want) || page.Next != want[0].ID {
+				t.Errorf("page %d: got %v, want %v", i, page, want)
+			}
+			after = "&after=" + url.QueryEscape(page.Next)
+		}
+		for query, want := range map[string]int{
+			"kind=echo": http.StatusNotFound, "kind=echo&running=false": http.StatusNotFound, "kind=none&running=true": http.StatusNotFound,
+			"kind=echo&running=yes": http.StatusBadRequest, "kind=echo&scope=node": http.StatusBadRequest,
+			"kind=echo&running=true&states=true": http.StatusBadRequest, "kind=echo&running=true&after=%ff": http.StatusBadRequest,
+			"kind=echo&running=true&limit=0": http.StatusBadRequest, "kind=echo&running=true&scope=x": http.StatusBadRequest,
+		} {
+			if got, text := r.ask(1, "GET", "/list?"+query, nil); got != want {
+				t.Errorf("%s: got %d %.200s, want %d", query, got, text, want)
+			}
+		}
+	})
 }
 
 func TestHandlerMetricsAndProblems(t *testing.T) {

@@ -8,15 +8,22 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
 
 // gather answers a query for the whole cluster. It returns the result of local, and the responses of all
 // other members to the same query with scope=node. With that argument it returns only the former.
 func gather[T any](h *Handler, r *http.Request, timeout time.Duration, local func() T) (parts []T, missing []inspect.Missing, err error) {
+	return gatherFrom(h, r, h.node.View().Members, timeout, local)
+}
+
+// gatherFrom is like gather, but asks only some members.
+func gatherFrom[T any](h *Handler, r *http.Request, members []clusterd.Member, timeout time.Duration, local func() T) (parts []T, missing []inspect.Missing, err error) {
 	if nodeOnly, err := isNodeScope(r); err != nil {
 		return nil, nil, err
 	} else if nodeOnly {
@@ -24,7 +31,7 @@ func gather[T any](h *Handler, r *http.Request, timeout time.Duration, local fun
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 	defer cancel()
-	self, members := h.node.Self().Address, h.node.View().Members
+	self := h.node.Self().Address
 	results, errs := make([]T, len(members)), make([]error, len(members))
 	free := make(chan struct{}, maxParallelReports)
 	var asking sync.WaitGroup
@@ -75,7 +82,10 @@ func (h *Handler) queryNode(ctx context.Context, address string, r *http.Request
 	}
 	if response.Status != http.StatusOK {
 		var refusal struct{ Error string }
-		_ = json.Unmarshal(response.Body, &refusal) // the status alone will do
+		_ = json.Unmarshal(response.Body, &refusal)                    // the status alone will do
+		if strings.HasPrefix(refusal.Error, inspect.UnknownArgument) { // this node has accepted the arguments
+			refusal.Error = "it runs an earlier release, which does not support this request"
+		}
 		return refuse(response.Status, "%s", cmp.Or(refusal.Error, http.StatusText(response.Status)))
 	}
 	return json.Unmarshal(response.Body, result)

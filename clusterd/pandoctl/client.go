@@ -134,6 +134,20 @@ type unexpectedStatusError struct {
 	status int
 }
 
+// refusedError is an error that an admin service has sent.
+type refusedError struct {
+	text   string
+	status int
+}
+
+func (e *refusedError) Error() string { return e.text }
+
+// refusedWith reports whether an admin service has sent err with an HTTP status.
+func refusedWith(err error, status int) bool {
+	refused, ok := errors.AsType[*refusedError](err)
+	return ok && refused.status == status
+}
+
 // responseError converts a response other than 200 to an error.
 func (c *client) responseError(resp *http.Response, path string) error {
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
@@ -145,7 +159,7 @@ func (c *client) responseError(resp *http.Response, path string) error {
 	case resp.Header.Get("Pando-Starting") != "":
 		return &unavailableError{errors.New(refused.Error)}
 	case resp.StatusCode != http.StatusUnauthorized:
-		return errors.New(refused.Error)
+		return &refusedError{refused.Error, resp.StatusCode}
 	case c.token == "":
 		return errors.New("this command requires the node's token: set $PANDO_TOKEN or use -token-file")
 	}

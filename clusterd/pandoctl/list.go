@@ -3,10 +3,13 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,10 +27,12 @@ const (
 func dataCommands() []command {
 	return []command{{
 		name: "list", args: "KIND [PREFIX]", minArgs: 1, maxArgs: 2,
-		about: "print the IDs of a typed kind's stored entities, in order",
-		details: "Lists every entity that has a state, items, timers, tasks, a history or parked sends. " +
-			"Control characters are replaced; -o json prints each ID exactly, as one JSON string per line. " + anyKindHelp,
-		run: withToken(listIDs),
+		about: "list the stored entities of a typed kind, or the running ones of an in-memory kind",
+		details: "For a typed kind, it prints the sorted IDs of the entities that have a state, items, timers, tasks, a history or parked sends, even if the program no longer has the kind. " +
+			"For an in-memory kind, it prints each ID and its node, separated by a tab, in a stable but not alphabetical order. It starts no entity, and exits with 1 if a host is not included. " +
+			"If both have the name, it lists the typed kind. " +
+			"Control characters are replaced; -o json prints IDs exactly, with one JSON string per line, or one object for an in-memory kind. Requires the token.",
+		run: withToken(listEntities),
 	}, {
 		name: "dump", args: "KIND [ID]", minArgs: 1, maxArgs: 2,
 		about: "print what typed entities store, as JSON lines",
@@ -84,9 +89,70 @@ func (c *call) eachPage(ctx context.Context, s selection, visit func(ids []strin
 	}
 }
 
-func listIDs(ctx context.Context, c *call) error {
-	listed := c.newCounter("entities listed")
-	return c.eachPage(ctx, selection{kind: c.args[0], prefix: c.values("kind", "prefix").Get("prefix")}, func(ids []string) error {
+// listEntities tries a typed kind first, because only its listing can tell whether data of a retired kind is
+// stored under the name.
+func listEntities(ctx context.Context, c *call) error {
+	s, listed := selection{kind: c.args[0], prefix: c.values("kind", "prefix").Get("prefix")}, c.newCounter("entities listed")
+	storedErr := c.listStored(ctx, s, listed)
+	notTyped := refusedWith(storedErr, http.StatusBadRequest) || refusedWith(storedErr, http.StatusNotFound)
+	if !notTyped || listed.count > 0 || strings.HasPrefix(s.kind, "typed:") {
+		return storedErr
+	}
+	switch err := c.listRunning(ctx, listed); {
+	case refusedWith(err, http.StatusNotFound) && listed.count == 0:
+		return storedErr // it names the kinds
+	case refusedWith(err, http.StatusBadRequest) && strings.HasPrefix(err.Error(), inspect.UnknownArgument):
+		return errors.Join(storedErr, fmt.Errorf("%s runs an earlier release, which cannot list in-memory entities", c.base))
+	default:
+		return err
+	}
+}
+
+// listRunning prints what the responding hosts have, and then fails if any page has lacked a host.
+func (c *call) listRunning(ctx context.Context, listed *counter) error {
+	values, missing := c.values("kind", "prefix"), map[string]error{}
+	values.Set("running", "true")
+	for {
+		var page inspect.Running
+		if _, err := c.fetchJSON(ctx, http.MethodGet, "/list", values, &page); err != nil {
+			return err
+		}
+		if page.Entities == nil {
+			return c.notAdminError("/list")
+		}
+		if err := c.printRunning(page.Entities); err != nil {
+			return err
+		}
+		listed.add(len(page.Entities))
+		for _, m := range page.Missing {
+			missing[m.Node] = fmt.Errorf("incomplete: %s is not included: %s", m.Node, m.Error)
+		}
+		if page.Next == "" {
+			break
+		}
+		values.Set("after", page.Next)
+	}
+	var gaps []error
+	for _, node := range slices.Sorted(maps.Keys(missing)) {
+		gaps = append(gaps, missing[node])
+	}
+	return errors.Join(gaps...)
+}
+
+func (c *call) printRunning(entities []inspect.RunningEntity) error {
+	if c.output == "json" {
+		return writeJSONLines(c.out, entities)
+	}
+	var text strings.Builder
+	for _, e := range entities {
+		row(&text, e.ID, e.Node)
+	}
+	_, err := io.WriteString(c.out, text.String())
+	return err
+}
+
+func (c *call) listStored(ctx context.Context, s selection, listed *counter) error {
+	return c.eachPage(ctx, s, func(ids []string) error {
 		defer listed.add(len(ids))
 		if c.output == "json" {
 			return writeJSONLines(c.out, ids)
@@ -100,7 +166,7 @@ func listIDs(ctx context.Context, c *call) error {
 	})
 }
 
-func writeJSONLines[T string | dumpLine](w io.Writer, lines []T) error {
+func writeJSONLines[T string | dumpLine | inspect.RunningEntity](w io.Writer, lines []T) error {
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)

@@ -30,6 +30,7 @@ export class Entities {
     const kinds = [...new Set(nodes.flatMap((n) => n.kinds ?? []).map((k) => k.kind))].sort((a, b) => kindName(a).localeCompare(kindName(b)));
     if (String(kinds) === String(this.listing.hosted)) return;
     this.listing.hosted = kinds;
+    this.listing.inMemory = new Set(nodes.flatMap((n) => n.kinds ?? []).filter((k) => !k.durable).map((k) => k.kind));
     this.open();
   }
 

@@ -1,4 +1,4 @@
-// The kinds, and the entities of the kind that the URL names. A listing asks every shard, so it is not polled.
+// The kinds, and the entities of the kind that the URL names. A listing asks every shard or host, so it is not polled.
 import { $, element, hint, replace, table } from "./dom.js";
 import { query, session } from "./api.js";
 import { entityLink, gaps, isBuiltIn, isTyped, kindName } from "./names.js";
@@ -12,6 +12,7 @@ const typingPause = 300; // ms
 export class Listing {
   constructor() {
     [this.hosted, this.stored, this.nodes] = [[], [], []];
+    this.inMemory = new Set();
     $("search").addEventListener("submit", (event) => {
       event.preventDefault();
       if (this.listable) this.search();
@@ -25,7 +26,7 @@ export class Listing {
     $("more-kinds").addEventListener("toggle", () => $("more-kinds").open && this.loadStoredKinds());
   }
 
-  get listable() { return Boolean(session.token) && isTyped(this.kind); }
+  get listable() { return Boolean(session.token) && (isTyped(this.kind) || this.inMemory.has(this.kind)); }
 
   // storedName resolves a name in which the prefix of a typed kind may be omitted.
   storedName(name) { return isTyped(name) || this.hosted.includes(name) ? name : "typed:" + name; }
@@ -40,7 +41,7 @@ export class Listing {
     $("listing-title").textContent = kindName(this.kind) || "Entities";
     this.drawKinds();
     this.drawCount(this.nodes);
-    $("ids").replaceChildren(this.listable ? this.list(this.kind, prefix) : hint(whyUnlisted(this.kind), "empty"));
+    $("ids").replaceChildren(this.listable ? this.list(this.kind, prefix) : hint(this.whyUnlisted(), "empty"));
   }
 
   search() {
@@ -55,11 +56,19 @@ export class Listing {
     if (this.pager?.values.kind === kind && this.pager.values.prefix === prefix) {
       this.pager.load();
     } else {
-      const fallback = prefix && element("p", { class: "hint" }, "Look up ", entityLink({ kind, id: prefix }));
-      this.pager = new Pager({ path: "list", values: { kind, prefix, limit: pageSize }, optional: { states: true },
-        draw: (page) => entityTable(kind, prefix, page), fallback });
+      const fallback = prefix && lookUp(kind, prefix);
+      const values = { kind, prefix, limit: pageSize };
+      this.pager = isTyped(kind) ?
+        new Pager({ path: "list", values, optional: { states: true }, draw: (page) => storedTable(kind, prefix, page), fallback }) :
+        new Pager({ path: "list", values: { ...values, running: true }, draw: (page) => runningTable(kind, prefix, page), fallback });
     }
     return this.pager.element;
+  }
+
+  whyUnlisted() {
+    if (!this.kind) return "No member hosts entities.";
+    if (isTyped(this.kind) || this.inMemory.has(this.kind)) return "Enter the admin token to list the IDs.";
+    return "Durable entities cannot be listed here. Enter an exact ID, or find a busy entity under Activity.";
   }
 
   // loadStoredKinds runs only on request, because the nodes scan their data for it.
@@ -89,14 +98,18 @@ export class Listing {
   }
 }
 
-function whyUnlisted(kind) {
-  if (!kind) return "No member hosts entities.";
-  return isTyped(kind) ? "Enter the admin token to list the IDs." : "Only typed entities can be listed. Enter an exact ID, or find a busy entity under Activity.";
-}
+const idLink = (kind, id) => element("a", { class: "key", href: entitiesHash({ kind, id }) }, element("bdi", {}, id));
 
-function entityTable(kind, prefix, { ids, states = [] }) {
+function storedTable(kind, prefix, { ids, states = [] }) {
   if (!ids?.length) return hint(prefix ? `No ID starts with “${prefix}”.` : "No entity of this kind has stored anything.", "empty");
   const preview = (state) => state && (line(state) ?? element("small", {}, state.error ?? "no state"));
-  return table(["ID", "*State"], ids.map((id, i) =>
-    [element("a", { class: "key", href: entitiesHash({ kind, id }) }, element("bdi", {}, id)), preview(states[i])]));
+  return table(["ID", "*State"], ids.map((id, i) => [idLink(kind, id), preview(states[i])]));
 }
+
+function runningTable(kind, prefix, page) {
+  const none = prefix ? `No running entity was found whose ID starts with “${prefix}”.` : "No running entity was found.";
+  const rows = page.entities.map(({ id, node }) => [idLink(kind, id), element("code", {}, node)]);
+  return element("div", {}, gaps(page), rows.length > 0 ? table(["ID", "*Node"], rows) : hint(none, "empty"), rows.length === 0 && prefix !== "" && lookUp(kind, prefix));
+}
+
+const lookUp = (kind, id) => element("p", { class: "hint" }, "Look up ", entityLink({ kind, id }));

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -91,9 +92,7 @@ func TestSystemEntityPage(t *testing.T) {
 	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
 	p.says("#entity", "main.reserveStock")
 	p.click("#entity-name a")
-	p.says("#ids", "Only typed entities can be listed")
-	p.run(chromedp.SendKeys("#prefix", "wholesale\r", chromedp.ByQuery))
-	p.says("#entity-name", "cart/wholesale")
+	p.browseRunning(item)
 
 	p.click("#entities-tab")
 	p.says("#parked", "sold_out")
@@ -116,6 +115,38 @@ func TestSystemEntityPage(t *testing.T) {
 	p.click("#activity-tab")
 	p.confirm(`#projections button`, "the projection sales stops")
 	p.says("#projections", "dropped")
+}
+
+// browseRunning pages through the carts, which are in memory, and opens the one whose ID begins with unusual.
+func (p *page) browseRunning(unusual string) {
+	search := func(prefix string) {
+		p.run(chromedp.Focus("#prefix", chromedp.ByQuery), chromedp.Evaluate(`document.activeElement.select()`, nil), chromedp.KeyEvent(prefix+"\r"))
+	}
+	p.says("#ids", "Page 1")
+	p.says("#ids code", "127.0.0.1:")
+	p.checkLayouts("running")
+
+	search("quiet-")
+	p.omits("#ids", "guest", "grace", "sale", unusual)
+	p.says("#ids", "Page 1")
+	first := p.text("#ids a")
+	p.click("#ids [aria-label=Next]")
+	p.says("#ids", "Page 2")
+	ids := strings.Split(first+" | "+p.text("#ids a"), " | ")
+	if slices.Sort(ids); len(ids) != 30 || len(slices.Compact(ids)) != 30 {
+		p.t.Errorf("got the IDs %q, want 30 different ones", ids)
+	}
+	search("nothing")
+	p.says("#ids", "No running entity")
+
+	p.rewrite("list", `body.entities ? { ...body, missing: [{ node: "10.0.0.9:7000", error: "it is unreachable" }] } : body`)
+	search(unusual[:5])
+	p.says("#ids", "10.0.0.9:7000 is not included: it is unreachable")
+	p.says("#ids a", unusual)
+	p.checkLayouts("running-unusual")
+	p.click("#ids a")
+	p.says("#entity-name", "cart/"+unusual)
+	p.says("#entity", "In-memory entity on")
 }
 
 // confirm opens a command, checks its preview and runs it.

@@ -81,7 +81,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/logfilter"},
 		{Dir: "clusterd/internal/inbox"},
 		{Dir: "clusterd/internal/wait"},
-		{Dir: "clusterd/internal/inspect"},
+		{Dir: "clusterd/internal/inspect", Imports: []string{"clusterd/slots"}},
 		{Dir: "clusterd/internal/drain"},
 		{Dir: "clusterd/internal/leavetime", Imports: []string{"actor"}},
 		{Dir: "clusterd/internal/seedlist", Imports: []string{"actor"}},

@@ -10,6 +10,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -108,6 +109,10 @@ func load(ctx context.Context, node *clusterd.Node) {
 			tell("flash-sale", 0)
 		}
 		tell(fmt.Sprint("guest-", i*i%11), time.Duration(i*i%11)*5*time.Millisecond)
+		tell(fmt.Sprint("quiet-", i%30), 0) // again and again, because a move stops them
+		if i%30 == 0 {
+			tell(string(item)+"\x1b\u202e"+strings.Repeat("w", 400), 0)
+		}
 		if i%2 == 0 {
 			tell("wholesale", 120*time.Millisecond)
 			_, _ = status.Call(ctx, node, "1042", 0) // it is only load
