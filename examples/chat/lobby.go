@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/examples/chat/chatpb"
 )
@@ -38,6 +40,12 @@ func (l *lobby) Receive(c *actor.Context[chatpb.LobbyCommand], m chatpb.LobbyCom
 	}
 	return nil
 }
+
+// Snapshot implements sharding.Mover. It moves nothing, which tells the node that no state is lost.
+func (*lobby) Snapshot() (proto.Message, error) { return nil, nil }
+
+// Restore implements sharding.Mover.
+func (*lobby) Restore(proto.Message) error { return nil }
 
 func (l *lobby) announce(r *chatpb.Room, now time.Time) {
 	l.expire(now)

@@ -61,6 +61,11 @@ func TestSystemLauncherStops(t *testing.T) {
 		}
 		return nil
 	})
+	rooms, err := web.Get("http://" + g.http[0] + "/rooms") // starts the lobby
+	if err != nil {
+		t.Fatal(err)
+	}
+	rooms.Body.Close()
 	if err := p.Cmd.Process.Signal(syscall.SIGINT); err != nil {
 		t.Fatal(err)
 	}
@@ -72,6 +77,9 @@ func TestSystemLauncherStops(t *testing.T) {
 	ordinary, seed, first := strings.Index(out, "the ordinary"), strings.Index(out, "the seed"), strings.Index(out, "the first seed")
 	if ordinary < 0 || seed < ordinary || first < seed || strings.Contains(out, "killed") {
 		t.Errorf("got this end, want ordinary, seed, first seed, none of them killed:\n%s", out)
+	}
+	if strings.Contains(out, "does not implement Mover") {
+		t.Errorf("the chat warns of its own lobby:\n%s", out)
 	}
 }
 
