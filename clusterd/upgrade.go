@@ -100,7 +100,9 @@ func (n *Node) versions() seedjoin.Versions {
 func (n *Node) updateProtocol(v engine.ViewActive) {
 	if v.Finalized > n.Finalized() {
 		n.finalized.Store(v.Finalized)
-		n.log.Info("upgrade finalized", "protocol", v.Finalized)
+		if n.commonProtocol != 0 { // in its first view, a node only learns the version
+			n.log.Info("protocol version finalized", "protocol", v.Finalized)
+		}
 	}
 	if n.commonProtocol != 0 && n.commonProtocol < v.Protocol && v.Protocol == n.maxProtocol() && v.Leader == n.address && !n.cfg.FinalizeUpgrades {
 		n.log.Info("every member runs the new release; call Node.FinalizeUpgrade to complete the upgrade", "protocol", v.Protocol)
