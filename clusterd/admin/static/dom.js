@@ -33,7 +33,7 @@ export const count = (n, one, many = one + "s") => `${n.toLocaleString("en")} ${
 export function labels(addresses) {
   const parts = addresses.map((a) => [a.slice(0, a.lastIndexOf(":")), a.slice(a.lastIndexOf(":"))]);
   const sameHost = new Set(parts.map(([host]) => host)).size === 1;
-  const hosts = parts.map(([host]) => (/^[\d.]+$/.test(host) ? host.split(".").slice(-2).join(".") : host.split(".")[0]));
+  const hosts = parts.map(([host]) => (/^[\d.]+$/.test(host) ? "." + host.split(".").slice(-2).join(".") : host.split(".")[0]));
   const unique = new Set(hosts).size === hosts.length;
   const names = addresses.map((a, i) => (sameHost ? parts[i][1] : unique ? hosts[i] : hosts[i] + parts[i][1]));
   const distinct = new Set(names).size === names.length;

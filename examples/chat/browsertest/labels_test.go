@@ -3,6 +3,7 @@ package browsertest
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -21,7 +22,7 @@ func TestSystemNodeLabelsAreDistinct(t *testing.T) {
 	p.run(chromedp.Evaluate(strings.ReplaceAll(string(module), "export ", ""), nil))
 	for addresses, want := range map[string]string{
 		"127.0.0.1:7001 127.0.0.1:7002":     ":7001 :7002",
-		"10.0.0.1:7101 10.0.0.2:7101":       "0.1 0.2",
+		"10.0.0.1:7101 10.0.0.2:7101":       ".0.1 .0.2",
 		"10.1.0.5:7101 10.2.0.5:7101":       "10.1.0.5 10.2.0.5",
 		"chat-0.chat:7101 chat-1.chat:7101": "chat-0 chat-1",
 		"[fd00::1]:7101 [fd00::2]:7101":     "…:1 …:2",
@@ -32,5 +33,22 @@ func TestSystemNodeLabelsAreDistinct(t *testing.T) {
 		if got != want {
 			t.Errorf("%s: got %q, want %q", addresses, got, want)
 		}
+	}
+}
+
+func TestSystemAdminLabelsAreNoFractions(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a browser")
+	}
+	module, err := os.ReadFile(filepath.Join(root, "clusterd", "admin", "static", "dom.js"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := &page{t, browser(t)}
+	var got string
+	p.run(chromedp.Evaluate(strings.ReplaceAll(string(module), "export ", ""), nil),
+		chromedp.Evaluate(`[...labels(["10.0.0.1:7000", "10.0.0.2:7000"]).values()].join(" ")`, &got))
+	if want := ".0.1 .0.2"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

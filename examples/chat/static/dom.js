@@ -44,7 +44,7 @@ const port = (address) => address.slice(address.lastIndexOf(":"));
 function shortHost(address) {
   const name = host(address);
   if (name.startsWith("[")) return "…" + name.slice(name.lastIndexOf(":"), -1);
-  return /^[\d.]+$/.test(name) ? name.split(".").slice(-2).join(".") : name.split(".")[0];
+  return /^[\d.]+$/.test(name) ? "." + name.split(".").slice(-2).join(".") : name.split(".")[0];
 }
 
 // labels maps the members' addresses to short, distinct names.
