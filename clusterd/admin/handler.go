@@ -66,6 +66,7 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 	if err := h.routeClusterBackup(); err != nil {
 		return nil, fmt.Errorf("admin: cannot start the backup agent: %w", err)
 	}
+	h.monitor.countLostRequests()
 	h.timeline.start(node)
 	h.cfg.drain(node)
 	go h.removals.follow(node)

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
@@ -19,6 +20,8 @@ type monitor struct {
 	names nameCheck
 
 	overflowed, expired, undelivered trend
+
+	lostRequests atomic.Uint64 // see countLostRequests
 }
 
 func newMonitor(node *clusterd.Node) *monitor {

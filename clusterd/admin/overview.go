@@ -7,6 +7,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/seedlist"
 )
 
 // Overview is the response to GET /overview: everything that the page shows.
@@ -17,7 +19,13 @@ type Overview struct {
 	Problems []Problem `json:"problems"`
 }
 
-func (h *Handler) overview(r *http.Request) (any, error) { return h.survey(r.Context()), nil }
+func (h *Handler) overview(r *http.Request) (any, error) {
+	o := h.survey(r.Context())
+	return struct {
+		Overview
+		inspect.AbsentSeeds
+	}{o, absentSeeds(seedlist.Of(h.node.System()).Addresses, o.Cluster)}, nil
+}
 
 // survey asks all members for their reports, and finds the problems of the cluster.
 func (h *Handler) survey(ctx context.Context) Overview {

@@ -121,6 +121,24 @@ func (h *Handler) roundTrip(ctx context.Context, at string, request relayedReque
 	return a, nil
 }
 
+// countLostRequests counts the requests that became dead letters because their member was removed. An open
+// page causes some in every crash, and they are none of the program's messages.
+func (m *monitor) countLostRequests() {
+	m.node.System().Subscribe(func(event any) {
+		if l, ok := event.(*actor.DeadLetter); ok && l.To.GetId() == actorName && errors.Is(l.Reason, actor.ErrNodeRemoved) {
+			m.lostRequests.Add(1)
+		}
+	})
+}
+
+// deadLetters returns the node's counts without the lost requests.
+func (m *monitor) deadLetters() actor.DeadLetterCounts {
+	lost := m.lostRequests.Load() // first, because the system counts a dead letter before it publishes it
+	counts := m.node.System().DeadLetters()
+	counts.NodeRemoved -= lost
+	return counts
+}
+
 // startRelayActor starts the actor that answers other nodes.
 func (h *Handler) startRelayActor() error {
 	_, err := actor.Spawn(h.node.System(), actorName, actor.Func(func(c *actor.Context[[]byte], raw []byte) error {

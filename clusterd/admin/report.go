@@ -27,7 +27,7 @@ type Report struct {
 	Moves           []Move            `json:"moves,omitempty"`
 	WaitingMessages int               `json:"waiting_messages"` // messages buffered until their entity has a hosting node
 	QueuedMessages  int               `json:"queued_messages"`  // messages that wait for busy entities of this node
-	DeadLetters     map[string]uint64 `json:"dead_letters"`     // by reason, since the node started
+	DeadLetters     map[string]uint64 `json:"dead_letters"`     // by reason, since the node started; without admin requests to removed members
 	Traffic         Traffic           `json:"traffic"`
 	Store           *Store            `json:"store,omitempty"`
 	Ring            *Ring             `json:"ring,omitempty"`
@@ -102,7 +102,7 @@ func (m *monitor) report() Report {
 	data, _ := replicated.StatsOf(n) // zero without the service
 	r := Report{
 		Address: self.Address, Kinds: kindsOf(n), WaitingMessages: sharding.Stats(n).Waiting,
-		Moves: movesOf(n), DeadLetters: deadLettersByReason(n.System().DeadLetters()), Traffic: trafficOf(n), Store: storeOf(n),
+		Moves: movesOf(n), DeadLetters: deadLettersByReason(m.deadLetters()), Traffic: trafficOf(n), Store: storeOf(n),
 		Database: databaseOf(n), Ring: ringOf(n), ReplicatedFault: data.StoreFault, Release: release(), Memory: currentMemory(),
 	}
 	r.QueuedMessages = backlogOf(n).Queued

@@ -50,7 +50,7 @@ func inspectCommands() []command {
 	return []command{{
 		name:    "status",
 		about:   "show the members, in-memory entities, recent removals and any problems",
-		details: "Exits with 1 if a problem needs an operator, so a script can wait for a healthy cluster. With -o json, the problems are under the key \"problems\". Members remember the last 32 removals for a week, in memory, so a full restart clears that list.",
+		details: "Exits with 1 if a problem needs an operator, so a script can wait for a healthy cluster. A seed that is not a member is named, but is no problem, because scaling in looks the same. With -o json, the problems are under the key \"problems\". Members remember the last 32 removals for a week, in memory, so a full restart clears that list.",
 		run:     withProblems("/cluster", printStatus),
 	}, {
 		name: "why", args: "[ADDRESS]", maxArgs: 1,

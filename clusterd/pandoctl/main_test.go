@@ -247,7 +247,7 @@ func TestTop(t *testing.T) {
 func TestNoFiguresOfANodeThatDoesNotAnswer(t *testing.T) {
 	silent := admin.Overview{Nodes: []admin.Report{{Address: "n2:1", Reason: "it is not responding"}}}
 	var out strings.Builder
-	printNodes(&out, silent)
+	printNodes(&out, overview{Overview: silent})
 	if err := printLoad(&out, silent, nil, 1); err != nil || strings.Contains(out.String(), "0") {
 		t.Errorf("got %v and %s", err, &out)
 	}

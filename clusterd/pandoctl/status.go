@@ -22,7 +22,7 @@ import (
 
 // withProblems returns a command that prints part of the overview, or the JSON at path, and then the
 // cluster's problems. It fails if one is urgent, so a script can wait until the cluster is healthy.
-func withProblems(path string, show func(io.Writer, admin.Overview)) func(context.Context, *call) error {
+func withProblems(path string, show func(io.Writer, overview)) func(context.Context, *call) error {
 	return func(ctx context.Context, c *call) error {
 		o, err := c.overview(ctx)
 		if err != nil {
@@ -60,9 +60,15 @@ func printJSONWithProblems(ctx context.Context, c *call, path string, problems [
 	return err
 }
 
+// overview is the response to GET /overview.
+type overview struct {
+	admin.Overview
+	inspect.AbsentSeeds
+}
+
 // overview fetches the overview. A node of an earlier release misses some problems, so during an
 // upgrade they come from a healthy member that is already upgraded.
-func (c *client) overview(ctx context.Context) (o admin.Overview, err error) {
+func (c *client) overview(ctx context.Context) (o overview, err error) {
 	if _, err := c.fetchJSON(ctx, http.MethodGet, "/overview", nil, &o); err != nil {
 		return o, err
 	}
@@ -74,7 +80,7 @@ func (c *client) overview(ctx context.Context) (o admin.Overview, err error) {
 	if i < 0 {
 		return o, nil
 	}
-	var newer admin.Overview
+	var newer overview
 	if _, err := c.fetchJSON(ctx, http.MethodGet, "/overview", url.Values{"at": {o.Nodes[i].Address}}, &newer); err != nil {
 		return o, err
 	}
@@ -87,7 +93,7 @@ func formatProblem(p admin.Problem) string {
 	return sanitize(strings.TrimPrefix(p.Member+": "+p.Text, ": ") + " -> " + p.Remedy)
 }
 
-func printStatus(w io.Writer, o admin.Overview) {
+func printStatus(w io.Writer, o overview) {
 	v := o.Cluster
 	if v.ID == "" {
 		row(w, v.Node+" has not joined a cluster yet")
@@ -111,6 +117,10 @@ func printStatus(w io.Writer, o admin.Overview) {
 		printActors(w, o.Nodes)
 	}
 	printRemovals(w, v.Removed)
+	if len(o.Seeds) > 0 {
+		row(w)
+		row(w, "seeds that are not members: "+strings.Join(o.Seeds, ", ")+" -> start them, or remove them from the list of seeds if they will not return")
+	}
 }
 
 // printActors prints the messages and in-memory entities of the nodes that have replied.
@@ -181,7 +191,7 @@ func formatAge(t time.Time) string {
 	}
 }
 
-func printNodes(w io.Writer, o admin.Overview) {
+func printNodes(w io.Writer, o overview) {
 	row(w, "ADDRESS", "ENTITIES", "WAITING", "DEAD LETTERS", "HEALTH")
 	for _, n := range o.Nodes {
 		if n.Kinds == nil { // it did not reply

@@ -84,7 +84,7 @@ function draw(all) {
     showView();
   }
   $("cluster-name").textContent = cluster.name || "Pando";
-  problems(all.problems);
+  problems(all.problems, all.absent_seeds);
   drawRemoved(cluster.removed ?? []);
   $("summary").textContent = cluster.id === "" ? "not in a cluster yet" : count(cluster.members.length, "member");
   const [text, kind] = cluster.id === "" ? ["not joined", "busy"] : cluster.no_quorum ? ["no quorum", "bad"] :
@@ -112,15 +112,18 @@ function workOf(shards) {
   return { slots, homes, total: [...homes.values()].reduce((a, b) => a + b, 0) };
 }
 
-function problems(list) {
-  const text = JSON.stringify(list);
+// problems also names the absent seeds. They are not a problem, because scaling in looks the same.
+function problems(list, absentSeeds = []) {
+  const notes = absentSeeds.length === 0 ? [] : [{ text: `seeds that are not members: ${absentSeeds.join(", ")}`,
+    remedy: "start them, or remove them from the list of seeds if they will not return" }];
+  const rows = [...list, ...notes], text = JSON.stringify(rows);
   if (problems.shown === text) return; // a screen reader would read it again
   const wording = (s) => s?.replace(/\d+/g, "");
   $("problems").ariaLive = wording(problems.shown) === wording(text) ? "off" : "polite"; // counts change with every poll
   problems.shown = text;
   command.suggest(list);
   $("problems").classList.toggle("fine", list.length === 0);
-  $("problem-list").replaceChildren(...(list.length ? list : [{ text: "No problems found.", fine: true }]).map((p) =>
+  $("problem-list").replaceChildren(...(rows.length ? rows : [{ text: "No problems found.", fine: true }]).map((p) =>
     element("li", { class: p.fine ? "fine" : p.urgent ? "bad" : "busy" },
       p.member && element("code", {}, p.member), element("span", {}, p.text), p.remedy && element("em", {}, p.remedy))));
   document.title = (list.some((p) => p.urgent) ? "! " : "") + (cluster?.name ? `${cluster.name} · Pando` : "Pando cluster");

@@ -10,3 +10,8 @@ func KeepsData(meta map[string]string) bool {
 	}
 	return false
 }
+
+// AbsentSeeds is the part of the response to GET /overview that names the configured seeds that are not members.
+type AbsentSeeds struct {
+	Seeds []string `json:"absent_seeds,omitempty"`
+}
