@@ -1,6 +1,7 @@
 package clusterd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -58,13 +59,16 @@ func (n *Node) Leave(ctx context.Context) error {
 	return fmt.Errorf("clusterd: leave: %w%s", context.Cause(ctx), n.undrainedSuffix())
 }
 
+// serviceTitles replaces the names of services that are fixed by the protocol, but mean little to an operator.
+var serviceTitles = map[string]string{"slots": "in-memory entities", "durable": "shards"}
+
 // undrainedSuffix names, for an error text, the services that had not handed over when a leave was
 // cut short. It may be called only once done is closed.
 func (n *Node) undrainedSuffix() string {
 	var by []string
 	for _, a := range n.attached {
 		if n.draining && !a.drained {
-			by = append(by, a.name)
+			by = append(by, cmp.Or(serviceTitles[a.name], a.name))
 		}
 	}
 	if len(by) == 0 {

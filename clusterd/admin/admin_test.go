@@ -411,7 +411,7 @@ func TestShardsWhosePrimaryIsGone(t *testing.T) {
 		k.Kill(3)
 		k.Eventually("its shards have no primary", func() bool { return of("n3:1") == 0 && of("") > 1 })
 		for path, want := range map[string]string{
-			"/overview": fmt.Sprint(of(""), " durable shards have no primary"),
+			"/overview": fmt.Sprint(of(""), " shards have no primary"),
 			"/metrics":  fmt.Sprint("pando_store_shards_without_primary ", of("")),
 			"/ready":    "ok",
 		} {
@@ -478,7 +478,7 @@ func TestReplicasOfALostDiskCountAsMissing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for path, want := range map[string]string{"/overview": "4 replicas of durable shards are missing or catching up", "/metrics": "pando_store_copies_missing 4"} {
+		for path, want := range map[string]string{"/overview": "4 replicas of shards are missing or catching up", "/metrics": "pando_store_copies_missing 4"} {
 			if _, text := ask(k.T, h, "", "GET", path, nil); !strings.Contains(text, want) {
 				t.Errorf("%s: want %q in %s", path, want, text)
 			}

@@ -233,35 +233,35 @@ groups:
     for: 1m
     labels: {severity: critical, code: data_without_members}
     annotations:
-      summary: "All nodes that store durable entities, or the ring, are gone."
+      summary: "All nodes that store shards, or the ring, are gone."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreShardsWithoutPrimary
     expr: pando_problems{code="store_shards_without_primary"} > 0 or (pando_store_shards_without_primary > 0 unless on (job, instance) pando_build_info)
     for: 1m
     labels: {severity: critical, code: store_shards_without_primary}
     annotations:
-      summary: "Some durable entities are unavailable because their shards have no primary."
+      summary: "Some entities are unavailable because their shards have no primary."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreNodesMissing
     expr: pando_problems{code="store_nodes_missing"} > 0
     for: 10m
     labels: {severity: critical, code: store_nodes_missing}
     annotations:
-      summary: "Fewer nodes store durable entities than the replication factor requires."
+      summary: "Fewer nodes store entities than the replication factor requires."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreCopiesMissing
     expr: pando_problems{code="store_copies_missing"} > 0 or (pando_store_copies_missing > 0 unless on (job, instance) pando_build_info)
     for: 10m
     labels: {severity: warning, code: store_copies_missing}
     annotations:
-      summary: "Some durable shards have fewer replicas than configured."
+      summary: "Some shards have fewer replicas than configured."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreReplicasBehind
     expr: pando_problems{code="store_replicas_behind"} > 0 or (pando_store_replicas_recovering > 0 unless on (job, instance) pando_build_info)
     for: 10m
     labels: {severity: warning, code: store_replicas_behind}
     annotations:
-      summary: "Some replicas of durable shards are still catching up."
+      summary: "Some replicas of shards are still catching up."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreReplicasFailed
     expr: pando_problems{code="store_replicas_failed"} > 0 or (pando_store_replicas_failed > 0 unless on (job, instance) pando_build_info)
@@ -296,21 +296,21 @@ groups:
     for: 1m
     labels: {severity: critical, code: store_failing}
     annotations:
-      summary: "Reads or writes of the store of durable entities fail."
+      summary: "Reads or writes of the entity store fail."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreFull
     expr: pando_problems{code="store_full"} > 0 or (pando_store_full > 0 unless on (job, instance) pando_build_info)
     for: 1m
     labels: {severity: critical, code: store_full}
     annotations:
-      summary: "The disk of durable entities is full."
+      summary: "The disk of the entity store is full."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreFreeBytes
     expr: pando_problems{code="store_free_bytes"} > 0 or (pando_store_free_bytes < pando_store_used_bytes / 9 unless on (job, instance) pando_build_info)
     for: 5m
     labels: {severity: warning, code: store_free_bytes}
     annotations:
-      summary: "The disk of durable entities is nearly full."
+      summary: "The disk of the entity store is nearly full."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreConverting
     expr: pando_problems{code="store_converting"} > 0
@@ -324,14 +324,14 @@ groups:
     for: 5m
     labels: {severity: critical, code: store_slow_write}
     annotations:
-      summary: "Writes to the disk of durable entities are unusually slow."
+      summary: "Writes to the disk of the entity store are unusually slow."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoStoreMemoryFull
     expr: pando_problems{code="store_memory_full"} > 0
     for: 0m
     labels: {severity: critical, code: store_memory_full}
     annotations:
-      summary: "A node has reached its memory limit, so durable state cannot grow."
+      summary: "A node has reached its memory limit, so its shards cannot grow."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoDatabaseUnavailable
     expr: pando_problems{code="database_unavailable"} > 0

@@ -42,7 +42,7 @@ func (h *Handler) backupCluster(w http.ResponseWriter, r *http.Request, agent *c
 }
 
 func describeBackup(plan clusterbackup.Plan) string {
-	text := fmt.Sprintf("back up the durable entities of %d nodes, and %d registered stores", len(plan.Shares), len(plan.Stores))
+	text := fmt.Sprintf("back up the stored entities of %d nodes, and %d registered stores", len(plan.Shares), len(plan.Stores))
 	for _, a := range plan.Absent {
 		text += fmt.Sprintf("; %s is left out because %s", a.Node, a.Reason)
 	}

@@ -45,7 +45,7 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 			text += "; warning: no other member hosts " + abbreviate(kinds) + ", so those entities stop and lose their state"
 		}
 		if holdsReplicas(h.node) {
-			text += "; its replicas of durable shards may be rebuilt only afterwards, so keep its directory until status reports none missing"
+			text += "; its replicas of shards may be rebuilt only afterwards, so keep its directory until status reports none missing"
 		}
 		if part := ringOf(h.node); part != nil && part.Ranges > 0 {
 			text += fmt.Sprintf("; its %d ring ranges are handed off only if they are in memory, so keep its directory until status reports no missing replicas", part.Ranges)
@@ -100,10 +100,10 @@ func describeHandOff(n *clusterd.Node) string {
 	}
 	var all []string
 	if slots > 0 {
-		all = append(all, fmt.Sprintf("%d slots", slots))
+		all = append(all, "its in-memory entities")
 	}
 	if shards > 0 {
-		all = append(all, fmt.Sprintf("%d durable shards", shards))
+		all = append(all, fmt.Sprintf("%d shards", shards))
 	}
 	return cmp.Or(strings.Join(all, " and "), "nothing")
 }
@@ -228,7 +228,7 @@ func (h *Handler) recover(*http.Request) (string, effect, error) {
 	text := "the cluster continues permanently without " + strings.Join(gone, ", ")
 	rows := durableRows(h.node)
 	if len(rows) == 0 && h.hasUnreachableStore("durable") || slices.ContainsFunc(rows, func(row durable.Row) bool { return !hasMajority(row, gone) }) {
-		text += "; durable shards that have lost a majority of their replicas have no primary until those nodes return; if they are permanently lost, restore the remaining data into a new cluster"
+		text += "; shards that have lost a majority of their replicas have no primary until those nodes return; if they are permanently lost, restore the remaining data into a new cluster"
 	}
 	if h.hasUnreachableStore("ring") { // the ring counts such ranges only once the members are removed
 		text += "; ring ranges may have lost a majority of their replicas, which makes calls at Quorum fail; if status reports that, " + ringRemedy
@@ -283,7 +283,7 @@ func (h *Handler) move(r *http.Request) (string, effect, error) {
 	}
 	rows := durableRows(h.node)
 	if len(rows) == 0 {
-		return "", nil, refuse(http.StatusNotFound, "this program has no durable entities, and other entities are rebalanced automatically")
+		return "", nil, refuse(http.StatusNotFound, "this program has no shards, and in-memory entities are rebalanced automatically")
 	}
 	shard, err := strconv.Atoi(r.FormValue("shard"))
 	if err != nil || shard < 0 || shard >= len(rows) {

@@ -112,7 +112,7 @@ func TestSlotsOfADurableKind(t *testing.T) {
 		}
 		var s Shards
 		if ask(k.T, h, "", "GET", "/shards?kind=account", &s); len(s.Kinds) != 0 || len(s.Shards) != 4 {
-			k.T.Errorf("got %+v, want the 4 durable shards", s)
+			k.T.Errorf("got %+v, want the 4 shards", s)
 		}
 		if _, text := ask(k.T, h, "", "GET", "/shards?kind=acount", nil); !strings.Contains(text, "account, echo") {
 			k.T.Errorf("a misspelt kind: got %s, want the kinds that there are", text)

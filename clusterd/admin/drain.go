@@ -44,7 +44,7 @@ func drainParts(n *clusterd.Node) (parts []drainPart, warnings []string) {
 			parts = append(parts, p)
 		}
 	}
-	add("durable", drainPart{name: "durable shards", gaps: Overview.shardGaps})
+	add("durable", drainPart{name: "shards", gaps: Overview.shardGaps})
 	add("ring", drainPart{name: "ring ranges", gaps: Overview.ringGaps})
 	return parts, warnings
 }

@@ -36,5 +36,5 @@ func (c collector) handlers(to metricSink) {
 	}
 	gauge(to, "entity_handlers_stuck", "Handlers that have been running for at least 10 seconds.", b.StuckCount)
 	gauge(to, "entity_mailbox_messages", "Messages that wait for the entities of this node.", b.Queued)
-	gauge(to, "entity_mailbox_max_messages", "Messages in the deepest queue of an entity or durable shard.", deepest)
+	gauge(to, "entity_mailbox_max_messages", "Messages in the deepest queue of an entity or shard.", deepest)
 }

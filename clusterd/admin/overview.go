@@ -49,7 +49,7 @@ func dataWithoutMembers(n *clusterd.Node, o Overview) problemList {
 		service, name string
 		reports       func(Report) bool
 	}{
-		{"durable", "durable entities", func(r Report) bool { return r.Store != nil && r.Store.Ready }},
+		{"durable", "shards", func(r Report) bool { return r.Store != nil && r.Store.Ready }},
 		{"ring", "the ring", func(r Report) bool { return r.hostsRing() }},
 	} {
 		kept := slices.ContainsFunc(members, func(m clusterd.Member) bool { return keepsData(m, data.service) })

@@ -77,8 +77,8 @@ func TestProblems(t *testing.T) {
 	}{
 		"stopping":    {func(o *Overview) { o.Cluster.ShuttingDown = true }, false, "shutting down"},
 		"unreachable": {func(o *Overview) { o.Cluster.Members[0].Reachable = false; o.Nodes[0].Healthy = false }, true, "is not responding"},
-		"homeless":    {func(o *Overview) { o.Shards.Shards = []Shard{{}, {Primary: "a:1"}} }, true, "1 durable shards have no primary"},
-		"copies":      {func(o *Overview) { o.Shards.Shards = []Shard{{Primary: "a:1", Missing: 2}} }, false, "2 replicas of durable shards are missing"},
+		"homeless":    {func(o *Overview) { o.Shards.Shards = []Shard{{}, {Primary: "a:1"}} }, true, "1 shards have no primary"},
+		"copies":      {func(o *Overview) { o.Shards.Shards = []Shard{{Primary: "a:1", Missing: 2}} }, false, "2 replicas of shards are missing"},
 		"ring":        {func(o *Overview) { o.Nodes[0].Ring = &Ring{Filling: 2} }, false, "2 replicas of ring ranges are missing"},
 		"small ring":  {func(o *Overview) { o.Nodes[0].Ring = &Ring{NodesMissing: 1} }, true, "nodes missing in the ring: 1"},
 		"no quorum":   {func(o *Overview) { o.Nodes[0].Ring = &Ring{NodesMissing: 2, NoQuorum: 5} }, true, "5 ring ranges have lost a majority"},

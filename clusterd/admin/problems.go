@@ -79,17 +79,17 @@ func (o Overview) shardProblems() (all problemList) {
 		return nil
 	}
 	if n := withoutPrimary(o.Shards.Shards); n > 0 {
-		all.add(health.ShardsWithoutPrimary, "", fmt.Sprintf("%d durable shards have no primary, so their entities are unavailable", n), o.primaryRemedy())
+		all.add(health.ShardsWithoutPrimary, "", fmt.Sprintf("%d shards have no primary, so their entities are unavailable", n), o.primaryRemedy())
 	}
 	if m := o.Cluster.Members; len(m) == 1 && m[0].Meta[health.DevelopmentKey] != "" {
 		return all
 	}
 	if s := o.referenceStore(); s.NodesMissing > 0 && !o.Cluster.ShuttingDown {
-		all.add(health.StoreNodesMissing, "", fmt.Sprintf("durable entities are stored on only %d of the %d nodes that their replication factor requires", s.Replicas-s.NodesMissing, s.Replicas),
+		all.add(health.StoreNodesMissing, "", fmt.Sprintf("entities are stored on only %d of the %d nodes that their replication factor requires", s.Replicas-s.NodesMissing, s.Replicas),
 			o.Cluster.missingNodesRemedy()+o.Cluster.pauseNote())
 	}
 	if n := missingCopies(o.Shards.Shards); n > 0 {
-		all.add(health.StoreReplicasMissing, "", fmt.Sprintf("%d replicas of durable shards are missing or catching up", n), rebuildRemedy)
+		all.add(health.StoreReplicasMissing, "", fmt.Sprintf("%d replicas of shards are missing or catching up", n), rebuildRemedy)
 	}
 	if o.hasUnattributedLag() {
 		all.add(health.StoreReplicasBehind, "", "some replicas are far behind a primary that runs an earlier release", catchUpRemedy)
@@ -206,7 +206,7 @@ func (r *Report) storeProblems(o Overview) (all problemList) {
 		{nearlyFull && !store.Full, health.StoreNearlyFull, fmt.Sprintf("its disk is nearly full: %d MB are free", store.Free>>20), spaceRemedy},
 		{len(store.FailedShards) > 0, health.StoreReplicasFailed, fmt.Sprintf("it cannot read its replicas of %d shards", len(store.FailedShards)), replace},
 		{store.SlowWrites != "", health.StoreSlow, "a write to its disk takes " + store.SlowWrites, "check the disk; other nodes run its entities in the meantime"},
-		{store.MemoryFull, health.StoreMemoryFull, "it has reached its memory limit, so its durable shards cannot grow", "delete entities, add nodes, or raise durable.Config.MemoryLimit"},
+		{store.MemoryFull, health.StoreMemoryFull, "it has reached its memory limit, so its shards cannot grow", "delete entities, add nodes, or raise durable.Config.MemoryLimit"},
 		{store.Undelivered > 0 && earlierRelease, health.SendsUndelivered, fmt.Sprintf(undeliveredText, store.Undelivered), undeliveredRemedy},
 	} {
 		if p.is {

@@ -140,7 +140,7 @@ func (o Overview) dataRisks(address string) (risks []string) {
 	m, _ := o.Cluster.member(address)
 	own, intact := o.report(address), o.intactWithout(address)
 	if m.Meta[storeIDKey] != "" && !o.shardsHaveMajorityOn(intact) {
-		risks = append(risks, "the other members are not known to hold a majority of the replicas of every durable shard")
+		risks = append(risks, "the other members are not known to hold a majority of the replicas of every shard")
 		risks = slices.Concat(risks, o.pauseRisks(address), o.shardProblems().texts())
 	}
 	mayHostRing := own.hostsRing() || own.Kinds == nil && slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.hostsRing() })
@@ -175,7 +175,7 @@ func (o Overview) pauseRisks(address string) []string {
 	if paused == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("with KeepMajority, %d durable shards pause until a stopped node returns with its directory, unless other nodes take their replicas first", paused)}
+	return []string{fmt.Sprintf("with KeepMajority, %d shards pause until a stopped node returns with its directory, unless other nodes take their replicas first", paused)}
 }
 
 // servesFromDatabase reports whether a member has handlers and can use the database.
@@ -215,9 +215,9 @@ func (o Overview) departureRisks(address string) (risks []string) {
 	switch replicas := o.referenceStore().Replicas; {
 	case !own.hostsShards():
 	case hosts == 1:
-		risks = append(risks, "no other member can take its durable shards, so keep its directory")
+		risks = append(risks, "no other member can take its shards, so keep its directory")
 	case hosts <= replicas:
-		risks = append(risks, fmt.Sprintf("durable shards will have only %d of %d replicas until a node joins", hosts-1, replicas))
+		risks = append(risks, fmt.Sprintf("shards will have only %d of %d replicas until a node joins", hosts-1, replicas))
 	}
 	if own.hostsRing() && ranges == ringHosts*ringRanges { // every node has every range
 		risks = append(risks, fmt.Sprintf("ring ranges will have only %d of %d replicas until a node joins", ringHosts-1, ringHosts+own.Ring.NodesMissing))

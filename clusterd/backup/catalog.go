@@ -73,7 +73,7 @@ func (c *catalog) addEmptyPart(part clusterbackup.Part, h clusterbackup.Header) 
 		c.register(entities, part.Store, datadir.Engine(h.Engine))
 		return
 	}
-	c.failed = append(c.failed, failedPart{part, cmp.Or(h.Failure, "it has durable entities, which no node hosts")})
+	c.failed = append(c.failed, failedPart{part, cmp.Or(h.Failure, "it has stored entities, which no node hosts")})
 }
 
 // register gives a store the name and engine that the first node reports. The default engine is bbolt,

@@ -209,9 +209,9 @@ func TestPoolWhoseAttemptsAllFailIsOverdue(t *testing.T) {
 		for i := range 50 {
 			s.startEach(fmt.Sprint(i), attempts(awaitCancel))
 		}
-		s.wantLookup("49", `"waiting".*waiting for a free slot of MaxConcurrent\(1\)`)
+		s.wantLookup("49", `"waiting".*waiting for capacity under MaxConcurrent\(1\)`)
 		advance(11 * time.Minute)
-		s.wantOverdue("waiting for a free slot.*deadline exceeded")
+		s.wantOverdue("waiting for capacity.*deadline exceeded")
 	})
 }
 

@@ -72,7 +72,7 @@ func inspectCommands() []command {
 		run:   query("/nodes", printEntities),
 	}, {
 		name:  "shards",
-		about: "show slot counts, and the primaries and replicas of durable shards",
+		about: "show slot counts, and the primaries and replicas of shards",
 		flags: []cli.Flag{kindFlag()},
 		run:   shards,
 	}, {
@@ -116,7 +116,7 @@ func operateCommands() []command {
 	}, {
 		name: "drain", args: "ADDRESS", minArgs: 1, maxArgs: 1,
 		about: "copy a member's replicas to other nodes, and then make it leave",
-		details: "Use it to remove a machine permanently. The member serves while its durable shards and ring ranges are copied, and missing replicas are rebuilt without waiting for Rebuild. " +
+		details: "Use it to remove a machine permanently. The member serves while its shards and ring ranges are copied, and missing replicas are rebuilt without waiting for Rebuild. " +
 			"Progress goes to standard error. If no other node can take the replicas at the start, or an earlier release prevents the copying, it warns you to keep the directory and acts like leave. " +
 			"Otherwise the directory can be deleted after exit status 0. After Ctrl-C the member keeps running, and takes replicas again unless you repeat the command within 90 s.",
 		flags: []cli.Flag{&cli.BoolFlag{Name: "no-leave", Usage: "only copy the replicas, and fail if that is impossible; then stop the node with its process manager within 90 s"}},
@@ -128,12 +128,12 @@ func operateCommands() []command {
 		run:     post("/down", "member"),
 	}, {
 		name: "move", args: "SHARD ADDRESS", minArgs: 2, maxArgs: 2,
-		about:   "make another replica the primary of a durable shard",
+		about:   "make another replica the primary of a shard",
 		details: "SHARD is a number and ADDRESS is one of its replicas, as pandoctl shards lists them.",
 		run:     post("/move", "shard", "to"),
 	}, {
 		name:  "rebalance",
-		about: "do nothing; slots and replicas are rebalanced automatically",
+		about: "do nothing; entities and replicas are rebalanced automatically",
 		run:   rebalance,
 	}, {
 		name:    "finalize",

@@ -17,7 +17,7 @@ func TestClusterBackup(t *testing.T) {
 	t.Chdir(t.TempDir())
 	bank(t, []string{"1", "2", "3"}, func(c *terminal, add func(string, int64, int64)) {
 		add("ada", 5, 5)
-		c.ends("backup-cluster monday -dry-run", 0, "would do: back up the durable entities of 3 nodes")
+		c.ends("backup-cluster monday -dry-run", 0, "would do: back up the stored entities of 3 nodes")
 		c.ends("backup-cluster monday", 0, "monday is saved and verified")
 		add("ada", 1, 6)
 		c.ends("backup-cluster monday", 2, "refusing to overwrite")

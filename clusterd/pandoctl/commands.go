@@ -54,7 +54,7 @@ func (c *call) jsonEncoder() *json.Encoder {
 // rebalance exists because other clusters have such a command. It only explains that none is
 // needed.
 func rebalance(_ context.Context, c *call) error {
-	return c.printEffect(admin.Effect{Text: "slots and replicas are rebalanced automatically; pandoctl shards shows their placement"})
+	return c.printEffect(admin.Effect{Text: "entities and replicas are rebalanced automatically; pandoctl shards shows their placement"})
 }
 
 // saveBackup downloads a store. The file gets its name only once it is complete.

@@ -164,7 +164,7 @@ func TestRingGoesOnWhenCopiesAreBackAfterRecover(t *testing.T) {
 
 // A node that has no part in the data warns of it all the same.
 func TestRecoverAtANodeWithoutData(t *testing.T) {
-	for text, service := range map[string]func(store.Store) clusterd.Service{"durable shards": durableOn, "ring ranges": ringOn} {
+	for text, service := range map[string]func(store.Store) clusterd.Service{"shards": durableOn, "ring ranges": ringOn} {
 		t.Run(text, func(t *testing.T) {
 			runWithStores(t, 4, service, func(c *terminal) {
 				for i := 1; i <= 3; i++ {
@@ -217,8 +217,8 @@ func TestWarningOfCopiesThatAreBeingFilled(t *testing.T) {
 func TestDryRunTellsOfMissingCopies(t *testing.T) {
 	longtest.OrRace(t)
 	for lack, service := range map[string]func(store.Store) clusterd.Service{
-		"4 replicas of durable shards are missing": durableOn,
-		"nodes missing in the ring: 1":             ringOn,
+		"4 replicas of shards are missing": durableOn,
+		"nodes missing in the ring: 1":     ringOn,
 	} {
 		t.Run(lack, func(t *testing.T) {
 			runWithStores(t, 5, service, func(c *terminal) {
@@ -266,7 +266,7 @@ func TestLeaveOfTheLastNodeWithShards(t *testing.T) {
 		}
 		return cfg
 	}, nil, func(c *terminal) {
-		const warning = "no other member can take its durable shards"
+		const warning = "no other member can take its shards"
 		time.Sleep(30 * time.Second) // for all copies
 		c.says(false, warning, "leave n2:1")
 		c.says(false, warning, "leave n3:1 -dry-run")

@@ -150,7 +150,7 @@ func TestStatusTellsOfShardsWithoutAPrimary(t *testing.T) {
 		c.Eventually("all is well", func() bool { return all(0, "") })
 		c.Kill(3)
 		c.Eventually("n3 is removed", func() bool { return len(c.Node(1).View().Members) == 2 })
-		if !all(1, " durable shards have no primary") {
+		if !all(1, " shards have no primary") {
 			for _, line := range lines {
 				code, errs := c.do(c.T.Context(), io.Discard, strings.Fields(line)...)
 				t.Errorf("%s: got code %d and %q", line, code, errs)
@@ -218,8 +218,8 @@ func TestShardsAtANodeWithoutThem(t *testing.T) {
 		c.ends("move 9 n2:1", 1, "want a number below 8")
 		c.Kill(3)
 		c.Eventually("n3 is removed", func() bool { return len(c.Node(2).View().Members) == 2 })
-		c.ends("status", 1, "4 durable shards have no primary")
-		c.ends("down n2:1 -dry-run", 0, "4 durable shards have no primary")
+		c.ends("status", 1, "4 shards have no primary")
+		c.ends("down n2:1 -dry-run", 0, "4 shards have no primary")
 	})
 }
 
@@ -241,7 +241,7 @@ func TestStatusWithoutAnyDataNode(t *testing.T) {
 		c.must("status")
 		c.Kill(3)
 		c.Eventually("n3 is removed", func() bool { return len(c.Node(1).View().Members) == 2 })
-		c.ends("status", 1, "no remaining member stores durable entities")
+		c.ends("status", 1, "no remaining member stores shards")
 		c.ends("status", 1, "no remaining member stores the ring")
 		c.Restart(3)
 		time.Sleep(30 * time.Second)

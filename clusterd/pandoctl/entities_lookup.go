@@ -22,7 +22,11 @@ func lookUpEntity(ctx context.Context, c *call) error {
 }
 
 func printEntity(w io.Writer, e inspect.Entity) {
-	row(w, "entity", e.Name()+" ("+e.API+")")
+	api := e.API
+	if api == "plain" {
+		api = "in-memory"
+	}
+	row(w, "entity", e.Name()+" ("+api+")")
 	row(w, "node", e.Node)
 	row(w, "slot", e.Slot)
 	if e.Shard != nil {

@@ -92,13 +92,13 @@ func nodeFaults() []fault {
 		name: "two nodes have left gracefully",
 		inject: func(d *drill) {
 			d.stop(3)
-			d.expect("leave -dry-run n2:1", 0, "warning: durable shards will have only 1 of 3 replicas")
+			d.expect("leave -dry-run n2:1", 0, "warning: shards will have only 1 of 3 replicas")
 			d.stop(2)
 		},
 		condition: health.StoreNodesMissing, exit: 1, text: "only 1 of the 3 nodes", remedy: "restart the missing nodes with their directories",
 		also: func(d *drill) {
 			time.Sleep(3 * time.Minute)
-			d.expect("status", 1, "8 replicas of durable shards are missing")
+			d.expect("status", 1, "8 replicas of shards are missing")
 			if got := d.log.count("code=store_nodes_missing"); got != 1 {
 				d.T.Errorf("got %d warnings in the log, want 1", got)
 			}
@@ -113,7 +113,7 @@ func nodeFaults() []fault {
 			d.restart(3)
 			d.Eventually("it is ready", func() bool { return d.Node(3).Healthy() == nil })
 		},
-		condition: health.StoreReplicasMissing, text: "replicas of durable shards are missing", remedy: "until pandoctl safe-to-stop allows it",
+		condition: health.StoreReplicasMissing, text: "replicas of shards are missing", remedy: "until pandoctl safe-to-stop allows it",
 		follow: func(d *drill) {
 			d.expect("safe-to-stop n2:1 -wait 1m", 0, `(?s)^it is safe to stop n2:1\nwaiting: .*majority`)
 			d.crash(2)
@@ -161,8 +161,8 @@ func quorumFaults() []fault {
 	}, {
 		name:      "most replicas are gone",
 		inject:    loseMajority,
-		condition: health.ShardsWithoutPrimary, exit: 1, text: "4 durable shards have no primary", remedy: "start or repair the nodes that hold their replicas",
-		also:   func(d *drill) { d.expect("status", 1, "8 replicas of durable shards are missing") },
+		condition: health.ShardsWithoutPrimary, exit: 1, text: "4 shards have no primary", remedy: "start or repair the nodes that hold their replicas",
+		also:   func(d *drill) { d.expect("status", 1, "8 replicas of shards are missing") },
 		follow: func(d *drill) { d.restart(2, 3) },
 	}, {
 		name:      "the lease store is down",

@@ -19,7 +19,7 @@ func topologyFaults() []fault {
 			}
 		}},
 		inject:    loseMajority,
-		condition: health.DataWithoutMembers, exit: 1, text: "no remaining member stores durable entities", remedy: "restart those nodes with their directories",
+		condition: health.DataWithoutMembers, exit: 1, text: "no remaining member stores shards", remedy: "restart those nodes with their directories",
 		also: func(d *drill) {
 			for _, listing := range []string{"types", "retry all"} {
 				d.expect(listing, 1, "could not be read")

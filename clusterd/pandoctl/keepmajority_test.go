@@ -17,7 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-const pauseWarning = "8 durable shards pause"
+const pauseWarning = "8 shards pause"
 
 func talliesKeepingMajority(s store.Store) clusterd.Service {
 	return hostTallies(durable.Config{Store: s, KeepMajority: true})
@@ -55,7 +55,7 @@ func TestCommandsKeepTheMajority(t *testing.T) {
 				if got, err := f.bump(1); err == nil {
 					f.T.Errorf("one node has acknowledged %d", got)
 				}
-				f.want(1, "8 durable shards have no primary", "status")
+				f.want(1, "8 shards have no primary", "status")
 				f.want(1, "only their directories can resume it", "status")
 				f.want(1, "start or repair the nodes that hold their replicas; a shard", "status")
 				f.checkCopies()

@@ -19,7 +19,7 @@ import (
 func printEntities(w io.Writer, v []admin.Report) {
 	row(w, "KIND", "NODE", "ENTITIES", "")
 	for _, n := range v {
-		stored := "durable"
+		stored := "stored"
 		if n.Database != nil {
 			stored += ", counting only those cached from " + n.Database.System
 		}
@@ -51,7 +51,7 @@ func printSlotCounts(w io.Writer, v admin.Shards) {
 		durable[cmp.Or(s.Primary, "-")] += int(s.Last-s.First) + 1
 	}
 	for _, address := range slices.Sorted(maps.Keys(durable)) {
-		row(w, address, durable[address], "all durable kinds")
+		row(w, address, durable[address], "all stored kinds")
 	}
 }
 

@@ -120,7 +120,7 @@ func TestCommands(t *testing.T) {
 			{"slots cart", 1, `no member hosts entities of kind "cart"`},
 			{"peers", 0, "n3:1"},
 			{"peers n2:1", 0, "n3:1"},
-			{"move 1 n2:1", 1, "no durable entities"},
+			{"move 1 n2:1", 1, "no shards"},
 			{"backup " + saved + " rows", 1, "a single unnamed store"},
 			{"status -accept-loss", 2, "not for status"},
 			{"move 1", 2, "pandoctl move SHARD ADDRESS"},
@@ -152,7 +152,7 @@ func TestCommands(t *testing.T) {
 			{"stat", 2, "try -h"},
 			{"status -no", 2, "try -h"},
 			{"-h", 0, "loglevel LEVEL [ADDRESS]"},
-			{"help", 0, "slots and replicas are rebalanced automatically"},
+			{"help", 0, "entities and replicas are rebalanced automatically"},
 			{"leave n3:1", 0, "n3:1 hands off"},
 		} {
 			var out strings.Builder

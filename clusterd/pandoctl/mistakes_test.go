@@ -307,8 +307,8 @@ func TestMostCopiesAreGone(t *testing.T) {
 		c.Kill(3)
 		time.Sleep(10 * time.Second)
 		c.want(1, "pandoctl: n2:1: it is not responding", "status")
-		if got := c.must("recover"); !strings.Contains(got, "durable shards that have lost a majority of their replicas have no primary") {
-			c.T.Errorf("recover: got %q, want a word on durable shards", got)
+		if got := c.must("recover"); !strings.Contains(got, "shards that have lost a majority of their replicas have no primary") {
+			c.T.Errorf("recover: got %q, want a word on shards", got)
 		}
 		time.Sleep(10 * time.Second)
 		_, rows, _ := strings.Cut(c.must("shards"), "MOVES TO\n")

@@ -91,8 +91,7 @@ function draw(all) {
     cluster.converged ? ["converged", "good"] : ["converging", "busy"];
   $("converged").textContent = text;
   $("converged").className = "chip " + kind;
-  $("legend").textContent = !work.total ? "No entities run here." :
-    `Each ring shows a node's share of the work. Arrows show moving slots${all.shards.shards ? " or shards" : ""}.`;
+  $("legend").textContent = !work.total ? "No entities run here." : "Each ring shows a node's share of the work. Arrows show where entities move.";
 }
 
 // keepsData is inspect.KeepsData.

@@ -118,6 +118,6 @@ const eventTable = (events) => table([events[0]?.time ? "Time" : "No.", "Event",
   [element("span", { title: `Event ${e.number}` }, e.time ? moment(e.time) : e.number), e.type, line(e.data)]), "There are no more events.");
 
 function placement(e) {
-  const facts = [`${e.api} entity on ${e.node}`, e.shard !== undefined && `shard ${e.shard}`, `slot ${e.slot}`, `${count(e.queued, "message")} waiting`];
+  const facts = [`${e.api === "plain" ? "in-memory" : e.api} entity on ${e.node}`, e.shard !== undefined && `shard ${e.shard}`, `slot ${e.slot}`, `${count(e.queued, "message")} waiting`];
   return hint(facts.filter(Boolean).join(" · "), "sentence");
 }

@@ -36,7 +36,7 @@ export class Members {
       const [health, severity] = healthOf(reports.get(m.address), problems.filter((p) => p.member === m.address));
       card.classList.toggle("bad", bad || severity === "bad");
       const [top, tags, figures, , buttons] = card.children;
-      top.replaceChildren(element("code", { title: `incarnation ${m.uid}` }, m.address), m.leader ? crown() : "",
+      top.replaceChildren(element("code", { title: `UID ${m.uid}` }, m.address), m.leader ? crown() : "",
         element("span", { class: "badge " + (bad ? "bad" : m.status === "up" ? "" : "busy") }, state(m)),
         bad ? "" : element("span", { class: "badge " + severity }, health));
       tags.replaceChildren(...tagsOf(m, cluster).map((tag) => element("span", {}, tag)));

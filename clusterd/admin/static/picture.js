@@ -131,6 +131,6 @@ export const state = (m) => (m.reachable ? m.status : "unreachable");
 const fit = (name) => ([...name].length > 8 ? [...name].slice(0, 7).join("") + "…" : name);
 
 function describe(cluster, work) {
-  const members = cluster.members.map((m) => `${m.address} is ${state(m)} and runs ${Math.round((100 * (work.homes.get(m.address) ?? 0)) / Math.max(work.total, 1))} % of the entities' slots`);
+  const members = cluster.members.map((m) => `${m.address} is ${state(m)} and runs ${Math.round((100 * (work.homes.get(m.address) ?? 0)) / Math.max(work.total, 1))} % of the work`);
   return `${members.join(", ")}. ${cluster.leader || "Nobody"} leads.`;
 }

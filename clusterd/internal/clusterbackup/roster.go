@@ -96,13 +96,13 @@ func (r *roster) add(m clusterd.Member, inv inventory, err error) error {
 func (r *roster) checkNotEmpty() error {
 	switch {
 	case r.durable && len(r.hosts) == 0:
-		return r.unavailable(errors.New("no host of durable entities takes part"))
+		return r.unavailable(errors.New("no host of stored entities takes part"))
 	case r.durable || len(r.Stores) > 0:
 		return nil
 	case r.External != "":
 		return fmt.Errorf("there is nothing to back up: the entities are in %s, which has its own backup tools%s", r.External, r.absences())
 	}
-	return fmt.Errorf("there is nothing to back up: no node hosts durable entities or has registered a store%s", r.absences())
+	return fmt.Errorf("there is nothing to back up: no node hosts stored entities or has registered a store%s", r.absences())
 }
 
 func (r *roster) unavailable(cause error) error {

@@ -71,7 +71,7 @@ func (s *session) handle(req request) (frame, error) {
 
 func (s *session) cut(req cut.Request) (frame, error) {
 	if s.agent.shards == nil {
-		return nil, errors.New("it hosts no durable shards")
+		return nil, errors.New("it hosts no shards")
 	}
 	reply, frozen, err := s.agent.shards.Cut(s.ctx, req)
 	if req.Round == cut.Pause { // a canceled backup must not leave writes paused until the time limit

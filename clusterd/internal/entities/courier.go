@@ -82,7 +82,7 @@ func (c *courier) transmitDue(now time.Time) time.Time {
 // send transmits a packet to a durable entity.
 func (c *courier) send(p outbox.Packet, now time.Time) {
 	if p.Delayed(now) {
-		c.rt.log.Warn("durable send is delayed", "kind", p.To.Kind, "id", p.To.ID, "error", errUnconfirmed)
+		c.rt.log.Warn("send is delayed", "kind", p.To.Kind, "id", p.To.ID, "error", errUnconfirmed)
 		c.run.delays.Wait(c.delayKey(p.To), delays.Wait{Method: p.Sends[0].Type, For: "a confirmation: " + unconfirmedAdvice, Age: outbox.DelayedAfter}, now)
 	}
 	if s := c.run.shard; c.rt.hasKind(p.To.Kind) {
@@ -116,7 +116,7 @@ func (c *courier) asked(p outbox.Packet, err error, now time.Time) {
 	default:
 		c.run.delays.Fail(c.delayKey(p.To), delays.Failure{Method: p.Sends[0].Type, Error: err.Error()}, now)
 		if p.Delayed(now) {
-			c.rt.log.Warn("durable send is delayed", "to", describeReceiver(p.To, c.rt.sys), "error", err)
+			c.rt.log.Warn("send is delayed", "to", describeReceiver(p.To, c.rt.sys), "error", err)
 		}
 		if errors.Is(err, actor.ErrTimeout) {
 			c.settle(p, outbox.TimedOut, now)

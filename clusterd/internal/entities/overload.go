@@ -24,7 +24,7 @@ func (rt *Runtime) reportOverload(now time.Time) {
 	for s := range rt.spawnedShards {
 		sample, newest := s.calls.sample(now)
 		if sample.KeepsGrowing(s.lastQueue) {
-			rt.log.Warn("queue of a durable shard keeps growing", "shard", s.index, "messages", sample.Queued, "kind", newest.Kind, "id", newest.ID)
+			rt.log.Warn("queue of a shard keeps growing", "shard", s.index, "messages", sample.Queued, "kind", newest.Kind, "id", newest.ID)
 		}
 		s.lastQueue = sample
 	}

@@ -153,7 +153,7 @@ func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.D
 	}
 	switch outcome.Status {
 	case durablepb.Outcome_REFUSED:
-		x.rt.log.Warn("durable send is delayed", "kind", typed.DeclaredName(a.key.Kind), "id", a.key.ID, "error", outcome.Text)
+		x.rt.log.Warn("send is delayed", "kind", typed.DeclaredName(a.key.Kind), "id", a.key.ID, "error", outcome.Text)
 		return outcome
 	case durablepb.Outcome_FAILED:
 		x.logFailure(a.key, send.Type, "send", outcome)

@@ -101,7 +101,7 @@ func (p *taskPool) explainQueued(entity shardstate.Key, tasks []inspect.Task) {
 
 // awaited is called with the lock held.
 func (p *taskPool) awaited() string {
-	return fmt.Sprintf("a free slot of MaxConcurrent(%d), in a queue of %d", p.limit, len(p.queue))
+	return fmt.Sprintf("capacity under MaxConcurrent(%d), in a queue of %d", p.limit, len(p.queue))
 }
 
 // patienceWith returns how long a queue may stand still behind a healthy attempt of a task.

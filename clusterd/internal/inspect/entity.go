@@ -23,7 +23,7 @@ const (
 // Entity is the response to GET /entity.
 type Entity struct {
 	Ref
-	API     string    `json:"api"` // "plain", "durable" or "typed"
+	API     string    `json:"api"` // "plain" for an in-memory entity, "durable" or "typed"
 	Slot    int       `json:"slot"`
 	Shard   *int      `json:"shard,omitempty"`
 	Queued  int       `json:"queued"`

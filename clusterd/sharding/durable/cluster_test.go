@@ -267,7 +267,7 @@ func TestJoinerDoesNotWaitForExistingStore(t *testing.T) {
 		k.Restart(3)
 		settled(k, 3, 1, 2, 3)
 	})
-	if strings.Contains(log.String(), "durable entities are waiting for more nodes") {
+	if strings.Contains(log.String(), "stored entities are waiting for more nodes") {
 		t.Error(log.String())
 	}
 }

@@ -87,7 +87,7 @@ func TestWorkForAKindThatIsNotHosted(t *testing.T) {
 		want  string
 	}{
 		"timers": {"job", `durable timer failed.*kind=job.*no kind`},
-		"sends":  {"relay", `durable send is delayed.*kind=job`},
+		"sends":  {"relay", `send is delayed.*kind=job`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var done atomic.Int64
@@ -146,7 +146,7 @@ func TestSendToAForgottenKind(t *testing.T) {
 		durable.Ref(k.Node(1), relay, "r").Tell(wrapperspb.Int64(1))
 		time.Sleep(3 * time.Minute)
 	})
-	if want := `durable send is delayed.*job/j.*error=`; !regexp.MustCompile(want).Match(log.Bytes()) {
+	if want := `send is delayed.*job/j.*error=`; !regexp.MustCompile(want).Match(log.Bytes()) {
 		t.Errorf("want %q in the log:\n%s", want, &log)
 	}
 }

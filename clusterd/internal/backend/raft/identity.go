@@ -139,7 +139,7 @@ func (dr *Driver) awaitHosts(now time.Time) {
 	case !f.tooFewHosts || f.warnAt.IsZero():
 		f.warnAt = now.Add(firstHostsWarning)
 	case short && !now.Before(f.warnAt):
-		dr.log.Warn("durable entities are waiting for more nodes", "why", why)
+		dr.log.Warn("stored entities are waiting for more nodes", "why", why)
 		f.warnAt = now.Add(hostsWarningInterval)
 	}
 	f.tooFewHosts = short

@@ -26,9 +26,9 @@ func startLoadProgress(log *slog.Logger) *loadProgress {
 			case <-time.After(loadReportInterval):
 			}
 			if total := p.total.Load(); total == 0 {
-				log.Info("reading the logs of durable shards")
+				log.Info("reading the logs of shards")
 			} else {
-				log.Info("loading durable shards", "loaded", p.loaded.Load(), "total", total)
+				log.Info("loading shards", "loaded", p.loaded.Load(), "total", total)
 			}
 		}
 	})

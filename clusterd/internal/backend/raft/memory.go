@@ -43,8 +43,8 @@ func (dr *Driver) checkMemory(now time.Time) {
 	dr.memory.full.Store(full)
 	dr.input(now, multiraft.Memory{Full: full})
 	if full {
-		dr.log.Error("memory limit reached; writes that grow durable state are refused", "needed", needed, "limit", limit)
+		dr.log.Error("memory limit reached; writes that grow the shards are refused", "needed", needed, "limit", limit)
 	} else {
-		dr.log.Info("durable state is below the memory limit again", "needed", needed, "limit", limit)
+		dr.log.Info("shards are below the memory limit again", "needed", needed, "limit", limit)
 	}
 }

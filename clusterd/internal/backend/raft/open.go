@@ -111,7 +111,7 @@ func (dr *Driver) startShards(now time.Time) {
 	}
 	_ = dr.bootstrap.keepsData(ServiceName, planner.FormatID(ch.GetId())) // it fails only if the node has stopped
 	dr.setStatus(func(s *Status) { s.Store, s.Founded, s.Waiting = ch.GetId(), true, "" })
-	dr.log.Info("durable shards started", "store", planner.FormatID(ch.GetId()), "id", planner.FormatID(dr.self))
+	dr.log.Info("shards started", "store", planner.FormatID(ch.GetId()), "id", planner.FormatID(dr.self))
 }
 
 // openMachine starts the stored groups, and creates those of which this node is an initial member.

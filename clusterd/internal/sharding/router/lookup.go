@@ -58,7 +58,7 @@ func contentsOf(ctx context.Context, e *entity, stuck bool) *inspect.Contents {
 		case <-ctx.Done():
 		}
 	}
-	return inspect.Note("the state of a plain entity cannot be read while its handler is running")
+	return inspect.Note("the state of an in-memory entity cannot be read while its handler is running")
 }
 
 // setInspector records the entity's current behavior, which may be nil. The kind holds it, so that only

@@ -101,7 +101,7 @@ func (t *Tokens) reopen(r *release, now time.Time) {
 	t.markAlwaysRunning(s)
 	t.drainSlot(s)
 	t.log.Warn("entities did not stop in time", "kind", s.kind, "id", straggler,
-		"error", "its slot cannot move until its handler returns; run long tasks with actor.Go")
+		"error", "the move waits until its handler returns; run long tasks with actor.Go")
 }
 
 // isReopened reports whether a slot runs here only until its stragglers have stopped. Callers hold

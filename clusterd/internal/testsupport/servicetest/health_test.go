@@ -88,7 +88,7 @@ func TestHealthyWhileServicesWait(t *testing.T) {
 	}{
 		"durable": {func() clusterd.Service {
 			return durable.Host(durable.Config{Shards: 4, Store: new(store.Memory)}, kind)
-		}, "durable entities are waiting", "there are 2 of the 3 nodes"},
+		}, "stored entities are waiting", "there are 2 of the 3 nodes"},
 		"ring": {func() clusterd.Service { return ring.Host(ring.Config{}) }, "ring is not ready", "only 2 of the 3 nodes"},
 	} {
 		t.Run(name, func(t *testing.T) {
