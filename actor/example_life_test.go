@@ -88,14 +88,14 @@ func ExampleStop() {
 	// Output: 5050 <nil>
 }
 
-// A supervisor decides by the failure what becomes of the actor.
+// A supervisor decides what happens after each failure. To reject a request, use Context.Fail instead.
 func ExampleSupervisorFunc() {
 	ctx := context.Background()
 	sys, _ := actor.NewSystem(actor.Config{Logger: slog.New(slog.DiscardHandler)})
 	defer sys.Close(ctx)
-	errTypo := errors.New("typo")
+	errJam := errors.New("paper jam")
 	tolerant := actor.SupervisorFunc(func(f actor.Fault) actor.Decision {
-		if errors.Is(f.Err, errTypo) {
+		if errors.Is(f.Err, errJam) {
 			return actor.Resume() // keeps its state
 		}
 		return actor.Restart(0)
@@ -104,8 +104,8 @@ func ExampleSupervisorFunc() {
 		n := 0
 		return actor.Func(func(c *actor.Context[string], m string) error {
 			switch m {
-			case "tpyo":
-				return errTypo
+			case "jam":
+				return errJam
 			case "crash":
 				panic("no more paper")
 			}
@@ -115,16 +115,38 @@ func ExampleSupervisorFunc() {
 		})()
 	}
 	ref, _ := actor.Spawn(sys, "lines", lines, actor.WithSupervisor(tolerant))
-	for _, m := range []string{"one", "tpyo", "two", "crash", "one again"} {
+	for _, m := range []string{"one", "jam", "two", "crash", "one again"} {
 		n, err := actor.Ask[int](ctx, ref.With(m))
 		fmt.Println(m, n, err)
 	}
 	// Output:
 	// one 1 <nil>
-	// tpyo 0 typo
+	// jam 0 paper jam
 	// two 2 <nil>
 	// crash 0 panic: no more paper
 	// one again 1 <nil>
+}
+
+// An actor that resumes keeps its state after a panic.
+func ExampleWithSupervisor() {
+	ctx := context.Background()
+	sys, _ := actor.NewSystem(actor.Config{Logger: slog.New(slog.DiscardHandler)})
+	defer sys.Close(ctx)
+	newTally := func() actor.Behavior[[]int] {
+		sum := 0
+		return actor.Func(func(c *actor.Context[[]int], numbers []int) error {
+			sum += numbers[0] // panics if there is none
+			c.Reply(sum)
+			return nil
+		})()
+	}
+	resume := actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Resume() })
+	tally, _ := actor.Spawn(sys, "tally", newTally, actor.WithSupervisor(resume))
+
+	tally.Tell([]int{2})
+	tally.Tell(nil)
+	fmt.Println(actor.Ask[int](ctx, tally.With([]int{3})))
+	// Output: 5 <nil>
 }
 
 // Backoff with a limit gives an actor up.

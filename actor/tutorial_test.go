@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"maps"
 	"os"
 	"slices"
@@ -41,20 +40,14 @@ func (p *poll) Receive(c *actor.Context[Command], m Command) error {
 	switch m := m.(type) {
 	case Vote:
 		if m.Choice == "" {
-			return errNoChoice
+			c.Fail(errNoChoice)
+			return nil
 		}
 		p.votes[m.Choice]++
 	case Count:
 		c.Reply(p.votes[m.Choice])
 	}
 	return nil
-}
-
-func keepVotes(f actor.Fault) actor.Decision {
-	if errors.Is(f.Err, errNoChoice) {
-		return actor.Resume()
-	}
-	return actor.Restart(time.Second)
 }
 
 type polls struct{ open map[string]actor.Ref[Command] }
@@ -126,19 +119,35 @@ func ExampleRef() {
 	// Output: 2 <nil>
 }
 
-func ExampleWithSupervisor() {
+// A rejection reaches the caller, and the actor keeps its state.
+func ExampleContext_Fail() {
 	ctx := context.Background()
-	sys, _ := actor.NewSystem(actor.Config{Logger: slog.New(slog.DiscardHandler)})
+	sys, _ := actor.NewSystem(actor.Config{})
 	defer sys.Close(ctx)
-	poll, err := actor.Spawn(sys, "lunch", newPoll,
-		actor.WithSupervisor(actor.SupervisorFunc(keepVotes)))
-	if err != nil {
-		panic(err)
-	}
+	poll, _ := actor.Spawn(sys, "lunch", newPoll)
 	poll.Tell(Vote{"lunch", "soup"})
-	poll.Tell(Vote{"lunch", ""}) // fails
+
+	_, err := actor.Ask[any](ctx, poll.With(Vote{"lunch", ""}).Ack())
+	fmt.Println(err) // a vote needs a choice
+
 	fmt.Println(actor.Ask[int](ctx, poll.With(Count{"lunch", "soup"})))
-	// Output: 1 <nil>
+	// Output:
+	// a vote needs a choice
+	// 1 <nil>
+}
+
+func (m Count) Ask(ctx context.Context, poll actor.Ref[Command]) (int, error) {
+	return actor.Ask[int](ctx, poll.With(m).Within(5*time.Second))
+}
+
+func TestCountAsksItsPoll(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		poll := actortest.Spawn(k, newPoll)
+		poll.Tell(Vote{"lunch", "soup"})
+		if n, err := (Count{"lunch", "soup"}).Ask(k.Context(), poll); n != 1 || err != nil {
+			k.Errorf("got %d votes and error %v, want 1", n, err)
+		}
+	})
 }
 
 func TestPollCloses(t *testing.T) {
@@ -167,6 +176,26 @@ func TestPoolOfPolls(t *testing.T) {
 		}
 		if n := actortest.Ask[int](k, pool.With(Count{"lunch", "soup"})); n != 2 {
 			k.Errorf("%d votes, want 2", n)
+		}
+	})
+}
+
+func TestPoolOfWorkersTakesTurns(t *testing.T) {
+	newWorker := actor.Func(func(c *actor.Context[string], _ string) error {
+		c.Reply(c.Self().String())
+		return nil
+	})
+	actortest.Run(t, func(k *actortest.Kit) {
+		workers, err := actor.Pool(k.System(), "workers", 3, newWorker, actor.RoundRobin)
+		if err != nil {
+			k.Fatal(err)
+		}
+		used := map[string]bool{}
+		for range 3 {
+			used[actortest.Ask[string](k, workers.With("job"))] = true
+		}
+		if len(used) != 3 {
+			k.Errorf("three jobs went to %v, want three workers", used)
 		}
 	})
 }

@@ -31,7 +31,7 @@ var Polls = actor.NewKind("poll", func(id string) actor.Behavior[Command] {
 	return p
 })
 
-var hostPolls = sharding.Host(Polls, sharding.WithSupervisor(actor.SupervisorFunc(keepVotes)))
+var hostPolls = sharding.Host(Polls)
 
 func spawnGreeter(_ context.Context, node *clusterd.Node) error {
 	_, err := actor.Spawn(node.System(), "greeter", actor.Func(func(c *actor.Context[string], from string) error {

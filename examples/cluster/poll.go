@@ -4,7 +4,6 @@ package main
 
 import (
 	"errors"
-	"time"
 
 	"github.com/pando-go/pando/actor"
 )
@@ -29,18 +28,12 @@ func (p *poll) Receive(c *actor.Context[Command], m Command) error {
 	switch m := m.(type) {
 	case Vote:
 		if m.Choice == "" {
-			return errNoChoice
+			c.Fail(errNoChoice)
+			return nil
 		}
 		p.votes[m.Choice]++
 	case Count:
 		c.Reply(p.votes[m.Choice])
 	}
 	return nil
-}
-
-func keepVotes(f actor.Fault) actor.Decision {
-	if errors.Is(f.Err, errNoChoice) {
-		return actor.Resume()
-	}
-	return actor.Restart(time.Second)
 }
