@@ -58,6 +58,13 @@ func run(ctx context.Context, listen string, seeds []string, web string) error {
 func printEvents(ctx context.Context, node *clusterd.Node) {
 	for event := range node.Events(ctx) {
 		switch e := event.(type) {
+		case clusterd.Snapshot: // the node may have joined already
+			for _, m := range e.Members {
+				fmt.Println(m.Address, "is", m.Status)
+			}
+			if e.Leader != "" {
+				fmt.Println("leader is", e.Leader)
+			}
 		case clusterd.MemberChanged:
 			fmt.Println(e.Member.Address, "is", e.Member.Status)
 		case clusterd.ReachabilityChanged:

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -41,7 +42,7 @@ func TestSystemClusterGuide(t *testing.T) {
 	w.prints(1)
 	w.commands() // a vote
 	w.commands() // two joins
-	w.prints(1, 2, 3)
+	w.prints(1, 2) // node 3 may be up before it reads its events
 	w.commands() // votes on the other nodes
 	w.commands() // the greeters
 
@@ -60,6 +61,75 @@ func TestSystemClusterGuide(t *testing.T) {
 	w.nodes[w.addresses[0]].Says(patience, w.addresses[1]+" is up")
 	if len(w.blocks) > 0 {
 		t.Errorf("%v: the test does not reach this block", w.blocks[0])
+	}
+}
+
+// TestSystemClusterGuideInProduction runs the guide's last program on three nodes with the environment that it shows,
+// and restarts them in turn.
+func TestSystemClusterGuideInProduction(t *testing.T) {
+	proctest.LongOnly(t)
+	proctest.Skip(t)
+	t.Parallel()
+	all := blocks(t, filepath.Join(root, "docs", "start", "cluster.md"))
+	program := buildSource(t, all[slices.IndexFunc(all, func(b block) bool { return b.file == "main.go" })].text)
+	shown := all[slices.IndexFunc(all, func(b block) bool { return b.lang == "ini" })].text
+	cluster, web, probes, admin := proctest.Ports(t, 3), proctest.Ports(t, 3), proctest.Ports(t, 3), proctest.Ports(t, 3)
+	start := func(i int) *proctest.Process {
+		local := strings.NewReplacer(
+			"10.0.0.1:7101", cluster[0], "10.0.0.2:7101", cluster[1], "10.0.0.3:7101", cluster[2], ":8080", web[i], ":7081", probes[i],
+			"SECRET=…", "SECRET="+strings.Repeat("5ec7e701", 8), "TOKEN=…", "TOKEN="+strings.Repeat("70ce9a42", 8))
+		cmd := exec.Command(program)
+		cmd.Dir = t.TempDir()
+		// On one machine, a node cannot find its own address among the seeds.
+		cmd.Env = append(strings.Fields(local.Replace(shown)), "PANDO_ADDRESS="+cluster[i], "PANDO_ADMIN="+admin[i])
+		return proctest.StartCommand(t, cmd)
+	}
+	expect := func(response *http.Response, err error) func(int, string) error {
+		return func(status int, text string) error {
+			if err != nil {
+				return err
+			}
+			defer response.Body.Close()
+			body, err := io.ReadAll(response.Body)
+			if err != nil || response.StatusCode != status || !strings.HasPrefix(string(body), text) {
+				return fmt.Errorf("got %s, %q and error %v, want %d and %q", response.Status, body, err, status, text)
+			}
+			return nil
+		}
+	}
+	ready := func(i int) {
+		t.Helper()
+		proctest.Eventually(t, patience, func() error { return expect(http.Get("http://"+probes[i]+"/ready"))(http.StatusOK, "") })
+	}
+	vote := func(i int, poll, choice string, status int, text string) {
+		t.Helper()
+		if err := expect(http.PostForm("http://"+web[i]+"/polls/"+poll, url.Values{"choice": {choice}}))(status, text); err != nil {
+			t.Fatalf("vote for %q on node %d: %v", choice, i, err)
+		}
+	}
+
+	nodes := []*proctest.Process{start(0), start(1), start(2)}
+	for i := range nodes {
+		ready(i)
+	}
+	for i := range nodes {
+		vote(i, "lunch", "soup", http.StatusOK, fmt.Sprintln(i+1))
+		vote(i, "lunch", "", http.StatusBadRequest, "a choice needs")
+		vote(i, strings.Repeat("x", 513), "soup", http.StatusBadRequest, "")
+	}
+	for i, node := range nodes {
+		if err := node.Cmd.Process.Signal(os.Interrupt); err != nil {
+			t.Fatal(err)
+		}
+		if code := node.Ends(patience); code != 0 {
+			t.Fatalf("node %d exited with %d, want 0", i, code)
+		}
+		if log := node.Log.String(); strings.Contains(log, "actor failed") {
+			t.Errorf("node %d logged a rejection as a failure:\n%s", i, log)
+		}
+		start(i)
+		ready(i)
+		vote(i, "lunch", "soup", http.StatusOK, fmt.Sprintln(i+4))
 	}
 }
 
