@@ -41,6 +41,10 @@ func (j job) do(ctx context.Context) (_ result, closer func() error, _ error) {
 		r, err := j.doRemote(ctx)
 		return r, none, err
 	}
+	if j.Workload == clusterWorkload {
+		r, err := j.doCluster(ctx)
+		return result{Value: r.Ask.Rate, Cluster: r}, none, err
+	}
 	p, err := find("runtime", j.Peer, peers(), peer.id)
 	if err != nil {
 		return result{}, none, err

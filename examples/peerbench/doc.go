@@ -5,6 +5,7 @@
 //	go run . -only tell1,ask -peers goakt     two workloads, against one peer
 //	go run . -into ../../docs/reference/peerbench.md   replaces the tables of that page
 //	go run . -only remote                     between two processes, over loopback
+//	go run . -only cluster                    entities and topics on three nodes
 //
 // Each measurement runs in a separate child process. Rounds are interleaved: a workload is measured
 // on every runtime before the next workload begins, so that changes in machine speed affect all

@@ -58,11 +58,15 @@ func mainErr(ctx context.Context, args []string, out, errs io.Writer) error {
 		return stopped
 	}
 	tables, page := "", ""
-	if r := (report{b, got}); o.remote == nil {
-		tables, page = r.String(), r.summary()
-	} else {
+	switch r := (report{b, got}); {
+	case o.remote != nil:
 		between := remoteReport{r, o.remote}
 		tables, page = between.String(), between.summary()
+	case r.measures(clusterWorkload):
+		tables = clusterReport{r}.String()
+		page = tables
+	default:
+		tables, page = r.String(), r.summary()
 	}
 	if _, err := io.WriteString(out, tables); err != nil {
 		return err
@@ -112,7 +116,7 @@ func parse(args []string, errs io.Writer) (options, error) {
 	fs.StringVar(&o.plan.Profile, "profile", "", "write a CPU profile of each process of a remote measurement to this directory")
 	fs.DurationVar(&o.limit, "limit", 20*time.Minute, "timeout for one measurement")
 	fs.StringVar(&o.into.path, "into", "", "also write the tables to this file, between its peerbench markers")
-	only := fs.String("only", names(workloads(), workload.id), "workloads to measure; remote selects all remote workloads, which cannot be mixed with local ones")
+	only := fs.String("only", names(workloads(), workload.id), "workloads to measure; remote selects all remote workloads, and cluster those on three nodes; the three groups cannot be mixed")
 	among := fs.String("peers", names(peers(), peer.id), "runtimes to measure; pando is always included")
 	if err := fs.Parse(args); err != nil {
 		return o, err
@@ -122,6 +126,10 @@ func parse(args []string, errs io.Writer) (options, error) {
 	}
 	if isRemote(*only) {
 		err := o.parseRemote(*only, *among)
+		return o, errors.Join(err, o.validate())
+	}
+	if *only == clusterWorkload {
+		err := o.parseCluster(*among)
 		return o, errors.Join(err, o.validate())
 	}
 	var err1, err2 error

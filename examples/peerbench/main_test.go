@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 func tiny() plan {
 	return plan{
 		For: time.Nanosecond, Patience: 10 * time.Second,
-		Tell: 80, Rounds: 10, Asks: 4, Spawns: 3, Fan: 20, Idle: 50,
+		Tell: 80, Rounds: 10, Asks: 4, Spawns: 3, Fan: 20, Idle: 50, Entities: 100, Topic: 3,
 	}
 }
 

@@ -8,10 +8,12 @@ import (
 
 // The tables of a page stand between these lines.
 const (
-	pageBegin       = "<!-- peerbench: begin -->\n"
-	pageEnd         = "<!-- peerbench: end -->\n"
-	remotePageBegin = "<!-- peerbench remote: begin -->\n"
-	remotePageEnd   = "<!-- peerbench remote: end -->\n"
+	pageBegin        = "<!-- peerbench: begin -->\n"
+	pageEnd          = "<!-- peerbench: end -->\n"
+	remotePageBegin  = "<!-- peerbench remote: begin -->\n"
+	remotePageEnd    = "<!-- peerbench remote: end -->\n"
+	clusterPageBegin = "<!-- peerbench cluster: begin -->\n"
+	clusterPageEnd   = "<!-- peerbench cluster: end -->\n"
 )
 
 // page is a Markdown file with a place for tables between two lines; the path ""

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/examples/internal/launcher"
-	"github.com/pando-go/pando/examples/peerbench/internal/benchpb"
 )
 
 // The remote lines measure two processes over loopback. The near one sends and
@@ -23,6 +22,8 @@ type far struct {
 
 // near is the side that sends, connected to a far one.
 type near interface {
+	// message returns a new message of the measurement's payload, in the runtime's encoding.
+	message(seq uint64) any
 	// telling calls f with a function that tells the counting actor and may block on a full queue.
 	// Sent messages are never modified. f runs in an actor if only actors send in order.
 	telling(ctx context.Context, f func(tell remoteTell) error) error
@@ -32,15 +33,16 @@ type near interface {
 }
 
 // remoteTell sends m to the counting actor. A nil m flushes the batch, if the runtime needs that.
-type remoteTell func(m *benchpb.Load) error
+type remoteTell func(m any) error
 
-// remoteAsk sends m to the echo and returns its answer.
-type remoteAsk func(m *benchpb.Load) (*benchpb.Load, error)
+// remoteAsk sends m to the echo and returns the digest of its reply.
+type remoteAsk func(m any) (digest, error)
 
 // sideConfig configures either process of a measurement.
 type sideConfig struct {
-	identity identity                   // of both, for TLS
-	got      func(seq uint64, text int) // the far side's counter; called by one actor
+	identity identity // of both, for TLS
+	payload  payload
+	got      func(digest) // the far side's counter; called by one actor
 }
 
 // remotePeer is an entry of the list of runtimes with a network.
@@ -59,16 +61,16 @@ const oursTLS = "pando-tls"
 // oursNoPoll is Pando with busy-polling disabled.
 const oursNoPoll = "pando-nopoll"
 
-// oursPlain and goaktPlain send a plain struct instead of a protobuf message.
+// oursPlain and goaktPlain send a plain struct instead of a protobuf message, as ergo always does.
 const oursPlain, goaktPlain = "pando-plain", "goakt-plain"
 
 // remotePeers are the runtimes in the order of the tables; Pando is the first.
 func remotePeers() []remotePeer {
 	list := []remotePeer{
-		{peer{name: ours}, servePando(pandoVariant{}), dialPando(pandoVariant{})},
-		{peer{name: oursTLS, title: "Pando, TLS"}, servePando(pandoVariant{tls: true}), dialPando(pandoVariant{tls: true})},
-		{peer{name: oursNoPoll, title: "Pando, no polling"}, servePando(pandoVariant{noPoll: true}), dialPando(pandoVariant{noPoll: true})},
-		{peer{name: oursPlain, title: "Pando, plain struct"}, servePandoPlain, dialPandoPlain},
+		{peer{name: ours}, pandoVariant{}.serve, pandoVariant{}.dial},
+		{peer{name: oursTLS, title: "Pando, TLS"}, pandoVariant{tls: true}.serve, pandoVariant{tls: true}.dial},
+		{peer{name: oursNoPoll, title: "Pando, no polling"}, pandoVariant{noPoll: true}.serve, pandoVariant{noPoll: true}.dial},
+		{peer{name: oursPlain, title: "Pando, plain struct"}, pandoVariant{plain: true}.serve, pandoVariant{plain: true}.dial},
 		{peer{name: "protoactor"}, serveProtoactor, dialProtoactor},
 		{peer{name: "goakt"}, goaktVariant{}.serve, goaktVariant{}.dial},
 		{peer{name: goaktPlain, title: "goakt, plain struct"}, goaktVariant{plain: true}.serve, goaktVariant{plain: true}.dial},
@@ -115,7 +117,7 @@ func awaitConnection(ctx context.Context, n near) error {
 	defer cancel()
 	for {
 		err := n.asking(ctx, 1, func(ask remoteAsk) error {
-			_, err := ask(&benchpb.Load{Seq: 1})
+			_, err := ask(n.message(1))
 			return err
 		})
 		if err == nil {

@@ -12,9 +12,12 @@ import (
 func TestRemoteLines(t *testing.T) {
 	p := tiny()
 	for _, peer := range remotePeers() {
-		lines := []string{"remotetell1k", "remoteask64"}
+		lines := []string{"remotetellorder", "remoteask64"}
 		if peer.name == "goakt" || peer.name == goaktPlain { // now and then it does not answer one of 64, and waits 10 s
 			lines[1] = "remoteask"
+		}
+		if peer.name == ours || peer.name == oursPlain || peer.name == goaktPlain || peer.name == "ergo" {
+			lines = append(lines, "remotetell1k", "remoteaskorder") // each message has its own code there
 		}
 		for _, line := range lines {
 			t.Run(peer.name+"/"+line, func(t *testing.T) {
@@ -25,7 +28,7 @@ func TestRemoteLines(t *testing.T) {
 				if r.Value <= 0 || r.FarAllocs <= 0 {
 					t.Errorf("got %+v, want a value and allocations", r)
 				}
-				if line != "remotetell1k" && (r.P50 <= 0 || r.P99 < r.P50) {
+				if strings.HasPrefix(line, "remoteask") && (r.P50 <= 0 || r.P99 < r.P50) {
 					t.Errorf("got p50 %v and p99 %v, want p50 above 0 and p99 not below", r.P50, r.P99)
 				}
 			})
@@ -47,9 +50,9 @@ func TestRemoteChildFails(t *testing.T) {
 // TestRemoteLossIsAnError: the checksum tells a message that came twice from two.
 func TestRemoteLossIsAnError(t *testing.T) {
 	c := &farCounter{batch: 2, full: make(chan checksum, 4)}
-	c.got(1, 5)
-	c.got(1, 5) // the first again, in place of the second
-	want := checksum{Count: 2, Seqs: 3, Bytes: 10}
+	c.got(digest{1, 5})
+	c.got(digest{1, 5}) // the first again, in place of the second
+	want := checksum{Count: 2, Seqs: 3, Sums: 10}
 	if got := c.sofar(); got == want {
 		t.Errorf("got the sum %+v for a message that came twice and one that was lost", got)
 	}
@@ -65,9 +68,9 @@ func TestRemoteFlags(t *testing.T) {
 		want string
 		err  string
 	}{
-		"all":          {"-only remote", all + " remotetell,remotetell1k,remoteask,remoteask1k,remoteask64,remoteask641k", ""},
+		"all":          {"-only remote", all + " remotetell,remotetell1k,remotetellorder,remoteask,remoteask1k,remoteaskorder,remoteask64,remoteask641k,remoteask64order", ""},
 		"some":         {"-only remoteask,remotetell -peers tcp", "pando,tcp remotetell,remoteask", ""},
-		"mixed":        {"-only remotetell,ask", "", `-only: unknown name "ask", want one of remotetell,remotetell1k,remoteask,remoteask1k,remoteask64,remoteask641k`},
+		"mixed":        {"-only remotetell,ask", "", `-only: unknown name "ask", want one of remotetell,remotetell1k,remotetellorder,remoteask,remoteask1k,remoteaskorder,remoteask64,remoteask641k,remoteask64order`},
 		"unknown peer": {"-only remote -peers akka", "", `-peers: unknown name "akka", want one of ` + all},
 		"bad numbers":  {"-only remote -runs 0", "", "-runs must be at least 1"},
 	} {
@@ -129,20 +132,20 @@ func TestRemoteReport(t *testing.T) {
 }
 
 func TestRemoteReportOfPlainStructs(t *testing.T) {
-	o, err := parse(strings.Fields("-only remotetell,remoteask -peers pando-plain,goakt,goakt-plain -runs 1"), io.Discard)
+	o, err := parse(strings.Fields("-only remotetell,remoteask -peers pando-plain,goakt,goakt-plain,ergo -runs 1"), io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
 	got := results{}
-	for peer, rate := range map[string]float64{ours: 1000, oursPlain: 500, "goakt": 200, goaktPlain: 100} {
+	for peer, rate := range map[string]float64{ours: 1000, oursPlain: 500, "goakt": 200, goaktPlain: 100, "ergo": 250} {
 		got[pair{"remotetell", peer}] = series{{result: result{Value: rate}}}
 		got[pair{"remoteask", peer}] = series{{result: result{Value: 10_000 / rate}}}
 	}
 	text := remoteReport{report{o.bench, got}, o.remote}.String()
 	for _, want := range []string{
-		"plain structs over | Pando | goakt, plain struct |",
-		"| one-way, 64 bytes | 0.50 | 5.00 |\n",
-		"| ask, 64 bytes, 1 in flight | 0.50 | 5.00 |\n",
+		"plain structs over | Pando | goakt, plain struct | ergo |",
+		"| one-way, 64 bytes | 0.50 | 5.00 | 2.00 |\n",
+		"| ask, 64 bytes, 1 in flight | 0.50 | 5.00 | 2.00 |\n",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the report lacks\n%s\n%s", want, text)
@@ -176,7 +179,7 @@ func TestRemoteVerdictNamesWhatWasNotMeasured(t *testing.T) {
 }
 
 func TestDecodingAllocs(t *testing.T) {
-	if got, want := decodingAllocs(53), 2.0; got != want { // the message and its text
+	if got, want := decodingAllocs(smallLoad), 2.0; got != want { // the message and its text
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

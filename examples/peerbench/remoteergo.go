@@ -10,21 +10,16 @@ import (
 	"ergo.services/ergo/act"
 	"ergo.services/ergo/gen"
 	"ergo.services/ergo/net/edf"
+	"ergo.services/ergo/net/registrar"
 	"ergo.services/ergo/node"
-
-	"github.com/pando-go/pando/examples/peerbench/internal/benchpb"
 )
 
-// ergoLoad is benchpb.Load for ergo, which sends its own data format only.
-type ergoLoad struct {
-	Seq  uint64
-	Text []byte
-}
-
-// ergoNear has ergo's defaults with network. Only processes send in order and ask.
+// ergoNear has ergo's defaults with network. Only processes send in order and ask. It sends
+// plain structs in ergo's own data format.
 type ergoNear struct {
-	node  gen.Node
-	where ergoAddress
+	node    gen.Node
+	where   ergoAddress
+	payload payload
 }
 
 // ergoAddress is what the near side must know.
@@ -43,24 +38,33 @@ type ergoPID struct {
 
 type ergoLoads struct {
 	act.Actor
-	got func(ergoLoad)
+	got func(digest)
 }
 
 func (b *ergoLoads) HandleMessage(_ gen.PID, message any) error {
-	switch m := message.(type) {
-	case ergoLoad:
-		b.got(m)
-	case func(gen.Process):
-		m(b.Process)
+	if f, ok := message.(func(gen.Process)); ok {
+		f(b.Process)
+	} else {
+		b.got(digestOf(message))
 	}
 	return nil
 }
 
 func (b *ergoLoads) HandleCall(_ gen.PID, _ gen.Ref, request any) (any, error) { return request, nil }
 
+// ergoUnlisted is a registrar that announces nothing. The default one listens on a fixed port of all
+// interfaces.
+type ergoUnlisted struct{ gen.Registrar }
+
+func (r ergoUnlisted) Register(n gen.NodeRegistrar, _ gen.RegisterRoutes) (gen.StaticRoutes, error) {
+	return r.Registrar.Register(n, gen.RegisterRoutes{})
+}
+
 func startErgoNode(name string) (gen.Node, uint16, error) {
-	if err := edf.RegisterTypeOf(ergoLoad{}); err != nil {
-		return nil, 0, err
+	for _, m := range []any{plainLoad{}, orderLine{}, ergoOrder{}} {
+		if err := edf.RegisterTypeOf(m); err != nil {
+			return nil, 0, err
+		}
 	}
 	port, err := freePort()
 	if err != nil {
@@ -69,6 +73,7 @@ func startErgoNode(name string) (gen.Node, uint16, error) {
 	n, err := node.Start(gen.Atom(fmt.Sprintf("%s%d@localhost", name, port)), gen.NodeOptions{
 		Network: gen.NetworkOptions{
 			Cookie:    "peerbench",
+			Registrar: ergoUnlisted{registrar.Create(registrar.Options{DisableServer: true})},
 			Acceptors: []gen.AcceptorOptions{{Host: "127.0.0.1", Port: uint16(port)}},
 		},
 		Log: gen.LogOptions{
@@ -85,9 +90,7 @@ func serveErgo(s sideConfig) (far, error) {
 		return far{}, err
 	}
 	a := ergoAddress{Node: n.Name(), Port: port}
-	factory := func() gen.ProcessBehavior {
-		return &ergoLoads{got: func(m ergoLoad) { s.got(m.Seq, len(m.Text)) }}
-	}
+	factory := func() gen.ProcessBehavior { return &ergoLoads{got: s.got} }
 	sink, err := n.Spawn(factory, gen.ProcessOptions{})
 	if err != nil {
 		return far{}, err
@@ -101,12 +104,12 @@ func serveErgo(s sideConfig) (far, error) {
 	return far{string(text)}, err
 }
 
-func dialErgo(_ context.Context, _ sideConfig, address string) (near, error) {
+func dialErgo(_ context.Context, s sideConfig, address string) (near, error) {
 	n, _, err := startErgoNode("near")
 	if err != nil {
 		return nil, err
 	}
-	e := ergoNear{node: n}
+	e := ergoNear{node: n, payload: s.payload}
 	if err := json.Unmarshal([]byte(address), &e.where); err != nil {
 		return nil, err
 	}
@@ -115,6 +118,13 @@ func dialErgo(_ context.Context, _ sideConfig, address string) (near, error) {
 		return nil, err
 	}
 	return e, nil
+}
+
+func (e ergoNear) message(seq uint64) any {
+	if e.payload == anOrder {
+		return ergoOrder(newOrder(seq, e.node.PID()))
+	}
+	return e.payload.plainLoad(seq)
 }
 
 // in runs f within a process, and returns when it has ended.
@@ -132,11 +142,11 @@ func (e ergoNear) in(f func(gen.Process) error) error {
 
 func (e ergoNear) telling(_ context.Context, f func(remoteTell) error) error {
 	return e.in(func(p gen.Process) error {
-		return f(func(m *benchpb.Load) error {
+		return f(func(m any) error {
 			if m == nil {
 				return nil
 			}
-			return p.SendPID(gen.PID(e.where.Sink), ergoLoad{m.Seq, m.Text})
+			return p.SendPID(gen.PID(e.where.Sink), m)
 		})
 	})
 }
@@ -144,19 +154,10 @@ func (e ergoNear) telling(_ context.Context, f func(remoteTell) error) error {
 func (e ergoNear) asking(_ context.Context, n int, f func(remoteAsk) error) error {
 	return inParallel(n, func() error {
 		return e.in(func(p gen.Process) error {
-			return f(func(m *benchpb.Load) (*benchpb.Load, error) { return e.ask(p, m) })
+			return f(func(m any) (digest, error) {
+				reply, err := p.CallPID(gen.PID(e.where.Echo), m, int(askTimeout/time.Second))
+				return digestOf(reply), err
+			})
 		})
 	})
-}
-
-func (e ergoNear) ask(p gen.Process, m *benchpb.Load) (*benchpb.Load, error) {
-	answer, err := p.CallPID(gen.PID(e.where.Echo), ergoLoad{m.Seq, m.Text}, int(askTimeout/time.Second))
-	if err != nil {
-		return nil, err
-	}
-	got, ok := answer.(ergoLoad)
-	if !ok {
-		return nil, fmt.Errorf("unexpected reply type %T", answer)
-	}
-	return &benchpb.Load{Seq: got.Seq, Text: got.Text}, nil
 }

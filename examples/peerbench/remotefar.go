@@ -22,6 +22,7 @@ const farEnv = "PEERBENCH_FAR"
 type farJob struct {
 	Peer     string
 	Line     string
+	Payload  payload
 	Profile  string // plan.Profile
 	Batch    int    // messages between two reports of the checksum
 	Identity identity
@@ -36,12 +37,12 @@ type farLine struct {
 }
 
 // checksum is a checksum of messages that does not depend on their order.
-type checksum struct{ Count, Seqs, Bytes uint64 }
+type checksum struct{ Count, Seqs, Sums uint64 }
 
-func (s *checksum) add(seq uint64, text int) {
+func (s *checksum) add(d digest) {
 	s.Count++
-	s.Seqs += seq
-	s.Bytes += uint64(text)
+	s.Seqs += d.seq
+	s.Sums += uint64(d.sum)
 }
 
 // farMain is the main function of the far side. It ends when in does, as it does
@@ -61,7 +62,7 @@ func farMain(text string, in io.Reader, out io.Writer) error {
 	}
 	defer stop()
 	c := &farCounter{batch: uint64(j.Batch), full: make(chan checksum, 16)}
-	f, err := p.serve(sideConfig{identity: j.Identity, got: c.got})
+	f, err := p.serve(sideConfig{identity: j.Identity, payload: j.Payload, got: c.got})
 	if err != nil {
 		return err
 	}
@@ -87,9 +88,13 @@ type farCounter struct {
 	sum checksum
 }
 
-func (c *farCounter) got(seq uint64, text int) {
+// got counts a message. It ignores the zero digest, since some runtimes send actors messages of their own.
+func (c *farCounter) got(d digest) {
+	if d.seq == 0 {
+		return
+	}
 	c.mu.Lock()
-	c.sum.add(seq, text)
+	c.sum.add(d)
 	now := c.sum
 	c.mu.Unlock()
 	if now.Count%c.batch == 0 {

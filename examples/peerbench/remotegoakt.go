@@ -8,31 +8,22 @@ import (
 
 	"github.com/tochemey/goakt/v4/actor"
 	"github.com/tochemey/goakt/v4/remote"
-
-	"github.com/pando-go/pando/examples/peerbench/internal/benchpb"
 )
 
 // goaktNear is configured as the local lines are.
 type goaktNear struct {
 	self       *actor.PID
 	sink, echo *actor.PID
-	plain      bool // sends a plainLoad for each load
+	plain      bool
+	payload    payload
 }
 
-// goaktLoads is an actor for loads in either encoding.
-type goaktLoads func(c *actor.ReceiveContext, seq uint64, text int)
+// goaktFunc is a function as an actor.
+type goaktFunc func(*actor.ReceiveContext)
 
-func (goaktLoads) PreStart(*actor.Context) error { return nil }
-func (goaktLoads) PostStop(*actor.Context) error { return nil }
-
-func (f goaktLoads) Receive(c *actor.ReceiveContext) {
-	switch m := c.Message().(type) {
-	case *benchpb.Load:
-		f(c, m.Seq, len(m.Text))
-	case *plainLoad:
-		f(c, m.Seq, len(m.Text))
-	}
-}
+func (goaktFunc) PreStart(*actor.Context) error     { return nil }
+func (goaktFunc) PostStop(*actor.Context) error     { return nil }
+func (f goaktFunc) Receive(c *actor.ReceiveContext) { f(c) }
 
 func startGoaktNode(plain bool) (actor.ActorSystem, string, error) {
 	port, err := freePort()
@@ -41,7 +32,7 @@ func startGoaktNode(plain bool) (actor.ActorSystem, string, error) {
 	}
 	var options []remote.Option
 	if plain {
-		options = append(options, remote.WithSerializables(new(plainLoad)))
+		options = append(options, remote.WithSerializables(new(plainLoad), new(goaktOrder)))
 	}
 	sys, err := actor.NewActorSystem("peerbench", actor.WithLoggingDisabled(), actor.WithActorInitMaxRetries(1),
 		actor.WithRemote(remote.NewConfig("127.0.0.1", port, options...)))
@@ -60,19 +51,21 @@ func (v goaktVariant) serve(s sideConfig) (far, error) {
 		return far{}, err
 	}
 	ctx := context.Background()
-	_, err = sys.Spawn(ctx, "sink", goaktLoads(func(_ *actor.ReceiveContext, seq uint64, text int) {
-		s.got(seq, text)
+	_, err = sys.Spawn(ctx, "sink", goaktFunc(func(c *actor.ReceiveContext) {
+		s.got(digestOf(c.Message()))
 	}), actor.WithLongLived())
 	if err != nil {
 		return far{}, err
 	}
-	_, err = sys.Spawn(ctx, "echo", goaktLoads(func(c *actor.ReceiveContext, _ uint64, _ int) {
-		c.Response(c.Message())
+	_, err = sys.Spawn(ctx, "echo", goaktFunc(func(c *actor.ReceiveContext) {
+		if _, ok := c.Message().(*actor.PostStart); !ok {
+			c.Response(c.Message())
+		}
 	}), actor.WithLongLived())
 	return far{address}, err
 }
 
-func (v goaktVariant) dial(ctx context.Context, _ sideConfig, address string) (near, error) {
+func (v goaktVariant) dial(ctx context.Context, s sideConfig, address string) (near, error) {
 	sys, _, err := startGoaktNode(v.plain)
 	if err != nil {
 		return nil, err
@@ -91,36 +84,33 @@ func (v goaktVariant) dial(ctx context.Context, _ sideConfig, address string) (n
 		return nil, err
 	}
 	echo, err := self.RemoteLookup(ctx, host, port, "echo")
-	return goaktNear{self, sink, echo, v.plain}, err
+	return goaktNear{self, sink, echo, v.plain, s.payload}, err
 }
 
-func (g goaktNear) message(m *benchpb.Load) any {
-	if g.plain {
-		return new(plainOf(m))
+func (g goaktNear) message(seq uint64) any {
+	switch {
+	case !g.plain:
+		return g.payload.protobuf(seq)
+	case g.payload == anOrder:
+		return new(goaktOrder(newOrder(seq, replyAddress)))
 	}
-	return m
+	return new(g.payload.plainLoad(seq))
 }
 
 func (g goaktNear) telling(ctx context.Context, f func(remoteTell) error) error {
-	return f(func(m *benchpb.Load) error {
+	return f(func(m any) error {
 		if m == nil {
 			return nil
 		}
-		return g.self.Tell(ctx, g.sink, g.message(m))
+		return g.self.Tell(ctx, g.sink, m)
 	})
 }
 
 func (g goaktNear) asking(ctx context.Context, n int, f func(remoteAsk) error) error {
 	return inParallel(n, func() error {
-		return f(func(m *benchpb.Load) (*benchpb.Load, error) {
-			answer, err := g.self.Ask(ctx, g.echo, g.message(m), askTimeout)
-			if err != nil {
-				return nil, err
-			}
-			if reply, ok := answer.(*plainLoad); ok {
-				return reply.asLoad(m), nil
-			}
-			return loadOf(answer)
+		return f(func(m any) (digest, error) {
+			reply, err := g.self.Ask(ctx, g.echo, m, askTimeout)
+			return digestOf(reply), err
 		})
 	})
 }

@@ -6,8 +6,6 @@ import (
 
 	"github.com/anthdm/hollywood/actor"
 	"github.com/anthdm/hollywood/remote"
-
-	"github.com/pando-go/pando/examples/peerbench/internal/benchpb"
 )
 
 // hollywoodBuffer is how large a frame may be. Hollywood puts up to 4,096 waiting
@@ -16,18 +14,15 @@ const hollywoodBuffer = 16 << 20
 
 // hollywoodNear has hollywood's defaults but for hollywoodBuffer.
 type hollywoodNear struct {
+	protobufMessages
 	engine     *actor.Engine
 	sink, echo *actor.PID
 }
 
-// hollywoodLoads is an actor for loads.
-type hollywoodLoads func(*actor.Context, *benchpb.Load)
+// hollywoodFunc is a function as an actor.
+type hollywoodFunc func(*actor.Context)
 
-func (f hollywoodLoads) Receive(c *actor.Context) {
-	if m, ok := c.Message().(*benchpb.Load); ok {
-		f(c, m)
-	}
-}
+func (f hollywoodFunc) Receive(c *actor.Context) { f(c) }
 
 func startHollywoodNode() (*actor.Engine, string, error) {
 	port, err := freePort()
@@ -45,21 +40,25 @@ func serveHollywood(s sideConfig) (far, error) {
 	if err != nil {
 		return far{}, err
 	}
-	spawn := func(name string, f hollywoodLoads) {
+	spawn := func(name string, f hollywoodFunc) {
 		engine.Spawn(func() actor.Receiver { return f }, name, actor.WithID("1"))
 	}
-	spawn("sink", func(_ *actor.Context, m *benchpb.Load) { s.got(m.Seq, len(m.Text)) })
-	spawn("echo", func(c *actor.Context, m *benchpb.Load) { c.Respond(m) })
+	spawn("sink", func(c *actor.Context) { s.got(digestOf(c.Message())) })
+	spawn("echo", func(c *actor.Context) {
+		if c.Sender() != nil {
+			c.Respond(c.Message())
+		}
+	})
 	return far{address}, nil
 }
 
-func dialHollywood(_ context.Context, _ sideConfig, address string) (near, error) {
+func dialHollywood(_ context.Context, s sideConfig, address string) (near, error) {
 	engine, _, err := startHollywoodNode()
-	return hollywoodNear{engine, actor.NewPID(address, "sink/1"), actor.NewPID(address, "echo/1")}, err
+	return hollywoodNear{protobufMessages{s.payload}, engine, actor.NewPID(address, "sink/1"), actor.NewPID(address, "echo/1")}, err
 }
 
 func (h hollywoodNear) telling(_ context.Context, f func(remoteTell) error) error {
-	return f(func(m *benchpb.Load) error {
+	return f(func(m any) error {
 		if m != nil {
 			h.engine.Send(h.sink, m)
 		}
@@ -69,12 +68,9 @@ func (h hollywoodNear) telling(_ context.Context, f func(remoteTell) error) erro
 
 func (h hollywoodNear) asking(_ context.Context, n int, f func(remoteAsk) error) error {
 	return inParallel(n, func() error {
-		return f(func(m *benchpb.Load) (*benchpb.Load, error) {
-			answer, err := h.engine.Request(h.echo, m, askTimeout).Result()
-			if err != nil {
-				return nil, err
-			}
-			return loadOf(answer)
+		return f(func(m any) (digest, error) {
+			reply, err := h.engine.Request(h.echo, m, askTimeout).Result()
+			return digestOf(reply), err
 		})
 	})
 }

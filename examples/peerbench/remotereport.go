@@ -58,12 +58,12 @@ func (r remoteReport) ratios() table {
 }
 
 // plainRatios returns an empty line and the table that compares Pando's plain structs with its protobuf
-// messages and with goakt's plain structs. It returns "" if Pando's were not measured.
+// messages and with the plain structs of goakt and ergo. It returns "" if Pando's were not measured.
 func (r remoteReport) plainRatios() string {
 	if !slices.ContainsFunc(r.peers, func(p peer) bool { return p.name == oursPlain }) {
 		return ""
 	}
-	others := slices.DeleteFunc(slices.Clone(r.peers), func(p peer) bool { return p.name != ours && p.name != goaktPlain })
+	others := slices.DeleteFunc(slices.Clone(r.peers), func(p peer) bool { return p.name != ours && p.name != goaktPlain && p.name != "ergo" })
 	return "\n" + grid("advantage (×) of Pando's plain structs over", r.lines, others, remoteLine.heading, func(l remoteLine, p peer) string {
 		plain := r.results[pair{l.name, oursPlain}]
 		return spreadOf(workload{higher: l.asks != 1}.against(plain, r.series(l, p))).text(false)
@@ -117,7 +117,7 @@ func (r remoteReport) verdict(l remoteLine) string {
 	}
 	if l.asks == 0 {
 		// What Pando itself allocates, on both sides: the decoded message is the user's.
-		message := decodingAllocs(l.text)
+		message := decodingAllocs(l.payload)
 		a := r.own(l).spread(func(m result) float64 { return m.NearAllocs + m.FarAllocs - message })
 		check(a.n == 0 || a.median <= maxExtraAllocs, "allocations", a.median)
 	}

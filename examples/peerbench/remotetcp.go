@@ -8,13 +8,12 @@ import (
 	"net"
 
 	"google.golang.org/protobuf/proto"
-
-	"github.com/pando-go/pando/examples/peerbench/internal/benchpb"
 )
 
 // tcpNear is the baseline: length-prefixed messages over buffered TCP connections. Tells share one
 // connection; each asking goroutine has its own.
 type tcpNear struct {
+	protobufMessages
 	address string
 	out     *bufio.Writer
 	buf     []byte
@@ -47,12 +46,12 @@ func serveTCPConn(conn net.Conn, s sideConfig) {
 	in := bufio.NewReaderSize(conn, 64<<10)
 	kind, err := in.ReadByte()
 	var buf []byte
-	for m := new(benchpb.Load); err == nil; {
+	for m := s.payload.protobuf(0); err == nil; {
 		if buf, err = readTCP(in, buf, m); err != nil {
 			return
 		}
 		if kind == tcpTells {
-			s.got(m.Seq, len(m.Text))
+			s.got(digestOf(m))
 			continue
 		}
 		if buf, err = appendTCP(buf[:0], m); err == nil {
@@ -62,7 +61,7 @@ func serveTCPConn(conn net.Conn, s sideConfig) {
 }
 
 // readTCP reads one message through buf.
-func readTCP(in *bufio.Reader, buf []byte, m *benchpb.Load) ([]byte, error) {
+func readTCP(in *bufio.Reader, buf []byte, m proto.Message) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(in, head[:]); err != nil {
 		return buf, err
@@ -77,7 +76,7 @@ func readTCP(in *bufio.Reader, buf []byte, m *benchpb.Load) ([]byte, error) {
 	return buf, proto.Unmarshal(buf[:n], m)
 }
 
-func appendTCP(buf []byte, m *benchpb.Load) ([]byte, error) {
+func appendTCP(buf []byte, m proto.Message) ([]byte, error) {
 	buf = append(buf, 0, 0, 0, 0)
 	buf, err := proto.MarshalOptions{}.MarshalAppend(buf, m)
 	if err == nil {
@@ -86,8 +85,8 @@ func appendTCP(buf []byte, m *benchpb.Load) ([]byte, error) {
 	return buf, err
 }
 
-func dialTCP(ctx context.Context, _ sideConfig, address string) (near, error) {
-	t := &tcpNear{address: address}
+func dialTCP(ctx context.Context, s sideConfig, address string) (near, error) {
+	t := &tcpNear{protobufMessages: protobufMessages{s.payload}, address: address}
 	conn, err := t.conn(ctx, tcpTells)
 	if err != nil {
 		return nil, err
@@ -106,11 +105,11 @@ func (t *tcpNear) conn(ctx context.Context, kind byte) (net.Conn, error) {
 }
 
 func (t *tcpNear) telling(_ context.Context, f func(remoteTell) error) error {
-	return f(func(m *benchpb.Load) (err error) {
+	return f(func(m any) (err error) {
 		if m == nil {
 			return t.out.Flush()
 		}
-		if t.buf, err = appendTCP(t.buf[:0], m); err != nil {
+		if t.buf, err = appendTCP(t.buf[:0], m.(proto.Message)); err != nil {
 			return err
 		}
 		_, err = t.out.Write(t.buf)
@@ -127,16 +126,16 @@ func (t *tcpNear) asking(ctx context.Context, n int, f func(remoteAsk) error) er
 		defer conn.Close()
 		in := bufio.NewReader(conn)
 		var out, back []byte
-		answer := new(benchpb.Load)
-		return f(func(m *benchpb.Load) (_ *benchpb.Load, err error) {
-			if out, err = appendTCP(out[:0], m); err != nil {
-				return nil, err
+		answer := t.protobuf(0)
+		return f(func(m any) (_ digest, err error) {
+			if out, err = appendTCP(out[:0], m.(proto.Message)); err != nil {
+				return digest{}, err
 			}
 			if _, err = conn.Write(out); err != nil {
-				return nil, err
+				return digest{}, err
 			}
 			back, err = readTCP(in, back, answer)
-			return answer, err
+			return digestOf(answer), err
 		})
 	})
 }

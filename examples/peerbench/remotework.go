@@ -6,12 +6,12 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/examples/internal/cputime"
-	"github.com/pando-go/pando/examples/peerbench/internal/benchpb"
 )
 
 // remoteLine is a line of the remote tables.
@@ -19,21 +19,23 @@ type remoteLine struct {
 	name    string
 	title   string
 	asks    int // in flight; 0 is one-way
-	text    int // bytes of text, for messages of 64 or 1,024 bytes
+	payload payload
 	batch   int // messages of a batch, or asks of one goroutine
 	ratio   float64
 	overTCP float64 // times as long as the bare connection, at most
 }
 
 func remoteLines() []remoteLine {
-	const small, large = 53, 1012
 	return []remoteLine{
-		{"remotetell", "one-way, 64 bytes", 0, small, 10_000, 3, 0},
-		{"remotetell1k", "one-way, 1 KiB", 0, large, 1_500, 3, 0},
-		{"remoteask", "ask, 64 bytes, 1 in flight", 1, small, 200, 1.3, 2},
-		{"remoteask1k", "ask, 1 KiB, 1 in flight", 1, large, 200, 1.3, 2},
-		{"remoteask64", "ask, 64 bytes, 64 in flight", 64, small, 50, 2, 0},
-		{"remoteask641k", "ask, 1 KiB, 64 in flight", 64, large, 50, 2, 0},
+		{"remotetell", "one-way, 64 bytes", 0, smallLoad, 10_000, 3, 0},
+		{"remotetell1k", "one-way, 1 KiB", 0, largeLoad, 1_500, 3, 0},
+		{"remotetellorder", "one-way, order", 0, anOrder, 1_500, 1, 0},
+		{"remoteask", "ask, 64 bytes, 1 in flight", 1, smallLoad, 200, 1.3, 2},
+		{"remoteask1k", "ask, 1 KiB, 1 in flight", 1, largeLoad, 200, 1.3, 2},
+		{"remoteaskorder", "ask, order, 1 in flight", 1, anOrder, 200, 1.3, 2},
+		{"remoteask64", "ask, 64 bytes, 64 in flight", 64, smallLoad, 50, 2, 0},
+		{"remoteask641k", "ask, 1 KiB, 64 in flight", 64, largeLoad, 50, 2, 0},
+		{"remoteask64order", "ask, order, 64 in flight", 64, anOrder, 50, 1, 0},
 	}
 }
 
@@ -70,12 +72,12 @@ func (j job) doRemote(ctx context.Context) (result, error) {
 	if err != nil {
 		return result{}, err
 	}
-	other, err := startFar(ctx, farJob{j.Peer, l.name, j.Plan.Profile, l.batch, id})
+	other, err := startFar(ctx, farJob{j.Peer, l.name, l.payload, j.Plan.Profile, l.batch, id})
 	if err != nil {
 		return result{}, err
 	}
 	defer other.End()
-	n, err := p.dial(ctx, sideConfig{identity: id}, other.address)
+	n, err := p.dial(ctx, sideConfig{identity: id, payload: l.payload}, other.address)
 	if err != nil {
 		return result{}, fmt.Errorf("dial: %w", err)
 	}
@@ -138,29 +140,37 @@ func (d remoteRun) measure(f func(time.Duration) (int, error)) (ops int, took ti
 // the queues bounded.
 const maxBatchesInFlight = 8
 
+// messages builds n messages with different sequence numbers. A runtime may encode them later, so they
+// are never modified.
+func (d remoteRun) messages(n int) []any {
+	list := make([]any, n)
+	for i := range list {
+		list[i] = d.near.message(uint64(i + 1))
+	}
+	return list
+}
+
 // tellAll measures one goroutine that sends one-way.
 func (d remoteRun) tellAll(ctx context.Context) (result, error) {
-	loads := make([]benchpb.Load, d.line.batch) // messages may be encoded later, so each stays as it is
-	text := make([]byte, d.line.text)
-	for i := range loads {
-		loads[i].Seq, loads[i].Text = uint64(i+1), text
-	}
-	var want checksum
+	loads := d.messages(d.line.batch)
+	sent := 0
 	ops, took, c, err := d.measure(func(limit time.Duration) (int, error) {
 		n := 0
 		err := d.near.telling(ctx, func(tell remoteTell) (err error) {
 			n, err = d.stream(limit, tell, loads)
 			return err
 		})
-		for i := range n {
-			want.add(loads[i%len(loads)].Seq, d.line.text)
-		}
+		sent += n
 		return n, err
 	})
 	if err != nil {
 		return result{}, err
 	}
 	c.Value = float64(ops) / took.Seconds() / 1e3
+	var want checksum
+	for i := range sent {
+		want.add(digestOf(loads[i%len(loads)]))
+	}
 	return c, d.checkDelivery(want)
 }
 
@@ -175,7 +185,7 @@ func (d remoteRun) checkDelivery(want checksum) error {
 }
 
 // stream sends batches until limit has passed, and returns when all were counted.
-func (d remoteRun) stream(limit time.Duration, tell remoteTell, loads []benchpb.Load) (int, error) {
+func (d remoteRun) stream(limit time.Duration, tell remoteTell, loads []any) (int, error) {
 	start := time.Now()
 	sent, counted := 0, 0
 	for sent == 0 || time.Since(start) < limit {
@@ -198,9 +208,9 @@ func (d remoteRun) stream(limit time.Duration, tell remoteTell, loads []benchpb.
 	return sent * len(loads), nil
 }
 
-func tellBatch(tell remoteTell, loads []benchpb.Load) error {
-	for i := range loads {
-		if err := tell(&loads[i]); err != nil {
+func tellBatch(tell remoteTell, loads []any) error {
+	for _, m := range loads {
+		if err := tell(m); err != nil {
 			return err
 		}
 	}
@@ -224,10 +234,11 @@ func (d remoteRun) awaitBatch() error {
 
 // askAll measures goroutines that each ask sequentially.
 func (d remoteRun) askAll(ctx context.Context) (result, error) {
+	requests := d.messages(d.line.asks * d.line.batch)
 	var times []time.Duration
 	ops, took, c, err := d.measure(func(limit time.Duration) (int, error) {
 		var err error
-		times, err = d.askFor(ctx, limit)
+		times, err = d.askFor(ctx, limit, requests)
 		return len(times), err
 	})
 	if err != nil {
@@ -245,26 +256,28 @@ func (d remoteRun) askAll(ctx context.Context) (result, error) {
 	return c, nil
 }
 
-// askFor asks until limit has passed. It returns how long each ask took.
-func (d remoteRun) askFor(ctx context.Context, limit time.Duration) ([]time.Duration, error) {
+// askFor asks until limit has passed, and returns how long each ask took. Each caller repeats its own
+// batch of the requests.
+func (d remoteRun) askFor(ctx context.Context, limit time.Duration, requests []any) ([]time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit+d.Patience)
 	defer cancel()
 	start := time.Now()
 	var mu sync.Mutex
 	var all []time.Duration
+	var callers atomic.Int64
 	err := d.near.asking(ctx, d.line.asks, func(ask remoteAsk) error {
 		times := make([]time.Duration, 0, 1<<14)
-		text := make([]byte, d.line.text)
+		own := requests[int(callers.Add(1)-1)*d.line.batch:][:d.line.batch]
 		for time.Since(start) < limit || len(times) == 0 {
-			for range d.line.batch {
-				m := &benchpb.Load{Seq: uint64(len(times) + 1), Text: text}
+			for _, m := range own {
+				want := digestOf(m)
 				asked := time.Now()
-				answer, err := ask(m)
+				got, err := ask(m)
 				if err != nil {
 					return err
 				}
-				if answer.GetSeq() != m.Seq || len(answer.GetText()) != d.line.text {
-					return fmt.Errorf("ask %d was answered with %d of %d bytes", m.Seq, answer.GetSeq(), len(answer.GetText()))
+				if got != want {
+					return fmt.Errorf("the reply has the digest %+v, not %+v", got, want)
 				}
 				times = append(times, time.Since(asked))
 			}
@@ -278,15 +291,16 @@ func (d remoteRun) askFor(ctx context.Context, limit time.Duration) ([]time.Dura
 }
 
 // decodingAllocs returns the allocations for decoding one message, which no receiver can avoid.
-func decodingAllocs(text int) float64 {
+func decodingAllocs(p payload) float64 {
 	const n = 1000
-	raw, err := proto.Marshal(&benchpb.Load{Seq: 1, Text: make([]byte, text)})
+	m := p.protobuf(1)
+	raw, err := proto.Marshal(m)
 	if err != nil {
 		return 0
 	}
 	before := memory().Mallocs
 	for range n {
-		if err := proto.Unmarshal(raw, new(benchpb.Load)); err != nil {
+		if err := proto.Unmarshal(raw, m.ProtoReflect().New().Interface()); err != nil {
 			return 0
 		}
 	}

@@ -29,6 +29,8 @@ type plan struct {
 	Spawns   int           // spawns and stops in a batch
 	Fan      int           // actors of the fan-out
 	Idle     int           // idle actors
+	Entities int           // entities of a cluster
+	Topic    int           // subscribers per node of a cluster's large topic
 	Parked   int           // goroutines that wait, beside what is measured
 	Profile  string        // where CPU profiles of remote measurements go, "" for none
 }
@@ -38,6 +40,7 @@ func defaultPlan() plan {
 	return plan{
 		For: time.Second, Patience: 30 * time.Second,
 		Tell: 100_000, Rounds: 2_000, Asks: 200, Spawns: 100, Fan: 10_000, Idle: 1_000_000,
+		Entities: 10_000, Topic: 1_000,
 	}
 }
 
@@ -50,6 +53,8 @@ type result struct {
 	P50, P99              float64 // µs, of asks
 	NearAllocs, FarAllocs float64
 	NearCPU, FarCPU       float64 // ns
+
+	Cluster clusterResult `json:",omitzero"`
 }
 
 // workloads are the lines of the tables in their order.

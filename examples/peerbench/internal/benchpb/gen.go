@@ -1,4 +1,4 @@
-// Package benchpb is the message of the remote lines of peerbench.
+// Package benchpb has the protobuf messages of peerbench.
 package benchpb
 
 //go:generate ../../../../.ci/protoc pando/examples/peerbench
