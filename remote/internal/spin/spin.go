@@ -118,6 +118,7 @@ func (c *spinner) spin(b []byte, start time.Time) (n int, err error) {
 		n, err = c.TryRead(b)
 		// The check waits a little, because the peer may since have moved to another processor.
 		if n == 0 && time.Since(start) >= c.timeout/4 && c.sharesCPU() {
+			c.slow++ // on a busy machine this recurs, and the reader must give up
 			break
 		}
 	}

@@ -239,3 +239,20 @@ func TestReaderGivesUpEarlyOnSendersCPU(t *testing.T) {
 		}
 	})
 }
+
+// TestReaderStopsSpinningOnBusyMachine: there, both sides keep sharing a processor.
+func TestReaderStopsSpinningOnBusyMachine(t *testing.T) {
+	withProcessors(t, 2, func(t *testing.T) {
+		l := &link{trip: 90 * time.Microsecond}
+		c := New(l, nil).(*spinner)
+		c.sharesCPU = func() bool { return true }
+		for begun := time.Now(); time.Since(begun) < time.Second; {
+			if _, err := (expecting{c}).Read(make([]byte, 1)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := l.spun.Seconds(); got > 0.025 {
+			t.Errorf("it spins for %.3f of the time, want 0.025 at most", got)
+		}
+	})
+}
