@@ -58,9 +58,9 @@ type spinner struct {
 	sharesCPU func() bool   // reports whether the peer last sent from the caller's processor
 	timeout   time.Duration // of the next spin
 	expected  bool
-	streak    int   // expected messages in a row that have come within the limit, up to minStreak
-	period    int64 // the period of the last expected message, counted from 1970
-	slow      int   // slow messages less quick ones in that period, not below 0
+	streak    int     // expected messages in a row that have come within the limit, up to minStreak
+	period    int64   // the period of the last expected message, counted from 1970
+	slow      float64 // slow messages less quick ones in that period, not below 0
 }
 
 // New wraps conn so that reads can spin. It returns conn itself if that is not a socket. plain is the
@@ -118,7 +118,9 @@ func (c *spinner) spin(b []byte, start time.Time) (n int, err error) {
 		n, err = c.TryRead(b)
 		// The check waits a little, because the peer may since have moved to another processor.
 		if n == 0 && time.Since(start) >= c.timeout/4 && c.sharesCPU() {
-			c.slow++ // on a busy machine this recurs, and the reader must give up
+			// On a busy machine this recurs, and the reader must give up. On an idle one it must outlast
+			// the time that the kernel needs to separate the threads, so only the time spent counts.
+			c.slow += float64(time.Since(start)) / float64(limit)
 			break
 		}
 	}

@@ -256,3 +256,22 @@ func TestReaderStopsSpinningOnBusyMachine(t *testing.T) {
 		}
 	})
 }
+
+// TestReaderKeepsSpinningAfterBrieflySharingCPU: the kernel takes a while to separate two threads,
+// even on an idle machine.
+func TestReaderKeepsSpinningAfterBrieflySharingCPU(t *testing.T) {
+	withProcessors(t, 2, func(t *testing.T) {
+		l := &link{trip: 40 * time.Microsecond}
+		c := New(l, nil).(*spinner)
+		for i := range 551 {
+			c.sharesCPU = func() bool { return i >= 500 && i < 550 }
+			l.spun = 0
+			if _, err := (expecting{c}).Read(make([]byte, 1)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if l.spun != l.trip {
+			t.Errorf("it spun for %v, want %v", l.spun, l.trip)
+		}
+	})
+}
