@@ -90,3 +90,21 @@ func TestBarrierGivesUp(t *testing.T) {
 		a.wantBarrier("refused connection", 0, false)
 	})
 }
+
+// The marker of the first barrier is still unacknowledged, but does not follow the later message.
+func TestBarrierWaitsForMessagesBehindAnEarlierBarrier(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		const latency = 100 * time.Millisecond
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		a.tell(b.pid("box/1"), "connect")
+		a.wantBarrier("fast link", 0, true)
+		c.Slow("a:1", "b:1", latency)
+		a.tell(b.pid("box/1"), "first")
+		go a.passBarrier()
+		time.Sleep(latency / 2)
+		a.tell(b.pid("box/1"), "second")
+		if _, ok := a.passBarrier(); !ok || len(b.mails()) != 3 {
+			t.Errorf("the second barrier returned %v after %d messages, want true after 3", ok, len(b.mails()))
+		}
+	})
+}
