@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
@@ -82,6 +84,21 @@ func TestGroupForwardsOnceWhenSubscriberIsGone(t *testing.T) {
 		time.Sleep(time.Second)
 		if got := lost(k) - before; got != messages {
 			k.T.Errorf("after both have gone %d of %d messages are dead letters", got, messages)
+		}
+	})
+}
+
+// Two nodes that each see a member only on the other one would otherwise pass a message back and forth.
+func TestGroupDoesNotForwardTwice(t *testing.T) {
+	clustertest.Run(t, 2, hosts, func(k *clustertest.Kit) {
+		worker := listen(k, 2)
+		must(k, news.Subscribe(k.Node(2), worker.ref, pubsub.InGroup("g")))
+		members(k, 1, 1, 2)
+		k.Node(1).System().Deliver("$topic/0/g/news/", nil, wrapperspb.String("direct"))
+		k.Node(1).System().Deliver("$topic/1/g/news/", nil, wrapperspb.String("forwarded"))
+		wantHeard(k, "direct", worker)
+		if got := lost(k); got != 1 {
+			k.T.Errorf("got %d dead letters, want 1", got)
 		}
 	})
 }

@@ -209,6 +209,20 @@ func TestFullQueueDropsOnlyItsOwnMessages(t *testing.T) {
 	})
 }
 
+func TestDeliveredMessagesFreeTheirQueueSpace(t *testing.T) {
+	clustertest.Run(t, 1, hosts, func(k *clustertest.Kit) {
+		const messages = 80 // 320 MiB, which is more than the queues of a node may hold
+		r, large := record(k, 1, pubsub.NewTopic[[]byte]("blobs")), make([]byte, 4<<20)
+		for range messages {
+			k.Node(1).System().Deliver("$topic/1//blobs/", nil, large)
+			time.Sleep(time.Millisecond)
+		}
+		if got := len(r.messages()); got != messages {
+			k.T.Errorf("got %d messages, want %d", got, messages)
+		}
+	})
+}
+
 // counted counts how often it is decoded.
 type counted struct{}
 

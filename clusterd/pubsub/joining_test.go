@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/remote"
 )
@@ -51,6 +52,20 @@ func TestPublishWhileJoining(t *testing.T) {
 		wantHeard(k, "first second ready", plain, worker, local)
 		wantHeard(k, "first second", localWorker)
 		wantHeard(k, "ready", spare)
+	})
+}
+
+func TestSentPublicationsDoNotDelayBarriers(t *testing.T) {
+	clustertest.Run(t, 2, hosts, func(k *clustertest.Kit) {
+		l := listen(k, 1)
+		must(k, news.Subscribe(k.Node(1), l.ref))
+		i := beginDistant(k)
+		publish(k, i, "buffered")
+		wantHeard(k, "buffered", l)
+		began := time.Now()
+		if ok := barrier.Wait(k.T.Context(), k.Node(i).System()); !ok || time.Since(began) > 0 {
+			k.T.Errorf("the barrier returned %t after %v, want true immediately", ok, time.Since(began))
+		}
 	})
 }
 
