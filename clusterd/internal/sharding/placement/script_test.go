@@ -346,6 +346,26 @@ func TestHandOffOfRemovedNodeIsVoid(t *testing.T) {
 	l.want("the late hand-off arrived", slot, "z")
 }
 
+func TestIncompleteHandOffOfRemovedNodeFreesItsBytes(t *testing.T) {
+	l := newLab(t, "x", "y", "z")
+	y := l.machines["y"]
+	y.cfg.Limit = 100
+	firstPart := func(from string, id uint64, size int) error {
+		part := Part{ID: id, Kind: "room", Epoch: issueEpoch(y.view.Number) + 1, Slots: slots.SetOf(uint16(id)), Count: 2, Data: make([]byte, size)}
+		return y.handlePart(l.now, labNode(from), part)
+	}
+	l.enter("y", 1, "z", "x", "y")
+	if err := firstPart("x", 1, 100); err != nil {
+		t.Fatal(err)
+	}
+	l.enter("y", 2, "z", "y")
+	for i, want := range []error{nil, nil, ErrLimit} {
+		if err := firstPart("z", uint64(2+i), 50); err != want {
+			t.Errorf("hand-off %d of half the limit: got %v, want %v", i+1, err, want)
+		}
+	}
+}
+
 // Without the plan of its view a node keeps what it has: nothing moves by the
 // plan of an older view, nor by a plan of who is not the coordinator.
 func TestNothingMovesWithoutThePlan(t *testing.T) {

@@ -266,6 +266,41 @@ func TestOrderWhenASlotPassesThrough(t *testing.T) {
 	})
 }
 
+// A marker may wait behind a long queue for longer than flushWindow.
+func TestSweepKeepsAnAwaitedMarker(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAlone(t, Options{}, 0)
+		first, last := member.Node{Address: "first:1", UID: 2}, member.Node{Address: "last:1", UID: 3}
+		host := placement.Member{Node: last, Status: member.Up, Kinds: []string{"counter"}}
+		a.SetView(&View{View: placement.View{Members: []placement.Member{{Node: first}, host}}})
+		var sent []string
+		a.sys.Proto().ProcessRegistry.RegisterAddressResolver(func(to *pa.PID) (pa.Process, bool) {
+			return ProcessFunc(func(_ string, msg any) {
+				if !isFlush(msg) {
+					sent = append(sent, to.Address)
+				}
+			}), true
+		})
+		a.Apply(placement.Drop{Kind: "counter", Slots: slots.All()})
+		for i, home := range []member.Node{first, last} {
+			a.Apply(placement.Route{Kind: "counter", Slots: slots.All(), To: home, Epoch: placement.Epoch(2 + i)})
+			a.tell(7)
+		}
+		movedAt := time.Now()
+		for _, step := range []struct {
+			after time.Duration
+			want  string
+		}{{flushWindow, "[first:1]"}, {flushTimeout, "[first:1 last:1]"}} {
+			time.Sleep(time.Until(movedAt.Add(step.after)))
+			a.Sweep(time.Now())
+			synctest.Wait()
+			if got := fmt.Sprint(sent); got != step.want {
+				t.Errorf("after %v, messages went to %s, want %s", step.after, got, step.want)
+			}
+		}
+	})
+}
+
 // TestExpiredMessagesAreFreed: the queue of an entity outlives what expired in it during a pause.
 func TestExpiredMessagesAreFreed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
