@@ -116,3 +116,70 @@ func TestStoresWithoutReplicasAreForgotten(t *testing.T) {
 		t.Errorf("got %d missing hosts and %d disks, and store 1 missing since %v; want at most 3, and %v", len(p.goneSince), len(p.disks), p.goneSince[1], now)
 	}
 }
+
+// wantPlacement checks the next plan for the only shard.
+func wantPlacement(t *testing.T, when string, p *Planner, now time.Time, s Situation, primary uint64, members ...uint64) {
+	t.Helper()
+	plan, _ := p.Next(now, s)
+	if got := plan.Shards[0]; got.Primary != primary || !slices.Equal(got.Members, members) {
+		t.Errorf("%s: got primary %d of %v, want %d of %v", when, got.Primary, got.Members, primary, members)
+	}
+}
+
+// This node makes no plans until the host disappears, as if it became the coordinator only then.
+func TestRebuildCountsFromTheLastDisappearance(t *testing.T) {
+	const rebuild = time.Minute
+	p, now := New(Config{Replicas: 3, Rebuild: rebuild}), time.Unix(1, 0)
+	with, without := situationOf(1, []uint64{1, 2, 3}, 1, 2, 3, 4), situationOf(2, []uint64{1, 2, 3}, 1, 2, 4)
+	p.NoteHosts(now, with.Hosts, without.Hosts)
+	p.NoteHosts(now, without.Hosts, with.Hosts)
+	now = now.Add(time.Hour)
+	p.NoteHosts(now, with.Hosts, without.Hosts)
+	wantPlacement(t, "before Rebuild", p, now.Add(rebuild-time.Second), without, 1, 1, 2, 3)
+	wantPlacement(t, "after Rebuild", p, now.Add(rebuild), without, 1, 1, 2, 4)
+}
+
+func TestPinEndsWhenItsHostCannotLead(t *testing.T) {
+	p, now := New(Config{Replicas: 3}), time.Unix(1, 0)
+	s := situationOf(1, []uint64{1, 2, 3}, 1, 2, 3)
+	p.Pin(0, 3)
+	wantPlacement(t, "pinned", p, now, s, 3, 1, 2, 3)
+	s.Unfit = []uint64{3}
+	wantPlacement(t, "unfit", p, now, s, 1, 1, 2, 3)
+	s.Unfit = nil
+	wantPlacement(t, "fit again", p, now, s, 1, 1, 2, 3)
+}
+
+func TestSeparateSlowPeriodsDoNotAddUp(t *testing.T) {
+	p, start := New(Config{Replicas: 3}), time.Unix(1, 0)
+	s := situationOf(1, []uint64{1, 2, 3}, 1, 2, 3)
+	for _, step := range []struct {
+		at, latency time.Duration
+		primary     uint64
+	}{
+		{0, slowWrite, 1},
+		{time.Second, MinReportedLatency, 1},
+		{time.Minute, slowWrite, 1},
+		{time.Minute + slowFor, slowWrite, 2},
+	} {
+		now := start.Add(step.at)
+		p.RecordDisk(now, 1, DiskProblem{Slow: step.latency})
+		wantPlacement(t, fmt.Sprint("after ", step.at), p, now, s, step.primary, 1, 2, 3)
+	}
+}
+
+// leaving marks a host as leaving.
+func (s Situation) leaving(id uint64) Situation {
+	h := s.ByID[id]
+	h.Leaving, h.LeaveTime = true, time.Minute
+	s.ByID[id], s.Hosts[slices.Index(s.IDs(), id)] = h, h
+	return s
+}
+
+// Host 3 is missing and host 2 is leaving. Without the draining host, the shard would be left with two replicas.
+func TestDrainIsSuspendedIfAHandOffNeedsItsHost(t *testing.T) {
+	p, now := New(Config{Replicas: 3}), time.Unix(1, 0)
+	s := situationOf(1, []uint64{1, 2, 3}, 1, 2, 4, 5).leaving(2)
+	p.RecordDrain(s.ByID[5].Node, now.Add(time.Hour))
+	wantPlacement(t, "in the hand-off", p, now, s, 1, 1, 4, 5)
+}
