@@ -224,3 +224,30 @@ func TestLeaveContinuesWhenTheAwaitedMemberIsRemoved(t *testing.T) {
 		closeNode(k, 1)
 	})
 }
+
+func TestLeaveDoesNotWaitForEntitiesOfAnUnreachableMember(t *testing.T) {
+	const hang = 20 * time.Second
+	services := func(i int, savers clusterd.Service) []clusterd.Service {
+		if i == 4 {
+			return []clusterd.Service{savers}
+		}
+		return nil
+	}
+	runSavers(t, 4, services, func(*clusterd.Node, string) { time.Sleep(hang) }, func(k *clustertest.Kit) {
+		k.T.Cleanup(func() { time.Sleep(hang) })
+		var members []clusterd.Member
+		k.Node(3).OnLeave(clusterd.HandedOver, "record the members", func(context.Context) error {
+			members = k.Node(3).View().Members
+			return nil
+		})
+		go func() { _ = k.Node(4).Close() }()
+		time.Sleep(100 * time.Millisecond)
+		time.AfterFunc(time.Second, func() { k.Split([]int{1, 2, 3}, []int{4}) }) // node 3 waits for node 4 by then
+		closeNode(k, 3)
+		if len(members) != 4 || members[3].Reachable {
+			k.T.Errorf("node 3 continued its leave with the members %+v, want node 4 unreachable but not yet removed", members)
+		}
+		closeNode(k, 2)
+		closeNode(k, 1)
+	})
+}
