@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/pando-go/pando/actor"
 )
 
 // drainTime is longer than a message may wait for its entity, or a node may defer a warning.
@@ -18,16 +20,20 @@ type audit struct {
 	slowCodec atomic.Bool // new notes are slow to encode and decode
 
 	mu         sync.Mutex
-	number     int              // of the latest note or request
-	spectators map[string]bool  // the players whose subscriptions every node knows
-	latest     map[stream]int   // the highest number that has arrived
-	states     map[string]int64 // the count that each Mover must have
+	number     int                      // of the latest note or request
+	spectators map[string]bool          // the players whose subscriptions every node knows
+	latest     map[stream]int           // the highest number that has arrived
+	states     map[string]int64         // the count that each Mover must have
+	saved      map[string]savedCount    // by match
+	hosts      map[string]*actor.System // of the latest instance of each running entity
+	working    map[instance]int         // the number of calls of actor.Go that have not returned
 
 	// The rest describes the current operation.
 	exempt     exemptions
 	inTransit  map[delivery]time.Time // with the time of sending
 	arrived    map[delivery]bool
 	failedAsks []failedAsk
+	handled    map[request]bool
 	dropped    map[request]bool   // a shop has stopped before their callbacks
 	delegated  map[request]string // the address of the delegate
 	unreported map[string]int     // by address: discarded matches, less those in warnings
@@ -38,7 +44,10 @@ type audit struct {
 }
 
 func newAudit() *audit {
-	a := &audit{spectators: map[string]bool{}, latest: map[stream]int{}, states: map[string]int64{}}
+	a := &audit{
+		spectators: map[string]bool{}, latest: map[stream]int{}, states: map[string]int64{},
+		saved: map[string]savedCount{}, hosts: map[string]*actor.System{}, working: map[instance]int{},
+	}
 	a.reset()
 	return a
 }
@@ -49,7 +58,8 @@ func (a *audit) reset() (faults map[string][]string) {
 	defer a.mu.Unlock()
 	a.exempt, a.failedAsks, a.warnings = exemptions{}, nil, nil
 	a.inTransit, a.arrived = map[delivery]time.Time{}, map[delivery]bool{}
-	a.dropped, a.delegated, a.unreported = map[request]bool{}, map[request]string{}, map[string]int{}
+	a.handled, a.dropped = map[request]bool{}, map[request]bool{}
+	a.delegated, a.unreported = map[request]string{}, map[string]int{}
 
 	a.faultsMu.Lock()
 	defer a.faultsMu.Unlock()
@@ -84,5 +94,5 @@ func (a *audit) drained() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	maps.DeleteFunc(a.unreported, func(_ string, count int) bool { return count == 0 })
-	return len(a.inTransit) == 0 && len(a.unreported) == 0
+	return a.exempt.clusterStop || len(a.inTransit) == 0 && len(a.unreported) == 0
 }

@@ -35,6 +35,9 @@ func (r *routine) replaceClient(gateway int) {
 	r.audit.addSpectator(name)
 }
 
+// link is a client and a node that it may use as its gateway.
+type link struct{ client, address string }
+
 // dialer returns a client's dial function. Kit.Freeze cuts only the links between nodes.
 func (r *routine) dialer(name string) func(context.Context, string) (net.Conn, error) {
 	_, dial := r.ClientNetwork(name + ":1")
@@ -43,19 +46,25 @@ func (r *routine) dialer(name string) func(context.Context, string) (net.Conn, e
 		if err != nil {
 			return nil, err
 		}
-		return stallingConn{conn, func() bool { return r.paused.Load() == address }}, nil
+		r.dialed.Store(link{name, address}, true)
+		return stallingConn{conn, r, address}, nil
 	}
 }
 
-// stallingConn receives nothing while its gateway is paused.
+// stallingConn receives nothing while its gateway is paused, and late while there is a readDelay.
 type stallingConn struct {
 	net.Conn
-	paused func() bool
+	routine *routine
+	gateway string
 }
 
 func (c stallingConn) Read(b []byte) (int, error) {
+	began := time.Now()
 	n, err := c.Conn.Read(b)
-	for err == nil && c.paused() {
+	if time.Since(began) > 0 { // a backlog is read without delay, or it would grow without end
+		time.Sleep(time.Duration(c.routine.readDelay.Load()))
+	}
+	for err == nil && c.routine.paused.Load() == c.gateway {
 		time.Sleep(10 * time.Millisecond)
 	}
 	return n, err

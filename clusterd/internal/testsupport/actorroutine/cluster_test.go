@@ -1,10 +1,12 @@
 package actorroutine
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -41,6 +43,8 @@ type routine struct {
 	members   map[int]*player // by running node
 	clients   []*player       // oldest first
 	paused    atomic.Value    // the address of the paused node, if any
+	dialed    sync.Map        // each link for which there has been a connection
+	readDelay atomic.Int64    // how late the clients receive
 	processes int             // numbers the players
 	pace      time.Duration   // 0 while there is no load
 }
@@ -57,11 +61,12 @@ func (r *routine) configure(i int) clusterd.Config {
 		r.stores[i] = new(store.Memory)
 	}
 	backend := embedded.New(durable.Config{Store: r.stores[i], Shards: 4})
+	typed := entity.Host(backend, deposit.Handle(addCoins), saveRecord.Handle(setCount), loadRecord.Handle(getCount))
 	cfg := clusterd.Config{
 		Name: clusterName, Seeds: []string{}, FoundAlone: len(r.members) == 0, Expose: []string{"*"},
 		Logger:    r.logger(r.Address(i)),
 		Transport: remote.Config{Codecs: r.codecs()},
-		Services:  append(r.services(), client.Gateway(), entity.Host(backend, deposit.Handle(addCoins))),
+		Services:  append(r.services(), client.Gateway(), typed),
 	}
 	for _, seed := range r.running() {
 		cfg.Seeds = append(cfg.Seeds, r.Address(seed))
@@ -85,6 +90,7 @@ func (r *routine) close() {
 	for _, p := range r.clients {
 		r.check(p.client.Close())
 	}
+	r.clients = nil
 }
 
 func (r *routine) add() {
@@ -124,22 +130,33 @@ func (r *routine) enlist(i int) {
 
 // stop does what SIGTERM does.
 func (r *routine) stop(i int) {
+	r.prepareLeave(i)()
+	if len(r.members) > 0 {
+		r.settle()
+	}
+}
+
+// prepareLeave stops a node's player, and returns a function with which any goroutine can stop the node.
+func (r *routine) prepareLeave(i int) (leave func()) {
 	p := r.members[i]
 	p.stop()
 	delete(r.members, i)
 	r.logf("stop node %d", i)
 	r.audit.expectLeave(p.name, r.Address(i))
-	if err := p.node.Close(); err != nil {
-		r.T.Fatalf("node %d has not left gracefully: %v", i, err)
+	return func() {
+		began := time.Now()
+		if err := errors.Join(p.node.Close(), p.node.Err()); err != nil {
+			r.T.Errorf("node %d has not left gracefully, after %v: %v", i, time.Since(began), err)
+		}
+		r.logf("node %d has left", i)
 	}
-	r.settle()
 }
 
 // pause freezes a node while wait runs.
 func (r *routine) pause(i int, wait func()) {
 	p, uid := r.members[i], r.Node(i).Self().UID
 	r.logf("pause node %d", i)
-	r.audit.expectFailure(append(r.entitiesOn(i), p.name))
+	r.audit.expectFailure(p.sys, append(r.entitiesOn(i), p.name))
 	r.Freeze(i)
 	r.paused.Store(r.Address(i))
 	wait()
@@ -243,6 +260,8 @@ func (r *routine) shuffled() []int {
 func (r *routine) others(node int) []int {
 	return slices.DeleteFunc(r.shuffled(), func(i int) bool { return i == node })
 }
+
+func (r *routine) oneIn(n int) bool { return r.rnd.IntN(n) == 0 }
 
 func (r *routine) between(least, most time.Duration) time.Duration {
 	return (least + time.Duration(r.rnd.Int64N(int64(most-least)))).Truncate(time.Millisecond)

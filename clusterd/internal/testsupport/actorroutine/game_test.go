@@ -2,6 +2,7 @@ package actorroutine
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -16,6 +17,7 @@ import (
 const (
 	entitiesPerKind = 12
 	workTime        = 400 * time.Millisecond // of a shop's background work
+	cleanupTime     = 50 * time.Millisecond  // of canceled work
 	askTimeout      = 20 * time.Second
 )
 
@@ -37,27 +39,34 @@ type game struct {
 	audit                      *audit
 	rooms, matches, scoreboard actor.Kind[note]
 	shops                      actor.Kind[request]
+	slowStop                   atomic.Pointer[slowStop] // nil if there is none
+}
+
+// slowStop is the additional time that the entities of one node need to stop.
+type slowStop struct {
+	node  *actor.System
+	takes time.Duration
 }
 
 func newGame(plain bool) *game {
 	g := &game{plain: plain, audit: newAudit()}
 	g.rooms = actor.NewKind("room", func(id string) actor.Behavior[note] {
 		if plain {
-			return &plainRoom{game: g, name: entityName("room", id)}
+			return &plainRoom{named: g.named("room", id)}
 		}
 		return &room{movingCounter{g.newCounter("room", id)}}
 	})
 	g.matches = actor.NewKind(matchKind, func(id string) actor.Behavior[note] {
-		return &match{g.newCounter(matchKind, id)}
+		return &match{counter: g.newCounter(matchKind, id)}
 	})
 	g.scoreboard = actor.NewKind("scoreboard", func(id string) actor.Behavior[note] {
 		if plain {
-			return &plainCounter{game: g, name: entityName("scoreboard", id)}
+			return &plainCounter{named: g.named("scoreboard", id)}
 		}
-		return &movingCounter{g.newCounter("scoreboard", id)}
+		return &scoreboard{movingCounter{g.newCounter("scoreboard", id)}}
 	})
-	g.shops = actor.NewKind(shopKind, func(string) actor.Behavior[request] {
-		return &shop{audit: g.audit, waiting: map[request]bool{}}
+	g.shops = actor.NewKind(shopKind, func(id string) actor.Behavior[request] {
+		return &shop{named: g.named(shopKind, id), waiting: map[request]bool{}}
 	})
 	return g
 }
@@ -75,7 +84,7 @@ func (g *game) services() []clusterd.Service {
 }
 
 func (g *game) publish(n *clusterd.Node, topic pubsub.Topic[note], m note) {
-	if err := topic.Publish(n, m); err != nil {
+	if err := topic.Publish(n, m); err != nil && !g.audit.hasCrashed(n.System()) {
 		g.audit.fail("failed publications", "%s: %v", m.From, err)
 	}
 }
@@ -89,28 +98,62 @@ func (g *game) report(sys *actor.System, room string, scoreboard actor.Ref[note]
 // entityName is the name of an entity in the audit.
 func entityName(kind, id string) string { return kind + "/" + id }
 
+// named is the part that the behaviors of all entities share.
+type named struct {
+	*game
+	name string
+}
+
+func (g *game) named(kind, id string) named { return named{g, entityName(kind, id)} }
+
+func (b named) on(sys *actor.System) instance { return instance{b.name, sys} }
+
+func (b named) stopped(sys *actor.System, cause error) {
+	if cause == nil {
+		b.delayStop(sys)
+	}
+	b.audit.stop(b.on(sys), cause)
+}
+
+func (b named) delayStop(sys *actor.System) {
+	if slow := b.slowStop.Load(); slow != nil && slow.node == sys {
+		time.Sleep(slow.takes)
+	}
+}
+
+// work returns work for actor.Go that needs some time to return if it is canceled.
+func (b named) work(sys *actor.System, takes time.Duration) func(context.Context) (any, error) {
+	return b.audit.track(b.on(sys), func(ctx context.Context) {
+		if !sleep(ctx, takes) {
+			time.Sleep(cleanupTime)
+			b.delayStop(sys)
+		}
+	})
+}
+
+// runLoop keeps work running for as long as the entity does.
+func (b named) runLoop(c *actor.Context[note]) {
+	actor.Go(c, b.work(c.System(), time.Hour), func(any, error) note {
+		b.runLoop(c)
+		return c.None()
+	})
+}
+
 // counter is an entity whose state is the number of notes that it has received.
 type counter struct {
-	*game
-	name  string
+	named
 	count int64
 }
 
 func (g *game) newCounter(kind, id string) counter {
-	return counter{game: g, name: entityName(kind, id)}
+	return counter{named: g.named(kind, id)}
 }
 
-func (b *counter) Receive(_ *actor.Context[note], m note) error {
+func (b *counter) Receive(c *actor.Context[note], m note) error {
+	b.audit.checkRunning(b.on(c.System()))
 	b.count++
 	b.audit.receive(b.name, m)
 	return nil
-}
-
-// match loses its state when it moves.
-type match struct{ counter }
-
-func (b *match) Stopped(c *actor.Context[note], _ error) {
-	b.audit.discard(b.name, c.System().Address())
 }
 
 // movingCounter keeps its state when it moves.
@@ -128,16 +171,31 @@ func (b *movingCounter) Restore(m proto.Message) error {
 	return nil
 }
 
+// scoreboard is a singleton with a background loop.
+type scoreboard struct{ movingCounter }
+
+func (b *scoreboard) Started(c *actor.Context[note]) error {
+	b.audit.start(b.on(c.System()))
+	b.runLoop(c)
+	return nil
+}
+
+func (b *scoreboard) Stopped(c *actor.Context[note], cause error) { b.stopped(c.System(), cause) }
+
 // room is a sender that moves. It sends to a plain actor, to another moving entity and to a topic.
 type room struct{ movingCounter }
 
 // Started and Stopped send as close to a move as possible.
 func (b *room) Started(c *actor.Context[note]) error {
+	b.audit.start(b.on(c.System()))
 	b.announce(c.System())
 	return nil
 }
 
-func (b *room) Stopped(c *actor.Context[note], _ error) { b.announce(c.System()) }
+func (b *room) Stopped(c *actor.Context[note], cause error) {
+	b.stopped(c.System(), cause)
+	b.announce(c.System())
+}
 
 func (b *room) Receive(c *actor.Context[note], m note) error {
 	if m.ReplyTo != "" {
@@ -149,73 +207,6 @@ func (b *room) Receive(c *actor.Context[note], m note) error {
 
 func (b *room) announce(sys *actor.System) {
 	b.report(sys, b.name, b.scoreboard.Ref(sys, sharding.SingletonID))
-}
-
-var errRequested = &actor.Failure{Code: "requested", Text: "the entity fails on request"}
-
-// shop answers most requests after its handler has returned.
-type shop struct {
-	audit   *audit
-	waiting map[request]bool // the requests whose callbacks have not run
-}
-
-func (b *shop) Receive(c *actor.Context[request], m request) error {
-	switch m.Method {
-	case inHandler:
-		c.Reply(m.reply())
-	case withGo:
-		actor.Go(c, work, b.callback(c, m))
-	case withAskThen:
-		actor.AskThen(c, refAt[request](c.System(), c.System().Address(), "clerks").With(m), askTimeout, b.callback(c, m))
-	case byDelegate:
-		refAt[delegation](c.System(), c.System().Address(), "delegate").Tell(delegation{m, c.Replier()})
-		b.audit.delegate(m, c.System().Address())
-	case byFailing:
-		return errRequested
-	}
-	return nil
-}
-
-// callback returns a function that replies to the current request.
-func (b *shop) callback(c *actor.Context[request], m request) func(any, error) request {
-	caller := c.Replier()
-	b.waiting[m] = true
-	return func(any, error) request {
-		delete(b.waiting, m)
-		caller.Reply(m.reply())
-		return c.None()
-	}
-}
-
-func (b *shop) Stopped(*actor.Context[request], error) {
-	for m := range b.waiting {
-		b.audit.dropCallback(m)
-	}
-}
-
-func work(ctx context.Context) (any, error) {
-	sleep(ctx, workTime)
-	return nil, ctx.Err()
-}
-
-// delegation hands a caller to a plain actor, which outlives the shop.
-type delegation struct {
-	request request
-	caller  actor.Replier
-}
-
-func (d delegation) replyLater() {
-	time.AfterFunc(workTime, func() { d.caller.Reply(d.request.reply()) })
-}
-
-// staff is a service that starts a node's plain actors before any shop can need them.
-type staff struct{}
-
-func (staff) Install(n *clusterd.Node) error {
-	clerk := handler(func(c *actor.Context[request], m request) { delegation{m, c.Replier()}.replyLater() })
-	must(actor.Pool(n.System(), "clerks", 2, clerk, actor.RoundRobin[request]))
-	must(actor.Spawn(n.System(), "delegate", handler(func(_ *actor.Context[delegation], m delegation) { m.replyLater() })))
-	return nil
 }
 
 // handler returns a stateless behavior that never fails.

@@ -40,6 +40,8 @@ func (a *audit) warn(address, line string) {
 	defer a.mu.Unlock()
 	switch discarded := discardWarning.FindStringSubmatch(line); {
 	case strings.Contains(line, errRequested.Text): // a player has asked for it
+	case strings.Contains(line, `msg="leave hooks timed out"`) && strings.Contains(line, "tasks="+slowHook):
+	case a.exempt.clusterStop && (discarded != nil || strings.Contains(line, "too few replicas")):
 	case discarded == nil:
 		a.warnings = append(a.warnings, line)
 	case discarded[1] == matchKind:
@@ -63,7 +65,7 @@ func (a *audit) checkWarnings() {
 		return
 	}
 	for address, count := range a.unreported {
-		if count != 0 {
+		if count != 0 && !a.exempt.clusterStop {
 			a.fail("wrong reports of discarded states", "%s has discarded %d more matches than it has logged", address, count)
 		}
 	}

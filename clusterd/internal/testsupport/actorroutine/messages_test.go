@@ -41,7 +41,8 @@ const (
 type request struct {
 	Number  int
 	Method  method
-	Numeric bool // the reply is a built-in number, and not the request itself
+	Takes   time.Duration // the time of the work, unless the handler replies
+	Numeric bool          // the reply is a built-in number, and not the request itself
 }
 
 // reply returns the only correct reply. The numbers would not survive a conversion to another type.
@@ -58,6 +59,8 @@ type method string
 const (
 	inHandler   method = "Reply"
 	withGo      method = "Go"
+	withTwoGos  method = "Go twice"    // the first callback starts the second half of the work
+	fromGo      method = "Reply in Go" // the work ignores its context, and replies itself
 	withAskThen method = "AskThen"
 	byDelegate  method = "delegate" // another actor gets the Replier
 	byFailing   method = "fail"     // the shop restarts

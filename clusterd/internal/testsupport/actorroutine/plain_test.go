@@ -13,11 +13,19 @@ const failEvery = 50
 // plainCounter is the movingCounter of the plain game.
 type plainCounter struct {
 	sharding.Movable[int64]
-	*game
-	name string
+	named
 }
 
-func (b *plainCounter) Receive(_ *actor.Context[note], m note) error {
+func (b *plainCounter) Started(c *actor.Context[note]) error {
+	b.audit.start(b.on(c.System()))
+	b.runLoop(c)
+	return nil
+}
+
+func (b *plainCounter) Stopped(c *actor.Context[note], cause error) { b.stopped(c.System(), cause) }
+
+func (b *plainCounter) Receive(c *actor.Context[note], m note) error {
+	b.audit.checkRunning(b.on(c.System()))
 	b.audit.checkState(b.name, b.State)
 	b.State++
 	b.audit.receive(b.name, m)
@@ -28,8 +36,7 @@ func (b *plainCounter) Receive(_ *actor.Context[note], m note) error {
 // note if one of them has not survived a move.
 type plainRoom struct {
 	sharding.Movable[roomState]
-	*game
-	name string
+	named
 }
 
 type roomState struct {
@@ -39,6 +46,7 @@ type roomState struct {
 }
 
 func (b *plainRoom) Started(c *actor.Context[note]) error {
+	b.audit.start(b.on(c.System()))
 	if b.State.Count == 0 {
 		b.State.Scoreboard = b.scoreboard.Ref(c.System(), sharding.SingletonID)
 		b.State.Members = map[string]actor.Ref[note]{}
@@ -47,11 +55,13 @@ func (b *plainRoom) Started(c *actor.Context[note]) error {
 	return nil
 }
 
-func (b *plainRoom) Stopped(c *actor.Context[note], _ error) {
+func (b *plainRoom) Stopped(c *actor.Context[note], cause error) {
+	b.stopped(c.System(), cause)
 	b.report(c.System(), b.name, b.State.Scoreboard)
 }
 
 func (b *plainRoom) Receive(c *actor.Context[note], m note) error {
+	b.audit.checkRunning(b.on(c.System()))
 	b.audit.checkAuthor(c.System(), b.name, m)
 	if m.Signed {
 		b.State.Members[m.From] = m.Author

@@ -81,10 +81,10 @@ func (p *player) takeTurn() {
 			p.tellMatch(id)
 		}
 	case n == 1:
-		p.ask(id, byFailing)
+		p.ask(id, byFailing, 0)
 	case n < 40:
-		methods := []method{inHandler, withGo, withAskThen, byDelegate}
-		p.ask(id, methods[n%len(methods)])
+		methods := []method{inHandler, withGo, withTwoGos, fromGo, withAskThen, byDelegate}
+		p.ask(id, methods[n%len(methods)], workTime)
 	default:
 		p.tellMatch(id)
 	}
@@ -124,8 +124,8 @@ func (p *player) sendToSpectators() {
 	}
 }
 
-func (p *player) ask(id string, how method) {
-	m := p.audit.newRequest(how, p.plain)
+func (p *player) ask(id string, how method, takes time.Duration) {
+	m := p.audit.newRequest(how, takes, p.plain)
 	p.active.Go(func() {
 		reply, err := actor.Ask[any](context.Background(), p.shops.Ref(p.sys, id).With(m).Within(askTimeout))
 		if err == nil && reply != m.reply() {

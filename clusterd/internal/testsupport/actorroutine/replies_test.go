@@ -2,6 +2,7 @@ package actorroutine
 
 import (
 	"errors"
+	"time"
 
 	"github.com/pando-go/pando/actor"
 )
@@ -12,11 +13,21 @@ type failedAsk struct {
 	err          error
 }
 
-func (a *audit) newRequest(how method, numeric bool) request {
+func (a *audit) newRequest(how method, takes time.Duration, numeric bool) request {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.number++
-	return request{a.number, how, numeric}
+	return request{a.number, how, takes, numeric}
+}
+
+func (a *audit) handle(in instance, m request) {
+	a.checkRunning(in)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.handled[m] {
+		a.fail("duplicate requests", "%s %v: %v", clock(time.Now()), in, m)
+	}
+	a.handled[m] = true
 }
 
 func (a *audit) dropCallback(m request) {
@@ -42,7 +53,8 @@ func (a *audit) checkAsks() {
 	defer a.mu.Unlock()
 	for _, f := range a.failedAsks {
 		if !a.mayFail(f) {
-			a.fail("failed asks", "%s, request %v, callback dropped: %t: %v", f.caller, f.request, a.dropped[f.request], f.err)
+			a.fail("failed asks", "%s to %s, request %v, handled: %t, callback dropped: %t: %v",
+				f.caller, f.shop, f.request, a.handled[f.request], a.dropped[f.request], f.err)
 		}
 	}
 }
@@ -50,12 +62,22 @@ func (a *audit) checkAsks() {
 // mayFail reports whether an ask was allowed to end with its error. It requires a.mu.
 func (a *audit) mayFail(f failedAsk) bool {
 	switch {
-	case a.exempt.affects(f.caller), a.exempt.affects(f.shop):
+	case a.exempt.crash && a.exempt.affects(f.caller) && !isClient(f.caller):
+		return true // a real caller would be gone
+	case a.handled[f.request] && promisesSafeRetry(f.err):
+		return false
+	case a.exempt.affects(f.caller), a.exempt.affects(f.shop) && !a.exempt.crash:
+		return true
+	case a.exempt.affects(f.shop):
+		return !errors.Is(f.err, actor.ErrTimeout) // the node's removal must end the ask
+	case isClient(f.caller) && len(a.exempt.left) > 0 && f.request.Takes > workTime:
+		return true // a leaving gateway waits only for a limited time
+	case a.exempt.usesFullLink(stream{from: f.caller, to: f.shop}):
 		return true
 	case a.dropped[f.request]:
-		return errors.Is(f.err, actor.ErrAnswerLost) && !promisesSafeRetry(f.err)
+		return errors.Is(f.err, actor.ErrAnswerLost)
 	case a.exempt.hasLeft(a.delegated[f.request]): // a plain actor ends with its node
-		return !promisesSafeRetry(f.err)
+		return errors.Is(f.err, actor.ErrNodeRemoved)
 	default:
 		failure, ok := errors.AsType[*actor.Failure](f.err)
 		return ok && failure.Code == errRequested.Code && f.request.Method == byFailing

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
@@ -18,10 +19,11 @@ var (
 	nodeLogs = flag.Bool("logs", false, "print the logs of the nodes and clients")
 )
 
-// These are the mean intervals between the turns of a player. Long operations are calm, to save CPU time.
+// These are the mean intervals between the turns of a player. Long operations have less load, to save CPU time.
 const (
-	brisk = 60 * time.Millisecond
-	calm  = 500 * time.Millisecond
+	brisk  = 60 * time.Millisecond
+	steady = 150 * time.Millisecond
+	calm   = 500 * time.Millisecond
 )
 
 // operation begins and ends with a healthy cluster. Its subject is a random node, which has a slow link
@@ -35,8 +37,9 @@ type operation struct {
 // operations are what happens to a cluster in every seed.
 var operations = []operation{
 	{"join", brisk, func(r *routine, _ int) { r.add() }},
-	{"leave", brisk, (*routine).stop},
+	{"leave", steady, (*routine).slowLeave},
 	{"rolling restart", brisk, (*routine).rollingRestart},
+	{"crash", steady, (*routine).crash},
 	{"rejoin", calm, (*routine).rejoin},
 	{"stall", brisk, (*routine).stall},
 	{"uneven load", calm, (*routine).unevenLoad},
@@ -52,10 +55,14 @@ var operations = []operation{
 //   - Messages from one sender to one receiver arrive once and in order, while either of them moves and
 //     while a client switches gateways.
 //   - A Mover keeps its state. Other entities lose theirs only in a join or leave, which logs their number.
+//   - A save from Stopped succeeds, even when the cluster stops, and the next instance loads it.
+//   - An entity has one instance, which starts after the background work of the previous one has returned.
 //   - A ref in a message or in a moving state arrives ready to use.
 //   - An ask gets its reply. If a move or restart drops its callback, it fails with ErrAnswerLost instead.
 //   - A burst or flood does not delay typed calls, Listen or replies, and a growing mailbox is reported.
-//   - A node leaves gracefully, and a healthy cluster logs no other warnings.
+//   - A node leaves gracefully, however many of its waits are long. A healthy cluster logs no other warnings.
+//   - A crash affects only the node's own entities and clients. It duplicates nothing, reorders only their
+//     messages, and leaves no other caller waiting.
 //
 // Type exemptions has the cases in which Pando promises less.
 func TestRoutine(t *testing.T) {
@@ -69,6 +76,7 @@ func TestRoutine(t *testing.T) {
 					r.play(operations[i])
 				}
 				r.play(operation{"no change", calm, func(*routine, int) {}}) // finds lasting damage from the last one
+				r.stopCluster()
 			})
 		})
 	}
@@ -86,10 +94,42 @@ func (r *routine) play(op operation) {
 	time.Sleep(r.between(transitTime/2, transitTime))
 	op.run(r, subject)
 	r.stopLoad()
+	r.conclude(op.name)
+}
 
+func (r *routine) conclude(operation string) {
 	for _, fault := range r.audit.conclude() {
-		r.T.Errorf("%s: %s", op.name, fault)
+		r.T.Errorf("%s: %s", operation, fault)
 	}
+}
+
+// stopCluster ends the game in one of three ways. The matches must be able to save in each.
+func (r *routine) stopCluster() {
+	r.close()
+	r.audit.expectClusterStop()
+	how := []string{"shutdown", "stop of all nodes together", "stop of all nodes in turn"}[r.rnd.IntN(3)]
+	r.logf("%s", how)
+	nodes := r.shuffled()
+	switch how {
+	case "shutdown":
+		r.check(r.Node(nodes[0]).Shutdown(r.T.Context()))
+	case "stop of all nodes together":
+		var leaves sync.WaitGroup
+		for _, i := range nodes {
+			leaves.Go(r.prepareLeave(i))
+		}
+		leaves.Wait()
+	default:
+		for _, i := range nodes {
+			r.stop(i)
+		}
+	}
+	for _, i := range nodes {
+		<-r.Node(i).Done()
+		r.check(r.Node(i).Err())
+	}
+	r.audit.checkAllStopped()
+	r.conclude(how)
 }
 
 func (r *routine) rollingRestart(int) {
