@@ -146,6 +146,18 @@ func TestLatePublicationsOfStalledGatewayAreDropped(t *testing.T) {
 	})
 }
 
+// The gateway replies to pings before it has joined again, but holds the publications until then.
+func TestLatePublicationsOfRestartedGatewayAreDropped(t *testing.T) {
+	runNumbered(t, func(n *numbered) {
+		var publisher sync.WaitGroup
+		publisher.Go(func() { sendNumbers(1000, 10*time.Millisecond, n.publish) })
+		time.Sleep(100 * time.Millisecond)
+		n.Restart(3)
+		publisher.Wait()
+		n.wantInOrder(800)
+	})
+}
+
 func TestTellsOfStalledGatewayArriveLate(t *testing.T) {
 	runNumbered(t, func(n *numbered) {
 		time.AfterFunc(500*time.Millisecond, n.stall)

@@ -40,6 +40,9 @@ func (c *Client) avoidLeavingGateway(ctx context.Context, answer pingReply) {
 	before := c.gateway.Load().Address
 	keep, letGo := context.WithTimeout(ctx, maxReplyWait)
 	c.parting.Go(func() { c.keepFromLeaving(keep, before) })
+	if answer.Apart { // it may be joining, and then holds publications for longer than its barrier waits
+		c.stamp.Failovers++
+	}
 	c.reroute(ctx, others, answer.CanFlush)
 	c.moveSubscriptions(ctx, before, ping{Whole: true})
 	replied := c.trackAsks(before)
