@@ -38,6 +38,7 @@ const (
 type routine struct {
 	*clustertest.Kit
 	*game
+	seed      uint64
 	rnd       *rand.Rand
 	stores    map[int]*store.Memory
 	members   map[int]*player // by running node
@@ -51,7 +52,7 @@ type routine struct {
 
 func newRoutine(seed uint64) *routine {
 	return &routine{
-		game: newGame(seed%2 == 0), rnd: rand.New(rand.NewPCG(seed, 0)),
+		game: newGame(seed%2 == 0), seed: seed, rnd: rand.New(rand.NewPCG(seed, 0)),
 		stores: map[int]*store.Memory{}, members: map[int]*player{},
 	}
 }

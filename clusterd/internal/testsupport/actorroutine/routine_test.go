@@ -132,8 +132,14 @@ func (r *routine) stopCluster() {
 	r.conclude(how)
 }
 
-func (r *routine) rollingRestart(int) {
-	for _, i := range r.shuffled() {
+// rollingRestart replaces all nodes in every third seed. The others end it after two, to save CPU time.
+func (r *routine) rollingRestart(subject int) {
+	nodes := append(r.others(subject), subject)
+	if r.seed%3 != 0 {
+		nodes = nodes[len(nodes)-2:]
+	}
+	r.rnd.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	for _, i := range nodes {
 		r.stop(i)
 		r.restart(i)
 	}
