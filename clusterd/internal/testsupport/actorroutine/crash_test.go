@@ -8,7 +8,7 @@ import (
 // crash kills a node and starts it again. The seed decides whether it or another node is leaving at that
 // moment, whether its links go silent as in a power loss, and whether it returns before it is removed.
 func (r *routine) crash(subject int) {
-	p, leaver := r.members[subject], 0
+	p, leaver := r.members[subject], 0 // 0 if no node is leaving
 	switch n := r.rnd.IntN(4); {
 	case n == 0:
 		leaver = subject
@@ -21,6 +21,7 @@ func (r *routine) crash(subject int) {
 	r.audit.removeSpectator(p.name)
 	r.audit.expectCrash(p.sys, append(r.dependents(subject, leaver), p.name))
 	delete(r.members, subject)
+	survivors := r.running()
 
 	var leave sync.WaitGroup
 	if leaver == subject {
@@ -29,8 +30,8 @@ func (r *routine) crash(subject int) {
 		leave.Go(r.prepareLeave(leaver))
 	}
 	time.Sleep(r.between(0, 5*maxLatency))
-	for i := 1; silent && i <= r.Len(); i++ {
-		r.Cut(subject, i)
+	if silent {
+		r.Split([]int{subject}, survivors)
 	}
 	p.cancel()
 	r.Kill(subject)
