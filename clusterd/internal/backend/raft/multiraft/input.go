@@ -193,8 +193,8 @@ type StageFailed struct{ Shard uint32 }
 // BarrierPassed reports that the next primary cannot overtake what the shard has sent from this node.
 type BarrierPassed struct{ Shard uint32 }
 
-// Transfer asks the primary to hand the shard to another voter, as before a
-// node leaves. Refused with ErrNotPrimary; success shows as a Role.
+// Transfer asks the primary to hand the shard to another voter. Refused with ErrNotPrimary; success
+// shows as a Role. Only tests use it; the driver moves primaries with a [Plan].
 type Transfer struct {
 	Shard uint32
 	To    uint64

@@ -20,7 +20,7 @@ type leadTransfer struct {
 	retryAt          time.Time // the earliest next attempt, after a failed one
 }
 
-// handleTransfer starts a transfer at the shell's request, for example before the node leaves.
+// handleTransfer starts a transfer that no plan has asked for.
 func (m *Machine) handleTransfer(in Transfer) error {
 	g, err := m.group(in.Shard)
 	if err != nil {
