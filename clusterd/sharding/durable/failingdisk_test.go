@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/faultydisk"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -131,7 +132,7 @@ func TestLeaveWithABrokenDisk(t *testing.T) {
 func TestLeaveWithABrokenDiskThatIsNeeded(t *testing.T) {
 	for _, fails := range []time.Duration{5 * time.Second, time.Hour} {
 		for replicas := 1; replicas <= 2; replicas++ {
-			disk := &faultyDisk{Memory: new(store.Memory)}
+			disk := faultydisk.New(new(store.Memory))
 			clustertest.Run(t, 3, func(i int) clusterd.Config {
 				cfg := durable.Config{Shards: 4, Replicas: replicas, Expect: 3}
 				if i == 3 {
@@ -141,7 +142,7 @@ func TestLeaveWithABrokenDiskThatIsNeeded(t *testing.T) {
 			}, func(k *clustertest.Kit) {
 				settled(k, replicas, 1, 2, 3)
 				bumps(k, 1, 20, 1)
-				disk.faultPeriod.Store(&faultPeriod{diskFault: failsWrites, until: time.Now().Add(fails)})
+				disk.Inject(faultydisk.Fault{Kind: faultydisk.FailsWrites, Until: time.Now().Add(fails)})
 				for i := range 20 {
 					durable.Ref(k.Node(1), Counter, fmt.Sprint("other", i)).Tell(wrapperspb.Int64(1))
 				}

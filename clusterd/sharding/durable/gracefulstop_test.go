@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/faultydisk"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -160,16 +161,16 @@ func TestLongLeaveTimeoutGivesCopiesTime(t *testing.T) {
 
 // The planner chooses no primary among hosts whose disks were full within the last minute.
 func TestLeaveHandsOverToHostsWhoseDisksWereFull(t *testing.T) {
-	faulty := map[int]*faultyDisk{}
+	faulty := map[int]*faultydisk.Disk{}
 	clustertest.Run(t, 3, func(i int) clusterd.Config {
-		faulty[i] = &faultyDisk{Memory: new(store.Memory)}
+		faulty[i] = faultydisk.New(new(store.Memory))
 		cfg := durable.Config{Shards: 8, Expect: 3, Store: faulty[i]}
 		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{durable.Host(cfg, Counter)}}
 	}, func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
 		bumps(k, 1, 20, 1)
 		for _, i := range []int{1, 2} {
-			faulty[i].faultPeriod.Store(&faultPeriod{diskFault: saysFull, until: time.Now().Add(3 * time.Second)})
+			faulty[i].Inject(faultydisk.Fault{Kind: faultydisk.SaysFull, Until: time.Now().Add(3 * time.Second)})
 			time.Sleep(6 * time.Second)
 		}
 		if rows := tableOf(k, 1); slices.ContainsFunc(rows, func(r durable.Row) bool { return r.Primary != k.Address(3) }) {

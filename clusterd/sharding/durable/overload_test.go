@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/faultydisk"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -27,8 +28,8 @@ const writeTime = 20 * time.Millisecond
 // onSlowDisk runs f on one node with 16 shards, whose disk takes writeTime.
 func onSlowDisk(t *testing.T, f func(k *clustertest.Kit), kinds ...durable.AnyKind) {
 	clustertest.Run(t, 1, func(int) clusterd.Config {
-		disk := &faultyDisk{Memory: new(store.Memory)}
-		disk.faultPeriod.Store(&faultPeriod{slowToWrite, time.Now().Add(time.Hour), writeTime})
+		disk := faultydisk.New(new(store.Memory))
+		disk.Inject(faultydisk.Fault{Kind: faultydisk.SlowToWrite, Until: time.Now().Add(time.Hour), Delay: writeTime})
 		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{
 			durable.Host(durable.Config{Shards: 16, Replicas: 1, Store: disk}, kinds...),
 		}}

@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/faultydisk"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
@@ -111,7 +112,7 @@ func TestStandbysPassAShardOn(t *testing.T) {
 // TestFullDiskGoesBeforeStandbys: beside a standby only a host is left whose disk was full a moment
 // ago. It gets the shards, which would else have no primary.
 func TestFullDiskGoesBeforeStandbys(t *testing.T) {
-	disk := &faultyDisk{Memory: new(store.Memory)}
+	disk := faultydisk.New(new(store.Memory))
 	clustertest.Run(t, 3, func(i int) clusterd.Config {
 		cfg := durable.Config{Shards: 4, Replicas: 1, Expect: 3, Standby: i == 1}
 		if i == 3 {
@@ -121,7 +122,7 @@ func TestFullDiskGoesBeforeStandbys(t *testing.T) {
 	}, func(k *clustertest.Kit) {
 		time.Sleep(5 * time.Second)
 		bumps(k, 1, 20, 1)
-		disk.faultPeriod.Store(&faultPeriod{diskFault: saysFull, until: time.Now().Add(2 * time.Second)})
+		disk.Inject(faultydisk.Fault{Kind: faultydisk.SaysFull, Until: time.Now().Add(2 * time.Second)})
 		time.Sleep(5 * time.Second)
 		if err := errors.Join(k.Node(2).Leave(k.T.Context()), k.Node(2).Err()); err != nil {
 			k.T.Fatal(err)
