@@ -30,14 +30,15 @@ type application struct {
 
 type (
 	none           = entity.None
-	sideTurn       = entity.Context[none]
-	address        struct{ Visits int }
+	side           struct{ Armed bool }
+	sideTurn       = entity.Context[side]
+	address        struct{ Visits int } // each visit sets one bit
 	addressV2      struct{ Visits, Zip int }
 	profile[A any] struct{ Address A }
 )
 
 var (
-	sides        = entity.Define[none]("side")
+	sides        = entity.Define[side]("side")
 	startBeating = entity.NewCommand[none](sides, "start-beating")
 	beat         = entity.NewCommand[none](sides, "beat")
 	arm          = entity.NewCommand[int](sides, "arm")
@@ -45,8 +46,8 @@ var (
 	fatalTask    = entity.NewTask[bool, none](sides, "fatal-task") // with false, its outcome is fatal instead
 
 	profilesV2 = entity.Define[profile[addressV2]]("profile")
-	visit      = entity.NewCommand[none](entity.Define[profile[address]]("profile"), "visit")
-	visitV2    = entity.NewCommand[none](profilesV2, "visit")
+	visit      = entity.NewCommand[int](entity.Define[profile[address]]("profile"), "visit")
+	visitV2    = entity.NewCommand[int](profilesV2, "visit")
 )
 
 var fatalWork = []func(*sideTurn){
@@ -65,14 +66,20 @@ func (s *scenario) program(node int) []entity.Handler {
 		}
 		return ctx.Err()
 	}
-	visitor := visit.Handle(func(c *entity.Context[profile[address]], _ none) error { c.State.Address.Visits++; return nil })
+	visitor := visit.Handle(func(c *entity.Context[profile[address]], bit int) error { c.State.Address.Visits |= bit; return nil })
 	if node == s.canary {
-		visitor = visitV2.Handle(func(c *entity.Context[profile[addressV2]], _ none) error { c.State.Address.Zip++; return nil })
+		visitor = visitV2.Handle(func(c *entity.Context[profile[addressV2]], bit int) error { c.State.Address.Zip |= bit; return nil })
 	}
 	return append(shortKeyBank.Handlers(bank.Hooks{BeforeWork: s.delay, BeforeView: dawdle}), visitor,
 		startBeating.Handle(func(c *sideTurn, _ none) error { beat.Every(c, "beat", 3*time.Second, none{}); return nil }),
 		beat.Handle(func(*sideTurn, none) error { s.beats.Add(1); return nil }),
-		arm.Handle(func(c *sideTurn, i int) error { fatalWork[i](c); return nil }),
+		arm.Handle(func(c *sideTurn, i int) error {
+			if !c.State.Armed {
+				fatalWork[i](c)
+			}
+			c.State.Armed = true
+			return nil
+		}),
 		fatalTurn.Handle(func(c *sideTurn, _ none) error { return die(c) }),
 		fatalTask.Handle(func(a *entity.Attempt, fatal bool) (none, error) {
 			if fatal {
@@ -113,7 +120,14 @@ func dawdle(ctx context.Context, t bank.Transfer) {
 // runFatalWork kills and restarts each process that runs one piece of work, until that is stopped.
 func (s *scenario) runFatalWork() {
 	const maxDeaths = 10 // a move during a crash can lose its count
-	s.must(arm.Call(s.T.Context(), caller{s.systems[0].Load()}, "hazard", s.rnd.IntN(len(fatalWork))))
+	work := s.rnd.IntN(len(fatalWork))
+	var arming sync.WaitGroup // the work may begin before its caller has a reply
+	defer arming.Wait()
+	arming.Go(func() {
+		if err := s.insist(func(ctx context.Context) error { return arm.Call(ctx, s.caller(0), "hazard", work) }); err != nil {
+			s.T.Error(err)
+		}
+	})
 	for began, deaths := time.Now(), 0; deaths <= maxDeaths && time.Since(began) < 5*time.Minute; {
 		select {
 		case node := <-s.crashes:
@@ -134,15 +148,21 @@ func (s *scenario) runFatalWork() {
 }
 
 // discardFatalWork reports whether there was any.
-func (s *scenario) discardFatalWork() bool {
-	for p, err := range entity.Parked(s.T.Context(), s.Node(1)) {
-		if s.must(err); p.Kind != "side" {
-			s.T.Fatalf("innocent work is parked: %+v", p)
+func (s *scenario) discardFatalWork() (found bool) {
+	s.must(s.insist(func(ctx context.Context) error {
+		for p, err := range entity.Parked(ctx, s.Node(1)) {
+			if err != nil {
+				return err
+			}
+			if p.Kind != "side" {
+				s.T.Fatalf("innocent work is parked: %+v", p)
+			}
+			found = true
+			return p.Discard(ctx, s.Node(1))
 		}
-		s.must(p.Discard(s.T.Context(), s.Node(1)))
-		return true
-	}
-	return false
+		return nil
+	}))
+	return found
 }
 
 // hang makes some handlers and attempts ignore their context for good.
@@ -159,7 +179,7 @@ func (s *scenario) overload() {
 	var calls sync.WaitGroup
 	for i := range 300 {
 		rnd := rand.New(rand.NewPCG(s.rnd.Uint64(), 0))
-		calls.Go(func() { s.transfer(rnd, caller{s.systems[i%len(s.systems)].Load()}, fmt.Sprint("burst.", i)) })
+		calls.Go(func() { s.transfer(rnd, s.caller(i%len(s.systems)), fmt.Sprint("burst.", i)) })
 		time.Sleep(2 * time.Millisecond)
 	}
 	calls.Wait()
@@ -169,7 +189,8 @@ func (s *scenario) overload() {
 func (s *scenario) rollBack() {
 	const profiles = 4
 	node := 1 + s.rnd.IntN(nodes)
-	for _, s.canary = range []int{node, 0} {
+	for round, canary := range []int{node, 0} {
+		s.canary = canary
 		_ = s.Node(node).Close() // a leave that fails is a fault too
 		s.restart(node)
 		s.Settle()
@@ -178,12 +199,18 @@ func (s *scenario) rollBack() {
 			ctx, cancel := context.WithTimeout(s.T.Context(), time.Second)
 			_ = durable.Transfer(ctx, s.Node(node), slots.Of(fmt.Sprint(i)), s.Address(node)) // a wrong clock may prevent it
 			cancel()
-			s.must(visit.Call(s.T.Context(), s.Node(node), fmt.Sprint(i), none{}))
+			s.must(s.insist(func(ctx context.Context) error { return visit.Call(ctx, s.Node(node), fmt.Sprint(i), 1<<round) }))
 		}
 	}
-	for e, err := range profilesV2.List(s.T.Context(), s.Node(node)) {
-		if s.must(err); e.State.Address.Visits+e.State.Address.Zip != 2 {
-			s.T.Errorf("after two visits, profile %s is %+v", e.ID, *e.State)
+	s.must(s.insist(func(ctx context.Context) error {
+		for e, err := range profilesV2.List(ctx, s.Node(node)) {
+			if err != nil {
+				return err
+			}
+			if e.State.Address.Visits|e.State.Address.Zip != 0b11 {
+				s.T.Errorf("after two visits, profile %s is %+v", e.ID, *e.State)
+			}
 		}
-	}
+		return nil
+	}))
 }

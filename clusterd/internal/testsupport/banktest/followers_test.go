@@ -29,7 +29,7 @@ func BenchmarkFollowers(b *testing.B) {
 	node := startCluster(b, "followers", func(cfg durable.Config) clusterd.Service {
 		cfg.Shards = 8
 		return entity.Host(durable.Host(cfg).(entity.Backend),
-			announce.Handle(func(c *sideTurn, at time.Time) error { announced.Emit(c, at); return nil }),
+			announce.Handle(func(c *entity.Context[none], at time.Time) error { announced.Emit(c, at); return nil }),
 			channels.Allow(func(*entity.View[none]) error { return nil }, announce, announced))
 	})
 	for _, followers := range []int{1000, 10_000} {

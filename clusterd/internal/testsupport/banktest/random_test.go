@@ -3,6 +3,7 @@ package banktest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"log/slog"
@@ -46,6 +47,9 @@ const (
 	nodes        = 3
 	accountCount = 6
 	year         = 365 * 24 * time.Hour
+	// progressBound limits waits for progress. A hung call holds its entity for a minute, and a shard may need
+	// a minute and a half to correct its timers.
+	progressBound = 3 * time.Minute
 )
 
 // shortKeyBank forgets idempotency keys soon, so that a test sees their memory being freed.
@@ -100,7 +104,7 @@ func (s *scenario) play(k *clustertest.Kit) {
 		k.Eventually("the node is healthy", func() bool { return k.Node(i).Healthy() == nil })
 	}
 	s.must(startBeating.Call(k.T.Context(), k.Node(1), "heart", entity.None{}))
-	defer s.books.StartReaders(len(s.systems), func(i int) entity.Caller { return caller{s.systems[i].Load()} })()
+	defer s.books.StartReaders(len(s.systems), s.caller)()
 	ctx, stop := context.WithCancel(k.T.Context())
 	var callers sync.WaitGroup
 	defer callers.Wait()
@@ -109,7 +113,7 @@ func (s *scenario) play(k *clustertest.Kit) {
 		rnd := rand.New(rand.NewPCG(s.rnd.Uint64(), 0))
 		callers.Go(func() {
 			for i := 0; ctx.Err() == nil; i++ {
-				s.transfer(rnd, caller{s.systems[max(n-2, 0)].Load()}, fmt.Sprint(n, ".", i))
+				s.transfer(rnd, s.caller(max(n-2, 0)), fmt.Sprint(n, ".", i))
 				time.Sleep(time.Duration(rnd.IntN(600)) * time.Millisecond)
 			}
 		})
@@ -133,6 +137,22 @@ func (s *scenario) play(k *clustertest.Kit) {
 type caller struct{ sys *actor.System }
 
 func (c caller) System() *actor.System { return c.sys }
+
+// caller returns the client for 0, and otherwise a node. Any goroutine may call it.
+func (s *scenario) caller(i int) entity.Caller { return caller{s.systems[i].Load()} }
+
+// insist repeats an idempotent step of the set-up while faults make it fail. The retries of one call are not
+// enough: they keep the expiry of an unanswered attempt, which a shard refuses if it stems from a wrong clock.
+func (s *scenario) insist(step func(context.Context) error) error {
+	for began := time.Now(); ; time.Sleep(100 * time.Millisecond) {
+		ctx, cancel := context.WithTimeout(s.T.Context(), 5*time.Second)
+		err := step(ctx)
+		cancel()
+		if !errors.Is(err, entity.ErrRetryable) && !errors.Is(err, entity.ErrUnknownOutcome) || time.Since(began) > progressBound {
+			return err
+		}
+	}
+}
 
 func (s *scenario) transfer(rnd *rand.Rand, via entity.Caller, id string) {
 	ctx, cancel := context.WithTimeout(s.T.Context(), time.Duration(200+rnd.IntN(6000))*time.Millisecond)
@@ -183,16 +203,14 @@ func (s *scenario) must(err error) {
 	}
 }
 
-// checkProgress waits for all work after the last fault. A hung call holds its entity for a minute, and a
-// shard may need a minute and a half to correct its timers.
+// checkProgress waits for all work after the last fault.
 func (s *scenario) checkProgress() {
-	const bound = 3 * time.Minute
 	began, beats := time.Now(), s.beats.Load()
 	for i := range accountCount {
 		tooMuch := bank.Request{Action: bank.Debit, Account: fmt.Sprint(i), Transfer: bank.Transfer{ID: "last", Cents: 1<<30 + 1}, Keyed: true}
 		var res bank.Response
 		for res.Outcome != bank.Rejected {
-			if time.Since(began) > bound {
+			if time.Since(began) > progressBound {
 				s.T.Fatalf("account %d does not handle a call: %+v", i, res)
 			}
 			ctx, cancel := context.WithTimeout(s.T.Context(), 2*time.Second)
@@ -201,11 +219,11 @@ func (s *scenario) checkProgress() {
 		}
 	}
 	for !s.idle() || s.beats.Load() < beats+2 {
-		if time.Since(began) > bound {
+		if time.Since(began) > progressBound {
 			for i := 1; i <= nodes; i++ {
 				s.T.Logf("node %d: %+v", i, entities.Of(s.Node(i).System()).TypedStats().Usage)
 			}
-			s.T.Errorf("%v after the last fault, work remains; the repeating timer has fired %d times", bound, s.beats.Load()-beats)
+			s.T.Errorf("%v after the last fault, work remains; the repeating timer has fired %d times", progressBound, s.beats.Load()-beats)
 			return
 		}
 	}
