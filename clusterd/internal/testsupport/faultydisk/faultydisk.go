@@ -36,6 +36,8 @@ type Fault struct {
 	Until time.Time
 	// Delay is how long each write or read of a slow disk takes.
 	Delay time.Duration
+	// HasReserve makes a disk that says it is full report most of its reserve as free. Otherwise it is critical.
+	HasReserve bool
 }
 
 // Disk is a store that is healthy until [Disk.Inject] is called. It is safe for concurrent use.
@@ -81,18 +83,28 @@ func (d *Disk) Apply(ops []store.Op, sync bool) error {
 
 // Range implements [store.Store].
 func (d *Disk) Range(from, to []byte, each func(key, value []byte) error) error {
+	if err := d.beginRead(); err != nil {
+		return err
+	}
+	return d.Memory.Range(from, to, each)
+}
+
+func (d *Disk) beginRead() error {
 	switch f := d.current(); f.Kind {
 	case FailsReads:
 		return errDisk
 	case SlowToRead:
 		time.Sleep(f.Delay)
 	}
-	return d.Memory.Range(from, to, each)
+	return nil
 }
 
 // Space reports how full the disk is.
 func (d *Disk) Space() (store.Space, error) {
-	if d.current().Kind == SaysFull {
+	switch f := d.current(); {
+	case f.Kind == SaysFull && f.HasReserve:
+		return store.Space{Used: 1 << 30, Free: 80 << 20}, nil
+	case f.Kind == SaysFull:
 		return store.Space{Used: 1 << 30, Free: 1 << 20}, nil
 	}
 	return d.Memory.Space()
