@@ -14,7 +14,7 @@ const patience = 3 * time.Minute
 
 // Audit waits for the transfers in transit. It then compares the books with the states, histories,
 // statements and the index, and checks that all permits are released. It returns how many acknowledged
-// transfers were lost while [Books.AllowLoss] allowed that.
+// transfers were lost where [Books.AllowLoss] or [Books.RollBack] allowed that.
 func (b *Books) Audit(via entity.Caller) (lost int) {
 	b.t.Helper()
 	b.eventually(func() error { return b.Settled(via) })

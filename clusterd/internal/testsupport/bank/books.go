@@ -85,3 +85,29 @@ func (b *Books) Outcomes() map[Outcome]int {
 	}
 	return counts
 }
+
+// Mark is what the callers knew at one moment.
+type Mark struct {
+	debits   map[string]int
+	outcomes map[string]Outcome
+}
+
+// Mark returns what has been acknowledged so far. Call it before a backup begins.
+func (b *Books) Mark() Mark {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return Mark{maps.Clone(b.debits), maps.Clone(b.outcomes)}
+}
+
+// RollBack prepares the audit of a restored backup that began after m. Transfers that were acknowledged
+// later may be lost, though only as a whole.
+func (b *Books) RollBack(m Mark) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.debits = maps.Clone(m.debits)
+	for id, outcome := range b.outcomes {
+		if outcome == Succeeded && m.outcomes[id] != Succeeded {
+			b.outcomes[id] = atRisk
+		}
+	}
+}

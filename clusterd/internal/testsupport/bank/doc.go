@@ -4,6 +4,9 @@
 // maps and an index. A test makes its calls through [Books], injects its own faults, and ends with
 // [Books.Audit]. No handler checks for duplicates, so the audit finds every lost or repeated step.
 //
+// Accounts are few and permanent. To check listings and deletions, a test also hosts [CardHandlers], and
+// makes its calls through [Cards].
+//
 // A test of progress also hosts [Provider.Handlers]. Each [Payout] is a workflow whose steps call a system that
 // can have outages. That test ends with [Provider.Settled].
 //

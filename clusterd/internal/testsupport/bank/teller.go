@@ -47,7 +47,7 @@ const (
 	Unknown   Outcome = "unknown"  // entity.ErrUnknownOutcome, or no response
 	Failed    Outcome = "failed"   // no fault excuses the error
 
-	atRisk Outcome = "at risk" // succeeded during Books.AllowLoss
+	atRisk Outcome = "at risk" // succeeded during Books.AllowLoss, or after the mark of Books.RollBack
 )
 
 // Handled reports whether the account has replied.

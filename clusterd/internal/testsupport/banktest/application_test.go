@@ -22,6 +22,7 @@ var applicationFaults = []func(*scenario){(*scenario).runFatalWork, (*scenario).
 type application struct {
 	canary        int // the node that runs the newer program, or 0
 	hanging, slow atomic.Bool
+	accountsHang  time.Time // until when hung calls may hold accounts
 	delays, beats atomic.Int64
 	stoppedTasks  atomic.Int64
 	crashes       chan int // the nodes whose process is to die
@@ -70,7 +71,8 @@ func (s *scenario) program(node int) []entity.Handler {
 	if node == s.canary {
 		visitor = visitV2.Handle(func(c *entity.Context[profile[addressV2]], bit int) error { c.State.Address.Zip |= bit; return nil })
 	}
-	return append(shortKeyBank.Handlers(bank.Hooks{BeforeWork: s.delay, BeforeView: dawdle}), visitor,
+	handlers := append(shortKeyBank.Handlers(bank.Hooks{BeforeWork: s.delay, BeforeView: dawdle}), bank.CardHandlers()...)
+	return append(handlers, visitor,
 		startBeating.Handle(func(c *sideTurn, _ none) error { beat.Every(c, "beat", 3*time.Second, none{}); return nil }),
 		beat.Handle(func(*sideTurn, none) error { s.beats.Add(1); return nil }),
 		arm.Handle(func(c *sideTurn, i int) error {
@@ -132,8 +134,7 @@ func (s *scenario) runFatalWork() {
 		select {
 		case node := <-s.crashes:
 			deaths++
-			s.Kill(node)
-			s.disks[node].Crash()
+			s.crash(node)
 			time.Sleep(time.Duration(s.rnd.IntN(1500)) * time.Millisecond)
 			s.restart(node)
 			s.Settle()
@@ -167,13 +168,16 @@ func (s *scenario) discardFatalWork() (found bool) {
 
 // hang makes some handlers and attempts ignore their context for good.
 func (s *scenario) hang() {
+	s.logf("handlers hang")
 	s.hanging.Store(true)
 	time.Sleep(2 * time.Second)
 	s.hanging.Store(false)
+	s.accountsHang = time.Now().Add(progressBound)
 }
 
 // overload offers the accounts several times their capacity.
 func (s *scenario) overload() {
+	s.logf("the accounts are overloaded")
 	s.slow.Store(true)
 	defer s.slow.Store(false)
 	var calls sync.WaitGroup
@@ -188,10 +192,10 @@ func (s *scenario) overload() {
 // rollBack lets one node store a new nested field, and then returns it to the older program.
 func (s *scenario) rollBack() {
 	const profiles = 4
-	node := 1 + s.rnd.IntN(nodes)
+	node := s.anyNode()
 	for round, canary := range []int{node, 0} {
 		s.canary = canary
-		_ = s.Node(node).Close() // a leave that fails is a fault too
+		s.leave(node)
 		s.restart(node)
 		s.Settle()
 		s.Eventually("the node is healthy", func() bool { return s.Node(node).Healthy() == nil })

@@ -89,7 +89,7 @@ func round(b *testing.B, callers int, write func(id string) error) float64 {
 
 func startCluster(b *testing.B, name string, host func(durable.Config) clusterd.Service) (node *clusterd.Node) {
 	var seeds []string
-	for range nodes {
+	for range replicas {
 		data, err := pebblestore.Open(b.TempDir())
 		if err != nil {
 			b.Fatal(err)

@@ -2,9 +2,7 @@ package banktest
 
 import (
 	"context"
-	"flag"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
@@ -22,8 +20,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/testsupport/smallcaps"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
-
-var nodeLogs = flag.Bool("logs", false, "print the logs of the nodes in TestRoutine")
 
 // The defaults of durable.Config and clusterd.Config.
 const (
@@ -72,13 +68,10 @@ func (r *routine) configure(i int) clusterd.Config {
 	handlers = slices.Concat(handlers, r.provider.Handlers(), r.program.handlers)
 	cfg := clusterd.Config{
 		Seeds: []string{}, FoundAlone: len(r.running) == 0,
-		Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{entity.Host(backend, handlers...)},
+		Logger: nodeLogger(r.T.Output()), Services: []clusterd.Service{entity.Host(backend, handlers...)},
 	}
 	for _, seed := range r.running {
 		cfg.Seeds = append(cfg.Seeds, r.Address(seed))
-	}
-	if *nodeLogs {
-		cfg.Logger = slog.New(slog.NewTextHandler(r.T.Output(), nil))
 	}
 	return cfg
 }
