@@ -77,7 +77,7 @@ func (l *load) listener() actor.Kind[*wrapperspb.StringValue] {
 }
 
 func (l *load) kinds() []durable.AnyKind {
-	return []durable.AnyKind{l.logbook, l.slate, Reader, l.unruly.kind}
+	return []durable.AnyKind{l.logbook, l.slate, Reader, l.unruly.kind, Note}
 }
 
 // logbook is a journal that passes each line on, and notes it again after a "+" when its timer rings.

@@ -57,10 +57,7 @@ func (s *shape) stopInTurn() {
 // endPause restarts a host that has left, if a shard lacks a majority. A fault can keep a hand-off from
 // finishing, and the shard does not shrink then.
 func (s *shape) endPause() {
-	paused := func(r durable.Row) bool {
-		running := slices.DeleteFunc(s.nodes(isHost), func(i int) bool { return r.Primary != s.Address(i) && !slices.Contains(r.Replicas, s.Address(i)) })
-		return len(running) <= r.Voters/2
-	}
+	paused := func(r durable.Row) bool { return len(s.holders(r)) <= r.Voters/2 }
 	if !s.keepsMajority() || !s.load.harmed.Load() || !slices.ContainsFunc(s.table(), paused) {
 		return
 	}
