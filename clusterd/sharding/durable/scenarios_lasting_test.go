@@ -19,9 +19,15 @@ import (
 
 const (
 	failoverTime = 3 * time.Second  // from the start of a fault until calls must succeed again
-	quietTime    = 3 * time.Second  // without an election, after which the shards are at rest
-	settleTime   = 40 * time.Second // the longest wait for that
+	quietTime    = 2 * time.Second  // without an election, after which the shards are at rest
+	settleTime   = 30 * time.Second // the longest wait for that
 )
+
+// maxElections is more than one shard needs for a failover and the moves that follow it.
+const maxElections = 15
+
+// busyShard gets a burst of calls whenever a condition begins. Listings read it first, and so without delay.
+const busyShard = 0
 
 // These are the free bytes of a disk of 100 GiB that is below its reserve, and below half of it.
 const fullSpace, criticalSpace = 200 << 20, 100 << 20
@@ -60,7 +66,6 @@ type outage struct {
 	*shape
 	rnd    *rand.Rand
 	probe  *probe
-	focus  int             // the shard that gets most calls
 	faulty map[int]service // by node
 	absent int             // the node that is down or partitioned, or 0
 	drains map[int]bool    // by node
@@ -70,13 +75,39 @@ type outage struct {
 	repairs  []func()
 }
 
+// drawOutages returns whether each round of the scenario ends with an outage. Each outage takes the time of
+// one round or more. Most are in clusters whose shards can survive a faulty disk.
+func (s *shape) drawOutages() []bool {
+	n := s.lasting.IntN(2)
+	switch {
+	case s.gentle:
+		n = 0
+	case s.cfg.Replicas >= 3 && !s.volatile:
+		n = min(2*s.lasting.IntN(4), 4)
+	}
+	rounds := make([]bool, 8-n)
+	for _, round := range s.lasting.Perm(len(rounds))[:n] {
+		rounds[round] = true
+	}
+	return rounds
+}
+
 // endure plays an outage, and then repairs the cluster.
 func (s *shape) endure() {
+	s.awaitLeaves()
+	s.meet()
+	if s.lasting.IntN(3) > 0 && len(s.nodes(isHost)) <= min(s.cfg.Replicas, 5) && len(s.roles) < 7 {
+		j := s.Add() // replicas move only if there are more hosts than a shard needs
+		s.note("node %d has joined as %+v", j, s.roles[j])
+	}
+	if !s.ails.IsZero() {
+		time.Sleep(time.Until(s.ails) + time.Second) // with the rest, this covers the backoff of a refused write
+	}
 	s.beforeFault(true, "an outage begins among %d nodes", len(s.roles))
 	s.meet()
 	s.delayLinks()
 	o := &outage{
-		shape: s, rnd: s.lasting, probe: newProbe(s.load, s.cfg.Shards), focus: s.lasting.IntN(s.cfg.Shards) >> s.lasting.IntN(4),
+		shape: s, rnd: s.lasting, probe: newProbe(s.load, s.cfg.Shards),
 		faulty: map[int]service{}, drains: map[int]bool{}, ended: make(chan struct{}),
 	}
 	o.run()
@@ -104,18 +135,24 @@ func (o *outage) run() {
 	conditions := []func(){o.fillDisks, o.fillDisks, o.breakDisks, o.breakDisks, o.drainHost, o.drainHost, o.removeNode, o.removeNode, o.addNode}
 	for _, c := range o.rnd.Perm(len(conditions))[:[]int{1, 2, 2, 3, 3}[o.rnd.IntN(5)]] {
 		time.Sleep(time.Duration(o.rnd.Int64N(int64(rebuildAfter))) >> o.rnd.IntN(8))
-		o.probe.burst(o.rnd, o.Node(o.pick(anyRole)), o.focus)
+		o.probe.burst(o.rnd, o.Node(o.pick(anyRole)), busyShard)
 		conditions[c]()
 	}
+	first := o.table()
 	time.Sleep(failoverTime)
 	o.checkCalls()
 	o.awaitQuiet(o.misplaced)
 	o.checkCalls()
+	for _, r := range o.table() {
+		if before := first[r.Shard].Epoch; before > 0 && r.Epoch > before+maxElections {
+			o.T.Errorf("got %d elections since the last fault began: %+v", r.Epoch-before, r)
+		}
+	}
 }
 
 // pick returns a node of such a role. Half of the time it prefers the primary of the busy shard.
 func (o *outage) pick(such func(role) bool) int {
-	nodes, primary := o.nodes(such), o.table()[o.focus].Primary
+	nodes, primary := o.nodes(such), o.table()[busyShard].Primary
 	if i := slices.IndexFunc(nodes, func(i int) bool { return o.Address(i) == primary }); o.rnd.IntN(2) == 0 && i >= 0 {
 		return nodes[i]
 	}
@@ -297,11 +334,6 @@ func (s *shape) awaitQuiet(pending func() string) {
 			last, changedAt = rows, time.Now()
 		}
 		fault := pending()
-		for _, r := range rows {
-			if n := int(r.Epoch) - int(first[r.Shard].Epoch); n > maxElections {
-				s.T.Fatalf("%d elections in %v, although nothing changes: %+v", n, time.Since(began), r)
-			}
-		}
 		if time.Since(changedAt) < quietTime {
 			fault = fmt.Sprintf("the elections do not end:\n%+v\n%+v", first, rows)
 		}
@@ -313,6 +345,3 @@ func (s *shape) awaitQuiet(pending func() string) {
 		}
 	}
 }
-
-// maxElections is more than the moves of one shard need while its replicas are rebuilt and rebalanced.
-const maxElections = 20

@@ -39,6 +39,8 @@ type load struct {
 	ways    atomic.Pointer[[]*clusterd.Node] // by which to ask
 	harmed  atomic.Bool                      // there was a fault
 
+	noteSerial atomic.Int64 // the last id that a [probe] has tried
+
 	mu       sync.Mutex
 	outcomes map[string][]error           // by logbook: of each line
 	runs     map[string][]context.Context // by logbook: of each start

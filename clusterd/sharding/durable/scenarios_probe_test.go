@@ -23,7 +23,6 @@ type probe struct {
 	spare   [][]string     // by shard: notes that can be deleted when no new one fits
 
 	mu     sync.Mutex
-	serial int
 	exists map[string]bool // by id: the result of the last change, if that was acknowledged
 }
 
@@ -48,11 +47,8 @@ func (p *probe) stock(n int) {
 }
 
 func (p *probe) newID(shard int) string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
 	for {
-		p.serial++
-		if id := fmt.Sprint(p.serial); int(slots.Of(id))*len(p.spare)/slots.Count == shard {
+		if id := fmt.Sprint(p.load.noteSerial.Add(1)); int(slots.Of(id))*len(p.spare)/slots.Count == shard {
 			return id
 		}
 	}
