@@ -30,4 +30,5 @@ func (p *Planner) excludeDraining(now time.Time, s Situation, among *planInput) 
 	}
 	among.members, among.draining, among.absent = rest, draining, append(among.absent, draining...)
 	among.healthy = slices.DeleteFunc(among.healthy, func(n slots.Node) bool { return slices.Contains(draining, n) })
+	maps.DeleteFunc(among.unhealthy, func(n slots.Node, _ bool) bool { return slices.Contains(draining, n) })
 }

@@ -183,3 +183,22 @@ func TestDrainIsSuspendedIfAHandOffNeedsItsHost(t *testing.T) {
 	p.RecordDrain(s.ByID[5].Node, now.Add(time.Hour))
 	wantPlacement(t, "in the hand-off", p, now, s, 1, 1, 4, 5)
 }
+
+// The disks of both hosts that can be primaries were recently full, and one of these hosts is drained.
+func TestDrainedHostIsNoPrimaryOfLastResort(t *testing.T) {
+	p, now := New(Config{Replicas: 2}), time.Unix(1, 0)
+	s := situationOf(1, []uint64{2, 3}, 1, 2, 3, 4, 5)
+	for i := 2; i < len(s.Hosts); i++ {
+		s.Hosts[i].Standby = true
+		s.ByID[s.Hosts[i].ID] = s.Hosts[i]
+	}
+	p.RecordDisk(now, 1, DiskProblem{Full: true})
+	p.RecordDisk(now, 2, DiskProblem{Full: true})
+	p.Next(now, s)
+	p.RecordDisk(now, 1, DiskProblem{})
+	p.RecordDrain(s.ByID[2].Node, now.Add(time.Minute))
+	plan, _ := p.Next(now.Add(time.Second), s)
+	if got := plan.Shards[0].Members; slices.Contains(got, 2) || !slices.Contains(got, 1) {
+		t.Errorf("got the members %v, want host 1 in place of host 2", got)
+	}
+}
