@@ -100,6 +100,7 @@ func (s *shape) endure() {
 		j := s.Add() // replicas move only if there are more hosts than a shard needs
 		s.note("node %d has joined as %+v", j, s.roles[j])
 	}
+	s.load.light.Store(true)
 	if !s.ails.IsZero() {
 		time.Sleep(time.Until(s.ails) + time.Second) // with the rest, this covers the backoff of a refused write
 	}
@@ -131,6 +132,8 @@ func (o *outage) run() {
 	defer o.drainers.Wait()
 	defer close(o.ended)
 	defer o.probe.callers.Wait()
+	defer o.load.light.Store(false)
+	o.load.light.Store(false)
 	o.probe.stock(2)
 	conditions := []func(){o.fillDisks, o.fillDisks, o.breakDisks, o.breakDisks, o.drainHost, o.drainHost, o.removeNode, o.removeNode, o.addNode}
 	for _, c := range o.rnd.Perm(len(conditions))[:[]int{1, 2, 2, 3, 3}[o.rnd.IntN(5)]] {
@@ -139,12 +142,13 @@ func (o *outage) run() {
 		conditions[c]()
 	}
 	first := o.table()
+	o.load.light.Store(true)
 	time.Sleep(failoverTime)
 	o.checkCalls()
-	o.awaitQuiet(o.misplaced)
+	o.awaitQuiet(o.misplaced, o.hasOnlyStandbys)
 	o.checkCalls()
 	for _, r := range o.table() {
-		if before := first[r.Shard].Epoch; before > 0 && r.Epoch > before+maxElections {
+		if before := first[r.Shard].Epoch; before > 0 && r.Epoch > before+maxElections && !o.hasOnlyStandbys(r) {
 			o.T.Errorf("got %d elections since the last fault began: %+v", r.Epoch-before, r)
 		}
 	}
@@ -278,6 +282,11 @@ func (o *outage) shardService(r durable.Row) service {
 	return servesNothing
 }
 
+// hasOnlyStandbys reports whether a shard may have no primary. Its standbys then take turns to look for one.
+func (o *outage) hasOnlyStandbys(r durable.Row) bool {
+	return !slices.ContainsFunc(o.holders(r), func(i int) bool { return mayServe(o.roles[i]) && o.diskService(i) > servesNothing })
+}
+
 // checkCalls requires each shard to serve what its replicas can, before the calls and after them.
 func (o *outage) checkCalls() {
 	before := o.table()
@@ -323,14 +332,14 @@ func (o *outage) misplaced() string {
 	return ""
 }
 
-// awaitQuiet waits until there has been no election for quietTime, and pending returns "".
-func (s *shape) awaitQuiet(pending func() string) {
+// awaitQuiet waits until pending returns "", and only exempt shards have had an election for quietTime.
+func (s *shape) awaitQuiet(pending func() string, exempt func(durable.Row) bool) {
 	s.T.Helper()
 	began := time.Now()
 	first, last, changedAt := s.table(), s.table(), began
 	for ; ; time.Sleep(100 * time.Millisecond) {
 		rows := s.table()
-		if !slices.EqualFunc(rows, last, func(a, b durable.Row) bool { return a.Epoch == b.Epoch }) {
+		if !slices.EqualFunc(rows, last, func(a, b durable.Row) bool { return a.Epoch == b.Epoch || exempt(a) }) {
 			last, changedAt = rows, time.Now()
 		}
 		fault := pending()

@@ -39,6 +39,7 @@ type load struct {
 	ways    atomic.Pointer[[]*clusterd.Node] // by which to ask
 	harmed  atomic.Bool                      // there was a fault
 
+	light      atomic.Bool  // calls are rare, which makes long waits cheap
 	noteSerial atomic.Int64 // the last id that a [probe] has tried
 
 	mu       sync.Mutex
@@ -130,6 +131,9 @@ func (l *load) start(t *testing.T, rnd *rand.Rand) (stop func()) {
 					t.Errorf("%s by way of %s without a fault: %v", time.Now().Format("04:05.000"), n.System().Address(), err)
 				}
 				time.Sleep(time.Duration(rnd.Int64N(int64(pause))))
+				for waits := 0; waits < 6 && l.light.Load(); waits++ {
+					time.Sleep(pause)
+				}
 			}
 		})
 	}
