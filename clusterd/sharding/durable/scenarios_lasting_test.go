@@ -242,9 +242,9 @@ func (o *outage) removeNode() {
 		for j := range o.Len() {
 			o.Cut(i, j+1)
 		}
-		repair = func() { o.roles[i] = r; o.HealAll() }
+		repair = func() { o.roles[i] = r }
 	}
-	o.repairs = slices.Insert(o.repairs, 0, repair)
+	o.repairs = slices.Insert(o.repairs, 0, o.HealAll, repair)
 }
 
 func (o *outage) addNode() {
