@@ -75,15 +75,15 @@ type outage struct {
 	repairs  []func()
 }
 
-// drawOutages returns whether each round of the scenario ends with an outage. Each outage takes the time of
-// one round or more. Most are in clusters whose shards can survive a faulty disk.
+// drawOutages returns whether each round of the scenario ends with an outage. Each outage replaces one round.
+// Most are in clusters whose shards can survive a faulty disk.
 func (s *shape) drawOutages() []bool {
-	n := s.lasting.IntN(2)
+	n := s.lasting.IntN(3) / 2
 	switch {
 	case s.gentle:
 		n = 0
 	case s.cfg.Replicas >= 3 && !s.volatile:
-		n = min(2*s.lasting.IntN(4), 4)
+		n = s.lasting.IntN(4)
 	}
 	rounds := make([]bool, 8-n)
 	for _, round := range s.lasting.Perm(len(rounds))[:n] {
