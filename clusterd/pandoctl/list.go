@@ -31,7 +31,7 @@ func dataCommands() []command {
 		details: "For a typed kind, it prints the sorted IDs of the entities that have a state, items, timers, tasks, a history or parked sends, even if the program no longer has the kind. " +
 			"For an in-memory kind, it prints each ID and its node, separated by a tab, in a stable but not alphabetical order. It starts no entity, and exits with 1 if a host is not included. " +
 			"If both have the name, it lists the typed kind. " +
-			"Control characters are replaced; -o json prints IDs exactly, with one JSON string per line, or one object for an in-memory kind. Requires the token.",
+			"Control characters are replaced; -o json prints IDs exactly, one per line: as a JSON string, or for an in-memory kind as an object with its node. Put -- before a prefix that begins with a dash. Requires the token.",
 		run: withToken(listEntities),
 	}, {
 		name: "dump", args: "KIND [ID]", minArgs: 1, maxArgs: 2,
@@ -92,7 +92,7 @@ func (c *call) eachPage(ctx context.Context, s selection, visit func(ids []strin
 // listEntities tries a typed kind first, because only its listing can tell whether data of a retired kind is
 // stored under the name.
 func listEntities(ctx context.Context, c *call) error {
-	s, listed := selection{kind: c.args[0], prefix: c.values("kind", "prefix").Get("prefix")}, c.newCounter("entities listed")
+	s, listed := selection{kind: c.args[0], prefix: c.values("kind", "prefix").Get("prefix")}, c.newCounter("entities listed so far")
 	storedErr := c.listStored(ctx, s, listed)
 	notTyped := refusedWith(storedErr, http.StatusBadRequest) || refusedWith(storedErr, http.StatusNotFound)
 	if !notTyped || listed.count > 0 || strings.HasPrefix(s.kind, "typed:") {

@@ -11,6 +11,9 @@ import (
 // therefore needs neither remote.RegisterType nor a codec on nodes and clients. Each subscriber receives
 // its own copy. All publishers and subscribers of a name must use the same constructor.
 //
+// The type of a message does not travel with it. As in encoding/json, a subscriber ignores the fields that
+// its M lacks and leaves the missing ones zero, even if the publisher's M is an unrelated type.
+//
 // A node decodes a message once for all its subscribed actors if M consists only of booleans, numbers,
 // strings, time.Time, and arrays and structs of these. Any other M is decoded once per subscriber.
 //

@@ -165,9 +165,9 @@ func TestDeadLetters(t *testing.T) {
 			text string
 		}{
 			{"kind that nobody hosts", ref(a, nobody, "x"), ErrNobody, "no member hosts"},
-			{"empty id", ref(a, room, ""), ErrBadID, "not the name"},
-			{"long id", ref(a, room, strings.Repeat("x", 513)), ErrBadID, "not the name"},
-			{"id that is not UTF-8", ref(a, room, "\xff"), ErrBadID, "not the name"},
+			{"empty id", ref(a, room, ""), ErrBadID, "1 to 512 bytes"},
+			{"long id", ref(a, room, strings.Repeat("x", 513)), ErrBadID, "1 to 512 bytes"},
+			{"id that is not UTF-8", ref(a, room, "\xff"), ErrBadID, "1 to 512 bytes"},
 		} {
 			_, err := tryAsk(t.Context(), c.ref, "hello")
 			if !errors.Is(err, c.want) || !errors.Is(err, actor.ErrNoActor) || !strings.Contains(err.Error(), c.text) {

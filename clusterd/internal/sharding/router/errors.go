@@ -18,8 +18,11 @@ var (
 	ErrNotStarted = newRefusal("the entity cannot start", actor.ErrStopped)
 )
 
-// errNotJoined begins with the text of ErrNobody, by which callers on other nodes match it.
-var errNotJoined = fmt.Errorf("%w: this node has not joined a cluster; its log says why", ErrNobody)
+// These add a cause. They begin with the text of the error that they wrap, by which callers match it.
+var (
+	errInvalidName = fmt.Errorf("%w: want a valid kind, and an ID of 1 to 512 bytes of UTF-8", ErrBadID)
+	errNotJoined   = fmt.Errorf("%w: this node has not joined a cluster; its log says why", ErrNobody)
+)
 
 // ErrNotInstalled is for calls on a node without a service.
 var ErrNotInstalled error = &refusal{errors.New("sharding: not installed on this node: add sharding.Host or Proxy to Services"), "not installed"}

@@ -13,7 +13,7 @@ import (
 
 // The reasons why a move discards an entity's state.
 var (
-	lossNoMover  = "the behavior does not implement Mover"
+	lossNoMover  = "the behavior does not implement Mover; embed sharding.Movable in it"
 	lossBecome   = "the behavior was replaced with Become"
 	lossSnapshot = "Snapshot failed"
 	lossNoHost   = "no other member hosts the kind"
