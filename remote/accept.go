@@ -215,7 +215,7 @@ func (r *Remote) readHello(t *handshake) (*remotepb.Hello, error) {
 // also checks that the certificate covers the claimed address. It returns the secret that was
 // proved.
 func (r *Remote) authenticate(t *handshake, h *remotepb.Hello) (secret string, err error) {
-	switch secrets := r.secrets().accepted; {
+	switch secrets := r.secrets().Accepted; {
 	case len(secrets) > 0:
 		if secret, err = t.challenge(r.self.Address, h, secrets); err != nil {
 			return "", err

@@ -17,6 +17,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/remote/internal/creds"
 )
 
 // authority signs certificates for tests.
@@ -166,7 +168,7 @@ func TestCheckCertificateAddress(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			err = checkCertificateAddress(leaf, tt.address)
+			err = creds.CheckAddress(leaf, tt.address)
 			if tt.want == "" && err != nil || tt.want != "" && (err == nil || !strings.Contains(err.Error(), tt.want)) {
 				t.Errorf("got %v, want %q", err, tt.want)
 			}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pando-go/pando/remote/internal/creds"
 	"github.com/pando-go/pando/remote/internal/wire"
 	"github.com/pando-go/pando/remote/throttle"
 )
@@ -199,8 +200,8 @@ func (c Config) withDefaults() (Config, error) {
 
 // credentials gives each handshake the current certificates and join secrets.
 type credentials struct {
-	tls     func() *tlsPair // nil without TLS
-	secrets func() joinSecrets
+	tls     func() *creds.Pair // nil without TLS
+	secrets func() creds.Secrets
 }
 
 // loadCredentials reads the certificates and secrets for the node at self, which listens at ln, and reports
@@ -208,12 +209,16 @@ type credentials struct {
 func (c *Config) loadCredentials(self string, ln net.Listener) (credentials, error) {
 	var g credentials
 	var tlsErr, secretErr, plainErr error
-	g.tls, tlsErr = c.tlsSource(self)
-	g.secrets, secretErr = c.secretSource()
-	if c.TLS == nil && !c.TLSFiles.isSet() && !c.Plaintext && beyondLoopback(ln) {
+	g.tls, tlsErr = c.credsConfig().TLSSource(self)
+	g.secrets, secretErr = c.credsConfig().SecretSource()
+	if c.TLS == nil && c.TLSFiles == (TLSFiles{}) && !c.Plaintext && beyondLoopback(ln) {
 		plainErr = fmt.Errorf("%v is not a loopback address and TLS is not configured: set TLS or TLSFiles, or set Plaintext to allow unencrypted traffic", ln.Addr())
 	}
 	return g, errors.Join(tlsErr, secretErr, plainErr)
+}
+
+func (c *Config) credsConfig() *creds.Config {
+	return &creds.Config{TLS: c.TLS, TLSFiles: creds.Files(c.TLSFiles), Secrets: c.Secrets, SecretFile: c.SecretFile, Logger: c.Logger}
 }
 
 func beyondLoopback(ln net.Listener) bool {

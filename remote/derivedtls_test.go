@@ -10,6 +10,9 @@ import (
 	"time"
 )
 
+// derivedAuthority is part of the protocol, so it must never change.
+const derivedAuthority = "Pando cluster authority"
+
 func derivedFrom(secret string) func(*Config) {
 	return func(c *Config) { c.TLS, c.Secrets = &tls.Config{ServerName: derivedAuthority}, []string{secret} }
 }

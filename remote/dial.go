@@ -186,7 +186,7 @@ func (r *Remote) clientHandshake(conn net.Conn, l *lane, uid uint64) (*outbound,
 
 // secret is the join secret to prove to a peer, "" if there is none.
 func (p *peer) secret() string {
-	own := p.r.secrets().own
+	own := p.r.secrets().Own
 	if len(own) == 0 {
 		return ""
 	}

@@ -23,7 +23,7 @@ func TestReloadIgnoresUnusableCertificate(t *testing.T) {
 				synctest.Wait()
 				spoil(ca)
 				ca.files(dir, []*authority{ca}, "a")
-				time.Sleep(reloadEvery)
+				time.Sleep(time.Second) // files are read at most this often
 				a.tell(b.pid("box/1"), "x")
 				b.tell(a.pid("box/1"), "x")
 				time.Sleep(time.Second)

@@ -18,6 +18,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/remote/internal/creds"
 	"github.com/pando-go/pando/remote/internal/endpoint"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
@@ -142,7 +143,7 @@ func (r *Remote) startLoops() {
 		r.startGoroutine(r.acceptLoop)
 	}
 	if r.tls != nil {
-		r.startGoroutine(r.watchCertificates)
+		r.startGoroutine(func() { creds.Watch(r.tls, r.log, r.closeStarted) })
 	}
 }
 

@@ -12,7 +12,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -501,15 +500,6 @@ func TestSecretsOfWindowsEditors(t *testing.T) {
 	})
 }
 
-func TestSecretFileIgnoresComments(t *testing.T) {
-	for _, comment := range []string{"# the secrets of all nodes\r\n", "\ufeff# the secrets of all nodes\r\n"} {
-		got, err := parseSecrets([]byte(comment + oneSecret))
-		if err != nil || !slices.Equal(got.accepted, []string{oneSecret}) {
-			t.Errorf("%q: got %q, %v, want the secret alone", comment, got.accepted, err)
-		}
-	}
-}
-
 // TestCertificatesOfWindowsEditors: copied and pasted into an editor, they still work.
 func TestCertificatesOfWindowsEditors(t *testing.T) {
 	a, dir := newAuthority(t), t.TempDir()
@@ -531,24 +521,6 @@ func TestCertificatesOfWindowsEditors(t *testing.T) {
 		if err := (Config{TLSFiles: files}).Check("a:1"); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-	}
-}
-
-// TestJoinedFilesOfWindowsEditors: a new authority or secret is appended to the old one, and
-// brings its byte-order mark into the middle of the file.
-func TestJoinedFilesOfWindowsEditors(t *testing.T) {
-	old, next := newAuthority(t), newAuthority(t)
-	cert, key := old.issue("a")
-	pair, err := TLSFiles{}.load("a:1", [][]byte{cert, key, []byte("\ufeff" + string(old.pem) + "\ufeff" + string(next.pem))})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := len(pair.authorities); got != 2 {
-		t.Errorf("got %d authorities, want 2", got)
-	}
-	secrets, err := parseSecrets([]byte("\ufeff" + oneSecret + "\r\n\ufeff" + otherSecret + "\r\n"))
-	if err != nil || !slices.Contains(secrets.accepted, otherSecret) {
-		t.Errorf("got %q, %v, want the second secret among them", secrets.accepted, err)
 	}
 }
 

@@ -128,7 +128,7 @@ func (w *shapeWorld) writeFiles(i int) (files TLSFiles, secretFile string) {
 	var trusted []*authority
 	var secrets string
 	for _, k := range [][]int{{0}, {0, 1}, {1, 0}, {1}}[w.steps[i]] {
-		if secrets += strings.Repeat(fmt.Sprint(k), minSecret) + "\n"; w.cas != nil {
+		if secrets += strings.Repeat(fmt.Sprint(k), 16) + "\n"; w.cas != nil {
 			trusted = append(trusted, w.cas[k])
 		}
 	}

@@ -114,14 +114,14 @@ func TunnelAddress(name string, cfg Config) (string, error) {
 
 // certificateAddress returns a host:port that the certificate covers, or a placeholder without TLS.
 func (c *Config) certificateAddress() (string, error) {
-	source, err := c.tlsSource("")
+	source, err := c.credsConfig().TLSSource("")
 	if err != nil {
 		return "", fmt.Errorf("remote: config: %w", err)
 	}
 	if source == nil {
 		return "client:1", nil
 	}
-	leaf, err := leafOf(source().client)
+	leaf, err := leafOf(source().Client)
 	if err != nil {
 		return "", fmt.Errorf("remote: config: %w", err)
 	}

@@ -1,4 +1,4 @@
-package remote
+package creds
 
 import (
 	"errors"
@@ -31,15 +31,15 @@ func checkSecrets(secrets []string) error {
 	return errors.Join(faults...)
 }
 
-// joinSecrets holds the secrets by which nodes prove that they belong to the cluster.
-type joinSecrets struct {
-	own      []string // for this node's proofs; after a refusal, it tries the next
-	accepted []string // for the proofs of peers; if empty, none is required
+// Secrets holds the secrets by which nodes prove that they belong to the cluster.
+type Secrets struct {
+	Own      []string // for this node's proofs; after a refusal, it tries the next
+	Accepted []string // for the proofs of peers; if empty, none is required
 }
 
 // secretsOf accepts all secrets of a list, and uses the first for this node's own proofs.
-func secretsOf(list []string) joinSecrets {
-	return joinSecrets{own: list[:min(1, len(list))], accepted: list}
+func secretsOf(list []string) Secrets {
+	return Secrets{Own: list[:min(1, len(list))], Accepted: list}
 }
 
 // parseSecrets parses a file with one secret per line. It ignores empty lines and those that begin with
@@ -48,15 +48,15 @@ func secretsOf(list []string) joinSecrets {
 // The first release did not decode the file, so a byte-order mark or the zero bytes of UTF-16 became part
 // of the secret. These raw secrets remain valid, for clusters whose nodes all have such a file. A comment
 // that it mistook for a secret does not, because it could be guessed.
-func parseSecrets(content []byte) (joinSecrets, error) {
+func parseSecrets(content []byte) (Secrets, error) {
 	list := secretLines(textfile.Decode(content))
 	if len(list) == 0 {
-		return joinSecrets{}, errors.New("contains no join secret")
+		return Secrets{}, errors.New("contains no join secret")
 	}
 	s := secretsOf(list)
 	if raw := secretLines(string(content)); !slices.Equal(raw, list) && len(raw) > 0 && checkSecrets(raw) == nil {
-		s.own = []string{list[0], raw[0]}
-		s.accepted = append(slices.Clone(list), raw...)
+		s.Own = []string{list[0], raw[0]}
+		s.Accepted = append(slices.Clone(list), raw...)
 	}
 	return s, checkSecrets(list)
 }
@@ -75,13 +75,13 @@ func secretLines(text string) (list []string) {
 // character.
 func isEncodingMark(r rune) bool { return r == '\ufeff' || r == 0 || r == utf8.RuneError }
 
-// secretSource returns a function that supplies the current join secrets.
-func (c *Config) secretSource() (func() joinSecrets, error) {
+// SecretSource returns a function that supplies the current join secrets.
+func (c *Config) SecretSource() (func() Secrets, error) {
 	switch {
 	case c.SecretFile != "" && len(c.Secrets) > 0:
 		return nil, errors.New("the fields Secrets and SecretFile are mutually exclusive")
 	case c.SecretFile != "":
-		file, err := newReloader("join secrets", []string{c.SecretFile}, c.Logger, func(content [][]byte) (joinSecrets, error) {
+		file, err := newReloader("join secrets", []string{c.SecretFile}, c.Logger, func(content [][]byte) (Secrets, error) {
 			s, err := parseSecrets(content[0])
 			if err != nil {
 				err = fmt.Errorf("%s: %w", c.SecretFile, err)
@@ -94,5 +94,5 @@ func (c *Config) secretSource() (func() joinSecrets, error) {
 		return file.get, nil
 	}
 	secrets := secretsOf(slices.Clone(c.Secrets))
-	return func() joinSecrets { return secrets }, checkSecrets(c.Secrets)
+	return func() Secrets { return secrets }, checkSecrets(c.Secrets)
 }

@@ -1,4 +1,4 @@
-package remote
+package creds
 
 import (
 	"crypto/ed25519"
@@ -25,16 +25,16 @@ const derivedAuthority = "Pando cluster authority"
 // derivedTLS keeps a node's certificates in step with its join secrets.
 type derivedTLS struct {
 	host    string
-	secrets func() joinSecrets
+	secrets func() Secrets
 
 	mu   sync.Mutex
 	from []string // the secrets of pair
-	pair *tlsPair
+	pair *Pair
 }
 
-// derivedTLSSource is tlsSource for derived certificates.
-func (c *Config) derivedTLSSource(self string) (func() *tlsPair, error) {
-	secrets, err := c.secretSource()
+// derivedTLSSource is TLSSource for derived certificates.
+func (c *Config) derivedTLSSource(self string) (func() *Pair, error) {
+	secrets, err := c.SecretSource()
 	if err != nil {
 		return nil, err
 	}
@@ -42,17 +42,17 @@ func (c *Config) derivedTLSSource(self string) (func() *tlsPair, error) {
 	if err != nil { // a client takes its address from its certificate
 		host = "client"
 	}
-	d := &derivedTLS{host: host, secrets: secrets, from: secrets().accepted}
+	d := &derivedTLS{host: host, secrets: secrets, from: secrets().Accepted}
 	if d.pair, err = derivePair(d.from, host); err != nil {
 		return nil, fmt.Errorf("derive a certificate for %q: %w", host, err)
 	}
 	return d.get, nil
 }
 
-func (d *derivedTLS) get() *tlsPair {
+func (d *derivedTLS) get() *Pair {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if secrets := d.secrets().accepted; !slices.Equal(secrets, d.from) {
+	if secrets := d.secrets().Accepted; !slices.Equal(secrets, d.from) {
 		if pair, err := derivePair(secrets, d.host); err == nil { // it has succeeded for this host before
 			d.from, d.pair = secrets, pair
 		}
@@ -61,7 +61,7 @@ func (d *derivedTLS) get() *tlsPair {
 }
 
 // derivePair trusts the CA of each secret, and has a certificate for host from that of the first.
-func derivePair(secrets []string, host string) (*tlsPair, error) {
+func derivePair(secrets []string, host string) (*Pair, error) {
 	if len(secrets) == 0 {
 		return nil, errors.New("there is no join secret")
 	}
@@ -125,26 +125,8 @@ func (a derivedCA) sign(template *x509.Certificate, key ed25519.PrivateKey) (*x5
 	return x509.ParseCertificate(der)
 }
 
-func isDerived(cert *x509.Certificate) bool {
+// IsDerived reports whether cert, which may be nil, names the CA of a join secret as its issuer. It does
+// not verify the signature.
+func IsDerived(cert *x509.Certificate) bool {
 	return cert != nil && cert.Issuer.CommonName == derivedAuthority
-}
-
-// wrongHostError is the refusal for a derived certificate that is not for the dialed address. Such a
-// certificate names only the advertised host, so that a reused IP address cannot lead into another cluster
-// with the same secret.
-func wrongHostError(leaf *x509.Certificate, own *tlsPair, dialed string) error {
-	// Package x509 checks the host before the signature. Never recommend the address of an untrusted node.
-	if _, err := leaf.Verify(x509.VerifyOptions{Roots: own.client.RootCAs}); err != nil {
-		return rejectedCertificateError(dialed, err)
-	}
-	host := leaf.Subject.CommonName
-	_, port, _ := net.SplitHostPort(dialed)
-	return refused(CodeCertificate, "the node at %s advertises the host %s, and accepts no other name or IP address; "+
-		"use %s in seeds and discovery, or check DNS if you expected another node", dialed, host, net.JoinHostPort(host, port))
-}
-
-// refusesNewClient reports whether this is a client whose derived certificates have failed on first contact.
-// Its messages then fail immediately, so that a caller with a short deadline learns the reason.
-func (p *peer) refusesNewClient(err error) bool {
-	return p.r.ln == nil && p.r.tls != nil && refusedWith(err, CodeCertificate, CodeTLS) && p.hasUID(0) && isDerived(p.r.tls().leaf())
 }

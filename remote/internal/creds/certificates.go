@@ -1,4 +1,4 @@
-package remote
+package creds
 
 import (
 	"crypto/x509"
@@ -25,8 +25,8 @@ type validity struct {
 
 // validities returns the periods of the node's certificate and of the authority that expires last.
 // There may be several authorities during a rotation.
-func (p *tlsPair) validities() (list []validity) {
-	if leaf := p.leaf(); leaf != nil {
+func (p *Pair) validities() (list []validity) {
+	if leaf := p.Leaf(); leaf != nil {
 		list = append(list, validity{"certificate", namesOf(leaf), leaf.NotBefore, leaf.NotAfter})
 	}
 	var last *x509.Certificate
@@ -41,12 +41,12 @@ func (p *tlsPair) validities() (list []validity) {
 	return list
 }
 
-// leaf returns the node's certificate, or nil if a callback supplies it.
-func (p *tlsPair) leaf() *x509.Certificate {
-	if len(p.server.Certificates) == 0 {
+// Leaf returns the node's certificate, or nil if a callback supplies it.
+func (p *Pair) Leaf() *x509.Certificate {
+	if len(p.Server.Certificates) == 0 {
 		return nil
 	}
-	cert := &p.server.Certificates[0]
+	cert := &p.Server.Certificates[0]
 	if cert.Leaf == nil && len(cert.Certificate) > 0 {
 		leaf, _ := x509.ParseCertificate(cert.Certificate[0]) // checkTLS has parsed it
 		return leaf
@@ -69,14 +69,10 @@ func certificatesOf(text []byte) (list []*x509.Certificate) {
 	}
 }
 
-// CertificateExpiry returns when the certificate in use expires, or its CA if that is earlier, and
-// whether either is due for renewal. The CA counts only with [TLSFiles]. The time is zero without
-// TLS, or if a callback supplies the certificate.
-func (r *Remote) CertificateExpiry() (expires time.Time, due bool) {
-	if r.tls == nil {
-		return time.Time{}, false
-	}
-	for _, t := range r.tls().validities() {
+// Expiry returns when the certificate expires, or its CA if that is earlier, and whether either is due
+// for renewal. The CA counts only with [Files]. The time is zero if a callback supplies the certificate.
+func (p *Pair) Expiry() (expires time.Time, due bool) {
+	for _, t := range p.validities() {
 		if expires.IsZero() || t.notAfter.Before(expires) {
 			expires = t.notAfter
 		}
@@ -122,24 +118,24 @@ func earlier(a, b time.Time) time.Time {
 // certCheckInterval is how often the files are checked for new certificates.
 const certCheckInterval = 10 * time.Minute
 
-// watchCertificates logs expiring certificates until Close. A replaced certificate is checked at
-// the next tick.
-func (r *Remote) watchCertificates() {
-	var known *tlsPair
+// Watch logs the expiring certificates of source until stop is closed. A replaced certificate is
+// checked at the next tick.
+func Watch(source func() *Pair, log *slog.Logger, stop <-chan struct{}) {
+	var known *Pair
 	var due time.Time
 	ticker := time.NewTicker(certCheckInterval)
 	defer ticker.Stop()
 	for {
-		pair, now := r.tls(), time.Now()
+		pair, now := source(), time.Now()
 		if pair != known || !now.Before(due) {
 			known, due = pair, now.Add(remindEvery)
 			for _, t := range pair.validities() {
-				due = earlier(due, t.logExpiry(r.log, now))
+				due = earlier(due, t.logExpiry(log, now))
 			}
 		}
 		select {
 		case <-ticker.C:
-		case <-r.closeStarted:
+		case <-stop:
 			return
 		}
 	}

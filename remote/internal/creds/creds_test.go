@@ -1,0 +1,59 @@
+package creds
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"slices"
+	"testing"
+)
+
+const (
+	oneSecret   = "one secret of a test, 32 bytes.."
+	otherSecret = "another secret of a test, 32 by."
+)
+
+// pemFiles returns the CA of a secret, and a certificate for the host "a" with its key.
+func pemFiles(t *testing.T, secret string) (ca, cert, key []byte) {
+	t.Helper()
+	authority, err := deriveAuthority(secret)
+	if err != nil {
+		t.Fatal(err)
+	}
+	issued, err := authority.issue("a")
+	if err != nil {
+		t.Fatal(err)
+	}
+	der, err := x509.MarshalPKCS8PrivateKey(issued.PrivateKey)
+	if err != nil {
+		t.Fatal(err)
+	}
+	encode := func(kind string, der []byte) []byte { return pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}) }
+	return encode("CERTIFICATE", authority.cert.Raw), encode("CERTIFICATE", issued.Leaf.Raw), encode("PRIVATE KEY", der)
+}
+
+func TestSecretFileIgnoresComments(t *testing.T) {
+	for _, comment := range []string{"# the secrets of all nodes\r\n", "\ufeff# the secrets of all nodes\r\n"} {
+		got, err := parseSecrets([]byte(comment + oneSecret))
+		if err != nil || !slices.Equal(got.Accepted, []string{oneSecret}) {
+			t.Errorf("%q: got %q, %v, want the secret alone", comment, got.Accepted, err)
+		}
+	}
+}
+
+// TestJoinedFilesOfWindowsEditors: a new authority or secret is appended to the old one, and
+// brings its byte-order mark into the middle of the file.
+func TestJoinedFilesOfWindowsEditors(t *testing.T) {
+	old, cert, key := pemFiles(t, oneSecret)
+	next, _, _ := pemFiles(t, otherSecret)
+	pair, err := Files{}.load("a:1", [][]byte{cert, key, []byte("\ufeff" + string(old) + "\ufeff" + string(next))})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := len(pair.authorities); got != 2 {
+		t.Errorf("got %d authorities, want 2", got)
+	}
+	secrets, err := parseSecrets([]byte("\ufeff" + oneSecret + "\r\n\ufeff" + otherSecret + "\r\n"))
+	if err != nil || !slices.Contains(secrets.Accepted, otherSecret) {
+		t.Errorf("got %q, %v, want the second secret among them", secrets.Accepted, err)
+	}
+}
