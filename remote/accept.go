@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/spin"
+	"github.com/pando-go/pando/remote/internal/tcp"
 	"github.com/pando-go/pando/remote/internal/wire"
 	"github.com/pando-go/pando/remote/rawsocket"
 )
@@ -79,7 +80,7 @@ func (r *Remote) serveConn(plain net.Conn) {
 		r.handshakeDone(plain)
 		return
 	}
-	c, err := r.serverHandshake(plain, &silenceTimeoutConn{Conn: conn})
+	c, err := r.serverHandshake(plain, &tcp.SilenceTimeoutConn{Conn: conn})
 	r.handshakeDone(plain)
 	if err == nil {
 		c.socket = socket
@@ -131,7 +132,7 @@ func refuse(conn net.Conn, e *RefusedError, limit time.Duration) {
 
 // serverHandshake performs the handshake of the accepting side. Once the connection is attached to
 // its stream, it is returned even with an error.
-func (r *Remote) serverHandshake(plain net.Conn, conn *silenceTimeoutConn) (*inbound, error) {
+func (r *Remote) serverHandshake(plain net.Conn, conn *tcp.SilenceTimeoutConn) (*inbound, error) {
 	t, err := newHandshake(conn)
 	if err != nil {
 		return nil, err
@@ -155,7 +156,7 @@ func (r *Remote) serverHandshake(plain net.Conn, conn *silenceTimeoutConn) (*inb
 // handleHello answers a Hello. The order matters. The checks whose result any caller may know come
 // first, then the proofs of secret and address. Only a caller that has passed them causes peer
 // state to be read or changed.
-func (r *Remote) handleHello(t *handshake, plain net.Conn, conn *silenceTimeoutConn, hello *remotepb.Hello) (*inbound, error) {
+func (r *Remote) handleHello(t *handshake, plain net.Conn, conn *tcp.SilenceTimeoutConn, hello *remotepb.Hello) (*inbound, error) {
 	version, err := r.checkHello(hello)
 	if err != nil {
 		return nil, err
@@ -281,7 +282,7 @@ func (r *Remote) sendWelcome(t *handshake, c *inbound, h *remotepb.Hello, versio
 		}
 	}
 	c.SetDeadline(time.Time{})
-	t.Conn.(*silenceTimeoutConn).timeout = r.cfg.SilenceTimeout
+	t.Conn.(*tcp.SilenceTimeoutConn).Timeout = r.cfg.SilenceTimeout
 	c.frames.Limit(wire.MaxFrame(0))
 	if c.lane == remotepb.Lane_LANE_CONTROL {
 		c.frames.Limit(wire.MaxFrame(r.cfg.MaxMessage))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/remote/internal/creds"
+	"github.com/pando-go/pando/remote/internal/tcp"
 	"github.com/pando-go/pando/remote/internal/wire"
 	"github.com/pando-go/pando/remote/throttle"
 )
@@ -152,10 +153,10 @@ func (c Config) withDefaults() (Config, error) {
 	c.Logger = throttle.Logger(cmp.Or(c.Logger, slog.Default()))
 	c.versions = cmp.Or(c.versions, wire.Versions{Min: 1, Max: 1})
 	if c.Dial == nil && c.DialRemembered == nil {
-		c.DialRemembered = func(ctx context.Context, _, ip string) (net.Conn, error) { return dialTCP(ctx, ip) }
+		c.DialRemembered = func(ctx context.Context, _, ip string) (net.Conn, error) { return tcp.Dial(ctx, ip) }
 	}
 	if c.Dial == nil {
-		c.Dial = dialTCP
+		c.Dial = tcp.Dial
 	}
 	setDefault(&faults, "UserLanes", &c.UserLanes, 2)
 	setDefault(&faults, "IdleTimeout", &c.IdleTimeout, time.Minute)
@@ -225,8 +226,8 @@ func beyondLoopback(ln net.Listener) bool {
 	if ln == nil {
 		return false
 	}
-	tcp, ok := ln.Addr().(*net.TCPAddr)
-	return ok && !tcp.IP.IsLoopback()
+	addr, ok := ln.Addr().(*net.TCPAddr)
+	return ok && !addr.IP.IsLoopback()
 }
 
 // Check reports all errors that [Listen] would find for a node at address self, except those about

@@ -9,13 +9,12 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/pando-go/pando/remote/internal/endpoint"
 	"github.com/pando-go/pando/remote/internal/remotepb"
+	"github.com/pando-go/pando/remote/internal/tcp"
 	"github.com/pando-go/pando/remote/internal/wire"
 	"github.com/pando-go/pando/remote/rawsocket"
 )
-
-// dialFunc is the type of Config.Dial.
-type dialFunc = func(ctx context.Context, address string) (net.Conn, error)
 
 // attempt is the result of a dial, before the handshake.
 type attempt struct {
@@ -71,7 +70,7 @@ func (p *peer) dialLimit() time.Duration {
 }
 
 // dial calls dial with the peer's address and a time limit.
-func (p *peer) dial(ctx context.Context, limit time.Duration, dial dialFunc) attempt {
+func (p *peer) dial(ctx context.Context, limit time.Duration, dial tcp.DialFunc) attempt {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	start := time.Now()
@@ -79,7 +78,7 @@ func (p *peer) dial(ctx context.Context, limit time.Duration, dial dialFunc) att
 	switch {
 	case err == nil:
 		return attempt{conn: conn, timeLeft: min(limit-time.Since(start), p.r.cfg.DialTimeout)}
-	case isNobody(err):
+	case tcp.IsNobody(err):
 		return attempt{err: fmt.Errorf("%w: %s", ErrNobody, p.address)}
 	case errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE):
 		p.r.log.Warn("cannot open connections", "reason", err)
@@ -97,7 +96,7 @@ func (a attempt) handshake(ctx context.Context, l *lane, uid uint64) (*outbound,
 	ctx, cancel := context.WithTimeout(ctx, a.timeLeft)
 	defer cancel()
 	if l.kind == remotepb.Lane_LANE_CONTROL {
-		endOnLoss(a.conn)
+		tcp.EndOnLoss(a.conn)
 	}
 	conn := rawsocket.New(a.conn)
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
@@ -214,4 +213,22 @@ func refusalOf(body []byte) error {
 		return err
 	}
 	return &RefusedError{Code: m.Code, Text: m.Text, Exceed: m.Exceed}
+}
+
+// hedged returns dial, with hedging if l is a control lane.
+func (l *lane) hedged(dial tcp.DialFunc) tcp.DialFunc {
+	if l.kind != remotepb.Lane_LANE_CONTROL {
+		return dial
+	}
+	return func(ctx context.Context, address string) (net.Conn, error) { return tcp.DialHedged(ctx, address, dial) }
+}
+
+// reconnectStalledLanes closes the connections of user lanes that have waited tcp.LossTimeout for an ack. Their
+// unacknowledged frames are resent on new connections.
+func (p *peer) reconnectStalledLanes() {
+	for _, q := range p.users {
+		if since, open := q.awaitingAck(); open && time.Since(since) >= tcp.LossTimeout {
+			q.l.dropConn(endpoint.Node{})
+		}
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/remote/internal/remotepb"
+	"github.com/pando-go/pando/remote/internal/tcp"
 	"github.com/pando-go/pando/remote/internal/tunnel"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
@@ -166,7 +167,7 @@ func tlsOf(conn net.Conn) *tls.Conn {
 		switch c := conn.(type) {
 		case *tls.Conn:
 			return c
-		case *silenceTimeoutConn:
+		case *tcp.SilenceTimeoutConn:
 			conn = c.Conn
 		case *tunnel.Conn:
 			conn = c.Outer()

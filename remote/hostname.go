@@ -12,6 +12,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/internal/endpoint"
+	"github.com/pando-go/pando/remote/internal/tcp"
 )
 
 const (
@@ -119,7 +120,7 @@ func (h *hostname) start(race context.Context, dial func() attempt) <-chan attem
 }
 
 // dial dials the name, and records whether it was resolved.
-func (h *hostname) dial(ctx context.Context, dial dialFunc) attempt {
+func (h *hostname) dial(ctx context.Context, dial tcp.DialFunc) attempt {
 	p, began := h.p, time.Now()
 	a := p.dial(ctx, p.dialLimit(), dial)
 	if errors.Is(ctx.Err(), context.Canceled) {
@@ -148,7 +149,7 @@ func (h *hostname) dial(ctx context.Context, dial dialFunc) attempt {
 }
 
 // dialRemembered dials an IP address at which the peer was seen.
-func (h *hostname) dialRemembered(ip string) dialFunc {
+func (h *hostname) dialRemembered(ip string) tcp.DialFunc {
 	return func(ctx context.Context, address string) (net.Conn, error) {
 		return h.p.r.cfg.DialRemembered(ctx, address, ip)
 	}

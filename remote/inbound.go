@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/spin"
+	"github.com/pando-go/pando/remote/internal/tcp"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -46,7 +47,7 @@ type inbound struct {
 	ack acknowledger
 }
 
-func newInbound(r *Remote, conn *silenceTimeoutConn, frames *wire.Reader, h *remotepb.Hello) *inbound {
+func newInbound(r *Remote, conn *tcp.SilenceTimeoutConn, frames *wire.Reader, h *remotepb.Hello) *inbound {
 	c := &inbound{
 		Conn: conn, r: r, streamKey: streamKey{h.Lane, h.Index, h.Dialled}, uid: h.Uid,
 		frames: frames, ack: acknowledger{writing: make(chan struct{}, 1)},

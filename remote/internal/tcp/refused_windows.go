@@ -1,4 +1,4 @@
-package remote
+package tcp
 
 import (
 	"errors"
@@ -9,7 +9,7 @@ import (
 // ECONNREFUSED there too, but no system call returns it.
 const wsaConnRefused = syscall.Errno(10061)
 
-// isNobody reports whether a dial failed because nothing listens there.
-func isNobody(err error) bool {
+// IsNobody reports whether a dial failed because nothing listens there.
+func IsNobody(err error) bool {
 	return errors.Is(err, wsaConnRefused) || errors.Is(err, syscall.ECONNREFUSED)
 }

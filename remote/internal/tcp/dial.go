@@ -1,4 +1,7 @@
-package remote
+// Package tcp dials and configures the sockets of package remote, so that a peer that is absent, silent
+// or losing packets is noticed soon. It hides the differences between operating systems, and knows
+// nothing of peers or frames. Its functions are safe for concurrent use.
+package tcp
 
 import (
 	"context"
@@ -9,11 +12,14 @@ import (
 	"syscall"
 )
 
-// dialTCP opens a connection. It reports a refusal only if every usable address of the host refuses,
+// DialFunc opens a connection to a host:port, as [Dial] does.
+type DialFunc = func(ctx context.Context, address string) (net.Conn, error)
+
+// Dial opens a connection. It reports a refusal only if every usable address of the host refuses,
 // because a node that mistakes an unresponsive seed for an absent one may form a second cluster. Package
 // net returns only the error of the first address, which may be the IPv6 address of a node that listens
 // only on IPv4.
-func dialTCP(ctx context.Context, address string) (net.Conn, error) {
+func Dial(ctx context.Context, address string) (net.Conn, error) {
 	var mu sync.Mutex
 	var tried []string
 	d := net.Dialer{ControlContext: func(_ context.Context, _, at string, _ syscall.RawConn) error {
@@ -23,7 +29,7 @@ func dialTCP(ctx context.Context, address string) (net.Conn, error) {
 		return nil
 	}}
 	conn, err := d.DialContext(ctx, "tcp", address)
-	if !isNobody(err) {
+	if !IsNobody(err) {
 		return conn, err
 	}
 	mu.Lock()
@@ -42,7 +48,7 @@ func dialEach(refused error, addresses []string, dial func(address string) (net.
 	for _, at := range addresses {
 		conn, err := dial(at)
 		var late net.Error
-		if isNobody(err) || err != nil && at[0] == '[' && !(errors.As(err, &late) && late.Timeout()) {
+		if IsNobody(err) || err != nil && at[0] == '[' && !(errors.As(err, &late) && late.Timeout()) {
 			continue
 		}
 		return conn, err

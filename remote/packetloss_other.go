@@ -1,8 +1,0 @@
-//go:build !linux
-
-package remote
-
-import "net"
-
-// endOnLoss does nothing here: AckTimeout ends a connection whose packets are lost.
-func endOnLoss(net.Conn) {}
