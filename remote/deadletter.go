@@ -1,10 +1,121 @@
 package remote
 
 import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
 	pa "github.com/asynkron/protoactor-go/actor"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/internal/wire"
+	"github.com/pando-go/pando/remote/throttle"
 )
+
+// This file handles the messages of a userQueue that cannot be delivered: the queue is full, the connection
+// broke, the peer could not parse a frame or refuses all messages, its node is gone, or this node is stopping.
+
+// disconnected resets the state of the connection. Unacknowledged frames are resent on the next one.
+func (q *userQueue) disconnected(err error) {
+	q.mu.Lock()
+	var bad *batch
+	q.window.written = q.window.sent // an acknowledged frame was written, even if writeDone was not called
+	q.releaseAcked()
+	if refusedWith(err, CodeMalformed) && q.window.sent > 0 {
+		bad = q.abandonFirstFrame() // the frame that the peer could not parse
+	}
+	q.conn = connState{}
+	q.endBackpressure()
+	q.quota.broadcast() // wakes waitForFlow
+	q.window.sent, q.window.written = 0, 0
+	q.mu.Unlock()
+	if bad != nil {
+		q.deadLetterBatch(bad, fmt.Errorf("%w: %w", actor.ErrNotPortable, err))
+	}
+	q.connectFailed(err)
+}
+
+// abandonFirstFrame returns the first frame of the window and leaves an empty one in its place,
+// since a Terminated may wait for its number. If the frame is a fragment, the whole transfer is
+// abandoned. q.mu is held.
+func (q *userQueue) abandonFirstFrame() *batch {
+	bad := *q.window.frames[0]
+	if bad.transfer == nil {
+		q.blankFrame(q.window.frames[0])
+		return &bad
+	}
+	for _, b := range q.window.frames {
+		if b.transfer == bad.transfer {
+			q.blankFrame(b)
+		}
+	}
+	if q.flows.abandon(bad.transfer) {
+		q.release(bad.transfer.cost)
+		q.terminations = append(q.terminations, bad.transfer.terminations...) // all earlier messages have arrived
+	}
+	q.window.abandon(bad.transfer.id)
+	return &bad
+}
+
+// blankFrame releases the quota of a frame in the window, and replaces it with an empty batch. q.mu is
+// held.
+func (q *userQueue) blankFrame(b *batch) {
+	q.release(b.cost)
+	q.window.blankFrame(b)
+}
+
+// connectFailed makes dead letters of all queued messages if err shows that retrying is pointless.
+func (q *userQueue) connectFailed(err error) {
+	if q.l.down.Load() {
+		q.mu.Lock()
+		q.abandonMarkers()
+		q.mu.Unlock()
+	}
+	switch {
+	case refusedWith(err, CodeRemoved):
+		q.drain(fmt.Errorf("%w: %w", actor.ErrNodeRemoved, err))()
+	case errors.Is(err, errDisconnectedTooLong), refusedWith(err, CodeCluster, CodeVersion, CodeUID, CodeAddress), q.l.p.refusesNewClient(err):
+		q.drain(err)()
+		if q.l.p.isTunnelled() {
+			q.l.p.requestWatchRenewal()
+		}
+	}
+}
+
+// drain removes all messages. The returned function makes dead letters of them, and must be called without
+// holding a lock. If later messages must not use the current connection, close it first.
+func (q *userQueue) drain(reason error) (deadLetter func()) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	batches := append(q.window.frames, q.open...)
+	batches = append(batches, q.flows.drain()...)
+	q.window.clear() // acks that are still in transit remain valid
+	q.open, q.terminations, q.growth = nil, nil, growthProbe{}
+	q.abandonMarkers()
+	q.release(q.bytes)
+	q.endBackpressure()
+	return func() { q.deadLetterDrained(batches, reason) }
+}
+
+// refuseAll refuses messages from now on, or accepts them if reason is nil. Queued messages are kept. A
+// queue that is stopped or forgotten stays so.
+func (q *userQueue) refuseAll(reason error) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.refuseErr != errStopped && q.refuseErr != errForgotten {
+		q.refuseErr = reason
+	}
+	q.quota.broadcast()
+}
+
+// empty reports whether nothing waits to be sent or acknowledged.
+func (q *userQueue) empty() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return len(q.window.frames) == 0 && len(q.open) == 0 && len(q.flows.byReceiver) == 0
+}
 
 // unacknowledgedError wraps the reason of a dead letter that was written to a connection. Package
 // actor unwraps it, and sets DeadLetter.MaybeDelivered.
@@ -141,4 +252,15 @@ func textOf(s wire.ParsedText, names nameTable) string {
 		return names.At(s.Ref)
 	}
 	return string(s.B)
+}
+
+// warnOverflow reports that a message for the given id was dropped, and names the lane that holds the
+// most. It limits its own rate, because the logger's limit is too slow to consult for each message of a flood.
+func (p *peer) warnOverflow(id string) {
+	now, due := int64(time.Since(p.r.startedAt)), p.overflowWarningDue.Load()
+	if now < due || !p.overflowWarningDue.CompareAndSwap(due, now+int64(throttle.Window)) {
+		return
+	}
+	fullest := slices.MaxFunc(p.users, func(a, b *userQueue) int { return cmp.Compare(a.held().total(), b.held().total()) })
+	p.r.log.Warn("send queue is full; dropping messages", "to", p.address, "lane", fullest.l.name(), "receiver", id, "limit", p.quota.limit)
 }

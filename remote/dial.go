@@ -206,15 +206,6 @@ func (r *Remote) newHello(l *lane, expect uint64, secret bool) *remotepb.Hello {
 	return h
 }
 
-// refusalOf reads the body of a refusal.
-func refusalOf(body []byte) error {
-	m, err := wire.Unmarshal[remotepb.Refusal](wire.KindRefusal, body)
-	if err != nil {
-		return err
-	}
-	return &RefusedError{Code: m.Code, Text: m.Text, Exceed: m.Exceed}
-}
-
 // hedged returns dial, with hedging if l is a control lane.
 func (l *lane) hedged(dial tcp.DialFunc) tcp.DialFunc {
 	if l.kind != remotepb.Lane_LANE_CONTROL {

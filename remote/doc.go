@@ -65,4 +65,16 @@
 // forgets about Config.MaxPeers other addresses. Without TLS, a peer's claimed address is not
 // verified. For the threat model, see
 // https://github.com/pando-go/pando/blob/main/docs/operations/security.md#threat-model.
+//
+// # Source files
+//
+// An outgoing message is encoded in process.go and codec.go. It gets its lane in lanechoice.go, and
+// waits in userqueue.go, or in flow.go if it is large. The lane's goroutine in lane.go connects with
+// dial.go, takes batches from userqueue_lane.go, and writes them to outbound.go. They stay in
+// sendwindow.go until they are acknowledged, or else end in deadletter.go. Control and system messages
+// wait in controlqueue.go instead.
+//
+// An incoming connection is admitted in accept.go. Its frames are read in inbound.go, and acknowledged in
+// acknowledger.go. Each message is decoded and handed to its receiver in deliver.go, if exposure.go
+// allows it.
 package remote

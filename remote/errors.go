@@ -3,6 +3,11 @@ package remote
 import (
 	"errors"
 	"fmt"
+	"slices"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/remote/internal/remotepb"
+	"github.com/pando-go/pando/remote/internal/wire"
 )
 
 var (
@@ -24,6 +29,12 @@ var (
 	// ErrClosed means that the Remote has been closed.
 	ErrClosed = errors.New("remote: closed")
 )
+
+// errStopped is the reason of dead letters after Close.
+var errStopped = fmt.Errorf("%w: %w", actor.ErrStopped, ErrClosed)
+
+// errForgotten tells a route to look up its peer again.
+var errForgotten = errors.New("remote: peer was forgotten")
 
 // These are the values of [RefusedError.Code]. The caller is the node that dialed.
 const (
@@ -58,6 +69,21 @@ func (e *RefusedError) Error() string { return e.Text }
 
 func refused(code, format string, args ...any) *RefusedError {
 	return &RefusedError{Code: code, Text: "remote: " + fmt.Sprintf(format, args...)}
+}
+
+// refusalOf reads the body of a refusal.
+func refusalOf(body []byte) error {
+	m, err := wire.Unmarshal[remotepb.Refusal](wire.KindRefusal, body)
+	if err != nil {
+		return err
+	}
+	return &RefusedError{Code: m.Code, Text: m.Text, Exceed: m.Exceed}
+}
+
+// refusedWith reports whether err is a refusal with one of the codes.
+func refusedWith(err error, codes ...string) bool {
+	r, ok := errors.AsType[*RefusedError](err)
+	return ok && slices.Contains(codes, r.Code)
 }
 
 // denial is a refusal by this node that has not yet been sent to the dialing node.

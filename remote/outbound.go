@@ -2,7 +2,9 @@ package remote
 
 import (
 	"crypto/tls"
+	"fmt"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/remote/internal/endpoint"
@@ -68,4 +70,70 @@ func (c *outbound) recordWrite(bufs net.Buffers) {
 	if r.cfg.Dump != nil {
 		r.dumpWritten(c.l, bufs)
 	}
+}
+
+// watchdog closes a connection that gets no acks, blocks writes, or is idle for too long. It checks only
+// when one of these may be due, so that messages need not set timers. The lane's goroutine owns it.
+type watchdog struct {
+	queue         laneQueue
+	conn          *outbound
+	cfg           *Config
+	idleTimeout   time.Duration // depends on the kind of lane
+	startedAt     time.Time
+	deadlineSetAt time.Time // when the write deadline was set
+	timer         *time.Timer
+	fired         atomic.Bool
+}
+
+func newWatchdog(conn *outbound) *watchdog {
+	cfg := &conn.l.p.r.cfg
+	w := &watchdog{queue: conn.l.queue, conn: conn, cfg: cfg, idleTimeout: cfg.IdleTimeout, startedAt: time.Now()}
+	if conn.l.kind == remotepb.Lane_LANE_CONTROL {
+		w.idleTimeout = cfg.ControlIdleTimeout
+	}
+	w.timer = time.AfterFunc(min(cfg.AckTimeout, w.idleTimeout), func() {
+		w.fired.Store(true)
+		conn.l.notify()
+	})
+	w.extendWriteDeadline(w.startedAt)
+	return w
+}
+
+// extendWriteDeadline is called before each write, but moves the deadline only once per quarter of
+// AckTimeout. Setting a deadline costs as much as sending a message.
+func (w *watchdog) extendWriteDeadline(now time.Time) {
+	if now.Sub(w.deadlineSetAt) >= w.cfg.AckTimeout/4 {
+		w.deadlineSetAt = now
+		w.conn.SetWriteDeadline(now.Add(w.cfg.AckTimeout + w.cfg.AckTimeout/2))
+	}
+}
+
+// check returns an error if the connection must be closed.
+func (w *watchdog) check() error {
+	if !w.fired.Load() {
+		return nil
+	}
+	w.fired.Store(false)
+	now := time.Now()
+	w.extendWriteDeadline(now)
+	since, open := w.queue.awaitingAck()
+	if since.Before(w.startedAt) {
+		since = w.startedAt
+	}
+	quiet, limit := now.Sub(since), w.idleTimeout
+	if open {
+		limit = w.cfg.AckTimeout
+	}
+	next := limit - quiet
+	switch {
+	case next > 0:
+	case open:
+		return fmt.Errorf("%w: nothing acknowledged for %v", ErrLost, quiet)
+	case !w.queue.needsConn() && w.queue.releaseIfIdle():
+		return errIdle
+	default:
+		next = w.idleTimeout / 10
+	}
+	w.timer.Reset(min(next, w.cfg.AckTimeout)) // a frame may be sent at any moment, and then needs an ack in time
+	return nil
 }

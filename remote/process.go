@@ -2,7 +2,6 @@ package remote
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync/atomic"
@@ -27,9 +26,6 @@ var (
 	_ pa.Process   = (*route)(nil)
 	_ actor.Sender = (*route)(nil)
 )
-
-// errForgotten tells a route to look up its peer again.
-var errForgotten = errors.New("remote: peer was forgotten")
 
 var errTooManyPeers = fmt.Errorf("%w: too many peer addresses", actor.ErrMailboxFull)
 

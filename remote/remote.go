@@ -452,9 +452,6 @@ func (r *Remote) Close(ctx context.Context) error {
 	return err
 }
 
-// errStopped is the reason of dead letters after Close.
-var errStopped = fmt.Errorf("%w: %w", actor.ErrStopped, ErrClosed)
-
 // stop ends all connections and lanes.
 func (r *Remote) stop() {
 	r.mu.Lock()

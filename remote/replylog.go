@@ -12,6 +12,9 @@ import (
 // maxLoggedReplies bounds a replyLog to 32 KiB.
 const maxLoggedReplies = 4096
 
+// askPrefix begins the ids of asks, which are used once.
+const askPrefix = "$ask/"
+
 // futurePrefix begins the ids of protoactor's futures.
 const futurePrefix = "future$"
 

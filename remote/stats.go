@@ -235,3 +235,23 @@ func laneName(kind remotepb.Lane, index uint32) string {
 	}
 	return fmt.Sprintf("user%d", index)
 }
+
+// growthPeriod is how far a lane may fall behind before its growth is reported.
+const growthPeriod = 5 * time.Second
+
+// growthProbe notices a lane whose senders outrun its connection. The queue's lock guards it.
+type growthProbe struct {
+	since time.Time
+	held  int // the bytes that were queued at that time
+	acked int // the bytes that were acknowledged since then
+}
+
+// check reports whether the queue has grown during a period that did not suffice to send what it had held.
+func (g *growthProbe) check(now time.Time, held int) (growing bool) {
+	if now.Sub(g.since) < growthPeriod {
+		return false
+	}
+	growing = g.acked < g.held && held > g.held
+	*g = growthProbe{since: now, held: held}
+	return growing
+}

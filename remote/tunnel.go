@@ -1,7 +1,6 @@
 package remote
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -268,14 +267,4 @@ func (p *peer) expireWatches(away time.Duration) {
 	p.dropWatchers(watchers)
 	p.incarnationMu.Unlock()
 	p.r.notifyAddressTerminated(gone)
-}
-
-// relayDecoder returns a decoder that leaves relayed messages encoded.
-func relayDecoder(typ string) decoder {
-	return func(payload []byte, keep bool) (any, error) {
-		if !keep {
-			payload = bytes.Clone(payload)
-		}
-		return encoded{typ, payload}, nil
-	}
 }

@@ -272,9 +272,6 @@ func (q *userQueue) addTo(b *batch, e *wire.Outgoing, c class, size int) {
 	q.release(c.cost(size - used)) // the bytes that the name table has saved
 }
 
-// askPrefix begins the ids of asks, which are used once.
-const askPrefix = "$ask/"
-
 // internID returns an id with its number in the name table. Only ids that are used repeatedly get one.
 func internID(n *wire.Names, id string) wire.Text {
 	if len(id) > len(askPrefix) && id[:len(askPrefix)] == askPrefix {
