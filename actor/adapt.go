@@ -73,6 +73,10 @@ func (a *adapter[A, B]) SendUserMessage(_ *pa.PID, msg any) {
 	}
 }
 
+func _[A, B any]() {
+	var _ interface{ AdapterTarget() *pa.PID } = (*adapter[A, B])(nil)
+}
+
 // AdapterTarget returns the receiver of the mapped messages. The router of entities finds this method on the
 // process of a subscriber.
 func (a *adapter[A, B]) AdapterTarget() *pa.PID { return a.to.PID() }

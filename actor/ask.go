@@ -10,6 +10,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor/internal/actorpb"
+	"github.com/pando-go/pando/mailbox"
 )
 
 // Ask sends the message in e and waits for the reply. It returns exactly one of:
@@ -229,6 +230,8 @@ type askContinuation struct {
 	answer   any
 	callback func(answer any) // runs in the actor
 }
+
+var _ mailbox.Carrier = (*askContinuation)(nil)
 
 // Carried returns nil: the resulting message is not known until the callback has run.
 func (a *askContinuation) Carried() any { return nil }

@@ -23,6 +23,9 @@ type backlog struct {
 	baseline int // the peak of the initial burst, or the length at the last warning
 }
 
+// Package mailbox finds this method by type assertion.
+var _ interface{ WatchBacklog(*mailbox.Box) } = (*core)(nil)
+
 // WatchBacklog is called by a mailbox that has become long. Any goroutine may call it.
 func (c *core) WatchBacklog(box *mailbox.Box) {
 	if _, watched := c.sys.backlogged.LoadOrStore(c, nil); !watched {

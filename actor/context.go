@@ -113,6 +113,9 @@ func (c *Context[M]) Stash() error { return c.cell.stashCurrent() }
 // messages in the mailbox. A restart unstashes them automatically.
 func (c *Context[M]) Unstash() { c.cell.core.stash.unstash() }
 
+// behaviorWrapper is the behavior of an entity, which wraps that of the user.
+type behaviorWrapper[M any] interface{ ReplaceWrapped(Behavior[M]) }
+
 // Become replaces the actor's behavior with b, starting with the next message. It does not call b's
 // Started method. A restart reverts to the behavior that the actor was spawned with.
 func (c *Context[M]) Become(b Behavior[M]) {
@@ -120,7 +123,7 @@ func (c *Context[M]) Become(b Behavior[M]) {
 		panic("actor: Become(nil)")
 	}
 	checkBehavior(c.cell.core.sys, b)
-	if wrapper, ok := c.cell.behavior.(interface{ ReplaceWrapped(Behavior[M]) }); ok { // that of an entity
+	if wrapper, ok := c.cell.behavior.(behaviorWrapper[M]); ok {
 		wrapper.ReplaceWrapped(b)
 		return
 	}

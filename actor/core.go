@@ -153,6 +153,12 @@ type signal struct {
 	carried any // a timer's message
 }
 
+var (
+	_ mailbox.Carrier = (*signal)(nil)
+	_ mailbox.Exempt  = internalMessage{}
+	_ mailbox.Refuser = (*core)(nil)
+)
+
 // Carried returns the message by which a priority mailbox ranks the signal.
 func (s *signal) Carried() any { return s.carried }
 
@@ -183,12 +189,15 @@ func (c *core) queue() messageCounter {
 	return c.custom
 }
 
+// backPressurer is a [mailbox.Box], or a mailbox around one.
+type backPressurer interface{ BackPressures() bool }
+
 // backPressures reports whether senders may wait for room in the mailbox.
 func (c *core) backPressures() bool {
 	if c.hasDefaultMailbox() {
 		return false
 	}
-	b, ok := c.custom.Mailbox.(interface{ BackPressures() bool })
+	b, ok := c.custom.Mailbox.(backPressurer)
 	return ok && b.BackPressures()
 }
 
@@ -241,13 +250,16 @@ func (c *core) discardStale() (own int) {
 // discarder is a [mailbox.Box], or a mailbox around one.
 type discarder interface{ Discard(void func(any) bool) }
 
+// closableMailbox is a [mailbox.Box], or a mailbox around one.
+type closableMailbox interface{ Close(each func(any)) }
+
 // closeMailbox ends the mailbox; what is in it becomes dead letters.
 func (c *core) closeMailbox() {
 	if c.custom == nil {
 		c.box.Close(c.deadLetterStopped)
 		return
 	}
-	if b, ok := c.custom.Mailbox.(interface{ Close(each func(any)) }); ok { // a [mailbox.Box], or around one
+	if b, ok := c.custom.Mailbox.(closableMailbox); ok {
 		b.Close(c.deadLetterStopped)
 	} else { // it may be suspended, and would keep what it has
 		c.postSystem(resumeMessage)

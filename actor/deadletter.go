@@ -153,9 +153,12 @@ func (s *System) logDeadLetter(l *DeadLetter) {
 	s.throttled.Info("dead letter", attrs...)
 }
 
+// undecodedMessage is package remote's substitute for a message that it has not decoded.
+type undecodedMessage interface{ WireType() string }
+
 // typeOf names a message's type for the log. An undecoded message reports its wire type.
 func typeOf(msg any) string {
-	if m, ok := msg.(interface{ WireType() string }); ok {
+	if m, ok := msg.(undecodedMessage); ok {
 		return m.WireType()
 	}
 	return fmt.Sprintf("%T", msg)

@@ -30,6 +30,8 @@ func (s *System) forgetDeferred(asker *pa.PID) {
 
 func isForeignAsker(pid *pa.PID) bool { return isAsker(pid) && pid.Address != askAddress }
 
+var _ interface{ FailDeferred() } = (*askTable)(nil)
+
 // FailDeferred fails the deferred asks with ErrNodeRemoved. Package clusterd finds this method on the process
 // of pending asks, and calls it when a leaving node sends its last replies.
 func (a *askTable) FailDeferred() {

@@ -44,11 +44,14 @@ func (c *core) logError(text string, err error, attrs ...any) {
 	c.sys.throttled.Error(text, attrs...)
 }
 
+// loggedMailbox is the mailbox of an entity, which names the entity in the log.
+type loggedMailbox interface{ LogAttrs() []any }
+
 // logAttrs returns the attributes that identify the actor, followed by more.
 func (c *core) logAttrs(more ...any) []any {
 	attrs := []any{"actor", c.sys.format(c.self())}
 	if !c.hasDefaultMailbox() {
-		if entity, ok := c.custom.Mailbox.(interface{ LogAttrs() []any }); ok {
+		if entity, ok := c.custom.Mailbox.(loggedMailbox); ok {
 			attrs = append(attrs, entity.LogAttrs()...)
 		}
 	}

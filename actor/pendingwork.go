@@ -12,6 +12,9 @@ type pendingWork struct {
 	inCallback *askWork           // the work whose callback is running or has failed
 }
 
+// The router of entities finds this method by type assertion.
+var _ interface{ PendingWork() (works, owes bool) } = (*core)(nil)
+
 // PendingWork reports whether the actor has asks or goroutines running, and whether it has unanswered
 // or stashed messages. Mailboxes that passivate an idle actor call it, on the actor's goroutine.
 func (c *core) PendingWork() (works, owes bool) {

@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"slices"
 	"time"
+
+	"github.com/pando-go/pando/mailbox"
 )
 
 // maxPool bounds the size of a pool, so that a wrong number is an error and no crash.
@@ -81,6 +83,11 @@ type (
 	leaveGroup  struct{ who Ref[any] }
 	listRoutees struct{}
 	refill      struct{ slot int }
+)
+
+var (
+	_ mailbox.Exempt = (*joinGroup)(nil)
+	_ mailbox.Exempt = (*leaveGroup)(nil)
 )
 
 // ExemptFromLimit keeps a full mailbox from dropping a change of the group.

@@ -43,11 +43,14 @@ func (c *core) watch(pid *pa.PID) {
 	c.Watch(pid)
 }
 
+// watchedPIDKeeper is package remote's process for the actors of another node.
+type watchedPIDKeeper interface{ KeepsWatchedPID() }
+
 // keepsWatchedPID reports whether the process of pid answers a Watch with that very PID, as
 // those of package remote do.
 func (s *System) keepsWatchedPID(pid *pa.PID) bool {
 	p, _ := s.proto.ProcessRegistry.Get(pid)
-	_, ok := p.(interface{ KeepsWatchedPID() })
+	_, ok := p.(watchedPIDKeeper)
 	return ok
 }
 

@@ -64,11 +64,18 @@ func (s jointStrategy) Quorum(v *member.View, have func(member.Node) bool) bool 
 	return s.current.Quorum(v, have) && s.next.Quorum(v, have)
 }
 
+// Package downing finds this method by type assertion.
+var _ interface {
+	Either(*member.View, func(member.Node) bool) bool
+} = jointStrategy{}
+
 // Either reports whether one of the two strategies has a quorum. That is all that a node with only
 // that strategy requires.
 func (s jointStrategy) Either(v *member.View, have func(member.Node) bool) bool {
 	return s.current.Quorum(v, have) || s.next.Quorum(v, have)
 }
+
+var _ downing.Limiter = jointStrategy{}
 
 // Limit implements downing.Limiter.
 func (s jointStrategy) Limit() int {

@@ -21,11 +21,14 @@ const (
 	flushStall = time.Second
 )
 
+// deferredAsks is package actor's process of pending asks.
+type deferredAsks interface{ FailDeferred() }
+
 // failDeferredAsks fails the asks that entities have left behind on this node, whose replies would be refused.
 // It is the only notice that their callers get; see actor.System.NodeHandedOff.
 func (n *Node) failDeferredAsks() {
 	asks, _ := n.sys.Proto().ProcessRegistry.Get(&pa.PID{Address: "$ask"})
-	asks.(interface{ FailDeferred() }).FailDeferred()
+	asks.(deferredAsks).FailDeferred()
 }
 
 // awaitClients waits for the replies that this node relays to its clients. The time counts from the end of the

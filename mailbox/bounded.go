@@ -131,6 +131,8 @@ func (b *Box) BackPressures() bool {
 	return l != nil && l.policy == BackPressure
 }
 
+var _ Waiter = (*Box)(nil)
+
 // PostWait implements [Waiter].
 func (b *Box) PostWait(ctx context.Context, msg any) error {
 	if err := ctx.Err(); err != nil {

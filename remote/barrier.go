@@ -29,6 +29,10 @@ type barrierProcess struct {
 
 const barrierID = "$transport"
 
+var _ interface {
+	AwaitDelivery(context.Context, time.Duration, bool) bool
+} = barrierProcess{}
+
 // AwaitDelivery waits until the tells, asks and publications queued so far are acknowledged, or ctx ends,
 // and reports whether all were. It skips the lanes on which a marker has been waiting for timeout.
 // If replies is set, it also waits for the lane of calls and replies.

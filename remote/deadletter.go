@@ -121,6 +121,12 @@ func (q *userQueue) empty() bool {
 // actor unwraps it, and sets DeadLetter.MaybeDelivered.
 type unacknowledgedError struct{ error }
 
+// Package actor finds these methods by type assertion.
+var _ interface {
+	Unacknowledged()
+	Unwrap() error
+} = unacknowledgedError{}
+
 func (unacknowledgedError) Unacknowledged() {}
 
 func (e unacknowledgedError) Unwrap() error { return e.error }

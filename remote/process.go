@@ -27,6 +27,14 @@ var (
 	_ actor.Sender = (*route)(nil)
 )
 
+// Package actor and the packages for entities find these methods by type assertion.
+var _ interface {
+	Congested() bool
+	KeepsWatchedPID()
+	NearlyFull() bool
+	TrySend(*pa.PID, any) error
+} = (*route)(nil)
+
 var errTooManyPeers = fmt.Errorf("%w: too many peer addresses", actor.ErrMailboxFull)
 
 // resolve is the address resolver of the actor system.

@@ -31,6 +31,10 @@ func (r *recorder[M]) Receive(c *actor.Context[any], msg any) error {
 	return nil
 }
 
+func _[M any]() {
+	var _ actor.Watcher[any] = (*recorder[M])(nil)
+}
+
 // Terminated records the termination of a watched actor.
 func (r *recorder[M]) Terminated(_ *actor.Context[any], who actor.Gone) error {
 	r.in.update(func() { r.in.watched[who.Ref] = &who })

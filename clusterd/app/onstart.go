@@ -112,6 +112,8 @@ func (s *startup) Install(n *clusterd.Node) error {
 	return n.ServiceHandle().Attach(startupService, s)
 }
 
+var _ clusterd.Starting = (*startup)(nil)
+
 // Waiting implements clusterd.Starting.
 func (s *startup) Waiting() string {
 	if s.finished.Load() {

@@ -286,6 +286,8 @@ type entities struct {
 	client *Client
 }
 
+var _ actor.Sender = (*entities)(nil)
+
 // SendWait implements actor.Sender. It waits for the end of a switch, and for room in the queue to the gateway.
 func (e *entities) SendWait(ctx context.Context, to *pa.PID, msg any) error {
 	if !inbox.Poll(ctx, e.client.hold.enter) {

@@ -130,6 +130,11 @@ type subscriber struct {
 	process pa.Process
 }
 
+var (
+	_ actor.DeadLetterSuppression = subscriber{}
+	_ actor.Watcher[any]          = (*watcher)(nil)
+)
+
 // SuppressDeadLetter implements actor.DeadLetterSuppression.
 func (subscriber) SuppressDeadLetter() {}
 

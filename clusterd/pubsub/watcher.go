@@ -40,6 +40,14 @@ type (
 	refreshRouters struct{ refresh } // an ask, whose reply lists the routers
 )
 
+var (
+	_ actor.DeadLetterSuppression = watch{}
+	_ actor.DeadLetterSuppression = addRouter{}
+	_ actor.DeadLetterSuppression = refresh{}
+	_ actor.DeadLetterSuppression = subscription{}
+	_ actor.Watcher[any]          = (*watcher)(nil)
+)
+
 // SuppressDeadLetter implements actor.DeadLetterSuppression.
 func (watch) SuppressDeadLetter() {}
 

@@ -1,5 +1,7 @@
 package sharding
 
+import "github.com/pando-go/pando/clusterd/internal/sharding/router"
+
 // Inspector is an optional interface for behaviors that show their state to operators, in "pandoctl
 // entity" and on the admin page. Both require the admin token.
 //
@@ -9,3 +11,5 @@ package sharding
 type Inspector interface {
 	InspectState() any
 }
+
+var _ router.Inspector = Inspector(nil)

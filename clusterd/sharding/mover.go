@@ -1,6 +1,10 @@
 package sharding
 
-import "google.golang.org/protobuf/proto"
+import (
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+)
 
 // Mover is an optional interface for behaviors whose state should survive a planned hand-off. Other
 // entities start with empty state on the new node. Embed [Movable] to implement it for a plain struct.
@@ -32,3 +36,5 @@ type Mover interface {
 	Snapshot() (proto.Message, error)
 	Restore(proto.Message) error
 }
+
+var _ router.Mover = Mover(nil)

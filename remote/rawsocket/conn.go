@@ -6,6 +6,8 @@ import (
 	"os"
 	"sync"
 	"syscall"
+
+	"github.com/pando-go/pando/remote/internal/spin"
 )
 
 // Conn is a socket that uses raw system calls. It allows one reader at a time and concurrent
@@ -64,6 +66,8 @@ func (t *transfer) write(fd uintptr) (done bool) {
 
 // Read implements [net.Conn].
 func (c *Conn) Read(b []byte) (int, error) { return c.receive(b, c.in.try) }
+
+var _ spin.Socket = (*Conn)(nil)
 
 // TryRead is a non-blocking Read: it returns 0 and no error if no data is available.
 func (c *Conn) TryRead(b []byte) (int, error) { return c.receive(b, c.in.once) }

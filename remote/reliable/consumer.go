@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/mailbox"
 	"github.com/pando-go/pando/remote/reliable/internal/flow"
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
 )
@@ -137,6 +138,19 @@ type startMarker struct {
 
 // ownMessage is embedded in the messages that a consumer sends to itself.
 type ownMessage struct{}
+
+var (
+	_ mailbox.Exempt              = ownMessage{}
+	_ actor.DeadLetterSuppression = ownMessage{}
+)
+
+func _[M proto.Message]() {
+	var (
+		_ actor.Starter[any] = (*consumer[M])(nil)
+		_ actor.Stopper[any] = (*consumer[M])(nil)
+		_ actor.Watcher[any] = (*consumer[M])(nil)
+	)
+}
 
 // ExemptFromLimit makes it a mailbox.Exempt: the consumer waits for each of them, and the window
 // bounds how many there are.

@@ -37,6 +37,13 @@ type toldOffer struct {
 	producer *pa.PID
 }
 
+var (
+	_ actor.WrappedMessage = (*toldOffer)(nil)
+	_ actor.Starter[any]   = (*producer)(nil)
+	_ actor.Stopper[any]   = (*producer)(nil)
+	_ actor.Watcher[any]   = (*producer)(nil)
+)
+
 // UnwrapMessage implements actor.WrappedMessage.
 func (o *toldOffer) UnwrapMessage() (to, from *pa.PID, msg any) {
 	if m, err := unpack[proto.Message](o.payload); err == nil {

@@ -34,6 +34,8 @@ func (LeaseMajority) Quorum(v *member.View, have func(member.Node) bool) bool {
 	return countVoters(v, have).majority()
 }
 
+var _ Leased = LeaseMajority{}
+
 // Lease implements [Leased].
 func (s LeaseMajority) Lease() time.Duration { return cmp.Or(s.TTL, defaultLeaseTTL) }
 

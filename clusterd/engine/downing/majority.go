@@ -12,6 +12,8 @@ func (KeepMajority) Quorum(v *member.View, have func(member.Node) bool) bool {
 	return countVoters(v, have).majority()
 }
 
+var _ Sized = KeepMajority{}
+
 // Least implements [Sized].
 func (KeepMajority) Least(voters int) int { return (voters + 1) / 2 }
 

@@ -23,6 +23,8 @@ func (s StaticQuorum) Quorum(v *member.View, have func(member.Node) bool) bool {
 	return t.majority() && t.onSide >= min(s.Size, t.voters)
 }
 
+var _ Limiter = StaticQuorum{}
+
 // Limit implements [Limiter]. It returns 2·Size−1, because with more voters both sides of a
 // partition could have Size.
 func (s StaticQuorum) Limit() int { return 2*s.Size - 1 }

@@ -30,12 +30,15 @@ type Sized interface {
 	Least(voters int) int
 }
 
+// jointStrategy is the strategy of package clusterd while a cluster changes from one to another.
+type jointStrategy interface {
+	Either(*member.View, func(member.Node) bool) bool
+}
+
 // MayAct reports whether the members for which have returns true may consider themselves a quorum
 // of v. While a cluster changes its strategy, they may need fewer voters than s does.
 func MayAct(s Strategy, v *member.View, have func(member.Node) bool) bool {
-	if both, ok := s.(interface {
-		Either(*member.View, func(member.Node) bool) bool
-	}); ok {
+	if both, ok := s.(jointStrategy); ok {
 		return both.Either(v, have)
 	}
 	return s.Quorum(v, have)

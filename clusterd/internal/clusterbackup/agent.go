@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/clusterbackup/cut"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -43,9 +44,8 @@ type Config struct {
 
 // shardHost is the service of durable entities.
 type shardHost interface {
-	HostedShards() int
-	HostedStore() store.Store
-	Cut(context.Context, cut.Request) (cut.Reply, *cut.Frozen, error)
+	cut.Host
+	storeformat.Host
 }
 
 // shardHostOf returns nil unless the node hosts durable shards.
@@ -59,11 +59,8 @@ func shardHostOf(node *clusterd.Node) shardHost {
 // EntitySnapshot returns the snapshot function of the store that holds a node's entities, or nil if there
 // is none.
 func EntitySnapshot(node *clusterd.Node) func() (store.Snapshot, error) {
-	type snapshotter interface {
-		Snapshot() (store.Snapshot, error)
-	}
 	if host := shardHostOf(node); host != nil {
-		if s, ok := host.HostedStore().(snapshotter); ok {
+		if s, ok := host.HostedStore().(storeformat.Snapshotter); ok {
 			return s.Snapshot
 		}
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/clusterbackup/cut"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/store"
 )
 
 const (
@@ -139,13 +138,6 @@ func (s *session) writeShare(w partWriter, attempt uint64) error {
 	})
 }
 
-// engineSnapshot is a snapshot of one of Pando's storage engines.
-type engineSnapshot interface {
-	store.Snapshot
-	Engine() string
-	Has(key []byte) (bool, error)
-}
-
 func (s *session) writeStore(w partWriter, name string) error {
 	a := s.agent
 	if known := a.durable.Load(); known != nil && known.name == name {
@@ -158,7 +150,7 @@ func (s *session) writeStore(w partWriter, name string) error {
 	}
 	defer snap.Close()
 	h := Header{Size: snap.Size()}
-	if e, ok := snap.(engineSnapshot); ok {
+	if e, ok := snap.(storeformat.EngineSnapshot); ok {
 		h.Engine = e.Engine()
 		if durable, _ := e.Has([]byte(storeformat.Durable)); durable && a.shards != nil { // WriteTo reports a damaged store
 			a.durable.Store(&knownStore{name, h.Engine})

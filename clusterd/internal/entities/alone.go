@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -90,6 +91,8 @@ func (a *Alone) Close() {
 }
 
 // These methods implement [Backend].
+
+var _ clusterd.Starting = (*Alone)(nil)
 
 func (a *Alone) Propose(p Proposal)          { a.propose(p) }
 func (a *Alone) State(int) *shardstate.State { return a.replica.State() }

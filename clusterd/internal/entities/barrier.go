@@ -3,6 +3,7 @@ package entities
 import (
 	"time"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 )
 
@@ -14,6 +15,8 @@ const BarrierTimeout = callbackTimeout + barrier.Timeout
 
 // catchUp asks a shard actor to apply the backend's updates, and then to close the channel.
 type catchUp chan struct{}
+
+var _ actor.DeadLetterSuppression = catchUp(nil)
 
 // SuppressDeadLetter implements actor.DeadLetterSuppression.
 func (catchUp) SuppressDeadLetter() {}

@@ -146,6 +146,8 @@ type listCall struct {
 	from *pa.PID
 }
 
+var _ actor.WrappedMessage = listCall{}
+
 // UnwrapMessage implements actor.WrappedMessage, so a lister that has stopped refuses its caller.
 func (m listCall) UnwrapMessage() (to, from *pa.PID, msg any) {
 	return &pa.PID{Id: listID}, m.from, m.List

@@ -34,6 +34,8 @@ type askRequest struct {
 	packet   outbox.Packet
 }
 
+var _ actor.DeadLetterSuppression = askRequest{}
+
 // SuppressDeadLetter implements actor.DeadLetterSuppression: the send is still stored.
 func (askRequest) SuppressDeadLetter() {}
 

@@ -67,6 +67,8 @@ func (sa *shardActor) Receive(c *actor.Context[any], signal any) error {
 	return nil
 }
 
+var _ actor.Stopper[any] = (*shardActor)(nil)
+
 // Stopped ends the run with the node, whose process may live on, and refuses the calls that wait.
 func (sa *shardActor) Stopped(*actor.Context[any], error) {
 	if sa.run != nil {

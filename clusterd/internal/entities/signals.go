@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
@@ -16,6 +17,12 @@ type (
 	alarm        struct{} // work may be due
 	sweep        struct{} // behaviors may have become idle
 	retryStarts  struct{} // see Alone.RetryStarts
+)
+
+var (
+	_ actor.DeadLetterSuppression = wake{}
+	_ actor.DeadLetterSuppression = callsWaiting{}
+	_ actor.DeadLetterSuppression = gathered{}
 )
 
 // SuppressDeadLetter implements actor.DeadLetterSuppression.
@@ -145,3 +152,12 @@ func (s *signals) cancelIfRunEnded() {
 		s.cancelRun()
 	}
 }
+
+// Package durablepb cannot import package actor, so its messages are checked here.
+var (
+	_ actor.DeadLetterSuppression = (*durablepb.Call)(nil)
+	_ actor.DeadLetterSuppression = (*durablepb.Confirmed)(nil)
+	_ actor.DeadLetterSuppression = (*durablepb.Delivery)(nil)
+	_ actor.DeadLetterSuppression = (*durablepb.Process)(nil)
+	_ actor.DeadLetterSuppression = (*durablepb.Reply)(nil)
+)

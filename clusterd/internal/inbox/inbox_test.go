@@ -1,6 +1,13 @@
 package inbox
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/pando-go/pando/actor"
+)
+
+// The package itself does not import package actor.
+var _ actor.DeadLetterSuppression = Repeated{}
 
 func TestInbox(t *testing.T) {
 	b := New()

@@ -14,3 +14,20 @@ func EngineOf(s store.Store) string {
 	}
 	return ""
 }
+
+// Host is a service that lets backups read its store.
+type Host interface {
+	HostedStore() store.Store
+}
+
+// Snapshotter is a store that can be backed up while it is in use.
+type Snapshotter interface {
+	Snapshot() (store.Snapshot, error)
+}
+
+// EngineSnapshot is a snapshot of one of Pando's storage engines.
+type EngineSnapshot interface {
+	store.Snapshot
+	Engine() string
+	Has(key []byte) (bool, error)
+}

@@ -136,6 +136,8 @@ func (l *listener) PostUserMessage(msg any) {
 // Receive implements actor.Behavior. Messages never reach it.
 func (*listener) Receive(*actor.Context[any], any) error { return nil }
 
+var _ actor.Stopper[any] = (*listener)(nil)
+
 // Stopped ends the reader's loop when the actor system closes.
 func (l *listener) Stopped(*actor.Context[any], error) { l.end(l.stopped) }
 

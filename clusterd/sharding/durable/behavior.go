@@ -1,6 +1,10 @@
 package durable
 
-import "google.golang.org/protobuf/proto"
+import (
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/clusterd/internal/entities"
+)
 
 // Behavior handles the messages of an entity. All entities of a shard take turns, so its methods, and
 // those of the optional interfaces, must not block.
@@ -62,3 +66,8 @@ type Starter interface {
 	// has no state, a new behavior continues without another call of Started.
 	Started(c *Context) error
 }
+
+var (
+	_ entities.Stateful = Stateful(nil)
+	_ entities.Sourced  = Sourced(nil)
+)

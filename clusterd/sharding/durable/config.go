@@ -76,6 +76,8 @@ type Config struct {
 // volatileStore is the store of a node that was given none.
 type volatileStore struct{ store.Memory }
 
+var _ store.Volatile = (*volatileStore)(nil)
+
 // Volatile implements store.Volatile.
 func (*volatileStore) Volatile() {}
 

@@ -1,6 +1,11 @@
 package boltstore
 
-import "github.com/pando-go/pando/clusterd/store/internal/storedir"
+import (
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/store/internal/storedir"
+)
+
+var _ storeformat.EngineSnapshot = (*Snapshot)(nil)
 
 // Engine returns "bolt". A cluster backup records it, so that a restore uses the same engine.
 func (s *Snapshot) Engine() string { return string(storedir.Bolt) }

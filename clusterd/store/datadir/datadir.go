@@ -29,6 +29,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
@@ -86,6 +87,8 @@ func openPebble(dir string, opts ...pebblestore.Option) (Store, error) {
 }
 
 type boltStore struct{ *boltstore.Store }
+
+var _ storeformat.Snapshotter = boltStore{}
 
 // Snapshot implements Store.
 func (s boltStore) Snapshot() (store.Snapshot, error) {

@@ -10,6 +10,8 @@ import (
 // engineMarker is an alias, so that embedding it exports no field.
 type engineMarker = storeformat.PebbleMarker
 
+var _ storeformat.EngineSnapshot = (*snapshot)(nil)
+
 // Engine returns "pebble". A cluster backup records it, so that a restore uses the same engine.
 func (s *snapshot) Engine() string { return string(storedir.Pebble) }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io"
 
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/internal/boltfile"
 )
@@ -13,6 +14,8 @@ type snapshot struct {
 	view *view
 	size int64
 }
+
+var _ storeformat.Snapshotter = (*Store)(nil)
 
 // Snapshot returns a point-in-time view for a backup. It reads the whole store once to compute the
 // size. The backup has the same format as boltstore's, and writing it takes no space on the store's

@@ -46,15 +46,15 @@ const (
 // spinning is set while a goroutine of this process spins.
 var spinning atomic.Bool
 
-// socket can be read without waiting, as a rawsocket.Conn.
-type socket interface {
+// Socket can be read without waiting, as a rawsocket.Conn.
+type Socket interface {
 	net.Conn
 	TryRead(b []byte) (int, error)
 }
 
 // spinner is a socket that can spin. Its fields belong to the reading goroutine.
 type spinner struct {
-	socket
+	Socket
 	sharesCPU func() bool   // reports whether the peer last sent from the caller's processor
 	timeout   time.Duration // of the next spin
 	expected  bool
@@ -66,8 +66,8 @@ type spinner struct {
 // New wraps conn so that reads can spin. It returns conn itself if that is not a socket. plain is the
 // operating system's connection beneath conn.
 func New(conn, plain net.Conn) net.Conn {
-	if s, ok := conn.(socket); ok {
-		return &spinner{socket: s, sharesCPU: sharedCPUCheck(plain), timeout: limit}
+	if s, ok := conn.(Socket); ok {
+		return &spinner{Socket: s, sharesCPU: sharedCPUCheck(plain), timeout: limit}
 	}
 	return conn
 }
@@ -82,7 +82,7 @@ func Expect(conn net.Conn) {
 // Read reads from the socket. After Expect, it may spin before it blocks.
 func (c *spinner) Read(b []byte) (n int, err error) {
 	if !c.expected {
-		return c.socket.Read(b)
+		return c.Socket.Read(b)
 	}
 	c.expected = false
 	start := time.Now()
@@ -97,7 +97,7 @@ func (c *spinner) Read(b []byte) (n int, err error) {
 		}
 	}
 	if n == 0 && err == nil {
-		n, err = c.socket.Read(b)
+		n, err = c.Socket.Read(b)
 	}
 	c.streak = min(c.streak+1, minStreak)
 	if time.Since(start) >= limit {

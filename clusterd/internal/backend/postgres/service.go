@@ -62,6 +62,8 @@ func (d *Driver) Receive(from member.Node, payload []byte) {
 // SendFailed does nothing, because reports are repeated.
 func (*Driver) SendFailed(member.Node, []byte, error) {}
 
+var _ core.Finisher = (*Driver)(nil)
+
 // FinishWork implements core.Finisher.
 func (d *Driver) FinishWork(ctx context.Context) { d.rt.Drain(ctx) }
 

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/health"
@@ -36,6 +37,8 @@ func (d *Driver) noteError(ctx context.Context, operation string, err error) {
 		d.lastFailure.Store(&failure{time.Now(), operation + ": " + err.Error()})
 	}
 }
+
+var _ clusterd.Starting = (*Driver)(nil)
 
 // Waiting implements clusterd.Starting and [entities.Backend]. A short outage does not make a node unready.
 func (d *Driver) Waiting() string {

@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/clusterbackup/cut"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -34,6 +35,11 @@ type cutResult struct {
 	reply  cut.Reply
 	frozen *cut.Frozen
 }
+
+var (
+	_ cut.Host         = (*Driver)(nil)
+	_ storeformat.Host = (*Driver)(nil)
+)
 
 // HostedShards returns the number of shards in the cluster, or 0 if this node is not a host.
 func (dr *Driver) HostedShards() int {

@@ -136,6 +136,8 @@ func (dr *Driver) Removed(context.Context) error {
 	return nil
 }
 
+var _ core.Aborter = (*Driver)(nil)
+
 // Abort implements core.Aborter. The store is closed by whoever opened it.
 func (dr *Driver) Abort() {
 	if app := dr.cfg.Typed; app != nil && app.StartFailed != nil {

@@ -52,6 +52,8 @@ func (dr *Driver) receiveGroupPacket(path string, msg any) {
 // inlet is the process behind groupPrefix.
 type inlet struct{ router.ProcessFunc }
 
+var _ actor.DeadLetterSuppression = inlet{}
+
 // SuppressDeadLetter implements actor.DeadLetterSuppression, because Raft resends lost packets.
 func (inlet) SuppressDeadLetter() {}
 

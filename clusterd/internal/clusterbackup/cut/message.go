@@ -1,6 +1,7 @@
 package cut
 
 import (
+	"context"
 	"time"
 )
 
@@ -49,6 +50,14 @@ type Frozen struct {
 	Export func(put func(key, value []byte) error) error `json:"-"`
 	// Release must be called when the share is no longer needed. Any goroutine may call it, also repeatedly.
 	Release func() `json:"-"`
+}
+
+// Host is the service that runs a node's [Participant].
+type Host interface {
+	// HostedShards returns the number of shards in the cluster, or 0 if the node is not a host.
+	HostedShards() int
+	// Cut handles a request, and returns the states after a successful Freeze.
+	Cut(context.Context, Request) (Reply, *Frozen, error)
 }
 
 // PauseLimit returns the longest pause in a cluster whose leases last for the given time. It exceeds

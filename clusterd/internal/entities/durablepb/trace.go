@@ -21,3 +21,12 @@ func (x *Outcome) TraceFailure() (code, text string) {
 	}
 	return cmp.Or(x.GetCode(), strings.ToLower(x.GetStatus().String())), x.GetText()
 }
+
+// Package actor finds these methods by type assertion.
+var (
+	_ interface {
+		TraceTarget(string) (service, method string)
+	} = (*Call)(nil)
+	_ interface{ TraceFailure() (code, text string) } = (*Reply)(nil)
+	_ interface{ TraceFailure() (code, text string) } = (*Outcome)(nil)
+)

@@ -82,6 +82,8 @@ func (r *Router) Backlogged() bool {
 	return r.forwarders.Load() > 0 || at != nil && r.Waiting.Load() > 0 && time.Since(*at) < 4*sweepInterval
 }
 
+var _ actor.Sender = (*Router)(nil)
+
 // SendWait implements actor.Sender. It waits for room in the slot's buffer and in the send queue. When ctx
 // ends it tries once more with the whole queue, so it fails only if a Tell would be dropped.
 func (r *Router) SendWait(ctx context.Context, pid *pa.PID, msg any) error {

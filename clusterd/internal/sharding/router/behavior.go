@@ -7,11 +7,10 @@ import (
 	"reflect"
 	"runtime/debug"
 
+	pa "github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
-
-	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
@@ -36,6 +35,14 @@ type behavior[M any] struct {
 	user     actor.Behavior[M] // nil until started
 	first    actor.Behavior[M] // the behavior from the kind's constructor; nil until Become is called
 	restored bool              // it started with a restored state
+}
+
+func _[M any]() {
+	var (
+		_ actor.Starter[M] = (*behavior[M])(nil)
+		_ actor.Stopper[M] = (*behavior[M])(nil)
+		_ actor.Watcher[M] = (*behavior[M])(nil)
+	)
 }
 
 // Started creates the user's behavior. Each restart creates a new one.
@@ -129,6 +136,11 @@ func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
 	return err
 }
 
+// Package actor finds this method by type assertion.
+func _[M any]() {
+	var _ interface{ ReplaceWrapped(actor.Behavior[M]) } = (*behavior[M])(nil)
+}
+
 // ReplaceWrapped is called by Context.Become, so that the wrapper stays in place.
 func (b *behavior[M]) ReplaceWrapped(next actor.Behavior[M]) {
 	if b.first == nil {
@@ -202,6 +214,9 @@ type mover interface {
 	Snapshot() (proto.Message, error)
 	Restore(proto.Message) error
 }
+
+// Mover lets package sharding check that its own Mover is the same.
+type Mover = mover
 
 // maxState bounds one entity's state, in bytes.
 const maxState = 16 << 20

@@ -65,6 +65,17 @@ type cell interface {
 	PendingWork() (works, owes bool)
 }
 
+// Package actor finds these methods by type assertion.
+var _ interface {
+	Close(func(any))
+	CountWork(int32)
+	Discard(func(any) bool)
+	EntityName() (kind, id string)
+	LogAttrs() []any
+	MayBeReplaced() bool
+	Postpone(any) bool
+} = (*entity)(nil)
+
 // RegisterHandlers puts the entity between the mailbox and the actor.
 func (e *entity) RegisterHandlers(to pa.MessageInvoker, d pa.Dispatcher) {
 	e.cell = to.(cell)

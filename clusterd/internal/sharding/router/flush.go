@@ -6,6 +6,7 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 )
 
@@ -162,3 +163,10 @@ func (r *Router) completeFlush(ticket uint64) {
 	q.flush.done = true
 	r.drain(q)
 }
+
+// Package shardpb cannot import package actor, so its messages are checked here.
+var (
+	_ actor.DeadLetterSuppression = (*shardpb.Flush)(nil)
+	_ actor.DeadLetterSuppression = (*shardpb.Flushed)(nil)
+	_ actor.DeadLetterSuppression = (*shardpb.LateState)(nil)
+)

@@ -9,8 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// inspector is sharding.Inspector.
-type inspector interface{ InspectState() any }
+// Inspector is sharding.Inspector.
+type Inspector interface{ InspectState() any }
 
 // inspectSignal is the system message that asks an entity for its state. It overtakes queued messages.
 type inspectSignal chan<- *inspect.Contents
@@ -64,7 +64,7 @@ func contentsOf(ctx context.Context, e *entity, stuck bool) *inspect.Contents {
 // setInspector records the entity's current behavior, which may be nil. The kind holds it, so that only
 // entities with an inspector pay for the reference.
 func (e *entity) setInspector(behavior any) {
-	if i, ok := behavior.(inspector); ok {
+	if i, ok := behavior.(Inspector); ok {
 		e.queue.slot.host.inspectors.Store(e, i)
 	} else {
 		e.queue.slot.host.inspectors.Delete(e)
@@ -83,6 +83,6 @@ func (e *entity) readContents() *inspect.Contents {
 	e.beginCall()
 	defer e.endCall()
 	c := new(inspect.Contents)
-	meter.Run(e, func() { c.SetState(func() (any, error) { return i.(inspector).InspectState(), nil }) })
+	meter.Run(e, func() { c.SetState(func() (any, error) { return i.(Inspector).InspectState(), nil }) })
 	return c
 }

@@ -112,6 +112,8 @@ func (f ProcessFunc) SendUserMessage(pid *pa.PID, msg any) { f(pid.Id, msg) }
 // SendSystemMessage does nothing: the process cannot be watched or stopped.
 func (ProcessFunc) SendSystemMessage(*pa.PID, any) {}
 
+var _ actor.Relay = ProcessFunc(nil)
+
 // Addressee returns the entity that a forwarding id names, or nil. Dead letters report it.
 func (ProcessFunc) Addressee(id string) *pa.PID {
 	id, _, _ = actor.CutUID(id)

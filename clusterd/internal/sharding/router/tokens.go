@@ -121,7 +121,7 @@ type Options struct {
 type kind struct {
 	Options
 	meter          *meter.Kind
-	inspectors     sync.Map            // from *entity to inspector
+	inspectors     sync.Map            // from *entity to Inspector
 	always         map[uint16][]string // Options.Always by slot
 	spawn          func(*entity) error // starts the actor
 	nextScanAt     time.Time           // for passivation; owned by the node's goroutine

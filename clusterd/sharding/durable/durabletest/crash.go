@@ -66,6 +66,8 @@ func (l link) SendUserMessage(to *pa.PID, msg any) {
 	l.Process.SendUserMessage(to, msg)
 }
 
+var _ actor.Sender = link{}
+
 // SendWait implements actor.Sender, so that Ref.Send waits for room in a bounded queue, as on a node.
 func (l link) SendWait(ctx context.Context, to *pa.PID, msg any) error {
 	if s, ok := l.Process.(actor.Sender); ok && !l.net.down.Load() {

@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/fitness"
+	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
 )
@@ -51,6 +52,8 @@ func Install(n *clusterd.Node, app *typed.Application, isHost func(clusterd.Memb
 	health.Register(n.System(), m.findings)
 	return m, n.ServiceHandle().Attach(serviceName, m)
 }
+
+var _ core.Announcer = (*Monitor)(nil)
 
 // OptionalMeta implements core.Announcer. It publishes the digest of the host's program.
 func (m *Monitor) OptionalMeta() []member.Pair { return m.meta }

@@ -62,6 +62,11 @@ func (w *watcher) Install(n *clusterd.Node) error {
 	return nil
 }
 
+var (
+	_ core.Commander      = (*watcher)(nil)
+	_ core.SeedlessSource = (*watcher)(nil)
+)
+
 // SetCommand implements [core.Commander].
 func (w *watcher) SetCommand(c core.Command) { w.command = c }
 

@@ -105,6 +105,8 @@ type pairReader interface {
 
 type reversible struct{ store.Store }
 
+var _ store.ReverseRanger = reversible{}
+
 func (r reversible) RangeBack(from, to []byte, f func(key, value []byte) error) error {
 	return store.RangeBack(r.Store, from, to, f)
 }

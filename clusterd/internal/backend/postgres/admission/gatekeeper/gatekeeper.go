@@ -83,6 +83,8 @@ func Of(n *clusterd.Node) *Gatekeeper { return n.ServiceHandle().Attachment(serv
 // Role returns the node's role.
 func (g *Gatekeeper) Role() admission.Role { return admission.Role(g.role.Load()) }
 
+var _ clusterd.Starting = (*Gatekeeper)(nil)
+
 // Waiting implements [clusterd.Starting].
 func (g *Gatekeeper) Waiting() string {
 	switch role, refusal := g.Role(), g.refusal.Load(); {
