@@ -27,6 +27,7 @@ var dedicatedLaneNames = [...]string{"calls", "services", "topics"}
 const adminID = "pando.admin"
 
 // dedicatedLaneOf returns the lane for the id of a service, or false for that of an actor or entity.
+// The package that owns an id checks it in its tests; see clusterd/architecture.md.
 func dedicatedLaneOf(id string) (index uint32, ok bool) {
 	if id == "" || id[0] != '$' {
 		return callLane, id == adminID

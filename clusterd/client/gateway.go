@@ -28,6 +28,9 @@ const prefix = "$client/"
 
 const pingID = prefix + "hello//"
 
+// confirmRequest is a WHAT that, like a ping, takes the lane for services.
+const confirmRequest = "confirm"
+
 // gatewayKey is the key under which members show that they are gateways.
 const gatewayKey = "client"
 
@@ -122,7 +125,7 @@ func (g *gateway) receive(to *pa.PID, msg any) {
 		if err := g.publish(rest, msg); err != nil {
 			g.node.System().DeadLetter(to, nil, m, err)
 		}
-	case "confirm":
+	case confirmRequest:
 		if request, ok := m.([]byte); ok && sender != nil {
 			go g.handleConfirm(sender, request)
 		}

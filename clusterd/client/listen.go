@@ -67,7 +67,7 @@ func (c *Client) confirm(ctx context.Context, s subscription) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
-	gateway := actor.RefOf[actor.ProtocolBytes](c.sys, viaGateway(c.gateway.Load().PID, "confirm", ""))
+	gateway := actor.RefOf[actor.ProtocolBytes](c.sys, viaGateway(c.gateway.Load().PID, confirmRequest, ""))
 	_, err = actor.Ask[[]byte](ctx, gateway.With(request))
 	if err == nil && c.gatewayEpoch.Load() != epoch {
 		return errNotSubscribed

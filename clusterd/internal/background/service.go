@@ -46,7 +46,7 @@ func New(n *clusterd.Node, name string) Service {
 // Attach attaches the embedding service to its node, and publishes value in the member's Meta.
 // Incoming messages are decoded into the result of newMessage and put into the inbox.
 func (s *Service) Attach(of clusterd.Attached, value string, newMessage func() proto.Message) error {
-	s.Node.System().HandlePrefix(s.path(), inbox.Repeated{Func: func(_ *pa.PID, msg any) {
+	s.Node.System().HandlePrefix(ID(s.name), inbox.Repeated{Func: func(_ *pa.PID, msg any) {
 		_, m, _ := pa.UnwrapEnvelope(msg)
 		if b, ok := m.([]byte); ok {
 			if in := newMessage(); proto.Unmarshal(b, in) == nil {
@@ -57,7 +57,8 @@ func (s *Service) Attach(of clusterd.Attached, value string, newMessage func() p
 	return errors.Join(s.Node.ServiceHandle().PublishMeta(s.name, value), s.Node.ServiceHandle().Attach(s.name, of))
 }
 
-func (s *Service) path() string { return "$" + s.name + "/service" }
+// ID returns the ID under which the named service receives its messages.
+func ID(name string) string { return "$" + name + "/service" }
 
 // Members yields the members of a view that have the service, each with its published value.
 func (s *Service) Members(v clusterd.ViewActive) iter.Seq2[clusterd.Member, string] {
@@ -118,7 +119,7 @@ func (s *Service) Send(address string, m proto.Message) {
 		s.Log.Error("cannot encode service message", "service", s.name, "to", address, "error", err)
 		return
 	}
-	s.Node.System().Proto().Root.Send(&pa.PID{Address: address, Id: s.path()}, b)
+	s.Node.System().Proto().Root.Send(&pa.PID{Address: address, Id: ID(s.name)}, b)
 }
 
 // End tells the goroutine to end, and reports whether it was never started.

@@ -34,6 +34,7 @@ func Layers() []Layer {
 		{Dir: "clusterd/internal/testsupport", Support: true},
 		{Dir: "clusterd/internal/testsupport/bank", Imports: []string{"clusterd/entity", "clusterd/internal/entities/typed", "clusterd/internal/health", "clusterd/internal/testsupport/pgtest"}, Support: true},
 		{Dir: "clusterd/internal/testsupport/faultydisk", Imports: []string{"clusterd/store"}, Support: true},
+		{Dir: "clusterd/internal/testsupport/lanetest", Imports: []string{"actor", "remote"}, Support: true},
 		{Dir: "clusterd/internal/testsupport/smallcaps", Imports: []string{"clusterd", "clusterd/internal/entities/typed"}, Support: true},
 		{Dir: "remote/textfile"},
 		{Dir: "remote/throttle"},

@@ -1,0 +1,12 @@
+package tables
+
+import (
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/internal/background"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/lanetest"
+)
+
+func TestTransportKnowsIDs(t *testing.T) {
+	lanetest.Check(t, background.ID(serviceName), lanetest.Services)
+}

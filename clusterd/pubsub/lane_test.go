@@ -1,0 +1,12 @@
+package pubsub
+
+import (
+	"testing"
+
+	"github.com/pando-go/pando/clusterd/internal/testsupport/lanetest"
+)
+
+func TestTransportKnowsIDs(t *testing.T) {
+	lanetest.Check(t, prefix+"1//news/", lanetest.Topics)
+	lanetest.Check(t, leaveID, lanetest.Services)
+}
