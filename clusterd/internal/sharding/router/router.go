@@ -97,7 +97,7 @@ func (r *Router) resolve(pid *pa.PID) (pa.Process, bool) {
 func (r *Router) SendUserMessage(pid *pa.PID, msg any) {
 	t, ok := target{}.withName(pid.Id)
 	if !ok {
-		r.owner(r.key(t.kind, 0)).refuse(t, msg, errInvalidName)
+		r.owner(r.key(t.kind, 0)).refuse(t, msg, ErrBadID)
 		return
 	}
 	r.route(t, msg)

@@ -172,8 +172,11 @@ func (t *Tokens) refuse(to target, msg any, reason error) {
 	if isFlush(msg) {
 		return // its sender stops waiting after flushTimeout
 	}
-	if reason == errMaxQueue {
+	switch reason {
+	case errMaxQueue:
 		t.kinds[to.kind].refused.Add(1)
+	case ErrBadID:
+		reason = errInvalidName
 	}
 	_, m, from := pa.UnwrapEnvelope(msg)
 	t.sys.DeadLetter(to.ref(), from, m, reason)
