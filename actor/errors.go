@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 )
 
 // These errors report why a delivery, an ask or a spawn failed. Use errors.Is on the errors of Ask,
@@ -96,7 +97,11 @@ type AnswerTypeError struct {
 
 // Error implements error.
 func (e *AnswerTypeError) Error() string {
-	return fmt.Sprintf("ask %s: reply has type %s, want %s", e.Ref, e.Got, e.Want)
+	text := fmt.Sprintf("ask %s: reply has type %s, want %s", e.Ref, e.Got, e.Want)
+	if strings.Contains(strings.ToLower(e.Got), "error") || e.Got == "*actor.Failure" { // only the type's name is known
+		text += "; to reject a request, call Fail instead of Reply"
+	}
+	return text
 }
 
 // Failure is the error that Ask returns when the behavior returned an error, panicked, or called

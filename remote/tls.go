@@ -60,7 +60,7 @@ func tlsError(err error, own *creds.Pair, address string) error {
 	case errors.As(err, &verify):
 		return rejectedCertificateError(address, verify.Err)
 	case errors.As(err, &record):
-		return refused(CodeTLS, "%s does not use TLS, which this node requires; enable TLS on both nodes or on neither", address)
+		return refused(CodeTLS, "%s does not use TLS, which this node requires; check that this is its cluster port, and enable TLS on both nodes or on neither", address)
 	case errors.As(err, &op) && op.Op == "remote error" && creds.IsDerived(own.Leaf()):
 		return refused(CodeCertificate, "%s rejected the certificate that is derived from this node's first join secret; add that secret there: %v", address, op.Err)
 	case errors.As(err, &op) && op.Op == "remote error":
@@ -88,10 +88,10 @@ func rejectedCertificateError(address string, fault error) error {
 	return refused(CodeCertificate, "%s presented a certificate that this node rejects: %v", address, creds.CertificateFault(fault))
 }
 
-// refusesNewClient reports whether this is a client whose derived certificates have failed on first contact.
-// Its messages then fail immediately, so that a caller with a short deadline learns the reason.
+// refusesNewClient reports whether this is a client that has failed on first contact, with derived certificates
+// or without any. Its messages then fail immediately, so that a caller with a short deadline learns the reason.
 func (p *peer) refusesNewClient(err error) bool {
-	return p.r.ln == nil && p.r.tls != nil && refusedWith(err, CodeCertificate, CodeTLS) && p.hasUID(0) && creds.IsDerived(p.r.tls().Leaf())
+	return p.r.ln == nil && refusedWith(err, CodeCertificate, CodeTLS) && p.hasUID(0) && (p.r.tls == nil || creds.IsDerived(p.r.tls().Leaf()))
 }
 
 // acceptTLS encrypts a connection from another node. It logs any error and, if possible, reports it to that

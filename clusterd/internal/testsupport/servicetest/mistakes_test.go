@@ -116,6 +116,10 @@ func TestReplyWithAnErrorPointsToFail(t *testing.T) {
 		if text := fmt.Sprint(err); !strings.Contains(text, "call Fail") || strings.Contains(text, "RegisterType") {
 			k.T.Errorf("got %v, want the advice to call Fail", err)
 		}
+		near := sharding.Ref(k.Node(1), carelessKind, idsOn(k, 1, "careless", 1)[0])
+		if _, err := actor.Ask[int](k.T.Context(), near.With("reply with an error")); !strings.Contains(fmt.Sprint(err), "call Fail") {
+			k.T.Errorf("on the same node: got %v, want the advice to call Fail", err)
+		}
 	})
 }
 
@@ -150,7 +154,7 @@ func TestClientWithoutDeriveTLSLearnsWhy(t *testing.T) {
 		cfg := client.Config{Name: "test", Nodes: []string{"node:1"}}
 		cfg.Transport.Secrets, cfg.Transport.Logger = secrets, slog.New(slog.NewTextHandler(&log, nil))
 		_, cfg.Transport.Dial = k.ClientNetwork("client:1")
-		ctx, cancel := context.WithTimeout(k.T.Context(), 10*time.Second)
+		ctx, cancel := context.WithTimeout(k.T.Context(), 2*time.Second)
 		defer cancel()
 		_, err = client.Connect(ctx, cfg)
 		if lines := log.with("set DeriveTLS"); !strings.Contains(fmt.Sprint(err), "set DeriveTLS") || len(lines) != 1 {
