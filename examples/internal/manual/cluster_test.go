@@ -40,11 +40,11 @@ func TestSystemClusterGuide(t *testing.T) {
 
 	w.commands() // the first seed
 	w.prints(1)
-	w.commands() // a vote
-	w.commands() // two joins
+	w.commands()   // a vote
+	w.commands()   // two joins
 	w.prints(1, 2) // node 3 may be up before it reads its events
-	w.commands() // votes on the other nodes
-	w.commands() // the greeters
+	w.commands()   // votes on the other nodes
+	w.commands()   // the greeters
 
 	w.interrupt(3)
 	w.prints(1, 2)
