@@ -44,11 +44,15 @@ func (n *Node) flushSendQueues(ctx context.Context) {
 	ctx, cancel := n.budget.WithTimeout(ctx, n.cfg.LeaveTimeout/2, leavetime.Half)
 	defer cancel()
 	least, shrunkAt := n.queuedBytes(), time.Now()
-	for least > shortQueue && time.Since(shrunkAt) < flushStall {
+	for least > shortQueue {
+		if ctx.Err() != nil || time.Since(shrunkAt) >= flushStall {
+			n.log.Warn("leaving with unsent messages, which may be lost", "bytes", n.queuedBytes(),
+				"remedy", "send bulk data with Ask, or raise LeaveTimeout")
+			return
+		}
 		select {
 		case <-time.After(flushPoll):
 		case <-ctx.Done():
-			return
 		}
 		if now := n.queuedBytes(); now < least {
 			least, shrunkAt = now, time.Now()

@@ -2,6 +2,8 @@ package clusterd_test
 
 import (
 	"context"
+	"log/slog"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -40,6 +42,31 @@ func TestLeaveFlushesSendQueues(t *testing.T) {
 			k.T.Errorf("Close() = %v, and %d of 1000 messages arrived", err, count.Load())
 		}
 	})
+}
+
+func TestLeaveWarnsOnlyIfItsQueuesDoNotEmpty(t *testing.T) {
+	for latency, want := range map[time.Duration]int{10 * time.Millisecond: 0, 150 * time.Millisecond: 1} {
+		var log strings.Builder
+		config := func(i int) (cfg clusterd.Config) {
+			if i == 2 {
+				cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
+			}
+			return cfg
+		}
+		clustertest.Run(t, 2, config, func(k *clustertest.Kit) {
+			sink, _ := slowSink(k)
+			k.Slow(1, 2, latency)
+			for range 1000 {
+				sink.Tell(make([]byte, 10<<10))
+			}
+			if err := k.Node(2).Close(); err != nil {
+				k.T.Error(err)
+			}
+		})
+		if got := strings.Count(log.String(), `level=WARN msg="leaving with unsent messages`); got != want {
+			t.Errorf("with a latency of %v: got %d warnings, want %d:\n%s", latency, got, want, &log)
+		}
+	}
 }
 
 func TestEndlessSenderDoesNotBlockLeave(t *testing.T) {

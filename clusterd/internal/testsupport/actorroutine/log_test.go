@@ -41,6 +41,7 @@ func (a *audit) warn(address, line string) {
 	switch discarded := discardWarning.FindStringSubmatch(line); {
 	case strings.Contains(line, errRequested.Text): // a player has asked for it
 	case strings.Contains(line, `msg="leave hooks timed out"`) && strings.Contains(line, "tasks="+slowHook):
+	case len(a.exempt.congested) > 0 && strings.Contains(line, "leaving with unsent messages"):
 	case a.exempt.clusterStop && (discarded != nil || strings.Contains(line, "too few replicas")):
 	case discarded == nil:
 		a.warnings = append(a.warnings, line)
