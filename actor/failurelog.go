@@ -37,7 +37,7 @@ func (c *core) logFailure(f Fault) {
 
 // logError logs an error of the actor, with the stack if it is a panic. Any goroutine may call it.
 func (c *core) logError(text string, err error, attrs ...any) {
-	attrs = append(c.logAttrs(attrs...), "err", err)
+	attrs = c.logAttrs(append(attrs, "err", err)...)
 	if p := panicIn(err); p != nil {
 		attrs = append(attrs, "code", p.code(), "stack", string(p.stack))
 	}
@@ -47,15 +47,15 @@ func (c *core) logError(text string, err error, attrs ...any) {
 // loggedMailbox is the mailbox of an entity, which names the entity in the log.
 type loggedMailbox interface{ LogAttrs() []any }
 
-// logAttrs returns the attributes that identify the actor, followed by more.
+// logAttrs adds the attributes that identify the actor and its entity.
 func (c *core) logAttrs(more ...any) []any {
-	attrs := []any{"actor", c.sys.format(c.self())}
+	attrs := append([]any{"actor", c.sys.format(c.self())}, more...)
 	if !c.hasDefaultMailbox() {
 		if entity, ok := c.custom.Mailbox.(loggedMailbox); ok {
 			attrs = append(attrs, entity.LogAttrs()...)
 		}
 	}
-	return append(attrs, more...)
+	return attrs
 }
 
 // panicIn returns the panic that an error is or wraps, or nil.

@@ -57,7 +57,7 @@ func TestStatusAfterASeedHasCrashed(t *testing.T) {
 		c.do(c.T.Context(), io.Discard, "status") // asks the dead node, as an open page does
 		c.SettleAmong(1, 3)
 		c.Eventually("the request is a dead letter", func() bool { return c.Node(1).System().DeadLetters().NodeRemoved > 0 })
-		c.prints("status", 0, "seeds that are not members: n2:1 ->", `\nn1:1 +0 +0 `)
+		c.prints("status", 0, "seeds that are not members: n2:1;", `\nn1:1 +0 +0 `)
 		c.Restart(2)
 		c.Settle()
 		c.prints("status", 0, "!seeds")

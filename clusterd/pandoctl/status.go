@@ -119,7 +119,7 @@ func printStatus(w io.Writer, o overview) {
 	printRemovals(w, v.Removed)
 	if len(o.Seeds) > 0 {
 		row(w)
-		row(w, "seeds that are not members: "+strings.Join(o.Seeds, ", ")+" -> start them, or remove them from the list of seeds if they will not return")
+		row(w, "seeds that are not members: "+strings.Join(o.Seeds, ", ")+"; start them, or remove them from the list of seeds if they will not return")
 	}
 }
 
