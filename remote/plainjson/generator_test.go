@@ -47,11 +47,12 @@ type (
 	embedder struct {
 		*Inner
 		hidden
-		namedTextField `json:"-"`
-		Dash           int `json:"-,"`
+		//lint:ignore U1000 The codecs see it by reflection.
+		namedText `json:"-"`
+		//lint:ignore SA5008 The tag names the field "-".
+		Dash int `json:"-,"`
 	}
-	namedTextField string
-	shadowing      struct {
+	shadowing struct {
 		hidden
 		Visible int
 	}
