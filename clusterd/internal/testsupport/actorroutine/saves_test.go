@@ -37,7 +37,7 @@ type match struct {
 
 func (b *match) Started(c *actor.Context[note]) (err error) {
 	b.audit.start(b.on(c.System()))
-	ctx, cancel := context.WithTimeout(context.Background(), loadTimeout)
+	ctx, cancel := context.WithTimeout(c.Context(), loadTimeout) // a removed node cannot rejoin until this returns
 	defer cancel()
 	b.count, err = loadRecord.Call(ctx, clusterd.NodeOf(c.System()), b.name, entity.None{})
 	b.audit.checkLoad(b.on(c.System()), b.count, err)
