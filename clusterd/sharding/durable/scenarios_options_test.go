@@ -85,9 +85,19 @@ func (s *shape) beginDrain() {
 	time.Sleep(time.Duration(s.options.Int64N(int64(time.Second))) >> s.options.IntN(8))
 }
 
-// drainFully requires a drain to end, with every replica on another running host.
+// hasSuccessor reports whether a host other than node i may be a primary now.
+func (s *shape) hasSuccessor(i int) bool {
+	return slices.ContainsFunc(s.nodes(mayServe), func(j int) bool {
+		status, err := durable.StatusOf(s.Node(j))
+		return j != i && err == nil && status.StoreFault == nil
+	})
+}
+
+// drainFully requires a drain to end, with every replica on another running host. The drain is suspended
+// while no other host may be a primary, and a host takes no shards for two minutes after a failed read.
 func (s *shape) drainFully(i int) {
 	s.note("node %d is drained", i)
+	fitBy := time.Now().Add(max(0, time.Until(s.ails)) + 2*time.Minute)
 	for began := time.Now(); ; time.Sleep(100 * time.Millisecond) {
 		st := s.drainFor(i, time.Second)
 		rows, _ := durable.Table(s.Node(i))
@@ -97,6 +107,9 @@ func (s *shape) drainFully(i int) {
 		})
 		if st.Draining && st.Left == 0 && short < 0 {
 			return
+		}
+		if time.Now().Before(fitBy) && !s.hasSuccessor(i) {
+			began = time.Now()
 		}
 		if time.Since(began) > 40*time.Second {
 			s.T.Fatalf("the drain of node %d does not end: %+v among %+v\n%+v", i, st, s.roles, rows)
