@@ -134,7 +134,7 @@ func (o *outage) run() {
 	defer o.probe.callers.Wait()
 	defer o.load.light.Store(false)
 	o.load.light.Store(false)
-	o.probe.stock(2)
+	o.probe.stock(3)
 	conditions := []func(){o.fillDisks, o.fillDisks, o.breakDisks, o.breakDisks, o.drainHost, o.drainHost, o.removeNode, o.removeNode, o.addNode}
 	for _, c := range o.rnd.Perm(len(conditions))[:[]int{1, 2, 2, 3, 3}[o.rnd.IntN(5)]] {
 		time.Sleep(time.Duration(o.rnd.Int64N(int64(rebuildAfter))) >> o.rnd.IntN(8))
@@ -143,6 +143,7 @@ func (o *outage) run() {
 	}
 	first := o.table()
 	o.load.light.Store(true)
+	o.revealFaults()
 	time.Sleep(failoverTime)
 	o.checkCalls()
 	o.awaitQuiet(o.misplaced, o.hasOnlyStandbys)
@@ -285,6 +286,18 @@ func (o *outage) shardService(r durable.Row) service {
 // hasOnlyStandbys reports whether a shard may have no primary. Its standbys then take turns to look for one.
 func (o *outage) hasOnlyStandbys(r durable.Row) bool {
 	return !slices.ContainsFunc(o.holders(r), func(i int) bool { return mayServe(o.roles[i]) && o.diskService(i) > servesNothing })
+}
+
+// revealFaults calls each shard once. A node notices a failed disk only when it writes, and the outcome of
+// that write may be unknown. On full disks, the load alone causes no write.
+func (o *outage) revealFaults() {
+	var calls sync.WaitGroup
+	n := o.Node(o.nodes(anyRole)[0])
+	for _, r := range o.table() {
+		level := o.shardService(r)
+		calls.Go(func() { _ = o.probe.call(n, r.Shard, level) })
+	}
+	calls.Wait()
 }
 
 // checkCalls requires each shard to serve what its replicas can, before the calls and after them.
