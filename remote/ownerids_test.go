@@ -26,12 +26,12 @@ func TestIDsMatchPackageActor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	asker, err := actor.Ask[string](t.Context(), echo.With(""))
+	replyID, err := actor.Ask[string](t.Context(), echo.With(""))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if lane, ok := dedicatedLaneOf(asker); !ok || lane != callLane || !strings.HasPrefix(asker, askPrefix) {
-		t.Errorf("%q is not recognized as the ID of an ask", asker)
+	if lane, ok := dedicatedLaneOf(replyID); !ok || lane != callLane || !strings.HasPrefix(replyID, askPrefix) {
+		t.Errorf("%q is not recognized as the ID of an ask", replyID)
 	}
 
 	text, err := json.Marshal(actor.RefOf[string](sys, pa.NewPID("web~client:1", "x")))

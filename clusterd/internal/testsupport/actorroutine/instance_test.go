@@ -41,7 +41,7 @@ func (a *audit) checkRunning(in instance) {
 	}
 }
 
-// stop checks that an instance is told if it has been replaced, and only if its node has failed.
+// stop checks that a replaced instance gets ErrLeaseLost, and only if its node has failed.
 func (a *audit) stop(in instance, cause error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
