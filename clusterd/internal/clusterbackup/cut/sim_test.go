@@ -194,7 +194,9 @@ func TestRandom(t *testing.T) {
 		}
 		attempts, succeeded = attempts+len(s.attempts), succeeded+s.succeeded
 	}
-	if t.Logf("%d of %d attempts succeeded", succeeded, attempts); succeeded < attempts/10 {
+	t.Logf("%d of %d attempts succeeded", succeeded, attempts)
+	const sample = 500 // the faults of a few seeds can defeat all of their attempts
+	if attempts >= sample && succeeded < attempts/10 {
 		t.Error("want at least a tenth")
 	}
 }
