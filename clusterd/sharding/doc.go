@@ -92,7 +92,8 @@
 //
 // In-memory state does not survive a crash. Children, stashed messages, timers and watches do not move.
 // A queued message whose type is not registered becomes a dead letter, with a warning. Asks that wait
-// for actor.Go or actor.AskThen fail with actor.ErrAnswerLost in a move.
+// for actor.Go or actor.AskThen fail with actor.ErrAnswerLost in a move. A leaving node waits only a
+// limited time for a full link, and then loses what it has not sent, with a warning.
 //
 // A handler that started under the lease may finish after the lease has expired. The children of an
 // entity do not pause when the lease expires, so fence their writes too. Stopped also runs without the
