@@ -1,8 +1,11 @@
 package actorroutine
 
 import (
+	"slices"
 	"sync"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
 // crash kills a node and starts it again. The seed decides whether it or another node is leaving at that
@@ -13,6 +16,7 @@ func (r *routine) crash(subject int) {
 	case n == 0:
 		leaver = subject
 	case n == 1 && len(r.members) > 3: // a majority stays
+		r.Eventually("the shards have all their replicas", r.fullyReplicated)
 		leaver = r.others(subject)[0]
 		r.members[leaver].stop()
 	}
@@ -49,6 +53,23 @@ func (r *routine) crash(subject int) {
 	if leaver != 0 && leaver != subject {
 		r.restart(leaver)
 	}
+}
+
+// fullyReplicated reports whether every shard has all its replicas on running nodes. A node that has left
+// keeps its replicas for durable.Config.Rebuild. A crash in that period can leave a shard without a majority,
+// and the leave of its last host may then time out: see "Stalled work" in docs/reference/limits.md.
+func (r *routine) fullyReplicated() bool {
+	const replicas = 3 // the default
+	nodes := r.running()
+	for _, row := range must(durable.Table(r.Node(nodes[0]))) {
+		hosts := slices.DeleteFunc(slices.Clone(nodes), func(i int) bool {
+			return r.Address(i) != row.Primary && !slices.Contains(row.Replicas, r.Address(i))
+		})
+		if row.Voters != replicas || len(hosts) != replicas {
+			return false
+		}
+	}
+	return true
 }
 
 // dependents returns the entities and clients that may be using a node when it crashes. They include those
