@@ -187,6 +187,44 @@ func TestMovesAndGracefulStopsAreNoCrashes(t *testing.T) {
 	})
 }
 
+// restoredAt makes the data appear to have been restored at a time.
+func restoredAt(at time.Time) func(*backend) {
+	return func(b *backend) { b.generation = uint64(at.UnixMilli()) }
+}
+
+func TestRestoreIsNoCrash(t *testing.T) {
+	forStoredTurns(t, func(s *shard, start func(string, func(*turn) error)) {
+		began := make(chan none, 10)
+		start("ada", func(c *turn) error { began <- none{}; c.State.Balance++; return takeTime(c, time.Second) })
+		for range 4 {
+			<-began
+			s.restart(time.Second, program()...)
+		}
+		<-began
+		advance(time.Second / 2) // the backup is taken during the last probation
+		s.restartWith(restoredAt(time.Now()), program()...)
+		advance(time.Minute)
+		s.wantParked(0)
+		s.wantBalance("ada", 1)
+	})
+}
+
+func TestCrashesCountAfterRestore(t *testing.T) {
+	for _, clockError := range []time.Duration{0, 24 * time.Hour} {
+		onShard(t, func(s *shard) {
+			d, restored := newDefect(), restoredAt(time.Now().Add(clockError))
+			s.restartWith(restored, program()...)
+			s.do("huge", func(c *turn) { run.Send(c, c.ID, script(d.inTurn)) })
+			for range 5 {
+				<-d.crashes
+				s.restartWith(restored, program()...)
+			}
+			advance(time.Minute)
+			s.wantParked(1)
+		})
+	}
+}
+
 func TestOnlyInheritedWorkIsRecorded(t *testing.T) {
 	onShard(t, func(s *shard) {
 		var began atomic.Int64

@@ -23,8 +23,8 @@ type Backend interface {
 	Reachable(shard int) bool
 	// Protocol returns the newest protocol version whose records may be stored.
 	Protocol() uint32
-	// Generation is higher for data that was created or restored later. It is the first part of
-	// each sharding.Term, because run numbers start over with new data.
+	// Generation is when the data was created or restored, in Unix milliseconds, or 0 if that is unknown. A restore
+	// always raises a known one. It is the first part of each sharding.Term, because run numbers start over with new data.
 	Generation() uint64
 	// Upgrading reports whether the nodes run different versions of the program.
 	Upgrading() bool

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -24,7 +25,8 @@ func (rt *Runtime) initContainment() {
 }
 
 func newRecovery(r *run, n *notes, posted *workQueue) *contain.Recovery {
-	return r.rt.containment.NewRecovery(r.ctx, contain.Shard{Update: n.update, Writable: n.writable, IsParked: r.shard.isParked, After: posted.after})
+	created := time.UnixMilli(int64(r.rt.backend.Generation())).UnixNano()
+	return r.rt.containment.NewRecovery(r.ctx, contain.Shard{Created: created, Update: n.update, Writable: n.writable, IsParked: r.shard.isParked, After: posted.after})
 }
 
 func (s *shard) isParked(id string) (parked bool) {

@@ -15,6 +15,8 @@ const tidyInterval = 30 * time.Second
 
 // Shard is what a [Recovery] needs from one run of a shard.
 type Shard struct {
+	// Created is when the shard's data was created or restored, in Unix nanoseconds. It is 0 if that is unknown.
+	Created int64
 	// Update calls change with exclusive access to the notes, and stores them if it returns true. The result
 	// is closed when all changes so far are committed. It is nil if they already are.
 	Update func(change func(*durablepb.Notes) bool) (committed <-chan struct{})
@@ -57,9 +59,13 @@ func (n *Node) NewRecovery(ctx context.Context, s Shard) *Recovery {
 // TakeOver continues from the previous primary's record, which may be nil.
 func (r *Recovery) TakeOver(stored *durablepb.Recovery) {
 	r.moved = stored.GetProcess() != nil && stored.Process.Address != r.node.cfg.Processes.Self().Address
+	created := r.shard.Created
+	if created > r.node.cfg.Now() { // it stems from a wrong clock, and would excuse every crash
+		created = 0
+	}
 	begin := func(crashed bool) {
 		r.shard.Update(func(*durablepb.Notes) bool {
-			r.tracker = suspects.TakeOver(stored, crashed, r.node.cfg.Processes.Self(), r.node.cfg.MaxCrashes)
+			r.tracker = suspects.TakeOver(stored, crashed, created, r.node.cfg.Processes.Self(), r.node.cfg.MaxCrashes)
 			if stored != nil {
 				r.tidyLater()
 			}

@@ -9,7 +9,8 @@
 //   - After the fourth, a node tries one suspect at a time. A further crash is blamed on that suspect.
 //
 // A lower limit of crashes omits the middle steps, and a higher one repeats the last. A move counts as a
-// crash only if the previous process is gone and has not stopped gracefully.
+// crash only if the previous process is gone and has not stopped gracefully. A restore does not count
+// against the suspects that were running when the backup was taken.
 //
 // # Suspicion expires
 //

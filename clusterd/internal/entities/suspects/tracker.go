@@ -36,12 +36,13 @@ type Tracker struct {
 }
 
 // TakeOver returns the tracker of a new primary. The stored record may be nil.
-// crashed reports whether the process in the record is gone.
-func TakeOver(stored *durablepb.Recovery, crashed bool, self *durablepb.Process, limit int) *Tracker {
+// crashed reports whether the process in the record is gone. An attempt that was due before the time created
+// comes from a backup, so its process has not crashed during it.
+func TakeOver(stored *durablepb.Recovery, crashed bool, created int64, self *durablepb.Process, limit int) *Tracker {
 	t := &Tracker{limit: limit, self: self, careful: crashed || stored.GetCareful(), suspects: map[uint64]*durablepb.Suspect{}, retrying: map[uint64]int64{}}
 	for id, s := range stored.GetSuspects() { // order: into a map
 		next := &durablepb.Suspect{Crashes: s.GetCrashes(), Survived: s.GetSurvived(), Used: s.GetUsed(), Report: s.GetReport(), Parked: s.GetParked()}
-		if crashed && s.GetRunning() > 0 {
+		if crashed && s.GetRunning() > 0 && s.GetUsed() >= created {
 			next.Crashes++
 		}
 		if next.Crashes > 0 {

@@ -23,7 +23,7 @@ type simulation struct {
 
 // run plays one run, and reports whether its process is gone afterwards, and whether it has crashed.
 func (s *simulation) run(previousGone bool) (gone, crashed bool) {
-	t := TakeOver(s.stored, previousGone && s.stored.GetProcess() != nil, &durablepb.Process{Id: 1}, s.limit)
+	t := TakeOver(s.stored, previousGone && s.stored.GetProcess() != nil, 0, &durablepb.Process{Id: 1}, s.limit)
 	store := func(changed bool) {
 		if changed {
 			s.stored = proto.CloneOf(t.Record())
