@@ -154,3 +154,78 @@ func TestBacklogForCrashedNodeDelaysNoHeartbeat(t *testing.T) {
 		})
 	})
 }
+
+// gatedCodec blocks in the encoding of message 1 until the channel gate is closed.
+type gatedCodec struct {
+	slowCodec
+	gate chan struct{}
+}
+
+func (c *gatedCodec) Append(b []byte, name string, msg any) ([]byte, error) {
+	if msg == bulky(1) {
+		<-c.gate
+	}
+	return c.slowCodec.Append(b, name, msg)
+}
+
+// The entity moves while a message is being encoded for its old home. Another sender on the same node
+// causes a flush marker meanwhile, which is thus ahead of that message.
+func TestMessageThatIsEncodedDuringAMoveKeepsItsOrder(t *testing.T) {
+	for _, from := range []string{"new home", "third node"} {
+		for _, method := range []string{"Tell", "Send"} {
+			t.Run(from+"/"+method, func(t *testing.T) { testEncodingDuringMove(t, from, method) })
+		}
+	}
+}
+
+func testEncodingDuringMove(t *testing.T, from, method string) {
+	var codec gatedCodec
+	var received chan bulky
+	kind := actor.NewKind("log", func(string) actor.Behavior[bulky] {
+		return actor.Func(func(_ *actor.Context[bulky], m bulky) error {
+			received <- m
+			return nil
+		})()
+	})
+	clustertest.Run(t, 2, func(i int) clusterd.Config {
+		service := sharding.Host(kind)
+		if i == 2 {
+			service = sharding.Proxy()
+		}
+		return clusterd.Config{Services: []clusterd.Service{service}, Transport: remote.Config{Codecs: []remote.Codec{&codec}}}
+	}, func(k *clustertest.Kit) {
+		codec.gate, received = make(chan struct{}), make(chan bulky, 3)
+		oldHome := k.Add()
+		id := idsAt(k, oldHome, "log", 1)[0]
+		time.Sleep(6 * time.Second) // the join needs no more markers
+		sender := map[string]int{"new home": 1, "third node": 2}[from]
+		k.Slow(sender, oldHome, 20*time.Millisecond)
+		ref := sharding.Ref(k.Node(sender), kind, id)
+
+		var wg sync.WaitGroup
+		wg.Go(func() {
+			for _, m := range []bulky{1, 2} {
+				if method == "Tell" {
+					ref.Tell(m)
+				} else if err := ref.Send(k.T.Context(), m); err != nil {
+					k.T.Error(err)
+				}
+			}
+		})
+		wg.Go(func() {
+			if err := k.Node(oldHome).Close(); err != nil {
+				k.T.Error(err)
+			}
+		})
+		for sharding.Home(k.Node(sender), "log", id) == k.Address(oldHome) {
+			time.Sleep(time.Millisecond)
+		}
+		ref.Tell(0)
+		<-received
+		close(codec.gate)
+		wg.Wait()
+		if got := []bulky{<-received, <-received}; !slices.IsSorted(got) {
+			k.T.Errorf("got %v, want [1 2]", got)
+		}
+	})
+}

@@ -123,6 +123,7 @@ func (r *Router) tryRoute(k key, id string, t target, msg any) error {
 	case delivered:
 		return nil
 	case rt != nil:
+		defer r.renewFlush(k, id, rt)
 		return r.tryForward(r.owner(k), rt, t, msg)
 	}
 	return r.tryEnqueue(k, id, r.newBuffered(k, t, msg))

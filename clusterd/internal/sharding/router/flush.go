@@ -101,6 +101,21 @@ func (r *Router) sendFlush(q *queue, rt *route) bool {
 	return true
 }
 
+// renewFlush is called after a local message has taken the route used without passing through its queue. If
+// the route changed while the message was being encoded, a marker for another sender may be ahead of it.
+// That marker is discarded, so that the next message waits for a new one.
+func (r *Router) renewFlush(k key, id string, used *route) {
+	if rt := r.table.lookup(k); rt == used || rt == nil || !r.mustFlush(rt) {
+		return
+	}
+	q := r.lockSlot(k).queue(id)
+	if q.flush != nil {
+		r.flushes.swap(q.flush.ticket, 0, nil)
+		q.flush = nil
+	}
+	r.drain(q)
+}
+
 // awaitsFlush reports whether the messages of this node wait for a marker. Callers hold the
 // lock.
 func (r *Router) awaitsFlush(q *queue) bool {

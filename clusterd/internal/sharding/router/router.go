@@ -205,6 +205,7 @@ func (r *Router) route(t target, msg any) {
 	case delivered:
 	case rt != nil && t.hops == 0:
 		r.forward(r.owner(k), rt, t, msg)
+		r.renewFlush(k, id, rt)
 	case rt == nil || !r.forwardIfRoom(r.owner(k), rt, t, msg):
 		r.enqueue(k, id, r.newBuffered(k, t, msg))
 	}
