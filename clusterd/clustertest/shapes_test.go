@@ -323,14 +323,17 @@ func (s *shape) rest() {
 		all = append(all, i)
 	}
 	s.old = s.old && !s.wished
-	since, looked, turn := time.Now(), time.Now(), 0
+	since, yields, recoveries := time.Now(), 0, 0
+	began := since
 	s.until("the cluster rests", func() bool {
-		if (s.branched || s.cfg.ReportIslands) && time.Since(looked) > 20*time.Second { // two clusters may wait for an operator
-			turn, looked = turn%s.size+1, time.Now()
+		if (s.branched || s.cfg.ReportIslands) && time.Since(began) > time.Duration(yields+1)*20*time.Second {
+			turn := yields%s.size + 1 // two clusters may wait for an operator
+			yields++
 			s.log("%d yields: %v", turn, s.Node(turn).Yield(s.T.Context()))
 		}
-		if _, leased := s.cfg.Downing.(lease.Majority); leased && time.Since(looked) > 25*time.Second {
-			turn, looked = turn%s.size+1, time.Now() // all who knew the last view may have crashed
+		if _, leased := s.cfg.Downing.(lease.Majority); leased && time.Since(began) > time.Duration(recoveries+1)*25*time.Second {
+			turn := recoveries%s.size + 1 // all members that knew the last view may have stopped
+			recoveries++
 			s.log("recover at %d: %v", turn, s.Node(turn).Recover(s.T.Context()))
 		}
 		for _, i := range all {
