@@ -38,6 +38,39 @@ func TestTheSideWithTheLeaseLives(t *testing.T) {
 	})
 }
 
+// TestStaleSurvivorWaitsForRecover checks that a node that missed a view does not use the free
+// lease after the only member of that view has left, and that Recover restores the cluster.
+func TestStaleSurvivorWaitsForRecover(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "lease")
+	cfg := func(int) clusterd.Config {
+		return clusterd.Config{Downing: lease.Majority{Store: lease.New(&lease.File{Path: path})}}
+	}
+	clustertest.Run(t, 2, cfg, func(k *clustertest.Kit) {
+		k.Freeze(1)
+		k.Split([]int{1}, []int{2})
+		k.SettleAmong(2)
+		if err := k.Node(2).Leave(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		k.Kill(2)
+		joiner := k.Begin()
+		k.Thaw(1)
+		k.HealAll()
+		for range 600 {
+			time.Sleep(100 * time.Millisecond)
+			if k.Node(1).MayAct() || k.Node(joiner).MayAct() {
+				k.T.Fatal("a node may act although none knows the last view")
+			}
+		}
+		if err := k.Node(1).Recover(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		k.SettleAmong(1, joiner)
+		k.Eventually("1 may act", k.Node(1).MayAct)
+		k.Eventually("the joiner may act", k.Node(joiner).MayAct)
+	})
+}
+
 // TestLeaseFollowsTheLeader: a leader that leaves hands the lease on.
 func TestLeaseFollowsTheLeader(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "lease")
