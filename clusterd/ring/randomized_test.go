@@ -63,6 +63,7 @@ type shape struct {
 	keep                  time.Duration // how long tombstones stay; 0 = longer than the scenario
 	roles                 map[int]role  // of the nodes that run
 	apart                 *ledger       // what nodes write while they are cut off
+	abandoned             bool          // a store has gone without a hand-off, and the scenario did not wait for its replacement
 }
 
 func (s *shape) draw(i int) role {
@@ -131,6 +132,7 @@ func (s *shape) play(k kit) {
 	u.check(hosts[len(hosts)-1])
 	s.handedOff()
 	s.collected(u)
+	hosts = s.nodes(false) // collected may add nodes
 	zones := map[string]bool{}
 	for _, i := range hosts {
 		zones[s.roles[i].zone] = true
@@ -180,7 +182,7 @@ func (s *shape) change() {
 		s.rest()
 		s.handedOff()
 		s.Kill(i)
-		s.roles[i] = s.draw(0)
+		s.roles[i], s.abandoned = s.draw(0), true
 		s.T.Logf("node %d restarts empty, with a store: %t", i, s.roles[i].disk != nil)
 		s.Restart(i)
 	case what == 7, what == 10:
@@ -245,6 +247,7 @@ func (s *shape) collected(u *user) {
 	if s.keep == 0 {
 		return
 	}
+	s.replaceAbsent()
 	time.Sleep(longestLife)
 	hosts, got, want := s.nodes(false), 0, 0
 	for _, table := range []string{"plain", "parted", "decided", "merged", "apart", "carts", "words"} {
@@ -266,6 +269,25 @@ func (s *shape) collected(u *user) {
 	s.T.Errorf("all copies have %d entries, want %d", got, want)
 }
 
+// replaceAbsent adds nodes while a range has an absent replica and no node is free to replace it. Such a
+// range keeps its tombstones, because a purge needs the votes of all replicas.
+func (s *shape) replaceAbsent() {
+	for s.abandoned && len(s.nodes(false)) < s.copies && s.hasAbsentReplica() {
+		s.add()
+		s.rest()
+	}
+}
+
+// hasAbsentReplica reports whether some range has too few replicas present for a read at All.
+func (s *shape) hasAbsentReplica() bool {
+	for _, err := range words.At(s.Node(1)).Scan(s.T.Context(), ring.All) {
+		if errors.Is(err, ring.ErrTooFew) {
+			return true
+		}
+	}
+	return false
+}
+
 func (s *shape) add() {
 	i := s.Add()
 	r := s.roles[i]
@@ -277,6 +299,7 @@ func (s *shape) leave(nodes ...int) {
 	var wg sync.WaitGroup
 	for _, i := range slices.Compact(nodes) {
 		s.T.Logf("node %d leaves, of %v; store %t", i, nodes, s.roles[i].disk != nil)
+		s.abandoned = s.abandoned || s.roles[i].disk != nil
 		delete(s.roles, i)
 		wg.Go(func() {
 			began := time.Now()
