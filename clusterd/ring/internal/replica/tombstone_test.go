@@ -121,3 +121,20 @@ func TestPurgeReschedulesSkippedEntries(t *testing.T) {
 		}
 	}
 }
+
+// TestPurgeWaitsForAbsentReplica: a range keeps an absent replica that no store can replace, and
+// with it its tombstones. They are purged once a new store has joined.
+func TestPurgeWaitsForAbsentReplica(t *testing.T) {
+	s := play(t, 3, 2*time.Second)
+	s.put(s.a, All, "1")
+	s.c.crash()
+	s.c.away = true
+	s.put(s.a, Quorum, "")
+	s.wait(time.Minute)
+	if got := s.at(s.a).tombstones; got != 1 || s.replaced() {
+		t.Fatalf("got %d tombstones and replicas %v, want 1 tombstone and %s among the replicas", got, s.at(s.a).copies(), s.c.name)
+	}
+	s.add()
+	s.within(30*time.Second, s.leftTombstones)
+	s.get(s.a, All, "")
+}
