@@ -108,8 +108,6 @@ type Driver struct {
 	noPrimarySince time.Time
 	// stallRecheck is when to check whether a stalled disk has recovered.
 	stallRecheck time.Time
-	// wasStalled is whether the disk was stalled at the last periodic work.
-	wasStalled bool
 	// nextPeriodic is when the periodic work in tick is due.
 	nextPeriodic time.Time
 	// nextRetry is when to retry the runs of drained shards, or zero.
@@ -379,7 +377,6 @@ func (dr *Driver) tick(now time.Time) {
 		dr.publishLag()
 		dr.noPrimary.Store(int64(dr.routes.CountWithoutPrimary(now, dr.membership.IDs())))
 		dr.rebroadcastIfDue(now)
-		dr.rerouteOnStall()
 		dr.reportHealth(now)
 		dr.manageSpace(now)
 		dr.dropRemoved(dr.health.local.fullness == full)

@@ -127,29 +127,11 @@ func (dr *Driver) broadcastOwnRoutes() {
 	dr.broadcastRoutes(own)
 }
 
-// rerouteOnStall updates the shards whose replicas know of no primary when the disk stalls. Their routes
-// may never change again.
-func (dr *Driver) rerouteOnStall() {
-	was := dr.wasStalled
-	dr.wasStalled = dr.diskStalled()
-	if was || !dr.wasStalled {
-		return
-	}
-	for shard := range dr.locals {
-		if dr.locals[shard].primary.Role().Primary == 0 {
-			dr.updateRoute(shard)
-		}
-	}
-}
-
 // updateRoute directs a shard's messages to its primary, unless this node runs the shard and knows of no
 // later epoch.
 func (dr *Driver) updateRoute(shard int) {
 	p := &dr.locals[shard].primary
 	epoch, id := dr.routes.Resolve(shard, p.Role())
-	if id == 0 && dr.diskStalled() { // the replica cannot learn how its election ends, and may be alone in its term
-		epoch, id = dr.routes.Resolve(shard, multiraft.RoleChange{Role: multiraft.None})
-	}
 	if p.Running() && epoch == p.Role().Term {
 		return
 	}

@@ -108,9 +108,11 @@ func (t *Table) IssuedHere(shard int) bool {
 }
 
 // Resolve returns a shard's primary according to its route or to the local replica, whichever is newer.
+// A term without a known primary does not count: a replica that cannot store its vote stays alone in its
+// term, while the others serve the shard in an earlier one.
 func (t *Table) Resolve(shard int, local multiraft.RoleChange) (epoch, primary uint64) {
 	r := t.Route(shard)
-	if local.Role != multiraft.None && (local.Term > r.Epoch || local.Term == r.Epoch && local.Primary != 0) {
+	if local.Role != multiraft.None && local.Primary != 0 && local.Term >= r.Epoch {
 		return local.Term, local.Primary
 	}
 	return r.Epoch, r.Primary

@@ -70,7 +70,8 @@ func TestResolvePrefersNewerSource(t *testing.T) {
 		{Role: multiraft.Replica, Term: 4, Primary: 2}: {5, 1},
 		{Role: multiraft.Replica, Term: 5}:             {5, 1},
 		{Role: multiraft.Replica, Term: 5, Primary: 2}: {5, 2},
-		{Role: multiraft.Learner, Term: 6}:             {6, 0},
+		{Role: multiraft.Learner, Term: 6}:             {5, 1},
+		{Role: multiraft.Learner, Term: 6, Primary: 2}: {6, 2},
 	} {
 		if epoch, primary := newTable().Resolve(0, local); [2]uint64{epoch, primary} != want {
 			t.Errorf("%+v: got epoch %d and primary %d, want %v", local, epoch, primary, want)
