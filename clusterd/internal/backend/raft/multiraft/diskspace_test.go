@@ -152,6 +152,29 @@ func TestNoTransferWithoutVotes(t *testing.T) {
 	tr.wantPrimary(0, 2)
 }
 
+// A primary that has not noticed its unwritable disk releases its lease, and the transferee gets no durable vote.
+// The shard has no primary until a second disk has room, and loses nothing.
+func TestTransferWithoutVotesEndsWhenThereIsRoom(t *testing.T) {
+	tr := newGroupOfThree(t, Timing{})
+	tr.write(1, 0, Quorum, "v")
+	tr.late = []uint64{1, 3}
+	tr.step(3, Room{Full: true, Unwritable: true})
+	tr.run(time.Second)
+	tr.planPrimary(2)
+	tr.step(1, Room{Full: true, Unwritable: true})
+	tr.run(time.Minute)
+	tr.wantPrimary(0, 0)
+	tr.late = []uint64{3}
+	tr.synced(tr.node(1))
+	tr.step(1, Room{})
+	tr.run(10 * time.Second)
+	tr.wantPrimary(0, 2)
+	tr.write(2, 0, Quorum, "vv")
+	if got, want := tr.node(2).state[0].lists["a"], "v;vv;"; got != want {
+		t.Errorf("the new primary has %q, want %q", got, want)
+	}
+}
+
 // TestFullPrimaryHandsOver: the others' room would let it accept more than its own disk takes.
 func TestFullPrimaryHandsOver(t *testing.T) {
 	tr := newTestCluster(t, 3, Config{Shards: 1})
