@@ -101,9 +101,23 @@ func (s *scenario) fillDisks() {
 	}
 	s.checkService(deletions, s.allBut(), nil)
 	if unwritable > 1 {
+		s.unwritableShards = slices.DeleteFunc(s.table(1), func(r durable.Row) bool {
+			return !s.hasReplica(order[0]+1, r) || !s.hasReplica(order[1]+1, r)
+		})
 		s.breakDisk(order[1]+1, refusal)
 		s.checkService(reads, s.allBut(), nil)
+		s.unwritableShards = nil
 	}
+}
+
+// unwritableShardMoves reports whether a move has been planned for a shard since most of its disks began to refuse
+// all writes. The shard may then serve no reads: see "Recovery times" in docs/reference/limits.md. The second disk can
+// cause that plan itself, because it reports free space and so seems to have recovered until a write fails.
+func (s *scenario) unwritableShardMoves() bool {
+	return slices.ContainsFunc(s.unwritableShards, func(before durable.Row) bool {
+		to := s.table(1)[before.Shard].To
+		return to != "" && to != before.To
+	})
 }
 
 // checkService calls through the given nodes while the cluster reacts to a fault, and again once it rests with
@@ -136,7 +150,10 @@ func (s *scenario) probe(level service, nodes []int) {
 		calls.Go(func() {
 			ctx, cancel := context.WithTimeout(s.T.Context(), probeTimeout)
 			defer cancel()
-			if err := call(ctx, s.caller(via)); err != nil {
+			switch err := call(ctx, s.caller(via)); {
+			case errors.Is(err, entity.ErrRetryable) && s.unwritableShardMoves():
+				s.logf("%s has failed during a move that cannot end: %v", what, err)
+			case err != nil:
 				s.T.Errorf("%s during the fault, %s through caller %d has failed: %v", timestamp(), what, via, err)
 			}
 		})
@@ -227,9 +244,13 @@ func (s *scenario) awaitTable(node int, hosts []int) []durable.Row {
 }
 
 func (s *scenario) isPlaced(r durable.Row, hosts []int) bool {
-	holders := slices.DeleteFunc(slices.Clone(hosts), func(i int) bool { return r.Primary != s.Address(i) && !slices.Contains(r.Replicas, s.Address(i)) })
+	holders := slices.DeleteFunc(slices.Clone(hosts), func(i int) bool { return !s.hasReplica(i, r) })
 	served := slices.ContainsFunc(hosts, func(i int) bool { return r.Primary == s.Address(i) })
 	return served && len(holders) == min(replicas, len(hosts)) && r.Voters == replicas && r.Filling == 0 && r.To == ""
+}
+
+func (s *scenario) hasReplica(node int, r durable.Row) bool {
+	return r.Primary == s.Address(node) || slices.Contains(r.Replicas, s.Address(node))
 }
 
 // checkVoters requires that no shard has shrunk despite KeepMajority.

@@ -112,6 +112,8 @@ type scenario struct {
 	probes      atomic.Int64   // numbers their transfers
 	backupDue   bool
 	saved       *savedBackup
+	// unwritableShards has the shards whose disks mostly refuse all writes, as they were before that fault.
+	unwritableShards []durable.Row
 
 	applicationFault func(*scenario)
 	application
