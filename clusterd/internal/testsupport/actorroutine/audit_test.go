@@ -33,10 +33,10 @@ type audit struct {
 	inTransit  map[delivery]time.Time // with the time of sending
 	arrived    map[delivery]bool
 	failedAsks []failedAsk
-	handled    map[request]bool
-	dropped    map[request]bool   // a shop has stopped before their callbacks
-	delegated  map[request]string // the address of the delegate
-	unreported map[string]int     // by address: discarded matches, less those in warnings
+	handled    map[request]*actor.System // the node of the shop
+	dropped    map[request]bool          // a shop has stopped before their callbacks
+	delegated  map[request]string        // the address of the delegate
+	unreported map[string]int            // by address: discarded matches, less those in warnings
 	warnings   []string
 
 	faultsMu sync.Mutex          // may be locked while mu is held
@@ -58,7 +58,7 @@ func (a *audit) reset() (faults map[string][]string) {
 	defer a.mu.Unlock()
 	a.exempt, a.failedAsks, a.warnings = exemptions{}, nil, nil
 	a.inTransit, a.arrived = map[delivery]time.Time{}, map[delivery]bool{}
-	a.handled, a.dropped = map[request]bool{}, map[request]bool{}
+	a.handled, a.dropped = map[request]*actor.System{}, map[request]bool{}
 	a.delegated, a.unreported = map[request]string{}, map[string]int{}
 
 	a.faultsMu.Lock()

@@ -25,7 +25,7 @@ func (r *routine) crash(subject int) {
 	r.audit.removeSpectator(p.name)
 	r.audit.expectCrash(p.sys, append(r.dependents(subject, leaver), p.name))
 	delete(r.members, subject)
-	survivors := r.running()
+	survivors, own := r.running(), r.entitiesOn(subject)
 
 	var leave sync.WaitGroup
 	if leaver == subject {
@@ -40,6 +40,7 @@ func (r *routine) crash(subject int) {
 	p.cancel()
 	r.Kill(subject)
 	r.logf("node %d has crashed", subject)
+	r.audit.expectInherited(slices.DeleteFunc(r.entitiesOn(subject), func(name string) bool { return slices.Contains(own, name) }))
 	p.stop()
 	leave.Wait()
 

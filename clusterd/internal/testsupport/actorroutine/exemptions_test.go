@@ -18,6 +18,7 @@ type exemptions struct {
 	failedNode *actor.System // paused or crashed
 	crash      bool
 	failed     []string // its player and entities, and after a crash its clients
+	inherited  []string // the entities that it took over from a leaving node before it crashed
 }
 
 func (a *audit) expectJoin() {
@@ -52,6 +53,12 @@ func (a *audit) expectCrash(node *actor.System, names []string) {
 	a.exempt.crash = true
 }
 
+func (a *audit) expectInherited(entities []string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.exempt.inherited = entities
+}
+
 // hasCrashed reports whether a real process would be gone. Kit.Kill still stops its actors.
 func (a *audit) hasCrashed(node *actor.System) bool {
 	a.mu.Lock()
@@ -82,6 +89,12 @@ func (e exemptions) hasLeft(name string) bool { return slices.Contains(e.left, n
 // routee, and any client may come to use a paused node as its gateway.
 func (e exemptions) affects(name string) bool {
 	return slices.Contains(e.failed, name) || e.hasFailure() && (isClient(name) && !e.crash || name == anyRoutee)
+}
+
+// mayFollowIntoCrash reports whether a leaving node may have forwarded an ask to the crashed node. Its caller
+// then times out: see "Forwarded asks" in docs/reference/limits.md. handledBy is nil if no node handled the ask.
+func (e exemptions) mayFollowIntoCrash(entity string, handledBy *actor.System) bool {
+	return slices.Contains(e.inherited, entity) && (handledBy == nil || handledBy == e.failedNode)
 }
 
 // usesFullLink reports whether a leaving node sends or forwards the notes of a stream, and has a full link.

@@ -24,10 +24,10 @@ func (a *audit) handle(in instance, m request) {
 	a.checkRunning(in)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.handled[m] {
+	if a.handled[m] != nil {
 		a.fail("duplicate requests", "%s %v: %v", clock(time.Now()), in, m)
 	}
-	a.handled[m] = true
+	a.handled[m] = in.sys
 }
 
 func (a *audit) dropCallback(m request) {
@@ -54,7 +54,7 @@ func (a *audit) checkAsks() {
 	for _, f := range a.failedAsks {
 		if !a.mayFail(f) {
 			a.fail("failed asks", "%s to %s, request %v, handled: %t, callback dropped: %t: %v",
-				f.caller, f.shop, f.request, a.handled[f.request], a.dropped[f.request], f.err)
+				f.caller, f.shop, f.request, a.handled[f.request] != nil, a.dropped[f.request], f.err)
 		}
 	}
 }
@@ -64,12 +64,13 @@ func (a *audit) mayFail(f failedAsk) bool {
 	switch {
 	case a.exempt.crash && a.exempt.affects(f.caller) && !isClient(f.caller):
 		return true // a real caller would be gone
-	case a.handled[f.request] && promisesSafeRetry(f.err):
+	case a.handled[f.request] != nil && promisesSafeRetry(f.err):
 		return false
 	case a.exempt.affects(f.caller), a.exempt.affects(f.shop) && !a.exempt.crash:
 		return true
 	case a.exempt.affects(f.shop):
-		return !errors.Is(f.err, actor.ErrTimeout) // the node's removal must end the ask
+		// The node's removal must end the ask, unless the caller sent it to another node.
+		return !errors.Is(f.err, actor.ErrTimeout) || a.exempt.mayFollowIntoCrash(f.shop, a.handled[f.request])
 	case isClient(f.caller) && len(a.exempt.left) > 0 && f.request.Takes > workTime:
 		return true // a leaving gateway waits only for a limited time
 	case a.exempt.usesFullLink(stream{from: f.caller, to: f.shop}):

@@ -62,7 +62,7 @@ var operations = []operation{
 //   - A burst or flood does not delay typed calls, Listen or replies, and a growing mailbox is reported.
 //   - A node leaves gracefully, however many of its waits are long. A healthy cluster logs no other warnings.
 //   - A crash affects only the node's own entities and clients. It duplicates nothing, reorders only their
-//     messages, and leaves no other caller waiting.
+//     messages, and leaves no other caller waiting, unless a leaving node has forwarded its ask.
 //
 // Type exemptions has the cases in which Pando promises less.
 func TestRoutine(t *testing.T) {
