@@ -58,8 +58,8 @@ type Shutdown struct{}
 type Finalize struct{}
 
 // Recover is an operator's assertion that the unreachable members are gone for good, though they
-// were a majority. This node and the members that it hears continue under a new branch of the
-// cluster's identity. Any other member that comes back belongs to a separate cluster.
+// were a majority. This node and the reachable members continue under a new branch of the cluster's
+// identity. Any other member that comes back belongs to a separate cluster.
 type Recover struct{}
 
 // RecoverWithout makes this node and the members that it hears continue without the voters in

@@ -13,7 +13,7 @@ import (
 // others come back after all, two branches of one cluster meet as separate clusters, not as members
 // that have each other removed.
 
-// recover goes on with the members that this node hears.
+// recover continues with the reachable members.
 func (e *Engine) recover() error {
 	switch {
 	case e.lease.Holds():
@@ -25,8 +25,8 @@ func (e *Engine) recover() error {
 	return nil
 }
 
-// newBranch moves this node and the members that it hears to a new branch. Nobody has to wait for
-// the leases of the nodes in ended.
+// newBranch moves this node and the reachable members to a new branch. Nobody has to wait for the
+// leases of the nodes in ended.
 func (e *Engine) newBranch(ended []member.Node) {
 	id := member.Identity{Cluster: e.id.Cluster, Branch: member.NextUID(e.now, e.id.Branch, e.cfg.Rand.Uint64())}
 	e.adoptBranch(id, e.survivorView())
@@ -35,7 +35,7 @@ func (e *Engine) newBranch(ended []member.Node) {
 }
 
 // survivorView returns the view that follows the newest one acknowledged here, with no other
-// members than this node, which votes, and those that it hears.
+// members than this node, which votes, and the reachable ones.
 func (e *Engine) survivorView() *member.View {
 	former := e.views.Decided
 	v := *former
@@ -57,9 +57,11 @@ func (e *Engine) survivorView() *member.View {
 	return &v
 }
 
-// survives reports whether this node would take n along to a new branch.
+// survives reports whether this node would take n along to a new branch. Silence alone does not
+// exclude n, because most pairs of members in a large cluster exchange no heartbeats.
 func (e *Engine) survives(n member.Node) bool {
-	return n == e.self || e.detector.Responsive(e.peers.Link(n)) && e.reachability.reachable(n) && e.roster().RemovalCause(n) == 0
+	l := e.peers.Link(n)
+	return n == e.self || l != nil && (!l.Suspected || e.detector.Responsive(l)) && e.reachability.reachable(n) && e.roster().RemovalCause(n) == 0
 }
 
 // adoptBranch moves this member to another branch. What peers said of views of the former branch is

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 )
@@ -78,4 +79,31 @@ func TestRecoveryOverABadNetwork(t *testing.T) {
 	p.run(10 * time.Second)
 	p.drop = nil
 	p.wantUp(20*time.Second, "a", "b", "c")
+}
+
+// In a large cluster most pairs of members exchange no heartbeats. A recovery keeps all reachable
+// members, including those that the recovering node has not heard.
+func TestRecoveryKeepsUnmonitoredMembers(t *testing.T) {
+	var all []string
+	for i := range 40 {
+		all = append(all, fmt.Sprintf("n%02d", i))
+	}
+	lost, left := all[:21], all[21:]
+	for name, at := range map[string]string{"new monitor node": left[0], "ordinary node": left[len(left)-1]} {
+		t.Run(name, func(t *testing.T) {
+			p := newPump(t, 10)
+			p.cluster(all...)
+			for _, n := range lost {
+				p.crash(n)
+			}
+			p.until(time.Minute, "all lost members unreachable", func() bool {
+				return len(p.get(at).reachability.unreachable) == len(lost)
+			})
+			p.must(at, Recover{})
+			if got := len(p.get(at).views.Decided.Members); got != len(left) {
+				t.Fatalf("got %d members, want %d", got, len(left))
+			}
+			p.wantUp(20*time.Second, left...)
+		})
+	}
 }

@@ -161,7 +161,7 @@ func (s *Sim) Shutdown(at int) error {
 	return err
 }
 
-// Recover forces node at and the members that it hears onto a new branch without a quorum, as an
+// Recover forces node at and the reachable members onto a new branch without a quorum, as an
 // operator does. It returns the machine's error.
 func (s *Sim) Recover(at int) error {
 	n, err := s.operatorCommand(at, "recover at n%d", at)
