@@ -62,7 +62,7 @@ type Finalize struct{}
 // identity. Any other member that comes back belongs to a separate cluster.
 type Recover struct{}
 
-// RecoverWithout makes this node and the members that it hears continue without the voters in
+// RecoverWithout makes this node and the reachable members continue without the voters in
 // [Standing.Replaced]. The new processes at their addresses must have agreed.
 type RecoverWithout struct{ Replaced []member.Node }
 
