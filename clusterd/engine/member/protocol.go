@@ -112,7 +112,8 @@ func (i *Info) Pairs() []Pair {
 	if pair.Key == "" {
 		return i.Meta
 	}
-	at := slices.IndexFunc(i.Meta, func(p Pair) bool { return pair.Key < p.Key })
+	// SetPairs reads the first reserved key. A malformed Meta may have others, in any order.
+	at := slices.IndexFunc(i.Meta, func(p Pair) bool { return pair.Key < p.Key || Reserved(p.Key) })
 	if at < 0 {
 		at = len(i.Meta)
 	}
