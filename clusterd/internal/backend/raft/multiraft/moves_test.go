@@ -288,6 +288,38 @@ func TestDeadSnapshotReceiverReleasesLog(t *testing.T) {
 	}
 }
 
+// TestSnapshotSendEndsWhenReceiverHasItsIndex: a send starts while the next snapshot is being written, so
+// the log after it is deleted. The receiver installs it, and its acknowledgement of the last part is lost.
+// It acknowledges no repeated part, and needs the next snapshot.
+func TestSnapshotSendEndsWhenReceiverHasItsIndex(t *testing.T) {
+	tr := leftBehind(t)
+	tr.slowSnapshots = true
+	for i := range 30 {
+		tr.write(1, 0, Quorum, fmt.Sprint("w", i))
+	}
+	leader, receiver := tr.node(1), tr.node(3)
+	old := leader.m.groups[0].storage.snap.Index
+	tr.slowSnapshots, tr.late = false, []uint64{1}
+	tr.settle()
+	tr.drop = func(from, _ uint64) bool { return from == 3 && receiver.m.groups[0].snapshotReceiver.durableBytes > 0 }
+	tr.run(2 * leader.m.cfg.Timing.Heartbeat)
+	tr.late = nil
+	tr.synced(leader)
+	tr.settle()
+	base, applied, sends := leader.m.groups[0].storage.base.Index, receiver.m.groups[0].applied, leader.m.snapshotSends()
+	if base <= old || applied != old || len(sends) != 1 || sends[0].Sent != 0 {
+		t.Fatalf("setup: log after %d, receiver at %d, sends %+v; want an unacknowledged install of %d, before the log", base, applied, sends, old)
+	}
+	tr.drop = nil
+	tr.run(2 * time.Second)
+	if got := leader.m.snapshotSends(); len(got) > 0 {
+		t.Errorf("got sends %+v, want none", got)
+	}
+	if got, want := receiver.m.groups[0].applied, leader.m.groups[0].applied; got != want {
+		t.Errorf("the receiver has applied %d, want %d", got, want)
+	}
+}
+
 // TestSnapshotSendsAreBounded: a node sends so many snapshots at one time; the rest
 // wait, and all arrive.
 func TestSnapshotSendsAreBounded(t *testing.T) {

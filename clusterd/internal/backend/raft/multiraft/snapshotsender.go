@@ -6,7 +6,6 @@ import (
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
-	"go.etcd.io/raft/v3/tracker"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/groupspb"
 )
@@ -151,9 +150,12 @@ func (g *group) handlePartAck(from uint64, in *groupspb.Got) error {
 // On a slow link heartbeats queue behind the parts.
 const snapshotTimeoutLeases = 4
 
-// advanceSnapshotSends ends the sends whose receiver has installed the snapshot. It rewinds a
-// stalled send to its acknowledged offset once a later heartbeat is answered. Until a send ends,
-// the log after its snapshot is kept for the receiver.
+// advanceSnapshotSends ends the sends whose receiver has reached the snapshot's index, by any means:
+// such a receiver may acknowledge no further part. It rewinds a stalled send to its acknowledged
+// offset once a later heartbeat is answered.
+//
+// Until a send ends, the log after its snapshot is kept for the receiver, unless its deletion was
+// already being written when the send started. The receiver then needs the next snapshot too.
 //
 // A receiver that has all parts may take a moment to install them. After a lease its response
 // counts as lost, and the library probes it. A receiver that answers no heartbeat may be dead, so
@@ -165,13 +167,13 @@ func (g *group) advanceSnapshotSends() {
 		// If a later heartbeat was answered, the parts are no longer on the link.
 		stalled := mem != nil && s.active && !whole && idle >= 2*g.m.cfg.Timing.Heartbeat && mem.ackedStamp > s.lastPartStamp
 		switch {
-		case mem == nil, mem.match >= s.meta.Index && mem.state != tracker.StateSnapshot:
-			g.endSnapshotSend(s.to) // it was removed, or has the snapshot from another primary
+		case mem == nil:
+			g.endSnapshotSend(s.to) // it was removed
 		case g.lacksRoomForState(s.to, s.shrinks), stalled && s.shrinks: // it asks again if it has room
 			g.endSnapshotSend(s.to)
 			g.rn.ReportSnapshot(s.to, raft.SnapshotFailure)
 			g.m.markDirty(g)
-		case mem.match >= s.meta.Index && s.acked == s.meta.Size, idle >= g.m.cfg.Timing.Lease && s.acked == s.meta.Size:
+		case mem.match >= s.meta.Index, idle >= g.m.cfg.Timing.Lease && s.acked == s.meta.Size:
 			g.endSnapshotSend(s.to)
 			g.rn.ReportSnapshot(s.to, raft.SnapshotFinish) // only a hint: the library then probes the member's log
 			g.m.markDirty(g)
