@@ -74,6 +74,31 @@ func TestRecoveryWaitsForTheNewestLog(t *testing.T) {
 	tr.wantList(want)
 }
 
+// TestRecoveryDoesNotCountBlankVoter: node 2 misses that 4 replaces 1, and that 3 and 4 commit a write.
+// Then the disk of 3 goes back. Node 1 replies like a voter that never had the log, but only 4 has the write.
+func TestRecoveryDoesNotCountBlankVoter(t *testing.T) {
+	tr := newTestCluster(t, 4, Config{Shards: 1})
+	tr.create(0, 1, 2, 3)
+	tr.run(time.Second)
+	old := tr.node(3).disk.clone()
+	tr.drop = cutOff(2)
+	tr.plan(3, 2, 3, 4)
+	tr.run(5 * time.Second)
+	if !tr.node(1).m.groups[0].blank() {
+		t.Fatal("node 1 still has its replica")
+	}
+	tr.write(3, 0, Quorum, "x")
+	tr.drop = cutOff(4)
+	tr.rewind(3, old, true)
+	tr.run(20 * time.Second)
+	if p := tr.primary(0); p != 0 {
+		t.Fatalf("node %d leads with %q", p, tr.node(p).state[0].lists["a"])
+	}
+	tr.drop = nil
+	tr.run(20 * time.Second)
+	tr.wantList("x;")
+}
+
 // TestRecoveryUnderLoad: the leader begins a new term for the sake of one that has to
 // recover, and no write ends with an unknown outcome. All means all again.
 func TestRecoveryUnderLoad(t *testing.T) {
