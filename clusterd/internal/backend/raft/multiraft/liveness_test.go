@@ -45,7 +45,7 @@ const (
 // unwritten are the shards of which no write was acknowledged since a moment, though one could be.
 func (w *world) unwritten(since time.Time) (list []uint32) {
 	for shard := range uint32(w.shards) {
-		if !w.written[shard].After(since) && !w.waitsForLost(shard) && !w.leftToStandbys(shard) {
+		if !w.written[shard].After(since) && !w.waitsForLost(shard) && !w.waitsForBlank(shard) && !w.leftToStandbys(shard) {
 			list = append(list, shard)
 		}
 	}

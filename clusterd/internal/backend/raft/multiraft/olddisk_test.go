@@ -83,6 +83,36 @@ func (w *world) waitsForLost(shard uint32) bool {
 	return lost > 0 && 2*lost >= len(voters)-1 && len(minus(voters, copies)) < len(voters)
 }
 
+// waitsForBlank reports whether a shard has no leader, one voter of its newest log has to recover, and
+// half of the others are blank. No primary is promised then: see TestRecoveryDoesNotCountBlankVoter.
+// mayForget avoids that, but a leader may propose a removal after the disk has gone back.
+func (w *world) waitsForBlank(shard uint32) bool {
+	var newest *group
+	var copies, blanks []uint64
+	for _, n := range w.nodes {
+		if n.m == nil || n.m.groups[shard] == nil {
+			continue
+		}
+		g := n.m.groups[shard]
+		switch {
+		case g.isLeader():
+			return false
+		case g.recovering:
+			copies = append(copies, n.id)
+		case g.blank():
+			blanks = append(blanks, n.id)
+		case newest == nil || newest.lastPosition().less(g.lastPosition()):
+			newest = g
+		}
+	}
+	if newest == nil {
+		return false
+	}
+	voters, _ := newest.votersInLog()
+	blank := len(voters) - len(minus(voters, blanks))
+	return blank > 0 && 2*blank >= len(voters)-1 && len(minus(voters, copies)) < len(voters)
+}
+
 // TestRestoredReplicaWaitsForLostDisk: of three voters one has lost its disk, and one restarts as a
 // copy. The third may lack what these two acknowledged, so the shard must not get a primary.
 func TestRestoredReplicaWaitsForLostDisk(t *testing.T) {

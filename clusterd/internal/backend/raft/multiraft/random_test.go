@@ -91,10 +91,11 @@ func replaySeed(t *testing.T, seed uint64) {
 // was the only voter. And a primary that led for ever, since it had been the only voter when
 // its lease was looked at. In one, a volatile replica begins and ends while its disk refuses.
 // In one, the only member that is no standby has a full disk. In three, a disk goes back during a move.
+// In one, a disk goes back just before a removal that leaves a blank voter.
 func TestFixedSeeds(t *testing.T) {
 	longtest.Only(t)
 	race.SkipPure(t)
-	for _, seed := range []uint64{13, 92, 1140, 2962, 200268, 300304, 700853, 900149, 920279, 930237, 940749, 502410148, 1000001475, 1000020926, 1000021056} {
+	for _, seed := range []uint64{13, 92, 1140, 2962, 200268, 300304, 700853, 900149, 920279, 930237, 940749, 502410148, 1000001475, 1000020926, 1000021056, 5113920510675} {
 		replaySeed(t, seed)
 	}
 }
@@ -566,7 +567,7 @@ func (w *world) calm() {
 // unsettled says what is not yet as planned.
 func (w *world) unsettled() string {
 	for shard := range uint32(w.shards) {
-		if w.waitsForLost(shard) {
+		if w.waitsForLost(shard) || w.waitsForBlank(shard) {
 			continue
 		}
 		planned := w.placements[shard]
