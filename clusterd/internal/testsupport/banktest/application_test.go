@@ -22,7 +22,8 @@ var applicationFaults = []func(*scenario){(*scenario).runFatalWork, (*scenario).
 type application struct {
 	canary        int // the node that runs the newer program, or 0
 	hanging, slow atomic.Bool
-	accountsHang  time.Time // until when hung calls may hold accounts
+	accountsHang  time.Time     // until when hung calls may hold accounts
+	accountsPause time.Duration // for how long suspects may hold accounts after a takeover
 	delays, beats atomic.Int64
 	stoppedTasks  atomic.Int64
 	crashes       chan int // the nodes whose process is to die
@@ -122,6 +123,7 @@ func dawdle(ctx context.Context, t bank.Transfer) {
 // runFatalWork kills and restarts each process that runs one piece of work, until that is stopped.
 func (s *scenario) runFatalWork() {
 	const maxDeaths = 10 // a move during a crash can lose its count
+	s.accountsPause = suspectPause
 	work := s.rnd.IntN(len(fatalWork))
 	var arming sync.WaitGroup // the work may begin before its caller has a reply
 	defer arming.Wait()

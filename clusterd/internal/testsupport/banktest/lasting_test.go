@@ -22,6 +22,9 @@ import (
 const (
 	// probeTimeout covers a failover, and the queue of an account whose handlers dawdle.
 	probeTimeout = 15 * time.Second
+	// suspectPause is how long work that ran beside fatal work may keep its account after a takeover of the
+	// shard: see "Repeated crashes" in clusterd/internal/entities/recovery.md.
+	suspectPause = 10 * time.Second
 	// restTime is longer than the pause between two attempts to move a shard.
 	restTime = 2 * time.Second
 	// maxElections is how many elections of one shard a fault and the next plans can explain.
@@ -144,11 +147,11 @@ func (s *scenario) probe(level service, nodes []int) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	callers, n := append([]int{0}, nodes...), 0
-	require := func(what string, call func(context.Context, entity.Caller) error) {
+	require := func(what string, timeout time.Duration, call func(context.Context, entity.Caller) error) {
 		n++
 		via := callers[n%len(callers)]
 		calls.Go(func() {
-			ctx, cancel := context.WithTimeout(s.T.Context(), probeTimeout)
+			ctx, cancel := context.WithTimeout(s.T.Context(), timeout)
 			defer cancel()
 			switch err := call(ctx, s.caller(via)); {
 			case errors.Is(err, entity.ErrRetryable) && s.unwritableShardMoves():
@@ -158,10 +161,10 @@ func (s *scenario) probe(level service, nodes []int) {
 			}
 		})
 	}
-	require("a listing", s.cards.List)
-	require("a listing of IDs", s.cards.ListIDs)
+	require("a listing", probeTimeout, s.cards.List)
+	require("a listing of IDs", probeTimeout, s.cards.ListIDs)
 	for _, id := range s.spareCards() {
-		require("a read or deletion", func(ctx context.Context, via entity.Caller) error {
+		require("a read or deletion", probeTimeout, func(ctx context.Context, via entity.Caller) error {
 			if err := s.cards.Read(ctx, via, id); err != nil || level < deletions {
 				return err
 			}
@@ -170,14 +173,14 @@ func (s *scenario) probe(level service, nodes []int) {
 	}
 	if level == writes {
 		for range 2 * s.shards {
-			require("a creation", s.cards.Issue)
+			require("a creation", probeTimeout, s.cards.Issue)
 		}
 	}
 	if level == reads || time.Now().Before(s.accountsHang) { // an account waits for its open write or hung call
 		return
 	}
 	for i := range accountCount {
-		require("a call to an account", func(ctx context.Context, via entity.Caller) error {
+		require("a call to an account", probeTimeout+s.accountsPause, func(ctx context.Context, via entity.Caller) error {
 			req := bank.Request{Action: bank.Read, Account: fmt.Sprint(i)}
 			res := s.books.Call(ctx, shortKeyBank.Teller(via), req)
 			if res.Handled() && level == writes {
