@@ -111,6 +111,10 @@ func (s *shape) drainFully(i int) {
 		if time.Now().Before(fitBy) && !s.hasSuccessor(i) {
 			began = time.Now()
 		}
+		if time.Since(began) > 20*time.Second { // earlier leaves have ended, and a paused shard cannot move
+			s.awaitLeaves()
+			s.endPause()
+		}
 		if time.Since(began) > 40*time.Second {
 			s.T.Fatalf("the drain of node %d does not end: %+v among %+v\n%+v", i, st, s.roles, rows)
 		}
