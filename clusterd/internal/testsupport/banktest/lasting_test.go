@@ -113,13 +113,16 @@ func (s *scenario) fillDisks() {
 	}
 }
 
-// unwritableShardMoves reports whether a move has been planned for a shard since most of its disks began to refuse
+// anyShard stands for the shard of a call that reads all shards, or whose shard is unknown.
+const anyShard = -1
+
+// unwritableShardMoves reports whether a move has been planned for the shard since most of its disks began to refuse
 // all writes. The shard may then serve no reads: see "Recovery times" in docs/reference/limits.md. The second disk can
 // cause that plan itself, because it reports free space and so seems to have recovered until a write fails.
-func (s *scenario) unwritableShardMoves() bool {
+func (s *scenario) unwritableShardMoves(shard int) bool {
 	return slices.ContainsFunc(s.unwritableShards, func(before durable.Row) bool {
 		to := s.table(1)[before.Shard].To
-		return to != "" && to != before.To
+		return (shard == anyShard || shard == before.Shard) && to != "" && to != before.To
 	})
 }
 
@@ -147,24 +150,24 @@ func (s *scenario) probe(level service, nodes []int) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	callers, n := append([]int{0}, nodes...), 0
-	require := func(what string, timeout time.Duration, call func(context.Context, entity.Caller) error) {
+	require := func(what string, shard int, timeout time.Duration, call func(context.Context, entity.Caller) error) {
 		n++
 		via := callers[n%len(callers)]
 		calls.Go(func() {
 			ctx, cancel := context.WithTimeout(s.T.Context(), timeout)
 			defer cancel()
 			switch err := call(ctx, s.caller(via)); {
-			case errors.Is(err, entity.ErrRetryable) && s.unwritableShardMoves():
+			case errors.Is(err, entity.ErrRetryable) && s.unwritableShardMoves(shard):
 				s.logf("%s has failed during a move that cannot end: %v", what, err)
 			case err != nil:
 				s.T.Errorf("%s during the fault, %s through caller %d has failed: %v", timestamp(), what, via, err)
 			}
 		})
 	}
-	require("a listing", probeTimeout, s.cards.List)
-	require("a listing of IDs", probeTimeout, s.cards.ListIDs)
-	for _, id := range s.spareCards() {
-		require("a read or deletion", probeTimeout, func(ctx context.Context, via entity.Caller) error {
+	require("a listing", anyShard, probeTimeout, s.cards.List)
+	require("a listing of IDs", anyShard, probeTimeout, s.cards.ListIDs)
+	for shard, id := range s.spareCards() {
+		require("a read or deletion", shard, probeTimeout, func(ctx context.Context, via entity.Caller) error {
 			if err := s.cards.Read(ctx, via, id); err != nil || level < deletions {
 				return err
 			}
@@ -173,14 +176,14 @@ func (s *scenario) probe(level service, nodes []int) {
 	}
 	if level == writes {
 		for range 2 * s.shards {
-			require("a creation", probeTimeout, s.cards.Issue)
+			require("a creation", anyShard, probeTimeout, s.cards.Issue)
 		}
 	}
 	if level == reads || time.Now().Before(s.accountsHang) { // an account waits for its open write or hung call
 		return
 	}
 	for i := range accountCount {
-		require("a call to an account", probeTimeout+s.accountsPause, func(ctx context.Context, via entity.Caller) error {
+		require("a call to an account", anyShard, probeTimeout+s.accountsPause, func(ctx context.Context, via entity.Caller) error {
 			req := bank.Request{Action: bank.Read, Account: fmt.Sprint(i)}
 			res := s.books.Call(ctx, shortKeyBank.Teller(via), req)
 			if res.Handled() && level == writes {
