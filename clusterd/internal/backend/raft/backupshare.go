@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 )
@@ -15,10 +14,19 @@ type backupShare struct {
 	protocol uint32
 	faults   *readFaults
 
-	mu     sync.Mutex           // held while a shard is read, but not while the backup's reader blocks
-	shards []layout.FrozenShard // those that are not exported yet
-	closed bool
+	// reading is a lock that guards what follows. It is held while a shard is read, but not while the backup's
+	// reader blocks. Unlike a mutex, a channel lets virtual time pass during a slow read.
+	reading chan struct{}
+	shards  []layout.FrozenShard // those that are not exported yet
+	closed  bool
 }
+
+func newBackupShare(id *layout.Identity, protocol uint32, faults *readFaults, shards []layout.FrozenShard) *backupShare {
+	return &backupShare{identity: id, protocol: protocol, faults: faults, reading: make(chan struct{}, 1), shards: shards}
+}
+
+func (s *backupShare) lock()   { s.reading <- struct{}{} }
+func (s *backupShare) unlock() { <-s.reading }
 
 var errShareClosed = errors.New("its frozen shards were released")
 
@@ -26,13 +34,13 @@ var errShareClosed = errors.New("its frozen shards were released")
 func (s *backupShare) export(put func(key, value []byte) error) error {
 	putErr := layout.ExportHead(s.identity, s.protocol, put)
 	putUnlocked := func(key, value []byte) error {
-		s.mu.Unlock()
-		defer s.mu.Lock()
+		s.unlock()
+		defer s.lock()
 		putErr = put(key, value)
 		return putErr
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.lock()
+	defer s.unlock()
 	for putErr == nil && len(s.shards) > 0 {
 		f := s.shards[0]
 		if err := f.Export(s.identity, putUnlocked); err != nil && putErr == nil {
@@ -57,8 +65,8 @@ func (s *backupShare) closeAfter(released context.Context, quit <-chan struct{})
 	case <-released.Done():
 	case <-quit:
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.lock()
+	defer s.unlock()
 	for _, f := range s.shards {
 		f.Close()
 	}

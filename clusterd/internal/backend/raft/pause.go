@@ -133,7 +133,7 @@ func (dr *Driver) freeze(positions []cut.Position) *cut.Frozen {
 		freezing.Go(func() { shards[i].State = l.replica.Load().Freeze() })
 	}
 	freezing.Wait()
-	share := &backupShare{identity: id, protocol: f.Protocol, faults: &dr.damage, shards: shards}
+	share := newBackupShare(id, f.Protocol, &dr.damage, shards)
 	released, release := context.WithCancel(context.Background())
 	dr.background.Go(func() { share.closeAfter(released, dr.quit) })
 	f.Export, f.Release, f.Paused = share.export, release, time.Since(dr.pause.since)
