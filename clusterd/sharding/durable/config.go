@@ -29,7 +29,7 @@ type Config struct {
 	// and cannot be changed later. Zero: 256.
 	Shards int
 	// Replicas is the replication factor: the number of nodes that store each shard, if the cluster
-	// has that many. Zero: 3.
+	// has that many. A shard needs a majority of them, so it takes three to tolerate a failure. Zero: 3.
 	Replicas int
 	// Expect is the number of hosts that must be Up before an empty store is bootstrapped. That many
 	// nodes with empty stores bootstrap a second, empty store if no node with the data is among them.

@@ -274,9 +274,15 @@ func (s *shape) holders(r durable.Row) []int {
 
 // shardService returns the most that a majority of a shard's voters can do, with a possible primary among them.
 func (o *outage) shardService(r durable.Row) service {
+	// The absent primary may have proposed to remove a surplus voter. Its successor commits that, and cannot
+	// announce it if the remaining voters lack a majority. See "Moving a replica" in multiraft/protocol.md.
+	removed := 0
+	if o.absent != 0 && r.Primary == o.Address(o.absent) && r.Voters > o.cfg.Replicas {
+		removed = 1
+	}
 	for _, level := range []service{servesAll, servesDeletions} {
 		able := slices.DeleteFunc(o.holders(r), func(i int) bool { return o.diskService(i) < level })
-		if len(able) > r.Voters/2 && slices.ContainsFunc(able, func(i int) bool { return mayServe(o.roles[i]) }) {
+		if len(able)-removed > (r.Voters-removed)/2 && slices.ContainsFunc(able, func(i int) bool { return mayServe(o.roles[i]) }) {
 			return level
 		}
 	}
