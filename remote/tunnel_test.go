@@ -266,6 +266,9 @@ func TestTunnelToTheFirstRelease(t *testing.T) {
 				if err != nil {
 					return
 				}
+				frames := wire.NewReader(conn)
+				frames.Magic()
+				frames.Next() // the hello, whose write would fail on a closed connection
 				conn.Write([]byte(wire.Magic))
 				refuse(conn, refused(CodeMalformed, "malformed: hello: lane 3"), time.Second)
 				conn.Close()
