@@ -208,31 +208,26 @@ func download(t *testing.T, handler http.Handler, path string) *bytes.Buffer {
 }
 
 func TestBackupsNeedNoRegisteredStore(t *testing.T) {
-	for _, engine := range []datadir.Engine{datadir.Pebble, datadir.Bolt} {
-		t.Run(string(engine), func(t *testing.T) {
-			t.Parallel()
-			startOn := func(dir string) *clusterd.Node {
-				data, err := engine.Open(dir) // refuses the other engine
-				check(t, err)
-				return start(t, embedded.New(durable.Config{Store: data, Expect: 1, Shards: 1}))
-			}
-			ctx, restored, file := t.Context(), t.TempDir(), filepath.Join(t.TempDir(), "backup.db")
-			node := startOn(t.TempDir())
-			increment(t, node, 1)
-			handler, err := admin.New(node, admin.Config{Token: token})
-			check(t, err)
-
-			saved, err := backup.Save(ctx, download(t, handler, "/backup-cluster"), t.TempDir(), backup.SaveOptions{})
-			check(t, err)
-			check(t, saved.Restore(ctx, []string{restored}, backup.Options{}))
-			increment(t, startOn(restored), 2)
-
-			check(t, os.WriteFile(file, download(t, handler, "/backup").Bytes(), 0o600))
-			set, err := backup.Open(ctx, []string{file}, nil) // verifies the file
-			check(t, err)
-			check(t, set.Close())
-		})
+	startOn := func(dir string) *clusterd.Node {
+		data, err := datadir.Open(dir)
+		check(t, err)
+		return start(t, embedded.New(durable.Config{Store: data, Expect: 1, Shards: 1}))
 	}
+	ctx, restored, file := t.Context(), t.TempDir(), filepath.Join(t.TempDir(), "backup.db")
+	node := startOn(t.TempDir())
+	increment(t, node, 1)
+	handler, err := admin.New(node, admin.Config{Token: token})
+	check(t, err)
+
+	saved, err := backup.Save(ctx, download(t, handler, "/backup-cluster"), t.TempDir(), backup.SaveOptions{})
+	check(t, err)
+	check(t, saved.Restore(ctx, []string{restored}, backup.Options{}))
+	increment(t, startOn(restored), 2)
+
+	check(t, os.WriteFile(file, download(t, handler, "/backup").Bytes(), 0o600))
+	set, err := backup.Open(ctx, []string{file}, nil) // verifies the file
+	check(t, err)
+	check(t, set.Close())
 }
 
 func TestBackupThroughAdmin(t *testing.T) {
