@@ -23,7 +23,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 // account is a durable entity.
@@ -42,9 +42,9 @@ var accounts = durable.NewKind("account", func(string) durable.Behavior[*wrapper
 // bank runs nodes that keep accounts in folders.
 func bank(t *testing.T, folders []string, f func(c *terminal, add func(id string, n, want int64))) {
 	t.Helper()
-	stores := map[int]*boltstore.Store{}
+	stores := map[int]datadir.Store{}
 	node := func(i int) clusterd.Config {
-		s, err := boltstore.Open(folders[i-1])
+		s, err := datadir.Open(folders[i-1])
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -166,9 +166,9 @@ func (s *movingShop) start(backend entity.Backend, moved bool, more ...entity.Ha
 
 func (s *movingShop) startEmbedded() {
 	turnstiles := durable.NewKind("turnstile", func(string) durable.Behavior[*wrapperspb.BoolValue] { return new(turnstile) })
-	for _, engine := range []datadir.Engine{datadir.Pebble, datadir.Pebble, datadir.Bolt} {
+	for range 3 {
 		dir := s.TempDir()
-		data, err := engine.Open(filepath.Join(dir, "entities"))
+		data, err := datadir.Open(filepath.Join(dir, "entities"))
 		s.must(err)
 		n := s.start(embedded.New(durable.Config{Store: data, Shards: 4}, turnstiles), false)
 		server, err := admin.Serve(n, "127.0.0.1:0", admin.Config{Token: token, Backup: data.Snapshot})

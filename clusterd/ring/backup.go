@@ -30,7 +30,7 @@ type Backup struct {
 	format string // the newest among the copies
 }
 
-// ReadBackup reads and verifies copies of stores; boltstore.OpenCopy opens one. They may have been made
+// ReadBackup reads and verifies copies of stores; datadir.OpenCopy opens one. They may have been made
 // at different times, and must stay open and unchanged while the Backup is used. progress may be nil.
 func ReadBackup(ctx context.Context, copies []store.Store, progress func(done, all int)) (*Backup, error) {
 	var machines []*replica.Machine

@@ -15,7 +15,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
 )
 
 var filler = strings.Repeat("x", 8<<10)
@@ -227,20 +226,5 @@ func TestFullDisksAndPartialWrites(t *testing.T) {
 		if _, _, err := words.At(k.Node(1)).Get(k.T.Context(), fmt.Sprint(2*n-1), ring.All); !errors.Is(err, ring.ErrDiskFull) {
 			t.Errorf("at All: got %v, want ErrDiskFull", err)
 		}
-	})
-}
-
-// TestDeletionsFreeSpaceInFullBoltFile: the gaps that deletions leave in a file count as room.
-func TestDeletionsFreeSpaceInFullBoltFile(t *testing.T) {
-	longtest.Only(t)
-	run(t, 1, func(int) clusterd.Config {
-		s, err := boltstore.Open(t.TempDir(), boltstore.MaxSize(12<<20))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Store: s, Replicas: 1})}}
-	}, func(k kit) {
-		k.deleteKeys(0, k.fillDisks()/5)
-		k.put(1, "again", filler)
 	})
 }

@@ -4,8 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
@@ -17,7 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 var keysFlag = flag.Int("keys", 2000, "how many keys of 1 KiB TestSystemManyKeys writes")
@@ -27,10 +25,11 @@ var keysFlag = flag.Int("keys", 2000, "how many keys of 1 KiB TestSystemManyKeys
 func TestSystemManyKeys(t *testing.T) {
 	longtest.Only(t)
 	dir, value := t.TempDir(), strings.Repeat("x", 1000)
+	var data datadir.Store
 	start := func() *clusterd.Node {
 		began := time.Now()
-		data, err := boltstore.Open(dir)
-		if err != nil {
+		var err error
+		if data, err = datadir.Open(dir); err != nil {
 			t.Fatal(err)
 		}
 		node, err := clusterd.Start(t.Context(), clusterd.Config{
@@ -68,13 +67,13 @@ func TestSystemManyKeys(t *testing.T) {
 		var mem runtime.MemStats
 		runtime.GC()
 		runtime.ReadMemStats(&mem)
-		file, err := os.Stat(filepath.Join(dir, "shards.db"))
+		space, err := data.Space()
 		if err != nil {
 			t.Fatal(err)
 		}
 		took := time.Since(began)
-		t.Logf("%s %d: %v, %.0f a second, heap %d MiB, file %d MiB", what, n, took.Round(time.Millisecond),
-			float64(n)/took.Seconds(), mem.HeapAlloc>>20, file.Size()>>20)
+		t.Logf("%s %d: %v, %.0f a second, heap %d MiB, store %d MiB", what, n, took.Round(time.Millisecond),
+			float64(n)/took.Seconds(), mem.HeapAlloc>>20, space.Used>>20)
 	}
 
 	node := start()

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 // A node in the launcher's directory would start without the rows that are there.
@@ -45,7 +45,7 @@ func TestRowsThatAreNotServed(t *testing.T) {
 func TestDirBesideARestore(t *testing.T) {
 	dir := t.TempDir()
 	own := filepath.Join(dir, "1")
-	rows, err := boltstore.Open(filepath.Join(own, "rows"))
+	rows, err := datadir.Open(filepath.Join(own, "rows"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
 	stores "github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 )
 
@@ -31,7 +31,7 @@ func releasedStore(t *testing.T, name string) *stores.Memory {
 	if err := os.CopyFS(dir, archive); err != nil {
 		t.Fatal(err)
 	}
-	file, err := boltstore.OpenCopy(filepath.Join(dir, name))
+	file, err := datadir.OpenCopy(filepath.Join(dir, name))
 	if err != nil {
 		t.Fatal(err)
 	}
