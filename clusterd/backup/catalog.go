@@ -21,8 +21,6 @@ type catalog struct {
 	*manifest
 	plan   clusterbackup.Plan
 	failed []failedPart
-	// shareEngine is the first engine that a host of the entities has reported with its share.
-	shareEngine datadir.Engine
 }
 
 type failedPart struct {
@@ -54,31 +52,30 @@ func classify(path string, h clusterbackup.Header) (kind, error) {
 }
 
 func (c *catalog) addEntities(file savedFile) {
-	c.Stores = append(c.Stores, &savedStore{Kind: kindEntities, Engine: c.shareEngine, Files: []savedFile{file}})
+	c.Stores = append(c.Stores, &savedStore{Kind: kindEntities, Files: []savedFile{file}})
 }
 
-func (c *catalog) addFile(k kind, name string, engine datadir.Engine, file savedFile) {
+func (c *catalog) addFile(k kind, name string, file savedFile) {
 	s := c.find(func(s *savedStore) bool { return s.Kind == k && (!k.perNode() || s.Name == name) })
 	if s == nil {
 		s = &savedStore{Kind: k}
 		c.Stores = append(c.Stores, s)
 	}
-	c.register(s, name, engine)
+	c.register(s, name)
 	s.Files = append(s.Files, file)
 }
 
 // addEmptyPart records a store that has failed, or that the frozen shards replace.
 func (c *catalog) addEmptyPart(part clusterbackup.Part, h clusterbackup.Header) {
 	if entities := c.ofKind(kindEntities); h.Durable && entities != nil {
-		c.register(entities, part.Store, datadir.Engine(h.Engine))
+		c.register(entities, part.Store)
 		return
 	}
 	c.failed = append(c.failed, failedPart{part, cmp.Or(h.Failure, "it has stored entities, which no node hosts")})
 }
 
-// register gives a store the name and engine that the first node reports. The default engine is bbolt,
-// which both boltstore.Open and datadir.Open accept.
-func (c *catalog) register(s *savedStore, name string, engine datadir.Engine) {
+// register gives a store the name that the first node reports.
+func (c *catalog) register(s *savedStore, name string) {
 	if s.Dir != "" {
 		return
 	}
@@ -89,7 +86,7 @@ func (c *catalog) register(s *savedStore, name string, engine datadir.Engine) {
 			dir = fmt.Sprint(s.Kind, "-", n)
 		}
 	}
-	s.Name, s.Dir, s.Engine = name, dir, cmp.Or(engine, s.Engine, datadir.Bolt)
+	s.Name, s.Dir, s.Engine = name, dir, clusterbackup.Engine
 }
 
 func (c *catalog) finish() error {
@@ -100,9 +97,9 @@ func (c *catalog) finish() error {
 	case len(c.Stores) == 0:
 		return fmt.Errorf("no store could be copied: %s", strings.Join(c.Losses, "; "))
 	case entities != nil && len(c.Stores) == 1:
-		c.register(entities, "", "")
+		c.register(entities, "")
 	case entities != nil:
-		c.register(entities, string(kindEntities), "")
+		c.register(entities, string(kindEntities))
 	}
 	return nil
 }

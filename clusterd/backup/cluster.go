@@ -79,13 +79,13 @@ func (c *Cluster) Summary() Summary {
 }
 
 // Restore creates the directories of the first nodes of a new cluster, like [Set.Restore]. Each store
-// gets its original engine, unless o.Engine is set, and the subdirectory that [StoreSummary.Dir] names.
+// gets the subdirectory that [StoreSummary.Dir] names.
 //
 // The program's own stores, and differing values in merged maps, cannot be combined offline. They need
 // one directory for each old node, or the error matches [ErrIncomplete].
 func (c *Cluster) Restore(ctx context.Context, dirs []string, o Options) error {
-	if err := cmp.Or(cmp.Or(o.Engine, datadir.Pebble).Validate(), CheckDirs(dirs)); err != nil {
-		return invalidError{err}
+	if err := CheckDirs(dirs); err != nil {
+		return err
 	}
 	unions, unmerged, err := c.combineReplicated(ctx, len(dirs))
 	if err != nil {
@@ -103,7 +103,7 @@ func (c *Cluster) Restore(ctx context.Context, dirs []string, o Options) error {
 			return err
 		}
 		for i, s := range c.manifest.Stores {
-			one := Options{Engine: cmp.Or(o.Engine, s.Engine), Progress: func(done, all int) {
+			one := Options{Progress: func(done, all int) {
 				if o.Progress != nil {
 					o.Progress(i*all+done, len(c.manifest.Stores)*all)
 				}
@@ -177,7 +177,7 @@ func (c *Cluster) restoreStore(ctx context.Context, s *savedStore, union *tables
 	}
 	if union != nil {
 		defer o.Progress(1, 1)
-		return fillStores(dirs[:1], o.Engine, func(into []store.Store) error { return union.Store(into[0]) })
+		return fillStores(dirs[:1], func(into []store.Store) error { return union.Store(into[0]) })
 	}
 	if s.Kind == kindEntities {
 		return restoreEntities(ctx, c.paths(s), dirs, o)
@@ -197,7 +197,7 @@ func (c *Cluster) restoreStore(ctx context.Context, s *savedStore, union *tables
 			target = slices.Index(nodes, s.Files[i].Node)
 		}
 		if target < len(dirs) {
-			if err := restoreFile(ctx, s.Kind, path, dirs[target], o.Engine); err != nil {
+			if err := restoreFile(ctx, s.Kind, path, dirs[target]); err != nil {
 				return err
 			}
 		}
@@ -213,14 +213,14 @@ func restoreEntities(ctx context.Context, paths, dirs []string, o Options) error
 	if err := set.openFiles(paths); err != nil {
 		return invalidError{err}
 	}
-	return fillStores(dirs, o.Engine, func(into []store.Store) error { return layout.Restore(ctx, into, set.files, o.Progress) })
+	return fillStores(dirs, func(into []store.Store) error { return layout.Restore(ctx, into, set.files, o.Progress) })
 }
 
 // opaqueFile is the name under which a snapshot in the program's own format is restored.
 const opaqueFile = "snapshot"
 
 // restoreFile restores one node's store unchanged.
-func restoreFile(ctx context.Context, k kind, path, dir string, engine datadir.Engine) error {
+func restoreFile(ctx context.Context, k kind, path, dir string) error {
 	if k == kindOpaque {
 		copyTo := func(w io.Writer) error {
 			_, err := readFile(ctx, w, path, func(_, _ int64) {})
@@ -233,5 +233,5 @@ func restoreFile(ctx context.Context, k kind, path, dir string, engine datadir.E
 		return err
 	}
 	defer from.Close()
-	return fillStores([]string{dir}, engine, func(into []store.Store) error { return tables.Restore(ctx, into[0], from) })
+	return fillStores([]string{dir}, func(into []store.Store) error { return tables.Restore(ctx, into[0], from) })
 }

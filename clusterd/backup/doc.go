@@ -16,12 +16,12 @@
 // # Files
 //
 // A cluster backup has one file with the entities, one file per node for each other store, and the manifest
-// pando-backup.json. The manifest lists their SHA-256 checksums, and is written last.
+// pando-backup.json. The manifest lists their SHA-256 checksums, and is written last. The files of
+// Pando's stores have bbolt's format, and a restore writes them to Pebble.
 //
 // A store that was registered with a name is restored into the subdirectory with that name, and one without
 // a name into the directory itself. If no node has registered the store of the entities, they go into the
-// directory itself, or into "entities" if there are other stores. A store whose wrapper hides its engine is
-// restored with bbolt.
+// directory itself, or into "entities" if there are other stores.
 //
 // # Custom stores
 //

@@ -18,9 +18,6 @@ var (
 	// ErrUnavailable means that a cluster backup could not begin within 30 seconds, for example because
 	// a shard has no primary.
 	ErrUnavailable = clusterbackup.ErrUnavailable
-	// ErrOldRelease means that a member's release does not support cluster backups. Back up each node
-	// separately instead.
-	ErrOldRelease = clusterbackup.ErrOldRelease
 )
 
 var errMergeReplicated = invalidError{errors.New("only running nodes can merge replicated data: restore each backup separately into the directory of one node")}

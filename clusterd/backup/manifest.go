@@ -43,11 +43,11 @@ type manifest struct {
 
 // savedStore lists the files from which one store of each new node is restored.
 type savedStore struct {
-	Kind   kind           `json:"kind"`
-	Name   string         `json:"name"`      // as the program has registered it
-	Dir    string         `json:"directory"` // relative to a node's directory
-	Engine datadir.Engine `json:"engine"`
-	Files  []savedFile    `json:"files"`
+	Kind   kind        `json:"kind"`
+	Name   string      `json:"name"`      // as the program has registered it
+	Dir    string      `json:"directory"` // relative to a node's directory
+	Engine string      `json:"engine"`    // only written; see clusterbackup.Engine
+	Files  []savedFile `json:"files"`
 }
 
 type savedFile struct {

@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,15 +10,12 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/datadir"
+	"github.com/pando-go/pando/clusterd/store/pebblestore"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
 // Options configures [Cluster.Restore] and [Set.Restore]. The zero value is valid.
 type Options struct {
-	// Engine is the storage engine of the new directories. The default is the original engine for a
-	// Cluster, and datadir.Pebble for a Set.
-	Engine datadir.Engine
 	// AcceptLoss restores the backup even if data may be missing.
 	AcceptLoss bool
 	// DryRun performs all checks but creates nothing.
@@ -35,10 +31,9 @@ type Options struct {
 // The stores are written to staging directories, which are renamed once all are written. If a
 // rename fails, that staging directory is kept and the error names it.
 func (s *Set) Restore(ctx context.Context, dirs []string, o Options) error {
-	o.Engine = cmp.Or(o.Engine, datadir.Pebble)
-	switch err := cmp.Or(o.Engine.Validate(), CheckDirs(dirs)); {
+	switch err := CheckDirs(dirs); {
 	case err != nil:
-		return invalidError{err}
+		return err
 	case s.service == Replicated && len(dirs) > 1:
 		return errMergeReplicated
 	}
@@ -50,7 +45,7 @@ func (s *Set) Restore(ctx context.Context, dirs []string, o Options) error {
 
 // write creates the restored stores directly in dirs.
 func (s *Set) write(ctx context.Context, dirs []string, o Options) error {
-	return fillStores(dirs, o.Engine, func(into []store.Store) error { return s.fill(ctx, into, o.Progress) })
+	return fillStores(dirs, func(into []store.Store) error { return s.fill(ctx, into, o.Progress) })
 }
 
 func checkLosses(losses []string, accept bool) error {
@@ -94,11 +89,11 @@ func stageDirs(dirs []string) (staged []string, err error) {
 }
 
 // fillStores creates a store in each of dirs, calls fill, and closes the stores.
-func fillStores(dirs []string, engine datadir.Engine, fill func([]store.Store) error) (err error) {
+func fillStores(dirs []string, fill func([]store.Store) error) (err error) {
 	var into []store.Store
 	defer func() { err = errors.Join(err, closeAll(into)) }()
 	for _, dir := range dirs {
-		target, err := engine.Open(dir)
+		target, err := pebblestore.Open(dir) // datadir.Open would refuse the parent of another store
 		if err != nil {
 			return err
 		}

@@ -1,22 +1,16 @@
 package backup
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 
+	"github.com/pando-go/pando/clusterd/internal/boltfile"
 	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
-	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
-	"github.com/pando-go/pando/clusterd/store/datadir"
-	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
 // SaveOptions configures [Save]. The zero value is valid.
@@ -100,18 +94,17 @@ func (d *download) nextPart(what, node string) (clusterbackup.Header, error) {
 // saveEntities merges the shares of all primaries into one file, which has the format of a node's backup.
 func (d *download) saveEntities(ctx context.Context) error {
 	path := filepath.Join(d.dir, entitiesFile)
-	temp := path + ".part"
-	s, err := boltstore.Open(temp)
+	b, err := boltfile.Create(path)
 	if err != nil {
 		return err
 	}
+	defer b.Close()
 	for _, part := range d.catalog.plan.Shares {
-		if err := d.saveShare(s, part); err != nil {
-			return errors.Join(err, s.Close())
+		if err := d.saveShare(b, part); err != nil {
+			return err
 		}
 	}
-	const mainFile = "shards.db"
-	if err := cmp.Or(s.Close(), wholefile.Rename(filepath.Join(temp, mainFile), path), os.RemoveAll(temp)); err != nil {
+	if err := cmp.Or(b.Finish(), b.Close()); err != nil {
 		return err
 	}
 	file, err := hashFile(ctx, path, d.report)
@@ -119,36 +112,22 @@ func (d *download) saveEntities(ctx context.Context) error {
 	return err
 }
 
-func (d *download) saveShare(into store.Store, part clusterbackup.Part) error {
-	h, err := d.nextPart("the entities", part.Node)
-	if err != nil {
+func (d *download) saveShare(into *boltfile.Builder, part clusterbackup.Part) error {
+	if _, err := d.nextPart("the entities", part.Node); err != nil {
 		return err
 	}
-	d.catalog.shareEngine = cmp.Or(d.catalog.shareEngine, datadir.Engine(h.Engine))
-	const batchSize, pairOverhead = 8 << 20, 128
-	var ops []store.Op
-	for size := 0; ; {
+	for {
 		key, value, err := clusterbackup.ReadPair(&d.in)
 		if err == io.EOF {
-			return applySorted(into, ops)
+			return nil
+		}
+		if err == nil {
+			err = into.Put(key, value)
 		}
 		if err != nil {
 			return err
 		}
-		ops, size = append(ops, store.Put(key, value)), size+len(key)+len(value)+pairOverhead
-		if size >= batchSize {
-			if err := applySorted(into, ops); err != nil {
-				return err
-			}
-			ops, size = nil, 0
-		}
 	}
-}
-
-// applySorted writes pairs in key order, for which boltstore fills its pages.
-func applySorted(into store.Store, puts []store.Op) error {
-	slices.SortStableFunc(puts, func(a, b store.Op) int { return bytes.Compare(a.Key, b.Key) })
-	return into.Apply(puts, true)
 }
 
 func (d *download) saveStore(part clusterbackup.Part, name string) error {
@@ -178,7 +157,7 @@ func (d *download) saveStore(part clusterbackup.Part, name string) error {
 	case k == kindEntities:
 		h.Durable = true
 	default:
-		d.catalog.addFile(k, part.Store, datadir.Engine(h.Engine), savedFile{name, part.Node, h.Size, fmt.Sprintf("%x", sum.Sum(nil))})
+		d.catalog.addFile(k, part.Store, savedFile{name, part.Node, h.Size, fmt.Sprintf("%x", sum.Sum(nil))})
 		return nil
 	}
 	d.catalog.addEmptyPart(part, h)

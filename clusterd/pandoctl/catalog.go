@@ -165,15 +165,6 @@ func operateCommands() []command {
 
 func directoryCommands() []command {
 	return []command{{
-		name: "migrate", args: "DIR", minArgs: 1, maxArgs: 1,
-		about: "convert a stopped node's directory to another storage engine; safe to rerun",
-		details: "Run it as the directory's owner, once the program opens its stores with package app, embedded.Dir or datadir. " +
-			"It converts every store in or below DIR without following symbolic links, and -dry-run lists them. " +
-			"It needs free space for a second copy of the largest store, plus Pebble's reserve. " +
-			"Each store is verified and then replaced atomically, so the node can start even after an interruption.",
-		flags: []cli.Flag{engineFlag()},
-		run:   migrate,
-	}, {
 		name: "relocate", args: "DIR NEW-DIR", minArgs: 2, maxArgs: 2,
 		about: "move a stopped node's directory to another disk; safe to rerun",
 		details: "Run it as the directory's owner. NEW-DIR must be new or empty, and DIR must contain no symbolic links. " +

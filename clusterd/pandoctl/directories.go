@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,13 +11,6 @@ import (
 )
 
 // The commands in this file work offline, on the directory of a stopped node.
-
-func migrate(ctx context.Context, c *call) error {
-	engine := cmp.Or(datadir.Engine(c.engine), datadir.Pebble)
-	return c.changeStores("convert", "converted", "to "+string(engine), func() error {
-		return datadir.Migrate(ctx, c.args[0], engine)
-	})
-}
 
 func relocate(ctx context.Context, c *call) error {
 	if c.args[1] == "-" {

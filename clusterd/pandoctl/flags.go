@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"github.com/urfave/cli/v3"
-
-	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 // commonFlags returns the flags that every command accepts.
@@ -25,31 +23,24 @@ func kindFlag() cli.Flag {
 	return &cli.StringFlag{Name: "kind", Usage: "`name` of an entity kind"}
 }
 
-func engineFlag() cli.Flag {
-	return &cli.StringFlag{Name: "engine", Usage: "storage `engine`, pebble or bolt; migrate defaults to pebble, and restore to the engine in a cluster backup or else bolt"}
-}
-
 func acceptLossFlag() cli.Flag {
 	return &cli.BoolFlag{Name: "accept-loss", Usage: "continue even if the data may lack writes or whole ring ranges"}
 }
 
 // options are the values of the flags that several commands share.
 type options struct {
-	admin, tokenFile, ca, output, kind, engine string
-	dry, acceptLoss                            bool
+	admin, tokenFile, ca, output, kind string
+	dry, acceptLoss                    bool
 }
 
 func (p *program) options(parsed *cli.Command) (options, error) {
 	o := options{
 		admin: cmp.Or(parsed.String("admin"), p.env("PANDO_ADMIN")), tokenFile: parsed.String("token-file"), ca: parsed.String("ca"),
-		output: parsed.String("o"), kind: parsed.String("kind"), engine: parsed.String("engine"),
+		output: parsed.String("o"), kind: parsed.String("kind"),
 		dry: parsed.Bool("dry-run"), acceptLoss: parsed.Bool("accept-loss"),
 	}
 	if o.output != "text" && o.output != "json" {
 		return o, usagef("-o %s: want text or json", o.output)
-	}
-	if err := datadir.Engine(o.engine).Validate(); o.engine != "" && err != nil {
-		return o, usagef("-engine: %s", err)
 	}
 	return o, nil
 }

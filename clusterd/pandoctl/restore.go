@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +11,6 @@ import (
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/backup"
 	"github.com/pando-go/pando/clusterd/internal/dirname"
-	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 // restore works offline: it creates the data directories for the first nodes of a new cluster. The
@@ -50,9 +48,7 @@ func restoreInto(ctx context.Context, c *call, dirs []string) error {
 		return err
 	}
 	defer set.Close()
-	// The default is bbolt because programs that call boltstore.Open can open nothing else.
-	engine := cmp.Or(datadir.Engine(c.engine), datadir.Bolt)
-	err = set.Restore(ctx, dirs, backup.Options{Engine: engine, AcceptLoss: c.acceptLoss, DryRun: c.dry, Progress: c.progress("written")})
+	err = set.Restore(ctx, dirs, backup.Options{AcceptLoss: c.acceptLoss, DryRun: c.dry, Progress: c.progress("written")})
 	if err != nil {
 		return err
 	}

@@ -7,9 +7,8 @@
 //	}, true) // durable when it returns
 //	err = s.Range(from, to, func(key, value []byte) error { … })
 //
-// [Memory] keeps the data in memory. Packages pebblestore and boltstore keep it on disk, and package
-// datadir opens a directory of either. Package storetest tests an implementation against this
-// contract.
+// [Memory] keeps the data in memory. Package datadir opens a store on disk. Package storetest tests
+// an implementation against this contract.
 //
 // # Concurrency
 //

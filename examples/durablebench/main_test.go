@@ -40,7 +40,7 @@ func TestInvalidArgumentsAreUsageErrors(t *testing.T) {
 	for _, args := range []string{
 		"pando", "-n 0", "-size 7", "-size 1000000", "-d 0", "-rounds -1", "-loads write/0", "-loads write/513", "-loads scan/1",
 		"-system mongo", "-system pando,shard=4", "-system pando,shards=x", "-system pando,store=tape", "-system etcd,shards=4",
-		"-system app -system etcd", "-system app -loads write/1", "-loads flow/1", "-system app,nodes=2", "-system app,store=bolt", "-warmup -1",
+		"-system app -system etcd", "-system app -loads write/1", "-loads flow/1", "-system app,nodes=2", "-system app,store=memory", "-warmup -1",
 		"-growth -system etcd", "-growth -system pando -system ring", "-growth -system pando,store=memory",
 	} {
 		if _, err := runSmall(t.Context(), t, args); cli.Report("", err, io.Discard) != 2 {

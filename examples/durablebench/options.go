@@ -22,9 +22,9 @@ All processes run on 127.0.0.1.
 
 Stores, with the programs that they need on PATH, and their options. Each has
 three replicas. Their loads are write, read and mixed (10% writes).
-  pando      store=pebble|bolt|memory, shards=N, memorylimit=SIZE, exe=PATH
-  typed      store=pebble|bolt|memory, shards=N, exe=PATH
-  ring       store=pebble|bolt|memory, exe=PATH
+  pando      store=pebble|memory, shards=N, memorylimit=SIZE, exe=PATH
+  typed      store=pebble|memory, shards=N, exe=PATH
+  ring       store=pebble|memory, exe=PATH
   etcd       (etcd)
   postgres   (postgres, initdb)
   redis      (redis-server)

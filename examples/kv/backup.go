@@ -26,8 +26,8 @@ import (
 const backupAbout = `kv backup backs up a running cluster into a new directory, through any one node. The
 backup holds all keys as they were at one moment, for which writes wait briefly.
 
-If a node runs an earlier release, or a slot is unavailable, kv backup warns and copies
-the nodes one by one. Different slots are then from different moments.
+If a slot is unavailable, kv backup warns, copies the nodes one by one, and exits with
+status 1. Different slots are then from different moments.
 
 Example:
   kv backup -from 127.0.0.1:7001 -to backups/monday
@@ -69,21 +69,20 @@ func backupMain(args []string, out, errs io.Writer) error {
 	return nil
 }
 
-// backUp takes a cluster backup, or copies the nodes if the cluster cannot provide one. The copies count
-// as a success only for an earlier release, which has nothing better.
+// backUp takes a cluster backup, or copies the nodes if the cluster cannot provide one. The copies are
+// kept, but count as a failure.
 func backUp(ctx context.Context, creds *credentials, from, to string, log io.Writer) error {
 	err := saveCluster(ctx, creds, from, to, log)
-	oldRelease := errors.Is(err, backup.ErrOldRelease)
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return errNoBackup
 	case errors.Is(err, backup.ErrInvalid):
 		return cli.Usagef("-to: %s", err)
-	case !oldRelease && !errors.Is(err, backup.ErrUnavailable):
+	case !errors.Is(err, backup.ErrUnavailable):
 		return err
 	}
 	say(log, "%s\nwarning: copying the nodes one by one, so the slots will be from different moments", err)
-	if err := saveNodes(ctx, creds, from, to, log); err != nil || oldRelease {
+	if err := saveNodes(ctx, creds, from, to, log); err != nil {
 		return err
 	}
 	return fmt.Errorf("%s has every acknowledged write, but its slots are from different moments", to)

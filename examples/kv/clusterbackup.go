@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
@@ -38,9 +37,6 @@ func (c *client) backupAll() {
 // saveCluster saves one moment of all slots in a directory, through the node at a client address.
 func saveCluster(ctx context.Context, creds *credentials, address, dir string, log io.Writer) error {
 	conn, in, _, err := request(ctx, creds, address, "CLUSTER BACKUP-ALL")
-	if err != nil && strings.HasPrefix(err.Error(), "unknown subcommand") {
-		err = backup.ErrOldRelease
-	}
 	if err != nil {
 		return fmt.Errorf("ask %s for a backup: %w", address, err)
 	}

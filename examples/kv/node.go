@@ -27,7 +27,6 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/clusterd/wholefile"
 	"github.com/pando-go/pando/examples/internal/adminflag"
 	"github.com/pando-go/pando/examples/internal/cli"
@@ -226,8 +225,8 @@ func idIn(dir string) (string, error) {
 	if there := nodesIn(dir); len(there) > 0 && !hasStore(dir) {
 		return "", cli.Usagef("-dir %s contains the directories of several nodes: choose one of them, such as %s", dir, filepath.Join(dir, there[0]))
 	}
-	if err := boltstore.CheckRestore(dir); err != nil {
-		return "", cli.Usagef("-dir %s: %s", dir, err)
+	if staging := wholefile.Staged(dir); staging != "" && !hasStore(dir) { // the ID's file would make the restore fail
+		return "", cli.Usagef("-dir %s: a restore into it is unfinished: %s: %s, and restore again", dir, staging, wholefile.ErrStaged)
 	}
 	if isBackup(dir) {
 		return "", cli.Usagef("-dir %s is a backup: restore it with kv restore -from %s -to NEW-FOLDER", dir, shellQuote(dir))
@@ -242,7 +241,7 @@ func idIn(dir string) (string, error) {
 	return id, nil
 }
 
-// storeFile is the main file of a store, with either engine.
+// storeFile is the main file of a store.
 const storeFile = "shards.db"
 
 // hasStore tells whether a node has kept its keys in a directory, or kv restore has made it.

@@ -73,14 +73,12 @@ type Agent struct {
 	cfg    Config
 	shards shardHost // nil unless the node hosts durable shards
 
-	// durable remembers the store of the durable shards, because even an unused snapshot can be costly.
-	durable atomic.Pointer[knownStore]
+	// durable remembers the name of the store of the durable shards, because even an unused snapshot can be costly.
+	durable atomic.Pointer[string]
 
 	mu       sync.Mutex
 	sessions map[uint64]*session
 }
-
-type knownStore struct{ name, engine string }
 
 // operation is what a coordinator asks of an agent. Each reply is a frame.
 type operation string

@@ -11,9 +11,6 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
-// minProtocol is the protocol version of the first release that has an agent.
-const minProtocol = 3
-
 // roster records which members take part in a backup, and with what data.
 type roster struct {
 	Plan
@@ -25,8 +22,8 @@ type roster struct {
 // enlist opens a session on every member that has data.
 func (j *job) enlist(ctx context.Context) (roster, error) {
 	view := j.agent.node.View()
-	if err := checkView(view, j.agent.node.Self().Address); err != nil {
-		return roster{}, err
+	if self := j.agent.node.Self().Address; !isMember(view, self) {
+		return roster{}, fmt.Errorf("%w: %s is not a member", ErrUnavailable, self)
 	}
 	inventories, errs := make([]inventory, len(view.Members)), make([]error, len(view.Members))
 	var opening sync.WaitGroup
@@ -52,18 +49,6 @@ func (j *job) enlist(ctx context.Context) (roster, error) {
 		failure = cmp.Or(failure, r.add(m, inventories[i], errs[i]))
 	}
 	return r, cmp.Or(failure, r.checkNotEmpty())
-}
-
-func checkView(view clusterd.View, self string) error {
-	if !isMember(view, self) {
-		return fmt.Errorf("%w: %s is not a member", ErrUnavailable, self)
-	}
-	for _, m := range view.Members {
-		if m.Info.Speaks() < minProtocol {
-			return fmt.Errorf("%w: upgrade %s, or back up each node separately", ErrOldRelease, m.Address)
-		}
-	}
-	return nil
 }
 
 // add records a member's inventory, or the error of asking for it.

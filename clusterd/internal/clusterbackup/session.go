@@ -132,7 +132,7 @@ func (s *session) writeShare(w partWriter, attempt uint64) error {
 	if frozen == nil {
 		return errNoSession
 	}
-	h := Header{Size: frozen.Bytes, Engine: storeformat.EngineOf(s.agent.shards.HostedStore())}
+	h := Header{Size: frozen.Bytes, Engine: Engine}
 	return w.writePart(h, func(w io.Writer) error {
 		return frozen.Export(func(key, value []byte) error { return writePair(w, key, value) })
 	})
@@ -140,8 +140,8 @@ func (s *session) writeShare(w partWriter, attempt uint64) error {
 
 func (s *session) writeStore(w partWriter, name string) error {
 	a := s.agent
-	if known := a.durable.Load(); known != nil && known.name == name {
-		return w.send(encodeValue(Header{Engine: known.engine, Durable: true}))
+	if known := a.durable.Load(); known != nil && *known == name {
+		return w.send(encodeValue(Header{Engine: Engine, Durable: true}))
 	}
 	FlushTables(s.ctx, a.node)
 	snap, err := a.cfg.Stores[name]()
@@ -151,9 +151,9 @@ func (s *session) writeStore(w partWriter, name string) error {
 	defer snap.Close()
 	h := Header{Size: snap.Size()}
 	if e, ok := snap.(storeformat.EngineSnapshot); ok {
-		h.Engine = e.Engine()
+		h.Engine = Engine
 		if durable, _ := e.Has([]byte(storeformat.Durable)); durable && a.shards != nil { // WriteTo reports a damaged store
-			a.durable.Store(&knownStore{name, h.Engine})
+			a.durable.Store(&name)
 			return s.writeStore(w, name)
 		}
 	}

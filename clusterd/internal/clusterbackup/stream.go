@@ -51,10 +51,14 @@ type Absence struct {
 	NoAgent      bool // the member has responded, and has no registered stores
 }
 
+// Engine is the name of the storage engine in headers and manifests. The previous release reads it
+// to choose the engine of a restore, and refuses a manifest without it.
+const Engine = "pebble"
+
 // Header precedes the data of a part.
 type Header struct {
 	Size    int64  // approximate for frozen shards
-	Engine  string // the store's engine, if it is known
+	Engine  string // [Engine], or empty if the data may have a program's own format
 	Durable bool   // the store belongs to durable entities and has no data, because the shares replace it
 	Failure string // the reason why there is no snapshot and no data
 }
@@ -62,8 +66,6 @@ type Header struct {
 var (
 	// ErrUnavailable means that a backup could not begin in the cluster's current state.
 	ErrUnavailable = errors.New("backup: the cluster is not ready")
-	// ErrOldRelease means that a member's release cannot take part.
-	ErrOldRelease = errors.New("backup: a node runs an earlier release")
 
 	errTruncated = errors.New("the connection ended before the backup was complete")
 	errMalformed = errors.New("the backup was damaged in transit")
@@ -71,16 +73,14 @@ var (
 
 // streamError is the error of another process.
 type streamError struct {
-	Text                    string
-	Unavailable, OldRelease bool
+	Text        string
+	Unavailable bool
 }
 
 func (e streamError) Error() string { return e.Text }
 
-// Is matches the sentinels that the original error matched.
-func (e streamError) Is(target error) bool {
-	return target == ErrUnavailable && e.Unavailable || target == ErrOldRelease && e.OldRelease
-}
+// Is matches ErrUnavailable if the original error did.
+func (e streamError) Is(target error) bool { return target == ErrUnavailable && e.Unavailable }
 
 // frame is an encoded frame.
 type frame []byte
@@ -95,7 +95,7 @@ func newFrame(kind frameKind, payload []byte) frame {
 func encodeValue[T any](v T) frame { return newFrame(valueFrame, marshal(v)) }
 
 func encodeError(err error) frame {
-	return newFrame(errorFrame, marshal(streamError{err.Error(), errors.Is(err, ErrUnavailable), errors.Is(err, ErrOldRelease)}))
+	return newFrame(errorFrame, marshal(streamError{err.Error(), errors.Is(err, ErrUnavailable)}))
 }
 
 func marshal[T any](v T) []byte {

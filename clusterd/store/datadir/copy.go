@@ -1,7 +1,7 @@
 package datadir
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/wholefile"
@@ -19,6 +20,11 @@ import (
 type digest [sha256.Size]byte
 
 func digestOf(ctx context.Context, s store.Store) (digest, error) {
+	return scan(s, func(_, _ []byte) error { return ctx.Err() })
+}
+
+// scan calls f for all pairs of a store, and returns their digest.
+func scan(s store.Store, f func(key, value []byte) error) (digest, error) {
 	h := sha256.New()
 	var sizes []byte
 	err := s.Range(nil, nil, func(key, value []byte) error {
@@ -26,7 +32,7 @@ func digestOf(ctx context.Context, s store.Store) (digest, error) {
 		h.Write(sizes)
 		h.Write(key)
 		h.Write(value)
-		return ctx.Err()
+		return f(key, value)
 	})
 	return digest(h.Sum(nil)), err
 }
@@ -38,6 +44,11 @@ func verify(ctx context.Context, dir string, want digest) error {
 		return err
 	}
 	defer s.Close()
+	return compare(ctx, s, dir, want)
+}
+
+// compare is like verify, for a store that is open.
+func compare(ctx context.Context, s store.Store, dir string, want digest) error {
 	got, err := digestOf(ctx, s)
 	if err == nil && got != want {
 		err = fmt.Errorf("the data in %s differs from the original", dir)
@@ -45,25 +56,26 @@ func verify(ctx context.Context, dir string, want digest) error {
 	return err
 }
 
-// copyPairs durably copies all keys and values.
-func copyPairs(ctx context.Context, from, to store.Store) error {
-	const batchSize = 1 << 20
+// copyPairs durably copies all keys and values, and returns their digest.
+func copyPairs(ctx context.Context, from, to store.Store) (digest, error) {
+	const batchSize, pairOverhead = 1 << 20, 72
 	var ops []store.Op
 	size := 0
-	err := from.Range(nil, nil, func(key, value []byte) error {
-		ops = append(ops, store.Put(bytes.Clone(key), bytes.Clone(value)))
-		size += len(key) + len(value)
+	sum, err := scan(from, func(key, value []byte) error {
+		pair := slices.Concat(key, value)
+		ops = append(ops, store.Put(pair[:len(key)], pair[len(key):]))
+		size += len(pair) + pairOverhead
 		if size < batchSize {
-			return ctx.Err()
+			return nil
 		}
 		batch := ops
-		ops, size = nil, 0
-		return to.Apply(batch, false)
+		ops, size = make([]store.Op, 0, len(batch)), 0
+		return cmp.Or(ctx.Err(), to.Apply(batch, false))
 	})
 	if err != nil {
-		return err
+		return digest{}, err
 	}
-	return to.Apply(ops, true)
+	return sum, to.Apply(ops, true)
 }
 
 // copyTree durably copies the content of a directory into an existing one.

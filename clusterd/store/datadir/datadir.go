@@ -1,5 +1,4 @@
-// Package datadir opens, converts and moves the data directories of nodes, whichever storage engine
-// created them.
+// Package datadir opens and moves the data directories of nodes.
 //
 //	stores, err := datadir.OpenAll("/var/lib/bank", "entities", "ring")
 //	if err != nil {
@@ -10,7 +9,7 @@
 //		ring.Host(ring.Config{Store: stores["ring"]}),
 //	}
 //
-// New stores use Pebble. Existing ones keep their engine until [Migrate] converts them.
+// Stores use Pebble. [Open] converts a bbolt directory of an older release.
 //
 // # Concurrency
 //
@@ -20,62 +19,30 @@ package datadir
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 	"github.com/pando-go/pando/clusterd/store/pebblestore"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
-// Store is an open store of either engine.
+// Store is an open store.
 type Store interface {
 	store.Copied
 	store.SpaceReporter
 	store.ReverseRanger
 	// Snapshot starts a backup. The method can be used as admin.Config.Backup.
 	Snapshot() (store.Snapshot, error)
-}
-
-// Engine names a storage engine.
-type Engine string
-
-// The storage engines.
-const (
-	Pebble = Engine(storedir.Pebble) // package pebblestore
-	Bolt   = Engine(storedir.Bolt)   // package boltstore
-)
-
-// Validate returns an error unless e is a known engine.
-func (e Engine) Validate() error {
-	if e != Pebble && e != Bolt {
-		return fmt.Errorf("unknown storage engine %q: want %s or %s", e, Pebble, Bolt)
-	}
-	return nil
-}
-
-// Open opens or creates a store of this engine. It refuses a directory of the other engine.
-func (e Engine) Open(dir string) (Store, error) {
-	if err := e.Validate(); err != nil {
-		return nil, err
-	}
-	if e == Pebble {
-		return openPebble(dir)
-	}
-	s, err := boltstore.Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	return boltStore{s}, nil
 }
 
 func openPebble(dir string, opts ...pebblestore.Option) (Store, error) {
@@ -86,35 +53,42 @@ func openPebble(dir string, opts ...pebblestore.Option) (Store, error) {
 	return s, nil
 }
 
-type boltStore struct{ *boltstore.Store }
+func mainFile(dir string) string { return filepath.Join(dir, storedir.MainFile) }
 
-var _ storeformat.Snapshotter = boltStore{}
+func pebbleDir(dir string) string { return filepath.Join(dir, storedir.PebbleDir) }
 
-// Snapshot implements Store.
-func (s boltStore) Snapshot() (store.Snapshot, error) {
-	snap, err := s.Store.Snapshot()
+// Open opens the store in dir, and creates both if necessary.
+//
+// It first converts a bbolt directory to Pebble, and reports the progress to [slog.Default]. The data
+// is copied, read back and compared, and then replaces the old file atomically, so an error or a crash
+// loses nothing. If the disk has no space for the second copy, the error matches store.ErrFull and
+// says how much to free. A converted store counts as a copy only if it did before.
+func Open(dir string) (Store, error) { return OpenWithLogger(dir, nil) }
+
+// OpenWithLogger is like [Open], but reports the progress of a conversion to log, unless that is nil.
+func OpenWithLogger(dir string, log *slog.Logger) (Store, error) {
+	return open(context.Background(), dir, cmp.Or(log, slog.Default()))
+}
+
+func open(ctx context.Context, dir string, log *slog.Logger) (Store, error) {
+	kind, err := storedir.KindOf(mainFile(dir))
+	switch kind {
+	case storedir.Bolt:
+		err = convert(ctx, dir, log)
+	case storedir.None:
+		err = cmp.Or(err, checkNotStaged(dir), checkNoStoreBelow(dir))
+	}
 	if err != nil {
 		return nil, err
 	}
-	return snap, nil
-}
-
-func mainFile(dir string) string { return filepath.Join(dir, storedir.MainFile) }
-
-// Open opens the store in dir with the engine that created it. If there is none, it creates a
-// Pebble store.
-func Open(dir string) (Store, error) {
-	switch kind, err := storedir.KindOf(mainFile(dir)); {
-	case err != nil:
+	s, err := openPebble(dir)
+	if err != nil {
 		return nil, err
-	case kind == storedir.Bolt:
-		return Bolt.Open(dir)
-	case kind == storedir.None:
-		if err := cmp.Or(checkNotStaged(dir), checkNoStoreBelow(dir)); err != nil {
-			return nil, err
-		}
 	}
-	return Pebble.Open(dir)
+	if err := finishConversion(dir); err != nil {
+		return nil, errors.Join(fmt.Errorf("datadir: %w", err), s.Close())
+	}
+	return s, nil
 }
 
 // checkNotStaged returns an error if dir, or the directory that contains it, is still being filled.
@@ -123,29 +97,6 @@ func checkNotStaged(dir string) error {
 		return fmt.Errorf("%s: %w", dir, err)
 	}
 	return nil
-}
-
-// OpenCopy opens a backup file, or the directory of a store that is not in use, read-only.
-func OpenCopy(path string) (store.Store, error) { return openCopy(path) }
-
-type readOnlyStore interface {
-	store.Store
-	Copied() bool
-}
-
-func openCopy(path string) (readOnlyStore, error) {
-	dir := path
-	if filepath.Base(path) == storedir.MainFile {
-		dir = filepath.Dir(path)
-	}
-	if kind, _ := storedir.KindOf(mainFile(dir)); kind == storedir.Pebble { // boltstore reports an unreadable path
-		return openPebble(dir, pebblestore.ReadOnly())
-	}
-	s, err := boltstore.OpenCopy(path)
-	if err != nil {
-		return nil, err
-	}
-	return s, nil
 }
 
 // Stores holds the stores of one node by name.
@@ -217,7 +168,7 @@ func List(dir string) (stores []string, err error) {
 	return stores, err
 }
 
-// forEachStore opens all stores in or below dir, so that nothing changes if one is in use, and then
+// forEachStore opens all stores in or below dir, so that f changes nothing if one is in use, and then
 // calls f for each.
 func forEachStore(dir string, f func(dir string, s Store) error) (err error) {
 	dirs, err := List(dir)
@@ -245,7 +196,7 @@ func forEachStore(dir string, f func(dir string, s Store) error) (err error) {
 func checkNoStoreBelow(dir string) error {
 	entries, _ := os.ReadDir(dir) // opening the store reports any problem with dir
 	for _, e := range entries {
-		if sub := filepath.Join(dir, e.Name()); e.IsDir() && storedir.Exists(filepath.Join(sub, storedir.PebbleDir)) {
+		if sub := filepath.Join(dir, e.Name()); e.IsDir() && storedir.Exists(pebbleDir(sub)) {
 			return fmt.Errorf("datadir: %s is not a store, but contains the store %s: open that one, or choose an empty directory", dir, sub)
 		}
 	}

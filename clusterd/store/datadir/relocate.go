@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 
@@ -18,7 +19,7 @@ import (
 // Relocate copies all files and verifies the stores. It then replaces each old store with a note
 // that no node can open, and only afterwards marks the new store as the original, so two originals
 // never exist. Files that belong to no store also remain in from. After an error or a crash, call
-// Relocate again with the same arguments.
+// Relocate again with the same arguments. A bbolt store is converted in its new directory, as by [Open].
 func Relocate(ctx context.Context, from, to string) error {
 	from, to, err := resolvePair(from, to)
 	if err != nil {
@@ -154,15 +155,17 @@ func digestOfOriginal(ctx context.Context, dir string) (digest, error) {
 
 // verify checks that the new store has the old one's data, or is the one that the note identifies.
 func (m *move) verify(ctx context.Context) error {
+	if !m.retired {
+		if err := m.prepareTarget(ctx); err != nil {
+			return fmt.Errorf("%w; %s is unchanged", err, m.from)
+		}
+	}
 	id, err := storedir.FileID(mainFile(m.to))
 	if err != nil {
 		return fmt.Errorf("%s: %w", mainFile(m.to), err)
 	}
 	m.note = fmt.Appendf(nil, "%sto file %x in ", storedir.MovedMagic, id)
 	if !m.retired {
-		if err := verify(ctx, m.to, m.content); err != nil {
-			return fmt.Errorf("%w; %s is unchanged", err, m.from)
-		}
 		return nil
 	}
 	stored := make([]byte, len(m.note))
@@ -170,6 +173,18 @@ func (m *move) verify(ctx context.Context) error {
 		return fmt.Errorf("%s was moved to another directory, which the text file %s names", m.from, m.file.Name())
 	}
 	return nil
+}
+
+// prepareTarget verifies the new store. It converts a bbolt store now, because that replaces the main
+// file, which the note identifies.
+func (m *move) prepareTarget(ctx context.Context) error {
+	if err := verify(ctx, m.to, m.content); err != nil {
+		return err
+	}
+	if kind, err := storedir.KindOf(mainFile(m.to)); kind != storedir.Bolt {
+		return err
+	}
+	return convert(ctx, m.to, slog.Default())
 }
 
 // retire overwrites the old main file in place, which also works on a full disk.
@@ -192,10 +207,10 @@ func (m *move) adopt() error {
 	return errors.Join(s.Adopt(), s.Close())
 }
 
-func (m *move) removeData() error { return os.RemoveAll(filepath.Join(m.from, storedir.PebbleDir)) }
+func (m *move) removeData() error { return os.RemoveAll(pebbleDir(m.from)) }
 
 // Adopt marks all stores in or below dir as originals. It is for a directory that was transferred
-// with other tools, for example to another machine.
+// with other tools, for example to another machine. It converts bbolt stores, like [Open].
 //
 // The caller must be sure that the directory was copied after its node last stopped, and that
 // neither the original nor another copy is ever started. Adopt cannot check this, and adopting an

@@ -1,13 +1,8 @@
-// Package pebblestore implements store.Store on Pebble, a log-structured merge tree. It is the
-// recommended store for durable entities and the ring: a batch costs one append and one sync.
+// Package pebblestore implements store.Store on Pebble, a log-structured merge tree in which a batch
+// costs one append and one sync.
 //
-//	data, err := pebblestore.Open("/var/lib/bank")
-//	if err != nil {
-//		return err
-//	}
-//	host := durable.Host(durable.Config{Store: data}, Account)
-//
-// Use package datadir instead if the program may have directories that boltstore created.
+// Programs open their stores with package datadir, which also converts the directories of older
+// releases. Call [Open] only to pass an [Option].
 //
 // # Failing disks
 //

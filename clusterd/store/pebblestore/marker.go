@@ -35,8 +35,13 @@ var errGone = errors.New("the store's files were deleted, moved or replaced, or 
 
 func openMarker(dir string, readOnly bool) (*marker, error) {
 	path := filepath.Join(dir, storedir.MainFile)
-	if err := storedir.Expect(path, storedir.Pebble); err != nil {
+	switch kind, err := storedir.KindOf(path); {
+	case err != nil:
 		return nil, err
+	case kind == storedir.Moved:
+		return nil, storedir.MovedError(path)
+	case kind == storedir.Bolt:
+		return nil, errors.New("it is not a Pebble store: open it with datadir.Open, which converts a bbolt directory")
 	}
 	flag := os.O_RDWR | os.O_CREATE
 	if readOnly {

@@ -20,9 +20,6 @@ import (
 // Store is an open directory. It implements store.Store, store.Copied, store.SpaceReporter,
 // store.DamageReporter, store.ReverseRanger and store.Viewer.
 type Store struct {
-	//lint:ignore U1000 storeformat.EngineOf calls its unexported method.
-	engineMarker
-
 	dir       string
 	fs        vfs.FS // holds Pebble's files; tests replace it
 	cacheSize int64
@@ -66,7 +63,7 @@ func ReadOnly() Option { return func(s *Store) { s.readOnly = true } }
 // Open opens the store in dir, and creates both if necessary. The error matches store.ErrLocked if
 // the store is already open, and wholefile.ErrStaged if a restore into dir is unfinished.
 //
-// Open refuses a directory of another engine, or one with missing or truncated files, without
+// Open refuses a bbolt directory, or one with missing or truncated files, without
 // changing it. An existing store opens even if its disk is full.
 func Open(dir string, opts ...Option) (*Store, error) {
 	s := &Store{dir: dir, fs: vfs.Default, cacheSize: 32 << 20}

@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"io"
 
+	"github.com/pando-go/pando/clusterd/internal/boltfile"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/internal/boltfile"
 )
 
 // snapshot writes a view as a backup file.
@@ -15,10 +15,13 @@ type snapshot struct {
 	size int64
 }
 
-var _ storeformat.Snapshotter = (*Store)(nil)
+var (
+	_ storeformat.Snapshotter    = (*Store)(nil)
+	_ storeformat.EngineSnapshot = (*snapshot)(nil)
+)
 
 // Snapshot returns a point-in-time view for a backup. It reads the whole store once to compute the
-// size. The backup has the same format as boltstore's, and writing it takes no space on the store's
+// size. The backup is a bbolt file, and writing it takes no space on the store's
 // disk. Any goroutine may call Snapshot; the caller must close the result.
 //
 // A snapshot never blocks the store, but keeps overwritten data on the disk. It fails with
@@ -49,6 +52,12 @@ func (s *snapshot) WriteTo(w io.Writer) (int64, error) { return boltfile.Write(w
 
 // Close implements store.Snapshot.
 func (s *snapshot) Close() error { return s.view.Close() }
+
+// Has implements storeformat.EngineSnapshot.
+func (s *snapshot) Has(key []byte) (bool, error) {
+	pairs, err := s.readChunk(key)
+	return len(pairs) > 0 && bytes.Equal(pairs[0].Key, key), err
+}
 
 // scan reads in chunks, so that a slow f cannot keep the store from ending the view.
 func (s *snapshot) scan(f func(key, value []byte) error) error {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/pando-go/pando/clusterd/internal/boltfile"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/internal/boltfile"
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// LockTimeout is how long opening a store waits for a process that is about to exit.
-const LockTimeout = time.Second
+// lockTimeout is how long opening a store waits for a process that is about to exit.
+const lockTimeout = time.Second
 
 // OpenLocked opens a main file and takes the same lock as bbolt: a shared one if flag is
 // os.O_RDONLY, and an exclusive one otherwise. Closing the file releases the lock. The error
@@ -19,8 +19,8 @@ func OpenLocked(path string, flag int) (*os.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	for start := time.Now(); ; time.Sleep(LockTimeout / 20) {
-		if err = tryLock(f, flag != os.O_RDONLY); !errors.Is(err, store.ErrLocked) || time.Since(start) >= LockTimeout {
+	for start := time.Now(); ; time.Sleep(lockTimeout / 20) {
+		if err = tryLock(f, flag != os.O_RDONLY); !errors.Is(err, store.ErrLocked) || time.Since(start) >= lockTimeout {
 			break
 		}
 	}
@@ -31,6 +31,20 @@ func OpenLocked(path string, flag int) (*os.File, error) {
 		return nil, errors.Join(err, f.Close())
 	}
 	return f, nil
+}
+
+// UpgradeLock makes the shared lock of an open main file exclusive. It does not wait, because the file
+// could change meanwhile. The error matches store.ErrLocked if the file has another user, and the
+// caller must then close it.
+func UpgradeLock(f *os.File) error {
+	unlockToUpgrade(f)
+	if err := tryLock(f, true); err != nil {
+		return err
+	}
+	if !IsAt(f, f.Name()) {
+		return store.ErrLocked // the previous holder has replaced the file
+	}
+	return nil
 }
 
 // IsAt reports whether path names the open file f.

@@ -8,3 +8,5 @@ import (
 )
 
 func tryLock(*os.File, bool) error { return errors.ErrUnsupported }
+
+func unlockToUpgrade(*os.File) {}

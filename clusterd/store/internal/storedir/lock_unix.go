@@ -21,3 +21,6 @@ func tryLock(f *os.File, exclusive bool) error {
 	}
 	return os.NewSyscallError("flock", err)
 }
+
+// unlockToUpgrade does nothing, because flock converts an existing lock.
+func unlockToUpgrade(*os.File) {}

@@ -21,3 +21,8 @@ func tryLock(f *os.File, exclusive bool) error {
 	}
 	return os.NewSyscallError("LockFileEx", err)
 }
+
+// unlockToUpgrade releases the shared lock, which Windows cannot convert.
+func unlockToUpgrade(f *os.File) {
+	_ = windows.UnlockFileEx(windows.Handle(f.Fd()), 0, 1, 0, &windows.Overlapped{Offset: math.MaxUint32, OffsetHigh: math.MaxUint32}) // tryLock fails too
+}

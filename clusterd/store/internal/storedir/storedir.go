@@ -1,9 +1,9 @@
 // Package storedir defines the layout of a store's directory, and provides the file system
-// operations that both storage engines need. All functions are safe for concurrent use.
+// operations that packages pebblestore and datadir need. All functions are safe for concurrent use.
 //
 // Every store has a main file, which is locked while the store is open and whose [FileID] reveals
-// a copied directory. For bbolt it is the database. Otherwise it starts with a line of text, which
-// makes releases that know only bbolt refuse the directory instead of creating an empty store.
+// a copied directory. It starts with a line of text, except in a directory that is not yet converted
+// to Pebble, where it is a bbolt database.
 package storedir
 
 import (
@@ -70,16 +70,9 @@ func readHead(path string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(f, 64))
 }
 
-// Expect returns an error unless the store is new or of the wanted kind.
-func Expect(mainFile string, want Kind) error {
-	switch kind, err := KindOf(mainFile); {
-	case err != nil || kind == None || kind == want:
-		return err
-	case kind == Moved:
-		return fmt.Errorf("the store was moved: use its new directory, which the text file %s names", mainFile)
-	default:
-		return fmt.Errorf("the directory uses the %s engine: open it with datadir.Open, or convert it with pandoctl migrate -engine %s", kind, want)
-	}
+// MovedError returns the error for a main file of the kind [Moved].
+func MovedError(mainFile string) error {
+	return fmt.Errorf("the store was moved: use its new directory, which the text file %s names", mainFile)
 }
 
 // CheckRestore returns an error that matches wholefile.ErrStaged if a restore or move into dir, or
@@ -116,7 +109,7 @@ func Exists(path string) bool {
 }
 
 // IsFull reports whether a write failed for lack of space. It also compares the error's text,
-// because bbolt does not wrap all errors of the operating system.
+// in case a library has not wrapped the error of the operating system.
 func IsFull(err error) bool {
 	if err == nil {
 		return false

@@ -1,46 +1,16 @@
-// Package boltfile streams sorted key-value pairs as a bbolt file, which is the format of backups
-// for every storage engine and release.
-//
-// bbolt itself can only build a file on a disk, and a node must be able to send a backup when its
-// disk is full. This package needs no disk, and holds one node per tree level in memory. It reads
-// the pairs twice, because the file's first pages record its size.
 package boltfile
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"hash/fnv"
 	"io"
-	"math"
 )
 
-// The layout of version 2 of bbolt's format, which uses the machine's byte order.
-const (
-	magic       = 0xED0CDAED
-	version     = 2
-	pageSize    = 4096
-	metaPages   = 2
-	headerSize  = 16
-	elementSize = 16
-
-	branchPage  = 1
-	leafPage    = 2
-	metaPage    = 4
-	bucketValue = 1 // the flag of a leaf element whose value is a bucket
-	noFreelist  = math.MaxUint64
-)
-
-// MaxKeySize is the length of the longest key that the format allows.
-const MaxKeySize = 32768
-
-// DataBucket is the name of the bucket that holds the pairs.
-const DataBucket = "shards"
+const pageSize = minPageSize
 
 // nodeSize is the size at which a node is written. Nodes of several pages waste less on padding.
 const nodeSize = 4 * pageSize
-
-var native = binary.NativeEndian
 
 // Scan calls f for each pair in ascending key order, until f returns an error. Every call must
 // yield the same pairs. Keys and values must stay valid after f returns.
@@ -48,14 +18,18 @@ type Scan func(f func(key, value []byte) error) error
 
 // Size returns the size of the file that holds the pairs.
 func Size(scan Scan) (int64, error) {
-	b := builder{w: io.Discard, nextPage: metaPages}
+	b := treeWriter{w: io.Discard, nextPage: metaPages}
 	err := b.writeTree(scan)
 	return int64(b.nextPage) * pageSize, err
 }
 
 // Write writes the file, whose size [Size] has returned, and returns the number of bytes written.
+//
+// bbolt itself can only build a file on a disk, and a node must be able to send a backup when its
+// disk is full. Write needs no disk, and holds one node per tree level in memory. The size must be
+// known first, because the file's first pages record it.
 func Write(w io.Writer, scan Scan, size int64) (int64, error) {
-	b := builder{w: w}
+	b := treeWriter{w: w}
 	for range metaPages {
 		b.writeMeta(uint64(size / pageSize))
 	}
@@ -66,8 +40,8 @@ func Write(w io.Writer, scan Scan, size int64) (int64, error) {
 	return b.written, err
 }
 
-// builder writes a B+tree bottom-up: each node follows its children.
-type builder struct {
+// treeWriter writes a B+tree bottom-up: each node follows its children.
+type treeWriter struct {
 	w        io.Writer
 	err      error // the first error of w
 	written  int64
@@ -87,7 +61,7 @@ type element struct {
 	child      uint64 // only in branches
 }
 
-func (b *builder) writeMeta(pages uint64) {
+func (b *treeWriter) writeMeta(pages uint64) {
 	p := b.header(metaPage, 0)
 	for _, field := range []uint32{magic, version, pageSize, 0} {
 		p = native.AppendUint32(p, field)
@@ -99,11 +73,11 @@ func (b *builder) writeMeta(pages uint64) {
 	sum := fnv.New64a()
 	sum.Write(p[headerSize:])
 	p = native.AppendUint64(p, sum.Sum64())
-	b.writePages(append(p, 1)) // this byte makes boltstore treat the file as a copy
+	b.writePages(append(p, 1)) // snapshotMark
 }
 
 // writeTree writes the data bucket, and then the root bucket as the last page.
-func (b *builder) writeTree(scan Scan) error {
+func (b *treeWriter) writeTree(scan Scan) error {
 	b.levels = []*node{{}}
 	err := scan(func(key, value []byte) error {
 		b.add(0, element{key: key, value: value})
@@ -116,15 +90,15 @@ func (b *builder) writeTree(scan Scan) error {
 	for ; top < len(b.levels)-1; top++ {
 		b.flush(top, len(b.levels[top].elements))
 	}
-	bucket := make([]byte, 16)
+	bucket := make([]byte, bucketSize)
 	native.PutUint64(bucket, b.writeNode(top, b.levels[top].elements))
-	b.writeNode(0, []element{{key: []byte(DataBucket), value: bucket, flags: bucketValue}})
+	b.writeNode(0, []element{{key: dataBucket, value: bucket, flags: bucketValue}})
 	return b.err
 }
 
 // add appends an element to a level. bbolt requires two children in every branch, so a full branch
 // leaves two elements for its successor.
-func (b *builder) add(level int, e element) {
+func (b *treeWriter) add(level int, e element) {
 	if level == len(b.levels) {
 		b.levels = append(b.levels, new(node))
 	}
@@ -138,7 +112,7 @@ func (b *builder) add(level int, e element) {
 func (e element) size() int { return elementSize + len(e.key) + len(e.value) }
 
 // flush writes the first count elements of a level as a node, and adds that node to its parent.
-func (b *builder) flush(level, count int) {
+func (b *treeWriter) flush(level, count int) {
 	n := b.levels[level]
 	b.add(level+1, element{key: bytes.Clone(n.elements[0].key), child: b.writeNode(level, n.elements[:count])})
 	for _, e := range n.elements[:count] {
@@ -147,7 +121,7 @@ func (b *builder) flush(level, count int) {
 	n.elements = n.elements[count:]
 }
 
-func (b *builder) writeNode(level int, elements []element) (page uint64) {
+func (b *treeWriter) writeNode(level int, elements []element) (page uint64) {
 	kind := uint16(branchPage)
 	if level == 0 {
 		kind = leafPage
@@ -175,14 +149,14 @@ func (b *builder) writeNode(level int, elements []element) (page uint64) {
 }
 
 // header starts the next page. writePages fills in the number of overflow pages.
-func (b *builder) header(kind uint16, count int) []byte {
+func (b *treeWriter) header(kind uint16, count int) []byte {
 	p := native.AppendUint64(b.buf[:0], b.nextPage)
 	p = native.AppendUint16(native.AppendUint16(p, kind), uint16(count))
 	return native.AppendUint32(p, 0)
 }
 
 // writePages pads p to whole pages and writes it.
-func (b *builder) writePages(p []byte) {
+func (b *treeWriter) writePages(p []byte) {
 	pages := (len(p) + pageSize - 1) / pageSize
 	native.PutUint32(p[headerSize-4:], uint32(pages-1))
 	b.buf = append(p, make([]byte, pages*pageSize-len(p))...)

@@ -1,7 +1,7 @@
 //go:build !linux
 
-package boltstore
+package boltfile
 
 import bolt "go.etcd.io/bbolt"
 
-func releasePages(*bolt.DB) {}
+func releasePages(*bolt.Tx) {}

@@ -1,78 +1,36 @@
-package boltstore
+package boltfile
 
 import (
 	"bytes"
-	"encoding/binary"
-	"errors"
 	"fmt"
-	"hash/fnv"
 	"io"
 	"os"
 	"slices"
 
 	bolt "go.etcd.io/bbolt"
-	berrors "go.etcd.io/bbolt/errors"
 )
 
 // bbolt trusts its pages. With one flipped bit it may skip keys, recurse forever, or panic
 // on a goroutine of its own, which ends the process. So the tree is verified before bbolt
 // reads it. Its own Tx.Check cannot do that, for the same reasons.
 
-// The layout of bbolt's pages, in the machine's byte order.
-const (
-	headerSize  = 16 // id 8, flags 2, count of elements 2, further pages 4
-	elementSize = 16 // branch: offset 4, key size 4, child 8; leaf: flags 4, offset 4, key size 4, value size 4
-	bucketSize  = 16 // root page 8, sequence 8; with root 0 the only leaf follows
-	metaSize    = 56 // what the checksum of a meta page covers, after the header
-	branchPage  = 1
-	leafPage    = 2
-	bucketValue = 1    // the flags of a leaf's element
-	minPageSize = 4096 // of any machine
-)
-
-var native = binary.NativeEndian
-
-// verifyFile returns an error that matches errDamaged unless bbolt can safely open the file.
-func verifyFile(path string) error {
-	info, err := os.Stat(path)
-	if errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
-		return nil // a new one
-	}
-	if err != nil {
-		return err
-	}
-	var f file
-	options := f.options(0)
-	options.ReadOnly = true
-	db, err := bolt.Open(path, 0o600, options)
-	if errors.Is(err, berrors.ErrInvalid) || errors.Is(err, berrors.ErrChecksum) ||
-		err != nil && f.handle != nil && !errors.Is(err, berrors.ErrTimeout) && info.Size() < 2*minPageSize {
-		return fmt.Errorf("%w (%w)", errDamaged, err)
-	}
-	if err != nil {
-		return err
-	}
-	err = catchDamage(func() error { return db.View(func(tx *bolt.Tx) error { return verifyTx(tx, f.handle) }) })
-	return errors.Join(err, db.Close())
-}
-
-// verifyTx walks over all pages that tx reaches. It panics at damage, as bbolt does: see
-// catchDamage.
-func verifyTx(tx *bolt.Tx, file *os.File) error {
+// verifyTx walks over all pages that tx reaches, and returns the size of all keys and values. It
+// panics at damage, as bbolt does: see [Reader.view].
+func verifyTx(tx *bolt.Tx, file *os.File) (int64, error) {
 	info, err := file.Stat()
 	if err != nil {
-		return err
+		return 0, err
 	}
 	if info.Size() < tx.Size() {
-		return fmt.Errorf("%w (it has %d bytes of %d)", errDamaged, info.Size(), tx.Size())
+		return 0, fmt.Errorf("%w (it has %d bytes of %d)", errDamaged, info.Size(), tx.Size())
 	}
 	size := tx.DB().Info().PageSize
 	t := treeVerifier{file: file, pageSize: size, seen: make([]bool, tx.Size()/int64(size))}
 	t.walk(uint64(tx.Cursor().Bucket().Root()), nil, nil, bucketValue)
 	if first, _ := tx.Cursor().First(); first != nil && tx.Bucket(dataBucket) == nil {
-		return fmt.Errorf("%w (its data bucket is missing, or it belongs to another program)", errDamaged)
+		return 0, fmt.Errorf("%w (its data bucket is missing, or it belongs to another program)", errDamaged)
 	}
-	return nil
+	return t.dataSize, nil
 }
 
 // treeVerifier walks over the pages of a file.
@@ -80,6 +38,7 @@ type treeVerifier struct {
 	file     io.ReaderAt
 	pageSize int
 	seen     []bool   // by page
+	dataSize int64    // the bytes in the keys and values so far
 	freeBufs [][]byte // buffers that no level of the walk uses
 }
 
@@ -138,6 +97,8 @@ func (t *treeVerifier) verifyNode(id uint64, page, from, to []byte, flags uint32
 		must(native.Uint32(element) == flags, id, "mixes buckets and values")
 		if flags == bucketValue {
 			t.verifyBucket(id, value)
+		} else {
+			t.dataSize += int64(len(key) + len(value))
 		}
 	}
 }
@@ -165,25 +126,4 @@ func must(ok bool, page uint64, fault string) {
 	if !ok {
 		panic(fmt.Sprintf("page %d %s", page, fault))
 	}
-}
-
-// snapshotMark is the byte behind the checksum of a meta page, which bbolt clears and never reads.
-// A [Snapshot] sets it: written over the file that it is from, it has the inode of the original.
-const snapshotMark = headerSize + metaSize + 8
-
-// mayBeStale reports whether a file is a snapshot, or one of its two meta pages has a wrong
-// checksum. bbolt then silently uses the other one, which may be that of the batch before the last.
-func mayBeStale(file io.ReaderAt, pageSize int) (bool, error) {
-	for page := range 2 {
-		var b [snapshotMark + 1]byte
-		if _, err := file.ReadAt(b[:], int64(page*pageSize)); err != nil {
-			return false, err
-		}
-		meta, sum := b[headerSize:], fnv.New64a()
-		sum.Write(meta[:metaSize])
-		if b[snapshotMark] != 0 || sum.Sum64() != native.Uint64(meta[metaSize:]) {
-			return true, nil
-		}
-	}
-	return false, nil
 }
