@@ -27,7 +27,6 @@ type Backup struct {
 
 	copies []store.Store
 	merger *replica.Backup
-	format string // the newest among the copies
 }
 
 // ReadBackup reads and verifies copies of stores; datadir.OpenCopy opens one. They may have been made
@@ -50,14 +49,7 @@ func ReadBackup(ctx context.Context, copies []store.Store, progress func(done, a
 	if err != nil {
 		return nil, fmt.Errorf("ring: %w", err)
 	}
-	b := &Backup{copies: copies, merger: merger, format: format}
-	for i, s := range copies {
-		if has, err := hasWideFormat(s); err != nil {
-			return nil, storeformat.CopyError(copies, i, err)
-		} else if has {
-			b.format = wideFormat
-		}
-	}
+	b := &Backup{copies: copies, merger: merger}
 	b.Lost, b.Uncertain = merger.Gaps()
 	return b, nil
 }
@@ -183,7 +175,7 @@ func (b *Backup) endRestore(into []store.Store, machines []*replica.Machine) err
 	for i, s := range into {
 		ops, err := opsOf(machines[i].Ready().Records)
 		if err == nil {
-			err = s.Apply(append(ops, store.Put(keyFormat, []byte(b.format))), true)
+			err = s.Apply(append(ops, store.Put(keyFormat, []byte(format))), true)
 		}
 		if err != nil {
 			return fmt.Errorf("ring: restore into store %d: %w", i+1, err)

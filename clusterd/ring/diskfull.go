@@ -41,7 +41,7 @@ func usableBytes(s store.Space) int64 {
 // batch is a list of records on their way to the store. The writer owns it until it is in the inbox.
 type batch struct {
 	records []replica.Record
-	upgrade bool // the store must get wideFormat first
+	upgrade bool // the store must get the current format first
 	inParts bool // the records are sorted by range, and are retried until they fit
 	noRoom  bool // the batch was abandoned because it does not fit
 }
@@ -49,7 +49,7 @@ type batch struct {
 // writeTo makes one attempt to store the batch.
 func (b *batch) writeTo(s store.Store) error {
 	if b.upgrade {
-		if err := s.Apply([]store.Op{store.Put(keyFormat, []byte(wideFormat))}, true); err != nil {
+		if err := s.Apply([]store.Op{store.Put(keyFormat, []byte(format))}, true); err != nil {
 			return err
 		}
 		b.upgrade = false

@@ -24,8 +24,6 @@ func (s *service) publishDrain(m replica.Status) {
 		st.Obstacle = "its store is not in use"
 	case s.disk.fault() != "":
 		st.Obstacle = "its disk is failing"
-	case m.DrainIgnored:
-		st.Obstacle = "the node that places them runs an earlier release"
 	}
 	s.drain.Store(st)
 }

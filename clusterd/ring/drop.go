@@ -18,11 +18,10 @@ const dropLifetime = 10 * 24 * time.Hour
 // [ErrDropped] on every node, as does any call that an informed replica answers. Replicas free the
 // space in the background, and refuse the name for at least 10 days; continue under a new one.
 //
-// Drop needs a majority of the replicas of every range. The errors are those of Put, and one that
-// matches errors.ErrUnsupported until the cluster's upgrade is finalized. After [ErrUnknownOutcome]
-// a part of the table may be dropped: call Drop again.
+// Drop needs a majority of the replicas of every range. The errors are those of Put. After
+// [ErrUnknownOutcome] a part of the table may be dropped: call Drop again.
 func (t TableAt[M]) Drop(ctx context.Context) error {
-	if err := errors.Join(t.table.checkName(), t.service.requireFinalized()); err != nil {
+	if err := t.table.checkName(); err != nil {
 		return err
 	}
 	markers := replica.DropMarkers(t.table.name, time.Now().Add(dropLifetime).UnixNano())

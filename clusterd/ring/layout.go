@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/cespare/xxhash/v2"
 	"google.golang.org/protobuf/proto"
@@ -17,13 +18,17 @@ import (
 
 // This file says where things stand in a store:
 //
-//	m format             1, 2 (see wideProtocol), or "restoring" until Backup.Restore has ended
+//	m format             1, 2, or "restoring" until Backup.Restore has ended
 //	m name               the store's, drawn when it was empty
 //	m identity           the ring's
 //	s RANGE              state of a range
 //	e POSITION              an entry; those of a range are together
 //
 // The last two and the identity end with a checksum of key and value.
+//
+// Format 2 added wide rows, drop markers and the write times of merged values, and includes all of
+// format 1. A store of format 1 gets format 2 before its first write. A node that never joins a cluster
+// therefore leaves its store as it was.
 var (
 	keyFormat   = []byte("mformat")
 	keyName     = []byte(storeformat.Ring)
@@ -31,11 +36,11 @@ var (
 )
 
 const (
-	tagState   = 's'
-	tagEntry   = 'e'
-	format     = "1"
-	wideFormat = "2"
-	restoring  = "restoring"
+	tagState  = 's'
+	tagEntry  = 'e'
+	oldFormat = "1"
+	format    = "2"
+	restoring = "restoring"
 )
 
 func newStoreName() string { return fmt.Sprintf("%016x", rand.Uint64()) }
@@ -74,12 +79,21 @@ func nameOf(s store.Store) (name string, err error) {
 		return nil
 	})
 	switch {
-	case err != nil || has == format || has == wideFormat:
+	case err != nil || has == format || has == oldFormat:
 		return name, err
 	case has == restoring:
 		return name, errors.New("ring: a restore into this store did not finish: delete the store and restore again")
 	}
 	return name, fmt.Errorf("ring: the store has format %.10q, which this release does not support", has)
+}
+
+// hasOldFormat reports whether a store has yet to get the current format.
+func hasOldFormat(s store.Store) (has bool, err error) {
+	err = readStore(s, keyFormat, slices.Concat(keyFormat, []byte{0}), func(_, value []byte) error {
+		has = string(value) == oldFormat
+		return nil
+	})
+	return has, err
 }
 
 // loadStore calls f with all else that is in a store.
@@ -108,7 +122,8 @@ func readStore(s store.Store, from, to []byte, f func(key, value []byte) error) 
 	return recoverDamage(func() error { return s.Range(from, to, f) })
 }
 
-// recoverDamage turns a panic into an error: bbolt panics if corruption has broken its key order.
+// recoverDamage turns a panic into an error: bbolt, which reads backup files, panics if corruption has
+// broken its key order.
 func recoverDamage(read func() error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {

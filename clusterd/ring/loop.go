@@ -78,9 +78,6 @@ func (s *service) advance() {
 		s.nextTickAt = time.Time{}
 		s.machine.Tick(now)
 	}
-	if s.disk != nil && !s.wideStore && s.checkFinalized() == nil {
-		s.machine.RequestWrite()
-	}
 	rd := s.machine.Ready()
 	s.startIO(rd)
 	if s.nextTickAt.IsZero() || rd.Wake.Before(s.nextTickAt) {
@@ -159,9 +156,7 @@ func (s *service) startIO(rd replica.Ready) {
 
 // write starts to write a batch, and upgrades the store's format first if that is due.
 func (s *service) write(b *batch) {
-	// Another node may learn of the finalization first, and send new entries.
-	b.upgrade = !s.wideStore && (s.checkFinalized() == nil || needsWideFormat(b.records))
-	s.wideStore = s.wideStore || b.upgrade
+	b.upgrade, s.oldFormat = s.oldFormat, false
 	s.disk.write(b)
 }
 
@@ -181,10 +176,7 @@ func (s *service) send(rd replica.Ready) {
 	if err := s.reportIdentity(); err != nil {
 		s.Log.Debug("cannot report ring identity", "error", err)
 	}
-	if s.protocol.Load() >= wideProtocol {
-		rd.Packets = bundlePackets(rd.Packets)
-	}
-	for _, p := range rd.Packets {
+	for _, p := range bundlePackets(rd.Packets) {
 		if address, member := s.addresses[p.To]; member {
 			s.Send(address, p)
 		}

@@ -28,13 +28,10 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 	}
 	defer done()
 	key := req.Write
-	var own *ringpb.Version // this write by itself; nil while older releases must understand the entry
-	if t.service.checkFinalized() == nil {
-		own = &ringpb.Version{Expires: t.table.expires(value, key.Expires)}
-		// The limit applies to the merged value. A large write is not stored by itself.
-		if own.Value, err = encodeValue(string(key.Key), value); err != nil && !errors.Is(err, ErrTooLarge) {
-			return err
-		}
+	own := &ringpb.Version{Expires: t.table.expires(value, key.Expires)} // this write by itself
+	// The limit applies to the merged value. A large write is not stored by itself.
+	if own.Value, err = encodeValue(string(key.Key), value); err != nil && !errors.Is(err, ErrTooLarge) {
+		return err
 	}
 	after := int64(0) // the newest deletion that is known
 	tried := false    // a write that some replicas may have
@@ -54,9 +51,7 @@ func (t TableAt[M]) putMerged(ctx context.Context, req replica.Request, value M)
 			held = res.Entries[0]
 		}
 		req.Replaces = held
-		if own != nil {
-			own = stampedWrite(own, max(res.Clock, t.service.Now().UnixNano(), max(after, held.GetTime())+1), req.Level)
-		}
+		own = stampedWrite(own, max(res.Clock, t.service.Now().UnixNano(), max(after, held.GetTime())+1), req.Level)
 		req.Write, err = t.table.mergedWith(held, key, value, own, after)
 		if err != nil {
 			return err
@@ -122,9 +117,7 @@ func (t Table[M]) mergedWith(held, key *ringpb.Entry, value M, own *ringpb.Versi
 		}
 	}
 	version.Expires = t.expires(value, replica.LastExpiry(append(older, version)))
-	if own != nil {
-		replica.RecordWrite(version, own, older, merged.DeletedAt)
-	}
+	replica.RecordWrite(version, own, older, merged.DeletedAt)
 	b, err := encodeValue(string(key.Key), value)
 	version.Value = b
 	merged.Versions = []*ringpb.Version{version}

@@ -1,14 +1,51 @@
 package ring_test
 
 import (
+	"context"
+	"errors"
 	"strings"
 	"testing"
 	"time"
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/ring"
 )
+
+// TestDeletionSparesLaterWrites has default settings and calls at Quorum. A deletion times out on a node
+// that has just been cut off, and items are added afterwards.
+func TestDeletionSparesLaterWrites(t *testing.T) {
+	stores := emptyStores(3)
+	defaults := func(i int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Store: stores[i-1]})}}
+	}
+	run(t, 3, defaults, func(k kit) {
+		cart := carts.At(k.Node(1))
+		add := func(item string) {
+			if err := cart.Put(k.T.Context(), "a", wrapperspb.String(item)); err != nil {
+				k.T.Fatal(err)
+			}
+			time.Sleep(time.Second)
+		}
+		k.put(1, "formed", "yes", ring.All)
+		add("old")
+		k.Split([]int{1, 2}, []int{3})
+		ctx, cancel := context.WithTimeout(k.T.Context(), time.Second)
+		defer cancel()
+		if err := carts.At(k.Node(3)).Delete(ctx, "a"); !errors.Is(err, ring.ErrUnknownOutcome) {
+			k.T.Fatalf("deletion: got %v, want ErrUnknownOutcome", err)
+		}
+		add("new1")
+		add("new2")
+		add("new3")
+		k.HealAll()
+		time.Sleep(time.Minute)
+		if got, _, err := cart.Get(k.T.Context(), "a"); got.GetValue() != "new1 new2 new3" || err != nil {
+			k.T.Errorf("got %q, %v, want the three later items", got.GetValue(), err)
+		}
+	})
+}
 
 // TestMergeWithUnseenDeletion writes a cart on one side of a network partition before and after the
 // other side deletes it.
@@ -26,7 +63,7 @@ func TestMergeWithUnseenDeletion(t *testing.T) {
 		"inseparable writes":     {1, 3, "a", large, "a " + large},
 	} {
 		t.Run(name, func(t *testing.T) {
-			run(t, 3, finalized(), func(k kit) {
+			run(t, 3, shortGrace(), func(k kit) {
 				ctx := k.T.Context()
 				add := func(items string) {
 					for item := range strings.FieldsSeq(items) {
@@ -66,7 +103,7 @@ func TestExpiredSiblingHidesOlderValue(t *testing.T) {
 			}
 			return at
 		}))
-	run(t, 3, finalized(), func(k kit) {
+	run(t, 3, shortGrace(), func(k kit) {
 		put := func(node int, value int64) {
 			k.atOnce(1, func(int) error {
 				return table.At(k.Node(node)).Put(k.T.Context(), "k", wrapperspb.Int64(value), ring.One)
@@ -94,7 +131,7 @@ func TestSizeLimitAppliesToMergedValue(t *testing.T) {
 	table := ring.NewTable("smallest", ring.Merge(func(a, b *wrapperspb.StringValue) *wrapperspb.StringValue {
 		return wrapperspb.String(min(a.Value, b.Value))
 	}))
-	run(t, 3, finalized(), func(k kit) {
+	run(t, 3, shortGrace(), func(k kit) {
 		for _, value := range []string{"a", strings.Repeat("b", 2<<20)} {
 			if err := table.At(k.Node(1)).Put(k.T.Context(), "k", wrapperspb.String(value)); err != nil {
 				k.T.Error(err)

@@ -83,12 +83,11 @@ func checkCells(key string, row *wide.Row) error {
 //
 // Get, Rows, Scan and Page return the merged rows, which may contain tombstones and expired cells.
 //
-// The errors are those of [Mutation.Validate] and Put, and one that matches errors.ErrUnsupported
-// until the cluster's upgrade is finalized. Replicas return [ErrTooLarge] if a merged row would exceed
-// 1 MiB or the partition's range tombstones 256 KiB, and [ErrMutationTooLarge] if the stored rows to
+// The errors are those of [Mutation.Validate] and Put. Replicas return [ErrTooLarge] if a merged row would
+// exceed 1 MiB or the partition's range tombstones 256 KiB, and [ErrMutationTooLarge] if the stored rows to
 // be changed exceed 16 MiB. Unless all of them do, the error also matches [ErrUnknownOutcome].
 func Apply(ctx context.Context, t TableAt[*wide.Row], m Mutation, level Level) error {
-	if err := errors.Join(level.check(true), t.table.checkName(), m.Validate(), t.service.requireFinalized()); err != nil {
+	if err := errors.Join(level.check(true), t.table.checkName(), m.Validate()); err != nil {
 		return err
 	}
 	_, err := t.service.call(ctx, replica.Request{Level: replica.Level(level), Write: m.entry(t.table.name)})

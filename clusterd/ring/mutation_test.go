@@ -17,14 +17,14 @@ import (
 
 var events = ring.NewTable[*wide.Row]("events")
 
-// finalized configures nodes whose upgrade is finalized. Without stores they keep their data in memory.
-func finalized(stores ...store.Store) func(int) clusterd.Config {
+// shortGrace configures nodes that soon purge tombstones. Without stores they keep their data in memory.
+func shortGrace(stores ...store.Store) func(int) clusterd.Config {
 	return func(i int) clusterd.Config {
 		var own ring.Config
 		if len(stores) > 0 {
 			own = ring.Config{Store: stores[i-1], Expect: len(stores)}
 		}
-		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{ring.Host(ring.WithGCGrace(own, 10*time.Second))}}
+		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.WithGCGrace(own, 10*time.Second))}}
 	}
 }
 
@@ -83,17 +83,8 @@ func TestValidateMutation(t *testing.T) {
 	}
 }
 
-func TestWideTablesNeedFinalization(t *testing.T) {
-	run(t, 3, inMemory, func(k kit) {
-		k.apply(setCell(1, "x", "a"), errors.ErrUnsupported)
-		if err := events.At(k.Node(1)).Drop(k.T.Context()); !errors.Is(err, errors.ErrUnsupported) {
-			k.T.Errorf("drop: got %v, want ErrUnsupported", err)
-		}
-	})
-}
-
 func TestRangeDeletionAndDropFreeAFullDisk(t *testing.T) {
-	run(t, 1, finalized(&store.Memory{Limit: 4 << 20}), func(k kit) {
+	run(t, 1, shortGrace(&store.Memory{Limit: 4 << 20}), func(k kit) {
 		fill := func(prefix string) {
 			for i := 0; k.tryApply(setCell(1, filler, fmt.Sprint(prefix, i))) == nil; i++ {
 			}
@@ -116,10 +107,10 @@ func TestRangeDeletionAndDropFreeAFullDisk(t *testing.T) {
 	})
 }
 
-// TestRestoreKeepsDeletions: range tombstones, drop markers and the finalization survive a restore.
+// TestRestoreKeepsDeletions: range tombstones and drop markers survive a restore.
 func TestRestoreKeepsDeletions(t *testing.T) {
 	old, restored := emptyStores(3), emptyStores(1)
-	run(t, 3, finalized(asStores(old...)...), func(k kit) {
+	run(t, 3, shortGrace(asStores(old...)...), func(k kit) {
 		k.apply(setCell(1, "x", "a", "b"), nil)
 		k.put(1, "dropped", "x", ring.All)
 		k.Kill(3)
@@ -133,11 +124,7 @@ func TestRestoreKeepsDeletions(t *testing.T) {
 	if err := readBackup(t, old[1:]...).Restore(t.Context(), asStores(restored...), nil); err != nil {
 		t.Fatal(err)
 	}
-	run(t, 1, func(i int) clusterd.Config {
-		cfg := finalized(restored[0])(i)
-		cfg.FinalizeUpgrades = false
-		return cfg
-	}, func(k kit) {
+	run(t, 1, shortGrace(restored[0]), func(k kit) {
 		k.apply(setCell(1, "x", "c"), nil)
 		k.wantEvents("a")
 		if _, _, err := words.At(k.Node(1)).Get(k.T.Context(), "dropped"); !errors.Is(err, ring.ErrDropped) {
@@ -164,7 +151,7 @@ func (s *batchMeter) Apply(ops []store.Op, sync bool) error {
 
 func TestSmallWritesToLargeRowsTakeBoundedMemory(t *testing.T) {
 	disk := &batchMeter{}
-	run(t, 1, finalized(disk), func(k kit) {
+	run(t, 1, shortGrace(disk), func(k kit) {
 		keys := strings.Split("abcdefghijklmnopqrst", "")
 		for _, key := range keys {
 			k.apply(setCell(1, strings.Repeat("x", 900<<10), key), nil)

@@ -38,11 +38,7 @@ func TestRandomizedScenarios(t *testing.T) {
 			s := &shape{rnd: rnd, copies: []int{1, 2, 3, 3, 3, 4, 5}[rnd.IntN(7)], zones: rnd.IntN(4), stored: rnd.IntN(3), roles: map[int]role{}}
 			s.keep = []time.Duration{0, 0, time.Second, 2 * time.Second}[rnd.IntN(4)]
 			t.Logf("%d copies, %d zones, %d of 2 nodes with a store, tombstones stay for %v", s.copies, s.zones, s.stored, cmp.Or(s.keep, 10*time.Minute))
-			run(t, 3, func(i int) clusterd.Config {
-				cfg := s.config(i)
-				cfg.FinalizeUpgrades = seed%2 == 1
-				return cfg
-			}, s.play)
+			run(t, 3, s.config, s.play)
 		})
 	}
 }

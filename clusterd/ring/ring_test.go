@@ -323,6 +323,14 @@ func TestBadInput(t *testing.T) {
 		if _, _, err := words.At(k.Node(1)).Get(k.T.Context(), "a"); !errors.Is(err, ring.ErrNotInstalled) {
 			k.T.Errorf("not installed: got %v", err)
 		}
+		missing := events.At(k.Node(1))
+		errs := []error{k.tryApply(setCell(1, "x", "a")), missing.Drop(k.T.Context())}
+		for _, err := range missing.GetMany(k.T.Context(), "p", []string{"a"}) {
+			errs = append(errs, err)
+		}
+		if len(errs) != 3 || slices.ContainsFunc(errs, func(err error) bool { return !errors.Is(err, ring.ErrNotInstalled) }) {
+			k.T.Errorf("Apply, Drop and GetMany: got %v, want ErrNotInstalled from each", errs)
+		}
 	})
 }
 

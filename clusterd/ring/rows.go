@@ -48,10 +48,9 @@ func (t TableAt[M]) Rows(ctx context.Context, r Range, level ...Level) iter.Seq2
 
 // GetMany yields the rows with up to 1,000 keys of a partition, and stops at the first error. The keys
 // must be strictly ascending or descending. Unlike calls of Get it sees all of a [Mutation] or nothing,
-// if the rows have less than 256 KiB. Until the cluster's upgrade is finalized, the error matches
-// errors.ErrUnsupported.
+// if the rows have less than 256 KiB.
 func (t TableAt[M]) GetMany(ctx context.Context, partition string, keys []string, level ...Level) iter.Seq2[Row[M], error] {
-	if err := cmp.Or(t.table.checkName(), t.service.requireFinalized()); err != nil {
+	if err := t.table.checkName(); err != nil {
 		return errorSeq[M](err)
 	}
 	q := &ringpb.Read{Table: t.table.name, Reverse: len(keys) > 1 && keys[0] > keys[1]}

@@ -12,9 +12,8 @@ import (
 
 // Limits on reading ahead.
 const (
-	maxAhead      = 64      // ranges
-	maxAheadMixed = 8       // ranges, while older replicas ignore Read.MaxBytes
-	aheadBytes    = 4 << 20 // per replica, for all of these ranges
+	maxAhead   = 64      // ranges
+	aheadBytes = 4 << 20 // per replica, for all of these ranges
 )
 
 // scanner reads a span of positions in order. Where ranges hold few rows, it reads the following
@@ -98,9 +97,6 @@ func (sc *scanner) planAhead() (all []readAhead) {
 		return nil
 	}
 	n := min(maxAhead, 8*sc.reads, int(sc.rest.Limit)*sc.reads/max(sc.rows, 1), pageBytes/(sc.bytes/sc.reads+1))
-	if sc.service.protocol.Load() < wideProtocol {
-		n = min(n, maxAheadMixed)
-	}
 	for from := replica.RangeEnd(string(sc.rest.From)); len(all) < n-1 && from < string(sc.rest.To); from = replica.RangeEnd(from) {
 		q := &ringpb.Read{Table: sc.rest.Table, From: []byte(from), To: sc.rest.To, Limit: sc.rest.Limit, MaxBytes: uint32(aheadBytes / n)}
 		all = append(all, readAhead{q, make(chan replica.Result, 1)})

@@ -11,7 +11,7 @@ import (
 
 // TestScanOfASparseTable counts round trips and messages. One row is too large to be read ahead.
 func TestScanOfASparseTable(t *testing.T) {
-	run(t, 3, finalized(), func(k kit) {
+	run(t, 3, shortGrace(), func(k kit) {
 		const oneWay = 12 * time.Millisecond
 		k.put(1, "small", "x", ring.All)
 		k.put(1, "large", strings.Repeat("x", 100<<10), ring.All)

@@ -30,9 +30,7 @@ type service struct {
 	unstarted chan struct{} // holds a token for each call that the goroutine has yet to begin with
 	status    atomic.Pointer[Status]
 	drain     atomic.Pointer[drain.Status]
-	disk      *disk         // nil without a store
-	protocol  atomic.Uint32 // the newest version that all members speak
-	needed    atomic.Uint32 // the version that a refused call needed; 0 if none was refused
+	disk      *disk // nil without a store
 
 	queues  queues
 	latency atomic.Int64 // of successful requests once they are admitted, in ns
@@ -48,7 +46,7 @@ type service struct {
 	publishedAt    time.Time // when status was made
 	nextWarnAt     time.Time // when to log that the ring waits
 	waitLoggedAt   time.Time // when it began to leave, or last logged for whom it waits
-	wideStore      bool      // the store has wideFormat, or is being given it
+	oldFormat      bool      // the next write must give the store the current format
 	leaving        bool
 	shutdown       bool   // the whole cluster ends
 	reportedID     uint64 // the identity that the node knows of
@@ -86,10 +84,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 		if err != nil {
 			return nil, err
 		}
-		if s.wideStore, err = hasWideFormat(cfg.Store); s.wideStore {
-			err = n.ServiceHandle().RequireProtocol(wideProtocol)
-		}
-		if err != nil {
+		if s.oldFormat, err = hasOldFormat(cfg.Store); err != nil {
 			return nil, err
 		}
 		conf.Self, s.disk = name, newDisk(cfg.Store, s.Log, s.Inbox)
@@ -117,7 +112,6 @@ func (s *service) reportIdentity() error {
 
 // ViewActive passes a view on to the goroutine, which the first one starts.
 func (s *service) ViewActive(v clusterd.ViewActive) {
-	s.protocol.Store(v.Protocol)
 	view, addresses := replica.View{Number: v.Number}, map[string]string{}
 	for m, store := range s.Members(v) {
 		addresses[store] = m.Address

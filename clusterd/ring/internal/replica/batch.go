@@ -68,14 +68,6 @@ func (m *Machine) updateState(r *keyRange, f func(s *ringpb.State)) {
 	}
 }
 
-// RequestWrite makes the next Ready have a batch, unless one is in flight or the ring is not formed. The
-// caller can attach a change of its own to it.
-func (m *Machine) RequestWrite() {
-	if m.ID() != 0 && len(m.batches.inflight) == 0 {
-		m.batches.dirty = append(m.batches.dirty, 0)
-	}
-}
-
 // sealBatch closes the open batch and returns its records. It returns nil if that batch is empty.
 func (m *Machine) sealBatch() []Record {
 	b := &m.batches

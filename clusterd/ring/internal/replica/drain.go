@@ -7,12 +7,6 @@ func (m *Machine) DrainUntil(t time.Time) { m.drainUntil, m.progressDue = t, tru
 
 func (m *Machine) draining() bool { return m.now.Before(m.drainUntil) }
 
-// drainIgnored reports whether the leader is known to run a release without drains.
-func (m *Machine) drainIgnored() bool {
-	t := m.peerProgress[m.view.leader()]
-	return t != nil && t.Draining == nil
-}
-
 // drainingStores returns the members that have asked the leader for a drain, or none if the others are too
 // few for all replicas.
 func (m *Machine) drainingStores() map[string]bool {

@@ -122,11 +122,6 @@ func LastExpiry(all []*ringpb.Version) (last int64) {
 	return last
 }
 
-// IsExtended reports whether an entry, which may be nil, needs protocol version 3.
-func IsExtended(e *ringpb.Entry) bool {
-	return e.GetKind() != ringpb.Kind_VALUE || slices.ContainsFunc(e.GetSiblings().GetVersions(), func(v *ringpb.Version) bool { return v.Since != 0 })
-}
-
 // purgeTime returns the wall-clock time from which an entry may be purged, 0 for never.
 func purgeTime(e *ringpb.Entry) int64 {
 	if e.Deleted {

@@ -13,13 +13,12 @@ type Status struct {
 	Missing  int // unassigned or unfilled replicas; exactly one store reports each
 	DiskFull bool
 
-	Draining     bool // see Machine.DrainUntil
-	DrainIgnored bool // the leader runs a release without drains
+	Draining bool // see Machine.DrainUntil
 }
 
 // Status computes the counts by visiting all ranges.
 func (m *Machine) Status() Status {
-	s := Status{Stores: len(m.view.Members), DiskFull: m.diskFull, Draining: m.draining(), DrainIgnored: m.drainIgnored()}
+	s := Status{Stores: len(m.view.Members), DiskFull: m.diskFull, Draining: m.draining()}
 	want := 0 // replicas, as far as there are stores for them
 	for _, store := range m.view.Members {
 		if !store.HandsOff {

@@ -21,8 +21,8 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Kind says how entries are merged. All kinds but VALUE need protocol version 3. For them, deleted
-// means that the entry has no value, and expires is the earliest time at which it may be purged.
+// Kind says how entries are merged. For all kinds but VALUE, deleted means that the entry has no
+// value, and expires is the earliest time at which it may be purged.
 type Kind int32
 
 const (
@@ -469,7 +469,7 @@ type Version struct {
 	Value         []byte                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
 	Includes      []uint64               `protobuf:"fixed64,3,rep,packed,name=includes,proto3" json:"includes,omitempty"`                // the ids of the versions that were merged into it
 	Expires       int64                  `protobuf:"fixed64,4,opt,name=expires,proto3" json:"expires,omitempty"`                         // as in Entry; the entry expires with its last version
-	Since         int64                  `protobuf:"fixed64,5,opt,name=since,proto3" json:"since,omitempty"`                             // the stamp of the oldest write in value; 0 = written before protocol version 3
+	Since         int64                  `protobuf:"fixed64,5,opt,name=since,proto3" json:"since,omitempty"`                             // the stamp of the oldest write in value; 0 in format 1 of the store
 	Recent        []*Version             `protobuf:"bytes,6,rep,name=recent,proto3" json:"recent,omitempty"`                             // the newest writes in value, unmerged
 	KeepBefore    int64                  `protobuf:"fixed64,7,opt,name=keep_before,json=keepBefore,proto3" json:"keep_before,omitempty"` // an older deletion leaves the version whole, because recent lacks a later write
 	unknownFields protoimpl.UnknownFields
@@ -1408,7 +1408,7 @@ type Progress struct {
 	View          uint64                 `protobuf:"varint,5,opt,name=view,proto3" json:"view,omitempty"`                         // the sender refuses proposals from earlier views
 	StopView      uint64                 `protobuf:"varint,6,opt,name=stop_view,json=stopView,proto3" json:"stop_view,omitempty"` // the view in which the sender learned that its node stops; 0 = it does not
 	DiskFull      bool                   `protobuf:"varint,7,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"` // only the reserve is left
-	Draining      *bool                  `protobuf:"varint,8,opt,name=draining,proto3,oneof" json:"draining,omitempty"`           // the sender wants to have no ranges; earlier releases omit and ignore it
+	Draining      *bool                  `protobuf:"varint,8,opt,name=draining,proto3,oneof" json:"draining,omitempty"`           // the sender wants to have no ranges; always set, or release 510fe830 refuses to drain
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
