@@ -44,14 +44,20 @@ type rig struct {
 	at []*Handler // node i has at[i-1]
 }
 
+func echoNode(int) clusterd.Config {
+	return clusterd.Config{
+		Version: "<b>1</b>", Roles: []string{"web"}, Services: []clusterd.Service{sharding.Host(echo)},
+		Logger: slog.New(slog.DiscardHandler),
+	}
+}
+
 func run(t *testing.T, n int, cfg func(i int) Config, f func(r *rig)) {
 	t.Helper()
-	node := func(int) clusterd.Config {
-		return clusterd.Config{
-			Version: "<b>1</b>", Roles: []string{"web"}, Services: []clusterd.Service{sharding.Host(echo)},
-			Logger: slog.New(slog.DiscardHandler),
-		}
-	}
+	runNodes(t, n, echoNode, cfg, f)
+}
+
+func runNodes(t *testing.T, n int, node func(i int) clusterd.Config, cfg func(i int) Config, f func(r *rig)) {
+	t.Helper()
 	clustertest.Run(t, n, node, func(k *clustertest.Kit) {
 		k.Settle()
 		r := &rig{Kit: k}
@@ -304,7 +310,7 @@ func TestHandlerRejectsInvalidRequests(t *testing.T) {
 	})
 }
 
-// A node whose program has no admin service, as those of earlier releases, is named.
+// A node whose program has no admin service is named.
 func TestMemberWithoutTheService(t *testing.T) {
 	clustertest.Run(t, 2, nil, func(k *clustertest.Kit) {
 		h, err := New(k.Node(1), Config{})

@@ -170,16 +170,20 @@ func isMember(s clusterd.Snapshot, m clusterd.Member) bool {
 // that the upgrade has ended.
 func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 	s := snapshotOf(r.Context(), h.node)
+	newest := uint32(member.Protocol)
+	for _, m := range s.Members {
+		newest = max(newest, m.Info.Speaks())
+	}
 	var old []string
 	for _, m := range s.Members {
-		if m.Info.Speaks() < member.Protocol {
+		if m.Info.Speaks() < newest {
 			old = append(old, m.Address)
 		}
 	}
 	switch {
 	case len(old) > 0:
 		return "", nil, refuse(http.StatusConflict, "these members run the previous release: %s", abbreviate(old))
-	case s.Finalized >= member.Protocol:
+	case s.Finalized >= newest:
 		return "the upgrade is already finalized", noEffect, nil
 	}
 	return "the upgrade is finalized: nodes can no longer roll back to the previous release", h.node.FinalizeUpgrade, h.needQuorum()

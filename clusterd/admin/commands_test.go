@@ -12,13 +12,19 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
 // Without a quorum such a command would do nothing now, and strike when the network heals.
 func TestCommandsThatNeedAQuorum(t *testing.T) {
-	run(t, 3, nil, func(r *rig) {
+	nextRelease := func(i int) clusterd.Config {
+		cfg := echoNode(i)
+		cfg.Harness.Protocol = member.Protocol + 1
+		return cfg
+	}
+	runNodes(t, 3, nextRelease, nil, func(r *rig) {
 		r.Freeze(2)
 		r.Freeze(3)
 		r.Eventually("n1 misses the others", func() bool {
@@ -37,7 +43,7 @@ func TestCommandsThatNeedAQuorum(t *testing.T) {
 		r.Thaw(2)
 		r.Thaw(3)
 		time.Sleep(time.Minute)
-		if n := r.Node(1); n.Healthy() != nil || n.Finalized() != 1 {
+		if n := r.Node(1); n.Healthy() != nil || n.Finalized() != member.Protocol {
 			r.T.Errorf("with a quorum again: got %v and protocol %d, want nothing changed", n.Healthy(), n.Finalized())
 		}
 	})

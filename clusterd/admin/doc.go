@@ -52,7 +52,7 @@
 // A list of in-memory entities is ordered by slot and then by ID, and is not a snapshot: an entity that starts,
 // stops or moves meanwhile may be omitted, but none appears twice. Each page reads only the slots that it
 // needs. It reads each of them whole, so listing is slow if very many IDs have the same hash tag. A page names
-// the hosts that are unreachable, run an earlier release, or have not responded within 8 seconds.
+// the hosts that are unreachable or have not responded within 8 seconds.
 //
 // For package durable, a method is a message type, or "(lifecycle)" for Started. A returned error or Fail
 // counts as a rejection, and a panic or misuse of the context as a failure. A shard's queue is listed with

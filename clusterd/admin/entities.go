@@ -120,7 +120,7 @@ func (h *Handler) stacks(r *http.Request) (any, error) {
 
 func (h *Handler) gatherActivity(r *http.Request, timeout time.Duration, local func() inspect.Activity) (inspect.Activity, error) {
 	parts, missing, err := gather(h, r, timeout, local)
-	all := inspect.Activity{Overdue: new(inspect.Overdue), Missing: missing}
+	all := inspect.Activity{Missing: missing}
 	for _, part := range parts {
 		all.Merge(part)
 		all.Overdue.Merge(part.Overdue)

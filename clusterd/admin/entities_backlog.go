@@ -25,12 +25,12 @@ func backlogOf(n *clusterd.Node) (b inspect.Backlog) {
 	return b
 }
 
-// overdueOf returns the overdue work of a node. The result is never nil.
-func overdueOf(n *clusterd.Node) *inspect.Overdue {
+// overdueOf returns the overdue work of a node.
+func overdueOf(n *clusterd.Node) inspect.Overdue {
 	if rt := entities.Of(n.System()); rt != nil {
-		return new(rt.Overdue())
+		return rt.Overdue()
 	}
-	return new(inspect.Overdue)
+	return inspect.Overdue{}
 }
 
 const (

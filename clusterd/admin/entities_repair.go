@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -156,8 +155,6 @@ func outcomeError(failure *durablepb.Outcome) error {
 		return refuse(http.StatusNotFound, "%s", failure.Text)
 	case failure.Code == typed.BadCallCode:
 		return refuse(http.StatusBadRequest, "%s", failure.Text)
-	case strings.HasPrefix(failure.Text, "the entity's node has no such handler"): // earlier releases send no code
-		return refuse(http.StatusBadGateway, "its node runs a release without this command: upgrade that node first")
 	case failure.Status == durablepb.Outcome_REFUSED:
 		return refuse(http.StatusServiceUnavailable, "%s; check pandoctl status", failure.Text)
 	}

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"strings"
 	"sync"
 	"time"
 
@@ -82,10 +81,7 @@ func (h *Handler) queryNode(ctx context.Context, address string, r *http.Request
 	}
 	if response.Status != http.StatusOK {
 		var refusal struct{ Error string }
-		_ = json.Unmarshal(response.Body, &refusal)                    // the status alone will do
-		if strings.HasPrefix(refusal.Error, inspect.UnknownArgument) { // this node has accepted the arguments
-			refusal.Error = "it runs an earlier release, which does not support this request"
-		}
+		_ = json.Unmarshal(response.Body, &refusal) // the status alone will do
 		return refuse(response.Status, "%s", cmp.Or(refusal.Error, http.StatusText(response.Status)))
 	}
 	return json.Unmarshal(response.Body, result)

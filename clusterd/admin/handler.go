@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/inspect"
 	"github.com/pando-go/pando/remote/throttle"
 )
 
@@ -256,7 +255,7 @@ func checkArguments(form url.Values, known []string) error {
 	for _, name := range slices.Sorted(maps.Keys(form)) {
 		switch values := form[name]; {
 		case !slices.Contains(known, name):
-			return refuse(http.StatusBadRequest, "%s %q: this request accepts %s", inspect.UnknownArgument, name, strings.Join(known, ", "))
+			return refuse(http.StatusBadRequest, "unknown argument %q: this request accepts %s", name, strings.Join(known, ", "))
 		case len(values) != 1:
 			return refuse(http.StatusBadRequest, "%s is given %d times", name, len(values))
 		case values[0] == "" && name != "key": // a map may have the empty key

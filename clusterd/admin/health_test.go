@@ -19,7 +19,6 @@ func TestStopRisks(t *testing.T) {
 		"own fault":          {func(o *Overview) { o.Nodes[0].Store.Fault = "input/output error" }, ""},
 		"itself behind":      {func(o *Overview) { o.Nodes[1].Store.Behind = map[string]int{"a": 1} }, ""},
 		"another behind":     {func(o *Overview) { o.Nodes[1].Store.Behind = map[string]int{"c": 1} }, "1 replicas on c are catching up"},
-		"earlier release":    {func(o *Overview) { o.Nodes[1].Store.Lag = 5000 }, "far behind a primary"},
 		"no admin service":   {func(o *Overview) { o.Nodes[2] = Report{Address: "c", NoAdmin: true} }, "c has no admin service"},
 		"another leaving":    {func(o *Overview) { o.Nodes[2].Healthy, o.Nodes[2].Kinds = false, []Kind{} }, "not ready: c"},
 		"two replicas":       {func(o *Overview) { o.Shards.Shards[0].Replicas = []string{"a"} }, "every shard"},

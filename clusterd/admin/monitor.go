@@ -57,11 +57,6 @@ func (m *monitor) findings(r *Report) (all problemList) {
 	return append(all, m.messageFindings(r)...)
 }
 
-const (
-	undeliveredText   = "%d messages sent by durable entities were never handled"
-	undeliveredRemedy = "check its log for the recipients and reasons; these messages are not redelivered"
-)
-
 // messageFindings reports messages that are parked, or were dropped recently.
 func (m *monitor) messageFindings(r *Report) (all problemList) {
 	if n := typedStats(m.node).Parked; n > 0 {
@@ -70,7 +65,8 @@ func (m *monitor) messageFindings(r *Report) (all problemList) {
 	}
 	if rt := entities.Of(m.node.System()); rt != nil {
 		if n := rt.Counts().Undelivered; m.undelivered.roseWithin(time.Hour, uint64(n)) {
-			all.add(health.SendsUndelivered, r.Address, fmt.Sprintf(undeliveredText, n), undeliveredRemedy)
+			all.add(health.SendsUndelivered, r.Address, fmt.Sprintf("%d messages sent by durable entities were never handled", n),
+				"check its log for the recipients and reasons; these messages are not redelivered")
 		}
 	}
 	if m.overflowed.roseWithin(time.Minute, m.node.System().DeadLetters().MailboxFull) {

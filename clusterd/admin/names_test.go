@@ -88,7 +88,7 @@ func TestSafeToStopLooksUpNames(t *testing.T) {
 	}
 }
 
-// A member without an admin service cannot check its names, like one of an earlier release.
+// A member without an admin service cannot check its names.
 func TestSafeToStopLooksUpNamesForAMemberThatCannot(t *testing.T) {
 	runWithDNS(t, failLookup, func(r *rig, faulty *atomic.Bool) {
 		path := "/safe-to-stop?member=" + r.Address(r.Add())

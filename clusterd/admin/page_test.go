@@ -66,7 +66,7 @@ func TestProblems(t *testing.T) {
 		t.Errorf("when all is well: got %+v", got)
 	}
 	upgraded := well()
-	upgraded.Cluster.FinalizedProtocol = 1
+	upgraded.Cluster.Members[0].Protocol++
 	if got := problems(upgraded); len(got) != 0 {
 		t.Errorf("with a version that nothing needs finalized: got %+v", got)
 	}
@@ -85,15 +85,14 @@ func TestProblems(t *testing.T) {
 		"refused": {func(o *Overview) {
 			*o = Overview{Nodes: []Report{{Address: "a:1", Reason: "rename one cluster"}}, Shards: Shards{Shards: []Shard{{}}}}
 		}, true, "rename one cluster"},
-		"leaving":     {func(o *Overview) { o.Nodes[0] = Report{Address: "a:1", Status: "leaving", Reason: "it leaves"} }, false, "it leaves"},
-		"fault":       {func(o *Overview) { o.Nodes[0].Store.Fault = "bad disk" }, true, "bad disk"},
-		"full":        {func(o *Overview) { o.Nodes[0].Store.Full = true }, true, "disk is full"},
-		"failed":      {func(o *Overview) { o.Nodes[0].Store.FailedShards = []int{1, 2} }, true, "replicas of 2 shards"},
-		"memory":      {func(o *Overview) { o.Nodes[0].Store.MemoryFull = true }, true, "memory limit"},
-		"slow":        {func(o *Overview) { o.Nodes[0].Store.SlowWrites = "2s" }, true, "takes 2s"},
-		"waiting":     {func(o *Overview) { o.Nodes[0].Healthy, o.Nodes[0].Reason = false, "service durable waits" }, true, "service durable waits"},
-		"undelivered": {func(o *Overview) { o.Nodes[0].Store.Undelivered = 2 }, false, "2 messages"},
-		"recovering":  {func(o *Overview) { o.Nodes[0].Store.Recovering = 3 }, false, "3 of its replicas"},
+		"leaving":    {func(o *Overview) { o.Nodes[0] = Report{Address: "a:1", Status: "leaving", Reason: "it leaves"} }, false, "it leaves"},
+		"fault":      {func(o *Overview) { o.Nodes[0].Store.Fault = "bad disk" }, true, "bad disk"},
+		"full":       {func(o *Overview) { o.Nodes[0].Store.Full = true }, true, "disk is full"},
+		"failed":     {func(o *Overview) { o.Nodes[0].Store.FailedShards = []int{1, 2} }, true, "replicas of 2 shards"},
+		"memory":     {func(o *Overview) { o.Nodes[0].Store.MemoryFull = true }, true, "memory limit"},
+		"slow":       {func(o *Overview) { o.Nodes[0].Store.SlowWrites = "2s" }, true, "takes 2s"},
+		"waiting":    {func(o *Overview) { o.Nodes[0].Healthy, o.Nodes[0].Reason = false, "service durable waits" }, true, "service durable waits"},
+		"recovering": {func(o *Overview) { o.Nodes[0].Store.Recovering = 3 }, false, "3 of its replicas"},
 	} {
 		o := well()
 		c.spoil(&o)

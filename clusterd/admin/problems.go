@@ -10,8 +10,7 @@ import (
 )
 
 // This file derives the list of problems from an Overview. It is applied to the reports of all members
-// for status and the page, and to a node's own report for its metrics. It reads plain report fields
-// where it can, so that it also finds the problems of members that run an earlier release.
+// for status and the page, and to a node's own report for its metrics.
 
 // Problem describes a fault and its remedy.
 type Problem struct {
@@ -20,7 +19,6 @@ type Problem struct {
 	Remedy string `json:"remedy"`
 	Urgent bool   `json:"urgent"` // false if it resolves itself, or does no harm yet
 	// Code identifies the kind of problem, as in the metric pando_problems. Unlike Text, it is stable.
-	// It is empty in the responses of earlier releases.
 	Code string `json:"code"`
 }
 
@@ -91,16 +89,13 @@ func (o Overview) shardProblems() (all problemList) {
 	if n := missingCopies(o.Shards.Shards); n > 0 {
 		all.add(health.StoreReplicasMissing, "", fmt.Sprintf("%d replicas of shards are missing or catching up", n), rebuildRemedy)
 	}
-	if o.hasUnattributedLag() {
-		all.add(health.StoreReplicasBehind, "", "some replicas are far behind a primary that runs an earlier release", catchUpRemedy)
-	}
 	return all
 }
 
-// referenceStore returns the store of a full member that reports the replication factor, or a zero Store.
+// referenceStore returns the store of a full member that hosts shards, or a zero Store.
 func (o Overview) referenceStore() Store {
 	for _, n := range o.Nodes {
-		if n.hostsShards() && n.Store.Replicas > 0 && n.Status == member.Up.String() {
+		if n.hostsShards() && n.Status == member.Up.String() {
 			return *n.Store
 		}
 	}
@@ -119,13 +114,6 @@ func (o Overview) replicasBehind() map[string]int {
 		behind[n.Address] = max(behind[n.Address], cmp.Or(n.Store, &Store{}).Recovering)
 	}
 	return behind
-}
-
-// hasUnattributedLag reports whether a primary of an earlier release has a replica that is far behind.
-// Such a primary does not say which one.
-func (o Overview) hasUnattributedLag() bool {
-	const maxLagUnderLoad = 100 // log entries
-	return slices.ContainsFunc(o.Nodes, func(n Report) bool { return n.hostsShards() && n.Store.Replicas == 0 && n.Store.Lag > maxLagUnderLoad })
 }
 
 // ringProblems returns the problems with the redundancy of the ring.
@@ -156,7 +144,7 @@ func (r *Report) problems(o Overview) (all problemList) {
 	switch {
 	case r.Healthy:
 	case r.NoAdmin:
-		all.add(health.Unknown, r.Address, r.Reason, "its health is unknown: upgrade it, or start the admin service in its program")
+		all.add(health.Unknown, r.Address, r.Reason, "its health is unknown: start the admin service in its program")
 	case r.inTransition():
 		all.add(health.NodeInTransition, r.Address, r.Reason, r.unhealthyRemedy())
 	default:
@@ -182,8 +170,6 @@ func (r *Report) inTransition() bool {
 
 func (r *Report) storeProblems(o Overview) (all problemList) {
 	ring, store := cmp.Or(r.Ring, &Ring{}), cmp.Or(r.Store, &Store{})
-	earlierRelease := store.Replicas == 0 // it reports neither NearlyFull nor Findings
-	nearlyFull := store.NearlyFull || earlierRelease && store.Free < store.Used/9
 	var replace, repair, unused string
 	if !r.storesIntact() {
 		replace, repair = o.replacementRemedy(r.Address), o.failedStoreRemedy(r.Address)
@@ -203,11 +189,10 @@ func (r *Report) storeProblems(o Overview) (all problemList) {
 		{store.Fault != "" && !store.Unused && !store.Full, health.StoreFailing, "its store has failed: " + store.Fault, repair},
 		{store.Full && store.Fault == "", health.StoreFull, "its disk is full, so it accepts only deletions", spaceRemedy},
 		{store.Full && store.Fault != "", health.StoreFull, "its disk is full, and even deletions fail", "free disk space; the node then resumes automatically"},
-		{nearlyFull && !store.Full, health.StoreNearlyFull, fmt.Sprintf("its disk is nearly full: %d MB are free", store.Free>>20), spaceRemedy},
+		{store.NearlyFull && !store.Full, health.StoreNearlyFull, fmt.Sprintf("its disk is nearly full: %d MB are free", store.Free>>20), spaceRemedy},
 		{len(store.FailedShards) > 0, health.StoreReplicasFailed, fmt.Sprintf("it cannot read its replicas of %d shards", len(store.FailedShards)), replace},
 		{store.SlowWrites != "", health.StoreSlow, "a write to its disk takes " + store.SlowWrites, "check the disk; other nodes run its entities in the meantime"},
 		{store.MemoryFull, health.StoreMemoryFull, "it has reached its memory limit, so its shards cannot grow", "delete entities, add nodes, or raise durable.Config.MemoryLimit"},
-		{store.Undelivered > 0 && earlierRelease, health.SendsUndelivered, fmt.Sprintf(undeliveredText, store.Undelivered), undeliveredRemedy},
 	} {
 		if p.is {
 			all.add(p.condition, r.Address, p.text, p.remedy)

@@ -42,7 +42,7 @@ type (
 	relayedResponse struct {
 		Status int
 		Body   json.RawMessage
-		// NamesChecked confirms CheckNames, which earlier releases ignore.
+		// NamesChecked confirms CheckNames. Only nodes of release 510fe830 read it.
 		NamesChecked bool
 	}
 )
@@ -107,7 +107,7 @@ func (h *Handler) roundTrip(ctx context.Context, at string, request relayedReque
 	raw, err := actor.Ask[[]byte](ctx, to.With(question).Within(timeout))
 	switch {
 	case errors.Is(err, actor.ErrNoActor), errors.Is(err, actor.ErrNotExposed):
-		return a, noAdminError{refuse(http.StatusBadGateway, "%s has no admin service: its program does not start one, or uses an earlier release", at)}
+		return a, noAdminError{refuse(http.StatusBadGateway, "%s has no admin service: its program does not start one", at)}
 	case errors.Is(err, context.DeadlineExceeded) && !m.Reachable:
 		return a, refuse(http.StatusBadGateway, "%s is unreachable: its process has exited or is paused, or the network is partitioned", at)
 	case errors.Is(err, context.DeadlineExceeded):

@@ -211,7 +211,7 @@ func (o Overview) shardsHaveMajorityOn(intact map[string]Report) bool {
 			return false
 		}
 	}
-	return len(o.Shards.Shards) > 0 && !o.hasUnattributedLag()
+	return len(o.Shards.Shards) > 0
 }
 
 // ringRanges is the number of ranges in every ring.

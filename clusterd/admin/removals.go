@@ -97,11 +97,11 @@ func (l *removalLog) list(c Cluster, others []Removal) (all []Removal) {
 	return all
 }
 
-// earlierRemovals asks the oldest member that records removals, since it has seen the most.
+// earlierRemovals asks the oldest member that has replied, since it has seen the most.
 func (h *Handler) earlierRemovals(ctx context.Context, o Overview) []Removal {
 	var oldest Member
 	for _, n := range o.Nodes {
-		if m, _ := o.Cluster.member(n.Address); n.Release != "" && m.AgeRank > 0 && (oldest.AgeRank == 0 || m.AgeRank < oldest.AgeRank) {
+		if m, _ := o.Cluster.member(n.Address); n.Kinds != nil && m.AgeRank > 0 && (oldest.AgeRank == 0 || m.AgeRank < oldest.AgeRank) {
 			oldest = m
 		}
 	}

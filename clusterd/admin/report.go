@@ -36,8 +36,6 @@ type Report struct {
 	// OtherCluster describes a separate cluster of the same name, and what will happen.
 	OtherCluster string `json:"other_cluster,omitempty"`
 
-	// Earlier releases do not report the following fields.
-
 	Release string `json:"release,omitempty"` // version of Pando's module
 	Memory  Memory `json:"memory"`
 	// Database is set if the node stores typed entities in an external database. Kinds then counts only
@@ -83,7 +81,7 @@ type Store struct {
 	Undelivered int `json:"undelivered,omitempty"` // messages sent by durable entities that were never handled
 
 	NearlyFull   bool           `json:"nearly_full,omitempty"`
-	Replicas     int            `json:"replicas,omitempty"`      // replication factor; 0 on a proxy or an earlier release
+	Replicas     int            `json:"replicas,omitempty"`      // replication factor; 0 on a proxy
 	NodesMissing int            `json:"nodes_missing,omitempty"` // hosts that the cluster is short of Replicas
 	Behind       map[string]int `json:"behind,omitempty"`        // replicas that trail a primary on this node, by address
 }

@@ -67,7 +67,7 @@ func (h *Handler) awaitSafeToStop(ctx context.Context, address string, deadline 
 }
 
 // checkNamesOf makes a member look up the names that it needs to return, so that its next report is current.
-// If it cannot do that, as in an upgrade from an earlier release, this node's own failures count as its risks.
+// If it has no admin service, this node's own failures count as its risks.
 func (h *Handler) checkNamesOf(ctx context.Context, address string) (risks []string) {
 	if address == h.node.Self().Address {
 		h.monitor.names.run(ctx)
@@ -78,8 +78,8 @@ func (h *Handler) checkNamesOf(ctx context.Context, address string) (risks []str
 	if m, err := h.findMember(ctx, address); err != nil || !m.Reachable {
 		return nil // its own faults are no reason
 	}
-	response, err := h.roundTrip(ctx, address, relayedRequest{Method: http.MethodGet, Path: "/peers", CheckNames: true})
-	if response.NamesChecked || err != nil && !errors.As(err, new(noAdminError)) {
+	_, err := h.roundTrip(ctx, address, relayedRequest{Method: http.MethodGet, Path: "/peers", CheckNames: true})
+	if !errors.As(err, new(noAdminError)) {
 		return nil
 	}
 	h.monitor.names.run(ctx)

@@ -82,15 +82,14 @@ func (h *Handler) lacksShards() bool {
 	})
 }
 
-// shardsHost returns a member that keeps durable shards and has replied, or "". It prefers one that
-// counts replicas against the replication factor, which earlier releases do not.
-func shardsHost(nodes []Report) (address string) {
-	for _, n := range slices.Backward(nodes) {
-		if n.Database != nil || n.hostsShards() && (address == "" || n.Store.Replicas > 0) {
-			address = n.Address
+// shardsHost returns a member that keeps durable shards and has replied, or "".
+func shardsHost(nodes []Report) string {
+	for _, n := range nodes {
+		if n.Database != nil || n.hostsShards() {
+			return n.Address
 		}
 	}
-	return address
+	return ""
 }
 
 // clusterShards returns the durable shards as this node knows them if it is a host, and otherwise as a

@@ -117,7 +117,7 @@ func operateCommands() []command {
 		name: "drain", args: "ADDRESS", minArgs: 1, maxArgs: 1,
 		about: "copy a member's replicas to other nodes, and then make it leave",
 		details: "Use it to remove a machine permanently. The member serves while its shards and ring ranges are copied, and missing replicas are rebuilt without waiting for Rebuild. " +
-			"Progress goes to standard error. If no other node can take the replicas at the start, or an earlier release prevents the copying, it warns you to keep the directory and acts like leave. " +
+			"Progress goes to standard error. If no other node can take the replicas at the start, it warns you to keep the directory and acts like leave. " +
 			"Otherwise the directory can be deleted after exit status 0. After Ctrl-C the member keeps running, and takes replicas again unless you repeat the command within 90 s.",
 		flags: []cli.Flag{&cli.BoolFlag{Name: "no-leave", Usage: "only copy the replicas, and fail if that is impossible; then stop the node with its process manager within 90 s"}},
 		run:   drainMember,
@@ -138,7 +138,7 @@ func operateCommands() []command {
 	}, {
 		name:    "finalize",
 		about:   "finalize a rolling upgrade, after which nodes cannot roll back",
-		details: "Run it once all members run the new release. It enables the features that older releases do not support.",
+		details: "Run it once all members run the new release. It enables the features that the previous release does not support.",
 		run:     post("/finalize"),
 	}, {
 		name: "recover", oneNode: true,

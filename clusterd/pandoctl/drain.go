@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
@@ -48,11 +47,6 @@ func requestDrain(ctx context.Context, c *call) (p drain.Progress, err error) {
 	switch _, err = c.fetchJSON(ctx, http.MethodPost, "/drain", values, &p); {
 	case ctx.Err() != nil:
 		return p, fmt.Errorf("%w: %s keeps running, and takes replicas again in %v unless you repeat the command", errInterrupted, c.args[0], drain.Lifetime)
-	case isUnknownRoute(err):
-		p = drain.Progress{Done: true, KeepDirectory: true,
-			Text: c.args[0] + " can only leave; warning: its replicas are not copied first, so keep its directory: it or the queried node runs an earlier release"}
-		values.Set("dry-run", "true")
-		_, err = c.fetchJSON(ctx, http.MethodPost, "/leave", values, new(admin.Effect)) // checks the service, the token and the address
 	case err == nil && p.Text == "":
 		err = c.notAdminError("/drain")
 	}
@@ -81,14 +75,4 @@ func awaitDrain(ctx context.Context, c *call, last drain.Progress) error {
 		last = p
 	}
 	return nil
-}
-
-// isUnknownRoute reports whether the queried node, or the member to which it relayed, lacks a route. Released
-// members report that only by these texts.
-func isUnknownRoute(err error) bool {
-	if e, ok := errors.AsType[unexpectedStatusError](err); ok {
-		return e.status == http.StatusNotFound || e.status == http.StatusMethodNotAllowed
-	}
-	return err != nil && (strings.HasPrefix(err.Error(), "that node does not support this request") ||
-		strings.HasPrefix(err.Error(), "that node does not know this question"))
 }

@@ -302,29 +302,6 @@ func TestDrainCopiesRingRanges(t *testing.T) {
 	})
 }
 
-func TestDrainThroughAnEarlierReleaseLeaves(t *testing.T) {
-	run(t, func(c *terminal) {
-		i := c.Add()
-		h, err := admin.New(c.Node(i), admin.Config{Token: token})
-		if err != nil {
-			c.T.Fatal(err)
-		}
-		ln, err := c.network.Listen(c.Address(i))
-		if err != nil {
-			c.T.Fatal(err)
-		}
-		mux := http.NewServeMux()
-		mux.Handle("/", h)
-		mux.HandleFunc("/drain", http.NotFound)
-		server := &http.Server{Handler: mux}
-		defer server.Close()
-		go func() { _ = server.Serve(ln) }()
-		c.Settle()
-		c.want(0, "earlier release", "drain", "n3:1", "-admin", c.Address(i))
-		<-c.Node(3).Done()
-	})
-}
-
 func TestWaitingDrainDoesNotPreventRebuild(t *testing.T) {
 	quickRebuild := func(s store.Store) clusterd.Service {
 		return durable.Host(durable.Config{Store: &s.(*slowCopies).Memory, Shards: fleetShards})

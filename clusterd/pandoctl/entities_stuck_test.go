@@ -5,8 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"log/slog"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -90,7 +88,7 @@ func TestRemedyForOverdueWork(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		status := s.expect("status", 0, fmt.Sprintf(`n2:1: stored work .* 11m\ds: %d tasks, 1 timer -> run pandoctl stuck.*pandoctl cancel`, *failingTasks), "!secret|quota")
 		list := s.expect("stuck", 0, `REASON\n11m\ds +typed:bill +secret +timer reminder \(remind\) +n2:1 +retrying.*a bug\n.*429 quota.*exceeded`,
-			fmt.Sprintf("and %d more", *failingTasks-19), "!\x1b|earlier release")
+			fmt.Sprintf("and %d more", *failingTasks-19), "!\x1b")
 		if len(status) > 2<<10 || len(list) > 16<<10 {
 			c.T.Errorf("got %d bytes from status and %d from stuck, want at most 2 and 16 KiB", len(status), len(list))
 		}
@@ -101,16 +99,6 @@ func TestRemedyForOverdueWork(t *testing.T) {
 			c.T.Errorf("got %q and the health %v, want %q and no change", got, err, safety)
 		}
 
-		// Node 1 now acts like a release that omits overdue work from the responses that it merges.
-		ln, err := c.network.Listen("earlier:1")
-		if err != nil {
-			c.T.Fatal(err)
-		}
-		earlier := &http.Server{Handler: withoutOverdue(first.Handler)}
-		defer earlier.Close()
-		go func() { _ = earlier.Serve(ln) }() // until it is closed
-		s.expect("stuck -admin earlier:1", 0, "a bug")
-
 		repaired.Store(true)
 		time.Sleep(61 * time.Second)
 		s.expect("status", 0, `s: 1 timer -> `)
@@ -118,19 +106,5 @@ func TestRemedyForOverdueWork(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		s.expect("status", 0, "! -> ")
 		s.expect("stuck", 0, "no handler is stuck\nno work is overdue")
-		s.expect("stuck -admin earlier:1", 0, "earlier release", "!no work is overdue")
 	})
-}
-
-func withoutOverdue(h http.Handler) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		response := httptest.NewRecorder()
-		h.ServeHTTP(response, r)
-		body := response.Body.String()
-		if !r.URL.Query().Has("at") {
-			body = strings.ReplaceAll(body, `"overdue"`, `"unknown"`)
-		}
-		w.Header().Set("Content-Type", "application/json")
-		fmt.Fprint(w, body)
-	}
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/tls"
@@ -13,14 +12,11 @@ import (
 	"net/http"
 	"regexp"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/types/known/wrapperspb"
-
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
@@ -226,15 +222,6 @@ func diskFaults() []fault {
 		also:   func(d *drill) { d.expect("nodes", 1, `n3:1 [ \d]+its disk is full`) },
 		follow: fill(40),
 	}, {
-		name: "the conversion to rows waits for space",
-		inject: func(d *drill) {
-			fill(92)(d)
-			time.Sleep(3 * time.Second)
-			d.check(d.Node(1).FinalizeUpgrade(d.T.Context()))
-		},
-		condition: health.StoreConverting, exit: 1, text: "n1:1: it has converted 0 of 4 replicas", remedy: "free disk space",
-		follow: fill(40),
-	}, {
 		name: "a disk is slow", inject: delay(400 * time.Millisecond),
 		condition: health.StoreSlow, exit: 1, text: "n3:1: a write to its disk takes", remedy: "check the disk",
 		follow: delay(0),
@@ -306,16 +293,18 @@ func ringFaults() []fault {
 		inject:    func(d *drill) { d.machines[3].replicated.broken.Store(true); d.write() },
 		condition: health.ReplicatedStoreFailing, exit: 1, text: "n3:1: changes to replicated data are in memory only", remedy: "repair the disk",
 		follow: func(d *drill) { d.machines[3].replicated.broken.Store(false) },
-	}, {
-		name: "the ring needs finalization", setup: setup,
-		inject: func(d *drill) {
-			if err := drillTable.At(d.Node(1)).Drop(d.T.Context()); !errors.Is(err, errors.ErrUnsupported) {
-				d.T.Fatalf("got %v, want ErrUnsupported", err)
-			}
-		},
-		condition: health.NotFinalized, exit: 1, text: "calls to the ring were refused", remedy: "run pandoctl finalize",
-		follow: func(d *drill) { d.must("finalize") },
 	}}
+}
+
+// nextProtocol is the protocol version of a future release.
+const nextProtocol = member.Protocol + 1
+
+// nextFeature is a service of that release, which has refused a call that needs nextProtocol.
+type nextFeature struct{}
+
+func (nextFeature) Install(n *clusterd.Node) error {
+	health.Register(n.System(), func() []health.Finding { return health.Unfinalized("a new feature", nextProtocol, n.Finalized()) })
+	return nil
 }
 
 func configurationFaults() []fault {
@@ -328,53 +317,28 @@ func configurationFaults() []fault {
 	limitMemory := func(bytes int64) func(*drill) {
 		return func(d *drill) { d.memoryLimit = bytes; d.restart(3) }
 	}
-	var jobRan atomic.Bool
-	deploy := func(d *drill, h entity.Handler) {
-		d.configure = func(_ *drill, _ int, cfg *clusterd.Config) {
-			cfg.Services[0] = entity.Host(cfg.Services[0].(entity.Backend), h)
-		}
-		for node := 1; node <= 3; node++ {
-			d.expect("safe-to-stop -wait 1m "+d.Address(node), 0, "it is safe")
-			d.stop(node)
-			d.restart(node)
-			d.Settle()
-		}
-	}
 	return []fault{{
 		name: "a call needs finalization",
 		inject: func(d *drill) {
-			to := durable.Ref(d.Node(1), accounts, "other")
-			if _, err := durable.AskOnce[*wrapperspb.Int64Value](d.T.Context(), to, "key", wrapperspb.Int64(1)); !errors.Is(err, durable.ErrNotFinalized) {
-				d.T.Fatalf("got %v, want ErrNotFinalized", err)
+			d.configure = func(_ *drill, _ int, cfg *clusterd.Config) {
+				cfg.Harness.Protocol = nextProtocol
+				cfg.Services = append(cfg.Services, nextFeature{})
+			}
+			for node := 1; node <= 3; node++ {
+				if node > 1 {
+					d.expect("finalize", 1, "these members run the previous release: .*n3:1")
+				}
+				d.expect("safe-to-stop -wait 1m "+d.Address(node), 0, "it is safe")
+				d.stop(node)
+				d.restart(node)
+				d.Settle()
 			}
 		},
-		condition: health.NotFinalized, exit: 1, text: "protocol version 3 is not finalized", remedy: "run pandoctl finalize",
-		follow: func(d *drill) { d.must("finalize") },
-	}, {
-		name: "a typed call needs finalization",
-		inject: func(d *drill) {
-			deploy(d, blobHandler())
-			ctx, cancel := context.WithTimeout(d.T.Context(), 5*time.Second)
-			defer cancel()
-			if err := putBlob.Call(ctx, d.Node(1), "a", []byte("x")); err == nil {
-				d.T.Fatal("the call succeeded")
-			}
+		condition: health.NotFinalized, exit: 1, text: fmt.Sprintf("protocol version %d is not finalized", nextProtocol), remedy: "run pandoctl finalize",
+		follow: func(d *drill) {
+			d.expect("finalize", 0, "can no longer roll back")
+			d.expect("finalize", 0, "already finalized")
 		},
-		condition: health.NotFinalized, exit: 1, text: "calls to typed entities were refused", remedy: "run pandoctl finalize",
-		also:   func(d *drill) { d.expect("delete blob a", 1, "no stored state") },
-		follow: func(d *drill) { d.must("finalize") },
-	}, {
-		name: "a job needs finalization",
-		inject: func(d *drill) {
-			deploy(d, entity.Job("report", "* * * * *", "UTC", func(*entity.Attempt, time.Time) error { jobRan.Store(true); return nil }))
-		},
-		condition: health.NotFinalized, exit: 1, text: "jobs, such as report, wait until protocol version 3 is finalized", remedy: "run pandoctl finalize",
-		also: func(d *drill) {
-			if _, text := d.output("status"); strings.Contains(text, "refused") {
-				d.T.Errorf("no call was refused, but status says:\n%s", text)
-			}
-		},
-		follow: func(d *drill) { d.must("finalize"); time.Sleep(time.Minute); d.Eventually("the job runs", jobRan.Load) },
 	}, {
 		name: "the memory limit is reached", inject: limitMemory(1),
 		condition: health.StoreMemoryFull, exit: 1, text: "n3:1: it has reached its memory limit", remedy: "raise durable.Config.MemoryLimit",

@@ -98,14 +98,11 @@ func listEntities(ctx context.Context, c *call) error {
 	if !notTyped || listed.count > 0 || strings.HasPrefix(s.kind, "typed:") {
 		return storedErr
 	}
-	switch err := c.listRunning(ctx, listed); {
-	case refusedWith(err, http.StatusNotFound) && listed.count == 0:
+	err := c.listRunning(ctx, listed)
+	if refusedWith(err, http.StatusNotFound) && listed.count == 0 {
 		return storedErr // it names the kinds
-	case refusedWith(err, http.StatusBadRequest) && strings.HasPrefix(err.Error(), inspect.UnknownArgument):
-		return errors.Join(storedErr, fmt.Errorf("%s runs an earlier release, which cannot list in-memory entities", c.base))
-	default:
-		return err
 	}
+	return err
 }
 
 // listRunning prints what the responding hosts have, and then fails if any page has lacked a host.

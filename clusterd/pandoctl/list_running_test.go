@@ -123,24 +123,12 @@ func TestListNamesHostsThatAreNotIncluded(t *testing.T) {
 		for i := range 30 {
 			ids = append(ids, fmt.Sprint(i))
 		}
-		// These nodes answer as the releases do that have no GET /list, and that know only its other arguments.
-		for _, response := range []string{
-			`{"Status": 502, "Body": {"error": "that node does not support this request; it may run a different release"}}`,
-			`{"Status": 400, "Body": {"error": "unknown argument \"running\": this request accepts kind, prefix, after, limit, at"}}`,
-		} {
-			old := c.Node(c.Add())
-			_, err := actor.Spawn(old.System(), "pando.admin", actor.Func(func(c *actor.Context[[]byte], _ []byte) error {
-				c.Reply([]byte(response))
-				return nil
-			}))
-			must(c.T, err)
-			old.Expose("pando.admin")
-		}
+		c.Add() // it has no admin service
 		c.Settle()
 		c.start(rooms, started, ids...)
 		c.Kill(3)
 		c.prints("list room", 1, "\tn1:1\n", "\tn2:1\n", "incomplete: n3:1 is not included",
-			"incomplete: n4:1 is not included: .*different release", "incomplete: n5:1 is not included: it runs an earlier release", "!n[12]:1 is not")
+			"incomplete: n4:1 is not included: .*no admin service", "!n[12]:1 is not")
 	})
 }
 

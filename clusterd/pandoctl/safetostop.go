@@ -18,7 +18,7 @@ func safeToStopCommands() []command {
 		name: "safe-to-stop", args: "[ADDRESS]", maxArgs: 1,
 		about: "check that the cluster can do without a member (default: the queried node)",
 		details: "Exits with 0 if all other members are ready and hold an up-to-date majority of all replicas, and otherwise with 1. " +
-			"The check reserves nothing, so stop one node at a time. During an upgrade, connect to an upgraded node.",
+			"The check reserves nothing, so stop one node at a time.",
 		flags: []cli.Flag{&cli.DurationFlag{Name: "wait", Usage: "keep checking for up to this `duration`, such as 5m"}},
 		run:   safeToStop,
 	}}

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -66,8 +65,6 @@ type overview struct {
 	inspect.AbsentSeeds
 }
 
-// overview fetches the overview. A node of an earlier release misses some problems, so during an
-// upgrade they come from a healthy member that is already upgraded.
 func (c *client) overview(ctx context.Context) (o overview, err error) {
 	if _, err := c.fetchJSON(ctx, http.MethodGet, "/overview", nil, &o); err != nil {
 		return o, err
@@ -75,16 +72,6 @@ func (c *client) overview(ctx context.Context) (o overview, err error) {
 	if len(o.Nodes) == 0 { // a node always reports itself
 		return o, c.notAdminError("/overview")
 	}
-	own := memberAt(o.Cluster, o.Cluster.Node)
-	i := slices.IndexFunc(o.Nodes, func(n admin.Report) bool { return n.Healthy && memberAt(o.Cluster, n.Address).Protocol > own.Protocol })
-	if i < 0 {
-		return o, nil
-	}
-	var newer overview
-	if _, err := c.fetchJSON(ctx, http.MethodGet, "/overview", url.Values{"at": {o.Nodes[i].Address}}, &newer); err != nil {
-		return o, err
-	}
-	o.Problems, o.Cluster.Name, o.Cluster.Removed = newer.Problems, newer.Cluster.Name, newer.Cluster.Removed
 	return o, nil
 }
 

@@ -21,25 +21,23 @@ func TestEmptyCellsKeepColumnsAligned(t *testing.T) {
 	}
 }
 
-func TestStatusTakesProblemsFromAnUpgradedMember(t *testing.T) {
+func TestStatusPrintsEachProblemOnOneLine(t *testing.T) {
 	run(t, func(c *terminal) {
-		ln, err := c.network.Listen("old:1")
+		ln, err := c.network.Listen("mock:1")
 		if err != nil {
 			c.T.Fatal(err)
 		}
 		server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			o := admin.Overview{
-				Cluster: admin.Cluster{ID: "1", Node: "old:1", Members: []admin.Member{{Address: "old:1", Protocol: 2}, {Address: "new:1", Protocol: 3}}},
-				Nodes:   []admin.Report{{Address: "old:1", Healthy: true}, {Address: "new:1", Healthy: true}},
-			}
-			if r.FormValue("at") == "new:1" {
-				o.Problems = []admin.Problem{{Text: "two\nlines", Remedy: "repair it", Urgent: true}}
+				Cluster:  admin.Cluster{ID: "1", Node: "mock:1", Members: []admin.Member{{Address: "mock:1"}}},
+				Nodes:    []admin.Report{{Address: "mock:1", Healthy: true}},
+				Problems: []admin.Problem{{Text: "two\nlines", Remedy: "repair it", Urgent: true}},
 			}
 			_ = json.NewEncoder(w).Encode(o)
 		})}
 		go func() { _ = server.Serve(ln) }()
 		defer server.Close()
-		c.want(1, "two�lines -> repair it", "status", "-admin", "old:1")
+		c.want(1, "two�lines -> repair it", "status", "-admin", "mock:1")
 	})
 }
 

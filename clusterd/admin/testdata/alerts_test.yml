@@ -21,17 +21,15 @@ tests:
   - expr: *fired
     eval_time: 30m
     exp_samples: [{labels: '{alertname="PandoClusterAbsent",severity="critical"}', value: 1}]
-- name: full disks alert once per node in a mixed cluster
+- name: a full disk alerts once
   interval: 1m
   input_series:
-  - {series: 'pando_store_full{instance="old"}', values: 1x35}
-  - {series: 'pando_store_full{instance="new"}', values: 1x35}
-  - {series: 'pando_build_info{instance="new"}', values: 1x35}
-  - {series: 'pando_problems{instance="new",code="store_full",severity="critical"}', values: 1x35}
+  - {series: 'pando_store_full{instance="a"}', values: 1x35}
+  - {series: 'pando_problems{instance="a",code="store_full",severity="critical"}', values: 1x35}
   promql_expr_test:
   - expr: *fired
     eval_time: 30m
-    exp_samples: [{labels: '{alertname="PandoStoreFull",severity="critical"}', value: 2}]
+    exp_samples: [{labels: '{alertname="PandoStoreFull",severity="critical"}', value: 1}]
 - name: a node restarts within three minutes, and an unrelated target is down
   interval: 1m
   input_series:

@@ -80,7 +80,6 @@ var (
 	StoreFailing           = define("store_failing", Critical, time.Minute, "Reads or writes of the entity store fail.")
 	StoreFull              = define("store_full", Critical, time.Minute, "The disk of the entity store is full.")
 	StoreNearlyFull        = define("store_free_bytes", Warning, 5*time.Minute, "The disk of the entity store is nearly full.")
-	StoreConverting        = define("store_converting", Warning, time.Hour, "A node is still converting its replicas to a new storage format.")
 	StoreSlow              = define("store_slow_write", Critical, 5*time.Minute, "Writes to the disk of the entity store are unusually slow.")
 	StoreMemoryFull        = define("store_memory_full", Critical, 0, "A node has reached its memory limit, so its shards cannot grow.")
 	DatabaseUnavailable    = define("database_unavailable", Critical, time.Minute, "A node cannot use the database that stores its entities.")

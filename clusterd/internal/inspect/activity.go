@@ -13,9 +13,9 @@ type Activity struct {
 	Backlog
 	Busiest []Busy    `json:"busiest"`
 	Slowest []Slow    `json:"slowest"`
-	Methods []Method  `json:"methods"`           // sorted by kind and method
-	Overdue *Overdue  `json:"overdue,omitempty"` // nil from a node of an earlier release
-	Failing Overdue   `json:"failing"`           // work that has failed, but is not overdue yet
+	Methods []Method  `json:"methods"` // sorted by kind and method
+	Overdue Overdue   `json:"overdue"`
+	Failing Overdue   `json:"failing"` // work that has failed, but is not overdue yet
 	Missing []Missing `json:"missing,omitempty"`
 }
 
@@ -56,7 +56,7 @@ type Method struct {
 // Merge adds the activity of another node.
 func (a *Activity) Merge(other Activity) {
 	a.Backlog.Merge(other.Backlog)
-	a.Failing.Merge(&other.Failing)
+	a.Failing.Merge(other.Failing)
 	a.Busiest = rankOnce(a.Busiest, other.Busiest, func(high, low Busy) Busy {
 		rate := high.Rate + low.Rate
 		return Busy{high.Ref, rate, (high.Mean*high.Rate + low.Mean*low.Rate) / rate}

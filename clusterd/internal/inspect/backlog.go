@@ -60,7 +60,7 @@ type Stacks struct {
 	Stuck      []Handler `json:"stuck"`
 	StuckCount int       `json:"stuck_count"`
 	Abandoned  []Handler `json:"abandoned,omitempty"`
-	Overdue    *Overdue  `json:"overdue,omitempty"` // nil from a node of an earlier release
+	Overdue    Overdue   `json:"overdue"`
 	Missing    []Missing `json:"missing,omitempty"`
 }
 

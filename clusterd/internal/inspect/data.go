@@ -5,9 +5,6 @@ import "time"
 // MaxPurgeIDs bounds the entities of one POST /purge.
 const MaxPurgeIDs = 250
 
-// UnknownArgument begins the error with which a node of any release refuses an argument that it does not know.
-const UnknownArgument = "unknown argument"
-
 // IDs is the response to GET /list.
 type IDs struct {
 	IDs  []string `json:"ids"`

@@ -7,8 +7,6 @@ type Overdue struct {
 	Count int `json:"count"`
 	// Oldest is sorted, oldest first. It is empty in a response to a request without the token.
 	Oldest []Work `json:"oldest,omitempty"`
-	// EarlierNodes is the number of members whose release does not report overdue work.
-	EarlierNodes int `json:"earlier_nodes,omitempty"`
 }
 
 // Work is a timer, task, send or other stored work that is delayed. The entity of a send is its receiver.
@@ -41,12 +39,8 @@ func (o *Overdue) Add(seconds float64, describe func() Work) {
 	}
 }
 
-// Merge adds the work of another node, which is nil if that node does not report it.
-func (o *Overdue) Merge(other *Overdue) {
-	if other == nil {
-		o.EarlierNodes++
-		return
-	}
+// Merge adds the work of another node.
+func (o *Overdue) Merge(other Overdue) {
 	o.Count += other.Count
 	o.Oldest = rank(o.Oldest, other.Oldest...)
 }
