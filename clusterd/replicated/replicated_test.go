@@ -293,14 +293,12 @@ func TestErrors(t *testing.T) {
 	})
 }
 
-// TestMixedCluster: nodes without replicated data, such as those of the first release,
-// are left alone, and the others have it all the same.
+// TestMixedCluster: nodes without replicated data are left alone, and the others have it all the same.
 func TestMixedCluster(t *testing.T) {
 	mixed := func(i int) clusterd.Config {
 		cfg := hosts(i)
 		if i == 2 {
 			cfg.Services = nil
-			cfg.Harness.Protocol = 1
 		}
 		return cfg
 	}
@@ -311,7 +309,7 @@ func TestMixedCluster(t *testing.T) {
 			k.T.Errorf("got %q, want v", got)
 		}
 		if dead := k.Node(2).System().DeadLetters(); fmt.Sprint(dead) != fmt.Sprint(k.Node(3).System().DeadLetters()) {
-			k.T.Errorf("the old node has dead letters: %v", dead)
+			k.T.Errorf("the node without it has dead letters: %v", dead)
 		}
 	})
 }

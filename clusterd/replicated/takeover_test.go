@@ -461,7 +461,7 @@ func TestCounterTakeoverCountsNothingTwiceAfterNodeStops(t *testing.T) {
 	}
 }
 
-// TestPartUnknownToTheHistoryIsKept: after a redeployment from an earlier release, no member can tell a
+// TestPartUnknownToTheHistoryIsKept: if the history has lost the writer of a part, no member can tell a
 // store that returns with this part that it has been taken over.
 func TestPartUnknownToTheHistoryIsKept(t *testing.T) {
 	c := threeCounters(t)

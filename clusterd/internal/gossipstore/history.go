@@ -12,7 +12,7 @@ import (
 // distinguishes a key that was deleted from one that never arrived. It may understate what was seen, which
 // at worst brings a deleted key back. It must never overstate it, which would delete a live key.
 type history struct {
-	origin   uint64 // the UID of the member that bootstrapped the tables; 0 if its release kept no history
+	origin   uint64 // the UID of the member that bootstrapped the tables; 0 if they began without a history
 	seen     versionVector
 	newest   map[uint64]int64 // by current or recently removed member: its newest write that arrived here or at a peer
 	mergedAt int64            // when this node merged its store; 0 once all members have that data
@@ -65,7 +65,7 @@ func (h *history) trim() {
 	}
 }
 
-// infer derives a history for tables from a release that kept none.
+// infer derives a history for a store that has none.
 func (h *history) infer(tree *hashTree, lowWatermark int64) {
 	tree.all(func(e *Entry) {
 		if !e.Owned && e.Stamp.Time <= lowWatermark {

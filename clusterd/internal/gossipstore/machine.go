@@ -78,7 +78,6 @@ type View struct {
 	Number  uint64
 	Members []member.Node   // the members with tables, including this one; in the same order on all nodes
 	Stored  map[uint64]bool // by UID: the members that have a store and confirm writes to it
-	Legacy  bool            // some member runs a release that keeps no history
 }
 
 func (v *View) index(n member.Node) int { return slices.Index(v.Members, n) }

@@ -335,9 +335,6 @@ func (m *Machine) finishPull(p *pull) {
 	if !m.join.ready {
 		m.bootstrappedAt, m.marks.stable = p.first.BootstrappedAt, p.first.LowWatermark
 		m.purge(p.purged)
-		if p.first.History == nil {
-			m.history.infer(&m.tree, p.first.LowWatermark)
-		}
 		if s := m.join.stored; s != nil && s.merge {
 			m.mergeStore(s)
 		}

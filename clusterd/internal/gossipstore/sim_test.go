@@ -45,23 +45,22 @@ type world struct {
 }
 
 type proc struct {
-	w      *world
-	i      int
-	node   member.Node
-	m      *Machine
-	skew   time.Duration
-	side   int // who is on another side cannot be reached
-	off    bool
-	disk   disk
-	legacy bool // it drops the fields that earlier releases do not know
-	due    time.Duration
-	dead   map[string]Stamp  // by key: the newest tombstone that it had
-	count  map[string]int    // by key of the counters
-	waits  map[uint64]func() // what follows once a write has reached most, or a question
-	lost   int
-	wrote  map[string]string // by key of the counters: what it has written last, unless it was told of the loss
-	told   map[Name]*Entry   // what a watcher of all tables knows
-	stays  Name              // it must never hear that this one goes
+	w     *world
+	i     int
+	node  member.Node
+	m     *Machine
+	skew  time.Duration
+	side  int // who is on another side cannot be reached
+	off   bool
+	disk  disk
+	due   time.Duration
+	dead  map[string]Stamp  // by key: the newest tombstone that it had
+	count map[string]int    // by key of the counters
+	waits map[uint64]func() // what follows once a write has reached most, or a question
+	lost  int
+	wrote map[string]string // by key of the counters: what it has written last, unless it was told of the loss
+	told  map[Name]*Entry   // what a watcher of all tables knows
+	stays Name              // it must never hear that this one goes
 }
 
 type event struct {
@@ -282,7 +281,7 @@ func (w *world) send(from *proc, packet Packet) {
 			if to.node != packet.Peer || to.side != from.side || to.off {
 				continue
 			}
-			to.step(func(now time.Time) { _ = to.m.Receive(now, asSeenBy(from.legacy || to.legacy, packet.Message)) })
+			to.step(func(now time.Time) { _ = to.m.Receive(now, packet.Message) })
 		}
 	})
 }
@@ -346,9 +345,9 @@ func (w *world) membership() {
 	if slices.Equal(next.Members, w.view.Members) {
 		next = w.view
 	}
-	next.Stored, next.Legacy = map[uint64]bool{}, false
+	next.Stored = map[uint64]bool{}
 	for _, p := range w.procs {
-		next.Stored[p.node.UID], next.Legacy = w.disks && !p.legacy, next.Legacy || p.legacy
+		next.Stored[p.node.UID] = w.disks
 	}
 	w.view = next
 	w.dropGone()

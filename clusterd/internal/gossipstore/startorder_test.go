@@ -9,30 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
-	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
-
-// asSeenBy returns a packet without the fields that a legacy member neither sends nor reads.
-func asSeenBy(legacy bool, p *spreadpb.Packet) *spreadpb.Packet {
-	if !legacy {
-		return p
-	}
-	p = proto.CloneOf(p)
-	rows := p.GetPush().GetRows()
-	if a := p.GetPullReply(); a != nil {
-		a.History, a.Behind = nil, false
-		for _, part := range a.Parts {
-			rows = append(rows, part.Rows...)
-		}
-	}
-	for _, row := range rows {
-		row.AdmittedAt = 0
-	}
-	return p
-}
 
 // storedWorld returns a world whose processes have empty disks and do not run.
 func storedWorld(seed uint64, n int, off rules) *world {
@@ -203,8 +181,8 @@ func TestLateStoreSurvives(t *testing.T) {
 			late.off, late.node.UID = true, 0
 			w.run(w.now + 3*w.keep)
 		},
-		"legacy seed":  func(_ *world, seed, _ *proc) { seed.legacy = true },
-		"legacy store": func(_ *world, _, late *proc) { late.disk.checkpoint.History = nil },
+		"unknown origin":          func(_ *world, seed, _ *proc) { seed.m.history.origin = 0 },
+		"store without a history": func(_ *world, _, late *proc) { late.disk.checkpoint.History = nil },
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := storedWorld(1, 2, rules{})
@@ -228,7 +206,7 @@ func TestLateStoreSurvives(t *testing.T) {
 // a merged value, whichever node starts first, also if the stores have no history.
 func TestStaleStoreAfterDeletions(t *testing.T) {
 	for i := range 4 {
-		first, legacy := i%2, i >= 2
+		first, noHistory := i%2, i >= 2
 		w := storedWorld(1, 2, rules{})
 		fresh, stale := w.procs[0], w.procs[1]
 		w.boot(5*time.Second, fresh, stale)
@@ -245,12 +223,12 @@ func TestStaleStoreAfterDeletions(t *testing.T) {
 			w.run(w.now + 2*w.keep)
 			fresh.step(fresh.m.Tick) // it purges
 		}
-		if w.powerOff(); legacy {
+		if w.powerOff(); noHistory {
 			fresh.disk.checkpoint.History, stale.disk.checkpoint.History = nil, nil
 		}
 		w.boot(time.Second, w.procs[first])
 		if err := w.wantValues(map[string]string{"gone": "", "union": "b"}); err != nil {
-			t.Errorf("node %d first, legacy %t: %v", first, legacy, err)
+			t.Errorf("node %d first, no history %t: %v", first, noHistory, err)
 		}
 	}
 }

@@ -61,9 +61,7 @@ func (p *proc) restore() {
 	var save func()
 	save = func() {
 		if p.m == m && !p.off {
-			if p.disk.save(m); p.legacy && p.disk.checkpoint != nil {
-				p.disk.checkpoint.History, p.disk.checkpoint.MergedAt = nil, 0
-			}
+			p.disk.save(m)
 			if len(m.flush.writing) > 0 {
 				p.step(m.Stored)
 			}

@@ -158,15 +158,6 @@ func (m *Machine) admit(e Entry) bool {
 	if next == old {
 		return false
 	}
-	// Legacy members ignore admittedAt, and take so old an entry only as a new write. The margin is
-	// for members that have purged a little further than this node's peer.
-	if m.view.Legacy && m.purgedUpTo > 0 && next.createdAt().Time <= m.purgedUpTo+int64(m.cfg.GCGrace/10) {
-		next.Stamp = Stamp{e.admittedAt, m.cfg.Self.UID}
-		if next.Merged && !next.Deleted {
-			next.Value = m.generation(nil, next) + next.Payload()
-		}
-		next = m.resolve(old, next)
-	}
 	m.replace(old, next)
 	m.push.add(next)
 	return true

@@ -27,9 +27,8 @@ import (
 // nothing is sent to those without tables.
 const serviceName = "spread"
 
-// The values that members publish under serviceName. Legacy nodes ignore the value.
+// The values that members publish under serviceName.
 const (
-	legacyMember = "1" // a release that keeps no history and confirms no disk writes
 	memoryMember = "2"
 	storedMember = "3"
 )
@@ -290,7 +289,7 @@ func (t *Tables) ViewActive(v clusterd.ViewActive) {
 	self, view := member.Node{Address: sys.Address(), UID: sys.UID()}, gossipstore.View{Number: v.Number, Stored: map[uint64]bool{}}
 	t.incarnation.Store(self.UID)
 	for m, value := range t.Members(v) {
-		view.Stored[m.UID], view.Legacy = value == storedMember, view.Legacy || value == legacyMember
+		view.Stored[m.UID] = value == storedMember
 		view.Members = append(view.Members, m.Node)
 	}
 	t.Inbox.Put(func(now time.Time, m *gossipstore.Machine) {
