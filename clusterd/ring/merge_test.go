@@ -11,40 +11,86 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/ring"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
-// TestDeletionSparesLaterWrites has default settings and calls at Quorum. A deletion times out on a node
-// that has just been cut off, and items are added afterwards.
-func TestDeletionSparesLaterWrites(t *testing.T) {
-	stores := emptyStores(3)
-	defaults := func(i int) clusterd.Config {
+// withDefaults configures nodes that have a store and no other setting.
+func withDefaults(stores []*store.Memory) func(int) clusterd.Config {
+	return func(i int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Store: stores[i-1]})}}
 	}
-	run(t, 3, defaults, func(k kit) {
-		cart := carts.At(k.Node(1))
-		add := func(item string) {
-			if err := cart.Put(k.T.Context(), "a", wrapperspb.String(item)); err != nil {
-				k.T.Fatal(err)
-			}
-			time.Sleep(time.Second)
-		}
+}
+
+func (k kit) addToCart(item string) {
+	k.T.Helper()
+	if err := carts.At(k.Node(1)).Put(k.T.Context(), "a", wrapperspb.String(item)); err != nil {
+		k.T.Fatal(err)
+	}
+	time.Sleep(time.Second)
+}
+
+func (k kit) wantCart(want string) {
+	k.T.Helper()
+	if got, _, err := carts.At(k.Node(1)).Get(k.T.Context(), "a"); got.GetValue() != want || err != nil {
+		k.T.Errorf("got the cart %q, %v, want %q", got.GetValue(), err, want)
+	}
+}
+
+// addAfterUnseenDeletion lets a deletion time out on a node that has just been cut off, and then adds
+// items on another node. All calls use Quorum.
+func (k kit) addAfterUnseenDeletion(items ...string) {
+	k.T.Helper()
+	k.Split([]int{1, 2}, []int{3})
+	ctx, cancel := context.WithTimeout(k.T.Context(), time.Second)
+	defer cancel()
+	if err := carts.At(k.Node(3)).Delete(ctx, "a"); !errors.Is(err, ring.ErrUnknownOutcome) {
+		k.T.Fatalf("deletion: got %v, want ErrUnknownOutcome", err)
+	}
+	for _, item := range items {
+		k.addToCart(item)
+	}
+	k.HealAll()
+	time.Sleep(time.Minute)
+}
+
+func TestDeletionSparesLaterWrites(t *testing.T) {
+	run(t, 3, withDefaults(emptyStores(3)), func(k kit) {
 		k.put(1, "formed", "yes", ring.All)
-		add("old")
-		k.Split([]int{1, 2}, []int{3})
-		ctx, cancel := context.WithTimeout(k.T.Context(), time.Second)
-		defer cancel()
-		if err := carts.At(k.Node(3)).Delete(ctx, "a"); !errors.Is(err, ring.ErrUnknownOutcome) {
-			k.T.Fatalf("deletion: got %v, want ErrUnknownOutcome", err)
-		}
-		add("new1")
-		add("new2")
-		add("new3")
-		k.HealAll()
-		time.Sleep(time.Minute)
-		if got, _, err := cart.Get(k.T.Context(), "a"); got.GetValue() != "new1 new2 new3" || err != nil {
-			k.T.Errorf("got %q, %v, want the three later items", got.GetValue(), err)
-		}
+		k.addToCart("old")
+		k.addAfterUnseenDeletion("new1", "new2", "new3")
+		k.wantCart("new1 new2 new3")
 	})
+}
+
+// TestStoresOfOldFormat: values without write times are read, merged and deleted like any others.
+func TestStoresOfOldFormat(t *testing.T) {
+	stores := emptyStores(3)
+	run(t, 3, withDefaults(stores), func(k kit) {
+		k.put(1, "plain", "yes", ring.All)
+		k.addToCart("old")
+		k.Kill(1)
+		k.Kill(2)
+		k.Kill(3)
+	})
+	for _, s := range stores {
+		if err := ring.ToOldFormat(s); err != nil {
+			t.Fatal(err)
+		}
+	}
+	run(t, 3, withDefaults(stores), func(k kit) {
+		time.Sleep(time.Minute) // each run starts at the same virtual time
+		k.get(2, "plain", "yes", ring.All)
+		k.wantCart("old")
+		k.addToCart("more")
+		k.wantCart("more old")
+		k.addAfterUnseenDeletion("new")
+		k.wantCart("new")
+	})
+	for i, s := range stores {
+		if old, err := ring.HasOldFormat(s); old || err != nil {
+			t.Errorf("store %d still has the old format after writes: %v", i+1, err)
+		}
+	}
 }
 
 // TestMergeWithUnseenDeletion writes a cart on one side of a network partition before and after the
