@@ -59,17 +59,11 @@ type mutationSet struct {
 	rows  int
 }
 
-type mutationID struct {
-	table      string
-	primaryKey // with a clustering key only for legacy mutations, which have one row
-}
+type mutationID struct{ table, partition string }
 
 // add adds the mutation of one statement.
 func (set *mutationSet) add(m mutation) {
-	id := mutationID{m.table.id, primaryKey{partition: m.Partition}}
-	if m.legacy {
-		id.key, _ = m.onlyRow()
-	}
+	id := mutationID{m.table.id, m.Partition}
 	i, ok := set.index[id]
 	if !ok {
 		set.index[id], set.all, set.rows = len(set.all), append(set.all, m), set.rows+len(m.Rows)
@@ -90,16 +84,9 @@ func (set *mutationSet) add(m mutation) {
 // apply executes a batch, each change with its own values. It writes nothing until all changes are
 // validated and their memory is charged to whole.
 func (s *server) apply(ctx context.Context, whole *request, changes []*change, with []*request, unlogged bool) error {
-	legacy, err := s.writesLegacy(ctx, changes...)
-	if err != nil {
-		return err
-	}
 	set := mutationSet{index: map[mutationID]int{}}
 	for i, ch := range changes {
-		if legacy && ch.deletesRange() {
-			return native.Invalidf("deleting several rows in a batch is not supported by this server until the upgrade is finalized")
-		}
-		m, err := ch.mutation(with[i], legacy)
+		m, err := ch.mutation(with[i])
 		if err != nil {
 			return err
 		}

@@ -162,26 +162,18 @@ func TestConcurrentCreateTableLosesNoWrites(t *testing.T) {
 
 // TestDroppedRowsAreRemoved: a dropped table leaves nothing on the ring.
 func TestDroppedRowsAreRemoved(t *testing.T) {
-	scenario := func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created", "INSERT INTO shop.kv (k, v) VALUES (1, 'v')", "void")
-		s := k.servers[1]
-		old := s.schema.tables()[0]
 		expectAnswers(v, "DROP KEYSPACE shop", "dropped")
 		time.Sleep(2 * sweepInterval)
-		if s.finalized() {
-			if status, _ := ring.StatusOf(k.Node(1)); status.Entries != status.Ranges {
-				t.Errorf("got %d entries, want only a drop marker in each of %d ranges", status.Entries, status.Ranges)
-			}
-		} else if rows, _, err := s.store.page(k.T.Context(), old, tokenRange{after: -1 << 63, upTo: 1<<63 - 1}, 10, native.One); err != nil || len(rows) > 0 {
-			t.Errorf("%d rows are left, %v", len(rows), err)
+		if status, _ := ring.StatusOf(k.Node(1)); status.Entries != status.Ranges {
+			t.Errorf("got %d entries, want only a drop marker in each of %d ranges", status.Entries, status.Ranges)
 		}
 		for id := range droppedTables.At(k.Node(1)).All() {
 			t.Errorf("table %s is still to be emptied", id)
 		}
-	}
-	runScenario(t, 1, scenario)
-	runLegacy(t, 1, scenario)
+	})
 }
 
 // TestHalfDroppedTable: a node that ends in the middle of DROP TABLE leaves the table with its

@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"runtime"
 	"slices"
 	"time"
@@ -339,5 +340,15 @@ func timeUUID(since1970 int64) []byte {
 	binary.BigEndian.PutUint32(b, uint32(steps))
 	binary.BigEndian.PutUint16(b[4:], uint16(steps>>32))
 	binary.BigEndian.PutUint16(b[6:], uint16(steps>>48)&0x0FFF|0x1000)
+	return b
+}
+
+// keyLiteral returns the encoding of a literal in a table's primary key. Release 4e52676e encoded
+// the double NaN differently from drivers, and a table without the flag Finalized may have rows under
+// that key.
+func (t *table) keyLiteral(typ value.Type, b []byte) []byte {
+	if typ.Kind == value.Double.Kind && !t.stored.GetFinalized() && math.IsNaN(math.Float64frombits(binary.BigEndian.Uint64(b))) {
+		return binary.BigEndian.AppendUint64(nil, 0x7FF8000000000001)
+	}
 	return b
 }

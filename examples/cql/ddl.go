@@ -63,9 +63,6 @@ func createKeyspace(q *syntax.CreateKeyspace) ddl {
 			}
 			k.Replication[key] = v
 		}
-		if err := s.finalizeIfNew(ctx); err != nil {
-			return nil, err
-		}
 		return native.SchemaChange{Change: "CREATED", Keyspace: q.Name}, storeDefinition(ctx, s.schema, keyspaces.At(s.node), q.Name, k)
 	}
 }
@@ -124,7 +121,7 @@ func createTable(q *syntax.CreateTable, inUse string) ddl {
 			return nil, err
 		}
 		old, _ := tables.At(s.node).Get(n.Keyspace + "." + n.Table)
-		m.Generation, m.Keyspace, m.Finalized = old.GetGeneration(), k.Generation, s.finalized()
+		m.Generation, m.Keyspace, m.Finalized = old.GetGeneration(), k.Generation, true
 		return native.SchemaChange{Change: "CREATED", Keyspace: n.Keyspace, Table: n.Table},
 			storeDefinition(ctx, s.schema, tables.At(s.node), n.Keyspace+"."+n.Table, m)
 	}

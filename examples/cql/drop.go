@@ -8,7 +8,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/clusterd/ring/wide"
 	"github.com/pando-go/pando/examples/cql/cqlpb"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/cql/internal/syntax"
@@ -44,12 +43,8 @@ func (s *server) markForPurge(t *table) {
 	}
 }
 
-// dropRows has the replicas refuse and remove a generation that has ended. Until the upgrade is
-// finalized they cannot, and sweep deletes its rows.
+// dropRows has the replicas refuse and remove a generation that has ended.
 func (s *server) dropRows(ctx context.Context, t *table) error {
-	if !s.finalized() {
-		return nil
-	}
 	if err := s.store.drop(ctx, t); err != nil {
 		return err
 	}
@@ -108,36 +103,11 @@ func (s *server) sweep(ctx context.Context) {
 			if slices.ContainsFunc(s.schema.tables(), func(t *table) bool { return t.id == id }) {
 				continue // the DROP failed, or its node crashed
 			}
-			if err := s.purgeTable(ctx, id); err != nil {
+			if err := s.store.drop(ctx, &table{id: id}); err != nil {
 				s.log.Debug("rows of a dropped table are yet to be removed", "table", id, "error", err)
 				continue
 			}
-			_ = droppedTables.At(s.node).Delete(id) // an error: the next round finds it empty
+			_ = droppedTables.At(s.node).Delete(id) // after an error, the next round drops it again
 		}
-	}
-}
-
-// purgeTable removes the rows of a table that is not used any more.
-func (s *server) purgeTable(ctx context.Context, id string) error {
-	t := &table{id: id, columns: make([]column, 3)} // two value columns: deletes ignore timestamps
-	if s.finalized() {
-		return s.store.drop(ctx, t)
-	}
-	for in := (tokenRange{after: -1 << 63, upTo: 1<<63 - 1}); ; {
-		rows, next, err := s.store.page(ctx, t, in, deleteBatchSize, native.Quorum)
-		if err != nil {
-			return err
-		}
-		var all []mutation
-		for _, at := range rows {
-			all = append(all, rowMutation(t, at.primaryKey, &wide.Row{Deleted: new(int64)}, true))
-		}
-		if _, err := s.writeAll(ctx, all, native.Quorum); err != nil {
-			return err
-		}
-		if next == "" {
-			return nil
-		}
-		in.from = next
 	}
 }

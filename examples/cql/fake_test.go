@@ -56,11 +56,6 @@ func runScenario(t *testing.T, n int, f func(k *kit)) {
 	runConfigured(t, n, func(int, *clusterd.Config) {}, f)
 }
 
-// runLegacy runs a scenario in a cluster whose upgrade cannot be finalized.
-func runLegacy(t *testing.T, n int, f func(k *kit)) {
-	runConfigured(t, n, func(_ int, cfg *clusterd.Config) { cfg.Harness.Protocol = wideProtocol - 1 }, f)
-}
-
 // runConfigured is runScenario with a function that changes the configuration of each node.
 func runConfigured(t *testing.T, n int, change func(i int, cfg *clusterd.Config), f func(k *kit)) {
 	config := func(i int) clusterd.Config {

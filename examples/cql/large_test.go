@@ -137,7 +137,7 @@ func TestUnstartedWriteReturnsOverloaded(t *testing.T) {
 // TestPartialRangeDeleteReturnsWriteTimeout: a deletion that has removed some rows ends with WriteTimeout, whatever
 // keeps it from the others. Clients take the other errors to mean that nothing was written.
 func TestPartialRangeDeleteReturnsWriteTimeout(t *testing.T) {
-	runLegacy(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v, sound := k.connect(1), k.servers[1].store
 		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (p int, k text, PRIMARY KEY (p, k))", "created")
 		unavailable := &native.Error{Code: native.CodeUnavailable}
@@ -159,7 +159,7 @@ func TestPartialRangeDeleteReturnsWriteTimeout(t *testing.T) {
 				fmt.Fprintf(&rows, "INSERT INTO shop.t (p, k) VALUES (1, 'early%d');", i)
 			}
 			expectAnswers(v, "BEGIN BATCH "+rows.String()+"INSERT INTO shop.t (p, k) VALUES (1, 'late'); APPLY BATCH", "void")
-			k.servers[1].store = c.store
+			k.servers[1].store = noRangeTombstones{c.store}
 			if got := v.cql("DELETE FROM shop.t WHERE p = 1"); !strings.HasPrefix(got, c.want) {
 				t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 			}

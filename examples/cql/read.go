@@ -196,11 +196,11 @@ func (s *selection) run(ctx context.Context, srv *server, r *request) (native.Re
 	if s.table.rows != nil {
 		return s.runSystem(srv, r)
 	}
-	at, err := s.startPosition(srv, r)
+	at, err := s.startPosition(r)
 	if err != nil {
 		return nil, err
 	}
-	read, err := s.reader(srv, r, at.Sorted)
+	read, err := s.reader(srv, r)
 	if err != nil {
 		return nil, err
 	}
@@ -229,7 +229,7 @@ func (s *selection) run(ctx context.Context, srv *server, r *request) (native.Re
 	case s.count:
 		res.Rows = [][][]byte{{value.Encode(int64(count))}}
 	case at != nil:
-		at.Sorted = read.sorted
+		at.Sorted = true
 		res.PagingState, err = proto.Marshal(at)
 	}
 	return res, err
@@ -290,17 +290,16 @@ func (s *selection) add(res *native.Rows, records []record, r *request) error {
 }
 
 // startPosition returns where the page of a request begins.
-func (s *selection) startPosition(srv *server, r *request) (*cqlpb.Position, error) {
+func (s *selection) startPosition(r *request) (*cqlpb.Position, error) {
 	at := &cqlpb.Position{}
 	if len(r.PagingState) > 0 {
-		if err := proto.Unmarshal(r.PagingState, at); err != nil {
+		if err := proto.Unmarshal(r.PagingState, at); err != nil || !at.Sorted {
 			return nil, &native.Error{Code: native.CodeProtocol, Text: "Invalid value for the paging state"}
 		}
 		return at, nil
 	}
 	n, err := s.rowLimit(r)
 	at.Left = uint32(n)
-	at.Sorted = srv.finalized() // until then, a node of release 4e52676e may serve the next page
 	return at, err
 }
 
@@ -326,24 +325,21 @@ type reader struct {
 	*selection
 	store      store
 	request    *request
-	partitions []string
+	partitions []string // in the order of their values
 	keys       []string // nil: a range
 	span       rowRange
-	sorted     bool // partitions are in the order of their values
-	getMany    bool // the store can read several keys of a partition together
 }
 
-func (s *selection) reader(srv *server, r *request, sorted bool) (*reader, error) {
-	rd := &reader{selection: s, store: srv.store, request: r, sorted: sorted, getMany: srv.finalized()}
+func (s *selection) reader(srv *server, r *request) (*reader, error) {
+	rd := &reader{selection: s, store: srv.store, request: r}
 	var err error
 	if rd.partitions, err = s.where.partitions.keysIn(s.table, r, partitionKey); err != nil {
 		return nil, err
 	}
-	if typ := s.table.columns[0].typ; sorted {
-		slices.SortFunc(rd.partitions, func(a, b string) int {
-			return bytes.Compare(typ.AppendKey(nil, []byte(a)), typ.AppendKey(nil, []byte(b)))
-		})
-	}
+	typ := s.table.columns[0].typ
+	slices.SortFunc(rd.partitions, func(a, b string) int {
+		return bytes.Compare(typ.AppendKey(nil, []byte(a)), typ.AppendKey(nil, []byte(b)))
+	})
 	if rd.keys, err = s.where.keys.keysIn(s.table, r, clusteringKey); err != nil {
 		return nil, err
 	}
@@ -368,7 +364,7 @@ func (rd *reader) next(ctx context.Context, at *cqlpb.Position, want int) ([]rec
 		return rd.fromTable(ctx, at, want)
 	case rd.table.clustered && !rd.where.keys.given():
 		return rd.fromPartition(ctx, at, want)
-	case len(rd.keys) > 1 && rd.getMany:
+	case len(rd.keys) > 1:
 		return rd.byKeysOfPartition(ctx, at, want)
 	}
 	return rd.byKeys(ctx, at, want)

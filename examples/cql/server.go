@@ -86,8 +86,7 @@ type server struct {
 	log            *slog.Logger
 	lastTimestamp  atomic.Int64 // timestamp that was given to a write, in µs
 	lastUUIDTime   atomic.Int64 // see uuidTime
-	legacyWarning  sync.Once
-	cancelRequests func() // ends all requests under way
+	cancelRequests func()       // ends all requests under way
 
 	mu      sync.Mutex
 	clients map[*client]struct{}

@@ -26,12 +26,11 @@ type storedRow struct {
 // mutation changes one partition atomically.
 type mutation struct {
 	ring.Mutation
-	table  *table
-	legacy bool // it is written as release 4e52676e does: see writeLegacy
+	table *table
 }
 
-func rowMutation(t *table, at primaryKey, r *wide.Row, legacy bool) mutation {
-	return mutation{ring.Mutation{Partition: at.partition, Rows: map[string]*wide.Row{at.key: r}}, t, legacy}
+func rowMutation(t *table, at primaryKey, r *wide.Row) mutation {
+	return mutation{ring.Mutation{Partition: at.partition, Rows: map[string]*wide.Row{at.key: r}}, t}
 }
 
 // keyBytes is the size of all keys in the mutation.
@@ -83,15 +82,13 @@ type ringStore struct {
 	schema *schema
 }
 
-// table returns the ring's table. Its options apply to legacy writes and to what those have stored.
+// table returns the ring's table. Its options apply only to the rows that release 4e52676e, or a cluster
+// below protocol version 3, has stored with Put.
 func (r ringStore) table(t *table) ring.TableAt[*wide.Row] {
-	if t.writesWholeRows() {
-		return ring.NewTable(t.id, ring.Expiry(row.Expiry)).At(r.node)
-	}
 	return ring.NewTable(t.id, ring.Merge(mergeRows), ring.Expiry(row.Expiry)).At(r.node)
 }
 
-// mergeRows also drops expired values, so each write to a row frees their space.
+// mergeRows also drops expired values.
 func mergeRows(a, b *wide.Row) *wide.Row { return wide.Compact(wide.Merge(a, b), time.Now()) }
 
 // levels has the ring's level for each of Cassandra's.
@@ -126,9 +123,6 @@ func (r ringStore) call(ctx context.Context, t *table, l native.Level, late nati
 
 func (r ringStore) write(ctx context.Context, m mutation, l native.Level) error {
 	return r.call(ctx, m.table, l, native.CodeWriteTimeout, func(to ring.TableAt[*wide.Row], level ring.Level) error {
-		if m.legacy {
-			return writeLegacy(ctx, to, m, level)
-		}
 		return ring.Apply(ctx, to, m.Mutation, level)
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 )
 
@@ -29,12 +30,22 @@ func (s slowWrites) write(ctx context.Context, m mutation, l native.Level) error
 	return s.store.write(ctx, m, l)
 }
 
+// noRangeTombstones refuses range deletions, as a partition with too many range tombstones does.
+type noRangeTombstones struct{ store }
+
+func (s noRangeTombstones) write(ctx context.Context, m mutation, l native.Level) error {
+	if len(m.Deletions) > 0 {
+		return ring.ErrTooLarge
+	}
+	return s.store.write(ctx, m, l)
+}
+
 // TestRepeatedRangeDeletionEnds: a deletion with a timestamp goes on where it has timed out.
 func TestRepeatedRangeDeletionEnds(t *testing.T) {
-	runLegacy(t, 1, func(k *kit) {
+	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
 		fillPartition(v, deleteBatchSize+10)
-		k.servers[1].store = slowWrites{k.servers[1].store}
+		k.servers[1].store = noRangeTombstones{slowWrites{k.servers[1].store}}
 		const remove, count = "DELETE FROM shop.t USING TIMESTAMP 5 WHERE p = 1", "SELECT COUNT(*) FROM shop.t"
 		if got := v.cql(remove); !strings.HasPrefix(got, "error 1100") {
 			t.Errorf("got %s, want WriteTimeout", got)

@@ -231,14 +231,15 @@ const gcGrace = 10 * 24 * time.Hour
 // several value columns, programs may rely on a deleted row staying deleted. Tombstones for a part of
 // a partition cannot stay forever, because their number is limited.
 func (ch *change) keepUntil(now time.Time) int64 {
-	if ch.deletesRow && !ch.table.writesWholeRows() && ch.from.value == nil && ch.to.value == nil {
+	valueColumns := len(ch.table.columns) - ch.table.keyColumns()
+	if ch.deletesRow && valueColumns > 1 && ch.from.value == nil && ch.to.value == nil {
 		return math.MaxInt64
 	}
 	return now.Add(gcGrace).Unix()
 }
 
 // mutation evaluates the change with the values of a request.
-func (ch *change) mutation(r *request, legacy bool) (m mutation, err error) {
+func (ch *change) mutation(r *request) (m mutation, err error) {
 	var at primaryKey
 	if at.partition, err = partitionOf(ch.table, &ch.partition, r); err != nil {
 		return m, err
@@ -260,19 +261,19 @@ func (ch *change) mutation(r *request, legacy bool) (m mutation, err error) {
 	case ch.deletesRange():
 		in, err := rowRangeOf(ch.table, at.partition, ch.from, ch.to, r)
 		deletion := ring.Deletion{From: in.from, To: in.to, Written: written, KeepUntil: keepUntil}
-		return mutation{ring.Mutation{Partition: at.partition, Rows: map[string]*wide.Row{}, Deletions: []ring.Deletion{deletion}}, ch.table, legacy}, err
+		return mutation{ring.Mutation{Partition: at.partition, Rows: map[string]*wide.Row{}, Deletions: []ring.Deletion{deletion}}, ch.table}, err
 	case ch.deletesRow:
-		return rowMutation(ch.table, at, &wide.Row{Deleted: &written, KeepUntil: keepUntil}, legacy), nil
+		return rowMutation(ch.table, at, &wide.Row{Deleted: &written, KeepUntil: keepUntil}), nil
 	}
-	changed, err := ch.row(r, written, legacy && ch.table.writesWholeRows())
+	changed, err := ch.row(r, written)
 	if err == nil && slices.ContainsFunc(changed.Cells, (*wide.Cell).GetDeleted) {
 		changed.KeepUntil = keepUntil
 	}
-	return rowMutation(ch.table, at, changed, legacy), err
+	return rowMutation(ch.table, at, changed), err
 }
 
-// row returns the cells that a change writes. replaces means that they will replace the stored row.
-func (ch *change) row(r *request, written int64, replaces bool) (*wide.Row, error) {
+// row returns the cells that a change writes.
+func (ch *change) row(r *request, written int64) (*wide.Row, error) {
 	ttl, err := ch.ttlSeconds(r)
 	if err != nil {
 		return nil, err
@@ -282,7 +283,7 @@ func (ch *change) row(r *request, written int64, replaces bool) (*wide.Row, erro
 		expires = r.now.Unix() + int64(ttl)
 	}
 	all := &wide.Row{}
-	if ch.rowMarker || replaces {
+	if ch.rowMarker {
 		all.Cells = append(all.Cells, &wide.Cell{Column: row.Marker, Written: written, Expires: expires, Ttl: ttl})
 	}
 	for _, c := range ch.cells {
@@ -290,8 +291,6 @@ func (ch *change) row(r *request, written int64, replaces bool) (*wide.Row, erro
 		switch to := (&wide.Cell{Column: uint32(c.column) + 1, Written: written}); {
 		case err != nil:
 			return nil, err
-		case v.Unset && replaces: // the write would erase the stored value
-			return nil, native.Invalidf("%s has no value: in a table with one value column a row is written as a whole; use null to remove the existing value", ch.table.columns[c.column].name)
 		case v.Unset:
 		case v.Bytes == nil:
 			to.Deleted = true
@@ -306,16 +305,9 @@ func (ch *change) row(r *request, written int64, replaces bool) (*wide.Row, erro
 }
 
 func (ch *change) run(ctx context.Context, s *server, r *request) (native.Response, error) {
-	legacy, err := s.writesLegacy(ctx, ch)
+	m, err := ch.mutation(r)
 	if err != nil {
 		return nil, err
-	}
-	m, err := ch.mutation(r, legacy)
-	if err != nil {
-		return nil, err
-	}
-	if legacy && ch.deletesRange() {
-		return native.Void{}, s.deleteRowByRow(ctx, m, r.Level)
 	}
 	err = s.store.write(ctx, m, r.Level)
 	if ch.deletesRange() && errors.Is(err, ring.ErrTooLarge) {
@@ -347,7 +339,7 @@ func (s *server) deleteRowByRow(ctx context.Context, m mutation, level native.Le
 			if d.KeepUntil != 0 && at.row.Deleted != nil && at.row.GetDeleted() >= d.Written {
 				continue // else each retry would time out on the same rows
 			}
-			all = append(all, rowMutation(m.table, at.primaryKey, tombstone, m.legacy))
+			all = append(all, rowMutation(m.table, at.primaryKey, tombstone))
 		}
 		if _, err := s.writeAll(ctx, all, level); !first && !mayHaveApplied(err) {
 			return partialWriteError(level, err)

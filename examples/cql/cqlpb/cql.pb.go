@@ -21,146 +21,6 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Row is what was written to a row of a table.
-//
-// Deprecated: The server uses Row of clusterd/ring/wide, which has the same encoding.
-type Row struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Cells         []*Cell                `protobuf:"bytes,1,rep,name=cells,proto3" json:"cells,omitempty"`              // sorted by column; column 0 is the row marker
-	Deleted       *int64                 `protobuf:"zigzag64,2,opt,name=deleted,proto3,oneof" json:"deleted,omitempty"` // row tombstone, in microseconds: it deletes cells written up to then
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Row) Reset() {
-	*x = Row{}
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[0]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Row) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Row) ProtoMessage() {}
-
-func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[0]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Row.ProtoReflect.Descriptor instead.
-func (*Row) Descriptor() ([]byte, []int) {
-	return file_pando_examples_cql_cql_proto_rawDescGZIP(), []int{0}
-}
-
-func (x *Row) GetCells() []*Cell {
-	if x != nil {
-		return x.Cells
-	}
-	return nil
-}
-
-func (x *Row) GetDeleted() int64 {
-	if x != nil && x.Deleted != nil {
-		return *x.Deleted
-	}
-	return 0
-}
-
-// Deprecated: The server uses Cell of clusterd/ring/wide, which has the same encoding.
-type Cell struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Column        uint32                 `protobuf:"varint,1,opt,name=column,proto3" json:"column,omitempty"`     // position in Table.columns, from 1
-	Written       int64                  `protobuf:"zigzag64,2,opt,name=written,proto3" json:"written,omitempty"` // microseconds since 1970, as clients give them
-	Value         []byte                 `protobuf:"bytes,3,opt,name=value,proto3" json:"value,omitempty"`        // as the protocol encodes it
-	Deleted       bool                   `protobuf:"varint,4,opt,name=deleted,proto3" json:"deleted,omitempty"`
-	Expires       int64                  `protobuf:"varint,5,opt,name=expires,proto3" json:"expires,omitempty"` // seconds since 1970; 0 = never
-	Ttl           uint32                 `protobuf:"varint,6,opt,name=ttl,proto3" json:"ttl,omitempty"`         // seconds, as asked for
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Cell) Reset() {
-	*x = Cell{}
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[1]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Cell) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Cell) ProtoMessage() {}
-
-func (x *Cell) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[1]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Cell.ProtoReflect.Descriptor instead.
-func (*Cell) Descriptor() ([]byte, []int) {
-	return file_pando_examples_cql_cql_proto_rawDescGZIP(), []int{1}
-}
-
-func (x *Cell) GetColumn() uint32 {
-	if x != nil {
-		return x.Column
-	}
-	return 0
-}
-
-func (x *Cell) GetWritten() int64 {
-	if x != nil {
-		return x.Written
-	}
-	return 0
-}
-
-func (x *Cell) GetValue() []byte {
-	if x != nil {
-		return x.Value
-	}
-	return nil
-}
-
-func (x *Cell) GetDeleted() bool {
-	if x != nil {
-		return x.Deleted
-	}
-	return false
-}
-
-func (x *Cell) GetExpires() int64 {
-	if x != nil {
-		return x.Expires
-	}
-	return 0
-}
-
-func (x *Cell) GetTtl() uint32 {
-	if x != nil {
-		return x.Ttl
-	}
-	return 0
-}
-
 type Keyspace struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Generation    uint32                 `protobuf:"varint,1,opt,name=generation,proto3" json:"generation,omitempty"` // grows with each DROP
@@ -173,7 +33,7 @@ type Keyspace struct {
 
 func (x *Keyspace) Reset() {
 	*x = Keyspace{}
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[2]
+	mi := &file_pando_examples_cql_cql_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -185,7 +45,7 @@ func (x *Keyspace) String() string {
 func (*Keyspace) ProtoMessage() {}
 
 func (x *Keyspace) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[2]
+	mi := &file_pando_examples_cql_cql_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -198,7 +58,7 @@ func (x *Keyspace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Keyspace.ProtoReflect.Descriptor instead.
 func (*Keyspace) Descriptor() ([]byte, []int) {
-	return file_pando_examples_cql_cql_proto_rawDescGZIP(), []int{2}
+	return file_pando_examples_cql_cql_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *Keyspace) GetGeneration() uint32 {
@@ -239,7 +99,7 @@ type Table struct {
 	Descending    bool                   `protobuf:"varint,6,opt,name=descending,proto3" json:"descending,omitempty"` // its order
 	Ttl           uint32                 `protobuf:"varint,7,opt,name=ttl,proto3" json:"ttl,omitempty"`               // default TTL in seconds
 	Comment       string                 `protobuf:"bytes,8,opt,name=comment,proto3" json:"comment,omitempty"`
-	Finalized     bool                   `protobuf:"varint,9,opt,name=finalized,proto3" json:"finalized,omitempty"`                                                                     // it was created after protocol version 3 was finalized
+	Finalized     bool                   `protobuf:"varint,9,opt,name=finalized,proto3" json:"finalized,omitempty"`                                                                     // set in every new table; without it, the literal NaN is another key than the NaN of drivers
 	Tuning        map[string][]byte      `protobuf:"bytes,10,rep,name=tuning,proto3" json:"tuning,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // options that have no effect, as the protocol encodes their values
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -247,7 +107,7 @@ type Table struct {
 
 func (x *Table) Reset() {
 	*x = Table{}
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[3]
+	mi := &file_pando_examples_cql_cql_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -259,7 +119,7 @@ func (x *Table) String() string {
 func (*Table) ProtoMessage() {}
 
 func (x *Table) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[3]
+	mi := &file_pando_examples_cql_cql_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -272,7 +132,7 @@ func (x *Table) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Table.ProtoReflect.Descriptor instead.
 func (*Table) Descriptor() ([]byte, []int) {
-	return file_pando_examples_cql_cql_proto_rawDescGZIP(), []int{3}
+	return file_pando_examples_cql_cql_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *Table) GetGeneration() uint32 {
@@ -355,7 +215,7 @@ type Column struct {
 
 func (x *Column) Reset() {
 	*x = Column{}
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[4]
+	mi := &file_pando_examples_cql_cql_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -367,7 +227,7 @@ func (x *Column) String() string {
 func (*Column) ProtoMessage() {}
 
 func (x *Column) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[4]
+	mi := &file_pando_examples_cql_cql_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -380,7 +240,7 @@ func (x *Column) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Column.ProtoReflect.Descriptor instead.
 func (*Column) Descriptor() ([]byte, []int) {
-	return file_pando_examples_cql_cql_proto_rawDescGZIP(), []int{4}
+	return file_pando_examples_cql_cql_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Column) GetName() string {
@@ -405,14 +265,14 @@ type Position struct {
 	Begun         bool                   `protobuf:"varint,3,opt,name=begun,proto3" json:"begun,omitempty"`
 	Cursor        []byte                 `protobuf:"bytes,4,opt,name=cursor,proto3" json:"cursor,omitempty"`  // the ring's cursor, in a table scan
 	Left          uint32                 `protobuf:"varint,5,opt,name=left,proto3" json:"left,omitempty"`     // rows left of LIMIT; 0 = no limit
-	Sorted        bool                   `protobuf:"varint,6,opt,name=sorted,proto3" json:"sorted,omitempty"` // source counts partitions in the order of their values, not as the statement lists them
+	Sorted        bool                   `protobuf:"varint,6,opt,name=sorted,proto3" json:"sorted,omitempty"` // always set: source counts partitions in the order of their values
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Position) Reset() {
 	*x = Position{}
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[5]
+	mi := &file_pando_examples_cql_cql_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -424,7 +284,7 @@ func (x *Position) String() string {
 func (*Position) ProtoMessage() {}
 
 func (x *Position) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_examples_cql_cql_proto_msgTypes[5]
+	mi := &file_pando_examples_cql_cql_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -437,7 +297,7 @@ func (x *Position) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Position.ProtoReflect.Descriptor instead.
 func (*Position) Descriptor() ([]byte, []int) {
-	return file_pando_examples_cql_cql_proto_rawDescGZIP(), []int{5}
+	return file_pando_examples_cql_cql_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Position) GetSource() uint32 {
@@ -486,19 +346,7 @@ var File_pando_examples_cql_cql_proto protoreflect.FileDescriptor
 
 const file_pando_examples_cql_cql_proto_rawDesc = "" +
 	"\n" +
-	"\x1cpando/examples/cql/cql.proto\x12\x12pando.examples.cql\"`\n" +
-	"\x03Row\x12.\n" +
-	"\x05cells\x18\x01 \x03(\v2\x18.pando.examples.cql.CellR\x05cells\x12\x1d\n" +
-	"\adeleted\x18\x02 \x01(\x12H\x00R\adeleted\x88\x01\x01B\n" +
-	"\n" +
-	"\b_deleted\"\x94\x01\n" +
-	"\x04Cell\x12\x16\n" +
-	"\x06column\x18\x01 \x01(\rR\x06column\x12\x18\n" +
-	"\awritten\x18\x02 \x01(\x12R\awritten\x12\x14\n" +
-	"\x05value\x18\x03 \x01(\fR\x05value\x12\x18\n" +
-	"\adeleted\x18\x04 \x01(\bR\adeleted\x12\x18\n" +
-	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x10\n" +
-	"\x03ttl\x18\x06 \x01(\rR\x03ttl\"\xf1\x01\n" +
+	"\x1cpando/examples/cql/cql.proto\x12\x12pando.examples.cql\"\xf1\x01\n" +
 	"\bKeyspace\x12\x1e\n" +
 	"\n" +
 	"generation\x18\x01 \x01(\rR\n" +
@@ -551,27 +399,24 @@ func file_pando_examples_cql_cql_proto_rawDescGZIP() []byte {
 	return file_pando_examples_cql_cql_proto_rawDescData
 }
 
-var file_pando_examples_cql_cql_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
+var file_pando_examples_cql_cql_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_pando_examples_cql_cql_proto_goTypes = []any{
-	(*Row)(nil),      // 0: pando.examples.cql.Row
-	(*Cell)(nil),     // 1: pando.examples.cql.Cell
-	(*Keyspace)(nil), // 2: pando.examples.cql.Keyspace
-	(*Table)(nil),    // 3: pando.examples.cql.Table
-	(*Column)(nil),   // 4: pando.examples.cql.Column
-	(*Position)(nil), // 5: pando.examples.cql.Position
-	nil,              // 6: pando.examples.cql.Keyspace.ReplicationEntry
-	nil,              // 7: pando.examples.cql.Table.TuningEntry
+	(*Keyspace)(nil), // 0: pando.examples.cql.Keyspace
+	(*Table)(nil),    // 1: pando.examples.cql.Table
+	(*Column)(nil),   // 2: pando.examples.cql.Column
+	(*Position)(nil), // 3: pando.examples.cql.Position
+	nil,              // 4: pando.examples.cql.Keyspace.ReplicationEntry
+	nil,              // 5: pando.examples.cql.Table.TuningEntry
 }
 var file_pando_examples_cql_cql_proto_depIdxs = []int32{
-	1, // 0: pando.examples.cql.Row.cells:type_name -> pando.examples.cql.Cell
-	6, // 1: pando.examples.cql.Keyspace.replication:type_name -> pando.examples.cql.Keyspace.ReplicationEntry
-	4, // 2: pando.examples.cql.Table.columns:type_name -> pando.examples.cql.Column
-	7, // 3: pando.examples.cql.Table.tuning:type_name -> pando.examples.cql.Table.TuningEntry
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	4, // 0: pando.examples.cql.Keyspace.replication:type_name -> pando.examples.cql.Keyspace.ReplicationEntry
+	2, // 1: pando.examples.cql.Table.columns:type_name -> pando.examples.cql.Column
+	5, // 2: pando.examples.cql.Table.tuning:type_name -> pando.examples.cql.Table.TuningEntry
+	3, // [3:3] is the sub-list for method output_type
+	3, // [3:3] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for extension type_name
+	3, // [3:3] is the sub-list for extension extendee
+	0, // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_pando_examples_cql_cql_proto_init() }
@@ -579,14 +424,13 @@ func file_pando_examples_cql_cql_proto_init() {
 	if File_pando_examples_cql_cql_proto != nil {
 		return
 	}
-	file_pando_examples_cql_cql_proto_msgTypes[0].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_examples_cql_cql_proto_rawDesc), len(file_pando_examples_cql_cql_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   8,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

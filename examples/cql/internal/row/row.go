@@ -3,7 +3,6 @@ package row
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
@@ -45,16 +44,4 @@ func Expiry(r *wide.Row) time.Time {
 		return time.Time{}
 	}
 	return time.Unix(last, 0)
-}
-
-// Written returns the newest timestamp in a row.
-func Written(r *wide.Row) int64 {
-	newest := int64(math.MinInt64)
-	if r.Deleted != nil {
-		newest = *r.Deleted
-	}
-	for _, c := range r.Cells {
-		newest = max(newest, c.Written)
-	}
-	return newest
 }
