@@ -23,7 +23,7 @@ func TestRead(t *testing.T) {
 		"a b\n\n":             {"a b"},
 		"\ufeff\r\na b\r\n\t": {"a b"},
 		"a b\u00a0\n":         {"a b"},
-		"a b \n":              {"a b", "a b "},
+		"a b \n":              {"a b"},
 		"#a\n":                {"#a"},
 		" \n":                 {" "},
 		"":                    nil,
@@ -43,13 +43,13 @@ func TestRead(t *testing.T) {
 }
 
 func TestReadUsers(t *testing.T) {
-	users, err := ReadUsers(write(t, "ada:one \n  \n bob : t:wo\n  # eve:old\ncy:three\ncy :four\ndee: \n"))
+	users, err := ReadUsers(write(t, "ada:one \n  \n bob : t:wo\n  # eve:old\ndee: \n"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for login, want := range map[string]bool{
-		"ada/one": true, "ada/one ": true, "bob/t:wo": true, " bob / t:wo": true, "cy/three": true, "cy /four": true,
-		"cy/four": false, "# eve/old": false, "  # eve/old": false, "dee/": false,
+		"ada/one": true, "ada/one ": false, "bob/t:wo": true, " bob / t:wo": false,
+		"# eve/old": false, "  # eve/old": false, "dee/": false,
 	} {
 		name, given, _ := strings.Cut(login, "/")
 		if password, ok := users[name]; (ok && Matches(password, []byte(given))) != want {
