@@ -15,8 +15,6 @@ var _ drain.Service = (*Driver)(nil)
 // drainState is this node's request that the coordinator move its replicas to other hosts.
 type drainState struct {
 	until time.Time
-	// ignored is set if the newest plan came from a release that does not know drains.
-	ignored bool
 }
 
 // DrainFor implements drain.Service.
@@ -56,8 +54,6 @@ func (dr *Driver) drainObstacle() string {
 	switch {
 	case dr.status.Fault != nil:
 		return "its store is not in use"
-	case dr.drain.ignored:
-		return "the node that places them runs an earlier release"
 	case len(dr.membership.Hosts) > 1 && !slices.ContainsFunc(dr.membership.Hosts, func(h planner.Host) bool { return h.ID != dr.self && !h.Standby }):
 		return "no other node can be their primary"
 	}

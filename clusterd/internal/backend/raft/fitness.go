@@ -32,13 +32,12 @@ func (dr *Driver) applyFitness(now time.Time) {
 
 	// A leaving host waits for the planned primaries, so this node must not refuse a plan that names it.
 	leaving := slices.ContainsFunc(c.Hosts, func(h planner.Host) bool { return h.Leaving })
-	coordinator, _ := c.Coordinator()
 	stance := dr.cfg.Fitness.Stance(dr.memberOf(dr.self), candidates)
 	// After a quick restart, the other leaders go by what this node announced last.
 	departing := dr.leaving.requested && len(candidates) > 0
 	dr.input(now, multiraft.Reluctance{
 		Decline: stance == fitness.Wait && !leaving || departing,
-		Yield:   stance == fitness.Yield && (!leaving || coordinator.KnowsFitness),
+		Yield:   stance == fitness.Yield,
 		Leave:   departing && !c.shutdown,
 	})
 }

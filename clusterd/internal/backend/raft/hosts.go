@@ -9,7 +9,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // A store keeps its id across restarts, while its member gets a new UID and perhaps a new address. Each host
@@ -23,9 +22,7 @@ type membership struct {
 	present map[string]bool      // their addresses
 	foreign map[member.Node]bool // members whose stores belong to another cluster
 
-	shutdown  bool   // the whole cluster is stopping
-	protocol  uint32 // the newest protocol version that all members speak
-	finalized uint32 // the finalized protocol version
+	shutdown bool // the whole cluster is stopping
 }
 
 func newMembership() membership {
@@ -37,7 +34,6 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 	c := &dr.membership
 	if dr.status.Fault == layout.ErrForeignStore { // mark the new UID after a rejoin too, or this node might become the coordinator
 		c.foreign[member.Node{Address: dr.address, UID: dr.sys.UID()}] = true
-		dr.nextRouteBroadcast = now.Add(routeBroadcastInterval) // a joiner of the first release panics if it receives this before its view
 	}
 	known := map[member.Node]bool{}
 	for _, m := range c.members {
@@ -57,7 +53,6 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 			continue
 		}
 		h := planner.Host{ID: id, Node: m.Node, Zone: m.Info.Zone, Leaving: m.Status == member.Leaving, Standby: isStandby(m), UpNumber: m.UpNumber, Version: m.Info.Version}
-		h.Recovers, h.KnowsFitness = m.Info.Protocol > 1, m.Info.Protocol >= typed.Protocol4
 		h.Existing, h.KeepMajority = hasSetting(m, existingKey), hasSetting(m, keepMajorityKey)
 		h.LeaveTime = max(dr.cfg.Timing.Leave, m.Info.Leaving-member.RoundLeaving(1)) // it was rounded up by at most one step
 		c.Hosts = append(c.Hosts, h)
@@ -71,7 +66,7 @@ func (dr *Driver) handleView(now time.Time, v viewChanged) {
 		dr.planner.Discard()
 	}
 	dr.storeProtocol(v.Finalized)
-	c.shutdown, c.protocol, c.finalized = v.Shutdown, v.Protocol, v.Finalized
+	c.shutdown = v.Shutdown
 	dr.upgrading.Store(entities.VersionsDiffer(v.Members, func(m clusterd.Member) bool { return isHost(m) && !isStandby(m) }))
 	dr.routes.SetAddresses(c.addresses())
 	for shard := range dr.locals {

@@ -14,7 +14,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/identity"
 	"github.com/pando-go/pando/clusterd/internal/seedlist"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
@@ -188,9 +187,6 @@ func (dr *Driver) newIdentity() *layout.Identity {
 		ch.Nodes = append(ch.Nodes, h.ID)
 	}
 	slices.Sort(ch.Nodes)
-	if cfg.Typed != nil {
-		ch.Protocol = typed.Protocol // the minimum: see finalizeNewStore
-	}
 	return ch
 }
 
@@ -210,8 +206,6 @@ func (dr *Driver) acceptIdentity(now time.Time, from member.Node, ch *layout.Ide
 	held, offered := summarize(f.identity), summarize(ch)
 	switch {
 	case f.writing || ch.GetId() == 0 || !dr.cfg.Host:
-		return
-	case dr.cfg.Existing && !offered.Committed: // from a coordinator of an earlier release
 		return
 	case held.ConflictsWith(offered):
 		dr.becomeForeign(from)

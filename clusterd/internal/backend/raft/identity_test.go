@@ -97,15 +97,3 @@ func TestHeldIdentityIsGivenUp(t *testing.T) {
 		}
 	}
 }
-
-// A coordinator of an earlier release proposes a store although a host has Existing.
-func TestExistingAcceptsOnlyACommittedIdentity(t *testing.T) {
-	for _, open := range []bool{false, true} {
-		dr := newManualDriver(t, new(store.Memory))
-		dr.cfg.Existing, dr.bootstrap.identity = true, nil
-		dr.acceptIdentity(time.Now(), member.Node{Address: "b:1"}, &layout.Identity{Id: 2, Shards: 1, Open: open})
-		if got := dr.bootstrap.writing; got != open {
-			t.Errorf("an identity with Open %t is written: %t", open, got)
-		}
-	}
-}

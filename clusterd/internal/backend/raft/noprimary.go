@@ -24,14 +24,21 @@ func (dr *Driver) warnNoPrimary(now time.Time) {
 	}
 }
 
-// awaitPrimaries completes the node's startup once all shards have primaries, or after a timeout. It must not
-// wait forever: the missing replicas may be lost, or on a node that is started only when this one is ready.
+// awaitPrimaries completes the node's startup once all shards have primaries and its replicas are converted, or
+// after a timeout. It must not wait forever: the missing replicas may be lost, or on a node that is started
+// only when this one is ready.
 func (dr *Driver) awaitPrimaries(now time.Time) {
 	if dr.startupDone.Load() {
 		return
 	}
 	if dr.startupDeadline.IsZero() || dr.bootstrap.tooFewHosts {
-		dr.startupDeadline = now.Add(max(routes.NoPrimaryGrace, 5*dr.cfg.Timing.LeaseFor)) // time for two elections
+		dr.extendStartup(now)
 	}
-	dr.startupDone.Store(dr.routes.CountWithoutPrimary(now, dr.membership.IDs()) == 0 || now.After(dr.startupDeadline))
+	serving := len(dr.conversion.pending) == 0 && dr.routes.CountWithoutPrimary(now, dr.membership.IDs()) == 0
+	dr.startupDone.Store(serving || now.After(dr.startupDeadline))
+}
+
+// extendStartup restarts the timeout of awaitPrimaries, which allows for two elections.
+func (dr *Driver) extendStartup(now time.Time) {
+	dr.startupDeadline = now.Add(max(routes.NoPrimaryGrace, 5*dr.cfg.Timing.LeaseFor))
 }

@@ -20,7 +20,7 @@ var errCheckpointsBehind = errors.New("the disk cannot keep up with the writes")
 type overlays struct {
 	bytes []int // by shard; 0 while it is held
 	total atomic.Int64
-	// held has the shards that cannot write a checkpoint, because of a snapshot or their conversion. They have
+	// held has the shards that cannot write a checkpoint, because of a snapshot. They have
 	// their own bound, because the other would stop all shards for the length of a backup.
 	held      map[uint32]bool
 	heldBytes []int // by shard; 0 unless it is held

@@ -52,7 +52,7 @@ func (dr *Driver) broadcastPlan(now time.Time, plan multiraft.Plan) {
 		chunks = append(chunks, nil)
 	}
 	for _, chunk := range chunks {
-		out := &durablepb.Plan{Number: plan.Number, Order: plan.View, KnowsDrains: true}
+		out := &durablepb.Plan{Number: plan.Number, Order: plan.View, KnowsDrains: true} // nodes of 510fe830 require the flag
 		for _, r := range chunk {
 			out.Rows = append(out.Rows, &durablepb.PlanRow{Shard: r.Shard, Members: r.Members, Primary: r.Primary})
 		}
@@ -90,7 +90,6 @@ func (dr *Driver) handlePlan(now time.Time, view uint64, in *durablepb.Plan) {
 		}
 	}
 	dr.seenView, dr.seenOrder = view, out.View
-	dr.drain.ignored = !in.GetKnowsDrains()
 	for _, r := range out.Shards {
 		if int(r.Shard) < len(dr.locals) {
 			dr.locals[r.Shard].planned = r.Members

@@ -38,10 +38,8 @@ func (dr *Driver) checkRecovery(now time.Time) {
 	}
 	left := dr.machine.Recovering()
 	var hosts multiraft.Hosts
-	for _, h := range dr.membership.Hosts {
-		if h.Recovers && left > 0 {
-			hosts.IDs = append(hosts.IDs, h.ID)
-		}
+	if left > 0 {
+		hosts.IDs = dr.membership.IDs()
 	}
 	dr.input(now, hosts)
 	dr.setStatus(func(s *Status) { s.Recovering = left })

@@ -98,7 +98,7 @@ func (dr *Driver) broadcastRoutes(list []multiraft.Route) {
 	for _, r := range list {
 		out.Rows = append(out.Rows, &durablepb.Row{
 			Shard: r.Shard, Epoch: r.Epoch, Index: r.Index, Replicas: r.Replicas, Learners: r.Learners,
-			Primary: cmp.Or(r.Primary, dr.self), Vacant: r.Primary == 0, // a planner of the first release mistakes 0 for a store
+			Primary: cmp.Or(r.Primary, dr.self), Vacant: r.Primary == 0,
 		})
 	}
 	for _, m := range dr.membership.members {

@@ -17,7 +17,7 @@ const maxSnapshotAge = 24 * time.Hour
 var (
 	errSnapshotExpired     = fmt.Errorf("the backup or transfer has not finished within %v: %w", maxSnapshotAge, context.DeadlineExceeded)
 	errSnapshotFillsDisk   = fmt.Errorf("%w for the writes made during the backup or transfer", store.ErrFull)
-	errSnapshotFillsMemory = fmt.Errorf("%w: the writes made during the backup or transfer take %d MiB of memory; try again under less load, or use Pebble", rows.ErrClosed, maxHeldBytes>>20)
+	errSnapshotFillsMemory = fmt.Errorf("%w: the writes made during the backup or transfer take %d MiB of memory; try again under less load", rows.ErrClosed, maxHeldBytes>>20)
 )
 
 // rowSnapshots tracks the snapshots of a node's replicas. The loop owns it.

@@ -25,7 +25,6 @@ type Node interface {
 	Drained(service string)
 	MayAct() bool
 	View() clusterd.View
-	FinalizeUpgrade(context.Context) error
 }
 
 var (
@@ -61,9 +60,8 @@ type clusterNode struct {
 	node *clusterd.Node
 }
 
-func (n clusterNode) FinalizeUpgrade(ctx context.Context) error { return n.node.FinalizeUpgrade(ctx) }
-func (n clusterNode) MayAct() bool                              { return n.node.MayAct() }
-func (n clusterNode) View() clusterd.View                       { return n.node.View() }
+func (n clusterNode) MayAct() bool        { return n.node.MayAct() }
+func (n clusterNode) View() clusterd.View { return n.node.View() }
 
 // ViewActive queues a view for the loop. The first view starts the driver.
 func (dr *Driver) ViewActive(v clusterd.ViewActive) {

@@ -37,9 +37,10 @@ func (st *State) useRows(t *totals) {
 // InRows reports whether the state belongs to a replica that is stored as rows.
 func (st *State) InRows() bool { return st.inRows }
 
-// Import adds the contents of a full state to a result of [NewInRows] that is not shared yet.
-func (st *State) Import(full *State) {
-	in := full.Freeze().Message()
+// Import adds the contents of a full state to a result of [NewInRows] that is not shared yet. It gives
+// the listed kinds their [RenamedKind].
+func (st *State) Import(full *State, renamed []string) {
+	in := renameKinds(full.Freeze().Message(), renamed)
 	for _, k := range in.Kinds {
 		_ = st.PutAll(k) // a state has only entities of its own shard
 	}

@@ -33,13 +33,13 @@ type Packet struct {
 	PlanView         uint64                 `protobuf:"varint,6,opt,name=plan_view,json=planView,proto3" json:"plan_view,omitempty"` // the newest plan that the sender has heard of
 	PlanNumber       uint64                 `protobuf:"varint,7,opt,name=plan_number,json=planNumber,proto3" json:"plan_number,omitempty"`
 	Full             bool                   `protobuf:"varint,8,opt,name=full,proto3" json:"full,omitempty"`                                                 // the sender's disk has space only for votes and deletions
-	SupportsRecovery bool                   `protobuf:"varint,9,opt,name=supports_recovery,json=supportsRecovery,proto3" json:"supports_recovery,omitempty"` // the sender answers a Recovery; earlier releases do not
+	SupportsRecovery bool                   `protobuf:"varint,9,opt,name=supports_recovery,json=supportsRecovery,proto3" json:"supports_recovery,omitempty"` // always set, because nodes of 510fe830 require it
 	Unwritable       bool                   `protobuf:"varint,10,opt,name=unwritable,proto3" json:"unwritable,omitempty"`                                    // the sender's disk accepts no writes
 	Standby          bool                   `protobuf:"varint,11,opt,name=standby,proto3" json:"standby,omitempty"`                                          // the sender is never a primary
 	Critical         bool                   `protobuf:"varint,12,opt,name=critical,proto3" json:"critical,omitempty"`                                        // the sender's disk is full, and half of its reserve is used too
 	Express          bool                   `protobuf:"varint,13,opt,name=express,proto3" json:"express,omitempty"`                                          // it may overtake others, and has only from, to and one Beat, one Echo or votes
 	MemoryFull       bool                   `protobuf:"varint,14,opt,name=memory_full,json=memoryFull,proto3" json:"memory_full,omitempty"`                  // the sender has reached its memory limit
-	Reluctant        bool                   `protobuf:"varint,15,opt,name=reluctant,proto3" json:"reluctant,omitempty"`                                      // standby is set only for earlier releases: the sender is a primary of last resort
+	Reluctant        bool                   `protobuf:"varint,15,opt,name=reluctant,proto3" json:"reluctant,omitempty"`                                      // the sender is a primary of last resort; this overrides standby
 	Spare            uint64                 `protobuf:"varint,60,opt,name=spare,proto3" json:"spare,omitempty"`                                              // the bytes that the sender's disk has for catching up; 0 if unknown
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
@@ -348,8 +348,6 @@ type Item struct {
 	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
 	Group         uint64                 `protobuf:"varint,2,opt,name=group,proto3" json:"group,omitempty"` // the group's identity: another group's messages are refused
 	Raft          []byte                 `protobuf:"bytes,3,opt,name=raft,proto3" json:"raft,omitempty"`    // a message of the Raft library
-	Part          *Part                  `protobuf:"bytes,4,opt,name=part,proto3" json:"part,omitempty"`
-	Got           *Got                   `protobuf:"bytes,5,opt,name=got,proto3" json:"got,omitempty"`
 	Gone          *Gone                  `protobuf:"bytes,6,opt,name=gone,proto3" json:"gone,omitempty"`
 	Ask           *Ask                   `protobuf:"bytes,7,opt,name=ask,proto3" json:"ask,omitempty"`
 	Recovery      *Recovery              `protobuf:"bytes,8,opt,name=recovery,proto3" json:"recovery,omitempty"`
@@ -412,20 +410,6 @@ func (x *Item) GetRaft() []byte {
 	return nil
 }
 
-func (x *Item) GetPart() *Part {
-	if x != nil {
-		return x.Part
-	}
-	return nil
-}
-
-func (x *Item) GetGot() *Got {
-	if x != nil {
-		return x.Got
-	}
-	return nil
-}
-
 func (x *Item) GetGone() *Gone {
 	if x != nil {
 		return x.Gone
@@ -475,184 +459,6 @@ func (x *Item) GetStreamAck() *StreamAck {
 	return nil
 }
 
-// Part is a piece of a snapshot.
-type Part struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`   // of the leader that sends it
-	Index         uint64                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"` // of the last entry in the snapshot
-	IndexTerm     uint64                 `protobuf:"varint,3,opt,name=index_term,json=indexTerm,proto3" json:"index_term,omitempty"`
-	Voters        []uint64               `protobuf:"varint,4,rep,packed,name=voters,proto3" json:"voters,omitempty"`
-	Learners      []uint64               `protobuf:"varint,5,rep,packed,name=learners,proto3" json:"learners,omitempty"`
-	Offset        uint64                 `protobuf:"varint,6,opt,name=offset,proto3" json:"offset,omitempty"`
-	Size          uint64                 `protobuf:"varint,7,opt,name=size,proto3" json:"size,omitempty"` // of the whole snapshot
-	Data          []byte                 `protobuf:"bytes,8,opt,name=data,proto3" json:"data,omitempty"`
-	Source        uint64                 `protobuf:"varint,9,opt,name=source,proto3" json:"source,omitempty"` // names these bytes: the sender may have others for this index later
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Part) Reset() {
-	*x = Part{}
-	mi := &file_pando_groups_groups_proto_msgTypes[4]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Part) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Part) ProtoMessage() {}
-
-func (x *Part) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[4]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Part.ProtoReflect.Descriptor instead.
-func (*Part) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{4}
-}
-
-func (x *Part) GetTerm() uint64 {
-	if x != nil {
-		return x.Term
-	}
-	return 0
-}
-
-func (x *Part) GetIndex() uint64 {
-	if x != nil {
-		return x.Index
-	}
-	return 0
-}
-
-func (x *Part) GetIndexTerm() uint64 {
-	if x != nil {
-		return x.IndexTerm
-	}
-	return 0
-}
-
-func (x *Part) GetVoters() []uint64 {
-	if x != nil {
-		return x.Voters
-	}
-	return nil
-}
-
-func (x *Part) GetLearners() []uint64 {
-	if x != nil {
-		return x.Learners
-	}
-	return nil
-}
-
-func (x *Part) GetOffset() uint64 {
-	if x != nil {
-		return x.Offset
-	}
-	return 0
-}
-
-func (x *Part) GetSize() uint64 {
-	if x != nil {
-		return x.Size
-	}
-	return 0
-}
-
-func (x *Part) GetData() []byte {
-	if x != nil {
-		return x.Data
-	}
-	return nil
-}
-
-func (x *Part) GetSource() uint64 {
-	if x != nil {
-		return x.Source
-	}
-	return 0
-}
-
-// Got acknowledges the parts of a snapshot that are durable at the receiver.
-type Got struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
-	Index         uint64                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
-	Offset        uint64                 `protobuf:"varint,3,opt,name=offset,proto3" json:"offset,omitempty"` // all before it
-	Again         bool                   `protobuf:"varint,4,opt,name=again,proto3" json:"again,omitempty"`   // resend from offset: the last part was out of sequence
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Got) Reset() {
-	*x = Got{}
-	mi := &file_pando_groups_groups_proto_msgTypes[5]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Got) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Got) ProtoMessage() {}
-
-func (x *Got) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[5]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Got.ProtoReflect.Descriptor instead.
-func (*Got) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{5}
-}
-
-func (x *Got) GetTerm() uint64 {
-	if x != nil {
-		return x.Term
-	}
-	return 0
-}
-
-func (x *Got) GetIndex() uint64 {
-	if x != nil {
-		return x.Index
-	}
-	return 0
-}
-
-func (x *Got) GetOffset() uint64 {
-	if x != nil {
-		return x.Offset
-	}
-	return 0
-}
-
-func (x *Got) GetAgain() bool {
-	if x != nil {
-		return x.Again
-	}
-	return false
-}
-
 // Stream is a message from the sender of a shard on rows: an offer, a part or the end.
 type Stream struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -670,7 +476,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_pando_groups_groups_proto_msgTypes[6]
+	mi := &file_pando_groups_groups_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -682,7 +488,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[6]
+	mi := &file_pando_groups_groups_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -695,7 +501,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{6}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Stream) GetTerm() uint64 {
@@ -768,7 +574,7 @@ type Offer struct {
 
 func (x *Offer) Reset() {
 	*x = Offer{}
-	mi := &file_pando_groups_groups_proto_msgTypes[7]
+	mi := &file_pando_groups_groups_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -780,7 +586,7 @@ func (x *Offer) String() string {
 func (*Offer) ProtoMessage() {}
 
 func (x *Offer) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[7]
+	mi := &file_pando_groups_groups_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -793,7 +599,7 @@ func (x *Offer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Offer.ProtoReflect.Descriptor instead.
 func (*Offer) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{7}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Offer) GetIndex() uint64 {
@@ -844,7 +650,7 @@ type StreamAck struct {
 
 func (x *StreamAck) Reset() {
 	*x = StreamAck{}
-	mi := &file_pando_groups_groups_proto_msgTypes[8]
+	mi := &file_pando_groups_groups_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -856,7 +662,7 @@ func (x *StreamAck) String() string {
 func (*StreamAck) ProtoMessage() {}
 
 func (x *StreamAck) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[8]
+	mi := &file_pando_groups_groups_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -869,7 +675,7 @@ func (x *StreamAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamAck.ProtoReflect.Descriptor instead.
 func (*StreamAck) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{8}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *StreamAck) GetTerm() uint64 {
@@ -910,7 +716,7 @@ type ShrinkRequest struct {
 
 func (x *ShrinkRequest) Reset() {
 	*x = ShrinkRequest{}
-	mi := &file_pando_groups_groups_proto_msgTypes[9]
+	mi := &file_pando_groups_groups_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -922,7 +728,7 @@ func (x *ShrinkRequest) String() string {
 func (*ShrinkRequest) ProtoMessage() {}
 
 func (x *ShrinkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[9]
+	mi := &file_pando_groups_groups_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -935,7 +741,7 @@ func (x *ShrinkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ShrinkRequest.ProtoReflect.Descriptor instead.
 func (*ShrinkRequest) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{9}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ShrinkRequest) GetMaxSize() uint64 {
@@ -956,7 +762,7 @@ type Gone struct {
 
 func (x *Gone) Reset() {
 	*x = Gone{}
-	mi := &file_pando_groups_groups_proto_msgTypes[10]
+	mi := &file_pando_groups_groups_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -968,7 +774,7 @@ func (x *Gone) String() string {
 func (*Gone) ProtoMessage() {}
 
 func (x *Gone) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[10]
+	mi := &file_pando_groups_groups_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -981,7 +787,7 @@ func (x *Gone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gone.ProtoReflect.Descriptor instead.
 func (*Gone) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{10}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Gone) GetTerm() uint64 {
@@ -1001,7 +807,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_pando_groups_groups_proto_msgTypes[11]
+	mi := &file_pando_groups_groups_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1013,7 +819,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[11]
+	mi := &file_pando_groups_groups_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1026,7 +832,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{11}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Ask) GetTerm() uint64 {
@@ -1049,7 +855,7 @@ type Recovery struct {
 
 func (x *Recovery) Reset() {
 	*x = Recovery{}
-	mi := &file_pando_groups_groups_proto_msgTypes[12]
+	mi := &file_pando_groups_groups_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1061,7 +867,7 @@ func (x *Recovery) String() string {
 func (*Recovery) ProtoMessage() {}
 
 func (x *Recovery) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[12]
+	mi := &file_pando_groups_groups_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1074,7 +880,7 @@ func (x *Recovery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recovery.ProtoReflect.Descriptor instead.
 func (*Recovery) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{12}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Recovery) GetBoot() uint64 {
@@ -1124,7 +930,7 @@ type RecoveryReply struct {
 
 func (x *RecoveryReply) Reset() {
 	*x = RecoveryReply{}
-	mi := &file_pando_groups_groups_proto_msgTypes[13]
+	mi := &file_pando_groups_groups_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1136,7 +942,7 @@ func (x *RecoveryReply) String() string {
 func (*RecoveryReply) ProtoMessage() {}
 
 func (x *RecoveryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_groups_groups_proto_msgTypes[13]
+	mi := &file_pando_groups_groups_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1149,7 +955,7 @@ func (x *RecoveryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveryReply.ProtoReflect.Descriptor instead.
 func (*RecoveryReply) Descriptor() ([]byte, []int) {
-	return file_pando_groups_groups_proto_rawDescGZIP(), []int{13}
+	return file_pando_groups_groups_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *RecoveryReply) GetBoot() uint64 {
@@ -1260,13 +1066,11 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\x04Echo\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x16\n" +
-	"\x06shards\x18\x03 \x03(\rR\x06shards\"\x9d\x04\n" +
+	"\x06shards\x18\x03 \x03(\rR\x06shards\"\xd6\x03\n" +
 	"\x04Item\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\x04R\x05group\x12\x12\n" +
 	"\x04raft\x18\x03 \x01(\fR\x04raft\x12)\n" +
-	"\x04part\x18\x04 \x01(\v2\x15.pando.groups.v1.PartR\x04part\x12&\n" +
-	"\x03got\x18\x05 \x01(\v2\x14.pando.groups.v1.GotR\x03got\x12)\n" +
 	"\x04gone\x18\x06 \x01(\v2\x15.pando.groups.v1.GoneR\x04gone\x12&\n" +
 	"\x03ask\x18\a \x01(\v2\x14.pando.groups.v1.AskR\x03ask\x125\n" +
 	"\brecovery\x18\b \x01(\v2\x19.pando.groups.v1.RecoveryR\brecovery\x12E\n" +
@@ -1275,23 +1079,7 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	" \x01(\v2\x1e.pando.groups.v1.ShrinkRequestR\rshrinkRequest\x12/\n" +
 	"\x06stream\x18< \x01(\v2\x17.pando.groups.v1.StreamR\x06stream\x129\n" +
 	"\n" +
-	"stream_ack\x18= \x01(\v2\x1a.pando.groups.v1.StreamAckR\tstreamAck\"\xdb\x01\n" +
-	"\x04Part\x12\x12\n" +
-	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
-	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x1d\n" +
-	"\n" +
-	"index_term\x18\x03 \x01(\x04R\tindexTerm\x12\x16\n" +
-	"\x06voters\x18\x04 \x03(\x04R\x06voters\x12\x1a\n" +
-	"\blearners\x18\x05 \x03(\x04R\blearners\x12\x16\n" +
-	"\x06offset\x18\x06 \x01(\x04R\x06offset\x12\x12\n" +
-	"\x04size\x18\a \x01(\x04R\x04size\x12\x12\n" +
-	"\x04data\x18\b \x01(\fR\x04data\x12\x16\n" +
-	"\x06source\x18\t \x01(\x04R\x06source\"]\n" +
-	"\x03Got\x12\x12\n" +
-	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
-	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x16\n" +
-	"\x06offset\x18\x03 \x01(\x04R\x06offset\x12\x14\n" +
-	"\x05again\x18\x04 \x01(\bR\x05again\"\xbe\x01\n" +
+	"stream_ack\x18= \x01(\v2\x1a.pando.groups.v1.StreamAckR\tstreamAckJ\x04\b\x04\x10\x05J\x04\b\x05\x10\x06\"\xbe\x01\n" +
 	"\x06Stream\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\x04R\x02id\x12\x14\n" +
@@ -1352,42 +1140,38 @@ func file_pando_groups_groups_proto_rawDescGZIP() []byte {
 	return file_pando_groups_groups_proto_rawDescData
 }
 
-var file_pando_groups_groups_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_pando_groups_groups_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_pando_groups_groups_proto_goTypes = []any{
 	(*Packet)(nil),        // 0: pando.groups.v1.Packet
 	(*Beat)(nil),          // 1: pando.groups.v1.Beat
 	(*Echo)(nil),          // 2: pando.groups.v1.Echo
 	(*Item)(nil),          // 3: pando.groups.v1.Item
-	(*Part)(nil),          // 4: pando.groups.v1.Part
-	(*Got)(nil),           // 5: pando.groups.v1.Got
-	(*Stream)(nil),        // 6: pando.groups.v1.Stream
-	(*Offer)(nil),         // 7: pando.groups.v1.Offer
-	(*StreamAck)(nil),     // 8: pando.groups.v1.StreamAck
-	(*ShrinkRequest)(nil), // 9: pando.groups.v1.ShrinkRequest
-	(*Gone)(nil),          // 10: pando.groups.v1.Gone
-	(*Ask)(nil),           // 11: pando.groups.v1.Ask
-	(*Recovery)(nil),      // 12: pando.groups.v1.Recovery
-	(*RecoveryReply)(nil), // 13: pando.groups.v1.RecoveryReply
+	(*Stream)(nil),        // 4: pando.groups.v1.Stream
+	(*Offer)(nil),         // 5: pando.groups.v1.Offer
+	(*StreamAck)(nil),     // 6: pando.groups.v1.StreamAck
+	(*ShrinkRequest)(nil), // 7: pando.groups.v1.ShrinkRequest
+	(*Gone)(nil),          // 8: pando.groups.v1.Gone
+	(*Ask)(nil),           // 9: pando.groups.v1.Ask
+	(*Recovery)(nil),      // 10: pando.groups.v1.Recovery
+	(*RecoveryReply)(nil), // 11: pando.groups.v1.RecoveryReply
 }
 var file_pando_groups_groups_proto_depIdxs = []int32{
 	1,  // 0: pando.groups.v1.Packet.beat:type_name -> pando.groups.v1.Beat
 	2,  // 1: pando.groups.v1.Packet.echoes:type_name -> pando.groups.v1.Echo
 	3,  // 2: pando.groups.v1.Packet.items:type_name -> pando.groups.v1.Item
-	4,  // 3: pando.groups.v1.Item.part:type_name -> pando.groups.v1.Part
-	5,  // 4: pando.groups.v1.Item.got:type_name -> pando.groups.v1.Got
-	10, // 5: pando.groups.v1.Item.gone:type_name -> pando.groups.v1.Gone
-	11, // 6: pando.groups.v1.Item.ask:type_name -> pando.groups.v1.Ask
-	12, // 7: pando.groups.v1.Item.recovery:type_name -> pando.groups.v1.Recovery
-	13, // 8: pando.groups.v1.Item.recovery_reply:type_name -> pando.groups.v1.RecoveryReply
-	9,  // 9: pando.groups.v1.Item.shrink_request:type_name -> pando.groups.v1.ShrinkRequest
-	6,  // 10: pando.groups.v1.Item.stream:type_name -> pando.groups.v1.Stream
-	8,  // 11: pando.groups.v1.Item.stream_ack:type_name -> pando.groups.v1.StreamAck
-	7,  // 12: pando.groups.v1.Stream.offer:type_name -> pando.groups.v1.Offer
-	13, // [13:13] is the sub-list for method output_type
-	13, // [13:13] is the sub-list for method input_type
-	13, // [13:13] is the sub-list for extension type_name
-	13, // [13:13] is the sub-list for extension extendee
-	0,  // [0:13] is the sub-list for field type_name
+	8,  // 3: pando.groups.v1.Item.gone:type_name -> pando.groups.v1.Gone
+	9,  // 4: pando.groups.v1.Item.ask:type_name -> pando.groups.v1.Ask
+	10, // 5: pando.groups.v1.Item.recovery:type_name -> pando.groups.v1.Recovery
+	11, // 6: pando.groups.v1.Item.recovery_reply:type_name -> pando.groups.v1.RecoveryReply
+	7,  // 7: pando.groups.v1.Item.shrink_request:type_name -> pando.groups.v1.ShrinkRequest
+	4,  // 8: pando.groups.v1.Item.stream:type_name -> pando.groups.v1.Stream
+	6,  // 9: pando.groups.v1.Item.stream_ack:type_name -> pando.groups.v1.StreamAck
+	5,  // 10: pando.groups.v1.Stream.offer:type_name -> pando.groups.v1.Offer
+	11, // [11:11] is the sub-list for method output_type
+	11, // [11:11] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_pando_groups_groups_proto_init() }
@@ -1401,7 +1185,7 @@ func file_pando_groups_groups_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_groups_groups_proto_rawDesc), len(file_pando_groups_groups_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   14,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -7,10 +7,9 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// A store records which version of the cluster's protocol its records need. Until an operator
-// finalizes an upgrade, nothing is written that the release before cannot read. The key is absent
-// then, which means version 1. A release that does not know the key refuses the store with the
-// key's text.
+// A store records which version of the cluster's protocol its records need. Until an operator finalizes
+// an upgrade, nothing is written that the release before cannot read. A store without the key has version 1.
+// The key's text is the error with which the first release refuses the store.
 var keyProtocol = []byte("m protocol: this store needs a newer release")
 
 // ProtocolOf reads the version. Call it before reading other records, whose format may depend on it.
@@ -26,10 +25,7 @@ func ProtocolOf(s store.Store) (uint32, error) {
 	return version, err
 }
 
-// ProtocolOp records a version. Version 1 has no record.
+// ProtocolOp records a version.
 func ProtocolOp(version uint32) store.Op {
-	if version == 1 {
-		return store.Delete(keyProtocol)
-	}
 	return store.Put(keyProtocol, binary.BigEndian.AppendUint32(nil, version))
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
@@ -38,6 +39,10 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 			return fmt.Errorf("store %d: %w", i+1, err)
 		}
 	}
+	renamed, err := kindsToRename(ctx, copies)
+	if err != nil {
+		return fmt.Errorf("durable: restore: %w", err)
+	}
 	ch := &Identity{Id: RandomID(), View: 1, Shards: old.GetShards(), Replicas: uint32(min(len(into), 3)), Open: true}
 	ch.CreatedMs = max(uint64(time.Now().UnixMilli()), old.GetCreatedMs()+1)
 	for range into {
@@ -48,7 +53,7 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := restoreShard(ctx, ch, shard, into, copies); err != nil {
+		if err := restoreShard(ctx, ch, shard, into, copies, renamed); err != nil {
 			return fmt.Errorf("durable: restore: %w", err)
 		}
 		if progress != nil {
@@ -56,7 +61,7 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 		}
 	}
 	for i, s := range into { // last, because a store without an id cannot be opened
-		if err := writeNow(s, ProtocolOp(protocol), store.Put(keyNode, nodeID(ch.GetNodes()[i])), IdentityOp(ch)); err != nil {
+		if err := writeNow(s, ProtocolOp(max(protocol, member.MinProtocol)), store.Put(keyNode, nodeID(ch.GetNodes()[i])), IdentityOp(ch)); err != nil {
 			return err
 		}
 	}
@@ -95,7 +100,7 @@ func wantEmpty(s store.Store, from, to []byte) error {
 }
 
 // restoreShard writes the newest copy of a shard into the stores of its first replicas.
-func restoreShard(ctx context.Context, ch *Identity, shard int, into, copies []store.Store) error {
+func restoreShard(ctx context.Context, ch *Identity, shard int, into, copies []store.Store, renamed []string) error {
 	best, err := newestOf(copies, uint32(shard))
 	if err != nil {
 		return err
@@ -112,5 +117,5 @@ func restoreShard(ctx context.Context, ch *Identity, shard int, into, copies []s
 		}
 		return cmp.Or(err, ctx.Err())
 	}
-	return best.use(ch.GetShards(), func(f *FrozenShard) error { return f.encode(GroupID(ch), members, write) })
+	return best.use(ch.GetShards(), renamed, func(f *FrozenShard) error { return f.encode(GroupID(ch), members, write) })
 }

@@ -14,7 +14,7 @@ import (
 // appends are dropped and the next entries carry the index. If none come soon, one heartbeat
 // carries it for all such groups: durable.Peek reads a follower's state, and a follower frees disk
 // space only by applying. That heartbeat joins another packet if possible, and has no stamp, so it is
-// not answered. Earlier releases do answer it, and their Echo is ignored.
+// not answered.
 
 // commitDelay is how long a follower may not know that the end of its log is committed.
 const commitDelay = 10 * time.Millisecond
@@ -90,7 +90,7 @@ func (p *peer) hasCommitsDueBy(t time.Time) bool {
 // Without a leader the commit index travels with PreVotes. Replicas use the configuration that they
 // have applied, so a candidate may need the vote of a replica that believes it is no voter. If that
 // replica has the newer log it rejects the candidate, and never campaigns itself. Whichever of the
-// two knows that the change is committed tells the other. Earlier releases ignore the two fields.
+// two knows that the change is committed tells the other.
 
 // attachCommit names the last applied entry in a PreVote, and in a non-voter's rejection of one.
 func (g *group) attachCommit(msg *raftpb.Message) {
@@ -116,8 +116,7 @@ func (g *group) askIfPromoted() {
 // not applied. After a disk has gone back, no voter may have them. A recovering replica answers too,
 // since the candidate may wait for its vote. It sends no entries: restored voters may have given them up.
 func (g *group) catchUpCandidate(msg *raftpb.Message) {
-	if msg.GetType() != raftpb.MsgPreVote || g.conf.isVoter(g.m.cfg.Self) || msg.GetCommit() >= g.applied ||
-		!g.m.supportsRecovery(msg.GetFrom()) {
+	if msg.GetType() != raftpb.MsgPreVote || g.conf.isVoter(g.m.cfg.Self) || msg.GetCommit() >= g.applied {
 		return
 	}
 	resp := &raftpb.Message{Type: raftpb.MsgPreVoteResp.Enum(), From: msg.To, To: msg.From, Term: new(g.term), Reject: new(true)}

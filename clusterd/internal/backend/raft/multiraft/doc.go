@@ -10,7 +10,7 @@
 //     batch is durable; [Machine.Tick] when [Ready.Wake] has come;
 //   - then [Machine.Ready], and what it asks for: send Packets, store Writes as
 //     one batch and report it with [Persisted], apply Installs and Applies, see
-//     Roles and Acks, take and read snapshots, and read the log and row snapshots.
+//     Roles and Acks, and read the log and row snapshots.
 //
 // protocol.md in this directory describes the protocol: elections by log position with votes that
 // are stored first, changes of one replica at a time, the primary's lease, moves.

@@ -32,14 +32,14 @@ func samplePacket(t testing.TB, size int) ([]byte, *groupspb.Packet) {
 	items := []queuedItem{
 		new(group).raftItem(answer),
 		(&group{shard: 300, id: 1 << 60}).raftItem(entries),
-		{shard: 1, item: &groupspb.Item{Part: &groupspb.Part{Data: data}}},
+		{shard: 1, item: &groupspb.Item{Stream: &groupspb.Stream{Data: data}}},
 	}
 	pkt := &groupspb.Packet{From: 1, To: 2, Beat: &groupspb.Beat{Stamp: 3}, PlanView: 4, Standby: true}
 	b := encodePacket(pkt, items)
 	pkt.Items = []*groupspb.Item{
 		{Raft: marshalled(t, answer)},
 		{Shard: 300, Group: 1 << 60, Raft: marshalled(t, entries)},
-		{Shard: 1, Part: &groupspb.Part{Data: data}},
+		{Shard: 1, Stream: &groupspb.Stream{Data: data}},
 	}
 	return b, pkt
 }

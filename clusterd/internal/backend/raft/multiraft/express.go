@@ -19,7 +19,7 @@ import (
 const expressLeases = 4
 
 func (m *Machine) acceptsExpress(p *peer) bool {
-	return p != nil && !p.legacy && m.now.Sub(p.heardAt) < expressLeases*m.cfg.Timing.Lease
+	return p != nil && m.now.Sub(p.heardAt) < expressLeases*m.cfg.Timing.Lease
 }
 
 func (m *Machine) congested(p *peer) bool {

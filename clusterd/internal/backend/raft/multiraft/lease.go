@@ -87,7 +87,7 @@ func (m *Machine) handleHeartbeat(from uint64, hb groupHeartbeat) bool {
 	if g == nil || g.rn == nil || !g.acceptGroupID(hb.group) {
 		return false
 	}
-	if g.lostAckedEntries(from, hb) {
+	if g.lostAckedEntries(hb) {
 		g.startRecovery()
 	}
 	if g.mustRecoverFirst(from) {

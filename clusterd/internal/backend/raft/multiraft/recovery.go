@@ -85,37 +85,16 @@ func (g *group) startRecovery() {
 }
 
 // lostAckedEntries reports whether a heartbeat commits entries that this replica has acknowledged
-// and no longer has, and recovery is possible.
-func (g *group) lostAckedEntries(from uint64, hb groupHeartbeat) bool {
-	return hb.commit > g.lastIndex && hb.term >= g.term && !g.isLeader() &&
-		g.m.supportsRecovery(from) && g.votersSupportRecovery() && !g.m.without.recovery
+// and no longer has.
+func (g *group) lostAckedEntries(hb groupHeartbeat) bool {
+	return hb.commit > g.lastIndex && hb.term >= g.term && !g.isLeader() && !g.m.without.recovery
 }
 
-// votersSupportRecovery reports whether no voter is known to run an earlier release. Such a voter
-// never answers a Recovery, and there may be no majority without it.
-func (g *group) votersSupportRecovery() bool {
-	for _, id := range g.conf.voters {
-		if p, err := g.m.ensurePeer(id); err == nil && p.legacy {
-			return false
-		}
-	}
-	return true
-}
-
-// mustRecoverFirst reports whether the replica has to ignore a node's message until it has
-// recovered. A node of an earlier release never answers a Recovery, so its message ends the
-// recovery: the replica takes part as it would in that release.
+// mustRecoverFirst notes the sender of a message, and reports whether the replica has to ignore the
+// message until it has recovered.
 func (g *group) mustRecoverFirst(from uint64) bool {
-	if g.recovering && !g.m.supportsRecovery(from) {
-		g.finishRecovery(logPosition{}, 0, false)
-	}
 	g.lastSender = from
 	return g.recovering
-}
-
-func (m *Machine) supportsRecovery(id uint64) bool {
-	p, err := m.ensurePeer(id)
-	return err == nil && p.supportsRecovery
 }
 
 // requestRecovery sends a Recovery to all possible members. It runs once per Timing.Heartbeat.

@@ -3,8 +3,7 @@ package multiraft
 // Reluctance is an input that makes this node a primary of last resort. Unlike a standby, the node serves
 // the shards that it leads, so no shard is left without a primary. The zero value ends it.
 type Reluctance struct {
-	// Decline makes other leaders transfer no shards here, unless they cannot serve themselves. Earlier
-	// releases take the node for a standby.
+	// Decline makes other leaders transfer no shards here, unless they cannot serve themselves.
 	Decline bool
 	// Yield also makes the node campaign late, and transfer its shards to any member that can lead.
 	Yield bool
@@ -28,7 +27,7 @@ func (g *group) needsLastResort() bool {
 }
 
 // yieldTransferee returns the member that takes over from a yielding leader, or 0. It does not wait for a
-// plan, because a coordinator of an earlier release never learns that this node yields.
+// plan that names another primary.
 func (g *group) yieldTransferee() uint64 {
 	if planned := g.placement(); planned != nil && g.canLead(planned.Primary) {
 		return planned.Primary

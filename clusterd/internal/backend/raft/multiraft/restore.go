@@ -50,7 +50,7 @@ func (g *group) nobodyKnowsMore(soleVoter bool) bool {
 		ids = g.possibleMembers()
 	}
 	for _, p := range m.peers {
-		if m.now.Sub(p.awaitedAt) < timeout && !p.legacy {
+		if m.now.Sub(p.awaitedAt) < timeout {
 			ids = append(ids, p.id)
 		}
 	}

@@ -17,12 +17,10 @@ type Host struct {
 	Zone     string
 	Leaving  bool
 	Standby  bool   // it is never a primary
-	Recovers bool   // it replies to recovering replicas, which the first release does not
 	UpNumber uint64 // the order in which members became Up
 	Version  string // the version of its program
 
 	LeaveTime    time.Duration // how long it may take to leave
-	KnowsFitness bool          // as the coordinator, it avoids unfit hosts, unlike earlier releases
 	Existing     bool          // it forbids a new store
 	KeepMajority bool          // see [HostSet.KeepsMajority]
 }

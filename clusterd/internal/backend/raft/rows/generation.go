@@ -84,17 +84,6 @@ func (g generation) write(k key, value []byte) store.Op {
 type storedRows struct {
 	generation
 	pairs pairReader
-	// checkNeighbors makes a read also verify the row on either side of it. In a store without checksums of its
-	// own, a corrupted key hides rows, but the search for them ends next to that key.
-	checkNeighbors bool
-}
-
-// newStoredRows checks neighbors in stores like bbolt. Those with views keep their keys in memory or under
-// checksums, and other stores cannot find the previous row cheaply.
-func newStoredRows(g generation, s store.Store) storedRows {
-	_, hasViews := s.(store.Viewer)
-	_, reverses := s.(store.ReverseRanger)
-	return storedRows{g, reversible{s}, reverses && !hasViews}
 }
 
 // pairReader is a store, or a view of one.
@@ -122,13 +111,6 @@ func (r storedRows) scan(s span, f rowFunc) error {
 			return err
 		}
 		s.from = endOfResident
-	}
-	if r.checkNeighbors && s.from >= endOfResident {
-		for _, side := range []span{{endOfResident, s.from, true}, {s.to, endOfTables, false}} {
-			if err := r.read(side, func(key, []byte) error { return errStop }); ignoreStop(err) != nil {
-				return err
-			}
-		}
 	}
 	return r.read(s, f)
 }

@@ -26,7 +26,7 @@ type Config struct {
 }
 
 func (c Config) stored() storedRows {
-	return newStoredRows(generation{c.Shard, c.Generation}, c.Store)
+	return storedRows{generation{c.Shard, c.Generation}, reversible{c.Store}}
 }
 
 // Shard is one replica's state. Any goroutine may call its methods, but commands and checkpoints must
@@ -173,7 +173,7 @@ func (s *Shard) FreedBytes() int64 {
 	return s.freed
 }
 
-// CanCheckpoint is false during a conversion, and while a snapshot is open that the store cannot keep fixed.
+// CanCheckpoint is false without a store, and while a snapshot is open that the store cannot keep fixed.
 func (s *Shard) CanCheckpoint() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

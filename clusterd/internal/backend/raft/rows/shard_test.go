@@ -14,7 +14,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
 )
 
 var someEntity = shardstate.Key{Kind: typedKinds[0], ID: ids[0]}
@@ -193,25 +192,6 @@ func TestDamageIsNeverAbsence(t *testing.T) {
 	}
 	if check(t, scrub(r.Shard)); len(tables) != 14 {
 		t.Errorf("got rows in %d tables, want all 14", len(tables))
-	}
-}
-
-// bbolt has no checksums, so a row with a corrupted key simply lies next to where it should be.
-func TestCorruptedKeyIsNotAbsence(t *testing.T) {
-	dir := t.TempDir()
-	r := newReplica(t, 1, 0, func() (store.Store, error) { return boltstore.Open(dir) })
-	r.commit(func() { r.w.add(someEntity, &durablepb.Change{Replace: true, State: []byte{1}}) })
-	r.checkpoint()
-	row := r.stored.write(entityTable.entity(someEntity)+statePart, []byte{1})
-	for _, letter := range []byte("az") {
-		corrupted := bytes.Clone(row.Key)
-		corrupted[prefixSize+1] = letter
-		r.write([]store.Op{store.Delete(row.Key), store.Put(corrupted, row.Value)}, true)
-		_, err := r.LoadEntity(someEntity)
-		wantError(t, "point read", err, storeformat.ErrDamaged)
-		_, err = r.States(t.Context(), someEntity.Kind, "")
-		wantError(t, "scan", err, storeformat.ErrDamaged)
-		r.write([]store.Op{store.Delete(corrupted)}, true)
 	}
 }
 
