@@ -37,10 +37,8 @@ var storeNames = []string{"durable", "ring", "replicated"}
 type cluster struct {
 	*clustertest.Kit
 	dir      string
-	engine   datadir.Engine
+	protocol int       // the protocol version at which the recorded data was written; 0 if the cluster writes the data
 	typed    *typedApp // nil for a program without the features of protocol version 3
-	upgraded bool      // whether the cluster reads recorded data, as opposed to writing it
-	converts bool      // whether it finalizes the upgrade as soon as it can
 	backups  map[int]map[string]func() (admin.Copy, error)
 }
 
@@ -56,18 +54,18 @@ func (c *cluster) run(t *testing.T, f func()) {
 func (c *cluster) config(node int) clusterd.Config {
 	c.backups[node] = map[string]func() (admin.Copy, error){}
 	open := func(name string) datadir.Store {
-		s, err := c.engine.Open(filepath.Join(c.dir, fmt.Sprint(node), name))
+		s, err := datadir.Open(filepath.Join(c.dir, fmt.Sprint(node), name))
 		must(c.T, err)
 		c.backups[node][name] = s.Snapshot
 		return s
 	}
 	cfg := durable.Config{Shards: 2, Expect: 1, Store: open("durable")}
-	kinds := []durable.AnyKind{notes, journals, inboxes(c.upgraded)}
+	kinds := []durable.AnyKind{notes, journals, inboxes(c.protocol > 0)}
 	entities := durable.Host(cfg, kinds...)
 	if c.typed != nil {
 		entities = entity.Host(embedded.New(cfg, append(kinds, keyedNotes)...), c.typed.handlers()...)
 	}
-	return clusterd.Config{Seeds: []string{"n1:1"}, FinalizeUpgrades: c.converts, Services: []clusterd.Service{
+	return clusterd.Config{Seeds: []string{"n1:1"}, Services: []clusterd.Service{
 		entities,
 		ring.Host(ring.Config{Store: open("ring")}),
 		replicated.Host(replicated.StoredIn(open("replicated")), highScores),

@@ -1,7 +1,6 @@
 package released
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"os/exec"
@@ -27,12 +26,6 @@ var commands = []string{
 
 // machineDefaults are the flags whose defaults depend on the machine, and so are not recorded.
 var machineDefaults = []string{"examples/chat join -user", "clusterd/pandoctl -admin"}
-
-// changed has the defaults that are meant to differ from a release's.
-var changed = map[string]string{
-	// Release 0c22e17 drew no scenarios of one or two nodes.
-	"clusterd/sim/cmd/pandosim -nodes": "(default 1 to 50, drawn from the seed)",
-}
 
 // TestSystemFlags checks that each program still has its released commands, flags and defaults.
 // Each line of the file has a command, a flag, and its default as the help prints it.
@@ -75,11 +68,13 @@ func checkFlags(t *testing.T, recorded []byte) {
 		if len(part) != 3 {
 			t.Fatalf("%q: want three parts", line)
 		}
-		command, name := part[0], part[1]
+		command, name, want := part[0], part[1], part[2]
+		if isRemoved(line) {
+			continue
+		}
 		if flags[command] == nil {
 			flags[command] = flagsOf(t, command)
 		}
-		want := cmp.Or(changed[command+" "+name], part[2])
 		if got, ok := flags[command][name]; !ok {
 			t.Errorf("%s no longer has %s", command, name)
 		} else if want != "" && got != want {

@@ -3,6 +3,7 @@ package released
 import (
 	"encoding/hex"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -28,6 +29,9 @@ func checkFrames(t *testing.T, recorded []byte) {
 	for line := range strings.Lines(string(recorded)) {
 		name, rest, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
 		frame, want, _ := strings.Cut(rest, " ")
+		if isRemoved(name) {
+			continue
+		}
 		mt, err := protoregistry.GlobalTypes.FindMessageByName(protoreflect.FullName(name))
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -40,10 +44,17 @@ func checkFrames(t *testing.T, recorded []byte) {
 		m := mt.New()
 		if err := proto.Unmarshal(b, m.Interface()); err != nil {
 			t.Errorf("%s: %v", name, err)
-		} else if got := render(m); got != want {
+		} else if got := render(m); !matches(got, want) {
 			t.Errorf("%s: got the values\n%s\nthe release wrote\n%s", name, got, want)
 		}
 	}
+}
+
+// anyValue is rendered for a removed field, whose type is no longer known.
+const anyValue = "removed"
+
+func matches(rendered, recorded string) bool {
+	return regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(rendered), anyValue, ".+") + "$").MatchString(recorded)
 }
 
 func recordFrames(t *testing.T) []byte {
@@ -138,9 +149,13 @@ func render(m protoreflect.Message) string {
 		fields = append(fields, fmt.Sprintf("%05d:%s", f.Number(), show(f, v)))
 		return true
 	})
-	if len(m.GetUnknown()) > 0 {
-		num, _, _ := protowire.ConsumeTag(m.GetUnknown())
-		fields = append(fields, fmt.Sprintf("%05d:unknown", num))
+	for rest := m.GetUnknown(); len(rest) > 0; {
+		number, _, size := protowire.ConsumeField(rest)
+		value := "unknown"
+		if d := m.Descriptor(); isRemoved(fmt.Sprint(d.FullName(), ":", number)) && d.ReservedRanges().Has(number) {
+			value = anyValue
+		}
+		fields, rest = append(fields, fmt.Sprintf("%05d:%s", number, value)), rest[size:]
 	}
 	slices.Sort(fields)
 	for i, f := range fields {

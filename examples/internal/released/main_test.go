@@ -31,8 +31,11 @@ func TestMain(m *testing.M) {
 }
 
 // forEachRelease checks the named file of each release that has it. With -record it first writes
-// the file.
+// the file, unless record is nil: that marks a form of data that Pando no longer writes.
 func forEachRelease(t *testing.T, name string, record func(*testing.T) []byte, check func(*testing.T, []byte)) {
+	if *recording != "" && record == nil {
+		t.Skip("only earlier releases have", name)
+	}
 	if *recording != "" {
 		if head := run(t, "git", "rev-parse", "HEAD"); !strings.HasPrefix(head, *recording) {
 			t.Fatalf("cannot record %s in a checkout of %s", *recording, head)
@@ -57,25 +60,33 @@ func releaseOf(t *testing.T) string { return filepath.Base(t.Name()) }
 
 // forEachArchive is forEachRelease for a directory that is kept as a zip file.
 func forEachArchive(t *testing.T, name string, record, check func(t *testing.T, dir string)) {
-	forEachRelease(t, name, func(t *testing.T) []byte {
-		dir := t.TempDir()
-		record(t, dir)
-		var archive bytes.Buffer
-		w := zip.NewWriter(&archive)
-		must(t, w.AddFS(os.DirFS(dir)))
-		must(t, w.Close())
-		return archive.Bytes()
-	}, func(t *testing.T, archive []byte) {
-		r, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
-		must(t, err)
-		dir := t.TempDir()
-		must(t, os.CopyFS(dir, r))
-		check(t, dir)
-	})
+	var pack func(*testing.T) []byte
+	if record != nil {
+		pack = func(t *testing.T) []byte {
+			dir := t.TempDir()
+			record(t, dir)
+			var archive bytes.Buffer
+			w := zip.NewWriter(&archive)
+			must(t, w.AddFS(os.DirFS(dir)))
+			must(t, w.Close())
+			return archive.Bytes()
+		}
+	}
+	forEachRelease(t, name, pack, func(t *testing.T, _ []byte) { check(t, unpack(t, releaseOf(t), name)) })
+}
+
+// unpack returns a new directory with the contents of a release's zip file.
+func unpack(t *testing.T, release, name string) string {
+	archive, err := zip.OpenReader(filepath.Join("testdata", release, name))
+	must(t, err)
+	defer archive.Close()
+	dir := t.TempDir()
+	must(t, os.CopyFS(dir, archive))
+	return dir
 }
 
 // adoptStores marks the stores below dir as originals, which they are in an upgrade. Unpacking has
-// changed their inodes, so nodes would treat them as copies.
+// changed their inodes, so nodes would treat them as copies. It also converts those of bbolt to Pebble.
 func adoptStores(t *testing.T, dir string) { must(t, datadir.Adopt(dir)) }
 
 // longOnly marks a test that runs the Go toolchain or other real processes.

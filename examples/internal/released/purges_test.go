@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 var (
@@ -80,10 +79,9 @@ func (c *cluster) wantVisit(id, word, want string, wantErr error) {
 func TestUnfinishedPurge(t *testing.T) {
 	const replies = 1500
 	forEachArchive(t, "unfinished-purge.zip", func(t *testing.T, dir string) {
-		c := &cluster{dir: dir, engine: datadir.Pebble, typed: recordingApp()}
+		c := &cluster{dir: dir, typed: recordingApp()}
 		c.run(t, func() {
 			c.startNodes()
-			c.finalize()
 			for i := range replies {
 				_, err := visit.Call(c.T.Context(), c.Node(1), "ada", fmt.Sprint(i), entity.Key(fmt.Sprint(i)))
 				must(c.T, err)
@@ -95,7 +93,7 @@ func TestUnfinishedPurge(t *testing.T) {
 		})
 	}, func(t *testing.T, dir string) {
 		adoptStores(t, dir)
-		c := &cluster{dir: dir, engine: datadir.Pebble, typed: upgradedApp(releaseOf(t))}
+		c := &cluster{dir: dir, typed: upgradedApp(releaseOf(t))}
 		c.run(t, func() {
 			time.Sleep(time.Until(upgradeTime))
 			c.startNodes()

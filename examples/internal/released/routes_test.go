@@ -20,7 +20,6 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/sharding"
-	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 // adminRequests and typedRequests use every route and argument of the admin service.
@@ -60,7 +59,7 @@ var typedRequests = []string{
 	"POST /rebuild-projection?name=audit&accept-partial-history=true", "POST /start-rebuild?dry-run=true&name=audit",
 }
 
-// TestAdminRoutes checks that each response still has the properties that it had in a release. Each
+// TestAdminRoutes checks that each response still has the properties that it had in the release. Each
 // line of the file has a request and one property. Package admin tests the JSON keys that a healthy
 // cluster omits.
 func TestAdminRoutes(t *testing.T) { checkProperties(t, "routes.txt", describeRoutes(t)) }
@@ -69,10 +68,9 @@ func TestAdminRoutes(t *testing.T) { checkProperties(t, "routes.txt", describeRo
 // It has one node, so that the responses do not depend on where the entities run.
 func TestTypedAdminRoutes(t *testing.T) {
 	var lines []string
-	c := &cluster{dir: t.TempDir(), engine: datadir.Bolt, typed: recordingApp()}
+	c := &cluster{dir: t.TempDir(), typed: recordingApp()}
 	c.run(t, func() {
 		send := c.startAdmin(c.Add())
-		c.finalize()
 		c.writeProjected()
 		c.writeTyped("")
 		time.Sleep(30 * time.Second) // until the blocked handler counts as stuck
@@ -121,7 +119,7 @@ func checkProperties(t *testing.T, name string, present []string) {
 		return []byte(strings.Join(present, ""))
 	}, func(t *testing.T, recorded []byte) {
 		for line := range strings.Lines(string(recorded)) {
-			if !slices.Contains(present, line) {
+			if !slices.Contains(present, line) && !isRemoved(line) {
 				t.Errorf("no longer true: %s", strings.TrimSpace(line))
 			}
 		}
@@ -136,7 +134,7 @@ var (
 )
 
 func describeRoutes(t *testing.T) (lines []string) {
-	c := &cluster{dir: t.TempDir(), engine: datadir.Bolt}
+	c := &cluster{dir: t.TempDir()}
 	c.run(t, func() {
 		c.startNodes()
 		send := c.startAdmin(1)

@@ -166,7 +166,7 @@ var cqlSample = sample{
 	backup: func(t *testing.T, node sampleNode, to string) {
 		must(t, os.Mkdir(to, 0o700))
 		for _, name := range cqlStores {
-			run(t, build(t, pandoctl), "-admin", node.admin, "backup", filepath.Join(to, name), name)
+			run(t, build(t, pandoctl), "-admin", node.admin, "backup-node", filepath.Join(to, name), name)
 		}
 	},
 	restore: func(t *testing.T, from, to string) {

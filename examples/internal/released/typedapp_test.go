@@ -61,29 +61,36 @@ var (
 // typedApp is a program with typed entities. Before the upgrade some of its handlers fail or block, so
 // that their work is still pending in the recorded data.
 type typedApp struct {
-	upgraded   bool
-	hasShelves bool // whether it uses the features of protocol version 4
-	hasPurges  bool // whether it purges entities, and the types of its fields are recorded
-	keepsEmpty bool // whether its purges have kept the empty replies
-	change     priceChange
-	stalled    atomic.Bool // whether the projections fail, which leaves records in the feeds
+	features
+	upgraded bool
+	change   priceChange
+	stalled  atomic.Bool // whether the projections fail, which leaves records in the feeds
 
 	mu     sync.Mutex
 	events map[string][]string // the events that the projection has handled, by entity
 	states map[string]string   // the latest state that it has handled
 }
 
+// features are the parts of typedApp that not all recorded data has.
+type features struct {
+	hasShelves bool // whether it uses the features of protocol version 4
+	hasPurges  bool // whether it purges entities, and the types of its fields are recorded
+	keepsEmpty bool // whether its purges have kept the empty replies
+}
+
+var allFeatures = features{hasShelves: true, hasPurges: true, keepsEmpty: true}
+
 // recordingApp returns the program with which the newest release writes its data.
 func recordingApp() *typedApp {
-	return &typedApp{hasShelves: true, hasPurges: true, keepsEmpty: true, events: map[string][]string{}, states: map[string]string{}}
+	return &typedApp{features: allFeatures, events: map[string][]string{}, states: map[string]string{}}
 }
 
 // upgradedApp returns the program that opens the data of a release.
-func upgradedApp(release string) *typedApp {
+func upgradedApp(release string) *typedApp { return upgradedAppWith(releases[release].features) }
+
+func upgradedAppWith(f features) *typedApp {
 	app := recordingApp()
-	app.upgraded, app.hasShelves = true, protocolOf[release] >= 4
-	app.hasPurges = app.hasShelves && release != "92301c92"
-	app.keepsEmpty = app.hasPurges && release != "28916f2e"
+	app.features, app.upgraded = f, true
 	return app
 }
 

@@ -1,0 +1,19 @@
+package released
+
+import (
+	"slices"
+	"strings"
+)
+
+// removed lists the commands, flags, routes, metrics and protobuf messages of the latest release that are gone on
+// purpose. Each one that users can notice needs an upgrade step in the changelog. An entry consists of whole words
+// of a recorded line. A protobuf field is written as MESSAGE:NUMBER, and its number must be reserved.
+var removed = []string{
+	"clusterd/pandoctl backup",
+}
+
+// isRemoved reports whether a recorded line mentions an entry of removed.
+func isRemoved(line string) bool {
+	words := " " + strings.Join(strings.Fields(strings.ReplaceAll(line, "|", " ")), " ") + " "
+	return *recording == "" && slices.ContainsFunc(removed, func(name string) bool { return strings.Contains(words, " "+name+" ") })
+}
