@@ -1,7 +1,6 @@
 package seedjoin
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -72,21 +71,6 @@ func (m *Machine) refusalFor(from member.Node, j Join) (Refusal, bool) {
 		return staleUID(from, old.UID), true
 	}
 	return Refusal{}, false
-}
-
-// clusterVersions returns the protocol versions in which a joiner can speak with all members.
-func (m *Machine) clusterVersions() Versions {
-	v := m.cfg.Versions
-	return Versions{Min: max(v.Min, m.standing.Finalized), Max: min(v.Max, cmp.Or(m.standing.Protocol, v.Max))}
-}
-
-// versionMismatchText tells the operator of a joiner which side is too old.
-func versionMismatchText(joiner, cluster Versions) string {
-	text := fmt.Sprintf("protocol versions: this node speaks %s, the cluster %s", joiner, cluster)
-	if joiner.Max < cluster.Min {
-		return text + "; its upgrade was finalized, so start this node with a newer release"
-	}
-	return text + "; this node's stored data requires the newer version, so upgrade all members first"
 }
 
 func (m *Machine) whyNotAdmitting() string {

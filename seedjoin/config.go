@@ -16,12 +16,6 @@ import (
 // traffic without benefit. Three to five seeds are typical.
 const MaxSeeds = 64
 
-// Protocol is the newest version of the cluster's protocol that this build supports.
-const Protocol = member.Protocol
-
-// minProtocol is the oldest version of the protocol that this build speaks.
-const minProtocol = 1
-
 // Config configures a [Machine]. [New] makes a copy of it.
 type Config struct {
 	// Self is the advertised address and UID of this incarnation. It is required.
@@ -95,26 +89,12 @@ type Views interface {
 	Removes(n member.Node) bool
 }
 
-// Versions is an inclusive range of protocol versions.
-type Versions struct{ Min, Max uint32 }
-
-// Meets reports whether the two ranges overlap.
-func (v Versions) Meets(o Versions) bool { return v.Min <= o.Max && o.Min <= v.Max }
-
-// String returns the range as it is shown to an operator.
-func (v Versions) String() string {
-	if v.Min == v.Max {
-		return fmt.Sprint(v.Min)
-	}
-	return fmt.Sprintf("%d to %d", v.Min, v.Max)
-}
-
 // withDefaults returns a copy with its own slices and every zero replaced.
 func (c Config) withDefaults() Config {
 	c.Found = cmp.Or(c.Found, 3*time.Second)
 	c.Retry = cmp.Or(c.Retry, 500*time.Millisecond)
 	c.GiveUp = cmp.Or(c.GiveUp, 10*c.Found)
-	c.Versions = cmp.Or(c.Versions, Versions{Min: minProtocol, Max: Protocol})
+	c.Versions = cmp.Or(c.Versions, Versions{Min: member.MinProtocol, Max: member.Protocol})
 	c.Seeds = slices.Clone(c.Seeds)
 	c.Contacts = slices.Clone(c.Contacts)
 	c.Former.Voters = slices.Clone(c.Former.Voters)

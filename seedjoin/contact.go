@@ -48,6 +48,9 @@ type contact struct {
 	firsthand bool            // with replyCluster: it is a member itself
 	failures  int             // failed attempts to join through it
 
+	finalized uint32 // the finalized protocol version that node announced; 0 = none
+	check     finalizationCheck
+
 	invitedAt   time.Time
 	foreign     member.Identity // the cluster with other data that it belonged to
 	foreignAt   time.Time       // when it was last seen with other data

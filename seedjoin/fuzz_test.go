@@ -133,7 +133,7 @@ func (g *feed) body() Body {
 	case 1:
 		return Answer{Asked: g.address(), Stamp: stamp, State: State(k >> 5), Identity: g.identity(), Size: uint32(k), Lease: k&8 != 0, Leaving: k&16 != 0, Node: g.node()}
 	case 2:
-		return Join{Name: "test", Versions: Versions{1, uint32(k >> 7)}}
+		return Join{Name: "test", Versions: Versions{1, 3 + uint32(k>>7)}}
 	case 3:
 		return Refusal{Code: Code(k >> 4)}
 	case 4:

@@ -134,14 +134,15 @@ func (m *Machine) nextInvite() time.Time {
 
 func (m *Machine) invite(to member.Node, asked string) {
 	m.send(to, Invite{
-		Asked:    asked,
-		Name:     m.cfg.Name,
-		Stamp:    m.nextStamp(),
-		Identity: m.standing.Identity,
-		View:     m.standing.View,
-		Size:     m.size(),
-		Paused:   !m.standing.Lease,
-		Stores:   m.stores,
+		Asked:     asked,
+		Name:      m.cfg.Name,
+		Stamp:     m.nextStamp(),
+		Identity:  m.standing.Identity,
+		View:      m.standing.View,
+		Size:      m.size(),
+		Paused:    !m.standing.Lease,
+		Stores:    m.stores,
+		Finalized: m.clusterVersions().Min,
 	})
 }
 
@@ -157,7 +158,7 @@ func (m *Machine) onInvite(from member.Node, i Invite) {
 	case m.seeking():
 		c := m.ensureContact(from)
 		c.setReply(replyCluster, m.now, m.elapsed())
-		c.node, c.stores = from, i.Stores
+		c.node, c.stores, c.finalized = from, i.Stores, i.Finalized
 		if m.excludeIfOtherData(c, i.Identity, i.Stores) {
 			break
 		}

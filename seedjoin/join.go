@@ -34,6 +34,11 @@ func (m *Machine) tryJoin() {
 	}
 	m.join.tries++
 	m.join.next = m.now.Add(m.jitter(m.cfg.Retry))
+	if check := m.checkOf(c.node); check != nil && !check.passed {
+		check.queries++
+		m.send(c.node, m.finalizationQuery())
+		return
+	}
 	m.emit(JoinSent{To: c.node})
 	m.send(c.node, Join{
 		Name:     m.cfg.Name,
@@ -100,8 +105,9 @@ func (m *Machine) onRefusal(from member.Node, r Refusal) {
 		m.onWrongName(from, r)
 		return
 	}
-	if from != m.join.to {
-		return // late: it was given up on
+	r, ok := m.interpretRefusal(from, r)
+	if !ok || from != m.join.to { // the latter is late: it was given up on
+		return
 	}
 	waited := m.join.waitReason != ""
 	m.join.tries, m.join.waitReason, m.join.refused = 0, "", false

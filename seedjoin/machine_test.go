@@ -87,7 +87,7 @@ func TestMachineStateIsBounded(t *testing.T) {
 	id := member.Identity{Cluster: member.ClusterID{1}}
 	for _, n := range many {
 		n.UID++
-		step(t, m, now, &Message{From: n, To: self, Body: Join{Name: "test", Versions: Versions{1, 1}}})
+		step(t, m, now, &Message{From: n, To: self, Body: Join{Name: "test", Versions: Versions{4, 4}}})
 		step(t, seeker, now, &Message{From: n, To: self, Body: Invite{Name: "test", Identity: id}})
 		step(t, seeker, now, &Message{From: n, To: self, Body: Probe{Name: "test"}})
 		m.Ready()

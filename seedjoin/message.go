@@ -76,6 +76,9 @@ type Answer struct {
 	// Stores identifies the sender's data or, in state Member, its cluster's data. It is empty if
 	// there is none or it was not reported.
 	Stores Stores
+	// Finalized is the cluster's finalized protocol version, in state Member. Members of release
+	// 510fe830 leave it zero.
+	Finalized uint32
 }
 
 // Join asks a member for admission.
@@ -121,6 +124,8 @@ type Invite struct {
 	Size     uint32 // the number of members in the sender's cluster
 	Paused   bool   // the sender has no lease and cannot admit nodes
 	Stores   Stores // identifies the cluster's data; empty if there is none or it was not reported
+
+	Finalized uint32 // as in [Answer]
 }
 
 // Look asks a member of the cluster Own to probe At, a member of a separate cluster. A node that

@@ -175,7 +175,7 @@ func (w *world) drain(p *proc) {
 		w.event(p, e)
 	}
 	for _, msg := range rd.Messages {
-		w.send(msg)
+		w.send(w.betweenReleases(p, msg))
 	}
 	if rd.Wake.IsZero() || rd.Wake.Equal(p.wakeAt) && rd.Wake.After(w.now) {
 		return

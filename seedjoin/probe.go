@@ -61,7 +61,7 @@ func (m *Machine) sendAnswer(from member.Node, asked string, stamp Stamp) {
 		a.State = None
 	case !m.seeking():
 		a.State, a.Identity, a.View, a.Lease = Member, m.cluster, m.standing.View, m.standing.Lease
-		a.Leaving, a.Size = m.standing.Leaving, m.size()
+		a.Leaving, a.Size, a.Finalized = m.standing.Leaving, m.size(), m.clusterVersions().Min
 		if !m.mayAdmit() {
 			a.Node = m.standing.OtherSteward
 		}
@@ -117,7 +117,7 @@ func (m *Machine) onAnswer(from member.Node, a Answer) {
 		return // unsolicited, or older than the last answer
 	}
 	c.setReply(noReply, m.now, a.Stamp)
-	c.node, c.stores, c.self, c.answeredAt = from, a.Stores, false, m.now
+	c.node, c.stores, c.finalized, c.self, c.answeredAt = from, a.Stores, a.Finalized, false, m.now
 	if m.hasMember(from) {
 		c.suspectedAt = time.Time{}
 	}

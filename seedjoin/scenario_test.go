@@ -220,8 +220,10 @@ func TestRefusals(t *testing.T) {
 		texts  []string
 	}{
 		{"cluster name", name, WrongName, []string{`"test"`, `"other"`}},
-		{"versions", func(c *Config) { member1(c); c.Versions = Versions{Protocol + 1, Protocol + 2} }, WrongVersion,
-			[]string{"this node speaks 5 to 6, the cluster 1 to 4", "upgrade all members first"}},
+		{"versions", func(c *Config) { member1(c); c.Versions = Versions{5, 6} }, WrongVersion,
+			[]string{"this node speaks 5 to 6, the cluster 4", "upgrade all members first"}},
+		{"older release", func(c *Config) { member1(c); c.Versions = Versions{1, 3} }, WrongVersion,
+			[]string{"this node speaks 1 to 3, the cluster 4", "release is too old", "roll it to release 510fe830"}},
 		{"settings", set(Setting{Key: "downing", Value: "down-all"}, Setting{Key: "zeal", Value: "9"}), WrongSettings,
 			[]string{`downing is "down-all" here and "keep-majority"`, `slots is not set here and "16384"`, `zeal is "9" here and not set`}},
 	}
@@ -291,7 +293,7 @@ func TestSameAddressNewUID(t *testing.T) {
 	for _, tc := range cases {
 		t.Run(tc.name, func(t *testing.T) {
 			m, now := machineOf(t, self, self, old)
-			if err := m.Step(now, &Message{From: by, To: self, Body: Join{Name: "test", Versions: Versions{1, 1}}}); err != nil {
+			if err := m.Step(now, &Message{From: by, To: self, Body: Join{Name: "test", Versions: Versions{4, 4}}}); err != nil {
 				t.Fatal(err)
 			}
 			rd := m.Ready()
@@ -322,7 +324,7 @@ func TestSameAddressNewUID(t *testing.T) {
 func TestLowerUIDIsRefusedWithTheNumberToExceed(t *testing.T) {
 	self, known := member.Node{Address: a, UID: 5}, member.Node{Address: b, UID: 8}
 	m, now := machineOf(t, self, self, known)
-	join := Join{Name: "test", Versions: Versions{1, 1}}
+	join := Join{Name: "test", Versions: Versions{4, 4}}
 	if err := m.Step(now, &Message{From: member.Node{Address: b, UID: 7}, To: self, Body: join}); err != nil {
 		t.Fatal(err)
 	}

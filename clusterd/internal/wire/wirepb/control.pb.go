@@ -1366,7 +1366,7 @@ type Heartbeat struct {
 	Decided       uint64                 `protobuf:"varint,6,opt,name=decided,proto3" json:"decided,omitempty"`
 	Active        uint64                 `protobuf:"varint,7,opt,name=active,proto3" json:"active,omitempty"`
 	Counter       uint64                 `protobuf:"varint,8,opt,name=counter,proto3" json:"counter,omitempty"`
-	Facts         uint64                 `protobuf:"fixed64,9,opt,name=facts,proto3" json:"facts,omitempty"`  // since protocol version 2
+	Facts         uint64                 `protobuf:"fixed64,9,opt,name=facts,proto3" json:"facts,omitempty"`
 	Ballot        *Term                  `protobuf:"bytes,10,opt,name=ballot,proto3" json:"ballot,omitempty"` // optional
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3434,6 +3434,7 @@ type Answer struct {
 	Leaving       bool                   `protobuf:"varint,8,opt,name=leaving,proto3" json:"leaving,omitempty"`
 	Size          uint32                 `protobuf:"varint,9,opt,name=size,proto3" json:"size,omitempty"`
 	Stores        string                 `protobuf:"bytes,10,opt,name=stores,proto3" json:"stores,omitempty"` // seedjoin.Stores
+	Finalized     uint32                 `protobuf:"varint,11,opt,name=finalized,proto3" json:"finalized,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3536,6 +3537,13 @@ func (x *Answer) GetStores() string {
 		return x.Stores
 	}
 	return ""
+}
+
+func (x *Answer) GetFinalized() uint32 {
+	if x != nil {
+		return x.Finalized
+	}
+	return 0
 }
 
 type Join struct {
@@ -3752,6 +3760,7 @@ type Invite struct {
 	Size          uint32                 `protobuf:"varint,6,opt,name=size,proto3" json:"size,omitempty"`
 	Paused        bool                   `protobuf:"varint,7,opt,name=paused,proto3" json:"paused,omitempty"`
 	Stores        string                 `protobuf:"bytes,8,opt,name=stores,proto3" json:"stores,omitempty"` // seedjoin.Stores
+	Finalized     uint32                 `protobuf:"varint,9,opt,name=finalized,proto3" json:"finalized,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3840,6 +3849,13 @@ func (x *Invite) GetStores() string {
 		return x.Stores
 	}
 	return ""
+}
+
+func (x *Invite) GetFinalized() uint32 {
+	if x != nil {
+		return x.Finalized
+	}
+	return 0
 }
 
 type Look struct {
@@ -4294,7 +4310,7 @@ const file_pando_clusterd_control_proto_rawDesc = "" +
 	"\x05asked\x18\x01 \x01(\tR\x05asked\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1c\n" +
 	"\tcandidate\x18\x03 \x01(\bR\tcandidate\x12\x14\n" +
-	"\x05stamp\x18\x04 \x01(\x03R\x05stamp\"\xa0\x02\n" +
+	"\x05stamp\x18\x04 \x01(\x03R\x05stamp\"\xbe\x02\n" +
 	"\x06Answer\x12\x14\n" +
 	"\x05asked\x18\x01 \x01(\tR\x05asked\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x14\n" +
@@ -4306,7 +4322,8 @@ const file_pando_clusterd_control_proto_rawDesc = "" +
 	"\aleaving\x18\b \x01(\bR\aleaving\x12\x12\n" +
 	"\x04size\x18\t \x01(\rR\x04size\x12\x16\n" +
 	"\x06stores\x18\n" +
-	" \x01(\tR\x06stores\"\xd9\x01\n" +
+	" \x01(\tR\x06stores\x12\x1c\n" +
+	"\tfinalized\x18\v \x01(\rR\tfinalized\"\xd9\x01\n" +
 	"\x04Join\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12+\n" +
 	"\x04info\x18\x02 \x01(\v2\x17.pando.clusterd.v1.InfoR\x04info\x12\x1f\n" +
@@ -4323,7 +4340,7 @@ const file_pando_clusterd_control_proto_rawDesc = "" +
 	"\vJoinRefusal\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x16\n" +
-	"\x06exceed\x18\x03 \x01(\x06R\x06exceed\"\xd9\x01\n" +
+	"\x06exceed\x18\x03 \x01(\x06R\x06exceed\"\xf7\x01\n" +
 	"\x06Invite\x12\x14\n" +
 	"\x05asked\x18\x01 \x01(\tR\x05asked\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
@@ -4332,7 +4349,8 @@ const file_pando_clusterd_control_proto_rawDesc = "" +
 	"\x04view\x18\x05 \x01(\x04R\x04view\x12\x12\n" +
 	"\x04size\x18\x06 \x01(\rR\x04size\x12\x16\n" +
 	"\x06paused\x18\a \x01(\bR\x06paused\x12\x16\n" +
-	"\x06stores\x18\b \x01(\tR\x06stores\"\x91\x01\n" +
+	"\x06stores\x18\b \x01(\tR\x06stores\x12\x1c\n" +
+	"\tfinalized\x18\t \x01(\rR\tfinalized\"\x91\x01\n" +
 	"\x04Look\x12-\n" +
 	"\x03own\x18\x01 \x01(\v2\x1b.pando.clusterd.v1.IdentityR\x03own\x121\n" +
 	"\x05other\x18\x02 \x01(\v2\x1b.pando.clusterd.v1.IdentityR\x05other\x12'\n" +
