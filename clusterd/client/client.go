@@ -31,6 +31,8 @@ import (
 // [Gateway], or use a different cluster name, secret or CA. Refused connections are logged.
 var ErrNoGateway = errors.New("client: no node answers")
 
+var errOutdatedGateway = errors.New("its release is too old for this client; upgrade the cluster to release 510fe830 or later first")
+
 var errClosed = fmt.Errorf("client: closed: %w", actor.ErrStopped)
 
 // Config describes a [Client].
@@ -73,7 +75,6 @@ type Client struct {
 	asking       sync.WaitGroup                      // goroutines that wait for answers to pings
 	subs         *subscriptions
 	decoders     decoders
-	canConfirm   atomic.Bool   // the gateway confirms subscriptions
 	gatewayEpoch atomic.Uint64 // identifies the current gateway in delivery ids
 	watcher      actor.Ref[any]
 	quit         context.CancelFunc
@@ -125,9 +126,10 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 }
 
 // findGateway pings the seeds in turn until one replies. With failFast, a refusal of the client's settings
-// leaves each other seed one attempt.
+// leaves each other seed one attempt. So does a gateway whose release is too old.
 func (c *Client) findGateway(ctx context.Context, failFast bool) error {
 	var why error // of the last attempt that ctx did not cut short
+	var refusal error
 	sinceRefusal := 0
 	for at := rand.IntN(len(c.seeds.get())); ; at++ {
 		seeds := c.seeds.get()
@@ -137,9 +139,14 @@ func (c *Client) findGateway(ctx context.Context, failFast bool) error {
 			return nil
 		}
 		if refused := c.refused.Load(); failFast && refused != nil && slices.Contains(wrongSettings, refused.Code) {
+			refusal = refused
+		} else if errors.Is(err, errOutdatedGateway) {
+			refusal = err
+		}
+		if refusal != nil {
 			sinceRefusal++
 			if sinceRefusal >= len(seeds) {
-				return fmt.Errorf("%w: %w", ErrNoGateway, refused)
+				return fmt.Errorf("%w: %w", ErrNoGateway, refusal)
 			}
 		}
 		c.seeds.refresh()

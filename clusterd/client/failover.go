@@ -130,7 +130,6 @@ func (c *Client) sendPing(ctx context.Context) error {
 	c.noteIncarnation(at)
 	c.updateCandidates(answer)
 	c.lastGateway.Store(at)
-	c.canConfirm.Store(answer.CanConfirm)
 	c.fallbacks = answer.Nodes
 	if !answer.Lost {
 		c.subs.handleReply(hello, answer.Refused)
@@ -189,6 +188,9 @@ func (c *Client) roundTrip(ctx context.Context, at string, hello ping) (answer p
 	}
 	if answer.Error != "" {
 		return answer, errors.New("client: " + at + ": " + answer.Error)
+	}
+	if !answer.CanFlush {
+		return answer, fmt.Errorf("gateway %s: %w", at, errOutdatedGateway)
 	}
 	return answer, nil
 }

@@ -62,8 +62,10 @@ type (
 		Apart   bool           `json:"apart,omitempty"`   // this node is in touch with no quorum
 		Beyond  []string       `json:"beyond,omitempty"`  // then: the gateways that it does not reach
 
-		CanConfirm bool `json:"canConfirm,omitempty"` // older gateways ignore "confirm" requests
-		CanFlush   bool `json:"canFlush,omitempty"`   // and "flush" requests
+		// Both are always true. A client of release 510fe830 sends "confirm" and "flush" only if they are,
+		// and this one refuses a gateway without CanFlush as too old.
+		CanConfirm bool `json:"canConfirm,omitempty"`
+		CanFlush   bool `json:"canFlush,omitempty"`
 	}
 )
 

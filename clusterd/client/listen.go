@@ -22,9 +22,6 @@ var errNotSubscribed = errors.New("client: the gateway does not have this subscr
 // Listen is [pubsub.Topic.Listen] for a client. When the client is closed, the last error matches
 // actor.ErrStopped. The subscription survives a change of gateway, but messages published during
 // the change may be lost.
-//
-// A gateway of an earlier release cannot confirm that the other members know the subscription.
-// Listen then returns as soon as the gateway has it.
 func Listen[M any](ctx context.Context, c *Client, t pubsub.Topic[M], opts ...pubsub.Option) (iter.Seq2[M, error], error) {
 	return topics.Listen[M](ctx, topics.Source{
 		System:  c.sys,
@@ -44,7 +41,7 @@ func (c *Client) subscribeConfirmed(ctx context.Context, t pubsub.Topic[any], wh
 		if err := Subscribe(ctx, c, t, who, opts...); err != nil {
 			return err
 		}
-		if !c.canConfirm.Load() || c.confirm(ctx, s) == nil {
+		if c.confirm(ctx, s) == nil {
 			return nil
 		}
 		select {

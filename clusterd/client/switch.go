@@ -43,7 +43,7 @@ func (c *Client) avoidLeavingGateway(ctx context.Context, answer pingReply) {
 	if answer.Apart { // it may be joining, and then holds publications for longer than its barrier waits
 		c.stamp.Failovers++
 	}
-	c.reroute(ctx, others, answer.CanFlush)
+	c.reroute(ctx, others)
 	c.moveSubscriptions(ctx, before, ping{Whole: true})
 	replied := c.trackAsks(before)
 	c.parting.Go(func() {
@@ -65,7 +65,7 @@ func (c *Client) keepFromLeaving(ctx context.Context, at string) {
 }
 
 // reroute sends messages through one of the other gateways, once all earlier ones have arrived.
-func (c *Client) reroute(ctx context.Context, others []string, canFlush bool) {
+func (c *Client) reroute(ctx context.Context, others []string) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), switchTimeout) // Close must not reorder them
 	defer cancel()
 	next := make(chan string)
@@ -73,11 +73,9 @@ func (c *Client) reroute(ctx context.Context, others []string, canFlush bool) {
 	c.hold.begin(ctx)
 	defer c.hold.release(c.sendNow)
 	barrier.Wait(ctx, c.sys)
-	if canFlush {
-		gateway := actor.RefOf[actor.ProtocolBytes](c.sys, viaGateway(c.gateway.Load().PID, "flush", ""))
-		if _, err := actor.Ask[[]byte](ctx, gateway.With(actor.ProtocolBytes{})); err != nil {
-			c.stamp.Failovers++
-		}
+	gateway := actor.RefOf[actor.ProtocolBytes](c.sys, viaGateway(c.gateway.Load().PID, "flush", ""))
+	if _, err := actor.Ask[[]byte](ctx, gateway.With(actor.ProtocolBytes{})); err != nil {
+		c.stamp.Failovers++
 	}
 	c.setGateway(&pa.PID{Address: <-next})
 }
