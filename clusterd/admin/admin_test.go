@@ -561,9 +561,8 @@ func TestFullDisksOfTheRingAndOfReplicatedData(t *testing.T) {
 }
 
 func takesIDsOnly() *store.Memory {
-	writes := 0
-	return &store.Memory{Fault: func([]store.Op, bool) error {
-		if writes++; writes > 2 {
+	return &store.Memory{Fault: func(ops []store.Op, _ bool) error {
+		if slices.ContainsFunc(ops, func(op store.Op) bool { return len(op.Value) > 0 && op.Key[0] != 'm' }) { // not metadata
 			return store.ErrFull
 		}
 		return nil
