@@ -1,6 +1,7 @@
 package backup_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/backup"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/faultydisk"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/datadir"
@@ -61,11 +63,15 @@ func TestRestore(t *testing.T) {
 	copies := runRing(t, []*store.Memory{{}, {}}, func(k *clustertest.Kit, key int64) {
 		want(k.T, numbers.At(k.Node(1)).Put(k.T.Context(), fmt.Sprint(key), wrapperspb.Int64(key)), nil)
 	})
-	for i, name := range sources {
-		s, err := datadir.Engine(name).Open(name)
-		want(t, err, nil)
-		transfer(t, copies[i], s)
-	}
+	want(t, os.Mkdir("bolt", 0o700), nil) // the directory of an older release
+	old, err := faultydisk.Snapshotter{Memory: copies[0]}.Snapshot()
+	want(t, err, nil)
+	var oldFile bytes.Buffer
+	_, err = old.WriteTo(&oldFile)
+	want(t, errors.Join(err, os.WriteFile(filepath.Join("bolt", "shards.db"), oldFile.Bytes(), 0o600)), nil)
+	current, err := datadir.Open("pebble")
+	want(t, err, nil)
+	transfer(t, copies[1], current)
 	for _, paths := range [][]string{nil, {"missing"}, {"pebble", "."}} {
 		_, err := backup.Open(ctx, paths, nil)
 		want(t, err, backup.ErrInvalid)
@@ -86,7 +92,6 @@ func TestRestore(t *testing.T) {
 	want(t, all.Restore(canceled, target, backup.Options{}), context.Canceled)
 	want(t, half.Restore(ctx, target, backup.Options{}), backup.ErrIncomplete)
 	want(t, half.Restore(ctx, target, backup.Options{AcceptLoss: true, DryRun: true}), nil)
-	want(t, all.Restore(ctx, target, backup.Options{Engine: "other"}), backup.ErrInvalid)
 	for _, dirs := range [][]string{nil, {""}, {"bolt"}, {"x", filepath.Join("x", "y")}} {
 		want(t, all.Restore(ctx, dirs, backup.Options{}), backup.ErrInvalid)
 	}
@@ -95,13 +100,10 @@ func TestRestore(t *testing.T) {
 	}
 
 	want(t, all.Restore(ctx, target, backup.Options{}), nil)
-	s, err := datadir.Pebble.Open("new")
-	want(t, err, nil)
-	if s.Copied() {
-		t.Error("the restored store counts as a copy")
+	if after, _ := os.ReadFile(filepath.Join("bolt", "shards.db")); !bytes.Equal(after, oldFile.Bytes()) {
+		t.Error("the restore has changed the bbolt directory")
 	}
-	restored := new(store.Memory)
-	transfer(t, s, restored)
+	restored := loadStore(t, "new")
 	runRing(t, []*store.Memory{restored}, func(k *clustertest.Kit, key int64) {
 		if got, ok, err := numbers.At(k.Node(1)).Get(k.T.Context(), fmt.Sprint(key)); !ok || got.Value != key {
 			k.T.Errorf("got %v, %v, want %d", got, err, key)

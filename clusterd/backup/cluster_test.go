@@ -23,15 +23,16 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/datadir"
+	"github.com/pando-go/pando/clusterd/store/pebblestore"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
 var settings = replicated.NewMap[int]("settings")
 
-// loadStore reads a restored store, which must have the given engine, into memory.
-func loadStore(t *testing.T, engine datadir.Engine, dir string) *store.Memory {
+// loadStore reads a restored store into memory.
+func loadStore(t *testing.T, dir string) *store.Memory {
 	t.Helper()
-	s, err := engine.Open(dir)
+	s, err := pebblestore.Open(dir) // it refuses a bbolt directory
 	want(t, err, nil)
 	if s.Copied() {
 		t.Errorf("%s counts as a copy", dir)
@@ -41,8 +42,8 @@ func loadStore(t *testing.T, engine datadir.Engine, dir string) *store.Memory {
 	return data
 }
 
-func openBolt(t *testing.T) datadir.Store {
-	s, err := datadir.Bolt.Open(t.TempDir())
+func openStore(t *testing.T) datadir.Store {
+	s, err := datadir.Open(t.TempDir())
 	want(t, err, nil)
 	return s
 }
@@ -59,7 +60,7 @@ func TestAllStores(t *testing.T) {
 	t.Chdir(t.TempDir())
 	stores := map[int]datadir.Stores{}
 	runCluster(t, 3, func(i int) clusterd.Config {
-		s := datadir.Stores{"bank": openBolt(t), "rows": openBolt(t), "schema": openBolt(t), "own": openBolt(t)}
+		s := datadir.Stores{"bank": openStore(t), "rows": openStore(t), "schema": openStore(t), "own": openStore(t)}
 		stores[i] = s
 		want(t, s["own"].Apply([]store.Op{store.Put([]byte("f"), fmt.Append(nil, i))}, true), nil)
 		return allServices(s["bank"], s["rows"], s["schema"])
@@ -94,7 +95,7 @@ func TestAllStores(t *testing.T) {
 			for _, dir := range []string{"1", "2"} {
 				_, err := datadir.OpenAll(dir, s.Dir)
 				want(t, err, wholefile.ErrStaged)
-				_, err = datadir.Bolt.Open(filepath.Join(dir, s.Dir))
+				_, err = datadir.Open(filepath.Join(dir, s.Dir))
 				want(t, err, wholefile.ErrStaged)
 			}
 		}
@@ -102,7 +103,7 @@ func TestAllStores(t *testing.T) {
 	want(t, saved.Restore(t.Context(), []string{"1", "2", "3"}, backup.Options{Progress: startTooEarly}), nil)
 	runCluster(t, 3, func(i int) clusterd.Config {
 		dir := fmt.Sprint(i)
-		load := func(name string) store.Store { return loadStore(t, datadir.Bolt, filepath.Join(dir, name)) }
+		load := func(name string) store.Store { return loadStore(t, filepath.Join(dir, name)) }
 		own, _ := os.ReadFile(filepath.Join(dir, "opaque", "snapshot"))
 		want(t, load("own").Range(nil, nil, func(_, v []byte) error { own = append(own, v...); return nil }), nil)
 		if string(own) != dir+dir {
@@ -123,7 +124,7 @@ func TestOneDirectoryGetsReplicatedWritesThatSomeNodesLack(t *testing.T) {
 	stores := map[int]datadir.Store{}
 	var stale store.Snapshot
 	runCluster(t, 3, func(i int) clusterd.Config {
-		stores[i] = openBolt(t)
+		stores[i] = openStore(t)
 		return nodeWith(replicated.Host(replicated.StoredIn(stores[i])))
 	}, func(i int) snapshots {
 		if i == 3 {
@@ -141,7 +142,7 @@ func TestOneDirectoryGetsReplicatedWritesThatSomeNodesLack(t *testing.T) {
 		want(c.T, saved.Restore(c.T.Context(), []string{"1"}, backup.Options{}), nil)
 	})
 	runCluster(t, 1, func(int) clusterd.Config {
-		return nodeWith(replicated.Host(replicated.StoredIn(loadStore(t, datadir.Bolt, "1/schema"))))
+		return nodeWith(replicated.Host(replicated.StoredIn(loadStore(t, "1/schema"))))
 	}, nil, func(c cluster) {
 		if got, _ := settings.At(c.Node(1)).Get("a"); got != 3 {
 			c.T.Errorf("got %d, want 3", got)
@@ -153,7 +154,7 @@ func TestRingWithFailingStores(t *testing.T) {
 	stores := map[int]datadir.Store{}
 	var failing atomic.Int64
 	runCluster(t, 3, func(i int) clusterd.Config {
-		stores[i] = openBolt(t)
+		stores[i] = openStore(t)
 		return nodeWith(ring.Host(ring.Config{Store: stores[i]}))
 	}, func(i int) snapshots {
 		return snapshots{"": func() (store.Snapshot, error) {
@@ -218,15 +219,6 @@ func TestOmissionsAreNamed(t *testing.T) {
 
 func TestClusterCannotBeBackedUp(t *testing.T) {
 	dir := t.TempDir()
-	runCluster(t, 2, func(i int) clusterd.Config {
-		cfg := nodeWith()
-		cfg.Harness.Protocol = uint32(4 - i)
-		return cfg
-	}, nil, func(c cluster) {
-		_, err := c.save(c.T.Context(), dir, backup.SaveOptions{})
-		want(c.T, err, backup.ErrOldRelease)
-		wantText(c.T, err, "upgrade n2:1")
-	})
 	runCluster(t, 3, bankInMemory, nil, func(c cluster) {
 		c.Kill(2)
 		c.Kill(3)
@@ -347,29 +339,37 @@ func TestDamagedFiles(t *testing.T) {
 	want(t, err, backup.ErrInvalid)
 }
 
-// The store of the entities is not transferred, but its name and engine are restored.
-func TestRestoreKeepsEngine(t *testing.T) {
-	for _, engine := range []datadir.Engine{datadir.Pebble, datadir.Bolt} {
-		// The node registers a stand-in with the same marker, which keeps the engine out of virtual time.
-		s, err := engine.Open(t.TempDir())
-		want(t, err, nil)
-		defer s.Close()
-		want(t, s.Apply([]store.Op{store.Put([]byte(storeformat.Durable), []byte("12345678"))}, true), nil)
-		snap, err := s.Snapshot()
-		want(t, err, nil)
-		var stream []byte
-		runCluster(t, 3, bankInMemory, func(i int) snapshots {
-			return map[int]snapshots{1: {"bank": func() (store.Snapshot, error) { return snap, nil }}}[i]
-		}, func(c cluster) { stream = c.stream(1) })
-		if bytes.Contains(stream, []byte("12345678")) {
-			t.Errorf("%s: the stream contains the node's store", engine)
-		}
-		saved, err := backup.Save(t.Context(), bytes.NewReader(stream), t.TempDir(), backup.SaveOptions{})
-		want(t, err, nil)
-		dir := t.TempDir()
-		want(t, saved.Restore(t.Context(), []string{dir}, backup.Options{}), nil)
-		if loadStore(t, engine, filepath.Join(dir, "bank")).Size() == 0 {
-			t.Errorf("%s: the restored store is empty", engine)
-		}
+// The store of the entities is not transferred, but its name is restored.
+func TestRestoreKeepsStoreName(t *testing.T) {
+	s := openStore(t) // a stand-in with the same marker
+	defer s.Close()
+	want(t, s.Apply([]store.Op{store.Put([]byte(storeformat.Durable), []byte("12345678"))}, true), nil)
+	snap, err := s.Snapshot()
+	want(t, err, nil)
+	var stream []byte
+	runCluster(t, 3, bankInMemory, func(i int) snapshots {
+		return map[int]snapshots{1: {"bank": func() (store.Snapshot, error) { return snap, nil }}}[i]
+	}, func(c cluster) { stream = c.stream(1) })
+	if bytes.Contains(stream, []byte("12345678")) {
+		t.Error("the stream contains the node's store")
+	}
+	saved, err := backup.Save(t.Context(), bytes.NewReader(stream), t.TempDir(), backup.SaveOptions{})
+	want(t, err, nil)
+	dir := t.TempDir()
+	want(t, saved.Restore(t.Context(), []string{dir}, backup.Options{}), nil)
+	if loadStore(t, filepath.Join(dir, "bank")).Size() == 0 {
+		t.Error("the restored store is empty")
+	}
+}
+
+// The previous release cannot restore a store whose entry names no engine.
+func TestManifestNamesTheEngine(t *testing.T) {
+	dir := t.TempDir()
+	saved, err := backup.Save(t.Context(), bytes.NewReader(smallStream(t)), dir, backup.SaveOptions{})
+	want(t, err, nil)
+	manifest, err := os.ReadFile(filepath.Join(dir, "pando-backup.json"))
+	want(t, err, nil)
+	if got, stores := bytes.Count(manifest, []byte(`"engine": "pebble"`)), len(saved.Summary().Stores); got != stores {
+		t.Errorf("got the engine for %d of %d stores in %s", got, stores, manifest)
 	}
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 const accountCount = 16
@@ -72,7 +71,7 @@ func (b takenBackup) check(t *testing.T) {
 	want(t, err, nil)
 	dir := t.TempDir()
 	want(t, saved.Restore(t.Context(), []string{dir}, backup.Options{}), nil)
-	b.checkStore(t, loadStore(t, datadir.Bolt, dir))
+	b.checkStore(t, loadStore(t, dir))
 }
 
 func (b takenBackup) checkStore(t *testing.T, data store.Store) {

@@ -2,11 +2,9 @@ package backup_test
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -16,7 +14,6 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/embedded"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 var (
@@ -59,7 +56,7 @@ func (c cluster) printBooks(text string) {
 func wantBooks(t *testing.T, saved *backup.Cluster, text string) {
 	dir := t.TempDir()
 	want(t, saved.Restore(t.Context(), []string{dir}, backup.Options{}), nil)
-	data := loadStore(t, datadir.Bolt, dir)
+	data := loadStore(t, dir)
 	runCluster(t, 1, func(int) clusterd.Config { return library(data) }, nil, func(c cluster) {
 		for i := range bookCount {
 			if got, err := readBook.Call(c.T.Context(), c.Node(1), fmt.Sprint(i), entity.None{}); got != text {
@@ -140,65 +137,4 @@ func TestDamagedRowFailsOnlyOneBackup(t *testing.T) {
 		want(c.T, err, nil)
 	})
 	wantBooks(t, saved, "ab")
-}
-
-func TestBackupsDuringConversion(t *testing.T) {
-	var stores [4]store.Memory
-	var slow atomic.Bool
-	protocol := uint32(3)
-	var taken []takenBackup
-	var copies [][]store.Store
-	for i := range stores {
-		stores[i].Fault = func([]store.Op, bool) error {
-			if slow.Load() {
-				time.Sleep(20 * time.Millisecond)
-			}
-			return nil
-		}
-	}
-	runCluster(t, 3, func(i int) clusterd.Config {
-		cfg := nodeWith(bank(&stores[i]))
-		if i == 3 {
-			cfg.Harness.Protocol = protocol
-		}
-		return cfg
-	}, nil, func(c cluster) {
-		want(c.T, credit.Call(c.T.Context(), c.Node(1), "ada", 1), nil)
-		c.Kill(3)
-		protocol = 0
-		c.Restart(3)
-		c.Settle()
-		c.startAgent(3, nil)
-		slow.Store(true)
-		l := startLoad(c)
-		defer l.stop()
-		c.Eventually("the load runs", func() bool { return l.increments.Load() > 0 })
-		taken = append(taken, l.backUp(c, 1))
-		if inRows(&stores[1]) {
-			c.T.Fatal("the conversion has begun before finalizing")
-		}
-		want(c.T, c.Node(1).FinalizeUpgrade(c.T.Context()), nil)
-		for deadline := time.Now().Add(time.Minute); !inRows(&stores[1]); time.Sleep(time.Millisecond) {
-			if time.Now().After(deadline) {
-				c.T.Fatal("the conversion does not begin")
-			}
-		}
-		for range 3 {
-			copies = append(copies, []store.Store{stores[1].Copy(), stores[2].Copy(), stores[3].Copy()})
-			taken = append(taken, l.backUp(c, 1))
-		}
-	})
-	for _, b := range taken {
-		b.check(t)
-	}
-	for i, from := range copies {
-		into := new(store.Memory)
-		want(t, durable.Restore(t.Context(), []store.Store{into}, from, nil), nil)
-		taken[i].checkStore(t, into) // which was taken before these copies
-	}
-}
-
-func inRows(s store.Store) bool {
-	const firstRow = "u"
-	return s.Range([]byte(firstRow), nil, func(_, _ []byte) error { return io.EOF }) != nil
 }

@@ -128,12 +128,6 @@ func (c *client) notAdminError(path string) error {
 	return &unavailableError{fmt.Errorf("%s sent an unexpected response to %s: is it an admin service?", c.base, path)}
 }
 
-// unexpectedStatusError is a failure without the JSON body that an admin service's routes send.
-type unexpectedStatusError struct {
-	error
-	status int
-}
-
 // refusedError is an error that an admin service has sent.
 type refusedError struct {
 	text   string
@@ -154,8 +148,7 @@ func (c *client) responseError(resp *http.Response, path string) error {
 	var refused struct{ Error string }
 	switch {
 	case err != nil || json.Unmarshal(text, &refused) != nil || refused.Error == "":
-		err := fmt.Errorf("%s responded with %s to %s, %.80q: is it an admin service of this release?", c.base, resp.Status, path, text)
-		return &unavailableError{unexpectedStatusError{err, resp.StatusCode}}
+		return &unavailableError{fmt.Errorf("%s responded with %s to %s, %.80q: is it an admin service of this release?", c.base, resp.Status, path, text)}
 	case resp.Header.Get("Pando-Starting") != "":
 		return &unavailableError{errors.New(refused.Error)}
 	case resp.StatusCode != http.StatusUnauthorized:

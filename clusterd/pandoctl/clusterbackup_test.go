@@ -2,7 +2,6 @@ package main
 
 import (
 	"log/slog"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -51,20 +50,6 @@ func TestClusterBackupChecksEachToken(t *testing.T) {
 	}
 }
 
-func TestClusterBackupThroughEarlierRelease(t *testing.T) {
-	t.Chdir(t.TempDir())
-	run(t, func(c *terminal) {
-		ln, err := c.network.Listen("old:1")
-		if err != nil {
-			c.T.Fatal(err)
-		}
-		server := &http.Server{Handler: http.NotFoundHandler()}
-		defer server.Close()
-		go func() { _ = server.Serve(ln) }()
-		c.ends("backup-cluster monday -admin old:1", 3, "runs an earlier release")
-	})
-}
-
 func TestBackupsWaitForSlowSnapshot(t *testing.T) {
 	t.Chdir(t.TempDir())
 	quiet := func(int) clusterd.Config { return clusterd.Config{Logger: slog.New(slog.DiscardHandler)} }
@@ -72,7 +57,7 @@ func TestBackupsWaitForSlowSnapshot(t *testing.T) {
 		time.Sleep(2 * responseTimeout)
 		return file{strings.NewReader("all of it")}, nil
 	}, func(c *terminal) {
-		c.ends("backup one.db -dry-run", 0, "9 bytes")
+		c.ends("backup-node one.db -dry-run", 0, "9 bytes")
 		c.ends("backup-cluster monday", 0, "the store: 9 bytes")
 	})
 }

@@ -31,25 +31,21 @@ func TestDirectoryCommands(t *testing.T) {
 		if err := numbers.At(c.Node(1)).Put(c.T.Context(), "n", wrapperspb.Int64(7)); err != nil {
 			c.T.Fatal(err)
 		}
-		c.ends("migrate old", 1, "in use by another process")
-		c.ends("backup r1 rows", 0, "r1")
-		c.ends("backup r2 rows -admin n2:1", 0, "r2")
+		c.ends("relocate old new", 1, "in use by another process")
+		c.ends("backup-node r1 rows", 0, "r1")
+		c.ends("backup-node r2 rows -admin n2:1", 0, "r2")
 	})
-	offline("migrate missing", 2, "missing")
-	offline("migrate old -engine other", 2, "want pebble or bolt")
-	offline("relocate old new -engine bolt", 2, "-engine is for")
+	offline("relocate missing new", 2, "missing")
 	offline("relocate old new -dry-run", 0, "move old")
-	offline("migrate old", 0, "schema2 to pebble")
-	offline("restore restored/rows1,restored/rows2 r1 r2 -engine pebble", 0, "complete")
+	offline("restore restored/rows1,restored/rows2 r1 r2", 0, "complete")
 	offline("relocate restored moved", 0, "moved restored")
-	offline("migrate restored", 1, "the store was moved")
+	offline("adopt restored -accept-loss", 1, "the store was moved")
 	if err := os.CopyFS("copied", os.DirFS("moved")); err != nil {
 		t.Fatal(err)
 	}
 	offline("adopt copied", 1, "confirm with -accept-loss")
 	offline("adopt copied -accept-loss", 0, "as original")
 	for _, dir := range []string{"moved", "copied"} {
-		offline("migrate -engine bolt "+dir, 0, "to bolt")
 		database(t, dir, func(c *terminal) {
 			if got, _, err := numbers.At(c.Node(2)).Get(c.T.Context(), "n"); got.GetValue() != 7 {
 				c.T.Errorf("%s: got %v, %v, want 7", dir, got, err)
@@ -70,5 +66,5 @@ func TestBackupWaitsForSlowSnapshot(t *testing.T) {
 			time.Sleep(3 * responseTimeout)
 			return memorySnapshot{bytes.NewReader([]byte("data"))}, nil
 		}}
-	}, func(c *terminal) { c.ends("backup file", 0, "4 bytes") })
+	}, func(c *terminal) { c.ends("backup-node file", 0, "4 bytes") })
 }

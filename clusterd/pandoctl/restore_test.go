@@ -14,19 +14,19 @@ import (
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 // database runs two nodes that each have half of a ring in DIR/rowsN, and replicated data in DIR/schemaN.
 func database(t *testing.T, dir string, f func(c *terminal)) {
 	t.Helper()
 	stores := map[int]map[string]func() (admin.Copy, error){1: {}, 2: {}}
-	open := func(name string, i int) *boltstore.Store {
-		s, err := boltstore.Open(filepath.Join(dir, fmt.Sprint(name, i)))
+	open := func(name string, i int) datadir.Store {
+		s, err := datadir.Open(filepath.Join(dir, fmt.Sprint(name, i)))
 		if err != nil {
 			t.Fatal(err)
 		}
-		stores[i][name] = func() (admin.Copy, error) { return s.Snapshot() }
+		stores[i][name] = s.Snapshot
 		return s
 	}
 	runAdmins(t, 2, func(i int) clusterd.Config {
@@ -60,12 +60,12 @@ func TestRestoreRingAndReplicatedData(t *testing.T) {
 			c.T.Fatal(err)
 		}
 		time.Sleep(time.Second) // replicated data reaches node 2 a moment later
-		c.ends("backup r1", 1, "at a time: rows, schema")
-		c.ends("backup r1 row", 1, "at a time: rows, schema")
-		c.ends("backup r1 rows -dry-run", 0, "bytes are copied")
-		c.ends("backup r1 rows", 0, "r1 has")
-		c.ends("backup r2 rows -admin n2:1", 0, "r2 has")
-		c.ends("backup s schema -admin n2:1", 0, "s has")
+		c.ends("backup-node r1", 1, "at a time: rows, schema")
+		c.ends("backup-node r1 row", 1, "at a time: rows, schema")
+		c.ends("backup-node r1 rows -dry-run", 0, "bytes are copied")
+		c.ends("backup-node r1 rows", 0, "r1 has")
+		c.ends("backup-node r2 rows -admin n2:1", 0, "r2 has")
+		c.ends("backup-node s schema -admin n2:1", 0, "s has")
 		c.ends("restore x r1 s", 2, "r1 has the ring, and s has replicated data")
 		c.ends("restore x s s", 2, "each backup separately")
 		c.ends("restore x,./x r1 r2", 2, "different directories")
@@ -100,7 +100,7 @@ func TestRestoreReplicatedDataOfEachNode(t *testing.T) {
 			if err := limits.At(c.Node(i)).Set(fmt.Sprint(i), "x"); err != nil {
 				c.T.Fatal(err)
 			}
-			c.ends(fmt.Sprintf("backup s%d schema -admin n%[1]d:1", i), 0, "has")
+			c.ends(fmt.Sprintf("backup-node s%d schema -admin n%[1]d:1", i), 0, "has")
 			c.ends(fmt.Sprintf("restore new/schema%d s%[1]d", i), 0, "is complete")
 		}
 		c.HealAll()

@@ -17,7 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
 func replicatedOn(s store.Store) clusterd.Service { return replicated.Host(replicated.StoredIn(s)) }
@@ -110,7 +110,7 @@ func save(t *testing.T, folder string, s store.Store, damaged string) {
 			op.Value[len(op.Value)-1] ^= 1
 		}
 	}
-	into, err := boltstore.Open(folder)
+	into, err := datadir.Open(folder)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"bytes"
 	"crypto/subtle"
 	"crypto/tls"
@@ -79,9 +78,6 @@ func (c *client) login(user, password []byte) bool {
 }
 
 func (s *server) acceptsPassword(given []byte) bool {
-	if s.passwordFromFile {
-		return passwordfile.Matches(s.password, given)
-	}
 	return s.password == "" || subtle.ConstantTimeCompare([]byte(s.password), given) == 1
 }
 
@@ -108,16 +104,6 @@ func (c *client) auth(args [][]byte) {
 type credentials struct {
 	access
 	ca string // file with the CAs of the nodes' certificates
-}
-
-// authenticate sends the password, and returns the reply. A password from a file is tried as written
-// and then trimmed.
-func (c *credentials) authenticate(conn net.Conn, in *bufio.Reader) (reply string, err error) {
-	reply, err = exchange(conn, in, "AUTH", c.password)
-	if trimmed := passwordfile.Trim(c.password); reply == "-"+errWrongPass && c.passwordFile != "" && trimmed != c.password {
-		return exchange(conn, in, "AUTH", trimmed)
-	}
-	return reply, err
 }
 
 // wrapTLS starts TLS on conn if a CA or a certificate is set.

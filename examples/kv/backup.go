@@ -165,7 +165,7 @@ func request(ctx context.Context, creds *credentials, address, command string) (
 	in = bufio.NewReader(conn)
 	line := "+OK"
 	if creds.password != "" {
-		line, err = creds.authenticate(conn, in)
+		line, err = exchange(conn, in, "AUTH", creds.password)
 	}
 	if err == nil && line == "+OK" {
 		line, err = exchange(conn, in, strings.Fields(command)...)

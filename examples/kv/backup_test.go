@@ -14,14 +14,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
 // backupIn makes a folder with a file such as kv backup writes.
 func backupIn(t *testing.T, folder string) {
 	t.Helper()
-	s, err := boltstore.Open(t.TempDir())
+	s, err := datadir.Open(t.TempDir())
 	must(t, err)
 	defer s.Close()
 	snap, err := s.Snapshot()
@@ -42,7 +42,7 @@ func TestFolderNameIsNoPattern(t *testing.T) {
 	if len(files) != 1 {
 		t.Fatalf("got %q, want one file", files)
 	}
-	file, err := boltstore.OpenCopy(files[0])
+	file, err := datadir.OpenCopy(files[0])
 	must(t, err)
 	must(t, file.Close())
 	_, err = idIn(filepath.Join(dir, "7001"))
@@ -67,7 +67,7 @@ func TestUnfinishedRestoreIsNoDirOfANode(t *testing.T) {
 	dir := t.TempDir()
 	staging, err := wholefile.StageDir(dir)
 	must(t, err)
-	s, err := boltstore.Open(staging)
+	s, err := datadir.Open(staging)
 	must(t, err)
 	must(t, s.Close())
 	if _, err := idIn(dir); err == nil || !strings.Contains(err.Error(), "is unfinished") {
@@ -147,7 +147,7 @@ func TestRestoreKeepsWhatIsComplete(t *testing.T) {
 	}
 }
 
-// nodeWith answers kv backup like a node of an earlier release that has this file and these peers.
+// nodeWith answers the requests for the copies of single nodes, like a node with this file and these peers.
 func nodeWith(t *testing.T, file []byte, others ...string) (address string) {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -160,11 +160,8 @@ func nodeWith(t *testing.T, file []byte, others ...string) (address string) {
 	go func() {
 		for conn, err := ln.Accept(); err == nil; conn, err = ln.Accept() {
 			in, word := bufio.NewScanner(conn), ""
-			for word != "NODES" && !strings.HasPrefix(word, "BACKUP") && in.Scan() {
+			for word != "NODES" && word != "BACKUP" && in.Scan() {
 				word = in.Text()
-			}
-			if word == "BACKUP-ALL" {
-				fmt.Fprint(conn, "-ERR unknown subcommand 'BACKUP-ALL'. Try CLUSTER HELP.\r\n")
 			}
 			reply := map[string][]byte{"NODES": nodes, "BACKUP": file}[word]
 			fmt.Fprintf(conn, "\n\n$%d\r\n%s\r\n", len(reply), reply) // after two keepalives
@@ -177,7 +174,7 @@ func nodeWith(t *testing.T, file []byte, others ...string) (address string) {
 // fileOf is what the node with this folder sends for a backup.
 func fileOf(t *testing.T, folder string) []byte {
 	t.Helper()
-	s, err := boltstore.Open(folder)
+	s, err := datadir.Open(folder)
 	must(t, err)
 	defer s.Close()
 	snap, err := s.Snapshot()
@@ -192,12 +189,12 @@ func fileOf(t *testing.T, folder string) []byte {
 // A node that has got no shards yet makes no backup, and does not spoil that of the others.
 func TestBackupOfANewNode(t *testing.T) {
 	fresh, old := nodeWith(t, fileOf(t, t.TempDir())), t.TempDir()
-	if err := backUp(t.Context(), &credentials{}, fresh, t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), "never joined a cluster") {
+	if err := saveNodes(t.Context(), &credentials{}, fresh, t.TempDir(), io.Discard); err == nil || !strings.Contains(err.Error(), "never joined a cluster") {
 		t.Errorf("alone: got %v, want that it has no data", err)
 	}
 	unpack(t, filepath.Join("testdata", "released", "stopped.tgz"), old)
 	saved := t.TempDir()
-	if err := backUp(t.Context(), &credentials{}, nodeWith(t, fileOf(t, old), fresh), saved, io.Discard); err != nil {
+	if err := saveNodes(t.Context(), &credentials{}, nodeWith(t, fileOf(t, old), fresh), saved, io.Discard); err != nil {
 		t.Fatalf("beside a node with data: %v", err)
 	}
 	must(t, restoreMain([]string{"-from", saved, "-to", t.TempDir()}, io.Discard, io.Discard))

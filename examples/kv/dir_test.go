@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/store/boltstore"
+	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
@@ -56,7 +56,7 @@ func TestSameAddressTwice(t *testing.T) {
 // The launcher says so, and the restored folder stays that of a node.
 func TestLauncherInARestoredFolder(t *testing.T) {
 	dir := t.TempDir()
-	s, err := boltstore.Open(dir)
+	s, err := datadir.Open(dir)
 	must(t, err)
 	must(t, s.Close())
 	_, err = idIn(filepath.Join(dir, "7001"))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -168,7 +169,7 @@ const maxQueue = 4 * slots.Count
 
 // newReplicated returns the backend and the services that the node must host. An empty dir keeps
 // the data in memory. Call start before any other method.
-func newReplicated(level durable.Level, replicas, shards int, dir string, maxMemory int64) (*replicated, []clusterd.Service, error) {
+func newReplicated(level durable.Level, replicas, shards int, dir string, maxMemory int64, log *slog.Logger) (*replicated, []clusterd.Service, error) {
 	r := &replicated{ids: slotIDs(), local: new(localSlots)}
 	r.cfg = durable.Config{Replicas: replicas, Shards: shards, Idle: 1000 * time.Hour, MaxLive: slots.Count, MaxWait: clientWait, MemoryLimit: maxMemory}
 	r.kind = durable.Kind[kvpb.Command]{Name: kindName, Level: level, SnapshotEvery: snapshotEvery, SkipReplayOnRefusal: true, New: func(id string) durable.Behavior[kvpb.Command] {
@@ -180,7 +181,7 @@ func newReplicated(level durable.Level, replicas, shards int, dir string, maxMem
 	}}
 	r.kind.DropExpiredAsks, r.kind.MaxQueue = true, maxQueue
 	if dir != "" {
-		data, err := datadir.Open(dir)
+		data, err := datadir.OpenWithLogger(dir, log)
 		if err != nil {
 			return nil, nil, err
 		}

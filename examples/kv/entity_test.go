@@ -87,7 +87,7 @@ func withCapacity(t *testing.T, n int, level string, proxy bool, room func(i int
 				t.Fatal(err)
 			}
 			const shards = 32 // the heartbeats of the default 256 would take most of the time
-			r, _, err := newReplicated(l, min(n, 3), shards, "", maxMemory)
+			r, _, err := newReplicated(l, min(n, 3), shards, "", maxMemory, nil)
 			if err != nil {
 				t.Fatal(err)
 			}

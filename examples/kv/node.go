@@ -180,7 +180,7 @@ func parseLevel(name string) (durable.Level, error) {
 }
 
 // newBackend returns the backend that the flags select, and this node's ID.
-func newBackend(cfg nodeConfig) (b backend, services []clusterd.Service, id string, err error) {
+func newBackend(cfg nodeConfig, log *slog.Logger) (b backend, services []clusterd.Service, id string, err error) {
 	if cfg.acks == levelMemory {
 		b, services = newMemory()
 		return b, services, newID(), nil
@@ -192,7 +192,7 @@ func newBackend(cfg nodeConfig) (b backend, services []clusterd.Service, id stri
 	if id, err = idIn(cfg.dir); err != nil {
 		return nil, nil, "", err
 	}
-	b, services, err = newReplicated(level, cfg.replicas, cfg.shards, cfg.dir, int64(cfg.limits.data))
+	b, services, err = newReplicated(level, cfg.replicas, cfg.shards, cfg.dir, int64(cfg.limits.data), log)
 	if errors.Is(err, store.ErrLocked) {
 		return nil, nil, "", cli.Usagef("-dir %s: another node uses it: each node needs its own directory", cfg.dir)
 	}
@@ -276,14 +276,14 @@ func runNode(ctx context.Context, again <-chan struct{}, cfg nodeConfig, log *sl
 		return err
 	}
 	defer adminService.Close()
-	slots, services, id, err := newBackend(cfg)
+	slots, services, id, err := newBackend(cfg, log)
 	if err != nil {
 		return err
 	}
 	cfg.limits.clients = fitClients(cfg.limits.clients, log)
 	s := newServer(slots, log)
 	s.id, s.proxy, s.limits = id, cfg.proxy, cfg.limits
-	s.password, s.passwordFromFile, s.tls = cfg.access.password, cfg.access.passwordFile != "", cfg.access.cert != ""
+	s.password, s.tls = cfg.access.password, cfg.access.cert != ""
 	adminCfg := admin.Config{LogLevel: cfg.level}
 	if r, ok := slots.(*replicated); ok && r.data != nil {
 		s.data, adminCfg.Backup = r.data, r.data.Snapshot

@@ -10,22 +10,20 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // TestSystemReleasedData opens directories that kv node of release 0c22e17 has written:
 // one was stopped in order, the other was killed. Each key is there with its type, what
-// was deleted or has expired is not, and the node keeps its id. The same holds after the store is
-// converted to rows.
+// was deleted or has expired is not, and the node keeps its id. The same holds when the node is killed
+// after its first start, which converts the store.
 func TestSystemReleasedData(t *testing.T) {
 	proctest.LongOnly(t)
 	proctest.Skip(t)
-	for _, name := range []string{"stopped", "killed", "killed, converted"} {
+	for _, name := range []string{"stopped", "killed", "killed, restarted"} {
 		t.Run(name, func(t *testing.T) {
-			name, converts := strings.CutSuffix(name, ", converted")
+			name, restarts := strings.CutSuffix(name, ", restarted")
 			dir := t.TempDir()
 			unpack(t, filepath.Join("testdata", "released", name+".tgz"), dir)
 			id, err := os.ReadFile(filepath.Join(dir, "id"))
@@ -35,8 +33,10 @@ func TestSystemReleasedData(t *testing.T) {
 			g := newTestCluster(t, 2, "quorum", "-fast", "-replicas", "1", "-dir", dir)
 			g.start(0)
 			g.checked(upTime, 0)
-			if converts {
-				g.convert(dir)
+			if restarts {
+				g.kill(0)
+				g.start(0)
+				g.checked(upTime, 0)
 			}
 			for _, c := range []struct{ command, want string }{
 				{"get text", "zürich"},
@@ -70,35 +70,6 @@ func TestSystemReleasedData(t *testing.T) {
 			}
 		})
 	}
-}
-
-// convert finalizes the upgrade of node 0, and restarts it until every shard in its directory has rows.
-func (g *testCluster) convert(dir string) {
-	proctest.Eventually(g.t, upTime, func() error {
-		g.cli(0, "cluster", "finalize-upgrade")
-		time.Sleep(3 * time.Second)
-		g.kill(0)
-		defer func() { g.start(0); g.checked(upTime, 0) }()
-		s, err := datadir.OpenCopy(dir)
-		if err != nil {
-			return err
-		}
-		defer s.Close()
-		const replicaTag, rowsTag = 's', 'u'
-		left := map[string]bool{}
-		err = s.Range([]byte{replicaTag}, []byte{rowsTag + 1}, func(key, _ []byte) error {
-			if shard := string(key[1:5]); key[0] == replicaTag {
-				left[shard] = true
-			} else {
-				delete(left, shard)
-			}
-			return nil
-		})
-		if len(left) > 0 {
-			return fmt.Errorf("%d shards are not converted", len(left))
-		}
-		return err
-	})
 }
 
 // unpack writes the files of an archive.

@@ -25,21 +25,20 @@ import (
 
 // server serves one node's Redis clients.
 type server struct {
-	backend          backend
-	sys              *actor.System
-	down             func(ctx context.Context, address string) error // takes a member out
-	finalize         func(ctx context.Context) error                 // ends a rolling upgrade
-	id               string                                          // node ID, as in CLUSTER MYID
-	host             string                                          // for clients
-	port             int                                             // for clients
-	proxy            bool
-	data             datadir.Store // nil: nothing is kept on a disk
-	backups          *backup.Agent
-	log              *slog.Logger
-	limits           limits
-	password         string // for clients; "" = none
-	passwordFromFile bool
-	tls              bool // with clients
+	backend  backend
+	sys      *actor.System
+	down     func(ctx context.Context, address string) error // takes a member out
+	finalize func(ctx context.Context) error                 // ends a rolling upgrade
+	id       string                                          // node ID, as in CLUSTER MYID
+	host     string                                          // for clients
+	port     int                                             // for clients
+	proxy    bool
+	data     datadir.Store // nil: nothing is kept on a disk
+	backups  *backup.Agent
+	log      *slog.Logger
+	limits   limits
+	password string // for clients; "" = none
+	tls      bool   // with clients
 
 	started        time.Time
 	serverCommands commandIndex

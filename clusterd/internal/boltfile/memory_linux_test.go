@@ -1,10 +1,8 @@
 package boltfile
 
 import (
-	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,32 +11,21 @@ import (
 
 func TestBackupFileIsDenseAndLeavesMemory(t *testing.T) {
 	const count, size = 20_000, 1100
-	check := func(err error) {
-		if t.Helper(); err != nil {
-			t.Fatal(err)
-		}
-	}
-	dir, value := t.TempDir(), make([]byte, size)
+	value := make([]byte, size)
 	var ops []store.Op
 	for i := range count {
 		ops = append(ops, store.Put(fmt.Appendf(nil, "%05d", i), value))
 	}
-	s, err := Open(dir)
-	check(err)
-	check(errors.Join(s.Apply(ops, true), s.Close()))
-	info, err := os.Stat(filepath.Join(dir, fileName))
-	if check(err); info.Size() > count*size*3/2 {
+	path := build(t, ops...)
+	info, err := os.Stat(path)
+	if check(t, err); info.Size() > count*size*3/2 {
 		t.Errorf("the file has %d bytes for %d bytes of values", info.Size(), count*size)
 	}
 
-	c, err := OpenCopy(dir)
-	check(err)
-	defer c.Close()
-	for _, from := range []string{"", "end"} {
-		check(c.Range([]byte(from), nil, func(_, _ []byte) error { return nil }))
-	}
+	c := mustOpen(t, path)
+	check(t, c.Range(nil, nil, func(_, v []byte) error { copy(value, v); return nil }))
 	mappings, err := os.ReadFile("/proc/self/smaps")
-	check(err)
+	check(t, err)
 	_, mapping, _ := strings.Cut(string(mappings), fmt.Sprintf("\n%08x-", c.db.Info().Data))
 	_, resident, _ := strings.Cut(mapping, "Rss:")
 	var kib int

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	bolt "go.etcd.io/bbolt"
@@ -16,22 +15,18 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// filled returns the file of a closed store with 30 keys in several leaves, and its used part.
+// filled returns a file with 30 keys in several leaves, and its used part.
 func filled(t *testing.T) (path string, content []byte) {
 	t.Helper()
-	s := reopen(t, t.TempDir())
+	var puts []store.Op
 	for n := range 30 {
-		if err := putSized(s, n, os.Getpagesize()/8); err != nil {
-			t.Fatal(err)
-		}
+		puts = append(puts, store.Put(fmt.Appendf(nil, "%06d", n), make([]byte, os.Getpagesize()/8)))
 	}
-	size, _, err := s.size()
-	closeStore(t, s)
-	content, readErr := os.ReadFile(s.path())
-	if err := errors.Join(err, readErr); err != nil {
-		t.Fatal(err)
-	}
-	return s.path(), content[:size]
+	path = build(t, puts...)
+	content, err := os.ReadFile(path)
+	r := mustOpen(t, path)
+	check(t, errors.Join(err, r.view(func(tx *bolt.Tx) error { content = content[:tx.Size()]; return nil }), r.Close()))
+	return path, content
 }
 
 func overwrite(t *testing.T, path string, content []byte) {
@@ -57,12 +52,12 @@ func TestFlippedBitInTheTree(t *testing.T) {
 			if _, err := file.WriteAt([]byte{content[at] ^ 1<<bit}, int64(at)); err != nil {
 				t.Fatal(err)
 			}
-			if c, err := OpenCopy(path); err == nil {
+			if c, err := Open(path); err == nil {
 				n := 0
 				if err := c.Range(nil, nil, func(_, _ []byte) error { n++; return nil }); err != nil || n != 30 {
 					t.Errorf("bit %d of byte %d: opened with %d keys of 30, %v", bit, at, n, err)
 				}
-				closeStore(t, c)
+				check(t, c.Close())
 			} else if !errors.Is(err, errDamaged) {
 				t.Errorf("bit %d of byte %d: got %v, want errDamaged", bit, at, err)
 			}
@@ -73,9 +68,7 @@ func TestFlippedBitInTheTree(t *testing.T) {
 	}
 }
 
-// TestDamageSaysWhatToDo: each kind of damage is refused with the same advice, and the file
-// stays as it is.
-func TestDamageSaysWhatToDo(t *testing.T) {
+func TestDamageIsRefused(t *testing.T) {
 	path, content := filled(t)
 	size := os.Getpagesize()
 	loop := bytes.Clone(content)
@@ -95,12 +88,8 @@ func TestDamageSaysWhatToDo(t *testing.T) {
 		"text":               bytes.Repeat([]byte("no store "), 10_000),
 	} {
 		overwrite(t, path, damaged)
-		s, err := Open(filepath.Dir(path))
-		if err == nil {
-			t.Errorf("%s: opened with %d keys", name, count(t, s))
-			closeStore(t, s)
-		} else if !errors.Is(err, errDamaged) || !strings.Contains(err.Error(), "restore a backup") {
-			t.Errorf("%s: got %v, want errDamaged with advice", name, err)
+		if _, err := Open(path); !errors.Is(err, errDamaged) {
+			t.Fatalf("%s: got %v, want errDamaged", name, err)
 		}
 		if after, _ := os.ReadFile(path); !bytes.Equal(after, damaged) {
 			t.Errorf("%s: the file was changed", name)
@@ -114,19 +103,15 @@ func TestDamagedMetaPage(t *testing.T) {
 		path, content := filled(t)
 		content[page*os.Getpagesize()+40] ^= 1
 		overwrite(t, path, content)
-		for start := range 2 {
-			s := reopen(t, filepath.Dir(path))
-			if !s.Copied() {
-				t.Errorf("page %d, start %d: with %d keys of 30 it does not say that it may lack some", page, start, count(t, s))
-			}
-			closeStore(t, s)
+		if !mustOpen(t, path).IsCopy([]byte("nowhere")) { // the ID that the file records
+			t.Errorf("page %d: the file does not count as a copy", page)
 		}
 	}
 }
 
 // TestSoundFilesAreTaken: whatever shape writes and deletions give the tree, it is no damage.
 func TestSoundFilesAreTaken(t *testing.T) {
-	path := filepath.Join(t.TempDir(), fileName)
+	path := filepath.Join(t.TempDir(), "file")
 	db, err := bolt.Open(path, 0o600, &bolt.Options{NoSync: true, NoFreelistSync: true})
 	if err != nil {
 		t.Fatal(err)
@@ -140,23 +125,29 @@ func TestSoundFilesAreTaken(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	key := func() []byte { return fmt.Appendf(nil, "%04d%s", rng.IntN(10_000), make([]byte, 1<<rng.IntN(13))) }
 	for round := range 300 {
-		if err := db.View(func(tx *bolt.Tx) error { return verifyTx(tx, handle) }); err != nil {
+		if err := db.View(func(tx *bolt.Tx) error { _, err := verifyTx(tx, handle); return err }); err != nil {
 			t.Fatalf("round %d: %v", round, err)
 		}
-		var ops []store.Op
-		for range rng.IntN(60) {
-			ops = append(ops, store.Put(key(), make([]byte, 1<<rng.IntN(15)-1)))
-		}
-		if round%3 == 0 {
-			ops = append(ops, store.DeleteRange(key(), key()))
-		}
-		if round%50 == 49 {
-			ops = append(ops, store.DeleteRange(nil, nil))
-		}
-		err := db.Update(func(tx *bolt.Tx) error { _, err := tx.CreateBucketIfNotExists(dataBucket); return err })
-		_, failed := (&file{db: db, metasSynced: true}).update(batchTx(ops))
-		if err := errors.Join(err, failed); err != nil {
-			t.Fatal(err)
-		}
+		check(t, db.Update(func(tx *bolt.Tx) error {
+			b, err := tx.CreateBucketIfNotExists(dataBucket)
+			check(t, err)
+			for range rng.IntN(60) {
+				check(t, b.Put(key(), make([]byte, 1<<rng.IntN(15)-1)))
+			}
+			if round%3 == 0 {
+				deleteRange(t, b, key(), key())
+			}
+			if round%50 == 49 {
+				deleteRange(t, b, nil, []byte("z"))
+			}
+			return nil
+		}))
+	}
+}
+
+func deleteRange(t *testing.T, b *bolt.Bucket, from, to []byte) {
+	c := b.Cursor()
+	for k, _ := c.Seek(from); k != nil && bytes.Compare(k, to) < 0; k, _ = c.Seek(k) {
+		check(t, c.Delete())
 	}
 }

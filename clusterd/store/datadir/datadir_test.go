@@ -3,7 +3,6 @@ package datadir
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -18,7 +17,7 @@ import (
 
 const detectsCopies = runtime.GOOS == "linux"
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -32,19 +31,19 @@ func wantError(t *testing.T, err error, text string) {
 	}
 }
 
-func put(t *testing.T, e Engine, dir string, ops ...store.Op) {
+func put(t *testing.T, dir string, ops ...store.Op) {
 	t.Helper()
-	s, err := e.Open(dir)
+	s, err := Open(dir)
 	must(t, err)
 	must(t, errors.Join(s.Apply(ops, true), s.Close()))
 }
 
-// newNode returns a directory with the file id, the bolt store a and the Pebble store b.
+// newNode returns a directory with the file id, the bbolt store a and the Pebble store b.
 func newNode(t *testing.T) string {
 	dir := t.TempDir()
 	must(t, os.WriteFile(filepath.Join(dir, "id"), []byte("1"), 0o600))
-	put(t, Bolt, filepath.Join(dir, "a"), store.Put([]byte("name"), []byte("a")))
-	put(t, Pebble, filepath.Join(dir, "b"), store.Put([]byte("name"), []byte("b")))
+	putOld(t, filepath.Join(dir, "a"), store.Put([]byte("name"), []byte("a")))
+	put(t, filepath.Join(dir, "b"), store.Put([]byte("name"), []byte("b")))
 	return dir
 }
 
@@ -98,7 +97,7 @@ func TestOpenAll(t *testing.T) {
 	stores, err := OpenAll(dir, "a", "b", "new")
 	must(t, err)
 	defer stores.Close()
-	for name, want := range map[string]storedir.Kind{"a": storedir.Bolt, "b": storedir.Pebble, "new": storedir.Pebble} {
+	for name, want := range map[string]storedir.Kind{"a": storedir.Pebble, "b": storedir.Pebble, "new": storedir.Pebble} {
 		if got, err := storedir.KindOf(mainFile(filepath.Join(dir, name))); got != want {
 			t.Errorf("%s: got %q, %v, want %q", name, got, err, want)
 		}
@@ -115,47 +114,13 @@ func TestOpenAll(t *testing.T) {
 	wantError(t, err, "is a store itself")
 }
 
-func TestMigrateSurvivesCrashes(t *testing.T) {
-	for _, to := range []Engine{Pebble, Bolt} {
-		for n, crashed := 1, true; crashed; n++ {
-			dir := newNode(t)
-			crashed = crashAt(t, n, func(ctx context.Context) error { return Migrate(ctx, dir, to) })
-			checkNode(t, dir, false)
-			must(t, Migrate(t.Context(), dir, to))
-			checkNode(t, dir, false)
-			files, _ := filepath.Glob(filepath.Join(dir, "*", "*"))
-			if want := map[Engine]int{Bolt: 2, Pebble: 4}[to]; len(files) != want {
-				t.Fatalf("to %s, crash %d: got %q, want %d files", to, n, files, want)
-			}
-			put(t, to, filepath.Join(dir, "a"))
-			put(t, to, filepath.Join(dir, "b"))
-		}
-	}
-}
-
-func TestMigrateSeveralBatches(t *testing.T) {
-	dir, model := t.TempDir(), new(store.Memory)
-	var ops []store.Op
-	for n := range 3000 {
-		ops = append(ops, store.Put(fmt.Append(nil, n), make([]byte, n)))
-	}
-	put(t, Bolt, dir, ops...)
-	must(t, model.Apply(ops, true))
-	want, err := digestOf(t.Context(), model)
-	must(t, err)
-	for _, to := range []Engine{Pebble, Bolt} {
-		must(t, Migrate(t.Context(), dir, to))
-		must(t, verify(t.Context(), dir, want))
-	}
-}
-
 func TestCopyStaysACopyUntilAdopted(t *testing.T) {
 	dir := copyOf(t, newNode(t))
-	for _, to := range []Engine{Pebble, Bolt} {
-		must(t, Migrate(t.Context(), dir, to))
-		if checkNode(t, dir, true); detectsCopies {
+	for range 2 { // before and after the conversion
+		if detectsCopies {
 			wantError(t, Relocate(t.Context(), dir, t.TempDir()), "is itself a copy")
 		}
+		checkNode(t, dir, true)
 	}
 	must(t, Adopt(dir))
 	checkNode(t, dir, false)
@@ -187,8 +152,10 @@ func TestRelocateSurvivesCrashes(t *testing.T) {
 		}
 		must(t, Relocate(t.Context(), from, to))
 		checkNode(t, to, false)
-		for name, e := range map[string]Engine{"a": Bolt, "b": Pebble} {
-			_, err := e.Open(filepath.Join(from, name))
+		for _, name := range []string{"a", "b"} {
+			_, err := Open(filepath.Join(from, name))
+			wantError(t, err, "was moved")
+			_, err = OpenCopy(filepath.Join(from, name))
 			wantError(t, err, "was moved")
 		}
 	}
@@ -197,7 +164,7 @@ func TestRelocateSurvivesCrashes(t *testing.T) {
 func TestRelocateRefusesWrongTargets(t *testing.T) {
 	ctx, from := t.Context(), newNode(t)
 	other, outdated := copyOf(t, from), copyOf(t, from)
-	put(t, Pebble, filepath.Join(outdated, "b"), store.Delete([]byte("name")))
+	put(t, filepath.Join(outdated, "b"), store.Delete([]byte("name")))
 	wantError(t, Relocate(ctx, from, outdated), "differs from the original")
 	wantError(t, Relocate(ctx, from, filepath.Join(other, "a")), "not empty")
 	wantError(t, Relocate(ctx, from, filepath.Join(from, "x")), "overlap")
@@ -220,7 +187,7 @@ func TestRunningNodeIsRefused(t *testing.T) {
 			s, err := Open(filepath.Join(dir, name))
 			must(t, err)
 			defer s.Close()
-			wantError(t, Migrate(t.Context(), dir, Pebble), store.ErrLocked.Error())
+			wantError(t, Adopt(dir), store.ErrLocked.Error())
 			wantError(t, Relocate(t.Context(), dir, t.TempDir()), store.ErrLocked.Error())
 		})
 	}

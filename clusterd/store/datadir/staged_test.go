@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/clusterd/wholefile"
 )
 
@@ -20,7 +19,7 @@ func TestOpenDuringARestore(t *testing.T) {
 		}
 	}
 	open := func(dir string) error {
-		s, err := boltstore.Open(dir)
+		s, err := Open(dir)
 		if err != nil {
 			return err
 		}

@@ -30,7 +30,7 @@ import (
 
 var clusterCuts = flag.Int("cuts", 2, "how many power losses TestClusterPowerLoss checks at each stage")
 
-// TestClusterPowerLoss records the batches of three nodes that convert a shard, write checkpoints and
+// TestClusterPowerLoss records the batches of three nodes that create a shard, write checkpoints and
 // transfer the shard. It repeats them on Pebble, and cuts the power of all nodes during batches that store
 // rows. A cluster on the remains must have all acknowledged calls on each node.
 func TestClusterPowerLoss(t *testing.T) {
@@ -42,8 +42,8 @@ func TestClusterPowerLoss(t *testing.T) {
 			cuts[stage], isCut[i] = cuts[stage]+1, true
 		}
 	}
-	if t.Logf("power losses: %v", cuts); len(cuts) != 5 {
-		t.Fatal("want power losses at five stages")
+	if t.Logf("power losses: %v", cuts); len(cuts) != 4 {
+		t.Fatal("want power losses at four stages")
 	}
 	var disks [3]*crashableStore
 	for i := range disks {
@@ -107,7 +107,7 @@ func (s *crashableStore) loseBatch(t *testing.T, rng *rand.Rand, write func()) *
 	return contents
 }
 
-// The documents together need several batches to be converted or transferred.
+// The documents together need several batches to be transferred.
 const documentCount, documentBytes = 16, 30 << 10
 
 type document struct {
@@ -123,16 +123,14 @@ var (
 
 func documentText(edits int) []byte { return bytes.Repeat([]byte{byte(edits)}, documentBytes) }
 
-func documentNode(s store.Store, protocol uint32) clusterd.Config {
+func documentNode(s store.Store) clusterd.Config {
 	host := entity.Host(durable.Host(durable.Config{Store: s, Shards: 1}).(entity.Backend),
 		editDocument.Handle(func(c *entity.Context[document], _ entity.None) error {
 			*c.State = document{c.State.Edits + 1, documentText(c.State.Edits + 1)}
 			return nil
 		}),
 		readDocument.Handle(func(d *document, _ entity.None) (document, error) { return *d, nil }))
-	cfg := clusterd.Config{Timing: engine.Fast(), Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{host}}
-	cfg.Harness.Protocol = protocol
-	return cfg
+	return clusterd.Config{Timing: engine.Fast(), Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{host}}
 }
 
 type clusterBatch struct {
@@ -147,9 +145,9 @@ type clusterBatch struct {
 type batchRecorder struct {
 	acked atomic.Int64
 
-	mu        sync.Mutex
-	batches   []clusterBatch
-	converted [3]bool
+	mu      sync.Mutex
+	batches []clusterBatch
+	created [3]bool
 }
 
 func (r *batchRecorder) record(node int, ops []store.Op, sync bool) {
@@ -160,16 +158,14 @@ func (r *batchRecorder) record(node int, ops []store.Op, sync bool) {
 	defer r.mu.Unlock()
 	b := clusterBatch{node: node, ops: ops, sync: sync, acked: int(r.acked.Load())}
 	// The tags are those of the embedded backend's layout.
-	switch rows, index, converted := puts('u') || puts('v'), puts('s'), r.converted[node]; {
-	case rows && index && converted:
+	switch rows, index, created := puts('u') || puts('v'), puts('s'), r.created[node]; {
+	case rows && index && created:
 		b.stage = "checkpoint"
 	case rows && index:
-		b.stage, r.converted[node] = "end of conversion", true
-	case rows && converted:
-		b.stage = "transfer"
+		b.stage, r.created[node] = "creation", true
 	case rows:
-		b.stage = "conversion"
-	case index && converted && slices.ContainsFunc(ops, func(op store.Op) bool { return op.Key[0] == 'v' }):
+		b.stage = "transfer"
+	case index && created && slices.ContainsFunc(ops, func(op store.Op) bool { return op.Key[0] == 'v' }):
 		b.stage = "end of transfer"
 	}
 	r.batches = append(r.batches, b)
@@ -185,23 +181,13 @@ func recordCluster(t *testing.T) []clusterBatch {
 			return nil
 		}
 	}
-	protocol := uint32(3)
-	clustertest.Run(t, 3, func(i int) clusterd.Config { return documentNode(&disks[i-1], protocol) }, func(k *clustertest.Kit) {
+	clustertest.Run(t, 3, func(i int) clusterd.Config { return documentNode(&disks[i-1]) }, func(k *clustertest.Kit) {
 		edit := func(times int) {
 			for range times {
 				must(k.T, editDocument.Call(k.T.Context(), k.Node(1), fmt.Sprint(r.acked.Load()%documentCount), entity.None{}))
 				r.acked.Add(1)
 			}
 		}
-		edit(documentCount)
-		protocol = 0
-		for i := range disks {
-			k.Kill(i + 1)
-			k.Restart(i + 1)
-		}
-		k.Settle()
-		edit(1)
-		must(k.T, k.Node(1).FinalizeUpgrade(k.T.Context()))
 		edit(documentCount)
 		time.Sleep(3 * time.Second)
 		k.Kill(3)
@@ -225,7 +211,7 @@ func moveShard(k *clustertest.Kit, to int) {
 }
 
 func checkCluster(t *testing.T, disks [3]*store.Memory, acked int) {
-	clustertest.Run(t, 3, func(i int) clusterd.Config { return documentNode(disks[i-1], 0) }, func(k *clustertest.Kit) {
+	clustertest.Run(t, 3, func(i int) clusterd.Config { return documentNode(disks[i-1]) }, func(k *clustertest.Kit) {
 		for node := 1; node <= len(disks); node++ {
 			moveShard(k, node)
 			for id := range documentCount {

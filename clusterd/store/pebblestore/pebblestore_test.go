@@ -16,10 +16,10 @@ import (
 	bolt "go.etcd.io/bbolt"
 	"go.uber.org/goleak"
 
+	"github.com/pando-go/pando/clusterd/internal/boltfile"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/boltstore"
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 	"github.com/pando-go/pando/clusterd/store/storetest"
 	"github.com/pando-go/pando/clusterd/wholefile"
@@ -156,24 +156,13 @@ func TestOpenDuringRestore(t *testing.T) {
 	}
 }
 
-func TestWrongEngineIsRefused(t *testing.T) {
-	s, boltDir := open(t, t.TempDir()), t.TempDir()
-	b, err := boltstore.Open(boltDir)
+func TestBoltDirectoryIsRefused(t *testing.T) {
+	dir := t.TempDir()
+	b, err := boltfile.Create(filepath.Join(dir, storedir.MainFile))
 	must(t, err)
-	must(t, errors.Join(s.Close(), b.Close()))
-	mainFile := filepath.Join(s.dir, storedir.MainFile)
-	if _, err := bolt.Open(mainFile, 0o600, nil); err == nil {
-		t.Error("bbolt, which earlier releases call directly, opened the directory")
-	}
-	_, err1 := Open(boltDir)
-	_, err2 := boltstore.Open(s.dir)
-	_, err3 := boltstore.OpenCopy(s.dir)
-	must(t, os.Remove(mainFile))
-	_, err4 := boltstore.Open(s.dir)
-	for _, err := range []error{err1, err2, err3, err4} {
-		if !strings.Contains(fmt.Sprint(err), "pandoctl migrate") {
-			t.Errorf("got %v, want advice to migrate", err)
-		}
+	must(t, errors.Join(b.Finish(), b.Close()))
+	if _, err := Open(dir); !strings.Contains(fmt.Sprint(err), "datadir.Open") {
+		t.Errorf("got %v, want advice to use datadir.Open", err)
 	}
 }
 
@@ -286,8 +275,7 @@ func TestSnapshotIsABoltFile(t *testing.T) {
 		want := content(t, s)
 		snap, err := s.Snapshot()
 		must(t, err)
-		deleteAll := []store.Op{store.DeleteRange(nil, nil)}
-		must(t, s.Apply(deleteAll, true))
+		must(t, s.Apply([]store.Op{store.DeleteRange(nil, nil)}, true))
 		var file bytes.Buffer
 		n, err := snap.WriteTo(&file)
 		must(t, errors.Join(err, snap.Close()))
@@ -300,12 +288,12 @@ func TestSnapshotIsABoltFile(t *testing.T) {
 		must(t, err)
 		must(t, db.View(func(tx *bolt.Tx) error { return <-tx.Check() }))
 		must(t, db.Close())
-		b, err := boltstore.Open(dir)
+		b, err := boltfile.Open(path)
 		must(t, err)
-		if !maps.Equal(content(t, b), want) || !b.Copied() {
+		if !maps.Equal(content(t, b), want) || !b.IsCopy(nil) {
 			t.Errorf("%v: the backup differs from the store, or does not count as a copy", c)
 		}
-		must(t, errors.Join(b.Apply(deleteAll, true), b.Close()))
+		must(t, b.Close())
 	}
 }
 

@@ -12,28 +12,21 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// documentCount documents need several batches to be converted or transferred.
+// documentCount documents need several batches to be transferred.
 const documentCount = 20
 
-// TestSystemKillsWhileStoringRowsLoseNothing kills nodes at each stage of a conversion, a checkpoint and a
+// TestSystemKillsWhileStoringRowsLoseNothing kills nodes at each stage of a checkpoint and a
 // transfer, while a caller edits documents. Each reply must count all earlier edits exactly once.
 func TestSystemKillsWhileStoringRowsLoseNothing(t *testing.T) {
 	proctest.LongOnly(t)
 	t.Parallel()
 	c, ports := &storageCluster{t: t}, proctest.Ports(t, 6)
 	for i := range c.nodes {
-		c.nodes[i] = storageNode{Listen: ports[i], HTTP: ports[3+i], Seeds: ports[:3], Data: t.TempDir(), Protocol: 3}
+		c.nodes[i] = storageNode{Listen: ports[i], HTTP: ports[3+i], Seeds: ports[:3], Data: t.TempDir()}
 		c.restart(never, i)
-		c.nodes[i].Protocol = 0
 	}
 	c.checkReplica(0)
 
-	for _, at := range []stage{staging, checkpoint} { // of the conversion
-		c.restart(at, 0, 1, 2)
-		c.editUntilKill()
-	}
-	c.restart(never, 0, 1, 2)
-	c.checkReplica(2)
 	c.restart(checkpoint, 0, 1, 2)
 	c.editUntilKill()
 	c.restart(never, 0, 1, 2)

@@ -47,7 +47,6 @@ type storageNode struct {
 	Listen, HTTP string
 	Seeds        []string
 	Data         string
-	Protocol     uint32 // 0 is the newest
 	KillAt       stage
 }
 
@@ -57,8 +56,7 @@ func (n storageNode) run(ctx context.Context) error {
 		return err
 	}
 	host := entity.Host(embedded.New(durable.Config{Store: &fatalStore{data, n.KillAt}, Shards: 1}), edit.Handle(editDocument))
-	cfg := clusterd.Config{Name: "documents", Listen: n.Listen, Seeds: n.Seeds, FinalizeUpgrades: true, Services: []clusterd.Service{host}}
-	cfg.Harness.Protocol = n.Protocol
+	cfg := clusterd.Config{Name: "documents", Listen: n.Listen, Seeds: n.Seeds, Services: []clusterd.Service{host}}
 	member, err := clusterd.Start(ctx, cfg)
 	if err != nil {
 		return err
@@ -81,8 +79,8 @@ type stage string
 
 const (
 	never        stage = ""
-	staging      stage = "staging rows" // of a conversion or a transfer
-	checkpoint   stage = "checkpoint"   // the first one ends a conversion
+	staging      stage = "staging rows" // of a transfer
+	checkpoint   stage = "checkpoint"
 	installation stage = "installation" // of a transfer
 	sending      stage = "reading a view"
 )

@@ -23,7 +23,7 @@ func UsesEnvironment() bool {
 
 // RunNode runs one node of a sample whose flags have filled in the service. The flags keep their own defaults:
 // the node needs no token, does not encrypt on loopback or with a secret file, and ignores the variables of
-// package app. It can therefore share a cluster with earlier releases of the sample.
+// package app.
 func RunNode(ctx context.Context, service app.Config) error {
 	cluster := &service.Cluster
 	hasSeeds := len(cluster.Seeds) > 0 || cluster.Discovery.Source != nil

@@ -8,8 +8,8 @@
 //	replicate(change)   // a command that does the same elsewhere, nil if nothing changed
 //
 // Replicas replay each change with its original timestamp. A random command is replicated by its
-// effect, so SPOP becomes SREM. The same goes for commands that nodes of the first release would
-// reject: INCRBYFLOAT becomes SET. Expiry is not replicated, since it follows from the timestamps.
+// effect, so SPOP becomes SREM. INCRBYFLOAT becomes SET, as in Redis.
+// Expiry is not replicated, since it follows from the timestamps.
 //
 // A Store belongs to one goroutine. It copies what it keeps, so arguments may be reused once Do
 // returns. The returned change aliases them and is valid only until they are reused.

@@ -9,9 +9,9 @@ import (
 // scanAll is the size up to which a hash or a set is scanned in one page.
 const scanAll = 128
 
-// firstCursor is added to entry numbers to make cursors. Nodes of the first release use smaller
-// cursors with another meaning. A node that gets the other kind restarts the slot, so no key is
-// missed. With the slot's 14 bits a cursor stays below 1<<53, which all clients can represent.
+// firstCursor is added to entry numbers to make cursors. It must be the same on all nodes, because a
+// scan can continue on any of them. A smaller cursor restarts the slot, so no key is missed. With the
+// slot's 14 bits a cursor stays below 1<<53, which all clients can represent.
 const firstCursor = 1 << 38
 
 // scanOptions are what may follow a cursor.

@@ -29,8 +29,7 @@ func (c *call) value(it *item) {
 // setOptions are what may follow SET key value, and GETEX key.
 type setOptions struct {
 	nx, xx, keep, get, persist bool
-	again                      bool   // the expiry was given more than once; the last one counts
-	unit, time                 []byte // nil = no expiry given
+	unit, time                 []byte // nil = no expiry given; the last one counts
 }
 
 // setOptions parses the arguments from i on, for SET or else for GETEX. The expiry value is checked
@@ -50,7 +49,6 @@ func (c *call) setOptions(i int, forSet bool) (o setOptions, ok bool) {
 		case !forSet && is(word, "PERSIST") && o.unit == nil:
 			o.persist = true
 		case more && !o.keep && !o.persist && isTime(word) && (o.unit == nil || bytes.EqualFold(o.unit, word)):
-			o.again = o.unit != nil
 			o.unit, o.time = word, c.args[i+1]
 			i++
 		default:
@@ -125,9 +123,6 @@ func (c *call) set() {
 		return
 	}
 	c.store(c.args[1], c.args[2], deadline, o.keep)
-	if o.again {
-		c.change = [][]byte{c.args[0], c.args[1], c.args[2], o.unit, o.time}
-	}
 	if o.get {
 		c.bulkOrNull(old, there)
 		return
@@ -213,9 +208,6 @@ func (c *call) getex() {
 	c.value(it)
 	if deadline != 0 || o.persist && it.deadline != 0 {
 		c.s.setDeadline(it, deadline)
-	}
-	if o.again {
-		c.change = [][]byte{c.args[0], c.args[1], o.unit, o.time}
 	}
 }
 
@@ -371,7 +363,7 @@ func (c *call) incrbyfloat() {
 func (c *call) float(word []byte) (*big.Float, bool) {
 	f, ok := parseFloat(word)
 	if !ok && c.s.replaying && f != nil {
-		return new(big.Float), true // the first release read an underflow as 0
+		return new(big.Float), true // an old log may contain an underflow, which counted as 0
 	}
 	if !ok {
 		c.fail(errFloat)
