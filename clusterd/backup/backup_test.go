@@ -64,7 +64,7 @@ func TestRestore(t *testing.T) {
 		want(k.T, numbers.At(k.Node(1)).Put(k.T.Context(), fmt.Sprint(key), wrapperspb.Int64(key)), nil)
 	})
 	want(t, os.Mkdir("bolt", 0o700), nil) // the directory of an older release
-	old, err := faultydisk.Snapshotter{Memory: copies[0]}.Snapshot()
+	old, err := faultydisk.Snapshotter{Memory: copies[0].(*store.Memory)}.Snapshot()
 	want(t, err, nil)
 	var oldFile bytes.Buffer
 	_, err = old.WriteTo(&oldFile)
