@@ -85,7 +85,7 @@ func TestSystemDeletedTableIsReported(t *testing.T) {
 	c := newConsole(t, node, admin.Config{Backup: d.data.Snapshot})
 	c.await("status", 0)
 	d.damageTables(os.Remove)
-	c.expect("backup "+filepath.Join(t.TempDir(), "saved"), 0) // the process still has the files
+	c.expect("backup-node "+filepath.Join(t.TempDir(), "saved"), 0) // the process still has the files
 	c.expect("status", 1, `damaged \(.*\.sst is missing\) -> .*pandoctl backup.*keep its directory`)
 	if got := d.log.count("level=ERROR msg=\"store is damaged"); got != 1 {
 		t.Errorf("the log reports the damage %d times, want once", got)

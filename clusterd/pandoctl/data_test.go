@@ -106,7 +106,7 @@ func TestMoveBackupAndRestore(t *testing.T) {
 		}
 		for i := 1; i <= 3; i++ {
 			files = append(files, in(fmt.Sprint("copy", i)))
-			c.must("backup", files[i-1], "-admin", c.Address(i))
+			c.must("backup-node", files[i-1], "-admin", c.Address(i))
 		}
 	})
 

@@ -46,7 +46,7 @@ func TestCommandLine(t *testing.T) {
 			{"status -admin n9:1,n2:1", 0, "using http://n2:1"},
 			{"status -admin n8:1,n9:1", 3, "n9:1"},
 			{"status -admin n1:1,", 2, "want an address"},
-			{"backup unused.db -dry-run -admin n1:1,n2:1", 2, "a single -admin address"},
+			{"backup-node unused.db -dry-run -admin n1:1,n2:1", 2, "a single -admin address"},
 			{"recover -admin n1:1,n2:1", 2, "a single -admin address"},
 			{"status", 0, "members 3"},
 		} {

@@ -121,7 +121,7 @@ func TestCommands(t *testing.T) {
 			{"peers", 0, "n3:1"},
 			{"peers n2:1", 0, "n3:1"},
 			{"move 1 n2:1", 1, "no shards"},
-			{"backup " + saved + " rows", 1, "a single unnamed store"},
+			{"backup-node " + saved + " rows", 1, "a single unnamed store"},
 			{"status -accept-loss", 2, "not for status"},
 			{"move 1", 2, "pandoctl move SHARD ADDRESS"},
 			{"restore " + saved + ".d " + saved, 2, "copy.db"},
@@ -137,10 +137,10 @@ func TestCommands(t *testing.T) {
 			{"recover", 1, "has a quorum"},
 			{"loglevel loud", 1, "want debug"},
 			{"loglevel debug n2:1", 0, "from INFO to DEBUG"},
-			{"backup " + saved + " -dry-run", 0, "9 bytes"},
-			{"backup " + saved, 0, "has 9 bytes"},
-			{"backup " + saved, 2, "refusing to overwrite"},
-			{"backup " + saved + "2 -o json", 0, `"text": "`},
+			{"backup-node " + saved + " -dry-run", 0, "9 bytes"},
+			{"backup-node " + saved, 0, "has 9 bytes"},
+			{"backup-node " + saved, 2, "refusing to overwrite"},
+			{"backup-node " + saved + "2 -o json", 0, `"text": "`},
 			{"down n9:1", 1, "no member has the address"},
 			{"leave", 2, "pandoctl leave ADDRESS"},
 			{"status -o xml", 2, "text or json"},
@@ -255,8 +255,8 @@ func TestNoFiguresOfANodeThatDoesNotAnswer(t *testing.T) {
 
 // Programs read what any command prints.
 func TestEachCommandAsJSON(t *testing.T) {
-	args := map[string]string{"leave": "n3:1", "drain": "n3:1", "down": "n3:1", "loglevel": "debug", "backup": "copy.db", "backup-node": "copy.db", "backup-cluster": "monday", "move": "0 n2:1", "restore": "folder file"}
-	refused := []string{"entity", "retry", "discard", "drop-projection", "profile", "move", "restore", "verify-backup", "migrate", "relocate", "adopt", "copy-to-postgres", "topics", "tables", "recover", "yield"} // in this cluster
+	args := map[string]string{"leave": "n3:1", "drain": "n3:1", "down": "n3:1", "loglevel": "debug", "backup-node": "copy.db", "backup-cluster": "monday", "move": "0 n2:1", "restore": "folder file"}
+	refused := []string{"entity", "retry", "discard", "drop-projection", "profile", "move", "restore", "verify-backup", "relocate", "adopt", "copy-to-postgres", "topics", "tables", "recover", "yield"} // in this cluster
 	refused = append(refused, "cancel", "state", "replace-state", "delete", "delete-item", "clear-map", "resume-projection", "skip-event", "rebuild-projection", "reindex", "list", "dump", "purge")
 	run(t, func(c *terminal) {
 		for _, one := range commands() {

@@ -42,7 +42,7 @@ func withBackup(t *testing.T, f func(c *terminal, dir, file string)) {
 			return code == 0 && !strings.Contains(out.String(), "replicas")
 		})
 		file := filepath.Join(dir, "copy.db")
-		c.must("backup", file)
+		c.must("backup-node", file)
 		f(c, dir, file)
 	})
 }
@@ -68,7 +68,7 @@ func TestRestoreTakesAnyNewFolder(t *testing.T) {
 				c.T.Errorf("%s has nothing: %v", folder, err)
 			}
 		}
-		c.want(2, "refusing to overwrite", "backup", file, "-dry-run")
+		c.want(2, "refusing to overwrite", "backup-node", file, "-dry-run")
 	})
 }
 
@@ -97,14 +97,14 @@ func TestBackupToWhereNoFileCanBe(t *testing.T) {
 			c.T.Fatal(err)
 		}
 		for _, dry := range []string{"-dry-run=true", "-dry-run=false"} {
-			c.want(2, "missing", "backup", "missing/copy.db", dry)
-			c.want(2, "missing", "backup", "missing/", dry)
-			c.want(2, "another backup may be running", "backup", "busy.db", dry)
-			c.want(2, "standard output", "backup", "-", dry)
+			c.want(2, "missing", "backup-node", "missing/copy.db", dry)
+			c.want(2, "missing", "backup-node", "missing/", dry)
+			c.want(2, "another backup may be running", "backup-node", "busy.db", dry)
+			c.want(2, "standard output", "backup-node", "-", dry)
 			c.want(2, "is another command at work?", "restore", "busy.db", file, dry)
 			c.want(2, "standard output", "restore", "-", file, dry)
 		}
-		c.want(0, "", "backup", "copy.db", "-dry-run")
+		c.want(0, "", "backup-node", "copy.db", "-dry-run")
 		c.want(0, "", "restore", "-accept-loss", "new/1", file, "-dry-run")
 		if left, _ := filepath.Glob("*"); len(left) != 1 {
 			c.T.Errorf("got files %q, want only busy.db.part", left)
@@ -116,7 +116,7 @@ func TestBackupToWhereNoFileCanBe(t *testing.T) {
 func TestEmptyArgumentsAreRefused(t *testing.T) {
 	t.Chdir(t.TempDir())
 	run(t, func(c *terminal) {
-		for _, line := range [][]string{{"leave", ""}, {"backup", ""}, {"loglevel", "debug", ""}, {"shutdown", "-admin", ""}, {"shutdown", "-dry-run", "-token-file", ""}} {
+		for _, line := range [][]string{{"leave", ""}, {"backup-node", ""}, {"loglevel", "debug", ""}, {"shutdown", "-admin", ""}, {"shutdown", "-dry-run", "-token-file", ""}} {
 			c.want(2, "is empty", line...)
 		}
 		if err := c.Node(1).Healthy(); err != nil {
@@ -178,7 +178,7 @@ func TestNodeFallsSilent(t *testing.T) {
 		})}
 		go func() { _ = server.Serve(ln) }() // until it is closed below
 		defer server.Close()
-		c.want(3, "has sent nothing for 30s", "backup", file, "-admin", "still:1")
+		c.want(3, "has sent nothing for 30s", "backup-node", file, "-admin", "still:1")
 		c.want(3, "has sent nothing for 30s", "watch", "-admin", "still:1")
 		c.want(3, "may have been carried out", "finalize", "-admin", "still:1")
 		if left, _ := os.ReadDir(filepath.Dir(file)); len(left) > 0 {
@@ -242,9 +242,9 @@ func TestLeaveOfAllOneByOne(t *testing.T) {
 func TestTargetThatCannotBeMade(t *testing.T) {
 	withBackup(t, func(c *terminal, _, file string) {
 		below := filepath.Join(file, "new")
-		c.want(2, "not a directory", "backup", below)
+		c.want(2, "not a directory", "backup-node", below)
 		c.want(2, "not a directory", "restore", below, file)
-		c.want(2, "already exists", "backup", file)
+		c.want(2, "already exists", "backup-node", file)
 	})
 }
 
@@ -331,7 +331,7 @@ func TestServerThatIsNoAdminService(t *testing.T) {
 		})}
 		go func() { _ = server.Serve(ln) }() // until it is closed below
 		defer server.Close()
-		for _, line := range [][]string{{"backup", filepath.Join(dir, "copy.db")}, {"shutdown"}, {"status"}, {"safe-to-stop"}} {
+		for _, line := range [][]string{{"backup-node", filepath.Join(dir, "copy.db")}, {"shutdown"}, {"status"}, {"safe-to-stop"}} {
 			c.want(3, "is it an admin service", append(line, "-admin", "shop:1")...)
 		}
 		if left, _ := os.ReadDir(dir); len(left) > 0 {

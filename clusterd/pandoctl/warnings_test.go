@@ -1,7 +1,6 @@
 package main
 
 import (
-	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -82,19 +81,4 @@ func TestDrainBeyondLeaveTimeoutOnlyWarns(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestFormerNameOfBackupNodePointsToBackupCluster(t *testing.T) {
-	run(t, func(c *terminal) {
-		for name, warns := range map[string]bool{"backup-node": false, "backup": true} {
-			path := filepath.Join(t.TempDir(), "copy.db")
-			code, errs := c.do(c.T.Context(), io.Discard, name, path)
-			if code != 0 || strings.Contains(errs, "backup-cluster") != warns {
-				t.Errorf("%s: got code %d and %q; want 0, and a warning: %t", name, code, errs, warns)
-			}
-			if saved, err := os.ReadFile(path); string(saved) != "all of it" {
-				t.Errorf("%s: saved %q, %v", name, saved, err)
-			}
-		}
-	})
 }

@@ -153,9 +153,9 @@ func (c *conversion) explain(err error) error {
 	return fmt.Errorf("%w: the store is unchanged, and converting it needs up to %d MiB: %s, and start again (%w)", store.ErrFull, need, remedy, err)
 }
 
-// spaceToConvert returns the bytes that suffice for a Pebble store with its logs and reserve, even
-// if the data cannot be compressed.
-func spaceToConvert(data int64) int64 { return data + min(4*data, 400<<20) + 8<<20 }
+// spaceToConvert returns the bytes that suffice for a Pebble store with its logs, even if the data
+// cannot be compressed. While compactions lag behind, its reserve can be as large as its files.
+func spaceToConvert(data int64) int64 { return 2*data + min(3*data, 320<<20) + 8<<20 }
 
 // finishConversion removes the staging directory that a commit leaves behind. Callers have opened
 // the Pebble store in dir.
