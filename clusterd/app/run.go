@@ -189,7 +189,7 @@ func databaseError(err error) error {
 }
 
 func (c Config) startEmbedded(ctx context.Context) (*clusterd.Node, error) {
-	data, err := datadir.Open(c.Dir)
+	data, err := datadir.OpenWithLogger(c.Dir, c.log())
 	if err != nil {
 		return nil, fmt.Errorf("open the directory (Dir or %s): %w", envDir, err)
 	}

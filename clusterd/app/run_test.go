@@ -260,7 +260,7 @@ func TestSecretFileRotatesWithoutARestart(t *testing.T) {
 	}
 }
 
-// Nodes of earlier releases derive the same CA from the secret in their database.
+// Nodes that postgres.Start has started derive the same CA from the secret in their database.
 func TestDerivedAuthorityIsStable(t *testing.T) {
 	const name = "Pando cluster authority"
 	node := start(t, inNewDir(t), withOneSeed(t))

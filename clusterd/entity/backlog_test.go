@@ -24,9 +24,9 @@ func onDisk(t *testing.T, handlers []entity.Handler, test func(*cluster, *store.
 
 // onOneOfManyShards runs a test on the first of 256 shards, whose limits in memory are small. The ids must
 // come from inFirstShard.
-func onOneOfManyShards(t *testing.T, unconverted bool, handlers []entity.Handler, test func(*shard)) {
+func onOneOfManyShards(t *testing.T, inMemory bool, handlers []entity.Handler, test func(*shard)) {
 	cfg := entity.Config{IgnoreMissingTypes: true} // the shards with the recorded types do not exist
-	(&shard{cfg: cfg, unconverted: unconverted, limits: entities.Config{Shards: 256}}).runTest(t, handlers, test)
+	(&shard{cfg: cfg, inMemory: inMemory, limits: entities.Config{Shards: 256}}).runTest(t, handlers, test)
 }
 
 func inFirstShard(i int) string { return fmt.Sprintf("{%s}%d", typed.ShardEntity(0, 256), i) }
@@ -63,7 +63,7 @@ func TestStoppedProjectionRefusesNoWrite(t *testing.T) {
 	}
 }
 
-func TestConversionLiftsTheLimits(t *testing.T) {
+func TestLimitsApplyOnlyInMemory(t *testing.T) {
 	bounded, full := newJournal(), newJournal(entity.KeepFullHistory())
 	stuck := entity.OnEvent(bounded.wrote, func(*entity.Attempt, entity.Record[string]) error { return errBroken })
 	keyed := func(s *shard, id, key int) error {
@@ -86,7 +86,7 @@ func TestConversionLiftsTheLimits(t *testing.T) {
 					s.must(c.write(s, i))
 				}
 				s.want(c.write(s, c.fit), retryable, c.refusal)
-				s.convert()
+				s.moveToDisk()
 				s.must(c.write(s, c.fit))
 			})
 		})

@@ -87,7 +87,7 @@ func TestWorkflowsFinishInFullShard(t *testing.T) {
 		"limited fan-out": {limited(2), 3, 2, 7, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			(&shard{shardCap: smallCap, unconverted: c.inMemory}).runTest(t, c.handlers, func(s *shard) {
+			(&shard{shardCap: smallCap, inMemory: c.inMemory}).runTest(t, c.handlers, func(s *shard) {
 				var finished atomic.Int32
 				start := startsTask(steps(c.depth, c.width, &finished))
 				for i := range smallCap {

@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/pubsub"
@@ -33,7 +34,7 @@ type cluster struct {
 }
 
 func onCluster(t *testing.T, nodes int, cfg func(int) clusterd.Config, test func(*cluster)) {
-	if *evicting || *unconverted {
+	if *evicting {
 		t.Skip("the flag does not affect clusters")
 	}
 	clustertest.Run(t, nodes, cfg, func(k *clustertest.Kit) {
@@ -140,7 +141,7 @@ func TestPublicationWaitsForCommit(t *testing.T) {
 }
 
 func TestNewStoreDoesNotFinalizeLaterUpgrades(t *testing.T) {
-	disk, protocol := new(store.Memory), uint32(typed.Protocol)
+	disk, protocol := new(store.Memory), uint32(member.Protocol)
 	onCluster(t, 1, func(int) clusterd.Config {
 		cfg := hostOn(disk, program())
 		cfg.Harness.Protocol = protocol
@@ -153,11 +154,11 @@ func TestNewStoreDoesNotFinalizeLaterUpgrades(t *testing.T) {
 		c.Caller = c.Node(1)
 		c.must(c.add("ada", 1))
 		advance(5 * time.Second)
-		equal(c, "finalized version", c.Node(1).Finalized(), typed.Protocol)
+		equal(c, "finalized version", c.Node(1).Finalized(), member.Protocol)
 	})
 }
 
-func TestExistingStoreNeedsFinalizedUpgrade(t *testing.T) {
+func TestStoreOfDurableKindsHasAllFeatures(t *testing.T) {
 	disk, upgraded := new(store.Memory), false
 	onCluster(t, 1, func(int) clusterd.Config {
 		if upgraded {
@@ -170,9 +171,7 @@ func TestExistingStoreNeedsFinalizedUpgrade(t *testing.T) {
 		c.Restart(1)
 		c.awaitHealthy(1)
 		c.Caller = c.Node(1)
-		c.want(errOf(add.Call(c.within(5*time.Second), c, "ada", 1)), retryable, "pandoctl finalize")
-		equal(c, "AskOnce is refused", errors.Is(errOf(c.askOnce("a", "k", "add")), durable.ErrNotFinalized), true)
-		c.must(c.Node(1).FinalizeUpgrade(c.Context()))
+		c.must(errOf(c.askOnce("a", "k", "add")))
 		c.must(c.add("ada", 1))
 	})
 }

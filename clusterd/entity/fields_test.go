@@ -13,13 +13,10 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
-	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
-	"github.com/pando-go/pando/clusterd/store"
 )
 
 // wantFieldAlert checks a part of the alerts about fields, or that there are none.
@@ -362,35 +359,19 @@ func (w *renameWarnings) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-func TestRenameBeforeProtocol4OnlyWarns(t *testing.T) {
+// Releases before protocol version 4 stored no catalog.
+func TestRenameOnlyWarnsIfValuesPredateTheCatalog(t *testing.T) {
 	old, renamed := newTill(inCents{500}), newTill(struct{ Amount int }{7})
-	disk, protocol, handlers, warnings := new(store.Memory), uint32(typed.Protocol), old.handlers, new(renameWarnings)
-	onCluster(t, 1, func(int) clusterd.Config {
-		cfg := hostOn(disk, handlers)
-		cfg.Harness.Protocol, cfg.Logger = protocol, slog.New(slog.NewTextHandler(warnings, nil))
-		return cfg
-	}, func(c *cluster) {
-		deploy := func(program []entity.Handler) {
-			c.Kill(1)
-			protocol, handlers = typed.Protocol4, program
-			c.Restart(1)
-			c.Caller = c.Node(1)
-		}
-		use := func() {
-			c.awaitHealthy(1)
-			c.must(errOf(renamed.look.Call(c.Context(), c, "a", none{})))
-			c.must(old.take.Call(c.Context(), c, "a", inCents{1}))
-			c.must(errOf(old.price.Call(c.Context(), c, "a", none{})))
-		}
-		c.must(old.store.Call(c.Context(), c, "a", "state"))
-		deploy(renamed.handlers)
-		use()
-		equal(c, "catalogs before finalizing", len(listIDs(&c.user, entity.Define[none]("pando.fields"))), 0)
-		c.must(c.Node(1).FinalizeUpgrade(c.Context()))
-		advance(15 * time.Second)
-		use()
-		deploy(newTill(narrow{}).handlers)
-		c.Eventually("a later rename is reported", func() bool { return strings.Contains(fmt.Sprint(c.Node(1).Healthy()), `lost "Amount" and gained "A"`) })
+	warnings := new(renameWarnings)
+	onShardWith(t, entity.Config{}, old.handlers, func(s *shard) {
+		s.must(old.store.Call(s.Context(), s, "a", "state"))
+		s.plant(&durablepb.Change{Kind: typecheck.CatalogKind, Id: "till", Delete: true})
+		s.logTo = slog.NewTextHandler(warnings, nil)
+		s.deployTypes(renamed.handlers, "")
+		s.must(errOf(renamed.look.Call(s.Context(), s, "a", none{})))
+		s.must(old.take.Call(s.Context(), s, "a", inCents{1}))
+		s.must(errOf(old.price.Call(s.Context(), s, "a", none{})))
+		s.deployTypes(newTill(narrow{}).handlers, `lost "Amount" and gained "A"`)
 	})
 	(&user{TB: t}).wantPart("warnings", fmt.Sprint(warnings.all), `type="till state version 1" change="`+renameText)
 }

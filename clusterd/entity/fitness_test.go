@@ -37,11 +37,10 @@ type fleet struct {
 
 // fleetNode is how a node starts next.
 type fleetNode struct {
-	disk     store.Memory
-	program  []entity.Handler // nil means program()
-	config   entity.Config
-	protocol uint32
-	skew     time.Duration
+	disk    store.Memory
+	program []entity.Handler // nil means program()
+	config  entity.Config
+	skew    time.Duration
 }
 
 // Install sets the clock before the node joins.
@@ -59,7 +58,7 @@ func (f *fleet) run(t *testing.T, test func(*fleet)) {
 		backend := embedded.New(durable.Config{Store: &n.disk, Shards: fleetShards, Replicas: f.replicas, Expect: 3})
 		cfg := nodeWith(nil)
 		cfg.Services = []clusterd.Service{n, n.config.Host(backend, slices.Concat(n.program, f.common)...)}
-		cfg.Timing, cfg.Harness.Protocol, cfg.Seeds = engine.Lan(), n.protocol, []string{"n1:1", "n2:1", "n3:1"}
+		cfg.Timing, cfg.Seeds = engine.Lan(), []string{"n1:1", "n2:1", "n3:1"}
 		return cfg
 	}, func(k *clustertest.Kit) {
 		f.cluster = cluster{user{k.T, k.Node(1)}, k}
@@ -130,7 +129,6 @@ func TestNodeWithMissingTypesServesNoShard(t *testing.T) {
 	for name, f := range map[string]*fleet{
 		"three replicas": {},
 		"one replica":    {replicas: 1},
-		"mixed cluster":  {nodes: [4]fleetNode{1: {protocol: typed.Protocol}, 2: {protocol: typed.Protocol}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f.run(t, func(f *fleet) {
@@ -167,14 +165,11 @@ func TestNodeThatIgnoresMissingTypesServes(t *testing.T) {
 }
 
 func TestCanaryWithNewKindGetsOnlyItsShare(t *testing.T) {
-	f := &fleet{nodes: [4]fleetNode{3: {protocol: typed.Protocol}}}
-	f.run(t, func(f *fleet) {
-		f.nodes[3].protocol = 0
+	new(fleet).run(t, func(f *fleet) {
 		f.redeploy(3, append(program(), onlyCoupons...))
 		f.awaitAllServe()
 		onCanary := slices.IndexFunc(f.ids(), func(id string) bool { return f.primaryOf(id) == 3 })
 		f.must(redeemCoupon.Call(f.Context(), f, f.ids()[onCanary], none{}))
-		f.must(f.Node(1).FinalizeUpgrade(f.Context())) // makes the nodes list the stored types again
 		advance(30 * time.Second)
 		f.awaitAllServe()
 	})

@@ -11,13 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
-	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/store"
 )
 
 // club is a journal with guards. Its notes are the banned subjects, and anyone may call its run.
@@ -188,7 +184,7 @@ func TestHistoryShowsOnlyAllowedEvents(t *testing.T) {
 		}
 		caller := typed.CallerOf(u.System())
 		failure := caller.History(u.Context(), clubID, &durablepb.HistoryRequest{Kind: "typed:journal"}, func(*durablepb.FeedEntry) bool { return false })
-		equal(u, "answer to a caller of an earlier release", failure.GetCode(), typed.GuardedCode)
+		equal(u, "answer to a read from the shard", failure.GetCode(), typed.GuardedCode)
 		equal(u, "the inspector has events", len(caller.Inspect(u.Context(), typed.NewKind("typed:journal"), clubID).History) > 0, true)
 
 		s.restart(0, append(c.unguarded(), c.kind.Allow(admitAll, c.post))...)
@@ -401,41 +397,6 @@ func TestHostRefusesMistakesInGuards(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
-}
-
-func TestOlderNodeRefusesIdentitiesAndLiveReads(t *testing.T) {
-	c := newClub()
-	onJournal(t, c.unguarded(), func(s *shard, u *user) {
-		s.set(func() {
-			s.intercept = func(m message) bool {
-				if call, ok := m.body.(*durablepb.Call); ok {
-					old := proto.CloneOf(call)
-					old.Extension, m.body = nil, old
-				}
-				go m.deliver()
-				return true
-			}
-		})
-		c.wantNewFeaturesRefused(u)
-	})
-}
-
-func TestIdentitiesAndLiveReadsNeedFinalizedUpgrade(t *testing.T) {
-	c := newClub()
-	onCluster(t, 1, func(int) clusterd.Config {
-		cfg := hostOn(new(store.Memory), c.unguarded())
-		cfg.Harness.Protocol = typed.Protocol
-		return cfg
-	}, func(nodes *cluster) { c.wantNewFeaturesRefused(&nodes.user) })
-}
-
-func (c *club) wantNewFeaturesRefused(u *user) {
-	c.wantPost(u.Context(), u, "k", 1)
-	ada := entity.WithIdentity(u.soon(), entity.Identity{Subject: "ada"})
-	u.want(errOf(c.post.Call(ada, u, clubID, "hi")), retryable, "pandoctl finalize")
-	u.want(errOf(c.count.Wait(u.soon(), u, clubID, none{}, func(int) bool { return true })), retryable, "pandoctl finalize")
-	equal(u, "Follow", summarize(c.kind.Follow(u.soon(), u, clubID, "")), retryable)
-	c.wantHistory(u, clubID, "hi")
 }
 
 func TestNodeWithoutTheKindWithholdsItsHistory(t *testing.T) {

@@ -54,8 +54,7 @@ type Config struct {
 	MaxQueueBytes int
 	// MaxFeedBytes bounds the events that one shard of the embedded backend keeps for projections. An event
 	// counts as its value plus about 200 bytes. Zero: no limit but the disk. For a shard that is kept in memory,
-	// on a node without a store or before an upgrade is finalized, zero means 512 MiB divided by the shards, and
-	// at least 2 MiB.
+	// on a node without a store, zero means 512 MiB divided by the shards, and at least 2 MiB.
 	MaxFeedBytes int
 	// CacheBytes bounds the entities that this node keeps in memory, and refuses nothing: the others are loaded
 	// on demand. An entity counts as its state and timers plus about 450 bytes. Entities that have work stay in

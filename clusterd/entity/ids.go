@@ -16,8 +16,7 @@ import (
 // It is not a snapshot, and the loop may change or remove entities. No ID is yielded twice, and an entity that
 // keeps one of those parts throughout is never missed.
 //
-// An error ends the sequence. IDs fails rather than omit a shard that is unavailable, or whose node runs a
-// release without this method.
+// An error ends the sequence. IDs fails rather than omit a shard that is unavailable.
 func (k *Kind[S]) IDs(ctx context.Context, via Caller, prefix string) iter.Seq2[string, error] {
 	return k.decl.ids(ctx, via, prefix)
 }

@@ -23,7 +23,7 @@ type Index[V, S any] struct {
 	// missed or repeated. List is refused with [ErrRetryable] until a new index has visited all entities.
 	List Query[Span[string], []Item[string, V], None]
 	// Count returns the number of entries in the group with the given id, in constant time. It is refused
-	// whenever List is, and while the group's node runs a release without Count.
+	// whenever List is.
 	Count Query[None, int, None]
 
 	_    [0]*S // prevents conversions between indexes of different types

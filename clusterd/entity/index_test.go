@@ -280,29 +280,6 @@ func TestIndexWaitsForAllNodes(t *testing.T) {
 	})
 }
 
-func TestMapsAndIndexesWaitForFinalizedUpgrade(t *testing.T) {
-	disk, speaks, b := new(store.Memory), uint32(typed.Protocol), newBoard(nil, "all")
-	m := newShelf[string, int](new(shard), "items")
-	onCluster(t, 1, func(int) clusterd.Config {
-		cfg := hostOn(disk, append(m.handlers(), b.handlers...))
-		cfg.Harness.Protocol = speaks
-		return cfg
-	}, func(c *cluster) {
-		c.must(c.Node(1).Close())
-		speaks = 0
-		c.Restart(1)
-		b.user = &user{c.T, c.Node(1)}
-		put := m.script(func(c *shelfTurn) { m.Put(c, "k", 1) })
-		b.set("a", card{Group: "g"})
-		c.awaitHealthy(1)
-		b.wantRefusal(retryable, "pandoctl finalize")
-		c.want(m.change.Call(c.soon(), b, "a", put), retryable, "pandoctl finalize")
-		c.must(c.Node(1).FinalizeUpgrade(c.Context()))
-		c.must(m.change.Call(c.Context(), b, "a", put))
-		b.wantList("g", "a")
-	})
-}
-
 func TestIndexBackfillDoesNotWaitForDeferredConfirmations(t *testing.T) {
 	onShard(t, func(s *shard) {
 		const cards = shardstate.FeedPageEntries + 1

@@ -11,15 +11,14 @@ import (
 
 // wantKeysRemoved checks that expired keys take no space. Rows keep them for up to another lifetime.
 func (s *shard) wantKeysRemoved(lifetime time.Duration) {
-	if s.Helper(); s.db != nil {
-		advance(lifetime)
-		equal(s, "usage of the rows", s.db.State().Usage(), shardstate.Usage{})
-	}
+	s.Helper()
+	advance(lifetime)
+	equal(s, "usage of the rows", s.db.State().Usage(), shardstate.Usage{})
 	equal(s, "usage", s.state.Usage(), shardstate.Usage{})
 }
 
 func TestKeyRepeatsResultsAndRejections(t *testing.T) {
-	onBothForms(t, func(s *shard) {
+	onDiskAndInMemory(t, func(s *shard) {
 		s.want(s.add("ada", -1, entity.Key("out")), rejected, "")
 		s.must(s.add("ada", 5, entity.Key("in")))
 		s.must(s.add("bob", 7, entity.Key("in")))
@@ -75,7 +74,7 @@ func TestKeySurvivesNewFieldAndNewMethodName(t *testing.T) {
 }
 
 func TestEntityAtKeyLimitRefusesOnlyItsNewKeys(t *testing.T) {
-	onUnconvertedShard(t, program(), func(s *shard) {
+	onShardInMemory(t, func(s *shard) {
 		s.must(s.add("ada", 1, entity.Key("old")))
 		s.must(errOf(pad.Call(s.Context(), s, "ada", 2<<20, entity.Key("large"))))
 		s.want(errOf(add.Call(s.soon(), s, "ada", 1, entity.Key("new"))), retryable, "too many idempotency keys")
@@ -93,7 +92,7 @@ func TestKeyFromTaskLastsAsLongAsItsRetries(t *testing.T) {
 		"retried after the key is gone":   {72 * time.Hour, unknown},
 	} {
 		t.Run(name, func(t *testing.T) {
-			onBothForms(t, func(s *shard) {
+			onDiskAndInMemory(t, func(s *shard) {
 				began := time.Now()
 				s.do("ada", func(t *turn) {
 					work.Start(t, "pay", attempts(func(a *entity.Attempt) (string, error) {

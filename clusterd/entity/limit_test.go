@@ -153,12 +153,6 @@ func TestLimitSurvivesCrashAtEachCommit(t *testing.T) {
 	})
 }
 
-func TestLimitWaitsForTheUpgrade(t *testing.T) {
-	(&shard{unconverted: true}).runTest(t, limited(1), func(s *shard) {
-		s.want(s.try("a", func(c *turn) { work.Start(c, "", attempts(returnPaid)) }), retryable, "pandoctl finalize")
-	})
-}
-
 func TestHostRefusesInvalidLimit(t *testing.T) {
 	key := func(string, int) string { return "" }
 	other := entity.NewTask[int, string](entity.Define[none]("other"), "work")

@@ -173,17 +173,3 @@ func TestOperatorRebuildsInTwoSteps(t *testing.T) {
 		r.want(o.user, "a b")
 	})
 }
-
-func TestSkipNeedsAFinalizedUpgrade(t *testing.T) {
-	j, r := newJournal(), new(recorder)
-	r.broken.Store(true)
-	onCluster(t, 1, func(int) clusterd.Config {
-		cfg := hostOn(new(store.Memory), j.with(report.Handle(r.events(j))))
-		cfg.Harness.Protocol = typed.Protocol
-		return cfg
-	}, func(c *cluster) {
-		o := reportOperator{&c.user}
-		j.write(o.user, "ada", "bad")
-		o.expect(o.skip(o.failing()), "pandoctl finalize")
-	})
-}

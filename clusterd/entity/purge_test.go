@@ -188,7 +188,7 @@ func TestRetriedCallsDoNotUndoPurge(t *testing.T) {
 }
 
 func TestPurgeCoversUncommittedKeyAndQueuedRepetition(t *testing.T) {
-	onBothForms(t, func(s *shard) {
+	onDiskAndInMemory(t, func(s *shard) {
 		pay := func() error { return s.add("ada", 1, entity.Key("k")) }
 		s.pauseCommits()
 		first, purged, second := background(pay), background(s.purgeAda), background(pay)
@@ -200,7 +200,7 @@ func TestPurgeCoversUncommittedKeyAndQueuedRepetition(t *testing.T) {
 }
 
 func TestPurgedKeysKeepTheirExpiry(t *testing.T) {
-	onBothForms(t, func(s *shard) {
+	onDiskAndInMemory(t, func(s *shard) {
 		const keys, interval = 20, 7 * time.Minute // some have expired, and their buckets differ
 		for i := range keys {
 			s.must(s.add("ada", 1, entity.Key(fmt.Sprint(i))))
@@ -310,12 +310,8 @@ func TestPurgeOnDelete(t *testing.T) {
 // wantReplies counts up to a page of stored replies, including expired ones.
 func (s *shard) wantReplies(key shardstate.Key, want int) {
 	s.Helper()
-	page := s.state.Replies(key, shardstate.ReplyPosition{})
-	if s.db != nil {
-		var err error
-		page, err = s.db.Replies(s.Context(), key, shardstate.ReplyPosition{})
-		s.must(err)
-	}
+	page, err := s.db.Replies(s.Context(), key, shardstate.ReplyPosition{})
+	s.must(err)
 	equal(s, "stored replies", len(page.Replies), want)
 }
 

@@ -7,9 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -164,18 +162,6 @@ func TestCallInFlightIsUnknownWhenItsNodeStops(t *testing.T) {
 		s.stop()
 		s.want(<-done, unknown, "")
 		s.want(s.add("ada", 1), retryable, "stopped")
-	})
-}
-
-func TestPrimaryOfEarlierReleaseRefusesRetryably(t *testing.T) {
-	onShard(t, func(s *shard) {
-		s.set(func() {
-			s.intercept = func(m message) bool {
-				s.sys.Fail(m.from, &actor.Failure{Code: "durable.bad-id", Text: entities.ErrBadID.Error()})
-				return true
-			}
-		})
-		s.want(errOf(add.Call(s.soon(), s, "ada", 1)), retryable, "does not host the kind")
 	})
 }
 

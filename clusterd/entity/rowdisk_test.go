@@ -82,8 +82,7 @@ func putsTag(ops []store.Op, tag byte) bool {
 // diskCluster is a cluster with one shard.
 type diskCluster struct {
 	*cluster
-	disks    []*rowDisk // by node, from 0
-	protocol uint32     // that nodes speak when they start; 0 is the newest
+	disks []*rowDisk // by node, from 0
 }
 
 var chronicle = newJournal(entity.KeepHistory(100))
@@ -99,9 +98,7 @@ func newDiskCluster(nodes int) *diskCluster {
 func (c *diskCluster) run(t *testing.T, test func(*diskCluster)) {
 	onCluster(t, len(c.disks), func(i int) clusterd.Config {
 		backend := durable.Host(durable.Config{Store: c.disks[i-1], Shards: 1, Replicas: len(c.disks)}, counters(nil))
-		cfg := nodeWith(entity.Host(backend.(entity.Backend), chronicle.with(program()...)...))
-		cfg.Harness.Protocol = c.protocol
-		return cfg
+		return nodeWith(entity.Host(backend.(entity.Backend), chronicle.with(program()...)...))
 	}, func(running *cluster) {
 		c.cluster = running
 		test(c)

@@ -20,20 +20,12 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
-var (
-	evicting    = flag.Bool("evicting", false, "make the tests of one shard evict every entity as early as they may")
-	unconverted = flag.Bool("unconverted", false, "run the tests of one shard on the full state of protocol 3")
-)
+var evicting = flag.Bool("evicting", false, "make the tests of one shard evict every entity as early as they may")
 
-func TestSystemShardTestsPassOnOtherStores(t *testing.T) {
+func TestSystemShardTestsPassWhileEvicting(t *testing.T) {
 	longtest.Only(t)
-	for _, args := range [][]string{
-		{"-evicting", "-test.skip=^TestSystem"},
-		{"-unconverted", "-test.skip=^TestSystem|Map|Index|Limit|OnlyBoundedHistory", "-test.run=Key|Timer|Tick|History|Feed|List"},
-	} {
-		if out, err := exec.CommandContext(t.Context(), os.Args[0], args...).CombinedOutput(); err != nil {
-			t.Errorf("%s: %v\n%s", args[0], err, out)
-		}
+	if out, err := exec.CommandContext(t.Context(), os.Args[0], "-evicting", "-test.skip=^TestSystem").CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
 	}
 }
 
@@ -41,6 +33,7 @@ func TestSystemShardTestsPassOnOtherStores(t *testing.T) {
 type database struct {
 	*memory.Replica
 	backend  *backend
+	capped   bool
 	loadErr  error
 	writeErr error
 	delay    time.Duration // between reading and replying
@@ -57,21 +50,26 @@ func onDatabase(t *testing.T, test func(*shard)) {
 	s.runTest(t, program(), test)
 }
 
-// onUnconvertedShard runs a test on the full state of protocol 3.
-func onUnconvertedShard(t *testing.T, handlers []entity.Handler, test func(*shard)) {
-	(&shard{unconverted: true}).runTest(t, handlers, test)
+func onShardInMemory(t *testing.T, test func(*shard)) {
+	(&shard{inMemory: true}).runTest(t, program(), test)
 }
 
-func onBothForms(t *testing.T, test func(*shard)) {
-	t.Run("rows", func(t *testing.T) { onShard(t, test) })
-	t.Run("unconverted", func(t *testing.T) { onUnconvertedShard(t, program(), test) })
+func onDiskAndInMemory(t *testing.T, test func(*shard)) {
+	t.Run("on disk", func(t *testing.T) { onShard(t, test) })
+	t.Run("in memory", func(t *testing.T) { onShardInMemory(t, test) })
 }
 
-// convert changes the shard to rows, and begins a new run.
-func (b *backend) convert() {
+// moveToDisk begins a new run on a node that has a store.
+func (b *backend) moveToDisk() {
 	advance(0)
-	b.set(func() { b.db = &database{Replica: memory.Convert(b.state), backend: b} })
+	b.set(func() { b.db = &database{Replica: b.db.Replica, backend: b} })
 	b.move()
+}
+
+func (d *database) Traits() entities.Traits {
+	traits := d.Replica.Traits()
+	traits.Capped = d.capped
+	return traits
 }
 
 func withFaults[T any](d *database, done func(T, error)) func(T, error) {

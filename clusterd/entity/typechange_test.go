@@ -78,15 +78,6 @@ func TestTypeOfRunningProgramStaysRecorded(t *testing.T) {
 	})
 }
 
-func TestTimersOfUnconvertedShardAreChecked(t *testing.T) {
-	old, renamed := newTill(inCents{500}), newTill(inAmount{})
-	(&shard{unconverted: true}).runTest(t, old.handlers, func(s *shard) {
-		s.wantPart("the first program", s.missingTypes(), "")
-		s.must(old.store.Call(s.Context(), s, "a", "timer"))
-		s.deployTypes(renamed.handlers, renameText)
-	})
-}
-
 // depot is a program whose timer stores a value of type V in one way.
 type depot struct {
 	store, later entity.Command[none, int]

@@ -67,8 +67,6 @@ func config() clusterd.Config {
 	return clusterd.Config{
 		// The replicas are in memory. To keep them on disk, set Store to the result of datadir.Open.
 		Services: []clusterd.Service{durable.Host(durable.Config{Shards: 8}, auctions)},
-		// Timers need a finalized protocol version. See docs/operations/upgrading.md for the effect on rollbacks.
-		FinalizeUpgrades: true,
 	}
 }
 

@@ -63,7 +63,7 @@ func (d *directory) InstallTyped(n *clusterd.Node, app *typed.Application) error
 	if d.path == "" {
 		return errors.New("embedded: the directory's path is empty")
 	}
-	data, err := datadir.Open(d.path)
+	data, err := datadir.OpenWithLogger(d.path, n.System().Log())
 	if err != nil {
 		return fmt.Errorf("embedded: %w", err)
 	}

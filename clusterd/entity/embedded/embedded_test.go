@@ -284,7 +284,7 @@ func TestDurableKindsShareTheStore(t *testing.T) {
 	}
 }
 
-func TestExistingStoreNeedsFinalizing(t *testing.T) {
+func TestStoreOfDurableKindsAcceptsTypedEntities(t *testing.T) {
 	longtest.OrRace(t)
 	dir := t.TempDir()
 	open := func() durable.Config {
@@ -303,13 +303,6 @@ func TestExistingStoreNeedsFinalizing(t *testing.T) {
 
 	node := start(t, embedded.New(open(), tallies))
 	addTen(t, node, 20)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-	defer cancel()
-	if _, err = add.Call(ctx, node, "early", 1); err == nil {
-		t.Error("a typed call succeeded before the upgrade was finalized")
-	}
-	t.Log(err)
-	check(t, node.FinalizeUpgrade(t.Context()))
 	increment(t, node, 1)
 }
 

@@ -44,7 +44,7 @@ func testFlood(t *testing.T, tells bool) {
 	config := func(int) clusterd.Config {
 		backend := embedded.New(durable.Config{Store: new(store.Memory), Shards: 4})
 		return clusterd.Config{
-			FinalizeUpgrades: true, Expose: []string{"*"}, Logger: slog.New(slog.DiscardHandler),
+			Expose: []string{"*"}, Logger: slog.New(slog.DiscardHandler),
 			Services: []clusterd.Service{entity.Host(backend, handler), pubsub.Host(), sharding.Host(rooms)},
 		}
 	}

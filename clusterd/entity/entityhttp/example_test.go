@@ -21,7 +21,7 @@ import (
 // startExampleNode is like embedded.StartDev, but has one shard and needs no directory.
 func startExampleNode(handlers ...entity.Handler) *clusterd.Node {
 	node, err := clusterd.Start(context.Background(), clusterd.Config{
-		Name: "example", Listen: "127.0.0.1:0", FoundAlone: true, FinalizeUpgrades: true, Timing: engine.Fast(),
+		Name: "example", Listen: "127.0.0.1:0", FoundAlone: true, Timing: engine.Fast(),
 		Services: []clusterd.Service{entity.Host(embedded.New(durable.Config{Store: new(store.Memory), Shards: 1, Replicas: 1}), handlers...)},
 	})
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/formation"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 )
@@ -89,12 +90,12 @@ func (c NodeConfig) start(ctx context.Context, pool *pgxpool.Pool, handlers []en
 	if len(cfg.Seeds) > 0 || cfg.Discovery.Source != nil || cfg.FoundAlone {
 		return clusterd.Start(ctx, cfg)
 	}
-	ctx, cancel := context.WithTimeout(ctx, openTimeout)
-	defer cancel()
-	db, err := pgstore.Open(ctx, pool, pgstore.Config{Schema: c.Backend.Schema, Cluster: cfg.Name, Shards: c.Backend.Shards})
+	db, err := c.Backend.open(ctx, pool, cfg.Name, cmp.Or(cfg.Logger, slog.Default()))
 	if err != nil {
 		return nil, fmt.Errorf("postgres: %w", err)
 	}
+	ctx, cancel := context.WithTimeout(ctx, postgres.OpenTimeout)
+	defer cancel()
 	node, err := formation.Start(ctx, db, cmp.Or(c.Backend.lease, leaseDuration), len(handlers) > 0, cfg)
 	if err != nil {
 		return nil, fmt.Errorf("postgres: %w", err)

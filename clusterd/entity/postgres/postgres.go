@@ -15,9 +15,9 @@
 //	...
 //	cfg.Services = []clusterd.Service{entity.Host(postgres.New(pool), handlers...)}
 //
-// clusterd.Start creates or migrates the schema, and fails if it cannot use the database. A running node
-// outlasts an outage, during which calls fail with [entity.ErrRetryable] or, if they were in flight, with
-// [entity.ErrUnknownOutcome].
+// clusterd.Start creates or migrates the schema. It fails if it cannot use the database, or if a running
+// cluster has not finalized protocol version 4 in it. A running node outlasts an outage, during which
+// calls fail with [entity.ErrRetryable] or, if they were in flight, with [entity.ErrUnknownOutcome].
 //
 // Nodes cache entities, so other programs must not change the tables while a cluster runs. A cluster
 // with this backend cannot host kinds of package durable.
@@ -25,7 +25,7 @@
 // # Admission
 //
 // A node shares shards with a cluster only after it and a member have each read a fresh write of the other,
-// which rules out copies and logical subscribers. Nodes of releases without this check are trusted.
+// which rules out copies and logical subscribers.
 //
 // A node without handlers only makes calls, and never serves shards. A node that joins running hosts, and
 // shares none of their kinds and none that was stored when it started, stays unready and neither serves nor
@@ -42,6 +42,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -92,8 +93,8 @@ func (c Config) New(pool *pgxpool.Pool) entity.Backend { return backend{c, pool}
 // SQL returns the statements that create or migrate the schema, for databases in which nodes may not do
 // that. They can be run repeatedly, and while nodes of this or the previous release serve.
 //
-// New tables get the grants of the table cluster. Until the statements have run, upgraded nodes serve with
-// the previous protocol version and report database_degraded.
+// New tables get the grants of the table cluster. A node that needs the statements fails to start, with an
+// error that says so.
 func (c Config) SQL() (string, error) {
 	sql, err := pgstore.Config{Schema: c.Schema}.SQL()
 	if err != nil {
@@ -107,7 +108,6 @@ const (
 	defaultWriters    = 2
 	maxWriters        = 256
 	leaseDuration     = 10 * time.Second
-	openTimeout       = 20 * time.Second
 )
 
 type backend struct {
@@ -131,15 +131,19 @@ func (b backend) install(n *clusterd.Node, app *typed.Application) error {
 	case c.CacheBytes < 0 || c.Writers < 0 || c.Writers > maxWriters:
 		return fmt.Errorf("CacheBytes must not be negative, and Writers must be between 0 and %d", maxWriters)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), openTimeout)
-	defer cancel()
-	db, err := pgstore.Open(ctx, b.pool, pgstore.Config{Schema: c.Schema, Cluster: n.System().Name(), Shards: c.Shards})
+	db, err := c.open(context.Background(), b.pool, n.System().Name(), n.System().Log())
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("the database did not respond in time, or the pool has no free connection: %w", err)
 	} else if err != nil {
 		return err
 	}
+	ctx, cancel := context.WithTimeout(context.Background(), postgres.OpenTimeout)
+	defer cancel()
 	return postgres.Install(ctx, n, db, app, postgres.Config{
 		CacheBytes: cmp.Or(c.CacheBytes, defaultCacheBytes), Writers: cmp.Or(c.Writers, defaultWriters), Lease: cmp.Or(c.lease, leaseDuration),
 	})
+}
+
+func (c Config) open(ctx context.Context, pool *pgxpool.Pool, cluster string, log *slog.Logger) (*pgstore.DB, error) {
+	return postgres.Open(ctx, pool, pgstore.Config{Schema: c.Schema, Cluster: cluster, Shards: c.Shards}, cmp.Or(c.lease, leaseDuration), log)
 }

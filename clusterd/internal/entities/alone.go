@@ -100,7 +100,6 @@ func (*Alone) MayServe(int) bool             { return true }
 func (*Alone) Capacity(int) Capacity         { return Capacity{} }
 func (*Alone) FreeSpace() (int64, bool)      { return 0, false }
 func (*Alone) Reachable(int) bool            { return true }
-func (*Alone) Protocol() uint32              { return member.Protocol }
 func (*Alone) Generation() uint64            { return 0 }
 func (*Alone) Upgrading() bool               { return false }
 func (*Alone) Waiting() string               { return "" }

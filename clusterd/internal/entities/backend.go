@@ -21,8 +21,6 @@ type Backend interface {
 	FreeSpace() (bytes int64, known bool)
 	// Reachable reports whether some member is known to serve the shard.
 	Reachable(shard int) bool
-	// Protocol returns the newest protocol version whose records may be stored.
-	Protocol() uint32
 	// Generation is when the data was created or restored, in Unix milliseconds, or 0 if that is unknown. A restore
 	// always raises a known one. It is the first part of each sharding.Term, because run numbers start over with new data.
 	Generation() uint64

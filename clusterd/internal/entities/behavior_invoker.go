@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
@@ -22,11 +21,7 @@ type invoker struct {
 func (in *invoker) newBehavior(e *liveEntity) {
 	rt := in.run.rt
 	e.started, e.snapshotAt = false, 0
-	if in.run.state.InRows() && shardstate.IsTyped(e.key.Kind) { // its record would not be loaded
-		e.fault = fmt.Errorf("the prefix %q is reserved in a converted store: give the kind another name", shardstate.TypedPrefix)
-	} else {
-		in.callOnGoroutine(&userCode{&e.entity}, func() { e.fault = e.construct(rt) }, func(reason any) { e.fault = fmt.Errorf("panic: %v", reason) })
-	}
+	in.callOnGoroutine(&userCode{&e.entity}, func() { e.fault = e.construct(rt) }, func(reason any) { e.fault = fmt.Errorf("panic: %v", reason) })
 	if e.fault != nil {
 		rt.log.Error("entity cannot start", "kind", e.key.Kind, "id", e.key.ID, "error", e.fault)
 		e.fault = fmt.Errorf("%w: %w", ErrNotDone, e.fault)

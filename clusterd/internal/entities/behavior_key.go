@@ -38,8 +38,6 @@ func answerFromKey(r *run, e *entity, m *call) bool {
 	}
 	out, invalid := output{to: m.from}, typed.CheckText("idempotency key", ask.Key)
 	switch stored := r.log.Receipts().Key(e.key, ask.Key); {
-	case r.rt.lacksProtocol(typed.Protocol):
-		out.fail = ErrNotFinalized
 	case invalid != nil:
 		out.fail = fmt.Errorf("%w: %w", ErrNotDone, invalid)
 	case stored == nil:

@@ -144,7 +144,7 @@ func misdatedEntities(ctx context.Context, r *run) iter.Seq[[]shardstate.Key] {
 	return func(yield func([]shardstate.Key) bool) {
 		var inMemory []shardstate.Key // the store may omit these
 		for _, t := range r.state.Timers() {
-			if r.rt.isTyped(t.Key.Kind) && typed.Misdated(t, now) {
+			if shardstate.IsTyped(t.Key.Kind) && typed.Misdated(t, now) {
 				inMemory = append(inMemory, t.Key)
 			}
 		}

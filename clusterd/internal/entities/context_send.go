@@ -21,8 +21,6 @@ func (c *Context) Send(to actor.Addressable, msg proto.Message) error {
 	switch {
 	case err != nil:
 		return err
-	case c.run.rt.lacksProtocol(storesTimers):
-		return ErrNotFinalized
 	case msg == nil:
 		return fmt.Errorf("durable: send to %s/%s: no message", k.Kind, k.ID)
 	case !c.fitsCaps(caps.Counts{Sends: len(c.sends) + 1}):
@@ -61,7 +59,7 @@ func (c *Context) receiver(to actor.Addressable) (shardstate.Key, error) {
 	if c.run.rt.kinds[kind] != nil {
 		return shardstate.Key{Kind: kind, ID: id}, nil
 	}
-	if _, known := sys.Proto().ProcessRegistry.Get(pid); !known || !ValidKindName(kind) || c.run.rt.isTyped(kind) {
+	if _, known := sys.Proto().ProcessRegistry.Get(pid); !known || !ValidKindName(kind) || shardstate.IsTyped(kind) {
 		return shardstate.Key{}, errNoKind(kind)
 	}
 	return volatile, nil

@@ -18,8 +18,6 @@ const maxName = 512
 // At sets a timer, which is stored with the changes of this message.
 func (c *Context) At(t time.Time, name string, msg proto.Message) error {
 	switch {
-	case c.run.rt.lacksProtocol(storesTimers):
-		return ErrNotFinalized
 	case len(name) > maxName || !utf8.ValidString(name):
 		return fmt.Errorf("durable: the name of a timer has at most %d bytes of UTF-8", maxName)
 	case msg == nil || !c.entity.Accepts(msg):
@@ -84,6 +82,3 @@ func (c *Context) removeSuccessor(name string) {
 		c.timers.Remove(c.entity.rec, name+shardstate.SuccessorSuffix)
 	}
 }
-
-// storesTimers is the version of the protocol that stores timers.
-const storesTimers = 2

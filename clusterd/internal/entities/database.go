@@ -18,7 +18,7 @@ type Database interface {
 var PostgresMeta = member.Pair{Key: "entities.external", Value: "PostgreSQL"}
 
 // CallerMeta is in the metadata of those members without handlers, if it has room. They count as hosts that
-// want no shards, so that all releases send them their reports.
+// want no shards, so that they receive the reports of the others.
 var CallerMeta = member.Pair{Key: "entities.caller", Value: "true"}
 
 // StoreStatus is what one node knows of a [Database].

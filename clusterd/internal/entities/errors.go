@@ -22,7 +22,7 @@ var (
 	ErrStopped        = router.WithReason(router.ErrStopped, fmt.Errorf("%w: the node has stopped", ErrNotDone))
 	ErrTooLarge       = fmt.Errorf("%w: its change is too large", ErrNotDone)
 	ErrBadID          = router.WithReason(router.ErrBadID, fmt.Errorf("%w: the id is not 1 to 512 bytes of UTF-8, or the node of its shard does not host the kind", ErrNotDone))
-	ErrNotFinalized   = fmt.Errorf("%w: timers and messages to others need clusterd.Config.FinalizeUpgrades, or pandoctl finalize once", ErrNotDone)
+	ErrNotFinalized   = fmt.Errorf("%w: the upgrade of the cluster is not finalized: run pandoctl finalize", ErrNotDone)
 )
 
 // codes are how an error travels to a caller on another node.
@@ -70,7 +70,7 @@ func Outcome(err error) error {
 	case errors.As(err, &f):
 		for _, c := range codes {
 			if f.Code == c.code {
-				// ErrMemoryFull travels as ErrNotDone, so that earlier releases know that a retry is safe.
+				// ErrMemoryFull travels as ErrNotDone, because release 510fe830 has no code for it.
 				if c.err == ErrNotDone && strings.Contains(f.Text, ErrMemoryFull.Error()) {
 					c.err = ErrMemoryFull
 				}

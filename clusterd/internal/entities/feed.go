@@ -143,7 +143,6 @@ func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (e
 	grows := false // a deletion is never refused
 	if len(t.Events) > 0 {
 		if t.Kind.History == shardstate.KeepAll && f.run.traits.Capped {
-			f.rt.typedLacksProtocol(a.key, typed.Protocol4) // tells the operator if finalizing is what is missing
 			return nil, 0, errHistoryCapped
 		}
 		grows = shardstate.Subscribed(f.pending, shardstate.Source{Kind: ch.Kind})
@@ -186,7 +185,7 @@ func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (e
 	return entries, size, nil
 }
 
-var errHistoryCapped = errors.New("KeepFullHistory needs a finalized upgrade and a converted shard: see pandoctl status")
+var errHistoryCapped = errors.New("KeepFullHistory needs a backend with a store, and the shard is kept in memory")
 
 // tracksHistory reports whether commands must carry the bounds of an entity's history.
 func (f *feedRun) tracksHistory(a *activation) bool { return f.state.InRows() && a.cached != nil }
@@ -252,7 +251,7 @@ func (f *feedRun) flush() {
 	switch {
 	case !f.dirty, f.damage != nil:
 		f.updateWorkers()
-	case f.run.shard.MayAct() && f.rt.backend.Protocol() >= typed.Protocol && !f.run.shard.capacity().Unwritable:
+	case f.run.shard.MayAct() && !f.run.shard.capacity().Unwritable:
 		f.run.log.Reserve(Quorum, f.pendingSize())
 		f.proposePending()
 	case !f.retrying:

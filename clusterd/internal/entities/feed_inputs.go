@@ -43,7 +43,7 @@ func fullCoverage(build uint64, inputs []typed.Input) *durablepb.Coverage {
 	return c
 }
 
-// coverageOf returns nil if an earlier release has begun the cursor's build, and nothing was recorded since.
+// coverageOf returns nil if the stored cursor has no coverage for its build.
 func coverageOf(c *durablepb.Cursor) *durablepb.Coverage {
 	if c.Coverage.GetBuild() != c.Offset.GetBuild() {
 		return nil
@@ -53,7 +53,7 @@ func coverageOf(c *durablepb.Cursor) *durablepb.Coverage {
 
 // previousProgram is what a shard knows of the program that has last served it.
 type previousProgram struct {
-	declared []uint32              // see declaredInputs; empty if its release does not record them
+	declared []uint32              // see declaredInputs; empty if none are stored
 	total    func(kind string) int // counts the entities that it has left
 }
 

@@ -34,8 +34,6 @@ func (f *feedRun) skip(t *typed.Turn, r *durablepb.ProjectionRequest) *durablepb
 		return typed.BadCall(errors.New("the projection has not stopped at a record in this entity's shard"))
 	case failing.record.Kind != r.Skip.GetKind() || failing.record.Id != r.Skip.GetId() || failing.record.Number != r.Skip.GetNumber():
 		return typed.BadCall(fmt.Errorf("the projection has stopped at another record: %s", describeRecord(failing.record)))
-	case f.rt.backend.Protocol() < typed.Protocol4:
-		return typed.BadCall(errors.New("skipping a record needs a finalized upgrade: run pandoctl finalize once all nodes have this release"))
 	}
 	record := failing.record
 	t.EditCursors = func(feed *durablepb.FeedState) {

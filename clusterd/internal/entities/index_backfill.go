@@ -63,9 +63,9 @@ func (b *backfill) runAfter(previous *backfill) {
 
 // build makes the index ready, unless it is.
 func (b *backfill) build() {
-	b.waitFor("the shard to accept indexes, which needs a finalized upgrade and a writable store", func() {
-		pollUntil(b.ctx, b.shard.writable)
-		b.commit() // it follows the commits of all turns that could not maintain the index yet
+	b.waitFor("the shard to accept indexes, which needs a writable store", func() {
+		pollUntil(b.ctx, b.shard.notes.writable)
+		b.commit() // it follows the commits of all earlier turns
 	})
 	if b.progress().Phase == durablepb.IndexProgress_READY {
 		return

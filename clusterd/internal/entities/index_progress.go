@@ -13,8 +13,8 @@ import (
 const (
 	// maxSkippedIDs bounds the skipped entities that a note names.
 	maxSkippedIDs = 32
-	// witnessIndex is the note of an index that no program declares. A release that does not record
-	// declarations marks it as undeclared before its first turn, which invalidates the recorded ones.
+	// witnessIndex is the note of an index that no program declares. Stored notes in which it is missing
+	// or undeclared were last written by a release that recorded no declarations, so theirs are invalid.
 	witnessIndex = shardstate.TypedPrefix + "pando.witness"
 )
 

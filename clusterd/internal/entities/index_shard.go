@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/wait"
 )
@@ -87,8 +86,6 @@ func (x *indexer) commit(ctx context.Context) error {
 	return wait.Closed(ctx, x.notes.update(func(*durablepb.Notes) bool { return true }))
 }
 
-func (x *indexer) writable() bool { return itemStore{x.run}.writable() && x.notes.writable() }
-
 // awaitStart must be called before a turn that may change a state.
 func (x *indexer) awaitStart(ctx context.Context) error {
 	select {
@@ -96,7 +93,7 @@ func (x *indexer) awaitStart(ctx context.Context) error {
 		return nil
 	default:
 	}
-	if !x.run.rt.host.hosted || !x.run.traits.Maps {
+	if !x.run.rt.host.hosted {
 		return nil
 	}
 	select {
@@ -124,9 +121,6 @@ func (x *indexer) CheckReady(index string) error {
 	if x.Progress(index).GetPhase() == durablepb.IndexProgress_READY {
 		return nil
 	}
-	if err := (itemStore{x.run}).require(shardstate.Key{Kind: index}); err != nil {
-		return err
-	}
 	if shard := int(x.host.survey(index, indexDeclared).confirmed.Load()); shard < x.run.rt.cfg.Shards {
 		return fmt.Errorf("the index is built once all nodes declare it; waiting for the node of shard %d", shard)
 	}
@@ -135,8 +129,8 @@ func (x *indexer) CheckReady(index string) error {
 
 // Refresh implements typed.Indexer.
 func (x *indexer) Refresh(ctx context.Context, index string) error {
-	if !x.writable() {
-		return errors.New("indexes need a finalized upgrade and a writable store")
+	if !x.notes.writable() {
+		return errors.New("indexes need a writable store")
 	}
 	x.startBackfill(index, invalidateEntries)
 	return x.commit(ctx)

@@ -20,7 +20,7 @@ func (rt *Runtime) Lookup(ctx context.Context, key shardstate.Key, withContents 
 		return inspect.Entity{}, false
 	}
 	slot := slots.Of(key.ID)
-	shard, isTyped := rt.ShardOf(slot), rt.isTyped(key.Kind)
+	shard, isTyped := rt.ShardOf(slot), shardstate.IsTyped(key.Kind)
 	e := inspect.Entity{Ref: rt.refOf(key), API: "durable", Slot: int(slot), Shard: &shard}
 	affects := func(ref inspect.Ref, wholeShard *int) bool {
 		return ref == e.Ref || !isTyped && wholeShard != nil && *wholeShard == shard

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestErrMemoryFullTravelsWithAReleasedCode(t *testing.T) {
+func TestErrMemoryFullTravelsAsErrNotDone(t *testing.T) {
 	f := failure(ErrMemoryFull)
 	if got := Outcome(f); f.Code != "durable.not-done" || got != ErrMemoryFull {
 		t.Errorf("got code %q and error %v, want durable.not-done and ErrMemoryFull", f.Code, got)

@@ -70,7 +70,7 @@ func (n *notes) update(change func(*durablepb.Notes) bool) <-chan struct{} {
 // waits for them may be what frees the disk.
 func (n *notes) writable() bool {
 	capacity := n.shard.capacity()
-	return n.shard.rt.backend.Protocol() >= typed.Protocol4 && !capacity.Critical && !capacity.Unwritable
+	return !capacity.Critical && !capacity.Unwritable
 }
 
 // write is repeated if the shard refuses the turn.

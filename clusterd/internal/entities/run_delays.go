@@ -85,7 +85,7 @@ func (r *run) forgetDelays(e *entity, ch *durablepb.Change) {
 
 // acknowledge keeps the sender of a late packet from reporting it, if the entity is working through its sends
 // or reports a failure itself. busy means that it is handling a send, or queued for its next turn.
-// The answer confirms no send, so earlier releases ignore it.
+// The answer confirms no send.
 func (r *run) acknowledge(e *entity, m *call, d *durablepb.Delivery, busy bool) {
 	if m.from == nil || len(d.Sends) == 0 || r.rt.ageOf(d.Sends[0].Since) < outbox.DelayedAfter {
 		return

@@ -90,7 +90,6 @@ type Runtime struct {
 	process          *contain.Process
 	attempts         attemptGroup
 	containment      *contain.Node
-	neededProtocol   protocolNeeds // see lacksProtocol
 
 	// The backend's goroutine owns the following fields.
 	nextOverloadReport time.Time
@@ -109,7 +108,6 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	}
 	rt.ctx, rt.cancel = context.WithCancel(context.Background())
 	health.Register(rt.sys, rt.overdueFindings)
-	health.Register(rt.sys, rt.protocolFindings)
 	rt.host.init(cfg.Typed, newShardKind(rt))
 	rt.initContainment()
 	rt.caps = caps.New(rt.host.ShardCap)
@@ -246,7 +244,7 @@ func (rt *Runtime) undeliverable(kind, id string, msg any, reason error) {
 		reason = fmt.Errorf("%w: %s", reason, why)
 	}
 	_, m, from := pa.UnwrapEnvelope(msg)
-	if rt.isTyped(kind) {
+	if shardstate.IsTyped(kind) {
 		rt.refuseAttempt(m, from, refusal(reason).Text)
 		return
 	}

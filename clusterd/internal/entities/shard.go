@@ -68,14 +68,14 @@ func (s *shard) MayAct() bool { return s.rt.backend.MayServe(s.index) && !s.rt.g
 
 // HasRoom implements router.Home.
 func (s *shard) HasRoom(kind string, msg any, factor int) bool {
-	return s.rt.isTyped(kind) || s.calls.hasRoom(s.rt.kinds[kind], pa.UnwrapEnvelopeMessage(msg), factor)
+	return shardstate.IsTyped(kind) || s.calls.hasRoom(s.rt.kinds[kind], pa.UnwrapEnvelopeMessage(msg), factor)
 }
 
 // Take implements router.Home.
 func (s *shard) Take(kind, id string, msg any, since time.Time) {
 	_, m, from := pa.UnwrapEnvelope(msg)
 	c := &call{kind: s.rt.kinds[kind], id: id, msg: m, from: from, arrival: timerqueue.Arrival{Time: since}, header: headerOf(msg)}
-	if s.rt.isTyped(kind) {
+	if shardstate.IsTyped(kind) {
 		c.kind = s.rt.typedKind(kind)
 		if s.typedCalls.push(c) {
 			s.wake()

@@ -34,15 +34,15 @@ type Store interface {
 	Names(ctx context.Context) ([]shardstate.Name, error)
 }
 
-// Traits describes how a shard is stored. Shards are converted one by one, so it holds for one run.
+// Traits describes how a shard is stored.
 type Traits struct {
 	// Maps means that the store can hold the items of maps.
 	Maps bool
 	// Capped means that the whole shard is in memory, so its idempotency keys, timers, histories and feed
 	// have limits.
 	Capped bool
-	// Keys lists the idempotency keys of typed entities. It is needed only if the shard is capped and in rows,
-	// and must then not block.
+	// Keys lists the idempotency keys of typed entities. It is called only if the shard is capped, and must
+	// not block.
 	Keys func(func(*durablepb.Receipt)) error
 }
 

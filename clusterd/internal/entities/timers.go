@@ -25,7 +25,7 @@ func fireDueTimers(r *run, turns *turnExecutor, behaviors *behaviorExecutor) tim
 		switch t, next := r.timers.Due(now, behaviors != nil && !r.log.Busy(All)); {
 		case t == nil:
 			return next
-		case r.rt.isTyped(t.Key.Kind):
+		case shardstate.IsTyped(t.Key.Kind):
 			turns.fire(t)
 		case behaviors == nil:
 			r.timers.Defer(t)

@@ -18,7 +18,7 @@ import (
 // newTurn prepares a turn on a copy of the entity, including its uncommitted changes.
 func (x *turnExecutor) newTurn(a *activation, in *durablepb.Invocation) *typed.Turn {
 	t := &typed.Turn{Context: x.run.ctx, System: x.rt.sys, Clock: x.rt.caller, Shard: x.run.state, Kind: a.typed, ID: a.key.ID, In: in}
-	t.Origin.Source, t.Indexer, t.MayStoreMaps = caps.Stored, x.indexer, itemStore{x.run}.writable()
+	t.Origin.Source, t.Indexer = caps.Stored, x.indexer
 	if a.rec != nil {
 		t.Record = *a.rec
 	}
@@ -94,7 +94,7 @@ func refusal(err error) *durablepb.Outcome {
 
 func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Change, r *durablepb.Receipt) error {
 	t.MergeTasks(ch, a.rec)
-	if err := cmp.Or(x.checkRepair(t, ch), x.checkWrite(a, t, ch), x.checkLimits(a, t, ch), itemStore{x.run}.checkWrite(a.key, t, ch)); err != nil {
+	if err := cmp.Or(x.checkRepair(t, ch), x.checkWrite(a, t, ch), x.checkLimits(a, t, ch)); err != nil {
 		return err
 	}
 	for _, timer := range ch.Timers {
@@ -125,14 +125,9 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 	return nil
 }
 
-var errTypedNotFinalized = errors.New("typed entities need a finalized upgrade: run pandoctl finalize once all nodes have this release")
-
 // checkLimits returns an error if the shard cannot take a change now.
 func (x *turnExecutor) checkLimits(a *activation, t *typed.Turn, ch *durablepb.Change) error {
-	switch {
-	case x.rt.typedLacksProtocol(a.key, typed.Protocol):
-		return errTypedNotFinalized
-	case t.Unparked != nil && !x.stillParked(a, t.Unparked):
+	if t.Unparked != nil && !x.stillParked(a, t.Unparked) {
 		return errors.New("another change of the parked sends is being committed")
 	}
 	if err := x.run.checkCaps(&a.entity, t, ch); err != nil {

@@ -86,8 +86,6 @@ func (x *turnExecutor) acceptCall(m *call, attempt *durablepb.Call) {
 		x.reply(a, c, typed.Refused("the database server has restarted or failed over, and shards are reloading"))
 	case known != nil:
 		x.reply(a, c, known)
-	case attempt.Extension != nil && x.rt.typedLacksProtocol(a.key, typed.Protocol4):
-		x.reply(a, c, typed.NotFinalized)
 	case c.method == nil || c.method.Role == typed.Internal || attempt.Query != (c.method.Role == typed.Query):
 		x.reply(a, c, unsupported(x.rt.backend, errNoMethod(a.typed, attempt.MethodName())))
 	case !a.typed.Callable(c.method):
@@ -180,8 +178,6 @@ func (x *turnExecutor) checkCall(c *openCall) *durablepb.Outcome {
 	case c.latest.Query:
 	case c.latest.Expiry > now+int64(2*typed.MaxCallTime): // its receipt would stay for too long
 		return typed.Refused("the caller's clock is ahead of the shard's")
-	case x.rt.typedLacksProtocol(c.key(), typed.Protocol):
-		return refusal(errTypedNotFinalized)
 	}
 	return x.knownOutcome(c)
 }

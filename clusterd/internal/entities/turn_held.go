@@ -34,8 +34,7 @@ type heldReads struct {
 func (h *heldReads) take(m *call) bool {
 	attempt, _ := m.msg.(*durablepb.Call)
 	hold := attempt.GetExtension().GetHold()
-	if h == nil || hold == nil || m.from == nil || !attempt.Query || !wellFormed(attempt) ||
-		!h.run.state.InEpoch(attempt.Epoch) || h.run.rt.backend.Protocol() < typed.Protocol4 {
+	if h == nil || hold == nil || m.from == nil || !attempt.Query || !wellFormed(attempt) || !h.run.state.InEpoch(attempt.Epoch) {
 		return false
 	}
 	rt, from, cost := h.run.rt, m.from, int64(1+proto.Size(attempt)/heldReadUnit)

@@ -86,11 +86,6 @@ func (h *typedHost) kind(name string) *typed.Kind {
 	return typed.UnhostedKind(name)
 }
 
-// isTyped reports whether a kind is a typed one, known or not.
-func (rt *Runtime) isTyped(kind string) bool {
-	return shardstate.IsTyped(kind) && rt.kinds[kind] == nil
-}
-
 // refuseAttempt answers an attempt that has not reached a running shard. Other messages are dropped:
 // their senders repeat them.
 func (rt *Runtime) refuseAttempt(msg any, from *pa.PID, reason string) {

@@ -9,7 +9,7 @@ import (
 
 // The grant of a permit is a send, so it waits for its entity's turn and for earlier sends, while other tasks
 // wait for the permit. A reminder is a copy of a committed grant that waits for neither. It is not stored, and
-// may be lost. It travels as a send without a number, which earlier releases ignore as a duplicate.
+// may be lost. It travels as a send without a number.
 
 func isReminder(d *durablepb.Delivery) bool {
 	return len(d.Sends) == 1 && d.Sends[0].Number == 0 && d.Sends[0].Type == typed.GrantMethod

@@ -21,7 +21,7 @@ func VersionsDiffer(members []clusterd.Member, mayServe func(clusterd.Member) bo
 	})
 }
 
-// digestOf returns "" for a host without typed kinds, or of an earlier release.
+// digestOf returns "" for a host without typed kinds.
 func digestOf(m clusterd.Member) string {
 	for _, p := range m.Info.Meta {
 		if p.Key == typed.DigestKey {

@@ -31,8 +31,7 @@ func Ask[R any](ctx context.Context, e actor.Envelope) (R, error) {
 // stored. While the entity or its shard has too many keys, new ones fail with [ErrFull].
 //
 // msg must be a protobuf message, and the behavior must reply with a protobuf message, a string or a
-// []byte. The write waits for [Quorum] at least. AskOnce fails with [ErrNotFinalized] until protocol
-// version 3 is finalized.
+// []byte. The write waits for [Quorum] at least.
 func AskOnce[R, M any](ctx context.Context, to actor.Ref[M], key string, msg M) (reply R, err error) {
 	m, ok := any(msg).(proto.Message)
 	if !ok {

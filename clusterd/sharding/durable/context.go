@@ -101,7 +101,7 @@ func (c *Context) After(d time.Duration, name string, msg proto.Message) error {
 // not replace a timer that is due. That timer fires first, and the new one then takes its place; if the
 // new one is due as well, only the old one fires. To discard a due timer, call [Context.Cancel] first.
 //
-// At returns [ErrNotFinalized] before the cluster is finalized, and an error if msg cannot be stored.
+// At returns an error if msg cannot be stored.
 // It returns [ErrFull] if the entity has 1000 timers or its shard has a million, and the current
 // message then fails. The messages of timers and sends may use a reserve above the shard's limit.
 func (c *Context) At(t time.Time, name string, msg proto.Message) error {
@@ -135,8 +135,7 @@ func (c *Context) Cancel(name string) { c.turn().Cancel(name) }
 // it passes to Fail after its context has ended must wrap that error. A send whose handler fails with
 // ErrFull is repeated forever, so a cycle of sends must not multiply until it fills its own shard.
 //
-// Send returns [ErrNotFinalized] before the cluster is finalized. It returns an error if msg cannot be
-// stored, or if to is the zero Ref, an actor of a client or an entity of an unknown kind. It returns
-// [ErrFull] if the shard has a million undelivered sends, and the current message then fails. The
-// messages of timers and sends may use a reserve above that limit.
+// Send returns an error if msg cannot be stored, or if to is the zero Ref, an actor of a client or an
+// entity of an unknown kind. It returns [ErrFull] if the shard has a million undelivered sends, and the
+// current message then fails. The messages of timers and sends may use a reserve above that limit.
 func (c *Context) Send(to actor.Addressable, msg proto.Message) error { return c.turn().Send(to, msg) }

@@ -43,7 +43,8 @@ var (
 	// host the kind; all hosts need the same kinds. It matches ErrNotDone.
 	ErrBadID = entities.ErrBadID
 	// ErrNotFinalized means that the cluster can still be rolled back to a release that could not read
-	// what the call would store. See clusterd.Node.FinalizeUpgrade. It matches ErrNotDone.
+	// what the call would store. See clusterd.Node.FinalizeUpgrade. Only the features of a new protocol
+	// version cause it, and this release has none. It matches ErrNotDone.
 	ErrNotFinalized = entities.ErrNotFinalized
 )
 

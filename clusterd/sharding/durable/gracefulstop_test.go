@@ -38,7 +38,7 @@ func (c *slowCopyCluster) run(t *testing.T, f func(*clustertest.Kit)) {
 	clustertest.Run(t, c.nodes, func(i int) clusterd.Config {
 		cfg := durable.Config{Shards: 8, Expect: c.nodes, Standby: slices.Contains(c.standbys, i), Store: slowCopyStore{c.disks.of(i), c}}
 		return clusterd.Config{
-			Seeds: []string{"n1:1", "n2:1", "n3:1"}, Timing: engine.Fast(), LeaveTimeout: c.leaveTimeout, FinalizeUpgrades: true,
+			Seeds: []string{"n1:1", "n2:1", "n3:1"}, Timing: engine.Fast(), LeaveTimeout: c.leaveTimeout,
 			Services: []clusterd.Service{durable.Host(cfg, append(c.kinds, Counter)...)},
 		}
 	}, func(k *clustertest.Kit) {

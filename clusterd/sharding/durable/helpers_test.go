@@ -95,7 +95,7 @@ func runLogged(t *testing.T, nodes int, f func(*clustertest.Kit, *warningLog), s
 	log := new(warningLog)
 	logger := slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	clustertest.Run(t, nodes, func(int) clusterd.Config {
-		return clusterd.Config{FinalizeUpgrades: true, Logger: logger, Services: services}
+		return clusterd.Config{Logger: logger, Services: services}
 	}, func(k *clustertest.Kit) {
 		time.Sleep(15 * time.Second)
 		f(k, log)

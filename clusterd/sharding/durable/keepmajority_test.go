@@ -21,7 +21,7 @@ func appHosts(d *disks, n int, cfg durable.Config, kinds ...durable.AnyKind) fun
 	}
 	return func(i int) clusterd.Config {
 		return clusterd.Config{
-			Seeds: seeds, Symmetric: true, LeaveTimeout: time.Minute, FinalizeUpgrades: true,
+			Seeds: seeds, Symmetric: true, LeaveTimeout: time.Minute,
 			Services: hosts(d, cfg, kinds...)(i).Services,
 		}
 	}

@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
@@ -89,6 +91,9 @@ const maxAlways = 1000
 
 func (k Kind[M]) kind() (*entities.Kind, error) {
 	switch {
+	case shardstate.IsTyped(k.Name):
+		return nil, fmt.Errorf("kind %q: the prefix %q is reserved; name it %q, under which its stored entities are found",
+			k.Name, shardstate.TypedPrefix, strings.Replace(k.Name, ":", "~", 1))
 	case !entities.ValidKindName(k.Name):
 		return nil, fmt.Errorf("kind %q: want 1 to %d letters, digits, '-', '_' or '.'", k.Name, entities.MaxKindName)
 	case k.New == nil:

@@ -104,7 +104,7 @@ func TestWorkForAKindThatIsNotHosted(t *testing.T) {
 			kinds, stores := []durable.AnyKind{relay, job}, make([]store.Memory, 3)
 			clustertest.Run(t, 3, func(i int) clusterd.Config {
 				host := durable.Host(durable.Config{Shards: 4, Store: &stores[i-1]}, kinds...)
-				return clusterd.Config{FinalizeUpgrades: true, Logger: logger, Services: []clusterd.Service{host}}
+				return clusterd.Config{Logger: logger, Services: []clusterd.Service{host}}
 			}, func(k *clustertest.Kit) {
 				settled(k, 3, 1, 2, 3)
 				time.Sleep(5 * time.Second)
@@ -138,7 +138,7 @@ func TestSendToAForgottenKind(t *testing.T) {
 	var log bytes.Buffer
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		return clusterd.Config{
-			FinalizeUpgrades: true, Logger: slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn})),
+			Logger:   slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn})),
 			Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1, Replicas: 1}, relay), sharding.Proxy()},
 		}
 	}, func(k *clustertest.Kit) {
@@ -308,5 +308,15 @@ func TestKindChangesHowItStores(t *testing.T) {
 		if runOn(t, &d, "", c.first, nil, useFirst); answers[0] == answers[1] {
 			t.Errorf("%s has begun anew: it answers %q", name, answers)
 		}
+	}
+}
+
+func TestKindWithThePrefixOfTypedEntitiesIsRefused(t *testing.T) {
+	_, err := clusterd.Start(t.Context(), clusterd.Config{
+		Name: "test", Listen: "127.0.0.1:0", FoundAlone: true, Logger: slog.New(slog.DiscardHandler),
+		Services: []clusterd.Service{durable.Host(durable.Config{}, later("typed:job", nil))},
+	})
+	if want := `kind "typed:job": the prefix "typed:" is reserved; name it "typed~job"`; !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("got %v, want %q in it", err, want)
 	}
 }

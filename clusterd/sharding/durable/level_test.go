@@ -84,13 +84,13 @@ func TestAllHoldsUpNoTimerOfOthers(t *testing.T) {
 	d := new(disks)
 	clustertest.Run(t, 3, func(i int) clusterd.Config {
 		host := durable.Host(durable.Config{Shards: 1, Store: d.of(i)}, all, quorum)
-		return clusterd.Config{Timing: engine.Fast(), FinalizeUpgrades: true, Services: []clusterd.Service{host}}
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{host}}
 	}, func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
 		if err := durable.Transfer(k.T.Context(), k.Node(1), 0, k.Address(1)); err != nil {
 			k.T.Fatal(err)
 		}
-		time.Sleep(5 * time.Second) // until the upgrade is finalized
+		time.Sleep(5 * time.Second) // until every node knows the primary
 		a, q := durable.Ref(k.Node(1), all, "a"), durable.Ref(k.Node(1), quorum, "q")
 		a.Tell(wrapperspb.Int64(set))
 		q.Tell(wrapperspb.Int64(set))

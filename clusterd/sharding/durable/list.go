@@ -35,8 +35,7 @@ func (e Entry) State(into proto.Message) error {
 // moment. An entity that exists throughout is yielded exactly once.
 //
 // An error ends the sequence. It is the error of ctx, [ErrNotInstalled], an error for an unknown kind,
-// or the reason why a shard could not be read for Config.MaxWait. That reason is actor.ErrNoActor if
-// the shard's primary runs the first release, which cannot list entities.
+// or the reason why a shard could not be read for Config.MaxWait.
 func Entities(ctx context.Context, n *clusterd.Node, kind string) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		d, err := driverOf(n)

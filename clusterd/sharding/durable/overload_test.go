@@ -30,7 +30,7 @@ func onSlowDisk(t *testing.T, f func(k *clustertest.Kit), kinds ...durable.AnyKi
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		disk := faultydisk.New(new(store.Memory))
 		disk.Inject(faultydisk.Fault{Kind: faultydisk.SlowToWrite, Until: time.Now().Add(time.Hour), Delay: writeTime})
-		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{
+		return clusterd.Config{Services: []clusterd.Service{
 			durable.Host(durable.Config{Shards: 16, Replicas: 1, Store: disk}, kinds...),
 		}}
 	}, func(k *clustertest.Kit) {
@@ -209,7 +209,7 @@ func TestSendsToALostShardDelayNoOthers(t *testing.T) {
 	prefixes := map[int64]string{}
 	source := fanOut(func(n int64) (string, string) { return "writer", prefixes[n] })
 	clustertest.Run(t, 3, func(int) clusterd.Config {
-		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{
+		return clusterd.Config{Services: []clusterd.Service{
 			durable.Host(durable.Config{Shards: 4, Replicas: 1, Expect: 3}, source, writers(&taken)),
 		}}
 	}, func(k *clustertest.Kit) {

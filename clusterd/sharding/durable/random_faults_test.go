@@ -245,9 +245,6 @@ func runScenario(t *testing.T, rnd *rand.Rand, moves int) {
 	}
 	clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
-		if err := k.Node(1).FinalizeUpgrade(k.T.Context()); err != nil {
-			k.T.Fatal(err)
-		}
 		k.Eventually("messages can be stored", func() bool { _, err := order(k, 1, Writer, "w0", 1); return err == nil })
 		for range 4 {
 			i, j := 1+rnd.IntN(3), 1+rnd.IntN(3)

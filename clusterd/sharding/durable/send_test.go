@@ -51,7 +51,7 @@ func TestRefusedSendBlocksNobody(t *testing.T) {
 		}}
 	})
 	clustertest.Run(t, 1, func(int) clusterd.Config {
-		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{durable.Host(durable.Config{Shards: 4, Replicas: 1}, kind, Reader)}}
+		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 4, Replicas: 1}, kind, Reader)}}
 	}, func(k *clustertest.Kit) {
 		send := func(id, text string) error {
 			_, err := durable.Ask[*wrapperspb.StringValue](k.T.Context(), durable.Ref(k.Node(1), kind, id).With(wrapperspb.String(text)))
@@ -79,7 +79,7 @@ func TestRepeatedSendsAreNoDeadLetters(t *testing.T) {
 		return sender{func(sys *actor.System) actor.Addressable { return Reader.Ref(sys, "reader of "+id) }}
 	})
 	clustertest.Run(t, 3, func(int) clusterd.Config {
-		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{durable.Host(durable.Config{Shards: 16}, kind, Reader)}}
+		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 16}, kind, Reader)}}
 	}, func(k *clustertest.Kit) {
 		k.Settle()
 		time.Sleep(time.Minute) // the shards are where they stay
@@ -120,7 +120,7 @@ func TestRepeatedSendStartsNobody(t *testing.T) {
 		return c.Send(plan.Ref(c.System(), "p"), wrapperspb.Int64(m))
 	}}.kind("relay")
 	clustertest.Run(t, 3, func(int) clusterd.Config {
-		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1}, plan, relay)}}
+		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1}, plan, relay)}}
 	}, func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
 		time.Sleep(5 * time.Second)
@@ -204,7 +204,7 @@ func TestSendToInvalidReceiver(t *testing.T) {
 		return c.Send(actor.EntityRef[any](c.System(), names[i], "x"), wrapperspb.Int64(1))
 	}}.kind("relay")
 	clustertest.Run(t, 1, func(int) clusterd.Config {
-		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1, Replicas: 1}, relay), sharding.Proxy()}}
+		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1, Replicas: 1}, relay), sharding.Proxy()}}
 	}, func(k *clustertest.Kit) {
 		time.Sleep(5 * time.Second)
 		for i, want := range []string{"no kind", "no kind", "no kind", "zero Ref"} {

@@ -57,7 +57,7 @@ func TestSendsToASlowActor(t *testing.T) {
 		}
 	})
 	clustertest.Run(t, 1, func(int) clusterd.Config {
-		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{
+		return clusterd.Config{Services: []clusterd.Service{
 			durable.Host(durable.Config{Shards: 32, Replicas: 1}, from), sharding.Host(to),
 		}}
 	}, func(k *clustertest.Kit) {
@@ -88,7 +88,7 @@ func TestSendIsRepeatedIfItsReceiverDropsTheCallback(t *testing.T) {
 		})()
 	})
 	clustertest.Run(t, 1, func(int) clusterd.Config {
-		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{
+		return clusterd.Config{Services: []clusterd.Service{
 			durable.Host(durable.Config{Shards: 1, Replicas: 1}, from), sharding.Host(to),
 		}}
 	}, func(k *clustertest.Kit) {
@@ -108,7 +108,7 @@ func TestSendsToALargeState(t *testing.T) {
 	from := forwardingTo(actor.EntityAddress, "balloon/b")
 	to := durable.NewKind("balloon", func(string) durable.Behavior[*wrapperspb.Int64Value] { starts.Add(1); return new(balloon) })
 	clustertest.Run(t, 3, func(int) clusterd.Config {
-		return clusterd.Config{FinalizeUpgrades: true, Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1}, from, to)}}
+		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1}, from, to)}}
 	}, func(k *clustertest.Kit) {
 		time.Sleep(20 * time.Second)
 		for i := 1; i <= 3; i++ {
@@ -157,7 +157,7 @@ func TestSendToAClientIsRefused(t *testing.T) {
 func runOn(t *testing.T, d *disks, name string, kind durable.AnyKind, others []clusterd.Service, f func(k *clustertest.Kit)) {
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		host := durable.Host(durable.Config{Shards: 1, Replicas: 1, Store: d.of(1)}, kind)
-		return clusterd.Config{Name: name, FinalizeUpgrades: true, Services: append(others, host)}
+		return clusterd.Config{Name: name, Services: append(others, host)}
 	}, func(k *clustertest.Kit) {
 		time.Sleep(5 * time.Second)
 		f(k)
@@ -269,7 +269,7 @@ func TestSendsOutliveTheReceiversNode(t *testing.T) {
 	d := new(disks)
 	config := func(i int) clusterd.Config {
 		cfg := durable.Config{Shards: 4, Store: d.of(i)}
-		return clusterd.Config{Timing: engine.Fast(), FinalizeUpgrades: true, Expose: []string{"bell"}, Services: []clusterd.Service{durable.Host(cfg, kind)}}
+		return clusterd.Config{Timing: engine.Fast(), Expose: []string{"bell"}, Services: []clusterd.Service{durable.Host(cfg, kind)}}
 	}
 	clustertest.Run(t, 3, config, func(k *clustertest.Kit) {
 		heard := make(chan string, 10)

@@ -295,7 +295,7 @@ func withHangingCall(t *testing.T, source string, f func(k *clustertest.Kit, pri
 	kind := callerKind(source, call)
 	clustertest.Run(t, 3, func(int) clusterd.Config {
 		return clusterd.Config{
-			FinalizeUpgrades: true, Logger: slog.New(slog.DiscardHandler),
+			Logger:   slog.New(slog.DiscardHandler),
 			Services: []clusterd.Service{durable.Host(durable.Config{Shards: 1}, kind)},
 		}
 	}, func(k *clustertest.Kit) {

@@ -4,7 +4,7 @@
 // has one primary, whatever the hosts believe about each other.
 //
 // Each host judges itself. It periodically sends a probe to every other host, and both the probe and its
-// reply carry the sender's [Verdict]. Hosts of earlier releases receive no probes, and count as fit.
+// reply carry the sender's [Verdict].
 //
 // # Clocks
 //

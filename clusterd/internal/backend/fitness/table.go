@@ -11,7 +11,6 @@ import (
 type Host struct {
 	member.Node
 	UpNumber uint64 // the order in which members became Up
-	Legacy   bool   // it runs a release without probes
 }
 
 // Stance is how a host treats shards.
@@ -53,7 +52,7 @@ func (t *Table) SetHosts(self member.Node, hosts []Host) {
 		if previous[h.Node] == nil {
 			t.hosts[h.Node] = &hostState{Host: h, verdict: Unchecked}
 		}
-		if h.Node != self && !h.Legacy {
+		if h.Node != self {
 			t.peers = append(t.peers, h.Node)
 		}
 	}
@@ -122,8 +121,6 @@ func (t *Table) verdictOf(n member.Node) Verdict {
 		return t.Verdict()
 	case h == nil:
 		return Unchecked
-	case h.Legacy:
-		return Fit
 	default:
 		return h.verdict
 	}

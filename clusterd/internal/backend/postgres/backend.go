@@ -27,5 +27,4 @@ func (*Driver) Capacity(int) entities.Capacity { return entities.Capacity{} }
 func (*Driver) FreeSpace() (int64, bool)       { return 0, false }
 func (*Driver) Generation() uint64             { return 0 }
 func (d *Driver) Reachable(shard int) bool     { return d.shards[shard].reachable.Load() }
-func (d *Driver) Protocol() uint32             { return d.db.Protocol() }
 func (d *Driver) Upgrading() bool              { return d.upgrading.Load() }

@@ -76,7 +76,6 @@ type Driver struct {
 	started    atomic.Bool // every shard has had a primary
 	counters
 
-	upgradeNow  signal
 	schemaFault fault // set while the schema needs a migration that this node may not run
 
 	// mu guards the following fields, and all calls of entities.Shard. It is not held during I/O.
@@ -98,7 +97,7 @@ type Driver struct {
 func Install(ctx context.Context, n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Config) (err error) {
 	d := &Driver{
 		cfg: cfg, db: db, node: n, log: throttle.Logger(n.System().Log()), shards: make([]shard, db.Shards), skipped: map[int]time.Time{},
-		reconcileNow: newSignal(), renewNow: newSignal(), claimNow: newSignal(), writeNow: newSignal(), upgradeNow: newSignal(),
+		reconcileNow: newSignal(), renewNow: newSignal(), claimNow: newSignal(), writeNow: newSignal(),
 	}
 	d.entityLoads, d.keyLoads, d.itemLoads = newLoader(d, db.LoadEntities), newLoader(d, db.LoadKeys), newLoader(d, db.LoadItems)
 	d.table = ownership.NewTable(d.self(), db.Shards)
@@ -120,7 +119,7 @@ func Install(ctx context.Context, n *clusterd.Node, db *pgstore.DB, app *typed.A
 	health.Register(n.System(), d.findings)
 	health.Register(n.System(), d.schemaFindings)
 	return errors.Join(
-		h.RequireProtocol(db.Protocol()),
+		h.RequireProtocol(pgstore.Protocol),
 		h.PublishMeta(entities.PostgresMeta.Key, entities.PostgresMeta.Value),
 		// Package durable compares this key too, so nodes with another backend or schema are refused.
 		h.Compare("durable.shards", fmt.Sprintf("%d in the PostgreSQL schema with store_id %d", db.Shards, db.ID)),
@@ -149,7 +148,7 @@ func (d *Driver) start() {
 	repeat(claimInterval, d.claimNow, d.claimWanted)
 	repeat(d.cfg.Lease, nil, d.sweep)
 	repeat(d.cfg.Lease, nil, d.reportKeyExpiries)
-	repeat(d.cfg.Lease, d.upgradeNow, d.upgradeSchema)
+	repeat(d.cfg.Lease, nil, d.maintainSchema)
 	for range d.cfg.Writers {
 		d.workers.Go(func() { d.write(ctx) })
 		d.workers.Go(func() { d.entityLoads.run(ctx) })

@@ -30,7 +30,6 @@ func (d *Driver) installGatekeeper(ctx context.Context, app *typed.Application) 
 		Admitted: func() {
 			d.renewNow.raise()
 			d.reconcileNow.raise()
-			d.upgradeNow.raise()
 		},
 	})
 	return err

@@ -28,9 +28,6 @@ func (d *Driver) ViewActive(v clusterd.ViewActive) {
 		d.view = v
 		d.compareVersions()
 	})
-	if v.Finalized > d.Protocol() {
-		d.upgradeNow.raise()
-	}
 	if d.cancel == nil {
 		d.start()
 	}

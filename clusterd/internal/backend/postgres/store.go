@@ -24,7 +24,7 @@ type shardStore struct {
 	shard int
 }
 
-func (shardStore) Traits() entities.Traits { return entities.Traits{Maps: true} }
+func (shardStore) Traits() entities.Traits { return entities.Traits{} }
 
 func (s shardStore) CheckWrite(entity shardstate.Key) error {
 	shard := &s.d.shards[s.shard]

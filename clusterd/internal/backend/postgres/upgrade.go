@@ -8,40 +8,35 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/health"
 )
 
-// upgradeSchema migrates the schema, and stores the protocol version that the cluster has finalized. It
-// runs periodically and after a finalization. Until it succeeds, the node serves with the stored version.
-func (d *Driver) upgradeSchema(ctx context.Context) {
+// maintainSchema runs periodically. It migrates the schema and records its version again, if the database
+// has lost either in a failover.
+func (d *Driver) maintainSchema(ctx context.Context) {
 	if !d.mayCall() {
 		return
 	}
 	err := d.db.Migrate(ctx)
 	if errors.Is(err, pgstore.ErrNotMigrated) {
 		if d.schemaFault.get() == nil {
-			d.log.Warn("database schema needs a migration; serving without the features of this release", "error", err)
+			d.log.Warn("database schema needs a migration", "error", err)
 		}
 		d.schemaFault.set(err)
 		return
 	}
 	if err == nil {
 		d.schemaFault.set(nil)
-		err = d.storeProtocol(ctx, d.node.Finalized())
+		err = d.syncVersion(ctx)
 	}
 	d.noteError(ctx, "upgrade the schema", err)
 }
 
-// syncProtocol must run between claiming and loading a shard. The previous owner may have written with a
-// version that this node has not seen yet, or a failover may have lost the version that this node uses.
-func (d *Driver) syncProtocol(ctx context.Context) error {
-	return d.storeProtocol(ctx, d.db.Protocol())
-}
-
-// storeProtocol reads the schema's protocol version, and raises it if it is below want.
-func (d *Driver) storeProtocol(ctx context.Context, want uint32) error {
-	stored, err := d.db.ReadProtocol(ctx)
+// syncVersion must run between claiming and loading a shard. The previous owner may have written with a
+// version that this node does not support, or a failover may have lost the version that this node uses.
+func (d *Driver) syncVersion(ctx context.Context) error {
+	finalized, err := d.db.Finalized(ctx)
 	d.mu.Lock()
 	identity := d.identity
 	d.mu.Unlock()
-	if err != nil || stored >= want || identity == "" {
+	if err != nil || finalized || identity == "" {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, d.cfg.leaseTimeout())

@@ -30,7 +30,7 @@ type Command struct {
 	Confirmed []*Confirmed           `protobuf:"bytes,4,rep,name=confirmed,proto3" json:"confirmed,omitempty"` // sends that their receivers have handled
 	Ledger    *LedgerChange          `protobuf:"bytes,5,opt,name=ledger,proto3" json:"ledger,omitempty"`
 	Feed      *FeedChange            `protobuf:"bytes,6,opt,name=feed,proto3" json:"feed,omitempty"`
-	// The shard is stored as rows from this entry on. It has no other field, and needs protocol version 4.
+	// The shard is stored as rows from this entry on. It has no other field.
 	Convert       bool `protobuf:"varint,7,opt,name=convert,proto3" json:"convert,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -427,7 +427,7 @@ type Delivery struct {
 	Low           uint64                 `protobuf:"varint,2,opt,name=low,proto3" json:"low,omitempty"`
 	Sends         []*Send                `protobuf:"bytes,3,rep,name=sends,proto3" json:"sends,omitempty"`      // in order
 	Epoch         int64                  `protobuf:"fixed64,4,opt,name=epoch,proto3" json:"epoch,omitempty"`    // of the sender's database server, if any
-	Backlog       uint32                 `protobuf:"varint,5,opt,name=backlog,proto3" json:"backlog,omitempty"` // the number of the shard's unconfirmed sends; 0 from earlier releases
+	Backlog       uint32                 `protobuf:"varint,5,opt,name=backlog,proto3" json:"backlog,omitempty"` // the number of the shard's unconfirmed sends
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2004,7 +2004,7 @@ type Plan struct {
 	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
 	Rows          []*PlanRow             `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`
 	Order         uint64                 `protobuf:"varint,3,opt,name=order,proto3" json:"order,omitempty"`                                // takes the place of the packet's view where plans are compared, if it is higher
-	KnowsDrains   bool                   `protobuf:"varint,4,opt,name=knows_drains,json=knowsDrains,proto3" json:"knows_drains,omitempty"` // the planner acts on Drain, unlike earlier releases
+	KnowsDrains   bool                   `protobuf:"varint,4,opt,name=knows_drains,json=knowsDrains,proto3" json:"knows_drains,omitempty"` // always set, because release 510fe830 reads it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

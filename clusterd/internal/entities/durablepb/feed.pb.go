@@ -83,7 +83,7 @@ type FeedEntry struct {
 	Time          int64                  `protobuf:"fixed64,7,opt,name=time,proto3" json:"time,omitempty"`
 	Projected     bool                   `protobuf:"varint,8,opt,name=projected,proto3" json:"projected,omitempty"` // it is added to the feed
 	Keep          int64                  `protobuf:"zigzag64,9,opt,name=keep,proto3" json:"keep,omitempty"`         // unless 0, it is added to the entity's history, which keeps this many; -1: all
-	Purged        bool                   `protobuf:"varint,10,opt,name=purged,proto3" json:"purged,omitempty"`      // the mark of a purge, whose readers get no state; older nodes ignore this field
+	Purged        bool                   `protobuf:"varint,10,opt,name=purged,proto3" json:"purged,omitempty"`      // the mark of a purge, whose readers get no state
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -326,7 +326,7 @@ type FeedState struct {
 	Trimmed uint64                 `protobuf:"varint,2,opt,name=trimmed,proto3" json:"trimmed,omitempty"` // the feed has no entries up to and including this number
 	Epochs  []*Epoch               `protobuf:"bytes,3,rep,name=epochs,proto3" json:"epochs,omitempty"`    // oldest first
 	Cursors []*Cursor              `protobuf:"bytes,4,rep,name=cursors,proto3" json:"cursors,omitempty"`
-	// Hashes of the events and kinds of the program that serves the shard. Earlier releases discard them.
+	// Hashes of the events and kinds of the program that serves the shard.
 	Declared      []uint32 `protobuf:"fixed32,5,rep,packed,name=declared,proto3" json:"declared,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -467,10 +467,9 @@ type Cursor struct {
 	Offset     *Offset                `protobuf:"bytes,4,opt,name=offset,proto3" json:"offset,omitempty"`
 	Since      int64                  `protobuf:"fixed64,5,opt,name=since,proto3" json:"since,omitempty"`          // when the build began
 	Generation uint64                 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"` // of the store; it changes with each restore that the backend knows of
-	// The projection does not get these records. For a state, that includes all lower numbers. The field
-	// needs protocol version 4.
+	// The projection does not get these records. For a state, that includes all lower numbers.
 	Skips         []*RecordName `protobuf:"bytes,7,rep,name=skips,proto3" json:"skips,omitempty"`
-	Coverage      *Coverage     `protobuf:"bytes,8,opt,name=coverage,proto3" json:"coverage,omitempty"` // earlier releases ignore it
+	Coverage      *Coverage     `protobuf:"bytes,8,opt,name=coverage,proto3" json:"coverage,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1100,19 +1099,18 @@ func (x *ProjectionProgress) GetWaiting() string {
 
 // ProjectionStatus describes a projection in one shard.
 type ProjectionStatus struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Behind   uint64                 `protobuf:"varint,1,opt,name=behind,proto3" json:"behind,omitempty"` // entries
-	Lag      int64                  `protobuf:"varint,2,opt,name=lag,proto3" json:"lag,omitempty"`       // in nanoseconds
-	Building bool                   `protobuf:"varint,3,opt,name=building,proto3" json:"building,omitempty"`
-	Dropped  bool                   `protobuf:"varint,4,opt,name=dropped,proto3" json:"dropped,omitempty"`
-	Error    string                 `protobuf:"bytes,5,opt,name=error,proto3" json:"error,omitempty"` // why it has stopped
-	// Nodes of protocol version 3 leave the following fields empty.
-	Build          uint64      `protobuf:"fixed64,6,opt,name=build,proto3" json:"build,omitempty"`
-	Paused         bool        `protobuf:"varint,7,opt,name=paused,proto3" json:"paused,omitempty"`
-	Failing        *RecordName `protobuf:"bytes,8,opt,name=failing,proto3" json:"failing,omitempty"`                                       // the record at which it has stopped, if one is the cause
-	Crashed        bool        `protobuf:"varint,9,opt,name=crashed,proto3" json:"crashed,omitempty"`                                      // that record is not retried, because its process crashed each time
-	Missed         []string    `protobuf:"bytes,10,rep,name=missed,proto3" json:"missed,omitempty"`                                        // describes what its results may lack
-	MissedRecently bool        `protobuf:"varint,11,opt,name=missed_recently,json=missedRecently,proto3" json:"missed_recently,omitempty"` // a recent change of the program is the cause
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Behind         uint64                 `protobuf:"varint,1,opt,name=behind,proto3" json:"behind,omitempty"` // entries
+	Lag            int64                  `protobuf:"varint,2,opt,name=lag,proto3" json:"lag,omitempty"`       // in nanoseconds
+	Building       bool                   `protobuf:"varint,3,opt,name=building,proto3" json:"building,omitempty"`
+	Dropped        bool                   `protobuf:"varint,4,opt,name=dropped,proto3" json:"dropped,omitempty"`
+	Error          string                 `protobuf:"bytes,5,opt,name=error,proto3" json:"error,omitempty"` // why it has stopped
+	Build          uint64                 `protobuf:"fixed64,6,opt,name=build,proto3" json:"build,omitempty"`
+	Paused         bool                   `protobuf:"varint,7,opt,name=paused,proto3" json:"paused,omitempty"`
+	Failing        *RecordName            `protobuf:"bytes,8,opt,name=failing,proto3" json:"failing,omitempty"`                                       // the record at which it has stopped, if one is the cause
+	Crashed        bool                   `protobuf:"varint,9,opt,name=crashed,proto3" json:"crashed,omitempty"`                                      // that record is not retried, because its process crashed each time
+	Missed         []string               `protobuf:"bytes,10,rep,name=missed,proto3" json:"missed,omitempty"`                                        // describes what its results may lack
+	MissedRecently bool                   `protobuf:"varint,11,opt,name=missed_recently,json=missedRecently,proto3" json:"missed_recently,omitempty"` // a recent change of the program is the cause
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }

@@ -396,16 +396,15 @@ func (x *IndexEntry) GetDigest() []byte {
 
 // IndexProgress is how far the entities of one shard are reflected in an index.
 type IndexProgress struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	Phase IndexProgress_Phase    `protobuf:"varint,1,opt,name=phase,proto3,enum=pando.durable.v1.IndexProgress_Phase" json:"phase,omitempty"`
-	Kind  string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`   // of the listed entities
-	After string                 `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"` // the last id that was visited in the current pass over the entities
-	// Earlier releases ignore the following fields.
-	Declaration   []byte   `protobuf:"bytes,4,opt,name=declaration,proto3" json:"declaration,omitempty"`                     // of the program that serves the shard; see typed.Index
-	Stale         bool     `protobuf:"varint,5,opt,name=stale,proto3" json:"stale,omitempty"`                                // a pass other than the first is due or unfinished
-	Visited       uint64   `protobuf:"varint,6,opt,name=visited,proto3" json:"visited,omitempty"`                            // the number of entities in the current or latest pass
-	Skipped       []string `protobuf:"bytes,7,rep,name=skipped,proto3" json:"skipped,omitempty"`                             // some entities whose entries could not be updated
-	MoreSkipped   uint64   `protobuf:"varint,8,opt,name=more_skipped,json=moreSkipped,proto3" json:"more_skipped,omitempty"` // the number of the others
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Phase         IndexProgress_Phase    `protobuf:"varint,1,opt,name=phase,proto3,enum=pando.durable.v1.IndexProgress_Phase" json:"phase,omitempty"`
+	Kind          string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`                                   // of the listed entities
+	After         string                 `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"`                                 // the last id that was visited in the current pass over the entities
+	Declaration   []byte                 `protobuf:"bytes,4,opt,name=declaration,proto3" json:"declaration,omitempty"`                     // of the program that serves the shard; see typed.Index
+	Stale         bool                   `protobuf:"varint,5,opt,name=stale,proto3" json:"stale,omitempty"`                                // a pass other than the first is due or unfinished
+	Visited       uint64                 `protobuf:"varint,6,opt,name=visited,proto3" json:"visited,omitempty"`                            // the number of entities in the current or latest pass
+	Skipped       []string               `protobuf:"bytes,7,rep,name=skipped,proto3" json:"skipped,omitempty"`                             // some entities whose entries could not be updated
+	MoreSkipped   uint64                 `protobuf:"varint,8,opt,name=more_skipped,json=moreSkipped,proto3" json:"more_skipped,omitempty"` // the number of the others
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

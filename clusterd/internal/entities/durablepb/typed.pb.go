@@ -81,27 +81,26 @@ func (Outcome_Status) EnumDescriptor() ([]byte, []int) {
 
 // Call is one attempt to call a method of a typed entity.
 type Call struct {
-	state       protoimpl.MessageState `protogen:"open.v1"`
-	Session     uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`   // random; a session has one open call at a time
-	Number      uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`      // counts the session's calls, so all lower ones are closed
-	Attempt     uint32                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`    // counts from 1
-	Expiry      int64                  `protobuf:"fixed64,4,opt,name=expiry,proto3" json:"expiry,omitempty"`     // in the shard's time; the same in all attempts
-	Deadline    int64                  `protobuf:"fixed64,5,opt,name=deadline,proto3" json:"deadline,omitempty"` // in the shard's time, by the caller's latest estimate
-	Method      string                 `protobuf:"bytes,6,opt,name=method,proto3" json:"method,omitempty"`
-	Request     []byte                 `protobuf:"bytes,7,opt,name=request,proto3" json:"request,omitempty"`
-	Key         string                 `protobuf:"bytes,8,opt,name=key,proto3" json:"key,omitempty"`                 // the idempotency key, if any
-	Fingerprint []byte                 `protobuf:"bytes,9,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"` // of the request, if there is a key
-	Query       bool                   `protobuf:"varint,10,opt,name=query,proto3" json:"query,omitempty"`
-	FromTurn    bool                   `protobuf:"varint,11,opt,name=from_turn,json=fromTurn,proto3" json:"from_turn,omitempty"`        // the query comes from a handler
-	KeyHorizon  int64                  `protobuf:"fixed64,12,opt,name=key_horizon,json=keyHorizon,proto3" json:"key_horizon,omitempty"` // when the calling task stops retrying; the key's lifetime starts no earlier
-	// Nodes of protocol version 3 ignore the following fields.
-	TaskStart      int64      `protobuf:"fixed64,13,opt,name=task_start,json=taskStart,proto3" json:"task_start,omitempty"`                    // when the calling task was started, if there is a key
-	ReceiptBytes   uint32     `protobuf:"varint,14,opt,name=receipt_bytes,json=receiptBytes,proto3" json:"receipt_bytes,omitempty"`            // from the Outcome of an earlier attempt
-	Delivered      bool       `protobuf:"varint,15,opt,name=delivered,proto3" json:"delivered,omitempty"`                                      // this is no attempt: it reports that the reply has arrived, and has no sender
-	OptionalFields []byte     `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // a shape.Optional for the type of the request; older callers send none
-	Epoch          int64      `protobuf:"fixed64,30,opt,name=epoch,proto3" json:"epoch,omitempty"`                                             // of the database server of the calling handler's shard, if any
-	OwnTask        string     `protobuf:"bytes,31,opt,name=own_task,json=ownTask,proto3" json:"own_task,omitempty"`                            // the key of the calling task, if it belongs to the called entity
-	Extension      *Extension `protobuf:"bytes,80,opt,name=extension,proto3" json:"extension,omitempty"`                                       // if set, method is "$protocol-4", which older nodes refuse
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Session        uint64                 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`   // random; a session has one open call at a time
+	Number         uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`      // counts the session's calls, so all lower ones are closed
+	Attempt        uint32                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`    // counts from 1
+	Expiry         int64                  `protobuf:"fixed64,4,opt,name=expiry,proto3" json:"expiry,omitempty"`     // in the shard's time; the same in all attempts
+	Deadline       int64                  `protobuf:"fixed64,5,opt,name=deadline,proto3" json:"deadline,omitempty"` // in the shard's time, by the caller's latest estimate
+	Method         string                 `protobuf:"bytes,6,opt,name=method,proto3" json:"method,omitempty"`
+	Request        []byte                 `protobuf:"bytes,7,opt,name=request,proto3" json:"request,omitempty"`
+	Key            string                 `protobuf:"bytes,8,opt,name=key,proto3" json:"key,omitempty"`                 // the idempotency key, if any
+	Fingerprint    []byte                 `protobuf:"bytes,9,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"` // of the request, if there is a key
+	Query          bool                   `protobuf:"varint,10,opt,name=query,proto3" json:"query,omitempty"`
+	FromTurn       bool                   `protobuf:"varint,11,opt,name=from_turn,json=fromTurn,proto3" json:"from_turn,omitempty"`                        // the query comes from a handler
+	KeyHorizon     int64                  `protobuf:"fixed64,12,opt,name=key_horizon,json=keyHorizon,proto3" json:"key_horizon,omitempty"`                 // when the calling task stops retrying; the key's lifetime starts no earlier
+	TaskStart      int64                  `protobuf:"fixed64,13,opt,name=task_start,json=taskStart,proto3" json:"task_start,omitempty"`                    // when the calling task was started, if there is a key
+	ReceiptBytes   uint32                 `protobuf:"varint,14,opt,name=receipt_bytes,json=receiptBytes,proto3" json:"receipt_bytes,omitempty"`            // from the Outcome of an earlier attempt
+	Delivered      bool                   `protobuf:"varint,15,opt,name=delivered,proto3" json:"delivered,omitempty"`                                      // this is no attempt: it reports that the reply has arrived, and has no sender
+	OptionalFields []byte                 `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // a shape.Optional for the type of the request; older callers send none
+	Epoch          int64                  `protobuf:"fixed64,30,opt,name=epoch,proto3" json:"epoch,omitempty"`                                             // of the database server of the calling handler's shard, if any
+	OwnTask        string                 `protobuf:"bytes,31,opt,name=own_task,json=ownTask,proto3" json:"own_task,omitempty"`                            // the key of the calling task, if it belongs to the called entity
+	Extension      *Extension             `protobuf:"bytes,80,opt,name=extension,proto3" json:"extension,omitempty"`                                       // if set, method is "$protocol-4"
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -269,7 +268,7 @@ func (x *Call) GetExtension() *Extension {
 	return nil
 }
 
-// Extension is the part of a Call that needs protocol version 4, and must not be ignored.
+// Extension is the part of a Call for identities and held reads.
 type Extension struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Method        string                 `protobuf:"bytes,1,opt,name=method,proto3" json:"method,omitempty"`
@@ -388,7 +387,7 @@ type Hold struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Digest        []byte                 `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`                      // of the result that the caller has, if any
 	Version       uint64                 `protobuf:"fixed64,2,opt,name=version,proto3" json:"version,omitempty"`                  // of the entity, at which the query is known to have that result; 0 if unknown
-	MaxBytes      uint32                 `protobuf:"varint,3,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"` // unless 0, a larger result is refused with its size; older nodes ignore this
+	MaxBytes      uint32                 `protobuf:"varint,3,opt,name=max_bytes,json=maxBytes,proto3" json:"max_bytes,omitempty"` // unless 0, a larger result is refused with its size
 	Reserved      bool                   `protobuf:"varint,4,opt,name=reserved,proto3" json:"reserved,omitempty"`                 // the caller holds memory for the result, so its evaluation goes first
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -457,7 +456,7 @@ type EventPosition struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
 	Checksum      uint64                 `protobuf:"fixed64,2,opt,name=checksum,proto3" json:"checksum,omitempty"` // unless 0, the history must still have the event
-	Newest        bool                   `protobuf:"varint,3,opt,name=newest,proto3" json:"newest,omitempty"`      // asks only for the end of the history; an earlier release sends its first page instead
+	Newest        bool                   `protobuf:"varint,3,opt,name=newest,proto3" json:"newest,omitempty"`      // asks only for the end of the history
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -519,7 +518,7 @@ type EventPage struct {
 	Events        []*FeedEntry           `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"` // one without a name is withheld, because its guard is unknown
 	End           *EventPosition         `protobuf:"bytes,2,opt,name=end,proto3" json:"end,omitempty"`       // the last event of the page, even if it is hidden
 	More          bool                   `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`
-	Hidden        uint32                 `protobuf:"varint,4,opt,name=hidden,proto3" json:"hidden,omitempty"` // the number of events that were left out; an earlier release sends 0
+	Hidden        uint32                 `protobuf:"varint,4,opt,name=hidden,proto3" json:"hidden,omitempty"` // the number of events that were left out
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -773,10 +772,10 @@ type Invocation struct {
 	// receiver and the method that failed.
 	Peer           *Target  `protobuf:"bytes,7,opt,name=peer,proto3" json:"peer,omitempty"`
 	Outcome        *Outcome `protobuf:"bytes,8,opt,name=outcome,proto3" json:"outcome,omitempty"`                                            // of a task, or of a send that failed
-	ParkedTimer    string   `protobuf:"bytes,9,opt,name=parked_timer,json=parkedTimer,proto3" json:"parked_timer,omitempty"`                 // the name of a parked timer, which was due at since; needs protocol version 4
+	ParkedTimer    string   `protobuf:"bytes,9,opt,name=parked_timer,json=parkedTimer,proto3" json:"parked_timer,omitempty"`                 // the name of a parked timer, which was due at since
 	Displaced      int64    `protobuf:"fixed64,10,opt,name=displaced,proto3" json:"displaced,omitempty"`                                     // the tick that was planned before the clock went back
 	OptionalFields []byte   `protobuf:"bytes,20,opt,name=optional_fields,json=optionalFields,proto3,oneof" json:"optional_fields,omitempty"` // of a Call; never stored
-	LimitId        string   `protobuf:"bytes,100,opt,name=limit_id,json=limitId,proto3" json:"limit_id,omitempty"`                           // the entity that limits the task; needs protocol version 4
+	LimitId        string   `protobuf:"bytes,100,opt,name=limit_id,json=limitId,proto3" json:"limit_id,omitempty"`                           // the entity that limits the task
 	AwaitsPermit   bool     `protobuf:"varint,101,opt,name=awaits_permit,json=awaitsPermit,proto3" json:"awaits_permit,omitempty"`           // the task must not run; it is due when it is given up
 	HistoryOnly    bool     `protobuf:"varint,102,opt,name=history_only,json=historyOnly,proto3" json:"history_only,omitempty"`              // an expiry spares the timers of an entity without a state or items
 	Purge          *Purge   `protobuf:"bytes,103,opt,name=purge,proto3" json:"purge,omitempty"`

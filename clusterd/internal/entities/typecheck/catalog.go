@@ -115,9 +115,6 @@ func (g *Guard) read(ctx context.Context, kind string) (shape.Catalog, error) {
 }
 
 func (g *Guard) readWithin(ctx context.Context, timeout time.Duration, kind string) (shape.Catalog, error) {
-	if h := g.host.Load(); h != nil && h.backend.Protocol() == typed.Protocol {
-		return nil, nil
-	}
 	outcome := g.call(ctx, timeout, typed.Request{ID: kind, Method: readQuery, Query: true, FromTurn: true})
 	catalog, err := decodeCatalog(outcome.Result)
 	if outcome.Status != durablepb.Outcome_OK && outcome.Status != durablepb.Outcome_INVALID { // older nodes lack the kind

@@ -125,14 +125,8 @@ func (c *Checker) compare() {
 }
 
 func (c *Checker) runRounds() {
-	for ctx := c.ctx; ctx.Err() == nil; {
-		switch next := c.runRound(); {
-		case next == verdict.Stop:
-			return
-		case next == verdict.Record && c.fields.AwaitProtocol(ctx):
-		default:
-			_ = wait.For(ctx, recheckInterval)
-		}
+	for c.ctx.Err() == nil && c.runRound() != verdict.Stop {
+		_ = wait.For(c.ctx, recheckInterval)
 	}
 }
 

@@ -18,11 +18,10 @@ import (
 
 // Backend is the part of a backend that a [Checker] needs.
 type Backend interface {
-	Protocol() uint32
 	Upgrading() bool
 }
 
-// host records the types of a node's program. One goroutine at a time may call Record or AwaitProtocol.
+// host records the types of a node's program. One goroutine at a time may call Record.
 type host struct {
 	guard       *Guard
 	backend     Backend
@@ -32,9 +31,7 @@ type host struct {
 	alerts      alerts
 	firstRead   func() time.Time // when awaitCatalog was first called
 
-	pending  []*pendingKind
-	deferred bool // the latest call of Record came before protocol 4
-	upgraded bool // the node has run under a protocol that records no types
+	pending []*pendingKind
 }
 
 // pendingKind is a kind that is not recorded yet, or that has conflicts.
@@ -77,10 +74,6 @@ type storedNames struct {
 // Record records the program's types, and returns their conflicts. It must be called again unless it reports
 // that it is done.
 func (h *host) Record(ctx context.Context, stored storedNames) (conflicts verdict.Conflicts, done bool) {
-	h.deferred = !h.mayRecord()
-	if h.deferred {
-		return conflicts, len(h.pending) == 0
-	}
 	var calls sync.WaitGroup
 	for _, k := range h.pending {
 		calls.Go(func() {
@@ -134,25 +127,6 @@ func (h *host) awaitCatalog(ctx context.Context, kind string) (shape.Catalog, er
 	return h.guard.readWithin(ctx, max(catalogTimeout, startTimeout-time.Since(h.firstRead())), kind)
 }
 
-func (h *host) mayRecord() bool {
-	protocol := h.backend.Protocol()
-	h.upgraded = h.upgraded || protocol == typed.Protocol
-	return protocol >= typed.Protocol4
-}
-
-// AwaitProtocol waits until types may be recorded or ctx ends. It reports whether the latest call of
-// Record was too early.
-func (h *host) AwaitProtocol(ctx context.Context) bool {
-	const minPause, maxPause = 10 * time.Millisecond, time.Second
-	for pause := minPause; !h.mayRecord() && ctx.Err() == nil; pause = min(2*pause, maxPause) {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-		}
-	}
-	return h.deferred
-}
-
 // recordKind updates the conflicts of a kind. If the catalog is unavailable, they stay as they are.
 func (h *host) recordKind(ctx context.Context, k *pendingKind, stored storedNames) error {
 	catalog, err := h.awaitCatalog(ctx, k.name)
@@ -160,7 +134,7 @@ func (h *host) recordKind(ctx context.Context, k *pendingKind, stored storedName
 		return err
 	}
 	upgrading := h.backend.Upgrading()
-	request := recordRequest{Partial: h.upgraded || !stored.Complete}
+	request := recordRequest{Partial: !stored.Complete}
 	var conflicts verdict.Conflicts
 	done := true
 	for _, r := range k.reviews {
@@ -197,9 +171,7 @@ func (h *host) recordKind(ctx context.Context, k *pendingKind, stored storedName
 	if err != nil {
 		return err
 	}
-	catalog, err = h.guard.read(ctx, k.name)
-	// A primary of an earlier release ignores encodings, so they are recorded again once it is replaced.
-	ignored := slices.ContainsFunc(request.Subjects, func(u usage) bool { return u.Accepted && !catalog.HasEncoding(u.Subject) })
-	k.done = done && !ignored
+	_, err = h.guard.read(ctx, k.name) // refreshes the guard's copy
+	k.done = done && err == nil
 	return err
 }

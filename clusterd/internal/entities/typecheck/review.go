@@ -21,9 +21,8 @@ type review struct {
 	subject *shape.Subject
 	names   []shardstate.Name // see StoredNames
 
-	// change is kept between rounds, because a primary of an earlier release erases recorded encodings.
-	change          shape.TypeChange
-	renames, decode *valuescan.Scan // nil until they are needed
+	change          shape.TypeChange // that decode checks
+	renames, decode *valuescan.Scan  // nil until they are needed
 }
 
 func (r *review) isStored(stored storedNames) bool { return slices.ContainsFunc(r.names, stored.Has) }

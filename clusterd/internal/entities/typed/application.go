@@ -234,8 +234,8 @@ func Failed(err error) *durablepb.Outcome { return Errorf(durablepb.Outcome_FAIL
 // BadCallCode marks a failure that the arguments of a call have caused.
 const BadCallCode = "$bad-call"
 
-// ErrKeyReused is the cause of a [BadCall]. Earlier releases need that code, so callers recognize it by its
-// text, which must not change.
+// ErrKeyReused is the cause of a [BadCall]. It shares that code, so callers recognize it by its text, which
+// must not change.
 var ErrKeyReused = errors.New("the idempotency key was already used for a different request")
 
 // IsKeyReused reports whether [ErrKeyReused] has caused an outcome.

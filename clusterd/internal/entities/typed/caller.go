@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -70,8 +69,6 @@ type Request struct {
 	OptionalFields   []byte
 	Query, FromTurn  bool
 	Identity         *durablepb.Identity // nil if the caller is anonymous
-	// NeedsProtocol4 has the call refused until that version is finalized, as an identity does.
-	NeedsProtocol4 bool
 }
 
 func (r Request) check() error {
@@ -80,9 +77,6 @@ func (r Request) check() error {
 	}
 	return CheckIdentity(r.Identity)
 }
-
-// NotFinalized refuses a call that needs [Protocol4].
-var NotFinalized = Refused("identities, cursors and live reads need a finalized upgrade: run pandoctl finalize once all nodes have this release")
 
 // Call makes attempts until one has a final outcome, ctx ends, or MaxCallTime has passed. The call
 // takes effect at most once. It has no effect unless the outcome is OK or UNKNOWN.
@@ -189,8 +183,8 @@ func (s *session) next(r Request, previous *durablepb.Call, deadline int64) *dur
 		Method: r.Method, Request: r.Data, Key: r.Key, Fingerprint: r.Fingerprint, Query: r.Query, FromTurn: r.FromTurn,
 		OptionalFields: r.OptionalFields,
 	}
-	if r.Identity != nil || r.NeedsProtocol4 {
-		call.Method, call.Extension = durablepb.ExtendedMethod, &durablepb.Extension{Method: r.Method, Identity: r.Identity}
+	if r.Identity != nil {
+		call.Extend().Identity = r.Identity
 	}
 	return call
 }
@@ -204,19 +198,10 @@ func (c *Caller) attempt(ctx context.Context, r Request, call *durablepb.Call, t
 		return &durablepb.Reply{Outcome: outcome}, stopped
 	}
 	c.adjustClock(r.ID, reply, sentAt)
-	if call.Extension != nil && lacksExtensions(reply.Outcome) {
-		return &durablepb.Reply{Outcome: NotFinalized}, false
-	}
-	retryable := c.awaitsDeployment(ctx, r, reply.Outcome)
-	if retryable {
+	if c.awaitsDeployment(ctx, r, reply.Outcome) {
 		return &durablepb.Reply{Outcome: Refused("%s", reply.Outcome.Text)}, false
 	}
 	return reply, false
-}
-
-// lacksExtensions reports whether an outcome is how protocol version 3 refuses a call with an extension.
-func lacksExtensions(o *durablepb.Outcome) bool {
-	return (o.Status == durablepb.Outcome_INVALID || o.Status == durablepb.Outcome_REFUSED) && strings.HasSuffix(o.Text, "."+durablepb.ExtendedMethod)
 }
 
 // answerLostCode marks an attempt whose reply was dropped on its way.
@@ -233,16 +218,10 @@ func unanswered(err error) (outcome *durablepb.Outcome, stopped bool) {
 		return Refused("this node or client has stopped"), true
 	case errors.Is(err, actor.ErrNoActor), errors.Is(err, actor.ErrNotPortable):
 		return Refused("%v (does every node have entity.Host or durable.Proxy?)", err), false
-	case errors.Is(err, actor.ErrMailboxFull), isUnknownKind(err):
+	case errors.Is(err, actor.ErrMailboxFull):
 		return Refused("%v", err), false
 	}
 	return Errorf(durablepb.Outcome_UNKNOWN, "%v", err), false
-}
-
-// isUnknownKind reports whether err is how a release without typed entities refuses their kinds.
-func isUnknownKind(err error) bool {
-	f, ok := errors.AsType[*actor.Failure](err)
-	return ok && f.Code == "durable.bad-id"
 }
 
 func (c *Caller) acquire(id string) *session {

@@ -69,7 +69,7 @@ type deployment struct {
 func (c *Caller) SetUpgrading(upgrading func() bool) { c.deployment.local.Store(&upgrading) }
 
 // awaitsDeployment reports whether a call of a declared method should be retried although its primary has
-// found it invalid. A primary of an earlier release notices a deployment only if Config.Version differs.
+// found it invalid. The primary may not have seen the view with the other program yet.
 func (c *Caller) awaitsDeployment(ctx context.Context, r Request, outcome *durablepb.Outcome) bool {
 	if outcome.Status != durablepb.Outcome_INVALID || outcome.Code != "" || r.isBuiltIn() {
 		return false
@@ -99,17 +99,11 @@ func (r Request) isBuiltIn() bool {
 	return strings.HasPrefix(r.Method, "$") || strings.HasPrefix(DeclaredName(r.Kind), "pando.") && !IsGroupsKind(r.Kind)
 }
 
-// askUpgrading returns the answer of the first primary that knows the query, or false if none does. It returns
-// true if none has answered and some are unavailable, as they are while a node is replaced.
+// askUpgrading returns the answer of the first shard's primary. It returns true if that is unavailable, as it
+// is while its node is replaced.
 func (c *Caller) askUpgrading(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	answer := c.eachShard(ctx, func(ctx context.Context, shard string) *durablepb.Outcome {
-		outcome := c.retry(ctx, Request{Kind: ShardKind, ID: shard, Method: upgradingQuery, Query: true})
-		if outcome.Status == durablepb.Outcome_INVALID {
-			return nil
-		}
-		return outcome
-	})
-	return answer != nil && (answer.Status != durablepb.Outcome_OK || len(answer.Result) > 0)
+	answer := c.retry(ctx, Request{Kind: ShardKind, ID: ShardEntity(0, 1), Method: upgradingQuery, Query: true})
+	return answer.Status != durablepb.Outcome_OK || len(answer.Result) > 0
 }

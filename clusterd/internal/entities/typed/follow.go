@@ -86,14 +86,12 @@ func (c *Caller) Events(ctx context.Context, r EventRange, yield func(*durablepb
 	}
 }
 
-// newestPosition takes one read, except from a node of an earlier release, which sends all pages.
+// newestPosition returns the end of a history.
 func (c *Caller) newestPosition(ctx context.Context, r EventRange) (_ *durablepb.EventPosition, failure *durablepb.Outcome) {
 	r.After = &durablepb.EventPosition{Newest: true}
-	for pager := c.newEventPager(ctx, r); ; {
-		if page, failure := pager.next(ctx); !page.GetMore() {
-			return pager.After, failure
-		}
-	}
+	pager := c.newEventPager(ctx, r)
+	_, failure = pager.next(ctx)
+	return pager.After, failure
 }
 
 // isFull reports whether a history has reached its limit, given its first page and the range of the rest.
@@ -107,8 +105,8 @@ func (c *Caller) isFull(ctx context.Context, rest EventRange, page *durablepb.Ev
 	return false, failure
 }
 
-// VisibleHistory is like [Caller.Events] for a whole history, and skips gaps. It needs no [Protocol4]
-// unless there are guards or an identity.
+// VisibleHistory is like [Caller.Events] for a whole history, and skips gaps. Unless there are guards or
+// an identity, it reads from the shard without loading the entity.
 func (c *Caller) VisibleHistory(ctx context.Context, kind, id string, yield func(*durablepb.FeedEntry) bool) (failure *durablepb.Outcome) {
 	after := new(durablepb.EventPosition)
 	if IdentityOf(ctx) == nil {

@@ -10,7 +10,7 @@ import (
 )
 
 // EventsQuery is a query of every hosted kind, which takes an EventPosition and returns an EventPage.
-// Unlike [HistoryQuery] it runs on the entity, so it can apply guards and be held. It needs [Protocol4].
+// Unlike [HistoryQuery] it runs on the entity, so it can apply guards and be held.
 const EventsQuery = "$history"
 
 const (
@@ -24,7 +24,7 @@ const (
 // operators, reads the newest events first.
 func (k *Kind) CheckUnguardedHistory(r *durablepb.HistoryRequest) (failure *durablepb.Outcome) {
 	if k.Guarded && !r.NewestFirst {
-		return &durablepb.Outcome{Status: durablepb.Outcome_INVALID, Code: GuardedCode, Text: "the kind has guards: upgrade this program to read its history"}
+		return &durablepb.Outcome{Status: durablepb.Outcome_INVALID, Code: GuardedCode, Text: "the kind has guards, so its history must be read through the entity"}
 	}
 	return nil
 }

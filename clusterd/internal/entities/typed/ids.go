@@ -14,8 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
-// idsQuery is a query of [ShardKind], which takes an IDRange and returns an IDPage. It is not a variant of
-// [ListQuery], because an earlier release must refuse it rather than list only states.
+// idsQuery is a query of [ShardKind], which takes an IDRange and returns an IDPage.
 const idsQuery = "ids"
 
 // NewIDsQuery returns the method of [ShardKind] that serves [Caller.IDs].
@@ -63,11 +62,7 @@ func (c *Caller) IDs(ctx context.Context, kind, prefix, after string, yield func
 		return failure
 	}
 	for {
-		switch failure := c.eachShard(ctx, refill); {
-		case failure == nil:
-		case lacksMethod(failure):
-			return Errorf(failure.Status, "a node runs a release of Pando that cannot list IDs: upgrade all nodes, and try again")
-		default:
+		if failure := c.eachShard(ctx, refill); failure != nil {
 			return failure
 		}
 		page := m.take()

@@ -117,8 +117,7 @@ func updateIndexes(t *Turn) {
 		for _, old := range takeSentEntries(t) {
 			sendEntry(t, old, unlisted(old.Index))
 		}
-	case t.Deleted() || t.state == nil || len(t.Kind.Indexes) == 0:
-	case t.MayStoreMaps: // otherwise the backfill is still to come
+	case !t.Deleted() && t.state != nil && len(t.Kind.Indexes) > 0:
 		syncEntries(t, wantedEntries(t))
 	}
 }

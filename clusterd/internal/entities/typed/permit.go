@@ -40,9 +40,6 @@ type PermitRequest struct {
 
 // requestPermit makes a new task wait.
 func (t *Turn) requestPermit(name string, limit *Limit, task *durablepb.Invocation) {
-	if !t.MayStoreMaps {
-		t.Abort(Refused("task limits need a finalized upgrade: run pandoctl finalize once all nodes have this release"))
-	}
 	prefix, key := DeclaredName(limit.Kind)+"/"+limit.Method+"/", limit.Key(t, task.Request)
 	if CheckText("key", prefix+key) != nil || strings.ContainsAny(key, "{}") { // braces would choose the shard
 		key = fmt.Sprintf("%x", sha256.Sum256([]byte(key)))

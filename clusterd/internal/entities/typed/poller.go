@@ -13,8 +13,7 @@ import (
 const (
 	// heldTimeout is how long a caller waits for the reply to a held read.
 	heldTimeout = heldread.MaxHold + 2*time.Second
-	// lostResultBytes is the assumed size of a result that a full send queue has dropped. Nodes of earlier
-	// releases send results of any size.
+	// lostResultBytes is the assumed size of a result that a full send queue has dropped.
 	lostResultBytes = 256 << 10
 	// HeldReadsFullCode marks the refusal of a node that holds as many reads as it may.
 	HeldReadsFullCode = "$held-reads-full"
@@ -52,7 +51,7 @@ type poller struct {
 }
 
 func (c *Caller) newPoller(r Request) *poller {
-	r.Query, r.NeedsProtocol4 = true, true
+	r.Query = true
 	return &poller{caller: c, request: r}
 }
 
@@ -146,7 +145,7 @@ func (p *poller) fetch(ctx context.Context, size int) (reply *durablepb.Reply, f
 func (p *poller) send(ctx context.Context, hold *durablepb.Hold) (reply *durablepb.Reply, stopped bool) {
 	c, sentAt := p.caller, time.Now()
 	call := newSession().next(p.request, nil, c.shardTime(p.request.ID)+int64(heldTimeout))
-	call.Epoch, call.Extension.Hold = p.epoch, hold
+	call.Epoch, call.Extend().Hold = p.epoch, hold
 	reply, stopped = c.attempt(ctx, p.request, call, heldTimeout)
 	switch status := reply.Outcome.Status; {
 	case status == durablepb.Outcome_UNKNOWN:
@@ -184,9 +183,9 @@ func (p *poller) afterSilence(ctx context.Context) *durablepb.Reply {
 }
 
 // probeOf returns a query for the same entity that runs no user code and has no result. Its position is
-// malformed, so the primary answers that it is invalid, in every release that has live reads.
+// malformed, so the primary answers that it is invalid.
 func probeOf(r Request) Request {
-	return Request{Kind: r.Kind, ID: r.ID, Method: EventsQuery, Data: []byte{0}, Query: true, NeedsProtocol4: true}
+	return Request{Kind: r.Kind, ID: r.ID, Method: EventsQuery, Data: []byte{0}, Query: true}
 }
 
 // accept records a successful reply, and reports whether it has a new result.

@@ -13,15 +13,6 @@ import (
 
 // PauseForRebuild begins a rebuild whose results an operator clears. [Caller.StartRebuild] continues it.
 func (c *Caller) PauseForRebuild(ctx context.Context, name string, acceptPartialHistory bool) (failure *durablepb.Outcome) {
-	shards, failure := c.shardStatuses(ctx, name)
-	if failure != nil {
-		return failure
-	}
-	for _, s := range shards { // order: any gives the same result
-		if s.Build == 0 && !s.Dropped { // StartRebuild needs it
-			return BadCall(errors.New("some nodes run an earlier release: finish the upgrade first"))
-		}
-	}
 	return c.ResetProjection(ctx, &durablepb.ProjectionRequest{Name: name, Build: rand.Uint64() | 1, AcceptPartial: acceptPartialHistory})
 }
 

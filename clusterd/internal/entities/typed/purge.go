@@ -127,7 +127,7 @@ func (t *Turn) advancePurge(p *durablepb.Purge) error {
 	switch pending {
 	case 0:
 		t.removeTimer(purgeTimer)
-	case shardstate.TasksPart: // the turn of the last outcome ends the purge, unless an earlier release runs it
+	case shardstate.TasksPart: // the turn of the last outcome ends the purge; the timer is a safeguard
 		t.putTimer(purgeTimer, ResumePurgeMethod, t.Now().Add(time.Minute), &durablepb.Invocation{Purge: p})
 	default:
 		p.Pages++

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"strings"
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -16,25 +15,16 @@ func (c *Caller) Purge(ctx context.Context, key shardstate.Key) (failure *durabl
 	if err := cmp.Or(CheckName(DeclaredName(key.Kind)), CheckPurgeable(key.Kind), CheckText("entity id", key.ID)); err != nil {
 		return BadCall(err)
 	}
-	switch outcome := c.Call(ctx, Request{Kind: key.Kind, ID: key.ID, Method: PurgeMethod}); {
-	case outcome.Status == durablepb.Outcome_OK:
-		return c.awaitPurge(ctx, key)
-	case lacksMethod(outcome):
-		return Errorf(outcome.Status, "the entity's node runs a release of Pando that cannot purge: upgrade all nodes, and try again")
-	default:
+	if outcome := c.Call(ctx, Request{Kind: key.Kind, ID: key.ID, Method: PurgeMethod}); outcome.Status != durablepb.Outcome_OK {
 		return outcome
 	}
+	return c.awaitPurge(ctx, key)
 }
 
 // IsPurgedKey reports whether a call has failed because it repeats a key from before a purge.
 // A caller keeps only the text of an unknown outcome.
 func IsPurgedKey(o *durablepb.Outcome) bool {
 	return o.GetStatus() == durablepb.Outcome_UNKNOWN && o.GetText() == shardstate.PurgedOutcome.Text
-}
-
-// lacksMethod recognizes the texts with which earlier releases refuse a built-in method that they do not have.
-func lacksMethod(o *durablepb.Outcome) bool {
-	return strings.HasPrefix(o.Text, "the entity's node has no such handler") || strings.HasPrefix(o.Text, "the entity's node does not host kind")
 }
 
 // awaitPurge waits for the end of a purge, as long as that advances.

@@ -15,7 +15,7 @@ import (
 )
 
 // Methods of every kind with which an operator repairs an entity. They run no handler, and store only
-// what a handler could, so they need no protocol version of their own.
+// what a handler could.
 const (
 	stateQuery   = "$state"
 	repairMethod = "$repair"

@@ -21,8 +21,8 @@ type Semaphore struct {
 const (
 	// PositionsMap holds the position of each task that holds or awaits a permit, by its key.
 	PositionsMap = "positions"
-	// RequestsMap holds the [PermitRequest] of those tasks, by position. Earlier releases delete a request when
-	// they grant it, and not when it is released. A holder's request may therefore be missing or left over.
+	// RequestsMap holds the [PermitRequest] of those tasks, by position. In data that releases before 510fe830
+	// have stored, a holder's request may be missing or left over.
 	RequestsMap = "waiting"
 )
 

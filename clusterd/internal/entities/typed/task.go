@@ -42,7 +42,7 @@ func outcomeOf(task *durablepb.Invocation, outcome *durablepb.Outcome) *durablep
 func isTaskOutcome(in *durablepb.Invocation) bool { return in.Outcome != nil && in.Peer == nil }
 
 // SaveOutcome stores an outcome with its task, so that the next primary ends the task without an attempt.
-// It also releases the task's permit. A node of protocol version 3, which has no permits, repeats the task.
+// It also releases the task's permit.
 func (t *Turn) SaveOutcome(timer, method string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
 	ended := proto.CloneOf(task)
 	ended.Outcome, t.UsesReserve = outcome, true

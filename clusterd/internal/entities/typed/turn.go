@@ -43,8 +43,6 @@ type Turn struct {
 	Items   items.Store // has the items of Record.Maps; nil in a turn that runs on the shard actor
 	Storage Storage     // nil there too, and in a turn whose effects are discarded
 	Indexer Indexer
-	// MayStoreMaps is false until the shard has been upgraded.
-	MayStoreMaps bool
 
 	Effects
 }

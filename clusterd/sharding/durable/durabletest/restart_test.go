@@ -123,7 +123,7 @@ func TestRestartIsACrash(t *testing.T) {
 			if i == 3 {
 				services = append(services, sharding.Host(workers))
 			}
-			return clusterd.Config{FinalizeUpgrades: true, Logger: slog.New(slog.DiscardHandler), Services: services}
+			return clusterd.Config{Logger: slog.New(slog.DiscardHandler), Services: services}
 		}, func(k *clustertest.Kit) {
 			time.Sleep(10 * time.Second)
 			play(k.T, k.Node(1).System(), func() { k.Restart(3) })

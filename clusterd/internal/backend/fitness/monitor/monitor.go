@@ -95,7 +95,7 @@ func (m *Monitor) ViewActive(v clusterd.ViewActive) {
 	var hosts []fitness.Host
 	for _, h := range v.Members {
 		if m.isHost(h) && (h.Status == member.Up || h.Status == member.Leaving) {
-			hosts = append(hosts, fitness.Host{Node: h.Node, UpNumber: h.UpNumber, Legacy: h.Info.Speaks() < typed.Protocol4})
+			hosts = append(hosts, fitness.Host{Node: h.Node, UpNumber: h.UpNumber})
 		}
 	}
 	m.nextProbe = time.Time{}

@@ -6,7 +6,7 @@
 //
 // A [Roster] extends that to the cluster: a node is admitted once it shares a database with one admitted
 // member. The oldest member admits itself if all others report that they are pending in the same view.
-// Members of earlier releases take no part, and are trusted.
+// Members whose metadata has no room for their process number take no part, and are trusted.
 //
 // The package has no I/O, clocks or goroutines, and is not safe for concurrent use. Package gatekeeper runs it.
 package admission

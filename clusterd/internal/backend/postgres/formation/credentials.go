@@ -1,7 +1,6 @@
 package formation
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 
@@ -16,9 +15,8 @@ func completeCredentials(ctx context.Context, db *pgstore.DB, cfg *clusterd.Conf
 	if len(cfg.JoinSecrets) > 0 || cfg.JoinSecretFile != "" || cfg.TLS != nil || cfg.TLSFiles != (remote.TLSFiles{}) {
 		return "", nil
 	}
-	migrationErr := db.Migrate(ctx) // matters only if the secret's table is missing
 	if secret, err = db.JoinSecret(ctx, rand.Text()+rand.Text()); err != nil {
-		return "", cmp.Or(migrationErr, err)
+		return "", err
 	}
 	cfg.JoinSecrets = []string{secret}
 	cfg.DeriveTLS = cfg.DeriveTLS || !cfg.Plaintext

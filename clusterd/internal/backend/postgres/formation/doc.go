@@ -5,7 +5,7 @@
 // the lease ten times per lease period, and follows [ownership.Takeover]:
 //
 //   - A node that is no member tries to join the owners of the shards, once it has seen the lease change.
-//     A node on a copy of the database thus never joins the original's nodes, whatever their release is.
+//     A node on a copy of the database thus never joins the original's nodes.
 //   - If the lease is released or abandoned, such a node draws a cluster ID and takes the lease for it. Only
 //     the node that succeeds forms a cluster, so there is no need to count nodes.
 //   - It waits with that while an owner replies that its cluster still runs in-memory entities without the

@@ -58,7 +58,7 @@ func Copy(ctx context.Context, cfg Config) (Report, error) {
 		return Report{}, err
 	}
 	defer pool.Close()
-	to, err := pgstore.BeginImport(ctx, pool, pgstore.Config{Schema: cfg.Schema, Cluster: cfg.Cluster, Shards: from.Count, Protocol: from.Protocol})
+	to, err := pgstore.BeginImport(ctx, pool, pgstore.Config{Schema: cfg.Schema, Cluster: cfg.Cluster, Shards: from.Count})
 	if err != nil {
 		return Report{}, err
 	}

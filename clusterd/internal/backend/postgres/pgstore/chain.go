@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // ReceiptLifetime is how long the database keeps the receipt of a transaction.
@@ -115,9 +114,7 @@ func (db *DB) Sweep(ctx context.Context) (more bool, err error) {
 		SELECT (SELECT count(*) FROM receipts) = 20000 OR (SELECT count(*) FROM keys) = 5000`,
 		int64(ReceiptLifetime/time.Second), floorMark).scan(&more)
 	tx.sweepFeeds(&more)
-	if db.Protocol() >= typed.Protocol4 {
-		tx.sweepMaps(&more)
-	}
+	tx.sweepMaps(&more)
 	err = tx.run(ctx)
 	return more && err == nil, err
 }

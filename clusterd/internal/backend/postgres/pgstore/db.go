@@ -6,7 +6,6 @@ import (
 	"math"
 	"math/rand/v2"
 	"strings"
-	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
 
@@ -20,8 +19,6 @@ type DB struct {
 	ID int64
 	// Shards is the number of shards.
 	Shards int
-
-	finalized atomic.Bool // see [DB.Protocol]
 
 	conns   *connpool.Pool
 	schema  string

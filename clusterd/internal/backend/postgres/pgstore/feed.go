@@ -50,8 +50,7 @@ func (b *Batch) addFeed(f Fence, commands []*durablepb.Command) {
 	}
 }
 
-// addFeedEntry stores the mark of a purge with empty data, where other marks have NULL. Earlier releases read
-// both alike.
+// addFeedEntry stores the mark of a purge with empty data, where other marks have NULL.
 func (b *Batch) addFeedEntry(shard int, e *durablepb.FeedEntry) {
 	data := e.Data
 	if e.Purged {

@@ -38,14 +38,10 @@ func (r feedReader) IDs(ctx context.Context, want *durablepb.IDRange) (*durablep
 	if r.shard != 0 {
 		return all, nil
 	}
-	queries := []string{stateIDsSQL, timerIDsSQL, historyIDsSQL}
-	if r.db.Protocol() >= typed.Protocol4 {
-		queries = append(queries, mapIDsSQL)
-	}
 	var id string
 	from := max(want.Prefix, want.After+"\x01") // IDs contain no NUL
 	tx := r.db.beginRead().inEpoch(r.epoch)
-	for _, sql := range queries {
+	for _, sql := range []string{stateIDsSQL, timerIDsSQL, historyIDsSQL, mapIDsSQL} {
 		tx.queue(sql, typed.DeclaredName(want.Kind), from, want.Prefix+highestID, int(want.Limit)+1).
 			each([]any{&id}, func() { all.Ids = append(all.Ids, id) })
 	}

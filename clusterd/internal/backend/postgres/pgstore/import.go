@@ -12,7 +12,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // Import fills a schema in one transaction, so nodes see all of its data or none. It holds the
@@ -24,9 +23,8 @@ type Import struct {
 	// Rows counts what was passed to Shard and Add.
 	Rows RowCounts
 
-	db       *DB
-	cluster  string
-	protocol uint32
+	db      *DB
+	cluster string
 	// discardedBuilds are the builds of projections that the schema had before, and that the source lacks.
 	discardedBuilds map[int64]bool
 	// These describe the table of a [Sink], which may belong to another user.
@@ -70,9 +68,9 @@ func BeginImport(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*Import, 
 	if err != nil {
 		return nil, explain(err)
 	}
-	im := &Import{db: db, cluster: cfg.Cluster, protocol: cfg.Protocol, discardedBuilds: map[int64]bool{}}
+	im := &Import{db: db, cluster: cfg.Cluster, discardedBuilds: map[int64]bool{}}
 	register := func(ctx context.Context, tx pgx.Tx) error { return db.register(ctx, tx, cfg) }
-	for _, step := range []func(context.Context, pgx.Tx) error{setImportTimeouts, db.checkServer, db.migrate, db.checkPrivileges, im.prepareTarget, im.findOffsets, register, setImportTimeouts} {
+	for _, step := range []func(context.Context, pgx.Tx) error{setImportTimeouts, db.checkServer, db.create, db.checkPrivileges, db.complete, im.prepareTarget, im.findOffsets, register, setImportTimeouts} {
 		if err := step(ctx, db.outer); err != nil {
 			im.Close()
 			return nil, fmt.Errorf("open schema %s: %w", db.schema, explain(err))
@@ -186,12 +184,9 @@ func (im *Import) VerifyCounts(ctx context.Context) error {
 	var got RowCounts
 	err := im.db.outer.QueryRow(ctx, qualify(`SELECT (SELECT count(*) FROM pando.entities), (SELECT count(*) FROM pando.timers),
 		(SELECT count(*) FROM pando.outbox), (SELECT count(*) FROM pando.calls), (SELECT count(*) FROM pando.idempotency_keys),
-		(SELECT count(*) FROM pando.feed), (SELECT count(*) FROM pando.history), (SELECT count(*) FROM pando.erasures)`, im.db.schema)).
-		Scan(&got.Entities, &got.Timers, &got.Outbox, &got.Calls, &got.Keys, &got.Feed, &got.History, &got.Erasures)
-	if err == nil && im.protocol >= typed.Protocol4 {
-		err = im.db.outer.QueryRow(ctx, qualify(`SELECT (SELECT count(*) FROM pando.maps), (SELECT count(*) FROM pando.items),
-			(SELECT count(*) FROM pando.dropped_maps)`, im.db.schema)).Scan(&got.Maps, &got.Items, &got.DroppedMaps)
-	}
+		(SELECT count(*) FROM pando.feed), (SELECT count(*) FROM pando.history), (SELECT count(*) FROM pando.erasures),
+		(SELECT count(*) FROM pando.maps), (SELECT count(*) FROM pando.items), (SELECT count(*) FROM pando.dropped_maps)`, im.db.schema)).
+		Scan(&got.Entities, &got.Timers, &got.Outbox, &got.Calls, &got.Keys, &got.Feed, &got.History, &got.Erasures, &got.Maps, &got.Items, &got.DroppedMaps)
 	if err == nil && got != im.Rows {
 		return im.explainMismatch(fmt.Errorf("%w: it has the rows %+v, want %+v", errMismatch, got, im.Rows))
 	}

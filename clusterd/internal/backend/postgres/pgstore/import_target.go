@@ -66,11 +66,7 @@ func (im *Import) findApplicationData(ctx context.Context, tx pgx.Tx) (string, e
 	if _, err := tx.Exec(ctx, qualify(`SELECT FROM pando.shards FOR UPDATE`, im.db.schema)); err != nil {
 		return "", err
 	}
-	tables := []string{"entities", "timers", "outbox", "idempotency_keys", "feed", "history"}
-	if im.db.Protocol() >= typed.Protocol4 {
-		tables = append(tables, "maps")
-	}
-	for _, table := range tables {
+	for _, table := range []string{"entities", "timers", "outbox", "idempotency_keys", "feed", "history", "maps"} {
 		var found bool
 		err := tx.QueryRow(ctx, qualify(`SELECT EXISTS (SELECT FROM pando.`+table+` WHERE kind NOT IN ($1, $2))`, im.db.schema),
 			typed.DeclaredName(typed.JobKind), typed.DeclaredName(typed.LimitKind)).Scan(&found)
@@ -89,7 +85,7 @@ func (im *Import) clear(ctx context.Context, tx pgx.Tx) error {
 	}
 	tables := im.db.tables()
 	for _, s := range migration {
-		if s.isTable && s.relation != "join_secret" && im.db.Protocol() >= typed.Protocol4 {
+		if s.isTable && s.relation != "join_secret" {
 			tables = append(tables, qualify("pando."+s.relation, im.db.schema))
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // fullSnapshot has a value for every column that an import writes.
@@ -77,7 +76,7 @@ func columnChanges(t *testing.T, tx pgx.Tx) (changes []string) {
 
 func TestSystemImportVerifiesEveryColumn(t *testing.T) {
 	ctx := t.Context()
-	im := must(BeginImport(ctx, newPool(t), Config{Shards: 1, Protocol: typed.Protocol4}))
+	im := must(BeginImport(ctx, newPool(t), Config{Shards: 1}))
 	defer im.Close()
 	if err := cmp.Or(im.Shard(ctx, 0, fullSnapshot()), im.Add(ctx, 0, importedItems())); err != nil {
 		t.Fatal(err)

@@ -7,15 +7,12 @@ import (
 	"strings"
 )
 
-// migrationSQL leads from version 1 of the schema to version 2. It runs while nodes of the previous
-// release serve, so it only adds objects, in statements that neither scan nor rewrite a table:
+// migrationSQL leads from version 1 of the schema to version 2. A migration must be able to run while
+// nodes serve, so it only adds objects, in statements that neither scan nor rewrite a table:
 //
 //	CREATE TABLE IF NOT EXISTS pando.t ...;
 //	CREATE INDEX IF NOT EXISTS i ON pando.t ...;           -- only on a table of this migration
 //	ALTER TABLE pando.t ADD COLUMN IF NOT EXISTS c ...;    -- one column, nullable or with a constant default
-//
-// A role that may not change the schema works without these objects. Statements may therefore name them
-// only if [DB.Protocol] is at least 4.
 //
 //go:embed migration.sql
 var migrationSQL string
@@ -83,6 +80,6 @@ func script(schema string) string {
 	for _, s := range migration {
 		statements = append(statements, s.statements()...)
 	}
-	statements = append(statements, "-- Nodes record the new version when the cluster finalizes its upgrade.\n"+copyGrants("migrations", "INSERT"), "RESET lock_timeout")
+	statements = append(statements, "-- Nodes record the new version themselves.\n"+copyGrants("migrations", "INSERT"), "RESET lock_timeout")
 	return qualify(strings.Join(statements, ";\n\n")+";\n", schema)
 }

@@ -35,6 +35,7 @@ func newDB(pool *pgxpool.Pool, cfg Config) (*DB, error) {
 }
 
 // Open checks the server, creates or migrates the schema under a lock, and checks that it matches cfg.
+// If a cluster holds a schema of version 1, it changes nothing and returns an [UnfinalizedError].
 func Open(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*DB, error) {
 	db, err := newDB(pool, cfg)
 	if err != nil {
@@ -42,8 +43,9 @@ func Open(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*DB, error) {
 	}
 	db.conns.ReportBlocked() // a vanished node may hold the migration lock
 	register := func(ctx context.Context, tx pgx.Tx) error { return db.register(ctx, tx, cfg) }
+	upgradable := func(ctx context.Context, tx pgx.Tx) error { return db.checkUpgradable(ctx, tx, cfg.Abandoned) }
 	err = db.conns.Transact(ctx, connpool.Write, func(tx pgx.Tx) error {
-		for _, step := range []func(context.Context, pgx.Tx) error{db.checkServer, db.migrate, db.checkPrivileges, register} {
+		for _, step := range []func(context.Context, pgx.Tx) error{db.checkServer, db.create, db.checkPrivileges, register, upgradable, db.complete} {
 			if err := step(ctx, tx); err != nil {
 				return err
 			}

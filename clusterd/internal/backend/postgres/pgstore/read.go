@@ -41,7 +41,7 @@ func (db *DB) LoadEntities(ctx context.Context, epoch int64, keys []shardstate.K
 	tx.queue(`SELECT i, `+stateColumns+from("pando.entities"), args...).each([]any{&i, &version, &data}, func() {
 		entity(i).State = joinState(version, data)
 	})
-	if db.Protocol() >= typed.Protocol4 && slices.ContainsFunc(keys, func(k shardstate.Key) bool { return entities.IsBookkeeping(k.Kind) }) {
+	if slices.ContainsFunc(keys, func(k shardstate.Key) bool { return entities.IsBookkeeping(k.Kind) }) {
 		tx.queue(`SELECT i, state`+from("pando.bookkeeping"), args...).each([]any{&i, &data}, func() {
 			entity(i).State = data
 		})
@@ -53,13 +53,11 @@ func (db *DB) LoadEntities(ctx context.Context, epoch int64, keys []shardstate.K
 			}
 			entity(i).Timers = append(entity(i).Timers, &durablepb.Timer{Name: t.Name, Due: t.Due, Run: uint64(run), Seq: uint64(seq), Type: t.Type, Data: data})
 		})
-	if db.Protocol() >= typed.Protocol4 {
-		var m durablepb.MapInfo
-		tx.queue(`SELECT i, name, map_id, count, size, int_keys, highest_key`+from("pando.maps")+` ORDER BY name`, args...).
-			each([]any{&i, &m.Name, &m.Id, &m.Count, &m.Bytes, &m.IntKeys, &m.HighestKey}, func() {
-				entity(i).Maps = append(entity(i).Maps, proto.CloneOf(&m))
-			})
-	}
+	var m durablepb.MapInfo
+	tx.queue(`SELECT i, name, map_id, count, size, int_keys, highest_key`+from("pando.maps")+` ORDER BY name`, args...).
+		each([]any{&i, &m.Name, &m.Id, &m.Count, &m.Bytes, &m.IntKeys, &m.HighestKey}, func() {
+			entity(i).Maps = append(entity(i).Maps, proto.CloneOf(&m))
+		})
 	return found, tx.run(ctx)
 }
 
@@ -131,11 +129,9 @@ func (db *DB) Names(ctx context.Context, epoch int64) (names []shardstate.Name, 
 			names = append(names, shardstate.Name{Kind: storedKind(kind), Event: event})
 		})
 	}
-	if db.Protocol() >= typed.Protocol4 {
-		tx.queue(fmt.Sprintf(distinctSQL, "name", "pando.maps", "length(name) > 0")).each([]any{&mapName, &kind}, func() {
-			names = append(names, shardstate.Name{Kind: storedKind(kind), Map: mapName})
-		})
-	}
+	tx.queue(fmt.Sprintf(distinctSQL, "name", "pando.maps", "length(name) > 0")).each([]any{&mapName, &kind}, func() {
+		names = append(names, shardstate.Name{Kind: storedKind(kind), Map: mapName})
+	})
 	err = tx.run(ctx)
 	return names, err
 }

@@ -7,11 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -31,9 +29,8 @@ type Config struct {
 	Schema  string // empty means DefaultSchema
 	Cluster string // the name of the only cluster that may use the schema
 	Shards  int    // 0 means the stored number, or DefaultShards
-	// Protocol is the protocol version with which an unused schema starts. 0 means the newest one that
-	// the privileges of the database user allow.
-	Protocol uint32
+	// Abandoned is the counter of an [UnfinalizedError] whose cluster has stopped renewing its lease, or 0.
+	Abandoned int64
 }
 
 var (
@@ -82,8 +79,8 @@ func (db *DB) lockSchema(ctx context.Context, tx pgx.Tx) error {
 	return err
 }
 
-// migrate creates version 1 of the schema if that is missing, and refuses a version that is too new.
-func (db *DB) migrate(ctx context.Context, tx pgx.Tx) error {
+// create creates version 1 of the schema if that is missing, and refuses a version that is too new.
+func (db *DB) create(ctx context.Context, tx pgx.Tx) error {
 	if err := db.lockSchema(ctx, tx); err != nil {
 		return err
 	}
@@ -100,7 +97,7 @@ func (db *DB) migrate(ctx context.Context, tx pgx.Tx) error {
 		return err
 	}
 	if version > 0 {
-		return db.adoptVersion(version)
+		return checkVersion(version)
 	}
 	if _, err := tx.Exec(ctx, qualify(version1+sinkTable, db.schema)); err != nil {
 		return fmt.Errorf("create the tables: %w", err)
@@ -151,12 +148,11 @@ func (db *DB) checkPrivileges(ctx context.Context, tx pgx.Tx) error {
 // register gives an unused schema to the cluster, and refuses that of another.
 func (db *DB) register(ctx context.Context, tx pgx.Tx, cfg Config) error {
 	var name string
-	var unused bool
 	err := tx.QueryRow(ctx, qualify(`WITH created AS (
 			INSERT INTO pando.cluster (store_id, name, shards) SELECT $1::bigint, $2::text, $3::int WHERE NOT EXISTS (SELECT FROM pando.cluster) RETURNING *),
 		shards AS (INSERT INTO pando.shards (shard) SELECT generate_series(0, shards - 1) FROM created)
-		SELECT store_id, name, shards, true FROM created UNION ALL SELECT store_id, name, shards, false FROM pando.cluster`, db.schema),
-		NewToken(), cfg.Cluster, cmp.Or(cfg.Shards, DefaultShards)).Scan(&db.ID, &name, &db.Shards, &unused)
+		SELECT store_id, name, shards FROM created UNION ALL SELECT store_id, name, shards FROM pando.cluster`, db.schema),
+		NewToken(), cfg.Cluster, cmp.Or(cfg.Shards, DefaultShards)).Scan(&db.ID, &name, &db.Shards)
 	switch {
 	case err != nil:
 		return err
@@ -164,35 +160,6 @@ func (db *DB) register(ctx context.Context, tx pgx.Tx, cfg Config) error {
 		return &NameError{Stored: name, wanted: cfg.Cluster, schema: db.schema}
 	case cfg.Shards != 0 && cfg.Shards != db.Shards:
 		return fmt.Errorf("the schema has %d shards, not %d; their number cannot change", db.Shards, cfg.Shards)
-	case unused || db.finalized.Load():
-		return db.complete(ctx, tx, cfg.Protocol)
 	}
 	return nil
-}
-
-// complete migrates a schema that no node of the previous release can be using, and records the protocol
-// version, which is as in [Config].
-func (db *DB) complete(ctx context.Context, tx pgx.Tx, protocol uint32) error {
-	var p progress
-	if err := tx.QueryRow(ctx, qualify(readProgress, db.schema), db.progressArgs()...).Scan(&p.missing, &p.denied, &p.mayAlter); err != nil {
-		return err
-	}
-	if err := p.check(db.schema); err != nil {
-		if max(protocol, db.Protocol()) < typed.Protocol4 {
-			return nil // the node works without the migration
-		}
-		return err
-	}
-	for _, i := range p.missing {
-		if _, err := tx.Exec(ctx, qualify(strings.Join(migration[i].statements(), ";"), db.schema)); err != nil {
-			return err
-		}
-	}
-	if cmp.Or(protocol, typed.Protocol4) <= db.Protocol() {
-		return nil
-	}
-	if _, err := tx.Exec(ctx, qualify(recordVersion, db.schema), latestVersion, ""); err != nil {
-		return err
-	}
-	return db.adoptVersion(latestVersion)
 }

@@ -5,14 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// An upgrade changes the schema twice. [DB.Migrate] adds tables and columns, which the previous release
-// ignores. [DB.Finalize] then records latestVersion in the table migrations, which that release refuses.
-// The record also stands for protocol version 4, so that version outlasts all nodes.
+// A new version of the schema arrives in two steps. [DB.Migrate] adds tables and columns, which nodes that use
+// the previous version ignore. [DB.Finalize] then records latestVersion in the table migrations, which those
+// nodes refuse. This release cannot serve from version 1, so [Open] takes both steps for such a schema.
 const latestVersion = 2
+
+// Protocol is the protocol version for which the record of latestVersion stands, so that it outlasts all nodes.
+const Protocol = 4
 
 const (
 	readVersion   = `SELECT greatest(max(version), 0) FROM pando.migrations`
@@ -22,22 +23,9 @@ const (
 // ErrNotMigrated means that the schema lacks objects or grants that the database user may not add.
 var ErrNotMigrated = errors.New("the database user may not migrate the schema")
 
-// Protocol returns the newest protocol version that this node has seen finalized in the schema. It never
-// decreases. From version 4 on, the objects of migration.sql exist.
-func (db *DB) Protocol() uint32 {
-	if db.finalized.Load() {
-		return typed.Protocol4
-	}
-	return typed.Protocol
-}
-
-// adoptVersion takes note of the version in the table migrations.
-func (db *DB) adoptVersion(version int) error {
+func checkVersion(version int) error {
 	if version > latestVersion {
 		return fmt.Errorf("the schema has version %d, and this release supports versions up to %d; use a newer release", version, latestVersion)
-	}
-	if version == latestVersion {
-		db.finalized.Store(true)
 	}
 	return nil
 }
@@ -108,29 +96,25 @@ func (db *DB) Migrate(ctx context.Context) error {
 	return nil
 }
 
-// ReadProtocol updates [DB.Protocol], and returns the version in the schema. That is lower if the
-// database has lost the finalization.
-func (db *DB) ReadProtocol(ctx context.Context) (uint32, error) {
-	return db.runAndReadProtocol(ctx, db.begin())
+// Finalized reports whether the schema records latestVersion. That can become false if the database loses
+// commits. It returns an error if a newer release has recorded its version.
+func (db *DB) Finalized(ctx context.Context) (bool, error) {
+	var version int
+	tx := db.begin()
+	tx.queue(readVersion).scan(&version)
+	if err := tx.run(ctx); err != nil {
+		return false, err
+	}
+	return version == latestVersion, checkVersion(version)
 }
 
-// Finalize migrates the schema and records protocol version 4, if the cluster with this identity holds
-// the schema. A cluster that only waits for it must not lock out the one that serves.
+// Finalize migrates the schema and records latestVersion, if the cluster with this identity holds the
+// schema. A cluster that only waits for it must not lock out the one that serves.
 func (db *DB) Finalize(ctx context.Context, identity string) error {
 	if err := db.Migrate(ctx); err != nil {
 		return err
 	}
 	tx := db.begin()
 	tx.queue(recordVersion, latestVersion, identity)
-	_, err := db.runAndReadProtocol(ctx, tx)
-	return err
-}
-
-func (db *DB) runAndReadProtocol(ctx context.Context, tx *transaction) (uint32, error) {
-	var version int
-	tx.queue(readVersion).scan(&version)
-	if err := tx.run(ctx); err != nil || version < latestVersion {
-		return typed.Protocol, err
-	}
-	return typed.Protocol4, db.adoptVersion(version)
+	return tx.run(ctx)
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
-// usedVersion1 is a schema as the previous release leaves it, held by the cluster "a".
-var usedVersion1 = `CREATE SCHEMA pando;` + version1 + `INSERT INTO pando.cluster (store_id, name, shards, holder) VALUES (1, '', 1, 'a');`
+// usedVersion1 is a schema of release cdf0e026, whose cluster has stopped.
+var usedVersion1 = `CREATE SCHEMA pando;` + version1 + `INSERT INTO pando.cluster (store_id, name, shards, counter) VALUES (1, '', 1, 7);`
 
 func poolAfter(t *testing.T, url, statements string) *pgxpool.Pool {
 	pool := must(pgxpool.New(t.Context(), url))
@@ -25,14 +25,15 @@ func poolAfter(t *testing.T, url, statements string) *pgxpool.Pool {
 	return pool
 }
 
-// openAt opens the schema as a new node would, and checks its protocol version.
-func openAt(t *testing.T, pool *pgxpool.Pool, cfg Config, want uint32) *DB {
+// wantVersion checks the recorded version of a schema, and that it has no table of a later one.
+func wantVersion(t *testing.T, pool *pgxpool.Pool, schema string, want int) {
 	t.Helper()
-	db := must(Open(t.Context(), pool, cfg))
-	if got := db.Protocol(); got != want {
-		t.Fatalf("got protocol %d, want %d", got, want)
+	var got int
+	var migrated bool
+	wantErr(t, pool.QueryRow(t.Context(), qualify(`SELECT (`+readVersion+`), to_regclass('pando.maps') IS NOT NULL`, schema)).Scan(&got, &migrated), nil)
+	if got != want || migrated != (want > 1) {
+		t.Fatalf("got version %d (migrated: %v), want %d", got, migrated, want)
 	}
-	return db
 }
 
 func wantErr(t *testing.T, got, want error) {
@@ -59,42 +60,95 @@ func TestMigrationScansNoExistingTable(t *testing.T) {
 	}
 }
 
-func TestSystemProtocolOfUnusedSchema(t *testing.T) {
+func TestSystemUnusedSchemaHasLatestVersion(t *testing.T) {
 	longtest.OrRace(t)
 	t.Parallel()
 	pool := poolAfter(t, postgrestest.Database(t), must(Config{Schema: "user"}.SQL()))
-	openAt(t, pool, Config{}, 4)
-	openAt(t, pool, Config{Schema: "user"}, 4)
-	openAt(t, pool, Config{Schema: "imported", Protocol: 3}, 3)
-	openAt(t, pool, Config{Schema: "imported"}, 3)
+	for _, schema := range []string{DefaultSchema, "user"} {
+		must(Open(t.Context(), pool, Config{Schema: schema}))
+		wantVersion(t, pool, schema, 2)
+	}
+}
+
+func TestSystemOpenMigratesOnlySchemaThatNoClusterHolds(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	for name, c := range map[string]struct {
+		lease     string
+		abandoned int64
+		want      int
+	}{
+		"released":           {`holder = ''`, 0, 2},
+		"held":               {`holder = 'a', tenure = 1`, 0, 1},
+		"held without hosts": {`tenure = 1`, 0, 1},
+		"renewed":            {`holder = 'a', tenure = 1`, 6, 1},
+		"abandoned":          {`holder = 'a', tenure = 1`, 7, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pool := poolAfter(t, postgrestest.Database(t), usedVersion1+`UPDATE pando.cluster SET `+c.lease)
+			_, err := Open(t.Context(), pool, Config{Abandoned: c.abandoned})
+			if held, ok := errors.AsType[*UnfinalizedError](err); c.want == 2 {
+				wantErr(t, err, nil)
+			} else if !ok || held.Counter != 7 {
+				t.Errorf("got %#v, want an UnfinalizedError with the counter 7", err)
+			}
+			wantVersion(t, pool, DefaultSchema, c.want)
+		})
+	}
+}
+
+func TestSystemImportMigratesVersion1(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	pool := poolAfter(t, postgrestest.Database(t), usedVersion1+`UPDATE pando.cluster SET holder = 'a', tenure = 1`)
+	if _, err := BeginImport(t.Context(), pool, Config{}); !strings.Contains(fmt.Sprint(err), "in use by the cluster") {
+		t.Fatalf("got %v, want a refusal", err)
+	}
+	wantVersion(t, pool, DefaultSchema, 1)
+	must(pool.Exec(t.Context(), `UPDATE pando.cluster SET holder = '', tenure = 0`))
+	im := must(BeginImport(t.Context(), pool, Config{}))
+	defer im.Close()
+	wantErr(t, im.Commit(t.Context()), nil)
+	wantVersion(t, pool, DefaultSchema, 2)
 }
 
 func TestSystemOnlyHolderFinalizesSchema(t *testing.T) {
 	longtest.OrRace(t)
 	t.Parallel()
 	pool := poolAfter(t, postgrestest.Database(t), usedVersion1)
-	db := openAt(t, pool, Config{}, 3)
-	wantErr(t, db.Finalize(t.Context(), "b"), nil)
-	other := openAt(t, pool, Config{}, 3)
-	wantErr(t, db.Finalize(t.Context(), "a"), nil)
-	openAt(t, pool, Config{}, 4)
-	if got := must(other.ReadProtocol(t.Context())); got != 4 || other.Protocol() != 4 {
-		t.Errorf("another node reads protocol %d and uses %d, want 4", got, other.Protocol())
+	db := must(Open(t.Context(), pool, Config{}))
+	must(pool.Exec(t.Context(), `UPDATE pando.cluster SET holder = 'a'; DELETE FROM pando.migrations WHERE version > 1`))
+	for _, identity := range []string{"b", "a"} {
+		wantErr(t, db.Finalize(t.Context(), identity), nil)
+		if got, want := must(db.Finalized(t.Context())), identity == "a"; got != want {
+			t.Errorf("cluster %s: got finalized %v, want %v", identity, got, want)
+		}
+	}
+}
+
+func TestSystemRunningNodeNoticesNewerSchema(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	pool := poolAfter(t, postgrestest.Database(t), usedVersion1)
+	db := must(Open(t.Context(), pool, Config{}))
+	must(pool.Exec(t.Context(), `INSERT INTO pando.migrations (version) VALUES (3)`))
+	if _, err := db.Finalized(t.Context()); !strings.Contains(fmt.Sprint(err), "use a newer release") {
+		t.Errorf("got %v, want a refusal", err)
 	}
 }
 
 // The test replaces the migration, so it must not be parallel.
 func TestSystemMigrationYieldsToLongTransaction(t *testing.T) {
 	longtest.OrRace(t)
+	pool := poolAfter(t, postgrestest.Database(t), usedVersion1)
+	db := must(Open(t.Context(), pool, Config{}))
 	defer func(steps []step) { migration = steps }(migration)
 	migration = slices.Concat(migration, parseMigration("ALTER TABLE pando.entities ADD COLUMN IF NOT EXISTS extra bigint;"))
-	pool := poolAfter(t, postgrestest.Database(t), usedVersion1)
 	dump := must(pool.Begin(t.Context()))
 	defer dump.Rollback(t.Context())
 	must(dump.Exec(t.Context(), `SELECT FROM pando.entities`))
-	db := openAt(t, pool, Config{}, 3)
-	if err := db.Finalize(t.Context(), "a"); !strings.Contains(fmt.Sprint(err), "lock timeout") || db.Protocol() != 3 {
-		t.Fatalf("got %v and protocol %d, want a lock timeout and 3", err, db.Protocol())
+	if err := db.Migrate(t.Context()); !strings.Contains(fmt.Sprint(err), "lock timeout") {
+		t.Fatalf("got %v, want a lock timeout", err)
 	}
 	wantErr(t, dump.Rollback(t.Context()), nil)
 	wantErr(t, db.Migrate(t.Context()), nil)
@@ -109,14 +163,15 @@ func TestSystemScriptMigratesForRestrictedRole(t *testing.T) {
 		GRANT ALL ON ALL TABLES IN SCHEMA pando TO "my app"; REVOKE INSERT ON pando.migrations FROM "my app"`)
 	u.User = url.UserPassword("my app", "p")
 	app := poolAfter(t, u.String(), "SELECT")
-	db := openAt(t, app, Config{}, 3)
-	wantErr(t, db.Finalize(t.Context(), "a"), ErrNotMigrated)
+	if _, err := Open(t.Context(), app, Config{}); !errors.Is(err, ErrNotMigrated) || !strings.Contains(err.Error(), "pandoctl postgres-sql") {
+		t.Fatalf("got %v, want ErrNotMigrated with its remedy", err)
+	}
+	wantVersion(t, owner, DefaultSchema, 1)
 	for range 2 {
 		must(owner.Exec(t.Context(), must(Config{}.SQL())))
-		openAt(t, app, Config{}, 3)
+		must(Open(t.Context(), app, Config{}))
+		wantVersion(t, owner, DefaultSchema, 2)
 	}
-	wantErr(t, db.Finalize(t.Context(), "a"), nil)
-	openAt(t, app, Config{}, 4)
 
 	must(owner.Exec(t.Context(), `CREATE ROLE reports; GRANT SELECT ON pando.cluster TO reports, PUBLIC;
 		INSERT INTO pando.join_secret (secret) VALUES (repeat('x', 32));`+must(Config{}.SQL())))

@@ -11,7 +11,7 @@ type History struct {
 	// Partial means that values were in use before the first shape was recorded.
 	Partial bool    `json:"partial,omitempty"`
 	Entries []Entry `json:"entries,omitempty"` // oldest first
-	// Encodings are those in which values may be stored, oldest first. Earlier releases record none.
+	// Encodings are those in which values may be stored, oldest first. Old records have none.
 	Encodings []Encoding `json:"encodings,omitempty"`
 }
 

@@ -60,7 +60,6 @@ type Next int
 // The steps after a round.
 const (
 	Repeat Next = iota // another round, after a pause
-	Record             // another round, as soon as the program's types can be recorded
 	Stop
 )
 
@@ -125,11 +124,8 @@ func (c *Check) Listed(names map[string]bool, complete bool) (stored map[string]
 // Reviewed ends a round. recorded means that all types of the program are reviewed and recorded.
 func (c *Check) Reviewed(conflicts Conflicts, recorded bool) Next {
 	c.verdict = c.judge(conflicts)
-	switch {
-	case !c.verdict.Accepted || !c.complete:
+	if !c.verdict.Accepted || !c.complete || !recorded {
 		return Repeat
-	case !recorded:
-		return Record
 	}
 	return Stop
 }

@@ -66,7 +66,6 @@ func checkRules(t *testing.T, cfg Config, inputs []input) {
 	rule("names the conflict", strings.Contains(v.NotReady, conflict), strict || conflict == "")
 	rule("names what is missing", strings.Contains(v.NotReady, "unknown"), strict && lacksName)
 	rule("stops", next == Stop, v.Accepted && last.complete && last.recorded)
-	rule("only has to record", next == Record, v.Accepted && last.complete && !last.recorded)
 }
 
 func TestAllShortSequences(t *testing.T) {

@@ -136,7 +136,7 @@ func (g *Gatekeeper) ViewActive(v clusterd.ViewActive) {
 	g.decide()
 }
 
-// processOf returns false for a member without this backend, of an earlier release, or with full metadata.
+// processOf returns false for a member without this backend or with full metadata.
 func processOf(m clusterd.Member) (process uint64, ok bool) {
 	i := slices.IndexFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == processKey })
 	if i < 0 {
