@@ -8,17 +8,17 @@ import (
 
 // TestSystemUpgradeActors rolls a cluster of plain actors on package app forward and back, while a client of
 // each build sends to them. The nodes have no store, so a state survives only by moving. No ask may fail. After
-// each step, the clients check every state and use the refs in it: see testdata/actors.
-func TestSystemUpgradeActors(t *testing.T) { fromEach(t, releasesWith(actorsProgram), rollActors) }
-
-func rollActors(t *testing.T, from, to build) {
+// each step, the clients check every state and use the refs in it: see testdata/actors. The first new node waits
+// until the cluster is finalized.
+func TestSystemUpgradeActors(t *testing.T) {
+	from, to := startParallel(t)
 	c := newCluster(t, "actors", nil, safeToStop)
 	shared := []string{
 		"PANDO_SEEDS=" + strings.Join(c.listen, ","), "PANDO_SECRET=a-join-secret-that-is-not-the-token",
 		"PANDO_TOKEN=" + adminToken, "PANDO_ADMIN_PLAINTEXT=1",
 	}
 	c.env = func(node int) []string {
-		return append([]string{"PANDO_ADDRESS=" + c.listen[node], "PANDO_ADMIN=" + c.public[node]}, shared...)
+		return append([]string{"PANDO_ADDRESS=" + c.listen[node], "PANDO_ADMIN=" + c.admin[node]}, shared...)
 	}
 	startClient := func(name string, b build) (check func()) {
 		cmd := exec.Command(b.program("actors"), "client", name)
@@ -26,14 +26,23 @@ func rollActors(t *testing.T, from, to build) {
 		return c.startCheckingClient(name, cmd)
 	}
 	c.form(from)
-	checkReleased, checkPresent := startClient("released", from), startClient("present", to)
+	checkReleased := startClient("released", from)
 	checkReleased()
-	checkPresent()
-	for _, b := range []build{to, from} {
-		for node := range nodes {
-			c.replace(node, b)
-			checkReleased()
-			checkPresent()
-		}
+	c.replaceRefused(2, to)
+	c.finalize(from)
+	c.settle()
+	checkPresent := startClient("present", to)
+	check := func() {
+		checkReleased()
+		checkPresent()
+	}
+	check()
+	for node := range nodes - 1 {
+		c.replace(node, to)
+		check()
+	}
+	for node := range nodes {
+		c.replace(node, from)
+		check()
 	}
 }

@@ -14,10 +14,7 @@ import (
 // TestSystemUpgradeApp replaces three nodes of package app in turn, and rolls one back. They keep their
 // environments, and derive their certificates from the secret.
 func TestSystemUpgradeApp(t *testing.T) {
-	fromEach(t, []release{release5, newest}, rollAppOnEachBackend)
-}
-
-func rollAppOnEachBackend(t *testing.T, from, to build) {
+	from, to := startParallel(t)
 	released, present := from.program("orders"), to.program("orders")
 	t.Run("embedded", func(t *testing.T) {
 		dir := t.TempDir()

@@ -4,12 +4,11 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -17,98 +16,31 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// The programs that the tests run. Those in testdata always have their present source, and are built
-// against the library of each release.
 const (
-	actorsProgram      = "./examples/internal/upgradetest/testdata/actors"
-	chatProgram        = "./examples/chat"
-	cqlProgram         = "./examples/cql"
-	durableChatProgram = "./examples/durablechat"
-	ordersProgram      = "./examples/orders"
-	kvProgram          = "./examples/kv"
-	timersProgram      = "./examples/internal/upgradetest/testdata/timers"
-	typedProgram       = "./examples/internal/upgradetest/testdata/typed"
+	releaseCommit = "510fe830d904bef97299acac8d0fc02d05dbea26" // the latest release
+	protocol      = 4                                          // the highest protocol version of that release
+	moduleRoot    = "../../.."
+	testdata      = "examples/internal/upgradetest/testdata"
 )
 
-const (
-	moduleRoot      = "../../.."
-	presentProtocol = 4 // the highest protocol version of the working tree
-)
-
-var (
-	release1 = newRelease("0c22e1734d4bc2459763dc55d9edfb493e1432f0", 1, chatProgram, kvProgram)
-	release2 = newRelease("4e52676e4aecebaceccefdf75ad6bd50901c8885", 2, chatProgram, cqlProgram, kvProgram, timersProgram)
-	release3 = newRelease("cdf0e0267785a60fb7f39a001f602f7886b1c7eb", 3, chatProgram, cqlProgram, kvProgram, timersProgram, typedProgram, ordersProgram)
-	release4 = newRelease("92301c92b2a5b0ea6ab204c76dfc9f54132c22d2", 4, chatProgram, cqlProgram, kvProgram, timersProgram, typedProgram, ordersProgram, durableChatProgram)
-	release5 = newRelease("28916f2ef4b10c841252f7fed39a8a167490f1ca", 4, release4.programs...)
-	release6 = newRelease("5c2c2262cae031032222f78ee4e107fb47ebadb9", 4, append(slices.Clone(release5.programs), actorsProgram)...)
-
-	// releases are all releases, oldest first.
-	releases = []release{release1, release2, release3, release4, release5, release6}
-	newest   = releases[len(releases)-1]
-)
-
-var onlyNewest = flag.Bool("newest", false, "skip the upgrades from all releases but the newest")
-
-// release is a released commit.
-type release struct {
-	commit   string
-	protocol int // the highest protocol version that it supports
-	programs []string
-	build    func() (build, error)
-}
-
-func newRelease(commit string, protocol int, programs ...string) release {
-	return release{commit, protocol, programs, sync.OnceValues(func() (build, error) { return buildRelease(commit, protocol, programs) })}
-}
-
-func (r release) skipped() bool { return *onlyNewest && r.commit != newest.commit }
-
-// releasesWith returns the releases that have a program.
-func releasesWith(program string) []release {
-	return slices.DeleteFunc(slices.Clone(releases), func(r release) bool { return !slices.Contains(r.programs, program) })
-}
-
-// milestones returns the first and the last release that have a program, so that its tests do not take longer
-// with each release. It also keeps release5, the last one whose nodes know nothing of drains, pinned slots and
-// the separate lanes for replies and services.
-func milestones(program string) []release {
-	all := releasesWith(program)
-	first := all[0].commit
-	return slices.DeleteFunc(all, func(r release) bool {
-		return r.commit != first && r.commit != release5.commit && r.commit != newest.commit
-	})
-}
-
-// fromEach runs a test in parallel for each of some releases.
-func fromEach(t *testing.T, releases []release, test func(t *testing.T, from, to build)) {
-	for _, r := range releases {
-		if !r.skipped() {
-			builds(t, r) // before any cluster runs, which a compiler would starve
-		}
-	}
-	t.Parallel()
-	for _, r := range releases {
-		t.Run(r.commit[:8], func(t *testing.T) {
-			t.Parallel()
-			from, to := builds(t, r)
-			test(t, from, to)
-		})
-	}
+// programs are built from both versions. Those in testdata always have their present source.
+var programs = []string{
+	"./examples/chat", "./examples/cql", "./examples/durablechat", "./examples/kv", "./examples/orders",
+	"./" + testdata + "/actors", "./" + testdata + "/typed",
 }
 
 // build is the programs of one commit.
 type build struct {
-	version  string // what the processes report as their version, if they do
-	protocol int    // the highest protocol version that they support
-	dir      string // the directory of the executables
+	version string // what the processes report as their version, if they do
+	dir     string // the directory of the executables
 }
 
 func (b build) program(sample string) string { return filepath.Join(b.dir, sample) }
 
 var (
-	scratch string // a directory that is removed after the tests
-	present = sync.OnceValues(buildPresent)
+	scratch       string // a directory that is removed after the tests
+	releasedBuild = sync.OnceValues(buildRelease)
+	presentBuild  = sync.OnceValues(buildPresent)
 )
 
 func TestMain(m *testing.M) {
@@ -124,25 +56,24 @@ func TestMain(m *testing.M) {
 // errNoHistory means that the clone is shallow, or that this is not a clone.
 var errNoHistory = errors.New("the released commit is not in this clone")
 
-// builds returns the released and the present programs. It skips the test where the
-// history lacks the released commit, and fails there in CI.
-func builds(t *testing.T, r release) (from, to build) {
+// startParallel returns the released and the present programs, and makes the test parallel. All builds are thus
+// done before any cluster runs, which a compiler would starve. It skips the test where the history lacks the
+// released commit, and fails there in CI.
+func startParallel(t *testing.T) (from, to build) {
 	t.Helper()
 	proctest.Skip(t)
 	proctest.LongOnly(t)
-	if r.skipped() {
-		t.Skip("not the newest release")
-	}
-	from, err := r.build()
+	from, err := releasedBuild()
 	if errors.Is(err, errNoHistory) && os.Getenv("CI") != "true" {
 		t.Skip(err)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	if to, err = present(); err != nil {
+	if to, err = presentBuild(); err != nil {
 		t.Fatal(err)
 	}
+	t.Parallel()
 	return from, to
 }
 
@@ -151,24 +82,28 @@ func buildPresent() (build, error) {
 	if err != nil {
 		return build{}, err
 	}
-	b := build{version, presentProtocol, filepath.Join(scratch, "present")}
-	return b, goBuild(moduleRoot, b.dir, buildArgs(version, newest.programs))
+	b := build{version, filepath.Join(scratch, "present")}
+	return b, goBuild(moduleRoot, b.dir, buildArgs(version))
 }
 
-// buildRelease returns the programs of a commit from the cache, and builds them if they are missing.
-func buildRelease(commit string, protocol int, programs []string) (build, error) {
-	version, err := versionOf(commit)
+// buildRelease returns the programs of the release, and its pandoctl, from the cache. It builds them if they are missing.
+func buildRelease() (build, error) {
+	version, err := versionOf(releaseCommit)
 	if err != nil {
-		return build{}, fmt.Errorf("%w: run git fetch --unshallow, or git fetch origin %s: %w", errNoHistory, commit, err)
+		return build{}, fmt.Errorf("%w: run git fetch --unshallow, or git fetch origin %s: %w", errNoHistory, releaseCommit, err)
 	}
-	args, files := buildArgs(version, programs), testdataFiles(programs, protocol)
+	files, err := fs.Glob(os.DirFS(moduleRoot), testdata+"/*/*.go")
+	if err != nil {
+		return build{}, err
+	}
+	args := append(buildArgs(version), "./clusterd/pandoctl")
 	key, err := buildKey(args, files)
 	if err != nil {
 		return build{}, err
 	}
-	dir, err := cached(filepath.Join(cacheDir(), commit, key), func(dir string) error {
+	dir, err := cached(filepath.Join(cacheDir(), releaseCommit, key), func(dir string) error {
 		// The source keeps its path, because that is part of the keys of Go's build cache.
-		source, err := cached(filepath.Join(cacheDir(), commit, "source"), func(dir string) error { return extract(commit, dir) })
+		source, err := cached(filepath.Join(cacheDir(), releaseCommit, "source"), extractRelease)
 		if err != nil {
 			return err
 		}
@@ -178,7 +113,7 @@ func buildRelease(commit string, protocol int, programs []string) (build, error)
 		}
 		return goBuild(source, dir, append([]string{"-overlay", overlay}, args...))
 	})
-	return build{version, protocol, dir}, err
+	return build{version, dir}, err
 }
 
 // versionOf returns the pseudo-version of a commit.
@@ -188,21 +123,8 @@ func versionOf(commit string) (string, error) {
 }
 
 // buildArgs has no flag for the compiler, so that the dependencies come from the ordinary build cache.
-func buildArgs(version string, programs []string) []string {
+func buildArgs(version string) []string {
 	return append([]string{"-buildvcs=false", "-ldflags=-s -X github.com/pando-go/pando/examples/internal/version.linked=" + version}, programs...)
-}
-
-// testdataFiles returns the sources of the programs in testdata that compile against a release.
-func testdataFiles(programs []string, protocol int) (files []string) {
-	for _, program := range programs {
-		if strings.Contains(program, "/testdata/") {
-			files = append(files, filepath.Join(program, "main.go"))
-		}
-		if program == typedProgram && protocol >= 4 {
-			files = append(files, filepath.Join(program, "protocol4.go"))
-		}
-	}
-	return files
 }
 
 // buildKey hashes the inputs of a build that its commit does not determine.
@@ -223,14 +145,16 @@ func buildKey(args, files []string) (string, error) {
 	return fmt.Sprintf("%.8x", hash.Sum(nil)), nil
 }
 
-// extract writes the files of a commit into dir.
-func extract(commit, dir string) error {
-	archive := filepath.Join(scratch, commit+".tar")
-	if _, err := command(moduleRoot, "git", "archive", "--output", archive, commit); err != nil {
+// extractRelease writes the files of the release into dir, except for its own version of testdata.
+func extractRelease(dir string) error {
+	archive := filepath.Join(scratch, "release.tar")
+	if _, err := command(moduleRoot, "git", "archive", "--output", archive, releaseCommit); err != nil {
 		return err
 	}
-	_, err := command(dir, "tar", "-xf", archive)
-	return err
+	if _, err := command(dir, "tar", "-xf", archive); err != nil {
+		return err
+	}
+	return os.RemoveAll(filepath.Join(dir, testdata))
 }
 
 // writeOverlay writes a file for go build -overlay that takes the given files from the working tree.

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// cacheDir returns the directory that keeps the sources and programs of releases between runs. Without
+// cacheDir returns the directory that keeps the source and programs of the release between runs. Without
 // a writable user cache directory, they are kept for this run only.
 func cacheDir() string {
 	user, err := os.UserCacheDir()

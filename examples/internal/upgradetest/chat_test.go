@@ -16,11 +16,11 @@ const rooms = 6
 // TestSystemUpgradeChat rolls the chat forward and back. In each room two users talk,
 // one with the released client and one with the present one; at each step somebody new
 // comes and reads what was said.
-func TestSystemUpgradeChat(t *testing.T) { fromEach(t, milestones(chatProgram), rollChat) }
-
-func rollChat(t *testing.T, from, to build) {
+func TestSystemUpgradeChat(t *testing.T) {
+	from, to := startParallel(t)
 	c := newCluster(t, "chat", func(c *cluster, node int) []string { return []string{"-http", c.public[node]} }, membersSettled)
 	c.form(from)
+	c.finalize(from)
 	var all []*room
 	for i := range rooms {
 		all = append(all, openRoom(t, fmt.Sprint("room", i), c.public[i%nodes], from, to))
@@ -93,16 +93,15 @@ func membersSettled(c *cluster) error {
 
 // room is a room and two users who talk there.
 type room struct {
-	t       *testing.T
-	name    string
-	clients []build // the released one first
-	users   []*user
-	visits  [][]string // what those who came later have read
+	t      *testing.T
+	name   string
+	users  []*user
+	visits [][]string // what those who came later have read
 }
 
 func openRoom(t *testing.T, name, address string, clients ...build) *room {
 	t.Helper()
-	r := &room{t: t, name: name, clients: clients}
+	r := &room{t: t, name: name}
 	for i, b := range clients {
 		r.users = append(r.users, join(t, address, name, fmt.Sprintf("%s-user%d", name, i), b))
 	}
@@ -115,8 +114,7 @@ func openRoom(t *testing.T, name, address string, clients ...build) *room {
 	return r
 }
 
-// begun waits until both have read a line. A released node replays only the last hundred to a client
-// that reconnects without any.
+// begun waits until both have read a line.
 func (r *room) begun() {
 	r.t.Helper()
 	for _, u := range r.users {
@@ -135,9 +133,7 @@ func (r *room) visit(address string, b build) {
 	u := join(r.t, address, r.name, fmt.Sprintf("%s-visitor%d", r.name, len(r.visits)), b)
 	u.say("good day")
 	u.leave()
-	if r.clients[0] != b { // a released node may speak of lines from before his time, if the room moves
-		u.missedNothing()
-	}
+	u.missedNothing()
 	r.visits = append(r.visits, u.lines())
 }
 

@@ -51,7 +51,7 @@ func (c *client) do(args ...string) (redcon.RESP, error) {
 	case strings.HasPrefix(text, "CLUSTERDOWN "):
 		c.close("")
 		return reply, fmt.Errorf("%w: %s", errDown, text)
-	case strings.HasPrefix(text, "ERR no answer in time"): // the released node says so when it leaves under load
+	case strings.HasPrefix(text, "ERR no answer in time"):
 		return reply, fmt.Errorf("%w: %s", errLost, text)
 	}
 	return reply, nil

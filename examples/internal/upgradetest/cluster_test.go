@@ -25,6 +25,7 @@ type cluster struct {
 	t              *testing.T
 	sample         string
 	listen, public []string // addresses: for the other nodes, for users
+	admin          []string // addresses of the admin services
 	flags          func(c *cluster, node int) []string
 	env            func(node int) []string // if set, it replaces all flags
 	settled        func(c *cluster) error  // nil once everything is served
@@ -36,8 +37,8 @@ type cluster struct {
 // newCluster finds addresses. The first two nodes are the seeds.
 func newCluster(t *testing.T, sample string, flags func(c *cluster, node int) []string, settled func(*cluster) error) *cluster {
 	t.Helper()
-	all := proctest.Ports(t, 2*nodes)
-	return &cluster{t: t, sample: sample, listen: all[:nodes], public: all[nodes:], flags: flags, settled: settled, begun: time.Now()}
+	all := proctest.Ports(t, 3*nodes)
+	return &cluster{t: t, sample: sample, listen: all[:nodes], public: all[nodes : 2*nodes], admin: all[2*nodes:], flags: flags, settled: settled, begun: time.Now()}
 }
 
 // start starts a node, which joins.
@@ -47,7 +48,8 @@ func (c *cluster) start(node int, b build) {
 	if c.env != nil {
 		cmd.Env = c.env(node)
 	} else {
-		cmd.Args = append(cmd.Args, "-until-eof", "-listen", c.listen[node], "-seeds", strings.Join(c.listen[:2], ","))
+		cmd.Env = []string{"PANDO_TOKEN=" + adminToken}
+		cmd.Args = append(cmd.Args, "-until-eof", "-listen", c.listen[node], "-admin", c.admin[node], "-seeds", strings.Join(c.listen[:2], ","))
 		cmd.Args = append(cmd.Args, c.flags(c, node)...)
 	}
 	if _, err := cmd.StdinPipe(); err != nil { // it ends with this process, however that ends
@@ -87,18 +89,6 @@ func (c *cluster) stop(node int) {
 	}
 	if code := c.process[node].Ends(stopTime); code != 0 {
 		c.t.Fatalf("node %d: got exit code %d after SIGTERM, want 0", node, code)
-	}
-}
-
-// refused waits until a node has told why it is not let in.
-func (c *cluster) refused(node int, why string) {
-	c.t.Helper()
-	c.process[node].Says(settleTime, why)
-	for line := range strings.Lines(c.process[node].Log.String()) {
-		if strings.Contains(line, why) {
-			c.tell("node %d: %s", node, strings.TrimSpace(line))
-			return
-		}
 	}
 }
 

@@ -12,15 +12,15 @@ import (
 
 // TestSystemUpgradeCQL rolls the CQL server forward and back, and with it the ring and replicated
 // data. After each step it creates a table, every node writes to it, and every node reads all tables.
-func TestSystemUpgradeCQL(t *testing.T) { fromEach(t, milestones(cqlProgram), rollCQL) }
-
-func rollCQL(t *testing.T, from, to build) {
+func TestSystemUpgradeCQL(t *testing.T) {
+	from, to := startParallel(t)
 	dir := t.TempDir()
 	c := newCluster(t, "cql", func(c *cluster, node int) []string {
 		return []string{"-clients", c.public[node], "-dir", filepath.Join(dir, fmt.Sprint(node))}
 	}, peersSettled)
 	c.form(from)
 	c.cql(0, "CREATE KEYSPACE IF NOT EXISTS shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}")
+	c.awaitProtocol(protocol) // the first keyspace has finalized the cluster
 	tables := []string{c.fillTable(0, "shop.before")}
 	for _, b := range []build{to, from} {
 		for node := range nodes {

@@ -14,10 +14,7 @@ import (
 // TestSystemUpgradeSampleFlags replaces the three embedded nodes of each sample in turn, and rolls one back.
 // They keep their command lines and directories.
 func TestSystemUpgradeSampleFlags(t *testing.T) {
-	fromEach(t, milestones(durableChatProgram), rollSamples)
-}
-
-func rollSamples(t *testing.T, from, to build) {
+	from, to := startParallel(t)
 	for _, sample := range []struct{ name, flags, route, body, reply string }{
 		{"orders", "-admin=127.0.0.1:0 -probes=127.0.0.1:0 -drain=10ms", "/wallets/%d/deposit", "1", "%d\n"},
 		{"durablechat", "", "/api/rooms/%d/lines", `{"User":"ada","Text":"hello"}`, `"Number":%d,`},

@@ -1,4 +1,4 @@
-// Actors keeps a cluster of plain actors busy. The tests build it against the releases and against the present
+// Actors keeps a cluster of plain actors busy. The tests build it against the release and against the present
 // version. Package app configures it from the environment, without a store.
 //
 //	actors node         runs a node until its input ends

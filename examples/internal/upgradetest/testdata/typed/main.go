@@ -1,8 +1,8 @@
-// Typed keeps typed entities busy. The tests build it against the releases and against the present version.
+// Typed keeps typed entities busy. The tests build it against the release and against the present version.
 //
-//	typed node FLAGS                    runs a node
-//	typed client FLAGS NAME ADDRESS...  calls entities until its input ends
-//	typed greet ADDRESS...              calls a query that only some nodes have
+//	typed node FLAGS              runs a node
+//	typed client NAME ADDRESS...  calls entities until its input ends
+//	typed greet ADDRESS...        calls a query that only some nodes have
 //
 // For each line of input, the client checks the effects of all its calls and prints their number. It
 // exits if a call or a check fails.
@@ -122,14 +122,6 @@ var handlers = []entity.Handler{
 	}),
 }
 
-// protocol4 is set by protocol4.go, which is omitted for releases that lack its API.
-var protocol4 struct {
-	handlers []entity.Handler
-	start    func(via entity.Caller, id string) (step func())
-}
-
-var useProtocol4 = flag.Bool("protocol4", false, "also use maps, indexes, task limits, identities and live reads")
-
 func main() {
 	switch os.Args[1] {
 	case "node":
@@ -137,8 +129,7 @@ func main() {
 	case "greet":
 		runGreeter(os.Args[2:])
 	default:
-		must(flag.CommandLine.Parse(os.Args[2:]))
-		runClient(flag.Arg(0), flag.Args()[1:])
+		runClient(os.Args[2], os.Args[3:])
 	}
 }
 
@@ -153,11 +144,9 @@ func runNode(args []string) {
 	lackTypes := flag.Bool("lack-types", false, "host only one of the stored kinds")
 	greetAs := flag.String("greet-as", "", "also host the kind greeter, and report this version")
 	must(flag.CommandLine.Parse(args))
+	handlers = append(handlers, journalHandlers...)
 	if *greetAs != "" {
 		handlers = append(handlers, greet.Handle(func(*follower, entity.None) (follower, error) { return follower{}, nil }))
-	}
-	if *useProtocol4 {
-		handlers = append(handlers, protocol4.handlers...)
 	}
 	if *lackTypes {
 		handlers = []entity.Handler{entity.NewCommand[int](entity.Define[follower]("follower"), "ignore").Handle(func(*entity.Context[follower], int) error { return nil })}
@@ -220,9 +209,7 @@ func runClient(name string, addresses []string) {
 	for i := range workers {
 		all = append(all, &worker{via: c, id: fmt.Sprint(name, i)})
 	}
-	if *useProtocol4 {
-		all[0].afterCall = protocol4.start(c, name)
-	}
+	all[0].afterCall = keepJournal(c, name)
 	for input := bufio.NewScanner(os.Stdin); ; {
 		var running sync.WaitGroup
 		stop := make(chan struct{})

@@ -22,29 +22,26 @@ var (
 	lastEntries = entity.NewQuery[entity.None, []entity.Item[int64, string]](journals, "last")
 )
 
-func init() {
-	protocol4.start = keepJournal
-	protocol4.handlers = []entity.Handler{
-		addEntry.Handle(func(c *entity.Context[journal], _ entity.None) (int, error) {
-			c.State.Entries++
-			entries.Put(c, int64(c.State.Entries), entity.IdentityOf(c).Subject)
-			added.Emit(c, c.State.Entries)
-			review.Start(c, "", entity.None{})
-			return entries.Len(c), nil
-		}),
-		review.Handle(func(*entity.Attempt, entity.None) (entity.None, error) {
-			return entity.None{}, nil
-		}, func(c *entity.Context[journal], _, _ entity.None, err error) error {
-			c.State.Reviewed++
-			return err
-		}, review.Limit(1, func(string, entity.None) string { return "all" })),
-		byLength.Handle(func(id string, j *journal) (group, order string, value journal) {
-			return "group-" + id, fmt.Sprint(j.Entries), *j
-		}),
-		lastEntries.HandleView(func(v *entity.View[journal], _ entity.None) ([]entity.Item[int64, string], error) {
-			return entries.Page(v, entity.Span[int64]{Reverse: true}), nil
-		}),
-	}
+var journalHandlers = []entity.Handler{
+	addEntry.Handle(func(c *entity.Context[journal], _ entity.None) (int, error) {
+		c.State.Entries++
+		entries.Put(c, int64(c.State.Entries), entity.IdentityOf(c).Subject)
+		added.Emit(c, c.State.Entries)
+		review.Start(c, "", entity.None{})
+		return entries.Len(c), nil
+	}),
+	review.Handle(func(*entity.Attempt, entity.None) (entity.None, error) {
+		return entity.None{}, nil
+	}, func(c *entity.Context[journal], _, _ entity.None, err error) error {
+		c.State.Reviewed++
+		return err
+	}, review.Limit(1, func(string, entity.None) string { return "all" })),
+	byLength.Handle(func(id string, j *journal) (group, order string, value journal) {
+		return "group-" + id, fmt.Sprint(j.Entries), *j
+	}),
+	lastEntries.HandleView(func(v *entity.View[journal], _ entity.None) ([]entity.Item[int64, string], error) {
+		return entries.Page(v, entity.Span[int64]{Reverse: true}), nil
+	}),
 }
 
 // keepJournal returns a function that adds an entry to a journal, and waits for all its effects. One
