@@ -216,7 +216,7 @@ func (r *Remote) readHello(t *handshake) (*remotepb.Hello, error) {
 // also checks that the certificate covers the claimed address. It returns the secret that was
 // proved.
 func (r *Remote) authenticate(t *handshake, h *remotepb.Hello) (secret string, err error) {
-	switch secrets := r.secrets().Accepted; {
+	switch secrets := r.secrets(); {
 	case len(secrets) > 0:
 		if secret, err = t.challenge(r.self.Address, h, secrets); err != nil {
 			return "", err

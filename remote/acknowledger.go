@@ -59,12 +59,8 @@ func (a *acknowledger) frameHandled(kind wire.Kind, bytes int) error {
 }
 
 // controlAckDelay returns how long the ack of a control frame may be delayed. A quarter of the
-// caller's AckTimeout is safe. A caller that does not announce its timeout may have a shorter one
-// than this node.
-func controlAckDelay(h *remotepb.Hello, own time.Duration) time.Duration {
-	if h.AckTimeout == 0 {
-		return own / 10
-	}
+// caller's AckTimeout is safe.
+func controlAckDelay(h *remotepb.Hello) time.Duration {
 	return time.Duration(h.AckTimeout) * time.Millisecond / 4
 }
 

@@ -202,7 +202,7 @@ func (c Config) withDefaults() (Config, error) {
 // credentials gives each handshake the current certificates and join secrets.
 type credentials struct {
 	tls     func() *creds.Pair // nil without TLS
-	secrets func() creds.Secrets
+	secrets func() []string
 }
 
 // loadCredentials reads the certificates and secrets for the node at self, which listens at ln, and reports

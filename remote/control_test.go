@@ -13,7 +13,6 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/wire"
 )
 
@@ -259,11 +258,8 @@ func TestControlIsAcknowledgedLazily(t *testing.T) {
 }
 
 // TestAckTimeoutsDiffer: one may wait for a shorter time than the other, for instance while
-// a new setting is rolled out, and may be of a release that does not tell it.
+// a new setting is rolled out.
 func TestAckTimeoutsDiffer(t *testing.T) {
-	if got := controlAckDelay(&remotepb.Hello{}, 5*time.Second); got > 500*time.Millisecond {
-		t.Errorf("a release that tells nothing waits %v, and did 0.5s before", got)
-	}
 	for _, theirs := range []time.Duration{time.Second, 30 * time.Second, 5 * time.Minute} {
 		bubble(t, func(c *cluster) {
 			a, b := c.start("a:1", 1), c.start("b:1", 2, func(c *Config) { c.AckTimeout = theirs })

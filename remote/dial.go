@@ -26,9 +26,6 @@ type attempt struct {
 // connect opens a connection for a lane, and reports a refusal.
 func (p *peer) connect(ctx context.Context, l *lane) (*outbound, error) {
 	c, err := p.open(ctx, l)
-	if refusedWith(err, CodeSecret) {
-		p.secretRefusals.Add(1)
-	}
 	if _, answered := errors.AsType[*wrongNodeError](err); answered {
 		p.r.log.Warn("address leads to another node", "to", p.address, "reason", err)
 	}
@@ -104,9 +101,6 @@ func (a attempt) handshake(ctx context.Context, l *lane, uid uint64) (*outbound,
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}
-	if err == nil && uid != 0 && (c.welcome.Address != address || c.welcome.Uid != uid) { // earlier releases ignore Hello.Expect
-		err = &wrongNodeError{address, c.welcome.Address}
-	}
 	if err != nil {
 		conn.Close()
 		r.closeSilentTunnel(ctx, conn)
@@ -149,7 +143,7 @@ func (r *Remote) clientHandshake(conn net.Conn, l *lane, uid uint64) (*outbound,
 	if err != nil {
 		return nil, err
 	}
-	address, secret, sentAt := l.p.address, l.p.secret(), time.Now()
+	address, secret, sentAt := l.p.address, r.ownSecret(), time.Now()
 	if err := t.writeHashed(wire.Magic, wire.KindHello, r.newHello(l, uid, secret != "")); err != nil {
 		return nil, err
 	}
@@ -183,13 +177,12 @@ func (r *Remote) clientHandshake(conn net.Conn, l *lane, uid uint64) (*outbound,
 	return newOutbound(conn, l, t.frames, welcome, rtt), nil
 }
 
-// secret is the join secret to prove to a peer, "" if there is none.
-func (p *peer) secret() string {
-	own := p.r.secrets().Own
-	if len(own) == 0 {
-		return ""
+// ownSecret returns the join secret that this node proves, or "" if there is none.
+func (r *Remote) ownSecret() string {
+	if secrets := r.secrets(); len(secrets) > 0 {
+		return secrets[0]
 	}
-	return own[int(p.secretRefusals.Load())%len(own)]
+	return ""
 }
 
 func (r *Remote) newHello(l *lane, expect uint64, secret bool) *remotepb.Hello {

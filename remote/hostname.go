@@ -63,7 +63,6 @@ func (h *hostname) open(ctx context.Context, l *lane) (c *outbound, err error) {
 	var tried endpoint.Location
 	var triedAt time.Time
 	var byIP <-chan attempt
-	var ipErr error
 	for byName, named := dialName(), false; !named || byIP != nil; {
 		select {
 		case a := <-byName:
@@ -73,8 +72,7 @@ func (h *hostname) open(ctx context.Context, l *lane) (c *outbound, err error) {
 			}
 			byName, named = nil, true
 		case a := <-byIP:
-			var found *outbound
-			if found, ipErr = a.handshake(ctx, l, tried.UID); ipErr == nil {
+			if found, err := a.handshake(ctx, l, tried.UID); err == nil {
 				if c != nil {
 					c.Close()
 				}
@@ -97,9 +95,6 @@ func (h *hostname) open(ctx context.Context, l *lane) (c *outbound, err error) {
 			tried, triedAt = last, time.Now()
 			byIP = h.start(race, func() attempt { return p.dial(race, p.r.cfg.DialTimeout, l.hedged(h.dialRemembered(last.IP))) })
 		}
-	}
-	if refusedWith(ipErr, CodeSecret) && !refusedWith(err, CodeSecret) {
-		p.secretRefusals.Add(1)
 	}
 	return c, err
 }
@@ -237,7 +232,7 @@ func (h *hostname) callerIP(conn net.Conn) string {
 }
 
 // locationsService passes on where nodes were seen. A message has a UID, an address, a space and an ip:port.
-// A query has the UID 0 and no ip:port. Earlier releases drop both.
+// A query has the UID 0 and no ip:port.
 const locationsService = "$locations"
 
 const (

@@ -52,7 +52,7 @@ func newInbound(r *Remote, conn *tcp.SilenceTimeoutConn, frames *wire.Reader, h 
 		Conn: conn, r: r, streamKey: streamKey{h.Lane, h.Index, h.Dialled}, uid: h.Uid,
 		frames: frames, ack: acknowledger{writing: make(chan struct{}, 1)},
 	}
-	c.ack.c, c.ack.controlDelay = c, min(controlAckDelay(h, r.cfg.AckTimeout), r.cfg.SilenceTimeout/2)
+	c.ack.c, c.ack.controlDelay = c, min(controlAckDelay(h), r.cfg.SilenceTimeout/2)
 	c.ack.steadyDelay = min(time.Duration(h.MaxAckDelay)*time.Millisecond, steadyAckDelay, c.ack.controlDelay)
 	return c
 }

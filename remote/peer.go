@@ -38,8 +38,7 @@ type peer struct {
 	spawns atomic.Int64 // spawn requests of this peer in progress
 	busy   atomic.Bool  // its recent batches had several messages: see updateBusy
 
-	secretRefusals     atomic.Uint32 // selects the join secret to try next
-	overflowWarningDue atomic.Int64  // in nanoseconds since Remote.startedAt
+	overflowWarningDue atomic.Int64 // in nanoseconds since Remote.startedAt
 
 	tunnel        atomic.Pointer[tunnel.Tunnel] // nil unless a tunnel is open
 	tunnelDialing chan struct{}                 // a lock, held while a tunnel is dialled

@@ -480,23 +480,19 @@ func TestSecretsAreReplaced(t *testing.T) {
 }
 
 // TestSecretsOfWindowsEditors: a file of join secrets is read as it looks in the
-// editor that wrote it, and nodes of the first release, for which the mark was part
-// of the secret, are understood.
+// editor that wrote it.
 func TestSecretsOfWindowsEditors(t *testing.T) {
-	marked := "\ufeff" + oneSecret
 	dir := t.TempDir()
 	bubble(t, func(c *cluster) {
 		path := filepath.Join(dir, "secrets")
-		write(t, path, []byte(marked+"\r\n"))
+		write(t, path, []byte("\ufeff"+oneSecret+"\r\n"))
 		a := c.start("a:1", 1, func(c *Config) { c.SecretFile = path })
-		for i, secret := range []string{oneSecret, marked} {
-			b := c.start(string(rune('b'+i))+":1", 1, func(c *Config) { c.Secrets = []string{secret} })
-			a.tell(b.pid("box/x"), "there")
-			b.tell(a.pid("box/"+b.r.self.Address), "back")
-			time.Sleep(5 * time.Second)
-			wantTexts(t, "from the marked file", b.texts("box/x"), "there")
-			wantTexts(t, "to the marked file", a.texts("box/"+b.r.self.Address), "back")
-		}
+		b := c.start("b:1", 1, func(c *Config) { c.Secrets = []string{oneSecret} })
+		a.tell(b.pid("box/x"), "there")
+		b.tell(a.pid("box/x"), "back")
+		time.Sleep(5 * time.Second)
+		wantTexts(t, "from the marked file", b.texts("box/x"), "there")
+		wantTexts(t, "to the marked file", a.texts("box/x"), "back")
 	})
 }
 

@@ -180,9 +180,6 @@ func (p *peer) dialTunnel(ctx context.Context) (net.Conn, error) {
 		return t.Dial()
 	}
 	c, err := p.open(ctx, newLane(p, remotepb.Lane_LANE_TUNNEL, 0))
-	if refusedWith(err, CodeMalformed) {
-		return nil, refused(CodeVersion, "%s runs a release that does not support tunnels", p.address)
-	}
 	if err != nil {
 		return nil, err
 	}

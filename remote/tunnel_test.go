@@ -14,7 +14,6 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/remote/internal/wire"
 )
 
 // connect starts a system that has no listener. dials counts its connections.
@@ -247,38 +246,6 @@ func TestTunnelEnforcesTLSAndSecrets(t *testing.T) {
 				want = append(want, "answer")
 			}
 			wantTexts(t, n.Address(), n.texts("box/web"), want...)
-		}
-	})
-}
-
-// TestTunnelToTheFirstRelease: a node that knows no tunnels says that it cannot read the
-// hello. What was to go there is a dead letter with the reason.
-func TestTunnelToTheFirstRelease(t *testing.T) {
-	bubble(t, func(c *cluster) {
-		ln, err := c.Listen("old:1")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer ln.Close()
-		go func() {
-			for {
-				conn, err := ln.Accept()
-				if err != nil {
-					return
-				}
-				frames := wire.NewReader(conn)
-				frames.Magic()
-				frames.Next() // the hello, whose write would fail on a closed connection
-				conn.Write([]byte(wire.Magic))
-				refuse(conn, refused(CodeMalformed, "malformed: hello: lane 3"), time.Second)
-				conn.Close()
-			}
-		}()
-		web, _ := c.connect("web", 3)
-		web.tell(&pa.PID{Address: "old:1", Id: "box/old"}, "hello")
-		time.Sleep(time.Second)
-		if dead := web.deads(); len(dead) != 1 || !strings.Contains(dead[0].Reason.Error(), "old:1 runs a release that does not support tunnels") {
-			t.Errorf("got the dead letters %v", dead)
 		}
 	})
 }

@@ -351,12 +351,12 @@ func (p *peer) handleUnwatch(key watchKey) {
 }
 
 // notifyTerminated tells a local watcher that an actor at address has stopped, if its watch still exists
-// and has a number of at most upTo. A release without watch numbers sends 0, which matches any watch.
+// and has a number of at most upTo.
 func (r *Remote) notifyTerminated(address string, key watchKey, why pa.TerminatedReason, upTo uint64) {
 	for _, p := range r.peersAt(address) {
 		p.mu.Lock()
 		w, ok := p.watching[key]
-		if ok = ok && w.uid == p.uid() && (upTo == 0 || w.number <= upTo); ok {
+		if ok = ok && w.uid == p.uid() && w.number <= upTo; ok {
 			delete(p.watching, key)
 		}
 		p.mu.Unlock()

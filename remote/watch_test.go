@@ -722,17 +722,6 @@ func TestAddressAliasReachesSuccessorAfterRemoval(t *testing.T) {
 	})
 }
 
-// TestTerminatedWithoutANumber is what a node of the first release sends.
-func TestTerminatedWithoutANumber(t *testing.T) {
-	bubble(t, func(c *cluster) {
-		a, b := c.start("a:1", 1), c.start("b:1", 2)
-		w, _ := a.watcher("w", b.idler("x"))
-		b.r.ensurePeer("a:1").control.pushSystem(systemMessage{op: remotepb.System_OP_TERMINATED, target: "w", other: "x"})
-		time.Sleep(time.Second)
-		wantTexts(t, "the watcher", w.take(), "b:1/x Stopped")
-	})
-}
-
 // TestLateTerminatedKeepsTheNumber of the one that it replaces, whose watch would never end.
 func TestLateTerminatedKeepsTheNumber(t *testing.T) {
 	var l systemLog

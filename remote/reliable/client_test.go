@@ -14,8 +14,7 @@ import (
 	"github.com/pando-go/pando/remote/reliable"
 )
 
-// TestLetterOfAClientNeedsNoSender: an actor that passes letters on drops their sender, and a
-// consumer of an older version ignores it.
+// TestLetterOfAClientNeedsNoSender: an actor that passes letters on drops their sender.
 func TestLetterOfAClientNeedsNoSender(t *testing.T) {
 	bubble(t, func(t *testing.T, n *memnet.Network) {
 		must := func(err error) {

@@ -34,8 +34,8 @@ func pemFiles(t *testing.T, secret string) (ca, cert, key []byte) {
 func TestSecretFileIgnoresComments(t *testing.T) {
 	for _, comment := range []string{"# the secrets of all nodes\r\n", "\ufeff# the secrets of all nodes\r\n"} {
 		got, err := parseSecrets([]byte(comment + oneSecret))
-		if err != nil || !slices.Equal(got.Accepted, []string{oneSecret}) {
-			t.Errorf("%q: got %q, %v, want the secret alone", comment, got.Accepted, err)
+		if err != nil || !slices.Equal(got, []string{oneSecret}) {
+			t.Errorf("%q: got %q, %v, want the secret alone", comment, got, err)
 		}
 	}
 }
@@ -53,7 +53,7 @@ func TestJoinedFilesOfWindowsEditors(t *testing.T) {
 		t.Errorf("got %d authorities, want 2", got)
 	}
 	secrets, err := parseSecrets([]byte("\ufeff" + oneSecret + "\r\n\ufeff" + otherSecret + "\r\n"))
-	if err != nil || !slices.Contains(secrets.Accepted, otherSecret) {
-		t.Errorf("got %q, %v, want the second secret among them", secrets.Accepted, err)
+	if err != nil || !slices.Contains(secrets, otherSecret) {
+		t.Errorf("got %q, %v, want the second secret among them", secrets, err)
 	}
 }

@@ -25,7 +25,7 @@ const derivedAuthority = "Pando cluster authority"
 // derivedTLS keeps a node's certificates in step with its join secrets.
 type derivedTLS struct {
 	host    string
-	secrets func() Secrets
+	secrets func() []string
 
 	mu   sync.Mutex
 	from []string // the secrets of pair
@@ -42,7 +42,7 @@ func (c *Config) derivedTLSSource(self string) (func() *Pair, error) {
 	if err != nil { // a client takes its address from its certificate
 		host = "client"
 	}
-	d := &derivedTLS{host: host, secrets: secrets, from: secrets().Accepted}
+	d := &derivedTLS{host: host, secrets: secrets, from: secrets()}
 	if d.pair, err = derivePair(d.from, host); err != nil {
 		return nil, fmt.Errorf("derive a certificate for %q: %w", host, err)
 	}
@@ -52,7 +52,7 @@ func (c *Config) derivedTLSSource(self string) (func() *Pair, error) {
 func (d *derivedTLS) get() *Pair {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if secrets := d.secrets().Accepted; !slices.Equal(secrets, d.from) {
+	if secrets := d.secrets(); !slices.Equal(secrets, d.from) {
 		if pair, err := derivePair(secrets, d.host); err == nil { // it has succeeded for this host before
 			d.from, d.pair = secrets, pair
 		}

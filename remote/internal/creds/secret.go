@@ -31,34 +31,14 @@ func checkSecrets(secrets []string) error {
 	return errors.Join(faults...)
 }
 
-// Secrets holds the secrets by which nodes prove that they belong to the cluster.
-type Secrets struct {
-	Own      []string // for this node's proofs; after a refusal, it tries the next
-	Accepted []string // for the proofs of peers; if empty, none is required
-}
-
-// secretsOf accepts all secrets of a list, and uses the first for this node's own proofs.
-func secretsOf(list []string) Secrets {
-	return Secrets{Own: list[:min(1, len(list))], Accepted: list}
-}
-
 // parseSecrets parses a file with one secret per line. It ignores empty lines and those that begin with
 // '#'.
-//
-// The first release did not decode the file, so a byte-order mark or the zero bytes of UTF-16 became part
-// of the secret. These raw secrets remain valid, for clusters whose nodes all have such a file. A comment
-// that it mistook for a secret does not, because it could be guessed.
-func parseSecrets(content []byte) (Secrets, error) {
+func parseSecrets(content []byte) ([]string, error) {
 	list := secretLines(textfile.Decode(content))
 	if len(list) == 0 {
-		return Secrets{}, errors.New("contains no join secret")
+		return nil, errors.New("contains no join secret")
 	}
-	s := secretsOf(list)
-	if raw := secretLines(string(content)); !slices.Equal(raw, list) && len(raw) > 0 && checkSecrets(raw) == nil {
-		s.Own = []string{list[0], raw[0]}
-		s.Accepted = append(slices.Clone(list), raw...)
-	}
-	return s, checkSecrets(list)
+	return list, checkSecrets(list)
 }
 
 func secretLines(text string) (list []string) {
@@ -72,16 +52,17 @@ func secretLines(text string) (list []string) {
 }
 
 // isEncodingMark reports whether r is what a byte-order mark or UTF-16 leaves before a line's first
-// character.
+// character, in a file that cannot be decoded. A comment must not become a secret, since it can be guessed.
 func isEncodingMark(r rune) bool { return r == '\ufeff' || r == 0 || r == utf8.RuneError }
 
-// SecretSource returns a function that supplies the current join secrets.
-func (c *Config) SecretSource() (func() Secrets, error) {
+// SecretSource returns a function that supplies the current join secrets. A node accepts all of them, and
+// proves the first.
+func (c *Config) SecretSource() (func() []string, error) {
 	switch {
 	case c.SecretFile != "" && len(c.Secrets) > 0:
 		return nil, errors.New("the fields Secrets and SecretFile are mutually exclusive")
 	case c.SecretFile != "":
-		file, err := newReloader("join secrets", []string{c.SecretFile}, c.Logger, func(content [][]byte) (Secrets, error) {
+		file, err := newReloader("join secrets", []string{c.SecretFile}, c.Logger, func(content [][]byte) ([]string, error) {
 			s, err := parseSecrets(content[0])
 			if err != nil {
 				err = fmt.Errorf("%s: %w", c.SecretFile, err)
@@ -93,6 +74,6 @@ func (c *Config) SecretSource() (func() Secrets, error) {
 		}
 		return file.get, nil
 	}
-	secrets := secretsOf(slices.Clone(c.Secrets))
-	return func() Secrets { return secrets }, checkSecrets(c.Secrets)
+	secrets := slices.Clone(c.Secrets)
+	return func() []string { return secrets }, checkSecrets(c.Secrets)
 }

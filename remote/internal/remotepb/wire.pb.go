@@ -147,7 +147,7 @@ type Hello struct {
 	Dialled       string                 `protobuf:"bytes,7,opt,name=dialled,proto3" json:"dialled,omitempty"`                                // the other side's address as this side spells it; names the stream
 	Index         uint32                 `protobuf:"varint,8,opt,name=index,proto3" json:"index,omitempty"`                                   // which of the user lanes, 0 to 63
 	Compressions  []string               `protobuf:"bytes,9,rep,name=compressions,proto3" json:"compressions,omitempty"`                      // that this side can write, best first
-	AckTimeout    uint32                 `protobuf:"varint,10,opt,name=ack_timeout,json=ackTimeout,proto3" json:"ack_timeout,omitempty"`      // ms that this side waits for an acknowledgement; 0 = unknown
+	AckTimeout    uint32                 `protobuf:"varint,10,opt,name=ack_timeout,json=ackTimeout,proto3" json:"ack_timeout,omitempty"`      // ms that this side waits for an acknowledgement
 	MaxAckDelay   uint32                 `protobuf:"varint,11,opt,name=max_ack_delay,json=maxAckDelay,proto3" json:"max_ack_delay,omitempty"` // ms by which acknowledgements of steady user traffic may be delayed; 0 = as usual
 	Expect        uint64                 `protobuf:"fixed64,12,opt,name=expect,proto3" json:"expect,omitempty"`                               // the UID that the other side must have, at a remembered IP address; 0 = any
 	Nonce         []byte                 `protobuf:"bytes,15,opt,name=nonce,proto3" json:"nonce,omitempty"`                                   // 32 random bytes: this side has a join secret and wants it proved; absent: it has none
@@ -941,7 +941,7 @@ type System struct {
 	Why           uint32                 `protobuf:"varint,5,opt,name=why,proto3" json:"why,omitempty"`      // OP_TERMINATED: protoactor's TerminatedReason
 	Lane          uint32                 `protobuf:"varint,6,opt,name=lane,proto3" json:"lane,omitempty"`    // OP_TERMINATED: index of the user lane that leads to the watcher,
 	After         uint64                 `protobuf:"varint,7,opt,name=after,proto3" json:"after,omitempty"`  // and the number on it that must have arrived before
-	Watch         uint64                 `protobuf:"varint,8,opt,name=watch,proto3" json:"watch,omitempty"`  // OP_WATCH: a number that grows; OP_TERMINATED: the highest that it answers, 0 = all
+	Watch         uint64                 `protobuf:"varint,8,opt,name=watch,proto3" json:"watch,omitempty"`  // OP_WATCH: a number that grows; OP_TERMINATED: the highest that it answers
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

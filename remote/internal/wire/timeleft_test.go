@@ -14,7 +14,6 @@ func askWithHeaders(headers map[string]string) wire.Outgoing {
 	return wire.Outgoing{To: wire.Text{S: "a"}, From: wire.Text{S: "$ask/1"}, Type: wire.Text{S: "t"}, Headers: headers}
 }
 
-// Earlier releases must see an ordinary header, which they pass on.
 func TestTimeLeftIsEncodedAsAHeader(t *testing.T) {
 	for left, text := range map[time.Duration]string{-time.Second: "0", 0: "0", 1500 * time.Millisecond: "1500", 168 * time.Hour: "604800000"} {
 		e := askWithHeaders(nil)
@@ -39,7 +38,7 @@ func TestTimeLeftIsRemovedFromTheHeaders(t *testing.T) {
 	}
 }
 
-// Earlier releases count the header against the limits, and would reject the whole batch.
+// The receiver counts the header against the limits, and would reject the whole batch.
 func TestTimeLeftIsOmittedAtTheHeaderLimits(t *testing.T) {
 	many := map[string]string{}
 	for i := range wire.MaxHeaders {
