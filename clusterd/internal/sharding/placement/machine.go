@@ -60,7 +60,6 @@ type Machine struct {
 	adaptive     bool      // Config.Moves was not set
 	leavingSince time.Time // zero while this node is Up
 
-	takesDetached map[member.Node]bool // members that have answered [DetachProbe]
 }
 
 // Ready is the work that the machine asks of the shell.
@@ -82,7 +81,7 @@ func New(cfg Config) *Machine {
 	if adaptive {
 		cfg.Moves = 64
 	}
-	m := &Machine{cfg: cfg, adaptive: adaptive, windows: map[member.Node]*window{}, takesDetached: map[member.Node]bool{}}
+	m := &Machine{cfg: cfg, adaptive: adaptive, windows: map[member.Node]*window{}}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(cfg.Kinds))) {
 		t := newTable(name)
 		m.tables = append(m.tables, t)
@@ -413,8 +412,7 @@ func (m *Machine) receive(now time.Time, p Packet) error {
 	case DetachProbe:
 		m.send(p.Peer, DetachProbeAck{})
 		return nil
-	case DetachProbeAck:
-		m.handleDetachProbeAck(p.Peer)
+	case DetachProbeAck: // this node sends no probes
 		return nil
 	case LeaveAck:
 		return m.handleLeaveAck(p.Peer)

@@ -121,7 +121,8 @@ type (
 	// LeaveAck acknowledges [Leave].
 	LeaveAck struct{}
 
-	// DetachProbe asks whether the receiver can take slots after a [Detach]. Earlier releases ignore it.
+	// DetachProbe asks whether the receiver can take slots after a [Detach]. Every node can, but
+	// a leaving node of release 510fe830 detaches nothing until all hosts have answered.
 	DetachProbe struct{}
 
 	// DetachProbeAck confirms [DetachProbe].

@@ -37,42 +37,12 @@ func (m *Machine) handleStalled(in Stalled) error {
 		if m.adaptive {
 			k.stallMoves += extraMovesPerStall * (k.stalled.Len() - before)
 		}
-		for _, host := range m.unconfirmedHosts(k) {
-			m.send(host, DetachProbe{})
+		if !k.stalled.Empty() && m.view.Hosted(k.name) {
+			m.emit(Detach{Kind: k.name, Slots: k.stalled.Clone()})
 		}
-		m.detachStalled(k)
 	}
 	m.releaseNext(k)
 	return nil
-}
-
-// handleDetachProbeAck records that a member can take slots with detached entities.
-func (m *Machine) handleDetachProbeAck(from member.Node) {
-	if !m.isLeaving() || m.takesDetached[from] {
-		return
-	}
-	m.takesDetached[from] = true
-	for _, k := range m.kinds {
-		m.detachStalled(k)
-	}
-}
-
-// detachStalled emits [Detach] if all possible receivers support it. A node of an earlier release
-// would start an entity that still runs here.
-func (m *Machine) detachStalled(k *tokens) {
-	if !k.stalled.Empty() && m.view.Hosted(k.name) && len(m.unconfirmedHosts(k)) == 0 {
-		m.emit(Detach{Kind: k.name, Slots: k.stalled.Clone()})
-	}
-}
-
-// unconfirmedHosts returns the possible owners of a kind that have not answered [DetachProbe].
-func (m *Machine) unconfirmedHosts(k *tokens) (hosts []member.Node) {
-	for _, o := range m.view.Members {
-		if o.Status == member.Up && o.Hosts(k.name) && !m.takesDetached[o.Node] {
-			hosts = append(hosts, o.Node)
-		}
-	}
-	return hosts
 }
 
 // isLeaving reports whether this node is leaving a cluster that continues without it.

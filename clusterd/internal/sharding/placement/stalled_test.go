@@ -74,20 +74,26 @@ func TestHurryReleasesABatchUnlessTheLinkIsFull(t *testing.T) {
 	step(Hurry{}, 24)
 }
 
-// A host of an earlier release never answers the probe.
-func TestDetachNeedsALeaveAndTheSupportOfAllHosts(t *testing.T) {
+func TestOnlyALeaveDetaches(t *testing.T) {
 	for _, status := range []member.Status{member.Up, member.Leaving} {
 		l, a := stalledLab(t, status, 0)
-		stalled := Stalled{Kind: "room", Slots: a.kind("room").stopping.Clone()}
-		ack := func(from string) Input { return Packet{labNode(from), Message{2, DetachProbeAck{}}} }
-		for i, in := range []Input{stalled, ack("b"), stalled, ack("c"), stalled} {
-			if err := a.Step(l.now, in); err != nil {
-				t.Fatal(err)
-			}
-			got := slices.ContainsFunc(a.Ready().Actions, func(a Action) bool { _, is := a.(Detach); return is })
-			if want := status == member.Leaving && i >= 3; got != want {
-				t.Errorf("%v, input %d: detaches = %v, want %v", status, i, got, want)
-			}
+		if err := a.Step(l.now, Stalled{Kind: "room", Slots: a.kind("room").stopping.Clone()}); err != nil {
+			t.Fatal(err)
 		}
+		got := slices.ContainsFunc(a.Ready().Actions, func(a Action) bool { _, is := a.(Detach); return is })
+		if want := status == member.Leaving; got != want {
+			t.Errorf("%v: detaches = %v, want %v", status, got, want)
+		}
+	}
+}
+
+func TestDetachProbeIsAnswered(t *testing.T) {
+	l, a := stalledLab(t, member.Up, 0)
+	if err := a.Step(l.now, Packet{labNode("b"), Message{2, DetachProbe{}}}); err != nil {
+		t.Fatal(err)
+	}
+	want := Packet{labNode("b"), Message{2, DetachProbeAck{}}}
+	if got := a.Ready().Packets; len(got) != 1 || got[0] != want {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

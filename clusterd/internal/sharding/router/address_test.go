@@ -6,8 +6,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
-// TestAddresses holds the ids under which nodes pass messages on, those of earlier
-// versions among them.
+// TestAddresses holds the ids under which nodes pass messages on.
 func TestAddresses(t *testing.T) {
 	cart := target{kind: "cart", id: "ada/1#2", hops: 2, epoch: 0x100002, origin: 0xbeef01}
 	for _, c := range []struct {
