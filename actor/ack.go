@@ -18,8 +18,7 @@ const CodeCanceled = "actor.canceled"
 
 // Ack requests an acknowledgement: if the actor handles the message without replying, the ask
 // completes with an *emptypb.Empty. A stashed message counts as handled only after it is unstashed.
-// If the actor takes a [Replier], the ask completes when the Replier is used. Nodes running the
-// first release do not send acknowledgements.
+// If the actor takes a [Replier], the ask completes when the Replier is used.
 func (e Envelope) Ack() Envelope {
 	e.ack = true
 	return e

@@ -9,8 +9,8 @@ import (
 	"go.opentelemetry.io/otel/propagation"
 )
 
-// Messages carry the fields of the global propagator, and always those of W3C Trace Context. The
-// default propagator does nothing, and nodes of earlier releases know only Trace Context.
+// Messages carry the fields of the global propagator, and always those of W3C Trace Context,
+// because the default propagator does nothing.
 
 // traceParent is the header that every traced message has.
 const traceParent = "traceparent"

@@ -68,8 +68,7 @@ type Config struct {
 	Roles   []string
 	Zone    string
 	Version string
-	// Meta holds key-value pairs that are published to all members, up to 1 KiB in total. If it uses
-	// the entire limit, the node cannot announce its protocol version; see [Node.FinalizeUpgrade].
+	// Meta holds key-value pairs that are published to all members, up to 1 KiB in total.
 	// [Node.Describe] changes Meta, Roles, Zone and Version at run time, but not the kinds that the
 	// node hosts.
 	Meta map[string]string
@@ -149,9 +148,9 @@ type Config struct {
 	// see docs/operations/upgrading.md. Leave them zero if no change is planned.
 	NextTiming  engine.Timing
 	NextDowning downing.Strategy
-	// FinalizeUpgrades finalizes each protocol version as soon as every member supports it, so a
-	// new cluster starts finalized. Timers and Send of durable entities then work immediately, and
-	// nodes of the previous release are refused. By default both wait for [Node.FinalizeUpgrade].
+	// FinalizeUpgrades finalizes each protocol version as soon as every member supports it. Its
+	// features then work, and nodes that lack it are refused. By default both wait for
+	// [Node.FinalizeUpgrade]. A new cluster has all features of this release either way.
 	//
 	// The value should be the same on all nodes. Stopped nodes are not members and do not delay
 	// finalization, so leave it false for as long as you may want to roll back.

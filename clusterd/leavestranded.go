@@ -15,7 +15,7 @@ import (
 // when it stops, so the nodes that store data must outlast it, even if they all leave too.
 
 // strandedService is the control message with which a member reports that its stranded entities have
-// stopped. Earlier releases drop it. They wait for nobody, so their exit ends the wait for them.
+// stopped.
 const strandedService = "$stopped"
 
 // stranded tracks the members with stranded entities. The loop owns it.

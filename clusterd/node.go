@@ -91,7 +91,7 @@ type Node struct {
 	clusterData  atomic.Pointer[seedjoin.Stores] // see ClusterHasData; set by the loop
 	loading      atomic.Bool                     // see Loading; set by the loop
 	rejoining    atomic.Bool                     // the loop is between incarnations and does not read the inbox
-	finalized    atomic.Uint32                   // the finalized protocol version; 0 = 1. It never decreases
+	finalized    atomic.Uint32                   // the finalized protocol version; 0 = member.MinProtocol. It never decreases
 	otherCluster atomic.Pointer[clusterSighting] // nil = none was seen, or it has merged with this one
 	dataConflict atomic.Pointer[dataConflict]    // the latest one, or nil; set by the loop
 }
@@ -485,7 +485,9 @@ func (n *Node) member(self member.Node) Member {
 		}
 	}
 	now := n.configWith(n.description.Load())
-	return Member{Node: self, Reachable: true, Info: now.info(n.kinds)}
+	info := now.info(n.kinds)
+	info.Protocol, info.Finalized = n.maxProtocol(), n.Finalized()
+	return Member{Node: self, Reachable: true, Info: info}
 }
 
 // View returns this node's current view of the cluster. Between a removal and the rejoin it returns

@@ -148,9 +148,7 @@ func TestDeriveTLS(t *testing.T) {
 			cfg.DeriveTLS, cfg.JoinSecrets, cfg.Plaintext = true, []string{secret}, false
 			return cfg
 		}
-		reserved := derived("c:1", joinSecret) // as in programs for earlier releases
-		reserved.DeriveTLS, reserved.TLS = false, &tls.Config{ServerName: "Pando cluster authority"}
-		for _, n := range []*Node{c.start(derived("a:1", joinSecret)), c.start(derived("b:1", joinSecret)), c.start(reserved)} {
+		for _, n := range []*Node{c.start(derived("a:1", joinSecret)), c.start(derived("b:1", joinSecret))} {
 			c.ready(n)
 		}
 		plain := c.config("e:1")

@@ -147,7 +147,7 @@ func (n *Node) abortServices() {
 }
 
 // Compare makes the cluster refuse a node that has a different value for key, with an error that
-// names both values. A node without the key, because it lacks the service or runs an older release,
+// names both values. A node without the key, for example because it lacks the service,
 // is admitted. Use it for settings on which nodes must agree to avoid losing or duplicating state.
 // Prefix the key with the service's name, as in "durable.shards". Call it during Install.
 func (h ServiceHandle) Compare(key, value string) error {

@@ -109,10 +109,10 @@ func (n *Node) info() member.Info {
 	if n.stores != "" {
 		with := map[string]string{core.StoresKey: string(n.stores)}
 		maps.Copy(with, cfg.Meta)
-		if size := metaSize(with); size < metaLimit { // one byte is kept for the protocol version
+		if size := metaSize(with); size <= optionalMetaLimit {
 			cfg.Meta = with
 		} else { // the service's own checks remain
-			n.log.Warn("cannot announce this node's data sets because Meta is full", "bytes", size, "limit", metaLimit)
+			n.log.Warn("cannot announce this node's data sets because Meta is full", "bytes", size, "limit", optionalMetaLimit)
 		}
 	}
 	for _, a := range n.attached {
@@ -125,14 +125,17 @@ func (n *Node) info() member.Info {
 	return cfg.info(n.kinds)
 }
 
-// withOptionalPair adds a pair to a copy of meta if it fits. Nodes of all releases enforce the limit on each
-// other, so no pair can be exempt from it.
+// optionalMetaLimit is the size up to which a node adds pairs that it can do without. It is what
+// [member.Info.Validate] allows any member.
+const optionalMetaLimit = metaLimit - 3
+
+// withOptionalPair adds a pair to a copy of meta if it fits. Members enforce the limit on each other, so no
+// pair can be exempt from it.
 func (n *Node) withOptionalPair(meta map[string]string, p member.Pair) map[string]string {
-	const versionBytes = 3 // the most that [member.Info.Pairs] adds
 	with := map[string]string{p.Key: p.Value}
 	maps.Copy(with, meta)
-	if size := metaSize(with) + versionBytes; size > metaLimit {
-		n.log.Warn("cannot announce this node's database role or program because Meta is full", "key", p.Key, "bytes", size, "limit", metaLimit)
+	if size := metaSize(with); size > optionalMetaLimit {
+		n.log.Warn("cannot announce this node's database role or program because Meta is full", "key", p.Key, "bytes", size, "limit", optionalMetaLimit)
 		return meta
 	}
 	return with

@@ -54,13 +54,26 @@ func TestJoinComparesServiceDataAndSettings(t *testing.T) {
 	})
 }
 
-// TestFullMetaLeavesNoRoom: a program whose Meta fills its limit starts as ever.
+// A node whose Meta fills its limit cannot announce its data, but speaks the same protocol as any other.
 func TestFullMetaLeavesNoRoom(t *testing.T) {
 	nodeTest(t, func(t *testing.T, c *cluster) {
-		cfg := c.config("a:1")
-		cfg.Meta = map[string]string{"k": strings.Repeat("x", metaLimit-1)}
-		cfg.Services = []Service{keeper{"1", "x"}}
-		c.ready(c.start(cfg))
+		var last *Node
+		for _, address := range []string{"a:1", "b:1"} {
+			cfg := c.config(address)
+			cfg.Meta = map[string]string{"k": strings.Repeat("x", metaLimit-1)}
+			cfg.Services = []Service{keeper{"1", "x"}}
+			last = c.start(cfg)
+			c.ready(last)
+		}
+		members := last.View().Members
+		if len(members) != 2 {
+			t.Fatalf("got %d members, want 2", len(members))
+		}
+		for _, m := range members {
+			if m.Info.Speaks() != last.maxProtocol() {
+				t.Errorf("%s speaks version %d, want %d", m.Address, m.Info.Speaks(), last.maxProtocol())
+			}
+		}
 	})
 }
 

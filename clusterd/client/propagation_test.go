@@ -82,7 +82,7 @@ func TestTraceAndBaggageReachSendsTasksAndTopics(t *testing.T) {
 	charge, tooLate := entity.NewTask[int, int](orders, "charge"), entity.NewError("too_late")
 
 	clustertest.Run(t, 3, func(int) clusterd.Config {
-		return clusterd.Config{Tracer: tracer, FinalizeUpgrades: true, Services: []clusterd.Service{
+		return clusterd.Config{Tracer: tracer, Services: []clusterd.Service{
 			sharding.Host(plain), pubsub.Host(), client.Gateway(),
 			entity.Host(durable.Host(durable.Config{Shards: 4}, relays).(entity.Backend),
 				place.Handle(func(c *turn, n int) error { pay.Send(c, "payer", n); return nil }),

@@ -12,15 +12,10 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 )
 
-// What a node tells of itself can change while it runs. Nodes of the first release hear of
-// it too.
+// What a node tells of itself can change while it runs.
 func TestDescribe(t *testing.T) {
-	clustertest.Run(t, 3, func(i int) clusterd.Config {
-		cfg := clusterd.Config{Timing: engine.Fast(), Version: "1", Zone: "a", Roles: []string{"old"}, Meta: map[string]string{"rack": "1"}}
-		if i == 3 {
-			cfg.Harness.Protocol = 1
-		}
-		return cfg
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{Timing: engine.Fast(), Version: "1", Zone: "a", Roles: []string{"old"}, Meta: map[string]string{"rack": "1"}}
 	}, func(k *clustertest.Kit) {
 		d := k.Node(1).Description()
 		if d.Version != "1" || d.Zone != "a" || !slices.Equal(d.Roles, []string{"old"}) || !maps.Equal(d.Meta, map[string]string{"rack": "1"}) {

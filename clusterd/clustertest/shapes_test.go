@@ -50,8 +50,8 @@ type shape struct {
 	size     int
 	cfg      clusterd.Config
 	workers  []int        // they ask for no vote
-	old      bool         // nodes may still start with the first version of the protocol
-	first    map[int]bool // whether a node speaks that
+	old      bool         // nodes may still start with protocol version 4 instead of a simulated 5
+	older    map[int]bool // whether a node speaks that
 	wished   bool         // an upgrade may have been finalized
 	branched bool         // Recover was called during faults
 	alone    bool         // the next node starts with FoundAlone
@@ -61,7 +61,7 @@ func pick[T any](rnd *rand.Rand, of ...T) T { return of[rnd.IntN(len(of))] }
 
 func newShape(seed uint64) *shape {
 	rnd := rand.New(rand.NewPCG(seed, 1))
-	s := &shape{rnd: rnd, size: 2 + rnd.IntN(5), first: map[int]bool{}}
+	s := &shape{rnd: rnd, size: 2 + rnd.IntN(5), older: map[int]bool{}}
 	if seed%16 == 15 {
 		s.size += 8 // most lean on the leases of monitor nodes
 	}
@@ -90,7 +90,7 @@ func newShape(seed uint64) *shape {
 
 func (s *shape) strategy() downing.Strategy {
 	voters := s.size
-	if !s.old && s.size > 2 {
+	if s.size > 2 {
 		voters = max(2, s.size-len(s.workers))
 	}
 	return pick[downing.Strategy](s.rnd, downing.KeepMajority{}, downing.KeepOldest{}, downing.DownAll{},
@@ -104,8 +104,9 @@ func (s *shape) config(i int) clusterd.Config {
 	cfg.FoundAlone, s.alone = s.alone && !cfg.NonVoting, false
 	cfg.Services = []clusterd.Service{&witness{drain: pick(s.rnd, 0, 0, 100*time.Millisecond, time.Second)}}
 	cfg.Logger = slog.New(slog.NewTextHandler(s.T.Output(), &slog.HandlerOptions{Level: slog.Level(*logLevel)}))
-	if s.first[i] = s.old && !cfg.NonVoting && s.rnd.IntN(3) == 0; s.first[i] {
-		cfg.Harness.Protocol = 1
+	cfg.Harness.Protocol = 5
+	if s.older[i] = s.old && s.rnd.IntN(3) == 0; s.older[i] {
+		cfg.Harness.Protocol = 4
 	}
 	return cfg
 }
@@ -217,7 +218,7 @@ func (s *shape) fault() {
 		}
 	case 12:
 		s.log("finalize at %d: %v", these[0], n.FinalizeUpgrade(ctx))
-		s.wished = s.wished || !s.first[these[0]]
+		s.wished = s.wished || !s.older[these[0]]
 	}
 }
 
@@ -337,7 +338,7 @@ func (s *shape) rest() {
 			s.log("recover at %d: %v", turn, s.Node(turn).Recover(s.T.Context()))
 		}
 		for _, i := range all {
-			if !s.runs(i) || s.first[i] && s.wished {
+			if !s.runs(i) || s.older[i] && s.wished {
 				s.log("%d starts, after %v", i, s.Node(i).Err())
 				s.restart(i)
 			}

@@ -23,33 +23,59 @@ func allFinalized(k *clustertest.Kit, version uint32) bool {
 	return k.Node(1).Finalized() == version && k.Node(2).Finalized() == version && k.Node(3).Finalized() == version
 }
 
-func TestFinalizeUpgrade(t *testing.T) {
-	older := map[int]bool{2: true}
-	cfg := quietly(func(i int, c *clusterd.Config) {
-		c.Meta = map[string]string{"rack": "7"}
+// releases simulates a release with protocol version 5 on all nodes that are not older.
+func releases(older map[int]bool, more func(int, *clusterd.Config)) func(int) clusterd.Config {
+	return quietly(func(i int, c *clusterd.Config) {
+		c.Harness.Protocol = 5
 		if older[i] {
-			c.Harness.Protocol = 1
+			c.Harness.Protocol = 4
+		}
+		if more != nil {
+			more(i, c)
 		}
 	})
-	clustertest.Run(t, 3, cfg, func(k *clustertest.Kit) {
+}
+
+const refusedAsOlder = "this node speaks 4, the cluster 5; its upgrade was finalized"
+
+func TestNewClusterIsFinalized(t *testing.T) {
+	clustertest.Run(t, 3, nil, func(k *clustertest.Kit) {
 		k.Settle()
-		err := k.Node(1).FinalizeUpgrade(k.T.Context())
-		if err == nil || !strings.Contains(err.Error(), "n2:1") || strings.Contains(err.Error(), "n3:1") {
-			k.T.Fatalf("got %v, want it refused with n2:1 alone", err)
+		for _, m := range k.Node(3).View().Members {
+			if m.Info.Finalized != member.MinProtocol {
+				k.T.Errorf("%s: got version %d finalized, want %d", m.Address, m.Info.Finalized, member.MinProtocol)
+			}
 		}
-		if got := k.Node(1).Finalized(); got != 1 {
-			k.T.Fatalf("got version %d finalized after a refusal, want 1", got)
+	})
+}
+
+func TestFinalizeUpgrade(t *testing.T) {
+	older := map[int]bool{1: true, 2: true, 3: true}
+	cfg := releases(older, func(_ int, c *clusterd.Config) { c.Meta = map[string]string{"rack": "7"} })
+	clustertest.Run(t, 3, cfg, func(k *clustertest.Kit) {
+		restart := func(i int, old bool) {
+			older[i] = old
+			k.Restart(i)
+			k.Settle()
+		}
+		for i := 1; i <= 3; i++ {
+			restart(i, false)
 		}
 
-		older[2] = false
-		k.Restart(2)
-		k.Settle()
+		// Until the upgrade is finalized, a node can be rolled back, and then holds up the finalization.
+		restart(2, true)
 		if err := k.Node(1).FinalizeUpgrade(k.T.Context()); err != nil {
 			k.T.Fatal(err)
 		}
-		k.Eventually("every node knows", func() bool {
-			return allFinalized(k, member.Protocol)
-		})
+		restart(2, false)
+		if !allFinalized(k, 4) {
+			k.T.Fatal("a call beside an older member has finalized version 5")
+		}
+
+		if err := k.Node(1).FinalizeUpgrade(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		k.Eventually("every node knows", func() bool { return allFinalized(k, 5) })
 		for _, m := range k.Node(1).View().Members {
 			if len(m.Info.Meta) != 1 || m.Info.Meta[0] != (member.Pair{Key: "rack", Value: "7"}) {
 				k.T.Errorf("%s: users see the metadata %q", m.Address, m.Info.Meta)
@@ -60,30 +86,25 @@ func TestFinalizeUpgrade(t *testing.T) {
 		}
 
 		// A newcomer learns it, and an older node reads why it is not let in.
-		if i := k.Add(); k.Node(i).Finalized() != member.Protocol {
-			k.T.Errorf("got version %d finalized at a newcomer, want the newest", k.Node(i).Finalized())
+		if i := k.Add(); k.Node(i).Finalized() != 5 {
+			k.T.Errorf("got version %d finalized at a newcomer, want 5", k.Node(i).Finalized())
 		}
 		older[5] = true
-		if why := refusal(k, k.Begin()); !strings.Contains(why, fmt.Sprintf("this node speaks 1, the cluster %d; its upgrade was finalized", member.Protocol)) {
-			k.T.Errorf("got %q", why)
+		if why := refusal(k, k.Begin()); !strings.Contains(why, refusedAsOlder) {
+			k.T.Errorf("got %q, want %q", why, refusedAsOlder)
 		}
 	})
 }
 
 func TestFinalizeUpgradesByThemselves(t *testing.T) {
 	older := map[int]bool{2: true}
-	cfg := quietly(func(i int, c *clusterd.Config) {
-		c.FinalizeUpgrades = true
-		if older[i] {
-			c.Harness.Protocol = 1
-		}
-	})
+	cfg := releases(older, func(_ int, c *clusterd.Config) { c.FinalizeUpgrades = true })
 	clustertest.Run(t, 1, cfg, func(k *clustertest.Kit) {
-		if got := k.Node(1).Finalized(); got != member.Protocol {
-			k.T.Errorf("got version %d finalized in a new cluster, want the newest", got)
+		if got := k.Node(1).Finalized(); got != 5 {
+			k.T.Errorf("got version %d finalized in a new cluster, want 5", got)
 		}
-		if why := refusal(k, k.Begin()); !strings.Contains(why, fmt.Sprintf("this node speaks 1, the cluster %d; its upgrade was finalized", member.Protocol)) {
-			k.T.Errorf("got %q", why)
+		if why := refusal(k, k.Begin()); !strings.Contains(why, refusedAsOlder) {
+			k.T.Errorf("got %q, want %q", why, refusedAsOlder)
 		}
 	})
 
@@ -91,13 +112,13 @@ func TestFinalizeUpgradesByThemselves(t *testing.T) {
 	clustertest.Run(t, 3, cfg, func(k *clustertest.Kit) {
 		for i := 1; i <= 3; i++ {
 			k.Settle()
-			if k.Node(1).Finalized() != 1 {
+			if k.Node(1).Finalized() != 4 {
 				k.T.Fatalf("finalized before node %d has the new release", i)
 			}
 			older[i] = false
 			k.Restart(i)
 		}
-		k.Eventually("finalized at all", func() bool { return allFinalized(k, member.Protocol) })
+		k.Eventually("finalized at all", func() bool { return allFinalized(k, 5) })
 	})
 }
 
@@ -105,22 +126,19 @@ func TestFinalizeUpgradesByThemselves(t *testing.T) {
 // with such data is kept out of a cluster that has older members.
 func TestStoredDataNeedsItsProtocol(t *testing.T) {
 	older := map[int]bool{}
-	cfg := quietly(func(i int, c *clusterd.Config) {
-		if older[i] {
-			c.Harness.Protocol = 1
-		}
+	cfg := releases(older, func(i int, c *clusterd.Config) {
 		if i == 3 {
-			c.Services = []clusterd.Service{stored(2)}
+			c.Services = []clusterd.Service{stored(5)}
 		}
 	})
 	clustertest.Run(t, 3, cfg, func(k *clustertest.Kit) {
-		k.Eventually("every node knows", func() bool { return k.Node(1).Finalized() == 2 && k.Node(2).Finalized() == 2 })
+		k.Eventually("every node knows", func() bool { return allFinalized(k, 5) })
 	})
 
 	older[1] = true
 	clustertest.Run(t, 2, cfg, func(k *clustertest.Kit) {
 		k.Settle()
-		if why := refusal(k, k.Begin()); !strings.Contains(why, fmt.Sprintf("this node speaks 2 to %d, the cluster 1", member.Protocol)) {
+		if why := refusal(k, k.Begin()); !strings.Contains(why, "this node speaks 5, the cluster 4; this node's stored data requires") {
 			k.T.Errorf("got %q", why)
 		}
 	})
@@ -137,7 +155,7 @@ func TestStoredDataNeedsItsProtocol(t *testing.T) {
 
 // TestFinalizeWithoutAQuorum: what cannot be undone does not happen long after it has failed.
 func TestFinalizeWithoutAQuorum(t *testing.T) {
-	clustertest.Run(t, 3, nil, func(k *clustertest.Kit) {
+	clustertest.Run(t, 3, releases(nil, nil), func(k *clustertest.Kit) {
 		k.Settle()
 		n := k.Node(1)
 		finalize := func(within time.Duration) error {
@@ -155,12 +173,12 @@ func TestFinalizeWithoutAQuorum(t *testing.T) {
 		}
 		k.HealAll()
 		time.Sleep(time.Minute)
-		if got := n.Finalized(); got != 1 {
+		if got := n.Finalized(); got != 4 {
 			t.Errorf("protocol %d was finalized after the call had failed", got)
 		}
 		split()
 		time.AfterFunc(time.Second, k.HealAll)
-		if err := finalize(time.Minute); err != nil || n.Finalized() == 1 {
+		if err := finalize(time.Minute); err != nil || n.Finalized() != 5 {
 			t.Errorf("a call that waits for the quorum: got %v and protocol %d", err, n.Finalized())
 		}
 	})
@@ -168,11 +186,11 @@ func TestFinalizeWithoutAQuorum(t *testing.T) {
 
 // TestFinalizeAtEachStart upgrades a program that calls FinalizeUpgrade whenever a node has started.
 func TestFinalizeAtEachStart(t *testing.T) {
-	speaks := map[int]uint32{1: 2, 2: 2, 3: 2}
+	speaks := map[int]uint32{1: 4, 2: 4, 3: 4}
 	clustertest.Run(t, 3, quietly(func(i int, c *clusterd.Config) { c.Harness.Protocol = speaks[i] }), func(k *clustertest.Kit) {
-		for i, want := range []uint32{2, 2, 3} {
+		for i, want := range []uint32{4, 4, 5} {
 			node := i + 1
-			speaks[node] = 3
+			speaks[node] = 5
 			k.Restart(node)
 			k.Settle()
 			if err := k.Node(node).FinalizeUpgrade(k.T.Context()); err != nil || k.Node(node).Finalized() != want {
@@ -185,13 +203,13 @@ func TestFinalizeAtEachStart(t *testing.T) {
 
 // TestFinalizeBeforeJoining: a node whose stored data is finalized need not be a member yet.
 func TestFinalizeBeforeJoining(t *testing.T) {
-	cfg := quietly(func(_ int, c *clusterd.Config) { c.Services = []clusterd.Service{stored(2)} })
+	cfg := releases(nil, func(_ int, c *clusterd.Config) { c.Services = []clusterd.Service{stored(5)} })
 	clustertest.Run(t, 1, cfg, func(k *clustertest.Kit) {
 		k.Freeze(1)
 		defer k.Thaw(1)
 		n := k.Node(k.Begin())
-		if err := n.FinalizeUpgrade(k.T.Context()); err != nil || n.Finalized() != 2 {
-			k.T.Errorf("got version %d, %v; want 2", n.Finalized(), err)
+		if err := n.FinalizeUpgrade(k.T.Context()); err != nil || n.Finalized() != 5 {
+			k.T.Errorf("got version %d, %v; want 5", n.Finalized(), err)
 		}
 	})
 }

@@ -20,7 +20,7 @@ import (
 // are good defaults.
 type Config struct {
 	Self   member.Node // this incarnation; its UID from member.NextUID
-	Info   member.Info // this node's metadata; Protocol 0 = that of this build
+	Info   member.Info // this node's metadata; Protocol 0 = that of this build, Finalized 0 = member.MinProtocol
 	Timing Timing      // zero = Lan
 	Rand   *rand.Rand  // all random choices; owned by the engine from then on
 
@@ -66,9 +66,8 @@ func (c Config) validated() (Config, error) {
 		faults = append(faults, errors.New("engine: Rand is required"))
 	}
 	c.Info = c.Info.Canonical()
-	if c.Info.Protocol == 0 {
-		c.Info.SetProtocol(member.Protocol)
-	}
+	c.Info.Protocol = cmp.Or(c.Info.Protocol, member.Protocol)
+	c.Info.Finalized = max(c.Info.Finalized, member.MinProtocol)
 	if c.Info.Finalized > c.Info.Speaks() {
 		faults = append(faults, fmt.Errorf("engine: Info: protocol version %d is finalized, but this node supports versions up to %d", c.Info.Finalized, c.Info.Speaks()))
 	}

@@ -1,29 +1,18 @@
 package engine
 
-import (
-	"github.com/pando-go/pando/clusterd/engine/member"
-)
-
 // A cluster speaks the newest version of the protocol that all its members speak: that falls again
 // when an older node joins. What cannot be taken back, such as a new kind of stored record, waits
 // until an operator has finalized the version. The request is a fact, as a shutdown is. A view
-// grants it in each member's Info, where nodes of version 1 pass it on. No view has both a
-// finalized version and a member that does not speak it:
+// grants it in each member's Info. No view has both a finalized version and a member that does
+// not speak it:
 //
 //	view.Finalized() <= view.Protocol()
 //
 // and from one view to the next the finalized version never falls.
 
-// finalize requests that the newest version which all members speak be finalized. It fails if members
-// of version 1 leave nothing to finalize.
-func (e *Engine) finalize() error {
-	version := e.cfg.Info.Speaks()
-	for version > 2 && len(e.outdatedMembers(version)) > 0 {
-		version--
-	}
-	if old := e.outdatedMembers(version); len(old) > 0 {
-		return &OutdatedError{Protocol: version, Members: old}
-	}
+// finalize requests that the newest version which all members speak be finalized.
+func (e *Engine) finalize() {
+	version := e.commonProtocol()
 	// An older joiner may have overtaken a member's request for a newer version. A joiner's own request
 	// must stay, because its stored data may need that version.
 	view := e.views.Decided
@@ -32,19 +21,18 @@ func (e *Engine) finalize() error {
 		e.cfg.Info.Finalized = version
 		e.updateOwnRecord(e.markPresent)
 	}
-	return nil
 }
 
-// outdatedMembers lists the members, joining ones too, that speak only older versions.
-func (e *Engine) outdatedMembers(version uint32) []member.Node {
-	var old []member.Node
+// commonProtocol returns the newest version that all members speak, joining ones too.
+func (e *Engine) commonProtocol() uint32 {
+	version := e.cfg.Info.Speaks()
 	for m, r := range e.roster().ByAddress() {
-		switch {
-		case m != nil && m.Info.Speaks() < version:
-			old = append(old, m.Node)
-		case e.roster().IsJoiner(m, r) && r.Own.Info.Speaks() < version:
-			old = append(old, r.Node)
+		if m != nil {
+			version = min(version, m.Info.Speaks())
+		}
+		if e.roster().IsJoiner(m, r) {
+			version = min(version, r.Own.Info.Speaks())
 		}
 	}
-	return old
+	return version
 }

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -11,11 +10,12 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
-// speaking has the nodes of these names speak version 1 of the protocol only.
+// speaking has the nodes of these names speak version 4 of the protocol, and all others version 5.
 func (p *pump) speaking(older ...string) {
 	p.config = func(c *Config) {
+		c.Info.Protocol = 5
 		if slices.Contains(older, c.Self.Address[:1]) {
-			c.Info.Protocol = 1
+			c.Info.Protocol = 4
 		}
 	}
 }
@@ -30,20 +30,17 @@ func TestFinalize(t *testing.T) {
 	p := newPump(t, 60)
 	p.speaking("b")
 	p.cluster("a", "b", "c")
-	if spoken, finalized := p.protocol("c"); spoken != 1 || finalized != 1 {
-		t.Fatalf("got protocol %d, finalized %d beside an older member, want 1 and 1", spoken, finalized)
-	}
-
-	var old *OutdatedError
-	if err := p.try("c", Finalize{}); !errors.As(err, &old) || !strings.Contains(old.Error(), "b:1") || strings.Contains(old.Error(), "a:1") {
-		t.Fatalf("got %v, want it refused with b:1 alone", err)
+	p.must("c", Finalize{})
+	p.run(5 * time.Second)
+	if spoken, finalized := p.protocol("c"); spoken != 4 || finalized != 4 {
+		t.Fatalf("got protocol %d, finalized %d beside an older member, want 4 and 4", spoken, finalized)
 	}
 
 	p.must("b", Leave{})
 	p.must("b", Drained{})
 	p.wantUp(10*time.Second, "a", "c")
-	if spoken, finalized := p.protocol("a"); spoken != member.Protocol || finalized != 1 {
-		t.Fatalf("got protocol %d, finalized %d among new members, want the newest and 1", spoken, finalized)
+	if spoken, finalized := p.protocol("a"); spoken != 5 || finalized != 4 {
+		t.Fatalf("got protocol %d, finalized %d among new members, want the newest and 4", spoken, finalized)
 	}
 
 	// Until it is finalized an older node may come back.
@@ -55,7 +52,7 @@ func TestFinalize(t *testing.T) {
 	p.wantUp(10*time.Second, "a", "c")
 
 	p.must("c", Finalize{})
-	p.until(5*time.Second, "finalized", func() bool { _, f := p.protocol("a"); return f == member.Protocol })
+	p.until(5*time.Second, "finalized", func() bool { _, f := p.protocol("a"); return f == 5 })
 
 	// It outlives the member that asked for it, and holds for newcomers.
 	p.join("d", "a")
@@ -63,10 +60,10 @@ func TestFinalize(t *testing.T) {
 	p.must("c", Leave{})
 	p.must("c", Drained{})
 	p.wantUp(10*time.Second, "a", "d")
-	if _, finalized := p.protocol("d"); finalized != member.Protocol {
+	if _, finalized := p.protocol("d"); finalized != 5 {
 		t.Errorf("got version %d finalized at a newcomer, want the newest", finalized)
 	}
-	if s := p.get("d").Standing(); s.Finalized != member.Protocol || s.Protocol != member.Protocol {
+	if s := p.get("d").Standing(); s.Finalized != 5 || s.Protocol != 5 {
 		t.Errorf("got %d to %d for joiners, want only the newest", s.Finalized, s.Protocol)
 	}
 }
@@ -81,21 +78,17 @@ func TestFinalizeOvertakesAnOlderJoiner(t *testing.T) {
 	p.join("d", "b")
 	p.until(10*time.Second, "d is out", func() bool { return p.get("d").removed })
 	p.wantUp(10*time.Second, "a", "b", "c")
-	if _, finalized := p.protocol("a"); finalized != member.Protocol {
+	if _, finalized := p.protocol("a"); finalized != 5 {
 		t.Errorf("got version %d finalized, want the newest", finalized)
 	}
 }
 
-// A leader that speaks version 3 finalizes version 2 while that is the newest that all members speak.
+// A leader that speaks version 6 finalizes version 5 while that is the newest that all members speak.
 func TestFinalizeUpgradesToCommonVersion(t *testing.T) {
 	p := newPump(t, 63)
-	speaks := map[string]uint32{"a": 1, "b": 3, "c": 3, "d": 2}
+	speaks := map[string]uint32{"a": 4, "b": 6, "c": 6, "d": 5}
 	p.config = func(c *Config) { c.Info.Protocol, c.FinalizeUpgrades = speaks[c.Self.Address[:1]], true }
 	p.cluster("a", "b", "c", "d")
-	var old *OutdatedError
-	if err := p.try("b", Finalize{}); !errors.As(err, &old) || old.Protocol != 2 || len(old.Members) != 1 {
-		t.Errorf("got %v, want version 2 refused because of a:1 alone", err)
-	}
 	for _, name := range []string{"a", "d"} {
 		p.must(name, Leave{})
 		p.must(name, Drained{})
@@ -110,14 +103,15 @@ func TestFinalizeUpgradesToCommonVersion(t *testing.T) {
 func TestFinalizeAfterOvertakenRequest(t *testing.T) {
 	p := newPump(t, 64)
 	p.config = func(c *Config) {
+		c.Info.Protocol = 6
 		if c.Self.Address[:1] == "c" {
-			c.Info.Protocol = 2
+			c.Info.Protocol = 5
 		}
 	}
 	p.cluster("a", "b", "c")
-	p.get("b").cfg.Info.Finalized = 3 // as if requested before b knew of c
+	p.get("b").cfg.Info.Finalized = 6 // as if requested before b knew of c
 	p.must("b", Finalize{})
-	p.until(5*time.Second, "finalized", func() bool { _, f := p.protocol("a"); return f == 2 })
+	p.until(5*time.Second, "finalized", func() bool { _, f := p.protocol("a"); return f == 5 })
 }
 
 // What a node has stored finalizes the version for the cluster that it joins or forms.
@@ -125,13 +119,14 @@ func TestFinalizeByStoredData(t *testing.T) {
 	for _, who := range []string{"a", "c"} {
 		p := newPump(t, 62)
 		p.config = func(c *Config) {
+			c.Info.Protocol = 5
 			if c.Self.Address[:1] == who {
-				c.Info.Finalized = 2
+				c.Info.Finalized = 5
 			}
 		}
 		p.cluster("a", "b", "c")
-		if _, finalized := p.protocol("b"); finalized != 2 {
-			t.Errorf("%s has stored data of version 2: got version %d finalized", who, finalized)
+		if _, finalized := p.protocol("b"); finalized != 5 {
+			t.Errorf("%s has stored data of version 5: got version %d finalized", who, finalized)
 		}
 	}
 	if _, err := New(Config{Self: member.Node{Address: "a:1", UID: 1}, Info: member.Info{Finalized: 9}}); err == nil || !strings.Contains(err.Error(), "version 9") {
@@ -145,7 +140,7 @@ func TestFinalizeAtRandom(t *testing.T) {
 	names, finalized := []string{"a", "b", "c", "d", "e"}, 0
 	for seed := range longtest.Pick[uint64](8, 40) {
 		p := newPump(t, 1000+seed)
-		speaks := map[string]uint32{}
+		speaks := map[string]uint32{"a": 6, "b": 6, "c": 6}
 		p.config = func(c *Config) { c.Info.Protocol = speaks[c.Self.Address[:1]] }
 		p.cluster("a", "b", "c")
 		p.drop = func(*Message) bool { return p.rng.IntN(20) == 0 }
@@ -153,7 +148,7 @@ func TestFinalizeAtRandom(t *testing.T) {
 			name := names[p.rng.IntN(len(names))]
 			switch b := p.get(name); {
 			case b == nil || !b.alive || b.removed:
-				speaks[name] = 1 + p.rng.Uint32N(member.Protocol)
+				speaks[name] = 4 + p.rng.Uint32N(3)
 				p.enter(name)
 			case p.rng.IntN(3) == 0:
 				_ = p.try(name, Leave{})
@@ -164,7 +159,7 @@ func TestFinalizeAtRandom(t *testing.T) {
 			p.run(time.Duration(p.rng.IntN(1500)) * time.Millisecond)
 		}
 		for _, v := range p.decided { // order: each is looked at by itself
-			if v.Finalized() == member.Protocol {
+			if v.Finalized() > 4 {
 				finalized++
 				break
 			}

@@ -65,28 +65,18 @@ func TestDigestCanTargetEveryPeer(t *testing.T) {
 }
 
 // TestHeartbeatsFindDifferences: what the news did not reach is found by the digests in
-// heartbeats. Members of version 1 tell none there, and are compared with all the same.
+// heartbeats.
 func TestHeartbeatsFindDifferences(t *testing.T) {
-	for _, version := range []uint32{1, 2} {
-		p := newPump(t, 85)
-		p.cluster("a", "b", "c")
-		p.run(10 * time.Second)
-		isHeartbeat := func(m *Message) bool {
-			h, ok := m.Body.(*Heartbeat)
-			if ok && version == 1 {
-				h.Facts = 0
-			}
-			return ok
-		}
-		p.drop = func(m *Message) bool { return !isHeartbeat(m) }
-		p.must("b", Describe{Info: member.Info{Version: "new"}})
-		p.run(2 * time.Second)
-		p.drop = func(m *Message) bool { isHeartbeat(m); return false }
-		took := p.until(time.Second, "known to all", func() bool {
-			return !slices.ContainsFunc([]string{"a", "c"}, func(name string) bool {
-				return p.get(name).table.Record("b:1").Own.Info.Version != "new"
-			})
+	p := newPump(t, 85)
+	p.cluster("a", "b", "c")
+	p.run(10 * time.Second)
+	p.drop = func(m *Message) bool { _, heartbeat := m.Body.(*Heartbeat); return !heartbeat }
+	p.must("b", Describe{Info: member.Info{Version: "new"}})
+	p.run(2 * time.Second)
+	p.drop = nil
+	p.until(time.Second, "known to all", func() bool {
+		return !slices.ContainsFunc([]string{"a", "c"}, func(name string) bool {
+			return p.get(name).table.Record("b:1").Own.Info.Version != "new"
 		})
-		t.Logf("version %d: known to all %v after the links were back", version, took)
-	}
+	})
 }

@@ -19,7 +19,7 @@ type Expect struct{ From member.Node }
 // welcomed again.
 type Admit struct {
 	Node member.Node
-	Info member.Info
+	Info member.Info // Protocol 0 = that of this build
 }
 
 // Replace requests the removal of an old incarnation, because a newer one asks for its address.
@@ -54,7 +54,7 @@ type Shutdown struct{}
 
 // Finalize is an operator's request to end an upgrade. A view then finalizes the newest protocol
 // version that all members speak, and older nodes can no longer join. Until then members may roll
-// back to the previous release. Members of version 1 cause an [OutdatedError].
+// back to the previous release.
 type Finalize struct{}
 
 // Recover is an operator's assertion that the unreachable members are gone for good, though they

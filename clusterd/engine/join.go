@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"cmp"
+
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/internal/gossiper"
 	"github.com/pando-go/pando/clusterd/engine/member"
@@ -100,6 +102,7 @@ func (e *Engine) admit(a Admit) error {
 	if err := a.Node.Validate(); err != nil {
 		return wrapMalformed(err)
 	}
+	a.Info.Protocol = cmp.Or(a.Info.Protocol, member.Protocol)
 	if err := a.Info.Validate(); err != nil {
 		return wrapMalformed(err)
 	}
@@ -132,20 +135,18 @@ func (e *Engine) admit(a Admit) error {
 }
 
 // checkLimit refuses a joiner if the cluster has as many members as the strategy allows. Joiners
-// count, or more would be accepted than can become Up. Non-voting nodes do not count, provided that
-// all members support them.
+// count, or more would be accepted than can become Up. Non-voting nodes do not count.
 func (e *Engine) checkLimit(joiner *member.Info) error {
 	l, ok := e.cfg.Downing.(downing.Limiter)
 	if !ok {
 		return nil
 	}
-	nonVotingAllowed := min(joiner.Speaks(), e.views.Decided.Protocol()) >= 2
-	if nonVotingAllowed && joiner.NonVoting {
+	if joiner.NonVoting {
 		return nil
 	}
 	taken := 0
 	count := func(i *member.Info) {
-		if !nonVotingAllowed || !i.NonVoting {
+		if !i.NonVoting {
 			taken++
 		}
 	}

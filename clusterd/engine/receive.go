@@ -56,7 +56,8 @@ func (e *Engine) dispatchCommand(in Input) error {
 	case Shutdown:
 		e.requestShutdown()
 	case Finalize:
-		return e.finalize()
+		e.finalize()
+		return nil
 	case Recover:
 		return e.recover()
 	case RecoverWithout:

@@ -50,7 +50,7 @@ func (n consensusNode) Activated(v *member.View) {
 
 func (n consensusNode) ActivatedAsLeader() {
 	if n.e.cfg.FinalizeUpgrades {
-		_ = n.e.finalize() // fails while older members remain; the next view tries again
+		n.e.finalize()
 	}
 }
 

@@ -14,8 +14,7 @@ type callers struct {
 	evictors []*pa.PID
 }
 
-// add records a watcher if it is the evictor of a known node, and reports whether it is. Clients of
-// older releases are unknown, because they do not announce their addresses.
+// add records a watcher if it is the evictor of a known node, and reports whether it is.
 func (c *callers) add(watcher *pa.PID) bool {
 	if watcher.GetId() != evictorName || c.hasLeft(watcher) {
 		return false

@@ -15,7 +15,7 @@ import (
 
 // Routers and groups avoid a node once they know that it is leaving. But its removal needs only a quorum,
 // and can finish while their last messages are still on a slow link. So a leaving node with subscribers
-// asks each member to confirm that those have arrived. Earlier releases refuse the request.
+// asks each member to confirm that those have arrived.
 
 // leaveID is the id at which a node takes that request.
 const leaveID = "$subscribers-leave/"

@@ -19,7 +19,7 @@ import (
 // skips subscriptions with a higher one. So a resumed subscription receives only what was published
 // after it began, and by then the client ignores its former gateway.
 //
-// Zero means no mark. Earlier releases always send zero, and ignore the marks that they receive.
+// Zero means no mark.
 type mark int64
 
 func parseMark(text string) mark {

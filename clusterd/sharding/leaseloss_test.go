@@ -97,7 +97,7 @@ func shortLossOfTheLease(t *testing.T, style string) {
 		if i == 3 {
 			services = append(services, sharding.Host(banks), sharding.Singleton(consumers))
 		}
-		return clusterd.Config{FinalizeUpgrades: true, Logger: slog.New(slog.DiscardHandler), Services: services}
+		return clusterd.Config{Logger: slog.New(slog.DiscardHandler), Services: services}
 	}, func(k *clustertest.Kit) {
 		time.Sleep(15 * time.Second)
 		payers.Ref(k.Node(1).System(), "a").Tell(new(emptypb.Empty))

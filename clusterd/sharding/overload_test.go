@@ -191,7 +191,7 @@ func TestDurableSendsSurviveOverload(t *testing.T) {
 	})
 	relays := durable.NewKind("relay", func(string) durable.Behavior[*number] { return &relay{to: busy} })
 	clustertest.Run(t, 3, func(int) clusterd.Config {
-		return clusterd.Config{FinalizeUpgrades: true, Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{
+		return clusterd.Config{Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{
 			sharding.Host(busy, sharding.DropExpiredAsks(), sharding.MaxQueue(2)), durable.Host(durable.Config{Shards: 8}, relays),
 		}}
 	}, func(k *clustertest.Kit) {

@@ -125,10 +125,9 @@ var queries = map[string]func(*Sim, []int) []string{
 }
 
 var commands = map[string]func(*Sim, []string) ([]string, error){
-	"seeds":    cmdSeeds,
-	"data":     withLastArg("a word", func(s *Sim, id int, word string) error { s.SetData(id, strings.TrimPrefix(word, "-")); return nil }),
-	"list":     cmdList,
-	"protocol": withLastArg("a version", cmdProtocol),
+	"seeds": cmdSeeds,
+	"data":  withLastArg("a word", func(s *Sim, id int, word string) error { s.SetData(id, strings.TrimPrefix(word, "-")); return nil }),
+	"list":  cmdList,
 
 	"nonvoting": forEachNode(infallible(func(s *Sim, id int) { s.SetNonVoting(id, true) })),
 	"voting":    forEachNode(infallible(func(s *Sim, id int) { s.SetNonVoting(id, false) })),
@@ -232,15 +231,6 @@ func withLastArg(what string, f func(s *Sim, id int, last string) error) func(*S
 		}
 		return nil, err
 	}
-}
-
-// cmdProtocol limits a node's protocol version, to simulate an older release.
-func cmdProtocol(s *Sim, id int, version string) error {
-	v, err := strconv.ParseUint(version, 10, 32)
-	if err == nil {
-		s.SetProtocol(id, uint32(v))
-	}
-	return err
 }
 
 // cmdList gives nodes seeds of their own: list A | S.

@@ -14,15 +14,14 @@ import (
 
 // node is one address and whatever runs there.
 type node struct {
-	id          int
-	name        string   // cluster name of its configuration
-	ownSeeds    []string // nil = the common seed list
-	data        string   // on its disk; "" = none
-	nonVoting   bool
-	maxProtocol uint32        // the newest protocol version that it speaks; 0 = this build's
-	skew        time.Duration // its clock minus the world's at the start
-	drift       int64         // how fast its clock runs, in parts per million
-	slow        time.Duration // the maximum delay of each of its inputs
+	id        int
+	name      string   // cluster name of its configuration
+	ownSeeds  []string // nil = the common seed list
+	data      string   // on its disk; "" = none
+	nonVoting bool
+	skew      time.Duration // its clock minus the world's at the start
+	drift     int64         // how fast its clock runs, in parts per million
+	slow      time.Duration // the maximum delay of each of its inputs
 
 	// These matter only with names.
 	ip        int  // at first equal to id
@@ -130,7 +129,7 @@ func (s *Sim) boot(n *node, former core.RejoinState) error {
 			MinMembers: s.cfg.MinMembers, Fanout: s.cfg.Fanout, MaxMessage: s.cfg.MaxMessage, Without: s.cfg.Without,
 		},
 		Join: seedjoin.Config{
-			Name: n.name, Stores: storesFor(n.data), Versions: versions(n.maxProtocol),
+			Name: n.name, Stores: storesFor(n.data),
 			Seeds: n.seeds, Symmetric: s.cfg.Symmetric, ReportOnly: s.cfg.ReportIslands,
 			FoundAlone: s.formAlone[n.id] && (former.Exceed == 0 || len(n.seeds) == 0),
 		},

@@ -120,9 +120,8 @@ func (g *generator) configure(nodes int) {
 	g.write("seeds %s", nodeList(g.all[:g.seeds]))
 }
 
-// chooseNonVoters sometimes makes nodes non-voting, except for the first seed. It may also limit one node
-// to the first release's protocol, under which all members vote. It takes a separate rng, so that existing
-// seeds otherwise keep their scenarios.
+// chooseNonVoters sometimes makes nodes non-voting, except for the first seed. It takes a separate rng, so
+// that existing seeds otherwise keep their scenarios.
 func (g *generator) chooseNonVoters(rng *rand.Rand) {
 	if len(g.all) < 2 || rng.IntN(4) > 0 {
 		return
@@ -131,9 +130,6 @@ func (g *generator) chooseNonVoters(rng *rand.Rand) {
 	nonVoters := order[:1+rng.IntN(len(order))]
 	slices.Sort(nonVoters)
 	g.write("nonvoting %s", nodeList(nonVoters))
-	if rng.IntN(3) == 0 {
-		g.write("protocol %s 1", name(g.all[rng.IntN(len(g.all))]))
-	}
 }
 
 // startAll starts all nodes, in any order, some at once.

@@ -35,7 +35,6 @@ import (
 //	list A | S           A have seeds of their own at their next start
 //	data A X             A find data X on their disks at their next start; - is none
 //	nonvoting A          A ask for no vote from their next start on; voting A ends that
-//	protocol A V         A speak no newer version of the protocol from their next start on
 //	name N X             gives N the cluster name X at its next start
 //	alone N              operator's override: N forms a cluster although seeds are silent
 //	start A              starts A; the seed list determines their roles

@@ -82,8 +82,8 @@ func (s *Sim) checkForming(n *node) {
 	for id := range s.oracle.chains { // order: any match gives the same result
 		knowing := 0
 		for _, address := range n.seeds {
-			// A seed that has just joined may have voted before. One that has just rejoined refused
-			// the connection, as nodes of the first release do.
+			// A seed that has just joined may have voted before. One that has just restarted may
+			// have refused the connection.
 			o := s.node(idOf(address))
 			if s.now-max(o.knowledge.since, o.startedAt) > 2*s.timing().Found && !dataDiffers(n, o) && s.mustKnowAlive(o, id, nil) {
 				knowing++

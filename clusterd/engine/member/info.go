@@ -24,16 +24,15 @@ type Info struct {
 	// other members, and 0 otherwise. See [RoundLeaving].
 	Leaving time.Duration
 
-	// Protocol is the newest protocol version that the member supports. Zero means version 1. See
-	// [Info.SetProtocol].
+	// Protocol is the newest protocol version that the member supports.
 	Protocol uint32
 	// Finalized is the protocol version that the member wants finalized, because an operator or its
 	// stored data requires it. In a view it is the finalized version, which is the same for all
-	// members. Zero means version 1.
+	// members.
 	Finalized uint32
 
 	// Voteless is set only in views, and means that the member has no vote. It is separate from the
-	// request NonVoting, which a version 1 leader copies into views while counting all members.
+	// request NonVoting, which a view does not grant if no voter would stay.
 	Voteless bool
 }
 

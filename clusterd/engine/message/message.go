@@ -26,10 +26,10 @@ type Heartbeat struct {
 	Decided uint64 // number of the newest view that it knows decided
 	Active  uint64 // number of the newest view that it knows active
 	Counter uint64 // of the engine's loop: one that stands still is taken as silence
-	Facts   uint64 // digest of all the sender's facts; members of version 1 do not tell it
+	Facts   uint64 // digest of all the sender's facts
 
 	// Ballot is the term under which the sender acknowledged View. It is zero once that view
-	// is known to be decided, and from members of the first release.
+	// is known to be decided.
 	Ballot member.Term
 }
 

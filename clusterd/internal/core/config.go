@@ -25,11 +25,10 @@ type Config struct {
 // versions: the engine publishes them, and the machine sends them in its Join.
 func (c Config) parts() (engine.Config, seedjoin.Config) {
 	e, j := c.Config, c.Join
-	v := cmp.Or(j.Versions, seedjoin.Versions{Min: 1, Max: member.Protocol})
-	e.Info.SetProtocol(v.Max)
-	e.Info.Finalized = v.Min
+	v := cmp.Or(j.Versions, seedjoin.Versions{Min: member.MinProtocol, Max: member.Protocol})
+	e.Info.Protocol, e.Info.Finalized = v.Max, v.Min
 	t := cmp.Or(e.Timing, engine.Lan())
-	j.Self, j.Info, j.Without, j.Versions = e.Self, e.Info, e.Without, seedjoin.Versions{Min: v.Min, Max: e.Info.Speaks()}
+	j.Self, j.Info, j.Without, j.Versions = e.Self, e.Info, e.Without, v
 	j.Found, j.Retry, j.GiveUp = t.Found, t.Retry, t.GiveUp
 	j.Contacts, j.Shun, j.Former = c.Former.Contacts, c.Former.Shun, c.Former.Cluster
 	_, j.Leased = e.Downing.(downing.Leased)

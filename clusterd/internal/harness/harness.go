@@ -28,8 +28,8 @@ type Node struct {
 	Dispatcher pa.Dispatcher
 	// Small gives the node an actor system that starts at once: see actor.Config.
 	Small bool
-	// Protocol is the newest protocol version that the node speaks, to simulate an older release; 0 =
-	// this build's.
+	// Protocol is the newest protocol version that the node speaks, to simulate a later release; 0 =
+	// this build's. It must be at least member.MinProtocol.
 	Protocol uint32
 }
 

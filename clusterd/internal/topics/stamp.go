@@ -12,7 +12,7 @@ import (
 
 // Stamp lets a node recognize the late publications of a gateway that a client has abandoned.
 //
-// It travels as the id of the publication's sender, which earlier releases discard. Unlike a header,
+// It travels as the id of the publication's sender. Unlike a header,
 // a sender is encoded only once per connection.
 type Stamp struct {
 	Client    uint64 // random

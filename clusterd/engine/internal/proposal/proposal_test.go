@@ -35,7 +35,7 @@ func lead(members string) *stage {
 	}}
 	v := &member.View{Number: 1, Open: true, NextUp: 1}
 	for _, word := range strings.Fields(members) {
-		info := member.Info{Protocol: 2, Voteless: strings.HasSuffix(word, "~")}
+		info := member.Info{Protocol: 5, Finalized: 4, Voteless: strings.HasSuffix(word, "~")}
 		info.NonVoting = info.Voteless
 		v.Members = append(v.Members, member.Entry{Node: node(word[:1]), Status: member.Up, UpNumber: v.NextUp, Info: info})
 		v.NextUp++
@@ -55,7 +55,7 @@ func (s *stage) decide(v *member.View) {
 
 // say has a node tell something of itself.
 func (s *stage) say(name string, change func(*member.Record)) {
-	r := member.Record{Node: node(name), Accepted: 1, Own: member.Own{Present: true, Info: member.Info{Protocol: 2}}}
+	r := member.Record{Node: node(name), Accepted: 1, Own: member.Own{Present: true, Info: member.Info{Protocol: 5, Finalized: 4}}}
 	if old := s.facts.Record(name); old != nil {
 		r = *old
 	}
@@ -183,23 +183,23 @@ func TestMinimums(t *testing.T) {
 // What an operator finalizes binds those who come later, and is never torn.
 func TestFinalized(t *testing.T) {
 	s := lead("a b")
-	old := func(r *member.Record) { r.Own.Info.Protocol = 1 }
+	old := func(r *member.Record) { r.Own.Info.Protocol = 4 }
 	s.say("c", old)
 	s.Now = s.Now.Add(time.Minute)
 	s.next()
 	s.Now = s.Now.Add(time.Minute)
 	s.want(t, "an old one joins", "a b c")
-	finalize := func(r *member.Record) { r.Own.Info.Finalized = 2 }
+	finalize := func(r *member.Record) { r.Own.Info.Finalized = 5 }
 	s.say("a", finalize)
 	s.next()
-	if got := s.View.Finalized(); got > 1 {
+	if got := s.View.Finalized(); got != 4 {
 		t.Errorf("version %d is finalized though c does not speak it", got)
 	}
 	s.say("c", func(r *member.Record) { r.Wanted = member.CauseDown })
 	s.next()
 	s.next()
-	if got := s.View.Finalized(); got != 2 {
-		t.Errorf("version %d is finalized, want 2 now that all speak it", got)
+	if got := s.View.Finalized(); got != 5 {
+		t.Errorf("version %d is finalized, want 5 now that all speak it", got)
 	}
 	s.say("d", old)
 	s.want(t, "an old one comes too late", "a b -d:down")

@@ -11,23 +11,17 @@ import (
 // them vanish at once, the voters decide. It is in every view, hosts, has a lease and is
 // watched as all others are.
 //
-// A view grants that, as long as all members know of it and a voter stays. Otherwise
-// all vote: while a node of version 1 of the protocol is here or waits to be let in, and
-// when the last voter leaves, so that the others can go on without it. Votes come
-// back as members do: no more of them in one view than the last one had voters (V3).
+// A view grants that, as long as a voter stays. When the last voter leaves, all vote, so that
+// the others can go on without it. Votes come back as members do: no more of them in one view
+// than the last one had voters (V3).
 
 // allowsNonVoting reports whether those who ask for no vote are to have none.
 func (d *draft) allowsNonVoting() bool {
-	return d.allSupportNonVoting() && slices.ContainsFunc(d.next.Members, func(m member.Entry) bool {
+	return slices.ContainsFunc(d.next.Members, func(m member.Entry) bool {
 		r := d.Record(m.Node)
 		goes := r != nil && (r.Own.Leaving || r.Wanted != 0)
 		return m.Status == member.Up && !m.Info.NonVoting && !goes
 	})
-}
-
-// allSupportNonVoting reports whether all members and joiners know that a member may have no vote.
-func (d *draft) allSupportNonVoting() bool {
-	return d.versions.protocol >= 2 && !slices.ContainsFunc(d.joiners, func(r *member.Record) bool { return r.Own.Info.Speaks() < 2 })
 }
 
 // keepsOwnVote reports whether the leader waits before it gives up its vote. The facts for which
@@ -49,8 +43,7 @@ func (d *draft) shouldVote(i *member.Info) bool { return !i.NonVoting || !d.nonV
 // voters.
 func (d *draft) reassignVotes() bool {
 	shifted, room := false, d.voterCapacity()
-	if !d.nonVotingAllowed && d.allSupportNonVoting() &&
-		slices.ContainsFunc(d.joiners, func(r *member.Record) bool { return !r.Own.Info.NonVoting }) {
+	if !d.nonVotingAllowed && slices.ContainsFunc(d.joiners, func(r *member.Record) bool { return !r.Own.Info.NonVoting }) {
 		room--
 	}
 	room = min(room, d.View.Voters())

@@ -57,7 +57,6 @@ func main() {
 	flag.BoolVar(&o.shrink, "shrink", true, "shorten the scenario of the first failure")
 	flag.StringVar(&o.without, "without", "", "take these rules of the protocol out, separated by blanks")
 	flag.IntVar(&o.largeCluster, "large", 0, "form a cluster of so many nodes instead, let it rest, and let one more join")
-	flag.IntVar(&o.largeCluster, "grove", 0, "the former name of -large")
 	flag.IntVar(&o.batch, "batch", 0, "of a large cluster so many nodes start at a time, the next when these are up; 0 = all at once")
 	flag.DurationVar(&o.interval, "interval", time.Second, "gossip interval of a large cluster")
 	flag.IntVar(&o.message, "message", 0, "about how many bytes a message of a large cluster may have (default 64 KiB); every message is weighed then")
