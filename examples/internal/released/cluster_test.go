@@ -22,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
@@ -40,6 +41,9 @@ type cluster struct {
 	protocol int       // the protocol version at which the recorded data was written; 0 if the cluster writes the data
 	typed    *typedApp // nil for a program without the features of protocol version 3
 	backups  map[int]map[string]func() (admin.Copy, error)
+
+	logger      *slog.Logger                              // nil for the default
+	wrapDurable func(node int, s store.Store) store.Store // if set, it adds faults to the store of the entities
 }
 
 // run calls f before any node has started. It then kills the nodes, so nothing is handed off.
@@ -60,12 +64,15 @@ func (c *cluster) config(node int) clusterd.Config {
 		return s
 	}
 	cfg := durable.Config{Shards: 2, Expect: 1, Store: open("durable")}
+	if c.wrapDurable != nil {
+		cfg.Store = c.wrapDurable(node, cfg.Store)
+	}
 	kinds := []durable.AnyKind{notes, journals, inboxes(c.protocol > 0)}
 	entities := durable.Host(cfg, kinds...)
 	if c.typed != nil {
 		entities = entity.Host(embedded.New(cfg, append(kinds, keyedNotes)...), c.typed.handlers()...)
 	}
-	return clusterd.Config{Seeds: []string{"n1:1"}, Services: []clusterd.Service{
+	return clusterd.Config{Seeds: []string{"n1:1"}, Logger: c.logger, Services: []clusterd.Service{
 		entities,
 		ring.Host(ring.Config{Store: open("ring")}),
 		replicated.Host(replicated.StoredIn(open("replicated")), highScores),
