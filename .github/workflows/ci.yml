@@ -25,7 +25,7 @@ jobs:
         command: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '[
             "run all formatting tidy generated lint",
-            "run all tests legacy",
+            "run all tests",
             "run all upgrades",
             "run all race",
             "run all nextgo",
@@ -34,7 +34,7 @@ jobs:
             "search 3600"
           ]' || '[
             "run formatting tidy generated lint",
-            "run tests legacy",
+            "run tests",
             "run upgrades",
             "run race",
             "run nextgo protoactor modules"
