@@ -29,9 +29,6 @@ func (dr *Driver) FreeSpace() (bytes int64, known bool) {
 // Reachable implements [entities.Backend].
 func (dr *Driver) Reachable(shard int) bool { return dr.routes.Reachable(shard) }
 
-// Protocol implements [entities.Backend].
-func (dr *Driver) Protocol() uint32 { return dr.protocol.Load() }
-
 // Generation implements [entities.Backend].
 func (dr *Driver) Generation() uint64 { return dr.createdMs.Load() }
 

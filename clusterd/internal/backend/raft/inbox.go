@@ -35,8 +35,6 @@ type (
 	dataGivenUp struct {
 		keepsData func(service, id string) error
 	}
-	// protocolWritten reports that a protocol version is durable.
-	protocolWritten struct{ protocol uint32 }
 	// transferRequest is a call of Transfer.
 	transferRequest struct {
 		shard int

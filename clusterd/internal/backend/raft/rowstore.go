@@ -43,7 +43,7 @@ func (a *rowAccess) reportHangs(now time.Time) {
 
 // Traits implements [entities.Store].
 func (s rowStore) Traits() entities.Traits {
-	return entities.Traits{Maps: true, Capped: s.volatile, Keys: s.rows.Keys}
+	return entities.Traits{Capped: s.volatile, Keys: s.rows.Keys}
 }
 
 // CheckWrite implements [entities.Store].
