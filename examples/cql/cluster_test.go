@@ -176,6 +176,25 @@ func TestDroppedRowsAreRemoved(t *testing.T) {
 	})
 }
 
+// TestSweepFinishesDrop: the leader removes the rows of a table whose DROP has only changed the schema.
+func TestSweepFinishesDrop(t *testing.T) {
+	runScenario(t, 1, func(k *kit) {
+		v, s := k.connect(1), k.servers[1]
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.kv (k int PRIMARY KEY, v text)", "created", "INSERT INTO shop.kv (k, v) VALUES (1, 'v')", "void")
+		s.markForPurge(s.schema.tables()[0])
+		if err := tables.At(k.Node(1)).Set("shop.kv", &cqlpb.Table{Generation: 1, Dropped: true}); err != nil {
+			k.T.Fatal(err)
+		}
+		time.Sleep(3 * sweepInterval)
+		if status, _ := ring.StatusOf(k.Node(1)); status.Entries != status.Ranges {
+			k.T.Errorf("got %d entries, want only a drop marker in each of %d ranges", status.Entries, status.Ranges)
+		}
+		for id := range droppedTables.At(k.Node(1)).All() {
+			k.T.Errorf("table %s is still to be emptied", id)
+		}
+	})
+}
+
 // TestHalfDroppedTable: a node that ends in the middle of DROP TABLE leaves the table with its
 // rows.
 func TestHalfDroppedTable(t *testing.T) {

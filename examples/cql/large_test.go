@@ -94,11 +94,21 @@ func TestExpandingStatementsRespectMemoryLimit(t *testing.T) {
 	})
 }
 
+// hasLateRow reports whether a mutation changes a row whose key contains the word late.
+func hasLateRow(m mutation) bool {
+	for key := range m.Rows {
+		if strings.Contains(key, "late") {
+			return true
+		}
+	}
+	return false
+}
+
 // busyStore has no time for keys with the word late until their request has ended.
 type busyStore struct{ store }
 
 func (s busyStore) write(ctx context.Context, m mutation, l native.Level) error {
-	if key, _ := m.onlyRow(); strings.Contains(m.Partition+key, "late") {
+	if strings.Contains(m.Partition, "late") || hasLateRow(m) {
 		<-ctx.Done()
 	}
 	return s.store.write(ctx, m, l)
@@ -183,7 +193,7 @@ func (s failingStore) rows(ctx context.Context, t *table, in rowRange, limit int
 }
 
 func (s failingStore) write(ctx context.Context, m mutation, l native.Level) error {
-	if key, _ := m.onlyRow(); strings.Contains(key, "late") && s.written != nil {
+	if hasLateRow(m) && s.written != nil {
 		return s.written
 	}
 	return s.store.write(ctx, m, l)
