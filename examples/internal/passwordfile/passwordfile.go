@@ -19,8 +19,8 @@ func Matches(password string, given []byte) bool {
 	return subtle.ConstantTimeCompare([]byte(password), given) == 1
 }
 
-// Trim removes surrounding white space, unless nothing would remain.
-func Trim(written string) string { return cmp.Or(strings.TrimSpace(written), written) }
+// trim removes surrounding white space, unless nothing would remain.
+func trim(written string) string { return cmp.Or(strings.TrimSpace(written), written) }
 
 // Read returns the single password in a file. It skips blank lines around it.
 func Read(file string) (string, error) {
@@ -28,7 +28,7 @@ func Read(file string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	password := Trim(strings.TrimSuffix(textfile.Decode(data), "\n"))
+	password := trim(strings.TrimSuffix(textfile.Decode(data), "\n"))
 	if password == "" || strings.Contains(password, "\n") {
 		return "", fmt.Errorf("%s: want one line with the password", file)
 	}
@@ -52,7 +52,7 @@ func ReadUsers(file string) (map[string]string, error) {
 		if name == "" || password == "" {
 			return nil, fmt.Errorf("%s, line %d: want name:password", file, n)
 		}
-		all[Trim(name)] = Trim(password)
+		all[trim(name)] = trim(password)
 	}
 	if len(all) == 0 {
 		return nil, fmt.Errorf("%s contains no users", file)
