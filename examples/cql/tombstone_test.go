@@ -50,8 +50,10 @@ func TestRepeatedRangeDeletionEnds(t *testing.T) {
 		if got := v.cql(remove); !strings.HasPrefix(got, "error 1100") {
 			t.Errorf("got %s, want WriteTimeout", got)
 		}
-		expectAnswers(v, remove, "void", count, "0",
-			"DELETE FROM shop.t USING TIMESTAMP 9 WHERE p = 1 AND c < 3", "void",
+		const rowByRow = "warning: the partition has too many range tombstones: the range was deleted row by row, so concurrent writes to it may remain\nvoid"
+		expectAnswers(v, remove, rowByRow, count, "0",
+			"INSERT INTO shop.t (p, c) VALUES (1, 0) USING TIMESTAMP 6", "void", count, "1",
+			"DELETE FROM shop.t USING TIMESTAMP 9 WHERE p = 1 AND c < 3", rowByRow,
 			"INSERT INTO shop.t (p, c) VALUES (1, 0) USING TIMESTAMP 7", "void", count, "0")
 	})
 }
