@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/pando-go/pando/actor"
@@ -93,7 +92,7 @@ func (k Kind[M]) kind() (*entities.Kind, error) {
 	switch {
 	case shardstate.IsTyped(k.Name):
 		return nil, fmt.Errorf("kind %q: the prefix %q is reserved; name it %q, under which its stored entities are found",
-			k.Name, shardstate.TypedPrefix, strings.Replace(k.Name, ":", "~", 1))
+			k.Name, shardstate.TypedPrefix, shardstate.RenamedKind(k.Name))
 	case !entities.ValidKindName(k.Name):
 		return nil, fmt.Errorf("kind %q: want 1 to %d letters, digits, '-', '_' or '.'", k.Name, entities.MaxKindName)
 	case k.New == nil:

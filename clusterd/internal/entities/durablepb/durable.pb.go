@@ -1413,7 +1413,6 @@ type Charter struct {
 	Nodes         []uint64               `protobuf:"fixed64,5,rep,packed,name=nodes,proto3" json:"nodes,omitempty"`                  // the first members, in ascending order
 	Open          bool                   `protobuf:"varint,6,opt,name=open,proto3" json:"open,omitempty"`                            // in force
 	CreatedMs     uint64                 `protobuf:"varint,7,opt,name=created_ms,json=createdMs,proto3" json:"created_ms,omitempty"` // since 1970; 0 if the first release drew it
-	Protocol      uint32                 `protobuf:"varint,8,opt,name=protocol,proto3" json:"protocol,omitempty"`                    // the hosts finalize this protocol version by themselves
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1493,13 +1492,6 @@ func (x *Charter) GetOpen() bool {
 func (x *Charter) GetCreatedMs() uint64 {
 	if x != nil {
 		return x.CreatedMs
-	}
-	return 0
-}
-
-func (x *Charter) GetProtocol() uint32 {
-	if x != nil {
-		return x.Protocol
 	}
 	return 0
 }
@@ -2440,7 +2432,7 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\n" +
 	"generation\x18\a \x01(\x04R\n" +
 	"generation\x12\x1a\n" +
-	"\bretained\x18< \x01(\fR\bretained\"\xc6\x01\n" +
+	"\bretained\x18< \x01(\fR\bretained\"\xb0\x01\n" +
 	"\aCharter\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x12\n" +
 	"\x04view\x18\x02 \x01(\x04R\x04view\x12\x16\n" +
@@ -2449,8 +2441,7 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x05nodes\x18\x05 \x03(\x06R\x05nodes\x12\x12\n" +
 	"\x04open\x18\x06 \x01(\bR\x04open\x12\x1d\n" +
 	"\n" +
-	"created_ms\x18\a \x01(\x04R\tcreatedMs\x12\x1a\n" +
-	"\bprotocol\x18\b \x01(\rR\bprotocol\"\xa0\x04\n" +
+	"created_ms\x18\a \x01(\x04R\tcreatedMsJ\x04\b\b\x10\t\"\xa0\x04\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x122\n" +
 	"\x06census\x18\x02 \x01(\v2\x18.pando.durable.v1.CensusH\x00R\x06census\x122\n" +

@@ -117,7 +117,7 @@ func (g *Guard) read(ctx context.Context, kind string) (shape.Catalog, error) {
 func (g *Guard) readWithin(ctx context.Context, timeout time.Duration, kind string) (shape.Catalog, error) {
 	outcome := g.call(ctx, timeout, typed.Request{ID: kind, Method: readQuery, Query: true, FromTurn: true})
 	catalog, err := decodeCatalog(outcome.Result)
-	if outcome.Status != durablepb.Outcome_OK && outcome.Status != durablepb.Outcome_INVALID { // older nodes lack the kind
+	if outcome.Status != durablepb.Outcome_OK {
 		err = errors.New(outcome.Text)
 	}
 	g.mu.Lock()

@@ -17,12 +17,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/shape"
 )
 
-// Protocol is the protocol version that must be finalized before typed entities or receipts are stored.
-const Protocol = 3
-
-// Protocol4 must be finalized before a node stores or sends anything that nodes of version 3 do not read.
-const Protocol4 = 4
-
 // Application is the typed kinds of one node, with their handlers. entity.Config describes the limits.
 type Application struct {
 	Kinds                      map[string]*Kind // by stored name

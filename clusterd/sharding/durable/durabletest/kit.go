@@ -16,8 +16,7 @@
 // Answers, states, timers and what entities send each other are as on a node; no cluster,
 // no copies and no disk are there. For these take package clustertest. An answer that
 // could not travel between nodes fails the ask; its size is not checked. Messages to
-// entities are not checked for either, since nodes may have codecs. Timers and sends work
-// as in a cluster with clusterd.Config.FinalizeUpgrades.
+// entities are not checked for either, since nodes may have codecs.
 package durabletest
 
 import (
