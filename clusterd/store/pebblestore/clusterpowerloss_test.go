@@ -121,7 +121,10 @@ var (
 	readDocument = entity.NewQuery[entity.None, document](documents, "read")
 )
 
-func documentText(edits int) []byte { return bytes.Repeat([]byte{byte(edits)}, documentBytes) }
+// documentText is empty until the first edit.
+func documentText(edits int) []byte {
+	return bytes.Repeat([]byte{byte(edits)}, min(edits, 1)*documentBytes)
+}
 
 func documentNode(s store.Store) clusterd.Config {
 	host := entity.Host(durable.Host(durable.Config{Store: s, Shards: 1}).(entity.Backend),
