@@ -368,3 +368,28 @@ func TestPrunedByAView(t *testing.T) {
 		t.Errorf("got %T, want Gone", out[0].Body)
 	}
 }
+
+// A leader without a vote could remove the last voter, after which no member would have a lease.
+func TestLeaderWithoutAVoteProposesNothing(t *testing.T) {
+	p := newPump(t, 50)
+	p.config = func(c *Config) {
+		c.Info.NonVoting = c.Self.Address == "b:1"
+		c.Timing = Fast()
+		c.Timing.LeaseFor = time.Minute // so that b still has a lease when it begins to lead
+	}
+	p.cluster("a", "b")
+	p.run(time.Second)
+	b := p.get("b")
+	p.drop = func(m *Message) bool {
+		switch m.Body.(type) {
+		case *Prepare, *Accept:
+			if m.From == b.self {
+				t.Fatalf("b sent %T", m.Body)
+			}
+		}
+		return true
+	}
+	p.until(30*time.Second, "b leads", b.consensus.Leads)
+	p.must("b", Down{Address: "a:1"})
+	p.run(5 * time.Second)
+}

@@ -98,3 +98,16 @@ func TestRemovalIsLearntWithItsView(t *testing.T) {
 		}
 	}
 }
+
+// The record of a later incarnation waits for the view that removes the earlier one. Otherwise a view that
+// still lists the member could become active after users have seen it go.
+func TestSuccessorWaitsForTheViewOfTheRemoval(t *testing.T) {
+	p := newPump(t, 32)
+	p.cluster("a", "b", "c")
+	a, old := p.get("a"), p.get("c").self
+	successor := member.Node{Address: old.Address, UID: old.UID + 1}
+	a.mergeRecord(&member.Record{Node: successor, Accepted: a.views.Decided.Number + 2})
+	if got := a.table.Record(old.Address).Node; got != old {
+		t.Errorf("got the record of %s, want that of %s", got, old)
+	}
+}
