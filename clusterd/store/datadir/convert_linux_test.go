@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	bolt "go.etcd.io/bbolt"
+
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/store"
@@ -71,7 +73,7 @@ func TestSystemConversionOnFullDisk(t *testing.T) {
 
 func TestSystemConversionUsesBoundedMemory(t *testing.T) {
 	longtest.Only(t)
-	const count, size, perBatch, limit = 2_000_000, 200, 100_000, 200 << 20
+	const count, size, perBatch, limit = 1_000_000, 300, 10_000, 200 << 20
 	if race.Enabled {
 		t.Skip("the race detector multiplies the memory")
 	}
@@ -89,9 +91,11 @@ func TestSystemConversionUsesBoundedMemory(t *testing.T) {
 		return
 	}
 	dir := t.TempDir()
+	db := openOld(t, dir)
 	for first := 0; first < count; first += perBatch {
-		putOld(t, dir, pairs(first, perBatch, size)...)
+		must(t, db.Update(func(tx *bolt.Tx) error { return putAll(tx, "shards", pairs(first, perBatch, size)) }))
 	}
+	must(t, db.Close())
 	cmd := child(t, dir)
 	out, err := cmd.CombinedOutput()
 	if err != nil {

@@ -39,13 +39,15 @@ func openOld(t testing.TB, dir string) *bolt.DB {
 func putInBucket(t testing.TB, dir, bucket string, puts ...store.Op) {
 	t.Helper()
 	db := openOld(t, dir)
-	must(t, errors.Join(db.Update(func(tx *bolt.Tx) error {
-		b, err := tx.CreateBucketIfNotExists([]byte(bucket))
-		for i := 0; i < len(puts) && err == nil; i++ {
-			err = b.Put(puts[i].Key, puts[i].Value)
-		}
-		return err
-	}), db.Close()))
+	must(t, errors.Join(db.Update(func(tx *bolt.Tx) error { return putAll(tx, bucket, puts) }), db.Close()))
+}
+
+func putAll(tx *bolt.Tx, bucket string, puts []store.Op) error {
+	b, err := tx.CreateBucketIfNotExists([]byte(bucket))
+	for i := 0; i < len(puts) && err == nil; i++ {
+		err = b.Put(puts[i].Key, puts[i].Value)
+	}
+	return err
 }
 
 // putOld writes to a bbolt store that records its format and its file's ID.
