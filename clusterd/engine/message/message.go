@@ -71,7 +71,7 @@ type Welcome struct {
 	View   *member.View   // the newest decided view
 	Active uint64         // number of the newest active view
 	Record *member.Record // of the receiver
-	Ages   *Ages          // nil = the sender does not tell them
+	Ages   *Ages          // nil = none
 }
 
 // Ages gives a joiner the ages of earlier views, and so of their tombstones. Otherwise a cluster

@@ -258,7 +258,7 @@ func (c *Core) syncStanding(now time.Time) bool {
 		return false
 	}
 	c.standing = s
-	// A Stand is never refused.
+	// A SetStanding is never refused.
 	_ = c.stepJoin(now, seedjoin.SetStanding{Standing: s})
 	return true
 }
