@@ -2,9 +2,10 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
@@ -12,14 +13,14 @@ import (
 // refuses a mixed cluster, because an operator takes success to mean that the upgrade has ended.
 func upgradeFinalizer(node *clusterd.Node) func(context.Context) error {
 	return func(ctx context.Context) error {
-		var old []member.Node
+		var old []string
 		for _, m := range node.View().Members {
 			if m.Info.Speaks() < member.Protocol {
-				old = append(old, m.Node)
+				old = append(old, m.Address)
 			}
 		}
 		if len(old) > 0 {
-			return &engine.OutdatedError{Protocol: member.Protocol, Members: old}
+			return fmt.Errorf("these members run an older release: upgrade %s first", strings.Join(old, ", "))
 		}
 		return node.FinalizeUpgrade(ctx)
 	}
