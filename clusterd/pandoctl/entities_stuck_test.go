@@ -50,7 +50,7 @@ func TestRemedyForOverdueWork(t *testing.T) {
 		}, nil),
 	}
 	node := func(i int) clusterd.Config {
-		cfg := clusterd.Config{FinalizeUpgrades: true, Logger: slog.New(slog.DiscardHandler)}
+		cfg := clusterd.Config{Logger: slog.New(slog.DiscardHandler)}
 		if i == 2 {
 			cfg.Services = []clusterd.Service{entity.Host(embedded.New(durable.Config{Store: new(store.Memory), Shards: 2, Replicas: 1, Expect: 1}), handlers...)}
 		}

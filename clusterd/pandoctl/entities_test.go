@@ -123,7 +123,7 @@ func runShop(t *testing.T, f func(s *shop)) {
 	t.Helper()
 	s := new(shop)
 	node := func(i int) clusterd.Config {
-		cfg := clusterd.Config{FinalizeUpgrades: true, Logger: slog.New(slog.DiscardHandler)}
+		cfg := clusterd.Config{Logger: slog.New(slog.DiscardHandler)}
 		if i > 1 {
 			cfg.Services = s.services()
 		}

@@ -96,7 +96,6 @@ func sendFaults() []fault {
 	return []fault{{
 		name: "a durable send is dropped",
 		setup: drillSetup{configure: func(d *drill, node int, cfg *clusterd.Config) {
-			cfg.FinalizeUpgrades = true
 			cfg.Services[0] = durable.Host(durable.Config{Shards: 4, Store: &d.machines[node].durable}, accounts, senders)
 		}},
 		inject:    func(d *drill) { durable.Ref(d.Node(1), senders, "s1").Tell(wrapperspb.Int64(1)) },

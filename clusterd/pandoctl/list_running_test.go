@@ -142,7 +142,7 @@ func TestListPrefersTypedKind(t *testing.T) {
 		if i == 1 {
 			services = append(services, entity.Host(embedded.New(durable.Config{Shards: 1, Replicas: 1}), handler))
 		}
-		return clusterd.Config{Services: services, FinalizeUpgrades: true, Logger: slog.New(slog.DiscardHandler)}
+		return clusterd.Config{Services: services, Logger: slog.New(slog.DiscardHandler)}
 	}
 	runAdmins(t, 2, node, defaultAdmin, func(c *terminal) {
 		c.start(shadowed, shadowedStarts, "running")

@@ -81,8 +81,8 @@ func TestRestoreFillsAnEmptyFolder(t *testing.T) {
 		}
 		c.want(0, "", "restore", "-accept-loss", disk, file, "-dry-run")
 		c.want(0, "", "restore", "-accept-loss", disk, file)
-		if got, _ := filepath.Glob(filepath.Join(disk, "*")); len(got) != 2 || filepath.Base(got[1]) != "shards.db" {
-			c.T.Errorf("got %q, want lost+found and shards.db", got)
+		if got, _ := filepath.Glob(filepath.Join(disk, "*")); len(got) != 3 || filepath.Base(got[1]) != "lost+found" || filepath.Base(got[2]) != "shards.db" {
+			c.T.Errorf("got %q, want data.pebble, lost+found and shards.db", got)
 		}
 		c.want(2, "is not empty", "restore", "-accept-loss", disk, file, "-dry-run")
 		c.want(2, "is not empty", "restore", "-accept-loss", disk, file)

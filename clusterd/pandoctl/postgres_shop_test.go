@@ -151,7 +151,7 @@ func (s *movingShop) awaitSQL(condition string) {
 
 func (s *movingShop) start(backend entity.Backend, moved bool, more ...entity.Handler) *clusterd.Node {
 	cfg := clusterd.Config{
-		Name: "shop", Listen: "127.0.0.1:0", FoundAlone: len(s.nodes) == 0, FinalizeUpgrades: true, Logger: slog.New(slog.DiscardHandler),
+		Name: "shop", Listen: "127.0.0.1:0", FoundAlone: len(s.nodes) == 0, Logger: slog.New(slog.DiscardHandler),
 		Services: []clusterd.Service{entity.Config{IgnoreMissingTypes: !moved}.Host(backend, append(shopHandlers(s.pool, moved), more...)...)},
 	}
 	if !cfg.FoundAlone {
