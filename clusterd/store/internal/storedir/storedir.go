@@ -13,7 +13,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 	"syscall"
 
 	"github.com/pando-go/pando/clusterd/wholefile"
@@ -108,16 +107,7 @@ func Exists(path string) bool {
 	return err == nil
 }
 
-// IsFull reports whether a write failed for lack of space. It also compares the error's text,
-// in case a library has not wrapped the error of the operating system.
+// IsFull reports whether a write failed for lack of space.
 func IsFull(err error) bool {
-	if err == nil {
-		return false
-	}
-	for _, errno := range []syscall.Errno{syscall.ENOSPC, syscall.EFBIG, syscall.EDQUOT} {
-		if errors.Is(err, errno) || strings.Contains(err.Error(), errno.Error()) {
-			return true
-		}
-	}
-	return false
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EFBIG) || errors.Is(err, syscall.EDQUOT)
 }
