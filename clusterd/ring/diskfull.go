@@ -16,7 +16,7 @@ func (s *service) reportSpace() {
 	switch stats := s.disk.stats.Swap(nil); {
 	case stats == nil:
 	case stats.SpaceKnown:
-		s.machine.SetSpace(s.Now(), stats.Space.Used, usableBytes(stats.Space))
+		s.machine.SetSpace(s.Now(), stats.Space.Used, min(stats.Space.Free, 1<<60)) // the cap prevents overflows
 	default:
 		s.machine.SetSpace(s.Now(), 0, math.MaxInt64)
 	}
@@ -27,15 +27,6 @@ func (s *service) writeRest() {
 	rest := s.machine.ReportNoRoom(s.Now())
 	slices.SortStableFunc(rest, func(a, b replica.Record) int { return cmp.Compare(a.Range, b.Range) })
 	s.write(&batch{records: rest, inParts: true})
-}
-
-// usableBytes estimates the room for entries. Most fit where others were deleted, so gaps count, but
-// only as a multiple of Free: if entries do not fit there, Free shrinks, and the estimate with it. The
-// multiple grows with the gaps, so that deleting more helps.
-func usableBytes(s store.Space) int64 {
-	free := min(s.Free, 1<<60)
-	multiple := 5 * float64(s.Fragmented) / float64(s.Used+s.Fragmented+1)
-	return free + min(s.Fragmented/2, int64(multiple*float64(free)))
 }
 
 // batch is a list of records on their way to the store. The writer owns it until it is in the inbox.
